@@ -22,9 +22,9 @@ Result<std::string> output_of(const Answer& answer) {
 }
 
 Result<std::optional<std::string>> text_of(const Answer& answer) {
-  auto file = as<FileRead>(answer);
-  if (!file) return std::move(file).error();
-  return std::move(file->text);
+  const auto* file = answer ? std::get_if<FileRead>(&*answer) : nullptr;
+  if (file == nullptr) return as<FileRead>(answer).error();
+  return file->text;
 }
 
 std::string said_by_engine(std::string_view body) {

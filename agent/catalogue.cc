@@ -29,6 +29,7 @@ namespace {
 template <typename... Each>
 Rooms made(const Context& context) {
   Rooms rooms;
+  rooms.reserve(sizeof...(Each) + 1);
   (rooms.push_back(std::make_unique<Each>(context)), ...);
   return rooms;
 }
@@ -36,8 +37,8 @@ Rooms made(const Context& context) {
 /// The way up.  Only the last room knows of images and settings that wait for their turn.
 Rooms climbing(const Context& context) {
   Context standing = context;
-  standing.spec = context.standing();
-  standing.later = standing.spec != context.spec;
+  if (context.made) standing.spec = context.standing();
+  standing.later = context.made && standing.spec != context.spec;
   Rooms rooms = made<identity::IdentityRoom,      //
                      time::TimeRoom,              //
                      packages::PackagesRoom,      //

@@ -191,6 +191,7 @@ std::vector<protocol::Report> Climb::take_reports() {
 
 std::vector<protocol::Report> Climb::all_reports(Tick now) const {
   std::vector<protocol::Report> all;
+  all.reserve(standings_.size());
   for (const Standing& standing : standings_) {
     if (!behind_gate(standing)) all.push_back(report(standing, now));
   }
@@ -294,6 +295,8 @@ void Climb::make_rooms(Tick now) {
   CHECK(!runner_, "rooms are made between two passes");
   stale_ = false;
   rooms_ = catalogue_(context_);
+  const auto is_of = [](const Standing& one, const auto& room) { return one.name == room->name(); };
+  if (std::ranges::equal(standings_, rooms_, is_of)) return;
   std::vector<Standing> fresh;
   fresh.reserve(rooms_.size());
   for (const auto& room : rooms_) {
@@ -413,7 +416,7 @@ void Climb::finish(Tick now) {
                      standing.backoff.attempts() > kRestlessPasses ||
                      standing.state == RoomState::Refused;
   standing.in_vain = !stands && (standing.in_vain || tried);
-  const bool same = before == std::tuple(standing.state, standing.words, standing.found);
+  const bool same = before == std::tie(standing.state, standing.words, standing.found);
   if (same && standing.changes.empty() && standing.said && now - *standing.said < kSaidAgain)
     return;
   say(standing, now);

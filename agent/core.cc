@@ -148,7 +148,7 @@ void Core::State::on(const Connected& /*event*/, Now now) {
   hellos = 0;
   say_hello(now.tick);
   for (auto& report : queue.take(now.tick)) send(std::move(report));
-  for (auto& report : climb.all_reports(now.tick)) send(std::move(report));
+  say_all_rooms(now.tick);
   health_due = now.tick;
 }
 

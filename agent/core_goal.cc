@@ -90,7 +90,7 @@ void Core::State::taken(Now now) {
   }
   if (!connected) return;
   settle_reports(now.tick);
-  for (auto& report : climb.all_reports(now.tick)) send(std::move(report));
+  say_all_rooms(now.tick);
 }
 
 void Core::State::aim(const std::optional<std::set<std::string>>& touched, Now now) {

@@ -10,21 +10,16 @@
 #include "protocol/codec.h"
 
 namespace skep::agent {
-namespace {
 
-/// What of a sample is told at once when it changes; positions and loads rise all the time.
-bool same_turn(const protocol::Health& one, const protocol::Health& other) {
-  const auto turn = [](const protocol::Health& health) {
-    const protocol::GaleraSample& member = health.galera;
-    return std::tie(member.container_running, member.answered, member.ready, member.size,
-                    member.state, member.cluster_status, member.state_uuid, member.fault,
-                    member.phase, health.engine_fault);
+bool Glance::is_like(const Glance& other) const {
+  const auto turn = [](const Glance& one) {
+    const protocol::GaleraSample& its = one.member;
+    return std::tie(its.container_running, its.answered, its.ready, its.size, its.state,
+                    its.cluster_status, its.state_uuid, its.fault, its.phase, one.engine_fault,
+                    one.drifts, one.good_twice);
   };
-  return turn(one) == turn(other) && one.drift.size() == other.drift.size() &&
-         (one.good_samples > 1) == (other.good_samples > 1);
+  return turn(*this) == turn(other);
 }
-
-}  // namespace
 
 void Core::State::settle(Now now) {
   if (spec) {
@@ -106,10 +101,14 @@ void Core::State::settle_position(Now now) {
 void Core::State::settle_health(Now now) {
   const bool again = again_wanted && now.tick >= health_again;
   if (!turned && now.tick < health_due && !again) return;
+  Glance glance{.member = pulse.member(now.tick),
+                .engine_fault = pulse.engine_fault(),
+                .drifts = climb.drift().size(),
+                .good_twice = pulse.good_samples() > 1};
+  if (now.tick < health_due && !again && told && glance.is_like(*told)) return;
+  told = std::move(glance);
   protocol::Health health = pulse.sample(now.tick);
   health.drift = climb.drift();
-  if (now.tick < health_due && !again && told_health && same_turn(health, *told_health)) return;
-  told_health = health;
   if (again) {
     again_wanted = false;
     if (hellos < kHellosMost) say_hello(now.tick);
@@ -134,6 +133,12 @@ void Core::State::settle_reports(Tick now) {
       queue.put(std::move(report), now);
     }
   }
+}
+
+void Core::State::say_all_rooms(Tick now) {
+  auto reports = climb.all_reports(now);
+  acts.reserve(acts.size() + reports.size() + 2);  // a sample and an effect mostly follow
+  for (auto& report : reports) send(std::move(report));
 }
 
 void Core::State::say_hello(Tick now) {

@@ -59,6 +59,17 @@ struct Wake {
   std::string_view room;
 };
 
+/// What of a sample is told at once when it changes.
+struct Glance {
+  protocol::GaleraSample member;
+  std::string engine_fault;
+  std::size_t drifts = 0;
+  bool good_twice = false;
+
+  /// But for positions and loads, which rise all the time.
+  bool is_like(const Glance& other) const;
+};
+
 struct Core::State {
   State(Settings given, Random& random)
       : settings(std::move(given)), climb(settings.catalogue, random), pulse(settings.socket) {}
@@ -89,7 +100,7 @@ struct Core::State {
   EngineSilence silence;
   std::uint64_t health_sequence = 0;
   Tick health_due{};
-  std::optional<protocol::Health> told_health;  // the last one
+  std::optional<Glance> told;  // of the last sample
   Tick health_again{};
   bool again_wanted = false;
   std::uint32_t hellos = 0;  // said on this connection, on which nothing was heard yet
@@ -129,12 +140,13 @@ struct Core::State {
   void settle_made(Tick now);
   void settle_position(Now now);
   void settle_health(Now now);
+  void say_all_rooms(Tick now);
   void say_hello(Tick now);
   void settle_reports(Tick now);
   Context context() const;
   void carry_out(Effect effect, Purpose purpose);
   void carry_out(std::vector<Effect> effects, Purpose purpose);
-  void send(protocol::Message message) { acts.emplace_back(Send{std::move(message)}); }
+  void send(protocol::Message&& message) { acts.emplace_back(Send{std::move(message)}); }
   void refuse(std::uint64_t sequence, const std::string& words);
 };
 

@@ -72,6 +72,7 @@ std::string settings(const NodeSpec& spec, const HostFacts& host) {
   // A thread a core applies what others wrote; two keep one slow event from holding all.
   const std::uint32_t appliers = std::clamp(host.cores, 2U, 16U);
   std::string text = "[mariadb]\n";
+  text.reserve(kib(2).count);
   const auto line = [&text](std::string_view name, std::string_view value) {
     text.append(name).append("=").append(value).append("\n");
   };

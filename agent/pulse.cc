@@ -114,22 +114,30 @@ void Pulse::view_changed(Tick now) {
   turn(Look::Member).due = now;
 }
 
+protocol::GaleraSample Pulse::member(Tick now) const {
+  protocol::GaleraSample member = member_;
+  member.container_running = running_.value_or(false);
+  if (!member.container_running) return member;
+  if (member_.state != "Synced") {
+    member.phase = !refuses_.empty() ? refuses_ : phase_.empty() ? "starts" : phase_;
+  }
+  member.may_serve = !refuses_.empty() && !intake_.apart();
+  member.fault = start_.fault();
+  member.transfer = transfer_;
+  member.transfer.under_way = !member_.answered && (transfer_marked_ || transfer_runs_);
+  if (grown_at_) member.transfer.still = now - *grown_at_;
+  member.sentinel = sentinel_;
+  if (sentinel_) member.sentinel->age = now - sentinel_at_;
+  return member;
+}
+
+std::string Pulse::engine_fault() const {
+  if (!engine_answers_ || starts_in_vain_ < kStartsInVain) return {};
+  return std::to_string(starts_in_vain_) + " starts in a row came to nothing: " + start_words_;
+}
+
 protocol::Health Pulse::sample(Tick now) const {
-  protocol::Health health;
-  health.galera = member_;
-  health.galera.container_running = running_.value_or(false);
-  if (running_.value_or(false) && member_.state != "Synced") {
-    health.galera.phase = !refuses_.empty() ? refuses_ : phase_.empty() ? "starts" : phase_;
-  }
-  if (running_.value_or(false)) {
-    health.galera.may_serve = !refuses_.empty() && !intake_.apart();
-    health.galera.fault = start_.fault();
-    health.galera.transfer = transfer_;
-    health.galera.transfer.under_way = !member_.answered && (transfer_marked_ || transfer_runs_);
-    if (grown_at_) health.galera.transfer.still = now - *grown_at_;
-    health.galera.sentinel = sentinel_;
-    if (sentinel_) health.galera.sentinel->age = now - sentinel_at_;
-  }
+  protocol::Health health{.galera = member(now)};
   health.age = member_at_ ? now - *member_at_ : Duration(0);
   health.consul_role = consul_role_;
   health.swarm_role = swarm_role_;
@@ -137,10 +145,7 @@ protocol::Health Pulse::sample(Tick now) const {
   health.disk_percent = disks_.percent;
   health.volumes = disks_.volumes;
   health.engine_answers = engine_answers_;
-  if (engine_answers_ && starts_in_vain_ >= kStartsInVain) {
-    health.engine_fault =
-        std::to_string(starts_in_vain_) + " starts in a row came to nothing: " + start_words_;
-  }
+  health.engine_fault = engine_fault();
   health.good_samples = good_;
   return health;
 }

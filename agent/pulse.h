@@ -64,6 +64,10 @@ class Pulse {
   /// The member is on its way to Synced: its samples are wanted often.
   bool joining() const { return running_.value_or(false) && member_.state != "Synced"; }
 
+  /// Of the next sample, the member and the engine alone.
+  protocol::GaleraSample member(Tick now) const;
+  std::string engine_fault() const;
+  std::uint32_t good_samples() const { return good_; }
   /// Galera, roles, disks, good samples and age; the rest is the caller's to fill in.
   protocol::Health sample(Tick now) const;
 

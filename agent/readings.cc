@@ -112,11 +112,13 @@ protocol::GaleraSample read_member(const Answer& answer) {
   protocol::GaleraSample sample;
   const Rows* rows = rows_of(answer);
   if (rows == nullptr) return sample;
+  std::string lower;
   for (const auto& row : rows->rows) {
     if (row.size() < 2) continue;
-    std::string name = row[0];
-    std::transform(name.begin(), name.end(), name.begin(),
+    lower = row[0];
+    std::transform(lower.begin(), lower.end(), lower.begin(),
                    [](char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c + 32) : c; });
+    const std::string_view name = lower;
     const std::string& value = row[1];
     if (name == "wsrep_local_state_comment") sample.state = value;
     if (name == "wsrep_cluster_status") sample.cluster_status = value;

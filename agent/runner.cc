@@ -10,9 +10,9 @@
 namespace skep::agent {
 namespace {
 
-/// Whom a look asks, in this order.  What lies on the disk comes last: who was seen to have ended
-/// changes it no more.
-enum class Source : std::uint8_t { Other, Engine, Consul, Here };
+using Source = Runner::Source;
+
+constexpr std::size_t kFurtherUsually = 4;
 
 Source source_of(const Effect& effect) {
   if (const auto* call = std::get_if<CallDocker>(&effect)) {
@@ -65,7 +65,7 @@ Runner::Runner(const Room& room, Waited waited) : room_(room), waited_(std::move
 std::optional<Effect> Runner::next() const {
   if (ended_) return std::nullopt;
   if (phase_ == Phase::Changing) return change_->effect;
-  return asked_[order_[answered_]];
+  return asked_[order_[answered_].place];
 }
 
 std::vector<Effect> Runner::next_few() {
@@ -76,11 +76,10 @@ std::vector<Effect> Runner::next_few() {
     return few;
   }
   few.reserve(order_.size() - answered_);
-  const Source source = source_of(asked_[order_[answered_]]);
-  for (std::size_t i = answered_; i < order_.size(); ++i) {
-    Effect& one = asked_[order_[i]];
-    if (i > answered_ && (source == Source::Other || source_of(one) != source)) break;
-    few.push_back(std::move(one));
+  const Source source = order_[answered_].source;
+  for (const Turn& turn : std::span(order_).subspan(answered_)) {
+    if (!few.empty() && (source == Source::Other || turn.source != source)) break;
+    few.push_back(std::move(asked_[turn.place]));
   }
   return few;
 }
@@ -88,7 +87,7 @@ std::vector<Effect> Runner::next_few() {
 void Runner::answered(Answer answer) {
   if (ended_) return;
   if (phase_ == Phase::Changing) return changed(answer);
-  seen_[order_[answered_++]] = std::move(answer);
+  seen_[order_[answered_++].place] = std::move(answer);
   if (answered_ < asked_.size()) return;
   if (phase_ == Phase::Looking) return looked();
   auto proved = room_.proved(seen_);
@@ -158,19 +157,21 @@ void Runner::ask(std::vector<Effect> effects) {
 
 void Runner::ask_further(std::vector<Effect> effects) {
   const std::size_t first = asked_.size();
-  asked_.reserve(first + effects.size());
-  std::ranges::move(effects, std::back_inserter(asked_));
-  for (const Source source : {Source::Other, Source::Engine, Source::Consul, Source::Here}) {
-    for (std::size_t i = first; i < asked_.size(); ++i) {
-      if (source_of(asked_[i]) == source) order_.push_back(i);
-    }
+  if (first == 0) {
+    asked_ = std::move(effects);
+  } else {
+    std::ranges::move(effects, std::back_inserter(asked_));
   }
-  seen_.resize(asked_.size(), Done{});
+  order_.reserve(asked_.size());
+  for (std::size_t i = first; i < asked_.size(); ++i) order_.push_back({source_of(asked_[i]), i});
+  std::ranges::sort(std::span(order_).subspan(first));
+  seen_.reserve(first == 0 ? asked_.size() + kFurtherUsually : asked_.size());
+  while (seen_.size() < asked_.size()) seen_.emplace_back(Done{});
 }
 
 void Runner::decide() {
   ++looks_made_;
-  looked_ = std::move(seen_);
+  looked_.swap(seen_);
   looked_whole_ = true;
   auto [decision, found] = room_.judge(looked_);
   found_ = std::move(found);

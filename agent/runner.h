@@ -26,6 +26,10 @@ class Runner {
   /// A room that wants more changes than this in one pass is not getting anywhere.
   static constexpr std::size_t kChangesMax = 32;
 
+  /// Whom a look asks, in this order.  What lies on the disk comes last: who was seen to have ended
+  /// changes it no more.
+  enum class Source : std::uint8_t { Other, Engine, Consul, Here };
+
   struct Proved {};
   using End = std::variant<Proved, Wait>;
 
@@ -64,6 +68,11 @@ class Runner {
 
  private:
   enum class Phase { Looking, Changing, Proving };
+  struct Turn {
+    Source source;
+    std::size_t place;
+    auto operator<=>(const Turn&) const = default;
+  };
 
   void look();
   void looked();
@@ -77,8 +86,8 @@ class Runner {
   const Room& room_;
   Waited waited_;
   Phase phase_ = Phase::Looking;
-  std::vector<Effect> asked_;       // of this look or proof, as the room wants them answered
-  std::vector<std::size_t> order_;  // in which they are asked
+  std::vector<Effect> asked_;  // of this look or proof, as the room wants them answered
+  std::vector<Turn> order_;    // in which they are asked
   std::size_t answered_ = 0;
   bool further_ = false;        // the further looks are among them
   std::vector<Answer> seen_;    // each in its place

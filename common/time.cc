@@ -1,5 +1,6 @@
 #include "common/time.h"
 
+#include <fmt/compile.h>
 #include <fmt/format.h>
 
 namespace skep {
@@ -8,9 +9,10 @@ std::string rfc3339(Utc utc) {
   const auto day = std::chrono::floor<std::chrono::days>(utc);
   const std::chrono::year_month_day date(day);
   const std::chrono::hh_mm_ss time(std::chrono::floor<std::chrono::seconds>(utc - day));
-  return fmt::format("{:04}-{:02}-{:02}T{:02}:{:02}:{:02}Z", static_cast<int>(date.year()),
-                     static_cast<unsigned>(date.month()), static_cast<unsigned>(date.day()),
-                     time.hours().count(), time.minutes().count(), time.seconds().count());
+  return fmt::format(FMT_COMPILE("{:04}-{:02}-{:02}T{:02}:{:02}:{:02}Z"),
+                     static_cast<int>(date.year()), static_cast<unsigned>(date.month()),
+                     static_cast<unsigned>(date.day()), time.hours().count(),
+                     time.minutes().count(), time.seconds().count());
 }
 
 std::string minutes(Duration duration) {

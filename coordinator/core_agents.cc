@@ -199,9 +199,11 @@ void Core::certify(NodeState& node) {
   const std::string& before = record_.fact(of_node(node.name, "certificate_address"));
   const bool moved = !before.empty() && before != address;
   // The engine is restarted for it: not on the way down, nor while nobody serves.
-  const bool quiet = request_.aim != Aim::Down && !takes_down(situation()) &&
-                     recovery(record_) == nullptr && opened(record_, "seeded");
-  const bool renews = known && (ends || moved) && quiet && !node.renewed_certificate;
+  const auto quiet = [&] {
+    return request_.aim != Aim::Down && !takes_down(situation()) && recovery(record_) == nullptr &&
+           opened(record_, "seeded");
+  };
+  const bool renews = known && (ends || moved) && quiet() && !node.renewed_certificate;
   if ((known && !renews) || request.empty() || node.signing) return;
   node.signing = true;
   node.renewed_certificate = renews;

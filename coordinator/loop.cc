@@ -167,7 +167,7 @@ void Loop::bridge(const Machine& machine) {
 
 void Loop::send(const NodeId& node, const protocol::Message& message) {
   if (!router_) return;
-  const auto sent = router_->send(node, protocol::encode({++sequence_, message}));
+  const auto sent = router_->send(node, protocol::encode(++sequence_, message));
   // Not connected now: the goal goes out again with its Hello, or when it is not reported.
   if (!sent) log::info("message_not_sent", {{"node", node.value}, {"why", sent.error().message}});
 }

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <cstring>
 #include <limits>
 #include <msgpack.hpp>
 #include <optional>
@@ -16,14 +17,27 @@
 namespace skep::protocol {
 namespace {
 
-// Reports and samples have less.
-constexpr std::size_t kUsualSize = 1024;
+// Most reports have less.
+constexpr std::size_t kUsualSize = 320;
 
-/// Where the packer writes to.
-struct Text {
-  std::string bytes;
-  Text() { bytes.reserve(kUsualSize); }
-  void write(const char* from, std::size_t size) { bytes.append(from, size); }
+/// Where the packer writes to, mostly a byte or a name at a time.
+class Text {
+ public:
+  [[gnu::always_inline]] void write(const char* from, std::size_t size) {
+    if (used_ + size > bytes_.size()) grow(size);
+    std::memcpy(bytes_.data() + used_, from, size);
+    used_ += size;
+  }
+  std::string take() && {
+    bytes_.resize(used_);
+    return std::move(bytes_);
+  }
+
+ private:
+  [[gnu::noinline]] void grow(std::size_t by) { bytes_.resize(2 * (used_ + by)); }
+
+  std::string bytes_ = std::string(kUsualSize, '\0');
+  std::size_t used_ = 0;
 };
 using Packer = msgpack::packer<Text>;
 
@@ -46,7 +60,7 @@ constexpr bool kIsId<Id<Kind>> = true;
 
 // --- writing
 
-void put_text(Packer& out, std::string_view text) {
+[[gnu::flatten]] void put_text(Packer& out, std::string_view text) {
   out.pack_str(static_cast<std::uint32_t>(text.size()));
   out.pack_str_body(text.data(), static_cast<std::uint32_t>(text.size()));
 }
@@ -87,7 +101,7 @@ void put(Packer& out, const T& value) {
     std::uint32_t count = 0;
     fields(value, [&](const char*, const auto&) { ++count; });
     out.pack_map(count);
-    fields(value, [&](const char* name, const auto& field) {
+    fields(value, [&](std::string_view name, const auto& field) {
       put_text(out, name);
       put(out, field);
     });
@@ -210,7 +224,7 @@ Result<void> take_pairs(const msgpack::object& object, std::map<std::string, T>&
     if (!is_text(pair.key)) return invalid("a key that is no text");
     T element{};
     if (auto taken = take(pair.val, element); !taken) return taken;
-    value[std::string(text_of(pair.key))] = std::move(element);
+    value.insert_or_assign(value.end(), std::string(text_of(pair.key)), std::move(element));
   }
   return {};
 }
@@ -231,7 +245,7 @@ Result<void> take_fields(const msgpack::object& object, T& value) {
   if (object.type != msgpack::type::MAP) return invalid("not a map");
   std::optional<Error> wrong;
   std::uint32_t at = 0;
-  fields(value, [&](const char* name, auto& field) {
+  fields(value, [&](std::string_view name, auto& field) {
     const msgpack::object* found = wrong ? nullptr : find(object.via.map, name, at);
     if (found == nullptr) return;
     if (auto taken = take(*found, field); !taken) wrong = std::move(taken).error().within(name);
@@ -297,7 +311,7 @@ Result<void> scan(std::string_view bytes) {
 }
 
 /// The bytes as one value within all limits.  The handle owns what the value points into.
-Result<msgpack::object_handle> unpack(std::string_view bytes) {
+[[gnu::flatten]] Result<msgpack::object_handle> unpack(std::string_view bytes) {
   if (bytes.size() > kMessageMax.count) return invalid("larger than a message may be");
   // A value stands on one byte at least; the other limits are held by the library, too.
   if (bytes.size() > kValuesMax) {
@@ -369,23 +383,25 @@ Result<void> take_envelope(const msgpack::object& object, Envelope& envelope) {
 }  // namespace
 
 std::string encode(const Envelope& envelope) {
+  return encode(envelope.sequence, envelope.message);
+}
+
+std::string encode(std::uint64_t sequence, const Message& message) {
   Text text;
   Packer out(text);
   out.pack_array(4);
   out.pack(kVersion);
-  out.pack(static_cast<std::uint32_t>(envelope.message.index() + 1));
-  out.pack(envelope.sequence);
-  std::visit([&](const auto& body) { put(out, body); }, envelope.message);
-  return std::move(text.bytes);
+  out.pack(static_cast<std::uint32_t>(message.index() + 1));
+  out.pack(sequence);
+  std::visit([&](const auto& body) { put(out, body); }, message);
+  return std::move(text).take();
 }
 
 Result<Envelope> decode(std::string_view bytes) {
   auto unpacked = unpack(bytes);
-  if (!unpacked) return std::move(unpacked).error().within("message");
-  Envelope envelope;
-  if (auto taken = take_envelope(unpacked->get(), envelope); !taken) {
-    return std::move(taken).error().within("message");
-  }
+  Result<Envelope> envelope;
+  auto taken = unpacked ? take_envelope(unpacked->get(), *envelope) : unpacked.error();
+  if (!taken) envelope = std::move(taken).error().within("message");
   return envelope;
 }
 
@@ -402,7 +418,7 @@ std::string encode(const NodeSpec& spec) {
   Text text;
   Packer out(text);
   put(out, spec);
-  return std::move(text.bytes);
+  return std::move(text).take();
 }
 
 Result<NodeSpec> decode_node_spec(std::string_view bytes) {

@@ -18,6 +18,7 @@ struct Envelope {
 };
 
 std::string encode(const Envelope& envelope);
+std::string encode(std::uint64_t sequence, const Message& message);
 
 /// Code::Invalid: not an envelope of ours, with what and where.  Code::NotFound:
 /// a well-formed envelope of a kind or version that is not known here, to be

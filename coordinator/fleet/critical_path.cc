@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <optional>
+#include <set>
 #include <string_view>
 
 namespace skep::coordinator {
@@ -39,7 +40,7 @@ std::string bar_of(const std::string& room, bool seeds) {
 struct Gather {
   std::vector<Span> done;
   std::map<std::string, Duration> open;  // what -> since
-  std::map<std::string, bool> finished;  // rooms that were proved once: later looks are no climb
+  std::set<std::string> finished;        // rooms that were proved once: later looks are no climb
 
   void begin(const std::string& what, Duration at) { open.try_emplace(what, at); }
 
@@ -62,13 +63,13 @@ void take(Gather& node, const LedgerEvent& event, Duration at, bool seeds) {
     }
     return;
   }
-  if (node.finished[event.room]) return;
+  if (node.finished.contains(event.room)) return;
   const std::string what = bar_of(event.room, seeds);
   const Duration began = event.took.count() > 0 && event.took < at ? at - event.took : at;
   node.begin(what, event.kind == "room_began" ? at : began);
   if (event.kind != "room_proved") return;
   node.end(what, at);
-  node.finished[event.room] = true;
+  node.finished.insert(event.room);
 }
 
 /// In the order of time; pieces of one kind that touch become one, and gaps are waits.

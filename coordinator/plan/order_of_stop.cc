@@ -33,10 +33,9 @@ std::string not_in_the_yaml(const Situation& situation) {
   constexpr std::string_view kHead = "node/";
   std::set<std::string> strangers;
   for (const auto& [name, value] : situation.record.facts) {
+    if (!name.ends_with("/agent_key") && !name.ends_with("/left_behind")) continue;
     if (!name.starts_with(kHead) || value.empty()) continue;
     const std::size_t end = name.rfind('/');
-    const std::string_view what = std::string_view(name).substr(end + 1);
-    if (what != "agent_key" && what != "left_behind") continue;
     const NodeId node(name.substr(kHead.size(), end - kHead.size()));
     if (situation.fleet.find(node) == nullptr) strangers.insert(node.value);
   }

@@ -216,6 +216,11 @@ std::optional<Planned> begin_seed(const Situation& situation) {
     return std::nullopt;
   }
   if (auto learned = learn_position(situation)) return learned;
+  const auto may_be_first = [](const NodeState& node) {
+    return (node.health && node.health->galera.answered) ||
+           stage_of(node, true) >= Stage::Networked;
+  };
+  if (std::ranges::none_of(situation.fleet.nodes, may_be_first)) return std::nullopt;
   const SeedChoice choice = who_seeds(situation);
   if (!choice.gate.open) return std::nullopt;
   if (choice.primary) {

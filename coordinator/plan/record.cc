@@ -80,9 +80,12 @@ void Record::apply(const Entry& entry) {
 }
 
 std::string of_node(const NodeId& node, std::string_view what) {
-  std::string name;
-  name.reserve(node.value.size() + what.size() + 6);
-  return name.append("node/").append(node.value).append("/").append(what);
+  constexpr std::string_view kHead = "node/";
+  std::string name(kHead.size() + node.value.size() + 1 + what.size(), '/');
+  kHead.copy(name.data(), kHead.size());
+  node.value.copy(name.data() + kHead.size(), node.value.size());
+  what.copy(name.data() + name.size() - what.size(), what.size());
+  return name;
 }
 
 std::string joined(const std::vector<NodeId>& nodes) {

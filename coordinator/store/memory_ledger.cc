@@ -24,7 +24,10 @@ class MemoryLedger : public Ledger {
   }
 
   Result<void> put(const std::map<std::string, std::string>& facts) override {
-    for (const auto& [name, value] : facts) facts_[name] = value;
+    for (const auto& [name, value] : facts) {
+      if (replaced_) replaced_->try_emplace(name, fact(name));
+      facts_[name] = value;
+    }
     return {};
   }
 
@@ -55,11 +58,15 @@ class MemoryLedger : public Ledger {
   }
 
   Result<void> together(const Writes& writes) override {
-    auto facts = facts_;
+    replaced_.emplace();
     auto intents = intents_;
     Result<void> done = writes(*this);
+    const auto replaced = *std::exchange(replaced_, std::nullopt);
     if (done) return done;
-    facts_ = std::move(facts);
+    for (const auto& [name, value] : replaced) {
+      facts_.erase(name);
+      if (value) facts_.emplace(name, *value);
+    }
     intents_ = std::move(intents);
     return done;
   }
@@ -82,6 +89,8 @@ class MemoryLedger : public Ledger {
 
  private:
   std::map<std::string, std::string> facts_;
+  /// Within together(): what each fact that it has written was before.
+  std::optional<std::map<std::string, std::optional<std::string>>> replaced_;
   std::vector<Intent> intents_;
   std::vector<LedgerEvent> events_;
   std::int64_t number_ = 0;

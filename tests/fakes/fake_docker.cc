@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "agent/docker.h"
+#include "tests/fakes/json_text.h"
 
 namespace skep::fakes {
 namespace {
@@ -26,6 +27,7 @@ std::string familiar(const std::string& image) {
 
 std::vector<std::string> split(const std::string& text, char at) {
   std::vector<std::string> parts;
+  parts.reserve(4);
   for (std::size_t begin = 0; begin < text.size();) {
     const std::size_t end = std::min(text.find(at, begin), text.size());
     parts.push_back(text.substr(begin, end - begin));
@@ -147,9 +149,11 @@ HttpEnded FakeDocker::get(const Call& call) {
   if (what == "networks") return of_network(call);
   if (what == "images") {
     if (call.path.size() == 2) {
-      Json list = Json::array();
-      for (const auto& name : images) list.push_back({{"RepoTags", {familiar(name)}}});
-      return {.status = 200, .body = list.dump()};
+      JsonText list;
+      list.list();
+      for (const auto& name : images)
+        list.object().list("RepoTags").text({}, familiar(name)).end().end();
+      return {.status = 200, .body = list.done()};
     }
     std::string name = call.path[1];
     for (std::size_t i = 2; i + 1 < call.path.size(); ++i) name += "/" + call.path[i];
@@ -159,11 +163,10 @@ HttpEnded FakeDocker::get(const Call& call) {
   if (!is_led()) return says(503, "rpc error: The swarm does not have a leader.");
   if (what == "nodes") return {.status = 200, .body = nodes()};
   if (what == "swarm") {
-    return {.status = 200,
-            .body = Json{{"ID", swarm_->cluster},
-                         {"JoinTokens",
-                          {{"Manager", swarm_->token()}, {"Worker", swarm_->token(false)}}}}
-                        .dump()};
+    JsonText json;
+    json.object().text("ID", swarm_->cluster).object("JoinTokens");
+    json.text("Manager", swarm_->token()).text("Worker", swarm_->token(false));
+    return {.status = 200, .body = json.done()};
   }
   return says(404, "page not found");
 }
@@ -199,7 +202,7 @@ HttpEnded FakeDocker::of_node(const Call& call) {
 
 HttpEnded FakeDocker::image(const std::string& name) const {
   if (!images.contains(name)) return says(404, "No such image: " + name);
-  return {.status = 200, .body = Json{{"Id", "sha256:" + name}}.dump()};
+  return {.status = 200, .body = JsonText().object().text("Id", "sha256:" + name).done()};
 }
 
 HttpEnded FakeDocker::pull(const Call& call) {
@@ -433,14 +436,15 @@ HttpEnded FakeDocker::of_network(const Call& call) {
                 {"IPAM", {{"Config", Json::array({{{"Subnet", bridges.at(name)}}})}}}};
   };
   if (listed) {
-    Json list = Json::array();
-    for (const auto& one : bridges) list.push_back(bridge(one.first));
+    JsonText list;
+    list.list();
+    for (const auto& one : bridges) list.raw({}, bridge(one.first).dump());
     if (swarm_state == "active") {
       for (const auto& one : swarm_->networks) {
-        if (lists(one.first)) list.push_back(Json::parse(network_json(one.first)));
+        if (lists(one.first)) list.raw({}, network_json(one.first));
       }
     }
-    return {.status = 200, .body = list.dump()};
+    return {.status = 200, .body = list.done()};
   }
   if (what == "create") {
     const Json body = Json::parse(call.body);

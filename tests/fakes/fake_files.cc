@@ -44,8 +44,12 @@ bool FakeFiles::mounted_from(const std::string& source) const {
 std::string FakeFiles::place(const std::string& path) const {
   const Mount* mount = mount_under(path);
   if (mount == nullptr) return path == "/" ? "" : path;
-  const std::string root = mount->root == "/" ? "" : mount->root;
-  return mount->uuid + ":" + root + path.substr(mount->target.size());
+  std::string at;
+  at.reserve(mount->uuid.size() + mount->root.size() + path.size() + 2);
+  at.append(mount->uuid).append(":");
+  if (mount->root.size() > 1) at.append(mount->root);
+  at.append(path, mount->target.size());
+  return at;
 }
 
 std::optional<std::string> FakeFiles::text(const std::string& path) const {
@@ -119,18 +123,18 @@ bool FakeFiles::forget(const std::string& uuid) {
 std::optional<std::vector<std::string>> FakeFiles::list(const std::string& path) const {
   if (!is_folder(path)) return std::nullopt;
   const std::string head = place(path) + "/";
-  std::set<std::string> names;
-  const auto add = [&](const std::string& entry) {
+  std::vector<std::string_view> names;
+  const auto add = [&](std::string_view entry) {
     if (!entry.starts_with(head)) return false;
-    if (entry.size() > head.size()) {
-      names.insert(entry.substr(head.size(), entry.find('/', head.size()) - head.size()));
-    }
+    entry.remove_prefix(head.size());
+    if (!entry.empty()) names.push_back(entry.substr(0, entry.find('/')));
     return true;
   };
   // What lies below a folder stands together.
   for (auto at = texts_.lower_bound(head); at != texts_.end() && add(at->first);) ++at;
   for (auto at = folders_.lower_bound(head); at != folders_.end() && add(*at);) ++at;
-  return std::vector<std::string>(names.begin(), names.end());
+  std::ranges::sort(names);
+  return std::vector<std::string>(names.begin(), std::unique(names.begin(), names.end()));
 }
 
 std::optional<std::string> FakeFiles::link_at(const std::string& path) const {

@@ -14,15 +14,14 @@ int number(const std::optional<std::string>& fact, int otherwise) {
 }
 
 bool may_run(const Ledger& ledger, const NodeId& node, const std::string& round) {
-  // It closes the gate behind members that stood, and stops them.
-  if (!ledger.intents("recover").empty()) return true;
   for (const char* what : {"/join", "/member"}) {
     if (ledger.fact("node/" + node.value + what) == round) return true;
   }
   for (const auto& intent : ledger.intents("seed")) {
     if (intent.node == node) return true;
   }
-  return false;
+  // It closes the gate behind members that stood, and stops them.
+  return !ledger.intents("recover").empty();
 }
 
 class Gates : public Checker {
@@ -36,16 +35,18 @@ class Gates : public Checker {
     if (round < round_ || (round > round_ && down_)) since_ = round;
     round_ = round;
     down_ = !ledger.fact("down").value_or("").empty();
+    const bool quorate = number(ledger.fact("gate/quorate"), 0) >= since_;
+    const bool swarmed = begun_a_swarm(ledger);
     for (const auto& [node, site] : truth.sites) {
       const bool consul = site->has_container("consul");
       const bool swarm = site->in_swarm();
       const bool member = site->has_container("db-" + node.value);
       if (!consul && !swarm && !member) continue;
       ++looked_at_;
-      if (consul && number(ledger.fact("gate/quorate"), 0) < since_) {
+      if (consul && !quorate) {
         return node.value + " has a Consul before all servers were prepared";
       }
-      if (swarm && !begun_a_swarm(ledger)) {
+      if (swarm && !swarmed) {
         return node.value + " is in a swarm that nobody was told to make";
       }
       if (member && !may_run(ledger, node, std::to_string(round))) {

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
+#include "tests/fakes/json_text.h"
+
 namespace skep::sim {
 
 using namespace std::chrono_literals;
@@ -15,8 +17,8 @@ namespace {
 constexpr const char* kId = "/var/lib/skep/consul/node-id";
 constexpr Duration kSyncsItsId{30'000};
 
-Answer ok(const Json& json) {
-  return HttpEnded{200, json.dump()};
+Answer ok(fakes::JsonText& json) {
+  return HttpEnded{200, json.done()};
 }
 Answer no_leader() {
   return HttpEnded{500, "No cluster leader"};
@@ -136,17 +138,16 @@ Answer ConsulModel::call(const NodeId& node, const agent::CallConsul& call) {
   const std::string path = call.path.substr(0, call.path.find('?'));
   const bool led = hears_leader(node);
   const std::string leader = led ? servers_.at(leader_).address : "";
-  if (path == "/v1/status/leader") return ok(led ? leader + ":8300" : "");
+  fakes::JsonText json;
+  if (path == "/v1/status/leader") return ok(json.text({}, led ? leader + ":8300" : ""));
   if (path == "/v1/agent/members") {
-    Json members = Json::array();
+    json.list();
     for (const auto& [name, other] : servers_) {
       if (!other.runs || !links_.joined(node, name)) continue;
-      members.push_back({{"Name", name.value},
-                         {"Addr", other.address},
-                         {"Status", 1},
-                         {"Tags", {{"role", other.server ? "consul" : "node"}}}});
+      json.object().text("Name", name.value).text("Addr", other.address).raw("Status", "1");
+      json.object("Tags").text("role", other.server ? "consul" : "node").end().end();
     }
-    return ok(members);
+    return ok(json);
   }
   if (path.starts_with("/v1/agent/service/register")) {
     one.services.insert(Json::parse(call.body).value("ID", ""));
@@ -159,16 +160,16 @@ Answer ConsulModel::call(const NodeId& node, const agent::CallConsul& call) {
   if (path.starts_with("/v1/agent/service/")) {
     const std::string name = path.substr(path.rfind('/') + 1);
     if (!one.services.contains(name)) return HttpEnded{404, "unknown service ID"};
-    return ok({{"ID", name}, {"Service", name}});
+    return ok(json.object().text("ID", name).text("Service", name));
   }
   if (path == "/v1/operator/raft/configuration") {
     if (!led) return no_leader();
-    Json servers = Json::array();
+    json.object().list("Servers");
     for (const std::string& voter : voters_) {
-      servers.push_back(
-          {{"Address", voter + ":8300"}, {"Voter", true}, {"Leader", voter == leader}});
+      json.object().text("Address", voter + ":8300").flag("Voter", true);
+      json.flag("Leader", voter == leader).end();
     }
-    return ok({{"Servers", servers}});
+    return ok(json);
   }
   if (path.starts_with("/v1/kv/")) {
     if (!led) return no_leader();
@@ -179,25 +180,25 @@ Answer ConsulModel::call(const NodeId& node, const agent::CallConsul& call) {
   }
   if (path == "/v1/catalog/nodes") {
     if (!led) return no_leader();
-    Json nodes = Json::array();
+    json.list();
     for (const auto& [name, other] : servers_) {
       if (other.runs && links_.joined(leader_, name))
-        nodes.push_back({{"Node", name.value}, {"Address", other.address}});
+        json.object().text("Node", name.value).text("Address", other.address).end();
     }
-    return ok(nodes);
+    return ok(json);
   }
   constexpr std::string_view kService = "/v1/health/service/";
   if (path.starts_with(kService)) {
     if (!led) return no_leader();
     const std::string name = path.substr(kService.size(), path.find('?') - kService.size());
-    Json nodes = Json::array();
+    json.list();
     for (const auto& [where, other] : servers_) {
       const bool heard = other.runs && links_.joined(leader_, where);
-      if (heard && other.services.contains(name)) nodes.push_back({{"Node", where.value}});
+      if (heard && other.services.contains(name)) json.object().text("Node", where.value).end();
     }
-    return ok(nodes);
+    return ok(json);
   }
-  if (path.starts_with("/v1/health/") || path.starts_with("/v1/catalog/")) return ok(Json::array());
+  if (path.starts_with("/v1/health/") || path.starts_with("/v1/catalog/")) return ok(json.list());
   return HttpEnded{404, "the model does not know " + path};
 }
 

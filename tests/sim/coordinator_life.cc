@@ -301,7 +301,9 @@ void CoordinatorLife::collect(Heard heard) {
   if (collected_.size() > 1) return;
   // A turn of its loop, most with a write that is synced.
   setting_.queue.after(setting_.chance.between(0ms, 8ms), [this, life = life_] {
-    if (life == life_) feed(std::exchange(collected_, {}));
+    if (life != life_) return;
+    feed(collected_);
+    collected_.clear();
   });
 }
 

@@ -84,7 +84,8 @@ class MemoryHome : public LedgerHome, private Store {
   explicit MemoryHome(Random& random) : random_(random) {}
 
   Result<std::unique_ptr<Ledger>> open() override {
-    rules_.settle(rules_.way(random_.below(rules_.ways())));
+    const std::size_t way = random_.below(rules_.ways());
+    way == 0 ? rules_.settle() : rules_.settle(rules_.way(way));
     has_power_ = true;
     return std::unique_ptr<Ledger>(std::make_unique<OpenLedger>(static_cast<Store&>(*this)));
   }

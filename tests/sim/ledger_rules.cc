@@ -84,6 +84,10 @@ LedgerState LedgerRules::way(std::size_t index) const {
 
 void LedgerRules::settle(const LedgerState& found) {
   now_ = ledger_with(found);
+  settle();
+}
+
+void LedgerRules::settle() {
   unsynced_ = 0;
   failed_ = nullptr;
   power_lost_ = false;

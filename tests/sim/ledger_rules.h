@@ -48,6 +48,8 @@ class LedgerRules {
   LedgerState way(std::size_t index) const;
   /// It was opened, and this is what was found: from now on that is what there is, allowed or not.
   void settle(const LedgerState& found);
+  /// It was found as it was acknowledged: the first way.
+  void settle();
 
  private:
   std::size_t acknowledged_ways() const { return power_lost_ ? unsynced_ + 1 : 1; }

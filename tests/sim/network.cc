@@ -133,7 +133,7 @@ std::string Network::written(const Line& line, Way way, const protocol::Message&
   const bool to_agent = way == Way::ToAgent;
   const std::string& from = to_agent ? coordinator_.build : line.agent.build;
   const std::string& to = to_agent ? line.agent.build : coordinator_.build;
-  if (from == to) return protocol::encode({sequence, message});
+  if (from == to) return protocol::encode(sequence, message);
   protocol::Envelope envelope{sequence, message};
   std::visit(ForgetTheNewest{}, envelope.message);
   std::string bytes = protocol::encode(envelope);

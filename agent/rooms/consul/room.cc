@@ -19,7 +19,7 @@ Wanted wanted_of(const Context& context) {
     // A server that may join itself is content with that and never finds the others.
     if (peer.node != context.spec.node) wanted.others.push_back(peer.private_address);
   }
-  return complete(std::move(wanted));
+  return wanted;
 }
 
 Found found_in(const Facts& facts) {
@@ -38,6 +38,7 @@ ConsulRoom::ConsulRoom(const Context& context) : wanted_(wanted_of(context)) {}
 Room::Judged ConsulRoom::judge(std::span<const Answer> seen) const {
   const auto facts = read(seen);
   if (!facts) return {facts.error(), Found{}};
+  if (wanted_.config.empty() && !wanted_.down) wanted_ = complete(std::move(wanted_));
   return {consul::decide(*facts, wanted_), found_in(*facts)};
 }
 

@@ -30,7 +30,7 @@ class ConsulRoom : public Room {
   Result<void> proved(std::span<const Answer> seen) const override;
 
  private:
-  Wanted wanted_;
+  mutable Wanted wanted_;  // completed at the first look: most goals send nobody back here
 };
 
 }  // namespace skep::agent::consul

@@ -49,12 +49,13 @@ std::optional<Crashes> parse_crashes(std::string_view text) {
 
 Result<void> read_files(std::span<const Answer> seen, Facts& facts) {
   std::vector<std::optional<std::string>> texts;
+  texts.reserve(seen.size());
   for (const Answer& answer : seen) {
     auto text = text_of(answer);
     if (!text) return std::move(text).error();
     texts.push_back(std::move(*text));
   }
-  facts.config = texts[0];
+  facts.config = std::move(texts[0]);
   facts.password = texts[1];
   facts.token = texts[2];
   if (texts[3] && !parse(*texts[3], facts.begun)) {
@@ -68,6 +69,7 @@ Result<void> read_files(std::span<const Answer> seen, Facts& facts) {
 
 Result<void> read_folders(std::span<const Answer> seen, Facts& facts) {
   std::vector<std::optional<Names>> folders;
+  folders.reserve(seen.size());
   for (const Answer& answer : seen) {
     auto listed = as<FolderListed>(answer);
     if (!listed) return std::move(listed).error();

@@ -1,0 +1,76 @@
+// JsonText: what a fake answers, written from left to right.  A simulated cluster asks thousands of
+// times, so there is no tree in between.
+
+#pragma once
+
+#include <algorithm>
+#include <cstddef>
+#include <string>
+#include <string_view>
+#include <utility>
+
+namespace skep::fakes {
+
+/// Each value takes its key, which needs no escape; in a list, and at the root, an empty one.
+class JsonText {
+ public:
+  JsonText& object(std::string_view key = {}) { return open(key, '{', '}'); }
+  JsonText& list(std::string_view key = {}) { return open(key, '[', ']'); }
+  /// Of the object or list that was begun last.
+  JsonText& end() {
+    *room(1) = ends_.back();
+    ends_.pop_back();
+    first_ = false;
+    return *this;
+  }
+
+  JsonText& text(std::string_view key, std::string_view value) {
+    raw(key, "\"");
+    char* at = room(2 * value.size() + 1);
+    for (const char byte : value) {
+      if (byte == '"' || byte == '\\' || byte == '\n') *at++ = '\\';
+      *at++ = byte == '\n' ? 'n' : byte;
+    }
+    *at++ = '"';
+    used_ = static_cast<std::size_t>(at - out_.data());
+    return *this;
+  }
+  JsonText& flag(std::string_view key, bool value) { return raw(key, value ? "true" : "false"); }
+  JsonText& raw(std::string_view key, std::string_view json) {
+    if (!std::exchange(first_, false)) *room(1) = ',';
+    if (!key.empty()) {
+      *room(1) = '"';
+      key.copy(room(key.size()), key.size());
+      std::copy_n("\":", 2, room(2));
+    }
+    json.copy(room(json.size()), json.size());
+    return *this;
+  }
+
+  /// Ends all that is open.
+  std::string done() {
+    while (!ends_.empty()) end();
+    out_.resize(used_);
+    return std::move(out_);
+  }
+
+ private:
+  JsonText& open(std::string_view key, char begins, char ends) {
+    raw(key, {&begins, 1});
+    ends_ += ends;
+    first_ = true;
+    return *this;
+  }
+  char* room(std::size_t size) {
+    used_ += size;
+    if (used_ > out_.size()) out_.resize(2 * used_);
+    return out_.data() + used_ - size;
+  }
+
+  std::string out_ = std::string(512, ' ');
+  std::size_t used_ = 0;
+  std::string ends_;
+  bool first_ = true;
+};
+
+}  // namespace skep::fakes
