@@ -1,3 +1,4 @@
+#include <algorithm>
 #include <nlohmann/json.hpp>
 
 #include "agent/rooms/galera/decide.h"
@@ -7,8 +8,9 @@ namespace {
 
 using Json = nlohmann::json;
 
-// The log's "Synchronized with group" wakes the room before that.
 constexpr Duration kAgain{500};
+// A transfer may take hours, and each look costs the engine five calls and 400 lines of its log.
+constexpr Duration kAgainOnItsWay{2'000};
 // The start program takes its token at once; one that lies there longer was not seen by it.
 constexpr std::int64_t kTakesTokenSeconds = 10;
 // Longer than most statements take to apply; one that takes longer is begun again, once.
@@ -24,6 +26,13 @@ bool is_about_to_seed(const Facts& facts) {
 
 Wait follow_again(std::string words) {
   return {.words = std::move(words), .again = kAgain};
+}
+
+/// Its end, another view and the log's "Synchronized with group" each wake the room at once.  Once
+/// that line is there nothing more will.
+Wait follow_its_way(const Facts& facts, std::string words) {
+  const bool arrives = std::ranges::any_of(facts.log, database::says_synced);
+  return {.words = std::move(words), .again = arrives ? kAgain : kAgainOnItsWay};
 }
 
 /// `ALTER USER root@localhost IDENTIFIED BY` takes the login by socket away, on all members at
@@ -70,7 +79,7 @@ Result<void> is_of_this_cluster(const Status& status, const Wanted& wanted) {
 /// What never comes to its end is ended: started again, it asks anew, or forms its last view.
 Wait follow_joiner(const Facts& facts, const Wanted& wanted) {
   const Status& status = *facts.status;
-  Wait wait = follow_again("the member is " + status.state + ": it " + phase(facts.log));
+  Wait wait = follow_its_way(facts, "the member is " + status.state + ": it " + phase(facts.log));
   if (!facts.may_be_cut_off) return wait;
   wait.words += ", at " + std::to_string(status.last_committed);
   // In order it leaves those who serve as many as they are; killed it keeps its last view.
@@ -186,7 +195,7 @@ Result<Decision> follow(const Facts& facts, const Wanted& wanted) {
     return stop(facts, wanted,
                 "end the member, which waits for a view that the group has left behind");
   }
-  if (!facts.status) return follow_again("the member " + phase(facts.log));
+  if (!facts.status) return follow_its_way(facts, "the member " + phase(facts.log));
   const Status& status = *facts.status;
   if (auto ours = is_of_this_cluster(status, wanted); !ours) return std::move(ours).error();
   if (!primary && facts.view.is_left_behind() && !facts.others_live) {
