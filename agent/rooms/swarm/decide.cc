@@ -218,8 +218,10 @@ Error leave_it_to_him(const Facts& facts, const Wanted& wanted) {
 /// Whose it is comes first: nobody is told to leave somebody else's for an address.
 Result<void> is_ours(const Facts& facts, const Wanted& wanted) {
   const std::string& known = wanted.swarm.cluster;
-  if (!known.empty() && !facts.cluster.empty() && facts.cluster != known) {
-    return Error{Code::Refused, "this engine is in another swarm: " + facts.cluster +
+  // A manager without a leader does not tell; one whose swarm has ended never gets one.
+  const std::string here = facts.cluster.empty() ? facts.member_of.value_or("") : facts.cluster;
+  if (!known.empty() && !here.empty() && here != known) {
+    return Error{Code::Refused, "this engine is in another swarm: " + here +
                                     "; this cluster's is " + known +
                                     ". Where an older copy of the ledger made that one, `skep "
                                     "down` ends both, and `skep up` makes one"};

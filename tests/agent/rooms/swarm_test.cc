@@ -204,6 +204,15 @@ TEST_F(SwarmTest, RefusesAnEngineThatIsInAnotherSwarm) {
   EXPECT_THAT(run(0, context), HasSubstr("this engine is in another swarm: swarm1"));
 }
 
+TEST_F(SwarmTest, AManagerThatMissedTheEndOfItsSwarmDoesNotWaitForALeader) {
+  ASSERT_EQ(run(0, support::context_of(0)), "");
+  cluster.swarm.members["gone"] = {.name = "sw2", .address = "10.77.0.12", .up = false};
+  auto context = support::context_of(0);
+  ASSERT_EQ(run(0, context), "the swarm's managers elect a leader");
+  context.spec.swarm.cluster = "next";
+  EXPECT_THAT(run(0, context), HasSubstr("this engine is in another swarm: swarm1"));
+}
+
 TEST_F(SwarmTest, SaysHowAHostThatHasMovedComesIn) {
   ASSERT_EQ(run(0, support::context_of(0)), "");
   auto context = support::context_of(0);
