@@ -19,9 +19,10 @@ inline constexpr std::size_t kWorkers = 16;
 /// Answers of workers that the loop has not taken yet; one a call, so kWorkers would do.
 inline constexpr std::size_t kMailboxMax = 256;
 
-/// An agent's word comes every 2 s; three missed are silence.
+/// An agent's word comes every 2 s; three missed are silence.  A host that died right after one is
+/// to be on the screens by then, which takes two turns of the loop.
 inline constexpr Duration kHeartbeat{2'000};
-inline constexpr Duration kLostAfter{3 * kHeartbeat};
+inline constexpr Duration kLostAfter{3 * kHeartbeat - Duration(300)};
 /// Samples of two boots that come by turns for so long are of two machines: what a boot that ended
 /// left in a queue is through within a second.
 inline constexpr Duration kTwoMachines{5 * kHeartbeat};
