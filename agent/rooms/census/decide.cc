@@ -71,7 +71,8 @@ Result<Decision> recover(const Facts& facts, const Wanted& wanted) {
                   .effect = docker::create_container(name, database::recovery(wanted.spec, round))};
   }
   if (facts.recovery->running()) {
-    return Wait{.words = "the position is being recovered: " + last_words(facts),
+    const std::string says = facts.recovery_log.empty() ? "" : ": " + last_words(facts);
+    return Wait{.words = "the position is being recovered" + says,
                 .again = Duration(500)};
   }
   if (!of_this_round(*facts.recovery, round)) {
