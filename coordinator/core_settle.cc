@@ -48,8 +48,10 @@ Error error_of(const NodeState& node, std::string words) {
 bool waits_for_others(const NodeState& node, Tick now) {
   const RoomSeen* room = hindered(node);
   const bool runs = node.health && node.health->galera.container_running;
-  return room != nullptr && room->report.state == protocol::RoomState::Waiting && !runs &&
-         now - room->state_since > kFailedPatience;
+  if (room == nullptr || room->report.state != protocol::RoomState::Waiting || runs) return false;
+  // One that restarts its engine for want of them begins its wait anew each time.
+  const bool circles = room->report.stage > Stage::Quorate && now - node.goal_at > kStillness;
+  return circles || now - room->state_since > kFailedPatience;
 }
 
 /// Nobody is Primary, so no copy is on its way either, and its member starts again and again for
