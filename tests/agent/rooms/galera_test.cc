@@ -1072,6 +1072,16 @@ Facts running_member() {
   return facts;
 }
 
+TEST(GaleraFollowTest, AJoinerIsLookedAtSeldomWhileItsLogHasYetToWakeTheRoom) {
+  Facts facts = running_member();
+  const auto again = [&] {
+    return std::get<Wait>(*follow(facts, {.spec = support::context_of(0).spec})).again;
+  };
+  EXPECT_EQ(again(), 2s);
+  facts.log = {"t [Note] WSREP: Synchronized with group, ready for connections"};
+  EXPECT_EQ(again(), 500ms);
+}
+
 TEST(GaleraFollowTest, WhereTheHistoryIsLostItIsSaidHowTheRowsAreKept) {
   Facts facts = running_member();
   facts.status = Status{.state = "Synced", .cluster_status = "Primary", .ready = true};
