@@ -76,7 +76,9 @@ TEST_P(LedgerTest, WhatIsWrittenTogetherStandsTogetherOrNotAtAll) {
   ASSERT_THAT(ledger->intents("recover"), SizeIs(1));
   EXPECT_EQ(ledger->intents("recover")[0].state, IntentState::Failed);
   EXPECT_EQ(ledger->fact("regain"), "1 sw1");
-  EXPECT_TRUE(ledger->put({{"epoch", "2"}}));
+  ASSERT_TRUE(ledger->put({{"regain", "2 sw2"}}));
+  EXPECT_FALSE(ledger->together(writes(99)));
+  EXPECT_EQ(ledger->fact("regain"), "2 sw2");
 }
 
 TEST_P(LedgerTest, TheLastEventsComeInTheirOrder) {
