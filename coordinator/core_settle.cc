@@ -110,7 +110,8 @@ Outlook outlook(const Situation& situation, const NodeState& node) {
     }
     const Climb way = climb(situation, node);
     // One that is stopped as its gate wants it has come as far as anybody.
-    if (stage >= way.until && (stage < Stage::Serving || way.held.refused)) {
+    const bool rests = still && node.sent->galera.stopped && !way.held.open;
+    if (stage >= way.until && (stage < Stage::Serving || way.held.refused || rests)) {
       const Code code = way.held.refused ? Code::Refused : Code::TimedOut;
       return {way.held.refused || still ? Course::Stuck : Course::Gated,
               {code, way.held.words},
