@@ -626,6 +626,7 @@ void FakeDocker::fail_start(const std::string& name, const std::string& words, i
 }
 
 void FakeDocker::crash(const std::string& name, int exit_code) {
+  thaw(name);
   if (FakeProgram* program = program_of(name)) program->end(name, Ending::Killed);
   Container& container = containers.at(name);
   finish(container, exit_code);

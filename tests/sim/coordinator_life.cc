@@ -211,9 +211,15 @@ bool CoordinatorLife::give_disk(const NodeId& node, const agent::Disk& disk) {
 }
 
 void CoordinatorLife::name_disk(const NodeId& node, const std::string& device) {
-  for (NodeConfig& one : config_.nodes) {
-    if (one.name == node) one.disk = device;
+  // In its lines, also where they are taken out or misspelled for now.
+  if (taken_out_ && taken_out_->name == node) {
+    taken_out_->disk = device;
+    return;
   }
+  auto& nodes = config_.nodes;
+  auto own = std::ranges::find(nodes, node, &NodeConfig::name);
+  if (own == nodes.end()) own = std::ranges::find(nodes, NodeId(kWrongName), &NodeConfig::name);
+  if (own != nodes.end()) own->disk = device;
 }
 
 void CoordinatorLife::lose_ledger() {
