@@ -170,9 +170,10 @@ Result<Decision> go_on_alone(const Facts& facts, const Wanted& wanted) {
                  "this engine is in no swarm: there is none to go on from alone. Bring a node back "
                  "that was left out: it is taken in again before the seed"};
   }
-  const bool begun = facts.regained.begun(wanted.swarm.regain);
-  if (facts.managers_answer) return note(wanted, begun && facts.managers == 1 ? "forced" : "held");
-  if (!begun) return note(wanted, "begun");
+  // Also for a recovery before this one, which was begun anew before the ledger heard of it.
+  const bool tried = facts.regained.word == "begun" || facts.regained.word == "forced";
+  if (facts.managers_answer) return note(wanted, tried && facts.managers == 1 ? "forced" : "held");
+  if (!facts.regained.begun(wanted.swarm.regain)) return note(wanted, "begun");
   return init("go on as the swarm's only manager", wanted, true);
 }
 

@@ -314,6 +314,16 @@ TEST_F(SwarmRegainTest, GoesOnAloneOnceTheMajorityIsGone) {
   EXPECT_EQ(cluster.swarm.founded, 1);
 }
 
+TEST_F(SwarmRegainTest, ARecoveryThatIsBegunAnewHearsThatItWentOnAlone) {
+  cluster.hosts[1]->power_off();
+  cluster.hosts[2]->power_off();
+  Context context = regain(0, false);
+  ASSERT_EQ(run(0, context), "");
+  ++context.spec.swarm.regain.number;
+  EXPECT_EQ(run(0, context), "");
+  EXPECT_EQ(host.files[kMarker], "8 forced\n");
+}
+
 TEST_F(SwarmRegainTest, ManagersThatAnswerAreNotGivenUp) {
   cluster.hosts[2]->power_off();
   EXPECT_EQ(run(0, regain(0, false)), "");
