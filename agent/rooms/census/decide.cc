@@ -72,8 +72,7 @@ Result<Decision> recover(const Facts& facts, const Wanted& wanted) {
   }
   if (facts.recovery->running()) {
     const std::string says = facts.recovery_log.empty() ? "" : ": " + last_words(facts);
-    return Wait{.words = "the position is being recovered" + says,
-                .again = Duration(500)};
+    return Wait{.words = "the position is being recovered" + says, .again = Duration(500)};
   }
   if (!of_this_round(*facts.recovery, round)) {
     return remove_recovery("remove the recovery of an earlier round");
