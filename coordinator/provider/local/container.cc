@@ -66,6 +66,7 @@ class Containers : public Machines {
     // What a supervisor that was killed alone has left behind would run beside the new one.
     auto cleared = cut(machine.node);
     if (!cleared) return std::move(cleared).error();
+    unplug(machine.node);
     const std::string folder = yard_.folder.machine(machine.node);
     auto loop = attach(folder + "/disk.img");
     if (!loop) return std::move(loop).error();
@@ -119,6 +120,14 @@ class Containers : public Machines {
   }
 
  private:
+  /// The kernel ends a dead machine's network namespace in its own time, and with it the cable,
+  /// whose name the next life needs (seen: there after 15 s).  Mostly it is gone, and this fails.
+  void unplug(const NodeId& node) const {
+    const ClusterId& cluster = yard_.ground.cluster;
+    const std::string cable = "vb-" + machine_name(cluster, host_of(yard_, node));
+    (void)tool({"ip", "-n", names_of(cluster).network, "link", "delete", "dev", cable});
+  }
+
   std::optional<int> nspawn(const NodeId& node) const {
     const std::string folder = yard_.folder.machine(node);
     return find_process([&](const auto& argv) { return is_nspawn_of(argv, folder); });
