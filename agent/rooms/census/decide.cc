@@ -31,10 +31,21 @@ std::string mend(const protocol::NodeSpec& spec) {
          database::data_folder(spec) + " and take it away; it joins anew";
 }
 
+/// Of a recovery that ended well.  Its own word repeats MariaDB's last, by another stream, and was
+/// seen to be missing from the log of a busy engine.
+std::optional<database::Position> named_position(const Facts& facts) {
+  if (auto own = database::recovered_position(facts.recovery_log)) return own;
+  constexpr std::string_view kMark = "WSREP: Recovered position: ";
+  const std::string last = last_words(facts);
+  const std::size_t at = last.find(kMark);
+  if (at == std::string::npos) return std::nullopt;
+  return database::parse_position(last.substr(at + kMark.size()));
+}
+
 Result<Decision> ended(const Facts& facts, const protocol::NodeSpec& spec) {
   const int exit = facts.recovery->exit_code;
   if (exit == 0) {
-    if (const auto found = database::recovered_position(facts.recovery_log)) {
+    if (const auto found = named_position(facts)) {
       return Change{.words = "keep the position " + database::to_text(*found),
                     .effect = ReplaceFile{
                         .path = std::string(database::kPositionPath),

@@ -281,5 +281,20 @@ TEST(CensusCutTest, EndsTheSameWhereverThePowerFails) {
   EXPECT_GT(effects, 40);
 }
 
+TEST(CensusLogTest, MariaDbsOwnLineNamesThePositionWhereTheLastWordIsMissing) {
+  const std::string at = "fb759a4e-001c-11f2-b0c5-9bf91a064412:58";
+  Wanted wanted{.spec = support::context_of(0).spec};
+  wanted.spec.galera.run = false;
+  wanted.spec.galera.recover_round = 1;
+  Facts facts;
+  facts.saved = database::parse_grastate("uuid: " + at.substr(0, 36) + "\nseqno: -1\n");
+  facts.config = database::config_text(wanted.spec, wanted.host);
+  facts.recovery = {.status = "exited", .labels = {{std::string(database::kRoundLabel), "1"}}};
+  facts.recovery_log = {"4:44:24 0 [Note] WSREP: Recovered position: " + at};
+  const auto decision = decide(facts, wanted);
+  ASSERT_TRUE(decision);
+  EXPECT_EQ(std::get<Change>(*decision).words, "keep the position " + at);
+}
+
 }  // namespace
 }  // namespace skep::agent::census
