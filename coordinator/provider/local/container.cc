@@ -2,6 +2,7 @@
 
 #include <unistd.h>
 
+#include <algorithm>
 #include <filesystem>
 
 #include "common/files.h"
@@ -77,12 +78,9 @@ class Containers : public Machines {
     trim_log(log);
     auto started = start_detached(supervisor_argv(yard_.program, folder), log);
     if (!started) return std::move(started).error();
-    bool runs = false;
-    until(kLocalStart, [&] {
-      runs = nspawn(machine.node).has_value();
-      return runs || !process(machine.node);
-    });
-    if (!runs) return Error{Code::Unavailable, "did not start: " + last_lines(log)};
+    until(kLocalStart, [&] { return boots(machine.node) || !process(machine.node); });
+    // One that is only slow is on.
+    if (!nspawn(machine.node)) return Error{Code::Unavailable, "did not start: " + last_lines(log)};
     return machine;
   }
 
@@ -126,6 +124,15 @@ class Containers : public Machines {
     const ClusterId& cluster = yard_.ground.cluster;
     const std::string cable = "vb-" + machine_name(cluster, host_of(yard_, node));
     (void)tool({"ip", "-n", names_of(cluster).network, "link", "delete", "dev", cable});
+  }
+
+  /// Its init runs.  Until then nspawn may give up: on its mounts, its cable, a root without one.
+  bool boots(const NodeId& node) const {
+    const auto outside = nspawn(node);
+    return outside && std::ranges::any_of(children_of(*outside), [](int child) {
+             const auto argv = arguments_of(child);
+             return !argv.empty() && argv.front().ends_with("/systemd");
+           });
   }
 
   std::optional<int> nspawn(const NodeId& node) const {
