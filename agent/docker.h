@@ -64,6 +64,8 @@ struct Container {
   std::map<std::string, std::string> addresses;  // by network: had, or asked for while it is not on
 
   bool running() const { return status == "running" || status == "paused"; }
+  /// The power failed in its removal, say: it has no log, and never starts again.
+  bool half_removed() const { return status == "dead" || status == "removing"; }
   /// It ended by itself, and not well.
   bool failed() const;
   std::string config() const;  // value of kConfigLabel

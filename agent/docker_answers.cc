@@ -139,6 +139,9 @@ Result<std::vector<Network>> read_networks(const Answer& answer) {
 }
 
 Result<std::vector<std::string>> read_log(const Answer& answer, std::string_view since) {
+  // Of a container that is half removed.
+  const auto* http = answer ? std::get_if<HttpEnded>(&*answer) : nullptr;
+  if (http != nullptr && http->status == 409) return std::vector<std::string>{};
   auto body = body_of(answer);
   if (!body) return std::move(body).error().within("log");
   const std::string plain = without_headers(body->value_or(""));

@@ -161,7 +161,16 @@ HttpEnded FakeDocker::get(const Call& call) {
   }
   if (!is_manager()) return says(503, "This node is not a swarm manager.");
   if (!is_led()) return says(503, "rpc error: The swarm does not have a leader.");
-  if (what == "nodes") return {.status = 200, .body = nodes()};
+  if (what == "nodes" && call.path.size() == 1) return {.status = 200, .body = nodes()};
+  if (what == "nodes") {
+    // Of a majority the first one leads.
+    const auto leader = std::ranges::find_if(swarm_->members, [this](const auto& one) {
+      return one.second.up && one.second.manager && swarm_->joined(node_, one.second.name);
+    });
+    JsonText json;
+    json.object().object("ManagerStatus").flag("Leader", leader->first == call.path[1]);
+    return {.status = 200, .body = json.done()};
+  }
   if (what == "swarm") {
     JsonText json;
     json.object().text("ID", swarm_->cluster).object("JoinTokens");
@@ -233,6 +242,8 @@ HttpEnded FakeDocker::of_container(const Call& call) {
   if (call.method == "DELETE") return remove(name);
   const std::string& what = call.path[2];
   if (what == "json") return {.status = 200, .body = inspect(container)};
+  if (container.status == "dead" && what != "stop")
+    return says(409, "container is dead or marked for removal");
   if (what == "logs") {
     return {.status = 200, .body = log_of(container, std::stoul(call.query.at("tail")))};
   }
@@ -582,6 +593,19 @@ void FakeDocker::cut_start(const std::string& name) {
   const auto own = containers.find(name);
   if (own == containers.end() || own->second.runs()) return;
   if (publishes(own->second)) leaked_.insert(name);
+}
+
+bool FakeDocker::cut_removal(const agent::Effect& effect) {
+  const auto* call = std::get_if<agent::CallDocker>(&effect);
+  if (!runs_ || call == nullptr || call->method != "DELETE") return false;
+  for (auto& [name, container] : containers) {
+    if (!call->path.starts_with("/containers/" + name + "?")) continue;
+    (void)stop(name, Ending::Killed);
+    container.status = "dead";
+    container.restart_always = false;
+    return true;
+  }
+  return false;
 }
 
 void FakeDocker::leave_endpoint(const std::string& name) {

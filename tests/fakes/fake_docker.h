@@ -136,6 +136,9 @@ class FakeDocker {
   void flush() { unflushed_.clear(); }
   void renew();
   void cut_start(const std::string& name);
+  /// The power fails in the middle of it: the container stays "dead", without a log and good for
+  /// nothing but another removal (seen with 20.10.24).  False: the effect removes none.
+  bool cut_removal(const agent::Effect& effect);
   /// Its next start gets an address of the engine's own choice, as seen after a cut start.
   void misplace(const std::string& name) { misplaced_.insert(name); }
   /// Its endpoint outlives it, on an overlay: off its own networks the engine takes those at its

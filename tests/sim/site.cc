@@ -398,7 +398,7 @@ Answer Site::carry_out(const Effect& effect) {
 void Site::carry_out_half(const Effect& effect) {
   if (!on_) return;
   if (const auto name = fakes::FakeDocker::starts(effect)) return cut_start_of(*name);
-  host_.carry_out_half(effect);
+  if (!docker_.cut_removal(effect)) host_.carry_out_half(effect);
 }
 
 Answer Site::carry_out_here(const Effect& effect) {

@@ -157,7 +157,7 @@ Answer ClusterHost::change(const ChangeUnit& unit) {
 
 void ClusterHost::cut_during(const Effect& effect) {
   if (const auto name = fakes::FakeDocker::starts(effect)) return docker.cut_start(*name);
-  (void)carry_out(effect);
+  if (!docker.cut_removal(effect)) (void)carry_out(effect);
 }
 
 void ClusterHost::start_engine() {

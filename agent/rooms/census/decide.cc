@@ -85,6 +85,7 @@ Result<Decision> recover(const Facts& facts, const Wanted& wanted) {
     const std::string says = facts.recovery_log.empty() ? "" : ": " + last_words(facts);
     return Wait{.words = "the position is being recovered" + says, .again = Duration(500)};
   }
+  if (facts.recovery->half_removed()) return remove_recovery("remove what is left of a recovery");
   if (!of_this_round(*facts.recovery, round)) {
     return remove_recovery("remove the recovery of an earlier round");
   }

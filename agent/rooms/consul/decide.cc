@@ -102,6 +102,10 @@ std::optional<Change> begin_its_files_anew(const Facts& facts) {
                                            folder, folder + ".aside"}}};
 }
 
+bool is_outdated(const docker::Container& container, const Wanted& wanted) {
+  return container.config() != wanted.container.labels.at(std::string(docker::kConfigLabel));
+}
+
 Result<Decision> keep_container(const Facts& facts, const Wanted& wanted) {
   const std::string name(kContainer);
   const docker::ContainerSpec& spec = wanted.container;
@@ -115,17 +119,17 @@ Result<Decision> keep_container(const Facts& facts, const Wanted& wanted) {
     return Change{.words = "let Consul go on",
                   .effect = CallDocker{.method = "POST", .path = "/containers/consul/unpause"}};
   }
-  if (facts.container->config() != spec.labels.at(std::string(docker::kConfigLabel))) {
+  if (facts.container->half_removed()) {
+    return Change{.words = "remove what is left of Consul's container",
+                  .effect = docker::remove_container(name)};
+  }
+  if (is_outdated(*facts.container, wanted)) {
     return start_anew("remove Consul's container: its configuration changed");
   }
   if (status == "restarting") {
     if (auto change = begin_its_files_anew(facts)) return *std::move(change);
     return Wait{.words = "Consul does not stay up; it said: " +
                          (facts.log.empty() ? "nothing" : facts.log.back())};
-  }
-  if (status == "dead" || status == "removing") {
-    return Change{.words = "remove what is left of Consul's container",
-                  .effect = docker::remove_container(name)};
   }
   if (status != "running") {
     return Change{.words = "start Consul", .effect = docker::start_container(name)};
@@ -186,7 +190,10 @@ Result<Decision> decide(const Facts& facts, const Wanted& wanted) {
     return Change{.words = "remove Consul's container",
                   .effect = docker::remove_container(std::string(kContainer))};
   }
-  if (facts.config != wanted.config) {
+  // One that waits for its turn reads its file again at a boot: it is what its label says.
+  const bool waits =
+      facts.container && facts.container->running() && is_outdated(*facts.container, wanted);
+  if (facts.config != wanted.config && !waits) {
     return Change{
         .words = "write Consul's configuration",
         .effect = ReplaceFile{
