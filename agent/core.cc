@@ -50,7 +50,8 @@ constexpr std::array kContainerWakes{
 
 /// Of Docker's many actions those after which a container is another than before.
 bool is_turn(const std::string& action) {
-  return action == "start" || action == "die" || action == "destroy" || action == "oom";
+  return action == "start" || action == "die" || action == "destroy" || action == "oom" ||
+         action == "pause" || action == "unpause";
 }
 
 bool is_name(std::string_view text) {

@@ -105,6 +105,7 @@ bool Pulse::log_line(const std::string& line, Tick now) {
   intake_.read(line);
   start_.log_line(line);
   if (!database::says_synced(line)) return false;
+  may_have_served_ = true;
   turn(Look::Member).due = now;
   return true;
 }
@@ -156,7 +157,7 @@ Serving Pulse::serving(Tick now) const {
   if (!*running_) return Serving::No;
   const bool apart = member_.answered && member_.cluster_status != "Primary";
   // It takes connections and answers none, and may have served for long.
-  const bool may_serve = found_running_ && !refuses_.empty() && !intake_.apart();
+  const bool may_serve = may_have_served_ && !refuses_.empty() && !intake_.apart();
   if (!apart && (synced_since_start_ || may_serve)) return Serving::Yes;
   // One whose appliers have ended never arrives, and its Primary goes on without it.
   const bool waits_for_group = apart && !intake_.may_be_cut_off();
@@ -196,7 +197,9 @@ bool Pulse::wanted(Look look) const {
     case Look::Process:
       return process_wanted_;
     case Look::Consul:
-      return !spec.down && spec.until >= Stage::Quorate && stage_ >= Stage::Prepared;
+      // Like the member it runs on under an engine that hangs.
+      return !spec.down && spec.until >= Stage::Quorate &&
+             (stage_ >= Stage::Prepared || running_.value_or(false));
     case Look::Engine:
       return !spec.down && spec.until >= Stage::Swarmed && stage_ >= Stage::Prepared;
     case Look::Leader:
@@ -295,7 +298,10 @@ void Pulse::member_answered(const Answer& answer, Tick now) {
   // Who gives a copy, or is desynced for a backup, was Synced before, also where an agent that has
   // just begun did not see it.
   const bool was_synced = member_.state == "Synced" || member_.state == "Donor/Desynced";
-  synced_since_start_ = synced_since_start_ || was_synced;
+  // Told a minute later, a copy that it took would pass for the pace at which its volume fills.
+  if (was_synced && !synced_since_start_) turn(Look::Disk).due = now;
+  // Who was apart joins again, and may never arrive.
+  synced_since_start_ = was_synced || (synced_since_start_ && member_.cluster_status == "Primary");
   const std::string& pinned = context_.kept.state_uuid;
   const bool pinned_one = !pinned.empty() && member_.state_uuid == pinned;
   const bool good = member_.state == "Synced" && member_.cluster_status == "Primary" &&
@@ -351,7 +357,7 @@ void Pulse::runs(bool running, Tick now) {
   const bool known = running_.has_value();
   running_ = running;
   if (was == running) return;
-  found_running_ = !known;
+  may_have_served_ = !known;
   phase_.clear();
   synced_since_start_ = false;
   intake_ = {};

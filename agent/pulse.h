@@ -121,8 +121,8 @@ class Pulse {
   std::uint32_t good_ = 0;
   bool aimed_ = false;
   protocol::Stage stage_ = protocol::Stage::Enrolled;
-  std::optional<bool> running_;  // the container; nothing: not known yet
-  bool found_running_ = false;   // since before this life of the agent
+  std::optional<bool> running_;   // the container; nothing: not known yet
+  bool may_have_served_ = false;  // it ran before this life of the agent, or its log says so
   bool synced_since_start_ = false;
   Tick applied_at_{};  // the last row that its looks saw come, or its start
   database::Intake intake_;

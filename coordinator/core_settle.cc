@@ -61,19 +61,19 @@ bool starts_in_vain(const Situation& situation, const NodeState& node) {
   const bool any_primary = std::ranges::any_of(situation.fleet.nodes, [](const NodeState& other) {
     return other.phase == Phase::Speaking && !other.alone_since;
   });
-  return !any_primary && node.alone_since && now - *node.alone_since > kStillness &&
-         now - node.climbed > kFormPatience && stage_of(node, true) >= Stage::Networked;
+  if (any_primary || !node.alone_since || now - *node.alone_since <= kStillness) return false;
+  // A room below may wait for the member that runs.
+  const bool has_come =
+      stage_of(node, true) >= Stage::Networked || node.health->galera.container_running;
+  return has_come && now - node.climbed > kFormPatience;
 }
 
 /// Its engine hangs and is restarted once its member is gone, which other nodes that do not serve
 /// keep from being asked for; and they may wait for just that engine.
-Error hangs_and_serves(const NodeState& node, const RoomSeen& asks) {
-  return {Code::Refused,
-          headline(asks.report) +
-              "; no node gets one while another does not serve\nnext   skep ssh " +
-              node.name.value +
-              " -- pkill -TERM -x mariadbd   its member leaves in order, and the engine is "
-              "restarted"};
+Error hangs_and_serves(const RoomSeen& asks, const std::string& command) {
+  return {Code::Refused, headline(asks.report) +
+                             "; no node gets one while another does not serve\nnext   " + command +
+                             "   its member leaves in order, and the engine is restarted"};
 }
 
 Outlook outlook(const Situation& situation, const NodeState& node) {
@@ -100,11 +100,11 @@ Outlook outlook(const Situation& situation, const NodeState& node) {
     if (asked < Stage::Serving && stage >= asked) return {.course = Course::Done};
     // It may wait for ever where another member does not serve: no permit is given then.
     if (const RoomSeen* asks = asks_for_permit(node)) {
-      // One that answers tells its version.
-      const bool hangs =
-          asks->report.room.value == "engine" && !asks->report.found.contains("version");
-      if (hangs && now - asks->state_since > kFailedPatience) {
-        return {.course = Course::Stuck, .error = hangs_and_serves(node, *asks)};
+      if (const std::string command = end_member_by_hand(node, now); !command.empty()) {
+        return {.course = Course::Stuck, .error = hangs_and_serves(*asks, command)};
+      }
+      if (const RoomSeen* room = hindered(node); still && waits_for_person(room->report)) {
+        return {.course = Course::Stuck, .error = {Code::TimedOut, headline(room->report)}};
       }
       return {Course::Gated, {Code::TimedOut, headline(asks->report)}, asks->state_since};
     }

@@ -270,6 +270,11 @@ const RoomSeen* hindered(const NodeState& node) {
     if (std::get<0>(rank(room))) continue;
     if (worst == nullptr || rank(room) < rank(*worst)) worst = &room;
   }
+  if (worst == nullptr || !waits_for_permit(worst->report)) return worst;
+  // That holds up no later room, and may never come before a person has acted there.
+  for (const auto& [name, room] : node.rooms) {
+    if (waits_for_person(room.report)) return &room;
+  }
   return worst;
 }
 

@@ -63,4 +63,12 @@ std::string one_line(std::string_view words) {
   return text;
 }
 
+bool waits_for_permit(const protocol::Report& report) {
+  return report.state == protocol::RoomState::Waiting && report.found.contains("needs_permit");
+}
+
+bool waits_for_person(const protocol::Report& report) {
+  return report.state == protocol::RoomState::Waiting && report.words.starts_with("a person: ");
+}
+
 }  // namespace skep::coordinator

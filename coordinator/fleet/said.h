@@ -27,4 +27,8 @@ std::string headline(const protocol::Report& report);
 /// The whole in one line, for events and documents: "...; seen: ..., ...; means: ...; next: ...".
 std::string one_line(std::string_view words);
 
+bool waits_for_permit(const protocol::Report& report);
+/// And goes on by itself once somebody has done what its words say.
+bool waits_for_person(const protocol::Report& report);
+
 }  // namespace skep::coordinator

@@ -35,14 +35,18 @@ void Agreement::take(const NodeState& node, Tick at, std::int64_t record,
   const protocol::GaleraSample& sample = node.health->galera;
   const bool synced = in_primary(node, state_uuid);
   Return& seen = returns_[node.name];
-  if (synced && !seen.synced) seen = {.position = sample.last_committed, .record = record};
+  const Tick heard = at + node.health->age;
+  if (synced && !seen.synced) seen = {.record = record, .heard = heard, .old = true};
+  if (seen.old) {
+    seen.position = sample.last_committed;
+    seen.old = seen.heard - at > kLoopWait && seen.position < seen.record;
+  }
   seen.synced = synced;
   if (!synced) {
     readings_.erase(node.name);
     return;
   }
   if (sample.sentinel) {
-    const Tick heard = at + node.health->age;
     readings_[node.name] = {heard - sample.sentinel->age, sample.sentinel->committed};
   }
   const bool rises = committed_.empty() || committed_.back().position < sample.last_committed;
@@ -113,10 +117,10 @@ void Agreement::look_at_returns(const Fleet& fleet, const Expected& expected, Co
   const NodeState* first = nullptr;
   std::vector<Return*> behind;
   for (const NodeState& node : fleet.nodes) {
-    all_heard = all_heard && node.phase == Phase::Speaking;
+    all_heard = all_heard && node.phase == Phase::Speaking && node.samples > 0;
     if (!in_primary(node, expected.state_uuid)) continue;
     const auto seen = returns_.find(node.name);
-    if (seen == returns_.end() || !seen->second.synced) return;
+    if (seen == returns_.end() || !seen->second.synced || seen->second.old) return;
     if (seen->second.position >= seen->second.record) {
       has_them = true;
       continue;

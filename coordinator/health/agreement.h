@@ -41,6 +41,8 @@ class Agreement {
     bool synced = false;  // as of its last sample
     std::int64_t position = -1;
     std::int64_t record = -1;  // at that moment
+    Tick heard{};              // then
+    bool old = false;  // that look was before, and the record may be of rows that came since
   };
 
   void look_at_positions(const Fleet& fleet, Conditions& found) const;

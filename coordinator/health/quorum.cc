@@ -37,12 +37,15 @@ Roll roll(const Fleet& fleet, const Expected& expected, std::string protocol::He
     found.all_heard = found.all_heard && heard;
     if (heard && ((*node.health).*role).starts_with(wanted)) {
       ++found.there;
-      found.led = found.led || leads((*node.health).*role);
     } else {
       if (expected.paused.contains(node.name)) ++found.excused;
       found.missing += (found.missing.empty() ? "" : " ") + node.name.value;
     }
   }
+  // Also one that skep.yaml names as no server any more.
+  found.led = std::ranges::any_of(fleet.nodes, [&](const NodeState& node) {
+    return node.phase == Phase::Speaking && node.health && leads((*node.health).*role);
+  });
   return found;
 }
 
@@ -65,7 +68,7 @@ void look_at_roll(const Roll& seen, const std::string& key, const std::string& w
   // Each tells only whether it leads itself, and one whose agent is silent may.  Where nobody does,
   // the others' rooms wait for a leader, and their nodes do not serve.
   if (seen.led || !seen.all_heard) return;
-  found.alarm(key + ".leader", what + ": no leader", leader_patience, kRolesWarn);
+  found.alarm(key + ".leader", what + ": no leader", leader_patience, late + kRolesWarn);
 }
 
 void look_at_galera(const Fleet& fleet, const Expected& expected, Conditions& found) {

@@ -6,6 +6,7 @@
 #include "coordinator/health/member.h"
 #include "coordinator/health/serving.h"
 #include "coordinator/limits.h"
+#include "coordinator/plan/order_of_stop.h"
 #include "coordinator/plan/pause.h"
 #include "coordinator/plan/plan_recover.h"
 
@@ -103,6 +104,8 @@ std::vector<Condition> Watch::look(const Situation& situation) {
   std::vector<Condition> grave;
   std::map<Key, Held> held;
   for (Condition& one : found.take()) {
+    // A node that was taken out of skep.yaml is not heard, and may lead.
+    if (one.key.ends_with(".leader") && !not_in_the_yaml(situation).empty()) continue;
     const Key key{one.node, one.key};
     const auto before = held_.find(key);
     const bool was = before != held_.end() && before->second.critical;

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <span>
 
+#include "coordinator/fleet/said.h"
 #include "coordinator/health/serving.h"
 #include "coordinator/limits.h"
 #include "coordinator/plan/servers.h"
@@ -40,30 +41,53 @@ bool just_heard(const Situation& situation, const NodeState& node) {
   return node.heard && situation.now.tick - *node.heard <= kFreshWord;
 }
 
-/// The raft has a majority without this node.  Where nobody tells a role, nothing is known of it;
-/// of two none can be spared, and each must be at some time.
-bool spared(const Fleet& fleet, const NodeState& node, std::string protocol::Health::*role,
-            std::string_view voter) {
+bool is_of_hanging_engine(const RoomSeen& asks) {
+  // One that answers tells its version.
+  return asks.report.room.value == "engine" && !asks.report.found.contains("version");
+}
+
+struct Raft {
+  std::string protocol::Health::*role;
+  std::string_view voter;
+  protocol::Stage stage;  // of its room
+};
+constexpr Raft kConsul{&protocol::Health::consul_role, "voter", protocol::Stage::Quorate};
+constexpr Raft kSwarm{&protocol::Health::swarm_role, "manager", protocol::Stage::Swarmed};
+
+/// The raft has a majority without this node; of two none can be spared, and each must be at some
+/// time.
+bool spared(const Fleet& fleet, const NodeState& node, const Raft& raft) {
+  const RoomSeen& asks = *asks_for_permit(node);
+  // A manager whose engine hangs has no vote to lose, and gets it back by just that restart.
+  const bool regains = raft.stage == kSwarm.stage && is_of_hanging_engine(asks);
   const std::size_t all = servers(fleet.nodes.size());
   std::size_t there = 0;
   bool told = false;
   for (const NodeState& one : std::span(fleet.nodes).first(all)) {
-    const bool votes = one.health && ((*one.health).*role).starts_with(voter);
+    const bool votes = one.health && ((*one.health).*raft.role).starts_with(raft.voter);
     told = told || votes;
-    if (votes && &one != &node) ++there;
+    if (&one == &node ? regains : votes) ++there;
   }
-  return all <= 2 || !told || 2 * there > all;
+  // Where nobody tells a role it is down, and only what may bring it back does not wait for it.
+  return all <= 2 || 2 * there > all || (!told && asks.report.stage <= raft.stage);
 }
 
 }  // namespace
 
 const RoomSeen* asks_for_permit(const NodeState& node) {
+  const RoomSeen* first = nullptr;
   for (const auto& [name, room] : node.rooms) {
-    if (room.report.state != protocol::RoomState::Waiting) continue;
-    const auto asks = room.report.found.find("needs_permit");
-    if (asks != room.report.found.end() && asks->second == "yes") return &room;
+    if (!waits_for_permit(room.report)) continue;
+    if (first == nullptr || room.report.stage < first->report.stage) first = &room;
   }
-  return nullptr;
+  return first;
+}
+
+std::string end_member_by_hand(const NodeState& node, Tick now) {
+  const RoomSeen* asks = asks_for_permit(node);
+  if (asks == nullptr || !is_of_hanging_engine(*asks) || now - asks->state_since <= kFailedPatience)
+    return {};
+  return "skep ssh " + node.name.value + " -- pkill -TERM -x mariadbd";
 }
 
 const NodeState* who_gets_permit(const Situation& situation) {
@@ -77,8 +101,7 @@ const NodeState* who_gets_permit(const Situation& situation) {
           return &other == &node || (serves(situation, other) && just_heard(situation, other));
         });
     const bool majorities =
-        spared(situation.fleet, node, &protocol::Health::consul_role, "voter") &&
-        spared(situation.fleet, node, &protocol::Health::swarm_role, "manager");
+        spared(situation.fleet, node, kConsul) && spared(situation.fleet, node, kSwarm);
     if (others_serve && majorities) return &node;
   }
   return nullptr;

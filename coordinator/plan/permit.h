@@ -11,6 +11,10 @@ namespace skep::coordinator {
 /// It waits for one, and says in which room.
 const RoomSeen* asks_for_permit(const NodeState& node);
 
+/// Its engine hangs beside a member that serves, and no permit has come for long: the command after
+/// which it needs none.  Empty: it is not so.
+std::string end_member_by_hand(const NodeState& node, Tick now);
+
 /// The node that may have one now; null: nobody.  All others must serve.
 const NodeState* who_gets_permit(const Situation& situation);
 

@@ -5,6 +5,7 @@
 #include <map>
 #include <sstream>
 
+#include "coordinator/fleet/said.h"
 #include "coordinator/health/serving.h"
 #include "coordinator/limits.h"
 #include "coordinator/plan/census.h"
@@ -381,6 +382,7 @@ std::optional<Error> outage(const Situation& situation) {
     } else if (is_given_up(node, now)) {
       away.push_back(node.name);
       why += (why.empty() ? "" : ", ") + state_in_words(node);
+      if (node.refused) why += ": " + said(node.refused->message).headline;
     } else {
       return std::nullopt;
     }

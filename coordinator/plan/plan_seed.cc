@@ -206,7 +206,15 @@ SeedChoice who_seeds(const Situation& situation) {
     history.command = "skep recover";
     for (const NodeId& node : without(*open)) history.command += " --missing " + node.value;
   }
-  return choose_seed(history, censuses(situation));
+  SeedChoice choice = choose_seed(history, censuses(situation));
+  // What was seen committed is all only where the group ended in order, on a node that is heard.
+  const bool is_all = situation.fleet.find(NodeId(record.fact("last_member"))) != nullptr;
+  if (!choice.seed || history.unnamed.empty() || history.state_uuid.empty() || is_all)
+    return choice;
+  return {.gate = Gate::refuse("nobody seeds: " + history.unnamed +
+                               " may hold the newest rows, and " + situation.config.path +
+                               " does not name it. Name it there again, then `skep up`; where its "
+                               "machine is gone for good, `skep replace NODE` before that")};
 }
 
 std::optional<Planned> begin_seed(const Situation& situation) {

@@ -7,6 +7,7 @@
 #include "coordinator/fleet/said.h"
 #include "coordinator/health/serving.h"
 #include "coordinator/plan/gate_join.h"
+#include "coordinator/plan/permit.h"
 #include "coordinator/plan/view_of.h"
 
 namespace skep::coordinator {
@@ -126,6 +127,10 @@ void explain(const Situation& situation, const NodeState& node, NodeView& view) 
   const bool serves = takes_statements(node, situation.record.fact("state_uuid"));
   if (silent && !serves && is_member(situation.record, node.name)) {
     view.why_next.push_back("skep ssh " + name + " -- systemctl restart docker");
+  }
+  if (const std::string command = end_member_by_hand(node, situation.now.tick);
+      serves && !command.empty()) {
+    view.why_next.push_back(command + "|its member leaves in order, and the engine is restarted");
   }
   // Its own console tells why a machine does not boot, which nobody learns over the network.
   if (boots(node) && !node.machine->console.empty()) {

@@ -478,6 +478,19 @@ TEST_F(MemberTest, SparesNoJoinerThatAppliesNothingAnyMore) {
   EXPECT_EQ(node.count("make engine"), 1U);
 }
 
+TEST_F(MemberTest, OneThatWasApartAndNeverArrivesAgainIsNotSparedForEver) {
+  node.rooms[1].disruptive = true;
+  serve();
+  node.member[0][1] = "Joined";
+  node.member[1][1] = "non-Primary";
+  node.pass(5s);
+  node.member[1][1] = "Primary";
+  node.stands["engine"] = "missing";
+  node.on(UnitEvent{"docker.service", "active"});
+  node.pass(11min);
+  EXPECT_EQ(node.count("make engine"), 1U);
+}
+
 // It applies nothing for as long as a backup holds its lock.
 TEST_F(MemberTest, AsksForLeaveWhereADonorWasFoundAtTheAgentsStart) {
   node.rooms[1].disruptive = true;

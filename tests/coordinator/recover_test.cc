@@ -156,6 +156,20 @@ TEST_F(RecoverTest, WithTheDataItIsForgottenWhoWasLeftOut) {
   EXPECT_EQ(house.ledger().fact("group").value_or(""), "");
 }
 
+// It may have committed what nobody saw, before all lost their power.
+TEST_F(RecoverTest, ADownAfterAnOutageIsNoLeaveToSeedWithoutANodeThatTheYamlLacks) {
+  outage();
+  ASSERT_EQ(failure(house.down()), "");
+  ASSERT_TRUE(house.ledger().put({{"node/sw4/agent_key", "one more"}}));
+  EXPECT_THAT(failure(house.up()), HasSubstr("nobody seeds: sw4 may hold the newest rows"));
+}
+
+TEST_F(RecoverTest, ADownInOrderIs) {
+  ASSERT_EQ(failure(house.down()), "");
+  ASSERT_TRUE(house.ledger().put({{"node/sw4/agent_key", "one more"}}));
+  EXPECT_EQ(failure(house.up()), "");
+}
+
 // "sw22" for sw2: the one that runs, and may hold the newest rows, is not asked.
 TEST_F(RecoverTest, NothingIsRecoveredUnderAYamlThatMisspellsANode) {
   outage({2});

@@ -263,6 +263,21 @@ TEST_F(WatchTest, WhoFollowedAMemberWithAllRowsHasLostNoneWhenThatOneIsAway) {
   })) << cluster().words;
 }
 
+TEST_F(WatchTest, LooksThatAreOlderThanTheRecordSayNothingOfRowsAndTheNextOnesDo) {
+  for (const std::int64_t next : {100, 97}) {
+    watch = Watch{};
+    for (int i = 1; i <= 3; ++i) {
+      member(i).last_committed = 97;
+      health(i).age = seconds(1);
+    }
+    tell_all();
+    EXPECT_EQ(cluster().gravity, Gravity::Well) << cluster().words;
+    for (int i = 1; i <= 3; ++i) member(i).last_committed = next;
+    pass(kHeartbeat);
+    EXPECT_EQ(cluster().gravity, next < 100 ? Gravity::Critical : Gravity::Well);
+  }
+}
+
 // galera.md 10.6: all Synced, Primary, size 3, the right UUID, and other rows on one of them.
 TEST_F(WatchTest, MembersThatDifferInSilenceAreSeenByTheSentinel) {
   for (int i = 1; i <= 3; ++i) {
@@ -432,6 +447,15 @@ TEST_F(WatchTest, ALeaderWhoseAgentAloneIsSilentIsNotCalledMissing) {
   EXPECT_TRUE(std::ranges::none_of(cluster().remarks, [](const Remark& one) {
     return one.key.ends_with(".leader");
   })) << cluster().words;
+}
+
+TEST_F(WatchTest, ALeaderMayBeOnANodeThatTheYamlLacks) {
+  health(1).swarm_role = "manager";
+  pass(2 * kSwarmLeader);
+  EXPECT_THAT(cluster().words, HasSubstr("no leader"));
+  record.apply(Put{{{"node/sw4/agent_key", "its key"}}});
+  look();
+  EXPECT_EQ(cluster().gravity, Gravity::Well) << cluster().words;
 }
 
 TEST_F(WatchTest, AManagerThatIsLostWarns) {

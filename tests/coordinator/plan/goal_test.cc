@@ -549,6 +549,34 @@ TEST_F(PermitTest, WaitsForAServerWithoutWhichThereWouldBeNoMajority) {
   EXPECT_EQ(who_gets_permit(situation())->name, node(2));
 }
 
+TEST_F(PermitTest, WhileARaftIsDownIsOnlyForWhatMayBringItBack) {
+  fleet.nodes[0].rooms["settings"].report = {.stage = protocol::Stage::Serving,
+                                             .state = protocol::RoomState::Waiting,
+                                             .found = {{"needs_permit", "yes"}}};
+  EXPECT_EQ(who_gets_permit(situation()), nullptr);
+  ask(0);
+  EXPECT_NE(who_gets_permit(situation()), nullptr);
+}
+
+TEST_F(PermitTest, GoesToOneOfTwoManagersWhoseEnginesHang) {
+  fleet.nodes[0].health->swarm_role = "manager";
+  ask(1);
+  protocol::Report& engine = fleet.nodes[1].rooms["engine"].report;
+  engine.room = RoomName("engine");
+  EXPECT_NE(who_gets_permit(situation()), nullptr);
+  engine.found["version"] = "20.10.24";
+  EXPECT_EQ(who_gets_permit(situation()), nullptr) << "it answers, and would gain no vote";
+}
+
+TEST_F(PermitTest, ThatIsWaitedForDoesNotHideWhatAPersonHasToDo) {
+  ask(0);
+  RoomSeen& galera = fleet.nodes[0].rooms["galera"];
+  galera.report = {.stage = protocol::Stage::Serving,
+                   .state = protocol::RoomState::Waiting,
+                   .words = "a person: the member refuses the agent"};
+  EXPECT_EQ(hindered(fleet.nodes[0]), &galera);
+}
+
 TEST_F(PermitTest, IsNumberedAboveWhatAnOldLedgerMayHaveGivenBefore) {
   for (const char* name : {"gate/quorate", "gate/seeded", "epoch"})
     record.apply(Put{{{name, "1"}}});
