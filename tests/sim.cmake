@@ -55,6 +55,7 @@ add_executable(sim
   sim/legacy_host.cc
   sim/main.cc
   sim/network.cc
+  sim/night.cc
   sim/operator.cc
   sim/queue.cc
   sim/shrink.cc

@@ -43,9 +43,9 @@ constexpr Layer kClock{"its clock", {"clock"}, agent::kSlowLook + kWaits + kAgre
 constexpr Layer kConsul{"Consul",
                         {"consul.quorum", "consul.missing", "consul.leader"},
                         agent::kConsulLook + kWaits + kAgrees};
-// Who leads the swarm no engine says here.
-constexpr Layer kSwarm{
-    "the swarm", {"swarm.quorum", "swarm.missing"}, agent::kEngineLook + kWaits + kAgrees};
+constexpr Layer kSwarm{"the swarm",
+                       {"swarm.quorum", "swarm.missing", "swarm.leader"},
+                       agent::kEngineLook + kWaits + kAgrees};
 
 /// Whether something is so, and since when, as far as it was looked at.
 struct Since {
@@ -154,17 +154,15 @@ class Verdicts : public Checker {
   void note_servers(const Truth& truth, const View& view) {
     bool told = true;
     bool votes = true;
-    bool led = false;
     bool manages = true;
     for (const NodeView& node :
          std::span(view.nodes).first(coordinator::servers(view.nodes.size()))) {
       told = told && nodes_.at(node.name).told.is && truth.swarm.has_leader(node.name.value);
       votes = votes && truth.consul.takes_part(node.name);
-      led = led || truth.consul.leader() == node.name;
       manages = manages && truth.sites.at(node.name)->manages();
     }
     servers_.told.note(told, truth.now);
-    servers_.consul.note(votes && led, truth.now);
+    servers_.consul.note(votes && !truth.consul.leader().empty(), truth.now);
     servers_.swarm.note(manages, truth.now);
   }
 

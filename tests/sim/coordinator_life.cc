@@ -25,6 +25,7 @@ constexpr std::size_t kActsMost = 256;
 
 std::string_view name_of(Aim aim) {
   if (aim == Aim::Look) return "status";
+  if (aim == Aim::Watch) return "serve";
   if (aim == Aim::Pause) return "pause";
   if (aim == Aim::Recover) return "recover";
   return aim == Aim::Up ? "up" : "down";
@@ -107,10 +108,10 @@ void CoordinatorLife::run(const Request& request) {
     return;
   }
   ledger_ = std::move(*opened);
-  as_read_ = config_;
+  as_read_ = aim == Aim::Watch ? applied_ : config_;
   if (aim == Aim::Up) applied_ = config_;
   build_ = setting_.version;
-  core_ = std::make_unique<Core>(config_, request, read_record(*ledger_),
+  core_ = std::make_unique<Core>(as_read_, request, read_record(*ledger_),
                                  Keys{.ca_certificate = "CA",
                                       .gossip_key = Secret("gossip-" + std::string(kSecretMark)),
                                       .root_password = Secret("root-" + std::string(kSecretMark)),
@@ -402,6 +403,7 @@ bool CoordinatorLife::act(const Act& act) {
     }
     bool operator()(const Tell& one) const {
       ++life.setting_.tally.gates[one.event.kind];
+      if (one.event.kind == "recovery_begun") life.applied_ = life.as_read_;
       life.setting_.witness.looked_for_secrets({}, "an event", one.event.words);
       if (life.setting_.trace.on()) {
         life.setting_.trace.say(kWho, one.event.kind + " " + one.event.node.value + " " +

@@ -46,7 +46,7 @@ class CoordinatorLife {
   CoordinatorLife(Setting& setting, Network& network, Supplier& supplier,
                   coordinator::Config config);
 
-  /// One `skep up` or `skep down`; nothing where one runs.
+  /// One command, or the service; nothing where one runs.
   void run(const coordinator::Request& request);
   /// The operator writes another skep.yaml; the next command reads it.
   void change_settings();
@@ -130,7 +130,7 @@ class CoordinatorLife {
 
   coordinator::Config config_;
   coordinator::Config as_read_;
-  coordinator::Config applied_;  // by the last `up`
+  coordinator::Config applied_;  // by the last `up` or recovery: the service goes by it
   std::optional<coordinator::NodeConfig> taken_out_;
   std::unique_ptr<LedgerHome> home_;
   std::unique_ptr<coordinator::Ledger> ledger_;  // while a command runs

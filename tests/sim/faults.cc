@@ -52,6 +52,7 @@ void Faults::strike(Fault fault, std::function<void()> deed) {
   setting_.queue.after(setting_.chance.between(mean / 4, 2 * mean),
                        [this, fault, deed = std::move(deed)] {
                          if (!setting_.storms()) return;
+                         if (setting_.is_early()) return strike(fault, deed);
                          ++setting_.tally.faults[std::string(name(fault))];
                          deed();
                          strike(fault, deed);

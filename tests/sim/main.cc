@@ -40,13 +40,13 @@ std::string in_words(std::string option, const std::vector<std::string>& kinds) 
   return option;
 }
 
-void show(const Wish& wish, const Failure& failure) {
+void show(const Wish& wish, const Failure& failure, bool shrinks) {
   if (failure.seed == 0) {
     std::printf("FAILED: %s\n", failure.words.c_str());
     return;
   }
   Wish calmer = wish;
-  calmer.climate.calm = shrink(wish, failure);
+  if (shrinks) calmer.climate.calm = shrink(wish, failure);
   World world(options_of(calmer, failure, Tracing::Last));
   const Verdict again = world.run();
   for (const std::string& line : again.last) std::printf("%s\n", line.c_str());
@@ -80,7 +80,8 @@ int run(const Wish& wish) {
     std::printf("the planted bug was not found\n");
     return 1;
   }
-  for (const Failure& failure : harvest.failures) show(wish, failure);
+  // Many at once mostly have one cause.
+  for (const Failure& one : harvest.failures) show(wish, one, &one == harvest.failures.data());
   print(harvest.tally);
   std::printf("%.0f histories and %.1f simulated hours a second, %zu at once\n",
               static_cast<double>(harvest.tally.histories) / took.count(),

@@ -72,7 +72,12 @@ void Operator::watch() {
   setting_.queue.after(setting_.chance.between(500ms, 6s), [this] {
     if (eyes_.burdened()) look_at_screen();
     if (eyes_.burdened() && !coordinator_.runs()) eyes_.give_disks();
-    if (!coordinator_.runs()) turn();
+    if (night_.lasts(eyes_.burdened())) {
+      // The service starts no machine: the power is back some time.
+      if (!setting_.storms()) eyes_.switch_on();
+    } else if (!coordinator_.runs()) {
+      turn();
+    }
     watch();
   });
 }
@@ -104,6 +109,8 @@ void Operator::turn() {
   }
   if (takes_down_ && coordinator_.ended() && !ended_well()) eyes_.switch_on();
   if (takes_down_ && ended_well()) {
+    // Some make up their minds about the data only then.
+    if (!coordinator_.wiped() && setting_.strikes(Fault::DataWiped)) return run(Aim::Down, true);
     takes_down_ = false;
     if (rescues_) rescued_ = "by down and up";
     if (began_ >= weather.heals && !std::exchange(rescues_, false)) ++downs_done_;
@@ -117,13 +124,17 @@ void Operator::turn() {
   const bool sees_none = coordinator_.ended() && !coordinator_.ended()->serves;
   if (!eyes_.cut_off().empty() && sees_none && setting_.chance.percent(50)) return recover();
   if (setting_.storms()) {
+    if (setting_.is_early() && ended_well()) return;
+    if (coordinator_.aim() != Aim::Watch && setting_.strikes(Fault::LeftToService))
+      return night_.begin();
     // Some change their minds in the middle.
     if (takes_down_ && setting_.chance.one_in(4)) takes_down_ = false;
     const std::uint64_t replaced = weather.rate(Fault::MachineReplaced);
     const bool may_end = eyes_.serves() || setting_.chance.one_in(4);
     if (replaced > 0 && may_end && setting_.chance.one_in(replaced)) return replace();
     if (setting_.strikes(Fault::TakenDown)) takes_down_ = true;
-    if (takes_down_) return run(Aim::Down, setting_.strikes(Fault::DataWiped));
+    if (takes_down_)
+      return run(Aim::Down, setting_.chance.percent(75) && setting_.strikes(Fault::DataWiped));
     if (setting_.strikes(Fault::NodePaused)) return pause();
     const bool outage = !eyes_.serves() && setting_.weather.rate(Fault::RecoveryAsked) > 0;
     if (setting_.strikes(Fault::RecoveryAsked) || (outage && setting_.chance.percent(50))) {

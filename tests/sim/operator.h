@@ -10,6 +10,7 @@
 
 #include "common/time.h"
 #include "tests/sim/coordinator_life.h"
+#include "tests/sim/night.h"
 #include "tests/sim/setting.h"
 
 namespace skep::sim {
@@ -60,8 +61,8 @@ class Operator {
   void do_as_told(const coordinator::View& ended);
   void pause();
   void recover();
-  /// `skep replace`: a look, then the end of the machine where the others go on without it.
   void add_silent(std::vector<NodeId>& nodes) const;
+  /// `skep replace`: a look, then the end of the machine where the others go on without it.
   void replace();
   void end_replaced();
   bool may_end(const coordinator::View& seen, const NodeId& node, bool apart);
@@ -72,6 +73,7 @@ class Operator {
   Setting& setting_;
   CoordinatorLife& coordinator_;
   Eyes eyes_;
+  Night night_{setting_, coordinator_};
   bool takes_down_ = false;  // until a `down` ends well, or another mind is made up
   bool rescues_ = false;
   bool recovers_ = false;

@@ -41,10 +41,11 @@ struct Setting {
   std::string version = "0.1.0";  // of the operator's skep, and of the agents that it brings
 
   bool storms() const { return weather.storms(queue.now()); }
+  bool is_early() const { return queue.now() < weather.begins; }
   /// A fault that comes once in so many times strikes here and now.
   bool strikes(Fault fault) {
     const std::uint64_t one_in = weather.rate(fault);
-    if (one_in == 0 || !storms() || !chance.one_in(one_in)) return false;
+    if (one_in == 0 || !storms() || is_early() || !chance.one_in(one_in)) return false;
     ++tally.faults[std::string(name(fault))];
     return true;
   }

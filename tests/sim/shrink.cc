@@ -12,7 +12,8 @@ std::string kind_of(const std::string& words) {
 
 std::vector<std::string> shrink(const Wish& wish, const Failure& failure) {
   Wish calmer = wish;
-  for (const std::string& kind : kinds_of_weather()) {
+  const Tally struck = World(options_of(wish, failure)).run().tally;
+  for (const auto& [kind, times] : struck.faults) {
     calmer.climate.calm.push_back(kind);
     World world(options_of(calmer, failure));
     const std::string words = world.run().failed;

@@ -63,6 +63,7 @@ constexpr std::array<Row, kFaults> kTable{{
     {Fault::NodePaused,           "node-paused",                  1,       6},
     {Fault::RecoveryAsked,        "recovery-asked",               1,       6},
     {Fault::MachineReplaced,      "machine-replaced",             1,       6},
+    {Fault::LeftToService,        "left-to-the-service",          1,       2},
 }};
 // clang-format on
 
@@ -111,11 +112,16 @@ Weather draw_weather(Chance& chance, const Climate& climate) {
     weather.rates[static_cast<std::size_t>(row.fault)] = is_rough ? row.least : rate;
   }
   // What they had must have been made before it is lost; long histories are few.
-  for (const Fault fault : {Fault::MachinesGone, Fault::MachineReplaced}) {
+  for (const Fault fault : {Fault::MachinesGone, Fault::MachineReplaced, Fault::LeftToService}) {
     std::uint64_t& rate = weather.rates[static_cast<std::size_t>(fault)];
     const bool too_many = rate > 0 && chance.percent(60);
     if (too_many && !named(climate.rough, fault)) rate = 0;
     if (rate > 0) weather.heals = std::max(weather.heals, Tick{} + chance.between(100s, 240s));
+  }
+  // Most nights follow a calm day, whose faults come then.
+  if (weather.rate(Fault::LeftToService) > 0 && chance.percent(70)) {
+    weather.begins = Tick{} + 100s;
+    weather.heals = weather.begins + chance.between(20s, 180s);
   }
   if (climate.storm > 0 && !none) weather.heals = Tick{} + std::chrono::minutes(climate.storm);
   return weather;

@@ -64,8 +64,9 @@ enum class Fault : std::uint8_t {
   NodePaused,
   RecoveryAsked,    // by whoever tries it, at any time
   MachineReplaced,  // by another, empty one, as `skep replace` does it
+  LeftToService,    // he leaves, and it watches (night.h)
 };
-inline constexpr std::size_t kFaults = 46;
+inline constexpr std::size_t kFaults = 47;
 
 std::string_view name(Fault fault);
 std::vector<std::string> kinds_of_weather();
@@ -73,6 +74,7 @@ std::vector<std::string> kinds_of_weather();
 struct Weather {
   std::array<std::uint64_t, kFaults> rates{};  // 0: never
   int downs_at_the_end = 0;                    // after healing, each with an `up` behind it
+  Tick begins{};                               // no fault strikes before
   Tick heals{};                                // no fault strikes from here on
 
   std::uint64_t rate(Fault fault) const { return rates[static_cast<std::size_t>(fault)]; }

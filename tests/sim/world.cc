@@ -228,7 +228,10 @@ std::string World::why_not() const {
   std::string words = "no convergence within " +
                       minutes(setting_.queue.now() - setting_.weather.heals) + " of healing";
   if (coordinator_->runs()) {
-    for (const auto& node : coordinator_->view().nodes) {
+    const coordinator::View view = coordinator_->view();
+    if (coordinator_->aim() == coordinator::Aim::Watch)
+      words += ", by the service: " + view.verdict.words;
+    for (const auto& node : view.nodes) {
       words += "\n    " + node.name.value + " " + std::string(protocol::name(node.stage)) + " " +
                node.doing + " " + node.beside_words;
     }
@@ -250,8 +253,8 @@ Verdict World::run() {
     coordinator_->take_out(sites_.rbegin()->first);
   }
   operator_->begin();
-  const Tick limit =
-      setting_.weather.heals + kConverges + setting_.weather.downs_at_the_end * kDownAndUp;
+  const Weather& weather = setting_.weather;
+  const Tick limit = weather.heals + kConverges + weather.downs_at_the_end * kDownAndUp;
   std::string end;
   while (verdict.failed.empty() && end.empty()) {
     if (setting_.queue.deeds() > kDeedsMost) {
