@@ -18,6 +18,8 @@ void Core::State::take(const Heard& heard, const Assign& assign, Now now) {
   if (!next) return refuse(heard.sequence, next.error().message);
   // Another ledger's word does not say that ours has heard this node.
   hellos = kHellosMost;
+  // Leave ends at once, whether the goal can be stored or not.
+  if (!assign.permit) permit.heard(std::nullopt, now.tick);
   const bool known = spec && *spec == assign.spec && *next == kept;
   taking = Taking{.assign = assign, .sequence = heard.sequence, .kept = *std::move(next)};
   if (known) return taken(now);

@@ -49,17 +49,18 @@ bool is_of_hanging_engine(const RoomSeen& asks) {
 struct Raft {
   std::string protocol::Health::*role;
   std::string_view voter;
-  protocol::Stage stage;  // of its room
+  std::string_view room;
+  protocol::Stage stage;  // of that room
 };
-constexpr Raft kConsul{&protocol::Health::consul_role, "voter", protocol::Stage::Quorate};
-constexpr Raft kSwarm{&protocol::Health::swarm_role, "manager", protocol::Stage::Swarmed};
+constexpr Raft kConsul{&protocol::Health::consul_role, "voter", "consul", protocol::Stage::Quorate};
+constexpr Raft kSwarm{&protocol::Health::swarm_role, "manager", "swarm", protocol::Stage::Swarmed};
 
 /// The raft has a majority without this node; of two none can be spared, and each must be at some
 /// time.
 bool spared(const Fleet& fleet, const NodeState& node, const Raft& raft) {
   const RoomSeen& asks = *asks_for_permit(node);
   // A manager whose engine hangs has no vote to lose, and gets it back by just that restart.
-  const bool regains = raft.stage == kSwarm.stage && is_of_hanging_engine(asks);
+  const bool regains = raft.room == kSwarm.room && is_of_hanging_engine(asks);
   const std::size_t all = servers(fleet.nodes.size());
   std::size_t there = 0;
   bool told = false;
@@ -68,8 +69,10 @@ bool spared(const Fleet& fleet, const NodeState& node, const Raft& raft) {
     told = told || votes;
     if (&one == &node ? regains : votes) ++there;
   }
+  if (all <= 2) return true;
+  if (node.found(raft.room, "needed") == "yes") return false;
   // Where nobody tells a role it is down, and only what may bring it back does not wait for it.
-  return all <= 2 || 2 * there > all || (!told && asks.report.stage <= raft.stage);
+  return 2 * there > all || (!told && asks.report.stage <= raft.stage);
 }
 
 }  // namespace

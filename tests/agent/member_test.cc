@@ -403,6 +403,19 @@ TEST_F(MemberTest, BeginsNothingDisruptiveWithoutAPermitWhereItServes) {
   EXPECT_FALSE(node.last("engine").found.contains("needs_permit"));
 }
 
+TEST_F(MemberTest, GivesAPermitUpAlsoWhereThatGoalCannotBeStored) {
+  node.rooms[1].disruptive = true;
+  serve();
+  Assign leave = serving(2);
+  leave.permit = Permit{.number = 1, .lifetime = 10min};
+  node.assign(leave);
+  node.disk_full = true;
+  node.assign(serving(3));
+  node.stands["engine"] = "missing";
+  node.on(UnitEvent{"docker.service", "active"});
+  EXPECT_EQ(node.last("engine").words, "needs a permit: make engine");
+}
+
 // A joiner waits for the swarm's token, which another room of this node holds.
 TEST_F(MemberTest, StandsAsItStoodAlsoForAnAgentThatStartsAnew) {
   node.rooms[1].disruptive = true;

@@ -22,12 +22,27 @@ Wanted wanted_of(const Context& context) {
   return wanted;
 }
 
-Found found_in(const Facts& facts) {
+/// The raft counts a dead voter that is no server by skep.yaml any more, and has no majority
+/// without this one until its leader has taken that off.  The coordinator counts only who is named.
+bool is_needed(const Facts& facts, const Wanted& wanted) {
+  std::size_t others = 0;
+  bool counts_a_former = false;
+  for (const std::string& voter : facts.voters) {
+    const std::string address = voter.substr(0, voter.rfind(':'));
+    const bool alive = std::ranges::count(facts.servers_alive, address) > 0;
+    if (alive && address != wanted.address) ++others;
+    if (!alive && std::ranges::count(wanted.servers, address) == 0) counts_a_former = true;
+  }
+  return counts_a_former && 2 * others <= facts.voters.size();
+}
+
+Found found_in(const Facts& facts, const Wanted& wanted) {
   Found found;
   if (facts.regained.number > 0) found["regained"] = facts.regained.text();
   if (facts.leader.empty()) return found;
   found["leader"] = facts.leader;
   found["voters"] = std::to_string(facts.voters.size());
+  if (is_needed(facts, wanted)) found["needed"] = "yes";
   return found;
 }
 
@@ -39,7 +54,7 @@ Room::Judged ConsulRoom::judge(std::span<const Answer> seen) const {
   const auto facts = read(seen);
   if (!facts) return {facts.error(), Found{}};
   if (wanted_.config.empty() && !wanted_.down) wanted_ = complete(std::move(wanted_));
-  return {consul::decide(*facts, wanted_), found_in(*facts)};
+  return {consul::decide(*facts, wanted_), found_in(*facts, wanted_)};
 }
 
 std::vector<Effect> ConsulRoom::proof() const {

@@ -57,6 +57,30 @@ TEST_F(ConsulTest, AFrozenOneGoesOnBeforeItIsMadeAnew) {
   EXPECT_THAT(host.docker.changes.front(), HasSubstr("unpause"));
 }
 
+// At a boot it would read the new file, and be taken for one that runs by the old.
+TEST_F(ConsulTest, KeepsItsFileUntilItMayBeMadeAnew) {
+  stand();
+  Context context = support::context_of(0);
+  context.spec.consul.recursors = {"10.77.0.53"};
+  const ConsulRoom room(context);
+  Runner runner(room);
+  while (!runner.changing()) runner.answered(host.carry_out(runner.next().value()));
+  EXPECT_TRUE(runner.about_to_disrupt()) << runner.words();
+}
+
+TEST_F(ConsulTest, SaysThatItIsNeededWhileAFormerServerIsCountedAndDead) {
+  stand();
+  const ConsulRoom room(support::context_of(0));
+  const auto is_needed = [&] {
+    Runner runner(room);
+    while (const auto effect = runner.next()) runner.answered(host.carry_out(*effect));
+    return runner.found().contains("needed");
+  };
+  EXPECT_FALSE(is_needed());
+  cluster.quorum.voters.insert("10.77.0.14");
+  EXPECT_TRUE(is_needed());
+}
+
 TEST_F(ConsulTest, JoinsTheOthersNeverItself) {
   run(0);
   const std::string config = host.files["/etc/skep/consul/consul.json"];

@@ -558,6 +558,12 @@ TEST_F(PermitTest, WhileARaftIsDownIsOnlyForWhatMayBringItBack) {
   EXPECT_NE(who_gets_permit(situation()), nullptr);
 }
 
+TEST_F(PermitTest, IsNotGivenToAVoterThatSaysItIsNeeded) {
+  ask(0);
+  fleet.nodes[0].rooms["consul"].report.found["needed"] = "yes";
+  EXPECT_EQ(who_gets_permit(situation()), nullptr);
+}
+
 TEST_F(PermitTest, GoesToOneOfTwoManagersWhoseEnginesHang) {
   fleet.nodes[0].health->swarm_role = "manager";
   ask(1);
