@@ -51,6 +51,13 @@ bool take(const std::string& word, const std::string& value, Wish& wish) {
   if (word == "--calm") return read_kinds(value, wish.climate.calm);
   if (word == "--storm") return read(value, wish.climate.storm) && wish.climate.storm > 0;
   if (word == "--rough") return read_kinds(value, wish.climate.rough);
+  if (word == "--only") {
+    Climate& climate = wish.climate;
+    if (!read_kinds(value, climate.rough)) return false;
+    climate.calm = kinds_of_weather();
+    for (const std::string& kind : climate.rough) std::erase(climate.calm, kind);
+    return true;
+  }
   const auto planted = kPlanted.find(value);
   if (word != "--planted" || planted == kPlanted.end()) return false;
   wish.planted = planted->second;
@@ -62,9 +69,9 @@ bool take(const std::string& word, const std::string& value, Wish& wish) {
 const char* const kUsage =
     "usage: sim --histories N [--seed S] [--nodes LO-HI] [--jobs J] [--seeds FILE]\n"
     "           [--resume FILE] [--calm KIND,...] [--rough KIND,...] [--planted NAME]\n"
-    "           [--storm MINUTES] [--bring-up] [--until-found] [--unchecked]\n"
+    "           [--only KIND,...] [--storm MINUTES] [--bring-up] [--until-found] [--unchecked]\n"
     "       sim --seed S [--trace] [--nodes LO-HI] [--calm KIND,...] [--rough KIND,...]\n"
-    "           [--storm MINUTES] [--bring-up]\n";
+    "           [--only KIND,...] [--storm MINUTES] [--bring-up]\n";
 
 bool read_nodes(const std::string& text, std::size_t& least, std::size_t& most) {
   const std::size_t dash = text.find('-');
