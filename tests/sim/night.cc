@@ -23,7 +23,12 @@ bool is_to_be_ended(const NodeView& node) {
 
 /// That, a node that is refused, or what skep.yaml wants to be asked about.
 bool needs_a_person(const View& view, const Config& config) {
-  if (config.recover != RecoverBy::Itself && !view.serves && view.running > 10s) return true;
+  // He believes what it promises.
+  const bool passes = std::ranges::any_of(view.nodes, [](const NodeView& node) {
+    return node.doing.find("It ends by itself") != std::string::npos;
+  });
+  const bool is_out = !view.serves && view.running > 10s && !passes;
+  if (is_out && config.recover != RecoverBy::Itself) return true;
   return std::ranges::any_of(view.nodes, [&](const NodeView& node) {
     const bool drifts = node.health && !node.health->drift.empty();
     return node.beside == Beside::Refused || is_to_be_ended(node) ||

@@ -54,6 +54,13 @@ std::optional<std::int64_t> loss_in(std::string_view words) {
   return seqno;
 }
 
+/// Some mistype it.
+std::optional<std::int64_t> loss_as_typed(std::string_view words, Chance& chance) {
+  const auto loss = loss_in(words);
+  if (!loss || !chance.one_in(4)) return loss;
+  return *loss + 1 + static_cast<std::int64_t>(chance.below(30));
+}
+
 }  // namespace
 
 void Operator::begin() {
@@ -176,11 +183,7 @@ void Operator::do_as_told(const coordinator::View& ended) {
     }
   }
   if (words.find(kShutDown) != std::string::npos) eyes_.shut_down(node);
-  if (const auto loss = loss_in(words)) {
-    // Some mistype it.
-    const bool mistypes = setting_.chance.one_in(4);
-    lose_after_ = *loss + (mistypes ? 1 + static_cast<std::int64_t>(setting_.chance.below(30)) : 0);
-  }
+  if (const auto loss = loss_as_typed(words, setting_.chance)) lose_after_ = loss;
   const bool half_wiped =
       words.find(kBeginAnew) != std::string::npos || words.find(kNotReached) != std::string::npos;
   if (wiped_ && half_wiped) takes_down_ = wipes_ = rescues_ = true;
@@ -230,6 +233,9 @@ void Operator::recover() {
   const NodeId other = nodes[setting_.chance.below(nodes.size())].name;
   const bool named = std::ranges::find(request.missing, other) != request.missing.end();
   if (!named && setting_.chance.percent(10)) request.missing.push_back(other);
+  if (coordinator_.ended() && !ended_well()) {
+    request.lose_after = loss_as_typed(coordinator_.ended()->failed->message, setting_.chance);
+  }
   if (eyes_.stranded()) rescued_ = "by recover";
   coordinator_.run(request);
 }

@@ -131,9 +131,6 @@ Result<Decision> decide(const Facts& facts, const Wanted& wanted) {
     return Change{.words = "keep how far this member was ahead of the group that it met",
                   .effect = database::keep_ahead(wanted.spec, *facts.reversed)};
   }
-  if (facts.member && facts.member->half_removed()) {
-    return remove_member(wanted, "remove what is left of the member's container");
-  }
   if (wanted.spec.down) return take_off(facts, wanted);
   if (auto may = may_act(facts, wanted); !may) return std::move(may).error();
   if (wanted.spec.galera.stopped) {
