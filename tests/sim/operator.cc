@@ -117,7 +117,10 @@ void Operator::turn() {
   if (takes_down_ && coordinator_.ended() && !ended_well()) eyes_.switch_on();
   if (takes_down_ && ended_well()) {
     // Some make up their minds about the data only then.
-    if (!coordinator_.wiped() && setting_.strikes(Fault::DataWiped)) return run(Aim::Down, true);
+    if (!coordinator_.wiped() && setting_.strikes(Fault::DataWiped)) {
+      if (setting_.chance.percent(50)) return run(Aim::Down, true);
+      lose_newest_rows();
+    }
     takes_down_ = false;
     if (rescues_) rescued_ = "by down and up";
     if (began_ >= weather.heals && !std::exchange(rescues_, false)) ++downs_done_;
@@ -204,6 +207,14 @@ void Operator::run(Aim aim, bool wipes) {
     request.until = kStages[setting_.chance.below(kStages.size())];
   }
   coordinator_.run(request);
+}
+
+/// The data folder of who was stopped last is taken away: that loss has to be named.
+void Operator::lose_newest_rows() {
+  const NodeId last(coordinator_.ledger().fact("last_member").value_or(""));
+  if (last.empty() || !coordinator_.ledger_is_right()) return;
+  wiped_ = true;
+  eyes_.set_aside(last);
 }
 
 void Operator::pause() {

@@ -59,6 +59,7 @@ class Operator {
   void run(coordinator::Aim aim, bool wipes = false);
   /// What the words of a command that was refused ask of a person.
   void do_as_told(const coordinator::View& ended);
+  void lose_newest_rows();
   void pause();
   void recover();
   void add_silent(std::vector<NodeId>& nodes) const;

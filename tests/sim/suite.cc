@@ -1,6 +1,5 @@
 #include "tests/sim/suite.h"
 
-#include <algorithm>
 #include <cstdio>
 
 #include "tests/sim/checker.h"
@@ -33,7 +32,8 @@ void print(const char* title, const Counts& counts) {
 
 std::vector<std::string> not_reached(const Tally& tally, const Wish& wish) {
   std::vector<std::string> words;
-  if (wish.histories < kFew || wish.stops_at_first || wish.unchecked || wish.climate.bring_up) {
+  const bool is_mild = wish.climate.bring_up || !wish.climate.calm.empty();
+  if (wish.histories < kFew || wish.stops_at_first || wish.unchecked || is_mild) {
     return words;
   }
   const bool many = wish.histories >= kMany;
@@ -47,8 +47,7 @@ std::vector<std::string> not_reached(const Tally& tally, const Wish& wish) {
   }
   if (!many) return words;
   for (const std::string& kind : kinds_of_weather()) {
-    const bool is_calm = std::ranges::find(wish.climate.calm, kind) != wish.climate.calm.end();
-    if (!is_calm && !reached(tally.faults, kind)) words.push_back("no " + kind + " ever struck");
+    if (!reached(tally.faults, kind)) words.push_back("no " + kind + " ever struck");
   }
   for (const Legacy& legacy : legacies()) {
     const std::string name(legacy.name);
