@@ -114,11 +114,7 @@ void Loop::hear_streams(const std::vector<pollfd>& polled) {
 }
 
 void Loop::feed(Event event) {
-  std::vector<Act> acts = core_.on(std::move(event), world_.clock.now());
-  // Words first: on a busy host a worker that is woken takes the processor from this thread.
-  std::ranges::stable_partition(acts,
-                                [](const Act& one) { return std::holds_alternative<Send>(one); });
-  for (Act& one : acts) act(std::move(one));
+  for (Act& one : core_.on(std::move(event), world_.clock.now())) act(std::move(one));
 }
 
 void Loop::act(Act act) {
