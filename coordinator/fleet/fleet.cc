@@ -287,7 +287,10 @@ std::string stuck(const NodeState& node, Tick now) {
     // another room, which is the one to name.
     if (!node.looked_in_this_run(room)) continue;
     const bool refuses = room.report.state == RoomState::Refused;
-    if (refuses || fails_for_good(room, now)) return headline(room.report);
+    // Behind a gate that has closed since it is not tried, and that gate opens for nobody who is
+    // stuck.
+    const bool tried = !node.sent || node.sent->down || room.report.stage <= node.sent->until;
+    if (refuses || (tried && fails_for_good(room, now))) return headline(room.report);
   }
   const bool runs = node.health && node.health->galera.container_running;
   if (node.phase == Phase::Speaking && node.sent && !runs && now - node.climbed > kClimbLimit &&

@@ -55,6 +55,22 @@ TEST_F(GoalTest, NamesThePeersThatHaveAnAddressAndWaitsForNoOther) {
   EXPECT_EQ(spec.until, protocol::Stage::Prepared);
 }
 
+TEST_F(GoalTest, WhatFailedBehindAGateThatHasClosedSinceKeepsNobodyFromHisTurn) {
+  NodeState& one = fleet.nodes[0];
+  one.first_goal = 1;
+  one.sent = {.until = protocol::Stage::Serving};
+  hear(one,
+       protocol::Report{.goal = 1,
+                        .room = RoomName("galera"),
+                        .stage = protocol::Stage::Serving,
+                        .state = protocol::RoomState::Failed},
+       Tick{});
+  const Tick later = Tick{} + 2 * kFailedSlowly;
+  EXPECT_NE(stuck(one, later), "");
+  one.sent->until = protocol::Stage::Networked;
+  EXPECT_EQ(stuck(one, later), "");
+}
+
 TEST_F(GoalTest, TakesImagesFromTheGroundsRegistry) {
   means.ground.registry = "10.77.0.1:5000";
 
