@@ -159,8 +159,10 @@ std::optional<std::map<std::string, std::string>> GaleraModel::status(const Node
   for (const NodeId& name : one.component->view) {
     addresses += (addresses.empty() ? "" : ",") + members_.at(name).place.address;
   }
+  // It shows an older one; its own address alone could be taken for this.
+  if (primary && !knows_view(one)) addresses.clear();
   return std::map<std::string, std::string>{
-      {"wsrep_incoming_addresses", primary && knows_view(one) ? addresses : one.place.address},
+      {"wsrep_incoming_addresses", primary ? addresses : one.place.address},
       {"wsrep_local_state_comment", state},
       {"wsrep_cluster_status", primary || joins ? "Primary" : "non-Primary"},
       {"wsrep_cluster_state_uuid", one.component->uuid},
