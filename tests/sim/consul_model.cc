@@ -122,6 +122,8 @@ void ConsulModel::settle() {
     leader_ = *elected;
     for (const auto& [node, one] : servers_) {
       if (one.runs && one.server && links_.joined(leader_, node)) voters_.insert(one.address);
+      // Autopilot takes off the raft whom the gossip knows as no server any more.
+      if (one.runs && !one.server && node != leader_) voters_.erase(one.address);
     }
   });
 }
