@@ -1,5 +1,6 @@
 #include "tests/sim/suite.h"
 
+#include <algorithm>
 #include <cstdio>
 
 #include "tests/sim/checker.h"
@@ -32,8 +33,7 @@ void print(const char* title, const Counts& counts) {
 
 std::vector<std::string> not_reached(const Tally& tally, const Wish& wish) {
   std::vector<std::string> words;
-  const bool is_mild = wish.climate.bring_up || !wish.climate.calm.empty();
-  if (wish.histories < kFew || wish.stops_at_first || wish.unchecked || is_mild) {
+  if (wish.histories < kFew || wish.stops_at_first || wish.unchecked || wish.climate.bring_up) {
     return words;
   }
   const bool many = wish.histories >= kMany;
@@ -47,7 +47,8 @@ std::vector<std::string> not_reached(const Tally& tally, const Wish& wish) {
   }
   if (!many) return words;
   for (const std::string& kind : kinds_of_weather()) {
-    if (!reached(tally.faults, kind)) words.push_back("no " + kind + " ever struck");
+    const bool is_calm = std::ranges::find(wish.climate.calm, kind) != wish.climate.calm.end();
+    if (!is_calm && !reached(tally.faults, kind)) words.push_back("no " + kind + " ever struck");
   }
   for (const Legacy& legacy : legacies()) {
     const std::string name(legacy.name);
