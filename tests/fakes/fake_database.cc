@@ -79,6 +79,7 @@ void FakeGalera::leave(const std::string& node, bool in_order) {
   const std::set<std::string> before = primary();
   gone.running = false;
   gone.primary = false;
+  gone.outlived = false;
   const std::set<std::string> after = primary();
   if (in_order) {
     gone.view.clear();
@@ -89,7 +90,10 @@ void FakeGalera::leave(const std::string& node, bool in_order) {
     for (const auto& other : after) members.at(other).view = after;
     return;
   }
-  for (const auto& other : after) members.at(other).primary = false;
+  for (const auto& other : after) {
+    members.at(other).primary = false;
+    members.at(other).outlived = true;
+  }
 }
 
 FakeDatabase::FakeDatabase(FakeGalera& galera, std::string node, FakeVolume volume,
@@ -262,6 +266,7 @@ agent::Answer FakeDatabase::answer(const agent::RunSql& sql) {
   if (!member.primary && member.view.empty() && member.asks_until_given_up > 0) {
     --member.asks_until_given_up;
   }
+  if (!member.primary && !member.outlived) return Error{Code::NotFound, "2002 no socket"};
   if (member.primary && member.asks_until_synced > 0) {
     --member.asks_until_synced;
     return Error{Code::NotFound, "2002 no socket"};

@@ -1,6 +1,7 @@
 #include "tests/sim/galera_model.h"
 
 #include <algorithm>
+#include <tuple>
 #include <utility>
 
 #include "agent/marked_block.h"
@@ -282,24 +283,17 @@ bool GaleraModel::reform(const NodeId& node) {
   if (const NodeId* other = heard_beside(node, here)) {
     return member(*other).phase == Phase::NotPrimary && go_back_to(*other, here);
   }
-  Position best{.uuid = std::string(kNobody)};
-  NodeId source = node;
-  for (const NodeId& name : here) {
-    const Position& own = member(name).position;
-    if (!own.usable() || own.seqno <= best.seqno) continue;
-    best = own;
-    source = name;
-  }
+  const NodeId* source = spokesman(here);
+  const Position best = source != nullptr ? member(*source).position : lost_history(here.size());
   // Nobody knows where it stands: the history's identity is lost (galera.md 2.4).
-  if (!best.usable()) {
-    best = lost_history(here.size());
+  if (source == nullptr) {
     for (const NodeId& name : here) member(name).position = best;
   }
   auto& component = *components_.emplace_back(std::make_unique<Component>());
   component.primary = true;
   component.uuid = best.uuid;
   component.committed = best.seqno;
-  component.branch = branch_off(source, best);
+  component.branch = branch_off(source != nullptr ? *source : node, best);
   component.group = member(node).group;
   component.view = here;
   component.saved = *view;
@@ -316,11 +310,24 @@ bool GaleraModel::reform(const NodeId& node) {
     if (member(name).position.seqno == best.seqno) {
       hold_to_branch(name);
       later(name, 50ms, 800ms, [this, name] { synced_now(name); });
+    } else if (member(name).position.seqno > best.seqno) {
+      reverse(name, component);
     } else {
       ask_for_state(name);
     }
   }
   return true;
+}
+
+/// Whose position a view that forms again goes on from: the highest of those who outlived it, and
+/// only where none did the highest of all (seen: "Partial re-merge of primary found: 1 of 3").
+const NodeId* GaleraModel::spokesman(const std::set<NodeId>& here) const {
+  const auto rank = [this](const NodeId& name) {
+    const Member& one = members_.at(name);
+    return std::tuple(one.position.usable(), one.phase == Phase::NotPrimary, one.position.seqno);
+  };
+  const NodeId& best = *std::ranges::max_element(here, {}, rank);
+  return members_.at(best).position.usable() ? &best : nullptr;
 }
 
 /// Who was not in their last view and is there, where none of them outlived it: one that outlived
@@ -603,7 +610,7 @@ void GaleraModel::new_view(Component& component) {
   }
   ++number;
   component.saved.members = in_words(component.view);
-  component.before_view = component.committed;
+  component.before_view = component.received = component.committed;
   for (const NodeId& name : component.view) {
     const Member& one = member(name);
     if (one.component != &component) continue;
@@ -632,11 +639,16 @@ void GaleraModel::find_itself_alone(const NodeId& node) {
 void GaleraModel::lose_quorum(Component& component) {
   component.primary = false;
   ++changes_;
+  for (const auto& [name, one] : members_) {
+    if (one.component != &component) continue;
+    const std::int64_t has = one.phase == Phase::Joining ? one.asked_at : one.position.seqno;
+    component.received = std::max(component.received, has);
+  }
+  component.committed = std::min(component.committed, component.received);
   for (auto& [name, one] : members_) {
     if (one.component != &component) continue;
     say(name, "WSREP: Received NON-PRIMARY.");
     if (one.phase == Phase::Synced) {
-      // It has received everything that was committed.
       apply(name, component.committed);
       find_itself_alone(name);
     } else if (!one.opened && !data(name).transfer_under_way()) {
@@ -655,6 +667,7 @@ void GaleraModel::apply(const NodeId& node, std::int64_t seqno) {
 void GaleraModel::commit(const NodeId& through, std::int64_t rows) {
   Component& component = *member(through).component;
   component.committed += rows;
+  component.received = component.committed;
   for (const auto& [name, one] : members_) {
     if (one.component != &component || one.phase != Phase::Synced || one.lags) continue;
     apply(name, component.committed);
@@ -673,6 +686,7 @@ void GaleraModel::write_rows() {
       if (one.component == component.get() && one.phase == Phase::Synced) writers.push_back(name);
     }
     if (writers.empty()) continue;
+    component->received = component->committed;
     component->committed += 1 + static_cast<std::int64_t>(setting_.chance.below(4));
     const std::size_t first = setting_.chance.below(writers.size());
     for (std::size_t i = 0; i < writers.size(); ++i) {

@@ -12,7 +12,8 @@
 // for what it lacks, loses it when a whole copy begins, and applies what came meanwhile once it has
 // joined; that may take long, or never end where its appliers have (seen). Where all of the last
 // view are started again while one is heard that the Primary had gone on without, the group goes
-// back to that one. A view's number is one above all that its members remember; a seed remembers
+// back to that one; so it does to the highest who outlived the last view itself, and who may lack
+// the very last rows. A view's number is one above all that its members remember; a seed remembers
 // none. Rows are committed all the time, while a whole view is heard; members lag. Held against the
 // real one: scenarios/.
 
@@ -57,6 +58,7 @@ struct Component {
   std::string group;              // its name; who was started with another does not find it
   std::set<NodeId> view;          // the last one that was agreed on, joiners among them
   std::int64_t before_view = -1;  // what was committed then
+  std::int64_t received = -1;     // by all: what came later a part without a majority drops
   SavedView saved;
 };
 
@@ -183,6 +185,7 @@ class GaleraModel {
   void look_for_primary(const NodeId& node);
   void bury_start(const NodeId& node);
   bool reform(const NodeId& node);
+  const NodeId* spokesman(const std::set<NodeId>& here) const;
   const NodeId* heard_beside(const NodeId& node, const std::set<NodeId>& here) const;
   bool go_back_to(const NodeId& old, const std::set<NodeId>& here);
   Position lost_history(std::size_t members);

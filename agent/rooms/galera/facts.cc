@@ -15,9 +15,11 @@ constexpr Duration kAsk{3'000};
 constexpr Duration kDial{500};
 constexpr std::string_view kServingPath = "/v1/health/service/mariadb?passing=true";
 constexpr std::string_view kStarts = "skep-db-start: starts mariadbd";
-// Where looks() has the member's container.
+// Places in looks().
 constexpr std::size_t kBegun = 3;
+constexpr std::size_t kData = 7;
 constexpr std::size_t kMember = 12;
+constexpr std::size_t kRegistered = 14;
 constexpr std::size_t kView = 17;
 constexpr std::size_t kTold = 18;
 constexpr std::size_t kNoted = 19;
@@ -145,12 +147,9 @@ LastView last_view(const protocol::NodeSpec& spec, std::span<const Answer> seen)
   return view;
 }
 
-}  // namespace
-
-std::vector<protocol::Peer> unnamed(const protocol::NodeSpec& spec, const LastView& view) {
+std::vector<protocol::Peer> unnamed(const protocol::NodeSpec& spec, const Names& addresses) {
   std::vector<protocol::Peer> all;
-  if (!view.told) return all;
-  for (const std::string& address : view.told->behind) {
+  for (const std::string& address : addresses) {
     const auto is_there = [&](const protocol::Peer& peer) {
       return client_address(spec, peer) == address;
     };
@@ -158,6 +157,12 @@ std::vector<protocol::Peer> unnamed(const protocol::NodeSpec& spec, const LastVi
     all.push_back({.private_address = host_of(address)});
   }
   return all;
+}
+
+}  // namespace
+
+std::vector<protocol::Peer> unnamed(const protocol::NodeSpec& spec, const LastView& view) {
+  return unnamed(spec, view.told ? view.told->behind : Names{});
 }
 
 std::vector<protocol::Peer> outsiders(const protocol::NodeSpec& spec, const LastView& view) {
@@ -169,44 +174,61 @@ std::vector<protocol::Peer> outsiders(const protocol::NodeSpec& spec, const Last
   return all;
 }
 
+std::vector<protocol::Peer> fellows(const protocol::NodeSpec& spec, const LastView& view) {
+  if (!view.saved || view.saved->members == 1 || view.is_left_behind()) return {};
+  const bool known = view.is_in_it();
+  std::vector<protocol::Peer> all;
+  if (known) all = unnamed(spec, view.told->addresses);
+  std::ranges::copy_if(spec.peers, std::back_inserter(all), [&](const protocol::Peer& peer) {
+    if (peer.node == spec.node) return false;
+    return known ? view.told->has(client_address(spec, peer)) : !peer.left_out;
+  });
+  return all;
+}
+
 namespace {
 
-/// Where the group parted, who lives on the other side.  A member that it went on without asks for
-/// a Primary, which takes it in by itself; one that was in the last view, for those who were not.
-std::vector<Effect> look_across(const protocol::NodeSpec& spec, const LastView& view, bool runs) {
-  if (runs ? view.is_left_behind() : view.is_outside()) {
-    return {CallConsul{.method = "GET", .path = std::string(kServingPath)}};
+/// What is looked at on other nodes, in this order.
+struct Across {
+  bool service = false;  // whether there is a Primary, which would take it in
+  std::vector<protocol::Peer> outsiders;
+  std::vector<protocol::Peer> fellows;
+};
+
+/// Each dial is a warning in the other's log: one that serves, or takes a whole copy, makes none.
+bool is_in_a_primary(std::span<const Answer> seen) {
+  if (const auto service = body_of(seen[kRegistered]); !service || *service) return true;
+  const auto data = as<FolderListed>(seen[kData]);
+  return data && data->names && contains(*data->names, "sst_in_progress");
+}
+
+Across across(const protocol::NodeSpec& spec, const LastView& view, bool runs,
+              std::span<const Answer> seen) {
+  if (runs ? view.is_left_behind() : view.is_outside()) return {.service = true};
+  if (!runs) return {.outsiders = outsiders(spec, view), .fellows = fellows(spec, view)};
+  return is_in_a_primary(seen) ? Across{} : Across{.fellows = fellows(spec, view)};
+}
+
+Ports read_ports(const std::vector<protocol::Peer>& peers, std::span<const Answer> seen) {
+  Ports ports;
+  for (std::size_t i = 0; i < peers.size(); ++i) {
+    const auto dialled = as<Dialled>(seen[i]);
+    const Way way = dialled ? dialled->way : Way::Silent;
+    Names& names = way == Way::Connected ? ports.open
+                   : way == Way::Refused ? ports.closed
+                                         : ports.silent;
+    names.push_back(peers[i].node.empty() ? peers[i].private_address : peers[i].node.value);
   }
-  std::vector<Effect> dials;
-  if (runs) return dials;
-  const auto dial = [&](const std::string& address) {
-    dials.emplace_back(
-        Dial{.address = address, .port = spec.galera.client_port, .deadline = kDial});
-  };
-  for (const protocol::Peer& peer : outsiders(spec, view)) dial(peer.private_address);
-  if (dials.empty()) return dials;
-  for (const std::string& fellow : view.told->addresses) {
-    if (fellow != view.self) dial(host_of(fellow));
+  return ports;
+}
+
+void read_across(const Across& asked, std::span<const Answer> seen, Facts& facts) {
+  if (asked.service) {
+    const auto serving = body_of(seen[0]);
+    facts.others_serve = !serving || !*serving || !(*serving)->starts_with("[]");
   }
-  return dials;
-}
-
-bool takes_connections(const Answer& answer) {
-  const auto dialled = as<Dialled>(answer);
-  return dialled && dialled->way == Way::Connected;
-}
-
-/// Off, or on the other side of a broken link.
-bool is_silent(const Answer& answer) {
-  const auto dialled = as<Dialled>(answer);
-  return dialled && dialled->way == Way::Silent;
-}
-
-/// Who cannot be asked about may live.
-bool lives(const Answer& answer) {
-  if (as<Dialled>(answer)) return takes_connections(answer);
-  const auto serving = body_of(answer);
-  return !serving || !*serving || !(*serving)->starts_with("[]");
+  facts.outsiders = read_ports(asked.outsiders, seen);
+  facts.fellows = read_ports(asked.fellows, seen.subspan(asked.outsiders.size()));
 }
 
 Names split(std::string_view text) {
@@ -223,6 +245,7 @@ void read_intake(std::span<const std::string> log, Facts& facts) {
   database::Intake intake;
   for (const std::string& line : log) intake.read(line);
   facts.may_be_cut_off = intake.may_be_cut_off();
+  facts.apart = intake.apart();
   // Whoever waits for a Primary would take it for one.
   if (intake.apart()) facts.full = facts.locked_out = false;
   const bool apart = intake.may_be_cut_off() && intake.apart();
@@ -269,28 +292,31 @@ std::vector<Effect> further_looks(const protocol::NodeSpec& spec, std::span<cons
   const auto member = docker::read_container(seen[kMember]);
   if (!member || !*member) return {};
   std::vector<Effect> looks{docker::look_at_log(database::container_name(spec), kLogLines)};
-  if ((*member)->running()) {
-    looks.emplace_back(ask_status());
-  } else {
-    looks.emplace_back(Dial{.address = spec.self().private_address,
-                            .port = spec.galera.client_port,
-                            .deadline = kDial});
+  const auto dial = [&](const protocol::Peer& peer) -> Effect {
+    return Dial{
+        .address = peer.private_address, .port = spec.galera.client_port, .deadline = kDial};
+  };
+  const bool runs = (*member)->running();
+  looks.push_back(runs ? Effect(ask_status()) : dial(spec.self()));
+  const Across asked = across(spec, last_view(spec, seen), runs, seen);
+  if (asked.service) {
+    looks.emplace_back(CallConsul{.method = "GET", .path = std::string(kServingPath)});
   }
-  std::ranges::move(look_across(spec, last_view(spec, seen), (*member)->running()),
-                    std::back_inserter(looks));
+  std::ranges::transform(asked.outsiders, std::back_inserter(looks), dial);
+  std::ranges::transform(asked.fellows, std::back_inserter(looks), dial);
   return looks;
 }
 
 Result<Facts> read(const protocol::NodeSpec& spec, std::span<const Answer> seen) {
   Facts facts;
-  if (auto files = read_files(seen.subspan(0, 7), facts); !files) return std::move(files).error();
-  if (auto folders = read_folders(seen.subspan(7, 3), facts); !folders) {
+  if (auto files = read_files(seen.first(kData), facts); !files) return std::move(files).error();
+  if (auto folders = read_folders(seen.subspan(kData, 3), facts); !folders) {
     return std::move(folders).error();
   }
   if (auto engine = read_engine(seen.subspan(10, 4), facts); !engine) {
     return std::move(engine).error();
   }
-  if (auto service = body_of(seen[14]); service) facts.registered = service->has_value();
+  if (auto service = body_of(seen[kRegistered]); service) facts.registered = service->has_value();
   auto held = read_attempts(seen[15], seen[16]);
   if (!held) return std::move(held).error();
   facts.held = std::move(*held);
@@ -318,11 +344,7 @@ Result<Facts> read(const protocol::NodeSpec& spec, std::span<const Answer> seen)
     if (!dialled) return std::move(dialled).error();
     facts.port_hears = dialled->way == Way::Connected;
   }
-  const auto across = seen.subspan(kLooks + 2);
-  const std::size_t others = facts.running() ? 0 : outsiders(spec, facts.view).size();
-  facts.others_live = std::ranges::any_of(others > 0 ? across.first(others) : across, lives);
-  facts.others_silent = std::ranges::any_of(across.first(others), is_silent);
-  facts.fellows_live = std::ranges::any_of(across.subspan(others), takes_connections);
+  read_across(across(spec, facts.view, facts.running(), seen), seen.subspan(kLooks + 2), facts);
   return facts;
 }
 

@@ -53,6 +53,17 @@ std::vector<protocol::Peer> unnamed(const protocol::NodeSpec& spec, const LastVi
 /// Whom the last view went on without, those among them; nobody where this member was not in it.
 std::vector<protocol::Peer> outsiders(const protocol::NodeSpec& spec, const LastView& view);
 
+/// The others of its own last view, without whom that does not form again; everybody, where it is
+/// not known who they were.  Nobody where it has none, or the group went on after it.
+std::vector<protocol::Peer> fellows(const protocol::NodeSpec& spec, const LastView& view);
+
+/// What answers on the client ports of some nodes; each by its name, or by its address.
+struct Ports {
+  std::vector<std::string> open;
+  std::vector<std::string> closed;  // no member runs there, or one that has yet to find its group
+  std::vector<std::string> silent;  // off, or on the other side of a broken link
+};
+
 struct Facts {
   std::optional<std::string> config;
   std::optional<std::string> password;
@@ -71,15 +82,15 @@ struct Facts {
   std::optional<database::Ahead> reversed;  // so its log says, and nothing beside its data yet
   bool applies_nothing = false;             // it runs, and its applier threads have ended
   bool may_be_cut_off = false;              // from its donor (database.h, Intake)
+  bool apart = false;                       // its log says that its group has no majority
   docker::Info info;
   std::optional<docker::Network> network;
   std::optional<docker::Container> member;
   std::optional<docker::Container> recovery;
   LastView view;
-  /// Where the group parted: somebody on the other side takes connections.
-  bool others_live = false;
-  bool others_silent = false;      // or nobody knows
-  bool fellows_live = false;       // of its own last view: that view never ended
+  bool others_serve = false;       // or may; asked by one that is not in the last view
+  Ports outsiders;                 // while it does not run
+  Ports fellows;                   // while it does not serve
   std::vector<std::string> log;    // since the member's last start
   std::optional<Status> status;    // nothing while it does not answer
   bool listens = false;            // it takes connections, whether it answers or not

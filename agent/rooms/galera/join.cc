@@ -143,6 +143,21 @@ InVain end_alone(const Wanted& wanted) {
                      .effect = docker::kill_container(database::container_name(wanted.spec))}};
 }
 
+/// It has no majority, and all of its last view could be there again, but not as they were: some
+/// have ended, and wait for its end, too (last_view.h).  That it has none it says once it has
+/// applied all that it received; with too many connections only its log does.
+bool outlives_its_view(const Facts& facts) {
+  const bool apart =
+      facts.status ? facts.status->cluster_status != "Primary" : facts.apart && facts.listens;
+  return apart && !facts.may_be_cut_off && facts.view.consul_tells &&
+         !facts.fellows.closed.empty() && facts.fellows.silent.empty();
+}
+
+Change end_with_its_view(const Wanted& wanted) {
+  return {.words = "end the member, so that its group begins again from the highest position",
+          .effect = docker::kill_container(database::container_name(wanted.spec))};
+}
+
 }  // namespace
 
 std::optional<Change> tell_view(const Facts& facts) {
@@ -191,14 +206,18 @@ Result<Decision> follow(const Facts& facts, const Wanted& wanted) {
                         database::container_name(wanted.spec) + "` there, and it goes on");
   }
   // Without a socket, and for ever: it waits for all of its last view.
-  if (facts.view.is_left_behind() && !facts.others_live && looks_for_group(facts)) {
+  if (facts.view.is_left_behind() && !facts.others_serve && looks_for_group(facts)) {
     return stop(facts, wanted,
                 "end the member, which waits for a view that the group has left behind");
   }
+  if (facts.status) {
+    if (auto ours = is_of_this_cluster(*facts.status, wanted); !ours)
+      return std::move(ours).error();
+  }
+  if (outlives_its_view(facts)) return end_with_its_view(wanted);
   if (!facts.status) return follow_its_way(facts, "the member " + phase(facts.log));
   const Status& status = *facts.status;
-  if (auto ours = is_of_this_cluster(status, wanted); !ours) return std::move(ours).error();
-  if (!primary && facts.view.is_left_behind() && !facts.others_live) {
+  if (!primary && facts.view.is_left_behind() && !facts.others_serve) {
     return Change{.words = "end the member, which the group went on without",
                   .effect = docker::stop_container(database::container_name(wanted.spec), 0)};
   }

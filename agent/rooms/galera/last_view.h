@@ -1,12 +1,16 @@
 // LastView: the Primary's last view, and whether anybody served in it.
 //
 // After an outage mariadbd forms the last view again by itself, from gvwstate.dat, and goes on from
-// the highest position among its members.  Two things may be wrong with that, and rows be lost:
+// the highest position among its members.  Three things may be wrong with that, and rows be lost:
 //
 // A member that the group went on without is heard.  Galera takes its word for where the history
 // stands, and drops what was committed since (seen at the first try: sixty rows;
 // tests/lab/walks/loss/42-left-behind). So it must learn that there was a later view, end, and
 // begin as one that only joins; and who was in that view does not begin again before.
+//
+// A member outlived that view, without a majority.  Its word counts alone, too, and it drops what
+// was on its way when the majority went, which another may have committed (seen at the third try;
+// tests/lab/walks/loss/44-survivor).  So where one of a view has ended, all end before any begins.
 //
 // Nobody served in that view: its only member that stood as high as the group left it before
 // another had its rows (simulation, 700466).  So the members that serve tell Consul of each view,

@@ -1,3 +1,5 @@
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <iterator>
 #include <string_view>
@@ -17,8 +19,6 @@ constexpr int kLastRefusal = 69;
 constexpr std::int64_t kLivedSeconds = 600;
 constexpr std::int64_t kPauseMostSeconds = 30;
 constexpr std::uint32_t kPauseDoublings = 5;
-// evs.suspect_timeout, and one for the clocks' whole seconds.
-constexpr std::int64_t kMissedSeconds = 6;
 constexpr Duration kSoon{300};
 
 /// This node is to seed in this epoch and has not begun.
@@ -233,14 +233,32 @@ std::optional<Wait> before_the_last_view(const Facts& facts, const Wanted& wante
               .again = kSoon};
 }
 
-/// Whoever the last view went on without must have ended, where nobody of that view lives on.  One
-/// that is silent and alive has ended itself by the time that this takes (join.cc).
+/// With its last view it begins only once nobody outlives that (last_view.h).  To wait for a silent
+/// one costs nothing: without it the view does not form.  Nor to wait for a Primary's next view:
+/// until then that turns it away (seen: Synced 16 to 26 s after its end, and 9 s so).
+std::optional<Wait> let_view_end(const Facts& facts, const Wanted& wanted) {
+  const Ports& fellows = facts.fellows;
+  if (seed_is_due(facts, wanted)) return std::nullopt;
+  if (!fellows.silent.empty()) {
+    return Wait{
+        .words = fmt::format("a Primary, or the members of its last view: no answer from {}",
+                             fmt::join(fellows.silent, " ")),
+        .again = kSoon};
+  }
+  if (fellows.open.empty()) return std::nullopt;
+  return Wait{.words = fmt::format("its group to go on without it, or else the end of the database "
+                                   "on {}, which may lack the last rows. The agent there sees to "
+                                   "either, unless its node is paused",
+                                   fmt::join(fellows.open, " ")),
+              .again = kSoon};
+}
+
+/// Whoever the last view went on without must have ended.  One that is silent and alive has ended
+/// itself by the time that this takes (join.cc).
 std::optional<Wait> let_others_end(const Facts& facts, const Wanted& wanted, const Change& start) {
   const std::vector<protocol::Peer> others = outsiders(wanted.spec, facts.view);
-  const bool waits = facts.others_live || facts.others_silent;
-  if (others.empty() || !waits || facts.fellows_live || seed_is_due(facts, wanted)) {
-    return std::nullopt;
-  }
+  const bool waits = !facts.outsiders.open.empty() || !facts.outsiders.silent.empty();
+  if (!waits || seed_is_due(facts, wanted)) return std::nullopt;
   std::string who;
   bool named = true;
   for (const protocol::Peer& peer : others) {
@@ -250,7 +268,7 @@ std::optional<Wait> let_others_end(const Facts& facts, const Wanted& wanted, con
   const std::string end = "the end of the database on " + who +
                           ": the group went on without it, and heard now it would take the group "
                           "back to where it stands. ";
-  if (!facts.others_live) {
+  if (facts.outsiders.open.empty()) {
     return Wait{.words = end + "It is silent, and ends by itself within a minute if it lives",
                 .again = kSoon,
                 .in_vain = InVain{.limit = kEndsWhenAlone, .change = start}};
@@ -263,22 +281,12 @@ std::optional<Wait> let_others_end(const Facts& facts, const Wanted& wanted, con
 
 /// Whoever is not in the last view keeps the others from forming it again (last_view.h).
 std::optional<Wait> let_group_form(const Facts& facts, const Wanted& wanted, const Change& start) {
-  if (!facts.view.is_outside() || facts.others_live || seed_is_due(facts, wanted)) {
+  if (!facts.view.is_outside() || facts.others_serve || seed_is_due(facts, wanted)) {
     return std::nullopt;
   }
   return Wait{.words = "a Primary to join: those who were last in it form it again first",
               .again = kSoon,
               .in_vain = InVain{.limit = kEndsWhenAlone, .change = start}};
-}
-
-/// Until it misses a member that died, its group turns the next life of that away, and lets it in
-/// much later (seen: Synced 16 to 26 s after its end, and 9 s so).
-std::optional<Wait> let_group_miss_it(const Facts& facts, const Wanted& wanted) {
-  const bool had_a_group = facts.view.saved && facts.view.saved->members > 1;
-  if (!had_a_group || !facts.member->failed() || seed_is_due(facts, wanted)) return std::nullopt;
-  const auto ago = docker::seconds_between(facts.member->finished_at, facts.info.system_time);
-  if (!ago || *ago < 0 || *ago >= kMissedSeconds) return std::nullopt;
-  return Wait{.words = "its group to notice that it ended", .again = kSoon};
 }
 
 Change create_or_heal(const Facts& facts, const Wanted& wanted) {
@@ -358,9 +366,9 @@ Result<Decision> start(const Facts& facts, const Wanted& wanted) {
   if (!facts.member) return create_or_heal(facts, wanted);
   const std::string name = database::container_name(wanted.spec);
   Change start{.words = "start " + name, .effect = docker::start_container(name)};
+  if (auto wait = let_view_end(facts, wanted)) return *std::move(wait);
   if (auto wait = let_others_end(facts, wanted, start)) return *std::move(wait);
   if (auto wait = let_group_form(facts, wanted, start)) return *std::move(wait);
-  if (auto wait = let_group_miss_it(facts, wanted)) return *std::move(wait);
   return start;
 }
 

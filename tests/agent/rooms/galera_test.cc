@@ -362,6 +362,7 @@ TEST_F(GaleraTest, AMemberOfTheLastViewIsLeftToWaitForTheOthers) {
                            "1 6 5e11 10.77.0.12:3306", "0 9 5e11 10.77.0.12:3306"}) {
     SCOPED_TRACE(told);
     leave_behind(world, told);
+    world.host(2).on = false;
     EXPECT_THAT(pass(0), HasSubstr("non-Primary"));
     EXPECT_EQ(world.host(0).docker.containers.at("db-sw1").status, "running");
     EXPECT_TRUE(world.host(0).has("/opt/mysql/data/gvwstate.dat"));
@@ -436,6 +437,52 @@ TEST_F(GaleraTest, AMemberThatHearsNeitherAMajorityNorConsulsLeaderEnds) {
 std::string whole_view(std::uint64_t number) {
   std::string text = saved_view(number);
   return text.insert(text.find("#vwend"), "member: 77aa 0\n");
+}
+
+const std::string kEndsWithItsView =
+    "end the member, so that its group begins again from the highest position";
+
+/// sw1 has outlived the others in a view of all.
+void outlive(Networked& world) {
+  leave_behind(world, "1 6 5e11 10.77.0.11:3306 10.77.0.12:3306 10.77.0.13:3306");
+  for (auto& host : world.cluster.hosts)
+    host->files["/opt/mysql/data/gvwstate.dat"] = whole_view(6);
+}
+
+TEST_F(GaleraTest, WhoOutlivesItsViewEndsBeforeAnyOfThatBeginsAgain) {
+  stand();
+  outlive(world);
+  EXPECT_THAT(run(1), HasSubstr("the end of the database on sw1, which may lack the last rows"));
+
+  (void)pass(0);
+  EXPECT_THAT(changes, Contains(kEndsWithItsView));
+  EXPECT_TRUE(world.host(0).has("/opt/mysql/data/gvwstate.dat"));
+}
+
+// Behind a broken link it may have outlived that view; and without it none forms.
+TEST_F(GaleraTest, NobodyEndsOrBeginsWhileOneOfTheViewIsSilent) {
+  stand();
+  outlive(world);
+  world.host(2).power_off();
+  EXPECT_THAT(run(0), HasSubstr("non-Primary"));
+
+  world.host(0).docker.crash("db-sw1", 137);
+  const std::string words = run(1);
+  EXPECT_THAT(words, HasSubstr("no answer from sw3"));
+  EXPECT_EQ(pass(1, {.words = words, .time = std::chrono::hours(1)}), words);
+}
+
+// Clients pile up on a member that serves none of them.
+TEST_F(GaleraTest, SoItEndsWithTooManyConnectionsToSayThatItHasNoMajority) {
+  stand();
+  outlive(world);
+  cluster.galera.members.at("sw1").full = true;
+  (void)pass(0);
+  EXPECT_THAT(changes, IsEmpty());
+
+  world.host(0).docker.containers.at("db-sw1").log.emplace_back("WSREP: Received NON-PRIMARY.");
+  (void)pass(0);
+  EXPECT_THAT(changes, Contains(kEndsWithItsView));
 }
 
 // It would wait for all of its last view then, which is what keeps the others from theirs.
@@ -577,6 +624,7 @@ TEST_F(GaleraTest, AGroupInWhichNobodyServedDoesNotFormAgainByItself) {
   // One of all does: nobody else can have rows that it lacks.
   world.host(1).files["/opt/mysql/data/gvwstate.dat"] =
       std::string(saved_view(7)).insert(saved_view(7).find("#vwend"), "member: 77aa 0\n");
+  world.host(0).docker.crash("db-sw1", 137);
   EXPECT_EQ(pass(1).find("a Primary"), std::string::npos);
   EXPECT_EQ(world.host(1).docker.containers.at("db-sw2").status, "running");
 }
@@ -645,10 +693,8 @@ TEST_F(GaleraTest, AMemberThatDiedStartsOnceItsGroupMissesIt) {
   cluster.quorum.kept[std::string(kViewKey)] = "1 3 5e11 10.77.0.11:3306 10.77.0.12:3306";
   world.host(1).files["/opt/mysql/data/gvwstate.dat"] = saved_view(3);
   world.host(1).docker.crash("db-sw2", 137);
-  EXPECT_EQ(pass(1), "its group to notice that it ended");
-  world.host(1).wait(Duration(5'000));
-  EXPECT_EQ(pass(1), "its group to notice that it ended");
-  world.host(1).wait(Duration(1'000));
+  EXPECT_THAT(run(1), HasSubstr("its group to go on without it"));
+  cluster.quorum.kept[std::string(kViewKey)] = "1 4 5e11 10.77.0.11:3306";
   pass(1);
   EXPECT_THAT(changes, Contains("start db-sw2"));
 }
