@@ -205,7 +205,7 @@ bool is_in_a_primary(std::span<const Answer> seen) {
 Across across(const protocol::NodeSpec& spec, const LastView& view, bool runs,
               std::span<const Answer> seen) {
   if (runs ? view.is_left_behind() : view.is_outside()) return {.service = true};
-  if (!runs) return {.outsiders = outsiders(spec, view), .fellows = fellows(spec, view)};
+  if (!runs) return {view.saved.has_value(), outsiders(spec, view), fellows(spec, view)};
   return is_in_a_primary(seen) ? Across{} : Across{.fellows = fellows(spec, view)};
 }
 
@@ -226,6 +226,7 @@ void read_across(const Across& asked, std::span<const Answer> seen, Facts& facts
   if (asked.service) {
     const auto serving = body_of(seen[0]);
     facts.others_serve = !serving || !*serving || !(*serving)->starts_with("[]");
+    seen = seen.subspan(1);
   }
   facts.outsiders = read_ports(asked.outsiders, seen);
   facts.fellows = read_ports(asked.fellows, seen.subspan(asked.outsiders.size()));

@@ -88,7 +88,7 @@ struct Facts {
   std::optional<docker::Container> member;
   std::optional<docker::Container> recovery;
   LastView view;
-  bool others_serve = false;       // or may; asked by one that is not in the last view
+  bool others_serve = false;       // or may, by Consul; asked by one that has lost its group
   Ports outsiders;                 // while it does not run
   Ports fellows;                   // while it does not serve
   std::vector<std::string> log;    // since the member's last start

@@ -233,12 +233,24 @@ std::optional<Wait> before_the_last_view(const Facts& facts, const Wanted& wante
               .again = kSoon};
 }
 
+/// Without it the member can only join a Primary.
+Change forget_view(const Wanted& wanted) {
+  return {.words = "forget its last view, after which the group went on",
+          .effect = RemoveFile{database::data_folder(wanted.spec) + "/" + std::string(kSavedView)}};
+}
+
 /// With its last view it begins only once nobody outlives that (last_view.h).  To wait for a silent
 /// one costs nothing: without it the view does not form.  Nor to wait for a Primary's next view:
 /// until then that turns it away (seen: Synced 16 to 26 s after its end, and 9 s so).
 std::optional<Wait> let_view_end(const Facts& facts, const Wanted& wanted) {
   const Ports& fellows = facts.fellows;
   if (seed_is_due(facts, wanted)) return std::nullopt;
+  // Nobody tells of the next view where no agent gets an answer from its member.
+  if (facts.others_serve && !fellows.open.empty()) {
+    return Wait{.words = "its group to notice that it ended",
+                .again = kSoon,
+                .in_vain = InVain{.limit = kAlone, .change = forget_view(wanted)}};
+  }
   if (!fellows.silent.empty()) {
     return Wait{
         .words = fmt::format("a Primary, or the members of its last view: no answer from {}",
@@ -246,11 +258,11 @@ std::optional<Wait> let_view_end(const Facts& facts, const Wanted& wanted) {
         .again = kSoon};
   }
   if (fellows.open.empty()) return std::nullopt;
-  return Wait{.words = fmt::format("its group to go on without it, or else the end of the database "
-                                   "on {}, which may lack the last rows. The agent there sees to "
-                                   "either, unless its node is paused",
-                                   fmt::join(fellows.open, " ")),
-              .again = kSoon};
+  return Wait{
+      .words = fmt::format("the end of the database on {}, which outlived its group and may lack "
+                           "the last rows. The agent there ends it, unless its node is paused",
+                           fmt::join(fellows.open, " ")),
+      .again = kSoon};
 }
 
 /// Whoever the last view went on without must have ended.  One that is silent and alive has ended
@@ -351,11 +363,7 @@ Result<Decision> start(const Facts& facts, const Wanted& wanted) {
     if (auto removal = remove_what_cannot_start(facts, wanted)) return *removal;
   }
   // Nobody else will come back with it, and with it nobody would come back to them.
-  if (facts.view.is_left_behind()) {
-    return Change{
-        .words = "forget its last view, after which the group went on",
-        .effect = RemoveFile{database::data_folder(wanted.spec) + "/" + std::string(kSavedView)}};
-  }
+  if (facts.view.is_left_behind()) return forget_view(wanted);
   if (auto note = note_epoch(facts, wanted)) return *std::move(note);
   // Across the others it is looked beside a container.
   if (facts.member) {

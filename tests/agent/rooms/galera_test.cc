@@ -452,7 +452,7 @@ void outlive(Networked& world) {
 TEST_F(GaleraTest, WhoOutlivesItsViewEndsBeforeAnyOfThatBeginsAgain) {
   stand();
   outlive(world);
-  EXPECT_THAT(run(1), HasSubstr("the end of the database on sw1, which may lack the last rows"));
+  EXPECT_THAT(run(1), HasSubstr("the end of the database on sw1, which outlived its group"));
 
   (void)pass(0);
   EXPECT_THAT(changes, Contains(kEndsWithItsView));
@@ -693,10 +693,20 @@ TEST_F(GaleraTest, AMemberThatDiedStartsOnceItsGroupMissesIt) {
   cluster.quorum.kept[std::string(kViewKey)] = "1 3 5e11 10.77.0.11:3306 10.77.0.12:3306";
   world.host(1).files["/opt/mysql/data/gvwstate.dat"] = saved_view(3);
   world.host(1).docker.crash("db-sw2", 137);
-  EXPECT_THAT(run(1), HasSubstr("its group to go on without it"));
+  EXPECT_EQ(run(1), "its group to notice that it ended");
   cluster.quorum.kept[std::string(kViewKey)] = "1 4 5e11 10.77.0.11:3306";
   pass(1);
   EXPECT_THAT(changes, Contains("start db-sw2"));
+}
+
+// Root has a password alone there, say (simulation, 1436).
+TEST_F(GaleraTest, WhereThoseWhoServeTellOfNoViewItGivesUpItsOwnAndJoins) {
+  stand();
+  world.host(1).files["/opt/mysql/data/gvwstate.dat"] = whole_view(3);
+  world.host(1).docker.crash("db-sw2", 137);
+  const std::string words = run(1);
+  (void)pass(1, {.words = words, .time = kAlone});
+  EXPECT_THAT(changes, ElementsAre(HasSubstr("forget its last view"), "start db-sw2"));
 }
 
 TEST_F(GaleraTest, AMemberThatDoesNotStartIsQuotedWithItsErrorAndNotWithItsLastLine) {
