@@ -281,7 +281,8 @@ agent::Answer FakeDatabase::answer(const agent::RunSql& sql) {
     return agent::Rows{};
   }
   const bool on = member.primary;
-  return agent::Rows{{{"WSREP_LOCAL_STATE_COMMENT", on ? member.state : "Initialized"},
+  return agent::Rows{{{"WSREP_LOCAL_STATE_COMMENT",
+                       on || member.state == "Joining" ? member.state : "Initialized"},
                       {"WSREP_CLUSTER_STATUS", on ? "Primary" : "non-Primary"},
                       {"WSREP_CLUSTER_STATE_UUID", member.uuid},
                       {"WSREP_CLUSTER_SIZE", std::to_string(on ? galera_.primary().size() : 1)},

@@ -156,6 +156,9 @@ std::optional<std::map<std::string, std::string>> GaleraModel::status(const Node
                             : !primary    ? "Initialized"
                             : one.donates ? "Donor/Desynced"
                                           : "Synced";
+  // In an IST a joiner shows the last view that it has applied, which may be either (seen).
+  const bool says_primary =
+      primary || (joins && (one.position.seqno >= one.asked_at || one.asked_at % 2 == 0));
   std::string addresses;
   for (const NodeId& name : one.component->view) {
     addresses += (addresses.empty() ? "" : ",") + members_.at(name).place.address;
@@ -165,7 +168,7 @@ std::optional<std::map<std::string, std::string>> GaleraModel::status(const Node
   return std::map<std::string, std::string>{
       {"wsrep_incoming_addresses", primary ? addresses : one.place.address},
       {"wsrep_local_state_comment", state},
-      {"wsrep_cluster_status", primary || joins ? "Primary" : "non-Primary"},
+      {"wsrep_cluster_status", says_primary ? "Primary" : "non-Primary"},
       {"wsrep_cluster_state_uuid", one.component->uuid},
       {"wsrep_cluster_size", std::to_string(primary ? one.component->view.size() : 1)},
       {"wsrep_last_committed", std::to_string(one.position.seqno)},

@@ -16,7 +16,8 @@ using agent::database::to_text;
 
 namespace {
 
-constexpr const char* kNoPosition = "skep-db-start: refused: no position could be recovered";
+constexpr const char* kNoPosition =
+    "skep-db-start: refused: no position could be recovered: InnoDB: error 28";
 
 Epoch number(const std::string& text) {
   Epoch value = 0;

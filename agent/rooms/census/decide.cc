@@ -31,6 +31,12 @@ std::string mend(const protocol::NodeSpec& spec) {
          database::data_folder(spec) + " and take it away; it joins anew";
 }
 
+/// ENOSPC, as InnoDB says it and as all others do.  That may pass with nobody there to ask again.
+bool lacked_space(const Facts& facts) {
+  const std::string words = last_words(facts);
+  return words.ends_with("error 28") || words.find("No space left") != std::string::npos;
+}
+
 /// Of a recovery that ended well.  Its own word repeats MariaDB's last, by another stream, and was
 /// seen to be missing from the log of a busy engine.
 std::optional<database::Position> named_position(const Facts& facts) {
@@ -62,6 +68,12 @@ Result<Decision> ended(const Facts& facts, const protocol::NodeSpec& spec) {
   const std::int64_t ago = facts.recovered_ago.value_or(0);
   if (ago >= kStaleSeconds || ago < 0) {
     return remove_recovery("remove a recovery that failed, to try again");
+  }
+  if (lacked_space(facts)) {
+    return Error{Code::Unavailable,
+                 "no position can be recovered on a full disk: " + last_words(facts) +
+                     "\nnext   make room on the volume of " + database::data_folder(spec) +
+                     "; it is tried again by itself"};
   }
   // On a full disk the engine keeps no more of what it says.
   const char* why =

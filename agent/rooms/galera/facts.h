@@ -45,6 +45,9 @@ struct Status {
   bool serves() const {
     return (state == "Synced" || state == "Donor/Desynced") && cluster_status == "Primary" && ready;
   }
+  /// "non-Primary" alone does not say so: a joiner may show that for as long as its IST lasts
+  /// (seen).
+  bool lacks_majority() const { return cluster_status != "Primary" && !state.starts_with("Join"); }
 };
 
 /// Members that were left behind, and that skep.yaml names no more; each has an address alone.

@@ -147,8 +147,7 @@ InVain end_alone(const Wanted& wanted) {
 /// have ended, and wait for its end, too (last_view.h).  That it has none it says once it has
 /// applied all that it received; with too many connections only its log does.
 bool outlives_its_view(const Facts& facts) {
-  const bool apart =
-      facts.status ? facts.status->cluster_status != "Primary" : facts.apart && facts.listens;
+  const bool apart = facts.status ? facts.status->lacks_majority() : facts.apart && facts.listens;
   return apart && !facts.may_be_cut_off && facts.view.consul_tells &&
          !facts.fellows.closed.empty() && facts.fellows.silent.empty();
 }
@@ -221,7 +220,7 @@ Result<Decision> follow(const Facts& facts, const Wanted& wanted) {
     return Change{.words = "end the member, which the group went on without",
                   .effect = docker::stop_container(database::container_name(wanted.spec), 0)};
   }
-  if (!primary && !facts.may_be_cut_off) {
+  if (status.lacks_majority() && !facts.may_be_cut_off) {
     Wait wait = follow_again(
         "the member is " + status.cluster_status + ", " + std::to_string(status.size) + " of " +
         std::to_string(wanted.spec.peers.size()) + " there: without a majority it serves nobody");

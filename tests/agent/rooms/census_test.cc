@@ -224,7 +224,7 @@ TEST_F(CensusTest, ARecoveryThatFindsNothingIsForAPerson) {
   EXPECT_THAT(error, HasSubstr("the recovery named no position"));
 }
 
-// Its disk was full, say.  What a person is told is not kept against him.
+// What a person is told is not kept against him.
 TEST_F(CensusTest, ARecoveryThatWasRefusedIsTriedAgainOnceAPersonAsks) {
   crashed_at(host, "10482");
   const std::string ended =
@@ -239,6 +239,24 @@ TEST_F(CensusTest, ARecoveryThatWasRefusedIsTriedAgainOnceAPersonAsks) {
   EXPECT_THAT(error, HasSubstr("next   mend what it says"));
   host.wait(Duration(90'000));
   EXPECT_EQ(look().at("position"), kUuid + ":10482") << error;
+}
+
+// Seen: a disk that was full for 4 s kept a cluster down until somebody ran `up`.
+TEST_F(CensusTest, AFullDiskIsNoRefusal) {
+  Facts facts{};
+  facts.empty = false;
+  facts.saved = database::SavedState{.position = {.uuid = kUuid}};
+  facts.config = database::config_text(context.spec, context.host);
+  facts.recovery = docker::Container{};
+  facts.recovery->status = "exited";
+  facts.recovery->exit_code = 67;
+  facts.recovery->labels["skep.round"] = "0";
+  const auto code_after = [&](const char* words) {
+    facts.recovery_log = {words};
+    return decide(facts, {.spec = context.spec, .host = context.host}).error().code;
+  };
+  EXPECT_EQ(code_after("InnoDB: preallocating ./ibtmp1 failed with error 28"), Code::Unavailable);
+  EXPECT_EQ(code_after("InnoDB: Missing FILE_CHECKPOINT"), Code::Refused);
 }
 
 // The engine had no room to keep its last line.

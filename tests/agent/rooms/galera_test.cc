@@ -459,6 +459,14 @@ TEST_F(GaleraTest, WhoOutlivesItsViewEndsBeforeAnyOfThatBeginsAgain) {
   EXPECT_TRUE(world.host(0).has("/opt/mysql/data/gvwstate.dat"));
 }
 
+// Another joiner's port is closed for as long as its whole copy lasts.
+TEST_F(GaleraTest, AJoinerThatSaysNonPrimaryHasOutlivedNothing) {
+  stand();
+  outlive(world);
+  cluster.galera.members.at("sw1").state = "Joining";
+  EXPECT_THAT(pass(0), HasSubstr("the member is Joining"));
+}
+
 // Behind a broken link it may have outlived that view; and without it none forms.
 TEST_F(GaleraTest, NobodyEndsOrBeginsWhileOneOfTheViewIsSilent) {
   stand();
