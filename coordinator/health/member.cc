@@ -46,11 +46,15 @@ void look_at_silence(const GaleraSample& sample, Conditions& found) {
 }
 
 void look_at_state(const GaleraSample& sample, Conditions& found) {
-  if (sample.cluster_status != "Primary") {
+  // In an IST it is not ready, and may say non-Primary in the midst of a Primary (seen).
+  const bool joins = sample.state.starts_with("Joining");
+  if (sample.cluster_status != "Primary" && !joins) {
     found.alarm("galera.status", "its component is " + sample.cluster_status, kOneRecheck);
     return;
   }
-  if (!sample.ready) found.alarm("galera.ready", "Primary, but wsrep_ready is OFF", kNotReady);
+  if (!sample.ready && !joins) {
+    found.alarm("galera.ready", "Primary, but wsrep_ready is OFF", kNotReady);
+  }
   if (sample.state == "Synced") return;
   const std::string words =
       "its member is " + sample.state + (sample.phase.empty() ? "" : ": " + sample.phase);

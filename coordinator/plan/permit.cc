@@ -93,19 +93,25 @@ std::string end_member_by_hand(const NodeState& node, Tick now) {
   return "skep ssh " + node.name.value + " -- pkill -TERM -x mariadbd";
 }
 
-const NodeState* who_gets_permit(const Situation& situation) {
+std::string permit_waits_for(const Situation& situation, const NodeState& node) {
   for (const Intent& intent : situation.record.intents) {
-    if (intent.kind == "permit" && intent.state == IntentState::Begun) return nullptr;
+    if (intent.kind != "permit" || intent.state != IntentState::Begun) continue;
+    return "the end of the one that " + intent.node.value + " has";
   }
+  for (const NodeState& other : situation.fleet.nodes) {
+    if (&other == &node || (serves(situation, other) && just_heard(situation, other))) continue;
+    return other.name.value + " to serve";
+  }
+  if (!spared(situation.fleet, node, kConsul)) return "a majority of Consul's voters without it";
+  if (!spared(situation.fleet, node, kSwarm))
+    return "a majority of the swarm's managers without it";
+  return "";
+}
+
+const NodeState* who_gets_permit(const Situation& situation) {
   for (const NodeState& node : situation.fleet.nodes) {
     if (node.phase != Phase::Speaking || asks_for_permit(node) == nullptr) continue;
-    const bool others_serve =
-        std::ranges::all_of(situation.fleet.nodes, [&](const NodeState& other) {
-          return &other == &node || (serves(situation, other) && just_heard(situation, other));
-        });
-    const bool majorities =
-        spared(situation.fleet, node, kConsul) && spared(situation.fleet, node, kSwarm);
-    if (others_serve && majorities) return &node;
+    if (permit_waits_for(situation, node).empty()) return &node;
   }
   return nullptr;
 }

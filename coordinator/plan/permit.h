@@ -15,6 +15,8 @@ const RoomSeen* asks_for_permit(const NodeState& node);
 /// which it needs none.  Empty: it is not so.
 std::string end_member_by_hand(const NodeState& node, Tick now);
 
+/// Of a node that asks for one: "sw2 to serve".  Empty: for nothing.
+std::string permit_waits_for(const Situation& situation, const NodeState& node);
 /// The node that may have one now; null: nobody.  All others must serve.
 const NodeState* who_gets_permit(const Situation& situation);
 

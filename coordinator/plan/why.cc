@@ -109,6 +109,10 @@ std::string what_it_means(const Situation& situation, const NodeState& node, con
 
 void explain(const Situation& situation, const NodeState& node, NodeView& view) {
   what_was_seen(node, view);
+  if (asks_for_permit(node) != nullptr && !permit_for(situation.record, node.name)) {
+    const std::string words = permit_waits_for(situation, node);
+    if (!words.empty()) view.why_seen.push_back("its permit waits for " + words);
+  }
   view.why_means = what_it_means(situation, node, view);
   const std::size_t all = situation.fleet.nodes.size();
   const std::size_t serve = count_serving(situation);

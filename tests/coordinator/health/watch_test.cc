@@ -143,6 +143,18 @@ TEST_F(WatchTest, NonPrimaryIsCriticalAfterOneMoreLook) {
   EXPECT_EQ(of(3).words, "sw3: its component is non-Primary");
 }
 
+TEST_F(WatchTest, AJoinerThatSaysNonPrimaryHasTheTimeOfATransfer) {
+  member(3).state = "Joining: receiving State Transfer";
+  member(3).cluster_status = "non-Primary";
+  member(3).ready = false;
+  tell_all();
+  pass(2 * kNotReady);
+  EXPECT_LT(of(3).gravity, Gravity::Critical);
+  EXPECT_THAT(of(3).words, HasSubstr("its member is Joining"));
+  pass(kTransferLongest);
+  EXPECT_EQ(of(3).gravity, Gravity::Critical);
+}
+
 TEST_F(WatchTest, AnotherHistoryIsCriticalAtOnce) {
   member(3).state_uuid = "00000000-0000-0000-0000-000000000000";
   tell_all();

@@ -560,6 +560,8 @@ TEST_F(PermitTest, WaitsForAServerWithoutWhichThereWouldBeNoMajority) {
   ASSERT_NE(who_gets_permit(situation()), nullptr);
   fleet.nodes[1].health->consul_role = "";
   EXPECT_EQ(who_gets_permit(situation()), nullptr);
+  EXPECT_EQ(permit_waits_for(situation(), fleet.nodes[0]),
+            "a majority of Consul's voters without it");
   // Who lacks it himself may be mended.
   ask(1);
   EXPECT_EQ(who_gets_permit(situation())->name, node(2));
