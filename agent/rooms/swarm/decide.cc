@@ -293,13 +293,17 @@ Result<Decision> stay_as_worker(const Facts& facts, const Wanted& wanted) {
 }
 
 /// Of a host that was taken out of skep.yaml, or is to be a manager no more: its vote would count
-/// against the others for as long as it is away.
+/// against the others for as long as it is away.  But two of three spare as few as two of two, and
+/// its name may only be misspelled: the third stays until another is to take its place.
 std::optional<Change> count_without(const Facts& facts, const Wanted& wanted) {
+  const auto named = std::ranges::count_if(
+      wanted.managers, [](const auto& one) { return one.second && !one.first.empty(); });
+  const bool keeps_third = facts.managers == 3 && named == 2;
   for (const Other& one : facts.gone) {
     const bool again = std::ranges::any_of(
         facts.others, [&](const Other& other) { return other.address == one.address; });
     const auto role = wanted.managers.find(one.address);
-    const bool stays = role != wanted.managers.end() && role->second && !again;
+    const bool stays = !again && (role == wanted.managers.end() ? keeps_third : role->second);
     if (!one.manager || one.address.empty() || stays) continue;
     Change change = post("count no more with the manager that was at " + one.address,
                          "/nodes/" + one.id + "/update?version=" + std::to_string(one.version),

@@ -179,6 +179,22 @@ TEST_F(SwarmTest, AManagerWhoseHostWasTakenOutOfTheClusterCountsNoMore) {
   EXPECT_FALSE(away.manager) << "it would come back as a worker";
 }
 
+TEST_F(SwarmTest, AThirdManagerStaysUntilAnotherIsToTakeItsPlace) {
+  Context first = support::context_of(0);
+  ASSERT_EQ(run(0, first), "");
+  ASSERT_EQ(run(1, joiner(cluster, 1)), "");
+  ASSERT_EQ(run(2, joiner(cluster, 2)), "");
+  auto& third = cluster.swarm.members.at("node-sw3");
+  third.up = false;
+  first.spec.peers.pop_back();
+  EXPECT_EQ(run(0, first), "");
+  EXPECT_TRUE(third.manager);
+
+  first.spec.peers.push_back({.node = NodeId("sw4"), .private_address = "10.77.0.14"});
+  EXPECT_EQ(run(0, first), "");
+  EXPECT_FALSE(third.manager);
+}
+
 TEST_F(SwarmTest, RefusesAWorkerOfOthersManagers) {
   ASSERT_EQ(run(0, support::context_of(0)), "");
   Context third = with_two_managers(joiner(cluster, 2));
