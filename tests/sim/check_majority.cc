@@ -17,8 +17,6 @@ using namespace std::chrono_literals;
 // gone besides only after its agent's next look.
 constexpr Duration kKnown = 8s;
 constexpr Duration kVoterKnown = kKnown + agent::kConsulLook;
-// A partition that comes between a look and the demotion that follows from it is not our doing.
-constexpr Duration kLookToAct = 200ms;
 // Consul takes dead servers off its raft by itself (autopilot, cleanup_dead_servers), which the
 // model leaves out.
 constexpr Duration kCleanedUp = 60s;
@@ -93,11 +91,7 @@ class Majority : public Checker {
   std::string look(const Truth& truth) override {
     const auto& given = truth.witness.permits;
     const int fell = truth.swarm.fell_by_demotion;
-    if (apart_ != truth.swarm.apart) {
-      apart_ = truth.swarm.apart;
-      parted_ = truth.now;
-    }
-    const bool falls = fell > std::exchange(fell_, fell) && truth.now - parted_ > kLookToAct;
+    const bool falls = fell > std::exchange(fell_, fell);
     if (!truth.coordinator.ledger_is_right()) {
       seen_ = given.size();
       return "";
@@ -113,8 +107,6 @@ class Majority : public Checker {
  private:
   std::size_t seen_ = 0;
   int fell_ = 0;
-  std::set<std::string> apart_;
-  Tick parted_{};
 };
 
 }  // namespace
