@@ -11,6 +11,14 @@ using Json = nlohmann::json;
 constexpr const char* kService = "docker.service";
 constexpr const char* kSocket = "docker.socket";
 
+// An engine that was killed leaves its containers' ports on the bridge, with addresses that the
+// next one gives out again: what is sent to the new member goes to the dead one (README.md).  They
+// are noted before a start, and go only after it: until then a member of before may still serve.
+constexpr const char* kTakesOffFormerPorts =
+    "ExecStartPre=-/bin/sh -c 'ls /sys/class/net/docker_gwbridge/brif 2>/dev/null"
+    " >/run/skep/former-ports'\n"
+    "ExecStartPost=-/usr/bin/xargs -r -n 1 -a /run/skep/former-ports ip link delete\n";
+
 Change replace(std::string words, std::string path, std::string text) {
   return {.words = std::move(words),
           .effect = ReplaceFile{.path = std::move(path), .text = std::move(text)}};
@@ -176,7 +184,7 @@ std::string drop_in(const std::string& program, const Wanted& wanted) {
          "[Unit]\nConditionPathIsMountPoint=" +
          wanted.docker_path + "\n\n[Service]\nExecStart=\nExecStart=" + program +
          " -H fd:// -H tcp://" + wanted.address +
-         ":2376 --containerd=/run/containerd/containerd.sock\n";
+         ":2376 --containerd=/run/containerd/containerd.sock\n" + kTakesOffFormerPorts;
 }
 
 Result<Decision> decide(const Facts& facts, const Wanted& wanted) {
