@@ -30,6 +30,7 @@ struct Outlook {
   Course course = Course::Moves;
   Error error;    // of Stuck; of Gated: the gate's words
   Tick gated_at;  // since when it is held there; a member that serves moves on with every commit
+  NodeId about;   // Gate::about
 };
 
 bool refused_by_room(const NodeState& node) {
@@ -115,7 +116,8 @@ Outlook outlook(const Situation& situation, const NodeState& node) {
       const Code code = way.held.refused ? Code::Refused : Code::TimedOut;
       return {way.held.refused || still ? Course::Stuck : Course::Gated,
               {code, way.held.words},
-              node.moved};
+              node.moved,
+              way.held.about};
     }
   }
   // Where the others stop, what it waits for does not come; alone that is no reason to stop.
@@ -239,7 +241,8 @@ void Core::settle_up() {
     all_done = all_done && one.course == Course::Done;
     if (one.course == Course::Stuck && (!worst || rank(one) < rank(*worst))) {
       worst = one;
-      who = node.name;
+      // Every node is held by what lies on one of them: nobody is to clear the wrong one.
+      who = one.about.empty() ? node.name : one.about;
     }
     if (one.course != Course::Gated) continue;
     still = still && now_.tick - one.gated_at > kStillness;

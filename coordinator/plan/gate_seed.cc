@@ -13,8 +13,8 @@ namespace {
 SeedChoice held(std::string words) {
   return {.gate = Gate::wait(std::move(words))};
 }
-SeedChoice refused(std::string words) {
-  return {.gate = Gate::refuse(std::move(words))};
+SeedChoice refused(std::string words, NodeId about = {}) {
+  return {.gate = Gate::refuse(std::move(words), std::move(about))};
 }
 
 SeedChoice seed(const Census& node, std::optional<Position> from, std::string because) {
@@ -58,7 +58,8 @@ std::optional<SeedChoice> serves_already(const History& history, std::span<const
     }
     if (!ours) {
       return refused(runs + ", and the ledger knows " + history.state_uuid +
-                     ": another history, or a split. " + leave_other_history(node.node));
+                         ": another history, or a split. " + leave_other_history(node.node),
+                     node.node);
     }
     return SeedChoice{.gate = Gate::go(),
                       .primary = node.node,
@@ -117,10 +118,11 @@ SeedChoice nobody_to_seed(const History& history, std::span<const Census> nodes)
   if (other != nodes.end()) {
     return refused(
         "only " + other->node.value + " holds data of the pinned history, " +
-        words(other->position) +
-        ", and a recovery had gone on without it: nobody seeds from there. Bring another "
-        "node's disk back. Where none comes, copy that data folder to another machine, dump it "
-        "there with a MariaDB of its own, and load the dump into a new cluster");
+            words(other->position) +
+            ", and a recovery had gone on without it: nobody seeds from there. Bring another "
+            "node's disk back. Where none comes, copy that data folder to another machine, dump it "
+            "there with a MariaDB of its own, and load the dump into a new cluster",
+        other->node);
   }
   return refused(
       "no node holds a position of the pinned history " + history.state_uuid +
@@ -135,9 +137,10 @@ SeedChoice seed_again(const History& history, std::span<const Census> nodes) {
                          node.position.uuid != history.state_uuid;
     if (foreign) {
       return refused(node.node.value + " holds " + words(node.position) +
-                     ", another history than the pinned " + history.state_uuid +
-                     ": nothing is seeded over it. Where the pinned one is right, save what is "
-                     "wanted there, move the data folder elsewhere, then `skep up`");
+                         ", another history than the pinned " + history.state_uuid +
+                         ": nothing is seeded over it. Where the pinned one is right, save what is "
+                         "wanted there, move the data folder elsewhere, then `skep up`",
+                     node.node);
     }
   }
   const Census* best = best_of(history, nodes);
@@ -176,12 +179,13 @@ std::optional<Gate> unknown_data(const History& history, std::span<const Census>
     return !known && one.absent.empty() && one.data != "empty";
   });
   if (node == nodes.end()) return std::nullopt;
-  return Gate::refuse(node->node.value + " holds a database (" + node->data + ", " +
-                      words(node->position) +
-                      ") that this ledger does not know: nothing was seeded. Where it is this "
-                      "cluster's, use the newest ledger; where that is lost, move .skep/ledger.db* "
-                      "elsewhere, then `skep adopt`. Else save what is wanted there, move the data "
-                      "folder elsewhere, then `skep up`");
+  return Gate::refuse(
+      node->node.value + " holds a database (" + node->data + ", " + words(node->position) +
+          ") that this ledger does not know: nothing was seeded. Where it is this "
+          "cluster's, use the newest ledger; where that is lost, move .skep/ledger.db* "
+          "elsewhere, then `skep adopt`. Else save what is wanted there, move the data "
+          "folder elsewhere, then `skep up`",
+      node->node);
 }
 
 SeedChoice choose_seed(const History& history, std::span<const Census> nodes) {

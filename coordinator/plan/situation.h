@@ -26,10 +26,13 @@ struct Gate {
   bool open = false;
   bool refused = false;
   std::string words;
+  NodeId about;  // where a person must act, if the words name one node; else empty
 
   static Gate go() { return {.open = true}; }
   static Gate wait(std::string words) { return {.words = std::move(words)}; }
-  static Gate refuse(std::string words) { return {.refused = true, .words = std::move(words)}; }
+  static Gate refuse(std::string words, NodeId about = {}) {
+    return {.refused = true, .words = std::move(words), .about = std::move(about)};
+  }
 };
 
 /// The layers are being taken off: asked for, or begun by a run that did not end.

@@ -108,7 +108,8 @@ std::string ended_early(const std::string& again, const View& view, const Style&
         view.cluster + ": interrupted; everything begun is in the ledger. `" + again + "` resumes.",
         view, style);
   }
-  const std::string who = view.failed_node.empty() ? "" : view.failed_node + ": ";
+  const bool names_it = view.failed && view.failed->message.starts_with(view.failed_node + " ");
+  const std::string who = view.failed_node.empty() || names_it ? "" : view.failed_node + ": ";
   std::string text =
       headline(view.cluster + " " + (takes_down ? "is not down yet" : cluster_words(view)) + ".",
                view, style);

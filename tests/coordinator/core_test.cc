@@ -345,7 +345,19 @@ TEST_F(CoreTest, AForeignDatabaseHoldsTheSeedAndAPersonIsAsked) {
   ASSERT_TRUE(view.failed);
   EXPECT_EQ(view.failed->code, Code::Refused);
   EXPECT_THAT(failure(view), HasSubstr("sw2 holds a database"));
+  EXPECT_EQ(view.failed_node, "sw2");
   EXPECT_EQ(house.cluster.histories, 0);
+}
+
+TEST_F(CoreTest, AnotherHistoryIsToldOfTheNodeThatHoldsItAndNotOfOneThatWaits) {
+  house.up();
+  house.down();
+  house.agent(3).database.uuid = "99999999-7b1e-11f0-9d55-000000000000";
+
+  const View view = house.up();
+
+  EXPECT_THAT(failure(view), HasSubstr("sw3 holds 99999999"));
+  EXPECT_EQ(view.failed_node, "sw3");
 }
 
 TEST_F(CoreTest, ARefusedNodeStopsThereAndTheOthersGoOnToTheirGate) {
