@@ -41,6 +41,7 @@ struct Gather {
   std::vector<Span> done;
   std::map<std::string, Duration> open;  // what -> since
   std::set<std::string> finished;        // rooms that were proved once: later looks are no climb
+  bool spoke = false;
 
   void begin(const std::string& what, Duration at) { open.try_emplace(what, at); }
 
@@ -57,7 +58,10 @@ void take(Gather& node, const LedgerEvent& event, Duration at, bool seeds) {
     if (event.kind == "machine_ordered") node.begin("boot", at);
     if (event.kind == "reached") node.end("boot", at);
     if (event.kind == "install_began") node.begin("install", at);
+    // An agent of another build is replaced while it speaks, and is not greeted again.
+    if (event.kind == "agent_installed" && node.spoke) node.end("install", at);
     if (event.kind == "agent_spoke") {
+      node.spoke = true;
       node.end("boot", at);
       node.end("install", at);
     }

@@ -372,6 +372,19 @@ TEST_F(CriticalPathTest, GoesThroughWhoEndedTheWait) {
   EXPECT_THAT(names(critical_path(bars)), ElementsAre("sw2 boot", "sw2 packages", "sw1 consul"));
 }
 
+TEST_F(CriticalPathTest, AnAgentThatSpokeBeforeIsInstalledOnceThatIsDone) {
+  event(1, "sw1", "", "agent_spoke");
+  event(2, "sw1", "", "install_began");
+  event(5, "sw1", "", "agent_installed");
+  event(5, "sw1", "engine", "room_began");
+  event(9, "sw1", "engine", "room_proved");
+
+  const NodeSpans bars = spans(events, began, began + std::chrono::seconds(60));
+
+  EXPECT_THAT(names(bars.at(NodeId("sw1"))), ElementsAre("install", "engine"));
+  EXPECT_EQ(bars.at(NodeId("sw1")).front().to, std::chrono::seconds(5));
+}
+
 TEST_F(CriticalPathTest, EarlierRunsTellHowLongItGoesOn) {
   EXPECT_FALSE(still_to_go({}, {NodeId("sw1")}, {}, Duration(0)));
   const std::map<std::string, Duration> earlier{{"boot", Duration(10'000)},
