@@ -75,6 +75,17 @@ if(NOT SKEP_SANITIZE)
   # Strings cross no library's border: a twelfth of the time of a history.
   target_link_options(sim PRIVATE -static-libstdc++)
 endif()
+# The same program with its code in the order in which histories run through it (sim/lay_out).
+find_program(BOLT llvm-bolt PATHS /usr/lib/llvm-19/bin NO_DEFAULT_PATH)
+if(BOLT AND CMAKE_BUILD_TYPE STREQUAL Release AND NOT SKEP_SANITIZE)
+  target_link_options(sim PRIVATE -no-pie LINKER:--emit-relocs LINKER:-z,now)
+  set(laid_out ${CMAKE_RUNTIME_OUTPUT_DIRECTORY}/sim-laid-out)
+  add_custom_command(OUTPUT ${laid_out} DEPENDS sim sim/lay_out
+    COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/sim/lay_out ${BOLT} $<TARGET_FILE:sim> ${laid_out})
+  add_custom_target(sim_laid_out ALL DEPENDS ${laid_out})
+  add_test(NAME simulation_laid_out_tells_the_same_histories
+    COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/sim/same_history $<TARGET_FILE:sim> ${laid_out})
+endif()
 target_link_libraries(sim PRIVATE house skep_agent_core skep_coordinator_core skep_sim_ledger nlohmann_json::nlohmann_json)
 
 # A count of histories adds up for as long as nothing that is simulated has changed.
