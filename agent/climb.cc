@@ -236,7 +236,7 @@ std::string Climb::words() const {
   for (const Standing& standing : standings_) {
     if (behind_gate(standing)) break;
     if (standing.proved) continue;
-    return all + "; " + standing.name + ": " + standing.words;
+    return std::move(all) + "; " + standing.name + ": " + standing.words;
   }
   if (!context_.spec.waits_for.empty()) all += "; " + context_.spec.waits_for;
   return all;

@@ -19,8 +19,7 @@ constexpr std::size_t kOurs = 5;
 struct Layer {
   bool stands = false;  // there is something to take off
   bool runs = false;
-  bool answers = false;  // the engine, that it is there
-  bool taken = false;    // this host was, once, or its engine came with Skep
+  bool taken = false;  // this host was, once, or its engine came with Skep
 };
 
 /// Its package starts it where a volume is mounted already, whose step is not on record yet.
@@ -39,15 +38,13 @@ Result<Layer> read(std::span<const Answer> seen, const Mark& mark) {
   if (!claimed) return std::move(claimed).error();
   auto packages = text_of(seen[4]);
   if (!packages) return std::move(packages).error();
-  const bool brought = brought_engine(packages->value_or(""));
+  Layer layer{.stands = *text && mark.stands(**text), .runs = unit->active == "active"};
+  layer.taken = layer.stands || brought_engine(packages->value_or(""));
+  if (layer.taken) return layer;
   auto claim = claim_of(seen[3]);
-  const Layer layer{
-      .stands = *text && mark.stands(**text),
-      .runs = unit->active == "active",
-      .answers = docker::read_info(seen[2]).has_value(),
-      .taken = brought || !claim || (*claim && (*claim)->step(kMountStep) == Progress::Made)};
   // One that is not understood does not say whose engine runs here.
-  if (!claim && layer.runs && !layer.stands && !brought) return std::move(claim).error();
+  if (!claim && layer.runs) return std::move(claim).error();
+  layer.taken = !claim || (*claim && (*claim)->step(kMountStep) == Progress::Made);
   return layer;
 }
 
@@ -93,7 +90,7 @@ Result<Decision> LayerRoom::decide(std::span<const Answer> seen) const {
     return Change{.words = "start the engine, to take off what runs in it",
                   .effect = ChangeUnit{.verb = UnitVerb::Start, .unit = kService}};
   }
-  if (needs_ == Needs::Engine && hangs_ && !layer->answers) {
+  if (needs_ == Needs::Engine && hangs_ && !docker::read_info(seen[2])) {
     return Change{.words = "restart the engine, which hangs, to take off what runs in it",
                   .effect = ChangeUnit{.verb = UnitVerb::Restart, .unit = kService, .hangs = true}};
   }

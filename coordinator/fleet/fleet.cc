@@ -14,6 +14,8 @@ namespace {
 using protocol::RoomState;
 using protocol::Stage;
 
+constinit const std::string kNothing;
+
 /// The last room of each stage: what is proved when the stage is.
 constexpr std::array<std::pair<Stage, std::string_view>, 5> kLastRooms{{
     {Stage::Prepared, "census"},
@@ -48,14 +50,14 @@ std::uint32_t added(const std::vector<std::string>& before, const std::vector<st
   return static_cast<std::uint32_t>(goes_on ? now.size() - before.size() : now.size());
 }
 
-/// A boot that ended does not come back; that of a machine made from this one's disk does.
 /// By which mariadbd forms its group again; empty: it has none, or does not come back by it.
 std::string_view last_view(const protocol::Report& report) {
+  if (report.room.value != "galera") return {};
   const auto view = report.found.find("view");
-  const bool told = report.room.value == "galera" && view != report.found.end();
-  return told ? std::string_view(view->second) : std::string_view();
+  return view == report.found.end() ? std::string_view() : view->second;
 }
 
+/// A boot that ended does not come back; that of a machine made from this one's disk does.
 void hear_another_boot(NodeState& node, const std::string& boot, Tick now) {
   if (boot != node.former_boot) {
     node.by_turns.reset();
@@ -73,16 +75,21 @@ bool may_be_two(const NodeState& node, Tick now) {
   return node.by_turns && now - *node.by_turns <= kTwoMachines + kHeartbeat;
 }
 
+const std::string& RoomSeen::found(std::string_view key) const {
+  for (const auto& [name, value] : report.found) {
+    if (name == key) return value;
+  }
+  return kNothing;
+}
+
 const RoomSeen* NodeState::room(std::string_view room_name) const {
   const auto found_room = rooms.find(room_name);
   return found_room == rooms.end() ? nullptr : &found_room->second;
 }
 
-std::string NodeState::found(std::string_view room_name, const std::string& key) const {
+const std::string& NodeState::found(std::string_view room_name, std::string_view key) const {
   const RoomSeen* seen = room(room_name);
-  if (seen == nullptr) return {};
-  const auto value = seen->report.found.find(key);
-  return value == seen->report.found.end() ? std::string{} : value->second;
+  return seen == nullptr ? kNothing : seen->found(key);
 }
 
 bool NodeState::stands(std::string_view room_name) const {

@@ -31,6 +31,9 @@ struct RoomSeen {
   std::uint32_t changes = 0;          // made by this room in this run
   std::uint32_t looks = 0;            // made by this room in this run
   std::vector<std::string> counted;   // the changes that are in `changes` already, of the last pass
+
+  /// What it told beside its state; empty where it did not.
+  const std::string& found(std::string_view key) const;
 };
 
 /// A call to provider or installer: one at a time for a node.
@@ -85,8 +88,8 @@ struct NodeState {
   bool renewed_certificate = false;  // or tried to
 
   const RoomSeen* room(std::string_view room_name) const;
-  /// What a room told beside its state; empty where it did not.
-  std::string found(std::string_view room_name, const std::string& key) const;
+  /// RoomSeen::found; empty, too, where that room has told nothing.
+  const std::string& found(std::string_view room_name, std::string_view key) const;
   /// The room stands, proved for a goal of this run by a look of this run.
   bool stands(std::string_view room_name) const;
 

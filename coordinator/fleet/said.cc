@@ -55,8 +55,8 @@ std::string headline(const protocol::Report& report) {
 }
 
 std::string one_line(std::string_view words) {
-  const Said all = said(words);
-  std::string text = all.headline;
+  Said all = said(words);
+  std::string text = std::move(all.headline);
   if (!all.seen.empty()) add(text, "; ", "seen: " + joined(all.seen, ", "));
   if (!all.means.empty()) add(text, "; ", "means: " + all.means);
   if (!all.next.empty()) add(text, "; ", "next: " + joined(all.next, ", "));

@@ -44,19 +44,19 @@ Census census_of(const NodeState& node) {
     census.absent = state_in_words(node);
     return census;
   }
-  if (room == nullptr || !node.stands("census") || node.found("census", "data").empty()) {
+  if (room == nullptr || !node.stands("census") || room->found("data").empty()) {
     census.absent = node.name.value + " has yet to look at its data";
     return census;
   }
-  census.data = node.found("census", "data");
-  census.foreign = node.found("census", "foreign") == "yes";
-  census.running = node.found("census", "running") == "yes";
-  const std::string epoch = node.found("census", "epoch");
+  census.data = room->found("data");
+  census.foreign = room->found("foreign") == "yes";
+  census.running = room->found("running") == "yes";
+  const std::string& epoch = room->found("epoch");
   std::from_chars(epoch.data(), epoch.data() + epoch.size(), census.promised);
-  if (const std::string group = node.found("census", "ahead_of"); !group.empty()) {
+  if (const std::string& group = room->found("ahead_of"); !group.empty()) {
     std::from_chars(group.data(), group.data() + group.size(), census.ahead_of.emplace());
   }
-  if (const auto position = parse_position(node.found("census", "position"))) {
+  if (const auto position = parse_position(room->found("position"))) {
     census.position = *position;
   } else {
     census.position.uuid = kNoUuid;

@@ -170,6 +170,7 @@ std::optional<Planned> raise_epoch(const Situation& situation) {
 
 std::vector<Census> censuses(const Situation& situation) {
   std::vector<Census> all;
+  all.reserve(situation.fleet.nodes.size());
   for (const NodeState& node : situation.fleet.nodes) {
     if (!goes_without(situation.record, node.name))
       all.push_back(census_of(situation.record, node));

@@ -23,18 +23,15 @@ std::vector<Effect> NetworkRoom::further_looks(std::span<const Answer> seen) con
   return network::further_looks(wanted_.targets, seen);
 }
 
-Result<Decision> NetworkRoom::decide(std::span<const Answer> seen) const {
-  auto facts = read(seen);
-  if (!facts) return std::move(facts).error();
-  return network::decide(*facts, wanted_);
-}
-
-Found NetworkRoom::found(std::span<const Answer> seen) const {
-  auto facts = read(seen);
-  if (!facts || !facts->network) return {};
-  const docker::Network& there = *facts->network;
-  if (there.driver != "overlay" || there.subnet != wanted_.network.subnet) return {};
-  return {{"network_id", facts->network->id}};
+Room::Judged NetworkRoom::judge(std::span<const Answer> seen) const {
+  const auto facts = read(seen);
+  if (!facts) return {facts.error(), Found{}};
+  Found found;
+  const auto& there = facts->network;
+  if (there && there->driver == "overlay" && there->subnet == wanted_.network.subnet) {
+    found["network_id"] = there->id;
+  }
+  return {network::decide(*facts, wanted_), std::move(found)};
 }
 
 }  // namespace skep::agent::network

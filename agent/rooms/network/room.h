@@ -16,14 +16,17 @@ class NetworkRoom : public Room {
   protocol::Stage stage() const override { return protocol::Stage::Networked; }
   std::vector<Effect> looks() const override;
   std::vector<Effect> further_looks(std::span<const Answer> seen) const override;
-  Result<Decision> decide(std::span<const Answer> seen) const override;
+  Judged judge(std::span<const Answer> seen) const override;
+  Result<Decision> decide(std::span<const Answer> seen) const override {
+    return judge(seen).decision;
+  }
 
   /// None: that a peer answers is looked at before it is satisfied.
   std::vector<Effect> proof() const override { return {}; }
   Result<void> proved(std::span<const Answer> /*seen*/) const override { return {}; }
 
   /// "network_id".
-  Found found(std::span<const Answer> seen) const override;
+  Found found(std::span<const Answer> seen) const override { return *judge(seen).found; }
 
  private:
   Wanted wanted_;
