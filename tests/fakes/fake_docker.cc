@@ -25,12 +25,12 @@ std::string familiar(const std::string& image) {
   return image.starts_with(kHub) ? image.substr(kHub.size()) : image;
 }
 
-std::vector<std::string> split(const std::string& text, char at) {
+std::vector<std::string> split(std::string_view text, char at) {
   std::vector<std::string> parts;
   parts.reserve(4);
   for (std::size_t begin = 0; begin < text.size();) {
     const std::size_t end = std::min(text.find(at, begin), text.size());
-    parts.push_back(text.substr(begin, end - begin));
+    parts.emplace_back(text.substr(begin, end - begin));
     begin = end + 1;
   }
   return parts;
@@ -128,10 +128,11 @@ agent::Answer FakeDocker::answer(const agent::CallDocker& wanted) {
   start_again();
   look_for_ends();
   Call call{.method = wanted.method, .path = {}, .query = {}, .body = wanted.body};
-  const std::size_t mark = wanted.path.find('?');
-  call.path = split(wanted.path.substr(1, mark == std::string::npos ? mark : mark - 1), '/');
+  const std::string_view path = wanted.path;
+  const std::size_t mark = path.find('?');
+  call.path = split(path.substr(0, mark).substr(1), '/');
   if (mark != std::string::npos) {
-    for (const std::string& pair : split(wanted.path.substr(mark + 1), '&')) {
+    for (const std::string& pair : split(path.substr(mark + 1), '&')) {
       const std::size_t is = pair.find('=');
       call.query[pair.substr(0, is)] = unescaped(pair.substr(is + 1));
     }
@@ -142,7 +143,7 @@ agent::Answer FakeDocker::answer(const agent::CallDocker& wanted) {
 }
 
 HttpEnded FakeDocker::get(const Call& call) {
-  const std::string& what = call.path[0];
+  const std::string_view what = call.path[0];
   if (what == "_ping") return {.status = 200, .body = "OK"};
   if (what == "info") return {.status = 200, .body = info()};
   if (what == "containers") return of_container(call);
@@ -181,7 +182,7 @@ HttpEnded FakeDocker::get(const Call& call) {
 }
 
 HttpEnded FakeDocker::post(const Call& call) {
-  const std::string& what = call.path[0];
+  const std::string_view what = call.path[0];
   if (what == "images") return pull(call);
   if (what == "containers") return of_container(call);
   if (what == "swarm") return of_swarm(call);
@@ -237,10 +238,11 @@ HttpEnded FakeDocker::pull(const Call& call) {
 HttpEnded FakeDocker::of_container(const Call& call) {
   if (call.path[1] == "create") return create(call);
   const std::string& name = call.path[1];
-  if (!containers.contains(name)) return says(404, "No such container: " + name);
-  Container& container = containers.at(name);
+  const auto found = containers.find(name);
+  if (found == containers.end()) return says(404, "No such container: " + name);
+  Container& container = found->second;
   if (call.method == "DELETE") return remove(name);
-  const std::string& what = call.path[2];
+  const std::string_view what = call.path[2];
   if (what == "json") return {.status = 200, .body = inspect(container)};
   if (container.status == "dead" && what != "stop")
     return says(409, "container is dead or marked for removal");

@@ -201,10 +201,10 @@ class FakeDocker {
     bool leave_endpoint = false;
   };
   struct Call {
-    std::string method;
+    std::string_view method;
     std::vector<std::string> path;
     std::map<std::string, std::string> query;
-    std::string body;
+    const std::string& body;
   };
 
   agent::HttpEnded get(const Call& call);

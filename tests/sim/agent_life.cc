@@ -1,8 +1,8 @@
 #include "tests/sim/agent_life.h"
 
 #include <algorithm>
-#include <set>
 #include <string>
+#include <string_view>
 #include <utility>
 
 #include "agent/catalogue.h"
@@ -26,14 +26,13 @@ bool outlives_the_agent(const Effect& effect) {
 
 /// A tool that only tells what is there.
 bool looks(const RunTool& tool) {
-  static const std::set<std::string> kLooks{
+  constexpr std::string_view kLooks[]{
       "busctl",   "chronyc", "df",        "docker",      "du",         "dpkg-query", "find",
       "findmnt",  "getent",  "lsblk",     "lvs",         "mountpoint", "pidof",      "pvs",
       "readlink", "ss",      "systemctl", "timedatectl", "uname",      "vgs"};
   const std::string& first = tool.argv.size() > 1 ? tool.argv[1] : tool.argv[0];
-  static const std::set<std::string> kLookingWords{"--dump", "--query", "--simulate", "--test",
-                                                   "list"};
-  return kLooks.contains(tool.argv[0]) || kLookingWords.contains(first);
+  constexpr std::string_view kLookingWords[]{"--dump", "--query", "--simulate", "--test", "list"};
+  return std::ranges::count(kLooks, tool.argv[0]) + std::ranges::count(kLookingWords, first) > 0;
 }
 
 bool changes_something(const Effect& effect) {
@@ -42,6 +41,18 @@ bool changes_something(const Effect& effect) {
   return std::holds_alternative<ReplaceFile>(effect) ||
          std::holds_alternative<RemoveFile>(effect) || std::holds_alternative<MakeFolder>(effect) ||
          std::holds_alternative<ChangeUnit>(effect) || std::holds_alternative<MakeKey>(effect);
+}
+
+/// What a node that is paused has to be spared.
+bool touches(const Effect& effect) {
+  const auto* written = std::get_if<ReplaceFile>(&effect);
+  const auto* removed = std::get_if<RemoveFile>(&effect);
+  const std::string path = written ? written->path : removed ? removed->path : "";
+  const bool own = path.starts_with("/var/lib/skep/");
+  // The managers' list of nodes is the swarm's.
+  const auto* call = std::get_if<CallDocker>(&effect);
+  const bool of_swarm = call != nullptr && call->path.starts_with("/nodes/");
+  return !own && !of_swarm && changes_something(effect);
 }
 
 /// As what it asks says it, where it says anything.
@@ -190,7 +201,6 @@ void AgentLife::witness(const protocol::Message& message) {
 void AgentLife::witness(const Effect& effect) {
   look_for_secrets(setting_.witness, machine_.node(), effect);
   setting_.witness.looked_for_end(machine_.node(), effect);
-  witness_rest(effect);
   if (!assigned_ || !disrupts(effect, machine_.node())) return;
   const auto& spec = assigned_->spec;
   const bool permitted = assigned_->permit && setting_.queue.now() < permit_until_;
@@ -203,7 +213,7 @@ void AgentLife::witness(const Effect& effect) {
   ++setting_.witness.seen;
 }
 
-void AgentLife::witness_rest(const Effect& effect) {
+void AgentLife::witness_rest(std::span<const Effect> effects) {
   if (!rests_) return;
   // Until it has stored another: one that it heard and could not store changes nothing.
   const auto spec = protocol::decode_node_spec(machine_.file(kGoalFile).value_or(""));
@@ -211,27 +221,21 @@ void AgentLife::witness_rest(const Effect& effect) {
     rests_ = spec->paused;
     return;
   }
-  ++setting_.witness.rests;
+  setting_.witness.rests += effects.size();
   ++setting_.witness.seen;
-  const auto* written = std::get_if<ReplaceFile>(&effect);
-  const auto* removed = std::get_if<RemoveFile>(&effect);
-  const std::string path = written ? written->path : removed ? removed->path : "";
-  const bool own = path.starts_with("/var/lib/skep/");
-  // The managers' list of nodes is the swarm's.
-  const auto* call = std::get_if<CallDocker>(&effect);
-  const bool of_swarm = call != nullptr && call->path.starts_with("/nodes/");
-  if (own || of_swarm || !changes_something(effect)) return;
-  setting_.witness.touches.push_back({machine_.node(), in_words(effect)});
+  for (const Effect& effect : effects) {
+    if (touches(effect)) setting_.witness.touches.push_back({machine_.node(), in_words(effect)});
+  }
 }
 
 void AgentLife::tell(const Event& event) {
   // Sources hand on what happened at the loop's next turn.
-  setting_.queue.after(0ms, [this, event, life = life_] {
-    if (life == life_ && alive()) feed(event);
+  setting_.queue.after(0ms, [this, event = Event(event), life = life_]() mutable {
+    if (life == life_ && alive()) feed(std::move(event));
   });
 }
 
-void AgentLife::feed(Event event) {
+void AgentLife::feed(Event&& event) {
   const auto life = life_;
   Now now = setting_.queue.both();
   now.utc += machine_.clock_offset();
@@ -239,13 +243,13 @@ void AgentLife::feed(Event event) {
   // All reports that waited for a connection, all rooms again, and what is begun.
   setting_.witness.looked_at_size(machine_.node(), "acts at once", acts.size(), 2 * kReportsMax);
   for (Act& one : acts) {
-    act(std::move(one));
+    act(one);
     if (life != life_) return;
   }
   set_alarm();
 }
 
-void AgentLife::act(Act act) {
+void AgentLife::act(Act& act) {
   if (auto* order = std::get_if<CarryOut>(&act)) {
     carry_out(std::move(*order));
   } else if (const auto* message = std::get_if<Send>(&act)) {
@@ -320,6 +324,7 @@ void AgentLife::look(CarryOut order, std::vector<Answer> seen) {
 void AgentLife::carry_out(CarryOut order) {
   setting_.tally.effects += order.effects.size();
   for (const Effect& effect : order.effects) witness(effect);
+  witness_rest(order.effects);
   if (order.effects.size() > 1) return look(std::move(order), {});
   const Effect& asked = order.effects.front();
   Tick& free = lane_free_[static_cast<std::size_t>(order.lane)];

@@ -10,6 +10,7 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <span>
 #include <string>
 
 #include "agent/core.h"
@@ -49,8 +50,8 @@ class AgentLife {
 
  private:
   void end();
-  void feed(agent::Event event);
-  void act(agent::Act act);
+  void feed(agent::Event&& event);
+  void act(agent::Act& act);  // which is used up
   void carry_out(agent::CarryOut order);
   void look(agent::CarryOut order, std::vector<agent::Answer> seen);
   void hang(const agent::CarryOut& order, Duration limit, std::uint64_t life,
@@ -59,7 +60,7 @@ class AgentLife {
   void heard(const protocol::Assign& assign);
   void witness(const protocol::Message& message);
   void witness(const agent::Effect& effect);
-  void witness_rest(const agent::Effect& effect);
+  void witness_rest(std::span<const agent::Effect> effects);
   Duration pace(const agent::Effect& effect);
 
   Setting& setting_;

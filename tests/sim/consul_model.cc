@@ -137,7 +137,7 @@ bool ConsulModel::hears_leader(const NodeId& node) const {
 Answer ConsulModel::call(const NodeId& node, const agent::CallConsul& call) {
   Server& one = servers_.at(node);
   if (!one.runs) return Error{Code::Unavailable, "connection refused"};
-  const std::string path = call.path.substr(0, call.path.find('?'));
+  const std::string_view path = std::string_view(call.path).substr(0, call.path.find('?'));
   const bool led = hears_leader(node);
   const std::string leader = led ? servers_.at(leader_).address : "";
   fakes::JsonText json;
@@ -156,11 +156,11 @@ Answer ConsulModel::call(const NodeId& node, const agent::CallConsul& call) {
     return HttpEnded{200, ""};
   }
   if (path.starts_with("/v1/agent/service/deregister/")) {
-    one.services.erase(path.substr(path.rfind('/') + 1));
+    one.services.erase(std::string(path.substr(path.rfind('/') + 1)));
     return HttpEnded{200, ""};
   }
   if (path.starts_with("/v1/agent/service/")) {
-    const std::string name = path.substr(path.rfind('/') + 1);
+    const std::string name(path.substr(path.rfind('/') + 1));
     if (!one.services.contains(name)) return HttpEnded{404, "unknown service ID"};
     return ok(json.object().text("ID", name).text("Service", name));
   }
@@ -175,7 +175,7 @@ Answer ConsulModel::call(const NodeId& node, const agent::CallConsul& call) {
   }
   if (path.starts_with("/v1/kv/")) {
     if (!led) return no_leader();
-    const std::string key = path.substr(0, path.find('?'));
+    const std::string key(path);
     if (call.method == "PUT") kept_[key] = call.body;
     if (!kept_.contains(key)) return HttpEnded{404, ""};
     return HttpEnded{200, kept_[key]};
@@ -192,7 +192,7 @@ Answer ConsulModel::call(const NodeId& node, const agent::CallConsul& call) {
   constexpr std::string_view kService = "/v1/health/service/";
   if (path.starts_with(kService)) {
     if (!led) return no_leader();
-    const std::string name = path.substr(kService.size(), path.find('?') - kService.size());
+    const std::string name(path.substr(kService.size()));
     json.list();
     for (const auto& [where, other] : servers_) {
       const bool heard = other.runs && links_.joined(leader_, where);
@@ -201,7 +201,7 @@ Answer ConsulModel::call(const NodeId& node, const agent::CallConsul& call) {
     return ok(json);
   }
   if (path.starts_with("/v1/health/") || path.starts_with("/v1/catalog/")) return ok(json.list());
-  return HttpEnded{404, "the model does not know " + path};
+  return HttpEnded{404, "the model does not know " + call.path};
 }
 
 }  // namespace skep::sim

@@ -303,7 +303,7 @@ void CoordinatorLife::tock() {
   });
 }
 
-void CoordinatorLife::collect(Heard heard) {
+void CoordinatorLife::collect(Heard&& heard) {
   collected_.emplace_back(std::move(heard));
   if (collected_.size() > 1) return;
   // A turn of its loop, most with a write that is synced.

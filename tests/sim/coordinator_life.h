@@ -111,7 +111,7 @@ class CoordinatorLife {
   void feed(std::span<const coordinator::Event> events);
   void feed(const coordinator::Event& event) { feed(std::span(&event, 1)); }
   /// As the loop does: what has come by its next turn is handed on together.
-  void collect(coordinator::Heard heard);
+  void collect(coordinator::Heard&& heard);
   bool act(const coordinator::Act& act);
   Result<void> save(std::vector<coordinator::Entry> entries);
   void witness(const coordinator::Entry& entry);

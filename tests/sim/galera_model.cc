@@ -146,9 +146,13 @@ bool GaleraModel::deaf(const NodeId& node) const {
   return one.phase != Phase::Down && !one.opened;
 }
 
+bool GaleraModel::listens(const NodeId& node) const {
+  return members_.at(node).phase != Phase::Down && !deaf(node);
+}
+
 std::optional<std::map<std::string, std::string>> GaleraModel::status(const NodeId& node) const {
   const Member& one = members_.at(node);
-  if (one.phase == Phase::Down || deaf(node)) return std::nullopt;
+  if (!listens(node)) return std::nullopt;
   const bool primary = one.phase == Phase::Synced;
   const bool joins = one.phase == Phase::Joining;
   const std::string state = !one.applies  ? "Joined"

@@ -124,6 +124,7 @@ class GaleraModel {
 
   /// It runs and has yet to open its socket: it hears no signal.
   bool deaf(const NodeId& node) const;
+  bool listens(const NodeId& node) const;
   /// wsrep status by name; nothing: no socket.
   std::optional<std::map<std::string, std::string>> status(const NodeId& node) const;
 

@@ -11,10 +11,6 @@ Now Queue::both() const {
   return {.tick = now_, .utc = kMorning + now_.time_since_epoch()};
 }
 
-bool Queue::later(const Entry& a, const Entry& b) {
-  return a.when != b.when ? a.when > b.when : a.number > b.number;
-}
-
 void Queue::at(Tick when, Deed deed) {
   if (free_.empty()) {
     free_.push_back(places_.size());
@@ -24,7 +20,7 @@ void Queue::at(Tick when, Deed deed) {
   free_.pop_back();
   places_[place] = std::move(deed);
   heap_.push_back({std::max(when, now_), ++number_, place});
-  std::ranges::push_heap(heap_, later);
+  std::ranges::push_heap(heap_, kLater);
 }
 
 bool Queue::step(Tick until) {
@@ -32,7 +28,7 @@ bool Queue::step(Tick until) {
     now_ = std::max(now_, until);
     return false;
   }
-  std::ranges::pop_heap(heap_, later);
+  std::ranges::pop_heap(heap_, kLater);
   const Entry next = heap_.back();
   heap_.pop_back();
   now_ = next.when;

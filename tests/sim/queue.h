@@ -31,7 +31,9 @@ class Queue {
     std::uint64_t number;
     std::size_t place;  // of its deed: entries are moved about, deeds are not
   };
-  static bool later(const Entry& a, const Entry& b);
+  static constexpr auto kLater = [](const Entry& a, const Entry& b) {
+    return a.when != b.when ? a.when > b.when : a.number > b.number;
+  };
 
   Tick now_{};
   std::uint64_t number_ = 0;

@@ -314,7 +314,7 @@ void Site::hang_engine() {
 
 bool Site::unpack_another_database() {
   DataFolder folder = cluster_.galera.data(node_);
-  const bool runs = cluster_.galera.deaf(node_) || cluster_.galera.status(node_);
+  const bool runs = cluster_.galera.deaf(node_) || cluster_.galera.listens(node_);
   // Nor on a node that is being taken down, or while the data of all are being wiped.
   const auto goal = protocol::decode_node_spec(file("/var/lib/skep/goal").value_or(""));
   const bool goes = (goal && goal->down) || cluster_.galera.rows_are_given_up();
@@ -369,6 +369,7 @@ void Site::pass_time() {
 }
 
 Answer Site::carry_out(const Effect& effect) {
+  if (setting_.planted == Planted::None) return carry_out_here(effect);
   Answer answer = carry_out_here(effect);
   if (setting_.planted == Planted::DiskLooksEmpty && answer) {
     const auto wash = [](Disk& disk) {
@@ -434,7 +435,7 @@ Answer Site::run_tool(const RunTool& tool) {
   pass_time();
   if (auto answer = docker_.answer(tool)) return *answer;
   if (tool.argv[0] == "pidof") {
-    const bool runs = cluster_.galera.deaf(node_) || cluster_.galera.status(node_);
+    const bool runs = cluster_.galera.deaf(node_) || cluster_.galera.listens(node_);
     return ToolEnded{.status = runs ? 0 : 1};
   }
   Answer answer = host_.carry_out(tool);
@@ -512,8 +513,7 @@ void Site::print(const std::string& container, const std::string& line) {
 }
 
 Answer Site::run_sql(const RunSql& sql) {
-  const auto status = cluster_.galera.status(node_);
-  if (!status) return Error{Code::NotFound, "2002 no socket"};
+  if (!cluster_.galera.listens(node_)) return Error{Code::NotFound, "2002 no socket"};
   if (cluster_.links.is_frozen(node_)) return Error{Code::TimedOut, "no answer in time"};
   if (host_.agent_is_locked_out) {
     return Error{Code::Unavailable, "1698 Access denied for user 'root'@'localhost'"};
@@ -532,7 +532,14 @@ Answer Site::run_sql(const RunSql& sql) {
     return rows;
   }
   if (last.starts_with("SHOW") || last.starts_with("SELECT")) {
-    for (const auto& [name, value] : *status) rows.rows.push_back({name, value});
+    auto status = *cluster_.galera.status(node_);
+    rows.rows.reserve(status.size());
+    while (!status.empty()) {
+      auto pair = status.extract(status.begin());
+      auto& row = rows.rows.emplace_back(2);
+      row[0] = std::move(pair.key());
+      row[1] = std::move(pair.mapped());
+    }
   }
   return rows;
 }
@@ -562,7 +569,7 @@ Way Site::hears(std::uint16_t port) const {
   if (port == 2376) open = docker_.engine_runs();
   if (port == 2377 || port == 7946) open = docker_.engine_runs() && docker_.swarm_state == "active";
   if (port == 8300 || port == 8301) open = cluster_.consul.runs(node_);
-  if (port == 3306) open = docker_.port_is_taken || cluster_.galera.status(node_).has_value();
+  if (port == 3306) open = docker_.port_is_taken || cluster_.galera.listens(node_);
   return open ? Way::Connected : Way::Refused;
 }
 

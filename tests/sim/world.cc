@@ -185,11 +185,15 @@ void World::press_button(const NodeId& node) {
   setting_.queue.after(setting_.chance.between(1s, 40s), [this, node] { switch_on(node); });
 }
 
-std::string World::check() {
+bool World::has_changed() {
   const std::uint64_t changes = cluster_->galera.changes() + setting_.witness.seen;
-  if (changes == seen_changes_ && coordinator_->runs() == ran_) return {};
+  if (changes == seen_changes_ && coordinator_->runs() == ran_) return false;
   seen_changes_ = changes;
   ran_ = coordinator_->runs();
+  return true;
+}
+
+std::string World::check() {
   const Truth truth{.now = setting_.queue.now(),
                     .heals = setting_.weather.heals,
                     .galera = cluster_->galera,
@@ -263,8 +267,8 @@ Verdict World::run() {
       // Whoever is not to look does not demand either.
       checkers_.empty() ? void(end = "nobody looked") : void(verdict.failed = why_not());
     } else {
-      verdict.failed = check();
-      end = ending();
+      if (has_changed()) verdict.failed = check();
+      if (!coordinator_->runs() || coordinator_->neither_ledger_knows_all()) end = ending();
     }
   }
   Tally& tally = setting_.tally;

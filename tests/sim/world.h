@@ -49,6 +49,8 @@ class World {
   /// A host that no provider starts.
   void press_button(const NodeId& node);
   std::string check();
+  /// Since it was last asked, in what checkers look at.
+  bool has_changed();
   /// Empty: not there yet; else how it ended.
   std::string ending() const;
   std::string why_not() const;
