@@ -55,6 +55,15 @@ bool waits_for_others(const NodeState& node, Tick now) {
   return circles || now - room->state_since > kFailedPatience;
 }
 
+/// Of one that waits for others.  The restarts of its engine for want of the swarm or the overlay
+/// move it, and are no headway; a member that is started again may be.
+Outlook held_by_others(const NodeState& node) {
+  const RoomSeen& room = *hindered(node);
+  const bool circles = room.report.stage == Stage::Swarmed || room.report.stage == Stage::Networked;
+  const Tick since = std::max(room.waiting_since.value_or(node.moved), node.goal_at);
+  return {Course::Gated, {Code::TimedOut, headline(room.report)}, circles ? since : node.moved};
+}
+
 /// Nobody is Primary, so no copy is on its way either, and its member starts again and again for
 /// that: each start moves something, and none helps.
 bool starts_in_vain(const Situation& situation, const NodeState& node) {
@@ -122,8 +131,8 @@ Outlook outlook(const Situation& situation, const NodeState& node) {
   }
   // Where the others stop, what it waits for does not come; alone that is no reason to stop.
   if (!still) {
-    const bool waits = waits_for_others(node, now) || starts_in_vain(situation, node);
-    return {waits ? Course::Gated : Course::Moves, {}, node.moved};
+    if (waits_for_others(node, now)) return held_by_others(node);
+    return {starts_in_vain(situation, node) ? Course::Gated : Course::Moves, {}, node.moved};
   }
   const RoomSeen* room = hindered(node);
   std::string words = room == nullptr ? node.phase_words : headline(room->report);
@@ -257,6 +266,10 @@ void Core::settle_up() {
     who = who_waits;
   }
   if (!error) return;
+  const std::string rests = who_is_paused(situation());
+  if (error->code == Code::TimedOut && !rests.empty()) {
+    error->message += "; it may wait for who is paused: `skep resume " + rests + "`";
+  }
   fail(std::move(*error), who);
   finish();
 }

@@ -186,11 +186,13 @@ void hear(NodeState& node, const protocol::Report& report, Tick now) {
   }
   if (report.state == RoomState::Proved) {
     if (turned) node.climbed = now;
+    seen.waiting_since.reset();
     seen.proved_goal = std::max<GoalNumber>(report.goal, 1);
     return;
   }
   // While it looks again it still stands as it was last proved.
   if (!works) seen.proved_goal = 0;
+  if (report.state == RoomState::Waiting && !seen.waiting_since) seen.waiting_since = now;
   if (report.state != RoomState::Failed) return;
   if (turned) ++seen.failures;
   if (!seen.failing_since) seen.failing_since = now;

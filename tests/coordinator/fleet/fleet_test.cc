@@ -231,6 +231,16 @@ TEST_F(FleetTest, WhatFailedInAFormerRunIsNotTheReasonNow) {
   EXPECT_THAT(stuck(node, at(900)), testing::StartsWith("settings"));
 }
 
+TEST_F(FleetTest, WhatARoomTriesBetweenItsWaitsDoesNotBeginThemAnew) {
+  hear(node, report("swarm", Stage::Swarmed, RoomState::Waiting), at(1));
+  hear(node, report("swarm", Stage::Swarmed, RoomState::Working), at(121));
+  hear(node, report("swarm", Stage::Swarmed, RoomState::Waiting), at(122));
+  EXPECT_EQ(node.room("swarm")->waiting_since, at(1));
+
+  hear(node, report("swarm", Stage::Swarmed, RoomState::Proved), at(130));
+  EXPECT_FALSE(node.room("swarm")->waiting_since);
+}
+
 TEST_F(FleetTest, CountsEachChangeOnce) {
   auto works = report("engine", Stage::Prepared, RoomState::Working);
   works.changes = {"install docker.io"};
