@@ -313,10 +313,10 @@ std::optional<Change> count_without(const Facts& facts, const Wanted& wanted) {
   return std::nullopt;
 }
 
-/// Some may be away for now: whoever is there besides has to be a majority of who is left.
+/// Some may be away for now: whoever answers besides has to be a majority of who is left.
 bool spares(const Facts& facts, const Other& manager) {
   const auto there = 1 + std::ranges::count_if(facts.others, [&](const Other& other) {
-                       return other.manager && other.id != manager.id;
+                       return other.answers && other.id != manager.id;
                      });
   return 2 * static_cast<std::size_t>(there) + 1 > facts.managers;
 }

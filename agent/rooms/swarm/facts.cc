@@ -8,6 +8,8 @@
 namespace skep::agent::swarm {
 namespace {
 
+constexpr std::size_t kLooks = 5;
+
 /// Empty where the engine says no: 503 without a leader, and on a worker.
 JsonDocument answered(const Answer& answer) {
   const auto body = body_of(answer);
@@ -73,6 +75,16 @@ void read_nodes(const std::vector<Json>& nodes, Facts& facts) {
   }
 }
 
+/// One for each of the other managers, in their order; or none.
+void read_dials(std::span<const Answer> dials, Facts& facts) {
+  for (Other& other : facts.others) {
+    if (!other.manager || dials.empty()) continue;
+    const auto dialled = as<Dialled>(dials.front());
+    other.answers = dialled && dialled->way == Way::Connected;
+    dials = dials.subspan(1);
+  }
+}
+
 }  // namespace
 
 std::vector<Effect> looks() {
@@ -83,13 +95,27 @@ std::vector<Effect> looks() {
 }
 
 std::vector<Effect> further_looks(std::span<const Answer> seen, const protocol::RegainSpec& regain,
-                                  const std::string& member) {
+                                  const std::string& member,
+                                  const std::map<std::string, bool>& managers) {
   const auto marker = text_of(seen[4]);
-  if (!marker || read_regained(*marker).done(regain)) return {};
-  return {docker::look_at_container(member)};
+  if (!marker) return {};
+  if (!read_regained(*marker).done(regain)) return {docker::look_at_container(member)};
+  Facts listed;
+  const auto info = docker::read_info(seen[0]);
+  if (info) listed.info = *info;
+  read_nodes(answered(seen[3]).root().elements(), listed);
+  std::vector<Effect> dials;
+  bool one_too_many = false;
+  for (const Other& other : listed.others) {
+    if (!other.manager) continue;
+    const auto role = managers.find(other.address);
+    one_too_many = one_too_many || (role != managers.end() && !role->second);
+    dials.emplace_back(Dial{.address = other.address, .port = kManagerPort});
+  }
+  return one_too_many ? dials : std::vector<Effect>{};
 }
 
-Result<Facts> read(std::span<const Answer> seen) {
+Result<Facts> read(std::span<const Answer> seen, const protocol::RegainSpec& regain) {
   Facts facts;
   auto info = docker::read_info(seen[0]);
   if (!info) return std::move(info).error();
@@ -101,8 +127,10 @@ Result<Facts> read(std::span<const Answer> seen) {
   auto regained = text_of(seen[4]);
   if (!regained) return std::move(regained).error();
   facts.regained = read_regained(*regained);
-  if (seen.size() > 5) {
-    auto container = docker::read_container(seen[5]);
+  const auto further = seen.subspan(kLooks);
+  const bool regains = !facts.regained.done(regain);
+  if (regains && !further.empty()) {
+    auto container = docker::read_container(further.front());
     if (!container) return std::move(container).error();
     facts.member = std::move(*container);
   }
@@ -118,6 +146,7 @@ Result<Facts> read(std::span<const Answer> seen) {
   const JsonDocument nodes = answered(seen[3]);
   facts.managers_answer = nodes.root().is_array();
   read_nodes(nodes.root().elements(), facts);
+  if (!regains) read_dials(further, facts);
   return facts;
 }
 

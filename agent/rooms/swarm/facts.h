@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <span>
 #include <string>
@@ -20,6 +21,7 @@ namespace skep::agent::swarm {
 /// member that lost its majority from one that never came in, and both from somebody else's.
 constexpr std::string_view kMemberPath = "/var/lib/skep/swarm";
 constexpr std::string_view kRegainedPath = "/var/lib/skep/swarm.regained";
+constexpr std::uint16_t kManagerPort = 2377;
 
 /// An entry of the managers' list that is down, and whose host came in again under another.  What
 /// ran there holds its overlay addresses for as long as it is on the list.
@@ -38,6 +40,7 @@ struct Other {
   std::string address;
   bool manager = false;
   std::string availability;  // "active", "drain"
+  bool answers = false;      // a manager, on its port just now; asked where one is to lose its vote
 };
 
 struct Facts {
@@ -60,9 +63,11 @@ struct Facts {
 };
 
 std::vector<Effect> looks();
-/// Who may have to leave looks at the member, whose container has this name.
+/// Who may have to leave looks at the member, whose container has this name.  Where a manager is to
+/// be none by `managers` (Wanted), all are dialled: the list tells of a loss 15 s late.
 std::vector<Effect> further_looks(std::span<const Answer> seen, const protocol::RegainSpec& regain,
-                                  const std::string& member);
-Result<Facts> read(std::span<const Answer> seen);
+                                  const std::string& member,
+                                  const std::map<std::string, bool>& managers);
+Result<Facts> read(std::span<const Answer> seen, const protocol::RegainSpec& regain);
 
 }  // namespace skep::agent::swarm

@@ -6,8 +6,6 @@
 namespace skep::agent::swarm {
 namespace {
 
-constexpr std::uint16_t kManagerPort = 2377;
-
 Found found_in(const Facts& facts) {
   Found found;
   if (facts.regained.number > 0) found["regained"] = facts.regained.text();
@@ -34,7 +32,7 @@ SwarmRoom::SwarmRoom(const Context& context)
 }
 
 Room::Judged SwarmRoom::judge(std::span<const Answer> seen) const {
-  const auto facts = read(seen);
+  const auto facts = read(seen, wanted_.swarm.regain);
   if (!facts) return {facts.error(), Found{}};
   return {swarm::decide(*facts, wanted_), found_in(*facts)};
 }
@@ -63,7 +61,7 @@ Result<void> SwarmRoom::proved(std::span<const Answer> seen) const {
 }
 
 std::map<std::string, Secret> SwarmRoom::secrets(std::span<const Answer> seen) const {
-  auto facts = read(seen);
+  auto facts = read(seen, wanted_.swarm.regain);
   if (!facts || !facts->member_of || facts->join_manager.empty()) return {};
   return {{"join_manager", facts->join_manager}, {"join_worker", facts->join_worker}};
 }

@@ -16,7 +16,7 @@ class SwarmRoom : public Room {
   protocol::Stage stage() const override { return protocol::Stage::Swarmed; }
   std::vector<Effect> looks() const override { return swarm::looks(); }
   std::vector<Effect> further_looks(std::span<const Answer> seen) const override {
-    return swarm::further_looks(seen, wanted_.swarm.regain, wanted_.member);
+    return swarm::further_looks(seen, wanted_.swarm.regain, wanted_.member, wanted_.managers);
   }
   Judged judge(std::span<const Answer> seen) const override;
   Result<Decision> decide(std::span<const Answer> seen) const override {

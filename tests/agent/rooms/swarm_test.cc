@@ -150,8 +150,23 @@ TEST_F(SwarmTest, NobodyIsMadeAWorkerWhoseVoteIsNeeded) {
   EXPECT_EQ(run(0, five), "");
   EXPECT_TRUE(cluster.swarm.members.at("node-sw3").manager) << "two of four would be left";
   cluster.swarm.members.at("node-sw4").up = true;
+  auto& back =
+      cluster.hosts.emplace_back(std::make_unique<ClusterHost>(cluster, "sw4", "10.77.0.14"));
+  back->docker.start_engine("");
+  back->docker.swarm_state = "active";
   EXPECT_EQ(run(0, five), "");
   EXPECT_FALSE(cluster.swarm.members.at("node-sw3").manager);
+}
+
+TEST_F(SwarmTest, AVoteIsNeededInPlaceOfOneThatTheListHasNotMissedYet) {
+  ASSERT_EQ(run(0, support::context_of(0)), "");
+  ASSERT_EQ(run(1, joiner(cluster, 1)), "");
+  ASSERT_EQ(run(2, joiner(cluster, 2)), "");
+  cluster.hosts[1]->on = false;
+
+  EXPECT_EQ(run(0, with_two_managers(support::context_of(0))), "");
+
+  EXPECT_TRUE(cluster.swarm.members.at("node-sw3").manager) << "one of two would be left";
 }
 
 TEST_F(SwarmTest, AManagerWhoseHostWasTakenOutOfTheClusterCountsNoMore) {
