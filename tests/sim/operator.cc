@@ -30,8 +30,8 @@ constexpr std::uint64_t kResumes = 4;
 constexpr std::string_view kAhead = "take its data folder away";
 // Of a host of the EL family (packages/decide.cc).
 constexpr std::string_view kKnowsNoBtrfs = "in skep.yaml  file_system: xfs";
-// Beside an engine that hangs (core_settle.cc).
-constexpr std::string_view kTwoSwarms = "`skep down` ends both";
+// Of a swarm that another copy of the ledger made (swarm/decide.cc).
+constexpr std::string_view kTwoSwarms = "and `skep up` makes one";
 // Of a wipe that was broken off, or did not reach a node that a recovery had left out: whoever
 // asked for it asks again.
 constexpr std::string_view kBeginAnew = "`skep down --wipe-data`, then `skep up` begins anew";

@@ -281,6 +281,12 @@ Result<Decision> stay_as_worker(const Facts& facts, const Wanted& wanted) {
     return Error{Code::Refused, "this engine is in another swarm: that of the manager " +
                                     managers.front() + if_not_needed(wanted)};
   }
+  // Those who could make it a manager wait at their gate for just that swarm.
+  if (wanted.swarm.act == protocol::SwarmAct::Init) {
+    return Error{Code::Refused,
+                 "this engine is to found the swarm, and is a worker in one already. Where another "
+                 "copy of the ledger made that, `skep down` ends it, and `skep up` makes one"};
+  }
   const std::string& cluster = wanted.swarm.cluster;
   if (!cluster.empty() && facts.member_of != cluster) return remember(cluster);
   if (wanted.manager) {

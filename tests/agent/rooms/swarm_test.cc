@@ -121,6 +121,17 @@ TEST_F(SwarmTest, WhoIsNoManagerJoinsAsAWorkerAndHasNoVote) {
   EXPECT_EQ(cluster.hosts[2]->files["/var/lib/skep/swarm"], cluster.swarm.cluster + "\n");
 }
 
+TEST_F(SwarmTest, AWorkerThatIsToFoundTheSwarmDoesNotWaitForManagers) {
+  ASSERT_EQ(run(0, with_two_managers(support::context_of(0))), "");
+  Context third = with_two_managers(joiner(cluster, 2));
+  third.spec.swarm.join_token = Secret(cluster.swarm.token(false));
+  ASSERT_EQ(run(2, third), "");
+  Context founder = support::context_of(2);
+  founder.spec.swarm = {.act = protocol::SwarmAct::Init};
+
+  EXPECT_THAT(run(2, founder), HasSubstr("`skep down` ends it"));
+}
+
 TEST_F(SwarmTest, ManagersGiveEachNodeItsRole) {
   ASSERT_EQ(run(0, support::context_of(0)), "");
   ASSERT_EQ(run(2, joiner(cluster, 2)), "");
