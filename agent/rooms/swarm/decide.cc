@@ -281,8 +281,12 @@ Result<Decision> stay_as_worker(const Facts& facts, const Wanted& wanted) {
     return Error{Code::Refused, "this engine is in another swarm: that of the manager " +
                                     managers.front() + if_not_needed(wanted)};
   }
-  // Those who could make it a manager wait at their gate for just that swarm.
-  if (wanted.swarm.act == protocol::SwarmAct::Init) {
+  // Those who could make it a manager wait at their gate for just that swarm.  A founder whose
+  // engine has just started may pass for a worker, and has no manager but itself.
+  const auto is_another = [&](const std::string& manager) {
+    return manager != wanted.address + std::string(kPort);
+  };
+  if (wanted.swarm.act == protocol::SwarmAct::Init && std::ranges::any_of(managers, is_another)) {
     return Error{Code::Refused,
                  "this engine is to found the swarm, and is a worker in one already. Where another "
                  "copy of the ledger made that, `skep down` ends it, and `skep up` makes one"};

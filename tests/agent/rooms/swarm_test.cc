@@ -132,6 +132,19 @@ TEST_F(SwarmTest, AWorkerThatIsToFoundTheSwarmDoesNotWaitForManagers) {
   EXPECT_THAT(run(2, founder), HasSubstr("`skep down` ends it"));
 }
 
+TEST_F(SwarmTest, AFounderThatDoesNotManageYetIsWaitedFor) {
+  Facts facts{.info = {.swarm_state = "active", .swarm_address = "10.77.0.11"}, .member_of = ""};
+  facts.info.swarm_managers = {"10.77.0.11:2377"};
+  const Wanted wanted{.address = "10.77.0.11",
+                      .managers = {{"10.77.0.11", true}},
+                      .swarm = {.act = protocol::SwarmAct::Init}};
+
+  const auto decision = decide(facts, wanted);
+
+  ASSERT_TRUE(decision) << decision.error().message;
+  EXPECT_TRUE(std::holds_alternative<Wait>(*decision));
+}
+
 TEST_F(SwarmTest, ManagersGiveEachNodeItsRole) {
   ASSERT_EQ(run(0, support::context_of(0)), "");
   ASSERT_EQ(run(2, joiner(cluster, 2)), "");
