@@ -9,6 +9,7 @@ namespace {
 using Json = nlohmann::json;
 
 constexpr int kAlive = 1;
+constexpr int kFailed = 4;
 
 agent::HttpEnded ok(const Json& json) {
   return {.status = 200, .body = json.dump()};
@@ -50,6 +51,10 @@ agent::Answer FakeConsul::answer(const agent::CallConsul& call) {
     Json list = Json::array();
     for (const auto& address : quorum_.up) {
       list.push_back({{"Addr", address}, {"Status", kAlive}, {"Tags", {{"role", "consul"}}}});
+    }
+    for (const auto& address : quorum_.voters) {
+      if (quorum_.up.contains(address)) continue;
+      list.push_back({{"Addr", address}, {"Status", kFailed}, {"Tags", {{"role", "consul"}}}});
     }
     return ok(list);
   }

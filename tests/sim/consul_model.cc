@@ -145,9 +145,12 @@ Answer ConsulModel::call(const NodeId& node, const agent::CallConsul& call) {
   if (path == "/v1/agent/members") {
     json.list();
     for (const auto& [name, other] : servers_) {
-      if (!other.runs || !links_.joined(node, name)) continue;
-      json.object().text("Name", name.value).text("Addr", other.address).raw("Status", "1");
-      json.object("Tags").text("role", other.server ? "consul" : "node").end().end();
+      // A voter that is not heard has failed.
+      const bool alive = other.runs && links_.joined(node, name);
+      if (!alive && !voters_.contains(other.address)) continue;
+      json.object().text("Name", name.value).text("Addr", other.address);
+      json.raw("Status", alive ? "1" : "4");
+      json.object("Tags").text("role", other.server || !alive ? "consul" : "node").end().end();
     }
     return ok(json);
   }

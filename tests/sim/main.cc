@@ -46,7 +46,8 @@ void show(const Wish& wish, const Failure& failure, bool shrinks) {
     return;
   }
   Wish calmer = wish;
-  if (shrinks) calmer.climate.calm = shrink(wish, failure);
+  // A storm is played dozens of times for that: a quarter of an hour without a word.
+  if (shrinks && wish.climate.storm == 0) calmer.climate.calm = shrink(wish, failure);
   World world(options_of(calmer, failure, Tracing::Last));
   const Verdict again = world.run();
   for (const std::string& line : again.last) std::printf("%s\n", line.c_str());

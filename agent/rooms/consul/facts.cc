@@ -10,8 +10,9 @@ namespace {
 
 // What it said last, where it does not stay up.
 constexpr std::uint32_t kLogLines = 5;
-// serf's own word for a member that answers.
+// serf's own words for a member that answers, and for one that stopped to.
 constexpr int kAlive = 1;
+constexpr int kFailed = 4;
 
 CallConsul get(std::string path) {
   return {.method = "GET", .path = std::move(path)};
@@ -29,10 +30,10 @@ void read_quorum(std::span<const Answer> seen, Facts& facts) {
   facts.leader = leader.root().text();
   const JsonDocument members = answered(seen[1]);
   for (const Json& member : members.root().elements()) {
-    const bool server = member["Tags"]["role"].text() == "consul";
-    if (server && member["Status"].number() == kAlive) {
-      facts.servers_alive.push_back(member["Addr"].text());
-    }
+    if (member["Tags"]["role"].text() != "consul") continue;
+    const auto status = member["Status"].number();
+    if (status == kAlive) facts.servers_alive.push_back(member["Addr"].text());
+    if (status == kFailed) facts.servers_failed.push_back(member["Addr"].text());
   }
   const JsonDocument raft = answered(seen[2]);
   for (const Json& server : raft.root()["Servers"].elements()) {

@@ -36,13 +36,23 @@ bool is_needed(const Facts& facts, const Wanted& wanted) {
   return counts_a_former && 2 * others <= facts.voters.size();
 }
 
+/// Who hears no leader is not told the voters; the gossip still tells of a dead former one.
+bool may_be_needed(const Facts& facts, const Wanted& wanted) {
+  const auto is_former = [&](const std::string& address) {
+    return std::ranges::count(wanted.servers, address) == 0;
+  };
+  return std::ranges::count(facts.servers_alive, wanted.address) > 0 &&
+         std::ranges::any_of(facts.servers_failed, is_former);
+}
+
 Found found_in(const Facts& facts, const Wanted& wanted) {
   Found found;
   if (facts.regained.number > 0) found["regained"] = facts.regained.text();
-  if (facts.leader.empty()) return found;
+  const bool led = !facts.leader.empty();
+  if (led ? is_needed(facts, wanted) : may_be_needed(facts, wanted)) found["needed"] = "yes";
+  if (!led) return found;
   found["leader"] = facts.leader;
   found["voters"] = std::to_string(facts.voters.size());
-  if (is_needed(facts, wanted)) found["needed"] = "yes";
   return found;
 }
 

@@ -79,6 +79,11 @@ TEST_F(ConsulTest, SaysThatItIsNeededWhileAFormerServerIsCountedAndDead) {
   EXPECT_FALSE(is_needed());
   cluster.quorum.voters.insert("10.77.0.14");
   EXPECT_TRUE(is_needed());
+
+  cluster.quorum.looks_until_leader = 100;
+  EXPECT_TRUE(is_needed()) << "also while it hears no leader";
+  cluster.quorum.voters.erase("10.77.0.14");
+  EXPECT_FALSE(is_needed());
 }
 
 TEST_F(ConsulTest, JoinsTheOthersNeverItself) {
