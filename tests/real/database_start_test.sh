@@ -99,6 +99,16 @@ end_by() { # SIGNAL N
 }
 cut_down() { end_by KILL "$1"; }
 stop() { end_by TERM "$1"; }
+# A statement in the middle of a view change may be turned away.
+two_go_on() {
+    local _ is_over="SELECT COUNT(*) FROM information_schema.GLOBAL_STATUS WHERE (VARIABLE_NAME, VARIABLE_VALUE) IN
+        (('WSREP_CLUSTER_SIZE', '2'), ('WSREP_LOCAL_STATE_COMMENT', 'Synced'))"
+    for _ in {1..300}; do
+        if [ "$(sql 1 "$is_over")$(sql 2 "$is_over")" = 22 ]; then return; fi
+        sleep 0.2
+    done
+    failed "members 1 and 2 do not go on without 3"
+}
 refused() { # N EXIT WORDS [ARGUMENTS]: the start ends with EXIT and says WORDS
     local code=0
     program "$1" "${@:4}" >"$work/$1/log" 2>&1 || code=$?
@@ -210,6 +220,7 @@ for n in 2 3; do expect "row on member $n" 1 "$(sql $n 'SELECT count(*) FROM d.t
 
 echo "-- one is cut and comes back by itself"
 cut_down 3
+two_go_on
 sql 1 "INSERT INTO d.t VALUES (2), (3)"
 start 3
 synced 3
@@ -221,6 +232,7 @@ grep -q "$whole" "$work/3/log" && failed "took a whole transfer" || passed "took
 
 echo "-- a transfer that was asked for and never began has cost nothing"
 cut_down 3
+two_go_on
 sql 1 "INSERT INTO d.t VALUES (4); SET GLOBAL wsrep_desync=ON"
 sql 2 "SET GLOBAL wsrep_desync=ON"
 found=$(position 3)
