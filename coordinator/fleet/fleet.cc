@@ -14,7 +14,10 @@ namespace {
 using protocol::RoomState;
 using protocol::Stage;
 
-constinit const std::string kNothing;
+const std::string& nothing() {
+  static const std::string none;
+  return none;
+}
 
 /// The last room of each stage: what is proved when the stage is.
 constexpr std::array<std::pair<Stage, std::string_view>, 5> kLastRooms{{
@@ -79,7 +82,7 @@ const std::string& RoomSeen::found(std::string_view key) const {
   for (const auto& [name, value] : report.found) {
     if (name == key) return value;
   }
-  return kNothing;
+  return nothing();
 }
 
 const RoomSeen* NodeState::room(std::string_view room_name) const {
@@ -89,7 +92,7 @@ const RoomSeen* NodeState::room(std::string_view room_name) const {
 
 const std::string& NodeState::found(std::string_view room_name, std::string_view key) const {
   const RoomSeen* seen = room(room_name);
-  return seen == nullptr ? kNothing : seen->found(key);
+  return seen == nullptr ? nothing() : seen->found(key);
 }
 
 bool NodeState::stands(std::string_view room_name) const {
