@@ -147,6 +147,7 @@ LastView last_view(const protocol::NodeSpec& spec, std::span<const Answer> seen)
   return view;
 }
 
+/// Of these, who skep.yaml names no more; each has an address alone.
 std::vector<protocol::Peer> unnamed(const protocol::NodeSpec& spec, const Names& addresses) {
   std::vector<protocol::Peer> all;
   for (const std::string& address : addresses) {
@@ -161,13 +162,14 @@ std::vector<protocol::Peer> unnamed(const protocol::NodeSpec& spec, const Names&
 
 }  // namespace
 
-std::vector<protocol::Peer> unnamed(const protocol::NodeSpec& spec, const LastView& view) {
-  return unnamed(spec, view.told ? view.told->behind : Names{});
+bool knows_an_unnamed(const protocol::NodeSpec& spec, const LastView& view) {
+  if (!view.told) return false;
+  return !unnamed(spec, view.told->addresses).empty() || !unnamed(spec, view.told->behind).empty();
 }
 
 std::vector<protocol::Peer> outsiders(const protocol::NodeSpec& spec, const LastView& view) {
   if (!view.is_in_it()) return {};
-  std::vector<protocol::Peer> all = unnamed(spec, view);
+  std::vector<protocol::Peer> all = unnamed(spec, view.told->behind);
   std::ranges::copy_if(spec.peers, std::back_inserter(all), [&](const protocol::Peer& peer) {
     return !peer.left_out && !view.told->has(client_address(spec, peer));
   });

@@ -50,8 +50,8 @@ struct Status {
   bool lacks_majority() const { return cluster_status != "Primary" && !state.starts_with("Join"); }
 };
 
-/// Members that were left behind, and that skep.yaml names no more; each has an address alone.
-std::vector<protocol::Peer> unnamed(const protocol::NodeSpec& spec, const LastView& view);
+/// The last view that was told of had a member, or had left one behind, that skep.yaml lacks.
+bool knows_an_unnamed(const protocol::NodeSpec& spec, const LastView& view);
 
 /// Whom the last view went on without, those among them; nobody where this member was not in it.
 std::vector<protocol::Peer> outsiders(const protocol::NodeSpec& spec, const LastView& view);

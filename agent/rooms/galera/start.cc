@@ -211,7 +211,7 @@ std::optional<Decision> remove_what_cannot_start(const Facts& facts, const Wante
 /// Its last group lacked somebody.
 bool is_parted(const Facts& facts, const Wanted& wanted) {
   return facts.view.saved->members < wanted.spec.peers.size() ||
-         !unnamed(wanted.spec, facts.view).empty();
+         knows_an_unnamed(wanted.spec, facts.view);
 }
 
 /// Whoever has a last view may be the one that the group went on without, also where that view was

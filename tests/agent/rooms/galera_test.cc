@@ -637,6 +637,15 @@ TEST_F(GaleraTest, AGroupInWhichNobodyServedDoesNotFormAgainByItself) {
   EXPECT_EQ(world.host(1).docker.containers.at("db-sw2").status, "running");
 }
 
+TEST_F(GaleraTest, NorDoesItWhereSkepYamlLacksWhoIsMissingFromIt) {
+  stand();
+  leave_behind(world, "1 6 5e11 10.77.0.11:3306 10.77.0.12:3306 10.77.0.13:3306 10.77.0.14:3306");
+  world.host(1).files["/opt/mysql/data/gvwstate.dat"] =
+      std::string(saved_view(7)).insert(saved_view(7).find("#vwend"), "member: 77aa 0\n");
+  EXPECT_THAT(run(1), HasSubstr("nobody is known to have served"));
+  EXPECT_NE(world.host(1).docker.containers.at("db-sw2").status, "running");
+}
+
 TEST_F(GaleraTest, WhereNobodyServedAPrimaryIsJoinedOnceItsMembersTell) {
   stand();
   leave_behind(world, "1 6 5e11 10.77.0.11:3306 10.77.0.12:3306 10.77.0.13:3306");
