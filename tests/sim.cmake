@@ -74,6 +74,10 @@ if(NOT SKEP_SANITIZE)
   target_sources(sim PRIVATE sim/arena.cc)
   # Strings cross no library's border: a twelfth of the time of a history.
   target_link_options(sim PRIVATE -static-libstdc++)
+  if(CMAKE_SYSTEM_PROCESSOR STREQUAL x86_64)
+    target_sources(sim PRIVATE sim/short_bytes.cc)
+    target_link_options(sim PRIVATE LINKER:--wrap=memcmp,--wrap=memcpy,--wrap=memmove)
+  endif()
 endif()
 # The same program with its code in the order in which histories run through it (sim/lay_out).
 find_program(BOLT llvm-bolt PATHS /usr/lib/llvm-19/bin NO_DEFAULT_PATH)
