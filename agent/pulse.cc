@@ -97,6 +97,9 @@ void Pulse::container_event(const std::string& action, Tick now) {
     runs(true, now);
   } else if (action == "die" || action == "destroy") {
     runs(false, now);
+  } else if (action == "pause") {
+    // A look says so only at its deadline; until then another node could be given a permit.
+    member_answered(Error{Code::TimedOut, "its container is frozen"}, now);
   }
 }
 

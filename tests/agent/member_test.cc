@@ -227,6 +227,18 @@ TEST_F(MemberTest, TellsAtOnceThatTheMemberDied) {
   EXPECT_FALSE(node.all<Health>()[before].galera.container_running);
 }
 
+TEST_F(MemberTest, TellsAtOnceThatTheMemberIsFrozen) {
+  serve();
+  node.pass(10s);
+  const auto before = node.all<Health>().size();
+  node.on(EngineEvent{"db-sw1", "pause"});
+  ASSERT_GT(node.all<Health>().size(), before);
+  const protocol::GaleraSample sample = node.all<Health>()[before].galera;
+  EXPECT_TRUE(sample.container_running);
+  EXPECT_FALSE(sample.answered);
+  EXPECT_EQ(sample.phase, "its container is frozen");
+}
+
 TEST_F(MemberTest, TellsItsSampleFiveTimesASecondWhileTheMemberIsOnItsWay) {
   serve();
   node.member[0][1] = "Joining";

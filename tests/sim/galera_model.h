@@ -112,6 +112,8 @@ class GaleraModel {
 
   /// Machines were parted, or hear one another again; or a member is frozen, or goes on.
   void links_changed();
+  /// Before that member is frozen.
+  void freezes(const NodeId& node) { member(node).synced = last_synced(node); }
 
   // For a scenario, where nothing happens that is not in it.
   /// Nobody writes any more but through commit().

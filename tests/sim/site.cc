@@ -80,6 +80,7 @@ class Site::Programs : public fakes::FakeProgram {
 
   void freeze(const std::string& name, bool frozen) override {
     if (name == "consul") return site_.cluster_.consul.freeze(site_.node_, frozen);
+    if (frozen) site_.cluster_.galera.freezes(site_.node_);
     site_.cluster_.links.freeze(frozen ? site_.node_ : NodeId());
     site_.cluster_.galera.links_changed();
   }
