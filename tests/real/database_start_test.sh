@@ -250,8 +250,16 @@ synced 3
 expect "rows on member 3" 4 "$(sql 3 'SELECT count(*) FROM d.t')"
 grep -q "$whole" "$work/3/log" && failed "took a whole transfer" || passed "took only what it missed"
 
-echo "-- garbage where its state was saved: its position is found in the data"
+echo "-- data of another history than the pinned one: no copy takes their place"
 cut_down 3
+echo 0dae1307-1606-11e4-aa94-5255b1455aa0 >"$work/3/root/skep/control/history"
+before=$(cd "$work/3/root/var/lib/mysql" && ls -lR --time-style=full-iso)
+refused 3 66 "is of state $state, the cluster's is 0dae1307"
+[ "$before" = "$(cd "$work/3/root/var/lib/mysql" && ls -lR --time-style=full-iso)" ] &&
+    passed "nothing was touched" || failed "its data were touched"
+echo "$state" >"$work/3/root/skep/control/history" # for all starts that follow
+
+echo "-- garbage where its state was saved: its position is found in the data"
 echo "garbage" >"$work/3/root/var/lib/mysql/grastate.dat"
 start 3
 synced 3

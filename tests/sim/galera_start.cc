@@ -170,6 +170,11 @@ void GaleraModel::join(const NodeId& node) {
   DataFolder folder = data(node);
   Member& one = member(node);
   const bool has_state = folder.has_state();
+  const std::string pinned = folder.control("history").value_or("\n");
+  if (has_state && pinned != "\n" && folder.innodb().usable() &&
+      pinned != folder.innodb().uuid + "\n") {
+    return exit(node, 66, "skep-db-start: refused: another history");
+  }
   if (has_state && one.place.full()) return exit(node, 67, kNoPosition);
   one.position = has_state ? folder.innodb() : Position{.uuid = std::string(kNobody)};
   if (setting_.planted == Planted::PositionIsStale && one.position.usable()) {

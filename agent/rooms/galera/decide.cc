@@ -50,6 +50,12 @@ std::optional<Change> next_file(const Facts& facts, const Wanted& wanted) {
         .words = "make the database's control folder",
         .effect = MakeFolder{.path = database::control_folder(wanted.spec), .mode = 0700}};
   }
+  // Another database may come between this look and a start, and a person may start it himself.
+  if (const std::string& pinned = wanted.spec.galera.state_uuid; facts.history != pinned) {
+    return Change{.words = "note whose data the member may start on",
+                  .effect = ReplaceFile{.path = database::control_folder(wanted.spec) + "/history",
+                                        .text = pinned + "\n"}};
+  }
   if (!facts.socket_folder) {
     return Change{.words = "make the database's socket folder",
                   .effect = MakeFolder{.path = std::string(database::kSocketFolder),

@@ -23,7 +23,8 @@ constexpr std::size_t kRegistered = 14;
 constexpr std::size_t kView = 17;
 constexpr std::size_t kTold = 18;
 constexpr std::size_t kNoted = 19;
-constexpr std::size_t kLooks = 20;
+constexpr std::size_t kHistory = 20;
+constexpr std::size_t kLooks = 21;
 
 using Names = std::vector<std::string>;
 
@@ -288,7 +289,8 @@ std::vector<Effect> looks(const protocol::NodeSpec& spec) {
           LookAtUnit{.unit = "docker.service"},
           file(data + "/" + std::string(kSavedView)),
           CallConsul{.method = "GET", .path = std::string(kViewKey) + "?raw"},
-          file(std::string(kNotedPath))};
+          file(std::string(kNotedPath)),
+          file(control + "/history")};
 }
 
 std::vector<Effect> further_looks(const protocol::NodeSpec& spec, std::span<const Answer> seen) {
@@ -326,6 +328,9 @@ Result<Facts> read(const protocol::NodeSpec& spec, std::span<const Answer> seen)
   // One that cannot be read is not one that is not there.
   if (auto view = text_of(seen[kView]); !view) return std::move(view).error();
   facts.view = last_view(spec, seen);
+  auto history = text_of(seen[kHistory]);
+  if (!history) return std::move(history).error();
+  if (*history) facts.history = (*history)->substr(0, (*history)->find('\n'));
   if (!facts.member) return facts;
   auto log = docker::read_log(seen[kLooks], facts.member->started_at);
   if (!log) return std::move(log).error();

@@ -71,6 +71,7 @@ struct Facts {
   std::optional<std::string> config;
   std::optional<std::string> password;
   std::optional<std::string> token;
+  std::string history;  // control/history: the state UUID that the start program lets in
   std::optional<Crashes> crashes;
   std::optional<database::SavedState> saved;
   Epoch begun = 0;  // control/epoch: the last in which it seeded or joined

@@ -199,6 +199,16 @@ TEST_F(GaleraTest, DataOfAnotherHistoryIsRefusedAndNotTouched) {
   EXPECT_EQ(world.host(1).files, before);
 }
 
+TEST_F(GaleraTest, TheStartProgramOfEachIsToldThePinnedHistory) {
+  stand();
+  for (std::size_t i = 0; i < contexts.size(); ++i) {
+    const auto& spec = contexts[i].spec;
+    ASSERT_NE(spec.galera.state_uuid, "");
+    EXPECT_EQ(world.host(i).files.at(database::control_folder(spec) + "/history"),
+              spec.galera.state_uuid + "\n");
+  }
+}
+
 TEST_F(GaleraTest, AMemberInAWrongStateIsRefused) {
   stand();
   for (auto& member : cluster.galera.members) member.second.uuid = kForeign;
