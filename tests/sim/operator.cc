@@ -296,9 +296,8 @@ void Operator::end_replaced() {
   // No command goes on before that is written.
   if (ended_ && !coordinator_.forget(*ended_)) return;
   // Some want one node less for a while.
-  if (setting_.weather.rate(Fault::NodeTakenOut) > 0 && setting_.chance.percent(50)) {
-    coordinator_.take_out(*ended_);
-  }
+  const bool less = setting_.weather.rate(Fault::NodeTakenOut) > 0 && setting_.chance.percent(50);
+  if (less && ended_) coordinator_.take_out(*ended_);
   ended_.reset();
   run(Aim::Up);
 }
