@@ -135,6 +135,12 @@ std::optional<Planned> network(const Situation& situation) {
                  .because = "networked: " + made->node.value + " created the overlay"};
 }
 
+std::optional<Planned> begin_regain(const Situation& situation) {
+  const Intent* open = recovery(situation.record);
+  if (open == nullptr) return std::nullopt;
+  return regain_after_all(situation, without(*open), epoch_of(*open));
+}
+
 /// Left out with others, it may have formed their own last view again, as nobody told it otherwise:
 /// a Primary of the same history beside the one that goes on.
 bool is_apart(const Situation& situation, const NodeState& node) {
@@ -245,10 +251,10 @@ std::string unknown_history(const Situation& situation) {
 
 std::optional<Planned> plan(const Situation& situation) {
   // In the order of the climb; each looks only at what the ledger and the nodes say.
-  static constexpr std::array kSteps{end_pause,    begin_round, end_gift,       open_quorate,
-                                     swarm,        network,     begin_recovery, take_back,
-                                     end_regain,   raise_epoch, begin_seed,     end_seed,
-                                     end_recovery, members,     begin_join,     permits};
+  static constexpr std::array kSteps{
+      end_pause,      begin_round,  end_gift,     open_quorate, swarm,       network,
+      begin_recovery, take_back,    begin_regain, end_regain,   raise_epoch, begin_seed,
+      end_seed,       end_recovery, members,      begin_join,   permits};
   for (const auto& step : kSteps) {
     if (auto planned = step(situation)) return planned;
   }

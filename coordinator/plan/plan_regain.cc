@@ -26,6 +26,13 @@ std::string fact_of(const std::string& layer) {
   return "regain/" + layer;
 }
 
+/// An engine that has just started may pass for a worker, and an election takes its time.
+bool waits_long_for_swarm(const NodeState& node, Tick now) {
+  const RoomSeen* room = node.room("swarm");
+  return node.phase == Phase::Speaking && room != nullptr && room->waiting_since &&
+         now - *room->waiting_since >= kFormPatience;
+}
+
 }  // namespace
 
 std::map<std::string, std::string> regain_facts(const Situation& situation,
@@ -33,6 +40,32 @@ std::map<std::string, std::string> regain_facts(const Situation& situation,
   const Survivors one = survivors(situation.fleet.nodes, missing);
   if (!one.one_goes_on()) return {};
   return {{"regain", std::to_string(epoch) + " " + one.left.front().value}};
+}
+
+std::optional<Planned> regain_after_all(const Situation& situation,
+                                        const std::vector<NodeId>& missing, Epoch epoch) {
+  const Record& record = situation.record;
+  if (std::max(asked(record).epoch, record.number("regain/forced")) >= epoch) return std::nullopt;
+  const Survivors named = survivors(situation.fleet.nodes, missing);
+  // Nobody can ask those who are left out: each is taken to have had its vote.
+  Survivors managers{.all = named.all - named.left.size(), .left = {}};
+  for (const NodeState& node : situation.fleet.nodes) {
+    const bool is_named = std::ranges::find(named.left, node.name) != named.left.end();
+    if (is_named && !waits_long_for_swarm(node, situation.now.tick)) return std::nullopt;
+    const bool speaks = node.phase == Phase::Speaking && node.health;
+    const std::string_view role = speaks ? node.health->swarm_role : std::string_view();
+    if (is_named ? role == "worker" : !role.starts_with("manager")) continue;
+    ++managers.all;
+    managers.left.push_back(node.name);
+  }
+  if (!managers.one_goes_on()) return std::nullopt;
+  const NodeId& keeper = managers.left.front();
+  return Planned{.entries = {Put{{{"regain", std::to_string(epoch) + " " + keeper.value}}}},
+                 .node = keeper,
+                 .event = "regain_begun",
+                 .because = "of the swarm's " + std::to_string(managers.all) + " managers only " +
+                            joined(managers.left) + " are left, fewer than skep.yaml names: " +
+                            keeper.value + " is to go on alone"};
 }
 
 std::string regain_refused(const Situation& situation, const std::vector<NodeId>& missing) {

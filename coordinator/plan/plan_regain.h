@@ -24,6 +24,12 @@ namespace skep::coordinator {
 std::map<std::string, std::string> regain_facts(const Situation& situation,
                                                 const std::vector<NodeId>& missing, Epoch epoch);
 
+/// The same later, of the open recovery, where skep.yaml promised a majority that the swarm does
+/// not have: a node that it names as a manager is a worker still, and only a majority could make it
+/// one.
+std::optional<Planned> regain_after_all(const Situation& situation,
+                                        const std::vector<NodeId>& missing, Epoch epoch);
+
 /// Why no survivor can go on alone; empty: one can, or none has to.
 std::string regain_refused(const Situation& situation, const std::vector<NodeId>& missing);
 

@@ -326,6 +326,39 @@ TEST_F(RecoverTest, AMajorityThatIsThereIsNotGivenUp) {
   EXPECT_EQ(house.agent(1).found("consul", "regained"), "");
 }
 
+// Five are named, the last is a worker still, and two are left out: two of four are no majority.
+TEST(Regain, BeginsLateWhereANamedManagerIsAWorkerStill) {
+  Config config;
+  for (int i = 1; i <= 5; ++i) config.nodes.push_back({.name = node(i)});
+  Fleet fleet = make_fleet(config, Tick{});
+  for (const int i : {2, 4, 5}) {
+    NodeState& one = *fleet.find(node(i));
+    one.phase = Phase::Speaking;
+    one.health = protocol::Health{.swarm_role = i == 5 ? "worker" : "manager"};
+    one.rooms["swarm"].waiting_since = Tick{};
+  }
+  const Request request;
+  Record record;
+  const auto keeper = [&](Duration waited) {
+    const Situation situation{config, request, record, fleet, {.tick = Tick{} + waited}};
+    const auto planned = regain_after_all(situation, {node(1), node(3)}, 2);
+    return planned ? std::get<Put>(planned->entries.at(0)).facts.at("regain") : "";
+  };
+  EXPECT_EQ(keeper(kFormPatience), "2 sw2");
+  EXPECT_EQ(keeper(kFormPatience / 2), "") << "an engine that has just started may say so";
+
+  record.facts["regain"] = "2 sw2";
+  EXPECT_EQ(keeper(kFormPatience), "") << "once";
+  record.facts.clear();
+
+  fleet.find(node(4))->rooms["swarm"].waiting_since.reset();
+  EXPECT_EQ(keeper(kFormPatience), "") << "one of them has a leader";
+  fleet.find(node(4))->rooms["swarm"].waiting_since = Tick{};
+
+  fleet.find(node(5))->health->swarm_role = "manager";
+  EXPECT_EQ(keeper(kFormPatience), "") << "three of five elect one by themselves";
+}
+
 TEST_F(RecoverTest, NobodyEntersAnewBesideAMajorityThatCameBack) {
   Record record;
   record.facts = {{"regain", "7 sw1"}, {"regain/consul", "7 forced"}, {"regain/swarm", "7 held"}};
