@@ -253,10 +253,11 @@ grep -q "$whole" "$work/3/log" && failed "took a whole transfer" || passed "took
 echo "-- data of another history than the pinned one: no copy takes their place"
 cut_down 3
 echo 0dae1307-1606-11e4-aa94-5255b1455aa0 >"$work/3/root/skep/control/history"
-before=$(cd "$work/3/root/var/lib/mysql" && ls -lR --time-style=full-iso)
+# Not their owner: every start gives the directory to mysql first.
+files() { find "$work/3/root/var/lib/mysql" -type f -printf '%P %i %s %T@\n' | sort; }
+before=$(files)
 refused 3 66 "is of state $state, the cluster's is 0dae1307"
-[ "$before" = "$(cd "$work/3/root/var/lib/mysql" && ls -lR --time-style=full-iso)" ] &&
-    passed "nothing was touched" || failed "its data were touched"
+expect "no file was written, made or removed" "" "$(diff <(echo "$before") <(files))"
 echo "$state" >"$work/3/root/skep/control/history" # for all starts that follow
 
 echo "-- garbage where its state was saved: its position is found in the data"
