@@ -253,11 +253,11 @@ grep -q "$whole" "$work/3/log" && failed "took a whole transfer" || passed "took
 echo "-- data of another history than the pinned one: no copy takes their place"
 cut_down 3
 echo 0dae1307-1606-11e4-aa94-5255b1455aa0 >"$work/3/root/skep/control/history"
-# Not their owner: every start gives the directory to mysql first.
-files() { find "$work/3/root/var/lib/mysql" -type f -printf '%P %i %s %T@\n' | sort; }
+chown 0:0 "$work/3/root/var/lib/mysql/ibdata1" # as whoever unpacked it left it
+files() { find "$work/3/root/var/lib/mysql" -printf '%P %i %s %T@ %U:%G %m\n' | sort; }
 before=$(files)
 refused 3 66 "is of state $state, the cluster's is 0dae1307"
-expect "no file was written, made or removed" "" "$(diff <(echo "$before") <(files))"
+expect "nothing was touched" "" "$(diff <(echo "$before") <(files))"
 echo "$state" >"$work/3/root/skep/control/history" # for all starts that follow
 
 echo "-- garbage where its state was saved: its position is found in the data"
