@@ -23,6 +23,18 @@ Error not_agreed(bool others) {
                                   "\nnext   skep up   (asks)\n       skep up --order"};
 }
 
+Error none_is_known(const std::vector<Purchase>& stood) {
+  std::string guests;
+  for (const Purchase& one : stood) {
+    guests += (guests.empty() ? "" : ", ") + std::to_string(one.guest) + " of " + one.node.value;
+  }
+  return Error{Code::Refused,
+               "this account knows none of the cluster's guests\nseen   in the ledger: " + guests +
+                   "\nmeans  the credentials are another account's, or all were cancelled; none " +
+                   "is ordered\nnext   write those of the account that bought them, then skep up" +
+                   "\n       skep cancel NODE   (forgets one that is gone for certain)"};
+}
+
 Standing standing_of(const NodeId& node, Decision decision) {
   return {.node = node,
           .step = decision.step,
@@ -222,9 +234,29 @@ Result<void> Shop::ask_after(const NodeId& node, GuestId id) {
   return {};
 }
 
+Result<void> Shop::prove_account() {
+  std::vector<Purchase> stood;  // one that was never ready may not be listed yet, or have died
+  {
+    const std::lock_guard guard(mutex_);
+    for (const Purchase& one : book_.purchases()) {
+      if (one.state != Bought::Stands || !one.ready) continue;
+      if (std::ranges::find(guests_, one.guest, &Guest::id) != guests_.end()) return {};
+      stood.push_back(one);
+    }
+  }
+  for (const Purchase& one : stood) {
+    auto guest = service_.guest(one.guest);
+    if (!guest) return std::move(guest).error();
+    if (*guest) return {};
+  }
+  if (stood.empty()) return {};
+  return none_is_known(stood);
+}
+
 Result<Standing> Shop::buy(const NodeConfig& node) {
   const bool agreed = !outfit_.agreed || outfit_.agreed->contains(node.name);
   if (!outfit_.may_order || !agreed) return not_agreed(outfit_.may_order);
+  if (auto ours = prove_account(); !ours) return std::move(ours).error();
   Mark mark{.cluster = config_.cluster, .node = node.name, .nonce = {}};
   Wanted wanted = wanted_of(config_, node);
   wanted.keys = outfit_.keys;

@@ -74,6 +74,9 @@ class Shop {
   void take_list(std::vector<Guest> guests, std::vector<std::string> pending);
   void look_whether_quiet(const Guest& guest);
   Result<std::vector<std::string>> pending_orders();
+  /// Code::Refused: guests of the book were ready, and the account knows none of them.  One that
+  /// is bought there would be billed to it, and stand outside their private network.
+  Result<void> prove_account();
   Result<Standing> buy(const NodeConfig& node);
   /// By its id, since the list lacks it.
   Result<void> ask_after(const NodeId& node, GuestId id);

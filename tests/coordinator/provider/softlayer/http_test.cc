@@ -468,6 +468,29 @@ TEST_F(SoftLayerHttpTest, AGuestThatIsBilledAfterItsCancellationIsNamedAndNoneIs
   EXPECT_EQ(service.orders(), 1U);
 }
 
+TEST_F(SoftLayerHttpTest, NoGuestIsAddedInAnAccountThatKnowsNoneOfTheOthers) {
+  const auto ledger = open_sqlite_ledger(folder.path() + "/ledger.db");
+  ASSERT_TRUE(ledger);
+  Book book(**ledger);
+  const auto stood = [&](const NodeId& node, GuestId guest) {
+    ASSERT_TRUE(book.begin(node, draw_nonce(random), clock.now().utc - 2 * kVisible));
+    ASSERT_TRUE(book.bought(*book.standing(node), guest));
+    ASSERT_TRUE(book.seen_ready(*book.standing(node)));
+  };
+  stood(NodeId("sw1"), 77);
+  const auto one = provider();
+  ASSERT_TRUE(one->prepare());
+  const auto refused = one->order(NodeId("sw2"));
+  ASSERT_FALSE(refused);
+  EXPECT_THAT(refused.error().message, HasSubstr("in the ledger: 77 of sw1"));
+  EXPECT_EQ(service.orders(), 0U);
+  // One is enough, though the YAML no longer names it and no list has it.
+  server.locked(
+      [&] { stood(NodeId("sw0"), service.plant("sw0", "example.com", "", clock.now().tick)); });
+  ASSERT_TRUE(one->order(NodeId("sw2")));
+  EXPECT_EQ(service.orders(), 1U);
+}
+
 // `recover --missing` would take its word for it, and seed beside those that serve.
 TEST_F(SoftLayerHttpTest, AnAccountThatKnowsNoneOfTheGuestsSaysOfNobodyThatItIsOff) {
   const auto bought = [&](const NodeId& node, GuestId guest) {
