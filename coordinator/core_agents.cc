@@ -112,9 +112,9 @@ std::string contradiction(const Record& record, const protocol::Kept& kept) {
     return "its agent promised epoch " + std::to_string(kept.epoch) +
            ", which this ledger does not know: " + kOldCopy;
   }
-  // An intent is in the ledger before anybody is told to seed.
-  if (kept.term == term && kept.begun == record.number("epoch") && kept.begun > 0 &&
-      seed_intent(record, kept.begun) == nullptr) {
+  // An intent is in the ledger before anybody is told to seed.  A copy may have gone on to later
+  // epochs before it hears of this one.
+  if (kept.term == term && kept.begun > 0 && seed_intent(record, kept.begun) == nullptr) {
     return "its agent was told to seed in epoch " + std::to_string(kept.begun) +
            ", and this ledger knows of no seed there: " + kOldCopy;
   }

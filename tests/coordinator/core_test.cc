@@ -635,6 +635,10 @@ TEST_F(CoreTest, ALedgerThatKnowsOfNoSeedWhichAnAgentWasToldIsAnOldCopy) {
   ASSERT_TRUE(house.ledger().put({{"epoch", "2"}}));
 
   EXPECT_THAT(failure(house.up()), HasSubstr("knows of no seed there"));
+
+  // It is no better for having begun another epoch since.
+  ASSERT_TRUE(house.ledger().put({{"epoch", "3"}}));
+  EXPECT_THAT(failure(house.up()), HasSubstr("knows of no seed there"));
 }
 
 TEST_F(CoreTest, AnOrderThatFailsAFewTimesIsTriedAgain) {
