@@ -4,6 +4,7 @@
 #include <array>
 #include <utility>
 
+#include "agent/database.h"
 #include "agent/limits.h"
 #include "common/check.h"
 #include "common/log.h"
@@ -266,7 +267,8 @@ bool Climb::held_up(const Standing& standing, const Standing* first) const {
   if (first == nullptr) return false;
   // What parts a member from its group parts Consul and the swarm, too: it has to end by itself
   // while these wait (rooms/galera/last_view.h).
-  const bool runs_alone = standing.name == "galera" && serving_ == Serving::OnItsWay;
+  const bool on_its_way = serving_ == Serving::OnItsWay || serving_ == Serving::Frozen;
+  const bool runs_alone = standing.name == "galera" && on_its_way;
   return !runs_alone || first->stage < Stage::Quorate || context_.spec.down;
 }
 
@@ -338,6 +340,12 @@ bool Climb::must_wait_for_leave(Tick now) {
                       kFirstSampleAgain);
   } else if (serving_ == Serving::OnItsWay) {
     runner_->withhold("waits for the member, which is on its way, before: " + runner_->words(),
+                      kLeaveAgain);
+  } else if (serving_ == Serving::Frozen) {
+    // Its own room, which would say so, waits for this one.
+    runner_->withhold("waits for the member, which is frozen (`docker unpause " +
+                          database::container_name(context_.spec) +
+                          "` there), before: " + runner_->words(),
                       kLeaveAgain);
   } else {
     // What died or hangs nobody changed by hand.

@@ -23,8 +23,8 @@ namespace skep::agent {
 
 /// Whether the member on this node serves, so that a disruptive change wants a permit.  One that is
 /// on its way is not disturbed at all: stopped in order it loses its last view, and a group that
-/// waits for that view as a whole would wait for ever.
-enum class Serving : std::uint8_t { Unknown, No, OnItsWay, Yes };
+/// waits for that view as a whole would wait for ever.  Frozen: a person holds it up on its way.
+enum class Serving : std::uint8_t { Unknown, No, OnItsWay, Frozen, Yes };
 
 class Climb {
  public:

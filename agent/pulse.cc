@@ -166,7 +166,8 @@ Serving Pulse::serving(Tick now) const {
   const bool waits_for_group = apart && !intake_.may_be_cut_off();
   const bool stands_still =
       member_.answered && !waits_for_group && now - applied_at_ > kJoinerStands;
-  return stands_still ? Serving::No : Serving::OnItsWay;
+  if (stands_still) return Serving::No;
+  return frozen_ ? Serving::Frozen : Serving::OnItsWay;
 }
 
 std::optional<Tick> Pulse::due() const {
@@ -297,6 +298,7 @@ void Pulse::member_answered(const Answer& answer, Tick now) {
     return;
   }
   runs(true, now);
+  frozen_ = false;
   if (member_.state == "Synced") phase_.clear();
   // Who gives a copy, or is desynced for a backup, was Synced before, also where an agent that has
   // just begun did not see it.
@@ -316,7 +318,10 @@ void Pulse::member_answered(const Answer& answer, Tick now) {
 void Pulse::container_answered(const Answer& answer, Tick now) {
   const auto running = read_running(answer);
   if (running.value_or(false)) start_.container(answer);
-  if (!member_.answered && running) runs(*running, now);
+  if (!member_.answered && running) {
+    runs(*running, now);
+    frozen_ = *running && read_frozen(answer);
+  }
   // One that has yet to open its socket does not answer either, nor one that hangs.
   process_wanted_ = !running && (nobody_listens_ || !refuses_.empty());
   turn(Look::Container).due = now + (running ? pace(Look::Container, now) : kHeartbeat);
@@ -362,7 +367,7 @@ void Pulse::runs(bool running, Tick now) {
   if (was == running) return;
   may_have_served_ = !known;
   phase_.clear();
-  synced_since_start_ = false;
+  synced_since_start_ = frozen_ = false;
   intake_ = {};
   refuses_.clear();
   turn(Look::Member).due = now;

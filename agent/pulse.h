@@ -124,7 +124,8 @@ class Pulse {
   std::optional<bool> running_;   // the container; nothing: not known yet
   bool may_have_served_ = false;  // it ran before this life of the agent, or its log says so
   bool synced_since_start_ = false;
-  Tick applied_at_{};  // the last row that its looks saw come, or its start
+  bool frozen_ = false;  // as the engine told it last, since the member has not answered
+  Tick applied_at_{};    // the last row that its looks saw come, or its start
   database::Intake intake_;
   std::string refuses_;          // what the member says to whom it does not answer
   bool nobody_listens_ = false;  // at the member's socket, at the last look

@@ -150,6 +150,10 @@ std::optional<bool> read_running(const Answer& answer) {
   return document_of(answer).root()["State"]["Running"].flag();
 }
 
+bool read_frozen(const Answer& answer) {
+  return document_of(answer).root()["State"]["Status"].text() == "paused";
+}
+
 std::string read_consul_role(const Answer& answer, std::string_view private_address) {
   const JsonDocument document = document_of(answer);
   for (const Json& server : document.root()["Servers"].elements()) {

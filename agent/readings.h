@@ -22,6 +22,8 @@ bool read_first_of_view(const Answer& answer);
 
 /// Of GET /containers/NAME/json; nothing where the engine did not say.
 std::optional<bool> read_running(const Answer& answer);
+/// Of the same: `docker pause`.
+bool read_frozen(const Answer& answer);
 
 /// Of the same: all arguments and environment variables that its container was made with.
 std::vector<std::string> read_specification(const Answer& answer);

@@ -490,6 +490,23 @@ TEST_F(MemberTest, DoesNotDisturbAMemberThatIsOnItsWay) {
   EXPECT_EQ(node.count("make engine"), 1U);
 }
 
+TEST_F(MemberTest, SaysThatTheMemberForWhichItWaitsIsFrozen) {
+  node.rooms[1].disruptive = true;
+  serve();
+  node.member.clear();
+  node.runs_silently = true;
+  node.container = R"({"State":{"Running":true,"Status":"paused"}})";
+  node.on(EngineEvent{"db-sw1", "start"});
+  node.stands["engine"] = "missing";
+  node.on(UnitEvent{"docker.service", "active"});
+  node.pass(1min);
+  EXPECT_THAT(node.last("engine").words, HasSubstr("`docker unpause db-sw1`"));
+  node.container = R"({"State":{"Running":true,"Status":"running"}})";
+  node.pass(1min);
+  EXPECT_THAT(node.last("engine").words, HasSubstr("on its way"));
+  EXPECT_EQ(node.count("make engine"), 0U);
+}
+
 TEST_F(MemberTest, SparesNoJoinerThatAppliesNothingAnyMore) {
   node.rooms[1].disruptive = true;
   serve();
