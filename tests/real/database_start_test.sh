@@ -111,7 +111,7 @@ two_go_on() {
 }
 refused() { # N EXIT WORDS [ARGUMENTS]: the start ends with EXIT and says WORDS
     local code=0
-    program "$1" "${@:4}" >"$work/$1/log" 2>&1 || code=$?
+    timeout -s KILL 60 chroot "$work/$1/root" /usr/local/bin/skep-db-start "${@:4}" >"$work/$1/log" 2>&1 || code=$?
     expect "refused with $2" "$2" "$code"
     if grep -q "$3" "$work/$1/log"; then passed "says '$3'"; else failed "does not say '$3'"; cat "$work/$1/log"; fi
 }
@@ -260,6 +260,16 @@ refused 3 66 "is of state $state, the cluster's is 0dae1307"
 expect "nothing was touched" "" "$(diff <(echo "$before") <(files))"
 echo "$state" >"$work/3/root/skep/control/history" # for all starts that follow
 
+echo "-- a database without grastate.dat, as a backup is: no copy takes its place either"
+rm -f "$work/3/root/var/lib/mysql"/{grastate.dat,skep-whole}
+before=$(files)
+refused 3 66 "holds a database without grastate.dat"
+expect "nothing was touched" "" "$(diff <(echo "$before") <(files))"
+token 3 join-anew 7
+refused 3 66 "holds a database without grastate.dat" # a file that it makes shows that nothing can be put aside
+expect "nothing in the folder was touched" "" "$(diff <(echo "$before" | grep -v '^ ') <(files | grep -v '^ '))"
+rm "$work/3/root/skep/control/token"
+
 echo "-- garbage where its state was saved: its position is found in the data"
 echo "garbage" >"$work/3/root/var/lib/mysql/grastate.dat"
 start 3
@@ -334,6 +344,18 @@ synced 3
 grep -q "$whole" "$work/3/log" && failed "took a whole transfer" || passed "took only what it missed"
 stop 3
 
+echo "-- cut once it has given up its state and used up its token: the next start takes the copy"
+mkdir -p "$work/3/root/usr/local/sbin"
+printf '#!/bin/sh\nexit 9\n' >"$work/3/root/usr/local/sbin/mariadbd"
+chmod 755 "$work/3/root/usr/local/sbin/mariadbd"
+token 3 join-anew 9
+refused 3 9 "joins without a state"
+rm "$work/3/root/usr/local/sbin/mariadbd"
+start 3
+synced 3
+expect "rows on member 3" 4 "$(sql 3 'SELECT count(*) FROM d.t')"
+stop 3
+
 echo "-- what it had stays on its volume, where that has room for both"
 volume=$work/3/volume
 mkdir -p "$volume" "$work/3/root/skep/volume"
@@ -345,21 +367,20 @@ free() { # KIB: what df tells on member 3
     printf '#!/bin/sh\necho %s\n' "$1" >"$work/3/root/usr/local/sbin/df"
     chmod 755 "$work/3/root/usr/local/sbin/df"
 }
-mkdir -p "$work/3/root/usr/local/sbin"
 free 100000000
-token 3 join-anew 9
-start 3
-synced 3
-grep -q "$whole" "$work/3/log" && passed "took a whole transfer" || failed "took no whole transfer"
-expect "all of it is aside" "$(grep -vx skep-whole <<<"$before")" "$(ls -A "$volume/aside.9")"
-expect "with its rows" "$volume/aside.9/d/t.ibd" "$(ls "$volume/aside.9/d/t.ibd")"
-expect "rows on member 3" 4 "$(sql 3 'SELECT count(*) FROM d.t')"
-stop 3
-free 1
 token 3 join-anew 10
 start 3
 synced 3
-expect "nothing more is put aside" "$volume/aside.9" "$(ls -d "$volume"/aside.*)"
+grep -q "$whole" "$work/3/log" && passed "took a whole transfer" || failed "took no whole transfer"
+expect "all of it is aside" "$(grep -vx skep-whole <<<"$before")" "$(ls -A "$volume/aside.10")"
+expect "with its rows" "$volume/aside.10/d/t.ibd" "$(ls "$volume/aside.10/d/t.ibd")"
+expect "rows on member 3" 4 "$(sql 3 'SELECT count(*) FROM d.t')"
+stop 3
+free 1
+token 3 join-anew 11
+start 3
+synced 3
+expect "nothing more is put aside" "$volume/aside.10" "$(ls -d "$volume"/aside.*)"
 grep -q "by the copy: its volume has no room for both" "$work/3/log" && passed "says why" || failed "does not say why"
 stop 3
 stop 1
