@@ -46,6 +46,8 @@ set(SKEP_SANITIZE "" CACHE STRING "Sanitizers to build with: address,undefined o
 if(SKEP_SANITIZE)
   target_compile_options(house INTERFACE -fsanitize=${SKEP_SANITIZE} -fno-omit-frame-pointer -fno-sanitize-recover=all)
   target_link_options(house INTERFACE -fsanitize=${SKEP_SANITIZE})
+  # An empty optional that is read, an index beyond size() within capacity(): no sanitizer sees those.
+  target_compile_definitions(house INTERFACE _GLIBCXX_ASSERTIONS)
 endif()
 
 add_subdirectory(common)
