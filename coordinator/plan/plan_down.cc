@@ -5,6 +5,7 @@
 #include "coordinator/plan/census.h"
 #include "coordinator/plan/gate_join.h"
 #include "coordinator/plan/order_of_stop.h"
+#include "coordinator/plan/pause.h"
 #include "coordinator/plan/plan.h"
 
 namespace skep::coordinator {
@@ -103,6 +104,8 @@ std::optional<Planned> end_down(const Situation& situation, Tick began) {
 }  // namespace
 
 std::optional<Planned> plan_down(const Situation& situation, Tick began) {
+  // Nothing is done on a paused node, and a `skep resume` that finds a `down` begun waits for it.
+  if (auto planned = end_pause(situation)) return planned;
   if (auto planned = begin_down(situation)) return planned;
   if (auto planned = record_stop(situation)) return planned;
   return end_down(situation, began);

@@ -98,6 +98,17 @@ TEST_F(PauseTest, WhatWouldTouchEveryNodeIsRefusedAndNothingIsChanged) {
   EXPECT_TRUE(house.ledger().intents("recover").empty());
 }
 
+// It began while skep.yaml did not name the node.
+TEST_F(PauseTest, ADownThatWasBrokenOffKeepsNobodyFromBeingResumed) {
+  pause({node(3)});
+  ASSERT_TRUE(house.ledger().put({{"down", "begun"}}));
+  house.cut(3);
+  const View view = resume({node(3)});
+  EXPECT_EQ(failure(view), "");
+  EXPECT_EQ(view.nodes[2].beside, Beside::None);
+  EXPECT_TRUE(house.agent(3).database.primary);
+}
+
 TEST_F(PauseTest, AnOutageThatWaitsForAPausedNodeSaysWhichAndRecoversNothing) {
   pause({node(2)});
   house.cluster.views_kept = false;
