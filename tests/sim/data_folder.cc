@@ -37,6 +37,11 @@ bool DataFolder::seems_used() const {
   return files_.read(at("ibdata1")) || (saved && saved->position.uuid != kNobody);
 }
 
+bool DataFolder::is_of_no_member() const {
+  return !files_.read(at("grastate.dat")) && files_.read(at("ibdata1")) && !transfer_under_way() &&
+         !control("seeding");
+}
+
 Position DataFolder::innodb() const {
   const auto text = files_.read(at("ibdata1"));
   const auto position =

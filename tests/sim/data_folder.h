@@ -35,6 +35,8 @@ class DataFolder {
   bool there() const;
   bool has_state() const;   // the start program's question before it recovers
   bool seems_used() const;  // and before it seeds an empty one
+  /// A database without grastate.dat, which neither a first seed nor a transfer left so.
+  bool is_of_no_member() const;
   Position innodb() const;
   std::size_t branch() const;
   void commit(const Position& position, std::size_t branch);

@@ -175,6 +175,9 @@ void GaleraModel::join(const NodeId& node) {
       pinned != folder.innodb().uuid + "\n") {
     return exit(node, 66, "skep-db-start: refused: another history");
   }
+  if (folder.is_of_no_member()) {
+    return exit(node, 66, "skep-db-start: refused: a database without grastate.dat");
+  }
   if (has_state && one.place.full()) return exit(node, 67, kNoPosition);
   one.position = has_state ? folder.innodb() : Position{.uuid = std::string(kNobody)};
   if (setting_.planted == Planted::PositionIsStale && one.position.usable()) {

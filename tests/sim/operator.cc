@@ -40,6 +40,8 @@ constexpr std::string_view kNotReached = "had gone on without it: nobody seeds f
 constexpr std::string_view kSeedsFromHighest = "and seeds from the highest";
 // Of a seed that came to nothing, on a node that was out of skep.yaml meanwhile (gate_seed.cc).
 constexpr std::string_view kUnknown = "that this ledger does not know";
+// Of a backup that somebody unpacked (galera/start.cc).
+constexpr std::string_view kOfNoMember = "a database without grastate.dat";
 constexpr std::string_view kShutDown = "pkill -TERM -x mariadbd";
 // What no disk holds any more, as after a wipe that was broken off (gate_seed.cc).
 constexpr std::string_view kLoseAfter = "--lose-after ";
@@ -179,7 +181,9 @@ void Operator::do_as_told(const coordinator::View& ended) {
   const NodeId node(ended.failed_node);
   if (words.find(kAhead) != std::string::npos) eyes_.set_aside(node);
   const bool unknown = words.find(kUnknown) != std::string::npos && coordinator_.ledger_is_right();
-  if (unknown || words.find(kAnotherUuid) != std::string::npos) {
+  const bool another =
+      words.find(kAnotherUuid) != std::string::npos || words.find(kOfNoMember) != std::string::npos;
+  if (unknown || another) {
     for (const coordinator::NodeConfig& one : coordinator_.config().nodes) {
       const bool holds = words.find(one.name.value + " holds ") != std::string::npos;
       if (holds || one.name == node) eyes_.set_another_aside(one.name);

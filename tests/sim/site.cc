@@ -325,8 +325,10 @@ bool Site::unpack_another_database() {
                     !folder.transfer_under_way() && !folder.control("seeding");
   if (!free) return false;
   const Position position{.uuid = kAnotherUuid, .seqno = 4711};
+  // mariabackup's has no grastate.dat, and goes into an empty folder; the moment is chance enough.
+  const bool is_bare = (setting_.queue.now() - Tick{}).count() % 4 == 0;
+  is_bare ? folder.empty_it() : folder.save_state(position, true);
   folder.commit(position, 0);
-  folder.save_state(position, true);
   host_.files().write(kAnotherTable, "orders of 2019");
   holds_another_ = true;
   if (setting_.trace.on()) setting_.trace.say(node_.value, "somebody unpacks another database");

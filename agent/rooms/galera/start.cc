@@ -95,7 +95,8 @@ std::optional<Decision> rest_after_crash(const Facts& facts, const Wanted& wante
 
 /// A seed that was refused is not tried again without its token: the next epoch decides.
 Result<void> may_start_again(const Facts& facts, const Wanted& wanted) {
-  if (facts.ahead && !seed_is_due(facts, wanted) && !gives_up_state(facts, wanted)) {
+  const bool joins_as_it_is = !seed_is_due(facts, wanted) && !gives_up_state(facts, wanted);
+  if (facts.ahead && joins_as_it_is) {
     return Error{
         Code::Refused,
         "this member holds transactions that its group does not have. It is not started "
@@ -103,12 +104,22 @@ Result<void> may_start_again(const Facts& facts, const Wanted& wanted) {
         "`skep recover` goes on from the highest. Else save what is wanted, then take " +
             database::data_folder(wanted.spec) + " away, and it joins anew"};
   }
-  if (!seed_was_refused(facts, wanted)) return {};
-  return Error{Code::Refused,
-               "the seed was refused (exit " + std::to_string(facts.member->exit_code) +
-                   "): " + last_words(facts) +
-                   "\nnext   mend what it says; `skep up` seeds in a new epoch, from "
-                   "where each node stands then"};
+  if (seed_was_refused(facts, wanted)) {
+    return Error{Code::Refused,
+                 "the seed was refused (exit " + std::to_string(facts.member->exit_code) +
+                     "): " + last_words(facts) +
+                     "\nnext   mend what it says; `skep up` seeds in a new epoch, from "
+                     "where each node stands then"};
+  }
+  if (facts.of_no_member && joins_as_it_is) {
+    return Error{Code::Refused,
+                 "the data here are a database without grastate.dat, as a backup is; the "
+                 "cluster's copy would replace it. Nothing was touched\nnext   save what is "
+                 "wanted, and move " +
+                     database::data_folder(wanted.spec) +
+                     " elsewhere; with `skep up` it joins anew"};
+  }
+  return {};
 }
 
 /// Nothing where the seed may begin now.

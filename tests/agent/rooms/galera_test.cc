@@ -298,6 +298,20 @@ TEST_F(GaleraTest, AMemberThatWasAheadOfItsGroupIsNotOverwrittenByACopy) {
   EXPECT_EQ(run(1), "");
 }
 
+TEST_F(GaleraTest, ADatabaseWithoutASavedStateIsNotOverwrittenByACopy) {
+  stand();
+  world.host(1).docker.crash("db-sw2", 137);
+  auto& files = world.host(1).files;
+  files.erase("/opt/mysql/data/grastate.dat");
+  files["/opt/mysql/data/ibdata1"] = "somebody's backup";
+  const auto before = files;
+  EXPECT_THAT(run(1), HasSubstr("a database without grastate.dat"));
+  EXPECT_EQ(files, before);
+  // What a cut transfer leaves is nobody's.
+  files["/opt/mysql/data/sst_in_progress"] = "";
+  EXPECT_EQ(run(1), "");
+}
+
 // Its log, which alone tells it, goes with the container.
 TEST_F(GaleraTest, NorIsItAfterADown) {
   stand();
