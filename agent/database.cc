@@ -184,6 +184,11 @@ ReplaceFile mark_request(const protocol::NodeSpec& spec) {
   return {.path = data_folder(spec) + "/sst_in_progress", .text = ""};
 }
 
+bool is_of_no_member(const std::vector<std::string>& names) {
+  const auto has = [&](std::string_view name) { return std::ranges::count(names, name) > 0; };
+  return (has("ibdata1") || has("mysql")) && !has("grastate.dat") && !has("sst_in_progress");
+}
+
 std::optional<Ahead> ahead_of_group(const std::vector<std::string>& log) {
   // "Reversing history: 21463 -> 21042, this member has applied 421 more events than the primary"
   constexpr std::string_view kWord = "Reversing history: ";

@@ -86,6 +86,10 @@ constexpr std::string_view kWholeName = "skep-whole";
 /// waited too long for a donor ends in order, and takes this away with it.
 ReplaceFile mark_request(const protocol::NodeSpec& spec);
 
+/// By the names in the data folder: a database that no member and no transfer left there, as a
+/// backup is.  Only a first seed that was cut leaves the like (packaging/database/README.md).
+bool is_of_no_member(const std::vector<std::string>& names);
+
 /// The whole configuration file; the same settings serve for a recovery.
 std::string config_text(const protocol::NodeSpec& spec, const protocol::HostFacts& host);
 

@@ -53,6 +53,7 @@ Result<void> read_files(std::span<const Answer> seen, Facts& facts) {
   auto control = as<FolderListed>(seen[1]);
   if (!control) return std::move(control).error().within("control");
   facts.first_seed_cut = control->names && contains(*control->names, "seeding");
+  facts.of_no_member = names->names && database::is_of_no_member(*names->names);
   auto saved = text_of(seen[2]);
   if (!saved) return std::move(saved).error();
   if (*saved) facts.saved = database::parse_grastate(**saved);

@@ -28,7 +28,7 @@ Found CensusRoom::found(std::span<const Answer> seen) const {
   if (facts->ahead) found["ahead_of"] = std::to_string(facts->ahead->group);
   // The cluster has no state yet, and no seed of ours began this one.
   const bool ours = facts->first_seed_cut || !wanted_.spec.galera.state_uuid.empty();
-  if (found["data"] == "state" && !ours) found["foreign"] = "yes";
+  if ((found["data"] == "state" || facts->of_no_member) && !ours) found["foreign"] = "yes";
   if (facts->saved && facts->saved->safe_to_bootstrap) found["safe_to_bootstrap"] = "yes";
   return found;
 }

@@ -81,14 +81,12 @@ Result<void> read_folders(std::span<const Answer> seen, Facts& facts) {
   for (const std::string& name : folders[0].value_or(Names{})) {
     if (name != "lost+found") facts.data_empty = false;
   }
-  const auto has = [&](std::string_view name) { return folders[0] && contains(*folders[0], name); };
-  facts.transfer_cut = has("sst_in_progress");
-  facts.was_whole = has(database::kWholeName);
-  facts.ahead = has(database::kAheadName);
+  facts.transfer_cut = folders[0] && contains(*folders[0], "sst_in_progress");
+  facts.was_whole = folders[0] && contains(*folders[0], database::kWholeName);
+  facts.ahead = folders[0] && contains(*folders[0], database::kAheadName);
   facts.control_folder = folders[1].has_value();
   facts.seeding = folders[1] && contains(*folders[1], "seeding");
-  facts.of_no_member = (has("ibdata1") || has("mysql")) && !has("grastate.dat") &&
-                       !facts.transfer_cut && !facts.seeding;
+  facts.of_no_member = folders[0] && database::is_of_no_member(*folders[0]) && !facts.seeding;
   facts.socket_folder = folders[2].has_value();
   return {};
 }

@@ -80,7 +80,7 @@ struct Facts {
   bool socket_folder = false;
   bool seeding = false;       // a first seed began here and is not known to have succeeded
   bool transfer_cut = false;  // sst_in_progress
-  bool of_no_member = false;  // a database without grastate.dat, and neither of these two left it
+  bool of_no_member = false;  // its data are a backup, or the like (database.h)
   bool was_whole = false;     // when it started (database.h)
   bool data_empty = true;
   bool ahead = false;                       // of the group that it met last (database.h)

@@ -218,6 +218,15 @@ TEST_F(CensusTest, AStateThatNoSeedOfOursBeganIsForeignUntilTheClusterHasOne) {
   EXPECT_FALSE(look().contains("foreign"));
 }
 
+// Else the node that was to seed is told so again, and refuses, without end (simulation, 19212).
+TEST_F(CensusTest, SoIsADatabaseWithoutASavedState) {
+  host.files["/opt/mysql/data/ibdata1"] = "somebody's backup";
+  context.spec.galera.state_uuid = "";
+  EXPECT_EQ(look().at("foreign"), "yes");
+  host.files["/opt/mysql/control/seeding"] = "epoch 4";
+  EXPECT_FALSE(look().contains("foreign"));
+}
+
 TEST_F(CensusTest, ARecoveryThatFindsNothingIsForAPerson) {
   crashed_at(host, "nonsense");
   look();
