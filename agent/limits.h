@@ -71,6 +71,8 @@ constexpr Duration kEngineHangs{60'000};
 /// A node that its managers call down although it hears them speaks to them again within 8 s, the
 /// longest pause of its engine's tries; after so long it never will.
 constexpr Duration kSwarmSilence{60'000};
+/// The longest pause after which an engine begins its swarm anew, where it does so by itself.
+constexpr Duration kSwarmBeginsAnew{30'000};
 /// Managers hear of a new worker at once, and elect a leader in seconds.
 constexpr Duration kPromotionLate{120'000};
 constexpr Duration kDiskLook{60'000};

@@ -18,6 +18,8 @@ using Json = nlohmann::json;
 
 // What the engine notes of a container that ran when it was cut off itself.
 constexpr int kCutOff = 255;
+constexpr std::string_view kNoRoomForRaft =
+    "manager stopped: can't initialize raft node: irreparable WAL error: no space left on device";
 
 /// As the engine lists an image of Docker's own registry.
 std::string familiar(const std::string& image) {
@@ -418,6 +420,7 @@ HttpEnded FakeDocker::of_swarm(const Call& call) {
     if (!body.value("ForceNewCluster", false)) {
       return says(503, "This node is already part of a swarm. Use \"docker swarm leave\"");
     }
+    if (swarm_state == "error") begin_swarm(false);
     strike_others_off();
     return {.status = 200, .body = Json(node_id).dump()};
   }
@@ -508,7 +511,7 @@ std::optional<agent::Answer> FakeDocker::answer(const agent::RunTool& tool) {
   return agent::ToolEnded{.status = 0, .out = names};
 }
 
-void FakeDocker::start_engine(const std::string& config) {
+void FakeDocker::start_engine(const std::string& config, bool disk_is_full) {
   const Json json = config.empty() ? Json::object() : Json::parse(config);
   storage_ = json.value("storage-driver", "overlay2");
   root_ = json.value("data-root", "/var/lib/docker");
@@ -527,12 +530,26 @@ void FakeDocker::start_engine(const std::string& config) {
       return images.erase(one.first) > 0;
     });
   }
-  if (!runs_ && locks_ && is_manager()) swarm_state = "locked";
+  if (!runs_) begin_swarm(disk_is_full);
   runs_ = true;
-  const bool takes_part = swarm_state != "locked" && swarm_->members.contains(node_id);
+  const bool takes_part = swarm_state == "active" && swarm_->members.contains(node_id);
   if (takes_part) swarm_->members[node_id].up = true;
   for (auto& [name, container] : containers) container.comes_back = container.restart_always;
   start_again();
+}
+
+void FakeDocker::begin_swarm(bool disk_is_full) {
+  if (swarm_error == kNoRoomForRaft) {
+    swarm_state = "active";
+    swarm_error.clear();
+  }
+  if (!is_manager()) return;
+  if (locks_) {
+    swarm_state = "locked";
+  } else if (disk_is_full && !is_elsewhere()) {
+    swarm_state = "error";
+    swarm_error = kNoRoomForRaft;
+  }
 }
 
 void FakeDocker::stop_engine() {

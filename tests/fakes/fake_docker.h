@@ -129,8 +129,9 @@ class FakeDocker {
   /// `docker exec`; nothing where it is not a docker command.
   std::optional<agent::Answer> answer(const agent::RunTool& tool);
 
-  /// The engine's own start, from the text of daemon.json.
-  void start_engine(const std::string& config);
+  /// The engine's own start, from the text of daemon.json.  On a full disk a manager's swarm does
+  /// not begin, until the next start.
+  void start_engine(const std::string& config, bool disk_is_full = false);
   void stop_engine();
   void power_cut();
   void flush() { unflushed_.clear(); }
@@ -236,6 +237,7 @@ class FakeDocker {
   void run(const std::string& name, Container& container);
   void say(Container& container, const std::vector<std::string>& lines);
   void finish(Container& container, int exit_code);
+  void begin_swarm(bool disk_is_full);
   void start_again();
   void look_for_ends();
   void detach(const std::string& name);

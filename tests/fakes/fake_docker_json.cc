@@ -37,13 +37,13 @@ std::string FakeDocker::info() const {
   const bool manages = is_manager();
   const bool led = manages && is_led();
   json.text("LocalNodeState", stumbled ? "error" : swarm_state)
-      .text("NodeID", node_id)
+      .text("NodeID", swarm_state == "error" ? "" : node_id)
       .text("NodeAddr", swarm_state == "inactive" ? "" : address_)
       .flag("ControlAvailable", manages)
       .text("Error",
             manages && !led ? "rpc error: The swarm does not have a leader." : swarm_error);
   if (led) json.object("Cluster").text("ID", swarm_cluster).end();
-  if (swarm_state == "inactive") return json.done();
+  if (swarm_state == "inactive" || swarm_state == "error") return json.done();
   json.list("RemoteManagers");
   for (const auto& [id, member] : swarm_->members) {
     if (member.manager) json.object().text("Addr", member.address + ":2377").end();

@@ -460,7 +460,7 @@ void Site::follow_engine() {
   if (active == docker_.engine_runs()) return;
   pass_time();
   if (active) {
-    docker_.start_engine(host_.files().read("/etc/docker/daemon.json").value_or(""));
+    docker_.start_engine(host_.files().read("/etc/docker/daemon.json").value_or(""), full_);
   } else {
     docker_.stop_engine();
   }

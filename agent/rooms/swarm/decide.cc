@@ -101,9 +101,29 @@ std::string time_behind(const std::string& words, std::string_view mark) {
          "T" + time.data();
 }
 
-/// An engine whose certificate is not valid as it starts is out of its swarm for as long as it runs
-/// (moby, daemon/cluster/noderunner.go: only what was in once is tried again).  After a boot the
-/// clock may be set a moment later.
+Change restart_engine(std::string words) {
+  return {.words = std::move(words),
+          .effect = ChangeUnit{.verb = UnitVerb::Restart, .unit = "docker.service"},
+          .disruptive = true,
+          .revives = true};
+}
+
+/// An engine whose swarm fails as it starts is out of it for as long as it runs (moby,
+/// daemon/cluster/noderunner.go: only what was in once is tried again).  Seen where its disk was
+/// full for that moment.  Beside a member that runs it was in once, and a restart could only end
+/// that member.
+Wait begin_again(const Facts& facts) {
+  Wait wait{.words = "this engine's swarm, which has ended (" + facts.info.swarm_error +
+                     "). Where this stays though its disk has room, and other managers stand: "
+                     "`docker swarm leave --force` there, and it comes in anew"};
+  if (facts.member && facts.member->running()) return wait;
+  wait.in_vain = InVain{.limit = kSwarmBeginsAnew,
+                        .change = restart_engine("restart the engine, whose swarm did not begin")};
+  return wait;
+}
+
+/// Its swarm fails so where the certificate is not valid.  After a boot the clock may be set a
+/// moment later.
 std::optional<Decision> mind_certificate(const Facts& facts) {
   const std::string& why = facts.info.swarm_error;
   const auto since_begin =
@@ -119,17 +139,15 @@ std::optional<Decision> mind_certificate(const Facts& facts) {
                     "swarm leave --force` there, and it comes in anew"};
   }
   if (!since_begin && !since_end) return std::nullopt;
-  return Change{.words = "restart the engine, which started by a wrong clock and left its swarm",
-                .effect = ChangeUnit{.verb = UnitVerb::Restart, .unit = "docker.service"},
-                .disruptive = true,
-                .revives = true};
+  return restart_engine("restart the engine, which started by a wrong clock and left its swarm");
 }
 
-/// "pending" and "error": on the way in, or a member whose majority is away.
+/// "pending" and "error": on the way in, a member whose majority is away, or one that failed.
 Result<Decision> half_in(const Facts& facts) {
   const std::string& why = facts.info.swarm_error;
   if (facts.is_member()) {
     if (auto decision = mind_certificate(facts)) return *std::move(decision);
+    if (facts.info.swarm_state == "error") return begin_again(facts);
     return Wait{.words = "the swarm's managers: too few of them are there" +
                          (why.empty() ? "" : " (" + why + ")")};
   }
@@ -263,11 +281,9 @@ Change remember(const std::string& cluster) {
 /// Its engine has lost its session with the managers, and attaches nothing for as long as it runs
 /// (seen after the manager that it spoke to had died).
 InVain speak_again(Duration silence) {
-  return {.limit = silence,
-          .change = {.words = "restart the engine, which the swarm's managers hear nothing of",
-                     .effect = ChangeUnit{.verb = UnitVerb::Restart, .unit = "docker.service"},
-                     .disruptive = true,
-                     .revives = true}};
+  return {
+      .limit = silence,
+      .change = restart_engine("restart the engine, which the swarm's managers hear nothing of")};
 }
 
 /// Its engine does not know the swarm's id, but who the managers are.

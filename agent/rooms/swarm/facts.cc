@@ -85,6 +85,11 @@ void read_dials(std::span<const Answer> dials, Facts& facts) {
   }
 }
 
+/// By leaving the swarm, or by restarting the engine.
+bool may_end_member(const Facts& facts, const protocol::RegainSpec& regain) {
+  return !facts.regained.done(regain) || facts.info.swarm_state == "error";
+}
+
 }  // namespace
 
 std::vector<Effect> looks() {
@@ -99,10 +104,10 @@ std::vector<Effect> further_looks(std::span<const Answer> seen, const protocol::
                                   const std::map<std::string, bool>& managers) {
   const auto marker = text_of(seen[4]);
   if (!marker) return {};
-  if (!read_regained(*marker).done(regain)) return {docker::look_at_container(member)};
-  Facts listed;
+  Facts listed{.regained = read_regained(*marker)};
   const auto info = docker::read_info(seen[0]);
   if (info) listed.info = *info;
+  if (may_end_member(listed, regain)) return {docker::look_at_container(member)};
   read_nodes(answered(seen[3]).root().elements(), listed);
   std::vector<Effect> dials;
   bool one_too_many = false;
@@ -128,8 +133,8 @@ Result<Facts> read(std::span<const Answer> seen, const protocol::RegainSpec& reg
   if (!regained) return std::move(regained).error();
   facts.regained = read_regained(*regained);
   const auto further = seen.subspan(kLooks);
-  const bool regains = !facts.regained.done(regain);
-  if (regains && !further.empty()) {
+  const bool of_member = may_end_member(facts, regain);
+  if (of_member && !further.empty()) {
     auto container = docker::read_container(further.front());
     if (!container) return std::move(container).error();
     facts.member = std::move(*container);
@@ -146,7 +151,7 @@ Result<Facts> read(std::span<const Answer> seen, const protocol::RegainSpec& reg
   const JsonDocument nodes = answered(seen[3]);
   facts.managers_answer = nodes.root().is_array();
   read_nodes(nodes.root().elements(), facts);
-  if (!regains) read_dials(further, facts);
+  if (!of_member) read_dials(further, facts);
   return facts;
 }
 

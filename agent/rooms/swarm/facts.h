@@ -63,8 +63,9 @@ struct Facts {
 };
 
 std::vector<Effect> looks();
-/// Who may have to leave looks at the member, whose container has this name.  Where a manager is to
-/// be none by `managers` (Wanted), all are dialled: the list tells of a loss 15 s late.
+/// Who may have to leave, or whose swarm has failed, looks at the member, whose container has this
+/// name.  Where a manager is to be none by `managers` (Wanted), all are dialled: the list tells of
+/// a loss 15 s late.
 std::vector<Effect> further_looks(std::span<const Answer> seen, const protocol::RegainSpec& regain,
                                   const std::string& member,
                                   const std::map<std::string, bool>& managers);

@@ -306,11 +306,32 @@ TEST_F(SwarmTest, WaitsForTheMajorityAndNeverLeavesAsAMember) {
   cluster.hosts[1]->power_off();
   cluster.hosts[2]->power_off();
   EXPECT_EQ(run(0, support::context_of(0)), "the swarm's managers elect a leader");
-  host.docker.swarm_state = "error";
-  host.docker.swarm_error = "manager stopped";
+  host.docker.swarm_state = "pending";
+  host.docker.swarm_error = "deadline exceeded";
   EXPECT_EQ(run(0, support::context_of(0)),
-            "the swarm's managers: too few of them are there (manager stopped)");
+            "the swarm's managers: too few of them are there (deadline exceeded)");
   EXPECT_EQ(cluster.swarm.members.size(), 3U);
+}
+
+TEST_F(SwarmTest, AnEngineThatStartedOnAFullDiskIsRestartedButNotBesideAMember) {
+  const Context context = support::context_of(0);
+  ASSERT_EQ(run(0, context), "");
+  host.docker.stop_engine();
+  host.docker.start_engine("", true);
+  const auto waits = [&] {
+    const SwarmRoom room(context);
+    std::vector<Answer> seen;
+    for (const Effect& look : room.looks()) seen.push_back(host.carry_out(look));
+    for (const Effect& look : room.further_looks(seen)) seen.push_back(host.carry_out(look));
+    return std::get<Wait>(*room.judge(seen).decision);
+  };
+  const Wait wait = waits();
+  EXPECT_THAT(wait.words, HasSubstr("no space left on device"));
+  ASSERT_TRUE(wait.in_vain);
+  EXPECT_EQ(std::get<ChangeUnit>(wait.in_vain->change.effect).verb, UnitVerb::Restart);
+
+  host.docker.containers["db-sw1"].status = "running";
+  EXPECT_FALSE(waits().in_vain);
 }
 
 // Its battery is flat: after a power cut the clock is right a moment after the engine's start.
@@ -474,10 +495,11 @@ TEST_F(SwarmRegainTest, TheKeeperMayBeWhoMakesTheNextSwarm) {
 TEST_F(SwarmTest, AHalfJoinedNodeLeavesAndTriesAgain) {
   ASSERT_EQ(run(0, support::context_of(0)), "");
   auto& second = *cluster.hosts[1];
+  second.files[std::string(kMemberPath)] = "\n";
   second.docker.swarm_state = "error";
   second.docker.swarm_error = "rpc error: deadline exceeded";
   EXPECT_EQ(run(1, joiner(cluster, 1)), "");
-  EXPECT_EQ(second.docker.changes.front(), "POST /swarm/leave?force=true");
+  EXPECT_EQ(second.docker.changes.at(0), "POST /swarm/leave?force=true");
   EXPECT_EQ(cluster.swarm.members.size(), 2U);
 }
 
