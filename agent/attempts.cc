@@ -6,6 +6,13 @@
 
 namespace skep::agent {
 
+Change restart_engine(std::string words) {
+  return {.words = std::move(words),
+          .effect = ChangeUnit{.verb = UnitVerb::Restart, .unit = "docker.service"},
+          .disruptive = true,
+          .revives = true};
+}
+
 std::string to_text(const Attempts& attempts) {
   return std::to_string(attempts.failed) + " " + attempts.last + " " + attempts.invocation + "\n";
 }
@@ -35,11 +42,8 @@ std::optional<Change> mind_attempts(const Attempts& attempts, const docker::Cont
                   .effect = ReplaceFile{.path = std::string(path), .text = to_text(now)}};
   }
   if (attempts.failed < most) return std::nullopt;
-  Change change{
-      .words = words + " " + std::to_string(attempts.failed) + " times: " + container.error,
-      .effect = ChangeUnit{.verb = UnitVerb::Restart, .unit = "docker.service"}};
-  change.disruptive = change.revives = true;
-  return change;
+  return restart_engine(words + " " + std::to_string(attempts.failed) +
+                        " times: " + container.error);
 }
 
 }  // namespace skep::agent

@@ -18,6 +18,9 @@
 
 namespace skep::agent {
 
+/// The mend of such a fault.  Disruptive: it ends every container of the node.
+Change restart_engine(std::string words);
+
 struct Attempts {
   std::uint32_t failed = 0;
   std::string last;        // the id of the container that was counted last

@@ -153,6 +153,13 @@ Result<Decision> keep_running(const Facts& facts, const Wanted& wanted, const Da
                   .disruptive = true,
                   .revives = true};
   }
+  // Its unit sets a start no limit, and one that is cut short may only begin the same work anew.
+  if (wanted.hangs && facts.service.active == "activating") {
+    return Wait{.words =
+                    "the engine, which has answered nothing for a minute and is still starting. "
+                    "`journalctl -u docker` there says at what; where it gets no further, "
+                    "`systemctl kill -s KILL docker`, and it is started anew"};
+  }
   if (!facts.info || facts.service.active != "active") {
     return Wait{.words = "the engine answers on its socket", .again = Duration(500)};
   }

@@ -5,6 +5,7 @@
 #include <cstdio>
 #include <nlohmann/json.hpp>
 
+#include "agent/attempts.h"
 #include "agent/limits.h"
 
 namespace skep::agent::swarm {
@@ -101,25 +102,21 @@ std::string time_behind(const std::string& words, std::string_view mark) {
          "T" + time.data();
 }
 
-Change restart_engine(std::string words) {
-  return {.words = std::move(words),
-          .effect = ChangeUnit{.verb = UnitVerb::Restart, .unit = "docker.service"},
-          .disruptive = true,
-          .revives = true};
-}
-
 /// An engine whose swarm fails as it starts is out of it for as long as it runs (moby,
 /// daemon/cluster/noderunner.go: only what was in once is tried again).  Seen where its disk was
 /// full for that moment.  Beside a member that runs it was in once, and a restart could only end
 /// that member.
 Wait begin_again(const Facts& facts) {
-  Wait wait{.words = "this engine's swarm, which has ended (" + facts.info.swarm_error +
-                     "). Where this stays though its disk has room, and other managers stand: "
-                     "`docker swarm leave --force` there, and it comes in anew"};
-  if (facts.member && facts.member->running()) return wait;
-  wait.in_vain = InVain{.limit = kSwarmBeginsAnew,
-                        .change = restart_engine("restart the engine, whose swarm did not begin")};
-  return wait;
+  const auto words = [&](const std::string& by_itself) {
+    return "this engine's swarm, which has ended (" + facts.info.swarm_error + "). " + by_itself +
+           ". Where that does not help though its disk has room, and other managers stand: "
+           "`docker swarm leave --force` there, and it comes in anew";
+  };
+  if (facts.member && facts.member->running()) return {.words = words("The engine tries again")};
+  const std::string seconds = std::to_string(kSwarmBeginsAnew / std::chrono::seconds(1));
+  return {.words = words("The agent restarts the engine after " + seconds + " s"),
+          .in_vain = InVain{kSwarmBeginsAnew,
+                            restart_engine("restart the engine, whose swarm did not begin")}};
 }
 
 /// Its swarm fails so where the certificate is not valid.  After a boot the clock may be set a

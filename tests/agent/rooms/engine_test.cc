@@ -101,6 +101,17 @@ TEST_F(EngineTest, SoIsOneWhoseSwarmHangsWhileItsContainersAreAnsweredFor) {
   EXPECT_NE(host.service.invocation, before);
 }
 
+TEST_F(EngineTest, OneWhoseStartLastsIsLeftAtItWithWordsForAPerson) {
+  ASSERT_EQ(waits(), "");
+  const std::string before = host.service.invocation;
+  host.service.active = "activating";
+  host.docker.hangs = true;
+  EXPECT_EQ(waits(), "the engine answers on its socket");
+  context.engine_hangs = true;
+  EXPECT_THAT(waits(), HasSubstr("journalctl -u docker"));
+  EXPECT_EQ(host.service.invocation, before);
+}
+
 TEST_F(EngineTest, MakesTheKeyAndWaitsForItsCertificate) {
   context.spec.engine.certificate = "";
   EXPECT_EQ(waits(), "the coordinator signs this node's certificate");

@@ -327,11 +327,13 @@ TEST_F(SwarmTest, AnEngineThatStartedOnAFullDiskIsRestartedButNotBesideAMember) 
   };
   const Wait wait = waits();
   EXPECT_THAT(wait.words, HasSubstr("no space left on device"));
+  EXPECT_THAT(wait.words, HasSubstr("restarts the engine after 30 s"));
   ASSERT_TRUE(wait.in_vain);
   EXPECT_EQ(std::get<ChangeUnit>(wait.in_vain->change.effect).verb, UnitVerb::Restart);
 
   host.docker.containers["db-sw1"].status = "running";
   EXPECT_FALSE(waits().in_vain);
+  EXPECT_THAT(waits().words, HasSubstr("The engine tries again"));
 }
 
 // Its battery is flat: after a power cut the clock is right a moment after the engine's start.
