@@ -45,6 +45,7 @@ std::vector<std::string> environment_of(const Command& command) {
   }
   for (const auto& [name, value] : command.environment) all[name] = value;
   std::vector<std::string> out;
+  out.reserve(all.size());
   for (const auto& [name, value] : all) out.push_back(name + "=" + value);
   return out;
 }
@@ -132,7 +133,7 @@ Result<void> Run::start() {
     in = std::move(*made);
   }
   auto child = spawn({*program, command_.argv, environment_of(command_), in.read.get(),
-                      out->write.get(), err->write.get()});
+                      out->write.get(), err->write.get(), command_.own_session});
   if (!child) return std::move(child).error();
   child_ = *child;
   in_ = std::move(in.write);
@@ -267,6 +268,7 @@ Result<Ended> run(const Command& command) {
 Error exec(const std::vector<std::string>& argv) {
   CHECK(!argv.empty(), "a command without a program");
   std::vector<char*> arguments;
+  arguments.reserve(argv.size() + 1);
   for (const auto& argument : argv) arguments.push_back(const_cast<char*>(argument.c_str()));
   arguments.push_back(nullptr);
   sigset_t none;

@@ -28,6 +28,7 @@ struct Command {
   std::function<void(std::string_view line)> on_line;  // each line of stdout and stderr as it comes
   const std::atomic<bool>* cancel = nullptr;           // set: ended like at the deadline
   Duration term_to_kill = kTermToKill;
+  bool own_session = false;  // with anybody's share of the processors, whatever ours is (sched(7))
 };
 
 struct Ended {

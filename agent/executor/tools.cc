@@ -14,6 +14,7 @@ Result<ToolEnded> run_tool(const RunTool& tool, const std::atomic<bool>& cancel,
   command.silence = tool.silence;
   command.cancel = &cancel;
   command.on_line = progress;
+  command.own_session = true;
   auto ended = run(command);
   if (!ended) return std::move(ended).error();
   return ToolEnded{ended->status, std::move(ended->out), std::move(ended->err)};

@@ -178,6 +178,13 @@ TEST(ProcessesTest, TellsOfASignalAsAShellDoes) {
   EXPECT_EQ(run(shell("kill -9 $$"))->status, 128 + SIGKILL);
 }
 
+TEST(ProcessesTest, AChildLeadsASessionWhereThatIsAskedFor) {
+  Command command = shell("[ $(cut -d' ' -f6 /proc/$$/stat) = $$ ]");
+  EXPECT_EQ(run(command)->status, 1);
+  command.own_session = true;
+  EXPECT_EQ(run(command)->status, 0);
+}
+
 TEST(ProcessesTest, ChildrenHearSignalsThatWeBlock) {
   sigset_t term;
   sigemptyset(&term);

@@ -19,6 +19,12 @@ constexpr const char* kTakesOffFormerPorts =
     " >/run/skep/former-ports'\n"
     "ExecStartPost=-/usr/bin/xargs -r -n 1 -a /run/skep/former-ports ip link delete\n";
 
+// Four shares of the processors to one of a database that takes them all (README.md).  Where no
+// cgroup deals them out the kernel does so by session, and a niceness of -6 is as much (sched(7)).
+constexpr const char* kGoesBeforeItsContainers =
+    "CPUWeight=400\n"
+    "ExecStartPost=-/bin/sh -c 'echo -6 >/proc/${MAINPID}/autogroup'\n";
+
 Change replace(std::string words, std::string path, std::string text) {
   return {.words = std::move(words),
           .effect = ReplaceFile{.path = std::move(path), .text = std::move(text)}};
@@ -191,7 +197,8 @@ std::string drop_in(const std::string& program, const Wanted& wanted) {
          "[Unit]\nConditionPathIsMountPoint=" +
          wanted.docker_path + "\n\n[Service]\nExecStart=\nExecStart=" + program +
          " -H fd:// -H tcp://" + wanted.address +
-         ":2376 --containerd=/run/containerd/containerd.sock\n" + kTakesOffFormerPorts;
+         ":2376 --containerd=/run/containerd/containerd.sock\n" + kTakesOffFormerPorts +
+         kGoesBeforeItsContainers;
 }
 
 Result<Decision> decide(const Facts& facts, const Wanted& wanted) {
