@@ -13,6 +13,7 @@ skep_test(agent_runtime_test
     agent/runtime/relay_test.cc
     agent/runtime/sources_test.cc
     agent/runtime/sql_test.cc
+    agent/runtime/tools_test.cc
     agent/runtime/worker_test.cc
     support/unix_http.cc
   LIBRARIES skep_agent_runtime skep_agent_core nlohmann_json::nlohmann_json)

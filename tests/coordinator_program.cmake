@@ -15,6 +15,7 @@ skep_test(coordinator_service_test
   SOURCES
     coordinator/alerts_test.cc
     coordinator/desk_test.cc
+    coordinator/installation_test.cc
     coordinator/messenger_test.cc
     coordinator/vega.cc
     coordinator/web_test.cc
