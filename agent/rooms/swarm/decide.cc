@@ -249,25 +249,24 @@ Result<void> is_ours(const Facts& facts, const Wanted& wanted) {
   return {};
 }
 
-/// It is down, so that the managers hold their majority the better without it.  Where a look is too
-/// early, the next one will do, but for the node whose addresses it holds.
+/// It is down, so that the managers hold their majority the better without it.
+Change take_vote(const LeftOver& entry) {
+  return of_list(post("count no more with a manager that came in again under another entry",
+                      "/nodes/" + entry.id + "/update?version=" + std::to_string(entry.version),
+                      {{"Role", "worker"}, {"Availability", "active"}}, kLeaveDeadline));
+}
+
+/// Once its vote is gone.  Where a look is too early, the next one will do, but for the node whose
+/// addresses it holds.
 std::optional<Decision> strike_off(const LeftOver& entry) {
-  Change change;
-  if (entry.votes && entry.manager) {
-    change = post("count no more with a manager that came in again under another entry",
-                  "/nodes/" + entry.id + "/update?version=" + std::to_string(entry.version),
-                  {{"Role", "worker"}, {"Availability", "active"}}, kLeaveDeadline);
-  } else if (!entry.votes) {
-    change = {
-        .words = "take an entry off the swarm's list that came in again under another",
-        .effect = CallDocker{.method = "DELETE", .path = "/nodes/" + entry.id + "?force=true"}};
-  } else if (entry.own) {
-    return Wait{.words = "the swarm's managers go on without this node's former entry",
-                .again = Duration(500)};
-  } else {
-    return std::nullopt;
+  if (!entry.votes) {
+    return of_list(
+        {.words = "take an entry off the swarm's list that came in again under another",
+         .effect = CallDocker{.method = "DELETE", .path = "/nodes/" + entry.id + "?force=true"}});
   }
-  return of_list(std::move(change));
+  if (!entry.own) return std::nullopt;
+  return Wait{.words = "the swarm's managers go on without this node's former entry",
+              .again = Duration(500)};
 }
 
 Change remember(const std::string& cluster) {
@@ -367,6 +366,9 @@ Result<Decision> stay_in(const Facts& facts, const Wanted& wanted) {
   if (!facts.managers_answer) {
     return Wait{.words = "the swarm's managers elect a leader", .again = Duration(500)};
   }
+  // Before its successor gets a vote: were that machine lost again, half of four would be dead.
+  const bool counts = facts.left_over && facts.left_over->votes && facts.left_over->manager;
+  if (counts) return take_vote(*facts.left_over);
   // Also one whose own engine lost its session: the others may wait for nobody else, and it for
   // them to serve before it restarts that.
   if (auto change = give_role(facts, wanted)) return *std::move(change);

@@ -66,7 +66,8 @@ void read_nodes(const std::vector<Json>& nodes, Facts& facts) {
     facts.reachability = node["ManagerStatus"]["Reachability"].text();
   }
   for (const Json& node : nodes) {
-    if (!is_left_over(node, nodes) || (facts.left_over && facts.left_over->own)) continue;
+    const bool comes_first = facts.left_over && (facts.left_over->own || facts.left_over->manager);
+    if (comes_first || !is_left_over(node, nodes)) continue;
     facts.left_over = LeftOver{.id = node["ID"].text(),
                                .version = version_of(node),
                                .own = host_of(node) == own,

@@ -454,6 +454,19 @@ TEST_F(SwarmRegainTest, AnotherMachineOfTheSameNameTakesItsFormerEntryOff) {
   EXPECT_EQ(cluster.swarm.managers(), 3U);
 }
 
+// Were the new machine lost again, two of four would be dead.
+TEST_F(SwarmRegainTest, AFormerEntryLosesItsVoteBeforeItsSuccessorGetsOne) {
+  cluster.swarm.members["former-node-sw2"] = {
+      .name = "sw2", .address = "10.77.0.12", .up = false, .manager = true};
+  cluster.swarm.members.at("node-sw2").manager = false;
+  auto& changes = cluster.hosts[0]->docker.changes;
+  changes.clear();
+  EXPECT_EQ(run(0, support::context_of(0)), "");
+  EXPECT_THAT(changes, testing::ElementsAre("POST /nodes/former-node-sw2/update?version=1",
+                                            "POST /nodes/node-sw2/update?version=1",
+                                            "DELETE /nodes/former-node-sw2?force=true"));
+}
+
 // A worker cannot do it itself.
 TEST_F(SwarmRegainTest, AnyManagerTakesAFormerEntryOff) {
   cluster.swarm.members["former-node-sw2"] = {
