@@ -78,6 +78,10 @@ void Climb::engine_hangs(bool hangs, Tick now) {
   if (hangs) look_at("engine", now);
 }
 
+void Climb::intake(const database::Intake& intake) {
+  if (std::exchange(context_.intake, intake) != intake) stale_ = true;
+}
+
 void Climb::leave(Tick permit_until, Serving serving, Tick now) {
   const bool better = (permit_until > now && permit_until_ <= now) ||
                       (serving == Serving::No && serving_ != Serving::No);

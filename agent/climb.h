@@ -45,6 +45,8 @@ class Climb {
   void leave(Tick permit_until, Serving serving, Tick now);
   /// What the engine's room is told of it (EngineSilence).
   void engine_hangs(bool hangs, Tick now);
+  /// And the member's room of its log; it sees that at its next pass.
+  void intake(const database::Intake& intake);
 
   /// An event says that this room may have changed.  One that is refused, or has
   /// failed several times, keeps to its own time.

@@ -6,6 +6,7 @@
 #include <string>
 #include <string_view>
 
+#include "agent/database.h"
 #include "protocol/messages.h"
 #include "protocol/node_spec.h"
 
@@ -24,6 +25,8 @@ struct Context {
   protocol::Kept kept;
   /// What lies at kMadePath; nothing: it is being made.
   std::optional<protocol::NodeSpec> made{};
+  /// By all of the member's log since its start, of which a look sees only the end.
+  database::Intake intake{};
 
   bool permitted = false;     // a permit is held now
   bool engine_hangs = false;  // it takes questions and has answered none for long

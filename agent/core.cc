@@ -35,7 +35,6 @@ constexpr std::array kEngineWakes{
     Wake{"docker.service",            "consul" },
     Wake{"docker.service",            "swarm"  },
     Wake{"docker.service",            "network"},
-    Wake{"docker.service",            "galera" },
 };
 constexpr std::array kUnitWakes{
     Wake{"chrony.service",            "time"   },
@@ -215,9 +214,7 @@ void Core::State::on(const EngineEvent& event, Now now) {
   if (!spec || !is_turn(event.action)) return;
   if (event.container == pulse.container()) {
     pulse.container_event(event.action, now.tick);
-    climb.look_at("galera", now.tick);
-    // Where it stands is asked for once it does not run.
-    if (spec->galera.stopped) climb.look_at("census", now.tick);
+    look_at_member(now.tick);
   }
   wake(kContainerWakes, event.container, now);
 }
@@ -231,7 +228,10 @@ void Core::State::on(const SwarmEvent& /*event*/, Now now) {
 void Core::State::on(const UnitEvent& event, Now now) {
   wake(kEngineWakes, event.unit, now);
   wake(kUnitWakes, event.unit, now);
-  if (!spec || !event.unit.ends_with(".mount")) return;
+  if (!spec) return;
+  // What ended while the engine's events did not come is told by nobody.
+  if (event.unit == "docker.service") look_at_member(now.tick);
+  if (!event.unit.ends_with(".mount")) return;
   for (const std::string& path : {spec->disk.docker_path, spec->disk.mysql_path}) {
     if (event.unit == mount_unit(path)) climb.look_at("mount", now.tick);
   }
@@ -244,6 +244,12 @@ void Core::State::on(const FileEvent& event, Now now) {
 void Core::State::on(const ViewChanged& /*event*/, Now now) {
   pulse.view_changed(now.tick);
   climb.look_at("galera", now.tick);
+}
+
+void Core::State::look_at_member(Tick now) {
+  climb.look_at("galera", now);
+  // Nobody starts it again, and a whole cluster may wait to hear where it stands.
+  if (!pulse.member_expected()) climb.look_at("census", now);
 }
 
 void Core::State::wake(std::span<const Wake> wakes, std::string_view subject, Now now) {

@@ -25,6 +25,7 @@ void Core::State::settle(Now now) {
   if (spec) {
     climb.leave(permit.until(), pulse.serving(now.tick), now.tick);
     climb.engine_hangs(silence.hangs(now.tick), now.tick);
+    climb.intake(pulse.intake());
     settle_pull(now.tick);
     if (!taking) settle_climb(now);
     settle_made(now.tick);

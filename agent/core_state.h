@@ -129,6 +129,7 @@ struct Core::State {
   void taken(Now now);
   void aim(const std::optional<std::set<std::string>>& touched, Now now);
   void renew(Now now);
+  void look_at_member(Tick now);
   void wake(std::span<const Wake> wakes, std::string_view subject, Now now);
   void look_into_log(std::uint64_t sequence, const protocol::LogWanted& wanted);
   void send_log(const std::string& container, const Answer& answer);

@@ -120,6 +120,7 @@ class Intake {
   bool may_be_cut_off() const { return cut_; }
   /// Its group has no majority, as far as it has heard.
   bool apart() const { return apart_; }
+  bool operator==(const Intake&) const = default;
 
  private:
   bool asked_ = false;

@@ -71,7 +71,10 @@ class Pulse {
   /// Galera, roles, disks, good samples and age; the rest is the caller's to fill in.
   protocol::Health sample(Tick now) const;
 
+  /// The goal wants it to run.
+  bool member_expected() const;
   Serving serving(Tick now) const;
+  const database::Intake& intake() const { return intake_; }
   /// Highest position of the pinned history that was seen; -1: none.
   std::int64_t position() const { return position_; }
   std::string container() const { return "db-" + context_.spec.node.value; }
@@ -85,7 +88,6 @@ class Pulse {
   };
 
   bool wanted(Look look) const;
-  bool member_expected() const;
   /// No member is to run here; one may, from before.
   bool stands_by() const;
   Effect effect(Look look) const;

@@ -277,6 +277,20 @@ TEST_F(CoreTest, LooksAtOnceWhenAnEventNamesARoom) {
   EXPECT_EQ(node.count("make engine"), 2U);
 }
 
+// Seen: an engine was killed while it stopped the member, and a recovery waited for five minutes.
+TEST_F(CoreTest, TakesTheCensusOfAStoppedMemberAgainWhenItsEngineIsBack) {
+  all_stand();
+  node.connect();
+  Assign stopped = node.goal(1, Stage::Serving);
+  stopped.spec.galera.stopped = true;
+  node.assign(stopped);
+  node.stands["census"] = "missing";
+
+  node.on(UnitEvent{"docker.service", "active"});
+
+  EXPECT_EQ(node.count("make census"), 1U);
+}
+
 TEST_F(CoreTest, LooksAtOnceWhenSystemdNamesWhatItKeeps) {
   node.rooms.insert(node.rooms.begin(), {"mount", Stage::Prepared});
   node.rooms.insert(node.rooms.begin(), {"time", Stage::Prepared});

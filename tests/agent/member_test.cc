@@ -215,6 +215,8 @@ TEST_F(MemberTest, TellsThatAJoinersGroupHasNoMajorityByItsLog) {
   EXPECT_EQ(status_after("Received NON-PRIMARY."), "non-Primary");
   EXPECT_EQ(status_after("New COMPONENT: primary = yes, bootstrap = no"), "non-Primary");
   EXPECT_EQ(status_after("\tcomponent  = PRIMARY,"), "Primary");
+  node.on(ViewChanged{});
+  EXPECT_TRUE(node.contexts.back().intake.may_be_cut_off()) << "its room is told";
 }
 
 TEST_F(MemberTest, TellsAtOnceThatTheMemberDied) {

@@ -566,6 +566,10 @@ void FakeDocker::stop_engine() {
 
 void FakeDocker::power_cut() {
   in_pieces_.merge(std::exchange(unflushed_, {}));
+  kill_engine();
+}
+
+void FakeDocker::kill_engine() {
   for (auto& [name, container] : containers) {
     if (!container.runs()) continue;
     thaw(name);

@@ -133,6 +133,7 @@ class FakeDocker {
   /// not begin, until the next start.
   void start_engine(const std::string& config, bool disk_is_full = false);
   void stop_engine();
+  void kill_engine();  // with all that it runs
   void power_cut();
   void flush() { unflushed_.clear(); }
   void renew();

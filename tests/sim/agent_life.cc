@@ -102,7 +102,7 @@ void AgentLife::start() {
   lane_free_ = {};
   alarm_.reset();
   assigned_.reset();
-  rests_ = false;
+  rests_ = counted_as_running_ = false;
   build_ = machine_.agent_version();
   const NodeId& node = machine_.node();
   core_ = std::make_unique<Core>(Settings{.node = node, .version = build_, .catalogue = catalogue},
@@ -172,8 +172,14 @@ void AgentLife::hear_stranger(const protocol::Assign& assign) {
 }
 
 void AgentLife::witness(const protocol::Message& message) {
+  if (const auto* health = std::get_if<protocol::Health>(&message)) return witness(*health);
   const auto* report = std::get_if<protocol::Report>(&message);
   if (report == nullptr) return;
+  if (report->room.value == "census") {
+    const auto running = report->found.find("running");
+    counted_as_running_ = running != report->found.end() && running->second == "yes";
+    census_agreed_ = setting_.queue.now();
+  }
   using enum protocol::RoomState;
   const NodeId& node = machine_.node();
   Witness& seen = setting_.witness;
@@ -196,6 +202,18 @@ void AgentLife::witness(const protocol::Message& message) {
   const bool up = obeyed && !assigned_->spec.down && !assigned_->spec.galera.stopped;
   if (fresh && up) seen.claims.push_back({node, report->room.value, setting_.queue.now()});
   if (held || (fresh && up)) ++seen.seen;
+}
+
+/// Of a node that is to tell where its data stand, and has nothing else to do first.
+void AgentLife::witness(const protocol::Health& health) {
+  const bool asked = assigned_ && health.goal == assigned_->goal &&
+                     (assigned_->spec.galera.stopped || !assigned_->spec.galera.run);
+  const bool owes = asked && health.stage >= protocol::Stage::Networked && counted_as_running_ &&
+                    !health.galera.container_running && health.engine_answers;
+  if (!owes) census_agreed_ = setting_.queue.now();
+  if (setting_.queue.now() - census_agreed_ < kSlowLook / 2) return;
+  setting_.witness.outdated.push_back(machine_.node());
+  ++setting_.witness.seen;
 }
 
 void AgentLife::witness(const Effect& effect) {

@@ -59,6 +59,7 @@ class AgentLife {
   void set_alarm();
   void heard(const protocol::Assign& assign);
   void witness(const protocol::Message& message);
+  void witness(const protocol::Health& health);
   void witness(const agent::Effect& effect);
   void witness_rest(std::span<const agent::Effect> effects);
   Duration pace(const agent::Effect& effect);
@@ -74,6 +75,8 @@ class AgentLife {
   std::optional<Tick> alarm_;
   std::optional<protocol::Assign> assigned_;  // the last goal that this life heard
   Tick permit_until_{};
+  bool counted_as_running_ = false;  // the member, by the last census
+  Tick census_agreed_{};             // with a sample, when last
   std::uint64_t strangers_heard_ = 0;
 };
 

@@ -1,4 +1,4 @@
-// What is reported as proved was so a moment ago.
+// What is reported as proved was so a moment ago, and a census that others wait for is not old.
 
 #include "tests/sim/checker.h"
 
@@ -15,6 +15,10 @@ class Claims : public Checker {
   std::string_view name() const override { return "reported never ahead of proved"; }
 
   std::string look(const Truth& truth) override {
+    if (const auto& outdated = truth.witness.outdated; !outdated.empty()) {
+      return outdated.front().value +
+             " has no member for minutes, and its census says that it runs";
+    }
     const auto& all = truth.witness.claims;
     for (; seen_ < all.size(); ++seen_) {
       const Witness::Claim& one = all[seen_];

@@ -481,7 +481,10 @@ void GaleraModel::wait_for_stream(const NodeId& node) {
 void GaleraModel::take_rows(const NodeId& node, const NodeId& donor, std::uint64_t life) {
   if (member(donor).life != life) {
     return later(node, 6s, 7s, [this, node] {
-      if (!member(node).component->primary) return;
+      // Whoever waits for it dials it, a warning each.
+      if (!member(node).component->primary) {
+        return later(node, 1s, 90s, [this, node] { bury_start(node); });
+      }
       exit(node, kAborts, "WSREP: Donor is no longer in the group. Need to abort.");
     });
   }

@@ -20,6 +20,8 @@ constexpr const char* kAnotherTable = "/opt/mysql/data/shop.ibd";
 const std::set<std::string> kNowhere{kImageOfNobody, std::string(kRegistry) + "/" + kImageOfNobody};
 // A member that has begun so lately is still being started, for its engine.
 constexpr Duration kStarts = 2s;
+// A message that is late, and a slow disk to store it on.
+constexpr Duration kGoalArrives = 60s;
 // By which the agent compares members (agent/sentinel.cc).
 constexpr std::string_view kComparesRows = "SELECT COALESCE(MAX(beat), 0)";
 
@@ -318,7 +320,8 @@ bool Site::unpack_another_database() {
   const bool runs = cluster_.galera.deaf(node_) || cluster_.galera.listens(node_);
   // Nor on a node that is being taken down, or while the data of all are being wiped.
   const auto goal = protocol::decode_node_spec(file("/var/lib/skep/goal").value_or(""));
-  const bool goes = (goal && goal->down) || cluster_.galera.rows_are_given_up();
+  const bool goes = (goal && goal->down) || cluster_.galera.rows_are_given_up() ||
+                    setting_.queue.now() < wiped_until_;
   // What else is mounted there has no such folder.
   const bool made = host_.files().list("/opt/mysql/data").has_value();
   const bool free = host_.mounted("/opt/mysql") && made && !runs && !goes && !folder.seems_used() &&
@@ -333,6 +336,11 @@ bool Site::unpack_another_database() {
   holds_another_ = true;
   if (setting_.trace.on()) setting_.trace.say(node_.value, "somebody unpacks another database");
   return true;
+}
+
+void Site::give_up_data() {
+  holds_another_ = false;
+  wiped_until_ = setting_.queue.now() + kGoalArrives;
 }
 
 bool Site::lost_another_database() const {
@@ -411,7 +419,10 @@ Answer Site::carry_out_here(const Effect& effect) {
                       std::holds_alternative<MakeFolder>(effect) ||
                       std::holds_alternative<MakeKey>(effect);
   if (full_ && writes) return Error{Code::Unavailable, "no space left on device"};
-  if (const auto* call = std::get_if<CallDocker>(&effect)) return call_docker(*call);
+  if (const auto* call = std::get_if<CallDocker>(&effect)) {
+    const bool changes = call->method != "GET" && docker_.engine_runs();
+    return changes && setting_.strikes(Fault::EngineKilled) ? kill_engine() : call_docker(*call);
+  }
   if (const auto* call = std::get_if<CallConsul>(&effect)) {
     return cluster_.consul.call(node_, *call);
   }
@@ -466,6 +477,21 @@ void Site::follow_engine() {
   }
   tell_turns();
   if (ear_) ear_(UnitEvent{"docker.service", active ? "active" : "inactive"});
+}
+
+/// Its unit starts it again.
+Answer Site::kill_engine() {
+  if (setting_.trace.on()) setting_.trace.say(node_.value, "its engine is killed");
+  pass_time();
+  docker_.kill_engine();
+  const auto ear = std::exchange(ear_, nullptr);
+  tell_turns();
+  ear_ = ear;
+  if (ear_) ear_(UnitEvent{"docker.service", "inactive"});
+  setting_.queue.after(setting_.chance.between(2s, 15s), [this, boot = boots_] {
+    if (boot == boots_) follow_engine();
+  });
+  return Error{Code::Unavailable, "docker: empty reply from server"};
 }
 
 void Site::tell_turns() {

@@ -85,7 +85,7 @@ class Site : public Machine {
   /// Somebody unpacks a backup of another database where no data are yet.  False: there are.
   bool unpack_another_database();
   /// Whoever owns those has said that they may go.
-  void give_up_data() { holds_another_ = false; }
+  void give_up_data();
   /// They are gone, and nobody took them away.
   bool lost_another_database() const;
   /// Somebody ends a member that serves, without its engine.
@@ -166,6 +166,7 @@ class Site : public Machine {
   agent::Answer run_tool(const agent::RunTool& tool);
   agent::Answer change_unit(const agent::ChangeUnit& change);
   void follow_engine();
+  agent::Answer kill_engine();
   void member_begins(const std::string& container);
   void cut_start_of(const std::string& container);
   void member_ended(int code);
@@ -197,6 +198,7 @@ class Site : public Machine {
   Tick was_in_swarm_{};
   Begun begun_;
   Tick member_began_{};
+  Tick wiped_until_{};                        // by a goal that is on its way
   std::map<std::string, std::string> turns_;  // container -> what its source last told
   std::set<std::string> followed_;
   std::function<void(const agent::Event&)> ear_;

@@ -21,6 +21,7 @@ constexpr std::array<Row, kFaults> kTable{{
     {Fault::PowerFailsAtEffect,   "power-fails-at-effect",      40,     440},
     {Fault::CoordinatorDiesAtAct, "coordinator-dies-at-act",    20,     220},
     {Fault::EffectFails,          "effect-fails",               20,     220},
+    {Fault::EngineKilled,         "engine-killed",               5,      55},
     {Fault::DatabaseStruck,       "database-struck",             3,      33},
     {Fault::AppliersEnd,          "appliers-end",                3,      33},
     {Fault::DonorsCut,            "donors-cut",                  1,       8},

@@ -20,6 +20,7 @@ enum class Fault : std::uint8_t {
   PowerFailsAtEffect,
   CoordinatorDiesAtAct,
   EffectFails,
+  EngineKilled,  // at a call that changes something; no event tells what ended with it
   DatabaseStruck,
   AppliersEnd,  // it has joined, receives what others write, and applies none
   DonorsCut,    // all others lose their power while it takes in what it missed
@@ -66,7 +67,7 @@ enum class Fault : std::uint8_t {
   MachineReplaced,  // by another, empty one, as `skep replace` does it
   LeftToService,    // he leaves, and it watches (night.h)
 };
-inline constexpr std::size_t kFaults = 47;
+inline constexpr std::size_t kFaults = 48;
 
 std::string_view name(Fault fault);
 std::vector<std::string> kinds_of_weather();

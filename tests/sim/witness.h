@@ -60,6 +60,8 @@ struct Witness {
                       std::size_t most);
 
   std::vector<Claim> claims;
+  /// Whose census says that the member runs, and whose samples have long said otherwise.
+  std::vector<NodeId> outdated;
   std::vector<Disruption> disruptions;
   std::vector<NodeId> permits;  // who was given one, in this order
   std::vector<Wait> waits;

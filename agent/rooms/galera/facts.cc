@@ -246,8 +246,11 @@ Names split(std::string_view text) {
   return parts;
 }
 
-void read_intake(std::span<const std::string> log, Facts& facts) {
-  database::Intake intake;
+/// Whoever waits for a joiner dials it, a warning each: in a minute its request is out of sight.
+/// What was followed may lag, and so counts only for one that says itself that it does not serve.
+void read_intake(std::span<const std::string> log, const database::Intake& followed, Facts& facts) {
+  const bool buried = log.size() >= kLogLines && facts.status && !facts.status->serves();
+  database::Intake intake = buried ? followed : database::Intake{};
   for (const std::string& line : log) intake.read(line);
   facts.may_be_cut_off = intake.may_be_cut_off();
   facts.apart = intake.apart();
@@ -313,7 +316,8 @@ std::vector<Effect> further_looks(const protocol::NodeSpec& spec, std::span<cons
   return looks;
 }
 
-Result<Facts> read(const protocol::NodeSpec& spec, std::span<const Answer> seen) {
+Result<Facts> read(const protocol::NodeSpec& spec, const database::Intake& followed,
+                   std::span<const Answer> seen) {
   Facts facts;
   if (auto files = read_files(seen.first(kData), facts); !files) return std::move(files).error();
   if (auto folders = read_folders(seen.subspan(kData, 3), facts); !folders) {
@@ -347,7 +351,7 @@ Result<Facts> read(const protocol::NodeSpec& spec, std::span<const Answer> seen)
     if (status) facts.status = std::move(*status);
     const auto said_since = since_start(facts.log);
     facts.applies_nothing = lost_an_applier(said_since) && !said(said_since, "Normal shutdown");
-    read_intake(said_since, facts);
+    read_intake(said_since, followed, facts);
   } else {
     auto dialled = as<Dialled>(seen[kLooks + 1]);
     if (!dialled) return std::move(dialled).error();
@@ -422,7 +426,7 @@ std::string phase(const std::vector<std::string>& log) {
       if (line->find(row.mark) != std::string::npos) return std::string(row.words);
     }
   }
-  return "finds its position";
+  return log.size() < kLogLines ? "finds its position" : "is on its way";
 }
 
 bool is_deaf(const Facts& facts) {

@@ -130,7 +130,9 @@ struct Facts {
 std::vector<Effect> looks(const protocol::NodeSpec& spec);
 /// The member's own word and log, where there is one to ask.
 std::vector<Effect> further_looks(const protocol::NodeSpec& spec, std::span<const Answer> seen);
-Result<Facts> read(const protocol::NodeSpec& spec, std::span<const Answer> seen);
+/// `followed`: by the member's whole log (Context::intake).
+Result<Facts> read(const protocol::NodeSpec& spec, const database::Intake& followed,
+                   std::span<const Answer> seen);
 
 RunSql ask_status();
 Result<Status> read_status(const Answer& answer);

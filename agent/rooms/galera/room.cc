@@ -19,15 +19,16 @@ std::string transfer_cut_short(const Facts& facts) {
 }  // namespace
 
 GaleraRoom::GaleraRoom(const Context& context)
-    : wanted_{
-          .spec = context.spec,
-          .host = context.host,
-          .promised = context.kept.epoch,
-          .highest_seqno = std::max(context.spec.galera.highest_seqno, context.kept.highest_seqno),
-          .assigned = context.assigned} {}
+    : wanted_{.spec = context.spec,
+              .host = context.host,
+              .promised = context.kept.epoch,
+              .highest_seqno =
+                  std::max(context.spec.galera.highest_seqno, context.kept.highest_seqno),
+              .assigned = context.assigned},
+      intake_(context.intake) {}
 
 Room::Judged GaleraRoom::judge(std::span<const Answer> seen) const {
-  const auto facts = read(wanted_.spec, seen);
+  const auto facts = read(wanted_.spec, intake_, seen);
   if (!facts) return {facts.error(), Found{}};
   return {galera::decide(*facts, wanted_), found_in(*facts)};
 }

@@ -42,6 +42,7 @@ class GaleraRoom : public Room {
   bool to_run() const { return !wanted_.spec.down && !wanted_.spec.galera.stopped; }
 
   Wanted wanted_;
+  database::Intake intake_;
 };
 
 }  // namespace skep::agent::galera

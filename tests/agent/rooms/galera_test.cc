@@ -261,6 +261,22 @@ TEST_F(GaleraTest, AJoinerToWhichNoMoreComesSinceItsGroupHadNoMajorityIsEnded) {
   EXPECT_THAT(changes, Contains(ends));
 }
 
+// Seen: its IST failed and it hung, while the dials of the others filled its log.
+TEST_F(GaleraTest, AJoinerThatIsCutOffIsEndedThoughItsLogHasBuriedThat) {
+  stand();
+  auto& log = world.host(1).docker.containers.at("db-sw2").log;
+  log.resize(log.size() + 400, log.back().substr(0, log.back().find(' ')) + " Aborted connection");
+  contexts[1].intake.read("State transfer required: ");
+  contexts[1].intake.read("Received NON-PRIMARY.");
+  EXPECT_EQ(pass(1), "") << "one that serves is not doubted for lines that come late";
+
+  cluster.galera.members.at("sw2").state = "Joining";
+  const std::string alone = pass(1);
+  EXPECT_THAT(alone, HasSubstr("it is on its way, at "));
+  (void)pass(1, {.words = alone, .time = Duration(600'000)});
+  EXPECT_THAT(changes, Contains(HasSubstr("end the member, to which no more comes")));
+}
+
 // It applies them, however long that takes: nobody else may have them any more.
 TEST_F(GaleraTest, AJoinerThatHasReceivedAllIsLeftToApplyIt) {
   stand();
