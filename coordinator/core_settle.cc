@@ -83,7 +83,8 @@ bool starts_in_vain(const Situation& situation, const NodeState& node) {
 Error hangs_and_serves(const RoomSeen& asks, const std::string& command) {
   return {Code::Refused, headline(asks.report) +
                              "; no node gets one while another does not serve\nnext   " + command +
-                             "   its member leaves in order, and the engine is restarted"};
+                             "   its member leaves in order, and the engine is restarted"
+                             "\n       a member that somebody froze goes by -KILL only"};
 }
 
 Outlook outlook(const Situation& situation, const NodeState& node) {

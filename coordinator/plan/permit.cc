@@ -69,8 +69,10 @@ bool spared(const Fleet& fleet, const NodeState& node, const Raft& raft) {
     told = told || votes;
     if (&one == &node ? regains : votes) ++there;
   }
-  if (all <= 2) return true;
-  if (node.found(raft.room, "needed") == "yes") return false;
+  const bool needed = node.found(raft.room, "needed") == "yes";
+  // A third that skep.yaml names no more may vote still: then the second is waited for.
+  if (all <= 2) return there + 1 >= all || !needed || !told;
+  if (needed) return false;
   // Where nobody tells a role it is down, and only what may bring it back does not wait for it.
   return 2 * there > all || (!told && asks.report.stage <= raft.stage);
 }

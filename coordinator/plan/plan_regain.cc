@@ -13,9 +13,9 @@ struct Asked {
   NodeId keeper;
 };
 
-Asked asked(const Record& record) {
+Asked asked(const Record& record, const std::string& fact = "regain") {
   Asked one;
-  const std::string& text = record.fact("regain");
+  const std::string& text = record.fact(fact);
   if (text.empty()) return one;
   std::istringstream in(text);
   in >> one.epoch >> one.keeper.value;
@@ -24,6 +24,32 @@ Asked asked(const Record& record) {
 
 std::string fact_of(const std::string& layer) {
   return "regain/" + layer;
+}
+
+/// A keeper before this one may have gone on alone, and not have been heard yet.
+std::map<std::string, std::string> ask(const Record& record, Epoch epoch, const NodeId& keeper) {
+  std::map<std::string, std::string> facts{{"regain", std::to_string(epoch) + " " + keeper.value}};
+  const Asked before = asked(record);
+  const bool heard = record.fact(fact_of("swarm")).starts_with(std::to_string(before.epoch) + " ");
+  if (before.epoch > 0 && before.keeper != keeper && !heard) {
+    facts["regain/unheard"] = record.fact("regain");
+  }
+  return facts;
+}
+
+/// Whom it struck off waits for a leader for ever, unless it is told to enter anew.
+std::optional<Planned> hear_former_keeper(const Situation& situation) {
+  const Asked one = asked(situation.record, "regain/unheard");
+  if (one.epoch == 0 || one.epoch <= situation.record.number("regain/forced")) return std::nullopt;
+  const NodeState* keeper = situation.fleet.find(one.keeper);
+  const std::string epoch = std::to_string(one.epoch);
+  if (keeper == nullptr || keeper->found("swarm", "regained") != epoch + " forced") {
+    return std::nullopt;
+  }
+  return Planned{.entries = {Put{{{"regain/forced", epoch}}}},
+                 .node = one.keeper,
+                 .event = "swarm_regained",
+                 .because = "the swarm went on from " + one.keeper.value + " alone"};
 }
 
 /// An engine that has just started may pass for a worker, and an election takes its time.
@@ -39,7 +65,7 @@ std::map<std::string, std::string> regain_facts(const Situation& situation,
                                                 const std::vector<NodeId>& missing, Epoch epoch) {
   const Survivors one = survivors(situation.fleet.nodes, missing);
   if (!one.one_goes_on()) return {};
-  return {{"regain", std::to_string(epoch) + " " + one.left.front().value}};
+  return ask(situation.record, epoch, one.left.front());
 }
 
 std::optional<Planned> regain_after_all(const Situation& situation,
@@ -60,7 +86,7 @@ std::optional<Planned> regain_after_all(const Situation& situation,
   }
   if (!managers.one_goes_on()) return std::nullopt;
   const NodeId& keeper = managers.left.front();
-  return Planned{.entries = {Put{{{"regain", std::to_string(epoch) + " " + keeper.value}}}},
+  return Planned{.entries = {Put{ask(record, epoch, keeper)}},
                  .node = keeper,
                  .event = "regain_begun",
                  .because = "of the swarm's " + std::to_string(managers.all) + " managers only " +
@@ -84,6 +110,7 @@ protocol::RegainSpec regain_goal(const Record& record, const NodeId& node,
 }
 
 std::optional<Planned> end_regain(const Situation& situation) {
+  if (auto former = hear_former_keeper(situation)) return former;
   const Asked one = asked(situation.record);
   const NodeState* keeper = situation.fleet.find(one.keeper);
   if (one.epoch == 0 || keeper == nullptr) return std::nullopt;

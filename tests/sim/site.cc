@@ -267,6 +267,10 @@ void Site::may_stumble() {
 }
 
 void Site::shut_member_down() {
+  if (cluster_.links.is_frozen(node_)) {
+    docker_.crash(programs_->runs(), 137);
+    return tell_turns();
+  }
   if (!cluster_.galera.synced(node_)) return;
   cluster_.galera.stop(node_);
   member_ended(0);

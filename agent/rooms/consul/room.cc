@@ -22,8 +22,8 @@ Wanted wanted_of(const Context& context) {
   return wanted;
 }
 
-/// The raft counts a dead voter that is no server by skep.yaml any more, and has no majority
-/// without this one until its leader has taken that off.  The coordinator counts only who is named.
+/// The raft counts a voter that is no server by skep.yaml any more, and has no majority without
+/// this one.  The coordinator counts only who is named.
 bool is_needed(const Facts& facts, const Wanted& wanted) {
   std::size_t others = 0;
   bool counts_a_former = false;
@@ -31,7 +31,7 @@ bool is_needed(const Facts& facts, const Wanted& wanted) {
     const std::string address = voter.substr(0, voter.rfind(':'));
     const bool alive = std::ranges::count(facts.servers_alive, address) > 0;
     if (alive && address != wanted.address) ++others;
-    if (!alive && std::ranges::count(wanted.servers, address) == 0) counts_a_former = true;
+    if (std::ranges::count(wanted.servers, address) == 0) counts_a_former = true;
   }
   return counts_a_former && 2 * others <= facts.voters.size();
 }
