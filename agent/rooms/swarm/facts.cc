@@ -1,6 +1,7 @@
 #include "agent/rooms/swarm/facts.h"
 
 #include <algorithm>
+#include <tuple>
 
 #include "agent/answers.h"
 #include "agent/json.h"
@@ -51,6 +52,11 @@ void read_gone(const Json& node, Facts& facts) {
   facts.gone.back().address = advertised.substr(0, advertised.rfind(':'));
 }
 
+/// A vote goes before any is given; then what holds this node's addresses; then what can go now.
+std::tuple<bool, bool, bool> urgency(const LeftOver& entry) {
+  return {entry.votes && entry.manager, entry.own, !entry.votes};
+}
+
 void read_nodes(const std::vector<Json>& nodes, Facts& facts) {
   std::string own;
   for (const Json& node : nodes) {
@@ -66,13 +72,15 @@ void read_nodes(const std::vector<Json>& nodes, Facts& facts) {
     facts.reachability = node["ManagerStatus"]["Reachability"].text();
   }
   for (const Json& node : nodes) {
-    const bool comes_first = facts.left_over && (facts.left_over->own || facts.left_over->manager);
-    if (comes_first || !is_left_over(node, nodes)) continue;
-    facts.left_over = LeftOver{.id = node["ID"].text(),
-                               .version = version_of(node),
-                               .own = host_of(node) == own,
-                               .manager = node["Spec"]["Role"].text() == "manager",
-                               .votes = node["ManagerStatus"].is_object()};
+    if (!is_left_over(node, nodes)) continue;
+    LeftOver entry{.id = node["ID"].text(),
+                   .version = version_of(node),
+                   .own = host_of(node) == own,
+                   .manager = node["Spec"]["Role"].text() == "manager",
+                   .votes = node["ManagerStatus"].is_object()};
+    if (!facts.left_over || urgency(entry) > urgency(*facts.left_over)) {
+      facts.left_over = std::move(entry);
+    }
   }
 }
 

@@ -467,6 +467,21 @@ TEST_F(SwarmRegainTest, AFormerEntryLosesItsVoteBeforeItsSuccessorGetsOne) {
                                             "DELETE /nodes/former-node-sw2?force=true"));
 }
 
+TEST_F(SwarmRegainTest, AnotherEntrysVoteGoesBeforeANodesOwnFormerEntry) {
+  cluster.swarm.members["former-node-sw1"] = {
+      .name = "sw1", .address = "10.77.0.11", .up = false, .manager = false};
+  cluster.swarm.members["former-node-sw2"] = {
+      .name = "sw2", .address = "10.77.0.12", .up = false, .manager = true};
+  cluster.swarm.members.at("node-sw2").manager = false;
+  auto& changes = cluster.hosts[0]->docker.changes;
+  changes.clear();
+  EXPECT_EQ(run(0, support::context_of(0)), "");
+  EXPECT_THAT(changes, testing::ElementsAre("POST /nodes/former-node-sw2/update?version=1",
+                                            "POST /nodes/node-sw2/update?version=1",
+                                            "DELETE /nodes/former-node-sw1?force=true",
+                                            "DELETE /nodes/former-node-sw2?force=true"));
+}
+
 // A worker cannot do it itself.
 TEST_F(SwarmRegainTest, AnyManagerTakesAFormerEntryOff) {
   cluster.swarm.members["former-node-sw2"] = {
