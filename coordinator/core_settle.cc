@@ -80,11 +80,14 @@ bool starts_in_vain(const Situation& situation, const NodeState& node) {
 
 /// Its engine hangs and is restarted once its member is gone, which other nodes that do not serve
 /// keep from being asked for; and they may wait for just that engine.
-Error hangs_and_serves(const RoomSeen& asks, const std::string& command) {
-  return {Code::Refused, headline(asks.report) +
-                             "; no node gets one while another does not serve\nnext   " + command +
-                             "   its member leaves in order, and the engine is restarted"
-                             "\n       a member that somebody froze goes by -KILL only"};
+Error hangs_and_serves(const RoomSeen& asks, const std::vector<std::string>& steps) {
+  std::string words = headline(asks.report) + "; no node gets one while another does not serve";
+  std::string_view label = "\nnext   ";
+  for (std::string step : steps) {
+    words.append(label).append(step.replace(step.find('|'), 1, "   (")).append(")");
+    label = "\n       ";
+  }
+  return {Code::Refused, std::move(words)};
 }
 
 Outlook outlook(const Situation& situation, const NodeState& node) {
@@ -111,8 +114,8 @@ Outlook outlook(const Situation& situation, const NodeState& node) {
     if (asked < Stage::Serving && stage >= asked) return {.course = Course::Done};
     // It may wait for ever where another member does not serve: no permit is given then.
     if (const RoomSeen* asks = asks_for_permit(node)) {
-      if (const std::string command = end_member_by_hand(node, now); !command.empty()) {
-        return {.course = Course::Stuck, .error = hangs_and_serves(*asks, command)};
+      if (const auto steps = end_member_by_hand(node, now); !steps.empty()) {
+        return {.course = Course::Stuck, .error = hangs_and_serves(*asks, steps)};
       }
       if (const RoomSeen* room = hindered(node); still && waits_for_person(room->report)) {
         return {.course = Course::Stuck, .error = {Code::TimedOut, headline(room->report)}};

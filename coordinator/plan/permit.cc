@@ -88,11 +88,13 @@ const RoomSeen* asks_for_permit(const NodeState& node) {
   return first;
 }
 
-std::string end_member_by_hand(const NodeState& node, Tick now) {
+std::vector<std::string> end_member_by_hand(const NodeState& node, Tick now) {
   const RoomSeen* asks = asks_for_permit(node);
   if (asks == nullptr || !is_of_hanging_engine(*asks) || now - asks->state_since <= kFailedPatience)
     return {};
-  return "skep ssh " + node.name.value + " -- pkill -TERM -x mariadbd";
+  const std::string pkill = "skep ssh " + node.name.value + " -- pkill ";
+  return {pkill + "-TERM -x mariadbd|its member leaves in order, and the engine is restarted",
+          pkill + "-KILL -x mariadbd|only if somebody froze it: then it hears nothing else"};
 }
 
 std::string permit_waits_for(const Situation& situation, const NodeState& node) {

@@ -3,6 +3,8 @@
 #pragma once
 
 #include <optional>
+#include <string>
+#include <vector>
 
 #include "coordinator/plan/situation.h"
 
@@ -11,9 +13,9 @@ namespace skep::coordinator {
 /// It waits for one, and says in which room.
 const RoomSeen* asks_for_permit(const NodeState& node);
 
-/// Its engine hangs beside a member that serves, and no permit has come for long: the command after
-/// which it needs none.  Empty: it is not so.
-std::string end_member_by_hand(const NodeState& node, Tick now);
+/// Its engine hangs beside a member that serves, and no permit has come for long: the steps after
+/// which it needs none, each as "command|why".  Empty: it is not so.
+std::vector<std::string> end_member_by_hand(const NodeState& node, Tick now);
 
 /// Of a node that asks for one: "sw2 to serve".  Empty: for nothing.
 std::string permit_waits_for(const Situation& situation, const NodeState& node);

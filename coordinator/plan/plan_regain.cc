@@ -13,13 +13,29 @@ struct Asked {
   NodeId keeper;
 };
 
-Asked asked(const Record& record, const std::string& fact = "regain") {
-  Asked one;
-  const std::string& text = record.fact(fact);
-  if (text.empty()) return one;
+/// Of "EPOCH NODE EPOCH NODE ...".
+std::vector<Asked> all_asked(const std::string& text) {
+  if (text.empty()) return {};
+  std::vector<Asked> all;
   std::istringstream in(text);
-  in >> one.epoch >> one.keeper.value;
-  return one;
+  for (Asked one; in >> one.epoch >> one.keeper.value;) all.push_back(one);
+  return all;
+}
+
+Asked asked(const Record& record) {
+  const std::vector<Asked> all = all_asked(record.fact("regain"));
+  return all.empty() ? Asked{} : all.front();
+}
+
+std::string text_of(const Asked& one) {
+  return std::to_string(one.epoch) + " " + one.keeper.value;
+}
+
+/// Former keepers that may have gone on alone after the swarm was forced last; the latest first.
+std::vector<Asked> unheard(const Record& record) {
+  std::vector<Asked> all = all_asked(record.fact("regain/unheard"));
+  std::erase_if(all, [&](const Asked& one) { return one.epoch <= record.number("regain/forced"); });
+  return all;
 }
 
 std::string fact_of(const std::string& layer) {
@@ -28,28 +44,27 @@ std::string fact_of(const std::string& layer) {
 
 /// A keeper before this one may have gone on alone, and not have been heard yet.
 std::map<std::string, std::string> ask(const Record& record, Epoch epoch, const NodeId& keeper) {
-  std::map<std::string, std::string> facts{{"regain", std::to_string(epoch) + " " + keeper.value}};
+  std::map<std::string, std::string> facts{{"regain", text_of({epoch, keeper})}};
   const Asked before = asked(record);
   const bool heard = record.fact(fact_of("swarm")).starts_with(std::to_string(before.epoch) + " ");
-  if (before.epoch > 0 && before.keeper != keeper && !heard) {
-    facts["regain/unheard"] = record.fact("regain");
-  }
+  if (before.epoch == 0 || before.keeper == keeper || heard) return facts;
+  std::string& all = facts["regain/unheard"] = text_of(before);
+  for (const Asked& one : unheard(record)) all += " " + text_of(one);
   return facts;
 }
 
 /// Whom it struck off waits for a leader for ever, unless it is told to enter anew.
 std::optional<Planned> hear_former_keeper(const Situation& situation) {
-  const Asked one = asked(situation.record, "regain/unheard");
-  if (one.epoch == 0 || one.epoch <= situation.record.number("regain/forced")) return std::nullopt;
-  const NodeState* keeper = situation.fleet.find(one.keeper);
-  const std::string epoch = std::to_string(one.epoch);
-  if (keeper == nullptr || keeper->found("swarm", "regained") != epoch + " forced") {
-    return std::nullopt;
+  for (const Asked& one : unheard(situation.record)) {
+    const NodeState* keeper = situation.fleet.find(one.keeper);
+    const std::string epoch = std::to_string(one.epoch);
+    if (keeper == nullptr || keeper->found("swarm", "regained") != epoch + " forced") continue;
+    return Planned{.entries = {Put{{{"regain/forced", epoch}}}},
+                   .node = one.keeper,
+                   .event = "swarm_regained",
+                   .because = "the swarm went on from " + one.keeper.value + " alone"};
   }
-  return Planned{.entries = {Put{{{"regain/forced", epoch}}}},
-                 .node = one.keeper,
-                 .event = "swarm_regained",
-                 .because = "the swarm went on from " + one.keeper.value + " alone"};
+  return std::nullopt;
 }
 
 /// An engine that has just started may pass for a worker, and an election takes its time.

@@ -132,9 +132,9 @@ void explain(const Situation& situation, const NodeState& node, NodeView& view) 
   if (silent && !serves && is_member(situation.record, node.name)) {
     view.why_next.push_back("skep ssh " + name + " -- systemctl restart docker");
   }
-  if (const std::string command = end_member_by_hand(node, situation.now.tick);
-      serves && !command.empty()) {
-    view.why_next.push_back(command + "|its member leaves in order, and the engine is restarted");
+  if (serves) {
+    std::ranges::move(end_member_by_hand(node, situation.now.tick),
+                      std::back_inserter(view.why_next));
   }
   // Its own console tells why a machine does not boot, which nobody learns over the network.
   if (boots(node) && !node.machine->console.empty()) {

@@ -297,7 +297,12 @@ TEST_F(RecoverTest, WhatAPersonDoesAboutAnEngineThatHangsBesideAnotherOutageIsSa
   house.agent(1).ask_permit("engine");
   house.agent(3).fail("network");
   house.agent(3).database.running = house.agent(3).database.primary = false;
-  EXPECT_THAT(failure(house.up()), HasSubstr("skep ssh sw1 -- pkill -TERM -x mariadbd"));
+  const View view = house.up();
+  for (const std::string signal : {"TERM", "KILL"}) {
+    const auto step = HasSubstr("skep ssh sw1 -- pkill -" + signal + " -x mariadbd");
+    EXPECT_THAT(failure(view), step);
+    EXPECT_THAT(view.nodes.at(0).why_next, testing::Contains(step));
+  }
 }
 
 TEST_F(RecoverTest, WithTheMajorityConsulAndTheSwarmAreRegainedToo) {
@@ -357,6 +362,26 @@ TEST(Regain, BeginsLateWhereANamedManagerIsAWorkerStill) {
 
   fleet.find(node(5))->health->swarm_role = "manager";
   EXPECT_EQ(keeper(kFormPatience), "") << "three of five elect one by themselves";
+}
+
+// Whom it struck off would wait for a leader for ever.
+TEST(Regain, AKeeperThatWentOnAloneIsHeardThoughOthersWereAskedSince) {
+  const Config config = three_nodes();
+  Fleet fleet = make_fleet(config, Tick{});
+  const Request request;
+  Record record;
+  const Situation situation{config, request, record, fleet, {}};
+  record.apply(Put{regain_facts(situation, {node(2), node(3)}, 2)});
+  record.apply(Put{regain_facts(situation, {node(1), node(3)}, 3)});
+  record.apply(Put{regain_facts(situation, {node(1), node(2)}, 4)});
+  EXPECT_FALSE(end_regain(situation));
+
+  fleet.find(node(1))->rooms["swarm"].report.found["regained"] = "2 forced";
+  const auto heard = end_regain(situation);
+  ASSERT_TRUE(heard);
+  record.apply(heard->entries.at(0));
+  EXPECT_EQ(regain_goal(record, node(2), "swarm"), (protocol::RegainSpec{2, true}));
+  EXPECT_FALSE(end_regain(situation)) << "once";
 }
 
 TEST_F(RecoverTest, NobodyEntersAnewBesideAMajorityThatCameBack) {

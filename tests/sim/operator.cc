@@ -43,6 +43,7 @@ constexpr std::string_view kUnknown = "that this ledger does not know";
 // Of a backup that somebody unpacked (galera/start.cc).
 constexpr std::string_view kOfNoMember = "a database without grastate.dat";
 constexpr std::string_view kShutDown = "pkill -TERM -x mariadbd";
+constexpr std::string_view kKillFrozen = "pkill -KILL -x mariadbd";
 // What no disk holds any more, as after a wipe that was broken off (gate_seed.cc).
 constexpr std::string_view kLoseAfter = "--lose-after ";
 
@@ -189,6 +190,7 @@ void Operator::do_as_told(const coordinator::View& ended) {
       if (holds || one.name == node) eyes_.set_another_aside(one.name);
     }
   }
+  if (words.find(kKillFrozen) != std::string::npos) eyes_.kill_frozen(node);
   if (words.find(kShutDown) != std::string::npos) eyes_.shut_down(node);
   if (const auto loss = loss_as_typed(words, setting_.chance)) lose_after_ = loss;
   const bool half_wiped =

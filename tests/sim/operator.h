@@ -30,6 +30,7 @@ class Operator {
     std::function<void(const NodeId&)> set_another_aside;
     /// Its member stops in order, by a signal: its engine hangs.
     std::function<void(const NodeId&)> shut_down;
+    std::function<void(const NodeId&)> kill_frozen;
     /// Another member has applied all that its member has, as the command waits for before the end.
     std::function<bool(const NodeId&)> spared;
     /// Hosts on which something stands that somebody must clear away; he does so as words say.

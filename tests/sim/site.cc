@@ -266,12 +266,14 @@ void Site::may_stumble() {
   if (setting_.chance.percent(30)) docker_.stumbled_in_swarm = true;
 }
 
+void Site::kill_frozen_member() {
+  if (!cluster_.links.is_frozen(node_)) return;
+  docker_.crash(programs_->runs(), 137);
+  tell_turns();
+}
+
 void Site::shut_member_down() {
-  if (cluster_.links.is_frozen(node_)) {
-    docker_.crash(programs_->runs(), 137);
-    return tell_turns();
-  }
-  if (!cluster_.galera.synced(node_)) return;
+  if (cluster_.links.is_frozen(node_) || !cluster_.galera.synced(node_)) return;
   cluster_.galera.stop(node_);
   member_ended(0);
 }

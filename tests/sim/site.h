@@ -90,6 +90,7 @@ class Site : public Machine {
   bool lost_another_database() const;
   /// Somebody ends a member that serves, without its engine.
   void shut_member_down();
+  void kill_frozen_member();
 
   /// A person does as Skep's words say, where they speak of what was there before Skep.
   void clear_away(const std::string& words);

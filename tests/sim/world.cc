@@ -125,6 +125,7 @@ void World::make_nodes(std::size_t count) {
                 if (position.uuid == kAnotherUuid || of_nobody) site.set_data_aside();
               },
           .shut_down = [this](const NodeId& node) { sites_.at(node)->shut_member_down(); },
+          .kill_frozen = [this](const NodeId& node) { sites_.at(node)->kill_frozen_member(); },
           .spared = [this](const NodeId& node) { return cluster_->galera.spares(node); },
           .burdened =
               [this] {

@@ -68,7 +68,7 @@ TEST_F(ConsulTest, KeepsItsFileUntilItMayBeMadeAnew) {
   EXPECT_TRUE(runner.about_to_disrupt()) << runner.words();
 }
 
-TEST_F(ConsulTest, SaysThatItIsNeededWhileAFormerServerIsCountedAndDead) {
+TEST_F(ConsulTest, SaysThatItIsNeededWhileAFormerServerIsCountedAndOneIsDead) {
   stand();
   const ConsulRoom room(support::context_of(0));
   const auto is_needed = [&] {
@@ -79,6 +79,11 @@ TEST_F(ConsulTest, SaysThatItIsNeededWhileAFormerServerIsCountedAndDead) {
   EXPECT_FALSE(is_needed());
   cluster.quorum.voters.insert("10.77.0.14");
   EXPECT_TRUE(is_needed());
+  cluster.quorum.up.insert("10.77.0.14");
+  EXPECT_FALSE(is_needed());
+  cluster.quorum.up.erase("10.77.0.13");
+  EXPECT_TRUE(is_needed()) << "also where the dead one is a named one";
+  cluster.quorum.up = {"10.77.0.11", "10.77.0.12", "10.77.0.13"};
 
   cluster.quorum.looks_until_leader = 100;
   EXPECT_TRUE(is_needed()) << "also while it hears no leader";

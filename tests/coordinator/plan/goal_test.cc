@@ -582,6 +582,19 @@ TEST_F(PermitTest, IsNotGivenToAVoterThatSaysItIsNeeded) {
   EXPECT_EQ(who_gets_permit(situation()), nullptr);
 }
 
+// A third, whom skep.yaml names no more, votes still.
+TEST_F(PermitTest, OfTwoVotersWaitsForTheSecondWhereOneSaysItIsNeeded) {
+  fleet.nodes.pop_back();
+  for (NodeState& one : fleet.nodes) one.health->galera.size = 2;
+  ask(0);
+  fleet.nodes[0].health->consul_role = "voter";
+  EXPECT_NE(who_gets_permit(situation()), nullptr) << "of two none can ever be spared";
+  fleet.nodes[0].rooms["consul"].report.found["needed"] = "yes";
+  EXPECT_EQ(who_gets_permit(situation()), nullptr);
+  fleet.nodes[1].health->consul_role = "voter";
+  EXPECT_NE(who_gets_permit(situation()), nullptr);
+}
+
 TEST_F(PermitTest, GoesToOneOfTwoManagersWhoseEnginesHang) {
   fleet.nodes[0].health->swarm_role = "manager";
   ask(1);
