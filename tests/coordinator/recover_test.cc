@@ -299,9 +299,9 @@ TEST_F(RecoverTest, WhatAPersonDoesAboutAnEngineThatHangsBesideAnotherOutageIsSa
   house.agent(3).database.running = house.agent(3).database.primary = false;
   const View view = house.up();
   for (const std::string signal : {"TERM", "KILL"}) {
-    const auto step = HasSubstr("skep ssh sw1 -- pkill -" + signal + " -x mariadbd");
-    EXPECT_THAT(failure(view), step);
-    EXPECT_THAT(view.nodes.at(0).why_next, testing::Contains(step));
+    const std::string step = "skep ssh sw1 -- pkill -" + signal + " -x mariadbd";
+    EXPECT_THAT(failure(view), HasSubstr(step + "   ("));
+    EXPECT_THAT(view.nodes.at(0).why_next, testing::Contains(HasSubstr(step + "|")));
   }
 }
 

@@ -367,8 +367,7 @@ Result<Decision> stay_in(const Facts& facts, const Wanted& wanted) {
     return Wait{.words = "the swarm's managers elect a leader", .again = Duration(500)};
   }
   // Before its successor gets a vote: were that machine lost again, half of four would be dead.
-  const bool counts = facts.left_over && facts.left_over->votes && facts.left_over->manager;
-  if (counts) return take_vote(*facts.left_over);
+  if (facts.left_over && facts.left_over->keeps_vote()) return take_vote(*facts.left_over);
   // Also one whose own engine lost its session: the others may wait for nobody else, and it for
   // them to serve before it restarts that.
   if (auto change = give_role(facts, wanted)) return *std::move(change);

@@ -1,7 +1,7 @@
 #include "agent/rooms/swarm/facts.h"
 
 #include <algorithm>
-#include <tuple>
+#include <utility>
 
 #include "agent/answers.h"
 #include "agent/json.h"
@@ -52,9 +52,9 @@ void read_gone(const Json& node, Facts& facts) {
   facts.gone.back().address = advertised.substr(0, advertised.rfind(':'));
 }
 
-/// A vote goes before any is given; then what holds this node's addresses; then what can go now.
-std::tuple<bool, bool, bool> urgency(const LeftOver& entry) {
-  return {entry.votes && entry.manager, entry.own, !entry.votes};
+/// A vote goes before any is given; then what holds this node's addresses.
+std::pair<bool, bool> urgency(const LeftOver& entry) {
+  return {entry.keeps_vote(), entry.own};
 }
 
 void read_nodes(const std::vector<Json>& nodes, Facts& facts) {

@@ -31,6 +31,8 @@ struct LeftOver {
   bool own = false;           // of this node's former machine, or its former life in the swarm
   bool manager = false;       // it is still to be one
   bool votes = false;         // and the other managers count with it
+
+  bool keeps_vote() const { return manager && votes; }
 };
 
 /// Another node of the managers' list, which is there.

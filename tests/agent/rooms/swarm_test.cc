@@ -379,6 +379,16 @@ class SwarmRegainTest : public SwarmTest {
     context.spec.swarm.regain = {.number = 7, .anew = anew};
     return context;
   }
+  /// What sw1 does where sw2 came in as a worker, and its former entry votes still.
+  std::vector<std::string> changes_once_sw2_is_replaced() {
+    cluster.swarm.members["former-node-sw2"] = {
+        .name = "sw2", .address = "10.77.0.12", .up = false, .manager = true};
+    cluster.swarm.members.at("node-sw2").manager = false;
+    auto& changes = cluster.hosts[0]->docker.changes;
+    changes.clear();
+    EXPECT_EQ(run(0, support::context_of(0)), "");
+    return changes;
+  }
 };
 
 TEST_F(SwarmRegainTest, GoesOnAloneOnceTheMajorityIsGone) {
@@ -456,30 +466,20 @@ TEST_F(SwarmRegainTest, AnotherMachineOfTheSameNameTakesItsFormerEntryOff) {
 
 // Were the new machine lost again, two of four would be dead.
 TEST_F(SwarmRegainTest, AFormerEntryLosesItsVoteBeforeItsSuccessorGetsOne) {
-  cluster.swarm.members["former-node-sw2"] = {
-      .name = "sw2", .address = "10.77.0.12", .up = false, .manager = true};
-  cluster.swarm.members.at("node-sw2").manager = false;
-  auto& changes = cluster.hosts[0]->docker.changes;
-  changes.clear();
-  EXPECT_EQ(run(0, support::context_of(0)), "");
-  EXPECT_THAT(changes, testing::ElementsAre("POST /nodes/former-node-sw2/update?version=1",
-                                            "POST /nodes/node-sw2/update?version=1",
-                                            "DELETE /nodes/former-node-sw2?force=true"));
+  EXPECT_THAT(changes_once_sw2_is_replaced(),
+              testing::ElementsAre("POST /nodes/former-node-sw2/update?version=1",
+                                   "POST /nodes/node-sw2/update?version=1",
+                                   "DELETE /nodes/former-node-sw2?force=true"));
 }
 
 TEST_F(SwarmRegainTest, AnotherEntrysVoteGoesBeforeANodesOwnFormerEntry) {
   cluster.swarm.members["former-node-sw1"] = {
       .name = "sw1", .address = "10.77.0.11", .up = false, .manager = false};
-  cluster.swarm.members["former-node-sw2"] = {
-      .name = "sw2", .address = "10.77.0.12", .up = false, .manager = true};
-  cluster.swarm.members.at("node-sw2").manager = false;
-  auto& changes = cluster.hosts[0]->docker.changes;
-  changes.clear();
-  EXPECT_EQ(run(0, support::context_of(0)), "");
-  EXPECT_THAT(changes, testing::ElementsAre("POST /nodes/former-node-sw2/update?version=1",
-                                            "POST /nodes/node-sw2/update?version=1",
-                                            "DELETE /nodes/former-node-sw1?force=true",
-                                            "DELETE /nodes/former-node-sw2?force=true"));
+  EXPECT_THAT(changes_once_sw2_is_replaced(),
+              testing::ElementsAre("POST /nodes/former-node-sw2/update?version=1",
+                                   "POST /nodes/node-sw2/update?version=1",
+                                   "DELETE /nodes/former-node-sw1?force=true",
+                                   "DELETE /nodes/former-node-sw2?force=true"));
 }
 
 // A worker cannot do it itself.
