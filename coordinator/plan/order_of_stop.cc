@@ -6,6 +6,7 @@
 
 #include "coordinator/health/serving.h"
 #include "coordinator/limits.h"
+#include "coordinator/plan/number.h"
 
 namespace skep::coordinator {
 namespace {
@@ -27,21 +28,32 @@ bool cannot_stop_alone(const NodeState& node, Tick now) {
   return barred || now - node.goal_at > kStopPatience;
 }
 
-}  // namespace
-
-std::string not_in_the_yaml(const Situation& situation) {
+std::set<NodeId> strangers(const Situation& situation) {
   constexpr std::string_view kHead = "node/";
-  std::set<std::string> strangers;
+  std::set<NodeId> all;
   for (const auto& [name, value] : situation.record.facts) {
     if (!name.ends_with("/agent_key") && !name.ends_with("/left_behind")) continue;
     if (!name.starts_with(kHead) || value.empty()) continue;
     const std::size_t end = name.rfind('/');
     const NodeId node(name.substr(kHead.size(), end - kHead.size()));
-    if (situation.fleet.find(node) == nullptr) strangers.insert(node.value);
+    if (situation.fleet.find(node) == nullptr) all.insert(node);
   }
-  std::string names;
-  for (const std::string& name : strangers) names += (names.empty() ? "" : " ") + name;
-  return names;
+  return all;
+}
+
+}  // namespace
+
+std::string not_in_the_yaml(const Situation& situation) {
+  const std::set<NodeId> all = strangers(situation);
+  return joined({all.begin(), all.end()});
+}
+
+bool lacks_the_first(const Situation& situation) {
+  const Record& record = situation.record;
+  const std::uint32_t first = number_of(record, situation.fleet.nodes.front().name, 0);
+  return std::ranges::any_of(strangers(situation), [&](const NodeId& node) {
+    return number_of(record, node, first) < first;
+  });
 }
 
 std::string holds_up(const Situation& situation, const NodeId& node) {

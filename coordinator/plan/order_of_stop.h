@@ -30,6 +30,9 @@ bool layers_off(const NodeState& node);
 /// "sw1 sw2"; empty: there is none.
 std::string not_in_the_yaml(const Situation& situation);
 
+/// One of those comes before all that the YAML names, by its number (number.h).
+bool lacks_the_first(const Situation& situation);
+
 /// How the node stands for which the others wait; one that is not in the YAML: how that ends.
 std::string holds_up(const Situation& situation, const NodeId& node);
 

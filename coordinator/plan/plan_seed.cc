@@ -67,6 +67,15 @@ std::string synced_uuid(const NodeState& node) {
   return synced && real ? sample.state_uuid : std::string{};
 }
 
+/// Numbers above `common` are given anew: who was left out further on holds other rows under them.
+void part_earlier(const Situation& situation, const Position& common, Put& put) {
+  for (const NodeState& node : situation.fleet.nodes) {
+    const std::string fact = of_node(node.name, "left_out");
+    const auto parted = parse_position(situation.record.fact(fact));
+    if (parted && parted->seqno > common.seqno) put.facts[fact] = words(common);
+  }
+}
+
 /// A group that goes on without some gets another name: they are not to find it by their last view.
 /// Not before its members are stopped, since one that is Primary by itself keeps the name it has.
 std::vector<Entry> begin_entries(const Situation& situation, Intent seed,
@@ -86,8 +95,9 @@ std::vector<Entry> begin_entries(const Situation& situation, Intent seed,
   // Until then nobody but the last one itself has run since.
   const std::string& last = situation.record.fact("last_member");
   if (!last.empty() && last != seed.node.value) put.facts["last_member"] = "";
-  // A person settled for less, or for what the others have, and so do the agents from here on.
   const auto& from = choice.seed->from;
+  if (from) part_earlier(situation, {from->uuid, common >= 0 ? common : from->seqno}, put);
+  // A person settled for less, or for what the others have, and so do the agents from here on.
   const bool less = from && from->seqno < situation.record.position("highest_seqno");
   if (less) put.facts["highest_seqno"] = std::to_string(from->seqno);
   if (less || leaves_out) put.facts["lowered_in"] = epoch;
@@ -210,8 +220,9 @@ SeedChoice who_seeds(const Situation& situation) {
   SeedChoice choice = choose_seed(history, censuses(situation));
   // What was seen committed is all only where the group ended in order, on a node that is heard.
   const bool is_all = situation.fleet.find(NodeId(record.fact("last_member"))) != nullptr;
-  if (!choice.seed || history.unnamed.empty() || history.state_uuid.empty() || is_all)
-    return choice;
+  // Another copy of the ledger may have had a first seed made, and that by the first in line.
+  const bool harmless = history.state_uuid.empty() ? !lacks_the_first(situation) : is_all;
+  if (!choice.seed || history.unnamed.empty() || harmless) return choice;
   return {.gate = Gate::refuse("nobody seeds: " + history.unnamed +
                                " may hold the newest rows, and " + situation.config.path +
                                " does not name it. Name it there again, then `skep up`; where its "

@@ -841,6 +841,36 @@ TEST_F(RecoveryPlanTest, WhatWhoWasLeftOutHasSeenHoldsUpNoLaterSeedEither) {
   EXPECT_EQ(planned->event, "seed_begun");
 }
 
+// Once the group has 105 again, sw3 would join by IST with other rows under those numbers.
+TEST_F(RecoveryPlanTest, ASeedFromBelowWhereOneWasLeftOutPartsFromItThere) {
+  const std::string fact = "node/sw3/left_out";
+  record.apply(Put{{{"gate/seeded", ""}, {"epoch", "3"}, {fact, std::string(kUuid) + ":105"}}});
+  take_census("3");
+  for (NodeState& one : fleet.nodes) one.health->galera = {};
+  EXPECT_EQ(facts_of(begin_seed(situation()).value())[fact], std::string(kUuid) + ":100");
+
+  record.apply(Put{{{fact, std::string(kUuid) + ":90"}}});
+  EXPECT_FALSE(facts_of(begin_seed(situation()).value()).contains(fact));
+}
+
+// This ledger may be an older copy, and know nothing of that seed.
+TEST_F(RecoveryPlanTest, NoFirstSeedIsMadeWhileTheYamlLacksWhoWouldHaveMadeIt) {
+  record.apply(Put{{{"state_uuid", ""},
+                    {"gate/seeded", ""},
+                    {"node/sw1/number", "1"},
+                    {"node/sw9/number", "0"},
+                    {"node/sw9/agent_key", "k"}}});
+  take_census("1");
+  for (NodeState& one : fleet.nodes) {
+    one.health->galera = {};
+    one.rooms["census"].report.found = {{"data", "empty"}, {"epoch", "1"}};
+  }
+  EXPECT_THAT(who_seeds(situation()).gate.words, HasSubstr("sw9 may hold the newest rows"));
+
+  record.apply(Put{{{"node/sw9/number", "4"}}});
+  EXPECT_TRUE(who_seeds(situation()).seed) << "another that is taken out holds up nobody";
+}
+
 TEST_F(RecoveryPlanTest, WhereAllAreBackTheGroupKeepsItsName) {
   (void)begin_without({node(3)});
   const auto taken = take_back(situation());

@@ -79,6 +79,10 @@ agent::Answer FakeConsul::answer(const agent::CallConsul& call) {
   if (quorum_.leader().empty()) {
     return agent::HttpEnded{.status = 500, .body = "No cluster leader"};
   }
+  if (call.method == "DELETE" && call.path.ends_with("/peer?address=" + address_ + ":8300")) {
+    quorum_.voters.erase(address_);
+    return ok(Json::object());
+  }
   if (call.path.starts_with("/v1/kv/")) {
     const std::string key = call.path.substr(0, call.path.find('?'));
     if (call.method == "PUT") quorum_.kept[key] = call.body;

@@ -35,6 +35,10 @@ class ConsulCast : public Cast {
         } else if (step.verb == "kill") {
           killed_ = who;
           model_.kill(NodeId(who));
+        } else if (step.verb == "resign") {
+          (void)model_.call(NodeId(who), {.method = "DELETE", .path = "/v1/operator/raft/peer"});
+          killed_ = who;
+          model_.kill(NodeId(who));
         } else if (step.verb == "alone") {
           hosts_.at(who).files().write("/var/lib/skep/consul/raft/peers.json", "[]");
         } else {

@@ -176,6 +176,13 @@ Answer ConsulModel::call(const NodeId& node, const agent::CallConsul& call) {
     }
     return ok(json);
   }
+  if (path == "/v1/operator/raft/peer") {
+    if (!led) return no_leader();
+    voters_.erase(one.address);  // nobody asks it for another
+    if (leader_ == node) leader_ = {};
+    settle();
+    return HttpEnded{200, ""};
+  }
   if (path.starts_with("/v1/kv/")) {
     if (!led) return no_leader();
     const std::string key(path);

@@ -153,6 +153,7 @@ void Site::clear_away(const std::string& words) {
     setting_.trace.say(node_.value, "somebody clears away " + std::string(legacy_->name));
   }
   legacy_->clear({host_, docker_});
+  if (on_) follow_engine();
   if (!legacy_->again) legacy_ = legacy_->then;
 }
 

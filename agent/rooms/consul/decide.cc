@@ -106,6 +106,18 @@ bool is_outdated(const docker::Container& container, const Wanted& wanted) {
   return container.config() != wanted.container.labels.at(std::string(docker::kConfigLabel));
 }
 
+/// A voter that came back as a client would be missed in every election, and of two the other
+/// would never lead again.
+std::optional<Change> give_up_vote(const Facts& facts, const Wanted& wanted) {
+  if (wanted.server || !is_voter(facts, wanted.address) || facts.voters.size() < 2)
+    return std::nullopt;
+  return Change{
+      .words = "take this node off Consul's raft: it is a server no more",
+      .effect = CallConsul{.method = "DELETE",
+                           .path = "/v1/operator/raft/peer?address=" + wanted.address + ":8300"},
+      .disruptive = true};
+}
+
 Result<Decision> keep_container(const Facts& facts, const Wanted& wanted) {
   const std::string name(kContainer);
   const docker::ContainerSpec& spec = wanted.container;
@@ -124,6 +136,7 @@ Result<Decision> keep_container(const Facts& facts, const Wanted& wanted) {
                   .effect = docker::remove_container(name)};
   }
   if (is_outdated(*facts.container, wanted)) {
+    if (auto change = give_up_vote(facts, wanted)) return *std::move(change);
     return start_anew("remove Consul's container: its configuration changed");
   }
   if (status == "restarting") {

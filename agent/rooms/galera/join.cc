@@ -143,12 +143,26 @@ InVain end_alone(const Wanted& wanted) {
                      .effect = docker::kill_container(database::container_name(wanted.spec))}};
 }
 
+/// It says so once it has applied all that it received; where it refuses the agent, as with too
+/// many connections, only its log does.
+bool lacks_majority(const Facts& facts) {
+  return facts.status ? facts.status->lacks_majority() : facts.apart && facts.listens;
+}
+
+Wait await_majority(const Facts& facts, const Wanted& wanted) {
+  const std::string how = facts.status ? facts.status->cluster_status + ", " +
+                                             std::to_string(facts.status->size) + " of " +
+                                             std::to_string(wanted.spec.peers.size()) + " there"
+                                       : "non-Primary, by its log";
+  Wait wait = follow_again("the member is " + how + ": without a majority it serves nobody");
+  if (!facts.view.consul_tells) wait.in_vain = end_alone(wanted);
+  return wait;
+}
+
 /// It has no majority, and all of its last view could be there again, but not as they were: some
-/// have ended, and wait for its end, too (last_view.h).  That it has none it says once it has
-/// applied all that it received; with too many connections only its log does.
+/// have ended, and wait for its end, too (last_view.h).
 bool outlives_its_view(const Facts& facts) {
-  const bool apart = facts.status ? facts.status->lacks_majority() : facts.apart && facts.listens;
-  return apart && !facts.may_be_cut_off && facts.view.consul_tells &&
+  return lacks_majority(facts) && !facts.may_be_cut_off && facts.view.consul_tells &&
          !facts.fellows.closed.empty() && facts.fellows.silent.empty();
 }
 
@@ -214,19 +228,14 @@ Result<Decision> follow(const Facts& facts, const Wanted& wanted) {
       return std::move(ours).error();
   }
   if (outlives_its_view(facts)) return end_with_its_view(wanted);
-  if (!facts.status) return follow_its_way(facts, "the member " + phase(facts.log));
-  const Status& status = *facts.status;
-  if (!primary && facts.view.is_left_behind() && !facts.others_serve) {
+  const bool apart = facts.status ? !primary : lacks_majority(facts);
+  if (apart && facts.view.is_left_behind() && !facts.others_serve) {
     return Change{.words = "end the member, which the group went on without",
                   .effect = docker::stop_container(database::container_name(wanted.spec), 0)};
   }
-  if (status.lacks_majority() && !facts.may_be_cut_off) {
-    Wait wait = follow_again(
-        "the member is " + status.cluster_status + ", " + std::to_string(status.size) + " of " +
-        std::to_string(wanted.spec.peers.size()) + " there: without a majority it serves nobody");
-    if (!facts.view.consul_tells) wait.in_vain = end_alone(wanted);
-    return wait;
-  }
+  if (lacks_majority(facts) && !facts.may_be_cut_off) return await_majority(facts, wanted);
+  if (!facts.status) return follow_its_way(facts, "the member " + phase(facts.log));
+  const Status& status = *facts.status;
   // It receives for ever, counts as one that has joined, and holds none of it (seen: a write set
   // that Galera could not read after an IST).
   if (!serves && facts.applies_nothing) {

@@ -91,6 +91,18 @@ TEST_F(ConsulTest, SaysThatItIsNeededWhileAFormerServerIsCountedAndOneIsDead) {
   EXPECT_FALSE(is_needed());
 }
 
+TEST_F(ConsulTest, AServerGivesUpItsVoteBeforeItBecomesAClient) {
+  stand();
+  Context context = support::context_of(2);
+  context.spec.consul.recursors = {"10.77.0.53"};
+  run(2, context);
+  ASSERT_THAT(cluster.hosts[2]->docker.changes, testing::Contains(HasSubstr("DELETE")));
+  EXPECT_EQ(cluster.quorum.voters.size(), 3U) << "one that stays a server keeps it";
+  context.spec.peers[2].consul_server = false;
+  run(2, context);
+  EXPECT_THAT(cluster.quorum.voters, ElementsAre("10.77.0.11", "10.77.0.12"));
+}
+
 TEST_F(ConsulTest, JoinsTheOthersNeverItself) {
   run(0);
   const std::string config = host.files["/etc/skep/consul/consul.json"];

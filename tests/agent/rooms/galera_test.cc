@@ -395,6 +395,15 @@ TEST_F(GaleraTest, AMemberThatTheGroupWentOnWithoutIsEndedBeforeTheOthersComeBac
   EXPECT_TRUE(world.host(0).has("/opt/mysql/data/grastate.dat"));
 }
 
+TEST_F(GaleraTest, SoIsOneThatRefusesTheAgentAndSaysOnlyInItsLogThatItIsApart) {
+  stand();
+  leave_behind(world, "1 7 5e11 10.77.0.12:3306 10.77.0.13:3306");
+  cluster.galera.members.at("sw1").locked_out = true;
+  world.host(0).docker.containers.at("db-sw1").log.emplace_back("WSREP: Received NON-PRIMARY.");
+  (void)pass(0);
+  EXPECT_THAT(changes, Contains("end the member, which the group went on without"));
+}
+
 TEST_F(GaleraTest, AMemberOfTheLastViewIsLeftToWaitForTheOthers) {
   stand();
   // It is in it; nobody told of its own yet, which is later; that one is of another seed.
