@@ -66,6 +66,14 @@ bool catches_up(const Situation& situation, const NodeState& node) {
          !holds_data(node, situation.record.fact("state_uuid"));
 }
 
+std::vector<NodeId> joiners(const Situation& situation) {
+  std::vector<NodeId> all;
+  for (const NodeState& node : situation.fleet.nodes) {
+    if (joins_unfinished(situation, node) || catches_up(situation, node)) all.push_back(node.name);
+  }
+  return all;
+}
+
 /// A member whose state went in a transfer that was cut, and which does not run now.
 bool lost_its_state(const Situation& situation, const NodeState& node) {
   const bool rests =
@@ -124,13 +132,9 @@ const NodeState* who_joins(const Situation& situation) {
 
 bool outvoted_by_joiners(const Situation& situation) {
   const std::string& uuid = situation.record.fact("state_uuid");
-  std::size_t with_data = 0;
-  std::size_t without = 1;  // the next one
-  for (const NodeState& node : situation.fleet.nodes) {
-    if (in_primary(node, uuid)) ++with_data;
-    if (joins_unfinished(situation, node) || catches_up(situation, node)) ++without;
-  }
-  return without > with_data;
+  const auto with_data = std::ranges::count_if(
+      situation.fleet.nodes, [&](const NodeState& node) { return in_primary(node, uuid); });
+  return std::ssize(joiners(situation)) + 1 > with_data;
 }
 
 Gate gate_join(const Situation& situation, const NodeState& node) {
@@ -153,9 +157,8 @@ Gate gate_join(const Situation& situation, const NodeState& node) {
   if (Gate gate = gate_room(situation, node); !gate.open) return gate;
   const NodeState* joins = who_joins(situation);
   if (joins == nullptr && outvoted_by_joiners(situation)) {
-    return Gate::wait(
-        "waits for a joiner to end: more of them than members could go on without "
-        "any data");
+    return Gate::wait("waits for a joiner to end (" + joined(joiners(situation)) +
+                      "): with one more they would outvote the members that hold the data");
   }
   // Its turn is in the ledger before it hears of it; that wants the node networked in this run.
   if (joins == nullptr || joins->name == node.name) {

@@ -68,10 +68,9 @@ std::string synced_uuid(const NodeState& node) {
 }
 
 /// Numbers above `common` are given anew: who was left out further on holds other rows under them.
-void part_earlier(const Situation& situation, const Position& common, Put& put) {
-  for (const NodeState& node : situation.fleet.nodes) {
-    const std::string fact = of_node(node.name, "left_out");
-    const auto parted = parse_position(situation.record.fact(fact));
+void part_earlier(const Record& record, const Position& common, Put& put) {
+  for (const auto& [fact, value] : record.facts) {
+    const auto parted = fact.ends_with("/left_out") ? parse_position(value) : std::nullopt;
     if (parted && parted->seqno > common.seqno) put.facts[fact] = words(common);
   }
 }
@@ -96,7 +95,7 @@ std::vector<Entry> begin_entries(const Situation& situation, Intent seed,
   const std::string& last = situation.record.fact("last_member");
   if (!last.empty() && last != seed.node.value) put.facts["last_member"] = "";
   const auto& from = choice.seed->from;
-  if (from) part_earlier(situation, {from->uuid, common >= 0 ? common : from->seqno}, put);
+  if (from) part_earlier(situation.record, {from->uuid, common >= 0 ? common : from->seqno}, put);
   // A person settled for less, or for what the others have, and so do the agents from here on.
   const bool less = from && from->seqno < situation.record.position("highest_seqno");
   if (less) put.facts["highest_seqno"] = std::to_string(from->seqno);

@@ -433,6 +433,9 @@ TEST_F(GoalTest, NobodyJoinsBesideAJoinerWhileOneMemberHasTheData) {
   // Between two starts it does not run; its agent starts it again.
   speaks(1, {});
   EXPECT_TRUE(outvoted_by_joiners(situation()));
+  record.apply(Put{{{"gate/seeded", "1"}}});
+  fleet.nodes[0].health->galera.last_committed = 1;
+  EXPECT_THAT(gate_join(situation(), fleet.nodes[2]).words, testing::HasSubstr("to end (sw2)"));
   record.apply(Put{{{"node/sw2/member", "1"}}});
   speaks(1, synced);
   EXPECT_FALSE(outvoted_by_joiners(situation()));
