@@ -28,7 +28,8 @@ Answer done(Result<void> result) {
 
 class MachineExecutor : public Executor {
  public:
-  explicit MachineExecutor(const std::atomic<bool>& cancel) : cancel_(cancel) {}
+  MachineExecutor(const std::atomic<bool>& cancel, const executor::Hangups* hangups)
+      : cancel_(cancel), sql_(hangups) {}
 
   Answer carry_out(const Effect& effect, const Progress& progress) override {
     if (const auto* tool = std::get_if<RunTool>(&effect)) {
@@ -66,8 +67,9 @@ class MachineExecutor : public Executor {
 
 }  // namespace
 
-std::unique_ptr<Executor> make_executor(const std::atomic<bool>& cancel) {
-  return std::make_unique<MachineExecutor>(cancel);
+std::unique_ptr<Executor> make_executor(const std::atomic<bool>& cancel,
+                                        const executor::Hangups* hangups) {
+  return std::make_unique<MachineExecutor>(cancel, hangups);
 }
 
 }  // namespace skep::agent

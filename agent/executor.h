@@ -8,6 +8,7 @@
 #include <string_view>
 
 #include "agent/effect.h"
+#include "agent/executor/hangups.h"
 
 namespace skep::agent {
 
@@ -22,7 +23,9 @@ class Executor {
 };
 
 /// The real machine.  Keeps its connections (engine, database, D-Bus) open; for one
-/// thread.  `cancel` set: a tool that runs is ended as at its deadline.
-std::unique_ptr<Executor> make_executor(const std::atomic<bool>& cancel);
+/// thread.  `cancel` set: a tool that runs is ended as at its deadline.  `hangups`: hears when
+/// the database closes its connection.
+std::unique_ptr<Executor> make_executor(const std::atomic<bool>& cancel,
+                                        const executor::Hangups* hangups = nullptr);
 
 }  // namespace skep::agent

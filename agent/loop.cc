@@ -29,8 +29,8 @@ void Loop::turn(int stop) {
   std::vector<pollfd> polled = world_.streams.wanted();
   for (const int descriptor :
        {stop, world_.dealer.descriptor(), world_.workers.answers().descriptor(),
-        world_.workers.progress().descriptor(), world_.file_watch.descriptor(),
-        world_.view_notice.descriptor()}) {
+        world_.workers.progress().descriptor(), world_.workers.member_hangups().descriptor(),
+        world_.file_watch.descriptor(), world_.view_notice.descriptor()}) {
     polled.push_back({descriptor, POLLIN, 0});
   }
   polled.push_back(world_.unit_signals.wanted());
@@ -95,6 +95,8 @@ void Loop::hear_workers() {
     world_.workers.heard(answered->id);
     feed(std::move(*answered));
   }
+  // Its end is the last change of its view, and the one that it cannot tell.
+  if (world_.workers.member_hangups().take()) feed(ViewChanged{});
 }
 
 void Loop::hear_streams(const std::vector<pollfd>& polled) {

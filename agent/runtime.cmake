@@ -8,6 +8,7 @@ add_library(skep_agent_runtime STATIC
   executor/disks.cc
   executor/docker.cc
   executor/files.cc
+  executor/hangups.cc
   executor/http.cc
   executor/keys.cc
   executor/mounted.cc

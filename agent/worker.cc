@@ -39,7 +39,7 @@ Workers::Workers()
       member_(kOrdersMax),
       quick_worker_(make_executor(cancel_), quick_, {answers_, progress_}),
       long_worker_(make_executor(cancel_long_), long_, {answers_, progress_}),
-      member_worker_(make_executor(cancel_), member_, {answers_, progress_}),
+      member_worker_(make_executor(cancel_, &member_hangups_), member_, {answers_, progress_}),
       quick_thread_([this] {
         while (quick_worker_.step()) {
         }

@@ -53,11 +53,14 @@ class Workers {
   /// For the loop: poll the descriptors, then take until nothing comes.
   Mailbox<Answered>& answers() { return answers_; }
   Mailbox<Progressed>& progress() { return progress_; }
+  /// A member that is killed is gone from here well before its engine tells of it.
+  const executor::Hangups& member_hangups() const { return member_hangups_; }
 
  private:
   std::atomic<bool> cancel_{false};
   std::atomic<bool> cancel_long_{false};
   EffectId ends_early_ = 0;
+  executor::Hangups member_hangups_;
   Mailbox<Answered> answers_;
   Mailbox<Progressed> progress_;
   Mailbox<CarryOut> quick_;

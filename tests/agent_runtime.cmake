@@ -5,6 +5,7 @@ skep_test(agent_runtime_test
     agent/runtime/engine_json_test.cc
     agent/runtime/enroll_test.cc
     agent/runtime/files_test.cc
+    agent/runtime/hangups_test.cc
     agent/runtime/host_facts_test.cc
     agent/runtime/keys_test.cc
     agent/runtime/log_frames_test.cc

@@ -47,6 +47,8 @@ class Sql::Connection {
     return {};
   }
 
+  int socket() const { return mysql_get_socket(mysql_); }
+
   Result<Rows> query(const std::string& statement) {
     if (mysql_real_query(mysql_, statement.data(), statement.size()) != 0) return failed();
     const std::unique_ptr<MYSQL_RES, ResultFree> result(mysql_store_result(mysql_));
@@ -78,7 +80,7 @@ class Sql::Connection {
   MYSQL* mysql_;
 };
 
-Sql::Sql() = default;
+Sql::Sql(const Hangups* hangups) : hangups_(hangups) {}
 Sql::~Sql() = default;
 
 Result<Rows> Sql::run(const RunSql& sql) {
@@ -87,6 +89,7 @@ Result<Rows> Sql::run(const RunSql& sql) {
     auto fresh = std::make_unique<Connection>();
     auto opened = fresh->open(sql.socket, sql.deadline);
     if (!opened) return std::move(opened).error().within(sql.socket);
+    if (hangups_ != nullptr) hangups_->watch(fresh->socket());
     connection = std::move(fresh);
   }
   Rows last;

@@ -8,13 +8,15 @@
 #include <string>
 
 #include "agent/effect.h"
+#include "agent/executor/hangups.h"
 
 namespace skep::agent::executor {
 
 /// For one thread.
 class Sql {
  public:
-  Sql();
+  /// `hangups`, which outlives us, watches each connection; null: nobody does.
+  explicit Sql(const Hangups* hangups = nullptr);
   Sql(const Sql&) = delete;
   Sql& operator=(const Sql&) = delete;
   ~Sql();
@@ -26,6 +28,7 @@ class Sql {
 
  private:
   class Connection;
+  const Hangups* hangups_;
   std::map<std::string, std::unique_ptr<Connection>> connections_;  // by socket
 };
 
