@@ -335,12 +335,11 @@ std::optional<Change> count_without(const Facts& facts, const Wanted& wanted) {
   return std::nullopt;
 }
 
-/// Some may be away for now: whoever answers besides has to be a majority of who is left.
-bool spares(const Facts& facts, const Other& manager) {
-  const auto there = 1 + std::ranges::count_if(facts.others, [&](const Other& other) {
-                       return other.answers && other.id != manager.id;
-                     });
-  return 2 * static_cast<std::size_t>(there) + 1 > facts.managers;
+/// While one is away no vote is taken from one that is there: another manager, by an older goal,
+/// may take a second one at the same moment.
+bool all_managers_answer(const Facts& facts) {
+  const auto others = std::ranges::count_if(facts.others, &Other::answers);
+  return 1 + static_cast<std::size_t>(others) >= facts.managers;
 }
 
 /// Who is a manager only managers say: where the cluster has grown, or somebody said otherwise.
@@ -348,7 +347,7 @@ std::optional<Change> give_role(const Facts& facts, const Wanted& wanted) {
   for (const Other& other : facts.others) {
     const auto role = wanted.managers.find(other.address);
     if (role == wanted.managers.end() || role->second == other.manager) continue;
-    if (other.manager && !spares(facts, other)) continue;
+    if (other.manager && !all_managers_answer(facts)) continue;
     const std::string name = role->second ? "manager" : "worker";
     Change change = post("make " + other.address + " a " + name + " of the swarm",
                          "/nodes/" + other.id + "/update?version=" + std::to_string(other.version),

@@ -173,12 +173,16 @@ TEST_F(SwarmTest, NobodyIsMadeAWorkerWhoseVoteIsNeeded) {
   ASSERT_EQ(cluster.swarm.managers(), 5U);
   EXPECT_EQ(run(0, five), "");
   EXPECT_TRUE(cluster.swarm.members.at("node-sw3").manager) << "two of four would be left";
-  cluster.swarm.members.at("node-sw4").up = true;
-  auto& back =
-      cluster.hosts.emplace_back(std::make_unique<ClusterHost>(cluster, "sw4", "10.77.0.14"));
-  back->docker.start_engine("");
-  back->docker.swarm_state = "active";
-  EXPECT_EQ(run(0, five), "");
+  const auto comes_back = [&](const std::string& name, const std::string& address) {
+    cluster.swarm.members.at("node-" + name).up = true;
+    auto& back = cluster.hosts.emplace_back(std::make_unique<ClusterHost>(cluster, name, address));
+    back->docker.start_engine("");
+    back->docker.swarm_state = "active";
+    EXPECT_EQ(run(0, five), "");
+  };
+  comes_back("sw4", "10.77.0.14");
+  EXPECT_TRUE(cluster.swarm.members.at("node-sw3").manager) << "another may take a vote, too";
+  comes_back("sw5", "10.77.0.15");
   EXPECT_FALSE(cluster.swarm.members.at("node-sw3").manager);
 }
 
