@@ -851,6 +851,10 @@ TEST_F(RecoveryPlanTest, ASeedFromBelowWhereOneWasLeftOutPartsFromItThere) {
 
   record.apply(Put{{{fact, std::string(kUuid) + ":90"}}});
   EXPECT_FALSE(facts_of(begin_seed(situation()).value()).contains(fact));
+
+  for (NodeState& one : fleet.nodes) one.rooms["census"].report.found["ahead_of"] = "80";
+  EXPECT_EQ(facts_of(begin_seed(situation()).value())[fact], std::string(kUuid) + ":80")
+      << "the seed's own branch began there";
 }
 
 // This ledger may be an older copy, and know nothing of that seed.

@@ -404,6 +404,18 @@ TEST_F(GaleraTest, SoIsOneThatRefusesTheAgentAndSaysOnlyInItsLogThatItIsApart) {
   EXPECT_THAT(changes, Contains("end the member, which the group went on without"));
 }
 
+TEST_F(GaleraTest, SuchAOneEndsTooWhereItDoesNotHearConsulsLeader) {
+  stand();
+  leave_behind(world, "");
+  cluster.galera.members.at("sw1").locked_out = true;
+  world.host(0).docker.containers.at("db-sw1").log.emplace_back("WSREP: Received NON-PRIMARY.");
+  cluster.quorum.up.clear();
+  const std::string words = pass(0);
+  EXPECT_THAT(words, HasSubstr("non-Primary, by its log"));
+  (void)pass(0, {.words = words, .time = kAlone});
+  EXPECT_THAT(world.host(0).docker.changes, Contains("POST /containers/db-sw1/kill"));
+}
+
 TEST_F(GaleraTest, AMemberOfTheLastViewIsLeftToWaitForTheOthers) {
   stand();
   // It is in it; nobody told of its own yet, which is later; that one is of another seed.
