@@ -82,7 +82,9 @@ void GaleraModel::stop(const NodeId& node) {
   Member& one = member(node);
   if (one.phase == Phase::Down) return;
   if (deaf(node)) return kill(node);
-  const bool last = one.component != nullptr && one.component->view.size() == 1;
+  // By the last Primary view: who was only left alone is not the last.
+  const Component* own = one.component;
+  const bool last = own != nullptr && own->primary && own->view.size() == 1;
   leave(node, true);
   ++one.life;
   DataFolder folder = data(node);
