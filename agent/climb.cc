@@ -322,8 +322,9 @@ void Climb::begin(Standing& standing, Tick now) {
   withheld_ = false;
   drift_.clear();
   standing.once_more = false;
-  runner_.emplace(*rooms_[at_],
-                  Waited{.words = standing.waits_for, .time = now - standing.waits_since});
+  runner_.emplace(*rooms_[at_], Waited{.words = standing.waits_for,
+                                       .time = now - standing.waits_since,
+                                       .given_up = standing.given_up});
   if (standing.state != RoomState::Pending && standing.state != RoomState::Failed) return;
   standing.state = RoomState::Working;
   standing.words = "look";
@@ -403,6 +404,7 @@ void Climb::finish(Tick now) {
   standing.took = now - begun_;
   standing.looked = now;
   standing.drift = cut(drift_);
+  if (runner_->gave_up()) ++standing.given_up;
   runner_.reset();
   if (!result || !std::holds_alternative<Wait>(*result)) standing.waits_for.clear();
 
@@ -420,6 +422,7 @@ void Climb::finish(Tick now) {
     standing.stood = true;
     standing.backoff.reset();
     standing.restless = 0;
+    standing.given_up = 0;
     standing.due = now + (standing.once_more ? Duration(0) : kSlowLook);
   }
   // A member that is to be stopped proves nothing of how it starts.

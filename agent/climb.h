@@ -108,6 +108,7 @@ class Climb {
     Backoff backoff{};
     std::string waits_for;       // the words of its last wait
     Tick waits_since{};          // and since when they are the same, with nothing changed
+    std::uint32_t given_up = 0;  // waits, since it last stood
     std::uint32_t restless = 0;  // passes in a row that changed something and proved nothing
     bool in_vain = false;        // refused, or tried time and again, since it last stood
     std::optional<Tick> said;

@@ -75,6 +75,10 @@ constexpr Duration kSwarmSilence{60'000};
 constexpr Duration kSwarmBeginsAnew{30'000};
 /// Managers hear of a new worker at once, and elect a leader in seconds.
 constexpr Duration kPromotionLate{120'000};
+/// Probes hear one another within seconds, and the peers of one step come within a minute.
+constexpr Duration kOverlaySilence{120'000};
+/// Of the limit of a wait (InVain): two minutes become an hour.
+constexpr std::uint32_t kDoublingsMost = 5;
 constexpr Duration kDiskLook{60'000};
 
 /// A quick look ends within this; what may take longer goes to the long lane.

@@ -43,6 +43,8 @@ struct Change {
 struct InVain {
   Duration limit;
   Change change;
+  /// The cause may lie elsewhere: each time that it did not help, the limit is twice as long.
+  bool doubles = false;
 };
 
 /// Nothing to do now but to look again: somebody else must do his part first.

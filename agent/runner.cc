@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "agent/answers.h"
+#include "agent/limits.h"
 
 namespace skep::agent {
 namespace {
@@ -54,6 +55,12 @@ Result<void> refusal_of(const Answer& answer, const std::string& failed_if) {
     return Error{Code::Unavailable, last_line_of(http->body)};
   }
   return {};
+}
+
+bool is_in_vain(const Wait& wait, const Waited& waited) {
+  if (!wait.in_vain || wait.words != waited.words) return false;
+  const auto doublings = wait.in_vain->doubles ? std::min(waited.given_up, kDoublingsMost) : 0;
+  return waited.time >= wait.in_vain->limit * (1 << doublings);
 }
 
 }  // namespace
@@ -178,9 +185,8 @@ void Runner::decide() {
   if (!decision) return end(std::move(decision).error());
   if (std::holds_alternative<Satisfied>(*decision)) return prove();
   if (auto* wait = std::get_if<Wait>(&*decision)) {
-    const bool in_vain = wait->in_vain && wait->words == waited_.words &&
-                         waited_.time >= wait->in_vain->limit && changes_.empty();
-    if (!in_vain) return end(End(std::move(*wait)));
+    if (!changes_.empty() || !is_in_vain(*wait, waited_)) return end(End(std::move(*wait)));
+    in_vain_ = true;
     decision = Change(std::move(wait->in_vain->change));
   }
   auto& change = std::get<Change>(*decision);

@@ -19,6 +19,7 @@ namespace skep::agent {
 struct Waited {
   std::string words;
   Duration time{0};
+  std::uint32_t given_up = 0;  // waits that were in vain, since the room last stood
 };
 
 class Runner {
@@ -61,6 +62,8 @@ class Runner {
   /// What was changed so far, in words and in order.
   const std::vector<std::string>& changes() const { return changes_; }
   std::uint32_t looks() const { return looks_made_; }
+  /// It gave up a wait, and made the change that comes with that.
+  bool gave_up() const { return in_vain_ && !changes_.empty(); }
 
   /// The room's own words to the coordinator, from the last whole look; empty before one.
   Found found() const;
@@ -98,6 +101,7 @@ class Runner {
   std::vector<std::string> changes_;
   std::string failed_;  // the last change, where it failed and may be none
   std::uint32_t looks_made_ = 0;
+  bool in_vain_ = false;
   std::optional<Result<End>> ended_;
 };
 

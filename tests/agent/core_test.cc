@@ -188,6 +188,21 @@ TEST_F(CoreTest, DoesNotWaitInVainForEver) {
   EXPECT_EQ(node.count("make engine"), 2U);
 }
 
+TEST_F(CoreTest, WhatMayNotHelpIsTriedEverMoreSeldomUntilTheRoomHasStood) {
+  node.stands["engine"] = "doubts";
+  begin(Stage::Prepared);
+  node.pass(135s);
+  EXPECT_EQ(node.count("make engine"), 2U) << "after 20 s, and 40 more";
+  node.pass(15s);
+  EXPECT_EQ(node.count("make engine"), 3U);
+
+  node.stands["engine"] = "stands";
+  node.pass(2s);
+  node.stands["engine"] = "doubts";
+  node.pass(kSlowLook + 25s);
+  EXPECT_EQ(node.count("make engine"), 4U);
+}
+
 TEST_F(CoreTest, DoesNotRepeatItselfWhileNothingChanges) {
   node.stands["engine"] = "waits";
   begin(Stage::Prepared);

@@ -33,8 +33,10 @@ class TableRoom : public Room {
                   .effect = std::move(effect),
                   .disruptive = script_.disruptive,
                   .revives = stands == "died"};
-    if (stands != "hopes") return Decision(std::move(change));
-    return Decision(Wait{.words = "hopes", .in_vain = InVain{Duration(20'000), std::move(change)}});
+    if (stands != "hopes" && stands != "doubts") return Decision(std::move(change));
+    return Decision(
+        Wait{.words = "hopes",
+             .in_vain = InVain{Duration(20'000), std::move(change), stands == "doubts"}});
   }
   Result<void> proved(std::span<const Answer> seen) const override {
     if (text_of(seen[0])->value_or("") == "stands") return {};
@@ -239,7 +241,7 @@ Answer ScriptedNode::run(const std::vector<std::string>& argv) {
   if (argv[0] == "du") return Answer(ToolEnded{.out = data_folder});
   done.push_back(argv[0] + " " + argv[1]);
   if (stands[argv[1]] == "broken") return Answer(ToolEnded{.status = 1, .err = "it broke\n"});
-  if (stands[argv[1]] == "hopes") return Answer(ToolEnded{});
+  if (stands[argv[1]] == "hopes" || stands[argv[1]] == "doubts") return Answer(ToolEnded{});
   stands[argv[1]] = stands[argv[1]] == "flaps" ? "waits" : "stands";
   return Answer(ToolEnded{});
 }

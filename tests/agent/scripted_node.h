@@ -8,6 +8,7 @@
 //   "broken"    its change fails
 //   "unproved"  satisfied, but the proof does not see it
 //   "hopes"     waits, wants its change after 20 s in vain, which helps nothing
+//   "doubts"    the same, and twice as long each time
 //   "flaps"     its change works, and then it waits to see whether that lasts
 //
 // Time is advanced, never waited for; every effect answers at once unless it is held.

@@ -520,6 +520,7 @@ void FakeDocker::start_engine(const std::string& config, bool disk_is_full) {
   if (!runs_) {
     held_ = std::exchange(leaked_, {});
     hangs = swarm_hangs = false;
+    swarm_->silent.erase(node_);
     stumbled_in_swarm = false;
     if (swarm_->members.contains(node_id)) swarm_->members[node_id].lost = false;
     // It knows an image by its layers.

@@ -7,8 +7,8 @@
 // starts itself.
 //
 // Faults: unpullable images; fail_start() makes the next starts of a container
-// fail with the engine's words, and may leave its endpoint behind; silent()
-// takes a node off the overlay; power_cut() kills everything at once, leaves endpoints of
+// fail with the engine's words, and may leave its endpoint behind; a `silent`
+// node is deaf on the overlay; power_cut() kills everything at once, leaves endpoints of
 // the dead, and in pieces what was pulled since the last flush(); cut_start() is power that fails
 // in the middle of a start: the next run of the engine keeps that container's ports from everybody;
 // crash() ends one container with an exit code; renew() is another machine with the same name,
@@ -78,7 +78,7 @@ struct FakeSwarm {
   std::map<std::string, Member> members;    // by node id
   std::map<std::string, Network> networks;  // overlays by name
   int networks_made = 0;
-  std::set<std::string> silent;  // nodes whose overlay traffic is lost
+  std::set<std::string> silent;  // nodes that are deaf on the overlay, while their engine runs
   std::set<std::string> apart;   // nodes that hear one another, and none of the others
   int fell_by_demotion = 0;      // how often the managers lost their majority by one
 

@@ -318,7 +318,8 @@ void Site::hang_engine() {
       docker_.swarm_hangs = true;
       break;
     default:
-      docker_.lose_session();
+      if (docker_.swarm_state != "inactive") return docker_.lose_session();
+      cluster_.swarm.silent.insert(node_.value);  // in the swarm that it is yet to enter
   }
 }
 

@@ -26,8 +26,9 @@ constexpr int kWaitsMax = 200;
 
 /// One pass of one room.
 template <typename Host>
-Result<agent::Runner::End> pass(const agent::Room& room, Host& host) {
-  agent::Runner runner(room);
+Result<agent::Runner::End> pass(const agent::Room& room, Host& host,
+                                const agent::Waited& waited = {}) {
+  agent::Runner runner(room, waited);
   for (auto few = runner.next_few(); !few.empty(); few = runner.next_few()) {
     for (const agent::Effect& effect : few) runner.answered(host.carry_out(effect));
   }

@@ -197,6 +197,32 @@ Result<Decision> have_probe(const Facts& facts, const Wanted& wanted) {
   return Change{.words = "start the probe", .effect = docker::start_container(std::string(kProbe))};
 }
 
+/// The engine has an endpoint of its own on each overlay.
+bool carries_more_than_the_probe(const docker::Network& network) {
+  return std::ranges::any_of(network.endpoints, [&](const std::string& name) {
+    return name != kProbe && name != network.name + "-endpoint";
+  });
+}
+
+/// An engine that left one swarm and entered another at once was seen to stay deaf on the overlay,
+/// while its peers heard one another.  A restart is the one thing to try, and only where it ends
+/// no member, nor a container of somebody else.
+Wait hear_a_peer(const Facts& facts, const Wanted& wanted) {
+  std::string words;
+  for (const Target& target : wanted.targets) {
+    words += (words.empty() ? "" : ", ") + target.node + " " + target.address;
+  }
+  Wait wait{.words = "a peer's answer across the overlay: " + words + " are silent yet" +
+                     "\nmeans  their probes have not begun yet, or the overlay's packets are lost."
+                     "\nnext   where that lasts: let UDP 4789 and 7946 through between the hosts",
+            .again = Duration(500)};
+  if (!facts.network || carries_more_than_the_probe(*facts.network)) return wait;
+  wait.in_vain = {.limit = kOverlaySilence,
+                  .change = restart_engine("restart the engine, which hears nobody on the overlay"),
+                  .doubles = true};
+  return wait;
+}
+
 }  // namespace
 
 std::string probe_address(const std::string& overlay_address) {
@@ -224,12 +250,7 @@ Result<Decision> decide(const Facts& facts, const Wanted& wanted) {
   decision = have_probe(facts, wanted);
   if (!decision || !std::holds_alternative<Satisfied>(*decision)) return decision;
   if (wanted.targets.empty() || facts.answered) return Satisfied{};
-  std::string words;
-  for (const Target& target : wanted.targets) {
-    words += (words.empty() ? "" : ", ") + target.node + " " + target.address;
-  }
-  return Wait{.words = "a peer's answer across the overlay: " + words + " are silent yet",
-              .again = Duration(500)};
+  return hear_a_peer(facts, wanted);
 }
 
 }  // namespace skep::agent::network

@@ -45,8 +45,10 @@ class NetworkTest : public testing::Test {
 
 TEST_F(NetworkTest, IsCreatedOnceAndProvedByAPeersAnswer) {
   EXPECT_EQ(run(1), "the overlay network mariadb, created once by another node");
-  EXPECT_EQ(run(0),
-            "a peer's answer across the overlay: sw2 10.78.0.112, sw3 10.78.0.113 are silent yet");
+  EXPECT_THAT(
+      run(0),
+      HasSubstr(
+          "a peer's answer across the overlay: sw2 10.78.0.112, sw3 10.78.0.113 are silent yet\n"));
   EXPECT_EQ(run(1), "");
   EXPECT_EQ(run(0), "");
   EXPECT_EQ(cluster.swarm.networks_made, 1);
@@ -64,7 +66,42 @@ TEST_F(NetworkTest, APeerThatIsSilentOnTheOverlayIsNoProof) {
   cluster.swarm.silent = {"sw1"};
   run(0);
   run(1);
-  EXPECT_THAT(run(0), HasSubstr("are silent yet"));
+  EXPECT_THAT(run(0), AllOf(HasSubstr("are silent yet"), HasSubstr("let UDP 4789")));
+}
+
+class DeafNetworkTest : public NetworkTest {
+ protected:
+  DeafNetworkTest() {
+    cluster.swarm.silent = {"sw1"};
+    run(0);
+    run(1);
+  }
+
+  /// How a pass ends once the silence has lasted so long.
+  bool stands_after(Duration silence, std::uint32_t given_up = 0) {
+    const Waited waited{.words = run(0), .time = silence, .given_up = given_up};
+    const auto end = support::pass(NetworkRoom(support::context_of(0)), host, waited);
+    return end && !std::holds_alternative<Wait>(*end);
+  }
+};
+
+TEST_F(DeafNetworkTest, AnEngineThatHearsNobodyForLongIsRestarted) {
+  cluster.swarm.networks.at("mariadb").addresses["10.78.0.193"] = "sw1/mariadb-endpoint";
+  EXPECT_FALSE(stands_after(kOverlaySilence - Duration(1)));
+  EXPECT_TRUE(stands_after(kOverlaySilence));
+  EXPECT_EQ(host.service.invocation, "1");
+}
+
+TEST_F(DeafNetworkTest, WhereThatDidNotHelpItIsGivenTwiceAsLongUpToALimit) {
+  EXPECT_FALSE(stands_after(4 * kOverlaySilence - Duration(1), 2));
+  EXPECT_FALSE(stands_after(32 * kOverlaySilence - Duration(1), 100));
+  EXPECT_TRUE(stands_after(32 * kOverlaySilence, 100));
+}
+
+TEST_F(DeafNetworkTest, NoRestartEndsWhatElseIsOnTheOverlay) {
+  cluster.swarm.networks.at("mariadb").addresses["10.78.0.11"] = "sw1/db-sw1";
+  EXPECT_FALSE(stands_after(100 * kOverlaySilence));
+  EXPECT_EQ(host.service.invocation, "");
 }
 
 TEST_F(NetworkTest, WhoWasLeftOutIsWaitedForByNobody) {
