@@ -369,7 +369,11 @@ Result<Decision> stay_in(const Facts& facts, const Wanted& wanted) {
   if (facts.left_over && facts.left_over->keeps_vote()) return take_vote(*facts.left_over);
   // Also one whose own engine lost its session: the others may wait for nobody else, and it for
   // them to serve before it restarts that.
-  if (auto change = give_role(facts, wanted)) return *std::move(change);
+  if (auto change = give_role(facts, wanted)) {
+    // A vote that is away for good goes first: beside it the new one would be needed at once, and
+    // who gives permits knows the named ones only.
+    return count_without(facts, wanted).value_or(*std::move(change));
+  }
   if (facts.node_state != "ready" || facts.reachability != "reachable") {
     Wait wait{.words = "the swarm's managers call this node " +
                        (facts.node_state.empty() ? "unknown" : facts.node_state) + ", " +

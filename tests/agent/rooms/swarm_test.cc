@@ -238,6 +238,20 @@ TEST_F(SwarmTest, AThirdManagerStaysUntilAnotherIsToTakeItsPlace) {
   EXPECT_FALSE(third.manager);
 }
 
+TEST_F(SwarmTest, WhoWasTakenOutLosesItsVoteBeforeAnotherGetsOne) {
+  ASSERT_EQ(run(0, support::context_of(0)), "");
+  ASSERT_EQ(run(1, joiner(cluster, 1)), "");
+  ASSERT_EQ(run(2, joiner(cluster, 2)), "");
+  cluster.swarm.members.at("node-sw3").manager = false;
+  cluster.swarm.members["node-sw9"] = {.name = "sw9", .address = "10.77.0.19", .up = false};
+  const SwarmRoom room(support::context_of(0));
+  Runner runner(room);
+  while (auto effect = runner.next()) runner.answered(host.carry_out(*effect));
+  EXPECT_THAT(runner.changes(),
+              testing::ElementsAre("count no more with the manager that was at 10.77.0.19",
+                                   "make 10.77.0.13 a manager of the swarm"));
+}
+
 TEST_F(SwarmTest, RefusesAWorkerOfOthersManagers) {
   ASSERT_EQ(run(0, support::context_of(0)), "");
   Context third = with_two_managers(joiner(cluster, 2));
