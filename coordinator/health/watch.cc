@@ -47,6 +47,12 @@ void look_at_hearing(const NodeState& node, Conditions& found) {
   }
 }
 
+/// A command ends with these words; the service goes on, and has to say why it recovers nothing.
+void look_at_outage(const Situation& situation, Conditions& found) {
+  if (situation.request.aim != Aim::Watch) return;
+  if (auto why = outage(situation)) found.alarm("galera.outage", std::move(why->message));
+}
+
 Gravity gravity_of(const Condition& condition, Duration lasts) {
   if (condition.critical && lasts >= *condition.critical) return Gravity::Critical;
   if (condition.warns && lasts >= *condition.warns) return Gravity::Warns;
@@ -98,6 +104,7 @@ std::vector<Condition> Watch::look(const Situation& situation) {
   if (!off) {
     if (expected.members > 0) agreement_.look(situation.fleet, expected, found);
     quorum_.look(situation.fleet, situation.record, expected, now, found);
+    look_at_outage(situation, found);
   }
 
   recall(situation.record, now);

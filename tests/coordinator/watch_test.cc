@@ -14,6 +14,13 @@ using protocol::Stage;
 
 constexpr Duration kMinute{60'000};
 
+/// The alarm that says what a person has to do; empty: there is none.
+std::string why_it_is_out(const View& view) {
+  const auto& remarks = view.verdict.remarks;
+  const auto found = std::ranges::find(remarks, "galera.outage", &Remark::key);
+  return found != remarks.end() && found->gravity == Gravity::Critical ? found->words : "";
+}
+
 class ServiceWatchTest : public testing::Test {
  protected:
   View watch(Duration time = kMinute) { return house.run({.aim = Aim::Watch}, time); }
@@ -144,6 +151,20 @@ TEST_F(ServiceWatchTest, OneThatIsAskedForWaitsForThePerson) {
   const View view = asked.run({.aim = Aim::Watch}, 10 * kMinute);
   EXPECT_FALSE(view.serves);
   EXPECT_TRUE(asked.ledger().intents("recover").empty());
+  EXPECT_THAT(why_it_is_out(view), testing::HasSubstr("`skep recover` shows where each stands"));
+}
+
+TEST_F(ServiceWatchTest, SaysWhyItRecoversNothingWithoutANodeThatTheYamlLacks) {
+  house.up();
+  ASSERT_TRUE(house.ledger().put(
+      {{"node/sw9/agent_key", "key"}, {"node/sw9/private_address", "10.77.0.19"}}));
+  EXPECT_EQ(why_it_is_out(watch(10 * kMinute)), "");
+  house.cluster.uuid = house.agent(1).database.uuid;
+  house.cluster.views_kept = false;
+  for (const int i : {1, 2, 3}) house.cut(i);
+  for (const int i : {1, 2, 3}) house.start(i);
+  EXPECT_THAT(why_it_is_out(watch(10 * kMinute)), testing::HasSubstr("may be on sw9"));
+  EXPECT_EQ(intents("recover"), 0U);
 }
 
 }  // namespace

@@ -21,7 +21,12 @@ bool is_to_be_ended(const NodeView& node) {
   });
 }
 
-/// That, a node that is refused, or what skep.yaml wants to be asked about.
+/// The service recovers nothing without a node that may hold the newest rows.
+bool asks_for_a_name(const Remark& remark) {
+  return remark.key == "galera.outage" && remark.words.find("does not name") != std::string::npos;
+}
+
+/// These, a node that is refused, or what skep.yaml wants to be asked about.
 bool needs_a_person(const View& view, const Config& config) {
   // He believes what it promises.
   const bool passes = std::ranges::any_of(view.nodes, [](const NodeView& node) {
@@ -29,6 +34,7 @@ bool needs_a_person(const View& view, const Config& config) {
   });
   const bool is_out = !view.serves && view.running > 10s && !passes;
   if (is_out && config.recover != RecoverBy::Itself) return true;
+  if (std::ranges::any_of(view.verdict.remarks, asks_for_a_name)) return true;
   return std::ranges::any_of(view.nodes, [&](const NodeView& node) {
     const bool drifts = node.health && !node.health->drift.empty();
     return node.beside == Beside::Refused || is_to_be_ended(node) ||
