@@ -206,7 +206,7 @@ bool carries_more_than_the_probe(const docker::Network& network) {
 
 /// An engine that left one swarm and entered another at once was seen to stay deaf on the overlay,
 /// while its peers heard one another.  A restart is the one thing to try, and only where it ends
-/// no member, nor a container of somebody else.
+/// no member, nor anything else on the overlay.  Containers on other networks end with it.
 Wait hear_a_peer(const Facts& facts, const Wanted& wanted) {
   std::string words;
   for (const Target& target : wanted.targets) {

@@ -45,10 +45,10 @@ class NetworkTest : public testing::Test {
 
 TEST_F(NetworkTest, IsCreatedOnceAndProvedByAPeersAnswer) {
   EXPECT_EQ(run(1), "the overlay network mariadb, created once by another node");
-  EXPECT_THAT(
-      run(0),
-      HasSubstr(
-          "a peer's answer across the overlay: sw2 10.78.0.112, sw3 10.78.0.113 are silent yet\n"));
+  EXPECT_EQ(run(0),
+            "a peer's answer across the overlay: sw2 10.78.0.112, sw3 10.78.0.113 are silent yet\n"
+            "means  their probes have not begun yet, or the overlay's packets are lost.\n"
+            "next   where that lasts: let UDP 4789 and 7946 through between the hosts");
   EXPECT_EQ(run(1), "");
   EXPECT_EQ(run(0), "");
   EXPECT_EQ(cluster.swarm.networks_made, 1);
@@ -66,7 +66,7 @@ TEST_F(NetworkTest, APeerThatIsSilentOnTheOverlayIsNoProof) {
   cluster.swarm.silent = {"sw1"};
   run(0);
   run(1);
-  EXPECT_THAT(run(0), AllOf(HasSubstr("are silent yet"), HasSubstr("let UDP 4789")));
+  EXPECT_THAT(run(0), HasSubstr("are silent yet"));
 }
 
 class DeafNetworkTest : public NetworkTest {
