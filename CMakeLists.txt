@@ -8,9 +8,11 @@ set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/bin)
 
 find_program(CCACHE ccache)
 if(CCACHE)
-  # Paths relative to the checkout, so that one clone's cache serves the next.
+  # Paths relative to the checkout, so that one clone's cache serves the next.  Precompiled headers
+  # are cached only with that sloppiness (ccache(1)).
   set(CMAKE_CXX_COMPILER_LAUNCHER
-    ${CMAKE_COMMAND} -E env CCACHE_BASEDIR=${PROJECT_SOURCE_DIR} CCACHE_NOHASHDIR=1 ${CCACHE})
+    ${CMAKE_COMMAND} -E env CCACHE_BASEDIR=${PROJECT_SOURCE_DIR} CCACHE_NOHASHDIR=1
+    CCACHE_SLOPPINESS=pch_defines,time_macros ${CCACHE})
 endif()
 
 find_package(PkgConfig REQUIRED)
@@ -50,6 +52,7 @@ if(SKEP_SANITIZE)
   target_compile_definitions(house INTERFACE _GLIBCXX_ASSERTIONS)
 endif()
 
+include(common/precompiled.cmake)
 add_subdirectory(common)
 add_subdirectory(protocol)
 add_subdirectory(agent)
@@ -68,4 +71,9 @@ if(SKEP_TESTS)
   find_package(GTest REQUIRED)
   include(GoogleTest)
   add_subdirectory(tests)
+endif()
+
+if(CMAKE_BUILD_TYPE STREQUAL Debug)
+  precompile_headers(standard_headers)
+  reuse_headers(standard_headers ${PROJECT_SOURCE_DIR})
 endif()

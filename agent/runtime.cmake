@@ -39,6 +39,7 @@ target_link_libraries(wsrep-notify PRIVATE house)
 # Static, so without the sanitizers of a build that has them.
 target_compile_options(wsrep-notify PRIVATE -fno-sanitize=all)
 target_link_options(wsrep-notify PRIVATE -fno-sanitize=all -static)
+set_target_properties(wsrep-notify PROPERTIES DISABLE_PRECOMPILE_HEADERS ON)
 
 # As it runs where it is built.
 add_executable(skep-agent-here main.cc)

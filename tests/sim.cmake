@@ -7,14 +7,26 @@ add_library(skep_sim_ledger STATIC
 target_link_libraries(skep_sim_ledger PUBLIC skep_sqlite_ledger PRIVATE SQLite::SQLite3)
 skep_test(sim_ledger_test SOURCES sim/ledger_home_test.cc LIBRARIES skep_sim_ledger)
 
-# The whole cluster in one process: real cores and rooms, simulated world.
-add_executable(sim
+# Hosts, engines, Consul and Galera, for whole histories and for single scenarios.
+add_library(skep_models OBJECT
   fakes/fake_disks.cc
   fakes/fake_docker.cc
   fakes/fake_docker_json.cc
   fakes/fake_files.cc
   fakes/fake_host.cc
   fakes/fake_packages.cc
+  sim/consul_model.cc
+  sim/data_folder.cc
+  sim/galera_model.cc
+  sim/galera_start.cc
+  sim/host_model.cc
+  sim/queue.cc
+  sim/trace.cc
+  sim/weather.cc)
+target_link_libraries(skep_models PUBLIC house skep_agent_core nlohmann_json::nlohmann_json)
+
+# The whole cluster in one process: real cores and rooms, simulated world.
+add_executable(sim
   sim/agent_life.cc
   sim/check_bounds.cc
   sim/check_claims.cc
@@ -38,16 +50,11 @@ add_executable(sim
   sim/check_verdicts.cc
   sim/check_words.cc
   sim/checker.cc
-  sim/consul_model.cc
   sim/coordinator_life.cc
   sim/count_file.cc
-  sim/data_folder.cc
   sim/drawn_config.cc
   sim/effect_words.cc
   sim/faults.cc
-  sim/galera_model.cc
-  sim/galera_start.cc
-  sim/host_model.cc
   sim/hunt.cc
   sim/legacy.cc
   sim/legacy_disk.cc
@@ -57,14 +64,11 @@ add_executable(sim
   sim/network.cc
   sim/night.cc
   sim/operator.cc
-  sim/queue.cc
   sim/shrink.cc
   sim/site.cc
   sim/suite.cc
   sim/supplier.cc
   sim/tally_text.cc
-  sim/trace.cc
-  sim/weather.cc
   sim/wish.cc
   sim/witness.cc
   sim/world.cc
@@ -90,7 +94,7 @@ if(BOLT AND CMAKE_BUILD_TYPE STREQUAL Release AND NOT SKEP_SANITIZE)
   add_test(NAME simulation_laid_out_tells_the_same_histories
     COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/sim/same_history $<TARGET_FILE:sim> ${laid_out})
 endif()
-target_link_libraries(sim PRIVATE house skep_agent_core skep_coordinator_core skep_sim_ledger nlohmann_json::nlohmann_json)
+target_link_libraries(sim PRIVATE skep_models skep_coordinator_core skep_sim_ledger)
 
 # A count of histories adds up for as long as nothing that is simulated has changed.
 set(sim_hash_folder ${CMAKE_CURRENT_BINARY_DIR}/sim_hash)
@@ -114,30 +118,16 @@ endforeach()
 # The models held against the real thing: the same scenarios, here with the models (tests/real and
 # tests/lab play them with real processes).
 add_executable(scenarios
-  fakes/fake_disks.cc
-  fakes/fake_docker.cc
-  fakes/fake_docker_json.cc
-  fakes/fake_files.cc
-  fakes/fake_host.cc
-  fakes/fake_packages.cc
   sim/cast.cc
   sim/consul_cast.cc
-  sim/consul_model.cc
-  sim/data_folder.cc
   sim/disks_cast.cc
   sim/disks_model.cc
   sim/docker_cast.cc
   sim/galera_cast.cc
-  sim/galera_model.cc
-  sim/galera_start.cc
-  sim/host_model.cc
   sim/player.cc
-  sim/queue.cc
   sim/scenario.cc
-  sim/scenarios.cc
-  sim/trace.cc
-  sim/weather.cc)
-target_link_libraries(scenarios PRIVATE house skep_agent_core skep_common nlohmann_json::nlohmann_json)
+  sim/scenarios.cc)
+target_link_libraries(scenarios PRIVATE skep_models skep_common)
 file(GLOB scenario_files CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/sim/scenarios/*.txt)
 foreach(file ${scenario_files})
   get_filename_component(name ${file} NAME_WE)

@@ -10,6 +10,8 @@
 #include <sstream>
 #include <string>
 
+#include "source_root.h"
+
 namespace skep::golden {
 
 inline std::string read(const std::string& path) {

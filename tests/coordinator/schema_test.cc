@@ -17,6 +17,7 @@
 #include "coordinator/screen/verify.h"
 #include "coordinator/screen/why.h"
 #include "coordinator/service/alerts.h"
+#include "source_root.h"
 #include "tests/coordinator/golden.h"
 #include "tests/coordinator/vega.h"
 

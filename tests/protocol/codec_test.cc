@@ -9,6 +9,7 @@
 #include "protocol/fields.h"
 #include "protocol/limits.h"
 #include "protocol/version.h"
+#include "source_root.h"
 #include "tests/protocol/messages_of_all_kinds.h"
 
 namespace skep::protocol {

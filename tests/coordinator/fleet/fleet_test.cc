@@ -10,6 +10,7 @@
 #include "coordinator/health/serving.h"
 #include "coordinator/limits.h"
 #include "coordinator/scheduler/next_calls.h"
+#include "source_root.h"
 
 namespace skep::coordinator {
 namespace {
