@@ -2,10 +2,10 @@
 
 #pragma once
 
-#include <map>
 #include <memory>
 #include <string>
 #include <string_view>
+#include <unordered_map>
 
 #include "protocol/socket.h"
 
@@ -32,7 +32,7 @@ class Door {
   explicit Door(const Zmq& zmq);
 
   Socket socket_;
-  std::map<std::string, NodeId> by_key_;  // Z85
+  std::unordered_map<std::string, NodeId> by_key_;  // Z85
 };
 
 }  // namespace skep::protocol

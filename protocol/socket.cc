@@ -103,14 +103,14 @@ std::optional<std::vector<Frame>> Socket::receive() {
   while (true) {
     Message message;
     if (zmq_msg_recv(message.get(), socket_, ZMQ_DONTWAIT) < 0) return std::nullopt;
-    Frame frame;
+    Frame& frame = frames.emplace_back();
     frame.bytes.assign(static_cast<const char*>(zmq_msg_data(message.get())),
                        zmq_msg_size(message.get()));
+    if (zmq_msg_more(message.get()) != 0) continue;
     frame.user = property(message.get(), "User-Id");
     frame.key = property(message.get(), "X-Key");
     frame.descriptor = zmq_msg_get(message.get(), ZMQ_SRCFD);
-    frames.push_back(std::move(frame));
-    if (zmq_msg_more(message.get()) == 0) return frames;
+    return frames;
   }
 }
 
@@ -186,6 +186,12 @@ Result<Watched> Watched::over(const std::vector<const Socket*>& sockets) {
   // What arrived before anybody watched has given its sign already.
   watched.again();
   return watched;
+}
+
+bool Watched::has_sign_beside(const Socket& socket) const {
+  std::array<epoll_event, 2> signs{};
+  const int count = ::epoll_wait(epoll_.get(), signs.data(), signs.size(), 0);
+  return count == 1 ? signs[0].data.fd != socket.descriptor() : count != 0;
 }
 
 void Watched::again() {

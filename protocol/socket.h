@@ -30,7 +30,7 @@ class Zmq {
   void* context_;
 };
 
-/// One frame, with what the connection under it says of its sender.
+/// One frame; the last of a message has what the connection under it says of its sender.
 struct Frame {
   std::string bytes;
   std::string user;     // User-Id, as our ZAP handler gave it; empty: none
@@ -88,9 +88,12 @@ class Watched {
   static Result<Watched> over(const std::vector<const Socket*>& sockets);
 
   int descriptor() const { return epoll_.get(); }
+  /// Another socket than this one shows an arrival, or again() was called.  One system call, where
+  /// ZeroMQ makes two for each socket that it finds empty.
+  bool has_sign_beside(const Socket& socket) const;
   /// There is, or may be, more to read.
   void again();
-  /// Nothing is left.
+  /// Takes again() back: nothing is left, or it is read now.
   void settle();
 
  private:

@@ -2,7 +2,7 @@
 #include <zmq.h>
 
 #include <array>
-#include <map>
+#include <unordered_map>
 
 #include "common/check.h"
 #include "common/log.h"
@@ -48,8 +48,8 @@ class ZmqRouter : public Router {
   std::unique_ptr<Socket> monitor_;
   Watched watched_;
   std::string endpoint_;
-  std::map<int, Line> lines_;       // by descriptor, those that have spoken
-  std::map<NodeId, int> speaking_;  // the line that spoke last
+  std::unordered_map<int, Line> lines_;            // by descriptor, those that have spoken
+  std::unordered_map<std::string, int> speaking_;  // by node, the line that spoke last
 };
 
 Result<std::unique_ptr<Router>> ZmqRouter::bind(const std::string& endpoint,
@@ -102,16 +102,15 @@ Result<void> ZmqRouter::set_up(const CurveKeys& keys) {
 }
 
 std::optional<Received> ZmqRouter::receive() {
-  door_->answer();
-  forget_ended();
+  // Door and monitor are read to their end, or again() is called: without a sign they are empty.
+  if (watched_.has_sign_beside(socket_)) {
+    watched_.settle();
+    door_->answer();
+    forget_ended();
+  }
   for (int dropped = 0; dropped < kDroppedBurst; ++dropped) {
     auto frames = socket_.receive();
-    if (!frames) {
-      // The door's queue may have filled while this one was read.
-      watched_.settle();
-      if (door_->socket().readable() || monitor_->readable()) watched_.again();
-      return std::nullopt;
-    }
+    if (!frames) return std::nullopt;
     Frame& last = frames->back();
     const auto node = door_->known(last.user, last.key);
     const std::string& routing_id = frames->front().bytes;
@@ -122,7 +121,7 @@ std::optional<Received> ZmqRouter::receive() {
       continue;
     }
     lines_[last.descriptor] = {.node = *node, .routing_id = routing_id};
-    speaking_[*node] = last.descriptor;
+    speaking_[node->value] = last.descriptor;
     return Received{.from = *node, .bytes = std::move(last.bytes)};
   }
   watched_.again();
@@ -134,7 +133,7 @@ Result<void> ZmqRouter::send(const NodeId& to, std::string_view bytes) {
     return Error{Code::Invalid, "a message of " + std::to_string(bytes.size()) + " bytes"};
   }
   forget_ended();
-  const auto speaking = speaking_.find(to);
+  const auto speaking = speaking_.find(to.value);
   if (speaking == speaking_.end()) return Error{Code::Unavailable, to.value + " is not connected"};
   const int descriptor = speaking->second;
   const Sent sent = socket_.send({lines_.at(descriptor).routing_id, bytes});
@@ -162,7 +161,7 @@ void ZmqRouter::revoke(const NodeId& node) {
     ::shutdown(line->first, SHUT_RDWR);
     line = lines_.erase(line);
   }
-  speaking_.erase(node);
+  speaking_.erase(node.value);
   watched_.again();
 }
 
@@ -179,7 +178,7 @@ void ZmqRouter::forget_ended() {
 void ZmqRouter::forget_line(int descriptor) {
   const auto line = lines_.find(descriptor);
   if (line == lines_.end()) return;
-  const auto speaking = speaking_.find(line->second.node);
+  const auto speaking = speaking_.find(line->second.node.value);
   if (speaking != speaking_.end() && speaking->second == descriptor) speaking_.erase(speaking);
   lines_.erase(line);
 }
