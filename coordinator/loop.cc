@@ -177,6 +177,7 @@ Result<void> Loop::take_messages() {
   std::vector<Event> heard;
   for (std::size_t i = 0; i < kMessagesInARow; ++i) {
     auto received = router_->receive();
+    unread_ = received.has_value();
     if (!received) break;
     auto envelope = protocol::decode(received->bytes);
     if (!envelope) {
@@ -206,8 +207,8 @@ bool Loop::wait() {
       pollfd{.fd = router_ ? router_->descriptor() : -1, .events = POLLIN, .revents = 0},
       pollfd{.fd = host_.wakes, .events = POLLIN, .revents = 0}};
   // Whatever it says, all is looked at: ZeroMQ's descriptor tells edges only.
-  [[maybe_unused]] const int ready =
-      ::poll(descriptors.data(), descriptors.size(), static_cast<int>(kLoopWait.count()));
+  const int wait_ms = unread_ ? 0 : static_cast<int>(kLoopWait.count());
+  [[maybe_unused]] const int ready = ::poll(descriptors.data(), descriptors.size(), wait_ms);
   return descriptors.back().revents != 0;
 }
 

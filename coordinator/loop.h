@@ -58,7 +58,8 @@ class Loop {
   std::optional<Listen> wants_to_listen_;
   Tick listens_since_;
   std::uint64_t sequence_ = 0;
-  bool dirty_ = true;  // something happened since the last view went out
+  bool unread_ = false;  // the router was not read to its end, and gives no sign of the rest
+  bool dirty_ = true;    // something happened since the last view went out
   std::optional<Tick> shown_at_;
   Worker worker_;  // last: its threads end before what they use
 };
