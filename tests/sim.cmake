@@ -80,6 +80,8 @@ if(NOT SKEP_SANITIZE)
   target_link_options(sim PRIVATE -static-libstdc++)
   if(CMAKE_SYSTEM_PROCESSOR STREQUAL x86_64)
     target_sources(sim PRIVATE sim/short_bytes.cc)
+    # Calls of these come about only after the link-time optimizer has dropped what nobody calls.
+    set_source_files_properties(sim/short_bytes.cc PROPERTIES COMPILE_OPTIONS -fno-lto)
     target_link_options(sim PRIVATE LINKER:--wrap=memcmp,--wrap=memcpy,--wrap=memmove)
   endif()
 endif()
