@@ -184,6 +184,12 @@ ReplaceFile mark_request(const protocol::NodeSpec& spec) {
   return {.path = data_folder(spec) + "/sst_in_progress", .text = ""};
 }
 
+bool is_unsure(const std::vector<std::string>& names, const std::optional<SavedState>& saved) {
+  if (!saved || saved->position.uuid != kNobody) return false;
+  const auto has = [&](std::string_view name) { return std::ranges::count(names, name) > 0; };
+  return (has(kOpenName) || has(kUnsureName)) && !has("sst_in_progress") && !has(kAheadName);
+}
+
 bool is_of_no_member(const std::vector<std::string>& names) {
   const auto has = [&](std::string_view name) { return std::ranges::count(names, name) > 0; };
   return (has("ibdata1") || has("mysql")) && !has("grastate.dat") && !has("sst_in_progress");

@@ -86,6 +86,15 @@ constexpr std::string_view kWholeName = "skep-whole";
 /// waited too long for a donor ends in order, and takes this away with it.
 ReplaceFile mark_request(const protocol::NodeSpec& spec);
 
+/// A member that ends in a schema change has disowned its state, and has every row up to its
+/// position; whether it has that change, too, nobody knows (galera.md 2.7).  So it may seed, and
+/// joins by a whole copy only.  The start program keeps that beside the data.
+constexpr std::string_view kUnsureName = "skep-unsure";
+/// InnoDB makes it once it has opened a database, and removes it at an orderly end.
+constexpr std::string_view kOpenName = "ibtmp1";
+/// By the names in the data folder of a member that does not run.
+bool is_unsure(const std::vector<std::string>& names, const std::optional<SavedState>& saved);
+
 /// By the names in the data folder: a database that no member and no transfer left there, as a
 /// backup is.  Only a first seed that was cut leaves the like (packaging/database/README.md).
 bool is_of_no_member(const std::vector<std::string>& names);

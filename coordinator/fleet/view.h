@@ -47,10 +47,13 @@ constexpr std::string_view kLeftOut = "left out";
 /// their place.
 constexpr std::string_view kAhead = "ahead of its group";
 
+/// Its position is recovered; the change that came next it may have or not.
+constexpr std::string_view kUnsure = "in a schema change";
+
 /// Where a node's database stands, as far as it is known without touching it.
 struct StandsAt {
   /// "runs, Primary", "runs, no Primary", "recovered", "last known", kStoppedLast, "empty",
-  /// "a cut copy", kLeftOut, kAhead; "": not known.
+  /// "a cut copy", kLeftOut, kAhead, kUnsure; "": not known.
   std::string source;
   std::string uuid;
   std::int64_t seqno = -1;

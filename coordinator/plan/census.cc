@@ -51,6 +51,7 @@ Census census_of(const NodeState& node) {
   census.data = room->found("data");
   census.foreign = room->found("foreign") == "yes";
   census.running = room->found("running") == "yes";
+  census.unsure = room->found("unsure") == "yes";
   const std::string& epoch = room->found("epoch");
   std::from_chars(epoch.data(), epoch.data() + epoch.size(), census.promised);
   if (const std::string& group = room->found("ahead_of"); !group.empty()) {

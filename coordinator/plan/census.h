@@ -40,6 +40,7 @@ struct Census {
   bool primary = false;   // and is Synced in a Primary component
   std::string uuid;       // of that component
   bool left_out = false;  // by a recovery: its data is no candidate (plan_recover.h)
+  bool unsure = false;    // it ended in a schema change, which it may have or not (parting.h)
   bool anew = false;      // it is to join by a whole copy (parting.h)
 };
 

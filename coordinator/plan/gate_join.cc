@@ -74,7 +74,7 @@ std::vector<NodeId> joiners(const Situation& situation) {
   return all;
 }
 
-/// A member whose state went in a transfer that was cut, and which does not run now.
+/// A member whose state went in a transfer or a schema change, and which does not run now.
 bool lost_its_state(const Situation& situation, const NodeState& node) {
   const bool rests =
       node.phase == Phase::Speaking && node.health && !node.health->galera.container_running;
@@ -148,7 +148,7 @@ Gate gate_join(const Situation& situation, const NodeState& node) {
     if (Gate gate = gate_room(situation, node); !gate.open) return gate;
     if (!outvoted_by_joiners(situation) && !goes_after_another(situation, node)) return Gate::go();
     return Gate::wait(
-        "waits for another copy to end: its own data went in a transfer that was cut");
+        "waits for another copy to end: it lost its state in a transfer or a schema change");
   }
   if (Gate gate = gate_left_out(situation, node); !gate.open) return gate;
   if (membership(situation.fleet, uuid).best < 0) {

@@ -94,8 +94,8 @@ bool candidate(const History& history, const Census& node) {
 }
 
 /// The best position of the pinned history; ties go to whose branch was gone on with, then to who
-/// was ahead of its group, since that one's last number are rows, then to the member that was
-/// stopped last.
+/// had begun no schema change, then to who was ahead of its group, since that one's last number are
+/// rows, then to the member that was stopped last.
 const Census* best_of(const History& history, std::span<const Census> nodes) {
   const Census* best = nullptr;
   for (const Census& node : nodes) {
@@ -104,7 +104,8 @@ const Census* best_of(const History& history, std::span<const Census> nodes) {
     const bool level = best != nullptr && node.position.seqno == best->position.seqno;
     const bool later = level && (node.ahead_of.has_value() ||
                                  (node.node == history.last_stopped && !best->ahead_of));
-    const bool tie = level && node.anew != best->anew ? best->anew : later;
+    const bool surer = level && node.unsure != best->unsure ? best->unsure : later;
+    const bool tie = level && node.anew != best->anew ? best->anew : surer;
     if (ahead || tie) best = &node;
   }
   return best;
@@ -127,8 +128,9 @@ SeedChoice nobody_to_seed(const History& history, std::span<const Census> nodes)
   return refused(
       "no node holds a position of the pinned history " + history.state_uuid +
       ": every directory is empty, partial or in the middle of a transfer. Bring back a "
-      "disk that holds one. Where there is none, `skep down --wipe-data`, then `skep up` "
-      "begins anew, and takes your last dump: `skep sql NODE < FILE`");
+      "disk that holds one. Where there is none, save a copy of every data folder; after that "
+      "`skep down --wipe-data`, then `skep up` begins anew, and takes your last dump: "
+      "`skep sql NODE < FILE`");
 }
 
 SeedChoice seed_again(const History& history, std::span<const Census> nodes) {
@@ -166,6 +168,7 @@ SeedChoice seed_again(const History& history, std::span<const Census> nodes) {
   SeedChoice choice = seed(*best, best->position,
                            "it holds the highest position of the pinned history, " + from +
                                (given_up ? ", and what was committed after that is given up" : ""));
+  if (best->unsure) choice.because += "; a schema change was cut there: see whether it was made";
   choice.parting = std::move(parted);
   return choice;
 }

@@ -1,8 +1,11 @@
 #include "coordinator/plan/parting.h"
 
-namespace skep::coordinator {
+#include <algorithm>
 
-Parting parting(const Census& seeder, std::span<const Census> nodes) {
+namespace skep::coordinator {
+namespace {
+
+Parting after_reversal(const Census& seeder, std::span<const Census> nodes) {
   Parting parted;
   if (!seeder.ahead_of) return parted;
   parted.last_common = *seeder.ahead_of;
@@ -21,6 +24,22 @@ Parting parting(const Census& seeder, std::span<const Census> nodes) {
       return parted;
     }
     if (node.ahead_of || rows == 0) parted.anew.push_back(node.node);
+  }
+  return parted;
+}
+
+}  // namespace
+
+Parting parting(const Census& seeder, std::span<const Census> nodes) {
+  Parting parted = after_reversal(seeder, nodes);
+  // Where the seeder itself was to join anew, those who were not are of the other branch.
+  parted.missing_anew = seeder.unsure || seeder.anew;
+  for (const Census& node : nodes) {
+    if (node.node == seeder.node || node.data != "state") continue;
+    const bool differs = parted.missing_anew || node.unsure;
+    if (differs && std::ranges::count(parted.anew, node.node) == 0) {
+      parted.anew.push_back(node.node);
+    }
   }
   return parted;
 }

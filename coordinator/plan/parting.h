@@ -4,6 +4,9 @@
 // all started again before the group found itself.  Whoever stood further is ended, and only it
 // still has what clients were told (agent/database.h, Ahead).  A seed from there is right; and
 // whoever followed the group has, under the next numbers, something else than the seeder.
+//
+// A member that ended in a schema change is a branch of its own: it may have that change, and no
+// number says so (galera.md 2.7).
 
 #pragma once
 
@@ -18,6 +21,7 @@ namespace skep::coordinator {
 
 struct Parting {
   std::vector<NodeId> anew;       // they join by a whole copy
+  bool missing_anew = false;      // and so do those without whom a recovery goes on
   std::int64_t last_common = -1;  // the last number that means the same everywhere; -1: no parting
   std::string held;               // both branches have rows of clients, in words; empty: go on
 };

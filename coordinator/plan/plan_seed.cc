@@ -1,6 +1,7 @@
 #include "coordinator/plan/plan_seed.h"
 
 #include <algorithm>
+#include <iterator>
 #include <utility>
 #include <vector>
 
@@ -84,7 +85,11 @@ std::vector<Entry> begin_entries(const Situation& situation, Intent seed,
   const Intent* open = recovery(situation.record);
   const bool leaves_out = open != nullptr && !without(*open).empty();
   if (leaves_out) put.facts["group"] = epoch;
-  for (const NodeId& node : choice.parting.anew) {
+  std::vector<NodeId> anew = choice.parting.anew;
+  if (leaves_out && choice.parting.missing_anew) {
+    std::ranges::copy(without(*open), std::back_inserter(anew));
+  }
+  for (const NodeId& node : anew) {
     put.facts[of_node(node, "anew")] = epoch;
     put.facts[of_node(node, "member")] = "";  // of an earlier round
   }

@@ -143,7 +143,8 @@ StandsAt stands_at(const Record& record, const NodeState& node) {
   const bool last =
       knows && record.fact("last_member") == node.name.value && stopped_at == words(*position);
   const bool ahead = !node.found("census", "ahead_of").empty();
-  const std::string_view source = last ? kStoppedLast : ahead ? kAhead : "recovered";
+  const std::string_view found = node.found("census", "unsure").empty() ? "recovered" : kUnsure;
+  const std::string_view source = last ? kStoppedLast : ahead ? kAhead : found;
   return {.source = std::string(source), .uuid = position->uuid, .seqno = position->seqno};
 }
 

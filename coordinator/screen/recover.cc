@@ -28,6 +28,14 @@ std::int64_t best_of(const View& view, const std::vector<NodeId>& missing) {
   return best;
 }
 
+/// All who stand highest ended in a schema change (plan/parting.h).
+bool goes_on_unsure(const View& view, const std::vector<NodeId>& missing) {
+  return std::ranges::none_of(view.nodes, [&, best = best_of(view, missing)](const NodeView& node) {
+    return is_candidate(view, missing, node) && node.stands_at.seqno == best &&
+           node.stands_at.source != kUnsure;
+  });
+}
+
 std::string verdict(const View& view, const std::vector<NodeId>& missing, const NodeView& node) {
   const StandsAt& at = node.stands_at;
   const std::int64_t best = best_of(view, missing);
@@ -54,6 +62,9 @@ std::string verdict(const View& view, const std::vector<NodeId>& missing, const 
            "--lose-after " +
            std::to_string(best);
   }
+  const bool unsure = goes_on_unsure(view, missing);
+  if (unsure && at.seqno == best) return "highest: see afterwards whether that change was made";
+  if (unsure || at.source == kUnsure) return "takes a whole copy";
   if (at.seqno == best) return "highest: the cluster goes on from here";
   return "takes " + std::to_string(best - at.seqno) + " transactions from it";
 }

@@ -38,6 +38,19 @@ TEST(Screens, SayBeforeARecoveryThatNobodySeedsBelowWhatWasSeenCommitted) {
   EXPECT_THAT(recover_table(view, {}, kPlain), testing::HasSubstr("8 transactions short"));
 }
 
+TEST(Screens, ARecoveryTellsOfASchemaChangeThatWasCut) {
+  View view = vega::outage();
+  const std::vector missing{NodeId("sw2")};
+  StandsAt& other = view.nodes[2].stands_at = view.nodes[0].stands_at;
+  view.nodes[0].stands_at.source = kUnsure;
+  const auto table = [&] { return recover_table(view, missing, Style{.width = 200}); };
+  EXPECT_THAT(table(), testing::ContainsRegex("in a schema change +10482  takes a whole copy"));
+
+  --other.seqno;
+  EXPECT_THAT(table(), testing::HasSubstr("10482  highest: see afterwards whether that change"));
+  EXPECT_THAT(table(), testing::HasSubstr("10481  takes a whole copy"));
+}
+
 TEST(Screens, AreWhatTheGoldenFilesShow) {
   golden::expect("up_half_way.txt", text_of(up_screen(vega::half_way(), kPlain)));
   golden::expect("up_end.txt", up_end_text(vega::brought_up(), kPlain));

@@ -167,7 +167,8 @@ void FakeDatabase::take_back_request() {
 
 FakeProgram::Start FakeDatabase::recover() {
   take_back_request();
-  const std::string position = has_state() ? true_position() : kNobody + ":-1";
+  const bool unsure = has(data_ + "ibtmp1") && !has(data_ + "sst_in_progress");
+  const std::string position = has_state() || unsure ? true_position() : kNobody + ":-1";
   return {.exit_code = 0, .log = {"InnoDB: recovers", "recovered " + position}};
 }
 

@@ -382,6 +382,34 @@ start 3
 synced 3
 expect "nothing more is put aside" "$volume/aside.10" "$(ls -d "$volume"/aside.*)"
 grep -q "by the copy: its volume has no room for both" "$work/3/log" && passed "says why" || failed "does not say why"
+
+echo "-- two are cut in a schema change: their rows count, and only a whole copy hands them on"
+. "$here/../support/slow_change"
+sql 1 "USE d; $slow_table"
+found=$state:$(sql 1 "SHOW STATUS LIKE 'wsrep_last_committed'" | cut -f2)
+{ sql 1 "USE d; $slow_change" || true; } &
+for _ in {1..300}; do [ "$(sql 1 "$slow_change_runs")$(sql 3 "$slow_change_runs")" = 11 ] && break; sleep 0.1; done
+cut_down 3
+cut_down 1
+expect "it has disowned its state" 00000000-0000-0000-0000-000000000000 "$(sed -n 's/^uuid: *//p' "$data/grastate.dat")"
+expect "its position is found, and again" "$found $found" "$(position 1) $(position 1)"
+token 1 seed-from 12 "$found"
+start 1
+synced 1
+expect "same history on member 1" "$state" "$(sql 1 "SHOW STATUS LIKE 'wsrep_cluster_state_uuid'" | cut -f2)"
+expect "it has no write set of before" $((${found##*:} + 1)) "$(sql 1 "SHOW STATUS LIKE 'wsrep_local_cached_downto'" | cut -f2)"
+sql 1 "SET GLOBAL wsrep_provider_options='pc.weight=2'; SET GLOBAL wsrep_desync=ON" # a majority alone, and no donor
+start 3
+for _ in {1..300}; do grep -q "No donor candidates" "$work/3/log" && break; sleep 0.2; done
+cut_down 3
+expect "a copy that never began has cost the other nothing" "$found" "$(position 3)"
+for _ in {1..300}; do [ "$(sql 1 "SHOW STATUS LIKE 'wsrep_cluster_size'" | cut -f2)" = 1 ] && break; sleep 0.2; done
+sql 1 "SET GLOBAL wsrep_desync=OFF"
+start 3
+synced 3
+grep -q "$whole" "$work/3/log" && passed "took a whole transfer" || failed "took no whole transfer"
+expect "rows on member 3" 4 "$(sql 3 'SELECT count(*) FROM d.t')"
+expect "that is over" "" "$(ls "$data/skep-unsure" "$volume/data/skep-unsure" 2>/dev/null || true)"
 stop 3
 stop 1
 echo "-- $failures failed"

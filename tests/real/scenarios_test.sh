@@ -17,6 +17,7 @@ if [ "${1:-}" != inside ]; then
 fi
 shift
 . "$here/../support/play"
+. "$here/../support/slow_change"
 
 work=$(mktemp -d /var/tmp/skep-scenarios.XXXXXX)
 trap 'umount --lazy "$work" && rmdir "$work"' EXIT
@@ -176,6 +177,13 @@ galera_lag() {
     done
     return 1
 }
+galera_alter() {
+    local n
+    sql "$1" "USE d; $slow_table"
+    chroot "$work/$1/root" mariadb d -e "$slow_change" >/dev/null 2>&1 &
+    for n in "$@"; do comes 1 alters "$n" || return; done
+}
+galera_alters() { sql "$1" "$slow_change_runs"; }
 galera_part() { local n; for n in "$@"; do ip link set "p$n" down; done; }
 galera_heal() { local n; for n in 1 2 3; do ip link set "p$n" up; done; }
 # Seeded and joined once; later ones begin from a copy, as it lay there when the power of all failed.

@@ -7,6 +7,9 @@
 namespace skep::sim {
 
 using agent::database::kNobody;
+using agent::database::kOpenName;
+using agent::database::kUnsureName;
+using agent::database::kWholeName;
 using agent::database::parse_position;
 using agent::database::to_text;
 
@@ -158,15 +161,15 @@ void DataFolder::ask_for_transfer() {
 }
 
 void DataFolder::remember_whole() {
-  files_.write(at(std::string(agent::database::kWholeName)), to_text(innodb()));
+  files_.write(at(kWholeName), to_text(innodb()));
 }
 
 void DataFolder::take_back_request() {
-  const std::string name = at(std::string(agent::database::kWholeName));
+  const std::string name = at(kWholeName);
   const auto whole = files_.read(name);
-  if (!transfer_under_way() || !whole) return;
+  if (!whole || (!transfer_under_way() && !is_unsure())) return;
   if (*whole == to_text(innodb())) {
-    save_state({.uuid = innodb().uuid}, false);
+    if (!files_.read(at(kUnsureName))) save_state({.uuid = innodb().uuid}, false);
     mark_transfer(false);
   }
   files_.remove(name);
@@ -174,6 +177,29 @@ void DataFolder::take_back_request() {
 
 void DataFolder::forget_cut_transfer() {
   if (transfer_under_way()) files_.remove(at("grastate.dat"));
+}
+
+void DataFolder::cut_schema_change() {
+  save_state({.uuid = std::string(kNobody)}, false);
+  files_.write(at(kOpenName), "");
+}
+
+bool DataFolder::is_unsure() const {
+  const bool marked = files_.read(at(kOpenName)) || files_.read(at(kUnsureName));
+  return marked && files_.read(at("grastate.dat")) && !has_state() && !transfer_under_way();
+}
+
+void DataFolder::note_unsure() {
+  if (!files_.read(at(kOpenName)) || !is_unsure()) return;
+  files_.remove(at(kWholeName));
+  files_.write(at(kUnsureName), "");
+  files_.remove(at(kOpenName));
+}
+
+void DataFolder::forget_unsure() {
+  for (const std::string_view name : {kUnsureName, kOpenName}) {
+    if (files_.read(at(name))) files_.remove(at(name));
+  }
 }
 
 std::optional<std::string> DataFolder::control(const std::string& name) const {

@@ -10,6 +10,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <utility>
 
 #include "agent/database.h"
@@ -71,12 +72,18 @@ class DataFolder {
   void take_back_request();
   void forget_cut_transfer();
 
+  /// As a server leaves it that ends in one (galera.md 2.7).
+  void cut_schema_change();
+  bool is_unsure() const;
+  void note_unsure();
+  void forget_unsure();
+
   std::optional<std::string> control(const std::string& name) const;
   void set_control(const std::string& name, const std::string& text);
   void remove_control(const std::string& name);
 
  private:
-  std::string at(const std::string& name) const { return volume_ + "/data/" + name; }
+  std::string at(std::string_view name) const { return (volume_ + "/data/").append(name); }
 
   Files& files_;
   std::string volume_;

@@ -70,7 +70,7 @@ class GaleraCast : public Cast {
         {"start", &GaleraCast::start}, {"start-with-noted", &GaleraCast::start_with_noted},
         {"stop", &GaleraCast::stop},   {"kill", &GaleraCast::kill},
         {"wipe", &GaleraCast::wipe},   {"lag", &GaleraCast::lag},
-        {"note", &GaleraCast::note}};
+        {"note", &GaleraCast::note},   {"alter", &GaleraCast::alter}};
     const auto verb = kVerbs.find(step.verb);
     if (verb == kVerbs.end()) return Error{Code::Invalid, "no such verb"};
     for (const std::string& word : words) {
@@ -188,6 +188,7 @@ class GaleraCast : public Cast {
   }
   void wipe(const std::string& who) { folder(who).empty_it(); }
   void lag(const std::string& who) { model_.lag(NodeId(who)); }
+  void alter(const std::string& who) { model_.change_schema(NodeId(who)); }
   void note(const std::string& who) { members_.at(who).noted = folder(who).innodb(); }
 
   std::string state(const std::string& who) {
@@ -235,7 +236,8 @@ class GaleraCast : public Cast {
   }
 
   Position position(const std::string& who) {
-    return folder(who).has_state() ? folder(who).innodb() : Position{.uuid = std::string(kNobody)};
+    const bool has_one = folder(who).has_state() || folder(who).is_unsure();
+    return has_one ? folder(who).innodb() : Position{.uuid = std::string(kNobody)};
   }
   std::string recovers(const std::string& who) {
     const Position found = position(who);

@@ -96,9 +96,21 @@ void GaleraModel::stop(const NodeId& node) {
 void GaleraModel::kill(const NodeId& node, bool told) {
   if (member(node).phase == Phase::Down) return;
   if (told && !deaf(node) && setting_.chance.percent(50)) data(node).forget_view();
+  // One that lags has yet to come to it.
+  const Member& one = member(node);
+  const bool level = one.phase == Phase::Synced && one.position.seqno == one.component->committed;
+  if (level && setting_.strikes(Fault::SchemaChanges)) change_schema(node);
   leave(node, false);
   ++member(node).life;
   move(node, Phase::Down);
+}
+
+void GaleraModel::change_schema(const NodeId& node) {
+  if (setting_.trace.on()) setting_.trace.say("db-" + node.value, "is in a schema change");
+  data(node).cut_schema_change();
+  // At worst it is made here and nowhere else: no write sets lead from here to another, or back.
+  branches_.emplace_back();
+  data(node).commit(member(node).position, branches_.size() - 1);
 }
 
 std::vector<const Component*> GaleraModel::primaries() const {
@@ -132,7 +144,8 @@ bool GaleraModel::stranded() const {
       const Member& other = members_.at(name);
       const bool survived = other.phase == Phase::NotPrimary && other.component->saved == *view;
       const bool stuck = other.phase == Phase::Joining && !other.component->primary;
-      if (!stuck && (survived || data(name).view() == view)) ++hold_it;
+      const bool has_it = data(name).view() == view && !data(name).is_unsure();
+      if (!stuck && (survived || has_it)) ++hold_it;
     }
     if (hold_it == all.size()) return false;
   }
@@ -415,7 +428,8 @@ void GaleraModel::look_for_donor(const NodeId& node) {
     const bool free =
         donor.phase == Phase::Synced && donor.component == one.component && !donor.donates;
     if (!free || name == node) continue;
-    return transfer(node, name, !of_this || one.component->committed - own.seqno > kCacheReaches);
+    const std::int64_t cached = std::max(donor.cached, one.component->committed - kCacheReaches);
+    return transfer(node, name, !of_this || own.seqno < cached);
   }
   later(node, 1s, 1s, [this, node] { look_for_donor(node); });
 }
@@ -459,6 +473,7 @@ void GaleraModel::transfer(const NodeId& node, const NodeId& donor, bool whole) 
     later(node, takes - 500ms, takes - 500ms, [=, this] {
       if (!there()) return exit(node, kAborts, "WSREP: Will never receive state. Need to abort.");
       data(node).set_surplus(data(donor).surplus());
+      member(node).cached = member(donor).cached;
       received(node);
     });
   });

@@ -14,8 +14,9 @@
 // view are started again while one is heard that the Primary had gone on without, the group goes
 // back to that one; so it does to the highest who outlived the last view itself, and who may lack
 // the very last rows. A view's number is one above all that its members remember; a seed remembers
-// none. Rows are committed all the time, while a whole view is heard; members lag. Held against the
-// real one: scenarios/.
+// none. Rows are committed all the time, while a whole view is heard; members lag. One that ends in
+// a schema change has disowned its state, and may hold what no other does. Held against the real
+// one: scenarios/.
 
 #pragma once
 
@@ -121,6 +122,8 @@ class GaleraModel {
   void commit(const NodeId& through, std::int64_t rows);
   /// Receives rows and applies none, until it ends.
   void lag(const NodeId& node) { member(node).lags = true; }
+  /// It is in the middle of one when it ends, which must be next.
+  void change_schema(const NodeId& node);
   /// mariadbd itself, with a position that somebody else found.
   void start_bare(const NodeId& node, const Position& position);
 
@@ -161,6 +164,7 @@ class GaleraModel {
     Tick synced{};  // until when it last was
     Position position;
     std::int64_t asked_at = 0;  // where the group stood when it asked for what it lacks
+    std::int64_t cached = 0;    // the lowest position from which it can give an IST
     std::string group;          // as its configuration said when it started
     std::string method;         // by which it hands on whole copies
     bool donates = false;

@@ -49,10 +49,11 @@ void GaleraModel::recover(const NodeId& node) {
   move(node, Phase::Recovering);
   later(node, 50ms, 1500ms, [this, node] {
     DataFolder folder = data(node);
+    folder.note_unsure();
     folder.take_back_request();
-    if (folder.has_state() && member(node).place.full()) return exit(node, 67, kNoPosition);
-    const Position found =
-        folder.has_state() ? folder.innodb() : Position{.uuid = std::string(kNobody)};
+    const bool has_position = folder.has_state() || folder.is_unsure();
+    if (has_position && member(node).place.full()) return exit(node, 67, kNoPosition);
+    const Position found = has_position ? folder.innodb() : Position{.uuid = std::string(kNobody)};
     say(node, "recovered " + to_text(found));
     exit(node, 0, "");
   });
@@ -60,6 +61,7 @@ void GaleraModel::recover(const NodeId& node) {
 
 void GaleraModel::take_token(const NodeId& node) {
   DataFolder folder = data(node);
+  folder.note_unsure();
   folder.take_back_request();
   const auto token = folder.control("token");
   if (!token) return join(node);
@@ -75,6 +77,7 @@ void GaleraModel::take_token(const NodeId& node) {
     folder.remove_control("token");
     return exit(node, 64, "skep-db-start: refused: epoch " + epoch_text + " was begun");
   }
+  if (order == "join-anew") folder.empty_it();
   folder.set_control("epoch", epoch_text + "\n");
   later(node, 1ms, 20ms, [this, node, order, epoch, wanted] {
     data(node).remove_control("token");
@@ -114,7 +117,9 @@ void GaleraModel::seed_empty(const NodeId& node, Epoch epoch) {
 
 void GaleraModel::seed_from(const NodeId& node, Epoch epoch, const std::string& wanted) {
   DataFolder folder = data(node);
-  if (!folder.has_state()) return exit(node, 66, "skep-db-start: refused: no state to seed from");
+  if (!folder.has_state() && !folder.is_unsure()) {
+    return exit(node, 66, "skep-db-start: refused: no state to seed from");
+  }
   if (member(node).place.full()) return exit(node, 67, kNoPosition);
   const Position found = folder.innodb();
   if (to_text(found) != wanted) {
@@ -123,7 +128,12 @@ void GaleraModel::seed_from(const NodeId& node, Epoch epoch, const std::string& 
         "skep-db-start: refused: recovered " + to_text(found) + ", asked to seed from " + wanted);
   }
   member(node).position = found;
+  if (folder.is_unsure()) {
+    member(node).cached = found.seqno;
+    folder.forget_view();
+  }
   folder.save_state({.uuid = found.uuid}, true);
+  folder.forget_unsure();
   later(node, 20ms, 200ms, [this, node, epoch] {
     say(node, "skep-db-start: starts mariadbd --wsrep-new-cluster");
     bootstrap(node, epoch);
@@ -143,6 +153,7 @@ void GaleraModel::bootstrap(const NodeId& node, Epoch epoch) {
   const bool of_nothing = one.position.uuid == kNobody || one.position.uuid.empty();
   if (of_nothing) {
     one.position = {.uuid = new_uuid(), .seqno = 1};
+    one.cached = 0;
   }
   const std::size_t branch = branch_off(node, one.position);
   bootstraps_.push_back({node, epoch, one.position.uuid, of_nothing});
@@ -184,7 +195,9 @@ void GaleraModel::join(const NodeId& node) {
     one.position.seqno = std::max<std::int64_t>(0, one.position.seqno - 20);
   }
   folder.forget_cut_transfer();
-  if (has_state) {
+  const bool unsure = folder.is_unsure();
+  unsure ? folder.forget_view() : folder.forget_unsure();
+  if (has_state || unsure) {
     folder.remember_whole();
   } else {
     folder.forget_view_alone();

@@ -25,6 +25,7 @@ constexpr std::array<Row, kFaults> kTable{{
     {Fault::DatabaseStruck,       "database-struck",             3,      33},
     {Fault::AppliersEnd,          "appliers-end",                3,      33},
     {Fault::DonorsCut,            "donors-cut",                  1,       8},
+    {Fault::SchemaChanges,        "schema-changes",              1,       4},
     {Fault::MessageLost,          "message-lost",                5,      65},
     {Fault::MessageLate,          "message-late",                5,      65},
     {Fault::MessageTwice,         "message-twice",               5,      65},
@@ -103,9 +104,12 @@ Weather draw_weather(Chance& chance, const Climate& climate) {
   if (!none) weather.heals = heals;
   // Few kinds, a fair share, or all but one in three of them.
   const std::uint64_t likely = std::array{12U, 12U, 35U, 65U}[chance.below(4)];
+  // A kind that is younger than seeds.txt draws aside: a seed without it keeps its history.
+  Chance aside(Chance(chance).next());
   for (const Row& row : kTable) {
-    const std::uint64_t rate = row.least + chance.below(row.most - row.least + 1);
-    const bool strikes = chance.percent(likely) && !none;
+    Chance& dice = row.fault == Fault::SchemaChanges ? aside : chance;
+    const std::uint64_t rate = row.least + dice.below(row.most - row.least + 1);
+    const bool strikes = dice.percent(likely) && !none;
     const bool is_rough = named(climate.rough, row.fault);
     const bool other_command = row.fault >= Fault::TakenDown || row.fault == Fault::SecondOperator;
     if ((!strikes && !is_rough) || named(climate.calm, row.fault)) continue;

@@ -22,8 +22,9 @@ enum class Fault : std::uint8_t {
   EffectFails,
   EngineKilled,  // at a call that changes something; no event tells what ended with it
   DatabaseStruck,
-  AppliersEnd,  // it has joined, receives what others write, and applies none
-  DonorsCut,    // all others lose their power while it takes in what it missed
+  AppliersEnd,    // it has joined, receives what others write, and applies none
+  DonorsCut,      // all others lose their power while it takes in what it missed
+  SchemaChanges,  // while a member is killed, or loses its power
   MessageLost,
   MessageLate,
   MessageTwice,
@@ -67,7 +68,7 @@ enum class Fault : std::uint8_t {
   MachineReplaced,  // by another, empty one, as `skep replace` does it
   LeftToService,    // he leaves, and it watches (night.h)
 };
-inline constexpr std::size_t kFaults = 48;
+inline constexpr std::size_t kFaults = 49;
 
 std::string_view name(Fault fault);
 std::vector<std::string> kinds_of_weather();

@@ -159,6 +159,8 @@ std::string kind_of_data(const Facts& facts, const Wanted& wanted) {
   const auto at = position(facts, wanted);
   const bool nothing_came = facts.first_seed_cut && at && !at->usable();
   if (nothing_came && wanted.spec.galera.state_uuid.empty()) return "partial";
+  // It ran in a group that formed without a state.
+  if (facts.unsure && at && !at->usable()) return "partial";
   return facts.has_state() ? "state" : "partial";
 }
 

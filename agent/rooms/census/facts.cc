@@ -61,6 +61,7 @@ Result<void> read_files(std::span<const Answer> seen, Facts& facts) {
   if (*saved && !facts.saved && names->names && contains(*names->names, "ibdata1")) {
     facts.saved.emplace();
   }
+  facts.unsure = names->names && database::is_unsure(*names->names, facts.saved);
   auto kept = text_of(seen[3]);
   if (!kept) return std::move(kept).error();
   if (*kept) facts.kept = parse_kept(**kept);
@@ -80,7 +81,7 @@ Result<void> read_files(std::span<const Answer> seen, Facts& facts) {
 
 bool Facts::has_state() const {
   const bool owned = saved && saved->position.uuid != database::kNobody;
-  return saved && (owned || ahead || transfer_asked) && !transfer_cut;
+  return saved && (owned || ahead || unsure || transfer_asked) && !transfer_cut;
 }
 
 std::vector<Effect> looks(const protocol::NodeSpec& spec) {
@@ -100,8 +101,9 @@ std::vector<Effect> looks(const protocol::NodeSpec& spec) {
 
 std::vector<Effect> further_looks(const protocol::NodeSpec& spec, std::span<const Answer> seen) {
   const auto facts = read(seen);
-  const bool disowned = facts && !facts->empty && !facts->has_state() && !facts->transfer_cut;
-  if (!disowned || !facts->member || facts->running()) return {};
+  if (!facts || !facts->member || facts->running()) return {};
+  const bool disowned = !facts->empty && !facts->has_state() && !facts->transfer_cut;
+  if (!disowned && !facts->unsure) return {};
   return {docker::look_at_log(database::container_name(spec), kMemberLogLines)};
 }
 
@@ -130,7 +132,7 @@ Result<Facts> read(std::span<const Answer> seen) {
   // Without its container nobody knows why it ended; what it holds, the start program proves.
   const bool disowned = facts.saved && facts.saved->position.uuid == database::kNobody;
   const bool asked = disowned && facts.was_whole && !facts.transfer_asked && !facts.ahead;
-  facts.gave_up = asked && !facts.reversed && !facts.running();
+  facts.gave_up = asked && !facts.unsure && !facts.reversed && !facts.running();
   return facts;
 }
 

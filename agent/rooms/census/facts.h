@@ -28,6 +28,7 @@ struct Facts {
   bool gave_up = false;         // it asked, was not ahead of its group, and no copy came
   bool first_seed_cut = false;  // a first seed began here and was never confirmed
   bool of_no_member = false;    // its data are a backup, or the like (database.h)
+  bool unsure = false;          // it ended in a schema change (database.h)
   std::optional<database::SavedState> saved;
   std::optional<database::Ahead> ahead;     // as kept beside the data
   std::optional<database::Ahead> reversed;  // as the member said when it ended

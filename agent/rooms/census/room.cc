@@ -26,6 +26,7 @@ Found CensusRoom::found(std::span<const Answer> seen) const {
               {"epoch", std::to_string(wanted_.promised)}};
   if (const auto at = position(*facts, wanted_)) found["position"] = database::to_text(*at);
   if (facts->ahead) found["ahead_of"] = std::to_string(facts->ahead->group);
+  if (facts->unsure && !facts->running()) found["unsure"] = "yes";
   // The cluster has no state yet, and no seed of ours began this one.
   const bool ours = facts->first_seed_cut || !wanted_.spec.galera.state_uuid.empty();
   if ((found["data"] == "state" || facts->of_no_member) && !ours) found["foreign"] = "yes";

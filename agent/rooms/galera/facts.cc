@@ -84,6 +84,7 @@ Result<void> read_folders(std::span<const Answer> seen, Facts& facts) {
   facts.transfer_cut = folders[0] && contains(*folders[0], "sst_in_progress");
   facts.was_whole = folders[0] && contains(*folders[0], database::kWholeName);
   facts.ahead = folders[0] && contains(*folders[0], database::kAheadName);
+  facts.unsure = folders[0] && database::is_unsure(*folders[0], facts.saved);
   facts.control_folder = folders[1].has_value();
   facts.seeding = folders[1] && contains(*folders[1], "seeding");
   facts.of_no_member = folders[0] && database::is_of_no_member(*folders[0]) && !facts.seeding;

@@ -82,6 +82,7 @@ struct Facts {
   bool transfer_cut = false;  // sst_in_progress
   bool of_no_member = false;  // its data are a backup, or the like (database.h)
   bool was_whole = false;     // when it started (database.h)
+  bool unsure = false;        // it is, or ended, in a schema change (database.h)
   bool data_empty = true;
   bool ahead = false;                       // of the group that it met last (database.h)
   std::optional<database::Ahead> reversed;  // so its log says, and nothing beside its data yet
@@ -120,7 +121,7 @@ struct Facts {
     return !running() && saved && saved->position.uuid == database::kNobody && !transfer_cut;
   }
   /// It asked for a copy that never came, and the data may be what they were.
-  bool gave_up() const { return disowned() && was_whole && !ahead; }
+  bool gave_up() const { return disowned() && was_whole && !ahead && !unsure; }
   /// A UUID that a cluster gave it stands in its directory.
   bool has_state() const {
     return saved && saved->position.uuid != database::kNobody && !transfer_cut;

@@ -237,6 +237,12 @@ std::optional<Wait> before_the_last_view(const Facts& facts, const Wanted& wante
   }
   // Where there is a Primary its members tell of it, and this is left behind.
   if (may_form(facts, wanted)) return std::nullopt;
+  if (facts.unsure) {
+    return Wait{.words =
+                    "a Primary: it ended in a schema change, and forms no group by itself. Where "
+                    "every node is there, `skep up` seeds from the highest position",
+                .again = kSoon};
+  }
   return Wait{.words = "a Primary: it was last in a group of " +
                        std::to_string(view.saved->members) +
                        " in which nobody is known to have served, and which may lack rows. Where "
@@ -328,6 +334,7 @@ Change create_or_heal(const Facts& facts, const Wanted& wanted) {
 }  // namespace
 
 bool may_form(const Facts& facts, const Wanted& wanted) {
+  if (facts.unsure && !facts.running()) return false;
   return facts.view.saved && (!is_parted(facts, wanted) || facts.view.is_served());
 }
 

@@ -181,6 +181,18 @@ TEST_F(CensusTest, SoHasOneThatWasGivenUp) {
   EXPECT_EQ(found.at("position"), kUuid + ":10482");
 }
 
+TEST_F(CensusTest, AMemberThatEndedInASchemaChangeHasItsPositionAndAskedForNothing) {
+  crashed_at(host, "10482");
+  host.files["/opt/mysql/data/grastate.dat"] =
+      "uuid:    " + std::string(database::kNobody) + "\nseqno:   -1\n";
+  host.files["/opt/mysql/data/ibtmp1"] = "";
+  host.files["/opt/mysql/data/skep-whole"] = kUuid + ":17";
+  const Found found = look();
+  EXPECT_EQ(found.at("data"), "state") << error;
+  EXPECT_EQ(found.at("position"), kUuid + ":10482");
+  EXPECT_EQ(found.at("unsure"), "yes");
+}
+
 TEST_F(CensusTest, OneThatHadBegunIsFoundOutByTheRecovery) {
   crashed_at(host, "half");
   host.files["/opt/mysql/data/sst_in_progress"] = "";

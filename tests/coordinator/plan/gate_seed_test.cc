@@ -99,6 +99,32 @@ TEST_F(GateSeedTest, WhoIsToJoinAnewSeedsForNobodyWhoStandsAsHigh) {
   EXPECT_EQ(choose({state("sw2", 26), other}).seed->node.value, "sw2");
 }
 
+TEST_F(GateSeedTest, WhoEndedInASchemaChangeSeedsForALaggardAndAllOthersJoinAnew) {
+  history = {.epoch = 4, .state_uuid = kUuid, .highest_seqno = 25};
+  std::vector<Census> nodes{state("sw1", 25), state("sw2", 30), state("sw3", 30)};
+  nodes[1].unsure = nodes[2].unsure = true;
+
+  const SeedChoice choice = choose(nodes);
+
+  ASSERT_TRUE(choice.seed);
+  EXPECT_EQ(choice.seed->node.value, "sw2");
+  EXPECT_EQ(choice.parting.anew, (std::vector{NodeId("sw1"), NodeId("sw3")}));
+  EXPECT_TRUE(choice.parting.missing_anew);
+}
+
+TEST_F(GateSeedTest, WhoStandsAsHighAndHadBegunNoSchemaChangeSeedsInstead) {
+  history = {.epoch = 4, .state_uuid = kUuid, .highest_seqno = 25, .last_stopped = NodeId("sw3")};
+  std::vector<Census> nodes{state("sw1", 30), state("sw2", 30), state("sw3", 30), state("sw4", 29)};
+  nodes[0].unsure = nodes[2].unsure = true;
+
+  const SeedChoice choice = choose(nodes);
+
+  ASSERT_TRUE(choice.seed);
+  EXPECT_EQ(choice.seed->node.value, "sw2");
+  EXPECT_EQ(choice.parting.anew, (std::vector{NodeId("sw1"), NodeId("sw3")}));
+  EXPECT_FALSE(choice.parting.missing_anew);
+}
+
 TEST_F(GateSeedTest, WhereBothBranchesHaveRowsAPersonDecides) {
   history = {.epoch = 4, .state_uuid = kUuid, .highest_seqno = 25};
   Census ahead = state("sw2", 86);
