@@ -25,6 +25,17 @@ Epoch number(const std::string& text) {
   return value;
 }
 
+/// The refusal, where the folder holds what no copy may replace; else null.
+const char* against_a_copy(const DataFolder& folder) {
+  const std::string pinned = folder.control("history").value_or("\n");
+  if (folder.has_state() && pinned != "\n" && folder.innodb().usable() &&
+      pinned != folder.innodb().uuid + "\n") {
+    return "skep-db-start: refused: another history";
+  }
+  if (folder.is_of_no_member()) return "skep-db-start: refused: a database without grastate.dat";
+  return nullptr;
+}
+
 }  // namespace
 
 void GaleraModel::start(const NodeId& node) {
@@ -77,7 +88,10 @@ void GaleraModel::take_token(const NodeId& node) {
     folder.remove_control("token");
     return exit(node, 64, "skep-db-start: refused: epoch " + epoch_text + " was begun");
   }
-  if (order == "join-anew") folder.empty_it();
+  if (order == "join-anew") {  // as on a volume without room to put anything aside
+    if (const char* refusal = against_a_copy(folder)) return exit(node, 66, refusal);
+    folder.empty_it();
+  }
   folder.set_control("epoch", epoch_text + "\n");
   later(node, 1ms, 20ms, [this, node, order, epoch, wanted] {
     data(node).remove_control("token");
@@ -181,14 +195,7 @@ void GaleraModel::join(const NodeId& node) {
   DataFolder folder = data(node);
   Member& one = member(node);
   const bool has_state = folder.has_state();
-  const std::string pinned = folder.control("history").value_or("\n");
-  if (has_state && pinned != "\n" && folder.innodb().usable() &&
-      pinned != folder.innodb().uuid + "\n") {
-    return exit(node, 66, "skep-db-start: refused: another history");
-  }
-  if (folder.is_of_no_member()) {
-    return exit(node, 66, "skep-db-start: refused: a database without grastate.dat");
-  }
+  if (const char* refusal = against_a_copy(folder)) return exit(node, 66, refusal);
   if (has_state && one.place.full()) return exit(node, 67, kNoPosition);
   one.position = has_state ? folder.innodb() : Position{.uuid = std::string(kNobody)};
   if (setting_.planted == Planted::PositionIsStale && one.position.usable()) {
