@@ -37,6 +37,11 @@ bool gives_up_state(const Facts& facts, const Wanted& wanted) {
   return galera.anew && facts.begun < galera.epoch && !is_seeder(wanted);
 }
 
+bool start_was_refused(const Facts& facts) {
+  if (!facts.member || facts.member->status != "exited") return false;
+  return facts.member->exit_code >= kNotEmpty && facts.member->exit_code <= kLastRefusal;
+}
+
 /// mariadbd ends with "[ERROR] Aborting", whatever it was: the error before that tells.
 std::string last_words(const Facts& facts) {
   if (facts.log.empty()) return "no words";
@@ -111,7 +116,9 @@ Result<void> may_start_again(const Facts& facts, const Wanted& wanted) {
                      "\nnext   mend what it says; `skep up` seeds in a new epoch, from "
                      "where each node stands then"};
   }
-  if (facts.of_no_member && joins_as_it_is) {
+  // Joining anew, the start program puts such data aside; where it cannot, it has refused.
+  const bool stay = joins_as_it_is || (gives_up_state(facts, wanted) && start_was_refused(facts));
+  if (facts.of_no_member && stay) {
     return Error{Code::Refused,
                  "the data here are a database without grastate.dat, as a backup is; the "
                  "cluster's copy would replace it. Nothing was touched\nnext   save what is "
@@ -344,9 +351,7 @@ bool is_seeder(const Wanted& wanted) {
 }
 
 bool seed_was_refused(const Facts& facts, const Wanted& wanted) {
-  const bool ended = facts.member && facts.member->status == "exited";
-  if (!ended || !is_seeder(wanted) || facts.begun != wanted.spec.galera.epoch) return false;
-  return facts.member->exit_code >= kNotEmpty && facts.member->exit_code <= kLastRefusal;
+  return is_seeder(wanted) && facts.begun == wanted.spec.galera.epoch && start_was_refused(facts);
 }
 
 bool may_seed(const Facts& facts, const Wanted& wanted) {

@@ -355,6 +355,21 @@ TEST_F(GaleraTest, WhoseDataAreOfAnotherBranchGivesThemUpOnceInAnEpoch) {
   EXPECT_THAT(world.host(1).database.tokens, Contains("join-anew 2"));
 }
 
+TEST_F(GaleraTest, ABackupThatCouldNotBePutAsideIsRefusedUntilAPersonMovesIt) {
+  stand();
+  world.host(1).docker.crash("db-sw2", 66);
+  auto& files = world.host(1).files;
+  files.erase("/opt/mysql/data/grastate.dat");
+  files["/opt/mysql/data/ibdata1"] = "somebody's backup";
+  world.promise(1, 2);
+  contexts[1].spec.galera.seed = SeedKind::None;
+  contexts[1].spec.galera.anew = true;
+  EXPECT_THAT(run(1), HasSubstr("move /opt/mysql/data elsewhere"));
+  std::erase_if(files, [](const auto& file) { return file.first.starts_with("/opt/mysql/data/"); });
+  (void)pass(1);
+  EXPECT_THAT(world.host(1).database.tokens, Contains("join-anew 2"));
+}
+
 TEST_F(GaleraTest, AContainerOfAnOlderAgentIsMadeAnewBeforeItGivesItsDataUp) {
   stand();
   auto& containers = world.host(1).docker.containers;
