@@ -4,9 +4,9 @@
 //   lose_power LOG DISK ENTRIES SEED
 //
 // Of the first ENTRIES entries of LOG all up to the last flush is on DISK.  Of what was written
-// after that each sector is there or is not, as SEED will have it: unsynced writes are lost, torn,
-// and overtake one another.  Entries may be more than the log has; DISK is made anew.  Prints "N
-// writes, M of them after the last flush".
+// after that each physical sector is there or is not, as SEED will have it: unsynced writes are
+// lost, torn, and overtake one another.  Entries may be more than the log has; DISK is made anew.
+// Prints "N writes, M of them after the last flush".
 
 #include <fcntl.h>
 #include <sys/stat.h>
@@ -29,6 +29,9 @@ constexpr std::uint64_t kFlush = 1;
 constexpr std::uint64_t kForced = 2;  // on the disk when it is answered
 constexpr std::uint64_t kDiscard = 4;
 constexpr std::uint64_t kSector = 512;
+// 4 KiB, written whole or not at all.  btrfs counts on that: its superblock is as large, is written
+// in place, and torn it does not mount.
+constexpr std::uint64_t kSectorsPerPhysical = 8;
 
 struct Head {
   std::uint64_t magic;
@@ -121,8 +124,10 @@ int main(int argc, char** argv) {
       disk.write(entries[i], 0, entry.sectors);
       continue;
     }
+    bool there = false;
     for (std::uint64_t at = 0; at < entry.sectors; ++at) {
-      if (chance() % 2 == 0) disk.write(entries[i], at, 1);
+      if (at == 0 || (entry.sector + at) % kSectorsPerPhysical == 0) there = chance() % 2 == 0;
+      if (there) disk.write(entries[i], at, 1);
     }
   }
   std::printf("%zu writes, %zu of them after the last flush\n", entries.size(),
