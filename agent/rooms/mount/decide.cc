@@ -171,6 +171,20 @@ Result<void> hides_nothing(const Facts& facts, const Place& place) {
                    "move what is in it elsewhere"};
 }
 
+/// For what was mounted once and is no more.  Seen with a torn superblock: after `btrfs rescue
+/// super-recover` it mounted, without what was synced since btrfs's last commit.
+std::string remedy(const Facts& facts) {
+  if (facts.claim->step(kMountStep) != Progress::Made) return "";
+  const std::string& node = facts.claim->node.value;
+  return "\nmeans  its file system may be damaged. Skep repairs none: a repair can lose the last "
+         "rows."
+         "\nnext   the kernel says why:  skep ssh " +
+         node +
+         " -- dmesg"
+         "\n       if it is damaged and others serve:  skep replace " +
+         node + "\n       if no other has its rows, copy the disk before any repair";
+}
+
 Result<std::optional<Change>> next_mount(const Facts& facts, const Place& place) {
   if (const Mounted* mounted = mounted_at(facts, place.target)) {
     if (is_ours(*mounted, place, facts)) return std::optional<Change>{};
@@ -191,7 +205,8 @@ Result<std::optional<Change>> next_mount(const Facts& facts, const Place& place)
   }
   RunTool tool{.argv = {"mount", "--types", place.type, "--options", place.options, place.device,
                         place.target}};
-  return Change{.words = "mount " + place.target, .effect = std::move(tool)};
+  return Change{
+      .words = "mount " + place.target, .effect = std::move(tool), .remedy = remedy(facts)};
 }
 
 Decision next_folder(const Facts& facts, const Paths& paths) {

@@ -56,6 +56,16 @@ TEST_F(MountTest, MountsBothVolumesInFstabAndLive) {
                 "# skep: end\n");
 }
 
+TEST_F(MountTest, WhatMountsNoMoreIsLeftToAPersonWhoIsToldWhatToDo) {
+  prepare();
+  ASSERT_EQ(words(run<MountRoom>()), "");
+  host->files.unmount("/opt/mysql");
+  host->disks.parts["/dev/skep/mysql"].type = "torn";
+  EXPECT_THAT(words(run<MountRoom>()),
+              AllOf(HasSubstr("bad superblock"), HasSubstr("skep replace sw"),
+                    HasSubstr("copy the disk before any repair")));
+}
+
 TEST_F(MountTest, MountsSubvolumesInLayoutPlain) {
   context.host.device_mapper = false;
   prepare();
