@@ -78,6 +78,14 @@ bool may_be_two(const NodeState& node, Tick now) {
   return node.by_turns && now - *node.by_turns <= kTwoMachines + kHeartbeat;
 }
 
+const std::string& RoomSeen::trouble() const {
+  return failing_since && report.state == RoomState::Working ? failure : report.words;
+}
+
+std::string RoomSeen::trouble_in_short() const {
+  return headline({.room = report.room, .words = trouble()});
+}
+
 const std::string& RoomSeen::found(std::string_view key) const {
   for (const auto& [name, value] : report.found) {
     if (name == key) return value;
@@ -198,6 +206,7 @@ void hear(NodeState& node, const protocol::Report& report, Tick now) {
   if (report.state == RoomState::Waiting && !seen.waiting_since) seen.waiting_since = now;
   if (report.state != RoomState::Failed) return;
   if (turned) ++seen.failures;
+  seen.failure = report.words;
   if (!seen.failing_since) seen.failing_since = now;
 }
 
@@ -302,13 +311,13 @@ std::string stuck(const NodeState& node, Tick now) {
     // Behind a gate that has closed since it is not tried, and that gate opens for nobody who is
     // stuck.
     const bool tried = !node.sent || node.sent->down || room.report.stage <= node.sent->until;
-    if (refuses || (tried && fails_for_good(room, now))) return headline(room.report);
+    if (refuses || (tried && fails_for_good(room, now))) return room.trouble_in_short();
   }
   const bool runs = node.health && node.health->galera.container_running;
   if (node.phase == Phase::Speaking && node.sent && !runs && now - node.climbed > kClimbLimit &&
       stage_of(node, true) < node.sent->until) {
     const RoomSeen* room = hindered(node);
-    return room == nullptr ? "no room has come to stand" : headline(room->report);
+    return room == nullptr ? "no room has come to stand" : room->trouble_in_short();
   }
   const bool exists = node.machine && node.machine->kind == kHostKind && !node.hello;
   const Duration patience = exists ? kHostPatience : kEnrolLimit;

@@ -29,12 +29,17 @@ struct RoomSeen {
   std::optional<Tick> waiting_since;  // since its first wait after its last proof
   std::optional<Tick> failing_since;  // since then without a proof
   std::uint32_t failures = 0;         // since then
+  std::string failure;                // the words of the last of them
   std::uint32_t changes = 0;          // made by this room in this run
   std::uint32_t looks = 0;            // made by this room in this run
   std::vector<std::string> counted;   // the changes that are in `changes` already, of the last pass
 
   /// What it told beside its state; empty where it did not.
   const std::string& found(std::string_view key) const;
+  /// Its words; while it tries again, those of the try that failed: "look" tells nobody why.
+  const std::string& trouble() const;
+  /// Its name and the first line of them.
+  std::string trouble_in_short() const;
 };
 
 /// A call to provider or installer: one at a time for a node.

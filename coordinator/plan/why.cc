@@ -28,8 +28,8 @@ bool boots(const NodeState& node) {
 
 /// Its headline stands above already where it is what the node is refused for.
 void what_a_room_saw(const RoomSeen& room, NodeView& view) {
-  const Said words = said(room.report.words);
-  const std::string line = headline(room.report);
+  const Said words = said(room.trouble());
+  const std::string line = room.trouble_in_short();
   if (words.seen.empty() || view.beside_words != line) view.why_seen.push_back(line);
   view.why_seen.insert(view.why_seen.end(), words.seen.begin(), words.seen.end());
 }
@@ -79,7 +79,7 @@ std::string what_it_means(const Situation& situation, const NodeState& node, con
                                        count_serving(situation), situation.fleet.nodes.size());
   const bool rests = view.beside == Beside::Stopped || view.beside == Beside::Paused;
   if (const RoomSeen* room = hindered(node); room != nullptr && !rests) {
-    const std::string means = said(room->report.words).means;
+    const std::string means = said(room->trouble()).means;
     if (!means.empty()) return means + " " + rest;
   }
   switch (view.beside) {
@@ -124,7 +124,7 @@ void explain(const Situation& situation, const NodeState& node, NodeView& view) 
         fmt::format("no other node may be taken out until it is back: Galera {} of {}", serve, all);
   }
   const std::string& name = node.name.value;
-  if (room != nullptr) view.why_next = said(room->report.words).next;
+  if (room != nullptr) view.why_next = said(room->trouble()).next;
   // It served here, so that its engine answered once; after a full disk one may answer nobody for
   // as long as it runs.  A member that still serves beside it would end with it.
   const bool silent = node.phase == Phase::Speaking && node.health && !node.health->engine_answers;

@@ -274,6 +274,20 @@ TEST_F(FleetTest, ARoomThatFailsForLongIsWhereItStops) {
   EXPECT_NE(stuck(node, at(1) + kFailedPatience + Duration(1)), "");
 }
 
+TEST_F(FleetTest, OneThatIsGivenUpInTheMiddleOfATryIsToldByItsFailure) {
+  auto failed = report("time", Stage::Prepared, RoomState::Failed);
+  failed.words = "timedatectl: no end in 10 s";
+  auto tries = report("time", Stage::Prepared, RoomState::Working);
+  tries.words = "look";
+  hear(node, failed, at(1));
+  hear(node, tries, at(2));
+  EXPECT_EQ(stuck(node, at(2) + kFailedSlowly), "time: timedatectl: no end in 10 s");
+
+  hear(node, report("time", Stage::Prepared, RoomState::Proved), at(3));
+  hear(node, tries, at(4));
+  EXPECT_EQ(node.rooms.at("time").trouble(), "look") << "what was overcome is not told again";
+}
+
 TEST_F(FleetTest, FewFailuresInALongTimeAreTriesThatTakeLong) {
   hear(node, report("galera", Stage::Serving, RoomState::Failed), at(1));
   hear(node, report("galera", Stage::Serving, RoomState::Working), at(2));

@@ -253,6 +253,23 @@ TEST_F(GoalTest, OfAMachineThatDoesNotBootTheConsoleTells) {
   EXPECT_THAT(view.why_next, testing::Contains("skep local console sw1|what its boot printed"));
 }
 
+TEST_F(GoalTest, WhatToDoAboutAFailureIsToldWhileTheRoomTriesAgain) {
+  NodeState& one = fleet.nodes[0];
+  protocol::Report told{
+      .room = RoomName("mount"),
+      .stage = protocol::Stage::Prepared,
+      .state = protocol::RoomState::Failed,
+      .words = "it does not mount\nseen   bad superblock\nnext   skep replace sw1"};
+  hear(one, told, Tick{});
+  told.state = protocol::RoomState::Working;
+  told.words = "look";
+  hear(one, told, Tick{});
+  NodeView view;
+  explain(situation(), one, view);
+  EXPECT_THAT(view.why_seen, testing::IsSupersetOf({"mount: it does not mount", "bad superblock"}));
+  EXPECT_THAT(view.why_next, testing::Contains("skep replace sw1"));
+}
+
 TEST_F(GoalTest, WhoIsNoManagerIsGivenAWorkersToken) {
   config.nodes.push_back({.name = node(4)});
   fleet = make_fleet(config, Tick{});
