@@ -183,6 +183,8 @@ Error ssh_error(const Machine& machine, int status, std::string_view said) {
   }
   auto last = trimmed(said);
   if (last.size() > kWordsMost) last.remove_prefix(last.size() - kWordsMost);
+  // "Connection closed by" is below the level at which ssh is asked to speak.
+  if (status == kSshItself && last.empty()) last = "the connection ended without a word";
   if (status == kSshItself) return Error{Code::Unavailable, where + ": " + std::string(last)};
   return Error{Code::Internal,
                where + ": exit " + std::to_string(status) + ": " + std::string(last)};

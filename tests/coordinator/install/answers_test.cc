@@ -194,6 +194,11 @@ TEST(SshError, AHostThatDoesNotAnswerIsTriedAgain) {
   EXPECT_EQ(error.message, "root@10.77.3.11:22: ssh: connect to host: Connection refused");
 }
 
+TEST(SshError, SilenceIsToldAsSuch) {
+  EXPECT_EQ(ssh_error(machine(), 255, "").message,
+            "root@10.77.3.11:22: the connection ended without a word");
+}
+
 TEST(SshError, WhatACommandSaysOfPermissionsIsNotSshsOwnWord) {
   EXPECT_EQ(ssh_error(machine(), 1, "tar: Permission denied").code, Code::Internal);
   EXPECT_LT(ssh_error(machine(), 1, std::string(5000, 'x')).message.size(), 500U);
