@@ -73,7 +73,7 @@ add_library(skep_service_real STATIC
   web/metrics.cc
   web/request.cc)
 target_link_libraries(skep_service_real
-  PUBLIC skep_service PRIVATE CURL::libcurl Threads::Threads fmt::fmt)
+  PUBLIC skep_service PRIVATE CURL::libcurl PkgConfig::PROMETHEUS Threads::Threads fmt::fmt)
 
 add_library(skep_state STATIC
   state/adopt_text.cc

@@ -1,6 +1,7 @@
 #include "coordinator/web/metrics.h"
 
-#include <fmt/format.h>
+#include <prometheus/metric_family.h>
+#include <prometheus/text_serializer.h>
 
 #include <functional>
 #include <string_view>
@@ -12,17 +13,7 @@
 namespace skep::coordinator {
 namespace {
 
-using Labels = std::vector<std::pair<std::string_view, std::string>>;
-
-/// What a node said may stand in a value: a quote or a line's end would begin another metric.
-std::string escaped(const std::string& text) {
-  std::string safe;
-  for (const char c : text) {
-    if (c == '\\' || c == '"') safe += '\\';
-    safe += c == '\n' ? std::string("\\n") : std::string(1, c);
-  }
-  return safe;
-}
+using Labels = std::vector<prometheus::ClientMetric::Label>;
 
 double as_seconds(Duration duration) {
   return static_cast<double>(duration.count()) / 1000;
@@ -33,15 +24,12 @@ class Text {
   explicit Text(std::string cluster) : cluster_(std::move(cluster)) {}
 
   void about(std::string_view name, std::string_view help) {
-    name_ = name;
-    text_ += fmt::format("# HELP {} {}\n# TYPE {} gauge\n", name, help, name);
+    families_.push_back({std::string(name), std::string(help), prometheus::MetricType::Gauge});
   }
-  void value(double number, const Labels& labels = {}) {
-    text_ += fmt::format("{}{{cluster=\"{}\"", name_, escaped(cluster_));
-    for (const auto& [name, label] : labels) {
-      text_ += fmt::format(",{}=\"{}\"", name, escaped(label));
-    }
-    text_ += fmt::format("}} {}\n", number);
+  /// Of the metric that `about` named last.
+  void value(double number, Labels labels = {}) {
+    labels.insert(labels.begin(), {"cluster", cluster_});
+    families_.back().metric.push_back({.label = std::move(labels), .gauge = {number}});
   }
   void flag(bool yes, const Labels& labels = {}) { value(yes ? 1 : 0, labels); }
 
@@ -54,12 +42,11 @@ class Text {
     }
   }
 
-  std::string take() { return std::move(text_); }
+  std::string written() const { return prometheus::TextSerializer().Serialize(families_); }
 
  private:
   std::string cluster_;
-  std::string name_;
-  std::string text_;
+  std::vector<prometheus::MetricFamily> families_;
 };
 
 std::optional<double> flagged(bool yes) {
@@ -145,7 +132,7 @@ std::string metrics_text(const std::optional<View>& view, const WatchState& watc
   Text text(view ? view->cluster : "");
   text.about("skep_watched", "The coordinator watches, and has a view of the cluster.");
   text.flag(view.has_value() && !watch.in_vain);
-  if (!view) return text.take();
+  if (!view) return text.written();
   text.about("skep_alerts_standing", "Troubles that were told and have not ended.");
   text.value(static_cast<double>(watch.alerts));
   text.about("skep_change_under_way", "The service makes a change that was asked for.");
@@ -153,7 +140,7 @@ std::string metrics_text(const std::optional<View>& view, const WatchState& watc
   cluster(text, *view, now);
   nodes(text, *view);
   galera(text, *view);
-  return text.take();
+  return text.written();
 }
 
 }  // namespace skep::coordinator

@@ -1,7 +1,4 @@
 // Metrics: a view in Prometheus' text format (version 0.0.4).  Pure.
-//
-// By hand, not by prometheus-cpp: its registry is made for counters that live in a
-// process, and all that is told here comes from one view at the moment of the scrape.
 
 #pragma once
 

@@ -140,6 +140,13 @@ TEST(MetricsTest, OfAClusterThatNeverServedNothingIsExpected) {
   EXPECT_THAT(metrics_text(view, {}, view.at), HasSubstr("skep_cluster_down{cluster=\"vega\"} 1"));
 }
 
+// Rounded, the positions of a member that lags and of the others would be the same.
+TEST(MetricsTest, APositionKeepsEveryDigit) {
+  View view = vega::one_short();
+  view.nodes[0].health->galera.last_committed = 123'456'789'012'345;
+  EXPECT_THAT(metrics_text(view, {}, view.at), HasSubstr("node=\"sw1\"} 123456789012345\n"));
+}
+
 TEST(MetricsTest, WhatANodeSaidBeginsNoOtherMetric) {
   View view = vega::one_short();
   view.nodes[0].health->disk_percent = {{"a\"} 1\nskep_cluster_serves{x=\"", 7}};
