@@ -9,7 +9,9 @@ using namespace std::chrono_literals;
 
 void Faults::plan() {
   const auto cut_way = [this](Network::Way way) {
-    world_.network.block(any_node(), way, setting_.chance.between(1s, 30s));
+    // Not both among the arguments: compilers differ in which they draw first.
+    const Duration lasts = setting_.chance.between(1s, 30s);
+    world_.network.block(any_node(), way, lasts);
   };
   strike(Fault::AgentKilled, [this] { world_.agents.at(any_node())->kill(); });
   strike(Fault::CoordinatorKilled, [this] { world_.coordinator.kill(); });
