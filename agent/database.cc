@@ -299,6 +299,15 @@ void Intake::read(std::string_view line) {
   } else if (says("component  = PRIMARY")) {
     // "New COMPONENT: primary = yes" comes before those who are there have agreed on it.
     apart_ = false;
+  } else if (says("Skipped GCache ring buffer recovery")) {
+    without_cache_ = true;
+  } else if (says("Writeset deserialization failed")) {
+    met_damage_ = true;
+  } else if (says("Normal shutdown")) {
+    shuts_down_ = true;
+  } else if (says("Applier thread exiting") && !shuts_down_) {
+    // With 0, somebody has lowered wsrep_slave_threads.
+    lost_an_applier_ = lost_an_applier_ || !says("exiting ret: 0 ");
   }
 }
 

@@ -76,6 +76,9 @@ std::string to_text(const Ahead& ahead);
 /// Whoever sees it first keeps it: the log goes with the container, and at its next start.
 ReplaceFile keep_ahead(const protocol::NodeSpec& spec, const Ahead& ahead);
 
+/// The latest write sets, kept for whoever missed them.  No row is in it alone.
+constexpr std::string_view kCacheName = "galera.cache";
+
 /// The container has the whole volume, so that data can be put aside there by renaming them.
 constexpr std::string_view kVolumeLabel = "skep.volume";
 
@@ -129,12 +132,21 @@ class Intake {
   bool may_be_cut_off() const { return cut_; }
   /// Its group has no majority, as far as it has heard.
   bool apart() const { return apart_; }
+  /// It has met a write set that it could not read, or an applier has ended that nobody had told
+  /// to: it may run on, and applies nothing (galera.md 2.8).
+  bool broke_off() const { return met_damage_ || lost_an_applier_; }
+  /// That write set was not of its own cache: it began without one.
+  bool was_sent_damage() const { return met_damage_ && without_cache_; }
   bool operator==(const Intake&) const = default;
 
  private:
   bool asked_ = false;
   bool cut_ = false;
   bool apart_ = false;
+  bool shuts_down_ = false;
+  bool lost_an_applier_ = false;
+  bool met_damage_ = false;
+  bool without_cache_ = false;
 };
 
 }  // namespace skep::agent::database

@@ -79,7 +79,7 @@ void FakeGalera::leave(const std::string& node, bool in_order) {
   const std::set<std::string> before = primary();
   gone.running = false;
   gone.primary = false;
-  gone.outlived = false;
+  gone.outlived = gone.disconnected = false;
   const std::set<std::string> after = primary();
   if (in_order) {
     gone.view.clear();
@@ -281,10 +281,11 @@ agent::Answer FakeDatabase::answer(const agent::RunSql& sql) {
     member.transfer_method = "mariabackup";
     return agent::Rows{};
   }
-  const bool on = member.primary;
+  const bool on = member.primary && !member.disconnected;
+  const char* off = member.disconnected ? "Disconnected" : "non-Primary";
   return agent::Rows{{{"WSREP_LOCAL_STATE_COMMENT",
                        on || member.state == "Joining" ? member.state : "Initialized"},
-                      {"WSREP_CLUSTER_STATUS", on ? "Primary" : "non-Primary"},
+                      {"WSREP_CLUSTER_STATUS", on ? "Primary" : off},
                       {"WSREP_CLUSTER_STATE_UUID", member.uuid},
                       {"WSREP_CLUSTER_SIZE", std::to_string(on ? galera_.primary().size() : 1)},
                       {"WSREP_LAST_COMMITTED", std::to_string(member.seqno)},

@@ -37,9 +37,10 @@ struct FakeGalera {
     std::int64_t seqno = -1;
     std::set<std::string> view;  // members of the last Primary it was in
     std::string transfer_method = "mariabackup";
-    bool outlived = false;    // its group's majority, in this life
-    bool full = false;        // too many connections
-    bool locked_out = false;  // root has a password alone
+    bool outlived = false;      // its group's majority, in this life
+    bool disconnected = false;  // it has left its group by itself, in this life
+    bool full = false;          // too many connections
+    bool locked_out = false;    // root has a password alone
     int asks_until_synced = 0;
     int asks_until_given_up = 0;
   };

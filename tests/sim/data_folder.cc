@@ -155,6 +155,14 @@ void DataFolder::mark_transfer(bool under_way) {
   }
 }
 
+void DataFolder::damage_cache() {
+  files_.write(at(agent::database::kCacheName), "torn");
+}
+
+bool DataFolder::cache_is_damaged() const {
+  return files_.read(at(agent::database::kCacheName)).has_value();
+}
+
 void DataFolder::ask_for_transfer() {
   save_state({.uuid = std::string(kNobody)}, false);
   mark_transfer(true);

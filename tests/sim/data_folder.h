@@ -72,6 +72,10 @@ class DataFolder {
   void take_back_request();
   void forget_cut_transfer();
 
+  /// Its cache of write sets is there only where it is damaged (galera.md 2.8).
+  void damage_cache();
+  bool cache_is_damaged() const;
+
   /// As a server leaves it that ends in one (galera.md 2.7).
   void cut_schema_change();
   bool is_unsure() const;

@@ -64,6 +64,7 @@ void GaleraModel::say(const NodeId& node, const std::string& line) {
 void GaleraModel::move(const NodeId& node, Phase phase) {
   if (member(node).phase == Phase::Synced) member(node).synced = setting_.queue.now();
   member(node).applies = true;
+  member(node).disconnected = false;
   member(node).opened = phase == Phase::Synced || phase == Phase::NotPrimary;
   member(node).phase = phase;
   member(node).since = setting_.queue.now();
@@ -81,7 +82,7 @@ void GaleraModel::exit(const NodeId& node, int code, const std::string& words) {
 void GaleraModel::stop(const NodeId& node) {
   Member& one = member(node);
   if (one.phase == Phase::Down) return;
-  if (deaf(node)) return kill(node);
+  if (outlasts_a_stop(node)) return kill(node, /*told=*/true);
   // By the last Primary view: who was only left alone is not the last.
   const Component* own = one.component;
   const bool last = own != nullptr && own->primary && own->view.size() == 1;
@@ -161,6 +162,10 @@ bool GaleraModel::deaf(const NodeId& node) const {
   return one.phase != Phase::Down && !one.opened;
 }
 
+bool GaleraModel::outlasts_a_stop(const NodeId& node) const {
+  return deaf(node) || (listens(node) && !members_.at(node).applies);
+}
+
 bool GaleraModel::listens(const NodeId& node) const {
   return members_.at(node).phase != Phase::Down && !deaf(node);
 }
@@ -170,6 +175,14 @@ std::optional<std::map<std::string, std::string>> GaleraModel::status(const Node
   if (!listens(node)) return std::nullopt;
   const bool primary = one.phase == Phase::Synced;
   const bool joins = one.phase == Phase::Joining;
+  if (one.disconnected) {
+    return std::map<std::string, std::string>{
+        {"wsrep_local_state_comment", "Initialized"},
+        {"wsrep_cluster_status", "Disconnected"},
+        {"wsrep_cluster_state_uuid", one.component->uuid},
+        {"wsrep_last_committed", std::to_string(one.position.seqno)},
+        {"wsrep_ready", "OFF"}};
+  }
   const std::string state = !one.applies  ? "Joined"
                             : joins       ? "Joining"
                             : !primary    ? "Initialized"
@@ -428,7 +441,10 @@ void GaleraModel::look_for_donor(const NodeId& node) {
     const bool free =
         donor.phase == Phase::Synced && donor.component == one.component && !donor.donates;
     if (!free || name == node) continue;
-    const std::int64_t cached = std::max(donor.cached, one.component->committed - kCacheReaches);
+    // Real ones reach back for hours: who stumbles over his own gets no whole copy by waiting.
+    const std::int64_t kept =
+        data(node).cache_is_damaged() ? 0 : one.component->committed - kCacheReaches;
+    const std::int64_t cached = std::max(donor.cached, kept);
     return transfer(node, name, !of_this || own.seqno < cached);
   }
   later(node, 1s, 1s, [this, node] { look_for_donor(node); });
@@ -521,18 +537,33 @@ void GaleraModel::received(const NodeId& node) {
 /// Joined: it has received what was committed since it asked, and applies it now.
 void GaleraModel::transferred(const NodeId& node) {
   Member& one = member(node);
-  one.position = {.uuid = one.component->uuid, .seqno = one.asked_at};
   one.opened = true;
   DataFolder folder = data(node);
+  if (folder.cache_is_damaged()) return disconnect(node);
+  one.position = {.uuid = one.component->uuid, .seqno = one.asked_at};
   folder.adopt(one.position, one.component->branch);
   folder.save_state({.uuid = one.position.uuid}, false);
   folder.mark_transfer(false);
   if (setting_.strikes(Fault::AppliersEnd)) {
+    folder.damage_cache();
+    if (setting_.chance.percent(50)) return disconnect(node);
     one.applies = false;
     return say(node, "WSREP: Applier thread exiting ret: 6 thd: 1");
   }
   const bool much = setting_.chance.percent(10);
   later(node, 20ms, much ? 30s : 300ms, [this, node] { synced_now(node); });
+}
+
+/// It cannot read a write set: it leaves in order, and looks for nobody any more (galera.md 2.8).
+void GaleraModel::disconnect(const NodeId& node) {
+  Member& one = member(node);
+  const Component alone{.uuid = one.component->uuid, .view = {node}};
+  leave(node, true);
+  one.component = components_.emplace_back(std::make_unique<Component>(alone)).get();
+  one.disconnected = true;
+  data(node).forget_view();
+  say(node, "WSREP: Writeset deserialization failed: Writeset checksum failed");
+  say(node, "WSREP: Received NON-PRIMARY.");
 }
 
 void GaleraModel::synced_now(const NodeId& node) {

@@ -10,13 +10,14 @@
 // it stays as it is, and calls itself a joiner of one for ever. A member shows a view, and tells of
 // it, once it has applied all that was committed before. A joiner disowns its state when it asks
 // for what it lacks, loses it when a whole copy begins, and applies what came meanwhile once it has
-// joined; that may take long, or never end where its appliers have (seen). Where all of the last
-// view are started again while one is heard that the Primary had gone on without, the group goes
-// back to that one; so it does to the highest who outlived the last view itself, and who may lack
-// the very last rows. A view's number is one above all that its members remember; a seed remembers
-// none. Rows are committed all the time, while a whole view is heard; members lag. One that ends in
-// a schema change has disowned its state, and may hold what no other does. Held against the real
-// one: scenarios/.
+// joined; that may take long, or never end where its appliers have (seen). With a damaged cache it
+// leaves its group instead, and runs on, at every start. Where all of the last view are started
+// again while one is heard that the Primary had gone on without, the group goes back to that one;
+// so it does to the highest who outlived the last view itself, and who may lack the very last rows.
+// A view's number is one above all that its members remember; a seed remembers none. Rows are
+// committed all the time, while a whole view is heard; members lag. One that ends in a schema
+// change has disowned its state, and may hold what no other does. Held against the real one:
+// scenarios/.
 
 #pragma once
 
@@ -85,7 +86,7 @@ class GaleraModel {
   void start(const NodeId& node);
   /// Its `recover`.
   void recover(const NodeId& node);
-  /// SIGTERM: ends in order; one that is deaf is killed after its grace.
+  /// SIGTERM: ends in order; one that outlasts that is killed after its grace.
   void stop(const NodeId& node);
   /// SIGKILL by a fault: its engine sees it end.
   void end(const NodeId& node) {
@@ -129,6 +130,8 @@ class GaleraModel {
 
   /// It runs and has yet to open its socket: it hears no signal.
   bool deaf(const NodeId& node) const;
+  /// Only a kill ends it: it is deaf, or its shutdown waits for appliers that have ended (seen).
+  bool outlasts_a_stop(const NodeId& node) const;
   bool listens(const NodeId& node) const;
   /// wsrep status by name; nothing: no socket.
   std::optional<std::map<std::string, std::string>> status(const NodeId& node) const;
@@ -171,6 +174,7 @@ class GaleraModel {
     bool lags = false;
     bool opened = false;  // its socket: the server is up, whether it serves or not
     bool applies = true;
+    bool disconnected = false;  // it has left its group by itself, and runs on
     Component* component = nullptr;
   };
 
@@ -209,6 +213,7 @@ class GaleraModel {
   void take_rows(const NodeId& node, const NodeId& donor, std::uint64_t life);
   void received(const NodeId& node);
   void transferred(const NodeId& node);
+  void disconnect(const NodeId& node);
   void synced_now(const NodeId& node);
   /// Everybody of its view is there, and hears the others.
   bool agreed(const Component& component) const;

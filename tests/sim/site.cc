@@ -69,7 +69,7 @@ class Site::Programs : public fakes::FakeProgram {
   }
 
   int end(const std::string& name, fakes::Ending ending) override {
-    const bool hears = name == "consul" || !site_.cluster_.galera.deaf(site_.node_);
+    const bool hears = name == "consul" || !site_.cluster_.galera.outlasts_a_stop(site_.node_);
     if (name == "consul") {
       site_.cluster_.consul.kill(site_.node_);
     } else if (ending == fakes::Ending::InOrder) {
@@ -585,7 +585,7 @@ Duration Site::grace_used(const Effect& effect) const {
   const auto* call = std::get_if<CallDocker>(&effect);
   const std::string stop = "/containers/db-" + node_.value + "/stop?t=";
   if (call == nullptr || !call->path.starts_with(stop)) return Duration(0);
-  if (!cluster_.galera.deaf(node_)) return Duration(0);
+  if (!cluster_.galera.outlasts_a_stop(node_)) return Duration(0);
   return std::chrono::seconds(std::stoi(call->path.substr(stop.size())));
 }
 

@@ -22,7 +22,7 @@ enum class Fault : std::uint8_t {
   EffectFails,
   EngineKilled,  // at a call that changes something; no event tells what ended with it
   DatabaseStruck,
-  AppliersEnd,    // it has joined, receives what others write, and applies none
+  AppliersEnd,    // a joiner cannot read a write set, and applies none any more
   DonorsCut,      // all others lose their power while it takes in what it missed
   SchemaChanges,  // while a member is killed, or loses its power
   MessageLost,

@@ -8,7 +8,7 @@ namespace {
 // A member that is killed is an outage for all (galera.md 0.10).
 constexpr std::uint32_t kStopGrace = 300;
 // One that has yet to open its socket hears no signal: it would use up all of the above, while the
-// whole cluster waits to be seeded.
+// whole cluster waits to be seeded.  So would one that waits for rows which it will never apply.
 constexpr std::uint32_t kDeafGrace = 10;
 constexpr std::uint32_t kSecretMode = 0600;
 
@@ -109,6 +109,10 @@ std::string stop_by_hand(const protocol::NodeSpec& spec) {
   return "skep ssh " + spec.node.value + " -- docker stop " + database::container_name(spec);
 }
 
+std::string cache_path(const protocol::NodeSpec& spec) {
+  return database::data_folder(spec) + "/" + std::string(database::kCacheName);
+}
+
 Change deregister() {
   return {.words = "take this member out of mariadb.service.consul",
           .effect = CallConsul{.method = "PUT",
@@ -116,7 +120,7 @@ Change deregister() {
 }
 
 Change stop(const Facts& facts, const Wanted& wanted, std::string words) {
-  const bool has_nothing_open = is_deaf(facts) || facts.may_be_cut_off;
+  const bool has_nothing_open = is_deaf(facts) || facts.may_be_cut_off || facts.applies_nothing();
   const std::uint32_t grace = has_nothing_open ? kDeafGrace : kStopGrace;
   return {.words = std::move(words),
           .effect = docker::stop_container(database::container_name(wanted.spec), grace)};
@@ -146,6 +150,11 @@ Result<Decision> decide(const Facts& facts, const Wanted& wanted) {
   // Before all that may wait for a permit or for who paused the node.
   if (auto change = tell_view(facts)) return *change;
   if (auto change = next_file(facts, wanted)) return *change;
+  // Every later start would read the same write set there, and end the same (galera.md 2.8).
+  if (facts.broke_off && facts.has_cache) {
+    return remove_file("remove the member's cache of write sets, which may be damaged",
+                       cache_path(wanted.spec));
+  }
   if (facts.running()) return follow(facts, wanted);
   if (!wanted.spec.galera.run) {
     if (auto change = put_down(facts, wanted)) return *change;

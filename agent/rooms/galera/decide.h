@@ -53,6 +53,7 @@ bool may_form(const Facts& facts, const Wanted& wanted);
 std::string join_anew(const protocol::NodeSpec& spec);
 /// The command with which a person ends this member in order, from beside the coordinator.
 std::string stop_by_hand(const protocol::NodeSpec& spec);
+std::string cache_path(const protocol::NodeSpec& spec);
 
 Change deregister();
 /// In order, with all the time that takes, unless there is nothing open yet.

@@ -83,6 +83,7 @@ Result<void> read_folders(std::span<const Answer> seen, Facts& facts) {
   }
   facts.transfer_cut = folders[0] && contains(*folders[0], "sst_in_progress");
   facts.was_whole = folders[0] && contains(*folders[0], database::kWholeName);
+  facts.has_cache = folders[0] && contains(*folders[0], database::kCacheName);
   facts.ahead = folders[0] && contains(*folders[0], database::kAheadName);
   facts.unsure = folders[0] && database::is_unsure(*folders[0], facts.saved);
   facts.control_folder = folders[1].has_value();
@@ -118,14 +119,6 @@ bool failed_with(const Result<Status>& status, std::string_view number) {
 bool said(std::span<const std::string> lines, std::string_view mark) {
   return std::ranges::any_of(
       lines, [mark](const std::string& line) { return line.find(mark) != std::string::npos; });
-}
-
-/// One that ended with 0 was told to: somebody has lowered wsrep_slave_threads.
-bool lost_an_applier(std::span<const std::string> lines) {
-  return std::ranges::any_of(lines, [](const std::string& line) {
-    return line.find("Applier thread exiting") != std::string::npos &&
-           line.find("exiting ret: 0 ") == std::string::npos;
-  });
 }
 
 std::string client_address(const protocol::NodeSpec& spec, const protocol::Peer& peer) {
@@ -253,6 +246,9 @@ void read_intake(std::span<const std::string> log, const database::Intake& follo
   const bool buried = log.size() >= kLogLines && facts.status && !facts.status->serves();
   database::Intake intake = buried ? followed : database::Intake{};
   for (const std::string& line : log) intake.read(line);
+  facts.broke_off = intake.broke_off();
+  facts.was_sent_damage = intake.was_sent_damage();
+  if (!facts.running()) return;
   facts.may_be_cut_off = intake.may_be_cut_off();
   facts.apart = intake.apart();
   // Whoever waits for a Primary would take it for one.
@@ -350,14 +346,12 @@ Result<Facts> read(const protocol::NodeSpec& spec, const database::Intake& follo
     // Access denied, with a password among its logins and without one.
     facts.locked_out = failed_with(status, "1045 ") || failed_with(status, "1698 ");
     if (status) facts.status = std::move(*status);
-    const auto said_since = since_start(facts.log);
-    facts.applies_nothing = lost_an_applier(said_since) && !said(said_since, "Normal shutdown");
-    read_intake(said_since, followed, facts);
   } else {
     auto dialled = as<Dialled>(seen[kLooks + 1]);
     if (!dialled) return std::move(dialled).error();
     facts.port_hears = dialled->way == Way::Connected;
   }
+  read_intake(since_start(facts.log), followed, facts);
   read_across(across(spec, facts.view, facts.running(), seen), seen.subspan(kLooks + 2), facts);
   return facts;
 }

@@ -86,7 +86,9 @@ struct Facts {
   bool data_empty = true;
   bool ahead = false;                       // of the group that it met last (database.h)
   std::optional<database::Ahead> reversed;  // so its log says, and nothing beside its data yet
-  bool applies_nothing = false;             // it runs, and its applier threads have ended
+  bool has_cache = false;                   // of write sets
+  bool broke_off = false;                   // applying, in this run or its last (Intake)
+  bool was_sent_damage = false;             // by its donor (Intake)
   bool may_be_cut_off = false;              // from its donor (database.h, Intake)
   bool apart = false;                       // its log says that its group has no majority
   docker::Info info;
@@ -115,6 +117,8 @@ struct Facts {
     return member && !member->running() &&
            (says("port is already allocated") || says("bind: address already in use"));
   }
+  /// It answers, serves nobody, and never will.
+  bool applies_nothing() const { return broke_off && status && !status->serves(); }
   bool running() const { return member && member->running(); }
   /// Its last life gave its state up, and nothing has taken the place of the data.
   bool disowned() const {

@@ -93,6 +93,20 @@ Wait follow_joiner(const Facts& facts, const Wanted& wanted) {
   return wait;
 }
 
+/// It has left its group for good, or stays in it and receives for ever (galera.md 2.8).
+Decision begin_again(const Facts& facts, const Wanted& wanted) {
+  Change end = stop(facts, wanted, "stop the member, which applies nothing any more");
+  if (!facts.was_sent_damage) return end;
+  Wait wait = follow_its_way(
+      facts,
+      "the member's donor sent a write set that cannot be read; it asks again in a "
+      "minute\nnext   if that stays, on the donor (`skep logs " +
+          wanted.spec.node.value + " --container db` says who was \"Selected\"): remove " +
+          cache_path(wanted.spec) + ", `docker stop` the member, then `skep up`");
+  wait.in_vain = InVain{.limit = kCutOff, .change = std::move(end)};
+  return wait;
+}
+
 /// What is left to do on a member that serves.
 Result<Decision> settle(const Facts& facts, const Wanted& wanted) {
   const Status& status = *facts.status;
@@ -233,15 +247,10 @@ Result<Decision> follow(const Facts& facts, const Wanted& wanted) {
     return Change{.words = "end the member, which the group went on without",
                   .effect = docker::stop_container(database::container_name(wanted.spec), 0)};
   }
+  if (facts.applies_nothing()) return begin_again(facts, wanted);
   if (lacks_majority(facts) && !facts.may_be_cut_off) return await_majority(facts, wanted);
   if (!facts.status) return follow_its_way(facts, "the member " + phase(facts.log));
   const Status& status = *facts.status;
-  // It receives for ever, counts as one that has joined, and holds none of it (seen: a write set
-  // that Galera could not read after an IST).
-  if (!serves && facts.applies_nothing) {
-    return stop(facts, wanted,
-                "stop the member, which receives what others write and applies none");
-  }
   if (!serves) return follow_joiner(facts, wanted);
   if (status.last_committed < wanted.highest_seqno) {
     return follow_again("the member stands at " + std::to_string(status.last_committed) +

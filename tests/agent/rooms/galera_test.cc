@@ -20,6 +20,7 @@ using testing::IsEmpty;
 using testing::Not;
 
 const std::string kToken = "/opt/mysql/control/token";
+const std::string kCache = "/opt/mysql/data/galera.cache";
 const std::string kForeign = "11111111-7b1e-11f0-9d55-0242ac110002";
 
 /// All three on the overlay, nothing seeded.
@@ -73,6 +74,7 @@ class GaleraTest : public testing::Test {
 
   Found found;
   std::vector<std::string> changes;
+  std::vector<std::string> posted;  // paths, to the engine
   bool answers_sql = true;
 
   /// One pass: "" when proved, else its words.
@@ -80,6 +82,8 @@ class GaleraTest : public testing::Test {
     const GaleraRoom room(contexts[index]);
     Runner runner(room, waited);
     while (auto effect = runner.next()) {
+      const auto* call = std::get_if<CallDocker>(&*effect);
+      if (call != nullptr && call->method == "POST") posted.push_back(call->path);
       const bool hangs = !answers_sql && std::holds_alternative<RunSql>(*effect);
       runner.answered(hangs ? Answer(Error{Code::TimedOut, "no answer in time"})
                             : world.host(index).carry_out(*effect));
@@ -105,6 +109,13 @@ class GaleraTest : public testing::Test {
     ASSERT_EQ(run(1), "");
     ASSERT_EQ(run(2), "");
     ASSERT_EQ(run(0), "");
+  }
+  void disconnect_over_damage(std::size_t index) {
+    cluster.galera.members.at(world.host(index).node).disconnected = true;
+    world.host(index)
+        .docker.containers.at(container(index))
+        .log.emplace_back(
+            "[ERROR] WSREP: Writeset deserialization failed: Writeset checksum failed");
   }
   std::string container(std::size_t index) { return "db-" + world.host(index).node; }
 };
@@ -231,8 +242,64 @@ TEST_F(GaleraTest, AMemberWhoseAppliersHaveEndedIsStartedAgain) {
   EXPECT_THAT(pass(1), HasSubstr("the member is Joined")) << "one fewer was wanted";
   log.emplace_back("WSREP: Applier thread exiting ret: 6 thd: 1");
   (void)pass(1);
-  EXPECT_THAT(changes,
-              Contains("stop the member, which receives what others write and applies none"));
+  EXPECT_THAT(changes, Contains("stop the member, which applies nothing any more"));
+  // Seen: its shutdown never ends, and the cluster was one short for all of the usual 300 s.
+  EXPECT_THAT(posted, Contains("/containers/db-sw2/stop?t=10"));
+}
+
+TEST_F(GaleraTest, AppliersThatHaveEndedCountThoughTheLogHasBuriedThatAndAShutdownHasBegun) {
+  stand();
+  cluster.galera.members.at("sw2").state = "Joining";
+  auto& log = world.host(1).docker.containers.at("db-sw2").log;
+  log.resize(log.size() + 400, log.back().substr(0, log.back().find(' ')) + " Aborted connection");
+  contexts[1].intake.read("WSREP: Applier thread exiting ret: 6 thd: 1");
+  contexts[1].intake.read("mariadbd (initiated by: unknown): Normal shutdown");
+  (void)pass(1);
+  EXPECT_THAT(posted, Contains("/containers/db-sw2/stop?t=10"));
+}
+
+TEST_F(GaleraTest, AJoinerThatLeftItsGroupOverADamagedCacheBeginsAgainWithoutThat) {
+  stand();
+  world.host(1).files[kCache] = "torn";
+  EXPECT_EQ(pass(1), "");
+  ASSERT_TRUE(world.host(1).files.contains(kCache)) << "nothing is known against it yet";
+
+  disconnect_over_damage(1);
+  (void)pass(1);
+  EXPECT_FALSE(world.host(1).files.contains(kCache));
+  EXPECT_THAT(posted, Contains("/containers/db-sw2/stop?t=10"));
+  EXPECT_EQ(run(1), "");
+}
+
+TEST_F(GaleraTest, AMemberThatEndedOverADamagedCacheIsNotStartedWithIt) {
+  stand();
+  world.host(1).files[kCache] = "torn";
+  disconnect_over_damage(1);
+  world.host(1).docker.crash("db-sw2", 134);
+  EXPECT_EQ(run(1), "");
+  EXPECT_FALSE(world.host(1).files.contains(kCache));
+}
+
+TEST_F(GaleraTest, DamageThatADonorSentIsToldWithItsRemedyAndAskedForAgainLater) {
+  stand();
+  world.host(1).docker.containers.at("db-sw2").log.emplace_back(
+      "WSREP: Skipped GCache ring buffer recovery: could not determine history UUID.");
+  disconnect_over_damage(1);
+  const std::string words = pass(1);
+  EXPECT_THAT(words, AllOf(HasSubstr("on the donor"), HasSubstr("remove " + kCache)));
+  EXPECT_THAT(changes, Not(Contains(HasSubstr("stop the member"))));
+  (void)pass(1, {.words = words, .time = Duration(60'000)});
+  EXPECT_THAT(changes, Contains("stop the member, which applies nothing any more"));
+}
+
+TEST_F(GaleraTest, AppliersThatEndWithAShutdownAreNoReasonToCutItShort) {
+  stand();
+  cluster.galera.members.at("sw2").state = "Joined";
+  auto& log = world.host(1).docker.containers.at("db-sw2").log;
+  log.emplace_back("mariadbd (initiated by: unknown): Normal shutdown");
+  log.emplace_back("WSREP: Applier thread exiting ret: 6 thd: 1");
+  (void)pass(1);
+  EXPECT_THAT(changes, Not(Contains(HasSubstr("stop the member"))));
 }
 
 // Seen: both others lost their power while it took in their rows.
