@@ -163,7 +163,9 @@ Serving Pulse::serving(Tick now) const {
   const bool may_serve = may_have_served_ && !refuses_.empty() && !intake_.apart();
   if (!apart && (synced_since_start_ || may_serve)) return Serving::Yes;
   // One whose appliers have ended never arrives, and its Primary goes on without it.
-  const bool waits_for_group = apart && !intake_.may_be_cut_off();
+  // Nor does one that has left its group by itself (galera.md 2.8).
+  const bool has_left = member_.cluster_status == "Disconnected";
+  const bool waits_for_group = apart && !has_left && !intake_.may_be_cut_off();
   const bool stands_still =
       member_.answered && !waits_for_group && now - applied_at_ > kJoinerStands;
   if (stands_still) return Serving::No;

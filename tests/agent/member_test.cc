@@ -535,6 +535,18 @@ TEST_F(MemberTest, OneThatWasApartAndNeverArrivesAgainIsNotSparedForEver) {
   EXPECT_EQ(node.count("make engine"), 1U);
 }
 
+TEST_F(MemberTest, OneThatHasLeftItsGroupByItselfIsNotSparedForEver) {
+  node.rooms[1].disruptive = true;
+  serve();
+  node.member[0][1] = "Initialized";
+  node.member[1][1] = "Disconnected";
+  node.pass(5s);
+  node.stands["engine"] = "missing";
+  node.on(UnitEvent{"docker.service", "active"});
+  node.pass(11min);
+  EXPECT_EQ(node.count("make engine"), 1U);
+}
+
 // It applies nothing for as long as a backup holds its lock.
 TEST_F(MemberTest, AsksForLeaveWhereADonorWasFoundAtTheAgentsStart) {
   node.rooms[1].disruptive = true;
