@@ -65,6 +65,8 @@ void look_at_state(const GaleraSample& sample, Conditions& found) {
 void look_at_history(const GaleraSample& sample, const Expected& expected, Conditions& found) {
   if (expected.state_uuid.empty() || sample.state_uuid == expected.state_uuid) return;
   if (sample.cluster_status != "Primary" && sample.state_uuid == kNoUuid) return;
+  // A joiner that has yet to name one (galera.md 1.5).
+  if (sample.state != "Synced" && sample.state_uuid.empty()) return;
   found.alarm("galera.uuid", "state UUID " + sample.state_uuid + " is not the pinned " +
                                  expected.state_uuid + ": another history");
 }

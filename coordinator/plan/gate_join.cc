@@ -152,7 +152,7 @@ Gate gate_join(const Situation& situation, const NodeState& node) {
   }
   if (Gate gate = gate_left_out(situation, node); !gate.open) return gate;
   if (membership(situation.fleet, uuid).best < 0) {
-    return Gate::wait("waits for a Synced donor: no member is Primary now");
+    return Gate::wait("waits for a Synced donor: no member is one now");
   }
   if (Gate gate = gate_room(situation, node); !gate.open) return gate;
   const NodeState* joins = who_joins(situation);

@@ -278,6 +278,8 @@ std::string alarm(const Situation& situation) {
   for (const NodeState& node : situation.fleet.nodes) {
     if (node.phase != Phase::Speaking || !node.health) continue;
     const protocol::GaleraSample& sample = node.health->galera;
+    // A joiner calls itself Primary a moment before it names its history (galera.md 1.5).
+    if (sample.state_uuid.empty()) continue;
     if (sample.answered && sample.cluster_status == "Primary" && sample.state_uuid != uuid) {
       return node.name.value + " is Primary with state UUID " + sample.state_uuid +
              ", and the pinned one is " + uuid +

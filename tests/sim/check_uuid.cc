@@ -1,4 +1,5 @@
 // One UUID among Primaries: of those that stand, of all that was ever committed, and of the ledger.
+// While that is so, no command ends for a Primary of another history.
 
 #include "tests/sim/checker.h"
 #include "tests/sim/drawn_config.h"
@@ -32,6 +33,11 @@ class Uuid : public Checker {
     if (pinned && !pinned->empty() && *pinned != told.begin()->first) {
       return "the ledger pins UUID " + *pinned + ", and rows were committed under " +
              told.begin()->first;
+    }
+    const auto& ended = truth.coordinator.ended();
+    if (ended && ended->failed && ended->state_uuid == told.begin()->first &&
+        ended->failed->message.find("is Primary with state UUID") != std::string::npos) {
+      return "there is one history, and a command said: " + ended->failed->message;
     }
     return "";
   }

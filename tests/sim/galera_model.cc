@@ -191,6 +191,7 @@ std::optional<std::map<std::string, std::string>> GaleraModel::status(const Node
   // In an IST a joiner shows the last view that it has applied, which may be either (seen).
   const bool says_primary =
       primary || (joins && (one.position.seqno >= one.asked_at || one.asked_at % 2 == 0));
+  const bool names_none = joins && setting_.queue.now() < one.names_uuid;
   std::string addresses;
   for (const NodeId& name : one.component->view) {
     addresses += (addresses.empty() ? "" : ",") + members_.at(name).place.address;
@@ -201,7 +202,7 @@ std::optional<std::map<std::string, std::string>> GaleraModel::status(const Node
       {"wsrep_incoming_addresses", primary ? addresses : one.place.address},
       {"wsrep_local_state_comment", state},
       {"wsrep_cluster_status", says_primary ? "Primary" : "non-Primary"},
-      {"wsrep_cluster_state_uuid", one.component->uuid},
+      {"wsrep_cluster_state_uuid", names_none ? "" : one.component->uuid},
       {"wsrep_cluster_size", std::to_string(primary ? one.component->view.size() : 1)},
       {"wsrep_last_committed", std::to_string(one.position.seqno)},
       {"wsrep_ready", primary ? "ON" : "OFF"},
@@ -537,6 +538,9 @@ void GaleraModel::received(const NodeId& node) {
 /// Joined: it has received what was committed since it asked, and applies it now.
 void GaleraModel::transferred(const NodeId& node) {
   Member& one = member(node);
+  if (!one.opened && setting_.strikes(Fault::UuidComesLate)) {
+    one.names_uuid = setting_.queue.now() + 1s;
+  }
   one.opened = true;
   DataFolder folder = data(node);
   if (folder.cache_is_damaged()) return disconnect(node);

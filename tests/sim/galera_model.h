@@ -164,7 +164,8 @@ class GaleraModel {
     std::uint64_t buried = 0;  // the life whose log no longer reaches back to its start
     std::uint64_t misled = 0;  // the life in which it formed its last view with one that is cut off
     Tick since{};
-    Tick synced{};  // until when it last was
+    Tick synced{};      // until when it last was
+    Tick names_uuid{};  // from when on, while it joins
     Position position;
     std::int64_t asked_at = 0;  // where the group stood when it asked for what it lacks
     std::int64_t cached = 0;    // the lowest position from which it can give an IST

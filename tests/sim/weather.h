@@ -25,6 +25,7 @@ enum class Fault : std::uint8_t {
   AppliersEnd,    // a joiner cannot read a write set, and applies none any more
   DonorsCut,      // all others lose their power while it takes in what it missed
   SchemaChanges,  // while a member is killed, or loses its power
+  UuidComesLate,  // a joiner answers after its whole copy, and names no state UUID yet
   MessageLost,
   MessageLate,
   MessageTwice,
@@ -68,7 +69,7 @@ enum class Fault : std::uint8_t {
   MachineReplaced,  // by another, empty one, as `skep replace` does it
   LeftToService,    // he leaves, and it watches (night.h)
 };
-inline constexpr std::size_t kFaults = 49;
+inline constexpr std::size_t kFaults = static_cast<std::size_t>(Fault::LeftToService) + 1;
 
 std::string_view name(Fault fault);
 std::vector<std::string> kinds_of_weather();

@@ -155,6 +155,16 @@ TEST_F(WatchTest, AJoinerThatSaysNonPrimaryHasTheTimeOfATransfer) {
   EXPECT_EQ(of(3).gravity, Gravity::Critical);
 }
 
+TEST_F(WatchTest, AJoinerMayNameNoHistoryYetAndOneThatIsSyncedMust) {
+  member(3).state = "Joining: receiving State Transfer";
+  member(3).state_uuid = "";
+  tell_all();
+  EXPECT_LT(of(3).gravity, Gravity::Warns);
+  member(3).state = "Synced";
+  tell_all();
+  EXPECT_EQ(of(3).gravity, Gravity::Critical);
+}
+
 TEST_F(WatchTest, AnotherHistoryIsCriticalAtOnce) {
   member(3).state_uuid = "00000000-0000-0000-0000-000000000000";
   tell_all();

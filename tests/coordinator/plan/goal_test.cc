@@ -401,7 +401,18 @@ TEST_F(GoalTest, AJoinerThatWasToldToJoinStartsThoughNoDonorIsSeen) {
   EXPECT_EQ(joiner.until, protocol::Stage::Serving);
   EXPECT_TRUE(joiner.galera.run);
   EXPECT_EQ(other.until, protocol::Stage::Networked);
-  EXPECT_EQ(other.waits_for, "waits for a Synced donor: no member is Primary now");
+  EXPECT_EQ(other.waits_for, "waits for a Synced donor: no member is one now");
+}
+
+TEST_F(GoalTest, APrimaryOfAnotherHistoryIsAnAlarmAndAJoinerThatNamesNoneYetIsNot) {
+  record.apply(Put{{{"state_uuid", "u"}}});
+  fleet.nodes[2].phase = Phase::Speaking;
+  fleet.nodes[2].health = protocol::Health{
+      .galera = {.answered = true, .state = "Joining", .cluster_status = "Primary"}};
+  EXPECT_EQ(alarm(situation()), "");
+
+  fleet.nodes[2].health->galera.state_uuid = "v";
+  EXPECT_THAT(alarm(situation()), testing::HasSubstr("sw3 is Primary with state UUID v"));
 }
 
 TEST_F(GoalTest, WhoJoinsIsToldOfTheDonorThatServesMeanwhile) {
