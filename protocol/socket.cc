@@ -50,6 +50,9 @@ Socket::Socket(const Zmq& zmq, int type) : socket_(zmq_socket(zmq.get(), type)) 
   CHECK(socket_ != nullptr, "no ZeroMQ socket");
 }
 Socket::~Socket() {
+  // The monitor ends before its reader.  With an event that finds no reader libzmq waits until its
+  // context ends, and then does not free it.
+  if (events_) zmq_socket_monitor(socket_, nullptr, 0);
   zmq_close(socket_);
 }
 
@@ -87,15 +90,14 @@ Result<void> Socket::connect(const std::string& endpoint) {
   return failure("dial " + endpoint);
 }
 
-Result<std::unique_ptr<Socket>> Socket::monitor(const Zmq& zmq, int events) {
+Result<void> Socket::monitor(const Zmq& zmq, int mask) {
   constexpr const char* kAddress = "inproc://events";
-  if (zmq_socket_monitor(socket_, kAddress, events) != 0) return failure("monitor");
-  auto pair = std::make_unique<Socket>(zmq, ZMQ_PAIR);
+  if (zmq_socket_monitor(socket_, kAddress, mask) != 0) return failure("monitor");
+  events_ = std::make_unique<Socket>(zmq, ZMQ_PAIR);
   // A full queue of events would hold up the thread that moves all bytes.
-  if (auto set = pair->set(ZMQ_RCVHWM, 0); !set) return std::move(set).error();
-  if (auto set = pair->set(ZMQ_LINGER, 0); !set) return std::move(set).error();
-  if (auto made = pair->connect(kAddress); !made) return std::move(made).error();
-  return pair;
+  if (auto set = events_->set(ZMQ_RCVHWM, 0); !set) return set;
+  if (auto set = events_->set(ZMQ_LINGER, 0); !set) return set;
+  return events_->connect(kAddress);
 }
 
 std::optional<std::vector<Frame>> Socket::receive() {

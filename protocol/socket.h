@@ -54,8 +54,9 @@ class Socket {
   Result<std::string> text(int option) const;
   Result<void> bind(const std::string& endpoint);
   Result<void> connect(const std::string& endpoint);
-  /// Events of that mask, to be read from the socket that comes back.
-  Result<std::unique_ptr<Socket>> monitor(const Zmq& zmq, int events);
+  /// Once: from now on the events of that mask can be read from events().
+  Result<void> monitor(const Zmq& zmq, int mask);
+  Socket& events() { return *events_; }
 
   /// A whole message without waiting; nothing where none is there.
   std::optional<std::vector<Frame>> receive();
@@ -67,6 +68,7 @@ class Socket {
 
  private:
   void* socket_;
+  std::unique_ptr<Socket> events_;
 };
 
 struct MonitorEvent {

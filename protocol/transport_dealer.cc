@@ -28,7 +28,6 @@ class ZmqDealer : public Dealer {
 
   std::unique_ptr<Zmq> zmq_;
   Socket socket_;
-  std::unique_ptr<Socket> monitor_;
   Watched watched_;
   bool connected_ = false;
   bool anew_ = false;
@@ -57,10 +56,9 @@ Result<void> ZmqDealer::set_up(const CurveKeys& keys, const std::string& coordin
   if (auto set = socket_.set(ZMQ_CURVE_SERVERKEY, coordinator_key); !set) return set;
   if (auto set = socket_.set(ZMQ_CURVE_PUBLICKEY, keys.public_key); !set) return set;
   if (auto set = socket_.set(ZMQ_CURVE_SECRETKEY, keys.secret_key.reveal()); !set) return set;
-  auto monitor = socket_.monitor(*zmq_, ZMQ_EVENT_HANDSHAKE_SUCCEEDED | ZMQ_EVENT_DISCONNECTED);
-  if (!monitor) return std::move(monitor).error();
-  monitor_ = *std::move(monitor);
-  auto watched = Watched::over({&socket_, monitor_.get()});
+  constexpr int kEvents = ZMQ_EVENT_HANDSHAKE_SUCCEEDED | ZMQ_EVENT_DISCONNECTED;
+  if (auto made = socket_.monitor(*zmq_, kEvents); !made) return made;
+  auto watched = Watched::over({&socket_, &socket_.events()});
   if (!watched) return std::move(watched).error();
   watched_ = *std::move(watched);
   return {};
@@ -72,7 +70,7 @@ std::optional<std::string> ZmqDealer::receive() {
     if (frames->size() == 1) return std::move(frames->front().bytes);
   }
   watched_.settle();
-  if (monitor_->readable()) watched_.again();
+  if (socket_.events().readable()) watched_.again();
   return std::nullopt;
 }
 
@@ -93,7 +91,7 @@ bool ZmqDealer::connected_anew() {
 
 void ZmqDealer::read_events() {
   for (int handled = 0; handled < kMonitorBurst; ++handled) {
-    const auto event = next_event(*monitor_);
+    const auto event = next_event(socket_.events());
     if (!event) return;
     connected_ = event->event == ZMQ_EVENT_HANDSHAKE_SUCCEEDED;
     anew_ = anew_ || connected_;

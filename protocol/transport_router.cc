@@ -45,7 +45,6 @@ class ZmqRouter : public Router {
   std::unique_ptr<Zmq> zmq_;
   std::unique_ptr<Door> door_;
   Socket socket_;
-  std::unique_ptr<Socket> monitor_;
   Watched watched_;
   std::string endpoint_;
   std::unordered_map<int, Line> lines_;            // by descriptor, those that have spoken
@@ -92,10 +91,8 @@ Result<void> ZmqRouter::set_up(const CurveKeys& keys) {
   if (!enforced || *enforced != 1) {
     return Error{Code::Refused, "this ZeroMQ does not enforce the ZAP domain: any key would do"};
   }
-  auto monitor = socket_.monitor(*zmq_, ZMQ_EVENT_DISCONNECTED);
-  if (!monitor) return std::move(monitor).error();
-  monitor_ = *std::move(monitor);
-  auto watched = Watched::over({&door_->socket(), &socket_, monitor_.get()});
+  if (auto made = socket_.monitor(*zmq_, ZMQ_EVENT_DISCONNECTED); !made) return made;
+  auto watched = Watched::over({&door_->socket(), &socket_, &socket_.events()});
   if (!watched) return std::move(watched).error();
   watched_ = *std::move(watched);
   return {};
@@ -168,7 +165,7 @@ void ZmqRouter::revoke(const NodeId& node) {
 /// Descriptors are used again: one is forgotten before its number can mean somebody else.
 void ZmqRouter::forget_ended() {
   for (int handled = 0; handled < kMonitorBurst; ++handled) {
-    const auto event = next_event(*monitor_);
+    const auto event = next_event(socket_.events());
     if (!event) return;
     forget_line(event->descriptor);
   }

@@ -7,10 +7,13 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 #include <poll.h>
+#include <sys/socket.h>
+#include <sys/un.h>
 #include <zmq.h>
 
 #include <functional>
 
+#include "common/spawn.h"
 #include "protocol/limits.h"
 
 namespace skep::protocol {
@@ -24,6 +27,22 @@ std::int64_t now_ms() {
   timespec now{};
   clock_gettime(CLOCK_MONOTONIC, &now);
   return now.tv_sec * 1000 + now.tv_nsec / 1'000'000;
+}
+
+/// An abstract name: no file stays.  Over 33 bytes, so that a message that holds it is on the heap.
+std::string unix_endpoint() {
+  return "ipc://@skep-transport-test-of-process-" + std::to_string(::getpid());
+}
+
+/// A connection to such an endpoint that says nothing.
+Descriptor plain_connection(const std::string& endpoint) {
+  const std::string name = endpoint.substr(endpoint.find('@') + 1);
+  sockaddr_un address{.sun_family = AF_UNIX, .sun_path = {}};
+  name.copy(&address.sun_path[1], sizeof address.sun_path - 1);
+  Descriptor peer(::socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0));
+  const auto size = static_cast<socklen_t>(offsetof(sockaddr_un, sun_path) + 1 + name.size());
+  EXPECT_EQ(::connect(peer.get(), reinterpret_cast<const sockaddr*>(&address), size), 0);
+  return peer;
 }
 
 class TransportTest : public testing::Test {
@@ -139,11 +158,22 @@ TEST_F(TransportTest, CarriesMessagesBothWays) {
 }
 
 TEST_F(TransportTest, WorksOverAUnixSocket) {
-  bind("ipc:///tmp/skep-transport-test." + std::to_string(::getpid()));
+  bind(unix_endpoint());
   router->admit(NodeId("sw1"), sw1.public_key);
   auto dealer = dial_with(sw1);
   ASSERT_TRUE(connects(*dealer));
   EXPECT_TRUE(is_heard(*dealer, "hello"));
+}
+
+// What goes wrong shows under LeakSanitizer (tests/sanitize): an event that finds no reader.
+TEST_F(TransportTest, LeavesNothingBehindWhenItEndsWhilePeersHangUp) {
+  for (int round = 0; round < 200; ++round) {
+    bind(unix_endpoint());
+    std::vector<Descriptor> peers(20);
+    for (Descriptor& peer : peers) peer = plain_connection(router->endpoint());
+    peers.clear();
+    router.reset();
+  }
 }
 
 TEST_F(TransportTest, WakesForEveryMessageOfManyByItsDescriptorAlone) {
