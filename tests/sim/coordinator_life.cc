@@ -164,6 +164,8 @@ void CoordinatorLife::name_wrongly(const NodeId& node) {
 }
 
 void CoordinatorLife::take_out(const NodeId& node) {
+  // A wrong name that is out of the file when it is mended would come back wrong, and stay so.
+  if (node.value == kWrongName) return;
   const auto found = std::ranges::find(config_.nodes, node, &NodeConfig::name);
   if (taken_out_ || config_.nodes.size() < 3 || found == config_.nodes.end()) return;
   if (setting_.trace.on()) setting_.trace.say(kWho, node.value + " is taken out of skep.yaml");
