@@ -143,6 +143,7 @@ void AgentLife::installed() {
 void AgentLife::end() {
   ++life_;
   core_.reset();
+  machine_.follow_no_log();
   network_.hang_up(machine_.node());
 }
 

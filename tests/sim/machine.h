@@ -39,7 +39,10 @@ class Machine {
   virtual agent::Answer carry_out(const agent::Effect& effect) = 0;
   /// As far as the power lasted.
   virtual void carry_out_half(const agent::Effect& effect) = 0;
+  /// As agent/sources/log_follow.h: from its last start on, also what it has said already.
   virtual void follow_log(const std::string& container) = 0;
+  /// The agent has ended, and its streams with it.
+  virtual void follow_no_log() = 0;
   /// A program that hears no signal uses up all the grace that its stop was given.
   virtual Duration grace_used(const agent::Effect& effect) const = 0;
 };

@@ -168,7 +168,6 @@ void Site::power_off() {
   if (!on_) return;
   on_ = false;
   ++boots_;
-  followed_.clear();
   turns_.clear();
   pass_time();
   cluster_.consul.lose_power(node_);
@@ -546,7 +545,22 @@ void Site::print(const std::string& container, const std::string& line) {
   if (found == docker_.containers.end()) return;
   // Readers ask for what was said since the start; a finer time nobody looks at.
   found->second.log.push_back(found->second.started_at + " " + line);
-  if (followed_.contains(container) && ear_) ear_(LogLine{container, line});
+  if (follows(container) && ear_) ear_(LogLine{container, line});
+}
+
+/// A stream ends with the run that it was opened in.
+bool Site::follows(const std::string& container) const {
+  const auto run = followed_.find(container);
+  return run != followed_.end() && run->second == docker_.containers.at(container).started_at;
+}
+
+void Site::follow_log(const std::string& container) {
+  const auto found = docker_.containers.find(container);
+  if (found == docker_.containers.end() || follows(container)) return;
+  const std::string& since = followed_[container] = found->second.started_at;
+  for (const std::string& line : found->second.log) {
+    if (line.starts_with(since) && ear_) ear_(LogLine{container, line.substr(line.find(' ') + 1)});
+  }
 }
 
 Answer Site::run_sql(const RunSql& sql) {

@@ -123,7 +123,8 @@ class Site : public Machine {
   std::optional<std::string> file(const std::string& path) const override;
   agent::Answer carry_out(const agent::Effect& effect) override;
   void carry_out_half(const agent::Effect& effect) override;
-  void follow_log(const std::string& container) override { followed_.insert(container); }
+  void follow_log(const std::string& container) override;
+  void follow_no_log() override { followed_.clear(); }
   Duration grace_used(const agent::Effect& effect) const override;
 
   /// What `down` should have taken off and did not, in words; empty: nothing.
@@ -174,6 +175,7 @@ class Site : public Machine {
   void may_stumble();
   void tell_turns();
   void tell_swarm();
+  bool follows(const std::string& container) const;
   void print(const std::string& container, const std::string& line);
   void pass_time();
 
@@ -199,9 +201,9 @@ class Site : public Machine {
   Tick was_in_swarm_{};
   Begun begun_;
   Tick member_began_{};
-  Tick wiped_until_{};                        // by a goal that is on its way
-  std::map<std::string, std::string> turns_;  // container -> what its source last told
-  std::set<std::string> followed_;
+  Tick wiped_until_{};                           // by a goal that is on its way
+  std::map<std::string, std::string> turns_;     // container -> what its source last told
+  std::map<std::string, std::string> followed_;  // container -> when that run of it began
   std::function<void(const agent::Event&)> ear_;
   std::function<void()> power_fails_;
 };
