@@ -23,8 +23,9 @@ bool Glance::is_like(const Glance& other) const {
 
 void Core::State::settle(Now now) {
   if (spec) {
-    climb.leave(permit.until(), pulse.serving(now.tick), now.tick);
-    climb.engine_hangs(silence.hangs(now.tick), now.tick);
+    const bool engine_hangs = silence.hangs(now.tick);
+    climb.leave(permit.until(), pulse.serving(now.tick, engine_hangs), now.tick);
+    climb.engine_hangs(engine_hangs, now.tick);
     climb.intake(pulse.intake());
     settle_pull(now.tick);
     if (!taking) settle_climb(now);

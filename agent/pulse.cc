@@ -154,7 +154,7 @@ protocol::Health Pulse::sample(Tick now) const {
   return health;
 }
 
-Serving Pulse::serving(Tick now) const {
+Serving Pulse::serving(Tick now, bool engine_hangs) const {
   if (!member_expected() && !running_.value_or(false)) return Serving::No;
   if (!running_) return Serving::Unknown;
   if (!*running_) return Serving::No;
@@ -165,7 +165,8 @@ Serving Pulse::serving(Tick now) const {
   // One whose appliers have ended never arrives, and its Primary goes on without it.
   // Nor does one that has left its group by itself (galera.md 2.8).
   const bool has_left = member_.cluster_status == "Disconnected";
-  const bool waits_for_group = apart && !has_left && !intake_.may_be_cut_off();
+  // Under an engine that hangs it may wait in vain: the others need that engine's Consul and swarm.
+  const bool waits_for_group = apart && !has_left && !intake_.may_be_cut_off() && !engine_hangs;
   const bool stands_still =
       member_.answered && !waits_for_group && now - applied_at_ > kJoinerStands;
   if (stands_still) return Serving::No;

@@ -73,7 +73,7 @@ class Pulse {
 
   /// The goal wants it to run.
   bool member_expected() const;
-  Serving serving(Tick now) const;
+  Serving serving(Tick now, bool engine_hangs) const;
   const database::Intake& intake() const { return intake_; }
   /// Highest position of the pinned history that was seen; -1: none.
   std::int64_t position() const { return position_; }

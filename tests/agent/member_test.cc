@@ -547,6 +547,21 @@ TEST_F(MemberTest, OneThatHasLeftItsGroupByItselfIsNotSparedForEver) {
   EXPECT_EQ(node.count("make engine"), 1U);
 }
 
+// The others need this engine's Consul and swarm before they start their members.
+TEST_F(MemberTest, OneThatWaitsForItsGroupIsNotSparedForEverUnderAnEngineThatHangs) {
+  node.rooms[1].disruptive = true;
+  serve();
+  node.member[0][1] = "Initialized";
+  node.member[1][1] = "non-Primary";
+  node.pass(5s);
+  node.stands["engine"] = "missing";
+  node.engine_hangs = true;
+  node.pass(9min);
+  EXPECT_EQ(node.count("make engine"), 0U);
+  node.pass(2min);
+  EXPECT_EQ(node.count("make engine"), 1U);
+}
+
 // It applies nothing for as long as a backup holds its lock.
 TEST_F(MemberTest, AsksForLeaveWhereADonorWasFoundAtTheAgentsStart) {
   node.rooms[1].disruptive = true;
