@@ -535,26 +535,35 @@ TEST_F(MemberTest, OneThatWasApartAndNeverArrivesAgainIsNotSparedForEver) {
   EXPECT_EQ(node.count("make engine"), 1U);
 }
 
-TEST_F(MemberTest, OneThatHasLeftItsGroupByItselfIsNotSparedForEver) {
-  node.rooms[1].disruptive = true;
-  serve();
-  node.member[0][1] = "Initialized";
-  node.member[1][1] = "Disconnected";
-  node.pass(5s);
-  node.stands["engine"] = "missing";
-  node.on(UnitEvent{"docker.service", "active"});
+/// A member that served and is outside of a Primary now, while its engine is to be restarted.
+class MemberApartTest : public MemberTest {
+ protected:
+  void part_as(const std::string& cluster_status) {
+    node.rooms[1].disruptive = true;
+    serve();
+    node.member[0][1] = "Initialized";
+    node.member[1][1] = cluster_status;
+    node.pass(5s);
+    node.stands["engine"] = "missing";
+    node.on(UnitEvent{"docker.service", "active"});
+  }
+};
+
+TEST_F(MemberApartTest, OneThatHasLeftItsGroupByItselfIsNotSparedForEver) {
+  part_as("Disconnected");
   node.pass(11min);
   EXPECT_EQ(node.count("make engine"), 1U);
 }
 
+TEST_F(MemberApartTest, OneThatWaitsForItsGroupIsSparedWhileItsEngineAnswers) {
+  part_as("non-Primary");
+  node.pass(30min);
+  EXPECT_EQ(node.count("make engine"), 0U);
+}
+
 // The others need this engine's Consul and swarm before they start their members.
-TEST_F(MemberTest, OneThatWaitsForItsGroupIsNotSparedForEverUnderAnEngineThatHangs) {
-  node.rooms[1].disruptive = true;
-  serve();
-  node.member[0][1] = "Initialized";
-  node.member[1][1] = "non-Primary";
-  node.pass(5s);
-  node.stands["engine"] = "missing";
+TEST_F(MemberApartTest, OneThatWaitsForItsGroupIsNotSparedForEverUnderAnEngineThatHangs) {
+  part_as("non-Primary");
   node.engine_hangs = true;
   node.pass(9min);
   EXPECT_EQ(node.count("make engine"), 0U);
