@@ -117,8 +117,10 @@ struct Facts {
     return member && !member->running() &&
            (says("port is already allocated") || says("bind: address already in use"));
   }
-  /// It answers, serves nobody, and never will.
-  bool applies_nothing() const { return broke_off && status && !status->serves(); }
+  /// It serves nobody, and never will.  Where it refuses the agent, only its log says so.
+  bool applies_nothing() const {
+    return broke_off && (status ? !status->serves() : listens && apart);
+  }
   bool running() const { return member && member->running(); }
   /// Its last life gave its state up, and nothing has taken the place of the data.
   bool disowned() const {

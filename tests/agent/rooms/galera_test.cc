@@ -271,6 +271,22 @@ TEST_F(GaleraTest, AJoinerThatLeftItsGroupOverADamagedCacheBeginsAgainWithoutTha
   EXPECT_EQ(run(1), "");
 }
 
+TEST_F(GaleraTest, AMemberThatRefusesTheAgentIsStartedAgainOnceItsLogSaysThatItHasLeft) {
+  stand();
+  cluster.galera.members.at("sw2").locked_out = true;
+  auto& log = world.host(1).docker.containers.at("db-sw2").log;
+  const auto says = [&](const char* line) {
+    log.push_back(log.back().substr(0, log.back().find(' ')) + " [Note] WSREP: " + line);
+  };
+  says("Applier thread exiting ret: 6 thd: 1");
+  (void)pass(1);
+  EXPECT_THAT(changes, Not(Contains(HasSubstr("stop the member")))) << "it may serve";
+
+  says("Received NON-PRIMARY.");
+  (void)pass(1);
+  EXPECT_THAT(changes, Contains("stop the member, which applies nothing any more"));
+}
+
 TEST_F(GaleraTest, AMemberThatEndedOverADamagedCacheIsNotStartedWithIt) {
   stand();
   world.host(1).files[kCache] = "torn";
