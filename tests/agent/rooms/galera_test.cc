@@ -117,6 +117,11 @@ class GaleraTest : public testing::Test {
         .log.emplace_back(
             "[ERROR] WSREP: Writeset deserialization failed: Writeset checksum failed");
   }
+  /// The second member, in its present run.
+  void says(const std::string& line) {
+    auto& log = world.host(1).docker.containers.at("db-sw2").log;
+    log.push_back(log.back().substr(0, log.back().find(' ')) + " [Note] WSREP: " + line);
+  }
   std::string container(std::size_t index) { return "db-" + world.host(index).node; }
 };
 
@@ -274,10 +279,6 @@ TEST_F(GaleraTest, AJoinerThatLeftItsGroupOverADamagedCacheBeginsAgainWithoutTha
 TEST_F(GaleraTest, AMemberThatRefusesTheAgentIsStartedAgainOnceItsLogSaysThatItHasLeft) {
   stand();
   cluster.galera.members.at("sw2").locked_out = true;
-  auto& log = world.host(1).docker.containers.at("db-sw2").log;
-  const auto says = [&](const char* line) {
-    log.push_back(log.back().substr(0, log.back().find(' ')) + " [Note] WSREP: " + line);
-  };
   says("Applier thread exiting ret: 6 thd: 1");
   (void)pass(1);
   EXPECT_THAT(changes, Not(Contains(HasSubstr("stop the member")))) << "it may serve";
@@ -285,6 +286,14 @@ TEST_F(GaleraTest, AMemberThatRefusesTheAgentIsStartedAgainOnceItsLogSaysThatItH
   says("Received NON-PRIMARY.");
   (void)pass(1);
   EXPECT_THAT(changes, Contains("stop the member, which applies nothing any more"));
+}
+
+TEST_F(GaleraTest, AMemberThatLostAnApplierIsNotStoppedForAnAnswerThatIsLate) {
+  stand();
+  says("Applier thread exiting ret: 6 thd: 1");
+  answers_sql = false;
+  (void)pass(1);
+  EXPECT_THAT(changes, Not(Contains(HasSubstr("stop the member"))));
 }
 
 TEST_F(GaleraTest, AMemberThatEndedOverADamagedCacheIsNotStartedWithIt) {
@@ -322,10 +331,6 @@ TEST_F(GaleraTest, AppliersThatEndWithAShutdownAreNoReasonToCutItShort) {
 TEST_F(GaleraTest, AJoinerToWhichNoMoreComesSinceItsGroupHadNoMajorityIsEnded) {
   stand();
   cluster.galera.members.at("sw2").state = "Joining";
-  auto& log = world.host(1).docker.containers.at("db-sw2").log;
-  const auto says = [&](const char* line) {
-    log.push_back(log.back().substr(0, log.back().find(' ')) + " [Note] WSREP: " + line);
-  };
   const Duration long_ago{600'000};
   const std::string ends = "end the member, to which no more comes since its group had no majority";
   const auto is_left = [&](const std::string& words) {
