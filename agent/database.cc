@@ -128,17 +128,25 @@ std::string value_of(std::string_view text, std::string_view key) {
   return "";
 }
 
-std::optional<Ahead> parse_pair(std::string_view text, std::string_view between) {
-  const std::size_t at = text.find(between);
+/// What follows these words in a line that has them.
+std::optional<std::string_view> following(std::string_view line, std::string_view words) {
+  const std::size_t at = line.find(words);
   if (at == std::string_view::npos) return std::nullopt;
-  const auto number = [](std::string_view part, std::int64_t& value) {
-    const auto [end, error] = std::from_chars(part.data(), part.data() + part.size(), value);
-    return error == std::errc() && end == part.data() + part.size();
-  };
-  Ahead ahead;
-  const bool read = number(text.substr(0, at), ahead.own) &&
-                    number(text.substr(at + between.size()), ahead.group);
-  return read && ahead.own > ahead.group ? std::optional(ahead) : std::nullopt;
+  return line.substr(at + words.size());
+}
+
+std::optional<std::int64_t> parse_seqno(std::string_view text) {
+  std::int64_t seqno = 0;
+  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), seqno);
+  if (error != std::errc() || end != text.data() + text.size()) return std::nullopt;
+  return seqno;
+}
+
+std::optional<Ahead> parse_pair(std::string_view text, std::string_view between) {
+  const auto own = parse_seqno(text.substr(0, text.find(between)));
+  const auto group = parse_seqno(following(text, between).value_or(""));
+  if (!own || !group || *own <= *group) return std::nullopt;
+  return Ahead{.own = *own, .group = *group};
 }
 
 }  // namespace
@@ -162,12 +170,9 @@ std::optional<Position> parse_position(std::string_view text) {
     const bool hex = (c >= '0' && c <= '9') || (c >= 'a' && c <= 'f');
     if (dash ? c != '-' : !hex) return std::nullopt;
   }
-  Position position{.uuid = std::string(text.substr(0, kUuid))};
-  const std::string_view number = text.substr(kUuid + 1);
-  const auto [end, error] =
-      std::from_chars(number.data(), number.data() + number.size(), position.seqno);
-  if (error != std::errc() || end != number.data() + number.size()) return std::nullopt;
-  return position;
+  const auto seqno = parse_seqno(text.substr(kUuid + 1));
+  if (!seqno) return std::nullopt;
+  return Position{.uuid = std::string(text.substr(0, kUuid)), .seqno = *seqno};
 }
 
 std::string to_text(const Position& position) {
@@ -196,13 +201,18 @@ bool is_of_no_member(const std::vector<std::string>& names) {
 }
 
 std::optional<Ahead> ahead_of_group(const std::vector<std::string>& log) {
-  // "Reversing history: 21463 -> 21042, this member has applied 421 more events than the primary"
-  constexpr std::string_view kWord = "Reversing history: ";
-  for (auto line = log.rbegin(); line != log.rend(); ++line) {
-    const std::size_t at = line->find(kWord);
-    if (at == std::string::npos) continue;
-    const std::string_view rest = std::string_view(*line).substr(at + kWord.size());
-    return parse_pair(rest.substr(0, rest.find(',')), " -> ");
+  std::optional<std::int64_t> reach;  // of an IST that is under way
+  for (const std::string& line : log) {
+    // "Receiving IST: 7478 writesets, seqnos 62667-70144"
+    if (const auto seqnos = following(line, " writesets, seqnos ")) {
+      reach = parse_seqno(following(*seqnos, "-").value_or(""));
+    }
+    if (following(line, "IST received")) reach.reset();
+    // "Reversing history: 21463 -> 21042, this member has applied 421 more events than the primary"
+    if (const auto rest = following(line, "Reversing history: ")) {
+      const auto ahead = parse_pair(rest->substr(0, rest->find(',')), " -> ");
+      return ahead && reach && *reach <= ahead->group ? std::nullopt : ahead;
+    }
   }
   return std::nullopt;
 }

@@ -68,7 +68,9 @@ struct Ahead {
   bool operator==(const Ahead&) const = default;
 };
 constexpr std::string_view kAheadName = "skep-ahead";
-/// Of the member's log; nothing: it did not end for that.
+/// Of the member's log; nothing: it did not end for that.  Nor is a joiner ahead whose IST was
+/// still under way, and ends within the group's history: Galera counts what it was sent beyond
+/// that, and drops it unapplied (galera.md 2.9).
 std::optional<Ahead> ahead_of_group(const std::vector<std::string>& log);
 /// "OWN GROUP\n", strict.
 std::optional<Ahead> parse_ahead(std::string_view text);

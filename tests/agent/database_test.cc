@@ -52,6 +52,20 @@ TEST(DatabaseTest, ReadsWhyAMemberEndedThatStoodFurtherThanItsGroup) {
   }
 }
 
+TEST(DatabaseTest, AJoinerIsAheadOnlyWhereItMayHaveAppliedMoreThanItsGroup) {
+  const std::string ist = "[Note] WSREP: Receiving IST: 4 writesets, seqnos 1282-1285";
+  const std::string received = "[Note] WSREP: IST received: 04464d5f-0448-11f2-832b:1285";
+  const auto back_to = [](int group) {
+    return "[ERROR] WSREP: Reversing history: 1877 -> " + std::to_string(group) + ", this member";
+  };
+  EXPECT_FALSE(ahead_of_group({ist, back_to(1875)}));
+  EXPECT_FALSE(ahead_of_group({ist, back_to(1875), received}));
+  EXPECT_FALSE(ahead_of_group({ist, back_to(1285)}));
+  EXPECT_EQ(ahead_of_group({ist, back_to(1284)}), (Ahead{.own = 1877, .group = 1284}));
+  EXPECT_TRUE(ahead_of_group({ist, received, back_to(1875)}));
+  EXPECT_TRUE(ahead_of_group({"Receiving IST: 4 writesets, seqnos 1282-", back_to(1875)}));
+}
+
 TEST(DatabaseTest, TakesTheLastPositionOfARecovery) {
   EXPECT_EQ(recovered_position(
                 {"InnoDB: 128 rollback segments", "recovered " + std::string(kUuid) + ":7"})

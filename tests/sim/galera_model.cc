@@ -26,6 +26,10 @@ std::string in_words(const std::set<NodeId>& nodes) {
   return words;
 }
 
+std::string reversal(std::int64_t own, std::int64_t group) {
+  return "WSREP: Reversing history: " + std::to_string(own) + " -> " + std::to_string(group);
+}
+
 std::set<NodeId> from_words(const std::string& words) {
   std::set<NodeId> nodes;
   for (const std::string& name : agent::fields_of(words)) nodes.insert(NodeId(name));
@@ -402,9 +406,7 @@ bool GaleraModel::go_back_to(const NodeId& old, const std::set<NodeId>& here) {
 /// It stands further than its group, and ends for it.
 void GaleraModel::reverse(const NodeId& node, const Component& component) {
   data(node).save_state({.uuid = std::string(kNobody)}, false);
-  exit(node, kAborts,
-       "WSREP: Reversing history: " + std::to_string(member(node).position.seqno) + " -> " +
-           std::to_string(component.committed));
+  exit(node, kAborts, reversal(member(node).position.seqno, component.committed));
 }
 
 void GaleraModel::enter(const NodeId& node, Component& component) {
@@ -522,8 +524,26 @@ void GaleraModel::take_rows(const NodeId& node, const NodeId& donor, std::uint64
       exit(node, kAborts, "WSREP: Donor is no longer in the group. Need to abort.");
     });
   }
-  if (links_.hear(node, donor)) return received(node);
-  later(node, 200ms, 400ms, [=, this] { take_rows(node, donor, life); });
+  if (!links_.hear(node, donor)) {
+    return later(node, 200ms, 400ms, [=, this] { take_rows(node, donor, life); });
+  }
+  const bool may_drop = synced(donor) && member(donor).component == member(node).component;
+  if (may_drop && setting_.strikes(Fault::SentMore)) return end_for_what_was_sent(node);
+  received(node);
+}
+
+/// Those who serve were cut off for a moment (galera.md 2.9).  It is killed in its IST, or ends
+/// after it.
+void GaleraModel::end_for_what_was_sent(const NodeId& node) {
+  const Member& one = member(node);
+  const Position last{.uuid = one.component->uuid, .seqno = one.asked_at};
+  say(node, reversal(one.component->committed + 1, one.component->committed));
+  DataFolder folder = data(node);
+  folder.forget_view();
+  if (setting_.chance.percent(50)) return exit(node, kAborts, "");
+  folder.adopt(last, one.component->branch);
+  folder.cut_schema_change();
+  exit(node, kAborts, "WSREP: IST received: " + to_text(last));
 }
 
 /// A whole copy ends with an IST of its own.  That it has joined it can only tell a Primary.

@@ -16,8 +16,8 @@
 // so it does to the highest who outlived the last view itself, and who may lack the very last rows.
 // A view's number is one above all that its members remember; a seed remembers none. Rows are
 // committed all the time, while a whole view is heard; members lag. One that ends in a schema
-// change has disowned its state, and may hold what no other does. Held against the real one:
-// scenarios/.
+// change has disowned its state, and may hold what no other does. A joiner may be ended in its IST
+// as one that is ahead, and is not. Held against the real one: scenarios/.
 
 #pragma once
 
@@ -212,6 +212,7 @@ class GaleraModel {
   void transfer(const NodeId& node, const NodeId& donor, bool whole);
   void wait_for_stream(const NodeId& node);
   void take_rows(const NodeId& node, const NodeId& donor, std::uint64_t life);
+  void end_for_what_was_sent(const NodeId& node);
   void received(const NodeId& node);
   void transferred(const NodeId& node);
   void disconnect(const NodeId& node);

@@ -27,6 +27,7 @@ constexpr std::array<Row, kFaults> kTable{{
     {Fault::DonorsCut,            "donors-cut",                  1,       8},
     {Fault::SchemaChanges,        "schema-changes",              1,       4},
     {Fault::UuidComesLate,        "uuid-comes-late",             1,       8},
+    {Fault::SentMore,             "sent-more",                   1,       8},
     {Fault::MessageLost,          "message-lost",                5,      65},
     {Fault::MessageLate,          "message-late",                5,      65},
     {Fault::MessageTwice,         "message-twice",               5,      65},
@@ -108,7 +109,7 @@ Weather draw_weather(Chance& chance, const Climate& climate) {
   // A kind that is younger than seeds.txt draws aside: a seed without it keeps its history.
   Chance aside(Chance(chance).next());
   for (const Row& row : kTable) {
-    const bool is_young = row.fault == Fault::SchemaChanges || row.fault == Fault::UuidComesLate;
+    const bool is_young = row.fault >= Fault::SchemaChanges && row.fault <= Fault::SentMore;
     Chance& dice = is_young ? aside : chance;
     const std::uint64_t rate = row.least + dice.below(row.most - row.least + 1);
     const bool strikes = dice.percent(likely) && !none;

@@ -26,6 +26,7 @@ enum class Fault : std::uint8_t {
   DonorsCut,      // all others lose their power while it takes in what it missed
   SchemaChanges,  // while a member is killed, or loses its power
   UuidComesLate,  // a joiner answers after its whole copy, and names no state UUID yet
+  SentMore,       // a joiner has received a write set that those who serve drop
   MessageLost,
   MessageLate,
   MessageTwice,
