@@ -405,10 +405,8 @@ TEST_F(GaleraTest, AMemberThatWasAheadOfItsGroupIsNotOverwrittenByACopy) {
 TEST_F(GaleraTest, AJoinerThatWasOnlySentMoreThanItsGroupKeptStartsAgain) {
   stand();
   world.host(1).docker.crash("db-sw2", 137);
-  auto& log = world.host(1).docker.containers.at("db-sw2").log;
-  const std::string time = log.back().substr(0, log.back().find(' '));
-  log.push_back(time + " [Note] WSREP: Receiving IST: 4 writesets, seqnos 17-20");
-  log.push_back(time + " [ERROR] WSREP: Reversing history: 26 -> 25");
+  says("Receiving IST: 4 writesets, seqnos 17-20");
+  says("Reversing history: 26 -> 25");
   EXPECT_EQ(run(1), "");
 }
 
