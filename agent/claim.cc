@@ -1,9 +1,10 @@
 #include "agent/claim.h"
 
+#include <fmt/compile.h>
+
 #include <algorithm>
 #include <array>
 #include <cctype>
-#include <cstdio>
 #include <nlohmann/json.hpp>
 #include <utility>
 
@@ -173,14 +174,8 @@ std::string planned_uuid(const ClusterId& cluster, const NodeId& node, std::stri
   std::uint64_t low = fnv(seed, 0x9ae16a3b2f90404f);
   high = (high & ~0xf000ULL) | 0x8000ULL;
   low = (low & ~(3ULL << 62U)) | (2ULL << 62U);
-  std::array<char, 37> text{};
-  std::snprintf(text.data(), text.size(), "%08llx-%04llx-%04llx-%04llx-%012llx",
-                static_cast<unsigned long long>(high >> 32U),
-                static_cast<unsigned long long>((high >> 16U) & 0xffffU),
-                static_cast<unsigned long long>(high & 0xffffU),
-                static_cast<unsigned long long>(low >> 48U),
-                static_cast<unsigned long long>(low & 0xffffffffffffULL));
-  return text.data();
+  return fmt::format(FMT_COMPILE("{:08x}-{:04x}-{:04x}-{:04x}-{:012x}"), high >> 32U,
+                     (high >> 16U) & 0xffffU, high & 0xffffU, low >> 48U, low & 0xffffffffffffULL);
 }
 
 bool holds(const Disk& disk, const std::string& type, const std::string& uuid) {

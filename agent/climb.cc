@@ -223,10 +223,9 @@ Stage Climb::stage() const {
 }
 
 bool Climb::is_whole(Tick now) const {
-  const auto next = due();
-  return next && *next > now && stage() == Stage::Serving &&
-         std::ranges::all_of(standings_,
-                             [](const Standing& each) { return each.state == RoomState::Proved; });
+  const auto is_proved = [](const Standing& each) { return each.state == RoomState::Proved; };
+  return context_.spec.until >= Stage::Serving && due() > now && stage() == Stage::Serving &&
+         std::ranges::all_of(standings_, is_proved);
 }
 
 bool Climb::comes_to_nothing() const {
@@ -237,13 +236,17 @@ bool Climb::comes_to_nothing() const {
 
 std::string Climb::words() const {
   if (!aimed_) return "waits for a goal";
-  std::string all(protocol::name(stage()));
+  constexpr std::size_t kUsually = 128;
+  std::string all;
+  all.reserve(kUsually);
+  all += protocol::name(stage());
   for (const Standing& standing : standings_) {
     if (behind_gate(standing)) break;
     if (standing.proved) continue;
-    return std::move(all) + "; " + standing.name + ": " + standing.words;
+    all.append("; ").append(standing.name).append(": ").append(standing.words);
+    return all;
   }
-  if (!context_.spec.waits_for.empty()) all += "; " + context_.spec.waits_for;
+  if (!context_.spec.waits_for.empty()) all.append("; ").append(context_.spec.waits_for);
   return all;
 }
 
@@ -272,7 +275,7 @@ bool Climb::held_up(const Standing& standing, const Standing* first) const {
   // What parts a member from its group parts Consul and the swarm, too: it has to end by itself
   // while these wait (rooms/galera/last_view.h).
   const bool on_its_way = serving_ == Serving::OnItsWay || serving_ == Serving::Frozen;
-  const bool runs_alone = standing.name == "galera" && on_its_way;
+  const bool runs_alone = on_its_way && standing.name == "galera";
   return !runs_alone || first->stage < Stage::Quorate || context_.spec.down;
 }
 

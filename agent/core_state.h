@@ -147,7 +147,10 @@ struct Core::State {
   Context context() const;
   void carry_out(Effect effect, Purpose purpose);
   void carry_out(std::vector<Effect> effects, Purpose purpose);
-  void send(protocol::Message&& message) { acts.emplace_back(Send{std::move(message)}); }
+  template <typename Kind>
+  void send(Kind&& message) {
+    acts.emplace_back(Send{std::forward<Kind>(message)});
+  }
   void refuse(std::uint64_t sequence, const std::string& words);
 };
 

@@ -8,17 +8,18 @@
 namespace skep::agent {
 
 std::string write_kept(const protocol::Kept& kept) {
-  const nlohmann::json object{{"cluster", kept.cluster.value},
-                              {"term", kept.term},
-                              {"instance", kept.instance.value},
-                              {"goal", kept.goal},
-                              {"epoch", kept.epoch},
-                              {"begun", kept.begun},
-                              {"state_uuid", kept.state_uuid},
-                              {"highest_seqno", kept.highest_seqno},
-                              {"lowered_in", kept.lowered_in},
-                              {"recover_round", kept.recover_round},
-                              {"knows_of_made", true}};
+  nlohmann::json object;
+  object["cluster"] = kept.cluster.value;
+  object["term"] = kept.term;
+  object["instance"] = kept.instance.value;
+  object["goal"] = kept.goal;
+  object["epoch"] = kept.epoch;
+  object["begun"] = kept.begun;
+  object["state_uuid"] = kept.state_uuid;
+  object["highest_seqno"] = kept.highest_seqno;
+  object["lowered_in"] = kept.lowered_in;
+  object["recover_round"] = kept.recover_round;
+  object["knows_of_made"] = true;
   return object.dump(1, ' ', false, nlohmann::json::error_handler_t::replace) + "\n";
 }
 

@@ -15,15 +15,15 @@ std::vector<std::string> lines_of(std::string_view text) {
 }
 
 std::vector<std::string> fields_of(std::string_view line) {
-  constexpr std::string_view kBlanks = " \t\r";
+  constexpr std::size_t kUsually = 12;  // of a line of mountinfo
+  const auto is_blank = [](char c) { return c == ' ' || c == '\t' || c == '\r'; };
   std::vector<std::string> fields;
-  for (;;) {
-    const auto begin = line.find_first_not_of(kBlanks);
-    if (begin == std::string_view::npos) return fields;
-    line.remove_prefix(begin);
-    const auto end = std::min(line.find_first_of(kBlanks), line.size());
-    fields.emplace_back(line.substr(0, end));
-    line.remove_prefix(end);
+  fields.reserve(kUsually);
+  for (auto end = line.begin();;) {
+    const auto begin = std::find_if_not(end, line.end(), is_blank);
+    if (begin == line.end()) return fields;
+    end = std::find_if(begin, line.end(), is_blank);
+    fields.emplace_back(begin, end);
   }
 }
 

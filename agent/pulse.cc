@@ -34,15 +34,17 @@ void Pulse::aim(Context context) {
 
 void Pulse::reached(Stage stage) {
   stage_ = stage;
-  if (!wanted(Look::Consul)) consul_role_.clear();
-  if (!wanted(Look::Engine)) swarm_role_.clear();
+  Wanted worth = wanted();
+  if (!worth[Look::Consul]) consul_role_.clear();
+  if (!worth[Look::Engine]) swarm_role_.clear();
 }
 
 std::vector<std::pair<Pulse::Look, Effect>> Pulse::looks(Tick now) {
   std::vector<std::pair<Look, Effect>> all;
+  Wanted worth = wanted();
   for (const Look look : kEvery) {
     Turn& next = turn(look);
-    if (next.under_way || next.due > now || !wanted(look)) continue;
+    if (next.due > now || next.under_way || !worth[look]) continue;
     next.under_way = true;
     if (look == Look::Container) container_wanted_ = false;
     all.emplace_back(look, effect(look));
@@ -174,13 +176,13 @@ Serving Pulse::serving(Tick now, bool engine_hangs) const {
 }
 
 std::optional<Tick> Pulse::due() const {
-  std::optional<Tick> soonest;
+  Wanted worth = wanted();
+  Tick soonest = Tick::max();
   for (const Look look : kEvery) {
     const Turn& next = turns_[static_cast<std::size_t>(look)];
-    const bool sooner = !soonest || next.due < *soonest;
-    if (sooner && !next.under_way && wanted(look)) soonest = next.due;
+    if (worth[look] && !next.under_way) soonest = std::min(soonest, next.due);
   }
-  return soonest;
+  return soonest == Tick::max() ? std::nullopt : std::optional(soonest);
 }
 
 bool Pulse::member_expected() const {
@@ -193,34 +195,26 @@ bool Pulse::stands_by() const {
   return !member_expected() && (stage_ >= Stage::Prepared || spec.down || spec.galera.stopped);
 }
 
-bool Pulse::wanted(Look look) const {
+Pulse::Wanted Pulse::wanted() const {
+  if (!aimed_) return {};
   const auto& spec = context_.spec;
-  if (!aimed_) return false;
-  switch (look) {
-    case Look::Member:
-      return member_expected() || running_.value_or(false);
-    case Look::Container:
-      return container_wanted_ || (stands_by() && !running_.value_or(false));
-    case Look::Process:
-      return process_wanted_;
-    case Look::Consul:
-      // Like the member it runs on under an engine that hangs.
-      return !spec.down && spec.until >= Stage::Quorate &&
-             (stage_ >= Stage::Prepared || running_.value_or(false));
-    case Look::Engine:
-      return !spec.down && spec.until >= Stage::Swarmed && stage_ >= Stage::Prepared;
-    case Look::Leader:
-      return swarm_role_ == "manager" && !swarm_node_.empty();
-    case Look::Disk:
-      return stage_ >= Stage::Prepared;
-    case Look::DataFolder:
-      return member_expected() && running_.value_or(false) && refuses_.empty();
-    case Look::Programs:
-      return member_expected() && running_.value_or(false) && !member_.answered && refuses_.empty();
-    case Look::Sentinel:
-      return member_expected() && good_ > 0;
-  }
-  return false;
+  const bool expected = member_expected();
+  const bool running = running_.value_or(false);
+  const bool prepared = stage_ >= Stage::Prepared;
+  const bool talks = expected && running && refuses_.empty();
+  Wanted all;
+  all[Look::Member] = expected || running;
+  all[Look::Container] = container_wanted_ || (stands_by() && !running);
+  all[Look::Process] = process_wanted_;
+  // Like the member it runs on under an engine that hangs.
+  all[Look::Consul] = !spec.down && spec.until >= Stage::Quorate && (prepared || running);
+  all[Look::Engine] = !spec.down && spec.until >= Stage::Swarmed && prepared;
+  all[Look::Leader] = std::string_view(swarm_role_) == "manager" && !swarm_node_.empty();
+  all[Look::Disk] = prepared;
+  all[Look::DataFolder] = talks;
+  all[Look::Programs] = talks && !member_.answered;
+  all[Look::Sentinel] = expected && good_ > 0;
+  return all;
 }
 
 Effect Pulse::effect(Look look) const {

@@ -87,7 +87,13 @@ class Pulse {
     bool under_way = false;
   };
 
-  bool wanted(Look look) const;
+  /// Which looks are worth it now.
+  struct Wanted {
+    std::array<bool, kLooks> each{};
+    bool& operator[](Look look) { return each[static_cast<std::size_t>(look)]; }
+  };
+
+  Wanted wanted() const;
   /// No member is to run here; one may, from before.
   bool stands_by() const;
   Effect effect(Look look) const;

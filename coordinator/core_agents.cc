@@ -191,6 +191,7 @@ void Core::greeted(NodeState& node, const protocol::Hello& hello) {
 /// once, until it has one that lasts.
 void Core::certify(NodeState& node) {
   const std::string& request = node.hello->certificate_request;
+  if (request.empty() || node.signing) return;
   const bool known = record_.fact(of_node(node.name, "request")) == request &&
                      !record_.fact(of_node(node.name, "certificate")).empty();
   const std::int64_t until = record_.position(of_node(node.name, "certificate_until"));
@@ -204,7 +205,7 @@ void Core::certify(NodeState& node) {
            opened(record_, "seeded");
   };
   const bool renews = known && (ends || moved) && quiet() && !node.renewed_certificate;
-  if ((known && !renews) || request.empty() || node.signing) return;
+  if (known && !renews) return;
   node.signing = true;
   node.renewed_certificate = renews;
   act(Sign{node.name, address, request});
@@ -236,17 +237,18 @@ bool Core::reported(NodeState& node, const protocol::Report& report) {
   const bool changed =
       before == nullptr ? report.state != RoomState::Pending : before->report.state != report.state;
   const bool of_this_run = node.first_goal != 0 && report.goal >= node.first_goal;
-  const bool news = before == nullptr || is_news(node, *before, report, now_.tick);
-  const protocol::Stage stood = stage_of(node, true);
+  // On the way down every room is a step.
+  const bool news =
+      before == nullptr || node.down_goal > 0 || is_news(node, *before, report, now_.tick);
+  const auto stood = news ? std::nullopt : std::optional(stage_of(node, true));
   if (acts() && tells_of_failed_transfer(before, report)) ask_donor(node);
-  if (report.room.value == "galera" && report.state == RoomState::Proved) node.donor_said.clear();
+  if (report.state == RoomState::Proved && report.room.value == "galera") node.donor_said.clear();
   hear(node, report, now_.tick);
   if (changed && of_this_run) {
     tell(node.name, report.room.value, std::string(event_of(report.state)), one_line(report.words),
          report.took);
   }
-  // On the way down every room is a step.
-  return news || stage_of(node, true) != stood || node.down_goal > 0;
+  return news || stage_of(node, true) != stood;
 }
 
 void Core::ask_donor(const NodeState& joiner) {

@@ -65,6 +65,15 @@ constexpr bool kIsId<Id<Kind>> = true;
   out.pack_str_body(text.data(), static_cast<std::uint32_t>(text.size()));
 }
 
+/// Of a field, as it stands in the table: its length is known here, and spares a call for each.
+template <std::size_t N>
+using Name = char[N];
+
+template <std::size_t N>
+[[gnu::flatten]] void put_name(Packer& out, const Name<N>& name) {
+  out.pack_str(N - 1).pack_str_body(name, N - 1);
+}
+
 template <typename T>
 void put(Packer& out, const T& value) {
   if constexpr (std::is_same_v<T, bool> || std::is_integral_v<T>) {
@@ -101,8 +110,8 @@ void put(Packer& out, const T& value) {
     std::uint32_t count = 0;
     fields(value, [&](const char*, const auto&) { ++count; });
     out.pack_map(count);
-    fields(value, [&](std::string_view name, const auto& field) {
-      put_text(out, name);
+    fields(value, [&]<std::size_t N>(const Name<N>& name, const auto& field) {
+      put_name(out, name);
       put(out, field);
     });
   }
@@ -230,12 +239,14 @@ Result<void> take_pairs(const msgpack::object& object, std::map<std::string, T>&
 }
 
 /// Looks from `at` on and comes round: who wrote with the same fields wrote them in this order.
-const msgpack::object* find(const msgpack::object_map& map, std::string_view name,
+template <std::size_t N>
+const msgpack::object* find(const msgpack::object_map& map, const Name<N>& name,
                             std::uint32_t& at) {
   for (std::uint32_t i = 0; i < map.size; ++i) {
     const auto& pair = map.ptr[at];
     if (++at == map.size) at = 0;
-    if (is_text(pair.key) && text_of(pair.key) == name) return &pair.val;
+    const bool as_long = is_text(pair.key) && pair.key.via.str.size == N - 1;
+    if (as_long && std::memcmp(pair.key.via.str.ptr, name, N - 1) == 0) return &pair.val;
   }
   return nullptr;
 }
@@ -245,7 +256,7 @@ Result<void> take_fields(const msgpack::object& object, T& value) {
   if (object.type != msgpack::type::MAP) return invalid("not a map");
   std::optional<Error> wrong;
   std::uint32_t at = 0;
-  fields(value, [&](std::string_view name, auto& field) {
+  fields(value, [&](const auto& name, auto& field) {
     const msgpack::object* found = wrong ? nullptr : find(object.via.map, name, at);
     if (found == nullptr) return;
     if (auto taken = take(*found, field); !taken) wrong = std::move(taken).error().within(name);

@@ -4,6 +4,7 @@ skep_test(common_test
     common/files_test.cc
     common/kept_output_test.cc
     common/mailbox_test.cc
+    common/names_test.cc
     common/processes_test.cc
     common/random_test.cc
     common/time_test.cc

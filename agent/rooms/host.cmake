@@ -1,6 +1,6 @@
 # Which disk is ours: rooms of the host make it, the member's data lie on it.
 add_library(skep_agent_disk STATIC claim.cc disk_list.cc)
-target_link_libraries(skep_agent_disk PUBLIC skep_agent_base PRIVATE nlohmann_json::nlohmann_json)
+target_link_libraries(skep_agent_disk PUBLIC skep_agent_base PRIVATE nlohmann_json::nlohmann_json fmt::fmt)
 
 # The rooms that prepare the host: name, clock, packages, disk, resolvers.
 add_library(skep_rooms_host STATIC

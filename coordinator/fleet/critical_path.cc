@@ -6,6 +6,8 @@
 #include <set>
 #include <string_view>
 
+#include "common/names.h"
+
 namespace skep::coordinator {
 namespace {
 
@@ -30,37 +32,39 @@ constexpr std::array<std::string_view, 11> kOrder{
     "images", "census",  "consul",   "swarm",    "network"};
 // clang-format on
 
-std::string bar_of(const std::string& room, bool seeds) {
+std::string_view bar_of(std::string_view room, bool seeds) {
   if (room == "galera" || room == "settings") return seeds ? "seed" : "join";
   const auto found = std::ranges::find(kBars, room, &Bar::room);
-  return std::string(found == kBars.end() ? std::string_view(room) : found->what);
+  return found == kBars.end() ? room : found->what;
 }
 
-/// One node's work, gathered from its events in order.
+/// One node's work, gathered from its events in order; they outlive it.
 struct Gather {
   std::vector<Span> done;
-  std::map<std::string, Duration> open;  // what -> since
-  std::set<std::string> finished;        // rooms that were proved once: later looks are no climb
+  std::map<std::string_view, Duration, NameOrder> open;  // what -> since
+  /// Rooms that were proved once: later looks are no climb.
+  std::set<std::string_view, NameOrder> finished;
   bool spoke = false;
 
-  void begin(const std::string& what, Duration at) { open.try_emplace(what, at); }
+  void begin(std::string_view what, Duration at) { open.try_emplace(what, at); }
 
-  void end(const std::string& what, Duration at) {
+  void end(std::string_view what, Duration at) {
     const auto began = open.find(what);
     if (began == open.end()) return;
-    done.push_back({what, began->second, at});
+    done.push_back({std::string(what), began->second, at});
     open.erase(began);
   }
 };
 
-void take(Gather& node, const LedgerEvent& event, Duration at, bool seeds) {
+void take(Gather& node, const LedgerEvent& event, Duration at, const NodeId& seeder) {
+  const std::string_view kind = event.kind;
   if (event.room.empty()) {
-    if (event.kind == "machine_ordered") node.begin("boot", at);
-    if (event.kind == "reached") node.end("boot", at);
-    if (event.kind == "install_began") node.begin("install", at);
+    if (kind == "machine_ordered") node.begin("boot", at);
+    if (kind == "reached") node.end("boot", at);
+    if (kind == "install_began") node.begin("install", at);
     // An agent of another build is replaced while it speaks, and is not greeted again.
-    if (event.kind == "agent_installed" && node.spoke) node.end("install", at);
-    if (event.kind == "agent_spoke") {
+    if (kind == "agent_installed" && node.spoke) node.end("install", at);
+    if (kind == "agent_spoke") {
       node.spoke = true;
       node.end("boot", at);
       node.end("install", at);
@@ -68,10 +72,10 @@ void take(Gather& node, const LedgerEvent& event, Duration at, bool seeds) {
     return;
   }
   if (node.finished.contains(event.room)) return;
-  const std::string what = bar_of(event.room, seeds);
+  const std::string_view what = bar_of(event.room, event.node == seeder);
   const Duration began = event.took.count() > 0 && event.took < at ? at - event.took : at;
-  node.begin(what, event.kind == "room_began" ? at : began);
-  if (event.kind != "room_proved") return;
+  node.begin(what, kind == "room_began" ? at : began);
+  if (kind != "room_proved") return;
   node.end(what, at);
   node.finished.insert(event.room);
 }
@@ -115,16 +119,18 @@ NodeSpans spans(const std::vector<LedgerEvent>& events, Utc began, Utc now) {
   std::map<NodeId, Gather> nodes;
   NodeId seeder;
   for (const LedgerEvent& event : events) {
-    if (event.kind == "seed_begun") seeder = event.node;
+    if (std::string_view(event.kind) == "seed_begun") seeder = event.node;
   }
   for (const LedgerEvent& event : events) {
     if (event.node.empty()) continue;
     const Duration at = std::max(event.at - began, Duration{0});
-    take(nodes[event.node], event, at, event.node == seeder);
+    take(nodes[event.node], event, at, seeder);
   }
   NodeSpans all;
   for (auto& [name, node] : nodes) {
-    for (const auto& [what, since] : node.open) node.done.push_back({what, since, now - began});
+    for (const auto& [what, since] : node.open) {
+      node.done.push_back({std::string(what), since, now - began});
+    }
     if (auto bar = tidy(std::move(node.done)); !bar.empty()) all[name] = std::move(bar);
   }
   return all;

@@ -11,6 +11,7 @@
 namespace skep::coordinator {
 namespace {
 
+using namespace std::string_view_literals;
 using protocol::RoomState;
 using protocol::Stage;
 
@@ -55,7 +56,7 @@ std::uint32_t added(const std::vector<std::string>& before, const std::vector<st
 
 /// By which mariadbd forms its group again; empty: it has none, or does not come back by it.
 std::string_view last_view(const protocol::Report& report) {
-  if (report.room.value != "galera") return {};
+  if (report.room.value != "galera"sv) return {};
   const auto view = report.found.find("view");
   return view == report.found.end() ? std::string_view() : view->second;
 }
@@ -270,7 +271,7 @@ protocol::Stage stage_since(const NodeState& node, GoalNumber since) {
   const GoalNumber kept = node.hello ? node.hello->kept.goal : 0;
   return last_stage(node, [&](const RoomSeen& room) {
     // What runs by former settings serves all the same.
-    return room.report.room.value == "settings" || room.proved_goal > since ||
+    return room.proved_goal > since || room.report.room.value == "settings"sv ||
            (room.proved_goal > 0 && room.report.goal == 0 && kept > since);
   });
 }

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "common/ids.h"
+#include "common/names.h"
 #include "common/result.h"
 #include "common/time.h"
 #include "coordinator/config.h"
@@ -79,7 +80,7 @@ struct NodeState {
   std::vector<std::string> donor_said;  // of its last transfer, which failed: "its donor sw1: ..."
   Tick moved;                           // when anything of it last changed
   Tick climbed;                         // when a room of it last came to stand
-  std::map<std::string, RoomSeen, std::less<>> rooms;
+  std::map<std::string, RoomSeen, NameOrder> rooms;
 
   std::optional<protocol::NodeSpec> sent;
   protocol::Assign assign;      // the last one

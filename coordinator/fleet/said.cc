@@ -7,7 +7,8 @@
 namespace skep::coordinator {
 namespace {
 
-constexpr std::size_t kLabel = 7;  // "seen   "
+constexpr std::array<std::string_view, 3> kLabels{"seen   ", "means  ", "next   "};
+constexpr std::size_t kLabel = kLabels.front().size();
 
 using Block = std::vector<std::string>;
 
@@ -26,7 +27,10 @@ std::string joined(const Block& lines, std::string_view between) {
 }  // namespace
 
 Said said(std::string_view words) {
-  constexpr std::array<std::string_view, 3> kLabels{"seen   ", "means  ", "next   "};
+  const bool has_label = std::ranges::find(kLabels, words.substr(0, kLabel)) != kLabels.end();
+  if (!has_label && !words.starts_with(' ') && words.find('\n') == std::string_view::npos) {
+    return {.headline = std::string(words)};
+  }
   Block headline;
   std::array<Block, kLabels.size()> blocks;
   Block* now = &headline;

@@ -6,10 +6,12 @@
 
 namespace skep::coordinator {
 
+using namespace std::string_view_literals;
+
 bool in_primary(const NodeState& node, const std::string& state_uuid) {
   if (node.phase != Phase::Speaking || !node.health || state_uuid.empty()) return false;
   const protocol::GaleraSample& sample = node.health->galera;
-  return sample.answered && sample.cluster_status == "Primary" && sample.state == "Synced" &&
+  return sample.answered && sample.cluster_status == "Primary"sv && sample.state == "Synced"sv &&
          sample.state_uuid == state_uuid;
 }
 

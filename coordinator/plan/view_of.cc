@@ -105,7 +105,12 @@ void doing(const Situation& situation, const NodeState& node, NodeView& view) {
 }
 
 void rooms(const Situation& situation, const NodeState& node, NodeView& view) {
-  for (const auto& [name, room] : node.rooms) {
+  std::vector<const decltype(node.rooms)::value_type*> in_order;
+  for (const auto& one : node.rooms) in_order.push_back(&one);
+  std::ranges::stable_sort(in_order, {}, [](const auto* one) { return one->second.report.stage; });
+  view.rooms.reserve(in_order.size());
+  for (const auto* one : in_order) {
+    const auto& [name, room] = *one;
     view.rooms.push_back({.name = name,
                           .stage = room.report.stage,
                           .state = room.report.state,
@@ -113,7 +118,6 @@ void rooms(const Situation& situation, const NodeState& node, NodeView& view) {
                           .changes = room.report.changes,
                           .age = room.report.age + (situation.now.tick - room.at)});
   }
-  std::ranges::stable_sort(view.rooms, {}, &RoomView::stage);
 }
 
 StandsAt stands_at(const Record& record, const NodeState& node) {

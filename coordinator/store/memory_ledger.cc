@@ -1,6 +1,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "common/names.h"
 #include "coordinator/limits.h"
 #include "coordinator/store/ledger.h"
 
@@ -88,7 +89,7 @@ class MemoryLedger : public Ledger {
   }
 
  private:
-  std::map<std::string, std::string> facts_;
+  std::map<std::string, std::string, NameOrder> facts_;
   /// Within together(): what each fact that it has written was before.
   std::optional<std::map<std::string, std::optional<std::string>>> replaced_;
   std::vector<Intent> intents_;

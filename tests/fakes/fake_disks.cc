@@ -54,7 +54,7 @@ bool FakeDisks::changes(const RunTool& tool) {
 
 std::optional<ToolEnded> FakeDisks::run(const RunTool& tool, bool half) {
   const auto& argv = tool.argv;
-  const std::string& name = argv[0];
+  const std::string_view name = argv[0];
   if (name == "sfdisk" || name == "partx") return partition(tool, half);
   if (name == "udevadm") {
     unnamed_.clear();
@@ -62,7 +62,7 @@ std::optional<ToolEnded> FakeDisks::run(const RunTool& tool, bool half) {
   }
   if (name == "wipefs") return wipe(argv);
   if (name == "blkdiscard") return half ? ToolEnded{} : discard(argv.back());
-  if (name == "pvs" || name == "vgs" || name == "lvs") return report(name);
+  if (name == "pvs" || name == "vgs" || name == "lvs") return report(argv[0]);
   if (name == "pvcreate" || name == "vgcreate" || name == "lvcreate" || name == "vgchange") {
     return lvm(argv, half);
   }

@@ -6,7 +6,9 @@ namespace skep::fakes {
 namespace {
 
 bool below(const std::string& path, const std::string& folder) {
-  return path.starts_with(folder) && (path.size() == folder.size() || path[folder.size()] == '/');
+  const std::size_t size = folder.size();
+  return (path.size() == size || (path.size() > size && path[size] == '/')) &&
+         path.starts_with(folder);
 }
 
 }  // namespace
@@ -53,7 +55,7 @@ std::string FakeFiles::place(const std::string& path) const {
 }
 
 std::optional<std::string> FakeFiles::text(const std::string& path) const {
-  if (path == "/proc/self/mountinfo") return mountinfo();
+  if (std::string_view(path) == "/proc/self/mountinfo") return mountinfo();
   if (const auto link = links_.find(path); link != links_.end()) return text(link->second);
   const auto found = texts_.find(place(path));
   if (found == texts_.end()) return std::nullopt;

@@ -177,12 +177,13 @@ ToolEnded FakeHost::name_service(const std::vector<std::string>& argv) const {
 }
 
 Answer FakeHost::read(const std::string& path) const {
-  if (path == "/proc/sys/kernel/hostname") return agent::FileRead{running_name + "\n"};
+  if (std::string_view(path) == "/proc/sys/kernel/hostname")
+    return agent::FileRead{running_name + "\n"};
   return agent::FileRead{files.text(path)};
 }
 
 Answer FakeHost::list(const std::string& path) const {
-  if (path == "/dev") return agent::FolderListed{disks.nodes()};
+  if (std::string_view(path) == "/dev") return agent::FolderListed{disks.nodes()};
   return agent::FolderListed{files.list(path)};
 }
 

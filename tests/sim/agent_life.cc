@@ -26,12 +26,13 @@ bool outlives_the_agent(const Effect& effect) {
 
 /// A tool that only tells what is there.
 bool looks(const RunTool& tool) {
-  constexpr std::string_view kLooks[]{
+  static constexpr std::string_view kLooks[]{
       "busctl",   "chronyc", "df",        "docker",      "du",         "dpkg-query", "find",
       "findmnt",  "getent",  "lsblk",     "lvs",         "mountpoint", "pidof",      "pvs",
       "readlink", "ss",      "systemctl", "timedatectl", "uname",      "vgs"};
   const std::string& first = tool.argv.size() > 1 ? tool.argv[1] : tool.argv[0];
-  constexpr std::string_view kLookingWords[]{"--dump", "--query", "--simulate", "--test", "list"};
+  static constexpr std::string_view kLookingWords[]{"--dump", "--query", "--simulate", "--test",
+                                                    "list"};
   return std::ranges::count(kLooks, tool.argv[0]) + std::ranges::count(kLookingWords, first) > 0;
 }
 

@@ -6,70 +6,68 @@
 
 #include <array>
 #include <cstddef>
+#include <cstdint>
 #include <cstdlib>
 #include <new>
+#include <utility>
 
 namespace {
 
-// 16 bytes a class, up to 16 KiB; what is larger is the library's.
+// 16 bytes a class, up to 16 KiB; what is larger is the library's, and so is all once this is full.
 constexpr std::size_t kStep = 16;
 constexpr std::size_t kClasses = 1024;
-constexpr std::size_t kChunk = std::size_t{8} << 20U;
+// The values of a slab are of one class, and lie side by side: more of them stay in the cache.
+constexpr std::size_t kSlab = std::size_t{32} << 10U;
+constexpr std::size_t kSlabs = 8192;
 constexpr std::size_t kHugePage = std::size_t{2} << 20U;
 
 // What the library gives keeps its pages, too: the kernel clears each that it hands out.
 const bool keeps_pages =
     ::mallopt(M_MMAP_THRESHOLD, 1 << 28) == 1 && ::mallopt(M_TRIM_THRESHOLD, 1 << 30) == 1;
 
-// Before each value: its class, and in the free list who is next.
-struct Head {
-  std::size_t index;
-  Head* next;
+struct Free {
+  Free* next;
 };
-constexpr std::size_t kHeader = 16;
-static_assert(sizeof(Head) == kHeader);
 
-constinit std::array<Head*, kClasses> free_lists{};
-constinit char* chunk = nullptr;
-constinit std::size_t chunk_left = 0;
+constinit std::array<Free*, kClasses> free_lists{};
+constinit std::array<std::uint16_t, kSlabs> classes{};
+constinit std::size_t slabs_used = 0;
+constinit char* slabs = nullptr;
 
-Head* from_chunk(std::size_t bytes) {
-  if (chunk_left < bytes) {
-    chunk = static_cast<char*>(std::aligned_alloc(kHugePage, kChunk));
-    if (chunk == nullptr) std::abort();
-    ::madvise(chunk, kChunk, MADV_HUGEPAGE);
-    chunk_left = kChunk;
+void give(void* place, std::size_t index) {
+  free_lists[index] = new (place) Free{free_lists[index]};
+}
+
+[[gnu::noinline]] void* from_anywhere(std::size_t size, std::size_t index) {
+  if (slabs == nullptr) {
+    slabs = static_cast<char*>(std::aligned_alloc(kHugePage, kSlabs * kSlab));
+    if (slabs == nullptr) std::abort();
+    ::madvise(slabs, kSlabs * kSlab, MADV_HUGEPAGE);
   }
-  auto* const place = reinterpret_cast<Head*>(chunk);
-  chunk += bytes;
-  chunk_left -= bytes;
-  return place;
+  if (index >= kClasses || slabs_used == kSlabs) {
+    void* const place = std::malloc(size);
+    if (place == nullptr) std::abort();
+    return place;
+  }
+  classes[slabs_used] = static_cast<std::uint16_t>(index);
+  char* const slab = slabs + slabs_used++ * kSlab;
+  const std::size_t bytes = (index + 1) * kStep;
+  for (std::size_t i = kSlab / bytes - 1; i > 0; --i) give(slab + i * bytes, index);
+  return slab;
 }
 
 }  // namespace
 
 void* operator new(std::size_t size) {
-  const std::size_t index = (size + kHeader - 1) / kStep;
-  Head* head = nullptr;
-  if (index >= kClasses) {
-    head = static_cast<Head*>(std::malloc(size + kHeader));
-    if (head == nullptr) std::abort();
-  } else if (free_lists[index] != nullptr) {
-    head = free_lists[index];
-    free_lists[index] = head->next;
-  } else {
-    head = from_chunk((index + 1) * kStep);
-  }
-  head->index = index;
-  return reinterpret_cast<char*>(head) + kHeader;
+  const std::size_t index = (size - 1) / kStep;
+  if (index >= kClasses || free_lists[index] == nullptr) return from_anywhere(size, index);
+  return std::exchange(free_lists[index], free_lists[index]->next);
 }
 
 void operator delete(void* place) noexcept {
-  if (place == nullptr) return;
-  auto* const head = reinterpret_cast<Head*>(static_cast<char*>(place) - kHeader);
-  if (head->index >= kClasses) return std::free(head);
-  head->next = free_lists[head->index];
-  free_lists[head->index] = head;
+  const auto number = [](void* at) { return reinterpret_cast<std::uintptr_t>(at); };
+  const std::size_t slab = (number(place) - number(slabs)) / kSlab;
+  slab < slabs_used ? give(place, classes[slab]) : std::free(place);
 }
 
 void operator delete(void* place, std::size_t) noexcept {

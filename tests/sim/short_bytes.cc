@@ -4,7 +4,7 @@
 
 #include <emmintrin.h>
 
-#include <bit>
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 
@@ -24,6 +24,12 @@ void move_ends(char* to, const char* from, std::size_t size) {
   __builtin_memcpy(to + size - sizeof last, &last, sizeof last);
 }
 
+/// A bit for each of 16.
+unsigned equal_bytes(const void* a, const void* b) {
+  const auto load = [](const void* at) { return _mm_loadu_si128(static_cast<const __m128i*>(at)); };
+  return static_cast<unsigned>(_mm_movemask_epi8(_mm_cmpeq_epi8(load(a), load(b))));
+}
+
 }  // namespace
 
 // NOLINTBEGIN(bugprone-reserved-identifier, readability-identifier-naming): the linker's names.
@@ -34,13 +40,14 @@ void* __real_memmove(void* to, const void* from, std::size_t size);
 
 int __wrap_memcmp(const unsigned char* a, const unsigned char* b, std::size_t size) {
   // It reads beyond their ends, and never beyond their pages.
-  const auto both = reinterpret_cast<std::uintptr_t>(a) | reinterpret_cast<std::uintptr_t>(b);
-  if (size - 1 >= kWidth || both % kPage > kPage - kWidth) return __real_memcmp(a, b, size);
-  const __m128i equal = _mm_cmpeq_epi8(_mm_loadu_si128(reinterpret_cast<const __m128i*>(a)),
-                                       _mm_loadu_si128(reinterpret_cast<const __m128i*>(b)));
-  const auto at =
-      static_cast<std::size_t>(std::countr_one(static_cast<unsigned>(_mm_movemask_epi8(equal))));
-  return at < size ? a[at] - b[at] : 0;
+  const auto in_page = [](const void* at) { return reinterpret_cast<std::uintptr_t>(at) % kPage; };
+  if (size - 1 >= 2 * kWidth || std::max(in_page(a), in_page(b)) > kPage - 2 * kWidth) {
+    return __real_memcmp(a, b, size);
+  }
+  const unsigned alike = equal_bytes(a, b) | equal_bytes(a + kWidth, b + kWidth) << kWidth;
+  // The first that differ, or else the last: no branch here to be foreseen.
+  const int at = __builtin_ctz(~alike | 1U << (size - 1));
+  return a[at] - b[at];
 }
 
 void* __wrap_memmove(char* to, const char* from, std::size_t size) {

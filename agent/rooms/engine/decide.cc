@@ -42,18 +42,17 @@ Json settings(const Facts& facts, const Wanted& wanted) {
   const Paths paths;
   std::vector<std::string> dns{wanted.address};
   dns.insert(dns.end(), wanted.resolvers.begin(), wanted.resolvers.end());
-  Json json{{"log-driver", "json-file"},
-            {"log-opts",
-             {{"max-size", wanted.engine.log_max_size},
-              {"max-file", std::to_string(wanted.engine.log_max_file)}}},
-            {"dns", dns},
-            {"storage-driver", storage_driver(facts.file_system)},
-            {"data-root", wanted.docker_path},
-            {"tls", true},
-            {"tlsverify", true},
-            {"tlscacert", paths.ca},
-            {"tlscert", paths.certificate},
-            {"tlskey", paths.key}};
+  Json json;
+  json["log-driver"] = "json-file";
+  json["log-opts"]["max-size"] = wanted.engine.log_max_size;
+  json["log-opts"]["max-file"] = std::to_string(wanted.engine.log_max_file);
+  json["dns"] = dns;
+  json["storage-driver"] = storage_driver(facts.file_system);
+  json["data-root"] = wanted.docker_path;
+  json["tls"] = json["tlsverify"] = true;
+  json["tlscacert"] = paths.ca;
+  json["tlscert"] = paths.certificate;
+  json["tlskey"] = paths.key;
   if (!wanted.engine.insecure_registries.empty()) {
     json["insecure-registries"] = wanted.engine.insecure_registries;
   }

@@ -23,6 +23,7 @@ enum Look : std::size_t {
 
 /// The kernel writes blanks and the like as "\040".
 std::string unescaped(const std::string& text) {
+  if (text.find('\\') == std::string::npos) return text;
   const auto octal = [](char c) { return c >= '0' && c <= '7'; };
   std::string out;
   for (std::size_t i = 0; i < text.size(); ++i) {
