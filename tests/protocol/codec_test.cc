@@ -76,6 +76,14 @@ TEST(Codec, LetsUnknownFieldsPass) {
   EXPECT_EQ(std::get<Refusal>(got->message).words, "no");
 }
 
+TEST(Codec, TakesAFieldByItsWholeNameOnly) {
+  for (const char* other : {"word", "wordz", "words_later"}) {
+    const auto got = decode(envelope(kVersion, 7, "\x81" + text(other) + text("no")));
+    ASSERT_TRUE(got) << got.error().message;
+    EXPECT_EQ(std::get<Refusal>(got->message).words, "") << other;
+  }
+}
+
 TEST(Codec, LeavesAMissingFieldAtItsDefault) {
   const auto got = decode(envelope(kVersion, 4, kEmptyMap));
   ASSERT_TRUE(got) << got.error().message;
