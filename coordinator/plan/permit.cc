@@ -37,8 +37,9 @@ bool stands(const NodeState& holder) {
 }
 
 /// A node that was cut serves in its last sample; it is called lost only after three missed ones.
+/// One that greets again, perhaps after a boot, still does, until its first new sample has come.
 bool just_heard(const Situation& situation, const NodeState& node) {
-  return node.heard && situation.now.tick - *node.heard <= kFreshWord;
+  return node.samples > 0 && node.heard && situation.now.tick - *node.heard <= kFreshWord;
 }
 
 bool is_of_hanging_engine(const RoomSeen& asks) {

@@ -535,6 +535,7 @@ class PermitTest : public GoalTest {
     for (NodeState& one : fleet.nodes) {
       one.phase = Phase::Speaking;
       one.heard = Tick{};
+      one.samples = 2;
       one.health.emplace();
       one.health->good_samples = 2;
       one.health->galera = {.container_running = true,
@@ -709,6 +710,18 @@ TEST_F(PermitTest, IsNotGivenWhileAnotherNodeDoesNotServe) {
   fleet.nodes[2].health->galera.state = "Joiner";
 
   EXPECT_EQ(who_gets_permit(situation()), nullptr);
+}
+
+TEST_F(PermitTest, IsNotGivenByTheSampleOfANodeThatHasGreetedSince) {
+  ask(1);
+  NodeState& other = fleet.nodes[2];
+  hear(other, protocol::Hello{.node = other.name, .boot_id = "next"}, Tick{});
+  EXPECT_EQ(permit_waits_for(situation(), fleet.nodes[1]), "sw3 to serve");
+
+  protocol::Health sample = *other.health;
+  sample.boot_id = "next";
+  hear(other, sample, Tick{});
+  EXPECT_EQ(permit_waits_for(situation(), fleet.nodes[1]), "");
 }
 
 TEST_F(PermitTest, IsNotGivenWhileAnotherNodeMissesItsHeartbeat) {
