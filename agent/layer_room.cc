@@ -7,6 +7,7 @@
 #include "agent/claim.h"
 #include "agent/docker.h"
 #include "agent/rooms/packages/facts.h"
+#include "agent/unsure_layers.h"
 
 namespace skep::agent {
 namespace {
@@ -19,7 +20,8 @@ constexpr std::size_t kOurs = 5;
 struct Layer {
   bool stands = false;  // there is something to take off
   bool runs = false;
-  bool taken = false;  // this host was, once, or its engine came with Skep
+  bool stopped = false;  // nor is it starting or ending
+  bool taken = false;    // this host was, once, or its engine came with Skep
 };
 
 /// Its package starts it where a volume is mounted already, whose step is not on record yet.
@@ -39,6 +41,7 @@ Result<Layer> read(std::span<const Answer> seen, const Mark& mark) {
   auto packages = text_of(seen[4]);
   if (!packages) return std::move(packages).error();
   Layer layer{.stands = *text && mark.stands(**text), .runs = unit->active == "active"};
+  layer.stopped = unit->active == "inactive" || unit->active == "failed";
   layer.taken = layer.stands || brought_engine(packages->value_or(""));
   if (layer.taken) return layer;
   auto claim = claim_of(seen[3]);
@@ -60,6 +63,10 @@ bool answers(const Result<Layer>& layer, LayerRoom::Needs needs) {
   return layer && !off(*layer, needs) && (layer->runs || needs != LayerRoom::Needs::Engine);
 }
 
+bool starts_engine(const Result<Layer>& layer, LayerRoom::Needs needs) {
+  return layer && !off(*layer, needs) && layer->stopped && needs == LayerRoom::Needs::Engine;
+}
+
 std::vector<Effect> after_ours(const std::string& mark, std::vector<Effect> theirs) {
   std::vector<Effect> all{ReadFile{.path = mark}, LookAtUnit{.unit = kService},
                           docker::look_at_info(), look_at_claim(),
@@ -78,14 +85,20 @@ std::vector<Effect> LayerRoom::looks() const {
 }
 
 std::vector<Effect> LayerRoom::further_looks(std::span<const Answer> seen) const {
-  return answers(read(seen, mark_), needs_) ? room_->further_looks(seen.subspan(kOurs))
-                                            : std::vector<Effect>{};
+  const auto layer = read(seen, mark_);
+  if (starts_engine(layer, needs_)) return docker::look_for_unsure_layers();
+  return answers(layer, needs_) ? room_->further_looks(seen.subspan(kOurs)) : std::vector<Effect>{};
 }
 
 Result<Decision> LayerRoom::decide(std::span<const Answer> seen) const {
   auto layer = read(seen, mark_);
   if (!layer) return std::move(layer).error();
   if (off(*layer, needs_)) return Satisfied{};
+  if (starts_engine(layer, needs_)) {
+    auto unsure = docker::unsure_layers(seen.last(docker::kUnsureLooks));
+    if (!unsure) return std::move(unsure).error();
+    if (!unsure->empty()) return docker::take_off(unsure->front());
+  }
   if (needs_ == Needs::Engine && !layer->runs) {
     return Change{.words = "start the engine, to take off what runs in it",
                   .effect = ChangeUnit{.verb = UnitVerb::Start, .unit = kService}};

@@ -9,6 +9,7 @@
 #include "agent/rooms/engine/room.h"
 #include "agent/rooms/galera/room.h"
 #include "agent/rooms/galera/wipe.h"
+#include "agent/rooms/images/room.h"
 #include "agent/rooms/network/room.h"
 #include "agent/rooms/packages/facts.h"
 #include "tests/support/cluster_host.h"
@@ -85,6 +86,25 @@ TEST(LayerRoomTest, AnEngineThatIsNotUpYetIsStartedSinceItsContainersAreThere) {
   ASSERT_TRUE(support::climb(layers(), node));
 
   EXPECT_THAT(node.host().docker.containers, IsEmpty());
+}
+
+// Else the next `up` would find it in an engine that runs, and take it for whole.
+TEST(LayerRoomTest, AnImageThatAPowerCutLeftInPiecesGoesBeforeTheEngineIsStarted) {
+  Standing node;
+  auto context = support::context_of(0);
+  context.spec.engine.images = {"busybox:1"};
+  const images::ImagesRoom room(context);
+  Runner runner(room);
+  while (auto effect = runner.next()) {
+    if (std::holds_alternative<RemoveFile>(*effect)) break;
+    runner.answered(node.carry_out(*effect));
+  }
+  ASSERT_TRUE(node.host().docker.images.contains("busybox:1"));
+  node.host().power_cut();
+
+  ASSERT_TRUE(support::climb(layers(), node));
+
+  EXPECT_FALSE(node.host().docker.images.contains("busybox:1"));
 }
 
 TEST(LayerRoomTest, AnEngineThatHangsIsRestartedSinceNothingInItCanBeTakenOff) {

@@ -141,10 +141,9 @@ Result<Decision> keep_running(const Facts& facts, const Wanted& wanted, const Da
     return unit("leave the engine's socket to the agent", UnitVerb::Disable, kSocket);
   }
   if (stopped(facts.service) && !facts.unsure.empty()) {
-    const Unsure& layer = facts.unsure.front();
-    return Change{.words = "take off a layer whose pull had not ended",
-                  .effect = RunTool{.argv = {"mv", "-T", layer.path, layer.aside}},
-                  .revives = true};
+    Change first = docker::take_off(facts.unsure.front());
+    first.revives = true;
+    return first;
   }
   if (stopped(facts.service)) {
     Change start = unit("start the engine", UnitVerb::Start, kService);

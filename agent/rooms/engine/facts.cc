@@ -1,6 +1,7 @@
 #include "agent/rooms/engine/facts.h"
 
 #include <algorithm>
+#include <iterator>
 
 #include "agent/answers.h"
 
@@ -15,51 +16,25 @@ std::string between(const std::string& text, const std::string& from, const std:
   return text.substr(start, end == std::string::npos ? end : end - start);
 }
 
-/// Layers that came after the pull began.  One that is being taken off has more to its name.
-Result<std::vector<Unsure>> unsure_layers(std::span<const Answer> seen) {
-  auto pulling = text_of(seen[0]);
-  if (!pulling) return std::move(pulling).error();
-  std::vector<Unsure> unsure;
-  for (std::size_t at = 0; *pulling && at < docker::kStores.size(); ++at) {
-    auto layers = as<FolderListed>(seen[1 + at]);
-    if (!layers) return std::move(layers).error();
-    const std::vector<std::string> names = layers->names.value_or(std::vector<std::string>{});
-    const std::string folder = std::string(docker::kStores[at]) + std::string(docker::kLayers);
-    for (const std::string& layer : names) {
-      const bool known = (*pulling)->find(layer + "\n") != std::string::npos;
-      if (known || layer.find('-') != std::string::npos) continue;
-      const auto before = std::ranges::count_if(
-          names, [&layer](const std::string& one) { return one.starts_with(layer + "-"); });
-      unsure.push_back(
-          {.path = folder + "/" + layer,
-           .aside = folder + "/" + layer + "-skep" + std::to_string(before) + "-removing"});
-    }
-  }
-  return unsure;
-}
-
 }  // namespace
 
 std::vector<Effect> looks(const std::string& docker_path) {
   const Paths paths;
-  const auto layers = [](std::size_t store) {
-    return ListFolder{.path = std::string(docker::kStores[store]) + std::string(docker::kLayers)};
-  };
-  return {ReadFile{.path = paths.request},
-          ReadFile{.path = paths.certificate},
-          ReadFile{.path = paths.ca},
-          ReadFile{.path = paths.config},
-          ReadFile{.path = paths.drop_in},
-          ReadFile{.path = paths.undo},
-          RunTool{.argv = {"systemctl", "show", "docker.service",
-                           "--property=ExecStart,NeedDaemonReload"}},
-          LookAtUnit{.unit = "docker.service"},
-          LookAtUnit{.unit = "docker.socket"},
-          RunTool{.argv = {"findmnt", "--noheadings", "--output", "FSTYPE", docker_path}},
-          docker::look_at_info(),
-          ReadFile{.path = std::string(docker::kPullingPath), .max = docker::kPullingMax},
-          layers(0),
-          layers(1)};
+  std::vector<Effect> all{
+      ReadFile{.path = paths.request},
+      ReadFile{.path = paths.certificate},
+      ReadFile{.path = paths.ca},
+      ReadFile{.path = paths.config},
+      ReadFile{.path = paths.drop_in},
+      ReadFile{.path = paths.undo},
+      RunTool{
+          .argv = {"systemctl", "show", "docker.service", "--property=ExecStart,NeedDaemonReload"}},
+      LookAtUnit{.unit = "docker.service"},
+      LookAtUnit{.unit = "docker.socket"},
+      RunTool{.argv = {"findmnt", "--noheadings", "--output", "FSTYPE", docker_path}},
+      docker::look_at_info()};
+  std::ranges::move(docker::look_for_unsure_layers(), std::back_inserter(all));
+  return all;
 }
 
 Result<Facts> read(std::span<const Answer> seen) {
@@ -87,7 +62,7 @@ Result<Facts> read(std::span<const Answer> seen) {
   if (mounted->status == 0) facts.file_system = mounted->out.substr(0, mounted->out.find('\n'));
   // An engine that does not answer is a fact; a wrong answer shows in what it lacks.
   if (auto info = docker::read_info(seen[10]); info) facts.info = std::move(*info);
-  auto unsure = unsure_layers(seen.subspan(11));
+  auto unsure = docker::unsure_layers(seen.subspan(11));
   if (!unsure) return std::move(unsure).error();
   facts.unsure = std::move(*unsure);
   return facts;

@@ -9,6 +9,7 @@
 
 #include "agent/docker.h"
 #include "agent/effect.h"
+#include "agent/unsure_layers.h"
 #include "common/result.h"
 
 namespace skep::agent::engine {
@@ -26,13 +27,6 @@ struct Paths {
   std::string undo = "/var/lib/skep/undo/daemon.json";
 };
 
-/// A layer whose pull had not ended (docker::kPullingPath).  Named so, the engine takes it off with
-/// all that belongs to it.
-struct Unsure {
-  std::string path;
-  std::string aside;
-};
-
 struct Facts {
   std::optional<std::string> request;
   std::optional<std::string> certificate;
@@ -46,7 +40,7 @@ struct Facts {
   UnitSeen socket;
   std::string file_system;           // under the engine's folder; empty: nothing is mounted there
   std::optional<docker::Info> info;  // nothing while it does not answer
-  std::vector<Unsure> unsure;
+  std::vector<docker::UnsureLayer> unsure;
 };
 
 std::vector<Effect> looks(const std::string& docker_path);
