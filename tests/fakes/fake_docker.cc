@@ -85,6 +85,11 @@ void FakeDocker::strike_others_off() {
     if (other) member.up = member.manager = false;
     members[other ? "former-" + id : id] = member;
   }
+  for (auto& [name, network] : swarm_->networks) {
+    for (auto& [address, id] : network.held) {
+      if (!members.contains(id)) id.insert(0, "former-");
+    }
+  }
   // One that others went on without before goes on from what it knows.
   members[node_id] = {.name = node_, .address = address_};
   swarm_->members = std::move(members);
@@ -582,13 +587,17 @@ void FakeDocker::kill_engine() {
   runs_ = false;
 }
 
-void FakeDocker::renew() {
-  end_other_swarm();
+void FakeDocker::leave_addresses_held() {
   for (auto& [name, network] : swarm_->networks) {
     for (const auto& [address, owner] : network.addresses) {
       if (owner.starts_with(node_ + "/")) network.held[address] = node_id;
     }
   }
+}
+
+void FakeDocker::renew() {
+  end_other_swarm();
+  leave_addresses_held();
   power_cut();
   if (swarm_->members.contains(node_id)) swarm_->members[node_id].gone = true;
   if (swarm_->is_over()) *swarm_ = FakeSwarm{.founded = swarm_->founded, .apart = swarm_->apart};

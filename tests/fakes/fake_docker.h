@@ -137,6 +137,8 @@ class FakeDocker {
   void power_cut();
   void flush() { unflushed_.clear(); }
   void renew();
+  /// That part of it which must come before the machine's power is cut: a cut frees its addresses.
+  void leave_addresses_held();
   void cut_start(const std::string& name);
   /// The power fails in the middle of it: the container stays "dead", without a log and good for
   /// nothing but another removal (seen with 20.10.24).  False: the effect removes none.

@@ -178,6 +178,7 @@ void Site::power_off() {
 }
 
 void Site::renew() {
+  docker_.leave_addresses_held();
   power_off();
   ++machine_;
   installed_ = full_ = slow_ = false;
