@@ -64,6 +64,22 @@ struct Standing : support::OneHost {
   }
 };
 
+/// The power failed when the engine had busybox:1, and the disk only pieces of it.
+std::unique_ptr<Standing> cut_in_a_pull() {
+  auto node = std::make_unique<Standing>();
+  auto context = support::context_of(0);
+  context.spec.engine.images = {"busybox:1"};
+  const images::ImagesRoom room(context);
+  Runner runner(room);
+  while (auto effect = runner.next()) {
+    if (std::holds_alternative<RemoveFile>(*effect)) break;
+    runner.answered(node->carry_out(*effect));
+  }
+  EXPECT_TRUE(node->host().docker.images.contains("busybox:1"));
+  node->host().power_cut();
+  return node;
+}
+
 TEST(LayerRoomTest, TakenOffAndAskedAgainNothingChangesAndTheEngineStaysOff) {
   Standing node;
   ASSERT_TRUE(support::climb(layers(), node));
@@ -89,22 +105,13 @@ TEST(LayerRoomTest, AnEngineThatIsNotUpYetIsStartedSinceItsContainersAreThere) {
 }
 
 // Else the next `up` would find it in an engine that runs, and take it for whole.
-TEST(LayerRoomTest, AnImageThatAPowerCutLeftInPiecesGoesBeforeTheEngineIsStarted) {
-  Standing node;
-  auto context = support::context_of(0);
-  context.spec.engine.images = {"busybox:1"};
-  const images::ImagesRoom room(context);
-  Runner runner(room);
-  while (auto effect = runner.next()) {
-    if (std::holds_alternative<RemoveFile>(*effect)) break;
-    runner.answered(node.carry_out(*effect));
-  }
-  ASSERT_TRUE(node.host().docker.images.contains("busybox:1"));
-  node.host().power_cut();
-
-  ASSERT_TRUE(support::climb(layers(), node));
-
-  EXPECT_FALSE(node.host().docker.images.contains("busybox:1"));
+TEST(LayerRoomTest, AnImageThatAPowerCutLeftInPiecesGoesWhereverThePowerFailsAgain) {
+  const int effects =
+      support::cut_everywhere<Standing>(cut_in_a_pull, layers(), [](Standing& node) {
+        EXPECT_FALSE(node.host().docker.images.contains("busybox:1"));
+        return node.host().docker.containers.empty() ? "off" : "something is left";
+      });
+  EXPECT_GT(effects, 20);
 }
 
 TEST(LayerRoomTest, AnEngineThatHangsIsRestartedSinceNothingInItCanBeTakenOff) {
