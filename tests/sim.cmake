@@ -109,6 +109,9 @@ target_include_directories(sim PRIVATE ${sim_hash_folder})
 add_test(NAME simulation
   COMMAND sim --histories 10 --seed 103913574881256 --seeds ${PROJECT_SOURCE_DIR}/tests/sim/seeds.txt)
 set_tests_properties(simulation PROPERTIES TIMEOUT 900)
+add_test(NAME unchecked_histories_are_not_counted
+  COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/sim/run --histories 1 --unchecked --resume /dev/null)
+set_tests_properties(unchecked_histories_are_not_counted PROPERTIES PASS_REGULAR_EXPRESSION "leave out --unchecked")
 foreach(bug disk-looks-empty data-looks-empty position-is-stale begin-is-dropped)
   add_test(NAME simulation_finds_${bug} COMMAND sim --planted ${bug} --seed 1 --histories 2000)
   set_tests_properties(simulation_finds_${bug} PROPERTIES TIMEOUT 900)
