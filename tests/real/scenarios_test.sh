@@ -63,15 +63,22 @@ runs() { # notes how it ended
     end[$1]="ended $?" pid[$1]=
     return 1
 }
-kill_all() { # MEMBERS: with all that they started, at once
-    local process n found=()
+processes_of() { # MEMBERS: all that run in their root file systems
+    local process n
     for process in /proc/[0-9]*; do
-        for n in "$@"; do
-            [ "$(readlink "$process/root")" = "$work/$n/root" ] && found+=("${process#/proc/}")
-        done
+        for n in "$@"; do [ "$process/root" -ef "$work/$n/root" ] && echo "${process#/proc/}"; done
     done
+}
+kill_all() { # MEMBERS: with all that they started, at once
+    local _ n found
+    mapfile -t found < <(processes_of "$@")
     for n in "$@"; do [ -n "${pid[$n]:-}" ] && found+=("${pid[$n]}"); done
-    [ ${#found[@]} = 0 ] || kill -9 "${found[@]}" 2>/dev/null
+    # What is begun between the look and the signal lives on, as in no container: a transfer's socat would keep its port.
+    for _ in {1..1000}; do
+        [ ${#found[@]} = 0 ] && break
+        kill -9 "${found[@]}"
+        mapfile -t found < <(processes_of "$@")
+    done 2>/dev/null
     for n in "$@"; do
         [ -n "${pid[$n]:-}" ] && { wait "${pid[$n]}" 2>/dev/null; end[$n]=killed; }
         pid[$n]=
