@@ -56,8 +56,10 @@ void show(const Wish& wish, const Failure& failure, bool shrinks) {
   const std::string calm = in_words("--calm ", calmer.climate.calm);
   const std::string storm =
       wish.climate.storm > 0 ? " --storm " + std::to_string(wish.climate.storm) : "";
-  std::printf("  replay: sim --seed %llu --nodes %zu-%zu%s%s --trace\n", number(failure.seed),
-              failure.nodes_least, failure.nodes_most, rough.c_str(), storm.c_str());
+  std::printf("  replay: sim --seed %llu --nodes %zu-%zu%s%s%s%s --trace\n", number(failure.seed),
+              failure.nodes_least, failure.nodes_most, rough.c_str(), storm.c_str(),
+              in_words(" --calm ", wish.climate.calm).c_str(),
+              wish.climate.bring_up ? " --bring-up" : "");
   if (!calm.empty()) std::printf("  shorter, as shown: %s\n", calm.c_str());
 }
 
