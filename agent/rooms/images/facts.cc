@@ -1,10 +1,12 @@
 #include "agent/rooms/images/facts.h"
 
 #include <algorithm>
+#include <iterator>
 
 #include "agent/answers.h"
 #include "agent/docker.h"
 #include "agent/json.h"
+#include "agent/unsure_layers.h"
 
 namespace skep::agent::images {
 namespace {
@@ -36,15 +38,11 @@ std::string id_of(const std::string& repositories, const std::string& name) {
 
 std::vector<Effect> looks(const std::vector<std::string>& images) {
   std::vector<Effect> looks;
-  looks.reserve(images.size() + 1 + docker::kStores.size());
+  looks.reserve(images.size() + docker::kUnsureLooks);
   for (const std::string& image : images) {
     looks.emplace_back(CallDocker{.method = "GET", .path = "/images/" + image + "/json"});
   }
-  looks.emplace_back(
-      ReadFile{.path = std::string(docker::kPullingPath), .max = docker::kPullingMax});
-  for (const std::string_view store : docker::kStores) {
-    looks.emplace_back(ListFolder{.path = std::string(store) + std::string(docker::kLayers)});
-  }
+  std::ranges::move(docker::look_for_unsure_layers(), std::back_inserter(looks));
   return looks;
 }
 
@@ -71,7 +69,7 @@ Result<Facts> read(std::span<const Answer> seen, const std::vector<std::string>&
       facts.layers += layer + "\n";
     }
   }
-  const auto repositories = own.subspan(1 + docker::kStores.size());
+  const auto repositories = own.subspan(docker::kUnsureLooks);
   for (std::size_t i = 0; i < images.size(); ++i) {
     if (is_hollow(seen[i])) {
       facts.missing.push_back(images[i]);
