@@ -130,6 +130,11 @@ ToolEnded FakeDisks::partition(const RunTool& tool, bool half) {
   const auto found = disks.find(device);
   if (found == disks.end()) return no("sfdisk: cannot open " + device);
   FakeDisk& disk = found->second;
+  if (tool.argv[0] == "partx" && has(tool.argv, "--delete")) {
+    if (held(device)) return no("partx: " + device + ": error deleting partition 1");
+    disk.partitions.clear();
+    return {};
+  }
   if (tool.argv[0] == "partx") {
     if (!disk.partitions.empty()) return no("partx: " + device + ": error adding partition 1");
     show_partitions(device);
@@ -173,7 +178,8 @@ ToolEnded FakeDisks::wipe(const std::vector<std::string>& argv) {
     // What stands in the partitions stays, and is there again in one at the same place.
     if (const auto disk = disks.find(device); disk != disks.end()) {
       disk->second.table.clear();
-      disk->second.partitions.clear();
+      // Forced, it does not have the kernel read the table again.
+      if (!has(argv, "--force")) disk->second.partitions.clear();
     }
   }
   return {};

@@ -44,6 +44,7 @@ void empty_the_disk() {
       {"wipefs", "--all", "--force", "/dev/vdb"},
       {"blkdiscard", "--zeroout", "/dev/vdb"},
       {"udevadm", "settle", "--timeout=30"},
+      {"partx", "--delete", "/dev/vdb"},
       {"rm", "--force", "/var/lib/skep/claim"}};
   ThisMachine machine;
   // One that finds nothing to do says no.

@@ -161,6 +161,13 @@ Change wipe(const Disk& disk) {
           .effect = std::move(tool)};
 }
 
+/// A forced wipefs does not tell the kernel, and udev does so only now and then.  With a range,
+/// partx ends well where udev was sooner.
+Change forget_partitions(const Disk& disk) {
+  return {.words = "tell the kernel that the partitions of " + disk.device + " are gone",
+          .effect = RunTool{.argv = {"partx", "--delete", "--nr", "1:255", disk.device}}};
+}
+
 /// The table as planned stands on the disk: until kernel and /dev show it, too.
 Result<Decision> show(const Facts& facts, const Claim& claim, const Disk& disk) {
   const std::string node = first_partition(disk.device);
@@ -203,7 +210,8 @@ Result<Decision> make_table(const Facts& facts, const Wanted& wanted, const Clai
     return refused(facts, wanted, disk.device + " was claimed empty and is not empty any more",
                    "somebody wrote to it since. Nothing was written by Skep.");
   }
-  if (claim.given && (!disk.signatures.empty() || !disk.partitions.empty())) return wipe(disk);
+  if (claim.given && !disk.signatures.empty()) return wipe(disk);
+  if (claim.given && !disk.partitions.empty()) return forget_partitions(disk);
   if (!begun) return record(claim, kPartitionStep, Progress::Begun);
   return Change{
       .words = "partition " + disk.device,

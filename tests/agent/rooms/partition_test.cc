@@ -126,6 +126,7 @@ TEST_F(PartitionTest, TakesAGivenDiskWhateverItHolds) {
   context.spec.disk.given = "SK-0001";
   ASSERT_TRUE(run<PartitionRoom>());
   EXPECT_EQ(host->changes()[1], "wipefs --all --force /dev/vdb1 /dev/vdb2 /dev/vdb");
+  EXPECT_EQ(host->changes()[2], "partx --delete --nr 1:255 /dev/vdb");
   EXPECT_EQ(claim().step(kPartitionStep), Progress::Made);
 }
 
