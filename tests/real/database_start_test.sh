@@ -13,23 +13,13 @@ if [ "${1:-}" != inside ]; then
     [ -d "$cache/registry" ] || { echo "skipped: no images in $cache"; exit 77; }
     exec unshare --net --mount --pid --fork --kill-child --mount-proc "$0" inside
 fi
+. "$here/../support/roots"
 
 work=$(mktemp -d /var/tmp/skep-database-start.XXXXXX)
 # All that is mounted goes with the mount namespace; never a recursive removal across mounts.
 trap 'umount --lazy "$work" && rmdir "$work"' EXIT
 mount -t tmpfs none "$work"
 ip link set lo up
-
-blob() { echo "$cache/registry/docker/registry/v2/blobs/sha256/${1:0:2}/$1/data"; }
-unpack_image() { # the one layer of skep/mariadb
-    local tag manifest layer
-    tag=$cache/registry/docker/registry/v2/repositories/skep/mariadb/_manifests/tags/10.11/current/link
-    manifest=$(blob "$(sed 's/sha256://' "$tag")")
-    layer=$(jq -r '.layers[0].digest | ltrimstr("sha256:")' "$manifest")
-    mkdir "$work/image"
-    tar -xf "$(blob "$layer")" -C "$work/image"
-    cp "$here/../../packaging/database/start" "$work/image/usr/local/bin/skep-db-start"
-}
 
 failures=0
 passed() { echo "ok    $*"; }
@@ -40,17 +30,8 @@ expect() { # WORDS WANTED GOT
 
 # A member: a root file system of its own; volume, control and socket directories as in the container.
 member() { # N
-    local root=$work/$1/root device
-    mkdir -p "$work/$1"/{upper,work,root}
-    mount -t overlay overlay \
-        -o "lowerdir=$work/image,upperdir=$work/$1/upper,workdir=$work/$1/work" "$root"
-    mount -t tmpfs none "$root/dev"
-    for device in null:3 zero:5 random:8 urandom:9; do
-        mknod -m 666 "$root/dev/${device%:*}" c 1 "${device#*:}"
-    done
-    ln -s /proc/self/fd "$root/dev/fd"
-    mount -t proc proc "$root/proc"
-    cat >"$root/etc/mysql/conf.d/skep.cnf" <<END
+    make_root "$1"
+    cat >"$work/$1/root/etc/mysql/conf.d/skep.cnf" <<END
 [mysqld]
 bind-address=127.0.1.$1
 skip-name-resolve
@@ -90,12 +71,9 @@ synced() { # N: within a minute
 }
 # What else runs there, scripts of a transfer for one, ends with it, as with a container.
 end_by() { # SIGNAL N
-    local root
     kill "-$1" "$(cat "$work/$2/pid")"
     wait "$(cat "$work/$2/pid")" 2>/dev/null || true
-    for root in /proc/[0-9]*/root; do
-        [ "$(readlink "$root")" != "$work/$2/root" ] || kill -KILL "$(basename "${root%/root}")" 2>/dev/null || true
-    done
+    kill_in "$2"
 }
 cut_down() { end_by KILL "$1"; }
 stop() { end_by TERM "$1"; }
@@ -117,7 +95,7 @@ refused() { # N EXIT WORDS [ARGUMENTS]: the start ends with EXIT and says WORDS
 }
 position() { program "$1" recover 2>"$work/$1/recovery" | sed 's/^recovered //'; }
 
-unpack_image
+unpack_database
 for n in 1 2 3; do member $n; done
 data=$work/1/root/var/lib/mysql control=$work/1/root/skep/control
 whole="Waiting for SST streaming to complete"

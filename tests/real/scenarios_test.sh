@@ -17,6 +17,7 @@ if [ "${1:-}" != inside ]; then
 fi
 shift
 . "$here/../support/play"
+. "$here/../support/roots"
 . "$here/../support/slow_change"
 
 work=$(mktemp -d /var/tmp/skep-scenarios.XXXXXX)
@@ -25,15 +26,6 @@ mount -t tmpfs none "$work"
 mount -t tmpfs none /run
 
 # -- what both worlds stand on
-
-blob() { echo "$cache/registry/docker/registry/v2/blobs/sha256/${1:0:2}/$1/data"; }
-unpack() { # REPOSITORY FOLDER: the layers of its only tag
-    local tag layer
-    tag=$(ls -d "$cache/registry/docker/registry/v2/repositories/$1/_manifests/tags/"*/current/link | head -n 1)
-    mkdir -p "$2"
-    while read -r layer; do tar -xf "$(blob "$layer")" -C "$2"; done < <(
-        jq -r '.layers[].digest | ltrimstr("sha256:")' "$(blob "$(sed 's/sha256://' "$tag")")")
-}
 
 network() {
     local n
@@ -63,22 +55,11 @@ runs() { # notes how it ended
     end[$1]="ended $?" pid[$1]=
     return 1
 }
-processes_of() { # MEMBERS: all that run in their root file systems
-    local process n
-    for process in /proc/[0-9]*; do
-        for n in "$@"; do [ "$process/root" -ef "$work/$n/root" ] && echo "${process#/proc/}"; done
-    done
-}
 kill_all() { # MEMBERS: with all that they started, at once
-    local _ n found
-    mapfile -t found < <(processes_of "$@")
+    local n found
+    mapfile -t found < <(processes_in "$@")
     for n in "$@"; do [ -n "${pid[$n]:-}" ] && found+=("${pid[$n]}"); done
-    # What is begun between the look and the signal lives on, as in no container: a transfer's socat would keep its port.
-    for _ in {1..1000}; do
-        [ ${#found[@]} = 0 ] && break
-        kill -9 "${found[@]}"
-        mapfile -t found < <(processes_of "$@")
-    done 2>/dev/null
+    { kill -KILL "${found[@]}"; kill_in "$@"; } 2>/dev/null
     for n in "$@"; do
         [ -n "${pid[$n]:-}" ] && { wait "${pid[$n]}" 2>/dev/null; end[$n]=killed; }
         pid[$n]=
@@ -87,18 +68,10 @@ kill_all() { # MEMBERS: with all that they started, at once
 
 # -- the world "galera"
 
-member() { # N: a root file system of its own, as a container has it
-    local root=$work/$1/root device
-    mkdir -p "$work/$1"/{upper,work,root}
-    mount -t overlay overlay -o "lowerdir=$work/image,upperdir=$work/$1/upper,workdir=$work/$1/work" "$root"
-    mount -t tmpfs none "$root/dev"
-    for device in null:3 zero:5 random:8 urandom:9; do
-        mknod -m 666 "$root/dev/${device%:*}" c 1 "${device#*:}"
-    done
-    ln -s /proc/self/fd "$root/dev/fd"
-    mount -t proc proc "$root/proc"
+member() { # N
+    make_root "$1"
     # agent/database.cc, with less memory.
-    cat >"$root/etc/mysql/conf.d/skep.cnf" <<END
+    cat >"$work/$1/root/etc/mysql/conf.d/skep.cnf" <<END
 [mysqld]
 bind-address=10.99.0.$1
 skip-name-resolve
@@ -126,10 +99,7 @@ sql() { timeout 10 chroot "$work/$1/root" mariadb -NBe "$2" 2>/dev/null; }
 status() { sql "$1" "SHOW STATUS LIKE '$2'" | cut -f2; }
 position() { chroot "$work/$1/root" /usr/local/bin/skep-db-start recover 2>/dev/null | sed 's/^recovered //'; }
 
-galera_begins() {
-    unpack skep/mariadb "$work/image"
-    cp "$here/../../packaging/database/start" "$work/image/usr/local/bin/skep-db-start"
-}
+galera_begins() { unpack_database; }
 galera_anew() {
     local n
     for n in 1 2 3; do
@@ -285,7 +255,7 @@ galera_those() {
 
 # -- the world "consul"
 
-consul_begins() { unpack skep/consul "$work/consul"; consul=$(find "$work/consul" -type f -name consul -perm -u+x | head -n 1); }
+consul_begins() { unpack skep/consul '*' "$work/consul"; consul=$(find "$work/consul" -type f -name consul -perm -u+x | head -n 1); }
 consul_anew() { killed=; rm -rf --one-file-system "${work:?}/data"; mkdir -p "$work"/data/{1,2,3}; }
 consul_start() {
     local n
