@@ -130,7 +130,7 @@ constexpr Duration kHttpConnect{2'000};
 constexpr std::size_t kSqlRowsMax = 4'096;
 /// The newest Docker API that was read; a newer engine still speaks it.
 constexpr int kDockerApiMinorMost = 47;
-/// What must be zero for a disk to be empty (agent/rooms/partition/README.md).
+/// What must be zero for a disk to be empty (agent/reconcilers/storage/partition/README.md).
 constexpr Bytes kProbeEnds = mib(16);
 constexpr Bytes kProbePlace = kib(64);
 constexpr std::uint64_t kProbePlaces = 1'024;

@@ -1,23 +1,8 @@
-# Pure: values and rules; no clock, disk, socket or thread (tests/tidy/pure holds it to that).
-add_library(skep_common_pure STATIC
-  backoff.cc
-  check.cc
-  kept_output.cc
-  random.cc
-  time.cc
-  units.cc)
-target_link_libraries(skep_common_pure PUBLIC house PRIVATE fmt::fmt)
+set(system_sources
+  files.cc log.cc notify.cc processes.cc sha256.cc spawn.cc system_clock.cc system_random.cc)
 
-# The real side.
-add_library(skep_common STATIC
-  files.cc
-  log.cc
-  notify.cc
-  processes.cc
-  spawn.cc
-  system_clock.cc
-  system_random.cc)
-target_link_libraries(skep_common PUBLIC skep_common_pure PRIVATE spdlog::spdlog Threads::Threads)
+# Pure code: no clock, disk, socket or thread. tests/lint/pure enforces this.
+skep_library(skep_common_pure *.cc EXCLUDE ${system_sources})
 
-add_library(skep_sha256 STATIC sha256.cc)
-target_link_libraries(skep_sha256 PUBLIC skep_common_pure PRIVATE OpenSSL::Crypto)
+skep_library(skep_common ${system_sources})
+target_link_libraries(skep_common PUBLIC skep_common_pure PRIVATE OpenSSL::Crypto spdlog::spdlog)

@@ -1,3 +1,47 @@
-include(core.cmake OPTIONAL)
-include(provider/provider.cmake OPTIONAL)
-include(program.cmake OPTIONAL)
+# Pure code: every cluster-wide decision. The simulator links this library.
+skep_library(skep_coordinator_core core/*.cc health/*.cc model/*.cc policy/*.cc)
+target_link_libraries(skep_coordinator_core PUBLIC skep_messages)
+
+skep_library(skep_store store/*.cc)
+target_link_libraries(skep_store PUBLIC skep_coordinator_core PRIVATE skep_common SQLite::SQLite3)
+
+# The remaining code waits for people, disks and networks. A lower optimization level makes no
+# noticeable difference there and shortens the build.
+add_compile_options($<$<CONFIG:Release>:-Og>)
+add_compile_definitions(SKEP_VERSION="${PROJECT_VERSION}")
+
+skep_library(skep_config config/*.cc)
+target_link_libraries(skep_config PUBLIC skep_protocol PRIVATE yaml-cpp)
+
+# Pure code: terminal and JSON output.
+skep_library(skep_render cli/render/*.cc)
+target_link_libraries(skep_render PUBLIC skep_coordinator_core)
+
+skep_library(skep_providers providers/*.cc providers/*/*.cc ssh/*.cc)
+target_link_libraries(skep_providers
+  PUBLIC skep_config skep_coordinator_core skep_render
+  PRIVATE CURL::libcurl PkgConfig::HTTPLIB)
+
+# `skep serve --install` writes these systemd files, so they are embedded in the program.
+function(read_systemd_file name variable)
+  set(path ${PROJECT_SOURCE_DIR}/packaging/systemd/${name})
+  set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${path})
+  file(READ ${path} ${variable})
+  return(PROPAGATE ${variable})
+endfunction()
+read_systemd_file(skep-coordinator@.service SKEP_UNIT)
+read_systemd_file(skep-coordinator-local.conf SKEP_LOCAL_DROP_IN)
+read_systemd_file(skep-sysusers.conf SKEP_USERS)
+configure_file(runtime/service/packaged.cc.in packaged.cc @ONLY)
+
+skep_library(skep_coordinator_runtime api/*.cc api/*/*.cc pki/*.cc runtime/*.cc runtime/*/*.cc)
+target_sources(skep_coordinator_runtime PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/packaged.cc)
+target_link_libraries(skep_coordinator_runtime
+  PUBLIC skep_providers skep_store
+  PRIVATE CURL::libcurl OpenSSL::Crypto PkgConfig::HTTPLIB PkgConfig::PROMETHEUS)
+
+skep_library(skep_cli cli/*.cc cli/commands/*.cc cli/commands/*/*.cc EXCLUDE cli/main.cc)
+target_link_libraries(skep_cli PUBLIC skep_coordinator_runtime skep_render PRIVATE CLI11::CLI11)
+
+add_executable(skep cli/main.cc)
+target_link_libraries(skep PRIVATE skep_cli)

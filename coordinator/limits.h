@@ -144,7 +144,7 @@ inline constexpr std::size_t kGroupNameMax = 32;
 inline constexpr std::size_t kServersMost = 5;
 /// Of the first member in the overlay: 10.78.0.11.  The addresses below are the network's own.
 inline constexpr std::uint32_t kFirstOverlayHost = 11;
-/// So far above a member's address its node's probe has its own (agent/rooms/network).
+/// So far above a member's address its node's probe has its own (agent/reconcilers/docker/network).
 inline constexpr std::uint32_t kOverlayProbes = 100;
 /// Numbers of nodes are below this, whoever is on record; above the probes the engine draws
 /// addresses of its own choice.

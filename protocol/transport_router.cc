@@ -6,7 +6,7 @@
 
 #include "common/check.h"
 #include "common/log.h"
-#include "protocol/door.h"
+#include "protocol/authenticator.h"
 #include "protocol/limits.h"
 #include "protocol/socket.h"
 #include "protocol/transport.h"

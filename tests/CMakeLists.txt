@@ -1,24 +1,41 @@
-# What is tested is the release; the tests themselves need not be fast, and compile sooner so.
-add_library(test_house INTERFACE)
-target_compile_options(test_house INTERFACE $<$<CONFIG:Release>:-O0>)
-target_link_libraries(test_house INTERFACE house GTest::gmock_main)
-precompile_headers(test_headers <gmock/gmock.h> <gtest/gtest.h>)
-target_link_libraries(test_headers PRIVATE test_house)
+# Tests link the optimized product, but are not optimized themselves, so that they compile faster.
+add_library(test_options INTERFACE)
+target_compile_options(test_options INTERFACE $<$<CONFIG:Release>:-O0>)
+target_link_libraries(test_options INTERFACE skep_options GTest::gmock_main)
+skep_precompiled_headers(test_headers <gmock/gmock.h> <gtest/gtest.h>)
+target_link_libraries(test_headers PRIVATE test_options)
 
-# In a header, so that all that does not include it compiles alike in every clone.
-file(CONFIGURE OUTPUT made/source_root.h CONTENT "#define SOURCE_ROOT \"${PROJECT_SOURCE_DIR}\"\n")
-target_include_directories(test_house INTERFACE ${CMAKE_CURRENT_BINARY_DIR}/made)
+# A header rather than a definition, so that ccache can share all other files between clones.
+file(CONFIGURE OUTPUT generated/source_root.h
+  CONTENT "#define SOURCE_ROOT \"${PROJECT_SOURCE_DIR}\"\n")
+target_include_directories(test_options INTERFACE ${CMAKE_CURRENT_BINARY_DIR}/generated)
 
-# A test program: unit tests that need no root, no ports and no sleep.
-function(skep_test name)
-  cmake_parse_arguments(T "" "" "SOURCES;LIBRARIES" ${ARGN})
-  add_executable(${name} ${T_SOURCES})
-  target_link_libraries(${name} PRIVATE ${T_LIBRARIES} test_house)
+# skep_test_program(NAME PATTERN... LIBRARIES LIBRARY...)
+#
+# Defines an unoptimized program for tests. See skep_sources() for the patterns.
+function(skep_test_program name)
+  cmake_parse_arguments(ARG "" "" "LIBRARIES" ${ARGN})
+  add_executable(${name})
+  skep_sources(${name} ${ARG_UNPARSED_ARGUMENTS})
+  target_link_libraries(${name} PRIVATE ${ARG_LIBRARIES} test_options)
   target_precompile_headers(${name} REUSE_FROM test_headers)
+endfunction()
+
+# Like skep_test_program(), and registers the program's GoogleTest cases with CTest.
+function(skep_test name)
+  skep_test_program(${name} ${ARGN})
   gtest_discover_tests(${name} DISCOVERY_MODE PRE_TEST DISCOVERY_TIMEOUT 60)
 endfunction()
 
-foreach(part common protocol agent/core agent/host agent/cluster agent/runtime coordinator/core coordinator/provider coordinator/program tidy sim fuzz bench)
-  string(REPLACE "/" "_" file ${part})
-  include(${file}.cmake OPTIONAL)
+skep_library(skep_samples support/sample_*.cc)
+target_link_libraries(skep_samples PUBLIC skep_coordinator_core)
+target_compile_options(skep_samples PRIVATE -O0)
+
+foreach(folder fakes sim unit fuzz lint)
+  add_subdirectory(${folder})
+endforeach()
+
+# These programs are built only by the suites that use them.
+foreach(folder integration e2e bench)
+  add_subdirectory(${folder} EXCLUDE_FROM_ALL)
 endforeach()

@@ -3,7 +3,7 @@
 #include <filesystem>
 #include <system_error>
 
-#include "coordinator/config.h"
+#include "coordinator/config/config.h"
 
 namespace skep::coordinator {
 

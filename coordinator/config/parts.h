@@ -5,7 +5,7 @@
 #include <optional>
 #include <string>
 
-#include "coordinator/config.h"
+#include "coordinator/config/config.h"
 #include "coordinator/config/section.h"
 
 namespace skep::coordinator::config {

@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "common/units.h"
-#include "coordinator/config.h"
+#include "coordinator/config/config.h"
 #include "coordinator/config/subnet.h"
 #include "coordinator/config/tree.h"
 

@@ -2,7 +2,7 @@
 
 #include <array>
 
-#include "coordinator/config.h"
+#include "coordinator/config/config.h"
 
 namespace skep::coordinator {
 namespace {

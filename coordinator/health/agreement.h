@@ -10,9 +10,9 @@
 #include <map>
 #include <string>
 
-#include "coordinator/fleet/fleet.h"
-#include "coordinator/health/condition.h"
 #include "coordinator/health/member.h"
+#include "coordinator/model/condition.h"
+#include "coordinator/model/fleet.h"
 
 namespace skep::coordinator {
 

@@ -5,7 +5,7 @@
 #include <algorithm>
 
 #include "coordinator/limits.h"
-#include "coordinator/plan/census.h"
+#include "coordinator/policy/positions.h"
 
 namespace skep::coordinator {
 namespace {

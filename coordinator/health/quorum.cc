@@ -6,8 +6,8 @@
 
 #include "coordinator/health/serving.h"
 #include "coordinator/limits.h"
-#include "coordinator/plan/servers.h"
-#include "coordinator/plan/situation.h"
+#include "coordinator/model/servers.h"
+#include "coordinator/model/situation.h"
 
 namespace skep::coordinator {
 namespace {

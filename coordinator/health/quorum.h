@@ -6,10 +6,10 @@
 #include <set>
 #include <string>
 
-#include "coordinator/fleet/fleet.h"
-#include "coordinator/health/condition.h"
 #include "coordinator/health/member.h"
-#include "coordinator/plan/record.h"
+#include "coordinator/model/cluster_state.h"
+#include "coordinator/model/condition.h"
+#include "coordinator/model/fleet.h"
 
 namespace skep::coordinator {
 

@@ -5,7 +5,7 @@
 #include <cstdint>
 #include <string>
 
-#include "coordinator/fleet/fleet.h"
+#include "coordinator/model/fleet.h"
 
 namespace skep::coordinator {
 

@@ -5,7 +5,7 @@
 namespace skep::coordinator {
 namespace {
 
-double seconds(Duration duration) {
+double to_seconds(Duration duration) {
   return static_cast<double>(duration.count()) / 1'000.0;
 }
 
@@ -64,7 +64,7 @@ void Trend::take(const protocol::Health& health, Tick at) {
 std::optional<double> Trend::paused() const {
   if (loads_.empty() || loads_.back().at - loads_.front().at < kTrendLeast) return std::nullopt;
   const double paused_ns = grown(loads_, &protocol::GaleraLoad::paused_ns);
-  return paused_ns / 1e9 / seconds(loads_.back().at - loads_.front().at);
+  return paused_ns / 1e9 / to_seconds(loads_.back().at - loads_.front().at);
 }
 
 std::optional<double> Trend::conflicts() const {
@@ -77,7 +77,7 @@ std::optional<double> Trend::conflicts() const {
 std::optional<double> Trend::write_sets() const {
   if (loads_.empty() || loads_.back().at - loads_.front().at < kTrendLeast) return std::nullopt;
   return grown(loads_, &protocol::GaleraLoad::write_sets) /
-         seconds(loads_.back().at - loads_.front().at);
+         to_seconds(loads_.back().at - loads_.front().at);
 }
 
 bool Trend::queue_grows() const {

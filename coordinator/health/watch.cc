@@ -2,13 +2,13 @@
 
 #include <algorithm>
 
-#include "coordinator/health/ground.h"
+#include "coordinator/health/host.h"
 #include "coordinator/health/member.h"
 #include "coordinator/health/serving.h"
 #include "coordinator/limits.h"
-#include "coordinator/plan/order_of_stop.h"
-#include "coordinator/plan/pause.h"
-#include "coordinator/plan/plan_recover.h"
+#include "coordinator/policy/pause.h"
+#include "coordinator/policy/plan_recover.h"
+#include "coordinator/policy/stop_order.h"
 
 namespace skep::coordinator {
 namespace {

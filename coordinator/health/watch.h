@@ -10,13 +10,13 @@
 #include <utility>
 #include <vector>
 
-#include "coordinator/fleet/fleet.h"
 #include "coordinator/health/agreement.h"
-#include "coordinator/health/condition.h"
 #include "coordinator/health/quorum.h"
 #include "coordinator/health/trend.h"
-#include "coordinator/health/verdict.h"
-#include "coordinator/plan/situation.h"
+#include "coordinator/model/condition.h"
+#include "coordinator/model/fleet.h"
+#include "coordinator/model/situation.h"
+#include "coordinator/model/verdict.h"
 
 namespace skep::coordinator {
 

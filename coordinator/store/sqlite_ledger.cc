@@ -21,7 +21,7 @@
 #include "common/descriptor.h"
 #include "common/random.h"
 #include "coordinator/limits.h"
-#include "coordinator/store/ledger.h"
+#include "coordinator/model/ledger.h"
 
 namespace skep::coordinator {
 namespace {

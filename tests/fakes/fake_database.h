@@ -21,7 +21,7 @@
 #include <string>
 #include <vector>
 
-#include "agent/effect.h"
+#include "agent/effects/effect.h"
 #include "tests/fakes/fake_docker.h"
 #include "tests/fakes/fake_volume.h"
 

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "agent/claim.h"
-#include "agent/marked_block.h"
+#include "agent/reconcilers/shared/disk_claim.h"
+#include "agent/reconcilers/shared/marked_block.h"
 
 namespace skep::fakes {
 namespace {

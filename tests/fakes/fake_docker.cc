@@ -7,7 +7,7 @@
 #include <sstream>
 #include <utility>
 
-#include "agent/docker.h"
+#include "agent/clients/docker.h"
 #include "tests/fakes/json_text.h"
 
 namespace skep::fakes {

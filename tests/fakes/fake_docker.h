@@ -26,7 +26,7 @@
 #include <string_view>
 #include <vector>
 
-#include "agent/effect.h"
+#include "agent/effects/effect.h"
 #include "tests/fakes/fake_volume.h"
 
 namespace skep::fakes {

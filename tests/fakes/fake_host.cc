@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <type_traits>
 
-#include "agent/marked_block.h"
+#include "agent/reconcilers/shared/marked_block.h"
 
 namespace skep::fakes {
 namespace {

@@ -16,7 +16,7 @@
 #include <string>
 #include <vector>
 
-#include "agent/effect.h"
+#include "agent/effects/effect.h"
 #include "tests/fakes/fake_disks.h"
 #include "tests/fakes/fake_files.h"
 #include "tests/fakes/fake_packages.h"

@@ -36,7 +36,7 @@ const Known& known(const std::string& name) {
   return found == kKnown.end() ? kNothing : found->second;
 }
 
-bool has(const std::vector<std::string>& argv, const std::string& word) {
+bool has_argument(const std::vector<std::string>& argv, const std::string& word) {
   return std::find(argv.begin(), argv.end(), word) != argv.end();
 }
 
@@ -89,7 +89,7 @@ ToolEnded FakePackages::configure() {
 
 ToolEnded FakePackages::get(const RunTool& tool, bool half) {
   const auto& argv = tool.argv;
-  if (has(argv, "update")) {
+  if (has_argument(argv, "update")) {
     if (source_is_down) return {.status = 100, .err = "E: Failed to fetch: connection refused\n"};
     if (half) return {};
     lists_are_here = true;
@@ -99,7 +99,7 @@ ToolEnded FakePackages::get(const RunTool& tool, bool half) {
   if (files_.text(kJournal)) {
     return {.status = 100, .err = "E: dpkg was interrupted, you must manually run dpkg\n"};
   }
-  if (has(argv, "--fix-broken")) {
+  if (has_argument(argv, "--fix-broken")) {
     if (!half) (void)configure();
     return {};
   }
@@ -141,12 +141,12 @@ ToolEnded FakePackages::remove(const std::vector<std::string>& argv, bool half) 
     return {.status = 1, .err = "error: \"" + name + "\" specifies multiple packages:\n"};
   }
   for (const auto& other : states) {
-    if (!has(known(other.first).needs, name)) continue;
+    if (!has_argument(known(other.first).needs, name)) continue;
     return {.status = 1,
             .err = rpm ? "error: Failed dependencies:\n"
                        : "dpkg: dependency problems prevent removal of " + name + ":\n"};
   }
-  if (has(argv, "--simulate") || has(argv, "--test")) return {};
+  if (has_argument(argv, "--simulate") || has_argument(argv, "--test")) return {};
   if (half) {
     states[name] = kHalfRemoved;
     return {};
@@ -164,7 +164,7 @@ std::optional<ToolEnded> FakePackages::run(const RunTool& tool, bool half) {
                      .out = "package " + argv.back() + " is not installed\n",
                      .err = "error: cannot open Packages database in /var/lib/rpm\n"};
   }
-  if (argv[0] == (rpm ? "rpm" : "dpkg") && has(argv, rpm ? "--erase" : "--remove")) {
+  if (argv[0] == (rpm ? "rpm" : "dpkg") && has_argument(argv, rpm ? "--erase" : "--remove")) {
     return remove(argv, half);
   }
   if (rpm && argv[0] == "rpm") return rpm_query(argv);

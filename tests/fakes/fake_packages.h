@@ -12,7 +12,7 @@
 #include <string>
 #include <vector>
 
-#include "agent/effect.h"
+#include "agent/effects/effect.h"
 #include "tests/fakes/fake_files.h"
 
 namespace skep::fakes {

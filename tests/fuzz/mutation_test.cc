@@ -7,10 +7,10 @@
 
 #include "common/random.h"
 #include "protocol/codec.h"
-#include "tests/protocol/messages_of_all_kinds.h"
+#include "tests/support/sample_messages.h"
 
 namespace skep::protocol {
-namespace {
+namespace mutation_test {
 
 constexpr int kInputs = 20'000;
 
@@ -96,5 +96,5 @@ TEST(CodecMutation, GoalsOnDiskAreTakenOrNot) {
   }
 }
 
-}  // namespace
+}  // namespace mutation_test
 }  // namespace skep::protocol

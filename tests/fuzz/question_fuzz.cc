@@ -6,7 +6,7 @@
 #include <string_view>
 
 #include "common/check.h"
-#include "coordinator/control/question.h"
+#include "coordinator/api/control/question.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   using namespace skep::coordinator;

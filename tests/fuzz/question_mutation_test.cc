@@ -6,11 +6,11 @@
 #include <iostream>
 
 #include "common/random.h"
-#include "coordinator/control/question.h"
+#include "coordinator/api/control/question.h"
 #include "coordinator/limits.h"
 
 namespace skep::coordinator {
-namespace {
+namespace question_mutation_test {
 
 constexpr int kInputs = 20'000;
 constexpr std::uint64_t kSeed = 20'261'125;
@@ -73,5 +73,5 @@ TEST(QuestionMutation, NothingThatCouldNotBeMadeIsTaken) {
       decode_question("{\"ask\":\"view\",\"x\":\"" + std::string(kQuestionMax.count, 'x') + "\"}"));
 }
 
-}  // namespace
+}  // namespace question_mutation_test
 }  // namespace skep::coordinator

@@ -7,14 +7,14 @@
 #include <iostream>
 
 #include "common/random.h"
-#include "coordinator/provider/softlayer/answer.h"
-#include "coordinator/provider/softlayer/credentials.h"
-#include "coordinator/provider/softlayer/guest.h"
-#include "coordinator/provider/softlayer/price.h"
-#include "coordinator/provider/softlayer/sold.h"
+#include "coordinator/providers/softlayer/answer.h"
+#include "coordinator/providers/softlayer/credentials.h"
+#include "coordinator/providers/softlayer/guest.h"
+#include "coordinator/providers/softlayer/price.h"
+#include "coordinator/providers/softlayer/sold.h"
 
 namespace skep::coordinator::softlayer {
-namespace {
+namespace softlayer_mutation_test {
 
 constexpr int kInputs = 20'000;
 
@@ -129,5 +129,5 @@ TEST(SoftLayerMutation, CredentialsAreReadOrRefusedWithoutTheirText) {
   }
 }
 
-}  // namespace
+}  // namespace softlayer_mutation_test
 }  // namespace skep::coordinator::softlayer

@@ -5,7 +5,7 @@
 #include <string_view>
 
 #include "common/check.h"
-#include "coordinator/state/state_file.h"
+#include "coordinator/runtime/state/state_file.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   using namespace skep::coordinator;

@@ -5,9 +5,9 @@
 #include <string_view>
 #include <utility>
 
-#include "agent/catalogue.h"
 #include "agent/limits.h"
-#include "agent/runner.h"
+#include "agent/reconcile/registry.h"
+#include "agent/reconcile/runner.h"
 #include "protocol/codec.h"
 #include "tests/sim/effect_words.h"
 

@@ -13,7 +13,7 @@
 #include <span>
 #include <string>
 
-#include "agent/core.h"
+#include "agent/core/core.h"
 #include "tests/sim/machine.h"
 #include "tests/sim/network.h"
 #include "tests/sim/setting.h"

@@ -6,11 +6,11 @@
 #include <variant>
 #include <vector>
 
-#include "agent/claim.h"
+#include "agent/reconcilers/shared/disk_claim.h"
 #include "common/check.h"
 #include "coordinator/limits.h"
-#include "coordinator/plan/lines.h"
-#include "coordinator/plan/plan_disk.h"
+#include "coordinator/policy/lines.h"
+#include "coordinator/policy/plan_disk.h"
 
 namespace skep::sim {
 namespace {
@@ -111,13 +111,14 @@ void CoordinatorLife::run(const Request& request) {
   as_read_ = aim == Aim::Watch ? applied_ : config_;
   if (aim == Aim::Up) applied_ = config_;
   build_ = setting_.version;
-  core_ = std::make_unique<Core>(as_read_, request, read_record(*ledger_),
-                                 Keys{.ca_certificate = "CA",
-                                      .gossip_key = Secret("gossip-" + std::string(kSecretMark)),
-                                      .root_password = Secret("root-" + std::string(kSecretMark)),
-                                      .coordinator_key = "coordinator"},
-                                 build_, now());
-  feed(Started{});
+  core_ = std::make_unique<coordinator::Core>(
+      as_read_, request, read_record(*ledger_),
+      Keys{.ca_certificate = "CA",
+           .gossip_key = Secret("gossip-" + std::string(kSecretMark)),
+           .root_password = Secret("root-" + std::string(kSecretMark)),
+           .coordinator_key = "coordinator"},
+      build_, now());
+  feed(coordinator::Started{});
   if (runs()) tock();
 }
 
@@ -305,7 +306,7 @@ void CoordinatorLife::tock() {
   });
 }
 
-void CoordinatorLife::collect(Heard&& heard) {
+void CoordinatorLife::collect(coordinator::Heard&& heard) {
   collected_.emplace_back(std::move(heard));
   if (collected_.size() > 1) return;
   // A turn of its loop, most with a write that is synced.
@@ -316,11 +317,11 @@ void CoordinatorLife::collect(Heard&& heard) {
   });
 }
 
-void CoordinatorLife::feed(std::span<const Event> events) {
+void CoordinatorLife::feed(std::span<const coordinator::Event> events) {
   const auto life = life_;
   const auto acts = core_->on(events, now());
   setting_.witness.looked_at_size({}, "acts at once", acts.size(), kActsMost);
-  for (const Act& one : acts) {
+  for (const coordinator::Act& one : acts) {
     const bool dies = setting_.strikes(Fault::CoordinatorDiesAtAct);
     const bool after = dies && setting_.chance.percent(50);
     if (dies && !after) return kill();
@@ -330,7 +331,8 @@ void CoordinatorLife::feed(std::span<const Event> events) {
   }
 }
 
-void CoordinatorLife::answer(Duration least, Duration most, std::function<Event()> work) {
+void CoordinatorLife::answer(Duration least, Duration most,
+                             std::function<coordinator::Event()> work) {
   // The work strikes somewhere on the way; who asked may be dead by then, or when it ends.
   const Duration takes = setting_.chance.between(least, most);
   const Duration strikes = setting_.chance.between(0ms, takes);
@@ -343,11 +345,12 @@ void CoordinatorLife::answer(Duration least, Duration most, std::function<Event(
                        });
 }
 
-bool CoordinatorLife::act(const Act& act) {
+bool CoordinatorLife::act(const coordinator::Act& act) {
   struct Carry {
     CoordinatorLife& life;
     bool operator()(const Prepare&) const {
-      life.answer(20ms, 2s, [&s = life.supplier_]() -> Event { return Prepared{s.prepare()}; });
+      life.answer(20ms, 2s,
+                  [&s = life.supplier_]() -> coordinator::Event { return Prepared{s.prepare()}; });
       return true;
     }
     bool operator()(const Listen&) const {
@@ -357,30 +360,34 @@ bool CoordinatorLife::act(const Act& act) {
                                                            protocol::Message&& message) {
                               if (number == one.life_) one.collect({from, std::move(message)});
                             }});
-      life.answer(0ms, 0ms, []() -> Event { return Listening{"tcp://10.77.0.1:7411"}; });
+      life.answer(0ms, 0ms,
+                  []() -> coordinator::Event { return Listening{"tcp://10.77.0.1:7411"}; });
       return true;
     }
     bool operator()(const Describe&) const {
-      life.answer(5ms, 300ms, [&s = life.supplier_]() -> Event { return Described{s.describe()}; });
+      life.answer(5ms, 300ms, [&s = life.supplier_]() -> coordinator::Event {
+        return Described{s.describe()};
+      });
       return true;
     }
     bool operator()(const Order& one) const {
-      life.answer(500ms, 4s, [&s = life.supplier_, node = one.node]() -> Event {
+      life.answer(500ms, 4s, [&s = life.supplier_, node = one.node]() -> coordinator::Event {
         return Ordered{node, s.order(node)};
       });
       return true;
     }
     bool operator()(const Reach& one) const {
-      life.answer(50ms, 1s, [&s = life.supplier_, node = one.machine.node]() -> Event {
+      life.answer(50ms, 1s, [&s = life.supplier_, node = one.machine.node]() -> coordinator::Event {
         return Reached{node, s.reachable(node)};
       });
       return true;
     }
     bool operator()(const Install& one) const {
-      life.answer(1s, 5s,
-                  [&s = life.supplier_, node = one.machine.node, home = one.home]() -> Event {
-                    return Installed{node, s.install(node, home)};
-                  });
+      life.answer(
+          1s, 5s,
+          [&s = life.supplier_, node = one.machine.node, home = one.home]() -> coordinator::Event {
+            return Installed{node, s.install(node, home)};
+          });
       return true;
     }
     bool operator()(const Admit& one) const {
@@ -390,12 +397,12 @@ bool CoordinatorLife::act(const Act& act) {
     // Agents of the simulation can always dial.
     bool operator()(const Bridge&) const { return true; }
     bool operator()(const Sign& one) const {
-      life.answer(0ms, 5ms, [one]() -> Event {
+      life.answer(0ms, 5ms, [one]() -> coordinator::Event {
         return Signed{one.node, one.request, "certificate of " + one.request, Utc{}};
       });
       return true;
     }
-    bool operator()(const Send& one) const {
+    bool operator()(const coordinator::Send& one) const {
       life.witness(one.message);
       life.network_.to_agent(one.node, one.message);
       return true;

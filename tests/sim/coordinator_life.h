@@ -16,12 +16,12 @@
 #include <string>
 #include <vector>
 
-#include "coordinator/config.h"
-#include "coordinator/core.h"
-#include "coordinator/store/ledger.h"
-#include "tests/sim/ledger_home.h"
+#include "coordinator/config/config.h"
+#include "coordinator/core/core.h"
+#include "coordinator/model/ledger.h"
 #include "tests/sim/network.h"
 #include "tests/sim/setting.h"
+#include "tests/sim/storage/ledger_home.h"
 
 namespace skep::sim {
 

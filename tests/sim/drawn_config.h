@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "coordinator/config.h"
+#include "coordinator/config/config.h"
 #include "tests/sim/chance.h"
 
 namespace skep::sim {

@@ -4,7 +4,7 @@
 
 #include <string>
 
-#include "agent/effect.h"
+#include "agent/effects/effect.h"
 
 namespace skep::sim {
 

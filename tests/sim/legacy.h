@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "tests/fakes/fake_docker.h"
-#include "tests/sim/host_model.h"
+#include "tests/sim/models/host_model.h"
 
 namespace skep::sim {
 

@@ -2,7 +2,7 @@
 
 #include <array>
 
-#include "agent/rooms/partition/decide.h"
+#include "agent/reconcilers/storage/partition/decide.h"
 #include "tests/sim/legacy.h"
 
 namespace skep::sim {

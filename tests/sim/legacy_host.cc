@@ -3,7 +3,7 @@
 #include <array>
 #include <string>
 
-#include "agent/rooms/resolv/facts.h"
+#include "agent/reconcilers/host/resolv/facts.h"
 #include "tests/sim/legacy.h"
 
 namespace skep::sim {

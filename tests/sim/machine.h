@@ -7,7 +7,7 @@
 #include <optional>
 #include <string>
 
-#include "agent/effect.h"
+#include "agent/effects/effect.h"
 #include "common/ids.h"
 #include "protocol/messages.h"
 
@@ -39,7 +39,7 @@ class Machine {
   virtual agent::Answer carry_out(const agent::Effect& effect) = 0;
   /// As far as the power lasted.
   virtual void carry_out_half(const agent::Effect& effect) = 0;
-  /// As agent/sources/log_follow.h: from its last start on, also what it has said already.
+  /// As agent/runtime/watchers/log_follow.h: from its last start on, also what it has said already.
   virtual void follow_log(const std::string& container) = 0;
   /// The agent has ended, and its streams with it.
   virtual void follow_no_log() = 0;

@@ -10,7 +10,6 @@
 #include <vector>
 
 #include "common/random.h"
-#include "tests/sim/count_file.h"
 #include "tests/sim/hunt.h"
 #include "tests/sim/shrink.h"
 #include "tests/sim/suite.h"
@@ -65,10 +64,8 @@ void show(const Wish& wish, const Failure& failure, bool shrinks) {
 
 int run(const Wish& wish) {
   SystemRandom chance;
-  const Counted counted = read_count(wish);
-  const std::uint64_t first =
-      wish.seed.value_or(wish.count_file.empty() ? chance.next() >> 16U : counted.next_seed);
-  std::printf("seed %llu, sources %s\n", number(first), kSourcesHash);
+  const std::uint64_t first = wish.seed.value_or(chance.next() >> 16U);
+  std::printf("seed %llu\n", number(first));
   std::fflush(stdout);
   const auto began = std::chrono::steady_clock::now();
   const Harvest harvest = hunt(wish, first);
@@ -93,14 +90,6 @@ int run(const Wish& wish) {
   const std::vector<std::string> missing = not_reached(harvest.tally, wish);
   for (const std::string& words : missing) std::printf("FAILED: %s\n", words.c_str());
   const bool passed = harvest.failures.empty() && missing.empty();
-  if (passed && !wish.count_file.empty()) {
-    if (!append_count(wish, first, wish.histories)) {
-      std::printf("FAILED: %s cannot be written\n", wish.count_file.c_str());
-      return 1;
-    }
-    std::printf("%llu histories have passed with these sources\n",
-                number(counted.histories + wish.histories));
-  }
   std::printf("%s\n", passed ? "all passed" : "FAILED");
   return passed ? 0 : 1;
 }

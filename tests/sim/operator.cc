@@ -6,8 +6,8 @@
 #include <string_view>
 #include <utility>
 
-#include "coordinator/plan/record.h"
-#include "coordinator/plan/spare.h"
+#include "coordinator/model/cluster_state.h"
+#include "coordinator/policy/removal.h"
 #include "tests/sim/drawn_config.h"
 
 namespace skep::sim {

@@ -9,10 +9,10 @@
 
 #include "common/ids.h"
 #include "tests/sim/chance.h"
-#include "tests/sim/queue.h"
+#include "tests/sim/models/queue.h"
+#include "tests/sim/models/trace.h"
+#include "tests/sim/models/weather.h"
 #include "tests/sim/tally.h"
-#include "tests/sim/trace.h"
-#include "tests/sim/weather.h"
 #include "tests/sim/witness.h"
 
 namespace skep::sim {

@@ -4,7 +4,7 @@
 #include <tuple>
 #include <utility>
 
-#include "agent/core.h"
+#include "agent/core/core.h"
 #include "protocol/codec.h"
 #include "tests/sim/drawn_config.h"
 
@@ -22,7 +22,7 @@ const std::set<std::string> kNowhere{kImageOfNobody, std::string(kRegistry) + "/
 constexpr Duration kStarts = 2s;
 // A message that is late, and a slow disk to store it on.
 constexpr Duration kGoalArrives = 60s;
-// By which the agent compares members (agent/sentinel.cc).
+// By which the agent compares members (agent/health/sentinel.cc).
 constexpr std::string_view kComparesRows = "SELECT COALESCE(MAX(beat), 0)";
 
 }  // namespace

@@ -14,15 +14,15 @@
 #include <utility>
 #include <vector>
 
-#include "agent/event.h"
+#include "agent/core/event.h"
 #include "tests/fakes/fake_docker.h"
-#include "tests/sim/consul_model.h"
 #include "tests/sim/files.h"
-#include "tests/sim/galera_model.h"
-#include "tests/sim/host_model.h"
 #include "tests/sim/legacy.h"
 #include "tests/sim/links.h"
 #include "tests/sim/machine.h"
+#include "tests/sim/models/consul_model.h"
+#include "tests/sim/models/galera_model.h"
+#include "tests/sim/models/host_model.h"
 #include "tests/sim/setting.h"
 
 namespace skep::sim {

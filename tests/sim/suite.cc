@@ -3,10 +3,10 @@
 #include <algorithm>
 #include <cstdio>
 
-#include "tests/sim/checker.h"
 #include "tests/sim/coordinator_life.h"
+#include "tests/sim/invariants/checker.h"
 #include "tests/sim/legacy.h"
-#include "tests/sim/weather.h"
+#include "tests/sim/models/weather.h"
 
 namespace skep::sim {
 namespace {

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "agent/kept.h"
-#include "coordinator/provider/hosts/hosts.h"
+#include "agent/core/persistent_state.h"
+#include "coordinator/providers/hosts/hosts.h"
 #include "tests/sim/drawn_config.h"
 
 namespace skep::sim {

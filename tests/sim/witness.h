@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-#include "agent/effect.h"
+#include "agent/effects/effect.h"
 #include "common/ids.h"
 #include "common/time.h"
 #include "protocol/messages.h"

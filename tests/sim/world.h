@@ -11,9 +11,9 @@
 #include <vector>
 
 #include "tests/sim/agent_life.h"
-#include "tests/sim/checker.h"
 #include "tests/sim/coordinator_life.h"
 #include "tests/sim/faults.h"
+#include "tests/sim/invariants/checker.h"
 #include "tests/sim/operator.h"
 #include "tests/sim/supplier.h"
 

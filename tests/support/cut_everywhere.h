@@ -15,7 +15,7 @@
 #include <string>
 #include <vector>
 
-#include "agent/runner.h"
+#include "agent/reconcile/runner.h"
 
 namespace skep::support {
 

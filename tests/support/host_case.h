@@ -9,7 +9,7 @@
 #include <memory>
 #include <string>
 
-#include "agent/context.h"
+#include "agent/reconcile/context.h"
 #include "tests/fakes/fake_host.h"
 #include "tests/support/cut_everywhere.h"
 

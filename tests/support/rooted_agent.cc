@@ -15,7 +15,7 @@
 #include <filesystem>
 #include <utility>
 
-#include "agent/config.h"
+#include "agent/runtime/config.h"
 #include "common/spawn.h"
 
 namespace skep::test {

@@ -11,7 +11,7 @@
 #include <string>
 #include <variant>
 
-#include "agent/enroll.h"
+#include "agent/runtime/enroll.h"
 #include "common/descriptor.h"
 #include "common/files.h"
 #include "common/ids.h"

@@ -26,7 +26,7 @@
 #include <vector>
 
 #include "common/time.h"
-#include "coordinator/core.h"
+#include "coordinator/core/core.h"
 #include "protocol/codec.h"
 #include "protocol/limits.h"
 #include "protocol/transport.h"

@@ -11,8 +11,8 @@
 #include <vector>
 
 #include "coordinator/limits.h"
-#include "coordinator/provider/softlayer/shop.h"
-#include "tests/fakes/fake_softlayer.h"
+#include "coordinator/providers/softlayer/provisioner.h"
+#include "tests/fakes/softlayer/fake_softlayer.h"
 #include "tests/sim/orders/street.h"
 
 namespace {

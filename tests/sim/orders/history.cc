@@ -4,10 +4,10 @@
 #include <memory>
 #include <set>
 
-#include "coordinator/provider/softlayer/cancel.h"
-#include "coordinator/provider/softlayer/keys.h"
-#include "coordinator/provider/softlayer/shop.h"
-#include "tests/fakes/fake_softlayer_guest.h"
+#include "coordinator/providers/softlayer/cancel.h"
+#include "coordinator/providers/softlayer/keys.h"
+#include "coordinator/providers/softlayer/provisioner.h"
+#include "tests/fakes/softlayer/fake_softlayer_guest.h"
 #include "tests/sim/orders/street.h"
 
 namespace skep::sim::orders {

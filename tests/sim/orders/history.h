@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "tests/fakes/fake_softlayer.h"
+#include "tests/fakes/softlayer/fake_softlayer.h"
 
 namespace skep::sim::orders {
 

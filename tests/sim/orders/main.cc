@@ -19,7 +19,7 @@
 #include <string_view>
 
 #include "tests/sim/orders/history.h"
-#include "tests/support/shares.h"
+#include "tests/sim/orders/shares.h"
 
 namespace {
 

@@ -1,7 +1,7 @@
 #include "tests/sim/orders/street.h"
 
-#include "coordinator/provider/softlayer/limits.h"
-#include "coordinator/provider/softlayer/request.h"
+#include "coordinator/providers/softlayer/limits.h"
+#include "coordinator/providers/softlayer/request.h"
 
 namespace skep::sim::orders {
 

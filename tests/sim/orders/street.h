@@ -13,11 +13,11 @@
 #include <vector>
 
 #include "common/random.h"
-#include "coordinator/config.h"
-#include "coordinator/provider/softlayer/exchange.h"
-#include "coordinator/provider/softlayer/service.h"
-#include "coordinator/store/ledger.h"
-#include "tests/fakes/fake_softlayer.h"
+#include "coordinator/config/config.h"
+#include "coordinator/model/ledger.h"
+#include "coordinator/providers/softlayer/exchange.h"
+#include "coordinator/providers/softlayer/service.h"
+#include "tests/fakes/softlayer/fake_softlayer.h"
 
 namespace skep::sim::orders {
 

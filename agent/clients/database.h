@@ -1,0 +1,154 @@
+// Database: what a member is made of (files, configuration, containers), shared by
+// the rooms that look at its data and the one that runs it.  Pure.
+
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "agent/clients/docker.h"
+#include "common/result.h"
+#include "protocol/messages.h"
+#include "protocol/node_spec.h"
+
+namespace skep::agent::database {
+
+constexpr std::string_view kConfigPath = "/etc/skep/galera/skep.cnf";
+constexpr std::string_view kPasswordPath = "/etc/skep/galera/root_password";
+constexpr std::string_view kStartProgram = "/opt/skep/share/database-start";
+/// Called by the server at each change of its view; in the container /skep/notify.
+constexpr std::string_view kNotifyProgram = "/opt/skep/share/wsrep-notify";
+/// Where that tells the agent; in the container beside the server's socket.
+constexpr std::string_view kNoticeSocket = "/run/skep/mysqld/skep-notify.sock";
+constexpr std::string_view kSocketFolder = "/run/skep/mysqld";
+constexpr std::string_view kSocket = "/run/skep/mysqld/mysqld.sock";
+/// The position found for a census; gone before the member may start.
+constexpr std::string_view kPositionPath = "/var/lib/skep/position";
+constexpr std::string_view kRecoverContainer = "skep-recover";
+constexpr std::string_view kNobody = "00000000-0000-0000-0000-000000000000";
+/// mysql in our image as in the official one.
+constexpr std::uint32_t kMysqlUser = 999;
+
+std::string container_name(const protocol::NodeSpec& spec);  // "db-sw1"
+std::string data_folder(const protocol::NodeSpec& spec);
+std::string control_folder(const protocol::NodeSpec& spec);
+
+/// "UUID:SEQNO".
+struct Position {
+  std::string uuid;
+  std::int64_t seqno = -1;
+
+  /// Names a state that a cluster may be seeded from.
+  bool usable() const { return uuid != kNobody && seqno >= 0; }
+  bool operator==(const Position&) const = default;
+};
+
+/// Strict (galera.md 2.2): 36 characters, a colon, a signed number; nothing else.
+std::optional<Position> parse_position(std::string_view text);
+std::string to_text(const Position& position);
+
+/// grastate.dat, as the provider writes it (galera.md 2.1).
+struct SavedState {
+  Position position;
+  bool safe_to_bootstrap = false;
+};
+
+std::optional<SavedState> parse_grastate(std::string_view text);
+
+/// It stood further than the group that it met.  Galera goes back to where that group stands, ends
+/// the member and makes it disown its state (seen after a partition, when those who had gone on
+/// without the rest came back with it; tests/e2e/walks/loss/43-reversal).  The agent keeps it
+/// beside the data, which are whole: from there on the position is found like any other.
+struct Ahead {
+  std::int64_t own = -1;
+  std::int64_t group = -1;  // up to here both histories are one
+  bool operator==(const Ahead&) const = default;
+};
+constexpr std::string_view kAheadName = "skep-ahead";
+/// Of the member's log; nothing: it did not end for that.  Nor is a joiner ahead whose IST was
+/// still under way, and ends within the group's history: Galera counts what it was sent beyond
+/// that, and drops it unapplied (galera.md 2.9).
+std::optional<Ahead> ahead_of_group(const std::vector<std::string>& log);
+/// "OWN GROUP\n", strict.
+std::optional<Ahead> parse_ahead(std::string_view text);
+std::string to_text(const Ahead& ahead);
+/// Whoever sees it first keeps it: the log goes with the container, and at its next start.
+ReplaceFile keep_ahead(const protocol::NodeSpec& spec, const Ahead& ahead);
+
+/// The latest write sets, kept for whoever missed them.  No row is in it alone.
+constexpr std::string_view kCacheName = "galera.cache";
+
+/// The container has the whole volume, so that data can be put aside there by renaming them.
+constexpr std::string_view kVolumeLabel = "skep.volume";
+
+/// Beside the data of a member that started with a state: a transfer that it has asked for and that
+/// never began has cost it nothing.  Gone as soon as one begins (packaging/database/README.md).
+constexpr std::string_view kWholeName = "skep-whole";
+/// What the start program wants to see before it gives the state back.  A transfer's script that
+/// waited too long for a donor ends in order, and takes this away with it.
+ReplaceFile mark_request(const protocol::NodeSpec& spec);
+
+/// A member that ends in a schema change has disowned its state, and has every row up to its
+/// position; whether it has that change, too, nobody knows (galera.md 2.7).  So it may seed, and
+/// joins by a whole copy only.  The start program keeps that beside the data.
+constexpr std::string_view kUnsureName = "skep-unsure";
+/// InnoDB makes it once it has opened a database, and removes it at an orderly end.
+constexpr std::string_view kOpenName = "ibtmp1";
+/// By the names in the data folder of a member that does not run.
+bool is_unsure(const std::vector<std::string>& names, const std::optional<SavedState>& saved);
+
+/// By the names in the data folder: a database that no member and no transfer left there, as a
+/// backup is.  Only a first seed that was cut leaves the like (packaging/database/README.md).
+bool is_of_no_member(const std::vector<std::string>& names);
+
+/// The whole configuration file; the same settings serve for a recovery.
+std::string config_text(const protocol::NodeSpec& spec, const protocol::HostFacts& host);
+
+/// Of what a running member would have to be restarted for: the file without the
+/// addresses of the others, which it learns from the group, image and port.
+std::string config_fingerprint(const protocol::NodeSpec& spec, const protocol::HostFacts& host);
+
+docker::ContainerSpec member(const protocol::NodeSpec& spec, const protocol::HostFacts& host);
+
+/// Prints `recovered UUID:SEQNO` and ends.  `round` is told by its label.
+docker::ContainerSpec recovery(const protocol::NodeSpec& spec, std::uint64_t round);
+constexpr std::string_view kRoundLabel = "skep.round";
+
+/// The position that a recovery's log ends with.
+std::optional<Position> recovered_position(const std::vector<std::string>& log);
+
+/// A line of its log: the member is Synced (galera.md 1.4: the tail is the same in all versions).
+bool says_synced(std::string_view line);
+
+/// Of a member's log since its start: whether what it lacks still comes.  Its status says Primary
+/// until all rows before another view are applied, and where the donor lost its power those never
+/// come: nothing tells that a stream has ended (seen; it waits for ever).
+class Intake {
+ public:
+  void read(std::string_view line);
+
+  /// It has asked for what it lacks, has not got all, and its group had no majority meanwhile.
+  bool may_be_cut_off() const { return cut_; }
+  /// Its group has no majority, as far as it has heard.
+  bool apart() const { return apart_; }
+  /// It has met a write set that it could not read, or an applier has ended that nobody had told
+  /// to: it may run on, and applies nothing (galera.md 2.8).
+  bool broke_off() const { return met_damage_ || lost_an_applier_; }
+  /// That write set was not of its own cache: it began without one.
+  bool was_sent_damage() const { return met_damage_ && without_cache_; }
+  bool operator==(const Intake&) const = default;
+
+ private:
+  bool asked_ = false;
+  bool cut_ = false;
+  bool apart_ = false;
+  bool shuts_down_ = false;
+  bool lost_an_applier_ = false;
+  bool met_damage_ = false;
+  bool without_cache_ = false;
+};
+
+}  // namespace skep::agent::database

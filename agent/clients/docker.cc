@@ -1,0 +1,225 @@
+#include "agent/clients/docker.h"
+
+#include <array>
+#include <chrono>
+#include <cstdio>
+#include <nlohmann/json.hpp>
+
+#include "agent/effects/answers.h"
+#include "agent/limits.h"
+
+namespace skep::agent::docker {
+namespace {
+
+// A start is given more time than the engine's own 20 s for an overlay.
+constexpr Duration kStartDeadline{45'000};
+constexpr Duration kRemoveDeadline{30'000};
+// The engine needs a moment beyond the grace itself to kill and to answer.
+constexpr Duration kStopMargin{15'000};
+constexpr std::size_t kDateAndTime = 19;  // "2026-11-24T02:23:21"
+
+nlohmann::json host_config(const ContainerSpec& spec) {
+  nlohmann::json mounts = nlohmann::json::array();
+  for (const Mount& mount : spec.mounts) {
+    mounts.push_back({{"Type", "bind"},
+                      {"Source", mount.source},
+                      {"Target", mount.target},
+                      {"ReadOnly", mount.read_only}});
+  }
+  nlohmann::json ports = nlohmann::json::object();
+  for (const Published& one : spec.published) {
+    ports[std::to_string(one.container_port) + "/tcp"] =
+        nlohmann::json::array({{{"HostIp", one.address}, {"HostPort", std::to_string(one.port)}}});
+  }
+  nlohmann::json config{{"NetworkMode", spec.network},
+                        {"RestartPolicy", {{"Name", spec.restart_always ? "always" : "no"}}},
+                        {"PortBindings", ports},
+                        {"Mounts", mounts}};
+  if (!spec.sysctls.empty()) config["Sysctls"] = spec.sysctls;
+  return config;
+}
+
+/// What its zone is ahead of UTC: the engine tells its own time in that of its host ("+02:00"), and
+/// when containers ended in UTC ("Z").
+std::int64_t zone_of(std::string_view time) {
+  const std::size_t at = time.find_first_of("+-", kDateAndTime);
+  int hours = 0;
+  int minutes = 0;
+  if (at == std::string_view::npos) return 0;
+  const std::string zone(time.substr(at + 1));
+  if (std::sscanf(zone.c_str(), "%2d:%2d", &hours, &minutes) != 2) return 0;
+  const std::int64_t ahead = std::int64_t{hours} * 3'600 + std::int64_t{minutes} * 60;
+  return time[at] == '-' ? -ahead : ahead;
+}
+
+std::optional<std::int64_t> seconds_of(std::string_view time) {
+  int year = 0;
+  unsigned month = 0;
+  unsigned day = 0;
+  int hour = 0;
+  int minute = 0;
+  int second = 0;
+  const std::string copy(time.substr(0, kDateAndTime));
+  if (std::sscanf(copy.c_str(), "%4d-%2u-%2uT%2d:%2d:%2d", &year, &month, &day, &hour, &minute,
+                  &second) != 6) {
+    return std::nullopt;
+  }
+  const std::chrono::sys_days date =
+      std::chrono::year(year) / std::chrono::month(month) / std::chrono::day(day);
+  return std::int64_t{date.time_since_epoch().count()} * 86'400 + std::int64_t{hour} * 3'600 +
+         std::int64_t{minute} * 60 + second - zone_of(time);
+}
+
+}  // namespace
+
+bool Container::failed() const {
+  // What the engine notes of a container that ran when the engine itself was cut off.
+  constexpr int kEngineWasCut = 255;
+  return status == "exited" && exit_code != 0 && exit_code != kEngineWasCut && !finished_at.empty();
+}
+
+std::string Container::other_address(const std::string& network, const std::string& address) const {
+  const auto found = addresses.find(network);
+  return found == addresses.end() || found->second == address ? "" : found->second;
+}
+
+std::string Container::config() const {
+  const auto found = labels.find(std::string(kConfigLabel));
+  return found == labels.end() ? "" : found->second;
+}
+
+std::string create_body(const ContainerSpec& spec) {
+  nlohmann::json body{
+      {"Image", spec.image}, {"Labels", spec.labels}, {"StopTimeout", spec.stop_seconds}};
+  if (!spec.entrypoint.empty()) body["Entrypoint"] = spec.entrypoint;
+  if (!spec.command.empty()) body["Cmd"] = spec.command;
+  if (!spec.environment.empty()) body["Env"] = spec.environment;
+  if (!spec.stop_signal.empty()) body["StopSignal"] = spec.stop_signal;
+  for (const Published& one : spec.published) {
+    body["ExposedPorts"][std::to_string(one.container_port) + "/tcp"] = nlohmann::json::object();
+  }
+  body["HostConfig"] = host_config(spec);
+  if (!spec.address.empty()) {
+    body["NetworkingConfig"]["EndpointsConfig"][spec.network]["IPAMConfig"]["IPv4Address"] =
+        spec.address;
+  }
+  return body.dump();
+}
+
+CallDocker look_at_container(const std::string& name) {
+  return {.method = "GET", .path = "/containers/" + name + "/json"};
+}
+
+CallDocker look_at_info() {
+  return {.method = "GET", .path = "/info"};
+}
+
+CallDocker look_at_network(const std::string& name) {
+  return {.method = "GET", .path = "/networks/" + name};
+}
+
+CallDocker look_at_log(const std::string& name, std::uint32_t lines) {
+  return {.method = "GET",
+          .path = "/containers/" + name +
+                  "/logs?stdout=1&stderr=1&timestamps=1&tail=" + std::to_string(lines)};
+}
+
+CallDocker create_container(const std::string& name, const ContainerSpec& spec) {
+  return {.method = "POST",
+          .path = "/containers/create?name=" + name,
+          .body = create_body(spec),
+          .deadline = kStartDeadline};
+}
+
+CallDocker start_container(const std::string& name) {
+  return {.method = "POST",
+          .path = "/containers/" + name + "/start",
+          .body = "",
+          .deadline = kStartDeadline};
+}
+
+CallDocker stop_container(const std::string& name, std::uint32_t grace_seconds) {
+  return {.method = "POST",
+          .path = "/containers/" + name + "/stop?t=" + std::to_string(grace_seconds),
+          .body = "",
+          .deadline = std::chrono::seconds(grace_seconds) + kStopMargin};
+}
+
+CallDocker kill_container(const std::string& name) {
+  return {.method = "POST",
+          .path = "/containers/" + name + "/kill",
+          .body = "",
+          .deadline = kRemoveDeadline};
+}
+
+CallDocker remove_container(const std::string& name) {
+  return {.method = "DELETE",
+          .path = "/containers/" + name + "?force=true",
+          .body = "",
+          .deadline = kRemoveDeadline};
+}
+
+CallDocker forget_endpoint(const std::string& network, const std::string& name) {
+  return {.method = "POST",
+          .path = "/networks/" + network + "/disconnect",
+          .body = nlohmann::json{{"Container", name}, {"Force", true}}.dump(),
+          .deadline = kRemoveDeadline};
+}
+
+bool lost_its_network(const Container& container) {
+  if (container.running() || container.error.empty()) return false;
+  return container.error.find("network") != std::string::npos ||
+         container.error.find("endpoint") != std::string::npos;
+}
+
+std::optional<std::uint32_t> attaches_nothing_after(const Container& container, const Info& info) {
+  const auto says = [&](const char* words) {
+    return info.swarm_error.empty() && container.error.find(words) != std::string::npos;
+  };
+  if (says("attaching to network failed")) return kStartsMost;
+  if (!says("Could not attach to network")) return std::nullopt;
+  return info.swarm_manager ? kStartsMost : kStartsOfWorkerMost;
+}
+
+std::optional<std::int64_t> seconds_between(std::string_view earlier, std::string_view later) {
+  const auto from = seconds_of(earlier);
+  const auto to = seconds_of(later);
+  if (!from || !to) return std::nullopt;
+  return *to - *from;
+}
+
+std::string fingerprint(std::string_view text) {
+  std::uint64_t hash = 14'695'981'039'346'656'037U;
+  for (const char c : text) hash = (hash ^ static_cast<unsigned char>(c)) * 1'099'511'628'211U;
+  std::array<char, 17> hex{};
+  std::snprintf(hex.data(), hex.size(), "%016llx", static_cast<unsigned long long>(hash));
+  return hex.data();
+}
+
+std::string escaped(std::string_view text) {
+  constexpr std::string_view kPlain =
+      "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-._~";
+  std::string out;
+  for (const char c : text) {
+    if (kPlain.find(c) != std::string_view::npos) {
+      out += c;
+      continue;
+    }
+    std::array<char, 4> hex{};
+    std::snprintf(hex.data(), hex.size(), "%%%02X", static_cast<unsigned>(c) & 0xFFU);
+    out += hex.data();
+  }
+  return out;
+}
+
+std::pair<std::string, std::string> name_and_tag(const std::string& image) {
+  if (image.find('@') != std::string::npos) return {image, ""};
+  const std::size_t colon = image.rfind(':');
+  const std::size_t slash = image.rfind('/');
+  if (colon == std::string::npos || (slash != std::string::npos && colon < slash)) {
+    return {image, "latest"};
+  }
+  return {image.substr(0, colon), image.substr(colon + 1)};
+}
+
+}  // namespace skep::agent::docker

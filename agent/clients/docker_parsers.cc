@@ -1,0 +1,173 @@
+// What the engine answers, as the small structs of docker.h.
+
+#include <utility>
+
+#include "agent/clients/docker.h"
+#include "agent/clients/json.h"
+#include "agent/effects/answers.h"
+
+namespace skep::agent::docker {
+namespace {
+
+// "2026-11-24T02:23:21Z": no time is written in less.
+constexpr std::size_t kTimeLeast = 20;
+constexpr std::string_view kNever = "0001-01-01T00:00:00Z";
+
+Error not_json(std::string_view what) {
+  return {Code::Corrupt, std::string(what) + ": not JSON"};
+}
+
+std::string moment(const Json& json) {
+  std::string found = json.text();
+  return found == kNever ? "" : found;
+}
+
+Network network_of(const Json& json) {
+  Network network{.id = json["Id"].text(),
+                  .name = json["Name"].text(),
+                  .driver = json["Driver"].text(),
+                  .attachable = json["Attachable"].flag().value_or(false)};
+  const auto config = json["IPAM"]["Config"].elements();
+  if (!config.empty()) network.subnet = config.front()["Subnet"].text();
+  for (const auto& [id, endpoint] : json["Containers"].members()) {
+    network.endpoints.push_back(endpoint["Name"].text());
+  }
+  return network;
+}
+
+/// As it is meant: once its swarm failed and the engine began it anew by itself, the engine calls
+/// the node "error" for as long as it runs, though it is in as before and every manager calls it
+/// ready: then it names no error (20.10.24, seen after a full disk).
+std::string state_in_swarm(const Json& swarm) {
+  std::string state = swarm["LocalNodeState"].text();
+  const bool left_over = state == "error" && swarm["Error"].text().empty() &&
+                         !swarm["NodeID"].text().empty() && !swarm["NodeAddr"].text().empty();
+  return left_over ? "active" : state;
+}
+
+/// Ends the frame headers of a stream without a terminal: 8 bytes, of which the
+/// last four are the length of what follows (API, "Stream format").
+std::string without_headers(std::string_view body) {
+  std::string plain;
+  plain.reserve(body.size());
+  while (!body.empty()) {
+    const bool framed = body.size() >= 8 && static_cast<unsigned char>(body[0]) <= 2 &&
+                        body[1] == 0 && body[2] == 0 && body[3] == 0;
+    if (!framed) return plain.append(body);
+    std::size_t length = 0;
+    for (std::size_t i = 4; i < 8; ++i) length = length << 8U | static_cast<unsigned char>(body[i]);
+    body.remove_prefix(8);
+    plain.append(body.substr(0, length));
+    body.remove_prefix(std::min(length, body.size()));
+  }
+  return plain;
+}
+
+}  // namespace
+
+Result<std::optional<Container>> read_container(const Answer& answer) {
+  const auto body = body_of(answer);
+  if (!body) return Error(body.error()).within("container");
+  if (!*body) return std::optional<Container>{};
+  const JsonDocument document(**body);
+  if (!document.is_json()) return not_json("container");
+  const Json json = document.root();
+  const Json state = json["State"];
+  const Json config = json["Config"];
+  Container container{.id = json["Id"].text(),
+                      .image = config["Image"].text(),
+                      .status = state["Status"].text(),
+                      .exit_code = static_cast<int>(state["ExitCode"].number().value_or(0)),
+                      .error = state["Error"].text(),
+                      .started_at = moment(state["StartedAt"]),
+                      .finished_at = moment(state["FinishedAt"])};
+  if (container.status.empty()) return Error{Code::Corrupt, "container: no State.Status"};
+  for (const auto& [key, label] : config["Labels"].members()) {
+    if (label.is_text()) container.labels.emplace(key, label.text());
+  }
+  for (const auto& [name, network] : json["NetworkSettings"]["Networks"].members()) {
+    std::string address = network["IPAddress"].text();
+    if (address.empty()) address = network["IPAMConfig"]["IPv4Address"].text();
+    if (!address.empty()) container.addresses.emplace(name, std::move(address));
+  }
+  return std::optional(std::move(container));
+}
+
+Result<Info> read_info(const Answer& answer) {
+  const auto body = body_of(answer);
+  if (!body) return Error(body.error()).within("engine");
+  const JsonDocument document(body->value_or(""));
+  if (!document.is_json()) return not_json("engine");
+  const Json json = document.root();
+  const Json swarm = json["Swarm"];
+  Info info{.version = json["ServerVersion"].text(),
+            .storage = json["Driver"].text(),
+            .root = json["DockerRootDir"].text(),
+            .system_time = json["SystemTime"].text(),
+            .swarm_state = state_in_swarm(swarm),
+            .swarm_error = swarm["Error"].text(),
+            .swarm_node = swarm["NodeID"].text(),
+            .swarm_address = swarm["NodeAddr"].text(),
+            .swarm_cluster = swarm["Cluster"]["ID"].text(),
+            .swarm_manager = swarm["ControlAvailable"].flag().value_or(false)};
+  for (const Json& manager : swarm["RemoteManagers"].elements()) {
+    info.swarm_managers.push_back(manager["Addr"].text());
+  }
+  for (const Json& label : json["Labels"].elements()) {
+    if (label.is_text()) info.labels.push_back(label.text());
+  }
+  return info;
+}
+
+Result<std::optional<Network>> read_network(const Answer& answer) {
+  const auto body = body_of(answer);
+  if (!body) return Error(body.error()).within("network");
+  if (!*body) return std::optional<Network>{};
+  const JsonDocument document(**body);
+  if (!document.is_json()) return not_json("network");
+  return std::optional(network_of(document.root()));
+}
+
+Result<std::vector<Network>> read_networks(const Answer& answer) {
+  const auto body = body_of(answer);
+  if (!body) return Error(body.error()).within("networks");
+  const JsonDocument document(body->value_or(""));
+  if (!document.root().is_array()) return Error{Code::Corrupt, "networks: not a list"};
+  std::vector<Network> networks;
+  for (const Json& one : document.root().elements()) networks.push_back(network_of(one));
+  return networks;
+}
+
+Result<std::vector<std::string>> read_log(const Answer& answer, std::string_view since) {
+  // Of a container that is half removed.
+  const auto* http = answer ? std::get_if<HttpEnded>(&*answer) : nullptr;
+  if (http != nullptr && http->status == 409) return std::vector<std::string>{};
+  auto body = body_of(answer);
+  if (!body) return std::move(body).error().within("log");
+  const std::string plain = without_headers(body->value_or(""));
+  if (since.ends_with('Z')) since.remove_suffix(1);
+  std::vector<std::string> lines;
+  std::string_view first;  // when the first of them was written
+  bool older = false;
+  for (std::size_t at = 0; at < plain.size();) {
+    const std::size_t end = std::min(plain.find('\n', at), plain.size());
+    std::string_view line = std::string_view(plain).substr(at, end - at);
+    at = end + 1;
+    const std::size_t space = line.find(' ');
+    if (line.size() > kTimeLeast && line[10] == 'T' && space != std::string_view::npos) {
+      // Both have the same shape, and a shorter fraction sorts before its continuation.
+      const std::string_view time = line.substr(0, space);
+      const bool was_older = std::exchange(older, time < since);
+      // Where the clock was set back since, what follows is of this start all the same, also once
+      // the clock has come to the time of the start again.
+      if (older && lines.empty()) continue;
+      if (was_older && !older && time < first) lines.clear();
+      if (lines.empty()) first = time;
+      line.remove_prefix(space + 1);
+    }
+    if (!line.empty()) lines.emplace_back(line);
+  }
+  return lines;
+}
+
+}  // namespace skep::agent::docker

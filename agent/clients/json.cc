@@ -1,0 +1,94 @@
+#include "agent/clients/json.h"
+
+#include <simdjson.h>
+
+#include <algorithm>
+#include <bit>
+#include <type_traits>
+
+namespace skep::agent {
+namespace {
+
+namespace dom = simdjson::dom;
+
+// What the engine, Consul and our own files write is nested six deep at most.
+constexpr std::size_t kDepthMax = 64;
+// The library reads no less at once.
+constexpr std::size_t kLengthLeast = 32;
+
+using Place = std::array<std::size_t, 2>;
+static_assert(sizeof(dom::element) == sizeof(Place) && std::is_trivially_copyable_v<dom::element>);
+
+}  // namespace
+
+struct JsonDocument::Parser {
+  dom::parser parser;
+};
+
+JsonDocument::JsonDocument(std::string_view text) : parser_(std::make_unique<Parser>()) {
+  dom::parser& parser = parser_->parser;
+  const std::size_t length = std::max(text.size(), kLengthLeast);
+  dom::element root;
+  const bool is_json = parser.allocate(length, kDepthMax) == simdjson::SUCCESS &&
+                       parser.parse(text.data(), text.size()).get(root) == simdjson::SUCCESS;
+  if (is_json) root_.place_ = std::bit_cast<Place>(root);
+}
+
+JsonDocument::~JsonDocument() = default;
+
+template <typename T>
+std::optional<T> Json::as() const {
+  if (!is_there()) return std::nullopt;
+  T value{};
+  const bool is_one = std::bit_cast<dom::element>(place_).get(value) == simdjson::SUCCESS;
+  return is_one ? std::optional(value) : std::nullopt;
+}
+
+Json Json::operator[](std::string_view key) const {
+  Json found;
+  dom::element value;
+  const auto object = as<dom::object>();
+  if (object && object->at_key(key).get(value) == simdjson::SUCCESS) {
+    found.place_ = std::bit_cast<Place>(value);
+  }
+  return found;
+}
+
+std::vector<Json> Json::elements() const {
+  std::vector<Json> all;
+  if (const auto array = as<dom::array>()) {
+    for (const dom::element one : *array) all.emplace_back().place_ = std::bit_cast<Place>(one);
+  }
+  return all;
+}
+
+std::vector<std::pair<std::string_view, Json>> Json::members() const {
+  std::vector<std::pair<std::string_view, Json>> all;
+  if (const auto object = as<dom::object>()) {
+    for (const auto [key, value] : *object) {
+      all.emplace_back(key, Json{}).second.place_ = std::bit_cast<Place>(value);
+    }
+  }
+  return all;
+}
+
+std::string Json::text() const {
+  return std::string(as<std::string_view>().value_or(""));
+}
+std::optional<bool> Json::flag() const {
+  return as<bool>();
+}
+std::optional<std::int64_t> Json::number() const {
+  return as<std::int64_t>();
+}
+bool Json::is_object() const {
+  return as<dom::object>().has_value();
+}
+bool Json::is_array() const {
+  return as<dom::array>().has_value();
+}
+bool Json::is_text() const {
+  return as<std::string_view>().has_value();
+}
+
+}  // namespace skep::agent

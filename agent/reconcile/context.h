@@ -1,0 +1,40 @@
+// Context: what rooms are made from: the NodeSpec, what the host is, and what the agent keeps.
+
+#pragma once
+
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "agent/clients/database.h"
+#include "protocol/messages.h"
+#include "protocol/node_spec.h"
+
+namespace skep::agent {
+
+/// Here lies the goal that what runs on this node was made from, for as long as all of it stands.
+constexpr std::string_view kMadePath = "/var/lib/skep/made";
+
+/// `wanted`, by the images and settings of `made`: those that a container must be made anew for.
+/// In another round of the cluster nothing of them runs any more, and they are `wanted`'s own.
+protocol::NodeSpec as_made(protocol::NodeSpec wanted, const protocol::NodeSpec& made);
+
+struct Context {
+  protocol::NodeSpec spec;
+  protocol::HostFacts host;
+  protocol::Kept kept;
+  /// What lies at kMadePath; nothing: it is being made.
+  std::optional<protocol::NodeSpec> made{};
+  /// By all of the member's log since its start, of which a look sees only the end.
+  database::Intake intake{};
+
+  bool permitted = false;     // a permit is held now
+  bool engine_hangs = false;  // it takes questions and has answered none for long
+  bool assigned = false;      // the coordinator has said this goal in this life of the agent
+  bool later = false;  // other settings wait for their turn, and their images may be on the way
+
+  /// The goal as far as this node may follow it now: what runs is kept and mended as it was made.
+  protocol::NodeSpec standing() const { return made ? as_made(spec, *made) : spec; }
+};
+
+}  // namespace skep::agent

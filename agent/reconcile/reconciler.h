@@ -1,0 +1,97 @@
+// Room: one piece of node work.  Pure: it is given answers and gives effects.
+//
+//   looks    what it must see before it can say anything; changes nothing
+//   decide   the one next change, that nothing is missing, what it waits for, or why a person must
+//   act proof    how to see from outside, by another road, that it is so
+//
+// A room keeps no memory.  After a crash anywhere it looks afresh, and ends the same.
+
+#pragma once
+
+#include <map>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <variant>
+#include <vector>
+
+#include "agent/effects/effect.h"
+#include "common/result.h"
+#include "protocol/messages.h"
+
+namespace skep::agent {
+
+struct Change {
+  std::string words;  // "create volume group skep", as the operator reads it
+  Effect effect;
+  bool disruptive = false;  // wants a permit where the node serves
+  bool tells = false;       // nothing on this node changes by it: a paused one does it, too
+  bool revives = false;  // what died, hangs or is gone: nobody wants that left so (`drift: report`)
+  /// An answer that the effect may give and that is no failure although it is not
+  /// success ("already in a swarm" is looked at again, not believed).  Twice in a
+  /// row it is a failure.
+  bool look_again_on_failure = false;
+  /// An HTTP body that holds this is a failure whatever its status: the engine
+  /// tells what went wrong in the middle of a pull in its stream.
+  std::string failed_if;
+  /// Told behind the error where it fails: "\nnext   what a person can do".
+  std::string remedy;
+};
+
+/// What is changed once a wait with the same words has lasted for so long.
+struct InVain {
+  Duration limit;
+  Change change;
+  /// The cause may lie elsewhere: each time that it did not help, the limit is twice as long.
+  bool doubles = false;
+};
+
+/// Nothing to do now but to look again: somebody else must do his part first.
+struct Wait {
+  std::string words;     // "Consul's first leader: 2 of 3 servers there"
+  Duration again{1000};  // look again after so long, or at an event before that
+  std::optional<InVain> in_vain{};
+};
+
+struct Satisfied {};
+
+using Decision = std::variant<Satisfied, Change, Wait>;
+
+/// What a room tells the coordinator beside its state: "position" -> "UUID:SEQNO".
+using Found = std::map<std::string, std::string>;
+
+class Room {
+ public:
+  virtual ~Room() = default;
+
+  virtual std::string_view name() const = 0;
+  virtual protocol::Stage stage() const = 0;
+  virtual std::vector<Effect> looks() const = 0;
+
+  /// What only the answers of looks() make it possible to ask, say about the device
+  /// that a file names.  Asked after those; whoever is given `seen` sees both, in order.
+  virtual std::vector<Effect> further_looks(std::span<const Answer> /*seen*/) const { return {}; }
+
+  /// `seen` answers looks() and further_looks(), in order.  Code::Refused: a person must act.
+  virtual Result<Decision> decide(std::span<const Answer> seen) const = 0;
+
+  /// May be empty only where a look of decide() was itself from outside.
+  virtual std::vector<Effect> proof() const = 0;
+  virtual Result<void> proved(std::span<const Answer> seen) const = 0;
+
+  struct Judged {
+    Result<Decision> decision;
+    std::optional<Found> found{};  // nothing: found() is asked
+  };
+  /// decide() and found() by one reading of the answers, where that is dear.
+  virtual Judged judge(std::span<const Answer> seen) const { return {decide(seen)}; }
+
+  /// Called with the answers of the last look.
+  virtual Found found(std::span<const Answer> /*seen*/) const { return {}; }
+  virtual std::map<std::string, Secret> secrets(std::span<const Answer> /*seen*/) const {
+    return {};
+  }
+};
+
+}  // namespace skep::agent

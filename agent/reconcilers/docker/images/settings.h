@@ -1,0 +1,37 @@
+// SettingsRoom: what containers are to be made from by another goal, taken over in this node's
+// turn.
+//
+// It comes after all others, which keep what runs as it was made.  So a turn that has not come, or
+// an image that cannot be pulled, stands in nobody's way.
+
+#pragma once
+
+#include <string>
+
+#include "agent/reconcilers/docker/images/reconciler.h"
+
+namespace skep::agent::images {
+
+class SettingsRoom : public Room {
+ public:
+  explicit SettingsRoom(const Context& context);
+
+  std::string_view name() const override { return "settings"; }
+  protocol::Stage stage() const override { return protocol::Stage::Serving; }
+  std::vector<Effect> looks() const override;
+  std::vector<Effect> further_looks(std::span<const Answer> seen) const override {
+    return images::further_looks(seen);
+  }
+  /// Its last change removes kMadePath: from there on the other rooms are of the new goal.
+  Result<Decision> decide(std::span<const Answer> seen) const override;
+
+  /// The other rooms prove what comes of it.
+  std::vector<Effect> proof() const override { return {}; }
+  Result<void> proved(std::span<const Answer> /*seen*/) const override { return {}; }
+
+ private:
+  ImagesRoom images_;
+  std::string outdated_;  // what is to be made anew, in words; empty: nothing
+};
+
+}  // namespace skep::agent::images

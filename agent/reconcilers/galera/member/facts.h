@@ -1,0 +1,162 @@
+// Everything that is looked at before a member is started, followed, stopped or taken off.
+
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "agent/clients/database.h"
+#include "agent/effects/effect.h"
+#include "agent/reconcilers/galera/member/last_view.h"
+#include "agent/reconcilers/shared/start_attempts.h"
+#include "common/ids.h"
+#include "common/result.h"
+#include "protocol/node_spec.h"
+
+namespace skep::agent::galera {
+
+/// How often the member ended badly in a row, and which end was counted last.  In memory, as all
+/// that is counted before a start: a full system disk is no reason to leave a member down.
+constexpr std::string_view kCrashesPath = "/run/skep/crashes";
+/// The engine kept the member's port or network from it, so often in one run of the engine.
+constexpr std::string_view kPortHeldPath = "/run/skep/port-held";
+constexpr std::string_view kService = "mariadb";
+
+struct Crashes {
+  std::uint32_t in_a_row = 0;
+  std::string finished_at;  // of the last that was counted
+};
+
+/// wsrep status, as the member itself says (galera.md 1.5).
+struct Status {
+  std::string state;  // "Synced"
+  std::string cluster_status;
+  std::string state_uuid;
+  std::uint32_t size = 0;
+  std::int64_t last_committed = -1;
+  bool ready = false;
+  std::string transfer_method;         // wsrep_sst_method
+  std::vector<std::string> addresses;  // of the view's members, in its order
+
+  /// A donor goes on serving while it hands its state on.
+  bool serves() const {
+    return (state == "Synced" || state == "Donor/Desynced") && cluster_status == "Primary" && ready;
+  }
+  /// "non-Primary" alone does not say so: a joiner may show that for as long as its IST lasts
+  /// (seen).
+  bool lacks_majority() const { return cluster_status != "Primary" && !state.starts_with("Join"); }
+};
+
+/// The last view that was told of had a member, or had left one behind, that skep.yaml lacks.
+bool knows_an_unnamed(const protocol::NodeSpec& spec, const LastView& view);
+
+/// Whom the last view went on without, those among them; nobody where this member was not in it.
+std::vector<protocol::Peer> outsiders(const protocol::NodeSpec& spec, const LastView& view);
+
+/// The others of its own last view, without whom that does not form again; everybody, where it is
+/// not known who they were.  Nobody where it has none, or the group went on after it.
+std::vector<protocol::Peer> fellows(const protocol::NodeSpec& spec, const LastView& view);
+
+/// What answers on the client ports of some nodes; each by its name, or by its address.
+struct Ports {
+  std::vector<std::string> open;
+  std::vector<std::string> closed;  // no member runs there, or one that has yet to find its group
+  std::vector<std::string> silent;  // off, or on the other side of a broken link
+};
+
+struct Facts {
+  std::optional<std::string> config;
+  std::optional<std::string> password;
+  std::optional<std::string> token;
+  std::string history;  // control/history: the state UUID that the start program lets in
+  std::optional<Crashes> crashes;
+  std::optional<database::SavedState> saved;
+  Epoch begun = 0;  // control/epoch: the last in which it seeded or joined
+  bool position_kept = false;
+  bool control_folder = false;
+  bool socket_folder = false;
+  bool seeding = false;       // a first seed began here and is not known to have succeeded
+  bool transfer_cut = false;  // sst_in_progress
+  bool of_no_member = false;  // its data are a backup, or the like (database.h)
+  bool was_whole = false;     // when it started (database.h)
+  bool unsure = false;        // it is, or ended, in a schema change (database.h)
+  bool data_empty = true;
+  bool ahead = false;                       // of the group that it met last (database.h)
+  std::optional<database::Ahead> reversed;  // so its log says, and nothing beside its data yet
+  bool has_cache = false;                   // of write sets
+  bool broke_off = false;                   // applying, in this run or its last (Intake)
+  bool was_sent_damage = false;             // by its donor (Intake)
+  bool may_be_cut_off = false;              // from its donor (database.h, Intake)
+  bool apart = false;                       // its log says that its group has no majority
+  docker::Info info;
+  std::optional<docker::Network> network;
+  std::optional<docker::Container> member;
+  std::optional<docker::Container> recovery;
+  LastView view;
+  bool others_serve = false;       // or may, by Consul; asked by one that has lost its group
+  Ports outsiders;                 // while it does not run
+  Ports fellows;                   // while it does not serve
+  std::vector<std::string> log;    // since the member's last start
+  std::optional<Status> status;    // nothing while it does not answer
+  bool listens = false;            // it takes connections, whether it answers or not
+  bool full = false;               // and has too many of them to answer, in a group with a majority
+  bool locked_out = false;         // or lets root in by a password alone, likewise
+  std::optional<bool> registered;  // in Consul; nothing while that does not answer
+  Attempts held;                   // starts for which the engine had no port, in its present run
+  bool port_hears = false;         // while the member does not run
+
+  /// The engine's word at the last start.
+  bool port_is_taken() const {
+    // By another container; by a program on the host.
+    const auto says = [this](const char* words) {
+      return member->error.find(words) != std::string::npos;
+    };
+    return member && !member->running() &&
+           (says("port is already allocated") || says("bind: address already in use"));
+  }
+  /// It serves nobody, and never will.  Where it refuses the agent, only its log says so.
+  bool applies_nothing() const {
+    return broke_off && (status ? !status->serves() : listens && apart);
+  }
+  bool running() const { return member && member->running(); }
+  /// Its last life gave its state up, and nothing has taken the place of the data.
+  bool disowned() const {
+    return !running() && saved && saved->position.uuid == database::kNobody && !transfer_cut;
+  }
+  /// It asked for a copy that never came, and the data may be what they were.
+  bool gave_up() const { return disowned() && was_whole && !ahead && !unsure; }
+  /// A UUID that a cluster gave it stands in its directory.
+  bool has_state() const {
+    return saved && saved->position.uuid != database::kNobody && !transfer_cut;
+  }
+};
+
+std::vector<Effect> looks(const protocol::NodeSpec& spec);
+/// The member's own word and log, where there is one to ask.
+std::vector<Effect> further_looks(const protocol::NodeSpec& spec, std::span<const Answer> seen);
+/// `followed`: by the member's whole log (Context::intake).
+Result<Facts> read(const protocol::NodeSpec& spec, const database::Intake& followed,
+                   std::span<const Answer> seen);
+
+RunSql ask_status();
+Result<Status> read_status(const Answer& answer);
+
+std::string to_text(const Crashes& crashes);
+
+/// What the member is at, from its own log: "takes a whole copy (SST)".
+std::string phase(const std::vector<std::string>& log);
+
+/// It has yet to open its socket, whatever it waits for: its position, its group, a donor.  Until
+/// then it hears no signal, and has committed nothing.  One that is on its way out closed it again.
+bool is_deaf(const Facts& facts);
+
+/// Deaf, and its storage engine is closed: it waits for the others (galera.md 1.4).
+bool looks_for_group(const Facts& facts);
+
+/// "SST", "IST", "none"; nothing where the log no longer reaches back to the start.
+std::optional<std::string> transfer(const std::vector<std::string>& log);
+
+}  // namespace skep::agent::galera

@@ -1,0 +1,248 @@
+#include "agent/reconcilers/host/packages/decide.h"
+
+#include <algorithm>
+#include <array>
+
+#include "agent/limits.h"
+#include "agent/reconcilers/shared/marked_block.h"
+
+namespace skep::agent::packages {
+namespace {
+
+using Names = std::vector<std::string>;
+
+/// Of another maker: apt takes them off for the distribution's own engine, and asks nobody.
+constexpr std::array kOtherEngine{"docker-ce", "docker-ce-cli", "containerd.io"};
+
+constexpr std::string_view kInitramfsOn = "update_initramfs=yes\n";
+constexpr std::string_view kInitramfsOff =
+    "update_initramfs=no  # skep: yes again once its packages are installed\n";
+
+std::string joined(const Names& names) {
+  std::string line;
+  for (const auto& name : names) line += (line.empty() ? "" : " ") + name;
+  return line;
+}
+
+Package state(const Facts& facts, const std::string& name) {
+  const auto found = facts.packages.find(name);
+  return found == facts.packages.end() ? Package{} : found->second;
+}
+
+Names missing(const Facts& facts, const Names& wanted) {
+  Names out;
+  for (const auto& name : wanted) {
+    if (!state(facts, name).installed) out.push_back(name);
+  }
+  return out;
+}
+
+Names unheld(const Facts& facts, const Names& wanted) {
+  Names out;
+  for (const auto& name : wanted) {
+    const Package package = state(facts, name);
+    if (package.installed && !package.held) out.push_back(name);
+  }
+  return out;
+}
+
+Change run(std::string words, Names argv) {
+  return {.words = std::move(words),
+          .effect = RunTool{.argv = std::move(argv),
+                            .environment = {{"DEBIAN_FRONTEND", "noninteractive"},
+                                            {"APT_LISTCHANGES_FRONTEND", "none"},
+                                            {"NEEDRESTART_SUSPEND", "1"}},
+                            .deadline = kInstallDeadline,
+                            .silence = kInstallSilence}};
+}
+
+Change apt(std::string words, Names arguments) {
+  Names argv{"apt-get",
+             "--quiet",
+             "--assume-yes",
+             "-o",
+             "DPkg::Lock::Timeout=" + std::to_string(kPackageLockSeconds),
+             "-o",
+             "Acquire::Retries=3",
+             "-o",
+             "Dpkg::Use-Pty=0",
+             "-o",
+             "Dpkg::Options::=--force-confdef",
+             "-o",
+             "Dpkg::Options::=--force-confold"};
+  std::move(arguments.begin(), arguments.end(), std::back_inserter(argv));
+  return run(std::move(words), std::move(argv));
+}
+
+std::string replaced(std::string text, std::string_view from, std::string_view to) {
+  return text.replace(text.find(from), from.size(), to);
+}
+
+/// Before the engine's package, since its own script starts the engine.
+std::optional<Change> next_drop_in(const Facts& facts, const Wanted& wanted) {
+  const std::string condition = "ConditionPathIsMountPoint=" + wanted.docker_path;
+  if (facts.drop_in && facts.drop_in->find(condition + "\n") != std::string::npos) {
+    return std::nullopt;
+  }
+  if (missing(facts, wanted.engine).empty()) return std::nullopt;
+  return Change{.words = "let the engine start only on its mounted volume",
+                .effect = ReplaceFile{.path = kDropInPath,
+                                      .text = "# Written by Skep.\n[Unit]\n" + condition + "\n"}};
+}
+
+/// Before they are there: `down --purge` removes no other package.
+std::optional<Change> next_record(const Facts& facts, const Wanted& wanted) {
+  const Names known = lines_of(facts.brought);
+  std::string text = facts.brought;
+  for (const auto& name : wanted.brings) {
+    const Package package = state(facts, name);
+    // One that was left half-way was there before, or is known already.
+    const bool there = package.installed || package.broken;
+    if (!there && std::ranges::find(known, name) == known.end()) text += name + "\n";
+  }
+  if (text == facts.brought) return std::nullopt;
+  return Change{.words = "write down which packages come with Skep",
+                .effect = ReplaceFile{.path = kBroughtPath, .text = std::move(text)}};
+}
+
+Decision apt_standing(const Facts& facts, const Wanted& wanted) {
+  if (auto change = free_initramfs(facts.initramfs)) return *std::move(change);
+  if (const Names names = unheld(facts, wanted.hold); !names.empty()) {
+    Names argv{"apt-mark", "hold"};
+    argv.insert(argv.end(), names.begin(), names.end());
+    return run("hold " + joined(names), std::move(argv));
+  }
+  return Satisfied{};
+}
+
+/// Somebody's containers may run in it.
+Result<void> takes_nobodys_place(const Facts& facts, const Wanted& wanted) {
+  Names there;
+  for (const char* name : kOtherEngine) {
+    if (state(facts, name).installed) there.emplace_back(name);
+  }
+  if (there.empty()) return {};
+  return Error{Code::Refused,
+               "another engine is installed here: " + joined(there) +
+                   "\nmeans  the distribution's own would take its place, and end what runs in it. "
+                   "Nothing was installed.\nnext   if it may go, take it off:  skep ssh " +
+                   wanted.node + " -- apt-get remove " + joined(there) +
+                   "\n       and empty /var/lib/docker on " + wanted.node};
+}
+
+Result<Decision> decide_apt(const Facts& facts, const Wanted& wanted) {
+  const Names names = missing(facts, wanted.install);
+  if (names.empty()) return apt_standing(facts, wanted);
+  if (lacks_engine(facts, wanted)) {
+    if (auto may = takes_nobodys_place(facts, wanted); !may) return std::move(may).error();
+  }
+  // Before the rest, which `down --purge` takes off by it where no package ever came.
+  if (auto record = next_record(facts, wanted)) return std::move(*record);
+  if (auto drop_in = next_drop_in(facts, wanted)) return std::move(*drop_in);
+  // Nothing that we install belongs into an initramfs, and making it anew takes a
+  // third of the whole installation.
+  if (facts.initramfs && facts.initramfs->find(kInitramfsOn) != std::string::npos) {
+    return Change{
+        .words = "leave the initramfs alone for now",
+        .effect = ReplaceFile{.path = kInitramfsPath,
+                              .text = replaced(*facts.initramfs, kInitramfsOn, kInitramfsOff)}};
+  }
+  if (facts.interrupted) {
+    Change heal = run("let dpkg finish what was cut",
+                      {"dpkg", "--force-confdef", "--force-confold", "--configure", "-a"});
+    // It takes its journal in first, and may then miss a package: that is apt's to mend.
+    heal.look_again_on_failure = true;
+    return heal;
+  }
+  if (!facts.list_is_fresh) {
+    return apt(
+        "fetch the package lists",
+        {"-o", "APT::Update::Error-Mode=any", "-o",
+         "APT::Update::Post-Invoke-Success::=touch " + std::string(kListStampPath), "update"});
+  }
+  const bool broken = std::any_of(facts.packages.begin(), facts.packages.end(),
+                                  [](const auto& entry) { return entry.second.broken; });
+  if (broken) {
+    return apt("mend the installation that was cut",
+               {"--no-install-recommends", "--fix-broken", "install"});
+  }
+  Names arguments{"--no-install-recommends", "install"};
+  arguments.insert(arguments.end(), names.begin(), names.end());
+  return apt("install " + joined(names), std::move(arguments));
+}
+
+Result<Decision> decide_rpm(const Facts& facts, const Wanted& wanted) {
+  const Names names = missing(facts, wanted.install);
+  if (!names.empty()) {
+    const bool brings_engine = lacks_engine(facts, wanted);
+    if (brings_engine && wanted.engine_lacks_btrfs) {
+      return Error{Code::Refused,
+                   "the engine's packages for the EL family know no btrfs. Nothing was changed; "
+                   "write under disks: in skep.yaml  file_system: xfs"};
+    }
+    if (auto record = next_record(facts, wanted)) return std::move(*record);
+    if (auto drop_in = next_drop_in(facts, wanted)) return std::move(*drop_in);
+    if (brings_engine && !facts.source && !wanted.engine_source.empty()) {
+      return Change{.words = "name the source of the engine's packages",
+                    .effect = ReplaceFile{.path = kSourcePath, .text = wanted.engine_source}};
+    }
+    // What we hold is excluded, from our own installations too if it were not for the switch.
+    Names argv{wanted.backend == Backend::Yum ? "yum" : "dnf", "install", "--assumeyes",
+               "--disableexcludes=main"};
+    if (wanted.backend == Backend::Dnf) argv.emplace_back("--setopt=install_weak_deps=False");
+    argv.insert(argv.end(), names.begin(), names.end());
+    return run("install " + joined(names), std::move(argv));
+  }
+  if (const Names free = unheld(facts, wanted.hold); !free.empty()) {
+    return Change{
+        .words = "hold " + joined(free),
+        .effect = ReplaceFile{.path = config_path(wanted.backend),
+                              .text = excluding(facts.config.value_or("[main]\n"), free)}};
+  }
+  return Satisfied{};
+}
+
+}  // namespace
+
+std::optional<Change> free_initramfs(const std::optional<std::string>& config) {
+  if (!config || config->find(kInitramfsOff) == std::string::npos) return std::nullopt;
+  return Change{.words = "let packages update the initramfs again",
+                .effect = ReplaceFile{.path = kInitramfsPath,
+                                      .text = replaced(*config, kInitramfsOff, kInitramfsOn)}};
+}
+
+std::string excluding(const std::string& config, const Names& names) {
+  std::string out;
+  bool done = false;
+  const auto lines = lines_of(config);
+  const bool has_line = std::any_of(lines.begin(), lines.end(), [](const std::string& line) {
+    return line.starts_with("exclude=") || line.starts_with("excludepkgs=");
+  });
+  for (const std::string& line : lines) {
+    out += line;
+    if (!done && has_line && (line.starts_with("exclude=") || line.starts_with("excludepkgs="))) {
+      out += " " + joined(names);
+      done = true;
+    }
+    out += "\n";
+    if (!done && !has_line && line == "[main]") {
+      out += "exclude=" + joined(names) + "\n";
+      done = true;
+    }
+  }
+  return done ? out : "[main]\nexclude=" + joined(names) + "\n" + out;
+}
+
+bool lacks_engine(const Facts& facts, const Wanted& wanted) {
+  return !missing(facts, wanted.engine).empty();
+}
+
+Result<Decision> decide(const Facts& facts, const Wanted& wanted) {
+  auto decision =
+      wanted.backend == Backend::Apt ? decide_apt(facts, wanted) : decide_rpm(facts, wanted);
+  auto* change = decision ? std::get_if<Change>(&*decision) : nullptr;
+  if (change != nullptr && !missing(facts, wanted.install).empty()) change->revives = true;
+  return decision;
+}
+
+}  // namespace skep::agent::packages

@@ -1,0 +1,122 @@
+#include "agent/reconcilers/host/packages/names.h"
+
+#include <algorithm>
+#include <array>
+#include <charconv>
+
+#include "agent/reconcilers/shared/marked_block.h"
+
+namespace skep::agent::packages {
+namespace {
+
+using protocol::FileSystem;
+using protocol::Layout;
+
+struct Row {
+  std::string_view name;
+  std::string_view debian;
+  std::string_view el;
+  std::string_view program;
+};
+
+// clang-format off
+constexpr std::array kTable{
+    Row{"engine",      "docker.io",    "docker-ce docker-ce-cli containerd.io", "dockerd"   },
+    Row{"iptables",    "iptables",     "",  /* the engine's own wants it */     "iptables"  },
+    Row{"lvm2",        "lvm2",         "lvm2",                                  "lvm"       },
+    Row{"fdisk",       "fdisk",        "util-linux",                            "sfdisk"    },
+    Row{"btrfs-progs", "btrfs-progs",  "btrfs-progs",                           "mkfs.btrfs"},
+    Row{"xfsprogs",    "xfsprogs",     "xfsprogs",                              "mkfs.xfs"  },
+    Row{"chrony",      "chrony",       "chrony",                                "chronyd"   },
+};
+constexpr std::string_view kEngineDebian = "docker.io containerd runc";
+constexpr std::string_view kEngineEl = "docker-ce docker-ce-cli containerd.io";
+// clang-format on
+
+/// "9.4" -> 9.
+int major_of(const protocol::HostFacts& host) {
+  int major = 0;
+  std::from_chars(host.os_version.data(), host.os_version.data() + host.os_version.size(), major);
+  return major;
+}
+
+const Row* row(std::string_view name) {
+  for (const Row& one : kTable) {
+    if (one.name == name) return &one;
+  }
+  return nullptr;
+}
+
+}  // namespace
+
+std::optional<Backend> backend_of(const protocol::HostFacts& host) {
+  constexpr std::array<std::string_view, 2> kApt{"debian", "ubuntu"};
+  constexpr std::array<std::string_view, 7> kRpm{"rhel", "centos", "rocky", "almalinux",
+                                                 "ol",   "amzn",   "fedora"};
+  for (const auto id : kApt) {
+    if (host.os_id == id) return Backend::Apt;
+  }
+  for (const auto id : kRpm) {
+    if (host.os_id != id) continue;
+    const bool yum = host.os_version == "7" || host.os_version.starts_with("7.");
+    return yum ? Backend::Yum : Backend::Dnf;
+  }
+  return std::nullopt;
+}
+
+std::vector<std::string> needs(const Context& context) {
+  const auto& disk = context.spec.disk;
+  const bool lvm = disk.layout == Layout::Lvm ||
+                   (disk.layout == Layout::Automatic && context.host.device_mapper);
+  std::vector<std::string> names{"engine", "iptables"};
+  if (lvm) names.insert(names.end(), {"lvm2", "fdisk"});
+  names.emplace_back(disk.file_system == FileSystem::Btrfs ? "btrfs-progs" : "xfsprogs");
+  // The engine's rules want xt_addrtype, which lies there.
+  if (is_el(context.host) && major_of(context.host) >= 10) {
+    names.emplace_back("kernel-modules-extra");
+  }
+  return names;
+}
+
+bool is_el(const protocol::HostFacts& host) {
+  constexpr std::array<std::string_view, 5> kEl{"rhel", "centos", "rocky", "almalinux", "ol"};
+  return std::ranges::find(kEl, host.os_id) != kEl.end();
+}
+
+std::string engine_source(const protocol::HostFacts& host) {
+  if (!is_el(host) && host.os_id != "fedora") return "";
+  const std::string family = host.os_id == "fedora" ? "fedora"
+                             : major_of(host) == 7  ? "centos"
+                                                    : "rhel";
+  const std::string folder = "https://download.docker.com/linux/" + family;
+  return "# Written by Skep: the engine's own packages, which the distribution does not have.\n"
+         "[docker-ce-stable]\nname=Docker CE Stable\nbaseurl=" +
+         folder + "/" + std::to_string(major_of(host)) +
+         "/$basearch/stable\nenabled=1\ngpgcheck=1\ngpgkey=" + folder +
+         "/gpg\nskip_if_unavailable=1\n";
+}
+
+std::vector<std::string> resolved(std::string_view name, Backend backend) {
+  const Row* found = row(name);
+  if (found == nullptr) return {std::string(name)};
+  return fields_of(backend == Backend::Apt ? found->debian : found->el);
+}
+
+bool is_for_disks(const std::string& package, Backend backend) {
+  constexpr std::array<std::string_view, 4> kOurs{"lvm2", "fdisk", "btrfs-progs", "xfsprogs"};
+  return std::ranges::any_of(kOurs, [&](std::string_view name) {
+    const auto names = resolved(name, backend);
+    return std::ranges::find(names, package) != names.end();
+  });
+}
+
+std::vector<std::string> engine_packages(Backend backend) {
+  return fields_of(backend == Backend::Apt ? kEngineDebian : kEngineEl);
+}
+
+std::string program_of(std::string_view name) {
+  const Row* found = row(name);
+  return found == nullptr ? "" : std::string(found->program);
+}
+
+}  // namespace skep::agent::packages

@@ -1,0 +1,222 @@
+#include "agent/reconcilers/shared/disk_claim.h"
+
+#include <fmt/compile.h>
+
+#include <algorithm>
+#include <array>
+#include <cctype>
+#include <nlohmann/json.hpp>
+#include <utility>
+
+#include "agent/clients/json.h"
+#include "agent/effects/answers.h"
+#include "agent/limits.h"
+
+namespace skep::agent {
+namespace {
+
+using Written = nlohmann::ordered_json;
+using protocol::FileSystem;
+using protocol::Layout;
+
+constexpr int kVersion = 1;
+constexpr std::array<const char*, 3> kProgressNames{"none", "begun", "made"};
+
+const char* name(FileSystem file_system) {
+  return file_system == FileSystem::Btrfs ? "btrfs" : "xfs";
+}
+
+std::uint64_t fnv(std::string_view text, std::uint64_t hash) {
+  constexpr std::uint64_t kPrime = 0x100000001b3;
+  for (const char byte : text) hash = (hash ^ static_cast<unsigned char>(byte)) * kPrime;
+  // FNV leaves the high bits of short texts alike (finisher of SplitMix64).
+  hash = (hash ^ (hash >> 30U)) * 0xbf58476d1ce4e5b9;
+  hash = (hash ^ (hash >> 27U)) * 0x94d049bb133111eb;
+  return hash ^ (hash >> 31U);
+}
+
+std::optional<std::map<std::string, Progress>> steps_of(const Json& json) {
+  std::map<std::string, Progress> steps;
+  for (const auto& [step, value] : json.members()) {
+    const auto at = std::ranges::find(kProgressNames, value.text());
+    if (at == kProgressNames.end()) return std::nullopt;
+    steps.emplace(step, static_cast<Progress>(at - kProgressNames.begin()));
+  }
+  return steps;
+}
+
+}  // namespace
+
+Progress Claim::step(const std::string& step_name) const {
+  const auto found = steps.find(step_name);
+  return found == steps.end() ? Progress::None : found->second;
+}
+
+bool Claim::anything_made() const {
+  return std::ranges::any_of(steps, [](const auto& step) { return step.second == Progress::Made; });
+}
+
+std::string write_claim(const Claim& claim) {
+  Written json;
+  json["claim"] = kVersion;
+  json["cluster"] = claim.cluster.value;
+  json["node"] = claim.node.value;
+  json["bus"] = claim.bus;
+  json["serial"] = claim.serial;
+  json["size"] = claim.size.count;
+  json["layout"] = claim.layout == Layout::Lvm ? "lvm" : "plain";
+  json["file_system"] = name(claim.file_system);
+  json["given"] = claim.given;
+  // For a person who reads it: what blkid must show.
+  json["uuids"] = Written::object();
+  for (const auto& volume : planned_volumes(claim, "")) json["uuids"][volume.step] = volume.uuid;
+  json["steps"] = Written::object();
+  for (const auto& [step, progress] : claim.steps) {
+    json["steps"][step] = kProgressNames[static_cast<std::size_t>(progress)];
+  }
+  return json.dump(2, ' ', false, Written::error_handler_t::replace) + "\n";
+}
+
+Result<Claim> read_claim(std::string_view written) {
+  const JsonDocument document(written);
+  const Json json = document.root();
+  const auto bad = [](const char* what) {
+    return Error{Code::Corrupt, std::string(kClaimPath) + ": " + what};
+  };
+  if (!json.is_object()) return bad("not a claim");
+  if (json["claim"].number() != kVersion) return bad("a claim of another version");
+  for (const char* key : {"cluster", "node", "bus", "serial"}) {
+    if (!json[key].is_text()) return bad("does not say which disk");
+  }
+  const std::int64_t size = json["size"].number().value_or(-1);
+  if (size < 0) return bad("does not say which disk");
+  const std::string layout = json["layout"].text();
+  const std::string file_system = json["file_system"].text();
+  if (layout != "lvm" && layout != "plain") return bad("a layout that is not known");
+  if (file_system != "btrfs" && file_system != "xfs") return bad("an unknown file system");
+  auto steps = steps_of(json["steps"]);
+  if (!steps) return bad("its steps are not understood");
+  Claim claim;
+  claim.cluster = ClusterId(json["cluster"].text());
+  claim.node = NodeId(json["node"].text());
+  claim.bus = json["bus"].text();
+  claim.serial = json["serial"].text();
+  claim.size = {static_cast<std::uint64_t>(size)};
+  claim.layout = layout == "lvm" ? Layout::Lvm : Layout::Plain;
+  claim.file_system = file_system == "btrfs" ? FileSystem::Btrfs : FileSystem::Xfs;
+  claim.given = json["given"].flag().value_or(false);
+  claim.steps = std::move(*steps);
+  return claim;
+}
+
+ReadFile look_at_claim() {
+  return {.path = kClaimPath};
+}
+
+Result<std::optional<Claim>> claim_of(const Answer& answer) {
+  auto read = text_of(answer);
+  if (!read) return std::move(read).error();
+  if (!*read) return std::optional<Claim>{};
+  auto claim = read_claim(**read);
+  if (!claim) return std::move(claim).error();
+  return std::optional<Claim>(std::move(*claim));
+}
+
+Change record(const Claim& claim, const std::string& step, Progress progress) {
+  Claim next = claim;
+  next.steps[step] = progress;
+  return {.words = "record: " + step + " " + kProgressNames[static_cast<std::size_t>(progress)],
+          .effect = ReplaceFile{.path = kClaimPath, .text = write_claim(next), .mode = 0600}};
+}
+
+bool is_claimed(const Claim& claim, const Disk& disk) {
+  const bool grew = claim.anything_made() && disk.size > claim.size;
+  if ((claim.size != disk.size && !grew) || claim.serial != disk.serial) return false;
+  return !claim.serial.empty() || claim.bus == disk.bus;
+}
+
+const Disk* claimed_disk(const Claim& claim, const std::vector<Disk>& disks) {
+  // Some have one serial for several disks (namespaces of NVMe, LUNs): size and place tell them
+  // apart.
+  const auto likeness = [&claim](const Disk& disk) {
+    return std::pair(disk.size == claim.size, disk.bus == claim.bus);
+  };
+  const Disk* found = nullptr;
+  for (const Disk& disk : disks) {
+    if (!is_claimed(claim, disk)) continue;
+    if (found == nullptr || likeness(disk) > likeness(*found)) found = &disk;
+  }
+  return found;
+}
+
+std::string first_partition(const std::string& device) {
+  const bool digit = !device.empty() && std::isdigit(static_cast<unsigned char>(device.back()));
+  return device + (digit ? "p1" : "1");
+}
+
+std::vector<PlannedVolume> planned_volumes(const Claim& claim, const std::string& device) {
+  const auto volume = [&](const std::string& step, const std::string& where) {
+    return PlannedVolume{.step = step,
+                         .device = where,
+                         .type = name(claim.file_system),
+                         .uuid = planned_uuid(claim.cluster, claim.node, step),
+                         .label = "skep-" + step};  // XFS allows 12 characters
+  };
+  if (claim.layout == Layout::Plain) return {volume("disk", device)};
+  const std::string group = std::string("/dev/") + kVolumeGroup + "/";
+  return {volume("docker", group + "docker"), volume("mysql", group + "mysql")};
+}
+
+std::string planned_uuid(const ClusterId& cluster, const NodeId& node, std::string_view step) {
+  const std::string seed = cluster.value + "/" + node.value + "/" + std::string(step);
+  // Any two different starts will do.
+  std::uint64_t high = fnv(seed, 0xcbf29ce484222325);
+  std::uint64_t low = fnv(seed, 0x9ae16a3b2f90404f);
+  high = (high & ~0xf000ULL) | 0x8000ULL;
+  low = (low & ~(3ULL << 62U)) | (2ULL << 62U);
+  return fmt::format(FMT_COMPILE("{:08x}-{:04x}-{:04x}-{:04x}-{:012x}"), high >> 32U,
+                     (high >> 16U) & 0xffffU, high & 0xffffU, low >> 48U, low & 0xffffffffffffULL);
+}
+
+bool holds(const Disk& disk, const std::string& type, const std::string& uuid) {
+  return std::any_of(disk.signatures.begin(), disk.signatures.end(), [&](const std::string& seen) {
+    return seen.starts_with(type + " ") && seen.find("UUID " + uuid) != std::string::npos;
+  });
+}
+
+bool may_be_given(const Disk& disk) {
+  return !disk.in_use && !disk.read_only && disk.size >= kDiskLeast;
+}
+
+std::string empty_it(const NodeId& node, const std::string& device) {
+  // On a terminal it wants --force where there is a signature, and with that it empties a disk in
+  // use, too (util-linux 2.36 on).
+  return "if it may go, empty it:  skep ssh " + node.value + " -- blkdiscard --zeroout " + device +
+         " </dev/null";
+}
+
+std::string free_it(const NodeId& node) {
+  return "if a volume group keeps it in use:  skep ssh " + node.value +
+         " -- vgchange --activate n\n       ";
+}
+
+std::string begin_anew(const NodeId& node, const std::string& group) {
+  const std::string free = "once nothing is mounted from it:  skep ssh " + node.value +
+                           " -- vgchange --activate n " + group + "\n       ";
+  return (group.empty() ? "" : free) + empty_it(node, "DISK") + "\n       " +
+         "and then give it:        skep disk give " + node.value + " DISK";
+}
+
+std::string words(const Disk& disk) {
+  std::string out = disk.device + "  " + skep::words(disk.size);
+  if (!disk.serial.empty()) out += "  serial " + disk.serial;
+  for (const auto& signature : disk.signatures) out += "  " + signature;
+  if (!disk.partitions.empty()) {
+    out += "  " + std::to_string(disk.partitions.size()) + " partitions";
+  }
+  if (disk.in_use) out += "  in use";
+  if (disk.read_only) out += "  read-only";
+  return out;
+}
+
+}  // namespace skep::agent

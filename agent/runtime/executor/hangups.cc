@@ -1,0 +1,19 @@
+#include "agent/runtime/executor/hangups.h"
+
+#include <sys/epoll.h>
+
+namespace skep::agent::executor {
+
+Hangups::Hangups() : epoll_(::epoll_create1(EPOLL_CLOEXEC)) {}
+
+void Hangups::watch(int socket) const {
+  epoll_event wanted{.events = EPOLLRDHUP | EPOLLONESHOT, .data = {}};
+  ::epoll_ctl(epoll_.get(), EPOLL_CTL_ADD, socket, &wanted);
+}
+
+bool Hangups::take() const {
+  epoll_event event{};
+  return ::epoll_wait(epoll_.get(), &event, 1, 0) > 0;
+}
+
+}  // namespace skep::agent::executor

@@ -1,0 +1,24 @@
+// Plan: what `skep up` would do, each line with its reason.  Pure.
+
+#pragma once
+
+#include <string>
+
+#include "coordinator/cli/render/document.h"
+#include "coordinator/cli/render/text.h"
+#include "coordinator/cli/render/trouble.h"
+#include "coordinator/model/view.h"
+
+namespace skep::coordinator {
+
+/// Something would be made or changed.
+bool plan_changes(const View& view);
+/// Of `plan --exit-code`.  Where settings were not compared nobody knows that nothing would change.
+Exit plan_exit(const View& view, bool settings_compared);
+
+/// The lines alone.
+std::string plan_lines_text(const std::vector<PlanLine>& lines, const Style& style);
+std::string plan_text(const View& view, const Style& style);
+Document plan_document(const View& view);
+
+}  // namespace skep::coordinator

@@ -1,0 +1,35 @@
+// UpEnd: how a bring-up or a taking down ended: the sentence, the bars, the critical path, what
+// next.  Pure.
+
+#pragma once
+
+#include <string>
+
+#include "coordinator/cli/render/document.h"
+#include "coordinator/cli/render/text.h"
+#include "coordinator/model/view.h"
+
+namespace skep::coordinator {
+
+/// `again`: the line that goes on where this one was broken off.  `served`: a service made it, and
+/// watches from here on.
+std::string up_end_text(const View& view, const Style& style, const std::string& again = "skep up",
+                        bool served = false);
+/// After `recover`: nodes that were left out may be short.
+std::string recover_end_text(const View& view, const Style& style, const std::string& again,
+                             bool served);
+Document up_document(const View& view, int exit_code);
+
+/// What `down` was asked for, and what the ledger says after it.
+struct Off {
+  std::string
+      last;  // the member stopped last and where it stood, "sw3 at UUID:10482"; may be empty
+  bool purged = false;
+  bool wiped = false;
+};
+
+std::string down_end_text(const View& view, const Off& off, const Style& style,
+                          const std::string& again = "skep down");
+Document down_document(const View& view, const Off& off, int exit_code);
+
+}  // namespace skep::coordinator

@@ -1,0 +1,16 @@
+// Ground: what holds of one node below its database: agent, engine, volumes, time, certificate,
+// drift.  Pure.
+
+#pragma once
+
+#include "coordinator/health/trend.h"
+#include "coordinator/model/cluster_state.h"
+#include "coordinator/model/condition.h"
+#include "coordinator/model/fleet.h"
+
+namespace skep::coordinator {
+
+void look_at_ground(const NodeState& node, const Trend& trend, const Record& record, Now now,
+                    Conditions& found);
+
+}  // namespace skep::coordinator

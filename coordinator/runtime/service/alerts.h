@@ -1,0 +1,70 @@
+// Alerts: which concerns are told, once when they begin and once when they end.  Pure.
+//
+// A concern is told after it has held for kAlertAfter, and its end after it was gone
+// for kAlertGone: what flickers is one concern.  What was heard is on record, so that a
+// service that starts again repeats nothing.
+
+#pragma once
+
+#include <cstdint>
+#include <deque>
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "common/time.h"
+#include "coordinator/cli/render/document.h"
+#include "coordinator/runtime/service/concern.h"
+
+namespace skep::coordinator {
+
+struct Alert {
+  Concern concern;
+  bool begins = true;  // else it ended
+  Utc since;
+  std::size_t more = 0;  // others wait: so many were told in the last minute already
+};
+
+class Alerts {
+ public:
+  /// `facts` of the ledger, those below "alert/".
+  explicit Alerts(const std::map<std::string, std::string>& facts);
+
+  struct Told {
+    std::vector<Alert> alerts;
+    std::map<std::string, std::string> facts;  // to be on record once somebody has heard them
+  };
+  /// What else may hold, though it is not among the concerns: it does not end then.
+  enum class Unknown : std::uint8_t { Nothing, Health, AllButServes, All };
+  Told on(const std::vector<Concern>& concerns, Now now, Unknown unknown = Unknown::Nothing);
+
+  /// Told and not ended.
+  std::size_t standing() const;
+
+ private:
+  struct Held {
+    Concern concern;
+    Utc since;                       // by the wall
+    std::optional<Tick> first_seen;  // nothing: before this service started
+    std::optional<Tick> gone_since;
+    bool told = false;
+    bool grew = false;  // critical since it was told
+  };
+  bool may_tell(const std::string& key, Tick now);
+
+  std::map<std::string, Held> held_;   // "sw2/lost", "/serves"
+  std::map<std::string, Tick> ended_;  // when a key's last end was told
+  std::deque<Tick> told_;              // begins of the last kAlertWindow
+};
+
+/// What a webhook is sent, and a command finds on its stdin.
+Document alert_document(const std::string& cluster, const Alert& alert, Utc now);
+
+/// Of such a document: alerts with the same one are of one trouble.  Other text is its own.
+std::string trouble_in(const std::string& document);
+
+/// Facts by which the next service tells what this one has left: documents in their order.
+std::map<std::string, std::string> facts_of_untold(const std::vector<std::string>& documents);
+
+}  // namespace skep::coordinator

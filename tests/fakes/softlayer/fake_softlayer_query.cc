@@ -1,0 +1,236 @@
+#include "tests/fakes/softlayer/fake_softlayer_query.h"
+
+#include <algorithm>
+#include <charconv>
+
+namespace skep::fakes::query {
+namespace {
+
+Mask read_mask(std::string_view& text) {
+  Mask mask;
+  std::vector<std::string> path;
+  std::string word;
+  const auto enter = [&](const Mask& inner) {
+    if (word.empty()) return;
+    path.push_back(word);
+    word.clear();
+    Mask* at = &mask;
+    for (const std::string& one : path) at = &at->members[one];
+    for (const auto& [name, more] : inner.members) at->members[name] = more;
+    path.clear();
+  };
+  while (!text.empty()) {
+    const char c = text.front();
+    text.remove_prefix(1);
+    if (c == ']') break;
+    if (c == '[') {
+      enter(read_mask(text));
+    } else if (c == ',') {
+      enter({});
+    } else if (c == '.') {
+      path.push_back(word);
+      word.clear();
+    } else if (c != ' ' && c != '\n') {
+      word += c;
+    }
+  }
+  enter({});
+  return mask;
+}
+
+void project(Json& whole, const Mask& mask, const Names& relations) {
+  if (mask.members.empty()) return;
+  if (whole.is_array()) {
+    for (Json& one : whole) project(one, mask, relations);
+    return;
+  }
+  if (!whole.is_object()) return;
+  const bool drops_others = names_local(mask, relations);
+  for (auto at = whole.begin(); at != whole.end();) {
+    const auto wanted = mask.members.find(at.key());
+    if (wanted != mask.members.end()) {
+      project(*at++, wanted->second, {});
+    } else if (drops_others || relations.contains(at.key())) {
+      at = whole.erase(at);
+    } else {
+      ++at;
+    }
+  }
+}
+
+/// The text of an objectMask.  "mask[a,b]", "mask.a" and "a,b" are one.
+Mask whole_mask(std::string_view text) {
+  Mask read = read_mask(text);
+  while (read.members.size() == 1 && read.members.begin()->first == "mask") {
+    read = Mask(read.members.begin()->second);
+  }
+  if (const auto inner = read.members.find("mask"); inner != read.members.end()) {
+    const Mask more = inner->second;
+    read.members.erase(inner);
+    for (const auto& [name, mask] : more.members) read.members[name] = mask;
+  }
+  return read;
+}
+
+/// Of %41.
+std::string decoded(std::string_view text) {
+  std::string plain;
+  for (std::size_t i = 0; i < text.size(); ++i) {
+    int byte = 0;
+    if (text[i] == '%' && i + 2 < text.size() &&
+        std::from_chars(text.data() + i + 1, text.data() + i + 3, byte, 16).ec == std::errc{}) {
+      plain += static_cast<char>(byte);
+      i += 2;
+    } else {
+      plain += text[i] == '+' ? ' ' : text[i];
+    }
+  }
+  return plain;
+}
+
+/// Takes the text up to `end` off the front, and `end` with it.
+std::string_view taken(std::string_view& text, char end) {
+  const auto at = text.find(end);
+  const std::string_view front = text.substr(0, at);
+  text.remove_prefix(at == std::string_view::npos ? text.size() : at + 1);
+  return front;
+}
+
+std::int64_t number_in(std::string_view text) {
+  std::int64_t number = 0;
+  std::from_chars(text.data(), text.data() + text.size(), number);
+  return number;
+}
+
+void read_query(std::string_view text, Target& target) {
+  while (!text.empty()) {
+    std::string_view pair = taken(text, '&');
+    const std::string_view key = taken(pair, '=');
+    const std::string value = decoded(pair);
+    if (key == "objectMask") target.mask = whole_mask(value);
+    if (key == "objectFilter") target.filter = Json::parse(value, nullptr, false);
+    if (key == "resultLimit") target.limit = value;
+  }
+}
+
+std::string text_of(const Json& value) {
+  return value.is_string() ? value.get<std::string>() : value.dump();
+}
+
+std::string lower(std::string text) {
+  std::ranges::transform(text, text.begin(), [](char c) {
+    return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
+  });
+  return text;
+}
+
+bool passes(const std::string& value, const std::string& operation) {
+  const auto blank = operation.find(' ');
+  const std::string sign = operation.substr(0, blank);
+  const std::string rest = blank == std::string::npos ? "" : operation.substr(blank + 1);
+  if (sign == "_=") return lower(value) == lower(rest);
+  if (sign == "^=") return lower(value).starts_with(lower(rest));
+  if (sign == "$=") return lower(value).ends_with(lower(rest));
+  if (sign == "*=") return lower(value).find(lower(rest)) != std::string::npos;
+  if (sign == "!=") return value != rest;
+  if (operation == "is null") return value == "null";
+  if (operation == "not null") return value != "null";
+  return value == operation;
+}
+
+bool leaf_passes(const Json& value, const Json& leaf) {
+  const std::string operation = text_of(leaf["operation"]);
+  if (operation == "orderBy") return true;
+  if (operation == "in") {
+    for (const Json& option : leaf.value("options", Json::array())) {
+      for (const Json& one : option.value("value", Json::array())) {
+        if (lower(text_of(one)) == lower(text_of(value))) return true;
+      }
+    }
+    return false;
+  }
+  return passes(text_of(value), operation);
+}
+
+bool tree_passes(const Json& value, const Json& filter) {
+  if (filter.contains("operation")) return leaf_passes(value, filter);
+  for (const auto& [name, inner] : filter.items()) {
+    if (!inner.is_object()) continue;
+    if (value.is_array()) {
+      const bool any =
+          std::ranges::any_of(value, [&](const Json& one) { return tree_passes(one, filter); });
+      if (!any) return false;
+      continue;
+    }
+    const Json member = value.is_object() && value.contains(name) ? value[name] : Json();
+    if (!tree_passes(member, inner)) return false;
+  }
+  return true;
+}
+
+}  // namespace
+
+Target read_target(std::string_view address) {
+  Target target;
+  std::string_view path = taken(address, '?');
+  read_query(address, target);
+  const auto version = path.find("/v3");
+  if (version != std::string_view::npos) {
+    path.remove_prefix(std::min(path.size(), path.find('/', version + 1)));
+  }
+  taken(path, '/');
+  for (int place = 0; !path.empty(); ++place) {
+    std::string_view piece = taken(path, '/');
+    if (piece.ends_with(".json")) piece.remove_suffix(5);
+    const bool digits =
+        !piece.empty() && piece.find_first_not_of("0123456789") == std::string_view::npos;
+    if (place == 0) {
+      target.service = piece.starts_with("SoftLayer_") ? piece.substr(10) : piece;
+    } else if (digits && piece.size() < 18) {
+      target.id = number_in(piece);
+    } else if (piece.size() == 36 && place == 1) {
+      target.id = number_in(piece.substr(24)) - 100'000'000'000;
+    } else {
+      target.method = piece;
+    }
+  }
+  return target;
+}
+
+bool names_local(const Mask& mask, const Names& relations) {
+  return std::ranges::any_of(mask.members,
+                             [&](const auto& one) { return !relations.contains(one.first); });
+}
+
+Names members_seen(const Target& target, const std::string& root, const Names& relations) {
+  Names seen;
+  if (!names_local(target.mask, relations)) return seen;
+  for (const auto& [name, mask] : target.mask.members) seen.insert(name);
+  if (!target.filter.is_object() || !target.filter.contains(root)) return seen;
+  for (const auto& [name, inner] : target.filter[root].items()) seen.insert(name);
+  return seen;
+}
+
+Json masked(Json whole, const Mask& mask, const Names& relations) {
+  project(whole, mask, relations);
+  if (mask.members.empty()) {
+    for (const std::string& one : relations) whole.erase(one);
+  }
+  return whole;
+}
+
+std::vector<Json> filtered(std::vector<Json> all, const Json& filter, const std::string& root) {
+  if (!filter.is_object() || !filter.contains(root) || !filter[root].is_object()) return all;
+  std::erase_if(all, [&](const Json& one) { return !tree_passes(one, filter[root]); });
+  const bool ordered = filter[root].contains("id") && filter[root]["id"].is_object() &&
+                       text_of(filter[root]["id"]["operation"]) == "orderBy";
+  if (ordered) {
+    std::ranges::sort(all, [](const Json& a, const Json& b) { return a["id"] < b["id"]; });
+  } else {
+    // Nobody promised an order.
+    std::ranges::reverse(all);
+  }
+  return all;
+}
+
+}  // namespace skep::fakes::query

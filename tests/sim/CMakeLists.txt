@@ -1,0 +1,45 @@
+# The real SQLite ledger on a simulated disk that can lose unsynced writes.
+skep_library(skep_sim_storage storage/*.cc)
+target_link_libraries(skep_sim_storage PUBLIC skep_store PRIVATE SQLite::SQLite3)
+
+# Models of hosts, Docker, Consul and Galera.
+skep_library(skep_sim_models models/*.cc)
+target_link_libraries(skep_sim_models PUBLIC skep_host_fakes)
+
+# The cluster simulator: the product's agent and coordinator cores in a simulated environment.
+skep_library(skep_sim *.cc invariants/*.cc ../../coordinator/providers/hosts/*.cc EXCLUDE main.cc)
+target_link_libraries(skep_sim PUBLIC skep_sim_models skep_sim_storage)
+add_executable(sim main.cc)
+target_link_libraries(sim PRIVATE skep_sim)
+
+foreach(bug disk-looks-empty data-looks-empty position-is-stale begin-is-dropped)
+  add_test(NAME simulation_finds_${bug} COMMAND sim --planted ${bug} --seed 1 --histories 2000)
+  # The invariant checkers are what finds the bug: without them, the same runs pass.
+  add_test(NAME simulation_unchecked_finds_no_${bug}
+    COMMAND sim --planted ${bug} --unchecked --seed 1 --histories 20)
+  set_tests_properties(simulation_unchecked_finds_no_${bug} PROPERTIES WILL_FAIL TRUE)
+endforeach()
+
+# The remaining programs run briefly, so compile time matters more than their speed.
+add_compile_options($<$<CONFIG:Release>:-Og>)
+
+# Conformance scenarios run against the models here, and against real processes in
+# tests/integration and tests/e2e.
+skep_library(skep_conformance conformance/*.cc EXCLUDE conformance/main.cc)
+target_link_libraries(skep_conformance PUBLIC skep_sim_models skep_common)
+skep_test_program(scenarios conformance/main.cc LIBRARIES skep_conformance)
+file(GLOB scenario_files CONFIGURE_DEPENDS conformance/scenarios/*.txt)
+foreach(file ${scenario_files})
+  cmake_path(GET file STEM name)
+  add_test(NAME model_${name} COMMAND scenarios ${file})
+endforeach()
+add_test(NAME wrong_scenario_is_reported
+  COMMAND scenarios ${CMAKE_CURRENT_SOURCE_DIR}/conformance/wrong_scenario.txt)
+set_tests_properties(wrong_scenario_is_reported PROPERTIES
+  PASS_REGULAR_EXPRESSION "line 5, see: 1: wanted Synced of 1, saw non-Primary")
+
+# The SoftLayer ordering simulator: API faults, and a process that can crash at any point.
+skep_library(skep_sim_orders orders/*.cc EXCLUDE orders/main.cc)
+target_link_libraries(skep_sim_orders PUBLIC skep_providers skep_softlayer_fake)
+skep_test_program(orders orders/main.cc LIBRARIES skep_sim_orders)
+add_test(NAME order_simulation COMMAND orders --histories 2000 --seed 1)

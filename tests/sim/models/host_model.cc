@@ -1,0 +1,267 @@
+#include "tests/sim/models/host_model.h"
+
+#include <algorithm>
+#include <memory>
+
+namespace skep::sim {
+
+using namespace agent;
+
+namespace {
+
+constexpr const char* kDropIn = "/etc/systemd/system/docker.service.d/20-skep.conf";
+constexpr const char* kDataFolder = "/opt/mysql/data";
+/// What a member holds, some tables and its logs.
+constexpr Bytes kData = mib(300);
+constexpr const char* kHooks = "/etc/dhcp/dhclient-enter-hooks.d";
+constexpr const char* kInitramfs = "/etc/initramfs-tools/update-initramfs.conf";
+constexpr const char* kPutBack[] = {kDropIn,
+                                    "/etc/resolv.conf",
+                                    "/etc/docker/daemon.json",
+                                    "/etc/dhcp/dhclient-enter-hooks.d/skep",
+                                    "/etc/NetworkManager/conf.d/90-skep.conf",
+                                    kInitramfs};
+constexpr const char* kResolvers = "nameserver 192.0.2.53\nsearch example.org\n";
+
+}  // namespace
+
+HostModel::HostModel(const NodeId& node, Kind kind, Spare spare)
+    : node_(node), kind_(kind), spare_(spare) {
+  host_.disks.add(kSpare, gib(8), "SK-" + node.value);
+  if (spare == Spare::HoldsFileSystem) use_disk();
+  host_.units["systemd-timesyncd.service"] = {"loaded", "active", true};
+  clock_is_off(Duration(1));
+  // A container starts without one.
+  if (kind == Kind::Vm) host_.files.put(kInitramfs, "update_initramfs=yes\n");
+  host_.more_tools = [this](const RunTool& tool) { return run(tool); };
+  host_.unit_changed = [this](const ChangeUnit& change) {
+    const bool reads = change.verb == UnitVerb::Reload && change.unit.empty();
+    if (reads) loaded_drop_in_ = host_.files.text(kDropIn).value_or("");
+    if (change.unit == "docker.service") is_theirs_ = false;
+    if (change.unit == "NetworkManager.service") write_resolvers();
+  };
+}
+
+void HostModel::install_el(const std::string& id, const std::string& version) {
+  os_id_ = id;
+  os_version_ = version;
+  host_.packages.rpm = true;
+  host_.packages.install("util-linux");
+  host_.files.remove(kInitramfs);
+  host_.units.erase("systemd-timesyncd.service");
+  host_.units["chronyd.service"] = {"loaded", "active", true};
+}
+
+void HostModel::remember() {
+  for (const char* path : kPutBack) before_[path].insert(standing(path));
+  is_theirs_ = active("docker.service");
+}
+
+/// A link is told by where it leads.
+std::string HostModel::standing(const std::string& path) const {
+  if (const auto link = host_.files.link_at(path)) return "-> " + *link;
+  return host_.files.text(path).value_or("");
+}
+
+/// Others do as they begin, unless they were told to leave that file alone.
+void HostModel::write_resolvers() {
+  if (active("systemd-resolved.service")) {
+    host_.files.put("/run/systemd/resolve/resolv.conf", kResolvers);
+    host_.files.put("/run/systemd/resolve/stub-resolv.conf", "nameserver 127.0.0.53\n");
+  }
+  const bool manager = active("NetworkManager.service") && host_.manager_mode != "none";
+  const auto hooks = host_.files.list(kHooks);
+  const bool dhclient = hooks && std::ranges::find(*hooks, "skep") == hooks->end();
+  if (manager || dhclient) host_.files.put("/etc/resolv.conf", kResolvers);
+}
+
+void HostModel::use_disk() {
+  fakes::FakeContent& content = host_.disks.disks.at(kSpare).content;
+  content.signatures = {"ext4 \"backup\" UUID 7d0c"};
+  content.first_nonzero = 1080;
+  keep_disk(kSpare);
+}
+
+void HostModel::keep_disk(const std::string& device) {
+  kept_[device] = {.writes = host_.disks.disks.at(device).writes, .given = {}};
+}
+
+void HostModel::empty_disk(const std::string& device) {
+  if (kept_.contains(device) && host_.disks.empty(device)) kept_.erase(device);
+}
+
+std::optional<agent::Disk> HostModel::offered_disk() const {
+  for (const Disk& disk : host_.disks.look().disks) {
+    if (disk.device == offered_ && may_be_given(disk)) return disk;
+  }
+  return std::nullopt;
+}
+
+void HostModel::give_disk(const agent::Disk& disk) {
+  offered_.clear();
+  const auto kept = kept_.find(disk.device);
+  if (kept == kept_.end() || kept->second.given || disk.serial.empty()) return;
+  kept->second.given = host_.disks.disks.at(disk.device).writes;
+}
+
+std::string HostModel::taken_disk() const {
+  for (const auto& [device, kept] : kept_) {
+    const int writes = kept.given.value_or(host_.disks.disks.at(device).writes);
+    if (writes > kept.writes) return device;
+  }
+  return "";
+}
+
+void HostModel::power_cut() {
+  host_.power_cut();
+  loaded_drop_in_ = host_.files.text(kDropIn).value_or("");
+  write_resolvers();
+}
+
+void HostModel::renew() {
+  const NodeId node = node_;
+  const Kind kind = kind_;
+  const Spare spare = spare_;
+  const std::string serial = host_.disks.disks.at(kSpare).serial + "-next";
+  std::destroy_at(this);
+  std::construct_at(this, node, kind, spare);
+  host_.disks.disks.at(kSpare).serial = serial;
+  remember();
+}
+
+std::string HostModel::left_of_layers() const {
+  for (const auto& [path, texts] : before_) {
+    if (!texts.contains(standing(path))) return path + " is not as it was";
+  }
+  return "";
+}
+
+std::string HostModel::edit_by_hand(Chance& chance) {
+  struct Edit {
+    const char* path;
+    const char* text;
+  };
+  static constexpr Edit kEdits[] = {{"/etc/resolv.conf", "nameserver 203.0.113.1\n"},
+                                    {"/etc/docker/daemon.json", "{}\n"},
+                                    {"/etc/hosts", "127.0.0.1 localhost\n"}};
+  const Edit& edit = kEdits[chance.below(std::size(kEdits))];
+  host_.files.put(edit.path, edit.text);
+  // What a person wrote is what stood there, wherever we look next.
+  if (before_.contains(edit.path)) before_[edit.path].insert(edit.text);
+  return edit.path;
+}
+
+void HostModel::clock_is_off(Duration by) {
+  host_.timesync = "Offset: " + std::to_string(by.count()) + "ms\n";
+  const double seconds = static_cast<double>(by.count()) / 1000;
+  host_.tracking = "C0000235,192.0.2.123,3,1700000000.0," + std::to_string(seconds) +
+                   ",0,0,0,0,0,0,0,64.0,Normal\n";
+}
+
+bool HostModel::active(const std::string& unit) const {
+  const auto found = host_.units.find(unit);
+  return found != host_.units.end() && found->second.active == "active";
+}
+
+protocol::HostFacts HostModel::facts() const {
+  return {.machine_id = node_.value,
+          .os_id = os_id_,
+          .os_version = os_version_,
+          .kernel = "6.1",
+          .virtualization = kind_ == Kind::Vm ? "kvm" : "systemd-nspawn",
+          .cores = 2,
+          .memory = gib(4),
+          .device_mapper = kind_ == Kind::Vm};
+}
+
+Answer HostModel::carry_out(const Effect& effect) {
+  const auto* change = std::get_if<ChangeUnit>(&effect);
+  const bool ends = change != nullptr && change->unit == "docker.service" &&
+                    (change->verb == UnitVerb::Stop || change->verb == UnitVerb::Restart);
+  has_ended_theirs_ = has_ended_theirs_ || (ends && runs_engine_of_others());
+  Answer answer = host_.carry_out(effect);
+  const auto* read = std::get_if<ReadFile>(&effect);
+  if (kind_ == Kind::Container && read != nullptr && read->path == "/proc/self/mountinfo") {
+    // btrfs names the node under which it was scanned last: its host's.
+    std::string& mounts = *std::get<FileRead>(*answer).text;
+    const std::string ours = "btrfs /dev/vd";
+    for (auto at = mounts.find(ours); at != std::string::npos; at = mounts.find(ours, at)) {
+      mounts.replace(at, ours.size(), "btrfs /dev/sd");
+    }
+  }
+  const auto* file = std::get_if<ReplaceFile>(&effect);
+  if (file != nullptr && file->path == kClaimPath) claim_written(file->text);
+  return answer;
+}
+
+void HostModel::claim_written(const std::string& text) {
+  if (spare_ == Spare::UsedOnceClaimed && kept_.empty()) use_disk();
+  if (later == nullptr) return;
+  const auto claim = read_claim(text);
+  if (claim && later(*this, *claim)) later = nullptr;
+}
+
+/// As `df` tells them: of the engine's volume, the database's and the system's.
+std::string HostModel::sizes() const {
+  const bool has_data = host_.files.text(std::string(kDataFolder) + "/ibdata1").has_value();
+  const auto line = [](Bytes size, Bytes used, const char* percent) {
+    return std::to_string(size.count) + " " + std::to_string(used.count) + " " + percent + "\n";
+  };
+  return "1B-blocks Used Use%\n" + line(gib(4), mib(450), "11%") +
+         line(data_volume, has_data ? kData : mib(1), "12%") + line(gib(8), mib(900), "11%");
+}
+
+/// Nobody can tell in a container, which has no such nodes.
+Answer HostModel::uuids() const {
+  if (kind_ == Kind::Container) return ToolEnded{.status = 1};
+  std::string lines;
+  for (const std::string target : {"/var/lib/docker", "/opt/mysql"}) {
+    const auto* mount = host_.files.mounted_at(target);
+    if (mount != nullptr) lines += target + " " + mount->uuid + "\n";
+  }
+  return ToolEnded{.out = lines};
+}
+
+std::optional<Answer> HostModel::run(const RunTool& tool) {
+  const std::string& name = tool.argv[0];
+  if (name == "ss") return ToolEnded{.out = listeners};
+  if (name == "df") return ToolEnded{.out = sizes()};
+  if (name == "du" && tool.argv.back() == kDataFolder) {
+    const std::string marked = std::string(kDataFolder) + "/sst_in_progress";
+    const std::string mark = host_.files.text(marked) ? "0\t" + marked + "\n" : "";
+    return ToolEnded{.out = mark + std::to_string(kData.count) + "\t" + kDataFolder + "\n"};
+  }
+  if (name == "findmnt" && tool.argv.back() == "TARGET,UUID") return uuids();
+  if (name == "findmnt") {
+    const auto* mount = host_.files.mounted_at(tool.argv.back());
+    if (mount == nullptr) return ToolEnded{.status = 1};
+    return ToolEnded{.out = mount->type + "\n"};
+  }
+  if (name == "systemctl" && tool.argv[1] == "show") {
+    if (!host_.units.contains("docker.service")) return ToolEnded{.out = "NeedDaemonReload=no\n"};
+    const bool reload = host_.files.text(kDropIn).value_or("") != loaded_drop_in_;
+    return ToolEnded{.out =
+                         "ExecStart={ path=/usr/sbin/dockerd ; argv[]=/usr/sbin/dockerd ; }\n"
+                         "NeedDaemonReload=" +
+                         std::string(reload ? "yes" : "no") + "\n"};
+  }
+  return std::nullopt;
+}
+
+std::optional<std::string> HostModel::Paths::read(const std::string& path) const {
+  return host_.files.text(path);
+}
+
+void HostModel::Paths::write(const std::string& path, const std::string& text) {
+  host_.files.put(path, text);
+}
+
+void HostModel::Paths::remove(const std::string& path) {
+  host_.files.remove(path);
+}
+
+std::optional<std::vector<std::string>> HostModel::Paths::list(const std::string& folder) const {
+  return host_.files.list(folder);
+}
+
+}  // namespace skep::sim

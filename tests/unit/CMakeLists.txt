@@ -1,0 +1,28 @@
+# One test program for each folder. Unit tests need no root and use no network but loopback.
+
+skep_test(common_test common/*.cc LIBRARIES skep_common)
+skep_test(protocol_test protocol/*.cc LIBRARIES skep_protocol skep_samples cppzmq)
+skep_test(sim_test sim/*.cc LIBRARIES skep_sim_storage)
+
+foreach(part clients core health reconcilers)
+  skep_test(agent_${part}_test agent/${part}/*.cc agent/${part}/*/*.cc LIBRARIES skep_host_fakes)
+endforeach()
+skep_test(agent_runtime_test agent/runtime/*.cc LIBRARIES skep_agent_runtime)
+add_dependencies(agent_runtime_test wsrep-notify)
+
+function(coordinator_test part)
+  skep_test(coordinator_${part}_test coordinator/${part}/*.cc LIBRARIES ${ARGN})
+endfunction()
+foreach(part core health model policy)
+  coordinator_test(${part} skep_coordinator_fakes)
+endforeach()
+coordinator_test(api skep_coordinator_runtime skep_samples)
+coordinator_test(cli skep_cli skep_coordinator_fakes skep_samples skep_softlayer_fake)
+coordinator_test(config skep_config skep_render)
+coordinator_test(pki skep_coordinator_runtime)
+coordinator_test(providers skep_providers)
+coordinator_test(runtime skep_coordinator_runtime skep_coordinator_fakes skep_render skep_samples)
+coordinator_test(ssh skep_providers)
+coordinator_test(store skep_store SQLite::SQLite3)
+skep_test(softlayer_test coordinator/providers/softlayer/*.cc
+  LIBRARIES skep_coordinator_runtime skep_render skep_sim_orders)

@@ -1,0 +1,234 @@
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "agent/reconcilers/docker/network/reconciler.h"
+#include "tests/support/cut_everywhere.h"
+#include "tests/unit/agent/reconcilers/cluster_host.h"
+
+namespace skep::agent::network {
+namespace network_test {
+
+using support::ClusterHost;
+using support::FakeCluster;
+using testing::AllOf;
+using testing::Contains;
+using testing::HasSubstr;
+
+/// All three in one swarm.
+struct Swarmed : support::OneHost {
+  Swarmed() {
+    cluster.swarm.cluster = "swarm1";
+    for (auto& one : cluster.hosts) {
+      one->docker.start_engine("");
+      one->docker.swarm_state = "active";
+      one->docker.swarm_cluster = "swarm1";
+      one->docker.node_id = "node-" + one->node;
+      cluster.swarm.members["node-" + one->node] = {.name = one->node, .address = one->address};
+    }
+  }
+};
+
+class NetworkTest : public testing::Test {
+ protected:
+  Swarmed swarmed;
+  FakeCluster& cluster = swarmed.cluster;
+  ClusterHost& host = swarmed.host();
+
+  std::string run(std::size_t index, const Context& context) {
+    auto end = support::pass(NetworkRoom(context), *cluster.hosts[index]);
+    if (!end) return "error: " + end.error().message;
+    const auto* wait = std::get_if<Wait>(&*end);
+    return wait == nullptr ? "" : wait->words;
+  }
+  std::string run(std::size_t index) { return run(index, support::context_of(index)); }
+};
+
+TEST_F(NetworkTest, IsCreatedOnceAndProvedByAPeersAnswer) {
+  EXPECT_EQ(run(1), "the overlay network mariadb, created once by another node");
+  EXPECT_EQ(run(0),
+            "a peer's answer across the overlay: sw2 10.78.0.112, sw3 10.78.0.113 are silent yet\n"
+            "means  their probes have not begun yet, or the overlay's packets are lost.\n"
+            "next   where that lasts: let UDP 4789 and 7946 through between the hosts");
+  EXPECT_EQ(run(1), "");
+  EXPECT_EQ(run(0), "");
+  EXPECT_EQ(cluster.swarm.networks_made, 1);
+  EXPECT_EQ(cluster.swarm.networks.at("mariadb").addresses.at("10.78.0.111"), "sw1/skep-probe");
+}
+
+TEST_F(NetworkTest, AWorkerAttachesToWhatItsEngineDoesNotListYet) {
+  cluster.swarm.members.at("node-sw3").manager = false;
+  run(0);
+  EXPECT_EQ(run(2), "");
+  EXPECT_EQ(cluster.swarm.networks.at("mariadb").addresses.at("10.78.0.113"), "sw3/skep-probe");
+}
+
+TEST_F(NetworkTest, APeerThatIsSilentOnTheOverlayIsNoProof) {
+  cluster.swarm.silent = {"sw1"};
+  run(0);
+  run(1);
+  EXPECT_THAT(run(0), HasSubstr("are silent yet"));
+}
+
+class DeafNetworkTest : public NetworkTest {
+ protected:
+  DeafNetworkTest() {
+    cluster.swarm.silent = {"sw1"};
+    run(0);
+    run(1);
+  }
+
+  /// How a pass ends once the silence has lasted so long.
+  bool stands_after(Duration silence, std::uint32_t given_up = 0) {
+    const Waited waited{.words = run(0), .time = silence, .given_up = given_up};
+    const auto end = support::pass(NetworkRoom(support::context_of(0)), host, waited);
+    return end && !std::holds_alternative<Wait>(*end);
+  }
+};
+
+TEST_F(DeafNetworkTest, AnEngineThatHearsNobodyForLongIsRestarted) {
+  cluster.swarm.networks.at("mariadb").addresses["10.78.0.193"] = "sw1/mariadb-endpoint";
+  EXPECT_FALSE(stands_after(kOverlaySilence - Duration(1)));
+  EXPECT_TRUE(stands_after(kOverlaySilence));
+  EXPECT_EQ(host.service.invocation, "1");
+}
+
+TEST_F(DeafNetworkTest, WhereThatDidNotHelpItIsGivenTwiceAsLongUpToALimit) {
+  EXPECT_FALSE(stands_after(4 * kOverlaySilence - Duration(1), 2));
+  EXPECT_FALSE(stands_after(32 * kOverlaySilence - Duration(1), 100));
+  EXPECT_TRUE(stands_after(32 * kOverlaySilence, 100));
+}
+
+TEST_F(DeafNetworkTest, NoRestartEndsWhatElseIsOnTheOverlay) {
+  cluster.swarm.networks.at("mariadb").addresses["10.78.0.11"] = "sw1/db-sw1";
+  EXPECT_FALSE(stands_after(100 * kOverlaySilence));
+  EXPECT_EQ(host.service.invocation, "");
+}
+
+TEST_F(NetworkTest, WhoWasLeftOutIsWaitedForByNobody) {
+  auto context = support::context_of(0);
+  context.spec.peers[1].left_out = context.spec.peers[2].left_out = true;
+  EXPECT_EQ(run(0, context), "");
+}
+
+TEST_F(NetworkTest, RefusesASubnetThatAnotherNetworkHolds) {
+  host.docker.bridges["old"] = "10.78.0.128/25";
+  EXPECT_THAT(run(0), AllOf(HasSubstr("network old has 10.78.0.128/25, which shares addresses with "
+                                      "10.78.0.0/24\n"),
+                            HasSubstr("docker network rm old")));
+  host.docker.bridges = {{"bridge", "10.78.0.0/16"}};
+  EXPECT_THAT(run(0), AllOf(HasSubstr("next   after a `skep down`"),
+                            testing::Not(HasSubstr("network rm"))));
+  EXPECT_TRUE(cluster.swarm.networks.empty());
+}
+
+TEST_F(NetworkTest, RefusesANetworkOfOurNameWithAnotherSubnet) {
+  cluster.swarm.networks["mariadb"] = {.id = "x", .subnet = "10.99.0.0/24", .addresses = {}};
+  EXPECT_THAT(run(0), HasSubstr("there is a network mariadb already"));
+}
+
+TEST_F(NetworkTest, AFailedAttachmentIsTriedAgain) {
+  host.docker.fail_start(
+      "skep-probe", "attaching to network failed, make sure your network options are correct", 1);
+  EXPECT_THAT(run(0), HasSubstr("error: network: start the probe: status 500: "));
+  EXPECT_THAT(run(0), HasSubstr("are silent yet"));
+}
+
+TEST_F(NetworkTest, AnEngineThatAttachesNothingIsRestartedOnce) {
+  host.docker.fail_start("skep-probe", "attaching to network failed, make sure", 4);
+  for (int pass = 0; pass < 4; ++pass) {
+    EXPECT_THAT(run(0), HasSubstr("error: network: start the probe")) << pass;
+  }
+  EXPECT_EQ(host.service.invocation, "1");  // the first is the test's own
+  EXPECT_THAT(run(0), HasSubstr("are silent yet"));
+  EXPECT_EQ(host.service.invocation, "1");
+}
+
+// It does not know whether the swarm has a leader, without which nothing is attached either.
+TEST_F(NetworkTest, AWorkersEngineIsGivenLongerBeforeItIsRestarted) {
+  run(0);
+  cluster.swarm.members.at("node-sw3").manager = false;
+  ClusterHost& worker = *cluster.hosts[2];
+  worker.docker.lose_session();
+  for (int pass = 0; pass < 10; ++pass) {
+    EXPECT_THAT(run(2), HasSubstr("Could not attach to network")) << pass;
+    EXPECT_EQ(worker.service.invocation, "") << pass;
+  }
+  EXPECT_EQ(run(2), "");
+  EXPECT_EQ(worker.service.invocation, "1");
+}
+
+TEST_F(NetworkTest, AProbeAtAnotherAddressIsMadeAnew) {
+  host.docker.misplace("skep-probe");
+  EXPECT_THAT(run(0), HasSubstr("are silent yet"));
+  EXPECT_EQ(host.docker.containers.at("skep-probe").address, "10.78.0.111");
+}
+
+// `docker pause $(docker ps -q)`: its peers would be called silent for ever.
+TEST_F(NetworkTest, AProbeThatSomebodyFrozeIsMadeAnew) {
+  run(0);
+  run(1);
+  ASSERT_EQ(run(0), "");
+  host.docker.containers.at("skep-probe").status = "paused";
+  EXPECT_EQ(run(0), "");
+  EXPECT_EQ(host.docker.containers.at("skep-probe").status, "running");
+}
+
+TEST_F(NetworkTest, OfTwoNetworksOfItsNameTheHostsOwnIsNamed) {
+  run(0);
+  host.docker.bridges["mariadb"] = "172.30.0.0/16";
+  EXPECT_THAT(run(0), HasSubstr("docker network rm bridge-mariadb"));
+}
+
+TEST_F(NetworkTest, AnEndpointLeftBehindIsTakenOff) {
+  host.docker.fail_start("skep-probe", "network mariadb not found", 1, /*leave_endpoint=*/true);
+  EXPECT_THAT(run(0), HasSubstr("error:"));
+  EXPECT_THAT(run(0), HasSubstr("are silent yet"));
+  EXPECT_THAT(host.docker.changes, Contains("POST /networks/mariadb/disconnect"));
+}
+
+TEST_F(NetworkTest, DownRemovesTheProbe) {
+  run(0);
+  auto context = support::context_of(0);
+  context.spec.down = true;
+  EXPECT_EQ(run(0, context), "");
+  EXPECT_TRUE(host.docker.containers.empty());
+}
+
+TEST_F(NetworkTest, AClusterOfOneAsksNobody) {
+  auto context = support::context_of(0);
+  context.spec.peers.resize(1);
+  EXPECT_EQ(run(0, context), "");
+}
+
+TEST(NetworkCutTest, EndsTheSameWhereverThePowerFails) {
+  support::Rooms rooms;
+  rooms.push_back(std::make_unique<NetworkRoom>(support::context_of(0)));
+  const int effects = support::cut_everywhere<Swarmed>(
+      [] {
+        auto swarmed = std::make_unique<Swarmed>();
+        auto context = support::context_of(1);
+        swarmed->cluster.swarm.networks["mariadb"] = {
+            .id = "net1", .subnet = "10.78.0.0/24", .addresses = {}};
+        (void)support::pass(NetworkRoom(context), *swarmed->cluster.hosts[1]);
+        return swarmed;
+      },
+      rooms,
+      [](Swarmed& swarmed) {
+        return swarmed.host().docker.containers.at("skep-probe").body +
+               swarmed.host().docker.containers.at("skep-probe").status;
+      });
+  EXPECT_GT(effects, 12);
+}
+
+TEST(NetworkAddressTest, CountsAddressesAndSubnets) {
+  EXPECT_EQ(probe_address("10.78.0.11"), "10.78.0.111");
+  EXPECT_EQ(probe_address("10.78.0.200"), "10.78.1.44");
+  EXPECT_EQ(probe_address("here"), "");
+  EXPECT_TRUE(overlap("10.78.0.0/16", "10.78.3.0/24"));
+  EXPECT_FALSE(overlap("10.78.0.0/24", "10.78.1.0/24"));
+  EXPECT_FALSE(overlap("", "10.78.1.0/24"));
+  EXPECT_TRUE(overlap("0.0.0.0/0", "10.78.1.0/24"));
+}
+
+}  // namespace network_test
+}  // namespace skep::agent::network

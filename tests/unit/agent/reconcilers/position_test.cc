@@ -1,0 +1,339 @@
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "agent/reconcilers/galera/position/reconciler.h"
+#include "tests/support/cut_everywhere.h"
+#include "tests/unit/agent/reconcilers/cluster_host.h"
+
+namespace skep::agent::census {
+namespace position_test {
+
+using support::ClusterHost;
+using support::FakeCluster;
+using testing::HasSubstr;
+using testing::IsEmpty;
+
+const std::string kUuid = "6f1d2c3a-7b1e-11f0-9d55-0242ac110002";
+
+std::string grastate(const std::string& uuid, const std::string& seqno) {
+  return "# GALERA saved state\nversion: 2.1\nuuid:    " + uuid + "\nseqno:   " + seqno +
+         "\nsafe_to_bootstrap: 0\n";
+}
+
+void crashed_at(ClusterHost& host, const std::string& seqno) {
+  host.files["/opt/mysql/data/grastate.dat"] = grastate(kUuid, "-1");
+  host.files["/opt/mysql/data/ibdata1"] = kUuid + ":" + seqno;
+}
+
+Context gated() {
+  Context context = support::context_of(0);
+  context.spec.galera.run = false;
+  context.kept.epoch = 4;
+  return context;
+}
+
+class CensusTest : public testing::Test {
+ protected:
+  CensusTest() { host.docker.start_engine(""); }
+
+  FakeCluster cluster;
+  ClusterHost& host = *cluster.hosts[0];
+  Context context = gated();
+
+  Found look() {
+    const CensusRoom room(context);
+    Runner runner(room);
+    while (auto effect = runner.next()) runner.answered(host.carry_out(*effect));
+    error = *runner.ended() ? "" : runner.ended()->error().message;
+    return runner.found();
+  }
+  std::string error;
+};
+
+TEST_F(CensusTest, GarbageInTheStateFileHidesNoPosition) {
+  crashed_at(host, "10482");
+  for (const char* garbage : {"", "\xff\x00uuid: no", "# GALERA saved state\nuuid: 6f1d2c3a\n"}) {
+    host.files["/opt/mysql/data/grastate.dat"] = garbage;
+    EXPECT_EQ(look()["data"], "state") << garbage;
+    EXPECT_EQ(error, "");
+  }
+}
+
+TEST_F(CensusTest, AnEmptyFolderIsLeftEmpty) {
+  host.folders.insert("/opt/mysql/data");
+  host.files["/opt/mysql/data/lost+found/x"] = "";
+  EXPECT_EQ(look(), (Found{{"data", "empty"},
+                           {"running", "no"},
+                           {"epoch", "4"},
+                           {"position", std::string(database::kNobody) + ":-1"}}));
+  EXPECT_THAT(host.docker.changes, IsEmpty());
+}
+
+TEST_F(CensusTest, NobodyTakesATokenOnceTheNextEpochHasBegun) {
+  const std::string token = "/opt/mysql/control/token";
+  context.spec.galera.epoch = 4;
+  host.files[token] = "seed-empty 4\n";
+  look();
+  EXPECT_TRUE(host.files.contains(token));
+  context.spec.galera.epoch = 5;
+  look();
+  EXPECT_FALSE(host.files.contains(token));
+}
+
+TEST_F(CensusTest, ACleanStopIsBelieved) {
+  host.files["/opt/mysql/data/grastate.dat"] = grastate(kUuid, "10482");
+  EXPECT_EQ(look().at("position"), kUuid + ":10482");
+  EXPECT_THAT(host.docker.changes, IsEmpty());
+}
+
+TEST_F(CensusTest, AfterACrashThePositionIsRecoveredWithoutAStart) {
+  crashed_at(host, "10482");
+  const Found found = look();
+  EXPECT_EQ(error, "");
+  EXPECT_EQ(found.at("position"), kUuid + ":10482");
+  EXPECT_EQ(found.at("data"), "state");
+  EXPECT_THAT(host.docker.containers, IsEmpty());
+  EXPECT_FALSE(cluster.galera.members.at("sw1").running);
+}
+
+// With `drift: report` a room that stood changes nothing else: the member ran when it was proved.
+TEST_F(CensusTest, APositionIsFoundAlsoWhereDriftIsOnlyReported) {
+  crashed_at(host, "10482");
+  const CensusRoom room(context);
+  Runner runner(room);
+  while (auto effect = runner.next()) {
+    EXPECT_EQ(runner.about_to_revive(), runner.changing()) << runner.words();
+    runner.answered(host.carry_out(*effect));
+  }
+  EXPECT_EQ(runner.found()["position"], kUuid + ":10482");
+}
+
+TEST_F(CensusTest, WhoDisownedItsStateForAGroupThatStoodLowerStillHasIt) {
+  host.files["/opt/mysql/data/grastate.dat"] = grastate(std::string(database::kNobody), "-1");
+  host.files["/opt/mysql/data/ibdata1"] = kUuid + ":86";
+  EXPECT_EQ(look().at("data"), "partial");
+  host.files["/opt/mysql/data/skep-ahead"] = "86 25\n";
+  const Found found = look();
+  EXPECT_EQ(found.at("data"), "state");
+  EXPECT_EQ(found.at("ahead_of"), "25");
+}
+
+TEST_F(CensusTest, TheRecoveryMayNotSeedAndSeesNoControlFolder) {
+  crashed_at(host, "10482");
+  const auto body = docker::create_body(database::recovery(context.spec, 0));
+  EXPECT_THAT(body, HasSubstr("\"Cmd\":[\"recover\"]"));
+  EXPECT_THAT(body, HasSubstr("\"NetworkMode\":\"none\""));
+  EXPECT_THAT(body, Not(HasSubstr("control")));
+}
+
+TEST_F(CensusTest, WhatWasFoundStaysUntilAStart) {
+  crashed_at(host, "10482");
+  look();
+  host.docker.changes.clear();
+  EXPECT_EQ(look().at("position"), kUuid + ":10482");
+  EXPECT_THAT(host.docker.changes, IsEmpty());
+}
+
+TEST_F(CensusTest, ANewRoundFindsThePositionAgain) {
+  crashed_at(host, "10482");
+  look();
+  host.files["/opt/mysql/data/ibdata1"] = kUuid + ":10490";
+  context.spec.galera.recover_round = 1;
+  EXPECT_EQ(look().at("position"), kUuid + ":10490");
+}
+
+TEST_F(CensusTest, AMemberThatIsToRunFindsItsOwnPosition) {
+  crashed_at(host, "10482");
+  context.spec.galera.run = true;
+  EXPECT_FALSE(look().contains("position"));
+  EXPECT_THAT(host.docker.changes, IsEmpty());
+}
+
+TEST_F(CensusTest, TellsAStateTransferThatWasCut) {
+  crashed_at(host, "10482");
+  host.files["/opt/mysql/data/sst_in_progress"] = "";
+  const Found found = look();
+  EXPECT_EQ(found.at("data"), "sst");
+  EXPECT_EQ(found.at("position"), std::string(database::kNobody) + ":-1");
+  EXPECT_THAT(host.docker.changes, IsEmpty());
+}
+
+TEST_F(CensusTest, ATransferThatWasAskedForAndNeverBeganHasCostNothing) {
+  crashed_at(host, "10482");
+  host.files["/opt/mysql/data/grastate.dat"] =
+      "uuid:    " + std::string(database::kNobody) + "\nseqno:   -1\n";
+  host.files["/opt/mysql/data/sst_in_progress"] = "";
+  host.files["/opt/mysql/data/skep-whole"] = kUuid + ":10482";
+  const Found found = look();
+  EXPECT_EQ(found.at("data"), "state") << error;
+  EXPECT_EQ(found.at("position"), kUuid + ":10482");
+}
+
+// Its script waited 5 minutes for a donor, ended in order and took its mark along.
+TEST_F(CensusTest, SoHasOneThatWasGivenUp) {
+  crashed_at(host, "10482");
+  host.files["/opt/mysql/data/grastate.dat"] =
+      "uuid:    " + std::string(database::kNobody) + "\nseqno:   -1\n";
+  host.files["/opt/mysql/data/skep-whole"] = kUuid + ":10482";
+  host.docker.containers["db-sw1"] = {.id = "d", .status = "exited"};
+  const Found found = look();
+  EXPECT_EQ(found.at("data"), "state") << error;
+  EXPECT_EQ(found.at("position"), kUuid + ":10482");
+}
+
+TEST_F(CensusTest, AMemberThatEndedInASchemaChangeHasItsPositionAndAskedForNothing) {
+  crashed_at(host, "10482");
+  host.files["/opt/mysql/data/grastate.dat"] =
+      "uuid:    " + std::string(database::kNobody) + "\nseqno:   -1\n";
+  host.files["/opt/mysql/data/ibtmp1"] = "";
+  host.files["/opt/mysql/data/skep-whole"] = kUuid + ":17";
+  const Found found = look();
+  EXPECT_EQ(found.at("data"), "state") << error;
+  EXPECT_EQ(found.at("position"), kUuid + ":10482");
+  EXPECT_EQ(found.at("unsure"), "yes");
+}
+
+TEST_F(CensusTest, OneThatHadBegunIsFoundOutByTheRecovery) {
+  crashed_at(host, "half");
+  host.files["/opt/mysql/data/sst_in_progress"] = "";
+  host.files["/opt/mysql/data/skep-whole"] = kUuid + ":10482";
+  const Found found = look();
+  EXPECT_EQ(found.at("data"), "sst") << error;
+  EXPECT_EQ(found.at("position"), std::string(database::kNobody) + ":-1");
+}
+
+TEST_F(CensusTest, TellsAFirstSeedThatWasCut) {
+  host.files["/opt/mysql/data/ibtmp1"] = "half";
+  host.files["/opt/mysql/control/seeding"] = "epoch 4";
+  EXPECT_EQ(look().at("data"), "partial");
+  // Its group was formed, and nothing written.
+  crashed_at(host, "-1");
+  EXPECT_EQ(look().at("data"), "partial") << error;
+}
+
+// `up` was ended in the middle of the first seed, whose member came up all the same and took rows;
+// then came a `down` (simulation, 3).
+TEST_F(CensusTest, WhatCameOfAFirstSeedCountsThoughNobodyConfirmedIt) {
+  crashed_at(host, "44");
+  host.files["/opt/mysql/control/seeding"] = "epoch 4";
+  const Found found = look();
+  EXPECT_EQ(found.at("data"), "state") << error;
+  EXPECT_EQ(found.at("position"), kUuid + ":44");
+  EXPECT_FALSE(found.contains("foreign"));
+}
+
+TEST_F(CensusTest, AStateThatNoSeedOfOursBeganIsForeignUntilTheClusterHasOne) {
+  host.files["/opt/mysql/data/grastate.dat"] = grastate(kUuid, "4711");
+  context.spec.galera.state_uuid = "";
+  EXPECT_EQ(look().at("foreign"), "yes");
+  context.spec.galera.state_uuid = kUuid;
+  EXPECT_FALSE(look().contains("foreign"));
+}
+
+// Else the node that was to seed is told so again, and refuses, without end (simulation, 19212).
+TEST_F(CensusTest, SoIsADatabaseWithoutASavedState) {
+  host.files["/opt/mysql/data/ibdata1"] = "somebody's backup";
+  context.spec.galera.state_uuid = "";
+  EXPECT_EQ(look().at("foreign"), "yes");
+  host.files["/opt/mysql/control/seeding"] = "epoch 4";
+  EXPECT_FALSE(look().contains("foreign"));
+}
+
+TEST_F(CensusTest, ARecoveryThatFindsNothingIsForAPerson) {
+  crashed_at(host, "nonsense");
+  look();
+  EXPECT_THAT(error, HasSubstr("the recovery named no position"));
+}
+
+// What a person is told is not kept against him.
+TEST_F(CensusTest, ARecoveryThatWasRefusedIsTriedAgainOnceAPersonAsks) {
+  crashed_at(host, "10482");
+  const std::string ended =
+      docker::read_info(host.docker.answer(docker::look_at_info()))->system_time;
+  host.docker.containers["skep-recover"] = {.id = "c",
+                                            .labels = {{"skep.round", "0"}},
+                                            .status = "exited",
+                                            .exit_code = 67,
+                                            .finished_at = ended};
+  look();
+  EXPECT_THAT(error, HasSubstr("no position can be recovered"));
+  EXPECT_THAT(error, HasSubstr("next   mend what it says"));
+  host.wait(Duration(90'000));
+  EXPECT_EQ(look().at("position"), kUuid + ":10482") << error;
+}
+
+// Seen: a disk that was full for 4 s kept a cluster down until somebody ran `up`.
+TEST_F(CensusTest, AFullDiskIsNoRefusal) {
+  Facts facts{};
+  facts.empty = false;
+  facts.saved = database::SavedState{.position = {.uuid = kUuid}};
+  facts.config = database::config_text(context.spec, context.host);
+  facts.recovery = docker::Container{};
+  facts.recovery->status = "exited";
+  facts.recovery->exit_code = 67;
+  facts.recovery->labels["skep.round"] = "0";
+  const auto code_after = [&](const char* words) {
+    facts.recovery_log = {words};
+    return decide(facts, {.spec = context.spec, .host = context.host}).error().code;
+  };
+  EXPECT_EQ(code_after("InnoDB: preallocating ./ibtmp1 failed with error 28"), Code::Unavailable);
+  EXPECT_EQ(code_after("InnoDB: Missing FILE_CHECKPOINT"), Code::Refused);
+}
+
+// The engine had no room to keep its last line.
+TEST_F(CensusTest, SoIsOneWhosePositionWasNotKept) {
+  crashed_at(host, "nonsense");
+  look();
+  ASSERT_THAT(error, HasSubstr("the recovery named no position"));
+  crashed_at(host, "10482");
+  host.wait(Duration(90'000));
+  EXPECT_EQ(look().at("position"), kUuid + ":10482") << error;
+}
+
+// Its engine was stopped in the middle.
+TEST_F(CensusTest, ARecoveryThatEndedWithoutAWordIsMadeAgain) {
+  crashed_at(host, "10482");
+  ASSERT_EQ(look().at("position"), kUuid + ":10482");
+  host.files.erase("/var/lib/skep/position");
+  host.docker.changes.clear();
+  host.docker.containers["skep-recover"] = {
+      .id = "c", .labels = {{"skep.round", "0"}}, .status = "exited", .exit_code = 0};
+  EXPECT_EQ(look().at("position"), kUuid + ":10482") << error;
+  EXPECT_THAT(host.docker.changes.front(), HasSubstr("DELETE /containers/skep-recover"));
+}
+
+TEST(CensusCutTest, EndsTheSameWhereverThePowerFails) {
+  struct OneNode : support::OneHost {
+    OneNode() {
+      host().docker.start_engine("");
+      crashed_at(host(), "77");
+    }
+  };
+  support::Rooms rooms;
+  rooms.push_back(std::make_unique<CensusRoom>(gated()));
+  const int effects = support::cut_everywhere<OneNode>(
+      [] { return std::make_unique<OneNode>(); }, rooms,
+      [](OneNode& node) {
+        return node.host().files["/var/lib/skep/position"] +
+               std::to_string(node.host().docker.containers.size());
+      });
+  EXPECT_GT(effects, 40);
+}
+
+TEST(CensusLogTest, MariaDbsOwnLineNamesThePositionWhereTheLastWordIsMissing) {
+  const std::string at = "fb759a4e-001c-11f2-b0c5-9bf91a064412:58";
+  Wanted wanted{.spec = support::context_of(0).spec};
+  wanted.spec.galera.run = false;
+  wanted.spec.galera.recover_round = 1;
+  Facts facts;
+  facts.saved = database::parse_grastate("uuid: " + at.substr(0, 36) + "\nseqno: -1\n");
+  facts.config = database::config_text(wanted.spec, wanted.host);
+  facts.recovery = {.status = "exited", .labels = {{std::string(database::kRoundLabel), "1"}}};
+  facts.recovery_log = {"4:44:24 0 [Note] WSREP: Recovered position: " + at};
+  const auto decision = decide(facts, wanted);
+  ASSERT_TRUE(decision);
+  EXPECT_EQ(std::get<Change>(*decision).words, "keep the position " + at);
+}
+
+}  // namespace position_test
+}  // namespace skep::agent::census

@@ -1,0 +1,628 @@
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "agent/reconcilers/docker/swarm/decide.h"
+#include "agent/reconcilers/docker/swarm/reconciler.h"
+#include "tests/support/cut_everywhere.h"
+#include "tests/unit/agent/reconcilers/cluster_host.h"
+
+namespace skep::agent::swarm {
+namespace swarm_test {
+
+using support::ClusterHost;
+using support::FakeCluster;
+using testing::AllOf;
+using testing::HasSubstr;
+
+Context joiner(const FakeCluster& cluster, std::size_t index) {
+  Context context = support::context_of(index);
+  context.spec.swarm.cluster = cluster.swarm.cluster;
+  context.spec.swarm.join_token = Secret(cluster.swarm.token());
+  context.spec.swarm.managers = {"10.77.0.11:2377"};
+  return context;
+}
+
+class SwarmTest : public testing::Test {
+ protected:
+  SwarmTest() {
+    for (auto& one : cluster.hosts) one->docker.start_engine("");
+  }
+
+  FakeCluster cluster;
+  ClusterHost& host = *cluster.hosts[0];
+
+  std::string run(std::size_t index, const Context& context) {
+    auto end = support::pass(SwarmRoom(context), *cluster.hosts[index]);
+    if (!end) return "error: " + end.error().message;
+    const auto* wait = std::get_if<Wait>(&*end);
+    return wait == nullptr ? "" : wait->words;
+  }
+};
+
+TEST_F(SwarmTest, OneFoundsAndTheOthersJoin) {
+  EXPECT_EQ(run(0, support::context_of(0)), "");
+  EXPECT_EQ(run(1, joiner(cluster, 1)), "");
+  EXPECT_EQ(run(2, joiner(cluster, 2)), "");
+  EXPECT_EQ(cluster.swarm.founded, 1);
+  EXPECT_EQ(cluster.swarm.members.size(), 3U);
+  EXPECT_EQ(host.files["/var/lib/skep/swarm"], cluster.swarm.cluster + "\n");
+}
+
+TEST_F(SwarmTest, TellsTheTokenAsASecretAndTheIdAsAFact) {
+  ASSERT_EQ(run(0, support::context_of(0)), "");
+  const SwarmRoom room(support::context_of(0));
+  Runner runner(room);
+  while (auto effect = runner.next()) runner.answered(host.carry_out(*effect));
+  EXPECT_EQ(runner.found(), (Found{{"swarm_cluster", "swarm1"}, {"swarm_node", "node-sw1"}}));
+  EXPECT_EQ(runner.secrets().at("join_manager").reveal(), cluster.swarm.token());
+}
+
+TEST_F(SwarmTest, AManagerInMaintenanceGivesOthersTheirRolesAllTheSame) {
+  ASSERT_EQ(run(0, support::context_of(0)), "");
+  ASSERT_EQ(run(1, joiner(cluster, 1)), "");
+  ASSERT_EQ(run(2, joiner(cluster, 2)), "");
+  cluster.swarm.members.at("node-sw3").manager = false;
+  const SwarmRoom room(joiner(cluster, 0));
+  Runner runner(room);
+  while (!runner.changing()) {
+    ASSERT_TRUE(runner.next());
+    runner.answered(host.carry_out(*runner.next()));
+  }
+  EXPECT_EQ(runner.words(), "make 10.77.0.13 a manager of the swarm");
+  EXPECT_FALSE(runner.about_to_touch()) << "the list is the swarm's";
+}
+
+// Seen after the manager that an engine spoke to had died: nothing was attached there any more.
+TEST_F(SwarmTest, AnEngineThatItsManagersHearNothingOfIsRestarted) {
+  ASSERT_EQ(run(0, support::context_of(0)), "");
+  host.docker.lose_session();
+  const std::string words = "the swarm's managers call this node down, reachable";
+  Context context = support::context_of(0);
+  context.spec.swarm.cluster = cluster.swarm.cluster;
+  EXPECT_EQ(run(0, context), words);
+
+  const SwarmRoom room(context);
+  Runner runner(room, {words, Duration(60'000)});
+  while (!runner.about_to_disrupt()) {
+    ASSERT_TRUE(runner.next());
+    runner.answered(host.carry_out(*runner.next()));
+  }
+  EXPECT_EQ(std::get<ChangeUnit>(*runner.next()).verb, UnitVerb::Restart);
+  host.docker.stop_engine();
+  host.docker.start_engine("");
+  EXPECT_EQ(run(0, context), "");
+}
+
+TEST_F(SwarmTest, AManagerThatIsPartedFromTheOthersWaitsAndKeepsItsVote) {
+  ASSERT_EQ(run(0, support::context_of(0)), "");
+  ASSERT_EQ(run(1, joiner(cluster, 1)), "");
+  ASSERT_EQ(run(2, joiner(cluster, 2)), "");
+  cluster.swarm.apart = {"sw1"};
+  EXPECT_EQ(run(0, support::context_of(0)), "the swarm's managers elect a leader");
+  EXPECT_EQ(run(1, joiner(cluster, 1)), "");
+  EXPECT_TRUE(cluster.swarm.members.at("node-sw1").manager);
+  cluster.swarm.apart.clear();
+  EXPECT_EQ(run(0, support::context_of(0)), "");
+}
+
+/// sw3 is not to be a manager.
+Context with_two_managers(Context context) {
+  context.spec.peers[2].swarm_manager = false;
+  return context;
+}
+
+TEST_F(SwarmTest, WhoIsNoManagerJoinsAsAWorkerAndHasNoVote) {
+  ASSERT_EQ(run(0, with_two_managers(support::context_of(0))), "");
+  Context third = with_two_managers(joiner(cluster, 2));
+  third.spec.swarm.join_token = Secret(cluster.swarm.token(false));
+  EXPECT_EQ(run(2, third), "");
+  EXPECT_FALSE(cluster.swarm.members.at("node-sw3").manager);
+  EXPECT_EQ(cluster.swarm.managers(), 1U);
+  EXPECT_EQ(cluster.hosts[2]->files["/var/lib/skep/swarm"], cluster.swarm.cluster + "\n");
+}
+
+TEST_F(SwarmTest, AWorkerThatIsToFoundTheSwarmDoesNotWaitForManagers) {
+  ASSERT_EQ(run(0, with_two_managers(support::context_of(0))), "");
+  Context third = with_two_managers(joiner(cluster, 2));
+  third.spec.swarm.join_token = Secret(cluster.swarm.token(false));
+  ASSERT_EQ(run(2, third), "");
+  Context founder = support::context_of(2);
+  founder.spec.swarm = {.act = protocol::SwarmAct::Init};
+
+  EXPECT_THAT(run(2, founder), HasSubstr("`skep down` ends it"));
+}
+
+TEST_F(SwarmTest, AFounderThatDoesNotManageYetIsWaitedFor) {
+  Facts facts{.info = {.swarm_state = "active", .swarm_address = "10.77.0.11"}, .member_of = ""};
+  facts.info.swarm_managers = {"10.77.0.11:2377"};
+  const Wanted wanted{.address = "10.77.0.11",
+                      .managers = {{"10.77.0.11", true}},
+                      .swarm = {.act = protocol::SwarmAct::Init}};
+
+  const auto decision = decide(facts, wanted);
+
+  ASSERT_TRUE(decision) << decision.error().message;
+  EXPECT_TRUE(std::holds_alternative<Wait>(*decision));
+}
+
+TEST_F(SwarmTest, ManagersGiveEachNodeItsRole) {
+  ASSERT_EQ(run(0, support::context_of(0)), "");
+  ASSERT_EQ(run(2, joiner(cluster, 2)), "");
+  ASSERT_TRUE(cluster.swarm.members.at("node-sw3").manager);
+  EXPECT_EQ(run(0, with_two_managers(support::context_of(0))), "");
+  EXPECT_FALSE(cluster.swarm.members.at("node-sw3").manager);
+  EXPECT_EQ(run(2, with_two_managers(joiner(cluster, 2))), "");
+  // The cluster has grown: it waits for the others, who say so, also where they wait for it.
+  EXPECT_EQ(run(2, joiner(cluster, 2)), "the swarm's managers make this node one of them");
+  cluster.swarm.members.at("node-sw1").lost = true;
+  EXPECT_THAT(run(0, support::context_of(0)), HasSubstr("call this node down"));
+  EXPECT_EQ(run(2, joiner(cluster, 2)), "");
+}
+
+TEST_F(SwarmTest, NobodyIsMadeAWorkerWhoseVoteIsNeeded) {
+  ASSERT_EQ(run(0, support::context_of(0)), "");
+  ASSERT_EQ(run(1, joiner(cluster, 1)), "");
+  ASSERT_EQ(run(2, joiner(cluster, 2)), "");
+  Context five = with_two_managers(support::context_of(0));
+  for (const char* last : {"4", "5"}) {
+    const std::string name = std::string("sw") + last;
+    const std::string address = std::string("10.77.0.1") + last;
+    cluster.swarm.members["node-" + name] = {.name = name, .address = address, .up = false};
+    five.spec.peers.push_back({.node = NodeId(name), .private_address = address});
+  }
+  ASSERT_EQ(cluster.swarm.managers(), 5U);
+  EXPECT_EQ(run(0, five), "");
+  EXPECT_TRUE(cluster.swarm.members.at("node-sw3").manager) << "two of four would be left";
+  const auto comes_back = [&](const std::string& name, const std::string& address) {
+    cluster.swarm.members.at("node-" + name).up = true;
+    auto& back = cluster.hosts.emplace_back(std::make_unique<ClusterHost>(cluster, name, address));
+    back->docker.start_engine("");
+    back->docker.swarm_state = "active";
+    EXPECT_EQ(run(0, five), "");
+  };
+  comes_back("sw4", "10.77.0.14");
+  EXPECT_TRUE(cluster.swarm.members.at("node-sw3").manager) << "another may take a vote, too";
+  comes_back("sw5", "10.77.0.15");
+  EXPECT_FALSE(cluster.swarm.members.at("node-sw3").manager);
+}
+
+TEST_F(SwarmTest, AVoteIsNeededInPlaceOfOneThatTheListHasNotMissedYet) {
+  ASSERT_EQ(run(0, support::context_of(0)), "");
+  ASSERT_EQ(run(1, joiner(cluster, 1)), "");
+  ASSERT_EQ(run(2, joiner(cluster, 2)), "");
+  cluster.hosts[1]->on = false;
+
+  EXPECT_EQ(run(0, with_two_managers(support::context_of(0))), "");
+
+  EXPECT_TRUE(cluster.swarm.members.at("node-sw3").manager) << "one of two would be left";
+}
+
+TEST_F(SwarmTest, AManagerWhoseHostWasTakenOutOfTheClusterCountsNoMore) {
+  ASSERT_EQ(run(0, support::context_of(0)), "");
+  ASSERT_EQ(run(1, joiner(cluster, 1)), "");
+  ASSERT_EQ(run(2, joiner(cluster, 2)), "");
+  auto& gone = cluster.swarm.members["node-sw9"];
+  gone = {.name = "sw9", .address = "10.77.0.19", .lost = true};
+  EXPECT_EQ(run(0, support::context_of(0)), "");
+  EXPECT_TRUE(gone.manager) << "it still votes";
+  gone.up = false;
+  EXPECT_EQ(run(0, support::context_of(0)), "");
+  EXPECT_FALSE(gone.manager);
+  // The raft takes its time to drop it: it is asked once.
+  gone.listed = true;
+  const std::uint64_t version = gone.version;
+  EXPECT_EQ(run(0, support::context_of(0)), "");
+  EXPECT_EQ(gone.version, version);
+  auto& away = cluster.swarm.members.at("node-sw3");
+  away.up = false;
+  EXPECT_EQ(run(0, support::context_of(0)), "");
+  EXPECT_TRUE(away.manager) << "it may come back";
+  // As where another of five was taken out of skep.yaml: three managers are enough then.
+  EXPECT_EQ(run(0, with_two_managers(support::context_of(0))), "");
+  EXPECT_FALSE(away.manager) << "it would come back as a worker";
+}
+
+TEST_F(SwarmTest, AThirdManagerStaysUntilAnotherIsToTakeItsPlace) {
+  Context first = support::context_of(0);
+  ASSERT_EQ(run(0, first), "");
+  ASSERT_EQ(run(1, joiner(cluster, 1)), "");
+  ASSERT_EQ(run(2, joiner(cluster, 2)), "");
+  auto& third = cluster.swarm.members.at("node-sw3");
+  third.up = false;
+  first.spec.peers.pop_back();
+  EXPECT_EQ(run(0, first), "");
+  EXPECT_TRUE(third.manager);
+
+  first.spec.peers.push_back({.node = NodeId("sw4"), .private_address = "10.77.0.14"});
+  EXPECT_EQ(run(0, first), "");
+  EXPECT_FALSE(third.manager);
+}
+
+TEST_F(SwarmTest, WhoWasTakenOutLosesItsVoteBeforeAnotherGetsOne) {
+  ASSERT_EQ(run(0, support::context_of(0)), "");
+  ASSERT_EQ(run(1, joiner(cluster, 1)), "");
+  ASSERT_EQ(run(2, joiner(cluster, 2)), "");
+  cluster.swarm.members.at("node-sw3").manager = false;
+  cluster.swarm.members["node-sw9"] = {.name = "sw9", .address = "10.77.0.19", .up = false};
+  const SwarmRoom room(support::context_of(0));
+  Runner runner(room);
+  while (auto effect = runner.next()) runner.answered(host.carry_out(*effect));
+  EXPECT_THAT(runner.changes(),
+              testing::ElementsAre("count no more with the manager that was at 10.77.0.19",
+                                   "make 10.77.0.13 a manager of the swarm"));
+}
+
+TEST_F(SwarmTest, RefusesAWorkerOfOthersManagers) {
+  ASSERT_EQ(run(0, support::context_of(0)), "");
+  Context third = with_two_managers(joiner(cluster, 2));
+  third.spec.swarm.join_token = Secret(cluster.swarm.token(false));
+  ASSERT_EQ(run(2, third), "");
+  third.spec.peers[0].private_address = "10.77.9.9";
+  EXPECT_THAT(run(2, third),
+              AllOf(HasSubstr("in another swarm: that of the manager 10.77.0.11:2377"),
+                    HasSubstr("skep ssh sw3 -- docker swarm leave --force")));
+}
+
+TEST_F(SwarmTest, WaitsUntilThereIsSomebodyToJoin) {
+  EXPECT_EQ(run(1, support::context_of(1)), "the swarm's first manager");
+  auto context = support::context_of(1);
+  context.spec.swarm.act = protocol::SwarmAct::Wait;
+  EXPECT_EQ(run(1, context), "the swarm's first manager");
+}
+
+TEST_F(SwarmTest, RefusesAnEngineThatIsInAnotherSwarm) {
+  ASSERT_EQ(run(0, support::context_of(0)), "");
+  auto context = support::context_of(0);
+  context.spec.swarm.cluster = "other";
+  EXPECT_THAT(run(0, context), HasSubstr("this engine is in another swarm: swarm1"));
+}
+
+TEST_F(SwarmTest, AManagerThatMissedTheEndOfItsSwarmDoesNotWaitForALeader) {
+  ASSERT_EQ(run(0, support::context_of(0)), "");
+  cluster.swarm.members["gone"] = {.name = "sw2", .address = "10.77.0.12", .up = false};
+  auto context = support::context_of(0);
+  ASSERT_EQ(run(0, context), "the swarm's managers elect a leader");
+  context.spec.swarm.cluster = "next";
+  EXPECT_THAT(run(0, context), HasSubstr("this engine is in another swarm: swarm1"));
+}
+
+TEST_F(SwarmTest, SaysHowAHostThatHasMovedComesIn) {
+  ASSERT_EQ(run(0, support::context_of(0)), "");
+  auto context = support::context_of(0);
+  context.spec.peers[0].private_address = "10.77.0.99";
+  EXPECT_THAT(
+      run(0, context),
+      AllOf(HasSubstr("advertises 10.77.0.11 in its swarm, not 10.77.0.99\nnext   "),
+            HasSubstr("skep ssh sw1 -- docker swarm leave --force"), HasSubstr("skep down")));
+  context.spec.swarm.cluster = "other";
+  EXPECT_THAT(run(0, context), HasSubstr("this engine is in another swarm: swarm1"));
+}
+
+TEST_F(SwarmTest, RefusesASwarmThatNobodyOfUsFounded) {
+  ASSERT_EQ(run(0, support::context_of(0)), "");
+  host.files.clear();
+  auto context = support::context_of(0);
+  context.spec.swarm.act = protocol::SwarmAct::Wait;
+  EXPECT_THAT(run(0, context), HasSubstr("is in a swarm already"));
+}
+
+TEST_F(SwarmTest, SomebodyElsesIsNeitherTakenForOursNorEnded) {
+  host.docker.found_other_swarm();
+  auto context = support::context_of(0);
+  EXPECT_THAT(run(0, context), HasSubstr("is in a swarm already (office)"));
+  context.spec.swarm.cluster = "ours";
+  EXPECT_THAT(run(0, context), HasSubstr("skep ssh sw1 -- docker swarm leave --force"));
+  context.spec.down = true;
+  EXPECT_EQ(run(0, context), "");
+  EXPECT_TRUE(host.docker.is_elsewhere());
+}
+
+TEST_F(SwarmTest, WaitsForTheMajorityAndNeverLeavesAsAMember) {
+  ASSERT_EQ(run(0, support::context_of(0)), "");
+  ASSERT_EQ(run(1, joiner(cluster, 1)), "");
+  ASSERT_EQ(run(2, joiner(cluster, 2)), "");
+  cluster.hosts[1]->power_off();
+  cluster.hosts[2]->power_off();
+  EXPECT_EQ(run(0, support::context_of(0)), "the swarm's managers elect a leader");
+  host.docker.swarm_state = "pending";
+  host.docker.swarm_error = "deadline exceeded";
+  EXPECT_EQ(run(0, support::context_of(0)),
+            "the swarm's managers: too few of them are there (deadline exceeded)");
+  EXPECT_EQ(cluster.swarm.members.size(), 3U);
+}
+
+TEST_F(SwarmTest, AnEngineThatStartedOnAFullDiskIsRestartedButNotBesideAMember) {
+  const Context context = support::context_of(0);
+  ASSERT_EQ(run(0, context), "");
+  host.docker.stop_engine();
+  host.docker.start_engine("", true);
+  const auto waits = [&] {
+    const SwarmRoom room(context);
+    std::vector<Answer> seen;
+    for (const Effect& look : room.looks()) seen.push_back(host.carry_out(look));
+    for (const Effect& look : room.further_looks(seen)) seen.push_back(host.carry_out(look));
+    return std::get<Wait>(*room.judge(seen).decision);
+  };
+  const Wait wait = waits();
+  EXPECT_THAT(wait.words, HasSubstr("no space left on device"));
+  EXPECT_THAT(wait.words, HasSubstr("restarts the engine after 30 s"));
+  ASSERT_TRUE(wait.in_vain);
+  EXPECT_EQ(std::get<ChangeUnit>(wait.in_vain->change.effect).verb, UnitVerb::Restart);
+
+  host.docker.containers["db-sw1"].status = "running";
+  EXPECT_FALSE(waits().in_vain);
+  EXPECT_THAT(waits().words, HasSubstr("The engine tries again"));
+}
+
+// Its battery is flat: after a power cut the clock is right a moment after the engine's start.
+TEST(SwarmClockTest, AnEngineThatStartedByAWrongClockIsRestartedOnceThatIsRight) {
+  Facts facts{.member_of = "swarm1"};
+  facts.info.swarm_state = "error";
+  facts.info.swarm_error =
+      "error while loading TLS certificate in /var/lib/docker/swarm/certificates/swarm-node.crt: "
+      "certificate (1 - k8rx) not valid before Mon, 02 Nov 2026 01:41:00 UTC, and it is currently "
+      "Tue, 01 Sep 2026 00:00:07 UTC: x509: certificate has expired or is not yet valid";
+  const auto words_at = [&](const char* time) {
+    facts.info.system_time = time;
+    const auto decision = *decide(facts, {});
+    const auto* change = std::get_if<Change>(&decision);
+    return change != nullptr ? change->words : std::get<Wait>(decision).words;
+  };
+  EXPECT_THAT(words_at("2026-09-01T00:00:09Z"), HasSubstr("the clock, by which"));
+  EXPECT_THAT(words_at("2026-11-02T03:41:00+01:00"), HasSubstr("restart the engine"));
+  // Off for longer than the 90 days of a certificate; or its clock was ahead.
+  facts.info.swarm_error.replace(facts.info.swarm_error.find("before"), 6, "after");
+  EXPECT_THAT(words_at("2026-11-02T01:41:01Z"), HasSubstr("`docker swarm leave --force`"));
+  EXPECT_THAT(words_at("2026-11-01T01:41:01Z"), HasSubstr("restart the engine"));
+}
+
+constexpr const char* kMarker = "/var/lib/skep/swarm.regained";
+
+class SwarmRegainTest : public SwarmTest {
+ protected:
+  SwarmRegainTest() {
+    (void)run(0, support::context_of(0));
+    (void)run(1, joiner(cluster, 1));
+    (void)run(2, joiner(cluster, 2));
+  }
+  void take_down() {
+    for (const std::size_t i : {0U, 1U, 2U}) {
+      Context context = support::context_of(i);
+      context.spec.down = true;
+      ASSERT_EQ(run(i, context), "");
+    }
+  }
+  Context regain(std::size_t index, bool anew) {
+    Context context = joiner(cluster, index);
+    context.spec.swarm.regain = {.number = 7, .anew = anew};
+    return context;
+  }
+  /// What sw1 does where sw2 came in as a worker, and its former entry votes still.
+  std::vector<std::string> changes_once_sw2_is_replaced() {
+    cluster.swarm.members["former-node-sw2"] = {
+        .name = "sw2", .address = "10.77.0.12", .up = false, .manager = true};
+    cluster.swarm.members.at("node-sw2").manager = false;
+    auto& changes = cluster.hosts[0]->docker.changes;
+    changes.clear();
+    EXPECT_EQ(run(0, support::context_of(0)), "");
+    return changes;
+  }
+};
+
+TEST_F(SwarmRegainTest, GoesOnAloneOnceTheMajorityIsGone) {
+  const std::string before = cluster.swarm.cluster;
+  cluster.hosts[1]->power_off();
+  cluster.hosts[2]->power_off();
+  EXPECT_EQ(run(0, regain(0, false)), "");
+  EXPECT_EQ(host.files[kMarker], "7 forced\n");
+  EXPECT_EQ(cluster.swarm.managers(), 1U);
+  EXPECT_EQ(cluster.swarm.cluster, before);
+  EXPECT_EQ(cluster.swarm.founded, 1);
+}
+
+TEST_F(SwarmRegainTest, ARecoveryThatIsBegunAnewHearsThatItWentOnAlone) {
+  cluster.hosts[1]->power_off();
+  cluster.hosts[2]->power_off();
+  Context context = regain(0, false);
+  ASSERT_EQ(run(0, context), "");
+  ++context.spec.swarm.regain.number;
+  EXPECT_EQ(run(0, context), "");
+  EXPECT_EQ(host.files[kMarker], "8 forced\n");
+}
+
+TEST_F(SwarmRegainTest, ManagersThatAnswerAreNotGivenUp) {
+  cluster.hosts[2]->power_off();
+  EXPECT_EQ(run(0, regain(0, false)), "");
+  EXPECT_EQ(host.files[kMarker], "7 held\n");
+  EXPECT_EQ(cluster.swarm.members.size(), 3U);
+}
+
+// The majority came back after it was noted and before it was given up.
+TEST_F(SwarmRegainTest, AMajorityThatCameBackIsHeld) {
+  host.files[kMarker] = "7 begun\n";
+  EXPECT_EQ(run(0, regain(0, false)), "");
+  EXPECT_EQ(host.files[kMarker], "7 held\n");
+  EXPECT_EQ(cluster.swarm.members.size(), 3U);
+}
+
+TEST_F(SwarmRegainTest, EntersAnewAfterItsMemberIsStopped) {
+  cluster.hosts[1]->power_off();
+  cluster.hosts[2]->power_off();
+  ASSERT_EQ(run(0, regain(0, false)), "");
+  auto& second = *cluster.hosts[1];
+  second.power_on();
+  second.docker.containers["db-sw2"] = {.id = "c", .status = "running"};
+  second.docker.changes.clear();
+  EXPECT_EQ(run(1, regain(1, true)), "");
+  EXPECT_EQ(second.files[kMarker], "7 anew\n");
+  EXPECT_THAT(
+      second.docker.changes,
+      testing::ElementsAre(HasSubstr("/containers/db-sw2/stop"), "POST /swarm/leave?force=true",
+                           "POST /swarm/join", "DELETE /nodes/former-node-sw2?force=true"));
+  EXPECT_EQ(cluster.swarm.managers(), 2U);
+  // Once.
+  EXPECT_EQ(run(1, regain(1, true)), "");
+  EXPECT_EQ(second.docker.changes.size(), 4U);
+  // That of sw3, which is not back, stays.
+  EXPECT_FALSE(cluster.swarm.members.contains("former-node-sw2"));
+  EXPECT_TRUE(cluster.swarm.members.contains("former-node-sw3"));
+}
+
+// What the former machine held of the overlay is held for as long as its entry is on the list.
+TEST_F(SwarmRegainTest, AnotherMachineOfTheSameNameTakesItsFormerEntryOff) {
+  auto& second = *cluster.hosts[1];
+  second.docker.renew();
+  second.files.clear();
+  second.docker.start_engine("");
+  EXPECT_EQ(run(1, joiner(cluster, 1)), "");
+  EXPECT_THAT(second.docker.changes,
+              testing::ElementsAre("POST /swarm/join", "POST /nodes/node-sw2/update?version=1",
+                                   "DELETE /nodes/node-sw2?force=true"));
+  EXPECT_EQ(cluster.swarm.members.size(), 3U);
+  EXPECT_EQ(cluster.swarm.managers(), 3U);
+}
+
+// Were the new machine lost again, two of four would be dead.
+TEST_F(SwarmRegainTest, AFormerEntryLosesItsVoteBeforeItsSuccessorGetsOne) {
+  EXPECT_THAT(changes_once_sw2_is_replaced(),
+              testing::ElementsAre("POST /nodes/former-node-sw2/update?version=1",
+                                   "POST /nodes/node-sw2/update?version=1",
+                                   "DELETE /nodes/former-node-sw2?force=true"));
+}
+
+TEST_F(SwarmRegainTest, AnotherEntrysVoteGoesBeforeANodesOwnFormerEntry) {
+  cluster.swarm.members["former-node-sw1"] = {
+      .name = "sw1", .address = "10.77.0.11", .up = false, .manager = false};
+  EXPECT_THAT(changes_once_sw2_is_replaced(),
+              testing::ElementsAre("POST /nodes/former-node-sw2/update?version=1",
+                                   "POST /nodes/node-sw2/update?version=1",
+                                   "DELETE /nodes/former-node-sw1?force=true",
+                                   "DELETE /nodes/former-node-sw2?force=true"));
+}
+
+// A worker cannot do it itself.
+TEST_F(SwarmRegainTest, AnyManagerTakesAFormerEntryOff) {
+  cluster.swarm.members["former-node-sw2"] = {
+      .name = "sw2", .address = "10.77.0.12", .up = false, .manager = false};
+  cluster.swarm.members["former-node-sw4"] = {
+      .name = "sw4", .address = "10.77.0.14", .up = false, .manager = false};
+  EXPECT_EQ(run(0, support::context_of(0)), "");
+  EXPECT_FALSE(cluster.swarm.members.contains("former-node-sw2"));
+  EXPECT_TRUE(cluster.swarm.members.contains("former-node-sw4")) << "it may come back";
+}
+
+// A recovery that never came to the swarm, a `down`, and the swarm of the next round.
+TEST_F(SwarmRegainTest, WhatWasTakenDownIsNotGoneOnWith) {
+  take_down();
+  Context alone = regain(0, false);
+  alone.spec.swarm.act = protocol::SwarmAct::Join;
+  alone.spec.swarm.managers.clear();
+  EXPECT_THAT(run(0, alone), HasSubstr("in no swarm"));
+  Context founder = support::context_of(1);
+  founder.spec.swarm.act = protocol::SwarmAct::Init;
+  ASSERT_EQ(run(1, founder), "");
+  Context back = regain(0, false);
+  back.spec.swarm.act = protocol::SwarmAct::Join;
+  back.spec.swarm.cluster = cluster.swarm.cluster;
+  back.spec.swarm.managers = {"10.77.0.12:2377"};
+  EXPECT_EQ(run(0, back), "");
+  EXPECT_EQ(host.files[kMarker], "7 held\n");
+  EXPECT_EQ(cluster.swarm.managers(), 2U);
+}
+
+TEST_F(SwarmRegainTest, TheKeeperMayBeWhoMakesTheNextSwarm) {
+  take_down();
+  Context founder = regain(0, false);
+  founder.spec.swarm.act = protocol::SwarmAct::Init;
+  founder.spec.swarm.managers.clear();
+  EXPECT_EQ(run(0, founder), "");
+  EXPECT_EQ(host.files[kMarker], "7 held\n");
+  EXPECT_EQ(cluster.swarm.managers(), 1U);
+}
+
+TEST_F(SwarmTest, AHalfJoinedNodeLeavesAndTriesAgain) {
+  ASSERT_EQ(run(0, support::context_of(0)), "");
+  auto& second = *cluster.hosts[1];
+  second.files[std::string(kMemberPath)] = "\n";
+  second.docker.swarm_state = "error";
+  second.docker.swarm_error = "rpc error: deadline exceeded";
+  EXPECT_EQ(run(1, joiner(cluster, 1)), "");
+  EXPECT_EQ(second.docker.changes.at(0), "POST /swarm/leave?force=true");
+  EXPECT_EQ(cluster.swarm.members.size(), 2U);
+}
+
+TEST_F(SwarmTest, DownLeavesAndForgets) {
+  ASSERT_EQ(run(0, support::context_of(0)), "");
+  auto context = support::context_of(0);
+  context.spec.down = true;
+  EXPECT_EQ(run(0, context), "");
+  EXPECT_EQ(host.docker.swarm_state, "inactive");
+  EXPECT_FALSE(host.has("/var/lib/skep/swarm"));
+}
+
+struct FirstNode : support::OneHost {
+  FirstNode() { host().docker.start_engine(""); }
+};
+
+TEST(SwarmCutTest, IsFoundedOnceWhereverThePowerFails) {
+  support::Rooms rooms;
+  rooms.push_back(std::make_unique<SwarmRoom>(support::context_of(0)));
+  support::cut_everywhere<FirstNode>([] { return std::make_unique<FirstNode>(); }, rooms,
+                                     [](FirstNode& node) {
+                                       return std::to_string(node.cluster.swarm.founded) +
+                                              node.host().files["/var/lib/skep/swarm"];
+                                     });
+}
+
+/// All three are in; sw2 and sw3 are off.
+struct LastManager : support::OneHost {
+  LastManager() {
+    for (auto& one : cluster.hosts) one->docker.start_engine("");
+    (void)support::pass(SwarmRoom(support::context_of(0)), *cluster.hosts[0]);
+    for (const std::size_t i : {1U, 2U}) {
+      (void)support::pass(SwarmRoom(joiner(cluster, i)), *cluster.hosts[i]);
+      cluster.hosts[i]->power_off();
+    }
+  }
+};
+
+TEST(SwarmCutTest, GoesOnAloneWhereverThePowerFails) {
+  Context context = support::context_of(0);
+  context.spec.swarm.regain = {.number = 7};
+  support::Rooms rooms;
+  rooms.push_back(std::make_unique<SwarmRoom>(context));
+  support::cut_everywhere<LastManager>([] { return std::make_unique<LastManager>(); }, rooms,
+                                       [](LastManager& node) {
+                                         return node.host().files[kMarker] +
+                                                std::to_string(node.cluster.swarm.managers());
+                                       });
+}
+
+/// sw2 comes back to a swarm that sw1 went on with alone.
+struct StruckOff : support::OneHost {
+  StruckOff() : OneHost(1) {
+    for (auto& one : cluster.hosts) one->docker.start_engine("");
+    (void)support::pass(SwarmRoom(support::context_of(0)), *cluster.hosts[0]);
+    (void)support::pass(SwarmRoom(joiner(cluster, 1)), *cluster.hosts[1]);
+    host().docker.containers["db-sw2"] = {.id = "c", .status = "running"};
+    cluster.swarm.members.erase("node-sw2");
+  }
+};
+
+TEST(SwarmCutTest, EntersAnewWhereverThePowerFails) {
+  FakeCluster names;
+  names.swarm.cluster = "swarm1";
+  Context context = joiner(names, 1);
+  context.spec.swarm.regain = {.number = 7, .anew = true};
+  support::Rooms rooms;
+  rooms.push_back(std::make_unique<SwarmRoom>(context));
+  support::cut_everywhere<StruckOff>([] { return std::make_unique<StruckOff>(); }, rooms,
+                                     [](StruckOff& node) {
+                                       return node.host().files[kMarker] +
+                                              std::to_string(node.cluster.swarm.managers()) +
+                                              node.host().docker.swarm_state;
+                                     });
+}
+
+}  // namespace swarm_test
+}  // namespace skep::agent::swarm

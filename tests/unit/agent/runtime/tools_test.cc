@@ -1,0 +1,20 @@
+#include "agent/runtime/executor/tools.h"
+
+#include <gtest/gtest.h>
+
+namespace skep::agent::executor {
+namespace tools_test {
+
+// In the agent's session, a tool would have the agent's share of the processors.
+TEST(ExecutorTools, AToolLeadsASessionOfItsOwn) {
+  const std::atomic<bool> cancel = false;
+  const RunTool tool{.argv = {"sh", "-c", "[ $(cut -d' ' -f6 /proc/$$/stat) = $$ ]"}};
+
+  const auto ended = run_tool(tool, cancel, [](std::string_view) {});
+
+  ASSERT_TRUE(ended);
+  EXPECT_EQ(ended->status, 0);
+}
+
+}  // namespace tools_test
+}  // namespace skep::agent::executor

@@ -1,0 +1,915 @@
+#include "coordinator/cli/commands/commands.h"
+
+#include <fcntl.h>
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+#include <signal.h>
+#include <sys/resource.h>
+#include <sys/socket.h>
+#include <sys/stat.h>
+#include <sys/un.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <array>
+#include <cstdio>
+#include <cstdlib>
+#include <functional>
+
+#include "common/descriptor.h"
+#include "common/files.h"
+#include "common/processes.h"
+#include "coordinator/cli/commands/call.h"
+#include "coordinator/cli/commands/change.h"
+#include "coordinator/cli/commands/place.h"
+#include "coordinator/cli/commands/remote.h"
+#include "coordinator/cli/commands/serve_install.h"
+#include "coordinator/cli/commands/terminal.h"
+#include "coordinator/cli/commands/verify/judge.h"
+#include "coordinator/cli/commands/verify/looks.h"
+#include "coordinator/model/cluster_state.h"
+#include "coordinator/model/ledger.h"
+#include "tests/support/temp_folder.h"
+
+namespace skep::coordinator {
+namespace commands_test {
+
+using testing::AllOf;
+using testing::ElementsAre;
+using testing::HasSubstr;
+using testing::IsEmpty;
+
+Call call_of(const std::vector<std::string>& arguments) {
+  const ParsedCall parsed = parse_call(arguments);
+  EXPECT_TRUE(parsed.run) << parsed.words;
+  return parsed.call;
+}
+
+TEST(CommandLineTest, HandsOverWhatIsBehindTheDashesWordForWord) {
+  const Call call =
+      call_of({"ssh", "sw1", "--", "sh", "-c", "echo \"$1\"", "--yes", "", "{}", "[a,b]"});
+  EXPECT_EQ(call.command, "ssh");
+  EXPECT_EQ(call.node, "sw1");
+  EXPECT_FALSE(call.yes);
+  EXPECT_THAT(call.rest, ElementsAre("sh", "-c", "echo \"$1\"", "--yes", "", "{}", "[a,b]"));
+}
+
+TEST(CommandLineTest, TakesGlobalOptionsOnEitherSide) {
+  EXPECT_TRUE(call_of({"-o", "json", "status"}).json);
+  EXPECT_TRUE(call_of({"status", "-o", "json"}).json);
+  EXPECT_TRUE(call_of({"up", "--yes"}).yes);
+  EXPECT_EQ(call_of({"-c", "x.yaml", "local", "cut", "sw2"}).command, "local cut");
+  EXPECT_EQ(call_of({"-c", "x.yaml", "local", "cut", "sw2"}).config, "x.yaml");
+}
+
+TEST(CommandLineTest, TellsTheThreeWaysToWipe) {
+  EXPECT_FALSE(call_of({"down", "--yes"}).wipe_data);
+  EXPECT_EQ(call_of({"down", "--yes", "--wipe-data"}).wipe_data, "");
+  EXPECT_EQ(call_of({"down", "--yes", "--wipe-data=vega"}).wipe_data, "vega");
+}
+
+TEST(CommandLineTest, TheLineThatGoesOnAsksForTheSameAndAgreesToNothing) {
+  const auto goes_on = [](std::vector<std::string> arguments) {
+    return again(call_of(std::move(arguments)));
+  };
+  // Without it a playground's machines, and a service's ledger, are closed to whoever goes on.
+  ::setenv("SUDO_USER", "anna", 1);
+  EXPECT_EQ(goes_on({"up", "--yes"}), "sudo skep up");
+  ::unsetenv("SUDO_USER");
+  EXPECT_EQ(goes_on({"up", "--yes"}), "skep up");
+  EXPECT_EQ(goes_on({"-c", "p.yaml", "up", "--until", "prepared"}),
+            "skep -c p.yaml up --until prepared");
+  EXPECT_EQ(goes_on({"down", "--purge", "--wipe-data=vega"}), "skep down --purge --wipe-data");
+  EXPECT_EQ(goes_on({"recover", "--missing", "sw3", "--lose-after", "7", "--yes"}),
+            "skep recover --lose-after 7 --missing sw3");
+  EXPECT_EQ(goes_on({"replace", "sw2"}), "skep replace sw2");
+  EXPECT_EQ(goes_on({"resume", "sw1", "sw2"}), "skep resume sw1 sw2");
+  EXPECT_EQ(goes_on({"cancel", "sw1", "--surplus", "--say", "x"}), "skep cancel sw1 --surplus");
+}
+
+// Of two guests `cancel sw2 sw2` ended one as if all went: nobody looked whether sw1 has all rows.
+TEST(CommandLineTest, ANodeThatIsNamedTwiceIsOne) {
+  EXPECT_THAT(call_of({"cancel", "sw2", "sw1", "sw2"}).nodes, ElementsAre("sw2", "sw1"));
+}
+
+TEST(CommandLineTest, TakesTheDiskThatIsGiven) {
+  const Call call = call_of({"disk", "give", "sw3", "/dev/vdb", "--serial", "SK-0007"});
+  EXPECT_EQ(call.command, "disk give");
+  EXPECT_EQ(call.node, "sw3");
+  EXPECT_EQ(call.disk, "/dev/vdb");
+  EXPECT_EQ(call.serial, "SK-0007");
+  EXPECT_TRUE(parse_call({"disk", "give", "sw3"}).mistake);
+}
+
+TEST(CommandLineTest, TakesWhatIsGivenUpByItsNumber) {
+  EXPECT_EQ(call_of({"up", "--lose-after", "23"}).lose_after, 23);
+  EXPECT_EQ(call_of({"replace", "sw1", "--lose-after=23"}).lose_after, 23);
+  EXPECT_FALSE(call_of({"up"}).lose_after);
+  EXPECT_TRUE(parse_call({"up", "--lose-after", "all"}).mistake);
+}
+
+TEST(CommandLineTest, TakesTheWordsForAnotherMachine) {
+  const Call call = call_of({"replace", "sw2", "--order", "--say", "cancel 100015 of vega"});
+  EXPECT_EQ(call.node, "sw2");
+  EXPECT_TRUE(call.order);
+  EXPECT_EQ(call.say, "cancel 100015 of vega");
+  EXPECT_TRUE(parse_call({"replace"}).mistake);
+}
+
+TEST(ReplaceCommandTest, AHostOfAPersonsOwnIsForgottenWithItsKey) {
+  test::TempFolder folder;
+  ASSERT_TRUE(replace_file(folder / "skep.yaml",
+                           "cluster: vega\nprovider: hosts\nnetwork: {private: 10.0.8.0/24}\n"
+                           "nodes:\n"
+                           "  - {name: sw1, address: 10.0.8.11, private_address: 10.0.8.11}\n"));
+  Call call{.command = "replace", .config = folder / "skep.yaml", .node = "sw1"};
+  auto opened = open_place(call);
+  const Place& place = *std::get<std::unique_ptr<Place>>(opened);
+  const std::string key = of_node(NodeId("sw1"), "host_key");
+  const std::string pinned = place.folder + "/known_hosts.sw1";
+  ASSERT_TRUE(replace_file(pinned, "old"));
+  {
+    const auto ledger = open_ledger(place);
+    ASSERT_TRUE(ledger && (*ledger)->put({{key, "old"}}));
+  }
+  testing::internal::CaptureStderr();
+  EXPECT_EQ(replace_command(call), 3);
+  EXPECT_THAT(testing::internal::GetCapturedStderr(), HasSubstr("replace sw1 of vega"));
+  EXPECT_TRUE(read_file(pinned)->has_value());
+
+  call.say = "replace sw1 of vega";
+  EXPECT_EQ(replace_command(call), 0);
+  EXPECT_FALSE(read_file(pinned)->has_value());
+  EXPECT_EQ((*open_ledger(place))->fact(key).value_or(""), "");
+}
+
+TEST(CommandLineTest, KeepsAStatementWhole) {
+  EXPECT_EQ(call_of({"sql", "sw1", "-e", "SELECT 'a, b' -- \"c\""}).statement,
+            "SELECT 'a, b' -- \"c\"");
+  EXPECT_FALSE(call_of({"sql", "sw1"}).statement);
+}
+
+TEST(CommandLineTest, AStatementOfNothingIsAMistake) {
+  for (const char* nothing : {"", "  ", "\n"}) {
+    const ParsedCall parsed = parse_call({"sql", "sw1", "-e", nothing});
+    EXPECT_TRUE(parsed.mistake);
+    EXPECT_THAT(parsed.words, HasSubstr("-e wants a statement"));
+  }
+}
+
+TEST(CommandLineTest, SaysWhatIsWrong) {
+  for (const auto& arguments : std::vector<std::vector<std::string>>{{},
+                                                                     {"upp"},
+                                                                     {"why"},
+                                                                     {"up", "sw1"},
+                                                                     {"status", "--", "x"},
+                                                                     {"-o", "xml", "status"},
+                                                                     {"local"},
+                                                                     {"logs", "sw1", "-n", "-4"}}) {
+    const ParsedCall parsed = parse_call(arguments);
+    EXPECT_FALSE(parsed.run);
+    EXPECT_TRUE(parsed.mistake);
+    EXPECT_FALSE(parsed.words.empty());
+  }
+  EXPECT_THAT(parse_call({"--version"}).words, HasSubstr("skep "));
+  EXPECT_THAT(parse_call({"down", "--help"}).words, HasSubstr("--wipe-data"));
+}
+
+TEST(CommandLineTest, NamesTheWordThatIsNoCommandAndTheNearest) {
+  EXPECT_EQ(parse_call({"stat"}).words, "stat is no command; did you mean status?");
+  EXPECT_EQ(parse_call({"-o", "json", "verfy"}).words, "verfy is no command; did you mean verify?");
+  EXPECT_EQ(parse_call({"local", "lits"}).words,
+            "local lits is no command; did you mean local list?");
+  EXPECT_EQ(parse_call({"frobnicate"}).words, "frobnicate is no command");
+  EXPECT_EQ(parse_call({}).words, "A subcommand is required");
+}
+
+TEST(CommandLineTest, SaysWhatANumberOfLinesIs) {
+  for (const char* wrong : {"x", "-4", "0", "5x", "1.5"}) {
+    EXPECT_THAT(parse_call({"events", std::string("--lines=") + wrong}).words,
+                HasSubstr("is not a number of lines; write one like 50"));
+  }
+  EXPECT_EQ(call_of({"events", "-n", "5"}).lines, 5U);
+}
+
+TEST(CommandLineTest, KnowsThatAMistakeIsToBeADocument) {
+  EXPECT_TRUE(parse_call({"-o", "json", "frobnicate"}).call.json);
+  EXPECT_TRUE(parse_call({"events", "-n", "x", "-ojson"}).call.json);
+  EXPECT_FALSE(parse_call({"frobnicate"}).call.json);
+  EXPECT_EQ(parse_call({"-o", "json", "why"}).call.command, "why");
+}
+
+TEST(RemoteTest, HandsEachArgumentOverExactly) {
+  Machine machine{.node = NodeId("sw1")};
+  EXPECT_EQ(root_line(machine, {"printf", "<%s>", "a b", "c'd", "$HOME", ""}),
+            "exec 'printf' '<%s>' 'a b' 'c'\\''d' '$HOME' ''");
+  machine.ssh_user = "admin";
+  EXPECT_EQ(root_line(machine, {"id"}), "exec sudo -n -- 'id'");
+  EXPECT_EQ(root_shell(machine), "exec sudo -n -i");
+}
+
+/// Runs what a node would run, with a docker that says `says` and ends with `status`.
+Ended in_container_beside(const std::string& says, int status, Wants wants) {
+  test::TempFolder folder;
+  if (status != 127) {
+    EXPECT_TRUE(replace_file(
+        folder / "docker", "#!/bin/sh\necho '" + says + "'\nexit " + std::to_string(status) + "\n",
+        0755));
+  }
+  std::vector<std::string> argv{"/usr/bin/env", "PATH=" + folder.path()};
+  const auto guarded = in_container("sw1", "db-sw1", wants, {"/bin/echo", "a b", "done"});
+  argv.push_back("/bin/sh");
+  argv.insert(argv.end(), guarded.begin() + 1, guarded.end());
+  auto ended = skep::run({.argv = argv});
+  EXPECT_TRUE(ended);
+  return ended ? *ended : Ended{};
+}
+
+TEST(RemoteTest, GoesIntoAContainerThatIsThere) {
+  const Ended ended = in_container_beside("running", 0, Wants::Running);
+  EXPECT_EQ(ended.out, "a b done\n");
+  EXPECT_EQ(ended.status, 0);
+  EXPECT_EQ(in_container_beside("exited", 0, Wants::Container).out, "a b done\n");
+}
+
+TEST(RemoteTest, SaysWhatIsMissingWhereThereIsNoContainerToGoInto) {
+  const auto words = [](const std::string& says, int status) {
+    const Ended ended = in_container_beside(says, status, Wants::Running);
+    EXPECT_EQ(ended.status, 4) << says;
+    EXPECT_EQ(ended.out, "") << says;
+    return ended.err;
+  };
+  EXPECT_EQ(words("", 127),
+            "skep: sw1: it has no docker; its engine is not installed yet\n"
+            "next: skep why sw1 · skep up\n");
+  EXPECT_THAT(
+      words("\nError: No such container: db-sw1", 1),
+      HasSubstr("its engine has no container db-sw1; it was not started yet, or `skep down`"));
+  EXPECT_THAT(words("Cannot connect to the Docker daemon at unix:///var/run/docker.sock.", 1),
+              HasSubstr("docker.sock.; its engine does not answer\n"));
+  EXPECT_THAT(words("exited", 0), HasSubstr("db-sw1 is exited; nothing answers in it\n"));
+}
+
+// Where `sudo -n` was refused the log of that node was empty in a diagnosis, without a word why.
+TEST(RemoteTest, WhatWasNotReadSaysWhy) {
+  EXPECT_THAT(lines_or_why(Ended{.status = 0, .out = "a\nb\n", .err = "noise"}),
+              ElementsAre("a", "b"));
+  EXPECT_THAT(lines_or_why(Ended{.status = 1, .out = "", .err = "sudo: a password is required\n"}),
+              ElementsAre("not read: sudo: a password is required"));
+  EXPECT_THAT(lines_or_why(Error{Code::TimedOut, "ssh times out"}),
+              ElementsAre("not read: ssh times out"));
+}
+
+TEST(RemoteTest, AStatementIsUtf8WhateverTheContainersLocale) {
+  EXPECT_THAT(sql_argv("sw1", false),
+              ElementsAre("docker", "exec", "-i", "db-sw1", "mariadb", "--user=root",
+                          "--default-character-set=utf8mb4", "--batch"));
+  EXPECT_THAT(sql_argv("sw1", true), testing::Contains("-it"));
+  EXPECT_THAT(sql_argv("sw1", true), testing::Not(testing::Contains("--batch")));
+}
+
+TEST(PlaceTest, TwoConnectionsOfOneProcessKeepTheirLocksAgainstAnother) {
+  const test::TempFolder folder;
+  Place place;
+  place.folder = folder / ".skep";
+  place.config.cluster = "vega";
+  const std::string path = place.folder + "/ledger.db";
+  const auto another = [&](const std::string& statement) {
+    const auto ended = skep::run({.argv = {"sqlite3", path, statement}});
+    return ended && ended->status == 0 ? ended->out : "cannot read it";
+  };
+  const auto first = open_ledger(place);
+  const auto second = look_into_ledger(place);
+  ASSERT_TRUE(first && second);
+  // Were it the last to hold it, it would take the log away with it.
+  EXPECT_EQ(another("SELECT value FROM facts WHERE name = 'name'"), "vega\n");
+  ASSERT_TRUE((*first)->put({{"first", "1"}}));
+  ASSERT_TRUE((*second)->put({{"second", "2"}}));
+  EXPECT_EQ(another("SELECT value FROM facts WHERE name IN ('first', 'second') ORDER BY name"),
+            "1\n2\n");
+  EXPECT_EQ(another("PRAGMA quick_check"), "ok\n");
+}
+
+TEST(PlaceTest, NoLedgerIsMadeInPlaceOfOneThatIsLost) {
+  const test::TempFolder folder;
+  Place place;
+  place.folder = folder / ".skep";
+  place.config.cluster = "vega";
+  ASSERT_TRUE(open_ledger(place));
+  ASSERT_TRUE(keep_applied(place));
+  ASSERT_TRUE(open_ledger(place));
+
+  const std::string path = place.folder + "/ledger.db";
+  ASSERT_TRUE(remove_file(path));
+  EXPECT_FALSE(open_ledger(place));
+  EXPECT_FALSE(look_into_ledger(place)) << "`status` would call it a cluster that never was";
+  // `adopt` sets the YAML aside first, and may find no room for another ledger.
+  const std::string applied = place.folder + "/applied.yaml";
+  ASSERT_EQ(std::rename(applied.c_str(), (applied + ".before").c_str()), 0);
+  EXPECT_FALSE(open_ledger(place));
+  EXPECT_FALSE(has_ledger(place));
+  ASSERT_TRUE(replace_file(path, ""));
+  EXPECT_FALSE(look_into_ledger(place));
+  EXPECT_EQ(read_file(path)->value_or("gone"), "");
+}
+
+TEST(PlaceTest, AWatchBeginsAlsoBesideAYamlThatIsHalfEdited) {
+  const test::TempFolder folder;
+  const Call call{.command = "serve", .config = folder / "skep.yaml"};
+  ASSERT_TRUE(replace_file(call.config, "cluster: vega\nnodes: [sw1, sw2, sw3]\n"));
+  {
+    const auto written = open_place(call);
+    ASSERT_TRUE(keep_applied(*std::get<std::unique_ptr<Place>>(written)));
+  }
+  ASSERT_TRUE(replace_file(call.config, "cluster: vega\nnodes: [sw1, sw2\n"));
+  const auto opened = open_place_to_watch(call);
+  ASSERT_TRUE(std::holds_alternative<std::unique_ptr<Place>>(opened));
+  const Place& place = *std::get<std::unique_ptr<Place>>(opened);
+  EXPECT_EQ(place.config.nodes.size(), 3);
+  EXPECT_EQ(place.folder, folder / ".skep");
+  ASSERT_TRUE(remove_file(folder / ".skep/applied.yaml"));
+  EXPECT_TRUE(std::holds_alternative<int>(open_place_to_watch(call)));
+}
+
+// The service's next watch would take each member back to the settings of before.
+TEST(PlaceTest, ARecoveryThatWasBegunHasAppliedItsYaml) {
+  const test::TempFolder folder;
+  Place place;
+  place.folder = folder / ".skep";
+  ASSERT_TRUE(make_state_folder(place));
+  place.text = "of the last up";
+  ASSERT_TRUE(keep_applied(place));
+  place.text = "edited since";
+  const auto applied = [&] { return read_file(place.folder + "/applied.yaml")->value_or(""); };
+  View view;
+  view.failed = Error{Code::Refused, "sw1 is Primary"};
+  ASSERT_TRUE(keep_recovered(place, view));
+  EXPECT_EQ(applied(), "of the last up");
+  view.failed = Error{Code::TimedOut, "sw1 serves, and sw2 does not come up"};
+  view.recovers = true;
+  ASSERT_TRUE(keep_recovered(place, view));
+  EXPECT_EQ(applied(), "edited since");
+}
+
+TEST(PlaceTest, WhatTheNodesHaveInCommonIsFixedOnceItStands) {
+  const test::TempFolder folder;
+  const auto place_with = [&](const std::string& more) {
+    EXPECT_TRUE(
+        replace_file(folder / "skep.yaml", "cluster: vega\nnodes: [sw1, sw2, sw3]\n" + more));
+    auto opened = open_place(Call{.command = "up", .config = folder / "skep.yaml"});
+    return std::move(std::get<std::unique_ptr<Place>>(opened));
+  };
+  ASSERT_TRUE(keep_applied(*place_with("")));
+  const auto other = place_with("network: {subnet: 10.79.0.0/24}\n");
+  const auto ledger = make_memory_ledger();
+  ASSERT_TRUE(ledger->put({{"gate/quorate", "1"}}));
+  EXPECT_TRUE(may_apply(*other, *ledger));
+  ASSERT_TRUE(ledger->put({{"network_id", "n1"}}));
+  const auto refused = may_apply(*other, *ledger);
+  ASSERT_FALSE(refused);
+  EXPECT_THAT(refused.error().message, HasSubstr("network.subnet is 10.78.0.0/24 for as long as"));
+  EXPECT_TRUE(may_apply(*place_with(""), *ledger));
+  ASSERT_TRUE(ledger->put({{"down", "done"}}));
+  EXPECT_TRUE(may_apply(*other, *ledger));
+}
+
+TEST(PlaceTest, AClusterKeepsItsNameAlsoAfterADown) {
+  const test::TempFolder folder;
+  Place place;
+  place.folder = folder / ".skep";
+  place.config.cluster = "nova";
+  const auto ledger = make_memory_ledger();
+  ASSERT_TRUE(ledger->put({{"down", "done"}, {"name", "vega"}}));
+  const auto refused = may_apply(place, *ledger);
+  ASSERT_FALSE(refused);
+  EXPECT_THAT(refused.error().message, HasSubstr("that of cluster vega, not nova"));
+}
+
+TEST(PlaceTest, AnotherSeriesOfTheDatabaseTakesNoDataOver) {
+  const test::TempFolder folder;
+  const auto place_with = [&](const std::string& image) {
+    EXPECT_TRUE(replace_file(folder / "skep.yaml",
+                             "cluster: vega\nnodes: [sw1]\ngalera: {image: \"" + image + "\"}\n"));
+    auto opened = open_place(Call{.command = "up", .config = folder / "skep.yaml"});
+    return std::move(std::get<std::unique_ptr<Place>>(opened));
+  };
+  ASSERT_TRUE(keep_applied(*place_with("r:5000/skep/mariadb:10.11")));
+  const auto ledger = make_memory_ledger();
+  EXPECT_TRUE(may_apply(*place_with("mariadb:11.4"), *ledger));
+  ASSERT_TRUE(ledger->put({{"state_uuid", "u"}, {"down", "done"}}));
+  const auto refused = may_apply(*place_with("mariadb:11.4-2"), *ledger);
+  ASSERT_FALSE(refused);
+  EXPECT_THAT(refused.error().message, HasSubstr("of MariaDB 11.4, and the data are of 10.11"));
+  EXPECT_TRUE(may_apply(*place_with("r:5000/skep/mariadb:10.11-2"), *ledger));
+  EXPECT_TRUE(may_apply(*place_with("r:5000/mariadb"), *ledger));
+  ASSERT_TRUE(ledger->put({{"state_uuid", ""}}));
+  EXPECT_TRUE(may_apply(*place_with("mariadb:11.4"), *ledger));
+}
+
+TEST(ServeCommandTest, TakesNoKeyOfRootsForThatOfWhoeverTypesSudo) {
+  const test::TempFolder folder;
+  Place place{.file = "skep.yaml", .folder = folder.path()};
+  const auto with_key = [&](const std::string& key) {
+    place.text =
+        "cluster: vega\nprovider: hosts\nnetwork: {private: 10.0.8.0/24}\n"
+        "nodes: [{name: sw1, address: 10.0.8.11, key: " +
+        key + "}]\n";
+    return names_keys_for_root(place);
+  };
+  if (::geteuid() == 0) {
+    ASSERT_EQ(::chown(folder.path().c_str(), 1000, 1000), 0);
+  }
+  ::setenv("SUDO_USER", "anna", 1);
+  const auto refused = with_key("~/.ssh/id_ed25519");
+  EXPECT_TRUE(with_key("/home/anna/.ssh/id_ed25519"));
+  ::unsetenv("SUDO_USER");
+  EXPECT_TRUE(with_key("~/.ssh/id_ed25519"));
+  ASSERT_FALSE(refused);
+  EXPECT_THAT(refused.error().message, HasSubstr("skep.yaml:4: the key of sw1 is ~/.ssh"));
+}
+
+TEST(ServeCommandTest, AnInstallThatWasCutFindsTheLedgerAgainAndNobodyMakesAnother) {
+  const test::TempFolder folder;
+  Place place;
+  place.folder = folder / ".skep";
+  place.config.cluster = "vega";
+  {
+    const auto ledger = open_ledger(place);
+    ASSERT_TRUE(ledger && (*ledger)->put({{"state_uuid", "7f24"}}));
+  }
+  const auto is_found_again = [&] {
+    EXPECT_FALSE(open_ledger(place));
+    EXPECT_TRUE(take_back(place));
+    const auto ledger = open_ledger(place);
+    return ledger && (*ledger)->fact("state_uuid") == "7f24";
+  };
+  const std::string aside = place.folder + ".moved";
+  ASSERT_EQ(std::rename(place.folder.c_str(), aside.c_str()), 0);
+  EXPECT_TRUE(is_found_again());
+  ASSERT_EQ(std::rename(place.folder.c_str(), aside.c_str()), 0);
+  ASSERT_EQ(::symlink((folder / "home/.skep").c_str(), place.folder.c_str()), 0);
+  EXPECT_TRUE(is_found_again());
+  EXPECT_TRUE(take_back(place)) << "there is nothing to take back";
+}
+
+TEST(ServeCommandTest, TheYamlIsThereAlsoWhereNoLinkCanBeLeft) {
+  const test::TempFolder folder;
+  const std::string file = folder / "skep.yaml";
+  const std::string home = folder / "home.yaml";
+  ASSERT_TRUE(replace_file(file, "cluster: vega\n"));
+  ASSERT_TRUE(replace_file(home, "cluster: vega\n# of the service\n"));
+  const std::string too_long(8'192, 'x');
+  EXPECT_FALSE(leave_link(file, too_long));
+  EXPECT_EQ(read_file(file)->value_or("gone"), "cluster: vega\n");
+  ASSERT_TRUE(leave_link(file, home));
+  EXPECT_EQ(read_file(file)->value_or("gone"), "cluster: vega\n# of the service\n");
+  EXPECT_EQ(read_file(file + ".moved")->value_or("gone"), "cluster: vega\n");
+}
+
+TEST(ServeCommandTest, LivesOnBesideALedgerThatDoesNotOpenAndSaysWhy) {
+  const test::TempFolder folder;
+  const std::string damaged(4'096, 'x');
+  ASSERT_TRUE(replace_file(folder / "skep.yaml", "cluster: vega\nnodes: [sw1]\n"));
+  ASSERT_TRUE(replace_file(folder / ".skep/ledger.db", damaged));
+  const std::string path = folder / "notify";
+  const Descriptor manager(::socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0));
+  sockaddr_un name{};
+  name.sun_family = AF_UNIX;
+  path.copy(static_cast<char*>(name.sun_path), sizeof(name.sun_path) - 1);
+  ASSERT_EQ(::bind(manager.get(), reinterpret_cast<const sockaddr*>(&name), sizeof name), 0);
+  const timeval patience{.tv_sec = 20, .tv_usec = 0};
+  ::setsockopt(manager.get(), SOL_SOCKET, SO_RCVTIMEO, &patience, sizeof patience);
+
+  testing::internal::CaptureStderr();
+  const pid_t service = ::fork();
+  if (service == 0) {
+    ::setenv("NOTIFY_SOCKET", path.c_str(), 1);
+    std::_Exit(serve_command(Call{.command = "serve", .config = folder / "skep.yaml"}));
+  }
+  ASSERT_GT(service, 0);
+  std::array<char, 1'024> words{};
+  EXPECT_GT(::recv(manager.get(), words.data(), words.size() - 1, 0), 0);
+  EXPECT_THAT(words.data(), HasSubstr("READY=1\nSTATUS=does not watch: "));
+  EXPECT_THAT(words.data(), HasSubstr("restore it from a copy"));
+  ::kill(service, SIGTERM);
+  int status = -1;
+  EXPECT_EQ(::waitpid(service, &status, 0), service);
+  EXPECT_EQ(status, 0);
+  EXPECT_THAT(testing::internal::GetCapturedStderr(),
+              AllOf(HasSubstr("skep state import FILE"), HasSubstr("skep adopt")));
+  EXPECT_EQ(read_file(folder / ".skep/ledger.db")->value_or(""), damaged);
+}
+
+/// The exit status of a command in a process of its own, whose environment and user may be others.
+int status_of(const std::function<int()>& command) {
+  const pid_t child = ::fork();
+  if (child == 0) std::_Exit(command());
+  int status = -1;
+  EXPECT_EQ(::waitpid(child, &status, 0), child);
+  return WIFEXITED(status) ? WEXITSTATUS(status) : -1;
+}
+
+TEST(InitCommandTest, LeavesNoHalfOfAYamlWhereTheDiskIsFull) {
+  const test::TempFolder folder;
+  const Call call{.command = "init", .config = folder / "skep.yaml", .cluster = "vega"};
+  EXPECT_EQ(status_of([&] {
+              const rlimit little{.rlim_cur = 100, .rlim_max = 100};
+              ::signal(SIGXFSZ, SIG_IGN);
+              ::setrlimit(RLIMIT_FSIZE, &little);
+              return init_command(call);
+            }),
+            4);
+  EXPECT_FALSE(read_file(call.config)->has_value());
+  EXPECT_EQ(init_command(call), 0);
+}
+
+// Its YAML was kept at its end alone: a watch and `plan` went by the one of before.
+TEST(RecoverCommandTest, OneThatIsKilledHalfwayHasAppliedItsYaml) {
+  const test::TempFolder folder;
+  const Call call{.command = "recover", .config = folder / "skep.yaml"};
+  ASSERT_TRUE(
+      replace_file(call.config,
+                   "cluster: vega\nprovider: hosts\nnetwork: {private: 10.0.8.0/24}\nnodes:\n"
+                   "  - {name: sw1, address: 127.0.0.1, port: 1, private_address: 10.0.8.11}\n"));
+  const auto opened = open_place(call);
+  ASSERT_TRUE(std::holds_alternative<std::unique_ptr<Place>>(opened));
+  Place& place = *std::get<std::unique_ptr<Place>>(opened);
+  {
+    const auto ledger = open_ledger(place);
+    ASSERT_TRUE(ledger);
+    ASSERT_TRUE((*ledger)->begin({.kind = "recover", .detail = "epoch 1"}));
+  }
+  ASSERT_TRUE(keep_applied(place));
+  place.text += "# edited since\n";
+
+  std::array<int, 2> ends{};
+  ASSERT_EQ(::pipe2(ends.data(), O_CLOEXEC), 0);
+  const Descriptor heard(ends[0]);
+  Descriptor tells(ends[1]);
+  const pid_t child = ::fork();
+  if (child == 0) {
+    ::dup2(tells.get(), STDERR_FILENO);
+    change(call, place, {.aim = Aim::Recover});
+    std::_Exit(0);
+  }
+  tells.close();
+  char first = 0;
+  EXPECT_EQ(::read(heard.get(), &first, 1), 1) << "it tells how far sw1 is";
+  EXPECT_EQ(::kill(child, SIGKILL), 0);
+  int status = 0;
+  EXPECT_EQ(::waitpid(child, &status, 0), child);
+  EXPECT_TRUE(WIFSIGNALED(status)) << "it had ended by itself";
+  EXPECT_TRUE(is_applied(place));
+}
+
+// `skep diagnose > FILE` left half a document, and ended with 0.
+TEST(TerminalTest, WhatIsKeptInAFileIsWholeOrToldToBeCut) {
+  testing::internal::CaptureStderr();
+  EXPECT_EQ(status_of([] {
+              const Descriptor full(::open("/dev/full", O_WRONLY | O_CLOEXEC));
+              return ::dup2(full.get(), STDOUT_FILENO) < 0 ? -1 : print_whole("{}\n");
+            }),
+            4);
+  EXPECT_THAT(testing::internal::GetCapturedStderr(), HasSubstr("No space left on device"));
+}
+
+TEST(StatusCommandTest, AWatchEndsWithWhatItsLastPictureSays) {
+  const test::TempFolder folder;
+  ASSERT_TRUE(replace_file(folder / "skep.yaml", "cluster: vega\nnodes: [sw1]\n"));
+  const Call call{
+      .command = "status", .config = folder / "skep.yaml", .watch = true, .exit_code = true};
+  EXPECT_EQ(status_of([&] {
+              // Nobody reads on: it ends after one.
+              const Descriptor full(::open("/dev/full", O_WRONLY | O_CLOEXEC));
+              return ::dup2(full.get(), STDOUT_FILENO) < 0 ? -1 : status_command(call);
+            }),
+            8);
+}
+
+TEST(DiskGiveCommandTest, OneWithoutASerialIsGivenByItsPlace) {
+  const test::TempFolder folder;
+  ASSERT_TRUE(replace_file(folder / "skep.yaml",
+                           "cluster: vega\nprovider: hosts\nnetwork: {private: 10.0.8.0/24}\n"
+                           "nodes:\n"
+                           "  - {name: sw1, address: 10.0.8.11, private_address: 10.0.8.11}\n"));
+  ASSERT_TRUE(replace_file(folder / "ssh",
+                           "#!/bin/sh\ncat > /dev/null\necho '[{\"device\": \"/dev/vdc\", "
+                           "\"place\": \"pci-7\", \"may_be_given\": true}]'\n",
+                           0755));
+  const Call call{.command = "disk give",
+                  .config = folder / "skep.yaml",
+                  .node = "sw1",
+                  .disk = "/dev/vdc",
+                  .serial = "pci-7"};
+  EXPECT_EQ(status_of([&] {
+              ::setenv("PATH", (folder.path() + ":" + std::getenv("PATH")).c_str(), 1);
+              return disk_give_command(call);
+            }),
+            0);
+  const auto ledger = open_sqlite_ledger(folder / ".skep/ledger.db");
+  ASSERT_TRUE(ledger);
+  const std::vector<Intent> given = (*ledger)->intents("disk");
+  ASSERT_EQ(given.size(), 1U);
+  EXPECT_EQ(given[0].detail, "pci-7");
+}
+
+TEST(AdoptCommandTest, SaysHowToGoOnWithoutANodeThatIsGone) {
+  const test::TempFolder folder;
+  ASSERT_TRUE(replace_file(folder / "skep.yaml", "cluster: vega\nnodes: [sw1]\n"));
+  testing::internal::CaptureStderr();
+  EXPECT_EQ(adopt_command(Call{.command = "adopt", .config = folder / "skep.yaml"}), 4);
+  EXPECT_THAT(
+      testing::internal::GetCapturedStderr(),
+      AllOf(HasSubstr("sw1 must be heard first"), HasSubstr("gone for good and off, take")));
+}
+
+TEST(VerifyCommandTest, NamesUpWhereThereIsNothingToVerify) {
+  test::TempFolder folder;
+  ASSERT_TRUE(replace_file(folder / "skep.yaml", "cluster: vega\nnodes: [sw1]\n"));
+  const Call call{.command = "verify", .config = folder / "skep.yaml"};
+  const auto told = [&] {
+    testing::internal::CaptureStderr();
+    EXPECT_EQ(verify_command(call), 8);
+    return testing::internal::GetCapturedStderr();
+  };
+  EXPECT_EQ(told(),
+            "skep: vega was never brought up: no node has an agent of its ledger\nnext: skep up\n");
+
+  ASSERT_TRUE(make_folder(folder / ".skep"));
+  auto ledger = open_sqlite_ledger(folder / ".skep/ledger.db");
+  ASSERT_TRUE(ledger);
+  ASSERT_TRUE((*ledger)->put({{"node/sw1/agent_key", "k"}, {"down", "done"}}));
+  EXPECT_THAT(told(), HasSubstr("vega is down: its layers are off by `skep down`"));
+}
+
+TEST(PlaceTest, AFileThatMayNotBeReadIsNotPassedOverForOneFurtherUp) {
+  const test::TempFolder folder;
+  ASSERT_TRUE(replace_file(folder / "skep.yaml", "cluster: other\nnodes: [ot1]\n"));
+  ASSERT_TRUE(replace_file(folder / "closed/skep.yaml", "cluster: vega\nnodes: [sw1]\n"));
+  ASSERT_TRUE(make_folder(folder / "vega", 0755));
+  // As `serve --install` leaves it.
+  const std::string link = folder / "vega/skep.yaml";
+  ASSERT_EQ(::symlink((folder / "closed/skep.yaml").c_str(), link.c_str()), 0);
+  ASSERT_EQ(::chmod(folder.path().c_str(), 0755), 0);
+  ASSERT_EQ(::chmod((folder / "closed").c_str(), 0), 0);
+  testing::internal::CaptureStderr();
+  EXPECT_EQ(status_of([&] {
+              constexpr uid_t kNobody = 65'534;
+              if (::geteuid() == 0 && ::setuid(kNobody) != 0) return -1;
+              if (::chdir((folder / "vega").c_str()) != 0) return -1;
+              return check_command(Call{.command = "check"});
+            }),
+            3);
+  EXPECT_THAT(testing::internal::GetCapturedStderr(),
+              HasSubstr("vega/skep.yaml is another user's"));
+  ASSERT_EQ(::chmod((folder / "closed").c_str(), 0700), 0);
+}
+
+// To a member of the group skep `plan` said that nothing would be changed.
+TEST(PlaceTest, TheGroupOfAServiceReadsWhatTheLastUpTook) {
+  const test::TempFolder folder;
+  Place place;
+  place.folder = folder / ".skep";
+  ASSERT_TRUE(make_state_folder(place));
+  EXPECT_TRUE(may_read_applied(place)) << "there is none yet";
+  ASSERT_TRUE(keep_applied(place));
+  const std::string applied = place.folder + "/applied.yaml";
+  struct stat seen {};
+  ASSERT_EQ(::stat(applied.c_str(), &seen), 0);
+  EXPECT_EQ(seen.st_mode & 0777U, 0640U);
+
+  // One of an older build.
+  ASSERT_EQ(::chmod(applied.c_str(), 0), 0);
+  ASSERT_EQ(::chmod(folder.path().c_str(), 0755), 0);
+  ASSERT_EQ(::chmod(place.folder.c_str(), 0711), 0);
+  EXPECT_EQ(status_of([&] {
+              constexpr uid_t kNobody = 65'534;
+              if (::geteuid() == 0 && ::setuid(kNobody) != 0) return -1;
+              return may_read_applied(place) ? 0 : 3;
+            }),
+            3);
+}
+
+// It named `skep local destroy`, which refuses where there are no local machines.
+TEST(PlaceTest, WhoCancelsAHostIsToldWhatForgetsIt) {
+  Place place;
+  place.config.provider = ProviderKind::Hosts;
+  EXPECT_THAT(make_softlayer(place).error().message, HasSubstr("`skep replace NODE`"));
+  place.config.provider = ProviderKind::Local;
+  EXPECT_THAT(make_softlayer(place).error().message, HasSubstr("`skep local destroy`"));
+}
+
+TEST(VerifyCommandTest, WhoMayOnlyAskTheServiceIsToldToUseSudo) {
+  const test::TempFolder folder;
+  ASSERT_TRUE(replace_file(folder / "skep.yaml", "cluster: vega\nnodes: [sw1]\n"));
+  ASSERT_TRUE(replace_file(folder / ".skep/ledger.db", "", 0600));
+  // As the service leaves it to its group: others get through it, and read nothing.
+  ASSERT_EQ(::chmod(folder.path().c_str(), 0755), 0);
+  ASSERT_EQ(::chmod((folder / ".skep").c_str(), 0111), 0);
+  testing::internal::CaptureStderr();
+  EXPECT_EQ(status_of([&] {
+              constexpr uid_t kNobody = 65'534;
+              if (::geteuid() == 0 && ::setuid(kNobody) != 0) return -1;
+              return verify_command(Call{.command = "verify", .config = folder / "skep.yaml"});
+            }),
+            3);
+  EXPECT_THAT(testing::internal::GetCapturedStderr(), HasSubstr("run this command with sudo"));
+  ASSERT_EQ(::chmod((folder / ".skep").c_str(), 0700), 0);
+}
+
+// `sudo skep up` leaves the folder to root.  Without sudo "another command" held it then, pid 0,
+// and there was no ledger.
+TEST(PlaceTest, WhoMayNotLookInsideIsToldToUseSudo) {
+  const test::TempFolder folder;
+  ASSERT_TRUE(replace_file(folder / "skep.yaml", "cluster: vega\nnodes: [sw1]\n"));
+  ASSERT_TRUE(replace_file(folder / ".skep/ledger.db", "", 0600));
+  ASSERT_EQ(::chmod(folder.path().c_str(), 0755), 0);
+  ASSERT_EQ(::chmod((folder / ".skep").c_str(), 0), 0);
+  for (const char* command : {"down", "serve", "state export", "state import"}) {
+    Call call{.command = command, .config = folder / "skep.yaml", .yes = true};
+    call.file = folder / "state";
+    testing::internal::CaptureStderr();
+    EXPECT_EQ(status_of([&] {
+                ::alarm(20);  // `serve` tried for ever, and told an alert
+                constexpr uid_t kNobody = 65'534;
+                if (::geteuid() == 0 && ::setuid(kNobody) != 0) return -1;
+                return carry_out(call);
+              }),
+              3);
+    EXPECT_THAT(testing::internal::GetCapturedStderr(), HasSubstr("run this command with sudo"));
+  }
+  ASSERT_EQ(::chmod((folder / ".skep").c_str(), 0700), 0);
+}
+
+namespace v = verify;
+
+class VerifyTest : public testing::Test {
+ protected:
+  VerifyTest() {
+    for (int i = 1; i <= 3; ++i) seen.push_back(well(i));
+  }
+
+  static v::Seen well(int number) {
+    const std::string n = std::to_string(number);
+    v::Seen node;
+    node.node = NodeId("sw" + n);
+    node.address = "10.77.0.1" + n;
+    node.clock_ahead = Duration(number);
+    node.rows = "3";
+    node.parts = v::read_parts(R"(
+--skep:galera--
+wsrep_local_state_comment	Synced
+wsrep_cluster_status	Primary
+wsrep_cluster_size	3
+wsrep_cluster_state_uuid	6f1d2c3a-7b1e-11f0-9d55-02420a4e000b
+wsrep_last_committed	10482
+wsrep_ready	ON
+
+--skep:raft--
+Node  ID    Address          State     Voter  RaftProtocol
+sw1   aaaa  10.77.0.11:8300  follower  true   3
+sw2   bbbb  10.77.0.12:8300  follower  true   3
+sw3   cccc  10.77.0.13:8300  leader    true   3
+
+--skep:dns--
+10.77.0.11      STREAM mariadb.service.consul
+10.77.0.11      DGRAM
+10.77.0.12      STREAM
+10.77.0.13      STREAM
+
+--skep:swarm--
+sw1 Ready Leader
+sw2 Ready Reachable
+sw3 Ready Reachable
+
+--skep:resolv--
+# by skep
+nameserver 127.0.0.1
+nameserver 10.77.0.1
+
+--skep:own--
+10.77.0.11 172.17.0.1
+
+--skep:mount--
+/dev/mapper/skep-docker
+
+--skep:root--
+/dev/vda1
+
+--skep:inspect--
+[{"Args": ["--defaults-file"], "Env": ["PATH=/bin"]}]
+
+--skep:settings--
+wsrep_cluster_address=gcomm://10.78.0.11,10.78.0.12,10.78.0.13
+
+--skep:end--
+)");
+    node.parts["probe"] = "10.78.0.2" + n;
+    for (int peer = 1; peer <= 3; ++peer) {
+      if (peer != number) node.pairs["10.78.0.2" + std::to_string(peer)] = 2.4;
+    }
+    return node;
+  }
+
+  std::string failures() const {
+    std::string all;
+    for (const VerifyLine& line : v::judge(config, seen)) {
+      if (!line.passed) all += line.area + ": " + line.words + "\n";
+    }
+    return all;
+  }
+
+  Config config;
+  std::vector<v::Seen> seen;
+};
+
+TEST_F(VerifyTest, PassesWhatIsWell) {
+  EXPECT_EQ(failures(), "");
+  const auto lines = v::judge(config, seen);
+  ASSERT_EQ(lines.size(), 9U);
+  EXPECT_EQ(lines[4].words, "3 voters, leader sw3; mariadb.service.consul answers sw1 sw2 sw3");
+  EXPECT_EQ(lines[6].words, "mariadb 10.78.0.0/24: 6 of 6 pairs answer, slowest 3 ms");
+  EXPECT_EQ(lines[7].words,
+            "resolv.conf asks Consul first; /var/lib/docker on skep/docker; time within 2 ms");
+}
+
+TEST_F(VerifyTest, NamesTheMemberThatIsNotSynced) {
+  seen[1].parts["galera"] = "ERROR 2002 (HY000): Can't connect to local server";
+  EXPECT_THAT(failures(), HasSubstr("2 of 3 Synced, Primary, size 3; sw2: ERROR 2002"));
+}
+
+TEST_F(VerifyTest, SeesTwoHistories) {
+  auto& text = seen[2].parts["galera"];
+  text.replace(text.find("6f1d2c3a"), 8, "00000000");
+  EXPECT_THAT(failures(), HasSubstr("state UUIDs differ"));
+}
+
+TEST_F(VerifyTest, WantsEveryRowOnEveryMember) {
+  seen[2].rows = "2";
+  EXPECT_EQ(failures(), "Galera: a row through each member: sw3 reads 2 of 3\n");
+}
+
+TEST_F(VerifyTest, NamesThePairThatIsSilent) {
+  seen[0].pairs["10.78.0.23"] = std::nullopt;
+  EXPECT_THAT(failures(), HasSubstr("5 of 6 pairs answer; sw1 does not reach sw3 at 10.78.0.23"));
+}
+
+TEST_F(VerifyTest, SeesWhatWouldSeedAgain) {
+  for (const char* text :
+       {"[{\"Args\": [\"--wsrep-new-cluster\"]}]", "[{\"Env\": [\"A=gcomm://\"]}]",
+        "[{\"Args\": [\"--wsrep_start_position=x:1\"]}]"}) {
+    seen[0].parts["inspect"] = text;
+    EXPECT_THAT(failures(), HasSubstr("seed: sw1 carries")) << text;
+  }
+  seen[0] = well(1);
+  seen[0].parts["token"] = "token";
+  EXPECT_THAT(failures(), HasSubstr("a token lies"));
+}
+
+TEST_F(VerifyTest, ALookForATokenThatCameToNothingIsNoToken) {
+  seen[0].parts["token"] = "ls: cannot access '/opt/mysql/control': Input/output error";
+  EXPECT_THAT(failures(), HasSubstr("seed: sw1: ls: cannot access"));
+  seen[0].parts["inspect"] = "[]\nCannot connect to the Docker daemon";
+  EXPECT_THAT(failures(), HasSubstr("seed: sw1: Cannot connect to the Docker daemon"));
+}
+
+TEST_F(VerifyTest, SeesADiskThatIsNotItsOwn) {
+  seen[0].parts["mount"] = "/dev/vda1";
+  EXPECT_THAT(failures(), HasSubstr("sw1: /var/lib/docker is on /dev/vda1"));
+}
+
+TEST_F(VerifyTest, SeesClocksApart) {
+  seen[0].clock_ahead = Duration(4'000);
+  EXPECT_THAT(failures(), HasSubstr("time within 3998 ms"));
+}
+
+TEST_F(VerifyTest, SaysWhichNodeWasNotReached) {
+  seen[2] = v::Seen{.node = NodeId("sw3"), .trouble = "is off"};
+  const std::string all = failures();
+  EXPECT_THAT(all, HasSubstr("sw3: is off"));
+}
+
+TEST(VerifyLooksTest, AClockIsReadAgainstThisMachines) {
+  const Utc now(Duration(1'700'000'000'000));
+  EXPECT_EQ(v::clock_ahead("clock1700000000250000000", now), Duration(250));
+  EXPECT_EQ(v::clock_ahead("clock", now), std::nullopt);
+  EXPECT_EQ(v::clock_ahead("time", now), std::nullopt);
+}
+
+TEST(VerifyLooksTest, PairsAreReadWithAndWithoutATime) {
+  const auto pairs =
+      v::read_pairs("answers 10.78.0.2 0.123\nanswers 10.78.0.3 \nsilent 10.78.0.4\nx\n");
+  EXPECT_EQ(pairs.size(), 3U);
+  EXPECT_TRUE(pairs.at("10.78.0.3"));
+  EXPECT_FALSE(pairs.at("10.78.0.4"));
+}
+
+TEST(VerifyLooksTest, NoStatementStandsInAnArgument) {
+  const std::string script = v::insert_script(NodeId("sw1"), "7");
+  EXPECT_THAT(script, HasSubstr("<<'SKEP_SQL'"));
+  EXPECT_THAT(script.substr(0, script.find('\n')), testing::Not(HasSubstr("INSERT")));
+  EXPECT_THAT(v::read_parts(""), IsEmpty());
+}
+
+}  // namespace commands_test
+}  // namespace skep::coordinator

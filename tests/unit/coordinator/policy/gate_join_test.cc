@@ -1,0 +1,78 @@
+#include "coordinator/policy/gate_join.h"
+
+#include <gmock/gmock.h>
+
+#include "tests/fakes/coordinator/bring_up.h"
+
+namespace skep::coordinator {
+namespace gate_join_test {
+
+using testing::HasSubstr;
+
+const std::string kUuid = "6f1d2c3a-7b1e-11f0-9d55-000000000001";
+
+class GateJoinTest : public testing::Test {
+ protected:
+  GateJoinTest() {
+    record.apply(Put{{{"gate/seeded", "1"}, {"state_uuid", kUuid}}});
+    for (NodeState& one : fleet.nodes) {
+      one.phase = Phase::Speaking;
+      one.health.emplace().volumes["mysql"].size = gib(10);
+    }
+    serves(fleet.nodes[0], gib(23));
+  }
+  static void serves(NodeState& node, Bytes data) {
+    protocol::GaleraSample& sample = node.health->galera;
+    sample.answered = true;
+    sample.state = "Synced";
+    sample.cluster_status = "Primary";
+    sample.state_uuid = kUuid;
+    sample.last_committed = 7;
+    sample.transfer.bytes = data;
+    node.health->volumes["mysql"].used = gib(100);
+  }
+  /// It was a member, and its data went.
+  void loses_its_state(int number) {
+    record.apply(Put{{{of_node(node(number), "member"), "1"}}});
+    fleet.find(node(number))->rooms["galera"].report.found["stateless"] = "yes";
+  }
+  Gate gate() const { return gate_join({config, {}, record, fleet, {}}, fleet.nodes[2]); }
+
+  Config config = three_nodes();
+  Record record;
+  Fleet fleet = make_fleet(config, Tick{});
+};
+
+TEST_F(GateJoinTest, ADiskThatIsSmallerThanTheDataIsRefusedBeforeACopyBegins) {
+  EXPECT_TRUE(gate().refused);
+  EXPECT_THAT(gate().words, HasSubstr("the data is 23.0 GiB on sw1, and volume mysql of sw3 has "
+                                      "10.0 GiB in all. Enlarge that volume"));
+}
+
+TEST_F(GateJoinTest, AMemberThatNeedsAWholeCopyAgainHasToHaveRoomForItToo) {
+  loses_its_state(3);
+  EXPECT_THAT(gate().words, HasSubstr("its disk is too small"));
+
+  // Who has none keeps nobody from a copy.
+  loses_its_state(2);
+  fleet.nodes[2].health->volumes["mysql"].size = gib(30);
+  EXPECT_TRUE(gate().open) << gate().words;
+}
+
+TEST_F(GateJoinTest, TheSmallestDataCounts) {
+  serves(fleet.nodes[1], gib(10));
+  EXPECT_FALSE(gate().refused);
+}
+
+TEST_F(GateJoinTest, FilesWithHolesCountForWhatTheyTake) {
+  fleet.nodes[0].health->volumes["mysql"].used = gib(9);
+  EXPECT_FALSE(gate().refused);
+}
+
+TEST_F(GateJoinTest, WhereNobodyToldOfItsDataNothingIsPredicted) {
+  serves(fleet.nodes[0], Bytes{});
+  EXPECT_FALSE(gate().refused);
+}
+
+}  // namespace gate_join_test
+}  // namespace skep::coordinator

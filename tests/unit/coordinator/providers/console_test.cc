@@ -1,0 +1,25 @@
+// The last line of a console, which says where a boot stands.
+
+#include "coordinator/providers/local/console.h"
+
+#include <gtest/gtest.h>
+
+namespace skep::coordinator::local {
+namespace console_test {
+
+TEST(Console, SaysItsLastLineWithoutColours) {
+  EXPECT_EQ(last_line_of("[    1.2] Run /init as init process\r\nLoading, please wait...\r\n"),
+            "Loading, please wait...");
+  EXPECT_EQ(last_line_of("\x1b[0;32m  OK  \x1b[0m Reached target\r\n\x1bM\r\n[***  ]\r\n"),
+            "  OK   Reached target");
+}
+
+TEST(Console, MayEndInTheMiddleOfAnything) {
+  EXPECT_EQ(last_line_of(""), "");
+  EXPECT_EQ(last_line_of("a word\n\x1b["), "a word");
+  EXPECT_EQ(last_line_of("a word\n\x1b"), "a word");
+  EXPECT_EQ(last_line_of("a word\n(initramfs)"), "(initramfs)");
+}
+
+}  // namespace console_test
+}  // namespace skep::coordinator::local

@@ -1,0 +1,37 @@
+// A machine's spare disk has its size, whoever was killed while it was made, and is never made
+// anew.
+
+#include "coordinator/providers/local/disk.h"
+
+#include <gtest/gtest.h>
+
+#include <filesystem>
+
+#include "common/files.h"
+#include "tests/support/temp_folder.h"
+
+namespace skep::coordinator::local {
+namespace disk_test {
+
+TEST(Disk, OneThatWasLeftWithoutASizeGetsIt) {
+  const test::TempFolder folder;
+  const std::string path = folder / "disk.img";
+  ASSERT_TRUE(replace_file(path, ""));
+
+  ASSERT_TRUE(make_disk(path, mib(64)));
+
+  EXPECT_EQ(std::filesystem::file_size(path), mib(64).count);
+}
+
+TEST(Disk, OneThatMayHoldDataStaysAsItIs) {
+  const test::TempFolder folder;
+  const std::string path = folder / "disk.img";
+  ASSERT_TRUE(replace_file(path, "rows"));
+
+  ASSERT_TRUE(make_disk(path, mib(64)));
+
+  EXPECT_EQ(read_file(path)->value_or(""), "rows");
+}
+
+}  // namespace disk_test
+}  // namespace skep::coordinator::local
