@@ -47,6 +47,8 @@ target_compile_options(skep_options INTERFACE
 if(CMAKE_CXX_COMPILER_ID STREQUAL GNU)
   target_compile_options(skep_options INTERFACE
     -Wno-maybe-uninitialized -Wno-restrict  # g++ 12 false positives in std::variant and std::string
+    -Wno-array-bounds -Wno-stringop-overflow -Wno-stringop-overread  # same, with <string> in a PCH
+    -fmacro-prefix-map=${PROJECT_SOURCE_DIR}/=  # keeps the checkout's path out of __FILE__
     -Wno-subobject-linkage  # mistakes the sources of a unity build for headers
     -fpch-preprocess)  # lets ccache see which precompiled header a file uses
 endif()

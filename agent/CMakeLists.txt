@@ -25,5 +25,6 @@ target_link_libraries(skep-agent-here PRIVATE skep_agent_main)
 # Runs inside the database container, so it is linked statically, which rules out sanitizers.
 add_executable(wsrep-notify cmd/wsrep_notify.cc)
 target_compile_options(wsrep-notify PRIVATE -Wall -Wextra -Werror)
+target_include_directories(wsrep-notify PRIVATE ${PROJECT_SOURCE_DIR})
 target_compile_features(wsrep-notify PRIVATE cxx_std_20)
 target_link_options(wsrep-notify PRIVATE -static)

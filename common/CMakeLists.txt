@@ -1,5 +1,6 @@
 set(system_sources
-  files.cc log.cc notify.cc processes.cc sha256.cc spawn.cc system_clock.cc system_random.cc)
+  base64.cc files.cc log.cc notify.cc processes.cc sha256.cc spawn.cc
+  system_clock.cc system_random.cc)
 
 # Pure code: no clock, disk, socket or thread. tests/lint/pure enforces this.
 skep_library(skep_common_pure *.cc EXCLUDE ${system_sources})

@@ -31,11 +31,7 @@ function(skep_library name)
   add_library(${name} STATIC)
   skep_sources(${name} ${ARGN})
   target_link_libraries(${name} PUBLIC skep_options)
-  # Not in optimized builds: a g++ 12 precompiled header loses the pragmas with which <string>
-  # suppresses false -Warray-bounds warnings.
-  if(CMAKE_BUILD_TYPE STREQUAL Debug)
-    target_precompile_headers(${name} REUSE_FROM standard_headers)
-  endif()
+  target_precompile_headers(${name} REUSE_FROM standard_headers)
 endfunction()
 
 # skep_precompiled_headers(NAME [HEADER...])

@@ -2,44 +2,29 @@
 
 #include <algorithm>
 #include <array>
-#include <cstring>
 #include <limits>
-#include <msgpack.hpp>
+#include <msgpack/object.hpp>
 #include <optional>
 #include <type_traits>
 #include <utility>
 
-#include "common/check.h"
+#include "common/reason.h"
 #include "protocol/fields.h"
 #include "protocol/limits.h"
+#include "protocol/msgpack_io.h"
 #include "protocol/version.h"
 
 namespace skep::protocol {
 namespace {
 
-// Most reports have less.
-constexpr std::size_t kUsualSize = 320;
+using Value = Reader::Value;
 
-/// Where the packer writes to, mostly a byte or a name at a time.
-class Text {
- public:
-  [[gnu::always_inline]] void write(const char* from, std::size_t size) {
-    if (used_ + size > bytes_.size()) grow(size);
-    std::memcpy(bytes_.data() + used_, from, size);
-    used_ += size;
-  }
-  std::string take() && {
-    bytes_.resize(used_);
-    return std::move(bytes_);
-  }
+/// An envelope is [version, kind, sequence, body].
+constexpr std::size_t kEnvelopeSize = 4;
 
- private:
-  [[gnu::noinline]] void grow(std::size_t by) { bytes_.resize(2 * (used_ + by)); }
-
-  std::string bytes_ = std::string(kUsualSize, '\0');
-  std::size_t used_ = 0;
-};
-using Packer = msgpack::packer<Text>;
+/// In the order of Message. Kinds on the wire count from 1.
+constexpr std::array<std::string_view, std::variant_size_v<Message>> kKindNames{
+    "hello", "assign", "report", "health", "log_lines", "log_request", "refusal"};
 
 template <typename T>
 constexpr bool kIsOptional = false;
@@ -58,337 +43,220 @@ constexpr bool kIsId = false;
 template <typename Kind>
 constexpr bool kIsId<Id<Kind>> = true;
 
-// --- writing
-
-[[gnu::flatten]] void put_text(Packer& out, std::string_view text) {
-  out.pack_str(static_cast<std::uint32_t>(text.size()));
-  out.pack_str_body(text.data(), static_cast<std::uint32_t>(text.size()));
-}
-
-/// Of a field, as it stands in the table: its length is known here, and spares a call for each.
-template <std::size_t N>
-using Name = char[N];
-
-template <std::size_t N>
-[[gnu::flatten]] void put_name(Packer& out, const Name<N>& name) {
-  out.pack_str(N - 1).pack_str_body(name, N - 1);
+template <Is<Explanation> M, typename F>
+void fields(M& m, F&& f) {
+  f("cause", m.cause);
+  f("evidence", m.evidence);
+  f("fix", m.fix);
 }
 
 template <typename T>
-void put(Packer& out, const T& value) {
-  if constexpr (std::is_same_v<T, bool> || std::is_integral_v<T>) {
-    out.pack(value);
+void write_value(Writer& out, const T& value);
+template <typename T>
+bool read_value(Reader& in, const Value& from, T& to);
+
+/// Not inlined, so that a row of a field table compiles to a single call.
+template <typename T>
+[[gnu::noinline]] void write_field(Writer& out, std::string_view key, const T& value) {
+  out.string(key);
+  write_value(out, value);
+}
+
+template <typename T>
+void write_struct(Writer& out, const T& value) {
+  std::size_t count = 0;
+  fields(value, [&](std::string_view, const auto&) { ++count; });
+  out.map(count);
+  fields(value, [&](std::string_view key, const auto& field) { write_field(out, key, field); });
+}
+
+/// A report fills in at most one member of Findings, so the empty ones are omitted.
+void write_struct(Writer& out, const Findings& findings) {
+  std::size_t count = 0;
+  fields(findings, [&]<typename T>(std::string_view, const T& field) {
+    if (field != T{}) ++count;
+  });
+  out.map(count);
+  fields(findings, [&]<typename T>(std::string_view key, const T& field) {
+    if (field != T{}) write_field(out, key, field);
+  });
+}
+
+template <typename T>
+void write_value(Writer& out, const T& value) {
+  if constexpr (std::is_same_v<T, bool>) {
+    out.boolean(value);
+  } else if constexpr (std::is_same_v<T, std::int64_t>) {
+    out.signed_integer(value);
+  } else if constexpr (std::is_unsigned_v<T>) {
+    out.unsigned_integer(value);
   } else if constexpr (std::is_enum_v<T>) {
-    out.pack(static_cast<std::uint32_t>(value));
+    out.string(to_string(value));
   } else if constexpr (std::is_same_v<T, std::string>) {
-    put_text(out, value);
+    out.string(value);
   } else if constexpr (std::is_same_v<T, Secret>) {
-    put_text(out, value.reveal());
+    out.string(value.reveal());
   } else if constexpr (kIsId<T>) {
-    put_text(out, value.value);
+    out.string(value.value);
   } else if constexpr (std::is_same_v<T, Bytes>) {
-    out.pack(value.count);
+    out.unsigned_integer(value.count);
   } else if constexpr (std::is_same_v<T, Duration>) {
-    // Who reads it takes no more, and would lose the whole message: a longer one says the same.
-    out.pack(static_cast<std::int64_t>(std::clamp(value, -kDurationMax, kDurationMax).count()));
+    // The receiver would reject the whole message over a longer duration.
+    out.signed_integer(std::clamp(value, -kDurationMax, kDurationMax).count());
   } else if constexpr (kIsOptional<T>) {
-    if (value) {
-      put(out, *value);
-    } else {
-      out.pack_nil();
-    }
+    value ? write_value(out, *value) : out.nil();
   } else if constexpr (kIsVector<T>) {
-    out.pack_array(static_cast<std::uint32_t>(value.size()));
-    for (const auto& element : value) put(out, element);
+    out.array(value.size());
+    for (const auto& element : value) write_value(out, element);
   } else if constexpr (kIsMap<T>) {
-    out.pack_map(static_cast<std::uint32_t>(value.size()));
-    for (const auto& [key, element] : value) {
-      put_text(out, key);
-      put(out, element);
-    }
+    out.map(value.size());
+    for (const auto& [key, element] : value) write_field(out, key, element);
   } else {
-    std::uint32_t count = 0;
-    fields(value, [&](const char*, const auto&) { ++count; });
-    out.pack_map(count);
-    fields(value, [&]<std::size_t N>(const Name<N>& name, const auto& field) {
-      put_name(out, name);
-      put(out, field);
-    });
+    write_struct(out, value);
   }
 }
 
-// --- reading
+/// Visits a field table and reads each field from a map. Stops at the first error.
+struct FieldReader {
+  Reader& in;
+  Reader::Pairs pairs{};
+  std::size_t cursor = 0;
+  bool ok = true;
 
-/// Counts what stands in the bytes before anything is unpacked: false ends the parse.
-class Scan : public msgpack::null_visitor {
- public:
-  // NOLINTBEGIN(readability-identifier-naming): the library calls them by these names.
-  bool visit_nil() { return count(); }
-  bool visit_boolean(bool) { return count(); }
-  bool visit_positive_integer(std::uint64_t) { return count(); }
-  bool visit_negative_integer(std::int64_t) { return count(); }
-  bool visit_float32(float) { return count(); }
-  bool visit_float64(double) { return count(); }
-  bool visit_str(const char*, std::uint32_t size) { return count() && fits(size); }
-  bool visit_bin(const char*, std::uint32_t size) { return count() && fits(size); }
-  bool visit_ext(const char*, std::uint32_t) { return no("an extension type"); }
-  bool start_array(std::uint32_t elements) { return open(elements); }
-  bool start_map(std::uint32_t pairs) { return open(pairs); }
-  bool end_array() { return close(); }
-  bool end_map() { return close(); }
-  void parse_error(std::size_t, std::size_t at) { at_byte("not MessagePack", at); }
-  void insufficient_bytes(std::size_t, std::size_t at) { at_byte("cut short", at); }
-  // NOLINTEND(readability-identifier-naming)
-
-  const std::string& why() const { return why_; }
-
- private:
-  bool no(std::string why) {
-    if (why_.empty()) why_ = std::move(why);
-    return false;
+  /// Not inlined, so that a row of a field table compiles to a single call.
+  template <typename T>
+  [[gnu::noinline]] void operator()(std::string_view key, T& field) {
+    const Value* value = ok ? find_key(pairs, key, cursor) : nullptr;
+    if (value != nullptr) ok = read_value(in, *value, field) || in.fail_at(key);
   }
-  void at_byte(const char* what, std::size_t at) {
-    no(std::string(what) + " at byte " + std::to_string(at));
-  }
-  bool count() {
-    if (++values_ <= kValuesMax) return true;
-    return no("more than " + std::to_string(kValuesMax) + " values");
-  }
-  bool fits(std::uint32_t size) {
-    return size <= kStringMax.count || no("a text of " + std::to_string(size) + " bytes");
-  }
-  bool open(std::uint32_t elements) {
-    if (++depth_ > kDepthMax) return no("deeper than " + std::to_string(kDepthMax));
-    if (elements > kElementsMax) return no("a container of " + std::to_string(elements));
-    return count();
-  }
-  bool close() {
-    --depth_;
-    return true;
-  }
-
-  std::size_t values_ = 0;
-  std::size_t depth_ = 0;
-  std::string why_;
 };
 
-Error invalid(std::string words) {
-  return {Code::Invalid, std::move(words)};
-}
-
-std::string_view text_of(const msgpack::object& object) {
-  return {object.via.str.ptr, object.via.str.size};
-}
-
-bool is_text(const msgpack::object& object) {
-  return object.type == msgpack::type::STR;
+template <typename T>
+bool read_struct(Reader& in, const Value& from, T& to) {
+  FieldReader reader{in};
+  if (!in.map(from, reader.pairs)) return false;
+  fields(to, reader);
+  return reader.ok;
 }
 
 template <typename T>
-Result<void> take_number(const msgpack::object& object, T& value) {
-  using Limits = std::numeric_limits<T>;
-  if (object.type == msgpack::type::POSITIVE_INTEGER) {
-    if (!std::in_range<T>(object.via.u64)) return invalid("number out of range");
-    value = static_cast<T>(object.via.u64);
-    return {};
+bool read_vector(Reader& in, const Value& from, std::vector<T>& to) {
+  Reader::Elements elements;
+  if (!in.array(from, elements)) return false;
+  to = std::vector<T>(elements.size());
+  for (std::size_t i = 0; i < elements.size(); ++i) {
+    if (!read_value(in, elements[i], to[i])) return in.fail_at(i);
   }
-  if (object.type == msgpack::type::NEGATIVE_INTEGER && Limits::is_signed) {
-    if (!std::in_range<T>(object.via.i64)) return invalid("number out of range");
-    value = static_cast<T>(object.via.i64);
-    return {};
-  }
-  return invalid("not a number that fits here");
-}
-
-Result<void> take_text(const msgpack::object& object, std::string& value) {
-  if (!is_text(object)) return invalid("not a text");
-  value.assign(text_of(object));
-  return {};
+  return true;
 }
 
 template <typename T>
-Result<void> take(const msgpack::object& object, T& value);
-
-template <typename T>
-Result<void> take_elements(const msgpack::object& object, std::vector<T>& value) {
-  if (object.type != msgpack::type::ARRAY) return invalid("not a list");
-  value.clear();
-  value.reserve(object.via.array.size);
-  for (std::uint32_t i = 0; i < object.via.array.size; ++i) {
+bool read_map(Reader& in, const Value& from, std::map<std::string, T>& to) {
+  Reader::Pairs pairs;
+  if (!in.map(from, pairs)) return false;
+  for (const auto& pair : pairs) {
+    std::string_view key;
     T element{};
-    if (auto taken = take(object.via.array.ptr[i], element); !taken) {
-      return std::move(taken).error().within(std::to_string(i));
-    }
-    value.push_back(std::move(element));
+    if (!in.string(pair.key, key) || !read_value(in, pair.val, element)) return false;
+    to.insert_or_assign(to.end(), std::string(key), std::move(element));
   }
-  return {};
+  return true;
 }
 
+/// Reads one of the types that are encoded as a string.
 template <typename T>
-Result<void> take_pairs(const msgpack::object& object, std::map<std::string, T>& value) {
-  if (object.type != msgpack::type::MAP) return invalid("not a map");
-  value.clear();
-  for (std::uint32_t i = 0; i < object.via.map.size; ++i) {
-    const auto& pair = object.via.map.ptr[i];
-    if (!is_text(pair.key)) return invalid("a key that is no text");
-    T element{};
-    if (auto taken = take(pair.val, element); !taken) return taken;
-    value.insert_or_assign(value.end(), std::string(text_of(pair.key)), std::move(element));
-  }
-  return {};
-}
-
-/// Looks from `at` on and comes round: who wrote with the same fields wrote them in this order.
-template <std::size_t N>
-const msgpack::object* find(const msgpack::object_map& map, const Name<N>& name,
-                            std::uint32_t& at) {
-  for (std::uint32_t i = 0; i < map.size; ++i) {
-    const auto& pair = map.ptr[at];
-    if (++at == map.size) at = 0;
-    const bool as_long = is_text(pair.key) && pair.key.via.str.size == N - 1;
-    if (as_long && std::memcmp(pair.key.via.str.ptr, name, N - 1) == 0) return &pair.val;
-  }
-  return nullptr;
-}
-
-template <typename T>
-Result<void> take_fields(const msgpack::object& object, T& value) {
-  if (object.type != msgpack::type::MAP) return invalid("not a map");
-  std::optional<Error> wrong;
-  std::uint32_t at = 0;
-  fields(value, [&](const auto& name, auto& field) {
-    const msgpack::object* found = wrong ? nullptr : find(object.via.map, name, at);
-    if (found == nullptr) return;
-    if (auto taken = take(*found, field); !taken) wrong = std::move(taken).error().within(name);
-  });
-  if (wrong) return *std::move(wrong);
-  return {};
-}
-
-template <typename T>
-Result<void> take(const msgpack::object& object, T& value) {
-  if constexpr (std::is_same_v<T, bool>) {
-    if (object.type != msgpack::type::BOOLEAN) return invalid("neither true nor false");
-    value = object.via.boolean;
-    return {};
-  } else if constexpr (std::is_integral_v<T>) {
-    return take_number(object, value);
+bool read_string(Reader& in, const Value& from, T& to) {
+  std::string_view text;
+  if (!in.string(from, text)) return false;
+  if constexpr (std::is_same_v<T, Reason>) {
+    // A newer peer may have more reason codes. The rest of its report is still valid.
+    to = parse_reason(text).value_or(Reason{});
   } else if constexpr (std::is_enum_v<T>) {
-    std::uint8_t number = 0;
-    if (auto taken = take_number(object, number); !taken) return taken;
-    if (number > static_cast<std::uint8_t>(highest(T{}))) return invalid("not one of its values");
-    value = static_cast<T>(number);
-    return {};
-  } else if constexpr (std::is_same_v<T, std::string>) {
-    return take_text(object, value);
+    const auto parsed = parse_enum<T>(text);
+    if (!parsed) return in.fail("unknown enumerator");
+    to = *parsed;
   } else if constexpr (std::is_same_v<T, Secret>) {
-    std::string text;
-    if (auto taken = take_text(object, text); !taken) return taken;
-    value = Secret(std::move(text));
-    return {};
+    to = Secret(std::string(text));
+  } else {
+    to = text;
+  }
+  return true;
+}
+
+template <typename T>
+bool read_value(Reader& in, const Value& from, T& to) {
+  if constexpr (std::is_same_v<T, bool>) {
+    return in.boolean(from, to);
+  } else if constexpr (std::is_same_v<T, std::int64_t>) {
+    return in.signed_integer(from, to);
+  } else if constexpr (std::is_unsigned_v<T>) {
+    std::uint64_t number = 0;
+    if (!in.unsigned_integer(from, std::numeric_limits<T>::max(), number)) return false;
+    to = static_cast<T>(number);
+    return true;
+  } else if constexpr (std::is_enum_v<T> || std::is_same_v<T, std::string> ||
+                       std::is_same_v<T, Secret>) {
+    return read_string(in, from, to);
   } else if constexpr (kIsId<T>) {
-    return take_text(object, value.value);
+    return read_string(in, from, to.value);
   } else if constexpr (std::is_same_v<T, Bytes>) {
-    return take_number(object, value.count);
+    return read_value(in, from, to.count);
   } else if constexpr (std::is_same_v<T, Duration>) {
     std::int64_t count = 0;
-    if (auto taken = take_number(object, count); !taken) return taken;
-    if (count > kDurationMax.count() || count < -kDurationMax.count()) {
-      return invalid("longer than a year");
-    }
-    value = Duration(count);
-    return {};
+    if (!in.signed_integer(from, count)) return false;
+    to = Duration(count);
+    return (to >= -kDurationMax && to <= kDurationMax) || in.fail("longer than a year");
+  } else if constexpr (std::is_same_v<T, Position>) {
+    return read_struct(in, from, to) && (is_uuid(to.uuid) || in.fail("malformed UUID"));
   } else if constexpr (kIsOptional<T>) {
-    value.reset();
-    if (object.is_nil()) return {};
-    return take(object, value.emplace());
+    to.reset();
+    return from.is_nil() || read_value(in, from, to.emplace());
   } else if constexpr (kIsVector<T>) {
-    return take_elements(object, value);
+    return read_vector(in, from, to);
   } else if constexpr (kIsMap<T>) {
-    return take_pairs(object, value);
+    return read_map(in, from, to);
   } else {
-    return take_fields(object, value);
+    return read_struct(in, from, to);
   }
 }
 
-Result<void> scan(std::string_view bytes) {
-  Scan found;
-  std::size_t at = 0;
-  if (!msgpack::parse(bytes.data(), bytes.size(), at, found)) {
-    return invalid(found.why().empty() ? "not MessagePack" : found.why());
-  }
-  if (at != bytes.size()) return invalid("bytes after its end");
-  return {};
+/// Reads the alternative of Message that has the given index.
+template <std::size_t... I>
+bool read_body(Reader& in, const Value& from, std::size_t index, Message& to,
+               std::index_sequence<I...> /*alternatives*/) {
+  return ((index == I && read_struct(in, from, to.emplace<I>())) || ...) ||
+         in.fail_at(kKindNames[index]);
 }
 
-/// The bytes as one value within all limits.  The handle owns what the value points into.
-[[gnu::flatten]] Result<msgpack::object_handle> unpack(std::string_view bytes) {
-  if (bytes.size() > kMessageMax.count) return invalid("larger than a message may be");
-  // A value stands on one byte at least; the other limits are held by the library, too.
-  if (bytes.size() > kValuesMax) {
-    if (auto passed = scan(bytes); !passed) return std::move(passed).error();
-  }
-  const msgpack::unpack_limit limit(kElementsMax, kElementsMax, kStringMax.count, kStringMax.count,
-                                    0, kDepthMax);
-  try {
-    std::size_t at = 0;
-    auto value = msgpack::unpack(
-        bytes.data(), bytes.size(), at,
-        [](msgpack::type::object_type, std::size_t, void*) { return true; }, nullptr, limit);
-    if (at == bytes.size()) return value;
-  } catch (const std::exception&) {  // the scan has better words
-  }
-  auto passed = scan(bytes);
-  return passed ? invalid("not within the limits of a message") : std::move(passed).error();
+std::string format_version(std::uint64_t version) {
+  return std::to_string(version / 256) + "." + std::to_string(version % 256);
 }
 
-template <typename T>
-constexpr const char* kKindName = "";
-// clang-format off
-template <> constexpr const char* kKindName<Hello>     = "hello";
-template <> constexpr const char* kKindName<Assign>    = "assign";
-template <> constexpr const char* kKindName<Report>    = "report";
-template <> constexpr const char* kKindName<Health>    = "health";
-template <> constexpr const char* kKindName<LogLines>  = "log_lines";
-template <> constexpr const char* kKindName<LogWanted> = "log_wanted";
-template <> constexpr const char* kKindName<Refusal>   = "refusal";
-// clang-format on
-
-/// Fills in the alternative of that number; kinds count from 1 in the order of Message.
-template <std::size_t I = 0>
-Result<void> take_body(std::uint64_t kind, const msgpack::object& object, Message& message) {
-  if constexpr (I == std::variant_size_v<Message>) {
-    return Error{Code::NotFound, "kind " + std::to_string(kind) + " is not known here"};
-  } else {
-    if (kind != I + 1) return take_body<I + 1>(kind, object, message);
-    using Kind = std::variant_alternative_t<I, Message>;
-    if (auto taken = take(object, message.emplace<I>()); !taken) {
-      return std::move(taken).error().within(kKindName<Kind>);
-    }
-    return {};
-  }
+Error unsupported_version(std::uint64_t version) {
+  return {Code::NotFound,
+          "protocol version " + format_version(version) +
+              (version / 256 == 1 ? " (Skep 0.1)" : "") + " is not compatible with version " +
+              format_version(kVersion) + "; run the same Skep release on the coordinator and nodes",
+          Reason::ProtocolVersionUnsupported};
 }
 
-Result<void> take_envelope(const msgpack::object& object, Envelope& envelope) {
-  if (object.type != msgpack::type::ARRAY || object.via.array.size < 4) {
-    return invalid("an envelope has version, kind, sequence and body");
+Result<void> read_envelope(const Value& from, Envelope& to) {
+  Reader in;
+  Reader::Elements parts;
+  std::uint64_t version = 0;
+  std::uint64_t kind = 0;
+  if (!in.array(from, parts) || parts.size() < kEnvelopeSize ||
+      !read_value(in, parts[0], version) || !read_value(in, parts[1], kind) ||
+      !read_value(in, parts[2], to.sequence)) {
+    return Error{Code::Invalid, "expected [version, kind, sequence, body]"};
   }
-  const msgpack::object* parts = object.via.array.ptr;
-  std::array<std::uint64_t, 3> head{};
-  constexpr std::array kNames{"version", "kind", "sequence"};
-  for (std::size_t i = 0; i < head.size(); ++i) {
-    if (auto taken = take_number(parts[i], head[i]); !taken) {
-      return std::move(taken).error().within(kNames[i]);
-    }
+  if (!are_compatible(version, kVersion)) return unsupported_version(version);
+  if (kind == 0 || kind > kKindNames.size()) {
+    return Error{Code::NotFound, "unknown kind " + std::to_string(kind)};
   }
-  if (!is_spoken(head[0])) {
-    return Error{Code::NotFound, "version " + std::to_string(head[0] / 256) + "." +
-                                     std::to_string(head[0] % 256) + " is not spoken here, " +
-                                     std::to_string(kVersionMajor) + "." +
-                                     std::to_string(kVersionMinor) + " is"};
-  }
-  envelope.sequence = head[2];
-  return take_body(head[1], parts[3], envelope.message);
+  constexpr auto kAlternatives = std::make_index_sequence<kKindNames.size()>{};
+  if (read_body(in, parts[3], kind - 1, to.message, kAlternatives)) return {};
+  return Error{Code::Invalid, in.error()};
 }
 
 }  // namespace
@@ -398,47 +266,53 @@ std::string encode(const Envelope& envelope) {
 }
 
 std::string encode(std::uint64_t sequence, const Message& message) {
-  Text text;
-  Packer out(text);
-  out.pack_array(4);
-  out.pack(kVersion);
-  out.pack(static_cast<std::uint32_t>(message.index() + 1));
-  out.pack(sequence);
-  std::visit([&](const auto& body) { put(out, body); }, message);
-  return std::move(text).take();
+  Writer out;
+  out.array(kEnvelopeSize);
+  out.unsigned_integer(kVersion);
+  out.unsigned_integer(message.index() + 1);
+  out.unsigned_integer(sequence);
+  std::visit([&](const auto& body) { write_struct(out, body); }, message);
+  return std::move(out).finish();
 }
 
 Result<Envelope> decode(std::string_view bytes) {
   auto unpacked = unpack(bytes);
   Result<Envelope> envelope;
-  auto taken = unpacked ? take_envelope(unpacked->get(), *envelope) : unpacked.error();
-  if (!taken) envelope = std::move(taken).error().within("message");
+  auto read = unpacked ? read_envelope(unpacked->get(), *envelope) : unpacked.error();
+  if (!read) envelope = std::move(read).error().within("message");
   return envelope;
 }
 
 bool is_refusal(std::string_view bytes) {
   const auto unpacked = unpack(bytes);
-  if (!unpacked) return false;
-  const msgpack::object& whole = unpacked->get();
-  if (whole.type != msgpack::type::ARRAY || whole.via.array.size < 4) return false;
+  Reader in;
+  Reader::Elements parts;
   std::uint64_t kind = 0;
-  return take_number(whole.via.array.ptr[1], kind) && kind == Message(Refusal{}).index() + 1;
+  return unpacked && in.array(unpacked->get(), parts) && parts.size() >= kEnvelopeSize &&
+         read_value(in, parts[1], kind) && kind == Message(Refusal{}).index() + 1;
 }
 
 std::string encode(const NodeSpec& spec) {
-  Text text;
-  Packer out(text);
-  put(out, spec);
-  return std::move(text).take();
+  Writer out;
+  out.array(2);
+  out.unsigned_integer(kStateFormat);
+  write_struct(out, spec);
+  return std::move(out).finish();
 }
 
 Result<NodeSpec> decode_node_spec(std::string_view bytes) {
   auto unpacked = unpack(bytes);
-  if (!unpacked) return std::move(unpacked).error().within("goal");
-  NodeSpec spec;
-  if (auto taken = take(unpacked->get(), spec); !taken) {
-    return std::move(taken).error().within("goal");
+  if (!unpacked) return std::move(unpacked).error().within("spec");
+  Reader in;
+  Reader::Elements parts;
+  std::uint64_t format = 0;
+  if (!in.array(unpacked->get(), parts) || parts.size() != 2 || !read_value(in, parts[0], format) ||
+      format != kStateFormat) {
+    return Error{Code::Invalid, "spec: written by an incompatible version of Skep",
+                 Reason::NodeStateUnsupported};
   }
+  NodeSpec spec;
+  if (!read_struct(in, parts[1], spec)) return Error{Code::Invalid, "spec: " + in.error()};
   return spec;
 }
 

@@ -1,4 +1,4 @@
-// Codec: a Message to bytes and back.  The only place that knows MessagePack.
+// Encodes and decodes messages as MessagePack. README.md specifies the format.
 
 #pragma once
 
@@ -29,7 +29,8 @@ Result<Envelope> decode(std::string_view bytes);
 /// ends that do not speak one version would refuse one another's refusals for ever.
 bool is_refusal(std::string_view bytes);
 
-/// A NodeSpec alone, as the agent keeps it on disk.
+/// The format of a spec file on a node: [kStateFormat, spec]. Decoding fails with Code::Invalid;
+/// for any other format, the reason is NodeStateUnsupported.
 std::string encode(const NodeSpec& spec);
 Result<NodeSpec> decode_node_spec(std::string_view bytes);
 

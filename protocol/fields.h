@@ -1,7 +1,7 @@
-// Fields: every struct of the wire with its fields and their names, once for both ways.
+// The field tables: for each protocol struct, its members and their keys on the wire.
 //
-// A field that is missing in a message keeps its default; one that is not in
-// the table passes unseen.  Names are never used again for something else.
+// Encoding and decoding share the tables. A decoder leaves a missing field at its default and
+// ignores an unknown one, so a key must never be reused with a different meaning.
 
 #pragma once
 
@@ -22,13 +22,13 @@ void fields(M& m, F&& f) {
   f("cluster", m.cluster);
   f("term", m.term);
   f("instance", m.instance);
-  f("goal", m.goal);
+  f("generation", m.goal);
   f("epoch", m.epoch);
-  f("begun", m.begun);
+  f("bootstrap_epoch", m.begun);
   f("state_uuid", m.state_uuid);
   f("highest_seqno", m.highest_seqno);
-  f("recover_round", m.recover_round);
-  f("lowered_in", m.lowered_in);
+  f("recovery_generation", m.recover_round);
+  f("seqno_reset_epoch", m.lowered_in);
 }
 
 template <Is<HostFacts> M, typename F>
@@ -49,7 +49,7 @@ void fields(M& m, F&& f) {
   f("agent_version", m.agent_version);
   f("boot_id", m.boot_id);
   f("facts", m.facts);
-  f("kept", m.kept);
+  f("persistent_state", m.kept);
   f("certificate_request", m.certificate_request);
 }
 
@@ -63,25 +63,139 @@ template <Is<Assign> M, typename F>
 void fields(M& m, F&& f) {
   f("term", m.term);
   f("instance", m.instance);
-  f("goal", m.goal);
+  f("generation", m.goal);
   f("spec", m.spec);
   f("permit", m.permit);
-  f("look_now", m.look_now);
+  f("reconcile_now", m.look_now);
+}
+
+template <Is<Position> M, typename F>
+void fields(M& m, F&& f) {
+  f("uuid", m.uuid);
+  f("seqno", m.seqno);
+}
+
+template <Is<SavedView> M, typename F>
+void fields(M& m, F&& f) {
+  f("number", m.number);
+  f("uuid", m.uuid);
+  f("members", m.members);
+}
+
+template <Is<QuorumRecovery> M, typename F>
+void fields(M& m, F&& f) {
+  f("number", m.number);
+  f("state", m.state);
+}
+
+template <Is<TimeFindings> M, typename F>
+void fields(M& m, F&& f) {
+  f("source", m.source);
+  f("offset_ms", m.offset);
+}
+
+template <Is<PartitionFindings> M, typename F>
+void fields(M& m, F&& f) {
+  f("serial", m.serial);
+  f("layout", m.layout);
+  f("device", m.device);
+}
+
+template <Is<EngineFindings> M, typename F>
+void fields(M& m, F&& f) {
+  f("responsive", m.responsive);
+  f("version", m.version);
+  f("storage_driver", m.storage_driver);
+}
+
+template <Is<PositionFindings> M, typename F>
+void fields(M& m, F&& f) {
+  f("data", m.data);
+  f("running", m.running);
+  f("epoch", m.epoch);
+  f("position", m.position);
+  f("ahead_of", m.ahead_of);
+  f("interrupted_ddl", m.interrupted_ddl);
+  f("foreign", m.foreign);
+  f("safe_to_bootstrap", m.safe_to_bootstrap);
+}
+
+template <Is<ConsulFindings> M, typename F>
+void fields(M& m, F&& f) {
+  f("quorum_recovery", m.quorum_recovery);
+  f("needed_for_quorum", m.needed_for_quorum);
+  f("leader", m.leader);
+  f("voters", m.voters);
+}
+
+template <Is<SwarmFindings> M, typename F>
+void fields(M& m, F&& f) {
+  f("quorum_recovery", m.quorum_recovery);
+  f("inactive", m.inactive);
+  f("cluster_id", m.cluster_id);
+  f("node_id", m.node_id);
+}
+
+template <Is<NetworkFindings> M, typename F>
+void fields(M& m, F&& f) {
+  f("network_id", m.network_id);
+}
+
+template <Is<FailedTransfer> M, typename F>
+void fields(M& m, F&& f) {
+  f("kind", m.kind);
+  f("exited_at", m.exited_at);
+}
+
+template <Is<GaleraFindings> M, typename F>
+void fields(M& m, F&& f) {
+  f("last_view", m.last_view);
+  f("restorable_view", m.restorable_view);
+  f("bootstrap_interrupted", m.bootstrap_interrupted);
+  f("state_uuid", m.state_uuid);
+  f("last_committed", m.last_committed);
+  f("transfer", m.transfer);
+  f("failed_transfer", m.failed_transfer);
+  f("bootstrap_refused", m.bootstrap_refused);
+  f("stopped", m.stopped);
+  f("stateless", m.stateless);
+  f("position", m.position);
+  f("safe_to_bootstrap", m.safe_to_bootstrap);
+}
+
+template <Is<Findings> M, typename F>
+void fields(M& m, F&& f) {
+  f("time", m.time);
+  f("partition", m.partition);
+  f("engine", m.engine);
+  f("position", m.position);
+  f("consul", m.consul);
+  f("swarm", m.swarm);
+  f("network", m.network);
+  f("galera", m.galera);
+}
+
+template <Is<JoinTokens> M, typename F>
+void fields(M& m, F&& f) {
+  f("manager", m.manager);
+  f("worker", m.worker);
 }
 
 template <Is<Report> M, typename F>
 void fields(M& m, F&& f) {
-  f("goal", m.goal);
-  f("room", m.room);
+  f("generation", m.goal);
+  f("reconciler", m.room);
   f("stage", m.stage);
   f("state", m.state);
-  f("words", m.words);
+  f("message", m.words);
+  f("reason", m.reason);
+  f("explanation", m.explanation);
   f("changes", m.changes);
-  f("looks", m.looks);
-  f("took_ms", m.took);
+  f("observations", m.looks);
+  f("elapsed_ms", m.took);
   f("age_ms", m.age);
-  f("found", m.found);
-  f("secrets", m.secrets);
+  f("findings", m.found);
+  f("join_tokens", m.secrets);
 }
 
 template <Is<GaleraLoad> M, typename F>
@@ -97,14 +211,14 @@ void fields(M& m, F&& f) {
 
 template <Is<GaleraTransfer> M, typename F>
 void fields(M& m, F&& f) {
-  f("under_way", m.under_way);
+  f("in_progress", m.under_way);
   f("bytes", m.bytes);
-  f("still_ms", m.still);
+  f("stalled_ms", m.still);
 }
 
 template <Is<Sentinel> M, typename F>
 void fields(M& m, F&& f) {
-  f("beat", m.beat);
+  f("heartbeat", m.beat);
   f("rows", m.rows);
   f("digest", m.digest);
   f("committed", m.committed);
@@ -129,6 +243,7 @@ void fields(M& m, F&& f) {
   f("last_committed", m.last_committed);
   f("ready", m.ready);
   f("phase", m.phase);
+  f("probe_error", m.probe_error);
   f("view", m.view);
   f("fault", m.fault);
   f("load", m.load);
@@ -136,30 +251,39 @@ void fields(M& m, F&& f) {
   f("sentinel", m.sentinel);
 }
 
+template <Is<SetAsideData> M, typename F>
+void fields(M& m, F&& f) {
+  f("path", m.path);
+  f("table", m.table);
+}
+
 template <Is<Health> M, typename F>
 void fields(M& m, F&& f) {
   f("boot_id", m.boot_id);
   f("sequence", m.sequence);
   f("age_ms", m.age);
-  f("goal", m.goal);
+  f("generation", m.goal);
   f("stage", m.stage);
   f("galera", m.galera);
   f("consul_role", m.consul_role);
+  f("consul_leader", m.consul_leader);
   f("swarm_role", m.swarm_role);
+  f("swarm_leader", m.swarm_leader);
   f("disk_percent", m.disk_percent);
   f("clock_offset_ms", m.clock_offset);
   f("good_samples", m.good_samples);
   f("volumes", m.volumes);
-  f("engine_answers", m.engine_answers);
+  f("engine_responsive", m.engine_answers);
   f("engine_fault", m.engine_fault);
   f("drift", m.drift);
+  f("set_aside", m.set_aside);
 }
 
 template <Is<LogLines> M, typename F>
 void fields(M& m, F&& f) {
   f("container", m.container);
   f("lines", m.lines);
-  f("left_out", m.left_out);
+  f("dropped", m.left_out);
 }
 
 template <Is<LogWanted> M, typename F>
@@ -171,7 +295,8 @@ void fields(M& m, F&& f) {
 template <Is<Refusal> M, typename F>
 void fields(M& m, F&& f) {
   f("sequence", m.sequence);
-  f("words", m.words);
+  f("message", m.words);
+  f("reason", m.reason);
 }
 
 template <Is<Peer> M, typename F>
@@ -181,7 +306,7 @@ void fields(M& m, F&& f) {
   f("overlay_address", m.overlay_address);
   f("consul_server", m.consul_server);
   f("swarm_manager", m.swarm_manager);
-  f("left_out", m.left_out);
+  f("excluded", m.left_out);
 }
 
 template <Is<PackagesSpec> M, typename F>
@@ -200,7 +325,7 @@ void fields(M& m, F&& f) {
   f("mysql", m.mysql);
   f("docker_path", m.docker_path);
   f("mysql_path", m.mysql_path);
-  f("given", m.given);
+  f("approved_disk", m.given);
 }
 
 template <Is<ResolvSpec> M, typename F>
@@ -223,7 +348,7 @@ void fields(M& m, F&& f) {
 template <Is<RegainSpec> M, typename F>
 void fields(M& m, F&& f) {
   f("number", m.number);
-  f("anew", m.anew);
+  f("rejoin", m.anew);
 }
 
 template <Is<ConsulSpec> M, typename F>
@@ -233,16 +358,16 @@ void fields(M& m, F&& f) {
   f("bootstrap_expect", m.bootstrap_expect);
   f("gossip_key", m.gossip_key);
   f("recursors", m.recursors);
-  f("regain", m.regain);
+  f("quorum_recovery", m.regain);
 }
 
 template <Is<SwarmSpec> M, typename F>
 void fields(M& m, F&& f) {
-  f("act", m.act);
+  f("action", m.act);
   f("cluster", m.cluster);
   f("join_token", m.join_token);
   f("managers", m.managers);
-  f("regain", m.regain);
+  f("quorum_recovery", m.regain);
 }
 
 template <Is<NetworkSpec> M, typename F>
@@ -267,14 +392,14 @@ void fields(M& m, F&& f) {
   f("stopped", m.stopped);
   f("fresh", m.fresh);
   f("epoch", m.epoch);
-  f("seeder", m.seeder);
-  f("seed", m.seed);
-  f("seed_position", m.seed_position);
+  f("bootstrap_node", m.seeder);
+  f("bootstrap_mode", m.seed);
+  f("bootstrap_position", m.seed_position);
   f("state_uuid", m.state_uuid);
   f("highest_seqno", m.highest_seqno);
-  f("recover_round", m.recover_round);
-  f("anew", m.anew);
-  f("lowered_in", m.lowered_in);
+  f("recovery_generation", m.recover_round);
+  f("force_sst", m.anew);
+  f("seqno_reset_epoch", m.lowered_in);
 }
 
 template <Is<NodeSpec> M, typename F>
@@ -282,8 +407,9 @@ void fields(M& m, F&& f) {
   f("cluster", m.cluster);
   f("cluster_name", m.cluster_name);
   f("node", m.node);
-  f("until", m.until);
-  f("waits_for", m.waits_for);
+  f("target_stage", m.until);
+  f("wait_message", m.waits_for);
+  f("wait_reason", m.wait_reason);
   f("down", m.down);
   f("purge", m.purge);
   f("wipe_data", m.wipe_data);
@@ -299,26 +425,6 @@ void fields(M& m, F&& f) {
   f("galera", m.galera);
   f("report_drift", m.report_drift);
   f("paused", m.paused);
-}
-
-/// The highest enumerator of each enumeration on the wire; one above it is refused.
-constexpr Stage highest(Stage) {
-  return Stage::Serving;
-}
-constexpr RoomState highest(RoomState) {
-  return RoomState::Refused;
-}
-constexpr Layout highest(Layout) {
-  return Layout::Plain;
-}
-constexpr FileSystem highest(FileSystem) {
-  return FileSystem::Btrfs;
-}
-constexpr SwarmAct highest(SwarmAct) {
-  return SwarmAct::Join;
-}
-constexpr SeedKind highest(SeedKind) {
-  return SeedKind::From;
 }
 
 }  // namespace skep::protocol

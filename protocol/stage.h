@@ -1,11 +1,10 @@
-// Stage: how far a node has climbed, and how far the gates let it climb.
+// The stages of bringing up a node, in order.
 
 #pragma once
 
-#include <array>
 #include <cstdint>
-#include <optional>
-#include <string_view>
+
+#include "protocol/enum_names.h"
 
 namespace skep::protocol {
 
@@ -21,20 +20,9 @@ enum class Stage : std::uint8_t {
   Serving,
 };
 
-constexpr std::array<std::string_view, 9> kStageNames{
-    "ordered", "reachable", "enrolled", "prepared", "quorate",
-    "swarmed", "networked", "seeded",   "serving",
-};
-
-constexpr std::string_view name(Stage stage) {
-  return kStageNames[static_cast<std::size_t>(stage)];
-}
-
-constexpr std::optional<Stage> stage_named(std::string_view text) {
-  for (std::size_t i = 0; i < kStageNames.size(); ++i) {
-    if (kStageNames[i] == text) return static_cast<Stage>(i);
-  }
-  return std::nullopt;
+constexpr EnumNames<9> enum_names(Stage) {
+  return {"ordered", "reachable", "enrolled",     "prepared", "quorate",
+          "swarmed", "networked", "bootstrapped", "serving"};
 }
 
 }  // namespace skep::protocol

@@ -1,4 +1,4 @@
-// Version of the wire.  A new field raises the minor; a changed meaning raises the major.
+// The protocol version. A new field raises the minor version; any other change raises the major.
 
 #pragma once
 
@@ -6,19 +6,22 @@
 
 namespace skep::protocol {
 
-constexpr std::uint32_t kVersionMajor = 1;
-constexpr std::uint32_t kVersionMinor = 6;
+constexpr std::uint32_t kVersionMajor = 2;
+constexpr std::uint32_t kVersionMinor = 0;
 
-/// As it stands in an envelope.
+/// Returns a version as it is encoded in an envelope.
 constexpr std::uint32_t version_of(std::uint32_t major, std::uint32_t minor) {
   return major * 256 + minor;
 }
 
 constexpr std::uint32_t kVersion = version_of(kVersionMajor, kVersionMinor);
 
-/// One minor down, and one up: to the other side ours is the previous one.
-constexpr bool is_spoken(std::uint64_t version) {
-  return version + 1 >= kVersion && version <= kVersion + 1 && version / 256 == kVersionMajor;
+/// Returns true if the major versions are equal and the minor versions differ by at most one.
+constexpr bool are_compatible(std::uint64_t a, std::uint64_t b) {
+  return a / 256 == b / 256 && (a > b ? a - b : b - a) <= 1;
 }
+
+/// The format version of the state and spec files on a node. Skep 0.1 counts as format 1.
+constexpr std::uint32_t kStateFormat = 2;
 
 }  // namespace skep::protocol

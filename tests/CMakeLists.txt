@@ -28,14 +28,14 @@ function(skep_test name)
 endfunction()
 
 skep_library(skep_samples support/sample_*.cc)
-target_link_libraries(skep_samples PUBLIC skep_coordinator_core)
-target_compile_options(skep_samples PRIVATE -O0)
+target_link_libraries(skep_samples PUBLIC skep_coordinator_core skep_render)
+target_compile_options(skep_samples PRIVATE $<$<CONFIG:Release>:-Og>)
 
-foreach(folder fakes sim unit fuzz lint)
+foreach(folder fakes sim unit fuzz lint e2e)
   add_subdirectory(${folder})
 endforeach()
 
 # These programs are built only by the suites that use them.
-foreach(folder integration e2e bench)
+foreach(folder integration bench)
   add_subdirectory(${folder} EXCLUDE_FROM_ALL)
 endforeach()

@@ -1,7 +1,9 @@
 #include "agent/clients/database.h"
 
 #include <algorithm>
-#include <charconv>
+
+#include "agent/clients/server_state.h"
+#include "common/strings.h"
 
 namespace skep::agent::database {
 namespace {
@@ -102,6 +104,8 @@ std::string settings(const NodeSpec& spec, const HostFacts& host) {
   // Logs in by unix_socket: no password anywhere (galera.md 5).
   line("wsrep_sst_auth", "mysql:");
   line("wsrep_notify_cmd", "/skep/notify");
+  // "loose", because MariaDB before 10.9 lacks the option.
+  line("loose_wsrep_status_file", "/run/mysqld/" + std::string(kStatusFileName));
   line("wsrep_provider_options",
        "\"gcache.size=" + size(cache(spec)) + ";gcache.recover=yes;pc.recovery=true\"");
   for (const std::string& own : spec.galera.settings) text += own + "\n";
@@ -135,16 +139,9 @@ std::optional<std::string_view> following(std::string_view line, std::string_vie
   return line.substr(at + words.size());
 }
 
-std::optional<std::int64_t> parse_seqno(std::string_view text) {
-  std::int64_t seqno = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), seqno);
-  if (error != std::errc() || end != text.data() + text.size()) return std::nullopt;
-  return seqno;
-}
-
 std::optional<Ahead> parse_pair(std::string_view text, std::string_view between) {
-  const auto own = parse_seqno(text.substr(0, text.find(between)));
-  const auto group = parse_seqno(following(text, between).value_or(""));
+  const auto own = parse_integer<std::int64_t>(text.substr(0, text.find(between)));
+  const auto group = parse_integer<std::int64_t>(following(text, between).value_or(""));
   if (!own || !group || *own <= *group) return std::nullopt;
   return Ahead{.own = *own, .group = *group};
 }
@@ -161,24 +158,6 @@ std::string control_folder(const NodeSpec& spec) {
   return spec.disk.mysql_path + "/control";
 }
 
-std::optional<Position> parse_position(std::string_view text) {
-  constexpr std::size_t kUuid = 36;
-  if (text.size() < kUuid + 2 || text[kUuid] != ':') return std::nullopt;
-  for (std::size_t i = 0; i < kUuid; ++i) {
-    const bool dash = i == 8 || i == 13 || i == 18 || i == 23;
-    const char c = text[i];
-    const bool hex = (c >= '0' && c <= '9') || (c >= 'a' && c <= 'f');
-    if (dash ? c != '-' : !hex) return std::nullopt;
-  }
-  const auto seqno = parse_seqno(text.substr(kUuid + 1));
-  if (!seqno) return std::nullopt;
-  return Position{.uuid = std::string(text.substr(0, kUuid)), .seqno = *seqno};
-}
-
-std::string to_text(const Position& position) {
-  return position.uuid + ":" + std::to_string(position.seqno);
-}
-
 std::optional<SavedState> parse_grastate(std::string_view text) {
   auto position = parse_position(value_of(text, "uuid:") + ":" + value_of(text, "seqno:"));
   if (!position) return std::nullopt;
@@ -190,31 +169,15 @@ ReplaceFile mark_request(const protocol::NodeSpec& spec) {
 }
 
 bool is_unsure(const std::vector<std::string>& names, const std::optional<SavedState>& saved) {
-  if (!saved || saved->position.uuid != kNobody) return false;
+  if (!saved || saved->position.uuid != protocol::kZeroUuid) return false;
   const auto has = [&](std::string_view name) { return std::ranges::count(names, name) > 0; };
-  return (has(kOpenName) || has(kUnsureName)) && !has("sst_in_progress") && !has(kAheadName);
+  const bool marked = has(kOpenName) || has(kUnsureName) || has(kInconsistentName);
+  return marked && !has("sst_in_progress") && !has(kAheadName);
 }
 
 bool is_of_no_member(const std::vector<std::string>& names) {
   const auto has = [&](std::string_view name) { return std::ranges::count(names, name) > 0; };
   return (has("ibdata1") || has("mysql")) && !has("grastate.dat") && !has("sst_in_progress");
-}
-
-std::optional<Ahead> ahead_of_group(const std::vector<std::string>& log) {
-  std::optional<std::int64_t> reach;  // of an IST that is under way
-  for (const std::string& line : log) {
-    // "Receiving IST: 7478 writesets, seqnos 62667-70144"
-    if (const auto seqnos = following(line, " writesets, seqnos ")) {
-      reach = parse_seqno(following(*seqnos, "-").value_or(""));
-    }
-    if (following(line, "IST received")) reach.reset();
-    // "Reversing history: 21463 -> 21042, this member has applied 421 more events than the primary"
-    if (const auto rest = following(line, "Reversing history: ")) {
-      const auto ahead = parse_pair(rest->substr(0, rest->find(',')), " -> ");
-      return ahead && reach && *reach <= ahead->group ? std::nullopt : ahead;
-    }
-  }
-  return std::nullopt;
 }
 
 std::optional<Ahead> parse_ahead(std::string_view text) {
@@ -247,7 +210,7 @@ std::string config_fingerprint(const NodeSpec& spec, const HostFacts& host) {
 docker::ContainerSpec member(const NodeSpec& spec, const HostFacts& host) {
   const auto& self = spec.self();
   return {.image = spec.galera.image,
-          .entrypoint = {"/skep/start"},
+          .entrypoint = {std::string(kEntrypoint)},
           .environment = {"MARIADB_ROOT_PASSWORD_FILE=/skep/root_password"},
           .mounts = {{.source = data_folder(spec), .target = "/var/lib/mysql"},
                      {.source = control_folder(spec), .target = "/skep/control"},
@@ -255,7 +218,7 @@ docker::ContainerSpec member(const NodeSpec& spec, const HostFacts& host) {
                      {.source = std::string(kSocketFolder), .target = "/run/mysqld"},
                      read_only(kConfigPath, "/etc/mysql/conf.d/skep.cnf"),
                      read_only(kPasswordPath, "/skep/root_password"),
-                     read_only(kStartProgram, "/skep/start"),
+                     read_only(kStartProgram, std::string(kEntrypoint)),
                      read_only(kNotifyProgram, "/skep/notify")},
           .network = spec.network.name,
           .address = self.overlay_address,
@@ -270,11 +233,11 @@ docker::ContainerSpec member(const NodeSpec& spec, const HostFacts& host) {
 
 docker::ContainerSpec recovery(const NodeSpec& spec, std::uint64_t round) {
   return {.image = spec.galera.image,
-          .entrypoint = {"/skep/start"},
+          .entrypoint = {std::string(kEntrypoint)},
           .command = {"recover"},
           .mounts = {{.source = data_folder(spec), .target = "/var/lib/mysql"},
                      read_only(kConfigPath, "/etc/mysql/conf.d/skep.cnf"),
-                     read_only(kStartProgram, "/skep/start"),
+                     read_only(kStartProgram, std::string(kEntrypoint)),
                      read_only(kNotifyProgram, "/skep/notify")},
           .stop_seconds = kStopSeconds,
           .labels = {{std::string(kRoundLabel), std::to_string(round)}}};
@@ -291,34 +254,6 @@ std::optional<Position> recovered_position(const std::vector<std::string>& log) 
 
 bool says_synced(std::string_view line) {
   return line.find("Synchronized with group, ready for connections") != std::string_view::npos;
-}
-
-void Intake::read(std::string_view line) {
-  const auto says = [line](std::string_view words) {
-    return line.find(words) != std::string_view::npos;
-  };
-  if (says("State transfer required")) {
-    asked_ = true;
-    cut_ = false;
-  } else if (says("IST received") || says("Shifting JOINER -> JOINED") || says_synced(line)) {
-    // What it has received it applies, whoever is there: nobody else may have it any more.
-    asked_ = cut_ = false;
-  } else if (says("Received NON-PRIMARY")) {
-    apart_ = true;
-    cut_ = cut_ || asked_;
-  } else if (says("component  = PRIMARY")) {
-    // "New COMPONENT: primary = yes" comes before those who are there have agreed on it.
-    apart_ = false;
-  } else if (says("Skipped GCache ring buffer recovery")) {
-    without_cache_ = true;
-  } else if (says("Writeset deserialization failed")) {
-    met_damage_ = true;
-  } else if (says("Normal shutdown")) {
-    shuts_down_ = true;
-  } else if (says("Applier thread exiting") && !shuts_down_) {
-    // With 0, somebody has lowered wsrep_slave_threads.
-    lost_an_applier_ = lost_an_applier_ || !says("exiting ret: 0 ");
-  }
 }
 
 }  // namespace skep::agent::database

@@ -19,6 +19,8 @@ namespace skep::agent::database {
 constexpr std::string_view kConfigPath = "/etc/skep/galera/skep.cnf";
 constexpr std::string_view kPasswordPath = "/etc/skep/galera/root_password";
 constexpr std::string_view kStartProgram = "/opt/skep/share/database-start";
+/// The start program inside the container.
+constexpr std::string_view kEntrypoint = "/skep/start";
 /// Called by the server at each change of its view; in the container /skep/notify.
 constexpr std::string_view kNotifyProgram = "/opt/skep/share/wsrep-notify";
 /// Where that tells the agent; in the container beside the server's socket.
@@ -28,7 +30,6 @@ constexpr std::string_view kSocket = "/run/skep/mysqld/mysqld.sock";
 /// The position found for a census; gone before the member may start.
 constexpr std::string_view kPositionPath = "/var/lib/skep/position";
 constexpr std::string_view kRecoverContainer = "skep-recover";
-constexpr std::string_view kNobody = "00000000-0000-0000-0000-000000000000";
 /// mysql in our image as in the official one.
 constexpr std::uint32_t kMysqlUser = 999;
 
@@ -37,18 +38,8 @@ std::string data_folder(const protocol::NodeSpec& spec);
 std::string control_folder(const protocol::NodeSpec& spec);
 
 /// "UUID:SEQNO".
-struct Position {
-  std::string uuid;
-  std::int64_t seqno = -1;
-
-  /// Names a state that a cluster may be seeded from.
-  bool usable() const { return uuid != kNobody && seqno >= 0; }
-  bool operator==(const Position&) const = default;
-};
-
-/// Strict (galera.md 2.2): 36 characters, a colon, a signed number; nothing else.
-std::optional<Position> parse_position(std::string_view text);
-std::string to_text(const Position& position);
+using protocol::parse_position;
+using protocol::Position;
 
 /// grastate.dat, as the provider writes it (galera.md 2.1).
 struct SavedState {
@@ -68,14 +59,11 @@ struct Ahead {
   bool operator==(const Ahead&) const = default;
 };
 constexpr std::string_view kAheadName = "skep-ahead";
-/// Of the member's log; nothing: it did not end for that.  Nor is a joiner ahead whose IST was
-/// still under way, and ends within the group's history: Galera counts what it was sent beyond
-/// that, and drops it unapplied (galera.md 2.9).
-std::optional<Ahead> ahead_of_group(const std::vector<std::string>& log);
 /// "OWN GROUP\n", strict.
 std::optional<Ahead> parse_ahead(std::string_view text);
 std::string to_text(const Ahead& ahead);
-/// Whoever sees it first keeps it: the log goes with the container, and at its next start.
+/// Writes skep-ahead. The start program removes it again if the member had only received the
+/// surplus write sets and not applied them (galera.md 2.9).
 ReplaceFile keep_ahead(const protocol::NodeSpec& spec, const Ahead& ahead);
 
 /// The latest write sets, kept for whoever missed them.  No row is in it alone.
@@ -98,6 +86,7 @@ constexpr std::string_view kUnsureName = "skep-unsure";
 /// InnoDB makes it once it has opened a database, and removes it at an orderly end.
 constexpr std::string_view kOpenName = "ibtmp1";
 /// By the names in the data folder of a member that does not run.
+/// Also true for inconsistent data, which likewise has a position but is unfit for IST.
 bool is_unsure(const std::vector<std::string>& names, const std::optional<SavedState>& saved);
 
 /// By the names in the data folder: a database that no member and no transfer left there, as a
@@ -115,40 +104,13 @@ docker::ContainerSpec member(const protocol::NodeSpec& spec, const protocol::Hos
 
 /// Prints `recovered UUID:SEQNO` and ends.  `round` is told by its label.
 docker::ContainerSpec recovery(const protocol::NodeSpec& spec, std::uint64_t round);
-constexpr std::string_view kRoundLabel = "skep.round";
+constexpr std::string_view kRoundLabel = "skep.recovery-generation";
 
 /// The position that a recovery's log ends with.
 std::optional<Position> recovered_position(const std::vector<std::string>& log);
 
-/// A line of its log: the member is Synced (galera.md 1.4: the tail is the same in all versions).
+/// Returns whether a log line announces Synced (galera.md 1.4). Clients can forge the line: use it
+/// only to trigger a probe.
 bool says_synced(std::string_view line);
-
-/// Of a member's log since its start: whether what it lacks still comes.  Its status says Primary
-/// until all rows before another view are applied, and where the donor lost its power those never
-/// come: nothing tells that a stream has ended (seen; it waits for ever).
-class Intake {
- public:
-  void read(std::string_view line);
-
-  /// It has asked for what it lacks, has not got all, and its group had no majority meanwhile.
-  bool may_be_cut_off() const { return cut_; }
-  /// Its group has no majority, as far as it has heard.
-  bool apart() const { return apart_; }
-  /// It has met a write set that it could not read, or an applier has ended that nobody had told
-  /// to: it may run on, and applies nothing (galera.md 2.8).
-  bool broke_off() const { return met_damage_ || lost_an_applier_; }
-  /// That write set was not of its own cache: it began without one.
-  bool was_sent_damage() const { return met_damage_ && without_cache_; }
-  bool operator==(const Intake&) const = default;
-
- private:
-  bool asked_ = false;
-  bool cut_ = false;
-  bool apart_ = false;
-  bool shuts_down_ = false;
-  bool lost_an_applier_ = false;
-  bool met_damage_ = false;
-  bool without_cache_ = false;
-};
 
 }  // namespace skep::agent::database

@@ -6,7 +6,6 @@
 #include <nlohmann/json.hpp>
 
 #include "agent/effects/answers.h"
-#include "agent/limits.h"
 
 namespace skep::agent::docker {
 namespace {
@@ -170,15 +169,6 @@ bool lost_its_network(const Container& container) {
   if (container.running() || container.error.empty()) return false;
   return container.error.find("network") != std::string::npos ||
          container.error.find("endpoint") != std::string::npos;
-}
-
-std::optional<std::uint32_t> attaches_nothing_after(const Container& container, const Info& info) {
-  const auto says = [&](const char* words) {
-    return info.swarm_error.empty() && container.error.find(words) != std::string::npos;
-  };
-  if (says("attaching to network failed")) return kStartsMost;
-  if (!says("Could not attach to network")) return std::nullopt;
-  return info.swarm_manager ? kStartsMost : kStartsOfWorkerMost;
 }
 
 std::optional<std::int64_t> seconds_between(std::string_view earlier, std::string_view later) {

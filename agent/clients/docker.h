@@ -145,12 +145,6 @@ constexpr std::string_view kLayers = "/layerdb/sha256";
 /// A start that failed for the network's sake: the container must be made anew.
 bool lost_its_network(const Container& container);
 
-/// So many starts in a row that ended like this one tell that the engine attaches nothing any more,
-/// for as long as it runs: seen after a power cut of all, after a full disk, and after the manager
-/// that it spoke to had died (12 tries of 20 s each, and no end).  Nothing: this end tells no such
-/// thing.  A swarm without a leader attaches nothing either, of which only managers know.
-std::optional<std::uint32_t> attaches_nothing_after(const Container& container, const Info& info);
-
 /// Seconds between two times as the engine writes them; nothing where one is none.
 std::optional<std::int64_t> seconds_between(std::string_view earlier, std::string_view later);
 

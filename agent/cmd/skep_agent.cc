@@ -14,7 +14,6 @@
 #include <vector>
 
 #include "agent/clients/database.h"
-#include "agent/limits.h"
 #include "agent/reconcile/registry.h"
 #include "agent/reconcilers/storage/disk_list.h"
 #include "agent/runtime/config.h"
@@ -26,10 +25,14 @@
 #include "agent/runtime/relay.h"
 #include "common/files.h"
 #include "common/log.h"
+#include "common/time.h"
 #include "protocol/limits.h"
 
 namespace skep::agent {
 namespace {
+
+/// How long `skep-agent relay` waits for the agent, which dials every second.
+constexpr Duration kRelayWait{15'000};
 
 constexpr const char* kVersion = SKEP_VERSION;
 
@@ -74,7 +77,7 @@ Result<std::string> required(const std::string& path) {
 }
 
 Result<Started> started(const Paths& paths) {
-  auto kept = read_file(paths.kept());
+  auto kept = read_state_file(paths);
   if (!kept) return std::move(kept).error();
   auto goal = read_file(paths.goal());
   if (!goal) return std::move(goal).error();

@@ -6,13 +6,13 @@
 
 #include "agent/core/core_state.h"
 #include "agent/core/fencing.h"
-#include "agent/core/persistent_state.h"
 #include "agent/effects/unit_name.h"
-#include "agent/health/readings.h"
-#include "agent/limits.h"
+#include "agent/health/limits.h"
+#include "agent/health/log_tail.h"
 #include "common/check.h"
 #include "common/log.h"
 #include "protocol/codec.h"
+#include "protocol/state_file.h"
 
 namespace skep::agent {
 namespace {
@@ -24,26 +24,26 @@ using protocol::Refusal;
 // Which room looks again when something happens to a subject.
 // clang-format off
 constexpr std::array kFileWakes{
-    Wake{"/etc/resolv.conf",        "resolv"  },
-    Wake{"/etc/hosts",              "identity"},
-    Wake{"/etc/hostname",           "identity"},
-    Wake{"/etc/fstab",              "mount"   },
-    Wake{"/etc/docker/daemon.json", "engine"  },
+    Wake{"/etc/resolv.conf",        protocol::reconciler::kResolv  },
+    Wake{"/etc/hosts",              protocol::reconciler::kIdentity},
+    Wake{"/etc/hostname",           protocol::reconciler::kIdentity},
+    Wake{"/etc/fstab",              protocol::reconciler::kMount   },
+    Wake{"/etc/docker/daemon.json", protocol::reconciler::kEngine  },
 };
 constexpr std::array kEngineWakes{
-    Wake{"docker.service",            "engine" },
-    Wake{"docker.service",            "consul" },
-    Wake{"docker.service",            "swarm"  },
-    Wake{"docker.service",            "network"},
+    Wake{"docker.service",            protocol::reconciler::kEngine },
+    Wake{"docker.service",            protocol::reconciler::kConsul },
+    Wake{"docker.service",            protocol::reconciler::kSwarm  },
+    Wake{"docker.service",            protocol::reconciler::kNetwork},
 };
 constexpr std::array kUnitWakes{
-    Wake{"chrony.service",            "time"   },
-    Wake{"chronyd.service",           "time"   },
-    Wake{"systemd-timesyncd.service", "time"   },
+    Wake{"chrony.service",            protocol::reconciler::kTime   },
+    Wake{"chronyd.service",           protocol::reconciler::kTime   },
+    Wake{"systemd-timesyncd.service", protocol::reconciler::kTime   },
 };
 constexpr std::array kContainerWakes{
-    Wake{"consul",     "consul" },
-    Wake{"skep-probe", "network"},
+    Wake{"consul",     protocol::reconciler::kConsul },
+    Wake{"skep-probe", protocol::reconciler::kNetwork},
 };
 // clang-format on
 
@@ -94,12 +94,12 @@ std::vector<Act> Core::on(Event event, Now now) {
 
 std::optional<Tick> Core::due() const {
   const State& s = *state_;
-  auto due = s.pulse.due();
+  auto due = s.monitor.due();
   if (!s.taking) due = sooner(due, s.climb.due());
   if (s.connected) due = sooner(due, s.health_due);
   if (s.connected && s.again_wanted) due = sooner(due, s.health_again);
   // As in settle_position(): while a goal is being stored the position waits.
-  if (!s.taking && !s.position_under_way && s.pulse.position() > s.kept.highest_seqno) {
+  if (!s.taking && !s.position_under_way && s.monitor.position() > s.kept.highest_seqno) {
     due = sooner(due, s.position_due);
   }
   return due;
@@ -119,7 +119,7 @@ void Core::State::on(const Started& event, Now now) {
            .facts = event.facts,
            .certificate_request = event.certificate_request};
   if (event.kept) {
-    auto read = read_kept(*event.kept);
+    auto read = protocol::decode_state(*event.kept);
     if (!read) {
       broken = std::move(read).error().within(settings.kept_path);
       log::error("kept_unreadable", {{"words", broken->message}});
@@ -134,10 +134,7 @@ void Core::State::on(const Started& event, Now now) {
     return;
   }
   spec = *std::move(read);
-  if (event.made && !knows_of_made(*event.kept)) {
-    // Before anything is kept, which would vouch for it.
-    forget_made();
-  } else if (auto read_made = protocol::decode_node_spec(event.made.value_or(""))) {
+  if (auto read_made = protocol::decode_node_spec(event.made.value_or(""))) {
     made = *std::move(read_made);
   }
   aim(std::nullopt, now);
@@ -170,7 +167,8 @@ void Core::State::on(const Heard& event, Now now) {
   } else if (const auto* refusal = std::get_if<Refusal>(&event.message)) {
     log::warn("refused_by_coordinator", {{"words", refusal->words}});
   } else {
-    refuse(event.sequence, "an agent does not take this kind of message");
+    refuse(event.sequence, Reason::UnexpectedMessage,
+           "an agent does not take this kind of message");
   }
 }
 
@@ -187,11 +185,11 @@ void Core::State::on(Answered& event, Now now) {
   if (const auto* room = std::get_if<ForRoom>(&purpose)) {
     // Most answers are one of several looks; what a pass comes to is reported.
     turned = room->starts;
-    if (room->starts) pulse.start_answered(answer);
+    if (room->starts) monitor.on_start_result(answer);
     if (room->renews && answer) renew(now);
     climb.answered(std::move(event.answers), now.tick);
-  } else if (const auto* pulsed = std::get_if<ForPulse>(&purpose)) {
-    pulse.answered(pulsed->look, answer, now.tick);
+  } else if (const auto* probe = std::get_if<ForProbe>(&purpose)) {
+    monitor.on_result(probe->id, answer, now.tick);
   } else if (const auto* store = std::get_if<ForStore>(&purpose)) {
     stored(store->what, answer, now);
   } else {
@@ -206,14 +204,15 @@ void Core::State::on(const Progressed& event, Now now) {
 }
 
 void Core::State::on(const LogLine& event, Now now) {
-  if (!spec || event.container != pulse.container()) return;
-  if (pulse.log_line(event.line, now.tick)) climb.look_at("galera", now.tick);
+  if (!spec || event.container != monitor.container()) return;
+  if (monitor.on_log_line(event.line, now.tick))
+    climb.look_at(protocol::reconciler::kGalera, now.tick);
 }
 
 void Core::State::on(const EngineEvent& event, Now now) {
   if (!spec || !is_turn(event.action)) return;
-  if (event.container == pulse.container()) {
-    pulse.container_event(event.action, now.tick);
+  if (event.container == monitor.container()) {
+    monitor.on_container_event(event.action, now.tick);
     look_at_member(now.tick);
   }
   wake(kContainerWakes, event.container, now);
@@ -222,7 +221,7 @@ void Core::State::on(const EngineEvent& event, Now now) {
 /// A machine that came in again under another entry waits for the managers to take its former one
 /// off.
 void Core::State::on(const SwarmEvent& /*event*/, Now now) {
-  climb.look_at("swarm", now.tick);
+  climb.look_at(protocol::reconciler::kSwarm, now.tick);
 }
 
 void Core::State::on(const UnitEvent& event, Now now) {
@@ -233,7 +232,7 @@ void Core::State::on(const UnitEvent& event, Now now) {
   if (event.unit == "docker.service") look_at_member(now.tick);
   if (!event.unit.ends_with(".mount")) return;
   for (const std::string& path : {spec->disk.docker_path, spec->disk.mysql_path}) {
-    if (event.unit == mount_unit(path)) climb.look_at("mount", now.tick);
+    if (event.unit == mount_unit(path)) climb.look_at(protocol::reconciler::kMount, now.tick);
   }
 }
 
@@ -242,14 +241,14 @@ void Core::State::on(const FileEvent& event, Now now) {
 }
 
 void Core::State::on(const ViewChanged& /*event*/, Now now) {
-  pulse.view_changed(now.tick);
-  climb.look_at("galera", now.tick);
+  monitor.on_view_change(now.tick);
+  climb.look_at(protocol::reconciler::kGalera, now.tick);
 }
 
 void Core::State::look_at_member(Tick now) {
-  climb.look_at("galera", now);
+  climb.look_at(protocol::reconciler::kGalera, now);
   // Nobody starts it again, and a whole cluster may wait to hear where it stands.
-  if (!pulse.member_expected()) climb.look_at("census", now);
+  if (!monitor.member_expected()) climb.look_at(protocol::reconciler::kPosition, now);
 }
 
 void Core::State::wake(std::span<const Wake> wakes, std::string_view subject, Now now) {
@@ -262,8 +261,9 @@ void Core::State::look_into_log(std::uint64_t sequence, const protocol::LogWante
   const bool busy = std::any_of(under_way.begin(), under_way.end(), [](const auto& each) {
     return std::holds_alternative<ForLog>(each.second.purpose);
   });
-  if (busy) return refuse(sequence, "a log is being read already");
-  if (!is_name(wanted.container)) return refuse(sequence, "not the name of a container");
+  if (busy) return refuse(sequence, Reason::LogRequestBusy, "a log is being read already");
+  if (!is_name(wanted.container))
+    return refuse(sequence, Reason::MalformedMessage, "not the name of a container");
   const std::string lines = std::to_string(std::min(wanted.lines, kLogLinesMax));
   carry_out(CallDocker{.method = "GET",
                        .path = "/containers/" + wanted.container +

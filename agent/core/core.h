@@ -17,14 +17,15 @@
 #include "agent/reconcile/registry.h"
 #include "common/random.h"
 #include "common/time.h"
+#include "protocol/state_file.h"
 
 namespace skep::agent {
 
 struct Settings {
   NodeId node;
   std::string version;  // of this agent, for Hello
-  std::string kept_path = "/var/lib/skep/kept";
-  std::string goal_path = "/var/lib/skep/goal";
+  std::string kept_path = protocol::kStatePath;
+  std::string goal_path = protocol::kSpecPath;
   std::string socket = "/run/skep/mysqld/mysqld.sock";  // the member's
   Catalogue catalogue;
 };

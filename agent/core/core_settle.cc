@@ -4,12 +4,23 @@
 #include <utility>
 
 #include "agent/core/core_state.h"
-#include "agent/core/persistent_state.h"
-#include "agent/limits.h"
+#include "agent/health/limits.h"
 #include "common/log.h"
+#include "common/time.h"
 #include "protocol/codec.h"
+#include "protocol/state_file.h"
 
 namespace skep::agent {
+namespace {
+
+/// A second sample right after Hello: the router may have dropped the first.
+constexpr Duration kHeartbeatAgain{500};
+/// Samples while a member is on its way: each tells the gate for the next joiner.
+constexpr Duration kHealthWhileJoining{200};
+/// The highest position is written so often at most: one fsync.
+constexpr Duration kPositionStored{10'000};
+
+}  // namespace
 
 bool Glance::is_like(const Glance& other) const {
   const auto turn = [](const Glance& one) {
@@ -24,18 +35,18 @@ bool Glance::is_like(const Glance& other) const {
 void Core::State::settle(Now now) {
   if (spec) {
     const bool engine_hangs = silence.hangs(now.tick);
-    climb.leave(permit.until(), pulse.serving(now.tick, engine_hangs), now.tick);
+    climb.leave(permit.until(), monitor.serving(now.tick, engine_hangs), now.tick);
     climb.engine_hangs(engine_hangs, now.tick);
-    climb.intake(pulse.intake());
     settle_pull(now.tick);
     if (!taking) settle_climb(now);
     settle_made(now.tick);
     turned = turned || climb.has_news();
-    if (turned) pulse.reached(climb.stage());
-    for (auto& [look, effect] : pulse.looks(now.tick)) carry_out(std::move(effect), ForPulse{look});
-    if (pulse.take_started()) {
-      acts.emplace_back(FollowLog{pulse.container()});
-      climb.look_at("galera", now.tick);
+    if (turned) monitor.set_stage(climb.stage());
+    for (auto& [id, effect] : monitor.start_probes(now.tick))
+      carry_out(std::move(effect), ForProbe{id});
+    if (monitor.take_started()) {
+      acts.emplace_back(FollowLog{monitor.container()});
+      climb.look_at(protocol::reconciler::kGalera, now.tick);
     }
     settle_position(now);
   }
@@ -90,40 +101,40 @@ void Core::State::settle_made(Tick now) {
 }
 
 void Core::State::settle_position(Now now) {
-  if (pulse.position() <= kept.highest_seqno) return;
+  if (monitor.position() <= kept.highest_seqno) return;
   if (taking || position_under_way || now.tick < position_due) return;
-  kept.highest_seqno = pulse.position();
+  kept.highest_seqno = monitor.position();
   climb.keep(kept);
   position_due = now.tick + kPositionStored;
   position_under_way = true;
-  carry_out(ReplaceFile{.path = settings.kept_path, .text = write_kept(kept), .mode = 0600},
-            ForStore{Store::Position});
+  carry_out(
+      ReplaceFile{.path = settings.kept_path, .text = protocol::encode_state(kept), .mode = 0600},
+      ForStore{Store::Position});
 }
 
 void Core::State::settle_health(Now now) {
   const bool again = again_wanted && now.tick >= health_again;
   if (!turned && now.tick < health_due && !again) return;
-  Glance glance{.member = pulse.member(now.tick),
-                .engine_fault = pulse.engine_fault(),
+  Glance glance{.member = monitor.member(now.tick),
+                .engine_fault = monitor.engine_fault(),
                 .drifts = climb.drift().size(),
-                .good_twice = pulse.good_samples() > 1};
+                .good_twice = monitor.good_samples() > 1};
   if (now.tick < health_due && !again && told && glance.is_like(*told)) return;
   told = std::move(glance);
-  protocol::Health health = pulse.sample(now.tick);
+  protocol::Health health = monitor.sample(now.tick);
   health.drift = climb.drift();
   if (again) {
     again_wanted = false;
     if (hellos < kHellosMost) say_hello(now.tick);
   }
-  health_due = now.tick + (pulse.joining() ? kHealthWhileJoining : kHeartbeat);
+  health_due = now.tick + (monitor.joining() ? kHealthWhileJoining : kHeartbeat);
   health.boot_id = hello.boot_id;
   // An agent that starts again in the same boot goes on above what the former one said.
   const auto since_boot = static_cast<std::uint64_t>(now.tick.time_since_epoch().count());
   health.sequence = health_sequence = std::max(health_sequence + 1, since_boot);
   health.goal = goal;
   health.stage = climb.stage();
-  const std::string offset = climb.found("time", "offset_ms");
-  if (!offset.empty()) health.clock_offset = Duration(std::strtoll(offset.c_str(), nullptr, 10));
+  health.clock_offset = climb.clock_offset();
   send(std::move(health));
 }
 
@@ -177,9 +188,10 @@ void Core::State::carry_out(std::vector<Effect> effects, Purpose purpose) {
   acts.emplace_back(CarryOut{.id = id, .effects = std::move(effects), .lane = lane});
 }
 
-void Core::State::refuse(std::uint64_t sequence, const std::string& words) {
-  log::warn("message_refused", {{"sequence", sequence}, {"words", words}});
-  if (connected) send(protocol::Refusal{.sequence = sequence, .words = words});
+void Core::State::refuse(std::uint64_t sequence, Reason reason, const std::string& words) {
+  log::warn("message_refused",
+            {{"sequence", sequence}, {"reason", to_string(reason)}, {"words", words}});
+  if (connected) send(protocol::Refusal{.sequence = sequence, .words = words, .reason = reason});
 }
 
 }  // namespace skep::agent

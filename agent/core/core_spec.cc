@@ -3,19 +3,19 @@
 
 #include "agent/core/core_state.h"
 #include "agent/core/fencing.h"
-#include "agent/core/persistent_state.h"
-#include "agent/limits.h"
+#include "agent/health/limits.h"
 #include "common/log.h"
 #include "protocol/codec.h"
+#include "protocol/state_file.h"
 
 namespace skep::agent {
 
 using protocol::Assign;
 
 void Core::State::take(const Heard& heard, const Assign& assign, Now now) {
-  if (broken) return refuse(heard.sequence, broken->message);
+  if (broken) return refuse(heard.sequence, Reason::AgentStateUnreadable, broken->message);
   auto next = obey(kept, settings.node, assign);
-  if (!next) return refuse(heard.sequence, next.error().message);
+  if (!next) return refuse(heard.sequence, next.error().reason, next.error().message);
   // Another ledger's word does not say that ours has heard this node.
   hellos = kHellosMost;
   // Leave ends at once, whether the goal can be stored or not.
@@ -24,8 +24,10 @@ void Core::State::take(const Heard& heard, const Assign& assign, Now now) {
   taking = Taking{.assign = assign, .sequence = heard.sequence, .kept = *std::move(next)};
   if (known) return taken(now);
   // Kept first: after a crash between the two the promise stands, and the old goal seeds nothing.
-  carry_out(ReplaceFile{.path = settings.kept_path, .text = write_kept(taking->kept), .mode = 0600},
-            ForStore{Store::Kept});
+  carry_out(
+      ReplaceFile{
+          .path = settings.kept_path, .text = protocol::encode_state(taking->kept), .mode = 0600},
+      ForStore{Store::Kept});
 }
 
 void Core::State::stored(Store what, const Answer& answer, Now now) {
@@ -39,7 +41,8 @@ void Core::State::stored(Store what, const Answer& answer, Now now) {
     return;
   }
   if (!answer) {
-    refuse(taking->sequence, "the goal could not be stored: " + answer.error().message);
+    refuse(taking->sequence, Reason::SpecNotStored,
+           "the goal could not be stored: " + answer.error().message);
     taking.reset();
   } else if (what == Store::Kept) {
     // The promise lies on the disk from here on, whatever becomes of the goal.
@@ -73,12 +76,13 @@ void Core::State::taken(Now now) {
   std::optional<std::set<std::string>> rooms;
   if (spec) rooms = touched(*spec, assign.spec);
   // A first word from the coordinator is what a seed waits for.
-  if (first && rooms) rooms->insert({"census", "galera"});
+  if (first && rooms)
+    rooms->insert({protocol::reconciler::kPosition, protocol::reconciler::kGalera});
   const bool anew = first || !spec || !rooms || !rooms->empty() || *spec != assign.spec;
   spec = std::move(assign.spec);
   // What waits for its turn looks whether that is so still.
   const bool waits = made && as_made(*spec, *made) != *spec;
-  if (rooms && waits) rooms->insert("settings");
+  if (rooms && waits) rooms->insert(protocol::reconciler::kSettings);
   if (anew) aim(rooms, now);
   // What comes to nothing as it was made has no turn to wait for: a person may have mended it by
   // what is wanted now, and the last room is never come to.
@@ -88,7 +92,7 @@ void Core::State::taken(Now now) {
   }
   if (assign.look_now) climb.look_at_all(now.tick);
   if (anew) {
-    log::info("goal_taken", {{"goal", kept.goal}, {"until", protocol::name(spec->until)}});
+    log::info("goal_taken", {{"goal", kept.goal}, {"until", protocol::to_string(spec->until)}});
   }
   if (!connected) return;
   settle_reports(now.tick);
@@ -98,13 +102,13 @@ void Core::State::taken(Now now) {
 void Core::State::aim(const std::optional<std::set<std::string>>& touched, Now now) {
   Context aimed = context();
   climb.aim(aimed, touched, now.tick);
-  pulse.aim(std::move(aimed));
+  monitor.set_context(std::move(aimed));
 }
 
 /// What runs here is the present goal's from now on: there is leave, or nothing left to keep.
 void Core::State::renew(Now now) {
   auto rooms = touched(context().standing(), *spec);
-  if (rooms) rooms->insert({"images", "settings"});
+  if (rooms) rooms->insert({protocol::reconciler::kImages, protocol::reconciler::kSettings});
   made.reset();
   aim(rooms, now);
 }

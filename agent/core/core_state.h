@@ -23,14 +23,17 @@
 
 namespace skep::agent {
 
+/// And Hello itself, without which nobody is told anything; who only watches never answers it.
+inline constexpr std::uint32_t kHellosMost = 5;
+
 /// What an effect was for.
 struct ForRoom {
   bool starts = false;  // it tells the engine to start a container
   bool renews = false;  // what runs here is to be made anew from here on
   bool pulls = false;   // an image: it may take half an hour, and is ended early where others wait
 };
-struct ForPulse {
-  Pulse::Look look;
+struct ForProbe {
+  ProbeId id;
 };
 enum class Store : std::uint8_t { Kept, Goal, Position, Made };
 struct ForStore {
@@ -39,7 +42,7 @@ struct ForStore {
 struct ForLog {
   std::string container;
 };
-using Purpose = std::variant<ForRoom, ForPulse, ForStore, ForLog>;
+using Purpose = std::variant<ForRoom, ForProbe, ForStore, ForLog>;
 struct UnderWay {
   Purpose purpose;
   /// Of each call of the engine, whether it tells of itself as a whole; empty: another is asked.
@@ -72,11 +75,11 @@ struct Glance {
 
 struct Core::State {
   State(Settings given, Random& random)
-      : settings(std::move(given)), climb(settings.catalogue, random), pulse(settings.socket) {}
+      : settings(std::move(given)), climb(settings.catalogue, random), monitor(settings.socket) {}
 
   Settings settings;
   Climb climb;
-  Pulse pulse;
+  HealthMonitor monitor;
   ReportQueue queue;
 
   bool started = false;
@@ -151,7 +154,7 @@ struct Core::State {
   void send(Kind&& message) {
     acts.emplace_back(Send{std::forward<Kind>(message)});
   }
-  void refuse(std::uint64_t sequence, const std::string& words);
+  void refuse(std::uint64_t sequence, Reason reason, const std::string& words);
 };
 
 }  // namespace skep::agent

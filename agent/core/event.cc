@@ -1,6 +1,6 @@
 #include "agent/core/event.h"
 
-#include "agent/limits.h"
+#include "agent/effects/limits.h"
 
 namespace skep::agent {
 

@@ -20,8 +20,8 @@ using EffectId = std::uint64_t;
 struct Started {
   std::string boot_id;
   protocol::HostFacts facts;
-  std::optional<std::string> kept;  // /var/lib/skep/kept; nothing: no such file
-  std::optional<std::string> goal;  // /var/lib/skep/goal
+  std::optional<std::string> kept;  // /var/lib/skep/state.json; nothing: no such file
+  std::optional<std::string> goal;  // /var/lib/skep/spec
   std::optional<std::string> made;  // kMadePath
   std::string certificate_request;  // PEM
 };

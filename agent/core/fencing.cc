@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <tuple>
 
+#include "common/explanation.h"
+
 namespace skep::agent {
 namespace {
 
@@ -11,29 +13,26 @@ using protocol::GaleraSpec;
 using protocol::Kept;
 using protocol::NodeSpec;
 
-Error refused(std::string words) {
-  return {Code::Refused, std::move(words)};
-}
-
 Result<void> may_speak(const Kept& kept, const Assign& assign) {
   if (assign.spec.cluster.empty() || assign.instance.empty()) {
-    return refused("a goal without a cluster or an instance");
+    return refusal(Reason::MalformedMessage, "a goal without a cluster or an instance");
   }
   if (kept.cluster.empty()) return {};
   if (assign.spec.cluster != kept.cluster) {
-    return refused("this node belongs to cluster " + kept.cluster.value);
+    return refusal(Reason::WrongCluster, "this node belongs to cluster " + kept.cluster.value);
   }
   if (assign.term < kept.term) {
-    return refused("term " + std::to_string(assign.term) + " is over, this node knows " +
-                   std::to_string(kept.term));
+    return refusal(Reason::StaleTerm, "term " + std::to_string(assign.term) +
+                                          " is over, this node knows " + std::to_string(kept.term));
   }
   if (assign.term > kept.term) return {};
   if (assign.instance != kept.instance) {
-    return refused("term " + std::to_string(kept.term) + " belongs to another ledger instance");
+    return refusal(Reason::TermConflict,
+                   "term " + std::to_string(kept.term) + " belongs to another ledger instance");
   }
   if (assign.goal < kept.goal) {
-    return refused("goal " + std::to_string(assign.goal) + " is older than " +
-                   std::to_string(kept.goal));
+    return refusal(Reason::StaleGeneration, "goal " + std::to_string(assign.goal) +
+                                                " is older than " + std::to_string(kept.goal));
   }
   return {};
 }
@@ -46,10 +45,11 @@ auto census_of(const GaleraSpec& galera) {
 }  // namespace
 
 Result<void> is_for(const NodeId& self, const NodeSpec& spec) {
-  if (spec.node != self) return refused("this is " + self.value + ", not " + spec.node.value);
+  if (spec.node != self)
+    return refusal(Reason::WrongNode, "this is " + self.value + ", not " + spec.node.value);
   const bool among = std::any_of(spec.peers.begin(), spec.peers.end(),
                                  [&](const protocol::Peer& peer) { return peer.node == self; });
-  if (!among) return refused("a goal whose peers do not name " + self.value);
+  if (!among) return refusal(Reason::WrongNode, "a goal whose peers do not name " + self.value);
   return {};
 }
 
@@ -82,6 +82,7 @@ std::optional<std::set<std::string>> touched(const NodeSpec& before, const NodeS
   NodeSpec rest = after;
   rest.until = before.until;
   rest.waits_for = before.waits_for;
+  rest.wait_reason = before.wait_reason;
   rest.engine = before.engine;
   rest.consul = before.consul;
   rest.swarm = before.swarm;
@@ -90,12 +91,15 @@ std::optional<std::set<std::string>> touched(const NodeSpec& before, const NodeS
   if (rest != before) return std::nullopt;
 
   std::set<std::string> rooms;
-  if (before.engine != after.engine) rooms.insert({"engine", "images"});
-  if (before.consul != after.consul) rooms.insert({"resolv", "consul"});
-  if (before.swarm != after.swarm) rooms.insert("swarm");
-  if (before.network != after.network) rooms.insert("network");
-  if (before.galera != after.galera) rooms.insert("galera");
-  if (census_of(before.galera) != census_of(after.galera)) rooms.insert("census");
+  if (before.engine != after.engine)
+    rooms.insert({protocol::reconciler::kEngine, protocol::reconciler::kImages});
+  if (before.consul != after.consul)
+    rooms.insert({protocol::reconciler::kResolv, protocol::reconciler::kConsul});
+  if (before.swarm != after.swarm) rooms.insert(protocol::reconciler::kSwarm);
+  if (before.network != after.network) rooms.insert(protocol::reconciler::kNetwork);
+  if (before.galera != after.galera) rooms.insert(protocol::reconciler::kGalera);
+  if (census_of(before.galera) != census_of(after.galera))
+    rooms.insert(protocol::reconciler::kPosition);
   return rooms;
 }
 

@@ -4,8 +4,6 @@
 #include <iterator>
 #include <utility>
 
-#include "agent/limits.h"
-
 namespace skep::agent {
 
 void ReportQueue::put(protocol::Report report, Tick now) {

@@ -2,6 +2,7 @@
 
 #pragma once
 
+#include <cstddef>
 #include <deque>
 #include <vector>
 
@@ -9,6 +10,9 @@
 #include "protocol/messages.h"
 
 namespace skep::agent {
+
+/// Reports waiting without a coordinator.
+inline constexpr std::size_t kReportsMax = 1'024;
 
 class ReportQueue {
  public:

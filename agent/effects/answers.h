@@ -32,6 +32,14 @@ std::string said_by_engine(std::string_view body);
 Result<std::optional<std::string_view>> body_of(const Answer& answer);
 Result<std::optional<std::string_view>> body_of(Answer&& answer) = delete;
 
+/// Returns whether `answer` is an HTTP error other than 404 whose body contains `text`. The Docker
+/// API has no error codes, so some errors can only be recognized by Docker's own message.
+bool http_error_contains(const Answer& answer, std::string_view text);
+
+/// Returns the Error for a MariaDB error `number` and its message. The reason is set for the
+/// numbers that the agent acts on. It never depends on `text`, which varies with lc_messages.
+Error sql_error(unsigned number, std::string_view text);
+
 constexpr std::string_view kConsulData = "/var/lib/skep/consul";
 Effect look_whether_it_stood();
 /// A quorum was formed on this node before: Consul keeps its data then.  What had to be proved

@@ -12,6 +12,7 @@
 #include <variant>
 #include <vector>
 
+#include "agent/effects/signature.h"
 #include "common/result.h"
 #include "common/secret.h"
 #include "common/time.h"
@@ -154,8 +155,8 @@ struct Disk {
   Bytes size;
   Bytes sector{512};  // its logical one, in which partition tables count
   bool read_only = false;
-  bool in_use = false;                  // mounted, swap, a holder, or carries / or /boot
-  std::vector<std::string> signatures;  // libblkid: "ext4 \"backup\" UUID 7d0c…"
+  bool in_use = false;  // mounted, swap, a holder, or carries / or /boot
+  std::vector<Signature> signatures;
   std::vector<std::string> partitions;  // device nodes: "/dev/vdb1"
 };
 

@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include <charconv>
+#include "common/strings.h"
 
 namespace skep::agent {
 namespace {
@@ -45,11 +45,9 @@ std::string unit_of_object(std::string_view object_path) {
       continue;
     }
     const std::string_view digits = object_path.substr(i + 1, 2);
-    unsigned value = 0;
-    const auto [end, error] =
-        std::from_chars(digits.data(), digits.data() + digits.size(), value, 16);
-    if (error != std::errc{} || digits.size() != 2 || end != digits.data() + 2) return "";
-    unit += static_cast<char>(value);
+    const auto value = parse_integer<unsigned>(digits, 16);
+    if (!value || digits.size() != 2) return "";
+    unit += static_cast<char>(*value);
     i += 2;
   }
   return unit;

@@ -10,10 +10,12 @@
 #include <optional>
 
 #include "agent/effects/effect.h"
-#include "agent/limits.h"
 #include "common/time.h"
 
 namespace skep::agent {
+
+/// An engine that answers nothing for so long hangs: it does so until it is restarted.
+inline constexpr Duration kEngineHangs{60'000};
 
 class EngineSilence {
  public:

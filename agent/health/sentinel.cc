@@ -1,18 +1,20 @@
 #include "agent/health/sentinel.h"
 
-#include <charconv>
+#include <cstddef>
+#include <cstdint>
 
 #include "agent/effects/answers.h"
-#include "agent/limits.h"
+#include "common/reason.h"
+#include "common/strings.h"
+#include "common/time.h"
 
 namespace skep::agent::sentinel {
 namespace {
 
-template <typename T>
-bool number(const std::string& text, T& value) {
-  const auto [end, wrong] = std::from_chars(text.data(), text.data() + text.size(), value);
-  return wrong == std::errc{} && end == text.data() + text.size();
-}
+constexpr Duration kSentinelDeadline{20'000};
+/// Rows kept, in numbers that rise by the cluster's size with each: 1,000 rows of three members.
+constexpr std::uint64_t kSentinelBeats = 3'000;
+constexpr std::size_t kDigestMax = 32;
 
 }  // namespace
 
@@ -54,10 +56,7 @@ RunSql position(const std::string& socket) {
 }
 
 bool missing(const Answer& answer) {
-  if (answer) return false;
-  const std::string& words = answer.error().message;
-  // ER_NO_SUCH_TABLE, ER_BAD_DB_ERROR: the executor puts the number before the words.
-  return words.find("1146 ") != std::string::npos || words.find("1049 ") != std::string::npos;
+  return !answer && answer.error().reason == Reason::SqlTableMissing;
 }
 
 std::optional<protocol::Sentinel> read(const Answer& answer) {
@@ -65,8 +64,9 @@ std::optional<protocol::Sentinel> read(const Answer& answer) {
   if (!rows || rows->rows.size() != 1 || rows->rows.front().size() != 4) return std::nullopt;
   const auto& cells = rows->rows.front();
   protocol::Sentinel seen{.digest = cells[2].substr(0, kDigestMax)};
-  if (!number(cells[0], seen.beat) || !number(cells[1], seen.rows)) return std::nullopt;
-  if (!number(cells[3], seen.committed)) return std::nullopt;
+  if (!parse_integer_into(cells[0], seen.beat) || !parse_integer_into(cells[1], seen.rows))
+    return std::nullopt;
+  if (!parse_integer_into(cells[3], seen.committed)) return std::nullopt;
   return seen;
 }
 

@@ -6,14 +6,13 @@
 #include <string>
 #include <string_view>
 
-#include "agent/clients/database.h"
 #include "protocol/messages.h"
 #include "protocol/node_spec.h"
 
 namespace skep::agent {
 
 /// Here lies the goal that what runs on this node was made from, for as long as all of it stands.
-constexpr std::string_view kMadePath = "/var/lib/skep/made";
+constexpr std::string_view kMadePath = "/var/lib/skep/applied-spec";
 
 /// `wanted`, by the images and settings of `made`: those that a container must be made anew for.
 /// In another round of the cluster nothing of them runs any more, and they are `wanted`'s own.
@@ -25,8 +24,6 @@ struct Context {
   protocol::Kept kept;
   /// What lies at kMadePath; nothing: it is being made.
   std::optional<protocol::NodeSpec> made{};
-  /// By all of the member's log since its start, of which a look sees only the end.
-  database::Intake intake{};
 
   bool permitted = false;     // a permit is held now
   bool engine_hangs = false;  // it takes questions and has answered none for long

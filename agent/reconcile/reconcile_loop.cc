@@ -2,15 +2,27 @@
 
 #include <algorithm>
 #include <array>
+#include <cstdint>
 #include <utility>
 
 #include "agent/clients/database.h"
-#include "agent/limits.h"
+#include "agent/effects/limits.h"
 #include "common/check.h"
 #include "common/log.h"
+#include "common/strings.h"
+#include "common/time.h"
 
 namespace skep::agent {
 namespace {
+
+/// A room that waits is not looked at more often than this, whatever it asks for.
+constexpr Duration kWaitFloor{100};
+/// Passes that changed something without an end in proof, before a room waits
+/// longer from one to the next: a container that dies right after its start
+/// would otherwise be started without a pause.
+constexpr std::uint32_t kRestlessPasses = 3;
+/// A state and words that stay the same are said again so often, with their new age.
+constexpr Duration kSaidAgain{10'000};
 
 using protocol::RoomState;
 using protocol::Stage;
@@ -20,18 +32,15 @@ constexpr Duration kLeaveAgain{5'000};
 /// The member's first look is at most one SQL deadline away.
 constexpr Duration kFirstSampleAgain{500};
 /// Whose containers are made from images and settings (as_made).
-constexpr std::array<std::string_view, 3> kMakeContainers{"consul", "network", "galera"};
+constexpr std::array<std::string_view, 3> kMakeContainers{
+    protocol::reconciler::kConsul, protocol::reconciler::kNetwork, protocol::reconciler::kGalera};
+/// Lines of evidence or of a fix in one report. A host with many disks has a line for each.
+constexpr std::size_t kExplanationLinesMax = 16;
 
-std::string cut(std::string text) {
-  if (text.size() > kWordsMax) text.resize(kWordsMax);
-  return text;
-}
-
-std::string without(std::string_view prefix, std::string text) {
-  if (text.starts_with(prefix) && text.substr(prefix.size()).starts_with(": ")) {
-    text.erase(0, prefix.size() + 2);
-  }
-  return text;
+std::vector<std::string> truncated_lines(std::vector<std::string> lines) {
+  if (lines.size() > kExplanationLinesMax) lines.resize(kExplanationLinesMax);
+  for (std::string& line : lines) line = truncated(line, kWordsMax);
+  return lines;
 }
 
 std::string seconds(Duration duration) {
@@ -40,6 +49,14 @@ std::string seconds(Duration duration) {
 }
 
 }  // namespace
+
+void Climb::Standing::describe(Reason new_reason, std::string_view message, Explanation details) {
+  reason = new_reason;
+  words = truncated(message, kWordsMax);
+  explanation = {.cause = truncated(details.cause, kWordsMax),
+                 .evidence = truncated_lines(std::move(details.evidence)),
+                 .fix = truncated_lines(std::move(details.fix))};
+}
 
 Climb::Climb(Catalogue catalogue, Random& random)
     : catalogue_(std::move(catalogue)), random_(random) {}
@@ -75,11 +92,7 @@ void Climb::engine_hangs(bool hangs, Tick now) {
   context_.engine_hangs = hangs;
   stale_ = true;
   // It may have stood for long, and be looked at in minutes only.
-  if (hangs) look_at("engine", now);
-}
-
-void Climb::intake(const database::Intake& intake) {
-  if (std::exchange(context_.intake, intake) != intake) stale_ = true;
+  if (hangs) look_at(protocol::reconciler::kEngine, now);
 }
 
 void Climb::leave(Tick permit_until, Serving serving, Tick now) {
@@ -93,7 +106,7 @@ void Climb::leave(Tick permit_until, Serving serving, Tick now) {
   }
   if (!better) return;
   for (Standing& standing : standings_) {
-    if (standing.found.contains("needs_permit")) standing.due = now;
+    if (standing.reason == Reason::PermitRequired) standing.due = now;
   }
 }
 
@@ -156,7 +169,7 @@ void Climb::progressed(const std::string& line, Tick now) {
   if (!runner_ || abandon_ || !runner_->changing()) return;
   Standing& standing = standings_[at_];
   if (standing.said && now - *standing.said < kProgressEvery) return;
-  standing.words = cut(runner_->words() + ": " + line);
+  standing.words = truncated(runner_->words() + ": " + line, kWordsMax);
   standing.took = now - begun_;
   say(standing, now);
 }
@@ -165,10 +178,11 @@ bool Climb::drops_pull(Tick now) {
   // The last room pulls for later; what runs here was made from other images, and comes first: a
   // member that died, one that is parted from its group and has to end soon, or one that has a new
   // view to tell, without which that would not form again.
-  const bool later = at_ < standings_.size() && standings_[at_].name == "settings";
+  const bool later =
+      at_ < standings_.size() && standings_[at_].name == protocol::reconciler::kSettings;
   const bool serves = serving_ == Serving::Yes && !context_.spec.galera.stopped;
   // Else that pull would be next again, and be dropped again.
-  const Standing* member = find("galera");
+  const Standing* member = find(protocol::reconciler::kGalera);
   const bool is_next = member != nullptr && member->due && *member->due <= now;
   const bool waits = is_next && (!serves || member->once_more);
   if (!context_.spec.down && !(later && waits)) return false;
@@ -239,7 +253,7 @@ std::string Climb::words() const {
   constexpr std::size_t kUsually = 128;
   std::string all;
   all.reserve(kUsually);
-  all += protocol::name(stage());
+  all += protocol::to_string(stage());
   for (const Standing& standing : standings_) {
     if (behind_gate(standing)) break;
     if (standing.proved) continue;
@@ -258,12 +272,11 @@ std::vector<std::string> Climb::drift() const {
   return all;
 }
 
-std::string Climb::found(std::string_view room, const std::string& key) const {
+Duration Climb::clock_offset() const {
   for (const Standing& standing : standings_) {
-    const auto fact = standing.name == room ? standing.found.find(key) : standing.found.end();
-    if (fact != standing.found.end()) return fact->second;
+    if (standing.found.time.offset) return *standing.found.time.offset;
   }
-  return {};
+  return Duration(0);
 }
 
 bool Climb::behind_gate(const Standing& standing) const {
@@ -275,7 +288,7 @@ bool Climb::held_up(const Standing& standing, const Standing* first) const {
   // What parts a member from its group parts Consul and the swarm, too: it has to end by itself
   // while these wait (rooms/galera/last_view.h).
   const bool on_its_way = serving_ == Serving::OnItsWay || serving_ == Serving::Frozen;
-  const bool runs_alone = on_its_way && standing.name == "galera";
+  const bool runs_alone = on_its_way && standing.name == protocol::reconciler::kGalera;
   return !runs_alone || first->stage < Stage::Quorate || context_.spec.down;
 }
 
@@ -325,12 +338,13 @@ void Climb::begin(Standing& standing, Tick now) {
   withheld_ = false;
   drift_.clear();
   standing.once_more = false;
-  runner_.emplace(*rooms_[at_], Waited{.words = standing.waits_for,
+  runner_.emplace(*rooms_[at_], Waited{.reason = standing.wait_reason,
+                                       .progress = standing.wait_progress,
                                        .time = now - standing.waits_since,
                                        .given_up = standing.given_up});
   if (standing.state != RoomState::Pending && standing.state != RoomState::Failed) return;
   standing.state = RoomState::Working;
-  standing.words = "look";
+  standing.describe(Reason::None, "look");
   standing.changes.clear();
   standing.looks = 0;
   standing.took = Duration(0);
@@ -344,21 +358,24 @@ bool Climb::must_wait_for_leave(Tick now) {
   if (context_.spec.down || context_.spec.galera.stopped) return false;
   if (serving_ == Serving::No || now < permit_until_) return false;
   if (serving_ == Serving::Unknown) {
-    runner_->withhold("waits for the first look at the member, before: " + runner_->words(),
+    runner_->withhold(Reason::AwaitingFirstProbe,
+                      "waits for the first look at the member, before: " + runner_->words(),
                       kFirstSampleAgain);
   } else if (serving_ == Serving::OnItsWay) {
-    runner_->withhold("waits for the member, which is on its way, before: " + runner_->words(),
+    runner_->withhold(Reason::HeldForStartingMember,
+                      "waits for the member, which is on its way, before: " + runner_->words(),
                       kLeaveAgain);
   } else if (serving_ == Serving::Frozen) {
     // Its own room, which would say so, waits for this one.
-    runner_->withhold("waits for the member, which is frozen (`docker unpause " +
+    runner_->withhold(Reason::HeldForFrozenMember,
+                      "waits for the member, which is frozen (`docker unpause " +
                           database::container_name(context_.spec) +
                           "` there), before: " + runner_->words(),
                       kLeaveAgain);
   } else {
     // What died or hangs nobody changed by hand.
     if (standings_[at_].stood && !runner_->about_to_revive()) drift_ = runner_->words();
-    runner_->withhold("needs a permit: " + runner_->words(), kLeaveAgain);
+    runner_->withhold(Reason::PermitRequired, "needs a permit: " + runner_->words(), kLeaveAgain);
   }
   return true;
 }
@@ -366,7 +383,7 @@ bool Climb::must_wait_for_leave(Tick now) {
 /// True when the pass has just been ended because a person works on this node.
 bool Climb::must_rest() {
   if (!context_.spec.paused || context_.spec.down || !runner_->about_to_touch()) return false;
-  runner_->withhold("paused; would: " + runner_->words(), kSlowLook);
+  runner_->withhold(Reason::HeldForPausedNode, "paused; would: " + runner_->words(), kSlowLook);
   return true;
 }
 
@@ -378,7 +395,7 @@ bool Climb::must_leave_drift() {
   if (!runner_->changing() || runner_->about_to_revive()) return false;
   if (standing.stage > Stage::Prepared && !runner_->about_to_disrupt()) return false;
   drift_ = runner_->words();
-  runner_->withhold("changed by hand, and left so: " + drift_, kSlowLook);
+  runner_->withhold(Reason::DriftNotRepaired, "changed by hand, and left so: " + drift_, kSlowLook);
   return true;
 }
 
@@ -387,7 +404,7 @@ void Climb::begin_change(Tick now) {
   told_ = true;
   Standing& standing = standings_[at_];
   standing.state = RoomState::Working;
-  standing.words = cut(runner_->words());
+  standing.describe(Reason::None, runner_->words());
   standing.changes = runner_->changes();
   standing.looks = runner_->looks();
   standing.took = now - begun_;
@@ -398,18 +415,18 @@ void Climb::begin_change(Tick now) {
 void Climb::finish(Tick now) {
   Standing& standing = standings_[at_];
   const auto result = *runner_->ended();
-  const auto before =
-      std::tuple(standing.state, std::move(standing.words), std::move(standing.found));
+  const auto before = std::tuple(standing.state, standing.reason, std::move(standing.words),
+                                 std::move(standing.explanation), std::move(standing.found));
   standing.changes = runner_->changes();
   standing.looks = runner_->looks();
   standing.found = runner_->found();
   standing.secrets = runner_->secrets();
   standing.took = now - begun_;
   standing.looked = now;
-  standing.drift = cut(drift_);
+  standing.drift = truncated(drift_, kWordsMax);
   if (runner_->gave_up()) ++standing.given_up;
   runner_.reset();
-  if (!result || !std::holds_alternative<Wait>(*result)) standing.waits_for.clear();
+  if (!result || !std::holds_alternative<Wait>(*result)) standing.wait_reason = Reason::None;
 
   if (!result) {
     fail(standing, result.error(), now);
@@ -420,7 +437,8 @@ void Climb::finish(Tick now) {
       log::info("room_proved", {{"room", standing.name}, {"ms", standing.took.count()}});
     }
     standing.state = RoomState::Proved;
-    standing.words = standing.changes.empty() ? "as wanted" : standing.changes.back();
+    standing.describe(Reason::None,
+                      standing.changes.empty() ? "as wanted" : standing.changes.back());
     standing.proved = true;
     standing.stood = true;
     standing.backoff.reset();
@@ -434,7 +452,8 @@ void Climb::finish(Tick now) {
                      standing.backoff.attempts() > kRestlessPasses ||
                      standing.state == RoomState::Refused;
   standing.in_vain = !stands && (standing.in_vain || tried);
-  const bool same = before == std::tie(standing.state, standing.words, standing.found);
+  const bool same = before == std::tie(standing.state, standing.reason, standing.words,
+                                       standing.explanation, standing.found);
   if (same && standing.changes.empty() && standing.said && now - *standing.said < kSaidAgain)
     return;
   say(standing, now);
@@ -442,26 +461,29 @@ void Climb::finish(Tick now) {
 
 void Climb::fail(Standing& standing, const Error& error, Tick now) {
   standing.proved = false;
-  standing.words = without(standing.name, error.message);
+  std::string message = error.message;
   if (error.code == Code::Refused) {
     standing.state = RoomState::Refused;
     standing.due.reset();
-    log::error("room_refused", {{"room", standing.name}, {"words", standing.words}});
+    log::error(
+        "room_refused",
+        {{"room", standing.name}, {"reason", to_string(error.reason)}, {"words", one_line(error)}});
   } else {
     standing.state = RoomState::Failed;
     const Duration pause = standing.backoff.next(random_);
     standing.due = now + pause;
-    standing.words.insert(std::min(standing.words.find('\n'), standing.words.size()),
-                          " (try " + std::to_string(standing.backoff.attempts()) + ", again in " +
-                              seconds(pause) + ")");
-    log::warn("room_failed", {{"room", standing.name}, {"words", standing.words}});
+    message += " (try " + std::to_string(standing.backoff.attempts()) + ", again in " +
+               seconds(pause) + ")";
+    log::warn("room_failed", {{"room", standing.name},
+                              {"reason", to_string(error.reason)},
+                              {"words", one_line(message, error.explanation)}});
   }
-  standing.words = cut(std::move(standing.words));
+  standing.describe(error.reason, message, error.explanation);
 }
 
 void Climb::wait(Standing& standing, const Wait& wait, Tick now) {
   standing.state = RoomState::Waiting;
-  standing.words = cut(wait.words);
+  standing.describe(wait.reason, wait.words, wait.explanation);
   if (withheld_ && !standing.drift.empty() && context_.spec.report_drift) {
     // It stands as it was proved, but for what a person changed and knows of.
     standing.state = RoomState::Proved;
@@ -471,15 +493,16 @@ void Climb::wait(Standing& standing, const Wait& wait, Tick now) {
   }
   // A change that waits for leave is drift in what was proved; the node stands as it stood.
   if (withheld_) {
-    if (serving_ == Serving::Yes && !context_.spec.paused) standing.found["needs_permit"] = "yes";
     // What a member serves on stands, also where this agent has not seen it so yet.  On an engine
     // that hangs nothing else can be looked at, and its room is the one to name.
-    const bool hangs = context_.engine_hangs && standing.name == "engine";
+    const bool hangs = context_.engine_hangs && standing.name == protocol::reconciler::kEngine;
     standing.proved = !hangs && (standing.proved || serving_ == Serving::Yes);
   } else {
     standing.proved = false;
-    if (standing.waits_for != wait.words || !standing.changes.empty()) {
-      standing.waits_for = wait.words;
+    if (standing.wait_reason != wait.reason || standing.wait_progress != wait.progress ||
+        !standing.changes.empty()) {
+      standing.wait_reason = wait.reason;
+      standing.wait_progress = wait.progress;
       standing.waits_since = now;
     }
   }
@@ -503,13 +526,16 @@ protocol::Report Climb::report(const Standing& standing, Tick now) const {
   // The last room ends a `down`: what it proved for a former one says nothing of data or packages
   // that are to go now.
   const protocol::NodeSpec& spec = context_.spec;
-  const bool takes_more = spec.down && (spec.wipe_data || spec.purge) && standing.name == "engine";
+  const bool takes_more =
+      spec.down && (spec.wipe_data || spec.purge) && standing.name == protocol::reconciler::kEngine;
   const bool of_former = takes_more && standing.state == RoomState::Proved && !standing.stood;
   return {.goal = of_former ? 0 : goal_,
           .room = RoomName(standing.name),
           .stage = standing.stage,
           .state = standing.state,
           .words = standing.words,
+          .reason = standing.reason,
+          .explanation = standing.explanation,
           .changes = standing.changes,
           .looks = standing.looks,
           .took = standing.took,

@@ -15,16 +15,15 @@
 #include "agent/reconcile/context.h"
 #include "agent/reconcile/registry.h"
 #include "agent/reconcile/runner.h"
+#include "agent/reconcile/serving.h"
 #include "common/backoff.h"
 #include "common/random.h"
 #include "common/time.h"
 
 namespace skep::agent {
 
-/// Whether the member on this node serves, so that a disruptive change wants a permit.  One that is
-/// on its way is not disturbed at all: stopped in order it loses its last view, and a group that
-/// waits for that view as a whole would wait for ever.  Frozen: a person holds it up on its way.
-enum class Serving : std::uint8_t { Unknown, No, OnItsWay, Frozen, Yes };
+/// Rooms that stand are looked at again so often: for drift that no event tells of.
+inline constexpr Duration kSlowLook{300'000};
 
 class Climb {
  public:
@@ -45,8 +44,6 @@ class Climb {
   void leave(Tick permit_until, Serving serving, Tick now);
   /// What the engine's room is told of it (EngineSilence).
   void engine_hangs(bool hangs, Tick now);
-  /// And the member's room of its log; it sees that at its next pass.
-  void intake(const database::Intake& intake);
 
   /// An event says that this room may have changed.  One that is refused, or has
   /// failed several times, keeps to its own time.
@@ -85,8 +82,8 @@ class Climb {
   /// What differs from the goal in rooms that stood, and is left so: for want of a permit, or since
   /// drift is only to be reported.  "resolv: write /etc/resolv.conf".
   std::vector<std::string> drift() const;
-  /// One fact that a room found: "offset_ms" of "time"; empty where there is none.
-  std::string found(std::string_view room, const std::string& key) const;
+  /// Returns the clock offset that the time reconciler last measured, or zero if there is none.
+  Duration clock_offset() const;
 
  private:
   struct Standing {
@@ -94,24 +91,30 @@ class Climb {
     protocol::Stage stage = protocol::Stage::Enrolled;
     protocol::RoomState state = protocol::RoomState::Pending;
     std::string words;
+    Reason reason = Reason::None;
+    Explanation explanation;
     std::vector<std::string> changes;
     std::uint32_t looks = 0;
     Duration took{0};
     Tick looked{};
-    Found found;
-    std::map<std::string, Secret> secrets;
+    Findings found;
+    protocol::JoinTokens secrets;
     bool proved = false;  // at the end of its last whole pass
     bool stood = false;   // proved since the goal last changed its part: what differs now is drift
     std::string drift;    // what differs and is left so, in words
     std::optional<Tick> due;  // of its next pass; nothing: a person must act first
     bool once_more = false;   // an event came since its last pass began
     Backoff backoff{};
-    std::string waits_for;       // the words of its last wait
-    Tick waits_since{};          // and since when they are the same, with nothing changed
+    Reason wait_reason = Reason::None;       // Of the reconciler's last wait.
+    std::vector<std::string> wait_progress;  // Of the same wait.
+    Tick waits_since{};          // When either of these last differed, or a change was last made.
     std::uint32_t given_up = 0;  // waits, since it last stood
     std::uint32_t restless = 0;  // passes in a row that changed something and proved nothing
     bool in_vain = false;        // refused, or tried time and again, since it last stood
     std::optional<Tick> said;
+
+    /// Sets the reported reason and texts. The texts are truncated to fit in a report.
+    void describe(Reason new_reason, std::string_view message, Explanation details = {});
   };
 
   bool behind_gate(const Standing& standing) const;

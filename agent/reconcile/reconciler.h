@@ -17,6 +17,8 @@
 #include <vector>
 
 #include "agent/effects/effect.h"
+#include "common/explanation.h"
+#include "common/reason.h"
 #include "common/result.h"
 #include "protocol/messages.h"
 
@@ -32,14 +34,18 @@ struct Change {
   /// success ("already in a swarm" is looked at again, not believed).  Twice in a
   /// row it is a failure.
   bool look_again_on_failure = false;
+  /// With look_again_on_failure: distinguishes this change from others of the same reconciler, so
+  /// that failures of two different changes do not count as a repeated failure.
+  std::string retry_key;
   /// An HTTP body that holds this is a failure whatever its status: the engine
   /// tells what went wrong in the middle of a pull in its stream.
   std::string failed_if;
-  /// Told behind the error where it fails: "\nnext   what a person can do".
-  std::string remedy;
+  /// Reported if the change fails, unless the effect's error has a reason of its own.
+  Reason failure_reason = Reason::ChangeFailed;
+  Explanation failure_explanation;
 };
 
-/// What is changed once a wait with the same words has lasted for so long.
+/// The change to make once a wait has lasted for `limit` with the same reason and progress.
 struct InVain {
   Duration limit;
   Change change;
@@ -47,19 +53,33 @@ struct InVain {
   bool doubles = false;
 };
 
+/// A Reason without a default value, so that an aggregate that omits it does not compile.
+class RequiredReason {
+ public:
+  RequiredReason(Reason reason) : reason_(reason) {}  // NOLINT(google-explicit-constructor)
+  operator Reason() const { return reason_; }         // NOLINT(google-explicit-constructor)
+
+ private:
+  Reason reason_;
+};
+
 /// Nothing to do now but to look again: somebody else must do his part first.
 struct Wait {
-  std::string words;     // "Consul's first leader: 2 of 3 servers there"
+  RequiredReason reason;
+  std::string words;  // "Consul's first leader: 2 of 3 servers there"
+  Explanation explanation{};
   Duration again{1000};  // look again after so long, or at an event before that
   std::optional<InVain> in_vain{};
+  /// Observed values, such as a seqno, whose change restarts the timeout of `in_vain`. They are
+  /// only compared, never shown.
+  std::vector<std::string> progress{};
 };
 
 struct Satisfied {};
 
 using Decision = std::variant<Satisfied, Change, Wait>;
 
-/// What a room tells the coordinator beside its state: "position" -> "UUID:SEQNO".
-using Found = std::map<std::string, std::string>;
+using protocol::Findings;
 
 class Room {
  public:
@@ -73,7 +93,8 @@ class Room {
   /// that a file names.  Asked after those; whoever is given `seen` sees both, in order.
   virtual std::vector<Effect> further_looks(std::span<const Answer> /*seen*/) const { return {}; }
 
-  /// `seen` answers looks() and further_looks(), in order.  Code::Refused: a person must act.
+  /// `seen` answers looks() and further_looks(), in order. Returns a refusal() if the operator must
+  /// act; any other error is retried.
   virtual Result<Decision> decide(std::span<const Answer> seen) const = 0;
 
   /// May be empty only where a look of decide() was itself from outside.
@@ -82,16 +103,14 @@ class Room {
 
   struct Judged {
     Result<Decision> decision;
-    std::optional<Found> found{};  // nothing: found() is asked
+    std::optional<Findings> found{};  // nothing: found() is asked
   };
   /// decide() and found() by one reading of the answers, where that is dear.
   virtual Judged judge(std::span<const Answer> seen) const { return {decide(seen)}; }
 
   /// Called with the answers of the last look.
-  virtual Found found(std::span<const Answer> /*seen*/) const { return {}; }
-  virtual std::map<std::string, Secret> secrets(std::span<const Answer> /*seen*/) const {
-    return {};
-  }
+  virtual Findings found(std::span<const Answer> /*seen*/) const { return {}; }
+  virtual protocol::JoinTokens secrets(std::span<const Answer> /*seen*/) const { return {}; }
 };
 
 }  // namespace skep::agent

@@ -1,15 +1,19 @@
 #include "agent/reconcile/runner.h"
 
 #include <algorithm>
+#include <cstdint>
 #include <iterator>
 #include <span>
 #include <utility>
 
 #include "agent/effects/answers.h"
-#include "agent/limits.h"
+#include "common/strings.h"
 
 namespace skep::agent {
 namespace {
+
+/// Of the limit of a wait (InVain): two minutes become an hour.
+constexpr std::uint32_t kDoublingsMost = 5;
 
 using Source = Runner::Source;
 
@@ -30,10 +34,7 @@ Source source_of(const Effect& effect) {
 
 std::string last_line_of(const std::string& text) {
   constexpr std::size_t kMost = 400;
-  std::string_view view(text);
-  while (!view.empty() && (view.back() == '\n' || view.back() == ' ')) view.remove_suffix(1);
-  if (view.size() > kMost) view.remove_prefix(view.size() - kMost);
-  return std::string(view);
+  return last_bytes(trim_right(text), kMost);
 }
 
 /// What an answer to a change says: an exit code that is not 0, a status that is
@@ -58,7 +59,8 @@ Result<void> refusal_of(const Answer& answer, const std::string& failed_if) {
 }
 
 bool is_in_vain(const Wait& wait, const Waited& waited) {
-  if (!wait.in_vain || wait.words != waited.words) return false;
+  const bool same_wait = wait.reason == waited.reason && wait.progress == waited.progress;
+  if (!wait.in_vain || !same_wait) return false;
   const auto doublings = wait.in_vain->doubles ? std::min(waited.given_up, kDoublingsMost) : 0;
   return waited.time >= wait.in_vain->limit * (1 << doublings);
 }
@@ -98,7 +100,7 @@ void Runner::answered(Answer answer) {
   if (answered_ < asked_.size()) return;
   if (phase_ == Phase::Looking) return looked();
   auto proved = room_.proved(seen_);
-  if (!proved) return end(std::move(proved).error());
+  if (!proved) return fail(std::move(proved).error(), Reason::VerificationFailed);
   end(End(Proved{}));
 }
 
@@ -114,8 +116,8 @@ bool Runner::about_to_revive() const {
   return changing() && change_->revives;
 }
 
-void Runner::withhold(const std::string& words, Duration again) {
-  end(End(Wait{.words = words, .again = again}));
+void Runner::withhold(Reason reason, const std::string& words, Duration again) {
+  end(End(Wait{.reason = reason, .words = words, .again = again}));
 }
 
 std::string Runner::words() const {
@@ -130,13 +132,13 @@ std::string Runner::words() const {
   return {};
 }
 
-Found Runner::found() const {
+Findings Runner::found() const {
   if (!looked_whole_) return {};
   return found_ ? *found_ : room_.found(looked_);
 }
 
-std::map<std::string, Secret> Runner::secrets() const {
-  return looked_whole_ ? room_.secrets(looked_) : std::map<std::string, Secret>{};
+protocol::JoinTokens Runner::secrets() const {
+  return looked_whole_ ? room_.secrets(looked_) : protocol::JoinTokens{};
 }
 
 void Runner::look() {
@@ -182,7 +184,7 @@ void Runner::decide() {
   looked_whole_ = true;
   auto [decision, found] = room_.judge(looked_);
   found_ = std::move(found);
-  if (!decision) return end(std::move(decision).error());
+  if (!decision) return fail(std::move(decision).error(), Reason::ObservationFailed);
   if (std::holds_alternative<Satisfied>(*decision)) return prove();
   if (auto* wait = std::get_if<Wait>(&*decision)) {
     if (!changes_.empty() || !is_in_vain(*wait, waited_)) return end(End(std::move(*wait)));
@@ -191,8 +193,10 @@ void Runner::decide() {
   }
   auto& change = std::get<Change>(*decision);
   if (changes_.size() == kChangesMax) {
-    return end(Error{Code::Internal, "still wants to " + change.words + " after " +
-                                         std::to_string(kChangesMax) + " changes"});
+    return end(Error{
+        Code::Internal,
+        "still wants to " + change.words + " after " + std::to_string(kChangesMax) + " changes",
+        Reason::TooManyChanges});
   }
   change_ = std::move(change);
   phase_ = Phase::Changing;
@@ -207,20 +211,24 @@ void Runner::prove() {
 void Runner::changed(const Answer& answer) {
   auto done = refusal_of(answer, change_->failed_if);
   // Looked at again and still wanted, it was a failure: its words tell why.
-  const bool again = change_->look_again_on_failure && failed_ != change_->words;
+  const bool again = change_->look_again_on_failure && failed_key_ != change_->retry_key;
   if (!done && !again) {
     Error error = std::move(done).error().within(change_->words);
-    error.message += change_->remedy;
-    return end(std::move(error));
+    error.explanation = change_->failure_explanation;
+    return fail(std::move(error), change_->failure_reason);
   }
-  failed_ = done ? "" : change_->words;
+  failed_key_ = done ? std::nullopt : std::optional(change_->retry_key);
   // A change that was tried counts, whatever came of it: the limit holds for these, too.
   changes_.push_back(done ? change_->words : change_->words + " (" + done.error().message + ")");
   look();
 }
 
+void Runner::fail(Error error, Reason default_reason) {
+  if (error.reason == Reason::None) error.reason = default_reason;
+  end(std::move(error));
+}
+
 void Runner::end(Result<End> result) {
-  if (!result) result = std::move(result).error().within(room_.name());
   ended_ = std::move(result);
 }
 

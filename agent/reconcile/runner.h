@@ -17,7 +17,8 @@ namespace skep::agent {
 
 /// What a room's last passes ended with, and for how long by now.
 struct Waited {
-  std::string words;
+  Reason reason = Reason::None;       // None if the last pass did not end with a wait.
+  std::vector<std::string> progress;  // See Wait::progress.
   Duration time{0};
   std::uint32_t given_up = 0;  // waits that were in vain, since the room last stood
 };
@@ -50,9 +51,9 @@ class Runner {
   bool about_to_touch() const;
   bool about_to_revive() const;
   /// Ends the pass as a Wait instead of beginning that change.
-  void withhold(const std::string& words, Duration again);
+  void withhold(Reason reason, const std::string& words, Duration again);
 
-  /// How it ended; nothing while it is under way.  The error begins with the room's name.
+  /// Returns the result of the pass, or nullopt while it is running. An error always has a reason.
   const std::optional<Result<End>>& ended() const { return ended_; }
 
   /// What it is at, in words: the change under way, "look" or "prove".
@@ -66,8 +67,8 @@ class Runner {
   bool gave_up() const { return in_vain_ && !changes_.empty(); }
 
   /// The room's own words to the coordinator, from the last whole look; empty before one.
-  Found found() const;
-  std::map<std::string, Secret> secrets() const;
+  Findings found() const;
+  protocol::JoinTokens secrets() const;
 
  private:
   enum class Phase { Looking, Changing, Proving };
@@ -84,6 +85,7 @@ class Runner {
   void decide();
   void prove();
   void changed(const Answer& answer);
+  void fail(Error error, Reason default_reason);
   void end(Result<End> result);
 
   const Room& room_;
@@ -96,10 +98,10 @@ class Runner {
   std::vector<Answer> seen_;    // each in its place
   std::vector<Answer> looked_;  // the last whole look
   bool looked_whole_ = false;
-  std::optional<Found> found_;  // in that one, where the room told it at once
+  std::optional<Findings> found_;  // in that one, where the room told it at once
   std::optional<Change> change_;
   std::vector<std::string> changes_;
-  std::string failed_;  // the last change, where it failed and may be none
+  std::optional<std::string> failed_key_;  // The retry_key of the last change, if that failed.
   std::uint32_t looks_made_ = 0;
   bool in_vain_ = false;
   std::optional<Result<End>> ended_;

@@ -121,8 +121,8 @@ Result<void> LayerRoom::proved(std::span<const Answer> seen) const {
   return room_->proved(seen.subspan(kOurs));
 }
 
-Found LayerRoom::found(std::span<const Answer> seen) const {
-  return answers(read(seen, mark_), needs_) ? room_->found(seen.subspan(kOurs)) : Found{};
+Findings LayerRoom::found(std::span<const Answer> seen) const {
+  return answers(read(seen, mark_), needs_) ? room_->found(seen.subspan(kOurs)) : Findings{};
 }
 
 }  // namespace skep::agent

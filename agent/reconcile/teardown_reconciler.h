@@ -41,7 +41,7 @@ class LayerRoom : public Room {
   Result<Decision> decide(std::span<const Answer> seen) const override;
   std::vector<Effect> proof() const override;
   Result<void> proved(std::span<const Answer> seen) const override;
-  Found found(std::span<const Answer> seen) const override;
+  Findings found(std::span<const Answer> seen) const override;
 
  private:
   std::unique_ptr<Room> room_;

@@ -2,6 +2,9 @@
 
 #include <algorithm>
 #include <array>
+#include <filesystem>
+
+#include "common/files.h"
 
 namespace skep::agent {
 namespace {
@@ -61,6 +64,17 @@ Result<Config> read_config(std::string_view text) {
   }
   if (!faults.empty()) return Error{Code::Invalid, faults};
   return config;
+}
+
+Result<std::optional<std::string>> read_state_file(const Paths& paths) {
+  for (const char* path : protocol::kFormat1Paths) {
+    // A directory of that name would belong to a coordinator on the same host.
+    std::error_code ignored;
+    if (std::filesystem::is_regular_file(paths.root + path, ignored)) {
+      return protocol::unsupported_state(1).within(path);
+    }
+  }
+  return read_file(paths.kept());
 }
 
 }  // namespace skep::agent

@@ -2,11 +2,13 @@
 
 #pragma once
 
+#include <optional>
 #include <string>
 #include <string_view>
 
 #include "common/ids.h"
 #include "common/result.h"
+#include "protocol/state_file.h"
 
 namespace skep::agent {
 
@@ -33,11 +35,15 @@ struct Paths {
   std::string secret_key() const { return root + "/etc/skep/keys/curve.secret"; }
   std::string tls_key() const { return root + "/etc/skep/tls/key.pem"; }
   std::string tls_request() const { return root + "/etc/skep/tls/request.pem"; }
-  std::string kept() const { return root + "/var/lib/skep/kept"; }
-  std::string goal() const { return root + "/var/lib/skep/goal"; }
-  std::string made() const { return root + "/var/lib/skep/made"; }
+  std::string kept() const { return root + protocol::kStatePath; }
+  std::string goal() const { return root + protocol::kSpecPath; }
+  std::string made() const { return root + "/var/lib/skep/applied-spec"; }
   std::string unit() const { return root + "/etc/systemd/system/skep-agent.service"; }
   std::string relay() const { return root + "/run/skep/relay.sock"; }
 };
+
+/// Reads the state file, or returns nullopt on a new node. Fails with Reason::NodeStateUnsupported
+/// if the node has files of Skep 0.1.
+Result<std::optional<std::string>> read_state_file(const Paths& paths);
 
 }  // namespace skep::agent

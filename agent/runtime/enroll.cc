@@ -3,18 +3,14 @@
 #include <array>
 #include <nlohmann/json.hpp>
 
-#include "agent/core/persistent_state.h"
 #include "agent/runtime/executor/keys.h"
 #include "common/files.h"
+#include "common/strings.h"
+#include "protocol/state_file.h"
 #include "protocol/transport.h"
 
 namespace skep::agent {
 namespace {
-
-std::string trimmed(std::string text) {
-  while (!text.empty() && (text.back() == '\n' || text.back() == ' ')) text.pop_back();
-  return text;
-}
 
 Result<std::string> public_key(const Paths& paths) {
   auto kept = read_file(paths.public_key());
@@ -22,7 +18,7 @@ Result<std::string> public_key(const Paths& paths) {
   auto secret = read_file(paths.secret_key());
   if (!secret) return std::move(secret).error();
   // The public one is written last: where it is, the pair is whole.
-  if (*kept && *secret) return trimmed(**kept);
+  if (*kept && *secret) return trim_right(**kept);
   const protocol::CurveKeys fresh = protocol::make_curve_keys();
   auto stored = replace_file(paths.secret_key(), fresh.secret_key.reveal() + "\n", 0600);
   if (!stored) return std::move(stored).error();
@@ -55,12 +51,12 @@ Result<std::string> request(const Config& config, const Paths& paths) {
   return text->value_or("");
 }
 
-Result<protocol::Kept> kept_at(const std::string& path) {
-  auto text = read_file(path);
+Result<protocol::Kept> load_state(const Paths& paths) {
+  auto text = read_state_file(paths);
   if (!text) return std::move(text).error();
   if (!*text) return protocol::Kept{};
-  auto kept = read_kept(**text);
-  if (!kept) return std::move(kept).error().within(path);
+  auto kept = protocol::decode_state(**text);
+  if (!kept) return std::move(kept).error().within(paths.kept());
   return kept;
 }
 
@@ -72,7 +68,7 @@ Result<void> write(const std::string& path, std::string_view text, std::uint32_t
 }
 
 nlohmann::json json_of(const protocol::Kept& kept) {
-  return nlohmann::json::parse(write_kept(kept));
+  return nlohmann::json::parse(protocol::encode_state(kept));
 }
 
 std::string line_of(const nlohmann::json& json) {
@@ -113,11 +109,11 @@ Result<Config> enroll_flags(std::span<const std::string_view> arguments) {
 }
 
 Result<std::string> enroll(const Config& config, const Paths& paths, std::string_view unit) {
-  auto kept = kept_at(paths.kept());
+  auto kept = load_state(paths);
   if (!kept) return std::move(kept).error();
   if (!kept->cluster.empty() && kept->cluster != config.cluster) {
     const std::string words = "this host belongs to cluster " + kept->cluster.value;
-    return line_of({{"refused", words}, {"kept", json_of(*kept)}});
+    return line_of({{"refused", words}, {"state", json_of(*kept)}});
   }
   auto folder = make_folder(paths.root + "/etc/skep/keys", 0700);
   if (!folder) return std::move(folder).error();
@@ -132,7 +128,7 @@ Result<std::string> enroll(const Config& config, const Paths& paths, std::string
   if (!written) return std::move(written).error();
   written = write(paths.unit(), unit, 0644);
   if (!written) return std::move(written).error();
-  return line_of({{"agent_key", *key}, {"request", *asked}, {"kept", json_of(*kept)}});
+  return line_of({{"agent_key", *key}, {"request", *asked}, {"state", json_of(*kept)}});
 }
 
 }  // namespace skep::agent

@@ -18,7 +18,7 @@ Result<Config> enroll_flags(std::span<const std::string_view> arguments);
 
 /// Repeatable: keys are made once and kept, but for one that came with another node's disk image.
 /// `unit` is the unit file's text.
-/// Gives one line of JSON: {"agent_key", "request", "kept": {...}}, with "refused" in
+/// Gives one line of JSON: {"agent_key", "request", "state": {...}}, with "refused" in
 /// words where the host belongs to another cluster; nothing is changed then.
 Result<std::string> enroll(const Config& config, const Paths& paths, std::string_view unit);
 

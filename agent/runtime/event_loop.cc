@@ -2,12 +2,20 @@
 
 #include <algorithm>
 
-#include "agent/limits.h"
 #include "common/log.h"
+#include "common/reason.h"
+#include "common/time.h"
 #include "protocol/codec.h"
 
 namespace skep::agent {
 namespace {
+
+/// Messages taken from the coordinator in one turn, so that no other source starves.
+constexpr int kMessagesATurn = 64;
+/// The loop turns at least this often: connections are seen to come and go by asking.
+constexpr Duration kLoopTurn{1'000};
+/// A third of WatchdogSec in packaging/systemd/skep-agent.service.
+constexpr Duration kWatchdogEvery{10'000};
 
 template <typename... Ts>
 struct Cases : Ts... {
@@ -86,7 +94,8 @@ void Loop::hear_one(std::string_view bytes) {
     return;
   }
   log::warn("message_refused", {{"why", envelope.error().message}});
-  if (!protocol::is_refusal(bytes)) send(protocol::Refusal{0, envelope.error().message});
+  if (!protocol::is_refusal(bytes))
+    send(protocol::Refusal{0, envelope.error().message, Reason::MalformedMessage});
 }
 
 void Loop::hear_workers() {

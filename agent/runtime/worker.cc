@@ -1,8 +1,20 @@
 #include "agent/runtime/worker.h"
 
-#include "agent/limits.h"
+#include <cstddef>
+
+#include "agent/effects/limits.h"
 
 namespace skep::agent {
+namespace {
+
+/// Effects that wait for one worker: a room's looks are at most a dozen.
+constexpr std::size_t kOrdersMax = 256;
+/// What may wait for the loop: an answer for every order of the three workers.
+constexpr std::size_t kAnswersMax = 3 * (kOrdersMax + 1);
+/// Lines of progress that wait for the loop; more are dropped, the newest first.
+constexpr std::size_t kProgressMax = 64;
+
+}  // namespace
 
 Worker::Worker(std::unique_ptr<Executor> executor, Mailbox<CarryOut>& orders, Outcomes outcomes)
     : executor_(std::move(executor)), orders_(orders), outcomes_(outcomes) {}

@@ -8,8 +8,7 @@
 #include <string_view>
 #include <vector>
 
-#include "coordinator/cli/commands/call.h"
-#include "coordinator/cli/commands/terminal.h"
+#include "coordinator/cli/command_line.h"
 #include "coordinator/cli/render/trouble.h"
 
 namespace {
@@ -27,13 +26,6 @@ void on_our_mistake(int) {
 
 int main(int count, char** arguments) {
   std::signal(SIGABRT, on_our_mistake);
-  using skep::coordinator::ParsedCall;
-  const ParsedCall parsed = skep::coordinator::parse_call({arguments + 1, arguments + count});
-  if (parsed.run) return skep::coordinator::carry_out(parsed.call);
-  if (!parsed.mistake) {
-    skep::coordinator::print(parsed.words);
-    return 0;
-  }
-  return skep::coordinator::fail(parsed.call, "", skep::coordinator::Exit::Usage, parsed.words,
-                                 {"skep --help"});
+  return skep::coordinator::run_command_line(
+      skep::coordinator::parse_command_line({arguments + 1, arguments + count}));
 }

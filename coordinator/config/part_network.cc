@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <array>
 
+#include "coordinator/config/limits.h"
 #include "coordinator/config/parts.h"
-#include "coordinator/limits.h"
 
 namespace skep::coordinator::config {
 namespace {
@@ -48,7 +48,7 @@ void check_overlap(Faults& faults, const std::optional<Written>& one,
                    const std::optional<Written>& other) {
   if (!one || !other || !one->subnet.overlaps(other->subnet)) return;
   faults.add(other->mark, other->key,
-             text_of(other->subnet) + " overlaps " + one->key + ", " + text_of(one->subnet) +
+             to_string(other->subnet) + " overlaps " + one->key + ", " + to_string(one->subnet) +
                  "; take another");
 }
 
@@ -87,7 +87,7 @@ void check_subnets(Faults& faults, const Config& config, const Subnets& subnets)
   const std::uint64_t needed = kFirstOverlayHost + kOverlayProbes + config.nodes.size() + 1;
   if (subnets.overlay && subnets.overlay->subnet.size() < needed) {
     faults.add(subnets.overlay->mark, subnets.overlay->key,
-               text_of(subnets.overlay->subnet) + " is too small for " +
+               to_string(subnets.overlay->subnet) + " is too small for " +
                    std::to_string(config.nodes.size()) + " nodes; a /24 does");
   }
   if (config.provider == ProviderKind::Hosts && !subnets.private_one) {

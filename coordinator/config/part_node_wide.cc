@@ -2,9 +2,9 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <string_view>
 
+#include "common/strings.h"
 #include "coordinator/config/host_name.h"
 #include "coordinator/config/parts.h"
 
@@ -68,7 +68,7 @@ void read_fitting(Section& part, const std::string& key, std::vector<std::string
 
 void read_addresses(Section& part, const std::string& key, std::vector<std::string>& into) {
   read_fitting(
-      part, key, into, [](const std::string& text) { return parse_address(text).has_value(); },
+      part, key, into, [](const std::string& text) { return parse_ipv4(text).has_value(); },
       "is not an address; write one like 10.0.80.11");
 }
 
@@ -91,10 +91,8 @@ void read_docker_share(Section& part, protocol::DiskSpec& disk) {
     }
     return;
   }
-  unsigned percent = 0;
-  const auto [end, problem] = std::from_chars(text.data(), text.data() + text.size() - 1, percent);
-  if (problem != std::errc{} || end != text.data() + text.size() - 1 || percent < 10 ||
-      percent > 90) {
+  const unsigned percent = parse_integer<unsigned>(text.substr(0, text.size() - 1)).value_or(0);
+  if (percent < 10 || percent > 90) {
     part.fault(*value, "docker", "\"" + text + "\" is not a share from 10% to 90%");
     return;
   }

@@ -4,8 +4,8 @@
 #include <map>
 
 #include "coordinator/config/host_name.h"
+#include "coordinator/config/limits.h"
 #include "coordinator/config/parts.h"
-#include "coordinator/limits.h"
 
 namespace skep::coordinator::config {
 namespace {
@@ -27,7 +27,7 @@ void check_name(Faults& faults, Mark mark, const std::string& key, const std::st
 
 void check_address(Faults& faults, const Tree* value, const std::string& key,
                    const std::string& text) {
-  if (value == nullptr || text.empty() || parse_address(text)) return;
+  if (value == nullptr || text.empty() || parse_ipv4(text)) return;
   faults.add(value->mark, key, "\"" + text + "\" is not an address; write one like 10.0.8.11");
 }
 
@@ -178,8 +178,8 @@ void check_nodes(Faults& faults, Faults& remarks, const Tree* nodes, const Confi
     const std::string key = "nodes." + node.name.value + ".private_address";
     if (node.private_address.empty()) {
       // The one address does for both where it is one of the private network.
-      const auto own = parse_address(node.address);
-      if (!own || !subnets.private_one || !subnets.private_one->subnet.holds(*own)) {
+      const auto own = parse_ipv4(node.address);
+      if (!own || !subnets.private_one || !subnets.private_one->subnet.contains(*own)) {
         faults.add(mark, key, "is missing: its address in network.private, for its peers");
         continue;
       }
@@ -190,11 +190,11 @@ void check_nodes(Faults& faults, Faults& remarks, const Tree* nodes, const Confi
       faults.add(mark, key, peer + " stands twice, first at line " + std::to_string(first->second));
     }
     if (node.private_address.empty()) continue;
-    const auto address = parse_address(node.private_address);
-    if (address && subnets.private_one && !subnets.private_one->subnet.holds(*address)) {
+    const auto address = parse_ipv4(node.private_address);
+    if (address && subnets.private_one && !subnets.private_one->subnet.contains(*address)) {
       faults.add(mark, key,
                  node.private_address + " is outside network.private, " +
-                     text_of(subnets.private_one->subnet));
+                     to_string(subnets.private_one->subnet));
     }
   }
 }

@@ -1,10 +1,10 @@
 // What a coordinator that stays tells others: alerts and metrics.
 
-#include <charconv>
 #include <optional>
 
+#include "common/ipv4.h"
+#include "common/strings.h"
 #include "coordinator/config/parts.h"
-#include "coordinator/config/subnet.h"
 
 namespace skep::coordinator::config {
 namespace {
@@ -12,11 +12,8 @@ namespace {
 /// "127.0.0.1:9641".
 bool is_endpoint(const std::string& text) {
   const auto colon = text.rfind(':');
-  if (colon == std::string::npos || !parse_address(text.substr(0, colon))) return false;
-  std::uint16_t port = 0;
-  const char* end = text.data() + text.size();
-  const auto [at, fault] = std::from_chars(text.data() + colon + 1, end, port);
-  return fault == std::errc{} && at == end && port > 0;
+  if (colon == std::string::npos || !parse_ipv4(text.substr(0, colon))) return false;
+  return parse_integer<std::uint16_t>(text.substr(colon + 1)).value_or(0) > 0;
 }
 
 }  // namespace

@@ -1,8 +1,8 @@
 #include "coordinator/config/section.h"
 
 #include <algorithm>
-#include <charconv>
 
+#include "common/strings.h"
 #include "coordinator/config/nearest.h"
 
 namespace skep::coordinator::config {
@@ -112,8 +112,7 @@ void Section::number(const std::string& key, std::uint64_t least, std::uint64_t 
   std::string word;
   if (value == nullptr || !scalar(*value, within(key), word)) return;
   std::uint64_t read = 0;
-  const auto [end, problem] = std::from_chars(word.data(), word.data() + word.size(), read);
-  if (problem != std::errc{} || end != word.data() + word.size() || read < least || read > most) {
+  if (!parse_integer_into(word, read) || read < least || read > most) {
     fault(*value, key,
           "\"" + word + "\" is not a number from " + std::to_string(least) + " to " +
               std::to_string(most));

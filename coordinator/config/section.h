@@ -9,9 +9,9 @@
 #include <string_view>
 #include <vector>
 
+#include "common/ipv4.h"
 #include "common/units.h"
 #include "coordinator/config/config.h"
-#include "coordinator/config/subnet.h"
 #include "coordinator/config/tree.h"
 
 namespace skep::coordinator::config {

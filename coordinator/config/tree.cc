@@ -4,15 +4,19 @@
 #include <yaml-cpp/yaml.h>
 
 #include <algorithm>
+#include <cstddef>
 #include <exception>
 #include <optional>
 #include <sstream>
 #include <utility>
 
-#include "coordinator/limits.h"
+#include "coordinator/config/limits.h"
 
 namespace skep::coordinator::config {
 namespace {
+
+constexpr std::size_t kConfigDepth = 16;
+constexpr std::size_t kConfigPieces = 16'384;
 
 Mark place(const YAML::Mark& mark) {
   return mark.is_null() ? Mark{} : Mark{.line = mark.line + 1, .column = mark.column + 1};

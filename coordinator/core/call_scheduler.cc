@@ -3,10 +3,15 @@
 #include <algorithm>
 
 #include "common/limits.h"
-#include "coordinator/limits.h"
+#include "common/time.h"
+#include "coordinator/model/limits.h"
 
 namespace skep::coordinator {
 namespace {
+
+/// Who watches for good asks the provider about a silent node no more often: it may stay silent for
+/// days, and a provider counts calls.
+constexpr Duration kWatchDescribes{30'000};
 
 std::optional<CallKind> call_for(Phase phase) {
   switch (phase) {

@@ -9,11 +9,15 @@
 #include <string_view>
 #include <vector>
 
+#include "common/time.h"
 #include "coordinator/model/cluster_state.h"
 #include "coordinator/model/fleet.h"
-#include "coordinator/runtime/coordinator.h"
+#include "coordinator/model/request.h"
 
 namespace skep::coordinator {
+
+/// A machine that is being made: the provider answers from what it saw last.
+inline constexpr Duration kAskMachineEvery{5'000};
 
 enum class CallKind : std::uint8_t { Order, Reach, Install };
 

@@ -1,8 +1,8 @@
-// Core: the coordinator's heart.  An event in, acts out; no clock, no disk, no socket.
+// The coordinator's pure core: events go in and effects come out. It has no clock, disk or socket.
 //
-// The loop carries acts out in order, and a ledger act (Save) before any later
-// one: so an intent is on the disk before its effect.  A Core that is built from
-// the ledger after a crash at any act goes on to the same end.
+// The event loop executes effects in order and completes each Save before any later effect, so an
+// intent is durable before it is acted on. A Core that is rebuilt from the ledger after a crash at
+// any point therefore reaches the same result.
 
 #pragma once
 
@@ -11,104 +11,18 @@
 #include <optional>
 #include <span>
 #include <string>
-#include <utility>
-#include <variant>
 #include <vector>
 
-#include "coordinator/core/call_scheduler.h"
+#include "coordinator/core/agent_sessions.h"
+#include "coordinator/core/completion.h"
+#include "coordinator/core/events.h"
+#include "coordinator/core/machine_manager.h"
+#include "coordinator/core/run_state.h"
+#include "coordinator/core/spec_publisher.h"
 #include "coordinator/health/watch.h"
-#include "coordinator/model/cluster_state.h"
-#include "coordinator/model/fleet.h"
-#include "coordinator/model/situation.h"
-#include "coordinator/policy/plan.h"
-#include "coordinator/policy/spec_builder.h"
-#include "coordinator/runtime/coordinator.h"
+#include "coordinator/model/view.h"
 
 namespace skep::coordinator {
-
-// What the core is told.
-struct Started {};
-struct Prepared {
-  Result<Ground> ground;
-};
-struct Listening {
-  Result<std::string> endpoint;  // "tcp://10.77.0.1:7411", with the port that was found
-};
-struct Described {
-  Result<std::vector<Machine>> machines;
-};
-struct Ordered {
-  NodeId node;
-  Result<Machine> machine;
-};
-struct Reached {
-  NodeId node;
-  Result<void> answer;
-};
-struct Installed {
-  NodeId node;
-  Result<Enrolled> enrolled;
-};
-struct Heard {
-  NodeId node;  // as the transport knows it
-  protocol::Message message;
-};
-struct Signed {
-  NodeId node;
-  std::string request;
-  Result<std::string> certificate;
-  Utc until;  // it expires then
-};
-struct Tock {};     // time passes: at least every kLoopWait
-struct Stopped {};  // the operator's Ctrl-C
-
-using Event = std::variant<Started, Prepared, Listening, Described, Ordered, Reached, Installed,
-                           Heard, Signed, Tock, Stopped>;
-
-// What the core wants done.
-struct Prepare {};
-struct Listen {
-  std::string address;     // of the ground
-  std::uint16_t port = 0;  // 0: find one
-};
-struct Describe {};
-struct Order {
-  NodeId node;
-};
-struct Reach {
-  Machine machine;
-};
-struct Install {
-  Machine machine;
-  Home home;
-};
-struct Admit {
-  NodeId node;
-  std::string key;
-};
-/// Its agent cannot dial us: `ssh NODE skep-agent relay` joins it to our own socket.
-struct Bridge {
-  Machine machine;
-};
-struct Sign {
-  NodeId node;
-  std::string address;
-  std::string request;
-};
-struct Send {
-  NodeId node;
-  protocol::Message message;
-};
-struct Save {
-  std::vector<Entry> entries;  // all or none
-};
-struct Tell {
-  LedgerEvent event;
-};
-struct Finish {};  // view() is the result
-
-using Act = std::variant<Prepare, Listen, Describe, Order, Reach, Install, Admit, Bridge, Sign,
-                         Send, Save, Tell, Finish>;
 
 /// What is made once and kept in files, beside the ledger.
 struct Keys {
@@ -120,99 +34,41 @@ struct Keys {
 
 class Core {
  public:
-  /// Values only.  `record` is the ledger as read; the core keeps it in step with its Saves.
+  /// `record` is the ledger as read at `now`. The core applies its own Save effects to this copy.
   Core(Config config, Request request, Record record, Keys keys, std::string agent_version,
        Now now);
+  Core(const Core&) = delete;
+  Core& operator=(const Core&) = delete;
 
-  /// Several that came together are weighed together: what agents say comes in bursts.
+  /// Handles `events` and returns the effects to execute, in order. Policy is evaluated once per
+  /// call, so pass events that arrived together in one call. Returns nothing once finished().
   std::vector<Act> on(std::span<const Event> events, Now now);
   std::vector<Act> on(const Event& event, Now now) { return on(std::span(&event, 1), now); }
   View view(Now now) const;
-  bool finished() const { return finished_; }
+  bool finished() const { return outcome_.has_value(); }
 
  private:
-  /// True: it may change what is to be done, so that all is weighed at once.
-  bool hear_event(const Event& event);
-  void prepared(const Prepared& event);
-  void listening(const Listening& event);
-  void described(const Described& event);
-  void ordered(const Ordered& event);
-  void reached(const Reached& event);
-  void installed(const Installed& event);
-  bool heard(const Heard& event);
-  void greeted(NodeState& node, const protocol::Hello& hello);
-  void certify(NodeState& node);
-  bool reported(NodeState& node, const protocol::Report& report);
-  void certified(const Signed& event);
-
-  /// True: a node has turned.
-  bool look_at_silence();
-  void join_again();
-  void make_calls();
-  void renew_agents();
-  void make_call(const DueCall& one);
-  void write_plans();
-  void ask_donor(const NodeState& joiner);
-  void donor_answered(NodeState& donor, const protocol::LogLines& log);
-  const protocol::NodeSpec& common();
-  void send_goals();
-  void send_goal(NodeState& node, protocol::NodeSpec spec);
-  void watch_stages();
-  void settle();
-  void settle_up();
-  void settle_recover();
-  void settle_down();
-  void settle_pause();
-  bool names_a_stranger();
-  void settle_look();
-  void finish();
-  void fail(Error error, const NodeId& node = {});
-  void remember_this_run();
-
-  Situation situation() const;
-  /// Made in this run.
+  /// Passes `event` to its handler. Returns true if it can affect a decision.
+  bool dispatch(const Event& event);
+  void evaluate();
+  void evaluate_health();
+  void log_stage_changes();
+  void finish(RunOutcome outcome);
+  void finish_on_error(Result<void> result);
+  void record_run_summary(bool succeeded);
   std::uint32_t changes() const;
-  /// As it is to be remembered of a node that is heard no more.
-  std::string stage_to_remember(const NodeState& node) const;
-  bool relays() const { return means_.ground.listen.empty(); }
-  bool acts() const { return request_.aim != Aim::Look; }
-  bool tells_agents() const;
-  void act(Act one) { acts_.push_back(std::move(one)); }
-  void save(std::vector<Entry> entries);
-  void save(Entry entry) { save(std::vector{std::move(entry)}); }
-  void tell(const NodeId& node, const std::string& room, const std::string& kind,
-            const std::string& words, Duration took = Duration{0});
-  void mark(NodeState& node, Happening happening);
-  void refuse(NodeState& node, Error error);
 
-  Config config_;
-  Request request_;
-  Record record_;
-  Keys keys_;
-  Means means_;
-  std::optional<protocol::NodeSpec> common_;  // nothing: ledger or ground have changed since
-  std::string agent_version_;
-  Fleet fleet_;
+  RunState run_;
   Watch watch_;
-  std::optional<Tick> watched_at_;  // of its last look; nothing: a member turned since
-  Now began_;
-  std::size_t intents_before_;  // that the record held then; clocks jump
-  Now now_;
-  std::vector<Act> acts_;                     // of the event at hand
-  std::vector<LedgerEvent> events_;           // of this run, for its bars: by ticks
-  std::map<NodeId, protocol::Stage> stages_;  // as last told to the ledger
-  std::string endpoint_;                      // empty: not listening yet
-  std::optional<Tick> silence_at_;            // when silent nodes were last looked for
-  std::optional<Tick> weighed_at_;            // when the last event was
-  bool describing_ = false;
-  std::optional<Tick> described_at_;
-  std::optional<Tick> position_at_;  // of the last look at the highest position
-  std::uint32_t made_ = 0;           // changes of this run that are not a room's
-  std::optional<Error> failed_;
-  NodeId failed_node_;
+  MachineManager machines_;
+  AgentSessions sessions_;
+  SpecPublisher publisher_;
+  CompletionChecker completion_;
+  std::optional<Tick> evaluated_at_;
+  Tick health_evaluated_at_;
+  std::map<NodeId, protocol::Stage> stages_;  // As last written to the event log.
+  std::optional<RunOutcome> outcome_;
   bool interrupted_ = false;
-  bool finished_ = false;
-  bool recovers_ = false;  // Recover: it was begun, in this run or an earlier one
 };
 
 }  // namespace skep::coordinator

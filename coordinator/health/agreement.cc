@@ -3,13 +3,23 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cstddef>
 #include <vector>
 
-#include "coordinator/health/serving.h"
-#include "coordinator/limits.h"
+#include "common/time.h"
+#include "coordinator/health/limits.h"
+#include "coordinator/model/limits.h"
+#include "coordinator/model/serving.h"
 
 namespace skep::coordinator {
 namespace {
+
+/// Members tell of one view change within two samples.
+constexpr Duration kViewsWarn{10'000};
+constexpr Duration kViewsCritical{30'000};
+/// Positions kept to hold causal readings against: two minutes of samples from three members.
+constexpr std::size_t kCommittedKept = 256;
+constexpr std::size_t kDigestShown = 8;
 
 /// Sentinel readings that are young enough to be held against others.
 std::vector<const NodeState*> with_sentinels(const Fleet& fleet) {
@@ -67,7 +77,7 @@ void Agreement::look(const Fleet& fleet, const Expected& expected, Conditions& f
     std::string words = "members are in different views:";
     for (const auto& [view, names] : views) words += fmt::format(" {} in {},", names, view);
     words.pop_back();
-    found.alarm("galera.views", std::move(words), kViewsCritical, kViewsWarn);
+    found.alarm(Reason::ViewMismatch, std::move(words), kViewsCritical, kViewsWarn);
   }
   look_at_positions(fleet, found);
   look_at_sentinels(fleet, found);
@@ -84,11 +94,13 @@ void Agreement::look_at_positions(const Fleet& fleet, Conditions& found) const {
       return other.by != node->name && other.at + kHeartbeat <= at && other.position > committed;
     });
     if (ahead == committed_.end()) continue;
-    found.alarm("galera.causal." + node->name.value,
-                fmt::format("{} is at {} after a causal wait, while {} had committed {} before: "
-                            "they differ",
-                            node->name.value, committed, ahead->by.value, ahead->position),
-                kCausalHolds, Duration{0});
+    Condition& behind = found.alarm(
+        Reason::CausalReadBehind,
+        fmt::format("{} is at {} after a causal wait, while {} had committed {} before: "
+                    "they differ",
+                    node->name.value, committed, ahead->by.value, ahead->position),
+        kCausalHolds, Duration{0});
+    behind.subject = node->name.value;
   }
 }
 
@@ -101,7 +113,7 @@ void Agreement::look_at_sentinels(const Fleet& fleet, Conditions& found) {
       const protocol::Sentinel& b = *nodes[k]->health->galera.sentinel;
       if (a.beat != b.beat || (a.rows == b.rows && a.digest == b.digest)) continue;
       found
-          .alarm("galera.content",
+          .alarm(Reason::DataInconsistent,
                  "members differ in silence: " + told(*nodes[i]) + "; " + told(*nodes[k]))
           .stays = true;
       return;
@@ -138,7 +150,7 @@ void Agreement::look_at_returns(const Fleet& fleet, const Expected& expected, Co
   const Return& back = returns_.at(first->name);
   // A member that is not heard may be ahead of one that has just come and follows it.
   Condition& lost = found.alarm(
-      "galera.rows_lost",
+      Reason::CommittedRowsLost,
       fmt::format("{} came back as Primary at {}, and {} was committed before: rows are lost",
                   first->name.value, back.position, back.record),
       all_heard ? Duration{0} : kCausalHolds, kOneRecheck);

@@ -10,11 +10,17 @@
 #include <map>
 #include <string>
 
+#include "common/time.h"
 #include "coordinator/health/member.h"
 #include "coordinator/model/condition.h"
 #include "coordinator/model/fleet.h"
 
 namespace skep::coordinator {
+
+/// The sentinel is read every 10 s: older readings are not compared, and what two of them say
+/// holds.
+inline constexpr Duration kSentinelOld{25'000};
+inline constexpr Duration kCausalHolds{12'000};
 
 class Agreement {
  public:

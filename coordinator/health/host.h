@@ -3,12 +3,17 @@
 
 #pragma once
 
+#include "common/time.h"
 #include "coordinator/health/trend.h"
 #include "coordinator/model/cluster_state.h"
 #include "coordinator/model/condition.h"
 #include "coordinator/model/fleet.h"
 
 namespace skep::coordinator {
+
+/// `verify`: clocks further apart than this do not pass.  Certificates and Consul bear seconds; a
+/// synchronised clock is within milliseconds.
+inline constexpr Duration kClocksApart{500};
 
 void look_at_ground(const NodeState& node, const Trend& trend, const Record& record, Now now,
                     Conditions& found);

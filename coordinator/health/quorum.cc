@@ -3,20 +3,23 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cstddef>
 
-#include "coordinator/health/serving.h"
-#include "coordinator/limits.h"
+#include "common/time.h"
+#include "coordinator/health/limits.h"
 #include "coordinator/model/servers.h"
+#include "coordinator/model/serving.h"
 #include "coordinator/model/situation.h"
 
 namespace skep::coordinator {
 namespace {
 
-constexpr std::string_view kLeader = "leader";
-
-bool leads(const std::string& role) {
-  return role.find(kLeader) != std::string::npos;
-}
+/// A manager's role was told so long ago: its engine is asked every 30 s.
+constexpr Duration kSwarmRoleLate{35'000};
+/// Consul's leader changes only when it is lost; three times in ten minutes is a sick network.
+constexpr Duration kLeaderChangesWindow{600'000};
+constexpr std::size_t kLeaderChangesWarn = 3;
+constexpr std::size_t kLeaderChangesKept = 16;
 
 /// Of the servers, those that do not show this role, and whether one leads.
 struct Roll {
@@ -28,14 +31,13 @@ struct Roll {
   std::string missing;  // "sw2 sw3"
 };
 
-Roll roll(const Fleet& fleet, const Expected& expected, std::string protocol::Health::*role,
-          std::string_view wanted) {
+Roll roll(const Fleet& fleet, const Expected& expected, protocol::RaftGroup group) {
   Roll found{.all = servers(fleet.nodes.size())};
   for (std::size_t i = 0; i < found.all; ++i) {
     const NodeState& node = fleet.nodes[i];
     const bool heard = node.phase == Phase::Speaking && node.health;
     found.all_heard = found.all_heard && heard;
-    if (heard && ((*node.health).*role).starts_with(wanted)) {
+    if (heard && is_voter(*node.health, group)) {
       ++found.there;
     } else {
       if (expected.paused.contains(node.name)) ++found.excused;
@@ -44,31 +46,42 @@ Roll roll(const Fleet& fleet, const Expected& expected, std::string protocol::He
   }
   // Also one that skep.yaml names as no server any more.
   found.led = std::ranges::any_of(fleet.nodes, [&](const NodeState& node) {
-    return node.phase == Phase::Speaking && node.health && leads((*node.health).*role);
+    return node.phase == Phase::Speaking && node.health && is_leader(*node.health, group);
   });
   return found;
 }
 
+/// The conditions that one Raft group can raise.
+struct RaftReasons {
+  Reason quorum_lost;
+  Reason voters_missing;
+  Reason no_leader;
+};
+constexpr RaftReasons kConsulReasons{Reason::ConsulQuorumLost, Reason::ConsulVotersMissing,
+                                     Reason::ConsulNoLeader};
+constexpr RaftReasons kSwarmReasons{Reason::SwarmQuorumLost, Reason::SwarmManagersMissing,
+                                    Reason::SwarmNoLeader};
+
 /// `late`: the roles may be as old as that.
-void look_at_roll(const Roll& seen, const std::string& key, const std::string& what, Duration late,
-                  Duration leader_patience, Conditions& found) {
+void look_at_roll(const Roll& seen, const RaftReasons& reasons, const std::string& what,
+                  Duration late, Duration leader_patience, Conditions& found) {
   if (seen.there <= seen.all / 2) {
     // After a recovery that left the others out (plan_regain.h) there is a leader all the same.
-    found.alarm(key + ".quorum",
+    found.alarm(reasons.quorum_lost,
                 fmt::format("{}: {} of {}, {}; missing {}", what, seen.there, seen.all,
                             seen.led ? "none to spare" : "no majority", seen.missing),
                 late + kRolesCritical, late);
     return;
   }
   if (seen.there + seen.excused < seen.all) {
-    found.warn(key + ".missing",
+    found.warn(reasons.voters_missing,
                fmt::format("{}: {} of {}, missing {}", what, seen.there, seen.all, seen.missing),
                late + kRolesWarn);
   }
   // Each tells only whether it leads itself, and one whose agent is silent may.  Where nobody does,
   // the others' rooms wait for a leader, and their nodes do not serve.
   if (seen.led || !seen.all_heard) return;
-  found.alarm(key + ".leader", what + ": no leader", leader_patience, late + kRolesWarn);
+  found.alarm(reasons.no_leader, what + ": no leader", leader_patience, late + kRolesWarn);
 }
 
 void look_at_galera(const Fleet& fleet, const Expected& expected, Conditions& found) {
@@ -84,17 +97,17 @@ void look_at_galera(const Fleet& fleet, const Expected& expected, Conditions& fo
   });
   const std::string words = fmt::format("Galera: {} of {} members serve", there, wanted);
   if (there < wanted / 2 + 1) {
-    found.alarm("galera.size", there == 0 ? "Galera: no member serves" : words, kOneRecheck,
-                Duration{0});
+    found.alarm(Reason::MembersMissing, there == 0 ? "Galera: no member serves" : words,
+                kOneRecheck, Duration{0});
   } else if (!away_by_hand) {
-    found.warn("galera.size", words, kSizeWarns);
+    found.warn(Reason::MembersMissing, words, kSizeWarns);
   }
 }
 
 }  // namespace
 
 void Quorum::take(const NodeState& node, Tick at) {
-  if (!leads(node.health->consul_role)) {
+  if (!node.health->consul_leader) {
     leading_.erase(node.name);
     return;
   }
@@ -108,23 +121,23 @@ void Quorum::take(const NodeState& node, Tick at) {
 void Quorum::look(const Fleet& fleet, const Record& record, const Expected& expected, Tick now,
                   Conditions& found) const {
   look_at_galera(fleet, expected, found);
-  if (!opened(record, "quorate")) return;
+  if (!opened(record, fact::kQuorateGate)) return;
   look_at_consul(fleet, expected, now, found);
-  if (record.fact("swarm_cluster").empty()) return;
+  if (!record.has(fact::kSwarmId)) return;
   // Who leads is asked only every kEngineLook of the agent.
-  look_at_roll(roll(fleet, expected, &protocol::Health::swarm_role, "manager"), "swarm",
-               "swarm managers", kSwarmRoleLate, kSwarmLeader, found);
+  look_at_roll(roll(fleet, expected, protocol::RaftGroup::Swarm), kSwarmReasons, "swarm managers",
+               kSwarmRoleLate, kSwarmLeader, found);
 }
 
 void Quorum::look_at_consul(const Fleet& fleet, const Expected& expected, Tick now,
                             Conditions& found) const {
-  look_at_roll(roll(fleet, expected, &protocol::Health::consul_role, "voter"), "consul",
-               "Consul voters", Duration{0}, kRolesCritical, found);
+  look_at_roll(roll(fleet, expected, protocol::RaftGroup::Consul), kConsulReasons, "Consul voters",
+               Duration{0}, kRolesCritical, found);
   const auto lately =
       std::ranges::count_if(changes_, [&](Tick at) { return now - at <= kLeaderChangesWindow; });
   if (static_cast<std::size_t>(lately) < kLeaderChangesWarn) return;
-  found.warn("consul.changes", fmt::format("Consul's leader changed {} times in {}", lately,
-                                           minutes(kLeaderChangesWindow)));
+  found.warn(Reason::ConsulLeaderFlapping, fmt::format("Consul's leader changed {} times in {}",
+                                                       lately, minutes(kLeaderChangesWindow)));
 }
 
 }  // namespace skep::coordinator

@@ -6,12 +6,19 @@
 #include <set>
 #include <string>
 
+#include "common/time.h"
 #include "coordinator/health/member.h"
 #include "coordinator/model/cluster_state.h"
 #include "coordinator/model/condition.h"
 #include "coordinator/model/fleet.h"
 
 namespace skep::coordinator {
+
+inline constexpr Duration kSizeWarns{30'000};
+/// Roles are looked at every 10 and 30 s: one old look is no loss of a voter or manager.
+inline constexpr Duration kRolesWarn{10'000};
+inline constexpr Duration kRolesCritical{15'000};
+inline constexpr Duration kSwarmLeader{75'000};
 
 class Quorum {
  public:

@@ -1,9 +1,26 @@
 #include "coordinator/health/trend.h"
 
-#include "coordinator/limits.h"
+#include <cstddef>
+
+#include "common/time.h"
 
 namespace skep::coordinator {
 namespace {
+
+/// A share of fewer write sets than these says nothing.
+constexpr double kWriteSetsLeast = 1'000;
+
+constexpr std::size_t kGrowingLooks = 3;
+/// An agent's next look at its volumes after a state transfer.
+constexpr Duration kCopySettles{90'000};
+/// A volume's pace is that of the last hour, once ten minutes were seen.
+constexpr Duration kFillWindow{3'600'000};
+constexpr Duration kFillEvery{60'000};
+constexpr Duration kFillLeast{600'000};
+/// Fuller later than this is not told: no pace holds for so long.
+constexpr Duration kFillHorizon{std::chrono::hours(24 * 30)};
+/// Two are ours; what a node names beyond is not kept.
+constexpr std::size_t kVolumesMost = 8;
 
 double to_seconds(Duration duration) {
   return static_cast<double>(duration.count()) / 1'000.0;

@@ -14,6 +14,11 @@
 
 namespace skep::coordinator {
 
+/// Counters are compared over this window, kept so often, and not before so much was seen.
+inline constexpr Duration kTrendWindow{300'000};
+inline constexpr Duration kTrendEvery{10'000};
+inline constexpr Duration kTrendLeast{60'000};
+
 class Trend {
  public:
   /// `at`: when the sample was looked at, by our clock.

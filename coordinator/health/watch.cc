@@ -4,8 +4,7 @@
 
 #include "coordinator/health/host.h"
 #include "coordinator/health/member.h"
-#include "coordinator/health/serving.h"
-#include "coordinator/limits.h"
+#include "coordinator/model/serving.h"
 #include "coordinator/policy/pause.h"
 #include "coordinator/policy/plan_recover.h"
 #include "coordinator/policy/stop_order.h"
@@ -16,8 +15,8 @@ namespace {
 /// It joined in this round, or a recovery is to bring it back, and nobody takes it off.
 bool is_member(const Record& record, const NodeState& node) {
   const std::uint64_t round = round_of(record);
-  return record.number(of_node(node.name, "member")) == round ||
-         record.number(of_node(node.name, "recovers")) == round;
+  return record.get(fact::kMember.of(node.name)) == round ||
+         record.get(fact::kMemberBeforeRecovery.of(node.name)) == round;
 }
 
 /// Or it is off, or was never on: nothing is expected of it.
@@ -26,8 +25,9 @@ bool taken_off(const Situation& situation) {
 }
 
 Expected expected_of(const Situation& situation) {
-  Expected expected{.state_uuid = situation.record.fact("state_uuid")};
-  const bool seeded = opened(situation.record, "seeded") || recovery(situation.record) != nullptr;
+  Expected expected{.state_uuid = situation.record.get(fact::kStateUuid)};
+  const bool seeded =
+      opened(situation.record, fact::kBootstrapGate) || recovery(situation.record) != nullptr;
   if (taken_off(situation) || !seeded) return expected;
   for (const NodeState& node : situation.fleet.nodes) {
     if (is_member(situation.record, node)) ++expected.members;
@@ -41,22 +41,22 @@ Expected expected_of(const Situation& situation) {
 void look_at_hearing(const NodeState& node, Conditions& found) {
   if (node.phase == Phase::Lost || node.phase == Phase::Refused) return;
   if (node.phase != Phase::Speaking) {
-    found.note("agent.unheard", "its agent has not spoken yet: " + node.phase_words);
+    found.note(Reason::NoHealthSample, "its agent has not spoken yet: " + node.phase_words);
   } else if (node.samples == 0) {
-    found.note("agent.unheard", "its member was not looked at since its agent spoke");
+    found.note(Reason::NoHealthSample, "its member was not looked at since its agent spoke");
   }
 }
 
 /// A command ends with these words; the service goes on, and has to say why it recovers nothing.
 void look_at_outage(const Situation& situation, Conditions& found) {
   if (situation.request.aim != Aim::Watch) return;
-  if (auto why = outage(situation)) found.alarm("galera.outage", std::move(why->message));
+  if (auto why = outage(situation)) found.alarm(why->reason, std::move(why->message));
 }
 
-Gravity gravity_of(const Condition& condition, Duration lasts) {
-  if (condition.critical && lasts >= *condition.critical) return Gravity::Critical;
-  if (condition.warns && lasts >= *condition.warns) return Gravity::Warns;
-  return Gravity::Notes;
+Severity severity_of(const Condition& condition, Duration lasts) {
+  if (condition.critical && lasts >= *condition.critical) return Severity::Critical;
+  if (condition.warns && lasts >= *condition.warns) return Severity::Warning;
+  return Severity::Info;
 }
 
 }  // namespace
@@ -65,17 +65,16 @@ void Watch::take(const NodeState& node, const Record& record, Now now) {
   if (!node.health) return;
   const Tick at = now.tick - node.health->age;
   trends_[node.name].take(*node.health, at);
-  agreement_.take(node, at, record.position("highest_seqno"), record.fact("state_uuid"));
+  agreement_.take(node, at, record.get(fact::kHighestSeqno), record.get(fact::kStateUuid));
   quorum_.take(node, at);
 }
 
 void Watch::recall(const Record& record, Tick now) {
-  for (const std::string_view fact : kStays) {
-    const std::string& words = record.fact(fact);
+  for (const Reason reason : kLatchedReasons) {
+    const std::string& words = record.get(fact::kLatchedCondition.of(to_string(reason)));
     if (words.empty()) continue;
-    const std::string key(fact.substr(fact.find('/') + 1));
-    held_.try_emplace({NodeId{}, key},
-                      Held{.condition = {.key = key, .words = words, .stays = true},
+    held_.try_emplace({NodeId{}, reason, ""},
+                      Held{.condition = {.reason = reason, .words = words, .stays = true},
                            .since = now,
                            .critical = true});
   }
@@ -91,8 +90,9 @@ std::vector<Condition> Watch::look(const Situation& situation) {
     found.about(node.name);
     const Trend& trend = trends_[node.name];
     if (off) continue;
+    check_set_aside_data(node, found);
     if (paused(situation.record, node.name)) {
-      found.note("paused", "paused " + paused_words(situation.record, node.name));
+      found.note(Reason::NodePaused, "paused " + paused_words(situation.record, node.name));
       continue;
     }
     look_at_ground(node, trend, situation.record, situation.now, found);
@@ -112,15 +112,17 @@ std::vector<Condition> Watch::look(const Situation& situation) {
   std::map<Key, Held> held;
   for (Condition& one : found.take()) {
     // A node that was taken out of skep.yaml is not heard, and may lead.
-    if (one.key.ends_with(".leader") && !not_in_the_yaml(situation).empty()) continue;
-    const Key key{one.node, one.key};
+    const bool no_leader =
+        one.reason == Reason::ConsulNoLeader || one.reason == Reason::SwarmNoLeader;
+    if (no_leader && !not_in_the_yaml(situation).empty()) continue;
+    const Key key{one.node, one.reason, one.subject};
     const auto before = held_.find(key);
     const bool was = before != held_.end() && before->second.critical;
     if (was && before->second.condition.stays) continue;
     Held now_held{.condition = std::move(one),
                   .since = before == held_.end() ? now : before->second.since};
-    const Gravity gravity = gravity_of(now_held.condition, now - now_held.since);
-    now_held.critical = gravity == Gravity::Critical;
+    const Severity severity = severity_of(now_held.condition, now - now_held.since);
+    now_held.critical = severity == Severity::Critical;
     if (now_held.critical && (!was || now_held.condition.stays)) {
       grave.push_back(now_held.condition);
     }
@@ -135,17 +137,22 @@ std::vector<Condition> Watch::look(const Situation& situation) {
 
 std::vector<Remark> Watch::remarks(const NodeId& about, Tick now) const {
   std::vector<Remark> all;
-  for (auto at = held_.lower_bound({about, ""}); at != held_.end() && at->first.first == about;
-       ++at) {
+  for (auto at = held_.lower_bound({about, Reason::None, ""});
+       at != held_.end() && at->second.condition.node == about; ++at) {
     const Duration lasts = now - at->second.since;
     const Condition& condition = at->second.condition;
     const bool stays = condition.stays && at->second.critical;
     all.push_back({.node = condition.node,
-                   .gravity = stays ? Gravity::Critical : gravity_of(condition, lasts),
-                   .key = condition.key,
+                   .severity = stays ? Severity::Critical : severity_of(condition, lasts),
+                   .reason = condition.reason,
+                   .subject = condition.subject,
                    .words = condition.words,
                    .lasts = lasts});
   }
+  // Among conditions of equal severity and age, damage to the data becomes the headline.
+  std::ranges::stable_partition(all, [](const Remark& remark) {
+    return std::ranges::find(kLatchedReasons, remark.reason) != kLatchedReasons.end();
+  });
   return all;
 }
 
@@ -163,7 +170,7 @@ Verdict Watch::of_cluster(const Fleet& fleet, Tick now) const {
     // A silent node's figures are not called current; that it is silent is.
     if (node.phase == Phase::Speaking) age = std::max(age, one.age);
     for (const Remark& remark : one.remarks) {
-      if (remark.gravity >= Gravity::Warns) all.push_back(remark);
+      if (remark.severity >= Severity::Warning) all.push_back(remark);
     }
   }
   return verdict_of(std::move(all), "well", age);

@@ -7,7 +7,7 @@
 #include <map>
 #include <string>
 #include <string_view>
-#include <utility>
+#include <tuple>
 #include <vector>
 
 #include "coordinator/health/agreement.h"
@@ -20,10 +20,9 @@
 
 namespace skep::coordinator {
 
-/// Facts: the words of what was found and stays (condition.h), until a change that a person asked
-/// for ends well.  Who watches next may find no sign of it.
-inline constexpr std::array<std::string_view, 2> kStays{"stays/galera.content",
-                                                        "stays/galera.rows_lost"};
+/// The conditions that latch (Condition::stays). They are stored in the ledger until a command that
+/// changes the cluster succeeds, because a later observer may no longer see any sign of them.
+inline constexpr std::array kLatchedReasons{Reason::DataInconsistent, Reason::CommittedRowsLost};
 
 class Watch {
  public:
@@ -43,7 +42,7 @@ class Watch {
     Tick since;
     bool critical = false;  // it was once; counts where it stays
   };
-  using Key = std::pair<NodeId, std::string>;
+  using Key = std::tuple<NodeId, Reason, std::string>;  // Node, reason, subject.
 
   void recall(const Record& record, Tick now);
   std::vector<Remark> remarks(const NodeId& about, Tick now) const;

@@ -1,7 +1,6 @@
 #include "coordinator/model/cluster_state.h"
 
 #include <algorithm>
-#include <charconv>
 #include <utility>
 
 #include "common/check.h"
@@ -9,11 +8,9 @@
 namespace skep::coordinator {
 namespace {
 
-template <typename Number>
-Number parse(const std::string& text, Number otherwise) {
-  Number value = otherwise;
-  const auto [end, fault] = std::from_chars(text.data(), text.data() + text.size(), value);
-  return fault == std::errc{} && end == text.data() + text.size() ? value : otherwise;
+bool closes(const End& end, const Intent& intent) {
+  return intent.state == IntentState::Open && intent.node == end.node &&
+         intent.params == end.params;
 }
 
 Result<void> write_one(Ledger& ledger, const Entry& entry) {
@@ -23,69 +20,49 @@ Result<void> write_one(Ledger& ledger, const Entry& entry) {
     return id ? Result<void>{} : Result<void>(std::move(id).error());
   }
   const End& end = std::get<End>(entry);
-  const std::vector<Intent> all = ledger.intents(end.kind);
-  const auto open = std::find_if(all.rbegin(), all.rend(), [&](const Intent& one) {
-    return one.node == end.node && one.detail == end.detail && one.state == IntentState::Begun;
-  });
-  if (open == all.rend()) {
-    return Error{Code::Internal, "ledger: no open intent " + end.kind + " " + end.detail};
-  }
-  return ledger.end(open->id, end.state, end.result);
+  const std::vector<Intent> all = ledger.intents(Intent{.params = end.params}.kind());
+  const auto open =
+      std::find_if(all.rbegin(), all.rend(), [&](const Intent& one) { return closes(end, one); });
+  if (open == all.rend()) return Error{Code::Internal, "ledger: no open intent to close"};
+  return ledger.end(open->id, end.state, end.outcome);
 }
 
 }  // namespace
 
-const std::string& Record::fact(std::string_view name) const {
-  static const std::string none;
-  const auto found = facts.find(name);
-  return found == facts.end() ? none : found->second;
+End End::done(const Intent& intent, std::string message) {
+  return {intent.node, intent.params, IntentState::Done, {.message = std::move(message)}};
 }
 
-std::uint64_t Record::number(std::string_view name, std::uint64_t otherwise) const {
-  return parse<std::uint64_t>(fact(name), otherwise);
+End End::failed(const Intent& intent, std::string message) {
+  return {intent.node, intent.params, IntentState::Failed, {.message = std::move(message)}};
 }
 
-std::int64_t Record::position(std::string_view name) const {
-  return parse<std::int64_t>(fact(name), -1);
-}
-
-const Intent* Record::intent(std::string_view kind, std::string_view detail) const {
+const Intent* Record::intent(const IntentParams& params) const {
   const auto found = std::find_if(intents.rbegin(), intents.rend(), [&](const Intent& one) {
-    return one.kind == kind && one.detail == detail;
+    return one.params.index() == params.index() && one.params == params;
   });
   return found == intents.rend() ? nullptr : &*found;
 }
 
-const Intent* Record::open(std::string_view kind, const NodeId& node) const {
+const Intent* Record::open(IntentKind kind, const NodeId& node) const {
   const auto found = std::find_if(intents.rbegin(), intents.rend(), [&](const Intent& one) {
-    return one.state == IntentState::Begun && one.kind == kind && one.node == node;
+    return one.state == IntentState::Open && one.kind() == kind && one.node == node;
   });
   return found == intents.rend() ? nullptr : &*found;
 }
 
 void Record::apply(const Entry& entry) {
   if (const auto* put = std::get_if<Put>(&entry)) {
-    for (const auto& [name, value] : put->facts) facts[name] = value;
+    facts.apply(put->facts);
   } else if (const auto* begin = std::get_if<Begin>(&entry)) {
     intents.push_back(begin->intent);
   } else if (const auto* end = std::get_if<End>(&entry)) {
-    const auto found = std::find_if(intents.rbegin(), intents.rend(), [&](const Intent& one) {
-      return one.kind == end->kind && one.node == end->node && one.detail == end->detail &&
-             one.state == IntentState::Begun;
-    });
+    const auto found = std::find_if(intents.rbegin(), intents.rend(),
+                                    [&](const Intent& one) { return closes(*end, one); });
     CHECK(found != intents.rend(), "an end without its beginning");
     found->state = end->state;
-    found->result = end->result;
+    found->outcome = end->outcome;
   }
-}
-
-std::string of_node(const NodeId& node, std::string_view what) {
-  constexpr std::string_view kHead = "node/";
-  std::string name(kHead.size() + node.value.size() + 1 + what.size(), '/');
-  kHead.copy(name.data(), kHead.size());
-  node.value.copy(name.data() + kHead.size(), node.value.size());
-  what.copy(name.data() + name.size() - what.size(), what.size());
-  return name;
 }
 
 std::string joined(const std::vector<NodeId>& nodes) {
@@ -95,40 +72,31 @@ std::string joined(const std::vector<NodeId>& nodes) {
 }
 
 std::vector<NodeId> installed_at(const Record& record, std::string_view address) {
-  constexpr std::string_view kHead = "node/";
-  constexpr std::string_view kTail = "/agent_key";
-  std::vector<NodeId> nodes;
-  for (const auto& [name, key] : record.facts) {
-    if (!name.starts_with(kHead) || !name.ends_with(kTail) || key.empty()) continue;
-    NodeId node(name.substr(kHead.size(), name.size() - kHead.size() - kTail.size()));
-    if (record.fact(of_node(node, "private_address")) == address) nodes.push_back(std::move(node));
-  }
-  std::ranges::sort(nodes);
+  std::vector<NodeId> nodes = record.facts.nodes_with(fact::kAgentKey);
+  std::erase_if(nodes, [&](const NodeId& node) {
+    return record.get(fact::kPrivateAddress.of(node)) != address;
+  });
   return nodes;
 }
 
-std::uint64_t round_of(const Record& record) {
-  return record.number("round", 1);
+Incarnation round_of(const Record& record) {
+  return record.find(fact::kIncarnation).value_or(1);
 }
 
-std::string round_detail(const Record& record) {
-  return "round " + std::to_string(round_of(record));
-}
-
-bool opened(const Record& record, std::string_view gate) {
-  return record.number(std::string("gate/").append(gate)) == round_of(record);
+bool opened(const Record& record, Fact<Incarnation> gate) {
+  return record.get(gate) == round_of(record);
 }
 
 bool down_begun(const Record& record) {
-  return record.fact("down") == "begun";
+  return record.get(fact::kDown) == DownState::InProgress;
 }
+
 bool down_done(const Record& record) {
-  return record.fact("down") == "done";
+  return record.get(fact::kDown) == DownState::Done;
 }
 
 Record read_record(const Ledger& ledger) {
-  const auto facts = ledger.facts("");
-  return {.facts = {facts.begin(), facts.end()}, .intents = ledger.intents()};
+  return {.facts = ledger.facts(), .intents = ledger.intents()};
 }
 
 Result<void> write(Ledger& ledger, const std::vector<Entry>& entries) {
@@ -141,16 +109,17 @@ Result<void> write(Ledger& ledger, const std::vector<Entry>& entries) {
   });
 }
 
-std::map<std::string, std::string> without_machines(const Ledger& ledger,
-                                                    std::span<const NodeId> nodes) {
-  std::map<std::string, std::string> gone;
-  const std::string regain = ledger.fact("regain").value_or("");
+FactUpdates without_machines(const Ledger& ledger, std::span<const NodeId> nodes) {
+  FactUpdates gone;
+  const NodeId survivor = ledger.get(fact::kQuorumRecovery).survivor;
   for (const NodeId& node : nodes) {
-    for (const auto& [fact, value] : ledger.facts(of_node(node, ""))) gone[fact] = "";
-    // Whoever comes in its place is at its address, and serves as it did.
-    gone.erase(of_node(node, "number"));
-    // Another machine has nothing from which it could go on alone.
-    if (regain.ends_with(" " + node.value)) gone["regain"] = "";
+    for (FactId id = 0; id < kFactCount; ++id) {
+      if (kFactSchema[id].scope == FactScope::Node) gone.add({id, node.value, kUnset});
+    }
+    // A replacement takes over the overlay address and the roles of the old machine.
+    gone.keep(fact::kNodeNumber.of(node));
+    // A replacement has no Raft state to recover a quorum from.
+    if (node == survivor) gone.unset(fact::kQuorumRecovery);
   }
   return gone;
 }

@@ -3,20 +3,25 @@
 #pragma once
 
 #include <algorithm>
+#include <cstddef>
 #include <optional>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include "common/ids.h"
+#include "common/reason.h"
 #include "common/time.h"
-#include "coordinator/limits.h"
 
 namespace skep::coordinator {
 
+/// Of one condition, in bytes: two lines of a wide screen, and a node's own words among them.
+inline constexpr std::size_t kConditionWords = 400;
+
 struct Condition {
   NodeId node;  // empty: of the cluster as a whole
-  std::string key;
+  Reason reason = Reason::None;
+  std::string subject;  // Tells apart conditions with the same node and reason; usually empty.
   std::string words;
   std::optional<Duration> warns;     // after it has held for so long; nothing: never
   std::optional<Duration> critical;  // likewise
@@ -30,19 +35,20 @@ class Conditions {
   /// For those that follow: of this node, or of the cluster.
   void about(NodeId node) { node_ = std::move(node); }
 
-  void note(std::string key, std::string words) {
+  void note(Reason reason, std::string words) {
     // A node's own words may stand in them.
     words.resize(std::min(words.size(), kConditionWords));
-    all_.push_back({.node = node_, .key = std::move(key), .words = std::move(words)});
+    all_.push_back({.node = node_, .reason = reason, .words = std::move(words)});
   }
-  void warn(std::string key, std::string words, Duration after = Duration{0}) {
-    note(std::move(key), std::move(words));
+  Condition& warn(Reason reason, std::string words, Duration after = Duration{0}) {
+    note(reason, std::move(words));
     all_.back().warns = after;
+    return all_.back();
   }
   /// `warns` is where a warning comes before it.
-  Condition& alarm(std::string key, std::string words, Duration after = Duration{0},
+  Condition& alarm(Reason reason, std::string words, Duration after = Duration{0},
                    std::optional<Duration> warns = std::nullopt) {
-    note(std::move(key), std::move(words));
+    note(reason, std::move(words));
     all_.back().warns = warns;
     all_.back().critical = after;
     return all_.back();

@@ -2,11 +2,12 @@
 
 #include <algorithm>
 #include <array>
+#include <functional>
 #include <optional>
 #include <set>
 #include <string_view>
 
-#include "common/names.h"
+#include "protocol/reconciler_names.h"
 
 namespace skep::coordinator {
 namespace {
@@ -16,66 +17,79 @@ constexpr Duration kWaitLeast{500};
 
 struct Bar {
   std::string_view room;
-  std::string_view what;
+  Activity what;
 };
 
-// clang-format off
 constexpr std::array kBars{
-    Bar{"identity",   "identity"}, Bar{"time",       "identity"}, Bar{"packages", "packages"},
-    Bar{"partition",  "disk"    }, Bar{"lvm",        "disk"    }, Bar{"filesystem", "disk"  },
-    Bar{"mount",      "disk"    }, Bar{"resolv",     "engine"  }, Bar{"engine",   "engine"  },
-    Bar{"images",     "images"  }, Bar{"census",     "census"  }, Bar{"reach",    "consul"  },
-    Bar{"consul",     "consul"  }, Bar{"swarm",      "swarm"   }, Bar{"network",  "network" },
+    Bar{protocol::reconciler::kIdentity, Activity::Identity},
+    Bar{protocol::reconciler::kTime, Activity::Identity},
+    Bar{protocol::reconciler::kPackages, Activity::Packages},
+    Bar{protocol::reconciler::kPartition, Activity::Disk},
+    Bar{protocol::reconciler::kLvm, Activity::Disk},
+    Bar{protocol::reconciler::kFilesystem, Activity::Disk},
+    Bar{protocol::reconciler::kMount, Activity::Disk},
+    Bar{protocol::reconciler::kResolv, Activity::Docker},
+    Bar{protocol::reconciler::kEngine, Activity::Docker},
+    Bar{protocol::reconciler::kImages, Activity::Images},
+    Bar{protocol::reconciler::kPosition, Activity::Position},
+    Bar{protocol::reconciler::kConnectivity, Activity::Consul},
+    Bar{protocol::reconciler::kConsul, Activity::Consul},
+    Bar{protocol::reconciler::kSwarm, Activity::Swarm},
+    Bar{protocol::reconciler::kNetwork, Activity::Network},
+    Bar{protocol::reconciler::kGalera, Activity::Join},
+    Bar{protocol::reconciler::kSettings, Activity::Join},
 };
-constexpr std::array<std::string_view, 11> kOrder{
-    "boot",   "install", "identity", "packages", "disk", "engine",
-    "images", "census",  "consul",   "swarm",    "network"};
-// clang-format on
 
-std::string_view bar_of(std::string_view room, bool seeds) {
-  if (room == "galera" || room == "settings") return seeds ? "seed" : "join";
-  const auto found = std::ranges::find(kBars, room, &Bar::room);
-  return found == kBars.end() ? room : found->what;
+/// What every node does, in order, before it bootstraps or joins.
+constexpr std::array kOrder{Activity::Boot,     Activity::Install,  Activity::Identity,
+                            Activity::Packages, Activity::Disk,     Activity::Docker,
+                            Activity::Images,   Activity::Position, Activity::Consul,
+                            Activity::Swarm,    Activity::Network};
+
+Activity bar_of(std::string_view reconciler, bool bootstraps) {
+  const auto found = std::ranges::find(kBars, reconciler, &Bar::room);
+  if (found == kBars.end()) return Activity::Other;
+  return found->what == Activity::Join && bootstraps ? Activity::Bootstrap : found->what;
 }
 
 /// One node's work, gathered from its events in order; they outlive it.
 struct Gather {
   std::vector<Span> done;
-  std::map<std::string_view, Duration, NameOrder> open;  // what -> since
+  std::map<Activity, Duration> open;  // what -> since
   /// Rooms that were proved once: later looks are no climb.
-  std::set<std::string_view, NameOrder> finished;
+  std::set<std::string_view, std::less<>> finished;
   bool spoke = false;
 
-  void begin(std::string_view what, Duration at) { open.try_emplace(what, at); }
+  void begin(Activity what, Duration at) { open.try_emplace(what, at); }
 
-  void end(std::string_view what, Duration at) {
+  void end(Activity what, Duration at) {
     const auto began = open.find(what);
     if (began == open.end()) return;
-    done.push_back({std::string(what), began->second, at});
+    done.push_back({what, began->second, at});
     open.erase(began);
   }
 };
 
 void take(Gather& node, const LedgerEvent& event, Duration at, const NodeId& seeder) {
-  const std::string_view kind = event.kind;
+  const EventKind kind = event.kind;
   if (event.room.empty()) {
-    if (kind == "machine_ordered") node.begin("boot", at);
-    if (kind == "reached") node.end("boot", at);
-    if (kind == "install_began") node.begin("install", at);
+    if (kind == EventKind::MachineOrdered) node.begin(Activity::Boot, at);
+    if (kind == EventKind::SshConnected) node.end(Activity::Boot, at);
+    if (kind == EventKind::InstallStarted) node.begin(Activity::Install, at);
     // An agent of another build is replaced while it speaks, and is not greeted again.
-    if (kind == "agent_installed" && node.spoke) node.end("install", at);
-    if (kind == "agent_spoke") {
+    if (kind == EventKind::AgentInstalled && node.spoke) node.end(Activity::Install, at);
+    if (kind == EventKind::AgentConnected) {
       node.spoke = true;
-      node.end("boot", at);
-      node.end("install", at);
+      node.end(Activity::Boot, at);
+      node.end(Activity::Install, at);
     }
     return;
   }
   if (node.finished.contains(event.room)) return;
-  const std::string_view what = bar_of(event.room, event.node == seeder);
+  const Activity what = bar_of(event.room, event.node == seeder);
   const Duration began = event.took.count() > 0 && event.took < at ? at - event.took : at;
-  node.begin(what, kind == "room_began" ? at : began);
-  if (kind != "room_proved") return;
+  node.begin(what, kind == EventKind::ReconcilerStarted ? at : began);
+  if (kind != EventKind::ReconcilerReady) return;
   node.end(what, at);
   node.finished.insert(event.room);
 }
@@ -90,7 +104,7 @@ std::vector<Span> tidy(std::vector<Span> pieces) {
       continue;
     }
     if (!bar.empty() && piece.from - bar.back().to >= kWaitLeast) {
-      bar.push_back({"", bar.back().to, piece.from});
+      bar.push_back({Activity::Waiting, bar.back().to, piece.from});
     }
     bar.push_back(std::move(piece));
   }
@@ -105,7 +119,8 @@ std::optional<std::pair<NodeId, std::size_t>> opener(const NodeSpans& nodes, con
   for (const auto& [node, bar] : nodes) {
     if (node == waits) continue;
     for (std::size_t i = 0; i < bar.size(); ++i) {
-      if (bar[i].what.empty() || bar[i].to > at + kWaitLeast || bar[i].to <= latest) continue;
+      if (bar[i].what == Activity::Waiting || bar[i].to > at + kWaitLeast || bar[i].to <= latest)
+        continue;
       latest = bar[i].to;
       best = {node, i};
     }
@@ -119,7 +134,7 @@ NodeSpans spans(const std::vector<LedgerEvent>& events, Utc began, Utc now) {
   std::map<NodeId, Gather> nodes;
   NodeId seeder;
   for (const LedgerEvent& event : events) {
-    if (std::string_view(event.kind) == "seed_begun") seeder = event.node;
+    if (event.kind == EventKind::BootstrapStarted) seeder = event.node;
   }
   for (const LedgerEvent& event : events) {
     if (event.node.empty()) continue;
@@ -129,7 +144,7 @@ NodeSpans spans(const std::vector<LedgerEvent>& events, Utc began, Utc now) {
   NodeSpans all;
   for (auto& [name, node] : nodes) {
     for (const auto& [what, since] : node.open) {
-      node.done.push_back({std::string(what), since, now - began});
+      node.done.push_back({what, since, now - began});
     }
     if (auto bar = tidy(std::move(node.done)); !bar.empty()) all[name] = std::move(bar);
   }
@@ -148,8 +163,8 @@ std::vector<Span> critical_path(const NodeSpans& nodes) {
   while (at) {
     const auto& [node, index] = *at;
     const Span& span = nodes.at(node)[index];
-    if (!span.what.empty()) {
-      path.push_back({node.value + " " + span.what, span.from, span.to});
+    if (span.what != Activity::Waiting) {
+      path.push_back({span.what, span.from, span.to, node});
       at = index == 0 ? std::nullopt : std::optional(std::pair(node, index - 1));
       continue;
     }
@@ -166,11 +181,14 @@ std::vector<Span> critical_path(const NodeSpans& nodes) {
 std::map<std::string, Duration> durations(const NodeSpans& nodes) {
   std::map<std::string, Duration> longest;
   for (const auto& [node, bar] : nodes) {
-    std::map<std::string, Duration> own;
+    std::map<Activity, Duration> own;
     for (const Span& span : bar) {
-      if (!span.what.empty()) own[span.what] += span.to - span.from;
+      if (span.what != Activity::Waiting) own[span.what] += span.to - span.from;
     }
-    for (const auto& [what, took] : own) longest[what] = std::max(longest[what], took);
+    for (const auto& [what, took] : own) {
+      Duration& maximum = longest[std::string(to_string(what))];
+      maximum = std::max(maximum, took);
+    }
   }
   return longest;
 }
@@ -179,8 +197,8 @@ std::optional<Duration> still_to_go(const NodeSpans& nodes, const std::vector<No
                                     const std::map<std::string, Duration>& earlier,
                                     Duration running) {
   if (earlier.empty()) return std::nullopt;
-  const auto took = [&](std::string_view what) {
-    const auto found = earlier.find(std::string(what));
+  const auto took = [&](Activity what) {
+    const auto found = earlier.find(std::string(to_string(what)));
     return found == earlier.end() ? Duration{0} : found->second;
   };
   Duration until_members{0};
@@ -188,28 +206,30 @@ std::optional<Duration> still_to_go(const NodeSpans& nodes, const std::vector<No
   Duration joins{0};
   for (const NodeId& name : all) {
     const auto bar = nodes.find(name);
-    std::map<std::string, Duration> own;
+    std::map<Activity, Duration> own;
     bool member = false;
     if (bar != nodes.end()) {
       for (const Span& span : bar->second) {
         own[span.what] += span.to - span.from;
-        member = member || ((span.what == "seed" || span.what == "join") && span.to < running);
-        seeded = seeded || (span.what == "seed" && span.to < running);
+        member = member || ((span.what == Activity::Bootstrap || span.what == Activity::Join) &&
+                            span.to < running);
+        seeded = seeded || (span.what == Activity::Bootstrap && span.to < running);
       }
     }
     if (member) continue;
-    joins += std::max(took("join") - own["join"], Duration{0});
+    joins += std::max(took(Activity::Join) - own[Activity::Join], Duration{0});
     Duration left{0};
     for (std::size_t i = 0; i < kOrder.size(); ++i) {
       const bool passed =
           std::any_of(kOrder.begin() + static_cast<std::ptrdiff_t>(i) + 1, kOrder.end(),
-                      [&](std::string_view later) { return own.contains(std::string(later)); });
+                      [&](Activity later) { return own.contains(later); });
       if (passed) continue;
-      left += std::max(took(kOrder[i]) - own[std::string(kOrder[i])], Duration{0});
+      left += std::max(took(kOrder[i]) - own[kOrder[i]], Duration{0});
     }
     until_members = std::max(until_members, left);
   }
-  if (!seeded && joins.count() > 0) joins += took("seed") - std::min(took("seed"), took("join"));
+  if (!seeded && joins.count() > 0)
+    joins += took(Activity::Bootstrap) - std::min(took(Activity::Bootstrap), took(Activity::Join));
   return until_members + joins;
 }
 

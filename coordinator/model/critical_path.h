@@ -18,15 +18,15 @@ namespace skep::coordinator {
 
 using NodeSpans = std::map<NodeId, std::vector<Span>>;
 
-/// What each node did from when to when, counted from `began`; "" where it waited at a gate.
+/// What each node did from when to when, counted from `began`.
 /// What is still under way ends at `now`.
 NodeSpans spans(const std::vector<LedgerEvent>& events, Utc began, Utc now);
 
 /// Back from the last end: through a node's own work, and where it waited, through
-/// the work elsewhere that ended its wait.  What = "sw1 boot".
+/// the work elsewhere that ended its wait.
 std::vector<Span> critical_path(const NodeSpans& nodes);
 
-/// The longest that each kind of work took on any node.
+/// The longest that each kind of work took on any node, keyed by to_string(Activity).
 std::map<std::string, Duration> durations(const NodeSpans& nodes);
 
 /// What is still to go, from what earlier runs took; nothing where they do not tell.

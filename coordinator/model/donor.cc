@@ -3,16 +3,10 @@
 #include <algorithm>
 #include <array>
 
-#include "coordinator/limits.h"
-#include "coordinator/model/said.h"
+#include "common/explanation.h"
 
 namespace skep::coordinator {
 namespace {
-
-std::string cut_short(const protocol::Report& report) {
-  const auto found = report.found.find("cut_short");
-  return found == report.found.end() ? std::string{} : found->second;
-}
 
 bool tells_of_a_transfer(const std::string& line) {
   // A client's statement that failed there is no part of it, and may hold a password.
@@ -26,8 +20,8 @@ bool tells_of_a_transfer(const std::string& line) {
 }  // namespace
 
 bool tells_of_failed_transfer(const RoomSeen* before, const protocol::Report& report) {
-  const std::string now = cut_short(report);
-  return !now.empty() && before != nullptr && cut_short(before->report) != now;
+  const auto& failed = report.found.galera.failed_transfer;
+  return failed && before != nullptr && before->report.found.galera.failed_transfer != failed;
 }
 
 NodeState* last_donor(Fleet& fleet, const NodeId& joiner, Tick now) {

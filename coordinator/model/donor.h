@@ -3,12 +3,22 @@
 
 #pragma once
 
+#include <cstddef>
+#include <cstdint>
 #include <string>
 #include <vector>
 
+#include "common/time.h"
 #include "coordinator/model/fleet.h"
 
 namespace skep::coordinator {
+
+/// A transfer that fails is noticed by its donor first, which is Synced again at once.
+inline constexpr Duration kDonorRemembered{60'000};
+/// Lines of a donor's log that are asked for, and how many of them, how long, are shown.
+inline constexpr std::uint32_t kDonorLog = 200;
+inline constexpr std::size_t kDonorLines = 4;
+inline constexpr std::size_t kDonorLine = 240;
 
 /// The report tells of a transfer that was cut short since `before`; null: nothing was known yet.
 bool tells_of_failed_transfer(const RoomSeen* before, const protocol::Report& report);

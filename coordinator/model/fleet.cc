@@ -5,28 +5,34 @@
 #include <tuple>
 #include <utility>
 
-#include "coordinator/limits.h"
-#include "coordinator/model/said.h"
+#include "common/time.h"
+#include "coordinator/model/limits.h"
+#include "coordinator/model/report.h"
 
 namespace skep::coordinator {
 namespace {
+
+/// A host that exists does not boot for us: ssh has failed on it for so long, three times its limit
+/// to connect, and the others go on without it.
+constexpr Duration kHostPatience{30'000};
+/// A wait so long after a failure is no part of it: a member that finds no group gives up after
+/// 34 s and is started again (galera.md 1.3).
+constexpr Duration kWaitHolds{40'000};
+/// No room of a node came to stand for so long, and no member runs there: it goes in circles.
+/// Longer than the longest single room: a package transaction's 30 min in all.
+constexpr Duration kClimbLimit{2'100'000};
 
 using namespace std::string_view_literals;
 using protocol::RoomState;
 using protocol::Stage;
 
-const std::string& nothing() {
-  static const std::string none;
-  return none;
-}
-
 /// The last room of each stage: what is proved when the stage is.
 constexpr std::array<std::pair<Stage, std::string_view>, 5> kLastRooms{{
-    {Stage::Prepared, "census"},
-    {Stage::Quorate, "consul"},
-    {Stage::Swarmed, "swarm"},
-    {Stage::Networked, "network"},
-    {Stage::Serving, "galera"},
+    {Stage::Prepared, protocol::reconciler::kPosition},
+    {Stage::Quorate, protocol::reconciler::kConsul},
+    {Stage::Swarmed, protocol::reconciler::kSwarm},
+    {Stage::Networked, protocol::reconciler::kNetwork},
+    {Stage::Serving, protocol::reconciler::kGalera},
 }};
 
 bool stands_now(const NodeState& node, const RoomSeen& room, bool of_this_run) {
@@ -54,11 +60,9 @@ std::uint32_t added(const std::vector<std::string>& before, const std::vector<st
   return static_cast<std::uint32_t>(goes_on ? now.size() - before.size() : now.size());
 }
 
-/// By which mariadbd forms its group again; empty: it has none, or does not come back by it.
-std::string_view last_view(const protocol::Report& report) {
-  if (report.room.value != "galera"sv) return {};
-  const auto view = report.found.find("view");
-  return view == report.found.end() ? std::string_view() : view->second;
+const protocol::Findings& findings_of(const RoomSeen* reconciler) {
+  static const protocol::Findings kNone;
+  return reconciler == nullptr ? kNone : reconciler->report.found;
 }
 
 /// A boot that ended does not come back; that of a machine made from this one's disk does.
@@ -79,19 +83,8 @@ bool may_be_two(const NodeState& node, Tick now) {
   return node.by_turns && now - *node.by_turns <= kTwoMachines + kHeartbeat;
 }
 
-const std::string& RoomSeen::trouble() const {
-  return failing_since && report.state == RoomState::Working ? failure : report.words;
-}
-
-std::string RoomSeen::trouble_in_short() const {
-  return headline({.room = report.room, .words = trouble()});
-}
-
-const std::string& RoomSeen::found(std::string_view key) const {
-  for (const auto& [name, value] : report.found) {
-    if (name == key) return value;
-  }
-  return nothing();
+const protocol::Report& RoomSeen::trouble() const {
+  return failing_since && report.state == RoomState::Working ? failure : report;
 }
 
 const RoomSeen* NodeState::room(std::string_view room_name) const {
@@ -99,9 +92,28 @@ const RoomSeen* NodeState::room(std::string_view room_name) const {
   return found_room == rooms.end() ? nullptr : &found_room->second;
 }
 
-const std::string& NodeState::found(std::string_view room_name, std::string_view key) const {
-  const RoomSeen* seen = room(room_name);
-  return seen == nullptr ? nothing() : seen->found(key);
+const protocol::PartitionFindings& NodeState::partition_findings() const {
+  return findings_of(room(protocol::reconciler::kPartition)).partition;
+}
+
+const protocol::PositionFindings& NodeState::position_findings() const {
+  return findings_of(room(protocol::reconciler::kPosition)).position;
+}
+
+const protocol::ConsulFindings& NodeState::consul_findings() const {
+  return findings_of(room(protocol::reconciler::kConsul)).consul;
+}
+
+const protocol::SwarmFindings& NodeState::swarm_findings() const {
+  return findings_of(room(protocol::reconciler::kSwarm)).swarm;
+}
+
+const protocol::NetworkFindings& NodeState::network_findings() const {
+  return findings_of(room(protocol::reconciler::kNetwork)).network;
+}
+
+const protocol::GaleraFindings& NodeState::galera_findings() const {
+  return findings_of(room(protocol::reconciler::kGalera)).galera;
 }
 
 bool NodeState::stands(std::string_view room_name) const {
@@ -181,7 +193,9 @@ void hear(NodeState& node, const protocol::Report& report, Tick now) {
   const bool rested = waited_long(seen, now);
   if (turned) seen.state_since = now;
   if (turned || (works && seen.report.words != report.words)) node.moved = now;
-  if (last_view(seen.report) != last_view(report)) node.view_since = now;
+  if (seen.report.found.galera.restorable_view != report.found.galera.restorable_view) {
+    node.view_since = now;
+  }
   seen.looked = now - report.age;
   // An agent tells all rooms anew under each goal: what it did before this run is not of this run.
   const bool of_this_run = node.first_goal != 0 && report.goal >= node.first_goal;
@@ -207,7 +221,7 @@ void hear(NodeState& node, const protocol::Report& report, Tick now) {
   if (report.state == RoomState::Waiting && !seen.waiting_since) seen.waiting_since = now;
   if (report.state != RoomState::Failed) return;
   if (turned) ++seen.failures;
-  seen.failure = report.words;
+  seen.failure = report;
   if (!seen.failing_since) seen.failing_since = now;
 }
 
@@ -220,6 +234,7 @@ void hear(NodeState& node, const protocol::Health& health, Tick now) {
   // What clients write moves a member that catches up, and nobody else.
   const bool catches_up = health.galera.state != "Synced";
   if (!node.health || node.health->galera.phase != health.galera.phase ||
+      node.health->galera.probe_error != health.galera.probe_error ||
       node.health->galera.state != health.galera.state ||
       (catches_up && node.health->galera.last_committed != health.galera.last_committed)) {
     node.moved = now;
@@ -271,7 +286,7 @@ protocol::Stage stage_since(const NodeState& node, GoalNumber since) {
   const GoalNumber kept = node.hello ? node.hello->kept.goal : 0;
   return last_stage(node, [&](const RoomSeen& room) {
     // What runs by former settings serves all the same.
-    return room.proved_goal > since || room.report.room.value == "settings"sv ||
+    return room.proved_goal > since || room.report.room.value == protocol::reconciler::kSettings ||
            (room.proved_goal > 0 && room.report.goal == 0 && kept > since);
   });
 }
@@ -295,13 +310,35 @@ const RoomSeen* hindered(const NodeState& node) {
   if (worst == nullptr || !waits_for_permit(worst->report)) return worst;
   // That holds up no later room, and may never come before a person has acted there.
   for (const auto& [name, room] : node.rooms) {
-    if (waits_for_person(room.report)) return &room;
+    if (waits_for_operator(room.report)) return &room;
   }
   return worst;
 }
 
-std::string stuck(const NodeState& node, Tick now) {
-  if (node.refused) return node.refused->message;
+Reason connection_reason(const NodeState& node) {
+  const bool call_failed = node.calls.failures > 0;
+  switch (node.phase) {
+    case Phase::Unknown:
+      return Reason::AwaitingProvider;
+    case Phase::Absent:
+      return call_failed ? Reason::ProvisioningFailed : Reason::MachineOff;
+    case Phase::Booting:
+      return Reason::AwaitingSsh;
+    case Phase::Reachable:
+    case Phase::Speaking:  // The only call for a connected node is an agent upgrade.
+      return call_failed ? Reason::AgentInstallFailed : Reason::AgentInstalling;
+    case Phase::Enrolled:
+      return Reason::AgentNotConnected;
+    case Phase::Lost:
+      return Reason::AgentSilent;
+    case Phase::Refused:
+      break;
+  }
+  return Reason::OperatorRequired;
+}
+
+std::optional<Error> stuck(const NodeState& node, Tick now) {
+  if (node.refused) return node.refused;
   for (const auto& [name, room] : node.rooms) {
     // `down` has rooms of its own; what another goal was refused is nothing to it.
     if (room.report.goal < node.down_goal) continue;
@@ -312,23 +349,26 @@ std::string stuck(const NodeState& node, Tick now) {
     // Behind a gate that has closed since it is not tried, and that gate opens for nobody who is
     // stuck.
     const bool tried = !node.sent || node.sent->down || room.report.stage <= node.sent->until;
-    if (refuses || (tried && fails_for_good(room, now))) return room.trouble_in_short();
+    if (refuses || (tried && fails_for_good(room, now))) return timeout_error(room.trouble());
   }
   const bool runs = node.health && node.health->galera.container_running;
   if (node.phase == Phase::Speaking && node.sent && !runs && now - node.climbed > kClimbLimit &&
       stage_of(node, true) < node.sent->until) {
     const RoomSeen* room = hindered(node);
-    return room == nullptr ? "no room has come to stand" : room->trouble_in_short();
+    if (room != nullptr) return timeout_error(room->trouble());
+    return Error{Code::TimedOut, "no room has come to stand", Reason::NoProgress};
   }
   const bool exists = node.machine && node.machine->kind == kHostKind && !node.hello;
   const Duration patience = exists ? kHostPatience : kEnrolLimit;
-  if (node.calls.since && now - *node.calls.since > patience) return node.calls.words;
+  if (node.calls.since && now - *node.calls.since > patience) {
+    return Error{Code::TimedOut, node.calls.words, connection_reason(node)};
+  }
   const bool should_speak =
       node.phase != Phase::Speaking && node.phase != Phase::Unknown && node.phase != Phase::Absent;
   if (should_speak && !node.calls.busy && now - node.unheard_since > kEnrolLimit) {
-    return node.phase_words;
+    return Error{Code::TimedOut, node.phase_words, connection_reason(node)};
   }
-  return {};
+  return std::nullopt;
 }
 
 std::string state_in_words(const NodeState& node) {
@@ -357,7 +397,7 @@ std::string state_in_words(const NodeState& node) {
   if (room != nullptr && room->failing_since) return who + " fails at " + room->report.room.value;
   const Stage stage = stage_of(node, true);
   return stage < Stage::Prepared ? who + " still prepares"
-                                 : who + " is " + std::string(name(stage));
+                                 : who + " is " + std::string(protocol::to_string(stage));
 }
 
 }  // namespace skep::coordinator

@@ -2,6 +2,9 @@
 
 #pragma once
 
+#include <cstddef>
+#include <cstdint>
+#include <functional>
 #include <map>
 #include <optional>
 #include <string>
@@ -10,15 +13,28 @@
 #include <vector>
 
 #include "common/ids.h"
-#include "common/names.h"
+#include "common/reason.h"
 #include "common/result.h"
 #include "common/time.h"
 #include "coordinator/config/config.h"
+#include "coordinator/model/limits.h"
+#include "coordinator/model/machine.h"
 #include "coordinator/model/phase.h"
-#include "coordinator/providers/provider.h"
 #include "protocol/messages.h"
 
 namespace skep::coordinator {
+
+/// Samples of two boots that come by turns for so long are of two machines: what a boot that ended
+/// left in a queue is through within a second.
+inline constexpr Duration kTwoMachines{5 * kHeartbeat};
+/// From the machine's start to an agent that speaks: 5 min local, 10 emulated.
+inline constexpr Duration kEnrolLimit{600'000};
+/// That is eight tries.  One that failed less often works on between them, on a loaded machine a
+/// minute at an engine's restart alone: it gets twice as long and more.
+inline constexpr std::uint32_t kFailuresLeast = 6;
+inline constexpr Duration kFailedSlowly{180'000};
+/// Room reports kept of one node: the catalogue has 16; what a node invents beyond is dropped.
+inline constexpr std::size_t kRoomsMax = 64;
 
 /// One room as its agent last told it.
 struct RoomSeen {
@@ -30,17 +46,14 @@ struct RoomSeen {
   std::optional<Tick> waiting_since;  // since its first wait after its last proof
   std::optional<Tick> failing_since;  // since then without a proof
   std::uint32_t failures = 0;         // since then
-  std::string failure;                // the words of the last of them
+  protocol::Report failure;           // The most recent of those failures.
   std::uint32_t changes = 0;          // made by this room in this run
   std::uint32_t looks = 0;            // made by this room in this run
   std::vector<std::string> counted;   // the changes that are in `changes` already, of the last pass
 
-  /// What it told beside its state; empty where it did not.
-  const std::string& found(std::string_view key) const;
-  /// Its words; while it tries again, those of the try that failed: "look" tells nobody why.
-  const std::string& trouble() const;
-  /// Its name and the first line of them.
-  std::string trouble_in_short() const;
+  /// Returns the report that describes the reconciler's problem. During a retry this is the last
+  /// failure, because the current report only says that it is working.
+  const protocol::Report& trouble() const;
 };
 
 /// A call to provider or installer: one at a time for a node.
@@ -80,7 +93,7 @@ struct NodeState {
   std::vector<std::string> donor_said;  // of its last transfer, which failed: "its donor sw1: ..."
   Tick moved;                           // when anything of it last changed
   Tick climbed;                         // when a room of it last came to stand
-  std::map<std::string, RoomSeen, NameOrder> rooms;
+  std::map<std::string, RoomSeen, std::less<>> rooms;
 
   std::optional<protocol::NodeSpec> sent;
   protocol::Assign assign;      // the last one
@@ -95,8 +108,13 @@ struct NodeState {
   bool renewed_certificate = false;  // or tried to
 
   const RoomSeen* room(std::string_view room_name) const;
-  /// RoomSeen::found; empty, too, where that room has told nothing.
-  const std::string& found(std::string_view room_name, std::string_view key) const;
+  /// The latest findings of each reconciler. They have default values until it has reported.
+  const protocol::PartitionFindings& partition_findings() const;
+  const protocol::PositionFindings& position_findings() const;
+  const protocol::ConsulFindings& consul_findings() const;
+  const protocol::SwarmFindings& swarm_findings() const;
+  const protocol::NetworkFindings& network_findings() const;
+  const protocol::GaleraFindings& galera_findings() const;
   /// The room stands, proved for a goal of this run by a look of this run.
   bool stands(std::string_view room_name) const;
 
@@ -141,8 +159,11 @@ protocol::Stage stage_since(const NodeState& node, GoalNumber since);
 /// The room that keeps it from climbing: refused, failed or waiting; null where none does.
 const RoomSeen* hindered(const NodeState& node);
 
-/// It stops here until a person or another run acts; empty words: it does not.
-std::string stuck(const NodeState& node, Tick now);
+/// Returns why the node's agent is not connected. Call only if it is not, or if a call has failed.
+Reason connection_reason(const NodeState& node);
+
+/// Returns why the node cannot proceed without the operator or a new run, or nullopt if it can.
+std::optional<Error> stuck(const NodeState& node, Tick now);
 
 /// "sw3 still prepares", "sw3 is lost": for the words of gates.
 std::string state_in_words(const NodeState& node);

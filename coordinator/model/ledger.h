@@ -1,17 +1,15 @@
-// Ledger: what must survive the coordinator: who we are, what was begun, what was proved, what
-// happened.
+// The ledger: the coordinator's persistent state. It holds facts, intents and an event log.
 //
-// An intent is written, synced, before its effect; its result after the proof.
-// One process writes at a time (the lock is control/'s).  After a write that failed it is closed
-// and opened again: what failed may turn out to be there, all of it, or not at all.  What an
-// opening has found is on the disk.  A read gives all there is: where the file cannot be read, it
-// says so and ends the process.
+// One process writes at a time, under the coordinator lock. After a failed write the caller must
+// close and reopen the ledger, because the write may have been applied, either fully or not at all.
+// Everything that is visible after opening is durable. A read never returns a partial result: if
+// the file cannot be read, the process prints an error and exits.
 
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 #include <functional>
-#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -20,76 +18,70 @@
 #include "common/ids.h"
 #include "common/random.h"
 #include "common/result.h"
-#include "common/time.h"
+#include "coordinator/model/facts.h"
+#include "coordinator/model/intent.h"
+#include "coordinator/model/ledger_event.h"
 
 namespace skep::coordinator {
 
-enum class IntentState : std::uint8_t { Begun, Done, Failed };
-
-/// Something that must not be repeated or forgotten: a machine, a swarm, a seed.
-struct Intent {
-  std::int64_t id = 0;  // given by the ledger
-  std::string kind;     // "order", "install", "swarm-init", "network", "seed"
-  NodeId node;          // empty: the whole cluster's
-  std::string detail;   // of its kind: "epoch 3 empty", a position, a nonce
-  IntentState state = IntentState::Begun;
-  Utc at;
-  std::string result;
-
-  bool operator==(const Intent&) const = default;
-};
-
-/// One line of `skep events`; telemetry, the oldest go at kEventsMax.
-struct LedgerEvent {
-  std::int64_t number = 0;
-  Utc at;
-  NodeId node;
-  std::string room;  // empty: of the whole node or cluster
-  std::string kind;  // "room_proved", "stage_reached", "machine_made"
-  std::string words;
-  Duration took{0};
-
-  bool operator==(const LedgerEvent&) const = default;
-};
+/// The number of events that the ledger keeps. Older ones are deleted.
+inline constexpr std::int64_t kEventsMax = 100'000;
+/// The most events in one response. 10,000 events of 300 bytes stay well below kAnswerMax.
+inline constexpr std::size_t kEventsShownMost = 10'000;
 
 class Ledger {
  public:
   virtual ~Ledger() = default;
 
-  /// Single facts by name: "cluster", "term", "instance", "epoch", "state_uuid",
-  /// "highest_seqno", "node/sw1/agent_key", "node/sw1/host_key", "goal".
-  virtual std::optional<std::string> fact(const std::string& name) const = 0;
-  virtual std::map<std::string, std::string> facts(const std::string& prefix) const = 0;
+  /// Returns all facts. References into the result are valid until the next call on this ledger.
+  virtual const Facts& facts() const = 0;
 
-  /// Synced to the disk before it returns (FULL), all of them or none.
-  virtual Result<void> put(const std::map<std::string, std::string>& facts) = 0;
+  /// Reads one fact, like Facts::get() and Facts::has().
+  template <typename T>
+  T get(Fact<T> key) const {
+    return facts().get(key);
+  }
+  template <typename T>
+  bool has(Fact<T> key) const {
+    return facts().has(key);
+  }
 
-  /// Synced before it returns; gives the intent's id.
+  /// Applies all updates or none, and syncs them to disk.
+  virtual Result<void> put(const FactUpdates& updates) = 0;
+
+  /// Opens an intent, syncs it to disk and returns its ID. Ignores its ID, state and outcome.
   virtual Result<std::int64_t> begin(const Intent& intent) = 0;
-  virtual Result<void> end(std::int64_t id, IntentState state, const std::string& result) = 0;
-  virtual std::vector<Intent> intents(const std::string& kind = "") const = 0;
 
-  /// What these put, begin and end stands together: on the disk before it returns, all or none.
-  /// They are given this ledger, and may be called once more, on another; they hold no `together`
-  /// and no telemetry.
+  /// Closes an intent and syncs it to disk. Fails with Code::NotFound for an unknown ID.
+  virtual Result<void> end(std::int64_t id, IntentState state, const IntentOutcome& outcome) = 0;
+
+  /// Returns the intents of one kind, or all of them, oldest first.
+  virtual std::vector<Intent> intents(std::optional<IntentKind> kind = std::nullopt) const = 0;
+
+  /// Runs `writes` as one synced transaction. It may call put(), begin() and end() on the ledger
+  /// that it is given, but not together() or record(). It may be run again on another ledger.
   using Writes = std::function<Result<void>(Ledger&)>;
   virtual Result<void> together(const Writes& writes) = 0;
 
-  /// Telemetry: safe against a crash of the process, not of the machine.
+  /// Appends an event. The event survives a crash of the process, but not of the machine.
   virtual Result<void> record(const LedgerEvent& event) = 0;
+
+  /// Returns the `last` newest events of `node`, oldest first. An empty `node` matches all events.
   virtual std::vector<LedgerEvent> events(const NodeId& node, std::size_t last) const = 0;
 };
 
-/// Opens or makes the ledger; mode 0600.  A new one has "cluster", "term" and "instance" at once.
-/// Code::Corrupt, Code::Refused (made by a later version).
+/// Opens the ledger at `path`, or creates it with mode 0600, a new identity and term 1.
+///
+/// Fails with Code::Corrupt if the file is damaged or any stored value is malformed, and with
+/// Code::Refused if it has another format version. The contents are left unchanged in both cases.
 Result<std::unique_ptr<Ledger>> open_sqlite_ledger(const std::string& path);
 
-/// The same on files of another kind: `vfs` is the name of a registered sqlite3_vfs (null: the
-/// machine's files), `random` makes a new one's identity.
+/// Like the above, on the registered sqlite3_vfs named `vfs` (null for the default). `random`
+/// generates the identity of a new ledger.
 Result<std::unique_ptr<Ledger>> open_sqlite_ledger(const std::string& path, const char* vfs,
                                                    Random& random);
 
-/// The same rules in memory, for a reader that has no ledger yet.
+/// Returns an empty ledger in memory, for read-only commands that run before a ledger exists.
 std::unique_ptr<Ledger> make_memory_ledger();
 
 }  // namespace skep::coordinator

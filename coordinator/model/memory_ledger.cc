@@ -1,8 +1,7 @@
 #include <algorithm>
+#include <functional>
 #include <utility>
 
-#include "common/names.h"
-#include "coordinator/limits.h"
 #include "coordinator/model/ledger.h"
 
 namespace skep::coordinator {
@@ -10,64 +9,51 @@ namespace {
 
 class MemoryLedger : public Ledger {
  public:
-  std::optional<std::string> fact(const std::string& name) const override {
-    const auto found = facts_.find(name);
-    return found == facts_.end() ? std::nullopt : std::optional(found->second);
-  }
+  const Facts& facts() const override { return facts_; }
 
-  std::map<std::string, std::string> facts(const std::string& prefix) const override {
-    std::map<std::string, std::string> found;
-    for (auto at = facts_.lower_bound(prefix); at != facts_.end() && at->first.starts_with(prefix);
-         ++at) {
-      found.insert(*at);
+  Result<void> put(const FactUpdates& updates) override {
+    if (undo_) {
+      FactUpdates undo = facts_.undo_of(updates);
+      undo.append(*undo_);  // The oldest value of a fact wins.
+      undo_ = std::move(undo);
     }
-    return found;
-  }
-
-  Result<void> put(const std::map<std::string, std::string>& facts) override {
-    for (const auto& [name, value] : facts) {
-      if (replaced_) replaced_->try_emplace(name, fact(name));
-      facts_[name] = value;
-    }
+    facts_.apply(updates);
     return {};
   }
 
   Result<std::int64_t> begin(const Intent& intent) override {
     intents_.push_back(intent);
     intents_.back().id = static_cast<std::int64_t>(intents_.size());
-    intents_.back().state = IntentState::Begun;
-    intents_.back().result.clear();
+    intents_.back().state = IntentState::Open;
+    intents_.back().outcome = {};
     return intents_.back().id;
   }
 
-  Result<void> end(std::int64_t id, IntentState state, const std::string& result) override {
+  Result<void> end(std::int64_t id, IntentState state, const IntentOutcome& outcome) override {
     const auto found = std::ranges::find(intents_, id, &Intent::id);
     if (found == intents_.end()) {
       return Error{Code::NotFound, "no intent " + std::to_string(id)};
     }
     found->state = state;
-    found->result = result;
+    found->outcome = outcome;
     return {};
   }
 
-  std::vector<Intent> intents(const std::string& kind) const override {
+  std::vector<Intent> intents(std::optional<IntentKind> kind) const override {
     std::vector<Intent> found;
     for (const Intent& intent : intents_) {
-      if (kind.empty() || intent.kind == kind) found.push_back(intent);
+      if (!kind || intent.kind() == *kind) found.push_back(intent);
     }
     return found;
   }
 
   Result<void> together(const Writes& writes) override {
-    replaced_.emplace();
+    undo_.emplace();
     auto intents = intents_;
     Result<void> done = writes(*this);
-    const auto replaced = *std::exchange(replaced_, std::nullopt);
+    const FactUpdates undo = *std::exchange(undo_, std::nullopt);
     if (done) return done;
-    for (const auto& [name, value] : replaced) {
-      facts_.erase(name);
-      if (value) facts_.emplace(name, *value);
-    }
+    facts_.apply(undo);
     intents_ = std::move(intents);
     return done;
   }
@@ -89,9 +75,8 @@ class MemoryLedger : public Ledger {
   }
 
  private:
-  std::map<std::string, std::string, NameOrder> facts_;
-  /// Within together(): what each fact that it has written was before.
-  std::optional<std::map<std::string, std::optional<std::string>>> replaced_;
+  Facts facts_;
+  std::optional<FactUpdates> undo_;  // Set during together(): rolls back its changes to facts.
   std::vector<Intent> intents_;
   std::vector<LedgerEvent> events_;
   std::int64_t number_ = 0;

@@ -9,9 +9,11 @@
 #include <vector>
 
 #include "common/ids.h"
-#include "coordinator/limits.h"
 
 namespace skep::coordinator {
+
+/// Consul servers and swarm managers: an odd number, five at most.
+inline constexpr std::size_t kServersMost = 5;
 
 /// How many, from the first on: an odd number of them, five at most.  Of two both: where there were
 /// three, one who loses its role would take the majority along.

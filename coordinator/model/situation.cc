@@ -6,8 +6,8 @@ namespace {
 
 /// What a `down` that is done had not been asked for.
 bool asks_for_more(const Request& request, const Record& record) {
-  const bool wipes = request.wipe_data && record.number("wiped_epoch") != record.number("epoch");
-  return wipes || (request.purge && record.number("purged") != round_of(record));
+  const bool wipes = request.wipe_data && record.get(fact::kWipedEpoch) != record.get(fact::kEpoch);
+  return wipes || (request.purge && record.get(fact::kPurgedIncarnation) != round_of(record));
 }
 
 }  // namespace

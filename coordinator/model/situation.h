@@ -2,14 +2,17 @@
 
 #pragma once
 
+#include <cstdint>
+#include <optional>
 #include <string>
 #include <utility>
 
+#include "common/reason.h"
 #include "common/time.h"
 #include "coordinator/config/config.h"
 #include "coordinator/model/cluster_state.h"
 #include "coordinator/model/fleet.h"
-#include "coordinator/runtime/coordinator.h"
+#include "coordinator/model/request.h"
 
 namespace skep::coordinator {
 
@@ -25,14 +28,23 @@ struct Situation {
 struct Gate {
   bool open = false;
   bool refused = false;
+  Reason reason = Reason::None;  // Set whenever the gate is closed.
   std::string words;
   NodeId about;  // where a person must act, if the words name one node; else empty
+  /// With Reason::BelowHighWaterMark: the value of --lose-after that would open the gate.
+  std::optional<std::int64_t> lose_after;
 
   static Gate go() { return {.open = true}; }
-  static Gate wait(std::string words) { return {.words = std::move(words)}; }
-  static Gate refuse(std::string words, NodeId about = {}) {
-    return {.refused = true, .words = std::move(words), .about = std::move(about)};
+  static Gate wait(Reason reason, std::string words) {
+    return {.reason = reason, .words = std::move(words)};
   }
+  static Gate refuse(Reason reason, std::string words, NodeId about = {}) {
+    return {
+        .refused = true, .reason = reason, .words = std::move(words), .about = std::move(about)};
+  }
+
+  /// Returns the error of a run that ends at this closed gate.
+  Error error() const { return {refused ? Code::Refused : Code::TimedOut, words, reason}; }
 };
 
 /// The layers are being taken off: asked for, or begun by a run that did not end.

@@ -5,15 +5,15 @@
 
 namespace skep::coordinator {
 
-std::string_view name(Gravity gravity) {
-  switch (gravity) {
-    case Gravity::Well:
-      return "well";
-    case Gravity::Notes:
-      return "notes";
-    case Gravity::Warns:
-      return "warns";
-    case Gravity::Critical:
+std::string_view to_string(Severity severity) {
+  switch (severity) {
+    case Severity::Ok:
+      return "ok";
+    case Severity::Info:
+      return "info";
+    case Severity::Warning:
+      return "warning";
+    case Severity::Critical:
       return "critical";
   }
   return "";
@@ -21,12 +21,13 @@ std::string_view name(Gravity gravity) {
 
 Verdict verdict_of(std::vector<Remark> remarks, std::string well, Duration age) {
   std::ranges::stable_sort(remarks, [](const Remark& a, const Remark& b) {
-    return std::pair(b.gravity, b.lasts) < std::pair(a.gravity, a.lasts);
+    return std::pair(b.severity, b.lasts) < std::pair(a.severity, a.lasts);
   });
   Verdict verdict{.words = std::move(well), .age = age, .remarks = std::move(remarks)};
   if (verdict.remarks.empty()) return verdict;
   const Remark& first = verdict.remarks.front();
-  verdict.gravity = first.gravity;
+  verdict.severity = first.severity;
+  verdict.reason = first.reason;
   verdict.words = (first.node.empty() ? "" : first.node.value + ": ") + first.words;
   verdict.lasts = first.lasts;
   return verdict;

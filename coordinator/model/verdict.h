@@ -9,31 +9,34 @@
 #include <vector>
 
 #include "common/ids.h"
+#include "common/reason.h"
 #include "common/time.h"
 
 namespace skep::coordinator {
 
-/// Notes is nothing to act on: a state transfer that goes on, a trouble that is still young.
-enum class Gravity : std::uint8_t { Well, Notes, Warns, Critical };
+/// Info needs no action: for example a running state transfer, or a problem that has just begun.
+enum class Severity : std::uint8_t { Ok, Info, Warning, Critical };
 
-/// "well", "notes", "warns", "critical".
-std::string_view name(Gravity gravity);
+/// Returns "ok", "info", "warning" or "critical".
+std::string_view to_string(Severity severity);
 
 /// One thing that holds now.
 struct Remark {
   NodeId node;  // empty: of the cluster as a whole
-  Gravity gravity = Gravity::Notes;
-  std::string key;  // "galera.status": the same for as long as it is the same trouble
+  Severity severity = Severity::Info;
+  Reason reason = Reason::None;
+  std::string subject;  // See Condition::subject.
   std::string words;
   Duration lasts{0};  // since it was first seen, without a break
 };
 
 struct Verdict {
-  Gravity gravity = Gravity::Well;  // of the gravest remark
-  std::string words;                // of that one; of a verdict that is well, that it is
-  Duration lasts{0};                // of that one
-  Duration age{0};                  // of the oldest look that counts here
-  std::vector<Remark> remarks;      // gravest first, of those the oldest
+  Severity severity = Severity::Ok;  // of the gravest remark
+  Reason reason = Reason::None;      // Of that remark; None if there are no remarks.
+  std::string words;                 // of that one; of a verdict that is well, that it is
+  Duration lasts{0};                 // of that one
+  Duration age{0};                   // of the oldest look that counts here
+  std::vector<Remark> remarks;       // gravest first, of those the oldest
 };
 
 /// Puts the remarks in order and takes the headline from the first.

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "common/ids.h"
+#include "common/reason.h"
 #include "common/result.h"
 #include "common/time.h"
 #include "coordinator/model/ledger.h"
@@ -25,38 +26,68 @@ struct RoomView {
   protocol::Stage stage = protocol::Stage::Enrolled;
   protocol::RoomState state = protocol::RoomState::Pending;
   std::string words;
+  Reason reason = Reason::None;  // Why it is waiting, has failed or has refused.
+  Explanation explanation;
   std::vector<std::string> changes;
   Duration age{0};
 };
 
-/// One piece of a node's bar: what it did from when to when, counted from the start of the run.
-struct Span {
-  std::string what;  // "boot", "install", "packages", "consul", "join"; "" waits at a gate
-  Duration from{0};
-  Duration to{0};
+/// The kinds of work that bring up a node, in the order in which they happen.
+enum class Activity : std::uint8_t {
+  Waiting,  // At a gate.
+  Boot,
+  Install,
+  Identity,
+  Packages,
+  Disk,
+  Docker,
+  Images,
+  Position,
+  Consul,
+  Swarm,
+  Network,
+  Bootstrap,
+  Join,
+  Other,
 };
 
-/// In order, when no other member was left in the database; none was started since, and its data
-/// are there.
-constexpr std::string_view kStoppedLast = "stopped last";
+/// One piece of a node's bar: what it did from when to when, counted from the start of the run.
+struct Span {
+  Activity what = Activity::Waiting;
+  Duration from{0};
+  Duration to{0};
+  NodeId node;  // Set only in View::critical_path.
+};
 
-/// The group went on without it: its number is of another branch until it has joined.
-constexpr std::string_view kLeftOut = "left out";
-
-/// It holds rows that the group it met has not, and is not started again: the next copy would take
-/// their place.
-constexpr std::string_view kAhead = "ahead of its group";
-
-/// Its position is recovered; the change that came next it may have or not.
-constexpr std::string_view kUnsure = "in a schema change";
+/// How a node's Galera position is known, and what limits its use.
+enum class PositionSource : std::uint8_t {
+  Unknown,
+  RunningPrimary,     // Reported by a member in a Primary Component.
+  RunningNonPrimary,  // Reported by a member outside one.
+  LastKnown,          // The last sample from an agent that is now silent.
+  Recovered,          // Recovered from the data directory.
+  StoppedLast,        // The last member to shut down cleanly; none has started since.
+  Empty,              // The data directory is empty.
+  IncompleteCopy,     // An SST or the initialization was interrupted.
+  Excluded,           // A recovery excluded the node. Its seqno is not comparable until it joins.
+  AheadOfCluster,     // It has rows that the cluster lacks, and stays stopped to protect them.
+  InSchemaChange,     // Recovered, but the next schema change may or may not have been applied.
+};
 
 /// Where a node's database stands, as far as it is known without touching it.
 struct StandsAt {
-  /// "runs, Primary", "runs, no Primary", "recovered", "last known", kStoppedLast, "empty",
-  /// "a cut copy", kLeftOut, kAhead, kUnsure; "": not known.
-  std::string source;
+  PositionSource source = PositionSource::Unknown;
   std::string uuid;
   std::int64_t seqno = -1;
+};
+
+/// Why a node is in its current state: the content of `skep why` and of alerts about the node.
+struct Why {
+  Reason reason = Reason::None;  // None if the node is serving and has no problem.
+  std::string summary;           // The problem in one line; empty if `reason` is None.
+  Duration duration{0};          // How long it has lasted, as far as this run knows.
+  Explanation explanation;       // A fix may end in a shell comment: "COMMAND  # PURPOSE".
+  std::string impact;            // What it means for the cluster.
 };
 
 struct NodeView {
@@ -65,7 +96,8 @@ struct NodeView {
   Beside beside = Beside::None;
   std::string beside_words;
   std::string doing;             // "packages: unpacking docker.io, 14 of 23", or "waits for ..."
-  bool waits = false;            // doing is a gate's words
+  std::optional<Reason> gate;    // Set if `doing` describes a closed gate.
+  std::string reconciler;        // Set if `doing` describes the work of this reconciler.
   Duration since{0};             // in this state
   std::optional<Duration> seen;  // last word of its agent, ago; nothing: never
   std::string address;           // private
@@ -75,16 +107,25 @@ struct NodeView {
   Verdict verdict;
   std::vector<RoomView> rooms;
   std::vector<Span> spans;
-  // For `why`: what was seen, what it means, what holds, what to do next.
-  std::vector<std::string> why_seen;
-  std::string why_means;
-  std::string why_holds;
-  std::vector<std::string> why_next;
+  Why why;
+};
+
+enum class PlanAction : std::uint8_t {
+  Keep,       // No change.
+  Skip,       // The node is paused.
+  Create,     // Create a machine.
+  Order,      // Order a machine that costs money.
+  Price,      // The cost of the preceding order.
+  Start,      // Power a machine on.
+  Install,    // Install the agent.
+  Prepare,    // Reconcile the node until it is serving.
+  Bootstrap,  // Start a new Primary Component.
+  Restart,    // Apply a disruptive change.
 };
 
 /// One thing that `up` would do or has begun to do, with its reason.
 struct PlanLine {
-  std::string verb;  // "make", "install", "prepare", "seed", "keep"
+  PlanAction verb = PlanAction::Keep;
   std::string what;
   std::string because;
   bool disruptive = false;
@@ -105,13 +146,20 @@ struct View {
   std::vector<PlanLine> plan;
   std::uint32_t looks = 0;
   Duration oldest_look{0};
-  std::uint32_t changes = 0;        // made in this run
-  std::vector<Span> critical_path;  // what = "sw1 seed"
-  std::optional<Error> failed;      // the first error that ends the command, once nothing can go on
+  std::uint32_t changes = 0;  // made in this run
+  std::vector<Span> critical_path;
+  std::optional<Error> failed;  // the first error that ends the command, once nothing can go on
   std::string failed_node;
+  /// If `failed` has Reason::BelowHighWaterMark: the --lose-after value that accepts the loss.
+  std::optional<std::int64_t> lose_after;
   bool interrupted = false;  // `stop` ended it: everything begun is in the ledger
   bool down = false;         // the ledger says that the layers are off
   bool recovers = false;     // asked for, and begun: in this run or an earlier one
 };
+
+/// Each returns the stable snake_case name that JSON output uses.
+std::string_view to_string(Activity activity);
+std::string_view to_string(PositionSource source);
+std::string_view to_string(PlanAction action);
 
 }  // namespace skep::coordinator

@@ -9,16 +9,21 @@
 #include <openssl/x509.h>
 #include <openssl/x509v3.h>
 
+#include <cstddef>
 #include <ctime>
 #include <memory>
 #include <utility>
 #include <vector>
 
 #include "common/files.h"
-#include "coordinator/limits.h"
+#include "common/reason.h"
+#include "coordinator/config/limits.h"
 
 namespace skep::coordinator {
 namespace {
+
+/// A certificate request on the wire; a P-256 one has 600 bytes.
+constexpr std::size_t kRequestMax = 8'192;
 
 template <auto Free>
 struct Freed {
@@ -153,11 +158,14 @@ class FileCa : public Ca {
     if (key == nullptr || X509_REQ_verify(asked.get(), key) != 1) {
       ERR_clear_error();
       return Error{Code::Refused,
-                   "the request of " + subject.name + " is not signed by its own key"};
+                   "the request of " + subject.name + " is not signed by its own key",
+                   Reason::CertificateRequestInvalid};
     }
     if (const std::string more = asks_for_more(asked.get(), subject); !more.empty()) {
-      return Error{Code::Refused, subject.name + " asks for a certificate of " + more +
-                                      ", and it is " + subject.name + ", " + subject.address};
+      return Error{Code::Refused,
+                   subject.name + " asks for a certificate of " + more + ", and it is " +
+                       subject.name + ", " + subject.address,
+                   Reason::CertificateRequestInvalid};
     }
     const std::string names =
         "DNS:" + subject.name + (subject.address.empty() ? "" : ",IP:" + subject.address);

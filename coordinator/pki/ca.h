@@ -13,6 +13,10 @@
 
 namespace skep::coordinator {
 
+/// A node's certificate, and the CA's.  Renewal is one node at a time, long before.
+inline constexpr int kCertificateDays = 825;
+inline constexpr int kAuthorityDays = 3'650;
+
 /// Of whom a request must be.
 struct Subject {
   std::string name;     // "sw1"

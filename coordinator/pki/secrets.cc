@@ -4,7 +4,9 @@
 #include <string_view>
 #include <utility>
 
+#include "common/base64.h"
 #include "common/files.h"
+#include "common/strings.h"
 
 namespace skep::coordinator {
 namespace {
@@ -28,33 +30,11 @@ std::string bytes_from(Random& random, std::size_t count) {
   return bytes;
 }
 
-std::string base64(std::string_view bytes) {
-  constexpr std::string_view kLetters =
-      "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
-  std::string text;
-  for (std::size_t i = 0; i < bytes.size(); i += 3) {
-    std::uint32_t group = 0;
-    for (std::size_t k = 0; k < 3; ++k) {
-      const bool there = i + k < bytes.size();
-      group = (group << 8U) | (there ? static_cast<unsigned char>(bytes[i + k]) : 0U);
-    }
-    for (std::size_t k = 0; k < 4; ++k) {
-      const bool there = i + k <= bytes.size();
-      text.push_back(there ? kLetters[(group >> (18U - 6U * k)) & 0x3fU] : '=');
-    }
-  }
-  return text;
-}
-
 std::string password_from(Random& random) {
   constexpr std::string_view kLetters = "ABCDEFGHJKLMNPQRSTUVWXYZabcdefghijkmnopqrstuvwxyz23456789";
   std::string text;
   while (text.size() < kPasswordLength) text.push_back(kLetters[random.below(kLetters.size())]);
   return text;
-}
-
-std::string first_line(const std::string& text) {
-  return text.substr(0, text.find('\n'));
 }
 
 Result<std::optional<std::string>> read(const std::string& folder, std::string_view name) {
@@ -115,7 +95,7 @@ Result<std::optional<Secrets>> read_secrets(const std::string& folder) {
 
 Result<Secrets> make_secrets(const std::string& folder, Random& random) {
   if (auto made = make_folder(folder + "/secrets", 0700); !made) return std::move(made).error();
-  auto gossip = read_or_make(folder, kGossip, base64(bytes_from(random, kGossipBytes)));
+  auto gossip = read_or_make(folder, kGossip, encode_base64(bytes_from(random, kGossipBytes)));
   if (!gossip) return std::move(gossip).error();
   auto root = read_or_make(folder, kRoot, password_from(random));
   if (!root) return std::move(root).error();

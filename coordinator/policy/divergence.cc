@@ -10,7 +10,7 @@ Parting after_reversal(const Census& seeder, std::span<const Census> nodes) {
   if (!seeder.ahead_of) return parted;
   parted.last_common = *seeder.ahead_of;
   for (const Census& node : nodes) {
-    if (node.node == seeder.node || node.data != "state" || node.left_out) continue;
+    if (node.node == seeder.node || node.data != DataState::HasState || node.left_out) continue;
     const bool same_branch = node.ahead_of == seeder.ahead_of;
     // The group's own next number is its new view, which holds no rows.
     const std::int64_t rows = node.position.seqno - parted.last_common - 1;
@@ -35,7 +35,7 @@ Parting parting(const Census& seeder, std::span<const Census> nodes) {
   // Where the seeder itself was to join anew, those who were not are of the other branch.
   parted.missing_anew = seeder.unsure || seeder.anew;
   for (const Census& node : nodes) {
-    if (node.node == seeder.node || node.data != "state") continue;
+    if (node.node == seeder.node || node.data != DataState::HasState) continue;
     const bool differs = parted.missing_anew || node.unsure;
     if (differs && std::ranges::count(parted.anew, node.node) == 0) {
       parted.anew.push_back(node.node);
@@ -45,8 +45,7 @@ Parting parting(const Census& seeder, std::span<const Census> nodes) {
 }
 
 bool joins_anew(const Record& record, const NodeId& node) {
-  return !record.fact(of_node(node, "anew")).empty() &&
-         record.fact(of_node(node, "member")).empty();
+  return record.has(fact::kForceSstEpoch.of(node)) && !record.has(fact::kMember.of(node));
 }
 
 }  // namespace skep::coordinator

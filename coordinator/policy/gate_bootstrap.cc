@@ -1,7 +1,6 @@
 #include "coordinator/policy/gate_bootstrap.h"
 
 #include <algorithm>
-#include <charconv>
 #include <string_view>
 #include <utility>
 
@@ -10,11 +9,11 @@
 namespace skep::coordinator {
 namespace {
 
-SeedChoice held(std::string words) {
-  return {.gate = Gate::wait(std::move(words))};
+SeedChoice held(Reason reason, std::string words) {
+  return {.gate = Gate::wait(reason, std::move(words))};
 }
-SeedChoice refused(std::string words, NodeId about = {}) {
-  return {.gate = Gate::refuse(std::move(words), std::move(about))};
+SeedChoice refused(Reason reason, std::string words, NodeId about = {}) {
+  return {.gate = Gate::refuse(reason, std::move(words), std::move(about))};
 }
 
 SeedChoice seed(const Census& node, std::optional<Position> from, std::string because) {
@@ -27,16 +26,20 @@ SeedChoice seed(const Census& node, std::optional<Position> from, std::string be
 std::optional<SeedChoice> incomplete(const History& history, std::span<const Census> nodes) {
   for (const Census& node : nodes) {
     if (!node.absent.empty()) {
-      return held("waits to seed: " + node.absent +
-                  "; nobody seeds while one node's data is not known");
+      return held(
+          Reason::AwaitingPositions,
+          "waits to seed: " + node.absent + "; nobody seeds while one node's data is not known");
     }
     // A report of before it was found came late.
-    if (node.data == "state" && !node.running && node.position.uuid == kNoUuid) {
-      return held("waits to seed: the position on " + node.node.value + " is not found yet");
+    if (node.data == DataState::HasState && !node.running &&
+        node.position.uuid == protocol::kZeroUuid) {
+      return held(Reason::AwaitingPositions,
+                  "waits to seed: the position on " + node.node.value + " is not found yet");
     }
     if (node.promised != history.epoch) {
-      return held("waits to seed: " + node.node.value + " has yet to promise epoch " +
-                  std::to_string(history.epoch));
+      return held(Reason::AwaitingEpochPromise, "waits to seed: " + node.node.value +
+                                                    " has yet to promise epoch " +
+                                                    std::to_string(history.epoch));
     }
   }
   return std::nullopt;
@@ -51,13 +54,16 @@ std::optional<SeedChoice> serves_already(const History& history, std::span<const
     const std::string runs =
         node.node.value + " runs a Primary component with state UUID " + node.uuid;
     if (!ours && history.state_uuid.empty()) {
-      return refused(runs +
-                     ", and the ledger knows none: it is an older copy, or another cluster's. Use "
-                     "the newer one; where that is lost, move .skep/ledger.db* elsewhere, then "
-                     "`skep adopt`");
+      return refused(
+          Reason::UnknownPrimary,
+          runs +
+              ", and the ledger knows none: it is an older copy, or another cluster's. Use "
+              "the newer one; where that is lost, move .skep/ledger.db* elsewhere, then "
+              "`skep adopt`");
     }
     if (!ours) {
-      return refused(runs + ", and the ledger knows " + history.state_uuid +
+      return refused(Reason::MemberUuidMismatch,
+                     runs + ", and the ledger knows " + history.state_uuid +
                          ": another history, or a split. " + leave_other_history(node.node),
                      node.node);
     }
@@ -72,15 +78,16 @@ std::optional<SeedChoice> serves_already(const History& history, std::span<const
 std::optional<SeedChoice> runs_already(std::span<const Census> nodes) {
   const auto node = std::ranges::find_if(nodes, &Census::running);
   if (node == nodes.end()) return std::nullopt;
-  return held("waits to seed: " + node->node.value +
-              "'s member runs and is not Primary; it may yet find its peers");
+  return held(Reason::MemberStillRunning,
+              "waits to seed: " + node->node.value +
+                  "'s member runs and is not Primary; it may yet find its peers");
 }
 
 SeedChoice first_seed(const History& history, std::span<const Census> nodes) {
   const auto last = std::ranges::find(nodes, history.last_seeder, &Census::node);
   if (last == nodes.end())
     return seed(nodes.front(), std::nullopt, "every node's directory is empty");
-  if (last->data == "state" && last->position.real()) {
+  if (last->data == DataState::HasState && last->position.usable()) {
     return seed(*last, last->position,
                 "it had begun to seed in an earlier epoch and holds what came of it");
   }
@@ -89,8 +96,8 @@ SeedChoice first_seed(const History& history, std::span<const Census> nodes) {
 }
 
 bool candidate(const History& history, const Census& node) {
-  return node.data == "state" && node.position.real() && node.position.uuid == history.state_uuid &&
-         !node.left_out;
+  return node.data == DataState::HasState && node.position.usable() &&
+         node.position.uuid == history.state_uuid && !node.left_out;
 }
 
 /// The best position of the pinned history; ties go to whose branch was gone on with, then to who
@@ -114,31 +121,35 @@ const Census* best_of(const History& history, std::span<const Census> nodes) {
 /// Whoever a recovery went on without may be all that is left by now: that is no empty cluster.
 SeedChoice nobody_to_seed(const History& history, std::span<const Census> nodes) {
   const auto other = std::ranges::find_if(nodes, [&history](const Census& node) {
-    return node.left_out && node.position.real() && node.position.uuid == history.state_uuid;
+    return node.left_out && node.position.usable() && node.position.uuid == history.state_uuid;
   });
   if (other != nodes.end()) {
     return refused(
+        Reason::OnlyExcludedNodeHasData,
         "only " + other->node.value + " holds data of the pinned history, " +
-            words(other->position) +
+            to_string(other->position) +
             ", and a recovery had gone on without it: nobody seeds from there. Bring another "
             "node's disk back. Where none comes, copy that data folder to another machine, dump it "
             "there with a MariaDB of its own, and load the dump into a new cluster",
         other->node);
   }
   return refused(
+      Reason::NoNodeHasData,
       "no node holds a position of the pinned history " + history.state_uuid +
-      ": every directory is empty, partial or in the middle of a transfer. Bring back a "
-      "disk that holds one. Where there is none, save a copy of every data folder; after that "
-      "`skep down --wipe-data`, then `skep up` begins anew, and takes your last dump: "
-      "`skep sql NODE < FILE`");
+          ": every directory is empty, partial or in the middle of a transfer. Bring back a "
+          "disk that holds one. Where there is none, save a copy of every data folder; after that "
+          "`skep down --wipe-data`, then `skep up` begins anew, and takes your last dump: "
+          "`skep sql NODE < FILE`");
 }
 
 SeedChoice seed_again(const History& history, std::span<const Census> nodes) {
   for (const Census& node : nodes) {
-    const bool foreign = node.data == "state" && node.position.uuid != kNoUuid &&
+    const bool foreign = node.data == DataState::HasState &&
+                         node.position.uuid != protocol::kZeroUuid &&
                          node.position.uuid != history.state_uuid;
     if (foreign) {
-      return refused(node.node.value + " holds " + words(node.position) +
+      return refused(Reason::DataUuidMismatch,
+                     node.node.value + " holds " + to_string(node.position) +
                          ", another history than the pinned " + history.state_uuid +
                          ": nothing is seeded over it. Where the pinned one is right, save what is "
                          "wanted there, move the data folder elsewhere, then `skep up`",
@@ -155,16 +166,21 @@ SeedChoice seed_again(const History& history, std::span<const Census> nodes) {
                               ", is below " + std::to_string(history.highest_seqno) +
                               ", which was seen committed: ";
     if (!history.unnamed.empty()) {
-      return refused(below + history.unnamed +
-                     " may hold the rest, and skep.yaml does not name it. Name it there again");
+      return refused(Reason::NodeNotInConfig,
+                     below + history.unnamed +
+                         " may hold the rest, and skep.yaml does not name it. Name it there again");
     }
-    return refused(below + "a seed from it would lose up to " + std::to_string(short_by) +
-                   " transactions that were seen, and any that were not; bring the missing disk " +
-                   "back. Where it is gone for good, `" + history.command + " --lose-after " +
-                   from + "` goes on without them");
+    SeedChoice choice =
+        refused(Reason::BelowHighWaterMark,
+                below + "a seed from it would lose up to " + std::to_string(short_by) +
+                    " transactions that were seen, and any that were not; bring the missing disk " +
+                    "back. Where it is gone for good, `" + history.command + " --lose-after " +
+                    from + "` goes on without them");
+    choice.gate.lose_after = best->position.seqno;
+    return choice;
   }
   Parting parted = parting(*best, nodes);
-  if (!parted.held.empty()) return refused(std::move(parted.held));
+  if (!parted.held.empty()) return refused(Reason::HistoriesDiverged, std::move(parted.held));
   SeedChoice choice = seed(*best, best->position,
                            "it holds the highest position of the pinned history, " + from +
                                (given_up ? ", and what was committed after that is given up" : ""));
@@ -179,11 +195,13 @@ std::optional<Gate> unknown_data(const History& history, std::span<const Census>
   if (!history.state_uuid.empty()) return std::nullopt;
   const auto node = std::ranges::find_if(nodes, [&history](const Census& one) {
     const bool known = one.node == history.last_seeder && !one.foreign;
-    return !known && one.absent.empty() && one.data != "empty";
+    return !known && one.absent.empty() && one.data != DataState::Empty;
   });
   if (node == nodes.end()) return std::nullopt;
   return Gate::refuse(
-      node->node.value + " holds a database (" + node->data + ", " + words(node->position) +
+      Reason::UnknownData,
+      node->node.value + " holds a database (" + std::string(to_string(node->data)) + ", " +
+          to_string(node->position) +
           ") that this ledger does not know: nothing was seeded. Where it is this "
           "cluster's, use the newest ledger; where that is lost, move .skep/ledger.db* "
           "elsewhere, then `skep adopt`. Else save what is wanted there, move the data "
@@ -210,51 +228,30 @@ std::string leave_other_history(const NodeId& node) {
 }
 
 History history_of(const Record& record) {
-  History history{.epoch = record.number("epoch"),
-                  .state_uuid = record.fact("state_uuid"),
-                  .highest_seqno = record.position("highest_seqno"),
-                  .last_stopped = NodeId(record.fact("last_stopped"))};
+  History history{.epoch = record.get(fact::kEpoch),
+                  .state_uuid = record.get(fact::kStateUuid),
+                  .highest_seqno = record.get(fact::kHighestSeqno),
+                  .last_stopped = record.get(fact::kLastStoppedNode)};
   // What was wiped since is no reason to prefer a node.
-  const Epoch wiped = record.number("wiped_epoch");
+  const Epoch wiped = record.get(fact::kWipedEpoch);
   for (const Intent& intent : record.intents) {
-    const bool refused =
-        intent.state == IntentState::Failed && intent.result.starts_with(kSeedRefused);
-    const bool counts = intent.kind == "seed" && epoch_of(intent) > wiped && !refused;
+    const bool counts = intent.kind() == IntentKind::Bootstrap && epoch_of(intent) > wiped &&
+                        !intent.outcome.refused;
     if (counts) history.last_seeder = intent.node;
   }
   return history;
 }
 
 Epoch epoch_of(const Intent& intent) {
-  constexpr std::string_view kHead = "epoch ";
-  Epoch epoch = 0;
-  if (!intent.detail.starts_with(kHead)) return 0;
-  const char* begin = intent.detail.data() + kHead.size();
-  std::from_chars(begin, intent.detail.data() + intent.detail.size(), epoch);
-  return epoch;
-}
-
-std::string seed_detail(Epoch epoch, const Seed& seed) {
-  return "epoch " + std::to_string(epoch) + " " +
-         (seed.from ? "from " + words(*seed.from) : std::string("empty")) + " " + seed.node.value;
-}
-
-std::optional<Seed> seed_of(const Intent& intent) {
-  const std::size_t kind = intent.detail.find(' ', std::string_view("epoch ").size());
-  if (kind == std::string::npos) return std::nullopt;
-  const std::string_view rest = std::string_view(intent.detail).substr(kind + 1);
-  Seed seed{.node = intent.node};
-  if (rest.starts_with("empty ")) return seed;
-  if (!rest.starts_with("from ")) return std::nullopt;
-  const std::string_view position = rest.substr(5, rest.rfind(' ') - 5);
-  seed.from = parse_position(position);
-  return seed.from ? std::optional<Seed>(seed) : std::nullopt;
+  return intent.kind() == IntentKind::Recovery ? intent.as<RecoveryIntent>().epoch
+                                               : intent.as<BootstrapIntent>().epoch;
 }
 
 const Intent* seed_intent(const Record& record, Epoch epoch) {
   const auto found =
-      std::find_if(record.intents.rbegin(), record.intents.rend(),
-                   [&](const Intent& one) { return one.kind == "seed" && epoch_of(one) == epoch; });
+      std::find_if(record.intents.rbegin(), record.intents.rend(), [&](const Intent& one) {
+        return one.kind() == IntentKind::Bootstrap && epoch_of(one) == epoch;
+      });
   return epoch == 0 || found == record.intents.rend() ? nullptr : &*found;
 }
 

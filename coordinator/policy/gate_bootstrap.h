@@ -51,18 +51,10 @@ std::optional<Gate> unknown_data(const History& history, std::span<const Census>
 /// What a person may do about a node that is Primary in another history than the pinned one.
 std::string leave_other_history(const NodeId& node);
 
-/// How the result of a seed begins whose start program refused it: nothing on that node came of it.
-inline constexpr std::string_view kSeedRefused = "it was refused: ";
-
 History history_of(const Record& record);
 
-/// Of a seed's intent; 0 where it says none.
+/// Returns the epoch of a bootstrap or recovery intent.
 Epoch epoch_of(const Intent& intent);
-
-/// "epoch 3 empty sw1", "epoch 3 from UUID:SEQNO sw2".
-std::string seed_detail(Epoch epoch, const Seed& seed);
-/// What a seed's intent says; nothing: it is not ours to read.
-std::optional<Seed> seed_of(const Intent& intent);
 
 /// The seed of this epoch, open or ended; null: none was begun.
 const Intent* seed_intent(const Record& record, Epoch epoch);

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "coordinator/health/serving.h"
+#include "coordinator/model/serving.h"
 #include "coordinator/policy/gate_bootstrap.h"
 #include "coordinator/policy/pause.h"
 #include "coordinator/policy/plan_bootstrap.h"
@@ -24,7 +24,7 @@ Bytes data_of(const NodeState& node) {
 const NodeState* least_data(const Situation& situation) {
   const NodeState* least = nullptr;
   for (const NodeState& node : situation.fleet.nodes) {
-    if (!in_primary(node, situation.record.fact("state_uuid")) || data_of(node).count == 0)
+    if (!in_primary(node, situation.record.get(fact::kStateUuid)) || data_of(node).count == 0)
       continue;
     if (least == nullptr || data_of(node) < data_of(*least)) least = &node;
   }
@@ -39,16 +39,18 @@ Gate gate_room(const Situation& situation, const NodeState& node) {
   const Bytes data = data_of(*donor);
   if (size.count == 0 || data <= size) return Gate::go();
   const std::string& name = node.name.value;
-  return Gate::refuse("its disk is too small: the data is " + words(data) + " on " +
-                      donor->name.value + ", and volume mysql of " + name + " has " + words(size) +
-                      " in all. Enlarge that volume (skep.yaml(5), disks), or exchange the " +
-                      "machine for one with a larger disk: `skep replace " + name + "`");
+  return Gate::refuse(Reason::DiskTooSmall,
+                      "its disk is too small: the data is " + words(data) + " on " +
+                          donor->name.value + ", and volume mysql of " + name + " has " +
+                          words(size) +
+                          " in all. Enlarge that volume (skep.yaml(5), disks), or exchange the " +
+                          "machine for one with a larger disk: `skep replace " + name + "`");
 }
 
 bool may_join(const Situation& situation, const NodeState& node) {
   return !is_member(situation.record, node.name) && !paused(situation.record, node.name) &&
          node.phase == Phase::Speaking && stage_of(node, true) >= protocol::Stage::Networked &&
-         stuck(node, situation.now.tick).empty() && gate_left_out(situation, node).open &&
+         !stuck(node, situation.now.tick) && gate_left_out(situation, node).open &&
          gate_room(situation, node).open;
 }
 
@@ -63,7 +65,7 @@ bool catches_up(const Situation& situation, const NodeState& node) {
   const bool runs =
       node.phase == Phase::Speaking && node.health && node.health->galera.container_running;
   return is_member(situation.record, node.name) && runs &&
-         !holds_data(node, situation.record.fact("state_uuid"));
+         !holds_data(node, situation.record.get(fact::kStateUuid));
 }
 
 std::vector<NodeId> joiners(const Situation& situation) {
@@ -79,23 +81,23 @@ bool lost_its_state(const Situation& situation, const NodeState& node) {
   const bool rests =
       node.phase == Phase::Speaking && node.health && !node.health->galera.container_running;
   return is_member(situation.record, node.name) && !paused(situation.record, node.name) && rests &&
-         node.found("galera", "stateless") == "yes";
+         node.galera_findings().stateless;
 }
 
 /// Of several that lost their state one takes its copy, the first of the YAML that can.
 bool goes_after_another(const Situation& situation, const NodeState& node) {
   for (const NodeState& other : situation.fleet.nodes) {
     if (&other == &node) return false;
-    const bool can = stuck(other, situation.now.tick).empty() && gate_room(situation, other).open;
+    const bool can = !stuck(other, situation.now.tick) && gate_room(situation, other).open;
     if (lost_its_state(situation, other) && can) return true;
   }
   return false;
 }
 
 Gate before_the_seed(const Situation& situation, const NodeState& node) {
-  const Epoch epoch = situation.record.number("epoch");
+  const Epoch epoch = situation.record.get(fact::kEpoch);
   const Intent* seed = seed_intent(situation.record, epoch);
-  if (seed != nullptr && seed->state == IntentState::Begun) {
+  if (seed != nullptr && seed->state == IntentState::Open) {
     auto unknown = unknown_data(history_of(situation.record), censuses(situation));
     if (unknown) return *unknown;
     if (seed->node == node.name) return Gate::go();
@@ -103,20 +105,23 @@ Gate before_the_seed(const Situation& situation, const NodeState& node) {
     std::string words =
         "waits for " + seed->node.value + ", which seeds epoch " + std::to_string(epoch);
     const bool speaks = seeder != nullptr && seeder->phase == Phase::Speaking;
-    return speaks ? Gate::wait(std::move(words)) : held_up(situation, words, seed->node);
+    return speaks ? Gate::wait(Reason::BootstrapInProgress, std::move(words))
+                  : held_up(situation, Reason::BootstrapInProgress, words, seed->node);
   }
   const SeedChoice choice = who_seeds(situation);
-  return choice.gate.open ? Gate::wait("waits for the seed, which is about to begin") : choice.gate;
+  return choice.gate.open
+             ? Gate::wait(Reason::AwaitingBootstrap, "waits for the seed, which is about to begin")
+             : choice.gate;
 }
 
 }  // namespace
 
 bool is_member(const Record& record, const NodeId& node) {
-  return record.number(of_node(node, "member")) == round_of(record);
+  return record.get(fact::kMember.of(node)) == round_of(record);
 }
 
 bool join_begun(const Record& record, const NodeId& node) {
-  return record.number(of_node(node, "join")) == round_of(record);
+  return record.get(fact::kJoinAllowed.of(node)) == round_of(record);
 }
 
 const NodeState* who_joins(const Situation& situation) {
@@ -131,16 +136,16 @@ const NodeState* who_joins(const Situation& situation) {
 }
 
 bool outvoted_by_joiners(const Situation& situation) {
-  const std::string& uuid = situation.record.fact("state_uuid");
+  const std::string& uuid = situation.record.get(fact::kStateUuid);
   const auto with_data = std::ranges::count_if(
       situation.fleet.nodes, [&](const NodeState& node) { return in_primary(node, uuid); });
   return std::ssize(joiners(situation)) + 1 > with_data;
 }
 
 Gate gate_join(const Situation& situation, const NodeState& node) {
-  if (!opened(situation.record, "seeded")) return before_the_seed(situation, node);
+  if (!opened(situation.record, fact::kBootstrapGate)) return before_the_seed(situation, node);
   const Record& record = situation.record;
-  const std::string& uuid = situation.record.fact("state_uuid");
+  const std::string& uuid = situation.record.get(fact::kStateUuid);
   if (is_member(record, node.name) || join_begun(record, node.name)) {
     // Without a Primary the last view must come back, and that only as a whole.
     const bool primary = membership(situation.fleet, uuid).best >= 0;
@@ -148,24 +153,27 @@ Gate gate_join(const Situation& situation, const NodeState& node) {
     if (Gate gate = gate_room(situation, node); !gate.open) return gate;
     if (!outvoted_by_joiners(situation) && !goes_after_another(situation, node)) return Gate::go();
     return Gate::wait(
+        Reason::AwaitingJoinTurn,
         "waits for another copy to end: it lost its state in a transfer or a schema change");
   }
   if (Gate gate = gate_left_out(situation, node); !gate.open) return gate;
   if (membership(situation.fleet, uuid).best < 0) {
-    return Gate::wait("waits for a Synced donor: no member is one now");
+    return Gate::wait(Reason::AwaitingDonor, "waits for a Synced donor: no member is one now");
   }
   if (Gate gate = gate_room(situation, node); !gate.open) return gate;
   const NodeState* joins = who_joins(situation);
   if (joins == nullptr && outvoted_by_joiners(situation)) {
-    return Gate::wait("waits for a joiner to end (" + joined(joiners(situation)) +
-                      "): with one more they would outvote the members that hold the data");
+    return Gate::wait(Reason::TooManyJoiners,
+                      "waits for a joiner to end (" + joined(joiners(situation)) +
+                          "): with one more they would outvote the members that hold the data");
   }
   // Its turn is in the ledger before it hears of it; that wants the node networked in this run.
   if (joins == nullptr || joins->name == node.name) {
-    return Gate::wait("waits for its turn, which comes once it is networked");
+    return Gate::wait(Reason::AwaitingJoinTurn,
+                      "waits for its turn, which comes once it is networked");
   }
-  return Gate::wait("waits for its turn: " + joins->name.value +
-                    " joins first, one state transfer at a time");
+  return Gate::wait(Reason::AwaitingJoinTurn, "waits for its turn: " + joins->name.value +
+                                                  " joins first, one state transfer at a time");
 }
 
 }  // namespace skep::coordinator

@@ -17,11 +17,13 @@ const NodeState* who_creates_the_network(const Situation& situation) {
 
 Gate gate_network(const Situation& situation, const NodeState& node) {
   const Record& record = situation.record;
-  const Intent* made = record.intent("network", round_detail(record));
-  if (made == nullptr) return Gate::wait("waits for the overlay: no node is swarmed yet");
+  const Intent* made = record.intent(NetworkCreateIntent{round_of(record)});
+  if (made == nullptr)
+    return Gate::wait(Reason::AwaitingOverlayNetwork,
+                      "waits for the overlay: no node is swarmed yet");
   if (made->state == IntentState::Done || made->node == node.name) return Gate::go();
-  return held_up(situation, "waits for the overlay, which " + made->node.value + " creates",
-                 made->node);
+  return held_up(situation, Reason::AwaitingOverlayNetwork,
+                 "waits for the overlay, which " + made->node.value + " creates", made->node);
 }
 
 }  // namespace skep::coordinator

@@ -8,7 +8,7 @@ namespace skep::coordinator {
 
 Gate gate_quorate(const Situation& situation) {
   // Once the servers have found one another, each comes back by itself.
-  if (opened(situation.record, "quorate")) return Gate::go();
+  if (opened(situation.record, fact::kQuorateGate)) return Gate::go();
   const auto& nodes = situation.fleet.nodes;
   const std::size_t wanted = servers(nodes.size());
   std::size_t there = 0;
@@ -21,7 +21,8 @@ Gate gate_quorate(const Situation& situation) {
     }
   }
   if (there == wanted) return Gate::go();
-  return Gate::wait(fmt::format("waits for Consul's first leader: {} of {} servers there{}", there,
+  return Gate::wait(Reason::AwaitingConsulServers,
+                    fmt::format("waits for Consul's first leader: {} of {} servers there{}", there,
                                 wanted, missing));
 }
 

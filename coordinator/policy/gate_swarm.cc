@@ -19,13 +19,13 @@ const NodeState* who_makes_the_swarm(const Situation& situation) {
 }
 
 bool swarm_is_gone(const Situation& situation) {
-  const Intent* made = situation.record.intent("swarm-init", round_detail(situation.record));
+  const Intent* made = situation.record.intent(SwarmInitIntent{round_of(situation.record)});
   if (made == nullptr || made->state != IntentState::Done) return false;
   const auto& nodes = situation.fleet.nodes;
   const auto is_outside = [](const NodeState& node) {
-    const RoomSeen* room = node.room("swarm");
+    const RoomSeen* room = node.room(protocol::reconciler::kSwarm);
     const bool looked = room != nullptr && node.looked_for_goal(*room);
-    return node.phase == Phase::Speaking && looked && node.found("swarm", "outside") == "yes";
+    return node.phase == Phase::Speaking && looked && node.swarm_findings().inactive;
   };
   const auto runs = [](const NodeState& node) {
     return node.health && node.health->galera.container_running;
@@ -36,11 +36,13 @@ bool swarm_is_gone(const Situation& situation) {
 
 Gate gate_swarm(const Situation& situation, const NodeState& node) {
   const Record& record = situation.record;
-  const Intent* made = record.intent("swarm-init", round_detail(record));
+  const Intent* made = record.intent(SwarmInitIntent{round_of(record)});
   if (made == nullptr)
-    return Gate::wait("waits for the first swarm manager: no node is quorate yet");
+    return Gate::wait(Reason::AwaitingSwarmInit,
+                      "waits for the first swarm manager: no node is quorate yet");
   if (made->state == IntentState::Done || made->node == node.name) return Gate::go();
-  return held_up(situation, "waits for the first swarm manager", made->node);
+  return held_up(situation, Reason::AwaitingSwarmInit, "waits for the first swarm manager",
+                 made->node);
 }
 
 }  // namespace skep::coordinator

@@ -15,8 +15,8 @@ std::string join_names(const std::vector<std::string>& names) {
   return text;
 }
 
-void add(std::vector<PlanLine>& lines, const std::string& verb,
-         const std::vector<std::string>& nodes, const std::string& because) {
+void add(std::vector<PlanLine>& lines, PlanAction verb, const std::vector<std::string>& nodes,
+         const std::string& because) {
   if (!nodes.empty())
     lines.push_back({.verb = verb, .what = join_names(nodes), .because = because});
 }
@@ -38,11 +38,10 @@ std::vector<PlanLine> plan_lines(const Situation& situation) {
       rest.push_back(name);
       continue;
     }
-    const bool made =
-        node.machine.has_value() || !record.fact(of_node(node.name, "private_address")).empty();
+    const bool made = node.machine.has_value() || record.has(fact::kPrivateAddress.of(node.name));
     if (!made) make.push_back(name);
     if (made && node.phase == Phase::Absent) start.push_back(name);
-    if (record.fact(of_node(node.name, "agent_key")).empty()) install.push_back(name);
+    if (!record.has(fact::kAgentKey.of(node.name))) install.push_back(name);
     if (shown_stage(situation, node) == protocol::Stage::Serving) {
       keep.push_back(name);
     } else {
@@ -50,27 +49,27 @@ std::vector<PlanLine> plan_lines(const Situation& situation) {
     }
   }
   const std::string& path = situation.config.path;
-  add(lines, "make", make, "because they are in " + path + " and in no ledger");
-  add(lines, "start", start, "because their machines are off");
-  add(lines, "install", install, "because no agent's key is in the ledger");
-  add(lines, "prepare", prepare,
-      "because they do not serve: packages, disk, engine, Consul, swarm, "
+  add(lines, PlanAction::Create, make, "they are in " + path + " and in no ledger");
+  add(lines, PlanAction::Start, start, "their machines are off");
+  add(lines, PlanAction::Install, install, "no agent's key is in the ledger");
+  add(lines, PlanAction::Prepare, prepare,
+      "they do not serve: packages, disk, engine, Consul, swarm, "
       "overlay " +
           situation.config.overlay_subnet + ", Galera");
   if (keep.empty() && rest.empty() && !prepare.empty()) {
-    const bool seeded_before = !record.fact("state_uuid").empty();
-    lines.push_back(
-        {.verb = "seed",
-         .what = seeded_before ? "from the highest position of " + record.fact("state_uuid")
-                               : "from an empty directory",
-         .because = seeded_before ? "because no member runs" : "because no state UUID is pinned"});
+    const bool seeded_before = record.has(fact::kStateUuid);
+    lines.push_back({.verb = PlanAction::Bootstrap,
+                     .what = seeded_before
+                                 ? "from the highest position of " + record.get(fact::kStateUuid)
+                                 : "from an empty directory",
+                     .because = seeded_before ? "no member runs" : "no state UUID is pinned"});
   }
-  add(lines, "keep", keep, "nothing there would be changed");
-  add(lines, "rest", rest, "paused: not touched until `skep resume`");
+  add(lines, PlanAction::Keep, keep, "nothing there would be changed");
+  add(lines, PlanAction::Skip, rest, "paused: not touched until `skep resume`");
   for (const NodeState& node : situation.fleet.nodes) {
     const RoomSeen* room = asks_for_permit(node);
     if (room == nullptr) continue;
-    lines.push_back({.verb = "disturb",
+    lines.push_back({.verb = PlanAction::Restart,
                      .what = node.name.value + " " + room->report.room.value,
                      .because = room->report.words,
                      .disruptive = true});
@@ -87,10 +86,10 @@ void add_settings(const Config& applied, const Config& wanted, std::vector<PlanL
   if (galera != wanted.galera) changed.emplace_back("galera");
   if (changed.empty()) return;
   for (PlanLine& line : lines) {
-    if (line.verb != "keep") continue;
-    line.verb = "disturb";
-    line.because = "because " + wanted.path + " was changed since the last `up`, at " +
-                   join_names(changed) + ": restarted with that, one node at a time";
+    if (line.verb != PlanAction::Keep) continue;
+    line.verb = PlanAction::Restart;
+    line.because = wanted.path + " was changed since the last `up`, at " + join_names(changed) +
+                   ": restarted with that, one node at a time";
     line.disruptive = true;
   }
 }

@@ -1,23 +1,22 @@
 #include "coordinator/policy/node_number.h"
 
 #include <algorithm>
-#include <charconv>
 #include <set>
 #include <string_view>
 #include <utility>
 
-#include "coordinator/limits.h"
+#include "common/ipv4.h"
+#include "common/strings.h"
+#include "coordinator/config/limits.h"
 
 namespace skep::coordinator {
 namespace {
 
-constexpr std::string_view kNumber = "number";
-
 /// Of it, or of a machine that was there before it: an intent outlives what is known of a machine.
 bool was_installed(const Record& record, const NodeId& node) {
-  return !record.fact(of_node(node, "agent_key")).empty() ||
+  return record.has(fact::kAgentKey.of(node)) ||
          std::ranges::any_of(record.intents, [&](const Intent& one) {
-           return one.kind == "install" && one.node == node;
+           return one.kind() == IntentKind::Install && one.node == node;
          });
 }
 
@@ -25,8 +24,7 @@ bool was_installed(const Record& record, const NodeId& node) {
 std::uint32_t most_numbers(const Config& config) {
   constexpr std::uint32_t kBefore = kFirstOverlayHost + kOverlayProbes + 1;
   const std::string& subnet = config.overlay_subnet;
-  std::uint32_t prefix = 0;
-  std::from_chars(subnet.data() + subnet.find('/') + 1, subnet.data() + subnet.size(), prefix);
+  const auto prefix = parse_integer<std::uint32_t>(subnet.substr(subnet.find('/') + 1)).value_or(0);
   // The config has proved that the nodes fit; a /24 holds all there may be.
   if (prefix <= 24 || prefix > 32) return kNumbersMost;
   const std::uint32_t size = 1U << (32 - prefix);
@@ -43,17 +41,13 @@ std::uint32_t next_number(std::set<std::uint32_t>& taken, std::uint32_t most) {
 
 /// Of the YAML, or with an agent that runs somewhere.
 std::set<std::uint32_t> taken_numbers(const Config& config, const Record& record) {
-  constexpr std::string_view kHead = "node/";
-  const std::string tail = "/" + std::string(kNumber);
   std::set<std::uint32_t> taken;
-  for (const auto& [name, value] : record.facts) {
-    if (!name.starts_with(kHead) || !name.ends_with(tail) || value.empty()) continue;
-    const NodeId node(name.substr(kHead.size(), name.size() - kHead.size() - tail.size()));
+  for (const NodeId& node : record.facts.nodes_with(fact::kNodeNumber)) {
     const bool named =
         std::ranges::find(config.nodes, node, &NodeConfig::name) != config.nodes.end();
-    const bool lives = !record.fact(of_node(node, "agent_key")).empty() ||
-                       !record.fact(of_node(node, "left_behind")).empty();
-    if (named || lives) taken.insert(static_cast<std::uint32_t>(record.number(name)));
+    const bool lives =
+        record.has(fact::kAgentKey.of(node)) || record.has(fact::kNotAdopted.of(node));
+    if (named || lives) taken.insert(number_of(record, node, 0));
   }
   return taken;
 }
@@ -68,7 +62,7 @@ std::map<NodeId, std::uint32_t> numbers(const Config& config, const Record& reco
   for (const bool installed : {true, false}) {
     for (const NodeConfig& node : config.nodes) {
       if (installed != was_installed(record, node.name)) continue;
-      const bool keeps = !record.fact(of_node(node.name, kNumber)).empty() &&
+      const bool keeps = record.has(fact::kNodeNumber.of(node.name)) &&
                          given.insert(number_of(record, node.name, 0)).second;
       all[node.name] =
           keeps ? number_of(record, node.name, 0) : next_number(taken, most_numbers(config));
@@ -80,7 +74,7 @@ std::map<NodeId, std::uint32_t> numbers(const Config& config, const Record& reco
 }  // namespace
 
 std::uint32_t number_of(const Record& record, const NodeId& node, std::size_t place) {
-  return static_cast<std::uint32_t>(record.number(of_node(node, kNumber), place));
+  return static_cast<std::uint32_t>(record.find(fact::kNodeNumber.of(node)).value_or(place));
 }
 
 Config in_order(Config config, const Record& record) {
@@ -90,28 +84,18 @@ Config in_order(Config config, const Record& record) {
   return config;
 }
 
-std::map<std::string, std::string> new_numbers(const Config& config, const Record& record) {
-  std::map<std::string, std::string> facts;
+FactUpdates new_numbers(const Config& config, const Record& record) {
+  FactUpdates facts;
   for (const auto& [node, number] : numbers(config, record)) {
-    const std::string name = of_node(node, kNumber);
-    if (record.fact(name) != std::to_string(number)) facts[name] = std::to_string(number);
+    const auto key = fact::kNodeNumber.of(node);
+    if (record.find(key) != number) facts.set(key, number);
   }
   return facts;
 }
 
 std::string overlay_address(const std::string& subnet, std::uint32_t number) {
-  std::uint32_t address = 0;
-  const char* at = subnet.data();
-  const char* const end = subnet.data() + subnet.size();
-  for (int i = 0; i < 4; ++i) {
-    std::uint32_t part = 0;
-    at = std::from_chars(at, end, part).ptr;
-    address = (address << 8U) | (part & 0xffU);
-    if (at != end) ++at;
-  }
-  address += kFirstOverlayHost + number;
-  return std::to_string(address >> 24U) + "." + std::to_string((address >> 16U) & 0xffU) + "." +
-         std::to_string((address >> 8U) & 0xffU) + "." + std::to_string(address & 0xffU);
+  const auto network = parse_cidr(subnet);
+  return network ? format_ipv4(network->first() + kFirstOverlayHost + number) : "";
 }
 
 }  // namespace skep::coordinator

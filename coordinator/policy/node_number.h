@@ -4,7 +4,6 @@
 #pragma once
 
 #include <cstdint>
-#include <map>
 #include <string>
 
 #include "coordinator/config/config.h"
@@ -19,7 +18,7 @@ std::uint32_t number_of(const Record& record, const NodeId& node, std::size_t pl
 Config in_order(Config config, const Record& record);
 
 /// The facts that number whoever has none, never by another's number.
-std::map<std::string, std::string> new_numbers(const Config& config, const Record& record);
+FactUpdates new_numbers(const Config& config, const Record& record);
 
 /// "10.78.0.11", of number 0 in 10.78.0.0/24.
 std::string overlay_address(const std::string& subnet, std::uint32_t number);

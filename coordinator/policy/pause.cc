@@ -6,15 +6,13 @@
 namespace skep::coordinator {
 namespace {
 
-constexpr std::string_view kPaused = "paused";
-
 /// Those of `named` that are paused, or are not, each with `value` from here on.
 std::vector<NodeId> change(const Situation& situation, const std::vector<NodeId>& named,
-                           bool are_paused, const std::string& value, Put& put) {
+                           bool are_paused, std::optional<Utc> value, Put& put) {
   std::vector<NodeId> changed;
   for (const NodeId& node : named) {
     if (paused(situation.record, node) != are_paused) continue;
-    put.facts[of_node(node, kPaused)] = value;
+    put.facts.set(fact::kPausedSince.of(node), value);
     changed.push_back(node);
   }
   return changed;
@@ -23,12 +21,11 @@ std::vector<NodeId> change(const Situation& situation, const std::vector<NodeId>
 }  // namespace
 
 bool paused(const Record& record, const NodeId& node) {
-  return !record.fact(of_node(node, kPaused)).empty();
+  return record.has(fact::kPausedSince.of(node));
 }
 
 std::string paused_words(const Record& record, const NodeId& node) {
-  const std::int64_t since = record.position(of_node(node, kPaused));
-  return "since " + rfc3339(Utc(Duration(std::max<std::int64_t>(since, 0))));
+  return "since " + rfc3339(record.get(fact::kPausedSince.of(node)));
 }
 
 std::string who_is_paused(const Situation& situation) {
@@ -48,29 +45,31 @@ std::string pause_refused(const Situation& situation) {
 std::string held_by_pause(const Situation& situation, const std::string& what) {
   const std::string who = who_is_paused(situation);
   if (who.empty()) return {};
-  return who + (who.find(' ') == std::string::npos ? " is" : " are") + " paused, and " + what +
+  const auto count = std::ranges::count_if(situation.fleet.nodes, [&](const NodeState& node) {
+    return paused(situation.record, node.name);
+  });
+  return who + (count == 1 ? " is" : " are") + " paused, and " + what +
          " would touch every node: `skep resume " + who + "` first. Nothing was changed";
 }
 
 std::optional<Planned> begin_pause(const Situation& situation) {
   if (!pause_refused(situation).empty()) return std::nullopt;
   Put put;
-  const std::string now = std::to_string(situation.now.utc.time_since_epoch().count());
-  const auto begun = change(situation, situation.request.pause, false, now, put);
+  const auto begun = change(situation, situation.request.pause, false, situation.now.utc, put);
   if (begun.empty()) return std::nullopt;
   return Planned{.entries = {put},
                  .node = begun.front(),
-                 .event = "paused",
+                 .event = EventKind::NodePaused,
                  .because = joined(begun) + ": watched and not touched until `skep resume`"};
 }
 
 std::optional<Planned> end_pause(const Situation& situation) {
   Put put;
-  const auto ended = change(situation, situation.request.resume, true, "", put);
+  const auto ended = change(situation, situation.request.resume, true, kUnset, put);
   if (ended.empty()) return std::nullopt;
   return Planned{.entries = {put},
                  .node = ended.front(),
-                 .event = "resumed",
+                 .event = EventKind::NodeResumed,
                  .because = joined(ended) + ": kept as it should be again"};
 }
 

@@ -3,16 +3,22 @@
 #include <algorithm>
 #include <span>
 
-#include "coordinator/health/serving.h"
-#include "coordinator/limits.h"
-#include "coordinator/model/said.h"
+#include "common/time.h"
+#include "coordinator/model/limits.h"
+#include "coordinator/model/report.h"
 #include "coordinator/model/servers.h"
+#include "coordinator/model/serving.h"
 
 namespace skep::coordinator {
 namespace {
 
+/// A permit looks only at words so young: one sample may be on its way.
+constexpr Duration kFreshWord{kHeartbeat + kHeartbeat / 4};
+/// Leave to begin disruptive effects.
+constexpr Duration kPermitLifetime{600'000};
+
 bool serves(const Situation& situation, const NodeState& node) {
-  const std::string& uuid = situation.record.fact("state_uuid");
+  const std::string& uuid = situation.record.get(fact::kStateUuid);
   return not_serving(node, membership(situation.fleet, uuid), uuid).empty();
 }
 
@@ -27,11 +33,12 @@ bool rests(const NodeState& holder) {
 /// Nobody waits for an image that cannot be pulled: all else that it runs stands.
 bool stands(const NodeState& holder) {
   if (rests(holder)) return true;
-  const RoomSeen* settings = holder.room("settings");
+  const RoomSeen* settings = holder.room(protocol::reconciler::kSettings);
   const bool lacks_image =
       settings != nullptr && settings->report.state == protocol::RoomState::Failed;
   if (!lacks_image) return stage_of(holder, true) == protocol::Stage::Serving;
-  return holder.stands("galera") && std::ranges::all_of(holder.rooms, [&](const auto& one) {
+  return holder.stands(protocol::reconciler::kGalera) &&
+         std::ranges::all_of(holder.rooms, [&](const auto& one) {
            return &one.second == settings || holder.stands(one.first);
          });
 }
@@ -43,34 +50,32 @@ bool just_heard(const Situation& situation, const NodeState& node) {
 }
 
 bool is_of_hanging_engine(const RoomSeen& asks) {
-  // One that answers tells its version.
-  return asks.report.room.value == "engine" && !asks.report.found.contains("version");
+  return asks.report.room.value == protocol::reconciler::kEngine &&
+         !asks.report.found.engine.responsive;
 }
 
 struct Raft {
-  std::string protocol::Health::*role;
-  std::string_view voter;
-  std::string_view room;
-  protocol::Stage stage;  // of that room
+  protocol::RaftGroup group;
+  protocol::Stage stage;  // The stage at which the group forms.
 };
-constexpr Raft kConsul{&protocol::Health::consul_role, "voter", "consul", protocol::Stage::Quorate};
-constexpr Raft kSwarm{&protocol::Health::swarm_role, "manager", "swarm", protocol::Stage::Swarmed};
+constexpr Raft kConsul{protocol::RaftGroup::Consul, protocol::Stage::Quorate};
+constexpr Raft kSwarm{protocol::RaftGroup::Swarm, protocol::Stage::Swarmed};
 
 /// The raft has a majority without this node; of two none can be spared, and each must be at some
 /// time.
 bool spared(const Fleet& fleet, const NodeState& node, const Raft& raft) {
   const RoomSeen& asks = *asks_for_permit(node);
   // A manager whose engine hangs has no vote to lose, and gets it back by just that restart.
-  const bool regains = raft.room == kSwarm.room && is_of_hanging_engine(asks);
+  const bool regains = raft.group == kSwarm.group && is_of_hanging_engine(asks);
   const std::size_t all = servers(fleet.nodes.size());
   std::size_t there = 0;
   bool told = false;
   for (const NodeState& one : std::span(fleet.nodes).first(all)) {
-    const bool votes = one.health && ((*one.health).*raft.role).starts_with(raft.voter);
+    const bool votes = one.health && is_voter(*one.health, raft.group);
     told = told || votes;
     if (&one == &node ? regains : votes) ++there;
   }
-  const bool needed = node.found(raft.room, "needed") == "yes";
+  const bool needed = raft.group == kConsul.group && node.consul_findings().needed_for_quorum;
   // A third that skep.yaml names no more may vote still: then the second is waited for.
   if (all <= 2) return there + 1 >= all || !needed || !told;
   if (needed) return false;
@@ -94,13 +99,13 @@ std::vector<std::string> end_member_by_hand(const NodeState& node, Tick now) {
   if (asks == nullptr || !is_of_hanging_engine(*asks) || now - asks->state_since <= kFailedPatience)
     return {};
   const std::string pkill = "skep ssh " + node.name.value + " -- pkill ";
-  return {pkill + "-TERM -x mariadbd|its member leaves in order, and the engine is restarted",
-          pkill + "-KILL -x mariadbd|only if somebody froze it: then it hears nothing else"};
+  return {pkill + "-TERM -x mariadbd  # its member leaves in order, and the engine is restarted",
+          pkill + "-KILL -x mariadbd  # only if somebody froze it: then it hears nothing else"};
 }
 
 std::string permit_waits_for(const Situation& situation, const NodeState& node) {
   for (const Intent& intent : situation.record.intents) {
-    if (intent.kind != "permit" || intent.state != IntentState::Begun) continue;
+    if (intent.kind() != IntentKind::Permit || intent.state != IntentState::Open) continue;
     return "the end of the one that " + intent.node.value + " has";
   }
   for (const NodeState& other : situation.fleet.nodes) {
@@ -127,14 +132,15 @@ bool serves_again(const Situation& situation, const NodeState& holder) {
 }
 
 bool is_spent(const Situation& situation, const NodeState& holder) {
-  const bool older = holder.hello && holder.hello->kept.goal >= situation.record.number("permit");
+  const bool older =
+      holder.hello && holder.hello->kept.goal >= situation.record.get(fact::kLastPermit);
   return older && holder.phase == Phase::Speaking && holder.sent &&
          asks_for_permit(holder) != nullptr && situation.now.tick - holder.goal_at >= kPermitUnused;
 }
 
 bool taken_back(const Record& record, const NodeId& holder) {
-  return record.open("permit", holder) != nullptr &&
-         record.number("permit_over") == record.number("permit");
+  return record.open(IntentKind::Permit, holder) != nullptr &&
+         record.get(fact::kRevokedPermit) == record.get(fact::kLastPermit);
 }
 
 bool knows_that_it_is_over(const NodeState& holder) {
@@ -143,8 +149,9 @@ bool knows_that_it_is_over(const NodeState& holder) {
 }
 
 std::optional<protocol::Permit> permit_for(const Record& record, const NodeId& node) {
-  if (record.open("permit", node) == nullptr || taken_back(record, node)) return std::nullopt;
-  return protocol::Permit{.number = record.number("permit"), .lifetime = kPermitLifetime};
+  if (record.open(IntentKind::Permit, node) == nullptr || taken_back(record, node))
+    return std::nullopt;
+  return protocol::Permit{.number = record.get(fact::kLastPermit), .lifetime = kPermitLifetime};
 }
 
 }  // namespace skep::coordinator

@@ -6,9 +6,13 @@
 #include <string>
 #include <vector>
 
+#include "common/time.h"
 #include "coordinator/model/situation.h"
 
 namespace skep::coordinator {
+
+/// Who asks for so long after it heard of its permit does not take it.
+inline constexpr Duration kPermitUnused{30'000};
 
 /// It waits for one, and says in which room.
 const RoomSeen* asks_for_permit(const NodeState& node);

@@ -5,9 +5,10 @@
 #include <span>
 #include <utility>
 
-#include "coordinator/health/serving.h"
-#include "coordinator/limits.h"
+#include "common/explanation.h"
+#include "coordinator/model/limits.h"
 #include "coordinator/model/servers.h"
+#include "coordinator/model/serving.h"
 #include "coordinator/policy/gate_bootstrap.h"
 #include "coordinator/policy/gate_join.h"
 #include "coordinator/policy/gate_network.h"
@@ -26,24 +27,20 @@ namespace {
 
 /// Of this round; also where whoever had begun is gone before it was done.
 bool has_yet_to_begin(const Situation& situation, const Intent* made) {
-  return made == nullptr || (made->state == IntentState::Begun && is_gone(situation, made->node));
+  return made == nullptr || (made->state == IntentState::Open && is_gone(situation, made->node));
 }
 
-Planned begin_for_round(const Situation& situation, const std::string& kind, const NodeState& node,
-                        std::string because) {
-  const Intent intent{.kind = kind,
-                      .node = node.name,
-                      .detail = round_detail(situation.record),
-                      .at = situation.now.utc};
+Planned begin_for_round(const Situation& situation, const IntentParams& params, EventKind event,
+                        const NodeState& node, std::string because) {
+  const Intent intent{.node = node.name, .params = params, .at = situation.now.utc};
   std::vector<Entry> entries;
-  if (const Intent* before = situation.record.intent(kind, intent.detail)) {
-    entries.push_back(End{kind, before->node, before->detail, IntentState::Failed,
-                          "begun by " + node.name.value});
+  if (const Intent* before = situation.record.intent(params)) {
+    entries.push_back(End::failed(*before, "begun by " + node.name.value));
   }
   entries.push_back(Begin{intent});
   return {.entries = std::move(entries),
           .node = node.name,
-          .event = kind + "_begun",
+          .event = event,
           .because = std::move(because)};
 }
 
@@ -55,30 +52,31 @@ std::optional<Planned> begin_round(const Situation& situation) {
   const bool gone = situation.request.climbs() && swarm_is_gone(situation);
   if (!down_done(record) && !gone) return std::nullopt;
   const std::uint64_t round = round_of(record) + 1;
-  Put put{{{"down", ""},
-           {"round", std::to_string(round)},
-           {"round/goal", std::to_string(record.number("goal"))},
-           {"swarm_cluster", ""},
-           {"network_id", ""},
-           {"epoch", std::to_string(record.number("epoch") + 1)}}};
+  Put put{{{fact::kDown, kUnset},
+           {fact::kIncarnation, round},
+           {fact::kIncarnationBaseGeneration, record.get(fact::kGeneration)},
+           {fact::kSwarmId, kUnset},
+           {fact::kNetworkId, kUnset},
+           {fact::kEpoch, record.get(fact::kEpoch) + 1}}};
   for (const NodeState& node : situation.fleet.nodes) {
-    if (is_let_in(record, node.name)) put.facts[of_node(node.name, "left_out")] = "";
+    if (is_let_in(record, node.name)) put.facts.unset(fact::kExcluded.of(node.name));
   }
   // Consul was not taken off with the swarm: its servers have found one another.
   if (gone && who_makes_the_swarm(situation) != nullptr) {
-    put.facts["gate/quorate"] = std::to_string(round);
+    put.facts.set(fact::kQuorateGate, round);
   }
   return Planned{.entries = {std::move(put)},
-                 .event = "round_begun",
+                 .event = EventKind::IncarnationStarted,
                  .because = gone
                                 ? "no manager is in the swarm any more; the layers are put on again"
                                 : "the layers were taken off; they are put on again"};
 }
 
 std::optional<Planned> open_quorate(const Situation& situation) {
-  if (opened(situation.record, "quorate") || !gate_quorate(situation).open) return std::nullopt;
-  return Planned{.entries = {Put{{{"gate/quorate", std::to_string(round_of(situation.record))}}}},
-                 .event = "gate_opened",
+  if (opened(situation.record, fact::kQuorateGate) || !gate_quorate(situation).open)
+    return std::nullopt;
+  return Planned{.entries = {Put{{{fact::kQuorateGate, round_of(situation.record)}}}},
+                 .event = EventKind::GateOpened,
                  .because = "quorate: all " +
                             std::to_string(servers(situation.fleet.nodes.size())) +
                             " first Consul servers are prepared"};
@@ -86,27 +84,28 @@ std::optional<Planned> open_quorate(const Situation& situation) {
 
 std::optional<Planned> swarm(const Situation& situation) {
   const Record& record = situation.record;
-  const Intent* made = record.intent("swarm-init", round_detail(record));
+  const Intent* made = record.intent(SwarmInitIntent{round_of(record)});
   if (has_yet_to_begin(situation, made)) {
     const NodeState* maker = who_makes_the_swarm(situation);
     if (maker == nullptr) return std::nullopt;
-    return begin_for_round(situation, "swarm-init", *maker, "the first manager that is quorate");
+    return begin_for_round(situation, SwarmInitIntent{round_of(record)},
+                           EventKind::SwarmInitStarted, *maker,
+                           "the first manager that is quorate");
   }
-  if (made->state != IntentState::Begun) return std::nullopt;
+  if (made->state != IntentState::Open) return std::nullopt;
   const NodeState* maker = situation.fleet.find(made->node);
-  if (maker == nullptr || !maker->stands("swarm")) return std::nullopt;
-  const std::string id = maker->found("swarm", "swarm_cluster");
+  if (maker == nullptr || !maker->stands(protocol::reconciler::kSwarm)) return std::nullopt;
+  const std::string id = maker->swarm_findings().cluster_id;
   if (id.empty()) return std::nullopt;
-  return Planned{.entries = {Put{{{"swarm_cluster", id}}},
-                             End{"swarm-init", made->node, made->detail, IntentState::Done, id}},
+  return Planned{.entries = {Put{{{fact::kSwarmId, id}}}, End::done(*made, id)},
                  .node = made->node,
-                 .event = "gate_opened",
+                 .event = EventKind::GateOpened,
                  .because = "swarmed: " + made->node.value + " made the swarm " + id};
 }
 
 /// It has begun to create the overlay, which only managers can, and skep.yaml names others by now.
 bool became_a_worker(const Situation& situation, const Intent* made) {
-  if (made == nullptr || made->state != IntentState::Begun) return false;
+  if (made == nullptr || made->state != IntentState::Open) return false;
   const auto& nodes = situation.fleet.nodes;
   const auto workers = std::span(nodes).subspan(servers(nodes.size()));
   return std::ranges::find(workers, made->node, &NodeState::name) != workers.end();
@@ -114,24 +113,25 @@ bool became_a_worker(const Situation& situation, const Intent* made) {
 
 std::optional<Planned> network(const Situation& situation) {
   const Record& record = situation.record;
-  const Intent* made = record.intent("network", round_detail(record));
+  const Intent* made = record.intent(NetworkCreateIntent{round_of(record)});
   if (has_yet_to_begin(situation, made) || became_a_worker(situation, made)) {
-    const Intent* swarm_made = record.intent("swarm-init", round_detail(record));
+    const Intent* swarm_made = record.intent(SwarmInitIntent{round_of(record)});
     if (swarm_made == nullptr || swarm_made->state != IntentState::Done) return std::nullopt;
     const NodeState* maker = who_creates_the_network(situation);
     if (maker == nullptr) return std::nullopt;
-    return begin_for_round(situation, "network", *maker, "the first manager that is swarmed");
+    return begin_for_round(situation, NetworkCreateIntent{round_of(record)},
+                           EventKind::NetworkCreateStarted, *maker,
+                           "the first manager that is swarmed");
   }
-  if (made->state != IntentState::Begun) return std::nullopt;
+  if (made->state != IntentState::Open) return std::nullopt;
   const NodeState* maker = situation.fleet.find(made->node);
   if (maker == nullptr) return std::nullopt;
-  const std::string id = maker->found("network", "network_id");
-  const RoomSeen* room = maker->room("network");
+  const std::string id = maker->network_findings().network_id;
+  const RoomSeen* room = maker->room(protocol::reconciler::kNetwork);
   if (id.empty() || !maker->looked_in_this_run(*room)) return std::nullopt;
-  return Planned{.entries = {Put{{{"network_id", id}}},
-                             End{"network", made->node, made->detail, IntentState::Done, id}},
+  return Planned{.entries = {Put{{{fact::kNetworkId, id}}}, End::done(*made, id)},
                  .node = made->node,
-                 .event = "gate_opened",
+                 .event = EventKind::GateOpened,
                  .because = "networked: " + made->node.value + " created the overlay"};
 }
 
@@ -154,97 +154,95 @@ bool is_apart(const Situation& situation, const NodeState& node) {
 }
 
 std::optional<Planned> members(const Situation& situation) {
-  if (!opened(situation.record, "seeded")) return std::nullopt;
-  const std::string& uuid = situation.record.fact("state_uuid");
+  if (!opened(situation.record, fact::kBootstrapGate)) return std::nullopt;
+  const std::string& uuid = situation.record.get(fact::kStateUuid);
   Put put;
   std::string who;
   for (const NodeState& node : situation.fleet.nodes) {
     if (node.first_goal == 0 || !in_primary(node, uuid) || is_apart(situation, node)) continue;
-    const std::string name = of_node(node.name, "member");
-    const std::string round = std::to_string(round_of(situation.record));
-    if (situation.record.fact(name) == round) continue;
-    put.facts[name] = round;
-    put.facts[of_node(node.name, "left_out")] = "";
-    put.facts[of_node(node.name, "recovers")] = "";
+    if (is_member(situation.record, node.name)) continue;
+    put.facts.set(fact::kMember.of(node.name), round_of(situation.record));
+    put.facts.unset(fact::kExcluded.of(node.name));
+    put.facts.unset(fact::kMemberBeforeRecovery.of(node.name));
     who += (who.empty() ? "" : ", ") + node.name.value;
   }
   if (put.facts.empty()) return std::nullopt;
-  return Planned{.entries = {put}, .event = "member_joined", .because = who + " is Synced"};
+  return Planned{.entries = {put}, .event = EventKind::MemberJoined, .because = who + " is Synced"};
 }
 
 std::optional<Planned> begin_join(const Situation& situation) {
-  if (!opened(situation.record, "seeded")) return std::nullopt;
-  const std::string& uuid = situation.record.fact("state_uuid");
+  if (!opened(situation.record, fact::kBootstrapGate)) return std::nullopt;
+  const std::string& uuid = situation.record.get(fact::kStateUuid);
   const Membership now = membership(situation.fleet, uuid);
   const NodeState* next = now.best < 0 ? nullptr : who_joins(situation);
   if (next == nullptr || join_begun(situation.record, next->name)) return std::nullopt;
-  const std::string round = std::to_string(round_of(situation.record));
-  return Planned{.entries = {Put{{{of_node(next->name, "join"), round}}}},
+  const Incarnation round = round_of(situation.record);
+  return Planned{.entries = {Put{{{fact::kJoinAllowed.of(next->name), round}}}},
                  .node = next->name,
-                 .event = "join_begun",
+                 .event = EventKind::JoinStarted,
                  .because = "a donor is Synced, and nobody else joins"};
 }
 
 std::optional<Planned> permits(const Situation& situation) {
   for (const Intent& intent : situation.record.intents) {
-    if (intent.kind != "permit" || intent.state != IntentState::Begun) continue;
+    if (intent.kind() != IntentKind::Permit || intent.state != IntentState::Open) continue;
     const NodeState* holder = situation.fleet.find(intent.node);
     if (holder == nullptr && nothing_there(situation.record, intent.node)) {
-      return Planned{
-          .entries = {End{"permit", intent.node, intent.detail, IntentState::Failed, "gone"}},
-          .node = intent.node,
-          .event = "permit_given_back",
-          .because = intent.node.value + " is in the YAML no more, and has no machine"};
+      return Planned{.entries = {End::failed(intent, "gone")},
+                     .node = intent.node,
+                     .event = EventKind::PermitReleased,
+                     .because = intent.node.value + " is in the YAML no more, and has no machine"};
     }
     if (holder == nullptr) continue;
     const bool told = taken_back(situation.record, intent.node);
     const bool serves = serves_again(situation, *holder);
     if (!told && (serves || is_spent(situation, *holder))) {
       return Planned{
-          .entries = {Put{{{"permit_over", situation.record.fact("permit")}}}},
+          .entries = {Put{{{fact::kRevokedPermit, situation.record.get(fact::kLastPermit)}}}},
           .node = intent.node,
-          .event = "permit_taken_back",
+          .event = EventKind::PermitRevoked,
           .because = intent.node.value +
                      (serves ? " serves again" : " had that number before, and asks on")};
     }
     if (!told || !knows_that_it_is_over(*holder)) continue;
-    return Planned{
-        .entries = {End{"permit", intent.node, intent.detail, IntentState::Done, "given back"}},
-        .node = intent.node,
-        .event = "permit_given_back",
-        .because = intent.node.value + " knows that it is over"};
+    return Planned{.entries = {End::done(intent, "given back")},
+                   .node = intent.node,
+                   .event = EventKind::PermitReleased,
+                   .because = intent.node.value + " knows that it is over"};
   }
   const NodeState* next = who_gets_permit(situation);
   if (next == nullptr) return std::nullopt;
   // An agent takes no number twice, and a ledger from a backup may have given this one before; the
   // number of goals is raised above all that agents have heard.
   const std::uint64_t number =
-      std::max(situation.record.number("permit"), situation.record.number("goal")) + 1;
+      std::max(situation.record.get(fact::kLastPermit), situation.record.get(fact::kGeneration)) +
+      1;
   const RoomSeen* room = asks_for_permit(*next);
-  const Intent intent{.kind = "permit",
-                      .node = next->name,
-                      .detail = "number " + std::to_string(number) + " " + room->report.room.value,
+  const Intent intent{.node = next->name,
+                      .params = PermitIntent{number, room->report.room},
                       .at = situation.now.utc};
-  return Planned{.entries = {Put{{{"permit", std::to_string(number)}}}, Begin{intent}},
+  return Planned{.entries = {Put{{{fact::kLastPermit, number}}}, Begin{intent}},
                  .node = next->name,
-                 .event = "permit_given",
+                 .event = EventKind::PermitGranted,
                  .because = room->report.room.value + ": " + room->report.words};
 }
 
 /// Where nothing is pinned yet nobody serves but whom this ledger told to seed.  Its engine may
 /// wait for a permit, so that no census ever says so.
-std::string unknown_history(const Situation& situation) {
+std::optional<Error> unknown_history(const Situation& situation) {
   const NodeId seeder = history_of(situation.record).last_seeder;
   for (const NodeState& node : situation.fleet.nodes) {
     if (node.phase != Phase::Speaking || !node.health || node.name == seeder) continue;
     const protocol::GaleraSample& sample = node.health->galera;
     if (sample.state != "Synced" || sample.cluster_status != "Primary") continue;
-    return node.name.value + " serves state UUID " + sample.state_uuid +
-           ", which this ledger does not know: it is an older copy, or another cluster's. Nothing "
-           "was changed; use the newer one; where that is lost, move .skep/ledger.db* elsewhere, "
-           "then `skep adopt`";
+    return refusal(
+        Reason::UnknownPrimary,
+        node.name.value + " serves state UUID " + sample.state_uuid +
+            ", which this ledger does not know: it is an older copy, or another cluster's. Nothing "
+            "was changed; use the newer one; where that is lost, move .skep/ledger.db* elsewhere, "
+            "then `skep adopt`");
   }
-  return {};
+  return std::nullopt;
 }
 
 }  // namespace
@@ -262,18 +260,18 @@ std::optional<Planned> plan(const Situation& situation) {
 }
 
 std::optional<Planned> plan_position(const Situation& situation) {
-  const std::string& uuid = situation.record.fact("state_uuid");
+  const std::string& uuid = situation.record.get(fact::kStateUuid);
   std::int64_t best = -1;
   for (const NodeState& node : situation.fleet.nodes) {
     if (!in_primary(node, uuid) || is_apart(situation, node)) continue;
     best = std::max(best, node.health->galera.last_committed);
   }
-  if (best <= situation.record.position("highest_seqno")) return std::nullopt;
-  return Planned{.entries = {Put{{{"highest_seqno", std::to_string(best)}}}}};
+  if (best <= situation.record.get(fact::kHighestSeqno)) return std::nullopt;
+  return Planned{.entries = {Put{{{fact::kHighestSeqno, best}}}}};
 }
 
-std::string alarm(const Situation& situation) {
-  const std::string& uuid = situation.record.fact("state_uuid");
+std::optional<Error> alarm(const Situation& situation) {
+  const std::string& uuid = situation.record.get(fact::kStateUuid);
   if (uuid.empty()) return unknown_history(situation);
   for (const NodeState& node : situation.fleet.nodes) {
     if (node.phase != Phase::Speaking || !node.health) continue;
@@ -281,20 +279,23 @@ std::string alarm(const Situation& situation) {
     // A joiner calls itself Primary a moment before it names its history (galera.md 1.5).
     if (sample.state_uuid.empty()) continue;
     if (sample.answered && sample.cluster_status == "Primary" && sample.state_uuid != uuid) {
-      return node.name.value + " is Primary with state UUID " + sample.state_uuid +
-             ", and the pinned one is " + uuid +
-             ": another history, or a split; nothing is healed over it. " +
-             leave_other_history(node.name);
+      return refusal(Reason::MemberUuidMismatch,
+                     node.name.value + " is Primary with state UUID " + sample.state_uuid +
+                         ", and the pinned one is " + uuid +
+                         ": another history, or a split; nothing is healed over it. " +
+                         leave_other_history(node.name));
     }
   }
   const std::int64_t best = membership(situation.fleet, uuid).best;
-  const std::int64_t highest = situation.record.position("highest_seqno");
+  const std::int64_t highest = situation.record.get(fact::kHighestSeqno);
   if (best >= 0 && best + kBehindMost < highest) {
-    return "the Primary component stands at " + std::to_string(best) + ", and " +
-           std::to_string(highest) +
-           " was seen committed: rows are missing; stop writing and look before anything else";
+    return refusal(
+        Reason::CommittedRowsLost,
+        "the Primary component stands at " + std::to_string(best) + ", and " +
+            std::to_string(highest) +
+            " was seen committed: rows are missing; stop writing and look before anything else");
   }
-  return {};
+  return std::nullopt;
 }
 
 }  // namespace skep::coordinator

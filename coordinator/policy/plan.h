@@ -17,8 +17,8 @@ namespace skep::coordinator {
 
 struct Planned {
   std::vector<Entry> entries;
-  NodeId node;          // whom it is about; empty: the cluster
-  std::string event;    // "gate_opened", "seed_begun"
+  NodeId node;  // whom it is about; empty: the cluster
+  EventKind event{};
   std::string because;  // in the operator's words
 };
 
@@ -28,8 +28,8 @@ std::optional<Planned> plan(const Situation& situation);
 /// The highest position seen, where it is above the one on record.
 std::optional<Planned> plan_position(const Situation& situation);
 
-/// What contradicts the ledger and needs a person; empty: nothing does.
-std::string alarm(const Situation& situation);
+/// Returns a refusal if a running member contradicts the ledger, or nullopt if none does.
+std::optional<Error> alarm(const Situation& situation);
 
 /// While the layers are taken off.  `began`: when the run did.
 std::optional<Planned> plan_down(const Situation& situation, Tick began);

@@ -5,9 +5,8 @@
 #include <utility>
 #include <vector>
 
-#include "coordinator/health/serving.h"
-#include "coordinator/limits.h"
-#include "coordinator/model/said.h"
+#include "coordinator/model/report.h"
+#include "coordinator/model/serving.h"
 #include "coordinator/policy/gate_bootstrap.h"
 #include "coordinator/policy/plan_recover.h"
 #include "coordinator/policy/stop_order.h"
@@ -21,9 +20,9 @@ using protocol::Stage;
 /// Where the others parted from who is left out: a seed that was cut has given numbers of its own.
 Position parted_at(const Record& record, const Intent& open, Position from) {
   for (const Intent& one : record.intents) {
-    const bool since = one.kind == "seed" && epoch_of(one) >= epoch_of(open);
-    const auto seed = since ? seed_of(one) : std::nullopt;
-    if (seed && seed->from) from.seqno = std::min(from.seqno, seed->from->seqno);
+    const auto* seed = std::get_if<BootstrapIntent>(&one.params);
+    if (seed == nullptr || seed->epoch < epoch_of(open) || !seed->from) continue;
+    from.seqno = std::min(from.seqno, seed->from->seqno);
   }
   return from;
 }
@@ -31,32 +30,33 @@ Position parted_at(const Record& record, const Intent& open, Position from) {
 /// Everything that makes the cluster a seeded one, in one stroke.
 Put seeded(const Situation& situation, const NodeId& first, const std::string& uuid,
            const std::optional<Position>& from = {}) {
-  const std::string round = std::to_string(round_of(situation.record));
-  Put put{{{"state_uuid", uuid},
-           {"gate/seeded", round},
-           {"last_member", ""},
-           {of_node(first, "member"), round},
-           {of_node(first, "left_out"), ""},
-           {of_node(first, "recovers"), ""}}};
+  const Incarnation round = round_of(situation.record);
+  Put put{{{fact::kStateUuid, uuid},
+           {fact::kBootstrapGate, round},
+           {fact::kLastMember, kUnset},
+           {fact::kMember.of(first), round},
+           {fact::kExcluded.of(first), kUnset},
+           {fact::kMemberBeforeRecovery.of(first), kUnset}}};
   const Intent* open = recovery(situation.record);
-  const std::string& common = situation.record.fact("last_common");
+  const auto common = situation.record.find(fact::kLastCommonPosition);
   for (const NodeId& node : open == nullptr ? std::vector<NodeId>{} : without(*open)) {
-    // Where a Primary was found instead nothing was seeded: nobody was left behind.
-    const std::string goes_on = !from            ? ""
-                                : common.empty() ? words(parted_at(situation.record, *open, *from))
-                                                 : common;
-    // One that had not joined since it was left out before parted from the others there.
-    const std::string fact = of_node(node, "left_out");
-    const bool parted = parse_position(situation.record.fact(fact)).has_value();
-    if (node != first && !parted) put.facts[fact] = goes_on;
+    const auto excluded = fact::kExcluded.of(node);
+    // A node that has not rejoined since an earlier exclusion diverged at that earlier position.
+    if (node == first || situation.record.get(excluded).diverged_at) continue;
+    if (from) {
+      put.facts.set(excluded,
+                    Exclusion{common.value_or(parted_at(situation.record, *open, *from))});
+    } else {
+      put.facts.unset(excluded);  // A Primary was already running, so nothing diverged.
+    }
   }
-  if (!common.empty()) put.facts["last_common"] = "";
+  if (common) put.facts.unset(fact::kLastCommonPosition);
   return put;
 }
 
 const Intent* begun_seed(const Situation& situation) {
-  const Intent* seed = seed_intent(situation.record, situation.record.number("epoch"));
-  return seed != nullptr && seed->state == IntentState::Begun ? seed : nullptr;
+  const Intent* seed = seed_intent(situation.record, situation.record.get(fact::kEpoch));
+  return seed != nullptr && seed->state == IntentState::Open ? seed : nullptr;
 }
 
 std::string synced_uuid(const NodeState& node) {
@@ -64,15 +64,17 @@ std::string synced_uuid(const NodeState& node) {
   const protocol::GaleraSample& sample = node.health->galera;
   const bool synced =
       sample.answered && sample.cluster_status == "Primary" && sample.state == "Synced";
-  const bool real = parse_position(sample.state_uuid + ":0") && sample.state_uuid != kNoUuid;
+  const bool real =
+      parse_position(sample.state_uuid + ":0") && sample.state_uuid != protocol::kZeroUuid;
   return synced && real ? sample.state_uuid : std::string{};
 }
 
 /// Numbers above `common` are given anew: who was left out further on holds other rows under them.
 void part_earlier(const Record& record, const Position& common, Put& put) {
-  for (const auto& [fact, value] : record.facts) {
-    const auto parted = fact.ends_with("/left_out") ? parse_position(value) : std::nullopt;
-    if (parted && parted->seqno > common.seqno) put.facts[fact] = words(common);
+  for (const NodeId& node : record.facts.nodes_with(fact::kExcluded)) {
+    const auto excluded = fact::kExcluded.of(node);
+    const auto& diverged = record.get(excluded).diverged_at;
+    if (diverged && diverged->seqno > common.seqno) put.facts.set(excluded, Exclusion{common});
   }
 }
 
@@ -80,31 +82,32 @@ void part_earlier(const Record& record, const Position& common, Put& put) {
 /// Not before its members are stopped, since one that is Primary by itself keeps the name it has.
 std::vector<Entry> begin_entries(const Situation& situation, Intent seed,
                                  const SeedChoice& choice) {
-  const std::string& epoch = situation.record.fact("epoch");
+  const Epoch epoch = situation.record.get(fact::kEpoch);
   Put put;
   const Intent* open = recovery(situation.record);
   const bool leaves_out = open != nullptr && !without(*open).empty();
-  if (leaves_out) put.facts["group"] = epoch;
+  if (leaves_out) put.facts.set(fact::kGroupEpoch, epoch);
   std::vector<NodeId> anew = choice.parting.anew;
   if (leaves_out && choice.parting.missing_anew) {
     std::ranges::copy(without(*open), std::back_inserter(anew));
   }
   for (const NodeId& node : anew) {
-    put.facts[of_node(node, "anew")] = epoch;
-    put.facts[of_node(node, "member")] = "";  // of an earlier round
+    put.facts.set(fact::kForceSstEpoch.of(node), epoch);
+    put.facts.unset(fact::kMember.of(node));  // of an earlier round
   }
   // Of a seed that was cut it holds on: only until then does anybody know of the parting.
   const std::int64_t common = choice.parting.last_common;
-  if (common >= 0) put.facts["last_common"] = words({choice.seed->from->uuid, common});
+  if (common >= 0)
+    put.facts.set(fact::kLastCommonPosition, Position{choice.seed->from->uuid, common});
   // Until then nobody but the last one itself has run since.
-  const std::string& last = situation.record.fact("last_member");
-  if (!last.empty() && last != seed.node.value) put.facts["last_member"] = "";
+  const NodeId& last = situation.record.get(fact::kLastMember);
+  if (!last.empty() && last != seed.node) put.facts.unset(fact::kLastMember);
   const auto& from = choice.seed->from;
   if (from) part_earlier(situation.record, {from->uuid, common >= 0 ? common : from->seqno}, put);
   // A person settled for less, or for what the others have, and so do the agents from here on.
-  const bool less = from && from->seqno < situation.record.position("highest_seqno");
-  if (less) put.facts["highest_seqno"] = std::to_string(from->seqno);
-  if (less || leaves_out) put.facts["lowered_in"] = epoch;
+  const bool less = from && from->seqno < situation.record.get(fact::kHighestSeqno);
+  if (less) put.facts.set(fact::kHighestSeqno, from->seqno);
+  if (less || leaves_out) put.facts.set(fact::kSeqnoLoweredEpoch, epoch);
   if (put.facts.empty()) return {Begin{std::move(seed)}};
   return {std::move(put), Begin{std::move(seed)}};
 }
@@ -113,37 +116,40 @@ std::vector<Entry> begin_entries(const Situation& situation, Intent seed,
 /// count, nor who has yet to hear that a seed settled for less.
 std::optional<Planned> learn_position(const Situation& situation) {
   const Record& record = situation.record;
-  std::int64_t highest = record.position("highest_seqno");
+  std::int64_t highest = record.get(fact::kHighestSeqno);
   NodeId knows;
   for (const NodeState& node : situation.fleet.nodes) {
     if (!node.hello || left_out(record, node.name)) continue;
     const protocol::Kept& kept = node.hello->kept;
-    const bool counts = kept.state_uuid == record.fact("state_uuid") &&
-                        kept.lowered_in >= record.number("lowered_in");
+    const bool counts = kept.state_uuid == record.get(fact::kStateUuid) &&
+                        kept.lowered_in >= record.get(fact::kSeqnoLoweredEpoch);
     if (!counts || kept.highest_seqno <= highest) continue;
     highest = kept.highest_seqno;
     knows = node.name;
   }
   if (knows.empty()) return std::nullopt;
-  return Planned{.entries = {Put{{{"highest_seqno", std::to_string(highest)}}}},
+  return Planned{.entries = {Put{{{fact::kHighestSeqno, highest}}}},
                  .node = knows,
-                 .event = "position_learned",
+                 .event = EventKind::HighestSeqnoRaised,
                  .because = knows.value + " has seen " + std::to_string(highest) + " committed"};
 }
 
-/// Why this attempt is over without a Primary; empty: it is not.
-std::string over(const Situation& situation, const NodeState& seeder) {
-  const RoomSeen* room = seeder.room("galera");
+/// Returns why the bootstrap has failed, or nullopt while it may still succeed.
+std::optional<IntentOutcome> bootstrap_failure(const Situation& situation,
+                                               const NodeState& seeder) {
+  const RoomSeen* room = seeder.room(protocol::reconciler::kGalera);
   const bool answers = seeder.phase == Phase::Speaking && seeder.health && seeder.sent &&
                        seeder.sent->galera.seeder == seeder.name && room != nullptr &&
                        room->report.goal >= seeder.assign.goal && seeder.looked_for_goal(*room);
   if (!answers) return {};
   const bool runs = seeder.health->galera.container_running;
-  const bool cut = seeder.found("galera", "seed_cut") == "yes";
-  if (cut && !runs) return "it was cut off before anything was committed";
+  const bool cut = seeder.galera_findings().bootstrap_interrupted;
+  if (cut && !runs) return IntentOutcome{"it was cut off before anything was committed"};
   // A command ends for that before any patience would.
-  const bool refused = seeder.found("galera", "seed_refused") == "yes";
-  if (refused && !runs) return std::string(kSeedRefused) + headline(room->report);
+  const bool refused = seeder.galera_findings().bootstrap_refused;
+  if (refused && !runs) {
+    return IntentOutcome{.message = "it was refused: " + headline(room->report), .refused = true};
+  }
   // A member that died after its seed is started again from its own position; it gets the time.
   const RoomState state = room->report.state;
   const bool rests =
@@ -151,15 +157,17 @@ std::string over(const Situation& situation, const NodeState& seeder) {
   const Tick now = situation.now.tick;
   if (!rests || now - seeder.goal_at < kSeedPatience) return {};
   if (now - room->state_since < kSeedRests) return {};
-  if (cut) return "it was cut off, and its member looks for a group that nobody forms";
-  return runs ? "" : "its member does not run: " + room->report.words;
+  if (cut)
+    return IntentOutcome{"it was cut off, and its member looks for a group that nobody forms"};
+  if (runs) return std::nullopt;
+  return IntentOutcome{"its member does not run: " + room->report.words};
 }
 
 /// A group that formed again just as a recovery began.  It ends that, whatever others have yet to
 /// say: an engine that hangs says nothing, and is restarted only once others serve.
 const NodeState* found_itself(const Situation& situation) {
   const Record& record = situation.record;
-  const std::string& uuid = record.fact("state_uuid");
+  const std::string& uuid = record.get(fact::kStateUuid);
   if (recovery(record) == nullptr || uuid.empty()) return nullptr;
   const auto found = std::ranges::find_if(situation.fleet.nodes, [&](const NodeState& node) {
     return synced_uuid(node) == uuid && !left_out(record, node.name);
@@ -171,13 +179,13 @@ const NodeState* found_itself(const Situation& situation) {
 
 std::optional<Planned> raise_epoch(const Situation& situation) {
   const Record& record = situation.record;
-  if (opened(record, "seeded")) return std::nullopt;
-  const Epoch epoch = record.number("epoch");
+  if (opened(record, fact::kBootstrapGate)) return std::nullopt;
+  const Epoch epoch = record.get(fact::kEpoch);
   const Intent* seed = seed_intent(record, epoch);
-  const bool used = epoch == 0 || (seed != nullptr && seed->state != IntentState::Begun);
+  const bool used = epoch == 0 || (seed != nullptr && seed->state != IntentState::Open);
   if (!used) return std::nullopt;
-  return Planned{.entries = {Put{{{"epoch", std::to_string(epoch + 1)}}}},
-                 .event = "epoch_raised",
+  return Planned{.entries = {Put{{{fact::kEpoch, epoch + 1}}}},
+                 .event = EventKind::EpochRaised,
                  .because = epoch == 0 ? "the first seed needs every node's promise"
                                        : "epoch " + std::to_string(epoch) + " has had its seed"};
 }
@@ -197,9 +205,10 @@ SeedChoice who_seeds(const Situation& situation) {
   const std::string stranger = recovery(record) == nullptr ? "" : not_in_the_yaml(situation);
   if (!stranger.empty()) {
     return {.gate = Gate::refuse(
+                Reason::NodeNotInConfig,
                 "nobody seeds: " + stranger + " may hold the newest rows, and " +
-                situation.config.path + " does not name it. Name it there again; then `" +
-                recover_without(situation.config.provider, stranger) + "` goes on without")};
+                    situation.config.path + " does not name it. Name it there again; then `" +
+                    recover_without(situation.config.provider, stranger) + "` goes on without")};
   }
   if (const NodeState* primary = found_itself(situation)) {
     return {.gate = Gate::go(),
@@ -211,9 +220,10 @@ SeedChoice who_seeds(const Situation& situation) {
   const NodeId& seeder = history.last_seeder;
   const bool away = situation.fleet.find(seeder) == nullptr && !nothing_there(record, seeder);
   if (history.state_uuid.empty() && away) {
-    return {.gate = Gate::refuse("nobody seeds: " + seeder.value +
-                                 " had begun to, and may hold rows since. " +
-                                 holds_up(situation, seeder))};
+    return {.gate = Gate::refuse(Reason::NodeNotInConfig,
+                                 "nobody seeds: " + seeder.value +
+                                     " had begun to, and may hold rows since. " +
+                                     holds_up(situation, seeder))};
   }
   history.lose_after = situation.request.lose_after;
   history.unnamed = not_in_the_yaml(situation);
@@ -223,20 +233,22 @@ SeedChoice who_seeds(const Situation& situation) {
   }
   SeedChoice choice = choose_seed(history, censuses(situation));
   // What was seen committed is all only where the group ended in order, on a node that is heard.
-  const bool is_all = situation.fleet.find(NodeId(record.fact("last_member"))) != nullptr;
+  const bool is_all = situation.fleet.find(record.get(fact::kLastMember)) != nullptr;
   // Another copy of the ledger may have had a first seed made, and that by the first in line.
   const bool harmless = history.state_uuid.empty() ? !lacks_the_first(situation) : is_all;
   if (!choice.seed || history.unnamed.empty() || harmless) return choice;
-  return {.gate = Gate::refuse("nobody seeds: " + history.unnamed +
-                               " may hold the newest rows, and " + situation.config.path +
+  return {.gate =
+              Gate::refuse(Reason::NodeNotInConfig,
+                           "nobody seeds: " + history.unnamed + " may hold the newest rows, and " +
+                               situation.config.path +
                                " does not name it. Name it there again, then `skep up`; where its "
                                "machine is gone for good, `skep replace NODE` before that")};
 }
 
 std::optional<Planned> begin_seed(const Situation& situation) {
   const Record& record = situation.record;
-  const Epoch epoch = record.number("epoch");
-  if (opened(record, "seeded") || epoch == 0 || seed_intent(record, epoch) != nullptr) {
+  const Epoch epoch = record.get(fact::kEpoch);
+  if (opened(record, fact::kBootstrapGate) || epoch == 0 || seed_intent(record, epoch) != nullptr) {
     return std::nullopt;
   }
   if (auto learned = learn_position(situation)) return learned;
@@ -251,19 +263,20 @@ std::optional<Planned> begin_seed(const Situation& situation) {
     const NodeState* runs = situation.fleet.find(*choice.primary);
     return Planned{.entries = {seeded(situation, *choice.primary, synced_uuid(*runs))},
                    .node = *choice.primary,
-                   .event = "gate_opened",
+                   .event = EventKind::GateOpened,
                    .because = "seeded: " + choice.because};
   }
   const NodeState* seeder = situation.fleet.find(choice.seed->node);
   if (stage_of(*seeder, true) < Stage::Networked) return std::nullopt;
-  const Intent intent{.kind = "seed",
-                      .node = seeder->name,
-                      .detail = seed_detail(epoch, *choice.seed),
-                      .at = situation.now.utc};
-  return Planned{.entries = begin_entries(situation, intent, choice),
-                 .node = seeder->name,
-                 .event = "seed_begun",
-                 .because = intent.detail + ": " + choice.because};
+  const auto& from = choice.seed->from;
+  const Intent intent{
+      .node = seeder->name, .params = BootstrapIntent{epoch, from}, .at = situation.now.utc};
+  const std::string source = from ? to_string(*from) : "an empty data directory";
+  return Planned{
+      .entries = begin_entries(situation, intent, choice),
+      .node = seeder->name,
+      .event = EventKind::BootstrapStarted,
+      .because = "epoch " + std::to_string(epoch) + " from " + source + ": " + choice.because};
 }
 
 std::optional<Planned> end_seed(const Situation& situation) {
@@ -273,27 +286,27 @@ std::optional<Planned> end_seed(const Situation& situation) {
   if (seeder == nullptr) {
     if (!is_gone(situation, seed->node)) return std::nullopt;
     const std::string gone = seed->node.value + " is in the YAML no more, and has no machine";
-    return Planned{.entries = {End{"seed", seed->node, seed->detail, IntentState::Failed, gone}},
+    return Planned{.entries = {End::failed(*seed, gone)},
                    .node = seed->node,
-                   .event = "seed_failed",
+                   .event = EventKind::BootstrapFailed,
                    .because = gone};
   }
-  const std::string& pinned = situation.record.fact("state_uuid");
+  const std::string& pinned = situation.record.get(fact::kStateUuid);
   const std::string uuid = synced_uuid(*seeder);
   if (!uuid.empty() && (pinned.empty() || pinned == uuid)) {
     return Planned{
-        .entries = {seeded(situation, seeder->name, uuid, seed_of(*seed).value_or(Seed{}).from),
-                    End{"seed", seed->node, seed->detail, IntentState::Done, uuid}},
+        .entries = {seeded(situation, seeder->name, uuid, seed->as<BootstrapIntent>().from),
+                    End::done(*seed, uuid)},
         .node = seeder->name,
-        .event = "gate_opened",
+        .event = EventKind::GateOpened,
         .because = "seeded: " + seeder->name.value + " is Synced, state UUID " + uuid};
   }
-  const std::string words = over(situation, *seeder);
-  if (words.empty()) return std::nullopt;
-  return Planned{.entries = {End{"seed", seed->node, seed->detail, IntentState::Failed, words}},
+  const auto failure = bootstrap_failure(situation, *seeder);
+  if (!failure) return std::nullopt;
+  return Planned{.entries = {End{seed->node, seed->params, IntentState::Failed, *failure}},
                  .node = seeder->name,
-                 .event = "seed_failed",
-                 .because = words};
+                 .event = EventKind::BootstrapFailed,
+                 .because = failure->message};
 }
 
 }  // namespace skep::coordinator

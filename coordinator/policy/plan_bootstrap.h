@@ -4,10 +4,19 @@
 
 #include <optional>
 
+#include "common/time.h"
+#include "coordinator/model/limits.h"
 #include "coordinator/policy/gate_bootstrap.h"
 #include "coordinator/policy/plan.h"
 
 namespace skep::coordinator {
+
+/// A seeder whose member does not run so long after it was told to seed is not seeding: the agent
+/// starts a member within seconds.
+inline constexpr Duration kSeedPatience{20'000};
+/// And rests, as after the fifth failure in a row: an epoch is not given up for one failure after
+/// an engine's long restart, nor before a sample tells of the member that has just been started.
+inline constexpr Duration kSeedRests{2 * kHeartbeat + kHeartbeat / 2};
 
 /// Of all whom a recovery does not leave out.
 std::vector<Census> censuses(const Situation& situation);

@@ -10,9 +10,6 @@
 
 namespace skep::coordinator {
 
-/// Of the intent that `skep disk give` begins; its detail is the disk's serial, or else its place.
-inline constexpr const char* kDiskIntent = "disk";
-
 /// A person gives a disk of this node, by its serial or place; what was given there before is not
 /// any more.
 Result<void> give_disk(Ledger& ledger, const NodeId& node, const std::string& disk, Utc now);

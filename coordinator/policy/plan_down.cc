@@ -17,59 +17,58 @@ std::optional<Planned> begin_down(const Situation& situation) {
   const Record& record = situation.record;
   Put put;
   if (!down_begun(record)) {
-    put.facts["down"] = "begun";
+    put.facts.set(fact::kDown, DownState::InProgress);
     // Where no member was started since the last one, it still holds what that found.
-    if (opened(record, "seeded") && !down_done(record)) {
-      for (const char* fact : {"last_stopped", "last_stopped_position", "last_member"}) {
-        put.facts[fact] = "";
-      }
+    if (opened(record, fact::kBootstrapGate) && !down_done(record)) {
+      put.facts.unset(fact::kLastStoppedNode);
+      put.facts.unset(fact::kLastStoppedPosition);
+      put.facts.unset(fact::kLastMember);
       for (const NodeState& node : situation.fleet.nodes) {
-        put.facts[of_node(node.name, "stopped_at")] = "";
+        put.facts.unset(fact::kStoppedPosition.of(node.name));
       }
     }
   }
-  const auto ask = [&](bool asked, const std::string& what) {
-    if (asked != (record.fact(what) == "yes")) put.facts[what] = asked ? "yes" : "";
+  const auto ask = [&](bool asked, Fact<bool> option) {
+    if (asked != record.get(option)) put.facts.set(option, asked);
   };
-  ask(situation.request.wipe_data, "down/wipe_data");
-  ask(situation.request.purge, "down/purge");
+  ask(situation.request.wipe_data, fact::kDownWipesData);
+  ask(situation.request.purge, fact::kDownPurges);
   if (put.facts.empty()) return std::nullopt;
-  return Planned{.entries = {put}, .event = "down_begun", .because = "asked for"};
+  return Planned{.entries = {put}, .event = EventKind::DownStarted, .because = "asked for"};
 }
 
 /// Where a member stood when it stopped; the last one to be written is the last that was stopped.
 std::optional<Planned> record_stop(const Situation& situation) {
   const Record& record = situation.record;
   for (const NodeState& node : situation.fleet.nodes) {
-    const RoomSeen* room = node.room("galera");
+    const RoomSeen* room = node.room(protocol::reconciler::kGalera);
     const bool told = room != nullptr && node.sent && node.sent->galera.stopped &&
-                      node.looked_in_this_run(*room) && node.found("galera", "stopped") == "yes";
+                      node.looked_in_this_run(*room) && node.galera_findings().stopped;
     if (!told) continue;
-    const auto position = parse_position(node.found("galera", "position"));
-    if (!position || !position->real()) continue;
-    const std::string name = of_node(node.name, "stopped_at");
-    if (record.fact(name) == words(*position)) continue;
-    Put put{{{name, words(*position)}}};
+    const auto& position = node.galera_findings().position;
+    if (!position || !position->usable()) continue;
+    if (record.get(fact::kStoppedPosition.of(node.name)) == *position) continue;
+    Put put{{{fact::kStoppedPosition.of(node.name), *position}}};
     // A recovery went on without it, and it was not let in since: its number means other rows.
-    const bool parted = parse_position(record.fact(of_node(node.name, "left_out"))).has_value() &&
-                        !join_begun(record, node.name);
-    if (position->uuid == record.fact("state_uuid") && !parted) {
-      const std::int64_t highest = record.position("highest_seqno");
-      put.facts["highest_seqno"] = std::to_string(std::max(highest, position->seqno));
+    const bool parted =
+        record.get(fact::kExcluded.of(node.name)).diverged_at && !join_begun(record, node.name);
+    if (position->uuid == record.get(fact::kStateUuid) && !parted) {
+      const std::int64_t highest = record.get(fact::kHighestSeqno);
+      put.facts.set(fact::kHighestSeqno, std::max(highest, position->seqno));
       // Galera's own word that nobody was left; one that has not joined since may say so of old.
       const bool last_member =
-          node.found("galera", "safe_to_bootstrap") == "yes" && is_member(record, node.name);
-      if (last_member) put.facts["last_member"] = node.name.value;
-      const auto last = parse_position(record.fact("last_stopped_position"));
+          node.galera_findings().safe_to_bootstrap && is_member(record, node.name);
+      if (last_member) put.facts.set(fact::kLastMember, node.name);
+      const auto last = record.find(fact::kLastStoppedPosition);
       if (!last || position->seqno >= last->seqno) {
-        put.facts["last_stopped"] = node.name.value;
-        put.facts["last_stopped_position"] = words(*position);
+        put.facts.set(fact::kLastStoppedNode, node.name);
+        put.facts.set(fact::kLastStoppedPosition, *position);
       }
     }
     return Planned{.entries = {put},
                    .node = node.name,
-                   .event = "member_stopped",
-                   .because = "stopped in order at " + words(*position)};
+                   .event = EventKind::MemberStopped,
+                   .because = "stopped in order at " + to_string(*position)};
   }
   return std::nullopt;
 }
@@ -82,23 +81,26 @@ std::optional<Planned> end_down(const Situation& situation, Tick began) {
     return nothing_there(record, node.name) || layers_off(node);
   });
   if (!all_off) return std::nullopt;
-  Put put{{{"down", "done"}, {"down/wipe_data", ""}, {"down/purge", ""}}};
-  if (record.fact("down/purge") == "yes") {
-    put.facts["purged"] = std::to_string(round_of(record));
+  Put put{{{fact::kDown, DownState::Done},
+           {fact::kDownWipesData, kUnset},
+           {fact::kDownPurges, kUnset}}};
+  if (record.get(fact::kDownPurges)) {
+    put.facts.set(fact::kPurgedIncarnation, round_of(record));
   }
-  if (record.fact("down/wipe_data") == "yes") {
-    put.facts["state_uuid"] = "";
-    put.facts["highest_seqno"] = "";
-    put.facts["last_stopped"] = "";
-    put.facts["last_stopped_position"] = "";
-    put.facts["last_member"] = "";
-    put.facts["wiped_epoch"] = record.fact("epoch");
-    put.facts["group"] = "";
+  if (record.get(fact::kDownWipesData)) {
+    put.facts.unset(fact::kStateUuid);
+    put.facts.unset(fact::kHighestSeqno);
+    put.facts.unset(fact::kLastStoppedNode);
+    put.facts.unset(fact::kLastStoppedPosition);
+    put.facts.unset(fact::kLastMember);
+    put.facts.set(fact::kWipedEpoch, record.get(fact::kEpoch));
+    put.facts.unset(fact::kGroupEpoch);
     for (const NodeState& node : situation.fleet.nodes) {
-      put.facts[of_node(node.name, "left_out")] = "";
+      put.facts.unset(fact::kExcluded.of(node.name));
     }
   }
-  return Planned{.entries = {put}, .event = "down_done", .because = "every node proved it"};
+  return Planned{
+      .entries = {put}, .event = EventKind::DownCompleted, .because = "every node proved it"};
 }
 
 }  // namespace

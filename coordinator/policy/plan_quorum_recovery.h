@@ -3,15 +3,12 @@
 // has. Consul's leader takes in whoever comes back; the swarm has struck the others off its list,
 // and they enter it anew.
 //
-// `regain` "EPOCH NODE" stands in the ledger with the recovery's intent, under the same sentence of
-// the operator.  What came of it is the keeper's word, "regain/consul" and "regain/swarm": "EPOCH
-// forced", or "EPOCH held" where a leader was there after all.  Nobody enters the swarm anew before
-// "regain/forced" has the epoch in which it was forced last: who leaves a quorum that stands may be
-// the one that it falls by.
+// The request (fact::kQuorumRecovery) is committed with the recovery's intent and is covered by the
+// same confirmation. The survivor reports a result for each Raft group. No node leaves and rejoins
+// the swarm until fact::kSwarmForcedEpoch is set, because leaving a working quorum could break it.
 
 #pragma once
 
-#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -21,8 +18,8 @@
 namespace skep::coordinator {
 
 /// What goes into the ledger with a recovery of this epoch; empty: the majority is there.
-std::map<std::string, std::string> regain_facts(const Situation& situation,
-                                                const std::vector<NodeId>& missing, Epoch epoch);
+FactUpdates regain_facts(const Situation& situation, const std::vector<NodeId>& missing,
+                         Epoch epoch);
 
 /// The same later, of the open recovery, where skep.yaml promised a majority that the swarm does
 /// not have: a node that it names as a manager is a worker still, and only a majority could make it
@@ -33,9 +30,9 @@ std::optional<Planned> regain_after_all(const Situation& situation,
 /// Why no survivor can go on alone; empty: one can, or none has to.
 std::string regain_refused(const Situation& situation, const std::vector<NodeId>& missing);
 
-/// For a node's goal; `layer` is "consul" or "swarm".
+/// Returns the quorum recovery part of the node's spec for one Raft group.
 protocol::RegainSpec regain_goal(const Record& record, const NodeId& node,
-                                 const std::string& layer);
+                                 protocol::RaftGroup group);
 
 /// The keeper has said what came of a layer.
 std::optional<Planned> end_regain(const Situation& situation);

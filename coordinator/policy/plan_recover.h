@@ -1,7 +1,7 @@
 // Recovery: after an outage of all members the cluster is seeded once more, in a new epoch, from
 // the highest position that is found (galera.md 2.5).
 //
-// It is an intent in the ledger, "epoch 4" or "epoch 4 without sw3": with it the gate `seeded` is
+// A RecoveryIntent records it in the ledger.  In the same transaction the bootstrap gate is
 // closed and nobody is a member any more.  Each member that runs without a Primary is stopped in
 // order first, so that nothing moves on while positions are found; from there on the rules of every
 // seed hold.  Nothing is removed anywhere.
@@ -17,15 +17,22 @@
 #include <string>
 #include <vector>
 
+#include "common/time.h"
 #include "coordinator/policy/plan.h"
 
 namespace skep::coordinator {
+
+/// Every node is there and nobody is Primary for so long: no group forms by itself any more.  A
+/// member that finds none gives up after 34 s and is started again (galera.md 1.3); twice that.
+inline constexpr Duration kFormPatience{70'000};
+/// Where no last view is held by all of its members any more none comes back; some samples of it.
+inline constexpr Duration kStrandedPatience{10'000};
 
 /// The open one; null: none is under way.
 const Intent* recovery(const Record& record);
 
 /// Whom it leaves out, in the YAML of today or not.
-std::vector<NodeId> without(const Intent& recovery);
+const std::vector<NodeId>& without(const Intent& recovery);
 
 /// The recovery under way goes on without this node.
 bool goes_without(const Record& record, const NodeId& node);

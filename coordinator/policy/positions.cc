@@ -1,67 +1,27 @@
 #include "coordinator/policy/positions.h"
 
-#include <charconv>
-
 #include "coordinator/policy/divergence.h"
 
 namespace skep::coordinator {
-namespace {
-
-constexpr std::size_t kUuidLength = 36;
-
-bool is_uuid(std::string_view text) {
-  if (text.size() != kUuidLength) return false;
-  for (std::size_t i = 0; i < text.size(); ++i) {
-    const bool dash = i == 8 || i == 13 || i == 18 || i == 23;
-    const char c = text[i];
-    const bool hex = (c >= '0' && c <= '9') || (c >= 'a' && c <= 'f');
-    if (dash ? c != '-' : !hex) return false;
-  }
-  return true;
-}
-
-}  // namespace
-
-std::optional<Position> parse_position(std::string_view text) {
-  if (text.size() < kUuidLength + 2 || text[kUuidLength] != ':') return std::nullopt;
-  Position position{.uuid = std::string(text.substr(0, kUuidLength))};
-  if (!is_uuid(position.uuid)) return std::nullopt;
-  const std::string_view number = text.substr(kUuidLength + 1);
-  const auto [end, fault] =
-      std::from_chars(number.data(), number.data() + number.size(), position.seqno);
-  if (fault != std::errc{} || end != number.data() + number.size()) return std::nullopt;
-  return position;
-}
-
-std::string words(const Position& position) {
-  return position.uuid + ":" + std::to_string(position.seqno);
-}
 
 Census census_of(const NodeState& node) {
   Census census{.node = node.name};
-  const RoomSeen* room = node.room("census");
+  const protocol::PositionFindings& found = node.position_findings();
   if (node.phase != Phase::Speaking) {
     census.absent = state_in_words(node);
     return census;
   }
-  if (room == nullptr || !node.stands("census") || room->found("data").empty()) {
+  if (!node.stands(protocol::reconciler::kPosition) || found.data == DataState::Unknown) {
     census.absent = node.name.value + " has yet to look at its data";
     return census;
   }
-  census.data = room->found("data");
-  census.foreign = room->found("foreign") == "yes";
-  census.running = room->found("running") == "yes";
-  census.unsure = room->found("unsure") == "yes";
-  const std::string& epoch = room->found("epoch");
-  std::from_chars(epoch.data(), epoch.data() + epoch.size(), census.promised);
-  if (const std::string& group = room->found("ahead_of"); !group.empty()) {
-    std::from_chars(group.data(), group.data() + group.size(), census.ahead_of.emplace());
-  }
-  if (const auto position = parse_position(room->found("position"))) {
-    census.position = *position;
-  } else {
-    census.position.uuid = kNoUuid;
-  }
+  census.data = found.data;
+  census.foreign = found.foreign;
+  census.running = found.running;
+  census.unsure = found.interrupted_ddl;
+  census.promised = found.epoch;
+  census.ahead_of = found.ahead_of;
+  census.position = found.position.value_or(Position{.uuid = std::string(kZeroUuid)});
   if (node.health) {
     const protocol::GaleraSample& sample = node.health->galera;
     census.running = census.running || sample.container_running;
@@ -74,7 +34,7 @@ Census census_of(const NodeState& node) {
 
 Census census_of(const Record& record, const NodeState& node) {
   Census census = census_of(node);
-  census.left_out = !record.fact(of_node(node.name, "left_out")).empty();
+  census.left_out = record.has(fact::kExcluded.of(node.name));
   census.anew = joins_anew(record, node.name);
   return census;
 }

@@ -13,26 +13,17 @@
 
 namespace skep::coordinator {
 
-inline constexpr std::string_view kNoUuid = "00000000-0000-0000-0000-000000000000";
-
-struct Position {
-  std::string uuid;
-  std::int64_t seqno = -1;
-
-  /// A history that somebody has committed to: neither all-zero nor unknown.
-  bool real() const { return uuid != kNoUuid && seqno >= 0; }
-};
-
-/// "UUID:SEQNO", strictly: 36 characters of the UUID's form, a colon, a number.
-std::optional<Position> parse_position(std::string_view text);
-std::string words(const Position& position);
+using protocol::DataState;
+using protocol::kZeroUuid;
+using protocol::parse_position;
+using protocol::Position;
 
 struct Census {
   NodeId node;
-  std::string absent;    // why it is not known: "sw3 is lost"; empty: it is
-  std::string data;      // "empty", "state", "partial", "sst"
+  std::string absent;  // why it is not known: "sw3 is lost"; empty: it is
+  DataState data = DataState::Unknown;
   bool foreign = false;  // of a state that no seed of this cluster began
-  Position position;     // where data is "state" and it does not run
+  Position position;     // where data is HasState and it does not run
   /// It disowned its state for a group that had not seen all of it, and stood here (parting.h).
   std::optional<std::int64_t> ahead_of;
   Epoch promised = 0;

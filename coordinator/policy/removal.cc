@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "common/reason.h"
 #include "coordinator/model/servers.h"
 
 namespace skep::coordinator {
@@ -25,7 +26,8 @@ std::optional<std::int64_t> best_at_rest(const View& view, const NodeId& node) {
     const bool silent = !one.health || one.beside == Beside::Lost;
     if (silent != (one.name == node)) return std::nullopt;
     if (silent) continue;
-    const bool known = !one.health->galera.container_running && !one.stands_at.source.empty();
+    const bool known =
+        !one.health->galera.container_running && one.stands_at.source != PositionSource::Unknown;
     if (!known || one.beside == Beside::Refused) return std::nullopt;
     if (one.stands_at.uuid == view.state_uuid) best = std::max(best, one.stands_at.seqno);
   }
@@ -41,7 +43,7 @@ std::vector<std::string> spare_one_of(std::uint32_t size, const View& view, cons
   const bool hosts = view.provider == "hosts";
   next.push_back("or, to go on with one, cut its power: skep ssh " + name + " -- " +
                  (hosts ? "sh -c 'systemctl disable skep-agent; poweroff -f'" : "poweroff -f"));
-  next.push_back("skep recover --missing " + name + (hosts ? " --surely-off " + name : "") +
+  next.push_back("skep recover --missing " + name + (hosts ? " --assume-off " + name : "") +
                  ", and then this once more");
   return next;
 }
@@ -64,23 +66,28 @@ std::optional<Held> held_by_rows(const View& view, const NodeView& node,
     best = std::max(best, other.health->galera.last_committed);
   }
   if (const auto at = best_at_rest(view, node.name); at && *at < view.highest_seqno) {
-    return Held{fmt::format("the others stand at {}, and {} was seen committed: what came after "
+    return Held{Reason::RemovalLosesData,
+                fmt::format("the others stand at {}, and {} was seen committed: what came after "
                             "that is on {} alone. Bring it back; where its disk is gone for good, "
                             "--lose-after {} goes on without it",
                             *at, view.highest_seqno, name, *at),
-                {"skep up", fmt::format("skep replace {} --lose-after {}", name, *at)}};
+                {"skep up", fmt::format("skep replace {} --lose-after {}", name, *at)},
+                *at};
   }
   if (there == 0) {
-    return Held{"no other member serves: the newest rows may be on " + name + " alone",
+    return Held{Reason::RemovalMayLoseData,
+                "no other member serves: the newest rows may be on " + name + " alone",
                 {"skep status", "skep recover --dry-run"}};
   }
   if (takes_part(node) && idle != nullptr) {
-    return Held{name + " takes part, and " + idle->name.value +
+    return Held{Reason::OneRemovalAtATime,
+                name + " takes part, and " + idle->name.value +
                     " does not serve: one node is taken out at a time",
                 {"skep why " + idle->name.value}};
   }
   if (2 * there <= size) {
-    return Held{fmt::format("Galera: without {} there would be {} of {} members, no majority, and "
+    return Held{Reason::RemovalBreaksQuorum,
+                fmt::format("Galera: without {} there would be {} of {} members, no majority, and "
                             "the database would stop",
                             name, there, size),
                 spare_one_of(size, view, node.name)};
@@ -88,21 +95,25 @@ std::optional<Held> held_by_rows(const View& view, const NodeView& node,
   // The others may have passed its number since, with other rows.
   const bool lost = node.beside == Beside::Lost;
   const bool named = lost && lose_after && *lose_after <= best;
-  if (node.stands_at.source == kAhead && lost && !named) {
-    return Held{fmt::format("{} stands at {}, with rows that its group does not have. Bring it "
+  if (node.stands_at.source == PositionSource::AheadOfCluster && lost && !named) {
+    return Held{Reason::RemovalLosesData,
+                fmt::format("{} stands at {}, with rows that its group does not have. Bring it "
                             "back; where its disk is gone for good, --lose-after {} goes on "
                             "without it",
                             name, node.stands_at.seqno, best),
-                {fmt::format("skep replace {} --lose-after {}", name, best)}};
+                {fmt::format("skep replace {} --lose-after {}", name, best)},
+                best};
   }
-  if (node.stands_at.source == kAhead && !named) {
-    return Held{fmt::format("{} stands at {}, with rows that its group does not have. Save what is "
+  if (node.stands_at.source == PositionSource::AheadOfCluster && !named) {
+    return Held{Reason::DataAheadOfCluster,
+                fmt::format("{} stands at {}, with rows that its group does not have. Save what is "
                             "wanted, then take its data folder away",
                             name, node.stands_at.seqno),
                 {"skep why " + name}};
   }
   if (!takes_part(node) && best < view.highest_seqno) {
-    return Held{fmt::format("the others stand at {}, and {} was seen committed: the rows between "
+    return Held{Reason::RemovalMayLoseData,
+                fmt::format("the others stand at {}, and {} was seen committed: the rows between "
                             "may be on {} alone",
                             best, view.highest_seqno, name),
                 {"skep status"}};
@@ -111,13 +122,12 @@ std::optional<Held> held_by_rows(const View& view, const NodeView& node,
 }
 
 struct Layer {
-  std::string protocol::Health::*role;
-  const char* voter;
+  protocol::RaftGroup group;
   const char* what;
 };
 
 bool leads(const NodeView& node, const Layer& layer) {
-  return heard(node) && ((*node.health).*layer.role).find("leader") != std::string::npos;
+  return heard(node) && is_leader(*node.health, layer.group);
 }
 
 std::optional<Held> held_by_votes(const View& view, const NodeId& node, bool apart,
@@ -130,7 +140,7 @@ std::optional<Held> held_by_votes(const View& view, const NodeId& node, bool apa
     const NodeView& one = view.nodes[i];
     if (one.name == node) {
       votes = true;
-    } else if (heard(one) && ((*one.health).*layer.role).starts_with(layer.voter)) {
+    } else if (heard(one) && is_voter(*one.health, layer.group)) {
       ++there;
       led = led || leads(one, layer);
     }
@@ -138,7 +148,8 @@ std::optional<Held> held_by_votes(const View& view, const NodeId& node, bool apa
   // Where they have a leader without one that is off, they need none of it: a recovery may have
   // left others out, too.
   if (!votes || 2 * there > all || (apart && led)) return std::nullopt;
-  return Held{fmt::format("{}: without {} there would be {} of {}, no majority", layer.what,
+  return Held{Reason::RemovalBreaksQuorum,
+              fmt::format("{}: without {} there would be {} of {}, no majority", layer.what,
                           node.value, there, all),
               {"skep status", "skep up"}};
 }
@@ -147,7 +158,7 @@ std::optional<Held> held_by_votes(const View& view, const NodeId& node, bool apa
 /// agent speaks, and does not contradict the ledger, which may be an old copy.
 bool rests_elsewhere(const View& view, const NodeId& node) {
   return std::ranges::any_of(view.nodes, [&](const NodeView& one) {
-    return one.name != node && one.stands_at.source == kStoppedLast && one.health &&
+    return one.name != node && one.stands_at.source == PositionSource::StoppedLast && one.health &&
            one.beside != Beside::Lost && one.beside != Beside::Refused &&
            one.stands_at.uuid == view.state_uuid && one.stands_at.seqno >= view.highest_seqno;
   });
@@ -164,16 +175,20 @@ std::optional<Held> held_back(const View& view, const NodeId& node, bool apart,
                               std::optional<std::int64_t> lose_after) {
   const auto found = std::ranges::find(view.nodes, node, &NodeView::name);
   if (found == view.nodes.end()) {
-    return Held{node.value + " is not in the cluster that the running command sees", {"skep up"}};
+    return Held{Reason::UnknownNode,
+                node.value + " is not in the cluster that the running command sees",
+                {"skep up"}};
   }
   const bool given_up = lose_after && best_at_rest(view, node) == lose_after;
   const bool rests = given_up || rests_elsewhere(view, node);
   if (view.down && !rests) {
-    return Held{"the layers are off by `skep down`, and the newest rows may be on " + node.value,
+    return Held{Reason::RemovalMayLoseData,
+                "the layers are off by `skep down`, and the newest rows may be on " + node.value,
                 {"skep up"}};
   }
   if (view.state_uuid.empty()) {
-    return Held{"nothing was ever seeded here: there are no rows that another machine could copy",
+    return Held{Reason::ClusterNotCreated,
+                "nothing was ever seeded here: there are no rows that another machine could copy",
                 view.provider == "local"
                     ? std::vector<std::string>{"skep local destroy", "skep up"}
                     : std::vector<std::string>{"skep cancel " + node.value, "skep up"}};
@@ -181,9 +196,8 @@ std::optional<Held> held_back(const View& view, const NodeId& node, bool apart,
   if (!rests) {
     if (auto held = held_by_rows(view, *found, lose_after)) return held;
   }
-  for (const Layer& layer :
-       {Layer{&protocol::Health::consul_role, "voter", "Consul's servers"},
-        Layer{&protocol::Health::swarm_role, "manager", "the swarm's managers"}}) {
+  for (const Layer& layer : {Layer{protocol::RaftGroup::Consul, "Consul's servers"},
+                             Layer{protocol::RaftGroup::Swarm, "the swarm's managers"}}) {
     // Before its first leader it has no majority to lose.
     const auto led = [&](const NodeView& one) { return leads(one, layer); };
     if (rests && std::ranges::none_of(view.nodes, led)) continue;

@@ -12,8 +12,10 @@
 namespace skep::coordinator {
 
 struct Held {
+  Reason reason{};
   std::string words;
   std::vector<std::string> next;
+  std::optional<std::int64_t> lose_after = {};  // The --lose-after that would lift the refusal.
 };
 
 /// Its member answers from within the Primary, as far as its agent was heard now.

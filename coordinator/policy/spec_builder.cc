@@ -1,9 +1,9 @@
 #include "coordinator/policy/spec_builder.h"
 
 #include <algorithm>
+#include <cstddef>
 #include <utility>
 
-#include "coordinator/limits.h"
 #include "coordinator/model/servers.h"
 #include "coordinator/policy/gate_bootstrap.h"
 #include "coordinator/policy/gate_join.h"
@@ -20,6 +20,9 @@
 namespace skep::coordinator {
 namespace {
 
+/// Galera's own limit of wsrep_cluster_name.
+constexpr std::size_t kGroupNameMax = 32;
+
 using protocol::NodeSpec;
 using protocol::SeedKind;
 using protocol::Stage;
@@ -28,7 +31,7 @@ using protocol::SwarmAct;
 std::string private_address(const Situation& situation, std::size_t index) {
   const NodeConfig& node = situation.config.nodes[index];
   if (!node.private_address.empty()) return node.private_address;
-  return situation.record.fact(of_node(node.name, "private_address"));
+  return situation.record.get(fact::kPrivateAddress.of(node.name));
 }
 
 std::vector<protocol::Peer> peers(const Situation& situation) {
@@ -55,9 +58,9 @@ std::vector<protocol::Peer> peers(const Situation& situation) {
 std::string group_name(const Situation& situation) {
   const std::string& own = situation.config.galera.cluster_name;
   const std::string& name = own.empty() ? situation.config.cluster : own;
-  const std::string& epoch = situation.record.fact("group");
-  if (epoch.empty()) return name;
-  const std::string end = "." + epoch;
+  const auto epoch = situation.record.find(fact::kGroupEpoch);
+  if (!epoch) return name;
+  const std::string end = "." + std::to_string(*epoch);
   return name.substr(0, kGroupNameMax - end.size()) + end;
 }
 
@@ -69,44 +72,44 @@ void make_own(const Situation& situation, const NodeState& node, NodeSpec& spec)
   if (own != nodes.end() && !own->disk.empty()) spec.disk.device = own->disk;
   spec.disk.given = given_disk(situation.record, node.name);
   spec.node = node.name;
-  spec.engine.certificate = situation.record.fact(of_node(node.name, "certificate"));
+  spec.engine.certificate = situation.record.get(fact::kCertificate.of(node.name));
 }
 
-/// The token by which others come in as this, from whichever manager told it.
-Secret join_token(const Fleet& fleet, const std::string& role) {
+/// Returns the swarm's manager or worker join token, or an empty one if no manager has reported it.
+Secret join_token(const Fleet& fleet, bool manager) {
   for (const NodeState& node : fleet.nodes) {
-    const RoomSeen* room = node.room("swarm");
+    const RoomSeen* room = node.room(protocol::reconciler::kSwarm);
     if (room == nullptr) continue;
-    const auto token = room->report.secrets.find("join_" + role);
-    if (token != room->report.secrets.end() && !token->second.empty()) return token->second;
+    const Secret& token = manager ? room->report.secrets.manager : room->report.secrets.worker;
+    if (!token.empty()) return token;
   }
   return {};
 }
 
 protocol::SwarmSpec swarm_goal(const Situation& situation, const NodeSpec& spec) {
   const Record& record = situation.record;
-  const Intent* made = record.intent("swarm-init", round_detail(record));
+  const Intent* made = record.intent(SwarmInitIntent{round_of(record)});
   protocol::SwarmSpec swarm;
   if (made == nullptr) return swarm;
-  if (made->state == IntentState::Begun) {
+  if (made->state == IntentState::Open) {
     if (made->node == spec.node) swarm.act = SwarmAct::Init;
     return swarm;
   }
   swarm.act = SwarmAct::Join;
-  swarm.cluster = record.fact("swarm_cluster");
+  swarm.cluster = record.get(fact::kSwarmId);
   const NodeState* self = situation.fleet.find(spec.node);
-  if (self != nullptr && self->found("swarm", "swarm_cluster") == swarm.cluster) return swarm;
+  if (self != nullptr && self->swarm_findings().cluster_id == swarm.cluster) return swarm;
   const bool manager = std::ranges::any_of(spec.peers, [&](const protocol::Peer& peer) {
     return peer.node == spec.node && peer.swarm_manager;
   });
   // Into a swarm that stands nobody comes with a vote: were the machine lost again before the entry
   // of the one that it replaces is struck off, half of them would be dead.  The managers give it.
-  const bool votes = manager && !opened(record, "seeded");
-  swarm.join_token = join_token(situation.fleet, votes ? "manager" : "worker");
+  const bool votes = manager && !opened(record, fact::kBootstrapGate);
+  swarm.join_token = join_token(situation.fleet, votes);
   for (const protocol::Peer& peer : spec.peers) {
     const NodeState* other = situation.fleet.find(peer.node);
     const bool in_swarm = other != nullptr && other->name != spec.node &&
-                          other->found("swarm", "swarm_cluster") == swarm.cluster;
+                          other->swarm_findings().cluster_id == swarm.cluster;
     if (peer.swarm_manager && in_swarm) swarm.managers.push_back(peer.private_address + ":2377");
   }
   return swarm;
@@ -115,23 +118,24 @@ protocol::SwarmSpec swarm_goal(const Situation& situation, const NodeSpec& spec)
 void galera_goal(const Situation& situation, const NodeState& node, Stage until, NodeSpec& spec) {
   const Record& record = situation.record;
   protocol::GaleraSpec& galera = spec.galera;
-  galera.epoch = record.number("epoch");
-  galera.state_uuid = record.fact("state_uuid");
-  galera.highest_seqno = record.position("highest_seqno");
-  galera.lowered_in = record.number("lowered_in");
+  galera.epoch = record.get(fact::kEpoch);
+  galera.state_uuid = record.get(fact::kStateUuid);
+  galera.highest_seqno = record.get(fact::kHighestSeqno);
+  galera.lowered_in = record.get(fact::kSeqnoLoweredEpoch);
   galera.recover_round = galera.epoch;
   galera.run = until == Stage::Serving;
   galera.anew = joins_anew(record, node.name);
   const Intent* intent = seed_intent(record, galera.epoch);
   if (intent == nullptr) return;
-  const auto seed = seed_of(*intent);
-  if (intent->state == IntentState::Begun && intent->node == node.name && seed) {
+  const auto& from = intent->as<BootstrapIntent>().from;
+  if (intent->state == IntentState::Open && intent->node == node.name) {
     galera.seeder = node.name;
-    galera.seed = seed->from ? SeedKind::From : SeedKind::Empty;
-    galera.seed_position = seed->from ? words(*seed->from) : std::string{};
-    galera.fresh = !seed->from;
-  } else if (intent->state == IntentState::Done && seed && !seed->from) {
-    galera.fresh = !is_member(record, node.name) && node.found("census", "data") == "empty";
+    galera.seed = from ? SeedKind::From : SeedKind::Empty;
+    galera.seed_position = from;
+    galera.fresh = !from;
+  } else if (intent->state == IntentState::Done && !from) {
+    galera.fresh =
+        !is_member(record, node.name) && node.position_findings().data == DataState::Empty;
   }
 }
 
@@ -140,7 +144,7 @@ void galera_goal(const Situation& situation, const NodeState& node, Stage until,
 NodeSpec common_goal(const Situation& situation, const Means& means) {
   const Config& config = situation.config;
   const std::string& registry = means.ground.registry;
-  NodeSpec spec{.cluster = ClusterId(situation.record.fact("cluster")),
+  NodeSpec spec{.cluster = situation.record.get(fact::kClusterId),
                 .cluster_name = config.cluster,
                 .peers = peers(situation),
                 .private_subnet = means.ground.private_subnet.empty() ? config.private_subnet
@@ -192,12 +196,13 @@ Climb climb(const Situation& situation, const NodeState& node) {
   Climb way = climb_by_gates(situation, node);
   const Stage most = asked_stage(situation);
   if (way.until <= most) return way;
-  return {most,
-          Gate::wait("goes no further than " + std::string(protocol::name(most)) + ", as asked")};
+  return {most, Gate::wait(Reason::TargetStageReached, "goes no further than " +
+                                                           std::string(protocol::to_string(most)) +
+                                                           ", as asked")};
 }
 
 Stage asked_stage(const Situation& situation) {
-  return opened(situation.record, "seeded") ? Stage::Serving : situation.request.until;
+  return opened(situation.record, fact::kBootstrapGate) ? Stage::Serving : situation.request.until;
 }
 
 NodeSpec goal(const Situation& situation, const NodeSpec& common, const NodeState& node) {
@@ -206,12 +211,13 @@ NodeSpec goal(const Situation& situation, const NodeSpec& common, const NodeStat
   const Climb way = climb(situation, node);
   spec.until = way.until;
   spec.waits_for = way.held.words;
+  spec.wait_reason = way.held.reason;
   spec.swarm = swarm_goal(situation, spec);
-  spec.swarm.regain = regain_goal(situation.record, node.name, "swarm");
-  spec.consul.regain = regain_goal(situation.record, node.name, "consul");
-  const Intent* network = situation.record.intent("network", round_detail(situation.record));
+  spec.swarm.regain = regain_goal(situation.record, node.name, protocol::RaftGroup::Swarm);
+  spec.consul.regain = regain_goal(situation.record, node.name, protocol::RaftGroup::Consul);
+  const Intent* network = situation.record.intent(NetworkCreateIntent{round_of(situation.record)});
   spec.network.create =
-      network != nullptr && network->state == IntentState::Begun && network->node == node.name;
+      network != nullptr && network->state == IntentState::Open && network->node == node.name;
   galera_goal(situation, node, way.until, spec);
   spec.paused = paused(situation.record, node.name);
   if (fenced(situation, node)) {
@@ -219,6 +225,7 @@ NodeSpec goal(const Situation& situation, const NodeSpec& common, const NodeStat
     spec.galera.run = false;
     spec.galera.stopped = true;
     spec.waits_for = "waits for every member to stop: then it is found where each stands";
+    spec.wait_reason = Reason::StoppingForRecovery;
   }
   return spec;
 }
@@ -241,14 +248,16 @@ NodeSpec down_goal(const Situation& situation, const NodeSpec& common, const Nod
   spec.down = order.step == StopStep::Layers || (node.sent && node.sent->down);
   // A node without a member rests while the others' stop: nothing is mended that will go.
   spec.until = spec.down || runs || told ? Stage::Serving : Stage::Enrolled;
-  spec.purge = situation.record.fact("down/purge") == "yes";
-  spec.wipe_data = situation.record.fact("down/wipe_data") == "yes";
+  spec.purge = situation.record.get(fact::kDownPurges);
+  spec.wipe_data = situation.record.get(fact::kDownWipesData);
   spec.waits_for = order.words;
+  spec.wait_reason = order.reason;
   return spec;
 }
 
 bool same_goal(const NodeSpec& sent, NodeSpec wanted) {
   wanted.waits_for = sent.waits_for;
+  wanted.wait_reason = sent.wait_reason;
   // Rises with every row that is written; it goes out with the next goal that differs in more.
   wanted.galera.highest_seqno = sent.galera.highest_seqno;
   // Whom to ask matters only together with a token.

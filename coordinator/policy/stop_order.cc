@@ -4,18 +4,22 @@
 #include <set>
 #include <utility>
 
-#include "coordinator/health/serving.h"
-#include "coordinator/limits.h"
+#include "common/time.h"
+#include "coordinator/model/limits.h"
+#include "coordinator/model/serving.h"
 #include "coordinator/policy/node_number.h"
 
 namespace skep::coordinator {
 namespace {
 
+/// `down` goes on without a node that has not spoken after so long.
+constexpr Duration kDownPatience{10'000};
+
 bool member_runs(const NodeState& node) {
-  const RoomSeen* room = node.room("galera");
+  const RoomSeen* room = node.room(protocol::reconciler::kGalera);
   // The room's own word comes first; the next sample may be two seconds away.
   const bool told = room != nullptr && node.sent && node.sent->galera.stopped &&
-                    node.looked_for_goal(*room) && node.found("galera", "stopped") == "yes";
+                    node.looked_for_goal(*room) && node.galera_findings().stopped;
   return !told && node.health && node.health->galera.container_running;
 }
 
@@ -23,20 +27,18 @@ bool member_runs(const NodeState& node) {
 bool cannot_stop_alone(const NodeState& node, Tick now) {
   if (!node.sent || !node.sent->galera.stopped) return false;
   const RoomSeen* room = hindered(node);
-  const bool barred = room != nullptr && room->report.room.value != "galera" &&
+  const bool barred = room != nullptr && room->report.room.value != protocol::reconciler::kGalera &&
                       node.looked_for_goal(*room) && now - node.goal_at > kLostAfter;
   return barred || now - node.goal_at > kStopPatience;
 }
 
 std::set<NodeId> strangers(const Situation& situation) {
-  constexpr std::string_view kHead = "node/";
   std::set<NodeId> all;
-  for (const auto& [name, value] : situation.record.facts) {
-    if (!name.ends_with("/agent_key") && !name.ends_with("/left_behind")) continue;
-    if (!name.starts_with(kHead) || value.empty()) continue;
-    const std::size_t end = name.rfind('/');
-    const NodeId node(name.substr(kHead.size(), end - kHead.size()));
-    if (situation.fleet.find(node) == nullptr) all.insert(node);
+  for (const auto& known : {situation.record.facts.nodes_with(fact::kAgentKey),
+                            situation.record.facts.nodes_with(fact::kNotAdopted)}) {
+    for (const NodeId& node : known) {
+      if (situation.fleet.find(node) == nullptr) all.insert(node);
+    }
   }
   return all;
 }
@@ -65,22 +67,24 @@ std::string holds_up(const Situation& situation, const NodeId& node) {
                 : "");
 }
 
-Gate held_up(const Situation& situation, const std::string& words, const NodeId& node) {
+Gate held_up(const Situation& situation, Reason reason, const std::string& words,
+             const NodeId& node) {
   std::string all = words + ": " + holds_up(situation, node);
   // In the place of one that is gone another begins.
   const bool moves = situation.fleet.find(node) != nullptr || is_gone(situation, node);
-  return moves ? Gate::wait(std::move(all)) : Gate::refuse(std::move(all));
+  return moves ? Gate::wait(reason, std::move(all))
+               : Gate::refuse(Reason::NodeNotInConfig, std::move(all));
 }
 
 bool nothing_there(const Record& record, const NodeId& node) {
-  return record.fact(of_node(node, "agent_key")).empty();
+  return !record.has(fact::kAgentKey.of(node));
 }
 
 bool is_gone(const Situation& situation, const NodeId& node) {
   const Record& record = situation.record;
   // One that an `adopt` did not take over has no key here, and may run.
   return situation.fleet.find(node) == nullptr && nothing_there(record, node) &&
-         record.fact(of_node(node, "left_behind")).empty();
+         !record.has(fact::kNotAdopted.of(node));
 }
 
 StopOrder order_of_stop(const Situation& situation, Tick began) {
@@ -91,7 +95,8 @@ StopOrder order_of_stop(const Situation& situation, Tick began) {
     // An agent that has just been started does not know of its member at its first sample.
     const bool known =
         node.phase == Phase::Speaking ? node.samples >= 2 : node.phase == Phase::Refused;
-    if (!known) return {.words = "waits to hear " + node.name.value};
+    if (!known)
+      return {.words = "waits to hear " + node.name.value, .reason = Reason::NodeUnreachable};
   }
   const NodeState* next = nullptr;
   for (auto at = nodes.rbegin(); at != nodes.rend(); ++at) {
@@ -102,19 +107,20 @@ StopOrder order_of_stop(const Situation& situation, Tick began) {
     // What stands in its own turn is stopped with the layers, by the same room.
     if (cannot_stop_alone(node, now)) continue;
     // Without their donors joiners would be a group of no history.
-    const bool has_data = holds_data(node, situation.record.fact("state_uuid"));
+    const bool has_data = holds_data(node, situation.record.get(fact::kStateUuid));
     if (next == nullptr || !has_data) next = &node;
     if (!has_data) break;
   }
   if (next == nullptr) return {.step = StopStep::Layers};
   return {.step = StopStep::Members,
           .stops = next,
-          .words = "waits for " + next->name.value + "'s member to stop"};
+          .words = "waits for " + next->name.value + "'s member to stop",
+          .reason = Reason::AwaitingStopTurn};
 }
 
 bool layers_off(const NodeState& node) {
   if (node.down_goal == 0) return false;
-  const RoomSeen* engine = node.room("engine");
+  const RoomSeen* engine = node.room(protocol::reconciler::kEngine);
   if (engine == nullptr || engine->proved_goal < node.down_goal) return false;
   if (!node.looked_in_this_run(*engine)) return false;
   return std::ranges::all_of(node.rooms, [&](const auto& entry) {

@@ -3,9 +3,13 @@
 
 #pragma once
 
+#include "common/time.h"
 #include "coordinator/model/situation.h"
 
 namespace skep::coordinator {
+
+/// A database's stop has 300 s of grace; then a bit for the agent to say so.
+inline constexpr Duration kStopPatience{330'000};
 
 enum class StopStep : std::uint8_t {
   Listen,   // who runs is not known yet
@@ -17,6 +21,7 @@ struct StopOrder {
   StopStep step = StopStep::Listen;
   const NodeState* stops = nullptr;  // of Members
   std::string words;
+  Reason reason = Reason::None;
 };
 
 /// Counted from `began`, when the run did.
@@ -38,7 +43,8 @@ std::string holds_up(const Situation& situation, const NodeId& node);
 
 /// Closed until that node has done its part: `words`, then how it stands.  Refused where the YAML
 /// lacks it and it may be there: this command never hears of it, and a person must name it again.
-Gate held_up(const Situation& situation, const std::string& words, const NodeId& node);
+Gate held_up(const Situation& situation, Reason reason, const std::string& words,
+             const NodeId& node);
 
 /// Never enrolled: there is nothing of ours on it.
 bool nothing_there(const Record& record, const NodeId& node);

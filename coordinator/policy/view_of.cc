@@ -2,10 +2,10 @@
 
 #include <algorithm>
 
-#include "coordinator/health/serving.h"
-#include "coordinator/limits.h"
+#include "common/explanation.h"
 #include "coordinator/model/critical_path.h"
-#include "coordinator/model/said.h"
+#include "coordinator/model/report.h"
+#include "coordinator/model/serving.h"
 #include "coordinator/policy/gate_join.h"
 #include "coordinator/policy/lines.h"
 #include "coordinator/policy/pause.h"
@@ -30,9 +30,9 @@ bool is_lost(const Situation& situation, const NodeState& node) {
 
 std::optional<Duration> last_seen(const Situation& situation, const NodeState& node) {
   if (node.heard) return situation.now.tick - *node.heard;
-  const std::int64_t seen = situation.record.position(of_node(node.name, "seen"));
-  if (seen < 0) return std::nullopt;
-  return std::max(situation.now.utc - Utc(Duration(seen)), Duration{0});
+  const auto seen = situation.record.find(fact::kLastSeen.of(node.name));
+  if (!seen) return std::nullopt;
+  return std::max(situation.now.utc - *seen, Duration{0});
 }
 
 void beside(const Situation& situation, const NodeState& node, NodeView& view) {
@@ -40,8 +40,7 @@ void beside(const Situation& situation, const NodeState& node, NodeView& view) {
   const bool room_refused = room != nullptr && room->report.state == RoomState::Refused;
   if (node.refused || room_refused) {
     view.beside = Beside::Refused;
-    view.beside_words =
-        node.refused ? said(node.refused->message).headline : headline(room->report);
+    view.beside_words = node.refused ? one_line(node.refused->message) : headline(room->report);
   } else if (down_done(situation.record) && !situation.request.climbs()) {
     view.beside = Beside::Stopped;
     view.beside_words = "its layers are off by `skep down`";
@@ -57,14 +56,14 @@ void beside(const Situation& situation, const NodeState& node, NodeView& view) {
 Stage last_proved(const Situation& situation, const NodeState& node) {
   // Rooms that were proved for a `down` hold nothing any more, whoever tells of them since.
   const Record& record = situation.record;
-  return stage_since(node, record.number(down_done(record) ? "goal" : "round/goal"));
+  return stage_since(
+      node, record.get(down_done(record) ? fact::kGeneration : fact::kIncarnationBaseGeneration));
 }
 
 /// Of a lost node: where it stood when it was last heard, which may be before this command began.
 Stage stage_before(const Situation& situation, const NodeState& node) {
   if (node.hello) return last_proved(situation, node);
-  const std::string& known = situation.record.fact(of_node(node.name, "stage"));
-  return protocol::stage_named(known).value_or(Stage::Enrolled);
+  return situation.record.find(fact::kLastStage.of(node.name)).value_or(Stage::Enrolled);
 }
 
 /// The room it is at: what it works on, or what hinders it.
@@ -82,26 +81,27 @@ void doing(const Situation& situation, const NodeState& node, NodeView& view) {
     if (node.machine && !node.machine->words.empty()) view.doing = node.machine->words;
     return;
   }
-  const std::string& uuid = situation.record.fact("state_uuid");
+  const std::string& uuid = situation.record.get(fact::kStateUuid);
   const bool watches = situation.request.aim == Aim::Watch;
   const bool climbs = watches || (situation.request.climbs() && !takes_down(situation));
   if (climbs && node.sent) {
     const Climb way = climb(situation, node);
     if (stage_of(node, true) >= way.until && !way.held.open) {
       view.doing = way.held.words;
-      view.waits = true;
+      view.gate = way.held.reason;
     }
   }
-  if (const RoomSeen* room = at_room(node); room != nullptr && !view.waits) {
+  if (const RoomSeen* room = at_room(node); room != nullptr && !view.gate) {
     view.doing = headline(room->report);
+    view.reconciler = room->report.room.value;
     // Between two tries it fails all the same.
     view.since = situation.now.tick - room->failing_since.value_or(room->state_since);
   } else if (view.doing.empty() && stage_of(node, false) == Stage::Serving) {
     view.doing = not_serving(node, membership(situation.fleet, uuid), uuid);
   }
-  const bool transfers = node.health && !node.health->galera.phase.empty();
-  if (transfers && !view.waits && at_room(node) != nullptr)
-    view.doing += ", " + node.health->galera.phase;
+  const bool transfers = node.health && node.health->galera.phase != protocol::GaleraPhase::None;
+  if (transfers && !view.gate && at_room(node) != nullptr)
+    view.doing += ", " + describe_phase(node.health->galera);
 }
 
 void rooms(const Situation& situation, const NodeState& node, NodeView& view) {
@@ -115,6 +115,8 @@ void rooms(const Situation& situation, const NodeState& node, NodeView& view) {
                           .stage = room.report.stage,
                           .state = room.report.state,
                           .words = one_line(room.report.words),
+                          .reason = room.trouble().reason,
+                          .explanation = room.trouble().explanation,
                           .changes = room.report.changes,
                           .age = room.report.age + (situation.now.tick - room.at)});
   }
@@ -124,39 +126,43 @@ StandsAt stands_at(const Record& record, const NodeState& node) {
   if (node.health && node.health->galera.answered) {
     const protocol::GaleraSample& sample = node.health->galera;
     const bool heard = node.phase == Phase::Speaking;
-    return {.source = !heard                               ? "last known"
-                      : sample.cluster_status == "Primary" ? "runs, Primary"
-                                                           : "runs, no Primary",
+    return {.source = !heard                               ? PositionSource::LastKnown
+                      : sample.cluster_status == "Primary" ? PositionSource::RunningPrimary
+                                                           : PositionSource::RunningNonPrimary,
             .uuid = sample.state_uuid,
             .seqno = sample.last_committed};
   }
-  if (left_out(record, node.name)) return {.source = std::string(kLeftOut)};
+  if (left_out(record, node.name)) return {.source = PositionSource::Excluded};
   // A `down` that waits for somebody asks for no census: it wrote down where each stood.
-  const std::string& stopped_at = record.fact(of_node(node.name, "stopped_at"));
+  const auto stopped_at = record.find(fact::kStoppedPosition.of(node.name));
   const bool goes_down = down_begun(record);
-  const std::string data = goes_down ? "state" : node.found("census", "data");
+  const DataState data = goes_down ? DataState::HasState : node.position_findings().data;
   // Before it joined, it was.
-  if (data == "empty" && is_member(record, node.name)) return {};
-  if (data == "empty") return {.source = "empty"};
-  if (data == "sst" || data == "partial") return {.source = "a cut copy"};
-  const auto position = parse_position(goes_down ? stopped_at : node.found("census", "position"));
+  if (data == DataState::Empty && is_member(record, node.name)) return {};
+  if (data == DataState::Empty) return {.source = PositionSource::Empty};
+  if (data == DataState::InterruptedSst || data == DataState::Partial)
+    return {.source = PositionSource::IncompleteCopy};
+  const auto position = goes_down ? stopped_at : node.position_findings().position;
   const bool runs = node.health && node.health->galera.container_running;
-  if (data != "state" || runs || !position || !position->real()) return {};
+  if (data != DataState::HasState || runs || !position || !position->usable()) return {};
   // As it was left, and found so again; an older copy of the ledger does not know who ran since.
-  const bool knows = !node.hello || node.hello->kept.epoch <= record.number("epoch");
-  const bool last =
-      knows && record.fact("last_member") == node.name.value && stopped_at == words(*position);
-  const bool ahead = !node.found("census", "ahead_of").empty();
-  const std::string_view found = node.found("census", "unsure").empty() ? "recovered" : kUnsure;
-  const std::string_view source = last ? kStoppedLast : ahead ? kAhead : found;
-  return {.source = std::string(source), .uuid = position->uuid, .seqno = position->seqno};
+  const bool knows = !node.hello || node.hello->kept.epoch <= record.get(fact::kEpoch);
+  const bool last = knows && record.get(fact::kLastMember) == node.name && stopped_at == position;
+  const bool ahead = node.position_findings().ahead_of.has_value();
+  const PositionSource found = !node.position_findings().interrupted_ddl
+                                   ? PositionSource::Recovered
+                                   : PositionSource::InSchemaChange;
+  const PositionSource source = last    ? PositionSource::StoppedLast
+                                : ahead ? PositionSource::AheadOfCluster
+                                        : found;
+  return {.source = source, .uuid = position->uuid, .seqno = position->seqno};
 }
 
 NodeView node_view(const Situation& situation, const NodeState& node) {
   NodeView view{.name = node.name,
                 .stage = shown_stage(situation, node),
                 .seen = last_seen(situation, node),
-                .address = situation.record.fact(of_node(node.name, "private_address")),
+                .address = situation.record.get(fact::kPrivateAddress.of(node.name)),
                 .health = node.health,
                 .stands_at = stands_at(situation.record, node)};
   if (node.machine) {
@@ -172,16 +178,6 @@ NodeView node_view(const Situation& situation, const NodeState& node) {
   return view;
 }
 
-std::map<std::string, Duration> earlier_runs(const Record& record) {
-  std::map<std::string, Duration> took;
-  constexpr std::string_view kHead = "took/";
-  for (const auto& [name, value] : record.facts) {
-    if (!name.starts_with(kHead)) continue;
-    took[name.substr(kHead.size())] = Duration(std::max<std::int64_t>(record.position(name), 0));
-  }
-  return took;
-}
-
 }  // namespace
 
 Stage shown_stage(const Situation& situation, const NodeState& node) {
@@ -190,7 +186,7 @@ Stage shown_stage(const Situation& situation, const NodeState& node) {
   const bool runs = node.health && node.health->galera.container_running;
   if (node.down_goal != 0 && !runs) return std::min(stage, Stage::Enrolled);
   if (stage < Stage::Networked) return stage;
-  const std::string& uuid = situation.record.fact("state_uuid");
+  const std::string& uuid = situation.record.get(fact::kStateUuid);
   const std::string missing = not_serving(node, membership(situation.fleet, uuid), uuid);
   if (stage == Stage::Serving && missing.empty()) return Stage::Serving;
   if (node.phase == Phase::Lost) return stage;
@@ -202,8 +198,8 @@ View view_of(const Situation& situation, const std::vector<LedgerEvent>& events,
             .provider = name(situation.config.provider),
             .at = situation.now.utc,
             .until = asked_stage(situation),
-            .state_uuid = situation.record.fact("state_uuid"),
-            .highest_seqno = situation.record.position("highest_seqno"),
+            .state_uuid = situation.record.get(fact::kStateUuid),
+            .highest_seqno = situation.record.get(fact::kHighestSeqno),
             .running = situation.now.tick - began.tick,
             .down = down_done(situation.record)};
   const NodeSpans bars = spans(events, began.utc, began.utc + view.running);
@@ -223,7 +219,8 @@ View view_of(const Situation& situation, const std::vector<LedgerEvent>& events,
   view.plan = plan_lines(situation);
   if (situation.request.climbs()) {
     view.critical_path = critical_path(bars);
-    view.left = still_to_go(bars, names, earlier_runs(situation.record), view.running);
+    view.left =
+        still_to_go(bars, names, situation.record.facts.all(fact::kStepDuration), view.running);
   }
   return view;
 }

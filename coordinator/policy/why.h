@@ -7,7 +7,11 @@
 
 namespace skep::coordinator {
 
-/// Fills the why_* fields of `view`, whose other fields are there.
+/// Fills `view.why`. All other members of `view`, except the verdict, must be set.
 void explain(const Situation& situation, const NodeState& node, NodeView& view);
+
+/// Makes the most severe health condition in `view.verdict` the reason in `view.why`, if it is at
+/// least a warning and explain() found nothing specific.
+void explain_verdict(NodeView& view);
 
 }  // namespace skep::coordinator

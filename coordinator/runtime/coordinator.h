@@ -9,15 +9,14 @@
 #include <functional>
 #include <memory>
 #include <string>
-#include <vector>
 
 #include "common/result.h"
 #include "coordinator/config/config.h"
 #include "coordinator/model/ledger.h"
+#include "coordinator/model/request.h"
 #include "coordinator/model/view.h"
 #include "coordinator/providers/provider.h"
 #include "coordinator/ssh/installer.h"
-#include "protocol/stage.h"
 
 namespace skep::coordinator {
 
@@ -28,33 +27,6 @@ struct Doors {
   std::string folder;  // of the cluster's state: CA, keys and secrets, made there once, mode 0600
   std::string agent_version;  // what agents of this build say in Hello; others are installed again;
                               // empty: any
-};
-
-/// Watch: what stands is kept as it is, for good; nothing is ordered or installed.  An outage of
-/// all is recovered where the YAML allows it.
-enum class Aim : std::uint8_t { Look, Up, Down, Recover, Pause, Watch };
-
-struct Request {
-  Aim aim = Aim::Look;
-  bool purge = false;
-  bool wipe_data = false;
-  Duration patience{0};  // Look: how long to wait for agents to speak before the view is given
-  bool watch = false;    // Look: goes on until `stop`, as Aim::Watch always does
-  /// Up: nodes go no further.  A cluster that was seeded is not held back by it.
-  protocol::Stage until = protocol::Stage::Serving;
-  /// Up, Recover: what was committed after this seqno is given up, where no member holds it any
-  /// more.
-  std::optional<std::int64_t> lose_after = {};
-  /// Recover: goes on without these; and a person vouches that these are off.
-  std::vector<NodeId> missing;
-  std::vector<NodeId> surely_off;
-  std::vector<NodeId> pause;   // Pause: these are not touched from here on
-  std::vector<NodeId> resume;  // Up: these are taken up again
-
-  /// Nodes climb; a recovery ends as `up` does.
-  bool climbs() const { return aim == Aim::Up || aim == Aim::Recover; }
-
-  bool operator==(const Request&) const = default;
 };
 
 /// Runs until the aim is reached, cannot be reached without a person, or `stop` says so.

@@ -4,22 +4,33 @@
 
 #include <algorithm>
 #include <array>
+#include <cstddef>
 #include <utility>
 #include <variant>
 
 #include "common/files.h"
 #include "common/log.h"
 #include "common/random.h"
-#include "coordinator/limits.h"
+#include "common/reason.h"
+#include "common/time.h"
+#include "coordinator/model/limits.h"
 #include "coordinator/pki/secrets.h"
 #include "coordinator/store/identity.h"
 #include "protocol/codec.h"
 
 namespace skep::coordinator {
+namespace {
 
-Loop::Loop(Core core, Doors doors, const Host& host, Clock& clock, Ca* ca,
+/// Messages taken from the router in one go, so that a storm does not starve the rest.
+constexpr std::size_t kMessagesInARow = 256;
+/// The port of a former command may be held for the moment in which that ends.
+constexpr Duration kBindPatience{5'000};
+
+}  // namespace
+
+Loop::Loop(Core& core, Doors doors, const Host& host, Clock& clock, Ca* ca,
            std::optional<protocol::CurveKeys> curve)
-    : core_(std::move(core)),
+    : core_(core),
       doors_(std::move(doors)),
       host_(host),
       clock_(clock),
@@ -184,7 +195,8 @@ Result<void> Loop::take_messages() {
       log::warn("message_not_understood",
                 {{"node", received->from.value}, {"why", envelope.error().message}});
       if (envelope.error().code == Code::NotFound && !protocol::is_refusal(received->bytes)) {
-        send(received->from, protocol::Refusal{.words = envelope.error().message});
+        send(received->from, protocol::Refusal{.words = envelope.error().message,
+                                               .reason = Reason::MalformedMessage});
       }
       continue;
     }
@@ -235,11 +247,7 @@ struct Own {
 /// Nodes go by what was made before the first of them was enrolled.  With another gossip key a new
 /// one finds no Consul, and for another CA every engine would be restarted.
 Result<void> keys_are_there(const Doors& doors) {
-  const auto facts = doors.ledger.facts("node/");
-  const bool enrolled = std::ranges::any_of(facts, [](const auto& fact) {
-    return fact.first.ends_with("/agent_key") && !fact.second.empty();
-  });
-  if (!enrolled) return {};
+  if (doors.ledger.facts().nodes_with(fact::kAgentKey).empty()) return {};
   for (const std::string_view name : kNodesGoBy) {
     const std::string path = doors.folder + std::string(name);
     const auto text = read_file(path);
@@ -249,7 +257,8 @@ Result<void> keys_are_there(const Doors& doors) {
                  path +
                      " is gone or empty, and the nodes go by it: none is made in its place. Put " +
                      "it back from a copy; where there is none, move " + doors.folder +
-                     "/ledger.db* elsewhere, then `skep state import FILE`, or `skep adopt`"};
+                     "/ledger.db* elsewhere, then `skep state import FILE`, or `skep adopt`",
+                 Reason::ClusterKeysMissing};
   }
   return {};
 }
@@ -292,7 +301,7 @@ Result<View> run(const Config& config, const Request& request, Doors doors, cons
   SystemClock clock;
   Core core(config, request, read_record(doors.ledger), std::move(keys), doors.agent_version,
             clock.now());
-  Loop loop(std::move(core), std::move(doors), host, clock, own->ca.get(), std::move(curve));
+  Loop loop(core, std::move(doors), host, clock, own->ca.get(), std::move(curve));
   return loop.run();
 }
 

@@ -23,7 +23,7 @@ namespace skep::coordinator {
 class Loop {
  public:
   /// What is referred to outlives the loop.  `ca` may be null where nothing is signed: a reader.
-  Loop(Core core, Doors doors, const Host& host, Clock& clock, Ca* ca,
+  Loop(Core& core, Doors doors, const Host& host, Clock& clock, Ca* ca,
        std::optional<protocol::CurveKeys> curve);
   Loop(const Loop&) = delete;
   Loop& operator=(const Loop&) = delete;
@@ -45,7 +45,7 @@ class Loop {
   bool wait();
   void show(bool at_once);
 
-  Core core_;
+  Core& core_;
   Doors doors_;
   const Host& host_;
   Clock& clock_;

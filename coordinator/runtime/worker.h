@@ -10,9 +10,13 @@
 
 #include "common/mailbox.h"
 #include "coordinator/core/core.h"
-#include "coordinator/limits.h"
 
 namespace skep::coordinator {
+
+/// Calls to provider and installer at once: the installer's ssh sessions.
+inline constexpr std::size_t kWorkers = 16;
+/// Answers of workers that the loop has not taken yet; one a call, so kWorkers would do.
+inline constexpr std::size_t kMailboxMax = 256;
 
 class Worker {
  public:

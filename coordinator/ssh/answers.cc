@@ -2,13 +2,19 @@
 
 #include <algorithm>
 #include <array>
+#include <cstddef>
 #include <map>
 #include <nlohmann/json.hpp>
 
-#include "coordinator/limits.h"
+#include "common/reason.h"
+#include "common/strings.h"
+#include "protocol/state_file.h"
 
 namespace skep::coordinator::install {
 namespace {
+
+/// Disks of one host that are looked through for the one to give; a large storage host has 60.
+constexpr std::size_t kHostDisksMost = 256;
 
 using Json = nlohmann::json;
 
@@ -16,22 +22,6 @@ constexpr std::size_t kParts = 4;
 constexpr std::size_t kKeySize = 40;     // Z85 of 32 bytes
 constexpr std::size_t kWordsMost = 400;  // of a host, in our error
 constexpr int kSshItself = 255;
-
-std::string_view trimmed(std::string_view text) {
-  const auto first = text.find_first_not_of(" \r\n");
-  if (first == std::string_view::npos) return {};
-  return text.substr(first, text.find_last_not_of(" \r\n") - first + 1);
-}
-
-std::vector<std::string_view> lines_of(std::string_view text) {
-  std::vector<std::string_view> lines;
-  while (!text.empty()) {
-    const auto end = std::min(text.find('\n'), text.size());
-    lines.push_back(text.substr(0, end));
-    text.remove_prefix(std::min(end + 1, text.size()));
-  }
-  return lines;
-}
 
 std::string text_at(const Json& object, const char* key) {
   const auto found = object.find(key);
@@ -44,47 +34,29 @@ Number number_at(const Json& object, const char* key, Number otherwise) {
   return found != object.end() && found->is_number_integer() ? found->get<Number>() : otherwise;
 }
 
-Result<protocol::Kept> kept_of(const Json& object) {
-  if (!object.is_object()) return Error{Code::Corrupt, "what the agent kept is not an object"};
-  return protocol::Kept{.cluster = ClusterId(text_at(object, "cluster")),
-                        .term = number_at<Term>(object, "term", 0),
-                        .instance = InstanceId(text_at(object, "instance")),
-                        .goal = number_at<GoalNumber>(object, "goal", 0),
-                        .epoch = number_at<Epoch>(object, "epoch", 0),
-                        .begun = number_at<Epoch>(object, "begun", 0),
-                        .state_uuid = text_at(object, "state_uuid"),
-                        .highest_seqno = number_at<std::int64_t>(object, "highest_seqno", -1),
-                        .lowered_in = number_at<Epoch>(object, "lowered_in", 0),
-                        .recover_round = number_at<std::uint64_t>(object, "recover_round", 0)};
-}
-
 Json parse(std::string_view text) {
   return Json::parse(text, nullptr, false);
-}
-
-bool has(std::string_view text, std::string_view words) {
-  return text.find(words) != std::string_view::npos;
 }
 
 }  // namespace
 
 Result<Standing> read_standing(std::string_view text) {
   std::vector<std::string> parts(1);
-  for (const std::string_view line : lines_of(text)) {
+  for (const std::string& line : split_lines(text)) {
     if (line == kParting) {
       parts.emplace_back();
     } else {
-      parts.back() += std::string(line) + "\n";
+      parts.back() += line + "\n";
     }
   }
   if (parts.size() != kParts) return Error{Code::Corrupt, "the host's answer is not whole"};
-  Standing standing{.build = std::string(trimmed(parts[0])), .config = parts[2]};
-  if (!trimmed(parts[1]).empty()) {
-    auto kept = kept_of(parse(parts[1]));
-    if (!kept) return std::move(kept).error().within("/var/lib/skep/kept");
+  Standing standing{.build = trim(parts[0]), .config = parts[2]};
+  if (!trim(parts[1]).empty()) {
+    auto kept = protocol::decode_state(parts[1]);
+    if (!kept) return std::move(kept).error().within("/var/lib/skep");
     standing.kept = std::move(*kept);
   }
-  const auto states = lines_of(trimmed(parts[3]));
+  const auto states = split_lines(trim(parts[3]));
   standing.active = !states.empty() && states[0] == "active";
   standing.enabled = states.size() > 1 && states[1] == "enabled";
   standing.owes_restart = !states.empty() && states.back() == "restart";
@@ -92,14 +64,14 @@ Result<Standing> read_standing(std::string_view text) {
 }
 
 Result<Enrolled> read_enrolled(std::string_view text) {
-  for (const std::string_view line : lines_of(text)) {
+  for (const std::string& line : split_lines(text)) {
     if (!line.starts_with('{')) continue;
     const Json answer = parse(line);
     if (!answer.is_object()) break;
     if (const std::string no = text_at(answer, "refused"); !no.empty()) {
-      return Error{Code::Refused, no};
+      return Error{Code::Refused, no, Reason::EnrollmentRefused};
     }
-    auto kept = kept_of(answer.value("kept", Json::object()));
+    auto kept = protocol::decode_state(answer.value("state", Json()).dump());
     if (!kept) return std::move(kept).error();
     Enrolled enrolled{.agent_key = text_at(answer, "agent_key"), .kept = std::move(*kept)};
     if (enrolled.agent_key.size() != kKeySize) break;
@@ -109,18 +81,17 @@ Result<Enrolled> read_enrolled(std::string_view text) {
 }
 
 bool says_home(std::string_view config, const NodeId& node, const Home& home) {
-  std::map<std::string_view, std::string_view> said;
-  for (const std::string_view line : lines_of(config)) {
+  std::map<std::string, std::string> said;
+  for (const std::string& line : split_lines(config)) {
     const auto equals = line.find('=');
     if (line.starts_with('#') || equals == std::string_view::npos) continue;
     said[line.substr(0, equals)] = line.substr(equals + 1);
   }
-  const std::map<std::string_view, std::string_view> wanted{
-      {"node", node.value},
-      {"cluster", home.cluster.value},
-      {"endpoint", home.endpoint},
-      {"coordinator_key", home.coordinator_key},
-      {"private_address", home.private_address}};
+  const std::map<std::string, std::string> wanted{{"node", node.value},
+                                                  {"cluster", home.cluster.value},
+                                                  {"endpoint", home.endpoint},
+                                                  {"coordinator_key", home.coordinator_key},
+                                                  {"private_address", home.private_address}};
   return said == wanted;
 }
 
@@ -130,14 +101,14 @@ Error belongs_elsewhere(const NodeId& node, const protocol::Kept& kept, const Cl
                    std::to_string(kept.term) + "), not to " + ours.value +
                    "; nothing was changed on it. Only the ledger it belongs to may change it: " +
                    "run skep in the folder that holds it. Where that is lost, and the one "
-                   "here is new, move .skep/ledger.db* elsewhere, then `skep adopt`"
-                   "\nnext   if that cluster is gone for good, and no row of it is wanted, free "
-                   "the host; `skep up` then says how it may take the disk:"
-                   "\n       skep ssh " +
-                   node.value +
-                   " -- sh -c 'systemctl stop skep-agent docker.socket docker; umount -R "
-                   "/var/lib/docker /opt/mysql /var/lib/skep/disk; vgchange --activate n skep; "
-                   "mv /var/lib/skep /var/lib/skep.gone'"};
+                   "here is new, move .skep/ledger.db* elsewhere, then `skep adopt`",
+               Reason::WrongCluster,
+               {.fix = {"if that cluster is gone for good, and no row of it is wanted, free the "
+                        "host; `skep up` then says how it may take the disk:",
+                        "skep ssh " + node.value +
+                            " -- sh -c 'systemctl stop skep-agent docker.socket docker; umount -R "
+                            "/var/lib/docker /opt/mysql /var/lib/skep/disk; vgchange --activate n "
+                            "skep; mv /var/lib/skep /var/lib/skep.gone'"}}};
 }
 
 Result<std::vector<HostDisk>> read_disks(std::string_view text) {
@@ -164,30 +135,29 @@ Result<std::vector<HostDisk>> read_disks(std::string_view text) {
 Error ssh_error(const Machine& machine, int status, std::string_view said) {
   const std::string where =
       machine.ssh_user + "@" + machine.ssh_address + ":" + std::to_string(machine.ssh_port);
-  if (status == kSshItself &&
-      (has(said, "Host key verification failed") || has(said, "HOST IDENTIFICATION HAS CHANGED") ||
-       has(said, "no matching host key type"))) {
-    return Error{Code::Refused, where + " shows another host key than the one pinned for " +
-                                    machine.node.value +
-                                    ": it is another machine, or somebody stands between. Where "
-                                    "only its keys were made anew, put the old ones back; where "
-                                    "it is another machine on purpose: `skep replace " +
-                                    machine.node.value + "`"};
+  if (status == kSshItself && (contains(said, "Host key verification failed") ||
+                               contains(said, "HOST IDENTIFICATION HAS CHANGED") ||
+                               contains(said, "no matching host key type"))) {
+    return Error{Code::Refused,
+                 where + " shows another host key than the one pinned for " + machine.node.value +
+                     ": it is another machine, or somebody stands between. Where "
+                     "only its keys were made anew, put the old ones back; where "
+                     "it is another machine on purpose: `skep replace " +
+                     machine.node.value + "`",
+                 Reason::SshHostKeyMismatch};
   }
-  if (status == kSshItself && has(said, "Permission denied")) {
+  if (status == kSshItself && contains(said, "Permission denied")) {
     std::string words = where + " does not accept ";
     words += machine.ssh_key.empty() ? "any key of " + machine.ssh_user + "'s here"
                                      : "the key " + machine.ssh_key;
-    if (has(said, "not accessible: No such file")) words += ", which does not exist";
-    return Error{Code::Refused, std::move(words)};
+    if (contains(said, "not accessible: No such file")) words += ", which does not exist";
+    return Error{Code::Refused, std::move(words), Reason::SshLoginRefused};
   }
-  auto last = trimmed(said);
-  if (last.size() > kWordsMost) last.remove_prefix(last.size() - kWordsMost);
+  std::string last = last_bytes(trim(said), kWordsMost);
   // "Connection closed by" is below the level at which ssh is asked to speak.
   if (status == kSshItself && last.empty()) last = "the connection ended without a word";
-  if (status == kSshItself) return Error{Code::Unavailable, where + ": " + std::string(last)};
-  return Error{Code::Internal,
-               where + ": exit " + std::to_string(status) + ": " + std::string(last)};
+  if (status == kSshItself) return Error{Code::Unavailable, where + ": " + last};
+  return Error{Code::Internal, where + ": exit " + std::to_string(status) + ": " + last};
 }
 
 }  // namespace skep::coordinator::install

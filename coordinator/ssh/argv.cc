@@ -1,7 +1,5 @@
 #include "coordinator/ssh/argv.h"
 
-#include "coordinator/limits.h"
-
 namespace skep::coordinator::install {
 namespace {
 

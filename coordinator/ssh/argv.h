@@ -5,9 +5,14 @@
 #include <string>
 #include <vector>
 
-#include "coordinator/providers/provider.h"
+#include "common/time.h"
+#include "coordinator/model/machine.h"
 
 namespace skep::coordinator::install {
+
+/// ssh of installer and relay: to connect, and one command.
+inline constexpr Duration kSshConnect{10'000};
+inline constexpr Duration kSshCommand{120'000};
 
 /// Everything but the command.  `known_hosts`: the file that holds this node's key, under its name;
 /// `pinned`: it is there already, and no other is taken.

@@ -6,6 +6,7 @@
 #include <charconv>
 
 #include "common/descriptor.h"
+#include "common/reason.h"
 
 namespace skep::coordinator::install {
 namespace {
@@ -46,7 +47,8 @@ Result<std::string> build_id_in(const ReadAt& read) {
 Result<std::string> build_id_of(const std::string& path) {
   const Descriptor file(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
   if (!file.open()) {
-    return Error{Code::Refused, path + " is missing; packaging/bundle makes it"};
+    return Error{Code::Refused, path + " is missing; packaging/bundle makes it",
+                 Reason::AgentBundleMissing};
   }
   auto id = build_id_in([&file](std::uint64_t offset, std::size_t size) {
     std::string bytes(size, '\0');

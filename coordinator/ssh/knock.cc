@@ -12,7 +12,6 @@
 #include <string_view>
 
 #include "common/descriptor.h"
-#include "coordinator/limits.h"
 
 namespace skep::coordinator::install {
 namespace {

@@ -10,6 +10,13 @@
 
 namespace skep::coordinator::install {
 
+/// One call that asks whether a machine is reachable waits so long for sshd's greeting, trying
+/// again every kKnockEvery: a container boots in 1.4 s.  The first tries have kKnockOnce each,
+/// later ones more: an emulated machine that still boots takes seconds to greet.
+inline constexpr Duration kKnock{15'000};
+inline constexpr Duration kKnockOnce{1'000};
+inline constexpr Duration kKnockEvery{50};
+
 /// Code::Unavailable: none within `limit`, with what was seen last; the first try, which there
 /// always is, has `first`.  A name that is not an IPv4 address is not knocked at: ssh itself will
 /// tell.

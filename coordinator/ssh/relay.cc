@@ -9,12 +9,12 @@
 #include <unistd.h>
 
 #include <cerrno>
-#include <charconv>
 #include <csignal>
 #include <cstring>
 
 #include "common/descriptor.h"
 #include "common/spawn.h"
+#include "common/strings.h"
 #include "coordinator/ssh/argv.h"
 #include "coordinator/ssh/ssh_installer.h"
 
@@ -44,8 +44,7 @@ Result<Descriptor> connect_tcp(const std::string& endpoint) {
   const std::string rest = endpoint.substr(std::strlen("tcp://"));
   const auto colon = rest.rfind(':');
   const std::string digits = colon == std::string::npos ? "" : rest.substr(colon + 1);
-  std::uint16_t port = 0;
-  std::from_chars(digits.data(), digits.data() + digits.size(), port);
+  const auto port = parse_leading_integer<std::uint16_t>(digits).value_or(0);
   sockaddr_in name{};
   name.sin_family = AF_INET;
   name.sin_port = htons(port);

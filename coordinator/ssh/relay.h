@@ -11,7 +11,7 @@
 #include <string>
 
 #include "common/result.h"
-#include "coordinator/providers/provider.h"
+#include "coordinator/model/machine.h"
 
 namespace skep::coordinator {
 

@@ -1,18 +1,31 @@
 #include "coordinator/ssh/ssh_installer.h"
 
 #include "common/files.h"
-#include "coordinator/limits.h"
+#include "common/reason.h"
+#include "common/strings.h"
+#include "common/time.h"
+#include "common/units.h"
 #include "coordinator/ssh/argv.h"
 #include "coordinator/ssh/bundle.h"
 #include "coordinator/ssh/knock.h"
+#include "protocol/state_file.h"
 
 namespace skep::coordinator {
 namespace {
 
-constexpr const char* kLookScript = R"(
+/// Of 30 MB to many nodes at once, over a slow line; ssh itself ends a dead one (install/argv.cc).
+constexpr Duration kUpload{1'800'000};
+/// Archive of /opt/skep: 27 MB with libraries (measured); twice that has something in it that
+/// should not be.
+constexpr Bytes kBundleMax = mib(64);
+
+/// Returns the script whose output install::read_standing() parses.
+std::string inspect_script() {
+  return R"(
 cat /opt/skep/build-id 2>/dev/null
 printf '\n--skep--\n'
-cat /var/lib/skep/kept 2>/dev/null
+)" + protocol::print_state_script() +
+         R"(
 printf '\n--skep--\n'
 cat /etc/skep/agent.conf 2>/dev/null
 printf '\n--skep--\n'
@@ -20,6 +33,7 @@ systemctl is-active skep-agent.service
 systemctl is-enabled skep-agent.service 2>/dev/null || :
 [ ! -e /opt/skep/restart ] || echo restart
 )";
+}
 
 // Synced before it gets its name: a build-id on the disk promises the files beside it.
 constexpr const char* kUploadScript = R"(
@@ -56,11 +70,6 @@ systemctl "$verb" skep-agent.service || {
 rm -f /opt/skep/restart
 )";
 
-std::string without_end(std::string text) {
-  while (!text.empty() && (text.back() == '\n' || text.back() == ' ')) text.pop_back();
-  return text;
-}
-
 }  // namespace
 
 namespace install {
@@ -90,7 +99,7 @@ Result<std::vector<std::string>> pinned_ssh(const std::string& state, const Mach
 Result<std::string> SshInstaller::as_root(const Machine& machine, const std::string& script,
                                           const std::vector<std::string>& arguments) const {
   return over_ssh(machine, install::as_root(machine, script, arguments),
-                  Command{.deadline = kSshCommand});
+                  Command{.deadline = install::kSshCommand});
 }
 
 Result<std::string> SshInstaller::over_ssh(const Machine& machine, const std::string& line,
@@ -109,8 +118,9 @@ Result<void> SshInstaller::reachable(const Machine& machine) {
   // A machine that boots is heard of within moments of its sshd, not at the next try; of a host
   // that exists whatever is wrong is told at once.
   const bool boots = machine.kind != kHostKind;
-  auto heard = install::knock(machine.ssh_address, machine.ssh_port, boots ? kKnock : Duration{0},
-                              boots ? kKnockOnce : kSshConnect);
+  auto heard =
+      install::knock(machine.ssh_address, machine.ssh_port, boots ? install::kKnock : Duration{0},
+                     boots ? install::kKnockOnce : install::kSshConnect);
   if (!heard) return heard;
   auto answer = as_root(machine, "exit 0", {});
   if (!answer) return std::move(answer).error();
@@ -120,7 +130,9 @@ Result<void> SshInstaller::reachable(const Machine& machine) {
 Result<void> SshInstaller::upload(const Machine& machine) const {
   auto archive = read_file(bundle_, kBundleMax);
   if (!archive) return std::move(archive).error();
-  if (!*archive) return Error{Code::Refused, bundle_ + " is missing; packaging/bundle makes it"};
+  if (!*archive)
+    return Error{Code::Refused, bundle_ + " is missing; packaging/bundle makes it",
+                 Reason::AgentBundleMissing};
   auto answer =
       over_ssh(machine, install::as_root(machine, kUploadScript, {}),
                Command{.input = std::move(**archive), .deadline = kUpload, .cancel = &ending_});
@@ -131,7 +143,7 @@ Result<void> SshInstaller::upload(const Machine& machine) const {
 Result<Enrolled> SshInstaller::install(const Machine& machine, const Home& home) {
   auto build = install::build_id_of(bundle_);
   if (!build) return std::move(build).error();
-  auto looked = as_root(machine, kLookScript, {});
+  auto looked = as_root(machine, inspect_script(), {});
   if (!looked) return std::move(looked).error();
   auto standing = install::read_standing(*looked);
   if (!standing) return std::move(standing).error().within(machine.node.value);
@@ -155,7 +167,7 @@ Result<Enrolled> SshInstaller::install(const Machine& machine, const Home& home)
   enrolled->host_key = machine.host_key;
   if (enrolled->host_key.empty()) {
     const auto known = read_file(install::known_hosts_path(state_, machine.node));
-    const std::string line = known && *known ? without_end(**known) : "";
+    const std::string line = known && *known ? trim_right(**known) : "";
     enrolled->host_key =
         line.substr(line.find(' ') == std::string::npos ? line.size() : line.find(' ') + 1);
   }

@@ -2,37 +2,31 @@
 
 #include <fmt/format.h>
 
-#include <charconv>
-
 namespace skep::coordinator {
 
 Result<Identity> identity(Ledger& ledger, Random& random) {
-  const auto cluster = ledger.fact("cluster");
-  const auto term = ledger.fact("term");
-  const auto instance = ledger.fact("instance");
+  const Facts& facts = ledger.facts();
+  const auto cluster = facts.find(fact::kClusterId);
+  const auto term = facts.find(fact::kTerm);
+  const auto instance = facts.find(fact::kInstanceId);
   if (!cluster && !term && !instance) {
     const Identity made{.cluster = ClusterId(fmt::format("{:016x}", random.next())),
                         .term = 1,
                         .instance = InstanceId(fmt::format("{:016x}", random.next()))};
-    if (auto done = ledger.put(
-            {{"cluster", made.cluster.value}, {"term", "1"}, {"instance", made.instance.value}});
+    if (auto done = ledger.put({{fact::kClusterId, made.cluster},
+                                {fact::kTerm, made.term},
+                                {fact::kInstanceId, made.instance}});
         !done) {
       return std::move(done).error().within("write the ledger's identity");
     }
     return made;
   }
-  Identity known;
-  const std::string number = term.value_or("");
-  const auto [end, fault] =
-      std::from_chars(number.data(), number.data() + number.size(), known.term);
-  if (!cluster || !instance || fault != std::errc{} || end != number.data() + number.size()) {
+  if (!cluster || !term || !instance) {
     return Error{Code::Corrupt,
                  "the ledger does not say whose it is: cluster, term or instance is "
                  "missing; restore it from a copy"};
   }
-  known.cluster = ClusterId(*cluster);
-  known.instance = InstanceId(*instance);
-  return known;
+  return Identity{.cluster = *cluster, .term = *term, .instance = *instance};
 }
 
 }  // namespace skep::coordinator

@@ -1,9 +1,5 @@
-// The ledger in SQLite: WAL; facts and intents synced at each commit (FULL), events not (NORMAL).
-//
-// Tables and columns are part of the contract with whoever looks from outside:
-// facts(name, value), intents(id, kind, node, detail, state, at, result) with state 0 begun, 1
-// done, 2 failed, events(number, at, node, room, kind, words, took), writes(count) of synced
-// commits.
+// The ledger in SQLite, in WAL mode. Commits of facts and intents are synced (FULL); events are not
+// (NORMAL). store/README.md describes the tables.
 
 #include <fcntl.h>
 #include <fmt/format.h>
@@ -13,6 +9,7 @@
 
 #include <algorithm>
 #include <cerrno>
+#include <cstdint>
 #include <cstdio>
 #include <cstdlib>
 #include <cstring>
@@ -20,22 +17,27 @@
 
 #include "common/descriptor.h"
 #include "common/random.h"
-#include "coordinator/limits.h"
 #include "coordinator/model/ledger.h"
+#include "coordinator/store/ledger_codec.h"
+#include "protocol/enum_names.h"
 
 namespace skep::coordinator {
 namespace {
 
-constexpr int kSchema = 1;
+/// Another process reads or writes the ledger for so long at most.
+constexpr int kLedgerBusyMs = 5'000;
+/// The oldest events are taken away every so many, not at each.
+constexpr std::int64_t kTrimEvery = 1'000;
 
 constexpr const char* kTables =
-    "CREATE TABLE IF NOT EXISTS facts (name TEXT PRIMARY KEY, value TEXT NOT NULL) WITHOUT ROWID;"
+    "CREATE TABLE IF NOT EXISTS facts (name TEXT NOT NULL, subject TEXT NOT NULL,"
+    " value TEXT NOT NULL, PRIMARY KEY (name, subject)) WITHOUT ROWID;"
     "CREATE TABLE IF NOT EXISTS intents (id INTEGER PRIMARY KEY, kind TEXT NOT NULL,"
-    " node TEXT NOT NULL, detail TEXT NOT NULL, state INTEGER NOT NULL, at INTEGER NOT NULL,"
-    " result TEXT NOT NULL);"
+    " node TEXT NOT NULL, params TEXT NOT NULL, state TEXT NOT NULL,"
+    " opened_at_ms INTEGER NOT NULL, outcome TEXT NOT NULL);"
     "CREATE TABLE IF NOT EXISTS events (number INTEGER PRIMARY KEY AUTOINCREMENT,"
-    " at INTEGER NOT NULL, node TEXT NOT NULL, room TEXT NOT NULL, kind TEXT NOT NULL,"
-    " words TEXT NOT NULL, took INTEGER NOT NULL);"
+    " at_ms INTEGER NOT NULL, node TEXT NOT NULL, reconciler TEXT NOT NULL, kind TEXT NOT NULL,"
+    " message TEXT NOT NULL, duration_ms INTEGER NOT NULL);"
     "CREATE INDEX IF NOT EXISTS events_of_node ON events (node, number);"
     "CREATE TABLE IF NOT EXISTS writes (id INTEGER PRIMARY KEY CHECK (id = 1), count INTEGER);"
     "INSERT OR IGNORE INTO writes VALUES (1, 0);";
@@ -65,22 +67,20 @@ Code code_of(int status) {
 
 Error error_of(sqlite3* database, int status) {
   const Code code = code_of(status);
-  std::string words = "ledger: " + std::string(sqlite3_errmsg(database));
-  if (code == Code::Corrupt) {
-    words += "; restore it from a copy. Nothing was changed";
-  }
-  return {code, std::move(words)};
+  const std::string message = "ledger: " + std::string(sqlite3_errmsg(database));
+  return code == Code::Corrupt ? ledger_corruption(message) : Error{code, message};
 }
 
-/// As a kill would, before anybody decides by half of the facts.  The next opening looks at the
-/// whole file first.
-[[noreturn]] void end_unread(sqlite3* database) {
+/// Returns the value of a read, or exits as if the process had been killed, so that no decision is
+/// based on a partial result. The next open checks the whole file.
+template <typename T>
+T value_or_exit(sqlite3* database, Result<T> read) {
+  if (read) return std::move(*read);
   constexpr int kNotDone = 4;  // Exit::NotDone
-  std::fprintf(
-      stderr,
-      "skep: %s: cannot be read: %s; so this ends here, and what was begun is on record\n"
-      "next: dmesg, for what the disk says; run the command again (a service comes back)\n",
-      sqlite3_db_filename(database, "main"), sqlite3_errmsg(database));
+  std::fprintf(stderr,
+               "skep: cannot read %s: %s\n"
+               "Progress so far is saved. Check dmesg for disk errors, then retry.\n",
+               sqlite3_db_filename(database, "main"), read.error().message.c_str());
   std::_Exit(kNotDone);
 }
 
@@ -114,11 +114,18 @@ class Statement {
     return error_of(database_, status);
   }
 
-  /// The same for whoever is promised all rows: does not return where they cannot be read.
-  bool next() {
-    const auto row = step();
-    if (!row) end_unread(database_);
-    return *row;
+  /// Returns `decode` of every row, or the first error.
+  template <typename T>
+  Result<std::vector<T>> rows(Result<T> (*decode)(const Statement&)) {
+    std::vector<T> all;
+    for (;;) {
+      auto more = step();
+      if (!more) return std::move(more).error();
+      if (!*more) return all;
+      auto row = decode(*this);
+      if (!row) return std::move(row).error();
+      all.push_back(std::move(*row));
+    }
   }
 
   Result<void> run() {
@@ -176,68 +183,72 @@ class Transaction {
   bool begun_ = false;
 };
 
-Intent intent_from(const Statement& row) {
-  return {.id = row.number(0),
-          .kind = row.text(1),
-          .node = NodeId(row.text(2)),
-          .detail = row.text(3),
-          .state = static_cast<IntentState>(row.number(4)),
-          .at = Utc(Duration(row.number(5))),
-          .result = row.text(6)};
+Result<std::vector<FactUpdate>> read_facts(sqlite3* database) {
+  Statement query(database, "SELECT name, subject, value FROM facts");
+  return query.rows<FactUpdate>([](const Statement& row) {
+    return decode_fact({row.text(0), row.text(1), row.text(2)});
+  });
 }
 
-LedgerEvent event_from(const Statement& row) {
-  return {.number = row.number(0),
-          .at = Utc(Duration(row.number(1))),
-          .node = NodeId(row.text(2)),
-          .room = row.text(3),
-          .kind = row.text(4),
-          .words = row.text(5),
-          .took = Duration(row.number(6))};
+Result<std::vector<Intent>> read_intents(sqlite3* database, std::optional<IntentKind> kind) {
+  Statement query(database,
+                  "SELECT id, kind, node, params, state, opened_at_ms, outcome FROM intents"
+                  " WHERE ?1 = '' OR kind = ?1 ORDER BY id");
+  query.bind(kind ? std::string(protocol::to_string(*kind)) : "");
+  return query.rows<Intent>([](const Statement& row) {
+    return decode_intent({row.number(0), row.text(1), row.text(2), row.text(3), row.text(4),
+                          row.number(5), row.text(6)});
+  });
+}
+
+Result<LedgerEvent> event_from(const Statement& row) {
+  auto kind = decode_event_kind(row.text(4));
+  if (!kind) return std::move(kind).error();
+  return LedgerEvent{.number = row.number(0),
+                     .at = Utc(Duration(row.number(1))),
+                     .node = NodeId(row.text(2)),
+                     .room = row.text(3),
+                     .kind = *kind,
+                     .words = row.text(5),
+                     .took = Duration(row.number(6))};
 }
 
 class SqliteLedger : public Ledger {
  public:
   explicit SqliteLedger(Database database)
       : database_(std::move(database)),
-        put_(database_.get(), "INSERT OR REPLACE INTO facts VALUES (?, ?)"),
-        record_(
-            database_.get(),
-            "INSERT INTO events (at, node, room, kind, words, took) VALUES (?, ?, ?, ?, ?, ?)") {}
+        put_(database_.get(), "INSERT OR REPLACE INTO facts VALUES (?, ?, ?)"),
+        unset_(database_.get(), "DELETE FROM facts WHERE name = ? AND subject = ?"),
+        record_(database_.get(),
+                "INSERT INTO events (at_ms, node, reconciler, kind, message, duration_ms)"
+                " VALUES (?, ?, ?, ?, ?, ?)") {}
 
-  std::optional<std::string> fact(const std::string& name) const override {
-    Statement row(database_.get(), "SELECT value FROM facts WHERE name = ?");
-    return row.bind(name).next() ? std::optional(row.text(0)) : std::nullopt;
+  const Facts& facts() const override {
+    // Always read the table, because another connection may have changed it.
+    facts_ = {};
+    for (FactUpdate& update : value_or_exit(database_.get(), read_facts(database_.get()))) {
+      facts_.apply({std::move(update)});
+    }
+    return facts_;
   }
 
-  std::map<std::string, std::string> facts(const std::string& prefix) const override {
-    Statement row(database_.get(),
-                  "SELECT name, value FROM facts WHERE substr(name, 1, length(?)) = ?");
-    row.bind(prefix).bind(prefix);
-    std::map<std::string, std::string> found;
-    while (row.next()) found[row.text(0)] = row.text(1);
-    return found;
-  }
-
-  Result<void> put(const std::map<std::string, std::string>& facts) override {
+  Result<void> put(const FactUpdates& updates) override {
     return synced([&]() -> Result<void> {
-      for (const auto& [name, value] : facts) {
-        if (auto done = put_.bind(name).bind(value).run(); !done) return done;
+      for (const FactUpdate& update : updates) {
+        if (auto done = put_one(update); !done) return done;
       }
       return {};
     });
   }
 
   Result<std::int64_t> begin(const Intent& intent) override {
+    const IntentRow open =
+        encode_intent({.node = intent.node, .params = intent.params, .at = intent.at});
+    if (!decode_intent(open)) return malformed_write(open.kind, open.params);
     auto done = synced([&] {
-      Statement row(database_.get(),
-                    "INSERT INTO intents (kind, node, detail, state, at, result)"
-                    " VALUES (?, ?, ?, 0, ?, '')");
-      return row.bind(intent.kind)
-          .bind(intent.node.value)
-          .bind(intent.detail)
-          .bind(intent.at.time_since_epoch().count())
-          .run();
+      Statement row(database_.get(), "INSERT INTO intents VALUES (NULL, ?, ?, ?, ?, ?, ?)");
+      row.bind(open.kind).bind(open.node).bind(open.params).bind(open.state);
+      return row.bind(open.opened_at_ms).bind(open.outcome).run();
     });
     if (!done) return std::move(done).error();
     Statement row(database_.get(), "SELECT MAX(id) FROM intents");
@@ -245,23 +256,18 @@ class SqliteLedger : public Ledger {
     return row.number(0);
   }
 
-  Result<void> end(std::int64_t id, IntentState state, const std::string& result) override {
+  Result<void> end(std::int64_t id, IntentState state, const IntentOutcome& outcome) override {
+    const IntentRow closed = encode_intent({.state = state, .outcome = outcome});
     auto done = synced([&] {
-      Statement row(database_.get(), "UPDATE intents SET state = ?, result = ? WHERE id = ?");
-      return row.bind(static_cast<std::int64_t>(state)).bind(result).bind(id).run();
+      Statement row(database_.get(), "UPDATE intents SET state = ?, outcome = ? WHERE id = ?");
+      return row.bind(closed.state).bind(closed.outcome).bind(id).run();
     });
     if (done && ended_ == 0) return Error{Code::NotFound, "no intent " + std::to_string(id)};
     return done;
   }
 
-  std::vector<Intent> intents(const std::string& kind) const override {
-    Statement row(database_.get(),
-                  "SELECT id, kind, node, detail, state, at, result FROM intents"
-                  " WHERE ? = '' OR kind = ? ORDER BY id");
-    row.bind(kind).bind(kind);
-    std::vector<Intent> found;
-    while (row.next()) found.push_back(intent_from(row));
-    return found;
+  std::vector<Intent> intents(std::optional<IntentKind> kind) const override {
+    return value_or_exit(database_.get(), read_intents(database_.get(), kind));
   }
 
   Result<void> together(const Writes& writes) override {
@@ -278,7 +284,7 @@ class SqliteLedger : public Ledger {
     auto done = record_.bind(event.at.time_since_epoch().count())
                     .bind(event.node.value)
                     .bind(event.room)
-                    .bind(event.kind)
+                    .bind(std::string(protocol::to_string(event.kind)))
                     .bind(event.words)
                     .bind(event.took.count())
                     .run();
@@ -290,16 +296,27 @@ class SqliteLedger : public Ledger {
 
   std::vector<LedgerEvent> events(const NodeId& node, std::size_t last) const override {
     Statement row(database_.get(),
-                  "SELECT number, at, node, room, kind, words, took FROM events"
+                  "SELECT number, at_ms, node, reconciler, kind, message, duration_ms FROM events"
                   " WHERE ? = '' OR node = ? ORDER BY number DESC LIMIT ?");
     row.bind(node.value).bind(node.value).bind(static_cast<std::int64_t>(last));
-    std::vector<LedgerEvent> found;
-    while (row.next()) found.push_back(event_from(row));
+    std::vector<LedgerEvent> found = value_or_exit(database_.get(), row.rows(event_from));
     std::ranges::reverse(found);
     return found;
   }
 
  private:
+  /// Storing a value that cannot be decoded would make the ledger impossible to open.
+  static Error malformed_write(const std::string& name, const std::string& value) {
+    return {Code::Invalid, "ledger: cannot store the malformed value " + value + " of " + name};
+  }
+
+  Result<void> put_one(const FactUpdate& update) {
+    const FactRow row = encode_fact(update);
+    if (!update.value) return unset_.bind(row.name).bind(row.subject).run();
+    if (!decode_fact(row)) return malformed_write(row.name, row.value);
+    return put_.bind(row.name).bind(row.subject).bind(row.value).run();
+  }
+
   /// Facts and intents: on the disk before it returns, all of it or nothing.
   template <typename Work>
   Result<void> synced(const Work& work) {
@@ -328,8 +345,10 @@ class SqliteLedger : public Ledger {
   }
 
   Database database_;
-  Statement put_;  // prepared once: these two are most of what is written
+  Statement put_;  // These three are prepared once, because they are most of the writes.
+  Statement unset_;
   Statement record_;
+  mutable Facts facts_;  // The result of the last facts().
   const char* sync_ = "";
   bool together_ = false;  // a transaction is open for all of them
   int ended_ = 0;          // rows that the last synced work changed
@@ -344,11 +363,13 @@ Result<int> version_of(sqlite3* database) {
 /// A ledger is somebody from its first moment: whose machines these are must be known before any is
 /// made.
 Result<void> make_identity(sqlite3* database, Random& random) {
-  for (const auto& [name, value] : {std::pair("cluster", fmt::format("{:016x}", random.next())),
-                                    std::pair("term", std::string("1")),
-                                    std::pair("instance", fmt::format("{:016x}", random.next()))}) {
-    Statement row(database, "INSERT OR IGNORE INTO facts VALUES (?, ?)");
-    if (auto done = row.bind(name).bind(value).run(); !done) return done;
+  const FactUpdates updates{{fact::kClusterId, ClusterId(fmt::format("{:016x}", random.next()))},
+                            {fact::kTerm, 1U},
+                            {fact::kInstanceId, InstanceId(fmt::format("{:016x}", random.next()))}};
+  for (const FactUpdate& update : updates) {
+    const FactRow row = encode_fact(update);
+    Statement insert(database, "INSERT OR IGNORE INTO facts VALUES (?, '', ?)");
+    if (auto done = insert.bind(row.name).bind(row.value).run(); !done) return done;
   }
   return {};
 }
@@ -358,7 +379,7 @@ Result<void> make_tables(sqlite3* database, Random& random) {
   if (auto done = transaction.begin(); !done) return done;
   if (auto done = execute(database, kTables); !done) return done;
   if (auto done = make_identity(database, random); !done) return done;
-  const std::string version = "PRAGMA user_version = " + std::to_string(kSchema);
+  const std::string version = "PRAGMA user_version = " + std::to_string(kLedgerFormat);
   if (auto done = execute(database, version.c_str()); !done) return done;
   return transaction.commit();
 }
@@ -377,7 +398,18 @@ Result<void> prove_sound(sqlite3* database) {
   Statement sound(database, "PRAGMA quick_check(1)");
   if (auto row = sound.step(); !row) return std::move(row).error();
   if (sound.text(0) == "ok") return {};
-  return Error{Code::Corrupt, sound.text(0) + "; restore it from a copy. Nothing was changed"};
+  return ledger_corruption(sound.text(0));
+}
+
+/// Decodes every stored value, so that a malformed one is reported before any decision is made.
+Result<void> check_values(sqlite3* database) {
+  if (auto facts = read_facts(database); !facts) return std::move(facts).error();
+  if (auto all = read_intents(database, std::nullopt); !all) return std::move(all).error();
+  Statement query(database, "SELECT DISTINCT kind FROM events");
+  auto kinds =
+      query.rows<EventKind>([](const Statement& row) { return decode_event_kind(row.text(0)); });
+  if (!kinds) return std::move(kinds).error();
+  return {};
 }
 
 }  // namespace
@@ -409,19 +441,20 @@ Result<std::unique_ptr<Ledger>> open_sqlite_ledger(const std::string& path, cons
   sqlite3_busy_timeout(opened, kLedgerBusyMs);
   auto version = version_of(opened);
   if (!version) return std::move(version).error().within(path);
-  if (*version > kSchema) {
-    return Error{Code::Refused, path + ": made by a later Skep (schema " +
-                                    std::to_string(*version) + ", this one knows " +
-                                    std::to_string(kSchema) +
-                                    "); use that one. Nothing was changed"};
+  const bool is_new = *version == 0;
+  if (!is_new) {
+    if (auto known = check_ledger_format(*version); !known) {
+      return std::move(known).error().within(path);
+    }
   }
   if (auto done = execute(opened, "PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL"); !done) {
     return std::move(done).error().within(path);
   }
-  if (*version < kSchema) {
+  if (is_new) {
     if (auto done = make_tables(opened, random); !done) return std::move(done).error().within(path);
   }
   if (auto done = prove_sound(opened); !done) return std::move(done).error().within(path);
+  if (auto done = check_values(opened); !done) return std::move(done).error().within(path);
   if (auto done = settle(opened); !done) return std::move(done).error().within(path);
   return std::unique_ptr<Ledger>(std::make_unique<SqliteLedger>(std::move(database)));
 }

@@ -27,7 +27,7 @@ _skep() {
     -c|export|import) mapfile -t COMPREPLY < <(compgen -f -- "$current"); return ;;
     -o) mapfile -t COMPREPLY < <(compgen -W 'table json' -- "$current"); return ;;
     --container) mapfile -t COMPREPLY < <(compgen -W 'db consul agent' -- "$current"); return ;;
-    --missing|--surely-off) mapfile -t COMPREPLY < <(compgen -W "$(_skep_nodes)" -- "$current"); return ;;
+    --missing|--assume-off) mapfile -t COMPREPLY < <(compgen -W "$(_skep_nodes)" -- "$current"); return ;;
     --until) mapfile -t COMPREPLY < <(compgen -W 'prepared quorate swarmed networked' -- "$current"); return ;;
     --provider) mapfile -t COMPREPLY < <(compgen -W 'local hosts softlayer' -- "$current"); return ;;
   esac
@@ -43,15 +43,15 @@ _skep() {
     ssh) words="$(_skep_nodes) -- $global" ;;
     sql) words="$(_skep_nodes) -e $global" ;;
     up) words="--until --order --lose-after $global" ;;
-    recover) words="--missing --surely-off --lose-after --dry-run $global" ;;
+    recover) words="--missing --assume-off --lose-after --dry-run $global" ;;
     pause|resume) words="$(_skep_nodes) --all $global" ;;
     serve) words="--install $global" ;;
     state) words='export import' ;;
-    adopt) words="--sure $global" ;;
-    cancel) words="$(_skep_nodes) --surplus --say $global" ;;
-    replace) words="$(_skep_nodes) --order --lose-after --say $global" ;;
-    settle) words="$(_skep_nodes) --say $global" ;;
-    orphans) words="--cancel --say $global" ;;
+    adopt) words="--confirm $global" ;;
+    cancel) words="$(_skep_nodes) --surplus --confirm $global" ;;
+    replace) words="$(_skep_nodes) --order --lose-after --confirm $global" ;;
+    settle) words="$(_skep_nodes) --confirm $global" ;;
+    orphans) words="--cancel --confirm $global" ;;
     down) words="--purge --wipe-data $global" ;;
     disk) words='give' ;;
     'disk give') words="$(_skep_nodes) --serial $global" ;;

@@ -64,8 +64,8 @@ tests:
         values: '0x24'
       - series: 'skep_node_beside{cluster="vega",node="sw1",state="paused"}'
         values: '1x24'
-      - series: 'skep_cluster_health{cluster="vega"}'
-        values: '3x24'
+      - series: 'skep_condition{cluster="vega",reason="DataInconsistent",severity="critical"}'
+        values: '1x24'
       - series: 'skep_cluster_as_wanted{cluster="vega"}'
         values: '0x8 1x16'
     alert_rule_test:
@@ -74,8 +74,10 @@ tests:
       - eval_time: 5m
         alertname: SkepHealthCritical
         exp_alerts:
-          - exp_labels: {severity: critical, cluster: vega}
-            exp_annotations: {summary: "vega needs a person, though every node serves", next: "skep status"}
+          - exp_labels: {severity: critical, cluster: vega, reason: DataInconsistent}
+            exp_annotations:
+              summary: "vega is serving but has a critical condition: DataInconsistent"
+              next: "skep status"
   # The service runs, and no watch of it can go on.
   - interval: 15s
     input_series:

@@ -44,11 +44,13 @@ groups:
           summary: "{{ $labels.cluster }} has not served for 10 minutes"
           next: "skep status; skep recover --dry-run"
       - alert: SkepHealthCritical
-        expr: skep_cluster_health == 3 and on (cluster) skep_cluster_as_wanted == 1 and on (cluster) skep_change_under_way == 0
+        expr: >-
+          skep_condition{severity="critical"} == 1
+          and on (cluster) skep_cluster_as_wanted == 1 and on (cluster) skep_change_under_way == 0
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.cluster }} needs a person, though every node serves"
+          summary: "{{ $labels.cluster }} is serving but has a critical condition: {{ $labels.reason }}"
           next: "skep status"
       - alert: SkepNodeLost
         expr: skep_node_beside{state="lost"} == 1 and on (cluster) skep_cluster_down == 0

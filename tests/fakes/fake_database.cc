@@ -4,6 +4,8 @@
 #include <cstdio>
 #include <sstream>
 
+#include "agent/effects/answers.h"
+
 namespace skep::fakes {
 namespace {
 
@@ -79,7 +81,8 @@ void FakeGalera::leave(const std::string& node, bool in_order) {
   const std::set<std::string> before = primary();
   gone.running = false;
   gone.primary = false;
-  gone.outlived = gone.disconnected = false;
+  gone.outlived = gone.disconnected = gone.cut_off = false;
+  gone.appliers = 2;
   const std::set<std::string> after = primary();
   if (in_order) {
     gone.view.clear();
@@ -122,7 +125,7 @@ std::string FakeDatabase::true_position() const {
 
 void FakeDatabase::write_state(bool running) {
   const auto& member = galera_.members.at(node_);
-  const std::string uuid = member.uuid.empty() ? kNobody : member.uuid;
+  const std::string uuid = member.uuid.empty() || member.inconsistent ? kNobody : member.uuid;
   volume_.put(data_ + "grastate.dat",
               "# GALERA saved state\nversion: 2.1\nuuid:    " + uuid + "\nseqno:   " +
                   std::to_string(running ? -1 : member.seqno) + "\nsafe_to_bootstrap: 0\n");
@@ -132,6 +135,10 @@ void FakeDatabase::write_state(bool running) {
 FakeProgram::Start FakeDatabase::start(const std::string& name,
                                        const std::vector<std::string>& command) {
   if (name == "skep-recover" || (!command.empty() && command[0] == "recover")) return recover();
+  volume_.remove(std::string(agent::database::kServerStatePath));
+  volume_.remove(std::string(agent::database::kStatusFilePath));
+  galera_.members.at(node_).inconsistent = false;
+  verify_ahead();
   const std::string token = text(control_ + "token");
   if (token.empty()) return join("mariabackup");
 
@@ -163,6 +170,28 @@ void FakeDatabase::take_back_request() {
     volume_.remove(data_ + "sst_in_progress");
   }
   volume_.remove(data_ + "skep-whole");
+}
+
+void FakeDatabase::verify_ahead() {
+  if (!has(data_ + "skep-ahead") || !has(data_ + "ibtmp1")) return;
+  const std::string ahead = text(data_ + "skep-ahead");
+  if (std::stoll(true_position().substr(37)) <= std::stoll(ahead.substr(ahead.find(' ')))) {
+    volume_.remove(data_ + "skep-ahead");
+  }
+  volume_.remove(data_ + "ibtmp1");
+}
+
+void FakeDatabase::notify(agent::database::ServerState state) {
+  volume_.put(std::string(agent::database::kServerStatePath), std::string(serialize(state)));
+}
+
+void FakeDatabase::vote_out(bool marks) {
+  auto& member = galera_.members.at(node_);
+  member.inconsistent = member.disconnected = true;
+  write_state(/*running=*/true);
+  volume_.remove(data_ + "gvwstate.dat");
+  notify(agent::database::ServerState::Disconnected);
+  if (marks) volume_.put(data_ + "skep-inconsistent", "");
 }
 
 FakeProgram::Start FakeDatabase::recover() {
@@ -209,6 +238,9 @@ void FakeDatabase::lead(std::uint64_t epoch, const std::string& uuid, std::int64
 }
 
 FakeProgram::Start FakeDatabase::join(const std::string& method) {
+  if (has(data_ + "skep-ahead")) return refuse(66, data_ + " is ahead of its group");
+  if (has(data_ + "skep-inconsistent") && !has_state()) return refuse(66, "inconsistent data");
+  notify(agent::database::ServerState::Connecting);
   auto& member = galera_.members.at(node_);
   member.running = true;
   member.primary = false;
@@ -272,9 +304,9 @@ agent::Answer FakeDatabase::answer(const agent::RunSql& sql) {
     --member.asks_until_synced;
     return Error{Code::NotFound, "2002 no socket"};
   }
-  if (member.full) return Error{Code::Unavailable, "1040 Too many connections"};
+  if (member.full) return agent::sql_error(1040, "Too many connections");
   if (member.locked_out) {
-    return Error{Code::Unavailable, "1045 Access denied for user 'root'@'localhost'"};
+    return agent::sql_error(1045, "Access denied for user 'root'@'localhost'");
   }
   const std::string& statement = sql.statements.back();
   if (statement.starts_with("SET GLOBAL wsrep_sst_method")) {
@@ -283,8 +315,12 @@ agent::Answer FakeDatabase::answer(const agent::RunSql& sql) {
   }
   const bool on = member.primary && !member.disconnected;
   const char* off = member.disconnected ? "Disconnected" : "non-Primary";
-  return agent::Rows{{{"WSREP_LOCAL_STATE_COMMENT",
-                       on || member.state == "Joining" ? member.state : "Initialized"},
+  const std::string state = on || member.state == "Joining" ? member.state : "Initialized";
+  const std::size_t weight = on && !member.cut_off ? galera_.primary().size() : 0;
+  return agent::Rows{{{"WSREP_LOCAL_STATE_COMMENT", member.inconsistent ? "Inconsistent" : state},
+                      {"WSREP_CLUSTER_WEIGHT", std::to_string(weight)},
+                      {"WSREP_APPLIER_THREAD_COUNT", std::to_string(member.appliers)},
+                      {"HANDLER_UPDATE", std::to_string(member.rows_changed)},
                       {"WSREP_CLUSTER_STATUS", on ? "Primary" : off},
                       {"WSREP_CLUSTER_STATE_UUID", member.uuid},
                       {"WSREP_CLUSTER_SIZE", std::to_string(on ? galera_.primary().size() : 1)},

@@ -21,6 +21,7 @@
 #include <string>
 #include <vector>
 
+#include "agent/clients/server_state.h"
 #include "agent/effects/effect.h"
 #include "tests/fakes/fake_docker.h"
 #include "tests/fakes/fake_volume.h"
@@ -41,6 +42,10 @@ struct FakeGalera {
     bool disconnected = false;  // it has left its group by itself, in this life
     bool full = false;          // too many connections
     bool locked_out = false;    // root has a password alone
+    bool inconsistent = false;  // Voted out during this run.
+    bool cut_off = false;       // Its group has lost quorum, but it has not applied that view.
+    int appliers = 2;
+    int rows_changed = 0;
     int asks_until_synced = 0;
     int asks_until_given_up = 0;
   };
@@ -70,12 +75,18 @@ class FakeDatabase : public FakeProgram {
 
   agent::Answer answer(const agent::RunSql& sql);
 
+  /// Makes the member lose a consistency vote. `marks` is whether wsrep-notify succeeds.
+  void vote_out(bool marks = true);
+  /// Writes the state file as wsrep-notify does.
+  void notify(agent::database::ServerState state);
+
   bool cut_next_seed = false;
   bool deaf = false;                // runs and has yet to open its socket
   std::vector<std::string> tokens;  // taken, in order
 
  private:
   void take_back_request();
+  void verify_ahead();
   Start recover();
   Start seed_empty(std::uint64_t epoch);
   Start seed_from(std::uint64_t epoch, const std::string& position);

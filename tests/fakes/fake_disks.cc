@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "agent/reconcilers/shared/disk_claim.h"
-#include "agent/reconcilers/shared/marked_block.h"
+#include "common/strings.h"
 
 namespace skep::fakes {
 namespace {
@@ -22,12 +22,8 @@ std::string after(const std::vector<std::string>& argv, const std::string& optio
   return found == argv.end() || found + 1 == argv.end() ? "" : found[1];
 }
 
-bool has(const std::vector<std::string>& argv, const std::string& word) {
-  return std::find(argv.begin(), argv.end(), word) != argv.end();
-}
-
-bool is_table(const std::string& signature) {
-  return signature.ends_with("partition table");
+bool is_table(const agent::Signature& signature) {
+  return signature.partition_table;
 }
 
 /// As the table of mounts names it: "/dev/skep/mysql" is "/dev/mapper/skep-mysql".
@@ -49,7 +45,7 @@ FakeDisk& FakeDisks::add(const std::string& device, Bytes size, const std::strin
 
 bool FakeDisks::changes(const RunTool& tool) {
   static const std::set<std::string> kLooks{"pvs", "vgs", "lvs", "lsblk", "mountpoint", "udevadm"};
-  return !kLooks.contains(tool.argv[0]) && !has(tool.argv, "--dump");
+  return !kLooks.contains(tool.argv[0]) && !contains(tool.argv, "--dump");
 }
 
 std::optional<ToolEnded> FakeDisks::run(const RunTool& tool, bool half) {
@@ -130,7 +126,7 @@ ToolEnded FakeDisks::partition(const RunTool& tool, bool half) {
   const auto found = disks.find(device);
   if (found == disks.end()) return no("sfdisk: cannot open " + device);
   FakeDisk& disk = found->second;
-  if (tool.argv[0] == "partx" && has(tool.argv, "--delete")) {
+  if (tool.argv[0] == "partx" && contains(tool.argv, "--delete")) {
     if (held(device)) return no("partx: " + device + ": error deleting partition 1");
     disk.partitions.clear();
     return {};
@@ -140,7 +136,7 @@ ToolEnded FakeDisks::partition(const RunTool& tool, bool half) {
     show_partitions(device);
     return {};
   }
-  if (has(tool.argv, "--dump")) {
+  if (contains(tool.argv, "--dump")) {
     if (disk.table.empty()) {
       return no("sfdisk: " + device + ": does not contain a recognized partition table");
     }
@@ -150,12 +146,12 @@ ToolEnded FakeDisks::partition(const RunTool& tool, bool half) {
   wrote(device);
   const bool gpt = tool.input.starts_with("label: gpt");
   std::erase_if(disk.content.signatures, is_table);
-  disk.content.signatures.emplace_back(gpt ? "gpt partition table" : "dos partition table");
+  disk.content.signatures.push_back({.type = gpt ? "gpt" : "dos", .partition_table = true});
   disk.content.first_nonzero = 440;
   disk.table = std::string("label: ") + (gpt ? "gpt" : "dos") + "\ndevice: " + device + "\n";
   if (half) return {};
   disk.table.clear();
-  for (std::string line : agent::lines_of(tool.input)) {
+  for (std::string line : split_lines(tool.input)) {
     // As a new sfdisk prints what an old form asked for.
     if (const auto id = line.find("Id="); id != std::string::npos) line.replace(id, 2, "type");
     disk.table += line + "\n";
@@ -168,7 +164,7 @@ ToolEnded FakeDisks::wipe(const std::vector<std::string>& argv) {
   for (const std::string& device : argv) {
     FakeContent* on = content(device);
     if (on == nullptr) continue;
-    if (held(device) && !has(argv, "--force")) {
+    if (held(device) && !contains(argv, "--force")) {
       return no("wipefs: error: " + device + ": probing initialization failed");
     }
     wrote(device);
@@ -179,7 +175,7 @@ ToolEnded FakeDisks::wipe(const std::vector<std::string>& argv) {
     if (const auto disk = disks.find(device); disk != disks.end()) {
       disk->second.table.clear();
       // Forced, it does not have the kernel read the table again.
-      if (!has(argv, "--force")) disk->second.partitions.clear();
+      if (!contains(argv, "--force")) disk->second.partitions.clear();
     }
   }
   return {};
@@ -253,7 +249,7 @@ ToolEnded FakeDisks::lvm(const std::vector<std::string>& argv, bool half) {
   if (!physical.contains(device)) return no("not a PV", 5);
   if (!physical[device].empty()) return no(device + " is already in " + physical[device], 5);
   std::set<std::string> tags;
-  if (has(argv, "--addtag")) tags.insert(after(argv, "--addtag"));
+  if (contains(argv, "--addtag")) tags.insert(after(argv, "--addtag"));
   groups[group] = {tags, device, {}};
   physical[device] = group;
   active.insert(group);
@@ -266,13 +262,13 @@ ToolEnded FakeDisks::make_physical(const std::vector<std::string>& argv, bool ha
   const auto disk = disks.find(device);
   const bool partitioned = disk != disks.end() && !disk->second.table.empty();
   if (partitioned) return no("Cannot use " + device + ": device is partitioned", 5);
-  if (!on.signatures.empty() && !has(argv, "--force")) return no("signature detected", 5);
+  if (!on.signatures.empty() && !contains(argv, "--force")) return no("signature detected", 5);
   if (physical.contains(device) && !physical[device].empty()) {
     return no("cannot initialize physical volume of " + physical[device], 5);
   }
   on.first_nonzero = 4096;
   if (half) return {};
-  on.signatures = {"LVM2_member UUID abc"};
+  on.signatures = {{.type = "LVM2_member", .uuid = "abc"}};
   physical[device];
   return {};
 }
@@ -303,7 +299,7 @@ ToolEnded FakeDisks::make_volume(const std::vector<std::string>& argv) {
   // What stood there before shows through.
   FakeContent& on = parts["/dev/" + group->first + "/" + name];
   on.size = gib(2);
-  if (has(argv, "--wipesignatures")) on.signatures.clear();
+  if (contains(argv, "--wipesignatures")) on.signatures.clear();
   if (!on.signatures.empty()) return no("Aborted wiping of a signature", 5);
   wrote(group->second.device);
   volumes[name] = after(argv, "--size") + after(argv, "--extents");
@@ -336,7 +332,7 @@ ToolEnded FakeDisks::format(const std::vector<std::string>& argv, bool half) {
   FakeContent* on = content(device);
   if (on == nullptr) return no(device + ": no such device");
   if (held(device)) return no(device + " is mounted");
-  if (!on->signatures.empty() && !has(argv, "-f")) {
+  if (!on->signatures.empty() && !contains(argv, "-f")) {
     return no(device + " appears to contain an existing filesystem; use -f");
   }
   wrote(device);
@@ -350,7 +346,7 @@ ToolEnded FakeDisks::format(const std::vector<std::string>& argv, bool half) {
   on->type = argv[0].substr(std::string("mkfs.").size());
   const std::string label = after(argv, "--label") + after(argv, "-L");
   on->uuid = uuid;
-  on->signatures = {on->type + " \"" + label + "\" UUID " + uuid};
+  on->signatures = {{.type = on->type, .label = label, .uuid = uuid}};
   return {};
 }
 
@@ -464,7 +460,7 @@ std::string FakeDisks::durable() const {
   std::string out;
   const auto add = [&](const std::string& device, const FakeContent& on) {
     out += device + ":";
-    for (const auto& signature : on.signatures) out += " " + signature;
+    for (const auto& signature : on.signatures) out += " " + agent::describe(signature);
     out += on.first_nonzero ? " written\n" : " empty\n";
   };
   for (const auto& [device, disk] : disks) {

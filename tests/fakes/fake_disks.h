@@ -21,7 +21,7 @@ namespace skep::fakes {
 /// What lies on a device.
 struct FakeContent {
   Bytes size;
-  std::vector<std::string> signatures;
+  std::vector<agent::Signature> signatures;
   std::optional<std::uint64_t> first_nonzero;
   std::string type;  // of a file system
   std::string uuid;

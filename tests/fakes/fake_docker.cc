@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "agent/clients/docker.h"
+#include "common/strings.h"
 #include "tests/fakes/json_text.h"
 
 namespace skep::fakes {
@@ -25,17 +26,6 @@ constexpr std::string_view kNoRoomForRaft =
 std::string familiar(const std::string& image) {
   constexpr std::string_view kHub = "docker.io/";
   return image.starts_with(kHub) ? image.substr(kHub.size()) : image;
-}
-
-std::vector<std::string> split(std::string_view text, char at) {
-  std::vector<std::string> parts;
-  parts.reserve(4);
-  for (std::size_t begin = 0; begin < text.size();) {
-    const std::size_t end = std::min(text.find(at, begin), text.size());
-    parts.emplace_back(text.substr(begin, end - begin));
-    begin = end + 1;
-  }
-  return parts;
 }
 
 std::string unescaped(const std::string& text) {

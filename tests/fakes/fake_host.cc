@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <type_traits>
 
-#include "agent/reconcilers/shared/marked_block.h"
+#include "common/strings.h"
 
 namespace skep::fakes {
 namespace {
@@ -12,12 +12,6 @@ using agent::Answer;
 using agent::RunTool;
 using agent::ToolEnded;
 using agent::UnitVerb;
-
-std::string joined(const std::vector<std::string>& words) {
-  std::string line;
-  for (const auto& word : words) line += (line.empty() ? "" : " ") + word;
-  return line;
-}
 
 template <typename Call>
 Answer through(const std::function<Answer(const Call&)>& door, const Call& call, const char* name) {
@@ -38,7 +32,7 @@ bool changes_the_machine(const RunTool& tool) {
 FakeHost::FakeHost() {
   FakeDisk& own = disks.add("/dev/vda", gib(10), "SK-ROOT");
   own.in_use = true;
-  own.content.signatures = {"dos partition table"};
+  own.content.signatures = {{.type = "dos", .partition_table = true}};
   own.content.first_nonzero = 0;
   own.partitions = {"/dev/vda1"};
   files.put("/etc/hostname", "localhost\n");
@@ -117,7 +111,7 @@ void FakeHost::power_cut() {
     unit.invocation = std::to_string(++runs_begun_);
   }
   read_manager_mode();
-  const auto stored = agent::lines_of(files.text("/etc/hostname").value_or(""));
+  const auto stored = split_lines(files.text("/etc/hostname").value_or(""));
   running_name = stored.empty() ? "localhost" : stored.front();
 }
 
@@ -128,7 +122,7 @@ Answer FakeHost::run(const RunTool& tool, bool half) {
   if (more_tools && !half) {
     if (auto answer = more_tools(tool)) return *answer;
   }
-  if (!half && changes_the_machine(tool)) changes_.push_back(joined(tool.argv));
+  if (!half && changes_the_machine(tool)) changes_.push_back(join(tool.argv, " "));
   if (auto ended = packages.run(tool, half)) return *ended;
   if (auto ended = disks.run(tool, half)) return *ended;
   if (auto ended = run_own(tool, half)) return *ended;
@@ -166,8 +160,8 @@ std::optional<ToolEnded> FakeHost::run_own(const RunTool& tool, bool half) {
 }
 
 ToolEnded FakeHost::name_service(const std::vector<std::string>& argv) const {
-  for (const auto& line : agent::lines_of(files.text("/etc/hosts").value_or(""))) {
-    const auto fields = agent::fields_of(line);
+  for (const auto& line : split_lines(files.text("/etc/hosts").value_or(""))) {
+    const auto fields = split_fields(line);
     if (fields.size() < 2 || fields[0].starts_with('#')) continue;
     if (std::find(fields.begin() + 1, fields.end(), argv.back()) != fields.end()) {
       return {.out = fields[0] + " STREAM " + argv.back() + "\n"};
@@ -191,7 +185,7 @@ bool FakeHost::may_start(const std::string& unit) const {
   const std::string key = "ConditionPathIsMountPoint=";
   for (const char* file : {"/10-skep.conf"}) {
     const auto drop_in = files.text("/etc/systemd/system/" + unit + ".d" + file);
-    for (const auto& line : agent::lines_of(drop_in.value_or(""))) {
+    for (const auto& line : split_lines(drop_in.value_or(""))) {
       if (line.starts_with(key) && files.mounted_at(line.substr(key.size())) == nullptr) {
         return false;
       }

@@ -6,8 +6,8 @@
 #include <iostream>
 
 #include "common/random.h"
+#include "coordinator/api/control/limits.h"
 #include "coordinator/api/control/question.h"
-#include "coordinator/limits.h"
 
 namespace skep::coordinator {
 namespace question_mutation_test {
@@ -63,14 +63,14 @@ TEST(QuestionMutation, SaysNoOrGivesBackWhatItTook) {
 
 TEST(QuestionMutation, NothingThatCouldNotBeMadeIsTaken) {
   for (const char* line :
-       {"", "{}", "[]", "\"view\"", "{\"ask\":\"change\"}",
-        "{\"ask\":\"change\",\"request\":{\"aim\":\"look\",\"until\":\"serving\"}}",
-        "{\"ask\":\"change\",\"request\":{\"aim\":\"up\",\"until\":\"heaven\"}}",
-        "{\"ask\":\"progress\",\"number\":0}", "{\"ask\":\"interrupt\",\"number\":-1}"}) {
+       {"", "{}", "[]", "\"view\"", "{\"method\":\"change\"}",
+        "{\"method\":\"change\",\"request\":{\"operation\":\"look\",\"until\":\"serving\"}}",
+        "{\"method\":\"change\",\"request\":{\"operation\":\"up\",\"until\":\"heaven\"}}",
+        "{\"method\":\"progress\",\"number\":0}", "{\"method\":\"interrupt\",\"number\":-1}"}) {
     EXPECT_FALSE(decode_question(line)) << line;
   }
-  EXPECT_FALSE(
-      decode_question("{\"ask\":\"view\",\"x\":\"" + std::string(kQuestionMax.count, 'x') + "\"}"));
+  EXPECT_FALSE(decode_question("{\"method\":\"view\",\"x\":\"" +
+                               std::string(kQuestionMax.count, 'x') + "\"}"));
 }
 
 }  // namespace question_mutation_test

@@ -390,5 +390,26 @@ expect "rows on member 3" 4 "$(sql 3 'SELECT count(*) FROM d.t')"
 expect "that is over" "" "$(ls "$data/skep-unsure" "$volume/data/skep-unsure" 2>/dev/null || true)"
 stop 3
 stop 1
+
+echo "-- a member that had only received more than its group is not ahead"
+found=$(position 1)
+echo "999999 ${found##*:}" >"$data/skep-ahead"
+touch "$data/ibtmp1"
+expect "its position is recovered" "$found" "$(position 1)"
+expect "the marker is gone" "" "$(find "$data" -name skep-ahead)"
+
+echo "-- a member that has applied more does not join"
+echo "999999 $((${found##*:} - 1))" >"$data/skep-ahead"
+touch "$data/ibtmp1"
+ln -s /skep/control/victim "$data/grastate.dat.new"
+refused 1 66 "its group does not have"
+expect "root wrote through no link" "" "$(find "$control" -name victim)"
+
+echo "-- inconsistent data is never overwritten"
+mv "$data/skep-ahead" "$data/skep-inconsistent"
+refused 1 66 inconsistent
+token 1 join-anew 13
+refused 1 66 inconsistent
+expect "its position is still recovered" "$found" "$(position 1)"
 echo "-- $failures failed"
 exit $((failures > 0))

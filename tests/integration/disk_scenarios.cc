@@ -11,8 +11,8 @@
 
 #include "agent/runtime/executor.h"
 #include "common/files.h"
-#include "tests/sim/conformance/disks_cast.h"
-#include "tests/sim/conformance/player.h"
+#include "tests/sim/conformance/disks_driver.h"
+#include "tests/sim/conformance/runner.h"
 
 namespace {
 
@@ -45,7 +45,7 @@ void empty_the_disk() {
       {"blkdiscard", "--zeroout", "/dev/vdb"},
       {"udevadm", "settle", "--timeout=30"},
       {"partx", "--delete", "/dev/vdb"},
-      {"rm", "--force", "/var/lib/skep/claim"}};
+      {"rm", "--force", "/var/lib/skep/disk-claim.json"}};
   ThisMachine machine;
   // One that finds nothing to do says no.
   for (const auto& argv : tools) (void)machine.carry_out(agent::RunTool{.argv = argv});

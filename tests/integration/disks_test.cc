@@ -22,7 +22,9 @@
 namespace skep::agent::executor {
 namespace {
 
+using testing::AllOf;
 using testing::ElementsAre;
+using testing::Field;
 using testing::IsEmpty;
 using testing::StartsWith;
 
@@ -111,7 +113,9 @@ TEST_F(DisksTest, ASerialIsFoundBesideTheNode) {
 TEST_F(DisksTest, AFileSystemIsNamedAndInUseWhenMounted) {
   tool({"mkfs.ext4", "-q", "-L", "backup", device});
 
-  EXPECT_THAT(seen().signatures, ElementsAre(StartsWith("ext4 \"backup\" UUID ")));
+  EXPECT_THAT(seen().signatures,
+              ElementsAre(AllOf(Field(&Signature::type, "ext4"), Field(&Signature::label, "backup"),
+                                Field(&Signature::uuid, testing::Not(IsEmpty())))));
   EXPECT_FALSE(seen().in_use);
   ASSERT_TRUE(make_folder(folder / "mnt"));
   ASSERT_EQ(::mount(device.c_str(), (folder / "mnt").c_str(), "ext4", 0, nullptr), 0);
@@ -126,8 +130,10 @@ TEST_F(DisksTest, EverySignatureIsNamed) {
 
   const auto signatures = seen().signatures;
 
-  EXPECT_THAT(signatures, testing::Contains(StartsWith("swap UUID ")));
-  EXPECT_THAT(signatures, testing::Contains("dos partition table"));
+  EXPECT_THAT(signatures,
+              testing::Contains(AllOf(Field(&Signature::type, "swap"),
+                                      Field(&Signature::uuid, testing::Not(IsEmpty())))));
+  EXPECT_THAT(signatures, testing::Contains(Signature{.type = "dos", .partition_table = true}));
 }
 
 TEST_F(DisksTest, AByteAnywhereInTheProvedPlacesIsFound) {

@@ -1,5 +1,5 @@
 #!/bin/bash
-# With --soak only: it takes minutes.
+# Soak only: it takes minutes.
 # The scenarios of tests/sim/conformance/scenarios with real processes: mariadbd with Galera, started by the project's own start
 # program, and Consul.  The models are held against this.
 #
@@ -302,7 +302,7 @@ consul_those() {
 network
 passed=0 failed=0
 declare -A begun
-for file in "$here"/../sim/scenarios/*.txt; do
+for file in "$here"/../sim/conformance/scenarios/*.txt; do
     name=$(basename "$file" .txt)
     [ $# = 0 ] || [[ " $* " = *" $name "* ]] || continue
     world=$(sed -n 's/^world //p' "$file")

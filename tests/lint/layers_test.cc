@@ -1,87 +1,150 @@
-// Reads every source file and fails when an #include runs against the arrows.
+// Checks that every #include in the product follows the layers in the table below.
 
 #include <gtest/gtest.h>
 
-#include <array>
+#include <cstddef>
 #include <filesystem>
 #include <fstream>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "source_root.h"
 
-namespace {
+namespace layers_test {
 
 namespace fs = std::filesystem;
 
-struct Arrow {
-  std::string_view from;
-  std::string_view to;
+/// The modules of one layer, as path prefixes. A file belongs to the longest prefix that matches.
+using Layer = std::vector<std::string>;
+
+struct Component {
+  std::string directory;
+  std::set<std::string> uses;  // The other components that it may include.
+  std::vector<Layer> layers;   // From top to bottom.
 };
 
-// The first row whose `from` begins a path says where that path may look besides its own folder.
+// A file may include its own module and any module in a lower row. Modules in the same row are
+// independent of each other. In addition, one reconciler may not include another.
 // clang-format off
-constexpr std::array kArrows{
-    Arrow{"common/",      ""                                              },
-    Arrow{"protocol/",    "common/"                                       },
-    Arrow{"agent/reconcilers/", "common/ protocol/ agent/reconcile/reconciler.h agent/effects/effect.h agent/effects/answers.h agent/reconcile/context.h agent/limits.h agent/reconcilers/shared/disk_claim.h agent/reconcilers/shared/quorum_recovery.h agent/reconcilers/shared/start_attempts.h agent/reconcilers/shared/suspect_layers.h agent/reconcilers/shared/marked_block.h agent/clients/docker.h agent/clients/database.h agent/clients/json.h"},
-    Arrow{"agent/",       "common/ protocol/ agent/"                      },
-    Arrow{"coordinator/", "common/ protocol/ coordinator/"                },
+const std::vector<Component> kComponents{
+    {"coordinator/", {"protocol/", "common/"}, {
+        Layer{"cli/"},
+        Layer{"cli/render/"},
+        Layer{"runtime/"},
+        Layer{"api/"},
+        Layer{"providers/"},
+        Layer{"pki/", "ssh/", "store/"},
+        Layer{"core/"},
+        Layer{"health/"},
+        Layer{"policy/"},
+        Layer{"model/"},
+        Layer{"config/", "version.h"},
+    }},
+    {"agent/", {"protocol/", "common/"}, {
+        Layer{"cmd/"},
+        Layer{"runtime/"},
+        Layer{"core/"},
+        Layer{"reconcile/", "health/"},
+        Layer{"reconcilers/"},
+        Layer{"reconcilers/shared/"},
+        Layer{"reconcile/reconciler.h", "reconcile/context.", "reconcile/serving.h"},
+        Layer{"datadir/"},
+        Layer{"clients/"},
+        Layer{"effects/"},
+    }},
+    {"protocol/", {"common/"}, {Layer{""}}},
+    {"common/", {}, {Layer{""}}},
 };
 // clang-format on
 
-std::optional<std::string> included(std::string_view line) {
-  constexpr std::string_view kHead = "#include \"";
-  if (!line.starts_with(kHead)) return std::nullopt;
-  line.remove_prefix(kHead.size());
-  return std::string(line.substr(0, line.find('"')));
-}
+struct Location {
+  const Component* component;
+  std::size_t row;
+  std::string prefix;
+};
 
-std::string_view folder(std::string_view path) {
-  return path.substr(0, path.rfind('/'));
-}
-
-bool may_look(std::string_view from, std::string_view to) {
-  if (folder(from) == folder(to)) return true;
-  for (const Arrow& arrow : kArrows) {
-    if (!from.starts_with(arrow.from)) continue;
-    for (std::string_view rest = arrow.to; !rest.empty();) {
-      const std::string_view word = rest.substr(0, rest.find(' '));
-      if (to.starts_with(word)) return true;
-      rest.remove_prefix(std::min(rest.size(), word.size() + 1));
-    }
-    return false;
-  }
-  return false;
-}
-
-TEST(Arrows, NoIncludeRunsUpwards) {
-  const fs::path root = SOURCE_ROOT;
-  int seen = 0;
-  for (const char* top : {"common", "protocol", "agent", "coordinator"}) {
-    if (!fs::exists(root / top)) continue;
-    for (const auto& entry : fs::recursive_directory_iterator(root / top)) {
-      if (entry.path().extension() != ".h" && entry.path().extension() != ".cc") continue;
-      const std::string here = fs::relative(entry.path(), root).string();
-      std::ifstream file(entry.path());
-      for (std::string line; std::getline(file, line);) {
-        const auto there = included(line);
-        if (!there) continue;
-        ++seen;
-        EXPECT_TRUE(may_look(here, *there)) << here << " includes " << *there;
+/// Finds `path`, which is relative to the source root, in the table.
+std::optional<Location> locate(const std::string& path) {
+  std::optional<Location> best;
+  for (const Component& component : kComponents) {
+    for (std::size_t row = 0; row < component.layers.size(); ++row) {
+      for (const std::string& name : component.layers[row]) {
+        const std::string prefix = component.directory + name;
+        if (path.starts_with(prefix) && (!best || prefix.size() > best->prefix.size())) {
+          best = Location{&component, row, prefix};
+        }
       }
     }
   }
-  EXPECT_GT(seen, 0);
+  return best;
 }
 
-TEST(Arrows, ARoomMayNotLookIntoAnother) {
-  EXPECT_FALSE(may_look("agent/reconcilers/storage/lvm/reconciler.cc",
-                        "agent/reconcilers/storage/mount/facts.h"));
-  EXPECT_FALSE(may_look("agent/reconcilers/storage/lvm/reconciler.cc", "agent/reconcile/runner.h"));
-  EXPECT_FALSE(may_look("common/result.h", "agent/reconcile/reconciler.h"));
-  EXPECT_TRUE(may_look("agent/reconcile/runner.cc", "agent/reconcile/reconciler.h"));
+bool may_include(const std::string& file, const std::string& header) {
+  const auto from = locate(file);
+  const auto to = locate(header);
+  if (!from || !to) return false;
+  if (from->component != to->component) {
+    return from->component->uses.contains(to->component->directory);
+  }
+  if (from->prefix != to->prefix) return from->row < to->row;
+  // Each reconciler has its own directory.
+  return from->prefix != "agent/reconcilers/" ||
+         fs::path(file).parent_path() == fs::path(header).parent_path();
 }
 
-}  // namespace
+std::vector<std::string> quoted_includes(const fs::path& path) {
+  constexpr std::string_view kDirective = "#include \"";
+  std::vector<std::string> headers;
+  std::ifstream file(path);
+  for (std::string line; std::getline(file, line);) {
+    if (!line.starts_with(kDirective)) continue;
+    line.erase(0, kDirective.size());
+    headers.push_back(fs::path(line.substr(0, line.find('"'))).lexically_normal());
+  }
+  return headers;
+}
+
+TEST(LayersTest, EveryIncludeFollowsTheTable) {
+  const fs::path root = SOURCE_ROOT;
+  for (const Component& component : kComponents) {
+    int checked = 0;
+    for (const auto& entry : fs::recursive_directory_iterator(root / component.directory)) {
+      if (entry.path().extension() != ".h" && entry.path().extension() != ".cc") continue;
+      const std::string file = fs::relative(entry.path(), root);
+      EXPECT_TRUE(locate(file)) << file << " is not in any layer";
+      for (const std::string& header : quoted_includes(entry.path())) {
+        ++checked;
+        EXPECT_TRUE(may_include(file, header)) << file << " may not include " << header;
+      }
+    }
+    EXPECT_GT(checked, 0) << component.directory;
+  }
+}
+
+TEST(LayersTest, IncludesOnlyPointDownwards) {
+  EXPECT_TRUE(may_include("coordinator/core/a.cc", "coordinator/model/b.h"));
+  EXPECT_FALSE(may_include("coordinator/model/a.cc", "coordinator/core/b.h"));
+  EXPECT_FALSE(may_include("coordinator/runtime/a.cc", "coordinator/cli/render/b.h"));
+  EXPECT_FALSE(may_include("agent/health/a.cc", "agent/reconcile/runner.h"));
+}
+
+TEST(LayersTest, ProgramsShareOnlyProtocolAndCommon) {
+  EXPECT_TRUE(may_include("agent/core/a.cc", "protocol/b.h"));
+  EXPECT_FALSE(may_include("agent/core/a.cc", "coordinator/model/b.h"));
+  EXPECT_FALSE(may_include("agent/core/a.cc", "tests/fakes/b.h"));
+  EXPECT_FALSE(may_include("common/a.h", "protocol/b.h"));
+}
+
+TEST(LayersTest, ReconcilersAreIndependentOfEachOtherAndOfTheRunner) {
+  const std::string lvm = "agent/reconcilers/storage/lvm/reconciler.cc";
+  EXPECT_TRUE(may_include(lvm, "agent/reconcilers/storage/lvm/facts.h"));
+  EXPECT_TRUE(may_include(lvm, "agent/reconcilers/shared/disk_claim.h"));
+  EXPECT_TRUE(may_include(lvm, "agent/reconcile/reconciler.h"));
+  EXPECT_FALSE(may_include(lvm, "agent/reconcilers/storage/mount/facts.h"));
+  EXPECT_FALSE(may_include(lvm, "agent/reconcile/runner.h"));
+}
+
+}  // namespace layers_test

@@ -12,11 +12,11 @@ target_link_libraries(skep_sim PUBLIC skep_sim_models skep_sim_storage)
 add_executable(sim main.cc)
 target_link_libraries(sim PRIVATE skep_sim)
 
-foreach(bug disk-looks-empty data-looks-empty position-is-stale begin-is-dropped)
-  add_test(NAME simulation_finds_${bug} COMMAND sim --planted ${bug} --seed 1 --histories 2000)
+foreach(bug disk-looks-empty data-looks-empty position-is-stale intent-is-dropped)
+  add_test(NAME simulation_finds_${bug} COMMAND sim --inject-bug ${bug} --seed 1 --runs 2000)
   # The invariant checkers are what finds the bug: without them, the same runs pass.
   add_test(NAME simulation_unchecked_finds_no_${bug}
-    COMMAND sim --planted ${bug} --unchecked --seed 1 --histories 20)
+    COMMAND sim --inject-bug ${bug} --no-checks --seed 1 --runs 20)
   set_tests_properties(simulation_unchecked_finds_no_${bug} PROPERTIES WILL_FAIL TRUE)
 endforeach()
 
@@ -42,4 +42,4 @@ set_tests_properties(wrong_scenario_is_reported PROPERTIES
 skep_library(skep_sim_orders orders/*.cc EXCLUDE orders/main.cc)
 target_link_libraries(skep_sim_orders PUBLIC skep_providers skep_softlayer_fake)
 skep_test_program(orders orders/main.cc LIBRARIES skep_sim_orders)
-add_test(NAME order_simulation COMMAND orders --histories 2000 --seed 1)
+add_test(NAME order_simulation COMMAND orders --runs 2000 --seed 1)

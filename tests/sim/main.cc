@@ -1,106 +1,115 @@
-// sim: histories of a whole cluster in one process, each from its seed.
-//
-//   sim --histories N [--seed S] [--nodes LO-HI] [--jobs J]   N histories from seed S on
-//   sim --seed S --trace [--nodes LO-HI]                      one, as a readable history
-//   sim --planted NAME --histories N                          a protection is off: one must fail
+// sim: deterministic simulation of a whole cluster in one process. See README.md.
 
 #include <chrono>
+#include <cinttypes>
 #include <cstdio>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "common/random.h"
-#include "tests/sim/hunt.h"
+#include "tests/sim/batch.h"
+#include "tests/sim/command_line.h"
 #include "tests/sim/shrink.h"
-#include "tests/sim/suite.h"
+#include "tests/sim/summary.h"
 
+namespace skep::sim {
 namespace {
 
-using namespace skep;
-using namespace skep::sim;
+constexpr int kUsageError = 2;
 
-unsigned long long number(std::uint64_t value) {
-  return value;
+/// mutants/run reads the seed and the invariant from this line.
+void print_violation(const Options& options, const Violation& violation) {
+  std::printf("FAILED seed=%" PRIu64 " invariant=%s %s\n", options.seed,
+              violation.invariant.c_str(), violation.message.c_str());
 }
 
-int replay(const Wish& wish) {
-  const Failure which{
-      .seed = *wish.seed, .nodes_least = wish.nodes_least, .nodes_most = wish.nodes_most};
-  World world(options_of(wish, which, wish.trace ? Tracing::Print : Tracing::Off));
-  const Verdict verdict = world.run();
-  print(verdict.tally);
-  std::printf("%s\n", verdict.failed.empty() ? "passed" : ("FAILED: " + verdict.failed).c_str());
-  return verdict.failed.empty() ? 0 : 1;
-}
-
-std::string in_words(std::string option, const std::vector<std::string>& kinds) {
-  if (kinds.empty()) return {};
-  for (const std::string& kind : kinds) option += (&kind == kinds.data() ? "" : ",") + kind;
-  return option;
-}
-
-void show(const Wish& wish, const Failure& failure, bool shrinks) {
-  if (failure.seed == 0) {
-    std::printf("FAILED: %s\n", failure.words.c_str());
-    return;
-  }
-  Wish calmer = wish;
-  // A storm is played dozens of times for that: a quarter of an hour without a word.
-  if (shrinks && wish.climate.storm == 0) calmer.climate.calm = shrink(wish, failure);
-  World world(options_of(calmer, failure, Tracing::Last));
-  const Verdict again = world.run();
-  for (const std::string& line : again.last) std::printf("%s\n", line.c_str());
-  std::printf("FAILED with seed %llu: %s\n", number(failure.seed), failure.words.c_str());
-  const std::string rough = in_words(" --rough ", wish.climate.rough);
-  const std::string calm = in_words("--calm ", calmer.climate.calm);
-  const std::string storm =
-      wish.climate.storm > 0 ? " --storm " + std::to_string(wish.climate.storm) : "";
-  std::printf("  replay: sim --seed %llu --nodes %zu-%zu%s%s%s%s --trace\n", number(failure.seed),
-              failure.nodes_least, failure.nodes_most, rough.c_str(), storm.c_str(),
-              in_words(" --calm ", wish.climate.calm).c_str(),
-              wish.climate.bring_up ? " --bring-up" : "");
-  if (!calm.empty()) std::printf("  shorter, as shown: %s\n", calm.c_str());
-}
-
-int run(const Wish& wish) {
-  SystemRandom chance;
-  const std::uint64_t first = wish.seed.value_or(chance.next() >> 16U);
-  std::printf("seed %llu\n", number(first));
-  std::fflush(stdout);
-  const auto began = std::chrono::steady_clock::now();
-  const Harvest harvest = hunt(wish, first);
-  const std::chrono::duration<double> took = std::chrono::steady_clock::now() - began;
-
-  if (wish.stops_at_first) {
-    if (!harvest.failures.empty()) {
-      const Failure& found = harvest.failures.front();
-      std::printf("found with seed %llu: %s\n", number(found.seed), found.words.c_str());
-      return 0;
-    }
-    std::printf("the planted bug was not found\n");
+int replay(const CommandLine& command) {
+  Options options = command.options;
+  if (command.trace) options.tracing = Tracing::Print;
+  const RunResult result = World(options).run();
+  print(result.tally);
+  if (result.violation) {
+    print_violation(options, *result.violation);
     return 1;
   }
-  // Many at once mostly have one cause.
-  for (const Failure& one : harvest.failures) show(wish, one, &one == harvest.failures.data());
-  print(harvest.tally);
-  std::printf("%.0f histories and %.1f simulated hours a second, %zu at once\n",
-              static_cast<double>(harvest.tally.histories) / took.count(),
-              static_cast<double>(harvest.tally.simulated.count()) / 3'600'000.0 / took.count(),
-              wish.jobs);
-  const std::vector<std::string> missing = not_reached(harvest.tally, wish);
-  for (const std::string& words : missing) std::printf("FAILED: %s\n", words.c_str());
-  const bool passed = harvest.failures.empty() && missing.empty();
-  std::printf("%s\n", passed ? "all passed" : "FAILED");
-  return passed ? 0 : 1;
+  std::puts("passed");
+  return 0;
+}
+
+void print_failure(const Options& options, const Violation& violation, bool may_shrink) {
+  // Shrinking repeats the run dozens of times, which is too slow with --fault-minutes.
+  Options shown = may_shrink && options.climate.storm == 0 ? shrink(options, violation) : options;
+  shown.tracing = Tracing::Last;
+  const RunResult result = World(shown).run();
+  for (const std::string& line : result.last) std::puts(line.c_str());
+  print_violation(options, violation);
+  std::printf("  replay: sim %s --trace\n", to_arguments(options).c_str());
+  if (shown.climate.calm != options.climate.calm) {
+    std::printf("  simplified, as shown above: sim %s --trace\n", to_arguments(shown).c_str());
+  }
+}
+
+Result<Batch> make_batch(const CommandLine& command) {
+  Batch batch{.jobs = command.jobs, .stop_at_first_failure = command.expect_failure};
+  if (!command.regressions_file.empty() && !command.expect_failure) {
+    auto regressions = read_regressions(command.regressions_file, command.options);
+    if (!regressions) return std::move(regressions).error();
+    batch.runs = std::move(*regressions);
+  }
+  for (std::uint64_t i = 0; i < command.runs; ++i) {
+    batch.runs.emplace_back(command.options).seed += i;
+  }
+  return batch;
+}
+
+int simulate(CommandLine command) {
+  if (!command.has_seed) command.options.seed = SystemRandom().next() >> 16U;
+  const auto batch = make_batch(command);
+  if (!batch) {
+    std::fprintf(stderr, "sim: %s\n", batch.error().message.c_str());
+    return kUsageError;
+  }
+  std::printf("first seed %" PRIu64 "\n", command.options.seed);
+  std::fflush(stdout);
+  const auto start = std::chrono::steady_clock::now();
+  const BatchResult result = run_batch(*batch);
+  const std::chrono::duration<double> elapsed = std::chrono::steady_clock::now() - start;
+
+  if (command.expect_failure) {
+    if (result.failures.empty()) {
+      std::puts(result.worker_crashed ? "a worker crashed" : "no run failed");
+      return 1;
+    }
+    const FailedRun& first = result.failures.front();
+    print_violation(batch->runs[first.index], first.violation);
+    return 0;
+  }
+  // Failures in one batch usually share a cause, so only the first is shrunk.
+  for (const FailedRun& run : result.failures) {
+    print_failure(batch->runs[run.index], run.violation, &run == result.failures.data());
+  }
+  print(result.tally);
+  std::printf("%.1f runs per second\n",
+              static_cast<double>(result.tally.histories) / elapsed.count());
+  std::vector<std::string> problems = coverage_gaps(result.tally, command);
+  if (result.worker_crashed) problems.emplace_back("a worker crashed");
+  for (const std::string& problem : problems) std::printf("FAILED %s\n", problem.c_str());
+  const std::size_t failed = result.failures.size() + problems.size();
+  std::printf("%" PRIu64 " passed, %zu failed\n", result.tally.histories - result.failures.size(),
+              failed);
+  return failed == 0 ? 0 : 1;
 }
 
 }  // namespace
+}  // namespace skep::sim
 
-int main(int count, char** arguments) {
-  const auto wish = read_wish({arguments + 1, arguments + count});
-  if (!wish) {
+int main(int argc, char** argv) {
+  using namespace skep::sim;
+  const auto command = parse_command_line({argv + 1, argv + argc});
+  if (!command) {
     std::fputs(kUsage, stderr);
-    return 2;
+    return kUsageError;
   }
-  return wish->histories > 0 ? run(*wish) : replay(*wish);
+  return command->runs > 0 ? simulate(*command) : replay(*command);
 }

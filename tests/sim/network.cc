@@ -17,15 +17,9 @@ namespace {
 // A NodeSpec of fifty nodes has about 20 KiB (protocol/limits.h); all else is less.
 constexpr std::size_t kMessageMost = 32 * 1024;
 
-/// What the newest minor version brought: a build before it neither says that nor understands it.
-struct ForgetTheNewest {
-  static_assert(protocol::kVersion == protocol::version_of(1, 6), "name what is new here");
-
-  void operator()(protocol::Hello& hello) const { hello.kept.lowered_in = 0; }
-  void operator()(protocol::Assign& assign) const { assign.spec.galera.lowered_in = 0; }
-  void operator()(protocol::Health& health) const { health.galera.may_serve = false; }
-  void operator()(auto&) const {}
-};
+// Peers of different builds are simulated as the current minor version and the next one.
+static_assert(protocol::kVersionMinor == 0,
+              "there is now an older minor version: simulate a peer that lacks the new fields");
 
 // An envelope begins with its size, and its version in three bytes (protocol/README.md).
 constexpr std::size_t kMinorAt = 3;
@@ -133,14 +127,10 @@ std::string Network::written(const Line& line, Way way, const protocol::Message&
   const bool to_agent = way == Way::ToAgent;
   const std::string& from = to_agent ? coordinator_.build : line.agent.build;
   const std::string& to = to_agent ? line.agent.build : coordinator_.build;
-  if (from == to) return protocol::encode(sequence, message);
-  protocol::Envelope envelope{sequence, message};
-  std::visit(ForgetTheNewest{}, envelope.message);
-  std::string bytes = protocol::encode(envelope);
-  const bool younger = from > to;
-  bytes[kMinorAt] =
-      static_cast<char>(younger ? protocol::kVersionMinor + 1 : protocol::kVersionMinor - 1);
-  if (younger) add_a_field(bytes, sequence);
+  std::string bytes = protocol::encode(sequence, message);
+  if (from <= to) return bytes;
+  bytes[kMinorAt] = static_cast<char>(protocol::kVersionMinor + 1);
+  add_a_field(bytes, sequence);
   return bytes;
 }
 

@@ -17,7 +17,7 @@
 #include "common/ids.h"
 #include "protocol/codec.h"
 #include "protocol/messages.h"
-#include "tests/sim/setting.h"
+#include "tests/sim/environment.h"
 
 namespace skep::sim {
 

@@ -2,13 +2,11 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
-#include <string_view>
 #include <utility>
 
 #include "coordinator/model/cluster_state.h"
 #include "coordinator/policy/removal.h"
-#include "tests/sim/drawn_config.h"
+#include "tests/sim/random_config.h"
 
 namespace skep::sim {
 
@@ -26,40 +24,9 @@ constexpr std::uint64_t kLooks = 10;
 constexpr std::uint64_t kStops = 10;
 // A pause ends at one look in so many.
 constexpr std::uint64_t kResumes = 4;
-// Of a node that a recovery left out (plan_recover.cc).
-constexpr std::string_view kAhead = "take its data folder away";
-// Of a host of the EL family (packages/decide.cc).
-constexpr std::string_view kKnowsNoBtrfs = "in skep.yaml  file_system: xfs";
-// Of a swarm that another copy of the ledger made (swarm/decide.cc).
-constexpr std::string_view kTwoSwarms = "and `skep up` makes one";
-// Of a wipe that was broken off, or did not reach a node that a recovery had left out: whoever
-// asked for it asks again.
-constexpr std::string_view kBeginAnew = "`skep down --wipe-data`, then `skep up` begins anew";
-constexpr std::string_view kNotReached = "had gone on without it: nobody seeds from there";
-// Where skep.yaml wants to be asked before a recovery (plan_recover.cc).
-constexpr std::string_view kSeedsFromHighest = "and seeds from the highest";
-// Of a seed that came to nothing, on a node that was out of skep.yaml meanwhile (gate_seed.cc).
-constexpr std::string_view kUnknown = "that this ledger does not know";
-// Of a backup that somebody unpacked (galera/start.cc).
-constexpr std::string_view kOfNoMember = "a database without grastate.dat";
-constexpr std::string_view kShutDown = "pkill -TERM -x mariadbd";
-constexpr std::string_view kKillFrozen = "pkill -KILL -x mariadbd";
-// What no disk holds any more, as after a wipe that was broken off (gate_seed.cc).
-constexpr std::string_view kLoseAfter = "--lose-after ";
 
-/// "--lose-after 23` goes on without them": 23.
-std::optional<std::int64_t> loss_in(std::string_view words) {
-  const auto at = words.find(kLoseAfter);
-  if (at == std::string_view::npos) return std::nullopt;
-  std::int64_t seqno = 0;
-  const char* begin = words.data() + at + kLoseAfter.size();
-  std::from_chars(begin, words.data() + words.size(), seqno);
-  return seqno;
-}
-
-/// Some mistype it.
-std::optional<std::int64_t> loss_as_typed(std::string_view words, Chance& chance) {
-  const auto loss = loss_in(words);
+/// Returns the suggested value of --lose-after, occasionally mistyped.
+std::optional<std::int64_t> loss_as_typed(std::optional<std::int64_t> loss, Chance& chance) {
   if (!loss || !chance.one_in(4)) return loss;
   return *loss + 1 + static_cast<std::int64_t>(chance.below(30));
 }
@@ -95,11 +62,9 @@ void Operator::watch() {
 void Operator::look_at_screen() {
   if (!coordinator_.runs() && !coordinator_.ended()) return;
   const coordinator::View view = coordinator_.runs() ? coordinator_.view() : *coordinator_.ended();
-  if (view.failed) eyes_.clear_away(NodeId(view.failed_node), view.failed->message);
+  if (view.failed) eyes_.clear_away(NodeId(view.failed_node), view.failed->reason);
   for (const coordinator::NodeView& node : view.nodes) {
-    std::string words = node.doing + "\n" + node.beside_words + "\n" + node.why_means;
-    for (const std::string& next : node.why_next) words += "\n" + next;
-    eyes_.clear_away(node.name, words);
+    eyes_.clear_away(node.name, node.why.reason);
   }
 }
 
@@ -178,27 +143,47 @@ void Operator::turn() {
 }
 
 void Operator::do_as_told(const coordinator::View& ended) {
-  const std::string& words = ended.failed->message;
   const NodeId node(ended.failed_node);
-  if (words.find(kAhead) != std::string::npos) eyes_.set_aside(node);
-  const bool unknown = words.find(kUnknown) != std::string::npos && coordinator_.ledger_is_right();
-  const bool another =
-      words.find(kAnotherUuid) != std::string::npos || words.find(kOfNoMember) != std::string::npos;
-  if (unknown || another) {
-    for (const coordinator::NodeConfig& one : coordinator_.config().nodes) {
-      const bool holds = words.find(one.name.value + " holds ") != std::string::npos;
-      if (holds || one.name == node) eyes_.set_another_aside(one.name);
-    }
+  switch (ended.failed->reason) {
+    case Reason::ExcludedNodeAhead:
+    case Reason::HistoriesDiverged:
+    case Reason::DataAheadOfCluster:
+      eyes_.set_aside(node);
+      break;
+    case Reason::UnknownData:
+      if (coordinator_.ledger_is_right()) eyes_.set_unused_aside(node);
+      eyes_.set_another_aside(node);
+      break;
+    case Reason::DataUuidMismatch:
+    case Reason::MemberUuidMismatch:
+    case Reason::DataWithoutGaleraState:
+    case Reason::BootstrapRefused:
+      eyes_.set_another_aside(node);
+      break;
+    case Reason::MemberBlocksDockerRestart:
+      eyes_.kill_frozen(node);
+      eyes_.shut_down(node);
+      break;
+    case Reason::BelowHighWaterMark:
+      lose_after_ = loss_as_typed(ended.lose_after, setting_.chance);
+      break;
+    case Reason::NoNodeHasData:
+    case Reason::OnlyExcludedNodeHasData:
+      // Repeat a wipe that was interrupted, or that missed a node excluded by a recovery.
+      if (wiped_) takes_down_ = wipes_ = rescues_ = true;
+      break;
+    case Reason::RecoveryRequired:
+      recovers_ = true;
+      break;
+    case Reason::SwarmConflict:
+      takes_down_ = rescues_ = true;
+      break;
+    case Reason::BtrfsUnsupported:
+      coordinator_.use_xfs();
+      break;
+    default:
+      break;
   }
-  if (words.find(kKillFrozen) != std::string::npos) eyes_.kill_frozen(node);
-  if (words.find(kShutDown) != std::string::npos) eyes_.shut_down(node);
-  if (const auto loss = loss_as_typed(words, setting_.chance)) lose_after_ = loss;
-  const bool half_wiped =
-      words.find(kBeginAnew) != std::string::npos || words.find(kNotReached) != std::string::npos;
-  if (wiped_ && half_wiped) takes_down_ = wipes_ = rescues_ = true;
-  recovers_ = words.find(kSeedsFromHighest) != std::string::npos;
-  if (words.find(kTwoSwarms) != std::string::npos) takes_down_ = rescues_ = true;
-  if (words.find(kKnowsNoBtrfs) != std::string::npos) coordinator_.use_xfs();
 }
 
 void Operator::run(Aim aim, bool wipes) {
@@ -217,7 +202,7 @@ void Operator::run(Aim aim, bool wipes) {
 
 /// The data folder of who was stopped last is taken away: that loss has to be named.
 void Operator::lose_newest_rows() {
-  const NodeId last(coordinator_.ledger().fact("last_member").value_or(""));
+  const NodeId last(coordinator_.ledger().get(coordinator::fact::kLastMember));
   if (last.empty() || !coordinator_.ledger_is_right()) return;
   wiped_ = true;
   eyes_.set_aside(last);
@@ -251,7 +236,7 @@ void Operator::recover() {
   const bool named = std::ranges::find(request.missing, other) != request.missing.end();
   if (!named && setting_.chance.percent(10)) request.missing.push_back(other);
   if (coordinator_.ended() && !ended_well()) {
-    request.lose_after = loss_as_typed(coordinator_.ended()->failed->message, setting_.chance);
+    request.lose_after = loss_as_typed(coordinator_.ended()->lose_after, setting_.chance);
   }
   if (eyes_.stranded()) rescued_ = "by recover";
   coordinator_.run(request);
@@ -312,10 +297,7 @@ void Operator::end_replaced() {
 bool Operator::may_end(const coordinator::View& seen, const NodeId& node, bool apart) {
   const auto held = coordinator::held_back(seen, node, apart);
   if (!held || !apart) return !held;
-  std::optional<std::int64_t> loss;
-  for (const std::string& next : held->next) {
-    if (const auto named = loss_in(next)) loss = named;
-  }
+  const std::optional<std::int64_t> loss = held->lose_after;
   if (!loss || coordinator::held_back(seen, node, apart, loss)) return false;
   lose_after_ = loss;
   return true;
@@ -324,8 +306,9 @@ bool Operator::may_end(const coordinator::View& seen, const NodeId& node, bool a
 std::vector<NodeId> Operator::paused() const {
   std::vector<NodeId> nodes;
   for (const coordinator::NodeConfig& node : coordinator_.config().nodes) {
-    const auto since = coordinator_.ledger().fact(coordinator::of_node(node.name, "paused"));
-    if (!since.value_or("").empty()) nodes.push_back(node.name);
+    if (coordinator_.ledger().has(coordinator::fact::kPausedSince.of(node.name))) {
+      nodes.push_back(node.name);
+    }
   }
   return nodes;
 }

@@ -9,9 +9,9 @@
 #include <vector>
 
 #include "common/time.h"
-#include "tests/sim/coordinator_life.h"
-#include "tests/sim/night.h"
-#include "tests/sim/setting.h"
+#include "tests/sim/coordinator_process.h"
+#include "tests/sim/environment.h"
+#include "tests/sim/unattended_period.h"
 
 namespace skep::sim {
 
@@ -26,8 +26,10 @@ class Operator {
     std::function<void(const NodeId&)> switch_off;     // until somebody reaches it again
     /// The data folder of a node is put elsewhere, as words asked for.
     std::function<void(const NodeId&)> set_aside;
-    /// Where that is another database, or one that never served anybody.
+    /// Moves the node's data directory away if it holds another cluster's database.
     std::function<void(const NodeId&)> set_another_aside;
+    /// Moves the node's data directory away if it has a position but no client has ever committed.
+    std::function<void(const NodeId&)> set_unused_aside;
     /// Its member stops in order, by a signal: its engine hangs.
     std::function<void(const NodeId&)> shut_down;
     std::function<void(const NodeId&)> kill_frozen;
@@ -35,7 +37,7 @@ class Operator {
     std::function<bool(const NodeId&)> spared;
     /// Hosts on which something stands that somebody must clear away; he does so as words say.
     std::function<bool()> burdened;
-    std::function<void(const NodeId&, const std::string&)> clear_away;
+    std::function<void(const NodeId&, Reason)> clear_away;
     /// Disks that he has made up his mind to give.
     std::function<void()> give_disks;
     /// Its machine ends, and the next one that is ordered is another.

@@ -1,17 +1,13 @@
-// Shrink: which kinds of faults a failure does not need.
+// Simplifies a failing run by disabling the faults that the failure does not need.
 
 #pragma once
 
-#include <string>
-#include <vector>
-
-#include "tests/sim/hunt.h"
+#include "tests/sim/world.h"
 
 namespace skep::sim {
 
-/// Kinds that may be calm, with which the history still fails in the same way: dropped one at a
-/// time, each for good once it is not missed.  A history without a kind is another one in its
-/// details; what is left is what to look at first.
-std::vector<std::string> shrink(const Wish& wish, const Failure& failure);
+/// Disables one kind of fault at a time, and leaves it disabled if the run still violates the same
+/// invariant. The resulting run differs from the original in its details.
+Options shrink(Options options, const Violation& violation);
 
 }  // namespace skep::sim

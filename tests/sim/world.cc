@@ -3,7 +3,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "tests/sim/drawn_config.h"
+#include "common/strings.h"
+#include "tests/sim/random_config.h"
 
 namespace skep::sim {
 namespace {
@@ -119,10 +120,14 @@ void World::make_nodes(std::size_t count) {
           .set_another_aside =
               [this](const NodeId& node) {
                 if (!sites_.contains(node)) return;
-                Site& site = *sites_.at(node);
-                const Position position = cluster_->galera.data(node).innodb();
-                const bool of_nobody = cluster_->galera.told().empty() && position.usable();
-                if (position.uuid == kAnotherUuid || of_nobody) site.set_data_aside();
+                if (cluster_->galera.data(node).innodb().uuid != kAnotherUuid) return;
+                sites_.at(node)->set_data_aside();
+              },
+          .set_unused_aside =
+              [this](const NodeId& node) {
+                if (!sites_.contains(node) || !cluster_->galera.told().empty()) return;
+                if (cluster_->galera.data(node).innodb().usable())
+                  sites_.at(node)->set_data_aside();
               },
           .shut_down = [this](const NodeId& node) { sites_.at(node)->shut_member_down(); },
           .kill_frozen = [this](const NodeId& node) { sites_.at(node)->kill_frozen_member(); },
@@ -133,10 +138,10 @@ void World::make_nodes(std::size_t count) {
                     sites_, [](const auto& one) { return one.second->is_burdened(); });
               },
           .clear_away =
-              [this](const NodeId& node, const std::string& words) {
+              [this](const NodeId& node, Reason reason) {
                 // Somebody may have called it otherwise in skep.yaml.
                 if (!sites_.contains(node)) return;
-                sites_.at(node)->clear_away(words);
+                sites_.at(node)->clear_away(reason);
                 const std::string& disk = sites_.at(node)->host().named_disk;
                 if (!disk.empty()) coordinator_->name_disk(node, disk);
               },
@@ -194,7 +199,7 @@ bool World::has_changed() {
   return true;
 }
 
-std::string World::check() {
+std::optional<Violation> World::check() {
   const Truth truth{.now = setting_.queue.now(),
                     .heals = setting_.weather.heals,
                     .galera = cluster_->galera,
@@ -206,7 +211,7 @@ std::string World::check() {
                     .witness = setting_.witness};
   for (const auto& one : checkers_) {
     if (std::string words = one->look(truth); !words.empty()) {
-      return std::string(one->name()) + ": " + words;
+      return Violation{std::string(one->name()), std::move(words)};
     }
   }
   return {};
@@ -237,8 +242,8 @@ std::string World::why_not() const {
     if (coordinator_->aim() == coordinator::Aim::Watch)
       words += ", by the service: " + view.verdict.words;
     for (const auto& node : view.nodes) {
-      words += "\n    " + node.name.value + " " + std::string(protocol::name(node.stage)) + " " +
-               node.doing + " " + node.beside_words;
+      words += "\n    " + node.name.value + " " + std::string(protocol::to_string(node.stage)) +
+               " " + node.doing + " " + node.beside_words;
     }
   } else if (coordinator_->ended() && coordinator_->ended()->failed) {
     words +=
@@ -247,8 +252,8 @@ std::string World::why_not() const {
   return words;
 }
 
-Verdict World::run() {
-  Verdict verdict;
+RunResult World::run() {
+  RunResult result;
   faults_->plan();
   if (coordinator_->own_hosts()) {
     for (const auto& [node, site] : sites_) switch_on(node);
@@ -261,14 +266,15 @@ Verdict World::run() {
   const Weather& weather = setting_.weather;
   const Tick limit = weather.heals + kConverges + weather.downs_at_the_end * kDownAndUp;
   std::string end;
-  while (verdict.failed.empty() && end.empty()) {
+  while (!result.violation && end.empty()) {
     if (setting_.queue.deeds() > kDeedsMost) {
-      verdict.failed = "more than " + std::to_string(kDeedsMost) + " deeds: something spins";
+      result.violation = {"no-livelock", "more than " + plural(kDeedsMost, "event")};
     } else if (!setting_.queue.step(limit)) {
-      // Whoever is not to look does not demand either.
-      checkers_.empty() ? void(end = "nobody looked") : void(verdict.failed = why_not());
+      end = "timed out";
+      // --no-checks does not require convergence either.
+      if (!checkers_.empty()) result.violation = {"convergence", why_not()};
     } else {
-      if (has_changed()) verdict.failed = check();
+      if (has_changed()) result.violation = check();
       if (!coordinator_->runs() || coordinator_->neither_ledger_knows_all()) end = ending();
     }
   }
@@ -276,14 +282,14 @@ Verdict World::run() {
   ++tally.histories;
   tally.deeds = setting_.queue.deeds();
   tally.simulated = setting_.queue.now() - Tick{};
-  if (verdict.failed.empty()) {
+  if (!result.violation) {
     ++tally.ends[end];
     tally.converged_most = setting_.queue.now() - setting_.weather.heals;
   }
   for (const auto& one : checkers_) tally.looked_at[std::string(one->name())] = one->looked_at();
-  verdict.tally = tally;
-  verdict.last = setting_.trace.last();
-  return verdict;
+  result.tally = tally;
+  result.last = setting_.trace.last();
+  return result;
 }
 
 }  // namespace skep::sim

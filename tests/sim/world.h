@@ -7,15 +7,16 @@
 #include <deque>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
-#include "tests/sim/agent_life.h"
-#include "tests/sim/coordinator_life.h"
-#include "tests/sim/faults.h"
+#include "tests/sim/agent_process.h"
+#include "tests/sim/coordinator_process.h"
+#include "tests/sim/fault_injector.h"
 #include "tests/sim/invariants/checker.h"
 #include "tests/sim/operator.h"
-#include "tests/sim/supplier.h"
+#include "tests/sim/provider.h"
 
 namespace skep::sim {
 
@@ -29,8 +30,13 @@ struct Options {
   bool unchecked = false;
 };
 
-struct Verdict {
-  std::string failed;  // empty: it ended as it should
+struct Violation {
+  std::string invariant;  ///< The name of a checker, "convergence" or "no-livelock".
+  std::string message;
+};
+
+struct RunResult {
+  std::optional<Violation> violation;  ///< Empty if the run passed.
   Tally tally;
   std::deque<std::string> last;  // lines of the trace
 };
@@ -39,7 +45,7 @@ class World {
  public:
   explicit World(const Options& options);
   ~World();
-  Verdict run();
+  RunResult run();
 
  private:
   void make_nodes(std::size_t count);
@@ -48,7 +54,7 @@ class World {
   void cut_power(const NodeId& node);
   /// A host that no provider starts.
   void press_button(const NodeId& node);
-  std::string check();
+  std::optional<Violation> check();
   /// Since it was last asked, in what checkers look at.
   bool has_changed();
   /// Empty: not there yet; else how it ended.

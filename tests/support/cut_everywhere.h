@@ -41,7 +41,7 @@ Result<void> climb(const Rooms& rooms, Host& host) {
   for (const auto& room : rooms) {
     for (int waits = 0;; ++waits) {
       auto end = pass(*room, host);
-      if (!end) return std::move(end).error();
+      if (!end) return std::move(end).error().within(room->name());
       const auto* wait = std::get_if<agent::Wait>(&*end);
       if (wait == nullptr) break;
       if (waits == kWaitsMax) {
@@ -75,7 +75,7 @@ Met climb_to_cut(const Rooms& rooms, Host& host, int effects, Cut cut) {
       }
       const auto& end = *runner.ended();
       if (!end) {
-        ADD_FAILURE() << end.error().message;
+        ADD_FAILURE() << room->name() << ": " << end.error().message;
         return Met::End;
       }
       const auto* wait = std::get_if<agent::Wait>(&*end);

@@ -65,7 +65,7 @@ class HostCase : public testing::Test {
   /// The text of an error, or "".
   template <typename T>
   static std::string words(const Result<T>& result) {
-    return result ? "" : result.error().message;
+    return result ? "" : full_text(result.error());
   }
 };
 

@@ -20,7 +20,7 @@ NodeView node(const char* name, Stage stage) {
           .verdict = verdict_of({}, "well", seconds(1))};
 }
 
-NodeView serving(const char* name, std::uint32_t docker, const char* consul, const char* swarm) {
+NodeView serving(const char* name, std::uint32_t docker) {
   NodeView view = node(name, Stage::Serving);
   protocol::Health health;
   health.stage = Stage::Serving;
@@ -32,8 +32,8 @@ NodeView serving(const char* name, std::uint32_t docker, const char* consul, con
                    .size = 3,
                    .last_committed = 10482,
                    .ready = true};
-  health.consul_role = consul;
-  health.swarm_role = swarm;
+  health.consul_role = protocol::ConsulRole::Voter;
+  health.swarm_role = protocol::SwarmRole::Manager;
   health.disk_percent = {{"docker", docker}, {"mysql", 12}};
   view.health = health;
   return view;
@@ -47,13 +47,19 @@ View vega() {
           .verdict = verdict_of({}, "well", seconds(1))};
 }
 
-/// "boot" until 33, and so on; "" waits.
-std::vector<Span> spans(std::initializer_list<std::pair<const char*, int>> ends) {
+struct SpanEnd {
+  Activity activity;
+  int second;
+  const char* node = "";
+};
+
+/// Returns consecutive spans that start at 0.
+std::vector<Span> spans(std::initializer_list<SpanEnd> ends) {
   std::vector<Span> all;
   Duration from{0};
-  for (const auto& [what, end] : ends) {
-    all.push_back({what, from, seconds(end)});
-    from = seconds(end);
+  for (const SpanEnd& end : ends) {
+    all.push_back({end.activity, from, seconds(end.second), NodeId(end.node)});
+    from = seconds(end.second);
   }
   return all;
 }
@@ -82,11 +88,12 @@ View half_way() {
                 node("sw3", Stage::Enrolled)};
   for (int i = 0; i < 2; ++i) {
     view.nodes[static_cast<std::size_t>(i)].doing = gate;
-    view.nodes[static_cast<std::size_t>(i)].waits = true;
+    view.nodes[static_cast<std::size_t>(i)].gate = Reason::AwaitingConsulServers;
   }
   view.nodes[0].since = seconds(14);
   view.nodes[1].since = seconds(9);
   view.nodes[2].doing = "packages: unpacking docker.io, 14 of 23";
+  view.nodes[2].reconciler = "packages";
   view.nodes[2].since = seconds(31);
   return view;
 }
@@ -97,19 +104,20 @@ View brought_up() {
   view.serves = true;
   view.changes = 88;
   view.looks = 900;
-  view.nodes = {serving("sw1", 31, "voter", "manager, leader"),
-                serving("sw2", 30, "voter", "manager"),
-                serving("sw3", 29, "voter, leader", "manager")};
+  view.nodes = {serving("sw1", 31), serving("sw2", 30), serving("sw3", 29)};
+  view.nodes[0].health->swarm_leader = true;
+  view.nodes[2].health->consul_leader = true;
+  using enum Activity;
   // clang-format off
-  view.nodes[0].spans = spans({{"boot", 28}, {"packages", 68}, {"disk", 72}, {"engine", 80}, {"", 94},
-                               {"consul", 102}, {"swarm", 107}, {"seed", 125}, {"", 144}});
-  view.nodes[1].spans = spans({{"boot", 30}, {"packages", 68}, {"disk", 72}, {"engine", 81}, {"", 94},
-                               {"consul", 102}, {"swarm", 107}, {"", 125}, {"join", 149}});
-  view.nodes[2].spans = spans({{"boot", 33}, {"packages", 81}, {"disk", 85}, {"engine", 94},
-                               {"consul", 102}, {"swarm", 107}, {"", 149}, {"join", 171}});
-  view.critical_path = spans({{"sw3 boot", 33}, {"sw3 packages", 81}, {"sw3 disk", 85},
-                              {"sw3 engine", 94}, {"sw3 consul", 102}, {"sw3 swarm", 107},
-                              {"sw1 seed", 125}, {"sw2 join", 149}, {"sw3 join", 171}});
+  view.nodes[0].spans = spans({{Boot, 28}, {Packages, 68}, {Disk, 72}, {Docker, 80}, {Waiting, 94},
+                               {Consul, 102}, {Swarm, 107}, {Bootstrap, 125}, {Waiting, 144}});
+  view.nodes[1].spans = spans({{Boot, 30}, {Packages, 68}, {Disk, 72}, {Docker, 81}, {Waiting, 94},
+                               {Consul, 102}, {Swarm, 107}, {Waiting, 125}, {Join, 149}});
+  view.nodes[2].spans = spans({{Boot, 33}, {Packages, 81}, {Disk, 85}, {Docker, 94},
+                               {Consul, 102}, {Swarm, 107}, {Waiting, 149}, {Join, 171}});
+  view.critical_path = spans({{Boot, 33, "sw3"}, {Packages, 81, "sw3"}, {Disk, 85, "sw3"},
+                              {Docker, 94, "sw3"}, {Consul, 102, "sw3"}, {Swarm, 107, "sw3"},
+                              {Bootstrap, 125, "sw1"}, {Join, 149, "sw2"}, {Join, 171, "sw3"}});
   // clang-format on
   return view;
 }
@@ -130,10 +138,11 @@ View outage() {
   view.serves = false;
   view.highest_seqno = 10480;
   const std::string uuid = view.state_uuid;
-  view.nodes[0].stands_at = {.source = "recovered", .uuid = uuid, .seqno = 10482};
+  view.nodes[0].stands_at = {.source = PositionSource::Recovered, .uuid = uuid, .seqno = 10482};
   view.nodes[1].beside = Beside::Lost;
-  view.nodes[1].stands_at = {.source = "last known", .uuid = uuid, .seqno = 10466};
-  view.nodes[2].stands_at = {.source = "runs, no Primary", .uuid = uuid, .seqno = 10480};
+  view.nodes[1].stands_at = {.source = PositionSource::LastKnown, .uuid = uuid, .seqno = 10466};
+  view.nodes[2].stands_at = {
+      .source = PositionSource::RunningNonPrimary, .uuid = uuid, .seqno = 10480};
   return view;
 }
 
@@ -144,30 +153,31 @@ View one_short() {
   lost.beside_words = "its agent is silent";
   lost.seen = seconds(200);
   lost.since = seconds(200);
+  lost.why = {.reason = Reason::AgentSilent, .summary = lost.beside_words, .duration = lost.since};
   lost.health->galera.last_committed = 10466;
   const Remark silent{.node = lost.name,
-                      .gravity = Gravity::Critical,
-                      .key = "agent",
+                      .severity = Severity::Critical,
+                      .reason = Reason::AgentSilent,
                       .words = "its agent is silent: the host, its network or the agent is down",
                       .lasts = seconds(194)};
-  const Remark short_of{.gravity = Gravity::Warns,
-                        .key = "galera.size",
+  const Remark short_of{.severity = Severity::Warning,
+                        .reason = Reason::MembersMissing,
                         .words = "Galera: 2 of 3 members are Synced and Primary",
                         .lasts = seconds(194)};
   lost.verdict = verdict_of({silent}, "well", seconds(200));
   view.verdict = verdict_of({silent, short_of}, "well", seconds(1));
-  lost.why_seen = {
+  lost.why.explanation.evidence = {
       "its agent is silent since 02:14:07 UTC; ssh to 10.0.8.12 times out; sw1 and sw3 do not "
       "reach "
       "it either;",
       "the provider says powered on, no transaction (4 s ago)"};
-  lost.why_means =
+  lost.why.explanation.cause =
       "the host hangs, or its private network is down. vega serves on sw1 and sw3: Primary, size "
       "2.";
-  lost.why_holds =
+  lost.why.impact =
       "no other node may be taken out until it is back: Consul 2 of 3, swarm managers 2 of 3, "
       "Galera 2 of 3";
-  lost.why_next = {"skep events sw2|what happened before", replace_offer(lost.name)};
+  lost.why.explanation.fix = {"skep events sw2  # what happened before", replace_offer(lost.name)};
   return view;
 }
 
@@ -178,25 +188,27 @@ View refused() {
                 node("sw3", Stage::Enrolled)};
   view.nodes[0].doing = view.nodes[1].doing =
       "waits for Consul's first leader: 2 of 3 servers there, sw3 is refused";
-  view.nodes[0].waits = view.nodes[1].waits = true;
+  view.nodes[0].gate = view.nodes[1].gate = Reason::AwaitingConsulServers;
   NodeView& node = view.nodes[2];
   node.beside = Beside::Refused;
   node.beside_words = "partition: no disk that may be taken";
   node.rooms = {{.name = "partition",
                  .stage = Stage::Prepared,
                  .state = protocol::RoomState::Refused,
-                 .words = "no disk that may be taken"}};
-  node.why_seen = {
+                 .words = "no disk that may be taken",
+                 .reason = Reason::NoUsableDisk}};
+  node.why = {.reason = Reason::NoUsableDisk, .summary = node.beside_words};
+  node.why.explanation.evidence = {
       "/dev/vdb  8.0 GiB  serial SK-0007  ext4 \"backup\", UUID 7d0c1f…, last mounted at /srv on "
       "2026-10-02",
       "/dev/vda  10.0 GiB holds /"};
-  node.why_means =
+  node.why.explanation.cause =
       "this is somebody's data. Not one byte was written. sw1 and sw2 go on to their gate.";
-  node.why_next = {
+  node.why.explanation.fix = {
       "if it may go, give it:   skep disk give sw3 /dev/vdb   (asks for a sentence with "
       "its serial and size)",
       "or name another disk:    nodes.sw3.disk in vega.yaml:15"};
-  view.failed = Error{Code::Refused, "partition: no disk that may be taken"};
+  view.failed = Error{Code::Refused, "partition: no disk that may be taken", Reason::NoUsableDisk};
   view.failed_node = "sw3";
   return view;
 }
@@ -205,15 +217,16 @@ View before_it_all() {
   View view = vega();
   view.nodes = {node("sw1", Stage::Ordered), node("sw2", Stage::Ordered),
                 node("sw3", Stage::Ordered)};
-  view.plan = {{"make", "sw1 sw2 sw3   container machines, a spare disk of 8.0 GiB each",
-                "they are in vega.yaml:11-13 and in no ledger", false},
-               {"then",
-                "packages, disk, engine, Consul (3 servers), swarm (3 managers), overlay "
-                "10.78.0.0/24, Galera",
-                "", false},
-               {"sw2", "daemon.json: log-opts max-size 10m -> 20m; restart of the engine",
-                "vega.yaml:31 changed", true},
-               {"keep", "nothing exists that would be changed or removed", "", false}};
+  view.plan = {
+      {PlanAction::Create, "sw1 sw2 sw3   container machines, a spare disk of 8.0 GiB each",
+       "they are in vega.yaml:11-13 and in no ledger", false},
+      {PlanAction::Prepare,
+       "packages, disk, engine, Consul (3 servers), swarm (3 managers), overlay "
+       "10.78.0.0/24, Galera",
+       "", false},
+      {PlanAction::Restart, "sw2 daemon.json: log-opts max-size 10m -> 20m; restart of the engine",
+       "vega.yaml:31 changed", true},
+      {PlanAction::Keep, "nothing exists that would be changed or removed", "", false}};
   return view;
 }
 

@@ -1,9 +1,28 @@
 #include "tests/support/sample_messages.h"
 
+#include "common/reason.h"
+
 namespace skep::protocol {
 namespace {
 
 using std::chrono::milliseconds;
+
+constexpr const char* kSampleUuid = "6f1d2c3a-7b1e-11f0-9d55-0242ac110002";
+
+Findings sample_findings() {
+  const Position position{kSampleUuid, 86};
+  const SavedView view{.number = 7, .uuid = "5e11", .members = 3};
+  return {.time = {"chrony.service", milliseconds(-4)},
+          .partition = {"SK-0007", Layout::Lvm, "/dev/vdb"},
+          .engine = {true, "20.10.24", "btrfs"},
+          .position = {DataState::HasState, true, 4, position, 25, true, true, true},
+          .consul = {{7, QuorumRecoveryState::Forced}, true, "10.77.0.11:8300", 3},
+          .swarm = {{7, QuorumRecoveryState::Rejoined}, true, "swarm1", "node1"},
+          .network = {"network1"},
+          .galera = {view, view, true, kSampleUuid, 86, TransferKind::Ist,
+                     FailedTransfer{TransferKind::Sst, "2026-11-23T02:17:27Z"}, true, true, true,
+                     position, true}};
+}
 
 Kept whole_kept() {
   return {.cluster = ClusterId("00000000deadbeef"),
@@ -12,7 +31,7 @@ Kept whole_kept() {
           .goal = 41,
           .epoch = 5,
           .begun = 4,
-          .state_uuid = "6f1d2c3a-7b1e-11f0-9d55-0242ac110002",
+          .state_uuid = kSampleUuid,
           .highest_seqno = 10'482,
           .recover_round = 2};
 }
@@ -32,8 +51,8 @@ GaleraSpec whole_galera() {
           .epoch = 5,
           .seeder = NodeId("sw1"),
           .seed = SeedKind::From,
-          .seed_position = "6f1d2c3a-7b1e-11f0-9d55-0242ac110002:7",
-          .state_uuid = "6f1d2c3a-7b1e-11f0-9d55-0242ac110002",
+          .seed_position = Position{kSampleUuid, 7},
+          .state_uuid = kSampleUuid,
           .highest_seqno = 10'000,
           .recover_round = 2};
 }
@@ -46,6 +65,7 @@ NodeSpec whole_spec() {
           .node = NodeId("sw1"),
           .until = Stage::Serving,
           .waits_for = "Consul's first leader",
+          .wait_reason = Reason::AwaitingConsulServers,
           .down = true,
           .purge = true,
           .wipe_data = true,
@@ -117,12 +137,14 @@ std::vector<Envelope> messages_of_all_kinds() {
                  .stage = Stage::Prepared,
                  .state = RoomState::Working,
                  .words = "unpacking docker.io, 14 of 23",
+                 .reason = Reason::PermitRequired,
+                 .explanation = {.cause = "c", .evidence = {"e"}, .fix = {"f"}},
                  .changes = {"install docker.io"},
                  .looks = 3,
                  .took = milliseconds(31'000),
                  .age = milliseconds(12),
-                 .found = {{"version", "20.10.24"}},
-                 .secrets = {{"join_manager", Secret("SWMTKN")}}}},
+                 .found = sample_findings(),
+                 .secrets = {.manager = Secret("SWMTKN-m"), .worker = Secret("SWMTKN-w")}}},
       {4, Health{.boot_id = "b-1",
                  .sequence = 9,
                  .age = milliseconds(200),
@@ -132,11 +154,12 @@ std::vector<Envelope> messages_of_all_kinds() {
                             .answered = true,
                             .state = "Synced",
                             .cluster_status = "Primary",
-                            .state_uuid = "6f1d2c3a-7b1e-11f0-9d55-0242ac110002",
+                            .state_uuid = kSampleUuid,
                             .size = 3,
                             .last_committed = 10'482,
                             .ready = true,
-                            .phase = "IST",
+                            .phase = GaleraPhase::Ist,
+                            .probe_error = "p",
                             .view = 18'446'744'073'709'551'615U,
                             .fault = "f",
                             .load = {.paused_ns = 7,
@@ -154,15 +177,18 @@ std::vector<Envelope> messages_of_all_kinds() {
                                                  .digest = "9f",
                                                  .committed = 10'480,
                                                  .age = milliseconds(3)}},
-                 .consul_role = "voter, leader",
-                 .swarm_role = "manager",
+                 .consul_role = ConsulRole::Voter,
+                 .consul_leader = true,
+                 .swarm_role = SwarmRole::Manager,
+                 .swarm_leader = true,
                  .disk_percent = {{"docker", 31}, {"mysql", 12}},
                  .clock_offset = milliseconds(-4),
                  .good_samples = 2,
                  .volumes = {{"mysql", {.size = gib(80), .used = gib(10)}}},
                  .engine_answers = false,
                  .engine_fault = "e",
-                 .drift = {"d"}}},
+                 .drift = {"d"},
+                 .set_aside = {{.path = "/opt/mysql/inconsistent.1-r.m", .table = "r.m"}}}},
       {5, LogLines{.container = "db-sw1", .lines = {"one", "two"}, .left_out = 3}},
       {6, LogWanted{.container = "db-sw1", .lines = 100}},
       {7, Refusal{.sequence = 2, .words = "term 2 is over, this node knows 3"}},

@@ -116,6 +116,12 @@ std::optional<Change> give_up_vote(const Facts& facts, const Wanted& wanted) {
       .disruptive = true};
 }
 
+Wait await_local_agent() {
+  return {.reason = Reason::AwaitingConsul,
+          .words = "Consul answers at 127.0.0.1:8500",
+          .again = Duration(500)};
+}
+
 Result<Decision> keep_container(const Facts& facts, const Wanted& wanted) {
   const std::string name(kContainer);
   const docker::ContainerSpec& spec = wanted.container;
@@ -139,7 +145,8 @@ Result<Decision> keep_container(const Facts& facts, const Wanted& wanted) {
   }
   if (status == "restarting") {
     if (auto change = begin_its_files_anew(facts)) return *std::move(change);
-    return Wait{.words = "Consul does not stay up; it said: " +
+    return Wait{.reason = Reason::ConsulCrashLoop,
+                .words = "Consul does not stay up; it said: " +
                          (facts.log.empty() ? "nothing" : facts.log.back())};
   }
   if (status != "running") {
@@ -156,22 +163,22 @@ std::string alone(const Facts& facts, const Wanted& wanted) {
          "\n";
 }
 
-Change note(const Wanted& wanted, const std::string& word) {
-  return write_regained(std::string(kRegainedPath), wanted.consul.regain, word);
+Change note(const Wanted& wanted, QuorumRecoveryState state) {
+  return write_recovery_marker(std::string(kRegainedPath), wanted.consul.regain, state);
 }
 
 /// The majority is gone for good.  It is noted before Consul is stopped for it: who finds no Consul
 /// here could not say whether there is a leader.  The others need nothing: whoever comes back is
 /// taken in by the one that leads (tests/sim/conformance/scenarios/consul-alone.txt).
 Result<Decision> go_on_alone(const Facts& facts, const Wanted& wanted) {
-  if (!facts.regained.begun(wanted.consul.regain)) {
+  if (!facts.regained.in_progress(wanted.consul.regain)) {
     // It comes in as any new server does, once the others are back.
-    if (!facts.raft || facts.node_id.empty()) return note(wanted, "empty");
+    if (!facts.raft || facts.node_id.empty()) return note(wanted, QuorumRecoveryState::NoState);
     auto decision = keep_container(facts, wanted);
     if (!decision || !std::holds_alternative<Satisfied>(*decision)) return decision;
-    if (!facts.answers)
-      return Wait{.words = "Consul answers at 127.0.0.1:8500", .again = Duration(500)};
-    return note(wanted, facts.leader.empty() ? "begun" : "held");
+    if (!facts.answers) return await_local_agent();
+    return note(wanted, facts.leader.empty() ? QuorumRecoveryState::Started
+                                             : QuorumRecoveryState::LeaderPresent);
   }
   if (facts.container)
     return start_anew("remove Consul's container: it goes on without the others");
@@ -180,7 +187,7 @@ Result<Decision> go_on_alone(const Facts& facts, const Wanted& wanted) {
         .words = "tell Consul's raft that this server is alone",
         .effect = ReplaceFile{.path = std::string(kPeersPath), .text = peers, .mode = kConfigMode}};
   }
-  return note(wanted, "forced");
+  return note(wanted, QuorumRecoveryState::Forced);
 }
 
 }  // namespace
@@ -217,19 +224,22 @@ Result<Decision> decide(const Facts& facts, const Wanted& wanted) {
   }
   auto decision = keep_container(facts, wanted);
   if (!decision || !std::holds_alternative<Satisfied>(*decision)) return decision;
-  if (!facts.answers)
-    return Wait{.words = "Consul answers at 127.0.0.1:8500", .again = Duration(500)};
+  if (!facts.answers) return await_local_agent();
   if (facts.leader.empty()) {
     return Wait{
-        .words = "Consul's first leader: " + of_servers(servers_there(facts, wanted), wanted) +
-                 " there" + (facts.regained.word == "empty" ? std::string(kNothingHere) : ""),
+        .reason = Reason::AwaitingConsulLeader,
+        .words =
+            "Consul's first leader: " + of_servers(servers_there(facts, wanted), wanted) +
+            " there" +
+            (facts.regained.state == QuorumRecoveryState::NoState ? std::string(kNothingHere) : ""),
         .again = Duration(500)};
   }
   // A server that is gone is taken off the raft by the others; whoever serves goes on without it.
   const bool votes = !wanted.server || is_voter(facts, wanted.address);
   if (wanted.seeded && votes) return Satisfied{};
   if (const std::size_t voters = voters_there(facts, wanted); voters < wanted.servers.size()) {
-    return Wait{.words = "Consul: " + of_servers(voters, wanted) + " are voters"};
+    return Wait{.reason = Reason::AwaitingConsulVoters,
+                .words = "Consul: " + of_servers(voters, wanted) + " are voters"};
   }
   return Satisfied{};
 }

@@ -59,7 +59,7 @@ std::vector<Effect> looks() {
 std::vector<Effect> further_looks(std::span<const Answer> seen,
                                   const protocol::RegainSpec& regain) {
   const auto marker = text_of(seen[2]);
-  if (!marker || read_regained(*marker).done(regain)) return {};
+  if (!marker || parse_recovery_marker(*marker).done(regain)) return {};
   return {ReadFile{.path = std::string(kDataFolder) + "/node-id"},
           ReadFile{.path = std::string(kPeersPath)}};
 }
@@ -79,7 +79,7 @@ Result<Facts> read(std::span<const Answer> seen) {
   facts.raft = holds("raft");
   auto regained = text_of(seen[2]);
   if (!regained) return std::move(regained).error();
-  facts.regained = read_regained(*regained);
+  facts.regained = parse_recovery_marker(*regained);
   auto container = docker::read_container(seen[3]);
   if (!container) return std::move(container).error();
   facts.container = std::move(*container);

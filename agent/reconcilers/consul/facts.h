@@ -20,7 +20,7 @@ constexpr std::string_view kConfigFolder = "/etc/skep/consul";
 constexpr std::string_view kConfigPath = "/etc/skep/consul/consul.json";
 constexpr std::string_view kDataFolder = kConsulData;
 constexpr std::string_view kPeersPath = "/var/lib/skep/consul/raft/peers.json";
-constexpr std::string_view kRegainedPath = "/var/lib/skep/consul.regained";
+constexpr std::string_view kRegainedPath = "/var/lib/skep/consul.quorum-recovery";
 
 struct Facts {
   std::optional<std::string> config;
@@ -29,7 +29,7 @@ struct Facts {
   bool raft = false;    // and the state of a server
   std::string node_id;  // Consul's own, which the raft knows it by
   std::string peers;    // raft/peers.json: read, and removed, when Consul starts
-  Regained regained;
+  QuorumRecovery regained;
   std::optional<docker::Container> container;
   std::vector<std::string> log;
   // The rest is empty while Consul does not answer.

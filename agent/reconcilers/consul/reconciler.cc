@@ -45,15 +45,13 @@ bool may_be_needed(const Facts& facts, const Wanted& wanted) {
          std::ranges::any_of(facts.servers_failed, is_former);
 }
 
-Found found_in(const Facts& facts, const Wanted& wanted) {
-  Found found;
-  if (facts.regained.number > 0) found["regained"] = facts.regained.text();
+Findings found_in(const Facts& facts, const Wanted& wanted) {
   const bool led = !facts.leader.empty();
-  if (led ? is_needed(facts, wanted) : may_be_needed(facts, wanted)) found["needed"] = "yes";
-  if (!led) return found;
-  found["leader"] = facts.leader;
-  found["voters"] = std::to_string(facts.voters.size());
-  return found;
+  const bool needed = led ? is_needed(facts, wanted) : may_be_needed(facts, wanted);
+  return {.consul = {.quorum_recovery = facts.regained,
+                     .needed_for_quorum = needed,
+                     .leader = facts.leader,
+                     .voters = led ? facts.voters.size() : 0}};
 }
 
 }  // namespace
@@ -62,7 +60,7 @@ ConsulRoom::ConsulRoom(const Context& context) : wanted_(wanted_of(context)) {}
 
 Room::Judged ConsulRoom::judge(std::span<const Answer> seen) const {
   const auto facts = read(seen);
-  if (!facts) return {facts.error(), Found{}};
+  if (!facts) return {facts.error(), Findings{}};
   if (wanted_.config.empty() && !wanted_.down) wanted_ = complete(std::move(wanted_));
   return {consul::decide(*facts, wanted_), found_in(*facts, wanted_)};
 }

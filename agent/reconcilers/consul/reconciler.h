@@ -12,7 +12,7 @@ class ConsulRoom : public Room {
  public:
   explicit ConsulRoom(const Context& context);
 
-  std::string_view name() const override { return "consul"; }
+  std::string_view name() const override { return protocol::reconciler::kConsul; }
   protocol::Stage stage() const override { return protocol::Stage::Quorate; }
   std::vector<Effect> looks() const override { return consul::looks(); }
   std::vector<Effect> further_looks(std::span<const Answer> seen) const override {
@@ -22,8 +22,7 @@ class ConsulRoom : public Room {
   Result<Decision> decide(std::span<const Answer> seen) const override {
     return judge(seen).decision;
   }
-  /// "leader", "voters", "regained".
-  Found found(std::span<const Answer> seen) const override { return *judge(seen).found; }
+  Findings found(std::span<const Answer> seen) const override { return *judge(seen).found; }
 
   /// The leader's catalogue holds this node: gossip and raft have both met.
   std::vector<Effect> proof() const override;

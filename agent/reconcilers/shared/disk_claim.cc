@@ -10,7 +10,6 @@
 
 #include "agent/clients/json.h"
 #include "agent/effects/answers.h"
-#include "agent/limits.h"
 
 namespace skep::agent {
 namespace {
@@ -19,8 +18,8 @@ using Written = nlohmann::ordered_json;
 using protocol::FileSystem;
 using protocol::Layout;
 
-constexpr int kVersion = 1;
-constexpr std::array<const char*, 3> kProgressNames{"none", "begun", "made"};
+constexpr int kVersion = 2;
+constexpr std::array<const char*, 3> kProgressNames{"none", "started", "done"};
 
 const char* name(FileSystem file_system) {
   return file_system == FileSystem::Btrfs ? "btrfs" : "xfs";
@@ -58,7 +57,7 @@ bool Claim::anything_made() const {
 
 std::string write_claim(const Claim& claim) {
   Written json;
-  json["claim"] = kVersion;
+  json["format"] = kVersion;
   json["cluster"] = claim.cluster.value;
   json["node"] = claim.node.value;
   json["bus"] = claim.bus;
@@ -66,7 +65,7 @@ std::string write_claim(const Claim& claim) {
   json["size"] = claim.size.count;
   json["layout"] = claim.layout == Layout::Lvm ? "lvm" : "plain";
   json["file_system"] = name(claim.file_system);
-  json["given"] = claim.given;
+  json["approved"] = claim.given;
   // For a person who reads it: what blkid must show.
   json["uuids"] = Written::object();
   for (const auto& volume : planned_volumes(claim, "")) json["uuids"][volume.step] = volume.uuid;
@@ -84,7 +83,7 @@ Result<Claim> read_claim(std::string_view written) {
     return Error{Code::Corrupt, std::string(kClaimPath) + ": " + what};
   };
   if (!json.is_object()) return bad("not a claim");
-  if (json["claim"].number() != kVersion) return bad("a claim of another version");
+  if (json["format"].number() != kVersion) return bad("a claim of another version");
   for (const char* key : {"cluster", "node", "bus", "serial"}) {
     if (!json[key].is_text()) return bad("does not say which disk");
   }
@@ -104,7 +103,7 @@ Result<Claim> read_claim(std::string_view written) {
   claim.size = {static_cast<std::uint64_t>(size)};
   claim.layout = layout == "lvm" ? Layout::Lvm : Layout::Plain;
   claim.file_system = file_system == "btrfs" ? FileSystem::Btrfs : FileSystem::Xfs;
-  claim.given = json["given"].flag().value_or(false);
+  claim.given = json["approved"].flag().value_or(false);
   claim.steps = std::move(*steps);
   return claim;
 }
@@ -179,8 +178,8 @@ std::string planned_uuid(const ClusterId& cluster, const NodeId& node, std::stri
 }
 
 bool holds(const Disk& disk, const std::string& type, const std::string& uuid) {
-  return std::any_of(disk.signatures.begin(), disk.signatures.end(), [&](const std::string& seen) {
-    return seen.starts_with(type + " ") && seen.find("UUID " + uuid) != std::string::npos;
+  return std::ranges::any_of(disk.signatures, [&](const Signature& signature) {
+    return signature.type == type && signature.uuid == uuid && !signature.unfinished;
   });
 }
 
@@ -196,21 +195,26 @@ std::string empty_it(const NodeId& node, const std::string& device) {
 }
 
 std::string free_it(const NodeId& node) {
-  return "if a volume group keeps it in use:  skep ssh " + node.value +
-         " -- vgchange --activate n\n       ";
+  return "if a volume group keeps it in use:  skep ssh " + node.value + " -- vgchange --activate n";
 }
 
-std::string begin_anew(const NodeId& node, const std::string& group) {
-  const std::string free = "once nothing is mounted from it:  skep ssh " + node.value +
-                           " -- vgchange --activate n " + group + "\n       ";
-  return (group.empty() ? "" : free) + empty_it(node, "DISK") + "\n       " +
-         "and then give it:        skep disk give " + node.value + " DISK";
+std::vector<std::string> begin_anew(const NodeId& node, const std::string& group, bool in_use) {
+  std::vector<std::string> steps;
+  if (!group.empty()) {
+    steps.push_back("once nothing is mounted from it:  skep ssh " + node.value +
+                    " -- vgchange --activate n " + group);
+  } else if (in_use) {
+    steps.push_back(free_it(node));
+  }
+  steps.push_back(empty_it(node, "DISK"));
+  steps.push_back("and then give it:        skep disk give " + node.value + " DISK");
+  return steps;
 }
 
 std::string words(const Disk& disk) {
   std::string out = disk.device + "  " + skep::words(disk.size);
   if (!disk.serial.empty()) out += "  serial " + disk.serial;
-  for (const auto& signature : disk.signatures) out += "  " + signature;
+  for (const auto& signature : disk.signatures) out += "  " + describe(signature);
   if (!disk.partitions.empty()) {
     out += "  " + std::to_string(disk.partitions.size()) + " partitions";
   }

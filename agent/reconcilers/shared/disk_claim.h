@@ -16,11 +16,15 @@
 #include "agent/effects/effect.h"
 #include "agent/reconcile/reconciler.h"
 #include "common/ids.h"
-#include "protocol/node_spec.h"
+#include "common/units.h"
+#include "protocol/host_spec.h"
 
 namespace skep::agent {
 
-constexpr const char* kClaimPath = "/var/lib/skep/claim";
+/// A smaller disk does not hold the images and a database beside them.
+inline constexpr Bytes kDiskLeast = gib(1);
+
+constexpr const char* kClaimPath = "/var/lib/skep/disk-claim.json";
 constexpr const char* kVolumeGroup = "skep";
 /// Where the whole file system of layout plain is mounted.
 constexpr const char* kWholeDiskPath = "/var/lib/skep/disk";
@@ -88,7 +92,7 @@ std::vector<PlannedVolume> planned_volumes(const Claim& claim, const std::string
 /// A UUID (version 8, RFC 9562) that is the same whenever it is asked for.
 std::string planned_uuid(const ClusterId& cluster, const NodeId& node, std::string_view step);
 
-/// One of the signatures is that file system, with that UUID.
+/// Returns whether the disk holds a finished file system of this type and UUID.
 bool holds(const Disk& disk, const std::string& type, const std::string& uuid);
 
 /// A person may give it whatever it holds: it is not in use, not read-only, and not under 1 GiB.
@@ -101,9 +105,11 @@ std::string empty_it(const NodeId& node, const std::string& device);
 /// mounted from it stays.
 std::string free_it(const NodeId& node);
 
-/// What a person may do where the claimed disk holds something else by now, a line each.  `group`:
-/// the volume group that may keep it in use; empty: none.
-std::string begin_anew(const NodeId& node, const std::string& group);
+/// Returns the steps with which the operator can erase the claimed disk and give it again. `group`
+/// is the volume group that may keep it in use, or empty if none is known. `in_use` says whether
+/// the disk is in use now.
+std::vector<std::string> begin_anew(const NodeId& node, const std::string& group,
+                                    bool in_use = false);
 
 /// "/dev/vdb  8.0 GiB  serial SK-0007  ext4 "backup" UUID 7d0c".
 std::string words(const Disk& disk);

@@ -18,7 +18,4 @@ std::string without_block(std::string_view text);
 /// The text with exactly these lines in our block, at the end.
 std::string with_block(std::string_view text, const std::vector<std::string>& lines);
 
-std::vector<std::string> lines_of(std::string_view text);
-std::vector<std::string> fields_of(std::string_view line);  // between blanks and tabs
-
 }  // namespace skep::agent

@@ -3,35 +3,21 @@
 #include <sstream>
 
 namespace skep::agent {
-namespace {
 
-constexpr std::string_view kBegun = "begun";
-
-}  // namespace
-
-bool Regained::begun(const protocol::RegainSpec& spec) const {
-  return number == spec.number && word == kBegun;
-}
-
-bool Regained::done(const protocol::RegainSpec& spec) const {
-  return number >= spec.number && !begun(spec);
-}
-
-std::string Regained::text() const {
-  return number == 0 ? "" : std::to_string(number) + " " + word;
-}
-
-Regained read_regained(const std::optional<std::string>& text) {
+QuorumRecovery parse_recovery_marker(const std::optional<std::string>& text) {
   if (!text) return {};
   std::istringstream in(*text);
-  Regained read;
-  if (!(in >> read.number >> read.word)) return {};
-  return read;
+  std::uint64_t number = 0;
+  std::string state_name;
+  if (!(in >> number >> state_name)) return {};
+  const auto state = protocol::parse_enum<QuorumRecoveryState>(state_name);
+  return state ? QuorumRecovery{number, *state} : QuorumRecovery{};
 }
 
-Change write_regained(const std::string& path, const protocol::RegainSpec& spec,
-                      const std::string& word) {
-  const std::string text = std::to_string(spec.number) + " " + word;
+Change write_recovery_marker(const std::string& path, const protocol::RegainSpec& request,
+                             QuorumRecoveryState state) {
+  const std::string text =
+      std::to_string(request.number) + " " + std::string(protocol::to_string(state));
   return {.words = "note " + path + ": " + text,
           .effect = ReplaceFile{.path = path, .text = text + "\n"}};
 }

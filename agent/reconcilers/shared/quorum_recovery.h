@@ -1,7 +1,4 @@
-// Regain: one generation of a RegainSpec on this node, and how far it has come.  Pure.
-//
-// The marker of a layer holds "NUMBER WORD": `begun` before anything is done, then what came of it,
-// `forced`, `held` or `anew`; `empty`: there was nothing here to go on from.
+// The marker file that records the progress of a quorum recovery, as "NUMBER STATE".
 
 #pragma once
 
@@ -9,24 +6,18 @@
 #include <string>
 
 #include "agent/reconcile/reconciler.h"
-#include "protocol/node_spec.h"
+#include "protocol/quorum_recovery.h"
 
 namespace skep::agent {
 
-struct Regained {
-  std::uint64_t number = 0;
-  std::string word;
+using protocol::QuorumRecovery;
+using protocol::QuorumRecoveryState;
 
-  bool begun(const protocol::RegainSpec& spec) const;
-  /// The spec's own number, or none, is done.
-  bool done(const protocol::RegainSpec& spec) const;
-  std::string text() const;  // "7 forced"; empty: never
-};
+/// Parses a marker. A malformed marker counts as missing, so the recovery is evaluated again.
+QuorumRecovery parse_recovery_marker(const std::optional<std::string>& text);
 
-/// Garbage is a marker that was never written: what it stood for is looked at again.
-Regained read_regained(const std::optional<std::string>& text);
-
-Change write_regained(const std::string& path, const protocol::RegainSpec& spec,
-                      const std::string& word);
+/// Returns the change that records `state` for `request` in the marker at `path`.
+Change write_recovery_marker(const std::string& path, const protocol::RegainSpec& request,
+                             QuorumRecoveryState state);
 
 }  // namespace skep::agent

@@ -46,4 +46,14 @@ std::optional<Change> mind_attempts(const Attempts& attempts, const docker::Cont
                         " times: " + container.error);
 }
 
+std::optional<std::uint32_t> attaches_nothing_after(const docker::Container& container,
+                                                    const docker::Info& info) {
+  const auto says = [&](const char* words) {
+    return info.swarm_error.empty() && container.error.find(words) != std::string::npos;
+  };
+  if (says("attaching to network failed")) return kStartsMost;
+  if (!says("Could not attach to network")) return std::nullopt;
+  return info.swarm_manager ? kStartsMost : kStartsOfWorkerMost;
+}
+
 }  // namespace skep::agent

@@ -12,11 +12,15 @@
 
 #include "agent/clients/docker.h"
 #include "agent/effects/effect.h"
-#include "agent/limits.h"
 #include "agent/reconcile/reconciler.h"
 #include "common/result.h"
 
 namespace skep::agent {
+
+/// After so many the engine is restarted.  An attachment takes it 20 s; a manager that is elected
+/// late costs one or two.  A worker does not know whether there is one, and gives it minutes.
+inline constexpr std::uint32_t kStartsMost = 3;
+inline constexpr std::uint32_t kStartsOfWorkerMost = 10;
 
 /// The mend of such a fault.  Disruptive: it ends every container of the node.
 Change restart_engine(std::string words);
@@ -38,5 +42,12 @@ Result<Attempts> read_attempts(const Answer& file, const Answer& unit);
 std::optional<Change> mind_attempts(const Attempts& attempts, const docker::Container& container,
                                     std::string_view path, const std::string& words,
                                     std::uint32_t most = kStartsMost);
+
+/// So many starts in a row that ended like this one tell that the engine attaches nothing any more,
+/// for as long as it runs: seen after a power cut of all, after a full disk, and after the manager
+/// that it spoke to had died (12 tries of 20 s each, and no end).  Nothing: this end tells no such
+/// thing.  A swarm without a leader attaches nothing either, of which only managers know.
+std::optional<std::uint32_t> attaches_nothing_after(const docker::Container& container,
+                                                    const docker::Info& info);
 
 }  // namespace skep::agent

@@ -5,21 +5,17 @@
 #include <unistd.h>
 
 #include <algorithm>
-#include <charconv>
 #include <climits>
 #include <cstdlib>
 
 #include "common/files.h"
+#include "common/strings.h"
 
 namespace skep::agent::executor {
 namespace {
 
-std::string trimmed(std::string_view text) {
-  constexpr std::string_view kBlank{" \t\r\n\0", 5};
-  const auto first = text.find_first_not_of(kBlank);
-  if (first == std::string_view::npos) return "";
-  return std::string(text.substr(first, text.find_last_not_of(kBlank) - first + 1));
-}
+/// Devices pad their attributes with whitespace or NUL bytes.
+constexpr std::string_view kSysfsPadding{" \t\r\n\0", 5};
 
 std::string resolved(const std::string& path) {
   char out[PATH_MAX];
@@ -58,7 +54,7 @@ std::string scsi_serial(const BlockNode& node) {
   constexpr std::size_t kHeader = 4;
   auto page = read_file(node.sysfs + "/device/vpd_pg80");
   if (!page || !*page || (*page)->size() <= kHeader) return "";
-  return trimmed(std::string_view(**page).substr(kHeader));
+  return trim(std::string_view(**page).substr(kHeader), kSysfsPadding);
 }
 
 std::vector<std::string> partition_names(const BlockNode& node) {
@@ -71,9 +67,7 @@ std::vector<std::string> partition_names(const BlockNode& node) {
 
 std::uint64_t number_in(const BlockNode& node, const std::string& name) {
   const std::string text = attribute(node, name);
-  std::uint64_t number = 0;
-  std::from_chars(text.data(), text.data() + text.size(), number);
-  return number;
+  return parse_leading_integer<std::uint64_t>(text).value_or(0);
 }
 
 }  // namespace
@@ -105,7 +99,7 @@ std::optional<BlockNode> block_node(const std::string& path) {
 
 std::string attribute(const BlockNode& node, const std::string& name) {
   auto text = read_file(node.sysfs + "/" + name);
-  return text && *text ? trimmed(**text) : "";
+  return text && *text ? trim(**text, kSysfsPadding) : "";
 }
 
 Bytes size_of(const BlockNode& node) {

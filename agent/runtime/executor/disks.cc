@@ -6,17 +6,23 @@
 
 #include <algorithm>
 #include <cerrno>
+#include <cstdint>
 #include <cstring>
 
-#include "agent/limits.h"
 #include "agent/runtime/executor/block_node.h"
 #include "agent/runtime/executor/mounted.h"
 #include "agent/runtime/executor/signatures.h"
 #include "common/descriptor.h"
 #include "common/files.h"
+#include "common/units.h"
 
 namespace skep::agent::executor {
 namespace {
+
+/// What must be zero for a disk to be empty (agent/reconcilers/storage/partition/README.md).
+constexpr Bytes kProbeEnds = mib(16);
+constexpr Bytes kProbePlace = kib(64);
+constexpr std::uint64_t kProbePlaces = 1'024;
 
 struct InUse {
   Mounted mounted;
@@ -53,11 +59,12 @@ bool held_by_kernel(const std::string& device) {
 
 /// What cannot be read is told as if it were a signature: such a disk is never
 /// taken for an empty one, and does not hide the others.
-std::vector<std::string> signatures_at(const std::string& device) {
+std::vector<Signature> signatures_at(const std::string& device) {
   const Descriptor opened(::open(device.c_str(), O_RDONLY | O_CLOEXEC));
-  if (!opened.open()) return {std::string("cannot be opened: ") + std::strerror(errno)};
+  if (!opened.open())
+    return {Signature{.probe_error = std::string("cannot be opened: ") + std::strerror(errno)}};
   auto signatures = signatures_of(opened.get());
-  if (!signatures) return {signatures.error().message};
+  if (!signatures) return {Signature{.probe_error = signatures.error().message}};
   return std::move(*signatures);
 }
 

@@ -1,18 +1,22 @@
 #include "agent/runtime/executor/docker.h"
 
 #include <algorithm>
-#include <charconv>
 
-#include "agent/limits.h"
+#include "common/strings.h"
 
 namespace skep::agent::executor {
+namespace {
+
+/// The newest Docker API that was read; a newer engine still speaks it.
+constexpr int kDockerApiMinorMost = 47;
+
+}  // namespace
 
 Result<std::string> docker_version(const std::string& newest_of_engine) {
   int minor = 0;
   const std::string_view text(newest_of_engine);
   if (text.starts_with("1.")) {
-    const auto read = std::from_chars(text.data() + 2, text.data() + text.size(), minor);
-    if (read.ec == std::errc{} && read.ptr == text.data() + text.size()) {
+    if (parse_integer_into(text.substr(2), minor)) {
       return "v1." + std::to_string(std::min(minor, kDockerApiMinorMost));
     }
   }

@@ -4,12 +4,17 @@
 
 #include <algorithm>
 
-#include "agent/limits.h"
 #include "common/check.h"
 #include "common/kept_output.h"
+#include "common/units.h"
 
 namespace skep::agent::executor {
 namespace {
+
+/// An answer of Docker or Consul; `GET /images/json` of a full node is some 100 KiB.
+constexpr Bytes kHttpBodyMax = mib(8);
+/// Of a stream of progress (an image pull) head and tail are enough: its end says how it went.
+constexpr Bytes kHttpStreamKept = kib(64);
 
 struct Body {
   bool stream = false;

@@ -8,8 +8,12 @@
 #include <string>
 
 #include "agent/effects/effect.h"
+#include "common/time.h"
 
 namespace skep::agent::executor {
+
+/// A unix socket or loopback: connected at once, or not at all.
+inline constexpr Duration kHttpConnect{2'000};
 
 struct HttpCall {
   std::string method;

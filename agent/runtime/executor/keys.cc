@@ -10,6 +10,7 @@
 #include <memory>
 
 #include "common/files.h"
+#include "common/strings.h"
 
 namespace skep::agent::executor {
 namespace {
@@ -70,12 +71,6 @@ Result<Key> key_at(const std::string& path) {
   return fresh;
 }
 
-std::string joined(const std::vector<std::string>& names) {
-  std::string all;
-  for (const auto& name : names) all += (all.empty() ? "" : ",") + name;
-  return all;
-}
-
 /// DER of the alternative names: what two requests are compared by.
 std::string encoded(X509_EXTENSION* extension) {
   const ASN1_OCTET_STRING* value = X509_EXTENSION_get_data(extension);
@@ -119,8 +114,8 @@ Result<void> make_key(const MakeKey& wanted) {
   auto key = key_at(wanted.key_path);
   if (!key) return std::move(key).error();
   const Extension names(
-      X509V3_EXT_conf_nid(nullptr, nullptr, NID_subject_alt_name, joined(wanted.names).c_str()));
-  if (names == nullptr) return failed("names " + joined(wanted.names));
+      X509V3_EXT_conf_nid(nullptr, nullptr, NID_subject_alt_name, join(wanted.names, ",").c_str()));
+  if (names == nullptr) return failed("names " + join(wanted.names, ","));
   auto kept = read_file(wanted.request_path);
   if (!kept) return std::move(kept).error();
   if (*kept && still_fits(**kept, key->get(), names.get())) return {};

@@ -4,13 +4,15 @@
 #include <unistd.h>
 
 #include <cerrno>
+#include <cstddef>
 #include <cstring>
 #include <memory>
 
-#include "agent/limits.h"
-
 namespace skep::agent::executor {
 namespace {
+
+/// Signatures told of one disk; libblkid finds one or two on an honest one.
+constexpr std::size_t kSignaturesMax = 16;
 
 struct ProbeFree {
   void operator()(blkid_struct_probe* probe) const { blkid_free_probe(probe); }
@@ -30,22 +32,20 @@ bool is_unfinished_xfs(int descriptor) {
   return ::pread(descriptor, &mark, 1, kMark) == 1 && mark != 0;
 }
 
-std::string words_of(blkid_probe probe) {
+Signature current_signature(blkid_probe probe) {
   const std::string table = value(probe, "PTTYPE");
-  if (!table.empty()) return table + " partition table";
-  std::string words = value(probe, "TYPE");
-  if (words == "xfs" && is_unfinished_xfs(blkid_probe_get_fd(probe))) words = "unfinished xfs";
-  const std::string label = value(probe, "LABEL");
-  const std::string uuid = value(probe, "UUID");
-  if (!label.empty()) words += " \"" + label + "\"";
-  if (!uuid.empty()) words += " UUID " + uuid;
-  if (!value(probe, "SBBADCSUM").empty()) words += " (its checksum is wrong)";
-  return words.empty() ? "something without a name" : words;
+  if (!table.empty()) return {.type = table, .partition_table = true};
+  const std::string type = value(probe, "TYPE");
+  return {.type = type,
+          .label = value(probe, "LABEL"),
+          .uuid = value(probe, "UUID"),
+          .unfinished = type == "xfs" && is_unfinished_xfs(blkid_probe_get_fd(probe)),
+          .bad_checksum = !value(probe, "SBBADCSUM").empty()};
 }
 
 }  // namespace
 
-Result<std::vector<std::string>> signatures_of(int descriptor) {
+Result<std::vector<Signature>> signatures_of(int descriptor) {
   const Probe probe(blkid_new_probe());
   if (probe == nullptr || blkid_probe_set_device(probe.get(), descriptor, 0, 0) != 0) {
     return Error{Code::Unavailable, std::string("look for signatures: ") + std::strerror(errno)};
@@ -55,12 +55,12 @@ Result<std::vector<std::string>> signatures_of(int descriptor) {
                                                      BLKID_SUBLKS_TYPE | BLKID_SUBLKS_USAGE |
                                                      BLKID_SUBLKS_BADCSUM);
   blkid_probe_enable_partitions(probe.get(), 1);
-  std::vector<std::string> found;
+  std::vector<Signature> found;
   while (found.size() < kSignaturesMax) {
     const int more = blkid_do_probe(probe.get());
     if (more == 1) return found;
     if (more != 0) return Error{Code::Unavailable, "look for signatures: the disk cannot be read"};
-    found.push_back(words_of(probe.get()));
+    found.push_back(current_signature(probe.get()));
   }
   return found;
 }

@@ -2,15 +2,15 @@
 
 #pragma once
 
-#include <string>
 #include <vector>
 
+#include "agent/effects/signature.h"
 #include "common/result.h"
 
 namespace skep::agent::executor {
 
-/// All of them, file systems, members of arrays and partition tables, those with a
-/// wrong checksum too: `ext4 "backup" UUID 7d0c...`, `gpt partition table`.  Read-only.
-Result<std::vector<std::string>> signatures_of(int descriptor);
+/// Returns all signatures on the open device, including those with a bad checksum. Does not write.
+/// Fails with Code::Unavailable if the device cannot be read.
+Result<std::vector<Signature>> signatures_of(int descriptor);
 
 }  // namespace skep::agent::executor

@@ -1,14 +1,19 @@
 #include "agent/runtime/executor/sql.h"
 
+#include <errmsg.h>
 #include <mysql.h>
 
 #include <algorithm>
+#include <cstddef>
 #include <string_view>
 
-#include "agent/limits.h"
+#include "agent/effects/answers.h"
 
 namespace skep::agent::executor {
 namespace {
+
+/// Rows of one statement; `SHOW STATUS` has some 600.
+constexpr std::size_t kSqlRowsMax = 4'096;
 
 /// libmariadb counts its waits in whole seconds.
 unsigned whole_seconds(Duration duration) {
@@ -19,9 +24,12 @@ struct ResultFree {
   void operator()(MYSQL_RES* result) const { mysql_free_result(result); }
 };
 
-/// The library tells the cause only in its words: no such file, or a connection refused.
-bool nobody_listens(std::string_view words) {
-  return words.starts_with("2002 ") && (words.ends_with("(2)") || words.ends_with("(111)"));
+/// Returns whether connecting failed with ENOENT or ECONNREFUSED. libmariadb exposes the errno only
+/// at the end of its message.
+bool nobody_listens(MYSQL* mysql) {
+  const std::string_view text = mysql_error(mysql);
+  return mysql_errno(mysql) == CR_CONNECTION_ERROR &&
+         (text.ends_with("(2)") || text.ends_with("(111)"));
 }
 
 }  // namespace
@@ -41,7 +49,7 @@ class Sql::Connection {
     if (mysql_real_connect(mysql_, nullptr, "root", nullptr, nullptr, 0, socket.c_str(), 0) ==
         nullptr) {
       Error error = failed();
-      if (nobody_listens(error.message)) error.code = Code::NotFound;
+      if (nobody_listens(mysql_)) error.code = Code::NotFound;
       return error;
     }
     return {};
@@ -72,10 +80,7 @@ class Sql::Connection {
   }
 
  private:
-  Error failed() const {
-    return Error{Code::Unavailable,
-                 std::to_string(mysql_errno(mysql_)) + " " + mysql_error(mysql_)};
-  }
+  Error failed() const { return sql_error(mysql_errno(mysql_), mysql_error(mysql_)); }
 
   MYSQL* mysql_;
 };

@@ -1,7 +1,7 @@
 #include "agent/runtime/watchers/docker_events.h"
 
-#include "agent/limits.h"
 #include "agent/runtime/watchers/engine_json.h"
+#include "agent/runtime/watchers/streams.h"
 
 namespace skep::agent {
 namespace {

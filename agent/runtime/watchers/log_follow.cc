@@ -1,11 +1,20 @@
 #include "agent/runtime/watchers/log_follow.h"
 
 #include <algorithm>
+#include <cstddef>
 
-#include "agent/limits.h"
 #include "agent/runtime/watchers/engine_json.h"
+#include "common/units.h"
 
 namespace skep::agent {
+namespace {
+
+/// Containers whose log is followed at once.
+constexpr std::size_t kFollowsMax = 8;
+/// What the engine says of one container before its log is followed.
+constexpr Bytes kInspectMax = kib(256);
+
+}  // namespace
 
 bool LogFollow::follow(const std::string& container) {
   const bool known = std::any_of(followed_.begin(), followed_.end(), [&](const auto& one) {

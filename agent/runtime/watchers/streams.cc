@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <map>
 
-#include "agent/limits.h"
+#include "agent/runtime/executor/http.h"
 #include "common/check.h"
 
 namespace skep::agent {
@@ -113,7 +113,8 @@ StreamId Streams::open(const std::string& path) {
   curl_easy_setopt(stream.curl, CURLOPT_PROXY, "");
   curl_easy_setopt(stream.curl, CURLOPT_UNIX_SOCKET_PATH, multi_->socket.c_str());
   curl_easy_setopt(stream.curl, CURLOPT_NOSIGNAL, 1L);
-  curl_easy_setopt(stream.curl, CURLOPT_CONNECTTIMEOUT_MS, static_cast<long>(kHttpConnect.count()));
+  curl_easy_setopt(stream.curl, CURLOPT_CONNECTTIMEOUT_MS,
+                   static_cast<long>(executor::kHttpConnect.count()));
   curl_easy_setopt(stream.curl, CURLOPT_BUFFERSIZE, 16384L);
   curl_easy_setopt(stream.curl, CURLOPT_WRITEFUNCTION, take_bytes);
   curl_easy_setopt(stream.curl, CURLOPT_WRITEDATA, &stream);

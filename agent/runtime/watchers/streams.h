@@ -15,6 +15,11 @@
 
 namespace skep::agent {
 
+/// A stream that ended or could not be opened is opened again after so long,
+/// growing: the engine may be restarting, or not be installed yet.
+inline constexpr Duration kStreamAgainFirst{500};
+inline constexpr Duration kStreamAgainMost{5'000};
+
 using StreamId = std::uint64_t;
 
 /// What arrived on a stream since it was last asked.

@@ -6,11 +6,17 @@
 #include <utility>
 
 #include "agent/effects/unit_name.h"
-#include "agent/limits.h"
+#include "agent/runtime/watchers/streams.h"
 #include "common/log.h"
+#include "common/time.h"
 
 namespace skep::agent {
 namespace {
+
+/// A system bus that answers at all answers within milliseconds, and the loop waits for it.
+constexpr Duration kBusPatience{1'000};
+/// Signals taken in one turn, so that no other source starves.
+constexpr int kSignalsATurn = 64;
 
 constexpr const char* kService = "org.freedesktop.systemd1";
 constexpr const char* kManagerPath = "/org/freedesktop/systemd1";

@@ -1,5 +1,6 @@
 #include "agent/runtime/watchers/view_notice.h"
 
+#include <fcntl.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
 #include <sys/un.h>
@@ -8,10 +9,34 @@
 #include <cerrno>
 #include <cstring>
 
-#include "agent/limits.h"
 #include "common/log.h"
 
 namespace skep::agent {
+namespace {
+
+/// Datagrams of view changes taken in one turn; the kernel keeps some hundred at most.
+constexpr int kNoticesATurn = 1'024;
+
+}  // namespace
+
+namespace {
+
+/// Lets MariaDB, which runs as another user, send to the socket; the directory keeps others out.
+/// That user owns the directory and can replace the socket with a link at any time, so the file is
+/// checked and changed through one descriptor.
+bool make_socket_writable(const std::string& path) {
+  const Descriptor file(::open(path.c_str(), O_PATH | O_NOFOLLOW | O_CLOEXEC));
+  struct stat status {};
+  if (!file.open() || ::fstat(file.get(), &status) != 0) return false;
+  if (!S_ISSOCK(status.st_mode) || status.st_nlink != 1) {
+    errno = ENOTSOCK;
+    return false;
+  }
+  // fchmod() does not accept an O_PATH descriptor.
+  return ::chmod(("/proc/self/fd/" + std::to_string(file.get())).c_str(), 0666) == 0;
+}
+
+}  // namespace
 
 ViewNotice::~ViewNotice() {
   if (descriptor_.get() >= 0) ::unlink(path_.c_str());
@@ -19,18 +44,18 @@ ViewNotice::~ViewNotice() {
 
 void ViewNotice::listen() {
   struct stat there {};
-  if (descriptor_.get() >= 0 && ::stat(path_.c_str(), &there) == 0) return;
+  if (descriptor_.get() >= 0 && ::lstat(path_.c_str(), &there) == 0 && S_ISSOCK(there.st_mode)) {
+    return;
+  }
   sockaddr_un address{};
   address.sun_family = AF_UNIX;
   if (path_.size() >= sizeof address.sun_path) return;
   std::strcpy(address.sun_path, path_.c_str());
   Descriptor fresh(::socket(AF_UNIX, SOCK_DGRAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
   ::unlink(path_.c_str());
-  // The member's server runs as another user; the folder keeps everybody else out.
-  constexpr mode_t kAnyone = 0666;
   if (fresh.get() < 0 ||
       ::bind(fresh.get(), reinterpret_cast<const sockaddr*>(&address), sizeof address) != 0 ||
-      ::chmod(path_.c_str(), kAnyone) != 0) {
+      !make_socket_writable(path_)) {
     log::warn("view_notice_unheard", {{"path", path_}, {"why", std::strerror(errno)}});
     return;
   }

@@ -1,14 +1,29 @@
 #include "coordinator/api/control/coordinator_lock.h"
 
 #include <algorithm>
+#include <nlohmann/json.hpp>
 #include <thread>
 
+#include "common/json.h"
+#include "common/time.h"
+#include "coordinator/api/control/limits.h"
 #include "coordinator/api/control/orphan.h"
 #include "coordinator/api/control/view_codec.h"
-#include "coordinator/cli/render/lists.h"
-#include "coordinator/limits.h"
+#include "coordinator/model/event_json.h"
+#include "coordinator/model/limits.h"
 
 namespace skep::coordinator {
+namespace {
+
+/// A host that only reads ends its round, closes its router and is gone.
+constexpr Duration kGiveWayPatience{10'000};
+/// A holder that was killed with its caller needs a moment to end: ten of its rounds.
+constexpr Duration kHolderEnds{1'000};
+/// One that is asked to end waits for the call it is in, a provider's or ssh's, no longer than
+/// this.
+constexpr Duration kOrphanEnds{20'000};
+
+}  // namespace
 
 bool worth_showing(const View& view) {
   return view.running >= kLookPatience || std::ranges::all_of(view.nodes, [](const NodeView& node) {
@@ -19,11 +34,11 @@ bool worth_showing(const View& view) {
 std::string doing_in_words(const View& view) {
   const NodeView* busiest = nullptr;
   for (const NodeView& node : view.nodes) {
-    if (node.doing.empty() || node.waits) continue;
+    if (node.doing.empty() || node.gate) continue;
     if (busiest == nullptr || node.stage < busiest->stage) busiest = &node;
   }
   if (busiest == nullptr) return "";
-  return busiest->name.value + ", " + busiest->doing.substr(0, busiest->doing.find(':'));
+  return busiest->name.value + ", " + busiest->doing;
 }
 
 namespace {
@@ -53,7 +68,9 @@ Result<Seat> Seat::to_change(const std::string& folder, const Holder& holder) {
 }
 
 Result<Seat> Seat::to_serve(const std::string& folder, const Holder& holder, const Access& access) {
-  return take(folder, holder, access);
+  Holder service = holder;
+  service.is_service = true;
+  return take(folder, service, access);
 }
 
 Result<Seat> Seat::take(const std::string& folder, const Holder& holder, const Access& access) {
@@ -93,21 +110,20 @@ void Seat::pump(Tick now) {
       [this](const Question& question, const Peer& peer) { return answer(question, peer); }, now);
 }
 
-std::optional<Document> Seat::answer(const Question& question, const Peer& peer) {
+std::optional<Json> Seat::answer(const Question& question, const Peer& peer) {
   if (std::holds_alternative<AskToGiveWay>(question)) {
     wanted_ = !change_;
-    return Document::object().set("gives_way", wanted_);
+    return Json{{"yielding", wanted_}};
   }
   if (std::holds_alternative<AskView>(question)) {
     if (!view_ || !worth_showing(*view_)) return std::nullopt;
-    return Document::object().set("view", encode_view(*view_));
+    return Json{{"view", encode_view(*view_)}};
   }
   if (const auto* events = std::get_if<AskEvents>(&question); events != nullptr && ledger_) {
-    return Document::object().set("events",
-                                  to_document(ledger_->events(events->node, events->last)));
+    return Json{{"events", encode_events(ledger_->events(events->node, events->last))}};
   }
   if (changes_) return changes_(question, peer);
-  return Document::object().set("error", "no service is asked here");
+  return Json{{"error", "no service is asked here"}};
 }
 
 }  // namespace skep::coordinator

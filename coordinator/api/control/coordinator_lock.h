@@ -12,6 +12,7 @@
 #include <string>
 
 #include "common/files.h"
+#include "common/json.h"
 #include "common/result.h"
 #include "coordinator/api/control/lock.h"
 #include "coordinator/api/control/socket.h"
@@ -36,7 +37,7 @@ class Seat {
   void show(const Ledger& ledger) { ledger_ = &ledger; }
 
   /// Answers what only a service is asked; lives no longer than what it refers to.
-  using Changes = std::function<Document(const Question& question, const Peer& peer)>;
+  using Changes = std::function<Json(const Question& question, const Peer& peer)>;
   void take_changes(Changes changes) { changes_ = std::move(changes); }
 
   /// From the loop, often: answers readers.
@@ -50,7 +51,7 @@ class Seat {
   Seat(std::optional<ChangeLock> change, FileLock hosting, std::unique_ptr<ControlServer> server)
       : change_(std::move(change)), hosting_(std::move(hosting)), server_(std::move(server)) {}
   static Result<Seat> take(const std::string& folder, const Holder& holder, const Access& access);
-  std::optional<Document> answer(const Question& question, const Peer& peer);
+  std::optional<Json> answer(const Question& question, const Peer& peer);
 
   std::optional<ChangeLock> change_;
   FileLock hosting_;

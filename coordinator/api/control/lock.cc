@@ -4,11 +4,20 @@
 #include <unistd.h>
 
 #include <array>
+#include <nlohmann/json.hpp>
 
-#include "coordinator/limits.h"
+#include "common/json.h"
+#include "common/json_codec.h"
+#include "common/reason.h"
+#include "common/time.h"
+#include "coordinator/api/control/limits.h"
+#include "protocol/fields.h"
 
 namespace skep::coordinator {
 namespace {
+
+/// Words of what the holder does now are written no more often.
+constexpr Duration kHolderEvery{1'000};
 
 constexpr std::uint32_t kPrivate = 0600;
 
@@ -17,7 +26,7 @@ std::string holder_path(const std::string& folder) {
 }
 
 std::string text_of(const Holder& holder) {
-  return to_json(encode_holder(holder)) + "\n";
+  return dump_json(encode_holder(holder)) + "\n";
 }
 
 std::string user_name() {
@@ -31,7 +40,8 @@ Result<ChangeLock> ChangeLock::take(const std::string& folder, const Holder& hol
   const std::string path = folder + "/lock";
   auto lock = FileLock::take(path);
   // A read-only disk, say: Unavailable would say that somebody holds it.
-  if (!lock && ::access(path.c_str(), W_OK) != 0) return Error{Code::Refused, lock.error().message};
+  if (!lock && ::access(path.c_str(), W_OK) != 0)
+    return Error{Code::Refused, lock.error().message, Reason::LockNotWritable};
   if (!lock) return std::move(lock).error();
   // Its words are for people: that they could not be written stops nothing.
   [[maybe_unused]] auto told = replace_file(holder_path(folder), text_of(holder), kPrivate);
@@ -53,26 +63,28 @@ void ChangeLock::doing(const std::string& words, Tick now) {
 std::optional<Holder> read_holder(const std::string& folder) {
   const auto text = read_file(holder_path(folder), kQuestionMax);
   if (!text || !*text) return std::nullopt;
-  const auto document = from_json(**text);
+  const auto document = parse_json(**text);
   if (!document) return std::nullopt;
   return decode_holder(*document);
 }
 
-Document encode_holder(const Holder& holder) {
-  Document document = Document::object();
-  document.set("pid", holder.pid).set("user", holder.user).set("host", holder.host);
-  document.set("command", holder.command).set("doing", holder.doing);
-  return document.set("since_ms",
-                      static_cast<std::int64_t>(holder.since.time_since_epoch().count()));
+template <protocol::Is<Holder> M, typename F>
+void fields(M& m, F&& f) {
+  f("pid", m.pid);
+  f("user", m.user);
+  f("host", m.host);
+  f("command", m.command);
+  f("since_ms", m.since);
+  f("activity", m.doing);
+  f("is_service", m.is_service);
 }
 
-Holder decode_holder(const Document& document) {
-  return {.pid = static_cast<int>(document["pid"].number()),
-          .user = document["user"].text(),
-          .host = document["host"].text(),
-          .command = document["command"].text(),
-          .since = Utc(Duration(document["since_ms"].number())),
-          .doing = document["doing"].text()};
+Json encode_holder(const Holder& holder) {
+  return encode_json(holder);
+}
+
+Holder decode_holder(const Json& document) {
+  return decode_json<Holder>(document).value_or(Holder{});
 }
 
 Holder this_process(const std::string& command, Utc now) {

@@ -8,9 +8,9 @@
 #include <utility>
 
 #include "common/files.h"
+#include "common/json.h"
 #include "common/result.h"
-#include "coordinator/cli/render/document.h"
-#include "coordinator/cli/render/trouble.h"
+#include "coordinator/model/lock_holder.h"
 
 namespace skep::coordinator {
 
@@ -43,9 +43,9 @@ class ChangeLock {
 /// Nothing where nobody has written; it may be of a command that was killed.
 std::optional<Holder> read_holder(const std::string& folder);
 
-Document encode_holder(const Holder& holder);
-/// What is missing reads as nothing.
-Holder decode_holder(const Document& document);
+Json encode_holder(const Holder& holder);
+/// Returns an empty Holder if `document` is malformed.
+Holder decode_holder(const Json& document);
 
 /// This process, as it shows itself to others.
 Holder this_process(const std::string& command, Utc now);

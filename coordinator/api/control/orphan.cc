@@ -5,7 +5,7 @@
 #include <string>
 
 #include "common/files.h"
-#include "coordinator/limits.h"
+#include "coordinator/api/control/limits.h"
 
 namespace skep::coordinator {
 namespace {

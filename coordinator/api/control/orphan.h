@@ -3,7 +3,7 @@
 
 #pragma once
 
-#include "coordinator/cli/render/trouble.h"
+#include "coordinator/model/lock_holder.h"
 
 namespace skep::coordinator {
 

@@ -10,8 +10,8 @@
 
 #include "common/ids.h"
 #include "common/result.h"
+#include "coordinator/model/request.h"
 #include "coordinator/providers/softlayer/agreement.h"
-#include "coordinator/runtime/coordinator.h"
 
 namespace skep::coordinator {
 

@@ -11,16 +11,24 @@
 #include <algorithm>
 #include <array>
 #include <cerrno>
+#include <cstddef>
 #include <cstring>
 #include <list>
+#include <nlohmann/json.hpp>
 #include <utility>
 #include <vector>
 
+#include "common/json.h"
 #include "common/spawn.h"
-#include "coordinator/limits.h"
+#include "coordinator/api/control/limits.h"
 
 namespace skep::coordinator {
 namespace {
+
+/// Readers that are attached at once, and one answer to them.
+constexpr std::size_t kReadersMost = 32;
+/// Groups of one user that are looked through; the kernel allows 65,536, and people have ten.
+constexpr std::size_t kGroupsMost = 1'024;
 
 constexpr const char* kName = "control.sock";
 
@@ -143,11 +151,11 @@ class UnixServer : public ControlServer {
     if (reader.answer.empty()) {
       // It was told that nobody answers, and what it asked for is not to come to pass after all.
       if (hung_up(reader.socket.get())) return false;
-      const auto document = *reader.asked
-                                ? answer(**reader.asked, reader.peer)
-                                : Document::object().set("error", reader.asked->error().message);
+      const std::optional<Json> document =
+          *reader.asked ? answer(**reader.asked, reader.peer)
+                        : std::optional(Json{{"error", reader.asked->error().message}});
       if (!document) return true;
-      reader.answer = to_json(*document) + "\n";
+      reader.answer = dump_json(*document) + "\n";
       if (reader.answer.size() > kAnswerMax.count) return false;
     }
     return write(reader);
@@ -233,7 +241,7 @@ Error host_is_still() {
           "two changes"};
 }
 
-Result<Document> ask_host(const std::string& folder, const Question& question, Duration patience) {
+Result<Json> ask_host(const std::string& folder, const Question& question, Duration patience) {
   const Tick deadline = SystemClock().now().tick + patience;
   auto address = address_in(folder);
   if (!address) return std::move(address).error();
@@ -258,7 +266,7 @@ Result<Document> ask_host(const std::string& folder, const Question& question, D
     if (text.size() > kAnswerMax.count) return Error{Code::Invalid, "the answer is too long"};
   }
   if (text.empty()) return Error{Code::Unavailable, "the host of the coordinator went away"};
-  return from_json(text);
+  return parse_json(text);
 }
 
 }  // namespace skep::coordinator

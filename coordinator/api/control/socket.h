@@ -8,13 +8,14 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <nlohmann/json.hpp>
 #include <optional>
 #include <string>
 
+#include "common/json.h"
 #include "common/result.h"
 #include "common/time.h"
 #include "coordinator/api/control/question.h"
-#include "coordinator/cli/render/document.h"
 
 namespace skep::coordinator {
 
@@ -33,8 +34,7 @@ struct Access {
 class ControlServer {
  public:
   /// Nothing: not yet; the reader waits and is asked for again at the next pump.
-  using Answerer =
-      std::function<std::optional<Document>(const Question& question, const Peer& peer)>;
+  using Answerer = std::function<std::optional<Json>(const Question& question, const Peer& peer)>;
 
   virtual ~ControlServer() = default;
 
@@ -52,6 +52,6 @@ Result<std::unique_ptr<ControlServer>> listen_control(const std::string& folder,
 Error host_is_still();
 
 /// Code::Unavailable: nobody listens, or it went away meanwhile.  Code::TimedOut: host_is_still().
-Result<Document> ask_host(const std::string& folder, const Question& question, Duration patience);
+Result<Json> ask_host(const std::string& folder, const Question& question, Duration patience);
 
 }  // namespace skep::coordinator

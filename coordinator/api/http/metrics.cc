@@ -8,7 +8,7 @@
 #include <utility>
 #include <vector>
 
-#include "coordinator/cli/render/status.h"
+#include "coordinator/model/status_summary.h"
 
 namespace skep::coordinator {
 namespace {
@@ -58,8 +58,8 @@ void cluster(Text& text, const View& view, Utc now) {
   text.flag(view.serves);
   text.about("skep_cluster_as_wanted", "Every node serves.");
   text.flag(as_wanted(view));
-  text.about("skep_cluster_health", "0 well, 1 notes, 2 warns, 3 critical; skep status says why.");
-  text.value(static_cast<double>(view.verdict.gravity));
+  text.about("skep_cluster_health", "0 ok, 1 info, 2 warning, 3 critical; skep status says why.");
+  text.value(static_cast<double>(view.verdict.severity));
   text.about("skep_cluster_down",
              "Its layers were taken off on purpose, or nothing was seeded yet.");
   text.flag(view.down || view.state_uuid.empty());
@@ -67,6 +67,29 @@ void cluster(Text& text, const View& view, Utc now) {
   text.value(static_cast<double>(view.nodes.size()));
   text.about("skep_view_age_seconds", "Since the coordinator last looked at all it knows.");
   text.value(as_seconds(std::max(now - view.at, Duration{0})));
+}
+
+void conditions(Text& text, const View& view) {
+  text.about("skep_condition",
+             "1 for each active health condition. The node label is empty for the whole cluster.");
+  const auto add = [&text](const Remark& condition) {
+    text.value(1, {{"node", condition.node.value},
+                   {"reason", std::string(to_string(condition.reason))},
+                   {"subject", condition.subject},
+                   {"severity", std::string(to_string(condition.severity))}});
+  };
+  // The cluster's verdict repeats the warnings of its nodes, and a series must appear only once.
+  for (const Remark& condition : view.verdict.remarks) {
+    if (condition.node.empty()) add(condition);
+  }
+  for (const NodeView& node : view.nodes) {
+    for (const Remark& condition : node.verdict.remarks) add(condition);
+  }
+  text.about("skep_node_reason", "1 for the reason that `skep why` reports for the node, if any.");
+  for (const NodeView& node : view.nodes) {
+    if (node.why.reason == Reason::None) continue;
+    text.value(1, {{"node", node.name.value}, {"reason", std::string(to_string(node.why.reason))}});
+  }
 }
 
 void galera(Text& text, const View& view) {
@@ -97,8 +120,8 @@ void nodes(Text& text, const View& view) {
   text.nodes(view, "skep_node_serves", "It serves, as every node should.",
              [](const NodeView& one) { return flagged(serves_clients(one)); });
   text.nodes(
-      view, "skep_node_health", "0 well, 1 notes, 2 warns, 3 critical; skep why says why.",
-      [](const NodeView& one) -> Number { return static_cast<double>(one.verdict.gravity); });
+      view, "skep_node_health", "0 ok, 1 info, 2 warning, 3 critical; skep why says why.",
+      [](const NodeView& one) -> Number { return static_cast<double>(one.verdict.severity); });
   text.about("skep_node_beside", "1: it is lost, stopped, paused or refused.");
   for (const NodeView& one : view.nodes) {
     for (const auto& [beside, word] :
@@ -140,6 +163,7 @@ std::string metrics_text(const std::optional<View>& view, const WatchState& watc
   cluster(text, *view, now);
   nodes(text, *view);
   galera(text, *view);
+  conditions(text, *view);
   return text.written();
 }
 

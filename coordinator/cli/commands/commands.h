@@ -1,43 +1,212 @@
-// Commands: one function each, in a file of its own; all exit as packaging/man/skep.1 says.
+// The options and the entry point of each command.
+//
+// Each run_command() overload is defined in the file named after its command. It prints results and
+// errors itself, and returns an exit status listed in skep(1). The help texts in command_table.cc
+// describe the options.
 
 #pragma once
 
-#include "coordinator/cli/commands/call.h"
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <variant>
+#include <vector>
+
+#include "coordinator/cli/commands/limits.h"
+#include "coordinator/cli/invocation.h"
+#include "protocol/stage.h"
 
 namespace skep::coordinator {
 
-int init_command(const Call& call);
-int check_command(const Call& call);
-int plan_command(const Call& call);
-int up_command(const Call& call);
-int recover_command(const Call& call);
-int replace_command(const Call& call);
-int status_command(const Call& call);
-int why_command(const Call& call);
-int verify_command(const Call& call);
-int events_command(const Call& call);
-int logs_command(const Call& call);
-int diagnose_command(const Call& call);
-int env_command(const Call& call);
-int down_command(const Call& call);
-int pause_command(const Call& call);
-int resume_command(const Call& call);
-int disk_give_command(const Call& call);
-int serve_command(const Call& call);
-int adopt_command(const Call& call);
-int state_export_command(const Call& call);
-int state_import_command(const Call& call);
-int cancel_command(const Call& call);
-int settle_command(const Call& call);
-int orphans_command(const Call& call);
-int ssh_command(const Call& call);
-int sql_command(const Call& call);
-int local_list_command(const Call& call);
-int local_console_command(const Call& call);
-int local_cut_command(const Call& call);
-int local_start_command(const Call& call);
-int local_destroy_command(const Call& call);
-int local_depot_command(const Call& call);
-int local_machine_command(const Call& call);
+struct AdoptOptions {
+  std::string confirm;  // The cluster name, which replaces the prompt.
+};
+int run_command(const Invocation& invocation, const AdoptOptions& options);
+
+struct CancelOptions {
+  std::vector<std::string> nodes;  // Without duplicates. Empty means all.
+  bool surplus = false;
+  Confirmation confirm;
+};
+int run_command(const Invocation& invocation, const CancelOptions& options);
+
+struct CheckOptions {};
+int run_command(const Invocation& invocation, const CheckOptions& options);
+
+struct DiagnoseOptions {};
+int run_command(const Invocation& invocation, const DiagnoseOptions& options);
+
+struct DiskGiveOptions {
+  std::string node;
+  std::string disk;    // A device path on the node, such as "/dev/vdb".
+  std::string serial;  // If not empty, replaces the prompt and must match the disk.
+};
+int run_command(const Invocation& invocation, const DiskGiveOptions& options);
+
+struct DownOptions {
+  bool purge = false;
+  std::optional<std::string> wipe_data;  // The cluster name, or "" to prompt.
+};
+int run_command(const Invocation& invocation, const DownOptions& options);
+
+struct EnvOptions {
+  std::string node;
+};
+int run_command(const Invocation& invocation, const EnvOptions& options);
+
+struct EventsOptions {
+  std::string node;  // Empty means all nodes.
+  std::size_t lines = kLinesShown;
+};
+int run_command(const Invocation& invocation, const EventsOptions& options);
+
+struct InitOptions {
+  std::string provider = "local";
+  std::string cluster = "vega";
+};
+int run_command(const Invocation& invocation, const InitOptions& options);
+
+struct LocalConsoleOptions {
+  std::string node;
+};
+int run_command(const Invocation& invocation, const LocalConsoleOptions& options);
+
+struct LocalCutOptions {
+  std::string node;
+};
+int run_command(const Invocation& invocation, const LocalCutOptions& options);
+
+struct LocalDepotOptions {
+  std::string folder;
+  std::string address;
+  std::uint16_t port = 0;
+};
+int run_command(const Invocation& invocation, const LocalDepotOptions& options);
+
+struct LocalDestroyOptions {};
+int run_command(const Invocation& invocation, const LocalDestroyOptions& options);
+
+struct LocalListOptions {};
+int run_command(const Invocation& invocation, const LocalListOptions& options);
+
+struct LocalMachineOptions {
+  std::string folder;
+};
+int run_command(const Invocation& invocation, const LocalMachineOptions& options);
+
+struct LocalStartOptions {
+  std::string node;
+};
+int run_command(const Invocation& invocation, const LocalStartOptions& options);
+
+struct LogsOptions {
+  std::string node;
+  std::string container = "db";  // "db", "consul" or "agent".
+  std::size_t lines = kLinesShown;
+  bool follow = false;
+};
+int run_command(const Invocation& invocation, const LogsOptions& options);
+
+struct OrphansOptions {
+  bool cancel = false;
+  Confirmation confirm;
+};
+int run_command(const Invocation& invocation, const OrphansOptions& options);
+
+struct PauseOptions {
+  NodeSelection nodes;
+};
+int run_command(const Invocation& invocation, const PauseOptions& options);
+
+struct PlanOptions {
+  bool exit_code = false;
+};
+int run_command(const Invocation& invocation, const PlanOptions& options);
+
+struct RecoverOptions {
+  std::vector<std::string> missing;
+  std::vector<std::string> assume_off;
+  std::optional<std::int64_t> lose_after;  // Transactions after this seqno may be discarded.
+  bool dry_run = false;
+};
+int run_command(const Invocation& invocation, const RecoverOptions& options);
+
+struct ReplaceOptions {
+  std::string node;
+  std::optional<std::int64_t> lose_after;  // Transactions after this seqno may be discarded.
+  bool order = false;                      // Approves the price of new machines without a prompt.
+  Confirmation confirm;
+};
+int run_command(const Invocation& invocation, const ReplaceOptions& options);
+
+struct ResumeOptions {
+  NodeSelection nodes;
+};
+int run_command(const Invocation& invocation, const ResumeOptions& options);
+
+struct ServeOptions {
+  bool install = false;
+};
+int run_command(const Invocation& invocation, const ServeOptions& options);
+
+struct SettleOptions {
+  std::string node;
+  Confirmation confirm;
+};
+int run_command(const Invocation& invocation, const SettleOptions& options);
+
+struct SqlOptions {
+  std::string node;
+  std::optional<std::string> statement;  // Never blank.
+};
+int run_command(const Invocation& invocation, const SqlOptions& options);
+
+struct SshOptions {
+  std::string node;
+  std::vector<std::string> command;  // The arguments after "--". Empty opens a shell.
+};
+int run_command(const Invocation& invocation, const SshOptions& options);
+
+struct StateExportOptions {
+  std::string file;
+};
+int run_command(const Invocation& invocation, const StateExportOptions& options);
+
+struct StateImportOptions {
+  std::string file;
+};
+int run_command(const Invocation& invocation, const StateImportOptions& options);
+
+struct StatusOptions {
+  bool watch = false;
+  bool exit_code = false;
+};
+int run_command(const Invocation& invocation, const StatusOptions& options);
+
+struct UpOptions {
+  protocol::Stage until = protocol::Stage::Serving;
+  std::optional<std::int64_t> lose_after;  // Transactions after this seqno may be discarded.
+  bool order = false;                      // Approves the price of new machines without a prompt.
+};
+int run_command(const Invocation& invocation, const UpOptions& options);
+
+struct VerifyOptions {};
+int run_command(const Invocation& invocation, const VerifyOptions& options);
+
+struct WhyOptions {
+  std::string node;
+};
+int run_command(const Invocation& invocation, const WhyOptions& options);
+
+/// Selects a command and holds its options.
+using CommandOptions =
+    std::variant<AdoptOptions, CancelOptions, CheckOptions, DiagnoseOptions, DiskGiveOptions,
+                 DownOptions, EnvOptions, EventsOptions, InitOptions, LocalConsoleOptions,
+                 LocalCutOptions, LocalDepotOptions, LocalDestroyOptions, LocalListOptions,
+                 LocalMachineOptions, LocalStartOptions, LogsOptions, OrphansOptions, PauseOptions,
+                 PlanOptions, RecoverOptions, ReplaceOptions, ResumeOptions, ServeOptions,
+                 SettleOptions, SqlOptions, SshOptions, StateExportOptions, StateImportOptions,
+                 StatusOptions, UpOptions, VerifyOptions, WhyOptions>;
 
 }  // namespace skep::coordinator

@@ -1,37 +1,43 @@
 // skep env NODE: what points a docker client here at a node's engine.
 
 #include <filesystem>
+#include <nlohmann/json.hpp>
 
+#include "common/json.h"
 #include "coordinator/cli/commands/commands.h"
-#include "coordinator/cli/commands/remote.h"
-#include "coordinator/cli/commands/terminal.h"
+#include "coordinator/cli/remote.h"
+#include "coordinator/cli/terminal.h"
+#include "coordinator/model/json_output.h"
 #include "coordinator/ssh/argv.h"
 
 namespace skep::coordinator {
 
-int env_command(const Call& call) {
-  auto opened = open_place(call);
+int run_command(const Invocation& invocation, const EnvOptions& options) {
+  auto opened = load_context(invocation);
   if (const int* status = std::get_if<int>(&opened)) return *status;
-  const Place& place = *std::get<std::unique_ptr<Place>>(opened);
-  const auto machine = find_machine(place, call.node);
-  if (!machine) return fail(call, place.config.cluster, machine.error());
-  const std::string certificates = place.folder + "/operator";
+  const ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(opened);
+  const auto machine = find_machine(context, options.node);
+  if (!machine) return fail(invocation, context.config.cluster, machine.error());
+  const std::string certificates = context.folder + "/operator";
   std::error_code problem;
   if (!std::filesystem::exists(certificates + "/cert.pem", problem)) {
-    return fail(call, place.config.cluster, Exit::NotDone,
+    return fail(invocation, context.config.cluster, Exit::NotDone,
                 "the operator's certificate is not made yet: skep up makes it", {"skep up"});
   }
   constexpr const char* kPort = "2376";
   const std::string host = "tcp://" + machine->private_address + ":" + kPort;
-  if (call.json) {
-    Document document = answer("env", place.config.cluster, SystemClock().now().utc);
-    document.set("node", call.node).set("DOCKER_HOST", host).set("DOCKER_TLS_VERIFY", "1");
-    print_document(document.set("DOCKER_CERT_PATH", certificates));
+  if (invocation.json) {
+    Json document = json_envelope("env", context.config.cluster, SystemClock().now().utc);
+    document["node"] = options.node;
+    document["DOCKER_HOST"] = host;
+    document["DOCKER_TLS_VERIFY"] = "1";
+    document["DOCKER_CERT_PATH"] = certificates;
+    print_document(document);
     return 0;
   }
   print("export DOCKER_HOST=" + install::quoted(host) + "\nexport DOCKER_TLS_VERIFY=1\n" +
         "export DOCKER_CERT_PATH=" + install::quoted(certificates) + "\n" +
-        "# Run: eval \"$(skep env " + call.node + ")\"\n");
+        "# Run: eval \"$(skep env " + options.node + ")\"\n");
   return 0;
 }
 

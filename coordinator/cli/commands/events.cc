@@ -1,27 +1,29 @@
 // skep events [NODE]: what happened, from the ledger.
 
+#include <nlohmann/json.hpp>
+
+#include "coordinator/cli/cluster_reader.h"
 #include "coordinator/cli/commands/commands.h"
-#include "coordinator/cli/commands/look.h"
-#include "coordinator/cli/commands/terminal.h"
 #include "coordinator/cli/render/lists.h"
-#include "coordinator/limits.h"
+#include "coordinator/cli/terminal.h"
+#include "coordinator/model/ledger.h"
 
 namespace skep::coordinator {
 
-int events_command(const Call& call) {
-  auto opened = open_place(call);
+int run_command(const Invocation& invocation, const EventsOptions& options) {
+  auto opened = load_context(invocation);
   if (const int* status = std::get_if<int>(&opened)) return *status;
-  const Place& place = *std::get<std::unique_ptr<Place>>(opened);
-  if (!call.node.empty()) {
-    if (const auto known = place.node(call.node); !known) {
-      return fail(call, place.config.cluster, known.error());
+  const ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(opened);
+  if (!options.node.empty()) {
+    if (const auto known = context.node(options.node); !known) {
+      return fail(invocation, context.config.cluster, known.error());
     }
   }
-  const std::size_t last = call.lines == 0 ? kLinesShown : std::min(call.lines, kEventsShownMost);
-  const auto events = look_at_events(place, NodeId(call.node), last);
-  if (!events) return fail(call, place.config.cluster, events.error());
-  if (call.json) {
-    print_document(events_document(place.config.cluster, SystemClock().now().utc, *events));
+  const std::size_t last = std::min(options.lines, kEventsShownMost);
+  const auto events = look_at_events(context, NodeId(options.node), last);
+  if (!events) return fail(invocation, context.config.cluster, events.error());
+  if (invocation.json) {
+    print_document(events_document(context.config.cluster, SystemClock().now().utc, *events));
   } else {
     print(events_text(*events));
   }

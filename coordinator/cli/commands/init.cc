@@ -6,43 +6,47 @@
 #include <array>
 #include <cerrno>
 #include <cstring>
+#include <nlohmann/json.hpp>
 
+#include "common/reason.h"
 #include "common/spawn.h"
 #include "coordinator/cli/commands/commands.h"
-#include "coordinator/cli/commands/terminal.h"
+#include "coordinator/cli/terminal.h"
 #include "coordinator/config/config.h"
+#include "coordinator/model/json_output.h"
 
 namespace skep::coordinator {
 
-int init_command(const Call& call) {
-  const std::string path = call.config.empty() ? "skep.yaml" : call.config;
+int run_command(const Invocation& invocation, const InitOptions& options) {
+  const std::string path = invocation.config.empty() ? "skep.yaml" : invocation.config;
   ProviderKind provider = ProviderKind::Local;
   for (const ProviderKind one : {ProviderKind::Hosts, ProviderKind::SoftLayer}) {
-    if (call.provider == name(one)) provider = one;
+    if (options.provider == name(one)) provider = one;
   }
-  const std::string text = starter(provider, call.cluster);
+  const std::string text = starter(provider, options.cluster);
   if (const Parsed parsed = parse_config(path, text); !parsed.faults.empty()) {
-    return fail(call, call.cluster, Exit::Usage, parsed.faults.front().words);
+    return fail(invocation, options.cluster, Exit::Usage, parsed.faults.front().words);
   }
   // O_EXCL: the file system itself says whether one is there.
   const Descriptor file(::open(path.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0644));
   if (!file.open() && errno == EEXIST) {
-    return fail(call, call.cluster, Exit::Refused, path + " is there already; it was left as it is",
-                {"skep plan", "skep up"});
+    return refuse(invocation, options.cluster, Reason::FileExists,
+                  path + " is there already; it was left as it is", {"skep plan", "skep up"});
   }
   if (!file.open()) {
-    return fail(call, call.cluster, Exit::NotDone, path + ": " + std::strerror(errno));
+    return fail(invocation, options.cluster, Exit::NotDone, path + ": " + std::strerror(errno));
   }
   errno = ENOSPC;  // a write that ends early says no reason
   if (::write(file.get(), text.data(), text.size()) != static_cast<ssize_t>(text.size())) {
     const std::string why = std::strerror(errno);
     // Half of it may be a whole YAML, of fewer nodes.
     ::unlink(path.c_str());
-    return fail(call, call.cluster, Exit::NotDone,
+    return fail(invocation, options.cluster, Exit::NotDone,
                 path + ": " + why + "; none was left there: make room, and run this again");
   }
-  if (call.json) {
-    print_document(answer("init", call.cluster, SystemClock().now().utc).set("file", path));
+  if (invocation.json) {
+    print_document(
+        json_envelope("init", options.cluster, SystemClock().now().utc, {{"file", path}}));
   } else {
     constexpr std::array kNext{"", "write your machines' addresses into it · skep check · ",
                                "write credentials, domain and datacenter into it · skep check · "};

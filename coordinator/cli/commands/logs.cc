@@ -1,31 +1,30 @@
 // skep logs NODE: the log of a container there, over ssh.
 
 #include "coordinator/cli/commands/commands.h"
-#include "coordinator/cli/commands/remote.h"
-#include "coordinator/cli/commands/terminal.h"
-#include "coordinator/limits.h"
+#include "coordinator/cli/remote.h"
+#include "coordinator/cli/terminal.h"
 
 namespace skep::coordinator {
 
-int logs_command(const Call& call) {
-  auto opened = open_place(call);
+int run_command(const Invocation& invocation, const LogsOptions& options) {
+  auto opened = load_context(invocation);
   if (const int* status = std::get_if<int>(&opened)) return *status;
-  const Place& place = *std::get<std::unique_ptr<Place>>(opened);
-  const auto machine = find_machine(place, call.node);
-  if (!machine) return fail(call, place.config.cluster, machine.error());
-  const std::string lines = std::to_string(call.lines == 0 ? kLinesShown : call.lines);
+  const ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(opened);
+  const auto machine = find_machine(context, options.node);
+  if (!machine) return fail(invocation, context.config.cluster, machine.error());
+  const std::string lines = std::to_string(options.lines);
   std::vector<std::string> argv;
-  if (call.container == "agent") {
+  if (options.container == "agent") {
     argv = {"journalctl", "--no-pager", "--unit=skep-agent", "--lines=" + lines};
-    if (call.follow) argv.emplace_back("--follow");
+    if (options.follow) argv.emplace_back("--follow");
   } else {
     argv = {"docker", "logs", "--timestamps", "--tail=" + lines};
-    if (call.follow) argv.emplace_back("--follow");
-    const std::string container = call.container == "db" ? "db-" + call.node : "consul";
+    if (options.follow) argv.emplace_back("--follow");
+    const std::string container = options.container == "db" ? "db-" + options.node : "consul";
     argv.push_back(container);
-    argv = in_container(call.node, container, Wants::Container, argv);
+    argv = in_container(options.node, container, Wants::Container, argv);
   }
-  return become_ssh(call, place, *machine, false, root_line(*machine, argv));
+  return become_ssh(invocation, context, *machine, false, root_line(*machine, argv));
 }
 
 }  // namespace skep::coordinator

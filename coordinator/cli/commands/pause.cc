@@ -1,29 +1,15 @@
-// skep pause NODE... | --all, and resume: maintenance by a person.
+// skep pause: puts nodes into maintenance mode.
 
-#include "coordinator/cli/commands/change.h"
+#include <nlohmann/json.hpp>
+
+#include "coordinator/cli/change.h"
 #include "coordinator/cli/commands/commands.h"
-#include "coordinator/cli/commands/terminal.h"
 #include "coordinator/cli/render/status.h"
+#include "coordinator/cli/terminal.h"
 #include "coordinator/model/cluster_state.h"
 
 namespace skep::coordinator {
 namespace {
-
-Result<std::vector<NodeId>> named(const Call& call, const Place& place) {
-  std::vector<NodeId> nodes;
-  if (call.all == !call.nodes.empty()) {
-    return Error{Code::Invalid, "`" + call.command + "` wants the names of nodes, or --all"};
-  }
-  for (const std::string& name : call.nodes) {
-    const auto node = place.node(name);
-    if (!node) return node.error();
-    nodes.emplace_back(name);
-  }
-  if (call.all) {
-    for (const NodeConfig& node : place.config.nodes) nodes.push_back(node.name);
-  }
-  return nodes;
-}
 
 std::string paused_text(const View& view, const std::vector<NodeId>& nodes) {
   const std::string who = joined(nodes);
@@ -36,35 +22,24 @@ std::string paused_text(const View& view, const std::vector<NodeId>& nodes) {
 
 }  // namespace
 
-int pause_command(const Call& call) {
-  auto opened = open_place(call);
+int run_command(const Invocation& invocation, const PauseOptions& options) {
+  auto opened = load_context(invocation);
   if (const int* status = std::get_if<int>(&opened)) return *status;
-  const Place& place = *std::get<std::unique_ptr<Place>>(opened);
-  const std::string& cluster = place.config.cluster;
-  const auto nodes = named(call, place);
-  if (!nodes) return fail(call, cluster, nodes.error(), {"skep pause NODE", "skep pause --all"});
-  const auto ended = change(call, place, Request{.aim = Aim::Pause, .pause = *nodes});
+  const ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(opened);
+  const std::string& cluster = context.config.cluster;
+  const auto nodes = select_nodes(invocation, context, options.nodes);
+  if (!nodes)
+    return fail(invocation, cluster, nodes.error(), {"skep pause NODE", "skep pause --all"});
+  const auto ended = change(invocation, context, Request{.aim = Aim::Pause, .pause = *nodes});
   if (const int* status = std::get_if<int>(&ended)) return *status;
   const View& view = std::get<Changed>(ended).view;
-  if (view.failed) return fail(call, cluster, *view.failed, {"skep status"});
-  if (call.json) {
+  if (view.failed) return fail(invocation, cluster, *view.failed, {"skep status"});
+  if (invocation.json) {
     print_document(status_document(view));
   } else {
     print(paused_text(view, *nodes));
   }
   return exit_of(view, true);
-}
-
-int resume_command(const Call& call) {
-  auto opened = open_place(call);
-  if (const int* status = std::get_if<int>(&opened)) return *status;
-  const Place& place = *std::get<std::unique_ptr<Place>>(opened);
-  const std::string& cluster = place.config.cluster;
-  const auto nodes = named(call, place);
-  if (!nodes) return fail(call, cluster, nodes.error(), {"skep resume NODE", "skep resume --all"});
-  const auto ended = change(call, place, Request{.aim = Aim::Up, .resume = *nodes});
-  if (const int* status = std::get_if<int>(&ended)) return *status;
-  return told_up(call, std::get<Changed>(ended));
 }
 
 }  // namespace skep::coordinator

@@ -8,24 +8,34 @@
 #include <cstdlib>
 #include <filesystem>
 #include <map>
+#include <nlohmann/json.hpp>
 #include <thread>
 #include <utility>
 
 #include "common/backoff.h"
+#include "common/explanation.h"
 #include "common/files.h"
+#include "common/json.h"
 #include "common/log.h"
 #include "common/notify.h"
 #include "common/random.h"
+#include "common/reason.h"
 #include "common/sha256.h"
+#include "common/strings.h"
+#include "common/time.h"
 #include "coordinator/api/http/http_server.h"
 #include "coordinator/api/http/metrics.h"
-#include "coordinator/cli/commands/change.h"
+#include "coordinator/cli/applied_config.h"
+#include "coordinator/cli/change.h"
 #include "coordinator/cli/commands/commands.h"
 #include "coordinator/cli/commands/serve_install.h"
-#include "coordinator/cli/commands/terminal.h"
+#include "coordinator/cli/embedded_coordinator.h"
 #include "coordinator/cli/render/status.h"
-#include "coordinator/limits.h"
+#include "coordinator/cli/state_directory.h"
+#include "coordinator/cli/terminal.h"
+#include "coordinator/config/limits.h"
 #include "coordinator/model/cluster_state.h"
+#include "coordinator/model/limits.h"
 #include "coordinator/runtime/service/alert_dispatcher.h"
 #include "coordinator/runtime/service/alerts.h"
 #include "coordinator/runtime/service/installation.h"
@@ -34,6 +44,13 @@
 
 namespace skep::coordinator {
 namespace {
+
+/// A watch that came to its end (a ledger on a full disk, a port in use) is begun again after this.
+constexpr Duration kWatchAgain{5'000};
+/// One that lasts so long is well again.
+constexpr Duration kWatchHolds{20'000};
+/// A new watch has seen by then what a former one had told of: how fast a volume fills.
+constexpr Duration kHealthKnown{600'000};
 
 constexpr const char* kGroup = "skep";
 
@@ -63,14 +80,15 @@ std::unique_ptr<Messenger> messenger_for(const WatchConfig& wanted) {
 }
 
 /// A new node's key in somebody's home is none to the service's own user.
-std::optional<Error> lacks_key(const Place& place, const Ledger& ledger) {
+std::optional<Error> lacks_key(const ClusterContext& context, const Ledger& ledger) {
   std::error_code problem;
-  for (const NodeConfig& node : place.config.nodes) {
-    const bool known = !ledger.fact(of_node(node.name, "agent_key")).value_or("").empty();
+  for (const NodeConfig& node : context.config.nodes) {
+    const bool known = ledger.has(fact::kAgentKey.of(node.name));
     if (known || node.key.empty() || std::filesystem::exists(node.key, problem)) continue;
-    return Error{Code::Refused, node.name.value + ": the service finds no " + node.key +
-                                    "; stop it and run " +
-                                    "`skep serve --install` again, which takes the keys along"};
+    return Error{Code::Refused,
+                 node.name.value + ": the service finds no " + node.key + "; stop it and run " +
+                     "`skep serve --install` again, which takes the keys along",
+                 Reason::SshKeyMissing};
   }
   return std::nullopt;
 }
@@ -79,20 +97,20 @@ std::optional<Error> lacks_key(const Place& place, const Ledger& ledger) {
 class Service {
  public:
   /// What `messenger` has not told yet is told.
-  Service(const Call& call, const Place& place, Seat& seat, Ledger& ledger,
+  Service(const Invocation& invocation, const ClusterContext& context, Seat& seat, Ledger& ledger,
           std::unique_ptr<Messenger> messenger)
-      : call_(call),
-        place_(place),
+      : invocation_(invocation),
+        context_(context),
         seat_(seat),
         ledger_(ledger),
-        desk_(ledger.facts("change/")),
-        alerts_(ledger.facts("alert/")),
+        desk_(ledger.facts()),
+        alerts_(ledger.facts()),
         notify_(notify_socket()),
         messenger_(std::move(messenger)) {
     seat_.take_changes(
         [this](const Question& question, const Peer& peer) { return answer(question, peer); });
     seat_.show(ledger_);
-    tell_others(applied_config(place).watch);
+    tell_others(applied_config(context).watch);
   }
 
   Result<void> serve() {
@@ -108,41 +126,40 @@ class Service {
   }
 
  private:
-  Document answer(const Question& question, const Peer& peer) {
-    Document document = Document::object();
+  Json answer(const Question& question, const Peer& peer) {
     if (const auto* one = std::get_if<AskProgress>(&question)) return desk_.progress(one->number);
     if (const auto* one = std::get_if<AskInterrupt>(&question)) {
       desk_.interrupt(one->number);
-      return document.set("heard", true);
+      return {{"accepted", true}};
     }
     const auto* asked = std::get_if<AskChange>(&question);
-    if (asked == nullptr) return document.set("error", "not known here");
+    if (asked == nullptr) return {{"error", "not known here"}};
     if (desk_.change() != nullptr) {
       Holder holder = desk_.change()->holder;
       if (view_) holder.doing = doing_in_words(*view_);
-      return document.set("held", encode_holder(holder));
+      return {{"held", encode_holder(holder)}};
     }
     if (std::string words = reads_another(*asked); !words.empty()) {
-      return document.set("refused", words);
+      return {{"refused", words}};
     }
     Holder holder = this_process("", SystemClock().now().utc);
     holder.pid = peer.pid;
     holder.user = user_name(peer.user);
     auto facts = desk_.take(*asked, holder);
-    if (!facts) return document.set("failed", facts.error().message);
+    if (!facts) return {{"failed", facts.error().message}};
     const auto synced = ledger_.put(*facts);
     desk_.taken(synced.has_value());
-    if (!synced) return document.set("failed", "the ledger: " + synced.error().message);
+    if (!synced) return {{"failed", "the ledger: " + synced.error().message}};
     log::info("change_taken", {{"number", desk_.change()->number},
                                {"what", desk_.change()->holder.command},
                                {"user", holder.user}});
-    return document.set("number", desk_.change()->number);
+    return {{"number", desk_.change()->number}};
   }
 
   /// The change would be made by our file.  Empty: it is the one that the asker read.
   std::string reads_another(const AskChange& asked) const {
     std::error_code problem;
-    const std::string file = std::filesystem::absolute(place_.file, problem).string();
+    const std::string file = std::filesystem::absolute(context_.file, problem).string();
     const auto text = read_file(file, kConfigMax);
     const bool same = text && *text && sha256(**text) == asked.yaml;
     if (asked.yaml.empty() || same) return {};
@@ -165,7 +182,7 @@ class Service {
     web_ = std::move(*web);
   }
 
-  HttpAnswer page(const HttpRequest& request) const {
+  HttpResponse page(const HttpRequest& request) const {
     if (request.path != "/metrics") return {.status = 404, .body = "there is /metrics\n"};
     const WatchState state{
         .alerts = alerts_.standing(), .changing = desk_.change() != nullptr, .in_vain = in_vain()};
@@ -182,9 +199,8 @@ class Service {
 
   /// The next service tells what nobody was reached for.
   Result<void> forget_untold() {
-    auto facts = facts_of_untold(messenger_->end());
-    facts.merge(told_);
-    return facts.empty() ? Result<void>{} : ledger_.put(facts);
+    told_.append(facts_of_untold(messenger_->end()));
+    return told_.empty() ? Result<void>{} : ledger_.put(std::exchange(told_, {}));
   }
 
   /// Told twice after a crash, rather than never: what cuts the network may cut our power, too.
@@ -212,7 +228,8 @@ class Service {
     std::vector<Concern> concerns;
     if (seen) concerns = concerns_of(cleaned(*view_));
     if (change != nullptr) {
-      std::erase_if(concerns, [](const Concern& one) { return one.key != kServes; });
+      std::erase_if(concerns,
+                    [](const Concern& one) { return one.reason != Reason::ClusterNotServing; });
     }
     if (in_vain_ > 1) {
       concerns.push_back(
@@ -226,30 +243,28 @@ class Service {
                                  : new_here          ? Unknown::Health
                                                      : Unknown::Nothing);
     for (const Alert& alert : told.alerts) {
-      messenger_->send(to_json(alert_document(place_.config.cluster, alert, now.utc)));
+      messenger_->send(dump_json(alert_document(context_.config.cluster, alert, now.utc)));
       log::warn(alert.begins ? "trouble_began" : "trouble_ended",
                 {{"node", alert.concern.node.value}, {"what", alert.concern.words}});
     }
-    for (const auto& [name, value] : told.facts) told_[name] = value;
+    told_.append(told.facts);
   }
 
   void pump() {
     const Tick now = SystemClock().now().tick;
     seat_.pump(now);
-    if (web_) web_->pump([this](const HttpRequest& request) { return page(request); }, now);
+    if (web_) web_->pump([this](const HttpRequest& request) { return page(request); });
   }
 
-  Result<View> run_once(const Place& place, const Request& request,
+  Result<View> run_once(const ClusterContext& context, const Request& request,
                         const std::function<bool()>& enough) {
-    const auto provider = make_provider(place, ClusterId(ledger_.fact("cluster").value_or("")));
-    const auto installer = make_installer(place);
     served_ = false;
     const Host host{.changed =
                         [&](const View& view) {
                           // Who has just begun takes everybody for lost.
                           if (!view_ || (worth_showing(view) && !in_vain())) view_ = view;
                           // As in `change`: what fails is tried and told at the end.
-                          [[maybe_unused]] const auto kept = keep_recovered(place, view);
+                          [[maybe_unused]] const auto kept = keep_recovered(context, view);
                           served_ = served_ || view.serves;
                           seat_.show(view);
                           if (in_vain()) show_last_view();
@@ -263,19 +278,13 @@ class Service {
                           return interrupted() || enough();
                         },
                     .wakes = seat_.descriptor()};
-    return run(place.config, request,
-               Doors{.provider = *provider,
-                     .installer = *installer,
-                     .ledger = ledger_,
-                     .folder = place.folder,
-                     .agent_version = agent_version()},
-               host);
+    return run_coordinator(context, ledger_, request, host);
   }
 
   void watch() {
     const auto asked = [this] { return desk_.change() != nullptr; };
-    Place applied = place_;
-    applied.config = applied_config(place_);
+    ClusterContext applied = context_;
+    applied.config = applied_config(context_);
     tell_others(applied.config.watch);
     began_ = SystemClock().now().tick;
     const auto view = run_once(applied, Request{.aim = Aim::Watch}, asked);
@@ -284,8 +293,8 @@ class Service {
       return;
     }
     // Only what is wrong ends a watch.
-    const std::string words = !view          ? view.error().message
-                              : view->failed ? view->failed->message
+    const std::string words = !view          ? one_line(view.error())
+                              : view->failed ? one_line(*view->failed)
                                              : "it ended by itself";
     ++in_vain_;
     if (trouble_ != words) log::error("watch_ended", {{"why", words}});
@@ -304,42 +313,44 @@ class Service {
   /// What was asked for stays on record where we are stopped meanwhile.
   Result<void> make(const Change& change) {
     Outcome outcome;
-    auto opened = open_place(call_);
+    auto opened = load_context(invocation_);
     if (std::holds_alternative<int>(opened)) {
-      outcome.error = Error{Code::Invalid, place_.file + " has faults: skep check"};
+      outcome.error = Error{Code::Invalid, context_.file + " has faults: skep check"};
     } else {
-      Place& place = *std::get<std::unique_ptr<Place>>(opened);
-      place.agreed = change.asked.agreed;
-      outcome = make(place, change.asked.request);
+      ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(opened);
+      context.agreed = change.asked.agreed;
+      outcome = make(context, change.asked.request);
     }
     if (interrupted()) return {};
     log::info("change_ended", {{"number", change.number}, {"what", change.holder.command}});
     return ledger_.put(desk_.end(std::move(outcome)));
   }
 
-  Outcome make(const Place& place, const Request& request) {
+  Outcome make(const ClusterContext& context, const Request& request) {
     if (request.aim == Aim::Up || request.aim == Aim::Recover) {
-      if (auto may = may_apply(place, ledger_); !may) return {.error = std::move(may).error()};
+      if (auto may = check_config_change(context, ledger_); !may)
+        return {.error = std::move(may).error()};
     }
     if (request.aim == Aim::Up) {
-      if (auto lacks = lacks_key(place, ledger_)) return {.error = std::move(lacks)};
-      if (auto kept = keep_applied(place); !kept) return {.error = std::move(kept).error()};
+      if (auto lacks = lacks_key(context, ledger_)) return {.error = std::move(lacks)};
+      if (auto kept = save_applied_config(context); !kept)
+        return {.error = std::move(kept).error()};
     }
-    auto view = run_once(place, request, [this] { return desk_.interrupted(); });
+    auto view = run_once(context, request, [this] { return desk_.interrupted(); });
     if (!view) return {.error = std::move(view).error()};
-    if (auto kept = keep_recovered(place, *view); !kept) {
+    if (auto kept = keep_recovered(context, *view); !kept) {
       return {.error = std::move(kept).error()};
     }
     return {.view = std::move(*view), .last = last_stopped(ledger_)};
   }
 
-  const Call& call_;
-  const Place& place_;
+  const Invocation& invocation_;
+  const ClusterContext& context_;
   Seat& seat_;
   Ledger& ledger_;
   Desk desk_;
   Alerts alerts_;
-  std::map<std::string, std::string> told_;  // facts to be on record once somebody has heard them
+  FactUpdates told_;  // facts to be on record once somebody has heard them
   Notify notify_;
   std::optional<View> view_;
   std::string trouble_;  // why the last watch ended, as logged, until one holds
@@ -359,10 +370,10 @@ bool is_of_another_user(const std::string& path) {
 }
 
 /// What a person does about a ledger that does not open; the words say which.
-std::vector<std::string> ways_to_open(const Place& place) {
-  const std::string unit = unit_of(place.config.cluster);
-  return {"df -h " + place.folder + ": a full disk needs room, and the service goes on by itself",
-          "systemctl stop " + unit + ", take " + place.folder +
+std::vector<std::string> ways_to_open(const ClusterContext& context) {
+  const std::string unit = unit_of(context.config.cluster);
+  return {"df -h " + context.folder + ": a full disk needs room, and the service goes on by itself",
+          "systemctl stop " + unit + ", take " + context.folder +
               "/ledger.db* away, skep state import FILE (without one: skep adopt), "
               "systemctl start " +
               unit};
@@ -370,42 +381,44 @@ std::vector<std::string> ways_to_open(const Place& place) {
 
 /// The exit status; an error: it could not begin, and may later.  Whoever looks or mends finds the
 /// seat free until then.
-Result<int> serve_once(const Call& call, const Place& place, WithoutLedger& without,
-                       std::unique_ptr<Messenger>& messenger) {
-  const std::string& cluster = place.config.cluster;
-  if (auto made = make_state_folder(place); !made) return std::move(made).error();
+Result<int> serve_once(const Invocation& invocation, const ClusterContext& context,
+                       WithoutLedger& without, std::unique_ptr<Messenger>& messenger) {
+  const std::string& cluster = context.config.cluster;
+  if (auto made = create_state_directory(context); !made) return std::move(made).error();
   // No later try of this process gets in.
-  if (auto may = may_look_inside(place); !may) return fail(call, cluster, may.error());
-  auto seat = Seat::to_serve(place.folder, this_process("skep serve", SystemClock().now().utc),
+  if (auto may = check_state_access(context); !may) return fail(invocation, cluster, may.error());
+  auto seat = Seat::to_serve(context.folder, this_process("skep serve", SystemClock().now().utc),
                              access_here());
-  if (!seat && seat.error().code == Code::Unavailable) return fail(call, cluster, seat.error());
+  if (!seat && seat.error().code == Code::Unavailable)
+    return fail(invocation, cluster, seat.error());
   if (!seat) return std::move(seat).error();
-  auto ledger = open_ledger(place);
-  if (!ledger && is_of_another_user(place.folder + "/ledger.db")) {
-    return fail(call, cluster, ledger.error());
+  auto ledger = open_ledger(context);
+  if (!ledger && is_of_another_user(context.folder + "/ledger.db")) {
+    return fail(invocation, cluster, ledger.error());
   }
   if (!ledger) return std::move(ledger).error();
   if (auto known = without.hand_over(**ledger); !known) return std::move(known).error();
   log::info("service_started", {{"cluster", cluster}});
-  const auto served = Service(call, place, *seat, **ledger, std::move(messenger)).serve();
-  if (!served) return fail(call, cluster, served.error());
+  const auto served = Service(invocation, context, *seat, **ledger, std::move(messenger)).serve();
+  if (!served) return fail(invocation, cluster, served.error());
   log::info("service_stopped", {{"cluster", cluster}});
   return 0;
 }
 
-int serve_here(const Call& call, const Place& place) {
+int serve_here(const Invocation& invocation, const ClusterContext& context) {
   log::to_stderr();
   catch_interrupts();
-  auto messenger = messenger_for(applied_config(place).watch);
-  WithoutLedger without(place.config.cluster, place.folder + "/told", *messenger);
+  auto messenger = messenger_for(applied_config(context).watch);
+  WithoutLedger without(context.config.cluster, context.folder + "/told", *messenger);
   Notify notify(notify_socket());
   SystemRandom random;
   for (Backoff pauses; !interrupted();) {
-    const auto ended = serve_once(call, place, without, messenger);
+    const auto ended = serve_once(invocation, context, without, messenger);
     if (ended) return *ended;
-    const std::string& why = ended.error().message;
-    const Concern concern = nobody_watches(why, ways_to_open(place));
-    log::error("service_not_started", {{"why", why}, {"next", join(concern.next, " · ")}});
+    const std::string why = one_line(ended.error());
+    const Concern concern = nobody_watches(why, ways_to_open(context));
+    log::error("service_not_started",
+               {{"why", why}, {"next", join(concern.explanation.fix, " · ")}});
     notify.ready("does not watch: " + why);
     const Duration pause = pauses.next(random);
     for (Duration waited{0}; waited < pause && !interrupted(); waited += kLoopWait) {
@@ -414,16 +427,16 @@ int serve_here(const Call& call, const Place& place) {
     }
   }
   const auto stopped = without.stop();
-  return stopped ? 0 : fail(call, place.config.cluster, stopped.error());
+  return stopped ? 0 : fail(invocation, context.config.cluster, stopped.error());
 }
 
 }  // namespace
 
-int serve_command(const Call& call) {
-  auto opened = call.install ? open_place(call) : open_place_to_watch(call);
+int run_command(const Invocation& invocation, const ServeOptions& options) {
+  auto opened = options.install ? load_context(invocation) : load_applied_context(invocation);
   if (const int* status = std::get_if<int>(&opened)) return *status;
-  const Place& place = *std::get<std::unique_ptr<Place>>(opened);
-  return call.install ? install_service(call, place) : serve_here(call, place);
+  const ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(opened);
+  return options.install ? install_service(invocation, context) : serve_here(invocation, context);
 }
 
 }  // namespace skep::coordinator

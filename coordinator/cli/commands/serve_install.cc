@@ -9,10 +9,13 @@
 
 #include "common/files.h"
 #include "common/processes.h"
-#include "coordinator/cli/commands/change.h"
+#include "common/reason.h"
+#include "coordinator/cli/change.h"
+#include "coordinator/cli/cluster_context.h"
 #include "coordinator/cli/commands/commands.h"
-#include "coordinator/cli/commands/place.h"
-#include "coordinator/cli/commands/terminal.h"
+#include "coordinator/cli/embedded_coordinator.h"
+#include "coordinator/cli/state_directory.h"
+#include "coordinator/cli/terminal.h"
 #include "coordinator/runtime/service/installation.h"
 #include "coordinator/ssh/bundle.h"
 
@@ -96,19 +99,20 @@ Result<void> copy_state(const fs::path& from, const fs::path& to) {
 }
 
 /// Keys that lie in somebody's home come along, one for each node.
-Result<void> copy_keys(const Place& place, const fs::path& state) {
+Result<void> copy_keys(const ClusterContext& context, const fs::path& state) {
   std::error_code problem;
-  if (auto named = names_keys_for_root(place); !named) return named;
-  for (const NodeConfig& node : nodes_as_written(place)) {
+  if (auto named = check_key_paths_under_sudo(context); !named) return named;
+  for (const NodeConfig& node : nodes_as_written(context)) {
     if (node.key.empty()) {
       return Error{Code::Refused,
-                   place.file + ":" + std::to_string(node.line) + ": " + node.name.value +
+                   context.file + ":" + std::to_string(node.line) + ": " + node.name.value +
                        " names no key: the service's own user has none of yours; write key: "
-                       "/home/anna/.ssh/id_ed25519, say, with its whole path"};
+                       "/home/anna/.ssh/id_ed25519, say, with its whole path",
+                   Reason::SshKeyMissing};
     }
     auto text = read_file(node.key);
     if (!text) return std::move(text).error();
-    const std::string own = own_key_path(state.string(), node.name);
+    const std::string own = copied_key_path(state.string(), node.name);
     if (!*text && fs::exists(own, problem)) continue;  // it came along before
     if (!*text) return Error{Code::NotFound, node.key + ": no such file"};
     auto kept = replace_file(own, **text, 0600);
@@ -118,36 +122,39 @@ Result<void> copy_keys(const Place& place, const fs::path& state) {
 }
 
 /// Leaves a link to where it went.
-Result<void> move_file(const Place& place, const fs::path& file, const fs::path& home) {
+Result<void> move_file(const ClusterContext& context, const fs::path& file, const fs::path& home) {
   std::error_code problem;
   if (fs::read_symlink(file, problem) == home / "skep.yaml") return {};
-  if (auto kept = replace_file((home / "skep.yaml").string(), place.text, 0660); !kept) return kept;
+  if (auto kept = replace_file((home / "skep.yaml").string(), context.text, 0660); !kept)
+    return kept;
   return leave_link(file.string(), (home / "skep.yaml").string());
 }
 
 /// A second copy of a ledger is a danger; before the first is on the disk it is the only one.
-Result<void> remove_old(const Place& place, const fs::path& home) {
+Result<void> remove_old(const ClusterContext& context, const fs::path& home) {
   if (auto synced = flush_file_system(home.string()); !synced) return synced;
   std::error_code problem;
-  const std::string old = place.folder + ".moved";
+  const std::string old = context.folder + ".moved";
   fs::remove_all(old, problem);
   return problem ? failed(old, problem) : Result<void>{};
 }
 
 /// The folder becomes /var/lib/skep/CLUSTER, and links remain: cut anywhere, one ledger is in use,
 /// or `take_back` finds it.
-Result<void> move_place(const Place& place, const fs::path& file, const fs::path& home) {
+Result<void> move_place(const ClusterContext& context, const fs::path& file, const fs::path& home) {
   std::error_code problem;
-  const fs::path state = place.folder;
+  const fs::path state = context.folder;
   if (fs::is_symlink(state, problem)) {
     // Installed before: what the operator has changed since comes along.
-    if (auto removed = remove_old(place, home); !removed) return removed;
-    if (auto keys = copy_keys(place, home / ".skep"); !keys) return keys;
-    return move_file(place, file, home);
+    if (auto removed = remove_old(context, home); !removed) return removed;
+    if (auto keys = copy_keys(context, home / ".skep"); !keys) return keys;
+    return move_file(context, file, home);
   }
   if (fs::exists(home / ".skep", problem)) {
-    return Error{Code::Refused, "there is a ledger in " + home.string() + " and one in " +
-                                    state.string() + ": take one of them away"};
+    return Error{Code::Refused,
+                 "there is a ledger in " + home.string() + " and one in " + state.string() +
+                     ": take one of them away",
+                 Reason::LedgerExists};
   }
   fs::create_directories(home, problem);
   if (!problem) open_folder(home.parent_path(), problem);
@@ -156,23 +163,23 @@ Result<void> move_place(const Place& place, const fs::path& file, const fs::path
   const fs::path fresh = home / ".skep.new";
   fs::remove_all(fresh, problem);
   if (auto copied = copy_state(state, fresh); !copied) return copied;
-  if (auto keys = copy_keys(place, fresh); !keys) return keys;
+  if (auto keys = copy_keys(context, fresh); !keys) return keys;
   if (auto synced = flush_file_system(home.string()); !synced) return synced;
   fs::rename(state, state.string() + ".moved", problem);
   if (!problem) fs::create_directory_symlink(home / ".skep", state, problem);
   // Last: beside the old folder it would be a second ledger, and nobody knew which to take.
   if (!problem) fs::rename(fresh, home / ".skep", problem);
   if (problem) return failed(state.string(), problem);
-  if (auto moved = move_file(place, file, home); !moved) return moved;
-  return remove_old(place, home);
+  if (auto moved = move_file(context, file, home); !moved) return moved;
+  return remove_old(context, home);
 }
 
-Result<void> set_up(const Place& place, const fs::path& file) {
-  const std::string& cluster = place.config.cluster;
+Result<void> set_up(const ClusterContext& context, const fs::path& file) {
+  const std::string& cluster = context.config.cluster;
   auto program = place_program();
   if (!program) return std::move(program).error();
   Site site{.cluster = cluster, .program = *program};
-  site.local = place.config.provider == ProviderKind::Local;
+  site.local = context.config.provider == ProviderKind::Local;
   site.folder = file.parent_path().string();
   site.file = file.filename().string();
   for (const WrittenFile& one : files_for(site)) {
@@ -180,19 +187,19 @@ Result<void> set_up(const Place& place, const fs::path& file) {
   }
   if (auto made = tool({"systemd-sysusers", "/etc/sysusers.d/skep.conf"}); !made) return made;
   if (!site.local) {
-    if (auto moved = move_place(place, file, home_of(cluster)); !moved) return moved;
+    if (auto moved = move_place(context, file, home_of(cluster)); !moved) return moved;
   }
   return tool({"systemctl", "daemon-reload"});
 }
 
 }  // namespace
 
-Result<void> take_back(const Place& place) {
-  if (!is_half_moved(place)) return {};
+Result<void> take_back(const ClusterContext& context) {
+  if (!is_half_moved(context)) return {};
   std::error_code problem;
-  fs::remove(place.folder, problem);  // a link that leads nowhere yet
-  if (!problem) fs::rename(place.folder + ".moved", place.folder, problem);
-  return problem ? failed(place.folder, problem) : Result<void>{};
+  fs::remove(context.folder, problem);  // a link that leads nowhere yet
+  if (!problem) fs::rename(context.folder + ".moved", context.folder, problem);
+  return problem ? failed(context.folder, problem) : Result<void>{};
 }
 
 Result<void> leave_link(const std::string& file, const std::string& to) {
@@ -207,39 +214,43 @@ Result<void> leave_link(const std::string& file, const std::string& to) {
   return problem ? failed(file, problem) : Result<void>{};
 }
 
-int install_service(const Call& call, const Place& place) {
-  const std::string& cluster = place.config.cluster;
+int install_service(const Invocation& invocation, const ClusterContext& context) {
+  const std::string& cluster = context.config.cluster;
   std::error_code problem;
   if (!fs::exists("/run/systemd/system", problem)) {
-    return fail(
-        call, cluster, Exit::Refused,
+    return refuse(
+        invocation, cluster, Reason::ServiceNotSupported,
         "no systemd runs here, so there is nothing to install into; `skep serve` watches for "
         "as long as it runs");
   }
   if (::geteuid() != 0) {
-    return fail(call, cluster, Exit::Refused, "a service is installed by root; nothing was changed",
-                {"sudo skep serve --install"});
+    return refuse(invocation, cluster, Reason::RootRequired,
+                  "a service is installed by root; nothing was changed",
+                  {"sudo skep serve --install"});
   }
-  if (place.config.provider == ProviderKind::SoftLayer) {
-    return fail(call, cluster, Exit::Refused,
-                "a service has a user of its own, who would need your credentials to order and "
-                "cancel: none is installed for guests; `skep serve` watches for as long as it runs",
-                {"skep serve"});
+  if (context.config.provider == ProviderKind::SoftLayer) {
+    return refuse(
+        invocation, cluster, Reason::ServiceNotSupported,
+        "a service has a user of its own, who would need your credentials to order and "
+        "cancel: none is installed for guests; `skep serve` watches for as long as it runs",
+        {"skep serve"});
   }
-  if (auto back = take_back(place); !back) return fail(call, cluster, back.error());
-  if (!has_ledger(place)) {
-    return fail(call, cluster, Exit::Refused, "there is nothing to watch yet", {"skep up"});
+  if (auto back = take_back(context); !back) return fail(invocation, cluster, back.error());
+  if (!has_ledger(context)) {
+    return refuse(invocation, cluster, Reason::ClusterNotCreated, "there is nothing to watch yet",
+                  {"skep up"});
   }
-  const fs::path file = fs::absolute(call.config.empty() ? place.file : call.config, problem);
+  const fs::path file =
+      fs::absolute(invocation.config.empty() ? context.file : invocation.config, problem);
   {
-    auto taken = take_seat(call, place);
+    auto taken = take_seat(invocation, context);
     if (const int* status = std::get_if<int>(&taken)) return *status;
-    if (auto done = set_up(place, file.lexically_normal()); !done) {
-      return fail(call, cluster, done.error(), {"skep serve --install"});
+    if (auto done = set_up(context, file.lexically_normal()); !done) {
+      return fail(invocation, cluster, done.error(), {"skep serve --install"});
     }
   }
   if (auto on = tool({"systemctl", "enable", "--now", unit_of(cluster)}); !on) {
-    return fail(call, cluster, on.error(), {"journalctl -u " + unit_of(cluster)});
+    return fail(invocation, cluster, on.error(), {"journalctl -u " + unit_of(cluster)});
   }
   print(cluster + " is watched by " + unit_of(cluster) +
         "\n  asks   root, and members of the group skep: skep status · skep up · skep down\n"

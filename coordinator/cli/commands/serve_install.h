@@ -2,17 +2,17 @@
 
 #pragma once
 
-#include "coordinator/cli/commands/call.h"
-#include "coordinator/cli/commands/place.h"
+#include "coordinator/cli/cluster_context.h"
+#include "coordinator/cli/invocation.h"
 
 namespace skep::coordinator {
 
 /// The state folder is where it was before an install that was cut.
-Result<void> take_back(const Place& place);
+Result<void> take_back(const ClusterContext& context);
 
 /// `file` becomes a link to `to` in one stroke; what it was stays beside it, as FILE.moved.
 Result<void> leave_link(const std::string& file, const std::string& to);
 
-int install_service(const Call& call, const Place& place);
+int install_service(const Invocation& invocation, const ClusterContext& context);
 
 }  // namespace skep::coordinator

@@ -8,8 +8,8 @@
 #include <cstring>
 
 #include "coordinator/cli/commands/commands.h"
-#include "coordinator/cli/commands/remote.h"
-#include "coordinator/cli/commands/terminal.h"
+#include "coordinator/cli/remote.h"
+#include "coordinator/cli/terminal.h"
 
 namespace skep::coordinator {
 namespace {
@@ -27,21 +27,21 @@ Result<void> put_on_stdin(const std::string& text) {
 
 }  // namespace
 
-int sql_command(const Call& call) {
-  auto opened = open_place(call);
+int run_command(const Invocation& invocation, const SqlOptions& options) {
+  auto opened = load_context(invocation);
   if (const int* status = std::get_if<int>(&opened)) return *status;
-  const Place& place = *std::get<std::unique_ptr<Place>>(opened);
-  const auto machine = find_machine(place, call.node);
-  if (!machine) return fail(call, place.config.cluster, machine.error());
-  const bool prompt = !call.statement && stdin_is_terminal() && stdout_is_terminal();
-  if (call.statement) {
-    if (auto put = put_on_stdin(*call.statement + "\n"); !put) {
-      return fail(call, place.config.cluster, put.error());
+  const ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(opened);
+  const auto machine = find_machine(context, options.node);
+  if (!machine) return fail(invocation, context.config.cluster, machine.error());
+  const bool prompt = !options.statement && stdin_is_terminal() && stdout_is_terminal();
+  if (options.statement) {
+    if (auto put = put_on_stdin(*options.statement + "\n"); !put) {
+      return fail(invocation, context.config.cluster, put.error());
     }
   }
-  const auto argv =
-      in_container(call.node, "db-" + call.node, Wants::Running, sql_argv(call.node, prompt));
-  return become_ssh(call, place, *machine, prompt, root_line(*machine, argv));
+  const auto argv = in_container(options.node, "db-" + options.node, Wants::Running,
+                                 sql_argv(options.node, prompt));
+  return become_ssh(invocation, context, *machine, prompt, root_line(*machine, argv));
 }
 
 }  // namespace skep::coordinator

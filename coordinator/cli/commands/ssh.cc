@@ -2,21 +2,21 @@
 // exactly.
 
 #include "coordinator/cli/commands/commands.h"
-#include "coordinator/cli/commands/remote.h"
-#include "coordinator/cli/commands/terminal.h"
+#include "coordinator/cli/remote.h"
+#include "coordinator/cli/terminal.h"
 
 namespace skep::coordinator {
 
-int ssh_command(const Call& call) {
-  auto opened = open_place(call);
+int run_command(const Invocation& invocation, const SshOptions& options) {
+  auto opened = load_context(invocation);
   if (const int* status = std::get_if<int>(&opened)) return *status;
-  const Place& place = *std::get<std::unique_ptr<Place>>(opened);
-  const auto machine = find_machine(place, call.node);
-  if (!machine) return fail(call, place.config.cluster, machine.error());
+  const ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(opened);
+  const auto machine = find_machine(context, options.node);
+  if (!machine) return fail(invocation, context.config.cluster, machine.error());
   const bool terminal = stdin_is_terminal() && stdout_is_terminal();
   const std::string line =
-      call.rest.empty() ? root_shell(*machine) : root_line(*machine, call.rest);
-  return become_ssh(call, place, *machine, terminal, line);
+      options.command.empty() ? root_shell(*machine) : root_line(*machine, options.command);
+  return become_ssh(invocation, context, *machine, terminal, line);
 }
 
 }  // namespace skep::coordinator

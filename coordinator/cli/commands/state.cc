@@ -1,24 +1,27 @@
 // skep state export FILE | import FILE: the ledger with its secrets and CA, to another machine.
 
 #include <filesystem>
+#include <nlohmann/json.hpp>
 
 #include "common/files.h"
 #include "common/random.h"
-#include "coordinator/cli/commands/change.h"
+#include "common/reason.h"
+#include "coordinator/cli/change.h"
 #include "coordinator/cli/commands/commands.h"
-#include "coordinator/cli/commands/terminal.h"
-#include "coordinator/limits.h"
+#include "coordinator/cli/state_directory.h"
+#include "coordinator/cli/terminal.h"
+#include "coordinator/model/json_output.h"
 #include "coordinator/runtime/state/move.h"
+#include "coordinator/runtime/state/state_file.h"
 
 namespace skep::coordinator {
 namespace {
 
-int told(const Call& call, const std::string& cluster, const std::string& words,
-         const std::string& next) {
-  if (call.json) {
-    print_document(answer(call.command, cluster, SystemClock().now().utc)
-                       .set("file", call.file)
-                       .set("words", words));
+int told(const Invocation& invocation, const std::string& file, const std::string& cluster,
+         const std::string& words, const std::string& next) {
+  if (invocation.json) {
+    print_document(json_envelope(invocation.command, cluster, SystemClock().now().utc,
+                                 {{"file", file}, {"words", words}}));
   } else {
     print(words + "\n  next   " + next + "\n");
   }
@@ -41,55 +44,57 @@ Result<StateFile> read_state(const std::string& file) {
 
 }  // namespace
 
-int state_export_command(const Call& call) {
-  auto opened = open_place(call);
+int run_command(const Invocation& invocation, const StateExportOptions& options) {
+  auto opened = load_context(invocation);
   if (const int* status = std::get_if<int>(&opened)) return *status;
-  const Place& place = *std::get<std::unique_ptr<Place>>(opened);
-  const std::string& cluster = place.config.cluster;
-  if (!has_ledger(place)) {
-    return fail(call, cluster, Exit::Refused, "there is no ledger here", {"skep up"});
+  const ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(opened);
+  const std::string& cluster = context.config.cluster;
+  if (!has_ledger(context)) {
+    return refuse(invocation, cluster, Reason::ClusterNotCreated, "there is no ledger here",
+                  {"skep up"});
   }
-  if (there(call.file)) {
-    return fail(call, cluster, Exit::Refused, call.file + " is there already: it stays as it is");
+  if (there(options.file)) {
+    return refuse(invocation, cluster, Reason::FileExists,
+                  options.file + " is there already: it stays as it is");
   }
-  auto ledger = open_ledger(place);
-  if (!ledger) return fail(call, cluster, ledger.error());
-  const auto state = gather_state(place.folder, cluster, **ledger, SystemClock().now().utc);
-  if (!state) return fail(call, cluster, state.error());
-  if (auto written = replace_file(call.file, encode(*state), 0600); !written) {
-    return fail(call, cluster, written.error());
+  auto ledger = open_ledger(context);
+  if (!ledger) return fail(invocation, cluster, ledger.error());
+  const auto state = gather_state(context.folder, cluster, **ledger, SystemClock().now().utc);
+  if (!state) return fail(invocation, cluster, state.error());
+  if (auto written = replace_file(options.file, encode(*state), 0600); !written) {
+    return fail(invocation, cluster, written.error());
   }
-  return told(call, cluster,
-              call.file + " holds the ledger of " + cluster +
+  return told(invocation, options.file, cluster,
+              options.file + " holds the ledger of " + cluster +
                   " with its secrets and keys: whoever reads it owns the cluster",
-              "skep state import FILE, beside a copy of " + place.file);
+              "skep state import FILE, beside a copy of " + context.file);
 }
 
-int state_import_command(const Call& call) {
-  auto opened = open_place(call);
+int run_command(const Invocation& invocation, const StateImportOptions& options) {
+  auto opened = load_context(invocation);
   if (const int* status = std::get_if<int>(&opened)) return *status;
-  const Place& place = *std::get<std::unique_ptr<Place>>(opened);
-  const std::string& cluster = place.config.cluster;
-  if (auto may = may_look_inside(place); !may) return fail(call, cluster, may.error());
-  if (has_ledger(place)) {
-    return fail(call, cluster, Exit::Refused,
-                "there is a ledger in " + place.folder + " already: nothing was changed",
-                {"move " + place.folder + "/ledger.db* elsewhere, if it is damaged or too old",
-                 again(call) + " " + call.file});
+  const ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(opened);
+  const std::string& cluster = context.config.cluster;
+  if (auto may = check_state_access(context); !may) return fail(invocation, cluster, may.error());
+  if (has_ledger(context)) {
+    return refuse(invocation, cluster, Reason::LedgerExists,
+                  "there is a ledger in " + context.folder + " already: nothing was changed",
+                  {"move " + context.folder + "/ledger.db* elsewhere, if it is damaged or too old",
+                   retry_command(invocation)});
   }
-  const auto state = read_state(call.file);
-  if (!state) return fail(call, cluster, state.error());
+  const auto state = read_state(options.file);
+  if (!state) return fail(invocation, cluster, state.error());
   if (state->cluster != cluster) {
-    return fail(call, cluster, Exit::Refused,
-                call.file + " is of cluster " + state->cluster + ", and " + place.file + " of " +
-                    cluster + ": nothing was changed");
+    return refuse(invocation, cluster, Reason::ClusterMismatch,
+                  options.file + " is of cluster " + state->cluster + ", and " + context.file +
+                      " of " + cluster + ": nothing was changed");
   }
-  auto taken = take_seat_to_change(call, place);
+  auto taken = take_seat_to_change(invocation, context);
   if (const int* status = std::get_if<int>(&taken)) return *status;
   SystemRandom random;
-  const auto term = put_state(place.folder, *state, random);
-  if (!term) return fail(call, cluster, term.error());
-  return told(call, cluster,
+  const auto term = put_state(context.folder, *state, random);
+  if (!term) return fail(invocation, cluster, term.error());
+  return told(invocation, options.file, cluster,
               "the ledger of " + cluster + " is here, in term " + std::to_string(*term) +
                   ": once a node has heard of it, it obeys the place it came from no more",
               "skep up");

@@ -2,41 +2,43 @@
 
 #include "coordinator/cli/commands/up.h"
 
-#include "coordinator/cli/commands/change.h"
+#include "common/reason.h"
+#include "coordinator/cli/cancellation.h"
+#include "coordinator/cli/change.h"
 #include "coordinator/cli/commands/commands.h"
-#include "coordinator/cli/commands/guests.h"
-#include "coordinator/cli/commands/purchase.h"
 #include "coordinator/cli/commands/replace.h"
-#include "coordinator/cli/commands/terminal.h"
+#include "coordinator/cli/purchase.h"
+#include "coordinator/cli/terminal.h"
 
 namespace skep::coordinator {
 
-int up_command(const Call& call) {
-  auto opened = open_place(call);
+int run_command(const Invocation& invocation, const UpOptions& options) {
+  auto opened = load_context(invocation, ConfigWarnings::Show);
   if (const int* status = std::get_if<int>(&opened)) return *status;
-  Place& place = *std::get<std::unique_ptr<Place>>(opened);
-  if (!call.yes && !stdin_is_terminal()) {
-    return fail(call, place.config.cluster, Exit::Refused,
-                "without a terminal `up` wants --yes; nothing was changed",
-                {"skep plan", again(call) + " --yes"});
+  ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(opened);
+  if (!invocation.yes && !stdin_is_terminal()) {
+    return refuse(invocation, context.config.cluster, Reason::ConfirmationRequired,
+                  "without a terminal `up` wants --yes; nothing was changed",
+                  {"skep plan", retry_command(invocation) + " --yes"});
   }
-  return bring_up(call, place);
+  return bring_up(invocation, options, context);
 }
 
-int bring_up(const Call& call, Place& place) {
-  if (const auto status = end_replaced(call, place)) return *status;
-  if (const auto status = end_cancelled(call, place)) return *status;
-  if (place.agreed.empty()) {
-    auto agreed = agree_to_order(call, place);
+int bring_up(const Invocation& invocation, const UpOptions& options, ClusterContext& context) {
+  if (const auto status = end_replaced(invocation, options, context)) return *status;
+  if (const auto status = end_cancelled(invocation, context)) return *status;
+  if (context.agreed.empty()) {
+    auto agreed = agree_to_order(invocation, context, options.order);
     if (const int* status = std::get_if<int>(&agreed)) return *status;
-    place.agreed = std::move(std::get<softlayer::Agreement>(agreed));
+    context.agreed = std::move(std::get<softlayer::Agreement>(agreed));
   }
-  const auto ended = change(
-      call, place, Request{.aim = Aim::Up, .until = call.until, .lose_after = call.lose_after});
+  const auto ended =
+      change(invocation, context,
+             Request{.aim = Aim::Up, .until = options.until, .lose_after = options.lose_after});
   if (const int* status = std::get_if<int>(&ended)) return *status;
   const Changed& changed = std::get<Changed>(ended);
-  close_replaced(place, changed.view);
-  return told_up(call, changed);
+  close_replaced(context, changed.view);
+  return told_up(invocation, changed);
 }
 
 }  // namespace skep::coordinator

@@ -2,13 +2,14 @@
 
 #pragma once
 
-#include "coordinator/cli/commands/call.h"
-#include "coordinator/cli/commands/place.h"
+#include "coordinator/cli/cluster_context.h"
+#include "coordinator/cli/commands/commands.h"
+#include "coordinator/cli/invocation.h"
 
 namespace skep::coordinator {
 
 /// Goes on with replacements and cancellations, asks for the price unless `place` has an agreement,
 /// makes it so, and tells how it ended; the exit status.
-int bring_up(const Call& call, Place& place);
+int bring_up(const Invocation& invocation, const UpOptions& options, ClusterContext& context);
 
 }  // namespace skep::coordinator

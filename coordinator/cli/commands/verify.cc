@@ -4,14 +4,17 @@
 
 #include <algorithm>
 #include <functional>
+#include <nlohmann/json.hpp>
 #include <thread>
 
+#include "common/explanation.h"
 #include "common/random.h"
 #include "coordinator/cli/commands/commands.h"
-#include "coordinator/cli/commands/remote.h"
-#include "coordinator/cli/commands/terminal.h"
-#include "coordinator/cli/commands/verify/judge.h"
-#include "coordinator/cli/commands/verify/looks.h"
+#include "coordinator/cli/commands/verify/checks.h"
+#include "coordinator/cli/commands/verify/probes.h"
+#include "coordinator/cli/remote.h"
+#include "coordinator/cli/state_directory.h"
+#include "coordinator/cli/terminal.h"
 #include "coordinator/model/cluster_state.h"
 
 namespace skep::coordinator {
@@ -35,9 +38,9 @@ void on_each(Subjects& all, const std::function<void(Subject&)>& look) {
   }
 }
 
-Subjects subjects(const Place& place, std::vector<Machine> machines) {
+Subjects subjects(const ClusterContext& context, std::vector<Machine> machines) {
   Subjects all;
-  for (const NodeConfig& node : place.config.nodes) {
+  for (const NodeConfig& node : context.config.nodes) {
     Subject one;
     one.seen.node = node.name;
     const auto found = std::ranges::find(machines, node.name, &Machine::node);
@@ -53,22 +56,22 @@ Subjects subjects(const Place& place, std::vector<Machine> machines) {
 }
 
 /// Its answer; "" where there was none, which the judge tells.
-std::string ask(const Place& place, const Subject& one, const std::string& script) {
-  const auto ended = run_script(place, *one.machine, script);
+std::string ask(const ClusterContext& context, const Subject& one, const std::string& script) {
+  const auto ended = run_script(context, *one.machine, script);
   return ended ? ended->out : "";
 }
 
-void look_at(const Place& place, Subject& one) {
+void look_at(const ClusterContext& context, Subject& one) {
   std::optional<Duration> ahead;
   const auto on_line = [&](std::string_view line) {
     const auto now = verify::clock_ahead(line, SystemClock().now().utc);
     // A line is late by what its way took: the least late one is nearest to the truth.
     if (now) ahead = std::max(ahead.value_or(*now), *now);
   };
-  const auto ended =
-      run_script(place, *one.machine, verify::look_script(place.config, one.seen.node), on_line);
+  const auto ended = run_script(context, *one.machine,
+                                verify::look_script(context.config, one.seen.node), on_line);
   if (!ended) {
-    one.seen.trouble = ended.error().message;
+    one.seen.trouble = one_line(ended.error());
     return;
   }
   one.seen.clock_ahead = ahead;
@@ -78,13 +81,13 @@ void look_at(const Place& place, Subject& one) {
   }
 }
 
-void write_and_count(const Place& place, Subjects& all, const std::string& run) {
+void write_and_count(const ClusterContext& context, Subjects& all, const std::string& run) {
   const auto first = std::ranges::find_if(all, [](const Subject& one) {
     return one.machine && one.seen.status("wsrep_ready") == "ON";
   });
   if (first == all.end()) return;
-  ask(place, *first, verify::create_script(first->seen.node, run));
-  on_each(all, [&](Subject& one) { ask(place, one, verify::insert_script(one.seen.node, run)); });
+  ask(context, *first, verify::create_script(first->seen.node, run));
+  on_each(all, [&](Subject& one) { ask(context, one, verify::insert_script(one.seen.node, run)); });
   on_each(all, [&](Subject& one) {
     std::vector<std::string> probes;
     for (const Subject& peer : all) {
@@ -92,59 +95,59 @@ void write_and_count(const Place& place, Subjects& all, const std::string& run) 
       if (!probe.empty()) probes.push_back(probe);
     }
     const auto parts =
-        verify::read_parts(ask(place, one, verify::count_script(one.seen.node, run, probes)));
+        verify::read_parts(ask(context, one, verify::count_script(one.seen.node, run, probes)));
     // Neither is read by another thread: each looks only at its peers' probes.
     if (const auto rows = parts.find("rows"); rows != parts.end()) one.seen.rows = rows->second;
     if (const auto pairs = parts.find("pairs"); pairs != parts.end()) {
       one.seen.pairs = verify::read_pairs(pairs->second);
     }
   });
-  ask(place, *first, verify::drop_script(first->seen.node, run));
+  ask(context, *first, verify::drop_script(first->seen.node, run));
 }
 
 /// Empty where there is something to verify.
-Result<std::string> nothing_to_verify(const Place& place) {
-  const auto ledger = look_into_ledger(place);
+Result<std::string> nothing_to_verify(const ClusterContext& context) {
+  const auto ledger = open_ledger_or_empty(context);
   if (!ledger) return ledger.error();
   const Record record = read_record(**ledger);
-  const std::string& cluster = place.config.cluster;
+  const std::string& cluster = context.config.cluster;
   if (down_done(record)) return cluster + " is down: its layers are off by `skep down`";
-  const bool enrolled = std::ranges::any_of(place.config.nodes, [&](const NodeConfig& node) {
-    return !record.fact(of_node(node.name, "agent_key")).empty();
+  const bool enrolled = std::ranges::any_of(context.config.nodes, [&](const NodeConfig& node) {
+    return record.has(fact::kAgentKey.of(node.name));
   });
   return enrolled ? "" : cluster + " was never brought up: no node has an agent of its ledger";
 }
 
 }  // namespace
 
-int verify_command(const Call& call) {
-  auto opened = open_place(call);
+int run_command(const Invocation& invocation, const VerifyOptions& /*options*/) {
+  auto opened = load_context(invocation);
   if (const int* status = std::get_if<int>(&opened)) return *status;
-  const Place& place = *std::get<std::unique_ptr<Place>>(opened);
-  const auto nothing = nothing_to_verify(place);
-  if (!nothing) return fail(call, place.config.cluster, nothing.error());
+  const ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(opened);
+  const auto nothing = nothing_to_verify(context);
+  if (!nothing) return fail(invocation, context.config.cluster, nothing.error());
   if (!nothing->empty()) {
-    return fail(call, place.config.cluster, Exit::NotAsWanted, *nothing, {"skep up"});
+    return fail(invocation, context.config.cluster, Exit::NotAsWanted, *nothing, {"skep up"});
   }
   const Now began = SystemClock().now();
-  auto machines = find_machines(place);
-  if (!machines) return fail(call, place.config.cluster, machines.error());
-  Subjects all = subjects(place, std::move(*machines));
-  on_each(all, [&](Subject& one) { look_at(place, one); });
+  auto machines = find_machines(context);
+  if (!machines) return fail(invocation, context.config.cluster, machines.error());
+  Subjects all = subjects(context, std::move(*machines));
+  on_each(all, [&](Subject& one) { look_at(context, one); });
   SystemRandom random;
-  write_and_count(place, all, std::to_string(random.next()));
+  write_and_count(context, all, std::to_string(random.next()));
 
   std::vector<Seen> seen;
   for (Subject& one : all) seen.push_back(std::move(one.seen));
   const Now now = SystemClock().now();
-  const Verification result{.cluster = place.config.cluster,
+  const Verification result{.cluster = context.config.cluster,
                             .at = now.utc,
                             .took = now.tick - began.tick,
-                            .lines = verify::judge(place.config, seen)};
-  if (call.json) {
+                            .lines = verify::judge(context.config, seen)};
+  if (invocation.json) {
     print_document(verify_document(result));
   } else {
-    print(verify_text(result, result_style(call)));
+    print(verify_text(result, result_style(invocation)));
   }
   return static_cast<int>(result.passed() ? Exit::Done : Exit::NotAsWanted);
 }

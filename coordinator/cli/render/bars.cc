@@ -16,6 +16,7 @@ constexpr std::size_t kTickEvery = 10;  // columns between marks of the scale, a
 struct Drawn {
   std::string text;
   std::size_t width = 0;
+  bool shows_wait = false;
 };
 
 Duration whole(const View& view) {
@@ -52,12 +53,13 @@ Drawn draw(const NodeView& node, Duration end, std::size_t width, std::size_t lo
   for (const Span& span : drawable(node.spans, end, width)) {
     const std::size_t until = column_of(span.to, end, width);
     const std::size_t room = until > bar.width ? until - bar.width : 0;
-    if (span.what.empty()) {
+    if (span.what == Activity::Waiting) {
       bar.text += repeat("·", room);
       bar.width += room;
+      bar.shows_wait = bar.shows_wait || room > 0;
       continue;
     }
-    const std::string name = cut(span.what, longest_name);
+    const std::string name = cut(to_string(span.what), longest_name);
     const std::size_t used = std::max(room, columns(name) + 1);
     bar.text += name + repeat("━", used - columns(name) - 1) + "╸";
     bar.width += used;
@@ -98,7 +100,7 @@ std::string scale(Duration end, std::size_t width) {
 
 Duration done_at(const NodeView& node) {
   for (auto span = node.spans.rbegin(); span != node.spans.rend(); ++span) {
-    if (!span->what.empty()) return span->to;
+    if (span->what != Activity::Waiting) return span->to;
   }
   return Duration{0};
 }
@@ -129,7 +131,7 @@ std::vector<std::string> bars(const View& view, const Style& style) {
     const NodeView& node = view.nodes[i];
     lines.push_back("  " + pad(node.name.value, name_width) + "  " + pad(drawn[i].text, longest) +
                     " " + minutes(done_at(node)));
-    waited = waited || drawn[i].text.find("·") != std::string::npos;
+    waited = waited || drawn[i].shows_wait;
   }
   if (waited) lines.push_back(indent + "··· waits at a gate");
   return lines;
@@ -142,17 +144,15 @@ std::vector<std::string> critical_path_lines(const View& view, const Style& styl
   std::string line = "  critical path " + minutes(whole_path) + " ";
   const std::string indent(columns(line), ' ');
   std::vector<std::string> lines;
-  std::string last_node;
+  NodeId last_node;
   bool first = true;
   for (const Span& span : view.critical_path) {
     if (span.to - span.from < kLeastTold) continue;
-    const auto space = span.what.find(' ');
-    const std::string node = span.what.substr(0, space);
-    const bool again = node == last_node && space != std::string::npos;
     // The same node's next piece is told without its name.
-    const std::string piece =
-        (again ? span.what.substr(space + 1) : span.what) + " " + minutes(span.to - span.from);
-    last_node = node;
+    const std::string piece = (span.node == last_node ? "" : span.node.value + " ") +
+                              std::string(to_string(span.what)) + " " +
+                              minutes(span.to - span.from);
+    last_node = span.node;
     const std::string sign = first ? "= " : "+ ";
     first = false;
     if (columns(line) + columns(sign + piece) > style.width && columns(line) > indent.size()) {

@@ -1,10 +1,14 @@
 #include "coordinator/cli/render/diagnosis.h"
 
 #include <array>
+#include <nlohmann/json.hpp>
 #include <string_view>
 
+#include "common/json.h"
 #include "coordinator/cli/render/lists.h"
 #include "coordinator/cli/render/status.h"
+#include "coordinator/model/event_json.h"
+#include "coordinator/model/json_output.h"
 
 namespace skep::coordinator {
 namespace {
@@ -27,14 +31,17 @@ void cut_statements(std::string& json) {
 
 }  // namespace
 
-Document diagnosis_document(const Diagnosis& all) {
-  Document agents = Document::object();
-  for (const auto& [node, lines] : all.agents) agents.set(node.value, list_of(lines));
-  Document document = answer("diagnose", all.cluster, all.at);
-  document.set("version", all.version).set("agent_version", all.agent_version);
-  document.set("missing", list_of(all.missing));
-  document.set("status", all.view ? status_document(*all.view) : Document());
-  return document.set("events", to_document(all.events)).set("agents", std::move(agents));
+Json diagnosis_document(const Diagnosis& all) {
+  Json agents = Json::object();
+  for (const auto& [node, lines] : all.agents) agents[node.value] = lines;
+  Json document = json_envelope("diagnose", all.cluster, all.at);
+  document["version"] = all.version;
+  document["agent_version"] = all.agent_version;
+  document["missing"] = all.missing;
+  document["status"] = all.view ? status_document(*all.view) : Json();
+  document["events"] = encode_events(all.events);
+  document["agents"] = std::move(agents);
+  return document;
 }
 
 std::string redacted(std::string json, const std::vector<Secret>& secrets) {

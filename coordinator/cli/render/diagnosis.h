@@ -7,8 +7,8 @@
 #include <string>
 #include <vector>
 
+#include "common/json.h"
 #include "common/secret.h"
-#include "coordinator/cli/render/document.h"
 #include "coordinator/model/view.h"
 
 namespace skep::coordinator {
@@ -24,7 +24,7 @@ struct Diagnosis {
   std::vector<std::string> missing;                   // what could not be looked at, and why
 };
 
-Document diagnosis_document(const Diagnosis& all);
+Json diagnosis_document(const Diagnosis& all);
 
 /// Without these, wherever one stands in it, and without what clients sent to the database.
 std::string redacted(std::string json, const std::vector<Secret>& secrets);

@@ -1,14 +1,18 @@
 #include "coordinator/cli/render/guests.h"
 
 #include <algorithm>
+#include <nlohmann/json.hpp>
 
+#include "common/json.h"
+#include "common/strings.h"
 #include "coordinator/cli/render/plan.h"
+#include "coordinator/model/json_output.h"
 
 namespace skep::coordinator {
 namespace {
 
 std::string counted_guests(std::size_t number) {
-  return std::to_string(number) + (number == 1 ? " guest" : " guests");
+  return plural(number, "guest");
 }
 
 std::string seen_in(const GuestLine& one) {
@@ -23,8 +27,8 @@ std::string meaning_of(const GuestLine& one) {
   return "the live cluster, and no orphan: never cancelled here";
 }
 
-Document document_of(const GuestLine& one) {
-  return Document::object().set("node", one.node.value).set("guest", one.id);
+Json document_of(const GuestLine& one) {
+  return Json{{"node", one.node.value}, {"guest", one.id}};
 }
 
 }  // namespace
@@ -92,25 +96,31 @@ std::string orphans_text(const std::string& cluster, const std::vector<GuestLine
   return text;
 }
 
-Document guests_document(const std::string& command, const std::string& cluster, Utc at,
-                         const std::vector<GuestLine>& guests, const std::string& words) {
-  Document list = Document::list();
-  for (const GuestLine& one : guests) list.add(document_of(one));
-  Document document = answer(command, cluster, at);
-  return document.set("guests", std::move(list)).set("words", words);
+Json guests_document(const std::string& command, const std::string& cluster, Utc at,
+                     const std::vector<GuestLine>& guests, const std::string& words) {
+  Json list = Json::array();
+  for (const GuestLine& one : guests) list.push_back(document_of(one));
+  Json document = json_envelope(command, cluster, at);
+  document["guests"] = std::move(list);
+  document["words"] = words;
+  return document;
 }
 
-Document orphans_document(const std::string& cluster, Utc at, const std::vector<GuestLine>& guests,
-                          const std::string& words) {
-  Document list = Document::list();
+Json orphans_document(const std::string& cluster, Utc at, const std::vector<GuestLine>& guests,
+                      const std::string& words) {
+  Json list = Json::array();
   for (const GuestLine& one : guests) {
-    Document guest = document_of(one);
-    guest.set("orphan", one.orphan()).set("tenants", list_of(one.tenants));
-    guest.set("seen", seen_in(one)).set("means", meaning_of(one));
-    list.add(std::move(guest));
+    Json guest = document_of(one);
+    guest["orphan"] = one.orphan();
+    guest["tenants"] = one.tenants;
+    guest["seen"] = seen_in(one);
+    guest["means"] = meaning_of(one);
+    list.push_back(std::move(guest));
   }
-  Document document = answer("orphans", cluster, at);
-  return document.set("guests", std::move(list)).set("words", words);
+  Json document = json_envelope("orphans", cluster, at);
+  document["guests"] = std::move(list);
+  document["words"] = words;
+  return document;
 }
 
 }  // namespace skep::coordinator

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "common/ids.h"
-#include "coordinator/cli/render/document.h"
+#include "common/json.h"
 #include "coordinator/cli/render/text.h"
 #include "coordinator/model/view.h"
 
@@ -43,9 +43,9 @@ std::string orphans_text(const std::string& cluster, const std::vector<GuestLine
 std::vector<std::string> orphans_next(const std::vector<GuestLine>& guests, bool ledger);
 
 /// Of `cancel`, `settle` and `orphans`.
-Document guests_document(const std::string& command, const std::string& cluster, Utc at,
-                         const std::vector<GuestLine>& guests, const std::string& words);
-Document orphans_document(const std::string& cluster, Utc at, const std::vector<GuestLine>& guests,
-                          const std::string& words);
+Json guests_document(const std::string& command, const std::string& cluster, Utc at,
+                     const std::vector<GuestLine>& guests, const std::string& words);
+Json orphans_document(const std::string& cluster, Utc at, const std::vector<GuestLine>& guests,
+                      const std::string& words);
 
 }  // namespace skep::coordinator

@@ -1,21 +1,25 @@
 #include "coordinator/cli/render/health.h"
 
 #include <algorithm>
+#include <nlohmann/json.hpp>
+
+#include "common/json.h"
+#include "coordinator/model/json_output.h"
 
 namespace skep::coordinator {
 namespace {
 
 constexpr Duration kJustBegun{1'000};
 
-Colour colour_of(Gravity gravity) {
-  if (gravity == Gravity::Critical) return Colour::Bad;
-  return gravity == Gravity::Warns ? Colour::Waits : Colour::Good;
+Colour colour_of(Severity severity) {
+  if (severity == Severity::Critical) return Colour::Bad;
+  return severity == Severity::Warning ? Colour::Waits : Colour::Good;
 }
 
 }  // namespace
 
 std::string remark_words(const Remark& remark) {
-  std::string text(name(remark.gravity));
+  std::string text(to_string(remark.severity));
   if (remark.lasts >= kJustBegun) text += " for " + long_age(remark.lasts);
   return text + ": " + remark.words;
 }
@@ -29,7 +33,7 @@ std::string remarks_text(const View& view, const Style& style) {
     const std::size_t room = std::max<std::size_t>(style.width, 40) - head.size();
     std::string lead = head;
     for (const std::string& piece : wrap(remark_words(remark), room)) {
-      text += lead + paint(style, colour_of(remark.gravity), piece) + "\n";
+      text += lead + paint(style, colour_of(remark.severity), piece) + "\n";
       lead = std::string(head.size(), ' ');
     }
   };
@@ -42,18 +46,22 @@ std::string remarks_text(const View& view, const Style& style) {
   return text.empty() ? text : "\n" + text;
 }
 
-Document verdict_document(const Verdict& verdict) {
-  Document remarks = Document::list();
+Json verdict_document(const Verdict& verdict) {
+  Json remarks = Json::array();
   for (const Remark& remark : verdict.remarks) {
-    Document one = Document::object();
-    one.set("node", remark.node.value).set("gravity", name(remark.gravity));
-    one.set("key", remark.key).set("words", remark.words);
-    remarks.add(std::move(one.set("lasts_s", seconds(remark.lasts))));
+    remarks.push_back({{"node", remark.node.value},
+                       {"severity", to_string(remark.severity)},
+                       {"reason", to_string(remark.reason)},
+                       {"subject", remark.subject},
+                       {"message", remark.words},
+                       {"duration_s", to_seconds(remark.lasts)}});
   }
-  Document document = Document::object();
-  document.set("gravity", name(verdict.gravity)).set("words", verdict.words);
-  document.set("lasts_s", seconds(verdict.lasts)).set("age_s", seconds(verdict.age));
-  return document.set("remarks", std::move(remarks));
+  return {{"severity", to_string(verdict.severity)},
+          {"reason", to_string(verdict.reason)},
+          {"message", verdict.words},
+          {"duration_s", to_seconds(verdict.lasts)},
+          {"age_s", to_seconds(verdict.age)},
+          {"conditions", std::move(remarks)}};
 }
 
 }  // namespace skep::coordinator

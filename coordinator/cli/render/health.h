@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "coordinator/cli/render/document.h"
+#include "common/json.h"
 #include "coordinator/cli/render/text.h"
 #include "coordinator/model/view.h"
 
@@ -18,6 +18,6 @@ std::string remark_words(const Remark& remark);
 /// well.
 std::string remarks_text(const View& view, const Style& style);
 
-Document verdict_document(const Verdict& verdict);
+Json verdict_document(const Verdict& verdict);
 
 }  // namespace skep::coordinator

@@ -1,6 +1,12 @@
 #include "coordinator/cli/render/lists.h"
 
 #include <algorithm>
+#include <nlohmann/json.hpp>
+
+#include "common/json.h"
+#include "coordinator/model/event_json.h"
+#include "coordinator/model/json_output.h"
+#include "protocol/enum_names.h"
 
 namespace skep::coordinator {
 namespace {
@@ -35,42 +41,14 @@ std::string events_text(const std::vector<LedgerEvent>& events) {
   for (const LedgerEvent& event : events) {
     const std::string took = event.took.count() > 0 ? " (" + tenths(event.took) + ")" : "";
     rows.push_back({day_and_time(event.at), event.node.empty() ? "-" : clean(event.node.value),
-                    event.room.empty() ? "-" : clean(event.room), clean(event.kind),
-                    clean(event.words) + took});
+                    event.room.empty() ? "-" : clean(event.room),
+                    std::string(protocol::to_string(event.kind)), clean(event.words) + took});
   }
   return aligned(rows);
 }
 
-Document to_document(const std::vector<LedgerEvent>& events) {
-  Document list = Document::list();
-  for (const LedgerEvent& event : events) {
-    Document one = Document::object();
-    one.set("number", event.number).set("at", rfc3339(event.at));
-    one.set("at_ms", static_cast<std::int64_t>(event.at.time_since_epoch().count()));
-    one.set("node", event.node.value).set("room", event.room).set("kind", event.kind);
-    one.set("words", event.words).set("took_s", seconds(event.took));
-    list.add(std::move(one));
-  }
-  return list;
-}
-
-std::vector<LedgerEvent> events_from(const Document& list) {
-  std::vector<LedgerEvent> events;
-  for (const Document& one : list.items()) {
-    events.push_back({.number = one["number"].number(),
-                      .at = Utc(Duration(one["at_ms"].number())),
-                      .node = NodeId(one["node"].text()),
-                      .room = one["room"].text(),
-                      .kind = one["kind"].text(),
-                      .words = one["words"].text(),
-                      .took = Duration(static_cast<std::int64_t>(one["took_s"].real() * 1000))});
-  }
-  return events;
-}
-
-Document events_document(const std::string& cluster, Utc at,
-                         const std::vector<LedgerEvent>& events) {
-  return answer("events", cluster, at).set("events", to_document(events));
+Json events_document(const std::string& cluster, Utc at, const std::vector<LedgerEvent>& events) {
+  return json_envelope("events", cluster, at, {{"events", encode_events(events)}});
 }
 
 std::string machines_text(const std::vector<Machine>& machines) {
@@ -85,21 +63,24 @@ std::string machines_text(const std::vector<Machine>& machines) {
   return aligned(rows);
 }
 
-Document machines_document(const std::string& cluster, Utc at, const Ground& ground,
-                           const std::vector<Machine>& machines) {
-  Document list = Document::list();
+Json machines_document(const std::string& cluster, Utc at, const Ground& ground,
+                       const std::vector<Machine>& machines) {
+  Json list = Json::array();
   for (const Machine& machine : machines) {
-    Document one = Document::object();
-    one.set("name", machine.node.value).set("kind", machine.kind);
-    one.set("running", machine.running).set("private_address", machine.private_address);
-    one.set("ssh_address", machine.ssh_address);
-    one.set("ssh_port", static_cast<std::uint32_t>(machine.ssh_port));
-    one.set("ssh_user", machine.ssh_user).set("words", machine.words);
-    list.add(std::move(one));
+    list.push_back({{"name", machine.node.value},
+                    {"kind", machine.kind},
+                    {"running", machine.running},
+                    {"private_address", machine.private_address},
+                    {"ssh_address", machine.ssh_address},
+                    {"ssh_port", static_cast<std::uint32_t>(machine.ssh_port)},
+                    {"ssh_user", machine.ssh_user},
+                    {"words", machine.words}});
   }
-  Document document = answer("local list", cluster, at);
-  document.set("subnet", ground.private_subnet).set("registry", ground.registry);
-  return document.set("machines", std::move(list));
+  Json document = json_envelope("local list", cluster, at);
+  document["subnet"] = ground.private_subnet;
+  document["registry"] = ground.registry;
+  document["machines"] = std::move(list);
+  return document;
 }
 
 }  // namespace skep::coordinator

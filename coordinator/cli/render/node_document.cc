@@ -1,7 +1,11 @@
 #include "coordinator/cli/render/node_document.h"
 
+#include <nlohmann/json.hpp>
+
+#include "common/json.h"
 #include "coordinator/cli/render/health.h"
 #include "coordinator/cli/render/text.h"
+#include "coordinator/model/json_output.h"
 
 namespace skep::coordinator {
 namespace {
@@ -24,91 +28,119 @@ std::string_view name(protocol::RoomState state) {
   return "";
 }
 
-Document transfer_document(const protocol::GaleraTransfer& transfer) {
-  Document document = Document::object();
-  document.set("under_way", transfer.under_way).set("bytes", transfer.bytes.count);
-  return document.set("still_s", seconds(transfer.still));
+Json transfer_document(const protocol::GaleraTransfer& transfer) {
+  return {{"under_way", transfer.under_way},
+          {"bytes", transfer.bytes.count},
+          {"still_s", to_seconds(transfer.still)}};
 }
 
-Document sentinel_document(const protocol::Sentinel& seen) {
-  Document document = Document::object();
-  document.set("beat", seen.beat).set("rows", seen.rows).set("digest", seen.digest);
-  return document.set("committed", seen.committed).set("age_s", seconds(seen.age));
+Json sentinel_document(const protocol::Sentinel& seen) {
+  return {{"beat", seen.beat},
+          {"rows", seen.rows},
+          {"digest", seen.digest},
+          {"committed", seen.committed},
+          {"age_s", to_seconds(seen.age)}};
 }
 
-Document health_document(const protocol::Health& health) {
+Json health_document(const protocol::Health& health) {
   const protocol::GaleraSample& seen = health.galera;
-  Document galera = Document::object();
-  galera.set("running", seen.container_running).set("answered", seen.answered);
-  galera.set("state", seen.state).set("cluster_status", seen.cluster_status);
-  galera.set("state_uuid", seen.state_uuid).set("size", seen.size);
-  galera.set("last_committed", seen.last_committed).set("ready", seen.ready);
-  galera.set("phase", seen.phase).set("view", std::to_string(seen.view));
-  galera.set("fault", seen.fault).set("receive_queue", seen.load.receive_queue);
-  galera.set("transfer", transfer_document(seen.transfer));
-  galera.set("sentinel", seen.sentinel ? sentinel_document(*seen.sentinel) : Document());
-  Document disks = Document::object();
-  for (const auto& [disk, percent] : health.disk_percent) disks.set(disk, percent);
-  Document document = Document::object();
-  document.set("age_s", seconds(health.age)).set("galera", std::move(galera));
-  document.set("consul", health.consul_role).set("swarm", health.swarm_role);
-  document.set("disk_percent", std::move(disks));
-  document.set("clock_offset_s", seconds(health.clock_offset));
-  Document volumes = Document::object();
+  Json galera = {{"running", seen.container_running},
+                 {"answered", seen.answered},
+                 {"state", seen.state},
+                 {"cluster_status", seen.cluster_status},
+                 {"state_uuid", seen.state_uuid},
+                 {"size", seen.size},
+                 {"last_committed", seen.last_committed},
+                 {"ready", seen.ready},
+                 {"phase", protocol::to_string(seen.phase)},
+                 {"probe_error", seen.probe_error},
+                 {"view", std::to_string(seen.view)},
+                 {"fault", seen.fault},
+                 {"receive_queue", seen.load.receive_queue},
+                 {"transfer", transfer_document(seen.transfer)},
+                 {"sentinel", seen.sentinel ? sentinel_document(*seen.sentinel) : Json()}};
+  Json disks = Json::object();
+  for (const auto& [disk, percent] : health.disk_percent) disks[disk] = percent;
+  Json document = {{"age_s", to_seconds(health.age)},
+                   {"galera", std::move(galera)},
+                   {"consul", protocol::to_string(health.consul_role)},
+                   {"consul_leader", health.consul_leader},
+                   {"swarm", protocol::to_string(health.swarm_role)},
+                   {"swarm_leader", health.swarm_leader},
+                   {"disk_percent", std::move(disks)},
+                   {"clock_offset_s", to_seconds(health.clock_offset)}};
+  Json volumes = Json::object();
   for (const auto& [name, volume] : health.volumes) {
-    Document one = Document::object();
-    one.set("size_bytes", volume.size.count).set("used_bytes", volume.used.count);
-    volumes.set(name, std::move(one));
+    Json one = {{"size_bytes", volume.size.count}, {"used_bytes", volume.used.count}};
+    volumes[name] = std::move(one);
   }
-  document.set("volumes", std::move(volumes)).set("engine_answers", health.engine_answers);
-  document.set("engine_fault", health.engine_fault).set("drift", list_of(health.drift));
+  document["volumes"] = std::move(volumes);
+  document["engine_answers"] = health.engine_answers;
+  document["engine_fault"] = health.engine_fault;
+  document["drift"] = health.drift;
   return document;
 }
 
-Document rooms_document(const std::vector<RoomView>& rooms) {
-  Document list = Document::list();
+Json rooms_document(const std::vector<RoomView>& rooms) {
+  Json list = Json::array();
   for (const RoomView& room : rooms) {
-    Document one = Document::object();
-    one.set("name", room.name).set("stage", protocol::name(room.stage));
-    one.set("state", name(room.state)).set("words", room.words);
-    one.set("changes", list_of(room.changes)).set("age_s", seconds(room.age));
-    list.add(std::move(one));
+    list.push_back({{"name", room.name},
+                    {"stage", protocol::to_string(room.stage)},
+                    {"state", name(room.state)},
+                    {"reason", to_string(room.reason)},
+                    {"message", room.words},
+                    {"cause", room.explanation.cause},
+                    {"evidence", room.explanation.evidence},
+                    {"fix", room.explanation.fix},
+                    {"changes", room.changes},
+                    {"age_s", to_seconds(room.age)}});
   }
   return list;
 }
 
 }  // namespace
 
-Document node_document(const NodeView& node) {
-  Document document = Document::object();
-  document.set("name", node.name.value).set("stage", stage_word(node));
-  document.set("proved", protocol::name(node.stage)).set("words", node.beside_words);
-  document.set("doing", node.doing).set("waits", node.waits).set("since_s", seconds(node.since));
-  document.set("seen_s", node.seen ? seconds(*node.seen) : Document());
-  document.set("address", node.address).set("machine", node.machine_kind);
-  document.set("health", node.health ? health_document(*node.health) : Document());
-  document.set("verdict", verdict_document(node.verdict));
-  document.set("rooms", rooms_document(node.rooms));
-  return document;
+Json node_document(const NodeView& node) {
+  return {{"name", node.name.value},
+          {"stage", stage_word(node)},
+          {"proved", protocol::to_string(node.stage)},
+          {"words", node.beside_words},
+          {"doing", node.doing},
+          {"waits", node.gate.has_value()},
+          {"reason", to_string(node.why.reason)},
+          {"since_s", to_seconds(node.since)},
+          {"seen_s", node.seen ? Json(to_seconds(*node.seen)) : Json()},
+          {"address", node.address},
+          {"machine", node.machine_kind},
+          {"health", node.health ? health_document(*node.health) : Json()},
+          {"verdict", verdict_document(node.verdict)},
+          {"rooms", rooms_document(node.rooms)}};
 }
 
-Document nodes_document(const View& view) {
-  Document list = Document::list();
-  for (const NodeView& node : view.nodes) list.add(node_document(node));
+Json nodes_document(const View& view) {
+  Json list = Json::array();
+  for (const NodeView& node : view.nodes) list.push_back(node_document(node));
   return list;
 }
 
-Document error_document(const View& view, int code) {
-  Document error = Document::object();
-  error.set("code", code).set("node", view.failed_node);
-  error.set("stage", "").set("seen", view.failed ? view.failed->message : "");
-  error.set("means", "").set("next", Document::list());
+Json error_document(const View& view, int code) {
+  Error error = view.failed.value_or(Error{});
+  std::string_view stage;
   for (const NodeView& node : view.nodes) {
     if (node.name.value != view.failed_node) continue;
-    error.set("stage", protocol::name(node.stage)).set("means", node.why_means);
-    error.set("next", list_of(in_one_line(node.why_next)));
+    stage = protocol::to_string(node.stage);
+    error.explanation = node.why.explanation;
   }
-  return error;
+  Json document = {{"code", code},
+                   {"node", view.failed_node},
+                   {"stage", stage},
+                   {"reason", to_string(error.reason)},
+                   {"message", error.message},
+                   {"cause", error.explanation.cause},
+                   {"evidence", error.explanation.evidence},
+                   {"fix", error.explanation.fix}};
+  if (view.lose_after) document["lose_after"] = *view.lose_after;
+  return document;
 }
 
 }  // namespace skep::coordinator

@@ -2,15 +2,15 @@
 
 #pragma once
 
-#include "coordinator/cli/render/document.h"
+#include "common/json.h"
 #include "coordinator/model/view.h"
 
 namespace skep::coordinator {
 
-Document node_document(const NodeView& node);
-Document nodes_document(const View& view);
+Json node_document(const NodeView& node);
+Json nodes_document(const View& view);
 
 /// "error": code, node, stage, what was seen, what it means, what to do next.
-Document error_document(const View& view, int code);
+Json error_document(const View& view, int code);
 
 }  // namespace skep::coordinator

@@ -1,16 +1,48 @@
 #include "coordinator/cli/render/plan.h"
 
 #include <algorithm>
+#include <nlohmann/json.hpp>
+
+#include "common/json.h"
+#include "common/strings.h"
+#include "coordinator/model/json_output.h"
 
 namespace skep::coordinator {
 namespace {
 
 constexpr std::size_t kVerb = 8;
 
+std::string_view action_label(PlanAction action) {
+  switch (action) {
+    case PlanAction::Keep:
+      return "keep";
+    case PlanAction::Skip:
+      return "rest";
+    case PlanAction::Create:
+      return "make";
+    case PlanAction::Order:
+      return "order";
+    case PlanAction::Price:
+      return "price";
+    case PlanAction::Start:
+      return "start";
+    case PlanAction::Install:
+      return "install";
+    case PlanAction::Prepare:
+      return "prepare";
+    case PlanAction::Bootstrap:
+      return "seed";
+    case PlanAction::Restart:
+      return "disturb";
+  }
+  return "";
+}
+
 }  // namespace
 
 bool plan_changes(const View& view) {
-  return std::ranges::any_of(view.plan, [](const PlanLine& line) { return line.verb != "keep"; });
+  return std::ranges::any_of(view.plan,
+                             [](const PlanLine& line) { return line.verb != PlanAction::Keep; });
 }
 
 Exit plan_exit(const View& view, bool settings_compared) {
@@ -23,15 +55,14 @@ std::string plan_lines_text(const std::vector<PlanLine>& lines, const Style& sty
   const std::string indent(2 + kVerb, ' ');
   const std::size_t room = std::max<std::size_t>(style.width, 40) - indent.size();
   for (const PlanLine& line : lines) {
-    std::string head = pad("  " + line.verb, indent.size());
+    std::string head = pad("  " + std::string(action_label(line.verb)), indent.size());
     const std::string what = line.what + (line.disruptive ? "   quiet: no" : "");
     for (const std::string& piece : wrap(what, room)) {
       text += head + piece + "\n";
       head = indent;
     }
     if (line.because.empty()) continue;
-    const bool begins = line.because.starts_with("because ");
-    for (const std::string& piece : wrap((begins ? "" : "because ") + line.because, room)) {
+    for (const std::string& piece : wrap("because " + line.because, room)) {
       text += indent + piece + "\n";
     }
   }
@@ -39,25 +70,25 @@ std::string plan_lines_text(const std::vector<PlanLine>& lines, const Style& sty
 }
 
 std::string plan_text(const View& view, const Style& style) {
-  std::string text = view.cluster + "  " + std::to_string(view.nodes.size()) +
-                     (view.nodes.size() == 1 ? " node" : " nodes") + ", provider " + view.provider +
-                     "\n\n" + plan_lines_text(view.plan, style);
+  std::string text = view.cluster + "  " + plural(view.nodes.size(), "node") + ", provider " +
+                     view.provider + "\n\n" + plan_lines_text(view.plan, style);
   if (view.plan.empty()) text += "  keep    nothing that would be changed\n";
   return text + "\nNothing was changed." + (plan_changes(view) ? " `skep up` does this." : "") +
          "\n";
 }
 
-Document plan_document(const View& view) {
-  Document lines = Document::list();
+Json plan_document(const View& view) {
+  Json lines = Json::array();
   for (const PlanLine& line : view.plan) {
-    Document one = Document::object();
-    one.set("verb", line.verb).set("what", line.what).set("because", line.because);
-    one.set("disruptive", line.disruptive);
-    lines.add(std::move(one));
+    lines.push_back({{"verb", to_string(line.verb)},
+                     {"what", line.what},
+                     {"because", line.because},
+                     {"disruptive", line.disruptive}});
   }
-  Document document = answer("plan", view.cluster, view.at);
-  document.set("provider", view.provider).set("changes", plan_changes(view));
-  document.set("plan", std::move(lines));
+  Json document = json_envelope("plan", view.cluster, view.at);
+  document["provider"] = view.provider;
+  document["changes"] = plan_changes(view);
+  document["plan"] = std::move(lines);
   return document;
 }
 

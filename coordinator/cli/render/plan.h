@@ -4,7 +4,7 @@
 
 #include <string>
 
-#include "coordinator/cli/render/document.h"
+#include "common/json.h"
 #include "coordinator/cli/render/text.h"
 #include "coordinator/cli/render/trouble.h"
 #include "coordinator/model/view.h"
@@ -19,6 +19,6 @@ Exit plan_exit(const View& view, bool settings_compared);
 /// The lines alone.
 std::string plan_lines_text(const std::vector<PlanLine>& lines, const Style& style);
 std::string plan_text(const View& view, const Style& style);
-Document plan_document(const View& view);
+Json plan_document(const View& view);
 
 }  // namespace skep::coordinator

@@ -2,13 +2,44 @@
 
 #include <algorithm>
 #include <array>
+#include <nlohmann/json.hpp>
 
+#include "common/json.h"
 #include "coordinator/cli/render/node_document.h"
 #include "coordinator/config/config.h"
+#include "coordinator/model/json_output.h"
 #include "coordinator/model/servers.h"
 
 namespace skep::coordinator {
 namespace {
+
+std::string_view source_label(PositionSource source) {
+  switch (source) {
+    case PositionSource::Unknown:
+      return "not known yet";
+    case PositionSource::RunningPrimary:
+      return "runs, Primary";
+    case PositionSource::RunningNonPrimary:
+      return "runs, no Primary";
+    case PositionSource::LastKnown:
+      return "last known";
+    case PositionSource::Recovered:
+      return "recovered";
+    case PositionSource::StoppedLast:
+      return "stopped last";
+    case PositionSource::Empty:
+      return "empty";
+    case PositionSource::IncompleteCopy:
+      return "a cut copy";
+    case PositionSource::Excluded:
+      return "left out";
+    case PositionSource::AheadOfCluster:
+      return "ahead of its group";
+    case PositionSource::InSchemaChange:
+      return "in a schema change";
+  }
+  return "";
+}
 
 bool is_missing(const std::vector<NodeId>& missing, const NodeView& node) {
   return std::ranges::find(missing, node.name) != missing.end();
@@ -32,7 +63,7 @@ std::int64_t best_of(const View& view, const std::vector<NodeId>& missing) {
 bool goes_on_unsure(const View& view, const std::vector<NodeId>& missing) {
   return std::ranges::none_of(view.nodes, [&, best = best_of(view, missing)](const NodeView& node) {
     return is_candidate(view, missing, node) && node.stands_at.seqno == best &&
-           node.stands_at.source != kUnsure;
+           node.stands_at.source != PositionSource::InSchemaChange;
   });
 }
 
@@ -49,11 +80,12 @@ std::string verdict(const View& view, const std::vector<NodeId>& missing, const 
     // Whether a host of a person's own is off nobody else can say.
     const bool vouched = view.provider == name(ProviderKind::Hosts);
     return "must come back, or be named: --missing " + node.name.value +
-           (vouched ? " --surely-off " + node.name.value : "");
+           (vouched ? " --assume-off " + node.name.value : "");
   }
-  if (at.source.empty()) return "found once it is stopped";
-  if (at.source == "runs, Primary") return "serves: there is nothing to recover";
-  if (at.source == kLeftOut) return "joins later, unless it holds what the others do not";
+  if (at.source == PositionSource::Unknown) return "found once it is stopped";
+  if (at.source == PositionSource::RunningPrimary) return "serves: there is nothing to recover";
+  if (at.source == PositionSource::Excluded)
+    return "joins later, unless it holds what the others do not";
   if (at.seqno < 0) return "takes a whole copy";
   if (at.uuid != view.state_uuid) return "another history: a person must say which is right";
   if (at.seqno == best && best < view.highest_seqno) {
@@ -64,7 +96,7 @@ std::string verdict(const View& view, const std::vector<NodeId>& missing, const 
   }
   const bool unsure = goes_on_unsure(view, missing);
   if (unsure && at.seqno == best) return "highest: see afterwards whether that change was made";
-  if (unsure || at.source == kUnsure) return "takes a whole copy";
+  if (unsure || at.source == PositionSource::InSchemaChange) return "takes a whole copy";
   if (at.seqno == best) return "highest: the cluster goes on from here";
   return "takes " + std::to_string(best - at.seqno) + " transactions from it";
 }
@@ -83,7 +115,7 @@ std::string recover_table(const View& view, const std::vector<NodeId>& missing,
   std::vector<std::array<std::string, 4>> rows{{"NODE", "KNOWN BY", "AT", "IN A RECOVERY"}};
   for (const NodeView& node : view.nodes) {
     const StandsAt& at = node.stands_at;
-    rows.push_back({node.name.value, at.source.empty() ? "not known yet" : at.source,
+    rows.push_back({node.name.value, std::string(source_label(at.source)),
                     at.seqno < 0 ? "-" : std::to_string(at.seqno), verdict(view, missing, node)});
   }
   std::array<std::size_t, 3> widths{};
@@ -117,22 +149,26 @@ std::string recover_table(const View& view, const std::vector<NodeId>& missing,
   return text;
 }
 
-Document recover_document(const View& view, const std::vector<NodeId>& missing, bool done,
-                          int exit_code) {
-  Document nodes = Document::list();
+Json recover_document(const View& view, const std::vector<NodeId>& missing, bool done,
+                      int exit_code) {
+  Json nodes = Json::array();
   for (const NodeView& node : view.nodes) {
-    Document one = Document::object();
-    one.set("name", node.name.value).set("source", node.stands_at.source);
-    one.set("uuid", node.stands_at.uuid).set("seqno", node.stands_at.seqno);
-    one.set("left_out", is_missing(missing, node));
-    nodes.add(std::move(one.set("verdict", verdict(view, missing, node))));
+    nodes.push_back({{"name", node.name.value},
+                     {"source", to_string(node.stands_at.source)},
+                     {"uuid", node.stands_at.uuid},
+                     {"seqno", node.stands_at.seqno},
+                     {"left_out", is_missing(missing, node)},
+                     {"verdict", verdict(view, missing, node)}});
   }
-  Document document = answer("recover", view.cluster, view.at);
-  document.set("done", done).set("serves", view.serves).set("state_uuid", view.state_uuid);
-  document.set("highest_seqno", view.highest_seqno).set("took_s", seconds(view.running));
-  document.set("regains_from", keeper(view, missing));
-  document.set("nodes", std::move(nodes));
-  if (exit_code != 0) document.set("error", error_document(view, exit_code));
+  Json document = json_envelope("recover", view.cluster, view.at);
+  document["done"] = done;
+  document["serves"] = view.serves;
+  document["state_uuid"] = view.state_uuid;
+  document["highest_seqno"] = view.highest_seqno;
+  document["took_s"] = to_seconds(view.running);
+  document["regains_from"] = keeper(view, missing);
+  document["nodes"] = std::move(nodes);
+  if (exit_code != 0) document["error"] = error_document(view, exit_code);
   return document;
 }
 

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "coordinator/cli/render/document.h"
+#include "common/json.h"
 #include "coordinator/cli/render/text.h"
 #include "coordinator/model/view.h"
 
@@ -15,7 +15,7 @@ namespace skep::coordinator {
 std::string recover_table(const View& view, const std::vector<NodeId>& missing, const Style& style);
 
 /// `done`: it was carried out, and this is the view after it.
-Document recover_document(const View& view, const std::vector<NodeId>& missing, bool done,
-                          int exit_code);
+Json recover_document(const View& view, const std::vector<NodeId>& missing, bool done,
+                      int exit_code);
 
 }  // namespace skep::coordinator

@@ -25,7 +25,7 @@ std::string replace_text(const View& view, const NodeView& node, const std::stri
 
 std::string replace_offer(const NodeId& node) {
   return "skep replace " + node.value +
-         "|if it does not come back: ends this machine, copies the rows to another";
+         "  # if it does not come back: ends this machine, copies the rows to another";
 }
 
 std::string replace_sentence(const std::string& cluster, const std::string& node) {

@@ -2,9 +2,12 @@
 
 #include <algorithm>
 #include <array>
+#include <nlohmann/json.hpp>
 
+#include "common/json.h"
 #include "coordinator/cli/render/health.h"
 #include "coordinator/cli/render/node_document.h"
+#include "coordinator/model/json_output.h"
 
 namespace skep::coordinator {
 namespace {
@@ -19,7 +22,8 @@ std::string galera_cell(const NodeView& node) {
       seen.last_committed < 0 ? "" : " " + std::to_string(seen.last_committed);
   if (node.beside == Beside::Lost) return position.empty() ? "?" : "last known" + position;
   if (!seen.container_running) return "not running";
-  if (!seen.answered) return seen.phase.empty() ? "no answer" : seen.phase;
+  if (!seen.answered)
+    return seen.phase == protocol::GaleraPhase::None ? "no answer" : describe_phase(seen);
   return seen.state + position;
 }
 
@@ -44,18 +48,11 @@ Row row_of(const NodeView& node) {
   return {node.name.value,
           std::string(stage_word(node)),
           galera_cell(node),
-          role_cell(node, node.health ? node.health->consul_role : ""),
-          role_cell(node, node.health ? node.health->swarm_role : ""),
+          role_cell(node, node.health ? describe_consul_role(*node.health) : ""),
+          role_cell(node, node.health ? describe_swarm_role(*node.health) : ""),
           disk_cell(node),
           node.seen ? short_age(*node.seen) : "never",
           well || node.beside == Beside::Stopped ? "" : "skep why " + node.name.value};
-}
-
-/// It answers its clients, whatever is still to be proved of it.
-bool in_primary(const NodeView& node) {
-  if (node.beside != Beside::None || !node.health) return false;
-  const protocol::GaleraSample& seen = node.health->galera;
-  return seen.answered && seen.ready && seen.cluster_status == "Primary";
 }
 
 /// How old the oldest figure of the table is that is called current.
@@ -68,50 +65,6 @@ Duration age(const View& view) {
 }
 
 }  // namespace
-
-bool serves_clients(const NodeView& node) {
-  const bool gives = in_primary(node) && node.health->galera.state.starts_with("Donor");
-  return gives || (node.beside == Beside::None && node.stage == protocol::Stage::Serving);
-}
-
-std::size_t serving_count(const View& view) {
-  return static_cast<std::size_t>(std::ranges::count_if(view.nodes, serves_clients));
-}
-
-std::size_t paused_count(const View& view) {
-  return static_cast<std::size_t>(
-      std::ranges::count(view.nodes, Beside::Paused, &NodeView::beside));
-}
-
-bool as_wanted(const View& view) {
-  const std::size_t serve = serving_count(view);
-  return serve > 0 && serve + paused_count(view) == view.nodes.size();
-}
-
-bool as_asked(const View& view) {
-  if (paused_count(view) == view.nodes.size()) return true;
-  if (view.until == protocol::Stage::Serving) return as_wanted(view);
-  return std::ranges::all_of(view.nodes, [&view](const NodeView& node) {
-    return node.beside == Beside::Paused ||
-           (node.beside == Beside::None && node.stage >= view.until);
-  });
-}
-
-std::string cluster_words(const View& view) {
-  if (view.down) {
-    return view.state_uuid.empty() ? "is down; it holds no data" : "is down; the data is kept";
-  }
-  const auto members = static_cast<std::size_t>(std::ranges::count_if(view.nodes, in_primary));
-  if (!view.serves) return "does not serve";
-  if (as_wanted(view)) {
-    const std::size_t rest = paused_count(view);
-    return rest == 0 ? "serves"
-                     : "serves; " + counted(rest) + (rest == 1 ? " node" : " nodes") + " paused";
-  }
-  const std::size_t short_of = view.nodes.size() - members;
-  if (short_of == 0) return "serves; looks again at members that came a moment ago";
-  return "serves, " + counted(short_of) + (short_of == 1 ? " node short" : " nodes short");
-}
 
 std::string status_text(const View& view, const Style& style) {
   std::vector<Row> rows{{"NODE", "STAGE", "GALERA", "CONSUL", "SWARM", "DISK", "SEEN", ""}};
@@ -143,12 +96,15 @@ std::string status_text(const View& view, const Style& style) {
   return text + remarks_text(view, style);
 }
 
-Document status_document(const View& view) {
-  Document document = answer("status", view.cluster, view.at);
-  document.set("serves", view.serves).set("down", view.down);
-  document.set("words", cluster_words(view)).set("state_uuid", view.state_uuid);
-  document.set("verdict", verdict_document(view.verdict));
-  document.set("provider", view.provider).set("nodes", nodes_document(view));
+Json status_document(const View& view) {
+  Json document = json_envelope("status", view.cluster, view.at);
+  document["serves"] = view.serves;
+  document["down"] = view.down;
+  document["words"] = cluster_words(view);
+  document["state_uuid"] = view.state_uuid;
+  document["verdict"] = verdict_document(view.verdict);
+  document["provider"] = view.provider;
+  document["nodes"] = nodes_document(view);
   return document;
 }
 

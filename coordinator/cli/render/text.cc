@@ -85,22 +85,6 @@ std::vector<std::string> fitted(std::vector<std::string> lines, std::size_t rows
   return lines;
 }
 
-std::string join(const std::vector<std::string>& words, std::string_view between) {
-  std::string all;
-  for (const std::string& word : words) {
-    if (!all.empty()) all += between;
-    all += word;
-  }
-  return all;
-}
-
-std::vector<std::string> in_one_line(std::vector<std::string> next) {
-  for (std::string& step : next) {
-    if (const auto bar = step.find('|'); bar != std::string::npos) step.replace(bar, 1, ": ");
-  }
-  return next;
-}
-
 std::string repeat(std::string_view piece, std::size_t times) {
   std::string all;
   for (std::size_t i = 0; i < times; ++i) all += piece;
@@ -136,12 +120,6 @@ std::string short_uuid(std::string_view uuid) {
   return uuid.size() <= kShown ? std::string(uuid) : std::string(uuid.substr(0, kShown)) + "…";
 }
 
-std::string counted(std::size_t number) {
-  constexpr std::array<std::string_view, 10> kWords{"no",   "one", "two",   "three", "four",
-                                                    "five", "six", "seven", "eight", "nine"};
-  return number < kWords.size() ? std::string(kWords[number]) : std::to_string(number);
-}
-
 std::string clean(std::string_view text) {
   std::string out;
   for (const char c : text) {
@@ -163,31 +141,38 @@ View cleaned(View view) {
   const auto wash_verdict = [&wash](Verdict& verdict) {
     wash(verdict.words);
     for (Remark& remark : verdict.remarks) {
-      wash(remark.key);
+      wash(remark.subject);
       wash(remark.words);
     }
   };
   wash_verdict(view.verdict);
-  if (view.failed) wash(view.failed->message);
+  const auto wash_explanation = [&wash](Explanation& explanation) {
+    wash(explanation.cause);
+    std::ranges::for_each(explanation.evidence, wash);
+    std::ranges::for_each(explanation.fix, wash);
+  };
+  if (view.failed) {
+    wash(view.failed->message);
+    wash_explanation(view.failed->explanation);
+  }
   for (NodeView& node : view.nodes) {
     for (std::string* text : {&node.beside_words, &node.doing, &node.address, &node.machine_kind,
-                              &node.why_means, &node.why_holds}) {
+                              &node.reconciler, &node.why.summary, &node.why.impact}) {
       wash(*text);
     }
-    for (auto* list : {&node.why_seen, &node.why_next}) std::ranges::for_each(*list, wash);
+    wash_explanation(node.why.explanation);
     for (RoomView& room : node.rooms) {
       wash(room.name);
       wash(room.words);
+      wash_explanation(room.explanation);
       std::ranges::for_each(room.changes, wash);
     }
-    for (Span& span : node.spans) wash(span.what);
     wash_verdict(node.verdict);
     if (!node.health) continue;
     protocol::GaleraSample& galera = node.health->galera;
     for (std::string* text :
-         {&galera.state, &galera.cluster_status, &galera.state_uuid, &galera.phase, &galera.fault,
-          &node.health->engine_fault, &node.health->consul_role, &node.health->swarm_role,
-          &node.health->boot_id}) {
+         {&galera.state, &galera.cluster_status, &galera.state_uuid, &galera.probe_error,
+          &galera.fault, &node.health->engine_fault, &node.health->boot_id}) {
       wash(*text);
     }
     std::map<std::string, std::uint32_t> disks;
@@ -203,14 +188,13 @@ View cleaned(View view) {
     wash(line.what);
     wash(line.because);
   }
-  for (Span& span : view.critical_path) wash(span.what);
   return view;
 }
 
 std::string_view stage_word(const NodeView& node) {
   switch (node.beside) {
     case Beside::None:
-      return protocol::name(node.stage);
+      return protocol::to_string(node.stage);
     case Beside::Lost:
       return "lost";
     case Beside::Stopped:
@@ -225,7 +209,7 @@ std::string_view stage_word(const NodeView& node) {
 
 Colour stage_colour(const NodeView& node) {
   if (node.beside == Beside::Lost || node.beside == Beside::Refused) return Colour::Bad;
-  if (node.beside != Beside::None || node.waits) return Colour::Waits;
+  if (node.beside != Beside::None || node.gate) return Colour::Waits;
   return Colour::Good;
 }
 

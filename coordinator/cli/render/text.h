@@ -34,9 +34,6 @@ std::string with_figure(std::string text, std::string_view figure, std::size_t e
 std::vector<std::string> wrap(std::string_view text, std::size_t width);
 /// What a screen of so many rows can be drawn over with; 0: nobody knows, all of them.
 std::vector<std::string> fitted(std::vector<std::string> lines, std::size_t rows);
-std::string join(const std::vector<std::string>& words, std::string_view between);
-/// "skep replace sw2|order another host", two columns of `why`, as programs read it.
-std::vector<std::string> in_one_line(std::vector<std::string> next);
 std::string repeat(std::string_view piece, std::size_t times);
 
 /// "1 s", "3 m", "2 h": for a column of ages.
@@ -49,9 +46,6 @@ std::string tenths(Duration age);
 std::string clock_time(Utc at);
 /// "6f1d2c3a-7b1e-11f0-9d55-…": enough to tell two apart.
 std::string short_uuid(std::string_view uuid);
-
-/// "one" to "nine", then digits.
-std::string counted(std::size_t number);
 
 /// Control characters out: what a node said must not move the operator's cursor.
 std::string clean(std::string_view text);

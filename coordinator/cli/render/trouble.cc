@@ -1,5 +1,12 @@
 #include "coordinator/cli/render/trouble.h"
 
+#include <nlohmann/json.hpp>
+
+#include "common/json.h"
+#include "common/reason.h"
+#include "common/strings.h"
+#include "coordinator/model/json_output.h"
+
 namespace skep::coordinator {
 namespace {
 
@@ -34,32 +41,35 @@ Exit exit_for(Code code) {
 }
 
 std::string faults_text(const std::string& file, const std::vector<Fault>& faults) {
-  return fault_lines(file, faults) + "\n" + std::to_string(faults.size()) +
-         (faults.size() == 1 ? " fault" : " faults") + ". Nothing was changed.\n";
+  return fault_lines(file, faults) + "\n" + plural(faults.size(), "fault") +
+         ". Nothing was changed.\n";
 }
 
 std::string remarks_text(const std::string& file, const std::vector<Fault>& remarks) {
   return fault_lines(file, remarks);
 }
 
-Document faults_document(const std::string& command, const std::string& file,
-                         const std::vector<Fault>& faults, Utc at) {
-  Document list = Document::list();
+Json faults_document(const std::string& command, const std::string& file,
+                     const std::vector<Fault>& faults, Utc at) {
+  Json list = Json::array();
   for (const Fault& fault : faults) {
-    Document one = Document::object();
-    one.set("file", file).set("line", fault.line).set("column", fault.column);
-    one.set("key", fault.key).set("words", fault.words);
-    list.add(std::move(one));
+    list.push_back({{"file", file},
+                    {"line", fault.line},
+                    {"column", fault.column},
+                    {"key", fault.key},
+                    {"words", fault.words}});
   }
-  Document document =
-      trouble_document(command, "", at, static_cast<int>(Exit::Usage),
-                       std::to_string(faults.size()) + " faults in " + file, {"mend " + file});
-  document.set("faults", std::move(list));
+  Json document = trouble_document(command, "", at, Exit::Usage,
+                                   {Code::Invalid,
+                                    std::to_string(faults.size()) + " faults in " + file,
+                                    Reason::ConfigInvalid,
+                                    {.fix = {"mend " + file}}});
+  document["faults"] = std::move(list);
   return document;
 }
 
 std::string held_text(const std::string& cluster, const Holder& holder, const Style& style) {
-  const bool service = holder.command == "skep serve";
+  const bool service = holder.is_service;
   std::string text = cluster + (service ? " is watched by `" : " is being changed by `") +
                      clean(holder.command) + "` (pid " + std::to_string(holder.pid) + " on " +
                      clean(holder.host) + ", " + clean(holder.user) + ") since " +
@@ -73,24 +83,31 @@ std::string held_text(const std::string& cluster, const Holder& holder, const St
   return text + ".\n" + with_figure(next, "exit 6", right_edge(style) + 4) + "\n";
 }
 
-Document held_document(const std::string& command, const std::string& cluster, Utc at,
-                       const Holder& holder) {
-  const bool service = holder.command == "skep serve";
+Json held_document(const std::string& command, const std::string& cluster, Utc at,
+                   const Holder& holder) {
+  const bool service = holder.is_service;
   std::vector<std::string> next{"skep status --watch"};
   if (service) next = {"systemctl stop skep-coordinator@" + cluster, "or Ctrl-C there"};
-  return trouble_document(command, cluster, at, static_cast<int>(Exit::Held),
-                          (service ? "watched by " : "being changed by ") + holder.command +
-                              ", pid " + std::to_string(holder.pid) + " on " + holder.host + ", " +
-                              holder.user,
-                          next);
+  return trouble_document(
+      command, cluster, at, Exit::Held,
+      {Code::Unavailable,
+       (service ? "watched by " : "being changed by ") + holder.command + ", pid " +
+           std::to_string(holder.pid) + " on " + holder.host + ", " + holder.user,
+       Reason::ClusterLocked,
+       {.fix = next}});
 }
 
-Document trouble_document(const std::string& command, const std::string& cluster, Utc at, int code,
-                          const std::string& seen, const std::vector<std::string>& next) {
-  Document error = Document::object();
-  error.set("code", code).set("node", "").set("stage", "").set("seen", seen).set("means", "");
-  error.set("next", list_of(next));
-  return answer(command, cluster, at).set("error", std::move(error));
+Json trouble_document(const std::string& command, const std::string& cluster, Utc at, Exit exit,
+                      const Error& error) {
+  Json details = {{"code", static_cast<int>(exit)},
+                  {"reason", to_string(error.reason)},
+                  {"node", ""},
+                  {"stage", ""},
+                  {"message", error.message},
+                  {"cause", error.explanation.cause},
+                  {"evidence", error.explanation.evidence},
+                  {"fix", error.explanation.fix}};
+  return json_envelope(command, cluster, at, {{"error", std::move(details)}});
 }
 
 }  // namespace skep::coordinator

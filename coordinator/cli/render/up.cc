@@ -3,10 +3,14 @@
 #include <algorithm>
 #include <array>
 
-#include "coordinator/limits.h"
+#include "common/strings.h"
+#include "common/time.h"
 
 namespace skep::coordinator {
 namespace {
+
+/// Without a terminal: one line so often while nothing changes.
+constexpr Duration kStillAlive{60'000};
 
 using protocol::Stage;
 
@@ -15,8 +19,8 @@ constexpr Duration kFirstWords{200};
 
 /// Progress within a room ("14 of 23") is no change; another room, stage or gate is.
 std::string key_of(const NodeView& node) {
-  const std::string doing = node.waits ? node.doing : node.doing.substr(0, node.doing.find(':'));
-  return std::string(stage_word(node)) + "/" + std::string(protocol::name(node.stage)) + "/" +
+  const std::string& doing = node.reconciler.empty() ? node.doing : node.reconciler;
+  return std::string(stage_word(node)) + "/" + std::string(protocol::to_string(node.stage)) + "/" +
          doing;
 }
 
@@ -32,9 +36,13 @@ std::string proof(const NodeView& node) {
   return last == nullptr ? "" : last->name + " " + last->words;
 }
 
+std::string progress_detail(const NodeView& node) {
+  const std::string& doing = node.beside == Beside::None ? node.doing : node.beside_words;
+  return doing.empty() ? proof(node) : doing;
+}
+
 std::string sentence(const NodeView& node) {
-  const std::string doing = node.beside == Beside::None ? node.doing : node.beside_words;
-  const std::string words = doing.empty() ? proof(node) : doing;
+  const std::string words = progress_detail(node);
   return node.name.value + " " + std::string(stage_word(node)) +
          (words.empty() ? "" : ": " + words);
 }
@@ -52,7 +60,7 @@ std::string stamp(Duration running) {
 std::string count(const View& view, Stage stage) {
   const auto there =
       std::ranges::count_if(view.nodes, [&](const NodeView& node) { return node.stage >= stage; });
-  return std::string(protocol::name(stage)) + " " + std::to_string(there) + "/" +
+  return std::string(protocol::to_string(stage)) + " " + std::to_string(there) + "/" +
          std::to_string(view.nodes.size());
 }
 
@@ -61,9 +69,8 @@ std::string count(const View& view, Stage stage) {
 std::vector<std::string> up_screen(const View& view, const Style& style) {
   std::string figure = minutes(view.running);
   if (view.left) figure += ", about " + minutes(*view.left) + " left";
-  const std::string head = view.cluster + "  " + std::to_string(view.nodes.size()) +
-                           (view.nodes.size() == 1 ? " node" : " nodes") + ", provider " +
-                           view.provider;
+  const std::string head =
+      view.cluster + "  " + plural(view.nodes.size(), "node") + ", provider " + view.provider;
   std::vector<std::string> lines{with_figure(head, figure, right_edge(style)), ""};
   std::size_t name_width = 0;
   for (const NodeView& node : view.nodes) {
@@ -101,7 +108,9 @@ std::vector<std::string> UpLines::on(const View& view) {
     if (told.key == key) continue;
     const std::string now = sentence(node);
     // Between two rooms it does nothing for a moment: that is no news.
-    if (told.sentence == now || told.sentence.starts_with(now + ":")) continue;
+    const auto status = std::pair(node.stage, node.beside);
+    if (told.sentence == now || (told.status == status && progress_detail(node).empty())) continue;
+    told.status = status;
     told.key = key;
     told.sentence = now;
     lines.push_back(stamp(view.running) + " " + told.sentence);

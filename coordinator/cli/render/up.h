@@ -4,7 +4,9 @@
 #pragma once
 
 #include <map>
+#include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "common/ids.h"
@@ -25,6 +27,7 @@ class UpLines {
   struct Told {
     std::string key;  // what a change is a change of
     std::string sentence;
+    std::optional<std::pair<protocol::Stage, Beside>> status;
   };
   std::map<NodeId, Told> told_;
   Duration last_line_{0};

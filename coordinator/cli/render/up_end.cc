@@ -1,12 +1,17 @@
 #include "coordinator/cli/render/up_end.h"
 
 #include <algorithm>
+#include <nlohmann/json.hpp>
 
+#include "common/explanation.h"
+#include "common/json.h"
+#include "common/strings.h"
 #include "coordinator/cli/render/bars.h"
 #include "coordinator/cli/render/node_document.h"
 #include "coordinator/cli/render/status.h"
 #include "coordinator/cli/render/why.h"
 #include "coordinator/health/watch.h"
+#include "coordinator/model/json_output.h"
 
 namespace skep::coordinator {
 namespace {
@@ -67,8 +72,8 @@ std::string serves(const View& view, bool served, const Style& style) {
 std::string found(const View& view, const Style& style) {
   std::string text;
   for (const Remark& one : view.verdict.remarks) {
-    const bool stays = std::ranges::find(kStays, "stays/" + one.key) != kStays.end();
-    if (!stays || one.gravity != Gravity::Critical) continue;
+    const bool stays = std::ranges::find(kLatchedReasons, one.reason) != kLatchedReasons.end();
+    if (!stays || one.severity != Severity::Critical) continue;
     std::string head = "  found  ";
     for (const std::string& line : wrap(one.words, style.width - kWatchIndent)) {
       text += head + line + "\n";
@@ -80,9 +85,9 @@ std::string found(const View& view, const Style& style) {
 
 /// After `up --until STAGE`.
 std::string stands(const View& view, const Style& style) {
-  std::string text = headline(
-      view.cluster + ": every node is " + std::string(protocol::name(view.until)) + ", as asked.",
-      view, style);
+  std::string text = headline(view.cluster + ": every node is " +
+                                  std::string(protocol::to_string(view.until)) + ", as asked.",
+                              view, style);
   const auto drawn = bars(view, style);
   if (!drawn.empty()) text += "\n" + lines(drawn);
   return text + "\n" + next(view, {"skep up", "skep status", "skep down"});
@@ -108,41 +113,40 @@ std::string ended_early(const std::string& again, const View& view, const Style&
         view.cluster + ": interrupted; everything begun is in the ledger. `" + again + "` resumes.",
         view, style);
   }
-  const bool names_it = view.failed && view.failed->message.starts_with(view.failed_node + " ");
-  const std::string who = view.failed_node.empty() || names_it ? "" : view.failed_node + ": ";
+  const std::string who = view.failed_node.empty() ? "" : view.failed_node + ": ";
   std::string text =
       headline(view.cluster + " " + (takes_down ? "is not down yet" : cluster_words(view)) + ".",
                view, style);
   if (view.failed) text += lines(wrap("  " + who + view.failed->message, style.width));
+  // The explanation of an error on a node is part of that node's block below.
+  if (view.failed && view.failed_node.empty() && view.failed->explanation != Explanation{}) {
+    text += full_text("", view.failed->explanation) + "\n";
+  }
   text += hindrances(view, style);
   return text + "\n`" + again + "` resumes once that is mended.\n";
 }
 
-Document path_document(const View& view) {
-  Document path = Document::list();
+Json path_document(const View& view) {
+  Json path = Json::array();
   for (const Span& span : view.critical_path) {
-    const auto space = span.what.find(' ');
-    Document piece = Document::object();
-    piece.set("node", span.what.substr(0, space));
-    piece.set("what", space == std::string::npos ? "" : span.what.substr(space + 1));
-    piece.set("from_s", seconds(span.from)).set("took_s", seconds(span.to - span.from));
-    path.add(std::move(piece));
+    path.push_back({{"node", span.node.value},
+                    {"what", to_string(span.what)},
+                    {"from_s", to_seconds(span.from)},
+                    {"took_s", to_seconds(span.to - span.from)}});
   }
   return path;
 }
 
-Document bars_document(const View& view) {
-  Document all = Document::list();
+Json bars_document(const View& view) {
+  Json all = Json::array();
   for (const NodeView& node : view.nodes) {
-    Document spans = Document::list();
+    Json spans = Json::array();
     for (const Span& span : node.spans) {
-      Document one = Document::object();
-      one.set("what", span.what).set("from_s", seconds(span.from)).set("to_s", seconds(span.to));
-      spans.add(std::move(one));
+      spans.push_back({{"what", to_string(span.what)},
+                       {"from_s", to_seconds(span.from)},
+                       {"to_s", to_seconds(span.to)}});
     }
-    Document bar = Document::object();
-    bar.set("name", node.name.value).set("spans", std::move(spans));
-    all.add(std::move(bar));
+    all.push_back({{"name", node.name.value}, {"spans", std::move(spans)}});
   }
   return all;
 }
@@ -167,14 +171,19 @@ std::string recover_end_text(const View& view, const Style& style, const std::st
          next(view, {"skep verify", "skep status"}) + found(view, style);
 }
 
-Document up_document(const View& view, int exit_code) {
-  Document document = answer("up", view.cluster, view.at);
-  document.set("serves", as_wanted(view)).set("took_s", seconds(view.running));
-  document.set("changes", view.changes).set("looks", view.looks);
-  document.set("oldest_look_s", seconds(view.oldest_look)).set("state_uuid", view.state_uuid);
-  document.set("interrupted", view.interrupted).set("nodes", nodes_document(view));
-  document.set("bars", bars_document(view)).set("critical_path", path_document(view));
-  if (exit_code != 0) document.set("error", error_document(view, exit_code));
+Json up_document(const View& view, int exit_code) {
+  Json document = json_envelope("up", view.cluster, view.at);
+  document["serves"] = as_wanted(view);
+  document["took_s"] = to_seconds(view.running);
+  document["changes"] = view.changes;
+  document["looks"] = view.looks;
+  document["oldest_look_s"] = to_seconds(view.oldest_look);
+  document["state_uuid"] = view.state_uuid;
+  document["interrupted"] = view.interrupted;
+  document["nodes"] = nodes_document(view);
+  document["bars"] = bars_document(view);
+  document["critical_path"] = path_document(view);
+  if (exit_code != 0) document["error"] = error_document(view, exit_code);
   return document;
 }
 
@@ -196,13 +205,17 @@ std::string down_end_text(const View& view, const Off& off, const Style& style,
   return text + next(view, commands) + found(view, style);
 }
 
-Document down_document(const View& view, const Off& off, int exit_code) {
-  Document document = answer("down", view.cluster, view.at);
-  document.set("down", view.down).set("took_s", seconds(view.running));
-  document.set("changes", view.changes).set("last", off.last);
-  document.set("purged", off.purged).set("wiped", off.wiped);
-  document.set("interrupted", view.interrupted).set("nodes", nodes_document(view));
-  if (exit_code != 0) document.set("error", error_document(view, exit_code));
+Json down_document(const View& view, const Off& off, int exit_code) {
+  Json document = json_envelope("down", view.cluster, view.at);
+  document["down"] = view.down;
+  document["took_s"] = to_seconds(view.running);
+  document["changes"] = view.changes;
+  document["last"] = off.last;
+  document["purged"] = off.purged;
+  document["wiped"] = off.wiped;
+  document["interrupted"] = view.interrupted;
+  document["nodes"] = nodes_document(view);
+  if (exit_code != 0) document["error"] = error_document(view, exit_code);
   return document;
 }
 

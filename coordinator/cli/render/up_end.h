@@ -5,7 +5,7 @@
 
 #include <string>
 
-#include "coordinator/cli/render/document.h"
+#include "common/json.h"
 #include "coordinator/cli/render/text.h"
 #include "coordinator/model/view.h"
 
@@ -18,7 +18,7 @@ std::string up_end_text(const View& view, const Style& style, const std::string&
 /// After `recover`: nodes that were left out may be short.
 std::string recover_end_text(const View& view, const Style& style, const std::string& again,
                              bool served);
-Document up_document(const View& view, int exit_code);
+Json up_document(const View& view, int exit_code);
 
 /// What `down` was asked for, and what the ledger says after it.
 struct Off {
@@ -30,6 +30,6 @@ struct Off {
 
 std::string down_end_text(const View& view, const Off& off, const Style& style,
                           const std::string& again = "skep down");
-Document down_document(const View& view, const Off& off, int exit_code);
+Json down_document(const View& view, const Off& off, int exit_code);
 
 }  // namespace skep::coordinator

@@ -1,6 +1,10 @@
 #include "coordinator/cli/render/verify.h"
 
 #include <algorithm>
+#include <nlohmann/json.hpp>
+
+#include "common/json.h"
+#include "coordinator/model/json_output.h"
 
 namespace skep::coordinator {
 
@@ -32,16 +36,15 @@ std::string verify_text(const Verification& seen, const Style& style) {
          " did not pass.  next: skep status · skep why NODE\n";
 }
 
-Document verify_document(const Verification& seen) {
-  Document checks = Document::list();
+Json verify_document(const Verification& seen) {
+  Json checks = Json::array();
   for (const VerifyLine& line : seen.lines) {
-    Document one = Document::object();
-    one.set("area", line.area).set("words", line.words).set("passed", line.passed);
-    checks.add(std::move(one));
+    checks.push_back({{"area", line.area}, {"words", line.words}, {"passed", line.passed}});
   }
-  Document document = answer("verify", seen.cluster, seen.at);
-  document.set("passed", seen.passed()).set("took_s", seconds(seen.took));
-  document.set("checks", std::move(checks));
+  Json document = json_envelope("verify", seen.cluster, seen.at);
+  document["passed"] = seen.passed();
+  document["took_s"] = to_seconds(seen.took);
+  document["checks"] = std::move(checks);
   return document;
 }
 

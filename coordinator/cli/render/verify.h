@@ -5,8 +5,8 @@
 #include <string>
 #include <vector>
 
+#include "common/json.h"
 #include "common/time.h"
-#include "coordinator/cli/render/document.h"
 #include "coordinator/cli/render/text.h"
 
 namespace skep::coordinator {
@@ -27,6 +27,6 @@ struct Verification {
 };
 
 std::string verify_text(const Verification& seen, const Style& style);
-Document verify_document(const Verification& seen);
+Json verify_document(const Verification& seen);
 
 }  // namespace skep::coordinator

@@ -1,9 +1,12 @@
 #include "coordinator/cli/render/why.h"
 
 #include <algorithm>
+#include <nlohmann/json.hpp>
 
+#include "common/json.h"
 #include "coordinator/cli/render/health.h"
 #include "coordinator/cli/render/node_document.h"
+#include "coordinator/model/json_output.h"
 
 namespace skep::coordinator {
 namespace {
@@ -21,25 +24,9 @@ void block(std::string& text, const std::string& label, const std::vector<std::s
   }
 }
 
-/// A command and what it is for, "skep replace sw2|order another host", in two columns.
-std::vector<std::string> next_lines(const std::vector<std::string>& next) {
-  std::size_t width = 0;
-  for (const std::string& one : next) {
-    const auto bar = one.find('|');
-    if (bar != std::string::npos) width = std::max(width, columns(one.substr(0, bar)));
-  }
-  std::vector<std::string> lines;
-  for (const std::string& one : next) {
-    const auto bar = one.find('|');
-    lines.push_back(
-        bar == std::string::npos ? one : pad(one.substr(0, bar), width + 4) + one.substr(bar + 1));
-  }
-  return lines;
-}
-
 void next_block(std::string& text, const std::vector<std::string>& next) {
   std::string head = pad("  next", kIndent);
-  for (const std::string& line : next_lines(next)) {
+  for (const std::string& line : next) {
     text += head + line + "\n";
     head = std::string(kIndent, ' ');
   }
@@ -47,15 +34,14 @@ void next_block(std::string& text, const std::vector<std::string>& next) {
 
 bool refused_at_a_room(const NodeView& node) {
   return std::ranges::any_of(node.rooms, [&](const RoomView& room) {
-    return room.state == protocol::RoomState::Refused &&
-           node.beside_words.starts_with(room.name + ":");
+    return room.state == protocol::RoomState::Refused && room.reason == node.why.reason;
   });
 }
 
 }  // namespace
 
 std::string state_words(const NodeView& node) {
-  const std::string stage(protocol::name(node.stage));
+  const std::string stage(protocol::to_string(node.stage));
   switch (node.beside) {
     case Beside::Lost:
       // Of one that this command never heard, the ledger knows only when another one last did.
@@ -78,9 +64,9 @@ std::string state_words(const NodeView& node) {
 
 std::string last_refusal(const std::vector<LedgerEvent>& events) {
   for (auto event = events.rbegin(); event != events.rend(); ++event) {
-    if (event->kind == "stage_reached") continue;
-    if (event->kind != "node_refused" && event->kind != "reach_failed") return "";
-    return (event->kind == "node_refused" ? "refused at " : "at ") + clock_time(event->at) +
+    if (event->kind == EventKind::StageReached) continue;
+    if (event->kind != EventKind::NodeRefused && event->kind != EventKind::SshFailed) return "";
+    return (event->kind == EventKind::NodeRefused ? "refused at " : "at ") + clock_time(event->at) +
            " UTC: " + event->words;
   }
   return "";
@@ -89,20 +75,25 @@ std::string last_refusal(const std::vector<LedgerEvent>& events) {
 std::string why_text(const NodeView& node, const Style& style) {
   std::string text = node.name.value + "  " + paint(style, stage_colour(node), state_words(node));
   text += "\n\n";
-  std::vector<std::string> seen = node.why_seen;
+  std::vector<std::string> seen = node.why.explanation.evidence;
   for (const Remark& remark : node.verdict.remarks) seen.push_back(remark_words(remark));
   block(text, "seen", seen, style);
-  block(text, "means", {node.why_means}, style);
-  block(text, "holds", {node.why_holds}, style);
-  next_block(text, node.why_next);
+  block(text, "means", {node.why.explanation.cause}, style);
+  block(text, "holds", {node.why.impact}, style);
+  next_block(text, node.why.explanation.fix);
   return text;
 }
 
-Document why_document(const View& view, const NodeView& node) {
-  Document document = answer("why", view.cluster, view.at);
-  document.set("node", node_document(node)).set("seen", list_of(node.why_seen));
-  document.set("means", node.why_means).set("holds", node.why_holds);
-  document.set("next", list_of(in_one_line(node.why_next)));
+Json why_document(const View& view, const NodeView& node) {
+  Json document = json_envelope("why", view.cluster, view.at);
+  document["node"] = node_document(node);
+  document["reason"] = to_string(node.why.reason);
+  document["summary"] = node.why.summary;
+  document["duration_s"] = to_seconds(node.why.duration);
+  document["evidence"] = node.why.explanation.evidence;
+  document["cause"] = node.why.explanation.cause;
+  document["impact"] = node.why.impact;
+  document["fix"] = node.why.explanation.fix;
   return document;
 }
 

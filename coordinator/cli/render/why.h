@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "coordinator/cli/render/document.h"
+#include "common/json.h"
 #include "coordinator/cli/render/text.h"
 #include "coordinator/model/view.h"
 
@@ -20,6 +20,6 @@ std::string state_words(const NodeView& node);
 std::string last_refusal(const std::vector<LedgerEvent>& events);
 
 std::string why_text(const NodeView& node, const Style& style);
-Document why_document(const View& view, const NodeView& node);
+Json why_document(const View& view, const NodeView& node);
 
 }  // namespace skep::coordinator

@@ -10,32 +10,28 @@
 #include <array>
 #include <cerrno>
 #include <cstring>
-#include <fstream>
 #include <optional>
 #include <sstream>
 #include <vector>
 
-#include "coordinator/limits.h"
+#include "common/files.h"
+#include "common/mountinfo.h"
 #include "coordinator/providers/local/tool.h"
 
 namespace skep::coordinator::local {
 namespace {
 
-Error failed(const std::string& what) {
+Error cgroup_error(const std::string& what) {
   return Error{Code::Unavailable, "cgroup: " + what + ": " + std::strerror(errno)};
 }
 
 /// Where the host has it mounted.  A fresh mount without its options would change them for all.
 Descriptor mounted_tree() {
-  std::ifstream mounts("/proc/self/mountinfo");
-  for (std::string line; std::getline(mounts, line);) {
-    std::istringstream words(line);
-    std::string skipped;
-    std::string root;
-    std::string point;
-    words >> skipped >> skipped >> skipped >> root >> point;
-    if (root != "/" || line.find(" - cgroup2 ") == std::string::npos) continue;
-    Descriptor found(::open(point.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
+  const auto mountinfo = read_file("/proc/self/mountinfo");
+  if (!mountinfo || !*mountinfo) return {};
+  for (const MountEntry& entry : parse_mountinfo(**mountinfo)) {
+    if (entry.root != "/" || entry.type != "cgroup2") continue;
+    Descriptor found(::open(entry.target.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
     struct statfs system {};
     // Another mount may lie over it.
     if (found.open() && ::fstatfs(found.get(), &system) == 0 &&
@@ -48,7 +44,7 @@ Descriptor mounted_tree() {
 
 Result<void> write_at(int root, const std::string& path, std::string_view text) {
   const Descriptor file(::openat(root, path.c_str(), O_WRONLY | O_CLOEXEC));
-  if (!file.open() || ::write(file.get(), text.data(), text.size()) < 0) return failed(path);
+  if (!file.open() || ::write(file.get(), text.data(), text.size()) < 0) return cgroup_error(path);
   return {};
 }
 
@@ -79,12 +75,12 @@ Result<CgroupTree> CgroupTree::open() {
   Descriptor root = mounted_tree();
   if (root.open()) return CgroupTree(std::move(root), false);
   const Descriptor system(::fsopen("cgroup2", FSOPEN_CLOEXEC));
-  if (!system.open()) return failed("version 2");
+  if (!system.open()) return cgroup_error("version 2");
   if (::fsconfig(system.get(), FSCONFIG_CMD_CREATE, nullptr, nullptr, 0) != 0) {
-    return failed("version 2");
+    return cgroup_error("version 2");
   }
   root = Descriptor(::fsmount(system.get(), FSMOUNT_CLOEXEC, 0));
-  if (!root.open()) return failed("version 2");
+  if (!root.open()) return cgroup_error("version 2");
   return CgroupTree(std::move(root), true);
 }
 
@@ -94,7 +90,8 @@ Result<void> CgroupTree::make(const std::string& path) const {
     slash = path.find('/', slash == 0 ? 0 : slash + 1);
     const std::string here = path.substr(0, slash);
     give_controllers(root_.get(), parent);
-    if (::mkdirat(root_.get(), here.c_str(), 0755) != 0 && errno != EEXIST) return failed(here);
+    if (::mkdirat(root_.get(), here.c_str(), 0755) != 0 && errno != EEXIST)
+      return cgroup_error(here);
   }
   return {};
 }
@@ -138,7 +135,7 @@ Result<void> CgroupTree::remove(const std::string& path) const {
   const bool gone = until(kLocalEnd, [&] {
     return ::unlinkat(root_.get(), path.c_str(), AT_REMOVEDIR) == 0 || errno == ENOENT;
   });
-  if (!gone) return failed(path);
+  if (!gone) return cgroup_error(path);
   return {};
 }
 
@@ -146,12 +143,12 @@ Result<void> CgroupTree::mount_at(const std::string& folder) const {
   if (ours_) {
     const int moved =
         ::move_mount(root_.get(), "", AT_FDCWD, folder.c_str(), MOVE_MOUNT_F_EMPTY_PATH);
-    if (moved != 0) return failed(folder);
+    if (moved != 0) return cgroup_error(folder);
     return {};
   }
   const std::string source = "/proc/self/fd/" + std::to_string(root_.get());
   if (::mount(source.c_str(), folder.c_str(), nullptr, MS_BIND, nullptr) != 0) {
-    return failed(folder);
+    return cgroup_error(folder);
   }
   return {};
 }

@@ -2,13 +2,15 @@
 
 #include <algorithm>
 #include <cctype>
+#include <cstdint>
 #include <filesystem>
 #include <fstream>
 
-#include "coordinator/limits.h"
-
 namespace skep::coordinator::local {
 namespace {
+
+/// Console log of a machine: a boot has 40 KiB; larger ones are begun anew at the next start.
+constexpr std::uint64_t kConsoleLogMax = 1U << 20U;
 
 constexpr std::size_t kLastBytes = 600;  // about eight lines
 

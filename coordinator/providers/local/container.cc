@@ -7,7 +7,7 @@
 
 #include "common/files.h"
 #include "common/processes.h"
-#include "coordinator/limits.h"
+#include "common/time.h"
 #include "coordinator/providers/local/argv.h"
 #include "coordinator/providers/local/cgroup.h"
 #include "coordinator/providers/local/console.h"
@@ -19,6 +19,9 @@
 
 namespace skep::coordinator::local {
 namespace {
+
+/// A dead process that its parent has not taken note of does no harm: nobody waits long for that.
+constexpr Duration kForgotten{5'000};
 
 Result<void> write_files(const std::string& upper, const std::vector<BirthFile>& files) {
   for (const std::string& folder : folders_of(files)) {

@@ -4,7 +4,6 @@
 
 #include "common/files.h"
 #include "common/processes.h"
-#include "coordinator/limits.h"
 #include "coordinator/providers/local/argv.h"
 #include "coordinator/providers/local/console.h"
 #include "coordinator/providers/local/network.h"
@@ -59,7 +58,7 @@ Result<void> check_cache(const std::string& cache) {
 
 std::string depot_address(const GroundRecord& ground) {
   if (ground.kind == "vm") return "127.0.0.1";
-  const auto subnet = config::parse_subnet(ground.subnet);
+  const auto subnet = parse_subnet(ground.subnet);
   return subnet ? address_in(*subnet, 1) : "";
 }
 

@@ -9,7 +9,8 @@
 #include <filesystem>
 
 #include "common/descriptor.h"
-#include "coordinator/limits.h"
+#include "common/explanation.h"
+#include "common/reason.h"
 #include "coordinator/providers/local/tool.h"
 
 namespace skep::coordinator::local {
@@ -72,7 +73,7 @@ Result<void> remove_tree(const std::string& folder, const std::string& root) {
     return errno == ENOENT ? Result<void>{} : Result<void>(disk_error(folder));
   }
   if (::lstat(root.c_str(), &inside) == 0 && inside.st_dev != outside.st_dev) {
-    return Error{Code::Refused, root + ": a file system is mounted there; not removed"};
+    return refusal(Reason::MountPointInUse, root + ": a file system is mounted there; not removed");
   }
   std::error_code wrong;
   std::filesystem::remove_all(folder, wrong);

@@ -7,11 +7,14 @@
 
 #include "common/files.h"
 #include "common/processes.h"
-#include "coordinator/limits.h"
+#include "common/time.h"
 #include "coordinator/providers/local/argv.h"
 
 namespace skep::coordinator::local {
 namespace {
+
+/// Where KVM works, a trial boot reaches user space in 2 s; where it does not, some hang for ever.
+constexpr Duration kKvmTrial{10'000};
 
 bool try_boot(const std::string& cache) {
   std::atomic<bool> seen = false;

@@ -3,12 +3,14 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <cstdint>
 #include <cstdlib>
 #include <filesystem>
 #include <set>
 
+#include "common/explanation.h"
 #include "common/files.h"
-#include "coordinator/limits.h"
+#include "common/reason.h"
 #include "coordinator/providers/local/console.h"
 #include "coordinator/providers/local/depot.h"
 #include "coordinator/providers/local/disk.h"
@@ -19,6 +21,9 @@
 
 namespace skep::coordinator {
 namespace {
+
+/// First machine's last address byte; below it is room for the host's end.
+constexpr std::uint32_t kFirstHost = 11;
 
 using local::GroundRecord;
 using local::MachineRecord;
@@ -51,8 +56,8 @@ std::string one_spelling(const std::string& folder) {
 
 Result<void> be_root() {
   if (::geteuid() == 0) return {};
-  return Error{Code::Refused,
-               "local machines need root: namespaces, loop devices, mounts; run it with sudo"};
+  return refusal(Reason::RootRequired,
+                 "local machines need root: namespaces, loop devices, mounts; run it with sudo");
 }
 
 }  // namespace
@@ -75,9 +80,9 @@ Result<GroundRecord> LocalProvider::recorded() const {
   if (!ground) return std::move(ground).error();
   if (!*ground) return Error{Code::NotFound, "no local machines stand in " + folder_.state};
   if (!cluster_.empty() && (*ground)->cluster != cluster_) {
-    return Error{Code::Refused, "the machines in " + folder_.state + " belong to cluster " +
-                                    (*ground)->cluster.value + ", whose ledger is gone; " +
-                                    "`skep local destroy` takes them away, with their data"};
+    return refusal(Reason::LedgerLost, "the machines in " + folder_.state + " belong to cluster " +
+                                           (*ground)->cluster.value + ", whose ledger is gone; " +
+                                           "`skep local destroy` takes them away, with their data");
   }
   return std::move(**ground);
 }
@@ -96,13 +101,13 @@ Result<GroundRecord> LocalProvider::first_ground() const {
   ground.kind = word(kind);
   auto taken = local::networks_here();
   if (!taken) return std::move(taken).error();
-  if (const auto overlay = config::parse_subnet(config_.overlay_subnet)) {
+  if (const auto overlay = parse_subnet(config_.overlay_subnet)) {
     taken->push_back(*overlay);
   }
   auto subnet = config_.local.subnet.empty() ? local::choose_subnet(cluster_, *taken)
                                              : local::check_subnet(config_.local.subnet, *taken);
   if (!subnet) return std::move(subnet).error();
-  ground.subnet = config::text_of(*subnet);
+  ground.subnet = to_string(*subnet);
   return ground;
 }
 
@@ -119,7 +124,7 @@ Result<void> LocalProvider::name_hosts(GroundRecord& ground) const {
 
 Result<void> LocalProvider::make_ground(GroundRecord& ground) const {
   const local::Names names = local::names_of(ground.cluster);
-  auto subnet = config::parse_subnet(ground.subnet);
+  auto subnet = parse_subnet(ground.subnet);
   if (!subnet) return std::move(subnet).error();
   Result<void> done;
   if (ground.kind == "container") done = local::make_network(names, *subnet);
@@ -151,10 +156,11 @@ Result<Ground> LocalProvider::prepare() {
   if (!ground) return std::move(ground).error();
   if (config_.local.machines != MachineKind::Automatic &&
       word(config_.local.machines) != ground->kind) {
-    return Error{Code::Refused, "local.machines: the machines that stand are of the kind " +
-                                    ground->kind + ": write `machines: " + ground->kind +
-                                    "` to keep them. `skep local destroy` takes them away, with "
-                                    "their data"};
+    return refusal(Reason::ImmutableSetting,
+                   "local.machines: the machines that stand are of the kind " + ground->kind +
+                       ": write `machines: " + ground->kind +
+                       "` to keep them. `skep local destroy` takes them away, with "
+                       "their data");
   }
   done = name_hosts(*ground);
   // Before anything of it is made: what a killed command has begun is found again by its record.
@@ -202,7 +208,7 @@ Result<Machine> LocalProvider::order(const NodeId& node) {
 }
 
 Machine LocalProvider::machine_of(const GroundRecord& ground, const MachineRecord& record) const {
-  const auto subnet = config::parse_subnet(ground.subnet);
+  const auto subnet = parse_subnet(ground.subnet);
   const std::string address =
       subnet ? local::address_in(*subnet, ground.hosts.at(record.node)) : "";
   const bool vm = ground.kind == "vm";

@@ -8,7 +8,7 @@
 #include "common/check.h"
 #include "common/files.h"
 #include "common/random.h"
-#include "coordinator/limits.h"
+#include "common/strings.h"
 #include "coordinator/providers/local/subnet.h"
 #include "coordinator/providers/local/tool.h"
 
@@ -20,11 +20,6 @@ Result<std::string> must_read(const std::string& path) {
   if (!text) return std::move(text).error();
   if (!*text) return Error{Code::NotFound, path + ": no such file"};
   return std::move(**text);
-}
-
-std::string without_end(std::string line) {
-  while (!line.empty() && (line.back() == '\n' || line.back() == ' ')) line.pop_back();
-  return line;
 }
 
 }  // namespace
@@ -66,16 +61,16 @@ Result<Birth> birth_of(const Yard& yard, const NodeId& node) {
   if (!authorized) return std::move(authorized).error();
   auto depot_key = must_read(yard.cache + "/repo/skep.gpg");
   if (!depot_key) return std::move(depot_key).error();
-  const auto subnet = config::parse_subnet(yard.ground.subnet);
+  const auto subnet = parse_subnet(yard.ground.subnet);
   if (!subnet) return Error(subnet.error()).within("ground");
   SystemRandom random;
   return Birth{
       .node = node,
       .machine_id = fmt::format("{:016x}{:016x}", random.next(), random.next()),
       .address = fmt::format("{}/{}", address_in(*subnet, host_of(yard, node)), subnet->prefix),
-      .authorized_key = without_end(*authorized),
+      .authorized_key = trim_right(*authorized),
       .host_key = Secret(*std::move(key)),
-      .host_key_public = without_end(*public_key),
+      .host_key_public = trim_right(*public_key),
       .apt_line = apt_line(yard.ground),
       .depot_key = *std::move(depot_key)};
 }
@@ -83,7 +78,7 @@ Result<Birth> birth_of(const Yard& yard, const NodeId& node) {
 std::string depot_as_seen(const GroundRecord& ground) {
   // QEMU's own name for the host's loopback.
   if (ground.kind == "vm") return "10.0.2.2";
-  const auto subnet = config::parse_subnet(ground.subnet);
+  const auto subnet = parse_subnet(ground.subnet);
   return subnet ? address_in(*subnet, 1) : "";
 }
 

@@ -4,13 +4,12 @@
 #include <unistd.h>
 
 #include <algorithm>
-#include <charconv>
 #include <csignal>
 #include <utility>
 
 #include "common/descriptor.h"
 #include "common/files.h"
-#include "coordinator/limits.h"
+#include "common/strings.h"
 #include "coordinator/providers/local/tool.h"
 
 namespace skep::coordinator::local {
@@ -28,8 +27,7 @@ std::vector<int> all_processes() {
   if (!names || !*names) return processes;
   for (const std::string& name : **names) {
     int process = 0;
-    const auto [end, wrong] = std::from_chars(name.data(), name.data() + name.size(), process);
-    if (wrong == std::errc{} && end == name.data() + name.size()) processes.push_back(process);
+    if (parse_integer_into(name, process)) processes.push_back(process);
   }
   return processes;
 }
@@ -39,9 +37,7 @@ int parent_of(int process) {
   // "pid (name) state ppid": the name may hold anything, so from its last bracket on.
   const auto bracket = stat.rfind(") ");
   if (bracket == std::string::npos || bracket + 4 >= stat.size()) return 0;
-  int parent = 0;
-  std::from_chars(stat.data() + bracket + 4, stat.data() + stat.size(), parent);
-  return parent;
+  return parse_leading_integer<int>(stat.substr(bracket + 4)).value_or(0);
 }
 
 }  // namespace

@@ -2,134 +2,115 @@
 
 #include <nlohmann/json.hpp>
 
+#include "common/explanation.h"
 #include "common/files.h"
+#include "common/json_codec.h"
+#include "common/reason.h"
+#include "protocol/fields.h"
 
 namespace skep::coordinator::local {
-namespace {
 
-using Json = nlohmann::json;
-
-std::string dump(const Json& json) {
-  return json.dump(1, ' ', false, Json::error_handler_t::replace) + "\n";
+template <protocol::Is<GroundRecord> M, typename F>
+void fields(M& m, F&& f) {
+  f("cluster", m.cluster);
+  f("state_directory", m.home);
+  f("machine_kind", m.kind);
+  f("subnet", m.subnet);
+  f("package_server_port", m.depot_port);
+  f("registry_port", m.registry_port);
+  f("multicast_port", m.group_port);
+  f("host_numbers", m.hosts);
 }
 
-/// Reads members one after another; the first that is not as it should be is told at the end.
-class Reader {
- public:
-  explicit Reader(std::string_view text) : json_(Json::parse(text, nullptr, false)) {
-    if (!json_.is_object()) wrong_ = "not a JSON object";
+template <protocol::Is<MachineRecord> M, typename F>
+void fields(M& m, F&& f) {
+  f("node", m.node);
+  f("base_image", m.base);
+  f("host_key", m.host_key);
+  f("loop_device", m.loop);
+  f("ssh_port", m.ssh_port);
+}
+
+namespace {
+
+/// Skep 0.1 wrote records without a version, and used another file name for the environment.
+constexpr int kRecordFormatVersion = 2;
+constexpr const char* kVersion1EnvironmentFile = "/ground.json";
+
+Error unsupported_format(const std::string& creator) {
+  return refusal(Reason::LocalFormatUnsupported,
+                 "these local machines were created by " + creator +
+                     ", whose records this version cannot read",
+                 {.fix = {"Keep using that version, or delete the machines and their data with its "
+                          "`skep local destroy`."}});
+}
+
+template <typename T>
+std::string encode_record(const T& record) {
+  Json json = encode_json(record);
+  json["format_version"] = kRecordFormatVersion;
+  return dump_json(json, 2) + "\n";
+}
+
+/// Unlike decode_json(), this requires every key.
+template <typename T>
+Result<T> decode_record(std::string_view text) {
+  const auto json = parse_json(text);
+  if (!json || json_object(*json).empty()) return Error{Code::Corrupt, "not a JSON record"};
+  if (!json->contains("format_version")) return unsupported_format("Skep 0.1");
+  if (json_int(*json, "format_version") != kRecordFormatVersion) {
+    return unsupported_format("another version of Skep");
   }
-
-  void text(const char* key, std::string& into) {
-    const Json* value = member(key);
-    if (value == nullptr) return;
-    if (value->is_string()) {
-      into = value->get<std::string>();
-    } else {
-      wrong_ = std::string(key) + ": not a text";
-    }
-  }
-
-  void port(const char* key, std::uint16_t& into) {
-    const Json* value = member(key);
-    if (value == nullptr) return;
-    if (value->is_number_unsigned() && value->get<std::uint64_t>() <= UINT16_MAX) {
-      into = value->get<std::uint16_t>();
-    } else {
-      wrong_ = std::string(key) + ": not a port";
-    }
-  }
-
-  void hosts(const char* key, std::map<NodeId, std::uint32_t>& into) {
-    const Json* value = member(key);
-    if (value == nullptr) return;
-    if (!value->is_object()) wrong_ = std::string(key) + ": not an object";
-    for (const auto& [node, host] : value->items()) {
-      if (host.is_number_unsigned() && host.get<std::uint64_t>() <= UINT16_MAX) {
-        into[NodeId(node)] = host.get<std::uint32_t>();
-      } else {
-        wrong_ = std::string(key) + "." + node + ": not a number of a host";
-      }
-    }
-  }
-
-  bool has(const char* key) const { return json_.is_object() && json_.contains(key); }
-  const std::string& wrong() const { return wrong_; }
-
- private:
-  const Json* member(const char* key) {
-    if (!json_.is_object()) return nullptr;
-    const auto found = json_.find(key);
-    if (found != json_.end()) return &*found;
-    wrong_ = std::string(key) + ": missing";
-    return nullptr;
-  }
-
-  Json json_;
-  std::string wrong_;
-};
+  auto record = decode_json<T>(*json);
+  if (!record) return Error{Code::Corrupt, record.error().message};
+  std::string missing;
+  fields(*record, [&](const char* key, const auto& /*member*/) {
+    if (!json->contains(key)) missing = key;
+  });
+  if (!missing.empty()) return Error{Code::Corrupt, "the key " + missing + " is missing"};
+  return record;
+}
 
 }  // namespace
 
 std::string write_ground(const GroundRecord& ground) {
-  Json hosts = Json::object();
-  for (const auto& [node, host] : ground.hosts) hosts[node.value] = host;
-  return dump({{"cluster", ground.cluster.value},
-               {"home", ground.home},
-               {"kind", ground.kind},
-               {"subnet", ground.subnet},
-               {"depot_port", ground.depot_port},
-               {"registry_port", ground.registry_port},
-               {"group_port", ground.group_port},
-               {"hosts", hosts}});
+  return encode_record(ground);
 }
 
 std::string write_machine(const MachineRecord& machine) {
-  return dump({{"node", machine.node.value},
-               {"base", machine.base},
-               {"host_key", machine.host_key},
-               {"loop", machine.loop},
-               {"ssh_port", machine.ssh_port}});
+  return encode_record(machine);
 }
 
 Result<GroundRecord> read_ground(std::string_view text) {
-  Reader from(text);
-  GroundRecord ground;
-  from.text("cluster", ground.cluster.value);
-  if (from.has("home")) from.text("home", ground.home);
-  from.text("kind", ground.kind);
-  from.text("subnet", ground.subnet);
-  from.port("depot_port", ground.depot_port);
-  from.port("registry_port", ground.registry_port);
-  from.port("group_port", ground.group_port);
-  from.hosts("hosts", ground.hosts);
-  if (!from.wrong().empty()) return Error{Code::Corrupt, from.wrong()};
+  auto ground = decode_record<GroundRecord>(text);
+  if (!ground) return ground;
+  for (const auto& [node, host] : ground->hosts) {
+    if (host > UINT16_MAX) return Error{Code::Corrupt, "invalid host number for " + node.value};
+  }
   return ground;
 }
 
 Result<MachineRecord> read_machine(std::string_view text) {
-  Reader from(text);
-  MachineRecord machine;
-  from.text("node", machine.node.value);
-  from.text("base", machine.base);
-  from.text("host_key", machine.host_key);
-  from.text("loop", machine.loop);
-  from.port("ssh_port", machine.ssh_port);
-  if (!from.wrong().empty()) return Error{Code::Corrupt, from.wrong()};
-  return machine;
+  return decode_record<MachineRecord>(text);
 }
 
 Result<std::optional<GroundRecord>> load_ground(const Folder& folder) {
   auto text = read_file(folder.ground());
   if (!text) return std::move(text).error();
-  if (!*text) return std::optional<GroundRecord>{};
+  if (!*text) {
+    auto old = read_file(folder.local() + kVersion1EnvironmentFile);
+    if (!old) return std::move(old).error();
+    if (*old) return unsupported_format("Skep 0.1").within(folder.state);
+    return std::optional<GroundRecord>{};
+  }
   auto ground = read_ground(**text);
   if (!ground) return std::move(ground).error().within(folder.ground());
-  if (!ground->home.empty() && ground->home != folder.state) {
-    return Error{Code::Refused, folder.state + " is a copy: its machines stand in " + ground->home +
-                                    "; run skep there. Where that folder was moved here for good, "
-                                    "say so as home in " +
-                                    folder.ground()};
+  if (ground->home != folder.state) {
+    return refusal(Reason::StateDirectoryCopied,
+                   folder.state + " is a copy: its machines stand in " + ground->home +
+                       "; run skep there. Where that folder was moved here for good, "
+                       "say so as state_directory in " +
+                       folder.ground());
   }
   return std::optional(std::move(*ground));
 }

@@ -13,11 +13,11 @@
 
 namespace skep::coordinator::local {
 
-/// `local/ground.json`: what all machines of the cluster share.
+/// `local/environment.json`: what all machines of the cluster share.
 struct GroundRecord {
   ClusterId cluster;
-  std::string home;  // the state folder that the machines were made from; empty: of an older build
-  std::string kind;  // "container" or "vm": all machines of a cluster are alike
+  std::string home;    // the state folder that the machines were made from
+  std::string kind;    // "container" or "vm": all machines of a cluster are alike
   std::string subnet;  // "10.77.3.0/24"
   std::uint16_t depot_port = 0;
   std::uint16_t registry_port = 0;
@@ -39,7 +39,8 @@ struct MachineRecord {
 std::string write_ground(const GroundRecord& ground);
 std::string write_machine(const MachineRecord& machine);
 
-/// Code::Corrupt: not such a text.
+/// These fail with Reason::LocalFormatUnsupported for a record of another format version, and with
+/// Code::Corrupt if a key is missing or has an invalid value.
 Result<GroundRecord> read_ground(std::string_view text);
 Result<MachineRecord> read_machine(std::string_view text);
 
@@ -48,7 +49,7 @@ struct Folder {
   std::string state;  // absolute: it stands in the arguments of what is started
 
   std::string local() const { return state + "/local"; }
-  std::string ground() const { return local() + "/ground.json"; }
+  std::string ground() const { return local() + "/environment.json"; }
   std::string keys() const { return state + "/keys"; }
   std::string ssh_key() const { return keys() + "/id_ed25519"; }
   std::string machines() const { return state + "/machines"; }

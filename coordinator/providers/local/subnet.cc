@@ -2,6 +2,9 @@
 
 #include <algorithm>
 
+#include "common/explanation.h"
+#include "common/reason.h"
+#include "common/strings.h"
 #include "coordinator/providers/local/names.h"
 
 namespace skep::coordinator::local {
@@ -23,16 +26,6 @@ const Subnet* overlapping(const Subnet& subnet, const std::vector<Subnet>& taken
   return found == taken.end() ? nullptr : &*found;
 }
 
-std::vector<std::string_view> words_of(std::string_view line) {
-  std::vector<std::string_view> words;
-  while (!line.empty()) {
-    const auto end = std::min(line.find(' '), line.size());
-    if (end > 0) words.push_back(line.substr(0, end));
-    line.remove_prefix(std::min(end + 1, line.size()));
-  }
-  return words;
-}
-
 }  // namespace
 
 std::vector<Subnet> networks_in(std::string_view routes) {
@@ -40,11 +33,10 @@ std::vector<Subnet> networks_in(std::string_view routes) {
   while (!routes.empty()) {
     const auto end = std::min(routes.find('\n'), routes.size());
     // "10.0.0.0/24 dev eth0 ...", "local 10.0.0.1 dev eth0 ...": the first that is a network.
-    for (const std::string_view word : words_of(routes.substr(0, end))) {
+    for (const std::string_view word : split_fields(routes.substr(0, end))) {
       if (word == "default") break;
       const bool whole = word.find('/') != std::string_view::npos;
-      const auto subnet =
-          config::parse_subnet(whole ? std::string(word) : std::string(word) + "/32");
+      const auto subnet = parse_subnet(whole ? std::string(word) : std::string(word) + "/32");
       if (!subnet) continue;
       if (subnet->prefix > 0) networks.push_back(*subnet);
       break;
@@ -66,21 +58,22 @@ Result<Subnet> choose_subnet(const ClusterId& cluster, const std::vector<Subnet>
 }
 
 Result<Subnet> check_subnet(std::string_view wanted, const std::vector<Subnet>& taken) {
-  auto subnet = config::parse_subnet(wanted);
+  auto subnet = parse_subnet(wanted);
   if (!subnet) return std::move(subnet).error().within("local.subnet");
   if (subnet->prefix < kShortest || subnet->prefix > kLongest) {
     return Error{Code::Invalid,
                  "local.subnet: " + std::string(wanted) + ": a length from /16 to /24 is needed"};
   }
   if (const Subnet* other = overlapping(*subnet, taken)) {
-    return Error{Code::Refused, "local.subnet: " + std::string(wanted) + " overlaps with " +
-                                    config::text_of(*other) + ", which this computer has"};
+    return refusal(Reason::SubnetOverlap, "local.subnet: " + std::string(wanted) +
+                                              " overlaps with " + to_string(*other) +
+                                              ", which this computer has");
   }
   return subnet;
 }
 
 std::string address_in(const Subnet& subnet, std::uint32_t host) {
-  return config::text_of((subnet.address & subnet.mask()) + host);
+  return format_ipv4(subnet.first() + host);
 }
 
 }  // namespace skep::coordinator::local

@@ -7,12 +7,10 @@
 #include <vector>
 
 #include "common/ids.h"
+#include "common/ipv4.h"
 #include "common/result.h"
-#include "coordinator/config/subnet.h"
 
 namespace skep::coordinator::local {
-
-using config::Subnet;
 
 /// All networks named in `ip -4 route show table all`, the addresses of this host among them.
 std::vector<Subnet> networks_in(std::string_view routes);

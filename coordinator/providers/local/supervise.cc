@@ -27,7 +27,7 @@ constexpr int kReboot = 133;
 
 constexpr const char* kNspawnFolder = "/run/systemd/nspawn";
 
-Error system_error(const std::string& what) {
+Error failed(const std::string& what) {
   return Error{Code::Unavailable, what + ": " + std::strerror(errno)};
 }
 
@@ -35,7 +35,7 @@ Result<void> mount_on(const char* source, const std::string& target, const char*
                       unsigned long flags, const std::string& options = "") {
   if (::mount(source, target.c_str(), type, flags, options.empty() ? nullptr : options.c_str()) !=
       0) {
-    return system_error("mount " + target);
+    return failed("mount " + target);
   }
   return {};
 }
@@ -75,7 +75,7 @@ Result<int> boot(const CgroupTree& tree, const std::string& group, const Argv& a
   auto made = tree.make(group);
   if (!made) return std::move(made).error();
   const pid_t child = ::fork();
-  if (child < 0) return system_error("fork");
+  if (child < 0) return failed("fork");
   if (child == 0) {
     const auto entered = tree.enter(group);
     ::setenv("SYSTEMD_NSPAWN_UNIFIED_HIERARCHY", "1", 1);
@@ -120,7 +120,7 @@ Result<int> run_machine(const std::string& folder) {
 
   auto entered = enter_network(names_of(cluster));
   if (!entered) return std::move(entered).error();
-  if (::unshare(CLONE_NEWNS) != 0) return system_error("mount namespace");
+  if (::unshare(CLONE_NEWNS) != 0) return failed("mount namespace");
   auto done = mount_on("none", "/", nullptr, MS_REC | MS_PRIVATE);
   if (!done) return std::move(done).error();
   auto tree = CgroupTree::open();

@@ -5,10 +5,18 @@
 #include <optional>
 
 #include "common/processes.h"
-#include "coordinator/limits.h"
+#include "common/time.h"
 
 namespace skep::coordinator::local {
 namespace {
+
+/// One of the host's tools (ip, losetup, ssh-keygen, qemu-img): tens of milliseconds on an idle
+/// machine; the limit of an agent's quick look.
+constexpr Duration kLocalTool{10'000};
+/// What has no event (a process's end, a port, a loop device let go) is looked at so often.
+constexpr Duration kLocalLookEvery{20};
+/// Another command that holds a machine's lock gives birth to it or cuts it.
+constexpr Duration kLocalLock{60'000};
 
 std::string last_words(const Ended& ended) {
   std::string said = ended.err.empty() ? ended.out : ended.err;

@@ -12,6 +12,11 @@
 
 namespace skep::coordinator::local {
 
+/// A killed machine is gone within milliseconds, unless it hangs in a slow disk's write.
+inline constexpr Duration kLocalEnd{20'000};
+/// From start to the first sign of life of what was started here: nspawn, QEMU, depot, registry.
+inline constexpr Duration kLocalStart{10'000};
+
 /// What it printed.  An exit status that is not 0 is an error with its last words.
 Result<std::string> tool(const std::vector<std::string>& argv);
 

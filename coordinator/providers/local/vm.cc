@@ -7,7 +7,6 @@
 
 #include "common/files.h"
 #include "common/processes.h"
-#include "coordinator/limits.h"
 #include "coordinator/providers/local/argv.h"
 #include "coordinator/providers/local/console.h"
 #include "coordinator/providers/local/disk.h"

@@ -1,7 +1,9 @@
 #include "coordinator/providers/softlayer/agreement.h"
 
 #include <algorithm>
+#include <nlohmann/json.hpp>
 
+#include "common/json.h"
 #include "common/sha256.h"
 #include "coordinator/providers/softlayer/request.h"
 
@@ -21,7 +23,7 @@ Agreement agreement_on(const Config& config, std::span<const Quote> quotes) {
     for (const NodeId& node : quote.nodes) {
       const auto named = std::ranges::find(config.nodes, node, &NodeConfig::name);
       if (named == config.nodes.end()) continue;
-      agreement[node] = sha256(to_json(order_template(wanted_of(config, *named))) + "\n" + price)
+      agreement[node] = sha256(dump_json(order_template(wanted_of(config, *named))) + "\n" + price)
                             .substr(0, kDigits);
     }
   }

@@ -2,8 +2,12 @@
 
 #include <algorithm>
 #include <array>
+#include <nlohmann/json.hpp>
 #include <string_view>
 
+#include "common/explanation.h"
+#include "common/json.h"
+#include "common/reason.h"
 #include "coordinator/providers/softlayer/limits.h"
 
 namespace skep::coordinator::softlayer {
@@ -99,15 +103,16 @@ Answer read_answer(const Reply& reply) {
     return {.meaning = Meaning::Lost, .words = shortened(reply.words)};
   }
   auto value =
-      reply.body.empty() ? Result<Document>(Error{Code::Invalid, "empty"}) : from_json(reply.body);
+      reply.body.empty() ? Result<Json>(Error{Code::Invalid, "empty"}) : parse_json(reply.body);
   if (!value) return unreadable(reply);
-  const bool says_error = value->is_object() && !(*value)["error"].is_null();
+  const bool says_error = value->is_object() && !json_at(*value, "error").is_null();
   const bool success = reply.status >= 200 && reply.status < 300;
   if (success && !says_error) return {.meaning = Meaning::Well, .value = std::move(*value)};
   Answer answer;
-  answer.code = shortened((*value)["code"].text());
-  answer.words = shortened((*value)["error"].text());
+  answer.code = shortened(json_string(*value, "code"));
+  answer.words = shortened(json_string(*value, "error"));
   answer.meaning = meaning_of(reply.status, answer.code, answer.words);
+  answer.no_billing_item = answer.words.find("billing item") != std::string::npos;
   // The second false success is an internal error under another name.
   if (success && answer.meaning == Meaning::Missing) answer.meaning = Meaning::Lost;
   if (answer.words.empty()) answer.words = "status " + std::to_string(reply.status);
@@ -139,21 +144,23 @@ Error error_of(const Answer& answer, const std::string& what) {
     case Meaning::TokenExpired:
       return {Code::Unavailable, what + ": SoftLayer takes no token of ours: " + said};
     case Meaning::NoLogin:
-      return {Code::Denied, what + ": " + said};
+      return {Code::Denied, what + ": " + said, Reason::CredentialsUnavailable};
     case Meaning::NoEntry:
       return {Code::Denied,
-              what + ": SoftLayer refuses the credentials: " + said + if_unlinked(answer.words)};
+              what + ": SoftLayer refuses the credentials: " + said + if_unlinked(answer.words),
+              Reason::CredentialsRejected};
     case Meaning::Missing:
       return {Code::NotFound, what + ": " + said};
     case Meaning::Forbidden:
-      return {Code::Refused, what + ": SoftLayer does not let this user do that: " + said +
-                                 "\nnext   its account's master user gives it that permission; " +
-                                 "then the same command again"};
+      return refusal(Reason::ProviderPermissionDenied,
+                     what + ": SoftLayer does not let this user do that: " + said,
+                     {.fix = {"its account's master user gives it that permission; "
+                              "then the same command again"}});
     case Meaning::Refused:
     case Meaning::Well:
       break;
   }
-  return {Code::Refused, what + ": SoftLayer refuses it: " + said};
+  return {Code::Refused, what + ": SoftLayer refuses it: " + said, Reason::ProviderRejectedRequest};
 }
 
 }  // namespace skep::coordinator::softlayer

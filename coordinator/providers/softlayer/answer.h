@@ -4,10 +4,11 @@
 #pragma once
 
 #include <cstdint>
+#include <nlohmann/json.hpp>
 #include <string>
 
+#include "common/json.h"
 #include "common/result.h"
-#include "coordinator/cli/render/document.h"
 #include "coordinator/providers/softlayer/exchange.h"
 
 namespace skep::coordinator::softlayer {
@@ -27,9 +28,10 @@ enum class Meaning : std::uint8_t {
 
 struct Answer {
   Meaning meaning = Meaning::Lost;
-  Document value;     // of Well
-  std::string code;   // "SoftLayer_Exception_..."
-  std::string words;  // what the service said, or what was seen
+  Json value;                    // of Well
+  std::string code;              // "SoftLayer_Exception_..."
+  std::string words;             // what the service said, or what was seen
+  bool no_billing_item = false;  // SoftLayer's error says that there is nothing to cancel.
 
   bool well() const { return meaning == Meaning::Well; }
 };

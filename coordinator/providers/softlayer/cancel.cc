@@ -1,7 +1,11 @@
 #include "coordinator/providers/softlayer/cancel.h"
 
 #include <algorithm>
+#include <nlohmann/json.hpp>
 
+#include "common/explanation.h"
+#include "common/json.h"
+#include "common/reason.h"
 #include "coordinator/providers/softlayer/order.h"
 
 namespace skep::coordinator::softlayer {
@@ -12,8 +16,9 @@ Result<std::vector<Doomed>> Cancel::of_nodes(std::span<const NodeId> nodes) {
     const auto purchase = book_.standing(node);
     if (!purchase) continue;
     if (purchase->state == Bought::Unknown) {
-      return Error{Code::Refused, node.value + ": nobody knows whether its order was carried out" +
-                                      "\nnext   skep settle " + node.value};
+      return refusal(Reason::OrderOutcomeUnknown,
+                     node.value + ": nobody knows whether its order was carried out",
+                     {.fix = {"skep settle " + node.value}});
     }
     auto guest = service_.guest(purchase->guest);
     if (!guest) return std::move(guest).error();
@@ -81,7 +86,8 @@ Result<std::optional<Guest>> Cancel::checked(const Doomed& doomed) {
     ours = ours && mark && mark->nonce == doomed.nonce && mark->cluster == config_.cluster;
   }
   if (ours) return std::move(*guest);
-  return Error{Code::Refused, words_of(seen) + ": is not the guest that was meant, not cancelled"};
+  return refusal(Reason::MachineMismatch,
+                 words_of(seen) + ": is not the guest that was meant, not cancelled");
 }
 
 Result<void> Cancel::gone(const Doomed& doomed) {
@@ -131,8 +137,7 @@ Result<void> Cancel::end(const Doomed& doomed) {
     // A second cancellation finds nothing to bill: the first one, of ours or another's, was heard.
     // Nor does the first one of a guest so new that nothing is charged yet, and that one goes on.
     const bool is_new = !was_billed && !(*guest)->provisioned;
-    accepted =
-        answer.value.flag() || (!is_new && answer.words.find("billing item") != std::string::npos);
+    accepted = json_bool(answer.value) || (!is_new && answer.no_billing_item);
     seen = answer.words;
     if (!accepted) world_.pause(kLookFirst);
   } while (world_.clock.now().tick - began < kCancelPatience);
@@ -144,7 +149,8 @@ Result<void> Cancel::end(const Doomed& doomed) {
 Result<Purchase> Cancel::unknown(const NodeId& node) const {
   auto purchase = book_.standing(node);
   if (purchase && purchase->state == Bought::Unknown) return std::move(*purchase);
-  return Error{Code::Refused, node.value + ": no order of unknown outcome is in the ledger"};
+  return refusal(Reason::NoOrderToSettle,
+                 node.value + ": no order of unknown outcome is in the ledger");
 }
 
 Result<void> Cancel::was_not_bought(const NodeId& node, const std::string& who) {
@@ -158,23 +164,26 @@ Result<void> Cancel::is_guest(const NodeId& node, GuestId id) {
   if (!purchase) return std::move(purchase).error();
   auto guest = service_.guest(id);
   if (!guest) return std::move(guest).error();
-  if (!*guest) return Error{Code::Refused, "guest " + std::to_string(id) + " is not there"};
+  if (!*guest)
+    return refusal(Reason::MachineNotFound, "guest " + std::to_string(id) + " is not there");
   const auto mark = (*guest)->mark();
   if (mark && mark->nonce != purchase->nonce) {
-    return Error{Code::Refused, words_of(**guest) + " bears another mark: of " + mark->cluster +
-                                    ", node " + mark->node.value};
+    return refusal(Reason::MachineMismatch, words_of(**guest) + " bears another mark: of " +
+                                                mark->cluster + ", node " + mark->node.value);
   }
   // Whatever we ordered bears one, and what is in the ledger may be cancelled.
   if (!mark && !(*guest)->user_data.value_or("").empty()) {
-    return Error{Code::Refused, words_of(**guest) + " has user data without Skep's mark: it is " +
-                                    "somebody else's, and was not taken"};
+    return refusal(Reason::MachineMismatch, words_of(**guest) +
+                                                " has user data without Skep's mark: it is " +
+                                                "somebody else's, and was not taken");
   }
   if ((*guest)->hostname != node.value || (*guest)->domain != config_.softlayer.domain) {
-    return Error{Code::Refused, words_of(**guest) + " has another name than " + node.value};
+    return refusal(Reason::MachineMismatch,
+                   words_of(**guest) + " has another name than " + node.value);
   }
   for (const Purchase& one : book_.purchases()) {
     if (one.guest == id) {
-      return Error{Code::Refused, words_of(**guest) + " is in the ledger already"};
+      return refusal(Reason::MachineInUse, words_of(**guest) + " is in the ledger already");
     }
   }
   return book_.bought(*purchase, id);

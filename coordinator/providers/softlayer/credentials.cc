@@ -7,20 +7,20 @@
 #include <cstdlib>
 #include <cstring>
 #include <map>
+#include <nlohmann/json.hpp>
 
 #include "common/files.h"
+#include "common/json.h"
 #include "common/processes.h"
-#include "coordinator/cli/render/document.h"
+#include "common/reason.h"
+#include "common/strings.h"
 #include "coordinator/providers/softlayer/limits.h"
 
 namespace skep::coordinator::softlayer {
 namespace {
 
-std::string_view trimmed(std::string_view text) {
-  constexpr std::string_view kBlank = " \t\r";
-  const auto begin = text.find_first_not_of(kBlank);
-  if (begin == std::string_view::npos) return {};
-  return text.substr(begin, text.find_last_not_of(kBlank) - begin + 1);
+Error bad_credentials(const std::string& problem) {
+  return {Code::Denied, "credentials: " + problem, Reason::CredentialsUnavailable};
 }
 
 std::string_view unquoted(std::string_view text) {
@@ -39,7 +39,7 @@ Result<Credentials> from_environment() {
   const char* user = std::getenv("SL_USERNAME");
   const char* key = std::getenv("SL_API_KEY");
   if (user == nullptr || key == nullptr || *user == '\0' || *key == '\0') {
-    return Error{Code::Denied, "credentials: SL_USERNAME and SL_API_KEY are not both set"};
+    return bad_credentials("SL_USERNAME and SL_API_KEY are not both set");
   }
   return parse_credentials("username = " + std::string(user) + "\napi_key = " + key + "\n",
                            "SL_USERNAME and SL_API_KEY");
@@ -50,10 +50,9 @@ Result<Credentials> from_command(const std::vector<std::string>& argv) {
   command.inherit_environment = true;
   // What it prints stays between it and us, its complaints too.
   auto ended = run(command);
-  if (!ended) return Error{Code::Denied, "credentials: " + ended.error().message};
+  if (!ended) return bad_credentials(ended.error().message);
   if (ended->status != 0) {
-    return Error{Code::Denied, "credentials: " + argv.front() + " ended with status " +
-                                   std::to_string(ended->status)};
+    return bad_credentials(argv.front() + " ended with status " + std::to_string(ended->status));
   }
   return parse_credentials(ended->out, argv.front());
 }
@@ -68,8 +67,7 @@ Result<Credentials> parse_credentials(std::string_view text, const std::string& 
     text.remove_prefix(end == std::string_view::npos ? text.size() : end + 1);
     const auto equals = line.find('=');
     if (equals == std::string_view::npos) continue;
-    values[std::string(trimmed(line.substr(0, equals)))] =
-        std::string(unquoted(trimmed(line.substr(equals + 1))));
+    values[trim(line.substr(0, equals))] = std::string(unquoted(trim(line.substr(equals + 1))));
   }
   Credentials found;
   if (const auto iam = values.find("iam_api_key"); iam != values.end() && !iam->second.empty()) {
@@ -78,12 +76,11 @@ Result<Credentials> parse_credentials(std::string_view text, const std::string& 
     found = {.user = values["username"], .key = Secret(values["api_key"])};
   }
   if (found.user.empty() || found.key.empty()) {
-    return Error{Code::Denied,
-                 "credentials: " + source + " names no username and api_key, and no iam_api_key"};
+    return bad_credentials(source + " names no username and api_key, and no iam_api_key");
   }
   const bool well = one_line(found.user) && one_line(found.key.reveal()) &&
                     found.user.find(':') == std::string::npos;
-  if (!well) return Error{Code::Denied, "credentials: " + source + " has a strange character"};
+  if (!well) return bad_credentials(source + " has a strange character");
   return found;
 }
 
@@ -96,8 +93,8 @@ Result<Credentials> load_credentials(const CredentialSource& source) {
   if (source.environment) return from_environment();
   if (!source.command.empty()) return from_command(source.command);
   auto text = read_file(source.file, kCredentialsMost);
-  if (!text) return Error{Code::Denied, "credentials: " + text.error().message};
-  if (!*text) return Error{Code::Denied, "credentials: " + source.file + ": no such file"};
+  if (!text) return bad_credentials(text.error().message);
+  if (!*text) return bad_credentials(source.file + ": no such file");
   return parse_credentials(**text, source.file);
 }
 
@@ -106,16 +103,16 @@ Result<Token> read_token(const Reply& reply, Tick now) {
   if (reply.reached != Reached::Answered) {
     return Error{Code::Unavailable, "the token service: " + reply.words};
   }
-  const auto value = from_json(reply.body);
+  const auto value = parse_json(reply.body);
   if (!value || reply.status != 200) {
     const bool denied = reply.status >= 400 && reply.status < 500;
     return Error{denied ? Code::Denied : Code::Unavailable,
                  "the token service gives no token: status " + std::to_string(reply.status)};
   }
   const std::int64_t seconds =
-      std::clamp<std::int64_t>((*value)["expires_in"].number(), 0, kLongest);
-  Token token{.bearer = Secret((*value)["access_token"].text()),
-              .refresh = Secret((*value)["refresh_token"].text()),
+      std::clamp<std::int64_t>(json_int(*value, "expires_in"), 0, kLongest);
+  Token token{.bearer = Secret(json_string(*value, "access_token")),
+              .refresh = Secret(json_string(*value, "refresh_token")),
               .until = now + Duration(seconds * 1000)};
   if (token.bearer.empty() || !one_line(token.bearer.reveal())) {
     return Error{Code::Unavailable, "the token service gives no token"};

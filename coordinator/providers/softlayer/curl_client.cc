@@ -2,11 +2,11 @@
 
 #include <curl/curl.h>
 
-#include <charconv>
 #include <memory>
 #include <mutex>
 
 #include "common/check.h"
+#include "common/strings.h"
 #include "coordinator/providers/softlayer/limits.h"
 #include "coordinator/providers/softlayer/request.h"
 
@@ -76,10 +76,7 @@ std::optional<std::uint64_t> total_of(CURL* curl) {
   if (curl_easy_header(curl, "SoftLayer-Total-Items", 0, CURLH_HEADER, -1, &found) != CURLHE_OK) {
     return std::nullopt;
   }
-  const std::string_view text = found->value;
-  std::uint64_t total = 0;
-  const auto [end, problem] = std::from_chars(text.data(), text.data() + text.size(), total);
-  return problem == std::errc{} ? std::optional(total) : std::nullopt;
+  return parse_leading_integer<std::uint64_t>(found->value);
 }
 
 void prove_who(CURL* curl, const Login& login) {

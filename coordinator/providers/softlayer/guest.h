@@ -8,8 +8,8 @@
 #include <string_view>
 #include <vector>
 
+#include "common/json.h"
 #include "common/result.h"
-#include "coordinator/cli/render/document.h"
 #include "coordinator/providers/softlayer/mark.h"
 
 namespace skep::coordinator::softlayer {
@@ -43,11 +43,11 @@ inline constexpr std::string_view kGuestMask =
     "tagReferences[tag[name]],userData[value],billingItem[id]]";
 
 /// Code::Corrupt: it has no id, or is no object.
-Result<Guest> read_guest(const Document& value);
+Result<Guest> read_guest(const Json& value);
 
 /// A list, or one object where one stands for a list of one.  Entries without an id are a fault of
 /// the whole: an unknown number of guests would be missing.
-Result<std::vector<Guest>> read_guests(const Document& value);
+Result<std::vector<Guest>> read_guests(const Json& value);
 
 /// Nothing of it is under way and it has the addresses that it needs: true on kQuietLooks looks in
 /// a row is ready (README.md, Ready).

@@ -1,6 +1,9 @@
 #include "coordinator/providers/softlayer/keys.h"
 
+#include <nlohmann/json.hpp>
 #include <optional>
+
+#include "common/json.h"
 
 namespace skep::coordinator::softlayer {
 namespace {
@@ -9,10 +12,10 @@ Result<std::optional<std::int64_t>> find_key(Service& service, const std::string
   const Request request = list_keys();
   const Answer answer = service.call(request);
   if (!answer.well()) return error_of(answer, request.what);
-  const auto fits = [&](const Document& one) { return one["fingerprint"].text() == fingerprint; };
-  if (fits(answer.value)) return std::optional(answer.value["id"].number());
-  for (const Document& one : answer.value.items()) {
-    if (fits(one)) return std::optional(one["id"].number());
+  const auto fits = [&](const Json& one) { return json_string(one, "fingerprint") == fingerprint; };
+  if (fits(answer.value)) return std::optional(json_int(answer.value, "id"));
+  for (const Json& one : json_array(answer.value)) {
+    if (fits(one)) return std::optional(json_int(one, "id"));
   }
   return std::optional<std::int64_t>{};
 }
@@ -39,7 +42,7 @@ Result<std::int64_t> stand_key(Service& service, Book& book, const PublicKey& ke
   if (auto noted = book.may_make_key(key.fingerprint); !noted) return std::move(noted).error();
   const Request request = create_key(label, key.text);
   const Answer answer = service.call(request);
-  if (answer.well() && answer.value["id"].number() > 0) return answer.value["id"].number();
+  if (answer.well() && json_int(answer.value, "id") > 0) return json_int(answer.value, "id");
   // Another try of ours, or somebody else at the same moment.
   auto again = find_key(service, key.fingerprint);
   if (again && *again) return **again;

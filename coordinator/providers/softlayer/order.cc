@@ -16,8 +16,11 @@ std::string names(const std::vector<Guest>& guests) {
   return text;
 }
 
-Decision stop(std::string words) {
-  return {.step = Step::Stop, .guest = {}, .words = std::move(words)};
+Decision stop(Reason reason, std::string message, Explanation explanation) {
+  return {.step = Step::Stop,
+          .words = std::move(message),
+          .reason = reason,
+          .explanation = std::move(explanation)};
 }
 
 Decision wait(std::string words) {
@@ -25,8 +28,7 @@ Decision wait(std::string words) {
 }
 
 std::string settle(const NodeId& node) {
-  return "\nnext   skep settle " + node.value +
-         "   (says that it was not bought, or which guest it is)";
+  return "skep settle " + node.value + "   (says that it was not bought, or which guest it is)";
 }
 
 std::vector<Guest> with_nonce(const OrderFacts& facts) {
@@ -48,24 +50,29 @@ Decision decide_new(const OrderFacts& facts) {
     (mark && mark->cluster == facts.cluster ? lost : strangers).push_back(one);
   }
   if (!lost.empty()) {
-    return stop("a guest bears the mark of " + facts.cluster + " and is not in this ledger" +
-                "\nseen   " + names(lost) + "\nmeans  the ledger is an older one or was lost, or " +
-                "that guest was given up: not touched, and none is ordered beside it" +
-                "\nnext   skep orphans   (is it the living cluster? then `skep adopt`)");
+    return stop(Reason::MachineNotInLedger,
+                "a guest bears the mark of " + facts.cluster + " and is not in this ledger",
+                {.cause = "the ledger is an older one or was lost, or that guest was given up: "
+                          "not touched, and none is ordered beside it",
+                 .evidence = {names(lost)},
+                 .fix = {"skep orphans   (is it the living cluster? then `skep adopt`)"}});
   }
   const bool unread =
       std::ranges::any_of(strangers, [](const Guest& one) { return !one.user_data; });
   if (unread) {
-    return stop("another guest has this name\nseen   " + names(strangers) +
-                ", and no user data, where our mark would stand" +
-                "\nmeans  it may be the living cluster's, where the ledger is an older one: not " +
-                "touched, and none is ordered beside it\nnext   skep up   (reads it again)" +
-                "\n       if it is somebody else's for certain: name the node otherwise");
+    return stop(Reason::MachineOwnerUnknown, "another guest has this name",
+                {.cause = "it may be the living cluster's, where the ledger is an older one: not "
+                          "touched, and none is ordered beside it",
+                 .evidence = {names(strangers) + ", and no user data, where our mark would stand"},
+                 .fix = {"skep up   (reads it again)",
+                         "if it is somebody else's for certain: name the node otherwise"}});
   }
   if (!strangers.empty()) {
-    return stop("another guest has this name\nseen   " + names(strangers) + ", without our mark" +
-                "\nmeans  it is somebody else's: neither taken nor cancelled, and none is ordered" +
-                " beside it\nnext   name the node otherwise, or rename that guest");
+    return stop(Reason::MachineNameConflict, "another guest has this name",
+                {.cause = "it is somebody else's: neither taken nor cancelled, and none is ordered "
+                          "beside it",
+                 .evidence = {names(strangers) + ", without our mark"},
+                 .fix = {"name the node otherwise, or rename that guest"}});
   }
   return {.step = Step::Buy, .guest = {}, .words = "no guest bears this name"};
 }
@@ -80,10 +87,11 @@ Decision decide_unknown(const OrderFacts& facts) {
   const std::vector<Guest> ours = with_nonce(facts);
   if (ours.size() == 1) return {.step = Step::Adopt, .guest = ours.front(), .words = "found again"};
   if (ours.size() > 1) {
-    return stop("two guests bear the nonce of one order\nseen   " + names(ours) +
-                "\nmeans  one is surplus, perhaps a copy of the other; both are left alone" +
-                settle(facts.node) + "\n       skep cancel " + facts.node.value +
-                " --surplus   then ends the other");
+    return stop(Reason::DuplicateMachine, "two guests bear the nonce of one order",
+                {.cause = "one is surplus, perhaps a copy of the other; both are left alone",
+                 .evidence = {names(ours)},
+                 .fix = {settle(facts.node),
+                         "skep cancel " + facts.node.value + " --surplus   then ends the other"}});
   }
   const bool over = facts.looks >= kUnknownLooks && facts.age >= kUnknownLooked;
   if (!over) return wait("what became of its order is not known yet; looks for the guest");
@@ -91,14 +99,15 @@ Decision decide_unknown(const OrderFacts& facts) {
   for (const Guest& one : facts.named_so) {
     if (!one.user_data) unreadable.push_back(one);
   }
-  return stop(
-      "nobody knows whether its order was carried out\nseen   the order of " + minutes(facts.age) +
-      " ago had no clear answer; " + std::to_string(facts.looks) +
-      " looks found no guest with its nonce" +
+  const std::string evidence =
+      "the order of " + minutes(facts.age) + " ago had no clear answer; " +
+      std::to_string(facts.looks) + " looks found no guest with its nonce" +
       (unreadable.empty() ? "" : "; of " + names(unreadable) + " the user data cannot be read") +
-      pending_words(facts) +
-      "\nmeans  it may still come and be billed; none is ordered in its place" +
-      settle(facts.node));
+      pending_words(facts);
+  return stop(Reason::OrderOutcomeUnknown, "nobody knows whether its order was carried out",
+              {.cause = "it may still come and be billed; none is ordered in its place",
+               .evidence = {evidence},
+               .fix = {settle(facts.node)}});
 }
 
 Decision decide_standing(const OrderFacts& facts) {
@@ -107,20 +116,22 @@ Decision decide_standing(const OrderFacts& facts) {
   if (found == facts.named_so.end()) {
     if (facts.age < kVisible) return wait("guest " + id + " was ordered and is not listed yet");
     if (!facts.exists) return {.step = Step::Ask, .guest = {}, .words = "guest " + id};
-    return stop(
-        "its guest is gone\nseen   guest " + id + " is in the ledger, and not at SoftLayer" +
-        "\nmeans  somebody cancelled it, its order died, or these credentials are of another " +
-        "account, where it lives on; none is ordered in its place\nnext   skep cancel " +
-        facts.node.value + "   (forgets it)\n       skep up   (then orders another)");
+    return stop(Reason::MachineNotFound, "its guest is gone",
+                {.cause = "somebody cancelled it, its order died, or these credentials are of "
+                          "another account, where it lives on; none is ordered in its place",
+                 .evidence = {"guest " + id + " is in the ledger, and not at SoftLayer"},
+                 .fix = {"skep cancel " + facts.node.value + "   (forgets it)",
+                         "skep up   (then orders another)"}});
   }
   const Guest& guest = *found;
   const std::string not_yet = hindrance(guest, facts.private_only);
   if (facts.purchase->ready) {
     if (facts.away > (guest.transaction.empty() ? kComesOn : kProvisioning)) {
-      return stop("its guest does not come on\nseen   guest " + id + ": " + not_yet + ", for " +
-                  minutes(facts.away) + "\nmeans  it is billed, and its data are on it" +
-                  "\nnext   a ticket at SoftLayer, then skep up\n       skep replace " +
-                  facts.node.value + "   (goes on with another)");
+      return stop(Reason::MachineStartTimedOut, "its guest does not come on",
+                  {.cause = "it is billed, and its data are on it",
+                   .evidence = {"guest " + id + ": " + not_yet + ", for " + minutes(facts.away)},
+                   .fix = {"a ticket at SoftLayer, then skep up",
+                           "skep replace " + facts.node.value + "   (goes on with another)"}});
     }
     if (guest.halted && guest.transaction.empty()) {
       return {.step = Step::Start, .guest = guest, .words = "is switched off"};
@@ -136,10 +147,11 @@ Decision decide_standing(const OrderFacts& facts) {
   }
   const std::string at = not_yet.empty() ? "rests between two transactions" : not_yet;
   if (facts.age > kProvisioning) {
-    return stop("its guest does not become ready\nseen   guest " + id + ": " + at + ", " +
-                minutes(facts.age) +
-                " after its order\nmeans  it hangs at SoftLayer, and is billed" +
-                "\nnext   a ticket there, then skep up\n       skep cancel " + facts.node.value);
+    return stop(
+        Reason::MachineProvisioningTimedOut, "its guest does not become ready",
+        {.cause = "it hangs at SoftLayer, and is billed",
+         .evidence = {"guest " + id + ": " + at + ", " + minutes(facts.age) + " after its order"},
+         .fix = {"a ticket there, then skep up", "skep cancel " + facts.node.value}});
   }
   return {.step = Step::Wait,
           .guest = guest,

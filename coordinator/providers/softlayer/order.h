@@ -12,6 +12,8 @@
 #include <string>
 #include <vector>
 
+#include "common/reason.h"
+#include "common/result.h"
 #include "common/time.h"
 #include "coordinator/providers/softlayer/guest.h"
 #include "coordinator/providers/softlayer/limits.h"
@@ -27,7 +29,7 @@ enum class Step : std::uint8_t {
   Wait,   // it comes; `words` say with what
   Ready,  // `guest` is ready
   Start,  // `guest` was ready once and is switched off
-  Stop,   // a person must act; `words` say what was seen and what to do
+  Stop,   // the operator must act; `reason` and `explanation` say why and how
 };
 
 /// What is known of one node.
@@ -53,6 +55,8 @@ struct Decision {
   Step step = Step::Look;
   Guest guest;
   std::string words;
+  Reason reason = Reason::None;  // Set for Step::Stop.
+  Explanation explanation;
 };
 
 Decision decide(const OrderFacts& facts);

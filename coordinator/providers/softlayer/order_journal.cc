@@ -1,53 +1,27 @@
 #include "coordinator/providers/softlayer/order_journal.h"
 
-#include <algorithm>
-#include <charconv>
+#include <utility>
 
 namespace skep::coordinator::softlayer {
-namespace {
 
-constexpr const char* kPurchase = "purchase";
-constexpr const char* kCancel = "cancel";
-constexpr const char* kReady = "softlayer/ready/";
-constexpr const char* kKey = "softlayer/key/";
-
-GuestId id_in(const std::string& text) {
-  GuestId id = 0;
-  const auto [end, problem] = std::from_chars(text.data(), text.data() + text.size(), id);
-  return problem == std::errc{} && end == text.data() + text.size() && id > 0 ? id : 0;
-}
-
-std::set<GuestId> cancelled_in(const std::vector<Intent>& cancels) {
-  std::set<GuestId> ids;
-  for (const Intent& one : cancels) {
-    if (one.state == IntentState::Done) ids.insert(id_in(one.detail));
-  }
-  return ids;
-}
-
-}  // namespace
-
-std::vector<Purchase> purchases_of(const std::vector<Intent>& purchases,
-                                   const std::vector<Intent>& cancels,
-                                   const std::map<std::string, std::string>& facts) {
-  const std::set<GuestId> gone = cancelled_in(cancels);
+std::vector<Purchase> Book::purchases() const {
+  const std::set<GuestId> gone = cancelled();
+  const auto ready = ledger_.facts().all(fact::kGuestWasReady);
   std::vector<Purchase> all;
-  for (const Intent& one : purchases) {
-    Purchase purchase{.intent = one.id, .node = one.node, .nonce = Nonce(one.detail), .at = one.at};
+  for (const Intent& one : ledger_.intents(IntentKind::Purchase)) {
+    Purchase purchase{.intent = one.id,
+                      .node = one.node,
+                      .nonce = Nonce(one.as<PurchaseIntent>().nonce),
+                      .at = one.at};
     if (one.state == IntentState::Failed) purchase.state = Bought::Nothing;
     if (one.state == IntentState::Done) {
-      purchase.guest = id_in(one.result);
+      purchase.guest = one.outcome.guest_id;
       purchase.state = gone.contains(purchase.guest) ? Bought::Cancelled : Bought::Stands;
-      const auto ready = facts.find(kReady + one.result);
-      purchase.ready = ready != facts.end() && !ready->second.empty();
+      purchase.ready = ready.contains(std::to_string(purchase.guest));
     }
     all.push_back(std::move(purchase));
   }
   return all;
-}
-
-std::vector<Purchase> Book::purchases() const {
-  return purchases_of(ledger_.intents(kPurchase), ledger_.intents(kCancel), ledger_.facts(kReady));
 }
 
 std::optional<Purchase> Book::standing(const NodeId& node) const {
@@ -60,58 +34,59 @@ std::optional<Purchase> Book::standing(const NodeId& node) const {
 }
 
 Result<void> Book::begin(const NodeId& node, const Nonce& nonce, Utc at) {
-  auto begun = ledger_.begin({.kind = kPurchase, .node = node, .detail = nonce.value, .at = at});
+  auto begun = ledger_.begin({.node = node, .params = PurchaseIntent{nonce.value}, .at = at});
   if (!begun) return std::move(begun).error();
   return {};
 }
 
 Result<void> Book::bought(const Purchase& purchase, GuestId guest) {
-  return ledger_.end(purchase.intent, IntentState::Done, std::to_string(guest));
+  return ledger_.end(purchase.intent, IntentState::Done, {.guest_id = guest});
 }
 
 Result<void> Book::nothing_bought(const Purchase& purchase, const std::string& words) {
-  return ledger_.end(purchase.intent, IntentState::Failed, words);
+  return ledger_.end(purchase.intent, IntentState::Failed, {.message = words});
 }
 
 Result<void> Book::seen_ready(const Purchase& purchase) {
-  return ledger_.put({{kReady + std::to_string(purchase.guest), "yes"}});
+  return ledger_.put({{fact::kGuestWasReady.of(std::to_string(purchase.guest)), true}});
 }
 
 Result<void> Book::begin_cancel(const NodeId& node, GuestId guest, Utc at) {
-  const std::string detail = std::to_string(guest);
-  for (const Intent& one : ledger_.intents(kCancel)) {
-    if (one.detail == detail) return {};  // of an earlier try
+  for (const Intent& one : ledger_.intents(IntentKind::Cancel)) {
+    if (one.as<CancelIntent>().guest_id == guest) return {};  // An earlier attempt opened it.
   }
-  auto begun = ledger_.begin({.kind = kCancel, .node = node, .detail = detail, .at = at});
+  auto begun = ledger_.begin({.node = node, .params = CancelIntent{guest}, .at = at});
   if (!begun) return std::move(begun).error();
   return {};
 }
 
 Result<void> Book::cancelled(GuestId guest) {
-  const std::string detail = std::to_string(guest);
-  for (const Intent& one : ledger_.intents(kCancel)) {
-    if (one.detail == detail && one.state == IntentState::Begun) {
-      return ledger_.end(one.id, IntentState::Done, "gone");
+  for (const Intent& one : ledger_.intents(IntentKind::Cancel)) {
+    if (one.as<CancelIntent>().guest_id == guest && one.state == IntentState::Open) {
+      return ledger_.end(one.id, IntentState::Done, {});
     }
   }
   return {};
 }
 
 std::set<GuestId> Book::cancelled() const {
-  return cancelled_in(ledger_.intents(kCancel));
+  std::set<GuestId> guests;
+  for (const Intent& one : ledger_.intents(IntentKind::Cancel)) {
+    if (one.state == IntentState::Done) guests.insert(one.as<CancelIntent>().guest_id);
+  }
+  return guests;
 }
 
 bool Book::made_key(const std::string& fingerprint) const {
-  const auto known = ledger_.fact(kKey + fingerprint);
-  return known && !known->empty();
+  return ledger_.get(fact::kOwnsSshKey.of(fingerprint));
 }
 
 Result<void> Book::may_make_key(const std::string& fingerprint) {
-  return ledger_.put({{kKey + fingerprint, "ours"}});
+  return ledger_.put({{fact::kOwnsSshKey.of(fingerprint), true}});
 }
 
 Result<void> Book::forget_key(const std::string& fingerprint) {
-  return ledger_.put({{kKey + fingerprint, ""}});
+  return ledger_.put({{fact::kOwnsSshKey.of(fingerprint), kUnset}});
 }
 
 }  // namespace skep::coordinator::softlayer

@@ -8,7 +8,6 @@
 #pragma once
 
 #include <cstdint>
-#include <map>
 #include <optional>
 #include <set>
 #include <string>
@@ -64,10 +63,5 @@ class Book {
  private:
   Ledger& ledger_;
 };
-
-/// The same over intents as read.  Pure.
-std::vector<Purchase> purchases_of(const std::vector<Intent>& purchases,
-                                   const std::vector<Intent>& cancels,
-                                   const std::map<std::string, std::string>& facts);
 
 }  // namespace skep::coordinator::softlayer

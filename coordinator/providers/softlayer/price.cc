@@ -2,7 +2,10 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
+#include <nlohmann/json.hpp>
+
+#include "common/json.h"
+#include "common/strings.h"
 
 namespace skep::coordinator::softlayer {
 namespace {
@@ -44,15 +47,12 @@ Error no_money(const std::string& text) {
 
 }  // namespace
 
-Result<Money> read_money(const Document& value) {
+Result<Money> read_money(const Json& value) {
   // A bare number of a fee has few digits; as text it is read exactly.
-  std::string text = value.text();
+  std::string text = json_string(value);
   if (text.empty() && !value.is_null()) {
-    if (!std::holds_alternative<std::int64_t>(value.value()) &&
-        !std::holds_alternative<double>(value.value())) {
-      return no_money("");
-    }
-    text = to_json(value);
+    if (!value.is_number()) return no_money("");
+    text = dump_json(value);
   }
   const auto dot = text.find('.');
   const std::string whole = text.substr(0, dot);
@@ -61,10 +61,8 @@ Result<Money> read_money(const Document& value) {
   const bool digits = (whole + part).find_first_not_of("0123456789") == std::string::npos;
   if (!digits || (whole + part).empty() || whole.size() > kWholeMost) return no_money(text);
   part.resize(kDecimals, '0');
-  Money units = 0;
-  Money rest = 0;
-  std::from_chars(whole.data(), whole.data() + whole.size(), units);
-  std::from_chars(part.data(), part.data() + part.size(), rest);
+  const Money units = parse_leading_integer<Money>(whole).value_or(0);
+  const Money rest = parse_leading_integer<Money>(part).value_or(0);
   return units * kUnit + rest;
 }
 
@@ -74,18 +72,18 @@ std::string text_of(Money money) {
   return std::to_string(money / kUnit) + "." + part;
 }
 
-Result<Quote> read_quote(const Document& container, bool hourly) {
+Result<Quote> read_quote(const Json& container, bool hourly) {
   const char* const key = hourly ? "postTaxRecurringHourly" : "postTaxRecurringMonthly";
   Quote quote{.nodes = {}, .shape = {}, .hourly = hourly};
-  auto each = read_money(container[key]);
+  auto each = read_money(json_at(container, key));
   if (!each) return std::move(each).error().within(key);
   quote.each = *each;
-  if (!container["postTaxSetup"].is_null()) {
-    auto setup = read_money(container["postTaxSetup"]);
+  if (!json_at(container, "postTaxSetup").is_null()) {
+    auto setup = read_money(json_at(container, "postTaxSetup"));
     if (!setup) return std::move(setup).error().within("postTaxSetup");
     quote.setup = *setup;
   }
-  quote.currency = container["currencyShortName"].text().substr(0, 3);
+  quote.currency = json_string(container, "currencyShortName").substr(0, 3);
   if (quote.currency.empty()) quote.currency = "USD";
   return quote;
 }
@@ -150,12 +148,12 @@ std::vector<PlanLine> plan_lines(const std::string& file, std::span<const Quote>
   for (const Quote& one : quotes) {
     std::string names;
     for (const NodeId& node : one.nodes) names += node.value + " ";
-    lines.push_back({.verb = "order",
+    lines.push_back({.verb = PlanAction::Order,
                      .what = names + "  " + words_of(one.shape),
                      .because = (one.nodes.size() == 1 ? "it is in " : "they are in ") + file +
                                 " and nothing stands in the ledger for " +
                                 (one.nodes.size() == 1 ? "it" : "them")});
-    lines.push_back({.verb = "price",
+    lines.push_back({.verb = PlanAction::Price,
                      .what = words_of(one) + "; checked with verifyOrder just now",
                      .because = ""});
   }

@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "common/json.h"
 #include "coordinator/config/config.h"
 #include "coordinator/model/view.h"
 #include "coordinator/providers/softlayer/service.h"
@@ -17,7 +18,7 @@ namespace skep::coordinator::softlayer {
 using Money = std::int64_t;
 
 /// ".217", "0.217", 0.217: the service writes all three.  Code::Corrupt: it is none.  Pure.
-Result<Money> read_money(const Document& value);
+Result<Money> read_money(const Json& value);
 /// "0.217", "12.50".  Pure.
 std::string text_of(Money money);
 
@@ -32,7 +33,7 @@ struct Quote {
 };
 
 /// Of a priced container.  Pure.
-Result<Quote> read_quote(const Document& container, bool hourly);
+Result<Quote> read_quote(const Json& container, bool hourly);
 
 /// One question for each distinct shape; nothing is ordered.  Code::Invalid: the service does not
 /// sell it there, with the line of the YAML.

@@ -1,9 +1,13 @@
 #include "coordinator/providers/softlayer/provisioner.h"
 
 #include <algorithm>
+#include <nlohmann/json.hpp>
 
 #include "common/check.h"
+#include "common/explanation.h"
+#include "common/json.h"
 #include "common/log.h"
+#include "common/reason.h"
 
 namespace skep::coordinator::softlayer {
 namespace {
@@ -17,10 +21,11 @@ bool private_only(const NodeConfig& node) {
 
 /// `others`: to other guests, or to another price.
 Error not_agreed(bool others) {
-  return Error{Code::Refused, std::string("its guest is not ordered yet, and nobody agreed to ") +
-                                  (others ? "this one at this price: what was agreed to is another"
-                                          : "the price") +
-                                  "\nnext   skep up   (asks)\n       skep up --order"};
+  return refusal(
+      Reason::OrderNotApproved,
+      std::string("its guest is not ordered yet, and nobody agreed to ") +
+          (others ? "this one at this price: what was agreed to is another" : "the price"),
+      {.fix = {"skep up   (asks)", "skep up --order"}});
 }
 
 Error none_is_known(const std::vector<Purchase>& stood) {
@@ -28,18 +33,21 @@ Error none_is_known(const std::vector<Purchase>& stood) {
   for (const Purchase& one : stood) {
     guests += (guests.empty() ? "" : ", ") + std::to_string(one.guest) + " of " + one.node.value;
   }
-  return Error{Code::Refused,
-               "this account knows none of the cluster's guests\nseen   in the ledger: " + guests +
-                   "\nmeans  the credentials are another account's, or all were cancelled; none " +
-                   "is ordered\nnext   write those of the account that bought them, then skep up" +
-                   "\n       skep cancel NODE   (forgets one that is gone for certain)"};
+  return refusal(
+      Reason::WrongAccount, "this account knows none of the cluster's guests",
+      {.cause = "the credentials are another account's, or all were cancelled; none is ordered",
+       .evidence = {"in the ledger: " + guests},
+       .fix = {"write those of the account that bought them, then skep up",
+               "skep cancel NODE   (forgets one that is gone for certain)"}});
 }
 
 Standing standing_of(const NodeId& node, Decision decision) {
   return {.node = node,
           .step = decision.step,
           .guest = std::move(decision.guest),
-          .words = std::move(decision.words)};
+          .words = std::move(decision.words),
+          .reason = decision.reason,
+          .explanation = std::move(decision.explanation)};
 }
 
 }  // namespace
@@ -68,10 +76,10 @@ OrderFacts Shop::facts_of(const NodeConfig& node) {
     facts.exists = watched.found.has_value();
     if (watched.found) facts.named_so.push_back(*watched.found);
   }
-  for (const std::string& one : pending_) {
-    if (one.find(" " + node.name.value + "." + facts.domain + " ") != std::string::npos) {
-      facts.pending_orders.push_back(one);
-    }
+  for (const PendingOrder& order : pending_) {
+    if (order.hostname != node.name.value || order.domain != facts.domain) continue;
+    facts.pending_orders.push_back("order " + std::to_string(order.id) + " for " + order.hostname +
+                                   "." + order.domain + " waits for approval");
   }
   if (!facts.purchase) return facts;
   // An order may take as long as it is looked for afterwards: ours is as old as its answer.  That
@@ -94,17 +102,17 @@ OrderFacts Shop::facts_of(const NodeConfig& node) {
   return facts;
 }
 
-Result<std::vector<std::string>> Shop::pending_orders() {
+Result<std::vector<Shop::PendingOrder>> Shop::pending_orders() {
   const Request request = list_pending_orders();
   const Answer answer = service_.call(request);
   if (!answer.well()) return error_of(answer, request.what);
-  std::vector<std::string> pending;
-  for (const Document& order : answer.value.items()) {
-    for (const Document& item : order["items"].items()) {
-      if (item["hostName"].text().empty()) continue;
-      pending.push_back("order " + std::to_string(order["id"].number()) + " for " +
-                        item["hostName"].text() + "." + item["domainName"].text() +
-                        " waits for approval");
+  std::vector<PendingOrder> pending;
+  for (const Json& order : json_array(answer.value)) {
+    for (const Json& item : json_array(order, "items")) {
+      if (json_string(item, "hostName").empty()) continue;
+      pending.push_back({.id = json_int(order, "id"),
+                         .hostname = json_string(item, "hostName"),
+                         .domain = json_string(item, "domainName")});
       break;  // the other items are its disks and ports
     }
   }
@@ -118,7 +126,7 @@ void Shop::look_whether_quiet(const Guest& guest) {
   looks = quiet(guest, only_private) ? looks + 1 : 0;
 }
 
-void Shop::take_list(std::vector<Guest> guests, std::vector<std::string> pending) {
+void Shop::take_list(std::vector<Guest> guests, std::vector<PendingOrder> pending) {
   std::string words;
   for (const Guest& one : guests) {
     words += std::to_string(one.id) + one.transaction + (one.provisioned ? "p" : "") +
@@ -155,7 +163,7 @@ Result<bool> Shop::refresh(bool needed) {
   for (const NodeConfig& node : config_.nodes) names.push_back(node.name);
   auto guests = service_.guests(config_.softlayer.domain, names);
   if (!guests) return std::move(guests).error();
-  std::vector<std::string> pending;
+  std::vector<PendingOrder> pending;
   if (unknown) {
     if (auto orders = pending_orders()) pending = std::move(*orders);
   }
@@ -293,7 +301,7 @@ Result<void> Shop::write_down(const NodeConfig& node, const Answer& answer) {
   list_again_ = kLookFirst;
   const auto purchase = book_.standing(node.name);
   CHECK(purchase && purchase->state == Bought::Unknown, "an order without its intent");
-  const GuestId guest = answer.well() ? answer.value["id"].number() : 0;
+  const GuestId guest = answer.well() ? json_int(answer.value, "id") : 0;
   if (guest > 0) return book_.bought(*purchase, guest);
   if (surely_nothing_done(answer.meaning)) return book_.nothing_bought(*purchase, answer.words);
   log::warn("order_unclear", {{"node", node.name.value}, {"seen", answer.words}});

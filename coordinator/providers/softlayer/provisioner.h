@@ -34,6 +34,8 @@ struct Standing {
   Step step = Step::Look;
   Guest guest;  // of Wait, Ready, Start: as far as it is known
   std::string words;
+  Reason reason = Reason::None;  // Set for Step::Stop.
+  Explanation explanation;
   bool may_run = false;  // of look(): it is not known to be off
 };
 
@@ -69,11 +71,18 @@ class Shop {
     std::optional<Guest> found;
   };
 
+  /// An order that is waiting for approval at SoftLayer.
+  struct PendingOrder {
+    std::int64_t id = 0;
+    std::string hostname;
+    std::string domain;
+  };
+
   OrderFacts facts_of(const NodeConfig& node);
   Result<bool> refresh(bool needed);
-  void take_list(std::vector<Guest> guests, std::vector<std::string> pending);
+  void take_list(std::vector<Guest> guests, std::vector<PendingOrder> pending);
   void look_whether_quiet(const Guest& guest);
-  Result<std::vector<std::string>> pending_orders();
+  Result<std::vector<PendingOrder>> pending_orders();
   /// Code::Refused: guests of the book were ready, and the account knows none of them.  One that
   /// is bought there would be billed to it, and stand outside their private network.
   Result<void> prove_account();
@@ -98,7 +107,7 @@ class Shop {
   Duration list_again_{kLookFirst};
   std::string list_words_;  // what it said, to see whether anything changes
   std::vector<Guest> guests_;
-  std::vector<std::string> pending_;
+  std::vector<PendingOrder> pending_;
   std::map<GuestId, std::uint32_t> quiet_looks_;
   std::map<NodeId, Watched> watched_;
   std::set<GuestId> marked_;

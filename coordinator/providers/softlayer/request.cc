@@ -1,5 +1,8 @@
 #include "coordinator/providers/softlayer/request.h"
 
+#include <nlohmann/json.hpp>
+
+#include "common/json.h"
 #include "coordinator/providers/softlayer/limits.h"
 
 namespace skep::coordinator::softlayer {
@@ -12,52 +15,47 @@ std::string guest_path(GuestId id, std::string_view method) {
   return "SoftLayer_Virtual_Guest/" + std::to_string(id) + "/" + std::string(method) + ".json";
 }
 
-/// {"parameters": [...]}: arguments by their place.
-std::string parameters(std::vector<Document> arguments) {
-  Document list = Document::list();
-  for (Document& one : arguments) list.add(std::move(one));
-  return to_json(Document::object().set("parameters", std::move(list)));
+/// Returns the request body for an API method that takes one argument.
+std::string parameters(Json argument) {
+  return dump_json({{"parameters", Json::array({std::move(argument)})}});
 }
 
-Document operation(Document value) {
-  return Document::object().set("operation", std::move(value));
+Json operation(Json value) {
+  return {{"operation", std::move(value)}};
 }
 
-Document one_of(Document values) {
-  Document data = Document::object();
-  data.set("name", "data").set("value", std::move(values));
-  return operation("in").set("options", Document::list().add(std::move(data)));
+Json one_of(Json values) {
+  const Json data = {{"name", "data"}, {"value", std::move(values)}};
+  return {{"operation", "in"}, {"options", Json::array({data})}};
 }
 
-Document ascending() {
-  Document sort = Document::object();
-  sort.set("name", "sort").set("value", Document::list().add("ASC"));
-  return operation("orderBy").set("options", Document::list().add(std::move(sort)));
+Json ascending() {
+  const Json sort = {{"name", "sort"}, {"value", Json::array({"ASC"})}};
+  return {{"operation", "orderBy"}, {"options", Json::array({sort})}};
 }
 
-Document named(const char* key, Document value) {
-  return Document::object().set(key, std::move(value));
+Json named(const char* key, Json value) {
+  return Json{{key, std::move(value)}};
 }
 
-Document disk(const std::string& device, std::uint32_t gb) {
-  return named("device", device).set("diskImage", named("capacity", gb));
+Json disk(const std::string& device, std::uint32_t gb) {
+  return {{"device", device}, {"diskImage", named("capacity", gb)}};
 }
 
-Document vlan(std::uint64_t id) {
+Json vlan(std::uint64_t id) {
   return named("networkVlan", named("id", id));
 }
 
 /// "a.b" sets b inside a.
-void set_path(Document& into, std::string_view path, const Document& value) {
+void set_path(Json& into, std::string_view path, const Json& value) {
   const auto dot = path.find('.');
   const std::string key(path.substr(0, dot));
   if (dot == std::string_view::npos) {
-    into.set(key, value);
+    into[key] = value;
     return;
   }
-  Document inner = into[key].is_object() ? into[key] : Document::object();
-  set_path(inner, path.substr(dot + 1), value);
-  into.set(key, std::move(inner));
+  if (!into[key].is_object()) into[key] = Json::object();
+  set_path(into[key], path.substr(dot + 1), value);
 }
 
 Request call(std::string what, Kind kind, const char* method, std::string path,
@@ -73,7 +71,7 @@ Request call(std::string what, Kind kind, const char* method, std::string path,
 }  // namespace
 
 std::string percent_encoded(std::string_view text) {
-  constexpr std::string_view kHex = "0123456789ABCDEF";
+  constexpr std::string_view kUpperHex = "0123456789ABCDEF";
   const auto plain = [](char c) {
     return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '-' ||
            c == '.' || c == '_' || c == '~';
@@ -86,8 +84,8 @@ std::string percent_encoded(std::string_view text) {
     }
     const auto byte = static_cast<unsigned char>(c);
     encoded += '%';
-    encoded += kHex[byte >> 4U];
-    encoded += kHex[byte & 15U];
+    encoded += kUpperHex[byte >> 4U];
+    encoded += kUpperHex[byte & 15U];
   }
   return encoded;
 }
@@ -104,18 +102,17 @@ std::string address_of(const std::string& base, const Request& request) {
 
 Request list_guests(const std::string& domain, std::span<const NodeId> hostnames,
                     std::size_t offset) {
-  Document guests = Document::object();
-  guests.set("domain", operation(domain));
+  Json guests = {{"domain", operation(domain)}};
   if (!hostnames.empty()) {
-    Document names = Document::list();
-    for (const NodeId& one : hostnames) names.add(one.value);
-    guests.set("hostname", one_of(std::move(names)));
+    Json names = Json::array();
+    for (const NodeId& one : hostnames) names.push_back(one.value);
+    guests["hostname"] = one_of(std::move(names));
   }
-  guests.set("id", ascending());
+  guests["id"] = ascending();
   Request request = call("look at the guests of " + domain, Kind::Read, kGet,
                          "SoftLayer_Account/getVirtualGuests.json");
   request.query = {{"objectMask", std::string(kGuestMask)},
-                   {"objectFilter", to_json(named("virtualGuests", std::move(guests)))},
+                   {"objectFilter", dump_json(named("virtualGuests", std::move(guests)))},
                    {"resultLimit", std::to_string(offset) + "," + std::to_string(kPage)}};
   return request;
 }
@@ -128,12 +125,12 @@ Request get_guest(GuestId id) {
 }
 
 Request list_pending_orders() {
-  Document orders = named("status", one_of(list_of({"PENDING_APPROVAL", "PENDING_AUTO_APPROVAL"})));
-  orders.set("id", ascending());
+  Json orders = named("status", one_of(Json::array({"PENDING_APPROVAL", "PENDING_AUTO_APPROVAL"})));
+  orders["id"] = ascending();
   Request request =
       call("look at the pending orders", Kind::Read, kGet, "SoftLayer_Account/getOrders.json");
   request.query = {{"objectMask", "mask[id,status,createDate,items[hostName,domainName]]"},
-                   {"objectFilter", to_json(named("orders", std::move(orders)))},
+                   {"objectFilter", dump_json(named("orders", std::move(orders)))},
                    {"resultLimit", "0," + std::to_string(kPage)}};
   return request;
 }
@@ -144,13 +141,13 @@ Request get_options() {
 }
 
 Request list_vlans(std::span<const std::uint64_t> ids) {
-  Document values = Document::list();
-  for (const std::uint64_t id : ids) values.add(id);
+  Json values = Json::array();
+  for (const std::uint64_t id : ids) values.push_back(id);
   Request request =
       call("look at the VLANs", Kind::Read, kGet, "SoftLayer_Account/getNetworkVlans.json");
   request.query = {
       {"objectMask", "mask[id,vlanNumber,primaryRouter[hostname,datacenter[name]]]"},
-      {"objectFilter", to_json(named("networkVlans", named("id", one_of(std::move(values)))))},
+      {"objectFilter", dump_json(named("networkVlans", named("id", one_of(std::move(values)))))},
       {"resultLimit", "0," + std::to_string(kPage)}};
   return request;
 }
@@ -159,16 +156,15 @@ Request list_keys() {
   Request request =
       call("look at the SSH keys", Kind::Read, kGet, "SoftLayer_Account/getSshKeys.json");
   request.query = {{"objectMask", "mask[id,label,fingerprint]"},
-                   {"objectFilter", to_json(named("sshKeys", named("id", ascending())))},
+                   {"objectFilter", dump_json(named("sshKeys", named("id", ascending())))},
                    {"resultLimit", "0," + std::to_string(kPage * kPagesMost)}};
   return request;
 }
 
 Request create_key(const std::string& label, const std::string& text) {
-  Document key = Document::object();
-  key.set("label", label).set("key", text).set("notes", "made by skep");
+  Json key = {{"label", label}, {"key", text}, {"notes", "made by skep"}};
   return call("add the SSH key", Kind::Change, kPost,
-              "SoftLayer_Security_Ssh_Key/createObject.json", parameters({std::move(key)}));
+              "SoftLayer_Security_Ssh_Key/createObject.json", parameters(std::move(key)));
 }
 
 Request delete_key(std::int64_t id) {
@@ -186,77 +182,79 @@ Wanted wanted_of(const Config& config, const NodeConfig& node) {
           .extra = config.softlayer.extra};
 }
 
-Document order_template(const Wanted& wanted) {
+Json order_template(const Wanted& wanted) {
   const GuestShape& shape = wanted.shape;
-  Document guest = Document::object();
-  guest.set("hostname", wanted.node.value).set("domain", wanted.domain);
-  guest.set("datacenter", named("name", shape.datacenter));
-  guest.set("hourlyBillingFlag", shape.hourly).set("localDiskFlag", shape.local_disks);
-  guest.set("networkComponents", Document::list().add(named("maxSpeed", shape.nic_mbps)));
+  Json guest = {{"hostname", wanted.node.value},
+                {"domain", wanted.domain},
+                {"datacenter", named("name", shape.datacenter)},
+                {"hourlyBillingFlag", shape.hourly},
+                {"localDiskFlag", shape.local_disks},
+                {"networkComponents", Json::array({named("maxSpeed", shape.nic_mbps)})}};
   // Nothing hangs in approval for hours: it is sold at once or not at all.
-  Document supplement = named("immediateApprovalOnlyFlag", true);
-  Document disks = Document::list();
+  Json supplement = named("immediateApprovalOnlyFlag", true);
+  Json disks = Json::array();
   if (shape.flavor.empty()) {
-    guest.set("startCpus", shape.cores).set("maxMemory", shape.memory.count / mib(1).count);
-    disks.add(disk("0", shape.boot_disk_gb));
+    guest["startCpus"] = shape.cores;
+    guest["maxMemory"] = shape.memory.count / mib(1).count;
+    disks.push_back(disk("0", shape.boot_disk_gb));
   } else {
-    supplement.set("flavorKeyName", shape.flavor);
+    supplement["flavorKeyName"] = shape.flavor;
   }
   // Device 1 is the service's own, for swap.
   for (std::size_t i = 0; i < shape.disks_gb.size(); ++i) {
-    disks.add(disk(std::to_string(i + 2), shape.disks_gb[i]));
+    disks.push_back(disk(std::to_string(i + 2), shape.disks_gb[i]));
   }
-  guest.set("blockDevices", std::move(disks));
+  guest["blockDevices"] = std::move(disks);
   if (shape.image.empty()) {
-    guest.set("operatingSystemReferenceCode", shape.os);
+    guest["operatingSystemReferenceCode"] = shape.os;
   } else {
-    guest.set("blockDeviceTemplateGroup", named("globalIdentifier", shape.image));
+    guest["blockDeviceTemplateGroup"] = named("globalIdentifier", shape.image);
   }
-  if (shape.private_only) guest.set("privateNetworkOnlyFlag", true);
-  if (shape.public_vlan != 0) guest.set("primaryNetworkComponent", vlan(shape.public_vlan));
+  if (shape.private_only) guest["privateNetworkOnlyFlag"] = true;
+  if (shape.public_vlan != 0) guest["primaryNetworkComponent"] = vlan(shape.public_vlan);
   if (shape.private_vlan != 0) {
-    guest.set("primaryBackendNetworkComponent", vlan(shape.private_vlan));
+    guest["primaryBackendNetworkComponent"] = vlan(shape.private_vlan);
   }
-  Document keys = Document::list();
-  for (const std::int64_t id : wanted.keys) keys.add(named("id", id));
-  if (!wanted.keys.empty()) guest.set("sshKeys", std::move(keys));
+  Json keys = Json::array();
+  for (const std::int64_t id : wanted.keys) keys.push_back(named("id", id));
+  if (!wanted.keys.empty()) guest["sshKeys"] = std::move(keys);
   if (!wanted.user_data.empty()) {
-    guest.set("userData", Document::list().add(named("value", wanted.user_data)));
+    guest["userData"] = Json::array({named("value", wanted.user_data)});
   }
-  if (!wanted.post_install.empty()) supplement.set("postInstallScriptUri", wanted.post_install);
-  guest.set("supplementalCreateObjectOptions", std::move(supplement));
+  if (!wanted.post_install.empty()) supplement["postInstallScriptUri"] = wanted.post_install;
+  guest["supplementalCreateObjectOptions"] = std::move(supplement);
   for (const auto& [path, json] : wanted.extra) {
-    if (auto value = from_json(json)) set_path(guest, path, *value);
+    if (auto value = parse_json(json)) set_path(guest, path, *value);
   }
   return guest;
 }
 
 Request create_guest(const Wanted& wanted) {
   return call("order " + wanted.node.value, Kind::Order, kPost,
-              "SoftLayer_Virtual_Guest/createObject.json", parameters({order_template(wanted)}));
+              "SoftLayer_Virtual_Guest/createObject.json", parameters(order_template(wanted)));
 }
 
 Request generate_template(const Wanted& wanted) {
   return call("make the order of " + wanted.node.value, Kind::Read, kPost,
               "SoftLayer_Virtual_Guest/generateOrderTemplate.json",
-              parameters({order_template(wanted)}));
+              parameters(order_template(wanted)));
 }
 
-Request verify_order(const Document& container) {
+Request verify_order(const Json& container) {
   return call("price the order", Kind::Read, kPost, "SoftLayer_Product_Order/verifyOrder.json",
-              parameters({container}));
+              parameters(container));
 }
 
 Request set_tags(GuestId id, std::span<const std::string> tags) {
   std::string all;
   for (const std::string& tag : tags) all += (all.empty() ? "" : ",") + tag;
   return call("tag guest " + std::to_string(id), Kind::Change, kPost, guest_path(id, "setTags"),
-              parameters({all}));
+              parameters(all));
 }
 
 Request set_note(GuestId id, const std::string& note) {
   return call("note on guest " + std::to_string(id), Kind::Change, kPost,
-              guest_path(id, "editObject"), parameters({named("notes", note)}));
+              guest_path(id, "editObject"), parameters(named("notes", note)));
 }
 
 Request power_on(GuestId id) {

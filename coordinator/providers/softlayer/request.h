@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "common/ids.h"
+#include "common/json.h"
 #include "coordinator/config/config.h"
 #include "coordinator/providers/softlayer/exchange.h"
 #include "coordinator/providers/softlayer/guest.h"
@@ -49,12 +50,12 @@ struct Wanted {
 };
 /// As the YAML has it; user data and keys are added by whoever orders.
 Wanted wanted_of(const Config& config, const NodeConfig& node);
-Document order_template(const Wanted& wanted);
+Json order_template(const Wanted& wanted);
 
 Request create_guest(const Wanted& wanted);
 /// Neither orders: the first turns the template into a container, the second prices that.
 Request generate_template(const Wanted& wanted);
-Request verify_order(const Document& container);
+Request verify_order(const Json& container);
 
 /// Marks for people.  The tags replace all there are.
 Request set_tags(GuestId id, std::span<const std::string> tags);

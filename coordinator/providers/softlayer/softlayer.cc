@@ -1,9 +1,13 @@
 #include "coordinator/providers/softlayer/softlayer.h"
 
+#include <nlohmann/json.hpp>
 #include <set>
 #include <thread>
 
+#include "common/explanation.h"
 #include "common/files.h"
+#include "common/json.h"
+#include "common/reason.h"
 #include "coordinator/providers/local/machines.h"
 #include "coordinator/providers/local/tool.h"
 #include "coordinator/providers/softlayer/curl_client.h"
@@ -94,7 +98,7 @@ Result<std::vector<Fault>> SoftLayerProvider::not_sold() {
   const softlayer::Request ask = softlayer::get_options();
   const softlayer::Answer options = service_.call(ask);
   if (!options.well()) return placed(error_of(options, ask.what), config_);
-  Document vlans = Document::list();
+  Json vlans = Json::array();
   if (const auto ids = softlayer::vlans_of(config_); !ids.empty()) {
     const softlayer::Request look = softlayer::list_vlans(ids);
     softlayer::Answer answer = service_.call(look);
@@ -155,7 +159,9 @@ Machine SoftLayerProvider::machine_of(const NodeId& node, const softlayer::Guest
 Result<Machine> SoftLayerProvider::order(const NodeId& node) {
   auto standing = shop_.order(node);
   if (!standing) return std::move(standing).error();
-  if (standing->step == Step::Stop) return Error{Code::Refused, standing->words};
+  if (standing->step == Step::Stop) {
+    return refusal(standing->reason, standing->words, standing->explanation);
+  }
   Machine machine = machine_of(node, standing->guest);
   machine.running = standing->step == Step::Ready;
   machine.words = standing->words;
@@ -172,7 +178,7 @@ Result<std::vector<Machine>> SoftLayerProvider::describe() {
     Machine machine = machine_of(one.node, one.guest);
     machine.running = one.step == Step::Ready;
     machine.may_run = one.may_run;
-    machine.words = one.words;
+    machine.words = full_text(one.words, one.explanation);
     all.push_back(std::move(machine));
   }
   return all;

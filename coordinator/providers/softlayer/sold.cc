@@ -2,19 +2,21 @@
 
 #include <algorithm>
 #include <map>
+#include <nlohmann/json.hpp>
 #include <set>
 #include <string>
 #include <tuple>
 
+#include "common/json.h"
 #include "coordinator/config/nearest.h"
 
 namespace skep::coordinator::softlayer {
 namespace {
 
 /// Numbers come bare or as text.
-std::string text_of(const Document& value) {
-  if (!value.text().empty()) return value.text();
-  return std::holds_alternative<std::int64_t>(value.value()) ? std::to_string(value.number()) : "";
+std::string text_of(const Json& value) {
+  if (!json_string(value).empty()) return json_string(value);
+  return value.is_number_integer() ? std::to_string(json_int(value)) : "";
 }
 
 std::vector<std::string> some(const std::set<std::string>& all) {
@@ -44,34 +46,37 @@ std::string shown(const std::set<std::string>& all) {
 
 /// What one list of the options offers.
 template <typename Pick>
-std::set<std::string> offers(const Document& list, const Pick& pick) {
+std::set<std::string> offers(const Json& list, const Pick& pick) {
   std::set<std::string> all;
-  for (const Document& one : list.items()) {
+  for (const Json& one : json_array(list)) {
     if (std::string value = text_of(pick(one)); !value.empty()) all.insert(std::move(value));
   }
   return all;
 }
 
+auto value_at(std::string_view path) {
+  return [path](const Json& option) { return json_at(option, path); };
+}
+
 class Check {
  public:
-  Check(const Document& options, const Document& vlans) : options_(options), vlans_(vlans) {}
+  Check(const Json& options, const Json& vlans) : options_(options), vlans_(vlans) {}
 
   void shape(const NodeConfig& node) {
     node_ = &node;
     const GuestShape& wanted = node.guest;
-    among("datacenter", wanted.datacenter, offers(options_["datacenters"], [](const Document& one) {
-            return one["template"]["datacenter"]["name"];
-          }));
+    among("datacenter", wanted.datacenter,
+          offers(json_at(options_, "datacenters"), value_at("template.datacenter.name")));
     if (wanted.image.empty()) {
-      among("os", wanted.os, offers(options_["operatingSystems"], [](const Document& one) {
-              return one["template"]["operatingSystemReferenceCode"];
-            }));
+      among("os", wanted.os,
+            offers(json_at(options_, "operatingSystems"),
+                   value_at("template.operatingSystemReferenceCode")));
     }
     size(wanted);
     disks(wanted);
     among("nic_mbps", std::to_string(wanted.nic_mbps),
-          offers(options_["networkComponents"], [](const Document& one) {
-            return first(one["template"]["networkComponents"])["maxSpeed"];
+          offers(json_at(options_, "networkComponents"), [](const Json& one) {
+            return json_at(first(json_at(one, "template.networkComponents")), "maxSpeed");
           }));
     vlan("public_vlan", wanted.public_vlan, "fcr");
     vlan("private_vlan", wanted.private_vlan, "bcr");
@@ -101,9 +106,9 @@ class Check {
   }
 
  private:
-  static const Document& first(const Document& list) {
-    static const Document none;
-    return list.items().empty() ? none : list.items().front();
+  static const Json& first(const Json& list) {
+    static const Json none;
+    return json_array(list).empty() ? none : json_array(list).front();
   }
 
   void fault(const std::string& key, std::string words) {
@@ -123,29 +128,28 @@ class Check {
 
   void size(const GuestShape& wanted) {
     if (!wanted.flavor.empty()) {
-      among("flavor", wanted.flavor, offers(options_["flavors"], [](const Document& one) {
-              const Document& own = one["flavor"]["keyName"];
+      among("flavor", wanted.flavor, offers(json_at(options_, "flavors"), [](const Json& one) {
+              const Json& own = json_at(one, "flavor.keyName");
               return own.is_null()
-                         ? one["template"]["supplementalCreateObjectOptions"]["flavorKeyName"]
+                         ? json_at(one, "template.supplementalCreateObjectOptions.flavorKeyName")
                          : own;
             }));
       return;
     }
     among("cores", std::to_string(wanted.cores),
-          offers(options_["processors"],
-                 [](const Document& one) { return one["template"]["startCpus"]; }));
+          offers(json_at(options_, "processors"), value_at("template.startCpus")));
     among("memory", std::to_string(wanted.memory.count / mib(1).count),
-          offers(options_["memory"],
-                 [](const Document& one) { return one["template"]["maxMemory"]; }));
+          offers(json_at(options_, "memory"), value_at("template.maxMemory")));
   }
 
   std::set<std::string> capacities(const std::string& device, bool local) const {
     std::set<std::string> all;
-    for (const Document& one : options_["blockDevices"].items()) {
-      const Document& shape = one["template"];
-      if (shape["localDiskFlag"].flag() != local) continue;
-      for (const Document& disk : shape["blockDevices"].items()) {
-        if (text_of(disk["device"]) == device) all.insert(text_of(disk["diskImage"]["capacity"]));
+    for (const Json& one : json_array(options_, "blockDevices")) {
+      const Json& shape = json_at(one, "template");
+      if (json_bool(shape, "localDiskFlag") != local) continue;
+      for (const Json& disk : json_array(shape, "blockDevices")) {
+        if (text_of(json_at(disk, "device")) == device)
+          all.insert(text_of(json_at(disk, "diskImage.capacity")));
       }
     }
     return all;
@@ -163,10 +167,10 @@ class Check {
 
   void vlan(const std::string& key, std::uint64_t id, std::string_view router) {
     if (id == 0) return;
-    for (const Document& one : vlans_.items()) {
-      if (one["id"].number() != static_cast<std::int64_t>(id)) continue;
-      const std::string at = one["primaryRouter"]["hostname"].text();
-      const std::string place = one["primaryRouter"]["datacenter"]["name"].text();
+    for (const Json& one : json_array(vlans_)) {
+      if (json_int(one, "id") != static_cast<std::int64_t>(id)) continue;
+      const std::string at = json_string(one, "primaryRouter.hostname");
+      const std::string place = json_string(one, "primaryRouter.datacenter.name");
       if (!at.empty() && !at.starts_with(router)) {
         fault(key, std::to_string(id) + " hangs on " + at + ": it is a " +
                        (router == "fcr" ? "private" : "public") + " one");
@@ -178,15 +182,15 @@ class Check {
     fault(key, std::to_string(id) + " is no VLAN of this account; its id is meant, not its number");
   }
 
-  const Document& options_;
-  const Document& vlans_;
+  const Json& options_;
+  const Json& vlans_;
   const NodeConfig* node_ = nullptr;
   std::set<std::tuple<int, std::string, std::string>> faults_;  // in the order of the lines
 };
 
 }  // namespace
 
-std::vector<Fault> not_sold(const Config& config, const Document& options, const Document& vlans) {
+std::vector<Fault> not_sold(const Config& config, const Json& options, const Json& vlans) {
   Check check(options, vlans);
   check.extra(config.softlayer);
   for (const NodeConfig& node : config.nodes) check.shape(node);

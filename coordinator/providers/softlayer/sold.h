@@ -4,7 +4,7 @@
 
 #include <vector>
 
-#include "coordinator/cli/render/document.h"
+#include "common/json.h"
 #include "coordinator/config/config.h"
 
 namespace skep::coordinator::softlayer {
@@ -12,7 +12,7 @@ namespace skep::coordinator::softlayer {
 /// `options`: getCreateObjectOptions; `vlans`: those of the account that the YAML names.  Each
 /// fault with the line of its key.  What the service leaves out of its options is not held against
 /// the YAML.
-std::vector<Fault> not_sold(const Config& config, const Document& options, const Document& vlans);
+std::vector<Fault> not_sold(const Config& config, const Json& options, const Json& vlans);
 
 /// Every VLAN that the YAML names, once.
 std::vector<std::uint64_t> vlans_of(const Config& config);

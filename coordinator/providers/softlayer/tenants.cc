@@ -13,6 +13,9 @@ constexpr std::size_t kTenantsMost = 16;
 
 constexpr const char* kScript = R"(
 systemctl is-active --quiet skep-agent.service && echo "an agent"
+[ -e /var/lib/skep/state.json ] && echo "an agent's promises"
+[ -e /var/lib/skep/disk-claim.json ] && echo "a claimed disk"
+# The same two files under the names that Skep 0.1 used.
 [ -e /var/lib/skep/kept ] && echo "an agent's promises"
 [ -e /var/lib/skep/claim ] && echo "a claimed disk"
 if command -v vgs > /dev/null; then

@@ -1,14 +1,20 @@
 #include "coordinator/runtime/service/alert_dispatcher.h"
 
 #include <algorithm>
+#include <cstddef>
 #include <utility>
 
 #include "common/log.h"
-#include "coordinator/limits.h"
+#include "coordinator/model/limits.h"
 #include "coordinator/runtime/service/alerts.h"
 
 namespace skep::coordinator {
 namespace {
+
+/// Alerts that wait for one herald: six minutes of the most there are.
+constexpr std::size_t kAlertsQueued = 64;
+/// Where a command fails, or a webhook answers that it will not: half an hour or so.
+constexpr int kHeraldRefusals = 20;
 
 /// Of one trouble the last word counts: its beginning is not told behind its end.
 void drop_older(std::deque<std::string>& refused, const std::string& word) {

@@ -14,10 +14,16 @@
 
 #include "common/mailbox.h"
 #include "common/time.h"
-#include "coordinator/limits.h"
 #include "coordinator/runtime/service/notifier.h"
 
 namespace skep::coordinator {
+
+/// What failed each time is tried again after this; so many times, a day or so.
+inline constexpr Duration kHeraldRests{60'000};
+inline constexpr int kHeraldRounds = 1'000;
+/// The waits before each try of a round.
+inline constexpr std::array<Duration, 4> kHeraldTries{Duration{0}, Duration{1'000}, Duration{5'000},
+                                                      Duration{25'000}};
 
 class Messenger {
  public:

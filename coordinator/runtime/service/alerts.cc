@@ -1,36 +1,51 @@
 #include "coordinator/runtime/service/alerts.h"
 
 #include <algorithm>
-#include <charconv>
 #include <ctime>
 #include <iomanip>
+#include <nlohmann/json.hpp>
 #include <set>
 #include <sstream>
 #include <utility>
 
-#include "coordinator/limits.h"
+#include "common/json.h"
+#include "coordinator/model/json_output.h"
 
 namespace skep::coordinator {
 namespace {
 
-constexpr std::string_view kHead = "alert/";
-
-std::string key_of(const Concern& concern) {
-  return concern.node.value + "/" + concern.key;
+Json document_of(const Concern& concern) {
+  return {{"node", concern.node.value},
+          {"reason", to_string(concern.reason)},
+          {"subject", concern.subject},
+          {"node_reason", to_string(concern.node_reason)},
+          {"severity", to_string(concern.critical ? Severity::Critical : Severity::Warning)},
+          {"message", concern.words},
+          {"cause", concern.explanation.cause},
+          {"evidence", concern.explanation.evidence},
+          {"impact", concern.impact},
+          {"fix", concern.explanation.fix}};
 }
 
-Document document_of(const Concern& concern) {
-  return Document::object()
-      .set("critical", concern.critical)
-      .set("words", concern.words)
-      .set("seen", list_of(concern.seen))
-      .set("next", list_of(concern.next));
+/// The inverse of document_of().
+Concern parse_concern(const Json& document) {
+  return {.node = NodeId(json_string(document, "node")),
+          .reason = parse_reason(json_string(document, "reason")).value_or(Reason::None),
+          .subject = json_string(document, "subject"),
+          .node_reason = parse_reason(json_string(document, "node_reason")).value_or(Reason::None),
+          .critical = json_string(document, "severity") == to_string(Severity::Critical),
+          .words = json_string(document, "message"),
+          .explanation = {.cause = json_string(document, "cause"),
+                          .evidence = json_strings(document, "evidence"),
+                          .fix = json_strings(document, "fix")},
+          .impact = json_string(document, "impact")};
 }
 
 /// A fact of the ledger: what was told, so that its end can be told in the same words.
-std::string fact_of(const Concern& concern, Utc since) {
-  return to_json(document_of(concern).set(
-      "since_ms", static_cast<std::int64_t>(since.time_since_epoch().count())));
+JsonObject fact_of(const Concern& concern, Utc since) {
+  Json document = document_of(concern);
+  document["since_ms"] = since.time_since_epoch().count();
+  return {dump_json(document)};
 }
 
 /// As rfc3339() writes it.
@@ -42,37 +57,36 @@ Utc utc_in(const std::string& text) {
 
 }  // namespace
 
-Alerts::Alerts(const std::map<std::string, std::string>& facts) {
-  for (const auto& [name, text] : facts) {
-    const auto slash = name.find('/', kHead.size());
-    const auto document = from_json(text);
-    if (!name.starts_with(kHead) || slash == std::string::npos || !document) continue;
-    Concern concern{.node = NodeId(name.substr(kHead.size(), slash - kHead.size())),
-                    .key = name.substr(slash + 1),
-                    .critical = (*document)["critical"].flag(),
-                    .words = (*document)["words"].text(),
-                    .seen = texts((*document)["seen"]),
-                    .next = texts((*document)["next"])};
-    std::string key = key_of(concern);
+std::string alert_key(const Concern& concern) {
+  return concern.node.value + "/" + std::string(to_string(concern.reason)) + "/" + concern.subject;
+}
+
+Alerts::Alerts(const Facts& facts) {
+  for (const auto& [name, stored] : facts.all(fact::kActiveAlert)) {
+    const auto document = parse_json(stored.text);
+    if (!document) continue;
+    Concern concern = parse_concern(*document);
+    if (concern.reason == Reason::None) continue;  // Written by a version with other reasons.
+    std::string key = alert_key(concern);
     held_[std::move(key)] = Held{.concern = std::move(concern),
-                                 .since = Utc(Duration((*document)["since_ms"].number())),
+                                 .since = Utc(Duration(json_int(*document, "since_ms"))),
                                  .told = true};
   }
 }
 
-bool Alerts::may_tell(const std::string& key, Tick now) {
+bool Alerts::may_tell(const Concern& concern, Tick now) {
   while (!told_.empty() && now - told_.front() >= kAlertWindow) told_.pop_front();
-  const auto ended = ended_.find(key);
+  const auto ended = ended_.find(alert_key(concern));
   const bool rests = ended != ended_.end() && now - ended->second < kAlertRests;
   // That the cluster does not serve is not to wait behind its nodes.
-  return !rests && (key.starts_with('/') || told_.size() < kAlertsMost);
+  return !rests && (concern.node.empty() || told_.size() < kAlertsMost);
 }
 
 Alerts::Told Alerts::on(const std::vector<Concern>& concerns, Now now, Unknown unknown) {
   Told told;
   std::set<std::string> hold;
   for (const Concern& concern : concerns) {
-    const std::string key = key_of(concern);
+    const std::string key = alert_key(concern);
     const auto known = held_.find(key);
     if (concern.quiet && (known == held_.end() || !known->second.told)) continue;
     hold.insert(key);
@@ -90,26 +104,27 @@ Alerts::Told Alerts::on(const std::vector<Concern>& concerns, Now now, Unknown u
     const std::string& key = at->first;
     Held& held = at->second;
     const bool holds = hold.contains(key);
-    const bool may_hold = unknown == Unknown::All ||
-                          (unknown == Unknown::AllButServes && held.concern.key != kServes) ||
-                          (unknown == Unknown::Health && held.concern.key.starts_with(kOfHealth));
+    const bool may_hold =
+        unknown == Unknown::All ||
+        (unknown == Unknown::AllButServes && held.concern.reason != Reason::ClusterNotServing) ||
+        (unknown == Unknown::Health && is_health_condition(held.concern));
     if (!holds && may_hold) {
       ++at;
       continue;
     }
     const bool begins = holds && !held.told && now.tick - *held.first_seen >= kAlertAfter &&
-                        may_tell(key, now.tick);
+                        may_tell(held.concern, now.tick);
     if (begins || std::exchange(held.grew, false)) {
       held.told = true;
       told_.push_back(now.tick);
       told.alerts.push_back({.concern = held.concern, .begins = true, .since = held.since});
-      told.facts[std::string(kHead) + key] = fact_of(held.concern, held.since);
+      told.facts.set(fact::kActiveAlert.of(key), fact_of(held.concern, held.since));
     }
     if (!holds && !held.gone_since) held.gone_since = now.tick;
     const bool over = !holds && (!held.told || now.tick - *held.gone_since >= kAlertGone);
     if (over && held.told) {
       told.alerts.push_back({.concern = held.concern, .begins = false, .since = held.since});
-      told.facts[std::string(kHead) + key] = "";
+      told.facts.unset(fact::kActiveAlert.of(key));
       ended_[key] = now.tick;
     }
     at = over ? held_.erase(at) : std::next(at);
@@ -128,37 +143,34 @@ std::size_t Alerts::standing() const {
       std::ranges::count_if(held_, [](const auto& entry) { return entry.second.told; }));
 }
 
-Document alert_document(const std::string& cluster, const Alert& alert, Utc now) {
-  const Concern& concern = alert.concern;
-  Document document = answer("alert", cluster, now);
-  document.set("alert", alert.begins ? "begins" : "ends").set("node", concern.node.value);
-  document.set("key", concern.key).set("gravity", concern.critical ? "critical" : "warns");
-  document.set("words", concern.words).set("seen", list_of(concern.seen));
-  document.set("next", list_of(concern.next)).set("since", rfc3339(alert.since));
-  document.set("lasted_s", seconds(std::max(now - alert.since, Duration{0})));
-  return document.set("more", static_cast<std::uint64_t>(alert.more));
+Json alert_document(const std::string& cluster, const Alert& alert, Utc now) {
+  Json document = json_envelope("alert", cluster, now);
+  document["alert"] = alert.begins ? "begins" : "ends";
+  document.update(document_of(alert.concern));
+  document["since"] = rfc3339(alert.since);
+  document["duration_s"] = to_seconds(std::max(now - alert.since, Duration{0}));
+  document["more"] = static_cast<std::uint64_t>(alert.more);
+  return document;
 }
 
 std::string trouble_in(const std::string& document) {
-  const auto alert = from_json(document);
-  return alert ? (*alert)["node"].text() + "/" + (*alert)["key"].text() : document;
+  const auto alert = parse_json(document);
+  return alert ? alert_key(parse_concern(*alert)) : document;
 }
 
-std::map<std::string, std::string> facts_of_untold(const std::vector<std::string>& documents) {
-  std::map<std::string, std::string> facts;
+FactUpdates facts_of_untold(const std::vector<std::string>& documents) {
+  FactUpdates facts;
   for (const std::string& json : documents) {
-    const auto alert = from_json(json);
+    const auto alert = parse_json(json);
     if (!alert) continue;
-    const Concern concern{.node = NodeId((*alert)["node"].text()),
-                          .key = (*alert)["key"].text(),
-                          .critical = (*alert)["gravity"].text() == "critical",
-                          .words = (*alert)["words"].text(),
-                          .seen = texts((*alert)["seen"]),
-                          .next = texts((*alert)["next"])};
+    const Concern concern = parse_concern(*alert);
     // An end is told also where its beginning is left: another herald may have told that.
-    facts[std::string(kHead) + key_of(concern)] =
-        (*alert)["alert"].text() == "begins" ? ""
-                                             : fact_of(concern, utc_in((*alert)["since"].text()));
+    const std::string key = alert_key(concern);
+    if (json_string(*alert, "alert") == "begins") {
+      facts.unset(fact::kActiveAlert.of(key));
+    } else {
+      facts.set(fact::kActiveAlert.of(key), fact_of(concern, utc_in(json_string(*alert, "since"))));
+    }
   }
   return facts;
 }

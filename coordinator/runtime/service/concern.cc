@@ -4,21 +4,23 @@
 #include <set>
 #include <utility>
 
-#include "coordinator/cli/render/status.h"
+#include "coordinator/model/status_summary.h"
 
 namespace skep::coordinator {
 namespace {
 
-std::string words_of(const NodeView& node) {
-  if (!node.why_means.empty()) return node.why_means;
-  return node.beside_words.empty() ? node.doing : node.beside_words;
+bool is_raft_condition(Reason reason) {
+  return reason == Reason::ConsulQuorumLost || reason == Reason::ConsulVotersMissing ||
+         reason == Reason::ConsulNoLeader || reason == Reason::ConsulLeaderFlapping ||
+         reason == Reason::SwarmQuorumLost || reason == Reason::SwarmManagersMissing ||
+         reason == Reason::SwarmNoLeader;
 }
 
 /// Told already, or in maintenance: a server that is missing is one of these nodes.
 bool is_told(const Remark& remark, const View& view, const std::set<NodeId>& nodes) {
   if (!remark.node.empty()) return nodes.contains(remark.node);
-  const bool of_servers = remark.key.starts_with("consul.") || remark.key.starts_with("swarm.");
-  return remark.gravity == Gravity::Critical ? of_servers && !view.serves : !nodes.empty();
+  const bool of_servers = is_raft_condition(remark.reason);
+  return remark.severity == Severity::Critical ? of_servers && !view.serves : !nodes.empty();
 }
 
 /// What the verdicts say beyond that.
@@ -29,25 +31,33 @@ void add_verdict(const View& view, std::vector<Concern>& concerns) {
     if (node.beside == Beside::Paused) nodes.insert(node.name);
   }
   for (const Remark& remark : view.verdict.remarks) {
-    if (remark.key == "galera.size") continue;
+    if (remark.reason == Reason::MembersMissing) continue;
     const std::string next = remark.node.empty() ? "skep status" : "skep why " + remark.node.value;
-    concerns.push_back({.node = remark.node,
-                        .key = std::string(kOfHealth) + remark.key,
-                        .critical = remark.gravity == Gravity::Critical,
-                        .words = remark.words,
-                        .quiet = remark.gravity < Gravity::Warns || is_told(remark, view, nodes),
-                        .seen = {},
-                        .next = {next}});
+    concerns.push_back(
+        {.node = remark.node,
+         .reason = remark.reason,
+         .subject = remark.subject,
+         .critical = remark.severity == Severity::Critical,
+         .words = remark.words,
+         .quiet = remark.severity < Severity::Warning || is_told(remark, view, nodes),
+         .explanation = {.fix = {next}}});
   }
 }
 
 }  // namespace
 
+bool is_health_condition(const Concern& concern) {
+  const Reason reason = concern.reason;
+  return reason != Reason::NotMonitored && reason != Reason::ClusterNotServing &&
+         reason != Reason::NodeLost && reason != Reason::NodeRefused &&
+         reason != Reason::NodeNotServing;
+}
+
 Concern nobody_watches(const std::string& why, std::vector<std::string> next) {
-  return {.key = "watch",
+  return {.reason = Reason::NotMonitored,
           .critical = true,
           .words = "nobody watches it: " + why,
-          .next = std::move(next)};
+          .explanation = {.fix = std::move(next)}};
 }
 
 View unwatched(View last, const std::string& why, Utc now) {
@@ -58,8 +68,10 @@ View unwatched(View last, const std::string& why, Utc now) {
   }
   const Concern trouble = nobody_watches(why, {});
   std::vector<Remark> remarks = std::move(last.verdict.remarks);
-  remarks.push_back(
-      {.gravity = Gravity::Critical, .key = trouble.key, .words = trouble.words, .lasts = old});
+  remarks.push_back({.severity = Severity::Critical,
+                     .reason = trouble.reason,
+                     .words = trouble.words,
+                     .lasts = old});
   last.verdict = verdict_of(std::move(remarks), "", last.verdict.age + old);
   return last;
 }
@@ -69,21 +81,22 @@ std::vector<Concern> concerns_of(const View& view) {
   if (view.down || view.state_uuid.empty()) return concerns;
   if (paused_count(view) == view.nodes.size()) return concerns;
   if (!view.serves) {
-    concerns.push_back({.key = std::string(kServes),
+    concerns.push_back({.reason = Reason::ClusterNotServing,
                         .critical = true,
                         .words = view.cluster + " " + cluster_words(view),
-                        .next = {"skep status", "skep recover --dry-run"}});
+                        .explanation = {.fix = {"skep status", "skep recover --dry-run"}}});
   }
   for (const NodeView& node : view.nodes) {
     if (serves_clients(node) || node.beside == Beside::Paused) continue;
-    std::string key = node.beside == Beside::Lost      ? "lost"
-                      : node.beside == Beside::Refused ? "refused"
-                                                       : "not_serving";
+    const Reason reason = node.beside == Beside::Lost      ? Reason::NodeLost
+                          : node.beside == Beside::Refused ? Reason::NodeRefused
+                                                           : Reason::NodeNotServing;
     concerns.push_back({.node = node.name,
-                        .key = std::move(key),
-                        .words = words_of(node),
-                        .seen = node.why_seen,
-                        .next = in_one_line(node.why_next)});
+                        .reason = reason,
+                        .node_reason = node.why.reason,
+                        .words = node.why.summary,
+                        .explanation = node.why.explanation,
+                        .impact = node.why.impact});
   }
   add_verdict(view, concerns);
   return concerns;

@@ -3,7 +3,6 @@
 #pragma once
 
 #include <string>
-#include <string_view>
 #include <vector>
 
 #include "common/ids.h"
@@ -11,22 +10,26 @@
 
 namespace skep::coordinator {
 
-/// Keys of what a verdict says begin with it.
-constexpr std::string_view kOfHealth = "health.";
-/// The key of a cluster that serves nobody.
-constexpr std::string_view kServes = "serves";
-
+/// A problem that can raise an alert. `node`, `reason` and `subject` identify it while it lasts.
 struct Concern {
-  NodeId node;      // empty: of the cluster as a whole
-  std::string key;  // "serves": the same for as long as it is the same trouble
+  NodeId node;  // Empty for the whole cluster.
+  Reason reason = Reason::None;
+  std::string subject;  // See Condition::subject.
+  /// For NodeLost, NodeRefused and NodeNotServing: the node's Why::reason. It is not part of the
+  /// identity, because a node goes through many reasons during one incident.
+  Reason node_reason = Reason::None;
   bool critical = false;
   std::string words;
-  bool quiet = false;  // holds, and is no reason to wake anybody who was not told of it before
-  std::vector<std::string> seen;  // as `why` says it, and what to do next
-  std::vector<std::string> next;
+  bool quiet = false;  // Keeps an existing alert open, but does not raise a new one.
+  Explanation explanation;
+  std::string impact;
 
   bool operator==(const Concern&) const = default;
 };
+
+/// Returns true if `concern` comes from a health condition, not from the availability of a node,
+/// the cluster or the service.
+bool is_health_condition(const Concern& concern);
 
 /// What ended the watch, or keeps it from beginning, is one trouble.
 Concern nobody_watches(const std::string& why, std::vector<std::string> next);

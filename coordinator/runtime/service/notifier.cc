@@ -5,7 +5,6 @@
 #include <utility>
 
 #include "common/processes.h"
-#include "coordinator/limits.h"
 
 namespace skep::coordinator {
 namespace {

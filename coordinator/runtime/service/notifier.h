@@ -9,9 +9,12 @@
 
 #include "common/result.h"
 #include "common/time.h"
-#include "coordinator/limits.h"
 
 namespace skep::coordinator {
+
+/// One try of a webhook; and of a command, which may ring somebody up and wait for an answer.
+inline constexpr Duration kHeraldOnce{10'000};
+inline constexpr Duration kHeraldCommand{60'000};
 
 class Herald {
  public:

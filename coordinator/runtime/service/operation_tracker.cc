@@ -1,29 +1,17 @@
 #include "coordinator/runtime/service/operation_tracker.h"
 
 #include <algorithm>
-#include <charconv>
+#include <nlohmann/json.hpp>
 #include <utility>
 
+#include "common/json.h"
+#include "common/json_codec.h"
+#include "common/strings.h"
 #include "coordinator/api/control/lock.h"
 #include "coordinator/api/control/view_codec.h"
 
 namespace skep::coordinator {
 namespace {
-
-constexpr const char* kNumber = "change/number";
-constexpr const char* kRequest = "change/request";
-constexpr const char* kHolder = "change/holder";
-
-std::string fact(const std::map<std::string, std::string>& facts, const char* name) {
-  const auto found = facts.find(name);
-  return found == facts.end() ? "" : found->second;
-}
-
-std::int64_t number_in(const std::string& text) {
-  std::int64_t number = 0;
-  std::from_chars(text.data(), text.data() + text.size(), number);
-  return std::max<std::int64_t>(number, 0);
-}
 
 std::string command_of(const Request& request) {
   if (request.aim == Aim::Recover) return "skep recover";
@@ -32,36 +20,26 @@ std::string command_of(const Request& request) {
   return request.aim == Aim::Down ? "skep down" : "skep up";
 }
 
-Document document_of(const Error& error) {
-  return Document::object().set("code", static_cast<int>(error.code)).set("words", error.message);
-}
-
-Error error_from(const Document& document) {
-  const auto code = document["code"].number();
-  const bool known = code >= 0 && code <= static_cast<std::int64_t>(Code::Internal);
-  return Error{known ? static_cast<Code>(code) : Code::Internal, document["words"].text()};
-}
-
 }  // namespace
 
-Desk::Desk(const std::map<std::string, std::string>& facts) {
-  last_number_ = static_cast<std::uint64_t>(number_in(fact(facts, kNumber)));
-  auto asked = decode_change(fact(facts, kRequest));
+Desk::Desk(const Facts& facts) {
+  last_number_ = facts.get(fact::kOperationNumber);
+  auto asked = decode_change(facts.get(fact::kOperationRequest).text);
   if (!asked || last_number_ == 0) return;
-  const auto holder = from_json(fact(facts, kHolder));
+  const auto holder = parse_json(facts.get(fact::kOperationHolder).text);
   change_ = Change{.number = last_number_,
                    .asked = std::move(*asked),
                    .holder = holder ? decode_holder(*holder) : Holder{}};
 }
 
-Result<std::map<std::string, std::string>> Desk::take(const AskChange& asked,
-                                                      const Holder& holder) {
+Result<FactUpdates> Desk::take(const AskChange& asked, const Holder& holder) {
   if (change_) return Error{Code::Unavailable, "another change is under way"};
   asked_ = Change{.number = last_number_ + 1, .asked = asked, .holder = holder};
   asked_->holder.command = command_of(asked.request);
-  return std::map<std::string, std::string>{{kNumber, std::to_string(asked_->number)},
-                                            {kRequest, encode_change(asked)},
-                                            {kHolder, to_json(encode_holder(asked_->holder))}};
+  return FactUpdates{
+      {fact::kOperationNumber, asked_->number},
+      {fact::kOperationRequest, JsonObject{encode_change(asked)}},
+      {fact::kOperationHolder, JsonObject{dump_json(encode_holder(asked_->holder))}}};
 }
 
 void Desk::taken(bool synced) {
@@ -79,46 +57,55 @@ void Desk::interrupt(std::uint64_t number) {
   if (change_ && change_->number == number) interrupted_ = true;
 }
 
-std::map<std::string, std::string> Desk::end(Outcome outcome) {
+FactUpdates Desk::end(Outcome outcome) {
   change_.reset();
   interrupted_ = false;
   view_.reset();
   ended_ = std::move(outcome);
-  return {{kRequest, ""}, {kHolder, ""}};
+  return {{fact::kOperationRequest, kUnset}, {fact::kOperationHolder, kUnset}};
 }
 
-Document Desk::progress(std::uint64_t number) const {
-  Document document = Document::object();
+Json Desk::progress(std::uint64_t number) const {
+  Json document = Json::object();
   const bool under_way = change_ && change_->number == number;
   const bool ended = ended_ && number == last_number_ && !under_way;
   if (!under_way && !ended) {
-    return document.set(
-        "error", "the service does not know how change " + std::to_string(number) + " ended");
+    return {{"error", "the service does not know how change " + std::to_string(number) + " ended"}};
   }
-  document.set("ended", ended);
+  document["ended"] = ended;
   const std::optional<View>& view = ended ? ended_->view : view_;
-  if (view) document.set("view", encode_view(*view));
+  if (view) document["view"] = encode_view(*view);
   if (!ended) return document;
-  if (ended_->error) document.set("failed", document_of(*ended_->error));
-  return document.set("last", ended_->last);
+  if (ended_->error) document["failed"] = encode_json(*ended_->error);
+  document["last"] = ended_->last;
+  return document;
 }
 
 Result<std::string> drop_change(Ledger& ledger) {
-  Desk desk(ledger.facts("change/"));
+  Desk desk(ledger.facts());
   if (desk.change() == nullptr) return std::string{};
   std::string command = desk.change()->holder.command;
   if (auto dropped = ledger.put(desk.end({})); !dropped) return std::move(dropped).error();
   return command;
 }
 
-Result<Progress> progress_from(const Document& document) {
-  if (!document["error"].is_null()) return Error{Code::NotFound, document["error"].text()};
-  Progress progress{.ended = document["ended"].flag()};
-  if (!document["view"].is_null()) progress.view = decode_view(document["view"]);
+Result<Progress> progress_from(const Json& document) {
+  if (!json_at(document, "error").is_null())
+    return Error{Code::NotFound, json_string(document, "error")};
+  Progress progress{.ended = json_bool(document, "ended")};
+  if (document.contains("view")) {
+    auto view = decode_view(json_at(document, "view"));
+    if (!view) return std::move(view).error();
+    progress.view = std::move(*view);
+  }
   if (!progress.ended) return progress;
   progress.outcome.view = progress.view;
-  progress.outcome.last = document["last"].text();
-  if (!document["failed"].is_null()) progress.outcome.error = error_from(document["failed"]);
+  progress.outcome.last = json_string(document, "last");
+  if (document.contains("failed")) {
+    auto failure = decode_json<std::optional<Error>>(json_at(document, "failed"));
+    if (!failure) return std::move(failure).error();
+    progress.outcome.error = std::move(*failure);
+  }
   return progress;
 }
 

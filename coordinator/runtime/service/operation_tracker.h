@@ -6,14 +6,14 @@
 #pragma once
 
 #include <cstdint>
-#include <map>
 #include <optional>
 #include <string>
 
+#include "common/json.h"
 #include "common/result.h"
 #include "coordinator/api/control/question.h"
-#include "coordinator/cli/render/trouble.h"
 #include "coordinator/model/ledger.h"
+#include "coordinator/model/lock_holder.h"
 
 namespace skep::coordinator {
 
@@ -33,10 +33,10 @@ struct Outcome {
 class Desk {
  public:
   /// What the ledger says: the change under way when it was last written, if any.
-  explicit Desk(const std::map<std::string, std::string>& facts);
+  explicit Desk(const Facts& facts);
 
   /// The facts to be synced before the change begins.  Code::Unavailable: another is under way.
-  Result<std::map<std::string, std::string>> take(const AskChange& asked, const Holder& holder);
+  Result<FactUpdates> take(const AskChange& asked, const Holder& holder);
   /// They are synced, or could not be: then it never was.
   void taken(bool synced);
 
@@ -48,10 +48,10 @@ class Desk {
 
   void show(const View& view) { view_ = view; }
   /// The facts that say so.
-  std::map<std::string, std::string> end(Outcome outcome);
+  FactUpdates end(Outcome outcome);
 
   /// {"view", "ended", ...} of a change; {"error"} of one that is not known any more.
-  Document progress(std::uint64_t number) const;
+  Json progress(std::uint64_t number) const;
 
  private:
   std::uint64_t last_number_ = 0;
@@ -72,6 +72,6 @@ struct Progress {
   Outcome outcome;  // of an end
 };
 /// Code::NotFound: the service does not know this change any more.
-Result<Progress> progress_from(const Document& document);
+Result<Progress> progress_from(const Json& document);
 
 }  // namespace skep::coordinator

@@ -1,16 +1,20 @@
 #include "coordinator/runtime/service/without_ledger.h"
 
+#include <nlohmann/json.hpp>
 #include <utility>
 
 #include "common/files.h"
+#include "common/json.h"
 
 namespace skep::coordinator {
 namespace {
 
-std::map<std::string, std::string> told_before(const std::string& file) {
+FactUpdates told_before(const std::string& file) {
   const auto text = read_file(file);
   if (!text || !*text) return {};
-  return {{"alert//watch", **text}};
+  // The ledger would reject a damaged file. Ignoring it only repeats the alert.
+  if (const auto alert = parse_json(**text); !alert || !alert->is_object()) return {};
+  return {{fact::kActiveAlert.of(alert_key({.reason = Reason::NotMonitored})), JsonObject{**text}}};
 }
 
 }  // namespace
@@ -21,12 +25,12 @@ WithoutLedger::WithoutLedger(std::string cluster, std::string file, Messenger& m
       messenger_(messenger),
       told_(told_before(file_)),
       kept_(!told_.empty()),
-      alerts_(told_) {}
+      alerts_(Facts(told_)) {}
 
 void WithoutLedger::tell(const Concern& concern, Now now) {
   Alerts::Told told = alerts_.on({concern}, now);
   for (const Alert& alert : told.alerts) {
-    messenger_.send(to_json(alert_document(cluster_, alert, now.utc)));
+    messenger_.send(dump_json(alert_document(cluster_, alert, now.utc)));
   }
   if (!told.facts.empty()) told_ = std::move(told.facts);
   keep_told();
@@ -35,8 +39,10 @@ void WithoutLedger::tell(const Concern& concern, Now now) {
 void WithoutLedger::keep_told() {
   if (kept_ || told_.empty() || !messenger_.heard()) return;
   kept_ = true;
+  const std::string key = alert_key({.reason = Reason::NotMonitored});
+  const JsonObject alert = Facts(told_).get(fact::kActiveAlert.of(key));
   // Where the disk is full the next service repeats it, rather than that nobody tells it.
-  [[maybe_unused]] auto kept = replace_file(file_, told_.begin()->second, 0600);
+  [[maybe_unused]] auto kept = replace_file(file_, alert.text, 0600);
 }
 
 Result<void> WithoutLedger::hand_over(Ledger& ledger) {

@@ -2,7 +2,6 @@
 
 #pragma once
 
-#include <map>
 #include <string>
 
 #include "common/result.h"
@@ -33,8 +32,8 @@ class WithoutLedger {
   const std::string cluster_;
   const std::string file_;
   Messenger& messenger_;
-  std::map<std::string, std::string> told_;  // facts of the ledger to be
-  bool kept_;                                // in the file
+  FactUpdates told_;  // To be written to the ledger once it opens.
+  bool kept_;         // `file_` has been written.
   Alerts alerts_;
 };
 

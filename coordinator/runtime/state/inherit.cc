@@ -2,7 +2,9 @@
 
 #include <algorithm>
 
-#include "coordinator/limits.h"
+#include "common/reason.h"
+#include "common/strings.h"
+#include "coordinator/config/limits.h"
 #include "coordinator/model/cluster_state.h"
 #include "coordinator/policy/gate_bootstrap.h"
 #include "coordinator/policy/node_number.h"
@@ -15,7 +17,7 @@ using protocol::NodeSpec;
 using protocol::Stage;
 
 /// All layers are of this one, as after any `up` that was not followed by a `down`.
-constexpr const char* kRound = "1";
+constexpr Incarnation kRound = 1;
 
 template <typename Value>
 Value highest(const std::vector<Bequest>& all, Value protocol::Kept::*field) {
@@ -81,18 +83,23 @@ Result<void> one_cluster(const Config& config, const std::vector<Bequest>& all) 
     uuids.push_back(one.kept.state_uuid);
     const std::string& name = one.goal ? one.goal->cluster_name : std::string{};
     if (!name.empty() && name != config.cluster) {
-      return Error{Code::Refused, one.node.value + " is of cluster " + name + ", and " +
-                                      config.path + " of " + config.cluster};
+      return Error{Code::Refused,
+                   one.node.value + " is of cluster " + name + ", and " + config.path + " of " +
+                       config.cluster,
+                   Reason::WrongCluster};
     }
   }
   const auto id = agreed(ids);
   if (!id)
     return Error{Code::Refused,
-                 "the nodes belong to different clusters: " + choice(config, all, ids)};
+                 "the nodes belong to different clusters: " + choice(config, all, ids),
+                 Reason::WrongCluster};
   if (id->empty()) return Error{Code::NotFound, "no node belongs to a cluster of skep"};
   if (!agreed(uuids)) {
-    return Error{Code::Refused, "the nodes keep different state UUIDs, two histories: " +
-                                    choice(config, all, uuids)};
+    return Error{
+        Code::Refused,
+        "the nodes keep different state UUIDs, two histories: " + choice(config, all, uuids),
+        Reason::DataUuidMismatch};
   }
   return {};
 }
@@ -117,87 +124,85 @@ class Ledgered {
   }
 
  private:
-  void fact(const std::string& name, const std::string& value) { state_.facts[name] = value; }
+  template <typename T>
+  void set(Fact<T> key, std::optional<typename Fact<T>::Value> value) {
+    state_.facts.apply({{key, std::move(value)}});
+  }
 
-  void done(const std::string& kind, const NodeId& node, const std::string& detail,
-            const std::string& result) {
-    state_.intents.push_back({.kind = kind,
-                              .node = node,
-                              .detail = detail,
-                              .state = IntentState::Done,
-                              .at = state_.at,
-                              .result = result});
+  void done(const NodeId& node, IntentParams params) {
+    state_.intents.push_back(
+        {.node = node, .params = std::move(params), .state = IntentState::Done, .at = state_.at});
   }
 
   void who() {
     for (const Bequest& one : all_) {
-      if (!one.kept.cluster.empty()) fact("cluster", one.kept.cluster.value);
+      if (!one.kept.cluster.empty()) set(fact::kClusterId, one.kept.cluster);
     }
-    fact("name", state_.cluster);
-    fact("term", std::to_string(highest(all_, &protocol::Kept::term)));
-    fact("goal", std::to_string(highest(all_, &protocol::Kept::goal)));
-    fact("epoch", std::to_string(highest(all_, &protocol::Kept::epoch)));
-    fact("round", kRound);
+    set(fact::kClusterName, state_.cluster);
+    set(fact::kTerm, highest(all_, &protocol::Kept::term));
+    set(fact::kGeneration, highest(all_, &protocol::Kept::goal));
+    set(fact::kEpoch, highest(all_, &protocol::Kept::epoch));
+    set(fact::kIncarnation, kRound);
     for (const Bequest& one : all_) {
-      if (!one.kept.state_uuid.empty()) fact("state_uuid", one.kept.state_uuid);
+      if (!one.kept.state_uuid.empty()) set(fact::kStateUuid, one.kept.state_uuid);
     }
     // Since a recovery that left a node out the group has another name: "vega.4".
     const std::string& group = newest_.galera.cluster_name;
     const std::string& own =
         config_.galera.cluster_name.empty() ? config_.cluster : config_.galera.cluster_name;
     const auto dot = group.rfind('.');
-    if (group != own && dot != std::string::npos) fact("group", group.substr(dot + 1));
-    if (!state_.facts.contains("state_uuid")) return;
-    fact("highest_seqno", std::to_string(highest_seqno(all_)));
-    fact("lowered_in", std::to_string(highest(all_, &protocol::Kept::lowered_in)));
+    if (group != own && dot != std::string::npos) {
+      set(fact::kGroupEpoch, parse_integer<Epoch>(group.substr(dot + 1)));
+    }
+    if (!state_.facts.has(fact::kStateUuid)) return;
+    set(fact::kHighestSeqno, highest_seqno(all_));
+    set(fact::kSeqnoLoweredEpoch, highest(all_, &protocol::Kept::lowered_in));
   }
 
-  /// Empty: of another subnet.
-  std::string number(const std::string& address) const {
+  /// Returns the node number of an overlay address, or nullopt if it is in another subnet.
+  std::optional<std::uint64_t> number(const std::string& address) const {
     for (std::uint32_t one = 0; one < kNumbersMost; ++one) {
-      if (overlay_address(newest_.network.subnet, one) == address) return std::to_string(one);
+      if (overlay_address(newest_.network.subnet, one) == address) return one;
     }
     return {};
   }
 
   void nodes() {
     for (const protocol::Peer& peer : newest_.peers) {
-      fact(of_node(peer.node, "private_address"), peer.private_address);
-      fact(of_node(peer.node, "number"), number(peer.overlay_address));
+      set(fact::kPrivateAddress.of(peer.node), peer.private_address);
+      set(fact::kNodeNumber.of(peer.node), number(peer.overlay_address));
       // From where the others went on is forgotten: whatever it holds may be rows of its own.
-      const auto uuid = state_.facts.find("state_uuid");
-      if (peer.left_out && uuid != state_.facts.end()) {
-        fact(of_node(peer.node, "left_out"), words({uuid->second, 0}));
-      }
+      const auto uuid = state_.facts.find(fact::kStateUuid);
+      if (peer.left_out && uuid) set(fact::kExcluded.of(peer.node), Exclusion{Position{*uuid, 0}});
     }
     // It may serve, and have rows that nobody else has.
-    for (const NodeId& node : left_behind(config_, all_)) fact(of_node(node, "left_behind"), "yes");
+    for (const NodeId& node : left_behind(config_, all_)) set(fact::kNotAdopted.of(node), true);
     for (const Bequest& one : all_) {
       if (one.goal && !one.kept.state_uuid.empty()) member(one.node, *one.goal);
     }
   }
 
   void member(const NodeId& node, const NodeSpec& goal) {
-    const bool left_out = state_.facts.contains(of_node(node, "left_out"));
+    const bool left_out = state_.facts.has(fact::kExcluded.of(node));
     const bool knows_it = std::ranges::any_of(
         goal.peers, [&](const protocol::Peer& peer) { return peer.node == node && peer.left_out; });
     // Its goal is of before that: it is asked where it stands first.
     if (left_out && !knows_it) return;
     const bool has_yet_to_join = left_out || goal.galera.anew;
-    if (goal.galera.run) fact(of_node(node, has_yet_to_join ? "join" : "member"), kRound);
-    if (goal.galera.anew) fact(of_node(node, "anew"), std::to_string(goal.galera.epoch));
+    if (goal.galera.run)
+      set((has_yet_to_join ? fact::kJoinAllowed : fact::kMember).of(node), kRound);
+    if (goal.galera.anew) set(fact::kForceSstEpoch.of(node), goal.galera.epoch);
   }
 
   void layers() {
     const Stage stage = furthest(all_);
     const NodeId maker = newest_.peers.front().node;
-    const std::string round = std::string("round ") + kRound;
-    if (stage >= Stage::Quorate) fact("gate/quorate", kRound);
+    if (stage >= Stage::Quorate) set(fact::kQuorateGate, kRound);
     const std::string& swarm = newest_.swarm.cluster;
     if (swarm.empty()) return;
-    fact("swarm_cluster", swarm);
-    done("swarm-init", maker, round, swarm);
-    if (stage >= Stage::Networked) done("network", maker, round, "");
+    set(fact::kSwarmId, swarm);
+    done(maker, SwarmInitIntent{kRound});
+    if (stage >= Stage::Networked) done(maker, NetworkCreateIntent{kRound});
   }
 
   /// Who was left out with the majority of the managers holds a swarm of its own, and is to leave
@@ -211,32 +216,33 @@ class Ledgered {
       std::uint64_t& highest = regain.anew ? forced : kept;
       if (regain.number <= highest) continue;
       highest = regain.number;
-      fact(regain.anew ? "regain/forced" : "regain",
-           std::to_string(highest) + (regain.anew ? "" : " " + one.node.value));
+      if (regain.anew) {
+        set(fact::kSwarmForcedEpoch, highest);
+      } else {
+        set(fact::kQuorumRecovery, QuorumRecoveryRequest{highest, one.node});
+      }
     }
   }
 
   /// The next `up` ends the `down`, and begins the round after it.
   void taken_off() {
-    fact("down", "begun");
-    if (newest_.purge) fact("down/purge", "yes");
-    if (newest_.wipe_data) fact("down/wipe_data", "yes");
+    set(fact::kDown, DownState::InProgress);
+    if (newest_.purge) set(fact::kDownPurges, true);
+    if (newest_.wipe_data) set(fact::kDownWipesData, true);
   }
 
   void seed() {
     const Epoch epoch = highest(all_, &protocol::Kept::epoch);
     const auto seeder = std::ranges::find_if(
         all_, [&](const Bequest& one) { return epoch > 0 && one.kept.begun == epoch; });
-    const auto uuid = state_.facts.find("state_uuid");
-    if (uuid != state_.facts.end()) fact("gate/seeded", kRound);
+    const auto uuid = state_.facts.find(fact::kStateUuid);
+    if (uuid) set(fact::kBootstrapGate, kRound);
     if (seeder == all_.end()) return;
-    Seed what{.node = seeder->node};
-    if (uuid != state_.facts.end()) {
-      what.from = Position{.uuid = uuid->second, .seqno = seeder->kept.highest_seqno};
-    }
-    done("seed", seeder->node, seed_detail(epoch, what), "");
+    BootstrapIntent bootstrap{.epoch = epoch};
+    if (uuid) bootstrap.from = Position{.uuid = *uuid, .seqno = seeder->kept.highest_seqno};
+    done(seeder->node, bootstrap);
     // Nothing was committed under it yet as far as anybody knows: its node goes on with it.
-    if (uuid == state_.facts.end()) state_.intents.back().state = IntentState::Begun;
+    if (!uuid) state_.intents.back().state = IntentState::Open;
   }
 
   const Config& config_;
@@ -252,7 +258,8 @@ Result<StateFile> inherit(const Config& config, const std::vector<Bequest>& bequ
   const NodeSpec* newest = newest_goal(bequests);
   if (newest == nullptr || newest->peers.empty()) {
     return Error{Code::Refused,
-                 "no node keeps a goal that can be read: what the cluster was told is lost"};
+                 "no node keeps a goal that can be read: what the cluster was told is lost",
+                 Reason::NoStoredSpec};
   }
   return Ledgered(config, bequests, now).write();
 }

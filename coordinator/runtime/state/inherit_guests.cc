@@ -22,7 +22,7 @@ Result<void> inherit_guests(StateFile& state, std::span<const softlayer::Doomed>
   if (!key.empty()) {
     if (auto ours = book.may_make_key(key); !ours) return ours;
   }
-  for (const auto& [name, value] : ledger->facts("")) state.facts[name] = value;
+  state.facts.apply(ledger->facts().to_updates());
   const std::vector<Intent> intents = ledger->intents();
   state.intents.insert(state.intents.end(), intents.begin(), intents.end());
   return {};

@@ -2,12 +2,13 @@
 
 #include <fmt/format.h>
 
-#include <charconv>
 #include <filesystem>
 #include <system_error>
 
 #include "common/files.h"
-#include "coordinator/limits.h"
+#include "common/reason.h"
+#include "coordinator/model/ledger.h"
+#include "coordinator/runtime/state/state_file.h"
 
 namespace skep::coordinator {
 namespace {
@@ -34,12 +35,12 @@ Result<void> gather_files(const std::string& folder, const std::string& below, S
 }
 
 Result<void> write_ledger(Ledger& ledger, const StateFile& state) {
-  if (auto put = ledger.put(state.facts); !put) return put;
+  if (auto put = ledger.put(state.facts.to_updates()); !put) return put;
   for (const Intent& intent : state.intents) {
     auto id = ledger.begin(intent);
     if (!id) return std::move(id).error();
-    if (intent.state == IntentState::Begun) continue;
-    if (auto ended = ledger.end(*id, intent.state, intent.result); !ended) return ended;
+    if (intent.state == IntentState::Open) continue;
+    if (auto ended = ledger.end(*id, intent.state, intent.outcome); !ended) return ended;
   }
   for (const LedgerEvent& event : state.events) {
     if (auto told = ledger.record(event); !told) return told;
@@ -53,7 +54,7 @@ Result<StateFile> gather_state(const std::string& folder, const std::string& clu
                                const Ledger& ledger, Utc now) {
   StateFile state{.cluster = cluster,
                   .at = now,
-                  .facts = ledger.facts(""),
+                  .facts = ledger.facts(),
                   .intents = ledger.intents(),
                   .events = ledger.events({}, kEventsShownMost)};
   if (auto gathered = gather_files(folder, "", state); !gathered) {
@@ -66,15 +67,12 @@ Result<Term> put_state(const std::string& folder, const StateFile& state, Random
   const std::string place = folder + "/ledger.db";
   std::error_code problem;
   if (fs::exists(place, problem)) {
-    return Error{Code::Refused, "there is a ledger in " + folder +
-                                    " already: nothing was changed. " +
-                                    "Where it is not wanted, move " + place + "* elsewhere"};
+    return Error{Code::Refused,
+                 "there is a ledger in " + folder + " already: nothing was changed. " +
+                     "Where it is not wanted, move " + place + "* elsewhere",
+                 Reason::LedgerExists};
   }
-  Term term = 0;
-  const auto known = state.facts.find("term");
-  if (known != state.facts.end()) {
-    std::from_chars(known->second.data(), known->second.data() + known->second.size(), term);
-  }
+  Term term = state.facts.get(fact::kTerm);
   if (term == 0) return Error{Code::Invalid, "it does not say in which term it was written"};
   ++term;
   for (const auto& [path, text] : state.files) {
@@ -94,13 +92,14 @@ Result<Term> put_state(const std::string& folder, const StateFile& state, Random
     auto ledger = open_sqlite_ledger(fresh);
     if (!ledger) return std::move(ledger).error();
     StateFile raised = state;
-    raised.facts["term"] = std::to_string(term);
+    raised.facts.apply({{fact::kTerm, term},
+                        {fact::kInstanceId, InstanceId(fmt::format("{:016x}", random.next()))}});
     // What a service was asked to change there it was not asked here.
-    raised.facts.erase("change/request");
-    raised.facts.erase("change/holder");
+    raised.facts.apply({{fact::kOperationRequest, kUnset}, {fact::kOperationHolder, kUnset}});
     // Of long ago, maybe: what holds now is told anew, rather than taken for told.
-    std::erase_if(raised.facts, [](const auto& one) { return one.first.starts_with("alert/"); });
-    raised.facts["instance"] = fmt::format("{:016x}", random.next());
+    for (const auto& [key, alert] : state.facts.all(fact::kActiveAlert)) {
+      raised.facts.apply({{fact::kActiveAlert.of(key), kUnset}});
+    }
     if (auto written = write_ledger(**ledger, raised); !written) return std::move(written).error();
   }
   // Of one that is lost: SQLite would read them into this one.

@@ -4,67 +4,87 @@
 #include <array>
 #include <charconv>
 #include <cstdint>
+#include <nlohmann/json.hpp>
 #include <optional>
 
+#include "common/json.h"
 #include "common/sha256.h"
-#include "coordinator/cli/render/document.h"
-#include "coordinator/cli/render/lists.h"
-#include "coordinator/limits.h"
+#include "coordinator/model/event_json.h"
+#include "coordinator/store/ledger_codec.h"
 
 namespace skep::coordinator {
 namespace {
 
 constexpr std::string_view kHead = "skep state ";
 constexpr std::string_view kSum = "sha256 ";
-constexpr std::int64_t kVersion = 1;
 constexpr std::array<std::string_view, 6> kFolders{"secrets/", "ca/",        "operator/",
                                                    "keys/",    "node-keys/", "softlayer/"};
 
-Document to_document(const std::map<std::string, std::string>& texts) {
-  Document document = Document::object();
-  for (const auto& [name, text] : texts) document.set(name, text);
+Json to_document(const std::map<std::string, std::string>& texts) {
+  Json document = Json::object();
+  for (const auto& [name, text] : texts) document[name] = text;
   return document;
 }
 
-std::map<std::string, std::string> texts_from(const Document& document) {
+std::map<std::string, std::string> texts_from(const Json& document) {
   std::map<std::string, std::string> texts;
-  for (const auto& [name, value] : document.members()) texts[name] = value.text();
+  for (const auto& [name, value] : json_object(document).items()) texts[name] = json_string(value);
   return texts;
 }
 
-Document to_document(const std::vector<Intent>& intents) {
-  Document list = Document::list();
-  for (const Intent& intent : intents) {
-    Document one = Document::object();
-    one.set("id", intent.id).set("kind", intent.kind).set("node", intent.node.value);
-    one.set("detail", intent.detail).set("state", static_cast<int>(intent.state));
-    one.set("at_ms", static_cast<std::int64_t>(intent.at.time_since_epoch().count()));
-    list.add(std::move(one.set("result", intent.result)));
+Json to_document(const Facts& facts) {
+  Json list = Json::array();
+  for (const FactUpdate& update : facts.to_updates()) {
+    const FactRow row = encode_fact(update);
+    list.push_back({{"name", row.name}, {"subject", row.subject}, {"value", row.value}});
   }
   return list;
 }
 
-std::optional<Intent> intent_from(const Document& one) {
-  const std::int64_t state = one["state"].number();
-  if (state < 0 || state > static_cast<std::int64_t>(IntentState::Failed)) return std::nullopt;
-  return Intent{.id = one["id"].number(),
-                .kind = one["kind"].text(),
-                .node = NodeId(one["node"].text()),
-                .detail = one["detail"].text(),
-                .state = static_cast<IntentState>(state),
-                .at = Utc(Duration(one["at_ms"].number())),
-                .result = one["result"].text()};
+Result<FactUpdate> fact_from(const Json& row) {
+  return decode_fact({.name = json_string(row, "name"),
+                      .subject = json_string(row, "subject"),
+                      .value = json_string(row, "value")});
 }
 
-Result<StateFile> from_document(const Document& document) {
-  StateFile state{.cluster = document["cluster"].text(),
-                  .at = Utc(Duration(document["at_ms"].number())),
-                  .facts = texts_from(document["facts"]),
-                  .events = events_from(document["events"]),
-                  .files = texts_from(document["files"])};
-  for (const Document& one : document["intents"].items()) {
+Json to_document(const std::vector<Intent>& intents) {
+  Json list = Json::array();
+  for (const Intent& intent : intents) {
+    const IntentRow row = encode_intent(intent);
+    list.push_back({{"id", row.id},
+                    {"kind", row.kind},
+                    {"node", row.node},
+                    {"params", row.params},
+                    {"state", row.state},
+                    {"opened_at_ms", row.opened_at_ms},
+                    {"outcome", row.outcome}});
+  }
+  return list;
+}
+
+Result<Intent> intent_from(const Json& row) {
+  return decode_intent({.id = json_int(row, "id"),
+                        .kind = json_string(row, "kind"),
+                        .node = json_string(row, "node"),
+                        .params = json_string(row, "params"),
+                        .state = json_string(row, "state"),
+                        .opened_at_ms = json_int(row, "opened_at_ms"),
+                        .outcome = json_string(row, "outcome")});
+}
+
+Result<StateFile> from_document(const Json& document) {
+  StateFile state{.cluster = json_string(document, "cluster"),
+                  .at = Utc(Duration(json_int(document, "at_ms"))),
+                  .events = decode_events(json_at(document, "events")),
+                  .files = texts_from(json_at(document, "files"))};
+  for (const Json& one : json_array(document, "facts")) {
+    auto update = fact_from(one);
+    if (!update) return std::move(update).error();
+    state.facts.apply({std::move(*update)});
+  }
+  for (const Json& one : json_array(document, "intents")) {
     auto intent = intent_from(one);
-    if (!intent) return Error{Code::Invalid, "it holds an intent in no state that there is"};
+    if (!intent) return std::move(intent).error();
     state.intents.push_back(std::move(*intent));
   }
   for (const auto& [path, text] : state.files) {
@@ -72,7 +92,7 @@ Result<StateFile> from_document(const Document& document) {
       return Error{Code::Invalid, "it brings a file that belongs to no state: " + path};
     }
   }
-  if (state.cluster.empty() || !state.facts.contains("cluster")) {
+  if (state.cluster.empty() || !state.facts.has(fact::kClusterId)) {
     return Error{Code::Invalid, "it does not say of which cluster it is"};
   }
   return state;
@@ -109,14 +129,14 @@ bool belongs_to_state(std::string_view path) {
 }
 
 std::string encode(const StateFile& state) {
-  Document document = Document::object();
-  document.set("cluster", state.cluster);
-  document.set("at_ms", static_cast<std::int64_t>(state.at.time_since_epoch().count()));
-  document.set("facts", to_document(state.facts)).set("files", to_document(state.files));
-  document.set("intents", to_document(state.intents));
-  document.set("events", to_document(state.events));
-  const std::string json = to_json(document);
-  std::string text = std::string(kHead) + std::to_string(kVersion) + " " +
+  Json document = {{"cluster", state.cluster},
+                   {"at_ms", static_cast<std::int64_t>(state.at.time_since_epoch().count())},
+                   {"facts", to_document(state.facts)},
+                   {"files", to_document(state.files)},
+                   {"intents", to_document(state.intents)},
+                   {"events", encode_events(state.events)}};
+  const std::string json = dump_json(document);
+  std::string text = std::string(kHead) + std::to_string(kLedgerFormat) + " " +
                      std::to_string(json.size()) + "\n" + json + "\n";
   return text + std::string(kSum) + sha256(text) + "\n";
 }
@@ -129,9 +149,7 @@ Result<StateFile> decode_state(std::string_view text) {
   rest.remove_prefix(kHead.size());
   const auto version = take_number(rest, ' ');
   if (!version) return no_state;
-  if (*version > kVersion) {
-    return Error{Code::Refused, "a later skep wrote it, in version " + std::to_string(*version)};
-  }
+  if (auto known = check_ledger_format(*version); !known) return std::move(known).error();
   const auto length = take_number(rest, '\n');
   if (!length) return no_state;
   const auto size = static_cast<std::size_t>(*length);
@@ -145,7 +163,7 @@ Result<StateFile> decode_state(std::string_view text) {
   if (rest.substr(size) != "\n" + std::string(kSum) + sha256(summed) + "\n") {
     return Error{Code::Corrupt, "it was changed since it was written: take another copy"};
   }
-  auto document = from_json(json);
+  auto document = parse_json(json);
   if (!document) return std::move(document).error();
   return from_document(*document);
 }

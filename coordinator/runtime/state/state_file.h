@@ -1,7 +1,7 @@
 // StateFile: a ledger with its secrets and its CA as one text, for `skep state export | import`.
 // Pure.
 //
-//   skep state 1 LENGTH
+//   skep state 2 LENGTH        2 is kLedgerFormat
 //   {...}                      LENGTH bytes of JSON
 //   sha256 HEX                 of the two lines above, with their ends
 
@@ -13,14 +13,20 @@
 #include <vector>
 
 #include "common/result.h"
+#include "common/units.h"
 #include "coordinator/model/ledger.h"
 
 namespace skep::coordinator {
 
+/// A state in one file: 10,000 events of 300 bytes, 64 nodes with some ten facts and files each;
+/// and one file of it, a key or a certificate.
+inline constexpr Bytes kStateMax = mib(64);
+inline constexpr Bytes kStateFileMax = mib(1);
+
 struct StateFile {
   std::string cluster;  // its name
   Utc at;
-  std::map<std::string, std::string> facts;
+  Facts facts;
   std::vector<Intent> intents;
   std::vector<LedgerEvent> events;
   std::map<std::string, std::string> files;  // "secrets/curve": below the state folder
@@ -30,8 +36,9 @@ struct StateFile {
 
 std::string encode(const StateFile& state);
 
-/// Code::Corrupt: it was cut short or changed, with words.  Code::Invalid: it is no such file, or
-/// names what it may not.  Code::Refused: of a later version.
+/// Fails with Code::Corrupt if the file is truncated, was modified or holds a malformed value; with
+/// Code::Invalid if it is not a state export or lists a forbidden path; and with Code::Refused if
+/// it has another format version.
 Result<StateFile> decode_state(std::string_view text);
 
 /// Whether a state may bring this file along: "secrets/root_password", "known_hosts.sw1".

@@ -84,7 +84,7 @@ std::string health_of(std::uint64_t sequence) {
                    .last_committed = static_cast<std::int64_t>(10'000 + sequence),
                    .ready = true,
                    .view = 7};
-  health.consul_role = "voter";
+  health.consul_role = protocol::ConsulRole::Voter;
   health.disk_percent = {{"docker", 31}, {"mysql", 12}};
   return protocol::encode({sequence, health});
 }

@@ -121,7 +121,7 @@ int run(const std::string& socket) {
     if (health->galera.container_running && !bare) bare.emplace(socket);
     began = began || in_transfer;
     if (began && !health->galera.container_running) break;
-    const bool transfers = health->galera.phase == "IST";
+    const bool transfers = health->galera.phase == protocol::GaleraPhase::Ist;
     if (in_transfer && !transfers) heard.push_back(at);
     in_transfer = transfers;
   }

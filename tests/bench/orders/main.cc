@@ -10,10 +10,11 @@
 #include <queue>
 #include <vector>
 
-#include "coordinator/limits.h"
+#include "coordinator/core/call_scheduler.h"
 #include "coordinator/providers/softlayer/provisioner.h"
+#include "coordinator/runtime/worker.h"
 #include "tests/fakes/softlayer/fake_softlayer.h"
-#include "tests/sim/orders/street.h"
+#include "tests/sim/orders/faulty_transport.h"
 
 namespace {
 

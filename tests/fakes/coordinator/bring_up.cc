@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "coordinator/pki/ca.h"
+
 namespace skep::coordinator {
 namespace {
 
@@ -30,8 +32,9 @@ Config three_nodes() {
 
 BringUp::BringUp(Config config) : config_(std::move(config)), ledger_(make_memory_ledger()) {
   now_ = {.tick = Tick(Duration(1'000'000)), .utc = Utc(Duration(1'790'000'000'000))};
-  const auto written =
-      ledger_->put({{"cluster", "00112233aabbccdd"}, {"term", "1"}, {"instance", "first"}});
+  const auto written = ledger_->put({{fact::kClusterId, ClusterId("00112233aabbccdd")},
+                                     {fact::kTerm, 1U},
+                                     {fact::kInstanceId, InstanceId("first")}});
   (void)written;
   for (const NodeConfig& one : config_.nodes) {
     agents_[one.name] = std::make_unique<fakes::FakeAgent>(one.name, cluster);

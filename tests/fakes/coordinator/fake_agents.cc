@@ -24,7 +24,7 @@ constexpr std::array kClimb{
     Script{"identity", Stage::Prepared,  200ms  },
     Script{"packages", Stage::Prepared,  5000ms },
     Script{"engine",   Stage::Prepared,  2000ms },
-    Script{"census",   Stage::Prepared,  300ms  },
+    Script{"position",   Stage::Prepared,  300ms  },
     Script{"consul",   Stage::Quorate,   1000ms },
     Script{"swarm",    Stage::Swarmed,   500ms  },
     Script{"network",  Stage::Networked, 500ms  },
@@ -77,9 +77,11 @@ void FakeAgent::connect() {
 
 void FakeAgent::hear(const protocol::Assign& assign, Tick now) {
   if (!on_ || !connected_) return;
-  if (disk_is_full) return say(protocol::Refusal{.words = "the goal could not be stored"});
+  if (disk_is_full)
+    return say(protocol::Refusal{.words = "the goal could not be stored",
+                                 .reason = Reason::SpecNotStored});
   if (assign.term < kept_.term || (assign.term == kept_.term && assign.goal < kept_.goal)) {
-    return say(protocol::Refusal{.words = "an old goal"});
+    return say(protocol::Refusal{.words = "an old goal", .reason = Reason::StaleGeneration});
   }
   const auto& galera = assign.spec.galera;
   if (assign.term > kept_.term) kept_.begun = 0;
@@ -98,7 +100,9 @@ void FakeAgent::hear(const protocol::Assign& assign, Tick now) {
   arrange(now);
   for (Standing& room : rooms_) {
     room.due = room.due || !same;
-    if (spec_->paused) room.found.erase("needs_permit");
+    if (spec_->paused && room.reason == Reason::PermitRequired) {
+      room.reason = Reason::HeldForPausedNode;
+    }
     if (!behind_gate(room)) say(report(room, now));
   }
 }
@@ -161,14 +165,18 @@ void FakeAgent::work(Standing& room, Tick now, const std::vector<FakeAgent*>& al
   room.due = false;
   room.looked = now;
   if (const auto refusal = refusing_.find(room.name); refusal != refusing_.end()) {
-    return turn(room, RoomState::Refused, refusal->second, now);
+    room.reason = refusal->second.reason;
+    room.explanation = refusal->second.explanation;
+    return turn(room, RoomState::Refused, refusal->second.message, now);
   }
   if (failing_.contains(room.name)) {
     room.due = true;
+    room.reason = Reason::ChangeFailed;
     return turn(room, RoomState::Failed, "it fails", now);
   }
   const bool asks = asking_.contains(room.name);
-  room.found["needs_permit"] = asks ? "yes" : "no";
+  room.reason = asks ? Reason::PermitRequired : Reason::None;
+  room.explanation = {};
   const std::string waits = asks ? "needs a permit: restart" : outcome(room, now, all);
   if (waits.empty()) return turn(room, RoomState::Proved, "as wanted", now);
   room.due = true;
@@ -183,17 +191,17 @@ std::string FakeAgent::outcome(Standing& room, Tick now, const std::vector<FakeA
     take_off(room.name);
     return {};
   }
-  if (room.name == "census") {
-    room.found = {{"data", database.data},
-                  {"running", database.running ? "yes" : "no"},
-                  {"epoch", std::to_string(kept_.epoch)},
-                  {"position", database.uuid + ":" + std::to_string(database.seqno)}};
+  if (room.name == "position") {
+    room.found.position = {.data = database.data,
+                           .running = database.running,
+                           .epoch = kept_.epoch,
+                           .position = protocol::Position{database.uuid, database.seqno}};
   } else if (room.name == "consul") {
     consul_ = true;
     const auto there =
         std::ranges::count_if(all, [](const FakeAgent* one) { return one->consul_; });
     const auto quorum = static_cast<long>(spec_->consul.bootstrap_expect / 2 + 1);
-    regain(room, spec_->consul.regain, there >= quorum);
+    regain(room.found.consul.quorum_recovery, spec_->consul.regain, there >= quorum);
     if (there < quorum && spec_->consul.regain.number == 0) return "a leader";
   } else if (room.name == "swarm") {
     if (swarm_.empty() && spec_->swarm.act == SwarmAct::Init) {
@@ -207,38 +215,38 @@ std::string FakeAgent::outcome(Standing& room, Tick now, const std::vector<FakeA
     if (swarm_.empty()) return "the swarm's first manager";
     const auto others = std::ranges::count_if(
         all, [&](const FakeAgent* one) { return one->consul_ && one->swarm_ == swarm_; });
-    room.found["swarm_cluster"] = swarm_;
-    regain(room, spec_->swarm.regain,
+    room.found.swarm.cluster_id = swarm_;
+    regain(room.found.swarm.quorum_recovery, spec_->swarm.regain,
            others > static_cast<long>(spec_->consul.bootstrap_expect / 2));
-    room.secrets["join_manager"] = room.secrets["join_worker"] = Secret("token of " + swarm_);
+    room.secrets.manager = room.secrets.worker = Secret("token of " + swarm_);
   } else if (room.name == "network") {
     if (cluster_.network.empty() && spec_->network.create) {
       ++cluster_.networks_made;
       cluster_.network = "network " + std::to_string(cluster_.networks_made);
     }
     if (cluster_.network.empty()) return "the overlay";
-    room.found = {{"network_id", cluster_.network}};
+    room.found.network.network_id = cluster_.network;
   } else if (room.name == "galera") {
     return galera(room, now, all);
   }
   return {};
 }
 
-std::string FakeAgent::found(const std::string& room, const std::string& key) const {
+protocol::Findings FakeAgent::found(const std::string& room) const {
   const auto standing = std::ranges::find(rooms_, room, &Standing::name);
-  if (standing == rooms_.end() || !standing->found.contains(key)) return "";
-  return standing->found.at(key);
+  return standing == rooms_.end() ? protocol::Findings{} : standing->found;
 }
 
-void FakeAgent::regain(Standing& room, const protocol::RegainSpec& regain, bool majority) {
-  const std::string number = std::to_string(regain.number);
-  if (regain.number == 0 || room.found["regained"].starts_with(number + " ")) return;
-  room.found["regained"] = number + (regain.anew ? " anew" : majority ? " held" : " forced");
+void FakeAgent::regain(protocol::QuorumRecovery& progress, const protocol::RegainSpec& regain,
+                       bool majority) {
+  using enum protocol::QuorumRecoveryState;
+  if (regain.number == 0 || progress.number == regain.number) return;
+  progress = {regain.number, regain.anew ? Rejoined : majority ? LeaderPresent : Forced};
 }
 
 std::string FakeAgent::galera(Standing& room, Tick now, const std::vector<FakeAgent*>& all) {
   const auto& wanted = spec_->galera;
-  room.found.clear();
+  room.found = {};
   if (wanted.stopped) {
     if (database.primary) {
       database.was_last = std::ranges::none_of(
@@ -249,12 +257,12 @@ std::string FakeAgent::galera(Standing& room, Tick now, const std::vector<FakeAg
       }
     }
     for (Standing& other : rooms_) {
-      if (other.name == "census") other.due = other.due || database.running;
+      if (other.name == "position") other.due = other.due || database.running;
     }
     database.running = database.primary = false;
-    room.found = {{"stopped", "yes"},
-                  {"safe_to_bootstrap", database.was_last ? "yes" : "no"},
-                  {"position", database.uuid + ":" + std::to_string(database.seqno)}};
+    room.found.galera = {.stopped = true,
+                         .position = protocol::Position{database.uuid, database.seqno},
+                         .safe_to_bootstrap = database.was_last};
     return {};
   }
   if (database.running && database.primary) return {};
@@ -264,8 +272,8 @@ std::string FakeAgent::galera(Standing& room, Tick now, const std::vector<FakeAg
     if (!assigned_ || kept_.epoch != wanted.epoch) return "the coordinator's own word";
     return seed();
   }
-  if (database.data == "partial" && wanted.state_uuid.empty()) {
-    room.found = {{"seed_cut", "yes"}};
+  if (database.data == protocol::DataState::Partial && wanted.state_uuid.empty()) {
+    room.found.galera.bootstrap_interrupted = true;
     return "the next epoch mends it";
   }
   // A member finds a Primary, or the view that it was in re-forms when all of it is back.
@@ -276,23 +284,25 @@ std::string FakeAgent::galera(Standing& room, Tick now, const std::vector<FakeAg
   for (FakeAgent* one : all) {
     const bool of_group = one->database.group == wanted.cluster_name;
     if (one->on() && one->database.running && one->database.primary && of_group) primary = one;
-    const bool member = one->database.data == "state";
+    const bool member = one->database.data == protocol::DataState::HasState;
     if (member && !(one->on() && (one->database.running || one == this))) all_back = false;
     if (member) best = std::max(best, one->database.seqno);
     members += member ? 1 : 0;
   }
-  const bool keeps_view = cluster_.views_kept && database.data == "state";
-  if (keeps_view) room.found = {{"view", "view:1 " + std::to_string(members)}};
+  const bool keeps_view = cluster_.views_kept && database.data == protocol::DataState::HasState;
+  if (keeps_view)
+    room.found.galera.restorable_view = {1, "view", static_cast<std::size_t>(members)};
   if (transfer_fails && primary != nullptr) {
     primary->gives_ = true;
-    room.found = {{"cut_short", "SST " + std::to_string(now.time_since_epoch().count())}};
+    room.found.galera.failed_transfer = {protocol::TransferKind::Sst,
+                                         std::to_string(now.time_since_epoch().count())};
     return "the next start: the member ended with exit 1";
   }
   database.running = true;
   database.group = wanted.cluster_name;
   if (primary == nullptr && (!keeps_view || !all_back)) return "its peers";
   database.primary = true;
-  database.data = "state";
+  database.data = protocol::DataState::HasState;
   database.uuid = primary == nullptr ? database.uuid : primary->database.uuid;
   for (FakeAgent* one : all) {
     if (one->database.primary) one->database.seqno = best + 1;
@@ -306,20 +316,20 @@ std::string FakeAgent::seed() {
   ++cluster_.seeds[wanted.epoch];
   if (seed_dies_) {
     seed_dies_ = false;
-    database.data = "partial";
+    database.data = protocol::DataState::Partial;
     dies_ = true;
     return "dead";
   }
   if (wanted.seed == SeedKind::Empty) {
-    if (database.data == "state") return "a state is here";
+    if (database.data == protocol::DataState::HasState) return "a state is here";
     ++cluster_.histories;
     cluster_.uuid = "6f1d2c3a-7b1e-11f0-9d55-00000000000" + std::to_string(cluster_.histories % 10);
     database.uuid = cluster_.uuid;
     database.seqno = 0;
-  } else if (wanted.seed_position != database.uuid + ":" + std::to_string(database.seqno)) {
+  } else if (wanted.seed_position != protocol::Position{database.uuid, database.seqno}) {
     return "another position";
   }
-  database.data = "state";
+  database.data = protocol::DataState::HasState;
   database.group = wanted.cluster_name;
   database.running = database.primary = true;
   ++database.seqno;
@@ -330,7 +340,7 @@ void FakeAgent::take_off(const std::string& room) {
   if (room == "galera") {
     database.running = database.primary = false;
     if (spec_->wipe_data) {
-      database.data = "empty";
+      database.data = protocol::DataState::Empty;
       database.uuid = kNobody;
       database.seqno = -1;
       kept_.state_uuid.clear();
@@ -353,6 +363,8 @@ protocol::Report FakeAgent::report(const Standing& room, Tick now) const {
           .stage = room.stage,
           .state = room.state,
           .words = room.words,
+          .reason = room.reason,
+          .explanation = room.explanation,
           .looks = 4,
           .age = room.looked == Tick{} ? Duration{0} : now - room.looked,
           .found = room.found,

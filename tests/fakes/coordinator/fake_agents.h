@@ -37,7 +37,7 @@ struct FakeCluster {
 class FakeAgent {
  public:
   struct Database {
-    std::string data = "empty";  // "state", "partial"
+    protocol::DataState data = protocol::DataState::Empty;
     std::string uuid = "00000000-0000-0000-0000-000000000000";
     std::int64_t seqno = -1;
     Epoch begun = 0;
@@ -54,12 +54,14 @@ class FakeAgent {
   void mend(const std::string& room) { failing_.erase(room); }
   /// The room wants leave for a disruptive change, and waits for it.
   void ask_permit(const std::string& room) { asking_.insert(room); }
-  void refuse(const std::string& room, const std::string& words = "not ours") {
-    refusing_[room] = words;
+  /// Makes the reconciler refuse with Reason::NoUsableDisk.
+  void refuse(const std::string& room, const std::string& words = "not ours",
+              const Explanation& explanation = {}) {
+    refusing_[room] = {Code::Refused, words, Reason::NoUsableDisk, explanation};
   }
 
-  /// What a room told last; empty: nothing.
-  std::string found(const std::string& room, const std::string& key) const;
+  /// Returns the latest findings of the named reconciler.
+  protocol::Findings found(const std::string& room) const;
 
   /// Power.  What a boot needs before the agent speaks passes in step().
   void cut();
@@ -111,8 +113,10 @@ class FakeAgent {
     protocol::Stage stage = protocol::Stage::Enrolled;
     protocol::RoomState state = protocol::RoomState::Pending;
     std::string words;
-    std::map<std::string, std::string> found;
-    std::map<std::string, Secret> secrets;
+    Reason reason{};
+    Explanation explanation;
+    protocol::Findings found;
+    protocol::JoinTokens secrets;
     std::optional<Tick> until;  // works until then
     Tick looked{};
     bool due = true;
@@ -122,7 +126,8 @@ class FakeAgent {
   void arrange(Tick now);
   void work(Standing& room, Tick now, const std::vector<FakeAgent*>& all);
   std::string outcome(Standing& room, Tick now, const std::vector<FakeAgent*>& all);
-  static void regain(Standing& room, const protocol::RegainSpec& regain, bool majority);
+  static void regain(protocol::QuorumRecovery& progress, const protocol::RegainSpec& regain,
+                     bool majority);
   std::string galera(Standing& room, Tick now, const std::vector<FakeAgent*>& all);
   std::string seed();
   void take_off(const std::string& room);
@@ -136,7 +141,7 @@ class FakeAgent {
   std::map<std::string, Duration> takes_;
   std::set<std::string> failing_;
   std::set<std::string> asking_;
-  std::map<std::string, std::string> refusing_;  // the room, its words
+  std::map<std::string, Error> refusing_;  // By reconciler.
   bool on_ = false;
   bool connected_ = false;
   bool greets_ = false;

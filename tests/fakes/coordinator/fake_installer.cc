@@ -1,5 +1,7 @@
 #include "tests/fakes/coordinator/fake_installer.h"
 
+#include "common/reason.h"
+
 namespace skep::fakes {
 
 using coordinator::Enrolled;
@@ -8,7 +10,7 @@ using coordinator::Machine;
 
 Result<void> FakeInstaller::reachable(const Machine& machine) {
   if (refused_.contains(machine.node)) {
-    return Error{Code::Refused, "the host key is not the pinned one"};
+    return Error{Code::Refused, "the host key is not the pinned one", Reason::SshHostKeyMismatch};
   }
   if (unreached_.contains(machine.node)) {
     return Error{Code::Unavailable, machine.ssh_address + ":22: No route to host"};

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "common/base64.h"
 #include "tests/fakes/softlayer/fake_softlayer_guest.h"
 #include "tests/fakes/softlayer/fake_softlayer_sold.h"
 
@@ -13,22 +14,6 @@ using Json = FakeSoftLayer::Json;
 Say not_found(std::int64_t id) {
   return error(404, "Unable to find object with id of '" + std::to_string(id) + "'.",
                "SoftLayer_Exception_ObjectNotFound");
-}
-
-std::string base64(std::string_view text) {
-  constexpr std::string_view kLetters =
-      "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
-  std::string out;
-  for (std::size_t i = 0; i < text.size(); i += 3) {
-    unsigned group = 0;
-    for (std::size_t k = 0; k < 3; ++k) {
-      group = group << 8U | (i + k < text.size() ? static_cast<unsigned char>(text[i + k]) : 0U);
-    }
-    for (std::size_t k = 0; k < 4; ++k) {
-      out += i + k > text.size() ? '=' : kLetters[group >> (18 - 6 * k) & 63U];
-    }
-  }
-  return out;
 }
 
 }  // namespace
@@ -121,7 +106,7 @@ Say FakeSoftLayer::answer(const Ask& ask, Tick now) {
     return error(500, "Access token has expired.",
                  "SoftLayer_Exception_Account_Authentication_AccessTokenValidation");
   }
-  const bool known = ask.authorization == "Basic " + base64(user_ + ":" + key_) ||
+  const bool known = ask.authorization == "Basic " + encode_base64(user_ + ":" + key_) ||
                      (!bearer.empty() && ask.authorization == "Bearer " + bearer);
   if (!known) return error(401, "Invalid API token.", kPublic);
 

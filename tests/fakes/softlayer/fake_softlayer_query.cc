@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <charconv>
 
+#include "common/strings.h"
+
 namespace skep::fakes::query {
 namespace {
 
@@ -96,12 +98,6 @@ std::string_view taken(std::string_view& text, char end) {
   return front;
 }
 
-std::int64_t number_in(std::string_view text) {
-  std::int64_t number = 0;
-  std::from_chars(text.data(), text.data() + text.size(), number);
-  return number;
-}
-
 void read_query(std::string_view text, Target& target) {
   while (!text.empty()) {
     std::string_view pair = taken(text, '&');
@@ -117,21 +113,14 @@ std::string text_of(const Json& value) {
   return value.is_string() ? value.get<std::string>() : value.dump();
 }
 
-std::string lower(std::string text) {
-  std::ranges::transform(text, text.begin(), [](char c) {
-    return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
-  });
-  return text;
-}
-
 bool passes(const std::string& value, const std::string& operation) {
   const auto blank = operation.find(' ');
   const std::string sign = operation.substr(0, blank);
   const std::string rest = blank == std::string::npos ? "" : operation.substr(blank + 1);
-  if (sign == "_=") return lower(value) == lower(rest);
-  if (sign == "^=") return lower(value).starts_with(lower(rest));
-  if (sign == "$=") return lower(value).ends_with(lower(rest));
-  if (sign == "*=") return lower(value).find(lower(rest)) != std::string::npos;
+  if (sign == "_=") return to_lower(value) == to_lower(rest);
+  if (sign == "^=") return to_lower(value).starts_with(to_lower(rest));
+  if (sign == "$=") return to_lower(value).ends_with(to_lower(rest));
+  if (sign == "*=") return to_lower(value).find(to_lower(rest)) != std::string::npos;
   if (sign == "!=") return value != rest;
   if (operation == "is null") return value == "null";
   if (operation == "not null") return value != "null";
@@ -144,7 +133,7 @@ bool leaf_passes(const Json& value, const Json& leaf) {
   if (operation == "in") {
     for (const Json& option : leaf.value("options", Json::array())) {
       for (const Json& one : option.value("value", Json::array())) {
-        if (lower(text_of(one)) == lower(text_of(value))) return true;
+        if (to_lower(text_of(one)) == to_lower(text_of(value))) return true;
       }
     }
     return false;
@@ -187,9 +176,10 @@ Target read_target(std::string_view address) {
     if (place == 0) {
       target.service = piece.starts_with("SoftLayer_") ? piece.substr(10) : piece;
     } else if (digits && piece.size() < 18) {
-      target.id = number_in(piece);
+      target.id = parse_leading_integer<std::int64_t>(piece).value_or(0);
     } else if (piece.size() == 36 && place == 1) {
-      target.id = number_in(piece.substr(24)) - 100'000'000'000;
+      target.id =
+          parse_leading_integer<std::int64_t>(piece.substr(24)).value_or(0) - 100'000'000'000;
     } else {
       target.method = piece;
     }

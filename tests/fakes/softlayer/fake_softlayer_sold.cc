@@ -2,11 +2,12 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <map>
 #include <tuple>
 #include <utility>
 #include <vector>
+
+#include "common/strings.h"
 
 namespace skep::fakes {
 namespace {
@@ -63,12 +64,8 @@ Say error(int status, const std::string& words, const std::string& code) {
 
 int number(const Json& value) {
   if (value.is_number()) return value.get<int>();
-  int read = 0;
-  if (value.is_string()) {
-    const auto& text = value.get_ref<const std::string&>();
-    std::from_chars(text.data(), text.data() + text.size(), read);
-  }
-  return read;
+  if (!value.is_string()) return 0;
+  return parse_leading_integer<int>(value.get<std::string>()).value_or(0);
 }
 
 Json options() {

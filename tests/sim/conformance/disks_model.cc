@@ -1,7 +1,7 @@
 // The machine of the world "disks" as a model: a bare one with an empty disk.
 
 #include "tests/fakes/fake_host.h"
-#include "tests/sim/conformance/disks_cast.h"
+#include "tests/sim/conformance/disks_driver.h"
 
 namespace skep::sim {
 namespace {

@@ -5,7 +5,7 @@
 #include <cstdio>
 
 #include "common/files.h"
-#include "tests/sim/conformance/cast.h"
+#include "tests/sim/conformance/driver.h"
 
 int main(int argc, char** argv) {
   constexpr std::uint64_t kSeeds = 200;

@@ -10,9 +10,9 @@
 #include <string_view>
 #include <vector>
 
-#include "tests/sim/agent_life.h"
-#include "tests/sim/coordinator_life.h"
-#include "tests/sim/site.h"
+#include "tests/sim/agent_process.h"
+#include "tests/sim/coordinator_process.h"
+#include "tests/sim/node.h"
 
 namespace skep::sim {
 
@@ -31,7 +31,10 @@ struct Truth {
 class Checker {
  public:
   virtual ~Checker() = default;
+  /// A stable identifier, which the mutants refer to.
   virtual std::string_view name() const = 0;
+  /// Whether a hundred runs may pass without giving this invariant anything to check.
+  virtual bool is_rarely_exercised() const { return false; }
   /// Words where the rule is broken; empty: it holds.
   virtual std::string look(const Truth& truth) = 0;
   /// How often there was something to look at.  Zero over a whole run: it proves nothing.

@@ -13,9 +13,9 @@
 
 #include "agent/effects/effect.h"
 #include "common/ids.h"
+#include "tests/sim/environment.h"
 #include "tests/sim/files.h"
 #include "tests/sim/links.h"
-#include "tests/sim/setting.h"
 
 namespace skep::sim {
 

@@ -4,12 +4,12 @@
 #include <tuple>
 #include <utility>
 
-#include "agent/reconcilers/shared/marked_block.h"
+#include "common/strings.h"
 
 namespace skep::sim {
 
 using namespace std::chrono_literals;
-using agent::database::kNobody;
+using protocol::kZeroUuid;
 
 namespace {
 
@@ -26,13 +26,9 @@ std::string in_words(const std::set<NodeId>& nodes) {
   return words;
 }
 
-std::string reversal(std::int64_t own, std::int64_t group) {
-  return "WSREP: Reversing history: " + std::to_string(own) + " -> " + std::to_string(group);
-}
-
 std::set<NodeId> from_words(const std::string& words) {
   std::set<NodeId> nodes;
-  for (const std::string& name : agent::fields_of(words)) nodes.insert(NodeId(name));
+  for (const std::string& name : split_fields(words)) nodes.insert(NodeId(name));
   return nodes;
 }
 
@@ -71,6 +67,11 @@ void GaleraModel::move(const NodeId& node, Phase phase) {
   member(node).disconnected = false;
   member(node).opened = phase == Phase::Synced || phase == Phase::NotPrimary;
   member(node).phase = phase;
+  if (phase == Phase::Script) data(node).record_state(ServerState::Unknown);
+  if (phase == Phase::Connecting) data(node).record_state(ServerState::Connecting);
+  if (phase == Phase::Joining) data(node).record_state(ServerState::Joining);
+  if (phase == Phase::Synced) data(node).record_state(ServerState::Synced);
+  if (phase == Phase::NotPrimary) data(node).record_state(ServerState::NonPrimary);
   member(node).since = setting_.queue.now();
   ++changes_;
 }
@@ -94,6 +95,7 @@ void GaleraModel::stop(const NodeId& node) {
   ++one.life;
   DataFolder folder = data(node);
   folder.save_state(one.position, last);
+  if (!one.disconnected) folder.record_state(ServerState::Stopping);
   folder.forget_view();
   move(node, Phase::Down);
 }
@@ -210,6 +212,9 @@ std::optional<std::map<std::string, std::string>> GaleraModel::status(const Node
       {"wsrep_cluster_size", std::to_string(primary ? one.component->view.size() : 1)},
       {"wsrep_last_committed", std::to_string(one.position.seqno)},
       {"wsrep_ready", primary ? "ON" : "OFF"},
+      {"wsrep_cluster_weight",
+       std::to_string(one.component->primary ? one.component->view.size() : 0)},
+      {"wsrep_applier_thread_count", one.applies ? "2" : "0"},
       {"wsrep_sst_method", one.method}};
 }
 
@@ -273,7 +278,7 @@ void GaleraModel::bury_start(const NodeId& node) {
 }
 
 Position GaleraModel::lost_history(std::size_t members) {
-  if (members > 1) return {.uuid = std::string(kNobody), .seqno = 0};
+  if (members > 1) return {.uuid = std::string(kZeroUuid), .seqno = 0};
   return {.uuid = new_uuid(), .seqno = 0};
 }
 
@@ -405,8 +410,9 @@ bool GaleraModel::go_back_to(const NodeId& old, const std::set<NodeId>& here) {
 
 /// It stands further than its group, and ends for it.
 void GaleraModel::reverse(const NodeId& node, const Component& component) {
-  data(node).save_state({.uuid = std::string(kNobody)}, false);
-  exit(node, kAborts, reversal(member(node).position.seqno, component.committed));
+  data(node).save_state({.uuid = std::string(kZeroUuid)}, false);
+  data(node).record_reversal(member(node).position.seqno, component.committed, /*notifies=*/true);
+  exit(node, kAborts, "WSREP: Reversing history");
 }
 
 void GaleraModel::enter(const NodeId& node, Component& component) {
@@ -488,7 +494,7 @@ void GaleraModel::transfer(const NodeId& node, const NodeId& donor, bool whole) 
     if (!there()) return wait_for_stream(node);
     data(node).empty_for_transfer();
     data(node).mark_transfer(true);
-    member(node).position = {.uuid = std::string(kNobody)};
+    member(node).position = {.uuid = std::string(kZeroUuid)};
     later(node, takes - 500ms, takes - 500ms, [=, this] {
       if (!there()) return exit(node, kAborts, "WSREP: Will never receive state. Need to abort.");
       data(node).set_surplus(data(donor).surplus());
@@ -537,13 +543,16 @@ void GaleraModel::take_rows(const NodeId& node, const NodeId& donor, std::uint64
 void GaleraModel::end_for_what_was_sent(const NodeId& node) {
   const Member& one = member(node);
   const Position last{.uuid = one.component->uuid, .seqno = one.asked_at};
-  say(node, reversal(one.component->committed + 1, one.component->committed));
+  say(node, "WSREP: Reversing history");
   DataFolder folder = data(node);
+  folder.record_reversal(one.component->committed + 1, one.component->committed,
+                         /*notifies=*/false);
+  folder.leave_open();
   folder.forget_view();
   if (setting_.chance.percent(50)) return exit(node, kAborts, "");
   folder.adopt(last, one.component->branch);
   folder.cut_schema_change();
-  exit(node, kAborts, "WSREP: IST received: " + to_text(last));
+  exit(node, kAborts, "WSREP: IST received: " + to_string(last));
 }
 
 /// A whole copy ends with an IST of its own.  That it has joined it can only tell a Primary.
@@ -585,6 +594,7 @@ void GaleraModel::disconnect(const NodeId& node) {
   leave(node, true);
   one.component = components_.emplace_back(std::make_unique<Component>(alone)).get();
   one.disconnected = true;
+  data(node).record_state(ServerState::Disconnected);
   data(node).forget_view();
   say(node, "WSREP: Writeset deserialization failed: Writeset checksum failed");
   say(node, "WSREP: Received NON-PRIMARY.");

@@ -31,9 +31,9 @@
 #include <vector>
 
 #include "common/ids.h"
+#include "tests/sim/environment.h"
 #include "tests/sim/links.h"
-#include "tests/sim/models/data_folder.h"
-#include "tests/sim/setting.h"
+#include "tests/sim/models/data_directory.h"
 
 namespace skep::sim {
 

@@ -2,28 +2,22 @@
 // next.
 
 #include <algorithm>
-#include <charconv>
 #include <cstdio>
 #include <sstream>
 
+#include "common/strings.h"
 #include "tests/sim/models/galera_model.h"
 
 namespace skep::sim {
 
 using namespace std::chrono_literals;
-using agent::database::kNobody;
 using agent::database::to_text;
+using protocol::kZeroUuid;
 
 namespace {
 
 constexpr const char* kNoPosition =
     "skep-db-start: refused: no position could be recovered: InnoDB: error 28";
-
-Epoch number(const std::string& text) {
-  Epoch value = 0;
-  std::from_chars(text.data(), text.data() + text.size(), value);
-  return value;
-}
 
 /// The refusal, where the folder holds what no copy may replace; else null.
 const char* against_a_copy(const DataFolder& folder) {
@@ -60,18 +54,21 @@ void GaleraModel::recover(const NodeId& node) {
   move(node, Phase::Recovering);
   later(node, 50ms, 1500ms, [this, node] {
     DataFolder folder = data(node);
+    folder.verify_ahead();
     folder.note_unsure();
     folder.take_back_request();
     const bool has_position = folder.has_state() || folder.is_unsure();
     if (has_position && member(node).place.full()) return exit(node, 67, kNoPosition);
-    const Position found = has_position ? folder.innodb() : Position{.uuid = std::string(kNobody)};
-    say(node, "recovered " + to_text(found));
+    const Position found =
+        has_position ? folder.innodb() : Position{.uuid = std::string(kZeroUuid)};
+    say(node, "recovered " + to_string(found));
     exit(node, 0, "");
   });
 }
 
 void GaleraModel::take_token(const NodeId& node) {
   DataFolder folder = data(node);
+  folder.verify_ahead();
   folder.note_unsure();
   folder.take_back_request();
   const auto token = folder.control("token");
@@ -81,8 +78,9 @@ void GaleraModel::take_token(const NodeId& node) {
   std::string epoch_text;
   std::string wanted;
   in >> order >> epoch_text >> wanted;
-  const Epoch epoch = number(epoch_text);
-  const Epoch begun = number(folder.control("epoch").value_or("0"));
+  const Epoch epoch = parse_leading_integer<Epoch>(epoch_text).value_or(0);
+  const Epoch begun =
+      parse_leading_integer<Epoch>(folder.control("epoch").value_or("0")).value_or(0);
   if (epoch <= begun && !(order == "join-rsync" && epoch == begun)) {
     folder.set_control("token.refused", *token);
     folder.remove_control("token");
@@ -118,9 +116,9 @@ void GaleraModel::seed_empty(const NodeId& node, Epoch epoch) {
   later(node, 1ms, 50ms, [this, node, epoch] {
     data(node).empty_it();
     has_sentinel_ = false;
-    member(node).position = {.uuid = std::string(kNobody)};
+    member(node).position = {.uuid = std::string(kZeroUuid)};
     later(node, 50ms, 300ms, [this, node, epoch] {
-      data(node).commit({.uuid = std::string(kNobody)}, 0);
+      data(node).commit({.uuid = std::string(kZeroUuid)}, 0);
       later(node, 200ms, 1200ms, [this, node, epoch] {
         say(node, "skep-db-start: starts mariadbd --wsrep-new-cluster");
         bootstrap(node, epoch);
@@ -136,10 +134,10 @@ void GaleraModel::seed_from(const NodeId& node, Epoch epoch, const std::string& 
   }
   if (member(node).place.full()) return exit(node, 67, kNoPosition);
   const Position found = folder.innodb();
-  if (to_text(found) != wanted) {
+  if (to_string(found) != wanted) {
     return exit(
         node, 66,
-        "skep-db-start: refused: recovered " + to_text(found) + ", asked to seed from " + wanted);
+        "skep-db-start: refused: recovered " + to_string(found) + ", asked to seed from " + wanted);
   }
   member(node).position = found;
   if (folder.is_unsure()) {
@@ -164,7 +162,7 @@ std::string GaleraModel::new_uuid() {
 
 void GaleraModel::bootstrap(const NodeId& node, Epoch epoch) {
   Member& one = member(node);
-  const bool of_nothing = one.position.uuid == kNobody || one.position.uuid.empty();
+  const bool of_nothing = one.position.uuid == kZeroUuid || one.position.uuid.empty();
   if (of_nothing) {
     one.position = {.uuid = new_uuid(), .seqno = 1};
     one.cached = 0;
@@ -197,7 +195,7 @@ void GaleraModel::join(const NodeId& node) {
   const bool has_state = folder.has_state();
   if (const char* refusal = against_a_copy(folder)) return exit(node, 66, refusal);
   if (has_state && one.place.full()) return exit(node, 67, kNoPosition);
-  one.position = has_state ? folder.innodb() : Position{.uuid = std::string(kNobody)};
+  one.position = has_state ? folder.innodb() : Position{.uuid = std::string(kZeroUuid)};
   if (setting_.planted == Planted::PositionIsStale && one.position.usable()) {
     one.position.seqno = std::max<std::int64_t>(0, one.position.seqno - 20);
   }

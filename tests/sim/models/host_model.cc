@@ -77,7 +77,7 @@ void HostModel::write_resolvers() {
 
 void HostModel::use_disk() {
   fakes::FakeContent& content = host_.disks.disks.at(kSpare).content;
-  content.signatures = {"ext4 \"backup\" UUID 7d0c"};
+  content.signatures = {{.type = "ext4", .label = "backup", .uuid = "7d0c"}};
   content.first_nonzero = 1080;
   keep_disk(kSpare);
 }

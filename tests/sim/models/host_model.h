@@ -14,8 +14,8 @@
 #include "common/ids.h"
 #include "protocol/messages.h"
 #include "tests/fakes/fake_host.h"
-#include "tests/sim/chance.h"
 #include "tests/sim/files.h"
+#include "tests/sim/rng.h"
 
 namespace skep::sim {
 

@@ -8,7 +8,7 @@
 #include <string_view>
 
 #include "common/time.h"
-#include "tests/sim/models/queue.h"
+#include "tests/sim/models/event_queue.h"
 
 namespace skep::sim {
 

@@ -1,9 +1,9 @@
-// orders: histories of ordering, each from its seed.
+// orders: deterministic simulation of ordering machines from SoftLayer.
 //
-//   orders --histories N [--seed S] [--jobs J]      N histories from seed S on, in J processes
-//   orders --histories 1 --seed S --trace           one, line by line
-//   orders --histories N --until-found              a bug is planted: one must fail
-//   orders --histories N --unchecked                nothing is found: it only comes to its end
+//   orders --runs N [--seed S] [--jobs J]   Simulate N runs from seed S, in J processes
+//   orders --runs 1 --seed S --trace        Print every event of one run
+//   orders --runs N --expect-failure        Exit with 0 only if a run fails
+//   orders --runs N --no-checks             Ignore invariant violations
 
 #include <algorithm>
 #include <atomic>
@@ -18,8 +18,8 @@
 #include <string>
 #include <string_view>
 
-#include "tests/sim/orders/history.h"
-#include "tests/sim/orders/shares.h"
+#include "tests/sim/orders/simulation.h"
+#include "tests/sim/orders/worker_processes.h"
 
 namespace {
 
@@ -29,16 +29,16 @@ using skep::sim::orders::Outcome;
 constexpr std::uint64_t kNone = std::numeric_limits<std::uint64_t>::max();
 constexpr std::string_view kFault = "fault:";
 
-struct Wish {
-  std::uint64_t histories = 1'000;
+struct CommandLine {
+  std::uint64_t runs = 1'000;
   std::uint64_t seed = 1;
   std::size_t jobs = 1;
   bool trace = false;
-  bool until_found = false;
+  bool expect_failure = false;
   bool unchecked = false;
 };
 
-/// What many histories came to.
+/// What many runs came to.
 struct Sum {
   std::map<std::string, std::uint64_t> counts;
   std::uint64_t failed = kNone;  // the first seed that did; no history of this share came after it
@@ -55,7 +55,7 @@ void on_abort(int /*signal*/) {
 }
 
 void add(Sum& sum, const Outcome& one) {
-  ++sum.counts["histories"];
+  ++sum.counts["runs"];
   sum.counts["orders"] += one.orders;
   sum.counts["crashes"] += one.crashes;
   sum.counts["cancelled"] += one.cancelled;
@@ -68,14 +68,14 @@ void add(Sum& sum, const Outcome& one) {
   }
 }
 
-std::string share_of(const Wish& wish, std::size_t number) {
+std::string share_of(const CommandLine& command, std::size_t number) {
   std::signal(SIGABRT, on_abort);
   Sum sum;
-  for (std::uint64_t i = number; i < wish.histories && sum.failed == kNone; i += wish.jobs) {
-    now_running = wish.seed + i;
-    const Outcome one = history(wish.seed + i, wish.trace);
+  for (std::uint64_t i = number; i < command.runs && sum.failed == kNone; i += command.jobs) {
+    now_running = command.seed + i;
+    const Outcome one = history(command.seed + i, command.trace);
     for (const std::string& line : one.trace) std::cout << line << '\n';
-    if (!one.wrong.empty() && !wish.unchecked) sum.failed = wish.seed + i;
+    if (!one.wrong.empty() && !command.unchecked) sum.failed = command.seed + i;
     add(sum, one);
   }
   std::ostringstream text;
@@ -95,12 +95,11 @@ void add(Sum& sum, const std::string& share) {
 
 void print(Sum& sum) {
   auto& counts = sum.counts;
-  std::cout << counts["histories"] << " histories: " << counts["orders"] << " orders, "
-            << counts["crashes"] << " crashes, " << counts["cancelled"] << " cancelled, "
-            << counts["settled"] << " settled by a person, " << counts["stopped"]
-            << " nodes stopped with words, " << counts["unknown"]
-            << " ended with an unknown order (" << counts["unknown_without_lost"]
-            << " without a lost reply)\n";
+  std::cout << counts["runs"] << " runs: " << counts["orders"] << " orders, " << counts["crashes"]
+            << " crashes, " << counts["cancelled"] << " cancelled, " << counts["settled"]
+            << " settled by a person, " << counts["stopped"] << " nodes stopped with words, "
+            << counts["unknown"] << " ended with an unknown order ("
+            << counts["unknown_without_lost"] << " without a lost reply)\n";
   std::cout << "faults struck:";
   for (const auto& [name, count] : counts) {
     if (name.starts_with(kFault)) std::cout << ' ' << name.substr(kFault.size()) << ' ' << count;
@@ -118,53 +117,52 @@ void tell_failure(std::uint64_t seed) {
   const Outcome one = history(seed, true);
   for (const std::string& line : one.trace) std::cout << line << '\n';
   for (const std::string& words : one.wrong) std::cout << "seed " << seed << ": " << words << '\n';
-  std::cout << "again: orders --seed " << seed << " --histories 1 --trace\n";
+  std::cout << "again: orders --seed " << seed << " --runs 1 --trace\n";
 }
 
-Wish read_wish(int count, char** arguments) {
-  Wish wish;
+CommandLine parse_command_line(int count, char** arguments) {
+  CommandLine command;
   for (int i = 1; i < count; ++i) {
     const std::string_view word = arguments[i];
-    if (word == "--trace") wish.trace = true;
-    if (word == "--until-found") wish.until_found = true;
-    if (word == "--unchecked") wish.unchecked = true;
+    if (word == "--trace") command.trace = true;
+    if (word == "--expect-failure") command.expect_failure = true;
+    if (word == "--no-checks") command.unchecked = true;
     if (i + 1 >= count) continue;
     const std::uint64_t number = std::strtoull(arguments[i + 1], nullptr, 10);
-    if (word == "--histories") wish.histories = number;
-    if (word == "--seed") wish.seed = number;
-    if (word == "--jobs") wish.jobs = std::max<std::size_t>(number, 1);
+    if (word == "--runs") command.runs = number;
+    if (word == "--seed") command.seed = number;
+    if (word == "--jobs") command.jobs = std::max<std::size_t>(number, 1);
   }
-  return wish;
+  return command;
 }
 
 }  // namespace
 
 int main(int count, char** arguments) {
-  const Wish wish = read_wish(count, arguments);
-  std::cout << "first seed " << wish.seed << std::endl;
+  const CommandLine command = parse_command_line(count, arguments);
+  std::cout << "first seed " << command.seed << std::endl;
   const auto began = std::chrono::steady_clock::now();
   Sum sum;
   bool whole = true;
-  for (const auto& share :
-       skep::test::shared(wish.jobs, [&](std::size_t number) { return share_of(wish, number); })) {
+  for (const auto& share : skep::test::shared(
+           command.jobs, [&](std::size_t number) { return share_of(command, number); })) {
     whole = whole && share.has_value();
     if (share) add(sum, *share);
   }
   const std::chrono::duration<double> took = std::chrono::steady_clock::now() - began;
-  if (sum.failed != kNone && wish.until_found) {
-    std::cout << "found with seed " << sum.failed << ": "
+  if (sum.failed != kNone && command.expect_failure) {
+    std::cout << "FAILED seed=" << sum.failed << " invariant=ordering "
               << history(sum.failed, false).wrong.front() << '\n';
     return 0;
   }
   if (sum.failed != kNone) tell_failure(sum.failed);
   if (!whole) std::cout << "a process ended in the middle of a history\n";
   print(sum);
-  std::cout << static_cast<std::uint64_t>(static_cast<double>(sum.counts["histories"]) /
-                                          took.count())
-            << " histories a second, " << wish.jobs << " at once\n";
-  // A thousand histories meet every kind of fault.
-  const bool idle = wish.histories >= 1'000 &&
+  std::cout << static_cast<std::uint64_t>(static_cast<double>(sum.counts["runs"]) / took.count())
+            << " runs a second, " << command.jobs << " at once\n";
+  // A thousand runs meet every kind of fault.
+  const bool idle = command.runs >= 1'000 &&
                     kinds_that_struck(sum) < static_cast<std::uint64_t>(skep::fakes::kLastFate);
   if (idle) std::cout << "a kind of fault never struck\n";
-  return whole && sum.failed == kNone && !idle && !wish.until_found ? 0 : 1;
+  return whole && sum.failed == kNone && !idle && !command.expect_failure ? 0 : 1;
 }

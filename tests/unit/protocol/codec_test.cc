@@ -6,6 +6,7 @@
 #include <fstream>
 #include <sstream>
 
+#include "common/reason.h"
 #include "protocol/fields.h"
 #include "protocol/limits.h"
 #include "protocol/version.h"
@@ -71,13 +72,13 @@ TEST(Codec, GivesBackANodeSpecAlone) {
 
 TEST(Codec, LetsUnknownFieldsPass) {
   const auto got = decode(envelope(
-      kVersion, 7, "\x82" + text("words") + text("no") + text("colour") + "\x93\x01\x02\x03"));
+      kVersion, 7, "\x82" + text("message") + text("no") + text("colour") + "\x93\x01\x02\x03"));
   ASSERT_TRUE(got) << got.error().message;
   EXPECT_EQ(std::get<Refusal>(got->message).words, "no");
 }
 
 TEST(Codec, TakesAFieldByItsWholeNameOnly) {
-  for (const char* other : {"word", "wordz", "words_later"}) {
+  for (const char* other : {"messag", "messagz", "message_later"}) {
     const auto got = decode(envelope(kVersion, 7, "\x81" + text(other) + text("no")));
     ASSERT_TRUE(got) << got.error().message;
     EXPECT_EQ(std::get<Refusal>(got->message).words, "") << other;
@@ -91,21 +92,56 @@ TEST(Codec, LeavesAMissingFieldAtItsDefault) {
 }
 
 TEST(Codec, TakesThePreviousMinorAndTheNextOne) {
-  EXPECT_TRUE(decode(envelope(kVersion - 1, 7, kEmptyMap)));
+  EXPECT_TRUE(are_compatible(version_of(2, 3), version_of(2, 4)));
+  EXPECT_FALSE(are_compatible(version_of(2, 2), version_of(2, 4)));
+  EXPECT_FALSE(are_compatible(version_of(1, 255), version_of(2, 0)));
   EXPECT_TRUE(decode(envelope(kVersion + 1, 7, kEmptyMap)));
 }
 
 TEST(Codec, RefusesAnotherVersionWithWords) {
-  for (const std::uint32_t version : {version_of(2, 0), kVersion + 2, std::uint32_t{0}}) {
+  for (const std::uint32_t version :
+       {version_of(1, 6), version_of(3, 0), kVersion + 2, std::uint32_t{0}}) {
     const auto got = decode(envelope(version, 7, kEmptyMap));
     ASSERT_FALSE(got);
     EXPECT_EQ(got.error().code, Code::NotFound);
-    EXPECT_THAT(got.error().message, HasSubstr("is not spoken here, 1.6 is"));
+    EXPECT_EQ(got.error().reason, Reason::ProtocolVersionUnsupported);
+    EXPECT_THAT(got.error().message, HasSubstr("is not compatible with version 2.0"));
   }
 }
 
+TEST(Codec, NamesVersion01WhenRefusingItsPeers) {
+  const auto got = decode(envelope(version_of(1, 6), 1, kEmptyMap));
+  ASSERT_FALSE(got);
+  EXPECT_THAT(got.error().message, HasSubstr("1.6 (Skep 0.1)"));
+}
+
+TEST(Codec, RefusesSpecFilesOfOtherFormats) {
+  const std::string bare_map = "\x81" + text("node") + text("sw1");  // As Skep 0.1 wrote it.
+  EXPECT_TRUE(decode_node_spec("\x92\x02" + bare_map));
+  for (const std::string& bytes : {bare_map, "\x92\x03" + bare_map}) {
+    const auto got = decode_node_spec(bytes);
+    ASSERT_FALSE(got);
+    EXPECT_EQ(got.error().reason, Reason::NodeStateUnsupported);
+  }
+}
+
+TEST(Codec, ReadsReasonsByNameAndToleratesUnknownOnes) {
+  for (const auto& [name, reason] : {std::pair("PermitRequired", Reason::PermitRequired),
+                                     std::pair("AddedInALaterVersion", Reason::None)}) {
+    const auto got = decode(envelope(kVersion, 3, "\x81" + text("reason") + text(name)));
+    ASSERT_TRUE(got) << got.error().message;
+    EXPECT_EQ(std::get<Report>(got->message).reason, reason);
+  }
+}
+
+TEST(Codec, RefusesAPositionWithAMalformedUuid) {
+  NodeSpec spec = whole_spec();
+  spec.galera.seed_position->uuid += "\njoin";
+  EXPECT_FALSE(decode_node_spec(encode(spec)));
+}
+
 TEST(Codec, KnowsARefusalOfAnyVersion) {
-  for (const std::uint32_t version : {version_of(2, 0), kVersion + 2, kVersion}) {
+  for (const std::uint32_t version : {version_of(1, 6), version_of(3, 0), kVersion + 2, kVersion}) {
     EXPECT_TRUE(is_refusal(envelope(version, 7, kEmptyMap)));
     EXPECT_FALSE(is_refusal(envelope(version, 1, kEmptyMap)));
   }
@@ -118,21 +154,21 @@ TEST(Codec, AnswersAnUnknownKindWithNotFound) {
     const auto got = decode(envelope(kVersion, kind, kEmptyMap));
     ASSERT_FALSE(got);
     EXPECT_EQ(got.error().code, Code::NotFound);
-    EXPECT_EQ(got.error().message, "message: kind " + std::to_string(kind) + " is not known here");
+    EXPECT_EQ(got.error().message, "message: unknown kind " + std::to_string(kind));
   }
 }
 
 TEST(Codec, SaysWhatIsWrongAndWhere) {
-  const auto got = decode(
-      envelope(kVersion, 2,
-               "\x81" + text("spec") + "\x81" + text("disk") + "\x81" + text("layout") + "\x09"));
+  const auto got = decode(envelope(
+      kVersion, 2,
+      "\x81" + text("spec") + "\x81" + text("disk") + "\x81" + text("layout") + text("zfs")));
   ASSERT_FALSE(got);
   EXPECT_EQ(got.error().code, Code::Invalid);
-  EXPECT_EQ(got.error().message, "message: assign: spec: disk: layout: not one of its values");
+  EXPECT_EQ(got.error().message, "message: assign: spec: disk: layout: unknown enumerator");
 }
 
 TEST(Codec, RefusesAValueOfAnotherKind) {
-  EXPECT_FALSE(decode(envelope(kVersion, 7, "\x81" + text("words") + "\x05")));
+  EXPECT_FALSE(decode(envelope(kVersion, 7, "\x81" + text("message") + "\x05")));
   EXPECT_FALSE(decode(envelope(kVersion, 7, "\x81" + text("sequence") + "\xff")));
   EXPECT_FALSE(decode(envelope(kVersion, 7, "\x81" + text("sequence") + "\xc0")));
   EXPECT_FALSE(decode(envelope(kVersion, 7, "\xc0")));
@@ -161,14 +197,14 @@ TEST(Codec, RefusesWhatIsDeeperThanTheLimit) {
   for (std::size_t i = 0; i < kDepthMax; ++i) deep += '\x91';
   const auto got = decode(envelope(kVersion, 7, deep + "\x01"));
   ASSERT_FALSE(got);
-  EXPECT_EQ(got.error().message, "message: deeper than 16");
+  EXPECT_EQ(got.error().message, "message: nested deeper than 16");
 }
 
 TEST(Codec, RefusesAContainerThatClaimsTooMuchBeforeItAllocates) {
   // A list of four thousand million elements, in five bytes.
   const auto got = decode(envelope(kVersion, 7, "\xdd\xff\xff\xff\xff"));
   ASSERT_FALSE(got);
-  EXPECT_EQ(got.error().message, "message: a container of 4294967295");
+  EXPECT_EQ(got.error().message, "message: too many elements: 4294967295");
 }
 
 TEST(Codec, RefusesTooManyValuesInAll) {
@@ -189,13 +225,13 @@ TEST(Codec, RefusesATextThatIsTooLong) {
   EXPECT_TRUE(decode(encode({1, Refusal{.words = fits}})));
   const auto got = decode(encode({1, Refusal{.words = fits + "x"}}));
   ASSERT_FALSE(got);
-  EXPECT_EQ(got.error().message, "message: a text of 65537 bytes");
+  EXPECT_EQ(got.error().message, "message: string too long: 65537");
 }
 
 TEST(Codec, RefusesAMessageThatIsTooLong) {
   const auto got = decode(std::string(kMessageMax.count + 1, '\x01'));
   ASSERT_FALSE(got);
-  EXPECT_EQ(got.error().message, "message: larger than a message may be");
+  EXPECT_EQ(got.error().message, "message: too large");
 }
 
 TEST(Codec, RefusesEveryMessageThatIsCut) {
@@ -261,7 +297,10 @@ class TableTest : public testing::Test {};
 using Structs =
     testing::Types<Kept, HostFacts, Hello, Permit, Report, GaleraSample, Health, LogLines,
                    LogWanted, Refusal, Peer, PackagesSpec, ResolvSpec, EngineSpec, ConsulSpec,
-                   SwarmSpec, NetworkSpec, GaleraSpec, NodeSpec>;
+                   SwarmSpec, NetworkSpec, GaleraSpec, NodeSpec, Position, SavedView,
+                   QuorumRecovery, TimeFindings, PartitionFindings, EngineFindings,
+                   PositionFindings, ConsulFindings, SwarmFindings, NetworkFindings, FailedTransfer,
+                   GaleraFindings, Findings, JoinTokens>;
 TYPED_TEST_SUITE(TableTest, Structs);
 
 TYPED_TEST(TableTest, HasEveryField) {

@@ -157,13 +157,16 @@ Result<Decision> keep_running(const Facts& facts, const Wanted& wanted, const Da
   }
   // Its unit sets a start no limit, and one that is cut short may only begin the same work anew.
   if (wanted.hangs && facts.service.active == "activating") {
-    return Wait{.words =
+    return Wait{.reason = Reason::DockerStartStalled,
+                .words =
                     "the engine, which has answered nothing for a minute and is still starting. "
                     "`journalctl -u docker` there says at what; where it gets no further, "
                     "`systemctl kill -s KILL docker`, and it is started anew"};
   }
   if (!facts.info || facts.service.active != "active") {
-    return Wait{.words = "the engine answers on its socket", .again = Duration(500)};
+    return Wait{.reason = Reason::AwaitingDocker,
+                .words = "the engine answers on its socket",
+                .again = Duration(500)};
   }
   if (std::ranges::find(facts.info->labels, made.label) == facts.info->labels.end()) {
     if (!facts.unsure.empty()) return stop_for_a_pull(facts);
@@ -209,13 +212,16 @@ Result<Decision> decide(const Facts& facts, const Wanted& wanted) {
                           .names = {"DNS:" + wanted.node, "IP:" + wanted.address, "IP:127.0.0.1"}}};
   }
   if (wanted.engine.certificate.empty()) {
-    return Wait{.words = "the coordinator signs this node's certificate"};
+    return Wait{.reason = Reason::AwaitingCertificate,
+                .words = "the coordinator signs this node's certificate"};
   }
   if (facts.program.empty() || facts.service.load == "not-found") {
-    return Error{Code::NotFound, "there is no docker.service: is the engine installed?"};
+    return Error{Code::NotFound, "there is no docker.service: is the engine installed?",
+                 Reason::DockerNotInstalled};
   }
   if (facts.file_system.empty()) {
-    return Error{Code::Unavailable, "nothing is mounted at " + wanted.docker_path};
+    return Error{Code::Unavailable, "nothing is mounted at " + wanted.docker_path,
+                 Reason::VolumeNotMounted};
   }
   auto decision = keep(facts, wanted);
   // Whatever comes before its start, or its restart where it hangs, is part of that.

@@ -8,7 +8,7 @@
 #include "agent/reconcile/reconciler.h"
 #include "agent/reconcilers/docker/engine/facts.h"
 #include "common/result.h"
-#include "protocol/node_spec.h"
+#include "protocol/docker_spec.h"
 
 namespace skep::agent::engine {
 

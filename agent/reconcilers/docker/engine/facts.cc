@@ -4,19 +4,9 @@
 #include <iterator>
 
 #include "agent/effects/answers.h"
+#include "common/strings.h"
 
 namespace skep::agent::engine {
-namespace {
-
-std::string between(const std::string& text, const std::string& from, const std::string& to) {
-  const std::size_t begin = text.find(from);
-  if (begin == std::string::npos) return "";
-  const std::size_t start = begin + from.size();
-  const std::size_t end = text.find(to, start);
-  return text.substr(start, end == std::string::npos ? end : end - start);
-}
-
-}  // namespace
 
 std::vector<Effect> looks(const std::string& docker_path) {
   const Paths paths;
@@ -49,7 +39,7 @@ Result<Facts> read(std::span<const Answer> seen) {
   }
   auto unit = output_of(seen[6]);
   if (!unit) return std::move(unit).error().within("docker.service");
-  facts.program = between(*unit, "path=", " ;");
+  facts.program = text_between(*unit, "path=", " ;");
   facts.reload_wanted = unit->find("NeedDaemonReload=yes") != std::string::npos;
   auto service = as<UnitSeen>(seen[7]);
   if (!service) return std::move(service).error();

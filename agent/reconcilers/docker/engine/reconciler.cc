@@ -21,9 +21,13 @@ EngineRoom::EngineRoom(const Context& context)
 
 Room::Judged EngineRoom::judge(std::span<const Answer> seen) const {
   const auto facts = read(seen);
-  if (!facts) return {facts.error(), Found{}};
-  Found found;
-  if (facts->info) found = {{"version", facts->info->version}, {"storage", facts->info->storage}};
+  if (!facts) return {facts.error(), Findings{}};
+  Findings found;
+  if (facts->info) {
+    found.engine = {.responsive = true,
+                    .version = facts->info->version,
+                    .storage_driver = facts->info->storage};
+  }
   return {engine::decide(*facts, wanted_), std::move(found)};
 }
 

@@ -12,15 +12,14 @@ class EngineRoom : public Room {
  public:
   explicit EngineRoom(const Context& context);
 
-  std::string_view name() const override { return "engine"; }
+  std::string_view name() const override { return protocol::reconciler::kEngine; }
   protocol::Stage stage() const override { return protocol::Stage::Prepared; }
   std::vector<Effect> looks() const override { return engine::looks(wanted_.docker_path); }
   Judged judge(std::span<const Answer> seen) const override;
   Result<Decision> decide(std::span<const Answer> seen) const override {
     return judge(seen).decision;
   }
-  /// "version", "storage".
-  Found found(std::span<const Answer> seen) const override { return *judge(seen).found; }
+  Findings found(std::span<const Answer> seen) const override { return *judge(seen).found; }
 
   /// The network's word and the engine's own: its TLS port hears, its storage is
   /// as wanted.  When taken off: nobody hears there any more.

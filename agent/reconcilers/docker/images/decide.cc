@@ -27,10 +27,12 @@ Change pull(const std::string& image, const NodeId& node) {
                                .deadline = kPullDeadline,
                                .silence = kPullSilence},
           .failed_if = "\"errorDetail\"",
-          .remedy = "\nnext   see that the registry " + registry_of(image) +
-                    " is on and has it, or name another image in skep.yaml"
-                    "\n       where no space is left, take off what nothing uses:  skep ssh " +
-                    node.value + " -- docker image prune --all"};
+          .failure_reason = Reason::ImagePullFailed,
+          .failure_explanation = {
+              .fix = {"see that the registry " + registry_of(image) +
+                          " is on and has it, or name another image in skep.yaml",
+                      "where no space is left, take off what nothing uses:  skep ssh " +
+                          node.value + " -- docker image prune --all"}}};
 }
 
 }  // namespace

@@ -12,8 +12,7 @@ namespace skep::agent::images {
 namespace {
 
 bool is_hollow(const Answer& inspected) {
-  const auto body = body_of(inspected);
-  return !body && body.error().message.find("layer does not exist") != std::string::npos;
+  return http_error_contains(inspected, "layer does not exist");
 }
 
 /// Of an image's name among the engine's; empty: not there.

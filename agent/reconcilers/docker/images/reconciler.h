@@ -12,7 +12,7 @@ class ImagesRoom : public Room {
  public:
   explicit ImagesRoom(const Context& context);
 
-  std::string_view name() const override { return "images"; }
+  std::string_view name() const override { return protocol::reconciler::kImages; }
   protocol::Stage stage() const override { return protocol::Stage::Prepared; }
   std::vector<Effect> looks() const override { return images::looks(images_); }
   std::vector<Effect> further_looks(std::span<const Answer> seen) const override {

@@ -32,7 +32,7 @@ Result<Decision> SettingsRoom::decide(std::span<const Answer> seen) const {
   auto next = images_.decide(seen);
   if (!next) return next;
   if (auto* pull = std::get_if<Change>(&*next)) {
-    pull->remedy = "\nmeans  what runs here goes on as it is." + pull->remedy;
+    pull->failure_explanation.cause = "what runs here goes on as it is.";
     return next;
   }
   return Change{.words = "restart " + outdated_ + " with new settings",

@@ -16,7 +16,7 @@ class SettingsRoom : public Room {
  public:
   explicit SettingsRoom(const Context& context);
 
-  std::string_view name() const override { return "settings"; }
+  std::string_view name() const override { return protocol::reconciler::kSettings; }
   protocol::Stage stage() const override { return protocol::Stage::Serving; }
   std::vector<Effect> looks() const override;
   std::vector<Effect> further_looks(std::span<const Answer> seen) const override {

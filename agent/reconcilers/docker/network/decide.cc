@@ -1,56 +1,16 @@
 #include "agent/reconcilers/docker/network/decide.h"
 
 #include <algorithm>
-#include <bit>
-#include <charconv>
 #include <cstdint>
 #include <nlohmann/json.hpp>
+
+#include "common/ipv4.h"
 
 namespace skep::agent::network {
 namespace {
 
 constexpr std::uint32_t kProbeOffset = 100;
 constexpr Duration kCreateDeadline{30'000};
-
-std::optional<std::uint32_t> number(std::string_view text, std::uint32_t most) {
-  std::uint32_t value = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
-  if (error != std::errc() || end != text.data() + text.size() || value > most) return std::nullopt;
-  return value;
-}
-
-std::optional<std::uint32_t> parse_address(std::string_view text) {
-  std::uint32_t address = 0;
-  for (int part = 0; part < 4; ++part) {
-    const std::size_t dot = part < 3 ? text.find('.') : text.size();
-    if (dot == std::string_view::npos) return std::nullopt;
-    const auto octet = number(text.substr(0, dot), 255);
-    if (!octet) return std::nullopt;
-    address = address << 8U | *octet;
-    text.remove_prefix(std::min(dot + 1, text.size()));
-  }
-  return address;
-}
-
-std::string to_text(std::uint32_t address) {
-  return std::to_string(address >> 24U) + "." + std::to_string(address >> 16U & 255U) + "." +
-         std::to_string(address >> 8U & 255U) + "." + std::to_string(address & 255U);
-}
-
-struct Range {
-  std::uint32_t first = 0;
-  std::uint32_t last = 0;
-};
-
-std::optional<Range> parse_subnet(std::string_view text) {
-  const std::size_t slash = text.find('/');
-  if (slash == std::string_view::npos) return std::nullopt;
-  const auto address = parse_address(text.substr(0, slash));
-  const auto bits = number(text.substr(slash + 1), 32);
-  if (!address || !bits) return std::nullopt;
-  const auto hosts = static_cast<std::uint32_t>((std::uint64_t{1} << (32 - *bits)) - 1);
-  return Range{*address & ~hosts, *address | hosts};
-}
 
 Change remove_probe(std::string words) {
   return {.words = std::move(words), .effect = docker::remove_container(std::string(kProbe))};
@@ -59,18 +19,10 @@ Change remove_probe(std::string words) {
 /// The last quarter, above members and probes, where the subnet has one: what the engine draws by
 /// itself, for containers of others too, is no member's address then.
 std::optional<std::string> drawn_from(std::string_view subnet) {
-  constexpr std::uint32_t kLeast = 0xff;  // of a /24
-  const auto range = parse_subnet(subnet);
-  if (!range || range->last - range->first < kLeast) return std::nullopt;
-  const std::uint32_t quarter = (range->last - range->first) / 4 + 1;
-  const std::uint32_t first = range->last - quarter + 1;
-  const int bits = 32 - std::countr_zero(quarter);
-  std::string text;
-  for (int part = 3; part >= 0; --part) {
-    text += std::to_string((first >> (8U * static_cast<unsigned>(part))) & 0xffU) +
-            (part > 0 ? "." : "/");
-  }
-  return text + std::to_string(bits);
+  const auto whole = parse_cidr(subnet);
+  if (!whole || whole->prefix > 24) return std::nullopt;
+  const auto offset = static_cast<std::uint32_t>(whole->size() / 4 * 3);
+  return to_string(Subnet{.address = whole->first() + offset, .prefix = whole->prefix + 2});
 }
 
 Change create_network(const Wanted& wanted) {
@@ -111,27 +63,27 @@ bool is_engines(const std::string& network) {
 
 /// The engine keeps one that a container still uses.
 std::string remove(const std::string& network, const Wanted& wanted) {
-  return "\nnext   if nothing needs that one:  skep ssh " + wanted.node + " -- docker network rm " +
-         network;
+  return "if nothing needs that one:  skep ssh " + wanted.node + " -- docker network rm " + network;
 }
 
 Result<void> is_ours(const docker::Network& network, const Wanted& wanted) {
   const bool ours =
       network.driver == "overlay" && network.attachable && network.subnet == wanted.network.subnet;
   if (ours) return {};
-  return Error{Code::Refused, "there is a network " + network.name + " already: " + network.driver +
-                                  ", " + network.subnet +
-                                  (network.attachable ? "" : ", not attachable") +
-                                  "; wanted: overlay, " + wanted.network.subnet +
-                                  // There may be two of the name.
-                                  remove(network.id.empty() ? network.name : network.id, wanted)};
+  return refusal(Reason::NetworkNameConflict,
+                 "there is a network " + network.name + " already: " + network.driver + ", " +
+                     network.subnet + (network.attachable ? "" : ", not attachable") +
+                     "; wanted: overlay, " + wanted.network.subnet,
+                 // Prefer the id, because two networks may have the same name.
+                 {.fix = {remove(network.id.empty() ? network.name : network.id, wanted)}});
 }
 
 Result<Decision> have_network(const Facts& facts, const Wanted& wanted) {
   if (facts.network) {
     // A manager lists the name a moment before it knows the rest.
     if (facts.network->driver.empty() || facts.network->subnet.empty()) {
-      return Wait{.words = "the engine's account of the overlay network " + wanted.network.name,
+      return Wait{.reason = Reason::AwaitingOverlayNetwork,
+                  .words = "the engine's account of the overlay network " + wanted.network.name,
                   .again = Duration(500)};
     }
     if (auto ours = is_ours(*facts.network, wanted); !ours) return std::move(ours).error();
@@ -139,22 +91,24 @@ Result<Decision> have_network(const Facts& facts, const Wanted& wanted) {
   }
   for (const docker::Network& other : facts.all) {
     if (!overlap(other.subnet, wanted.network.subnet)) continue;
-    return Error{
-        Code::Refused,
-        "network " + other.name + " has " + other.subnet + ", which shares addresses with " +
-            wanted.network.subnet +
-            (is_engines(other.name) ? "\nnext   " : remove(other.name, wanted) + "\n       or, ") +
-            "after a `skep down`, write another network.subnet in skep.yaml"};
+    const std::string renumber = "after a `skep down`, write another network.subnet in skep.yaml";
+    Explanation explanation{.fix = {renumber}};
+    if (!is_engines(other.name)) explanation.fix = {remove(other.name, wanted), "or, " + renumber};
+    return refusal(Reason::SubnetOverlap,
+                   "network " + other.name + " has " + other.subnet +
+                       ", which shares addresses with " + wanted.network.subnet,
+                   std::move(explanation));
   }
   if (wanted.network.create) return create_network(wanted);
   // A worker's engine lists it once something there is attached to it.
   if (!facts.info.swarm_manager) return Satisfied{};
-  return Wait{.words =
-                  "the overlay network " + wanted.network.name + ", created once by another node"};
+  return Wait{
+      .reason = Reason::AwaitingOverlayNetwork,
+      .words = "the overlay network " + wanted.network.name + ", created once by another node"};
 }
 
 std::optional<Change> mind_attachments(const Facts& facts) {
-  const auto most = docker::attaches_nothing_after(*facts.probe, facts.info);
+  const auto most = attaches_nothing_after(*facts.probe, facts.info);
   if (!most) return std::nullopt;
   return mind_attempts(facts.attachments, *facts.probe, kAttachmentsPath,
                        "restart the engine, which attached nothing", *most);
@@ -210,10 +164,14 @@ Wait hear_a_peer(const Facts& facts, const Wanted& wanted) {
   for (const Target& target : wanted.targets) {
     words += (words.empty() ? "" : ", ") + target.node + " " + target.address;
   }
-  Wait wait{.words = "a peer's answer across the overlay: " + words + " are silent yet" +
-                     "\nmeans  their probes have not begun yet, or the overlay's packets are lost."
-                     "\nnext   where that lasts: let UDP 4789 and 7946 through between the hosts",
-            .again = Duration(500)};
+  Wait wait{
+      .reason = Reason::OverlayPeersUnreachable,
+      .words = "a peer's answer across the overlay: " + words + " are silent yet",
+      .explanation = {.cause =
+                          "their probes have not begun yet, or the overlay's packets are lost.",
+                      .fix = {"where that lasts: let UDP 4789 and 7946 through between the hosts"}},
+      .again = Duration(500)};
+  for (const Target& target : wanted.targets) wait.progress.push_back(target.address);
   if (!facts.network || carries_more_than_the_probe(*facts.network)) return wait;
   wait.in_vain = {.limit = kOverlaySilence,
                   .change = restart_engine("restart the engine, which hears nobody on the overlay"),
@@ -224,14 +182,14 @@ Wait hear_a_peer(const Facts& facts, const Wanted& wanted) {
 }  // namespace
 
 std::string probe_address(const std::string& overlay_address) {
-  const auto address = parse_address(overlay_address);
-  return address ? to_text(*address + kProbeOffset) : "";
+  const auto address = parse_ipv4(overlay_address);
+  return address ? format_ipv4(*address + kProbeOffset) : "";
 }
 
 bool overlap(const std::string& one, const std::string& other) {
-  const auto a = parse_subnet(one);
-  const auto b = parse_subnet(other);
-  return a && b && a->first <= b->last && b->first <= a->last;
+  const auto a = parse_cidr(one);
+  const auto b = parse_cidr(other);
+  return a && b && a->overlaps(*b);
 }
 
 Result<Decision> decide(const Facts& facts, const Wanted& wanted) {
@@ -241,7 +199,8 @@ Result<Decision> decide(const Facts& facts, const Wanted& wanted) {
     return Satisfied{};
   }
   if (facts.info.swarm_state != "active") {
-    return Wait{.words = "the swarm: this node is " + facts.info.swarm_state + " in it"};
+    return Wait{.reason = Reason::SwarmNotActive,
+                .words = "the swarm: this node is " + facts.info.swarm_state + " in it"};
   }
   auto decision = have_network(facts, wanted);
   if (!decision || !std::holds_alternative<Satisfied>(*decision)) return decision;

@@ -8,9 +8,13 @@
 #include "agent/reconcile/reconciler.h"
 #include "agent/reconcilers/docker/network/facts.h"
 #include "common/result.h"
-#include "protocol/node_spec.h"
+#include "common/time.h"
+#include "protocol/docker_spec.h"
 
 namespace skep::agent::network {
+
+/// Probes hear one another within seconds, and the peers of one step come within a minute.
+inline constexpr Duration kOverlaySilence{120'000};
 
 struct Wanted {
   std::string node;

@@ -25,11 +25,11 @@ std::vector<Effect> NetworkRoom::further_looks(std::span<const Answer> seen) con
 
 Room::Judged NetworkRoom::judge(std::span<const Answer> seen) const {
   const auto facts = read(seen);
-  if (!facts) return {facts.error(), Found{}};
-  Found found;
+  if (!facts) return {facts.error(), Findings{}};
+  Findings found;
   const auto& there = facts->network;
   if (there && there->driver == "overlay" && there->subnet == wanted_.network.subnet) {
-    found["network_id"] = there->id;
+    found.network.network_id = there->id;
   }
   return {network::decide(*facts, wanted_), std::move(found)};
 }

@@ -12,7 +12,7 @@ class NetworkRoom : public Room {
  public:
   explicit NetworkRoom(const Context& context);
 
-  std::string_view name() const override { return "network"; }
+  std::string_view name() const override { return protocol::reconciler::kNetwork; }
   protocol::Stage stage() const override { return protocol::Stage::Networked; }
   std::vector<Effect> looks() const override;
   std::vector<Effect> further_looks(std::span<const Answer> seen) const override;
@@ -25,8 +25,7 @@ class NetworkRoom : public Room {
   std::vector<Effect> proof() const override { return {}; }
   Result<void> proved(std::span<const Answer> /*seen*/) const override { return {}; }
 
-  /// "network_id".
-  Found found(std::span<const Answer> seen) const override { return *judge(seen).found; }
+  Findings found(std::span<const Answer> seen) const override { return *judge(seen).found; }
 
  private:
   Wanted wanted_;

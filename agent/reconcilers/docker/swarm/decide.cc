@@ -5,11 +5,19 @@
 #include <cstdio>
 #include <nlohmann/json.hpp>
 
-#include "agent/limits.h"
 #include "agent/reconcilers/shared/start_attempts.h"
+#include "common/time.h"
 
 namespace skep::agent::swarm {
 namespace {
+
+/// A node that its managers call down although it hears them speaks to them again within 8 s, the
+/// longest pause of its engine's tries; after so long it never will.
+constexpr Duration kSwarmSilence{60'000};
+/// The longest pause after which an engine begins its swarm anew, where it does so by itself.
+constexpr Duration kSwarmBeginsAnew{30'000};
+/// Managers hear of a new worker at once, and elect a leader in seconds.
+constexpr Duration kPromotionLate{120'000};
 
 // The engine itself gives a join 20 s and then goes on in the background.
 constexpr Duration kJoinDeadline{30'000};
@@ -29,9 +37,10 @@ Change post(std::string words, std::string path, const nlohmann::json& body, Dur
 
 /// On the managers' list: nothing on this node changes by it, so that one in maintenance does it,
 /// too.  Another manager may be there first.
-Change of_list(Change change) {
+Change of_list(const std::string& entry_id, Change change) {
   change.tells = true;
   change.look_again_on_failure = true;
+  change.retry_key = std::get<CallDocker>(change.effect).method + " " + entry_id;
   return change;
 }
 
@@ -59,7 +68,7 @@ Change found_swarm(const Wanted& wanted) {
 Result<Decision> come_in(const Wanted& wanted) {
   switch (wanted.swarm.act) {
     case protocol::SwarmAct::Wait:
-      return Wait{.words = "the swarm's first manager"};
+      return Wait{.reason = Reason::AwaitingSwarmInit, .words = "the swarm's first manager"};
     case protocol::SwarmAct::Init:
       return found_swarm(wanted);
     case protocol::SwarmAct::Join:
@@ -70,7 +79,7 @@ Result<Decision> come_in(const Wanted& wanted) {
     if (manager != wanted.address + std::string(kPort)) others.push_back(manager);
   }
   if (others.empty() || wanted.swarm.join_token.empty()) {
-    return Wait{.words = "the swarm's first manager"};
+    return Wait{.reason = Reason::AwaitingSwarmInit, .words = "the swarm's first manager"};
   }
   const std::string at = wanted.address + std::string(kPort);
   return post("join the swarm at " + others.front(), "/swarm/join",
@@ -110,11 +119,16 @@ Wait begin_again(const Facts& facts) {
            ". Where that does not help though its disk has room, and other managers stand: "
            "`docker swarm leave --force` there, and it comes in anew";
   };
-  if (facts.member && facts.member->running()) return {.words = words("The engine tries again")};
+  // Without `progress`, so that the timeout below starts only when the member has stopped.
+  if (facts.member && facts.member->running()) {
+    return {.reason = Reason::SwarmComponentFailed, .words = words("The engine tries again")};
+  }
   const std::string seconds = std::to_string(kSwarmBeginsAnew / std::chrono::seconds(1));
-  return {.words = words("The agent restarts the engine after " + seconds + " s"),
+  return {.reason = Reason::SwarmComponentFailed,
+          .words = words("The agent restarts the engine after " + seconds + " s"),
           .in_vain = InVain{kSwarmBeginsAnew,
-                            restart_engine("restart the engine, whose swarm did not begin")}};
+                            restart_engine("restart the engine, whose swarm did not begin")},
+          .progress = {facts.info.swarm_error}};
 }
 
 /// Its swarm fails so where the certificate is not valid.  After a boot the clock may be set a
@@ -126,10 +140,12 @@ std::optional<Decision> mind_certificate(const Facts& facts) {
   const auto since_end =
       docker::seconds_between(time_behind(why, " not valid after "), facts.info.system_time);
   if (since_begin && *since_begin < 0) {
-    return Wait{.words = "the clock, by which the swarm's certificate is not valid yet"};
+    return Wait{.reason = Reason::SwarmCertificateNotYetValid,
+                .words = "the clock, by which the swarm's certificate is not valid yet"};
   }
   if (since_end && *since_end >= 0) {
-    return Wait{.words =
+    return Wait{.reason = Reason::SwarmCertificateExpired,
+                .words =
                     "a person: the swarm's certificate ended while this node was off. `docker "
                     "swarm leave --force` there, and it comes in anew"};
   }
@@ -143,23 +159,25 @@ Result<Decision> half_in(const Facts& facts) {
   if (facts.is_member()) {
     if (auto decision = mind_certificate(facts)) return *std::move(decision);
     if (facts.info.swarm_state == "error") return begin_again(facts);
-    return Wait{.words = "the swarm's managers: too few of them are there" +
+    return Wait{.reason = Reason::AwaitingSwarmQuorum,
+                .words = "the swarm's managers: too few of them are there" +
                          (why.empty() ? "" : " (" + why + ")")};
   }
   if (facts.info.swarm_state == "error") {
     return leave("leave the swarm that this node never got into: " + why);
   }
-  return Wait{.words = "the swarm takes this node in" + (why.empty() ? "" : ": " + why)};
+  return Wait{.reason = Reason::SwarmJoinPending,
+              .words = "the swarm takes this node in" + (why.empty() ? "" : ": " + why)};
 }
 
-Change note(const Wanted& wanted, const std::string& word) {
-  return write_regained(std::string(kRegainedPath), wanted.swarm.regain, word);
+Change note(const Wanted& wanted, QuorumRecoveryState state) {
+  return write_recovery_marker(std::string(kRegainedPath), wanted.swarm.regain, state);
 }
 
 /// The managers went on without this one.  Its member hangs on the overlay, which goes with the
 /// swarm, and is stopped in order before that.
 Decision enter_anew(const Facts& facts, const Wanted& wanted) {
-  if (facts.info.swarm_state == "inactive") return note(wanted, "anew");
+  if (facts.info.swarm_state == "inactive") return note(wanted, QuorumRecoveryState::Rejoined);
   if (facts.member && facts.member->running()) {
     return Change{.words = "stop the member: its swarm is left",
                   .effect = docker::stop_container(wanted.member, kMemberGrace),
@@ -177,16 +195,21 @@ Result<Decision> go_on_alone(const Facts& facts, const Wanted& wanted) {
     // A `down` came between: there is another swarm now, or this node is to make it.
     const auto& swarm = wanted.swarm;
     if (swarm.act == protocol::SwarmAct::Init || !swarm.managers.empty()) {
-      return note(wanted, "held");
+      return note(wanted, QuorumRecoveryState::LeaderPresent);
     }
-    return Error{Code::Refused,
-                 "this engine is in no swarm: there is none to go on from alone. Bring a node back "
-                 "that was left out: it is taken in again before the seed"};
+    return refusal(
+        Reason::NoSwarmToRecover,
+        "this engine is in no swarm: there is none to go on from alone. Bring a node back "
+        "that was left out: it is taken in again before the seed");
   }
   // Also for a recovery before this one, which was begun anew before the ledger heard of it.
-  const bool tried = facts.regained.word == "begun" || facts.regained.word == "forced";
-  if (facts.managers_answer) return note(wanted, tried && facts.managers == 1 ? "forced" : "held");
-  if (!facts.regained.begun(wanted.swarm.regain)) return note(wanted, "begun");
+  const bool tried = facts.regained.state == QuorumRecoveryState::Started ||
+                     facts.regained.state == QuorumRecoveryState::Forced;
+  if (facts.managers_answer)
+    return note(wanted, tried && facts.managers == 1 ? QuorumRecoveryState::Forced
+                                                     : QuorumRecoveryState::LeaderPresent);
+  if (!facts.regained.in_progress(wanted.swarm.regain))
+    return note(wanted, QuorumRecoveryState::Started);
   return init("go on as the swarm's only manager", wanted, true);
 }
 
@@ -195,20 +218,19 @@ std::string leave_by_hand(const Wanted& wanted) {
   return "skep ssh " + wanted.node + " -- docker swarm leave --force";
 }
 
-std::string if_not_needed(const Wanted& wanted) {
-  return "\nnext   if nothing needs that swarm:  " + leave_by_hand(wanted) +
-         "   (ends its services there; with its last manager they and its secrets are gone for "
-         "good)";
+Explanation if_not_needed(const Wanted& wanted) {
+  return {.fix = {"if nothing needs that swarm:  " + leave_by_hand(wanted) +
+                  "   (ends its services there; with its last manager they and its secrets are "
+                  "gone for good)"}};
 }
 
 /// An engine keeps the address that it entered with.
-std::string if_moved(const Wanted& wanted) {
-  return "\nnext   if the host has that one still, write it in skep.yaml as its private_address"
-         "\n       if it has moved, and other managers stand:  " +
-         leave_by_hand(wanted) +
-         "   then `skep up`: it joins anew"
-         "\n       if all have moved, or it is the only manager:  skep down, then skep up   (the "
-         "data stays)";
+Explanation if_moved(const Wanted& wanted) {
+  return {.fix = {"if the host has that one still, write it in skep.yaml as its private_address",
+                  "if it has moved, and other managers stand:  " + leave_by_hand(wanted) +
+                      "   then `skep up`: it joins anew",
+                  "if all have moved, or it is the only manager:  skep down, then skep up   (the "
+                  "data stays)"}};
 }
 
 /// This node never entered it for us.
@@ -224,9 +246,10 @@ bool is_somebody_elses(const Facts& facts, const Wanted& wanted) {
 Error leave_it_to_him(const Facts& facts, const Wanted& wanted) {
   const std::string& known = wanted.swarm.cluster;
   const std::string& here = facts.cluster.empty() ? facts.info.swarm_state : facts.cluster;
-  return {Code::Refused, "this engine is in a swarm already (" + here + "), and this cluster " +
-                             (known.empty() ? "has none yet" : "has its own, " + known) +
-                             if_not_needed(wanted)};
+  return refusal(Reason::ForeignSwarm,
+                 "this engine is in a swarm already (" + here + "), and this cluster " +
+                     (known.empty() ? "has none yet" : "has its own, " + known),
+                 if_not_needed(wanted));
 }
 
 /// Whose it is comes first: nobody is told to leave somebody else's for an address.
@@ -235,21 +258,24 @@ Result<void> is_ours(const Facts& facts, const Wanted& wanted) {
   // A manager without a leader does not tell; one whose swarm has ended never gets one.
   const std::string here = facts.cluster.empty() ? facts.member_of.value_or("") : facts.cluster;
   if (!known.empty() && !here.empty() && here != known) {
-    return Error{Code::Refused, "this engine is in another swarm: " + here +
-                                    "; this cluster's is " + known +
-                                    ". Where an older copy of the ledger made that one, `skep "
-                                    "down` ends both, and `skep up` makes one"};
+    return refusal(Reason::SwarmConflict,
+                   "this engine is in another swarm: " + here + "; this cluster's is " + known +
+                       ". Where an older copy of the ledger made that one, `skep "
+                       "down` ends both, and `skep up` makes one");
   }
   if (facts.info.swarm_address != wanted.address) {
-    return Error{Code::Refused, "the engine advertises " + facts.info.swarm_address +
-                                    " in its swarm, not " + wanted.address + if_moved(wanted)};
+    return refusal(Reason::SwarmAddressMismatch,
+                   "the engine advertises " + facts.info.swarm_address + " in its swarm, not " +
+                       wanted.address,
+                   if_moved(wanted));
   }
   return {};
 }
 
 /// It is down, so that the managers hold their majority the better without it.
 Change take_vote(const LeftOver& entry) {
-  return of_list(post("count no more with a manager that came in again under another entry",
+  return of_list(entry.id,
+                 post("count no more with a manager that came in again under another entry",
                       "/nodes/" + entry.id + "/update?version=" + std::to_string(entry.version),
                       {{"Role", "worker"}, {"Availability", "active"}}, kLeaveDeadline));
 }
@@ -259,11 +285,13 @@ Change take_vote(const LeftOver& entry) {
 std::optional<Decision> strike_off(const LeftOver& entry) {
   if (!entry.votes) {
     return of_list(
+        entry.id,
         {.words = "take an entry off the swarm's list that came in again under another",
          .effect = CallDocker{.method = "DELETE", .path = "/nodes/" + entry.id + "?force=true"}});
   }
   if (!entry.own) return std::nullopt;
-  return Wait{.words = "the swarm's managers go on without this node's former entry",
+  return Wait{.reason = Reason::StaleSwarmEntry,
+              .words = "the swarm's managers go on without this node's former entry",
               .again = Duration(500)};
 }
 
@@ -288,8 +316,9 @@ Result<Decision> stay_as_worker(const Facts& facts, const Wanted& wanted) {
   };
   const auto& managers = facts.info.swarm_managers;
   if (!managers.empty() && std::ranges::none_of(managers, is_of_ours)) {
-    return Error{Code::Refused, "this engine is in another swarm: that of the manager " +
-                                    managers.front() + if_not_needed(wanted)};
+    return refusal(Reason::ForeignSwarm,
+                   "this engine is in another swarm: that of the manager " + managers.front(),
+                   if_not_needed(wanted));
   }
   // Those who could make it a manager wait at their gate for just that swarm.  A founder whose
   // engine has just started may pass for a worker, and has no manager but itself.
@@ -297,15 +326,17 @@ Result<Decision> stay_as_worker(const Facts& facts, const Wanted& wanted) {
     return manager != wanted.address + std::string(kPort);
   };
   if (wanted.swarm.act == protocol::SwarmAct::Init && std::ranges::any_of(managers, is_another)) {
-    return Error{Code::Refused,
-                 "this engine is to found the swarm, and is a worker in one already. Where another "
-                 "copy of the ledger made that, `skep down` ends it, and `skep up` makes one"};
+    return refusal(
+        Reason::SwarmConflict,
+        "this engine is to found the swarm, and is a worker in one already. Where another "
+        "copy of the ledger made that, `skep down` ends it, and `skep up` makes one");
   }
   const std::string& cluster = wanted.swarm.cluster;
   if (!cluster.empty() && facts.member_of != cluster) return remember(cluster);
   if (wanted.manager) {
     // They do so at once where they hear it; a worker cannot ask them whether they do.
-    return Wait{.words = "the swarm's managers make this node one of them",
+    return Wait{.reason = Reason::AwaitingSwarmPromotion,
+                .words = "the swarm's managers make this node one of them",
                 .again = Duration(500),
                 .in_vain = speak_again(kPromotionLate)};
   }
@@ -328,7 +359,7 @@ std::optional<Change> count_without(const Facts& facts, const Wanted& wanted) {
     Change change = post("count no more with the manager that was at " + one.address,
                          "/nodes/" + one.id + "/update?version=" + std::to_string(one.version),
                          {{"Role", "worker"}, {"Availability", one.availability}}, kLeaveDeadline);
-    return of_list(std::move(change));
+    return of_list(one.id, std::move(change));
   }
   return std::nullopt;
 }
@@ -350,7 +381,7 @@ std::optional<Change> give_role(const Facts& facts, const Wanted& wanted) {
     Change change = post("make " + other.address + " a " + name + " of the swarm",
                          "/nodes/" + other.id + "/update?version=" + std::to_string(other.version),
                          {{"Role", name}, {"Availability", other.availability}}, kLeaveDeadline);
-    return of_list(std::move(change));
+    return of_list(other.id, std::move(change));
   }
   return std::nullopt;
 }
@@ -361,7 +392,9 @@ Result<Decision> stay_in(const Facts& facts, const Wanted& wanted) {
   // Another manager makes it a worker.
   if (!wanted.manager) return Satisfied{};
   if (!facts.managers_answer) {
-    return Wait{.words = "the swarm's managers elect a leader", .again = Duration(500)};
+    return Wait{.reason = Reason::AwaitingSwarmLeader,
+                .words = "the swarm's managers elect a leader",
+                .again = Duration(500)};
   }
   // Before its successor gets a vote: were that machine lost again, half of four would be dead.
   if (facts.left_over && facts.left_over->keeps_vote()) return take_vote(*facts.left_over);
@@ -373,10 +406,12 @@ Result<Decision> stay_in(const Facts& facts, const Wanted& wanted) {
     return count_without(facts, wanted).value_or(*std::move(change));
   }
   if (facts.node_state != "ready" || facts.reachability != "reachable") {
-    Wait wait{.words = "the swarm's managers call this node " +
+    Wait wait{.reason = Reason::SwarmNodeNotReady,
+              .words = "the swarm's managers call this node " +
                        (facts.node_state.empty() ? "unknown" : facts.node_state) + ", " +
                        (facts.reachability.empty() ? "not yet a manager" : facts.reachability),
-              .again = Duration(500)};
+              .again = Duration(500),
+              .progress = {facts.node_state, facts.reachability}};
     if (facts.node_state == "down") wait.in_vain = speak_again(kSwarmSilence);
     return wait;
   }
@@ -417,10 +452,9 @@ Result<Decision> decide(const Facts& facts, const Wanted& wanted) {
                   .effect = ReplaceFile{.path = std::string(kMemberPath), .text = "\n"}};
   }
   if (state == "locked") {
-    return Error{Code::Refused,
-                 "the swarm is locked"
-                 "\nnext   on another manager:  docker swarm unlock-key   (prints the key)"
-                 "\n       on this node:        docker swarm unlock       (asks for it)"};
+    return refusal(Reason::SwarmLocked, "the swarm is locked",
+                   {.fix = {"on another manager:  docker swarm unlock-key   (prints the key)",
+                            "on this node:        docker swarm unlock       (asks for it)"}});
   }
   if (state != "active") return half_in(facts);
   return stay_in(facts, wanted);

@@ -113,7 +113,7 @@ std::vector<Effect> further_looks(std::span<const Answer> seen, const protocol::
                                   const std::map<std::string, bool>& managers) {
   const auto marker = text_of(seen[4]);
   if (!marker) return {};
-  Facts listed{.regained = read_regained(*marker)};
+  Facts listed{.regained = parse_recovery_marker(*marker)};
   const auto info = docker::read_info(seen[0]);
   if (info) listed.info = *info;
   if (may_end_member(listed, regain)) return {docker::look_at_container(member)};
@@ -140,7 +140,7 @@ Result<Facts> read(std::span<const Answer> seen, const protocol::RegainSpec& reg
 
   auto regained = text_of(seen[4]);
   if (!regained) return std::move(regained).error();
-  facts.regained = read_regained(*regained);
+  facts.regained = parse_recovery_marker(*regained);
   const auto further = seen.subspan(kLooks);
   const bool of_member = may_end_member(facts, regain);
   if (of_member && !further.empty()) {

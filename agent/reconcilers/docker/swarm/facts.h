@@ -20,7 +20,7 @@ namespace skep::agent::swarm {
 /// Stands from before this node enters a swarm, and names that once it has been Ready: it tells a
 /// member that lost its majority from one that never came in, and both from somebody else's.
 constexpr std::string_view kMemberPath = "/var/lib/skep/swarm";
-constexpr std::string_view kRegainedPath = "/var/lib/skep/swarm.regained";
+constexpr std::string_view kRegainedPath = "/var/lib/skep/swarm.quorum-recovery";
 constexpr std::uint16_t kManagerPort = 2377;
 
 /// An entry of the managers' list that is down, and whose host came in again under another.  What
@@ -58,7 +58,7 @@ struct Facts {
   std::vector<Other> others;
   std::vector<Other> gone;  // managers that are down, and vote no more
   std::optional<LeftOver> left_over;
-  Regained regained;
+  QuorumRecovery regained;
   std::optional<docker::Container> member;
 
   bool is_member() const { return member_of && !member_of->empty(); }

@@ -6,14 +6,14 @@
 namespace skep::agent::swarm {
 namespace {
 
-Found found_in(const Facts& facts) {
-  Found found;
-  if (facts.regained.number > 0) found["regained"] = facts.regained.text();
-  if (facts.info.swarm_state == "inactive") found["outside"] = "yes";
+Findings found_in(const Facts& facts) {
+  Findings found;
+  found.swarm.quorum_recovery = facts.regained;
+  found.swarm.inactive = facts.info.swarm_state == "inactive";
   const bool ours = facts.info.swarm_state == "active" && facts.member_of;
   if (!ours || facts.cluster.empty()) return found;
-  found["swarm_cluster"] = facts.cluster;
-  found["swarm_node"] = facts.info.swarm_node;
+  found.swarm.cluster_id = facts.cluster;
+  found.swarm.node_id = facts.info.swarm_node;
   return found;
 }
 
@@ -33,7 +33,7 @@ SwarmRoom::SwarmRoom(const Context& context)
 
 Room::Judged SwarmRoom::judge(std::span<const Answer> seen) const {
   const auto facts = read(seen, wanted_.swarm.regain);
-  if (!facts) return {facts.error(), Found{}};
+  if (!facts) return {facts.error(), Findings{}};
   return {swarm::decide(*facts, wanted_), found_in(*facts)};
 }
 
@@ -60,10 +60,10 @@ Result<void> SwarmRoom::proved(std::span<const Answer> seen) const {
                    (hears ? " still hears" : " does not hear: " + dialled->words)};
 }
 
-std::map<std::string, Secret> SwarmRoom::secrets(std::span<const Answer> seen) const {
+protocol::JoinTokens SwarmRoom::secrets(std::span<const Answer> seen) const {
   auto facts = read(seen, wanted_.swarm.regain);
   if (!facts || !facts->member_of || facts->join_manager.empty()) return {};
-  return {{"join_manager", facts->join_manager}, {"join_worker", facts->join_worker}};
+  return {.manager = facts->join_manager, .worker = facts->join_worker};
 }
 
 }  // namespace skep::agent::swarm

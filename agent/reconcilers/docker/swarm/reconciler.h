@@ -12,7 +12,7 @@ class SwarmRoom : public Room {
  public:
   explicit SwarmRoom(const Context& context);
 
-  std::string_view name() const override { return "swarm"; }
+  std::string_view name() const override { return protocol::reconciler::kSwarm; }
   protocol::Stage stage() const override { return protocol::Stage::Swarmed; }
   std::vector<Effect> looks() const override { return swarm::looks(); }
   std::vector<Effect> further_looks(std::span<const Answer> seen) const override {
@@ -27,10 +27,8 @@ class SwarmRoom : public Room {
   std::vector<Effect> proof() const override;
   Result<void> proved(std::span<const Answer> seen) const override;
 
-  /// "swarm_cluster", "swarm_node", "regained"; "outside" where its engine is in no swarm.
-  Found found(std::span<const Answer> seen) const override { return *judge(seen).found; }
-  /// "join_manager", "join_worker": the tokens.
-  std::map<std::string, Secret> secrets(std::span<const Answer> seen) const override;
+  Findings found(std::span<const Answer> seen) const override { return *judge(seen).found; }
+  protocol::JoinTokens secrets(std::span<const Answer> seen) const override;
 
  private:
   Wanted wanted_;

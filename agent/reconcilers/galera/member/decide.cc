@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "agent/reconcilers/galera/member/inconsistency.h"
+
 namespace skep::agent::galera {
 namespace {
 
@@ -11,6 +13,8 @@ constexpr std::uint32_t kStopGrace = 300;
 // whole cluster waits to be seeded.  So would one that waits for rows which it will never apply.
 constexpr std::uint32_t kDeafGrace = 10;
 constexpr std::uint32_t kSecretMode = 0600;
+constexpr int kAbortExitCode = 134;
+constexpr std::uint32_t kAbortsToSuspectCache = 3;
 
 std::string epoch_words(Epoch epoch) {
   return "epoch " + std::to_string(epoch);
@@ -20,14 +24,16 @@ Result<void> may_act(const Facts& facts, const Wanted& wanted) {
   const auto& galera = wanted.spec.galera;
   const Epoch highest = std::max(wanted.promised, facts.begun);
   if (galera.epoch < highest) {
-    return Error{Code::Refused, epoch_words(galera.epoch) + " is below " + epoch_words(highest) +
-                                    ", which this node promised or began"};
+    return refusal(Reason::StaleEpoch, epoch_words(galera.epoch) + " is below " +
+                                           epoch_words(highest) +
+                                           ", which this node promised or began");
   }
   if (galera.state_uuid.empty() || !facts.has_state()) return {};
   if (const std::string& here = facts.saved->position.uuid; here != galera.state_uuid) {
-    return Error{Code::Refused, "the data here is of state " + here + ", the cluster's is " +
-                                    galera.state_uuid + ": another history; nothing was touched" +
-                                    join_anew(wanted.spec)};
+    return refusal(Reason::DataUuidMismatch,
+                   "the data here is of state " + here + ", the cluster's is " + galera.state_uuid +
+                       ": another history; nothing was touched",
+                   join_anew(wanted.spec));
   }
   return {};
 }
@@ -65,6 +71,15 @@ std::optional<Change> next_file(const Facts& facts, const Wanted& wanted) {
   return std::nullopt;
 }
 
+/// A damaged write set makes a server leave its group, or abort at every start (galera.md 2.8).
+bool cache_is_suspect(const Facts& facts) {
+  if (facts.inconsistent || facts.ahead) return false;
+  const bool keeps_aborting = facts.member && facts.member->failed() &&
+                              facts.member->exit_code == kAbortExitCode && facts.crashes &&
+                              facts.crashes->in_a_row >= kAbortsToSuspectCache;
+  return facts.broke_off || keeps_aborting;
+}
+
 Change remove_file(std::string words, std::string path) {
   return {.words = std::move(words), .effect = RemoveFile{.path = std::move(path)}};
 }
@@ -98,11 +113,12 @@ Result<Decision> take_off(const Facts& facts, const Wanted& wanted) {
 
 }  // namespace
 
-std::string join_anew(const protocol::NodeSpec& spec) {
+Explanation join_anew(const protocol::NodeSpec& spec) {
   // One that joins while another of them is Primary bridges both (galera.md 1.2).
-  return "\nnext   if the cluster's rows are the right ones:  " + stop_by_hand(spec) +
-         "\n       and first so on every node that says this; then save what is wanted, and take " +
-         database::data_folder(spec) + " away on each; with `skep up` they join anew";
+  return {.fix = {"if the cluster's rows are the right ones:  " + stop_by_hand(spec),
+                  "and first so on every node that says this; then save what is wanted, and take " +
+                      database::data_folder(spec) +
+                      " away on each; with `skep up` they join anew"}};
 }
 
 std::string stop_by_hand(const protocol::NodeSpec& spec) {
@@ -137,9 +153,10 @@ Change remove_member(const Wanted& wanted, std::string words) {
 }
 
 Result<Decision> decide(const Facts& facts, const Wanted& wanted) {
-  if (facts.reversed && facts.disowned()) {
+  if (auto change = mark_inconsistent(facts, wanted)) return *change;
+  if (facts.reversed) {
     return Change{.words = "keep how far this member was ahead of the group that it met",
-                  .effect = database::keep_ahead(wanted.spec, *facts.reversed)};
+                  .effect = datadir::record_reversal(wanted.spec, *facts.reversed, facts.ahead)};
   }
   if (wanted.spec.down) return take_off(facts, wanted);
   if (auto may = may_act(facts, wanted); !may) return std::move(may).error();
@@ -151,15 +168,16 @@ Result<Decision> decide(const Facts& facts, const Wanted& wanted) {
   if (auto change = tell_view(facts)) return *change;
   if (auto change = next_file(facts, wanted)) return *change;
   // Every later start would read the same write set there, and end the same (galera.md 2.8).
-  if (facts.broke_off && facts.has_cache) {
+  if (facts.has_cache && cache_is_suspect(facts)) {
     return remove_file("remove the member's cache of write sets, which may be damaged",
                        cache_path(wanted.spec));
   }
   if (facts.running()) return follow(facts, wanted);
   if (!wanted.spec.galera.run) {
     if (auto change = put_down(facts, wanted)) return *change;
-    return Wait{.words =
-                    wanted.spec.waits_for.empty() ? "its turn to start" : wanted.spec.waits_for};
+    return Wait{
+        .reason = Reason::AwaitingStartTurn,
+        .words = wanted.spec.waits_for.empty() ? "its turn to start" : wanted.spec.waits_for};
   }
   return start(facts, wanted);
 }

@@ -50,7 +50,7 @@ std::optional<Change> tell_view(const Facts& facts);
 bool may_form(const Facts& facts, const Wanted& wanted);
 
 /// What a person may do about data of another history.
-std::string join_anew(const protocol::NodeSpec& spec);
+Explanation join_anew(const protocol::NodeSpec& spec);
 /// The command with which a person ends this member in order, from beside the coordinator.
 std::string stop_by_hand(const protocol::NodeSpec& spec);
 std::string cache_path(const protocol::NodeSpec& spec);

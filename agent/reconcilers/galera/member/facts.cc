@@ -4,7 +4,9 @@
 #include <charconv>
 #include <span>
 
+#include "agent/datadir/set_aside.h"
 #include "agent/effects/answers.h"
+#include "common/strings.h"
 
 namespace skep::agent::galera {
 namespace {
@@ -17,6 +19,7 @@ constexpr std::string_view kServingPath = "/v1/health/service/mariadb?passing=tr
 constexpr std::string_view kStarts = "skep-db-start: starts mariadbd";
 // Places in looks().
 constexpr std::size_t kBegun = 3;
+constexpr std::size_t kGrastate = 4;
 constexpr std::size_t kData = 7;
 constexpr std::size_t kMember = 12;
 constexpr std::size_t kRegistered = 14;
@@ -24,13 +27,14 @@ constexpr std::size_t kView = 17;
 constexpr std::size_t kTold = 18;
 constexpr std::size_t kNoted = 19;
 constexpr std::size_t kHistory = 20;
-constexpr std::size_t kLooks = 21;
+constexpr std::size_t kVolume = 21;
+constexpr std::size_t kServerState = 22;
+constexpr std::size_t kReversal = 23;  // Two answers.
+constexpr std::size_t kLooks = 25;
+// The number of answers to set_aside_looks(), which come last.
+constexpr std::size_t kSetAsideLooks = 3;
 
 using Names = std::vector<std::string>;
-
-bool contains(const Names& names, std::string_view name) {
-  return std::find(names.begin(), names.end(), name) != names.end();
-}
 
 ReadFile file(std::string path) {
   return {.path = std::move(path)};
@@ -86,6 +90,10 @@ Result<void> read_folders(std::span<const Answer> seen, Facts& facts) {
   facts.has_cache = folders[0] && contains(*folders[0], database::kCacheName);
   facts.ahead = folders[0] && contains(*folders[0], database::kAheadName);
   facts.unsure = folders[0] && database::is_unsure(*folders[0], facts.saved);
+  facts.data_exists = folders[0].has_value();
+  facts.database_open = folders[0] && contains(*folders[0], database::kOpenName);
+  facts.marked_inconsistent = folders[0] && contains(*folders[0], database::kInconsistentName);
+  facts.inconsistent = folders[0] && datadir::is_inconsistent(*folders[0], facts.saved);
   facts.control_folder = folders[1].has_value();
   facts.seeding = folders[1] && contains(*folders[1], "seeding");
   facts.of_no_member = folders[0] && database::is_of_no_member(*folders[0]) && !facts.seeding;
@@ -99,7 +107,7 @@ Result<void> read_engine(std::span<const Answer> seen, Facts& facts) {
   facts.info = std::move(*info);
   auto network = docker::read_network(seen[1]);
   // Where two have its name the network room says so; a `down` needs neither.
-  const bool twice = !network && network.error().message.find("ambiguous") != std::string::npos;
+  const bool twice = http_error_contains(seen[1], "ambiguous");
   if (!network && !twice) return std::move(network).error();
   if (network) facts.network = std::move(*network);
   auto member = docker::read_container(seen[2]);
@@ -109,11 +117,6 @@ Result<void> read_engine(std::span<const Answer> seen, Facts& facts) {
   if (!recovery) return std::move(recovery).error();
   facts.recovery = std::move(*recovery);
   return {};
-}
-
-/// By a number: the words are in the language that lc_messages names.
-bool failed_with(const Result<Status>& status, std::string_view number) {
-  return !status && status.error().message.find(number) != std::string::npos;
 }
 
 bool said(std::span<const std::string> lines, std::string_view mark) {
@@ -230,39 +233,72 @@ void read_across(const Across& asked, std::span<const Answer> seen, Facts& facts
   facts.fellows = read_ports(asked.fellows, seen.subspan(asked.outsiders.size()));
 }
 
-Names split(std::string_view text) {
-  Names parts;
-  while (!text.empty()) {
-    const std::size_t end = std::min(text.find(','), text.size());
-    parts.emplace_back(text.substr(0, end));
-    text.remove_prefix(std::min(end + 1, text.size()));
+/// Determines whether the member still replicates: by SQL if it answers, else by wsrep-notify.
+void read_replication(Facts& facts) {
+  using database::ServerState;
+  if (!facts.status) {
+    // Until the start program has run, the file describes the previous run.
+    const bool current = !facts.running() || facts.listens;
+    facts.broke_off = current && facts.server_state == ServerState::Disconnected;
+    facts.apart = facts.listens && database::is_outside_primary(facts.server_state);
+    if (facts.apart) facts.full = facts.locked_out = false;
+    return;
   }
-  return parts;
+  Status& status = *facts.status;
+  const bool halted = status.cluster_status == "Disconnected" || status.appliers == 0U;
+  facts.broke_off =
+      status.state == "Inconsistent" || (halted && facts.server_state != ServerState::Stopping);
+  facts.may_be_cut_off = status.state.starts_with("Joining") && status.weight == 0;
+  if (facts.may_be_cut_off) status.cluster_status = "non-Primary";
 }
 
-/// Whoever waits for a joiner dials it, a warning each: in a minute its request is out of sight.
-/// What was followed may lag, and so counts only for one that says itself that it does not serve.
-void read_intake(std::span<const std::string> log, const database::Intake& followed, Facts& facts) {
-  const bool buried = log.size() >= kLogLines && facts.status && !facts.status->serves();
-  database::Intake intake = buried ? followed : database::Intake{};
-  for (const std::string& line : log) intake.read(line);
-  facts.broke_off = intake.broke_off();
-  facts.was_sent_damage = intake.was_sent_damage();
-  if (!facts.running()) return;
-  facts.may_be_cut_off = intake.may_be_cut_off();
-  facts.apart = intake.apart();
-  // Whoever waits for a Primary would take it for one.
-  if (intake.apart()) facts.full = facts.locked_out = false;
-  const bool apart = intake.may_be_cut_off() && intake.apart();
-  if (facts.status && apart) facts.status->cluster_status = "non-Primary";
+bool is_stopped_inconsistent(std::span<const Answer> seen) {
+  const auto data = as<FolderListed>(seen[kData]);
+  if (!data || !data->names || !contains(*data->names, database::kInconsistentName)) return false;
+  const auto saved = text_of(seen[kGrastate]);
+  const auto member = docker::read_container(seen[kMember]);
+  return saved && member && !(*member && (*member)->running()) &&
+         datadir::is_inconsistent(*data->names, database::parse_grastate(saved->value_or("")));
 }
 
-/// What the server itself said, without the recovery before it.  All, where that is out of sight.
-std::span<const std::string> since_start(const std::vector<std::string>& log) {
-  const auto begins = std::find_if(log.rbegin(), log.rend(), [](const std::string& line) {
-    return line.find(kStarts) != std::string::npos;
-  });
-  return std::span(log).last(static_cast<std::size_t>(begins - log.rbegin()));
+std::vector<Effect> set_aside_looks(const protocol::NodeSpec& spec) {
+  return {RunTool{.argv = {"du", "-s", "-B1", database::data_folder(spec)}},
+          RunTool{.argv = {"df", "-B1", "--output=size,avail", spec.disk.mysql_path}},
+          CallConsul{.method = "GET", .path = std::string(kServingPath)}};
+}
+
+/// Returns the number in a column of a tool's last line of output.
+std::optional<Bytes> size_in_column(const Answer& answer, std::size_t column) {
+  const auto tool = as<ToolEnded>(answer);
+  const Names lines = tool && tool->status == 0 ? split_lines(tool->out) : Names{};
+  const Names cells = lines.empty() ? Names{} : split_fields(lines.back());
+  if (column >= cells.size()) return std::nullopt;
+  const auto size = parse_integer<std::uint64_t>(cells[column]);
+  return size ? std::optional(Bytes{*size}) : std::nullopt;
+}
+
+/// Reads what determines whether the data must be preserved, and whether it can be.
+Result<void> read_divergence(const protocol::NodeSpec& spec, std::span<const Answer> seen,
+                             Facts& facts) {
+  auto volume = as<FolderListed>(seen[kVolume]);
+  if (!volume) return std::move(volume).error();
+  facts.volume = volume->names.value_or(Names{});
+  if (!facts.running() && facts.saved) {
+    facts.reversed = datadir::read_reversal(spec, seen[kReversal], seen[kReversal + 1]);
+  }
+  if (!is_stopped_inconsistent(seen)) return {};
+  const auto answers = seen.last(kSetAsideLooks);
+  const auto data = size_in_column(answers[0], 0);
+  const auto size = size_in_column(answers[1], 0);
+  const auto available = size_in_column(answers[1], 1);
+  if (!data || !size || !available) {
+    return Error{Code::Unavailable, "cannot measure the space on " + spec.disk.mysql_path +
+                                        " to set inconsistent data aside"};
+  }
+  facts.space = {.data = *data, .volume = *size, .available = *available};
+  const auto serving = body_of(answers[2]);
+  facts.donor_available = serving && *serving && !(*serving)->starts_with("[]");
+  return {};
 }
 
 }  // namespace
@@ -271,6 +307,7 @@ std::vector<Effect> looks(const protocol::NodeSpec& spec) {
   const std::string control = database::control_folder(spec);
   const std::string data = database::data_folder(spec);
   const std::string member = database::container_name(spec);
+  const auto reversal = datadir::reversal_sources(spec);
   return {file(std::string(database::kConfigPath)),
           file(std::string(database::kPasswordPath)),
           file(control + "/token"),
@@ -291,12 +328,17 @@ std::vector<Effect> looks(const protocol::NodeSpec& spec) {
           file(data + "/" + std::string(kSavedView)),
           CallConsul{.method = "GET", .path = std::string(kViewKey) + "?raw"},
           file(std::string(kNotedPath)),
-          file(control + "/history")};
+          file(control + "/history"),
+          ListFolder{.path = spec.disk.mysql_path},
+          file(std::string(database::kServerStatePath)),
+          reversal[0],
+          reversal[1]};
 }
 
 std::vector<Effect> further_looks(const protocol::NodeSpec& spec, std::span<const Answer> seen) {
   const auto member = docker::read_container(seen[kMember]);
-  if (!member || !*member) return {};
+  auto last = is_stopped_inconsistent(seen) ? set_aside_looks(spec) : std::vector<Effect>{};
+  if (!member || !*member) return last;
   std::vector<Effect> looks{docker::look_at_log(database::container_name(spec), kLogLines)};
   const auto dial = [&](const protocol::Peer& peer) -> Effect {
     return Dial{
@@ -310,11 +352,11 @@ std::vector<Effect> further_looks(const protocol::NodeSpec& spec, std::span<cons
   }
   std::ranges::transform(asked.outsiders, std::back_inserter(looks), dial);
   std::ranges::transform(asked.fellows, std::back_inserter(looks), dial);
+  std::ranges::move(last, std::back_inserter(looks));
   return looks;
 }
 
-Result<Facts> read(const protocol::NodeSpec& spec, const database::Intake& followed,
-                   std::span<const Answer> seen) {
+Result<Facts> read(const protocol::NodeSpec& spec, std::span<const Answer> seen) {
   Facts facts;
   if (auto files = read_files(seen.first(kData), facts); !files) return std::move(files).error();
   if (auto folders = read_folders(seen.subspan(kData, 3), facts); !folders) {
@@ -333,25 +375,28 @@ Result<Facts> read(const protocol::NodeSpec& spec, const database::Intake& follo
   auto history = text_of(seen[kHistory]);
   if (!history) return std::move(history).error();
   if (*history) facts.history = (*history)->substr(0, (*history)->find('\n'));
+  if (auto checked = read_divergence(spec, seen, facts); !checked)
+    return std::move(checked).error();
   if (!facts.member) return facts;
-  auto log = docker::read_log(seen[kLooks], facts.member->started_at);
-  if (!log) return std::move(log).error();
-  facts.log = std::move(*log);
-  if (!facts.ahead && !facts.data_empty) facts.reversed = database::ahead_of_group(facts.log);
-  facts.ahead = facts.ahead || facts.reversed;
+  if (const auto state = text_of(seen[kServerState])) {
+    facts.server_state = database::parse_server_state(state->value_or(""));
+  }
+  // A client could make the log too large to read, which must not fail the reconciler.
+  if (auto log = docker::read_log(seen[kLooks], facts.member->started_at)) {
+    facts.log = std::move(*log);
+  }
   if (facts.running()) {
     auto status = read_status(seen[kLooks + 1]);
     facts.listens = status || status.error().code != Code::NotFound;
-    facts.full = failed_with(status, "1040 ");
-    // Access denied, with a password among its logins and without one.
-    facts.locked_out = failed_with(status, "1045 ") || failed_with(status, "1698 ");
+    facts.full = !status && status.error().reason == Reason::SqlTooManyConnections;
+    facts.locked_out = !status && status.error().reason == Reason::SqlAccessDenied;
     if (status) facts.status = std::move(*status);
   } else {
     auto dialled = as<Dialled>(seen[kLooks + 1]);
     if (!dialled) return std::move(dialled).error();
     facts.port_hears = dialled->way == Way::Connected;
   }
-  read_intake(since_start(facts.log), followed, facts);
+  read_replication(facts);
   read_across(across(spec, facts.view, facts.running(), seen), seen.subspan(kLooks + 2), facts);
   return facts;
 }
@@ -364,7 +409,9 @@ RunSql ask_status() {
                      " WHERE VARIABLE_NAME IN ('WSREP_LOCAL_STATE_COMMENT',"
                      " 'WSREP_CLUSTER_STATUS', 'WSREP_CLUSTER_STATE_UUID',"
                      " 'WSREP_CLUSTER_SIZE', 'WSREP_LAST_COMMITTED', 'WSREP_READY',"
-                     " 'WSREP_INCOMING_ADDRESSES')"
+                     " 'WSREP_INCOMING_ADDRESSES', 'WSREP_APPLIER_THREAD_COUNT',"
+                     " 'WSREP_CLUSTER_WEIGHT', 'HANDLER_WRITE', 'HANDLER_UPDATE',"
+                     " 'HANDLER_DELETE')"
                      " UNION ALL SELECT VARIABLE_NAME, VARIABLE_VALUE"
                      " FROM information_schema.GLOBAL_VARIABLES"
                      " WHERE VARIABLE_NAME = 'WSREP_SST_METHOD'"},
@@ -385,7 +432,13 @@ Result<Status> read_status(const Answer& answer) {
     if (name == "wsrep_cluster_state_uuid") status.state_uuid = row[1];
     if (name == "wsrep_ready") status.ready = row[1] == "ON";
     if (name == "wsrep_sst_method") status.transfer_method = row[1];
-    if (name == "wsrep_incoming_addresses") status.addresses = split(row[1]);
+    if (name == "wsrep_incoming_addresses") status.addresses = split(row[1], ',');
+    if (name == "wsrep_applier_thread_count")
+      status.appliers = parse_integer<std::uint32_t>(row[1]);
+    if (name == "wsrep_cluster_weight") parse(row[1], status.weight);
+    if (name.starts_with("handler_")) {
+      status.rows_changed += parse_integer<std::uint64_t>(row[1]).value_or(0);
+    }
     if (name == "wsrep_cluster_size") parse(row[1], status.size);
     if (name == "wsrep_last_committed") parse(row[1], status.last_committed);
   }
@@ -425,22 +478,26 @@ std::string phase(const std::vector<std::string>& log) {
 }
 
 bool is_deaf(const Facts& facts) {
-  return facts.running() && !facts.listens && !said(since_start(facts.log), "Normal shutdown");
+  const bool has_closed_socket = facts.server_state == database::ServerState::Stopping ||
+                                 facts.server_state == database::ServerState::Synced;
+  return facts.running() && !facts.listens && !has_closed_socket;
 }
 
 bool looks_for_group(const Facts& facts) {
-  if (!is_deaf(facts)) return false;
-  const auto lines = since_start(facts.log);
-  // Whose search is long has buried its beginning.
-  const bool searches = said(lines, "gcomm: connecting to group") || lines.size() >= kLogLines;
-  return searches && !said(lines, "InnoDB:") && !said(lines, "Running: 'wsrep_sst_");
+  const bool connecting = facts.server_state == database::ServerState::Connecting ||
+                          facts.server_state == database::ServerState::NonPrimary;
+  // An interrupted SST leaves its marker too, but only a member that is in the group's latest view
+  // can be receiving one.
+  const bool receives_sst = facts.transfer_cut && !facts.view.is_left_behind();
+  return is_deaf(facts) && connecting && !facts.database_open && !receives_sst;
 }
 
-std::optional<std::string> transfer(const std::vector<std::string>& log) {
+std::optional<protocol::TransferKind> transfer(const std::vector<std::string>& log) {
   // A whole copy is followed by an IST of its own: it is asked for first (galera.md 10.6).
-  if (said(log, "Running: 'wsrep_sst_") && said(log, "--role 'joiner'")) return "SST";
-  if (said(log, "Receiving IST") || said(log, "IST received")) return "IST";
-  if (said(log, kStarts)) return "none";
+  if (said(log, "Running: 'wsrep_sst_") && said(log, "--role 'joiner'"))
+    return protocol::TransferKind::Sst;
+  if (said(log, "Receiving IST") || said(log, "IST received")) return protocol::TransferKind::Ist;
+  if (said(log, kStarts)) return protocol::TransferKind::None;
   return std::nullopt;
 }
 

@@ -9,6 +9,8 @@
 #include <vector>
 
 #include "agent/clients/database.h"
+#include "agent/clients/server_state.h"
+#include "agent/datadir/reversal.h"
 #include "agent/effects/effect.h"
 #include "agent/reconcilers/galera/member/last_view.h"
 #include "agent/reconcilers/shared/start_attempts.h"
@@ -38,8 +40,12 @@ struct Status {
   std::uint32_t size = 0;
   std::int64_t last_committed = -1;
   bool ready = false;
-  std::string transfer_method;         // wsrep_sst_method
-  std::vector<std::string> addresses;  // of the view's members, in its order
+  std::string transfer_method;            // wsrep_sst_method
+  std::vector<std::string> addresses;     // of the view's members, in its order
+  std::optional<std::uint32_t> appliers;  // Running applier threads.
+  /// Of the current Primary Component, or 0. Unlike cluster_status, it does not lag during IST.
+  std::uint32_t weight = 0;
+  std::uint64_t rows_changed = 0;  // Unlike the seqno, it grows within one long write set.
 
   /// A donor goes on serving while it hands its state on.
   bool serves() const {
@@ -67,6 +73,13 @@ struct Ports {
   std::vector<std::string> silent;  // off, or on the other side of a broken link
 };
 
+/// The sizes that determine whether the data directory can be set aside.
+struct Space {
+  Bytes data;
+  Bytes volume;
+  Bytes available;
+};
+
 struct Facts {
   std::optional<std::string> config;
   std::optional<std::string> password;
@@ -84,13 +97,20 @@ struct Facts {
   bool was_whole = false;     // when it started (database.h)
   bool unsure = false;        // it is, or ended, in a schema change (database.h)
   bool data_empty = true;
-  bool ahead = false;                       // of the group that it met last (database.h)
-  std::optional<database::Ahead> reversed;  // so its log says, and nothing beside its data yet
-  bool has_cache = false;                   // of write sets
-  bool broke_off = false;                   // applying, in this run or its last (Intake)
-  bool was_sent_damage = false;             // by its donor (Intake)
-  bool may_be_cut_off = false;              // from its donor (database.h, Intake)
-  bool apart = false;                       // its log says that its group has no majority
+  bool ahead = false;                         // of the group that it met last (database.h)
+  std::optional<datadir::Reversal> reversed;  // Of a stopped member, until it is recorded.
+  bool data_exists = false;
+  bool database_open = false;  // InnoDB has opened the database and has not closed it.
+  bool has_cache = false;      // galera.cache exists.
+  bool marked_inconsistent = false;
+  bool inconsistent = false;        // It is marked, and grastate.dat has no UUID.
+  std::vector<std::string> volume;  // The names next to the data directory.
+  Space space;                      // Only read for a stopped, inconsistent member.
+  bool donor_available = false;     // Likewise. Consul lists a serving member.
+  database::ServerState server_state = database::ServerState::Unknown;
+  bool broke_off = false;       // It has left its group or lost its appliers (galera.md 2.8).
+  bool may_be_cut_off = false;  // It is in an IST, and its group has no quorum.
+  bool apart = false;           // According to wsrep-notify, it is not in a Primary Component.
   docker::Info info;
   std::optional<docker::Network> network;
   std::optional<docker::Container> member;
@@ -99,7 +119,7 @@ struct Facts {
   bool others_serve = false;       // or may, by Consul; asked by one that has lost its group
   Ports outsiders;                 // while it does not run
   Ports fellows;                   // while it does not serve
-  std::vector<std::string> log;    // since the member's last start
+  std::vector<std::string> log;    // Since the last start. Clients can forge it: display only.
   std::optional<Status> status;    // nothing while it does not answer
   bool listens = false;            // it takes connections, whether it answers or not
   bool full = false;               // and has too many of them to answer, in a group with a majority
@@ -117,29 +137,27 @@ struct Facts {
     return member && !member->running() &&
            (says("port is already allocated") || says("bind: address already in use"));
   }
-  /// It serves nobody, and never will.  Where it refuses the agent, only its log says so.
+  /// It serves nobody, and never will.
   bool applies_nothing() const {
     return broke_off && (status ? !status->serves() : listens && apart);
   }
   bool running() const { return member && member->running(); }
   /// Its last life gave its state up, and nothing has taken the place of the data.
   bool disowned() const {
-    return !running() && saved && saved->position.uuid == database::kNobody && !transfer_cut;
+    return !running() && saved && saved->position.uuid == protocol::kZeroUuid && !transfer_cut;
   }
   /// It asked for a copy that never came, and the data may be what they were.
   bool gave_up() const { return disowned() && was_whole && !ahead && !unsure; }
   /// A UUID that a cluster gave it stands in its directory.
   bool has_state() const {
-    return saved && saved->position.uuid != database::kNobody && !transfer_cut;
+    return saved && saved->position.uuid != protocol::kZeroUuid && !transfer_cut;
   }
 };
 
 std::vector<Effect> looks(const protocol::NodeSpec& spec);
 /// The member's own word and log, where there is one to ask.
 std::vector<Effect> further_looks(const protocol::NodeSpec& spec, std::span<const Answer> seen);
-/// `followed`: by the member's whole log (Context::intake).
-Result<Facts> read(const protocol::NodeSpec& spec, const database::Intake& followed,
-                   std::span<const Answer> seen);
+Result<Facts> read(const protocol::NodeSpec& spec, std::span<const Answer> seen);
 
 RunSql ask_status();
 Result<Status> read_status(const Answer& answer);
@@ -156,7 +174,7 @@ bool is_deaf(const Facts& facts);
 /// Deaf, and its storage engine is closed: it waits for the others (galera.md 1.4).
 bool looks_for_group(const Facts& facts);
 
-/// "SST", "IST", "none"; nothing where the log no longer reaches back to the start.
-std::optional<std::string> transfer(const std::vector<std::string>& log);
+/// Returns how the member joined, or nullopt if the log no longer reaches back to its start.
+std::optional<protocol::TransferKind> transfer(const std::vector<std::string>& log);
 
 }  // namespace skep::agent::galera

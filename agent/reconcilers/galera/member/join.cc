@@ -13,6 +13,8 @@ constexpr Duration kAgainOnItsWay{2'000};
 constexpr std::int64_t kTakesTokenSeconds = 10;
 // Longer than most statements take to apply; one that takes longer is begun again, once.
 constexpr Duration kCutOff{60'000};
+// With quorum, a joiner may be waiting for a free donor or receiving one very large write set.
+constexpr Duration kIstStalled{900'000};
 constexpr std::uint32_t kLeaves = 10;  // seconds
 
 /// Started a moment ago, with the token before it: it has not begun yet.
@@ -22,26 +24,27 @@ bool is_about_to_seed(const Facts& facts) {
   return runs && *runs < kTakesTokenSeconds;
 }
 
-Wait follow_again(std::string words) {
-  return {.words = std::move(words), .again = kAgain};
+Wait follow_again(Reason reason, std::string words) {
+  return {.reason = reason, .words = std::move(words), .again = kAgain};
 }
 
 /// Its end, another view and the log's "Synchronized with group" each wake the room at once.  Once
 /// that line is there nothing more will.
-Wait follow_its_way(const Facts& facts, std::string words) {
+Wait follow_its_way(const Facts& facts, Reason reason, std::string words) {
   const bool arrives = std::ranges::any_of(facts.log, database::says_synced);
-  return {.words = std::move(words), .again = arrives ? kAgain : kAgainOnItsWay};
+  return {.reason = reason, .words = std::move(words), .again = arrives ? kAgain : kAgainOnItsWay};
 }
 
 /// `ALTER USER root@localhost IDENTIFIED BY` takes the login by socket away, on all members at
 /// once. The account of the transfers still has it.
 Wait let_agent_in(const Wanted& wanted) {
   return follow_again(
+      Reason::AgentLockedOut,
       "a person: the member refuses the agent, which is root@localhost by unix_socket; clients are "
       "served as before. `docker exec -it -u mysql " +
-      database::container_name(wanted.spec) +
-      " mariadb` there, and in it: ALTER USER root@localhost IDENTIFIED VIA unix_socket OR "
-      "mysql_native_password USING PASSWORD('...');");
+          database::container_name(wanted.spec) +
+          " mariadb` there, and in it: ALTER USER root@localhost IDENTIFIED VIA unix_socket OR "
+          "mysql_native_password USING PASSWORD('...');");
 }
 
 Change join_service(const Wanted& wanted) {
@@ -56,51 +59,68 @@ Change join_service(const Wanted& wanted) {
 
 Result<void> is_of_this_cluster(const Status& status, const Wanted& wanted) {
   const std::string& pinned = wanted.spec.galera.state_uuid;
-  if (status.state_uuid == database::kNobody) {
+  if (status.state_uuid == protocol::kZeroUuid) {
     if (status.cluster_status != "Primary") return {};
-    return Error{
-        Code::Refused,
+    return refusal(
+        Reason::PrimaryWithoutState,
         "the member formed a Primary without a state: its history is lost, and what it holds "
-        "is still there\nnext   save a dump from each node that runs, while nobody writes"
-        "\n       if another node holds the cluster's state:  " +
-            stop_by_hand(wanted.spec) +
-            "\n       and first so on every node that says this, then `skep up`"
-            "\n       if none does:  skep down, and save every data folder; after that  skep down "
-            "--wipe-data, skep up, and load the dump that is right"};
+        "is still there",
+        {.fix = {"save a dump from each node that runs, while nobody writes",
+                 "if another node holds the cluster's state:  " + stop_by_hand(wanted.spec),
+                 "and first so on every node that says this, then `skep up`",
+                 "if none does:  skep down, and save every data folder; after that  skep down "
+                 "--wipe-data, skep up, and load the dump that is right"}});
   }
   if (pinned.empty() || status.state_uuid.empty() || status.state_uuid == pinned) return {};
-  return Error{Code::Refused,
-               "the member is in state " + status.state_uuid + ", the cluster's is " + pinned +
-                   ": two clusters of one name; nothing was touched" + join_anew(wanted.spec)};
+  return refusal(Reason::MemberUuidMismatch,
+                 "the member is in state " + status.state_uuid + ", the cluster's is " + pinned +
+                     ": two clusters of one name; nothing was touched",
+                 join_anew(wanted.spec));
+}
+
+Explanation donor_cache_advice(const Wanted& wanted) {
+  return {.fix = {"If this repeats, the donor's gcache may be damaged. `skep logs " +
+                  wanted.spec.node.value + " --container db` shows which donor was \"Selected\". " +
+                  "On the donor, remove " + cache_path(wanted.spec) +
+                  " and stop MariaDB with `docker stop`, then run `skep up`."}};
 }
 
 /// What never comes to its end is ended: started again, it asks anew, or forms its last view.
 Wait follow_joiner(const Facts& facts, const Wanted& wanted) {
   const Status& status = *facts.status;
-  Wait wait = follow_its_way(facts, "the member is " + status.state + ": it " + phase(facts.log));
-  if (!facts.may_be_cut_off) return wait;
-  wait.words += ", at " + std::to_string(status.last_committed);
-  // In order it leaves those who serve as many as they are; killed it keeps its last view.
+  Wait wait = follow_its_way(facts, Reason::MemberSyncing,
+                             "the member is " + status.state + ": it " + phase(facts.log));
+  // Without appliers a member only gets here during a shutdown, which may hang (galera.md 2.8).
+  if (!status.state.starts_with("Joining") && status.appliers != 0U) return wait;
+  // A member that is still applying is left alone: nobody else may have those write sets any more.
+  wait.progress = {std::to_string(status.last_committed), std::to_string(status.rows_changed)};
   const std::string name = database::container_name(wanted.spec);
-  const bool primary = status.cluster_status == "Primary";
+  if (!facts.may_be_cut_off) {
+    wait.in_vain = InVain{.limit = kIstStalled,
+                          .change = {.words = "stop the member, which has stalled",
+                                     .effect = docker::stop_container(name, kLeaves)}};
+    return wait;
+  }
+  wait.reason = Reason::TransferInterrupted;
+  wait.explanation = donor_cache_advice(wanted);
+  wait.words += ", at " + std::to_string(status.last_committed);
+  // Unlike a graceful stop, a kill keeps the saved view.
   wait.in_vain = InVain{
       .limit = kCutOff,
       .change = {.words = "end the member, to which no more comes since its group had no majority",
-                 .effect = primary ? docker::stop_container(name, kLeaves)
-                                   : docker::kill_container(name)}};
+                 .effect = docker::kill_container(name)}};
   return wait;
 }
 
 /// It has left its group for good, or stays in it and receives for ever (galera.md 2.8).
 Decision begin_again(const Facts& facts, const Wanted& wanted) {
+  if (facts.inconsistent) return stop(facts, wanted, "stop the member, whose data is inconsistent");
   Change end = stop(facts, wanted, "stop the member, which applies nothing any more");
-  if (!facts.was_sent_damage) return end;
-  Wait wait = follow_its_way(
-      facts,
-      "the member's donor sent a write set that cannot be read; it asks again in a "
-      "minute\nnext   if that stays, on the donor (`skep logs " +
-          wanted.spec.node.value + " --container db` says who was \"Selected\"): remove " +
-          cache_path(wanted.spec) + ", `docker stop` the member, then `skep up`");
+  // A member that leaves its group and still reports Joining got the damage from its donor.
+  if (!facts.may_be_cut_off) return end;
+  Wait wait = follow_its_way(facts, Reason::TransferInterrupted,
+                             "IST failed; the member will retry in a minute");
+  wait.explanation = donor_cache_advice(wanted);
   wait.in_vain = InVain{.limit = kCutOff, .change = std::move(end)};
   return wait;
 }
@@ -156,7 +176,7 @@ InVain end_alone(const Wanted& wanted) {
 }
 
 /// It says so once it has applied all that it received; where it refuses the agent, as with too
-/// many connections, only its log does.
+/// many connections, only wsrep-notify does.
 bool lacks_majority(const Facts& facts) {
   return facts.status ? facts.status->lacks_majority() : facts.apart && facts.listens;
 }
@@ -165,8 +185,12 @@ Wait await_majority(const Facts& facts, const Wanted& wanted) {
   const std::string how = facts.status ? facts.status->cluster_status + ", " +
                                              std::to_string(facts.status->size) + " of " +
                                              std::to_string(wanted.spec.peers.size()) + " there"
-                                       : "non-Primary, by its log";
-  Wait wait = follow_again("the member is " + how + ": without a majority it serves nobody");
+                                       : "non-Primary, according to wsrep-notify";
+  Wait wait = follow_again(Reason::AwaitingGaleraQuorum,
+                           "the member is " + how + ": without a majority it serves nobody");
+  if (facts.status) {
+    wait.progress = {facts.status->cluster_status, std::to_string(facts.status->size)};
+  }
   if (!facts.view.consul_tells) wait.in_vain = end_alone(wanted);
   return wait;
 }
@@ -215,20 +239,24 @@ std::optional<Change> tell_view(const Facts& facts) {
 
 Result<Decision> follow(const Facts& facts, const Wanted& wanted) {
   // It serves those whom it has.  Taken out of Consul it would send the rest to the others.
-  if (facts.full) return follow_again("the member has as many connections as it may have");
+  if (facts.full)
+    return follow_again(Reason::SqlTooManyConnections,
+                        "the member has as many connections as it may have");
   if (facts.locked_out) return let_agent_in(wanted);
   const bool serves = facts.status && facts.status->serves();
   if (!serves && facts.registered.value_or(false)) return deregister();
   if (auto change = leave_other_address(facts, wanted)) return *std::move(change);
   const bool primary = facts.status && facts.status->cluster_status == "Primary";
   if (!primary && may_seed(facts, wanted)) {
-    if (is_about_to_seed(facts)) return follow_again("the member takes its token");
+    if (is_about_to_seed(facts))
+      return follow_again(Reason::BootstrapStarting, "the member takes its token");
     return stop(facts, wanted, "stop the member, which found no Primary, to seed from it");
   }
   // Whoever froze it may be copying its files: it is not for us to let it go on.
   if (facts.member->status == "paused") {
-    return follow_again("a person: the member is frozen and serves nobody. `docker unpause " +
-                        database::container_name(wanted.spec) + "` there, and it goes on");
+    return follow_again(Reason::MemberFrozen,
+                        "a person: the member is frozen and serves nobody. `docker unpause " +
+                            database::container_name(wanted.spec) + "` there, and it goes on");
   }
   // Without a socket, and for ever: it waits for all of its last view.
   if (facts.view.is_left_behind() && !facts.others_serve && looks_for_group(facts)) {
@@ -247,12 +275,15 @@ Result<Decision> follow(const Facts& facts, const Wanted& wanted) {
   }
   if (facts.applies_nothing()) return begin_again(facts, wanted);
   if (lacks_majority(facts) && !facts.may_be_cut_off) return await_majority(facts, wanted);
-  if (!facts.status) return follow_its_way(facts, "the member " + phase(facts.log));
+  if (!facts.status) {
+    return follow_its_way(facts, Reason::MemberStarting, "the member " + phase(facts.log));
+  }
   const Status& status = *facts.status;
   if (!serves) return follow_joiner(facts, wanted);
   if (status.last_committed < wanted.highest_seqno) {
-    return follow_again("the member stands at " + std::to_string(status.last_committed) +
-                        ", below " + std::to_string(wanted.highest_seqno) + " on record");
+    return follow_again(Reason::MemberBehindHighWaterMark,
+                        "the member stands at " + std::to_string(status.last_committed) +
+                            ", below " + std::to_string(wanted.highest_seqno) + " on record");
   }
   return settle(facts, wanted);
 }

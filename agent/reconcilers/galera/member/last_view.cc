@@ -1,9 +1,10 @@
 #include "agent/reconcilers/galera/member/last_view.h"
 
 #include <algorithm>
-#include <charconv>
 #include <iterator>
 #include <tuple>
+
+#include "common/strings.h"
 
 namespace skep::agent::galera {
 
@@ -18,11 +19,6 @@ std::string_view take_word(std::string_view& text) {
   return {begin, end};
 }
 
-bool parse(std::string_view word, std::uint64_t& number) {
-  const auto [end, error] = std::from_chars(word.data(), word.data() + word.size(), number);
-  return error == std::errc() && end == word.data() + word.size();
-}
-
 }  // namespace
 
 std::optional<SavedView> parse_saved_view(std::string_view text) {
@@ -32,16 +28,12 @@ std::optional<SavedView> parse_saved_view(std::string_view text) {
     if (word == "view_id:") {
       take_word(text);  // its type
       saved.uuid = take_word(text);
-      if (!parse(take_word(text), saved.number)) return std::nullopt;
+      if (!parse_integer_into(take_word(text), saved.number)) return std::nullopt;
     }
     if (word == "member:") ++saved.members;
     if (word == "#vwend") whole = true;
   }
   return whole && saved.number > 0 && saved.members > 0 ? std::optional(saved) : std::nullopt;
-}
-
-std::string to_text(const SavedView& view) {
-  return view.uuid + ":" + std::to_string(view.number) + " " + std::to_string(view.members);
 }
 
 bool View::has(const std::string& address) const {
@@ -54,7 +46,8 @@ bool View::is_after(const View& other) const {
 
 std::optional<View> parse_view(std::string_view text) {
   View view;
-  if (!parse(take_word(text), view.epoch) || !parse(take_word(text), view.number)) {
+  if (!parse_integer_into(take_word(text), view.epoch) ||
+      !parse_integer_into(take_word(text), view.number)) {
     return std::nullopt;
   }
   view.uuid = take_word(text);

@@ -34,6 +34,7 @@
 
 #include "common/ids.h"
 #include "common/time.h"
+#include "protocol/position.h"
 
 namespace skep::agent::galera {
 
@@ -52,18 +53,10 @@ constexpr Duration kEndsWhenAlone{2 * kAlone};
 /// So many that were left behind are remembered, the latest first.
 constexpr std::size_t kBehindMost = 16;
 
-/// What a member keeps of the last Primary view that it was in.
-struct SavedView {
-  std::uint64_t number = 0;
-  std::string uuid;  // the other half of the view's id
-  std::size_t members = 0;
-  bool operator==(const SavedView&) const = default;
-};
+using protocol::SavedView;
 
 /// Of kSavedView; nothing: cut.
 std::optional<SavedView> parse_saved_view(std::string_view text);
-/// "UUID:NUMBER MEMBERS", by which the coordinator knows who holds the same one.
-std::string to_text(const SavedView& view);
 
 /// One in which somebody served.
 struct View {

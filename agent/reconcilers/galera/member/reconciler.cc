@@ -7,30 +7,29 @@
 namespace skep::agent::galera {
 namespace {
 
-/// "SST 2026-11-23T02:17:27.5Z": it ended by itself in the middle of one, then; why is in its
-/// donor's log.
-std::string transfer_cut_short(const Facts& facts) {
+/// Returns the state transfer during which the member exited, if there was one.
+std::optional<protocol::FailedTransfer> failed_transfer(const Facts& facts) {
   if (!facts.member || !facts.member->failed()) return {};
   if (std::ranges::any_of(facts.log, database::says_synced)) return {};
-  const std::string how = transfer(facts.log).value_or("none");
-  return how == "none" ? std::string{} : how + " " + facts.member->finished_at;
+  const auto kind = transfer(facts.log).value_or(protocol::TransferKind::None);
+  if (kind == protocol::TransferKind::None) return {};
+  return protocol::FailedTransfer{.kind = kind, .exited_at = facts.member->finished_at};
 }
 
 }  // namespace
 
 GaleraRoom::GaleraRoom(const Context& context)
-    : wanted_{.spec = context.spec,
-              .host = context.host,
-              .promised = context.kept.epoch,
-              .highest_seqno =
-                  std::max(context.spec.galera.highest_seqno, context.kept.highest_seqno),
-              .assigned = context.assigned},
-      intake_(context.intake) {}
+    : wanted_{
+          .spec = context.spec,
+          .host = context.host,
+          .promised = context.kept.epoch,
+          .highest_seqno = std::max(context.spec.galera.highest_seqno, context.kept.highest_seqno),
+          .assigned = context.assigned} {}
 
 Room::Judged GaleraRoom::judge(std::span<const Answer> seen) const {
-  const auto facts = read(wanted_.spec, intake_, seen);
-  if (!facts) return {facts.error(), Found{}};
-  return {galera::decide(*facts, wanted_), found_in(*facts)};
+  const auto facts = read(wanted_.spec, seen);
+  if (!facts) return {facts.error(), Findings{}};
+  return {galera::decide(*facts, wanted_), Findings{.galera = found_in(*facts)}};
 }
 
 std::vector<Effect> GaleraRoom::proof() const {
@@ -48,11 +47,15 @@ Result<void> GaleraRoom::proved(std::span<const Answer> seen) const {
   const bool hears = dialled->way == Way::Connected;
   if (!to_run()) {
     if (!hears) return {};
-    return Error{Code::Unavailable, port +
-                                        " still hears: where its member is gone, another program "
-                                        "has it, to be taken off (ss -ltnp)"};
+    return Error{Code::Unavailable,
+                 port +
+                     " still hears: where its member is gone, another program "
+                     "has it, to be taken off (ss -ltnp)",
+                 Reason::PortInUse};
   }
-  if (!hears) return Error{Code::Unavailable, port + " does not hear: " + dialled->words};
+  if (!hears)
+    return Error{Code::Unavailable, port + " does not hear: " + dialled->words,
+                 Reason::ClientPortUnreachable};
   auto status = read_status(seen[1]);
   if (!status) return std::move(status).error();
   const std::string& pinned = wanted_.spec.galera.state_uuid;
@@ -61,35 +64,35 @@ Result<void> GaleraRoom::proved(std::span<const Answer> seen) const {
                                       status->cluster_status + ", state " + status->state_uuid};
 }
 
-Found GaleraRoom::found_in(const Facts& facts) const {
-  Found found;
-  if (may_form(facts, wanted_)) found["view"] = to_text(*facts.view.saved);
-  if (facts.view.saved) found["last_view"] = to_text(*facts.view.saved);
+protocol::GaleraFindings GaleraRoom::found_in(const Facts& facts) const {
+  protocol::GaleraFindings found;
+  if (may_form(facts, wanted_)) found.restorable_view = facts.view.saved;
+  found.last_view = facts.view.saved;
   if (facts.status) {
-    found["state_uuid"] = facts.status->state_uuid;
-    found["seqno"] = std::to_string(facts.status->last_committed);
-    if (const auto how = transfer(facts.log)) found["transfer"] = *how;
+    found.state_uuid = facts.status->state_uuid;
+    found.last_committed = facts.status->last_committed;
+    found.transfer = transfer(facts.log);
     return found;
   }
   const auto& galera = wanted_.spec.galera;
   if (facts.running()) {
     // It began here, was cut, and its member was started again as one of a group.
     const bool began = is_seeder(wanted_) && facts.begun >= galera.epoch;
-    if (began && looks_for_group(facts)) found["seed_cut"] = "yes";
+    found.bootstrap_interrupted = began && looks_for_group(facts);
     return found;
   }
-  if (const std::string cut = transfer_cut_short(facts); !cut.empty()) found["cut_short"] = cut;
+  found.failed_transfer = failed_transfer(facts);
   // A seed of an epoch that did not begin here yet was not cut: an earlier one was.
   if (facts.seeding && galera.state_uuid.empty() && facts.begun >= galera.epoch) {
-    found["seed_cut"] = "yes";
+    found.bootstrap_interrupted = true;
   }
-  if (seed_was_refused(facts, wanted_)) found["seed_refused"] = "yes";
-  if (!to_run()) found["stopped"] = "yes";
-  if (!facts.has_state() && !facts.ahead) found["stateless"] = "yes";
+  found.bootstrap_refused = seed_was_refused(facts, wanted_);
+  found.stopped = !to_run();
+  found.stateless = !facts.has_state() && !facts.ahead && !facts.reversed;
   if (facts.has_state() && facts.saved->position.usable()) {
-    found["position"] = database::to_text(facts.saved->position);
+    found.position = facts.saved->position;
   }
-  if (facts.saved) found["safe_to_bootstrap"] = facts.saved->safe_to_bootstrap ? "yes" : "no";
+  found.safe_to_bootstrap = facts.saved && facts.saved->safe_to_bootstrap;
   return found;
 }
 

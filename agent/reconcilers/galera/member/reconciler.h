@@ -14,7 +14,7 @@ class GaleraRoom : public Room {
  public:
   explicit GaleraRoom(const Context& context);
 
-  std::string_view name() const override { return "galera"; }
+  std::string_view name() const override { return protocol::reconciler::kGalera; }
   protocol::Stage stage() const override { return protocol::Stage::Serving; }
   std::vector<Effect> looks() const override { return galera::looks(wanted_.spec); }
   std::vector<Effect> further_looks(std::span<const Answer> seen) const override {
@@ -30,19 +30,13 @@ class GaleraRoom : public Room {
   std::vector<Effect> proof() const override;
   Result<void> proved(std::span<const Answer> seen) const override;
 
-  /// "state_uuid", "seqno", "transfer" of a member that answers; "stopped",
-  /// "position", "safe_to_bootstrap" of one that was stopped; "seed_cut" of one whose seed came to
-  /// nothing; "seed_refused" where its start program began none; "cut_short" of one that ended in
-  /// the middle of a state transfer; "stateless" of one whose directory holds nothing that it could
-  /// start from.
-  Found found(std::span<const Answer> seen) const override { return *judge(seen).found; }
+  Findings found(std::span<const Answer> seen) const override { return *judge(seen).found; }
 
  private:
-  Found found_in(const Facts& facts) const;
+  protocol::GaleraFindings found_in(const Facts& facts) const;
   bool to_run() const { return !wanted_.spec.down && !wanted_.spec.galera.stopped; }
 
   Wanted wanted_;
-  database::Intake intake_;
 };
 
 }  // namespace skep::agent::galera

@@ -5,6 +5,7 @@
 #include <string_view>
 
 #include "agent/reconcilers/galera/member/decide.h"
+#include "agent/reconcilers/galera/member/inconsistency.h"
 
 namespace skep::agent::galera {
 namespace {
@@ -60,7 +61,9 @@ std::string token(const Facts& facts, const Wanted& wanted) {
   const std::string epoch = std::to_string(galera.epoch);
   if (seed_is_due(facts, wanted)) {
     if (galera.seed == SeedKind::Empty) return "seed-empty " + epoch + "\n";
-    return "seed-from " + epoch + " " + galera.seed_position + "\n";
+    // Without a position the start program refuses the bootstrap.
+    const std::string from = galera.seed_position ? to_string(*galera.seed_position) : "";
+    return "seed-from " + epoch + " " + from + "\n";
   }
   if (gives_up_state(facts, wanted)) return "join-anew " + epoch + "\n";
   const bool may_take_rsync = galera.fresh && facts.data_empty && galera.epoch > 0 &&
@@ -91,7 +94,8 @@ std::optional<Decision> rest_after_crash(const Facts& facts, const Wanted& wante
   const std::int64_t pause = seed_is_due(facts, wanted) ? 0 : pause_seconds(before.in_a_row);
   const auto rested = docker::seconds_between(member.finished_at, facts.info.system_time);
   if (!rested || *rested < 0 || *rested >= pause) return std::nullopt;
-  return Wait{.words = database::container_name(wanted.spec) + " ended with exit " +
+  return Wait{.reason = Reason::MemberCrashLoop,
+              .words = database::container_name(wanted.spec) + " ended with exit " +
                        std::to_string(member.exit_code) + ", " + std::to_string(before.in_a_row) +
                        " times in a row; starts again in " + std::to_string(pause - *rested) +
                        " s; it said: " + last_words(facts),
@@ -101,30 +105,32 @@ std::optional<Decision> rest_after_crash(const Facts& facts, const Wanted& wante
 /// A seed that was refused is not tried again without its token: the next epoch decides.
 Result<void> may_start_again(const Facts& facts, const Wanted& wanted) {
   const bool joins_as_it_is = !seed_is_due(facts, wanted) && !gives_up_state(facts, wanted);
-  if (facts.ahead && joins_as_it_is) {
-    return Error{
-        Code::Refused,
+  // If the database was left open, the start program first checks whether the member had applied
+  // the surplus write sets, which closes it (galera.md 2.9).
+  const bool unverified = facts.database_open && !start_was_refused(facts);
+  if (facts.ahead && !unverified && joins_as_it_is) {
+    return refusal(
+        Reason::DataAheadOfCluster,
         "this member holds transactions that its group does not have. It is not started "
         "again: it would take a whole copy, and they would be gone. Where no member serves, "
         "`skep recover` goes on from the highest. Else save what is wanted, then take " +
-            database::data_folder(wanted.spec) + " away, and it joins anew"};
+            database::data_folder(wanted.spec) + " away, and it joins anew");
   }
   if (seed_was_refused(facts, wanted)) {
-    return Error{Code::Refused,
-                 "the seed was refused (exit " + std::to_string(facts.member->exit_code) +
-                     "): " + last_words(facts) +
-                     "\nnext   mend what it says; `skep up` seeds in a new epoch, from "
-                     "where each node stands then"};
+    return refusal(Reason::BootstrapRefused,
+                   "the seed was refused (exit " + std::to_string(facts.member->exit_code) +
+                       "): " + last_words(facts),
+                   {.fix = {"mend what it says; `skep up` seeds in a new epoch, from where each "
+                            "node stands then"}});
   }
   // Joining anew, the start program puts such data aside; where it cannot, it has refused.
   const bool stay = joins_as_it_is || (gives_up_state(facts, wanted) && start_was_refused(facts));
   if (facts.of_no_member && stay) {
-    return Error{Code::Refused,
-                 "the data here are a database without grastate.dat, as a backup is; the "
-                 "cluster's copy would replace it. Nothing was touched\nnext   save what is "
-                 "wanted, and move " +
-                     database::data_folder(wanted.spec) +
-                     " elsewhere; with `skep up` it joins anew"};
+    return refusal(Reason::DataWithoutGaleraState,
+                   "the data here are a database without grastate.dat, as a backup is; the "
+                   "cluster's copy would replace it. Nothing was touched",
+                   {.fix = {"save what is wanted, and move " + database::data_folder(wanted.spec) +
+                            " elsewhere; with `skep up` it joins anew"}});
   }
   return {};
 }
@@ -134,11 +140,14 @@ std::optional<Wait> before_seed(const Facts& facts, const Wanted& wanted) {
   const std::string epoch = "epoch " + std::to_string(wanted.spec.galera.epoch);
   if (seed_is_due(facts, wanted)) {
     if (may_seed(facts, wanted)) return std::nullopt;
-    if (!wanted.assigned) return Wait{.words = "the coordinator's own word to seed " + epoch};
-    return Wait{.words = "this node's promise of " + epoch};
+    if (!wanted.assigned)
+      return Wait{.reason = Reason::AwaitingBootstrapOrder,
+                  .words = "the coordinator's own word to seed " + epoch};
+    return Wait{.reason = Reason::AwaitingEpochPromise, .words = "this node's promise of " + epoch};
   }
   if (first_seed_was_cut(facts, wanted)) {
-    return Wait{.words = "the first seed was cut in " + epoch + "; the next epoch mends it"};
+    return Wait{.reason = Reason::BootstrapInterrupted,
+                .words = "the first seed was cut in " + epoch + "; the next epoch mends it"};
   }
   return std::nullopt;
 }
@@ -168,7 +177,9 @@ std::optional<Change> note_epoch(const Facts& facts, const Wanted& wanted) {
 /// What a census left must be gone before the data moves on.
 std::optional<Decision> end_census(const Facts& facts) {
   if (facts.recovery && facts.recovery->running()) {
-    return Wait{.words = "a recovery runs on the data", .again = Duration(500)};
+    return Wait{.reason = Reason::PositionRecoveryRunning,
+                .words = "a recovery runs on the data",
+                .again = Duration(500)};
   }
   if (facts.recovery) {
     return Change{.words = "remove the recovery's container",
@@ -187,18 +198,18 @@ Result<std::optional<Change>> free_port(const Facts& facts, const Wanted& wanted
   if (!facts.port_is_taken()) return std::nullopt;
   if (facts.port_hears) {
     const auto& spec = wanted.spec;
-    return Error{Code::Refused,
-                 "port " + std::to_string(spec.galera.client_port) + " on " +
-                     spec.self().private_address +
-                     " is in use, by another container or program: take that off "
-                     "(docker ps; ss -ltnp), or set another galera.client.port in skep.yaml"};
+    return refusal(Reason::PortInUse,
+                   "port " + std::to_string(spec.galera.client_port) + " on " +
+                       spec.self().private_address +
+                       " is in use, by another container or program: take that off "
+                       "(docker ps; ss -ltnp), or set another galera.client.port in skep.yaml");
   }
   return mind_attempts(facts.held, *facts.member, kPortHeldPath,
                        "restart the engine, which kept the member's port from it");
 }
 
 std::optional<Change> attach_again(const Facts& facts) {
-  const auto most = docker::attaches_nothing_after(*facts.member, facts.info);
+  const auto most = attaches_nothing_after(*facts.member, facts.info);
   if (!most) return std::nullopt;
   return mind_attempts(facts.held, *facts.member, kPortHeldPath,
                        "restart the engine, which attached the member to no network", *most);
@@ -239,18 +250,21 @@ std::optional<Wait> before_the_last_view(const Facts& facts, const Wanted& wante
   const LastView& view = facts.view;
   if (!view.saved || seed_is_due(facts, wanted)) return std::nullopt;
   if (!view.consul_tells) {
-    return Wait{.words = "Consul's leader, who knows whom the group went on without",
+    return Wait{.reason = Reason::AwaitingConsulLeader,
+                .words = "Consul's leader, who knows whom the group went on without",
                 .again = kSoon};
   }
   // Where there is a Primary its members tell of it, and this is left behind.
   if (may_form(facts, wanted)) return std::nullopt;
   if (facts.unsure) {
-    return Wait{.words =
+    return Wait{.reason = Reason::SchemaChangeInterrupted,
+                .words =
                     "a Primary: it ended in a schema change, and forms no group by itself. Where "
                     "every node is there, `skep up` seeds from the highest position",
                 .again = kSoon};
   }
-  return Wait{.words = "a Primary: it was last in a group of " +
+  return Wait{.reason = Reason::SavedViewNotServed,
+              .words = "a Primary: it was last in a group of " +
                        std::to_string(view.saved->members) +
                        " in which nobody is known to have served, and which may lack rows. Where "
                        "every node is there, `skep up` seeds from the highest position",
@@ -271,18 +285,21 @@ std::optional<Wait> let_view_end(const Facts& facts, const Wanted& wanted) {
   if (seed_is_due(facts, wanted)) return std::nullopt;
   // Nobody tells of the next view where no agent gets an answer from its member.
   if (facts.others_serve && !fellows.open.empty()) {
-    return Wait{.words = "its group to notice that it ended",
+    return Wait{.reason = Reason::AwaitingEviction,
+                .words = "its group to notice that it ended",
                 .again = kSoon,
                 .in_vain = InVain{.limit = kAlone, .change = forget_view(wanted)}};
   }
   if (!fellows.silent.empty()) {
     return Wait{
+        .reason = Reason::SavedViewPeersUnreachable,
         .words = fmt::format("a Primary, or the members of its last view: no answer from {}",
                              fmt::join(fellows.silent, " ")),
         .again = kSoon};
   }
   if (fellows.open.empty()) return std::nullopt;
   return Wait{
+      .reason = Reason::SavedViewPeersRunning,
       .words = fmt::format("the end of the database on {}, which outlived its group and may lack "
                            "the last rows. The agent there ends it, unless its node is paused",
                            fmt::join(fellows.open, " ")),
@@ -305,11 +322,14 @@ std::optional<Wait> let_others_end(const Facts& facts, const Wanted& wanted, con
                           ": the group went on without it, and heard now it would take the group "
                           "back to where it stands. ";
   if (facts.outsiders.open.empty()) {
-    return Wait{.words = end + "It is silent, and ends by itself within a minute if it lives",
+    return Wait{.reason = Reason::EvictedPeerUnreachable,
+                .words = end + "It is silent, and ends by itself within a minute if it lives",
                 .again = kSoon,
-                .in_vain = InVain{.limit = kEndsWhenAlone, .change = start}};
+                .in_vain = InVain{.limit = kEndsWhenAlone, .change = start},
+                .progress = {who}};
   }
-  return Wait{.words = end + "It ends by itself, " +
+  return Wait{.reason = Reason::EvictedPeerRunning,
+              .words = end + "It ends by itself, " +
                        (named ? "unless " + who + " is paused: `skep resume " + who + "`"
                               : "once skep.yaml names that node again"),
               .again = kSoon};
@@ -320,7 +340,8 @@ std::optional<Wait> let_group_form(const Facts& facts, const Wanted& wanted, con
   if (!facts.view.is_outside() || facts.others_serve || seed_is_due(facts, wanted)) {
     return std::nullopt;
   }
-  return Wait{.words = "a Primary to join: those who were last in it form it again first",
+  return Wait{.reason = Reason::AwaitingPrimary,
+              .words = "a Primary to join: those who were last in it form it again first",
               .again = kSoon,
               .in_vain = InVain{.limit = kEndsWhenAlone, .change = start}};
 }
@@ -371,7 +392,11 @@ Result<Decision> start(const Facts& facts, const Wanted& wanted) {
   }
   if (auto may = may_start_again(facts, wanted); !may) return std::move(may).error();
   if (facts.info.swarm_state != "active") {
-    return Wait{.words = "the swarm: this node is " + facts.info.swarm_state + " in it"};
+    return Wait{.reason = Reason::SwarmNotActive,
+                .words = "the swarm: this node is " + facts.info.swarm_state + " in it"};
+  }
+  if (!seed_is_due(facts, wanted)) {
+    if (auto step = set_aside_inconsistent(facts, wanted)) return *std::move(step);
   }
   if (facts.gave_up()) {
     return Change{.words = "mark the transfer that it asked for in vain",

@@ -5,8 +5,11 @@
 #include <utility>
 
 #include "agent/clients/database.h"
+#include "agent/datadir/set_aside.h"
 #include "agent/effects/answers.h"
+#include "agent/reconcilers/galera/member/inconsistency.h"
 #include "agent/reconcilers/shared/disk_claim.h"
+#include "common/strings.h"
 
 namespace skep::agent::galera {
 namespace {
@@ -78,6 +81,10 @@ Decision next(const Left& left, const protocol::NodeSpec& spec) {
   }
   // The mount's room makes the folder again.
   if (left.data.empty()) return Satisfied{};
+  // The operator may not know yet that this member has rows of its own.
+  if (contains(left.data, database::kInconsistentName)) {
+    return move_data_aside(spec, datadir::set_aside_path(spec, left.volume, {}));
+  }
   return Change{.words = "take the data out of use",
                 .effect = tool({"mv", "--no-target-directory", database::data_folder(spec),
                                 volume + "/" + std::string(kWiped)})};
@@ -109,7 +116,7 @@ Result<Decision> WipeRoom::decide(std::span<const Answer> seen) const {
   return next(*left, spec_);
 }
 
-Found WipeRoom::found(std::span<const Answer> seen) const {
+Findings WipeRoom::found(std::span<const Answer> seen) const {
   return room_->found(seen.subspan(kOurs));
 }
 

@@ -23,7 +23,7 @@ class WipeRoom : public Room {
   Result<Decision> decide(std::span<const Answer> seen) const override;
   std::vector<Effect> proof() const override { return room_->proof(); }
   Result<void> proved(std::span<const Answer> seen) const override { return room_->proved(seen); }
-  Found found(std::span<const Answer> seen) const override;
+  Findings found(std::span<const Answer> seen) const override;
 
  private:
   std::unique_ptr<Room> room_;

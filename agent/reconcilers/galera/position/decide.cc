@@ -25,10 +25,10 @@ bool of_this_round(const docker::Container& recovery, std::uint64_t round) {
 }
 
 /// A refusal is looked at again once a person asks.
-std::string mend(const protocol::NodeSpec& spec) {
-  return "\nnext   mend what it says (a full disk, say), then `skep up`"
-         "\n       where the data are damaged, and the others have every row:  save a copy of " +
-         database::data_folder(spec) + " and take it away; it joins anew";
+Explanation mend(const protocol::NodeSpec& spec) {
+  return {.fix = {"mend what it says (a full disk, say), then `skep up`",
+                  "where the data are damaged, and the others have every row:  save a copy of " +
+                      database::data_folder(spec) + " and take it away; it joins anew"}};
 }
 
 /// ENOSPC, as InnoDB says it and as all others do.  That may pass with nobody there to ask again.
@@ -52,7 +52,7 @@ Result<Decision> ended(const Facts& facts, const protocol::NodeSpec& spec) {
   const int exit = facts.recovery->exit_code;
   if (exit == 0) {
     if (const auto found = named_position(facts)) {
-      return Change{.words = "keep the position " + database::to_text(*found),
+      return Change{.words = "keep the position " + to_string(*found),
                     .effect = ReplaceFile{
                         .path = std::string(database::kPositionPath),
                         .text = to_text({.round = spec.galera.recover_round, .position = *found})}};
@@ -71,14 +71,15 @@ Result<Decision> ended(const Facts& facts, const protocol::NodeSpec& spec) {
   }
   if (lacked_space(facts)) {
     return Error{Code::Unavailable,
-                 "no position can be recovered on a full disk: " + last_words(facts) +
-                     "\nnext   make room on the volume of " + database::data_folder(spec) +
-                     "; it is tried again by itself"};
+                 "no position can be recovered on a full disk: " + last_words(facts),
+                 Reason::PositionRecoveryNoSpace,
+                 {.fix = {"make room on the volume of " + database::data_folder(spec) +
+                          "; it is tried again by itself"}}};
   }
   // On a full disk the engine keeps no more of what it says.
   const char* why =
       exit == 0 ? "the recovery named no position; it said: " : "no position can be recovered: ";
-  return Error{Code::Refused, why + last_words(facts) + mend(spec)};
+  return refusal(Reason::PositionRecoveryFailed, why + last_words(facts), mend(spec));
 }
 
 Result<Decision> recover(const Facts& facts, const Wanted& wanted) {
@@ -95,7 +96,9 @@ Result<Decision> recover(const Facts& facts, const Wanted& wanted) {
   }
   if (facts.recovery->running()) {
     const std::string says = facts.recovery_log.empty() ? "" : ": " + last_words(facts);
-    return Wait{.words = "the position is being recovered" + says, .again = Duration(500)};
+    return Wait{.reason = Reason::PositionRecoveryRunning,
+                .words = "the position is being recovered" + says,
+                .again = Duration(500)};
   }
   if (facts.recovery->half_removed()) return remove_recovery("remove what is left of a recovery");
   if (!of_this_round(*facts.recovery, round)) {
@@ -122,7 +125,7 @@ bool position_wanted(const Facts& facts, const Wanted& wanted) {
 
 std::optional<database::Position> position(const Facts& facts, const Wanted& wanted) {
   if (facts.running()) return std::nullopt;
-  if (!facts.has_state()) return database::Position{.uuid = std::string(database::kNobody)};
+  if (!facts.has_state()) return database::Position{.uuid = std::string(protocol::kZeroUuid)};
   if (facts.saved->position.usable()) return facts.saved->position;
   if (kept_holds(facts, wanted)) return facts.kept->position;
   return std::nullopt;
@@ -136,8 +139,9 @@ Result<Decision> decide(const Facts& facts, const Wanted& wanted) {
                   .effect = RemoveFile{database::control_folder(wanted.spec) + "/token"}};
   }
   if (facts.reversed) {
-    return Change{.words = "keep how far this member was ahead of the group that it met",
-                  .effect = database::keep_ahead(wanted.spec, *facts.reversed)};
+    return Change{
+        .words = "keep how far this member was ahead of the group that it met",
+        .effect = datadir::record_reversal(wanted.spec, *facts.reversed, facts.ahead.has_value())};
   }
   if (facts.gave_up) {
     return Change{.words = "mark the transfer that it asked for in vain",
@@ -152,16 +156,17 @@ Result<Decision> decide(const Facts& facts, const Wanted& wanted) {
   return Satisfied{};
 }
 
-std::string kind_of_data(const Facts& facts, const Wanted& wanted) {
-  if (facts.empty) return "empty";
-  if (facts.transfer_cut) return "sst";
+protocol::DataState kind_of_data(const Facts& facts, const Wanted& wanted) {
+  using protocol::DataState;
+  if (facts.empty) return DataState::Empty;
+  if (facts.transfer_cut) return DataState::InterruptedSst;
   // Who told it to seed may not have heard what came of it, and clients have written since.
   const auto at = position(facts, wanted);
   const bool nothing_came = facts.first_seed_cut && at && !at->usable();
-  if (nothing_came && wanted.spec.galera.state_uuid.empty()) return "partial";
+  if (nothing_came && wanted.spec.galera.state_uuid.empty()) return DataState::Partial;
   // It ran in a group that formed without a state.
-  if (facts.unsure && at && !at->usable()) return "partial";
-  return facts.has_state() ? "state" : "partial";
+  if (facts.unsure && at && !at->usable()) return DataState::Partial;
+  return facts.has_state() ? DataState::HasState : DataState::Partial;
 }
 
 }  // namespace skep::agent::census

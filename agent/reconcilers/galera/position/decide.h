@@ -27,7 +27,7 @@ std::optional<database::Position> position(const Facts& facts, const Wanted& wan
 /// Code::Refused: the recovery itself says that no position can be found.
 Result<Decision> decide(const Facts& facts, const Wanted& wanted);
 
-/// "empty", "sst", "partial" or "state".
-std::string kind_of_data(const Facts& facts, const Wanted& wanted);
+/// Classifies the data directory. Never returns Unknown.
+protocol::DataState kind_of_data(const Facts& facts, const Wanted& wanted);
 
 }  // namespace skep::agent::census

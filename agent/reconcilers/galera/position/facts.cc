@@ -4,20 +4,13 @@
 #include <charconv>
 
 #include "agent/effects/answers.h"
+#include "common/strings.h"
 
 namespace skep::agent::census {
 namespace {
 
 // The recovery's last words, with what MariaDB said before them.
 constexpr std::uint32_t kLogLines = 40;
-// A member that ends for its history says so before it tells what it was doing (seen: 110 lines).
-constexpr std::uint32_t kMemberLogLines = 400;
-
-constexpr std::size_t kLooks = 11;
-
-bool contains(const std::vector<std::string>& names, std::string_view name) {
-  return std::find(names.begin(), names.end(), name) != names.end();
-}
 
 std::optional<KeptPosition> parse_kept(std::string_view text) {
   KeptPosition kept;
@@ -33,10 +26,8 @@ std::optional<KeptPosition> parse_kept(std::string_view text) {
 
 /// "WORD EPOCH ...\n": packaging/database/README.md.
 std::optional<std::uint64_t> epoch_of(std::string_view token) {
-  std::uint64_t epoch = 0;
   token.remove_prefix(token.find(' ') + 1);  // nothing where there is no blank
-  const auto parsed = std::from_chars(token.data(), token.data() + token.size(), epoch);
-  return parsed.ec == std::errc() ? std::optional(epoch) : std::nullopt;
+  return parse_leading_integer<std::uint64_t>(token);
 }
 
 Result<void> read_files(std::span<const Answer> seen, Facts& facts) {
@@ -80,12 +71,13 @@ Result<void> read_files(std::span<const Answer> seen, Facts& facts) {
 }  // namespace
 
 bool Facts::has_state() const {
-  const bool owned = saved && saved->position.uuid != database::kNobody;
+  const bool owned = saved && saved->position.uuid != protocol::kZeroUuid;
   return saved && (owned || ahead || unsure || transfer_asked) && !transfer_cut;
 }
 
 std::vector<Effect> looks(const protocol::NodeSpec& spec) {
   const std::string recovery(database::kRecoverContainer);
+  const auto reversal = datadir::reversal_sources(spec);
   return {ListFolder{.path = database::data_folder(spec)},
           ListFolder{.path = database::control_folder(spec)},
           ReadFile{.path = database::data_folder(spec) + "/grastate.dat"},
@@ -96,18 +88,12 @@ std::vector<Effect> looks(const protocol::NodeSpec& spec) {
           docker::look_at_container(recovery),
           docker::look_at_log(recovery, kLogLines),
           docker::look_at_info(),
-          ReadFile{.path = database::control_folder(spec) + "/token"}};
+          ReadFile{.path = database::control_folder(spec) + "/token"},
+          reversal[0],
+          reversal[1]};
 }
 
-std::vector<Effect> further_looks(const protocol::NodeSpec& spec, std::span<const Answer> seen) {
-  const auto facts = read(seen);
-  if (!facts || !facts->member || facts->running()) return {};
-  const bool disowned = !facts->empty && !facts->has_state() && !facts->transfer_cut;
-  if (!disowned && !facts->unsure) return {};
-  return {docker::look_at_log(database::container_name(spec), kMemberLogLines)};
-}
-
-Result<Facts> read(std::span<const Answer> seen) {
+Result<Facts> read(const protocol::NodeSpec& spec, std::span<const Answer> seen) {
   Facts facts;
   if (auto files = read_files(seen, facts); !files) return std::move(files).error();
   auto member = docker::read_container(seen[6]);
@@ -124,20 +110,18 @@ Result<Facts> read(std::span<const Answer> seen) {
     if (!info) return info.error();
     facts.recovered_ago = docker::seconds_between(facts.recovery->finished_at, info->system_time);
   }
-  if (seen.size() > kLooks) {
-    const auto log = docker::read_log(seen[kLooks], facts.member->started_at);
-    if (!log) return log.error();
-    facts.reversed = database::ahead_of_group(*log);
+  if (!facts.running() && facts.saved) {
+    facts.reversed = datadir::read_reversal(spec, seen[11], seen[12]);
   }
   // Without its container nobody knows why it ended; what it holds, the start program proves.
-  const bool disowned = facts.saved && facts.saved->position.uuid == database::kNobody;
+  const bool disowned = facts.saved && facts.saved->position.uuid == protocol::kZeroUuid;
   const bool asked = disowned && facts.was_whole && !facts.transfer_asked && !facts.ahead;
   facts.gave_up = asked && !facts.unsure && !facts.reversed && !facts.running();
   return facts;
 }
 
 std::string to_text(const KeptPosition& kept) {
-  return std::to_string(kept.round) + " " + database::to_text(kept.position) + "\n";
+  return std::to_string(kept.round) + " " + to_string(kept.position) + "\n";
 }
 
 }  // namespace skep::agent::census

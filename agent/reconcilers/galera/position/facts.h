@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "agent/clients/database.h"
+#include "agent/datadir/reversal.h"
 #include "agent/effects/effect.h"
 #include "common/result.h"
 
@@ -30,8 +31,8 @@ struct Facts {
   bool of_no_member = false;    // its data are a backup, or the like (database.h)
   bool unsure = false;          // it ended in a schema change (database.h)
   std::optional<database::SavedState> saved;
-  std::optional<database::Ahead> ahead;     // as kept beside the data
-  std::optional<database::Ahead> reversed;  // as the member said when it ended
+  std::optional<database::Ahead> ahead;       // as kept beside the data
+  std::optional<datadir::Reversal> reversed;  // Until it is recorded.
   std::optional<docker::Container> member;
   std::optional<docker::Container> recovery;
   std::vector<std::string> recovery_log;
@@ -46,9 +47,7 @@ struct Facts {
 };
 
 std::vector<Effect> looks(const protocol::NodeSpec& spec);
-/// Why a member has no state any more, where its data are there.
-std::vector<Effect> further_looks(const protocol::NodeSpec& spec, std::span<const Answer> seen);
-Result<Facts> read(std::span<const Answer> seen);
+Result<Facts> read(const protocol::NodeSpec& spec, std::span<const Answer> seen);
 
 /// "ROUND UUID:SEQNO\n".
 std::string to_text(const KeptPosition& kept);

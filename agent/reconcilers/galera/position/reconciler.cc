@@ -5,12 +5,8 @@ namespace skep::agent::census {
 CensusRoom::CensusRoom(const Context& context)
     : wanted_{.spec = context.spec, .host = context.host, .promised = context.kept.epoch} {}
 
-std::vector<Effect> CensusRoom::further_looks(std::span<const Answer> seen) const {
-  return census::further_looks(wanted_.spec, seen);
-}
-
 Result<Decision> CensusRoom::decide(std::span<const Answer> seen) const {
-  auto facts = read(seen);
+  auto facts = read(wanted_.spec, seen);
   if (!facts) return std::move(facts).error();
   auto decision = census::decide(*facts, wanted_);
   // It only finds out where the data stand: nothing of that is what a person changed.
@@ -18,20 +14,20 @@ Result<Decision> CensusRoom::decide(std::span<const Answer> seen) const {
   return decision;
 }
 
-Found CensusRoom::found(std::span<const Answer> seen) const {
-  auto facts = read(seen);
+Findings CensusRoom::found(std::span<const Answer> seen) const {
+  auto facts = read(wanted_.spec, seen);
   if (!facts) return {};
-  Found found{{"data", kind_of_data(*facts, wanted_)},
-              {"running", facts->running() ? "yes" : "no"},
-              {"epoch", std::to_string(wanted_.promised)}};
-  if (const auto at = position(*facts, wanted_)) found["position"] = database::to_text(*at);
-  if (facts->ahead) found["ahead_of"] = std::to_string(facts->ahead->group);
-  if (facts->unsure && !facts->running()) found["unsure"] = "yes";
+  protocol::PositionFindings found{.data = kind_of_data(*facts, wanted_),
+                                   .running = facts->running(),
+                                   .epoch = wanted_.promised,
+                                   .position = position(*facts, wanted_)};
+  if (facts->ahead) found.ahead_of = facts->ahead->group;
+  found.interrupted_ddl = facts->unsure && !facts->running();
   // The cluster has no state yet, and no seed of ours began this one.
   const bool ours = facts->first_seed_cut || !wanted_.spec.galera.state_uuid.empty();
-  if ((found["data"] == "state" || facts->of_no_member) && !ours) found["foreign"] = "yes";
-  if (facts->saved && facts->saved->safe_to_bootstrap) found["safe_to_bootstrap"] = "yes";
-  return found;
+  found.foreign = (found.data == protocol::DataState::HasState || facts->of_no_member) && !ours;
+  found.safe_to_bootstrap = facts->saved && facts->saved->safe_to_bootstrap;
+  return {.position = std::move(found)};
 }
 
 }  // namespace skep::agent::census

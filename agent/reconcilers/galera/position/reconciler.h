@@ -14,20 +14,16 @@ class CensusRoom : public Room {
  public:
   explicit CensusRoom(const Context& context);
 
-  std::string_view name() const override { return "census"; }
+  std::string_view name() const override { return protocol::reconciler::kPosition; }
   protocol::Stage stage() const override { return protocol::Stage::Prepared; }
   std::vector<Effect> looks() const override { return census::looks(wanted_.spec); }
-  std::vector<Effect> further_looks(std::span<const Answer> seen) const override;
   Result<Decision> decide(std::span<const Answer> seen) const override;
 
   /// None: its looks are from outside the database already.
   std::vector<Effect> proof() const override { return {}; }
   Result<void> proved(std::span<const Answer> /*seen*/) const override { return {}; }
 
-  /// "data", "running", "epoch" and, as soon as it is known, "position"; "ahead_of": where the
-  /// group stood that made this member disown its state; "foreign": somebody else put this state
-  /// here.
-  Found found(std::span<const Answer> seen) const override;
+  Findings found(std::span<const Answer> seen) const override;
 
  private:
   Wanted wanted_;

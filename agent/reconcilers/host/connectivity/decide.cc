@@ -66,13 +66,14 @@ Result<Decision> decide(const Facts& facts, const Wanted& wanted) {
                  "port " + std::to_string(listener.port) + " on " + listener.address +
                      " is taken by " + (listener.program.empty() ? "a program" : listener.program) +
                      (listener.pid.empty() ? "" : ", pid " + listener.pid) + "; " +
-                     std::string(taken->program) + " needs it"};
+                     std::string(taken->program) + " needs it",
+                 Reason::PortInUse};
   }
   // A peer that is down later on must not hold this node back.
   if (facts.quorum_was_here) return Satisfied{};
   if (wanted.cluster_stands && hears_one(facts.tried)) return Satisfied{};
   if (const std::string silent = name_silent(facts.tried); !silent.empty()) {
-    return Wait{.words = silent, .again = Duration(2'000)};
+    return Wait{.reason = Reason::PeerPortsUnreachable, .words = silent, .again = Duration(2'000)};
   }
   return Satisfied{};
 }

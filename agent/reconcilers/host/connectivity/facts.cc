@@ -1,9 +1,9 @@
 #include "agent/reconcilers/host/connectivity/facts.h"
 
-#include <charconv>
 #include <sstream>
 
 #include "agent/effects/answers.h"
+#include "common/strings.h"
 
 namespace skep::agent::reach {
 namespace {
@@ -18,13 +18,6 @@ std::vector<const protocol::Peer*> others(const protocol::NodeSpec& spec) {
     if (peer.node != spec.node && !peer.left_out) others.push_back(&peer);
   }
   return others;
-}
-
-std::string between(const std::string& text, const std::string& from, char to) {
-  const std::size_t begin = text.find(from);
-  if (begin == std::string::npos) return "";
-  const std::size_t start = begin + from.size();
-  return text.substr(start, text.find(to, start) - start);
 }
 
 }  // namespace
@@ -44,10 +37,9 @@ std::vector<Listener> read_listeners(const std::string& text) {
     Listener listener{.address = local.substr(0, colon)};
     // "127.0.0.53%lo": the interface says nothing that the address does not.
     listener.address = listener.address.substr(0, listener.address.find('%'));
-    const char* end = local.data() + local.size();
-    if (std::from_chars(local.data() + colon + 1, end, listener.port).ec != std::errc()) continue;
-    listener.program = between(line, "((\"", '"');
-    listener.pid = between(line, "pid=", ',');
+    if (!parse_integer_into(local.substr(colon + 1), listener.port)) continue;
+    listener.program = text_between(line, "((\"", "\"");
+    listener.pid = text_between(line, "pid=", ",");
     listeners.push_back(std::move(listener));
   }
   return listeners;

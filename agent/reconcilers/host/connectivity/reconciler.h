@@ -12,7 +12,7 @@ class ReachRoom : public Room {
  public:
   explicit ReachRoom(const Context& context);
 
-  std::string_view name() const override { return "reach"; }
+  std::string_view name() const override { return protocol::reconciler::kConnectivity; }
   protocol::Stage stage() const override { return protocol::Stage::Quorate; }
   std::vector<Effect> looks() const override { return reach::looks(); }
   std::vector<Effect> further_looks(std::span<const Answer> seen) const override {

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "agent/reconcilers/shared/marked_block.h"
+#include "common/strings.h"
 
 namespace skep::agent::identity {
 namespace {
@@ -17,7 +18,7 @@ bool is_peer(const Wanted& wanted, const std::string& name) {
 /// The line without our names; nothing where no name is left.
 std::string without_ours(const std::string& line, const Wanted& wanted) {
   const std::string_view entry = std::string_view(line).substr(0, line.find('#'));
-  const auto fields = fields_of(entry);
+  const auto fields = split_fields(entry);
   const bool ours = fields.size() > 1 &&
                     std::any_of(fields.begin() + 1, fields.end(),
                                 [&](const std::string& name) { return is_peer(wanted, name); });
@@ -33,7 +34,7 @@ std::string without_ours(const std::string& line, const Wanted& wanted) {
 
 std::string wanted_hosts(const std::string& hosts, const Wanted& wanted) {
   std::string text;
-  for (const std::string& line : lines_of(without_block(hosts))) {
+  for (const std::string& line : split_lines(without_block(hosts))) {
     text += without_ours(line, wanted);
   }
   if (text.empty()) text = kBare;

@@ -1,15 +1,15 @@
 #include "agent/reconcilers/host/identity/facts.h"
 
 #include "agent/effects/answers.h"
-#include "agent/reconcilers/shared/marked_block.h"
+#include "common/strings.h"
 
 namespace skep::agent::identity {
 namespace {
 
 /// The first word of a file that holds a name; '#' begins a comment (hostname(5)).
 std::string name_in(const std::string& text) {
-  for (const std::string& line : lines_of(text)) {
-    const auto fields = fields_of(line);
+  for (const std::string& line : split_lines(text)) {
+    const auto fields = split_fields(line);
     if (!fields.empty() && !fields[0].starts_with('#')) return fields[0];
   }
   return "";

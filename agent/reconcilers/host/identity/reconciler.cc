@@ -1,7 +1,7 @@
 #include "agent/reconcilers/host/identity/reconciler.h"
 
 #include "agent/effects/answers.h"
-#include "agent/reconcilers/shared/marked_block.h"
+#include "common/strings.h"
 
 namespace skep::agent::identity {
 
@@ -27,8 +27,8 @@ Result<void> IdentityRoom::proved(std::span<const Answer> seen) const {
   }
   const auto found = output_of(seen[1]);
   if (!found) return Error(found.error()).within("getent " + wanted_.name);
-  for (const std::string& line : lines_of(*found)) {
-    const auto fields = fields_of(line);
+  for (const std::string& line : split_lines(*found)) {
+    const auto fields = split_fields(line);
     if (!fields.empty() && fields[0] != address_) {
       return Error{Code::Corrupt, wanted_.name + " is " + fields[0] + ", not " + address_};
     }

@@ -12,7 +12,7 @@ class IdentityRoom : public Room {
  public:
   explicit IdentityRoom(const Context& context);
 
-  std::string_view name() const override { return "identity"; }
+  std::string_view name() const override { return protocol::reconciler::kIdentity; }
   protocol::Stage stage() const override { return protocol::Stage::Prepared; }
   std::vector<Effect> looks() const override { return identity::looks(); }
   Result<Decision> decide(std::span<const Answer> seen) const override;

@@ -3,11 +3,14 @@
 #include <algorithm>
 #include <array>
 
-#include "agent/limits.h"
-#include "agent/reconcilers/shared/marked_block.h"
+#include "agent/reconcilers/host/packages/facts.h"
+#include "common/strings.h"
 
 namespace skep::agent::packages {
 namespace {
+
+/// How long apt waits for somebody else's apt.
+constexpr int kPackageLockSeconds = 240;
 
 using Names = std::vector<std::string>;
 
@@ -17,12 +20,6 @@ constexpr std::array kOtherEngine{"docker-ce", "docker-ce-cli", "containerd.io"}
 constexpr std::string_view kInitramfsOn = "update_initramfs=yes\n";
 constexpr std::string_view kInitramfsOff =
     "update_initramfs=no  # skep: yes again once its packages are installed\n";
-
-std::string joined(const Names& names) {
-  std::string line;
-  for (const auto& name : names) line += (line.empty() ? "" : " ") + name;
-  return line;
-}
 
 Package state(const Facts& facts, const std::string& name) {
   const auto found = facts.packages.find(name);
@@ -92,7 +89,7 @@ std::optional<Change> next_drop_in(const Facts& facts, const Wanted& wanted) {
 
 /// Before they are there: `down --purge` removes no other package.
 std::optional<Change> next_record(const Facts& facts, const Wanted& wanted) {
-  const Names known = lines_of(facts.brought);
+  const Names known = split_lines(facts.brought);
   std::string text = facts.brought;
   for (const auto& name : wanted.brings) {
     const Package package = state(facts, name);
@@ -110,7 +107,7 @@ Decision apt_standing(const Facts& facts, const Wanted& wanted) {
   if (const Names names = unheld(facts, wanted.hold); !names.empty()) {
     Names argv{"apt-mark", "hold"};
     argv.insert(argv.end(), names.begin(), names.end());
-    return run("hold " + joined(names), std::move(argv));
+    return run("hold " + join(names, " "), std::move(argv));
   }
   return Satisfied{};
 }
@@ -122,12 +119,13 @@ Result<void> takes_nobodys_place(const Facts& facts, const Wanted& wanted) {
     if (state(facts, name).installed) there.emplace_back(name);
   }
   if (there.empty()) return {};
-  return Error{Code::Refused,
-               "another engine is installed here: " + joined(there) +
-                   "\nmeans  the distribution's own would take its place, and end what runs in it. "
-                   "Nothing was installed.\nnext   if it may go, take it off:  skep ssh " +
-                   wanted.node + " -- apt-get remove " + joined(there) +
-                   "\n       and empty /var/lib/docker on " + wanted.node};
+  return refusal(
+      Reason::ForeignDockerInstalled, "another engine is installed here: " + join(there, " "),
+      {.cause = "the distribution's own would take its place, and end what runs in it. Nothing was "
+                "installed.",
+       .fix = {"if it may go, take it off:  skep ssh " + wanted.node + " -- apt-get remove " +
+                   join(there, " "),
+               "and empty /var/lib/docker on " + wanted.node}});
 }
 
 Result<Decision> decide_apt(const Facts& facts, const Wanted& wanted) {
@@ -168,7 +166,7 @@ Result<Decision> decide_apt(const Facts& facts, const Wanted& wanted) {
   }
   Names arguments{"--no-install-recommends", "install"};
   arguments.insert(arguments.end(), names.begin(), names.end());
-  return apt("install " + joined(names), std::move(arguments));
+  return apt("install " + join(names, " "), std::move(arguments));
 }
 
 Result<Decision> decide_rpm(const Facts& facts, const Wanted& wanted) {
@@ -176,9 +174,9 @@ Result<Decision> decide_rpm(const Facts& facts, const Wanted& wanted) {
   if (!names.empty()) {
     const bool brings_engine = lacks_engine(facts, wanted);
     if (brings_engine && wanted.engine_lacks_btrfs) {
-      return Error{Code::Refused,
-                   "the engine's packages for the EL family know no btrfs. Nothing was changed; "
-                   "write under disks: in skep.yaml  file_system: xfs"};
+      return refusal(Reason::BtrfsUnsupported,
+                     "the engine's packages for the EL family know no btrfs. Nothing was changed; "
+                     "write under disks: in skep.yaml  file_system: xfs");
     }
     if (auto record = next_record(facts, wanted)) return std::move(*record);
     if (auto drop_in = next_drop_in(facts, wanted)) return std::move(*drop_in);
@@ -191,11 +189,11 @@ Result<Decision> decide_rpm(const Facts& facts, const Wanted& wanted) {
                "--disableexcludes=main"};
     if (wanted.backend == Backend::Dnf) argv.emplace_back("--setopt=install_weak_deps=False");
     argv.insert(argv.end(), names.begin(), names.end());
-    return run("install " + joined(names), std::move(argv));
+    return run("install " + join(names, " "), std::move(argv));
   }
   if (const Names free = unheld(facts, wanted.hold); !free.empty()) {
     return Change{
-        .words = "hold " + joined(free),
+        .words = "hold " + join(free, " "),
         .effect = ReplaceFile{.path = config_path(wanted.backend),
                               .text = excluding(facts.config.value_or("[main]\n"), free)}};
   }
@@ -214,23 +212,23 @@ std::optional<Change> free_initramfs(const std::optional<std::string>& config) {
 std::string excluding(const std::string& config, const Names& names) {
   std::string out;
   bool done = false;
-  const auto lines = lines_of(config);
+  const auto lines = split_lines(config);
   const bool has_line = std::any_of(lines.begin(), lines.end(), [](const std::string& line) {
     return line.starts_with("exclude=") || line.starts_with("excludepkgs=");
   });
   for (const std::string& line : lines) {
     out += line;
     if (!done && has_line && (line.starts_with("exclude=") || line.starts_with("excludepkgs="))) {
-      out += " " + joined(names);
+      out += " " + join(names, " ");
       done = true;
     }
     out += "\n";
     if (!done && !has_line && line == "[main]") {
-      out += "exclude=" + joined(names) + "\n";
+      out += "exclude=" + join(names, " ") + "\n";
       done = true;
     }
   }
-  return done ? out : "[main]\nexclude=" + joined(names) + "\n" + out;
+  return done ? out : "[main]\nexclude=" + join(names, " ") + "\n" + out;
 }
 
 bool lacks_engine(const Facts& facts, const Wanted& wanted) {

@@ -3,18 +3,16 @@
 #include <algorithm>
 
 #include "agent/effects/answers.h"
-#include "agent/limits.h"
-#include "agent/reconcilers/shared/marked_block.h"
+#include "common/strings.h"
 
 namespace skep::agent::packages {
 namespace {
 
+/// A package list younger than this is not fetched again.
+constexpr int kPackageListMinutes = 30;
+
 enum AptLook : std::size_t { DpkgAt, JournalAt, StampAt, InitramfsAt, AptDropInAt, AptBroughtAt };
 enum RpmLook : std::size_t { RpmAt, ConfigAt, RpmDropInAt, RpmBroughtAt, SourceAt, NamedAt };
-
-bool digits(const std::string& name) {
-  return !name.empty() && name.find_first_not_of("0123456789") == std::string::npos;
-}
 
 Result<Facts> read_apt(std::span<const Answer> seen) {
   Facts facts;
@@ -26,7 +24,7 @@ Result<Facts> read_apt(std::span<const Answer> seen) {
   auto journal = as<FolderListed>(seen[JournalAt]);
   if (!journal) return std::move(journal).error().within("/var/lib/dpkg/updates");
   const auto names = journal->names.value_or(std::vector<std::string>{});
-  facts.interrupted = std::any_of(names.begin(), names.end(), digits);
+  facts.interrupted = std::any_of(names.begin(), names.end(), is_digits);
   auto stamp = as<ToolEnded>(seen[StampAt]);
   if (!stamp) return std::move(stamp).error().within("find");
   facts.list_is_fresh = !stamp->out.empty();
@@ -53,10 +51,10 @@ Result<Facts> read_dnf(std::span<const Answer> seen) {
   if (!config) return std::move(config).error();
   facts.config = std::move(*config);
   // What is excluded from upgrades is what we hold.
-  for (const std::string& line : lines_of(facts.config.value_or(""))) {
+  for (const std::string& line : split_lines(facts.config.value_or(""))) {
     const auto equals = line.find('=');
     if (equals == std::string::npos || !line.starts_with("exclude")) continue;
-    for (const auto& name : fields_of(std::string_view(line).substr(equals + 1))) {
+    for (const auto& name : split_fields(std::string_view(line).substr(equals + 1))) {
       if (facts.packages.contains(name)) facts.packages[name].held = true;
     }
   }
@@ -113,7 +111,7 @@ Result<Facts> read(Backend backend, std::span<const Answer> seen) {
 
 Result<std::map<std::string, Package>> read_dpkg(std::string_view text) {
   std::map<std::string, Package> packages;
-  for (const std::string& line : lines_of(text)) {
+  for (const std::string& line : split_lines(text)) {
     const auto bar = line.find('|');
     // Desired, status, error (a blank: none).
     if (bar == std::string::npos || bar < 2) {
@@ -136,13 +134,14 @@ Result<void> opened_database(const ToolEnded& rpm) {
   if (rpm.err.find("cannot open Packages") == std::string::npos) return {};
   return Error{Code::Unavailable,
                "rpm cannot open its database; on that host `rm -f /var/lib/rpm/__db.*`, then "
-               "`rpm --rebuilddb`, mend it"};
+               "`rpm --rebuilddb`, mend it",
+               Reason::RpmDatabaseCorrupt};
 }
 
 std::map<std::string, Package> read_rpm(std::string_view text) {
   std::map<std::string, Package> packages;
-  for (const std::string& line : lines_of(text)) {
-    const auto fields = fields_of(line);
+  for (const std::string& line : split_lines(text)) {
+    const auto fields = split_fields(line);
     if (fields.size() == 1) packages[fields[0]] = {.installed = true};
   }
   return packages;

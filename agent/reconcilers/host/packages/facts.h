@@ -12,8 +12,14 @@
 #include "agent/effects/effect.h"
 #include "agent/reconcilers/host/packages/names.h"
 #include "common/result.h"
+#include "common/time.h"
 
 namespace skep::agent::packages {
+
+/// An installation that prints nothing for so long has hung; one of 39 packages on an
+/// emulated machine takes 7 minutes.
+inline constexpr Duration kInstallSilence{300'000};
+inline constexpr Duration kInstallDeadline{1'800'000};
 
 struct Package {
   bool installed = false;  // whole: unpacked and configured

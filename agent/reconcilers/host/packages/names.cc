@@ -2,9 +2,8 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 
-#include "agent/reconcilers/shared/marked_block.h"
+#include "common/strings.h"
 
 namespace skep::agent::packages {
 namespace {
@@ -35,9 +34,7 @@ constexpr std::string_view kEngineEl = "docker-ce docker-ce-cli containerd.io";
 
 /// "9.4" -> 9.
 int major_of(const protocol::HostFacts& host) {
-  int major = 0;
-  std::from_chars(host.os_version.data(), host.os_version.data() + host.os_version.size(), major);
-  return major;
+  return parse_leading_integer<int>(host.os_version).value_or(0);
 }
 
 const Row* row(std::string_view name) {
@@ -99,7 +96,7 @@ std::string engine_source(const protocol::HostFacts& host) {
 std::vector<std::string> resolved(std::string_view name, Backend backend) {
   const Row* found = row(name);
   if (found == nullptr) return {std::string(name)};
-  return fields_of(backend == Backend::Apt ? found->debian : found->el);
+  return split_fields(backend == Backend::Apt ? found->debian : found->el);
 }
 
 bool is_for_disks(const std::string& package, Backend backend) {
@@ -111,7 +108,7 @@ bool is_for_disks(const std::string& package, Backend backend) {
 }
 
 std::vector<std::string> engine_packages(Backend backend) {
-  return fields_of(backend == Backend::Apt ? kEngineDebian : kEngineEl);
+  return split_fields(backend == Backend::Apt ? kEngineDebian : kEngineEl);
 }
 
 std::string program_of(std::string_view name) {

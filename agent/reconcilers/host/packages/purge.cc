@@ -4,9 +4,9 @@
 #include <utility>
 
 #include "agent/effects/answers.h"
-#include "agent/limits.h"
 #include "agent/reconcilers/host/packages/decide.h"
-#include "agent/reconcilers/shared/marked_block.h"
+#include "agent/reconcilers/host/packages/facts.h"
+#include "common/strings.h"
 
 namespace skep::agent::packages {
 namespace {
@@ -20,7 +20,7 @@ Result<Brought> read_brought(const Answer& seen, Backend backend) {
   auto text = text_of(seen);
   if (!text) return std::move(text).error();
   Brought brought;
-  for (const std::string& name : lines_of(text->value_or(""))) {
+  for (const std::string& name : split_lines(text->value_or(""))) {
     if (is_for_disks(name, backend)) {
       brought.stays += name + "\n";
     } else {
@@ -116,7 +116,7 @@ Result<Decision> PurgeRoom::decide(std::span<const Answer> seen) const {
                 .effect = ReplaceFile{.path = kBroughtPath, .text = brought->stays}};
 }
 
-Found PurgeRoom::found(std::span<const Answer> seen) const {
+Findings PurgeRoom::found(std::span<const Answer> seen) const {
   return room_->found(seen.subspan(ours_));
 }
 

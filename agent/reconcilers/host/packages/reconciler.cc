@@ -60,8 +60,8 @@ std::vector<Effect> PackagesRoom::further_looks(std::span<const Answer> seen) co
 
 Result<Decision> PackagesRoom::decide(std::span<const Answer> seen) const {
   if (!known_) {
-    return Error{Code::Refused, "no way to install packages on \"" + system_ +
-                                    "\": Debian, Ubuntu and the EL family are known"};
+    return refusal(Reason::UnsupportedOs, "no way to install packages on \"" + system_ +
+                                              "\": Debian, Ubuntu and the EL family are known");
   }
   auto facts = read(wanted_.backend, seen);
   if (!facts) {
@@ -87,7 +87,8 @@ Result<void> PackagesRoom::proved(std::span<const Answer> seen) const {
   }
   for (const auto& program : programs_) {
     if (!there.contains(program)) {
-      return Error{Code::Corrupt, "its package is installed, but there is no " + program};
+      return Error{Code::Corrupt, "its package is installed, but there is no " + program,
+                   Reason::ProgramMissing};
     }
   }
   return {};

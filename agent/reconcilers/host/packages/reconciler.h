@@ -14,7 +14,7 @@ class PackagesRoom : public Room {
  public:
   explicit PackagesRoom(const Context& context);
 
-  std::string_view name() const override { return "packages"; }
+  std::string_view name() const override { return protocol::reconciler::kPackages; }
   protocol::Stage stage() const override { return protocol::Stage::Prepared; }
   std::vector<Effect> looks() const override;
   std::vector<Effect> further_looks(std::span<const Answer> seen) const override;

@@ -1,11 +1,14 @@
 #include "agent/reconcilers/host/resolv/decide.h"
 
 #include <algorithm>
-
-#include "agent/limits.h"
+#include <cstddef>
 
 namespace skep::agent::resolv {
 namespace {
+
+/// glibc asks no more than three (resolv.conf(5), MAXNS), and six search domains.
+constexpr std::size_t kNameServersMost = 3;
+constexpr std::size_t kSearchMost = 6;
 
 constexpr Paths kPaths;
 

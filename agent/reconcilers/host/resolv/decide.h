@@ -7,7 +7,7 @@
 
 #include "agent/reconcile/reconciler.h"
 #include "agent/reconcilers/host/resolv/facts.h"
-#include "protocol/node_spec.h"
+#include "protocol/host_spec.h"
 
 namespace skep::agent::resolv {
 

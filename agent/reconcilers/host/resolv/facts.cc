@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "agent/effects/answers.h"
-#include "agent/reconcilers/shared/marked_block.h"
+#include "common/strings.h"
 
 namespace skep::agent::resolv {
 namespace {
@@ -19,10 +19,6 @@ enum Look : std::size_t {
   HooksAt,
   LooksAt
 };
-
-std::string first_line(const std::string& text) {
-  return text.substr(0, text.find('\n'));
-}
 
 }  // namespace
 
@@ -82,8 +78,8 @@ Result<Facts> read(std::span<const Answer> seen) {
 
 Resolvers read_resolvers(std::string_view text) {
   Resolvers resolvers;
-  for (const std::string& line : lines_of(text)) {
-    auto fields = fields_of(line);
+  for (const std::string& line : split_lines(text)) {
+    auto fields = split_fields(line);
     if (fields.size() < 2) continue;
     if (fields[0] == "nameserver") resolvers.servers.push_back(fields[1]);
     if (fields[0] == "search" || fields[0] == "domain") {

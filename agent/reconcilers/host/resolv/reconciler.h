@@ -12,7 +12,7 @@ class ResolvRoom : public Room {
  public:
   explicit ResolvRoom(const Context& context);
 
-  std::string_view name() const override { return "resolv"; }
+  std::string_view name() const override { return protocol::reconciler::kResolv; }
   protocol::Stage stage() const override { return protocol::Stage::Prepared; }
   std::vector<Effect> looks() const override { return resolv::looks(); }
   std::vector<Effect> further_looks(std::span<const Answer> seen) const override {

@@ -5,7 +5,7 @@
 #include <cstdlib>
 
 #include "agent/effects/answers.h"
-#include "agent/reconcilers/shared/marked_block.h"
+#include "common/strings.h"
 
 namespace skep::agent::time {
 namespace {
@@ -25,16 +25,6 @@ Duration rounded(double milliseconds) {
   constexpr double kMost = 3.2e10;
   const double value = std::max(-kMost, std::min(kMost, milliseconds));
   return Duration(std::llround(value));
-}
-
-std::vector<std::string> split(std::string_view csv) {
-  std::vector<std::string> fields;
-  while (true) {
-    const auto comma = csv.find(',');
-    fields.emplace_back(csv.substr(0, comma));
-    if (comma == std::string_view::npos) return fields;
-    csv.remove_prefix(comma + 1);
-  }
 }
 
 }  // namespace
@@ -61,9 +51,9 @@ Result<std::optional<Duration>> read_tracking(std::string_view csv) {
   // time's offset in seconds, the last the leap status.
   constexpr std::size_t kOffset = 4;
   constexpr std::size_t kFields = 14;
-  const auto lines = lines_of(csv);
+  const auto lines = split_lines(csv);
   if (lines.empty()) return Error{Code::Corrupt, "chronyc says nothing"};
-  const auto fields = split(lines.front());
+  const auto fields = split(lines.front(), ',');
   if (fields.size() < kFields) return Error{Code::Corrupt, "not what chronyc prints"};
   if (fields[kFields - 1] == "Not synchronised") return std::optional<Duration>{};
   const auto offset = number(fields[kOffset]);
@@ -82,7 +72,7 @@ std::optional<Duration> read_systemd_time(std::string_view text) {
   double sum = 0;
   double sign = 1;
   bool any = false;
-  for (const std::string& field : fields_of(text)) {
+  for (const std::string& field : split_fields(text)) {
     std::string_view rest = field;
     if (!any && !rest.empty() && (rest[0] == '-' || rest[0] == '+')) {
       sign = rest[0] == '-' ? -1 : 1;
@@ -110,7 +100,7 @@ std::optional<Duration> read_systemd_time(std::string_view text) {
 
 std::optional<Duration> read_timesync(std::string_view text) {
   constexpr std::string_view kKey = "Offset:";
-  for (const std::string& line : lines_of(text)) {
+  for (const std::string& line : split_lines(text)) {
     const auto at = line.find(kKey);
     if (at == std::string::npos) continue;
     return read_systemd_time(std::string_view(line).substr(at + kKey.size()));

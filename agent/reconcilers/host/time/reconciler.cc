@@ -32,15 +32,15 @@ Result<Decision> TimeRoom::decide(std::span<const Answer> seen) const {
   return time::decide(*facts);
 }
 
-Found TimeRoom::found(std::span<const Answer> seen) const {
-  if (hosts_clock_) return {{"clock", "its host's, as in every container"}, {"offset_ms", "0"}};
+Findings TimeRoom::found(std::span<const Answer> seen) const {
+  if (hosts_clock_) return {.time = {.source = "container host", .offset = Duration(0)}};
   const auto facts = read(seen);
   if (!facts) return {};
-  Found found;
+  Findings found;
   for (const Service& service : facts->services) {
-    if (service.active && found.empty()) found["clock"] = service.unit;
+    if (service.active && found.time.source.empty()) found.time.source = service.unit;
   }
-  if (facts->offset) found["offset_ms"] = std::to_string(facts->offset->count());
+  found.time.offset = facts->offset;
   return found;
 }
 

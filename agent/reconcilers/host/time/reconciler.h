@@ -12,7 +12,7 @@ class TimeRoom : public Room {
  public:
   explicit TimeRoom(const Context& context);
 
-  std::string_view name() const override { return "time"; }
+  std::string_view name() const override { return protocol::reconciler::kTime; }
   protocol::Stage stage() const override { return protocol::Stage::Prepared; }
   /// None in a container: its clock is its host's and cannot be set.
   std::vector<Effect> looks() const override;
@@ -23,8 +23,7 @@ class TimeRoom : public Room {
   std::vector<Effect> proof() const override { return {}; }
   Result<void> proved(std::span<const Answer> /*seen*/) const override { return {}; }
 
-  /// "clock" in words, "offset_ms" where it is known.
-  Found found(std::span<const Answer> seen) const override;
+  Findings found(std::span<const Answer> seen) const override;
 
  private:
   bool hosts_clock_ = false;

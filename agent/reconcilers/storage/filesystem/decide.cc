@@ -1,14 +1,19 @@
 #include "agent/reconcilers/storage/filesystem/decide.h"
 
-#include "agent/limits.h"
+#include "common/time.h"
 
 namespace skep::agent::filesystem {
 namespace {
 
+/// A file system is made in seconds; on a slow disk of terabytes in a minute.
+constexpr Duration kFormatDeadline{600'000};
+
 /// A mkfs that was cut left bytes, and no signature yet; or its own, as unfinished.
 bool half_made(const Disk& disk, const PlannedVolume& volume) {
-  const bool unfinished =
-      disk.signatures.size() == 1 && holds(disk, "unfinished " + volume.type, volume.uuid);
+  const auto is_unfinished = [&](const Signature& signature) {
+    return signature.unfinished && signature.type == volume.type && signature.uuid == volume.uuid;
+  };
+  const bool unfinished = disk.signatures.size() == 1 && is_unfinished(disk.signatures.front());
   return (disk.signatures.empty() || unfinished) && disk.partitions.empty();
 }
 
@@ -36,21 +41,22 @@ Result<Decision> next(const Claim& claim, const PlannedVolume& volume, const Dis
     return record(claim, volume.step, Progress::Made);
   }
   const std::string group = claim.layout == protocol::Layout::Lvm ? kVolumeGroup : "";
-  const auto refused = [&](const std::string& why, const std::string& means) {
-    return Error{Code::Refused, volume.device + why + "\nseen   " + words(disk) + "\nmeans  " +
-                                    means + " Nothing was written over it.\nnext   " +
-                                    (disk.in_use && group.empty() ? free_it(claim.node) : "") +
-                                    begin_anew(claim.node, group)};
+  const auto refused = [&](Reason reason, const std::string& problem, const std::string& cause) {
+    return refusal(reason, volume.device + problem,
+                   {.cause = cause + " Nothing was written over it.",
+                    .evidence = {words(disk)},
+                    .fix = begin_anew(claim.node, group, disk.in_use)});
   };
   if (progress == Progress::Made) {
-    return refused(" does not hold the file system that was made on it",
+    return refused(Reason::FileSystemLost, " does not hold the file system that was made on it",
                    "it was overwritten, or is damaged: UUID " + volume.uuid + " is gone.");
   }
-  if (disk.in_use || disk.read_only) return refused(" is in use", "it is somebody's.");
+  if (disk.in_use || disk.read_only)
+    return refused(Reason::DeviceInUse, " is in use", "it is somebody's.");
   const bool begun = progress == Progress::Begun;
   const bool empty = half_made(disk, volume) && !probed.first_nonzero;
   if (!empty && !claim.given && !(begun && half_made(disk, volume))) {
-    return refused(" is not empty", "this may be somebody's data.");
+    return refused(Reason::DeviceNotEmpty, " is not empty", "this may be somebody's data.");
   }
   if (!begun) return record(claim, volume.step, Progress::Begun);
   if (!disk.signatures.empty()) {
@@ -64,11 +70,13 @@ Result<Decision> next(const Claim& claim, const PlannedVolume& volume, const Dis
 }  // namespace
 
 Result<Decision> decide(const Facts& facts, const ClusterId& cluster) {
-  if (!facts.claim) return Error{Code::Unavailable, "no disk is claimed yet"};
+  if (!facts.claim)
+    return Error{Code::Unavailable, "no disk is claimed yet", Reason::DiskNotClaimed};
   if (facts.claim->cluster != cluster) {
-    return Error{Code::Refused, "the disk is claimed by another cluster"};
+    return refusal(Reason::DiskClaimedByOtherCluster, "the disk is claimed by another cluster");
   }
-  if (facts.volumes.empty()) return Error{Code::Unavailable, "the claimed disk is not there"};
+  if (facts.volumes.empty())
+    return Error{Code::Unavailable, "the claimed disk is not there", Reason::ClaimedDiskMissing};
   for (std::size_t i = 0; i < facts.volumes.size(); ++i) {
     auto decision = next(*facts.claim, facts.volumes[i], facts.probed[i]);
     if (!decision || !std::holds_alternative<Satisfied>(*decision)) return decision;

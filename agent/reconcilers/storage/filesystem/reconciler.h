@@ -12,7 +12,7 @@ class FilesystemRoom : public Room {
  public:
   explicit FilesystemRoom(const Context& context) : cluster_(context.spec.cluster) {}
 
-  std::string_view name() const override { return "filesystem"; }
+  std::string_view name() const override { return protocol::reconciler::kFilesystem; }
   protocol::Stage stage() const override { return protocol::Stage::Prepared; }
   std::vector<Effect> looks() const override { return filesystem::looks(); }
   std::vector<Effect> further_looks(std::span<const Answer> seen) const override {

@@ -32,23 +32,24 @@ bool empty(const DiskProbed& probed) {
 bool half_made(const Disk& disk) {
   return !disk.in_use &&
          std::all_of(disk.signatures.begin(), disk.signatures.end(),
-                     [](const auto& one) { return one.starts_with("LVM2_member"); });
+                     [](const Signature& signature) { return signature.type == "LVM2_member"; });
 }
 
 Result<Decision> make_physical(const Facts& facts, const Claim& claim) {
   const Disk& disk = facts.partition.disk;
   const Progress progress = claim.step(kPhysicalStep);
-  const auto refused = [&](const std::string& why) {
-    return Error{Code::Refused, facts.device + why + "\nseen   " + words(disk) +
-                                    "\nmeans  somebody wrote to it. Nothing was written over it."
-                                    "\nnext   " +
-                                    begin_anew(claim.node, "")};
+  const auto refused = [&](Reason reason, const std::string& problem) {
+    return refusal(reason, facts.device + problem,
+                   {.cause = "somebody wrote to it. Nothing was written over it.",
+                    .evidence = {words(disk)},
+                    .fix = begin_anew(claim.node, "")});
   };
-  if (progress == Progress::Made) return refused(" is no physical volume any more");
+  if (progress == Progress::Made)
+    return refused(Reason::PhysicalVolumeLost, " is no physical volume any more");
   const bool begun = progress == Progress::Begun;
   const bool free =
       empty(facts.partition) || (begun && half_made(disk)) || (claim.given && !disk.in_use);
-  if (!free) return refused(" is not empty");
+  if (!free) return refused(Reason::DeviceNotEmpty, " is not empty");
   if (!begun) return record(claim, kPhysicalStep, Progress::Begun);
   if (claim.given && !half_made(disk)) {
     return run("wipe the signatures of " + facts.device + ", which was given",
@@ -103,10 +104,10 @@ bool all_active(const Facts& facts) {
 }
 
 /// Of a group that has our name; its data stays.
-std::string rename(const NodeId& node) {
+Explanation rename(const NodeId& node) {
   const std::string name = kVolumeGroup;
-  return "\nnext   call that one otherwise, its data stays:  skep ssh " + node.value +
-         " -- vgrename " + name + " " + name + "-old";
+  return {.fix = {"call that one otherwise, its data stays:  skep ssh " + node.value +
+                  " -- vgrename " + name + " " + name + "-old"}};
 }
 
 bool has_tag(const VolumeGroup& group, const std::string& tag) {
@@ -121,20 +122,19 @@ Result<void> is_ours(const Facts& facts, const std::string& name, const std::str
   const bool tagged = group != nullptr && has_tag(*group, tag);
   if (named && (tagged || group == nullptr)) return {};
   if (tagged) {
-    return Error{Code::Refused, "this cluster's volume group is called " + name + ", not " +
-                                    kVolumeGroup +
-                                    "\nmeans  somebody renamed it; its data is there."
-                                    "\nnext   call it so again:  skep ssh " +
-                                    node + " -- vgrename " + name + " " + kVolumeGroup};
+    return refusal(Reason::VolumeGroupRenamed,
+                   "this cluster's volume group is called " + name + ", not " + kVolumeGroup,
+                   {.cause = "somebody renamed it; its data is there.",
+                    .fix = {"call it so again:  skep ssh " + node + " -- vgrename " + name + " " +
+                            kVolumeGroup}});
   }
   // Under another name it would stand in the way as before.
-  return Error{
-      Code::Refused,
+  return refusal(
+      Reason::ForeignVolumeGroup,
       facts.device + " belongs to volume group " + name +
-          (named ? ", which is not of this cluster (tags: " + joined(group->tags) + ")" : "") +
-          "\nmeans  this may be somebody's data. Nothing was written over it."
-          "\nnext   " +
-          begin_anew(facts.claim->node, name)};
+          (named ? ", which is not of this cluster (tags: " + joined(group->tags) + ")" : ""),
+      {.cause = "this may be somebody's data. Nothing was written over it.",
+       .fix = begin_anew(facts.claim->node, name)});
 }
 
 Result<void> ours(const Facts& facts, const VolumeGroup* group, const PhysicalVolume* physical,
@@ -143,19 +143,24 @@ Result<void> ours(const Facts& facts, const VolumeGroup* group, const PhysicalVo
   if (physical != nullptr && !physical->group.empty()) return is_ours(facts, physical->group, tag);
   if (group == nullptr) return {};
   if (!has_tag(*group, tag)) {
-    return Error{Code::Refused, "volume group " + group->name + " is not of this cluster (tags: " +
-                                    joined(group->tags) + ")" + rename(node)};
+    return refusal(Reason::VolumeGroupNameConflict,
+                   "volume group " + group->name +
+                       " is not of this cluster (tags: " + joined(group->tags) + ")",
+                   rename(node));
   }
-  return Error{Code::Refused,
-               "volume group " + group->name + " does not stand on " + facts.device + rename(node)};
+  return refusal(Reason::VolumeGroupNameConflict,
+                 "volume group " + group->name + " does not stand on " + facts.device,
+                 rename(node));
 }
 
 }  // namespace
 
 Result<Decision> decide(const Facts& facts, const Wanted& wanted) {
-  if (!facts.claim) return Error{Code::Unavailable, "no disk is claimed yet"};
+  if (!facts.claim)
+    return Error{Code::Unavailable, "no disk is claimed yet", Reason::DiskNotClaimed};
   if (facts.claim->layout == protocol::Layout::Plain) return Satisfied{};
-  if (facts.device.empty()) return Error{Code::Unavailable, "the claimed disk is not there"};
+  if (facts.device.empty())
+    return Error{Code::Unavailable, "the claimed disk is not there", Reason::ClaimedDiskMissing};
 
   const auto* physical =
       find(facts.physical, [&](const PhysicalVolume& pv) { return pv.device == facts.device; });

@@ -6,7 +6,7 @@
 
 #include "agent/reconcile/reconciler.h"
 #include "agent/reconcilers/storage/lvm/facts.h"
-#include "protocol/node_spec.h"
+#include "protocol/host_spec.h"
 
 namespace skep::agent::lvm {
 

@@ -4,6 +4,7 @@
 
 #include "agent/clients/json.h"
 #include "agent/effects/answers.h"
+#include "common/strings.h"
 
 namespace skep::agent::lvm {
 namespace {
@@ -27,16 +28,6 @@ Result<void> read_rows(const Answer& answer, const char* kind,
   if (!rows.is_array()) return Error{Code::Corrupt, std::string(kind) + ": not an LVM report"};
   for (const Json& row : rows.elements()) read(row);
   return {};
-}
-
-std::vector<std::string> split(const std::string& joined) {
-  std::vector<std::string> parts;
-  for (std::size_t from = 0; from < joined.size();) {
-    const auto comma = std::min(joined.find(',', from), joined.size());
-    parts.push_back(joined.substr(from, comma - from));
-    from = comma + 1;
-  }
-  return parts;
 }
 
 /// The claim, and its disk's node at this moment ("" where it is not there).
@@ -76,7 +67,8 @@ Result<Facts> read(std::span<const Answer> seen) {
   });
   if (!physical) return std::move(physical).error();
   auto groups = read_rows(seen[kFurther + 1], "vg", [&facts](const Json& row) {
-    facts.groups.push_back({.name = row["vg_name"].text(), .tags = split(row["vg_tags"].text())});
+    facts.groups.push_back(
+        {.name = row["vg_name"].text(), .tags = split(row["vg_tags"].text(), ',')});
   });
   if (!groups) return std::move(groups).error();
   auto logical = read_rows(seen[kFurther + 2], "lv", [&facts](const Json& row) {

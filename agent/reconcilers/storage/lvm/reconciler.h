@@ -12,7 +12,7 @@ class LvmRoom : public Room {
  public:
   explicit LvmRoom(const Context& context);
 
-  std::string_view name() const override { return "lvm"; }
+  std::string_view name() const override { return protocol::reconciler::kLvm; }
   protocol::Stage stage() const override { return protocol::Stage::Prepared; }
   std::vector<Effect> looks() const override { return lvm::looks(); }
   std::vector<Effect> further_looks(std::span<const Answer> seen) const override {

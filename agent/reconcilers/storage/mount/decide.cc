@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "agent/reconcilers/shared/marked_block.h"
+#include "common/strings.h"
 
 namespace skep::agent::mount {
 namespace {
@@ -105,17 +106,17 @@ std::string unmount(const Facts& facts, const std::string& target) {
 
 Result<std::optional<Change>> next_fstab(const Facts& facts, const std::vector<Place>& wanted) {
   const std::string others = without_block(facts.fstab);
-  for (const std::string& line : lines_of(others)) {
-    const auto fields = fields_of(line);
+  for (const std::string& line : split_lines(others)) {
+    const auto fields = split_fields(line);
     if (fields.size() < 2 || fields[0].starts_with('#')) continue;
     const auto clash = std::find_if(wanted.begin(), wanted.end(),
                                     [&](const Place& place) { return place.target == fields[1]; });
     if (clash != wanted.end()) {
-      return Error{Code::Refused, std::string(kFstab) + " mounts something else on " +
-                                      clash->target + "\nseen   " + line +
-                                      "\nmeans  somebody keeps data there. Nothing was mounted."
-                                      "\nnext   take that line out of /etc/fstab, then" +
-                                      unmount(facts, clash->target)};
+      return refusal(
+          Reason::FstabConflict, std::string(kFstab) + " mounts something else on " + clash->target,
+          {.cause = "somebody keeps data there. Nothing was mounted.",
+           .evidence = {line},
+           .fix = {"take that line out of /etc/fstab, then" + unmount(facts, clash->target)}});
     }
   }
   std::vector<std::string> lines;
@@ -156,42 +157,39 @@ Result<void> hides_nothing(const Facts& facts, const Place& place) {
   if (docker && facts.claim->step(kMountStep) == Progress::Made) return {};
   if (empty(*place.folder)) {
     if (!docker || !facts.engine_runs) return {};
-    return Error{Code::Refused,
-                 "an engine runs here that keeps its data elsewhere than in " + place.target +
-                     "\nmeans  it would be stopped, and what runs in it. Nothing was mounted."
-                     "\nnext   if it may end:  skep ssh " +
-                     facts.claim->node.value +
-                     " -- systemctl disable --now docker.socket docker.service"};
+    return refusal(Reason::ForeignDockerRunning,
+                   "an engine runs here that keeps its data elsewhere than in " + place.target,
+                   {.cause = "it would be stopped, and what runs in it. Nothing was mounted.",
+                    .fix = {"if it may end:  skep ssh " + facts.claim->node.value +
+                            " -- systemctl disable --now docker.socket docker.service"}});
   }
-  return Error{Code::Refused,
-               place.target + " holds " + std::to_string((*place.folder)->size()) +
-                   " entries and nothing is mounted there\nmeans  mounting would "
-                   "hide somebody's data. Nothing was mounted.\nnext   " +
-                   (place.name == "docker" ? "stop the engine that wrote it, and " : "") +
-                   "move what is in it elsewhere"};
+  const std::string stop_docker = docker ? "stop the engine that wrote it, and " : "";
+  return refusal(Reason::MountPointNotEmpty,
+                 place.target + " holds " + std::to_string((*place.folder)->size()) +
+                     " entries and nothing is mounted there",
+                 {.cause = "mounting would hide somebody's data. Nothing was mounted.",
+                  .fix = {stop_docker + "move what is in it elsewhere"}});
 }
 
 /// For what was mounted once and is no more.  Seen with a torn superblock: after `btrfs rescue
 /// super-recover` it mounted, without what was synced since btrfs's last commit.
-std::string remedy(const Facts& facts) {
-  if (facts.claim->step(kMountStep) != Progress::Made) return "";
+Explanation explain_mount_failure(const Facts& facts) {
+  if (facts.claim->step(kMountStep) != Progress::Made) return {};
   const std::string& node = facts.claim->node.value;
-  return "\nmeans  its file system may be damaged. Skep repairs none: a repair can lose the last "
-         "rows."
-         "\nnext   the kernel says why:  skep ssh " +
-         node +
-         " -- dmesg"
-         "\n       if it is damaged and others serve:  skep replace " +
-         node + "\n       if no other has its rows, copy the disk before any repair";
+  return {.cause =
+              "its file system may be damaged. Skep repairs none: a repair can lose the last rows.",
+          .fix = {"the kernel says why:  skep ssh " + node + " -- dmesg",
+                  "if it is damaged and others serve:  skep replace " + node,
+                  "if no other has its rows, copy the disk before any repair"}};
 }
 
 Result<std::optional<Change>> next_mount(const Facts& facts, const Place& place) {
   if (const Mounted* mounted = mounted_at(facts, place.target)) {
     if (is_ours(*mounted, place, facts)) return std::optional<Change>{};
-    return Error{Code::Refused,
-                 place.target + " is mounted from " + mounted->source + " (" + mounted->type + " " +
-                     mounted->root + "), not from " + place.device +
-                     "\nnext   if nobody needs that there:" + unmount(facts, place.target)};
+    return refusal(Reason::MountPointInUse,
+                   place.target + " is mounted from " + mounted->source + " (" + mounted->type +
+                       " " + mounted->root + "), not from " + place.device,
+                   {.fix = {"if nobody needs that there:" + unmount(facts, place.target)}});
   }
   if (auto part = next_part(facts, place)) return part;
   if (place.name == "docker" && facts.engine_runs) {
@@ -205,8 +203,10 @@ Result<std::optional<Change>> next_mount(const Facts& facts, const Place& place)
   }
   RunTool tool{.argv = {"mount", "--types", place.type, "--options", place.options, place.device,
                         place.target}};
-  return Change{
-      .words = "mount " + place.target, .effect = std::move(tool), .remedy = remedy(facts)};
+  return Change{.words = "mount " + place.target,
+                .effect = std::move(tool),
+                .failure_reason = Reason::MountFailed,
+                .failure_explanation = explain_mount_failure(facts)};
 }
 
 Decision next_folder(const Facts& facts, const Paths& paths) {
@@ -232,8 +232,10 @@ std::vector<Place> places(const Facts& facts, const Paths& paths) {
 }
 
 Result<Decision> decide(const Facts& facts, const Paths& paths) {
-  if (!facts.claim) return Error{Code::Unavailable, "no disk is claimed yet"};
-  if (facts.device.empty()) return Error{Code::Unavailable, "the claimed disk is not there"};
+  if (!facts.claim)
+    return Error{Code::Unavailable, "no disk is claimed yet", Reason::DiskNotClaimed};
+  if (facts.device.empty())
+    return Error{Code::Unavailable, "the claimed disk is not there", Reason::ClaimedDiskMissing};
   const auto wanted = places(facts, paths);
   for (const Place& place : wanted) {
     if (auto may = hides_nothing(facts, place); !may) return std::move(may).error();

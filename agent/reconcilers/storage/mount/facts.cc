@@ -1,9 +1,7 @@
 #include "agent/reconcilers/storage/mount/facts.h"
 
-#include <algorithm>
-
 #include "agent/effects/answers.h"
-#include "agent/reconcilers/shared/marked_block.h"
+#include "common/strings.h"
 
 namespace skep::agent::mount {
 namespace {
@@ -21,31 +19,13 @@ enum Look : std::size_t {
   UuidsAt
 };
 
-/// The kernel writes blanks and the like as "\040".
-std::string unescaped(const std::string& text) {
-  if (text.find('\\') == std::string::npos) return text;
-  const auto octal = [](char c) { return c >= '0' && c <= '7'; };
-  std::string out;
-  for (std::size_t i = 0; i < text.size(); ++i) {
-    if (text[i] == '\\' && i + 3 < text.size() && octal(text[i + 1]) && octal(text[i + 2]) &&
-        octal(text[i + 3])) {
-      out += static_cast<char>((text[i + 1] - '0') * 64 + (text[i + 2] - '0') * 8 +
-                               (text[i + 3] - '0'));
-      i += 3;
-    } else {
-      out += text[i];
-    }
-  }
-  return out;
-}
-
 /// Names of device nodes differ from boot to boot ("/dev/dm-0"); what carries them does not.  Where
 /// nobody can tell (a machine in a container has no such nodes) names must do.
 void read_uuids(const Answer& answer, std::vector<Mounted>& mounted) {
   const auto listed = output_of(answer);
   if (!listed) return;
-  for (const std::string& line : lines_of(*listed)) {
-    const auto fields = fields_of(line);
+  for (const std::string& line : split_lines(*listed)) {
+    const auto fields = split_fields(line);
     if (fields.size() != 2) continue;
     for (Mounted& one : mounted) {
       if (one.target == fields[0]) one.uuid = fields[1];
@@ -74,22 +54,6 @@ std::vector<Effect> looks(const Paths& paths) {
           RunTool{.argv = {"findmnt", "--raw", "--noheadings", "--output", "TARGET,UUID"}}};
 }
 
-std::vector<Mounted> read_mounts(const std::string& mountinfo) {
-  constexpr std::size_t kRoot = 3;
-  constexpr std::size_t kTarget = 4;
-  std::vector<Mounted> mounted;
-  for (const std::string& line : lines_of(mountinfo)) {
-    const auto fields = fields_of(line);
-    const auto dash = std::find(fields.begin(), fields.end(), "-");
-    if (fields.end() - dash < 3 || dash - fields.begin() <= static_cast<long>(kTarget)) continue;
-    mounted.push_back({.target = unescaped(fields[kTarget]),
-                       .root = unescaped(fields[kRoot]),
-                       .type = dash[1],
-                       .source = unescaped(dash[2])});
-  }
-  return mounted;
-}
-
 Result<Facts> read(std::span<const Answer> seen) {
   Facts facts;
   auto claim = claim_of(seen[ClaimAt]);
@@ -106,7 +70,7 @@ Result<Facts> read(std::span<const Answer> seen) {
   auto mounts = text_of(seen[MountsAt]);
   if (!mounts) return std::move(mounts).error().within("/proc/self/mountinfo");
   if (!*mounts) return Error{Code::Corrupt, "/proc is not mounted"};
-  facts.mounted = read_mounts(**mounts);
+  for (MountEntry& entry : parse_mountinfo(**mounts)) facts.mounted.push_back({std::move(entry)});
   read_uuids(seen[UuidsAt], facts.mounted);
   auto nodes = names(seen[NodesAt]);
   if (!nodes) return std::move(nodes).error().within("/dev");

@@ -10,17 +10,14 @@
 
 #include "agent/effects/effect.h"
 #include "agent/reconcilers/shared/disk_claim.h"
+#include "common/mountinfo.h"
 #include "common/result.h"
 
 namespace skep::agent::mount {
 
-/// A line of /proc/self/mountinfo, as far as it matters here (proc(5)).
-struct Mounted {
-  std::string target;
-  std::string root;    // what of the file system stands there: "/", "/docker"
-  std::string type;    // "btrfs"
-  std::string source;  // "/dev/mapper/skep-docker"; the kernel may name one node by another name
-  std::string uuid;    // of the file system; empty where nobody can tell
+/// A mount and the identity of its file system. The kernel may report `source` under an alias.
+struct Mounted : MountEntry {
+  std::string uuid;  ///< Empty if it cannot be determined.
 };
 
 using Names = std::optional<std::vector<std::string>>;  // nothing: no such folder
@@ -44,6 +41,5 @@ struct Paths {
 
 std::vector<Effect> looks(const Paths& paths);
 Result<Facts> read(std::span<const Answer> seen);
-std::vector<Mounted> read_mounts(const std::string& mountinfo);
 
 }  // namespace skep::agent::mount

@@ -12,7 +12,7 @@ class MountRoom : public Room {
  public:
   explicit MountRoom(const Context& context);
 
-  std::string_view name() const override { return "mount"; }
+  std::string_view name() const override { return protocol::reconciler::kMount; }
   protocol::Stage stage() const override { return protocol::Stage::Prepared; }
   std::vector<Effect> looks() const override { return mount::looks(paths_); }
   Result<Decision> decide(std::span<const Answer> seen) const override;

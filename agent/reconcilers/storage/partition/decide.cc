@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <cctype>
 
+#include "common/strings.h"
+
 namespace skep::agent::partition {
 namespace {
 
@@ -27,46 +29,42 @@ bool proved_empty(const Facts& facts, const Disk& disk) {
 }
 
 /// What a person may do about it, a line each.
-std::string ways_out(const Facts& facts, const Wanted& wanted) {
+std::vector<std::string> ways_out(const Facts& facts, const Wanted& wanted) {
   const std::string& node = wanted.node.value;
-  const std::string free = free_it(wanted.node);
   // The claim says which disk it is: another cannot be named any more.
   if (facts.claim) {
     const Disk* claimed = claimed_disk(*facts.claim, facts.disks);
-    return (claimed != nullptr && claimed->in_use ? free : "") + begin_anew(wanted.node, "");
+    return begin_anew(wanted.node, "", claimed != nullptr && claimed->in_use);
   }
-  std::string ways;
+  std::vector<std::string> ways;
   for (const Disk& disk : facts.disks) {
     const bool named = wanted.disk.device.empty() || wanted.disk.device == disk.device;
     if (!may_be_given(disk) || !named) continue;
-    ways += disk.serial.empty() && !proved_empty(facts, disk)
-                ? empty_it(wanted.node, disk.device)
-                : "if it may go, give it:   skep disk give " + node + " " + disk.device +
-                      "   (asks for a sentence with its serial and size)";
-    ways += "\n       ";
+    ways.push_back(disk.serial.empty() && !proved_empty(facts, disk)
+                       ? empty_it(wanted.node, disk.device)
+                       : "if it may go, give it:   skep disk give " + node + " " + disk.device +
+                             "   (asks for a sentence with its serial and size)");
   }
-  if (ways.empty()) ways = free;
-  return ways + "or name another disk:    nodes." + node + ".disk in the YAML";
+  if (ways.empty()) ways.push_back(free_it(wanted.node));
+  ways.push_back("or name another disk:    nodes." + node + ".disk in the YAML");
+  return ways;
 }
 
-Error refused(const Facts& facts, const Wanted& wanted, const std::string& why,
-              const std::string& means) {
-  std::string text = why;
-  const char* head = "\nseen   ";
+Error refused(const Facts& facts, const Wanted& wanted, Reason reason, std::string message,
+              std::string cause) {
+  Explanation explanation{.cause = std::move(cause), .fix = ways_out(facts, wanted)};
   for (const Disk& disk : facts.disks) {
-    text += head + words(disk);
+    std::string text = words(disk);
     for (const DiskProbed& probed : facts.probed) {
       if (probed.disk.device != disk.device || !probed.first_nonzero) continue;
       if (disk.signatures.empty()) {
         text += "  data of no known kind at byte " + std::to_string(*probed.first_nonzero);
       }
     }
-    head = "\n       ";
+    explanation.evidence.push_back(std::move(text));
   }
-  if (facts.disks.empty()) text += "\nseen   no disk at all";
-  text += "\nmeans  " + means;
-  text += "\nnext   " + ways_out(facts, wanted);
-  return {Code::Refused, std::move(text)};
+  if (facts.disks.empty()) explanation.evidence = {"no disk at all"};
+  return refusal(reason, std::move(message), std::move(explanation));
 }
 
 Change claim_disk(const Disk& disk, const Wanted& wanted, bool given) {
@@ -93,23 +91,26 @@ Result<Decision> take_given(const Facts& facts, const Wanted& wanted) {
   };
   const auto found = std::ranges::find_if(facts.disks, is_given);
   if (std::ranges::count_if(facts.disks, is_given) > 1) {
-    return Error{Code::Refused, "several disks have the serial that was given (" +
-                                    *wanted.disk.given +
-                                    ")\nmeans  which one may be written over is for a person to "
-                                    "say. Nothing was written.\nnext   name it:  nodes." +
-                                    wanted.node.value + ".disk in the YAML"};
+    return refusal(
+        Reason::AmbiguousDisk,
+        "several disks have the serial that was given (" + *wanted.disk.given + ")",
+        {.cause = "which one may be written over is for a person to say. Nothing was written.",
+         .fix = {"name it:  nodes." + wanted.node.value + ".disk in the YAML"}});
   }
   if (found == facts.disks.end()) {
-    return refused(facts, wanted, "the disk that was given (" + *wanted.disk.given + ")",
+    return refused(facts, wanted, Reason::GivenDiskNotFound,
+                   "the disk that was given (" + *wanted.disk.given + ")",
                    "no disk here has that serial, or that place and none. Nothing was written.");
   }
   if (!may_be_given(*found)) {
-    return refused(facts, wanted, found->device + " was given and cannot be taken",
+    return refused(facts, wanted, Reason::GivenDiskUnusable,
+                   found->device + " was given and cannot be taken",
                    "a disk in use, read-only or under 1 GiB is never taken. Nothing was written.");
   }
   const bool known_again = !found->serial.empty();
   if (!known_again && !proved_empty(facts, *found)) {
-    return refused(facts, wanted, found->device + " was given and is not empty",
+    return refused(facts, wanted, Reason::DeviceNotEmpty,
+                   found->device + " was given and is not empty",
                    "it has no serial, and another may be in its place by now: it is taken only "
                    "empty. Nothing was written.");
   }
@@ -126,10 +127,10 @@ Result<Decision> take_empty(const Facts& facts, const Wanted& wanted) {
   if (empty.size() > 1) {
     std::string names;
     for (const Disk* disk : empty) names += (names.empty() ? "" : " and ") + disk->device;
-    return refused(facts, wanted, names + " are both empty",
+    return refused(facts, wanted, Reason::AmbiguousDisk, names + " are both empty",
                    "which one may be taken is for a person to say. Not one byte was written.");
   }
-  return refused(facts, wanted, "no disk that may be taken",
+  return refused(facts, wanted, Reason::NoUsableDisk, "no disk that may be taken",
                  "what is there is somebody's data or in use. Not one byte was written.");
 }
 
@@ -147,9 +148,7 @@ bool has_grown(const std::optional<Table>& table, Plan plan) {
 
 /// After our own `begun`: nothing but a table without partitions, or bytes of no kind.
 bool half_made(const Disk& disk, const std::optional<Table>& table) {
-  const bool tables_only =
-      std::all_of(disk.signatures.begin(), disk.signatures.end(),
-                  [](const std::string& one) { return one.ends_with("partition table"); });
+  const bool tables_only = std::ranges::all_of(disk.signatures, &Signature::partition_table);
   return tables_only && disk.partitions.empty() && (!table || table->partitions.empty());
 }
 
@@ -195,19 +194,22 @@ Result<Decision> make_table(const Facts& facts, const Wanted& wanted, const Clai
   if (!foreign && is_planned(facts.table, plan)) return show(facts, claim, disk);
   if (progress == Progress::Made && has_grown(facts.table, plan)) return show(facts, claim, disk);
   if (progress == Progress::Made) {
-    return refused(facts, wanted, "the partition that was made on " + disk.device + " is gone",
+    return refused(facts, wanted, Reason::PartitionLost,
+                   "the partition that was made on " + disk.device + " is gone",
                    std::string("somebody wrote to the disk since. Nothing is made anew over what "
                                "may be data.") +
                        (disk.in_use ? " It is in use still: start the host anew first." : ""));
   }
   const bool begun = progress == Progress::Begun;
   if (disk.in_use || disk.read_only) {
-    return refused(facts, wanted, disk.device + " is in use since it was claimed",
+    return refused(facts, wanted, Reason::DeviceInUse,
+                   disk.device + " is in use since it was claimed",
                    "nothing was written after that.");
   }
   const bool free = proved_empty(probed) || claim.given || (begun && half_made(disk, facts.table));
   if (!free) {
-    return refused(facts, wanted, disk.device + " was claimed empty and is not empty any more",
+    return refused(facts, wanted, Reason::DeviceNotEmpty,
+                   disk.device + " was claimed empty and is not empty any more",
                    "somebody wrote to it since. Nothing was written by Skep.");
   }
   if (claim.given && !disk.signatures.empty()) return wipe(disk);
@@ -216,12 +218,6 @@ Result<Decision> make_table(const Facts& facts, const Wanted& wanted, const Clai
   return Change{
       .words = "partition " + disk.device,
       .effect = RunTool{.argv = {"sfdisk", disk.device}, .input = script_for(plan, disk.device)}};
-}
-
-std::string capitals(std::string text) {
-  std::transform(text.begin(), text.end(), text.begin(),
-                 [](unsigned char c) { return static_cast<char>(std::toupper(c)); });
-  return text;
 }
 
 }  // namespace
@@ -235,7 +231,7 @@ Plan plan_for(const Claim& claim, Bytes sector) {
   plan.partition.start = step;
   plan.partition.size = (sectors - tail - step) / step * step;
   plan.partition.type = plan.gpt ? kGptLvm : kDosLvm;
-  if (plan.gpt) plan.id = capitals(planned_uuid(claim.cluster, claim.node, "table"));
+  if (plan.gpt) plan.id = to_upper(planned_uuid(claim.cluster, claim.node, "table"));
   return plan;
 }
 
@@ -257,28 +253,29 @@ Result<Decision> decide(const Facts& facts, const Wanted& wanted) {
   }
   const Claim& claim = *facts.claim;
   if (claim.cluster != wanted.cluster) {
-    return Error{Code::Refused,
-                 "this host's disk is claimed by another cluster (" + claim.cluster.value +
-                     "), says " + kClaimPath +
-                     "\nnext   if that cluster is gone, take the claim away:  skep ssh " +
-                     wanted.node.value + " -- rm " + kClaimPath +
-                     "   (the data stays: a disk that holds any is taken only once it "
-                     "is given)"};
+    return refusal(
+        Reason::DiskClaimedByOtherCluster,
+        "this host's disk is claimed by another cluster (" + claim.cluster.value + "), says " +
+            kClaimPath,
+        {.fix = {"if that cluster is gone, take the claim away:  skep ssh " + wanted.node.value +
+                 " -- rm " + kClaimPath +
+                 "   (the data stays: a disk that holds any is taken only once it is given)"}});
   }
   const auto& given = wanted.disk.given;
   if (claimed_disk(claim, facts.disks) == nullptr) {
     // Given since, by a person who knows that the other is gone: its data comes from the others.
     if (given && *given != claim.serial && facts.mounted) {
-      return Error{Code::Refused,
-                   "the disk that was given waits: what stood on the one that is gone is mounted "
-                   "still. Start the host anew, then `skep up`"};
+      return refusal(Reason::MissingDiskStillMounted,
+                     "the disk that was given waits: what stood on the one that is gone is mounted "
+                     "still. Start the host anew, then `skep up`");
     }
     if (given && *given != claim.serial) return take_given(facts, wanted);
     return Error{Code::Unavailable,
                  "the claimed disk is not there: " + skep::words(claim.size) + ", serial " +
                      (claim.serial.empty() ? "none" : claim.serial) + ", at " + claim.bus +
                      "; plug it in again, or give another: skep disk give " + wanted.node.value +
-                     " DISK"};
+                     " DISK",
+                 Reason::ClaimedDiskMissing};
   }
   const DiskProbed& probed = facts.probed.front();
   // Emptied by a person, or another in the same place; and given since.

@@ -8,7 +8,7 @@
 #include "agent/reconcile/reconciler.h"
 #include "agent/reconcilers/storage/partition/facts.h"
 #include "common/ids.h"
-#include "protocol/node_spec.h"
+#include "protocol/host_spec.h"
 
 namespace skep::agent::partition {
 

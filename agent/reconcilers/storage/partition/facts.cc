@@ -2,14 +2,17 @@
 
 #include <algorithm>
 #include <cctype>
-#include <charconv>
+#include <cstddef>
 
 #include "agent/effects/answers.h"
-#include "agent/limits.h"
-#include "agent/reconcilers/shared/marked_block.h"
+#include "agent/reconcilers/shared/disk_claim.h"
+#include "common/strings.h"
 
 namespace skep::agent::partition {
 namespace {
+
+/// Disks that are read for a proof in one look: each costs up to 96 MiB of reading.
+constexpr std::size_t kProbesMost = 8;
 
 constexpr std::size_t kClaim = 0;
 constexpr std::size_t kDisks = 1;
@@ -24,12 +27,6 @@ std::string value_of(const std::string& line, const std::string& key) {
   for (auto i = at + key.size() + 1; i < line.size() && line[i] != ','; ++i) {
     if (line[i] != ' ') value += line[i];
   }
-  return value;
-}
-
-std::uint64_t number(const std::string& text) {
-  std::uint64_t value = 0;
-  std::from_chars(text.data(), text.data() + text.size(), value);
   return value;
 }
 
@@ -76,15 +73,16 @@ std::vector<Effect> further_looks(std::span<const Answer> seen) {
 
 Table read_table(const std::string& dump) {
   Table table;
-  for (const std::string& line : lines_of(dump)) {
+  for (const std::string& line : split_lines(dump)) {
     if (line.starts_with("label-id:")) {
-      const auto fields = fields_of(line.substr(line.find(':') + 1));
+      const auto fields = split_fields(line.substr(line.find(':') + 1));
       if (!fields.empty()) table.id = is_guid(fields[0]) ? upper_case(fields[0]) : fields[0];
     }
     if (!line.starts_with("/dev/") || line.find("start=") == std::string::npos) continue;
-    Table::Partition partition{.start = number(value_of(line, "start")),
-                               .size = number(value_of(line, "size")),
-                               .type = value_of(line, "type")};
+    Table::Partition partition{
+        .start = parse_leading_integer<std::uint64_t>(value_of(line, "start")).value_or(0),
+        .size = parse_leading_integer<std::uint64_t>(value_of(line, "size")).value_or(0),
+        .type = value_of(line, "type")};
     if (partition.type.empty()) partition.type = value_of(line, "Id");
     if (is_guid(partition.type)) partition.type = upper_case(partition.type);
     // The old sfdisk prints all four places of the table.

@@ -14,13 +14,13 @@ Result<Decision> PartitionRoom::decide(std::span<const Answer> seen) const {
   return partition::decide(*facts, wanted_);
 }
 
-Found PartitionRoom::found(std::span<const Answer> seen) const {
+Findings PartitionRoom::found(std::span<const Answer> seen) const {
   const auto facts = read(seen);
   if (!facts || !facts->claim) return {};
-  Found found{{"serial", known_by(*facts->claim)},
-              {"layout", facts->claim->layout == protocol::Layout::Lvm ? "lvm" : "plain"}};
-  if (const Disk* disk = claimed_disk(*facts->claim, facts->disks)) found["disk"] = disk->device;
-  return found;
+  const Disk* disk = claimed_disk(*facts->claim, facts->disks);
+  return {.partition = {.serial = known_by(*facts->claim),
+                        .layout = facts->claim->layout,
+                        .device = disk == nullptr ? "" : disk->device}};
 }
 
 }  // namespace skep::agent::partition

@@ -12,7 +12,7 @@ class PartitionRoom : public Room {
  public:
   explicit PartitionRoom(const Context& context);
 
-  std::string_view name() const override { return "partition"; }
+  std::string_view name() const override { return protocol::reconciler::kPartition; }
   protocol::Stage stage() const override { return protocol::Stage::Prepared; }
   std::vector<Effect> looks() const override { return partition::looks(); }
   std::vector<Effect> further_looks(std::span<const Answer> seen) const override {
@@ -24,8 +24,7 @@ class PartitionRoom : public Room {
   std::vector<Effect> proof() const override { return {}; }
   Result<void> proved(std::span<const Answer> /*seen*/) const override { return {}; }
 
-  /// "disk", "serial" (its place where it has none), "layout".
-  Found found(std::span<const Answer> seen) const override;
+  Findings found(std::span<const Answer> seen) const override;
 
  private:
   Wanted wanted_;

@@ -3,7 +3,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "tests/unit/agent/reconcilers/cluster_host.h"
+#include "tests/fakes/cluster_host.h"
 
 namespace skep::agent::database {
 namespace database_test {
@@ -18,7 +18,7 @@ TEST(DatabaseTest, ReadsAPositionStrictly) {
   ASSERT_TRUE(position);
   EXPECT_EQ(position->seqno, 10482);
   EXPECT_TRUE(position->usable());
-  EXPECT_FALSE(parse_position(std::string(kNobody) + ":-1")->usable());
+  EXPECT_FALSE(parse_position(std::string(protocol::kZeroUuid) + ":-1")->usable());
   for (const char* wrong : {"", ":1", "6f1d2c3a:1", "6F1D2C3A-7B1E-11F0-9D55-0242AC110002:1"}) {
     EXPECT_FALSE(parse_position(wrong)) << wrong;
   }
@@ -32,38 +32,17 @@ TEST(DatabaseTest, ReadsGrastate) {
       parse_grastate("# GALERA saved state\nversion: 2.1\nuuid:    " + std::string(kUuid) +
                      "\nseqno:   8\nsafe_to_bootstrap: 1\n");
   ASSERT_TRUE(saved);
-  EXPECT_EQ(to_text(saved->position), std::string(kUuid) + ":8");
+  EXPECT_EQ(to_string(saved->position), std::string(kUuid) + ":8");
   EXPECT_TRUE(saved->safe_to_bootstrap);
   EXPECT_FALSE(parse_grastate(""));
   EXPECT_FALSE(parse_grastate("uuid: nonsense\nseqno: 1\n"));
 }
 
-TEST(DatabaseTest, ReadsWhyAMemberEndedThatStoodFurtherThanItsGroup) {
-  const std::vector<std::string> log{
-      "[ERROR] WSREP: group.cpp:453: Reversing history: 86 -> 25, this member has applied 61 more "
-      "events than the primary component.Data loss is possible. Must abort.",
-      "WSREP: mariadbd: Terminated."};
-  EXPECT_EQ(ahead_of_group(log), (Ahead{.own = 86, .group = 25}));
-  EXPECT_FALSE(ahead_of_group({"WSREP: mariadbd: Terminated."}));
-  EXPECT_FALSE(ahead_of_group({"Reversing history: 86 -> , this member"}));
+TEST(DatabaseTest, ParsesTheAheadMarkerStrictly) {
   EXPECT_EQ(parse_ahead(to_text({.own = 86, .group = 25})), (Ahead{.own = 86, .group = 25}));
   for (const char* text : {"", "86 25", "25 86\n", "86 25 1\n", "86\n", "a b\n"}) {
     EXPECT_FALSE(parse_ahead(text)) << text;
   }
-}
-
-TEST(DatabaseTest, AJoinerIsAheadOnlyWhereItMayHaveAppliedMoreThanItsGroup) {
-  const std::string ist = "[Note] WSREP: Receiving IST: 4 writesets, seqnos 1282-1285";
-  const std::string received = "[Note] WSREP: IST received: 04464d5f-0448-11f2-832b:1285";
-  const auto back_to = [](int group) {
-    return "[ERROR] WSREP: Reversing history: 1877 -> " + std::to_string(group) + ", this member";
-  };
-  EXPECT_FALSE(ahead_of_group({ist, back_to(1875)}));
-  EXPECT_FALSE(ahead_of_group({ist, back_to(1875), received}));
-  EXPECT_FALSE(ahead_of_group({ist, back_to(1285)}));
-  EXPECT_EQ(ahead_of_group({ist, back_to(1284)}), (Ahead{.own = 1877, .group = 1284}));
-  EXPECT_TRUE(ahead_of_group({ist, received, back_to(1875)}));
-  EXPECT_TRUE(ahead_of_group({"Receiving IST: 4 writesets, seqnos 1282-", back_to(1875)}));
 }
 
 TEST(DatabaseTest, TakesTheLastPositionOfARecovery) {
@@ -100,7 +79,7 @@ TEST(DatabaseTest, AContainerNeverSeedsAndCarriesNoPosition) {
   auto context = support::context_of(0);
   context.spec.galera.seeder = context.spec.node;
   context.spec.galera.seed = protocol::SeedKind::From;
-  context.spec.galera.seed_position = std::string(kUuid) + ":9";
+  context.spec.galera.seed_position = Position{std::string(kUuid), 9};
   context.spec.galera.epoch = 4;
   const std::string body = docker::create_body(member(context.spec, context.host));
   for (const char* word : {"new-cluster", "new_cluster", "start_position", "gcomm", kUuid, "seed",

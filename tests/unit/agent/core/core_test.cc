@@ -5,9 +5,9 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "agent/core/persistent_state.h"
-#include "agent/limits.h"
+#include "agent/reconcile/reconcile_loop.h"
 #include "protocol/codec.h"
+#include "protocol/state_file.h"
 #include "tests/unit/agent/core/scripted_node.h"
 
 namespace skep::agent {
@@ -81,7 +81,7 @@ TEST_F(CoreTest, StoresWhatItKeepsAndTheGoalBeforeItActs) {
   EXPECT_EQ(node.done[0], "store kept");
   EXPECT_EQ(node.done[1], "store goal");
   EXPECT_EQ(node.done[2], "look packages");
-  EXPECT_EQ(read_kept(node.files["kept"])->instance, InstanceId("i-1"));
+  EXPECT_EQ(protocol::decode_state(node.files["kept"])->instance, InstanceId("i-1"));
   EXPECT_EQ(*protocol::decode_node_spec(node.files["goal"]), node.goal(1, Stage::Prepared).spec);
 }
 
@@ -91,7 +91,7 @@ TEST_F(CoreTest, AnswersNothingUntilTheGoalIsStored) {
   node.assign(node.goal(1, Stage::Prepared));
   EXPECT_THAT(node.all<Report>(), IsEmpty());
   node.release();
-  EXPECT_EQ(node.last("census").state, RoomState::Proved);
+  EXPECT_EQ(node.last("position").state, RoomState::Proved);
 }
 
 TEST_F(CoreTest, RefusesAGoalThatCannotBeStored) {
@@ -103,7 +103,7 @@ TEST_F(CoreTest, RefusesAGoalThatCannotBeStored) {
 
   node.disk_full = false;
   node.assign(node.goal(1, Stage::Prepared));
-  EXPECT_EQ(node.last("census").state, RoomState::Proved);
+  EXPECT_EQ(node.last("position").state, RoomState::Proved);
 }
 
 TEST_F(CoreTest, NamesAGoalOnlyOnceItIsStored) {
@@ -162,7 +162,7 @@ TEST_F(CoreTest, HoldsTheLaterRoomsUpWhereOneWaits) {
   begin(Stage::Prepared);
   EXPECT_EQ(node.last("engine").state, RoomState::Waiting);
   EXPECT_EQ(node.last("engine").words, "waits for a friend");
-  EXPECT_EQ(node.count("look census"), 0U);
+  EXPECT_EQ(node.count("look position"), 0U);
   const auto before = node.count("look packages");
 
   node.pass(10s);
@@ -171,7 +171,7 @@ TEST_F(CoreTest, HoldsTheLaterRoomsUpWhereOneWaits) {
 
   node.stands["engine"] = "stands";
   node.pass(1s);
-  EXPECT_EQ(node.last("census").state, RoomState::Proved);
+  EXPECT_EQ(node.last("position").state, RoomState::Proved);
 }
 
 TEST_F(CoreTest, DoesNotWaitInVainForEver) {
@@ -186,6 +186,26 @@ TEST_F(CoreTest, DoesNotWaitInVainForEver) {
   EXPECT_EQ(node.count("make engine"), 1U);
   node.pass(4s);
   EXPECT_EQ(node.count("make engine"), 2U);
+}
+
+TEST_F(CoreTest, NewMessageDoesNotRestartTheTimeoutOfAWait) {
+  node.stands["engine"] = "hopes";
+  begin(Stage::Prepared);
+  node.pass(15s);
+  node.stands["engine"] = "hopes, reworded";
+  node.pass(6s);
+  EXPECT_EQ(node.count("make engine"), 1U);
+}
+
+TEST_F(CoreTest, ProgressRestartsTheTimeoutOfAWait) {
+  node.stands["engine"] = "hopes";
+  begin(Stage::Prepared);
+  node.pass(15s);
+  node.stands["engine"] = "hopes, advanced";
+  node.pass(19s);
+  EXPECT_EQ(node.count("make engine"), 0U);
+  node.pass(3s);
+  EXPECT_EQ(node.count("make engine"), 1U);
 }
 
 TEST_F(CoreTest, WhatMayNotHelpIsTriedEverMoreSeldomUntilTheRoomHasStood) {
@@ -222,7 +242,7 @@ TEST_F(CoreTest, RetriesAFailureWithGrowingWaitsAndCountsThem) {
   const auto tries = node.count("make engine");
   EXPECT_GT(tries, 20U);
   EXPECT_LT(tries, 60U);
-  EXPECT_EQ(node.count("look census"), 0U);
+  EXPECT_EQ(node.count("look position"), 0U);
 
   node.stands["engine"] = "missing";
   node.pass(30s);
@@ -234,6 +254,8 @@ TEST_F(CoreTest, DoesNotRetryWhatAPersonMustDecide) {
   begin(Stage::Prepared);
   EXPECT_EQ(node.last("engine").state, RoomState::Refused);
   EXPECT_EQ(node.last("engine").words, "it is somebody's data");
+  EXPECT_EQ(node.last("engine").reason, Reason::DeviceNotEmpty);
+  EXPECT_THAT(node.last("engine").explanation.fix, testing::ElementsAre("erase it"));
   node.pass(1h);
   EXPECT_EQ(node.count("look engine"), 1U);
 
@@ -244,6 +266,8 @@ TEST_F(CoreTest, DoesNotRetryWhatAPersonMustDecide) {
   again.look_now = true;
   node.assign(again);
   EXPECT_EQ(node.last("engine").state, RoomState::Proved);
+  EXPECT_EQ(node.last("engine").reason, Reason::None);
+  EXPECT_EQ(node.last("engine").explanation, Explanation{});
 }
 
 TEST_F(CoreTest, TellsWhatTheProofDidNotSee) {
@@ -299,11 +323,11 @@ TEST_F(CoreTest, TakesTheCensusOfAStoppedMemberAgainWhenItsEngineIsBack) {
   Assign stopped = node.goal(1, Stage::Serving);
   stopped.spec.galera.stopped = true;
   node.assign(stopped);
-  node.stands["census"] = "missing";
+  node.stands["position"] = "missing";
 
   node.on(UnitEvent{"docker.service", "active"});
 
-  EXPECT_EQ(node.count("make census"), 1U);
+  EXPECT_EQ(node.count("make position"), 1U);
 }
 
 TEST_F(CoreTest, LooksAtOnceWhenSystemdNamesWhatItKeeps) {
@@ -470,28 +494,28 @@ TEST_F(CoreTest, RefusesALowerTermAndAnotherLedger) {
     const auto before = node.all<Refusal>().size();
     node.assign(assign);
     EXPECT_EQ(node.all<Refusal>().size(), before + 1);
-    return node.all<Refusal>().back().words;
+    return node.all<Refusal>().back().reason;
   };
 
   Assign lower = first;
   lower.term = 2;
-  EXPECT_EQ(refused(lower), "term 2 is over, this node knows 3");
+  EXPECT_EQ(refused(lower), Reason::StaleTerm);
   Assign other = first;
   other.instance = InstanceId("i-2");
-  EXPECT_EQ(refused(other), "term 3 belongs to another ledger instance");
+  EXPECT_EQ(refused(other), Reason::TermConflict);
   Assign foreign = first;
   foreign.spec.cluster = ClusterId("c2");
   foreign.term = 9;
-  EXPECT_EQ(refused(foreign), "this node belongs to cluster c1");
+  EXPECT_EQ(refused(foreign), Reason::WrongCluster);
   Assign older = first;
   older.goal = 4;
-  EXPECT_EQ(refused(older), "goal 4 is older than 5");
+  EXPECT_EQ(refused(older), Reason::StaleGeneration);
   Assign stray = first;
   stray.spec.node = NodeId("sw2");
-  EXPECT_EQ(refused(stray), "this is sw1, not sw2");
+  EXPECT_EQ(refused(stray), Reason::WrongNode);
   Assign peerless = first;
   peerless.spec.peers.clear();
-  EXPECT_EQ(refused(peerless), "a goal whose peers do not name sw1");
+  EXPECT_EQ(refused(peerless), Reason::WrongNode);
   EXPECT_EQ(node.core().kept().goal, 5U);
 
   Assign higher = first;
@@ -507,7 +531,7 @@ TEST_F(CoreTest, ObeysNobodyWhenItCannotReadWhatItKeeps) {
   node.restart();
   node.connect();
   node.assign(node.goal(1, Stage::Prepared));
-  EXPECT_THAT(node.all<Refusal>().back().words, HasSubstr("kept: not a JSON object"));
+  EXPECT_EQ(node.all<Refusal>().back().reason, Reason::AgentStateUnreadable);
   EXPECT_EQ(node.files["kept"], "{\"cluster\": \"c1") << "what a person may still read stays";
 }
 
@@ -516,7 +540,7 @@ TEST_F(CoreTest, KeepsThePromiseOfAnEpochAndNeverALowerOne) {
   Assign assign = node.goal(1, Stage::Prepared);
   assign.spec.galera.epoch = 4;
   node.assign(assign);
-  EXPECT_EQ(read_kept(node.files["kept"])->epoch, 4U);
+  EXPECT_EQ(protocol::decode_state(node.files["kept"])->epoch, 4U);
   EXPECT_EQ(node.contexts.back().kept.epoch, 4U);
 
   assign.goal = 2;
@@ -581,7 +605,7 @@ TEST_F(CoreTest, APausedNodeIsLookedAtAndNotTouchedThroughARestartOfItsAgentToo)
   EXPECT_EQ(node.count("make " + room), 0U);
   EXPECT_EQ(node.last(room).state, RoomState::Waiting);
   EXPECT_EQ(node.last(room).words, "paused; would: make " + room);
-  EXPECT_FALSE(node.last(room).found.contains("needs_permit"));
+  EXPECT_NE(node.last(room).reason, Reason::PermitRequired);
 
   node.restart();
   node.connect();

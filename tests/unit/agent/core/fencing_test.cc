@@ -15,13 +15,14 @@ TEST(Obey, LooksAgainOnlyAtRoomsWhoseWishesDiffer) {
   protocol::NodeSpec after = before;
   after.until = Stage::Serving;
   after.waits_for = "a friend";
+  after.wait_reason = Reason::AwaitingDonor;
   EXPECT_THAT(*touched(before, after), IsEmpty());
   after.galera.run = true;
   EXPECT_THAT(*touched(before, after), ElementsAre("galera"));
   after.galera.epoch = 1;
-  EXPECT_THAT(*touched(before, after), ElementsAre("census", "galera"));
+  EXPECT_THAT(*touched(before, after), ElementsAre("galera", "position"));
   after.engine.certificate = "PEM";
-  EXPECT_THAT(*touched(before, after), ElementsAre("census", "engine", "galera", "images"));
+  EXPECT_THAT(*touched(before, after), ElementsAre("engine", "galera", "images", "position"));
   after.disk.given = "SK-0007";
   EXPECT_FALSE(touched(before, after));
 }

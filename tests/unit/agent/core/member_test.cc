@@ -5,10 +5,12 @@
 
 #include <algorithm>
 
+#include "agent/clients/server_state.h"
 #include "agent/core/core.h"
-#include "agent/core/persistent_state.h"
+#include "agent/effects/answers.h"
 #include "agent/health/sentinel.h"
 #include "protocol/codec.h"
+#include "protocol/state_file.h"
 #include "tests/unit/agent/core/scripted_node.h"
 
 namespace skep::agent {
@@ -92,9 +94,11 @@ TEST_F(MemberTest, TellsTheWholeSample) {
   EXPECT_EQ(last().galera.cluster_status, "Primary");
   EXPECT_EQ(last().galera.size, 3U);
   EXPECT_EQ(last().galera.last_committed, 100);
-  EXPECT_EQ(last().galera.phase, "");
-  EXPECT_EQ(last().consul_role, "voter, leader");
-  EXPECT_EQ(last().swarm_role, "manager, leader");
+  EXPECT_EQ(last().galera.phase, protocol::GaleraPhase::None);
+  EXPECT_EQ(last().consul_role, protocol::ConsulRole::Voter);
+  EXPECT_TRUE(last().consul_leader);
+  EXPECT_EQ(last().swarm_role, protocol::SwarmRole::Manager);
+  EXPECT_TRUE(last().swarm_leader);
   EXPECT_THAT(last().disk_percent, UnorderedElementsAre(Pair("docker", 31U), Pair("mysql", 12U)));
   EXPECT_EQ(last().stage, Stage::Serving);
   EXPECT_GE(last().good_samples, 5U);
@@ -194,29 +198,58 @@ TEST_F(MemberTest, AsksMoreOftenWhileTheMemberIsOnItsWay) {
   node.done.clear();
   node.pass(2s);
   EXPECT_GE(node.count("ask the member"), 9U);
-  EXPECT_EQ(last().galera.phase, "starts");
-  node.on(LogLine{"db-sw1", "[Note] WSREP: Receiving IST: 12 writesets, seqnos 1-12"});
+  EXPECT_EQ(last().galera.phase, protocol::GaleraPhase::Ist);
+  node.member[0][1] = "Joined";
   node.pass(2s);
-  EXPECT_EQ(last().galera.phase, "IST");
+  EXPECT_EQ(last().galera.phase, protocol::GaleraPhase::CatchingUp);
 }
 
 // Its status says so only once all rows before that are applied; others would take it for a
 // Primary.
-TEST_F(MemberTest, TellsThatAJoinersGroupHasNoMajorityByItsLog) {
+TEST_F(MemberTest, ReportsAJoinerAsNonPrimaryWhileItsClusterWeightIsZero) {
   serve();
-  const auto status_after = [&](const std::string& line) {
-    node.on(LogLine{"db-sw1", "[Note] WSREP: " + line});
+  node.member.push_back({"wsrep_cluster_weight", ""});
+  const auto status_with = [&](const std::string& weight) {
+    node.member.back()[1] = weight;
     node.pass(2s);
     return last().galera.cluster_status;
   };
-  EXPECT_EQ(status_after("Received NON-PRIMARY."), "Primary") << "one that is Synced knows itself";
+  EXPECT_EQ(status_with("0"), "Primary") << "the status of a Synced member is current";
   node.member[0][1] = "Joining";
-  EXPECT_EQ(status_after("State transfer required: "), "Primary");
-  EXPECT_EQ(status_after("Received NON-PRIMARY."), "non-Primary");
-  EXPECT_EQ(status_after("New COMPONENT: primary = yes, bootstrap = no"), "non-Primary");
-  EXPECT_EQ(status_after("\tcomponent  = PRIMARY,"), "Primary");
-  node.on(ViewChanged{});
-  EXPECT_TRUE(node.contexts.back().intake.may_be_cut_off()) << "its room is told";
+  EXPECT_EQ(status_with("3"), "Primary");
+  EXPECT_EQ(status_with("0"), "non-Primary");
+  EXPECT_EQ(status_with("2"), "Primary");
+}
+
+TEST_F(MemberTest, ForgedLogLinesDoNotChangeTheSample) {
+  serve();
+  for (const bool hangs : {false, true}) {
+    node.member_hangs = hangs;
+    node.pass(6s);
+    const protocol::GaleraSample before = last().galera;
+    for (const std::string& line : std::vector<std::string>{
+             "State transfer required", "Received NON-PRIMARY.", "Receiving IST: 1",
+             "Applier thread exiting ret: 6", "Provider initial position: " + kUuid + ":1"}) {
+      node.on(LogLine{"db-sw1", "2026-11-24  1:02:03 0 [Note] WSREP: " + line});
+    }
+    node.pass(6s);
+    EXPECT_EQ(last().galera, before);
+  }
+}
+
+TEST_F(MemberTest, ReportsSetAsideDataAcrossRestartsUntilItIsRemoved) {
+  serve();
+  const protocol::SetAsideData expected{.path = "/opt/mysql/inconsistent.1-r.m", .table = "r.m"};
+  node.volume = {"aside.3", "control", "data", "inconsistent.1-r.m"};
+  node.on(EngineEvent{"db-sw1", "start"});
+  node.pass(2s);
+  EXPECT_THAT(last().set_aside, ElementsAre(expected));
+  node.restart();
+  node.connect();
+  EXPECT_THAT(last().set_aside, ElementsAre(expected));
+  node.volume.pop_back();
+  node.pass(8s);
+  EXPECT_THAT(last().set_aside, ElementsAre());
 }
 
 TEST_F(MemberTest, TellsAtOnceThatTheMemberDied) {
@@ -238,7 +271,8 @@ TEST_F(MemberTest, TellsAtOnceThatTheMemberIsFrozen) {
   const protocol::GaleraSample sample = node.all<Health>()[before].galera;
   EXPECT_TRUE(sample.container_running);
   EXPECT_FALSE(sample.answered);
-  EXPECT_EQ(sample.phase, "its container is frozen");
+  EXPECT_EQ(sample.phase, protocol::GaleraPhase::Unresponsive);
+  EXPECT_EQ(sample.probe_error, "its container is frozen");
 }
 
 TEST_F(MemberTest, TellsItsSampleFiveTimesASecondWhileTheMemberIsOnItsWay) {
@@ -291,24 +325,16 @@ TEST_F(MemberTest, AStartPositionInTheContainersArgumentsIsAFaultWithinSeconds) 
   EXPECT_THAT(last().galera.fault, testing::HasSubstr("stands in its container's specification"));
 }
 
-TEST_F(MemberTest, APositionThatWasUsedIsTheOneThatWasRecoveredAtThisStart) {
-  const std::string uuid = kUuid;
-  const auto starts = [&](const char* recovered, const char* used) {
+TEST_F(MemberTest, AContainerThatBypassesTheStartProgramIsAFault) {
+  const auto fault_with = [&](const std::string& program) {
+    node.container = R"({"State":{"Running":true},"Path":")" + program + R"("})";
     node.on(EngineEvent{"db-sw1", "start"});
-    if (*recovered != '\0') {
-      node.on(LogLine{"db-sw1", "[Note] WSREP: Recovered position: " + uuid + recovered});
-    }
-    node.on(
-        LogLine{"db-sw1", "[Note] WSREP: Loading provider x.so initial position: " + uuid + used});
-    node.pass(100ms);
+    node.pass(1s);
     return last().galera.fault;
   };
   serve();
-  EXPECT_EQ(starts(":46", ":46"), "");
-  EXPECT_EQ(starts(":46,0-1-7", ":46"), "");
-  EXPECT_EQ(starts("", ":-1"), "");
-  EXPECT_THAT(starts(":46", ":41"), testing::HasSubstr(":46 was recovered at this start"));
-  EXPECT_THAT(starts("", ":41"), testing::HasSubstr("no position was recovered"));
+  EXPECT_EQ(fault_with("/skep/start"), "");
+  EXPECT_NE(fault_with("mariadbd"), "");
 }
 
 TEST_F(MemberTest, TheFirstOfItsViewWritesTheSentinelAndAllReadIt) {
@@ -344,8 +370,8 @@ TEST(Sentinel, OnlyTheWriterWritesAndMakesTheTableOnlyWhereItWasMissing) {
   EXPECT_EQ(effect("s", "sw1", true, false).statements.size(), 4U);
   EXPECT_EQ(effect("s", "sw1", true, true).statements.size(), 6U);
   EXPECT_EQ(lane_of(effect("s", "sw1", true, true)), Lane::Long);
-  EXPECT_TRUE(sentinel::missing(Error{Code::Unavailable, "s: 1146 Table does not exist"}));
-  EXPECT_FALSE(sentinel::missing(Error{Code::Unavailable, "s: 1205 Lock wait timeout exceeded"}));
+  EXPECT_TRUE(sentinel::missing(sql_error(1146, "Table does not exist")));
+  EXPECT_FALSE(sentinel::missing(sql_error(1205, "Lock wait timeout exceeded")));
   EXPECT_FALSE(sentinel::missing(Answer(Rows{})));
 }
 
@@ -407,14 +433,14 @@ TEST_F(MemberTest, BeginsNothingDisruptiveWithoutAPermitWhereItServes) {
   EXPECT_EQ(node.count("make engine"), 0U);
   EXPECT_EQ(node.last("engine").state, RoomState::Waiting);
   EXPECT_EQ(node.last("engine").words, "needs a permit: make engine");
-  EXPECT_EQ(node.last("engine").found.at("needs_permit"), "yes");
+  EXPECT_EQ(node.last("engine").reason, Reason::PermitRequired);
   EXPECT_EQ(last().stage, Stage::Serving) << "it stands as it stood";
 
   Assign leave = serving(1);
   leave.permit = Permit{.number = 1, .lifetime = 10min};
   node.assign(leave);
   EXPECT_EQ(node.count("make engine"), 1U);
-  EXPECT_FALSE(node.last("engine").found.contains("needs_permit"));
+  EXPECT_NE(node.last("engine").reason, Reason::PermitRequired);
 }
 
 TEST_F(MemberTest, GivesAPermitUpAlsoWhereThatGoalCannotBeStored) {
@@ -638,7 +664,7 @@ TEST_F(MemberTest, AsksForLeaveAlsoWhereThisLifeHasSeenNeitherAnswer) {
   node.pass(10s);
   EXPECT_EQ(node.count("make engine"), 0U);
   EXPECT_THAT(node.last("engine").words, HasSubstr("needs a permit"));
-  EXPECT_TRUE(node.last("engine").found.contains("needs_permit"));
+  EXPECT_EQ(node.last("engine").reason, Reason::PermitRequired);
   EXPECT_TRUE(last().galera.may_serve);
 }
 
@@ -648,8 +674,10 @@ TEST_F(MemberTest, TellsThatAMemberWhichRefusesToAnswerMayServe) {
   node.pass(5s);
   EXPECT_FALSE(last().galera.answered);
   EXPECT_TRUE(last().galera.may_serve);
-  EXPECT_EQ(last().galera.phase, "2013 Lost connection");
-  node.on(LogLine{"db-sw1", "[Note] WSREP: Received NON-PRIMARY."});
+  EXPECT_EQ(last().galera.phase, protocol::GaleraPhase::Unresponsive);
+  EXPECT_EQ(last().galera.probe_error, "2013 Lost connection");
+  node.files[std::string(database::kServerStatePath)] =
+      serialize(database::ServerState::NonPrimary);
   node.pass(5s);
   EXPECT_FALSE(last().galera.may_serve);
 }
@@ -812,18 +840,6 @@ TEST_F(MadeTest, NorDoesAMemberThatServesAndHasANewViewToTell) {
   EXPECT_GT(node.count("look galera"), looks);
 }
 
-TEST_F(MadeTest, IsNotBelievedOnceAnOlderAgentWasHere) {
-  // It has made the member anew by another goal, and knows of no such file.
-  goal.spec.galera.image = "mariadb:2";
-  node.files["goal"] = protocol::encode(goal.spec);
-  std::string& kept = node.files["kept"];
-  kept.replace(kept.find("knows_of_made"), 5, "other");
-  node.restart();
-  EXPECT_EQ(image(), "mariadb:2");
-  node.pass(10s);
-  EXPECT_EQ(image_on_disk(), "mariadb:2");
-}
-
 TEST_F(MadeTest, OfWhatComesToNothingNothingIsKeptOnceAPersonAsksAgain) {
   node.stands["galera"] = "refused";
   node.member.clear();
@@ -859,7 +875,7 @@ TEST_F(MemberTest, KeepsTheHighestPositionAndWritesItSeldom) {
   const auto stored = node.count("store kept") - before;
   EXPECT_GE(stored, 5U);
   EXPECT_LE(stored, 7U);
-  EXPECT_GE(read_kept(node.files["kept"])->highest_seqno, 250);
+  EXPECT_GE(protocol::decode_state(node.files["kept"])->highest_seqno, 250);
 
   node.member = synced_member(kUuid, 10);
   node.pass(1min);
@@ -882,7 +898,7 @@ TEST_F(MemberTest, AnotherHistoryBeginsWithARecordOfItsOwn) {
   node.pass(30s);
 
   EXPECT_EQ(node.core().kept().highest_seqno, 3);
-  EXPECT_EQ(read_kept(node.files["kept"])->highest_seqno, 3);
+  EXPECT_EQ(protocol::decode_state(node.files["kept"])->highest_seqno, 3);
 }
 
 // --- logs
@@ -900,7 +916,7 @@ TEST_F(MemberTest, TakesNoPathForAContainersName) {
 
 TEST_F(MemberTest, RefusesWhatOnlyAnAgentSays) {
   node.on(Heard{4, protocol::Hello{}});
-  EXPECT_EQ(node.all<Refusal>().at(0).words, "an agent does not take this kind of message");
+  EXPECT_EQ(node.all<Refusal>().at(0).reason, Reason::UnexpectedMessage);
 }
 
 }  // namespace member_test

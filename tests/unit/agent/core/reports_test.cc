@@ -1,7 +1,6 @@
 #include <gtest/gtest.h>
 
 #include "agent/core/report_queue.h"
-#include "agent/limits.h"
 
 namespace skep::agent {
 namespace reports_test {

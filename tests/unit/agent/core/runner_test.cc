@@ -32,7 +32,9 @@ class FilesRoom : public Room {
       const auto text = text_of(seen[i]);
       if (!text) return text.error();
       if (*text == "wait") {
-        Wait wait{.words = "waits for " + paths[i]};
+        Wait wait{.reason = Reason::AwaitingDocker,
+                  .words = "waits for " + paths[i],
+                  .progress = {paths[i]}};
         if (patience > Duration(0)) {
           wait.in_vain =
               InVain{patience, {"make " + paths[i], RunTool{.argv = {"touch", paths[i]}}}};
@@ -43,7 +45,9 @@ class FilesRoom : public Room {
       return Decision(Change{.words = "write " + paths[i],
                              .effect = RunTool{.argv = {"touch", paths[i]}},
                              .disruptive = disruptive,
-                             .look_again_on_failure = look_again});
+                             .look_again_on_failure = look_again,
+                             .retry_key = paths[i],
+                             .failure_explanation = {.fix = {"free some space"}}});
     }
     return Decision(Satisfied{});
   }
@@ -55,8 +59,8 @@ class FilesRoom : public Room {
     if (listed && listed->names && listed->names->size() == paths.size()) return {};
     return Error{Code::Corrupt, "not in the folder"};
   }
-  Found found(std::span<const Answer> seen) const override {
-    return {{"looks", std::to_string(seen.size())}};
+  Findings found(std::span<const Answer> seen) const override {
+    return {.consul = {.voters = seen.size()}};
   }
 };
 
@@ -96,7 +100,7 @@ TEST_F(RunnerTest, ChangesOneThingAtATimeAndLooksAfterEach) {
   EXPECT_TRUE(proved(run(runner)));
   EXPECT_THAT(runner.changes(), ElementsAre("write /a", "write /b"));
   EXPECT_EQ(runner.looks(), 3U);
-  EXPECT_EQ(runner.found().at("looks"), "2");
+  EXPECT_EQ(runner.found().consul.voters, 2U);
 }
 
 TEST_F(RunnerTest, AsksOneSourceInOneGoAndGivesEachAnswerItsPlace) {
@@ -109,8 +113,9 @@ TEST_F(RunnerTest, AsksOneSourceInOneGoAndGivesEachAnswerItsPlace) {
               RunTool{{"df", "/c"}}};
     }
     Result<Decision> decide(std::span<const Answer> seen) const override {
-      return Wait{std::to_string(seen[0]->index()) + std::to_string(seen[1]->index()) +
-                  std::to_string(seen[2]->index()) + std::to_string(seen[3]->index())};
+      std::string kinds;
+      for (const Answer& answer : seen) kinds += std::to_string(answer->index());
+      return Wait{.reason = Reason::AwaitingDocker, .words = kinds};
     }
     std::vector<Effect> proof() const override { return {}; }
     Result<void> proved(std::span<const Answer>) const override { return {}; }
@@ -148,7 +153,8 @@ TEST_F(RunnerTest, DoesNotTakeAnExitCodeForAProof) {
   const auto end = run(runner);
   ASSERT_FALSE(end);
   EXPECT_EQ(end.error().code, Code::Corrupt);
-  EXPECT_EQ(end.error().message, "files: not in the folder");
+  EXPECT_EQ(end.error().reason, Reason::VerificationFailed);
+  EXPECT_EQ(end.error().message, "not in the folder");
 }
 
 TEST_F(RunnerTest, IsDoneWithoutAProofWhereTheLookWasOne) {
@@ -162,7 +168,31 @@ TEST_F(RunnerTest, SaysWhatItWasDoingWhenAChangeFails) {
   Runner runner(room);
   const auto end = run(runner);
   ASSERT_FALSE(end);
-  EXPECT_EQ(end.error().message, "files: write /a: exit status 2: disk full");
+  EXPECT_EQ(end.error().reason, Reason::ChangeFailed);
+  EXPECT_EQ(end.error().message, "write /a: exit status 2: disk full");
+  EXPECT_THAT(end.error().explanation.fix, ElementsAre("free some space"));
+}
+
+TEST_F(RunnerTest, FailedObservationGetsAGenericReasonUnlessItHasOne) {
+  const auto reason_after = [this](const Error& error) {
+    Runner runner(room);
+    while (runner.next()) runner.answered(error);
+    return runner.ended()->error().reason;
+  };
+  EXPECT_EQ(reason_after({Code::TimedOut, "timeout"}), Reason::ObservationFailed);
+  EXPECT_EQ(reason_after(sql_error(1045, "Access denied")), Reason::SqlAccessDenied);
+  EXPECT_EQ(reason_after(sql_error(1064, "near '1045 '")), Reason::ObservationFailed);
+}
+
+TEST_F(RunnerTest, FailuresOfTwoDifferentChangesAreNotARepeatedFailure) {
+  room.look_again = true;
+  Runner runner(room);
+  while (auto effect = runner.next()) {
+    // Each change takes effect but reports a failure, as if another node had made it first.
+    const Answer answer = carry_out(*effect);
+    runner.answered(runner.changing() ? Answer(ToolEnded{.status = 1}) : answer);
+  }
+  EXPECT_TRUE(proved(*runner.ended()));
 }
 
 TEST_F(RunnerTest, LooksAgainWhereTheChangeSaysThatAFailureMayBeNone) {
@@ -180,7 +210,7 @@ TEST_F(RunnerTest, TellsWhyAChangeFailsThatIsStillWantedAfterTheSecondLook) {
   Runner runner(room);
   const auto end = run(runner);
   ASSERT_FALSE(end);
-  EXPECT_EQ(end.error().message, "files: write /a: exit status 2: disk full");
+  EXPECT_EQ(end.error().message, "write /a: exit status 2: disk full");
   EXPECT_THAT(runner.changes(), ElementsAre("write /a (exit status 2: disk full)"));
 }
 
@@ -190,7 +220,9 @@ TEST_F(RunnerTest, GivesUpOnARoomThatGetsNowhere) {
   const auto end = run(runner);
   ASSERT_FALSE(end);
   EXPECT_EQ(end.error().code, Code::Internal);
-  EXPECT_EQ(end.error().message, "files: still wants to write /a after 32 changes");
+  EXPECT_EQ(end.error().reason, Reason::TooManyChanges);
+  EXPECT_THAT(end.error().message, testing::HasSubstr("write /a"));
+  EXPECT_EQ(runner.changes().size(), 32U);
 }
 
 TEST_F(RunnerTest, EndsInAWaitWithItsWords) {
@@ -205,13 +237,15 @@ TEST_F(RunnerTest, MakesTheChangeOfAWaitThatHasLastedTooLong) {
   constexpr Duration kPatience{60'000};
   files = {{"/a", "wait"}};
   room.patience = kPatience;
-  for (const Waited& waited : {Waited{}, Waited{"waits for /a", kPatience - Duration(1)},
-                               Waited{"waits for /b", 2 * kPatience}}) {
+  for (const Waited& waited :
+       {Waited{}, Waited{Reason::AwaitingDocker, {"/a"}, kPatience - Duration(1)},
+        Waited{Reason::AwaitingDocker, {"/b"}, 2 * kPatience},
+        Waited{Reason::AwaitingConsul, {"/a"}, 2 * kPatience}}) {
     Runner early(room, waited);
     const auto end = run(early);
-    EXPECT_TRUE(end && std::holds_alternative<Wait>(*end)) << waited.words;
+    EXPECT_TRUE(end && std::holds_alternative<Wait>(*end)) << to_string(waited.reason);
   }
-  Runner late(room, {"waits for /a", kPatience});
+  Runner late(room, {Reason::AwaitingDocker, {"/a"}, kPatience});
   EXPECT_TRUE(proved(run(late)));
   EXPECT_THAT(late.changes(), ElementsAre("make /a", "write /b"));
 }
@@ -220,8 +254,9 @@ TEST_F(RunnerTest, CanBeKeptFromADisruptiveChangeBeforeItBegins) {
   room.disruptive = true;
   Runner runner(room);
   while (!runner.about_to_disrupt()) runner.answered(carry_out(*runner.next()));
-  runner.withhold("needs a permit: " + runner.words(), Duration(5'000));
+  runner.withhold(Reason::PermitRequired, "needs a permit: " + runner.words(), Duration(5'000));
   EXPECT_FALSE(runner.next());
+  EXPECT_EQ(std::get<Wait>(**runner.ended()).reason, Reason::PermitRequired);
   EXPECT_EQ(std::get<Wait>(**runner.ended()).words, "needs a permit: write /a");
   EXPECT_THAT(files, IsEmpty());
 }

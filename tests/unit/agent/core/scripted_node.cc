@@ -22,8 +22,11 @@ class TableRoom : public Room {
     const auto text = text_of(seen[0]);
     if (!text) return text.error();
     const std::string stands = text->value_or("missing");
-    if (stands == "refused") return Error{Code::Refused, "it is somebody's data"};
-    if (stands == "waits") return Decision(Wait{.words = "waits for a friend"});
+    if (stands == "refused") {
+      return refusal(Reason::DeviceNotEmpty, "it is somebody's data", {.fix = {"erase it"}});
+    }
+    if (stands == "waits")
+      return Decision(Wait{.reason = Reason::AwaitingConsul, .words = "waits for a friend"});
     if (stands == "stands" || stands == "unproved") return Decision(Satisfied{});
     Effect effect = RunTool{.argv = {"make", script_.name}};
     if (!script_.unit.empty()) effect = ChangeUnit{.verb = UnitVerb::Restart, .unit = script_.unit};
@@ -33,17 +36,18 @@ class TableRoom : public Room {
                   .effect = std::move(effect),
                   .disruptive = script_.disruptive,
                   .revives = stands == "died"};
-    if (stands != "hopes" && stands != "doubts") return Decision(std::move(change));
-    return Decision(
-        Wait{.words = "hopes",
-             .in_vain = InVain{Duration(20'000), std::move(change), stands == "doubts"}});
+    if (!stands.starts_with("hopes") && stands != "doubts") return Decision(std::move(change));
+    return Decision(Wait{.reason = Reason::AwaitingDocker,
+                         .words = stands,
+                         .in_vain = InVain{Duration(20'000), std::move(change), stands == "doubts"},
+                         .progress = {stands == "hopes, advanced" ? "1" : "0"}});
   }
   Result<void> proved(std::span<const Answer> seen) const override {
     if (text_of(seen[0])->value_or("") == "stands") return {};
     return Error{Code::Corrupt, "not seen from outside"};
   }
-  Found found(std::span<const Answer> seen) const override {
-    return {{"seen", text_of(seen[0])->value_or("")}};
+  Findings found(std::span<const Answer> seen) const override {
+    return {.engine = {.version = text_of(seen[0])->value_or("")}};
   }
 
  private:
@@ -54,7 +58,7 @@ class TableRoom : public Room {
 
 ScriptedNode::ScriptedNode()
     : rooms{{"packages", Stage::Prepared}, {"engine", Stage::Prepared},
-            {"census", Stage::Prepared},   {"consul", Stage::Quorate},
+            {"position", Stage::Prepared}, {"consul", Stage::Quorate},
             {"swarm", Stage::Swarmed},     {"network", Stage::Networked},
             {"galera", Stage::Serving}},
       rooms_down{{"galera", Stage::Serving}, {"consul", Stage::Quorate}} {}
@@ -168,6 +172,7 @@ std::size_t ScriptedNode::count(const std::string& effect) const {
 
 Answer ScriptedNode::carry_out(const Effect& effect) {
   if (const auto* file = std::get_if<ReadFile>(&effect)) return read(file->path);
+  if (std::holds_alternative<ListFolder>(effect)) return Answer(FolderListed{volume});
   if (const auto* tool = std::get_if<RunTool>(&effect)) return run(tool->argv);
   if (const auto* file = std::get_if<ReplaceFile>(&effect)) {
     done.push_back("store " + file->path);
@@ -195,7 +200,7 @@ Answer ScriptedNode::carry_out(const Effect& effect) {
     const bool rows = asks.starts_with("SELECT COALESCE");
     if (rows || asks.starts_with("SELECT 0")) {
       done.emplace_back(rows ? "read the sentinel" : "read the position");
-      if (sentinel.empty()) return Error{Code::Unavailable, "1146 no such table"};
+      if (sentinel.empty()) return sql_error(1146, "no such table");
       return Answer(Rows{{sentinel}});
     }
     done.emplace_back("ask the member");
@@ -229,6 +234,9 @@ Answer ScriptedNode::carry_out(const Effect& effect) {
 }
 
 Answer ScriptedNode::read(const std::string& path) {
+  if (path.starts_with('/')) {
+    return Answer(FileRead{files.contains(path) ? std::optional(files[path]) : std::nullopt});
+  }
   const std::string room = path.substr(path.find(' ') + 1);
   ++looks;
   if (path.starts_with("look")) done.push_back(path);

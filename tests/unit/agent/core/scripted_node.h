@@ -53,6 +53,7 @@ class ScriptedNode {
   std::string programs;                                     // of the container
   std::string data_folder;                                  // du's lines
   std::string disks = "Use%\n 31%\n 12%\n";                 // df's
+  std::vector<std::string> volume;                          // Names on the MariaDB volume.
   std::vector<std::string> sentinel;                        // its one row; empty: no such table
   std::string held;  // no answer to effects whose words hold this, until one is ended early
 

@@ -11,8 +11,8 @@
 #include "agent/reconcilers/galera/member/reconciler.h"
 #include "agent/reconcilers/galera/position/reconciler.h"
 #include "agent/reconcilers/host/connectivity/reconciler.h"
+#include "tests/fakes/cluster_host.h"
 #include "tests/support/cut_everywhere.h"
-#include "tests/unit/agent/reconcilers/cluster_host.h"
 
 namespace skep::agent {
 namespace bring_up_test {

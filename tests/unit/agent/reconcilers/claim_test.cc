@@ -29,9 +29,9 @@ TEST(Claim, IsReadAsItWasWritten) {
 
 TEST(Claim, TakesGarbageForWhatItIs) {
   for (const char* text :
-       {"", "{", "[]", "null", "{\"claim\": 2}", "{\"claim\": 1}",
-        R"({"claim":1,"cluster":3,"node":"a","bus":"","serial":"","size":1})",
-        R"({"claim":1,"cluster":"c","node":"a","bus":"","serial":"","size":-1})"}) {
+       {"", "{", "[]", "null", "{\"format\": 3}", "{\"format\": 2}", "{\"claim\": 1}",
+        R"({"format":2,"cluster":3,"node":"a","bus":"","serial":"","size":1})",
+        R"({"format":2,"cluster":"c","node":"a","bus":"","serial":"","size":-1})"}) {
     const auto read = read_claim(text);
     ASSERT_FALSE(read) << text;
     EXPECT_EQ(read.error().code, Code::Corrupt) << text;
@@ -40,7 +40,7 @@ TEST(Claim, TakesGarbageForWhatItIs) {
 
 TEST(Claim, RefusesAStepWithAnUnknownProgress) {
   auto text = write_claim(some_claim());
-  text.replace(text.find("begun"), 5, "maybe");
+  text.replace(text.find("started"), 7, "maybe");
   EXPECT_FALSE(read_claim(text));
 }
 

@@ -2,14 +2,16 @@
 #include <gtest/gtest.h>
 
 #include "agent/reconcilers/host/connectivity/reconciler.h"
+#include "tests/fakes/cluster_host.h"
 #include "tests/support/cut_everywhere.h"
-#include "tests/unit/agent/reconcilers/cluster_host.h"
+#include "tests/support/pass_outcome.h"
 
 namespace skep::agent::reach {
 namespace connectivity_test {
 
+using support::FailsWith;
+using support::WaitsWith;
 using testing::IsEmpty;
-using testing::StartsWith;
 
 class ReachTest : public testing::Test {
  protected:
@@ -19,9 +21,7 @@ class ReachTest : public testing::Test {
   std::string run() { return run(support::context_of(0)); }
   std::string run(const Context& context) {
     auto end = support::pass(ReachRoom(context), host);
-    if (!end) return "error: " + end.error().message;
-    const auto* wait = std::get_if<Wait>(&*end);
-    return wait == nullptr ? "" : wait->words;
+    return support::outcome_of(end);
   }
 };
 
@@ -31,8 +31,9 @@ TEST_F(ReachTest, ARefusedConnectionProvesTheWay) {
 
 TEST_F(ReachTest, NamesWhoIsSilent) {
   cluster.hosts[1]->on = false;
-  EXPECT_THAT(run(), StartsWith("sw2 10.77.0.12:8300, sw2 10.77.0.12:8301, sw2 10.77.0.12:2377 and "
-                                "1 more are silent from here. Is it off, or a firewall"));
+  EXPECT_THAT(
+      run(), WaitsWith(Reason::PeerPortsUnreachable,
+                       "sw2 10.77.0.12:8300, sw2 10.77.0.12:8301, sw2 10.77.0.12:2377 and 1 more"));
 }
 
 TEST_F(ReachTest, WhoComesIntoAClusterThatStandsNeedsOneWhoAnswers) {
@@ -61,8 +62,7 @@ TEST_F(ReachTest, NamesTheProgramOnAPortOfOurs) {
   host.listening =
       "LISTEN 0 128 0.0.0.0:22 0.0.0.0:* users:((\"sshd\",pid=88,fd=3))\n"
       "LISTEN 0 80 *:3306 *:* users:((\"mariadbd\",pid=612,fd=21))\n";
-  EXPECT_EQ(run(),
-            "error: reach: port 3306 on * is taken by mariadbd, pid 612; docker-proxy needs it");
+  EXPECT_THAT(run(), FailsWith(Reason::PortInUse, "mariadbd, pid 612"));
 }
 
 TEST_F(ReachTest, OurOwnProgramsAndOtherAddressesAreNotInTheWay) {

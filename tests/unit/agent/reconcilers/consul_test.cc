@@ -2,14 +2,16 @@
 #include <gtest/gtest.h>
 
 #include "agent/reconcilers/consul/reconciler.h"
+#include "tests/fakes/cluster_host.h"
 #include "tests/support/cut_everywhere.h"
-#include "tests/unit/agent/reconcilers/cluster_host.h"
+#include "tests/support/pass_outcome.h"
 
 namespace skep::agent::consul {
 namespace consul_test {
 
 using support::ClusterHost;
 using support::FakeCluster;
+using support::WaitsWith;
 using testing::ElementsAre;
 using testing::HasSubstr;
 using testing::Not;
@@ -25,9 +27,7 @@ class ConsulTest : public testing::Test {
 
   std::string run(std::size_t index, const Context& context) {
     auto end = support::pass(ConsulRoom(context), *cluster.hosts[index]);
-    if (!end) return "error: " + end.error().message;
-    const auto* wait = std::get_if<Wait>(&*end);
-    return wait == nullptr ? "" : wait->words;
+    return support::outcome_of(end);
   }
   std::string run(std::size_t index) { return run(index, support::context_of(index)); }
   void stand() {
@@ -38,8 +38,8 @@ class ConsulTest : public testing::Test {
 };
 
 TEST_F(ConsulTest, WaitsForTheOthersInWords) {
-  EXPECT_EQ(run(0), "Consul's first leader: 1 of 3 servers there");
-  EXPECT_EQ(run(1), "Consul's first leader: 2 of 3 servers there");
+  EXPECT_THAT(run(0), WaitsWith(Reason::AwaitingConsulLeader, "1 of 3"));
+  EXPECT_THAT(run(1), WaitsWith(Reason::AwaitingConsulLeader, "2 of 3"));
   stand();
   EXPECT_EQ(run(0), "");
   EXPECT_EQ(cluster.quorum.voters.size(), 3U);
@@ -74,7 +74,7 @@ TEST_F(ConsulTest, SaysThatItIsNeededWhileAFormerServerIsCountedAndOneIsDead) {
   const auto is_needed = [&] {
     Runner runner(room);
     while (const auto effect = runner.next()) runner.answered(host.carry_out(*effect));
-    return runner.found().contains("needed");
+    return runner.found().consul.needed_for_quorum;
   };
   EXPECT_FALSE(is_needed());
   cluster.quorum.voters.insert("10.77.0.14");
@@ -173,20 +173,20 @@ TEST_F(ConsulTest, WithoutAMajorityThereIsNoLeader) {
   stand();
   cluster.hosts[1]->power_off();
   cluster.hosts[2]->power_off();
-  EXPECT_EQ(run(0), "Consul's first leader: 1 of 3 servers there");
+  EXPECT_THAT(run(0), WaitsWith(Reason::AwaitingConsulLeader, "1 of 3"));
 }
 
 TEST_F(ConsulTest, OnceSeededAServerGoesOnWithoutOneThatIsGone) {
   stand();
   cluster.hosts[2]->power_off();
   cluster.quorum.voters.erase("10.77.0.13");
-  EXPECT_EQ(run(0), "Consul: 2 of 3 servers are voters");
+  EXPECT_THAT(run(0), WaitsWith(Reason::AwaitingConsulVoters, "2 of 3"));
   auto context = support::context_of(0);
   context.spec.galera.state_uuid = "6f1d2c3a-7b1e-11f0-9d55-02420a4e000b";
   EXPECT_EQ(run(0, context), "");
 }
 
-constexpr const char* kMarker = "/var/lib/skep/consul.regained";
+constexpr const char* kMarker = "/var/lib/skep/consul.quorum-recovery";
 
 Context regain(std::size_t index) {
   Context context = support::context_of(index);
@@ -210,7 +210,7 @@ TEST_F(ConsulRegainTest, GoesOnAloneOnceTheMajorityIsGone) {
   cluster.hosts[1]->power_off();
   cluster.hosts[2]->power_off();
   host.docker.changes.clear();
-  EXPECT_EQ(run(0, regain(0)), "Consul's first leader: 1 of 3 servers there");
+  EXPECT_THAT(run(0, regain(0)), WaitsWith(Reason::AwaitingConsulLeader, "1 of 3"));
   // It reads peers.json when it starts.
   EXPECT_THAT(host.docker.changes,
               ElementsAre(HasSubstr("DELETE /containers/consul"), HasSubstr("create"),
@@ -228,7 +228,7 @@ TEST_F(ConsulRegainTest, ALeaderThatIsThereIsNotGivenUp) {
   cluster.hosts[2]->power_off();
   const std::size_t before = host.docker.changes.size();
   EXPECT_EQ(run(0, regain(0)), "");
-  EXPECT_EQ(host.files[kMarker], "7 held\n");
+  EXPECT_EQ(host.files[kMarker], "7 leader_present\n");
   EXPECT_EQ(host.docker.changes.size(), before);
 }
 
@@ -237,7 +237,7 @@ TEST_F(ConsulRegainTest, WithoutAStateItCannotGoOnAlone) {
   cluster.hosts[2]->power_off();
   host.files.erase("/var/lib/skep/consul/raft/raft.db");
   EXPECT_THAT(run(0, regain(0)), HasSubstr("no state to go on from alone: bring a node back"));
-  EXPECT_EQ(host.files[kMarker], "7 empty\n");
+  EXPECT_EQ(host.files[kMarker], "7 no_state\n");
 }
 
 TEST_F(ConsulTest, DownRemovesTheContainerAndKeepsItsData) {

@@ -10,7 +10,7 @@ TEST(DiskList, SaysOfEachWhetherAPersonMayGiveIt) {
                     .serial = "SK-0007",
                     .bus = "pci-0000:00:07.0",
                     .size = gib(8),
-                    .signatures = {"ext4 \"backup\" UUID 7d0c"}};
+                    .signatures = {{.type = "ext4", .label = "backup", .uuid = "7d0c"}}};
   Disk root = backup;
   root.device = "/dev/vda";
   root.in_use = true;

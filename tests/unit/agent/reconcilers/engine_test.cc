@@ -4,14 +4,17 @@
 #include <algorithm>
 
 #include "agent/reconcilers/docker/engine/reconciler.h"
+#include "tests/fakes/cluster_host.h"
 #include "tests/support/cut_everywhere.h"
-#include "tests/unit/agent/reconcilers/cluster_host.h"
+#include "tests/support/pass_outcome.h"
 
 namespace skep::agent::engine {
 namespace engine_test {
 
 using support::ClusterHost;
+using support::FailsWith;
 using support::FakeCluster;
+using support::WaitsWith;
 using testing::HasSubstr;
 using testing::Not;
 
@@ -27,9 +30,7 @@ class EngineTest : public testing::Test {
   Result<Runner::End> run() { return support::pass(EngineRoom(context), host); }
   std::string waits() {
     auto end = run();
-    if (!end) return "error: " + end.error().message;
-    const auto* wait = std::get_if<Wait>(&*end);
-    return wait == nullptr ? "" : wait->words;
+    return support::outcome_of(end);
   }
 };
 
@@ -80,7 +81,7 @@ TEST_F(EngineTest, OneThatHangsIsRestarted) {
   ASSERT_EQ(waits(), "");
   const std::string before = host.service.invocation;
   host.docker.hangs = true;
-  EXPECT_EQ(waits(), "the engine answers on its socket");
+  EXPECT_THAT(waits(), WaitsWith(Reason::AwaitingDocker));
   EXPECT_EQ(host.service.invocation, before);
   context.engine_hangs = true;
   ASSERT_EQ(waits(), "");
@@ -106,7 +107,7 @@ TEST_F(EngineTest, OneWhoseStartLastsIsLeftAtItWithWordsForAPerson) {
   const std::string before = host.service.invocation;
   host.service.active = "activating";
   host.docker.hangs = true;
-  EXPECT_EQ(waits(), "the engine answers on its socket");
+  EXPECT_THAT(waits(), WaitsWith(Reason::AwaitingDocker));
   context.engine_hangs = true;
   EXPECT_THAT(waits(), HasSubstr("journalctl -u docker"));
   EXPECT_EQ(host.service.invocation, before);
@@ -114,14 +115,14 @@ TEST_F(EngineTest, OneWhoseStartLastsIsLeftAtItWithWordsForAPerson) {
 
 TEST_F(EngineTest, MakesTheKeyAndWaitsForItsCertificate) {
   context.spec.engine.certificate = "";
-  EXPECT_EQ(waits(), "the coordinator signs this node's certificate");
+  EXPECT_THAT(waits(), WaitsWith(Reason::AwaitingCertificate));
   EXPECT_TRUE(host.has("/etc/skep/tls/request.pem"));
   EXPECT_FALSE(host.docker.engine_runs());
 }
 
 TEST_F(EngineTest, NeverStartsOnTheBareFolder) {
   host.mounted = "";
-  EXPECT_EQ(waits(), "error: engine: nothing is mounted at /var/lib/docker");
+  EXPECT_THAT(waits(), FailsWith(Reason::VolumeNotMounted, "/var/lib/docker"));
   EXPECT_FALSE(host.docker.engine_runs());
 }
 
@@ -191,7 +192,7 @@ TEST_F(EngineTest, TellsVersionAndStorage) {
   ASSERT_EQ(waits(), "");
   Runner runner(room);
   while (auto effect = runner.next()) runner.answered(host.carry_out(*effect));
-  EXPECT_EQ(runner.found(), (Found{{"version", "20.10.24"}, {"storage", "btrfs"}}));
+  EXPECT_EQ(runner.found(), (Findings{.engine = {true, "20.10.24", "btrfs"}}));
 }
 
 using OneNode = support::OneHost;

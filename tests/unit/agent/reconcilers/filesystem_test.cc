@@ -2,12 +2,14 @@
 #include "agent/reconcilers/storage/lvm/reconciler.h"
 #include "agent/reconcilers/storage/partition/reconciler.h"
 #include "tests/support/host_case.h"
+#include "tests/support/pass_outcome.h"
 
 namespace skep::agent::filesystem {
 namespace filesystem_test {
 
 using lvm::LvmRoom;
 using partition::PartitionRoom;
+using support::RefusesWith;
 using testing::ElementsAre;
 using testing::HasSubstr;
 using testing::IsEmpty;
@@ -38,7 +40,7 @@ class FilesystemTest : public support::HostCase {
 TEST_F(FilesystemTest, MakesOneOnEachVolumeWithTheClaimsUuid) {
   volumes();
   ASSERT_TRUE(run<FilesystemRoom>());
-  const std::string record = "write /var/lib/skep/claim";
+  const std::string record = "write /var/lib/skep/disk-claim.json";
   EXPECT_THAT(changes(), ElementsAre(record,
                                      "mkfs.btrfs --nodiscard --uuid " + uuid("docker") +
                                          " --label skep-docker /dev/skep/docker",
@@ -65,12 +67,13 @@ TEST_F(FilesystemTest, MakesAgainAnXfsThatWasNotFinished) {
   claim.steps["disk"] = Progress::Begun;
   host->files.put(kClaimPath, write_claim(claim));
   auto& content = host->disks.disks["/dev/vdb"].content;
-  content.signatures = {"unfinished xfs \"skep-disk\" UUID " + uuid("disk")};
+  content.signatures = {
+      {.type = "xfs", .label = "skep-disk", .uuid = uuid("disk"), .unfinished = true}};
   content.first_nonzero = 0;
   before_ = host->changes().size();
   ASSERT_TRUE(run<FilesystemRoom>());
   EXPECT_THAT(changes(), ElementsAre("wipefs --all /dev/vdb", HasSubstr("mkfs.xfs -f"),
-                                     "write /var/lib/skep/claim"));
+                                     "write /var/lib/skep/disk-claim.json"));
 }
 
 TEST_F(FilesystemTest, ChangesNothingThatIsRight) {
@@ -85,11 +88,11 @@ TEST_F(FilesystemTest, RefusesADiskThatWasFilledAfterItsClaim) {
   context.host.device_mapper = false;
   volumes();
   auto& disk = host->disks.disks["/dev/vdb"];
-  disk.content.signatures = {"ext4 \"backup\" UUID 7d0c"};
+  disk.content.signatures = {{.type = "ext4", .label = "backup", .uuid = "7d0c"}};
   disk.content.first_nonzero = 1080;
-  EXPECT_THAT(refused().message, HasSubstr("/dev/vdb is not empty"));
+  EXPECT_THAT(support::outcome_of(refused()), RefusesWith(Reason::DeviceNotEmpty, "/dev/vdb"));
   disk.content.signatures.clear();
-  EXPECT_THAT(refused().message, HasSubstr("/dev/vdb is not empty"));
+  EXPECT_THAT(support::outcome_of(refused()), RefusesWith(Reason::DeviceNotEmpty, "/dev/vdb"));
   EXPECT_EQ(disk.writes, 0);
   EXPECT_THAT(changes(), IsEmpty());
 }
@@ -99,7 +102,7 @@ TEST_F(FilesystemTest, RefusesToMakeAgainWhatIsGone) {
   ASSERT_TRUE(run<FilesystemRoom>());
   host->disks.parts["/dev/skep/mysql"].signatures.clear();
   volumes();
-  EXPECT_THAT(refused().message, HasSubstr("does not hold the file system that was made on it"));
+  EXPECT_THAT(support::outcome_of(refused()), RefusesWith(Reason::FileSystemLost));
   EXPECT_THAT(changes(), IsEmpty());
 }
 
@@ -118,8 +121,8 @@ TEST_F(FilesystemTest, RefusesAForeignFileSystemEvenAfterItsOwnBeginning) {
   auto claim = *read_claim(*host->files.text(kClaimPath));
   claim.steps["docker"] = Progress::Begun;
   host->files.put(kClaimPath, write_claim(claim));
-  host->disks.parts["/dev/skep/docker"].signatures = {"ext4 UUID 1"};
-  EXPECT_THAT(refused().message, HasSubstr("is not empty"));
+  host->disks.parts["/dev/skep/docker"].signatures = {{.type = "ext4", .uuid = "1"}};
+  EXPECT_THAT(support::outcome_of(refused()), RefusesWith(Reason::DeviceNotEmpty));
 }
 
 TEST_F(FilesystemTest, EndsTheSameWhereverThePowerFails) {
@@ -134,7 +137,7 @@ TEST_F(FilesystemTest, EndsTheSameWhereverThePowerFailsOnAGivenDisk) {
     context.host.device_mapper = mapper;
     support::cut_rooms<PartitionRoom, LvmRoom, FilesystemRoom>(context, [](fakes::FakeHost& bare) {
       auto& disk = bare.disks.disks["/dev/vdb"];
-      disk.content.signatures = {"ext4 \"backup\" UUID 7d0c"};
+      disk.content.signatures = {{.type = "ext4", .label = "backup", .uuid = "7d0c"}};
       disk.content.first_nonzero = 1080;
     });
   }
@@ -144,12 +147,12 @@ TEST_F(FilesystemTest, SaysWhatItWasDoingWhenAToolHangs) {
   volumes();
   host->hang("mkfs.btrfs");
   EXPECT_EQ(words(run<FilesystemRoom>()),
-            "filesystem: make btrfs \"skep-docker\" on /dev/skep/docker: mkfs.btrfs did not end "
+            "make btrfs \"skep-docker\" on /dev/skep/docker: mkfs.btrfs did not end "
             "in time");
 }
 
 TEST_F(FilesystemTest, WantsAClaim) {
-  EXPECT_EQ(words(run<FilesystemRoom>()), "filesystem: no disk is claimed yet");
+  EXPECT_EQ(words(run<FilesystemRoom>()), "no disk is claimed yet");
 }
 
 }  // namespace filesystem_test

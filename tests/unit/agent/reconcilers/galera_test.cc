@@ -3,15 +3,21 @@
 
 #include "agent/reconcilers/galera/member/decide.h"
 #include "agent/reconcilers/galera/member/reconciler.h"
+#include "tests/fakes/cluster_host.h"
+#include "tests/fakes/wsrep_status.h"
 #include "tests/support/cut_everywhere.h"
-#include "tests/unit/agent/reconcilers/cluster_host.h"
+#include "tests/support/pass_outcome.h"
 
 namespace skep::agent::galera {
 namespace galera_test {
 
+using database::ServerState;
 using protocol::SeedKind;
 using support::ClusterHost;
+using support::FailsWith;
 using support::FakeCluster;
+using support::RefusesWith;
+using support::WaitsWith;
 using testing::AllOf;
 using testing::Contains;
 using testing::ElementsAre;
@@ -72,10 +78,11 @@ class GaleraTest : public testing::Test {
   FakeCluster& cluster = world.cluster;
   std::vector<Context>& contexts = world.contexts;
 
-  Found found;
+  protocol::GaleraFindings found;
   std::vector<std::string> changes;
   std::vector<std::string> posted;  // paths, to the engine
   bool answers_sql = true;
+  std::map<std::string, Wait> waits;  // Every wait that pass() has seen, by outcome.
 
   /// One pass: "" when proved, else its words.
   std::string pass(std::size_t index, const Waited& waited = {}) {
@@ -88,11 +95,18 @@ class GaleraTest : public testing::Test {
       runner.answered(hangs ? Answer(Error{Code::TimedOut, "no answer in time"})
                             : world.host(index).carry_out(*effect));
     }
-    found = runner.found();
+    found = runner.found().galera;
     changes = runner.changes();
-    if (!*runner.ended()) return "error: " + runner.ended()->error().message;
-    const auto* wait = std::get_if<Wait>(&**runner.ended());
-    return wait == nullptr ? "" : wait->words;
+    const auto& end = *runner.ended();
+    std::string outcome = support::outcome_of(end);
+    if (const auto* wait = end ? std::get_if<Wait>(&*end) : nullptr) {
+      waits.insert_or_assign(outcome, *wait);
+    }
+    return outcome;
+  }
+  /// Returns the runner's input after the wait that pass() returned as `outcome` has lasted `time`.
+  Waited after(const std::string& outcome, Duration time) const {
+    return outcome.empty() ? Waited{} : support::waited_for(waits.at(outcome), time);
   }
   std::string run(std::size_t index) {
     std::string words;
@@ -112,10 +126,13 @@ class GaleraTest : public testing::Test {
   }
   void disconnect_over_damage(std::size_t index) {
     cluster.galera.members.at(world.host(index).node).disconnected = true;
-    world.host(index)
-        .docker.containers.at(container(index))
-        .log.emplace_back(
-            "[ERROR] WSREP: Writeset deserialization failed: Writeset checksum failed");
+    world.host(index).database.notify(ServerState::Disconnected);
+  }
+  /// Galera reports that the second member, at `own`, is ahead of its group.
+  void reverse_history(std::int64_t own, std::int64_t group,
+                       std::string_view path = database::kStatusFilePath) {
+    world.host(1).files[std::string(path)] =
+        fakes::wsrep_status_file(fakes::reversal_message(own, group));
   }
   /// The second member, in its present run.
   void says(const std::string& line) {
@@ -144,7 +161,7 @@ TEST_F(GaleraTest, ASeederThatHasNotTakenItsTokenYetIsLeftToDoSo) {
   HeldUp held_up;
   world.host(0).docker.program("db-", held_up);
 
-  EXPECT_EQ(pass(0), "the member takes its token");
+  EXPECT_THAT(pass(0), WaitsWith(Reason::BootstrapStarting));
   EXPECT_TRUE(world.host(0).has(kToken));
   EXPECT_THAT(world.host(0).docker.changes, Not(Contains(HasSubstr("/stop"))));
 
@@ -169,14 +186,14 @@ TEST_F(GaleraTest, TheFirstSeedIsConfirmedOnceItsStateIsPinned) {
 
 TEST_F(GaleraTest, WithoutTheCoordinatorsWordInThisLifeThereIsNoToken) {
   contexts[0].assigned = false;
-  EXPECT_EQ(pass(0), "the coordinator's own word to seed epoch 1");
+  EXPECT_THAT(pass(0), WaitsWith(Reason::AwaitingBootstrapOrder));
   EXPECT_FALSE(world.host(0).has(kToken));
   EXPECT_EQ(cluster.galera.seeds, 0);
 }
 
 TEST_F(GaleraTest, WithoutThePromiseThereIsNoToken) {
   contexts[0].kept.epoch = 0;
-  EXPECT_EQ(pass(0), "this node's promise of epoch 1");
+  EXPECT_THAT(pass(0), WaitsWith(Reason::AwaitingEpochPromise));
   EXPECT_FALSE(world.host(0).has(kToken));
 }
 
@@ -200,10 +217,10 @@ TEST_F(GaleraTest, AStaleTokenIsRemovedWhileTheSeedIsHeldBack) {
 TEST_F(GaleraTest, ALowerEpochIsRefused) {
   stand();
   contexts[0].kept.epoch = 3;
-  EXPECT_EQ(pass(0), "error: galera: epoch 1 is below epoch 3, which this node promised or began");
+  EXPECT_THAT(pass(0), RefusesWith(Reason::StaleEpoch, "epoch 3"));
   contexts[0].kept.epoch = 1;
   world.host(0).files["/opt/mysql/control/epoch"] = "5\n";
-  EXPECT_THAT(pass(0), HasSubstr("is below epoch 5"));
+  EXPECT_THAT(pass(0), RefusesWith(Reason::StaleEpoch, "epoch 5"));
 }
 
 TEST_F(GaleraTest, DataOfAnotherHistoryIsRefusedAndNotTouched) {
@@ -211,7 +228,7 @@ TEST_F(GaleraTest, DataOfAnotherHistoryIsRefusedAndNotTouched) {
   world.host(1).docker.crash("db-sw2", 137);
   const auto before = world.host(1).files;
   contexts[1].spec.galera.state_uuid = kForeign;
-  EXPECT_THAT(pass(1), HasSubstr("another history; nothing was touched"));
+  EXPECT_THAT(pass(1), RefusesWith(Reason::DataUuidMismatch));
   EXPECT_EQ(world.host(1).files, before);
 }
 
@@ -228,7 +245,7 @@ TEST_F(GaleraTest, TheStartProgramOfEachIsToldThePinnedHistory) {
 TEST_F(GaleraTest, AMemberInAWrongStateIsRefused) {
   stand();
   for (auto& member : cluster.galera.members) member.second.uuid = kForeign;
-  EXPECT_THAT(pass(1), AllOf(HasSubstr("two clusters of one name"),
+  EXPECT_THAT(pass(1), AllOf(RefusesWith(Reason::MemberUuidMismatch),
                              HasSubstr("skep ssh sw2 -- docker stop db-sw2\n"),
                              HasSubstr("first so on every node that says this")));
 }
@@ -236,30 +253,27 @@ TEST_F(GaleraTest, AMemberInAWrongStateIsRefused) {
 TEST_F(GaleraTest, AMemberBelowTheRecordIsNotTakenForServing) {
   stand();
   contexts[1].kept.highest_seqno = 1000;
-  EXPECT_THAT(pass(1), HasSubstr("below 1000 on record"));
+  EXPECT_THAT(pass(1), WaitsWith(Reason::MemberBehindHighWaterMark, "1000"));
 }
 
 TEST_F(GaleraTest, AMemberWhoseAppliersHaveEndedIsStartedAgain) {
   stand();
   cluster.galera.members.at("sw2").state = "Joined";
-  auto& log = world.host(1).docker.containers.at("db-sw2").log;
-  log.emplace_back("WSREP: Applier thread exiting ret: 0 thd: 2");
-  EXPECT_THAT(pass(1), HasSubstr("the member is Joined")) << "one fewer was wanted";
-  log.emplace_back("WSREP: Applier thread exiting ret: 6 thd: 1");
+  cluster.galera.members.at("sw2").appliers = 1;
+  EXPECT_THAT(pass(1), WaitsWith(Reason::MemberSyncing)) << "wsrep_slave_threads was lowered";
+  cluster.galera.members.at("sw2").appliers = 0;
   (void)pass(1);
   EXPECT_THAT(changes, Contains("stop the member, which applies nothing any more"));
   // Seen: its shutdown never ends, and the cluster was one short for all of the usual 300 s.
   EXPECT_THAT(posted, Contains("/containers/db-sw2/stop?t=10"));
 }
 
-TEST_F(GaleraTest, AppliersThatHaveEndedCountThoughTheLogHasBuriedThatAndAShutdownHasBegun) {
+TEST_F(GaleraTest, AMemberThatHangsInShutdownWithoutAppliersIsStoppedEventually) {
   stand();
-  cluster.galera.members.at("sw2").state = "Joining";
-  auto& log = world.host(1).docker.containers.at("db-sw2").log;
-  log.resize(log.size() + 400, log.back().substr(0, log.back().find(' ')) + " Aborted connection");
-  contexts[1].intake.read("WSREP: Applier thread exiting ret: 6 thd: 1");
-  contexts[1].intake.read("mariadbd (initiated by: unknown): Normal shutdown");
-  (void)pass(1);
+  cluster.galera.members.at("sw2").state = "Joined";
+  cluster.galera.members.at("sw2").appliers = 0;
+  world.host(1).database.notify(ServerState::Stopping);
+  (void)pass(1, after(pass(1), Duration(900'000)));
   EXPECT_THAT(posted, Contains("/containers/db-sw2/stop?t=10"));
 }
 
@@ -276,14 +290,14 @@ TEST_F(GaleraTest, AJoinerThatLeftItsGroupOverADamagedCacheBeginsAgainWithoutTha
   EXPECT_EQ(run(1), "");
 }
 
-TEST_F(GaleraTest, AMemberThatRefusesTheAgentIsStartedAgainOnceItsLogSaysThatItHasLeft) {
+TEST_F(GaleraTest, AMemberThatRefusesTheAgentIsStartedAgainOnceItHasLeft) {
   stand();
   cluster.galera.members.at("sw2").locked_out = true;
   says("Applier thread exiting ret: 6 thd: 1");
   (void)pass(1);
   EXPECT_THAT(changes, Not(Contains(HasSubstr("stop the member")))) << "it may serve";
 
-  says("Received NON-PRIMARY.");
+  disconnect_over_damage(1);
   (void)pass(1);
   EXPECT_THAT(changes, Contains("stop the member, which applies nothing any more"));
 }
@@ -307,76 +321,170 @@ TEST_F(GaleraTest, AMemberThatEndedOverADamagedCacheIsNotStartedWithIt) {
 
 TEST_F(GaleraTest, DamageThatADonorSentIsToldWithItsRemedyAndAskedForAgainLater) {
   stand();
-  world.host(1).docker.containers.at("db-sw2").log.emplace_back(
-      "WSREP: Skipped GCache ring buffer recovery: could not determine history UUID.");
+  cluster.galera.members.at("sw2").state = "Joining";
   disconnect_over_damage(1);
-  const std::string words = pass(1);
-  EXPECT_THAT(words, AllOf(HasSubstr("on the donor"), HasSubstr("remove " + kCache)));
-  EXPECT_THAT(changes, Not(Contains(HasSubstr("stop the member"))));
-  (void)pass(1, {.words = words, .time = Duration(60'000)});
-  EXPECT_THAT(changes, Contains("stop the member, which applies nothing any more"));
+  const std::string outcome = pass(1);
+  EXPECT_THAT(outcome, WaitsWith(Reason::TransferInterrupted, kCache));
+  EXPECT_THAT(posted, Not(Contains(HasSubstr("/stop"))));
+  (void)pass(1, after(outcome, Duration(60'000)));
+  EXPECT_THAT(posted, Contains("/containers/db-sw2/stop?t=10"));
 }
 
 TEST_F(GaleraTest, AppliersThatEndWithAShutdownAreNoReasonToCutItShort) {
   stand();
   cluster.galera.members.at("sw2").state = "Joined";
-  auto& log = world.host(1).docker.containers.at("db-sw2").log;
-  log.emplace_back("mariadbd (initiated by: unknown): Normal shutdown");
-  log.emplace_back("WSREP: Applier thread exiting ret: 6 thd: 1");
+  world.host(1).database.notify(ServerState::Stopping);
+  cluster.galera.members.at("sw2").appliers = 0;
   (void)pass(1);
   EXPECT_THAT(changes, Not(Contains(HasSubstr("stop the member"))));
 }
 
 // Seen: both others lost their power while it took in their rows.
-TEST_F(GaleraTest, AJoinerToWhichNoMoreComesSinceItsGroupHadNoMajorityIsEnded) {
+TEST_F(GaleraTest, KillsAStalledJoinerOnceItsGroupHasLostQuorum) {
   stand();
   cluster.galera.members.at("sw2").state = "Joining";
-  const Duration long_ago{600'000};
-  const std::string ends = "end the member, to which no more comes since its group had no majority";
-  const auto is_left = [&](const std::string& words) {
-    (void)pass(1, {.words = words, .time = long_ago});
-    EXPECT_THAT(changes, Not(Contains(ends)));
-  };
-  says("Received NON-PRIMARY.");
-  says("State transfer required: ");
-  says("Receiving IST: 12 writesets, seqnos 1-12");
-  is_left(pass(1));  // what was before is no matter
-
-  says("Received NON-PRIMARY.");
-  const std::string alone = pass(1);
-  EXPECT_THAT(alone, HasSubstr("takes what it missed from a donor (IST), at "));
-  (void)pass(1, {.words = alone, .time = long_ago});
-  EXPECT_THAT(changes, Contains(ends));
-}
-
-// Seen: its IST failed and it hung, while the dials of the others filled its log.
-TEST_F(GaleraTest, AJoinerThatIsCutOffIsEndedThoughItsLogHasBuriedThat) {
-  stand();
-  auto& log = world.host(1).docker.containers.at("db-sw2").log;
-  log.resize(log.size() + 400, log.back().substr(0, log.back().find(' ')) + " Aborted connection");
-  contexts[1].intake.read("State transfer required: ");
-  contexts[1].intake.read("Received NON-PRIMARY.");
-  EXPECT_EQ(pass(1), "") << "one that serves is not doubted for lines that come late";
-
-  cluster.galera.members.at("sw2").state = "Joining";
-  const std::string alone = pass(1);
-  EXPECT_THAT(alone, HasSubstr("it is on its way, at "));
-  (void)pass(1, {.words = alone, .time = Duration(600'000)});
-  EXPECT_THAT(changes, Contains(HasSubstr("end the member, to which no more comes")));
-}
-
-// It applies them, however long that takes: nobody else may have them any more.
-TEST_F(GaleraTest, AJoinerThatHasReceivedAllIsLeftToApplyIt) {
-  stand();
-  cluster.galera.members.at("sw2").state = "Joined";
-  auto& log = world.host(1).docker.containers.at("db-sw2").log;
-  const std::string time = log.back().substr(0, log.back().find(' '));
-  for (const char* line : {"State transfer required: ", "IST received: 6f1d:25"}) {
-    log.push_back(time + " [Note] WSREP: " + line);
-  }
-  log.push_back(time + " [Note] WSREP: Received NON-PRIMARY.");
-  (void)pass(1, {.words = pass(1), .time = Duration(600'000)});
+  (void)pass(1);
+  (void)pass(1, after(pass(1), Duration(600'000)));
   EXPECT_THAT(changes, IsEmpty());
+
+  cluster.galera.members.at("sw2").cut_off = true;
+  const std::string outcome = pass(1);
+  EXPECT_THAT(outcome, WaitsWith(Reason::TransferInterrupted));
+  (void)pass(1, after(outcome, Duration(60'000)));
+  EXPECT_THAT(world.host(1).docker.changes, Contains("POST /containers/db-sw2/kill"));
+}
+
+TEST_F(GaleraTest, StopsAStalledJoinerWithQuorumMuchLater) {
+  stand();
+  cluster.galera.members.at("sw2").state = "Joining";
+  (void)pass(1, after(pass(1), Duration(900'000)));
+  EXPECT_THAT(posted, Contains("/containers/db-sw2/stop?t=10"));
+}
+
+// No other member may have those write sets any more.
+TEST_F(GaleraTest, LetsAJoinerWithoutQuorumApplyWhatItHasReceived) {
+  stand();
+  auto& member = cluster.galera.members.at("sw2");
+  member.cut_off = true;
+  member.state = "Joined";
+  (void)pass(1, after(pass(1), Duration(3'600'000)));
+  EXPECT_THAT(changes, IsEmpty());
+
+  member.state = "Joining";
+  const Waited waited = after(pass(1), Duration(3'600'000));
+  ++member.rows_changed;
+  (void)pass(1, waited);
+  EXPECT_THAT(changes, IsEmpty());
+}
+
+TEST_F(GaleraTest, ForgedLogLinesChangeNothing) {
+  stand();
+  world.host(1).files[kCache] = "intact";
+  for (const char* line : {"State transfer required", "Received NON-PRIMARY.",
+                           "Writeset deserialization failed", "Applier thread exiting ret: 6"}) {
+    says(line);
+  }
+  says(fakes::reversal_message(26, 25));
+  EXPECT_EQ(pass(1), "");
+  EXPECT_THAT(changes, IsEmpty());
+
+  // The same client can also use up all connections, so that SQL cannot contradict the log.
+  cluster.galera.members.at("sw2").full = true;
+  EXPECT_THAT(pass(1), WaitsWith(Reason::SqlTooManyConnections));
+  EXPECT_THAT(changes, IsEmpty());
+
+  cluster.galera.members.at("sw2").full = false;
+  world.host(1).docker.crash("db-sw2", 137);
+  EXPECT_EQ(run(1), "");
+  EXPECT_TRUE(world.host(1).has(kCache));
+}
+
+TEST_F(GaleraTest, RemovesTheCacheOfAMemberThatKeepsAborting) {
+  stand();
+  world.host(1).files[kCache] = "torn";
+  for (int aborts = 0; aborts < 3; ++aborts) {
+    EXPECT_TRUE(world.host(1).has(kCache));
+    world.host(1).docker.crash("db-sw2", 134);
+    ASSERT_EQ(run(1), "");
+  }
+  EXPECT_FALSE(world.host(1).has(kCache));
+}
+
+/// The second member has a table that the others lack.
+class InconsistencyTest : public GaleraTest {
+ protected:
+  void SetUp() override {
+    stand();
+    host.files[in_place] = "rows";
+  }
+
+  ClusterHost& host = world.host(1);
+  const std::string in_place = "/opt/mysql/data/r/m.ibd";
+  const std::string set_aside = "/opt/mysql/inconsistent.1/r/m.ibd";
+};
+
+TEST_F(InconsistencyTest, SetsTheDataAsideAndRejoins) {
+  host.files[kCache] = "write sets";
+  host.database.vote_out();
+  says("Can't find record in 'm', Error_code: 1032");
+  EXPECT_EQ(run(1), "");
+  EXPECT_TRUE(host.has("/opt/mysql/inconsistent.1-m/r/m.ibd"));
+  EXPECT_TRUE(host.has("/opt/mysql/inconsistent.1-m/galera.cache"));
+  EXPECT_FALSE(host.has(in_place));
+}
+
+TEST_F(InconsistencyTest, MarksTheDataIfWsrepNotifyDidNot) {
+  host.database.vote_out(/*marks=*/false);
+  EXPECT_EQ(run(1), "");
+  EXPECT_TRUE(host.has(set_aside));
+}
+
+TEST_F(InconsistencyTest, NeedsOnlyTheDataDirectoryAfterAReboot) {
+  host.database.vote_out();
+  host.docker.crash("db-sw2", 137);
+  host.docker.containers.clear();
+  host.files.erase(std::string(database::kServerStatePath));
+  EXPECT_EQ(run(1), "");
+  EXPECT_TRUE(host.has(set_aside));
+}
+
+TEST_F(InconsistencyTest, ResumesAfterACrashRightAfterTheRename) {
+  host.database.vote_out();
+  host.docker.crash("db-sw2", 137);
+  ASSERT_TRUE(host.carry_out(
+      RunTool{.argv = {"mv", "-T", "/opt/mysql/data", "/opt/mysql/inconsistent.1"}}));
+  EXPECT_EQ(run(1), "");
+  EXPECT_TRUE(host.has(set_aside));
+  EXPECT_TRUE(host.folders.contains("/opt/mysql/data"));
+}
+
+TEST_F(InconsistencyTest, StaysStoppedUntilThereIsSpace) {
+  host.free_bytes = 4499;
+  host.database.vote_out();
+  EXPECT_THAT(run(1), WaitsWith(Reason::NoSpaceToSetAside));
+  EXPECT_EQ(host.docker.containers.at("db-sw2").status, "exited");
+  EXPECT_TRUE(host.has(in_place));
+  host.free_bytes = 4500;
+  EXPECT_EQ(run(1), "");
+  EXPECT_TRUE(host.has(set_aside));
+}
+
+TEST_F(InconsistencyTest, KeepsTheDataInPlaceWhileNoMemberServes) {
+  host.database.vote_out();
+  cluster.quorum.serving.clear();
+  EXPECT_THAT(run(1), WaitsWith(Reason::InconsistentDataHeld));
+  EXPECT_TRUE(host.has(in_place));
+}
+
+TEST_F(InconsistencyTest, AKillSetsNothingAsideEvenDuringDdl) {
+  host.docker.crash("db-sw2", 137);
+  EXPECT_EQ(run(1), "");
+  host.docker.crash("db-sw2", 137);
+  host.files["/opt/mysql/data/ibtmp1"] = "";
+  host.files["/opt/mysql/data/grastate.dat"] =
+      "uuid: " + std::string(protocol::kZeroUuid) + "\nseqno: -1\n";
+  EXPECT_EQ(run(1), "");
+  EXPECT_FALSE(host.has(set_aside));
 }
 
 TEST_F(GaleraTest, ACrashedMemberIsStartedAgainAndNeverSeeds) {
@@ -390,11 +498,10 @@ TEST_F(GaleraTest, ACrashedMemberIsStartedAgainAndNeverSeeds) {
 TEST_F(GaleraTest, AMemberThatWasAheadOfItsGroupIsNotOverwrittenByACopy) {
   stand();
   world.host(1).docker.crash("db-sw2", 134);
-  auto& log = world.host(1).docker.containers.at("db-sw2").log;
-  log.push_back(log.back().substr(0, log.back().find(' ')) +
-                " [ERROR] WSREP: group_post_state_exchange():453: Reversing history: 26 -> 25");
-  const auto before = world.host(1).files;
-  EXPECT_THAT(run(1), HasSubstr("transactions that its group does not have"));
+  auto before = world.host(1).files;
+  before["/opt/mysql/data/skep-ahead"] = "26 25\n";
+  reverse_history(26, 25);
+  EXPECT_THAT(run(1), RefusesWith(Reason::DataAheadOfCluster));
   EXPECT_EQ(world.host(1).files, before);
   // A person has put the data aside.
   std::erase_if(world.host(1).files,
@@ -405,9 +512,17 @@ TEST_F(GaleraTest, AMemberThatWasAheadOfItsGroupIsNotOverwrittenByACopy) {
 TEST_F(GaleraTest, AJoinerThatWasOnlySentMoreThanItsGroupKeptStartsAgain) {
   stand();
   world.host(1).docker.crash("db-sw2", 137);
-  says("Receiving IST: 4 writesets, seqnos 17-20");
-  says("Reversing history: 26 -> 25");
+  world.host(1).files["/opt/mysql/data/ibtmp1"] = "";
+  reverse_history(26, 25);
   EXPECT_EQ(run(1), "");
+}
+
+TEST_F(GaleraTest, RefusesAMemberThatHasAppliedMoreThanItsGroupKept) {
+  stand();
+  world.host(1).docker.crash("db-sw2", 137);
+  world.host(1).files["/opt/mysql/data/ibtmp1"] = "";
+  reverse_history(26, 0);
+  EXPECT_THAT(run(1), RefusesWith(Reason::DataAheadOfCluster));
 }
 
 TEST_F(GaleraTest, ADatabaseWithoutASavedStateIsNotOverwrittenByACopy) {
@@ -417,27 +532,24 @@ TEST_F(GaleraTest, ADatabaseWithoutASavedStateIsNotOverwrittenByACopy) {
   files.erase("/opt/mysql/data/grastate.dat");
   files["/opt/mysql/data/ibdata1"] = "somebody's backup";
   const auto before = files;
-  EXPECT_THAT(run(1), HasSubstr("a database without grastate.dat"));
+  EXPECT_THAT(run(1), RefusesWith(Reason::DataWithoutGaleraState));
   EXPECT_EQ(files, before);
   // What a cut transfer leaves is nobody's.
   files["/opt/mysql/data/sst_in_progress"] = "";
   EXPECT_EQ(run(1), "");
 }
 
-// Its log, which alone tells it, goes with the container.
 TEST_F(GaleraTest, NorIsItAfterADown) {
   stand();
   world.host(1).docker.crash("db-sw2", 134);
-  auto& log = world.host(1).docker.containers.at("db-sw2").log;
-  log.push_back(log.back().substr(0, log.back().find(' ')) +
-                " [ERROR] WSREP: group_post_state_exchange():453: Reversing history: 26 -> 25");
+  reverse_history(26, 25, "/opt/mysql/data/skep-inconsistent");
   world.host(1).files["/opt/mysql/data/grastate.dat"] =
-      "uuid:    " + std::string(database::kNobody) + "\nseqno:   -1\n";
+      "uuid:    " + std::string(protocol::kZeroUuid) + "\nseqno:   -1\n";
   contexts[1].spec.down = true;
   ASSERT_EQ(run(1), "");
   ASSERT_THAT(world.host(1).docker.containers, IsEmpty());
   contexts[1].spec.down = false;
-  EXPECT_THAT(run(1), HasSubstr("transactions that its group does not have"));
+  EXPECT_THAT(run(1), RefusesWith(Reason::DataAheadOfCluster));
   EXPECT_EQ(world.host(1).files.at("/opt/mysql/data/skep-ahead"), "26 25\n");
 }
 
@@ -460,7 +572,7 @@ TEST_F(GaleraTest, ABackupThatCouldNotBePutAsideIsRefusedUntilAPersonMovesIt) {
   world.promise(1, 2);
   contexts[1].spec.galera.seed = SeedKind::None;
   contexts[1].spec.galera.anew = true;
-  EXPECT_THAT(run(1), HasSubstr("move /opt/mysql/data elsewhere"));
+  EXPECT_THAT(run(1), RefusesWith(Reason::DataWithoutGaleraState, "/opt/mysql/data"));
   std::erase_if(files, [](const auto& file) { return file.first.starts_with("/opt/mysql/data/"); });
   (void)pass(1);
   EXPECT_THAT(world.host(1).database.tokens, Contains("join-anew 2"));
@@ -506,11 +618,11 @@ TEST_F(GaleraTest, AMemberThatTheGroupWentOnWithoutIsEndedBeforeTheOthersComeBac
   EXPECT_TRUE(world.host(0).has("/opt/mysql/data/grastate.dat"));
 }
 
-TEST_F(GaleraTest, SoIsOneThatRefusesTheAgentAndSaysOnlyInItsLogThatItIsApart) {
+TEST_F(GaleraTest, SoIsOneThatRefusesTheAgentAndIsNonPrimary) {
   stand();
   leave_behind(world, "1 7 5e11 10.77.0.12:3306 10.77.0.13:3306");
   cluster.galera.members.at("sw1").locked_out = true;
-  world.host(0).docker.containers.at("db-sw1").log.emplace_back("WSREP: Received NON-PRIMARY.");
+  world.host(0).database.notify(ServerState::NonPrimary);
   (void)pass(0);
   EXPECT_THAT(changes, Contains("end the member, which the group went on without"));
 }
@@ -519,11 +631,11 @@ TEST_F(GaleraTest, SuchAOneEndsTooWhereItDoesNotHearConsulsLeader) {
   stand();
   leave_behind(world, "");
   cluster.galera.members.at("sw1").locked_out = true;
-  world.host(0).docker.containers.at("db-sw1").log.emplace_back("WSREP: Received NON-PRIMARY.");
+  world.host(0).database.notify(ServerState::NonPrimary);
   cluster.quorum.up.clear();
   const std::string words = pass(0);
-  EXPECT_THAT(words, HasSubstr("non-Primary, by its log"));
-  (void)pass(0, {.words = words, .time = kAlone});
+  EXPECT_THAT(words, WaitsWith(Reason::AwaitingGaleraQuorum));
+  (void)pass(0, after(words, kAlone));
   EXPECT_THAT(world.host(0).docker.changes, Contains("POST /containers/db-sw1/kill"));
 }
 
@@ -535,7 +647,7 @@ TEST_F(GaleraTest, AMemberOfTheLastViewIsLeftToWaitForTheOthers) {
     SCOPED_TRACE(told);
     leave_behind(world, told);
     world.host(2).on = false;
-    EXPECT_THAT(pass(0), HasSubstr("non-Primary"));
+    EXPECT_THAT(pass(0), WaitsWith(Reason::AwaitingGaleraQuorum));
     EXPECT_EQ(world.host(0).docker.containers.at("db-sw1").status, "running");
     EXPECT_TRUE(world.host(0).has("/opt/mysql/data/gvwstate.dat"));
   }
@@ -562,7 +674,7 @@ TEST_F(GaleraTest, WhileAPrimaryServesNobodyIsEnded) {
   stand();
   leave_behind(world, "1 7 5e11 10.77.0.12:3306 10.77.0.13:3306");
   cluster.quorum.serving.insert("10.77.0.13");
-  EXPECT_THAT(pass(0), HasSubstr("non-Primary"));
+  EXPECT_THAT(pass(0), WaitsWith(Reason::AwaitingGaleraQuorum));
   EXPECT_EQ(world.host(0).docker.containers.at("db-sw1").status, "running");
 }
 
@@ -570,7 +682,7 @@ TEST_F(GaleraTest, WhoWasInTheLastViewBeginsAgainOnceThatOneHasEnded) {
   stand();
   leave_behind(world, "1 7 5e11 10.77.0.12:3306 10.77.0.13:3306");
   world.host(1).files["/opt/mysql/data/gvwstate.dat"] = saved_view(7);
-  EXPECT_THAT(run(1), HasSubstr("the end of the database on sw1: the group went on without it"));
+  EXPECT_THAT(run(1), WaitsWith(Reason::EvictedPeerRunning, "sw1"));
   EXPECT_NE(world.host(1).docker.containers.at("db-sw2").status, "running");
 
   world.host(0).docker.crash("db-sw1", 137);
@@ -585,9 +697,9 @@ TEST_F(GaleraTest, ASilentOneIsGivenTheTimeToEnd) {
   world.host(1).files["/opt/mysql/data/gvwstate.dat"] = saved_view(7);
   world.host(0).power_off();
   const std::string words = run(1);
-  EXPECT_THAT(words, HasSubstr("It is silent"));
+  EXPECT_THAT(words, WaitsWith(Reason::EvictedPeerUnreachable));
   EXPECT_NE(world.host(1).docker.containers.at("db-sw2").status, "running");
-  (void)pass(1, {.words = words, .time = kEndsWhenAlone});
+  (void)pass(1, after(words, kEndsWhenAlone));
   EXPECT_EQ(world.host(1).docker.containers.at("db-sw2").status, "running");
 }
 
@@ -596,8 +708,8 @@ TEST_F(GaleraTest, AMemberThatHearsNeitherAMajorityNorConsulsLeaderEnds) {
   leave_behind(world, "");
   const auto up = std::exchange(cluster.quorum.up, {});
   const std::string words = pass(0);
-  EXPECT_THAT(words, HasSubstr("non-Primary"));
-  (void)pass(0, {.words = words, .time = kAlone});
+  EXPECT_THAT(words, WaitsWith(Reason::AwaitingGaleraQuorum));
+  (void)pass(0, after(words, kAlone));
   EXPECT_THAT(changes,
               Contains("end the member, which hears neither a majority nor Consul's leader"));
   // Two of three may have lost their power: the last view comes back only as a whole.
@@ -624,7 +736,7 @@ void outlive(Networked& world) {
 TEST_F(GaleraTest, WhoOutlivesItsViewEndsBeforeAnyOfThatBeginsAgain) {
   stand();
   outlive(world);
-  EXPECT_THAT(run(1), HasSubstr("the end of the database on sw1, which outlived its group"));
+  EXPECT_THAT(run(1), WaitsWith(Reason::SavedViewPeersRunning, "sw1"));
 
   (void)pass(0);
   EXPECT_THAT(changes, Contains(kEndsWithItsView));
@@ -644,12 +756,12 @@ TEST_F(GaleraTest, NobodyEndsOrBeginsWhileOneOfTheViewIsSilent) {
   stand();
   outlive(world);
   world.host(2).power_off();
-  EXPECT_THAT(run(0), HasSubstr("non-Primary"));
+  EXPECT_THAT(run(0), WaitsWith(Reason::AwaitingGaleraQuorum));
 
   world.host(0).docker.crash("db-sw1", 137);
   const std::string words = run(1);
-  EXPECT_THAT(words, HasSubstr("no answer from sw3"));
-  EXPECT_EQ(pass(1, {.words = words, .time = std::chrono::hours(1)}), words);
+  EXPECT_THAT(words, WaitsWith(Reason::SavedViewPeersUnreachable, "sw3"));
+  EXPECT_EQ(pass(1, after(words, std::chrono::hours(1))), words);
 }
 
 // Clients pile up on a member that serves none of them.
@@ -660,7 +772,7 @@ TEST_F(GaleraTest, SoItEndsWithTooManyConnectionsToSayThatItHasNoMajority) {
   (void)pass(0);
   EXPECT_THAT(changes, IsEmpty());
 
-  world.host(0).docker.containers.at("db-sw1").log.emplace_back("WSREP: Received NON-PRIMARY.");
+  world.host(0).database.notify(ServerState::NonPrimary);
   (void)pass(0);
   EXPECT_THAT(changes, Contains(kEndsWithItsView));
 }
@@ -672,7 +784,7 @@ TEST_F(GaleraTest, NorDoesItBeginAgainBeforeConsulsLeaderTellsWhetherTheGroupWen
   world.host(0).files["/opt/mysql/data/gvwstate.dat"] = whole_view(6);
   const auto up = std::exchange(cluster.quorum.up, {});
   const std::string words = pass(0);
-  EXPECT_THAT(pass(0, {.words = words, .time = kAlone}), HasSubstr("Consul's leader"));
+  EXPECT_THAT(pass(0, after(words, kAlone)), WaitsWith(Reason::AwaitingConsulLeader));
   EXPECT_NE(world.host(0).docker.containers.at("db-sw1").status, "running");
 
   cluster.quorum.up = up;
@@ -709,12 +821,12 @@ TEST_F(GaleraTest, WhoIsNotInTheLastViewBeginsOnceThoseWhoAreServe) {
   leave_behind(world, "1 7 5e11 10.77.0.12:3306 10.77.0.13:3306");
   world.host(0).docker.crash("db-sw1", 137);
   const std::string words = run(0);
-  EXPECT_THAT(words, HasSubstr("a Primary to join"));
+  EXPECT_THAT(words, WaitsWith(Reason::AwaitingPrimary));
   EXPECT_FALSE(world.host(0).has("/opt/mysql/data/gvwstate.dat"));
   EXPECT_NE(world.host(0).docker.containers.at("db-sw1").status, "running");
 
   cluster.quorum.serving.insert("10.77.0.13");
-  (void)pass(0, {.words = words});
+  (void)pass(0, after(words, Duration(0)));
   EXPECT_EQ(world.host(0).docker.containers.at("db-sw1").status, "running");
 }
 
@@ -724,7 +836,7 @@ TEST_F(GaleraTest, SoItDoesWhereSkepYamlHasLostItsName) {
   leave_behind(world, "1 7 5e11 10.77.0.12:3306 10.77.0.13:3306 -10.77.0.11:3306");
   world.host(1).files["/opt/mysql/data/gvwstate.dat"] = saved_view(7);
   contexts[1].spec.peers.erase(contexts[1].spec.peers.begin());
-  EXPECT_THAT(run(1), HasSubstr("the end of the database on 10.77.0.11"));
+  EXPECT_THAT(run(1), WaitsWith(Reason::EvictedPeerRunning, "10.77.0.11"));
   EXPECT_NE(world.host(1).docker.containers.at("db-sw2").status, "running");
 }
 
@@ -734,7 +846,7 @@ TEST_F(GaleraTest, WhoDoesNotKnowWhomTheGroupWentOnWithoutAsksConsulsLeaderFirst
   world.host(0).docker.crash("db-sw1", 137);
   world.host(1).files["/opt/mysql/data/gvwstate.dat"] = saved_view(7);
   const auto up = std::exchange(cluster.quorum.up, {});
-  EXPECT_THAT(run(1), HasSubstr("Consul's leader"));
+  EXPECT_THAT(run(1), WaitsWith(Reason::AwaitingConsulLeader));
   cluster.quorum.up = up;
   (void)run(1);
   EXPECT_EQ(world.host(1).docker.containers.at("db-sw2").status, "running");
@@ -796,10 +908,10 @@ TEST_F(GaleraTest, AGroupInWhichNobodyServedDoesNotFormAgainByItself) {
   stand();
   leave_behind(world, "1 6 5e11 10.77.0.11:3306 10.77.0.12:3306 10.77.0.13:3306");
   world.host(1).files["/opt/mysql/data/gvwstate.dat"] = saved_view(7);
-  EXPECT_THAT(run(1), HasSubstr("nobody is known to have served"));
+  EXPECT_THAT(run(1), WaitsWith(Reason::SavedViewNotServed));
   EXPECT_NE(world.host(1).docker.containers.at("db-sw2").status, "running");
-  EXPECT_EQ(found["view"], "");
-  EXPECT_EQ(found["last_view"], "5e11:7 2");
+  EXPECT_FALSE(found.restorable_view);
+  EXPECT_EQ(found.last_view, (SavedView{7, "5e11", 2}));
 
   // One of all does: nobody else can have rows that it lacks.
   world.host(1).files["/opt/mysql/data/gvwstate.dat"] =
@@ -814,7 +926,7 @@ TEST_F(GaleraTest, NorDoesItWhereSkepYamlLacksWhoIsMissingFromIt) {
   leave_behind(world, "1 6 5e11 10.77.0.11:3306 10.77.0.12:3306 10.77.0.13:3306 10.77.0.14:3306");
   world.host(1).files["/opt/mysql/data/gvwstate.dat"] =
       std::string(saved_view(7)).insert(saved_view(7).find("#vwend"), "member: 77aa 0\n");
-  EXPECT_THAT(run(1), HasSubstr("nobody is known to have served"));
+  EXPECT_THAT(run(1), WaitsWith(Reason::SavedViewNotServed));
   EXPECT_NE(world.host(1).docker.containers.at("db-sw2").status, "running");
 }
 
@@ -824,7 +936,7 @@ TEST_F(GaleraTest, WhereNobodyServedAPrimaryIsJoinedOnceItsMembersTell) {
   world.host(1).files["/opt/mysql/data/gvwstate.dat"] = saved_view(7);
   // One that was left behind may stand there still (simulation, 86).
   cluster.quorum.serving.insert("10.77.0.13");
-  EXPECT_THAT(run(1), HasSubstr("nobody is known to have served"));
+  EXPECT_THAT(run(1), WaitsWith(Reason::SavedViewNotServed));
   cluster.quorum.kept[std::string(kViewKey)] = "1 8 5e11 10.77.0.13:3306";
   (void)run(1);
   EXPECT_EQ(world.host(1).docker.containers.at("db-sw2").status, "running");
@@ -874,7 +986,7 @@ TEST_F(GaleraTest, AMemberThatDiesAgainAndAgainRestsInBetween) {
     run(1);
   }
   world.host(1).docker.crash("db-sw2", 1);
-  EXPECT_THAT(pass(1), HasSubstr("db-sw2 ended with exit 1, 4 times in a row; starts again in"));
+  EXPECT_THAT(pass(1), WaitsWith(Reason::MemberCrashLoop, "exit 1, 4 times"));
 }
 
 TEST_F(GaleraTest, AMemberThatDiedStartsOnceItsGroupMissesIt) {
@@ -882,7 +994,7 @@ TEST_F(GaleraTest, AMemberThatDiedStartsOnceItsGroupMissesIt) {
   cluster.quorum.kept[std::string(kViewKey)] = "1 3 5e11 10.77.0.11:3306 10.77.0.12:3306";
   world.host(1).files["/opt/mysql/data/gvwstate.dat"] = saved_view(3);
   world.host(1).docker.crash("db-sw2", 137);
-  EXPECT_EQ(run(1), "its group to notice that it ended");
+  EXPECT_THAT(run(1), WaitsWith(Reason::AwaitingEviction));
   cluster.quorum.kept[std::string(kViewKey)] = "1 4 5e11 10.77.0.11:3306";
   pass(1);
   EXPECT_THAT(changes, Contains("start db-sw2"));
@@ -894,7 +1006,7 @@ TEST_F(GaleraTest, WhereThoseWhoServeTellOfNoViewItGivesUpItsOwnAndJoins) {
   world.host(1).files["/opt/mysql/data/gvwstate.dat"] = whole_view(3);
   world.host(1).docker.crash("db-sw2", 137);
   const std::string words = run(1);
-  (void)pass(1, {.words = words, .time = kAlone});
+  (void)pass(1, after(words, kAlone));
   EXPECT_THAT(changes, ElementsAre(HasSubstr("forget its last view"), "start db-sw2"));
 }
 
@@ -918,12 +1030,14 @@ TEST_F(GaleraTest, ATransferThatEndedItsMemberIsToldAndOneThatWentWellIsNot) {
   docker.crash("db-sw2", 1);
   ASSERT_EQ(run(1), "");
   docker.crash("db-sw2", 1);
-  ASSERT_THAT(pass(1), HasSubstr("2 times in a row"));
-  EXPECT_EQ(found["cut_short"], "IST " + docker.containers.at("db-sw2").finished_at);
+  ASSERT_THAT(pass(1), WaitsWith(Reason::MemberCrashLoop, "2 times"));
+  EXPECT_EQ(found.failed_transfer,
+            (protocol::FailedTransfer{protocol::TransferKind::Ist,
+                                      docker.containers.at("db-sw2").finished_at}));
   auto& member = docker.containers.at("db-sw2");
   member.log.push_back(member.finished_at + " Synchronized with group, ready for connections");
-  ASSERT_THAT(pass(1), HasSubstr("2 times in a row"));
-  EXPECT_EQ(found["cut_short"], "");
+  ASSERT_THAT(pass(1), WaitsWith(Reason::MemberCrashLoop, "2 times"));
+  EXPECT_FALSE(found.failed_transfer);
 }
 
 TEST_F(GaleraTest, AMemberWhoseMachineWasCutStartsAtOnceHoweverOften) {
@@ -964,13 +1078,12 @@ TEST_F(GaleraTest, ADownForgetsHowOftenAMemberEnded) {
 TEST_F(GaleraTest, AMemberWithTooManyConnectionsIsLeftAsItIs) {
   stand();
   cluster.galera.members.at("sw2").full = true;
-  EXPECT_EQ(pass(1), "the member has as many connections as it may have");
+  EXPECT_THAT(pass(1), WaitsWith(Reason::SqlTooManyConnections));
   EXPECT_THAT(changes, IsEmpty());
   EXPECT_TRUE(world.host(1).consul.services.contains("mariadb"));
 
   // Clients pile up where nothing can be written, too: the others must not wait for that one.
-  auto& log = world.host(1).docker.containers.at("db-sw2").log;
-  log.push_back(log.back().substr(0, log.back().find(' ')) + " WSREP: Received NON-PRIMARY.");
+  world.host(1).database.notify(ServerState::NonPrimary);
   (void)pass(1);
   EXPECT_FALSE(world.host(1).consul.services.contains("mariadb"));
 }
@@ -978,7 +1091,8 @@ TEST_F(GaleraTest, AMemberWithTooManyConnectionsIsLeftAsItIs) {
 TEST_F(GaleraTest, AMemberWhoseRootLostItsLoginBySocketGoesOnServing) {
   stand();
   cluster.galera.members.at("sw2").locked_out = true;
-  EXPECT_THAT(pass(1), HasSubstr("ALTER USER root@localhost IDENTIFIED VIA unix_socket"));
+  EXPECT_THAT(pass(1), WaitsWith(Reason::AgentLockedOut,
+                                 "ALTER USER root@localhost IDENTIFIED VIA unix_socket"));
   EXPECT_THAT(changes, IsEmpty());
   EXPECT_TRUE(world.host(1).consul.services.contains("mariadb"));
 }
@@ -988,7 +1102,7 @@ TEST_F(GaleraTest, AMemberThatSomebodyFrozeIsNamedAndLeftSo) {
   world.host(1).docker.containers.at("db-sw2").status = "paused";
   world.host(1).docker.changes.clear();
   answers_sql = false;
-  EXPECT_THAT(pass(1), HasSubstr("`docker unpause db-sw2`"));
+  EXPECT_THAT(pass(1), WaitsWith(Reason::MemberFrozen, "`docker unpause db-sw2`"));
   EXPECT_THAT(world.host(1).docker.changes, IsEmpty());
   EXPECT_FALSE(world.host(1).consul.services.contains("mariadb"));
 }
@@ -997,7 +1111,7 @@ TEST_F(GaleraTest, AMemberThatIsAwayIsNotInConsul) {
   stand();
   world.host(1).docker.crash("db-sw2", 1);
   world.host(1).docker.fail_start("db-sw2", "network mariadb not found", 1);
-  EXPECT_THAT(pass(1), HasSubstr("error:"));
+  EXPECT_THAT(pass(1), FailsWith(Reason::ChangeFailed));
   EXPECT_FALSE(world.host(1).consul.services.contains("mariadb"));
 }
 
@@ -1075,7 +1189,7 @@ TEST_F(GaleraTest, WhereSomebodyElseHasThePortTheEngineIsLeftAlone) {
   world.host(1).foreign_port = 3306;
   const std::string before = world.host(1).service.invocation;
   EXPECT_THAT(pass(1), HasSubstr("port is already allocated"));
-  EXPECT_THAT(run(1), HasSubstr("port 3306 on 10.77.0.12 is in use, by another container"));
+  EXPECT_THAT(run(1), RefusesWith(Reason::PortInUse, "3306 on 10.77.0.12"));
   EXPECT_EQ(world.host(1).service.invocation, before);
   // It is taken off, and what the engine says then is another matter.
   world.host(1).foreign_port = 0;
@@ -1137,7 +1251,7 @@ TEST_F(GaleraTest, AContainerRemovedByHandIsPutBackOnItsData) {
   world.host(1).carry_out(docker::remove_container("db-sw2")).value();
   ASSERT_EQ(run(1), "");
   EXPECT_EQ(cluster.galera.seeds, 1);
-  EXPECT_EQ(found.at("transfer"), "IST");
+  EXPECT_EQ(found.transfer, protocol::TransferKind::Ist);
 }
 
 TEST_F(GaleraTest, APowerCutOfAllMendsItselfWithoutASeed) {
@@ -1159,9 +1273,9 @@ TEST_F(GaleraTest, APowerCutOfAllMendsItselfWithoutASeed) {
 
 TEST_F(GaleraTest, AFirstSeedThatWasCutWaitsForTheNextEpochAndThenMends) {
   world.host(0).database.cut_next_seed = true;
-  EXPECT_EQ(run(0), "the first seed was cut in epoch 1; the next epoch mends it");
-  EXPECT_EQ(found.at("seed_cut"), "yes");
-  EXPECT_EQ(found.at("stateless"), "yes");
+  EXPECT_THAT(run(0), WaitsWith(Reason::BootstrapInterrupted));
+  EXPECT_TRUE(found.bootstrap_interrupted);
+  EXPECT_TRUE(found.stateless);
   for (std::size_t i = 0; i < 3; ++i) world.promise(i, 2);
   ASSERT_EQ(run(0), "");
   EXPECT_THAT(world.host(0).database.tokens, ElementsAre("seed-empty 1", "seed-empty 2"));
@@ -1175,40 +1289,39 @@ TEST_F(GaleraTest, AMemberThatSeededAndNowLooksForAGroupSaysSo) {
   for (const std::size_t i : {0U, 1U, 2U}) world.host(i).docker.crash(container(i), 137);
   world.host(0).files["/opt/mysql/control/epoch"] = "2\n";
   world.host(0).database.deaf = true;
-  EXPECT_EQ(run(0), "the member takes what it missed from a donor (IST)");
-  EXPECT_EQ(found["seed_cut"], "yes");
+  EXPECT_THAT(run(0), WaitsWith(Reason::MemberStarting, "IST"));
+  EXPECT_TRUE(found.bootstrap_interrupted);
   // What starts its storage engine has found its way.
-  auto& log = world.host(0).docker.containers.at("db-sw1").log;
-  log.push_back("2026-11-24T10:00:00Z InnoDB: Starting crash recovery");
+  world.host(0).files["/opt/mysql/data/ibtmp1"] = "";
   pass(0);
-  EXPECT_EQ(found["seed_cut"], "");
-  log.pop_back();
+  EXPECT_FALSE(found.bootstrap_interrupted);
+  world.host(0).files.erase("/opt/mysql/data/ibtmp1");
   pass(0);
-  ASSERT_EQ(found["seed_cut"], "yes");
+  ASSERT_TRUE(found.bootstrap_interrupted);
   // One that has yet to begin was not cut.
   world.host(0).files["/opt/mysql/control/epoch"] = "1\n";
   contexts[0].assigned = false;
   pass(0);
-  EXPECT_EQ(found["seed_cut"], "");
+  EXPECT_FALSE(found.bootstrap_interrupted);
 }
 
 TEST_F(GaleraTest, ASeedRestsForNoFormerEnds) {
   world.host(0).database.cut_next_seed = true;
   world.host(0).files["/run/skep/crashes"] = "6 2026-11-24T10:00:00Z\n";
   pass(0);
-  EXPECT_EQ(pass(0), "the first seed was cut in epoch 1; the next epoch mends it");
-  EXPECT_EQ(found.at("seed_cut"), "yes");
+  EXPECT_THAT(pass(0), WaitsWith(Reason::BootstrapInterrupted));
+  EXPECT_TRUE(found.bootstrap_interrupted);
   for (std::size_t i = 0; i < 3; ++i) world.promise(i, 2);
-  EXPECT_THAT(pass(0), Not(HasSubstr("starts again in")));
-  EXPECT_EQ(found.count("seed_cut"), 0U);
+  EXPECT_THAT(pass(0), Not(WaitsWith(Reason::MemberCrashLoop)));
+  EXPECT_FALSE(found.bootstrap_interrupted);
   ASSERT_EQ(run(0), "");
 }
 
 TEST_F(GaleraTest, ASeedOnAStateIsRefusedAndNotTriedAgain) {
   world.host(0).files["/opt/mysql/data/ibdata1"] = kForeign + ":7";
   const std::string words = run(0);
-  EXPECT_THAT(words, HasSubstr("the seed was refused (exit 65)"));
-  EXPECT_THAT(words, HasSubstr("next   mend what it says"));
+  EXPECT_THAT(words, RefusesWith(Reason::BootstrapRefused, "65"));
+  EXPECT_THAT(words, RefusesWith(Reason::BootstrapRefused, "`skep up`"));
   EXPECT_THAT(world.host(0).database.tokens, ElementsAre("seed-empty 1"));
 }
 
@@ -1218,9 +1331,9 @@ TEST_F(GaleraTest, SeedsFromAPositionAfterAnOrderlyEnd) {
     contexts[i].spec.galera.stopped = true;
     ASSERT_EQ(run(i), "");
   }
-  const std::string position = found.at("position");
-  EXPECT_EQ(found.at("stopped"), "yes");
-  EXPECT_FALSE(found.contains("stateless"));
+  const protocol::Position position = found.position.value();
+  EXPECT_TRUE(found.stopped);
+  EXPECT_FALSE(found.stateless);
   for (std::size_t i = 0; i < 3; ++i) {
     auto& galera = contexts[i].spec.galera;
     galera.stopped = false;
@@ -1232,7 +1345,7 @@ TEST_F(GaleraTest, SeedsFromAPositionAfterAnOrderlyEnd) {
   ASSERT_EQ(run(0), "");
   ASSERT_EQ(run(1), "");
   ASSERT_EQ(run(2), "");
-  EXPECT_EQ(world.host(0).database.tokens.back(), "seed-from 2 " + position);
+  EXPECT_EQ(world.host(0).database.tokens.back(), "seed-from 2 " + to_string(position));
   EXPECT_EQ(cluster.galera.seeds, 1);
   EXPECT_FALSE(cluster.galera.two_primaries);
 }
@@ -1240,7 +1353,7 @@ TEST_F(GaleraTest, SeedsFromAPositionAfterAnOrderlyEnd) {
 TEST_F(GaleraTest, TheGateHoldsAMemberBackInItsWords) {
   contexts[1].spec.galera.run = false;
   contexts[1].spec.waits_for = "the seed on sw1";
-  EXPECT_EQ(pass(1), "the seed on sw1");
+  EXPECT_THAT(pass(1), WaitsWith(Reason::AwaitingStartTurn, "the seed on sw1"));
   EXPECT_THAT(world.host(1).docker.containers, IsEmpty());
 }
 
@@ -1306,8 +1419,8 @@ TEST(GaleraFactsTest, NamesWhatAMemberIsAt) {
   EXPECT_EQ(phase({"WSREP: gcomm: connecting to group 'vega'", "x: State transfer required: "}),
             "asks for what it lacks");
   EXPECT_EQ(transfer({"Running: 'wsrep_sst_mariabackup --role 'joiner'", "IST received: x"}),
-            "SST");
-  EXPECT_EQ(transfer({"Receiving IST: 3 writesets"}), "IST");
+            protocol::TransferKind::Sst);
+  EXPECT_EQ(transfer({"Receiving IST: 3 writesets"}), protocol::TransferKind::Ist);
   EXPECT_EQ(transfer({"a line of yesterday"}), std::nullopt);
 }
 
@@ -1330,46 +1443,33 @@ TEST(GaleraFollowTest, AJoinerIsLookedAtSeldomWhileItsLogHasYetToWakeTheRoom) {
 TEST(GaleraFollowTest, WhereTheHistoryIsLostItIsSaidHowTheRowsAreKept) {
   Facts facts = running_member();
   facts.status = Status{.state = "Synced", .cluster_status = "Primary", .ready = true};
-  facts.status->state_uuid = database::kNobody;
+  facts.status->state_uuid = protocol::kZeroUuid;
   const auto decision = follow(facts, {.spec = support::context_of(0).spec});
   ASSERT_FALSE(decision);
-  EXPECT_THAT(decision.error().message, HasSubstr("next   save a dump from each node"));
-  EXPECT_THAT(decision.error().message, HasSubstr("if another node holds the cluster's state:"));
+  EXPECT_THAT(support::outcome_of(decision.error()),
+              RefusesWith(Reason::PrimaryWithoutState, "dump"));
+  EXPECT_THAT(support::outcome_of(decision.error()),
+              HasSubstr("if another node holds the cluster's state:"));
 }
 
-TEST(GaleraLogTest, AMemberThatOnlyLooksForItsGroupHasNothingOpen) {
-  const std::string starts = "t skep-db-start: starts mariadbd";
-  const std::string seeks = "t [Note] WSREP: gcomm: connecting to group 'vega', peer 'sw2:'";
+TEST(GaleraFactsTest, AMemberLooksForItsGroupUntilItOpensOrReceivesADatabase) {
   Facts facts = running_member();
-  EXPECT_FALSE(looks_for_group(facts));
-  // What the recovery before it said of the storage engine is of another process.
-  facts.log = {"t [Note] InnoDB: End of log at LSN=1", starts, seeks};
+  EXPECT_FALSE(looks_for_group(facts)) << "the start program is still running";
+  facts.server_state = ServerState::Connecting;
   EXPECT_TRUE(looks_for_group(facts));
-  facts.listens = true;
-  EXPECT_FALSE(looks_for_group(facts));
-  facts.listens = false;
-  facts.log.push_back("t [Note] WSREP: Running: 'wsrep_sst_mariabackup --role 'joiner'");
-  EXPECT_FALSE(looks_for_group(facts));
-  facts.log.back() = "t [Note] InnoDB: Loading buffer pool(s)";
-  EXPECT_FALSE(looks_for_group(facts));
+  for (bool* progress : {&facts.listens, &facts.transfer_cut, &facts.database_open}) {
+    *progress = true;
+    EXPECT_FALSE(looks_for_group(facts));
+    *progress = false;
+  }
 }
 
-TEST(GaleraLogTest, ALongSearchBuriesItsBeginning) {
+TEST(GaleraFactsTest, AStartingMemberIgnoresSignalsButAStoppingOneDoesNot) {
   Facts facts = running_member();
-  const std::string again = "t [Note] WSREP: Failed to establish connection: Operation aborted.";
-  facts.log.assign(399, again);
-  EXPECT_FALSE(looks_for_group(facts)) << "fewer lines than were asked for are all that there are";
-  facts.log.push_back(again);
-  EXPECT_TRUE(looks_for_group(facts));
-}
-
-TEST(GaleraLogTest, WhoHasYetToListenIsDeafAndWhoEndsIsNot) {
-  Facts facts = running_member();
-  facts.log = {"t skep-db-start: starts mariadbd", "t [Note] WSREP: Running: 'wsrep_sst_rsync'"};
+  facts.server_state = ServerState::Stopping;
+  EXPECT_FALSE(is_deaf(facts)) << "it is flushing its pages";
+  facts.server_state = ServerState::Connecting;
   EXPECT_TRUE(is_deaf(facts)) << "it waits for a donor";
-  facts.log.push_back("t [Note] mariadbd (initiated by: unknown): Normal shutdown");
-  EXPECT_FALSE(is_deaf(facts)) << "its pages are being written";
-  facts.log.pop_back();
   facts.member->status = "exited";
   EXPECT_FALSE(is_deaf(facts));
 }

@@ -52,8 +52,7 @@ TEST_F(IdentityTest, EndsTheSameWhereverThePowerFails) {
 
 TEST_F(IdentityTest, SaysWhatItWasDoingWhenAToolHangs) {
   host->hang("hostname");
-  EXPECT_EQ(words(run<IdentityRoom>()),
-            "identity: set the host name sw1: hostname did not end in time");
+  EXPECT_EQ(words(run<IdentityRoom>()), "set the host name sw1: hostname did not end in time");
 }
 
 TEST_F(IdentityTest, IsNotProvedByAKernelThatSaysAnotherName) {

@@ -5,8 +5,8 @@
 #include "agent/reconcilers/docker/engine/reconciler.h"
 #include "agent/reconcilers/docker/images/reconciler.h"
 #include "agent/reconcilers/docker/images/settings.h"
+#include "tests/fakes/cluster_host.h"
 #include "tests/support/cut_everywhere.h"
-#include "tests/unit/agent/reconcilers/cluster_host.h"
 
 namespace skep::agent::images {
 namespace images_test {
@@ -43,20 +43,21 @@ TEST_F(ImagesTest, SaysWhichImageCannotBePulledAndWhy) {
   host.docker.unpullable = {"10.77.0.1:5000/skep/mariadb:10.11"};
   const auto done = run();
   ASSERT_FALSE(done);
-  EXPECT_THAT(done.error().message, HasSubstr("pull 10.77.0.1:5000/skep/mariadb:10.11"));
-  EXPECT_THAT(done.error().message, HasSubstr("connection refused"));
-  EXPECT_THAT(done.error().message,
+  EXPECT_THAT(full_text(done.error()), HasSubstr("pull 10.77.0.1:5000/skep/mariadb:10.11"));
+  EXPECT_EQ(done.error().reason, Reason::ImagePullFailed);
+  EXPECT_THAT(full_text(done.error()), HasSubstr("connection refused"));
+  EXPECT_THAT(full_text(done.error()),
               HasSubstr("\nnext   see that the registry 10.77.0.1:5000 is on"));
   // Former images stay, and fill the volume in the end.
-  EXPECT_THAT(done.error().message, HasSubstr("where no space is left"));
-  EXPECT_THAT(done.error().message, HasSubstr("skep ssh sw1 -- docker image prune --all"));
+  EXPECT_THAT(full_text(done.error()), HasSubstr("where no space is left"));
+  EXPECT_THAT(full_text(done.error()), HasSubstr("skep ssh sw1 -- docker image prune --all"));
 }
 
 TEST_F(ImagesTest, BelievesThePullsOwnWordsOverItsStatus) {
   host.docker.broken_halfway = {"10.77.0.1:5000/skep/mariadb:10.11"};
   const auto done = run();
   ASSERT_FALSE(done);
-  EXPECT_THAT(done.error().message, HasSubstr("unexpected EOF"));
+  EXPECT_THAT(full_text(done.error()), HasSubstr("unexpected EOF"));
   EXPECT_EQ(host.docker.changes.size(), 1U);
 }
 
@@ -121,8 +122,8 @@ TEST_F(SettingsTest, AnImageThatCannotBePulledLeavesWhatRunsAsItIs) {
   host.docker.unpullable = {"skep/mariadb:2"};
   const auto done = support::pass(SettingsRoom(context), host);
   ASSERT_FALSE(done);
-  EXPECT_THAT(done.error().message, HasSubstr("pull skep/mariadb:2: "));
-  EXPECT_THAT(done.error().message,
+  EXPECT_THAT(full_text(done.error()), HasSubstr("pull skep/mariadb:2: "));
+  EXPECT_THAT(full_text(done.error()),
               HasSubstr("\nmeans  what runs here goes on as it is.\nnext   "));
   context.spec = context.standing();
   EXPECT_TRUE(run());

@@ -1,16 +1,17 @@
 #include "agent/reconcilers/storage/lvm/reconciler.h"
 #include "agent/reconcilers/storage/partition/reconciler.h"
 #include "tests/support/host_case.h"
+#include "tests/support/pass_outcome.h"
 
 namespace skep::agent::lvm {
 namespace lvm_test {
 
 using partition::PartitionRoom;
+using support::RefusesWith;
 using testing::AllOf;
 using testing::ElementsAre;
 using testing::HasSubstr;
 using testing::Not;
-using testing::StartsWith;
 
 class LvmTest : public support::HostCase {
  protected:
@@ -35,12 +36,12 @@ class LvmTest : public support::HostCase {
 TEST_F(LvmTest, BuildsWhatIsMissingInOrder) {
   partition();
   ASSERT_TRUE(run<LvmRoom>());
-  EXPECT_THAT(
-      changes(),
-      ElementsAre("write /var/lib/skep/claim", "pvcreate /dev/vdb1", "write /var/lib/skep/claim",
-                  "vgcreate --addtag skep.cluster=00c0ffee00c0ffee skep /dev/vdb1",
-                  "lvcreate --name docker --extents 60%VG skep",
-                  "lvcreate --name mysql --extents 100%FREE skep"));
+  EXPECT_THAT(changes(),
+              ElementsAre("write /var/lib/skep/disk-claim.json", "pvcreate /dev/vdb1",
+                          "write /var/lib/skep/disk-claim.json",
+                          "vgcreate --addtag skep.cluster=00c0ffee00c0ffee skep /dev/vdb1",
+                          "lvcreate --name docker --extents 60%VG skep",
+                          "lvcreate --name mysql --extents 100%FREE skep"));
 }
 
 TEST_F(LvmTest, ChangesNothingThatIsRight) {
@@ -80,8 +81,8 @@ TEST_F(LvmTest, RefusesAPartitionOfAnotherGroup) {
   partition();
   host->disks.physical["/dev/vdb1"] = "payroll";
   host->disks.groups["payroll"] = {.tags = {}, .device = "/dev/vdb1", .volumes = {{"data", "1g"}}};
-  EXPECT_THAT(refused().message,
-              AllOf(StartsWith("lvm: /dev/vdb1 belongs to volume group payroll\n"),
+  EXPECT_THAT(support::outcome_of(refused()),
+              AllOf(RefusesWith(Reason::ForeignVolumeGroup, "payroll"),
                     HasSubstr("skep ssh sw1 -- vgchange --activate n payroll\n"),
                     HasSubstr("skep ssh sw1 -- blkdiscard --zeroout DISK </dev/null\n"),
                     HasSubstr("skep disk give sw1 DISK")));
@@ -93,9 +94,8 @@ TEST_F(LvmTest, APartitionOfAnotherClustersGroupIsNotFreedByARename) {
   partition();
   host->disks.physical["/dev/vdb1"] = "skep";
   host->disks.groups["skep"] = {.tags = {"skep.cluster=old"}, .device = "/dev/vdb1", .volumes = {}};
-  EXPECT_THAT(refused().message,
-              AllOf(StartsWith("lvm: /dev/vdb1 belongs to volume group skep, which is not of this "
-                               "cluster (tags: skep.cluster=old)\n"),
+  EXPECT_THAT(support::outcome_of(refused()),
+              AllOf(RefusesWith(Reason::ForeignVolumeGroup, "tags: "),
                     HasSubstr("skep disk give sw1 DISK"), Not(HasSubstr("vgrename"))));
   EXPECT_THAT(changes(), testing::IsEmpty());
 }
@@ -107,8 +107,8 @@ TEST_F(LvmTest, OurGroupThatSomebodyRenamedIsCalledSoAgainAndNeverEmptied) {
   groups.erase("skep");
   host->disks.physical["/dev/vdb1"] = "data";
   partition();
-  EXPECT_THAT(refused().message,
-              AllOf(StartsWith("lvm: this cluster's volume group is called data, not skep\n"),
+  EXPECT_THAT(support::outcome_of(refused()),
+              AllOf(RefusesWith(Reason::VolumeGroupRenamed),
                     HasSubstr("skep ssh sw1 -- vgrename data skep"), Not(HasSubstr("blkdiscard"))));
   EXPECT_THAT(changes(), testing::IsEmpty());
 }
@@ -116,24 +116,23 @@ TEST_F(LvmTest, OurGroupThatSomebodyRenamedIsCalledSoAgainAndNeverEmptied) {
 TEST_F(LvmTest, RefusesAGroupOfAnotherCluster) {
   partition();
   host->disks.groups["skep"] = {.tags = {"skep.cluster=old"}, .device = "/dev/vdc1", .volumes = {}};
-  EXPECT_THAT(
-      refused().message,
-      AllOf(StartsWith("lvm: volume group skep is not of this cluster (tags: skep.cluster=old)\n"),
-            HasSubstr("skep ssh sw1 -- vgrename skep skep-old")));
+  EXPECT_THAT(support::outcome_of(refused()),
+              AllOf(RefusesWith(Reason::VolumeGroupNameConflict, "skep.cluster=old"),
+                    HasSubstr("skep ssh sw1 -- vgrename skep skep-old")));
 }
 
 TEST_F(LvmTest, RefusesAGroupThatStandsElsewhere) {
   partition();
   host->disks.groups["skep"] = {
       .tags = {"skep.cluster=00c0ffee00c0ffee"}, .device = "/dev/vdc1", .volumes = {}};
-  EXPECT_THAT(refused().message,
-              StartsWith("lvm: volume group skep does not stand on /dev/vdb1\n"));
+  EXPECT_THAT(support::outcome_of(refused()),
+              RefusesWith(Reason::VolumeGroupNameConflict, "/dev/vdb1"));
 }
 
 TEST_F(LvmTest, RefusesAPartitionThatSomebodyFormatted) {
   partition();
-  host->disks.parts["/dev/vdb1"].signatures = {"ext4 UUID 1"};
-  EXPECT_THAT(refused().message, HasSubstr("/dev/vdb1 is not empty"));
+  host->disks.parts["/dev/vdb1"].signatures = {{.type = "ext4", .uuid = "1"}};
+  EXPECT_THAT(support::outcome_of(refused()), RefusesWith(Reason::DeviceNotEmpty));
   EXPECT_THAT(changes(), testing::IsEmpty());
 }
 
@@ -142,7 +141,7 @@ TEST_F(LvmTest, RefusesToMakeAgainWhatIsGone) {
   host->disks.physical.clear();
   host->disks.groups.clear();
   partition();
-  EXPECT_THAT(refused().message, HasSubstr("/dev/vdb1 is no physical volume any more"));
+  EXPECT_THAT(support::outcome_of(refused()), RefusesWith(Reason::PhysicalVolumeLost));
   EXPECT_THAT(changes(), testing::IsEmpty());
 }
 
@@ -153,7 +152,7 @@ TEST_F(LvmTest, EndsTheSameWhereverThePowerFails) {
 TEST_F(LvmTest, SaysWhatItWasDoingWhenAToolHangs) {
   partition();
   host->hang("vgcreate");
-  EXPECT_EQ(words(run<LvmRoom>()), "lvm: create volume group skep: vgcreate did not end in time");
+  EXPECT_EQ(words(run<LvmRoom>()), "create volume group skep: vgcreate did not end in time");
 }
 
 TEST_F(LvmTest, TakesGarbageForWhatItIs) {

@@ -3,6 +3,7 @@
 #include "agent/reconcilers/storage/mount/reconciler.h"
 #include "agent/reconcilers/storage/partition/reconciler.h"
 #include "tests/support/host_case.h"
+#include "tests/support/pass_outcome.h"
 
 namespace skep::agent::mount {
 namespace mount_test {
@@ -10,6 +11,7 @@ namespace mount_test {
 using filesystem::FilesystemRoom;
 using lvm::LvmRoom;
 using partition::PartitionRoom;
+using support::RefusesWith;
 using testing::AllOf;
 using testing::ElementsAre;
 using testing::HasSubstr;
@@ -42,13 +44,13 @@ class MountTest : public support::HostCase {
 TEST_F(MountTest, MountsBothVolumesInFstabAndLive) {
   prepare();
   ASSERT_EQ(words(run<MountRoom>()), "");
-  EXPECT_THAT(
-      changes(),
-      ElementsAre("write /etc/fstab", "make /var/lib/docker",
-                  "mount --types btrfs --options noatime /dev/skep/docker /var/lib/docker",
-                  "make /opt/mysql",
-                  "mount --types btrfs --options noatime /dev/skep/mysql /opt/mysql",
-                  "write /var/lib/skep/claim", "make /opt/mysql/data", "make /opt/mysql/control"));
+  EXPECT_THAT(changes(),
+              ElementsAre("write /etc/fstab", "make /var/lib/docker",
+                          "mount --types btrfs --options noatime /dev/skep/docker /var/lib/docker",
+                          "make /opt/mysql",
+                          "mount --types btrfs --options noatime /dev/skep/mysql /opt/mysql",
+                          "write /var/lib/skep/disk-claim.json", "make /opt/mysql/data",
+                          "make /opt/mysql/control"));
   const std::string end = ",nofail,x-systemd.device-timeout=30s 0 0\n";
   EXPECT_EQ(host->files.text("/etc/fstab"),
             "# bare\n# skep: begin\nUUID=" + uuid("docker") + " /var/lib/docker btrfs noatime" +
@@ -145,14 +147,14 @@ TEST_F(MountTest, KnowsItsVolumeByTheUuidWhateverItsNodeIsCalled) {
   EXPECT_THAT(changes(), IsEmpty());
 
   seen = "7d0c1f";
-  EXPECT_THAT(refused().message, HasSubstr("mounted from /dev/dm-0"));
+  EXPECT_THAT(support::outcome_of(refused()), RefusesWith(Reason::MountPointInUse, "/dev/dm-0"));
 }
 
 TEST_F(MountTest, RefusesWhatSomebodyElseMountedThere) {
   prepare();
   host->files.make_folder("/opt/mysql");
   host->files.mount({"/opt/mysql", "/", "ext4", "/dev/vda3", "x"});
-  EXPECT_THAT(refused().message,
+  EXPECT_THAT(support::outcome_of(refused()),
               AllOf(HasSubstr("/opt/mysql is mounted from /dev/vda3 (ext4 /), not from "
                               "/dev/skep/mysql\n"),
                     HasSubstr("skep ssh sw1 -- umount /opt/mysql")));
@@ -161,14 +163,16 @@ TEST_F(MountTest, RefusesWhatSomebodyElseMountedThere) {
 TEST_F(MountTest, RefusesAnotherFstabLineForItsPlace) {
   prepare();
   host->files.put("/etc/fstab", "/dev/vda3 /var/lib/docker ext4 defaults 0 2\n");
-  EXPECT_THAT(refused().message, HasSubstr("/etc/fstab mounts something else on /var/lib/docker"));
+  EXPECT_THAT(support::outcome_of(refused()),
+              RefusesWith(Reason::FstabConflict, "/var/lib/docker"));
   EXPECT_THAT(changes(), IsEmpty());
 }
 
 TEST_F(MountTest, RefusesToHideSomebodysData) {
   prepare();
   host->files.put("/opt/mysql/data/ibdata1", "rows");
-  EXPECT_THAT(refused().message, HasSubstr("/opt/mysql holds 1 entries"));
+  EXPECT_THAT(support::outcome_of(refused()),
+              RefusesWith(Reason::MountPointNotEmpty, "/opt/mysql"));
   EXPECT_THAT(*host->files.text("/etc/fstab"), Not(HasSubstr("/opt/mysql"))) << "nor at a boot";
   host->files.remove("/opt/mysql/data/ibdata1");
 }
@@ -176,13 +180,14 @@ TEST_F(MountTest, RefusesToHideSomebodysData) {
 TEST_F(MountTest, RefusesToHideAnEngineThatWasHereBefore) {
   prepare();
   host->files.put("/var/lib/docker/image/x", "layers");
-  EXPECT_THAT(refused().message, HasSubstr("/var/lib/docker holds 1 entries"));
+  EXPECT_THAT(support::outcome_of(refused()),
+              RefusesWith(Reason::MountPointNotEmpty, "/var/lib/docker"));
 }
 
 TEST_F(MountTest, RefusesToStopAnEngineThatWasHereBefore) {
   prepare();
   host->units["docker.service"] = {"loaded", "active", true};
-  EXPECT_THAT(refused().message, HasSubstr("keeps its data elsewhere"));
+  EXPECT_THAT(support::outcome_of(refused()), RefusesWith(Reason::ForeignDockerRunning));
   EXPECT_THAT(changes(), IsEmpty());
 }
 
@@ -208,17 +213,7 @@ TEST_F(MountTest, EndsTheSameWhereverThePowerFails) {
 TEST_F(MountTest, SaysWhatItWasDoingWhenAToolHangs) {
   prepare();
   host->hang("mount");
-  EXPECT_EQ(words(run<MountRoom>()), "mount: mount /var/lib/docker: mount did not end in time");
-}
-
-TEST(MountFacts, ReadsMountinfo) {
-  const auto mounts = read_mounts(
-      "36 25 0:32 /docker /var/lib/docker rw,noatime shared:1 master:2 - btrfs /dev/vdb rw\n"
-      "37 25 254:3 / /a\\040b rw - xfs /dev/vdc rw\n  Please report this bug.\n");
-  ASSERT_EQ(mounts.size(), 2U);
-  EXPECT_EQ(mounts[0].root, "/docker");
-  EXPECT_EQ(mounts[0].source, "/dev/vdb");
-  EXPECT_EQ(mounts[1].target, "/a b");
+  EXPECT_EQ(words(run<MountRoom>()), "mount /var/lib/docker: mount did not end in time");
 }
 
 }  // namespace mount_test

@@ -1,15 +1,20 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "agent/reconcilers/docker/network/decide.h"
 #include "agent/reconcilers/docker/network/reconciler.h"
+#include "tests/fakes/cluster_host.h"
 #include "tests/support/cut_everywhere.h"
-#include "tests/unit/agent/reconcilers/cluster_host.h"
+#include "tests/support/pass_outcome.h"
 
 namespace skep::agent::network {
 namespace network_test {
 
 using support::ClusterHost;
+using support::FailsWith;
 using support::FakeCluster;
+using support::RefusesWith;
+using support::WaitsWith;
 using testing::AllOf;
 using testing::Contains;
 using testing::HasSubstr;
@@ -36,19 +41,16 @@ class NetworkTest : public testing::Test {
 
   std::string run(std::size_t index, const Context& context) {
     auto end = support::pass(NetworkRoom(context), *cluster.hosts[index]);
-    if (!end) return "error: " + end.error().message;
-    const auto* wait = std::get_if<Wait>(&*end);
-    return wait == nullptr ? "" : wait->words;
+    return support::outcome_of(end);
   }
   std::string run(std::size_t index) { return run(index, support::context_of(index)); }
 };
 
 TEST_F(NetworkTest, IsCreatedOnceAndProvedByAPeersAnswer) {
-  EXPECT_EQ(run(1), "the overlay network mariadb, created once by another node");
-  EXPECT_EQ(run(0),
-            "a peer's answer across the overlay: sw2 10.78.0.112, sw3 10.78.0.113 are silent yet\n"
-            "means  their probes have not begun yet, or the overlay's packets are lost.\n"
-            "next   where that lasts: let UDP 4789 and 7946 through between the hosts");
+  EXPECT_THAT(run(1), WaitsWith(Reason::AwaitingOverlayNetwork));
+  EXPECT_THAT(run(0),
+              AllOf(WaitsWith(Reason::OverlayPeersUnreachable, "sw2 10.78.0.112, sw3 10.78.0.113"),
+                    HasSubstr("UDP 4789 and 7946")));
   EXPECT_EQ(run(1), "");
   EXPECT_EQ(run(0), "");
   EXPECT_EQ(cluster.swarm.networks_made, 1);
@@ -66,7 +68,7 @@ TEST_F(NetworkTest, APeerThatIsSilentOnTheOverlayIsNoProof) {
   cluster.swarm.silent = {"sw1"};
   run(0);
   run(1);
-  EXPECT_THAT(run(0), HasSubstr("are silent yet"));
+  EXPECT_THAT(run(0), WaitsWith(Reason::OverlayPeersUnreachable));
 }
 
 class DeafNetworkTest : public NetworkTest {
@@ -79,8 +81,10 @@ class DeafNetworkTest : public NetworkTest {
 
   /// How a pass ends once the silence has lasted so long.
   bool stands_after(Duration silence, std::uint32_t given_up = 0) {
-    const Waited waited{.words = run(0), .time = silence, .given_up = given_up};
-    const auto end = support::pass(NetworkRoom(support::context_of(0)), host, waited);
+    const NetworkRoom room(support::context_of(0));
+    Waited waited = support::waited_for(std::get<Wait>(support::pass(room, host).value()), silence);
+    waited.given_up = given_up;
+    const auto end = support::pass(room, host, waited);
     return end && !std::holds_alternative<Wait>(*end);
   }
 };
@@ -112,34 +116,33 @@ TEST_F(NetworkTest, WhoWasLeftOutIsWaitedForByNobody) {
 
 TEST_F(NetworkTest, RefusesASubnetThatAnotherNetworkHolds) {
   host.docker.bridges["old"] = "10.78.0.128/25";
-  EXPECT_THAT(run(0), AllOf(HasSubstr("network old has 10.78.0.128/25, which shares addresses with "
-                                      "10.78.0.0/24\n"),
+  EXPECT_THAT(run(0), AllOf(RefusesWith(Reason::SubnetOverlap, "10.78.0.128/25"),
                             HasSubstr("docker network rm old")));
   host.docker.bridges = {{"bridge", "10.78.0.0/16"}};
-  EXPECT_THAT(run(0), AllOf(HasSubstr("next   after a `skep down`"),
+  EXPECT_THAT(run(0), AllOf(RefusesWith(Reason::SubnetOverlap, "network.subnet"),
                             testing::Not(HasSubstr("network rm"))));
   EXPECT_TRUE(cluster.swarm.networks.empty());
 }
 
 TEST_F(NetworkTest, RefusesANetworkOfOurNameWithAnotherSubnet) {
   cluster.swarm.networks["mariadb"] = {.id = "x", .subnet = "10.99.0.0/24", .addresses = {}};
-  EXPECT_THAT(run(0), HasSubstr("there is a network mariadb already"));
+  EXPECT_THAT(run(0), RefusesWith(Reason::NetworkNameConflict));
 }
 
 TEST_F(NetworkTest, AFailedAttachmentIsTriedAgain) {
   host.docker.fail_start(
       "skep-probe", "attaching to network failed, make sure your network options are correct", 1);
-  EXPECT_THAT(run(0), HasSubstr("error: network: start the probe: status 500: "));
-  EXPECT_THAT(run(0), HasSubstr("are silent yet"));
+  EXPECT_THAT(run(0), FailsWith(Reason::ChangeFailed, "start the probe: status 500"));
+  EXPECT_THAT(run(0), WaitsWith(Reason::OverlayPeersUnreachable));
 }
 
 TEST_F(NetworkTest, AnEngineThatAttachesNothingIsRestartedOnce) {
   host.docker.fail_start("skep-probe", "attaching to network failed, make sure", 4);
   for (int pass = 0; pass < 4; ++pass) {
-    EXPECT_THAT(run(0), HasSubstr("error: network: start the probe")) << pass;
+    EXPECT_THAT(run(0), FailsWith(Reason::ChangeFailed, "start the probe")) << pass;
   }
   EXPECT_EQ(host.service.invocation, "1");  // the first is the test's own
-  EXPECT_THAT(run(0), HasSubstr("are silent yet"));
+  EXPECT_THAT(run(0), WaitsWith(Reason::OverlayPeersUnreachable));
   EXPECT_EQ(host.service.invocation, "1");
 }
 
@@ -159,7 +162,7 @@ TEST_F(NetworkTest, AWorkersEngineIsGivenLongerBeforeItIsRestarted) {
 
 TEST_F(NetworkTest, AProbeAtAnotherAddressIsMadeAnew) {
   host.docker.misplace("skep-probe");
-  EXPECT_THAT(run(0), HasSubstr("are silent yet"));
+  EXPECT_THAT(run(0), WaitsWith(Reason::OverlayPeersUnreachable));
   EXPECT_EQ(host.docker.containers.at("skep-probe").address, "10.78.0.111");
 }
 
@@ -181,8 +184,8 @@ TEST_F(NetworkTest, OfTwoNetworksOfItsNameTheHostsOwnIsNamed) {
 
 TEST_F(NetworkTest, AnEndpointLeftBehindIsTakenOff) {
   host.docker.fail_start("skep-probe", "network mariadb not found", 1, /*leave_endpoint=*/true);
-  EXPECT_THAT(run(0), HasSubstr("error:"));
-  EXPECT_THAT(run(0), HasSubstr("are silent yet"));
+  EXPECT_THAT(run(0), FailsWith(Reason::ChangeFailed));
+  EXPECT_THAT(run(0), WaitsWith(Reason::OverlayPeersUnreachable));
   EXPECT_THAT(host.docker.changes, Contains("POST /networks/mariadb/disconnect"));
 }
 

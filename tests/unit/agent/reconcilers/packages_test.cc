@@ -1,10 +1,12 @@
 #include "agent/reconcilers/host/packages/reconciler.h"
 #include "tests/support/host_case.h"
+#include "tests/support/pass_outcome.h"
 
 namespace skep::agent::packages {
 namespace packages_test {
 
 using support::cut_rooms;
+using support::RefusesWith;
 using testing::AllOf;
 using testing::ElementsAre;
 using testing::HasSubstr;
@@ -114,7 +116,7 @@ TEST_F(PackagesTest, SyncsEveryFile) {
 TEST_F(PackagesTest, SaysThatTheSourceIsDown) {
   host->packages.source_is_down = true;
   EXPECT_EQ(words(run<PackagesRoom>()),
-            "packages: fetch the package lists: exit status 100: "
+            "fetch the package lists: exit status 100: "
             "E: Failed to fetch: connection refused");
 }
 
@@ -133,8 +135,7 @@ TEST_F(PackagesTest, EndsTheSameWhereverThePowerFails) {
 
 TEST_F(PackagesTest, SaysWhatItWasDoingWhenAToolHangs) {
   host->hang("apt-get");
-  EXPECT_EQ(words(run<PackagesRoom>()),
-            "packages: fetch the package lists: apt-get did not end in time");
+  EXPECT_EQ(words(run<PackagesRoom>()), "fetch the package lists: apt-get did not end in time");
 }
 
 TEST_F(PackagesTest, TakesGarbageForWhatItIs) {
@@ -149,7 +150,7 @@ TEST_F(PackagesTest, RefusesADistributionThatItDoesNotKnow) {
   context.host.os_id = "plan9";
   const auto end = run<PackagesRoom>();
   ASSERT_FALSE(end);
-  EXPECT_EQ(end.error().code, Code::Refused);
+  EXPECT_THAT(support::outcome_of(end), RefusesWith(Reason::UnsupportedOs));
 }
 
 // `apt-get --assume-yes install docker.io` removes docker-ce with all that runs in it.
@@ -158,8 +159,8 @@ TEST_F(PackagesTest, TakesNoEngineOfAnotherMakerOff) {
   host->packages.states["containerd.io"] = "ii ";
   const auto end = run<PackagesRoom>();
   ASSERT_FALSE(end);
-  EXPECT_EQ(end.error().code, Code::Refused);
-  EXPECT_THAT(end.error().message,
+  EXPECT_THAT(support::outcome_of(end), RefusesWith(Reason::ForeignDockerInstalled));
+  EXPECT_THAT(full_text(end.error()),
               AllOf(HasSubstr("skep ssh sw1 -- apt-get remove docker-ce containerd.io\n"),
                     HasSubstr("empty /var/lib/docker on sw1")));
   EXPECT_THAT(host->changes(), IsEmpty());
@@ -206,8 +207,8 @@ TEST_F(PackagesTest, RefusesBtrfsWhereTheEnginesPackagesDoNotKnowIt) {
   context.spec.disk.file_system = protocol::FileSystem::Btrfs;
   const auto end = run<PackagesRoom>();
   ASSERT_FALSE(end);
-  EXPECT_EQ(end.error().code, Code::Refused);
-  EXPECT_THAT(end.error().message, HasSubstr("file_system: xfs"));
+  EXPECT_THAT(support::outcome_of(end), RefusesWith(Reason::BtrfsUnsupported));
+  EXPECT_THAT(full_text(end.error()), HasSubstr("file_system: xfs"));
   EXPECT_THAT(host->changes(), IsEmpty());
 }
 

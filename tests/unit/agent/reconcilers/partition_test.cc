@@ -1,11 +1,13 @@
 #include "agent/reconcilers/storage/partition/decide.h"
 #include "agent/reconcilers/storage/partition/reconciler.h"
 #include "tests/support/host_case.h"
+#include "tests/support/pass_outcome.h"
 
 namespace skep::agent::partition {
 namespace partition_test {
 
 using support::cut_rooms;
+using support::RefusesWith;
 using testing::AllOf;
 using testing::ElementsAre;
 using testing::HasSubstr;
@@ -18,7 +20,7 @@ class PartitionTest : public support::HostCase {
 
   void write_table(const std::string& line) {
     disk().table = "label: dos\nunit: sectors\n\n" + line + "\n";
-    disk().content.signatures = {"dos partition table"};
+    disk().content.signatures = {{.type = "dos", .partition_table = true}};
     disk().content.first_nonzero = 440;
     disk().partitions = {"/dev/vdb1"};
   }
@@ -34,8 +36,9 @@ class PartitionTest : public support::HostCase {
 
 TEST_F(PartitionTest, ClaimsFirstAndThenWrites) {
   ASSERT_TRUE(run<PartitionRoom>());
-  EXPECT_THAT(host->changes(), ElementsAre("write /var/lib/skep/claim", "write /var/lib/skep/claim",
-                                           "sfdisk /dev/vdb", "write /var/lib/skep/claim"));
+  EXPECT_THAT(host->changes(), ElementsAre("write /var/lib/skep/disk-claim.json",
+                                           "write /var/lib/skep/disk-claim.json", "sfdisk /dev/vdb",
+                                           "write /var/lib/skep/disk-claim.json"));
   EXPECT_EQ(claim().serial, "SK-0001");
   EXPECT_EQ(claim().step(kPartitionStep), Progress::Made);
   EXPECT_THAT(disk().table, HasSubstr("/dev/vdb1 : start= 2048, size= 16775168, type=8e"));
@@ -51,18 +54,19 @@ TEST_F(PartitionTest, ChangesNothingThatIsRight) {
 TEST_F(PartitionTest, OnlyClaimsInLayoutPlain) {
   context.host.device_mapper = false;
   ASSERT_TRUE(run<PartitionRoom>());
-  EXPECT_THAT(host->changes(), ElementsAre("write /var/lib/skep/claim"));
+  EXPECT_THAT(host->changes(), ElementsAre("write /var/lib/skep/disk-claim.json"));
   EXPECT_EQ(claim().layout, protocol::Layout::Plain);
   EXPECT_EQ(disk().writes, 0);
 }
 
 TEST_F(PartitionTest, RefusesADiskThatHoldsAFileSystemAndSaysWhatItSaw) {
-  disk().content.signatures = {"ext4 \"backup\" UUID 7d0c1f"};
+  disk().content.signatures = {{.type = "ext4", .label = "backup", .uuid = "7d0c1f"}};
   disk().content.first_nonzero = 1080;
   const auto error = refused();
+  EXPECT_EQ(error.reason, Reason::NoUsableDisk);
   EXPECT_EQ(
-      error.message,
-      "partition: no disk that may be taken\n"
+      full_text(error),
+      "no disk that may be taken\n"
       "seen   /dev/vda  10.0 GiB  serial SK-ROOT  dos partition table  1 partitions  in use\n"
       "       /dev/vdb  8.0 GiB  serial SK-0001  ext4 \"backup\" UUID 7d0c1f\n"
       "means  what is there is somebody's data or in use. Not one byte was written.\n"
@@ -74,19 +78,21 @@ TEST_F(PartitionTest, RefusesADiskThatHoldsAFileSystemAndSaysWhatItSaw) {
 }
 
 TEST_F(PartitionTest, OffersOnlyADiskThatCanBeGivenAndIsNamed) {
-  disk().content.signatures = {"ext4"};
+  disk().content.signatures = {{.type = "ext4"}};
   host->disks.add("/dev/vdc", gib(8), "");
-  host->disks.disks["/dev/vdc"].content.signatures = {"ext4"};
-  EXPECT_THAT(refused().message, AllOf(HasSubstr("skep disk give sw1 /dev/vdb "),
-                                       testing::Not(HasSubstr("disk give sw1 /dev/vda")),
-                                       testing::Not(HasSubstr("disk give sw1 /dev/vdc"))));
+  host->disks.disks["/dev/vdc"].content.signatures = {{.type = "ext4"}};
+  EXPECT_THAT(support::outcome_of(refused()),
+              AllOf(HasSubstr("skep disk give sw1 /dev/vdb "),
+                    testing::Not(HasSubstr("disk give sw1 /dev/vda")),
+                    testing::Not(HasSubstr("disk give sw1 /dev/vdc"))));
   context.spec.disk.device = "/dev/vdx";
-  EXPECT_THAT(refused().message, testing::Not(HasSubstr("disk give")));
+  EXPECT_THAT(support::outcome_of(refused()), testing::Not(HasSubstr("disk give")));
 }
 
 TEST_F(PartitionTest, RefusesADiskWithBytesOfNoKnownKind) {
   disk().content.first_nonzero = 3'000'000'000;
-  EXPECT_THAT(refused().message, HasSubstr("data of no known kind at byte 3000000000"));
+  EXPECT_THAT(support::outcome_of(refused()),
+              HasSubstr("data of no known kind at byte 3000000000"));
   EXPECT_THAT(host->changes(), IsEmpty());
 }
 
@@ -97,14 +103,15 @@ TEST_F(PartitionTest, RefusesADiskInUseReadOnlyPartitionedOrTooSmall) {
     if (fault == 1) disk().read_only = true;
     if (fault == 2) disk().partitions = {"/dev/vdb1"};
     if (fault == 3) disk().content.size = mib(512);
-    EXPECT_THAT(refused().message, HasSubstr("no disk that may be taken")) << fault;
+    EXPECT_THAT(support::outcome_of(refused()), RefusesWith(Reason::NoUsableDisk)) << fault;
     EXPECT_THAT(host->changes(), IsEmpty()) << fault;
   }
 }
 
 TEST_F(PartitionTest, RefusesToChooseBetweenTwoEmptyDisksAndNamesThem) {
   host->disks.add("/dev/vdc", gib(8), "SK-0002");
-  EXPECT_THAT(refused().message, HasSubstr("/dev/vdb and /dev/vdc are both empty"));
+  EXPECT_THAT(support::outcome_of(refused()),
+              RefusesWith(Reason::AmbiguousDisk, "/dev/vdb and /dev/vdc"));
 }
 
 TEST_F(PartitionTest, TakesTheDiskThatTheGoalNames) {
@@ -116,11 +123,11 @@ TEST_F(PartitionTest, TakesTheDiskThatTheGoalNames) {
 
 TEST_F(PartitionTest, RefusesANamedDiskThatIsNotThere) {
   context.spec.disk.device = "/dev/vdx";
-  EXPECT_THAT(refused().message, HasSubstr("no disk that may be taken"));
+  EXPECT_THAT(support::outcome_of(refused()), RefusesWith(Reason::NoUsableDisk));
 }
 
 TEST_F(PartitionTest, TakesAGivenDiskWhateverItHolds) {
-  disk().content.signatures = {"dos partition table"};
+  disk().content.signatures = {{.type = "dos", .partition_table = true}};
   disk().content.first_nonzero = 440;
   disk().partitions = {"/dev/vdb1", "/dev/vdb2"};
   context.spec.disk.given = "SK-0001";
@@ -144,17 +151,17 @@ TEST_F(PartitionTest, WipesAGivenDiskThatCarriesTheVeryTableThatIsPlanned) {
 TEST_F(PartitionTest, RefusesAGivenDiskThatIsInUseOrNotThere) {
   context.spec.disk.given = "SK-0001";
   disk().in_use = true;
-  EXPECT_THAT(refused().message, HasSubstr("/dev/vdb was given and cannot be taken"));
+  EXPECT_THAT(support::outcome_of(refused()), RefusesWith(Reason::GivenDiskUnusable, "/dev/vdb"));
   context.spec.disk.given = "SK-0009";
-  EXPECT_THAT(refused().message, HasSubstr("no disk here has that serial"));
+  EXPECT_THAT(support::outcome_of(refused()), RefusesWith(Reason::GivenDiskNotFound));
 }
 
 TEST_F(PartitionTest, WritesOverNoOtherDiskOfTheSerialThatWasGiven) {
   // Namespaces of one NVMe, say.
-  disk().content.signatures = {"xfs UUID 1234"};
-  host->disks.add("/dev/vdc", gib(8), "SK-0001").content.signatures = {"ext4"};
+  disk().content.signatures = {{.type = "xfs", .uuid = "1234"}};
+  host->disks.add("/dev/vdc", gib(8), "SK-0001").content.signatures = {{.type = "ext4"}};
   context.spec.disk.given = "SK-0001";
-  EXPECT_THAT(refused().message, HasSubstr("several disks have the serial that was given"));
+  EXPECT_THAT(support::outcome_of(refused()), RefusesWith(Reason::AmbiguousDisk));
   EXPECT_THAT(host->changes(), IsEmpty());
 
   context.spec.disk.device = "/dev/vdc";
@@ -172,8 +179,8 @@ TEST_F(PartitionTest, RefusesADiskThatSomebodyWroteToSinceItWasClaimed) {
     return lvm;
   }());
   host->files.put(kClaimPath, text);
-  disk().content.signatures = {"xfs UUID 1234"};
-  EXPECT_THAT(refused().message, HasSubstr("was claimed empty and is not empty any more"));
+  disk().content.signatures = {{.type = "xfs", .uuid = "1234"}};
+  EXPECT_THAT(support::outcome_of(refused()), RefusesWith(Reason::DeviceNotEmpty));
   EXPECT_EQ(disk().writes, 0);
 }
 
@@ -181,7 +188,7 @@ TEST_F(PartitionTest, RefusesWhenItsPartitionWasReplaced) {
   ASSERT_TRUE(run<PartitionRoom>());
   write_table("/dev/vdb1 : start= 2048, size= 4096, type=83");
   const int writes = disk().writes;
-  EXPECT_THAT(refused().message, HasSubstr("the partition that was made on /dev/vdb is gone"));
+  EXPECT_THAT(support::outcome_of(refused()), RefusesWith(Reason::PartitionLost));
   EXPECT_EQ(disk().writes, writes);
 }
 
@@ -189,8 +196,8 @@ TEST_F(PartitionTest, BeginsAnewOnADiskThatAPersonEmptiedAndGave) {
   ASSERT_TRUE(run<PartitionRoom>());
   host->disks.disks.erase("/dev/vdb");
   host->disks.add("/dev/vdb", gib(8), "SK-0001");
-  EXPECT_THAT(refused().message, AllOf(HasSubstr("the partition that was made on /dev/vdb is gone"),
-                                       HasSubstr("skep disk give sw1 DISK")));
+  EXPECT_THAT(support::outcome_of(refused()),
+              AllOf(RefusesWith(Reason::PartitionLost), HasSubstr("skep disk give sw1 DISK")));
   EXPECT_EQ(disk().writes, 0);
   context.spec.disk.given = "SK-0001";
   ASSERT_TRUE(run<PartitionRoom>());
@@ -201,14 +208,14 @@ TEST_F(PartitionTest, BeginsAnewOnADiskThatAPersonEmptiedAndGave) {
 TEST_F(PartitionTest, RefusesAClaimOfAnotherCluster) {
   ASSERT_TRUE(run<PartitionRoom>());
   context.spec.cluster = ClusterId("another");
-  EXPECT_THAT(refused().message, HasSubstr("claimed by another cluster"));
+  EXPECT_THAT(support::outcome_of(refused()), RefusesWith(Reason::DiskClaimedByOtherCluster));
 }
 
 TEST_F(PartitionTest, SaysThatTheClaimedDiskIsGone) {
   ASSERT_TRUE(run<PartitionRoom>());
   host->disks.disks.erase("/dev/vdb");
   EXPECT_EQ(words(run<PartitionRoom>()),
-            "partition: the claimed disk is not there: 8.0 GiB, serial SK-0001, at "
+            "the claimed disk is not there: 8.0 GiB, serial SK-0001, at "
             "pci-0000:00:b.0; plug it in again, or give another: skep disk give sw1 DISK");
 }
 
@@ -220,7 +227,7 @@ TEST_F(PartitionTest, TakesTheDiskThatWasGivenForOneThatIsGone) {
   EXPECT_EQ(claim().serial, "SK-0001");
   host->disks.disks.erase("/dev/vdb");
   host->files.put("/proc/mounts", "/dev/mapper/skep-mysql /opt/mysql btrfs rw 0 0\n");
-  EXPECT_THAT(refused().message, HasSubstr("Start the host anew"));
+  EXPECT_THAT(support::outcome_of(refused()), RefusesWith(Reason::MissingDiskStillMounted));
   host->files.remove("/proc/mounts");
   ASSERT_TRUE(run<PartitionRoom>());
   EXPECT_EQ(claim().serial, "SK-0002");
@@ -231,11 +238,12 @@ TEST_F(PartitionTest, TakesAGivenDiskWithoutASerialByItsPlaceAndOnlyEmpty) {
   ASSERT_TRUE(run<PartitionRoom>());
   host->disks.disks.erase("/dev/vdb");
   fakes::FakeDisk& other = host->disks.add("/dev/vdc", gib(16), "");
-  other.content.signatures = {"ext4"};
+  other.content.signatures = {{.type = "ext4"}};
   context.spec.disk.given = other.bus;
-  EXPECT_THAT(refused().message, AllOf(HasSubstr("/dev/vdc was given and is not empty"),
-                                       HasSubstr("skep ssh sw1 -- blkdiscard --zeroout DISK "
-                                                 "</dev/null\n")));
+  EXPECT_THAT(support::outcome_of(refused()),
+              AllOf(RefusesWith(Reason::DeviceNotEmpty),
+                    HasSubstr("skep ssh sw1 -- blkdiscard --zeroout DISK "
+                              "</dev/null\n")));
   EXPECT_EQ(other.writes, 0);
   other.content.signatures.clear();
   ASSERT_TRUE(run<PartitionRoom>());
@@ -253,7 +261,7 @@ TEST_F(PartitionTest, KeepsToADiskThatWasEnlargedAndToItsPartition) {
   EXPECT_EQ(words(run<PartitionRoom>()), "");
   EXPECT_EQ(host->changes(), before);
   write_table("/dev/vdb1 : start= 4096, size= 33552384, type=8e");
-  EXPECT_THAT(refused().message, HasSubstr("the partition that was made on /dev/vdb is gone"));
+  EXPECT_THAT(support::outcome_of(refused()), RefusesWith(Reason::PartitionLost));
 }
 
 TEST_F(PartitionTest, FollowsTheDiskToAnotherName) {

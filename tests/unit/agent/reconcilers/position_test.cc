@@ -2,14 +2,16 @@
 #include <gtest/gtest.h>
 
 #include "agent/reconcilers/galera/position/reconciler.h"
+#include "tests/fakes/cluster_host.h"
 #include "tests/support/cut_everywhere.h"
-#include "tests/unit/agent/reconcilers/cluster_host.h"
+#include "tests/support/pass_outcome.h"
 
 namespace skep::agent::census {
 namespace position_test {
 
 using support::ClusterHost;
 using support::FakeCluster;
+using support::RefusesWith;
 using testing::HasSubstr;
 using testing::IsEmpty;
 
@@ -40,12 +42,12 @@ class CensusTest : public testing::Test {
   ClusterHost& host = *cluster.hosts[0];
   Context context = gated();
 
-  Found look() {
+  protocol::PositionFindings look() {
     const CensusRoom room(context);
     Runner runner(room);
     while (auto effect = runner.next()) runner.answered(host.carry_out(*effect));
-    error = *runner.ended() ? "" : runner.ended()->error().message;
-    return runner.found();
+    error = *runner.ended() ? "" : support::outcome_of(runner.ended()->error());
+    return runner.found().position;
   }
   std::string error;
 };
@@ -54,7 +56,7 @@ TEST_F(CensusTest, GarbageInTheStateFileHidesNoPosition) {
   crashed_at(host, "10482");
   for (const char* garbage : {"", "\xff\x00uuid: no", "# GALERA saved state\nuuid: 6f1d2c3a\n"}) {
     host.files["/opt/mysql/data/grastate.dat"] = garbage;
-    EXPECT_EQ(look()["data"], "state") << garbage;
+    EXPECT_EQ(look().data, protocol::DataState::HasState) << garbage;
     EXPECT_EQ(error, "");
   }
 }
@@ -62,10 +64,10 @@ TEST_F(CensusTest, GarbageInTheStateFileHidesNoPosition) {
 TEST_F(CensusTest, AnEmptyFolderIsLeftEmpty) {
   host.folders.insert("/opt/mysql/data");
   host.files["/opt/mysql/data/lost+found/x"] = "";
-  EXPECT_EQ(look(), (Found{{"data", "empty"},
-                           {"running", "no"},
-                           {"epoch", "4"},
-                           {"position", std::string(database::kNobody) + ":-1"}}));
+  EXPECT_EQ(look(), (protocol::PositionFindings{
+                        .data = protocol::DataState::Empty,
+                        .epoch = 4,
+                        .position = protocol::Position{std::string(protocol::kZeroUuid), -1}}));
   EXPECT_THAT(host.docker.changes, IsEmpty());
 }
 
@@ -82,16 +84,16 @@ TEST_F(CensusTest, NobodyTakesATokenOnceTheNextEpochHasBegun) {
 
 TEST_F(CensusTest, ACleanStopIsBelieved) {
   host.files["/opt/mysql/data/grastate.dat"] = grastate(kUuid, "10482");
-  EXPECT_EQ(look().at("position"), kUuid + ":10482");
+  EXPECT_EQ(look().position, (protocol::Position{kUuid, 10482}));
   EXPECT_THAT(host.docker.changes, IsEmpty());
 }
 
 TEST_F(CensusTest, AfterACrashThePositionIsRecoveredWithoutAStart) {
   crashed_at(host, "10482");
-  const Found found = look();
+  const protocol::PositionFindings found = look();
   EXPECT_EQ(error, "");
-  EXPECT_EQ(found.at("position"), kUuid + ":10482");
-  EXPECT_EQ(found.at("data"), "state");
+  EXPECT_EQ(found.position, (protocol::Position{kUuid, 10482}));
+  EXPECT_EQ(found.data, protocol::DataState::HasState);
   EXPECT_THAT(host.docker.containers, IsEmpty());
   EXPECT_FALSE(cluster.galera.members.at("sw1").running);
 }
@@ -105,17 +107,17 @@ TEST_F(CensusTest, APositionIsFoundAlsoWhereDriftIsOnlyReported) {
     EXPECT_EQ(runner.about_to_revive(), runner.changing()) << runner.words();
     runner.answered(host.carry_out(*effect));
   }
-  EXPECT_EQ(runner.found()["position"], kUuid + ":10482");
+  EXPECT_EQ(runner.found().position.position, (protocol::Position{kUuid, 10482}));
 }
 
 TEST_F(CensusTest, WhoDisownedItsStateForAGroupThatStoodLowerStillHasIt) {
-  host.files["/opt/mysql/data/grastate.dat"] = grastate(std::string(database::kNobody), "-1");
+  host.files["/opt/mysql/data/grastate.dat"] = grastate(std::string(protocol::kZeroUuid), "-1");
   host.files["/opt/mysql/data/ibdata1"] = kUuid + ":86";
-  EXPECT_EQ(look().at("data"), "partial");
+  EXPECT_EQ(look().data, protocol::DataState::Partial);
   host.files["/opt/mysql/data/skep-ahead"] = "86 25\n";
-  const Found found = look();
-  EXPECT_EQ(found.at("data"), "state");
-  EXPECT_EQ(found.at("ahead_of"), "25");
+  const protocol::PositionFindings found = look();
+  EXPECT_EQ(found.data, protocol::DataState::HasState);
+  EXPECT_EQ(found.ahead_of, 25);
 }
 
 TEST_F(CensusTest, TheRecoveryMayNotSeedAndSeesNoControlFolder) {
@@ -130,7 +132,7 @@ TEST_F(CensusTest, WhatWasFoundStaysUntilAStart) {
   crashed_at(host, "10482");
   look();
   host.docker.changes.clear();
-  EXPECT_EQ(look().at("position"), kUuid + ":10482");
+  EXPECT_EQ(look().position, (protocol::Position{kUuid, 10482}));
   EXPECT_THAT(host.docker.changes, IsEmpty());
 }
 
@@ -139,76 +141,76 @@ TEST_F(CensusTest, ANewRoundFindsThePositionAgain) {
   look();
   host.files["/opt/mysql/data/ibdata1"] = kUuid + ":10490";
   context.spec.galera.recover_round = 1;
-  EXPECT_EQ(look().at("position"), kUuid + ":10490");
+  EXPECT_EQ(look().position, (protocol::Position{kUuid, 10490}));
 }
 
 TEST_F(CensusTest, AMemberThatIsToRunFindsItsOwnPosition) {
   crashed_at(host, "10482");
   context.spec.galera.run = true;
-  EXPECT_FALSE(look().contains("position"));
+  EXPECT_FALSE(look().position);
   EXPECT_THAT(host.docker.changes, IsEmpty());
 }
 
 TEST_F(CensusTest, TellsAStateTransferThatWasCut) {
   crashed_at(host, "10482");
   host.files["/opt/mysql/data/sst_in_progress"] = "";
-  const Found found = look();
-  EXPECT_EQ(found.at("data"), "sst");
-  EXPECT_EQ(found.at("position"), std::string(database::kNobody) + ":-1");
+  const protocol::PositionFindings found = look();
+  EXPECT_EQ(found.data, protocol::DataState::InterruptedSst);
+  EXPECT_EQ(found.position, (protocol::Position{std::string(protocol::kZeroUuid), -1}));
   EXPECT_THAT(host.docker.changes, IsEmpty());
 }
 
 TEST_F(CensusTest, ATransferThatWasAskedForAndNeverBeganHasCostNothing) {
   crashed_at(host, "10482");
   host.files["/opt/mysql/data/grastate.dat"] =
-      "uuid:    " + std::string(database::kNobody) + "\nseqno:   -1\n";
+      "uuid:    " + std::string(protocol::kZeroUuid) + "\nseqno:   -1\n";
   host.files["/opt/mysql/data/sst_in_progress"] = "";
   host.files["/opt/mysql/data/skep-whole"] = kUuid + ":10482";
-  const Found found = look();
-  EXPECT_EQ(found.at("data"), "state") << error;
-  EXPECT_EQ(found.at("position"), kUuid + ":10482");
+  const protocol::PositionFindings found = look();
+  EXPECT_EQ(found.data, protocol::DataState::HasState) << error;
+  EXPECT_EQ(found.position, (protocol::Position{kUuid, 10482}));
 }
 
 // Its script waited 5 minutes for a donor, ended in order and took its mark along.
 TEST_F(CensusTest, SoHasOneThatWasGivenUp) {
   crashed_at(host, "10482");
   host.files["/opt/mysql/data/grastate.dat"] =
-      "uuid:    " + std::string(database::kNobody) + "\nseqno:   -1\n";
+      "uuid:    " + std::string(protocol::kZeroUuid) + "\nseqno:   -1\n";
   host.files["/opt/mysql/data/skep-whole"] = kUuid + ":10482";
   host.docker.containers["db-sw1"] = {.id = "d", .status = "exited"};
-  const Found found = look();
-  EXPECT_EQ(found.at("data"), "state") << error;
-  EXPECT_EQ(found.at("position"), kUuid + ":10482");
+  const protocol::PositionFindings found = look();
+  EXPECT_EQ(found.data, protocol::DataState::HasState) << error;
+  EXPECT_EQ(found.position, (protocol::Position{kUuid, 10482}));
 }
 
 TEST_F(CensusTest, AMemberThatEndedInASchemaChangeHasItsPositionAndAskedForNothing) {
   crashed_at(host, "10482");
   host.files["/opt/mysql/data/grastate.dat"] =
-      "uuid:    " + std::string(database::kNobody) + "\nseqno:   -1\n";
+      "uuid:    " + std::string(protocol::kZeroUuid) + "\nseqno:   -1\n";
   host.files["/opt/mysql/data/ibtmp1"] = "";
   host.files["/opt/mysql/data/skep-whole"] = kUuid + ":17";
-  const Found found = look();
-  EXPECT_EQ(found.at("data"), "state") << error;
-  EXPECT_EQ(found.at("position"), kUuid + ":10482");
-  EXPECT_EQ(found.at("unsure"), "yes");
+  const protocol::PositionFindings found = look();
+  EXPECT_EQ(found.data, protocol::DataState::HasState) << error;
+  EXPECT_EQ(found.position, (protocol::Position{kUuid, 10482}));
+  EXPECT_TRUE(found.interrupted_ddl);
 }
 
 TEST_F(CensusTest, OneThatHadBegunIsFoundOutByTheRecovery) {
   crashed_at(host, "half");
   host.files["/opt/mysql/data/sst_in_progress"] = "";
   host.files["/opt/mysql/data/skep-whole"] = kUuid + ":10482";
-  const Found found = look();
-  EXPECT_EQ(found.at("data"), "sst") << error;
-  EXPECT_EQ(found.at("position"), std::string(database::kNobody) + ":-1");
+  const protocol::PositionFindings found = look();
+  EXPECT_EQ(found.data, protocol::DataState::InterruptedSst) << error;
+  EXPECT_EQ(found.position, (protocol::Position{std::string(protocol::kZeroUuid), -1}));
 }
 
 TEST_F(CensusTest, TellsAFirstSeedThatWasCut) {
   host.files["/opt/mysql/data/ibtmp1"] = "half";
   host.files["/opt/mysql/control/seeding"] = "epoch 4";
-  EXPECT_EQ(look().at("data"), "partial");
+  EXPECT_EQ(look().data, protocol::DataState::Partial);
   // Its group was formed, and nothing written.
   crashed_at(host, "-1");
-  EXPECT_EQ(look().at("data"), "partial") << error;
+  EXPECT_EQ(look().data, protocol::DataState::Partial) << error;
 }
 
 // `up` was ended in the middle of the first seed, whose member came up all the same and took rows;
@@ -216,27 +218,27 @@ TEST_F(CensusTest, TellsAFirstSeedThatWasCut) {
 TEST_F(CensusTest, WhatCameOfAFirstSeedCountsThoughNobodyConfirmedIt) {
   crashed_at(host, "44");
   host.files["/opt/mysql/control/seeding"] = "epoch 4";
-  const Found found = look();
-  EXPECT_EQ(found.at("data"), "state") << error;
-  EXPECT_EQ(found.at("position"), kUuid + ":44");
-  EXPECT_FALSE(found.contains("foreign"));
+  const protocol::PositionFindings found = look();
+  EXPECT_EQ(found.data, protocol::DataState::HasState) << error;
+  EXPECT_EQ(found.position, (protocol::Position{kUuid, 44}));
+  EXPECT_FALSE(found.foreign);
 }
 
 TEST_F(CensusTest, AStateThatNoSeedOfOursBeganIsForeignUntilTheClusterHasOne) {
   host.files["/opt/mysql/data/grastate.dat"] = grastate(kUuid, "4711");
   context.spec.galera.state_uuid = "";
-  EXPECT_EQ(look().at("foreign"), "yes");
+  EXPECT_TRUE(look().foreign);
   context.spec.galera.state_uuid = kUuid;
-  EXPECT_FALSE(look().contains("foreign"));
+  EXPECT_FALSE(look().foreign);
 }
 
 // Else the node that was to seed is told so again, and refuses, without end (simulation, 19212).
 TEST_F(CensusTest, SoIsADatabaseWithoutASavedState) {
   host.files["/opt/mysql/data/ibdata1"] = "somebody's backup";
   context.spec.galera.state_uuid = "";
-  EXPECT_EQ(look().at("foreign"), "yes");
+  EXPECT_TRUE(look().foreign);
   host.files["/opt/mysql/control/seeding"] = "epoch 4";
-  EXPECT_FALSE(look().contains("foreign"));
+  EXPECT_FALSE(look().foreign);
 }
 
 TEST_F(CensusTest, ARecoveryThatFindsNothingIsForAPerson) {
@@ -251,15 +253,15 @@ TEST_F(CensusTest, ARecoveryThatWasRefusedIsTriedAgainOnceAPersonAsks) {
   const std::string ended =
       docker::read_info(host.docker.answer(docker::look_at_info()))->system_time;
   host.docker.containers["skep-recover"] = {.id = "c",
-                                            .labels = {{"skep.round", "0"}},
+                                            .labels = {{"skep.recovery-generation", "0"}},
                                             .status = "exited",
                                             .exit_code = 67,
                                             .finished_at = ended};
   look();
   EXPECT_THAT(error, HasSubstr("no position can be recovered"));
-  EXPECT_THAT(error, HasSubstr("next   mend what it says"));
+  EXPECT_THAT(error, RefusesWith(Reason::PositionRecoveryFailed, "`skep up`"));
   host.wait(Duration(90'000));
-  EXPECT_EQ(look().at("position"), kUuid + ":10482") << error;
+  EXPECT_EQ(look().position, (protocol::Position{kUuid, 10482})) << error;
 }
 
 // Seen: a disk that was full for 4 s kept a cluster down until somebody ran `up`.
@@ -271,7 +273,7 @@ TEST_F(CensusTest, AFullDiskIsNoRefusal) {
   facts.recovery = docker::Container{};
   facts.recovery->status = "exited";
   facts.recovery->exit_code = 67;
-  facts.recovery->labels["skep.round"] = "0";
+  facts.recovery->labels["skep.recovery-generation"] = "0";
   const auto code_after = [&](const char* words) {
     facts.recovery_log = {words};
     return decide(facts, {.spec = context.spec, .host = context.host}).error().code;
@@ -287,18 +289,18 @@ TEST_F(CensusTest, SoIsOneWhosePositionWasNotKept) {
   ASSERT_THAT(error, HasSubstr("the recovery named no position"));
   crashed_at(host, "10482");
   host.wait(Duration(90'000));
-  EXPECT_EQ(look().at("position"), kUuid + ":10482") << error;
+  EXPECT_EQ(look().position, (protocol::Position{kUuid, 10482})) << error;
 }
 
 // Its engine was stopped in the middle.
 TEST_F(CensusTest, ARecoveryThatEndedWithoutAWordIsMadeAgain) {
   crashed_at(host, "10482");
-  ASSERT_EQ(look().at("position"), kUuid + ":10482");
+  ASSERT_EQ(look().position, (protocol::Position{kUuid, 10482}));
   host.files.erase("/var/lib/skep/position");
   host.docker.changes.clear();
   host.docker.containers["skep-recover"] = {
-      .id = "c", .labels = {{"skep.round", "0"}}, .status = "exited", .exit_code = 0};
-  EXPECT_EQ(look().at("position"), kUuid + ":10482") << error;
+      .id = "c", .labels = {{"skep.recovery-generation", "0"}}, .status = "exited", .exit_code = 0};
+  EXPECT_EQ(look().position, (protocol::Position{kUuid, 10482})) << error;
   EXPECT_THAT(host.docker.changes.front(), HasSubstr("DELETE /containers/skep-recover"));
 }
 

@@ -23,7 +23,7 @@ class EngineIsOff : public Room {
   std::vector<Effect> looks() const override { return {}; }
   Result<Decision> decide(std::span<const Answer> /*seen*/) const override {
     if (off_) return Satisfied{};
-    return Wait{.words = "the engine stops"};
+    return Wait{.reason = Reason::AwaitingDocker, .words = "the engine stops"};
   }
   std::vector<Effect> proof() const override { return {}; }
   Result<void> proved(std::span<const Answer> /*seen*/) const override { return {}; }
@@ -112,7 +112,7 @@ TEST_F(PurgeTest, SaysWhyThePackageSystemGivesNoAnswer) {
   ASSERT_TRUE(run<PackagesRoom>());
   host->hang("dpkg");
   EXPECT_EQ(words(support::pass(*purge_room(), *host)),
-            "engine: whether docker.io may go: dpkg did not end in time");
+            "whether docker.io may go: dpkg did not end in time");
 }
 
 TEST_F(PurgeTest, UsesRpmOnEl) {

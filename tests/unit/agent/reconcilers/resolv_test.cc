@@ -120,7 +120,7 @@ TEST_F(ResolvTest, EndsTheSameWhereverThePowerFails) {
 
 TEST_F(ResolvTest, SaysWhenAToolHangs) {
   host->hang("readlink");
-  EXPECT_EQ(words(run<ResolvRoom>()), "resolv: readlink: readlink did not end in time");
+  EXPECT_EQ(words(run<ResolvRoom>()), "readlink: readlink did not end in time");
 }
 
 TEST_F(ResolvTest, KeepsOnlyServersOutOfAGarbledFile) {

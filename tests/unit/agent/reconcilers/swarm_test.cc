@@ -3,14 +3,17 @@
 
 #include "agent/reconcilers/docker/swarm/decide.h"
 #include "agent/reconcilers/docker/swarm/reconciler.h"
+#include "tests/fakes/cluster_host.h"
 #include "tests/support/cut_everywhere.h"
-#include "tests/unit/agent/reconcilers/cluster_host.h"
+#include "tests/support/pass_outcome.h"
 
 namespace skep::agent::swarm {
 namespace swarm_test {
 
 using support::ClusterHost;
 using support::FakeCluster;
+using support::RefusesWith;
+using support::WaitsWith;
 using testing::AllOf;
 using testing::HasSubstr;
 
@@ -33,9 +36,7 @@ class SwarmTest : public testing::Test {
 
   std::string run(std::size_t index, const Context& context) {
     auto end = support::pass(SwarmRoom(context), *cluster.hosts[index]);
-    if (!end) return "error: " + end.error().message;
-    const auto* wait = std::get_if<Wait>(&*end);
-    return wait == nullptr ? "" : wait->words;
+    return support::outcome_of(end);
   }
 };
 
@@ -53,8 +54,8 @@ TEST_F(SwarmTest, TellsTheTokenAsASecretAndTheIdAsAFact) {
   const SwarmRoom room(support::context_of(0));
   Runner runner(room);
   while (auto effect = runner.next()) runner.answered(host.carry_out(*effect));
-  EXPECT_EQ(runner.found(), (Found{{"swarm_cluster", "swarm1"}, {"swarm_node", "node-sw1"}}));
-  EXPECT_EQ(runner.secrets().at("join_manager").reveal(), cluster.swarm.token());
+  EXPECT_EQ(runner.found(), (Findings{.swarm = {.cluster_id = "swarm1", .node_id = "node-sw1"}}));
+  EXPECT_EQ(runner.secrets().manager.reveal(), cluster.swarm.token());
 }
 
 TEST_F(SwarmTest, AManagerInMaintenanceGivesOthersTheirRolesAllTheSame) {
@@ -76,13 +77,13 @@ TEST_F(SwarmTest, AManagerInMaintenanceGivesOthersTheirRolesAllTheSame) {
 TEST_F(SwarmTest, AnEngineThatItsManagersHearNothingOfIsRestarted) {
   ASSERT_EQ(run(0, support::context_of(0)), "");
   host.docker.lose_session();
-  const std::string words = "the swarm's managers call this node down, reachable";
   Context context = support::context_of(0);
   context.spec.swarm.cluster = cluster.swarm.cluster;
-  EXPECT_EQ(run(0, context), words);
+  const auto end = support::pass(SwarmRoom(context), host);
+  ASSERT_THAT(support::outcome_of(end), WaitsWith(Reason::SwarmNodeNotReady, "down"));
 
   const SwarmRoom room(context);
-  Runner runner(room, {words, Duration(60'000)});
+  Runner runner(room, support::waited_for(std::get<Wait>(*end), Duration(60'000)));
   while (!runner.about_to_disrupt()) {
     ASSERT_TRUE(runner.next());
     runner.answered(host.carry_out(*runner.next()));
@@ -98,7 +99,7 @@ TEST_F(SwarmTest, AManagerThatIsPartedFromTheOthersWaitsAndKeepsItsVote) {
   ASSERT_EQ(run(1, joiner(cluster, 1)), "");
   ASSERT_EQ(run(2, joiner(cluster, 2)), "");
   cluster.swarm.apart = {"sw1"};
-  EXPECT_EQ(run(0, support::context_of(0)), "the swarm's managers elect a leader");
+  EXPECT_THAT(run(0, support::context_of(0)), WaitsWith(Reason::AwaitingSwarmLeader));
   EXPECT_EQ(run(1, joiner(cluster, 1)), "");
   EXPECT_TRUE(cluster.swarm.members.at("node-sw1").manager);
   cluster.swarm.apart.clear();
@@ -129,7 +130,7 @@ TEST_F(SwarmTest, AWorkerThatIsToFoundTheSwarmDoesNotWaitForManagers) {
   Context founder = support::context_of(2);
   founder.spec.swarm = {.act = protocol::SwarmAct::Init};
 
-  EXPECT_THAT(run(2, founder), HasSubstr("`skep down` ends it"));
+  EXPECT_THAT(run(2, founder), RefusesWith(Reason::SwarmConflict, "`skep down`"));
 }
 
 TEST_F(SwarmTest, AFounderThatDoesNotManageYetIsWaitedFor) {
@@ -153,9 +154,9 @@ TEST_F(SwarmTest, ManagersGiveEachNodeItsRole) {
   EXPECT_FALSE(cluster.swarm.members.at("node-sw3").manager);
   EXPECT_EQ(run(2, with_two_managers(joiner(cluster, 2))), "");
   // The cluster has grown: it waits for the others, who say so, also where they wait for it.
-  EXPECT_EQ(run(2, joiner(cluster, 2)), "the swarm's managers make this node one of them");
+  EXPECT_THAT(run(2, joiner(cluster, 2)), WaitsWith(Reason::AwaitingSwarmPromotion));
   cluster.swarm.members.at("node-sw1").lost = true;
-  EXPECT_THAT(run(0, support::context_of(0)), HasSubstr("call this node down"));
+  EXPECT_THAT(run(0, support::context_of(0)), WaitsWith(Reason::SwarmNodeNotReady, "down"));
   EXPECT_EQ(run(2, joiner(cluster, 2)), "");
 }
 
@@ -258,44 +259,42 @@ TEST_F(SwarmTest, RefusesAWorkerOfOthersManagers) {
   third.spec.swarm.join_token = Secret(cluster.swarm.token(false));
   ASSERT_EQ(run(2, third), "");
   third.spec.peers[0].private_address = "10.77.9.9";
-  EXPECT_THAT(run(2, third),
-              AllOf(HasSubstr("in another swarm: that of the manager 10.77.0.11:2377"),
-                    HasSubstr("skep ssh sw3 -- docker swarm leave --force")));
+  EXPECT_THAT(run(2, third), AllOf(RefusesWith(Reason::ForeignSwarm, "10.77.0.11:2377"),
+                                   HasSubstr("skep ssh sw3 -- docker swarm leave --force")));
 }
 
 TEST_F(SwarmTest, WaitsUntilThereIsSomebodyToJoin) {
-  EXPECT_EQ(run(1, support::context_of(1)), "the swarm's first manager");
+  EXPECT_THAT(run(1, support::context_of(1)), WaitsWith(Reason::AwaitingSwarmInit));
   auto context = support::context_of(1);
   context.spec.swarm.act = protocol::SwarmAct::Wait;
-  EXPECT_EQ(run(1, context), "the swarm's first manager");
+  EXPECT_THAT(run(1, context), WaitsWith(Reason::AwaitingSwarmInit));
 }
 
 TEST_F(SwarmTest, RefusesAnEngineThatIsInAnotherSwarm) {
   ASSERT_EQ(run(0, support::context_of(0)), "");
   auto context = support::context_of(0);
   context.spec.swarm.cluster = "other";
-  EXPECT_THAT(run(0, context), HasSubstr("this engine is in another swarm: swarm1"));
+  EXPECT_THAT(run(0, context), RefusesWith(Reason::SwarmConflict, "swarm1"));
 }
 
 TEST_F(SwarmTest, AManagerThatMissedTheEndOfItsSwarmDoesNotWaitForALeader) {
   ASSERT_EQ(run(0, support::context_of(0)), "");
   cluster.swarm.members["gone"] = {.name = "sw2", .address = "10.77.0.12", .up = false};
   auto context = support::context_of(0);
-  ASSERT_EQ(run(0, context), "the swarm's managers elect a leader");
+  ASSERT_THAT(run(0, context), WaitsWith(Reason::AwaitingSwarmLeader));
   context.spec.swarm.cluster = "next";
-  EXPECT_THAT(run(0, context), HasSubstr("this engine is in another swarm: swarm1"));
+  EXPECT_THAT(run(0, context), RefusesWith(Reason::SwarmConflict, "swarm1"));
 }
 
 TEST_F(SwarmTest, SaysHowAHostThatHasMovedComesIn) {
   ASSERT_EQ(run(0, support::context_of(0)), "");
   auto context = support::context_of(0);
   context.spec.peers[0].private_address = "10.77.0.99";
-  EXPECT_THAT(
-      run(0, context),
-      AllOf(HasSubstr("advertises 10.77.0.11 in its swarm, not 10.77.0.99\nnext   "),
-            HasSubstr("skep ssh sw1 -- docker swarm leave --force"), HasSubstr("skep down")));
+  EXPECT_THAT(run(0, context), AllOf(RefusesWith(Reason::SwarmAddressMismatch, "10.77.0.99"),
+                                     HasSubstr("skep ssh sw1 -- docker swarm leave --force"),
+                                     HasSubstr("skep down")));
   context.spec.swarm.cluster = "other";
-  EXPECT_THAT(run(0, context), HasSubstr("this engine is in another swarm: swarm1"));
+  EXPECT_THAT(run(0, context), RefusesWith(Reason::SwarmConflict, "swarm1"));
 }
 
 TEST_F(SwarmTest, RefusesASwarmThatNobodyOfUsFounded) {
@@ -303,13 +302,13 @@ TEST_F(SwarmTest, RefusesASwarmThatNobodyOfUsFounded) {
   host.files.clear();
   auto context = support::context_of(0);
   context.spec.swarm.act = protocol::SwarmAct::Wait;
-  EXPECT_THAT(run(0, context), HasSubstr("is in a swarm already"));
+  EXPECT_THAT(run(0, context), RefusesWith(Reason::ForeignSwarm));
 }
 
 TEST_F(SwarmTest, SomebodyElsesIsNeitherTakenForOursNorEnded) {
   host.docker.found_other_swarm();
   auto context = support::context_of(0);
-  EXPECT_THAT(run(0, context), HasSubstr("is in a swarm already (office)"));
+  EXPECT_THAT(run(0, context), RefusesWith(Reason::ForeignSwarm, "office"));
   context.spec.swarm.cluster = "ours";
   EXPECT_THAT(run(0, context), HasSubstr("skep ssh sw1 -- docker swarm leave --force"));
   context.spec.down = true;
@@ -323,11 +322,11 @@ TEST_F(SwarmTest, WaitsForTheMajorityAndNeverLeavesAsAMember) {
   ASSERT_EQ(run(2, joiner(cluster, 2)), "");
   cluster.hosts[1]->power_off();
   cluster.hosts[2]->power_off();
-  EXPECT_EQ(run(0, support::context_of(0)), "the swarm's managers elect a leader");
+  EXPECT_THAT(run(0, support::context_of(0)), WaitsWith(Reason::AwaitingSwarmLeader));
   host.docker.swarm_state = "pending";
   host.docker.swarm_error = "deadline exceeded";
-  EXPECT_EQ(run(0, support::context_of(0)),
-            "the swarm's managers: too few of them are there (deadline exceeded)");
+  EXPECT_THAT(run(0, support::context_of(0)),
+              WaitsWith(Reason::AwaitingSwarmQuorum, "deadline exceeded"));
   EXPECT_EQ(cluster.swarm.members.size(), 3U);
 }
 
@@ -376,7 +375,7 @@ TEST(SwarmClockTest, AnEngineThatStartedByAWrongClockIsRestartedOnceThatIsRight)
   EXPECT_THAT(words_at("2026-11-01T01:41:01Z"), HasSubstr("restart the engine"));
 }
 
-constexpr const char* kMarker = "/var/lib/skep/swarm.regained";
+constexpr const char* kMarker = "/var/lib/skep/swarm.quorum-recovery";
 
 class SwarmRegainTest : public SwarmTest {
  protected:
@@ -433,15 +432,15 @@ TEST_F(SwarmRegainTest, ARecoveryThatIsBegunAnewHearsThatItWentOnAlone) {
 TEST_F(SwarmRegainTest, ManagersThatAnswerAreNotGivenUp) {
   cluster.hosts[2]->power_off();
   EXPECT_EQ(run(0, regain(0, false)), "");
-  EXPECT_EQ(host.files[kMarker], "7 held\n");
+  EXPECT_EQ(host.files[kMarker], "7 leader_present\n");
   EXPECT_EQ(cluster.swarm.members.size(), 3U);
 }
 
 // The majority came back after it was noted and before it was given up.
 TEST_F(SwarmRegainTest, AMajorityThatCameBackIsHeld) {
-  host.files[kMarker] = "7 begun\n";
+  host.files[kMarker] = "7 started\n";
   EXPECT_EQ(run(0, regain(0, false)), "");
-  EXPECT_EQ(host.files[kMarker], "7 held\n");
+  EXPECT_EQ(host.files[kMarker], "7 leader_present\n");
   EXPECT_EQ(cluster.swarm.members.size(), 3U);
 }
 
@@ -454,7 +453,7 @@ TEST_F(SwarmRegainTest, EntersAnewAfterItsMemberIsStopped) {
   second.docker.containers["db-sw2"] = {.id = "c", .status = "running"};
   second.docker.changes.clear();
   EXPECT_EQ(run(1, regain(1, true)), "");
-  EXPECT_EQ(second.files[kMarker], "7 anew\n");
+  EXPECT_EQ(second.files[kMarker], "7 rejoined\n");
   EXPECT_THAT(
       second.docker.changes,
       testing::ElementsAre(HasSubstr("/containers/db-sw2/stop"), "POST /swarm/leave?force=true",
@@ -517,7 +516,7 @@ TEST_F(SwarmRegainTest, WhatWasTakenDownIsNotGoneOnWith) {
   Context alone = regain(0, false);
   alone.spec.swarm.act = protocol::SwarmAct::Join;
   alone.spec.swarm.managers.clear();
-  EXPECT_THAT(run(0, alone), HasSubstr("in no swarm"));
+  EXPECT_THAT(run(0, alone), RefusesWith(Reason::NoSwarmToRecover));
   Context founder = support::context_of(1);
   founder.spec.swarm.act = protocol::SwarmAct::Init;
   ASSERT_EQ(run(1, founder), "");
@@ -526,7 +525,7 @@ TEST_F(SwarmRegainTest, WhatWasTakenDownIsNotGoneOnWith) {
   back.spec.swarm.cluster = cluster.swarm.cluster;
   back.spec.swarm.managers = {"10.77.0.12:2377"};
   EXPECT_EQ(run(0, back), "");
-  EXPECT_EQ(host.files[kMarker], "7 held\n");
+  EXPECT_EQ(host.files[kMarker], "7 leader_present\n");
   EXPECT_EQ(cluster.swarm.managers(), 2U);
 }
 
@@ -536,7 +535,7 @@ TEST_F(SwarmRegainTest, TheKeeperMayBeWhoMakesTheNextSwarm) {
   founder.spec.swarm.act = protocol::SwarmAct::Init;
   founder.spec.swarm.managers.clear();
   EXPECT_EQ(run(0, founder), "");
-  EXPECT_EQ(host.files[kMarker], "7 held\n");
+  EXPECT_EQ(host.files[kMarker], "7 leader_present\n");
   EXPECT_EQ(cluster.swarm.managers(), 1U);
 }
 

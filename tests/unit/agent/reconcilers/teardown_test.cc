@@ -11,8 +11,8 @@
 #include "agent/reconcilers/galera/member/wipe.h"
 #include "agent/reconcilers/host/packages/facts.h"
 #include "agent/reconcilers/shared/disk_claim.h"
+#include "tests/fakes/cluster_host.h"
 #include "tests/support/cut_everywhere.h"
-#include "tests/unit/agent/reconcilers/cluster_host.h"
 
 namespace skep::agent {
 namespace teardown_test {
@@ -191,6 +191,16 @@ TEST(LayerRoomTest, OnlyAnExplicitWipeTakesTheDataAndTheEpochStays) {
   EXPECT_FALSE(node.holds_rows());
   EXPECT_TRUE(node.host().has("/opt/mysql/control/epoch"));
   EXPECT_FALSE(node.host().docker.engine_runs()) << "files alone were to go";
+}
+
+TEST(LayerRoomTest, AWipePreservesInconsistentData) {
+  Standing node;
+  node.host().database.vote_out();
+
+  ASSERT_TRUE(support::climb(layers({.wipes = true}), node));
+
+  EXPECT_FALSE(node.host().has("/opt/mysql/data/ibdata1"));
+  EXPECT_TRUE(node.host().has("/opt/mysql/inconsistent.1/ibdata1"));
 }
 
 TEST(LayerRoomTest, AWipeLeavesWhatIsOnNoVolumeOfOurs) {

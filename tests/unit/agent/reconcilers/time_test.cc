@@ -1,9 +1,11 @@
 #include "agent/reconcilers/host/time/reconciler.h"
 #include "tests/support/host_case.h"
+#include "tests/support/pass_outcome.h"
 
 namespace skep::agent::time {
 namespace time_test {
 
+using support::RefusesWith;
 using testing::ElementsAre;
 using testing::HasSubstr;
 using testing::IsEmpty;
@@ -37,7 +39,7 @@ TEST_F(TimeTest, WaitsForAServersFirstAnswer) {
   host->tracking = kUnsynchronised;
   const auto end = run<TimeRoom>();
   ASSERT_TRUE(end);
-  EXPECT_EQ(std::get<Wait>(*end).words, "chrony.service: no time server has answered yet");
+  EXPECT_EQ(std::get<Wait>(*end).reason, Reason::NoTimeSource);
 }
 
 TEST_F(TimeTest, WaitsForAClockThatIsFarOff) {
@@ -63,20 +65,20 @@ TEST_F(TimeTest, RefusesAHostWhoseClockNobodyKeeps) {
   host->units.clear();
   const auto end = run<TimeRoom>();
   ASSERT_FALSE(end);
-  EXPECT_EQ(end.error().code, Code::Refused);
+  EXPECT_THAT(support::outcome_of(end), RefusesWith(Reason::NoTimeService));
 }
 
 TEST_F(TimeTest, LeavesAContainersClockToItsHost) {
   host->units.clear();
   context.host.virtualization = "systemd-nspawn";
   ASSERT_TRUE(run<TimeRoom>());
-  EXPECT_EQ(TimeRoom(context).found({})["clock"], "its host's, as in every container");
+  EXPECT_EQ(TimeRoom(context).found({}).time.source, "container host");
   EXPECT_EQ(host->effects(), 0U);
 }
 
 TEST_F(TimeTest, SaysWhenTheToolHangs) {
   host->hang("chronyc");
-  EXPECT_EQ(words(run<TimeRoom>()), "time: chronyc did not end in time");
+  EXPECT_EQ(words(run<TimeRoom>()), "chronyc did not end in time");
 }
 
 TEST_F(TimeTest, TakesGarbageForWhatItIs) {

@@ -6,8 +6,9 @@
 #include <array>
 #include <nlohmann/json.hpp>
 
-#include "agent/core/persistent_state.h"
 #include "common/files.h"
+#include "common/reason.h"
+#include "protocol/state_file.h"
 #include "tests/support/temp_folder.h"
 
 namespace skep::agent {
@@ -41,8 +42,8 @@ TEST_F(EnrollTest, SaysWhoItIsAndLeavesWhatTheAgentNeeds) {
 
   EXPECT_EQ(said["agent_key"].get<std::string>().size(), 40U);
   EXPECT_THAT(said["request"].get<std::string>(), HasSubstr("BEGIN CERTIFICATE REQUEST"));
-  EXPECT_EQ(said["kept"]["cluster"], "");
-  EXPECT_EQ(said["kept"]["term"], 0);
+  EXPECT_EQ(said["state"]["cluster"], "");
+  EXPECT_EQ(said["state"]["term"], 0);
   EXPECT_EQ(*read_config(text(paths.config())), config);
   EXPECT_EQ(text(paths.unit()), "[Unit]\n");
   EXPECT_EQ(mode(paths.secret_key()), 0600U);
@@ -85,15 +86,28 @@ TEST_F(EnrollTest, AHostOfAnotherClusterIsLeftAsItIs) {
   protocol::Kept kept;
   kept.cluster = ClusterId{"dead000000000000"};
   kept.term = 3;
-  ASSERT_TRUE(replace_file(paths.kept(), write_kept(kept)));
+  ASSERT_TRUE(replace_file(paths.kept(), protocol::encode_state(kept)));
 
   const auto said = enrolled();
 
   EXPECT_EQ(said["refused"], "this host belongs to cluster dead000000000000");
-  EXPECT_EQ(said["kept"]["cluster"], "dead000000000000");
-  EXPECT_EQ(said["kept"]["term"], 3);
+  EXPECT_EQ(said["state"]["cluster"], "dead000000000000");
+  EXPECT_EQ(said["state"]["term"], 3);
   EXPECT_EQ(text(paths.config()), "");
   EXPECT_EQ(text(paths.public_key()), "");
+}
+
+TEST_F(EnrollTest, RefusesAHostWithFilesOfVersion01) {
+  for (const char* path : protocol::kFormat1Paths) {
+    ASSERT_TRUE(replace_file(paths.root + path, "{}"));
+    EXPECT_FALSE(read_state_file(paths)) << path;
+    const auto result = enroll(config, paths, "");
+    ASSERT_FALSE(result) << path;
+    EXPECT_EQ(result.error().reason, Reason::NodeStateUnsupported);
+    EXPECT_EQ(text(paths.config()), "");
+    EXPECT_EQ(text(paths.public_key()), "");
+    ASSERT_TRUE(remove_file(paths.root + path));
+  }
 }
 
 TEST(EnrollFlagsTest, TellsAllThatIsWrong) {

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <filesystem>
 #include <fstream>
+#include <thread>
 
 #include "agent/runtime/watchers/docker_events.h"
 #include "agent/runtime/watchers/file_watch.h"
@@ -188,6 +189,32 @@ TEST_F(ViewNoticeTest, ListensAgainWhereTheFolderWasMadeAnew) {
   std::vector<Event> events;
   notice.take(events);
   EXPECT_EQ(events.size(), 1U);
+}
+
+TEST_F(ViewNoticeTest, NeverChangesTheModeOfALinksTarget) {
+  namespace fs = std::filesystem;
+  const std::string target = folder / "secret";
+  std::ofstream(target) << "x";
+  fs::permissions(target, fs::perms::owner_read);
+  {
+    const std::jthread attacker([&](const std::stop_token& stop) {
+      for (std::error_code ignored; !stop.stop_requested();) {
+        fs::create_symlink(target, path + ".link", ignored);
+        fs::rename(path + ".link", path, ignored);
+        std::this_thread::yield();
+      }
+    });
+    for (int i = 0; i < 500; ++i) ViewNotice(path).listen();
+  }
+  EXPECT_EQ(fs::status(target).permissions(), fs::perms::owner_read);
+
+  ViewNotice notice(path);
+  notice.listen();
+  fs::remove(path);
+  fs::create_symlink(target, path);
+  notice.listen();
+  EXPECT_TRUE(fs::is_socket(fs::symlink_status(path)));
+  EXPECT_EQ(fs::status(path).permissions(), fs::perms(0666));
 }
 
 }  // namespace sources_test

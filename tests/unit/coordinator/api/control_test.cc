@@ -13,15 +13,18 @@
 #include <atomic>
 #include <filesystem>
 #include <fstream>
+#include <nlohmann/json.hpp>
 #include <thread>
 
 #include "common/descriptor.h"
+#include "common/json.h"
 #include "common/random.h"
 #include "coordinator/api/control/coordinator_lock.h"
+#include "coordinator/api/control/limits.h"
 #include "coordinator/api/control/lock.h"
 #include "coordinator/api/control/socket.h"
 #include "coordinator/api/control/view_codec.h"
-#include "coordinator/limits.h"
+#include "coordinator/model/limits.h"
 #include "tests/support/sample_cluster.h"
 
 namespace skep::coordinator {
@@ -70,8 +73,8 @@ class ControlTest : public testing::Test {
   static Holder me() { return this_process("skep up", vega::utc("2026-11-23T02:11:40Z")); }
 
   /// Asks in a thread of its own while `seat` is pumped.
-  Result<Document> ask(Seat& seat, const Question& question) {
-    Result<Document> answer = Error{Code::Internal, "not asked"};
+  Result<Json> ask(Seat& seat, const Question& question) {
+    Result<Json> answer = Error{Code::Internal, "not asked"};
     std::atomic<bool> ended = false;
     std::jthread reader([&] {
       answer = ask_host(folder, question, kAnswerPatience);
@@ -191,8 +194,9 @@ TEST_F(ControlTest, AReaderIsAnsweredByWhoeverSitsThere) {
   const auto answer = ask(*seat, AskView{});
 
   ASSERT_TRUE(answer) << answer.error().message;
-  const View view = decode_view((*answer)["view"]);
-  EXPECT_EQ(to_json(encode_view(view)), to_json(encode_view(running)));
+  const auto view = decode_view(json_at(*answer, "view"));
+  ASSERT_TRUE(view) << view.error().message;
+  EXPECT_EQ(encode_view(*view), encode_view(running));
 }
 
 TEST_F(ControlTest, OnlyAReaderGivesWay) {
@@ -239,8 +243,8 @@ TEST_F(ControlTest, NobodyThereIsSaidAtOnce) {
 TEST_F(ControlTest, AnUnknownQuestionIsAnswered) {
   auto seat = Seat::to_read(folder);
   ASSERT_TRUE(seat);
-  EXPECT_THAT(send(*seat, "{\"ask\": \"money\"}\n"), HasSubstr("not known here: money"));
-  EXPECT_THAT(send(*seat, "money\n"), HasSubstr("not JSON"));
+  EXPECT_THAT(send(*seat, "{\"method\": \"money\"}\n"), HasSubstr("not known here: money"));
+  EXPECT_THAT(send(*seat, "money\n"), HasSubstr("invalid JSON"));
 }
 
 TEST_F(ControlTest, AQuestionWithoutEndIsDropped) {
@@ -254,14 +258,14 @@ TEST_F(ControlTest, OnlyAServiceIsAskedToChange) {
   ASSERT_TRUE(seat);
   const auto refused = ask(*seat, AskChange{{.aim = Aim::Up}});
   ASSERT_TRUE(refused);
-  EXPECT_THAT((*refused)["error"].text(), HasSubstr("no service"));
+  EXPECT_THAT(json_string(*refused, "error"), HasSubstr("no service"));
 
   Question heard = AskView{};
   Peer who;
   seat->take_changes([&](const Question& question, const Peer& peer) {
     heard = question;
     who = peer;
-    return Document::object().set("number", 1);
+    return Json{{"number", 1}};
   });
   const Question down = AskChange{{.aim = Aim::Down, .purge = true}};
   ASSERT_TRUE(ask(*seat, down));
@@ -276,7 +280,7 @@ TEST_F(ControlTest, AChangeWhoseAskerHasGivenUpIsNotBegun) {
   int taken = 0;
   seat->take_changes([&](const Question&, const Peer&) {
     ++taken;
-    return Document::object().set("number", 1);
+    return Json{{"number", 1}};
   });
   // As between two runs of a service, which wait for calls under way.
   const auto answer = ask_host(folder, AskChange{{.aim = Aim::Down}}, Duration{1});
@@ -308,7 +312,7 @@ TEST_F(ControlTest, AFlagIsNoAgreement) {
   for (const char* said : {"true", "1", "\"all\"", "[\"sw1\"]", "null"}) {
     const auto heard = decode_question(
         std::string(
-            R"({"ask": "change", "request": {"aim": "up", "until": "serving", "agreed": )") +
+            R"({"method": "change", "request": {"operation": "up", "until": "serving", "approved_orders": )") +
         said + R"(, "may_order": true}})");
     ASSERT_TRUE(heard) << said;
     EXPECT_TRUE(std::get<AskChange>(*heard).agreed.empty()) << said;
@@ -329,15 +333,17 @@ TEST_F(ControlTest, AGroupGetsTheSocketAndNothingElseOfTheFolder) {
 TEST(ViewCodecTest, EveryViewComesBackWhole) {
   for (const View& view : {vega::half_way(), vega::brought_up(), vega::one_short(), vega::refused(),
                            vega::before_it_all()}) {
-    const std::string text = to_json(encode_view(view));
-    const auto document = from_json(text);
+    const std::string text = dump_json(encode_view(view));
+    const auto document = parse_json(text);
     ASSERT_TRUE(document);
-    EXPECT_EQ(to_json(encode_view(decode_view(*document))), text);
+    const auto decoded = decode_view(*document);
+    ASSERT_TRUE(decoded) << decoded.error().message;
+    EXPECT_EQ(dump_json(encode_view(*decoded)), text);
   }
 }
 
 TEST(ViewCodecTest, SurvivesAnyDocument) {
-  const std::string good = to_json(encode_view(vega::one_short()));
+  const std::string good = dump_json(encode_view(vega::one_short()));
   constexpr std::uint64_t kSeed = 7;
   SCOPED_TRACE("seed " + std::to_string(kSeed));
   SeededRandom random(kSeed);
@@ -347,8 +353,8 @@ TEST(ViewCodecTest, SurvivesAnyDocument) {
       text[static_cast<std::size_t>(random.below(text.size()))] =
           "0123456789\"{}[],:x-"[static_cast<std::size_t>(random.below(19))];
     }
-    if (const auto document = from_json(text)) {
-      [[maybe_unused]] const View view = decode_view(*document);
+    if (const auto document = parse_json(text)) {
+      [[maybe_unused]] const auto view = decode_view(*document);
     }
   }
 }

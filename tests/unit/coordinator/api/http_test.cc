@@ -2,6 +2,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 #include <netinet/in.h>
+#include <poll.h>
 #include <sys/socket.h>
 
 #include <array>
@@ -12,7 +13,6 @@
 #include "common/random.h"
 #include "coordinator/api/http/http_server.h"
 #include "coordinator/api/http/metrics.h"
-#include "coordinator/limits.h"
 #include "tests/support/golden.h"
 #include "tests/support/sample_cluster.h"
 
@@ -22,43 +22,6 @@ namespace http_test {
 using testing::HasSubstr;
 using testing::Not;
 using testing::StartsWith;
-
-TEST(RequestTest, IsReadWhenItIsWhole) {
-  const std::string whole = "GET /metrics?x=1 HTTP/1.1\r\nHost: a\r\n\r\n";
-  for (std::size_t size = 0; size < whole.size(); ++size) {
-    const auto part = read_request(std::string_view(whole).substr(0, size));
-    ASSERT_TRUE(part) << size;
-    EXPECT_FALSE(*part) << size;
-  }
-  const auto read = read_request(whole);
-  ASSERT_TRUE(read && *read);
-  EXPECT_EQ(**read, (HttpRequest{.method = "GET", .path = "/metrics"}));
-}
-
-TEST(RequestTest, WhatIsNoneIsRefused) {
-  for (const char* bad : {"GET\r\n\r\n", "GET /\r\n\r\n", "GET metrics HTTP/1.1\r\n\r\n",
-                          "GET / HTTP/2\r\n\r\n", " / HTTP/1.1\r\n\r\n",
-                          "GET /\x01 HTTP/1.1\r\n\r\n", "\r\n\r\n", "GET /a b HTTP/1.1\r\n\r\n"}) {
-    EXPECT_FALSE(read_request(bad)) << bad;
-  }
-  EXPECT_FALSE(read_request(std::string(kHttpRequestMax.count + 1, 'x')));
-}
-
-TEST(RequestTest, SurvivesAnyBytes) {
-  constexpr std::uint64_t kSeed = 5;
-  SCOPED_TRACE("seed " + std::to_string(kSeed));
-  SeededRandom random(kSeed);
-  for (int i = 0; i < 20'000; ++i) {
-    std::string bytes = "GET /metrics HTTP/1.1\r\nHost: vega\r\n\r\n";
-    for (std::uint64_t n = random.below(4); n > 0; --n) {
-      bytes[random.below(bytes.size())] = static_cast<char>(random.below(256));
-    }
-    const auto read = read_request(bytes);
-    if (!read || !*read) continue;
-    EXPECT_TRUE((*read)->path.starts_with('/'));
-    EXPECT_EQ((*read)->path.find_first_of(" \r\n\t"), std::string::npos);
-  }
-}
 
 class HttpServerTest : public testing::Test {
  protected:
@@ -75,15 +38,17 @@ class HttpServerTest : public testing::Test {
       done = true;
     });
     while (!done) {
-      server->pump([](const HttpRequest& one) { return HttpAnswer{.body = one.path}; },
-                   SystemClock().now().tick);
+      server->pump([](const HttpRequest& one) { return HttpResponse{.body = one.path}; });
+      std::this_thread::yield();
     }
     return answer;
   }
 
-  std::string talk(const std::string& bytes) const {
+  void restart(const HttpLimits& limits) { server = listen_http("127.0.0.1:0", limits).value(); }
+
+  Descriptor connect_and_send(const std::string& bytes) const {
     const std::string at = server->endpoint();
-    const Descriptor socket(::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0));
+    Descriptor socket(::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0));
     sockaddr_in name{};
     name.sin_family = AF_INET;
     name.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
@@ -91,10 +56,16 @@ class HttpServerTest : public testing::Test {
     const timeval patience{.tv_sec = 20, .tv_usec = 0};
     ::setsockopt(socket.get(), SOL_SOCKET, SO_RCVTIMEO, &patience, sizeof patience);
     if (::connect(socket.get(), reinterpret_cast<const sockaddr*>(&name), sizeof name) != 0) {
-      return "not connected";
+      return {};
     }
     [[maybe_unused]] const ssize_t sent =
         ::send(socket.get(), bytes.data(), bytes.size(), MSG_NOSIGNAL);
+    return socket;
+  }
+
+  std::string talk(const std::string& bytes) const {
+    const Descriptor socket = connect_and_send(bytes);
+    ::shutdown(socket.get(), SHUT_WR);
     std::string text;
     std::array<char, 4096> buffer;
     for (ssize_t got = 0; (got = ::read(socket.get(), buffer.data(), buffer.size())) > 0;) {
@@ -117,6 +88,84 @@ TEST_F(HttpServerTest, ChangesNothingForAnybody) {
   ASSERT_NE(server, nullptr);
   EXPECT_THAT(ask("POST /down HTTP/1.1\r\n\r\n"), StartsWith("HTTP/1.1 405 "));
   EXPECT_THAT(ask("money\r\n\r\n"), StartsWith("HTTP/1.1 400 "));
+}
+
+TEST_F(HttpServerTest, ServesOnlyCompleteRequests) {
+  const std::string request = "GET /metrics?x=1 HTTP/1.1\r\nHost: a\r\n\r\n";
+  for (std::size_t size = 0; size < request.size(); ++size) {
+    EXPECT_THAT(ask(request.substr(0, size)), Not(StartsWith("HTTP/1.1 200 "))) << size;
+  }
+  EXPECT_THAT(ask(request), testing::EndsWith("\r\n\r\n/metrics"));
+}
+
+TEST_F(HttpServerTest, RejectsMalformedRequests) {
+  for (const char* bad : {"GET\r\n\r\n", "GET /\r\n\r\n", "GET metrics HTTP/1.1\r\n\r\n",
+                          "GET / HTTP/2\r\n\r\n", " / HTTP/1.1\r\n\r\n",
+                          "GET /\x01 HTTP/1.1\r\n\r\n", "\r\n\r\n", "GET /a b HTTP/1.1\r\n\r\n"}) {
+    EXPECT_THAT(ask(bad), StartsWith("HTTP/1.1 400 ")) << bad;
+  }
+}
+
+TEST_F(HttpServerTest, LimitsTheRequestSize) {
+  const std::size_t limit = HttpLimits().request_size.count;
+  std::string request = "GET / HTTP/1.1\r\n";
+  while (request.size() <= limit) request += "A: b\r\n";
+  EXPECT_THAT(ask(request + "\r\n"), StartsWith("HTTP/1.1 400 "));
+  EXPECT_EQ(ask(std::string(limit + 1, 'x')), "");
+}
+
+TEST_F(HttpServerTest, IgnoresRanges) {
+  std::string request = "GET /metrics HTTP/1.1\r\nRange: bytes=0-";
+  while (request.size() < HttpLimits().request_size.count - 8) request += ",-";
+  EXPECT_THAT(ask(request + "\r\n\r\n"), testing::EndsWith("\r\n\r\n/metrics"));
+}
+
+TEST_F(HttpServerTest, DropsAClientThatKeepsSendingSlowly) {
+  restart({.timeout = Duration(50)});
+  const Descriptor slow = connect_and_send("GET /");
+  int sent = 0;
+  while (::send(slow.get(), "x", 1, MSG_NOSIGNAL) == 1) {
+    ASSERT_LT(++sent, 2'000);
+    std::this_thread::sleep_for(Duration(5));
+  }
+}
+
+TEST_F(HttpServerTest, QueuesClientsBeyondTheConnectionLimit) {
+  restart({.connections = 1});
+  const Descriptor first = connect_and_send("GET /");
+  const Descriptor second = connect_and_send("POST / HTTP/1.1\r\n\r\n");
+  pollfd response{.fd = second.get(), .events = POLLIN};
+  EXPECT_EQ(::poll(&response, 1, 50), 0);
+  ::shutdown(first.get(), SHUT_RDWR);
+  EXPECT_EQ(::poll(&response, 1, 20'000), 1);
+}
+
+TEST_F(HttpServerTest, StopsWithoutWaitingForClients) {
+  const Descriptor idle = connect_and_send("GET /");
+  const Descriptor waiting = connect_and_send("GET / HTTP/1.1\r\n\r\n");
+  ASSERT_THAT(talk("POST / HTTP/1.1\r\n\r\n"), StartsWith("HTTP/1.1 405 "));
+  const std::string endpoint = server->endpoint();
+  const Tick start = SystemClock().now().tick;
+  server.reset();
+  EXPECT_LT(SystemClock().now().tick - start, HttpLimits().timeout / 2);
+  EXPECT_TRUE(listen_http(endpoint));
+}
+
+TEST_F(HttpServerTest, SurvivesCorruptedRequests) {
+  constexpr std::uint64_t kSeed = 5;
+  SCOPED_TRACE("seed " + std::to_string(kSeed));
+  SeededRandom random(kSeed);
+  for (int i = 0; i < 500; ++i) {
+    std::string bytes = "GET /metrics HTTP/1.1\r\nHost: vega\r\n\r\n";
+    for (std::uint64_t n = 1 + random.below(3); n > 0; --n) {
+      bytes[random.below(bytes.size())] = static_cast<char>(random.below(256));
+    }
+    const std::string response = ask(bytes);
+    if (!response.starts_with("HTTP/1.1 200 ")) continue;
+    const std::string path = response.substr(response.find("\r\n\r\n") + 4);
+    EXPECT_THAT(path, StartsWith("/"));
+    EXPECT_EQ(path.find_first_of(" \r\n\t"), std::string::npos);
+  }
 }
 
 TEST_F(HttpServerTest, APortThatIsTakenIsSaid) {
@@ -145,6 +194,15 @@ TEST(MetricsTest, APositionKeepsEveryDigit) {
   View view = vega::one_short();
   view.nodes[0].health->galera.last_committed = 123'456'789'012'345;
   EXPECT_THAT(metrics_text(view, {}, view.at), HasSubstr("node=\"sw1\"} 123456789012345\n"));
+}
+
+TEST(MetricsTest, ExportsEachConditionOnce) {
+  const View view = vega::one_short();
+  const std::string text = metrics_text(view, {}, view.at);
+  const std::string series = R"(node="sw2",reason="AgentSilent",subject="",severity="critical"} 1)";
+  EXPECT_THAT(text, HasSubstr(series));
+  EXPECT_EQ(text.find(series), text.rfind(series));
+  EXPECT_THAT(text, HasSubstr(R"(node="",reason="MembersMissing",subject="",severity="warning")"));
 }
 
 TEST(MetricsTest, WhatANodeSaidBeginsNoOtherMetric) {

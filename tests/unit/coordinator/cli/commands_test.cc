@@ -19,14 +19,19 @@
 #include "common/descriptor.h"
 #include "common/files.h"
 #include "common/processes.h"
-#include "coordinator/cli/commands/call.h"
-#include "coordinator/cli/commands/change.h"
-#include "coordinator/cli/commands/place.h"
-#include "coordinator/cli/commands/remote.h"
+#include "common/strings.h"
+#include "coordinator/cli/applied_config.h"
+#include "coordinator/cli/change.h"
+#include "coordinator/cli/cluster_context.h"
+#include "coordinator/cli/command_line.h"
 #include "coordinator/cli/commands/serve_install.h"
-#include "coordinator/cli/commands/terminal.h"
-#include "coordinator/cli/commands/verify/judge.h"
-#include "coordinator/cli/commands/verify/looks.h"
+#include "coordinator/cli/commands/verify/checks.h"
+#include "coordinator/cli/commands/verify/probes.h"
+#include "coordinator/cli/invocation.h"
+#include "coordinator/cli/provider_factory.h"
+#include "coordinator/cli/remote.h"
+#include "coordinator/cli/state_directory.h"
+#include "coordinator/cli/terminal.h"
 #include "coordinator/model/cluster_state.h"
 #include "coordinator/model/ledger.h"
 #include "tests/support/temp_folder.h"
@@ -39,164 +44,33 @@ using testing::ElementsAre;
 using testing::HasSubstr;
 using testing::IsEmpty;
 
-Call call_of(const std::vector<std::string>& arguments) {
-  const ParsedCall parsed = parse_call(arguments);
-  EXPECT_TRUE(parsed.run) << parsed.words;
-  return parsed.call;
-}
-
-TEST(CommandLineTest, HandsOverWhatIsBehindTheDashesWordForWord) {
-  const Call call =
-      call_of({"ssh", "sw1", "--", "sh", "-c", "echo \"$1\"", "--yes", "", "{}", "[a,b]"});
-  EXPECT_EQ(call.command, "ssh");
-  EXPECT_EQ(call.node, "sw1");
-  EXPECT_FALSE(call.yes);
-  EXPECT_THAT(call.rest, ElementsAre("sh", "-c", "echo \"$1\"", "--yes", "", "{}", "[a,b]"));
-}
-
-TEST(CommandLineTest, TakesGlobalOptionsOnEitherSide) {
-  EXPECT_TRUE(call_of({"-o", "json", "status"}).json);
-  EXPECT_TRUE(call_of({"status", "-o", "json"}).json);
-  EXPECT_TRUE(call_of({"up", "--yes"}).yes);
-  EXPECT_EQ(call_of({"-c", "x.yaml", "local", "cut", "sw2"}).command, "local cut");
-  EXPECT_EQ(call_of({"-c", "x.yaml", "local", "cut", "sw2"}).config, "x.yaml");
-}
-
-TEST(CommandLineTest, TellsTheThreeWaysToWipe) {
-  EXPECT_FALSE(call_of({"down", "--yes"}).wipe_data);
-  EXPECT_EQ(call_of({"down", "--yes", "--wipe-data"}).wipe_data, "");
-  EXPECT_EQ(call_of({"down", "--yes", "--wipe-data=vega"}).wipe_data, "vega");
-}
-
-TEST(CommandLineTest, TheLineThatGoesOnAsksForTheSameAndAgreesToNothing) {
-  const auto goes_on = [](std::vector<std::string> arguments) {
-    return again(call_of(std::move(arguments)));
-  };
-  // Without it a playground's machines, and a service's ledger, are closed to whoever goes on.
-  ::setenv("SUDO_USER", "anna", 1);
-  EXPECT_EQ(goes_on({"up", "--yes"}), "sudo skep up");
-  ::unsetenv("SUDO_USER");
-  EXPECT_EQ(goes_on({"up", "--yes"}), "skep up");
-  EXPECT_EQ(goes_on({"-c", "p.yaml", "up", "--until", "prepared"}),
-            "skep -c p.yaml up --until prepared");
-  EXPECT_EQ(goes_on({"down", "--purge", "--wipe-data=vega"}), "skep down --purge --wipe-data");
-  EXPECT_EQ(goes_on({"recover", "--missing", "sw3", "--lose-after", "7", "--yes"}),
-            "skep recover --lose-after 7 --missing sw3");
-  EXPECT_EQ(goes_on({"replace", "sw2"}), "skep replace sw2");
-  EXPECT_EQ(goes_on({"resume", "sw1", "sw2"}), "skep resume sw1 sw2");
-  EXPECT_EQ(goes_on({"cancel", "sw1", "--surplus", "--say", "x"}), "skep cancel sw1 --surplus");
-}
-
-// Of two guests `cancel sw2 sw2` ended one as if all went: nobody looked whether sw1 has all rows.
-TEST(CommandLineTest, ANodeThatIsNamedTwiceIsOne) {
-  EXPECT_THAT(call_of({"cancel", "sw2", "sw1", "sw2"}).nodes, ElementsAre("sw2", "sw1"));
-}
-
-TEST(CommandLineTest, TakesTheDiskThatIsGiven) {
-  const Call call = call_of({"disk", "give", "sw3", "/dev/vdb", "--serial", "SK-0007"});
-  EXPECT_EQ(call.command, "disk give");
-  EXPECT_EQ(call.node, "sw3");
-  EXPECT_EQ(call.disk, "/dev/vdb");
-  EXPECT_EQ(call.serial, "SK-0007");
-  EXPECT_TRUE(parse_call({"disk", "give", "sw3"}).mistake);
-}
-
-TEST(CommandLineTest, TakesWhatIsGivenUpByItsNumber) {
-  EXPECT_EQ(call_of({"up", "--lose-after", "23"}).lose_after, 23);
-  EXPECT_EQ(call_of({"replace", "sw1", "--lose-after=23"}).lose_after, 23);
-  EXPECT_FALSE(call_of({"up"}).lose_after);
-  EXPECT_TRUE(parse_call({"up", "--lose-after", "all"}).mistake);
-}
-
-TEST(CommandLineTest, TakesTheWordsForAnotherMachine) {
-  const Call call = call_of({"replace", "sw2", "--order", "--say", "cancel 100015 of vega"});
-  EXPECT_EQ(call.node, "sw2");
-  EXPECT_TRUE(call.order);
-  EXPECT_EQ(call.say, "cancel 100015 of vega");
-  EXPECT_TRUE(parse_call({"replace"}).mistake);
-}
-
 TEST(ReplaceCommandTest, AHostOfAPersonsOwnIsForgottenWithItsKey) {
   test::TempFolder folder;
   ASSERT_TRUE(replace_file(folder / "skep.yaml",
                            "cluster: vega\nprovider: hosts\nnetwork: {private: 10.0.8.0/24}\n"
                            "nodes:\n"
                            "  - {name: sw1, address: 10.0.8.11, private_address: 10.0.8.11}\n"));
-  Call call{.command = "replace", .config = folder / "skep.yaml", .node = "sw1"};
-  auto opened = open_place(call);
-  const Place& place = *std::get<std::unique_ptr<Place>>(opened);
-  const std::string key = of_node(NodeId("sw1"), "host_key");
-  const std::string pinned = place.folder + "/known_hosts.sw1";
+  Invocation invocation{.command = "replace", .config = folder / "skep.yaml"};
+  ReplaceOptions options{.node = "sw1"};
+  auto opened = load_context(invocation);
+  const ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(opened);
+  const NodeId node("sw1");
+  const auto key = fact::kHostKey.of(node);
+  const std::string pinned = context.folder + "/known_hosts.sw1";
   ASSERT_TRUE(replace_file(pinned, "old"));
   {
-    const auto ledger = open_ledger(place);
+    const auto ledger = open_ledger(context);
     ASSERT_TRUE(ledger && (*ledger)->put({{key, "old"}}));
   }
   testing::internal::CaptureStderr();
-  EXPECT_EQ(replace_command(call), 3);
+  EXPECT_EQ(run_command(invocation, options), 3);
   EXPECT_THAT(testing::internal::GetCapturedStderr(), HasSubstr("replace sw1 of vega"));
   EXPECT_TRUE(read_file(pinned)->has_value());
 
-  call.say = "replace sw1 of vega";
-  EXPECT_EQ(replace_command(call), 0);
+  options.confirm = "replace sw1 of vega";
+  EXPECT_EQ(run_command(invocation, options), 0);
   EXPECT_FALSE(read_file(pinned)->has_value());
-  EXPECT_EQ((*open_ledger(place))->fact(key).value_or(""), "");
-}
-
-TEST(CommandLineTest, KeepsAStatementWhole) {
-  EXPECT_EQ(call_of({"sql", "sw1", "-e", "SELECT 'a, b' -- \"c\""}).statement,
-            "SELECT 'a, b' -- \"c\"");
-  EXPECT_FALSE(call_of({"sql", "sw1"}).statement);
-}
-
-TEST(CommandLineTest, AStatementOfNothingIsAMistake) {
-  for (const char* nothing : {"", "  ", "\n"}) {
-    const ParsedCall parsed = parse_call({"sql", "sw1", "-e", nothing});
-    EXPECT_TRUE(parsed.mistake);
-    EXPECT_THAT(parsed.words, HasSubstr("-e wants a statement"));
-  }
-}
-
-TEST(CommandLineTest, SaysWhatIsWrong) {
-  for (const auto& arguments : std::vector<std::vector<std::string>>{{},
-                                                                     {"upp"},
-                                                                     {"why"},
-                                                                     {"up", "sw1"},
-                                                                     {"status", "--", "x"},
-                                                                     {"-o", "xml", "status"},
-                                                                     {"local"},
-                                                                     {"logs", "sw1", "-n", "-4"}}) {
-    const ParsedCall parsed = parse_call(arguments);
-    EXPECT_FALSE(parsed.run);
-    EXPECT_TRUE(parsed.mistake);
-    EXPECT_FALSE(parsed.words.empty());
-  }
-  EXPECT_THAT(parse_call({"--version"}).words, HasSubstr("skep "));
-  EXPECT_THAT(parse_call({"down", "--help"}).words, HasSubstr("--wipe-data"));
-}
-
-TEST(CommandLineTest, NamesTheWordThatIsNoCommandAndTheNearest) {
-  EXPECT_EQ(parse_call({"stat"}).words, "stat is no command; did you mean status?");
-  EXPECT_EQ(parse_call({"-o", "json", "verfy"}).words, "verfy is no command; did you mean verify?");
-  EXPECT_EQ(parse_call({"local", "lits"}).words,
-            "local lits is no command; did you mean local list?");
-  EXPECT_EQ(parse_call({"frobnicate"}).words, "frobnicate is no command");
-  EXPECT_EQ(parse_call({}).words, "A subcommand is required");
-}
-
-TEST(CommandLineTest, SaysWhatANumberOfLinesIs) {
-  for (const char* wrong : {"x", "-4", "0", "5x", "1.5"}) {
-    EXPECT_THAT(parse_call({"events", std::string("--lines=") + wrong}).words,
-                HasSubstr("is not a number of lines; write one like 50"));
-  }
-  EXPECT_EQ(call_of({"events", "-n", "5"}).lines, 5U);
-}
-
-TEST(CommandLineTest, KnowsThatAMistakeIsToBeADocument) {
-  EXPECT_TRUE(parse_call({"-o", "json", "frobnicate"}).call.json);
-  EXPECT_TRUE(parse_call({"events", "-n", "x", "-ojson"}).call.json);
-  EXPECT_FALSE(parse_call({"frobnicate"}).call.json);
-  EXPECT_EQ(parse_call({"-o", "json", "why"}).call.command, "why");
+  EXPECT_FALSE((*open_ledger(context))->has(key));
 }
 
 TEST(RemoteTest, HandsEachArgumentOverExactly) {
@@ -270,84 +144,84 @@ TEST(RemoteTest, AStatementIsUtf8WhateverTheContainersLocale) {
 
 TEST(PlaceTest, TwoConnectionsOfOneProcessKeepTheirLocksAgainstAnother) {
   const test::TempFolder folder;
-  Place place;
-  place.folder = folder / ".skep";
-  place.config.cluster = "vega";
-  const std::string path = place.folder + "/ledger.db";
+  ClusterContext context;
+  context.folder = folder / ".skep";
+  context.config.cluster = "vega";
+  const std::string path = context.folder + "/ledger.db";
   const auto another = [&](const std::string& statement) {
     const auto ended = skep::run({.argv = {"sqlite3", path, statement}});
     return ended && ended->status == 0 ? ended->out : "cannot read it";
   };
-  const auto first = open_ledger(place);
-  const auto second = look_into_ledger(place);
+  const auto first = open_ledger(context);
+  const auto second = open_ledger_or_empty(context);
   ASSERT_TRUE(first && second);
   // Were it the last to hold it, it would take the log away with it.
-  EXPECT_EQ(another("SELECT value FROM facts WHERE name = 'name'"), "vega\n");
-  ASSERT_TRUE((*first)->put({{"first", "1"}}));
-  ASSERT_TRUE((*second)->put({{"second", "2"}}));
-  EXPECT_EQ(another("SELECT value FROM facts WHERE name IN ('first', 'second') ORDER BY name"),
+  EXPECT_EQ(another("SELECT value FROM facts WHERE name = 'cluster_name'"), "\"vega\"\n");
+  ASSERT_TRUE((*first)->put({{fact::kEpoch, 1U}}));
+  ASSERT_TRUE((*second)->put({{fact::kGeneration, 2U}}));
+  EXPECT_EQ(another("SELECT value FROM facts WHERE name IN ('epoch', 'generation') ORDER BY name"),
             "1\n2\n");
   EXPECT_EQ(another("PRAGMA quick_check"), "ok\n");
 }
 
 TEST(PlaceTest, NoLedgerIsMadeInPlaceOfOneThatIsLost) {
   const test::TempFolder folder;
-  Place place;
-  place.folder = folder / ".skep";
-  place.config.cluster = "vega";
-  ASSERT_TRUE(open_ledger(place));
-  ASSERT_TRUE(keep_applied(place));
-  ASSERT_TRUE(open_ledger(place));
+  ClusterContext context;
+  context.folder = folder / ".skep";
+  context.config.cluster = "vega";
+  ASSERT_TRUE(open_ledger(context));
+  ASSERT_TRUE(save_applied_config(context));
+  ASSERT_TRUE(open_ledger(context));
 
-  const std::string path = place.folder + "/ledger.db";
+  const std::string path = context.folder + "/ledger.db";
   ASSERT_TRUE(remove_file(path));
-  EXPECT_FALSE(open_ledger(place));
-  EXPECT_FALSE(look_into_ledger(place)) << "`status` would call it a cluster that never was";
+  EXPECT_FALSE(open_ledger(context));
+  EXPECT_FALSE(open_ledger_or_empty(context)) << "`status` would call it a cluster that never was";
   // `adopt` sets the YAML aside first, and may find no room for another ledger.
-  const std::string applied = place.folder + "/applied.yaml";
+  const std::string applied = context.folder + "/applied.yaml";
   ASSERT_EQ(std::rename(applied.c_str(), (applied + ".before").c_str()), 0);
-  EXPECT_FALSE(open_ledger(place));
-  EXPECT_FALSE(has_ledger(place));
+  EXPECT_FALSE(open_ledger(context));
+  EXPECT_FALSE(has_ledger(context));
   ASSERT_TRUE(replace_file(path, ""));
-  EXPECT_FALSE(look_into_ledger(place));
+  EXPECT_FALSE(open_ledger_or_empty(context));
   EXPECT_EQ(read_file(path)->value_or("gone"), "");
 }
 
 TEST(PlaceTest, AWatchBeginsAlsoBesideAYamlThatIsHalfEdited) {
   const test::TempFolder folder;
-  const Call call{.command = "serve", .config = folder / "skep.yaml"};
-  ASSERT_TRUE(replace_file(call.config, "cluster: vega\nnodes: [sw1, sw2, sw3]\n"));
+  const Invocation invocation{.command = "serve", .config = folder / "skep.yaml"};
+  ASSERT_TRUE(replace_file(invocation.config, "cluster: vega\nnodes: [sw1, sw2, sw3]\n"));
   {
-    const auto written = open_place(call);
-    ASSERT_TRUE(keep_applied(*std::get<std::unique_ptr<Place>>(written)));
+    const auto written = load_context(invocation);
+    ASSERT_TRUE(save_applied_config(*std::get<std::unique_ptr<ClusterContext>>(written)));
   }
-  ASSERT_TRUE(replace_file(call.config, "cluster: vega\nnodes: [sw1, sw2\n"));
-  const auto opened = open_place_to_watch(call);
-  ASSERT_TRUE(std::holds_alternative<std::unique_ptr<Place>>(opened));
-  const Place& place = *std::get<std::unique_ptr<Place>>(opened);
-  EXPECT_EQ(place.config.nodes.size(), 3);
-  EXPECT_EQ(place.folder, folder / ".skep");
+  ASSERT_TRUE(replace_file(invocation.config, "cluster: vega\nnodes: [sw1, sw2\n"));
+  const auto opened = load_applied_context(invocation);
+  ASSERT_TRUE(std::holds_alternative<std::unique_ptr<ClusterContext>>(opened));
+  const ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(opened);
+  EXPECT_EQ(context.config.nodes.size(), 3);
+  EXPECT_EQ(context.folder, folder / ".skep");
   ASSERT_TRUE(remove_file(folder / ".skep/applied.yaml"));
-  EXPECT_TRUE(std::holds_alternative<int>(open_place_to_watch(call)));
+  EXPECT_TRUE(std::holds_alternative<int>(load_applied_context(invocation)));
 }
 
 // The service's next watch would take each member back to the settings of before.
 TEST(PlaceTest, ARecoveryThatWasBegunHasAppliedItsYaml) {
   const test::TempFolder folder;
-  Place place;
-  place.folder = folder / ".skep";
-  ASSERT_TRUE(make_state_folder(place));
-  place.text = "of the last up";
-  ASSERT_TRUE(keep_applied(place));
-  place.text = "edited since";
-  const auto applied = [&] { return read_file(place.folder + "/applied.yaml")->value_or(""); };
+  ClusterContext context;
+  context.folder = folder / ".skep";
+  ASSERT_TRUE(create_state_directory(context));
+  context.text = "of the last up";
+  ASSERT_TRUE(save_applied_config(context));
+  context.text = "edited since";
+  const auto applied = [&] { return read_file(context.folder + "/applied.yaml")->value_or(""); };
   View view;
   view.failed = Error{Code::Refused, "sw1 is Primary"};
-  ASSERT_TRUE(keep_recovered(place, view));
+  ASSERT_TRUE(keep_recovered(context, view));
   EXPECT_EQ(applied(), "of the last up");
   view.failed = Error{Code::TimedOut, "sw1 serves, and sw2 does not come up"};
   view.recovers = true;
-  ASSERT_TRUE(keep_recovered(place, view));
+  ASSERT_TRUE(keep_recovered(context, view));
   EXPECT_EQ(applied(), "edited since");
 }
 
@@ -356,31 +230,31 @@ TEST(PlaceTest, WhatTheNodesHaveInCommonIsFixedOnceItStands) {
   const auto place_with = [&](const std::string& more) {
     EXPECT_TRUE(
         replace_file(folder / "skep.yaml", "cluster: vega\nnodes: [sw1, sw2, sw3]\n" + more));
-    auto opened = open_place(Call{.command = "up", .config = folder / "skep.yaml"});
-    return std::move(std::get<std::unique_ptr<Place>>(opened));
+    auto opened = load_context(Invocation{.command = "up", .config = folder / "skep.yaml"});
+    return std::move(std::get<std::unique_ptr<ClusterContext>>(opened));
   };
-  ASSERT_TRUE(keep_applied(*place_with("")));
+  ASSERT_TRUE(save_applied_config(*place_with("")));
   const auto other = place_with("network: {subnet: 10.79.0.0/24}\n");
   const auto ledger = make_memory_ledger();
-  ASSERT_TRUE(ledger->put({{"gate/quorate", "1"}}));
-  EXPECT_TRUE(may_apply(*other, *ledger));
-  ASSERT_TRUE(ledger->put({{"network_id", "n1"}}));
-  const auto refused = may_apply(*other, *ledger);
+  ASSERT_TRUE(ledger->put({{fact::kQuorateGate, 1U}}));
+  EXPECT_TRUE(check_config_change(*other, *ledger));
+  ASSERT_TRUE(ledger->put({{fact::kNetworkId, "n1"}}));
+  const auto refused = check_config_change(*other, *ledger);
   ASSERT_FALSE(refused);
   EXPECT_THAT(refused.error().message, HasSubstr("network.subnet is 10.78.0.0/24 for as long as"));
-  EXPECT_TRUE(may_apply(*place_with(""), *ledger));
-  ASSERT_TRUE(ledger->put({{"down", "done"}}));
-  EXPECT_TRUE(may_apply(*other, *ledger));
+  EXPECT_TRUE(check_config_change(*place_with(""), *ledger));
+  ASSERT_TRUE(ledger->put({{fact::kDown, DownState::Done}}));
+  EXPECT_TRUE(check_config_change(*other, *ledger));
 }
 
 TEST(PlaceTest, AClusterKeepsItsNameAlsoAfterADown) {
   const test::TempFolder folder;
-  Place place;
-  place.folder = folder / ".skep";
-  place.config.cluster = "nova";
+  ClusterContext context;
+  context.folder = folder / ".skep";
+  context.config.cluster = "nova";
   const auto ledger = make_memory_ledger();
-  ASSERT_TRUE(ledger->put({{"down", "done"}, {"name", "vega"}}));
-  const auto refused = may_apply(place, *ledger);
+  ASSERT_TRUE(ledger->put({{fact::kDown, DownState::Done}, {fact::kClusterName, "vega"}}));
+  const auto refused = check_config_change(context, *ledger);
   ASSERT_FALSE(refused);
   EXPECT_THAT(refused.error().message, HasSubstr("that of cluster vega, not nova"));
 }
@@ -390,31 +264,31 @@ TEST(PlaceTest, AnotherSeriesOfTheDatabaseTakesNoDataOver) {
   const auto place_with = [&](const std::string& image) {
     EXPECT_TRUE(replace_file(folder / "skep.yaml",
                              "cluster: vega\nnodes: [sw1]\ngalera: {image: \"" + image + "\"}\n"));
-    auto opened = open_place(Call{.command = "up", .config = folder / "skep.yaml"});
-    return std::move(std::get<std::unique_ptr<Place>>(opened));
+    auto opened = load_context(Invocation{.command = "up", .config = folder / "skep.yaml"});
+    return std::move(std::get<std::unique_ptr<ClusterContext>>(opened));
   };
-  ASSERT_TRUE(keep_applied(*place_with("r:5000/skep/mariadb:10.11")));
+  ASSERT_TRUE(save_applied_config(*place_with("r:5000/skep/mariadb:10.11")));
   const auto ledger = make_memory_ledger();
-  EXPECT_TRUE(may_apply(*place_with("mariadb:11.4"), *ledger));
-  ASSERT_TRUE(ledger->put({{"state_uuid", "u"}, {"down", "done"}}));
-  const auto refused = may_apply(*place_with("mariadb:11.4-2"), *ledger);
+  EXPECT_TRUE(check_config_change(*place_with("mariadb:11.4"), *ledger));
+  ASSERT_TRUE(ledger->put({{fact::kStateUuid, "u"}, {fact::kDown, DownState::Done}}));
+  const auto refused = check_config_change(*place_with("mariadb:11.4-2"), *ledger);
   ASSERT_FALSE(refused);
   EXPECT_THAT(refused.error().message, HasSubstr("of MariaDB 11.4, and the data are of 10.11"));
-  EXPECT_TRUE(may_apply(*place_with("r:5000/skep/mariadb:10.11-2"), *ledger));
-  EXPECT_TRUE(may_apply(*place_with("r:5000/mariadb"), *ledger));
-  ASSERT_TRUE(ledger->put({{"state_uuid", ""}}));
-  EXPECT_TRUE(may_apply(*place_with("mariadb:11.4"), *ledger));
+  EXPECT_TRUE(check_config_change(*place_with("r:5000/skep/mariadb:10.11-2"), *ledger));
+  EXPECT_TRUE(check_config_change(*place_with("r:5000/mariadb"), *ledger));
+  ASSERT_TRUE(ledger->put({{fact::kStateUuid, kUnset}}));
+  EXPECT_TRUE(check_config_change(*place_with("mariadb:11.4"), *ledger));
 }
 
 TEST(ServeCommandTest, TakesNoKeyOfRootsForThatOfWhoeverTypesSudo) {
   const test::TempFolder folder;
-  Place place{.file = "skep.yaml", .folder = folder.path()};
+  ClusterContext context{.file = "skep.yaml", .folder = folder.path()};
   const auto with_key = [&](const std::string& key) {
-    place.text =
+    context.text =
         "cluster: vega\nprovider: hosts\nnetwork: {private: 10.0.8.0/24}\n"
         "nodes: [{name: sw1, address: 10.0.8.11, key: " +
         key + "}]\n";
-    return names_keys_for_root(place);
+    return check_key_paths_under_sudo(context);
   };
   if (::geteuid() == 0) {
     ASSERT_EQ(::chown(folder.path().c_str(), 1000, 1000), 0);
@@ -430,26 +304,26 @@ TEST(ServeCommandTest, TakesNoKeyOfRootsForThatOfWhoeverTypesSudo) {
 
 TEST(ServeCommandTest, AnInstallThatWasCutFindsTheLedgerAgainAndNobodyMakesAnother) {
   const test::TempFolder folder;
-  Place place;
-  place.folder = folder / ".skep";
-  place.config.cluster = "vega";
+  ClusterContext context;
+  context.folder = folder / ".skep";
+  context.config.cluster = "vega";
   {
-    const auto ledger = open_ledger(place);
-    ASSERT_TRUE(ledger && (*ledger)->put({{"state_uuid", "7f24"}}));
+    const auto ledger = open_ledger(context);
+    ASSERT_TRUE(ledger && (*ledger)->put({{fact::kStateUuid, "7f24"}}));
   }
   const auto is_found_again = [&] {
-    EXPECT_FALSE(open_ledger(place));
-    EXPECT_TRUE(take_back(place));
-    const auto ledger = open_ledger(place);
-    return ledger && (*ledger)->fact("state_uuid") == "7f24";
+    EXPECT_FALSE(open_ledger(context));
+    EXPECT_TRUE(take_back(context));
+    const auto ledger = open_ledger(context);
+    return ledger && (*ledger)->get(fact::kStateUuid) == "7f24";
   };
-  const std::string aside = place.folder + ".moved";
-  ASSERT_EQ(std::rename(place.folder.c_str(), aside.c_str()), 0);
+  const std::string aside = context.folder + ".moved";
+  ASSERT_EQ(std::rename(context.folder.c_str(), aside.c_str()), 0);
   EXPECT_TRUE(is_found_again());
-  ASSERT_EQ(std::rename(place.folder.c_str(), aside.c_str()), 0);
-  ASSERT_EQ(::symlink((folder / "home/.skep").c_str(), place.folder.c_str()), 0);
+  ASSERT_EQ(std::rename(context.folder.c_str(), aside.c_str()), 0);
+  ASSERT_EQ(::symlink((folder / "home/.skep").c_str(), context.folder.c_str()), 0);
   EXPECT_TRUE(is_found_again());
-  EXPECT_TRUE(take_back(place)) << "there is nothing to take back";
+  EXPECT_TRUE(take_back(context)) << "there is nothing to take back";
 }
 
 TEST(ServeCommandTest, TheYamlIsThereAlsoWhereNoLinkCanBeLeft) {
@@ -484,7 +358,8 @@ TEST(ServeCommandTest, LivesOnBesideALedgerThatDoesNotOpenAndSaysWhy) {
   const pid_t service = ::fork();
   if (service == 0) {
     ::setenv("NOTIFY_SOCKET", path.c_str(), 1);
-    std::_Exit(serve_command(Call{.command = "serve", .config = folder / "skep.yaml"}));
+    std::_Exit(run_command(Invocation{.command = "serve", .config = folder / "skep.yaml"},
+                           ServeOptions{}));
   }
   ASSERT_GT(service, 0);
   std::array<char, 1'024> words{};
@@ -511,36 +386,36 @@ int status_of(const std::function<int()>& command) {
 
 TEST(InitCommandTest, LeavesNoHalfOfAYamlWhereTheDiskIsFull) {
   const test::TempFolder folder;
-  const Call call{.command = "init", .config = folder / "skep.yaml", .cluster = "vega"};
+  const Invocation invocation{.command = "init", .config = folder / "skep.yaml"};
   EXPECT_EQ(status_of([&] {
               const rlimit little{.rlim_cur = 100, .rlim_max = 100};
               ::signal(SIGXFSZ, SIG_IGN);
               ::setrlimit(RLIMIT_FSIZE, &little);
-              return init_command(call);
+              return run_command(invocation, InitOptions{});
             }),
             4);
-  EXPECT_FALSE(read_file(call.config)->has_value());
-  EXPECT_EQ(init_command(call), 0);
+  EXPECT_FALSE(read_file(invocation.config)->has_value());
+  EXPECT_EQ(run_command(invocation, InitOptions{}), 0);
 }
 
 // Its YAML was kept at its end alone: a watch and `plan` went by the one of before.
 TEST(RecoverCommandTest, OneThatIsKilledHalfwayHasAppliedItsYaml) {
   const test::TempFolder folder;
-  const Call call{.command = "recover", .config = folder / "skep.yaml"};
+  const Invocation invocation{.command = "recover", .config = folder / "skep.yaml"};
   ASSERT_TRUE(
-      replace_file(call.config,
+      replace_file(invocation.config,
                    "cluster: vega\nprovider: hosts\nnetwork: {private: 10.0.8.0/24}\nnodes:\n"
                    "  - {name: sw1, address: 127.0.0.1, port: 1, private_address: 10.0.8.11}\n"));
-  const auto opened = open_place(call);
-  ASSERT_TRUE(std::holds_alternative<std::unique_ptr<Place>>(opened));
-  Place& place = *std::get<std::unique_ptr<Place>>(opened);
+  const auto opened = load_context(invocation);
+  ASSERT_TRUE(std::holds_alternative<std::unique_ptr<ClusterContext>>(opened));
+  ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(opened);
   {
-    const auto ledger = open_ledger(place);
+    const auto ledger = open_ledger(context);
     ASSERT_TRUE(ledger);
-    ASSERT_TRUE((*ledger)->begin({.kind = "recover", .detail = "epoch 1"}));
+    ASSERT_TRUE((*ledger)->begin({.params = RecoveryIntent{.epoch = 1}}));
   }
-  ASSERT_TRUE(keep_applied(place));
-  place.text += "# edited since\n";
+  ASSERT_TRUE(save_applied_config(context));
+  context.text += "# edited since\n";
 
   std::array<int, 2> ends{};
   ASSERT_EQ(::pipe2(ends.data(), O_CLOEXEC), 0);
@@ -549,7 +424,7 @@ TEST(RecoverCommandTest, OneThatIsKilledHalfwayHasAppliedItsYaml) {
   const pid_t child = ::fork();
   if (child == 0) {
     ::dup2(tells.get(), STDERR_FILENO);
-    change(call, place, {.aim = Aim::Recover});
+    change(invocation, context, {.aim = Aim::Recover});
     std::_Exit(0);
   }
   tells.close();
@@ -559,7 +434,7 @@ TEST(RecoverCommandTest, OneThatIsKilledHalfwayHasAppliedItsYaml) {
   int status = 0;
   EXPECT_EQ(::waitpid(child, &status, 0), child);
   EXPECT_TRUE(WIFSIGNALED(status)) << "it had ended by itself";
-  EXPECT_TRUE(is_applied(place));
+  EXPECT_TRUE(is_applied(context));
 }
 
 // `skep diagnose > FILE` left half a document, and ended with 0.
@@ -576,12 +451,12 @@ TEST(TerminalTest, WhatIsKeptInAFileIsWholeOrToldToBeCut) {
 TEST(StatusCommandTest, AWatchEndsWithWhatItsLastPictureSays) {
   const test::TempFolder folder;
   ASSERT_TRUE(replace_file(folder / "skep.yaml", "cluster: vega\nnodes: [sw1]\n"));
-  const Call call{
-      .command = "status", .config = folder / "skep.yaml", .watch = true, .exit_code = true};
+  const Invocation invocation{.command = "status", .config = folder / "skep.yaml"};
+  const StatusOptions options{.watch = true, .exit_code = true};
   EXPECT_EQ(status_of([&] {
               // Nobody reads on: it ends after one.
               const Descriptor full(::open("/dev/full", O_WRONLY | O_CLOEXEC));
-              return ::dup2(full.get(), STDOUT_FILENO) < 0 ? -1 : status_command(call);
+              return ::dup2(full.get(), STDOUT_FILENO) < 0 ? -1 : run_command(invocation, options);
             }),
             8);
 }
@@ -596,28 +471,27 @@ TEST(DiskGiveCommandTest, OneWithoutASerialIsGivenByItsPlace) {
                            "#!/bin/sh\ncat > /dev/null\necho '[{\"device\": \"/dev/vdc\", "
                            "\"place\": \"pci-7\", \"may_be_given\": true}]'\n",
                            0755));
-  const Call call{.command = "disk give",
-                  .config = folder / "skep.yaml",
-                  .node = "sw1",
-                  .disk = "/dev/vdc",
-                  .serial = "pci-7"};
+  const Invocation invocation{.command = "disk give", .config = folder / "skep.yaml"};
+  const DiskGiveOptions options{.node = "sw1", .disk = "/dev/vdc", .serial = "pci-7"};
   EXPECT_EQ(status_of([&] {
               ::setenv("PATH", (folder.path() + ":" + std::getenv("PATH")).c_str(), 1);
-              return disk_give_command(call);
+              return run_command(invocation, options);
             }),
             0);
   const auto ledger = open_sqlite_ledger(folder / ".skep/ledger.db");
   ASSERT_TRUE(ledger);
-  const std::vector<Intent> given = (*ledger)->intents("disk");
+  const std::vector<Intent> given = (*ledger)->intents(IntentKind::DiskGrant);
   ASSERT_EQ(given.size(), 1U);
-  EXPECT_EQ(given[0].detail, "pci-7");
+  EXPECT_EQ(given[0].as<DiskGrantIntent>().disk, "pci-7");
 }
 
 TEST(AdoptCommandTest, SaysHowToGoOnWithoutANodeThatIsGone) {
   const test::TempFolder folder;
   ASSERT_TRUE(replace_file(folder / "skep.yaml", "cluster: vega\nnodes: [sw1]\n"));
   testing::internal::CaptureStderr();
-  EXPECT_EQ(adopt_command(Call{.command = "adopt", .config = folder / "skep.yaml"}), 4);
+  EXPECT_EQ(
+      run_command(Invocation{.command = "adopt", .config = folder / "skep.yaml"}, AdoptOptions{}),
+      4);
   EXPECT_THAT(
       testing::internal::GetCapturedStderr(),
       AllOf(HasSubstr("sw1 must be heard first"), HasSubstr("gone for good and off, take")));
@@ -626,10 +500,10 @@ TEST(AdoptCommandTest, SaysHowToGoOnWithoutANodeThatIsGone) {
 TEST(VerifyCommandTest, NamesUpWhereThereIsNothingToVerify) {
   test::TempFolder folder;
   ASSERT_TRUE(replace_file(folder / "skep.yaml", "cluster: vega\nnodes: [sw1]\n"));
-  const Call call{.command = "verify", .config = folder / "skep.yaml"};
+  const Invocation invocation{.command = "verify", .config = folder / "skep.yaml"};
   const auto told = [&] {
     testing::internal::CaptureStderr();
-    EXPECT_EQ(verify_command(call), 8);
+    EXPECT_EQ(run_command(invocation, VerifyOptions{}), 8);
     return testing::internal::GetCapturedStderr();
   };
   EXPECT_EQ(told(),
@@ -638,7 +512,8 @@ TEST(VerifyCommandTest, NamesUpWhereThereIsNothingToVerify) {
   ASSERT_TRUE(make_folder(folder / ".skep"));
   auto ledger = open_sqlite_ledger(folder / ".skep/ledger.db");
   ASSERT_TRUE(ledger);
-  ASSERT_TRUE((*ledger)->put({{"node/sw1/agent_key", "k"}, {"down", "done"}}));
+  ASSERT_TRUE(
+      (*ledger)->put({{fact::kAgentKey.of(NodeId("sw1")), "k"}, {fact::kDown, DownState::Done}}));
   EXPECT_THAT(told(), HasSubstr("vega is down: its layers are off by `skep down`"));
 }
 
@@ -657,7 +532,7 @@ TEST(PlaceTest, AFileThatMayNotBeReadIsNotPassedOverForOneFurtherUp) {
               constexpr uid_t kNobody = 65'534;
               if (::geteuid() == 0 && ::setuid(kNobody) != 0) return -1;
               if (::chdir((folder / "vega").c_str()) != 0) return -1;
-              return check_command(Call{.command = "check"});
+              return run_command(Invocation{.command = "check"}, CheckOptions{});
             }),
             3);
   EXPECT_THAT(testing::internal::GetCapturedStderr(),
@@ -668,12 +543,12 @@ TEST(PlaceTest, AFileThatMayNotBeReadIsNotPassedOverForOneFurtherUp) {
 // To a member of the group skep `plan` said that nothing would be changed.
 TEST(PlaceTest, TheGroupOfAServiceReadsWhatTheLastUpTook) {
   const test::TempFolder folder;
-  Place place;
-  place.folder = folder / ".skep";
-  ASSERT_TRUE(make_state_folder(place));
-  EXPECT_TRUE(may_read_applied(place)) << "there is none yet";
-  ASSERT_TRUE(keep_applied(place));
-  const std::string applied = place.folder + "/applied.yaml";
+  ClusterContext context;
+  context.folder = folder / ".skep";
+  ASSERT_TRUE(create_state_directory(context));
+  EXPECT_TRUE(can_read_applied_config(context)) << "there is none yet";
+  ASSERT_TRUE(save_applied_config(context));
+  const std::string applied = context.folder + "/applied.yaml";
   struct stat seen {};
   ASSERT_EQ(::stat(applied.c_str(), &seen), 0);
   EXPECT_EQ(seen.st_mode & 0777U, 0640U);
@@ -681,22 +556,22 @@ TEST(PlaceTest, TheGroupOfAServiceReadsWhatTheLastUpTook) {
   // One of an older build.
   ASSERT_EQ(::chmod(applied.c_str(), 0), 0);
   ASSERT_EQ(::chmod(folder.path().c_str(), 0755), 0);
-  ASSERT_EQ(::chmod(place.folder.c_str(), 0711), 0);
+  ASSERT_EQ(::chmod(context.folder.c_str(), 0711), 0);
   EXPECT_EQ(status_of([&] {
               constexpr uid_t kNobody = 65'534;
               if (::geteuid() == 0 && ::setuid(kNobody) != 0) return -1;
-              return may_read_applied(place) ? 0 : 3;
+              return can_read_applied_config(context) ? 0 : 3;
             }),
             3);
 }
 
 // It named `skep local destroy`, which refuses where there are no local machines.
 TEST(PlaceTest, WhoCancelsAHostIsToldWhatForgetsIt) {
-  Place place;
-  place.config.provider = ProviderKind::Hosts;
-  EXPECT_THAT(make_softlayer(place).error().message, HasSubstr("`skep replace NODE`"));
-  place.config.provider = ProviderKind::Local;
-  EXPECT_THAT(make_softlayer(place).error().message, HasSubstr("`skep local destroy`"));
+  ClusterContext context;
+  context.config.provider = ProviderKind::Hosts;
+  EXPECT_THAT(make_softlayer(context).error().message, HasSubstr("`skep replace NODE`"));
+  context.config.provider = ProviderKind::Local;
+  EXPECT_THAT(make_softlayer(context).error().message, HasSubstr("`skep local destroy`"));
 }
 
 TEST(VerifyCommandTest, WhoMayOnlyAskTheServiceIsToldToUseSudo) {
@@ -710,7 +585,8 @@ TEST(VerifyCommandTest, WhoMayOnlyAskTheServiceIsToldToUseSudo) {
   EXPECT_EQ(status_of([&] {
               constexpr uid_t kNobody = 65'534;
               if (::geteuid() == 0 && ::setuid(kNobody) != 0) return -1;
-              return verify_command(Call{.command = "verify", .config = folder / "skep.yaml"});
+              return run_command(Invocation{.command = "verify", .config = folder / "skep.yaml"},
+                                 VerifyOptions{});
             }),
             3);
   EXPECT_THAT(testing::internal::GetCapturedStderr(), HasSubstr("run this command with sudo"));
@@ -726,14 +602,16 @@ TEST(PlaceTest, WhoMayNotLookInsideIsToldToUseSudo) {
   ASSERT_EQ(::chmod(folder.path().c_str(), 0755), 0);
   ASSERT_EQ(::chmod((folder / ".skep").c_str(), 0), 0);
   for (const char* command : {"down", "serve", "state export", "state import"}) {
-    Call call{.command = command, .config = folder / "skep.yaml", .yes = true};
-    call.file = folder / "state";
+    std::vector<std::string> arguments = split_fields(command);
+    if (arguments.front() == "state") arguments.push_back(folder / "state");
+    arguments.insert(arguments.end(), {"--yes", "-c", folder / "skep.yaml"});
+    const CommandLine line = parse_command_line(arguments);
     testing::internal::CaptureStderr();
     EXPECT_EQ(status_of([&] {
                 ::alarm(20);  // `serve` tried for ever, and told an alert
                 constexpr uid_t kNobody = 65'534;
                 if (::geteuid() == 0 && ::setuid(kNobody) != 0) return -1;
-                return carry_out(call);
+                return run_command_line(line);
               }),
               3);
     EXPECT_THAT(testing::internal::GetCapturedStderr(), HasSubstr("run this command with sudo"));

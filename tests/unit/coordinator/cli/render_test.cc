@@ -1,8 +1,10 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <nlohmann/json.hpp>
+
+#include "common/json.h"
 #include "coordinator/cli/render/bars.h"
-#include "coordinator/cli/render/document.h"
 #include "coordinator/cli/render/guests.h"
 #include "coordinator/cli/render/lists.h"
 #include "coordinator/cli/render/plan.h"
@@ -15,6 +17,7 @@
 #include "coordinator/cli/render/up_end.h"
 #include "coordinator/cli/render/verify.h"
 #include "coordinator/cli/render/why.h"
+#include "coordinator/model/event_json.h"
 #include "tests/support/golden.h"
 #include "tests/support/sample_cluster.h"
 
@@ -42,7 +45,7 @@ TEST(Screens, ARecoveryTellsOfASchemaChangeThatWasCut) {
   View view = vega::outage();
   const std::vector missing{NodeId("sw2")};
   StandsAt& other = view.nodes[2].stands_at = view.nodes[0].stands_at;
-  view.nodes[0].stands_at.source = kUnsure;
+  view.nodes[0].stands_at.source = PositionSource::InSchemaChange;
   const auto table = [&] { return recover_table(view, missing, Style{.width = 200}); };
   EXPECT_THAT(table(), testing::ContainsRegex("in a schema change +10482  takes a whole copy"));
 
@@ -69,26 +72,27 @@ TEST(Screens, AreWhatTheGoldenFilesShow) {
 
 TEST(Screens, TheEndOfUpTellsOfEveryNodeThatFailsNotOfTheFirstAlone) {
   View view = vega::refused();
-  view.nodes[0].rooms = {{.name = "reach", .state = protocol::RoomState::Failed}};
-  view.nodes[0].why_seen = {"reach: port 8300 on 0.0.0.0 is taken"};
+  view.nodes[0].rooms = {{.name = "connectivity", .state = protocol::RoomState::Failed}};
+  view.nodes[0].why.explanation.evidence = {"connectivity: port 8300 on 0.0.0.0 is taken"};
   const std::string text = up_end_text(view, kPlain);
-  EXPECT_THAT(text, testing::HasSubstr("  seen   reach: port 8300 on 0.0.0.0 is taken\n"));
+  EXPECT_THAT(text, testing::HasSubstr("  seen   connectivity: port 8300 on 0.0.0.0 is taken\n"));
   EXPECT_THAT(text, testing::HasSubstr("sw3  refused at partition"));
   EXPECT_THAT(text, testing::Not(testing::HasSubstr("\nsw2  ")));
 }
 
 TEST(Screens, WhyRemembersWhatUpWasRefusedUntilTheNodeGetsFurther) {
-  std::vector<LedgerEvent> events{
-      {.at = vega::utc("2026-11-23T02:11:40Z"),
-       .kind = "node_refused",
-       .words = "sw2 shows another host key"},
-      {.at = vega::utc("2026-11-23T02:11:40Z"), .kind = "stage_reached", .words = "ordered"}};
+  std::vector<LedgerEvent> events{{.at = vega::utc("2026-11-23T02:11:40Z"),
+                                   .kind = EventKind::NodeRefused,
+                                   .words = "sw2 shows another host key"},
+                                  {.at = vega::utc("2026-11-23T02:11:40Z"),
+                                   .kind = EventKind::StageReached,
+                                   .words = "ordered"}};
   EXPECT_EQ(last_refusal(events), "refused at 02:11:40 UTC: sw2 shows another host key");
   events.push_back({.at = vega::utc("2026-11-23T02:12:00Z"),
-                    .kind = "reach_failed",
+                    .kind = EventKind::SshFailed,
                     .words = "ssh: 10.0.8.12:22: No route to host"});
   EXPECT_EQ(last_refusal(events), "at 02:12:00 UTC: ssh: 10.0.8.12:22: No route to host");
-  events.push_back({.kind = "reached", .words = "ssh answers"});
+  events.push_back({.kind = EventKind::SshConnected, .words = "ssh answers"});
   EXPECT_EQ(last_refusal(events), "");
   EXPECT_EQ(last_refusal({}), "");
 }
@@ -105,7 +109,7 @@ TEST(PlanTest, NothingToChangeIsSaidOnlyWhereSettingsWereCompared) {
   View view;
   EXPECT_EQ(plan_exit(view, true), Exit::Done);
   EXPECT_EQ(plan_exit(view, false), Exit::Refused);
-  view.plan = {{.verb = "make", .what = "sw1", .because = "it is not there"}};
+  view.plan = {{.verb = PlanAction::Create, .what = "sw1", .because = "it is not there"}};
   EXPECT_EQ(plan_exit(view, false), Exit::NotAsWanted);
 }
 
@@ -122,18 +126,20 @@ TEST(Screens, TellOfAnotherCommandAtWork) {
                        .host = "bastion1",
                        .command = "skep serve",
                        .since = holder.since,
-                       .doing = ""};
+                       .doing = "",
+                       .is_service = true};
   golden::expect("held_service.txt", held_text("vega", service, kPlain));
   // One that a person runs is no unit of systemd.
-  const Document document = held_document("disk give", "vega", service.since, service);
-  EXPECT_EQ(texts(document["error"]["next"]),
+  const Json document = held_document("disk give", "vega", service.since, service);
+  EXPECT_EQ(json_strings(document, "error.fix"),
             (std::vector<std::string>{"systemctl stop skep-coordinator@vega", "or Ctrl-C there"}));
 }
 
 TEST(Screens, TheEndOfUpNamesWhatGoesOffTheRecordWithIt) {
   View view = vega::standing();
-  view.verdict.remarks.push_back(
-      {.gravity = Gravity::Critical, .key = "galera.rows_lost", .words = "rows are lost"});
+  view.verdict.remarks.push_back({.severity = Severity::Critical,
+                                  .reason = Reason::CommittedRowsLost,
+                                  .words = "rows are lost"});
   EXPECT_THAT(up_end_text(view, kPlain), HasSubstr("\n  found  rows are lost\n"));
 }
 
@@ -264,49 +270,19 @@ TEST(TextTest, WhatIsDrawnInPlaceIsNoHigherThanTheScreen) {
   EXPECT_EQ(fitted(lines, 0), lines);
 }
 
-TEST(DocumentTest, ComesBackAsItWentOut) {
-  Document document = Document::object();
-  document.set("text", "a \"b\" \n ü").set("flag", true).set("none", Document());
-  document.set("number", std::int64_t{-42}).set("real", 1.5).set("list", list_of({"x", "y"}));
-  const auto back = from_json(to_json(document));
-  ASSERT_TRUE(back);
-  EXPECT_EQ(to_json(*back), to_json(document));
-}
-
-TEST(DocumentTest, ReadsWhatOthersWrite) {
-  const auto read = from_json(R"( {"a": [1, {"b": null}], "a": [], "large": 18446744073709551615,
-                                   "real": 1e2, "deep": {"x": {"y": [[true]]}}} )");
-  ASSERT_TRUE(read);
-  EXPECT_EQ(to_json(*read), R"({"a":[],"large":-1,"real":100.0,"deep":{"x":{"y":[[true]]}}})");
-  EXPECT_FALSE(from_json("{} x"));
-  const auto nested = [](std::size_t deep) {
-    return from_json(std::string(deep, '[') + std::string(deep, ']'));
-  };
-  EXPECT_TRUE(nested(64));
-  ASSERT_FALSE(nested(66));
-  EXPECT_EQ(nested(66).error().message, "JSON nested too deep");
-}
-
-TEST(DocumentTest, TakesGarbageForWhatItIs) {
-  EXPECT_FALSE(from_json("{"));
-  EXPECT_FALSE(from_json(""));
-  EXPECT_FALSE(from_json(std::string(100'000, '[')));
-  EXPECT_EQ(to_json(Document(std::string("\xff\xfe"))), "\"\xef\xbf\xbd\xef\xbf\xbd\"");
-}
-
 TEST(ListsTest, EventsComeBackFromTheirDocument) {
   const std::vector<LedgerEvent> events{{.number = 7,
                                          .at = vega::utc("2026-11-23T02:14:07Z"),
                                          .node = NodeId("sw2"),
                                          .room = "packages",
-                                         .kind = "room_proved",
+                                         .kind = EventKind::ReconcilerReady,
                                          .words = "23 packages",
                                          .took = Duration(48'200)}};
-  const auto back = events_from(to_document(events));
+  const auto back = decode_events(encode_events(events));
   ASSERT_EQ(back.size(), 1U);
   EXPECT_EQ(events_text(back), events_text(events));
   EXPECT_EQ(events_text(events),
-            "  2026-11-23 02:14:07  sw2  packages  room_proved  23 packages (48.2 s)\n");
+            "  2026-11-23 02:14:07  sw2  packages  reconciler_ready  23 packages (48.2 s)\n");
 }
 
 }  // namespace render_test

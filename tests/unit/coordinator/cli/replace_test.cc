@@ -11,9 +11,11 @@
 #include "common/files.h"
 #include "common/processes.h"
 #include "coordinator/api/control/coordinator_lock.h"
+#include "coordinator/cli/command_line.h"
 #include "coordinator/cli/commands/commands.h"
 #include "coordinator/cli/commands/up.h"
-#include "coordinator/limits.h"
+#include "coordinator/cli/provider_factory.h"
+#include "coordinator/cli/state_directory.h"
 #include "coordinator/model/cluster_state.h"
 #include "coordinator/policy/removal.h"
 #include "coordinator/policy/view_of.h"
@@ -63,7 +65,7 @@ TEST(SpareTest, WhatIsStoppedCanSpareWhoeverWasNotTheLastInIt) {
     node.stage = Stage::Prepared;
   }
   view.nodes[0].stands_at = {
-      .source = std::string(kStoppedLast), .uuid = view.state_uuid, .seqno = view.highest_seqno};
+      .source = PositionSource::StoppedLast, .uuid = view.state_uuid, .seqno = view.highest_seqno};
   lose(view.nodes[1]);
   EXPECT_EQ(why_held(view), "");
   EXPECT_THAT(why_held(view, NodeId("sw1")), HasSubstr("the newest rows may be on sw1"));
@@ -102,8 +104,10 @@ TEST(SpareTest, WhoIsAheadOfItsGroupKeepsItsRowsHoweverFarTheOthersHaveCome) {
   const Record record{};
   const Now now{};
   Fleet fleet = make_fleet(config, now.tick);
-  protocol::Report census{.room = RoomName("census")};
-  census.found = {{"data", "state"}, {"position", view.state_uuid + ":86"}, {"ahead_of", "25"}};
+  protocol::Report census{.room = RoomName("position")};
+  census.found.position = {.data = protocol::DataState::HasState,
+                           .position = protocol::Position{view.state_uuid, 86},
+                           .ahead_of = 25};
   hear(fleet.nodes[1], census, now.tick);
   const View seen = view_of({config, request, record, fleet, now}, {}, now);
   view.nodes[1].stands_at = seen.nodes[1].stands_at;
@@ -136,8 +140,10 @@ TEST(SpareTest, TwoCannotSpareOneOfTheirView) {
   view.nodes[0].health->galera.size = 1;
   // Who is left goes on alone first: `skep recover --missing sw2`.
   EXPECT_THAT(why_held(view), HasSubstr("Consul's servers: without sw2 there would be 1 of 2"));
-  view.nodes[0].health->consul_role = "voter, leader";
-  view.nodes[0].health->swarm_role = "manager, leader";
+  view.nodes[0].health->consul_role = protocol::ConsulRole::Voter;
+  view.nodes[0].health->consul_leader = true;
+  view.nodes[0].health->swarm_role = protocol::SwarmRole::Manager;
+  view.nodes[0].health->swarm_leader = true;
   EXPECT_EQ(why_held(view, kSw2, true), "");
   lose(view.nodes[0]);
   view.nodes[1].beside = Beside::None;
@@ -148,11 +154,13 @@ TEST(SpareTest, TwoCannotSpareOneOfTheirView) {
 TEST(SpareTest, VotesCountUnlessItIsOffOrARecoveryWentOnWithoutIt) {
   View view = sw2_lost();
   view.nodes[0].health->galera.size = 1;
-  view.nodes[0].health->consul_role = "voter, leader";
+  view.nodes[0].health->consul_role = protocol::ConsulRole::Voter;
+  view.nodes[0].health->consul_leader = true;
   lose(view.nodes[2]);
   EXPECT_THAT(why_held(view), HasSubstr("Consul's servers: without sw2 there would be 1 of 3"));
   EXPECT_EQ(why_held(view, kSw2, true), "");
-  view.nodes[0].health->consul_role = "voter";
+  view.nodes[0].health->consul_role = protocol::ConsulRole::Voter;
+  view.nodes[0].health->consul_leader = false;
   EXPECT_THAT(why_held(view, kSw2, true), HasSubstr("Consul's servers"));
 }
 
@@ -161,9 +169,9 @@ void exchange(BringUp& house, int number) {
   house.cut(number);
   house.pass(Duration(10'000));
   const test::TempFolder folder;
-  Place place;
-  place.folder = folder.path();
-  auto facts = forget_machines(place, house.ledger(), std::array{node(number)});
+  ClusterContext context;
+  context.folder = folder.path();
+  auto facts = forget_machines(context, house.ledger(), std::array{node(number)});
   ASSERT_TRUE(facts && house.ledger().put(*facts));
   fakes::FakeAgent* agent = &house.agent(number);
   std::destroy_at(agent);
@@ -203,7 +211,7 @@ TEST(UpAfterReplaceTest, AlsoInThePlaceOfTheOneFromWhichConsulAndTheSwarmWentOnA
   house.start(1);
   house.pass(Duration(20'000));
   ASSERT_FALSE(house.run({.aim = Aim::Recover, .missing = {node(2), node(3)}}).failed);
-  ASSERT_EQ(house.ledger().fact("regain"), "2 sw1");
+  ASSERT_EQ(house.ledger().get(fact::kQuorumRecovery), (QuorumRecoveryRequest{2, NodeId("sw1")}));
   for (const int i : {2, 3, 1}) {
     exchange(house, i);
     // One at a time, as held_back() has it; the other of the first two comes up beside it.
@@ -211,9 +219,10 @@ TEST(UpAfterReplaceTest, AlsoInThePlaceOfTheOneFromWhichConsulAndTheSwarmWentOnA
     EXPECT_FALSE(view.failed) << i << ": " << view.failed->message;
   }
   all_serve_one_history(house, uuid);
-  EXPECT_EQ(house.ledger().fact("regain").value_or(""), "");
-  EXPECT_EQ(house.agent(1).found("swarm", "regained"), "2 anew");
-  EXPECT_EQ(house.agent(1).found("consul", "regained"), "");
+  EXPECT_FALSE(house.ledger().has(fact::kQuorumRecovery));
+  EXPECT_EQ(house.agent(1).found("swarm").swarm.quorum_recovery,
+            (protocol::QuorumRecovery{2, protocol::QuorumRecoveryState::Rejoined}));
+  EXPECT_EQ(house.agent(1).found("consul").consul.quorum_recovery, protocol::QuorumRecovery{});
 }
 
 TEST(UpAfterReplaceTest, AMachineThatNeverComesBackAfterADownHoldsNobodyUp) {
@@ -279,7 +288,7 @@ TEST(UpAfterReplaceTest, TheLastInTheDatabaseIsReplacedOnlyWithWhatItAloneHas) {
   const View after = house.run({.aim = Aim::Up, .lose_after = left});
   EXPECT_FALSE(after.failed) << after.failed->message;
   all_serve_one_history(house, uuid, 2);
-  EXPECT_NE(house.ledger().fact("lowered_in").value_or(""), "");
+  EXPECT_TRUE(house.ledger().has(fact::kSeqnoLoweredEpoch));
 }
 
 /// A `skep status --watch` of somebody else's: answers with a view, gives way to who changes.
@@ -313,9 +322,9 @@ class ReplaceTest : public testing::Test {
     ::unsetenv("SUDO_USER");  // of `sudo tests/run`: what goes on would be told with sudo
     service.fingerprint = lab::md5_fingerprint;
     EXPECT_TRUE(replace_file(folder / "cred", "username = skep\napi_key = k\n", 0600));
-    place.file = place.config.path = "vega.yaml";
-    place.folder = folder / ".skep";
-    Config& config = place.config;
+    context.file = context.config.path = "vega.yaml";
+    context.folder = folder / ".skep";
+    Config& config = context.config;
     config.cluster = "vega";
     config.provider = ProviderKind::SoftLayer;
     config.softlayer.domain = "example.com";
@@ -328,29 +337,29 @@ class ReplaceTest : public testing::Test {
       node.guest = config.softlayer.shape;
       config.nodes.push_back(node);
     }
-    auto opened = open_ledger(place);
+    auto opened = open_ledger(context);
     EXPECT_TRUE(opened);
     ledger = std::move(*opened);
     order_what_is_missing();
     server.pass(Duration{20 * 60'000});
-    EXPECT_TRUE(ledger->put({{"node/sw2/agent_key", "old"},
-                             {"node/sw2/private_address", "10.0.8.12"},
-                             {"regain", "4 sw2"},
-                             {"node/sw1/agent_key", "stays"}}));
-    EXPECT_TRUE(replace_file(place.folder + "/known_hosts.sw2", "old"));
+    EXPECT_TRUE(ledger->put({{fact::kAgentKey.of(NodeId("sw2")), "old"},
+                             {fact::kPrivateAddress.of(NodeId("sw2")), "10.0.8.12"},
+                             {fact::kQuorumRecovery, QuorumRecoveryRequest{4, NodeId("sw2")}},
+                             {fact::kAgentKey.of(NodeId("sw1")), "stays"}}));
+    EXPECT_TRUE(replace_file(context.folder + "/known_hosts.sw2", "old"));
     // An onlooker who gave way is back before the provider has answered, on a busy machine too.
     server.slow = Duration{100};
   }
 
   void order_what_is_missing() {
-    auto asks = make_softlayer(place);
+    auto asks = make_softlayer(context);
     ASSERT_TRUE(asks);
     const auto quotes = (*asks)->prices((*asks)->to_buy());
     ASSERT_TRUE(quotes) << quotes.error().message;
-    place.agreed = agreement_on(place.config, *quotes);
-    auto provider = make_softlayer(place);
+    context.agreed = agreement_on(context.config, *quotes);
+    auto provider = make_softlayer(context);
     ASSERT_TRUE(provider && (*provider)->prepare());
-    for (const NodeConfig& node : place.config.nodes) {
+    for (const NodeConfig& node : context.config.nodes) {
       EXPECT_TRUE((*provider)->order(node.name)) << node.name.value;
     }
   }
@@ -363,18 +372,18 @@ class ReplaceTest : public testing::Test {
   }
   std::string guest_of(const NodeId& node) {
     std::string guest;
-    for (const Intent& one : ledger->intents("purchase")) {
-      if (one.node == node) guest = one.result;
+    for (const Intent& one : ledger->intents(IntentKind::Purchase)) {
+      if (one.node == node) guest = std::to_string(one.outcome.guest_id);
     }
     return guest;
   }
   void begin() {
-    EXPECT_TRUE(ledger->begin({.kind = "replace", .node = kSw2, .detail = guest_of(kSw2)}));
+    EXPECT_TRUE(ledger->begin({.node = kSw2, .params = ReplaceIntent{guest_of(kSw2)}}));
   }
-  std::vector<NodeId> to_buy() { return (*make_softlayer(place))->to_buy(); }
+  std::vector<NodeId> to_buy() { return (*make_softlayer(context))->to_buy(); }
   std::optional<int> go_on() {
     testing::internal::CaptureStderr();
-    const auto status = end_replaced(Call{.command = "up"}, place);
+    const auto status = end_replaced(Invocation{.command = "up"}, UpOptions{}, context);
     told = testing::internal::GetCapturedStderr();
     return status;
   }
@@ -382,25 +391,27 @@ class ReplaceTest : public testing::Test {
   test::TempFolder folder;
   fakes::FakeSoftLayer service;
   lab::SoftLayerServer server;
-  Place place;
+  ClusterContext context;
   std::unique_ptr<Ledger> ledger;
   std::string told;
 };
 
 TEST_F(ReplaceTest, ShowsThePriceAndWantsTheSentenceBeforeAnythingIsWritten) {
   write_yaml("sw1, sw2, sw3");
-  const Onlooker onlooker(place.folder, sw2_lost());
-  Call call{.command = "replace", .config = folder / "skep.yaml", .node = "sw2", .say = "yes"};
+  const Onlooker onlooker(context.folder, sw2_lost());
+  Invocation invocation{
+      .command = "replace", .config = folder / "skep.yaml", .retry_arguments = {"sw2"}};
+  ReplaceOptions options{.node = "sw2", .confirm = "yes"};
   const auto refused = [&] {
     testing::internal::CaptureStderr();
-    EXPECT_EQ(replace_command(call), 3);
-    EXPECT_TRUE(ledger->intents("replace").empty());
-    EXPECT_TRUE(ledger->intents("cancel").empty());
+    EXPECT_EQ(run_command(invocation, options), 3);
+    EXPECT_TRUE(ledger->intents(IntentKind::Replace).empty());
+    EXPECT_TRUE(ledger->intents(IntentKind::Cancel).empty());
     return testing::internal::GetCapturedStderr();
   };
   EXPECT_THAT(refused(),
-              HasSubstr("next: skep plan · skep -c " + call.config + " replace sw2 --order"));
-  call.order = true;
+              HasSubstr("next: skep plan · skep -c " + invocation.config + " replace sw2 --order"));
+  options.order = true;
   const std::string words = refused();
   EXPECT_THAT(words, HasSubstr("  ends   guest " + guest_of(kSw2) + " (sw2.example.com"));
   EXPECT_THAT(words, HasSubstr("USD an hour"));
@@ -411,15 +422,15 @@ TEST_F(ReplaceTest, TheOldGuestEndsAndIsForgottenBeforeAnotherMayBeOrdered) {
   EXPECT_EQ(go_on(), std::nullopt) << "nothing is replaced that nobody asked for";
   EXPECT_THAT(to_buy(), IsEmpty());
   begin();
-  const Onlooker onlooker(place.folder, sw2_lost());
+  const Onlooker onlooker(context.folder, sw2_lost());
   EXPECT_EQ(go_on(), std::nullopt) << told;
   EXPECT_THAT(to_buy(), testing::ElementsAre(kSw2));
-  EXPECT_EQ(ledger->fact("node/sw2/agent_key").value_or(""), "");
-  EXPECT_EQ(ledger->fact("node/sw2/private_address"), "10.0.8.12");
-  EXPECT_EQ(ledger->fact("node/sw2/replaced"), "yes");
-  EXPECT_EQ(ledger->fact("regain").value_or(""), "");
-  EXPECT_EQ(ledger->fact("node/sw1/agent_key"), "stays");
-  EXPECT_FALSE(read_file(place.folder + "/known_hosts.sw2")->has_value());
+  EXPECT_FALSE(ledger->has(fact::kAgentKey.of(NodeId("sw2"))));
+  EXPECT_EQ(ledger->get(fact::kPrivateAddress.of(NodeId("sw2"))), "10.0.8.12");
+  EXPECT_EQ(ledger->get(fact::kReplaced.of(NodeId("sw2"))), true);
+  EXPECT_FALSE(ledger->has(fact::kQuorumRecovery));
+  EXPECT_EQ(ledger->get(fact::kAgentKey.of(NodeId("sw1"))), "stays");
+  EXPECT_FALSE(read_file(context.folder + "/known_hosts.sw2")->has_value());
 
   order_what_is_missing();
   EXPECT_EQ(service.orders(), 4U);
@@ -430,40 +441,41 @@ TEST_F(ReplaceTest, TheOldGuestEndsAndIsForgottenBeforeAnotherMayBeOrdered) {
 TEST_F(ReplaceTest, KilledAfterTheGuestWasGoneItForgetsItAndEndsNoOther) {
   begin();
   {
-    auto provider = make_softlayer(place);
+    auto provider = make_softlayer(context);
     const std::vector<NodeId> nodes{kSw2};
     const auto doomed = (*provider)->cancellation().of_nodes(nodes);
     ASSERT_TRUE(doomed && (*provider)->cancellation().end(doomed->front()));
   }
   // Nobody is asked whether it may be spared: it is gone.
   EXPECT_EQ(go_on(), std::nullopt) << told;
-  EXPECT_EQ(ledger->fact("node/sw2/agent_key").value_or(""), "");
-  EXPECT_EQ(ledger->intents("cancel").size(), 1U);
+  EXPECT_FALSE(ledger->has(fact::kAgentKey.of(NodeId("sw2"))));
+  EXPECT_EQ(ledger->intents(IntentKind::Cancel).size(), 1U);
 }
 
 TEST_F(ReplaceTest, IsCalledOffWhereTheOthersCannotSpareItAnyMore) {
   begin();
   View view = vega::outage();
   for (NodeView& node : view.nodes) node.stage = Stage::Networked;
-  const Onlooker onlooker(place.folder, view);
+  const Onlooker onlooker(context.folder, view);
   EXPECT_EQ(go_on(), 3);
   EXPECT_THAT(told, HasSubstr("sw2 keeps its machine, and is not replaced"));
   EXPECT_THAT(to_buy(), IsEmpty());
-  EXPECT_EQ(ledger->fact("node/sw2/agent_key"), "old");
+  EXPECT_EQ(ledger->get(fact::kAgentKey.of(NodeId("sw2"))), "old");
   EXPECT_EQ(go_on(), std::nullopt) << "the next `up` goes on with the old one";
 }
 
 /// The `up` that would have seen it serve was cut off, or it died before it did.
 TEST_F(ReplaceTest, TheMachineThatCameInThePlaceOfAnotherIsReplacedInItsTurn) {
   write_yaml("sw1, sw2, sw3, sw4");  // for sw4 an `up` wants a price, too, and ends there
-  ASSERT_TRUE(ledger->put({{"node/sw2/replaced", "yes"}}));
-  const Call call{.command = "replace", .config = folder / "skep.yaml", .node = "sw2"};
+  ASSERT_TRUE(ledger->put({{fact::kReplaced.of(NodeId("sw2")), true}}));
+  const Invocation invocation{.command = "replace", .config = folder / "skep.yaml"};
+  const ReplaceOptions options{.node = "sw2"};
   const auto said_beside = [&](Beside beside) {
     View view = sw2_lost();
     view.nodes[1].beside = beside;
-    const Onlooker onlooker(place.folder, view);
+    const Onlooker onlooker(context.folder, view);
     testing::internal::CaptureStderr();
-    EXPECT_EQ(replace_command(call), 3);
+    EXPECT_EQ(run_command(invocation, options), 3);
     return testing::internal::GetCapturedStderr();
   };
   const std::string ends = "  ends   guest " + guest_of(kSw2);
@@ -474,47 +486,44 @@ TEST_F(ReplaceTest, TheMachineThatCameInThePlaceOfAnotherIsReplacedInItsTurn) {
 TEST_F(ReplaceTest, ACancelThatCameToNothingNamesTheSameGuestsAgain) {
   write_yaml("sw1, sw2, sw3");
   server.locked([&] { service.forbidden = {"deleteObject"}; });
-  const Call call{.command = "cancel",
-                  .config = folder / "skep.yaml",
-                  .nodes = {"sw2"},
-                  .say = "cancel " + guest_of(kSw2) + " of vega"};
+  const CommandLine line =
+      parse_command_line({"-c", folder / "skep.yaml", "cancel", "sw2", "--confirm",
+                          "cancel " + guest_of(kSw2) + " of vega"});
   testing::internal::CaptureStderr();
-  EXPECT_EQ(cancel_command(call), 3);
+  EXPECT_EQ(run_command_line(line), 3);
   EXPECT_THAT(testing::internal::GetCapturedStderr(),
-              HasSubstr("next: skep -c " + call.config + " cancel sw2\n"));
+              HasSubstr("next: skep -c " + line.invocation.config + " cancel sw2\n"));
 }
 
 TEST_F(ReplaceTest, WhatACutCancelHadEndedIsForgottenBeforeAnotherGuestIsOrdered) {
   {
-    auto provider = make_softlayer(place);
+    auto provider = make_softlayer(context);
     const std::vector<NodeId> nodes{kSw2};
     const auto doomed = (*provider)->cancellation().of_nodes(nodes);
     ASSERT_TRUE(doomed && (*provider)->cancellation().end(doomed->front()));
   }
-  place.agreed = {};
+  context.agreed = {};
   testing::internal::CaptureStderr();
-  EXPECT_EQ(bring_up(Call{.command = "up"}, place), 3);
+  EXPECT_EQ(bring_up(Invocation{.command = "up"}, UpOptions{}, context), 3);
   EXPECT_THAT(testing::internal::GetCapturedStderr(), HasSubstr("nobody agreed to the price"));
-  EXPECT_EQ(ledger->fact("node/sw2/agent_key"), "");
-  EXPECT_FALSE(read_file(place.folder + "/known_hosts.sw2")->has_value());
-  EXPECT_EQ(ledger->fact("node/sw1/agent_key"), "stays");
+  EXPECT_FALSE(ledger->has(fact::kAgentKey.of(NodeId("sw2"))));
+  EXPECT_FALSE(read_file(context.folder + "/known_hosts.sw2")->has_value());
+  EXPECT_EQ(ledger->get(fact::kAgentKey.of(NodeId("sw1"))), "stays");
 }
 
 TEST_F(ReplaceTest, AGuestIsCancelledAloneOnlyWhereTheOthersCanSpareIt) {
   write_yaml("sw1, sw2, sw3");
-  ASSERT_TRUE(ledger->put({{"state_uuid", vega::standing().state_uuid}}));
+  ASSERT_TRUE(ledger->put({{fact::kStateUuid, vega::standing().state_uuid}}));
   View view = vega::outage();
   for (NodeView& node : view.nodes) node.stage = Stage::Networked;
   const auto said_beside = [&](const View& seen, std::vector<std::string> nodes,
                                const std::string& say) {
-    const Onlooker onlooker(place.folder, seen);
+    const Onlooker onlooker(context.folder, seen);
     testing::internal::CaptureStderr();
-    EXPECT_EQ(cancel_command({.command = "cancel",
-                              .config = folder / "skep.yaml",
-                              .nodes = std::move(nodes),
-                              .say = say}),
+    EXPECT_EQ(run_command({.command = "cancel", .config = folder / "skep.yaml"},
+                          CancelOptions{.nodes = std::move(nodes), .confirm = say}),
               3);
-    EXPECT_THAT(ledger->intents("cancel"), IsEmpty());
+    EXPECT_THAT(ledger->intents(IntentKind::Cancel), IsEmpty());
     return testing::internal::GetCapturedStderr();
   };
   const std::string sw1 = guest_of(NodeId("sw1"));
@@ -527,7 +536,7 @@ TEST_F(ReplaceTest, AGuestIsCancelledAloneOnlyWhereTheOthersCanSpareIt) {
   // Nobody's agent is known yet where an `adopt` has still to reach it.
   const std::string sw3 = "cancel " + guest_of(NodeId("sw3")) + " of vega";
   EXPECT_THAT(said_beside(view, {"sw3"}, "no"), HasSubstr("not confirmed"));
-  ASSERT_TRUE(ledger->put({{"adopt", "begun"}}));
+  ASSERT_TRUE(ledger->put({{fact::kAdoptionPending, true}}));
   EXPECT_THAT(said_beside(view, {"sw3"}, sw3), HasSubstr("the newest rows may be on sw3 alone"));
   // All of them are for the sentence alone.
   EXPECT_THAT(said_beside(view, {}, "no"), HasSubstr("not confirmed"));
@@ -539,9 +548,11 @@ TEST_F(ReplaceTest, AGuestIsCancelledAloneOnlyWhereTheOthersCanSpareIt) {
 /// `cancel` sees only whom the YAML names, and refuses the others.
 TEST_F(ReplaceTest, APlanSaysHowAGuestEndsThatTheYamlNamesNoMore) {
   write_yaml("sw1, sw3");
-  const Onlooker onlooker(place.folder, vega::standing());
+  const Onlooker onlooker(context.folder, vega::standing());
   testing::internal::CaptureStdout();
-  EXPECT_EQ(plan_command({.command = "plan", .config = folder / "skep.yaml", .json = true}), 0);
+  EXPECT_EQ(
+      run_command({.command = "plan", .config = folder / "skep.yaml", .json = true}, PlanOptions{}),
+      0);
   EXPECT_THAT(testing::internal::GetCapturedStdout(),
               HasSubstr("does not name it: write it there again, then skep cancel sw2"));
 }
@@ -554,33 +565,34 @@ TEST_F(ReplaceTest, WhoTakesPartIsNotForgottenForAnAccountThatDoesNotKnowItsGues
     auto* one = service.find(std::stoll(guest));
     one->cancelled = one->at;
   });
-  const auto said_beside = [&](const View& view, Call call, int (*command)(const Call&)) {
-    call.config = folder / "skep.yaml";
-    const Onlooker onlooker(place.folder, view);
+  const auto said_beside = [&](const View& view, const auto& options) {
+    const Invocation invocation{.config = folder / "skep.yaml"};
+    const Onlooker onlooker(context.folder, view);
     testing::internal::CaptureStderr();
-    EXPECT_EQ(command(call), 3);
-    EXPECT_EQ(ledger->fact("node/sw2/agent_key"), "old");
+    EXPECT_EQ(run_command(invocation, options), 3);
+    EXPECT_EQ(ledger->get(fact::kAgentKey.of(NodeId("sw2"))), "old");
     return testing::internal::GetCapturedStderr();
   };
-  const Call cancel{.command = "cancel", .nodes = {"sw2"}, .say = "no"};
-  const Call replace{.command = "replace", .node = "sw2", .say = "no"};
+  const CancelOptions cancel{.nodes = {"sw2"}, .confirm = "no"};
+  const ReplaceOptions replace{.node = "sw2", .confirm = "no"};
   const auto is_another = HasSubstr("this account knows no guest " + guest);
-  EXPECT_THAT(said_beside(vega::standing(), cancel, cancel_command), is_another);
-  EXPECT_THAT(said_beside(vega::standing(), replace, replace_command), is_another);
-  EXPECT_THAT(said_beside(sw2_lost(), cancel, cancel_command), HasSubstr("not confirmed"));
+  EXPECT_THAT(said_beside(vega::standing(), cancel), is_another);
+  EXPECT_THAT(said_beside(vega::standing(), replace), is_another);
+  EXPECT_THAT(said_beside(sw2_lost(), cancel), HasSubstr("not confirmed"));
 }
 
 TEST_F(ReplaceTest, ACancelWithNothingToEndSaysOfWhom) {
   write_yaml("sw1, sw2, sw3, sw4");
-  Call call{.command = "cancel", .config = folder / "skep.yaml", .nodes = {"sw4"}};
+  Invocation invocation{.command = "cancel", .config = folder / "skep.yaml"};
+  CancelOptions options{.nodes = {"sw4"}};
   const auto said = [&] {
     testing::internal::CaptureStdout();
-    EXPECT_EQ(cancel_command(call), 0);
+    EXPECT_EQ(run_command(invocation, options), 0);
     return testing::internal::GetCapturedStdout();
   };
   EXPECT_EQ(said(), "no guest of sw4 is in the ledger\n");
-  call.nodes.clear();
-  call.surplus = true;
+  options.nodes.clear();
+  options.surplus = true;
   EXPECT_EQ(said(), "no guest of vega is there twice\n");
 }
 

@@ -3,9 +3,15 @@
 #include <gtest/gtest.h>
 
 #include <filesystem>
+#include <nlohmann/json.hpp>
+#include <valijson/adapters/nlohmann_json_adapter.hpp>
+#include <valijson/schema.hpp>
+#include <valijson/schema_parser.hpp>
+#include <valijson/validator.hpp>
 
+#include "common/json.h"
+#include "common/strings.h"
 #include "coordinator/cli/render/diagnosis.h"
-#include "coordinator/cli/render/document.h"
 #include "coordinator/cli/render/guests.h"
 #include "coordinator/cli/render/lists.h"
 #include "coordinator/cli/render/node_document.h"
@@ -24,93 +30,31 @@
 namespace skep::coordinator {
 namespace schema_test {
 
-std::string kind_of(const Document& document) {
-  if (document.is_null()) return "null";
-  if (document.is_list()) return "array";
-  if (document.is_object()) return "object";
-  if (std::holds_alternative<bool>(document.value())) return "boolean";
-  if (std::holds_alternative<std::string>(document.value())) return "string";
-  return std::holds_alternative<double>(document.value()) ? "number" : "integer";
+const std::string kSchemaDirectory = std::string(SOURCE_ROOT) + "/packaging/schema/";
+
+/// Returns the violations of the schema NAME.json, one per line, or "" if `document` is valid.
+std::string violations(const std::string& name, const Json& document) {
+  const auto load = [](const std::string& file) {
+    return std::make_unique<Json>(Json::parse(golden::read(kSchemaDirectory + file)));
+  };
+  using Adapter = valijson::adapters::NlohmannJsonAdapter;
+  // Valijson implements draft 7. The keywords that our schemas use mean the same in 2020-12.
+  valijson::Schema schema;
+  valijson::SchemaParser().populateSchema(
+      Adapter(*load(name + ".json")), schema,
+      [&](const std::string& file) { return load(file).release(); },
+      std::default_delete<const Json>());
+  valijson::ValidationResults results;
+  if (valijson::Validator().validate(schema, Adapter(document), &results)) return "";
+  std::string text = "does not match " + name + ".json\n";
+  for (const auto& error : results)
+    text += join(error.context, "") + ": " + error.description + "\n";
+  return text;
 }
 
-/// What our schemas use of JSON Schema: type, enum, const, required, properties,
-/// additionalProperties, items, $ref to "#/$defs/NAME" of common.json.
-class Validator {
- public:
-  explicit Validator(Document common) : common_(std::move(common)) {}
-
-  void check(const Document& value, const Document& schema, const std::string& at) {
-    if (const std::string ref = schema["$ref"].text(); !ref.empty()) {
-      const Document& target = common_["$defs"][ref.substr(ref.rfind('/') + 1)];
-      if (target.is_null()) problems += at + ": no " + ref + "\n";
-      return check(value, target, at);
-    }
-    check_type(value, schema["type"], at);
-    if (!schema["enum"].is_null() && !among(value, schema["enum"])) {
-      problems += at + ": " + to_json(value) + " is not in the enum\n";
-    }
-    if (!schema["const"].is_null() && to_json(schema["const"]) != to_json(value)) {
-      problems += at + ": is not " + to_json(schema["const"]) + "\n";
-    }
-    for (const Document& key : schema["required"].items()) {
-      if (!has(value, key.text())) problems += at + ": lacks " + key.text() + "\n";
-    }
-    const bool closed = kind_of(schema["additionalProperties"]) == "boolean";
-    for (const auto& [key, member] : value.members()) {
-      if (has(schema["properties"], key)) {
-        check(member, schema["properties"][key], at + "." + key);
-      } else if (schema["additionalProperties"].is_object()) {
-        check(member, schema["additionalProperties"], at + "." + key);
-      } else if (closed) {
-        problems += at + ": unknown " + key + "\n";
-      }
-    }
-    int number = 0;
-    for (const Document& item : value.items()) {
-      check(item, schema["items"], at + "[" + std::to_string(number++) + "]");
-    }
-  }
-
-  std::string problems;
-
- private:
-  static bool has(const Document& object, const std::string& key) {
-    for (const auto& [known, member] : object.members()) {
-      if (known == key) return true;
-    }
-    return false;
-  }
-  static bool among(const Document& value, const Document& list) {
-    for (const Document& one : list.items()) {
-      if (to_json(one) == to_json(value)) return true;
-    }
-    return false;
-  }
-  void check_type(const Document& value, const Document& type, const std::string& at) {
-    const std::string kind = kind_of(value);
-    const auto fits = [&](const std::string& wanted) {
-      return wanted == kind || (wanted == "number" && kind == "integer");
-    };
-    bool well = type.is_null() || fits(type.text());
-    for (const Document& one : type.items()) well = well || fits(one.text());
-    if (!well) problems += at + ": is " + kind + ", not " + to_json(type) + "\n";
-  }
-
-  Document common_;
-};
-
-Document schema(const std::string& name) {
-  const auto read =
-      from_json(golden::read(std::string(SOURCE_ROOT) + "/packaging/schema/" + name + ".json"));
-  EXPECT_TRUE(read) << name << ": " << (read ? "" : read.error().message);
-  return read ? *read : Document();
-}
-
-void expect(const std::string& name, const Document& document) {
-  golden::expect(name + ".json", to_json(document, 2) + "\n");
-  Validator validator(schema("common"));
-  validator.check(document, schema(name), name);
-  EXPECT_EQ(validator.problems, "");
+void expect(const std::string& name, const Json& document) {
+  golden::expect(name + ".json", dump_json(document, 2) + "\n");
+  EXPECT_EQ(violations(name, document), "");
 }
 
 const Utc kAt = vega::utc("2026-11-23T02:17:27Z");
@@ -134,7 +78,7 @@ TEST(Schemas, HoldForEveryCommandsDocument) {
                                      .at = kAt,
                                      .node = NodeId("sw2"),
                                      .room = "packages",
-                                     .kind = "room_proved",
+                                     .kind = EventKind::ReconcilerReady,
                                      .words = "23 packages",
                                      .took = Duration(48'200)}}));
   expect("local-list",
@@ -155,24 +99,25 @@ TEST(Schemas, HoldForWhatIsBought) {
 }
 
 TEST(Schemas, HoldForErrorsToo) {
-  Validator validator(schema("common"));
-  validator.check(up_document(vega::refused(), 3), schema("up"), "up");
-  validator.check(trouble_document("up", "vega", kAt, 6, "held", {"skep status"}), schema("error"),
-                  "held");
-  validator.check(faults_document("up", "vega.yaml", {{7, 9, "disks.mysql", "no unit"}}, kAt),
-                  schema("error"), "faults");
-  EXPECT_EQ(validator.problems, "");
+  EXPECT_EQ(violations("up", up_document(vega::refused(), 3)), "");
+  EXPECT_EQ(
+      violations("error",
+                 trouble_document(
+                     "up", "vega", kAt, Exit::Held,
+                     {Code::Unavailable, "held", Reason::ClusterLocked, {.fix = {"skep status"}}})),
+      "");
+  EXPECT_EQ(violations("error",
+                       faults_document("up", "vega.yaml", {{7, 9, "disks.mysql", "no unit"}}, kAt)),
+            "");
 }
 
 TEST(Schemas, HoldForADiagnosisOfWhichHalfIsMissing) {
   Diagnosis all{.cluster = "vega", .at = kAt, .version = "1.0.0", .missing = {"status: silence"}};
   all.agents[NodeId("sw1")] = {"not read: ssh times out"};
-  all.events = {{.number = 7, .at = kAt, .node = NodeId("sw2"), .kind = "node_lost"}};
-  Validator validator(schema("common"));
-  validator.check(diagnosis_document(all), schema("diagnose"), "without a view");
+  all.events = {{.number = 7, .at = kAt, .node = NodeId("sw2"), .kind = EventKind::NodeLost}};
+  EXPECT_EQ(violations("diagnose", diagnosis_document(all)), "");
   all.view = vega::one_short();
-  validator.check(diagnosis_document(all), schema("diagnose"), "with one");
-  EXPECT_EQ(validator.problems, "");
+  EXPECT_EQ(violations("diagnose", diagnosis_document(all)), "");
 }
 
 TEST(DiagnosisTest, HasNoSecretWhereverOneStands) {
@@ -183,26 +128,30 @@ TEST(DiagnosisTest, HasNoSecretWhereverOneStands) {
 TEST(DiagnosisTest, HasNoStatementOfAClientThatAMemberSaidLast) {
   const std::string said =
       "db-sw1 ended; it said: Ignoring error 'x' on query. Default database: ''. Query: ";
-  const Document lines = list_of({said + "'CREATE USER \"a\" IDENTIFIED BY 'pw''", "sw1 serves"});
-  EXPECT_EQ(redacted(to_json(lines), {}), to_json(list_of({said + "[secret]", "sw1 serves"})));
+  const Json lines = Json::array({said + "'CREATE USER \"a\" IDENTIFIED BY 'pw''", "sw1 serves"});
+  EXPECT_EQ(redacted(dump_json(lines), {}),
+            dump_json(Json::array({said + "[secret]", "sw1 serves"})));
 }
 
-TEST(Schemas, AreAllRead) {
-  for (const auto& entry :
-       std::filesystem::directory_iterator(std::string(SOURCE_ROOT) + "/packaging/schema")) {
-    if (entry.path().extension() != ".json") continue;
-    EXPECT_FALSE(schema(entry.path().stem().string()).is_null()) << entry.path();
+TEST(Schemas, AllLoadAndRejectAnEmptyDocument) {
+  for (const auto& entry : std::filesystem::directory_iterator(kSchemaDirectory)) {
+    if (entry.path().extension() != ".json" || entry.path().stem() == "common") continue;
+    EXPECT_NE(violations(entry.path().stem(), Json::object()), "") << entry.path();
   }
 }
 
-TEST(ValidatorTest, SeesWhatIsWrong) {
-  Validator validator{Document::object()};
-  const auto shape =
-      from_json(R"({"type": "object", "required": ["a"], "additionalProperties": false,
-                                   "properties": {"a": {"type": "integer"}}})");
-  ASSERT_TRUE(shape);
-  validator.check(Document::object().set("b", 1), *shape, "x");
-  EXPECT_EQ(validator.problems, "x: lacks a\nx: unknown b\n");
+TEST(Schemas, RejectInvalidDocuments) {
+  const Json valid = status_document(vega::one_short());
+  ASSERT_EQ(violations("status", valid), "");
+  // The schema of a node is reached through a $ref to common.json.
+  for (const char* change : {R"({"op": "remove", "path": "/cluster"})",
+                             R"({"op": "replace", "path": "/skep", "value": 0})",
+                             R"({"op": "add", "path": "/unknown", "value": 1})",
+                             R"({"op": "replace", "path": "/nodes/0/name", "value": 1})",
+                             R"({"op": "replace", "path": "/nodes/0/stage", "value": "x"})",
+                             R"({"op": "add", "path": "/nodes/0/unknown", "value": 1})"}) {
+    EXPECT_NE(violations("status", valid.patch(Json::array({Json::parse(change)}))), "") << change;
+  }
 }
 
 }  // namespace schema_test

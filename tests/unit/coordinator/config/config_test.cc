@@ -3,12 +3,12 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "common/ipv4.h"
 #include "common/random.h"
 #include "coordinator/cli/render/trouble.h"
 #include "coordinator/config/host_name.h"
+#include "coordinator/config/limits.h"
 #include "coordinator/config/nearest.h"
-#include "coordinator/config/subnet.h"
-#include "coordinator/limits.h"
 #include "tests/support/golden.h"
 
 namespace skep::coordinator {
@@ -436,14 +436,14 @@ TEST(NearestTest, FindsWhatWasMeant) {
 }
 
 TEST(SubnetTest, KnowsWhatIsPrivate) {
-  const auto is = [](const char* text) { return config::is_private(*config::parse_subnet(text)); };
+  const auto is = [](const char* text) { return is_private(*parse_subnet(text)); };
   EXPECT_TRUE(is("10.0.0.0/8"));
   EXPECT_TRUE(is("172.31.0.0/16"));
   EXPECT_FALSE(is("172.32.0.0/16"));
   EXPECT_FALSE(is("0.0.0.0/0"));
-  EXPECT_FALSE(config::parse_address("10.0.0.010"));
-  EXPECT_FALSE(config::parse_address("10.0.0"));
-  EXPECT_FALSE(config::parse_subnet("10.0.0.0/33"));
+  EXPECT_FALSE(parse_ipv4("10.0.0.010"));
+  EXPECT_FALSE(parse_ipv4("10.0.0"));
+  EXPECT_FALSE(parse_subnet("10.0.0.0/33"));
 }
 
 }  // namespace config_test

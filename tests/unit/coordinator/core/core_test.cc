@@ -6,6 +6,8 @@
 
 #include <algorithm>
 
+#include "coordinator/model/fleet.h"
+#include "coordinator/model/limits.h"
 #include "tests/fakes/coordinator/bring_up.h"
 
 namespace skep::coordinator {
@@ -43,7 +45,11 @@ class CoreTest : public testing::Test {
     return all;
   }
 
-  static std::string failure(const View& view) { return view.failed ? view.failed->message : ""; }
+  static std::string failure(const View& view) {
+    if (!view.failed) return "";
+    EXPECT_NE(view.failed->reason, Reason::None) << view.failed->message;
+    return view.failed->message;
+  }
 
   void serves(const View& view) {
     EXPECT_EQ(failure(view), "");
@@ -58,7 +64,7 @@ class CoreTest : public testing::Test {
     EXPECT_EQ(house.provider.made(), static_cast<int>(house.config().nodes.size()));
   }
 
-  std::vector<LedgerEvent> events(const std::string& kind) {
+  std::vector<LedgerEvent> events(EventKind kind) {
     std::vector<LedgerEvent> found;
     for (const LedgerEvent& event : house.ledger().events({}, 100'000)) {
       if (event.kind == kind) found.push_back(event);
@@ -83,9 +89,9 @@ TEST_F(CoreTest, BringsThreeNodesFromNothingToServing) {
 
 TEST_F(CoreTest, DownTakesNothingOffUnderAYamlThatLacksANodeOfTheLedger) {
   house.up();
-  ASSERT_TRUE(house.ledger().put({{"node/sw9/agent_key", "key"}}));
+  ASSERT_TRUE(house.ledger().put({{fact::kAgentKey.of(NodeId("sw9")), "key"}}));
   EXPECT_THAT(failure(house.down()), HasSubstr("the ledger knows sw9"));
-  EXPECT_EQ(house.ledger().fact("down").value_or(""), "");
+  EXPECT_FALSE(house.ledger().has(fact::kDown));
   EXPECT_TRUE(house.agent(1).database.primary);
 }
 
@@ -104,7 +110,7 @@ TEST_F(CoreTest, ASingleNodeAndFiveComeUpToo) {
 TEST_F(CoreTest, ChangesNothingOnAClusterThatStandsAndTakesLessThanFourSeconds) {
   house.up();
   house.pass(Duration(10'000));
-  const std::size_t intents = house.ledger().intents("").size();
+  const std::size_t intents = house.ledger().intents().size();
 
   const View view = house.up();
 
@@ -112,7 +118,7 @@ TEST_F(CoreTest, ChangesNothingOnAClusterThatStandsAndTakesLessThanFourSeconds) 
   EXPECT_EQ(view.changes, 0U);
   EXPECT_LT(view.running, Duration(4'000));
   EXPECT_GT(view.looks, 0U);
-  EXPECT_EQ(house.ledger().intents("").size(), intents);
+  EXPECT_EQ(house.ledger().intents().size(), intents);
 }
 
 TEST_F(CoreTest, ASlowNodeHoldsNobodyUpButAtTheGate) {
@@ -122,15 +128,15 @@ TEST_F(CoreTest, ASlowNodeHoldsNobodyUpButAtTheGate) {
 
   serves(view);
   const auto proved = [&](int number, const std::string& room) {
-    for (const LedgerEvent& event : events("room_proved")) {
+    for (const LedgerEvent& event : events(EventKind::ReconcilerReady)) {
       if (event.node == node(number) && event.room == room) return event.at;
     }
     return Utc{};
   };
-  EXPECT_LT(proved(1, "census"), proved(3, "packages"));
-  EXPECT_LT(proved(2, "census"), proved(3, "packages"));
-  EXPECT_GT(proved(1, "consul"), proved(3, "census"));
-  EXPECT_LT(proved(1, "census") - proved(2, "census"), Duration(2'000));
+  EXPECT_LT(proved(1, "position"), proved(3, "packages"));
+  EXPECT_LT(proved(2, "position"), proved(3, "packages"));
+  EXPECT_GT(proved(1, "consul"), proved(3, "position"));
+  EXPECT_LT(proved(1, "position") - proved(2, "position"), Duration(2'000));
 }
 
 TEST_F(CoreTest, TheGateSaysWhomItWaitsFor) {
@@ -138,7 +144,8 @@ TEST_F(CoreTest, TheGateSaysWhomItWaitsFor) {
 
   const View view = house.run({.aim = Aim::Up}, Duration(40'000));
 
-  EXPECT_TRUE(view.nodes[0].waits);
+  EXPECT_EQ(view.nodes[0].gate, Reason::AwaitingConsulServers);
+  EXPECT_EQ(view.nodes[0].why.reason, Reason::AwaitingConsulServers);
   EXPECT_EQ(view.nodes[0].doing,
             "waits for Consul's first leader: 2 of 3 servers there, sw3 still prepares");
   EXPECT_EQ(view.nodes[2].doing, "packages: look");
@@ -161,7 +168,7 @@ TEST_F(CoreTest, ALookBeforeAnyUpSaysThatNothingIsThere) {
   EXPECT_EQ(house.writes(), 0U);
   EXPECT_EQ(stages(view), std::vector(3, Stage::Ordered));
   EXPECT_THAT(view.plan[0].what, HasSubstr("sw1 sw2 sw3"));
-  EXPECT_EQ(view.plan[0].verb, "make");
+  EXPECT_EQ(view.plan[0].verb, PlanAction::Create);
 }
 
 TEST_F(CoreTest, ALookNamesTheNodeThatIsSilentAndWhenItWasSeen) {
@@ -175,7 +182,7 @@ TEST_F(CoreTest, ALookNamesTheNodeThatIsSilentAndWhenItWasSeen) {
   ASSERT_TRUE(view.nodes[1].seen);
   EXPECT_GE(*view.nodes[1].seen, Duration(60'000));
   EXPECT_EQ(view.nodes[0].stage, Stage::Serving);
-  EXPECT_FALSE(view.nodes[1].why_next.empty());
+  EXPECT_FALSE(view.nodes[1].why.explanation.fix.empty());
 }
 
 TEST_F(CoreTest, UpStartsAMachineThatIsOffAndMakesNoSecond) {
@@ -197,18 +204,20 @@ TEST_F(CoreTest, DownStopsMembersInTurnAndUpSeedsFromTheLastOne) {
 
   EXPECT_EQ(failure(down), "");
   EXPECT_TRUE(down.down);
-  EXPECT_EQ(house.ledger().fact("last_stopped"), "sw1");
-  EXPECT_THAT(*house.ledger().fact("last_stopped_position"), HasSubstr(house.cluster.uuid));
+  EXPECT_EQ(house.ledger().get(fact::kLastStoppedNode), NodeId("sw1"));
+  EXPECT_EQ(house.ledger().get(fact::kLastStoppedPosition).uuid, house.cluster.uuid);
   EXPECT_EQ(house.look().nodes[0].beside, Beside::Stopped);
 
   serves(house.up());
   once();
   EXPECT_EQ(house.cluster.seeds.size(), 2U);
   EXPECT_EQ(house.cluster.swarms_made, 2);
-  const auto seeds = house.ledger().intents("seed");
+  const auto seeds = house.ledger().intents(IntentKind::Bootstrap);
   ASSERT_THAT(seeds, SizeIs(2));
-  EXPECT_EQ(seeds[0].detail, "epoch 1 empty sw1");
-  EXPECT_THAT(seeds[1].detail, HasSubstr("epoch 2 from " + house.cluster.uuid));
+  EXPECT_EQ(seeds[0].node, node(1));
+  EXPECT_EQ(seeds[0].as<BootstrapIntent>(), BootstrapIntent{.epoch = 1});
+  EXPECT_EQ(seeds[1].as<BootstrapIntent>().epoch, 2U);
+  EXPECT_EQ(seeds[1].as<BootstrapIntent>().from.value().uuid, house.cluster.uuid);
 }
 
 TEST_F(CoreTest, DownNamesTheNodeThatDidNotHearOfIt) {
@@ -270,7 +279,7 @@ TEST_F(CoreTest, AWipeAfterADownThatKeptTheDataWipesThem) {
   house.down();
   const View wiped = house.run({.aim = Aim::Down, .wipe_data = true});
   EXPECT_EQ(failure(wiped), "");
-  EXPECT_EQ(house.agent(1).database.data, "empty");
+  EXPECT_EQ(house.agent(1).database.data, protocol::DataState::Empty);
   // Once.
   const std::uint64_t goal = house.agent(1).kept().goal;
   EXPECT_EQ(failure(house.run({.aim = Aim::Down, .wipe_data = true})), "");
@@ -292,7 +301,7 @@ TEST_F(CoreTest, AnUpThatWaitsForADownNamesWhoHoldsItUp) {
 TEST_F(CoreTest, AWipeThatWasBrokenOffIsGoneOnWithByNobodyWhoDoesNotSayIt) {
   house.up();
   house.run({.aim = Aim::Down, .wipe_data = true}, Duration(300));
-  ASSERT_EQ(house.ledger().fact("down/wipe_data"), "yes");
+  ASSERT_EQ(house.ledger().get(fact::kDownWipesData), true);
 
   serves(house.up());
 
@@ -302,21 +311,21 @@ TEST_F(CoreTest, AWipeThatWasBrokenOffIsGoneOnWithByNobodyWhoDoesNotSayIt) {
 TEST_F(CoreTest, APurgeThatWasBrokenOffIsGoneOnWithByNobodyWhoDoesNotSayIt) {
   house.up();
   house.run({.aim = Aim::Down, .purge = true}, Duration(300));
-  ASSERT_EQ(house.ledger().fact("down/purge"), "yes");
+  ASSERT_EQ(house.ledger().get(fact::kDownPurges), true);
 
   EXPECT_EQ(failure(house.down()), "");
 
-  EXPECT_EQ(house.ledger().fact("purged").value_or(""), "");
+  EXPECT_FALSE(house.ledger().has(fact::kPurgedIncarnation));
 }
 
 TEST_F(CoreTest, APermitOfAMachineThatIsGoneKeepsNobodyFromTheNext) {
   house.up();
   ASSERT_TRUE(
-      house.ledger().begin({.kind = "permit", .node = NodeId("sw9"), .detail = "number 7 engine"}));
+      house.ledger().begin({.node = NodeId("sw9"), .params = PermitIntent{7, RoomName("engine")}}));
   house.agent(1).ask_permit("engine");
   // It asks on whatever it gets.
   EXPECT_THAT(failure(house.up()), HasSubstr("needs a permit"));
-  const auto permits = house.ledger().intents("permit");
+  const auto permits = house.ledger().intents(IntentKind::Permit);
   ASSERT_THAT(permits, SizeIs(2));
   EXPECT_EQ(permits[0].state, IntentState::Failed);
   EXPECT_EQ(permits[1].node, node(1));
@@ -329,14 +338,15 @@ TEST_F(CoreTest, AFirstSeedThatIsCutHalfwayIsMendedByTheNextEpochOnTheSameNode) 
 
   serves(view);
   EXPECT_EQ(house.cluster.seeds, (std::map<Epoch, int>{{1, 1}, {2, 1}}));
-  const auto seeds = house.ledger().intents("seed");
+  const auto seeds = house.ledger().intents(IntentKind::Bootstrap);
   ASSERT_THAT(seeds, SizeIs(2));
   EXPECT_EQ(seeds[0].state, IntentState::Failed);
-  EXPECT_EQ(seeds[1].detail, "epoch 2 empty sw1");
+  EXPECT_EQ(seeds[1].node, node(1));
+  EXPECT_EQ(seeds[1].as<BootstrapIntent>(), BootstrapIntent{.epoch = 2});
 }
 
 TEST_F(CoreTest, AForeignDatabaseHoldsTheSeedAndAPersonIsAsked) {
-  house.agent(2).database.data = "state";
+  house.agent(2).database.data = protocol::DataState::HasState;
   house.agent(2).database.uuid = "99999999-7b1e-11f0-9d55-000000000000";
   house.agent(2).database.seqno = 7;
 
@@ -374,21 +384,24 @@ TEST_F(CoreTest, ARefusedNodeStopsThereAndTheOthersGoOnToTheirGate) {
 }
 
 TEST_F(CoreTest, WhatARefusedRoomSawMeansAndWantsStandsInItsOwnBlocks) {
-  house.agent(3).refuse(
-      "engine",
-      "no disk that may be taken\nseen   /dev/vdb  ext4 \"backup\"\n       /dev/vda "
-      "holds /\nmeans  somebody's data.\nnext   empty it by hand");
+  house.agent(3).refuse("engine", "no disk that may be taken",
+                        {.cause = "somebody's data.",
+                         .evidence = {"/dev/vdb  ext4 \"backup\"", "/dev/vda holds /"},
+                         .fix = {"empty it by hand"}});
 
   const View view = house.up();
 
   EXPECT_EQ(failure(view), "engine: no disk that may be taken");
   const NodeView& sw3 = view.nodes[2];
   EXPECT_EQ(sw3.beside_words, "engine: no disk that may be taken");
-  EXPECT_THAT(sw3.why_seen, IsSupersetOf({std::string("/dev/vdb  ext4 \"backup\""),
-                                          std::string("/dev/vda holds /")}));
-  EXPECT_THAT(sw3.why_seen, Not(Contains(HasSubstr("means"))));
-  EXPECT_EQ(sw3.why_means, "somebody's data. vega serves on 0 of 3 nodes");
-  EXPECT_EQ(sw3.why_next.front(), "empty it by hand");
+  EXPECT_THAT(sw3.why.explanation.evidence, IsSupersetOf({std::string("/dev/vdb  ext4 \"backup\""),
+                                                          std::string("/dev/vda holds /")}));
+  EXPECT_EQ(sw3.why.reason, Reason::NoUsableDisk);
+  EXPECT_EQ(sw3.why.summary, failure(view));
+  EXPECT_EQ(view.failed->reason, Reason::NoUsableDisk);
+  EXPECT_EQ(sw3.why.explanation.cause, "somebody's data.");
+  EXPECT_EQ(sw3.why.impact, "vega serves on 0 of 3 nodes");
+  EXPECT_EQ(sw3.why.explanation.fix.front(), "empty it by hand");
 }
 
 TEST_F(CoreTest, ARoomThatFailsForLongEndsTheCommandAndUpResumesAfterTheMend) {
@@ -438,7 +451,7 @@ TEST_F(CoreTest, AWrongHostKeyIsRefused) {
   EXPECT_THAT(failure(view), HasSubstr("host key"));
   EXPECT_EQ(view.failed_node, "sw1");
   const auto events = house.ledger().events(node(1), 20);
-  const auto told = std::ranges::find(events, "node_refused", &LedgerEvent::kind);
+  const auto told = std::ranges::find(events, EventKind::NodeRefused, &LedgerEvent::kind);
   ASSERT_NE(told, events.end());
   EXPECT_THAT(told->words, HasSubstr("host key"));
 }
@@ -448,7 +461,7 @@ TEST_F(CoreTest, AHostThatSshDoesNotReachIsToldAtOnceAndHoldsNobodyForLong) {
   house.installer.no_route(node(2));
   std::string told;
   house.meanwhile = [&](Duration) {
-    const auto failures = events("reach_failed");
+    const auto failures = events(EventKind::SshFailed);
     if (told.empty() && !failures.empty()) told = failures.front().words;
     EXPECT_LE(failures.size(), 1U);
   };
@@ -461,7 +474,8 @@ TEST_F(CoreTest, AHostThatSshDoesNotReachIsToldAtOnceAndHoldsNobodyForLong) {
   EXPECT_EQ(view.failed_node, "sw2");
   EXPECT_LT(view.running, Duration(60'000));
   EXPECT_EQ(view.nodes[0].stage, Stage::Prepared);
-  EXPECT_THAT(view.nodes[1].why_seen, Contains("nobody but ssh says whether this host runs"));
+  EXPECT_THAT(view.nodes[1].why.explanation.evidence,
+              Contains("nobody but ssh says whether this host runs"));
 }
 
 TEST_F(CoreTest, AMachineThatBootsGetsItsWholeTime) {
@@ -495,7 +509,7 @@ TEST_F(CoreTest, BarsAreAsLongAsThingsTookWhateverTheClockWasSetTo) {
   for (const NodeView& one : view.nodes) {
     ASSERT_FALSE(one.spans.empty()) << one.name.value;
     EXPECT_GT(one.spans.back().to, Duration(20'000)) << one.name.value;
-    for (const Span& span : one.spans) EXPECT_LE(span.from, span.to) << span.what;
+    for (const Span& span : one.spans) EXPECT_LE(span.from, span.to) << to_string(span.what);
   }
 }
 
@@ -518,9 +532,9 @@ TEST_F(CoreTest, ANodeWhoseWordsWereLostForAWhileIsHeardAgainByItsSamples) {
 
   serves(house.up());
 
-  EXPECT_EQ(events("node_lost").size(), 1U);
-  EXPECT_EQ(events("node_enrolled").size(), 4U);
-  EXPECT_EQ(house.ledger().intents("install").size(), 3U);
+  EXPECT_EQ(events(EventKind::NodeLost).size(), 1U);
+  EXPECT_EQ(events(EventKind::NodeEnrolled).size(), 4U);
+  EXPECT_EQ(house.ledger().intents(IntentKind::Install).size(), 3U);
 }
 
 TEST_F(CoreTest, ReportsThatGotLostAreAskedFor) {
@@ -559,13 +573,13 @@ TEST_F(CoreTest, AnAgentThatWasRestartedIsBelievedAtOnce) {
 
 TEST_F(CoreTest, ANodeThatHasMovedGetsACertificateForItsNewAddress) {
   house.up();
-  ASSERT_TRUE(house.ledger().put({{"node/sw2/certificate_address", "10.77.0.99"}}));
-  const std::size_t before = events("certificate_signed").size();
+  ASSERT_TRUE(house.ledger().put({{fact::kCertificateAddress.of(NodeId("sw2")), "10.77.0.99"}}));
+  const std::size_t before = events(EventKind::CertificateSigned).size();
 
   serves(house.up());
 
-  EXPECT_EQ(events("certificate_signed").size(), before + 1);
-  EXPECT_EQ(house.ledger().fact("node/sw2/certificate_address"), "10.77.0.12");
+  EXPECT_EQ(events(EventKind::CertificateSigned).size(), before + 1);
+  EXPECT_EQ(house.ledger().get(fact::kCertificateAddress.of(NodeId("sw2"))), "10.77.0.12");
 }
 
 TEST_F(CoreTest, AnAgentOfAnotherBuildIsInstalledAgain) {
@@ -592,16 +606,16 @@ TEST_F(CoreTest, AHostKeepsItsNameAndIsInstalledAgainByThat) {
   config.provider = ProviderKind::Hosts;
   BringUp hosts(config);
   // It was sw9, whom the YAML does not name any more.
-  ASSERT_TRUE(hosts.ledger().put(
-      {{"node/sw9/agent_key", "key"}, {"node/sw9/private_address", "10.77.0.12"}}));
+  ASSERT_TRUE(hosts.ledger().put({{fact::kAgentKey.of(NodeId("sw9")), "key"},
+                                  {fact::kPrivateAddress.of(NodeId("sw9")), "10.77.0.12"}}));
   const std::string refused = failure(hosts.up());
   EXPECT_THAT(refused, HasSubstr("10.77.0.12 is sw9"));
   EXPECT_THAT(refused, HasSubstr("`skep replace sw9`, before it is taken out"));
 
-  ASSERT_TRUE(hosts.ledger().put({{"node/sw9/agent_key", ""}}));
+  ASSERT_TRUE(hosts.ledger().put({{fact::kAgentKey.of(NodeId("sw9")), kUnset}}));
   serves(hosts.up());
   // An older build let it in under both names.
-  ASSERT_TRUE(hosts.ledger().put({{"node/sw9/agent_key", "key"}}));
+  ASSERT_TRUE(hosts.ledger().put({{fact::kAgentKey.of(NodeId("sw9")), "key"}}));
   for (const int number : {1, 2, 3}) hosts.agent(number).version = "0";
   serves(hosts.up());
   EXPECT_EQ(hosts.agent(2).version, "1");
@@ -610,7 +624,7 @@ TEST_F(CoreTest, AHostKeepsItsNameAndIsInstalledAgainByThat) {
 TEST_F(CoreTest, AnOldLedgerIsToldThoughTheAgentsAreOfAnotherBuild) {
   house.up();
   for (int number = 1; number <= 3; ++number) house.agent(number).version = "0";
-  ASSERT_TRUE(house.ledger().put({{"epoch", "0"}}));
+  ASSERT_TRUE(house.ledger().put({{fact::kEpoch, 0U}}));
 
   const View view = house.up();
 
@@ -632,12 +646,12 @@ TEST_F(CoreTest, ALedgerThatKnowsOfNoSeedWhichAnAgentWasToldIsAnOldCopy) {
   agent.hear(later, {});
   ASSERT_EQ(agent.kept().begun, 2U);
   // The copy is from between the promises of that epoch and its seed.
-  ASSERT_TRUE(house.ledger().put({{"epoch", "2"}}));
+  ASSERT_TRUE(house.ledger().put({{fact::kEpoch, 2U}}));
 
   EXPECT_THAT(failure(house.up()), HasSubstr("knows of no seed there"));
 
   // It is no better for having begun another epoch since.
-  ASSERT_TRUE(house.ledger().put({{"epoch", "3"}}));
+  ASSERT_TRUE(house.ledger().put({{fact::kEpoch, 3U}}));
   EXPECT_THAT(failure(house.up()), HasSubstr("knows of no seed there"));
 }
 
@@ -663,7 +677,7 @@ TEST_F(CoreTest, AMachineThatIsBeingMadeForLongIsAskedAfterAgainAndIsNoFailure) 
   EXPECT_EQ(shown, "guest 100001: SERVICE_SETUP");
   std::size_t ordered = 0;
   for (const LedgerEvent& one : house.ledger().events(node(2), 1'000)) {
-    ordered += one.kind == "machine_ordered" ? 1U : 0U;
+    ordered += one.kind == EventKind::MachineOrdered ? 1U : 0U;
   }
   EXPECT_EQ(ordered, 1U);
 }
@@ -706,12 +720,12 @@ TEST_F(CoreTest, WhatWasProvedForADownIsNotShownAsAStageOfTheNextUp) {
   bool climbs = false;
   house.meanwhile = [&](Duration) {
     const auto told = house.ledger().events({}, 1'000);
-    const auto begun = std::ranges::find(told, "round_begun", &LedgerEvent::kind);
+    const auto begun = std::ranges::find(told, EventKind::IncarnationStarted, &LedgerEvent::kind);
     const auto made = std::find_if(begun, told.end(), [](const LedgerEvent& event) {
-      return event.kind == "gate_opened" && event.words.starts_with("networked");
+      return event.kind == EventKind::GateOpened && event.words.starts_with("networked");
     });
     const auto shown = std::find_if(begun, told.end(), [](const LedgerEvent& event) {
-      return event.kind == "stage_reached" && event.words == "networked";
+      return event.kind == EventKind::StageReached && event.words == "networked";
     });
     climbs = climbs || shown != told.end();
     EXPECT_TRUE(shown == told.end() || made != told.end());
@@ -735,8 +749,8 @@ TEST_F(CoreTest, OfANodeThatWasCutALookTellsWhereItStood) {
 TEST_F(CoreTest, EveryGateThatOpensIsAnEvent) {
   house.up();
 
-  EXPECT_THAT(events("gate_opened"), SizeIs(4));
-  EXPECT_THAT(events("seed_begun"), SizeIs(1));
+  EXPECT_THAT(events(EventKind::GateOpened), SizeIs(4));
+  EXPECT_THAT(events(EventKind::BootstrapStarted), SizeIs(1));
 }
 
 // The coordinator dies after each of its ledger writes in turn; the next one ends in the same

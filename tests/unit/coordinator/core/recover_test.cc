@@ -5,7 +5,8 @@
 #include <algorithm>
 
 #include "coordinator/core/core.h"
-#include "coordinator/limits.h"
+#include "coordinator/model/fleet.h"
+#include "coordinator/model/limits.h"
 #include "coordinator/policy/plan_bootstrap.h"
 #include "coordinator/policy/plan_quorum_recovery.h"
 #include "coordinator/policy/plan_recover.h"
@@ -25,7 +26,11 @@ class RecoverTest : public testing::Test {
   }
 
   fakes::FakeCluster& cluster() { return house.cluster; }
-  static std::string failure(const View& view) { return view.failed ? view.failed->message : ""; }
+  static std::string failure(const View& view) {
+    if (!view.failed) return "";
+    EXPECT_NE(view.failed->reason, Reason::None) << view.failed->message;
+    return view.failed->message;
+  }
 
   /// The power of all goes and comes back; no group forms by itself.
   void outage(std::initializer_list<int> back = {1, 2, 3}) {
@@ -42,8 +47,8 @@ class RecoverTest : public testing::Test {
 
   void nothing_was_changed(const View& view, const std::string& words) {
     EXPECT_THAT(failure(view), HasSubstr(words));
-    EXPECT_EQ(house.ledger().fact("epoch"), "1");
-    EXPECT_TRUE(house.ledger().intents("recover").empty());
+    EXPECT_EQ(house.ledger().get(fact::kEpoch), 1U);
+    EXPECT_TRUE(house.ledger().intents(IntentKind::Recovery).empty());
     EXPECT_FALSE(view.recovers);
   }
 
@@ -69,9 +74,9 @@ TEST_F(RecoverTest, UpRecoversByItselfFromTheHighestPositionOnceEveryNodeIsThere
   EXPECT_EQ(failure(view), "");
   serves_from(best);
   EXPECT_EQ(cluster().seeds.size(), 2U);
-  ASSERT_EQ(house.ledger().intents("recover").size(), 1U);
-  EXPECT_EQ(house.ledger().intents("recover")[0].state, IntentState::Done);
-  EXPECT_EQ(house.ledger().intents("seed").back().node, node(2));
+  ASSERT_EQ(house.ledger().intents(IntentKind::Recovery).size(), 1U);
+  EXPECT_EQ(house.ledger().intents(IntentKind::Recovery)[0].state, IntentState::Done);
+  EXPECT_EQ(house.ledger().intents(IntentKind::Bootstrap).back().node, node(2));
 }
 
 TEST_F(RecoverTest, AMomentWithoutAPrimaryIsNoOutage) {
@@ -79,7 +84,7 @@ TEST_F(RecoverTest, AMomentWithoutAPrimaryIsNoOutage) {
   for (const int i : {1, 2, 3}) house.cut(i);
   for (const int i : {1, 2, 3}) house.start(i);
   EXPECT_EQ(failure(house.up()), "");
-  EXPECT_TRUE(house.ledger().intents("recover").empty());
+  EXPECT_TRUE(house.ledger().intents(IntentKind::Recovery).empty());
 }
 
 // sw1 held the last view alone: its joiner had left in order (bank, 30 min, seed 21).
@@ -112,7 +117,7 @@ TEST_F(RecoverTest, WhoWasLeftOutJoinsLaterUnlessItIsAhead) {
   house.start(3);
   EXPECT_EQ(failure(house.up()), "");
   serves_from(0);
-  EXPECT_EQ(house.ledger().fact("node/sw3/left_out").value_or(""), "");
+  EXPECT_FALSE(house.ledger().has(fact::kExcluded.of(NodeId("sw3"))));
 }
 
 TEST_F(RecoverTest, WhoWasLeftOutAndIsAheadJoinsNobodyAndSeedsNothing) {
@@ -126,7 +131,7 @@ TEST_F(RecoverTest, WhoWasLeftOutAndIsAheadJoinsNobodyAndSeedsNothing) {
   // Nor after the layers were off: the next seed is chosen among the others.
   house.down();
   house.run({.aim = Aim::Up}, Duration(400'000));
-  EXPECT_NE(house.ledger().intents("seed").back().node, node(3));
+  EXPECT_NE(house.ledger().intents(IntentKind::Bootstrap).back().node, node(3));
   EXPECT_FALSE(house.agent(3).database.primary);
 }
 
@@ -135,13 +140,13 @@ TEST_F(RecoverTest, WhoIsLeftOutTwicePartedWhereItWasLeftOutFirst) {
   house.agent(3).database.seqno += 4;
   outage({1, 2});
   recover({node(3)});
-  const auto parted = house.ledger().fact("node/sw3/left_out");
+  const auto parted = house.ledger().get(fact::kExcluded.of(NodeId("sw3")));
   for (const int i : {1, 2}) house.agent(i).database.seqno += 100;
   for (const int i : {1, 2}) house.cut(i);
   for (const int i : {1, 2}) house.start(i);
   house.pass(Duration(20'000));
   EXPECT_EQ(failure(recover({node(3)})), "");
-  EXPECT_EQ(house.ledger().fact("node/sw3/left_out"), parted);
+  EXPECT_EQ(house.ledger().get(fact::kExcluded.of(NodeId("sw3"))), parted);
   house.start(3);
   EXPECT_THAT(failure(house.up()), HasSubstr("in no other member"));
 }
@@ -149,31 +154,31 @@ TEST_F(RecoverTest, WhoIsLeftOutTwicePartedWhereItWasLeftOutFirst) {
 TEST_F(RecoverTest, WithTheDataItIsForgottenWhoWasLeftOut) {
   outage({1, 2});
   recover({node(3)});
-  EXPECT_NE(house.ledger().fact("node/sw3/left_out").value_or(""), "");
+  EXPECT_TRUE(house.ledger().has(fact::kExcluded.of(NodeId("sw3"))));
   house.start(3);
   house.run({.aim = Aim::Down, .wipe_data = true});
-  EXPECT_EQ(house.ledger().fact("node/sw3/left_out").value_or(""), "");
-  EXPECT_EQ(house.ledger().fact("group").value_or(""), "");
+  EXPECT_FALSE(house.ledger().has(fact::kExcluded.of(NodeId("sw3"))));
+  EXPECT_FALSE(house.ledger().has(fact::kGroupEpoch));
 }
 
 // It may have committed what nobody saw, before all lost their power.
 TEST_F(RecoverTest, ADownAfterAnOutageIsNoLeaveToSeedWithoutANodeThatTheYamlLacks) {
   outage();
   ASSERT_EQ(failure(house.down()), "");
-  ASSERT_TRUE(house.ledger().put({{"node/sw4/agent_key", "one more"}}));
+  ASSERT_TRUE(house.ledger().put({{fact::kAgentKey.of(NodeId("sw4")), "one more"}}));
   EXPECT_THAT(failure(house.up()), HasSubstr("nobody seeds: sw4 may hold the newest rows"));
 }
 
 TEST_F(RecoverTest, ADownInOrderIs) {
   ASSERT_EQ(failure(house.down()), "");
-  ASSERT_TRUE(house.ledger().put({{"node/sw4/agent_key", "one more"}}));
+  ASSERT_TRUE(house.ledger().put({{fact::kAgentKey.of(NodeId("sw4")), "one more"}}));
   EXPECT_EQ(failure(house.up()), "");
 }
 
 // "sw22" for sw2: the one that runs, and may hold the newest rows, is not asked.
 TEST_F(RecoverTest, NothingIsRecoveredUnderAYamlThatMisspellsANode) {
   outage({2});
-  ASSERT_TRUE(house.ledger().put({{"node/sw22/agent_key", "one more"}}));
+  ASSERT_TRUE(house.ledger().put({{fact::kAgentKey.of(NodeId("sw22")), "one more"}}));
   nothing_was_changed(recover({node(1), node(3)}), "the ledger knows sw22, which");
 }
 
@@ -186,7 +191,7 @@ TEST_F(RecoverTest, ASilentMachineThatRunsWantsAPersonsWord) {
   outage({1, 2});
   house.start(3);
   house.agent(3).lose(1'000'000);
-  nothing_was_changed(recover({node(3)}), "--surely-off sw3");
+  nothing_was_changed(recover({node(3)}), "--assume-off sw3");
   const View view = recover({node(3)}, {node(3)});
   EXPECT_EQ(failure(view), "");
 }
@@ -210,7 +215,7 @@ TEST_F(RecoverTest, OfAHostOfHisOwnAPersonIsTheProvider) {
   for (const int i : {1, 2, 3}) other.start(i);
   for (const int i : {2, 3}) other.agent(i).lose(1'000'000);
   Request request{.aim = Aim::Recover, .missing = {node(2), node(3)}};
-  EXPECT_THAT(failure(other.run(request)), HasSubstr("vouch for it: --surely-off sw2"));
+  EXPECT_THAT(failure(other.run(request)), HasSubstr("vouch for it: --assume-off sw2"));
   request.surely_off = request.missing;
   EXPECT_EQ(failure(other.run(request)), "");
 }
@@ -227,7 +232,7 @@ TEST_F(RecoverTest, WhoIsGoneInTheMiddleOfADownIsNotWaitedFor) {
 TEST_F(RecoverTest, WhoComesBackBeforeTheSeedIsAskedToo) {
   const std::int64_t best = house.agent(1).database.seqno;
   for (const int i : {2, 3}) {
-    house.agent(i).database.data = "empty";
+    house.agent(i).database.data = protocol::DataState::Empty;
     house.agent(i).database.uuid = "00000000-0000-0000-0000-000000000000";
     house.agent(i).database.seqno = -1;
   }
@@ -238,8 +243,8 @@ TEST_F(RecoverTest, WhoComesBackBeforeTheSeedIsAskedToo) {
   house.start(1);
   EXPECT_EQ(failure(house.up()), "");
   serves_from(best);
-  EXPECT_EQ(house.ledger().fact("node/sw1/left_out").value_or(""), "");
-  EXPECT_EQ(house.ledger().intents("recover")[0].state, IntentState::Failed);
+  EXPECT_FALSE(house.ledger().has(fact::kExcluded.of(NodeId("sw1"))));
+  EXPECT_EQ(house.ledger().intents(IntentKind::Recovery)[0].state, IntentState::Failed);
 }
 
 /// Loses its power once so many seeds were begun in the recovery.
@@ -250,17 +255,18 @@ TEST_P(DiesInRecoveryTest, AndIsNamedThen) {
   house.agent(3).database.seqno += 5;
   outage();
   house.meanwhile = [this](Duration) {
-    const bool begun = !house.ledger().intents("recover").empty();
-    if (begun && house.ledger().intents("seed").size() == 1 + GetParam()) house.cut(3);
+    const bool begun = !house.ledger().intents(IntentKind::Recovery).empty();
+    if (begun && house.ledger().intents(IntentKind::Bootstrap).size() == 1 + GetParam())
+      house.cut(3);
   };
   EXPECT_NE(failure(recover()), "");
   house.meanwhile = {};
-  ASSERT_EQ(house.ledger().intents("recover").back().state, IntentState::Begun);
+  ASSERT_EQ(house.ledger().intents(IntentKind::Recovery).back().state, IntentState::Open);
 
   EXPECT_EQ(failure(recover({node(3)})), "");
   serves_from(best, {1, 2});
-  EXPECT_EQ(house.ledger().intents("recover")[0].state, IntentState::Failed);
-  EXPECT_EQ(house.ledger().intents("recover")[1].state, IntentState::Done);
+  EXPECT_EQ(house.ledger().intents(IntentKind::Recovery)[0].state, IntentState::Failed);
+  EXPECT_EQ(house.ledger().intents(IntentKind::Recovery)[1].state, IntentState::Done);
   // What it alone had is not lost by itself.
   house.start(3);
   EXPECT_THAT(failure(house.up()), HasSubstr("in no other member"));
@@ -280,7 +286,7 @@ TEST_F(RecoverTest, WhoWaitsForWhoIsLeftOutEndsWithWords) {
 
 // sw3 cannot say where it stands, and the others' group does not form without it.
 TEST_F(RecoverTest, WhoStartsInVainBesideARefusedNodeHoldsTheCommandNoLonger) {
-  house.agent(3).refuse("census", "no position can be recovered");
+  house.agent(3).refuse("position", "no position can be recovered");
   outage();
   house.meanwhile = [this](Duration time) {
     // It fails for 20 s, and rests for 60 s.
@@ -300,8 +306,9 @@ TEST_F(RecoverTest, WhatAPersonDoesAboutAnEngineThatHangsBesideAnotherOutageIsSa
   const View view = house.up();
   for (const std::string signal : {"TERM", "KILL"}) {
     const std::string step = "skep ssh sw1 -- pkill -" + signal + " -x mariadbd";
-    EXPECT_THAT(failure(view), HasSubstr(step + "   ("));
-    EXPECT_THAT(view.nodes.at(0).why_next, testing::Contains(HasSubstr(step + "|")));
+    EXPECT_EQ(view.failed.value().reason, Reason::MemberBlocksDockerRestart);
+    EXPECT_THAT(view.failed->explanation.fix, testing::Contains(HasSubstr(step + "  #")));
+    EXPECT_THAT(view.nodes.at(0).why.explanation.fix, testing::Contains(HasSubstr(step + "  #")));
   }
 }
 
@@ -310,25 +317,28 @@ TEST_F(RecoverTest, WithTheMajorityConsulAndTheSwarmAreRegainedToo) {
   outage({1});
   EXPECT_EQ(failure(recover({node(2), node(3)})), "");
   serves_from(best, {1});
-  EXPECT_EQ(house.ledger().fact("regain").value_or(""), "2 sw1");
-  EXPECT_EQ(house.ledger().fact("regain/consul").value_or(""), "2 forced");
-  EXPECT_EQ(house.ledger().fact("regain/swarm").value_or(""), "2 forced");
+  EXPECT_EQ(house.ledger().get(fact::kQuorumRecovery), (QuorumRecoveryRequest{2, NodeId("sw1")}));
+  EXPECT_EQ(house.ledger().get(fact::kConsulRecoveryResult),
+            (protocol::QuorumRecovery{2, protocol::QuorumRecoveryState::Forced}));
+  EXPECT_EQ(house.ledger().get(fact::kSwarmRecoveryResult),
+            (protocol::QuorumRecovery{2, protocol::QuorumRecoveryState::Forced}));
   EXPECT_EQ(cluster().swarms_made, 1);
 
   for (const int i : {2, 3}) house.start(i);
   EXPECT_EQ(failure(house.up()), "");
   serves_from(best);
   for (const int i : {2, 3}) {
-    EXPECT_EQ(house.agent(i).found("consul", "regained"), "");
-    EXPECT_EQ(house.agent(i).found("swarm", "regained"), "2 anew");
+    EXPECT_EQ(house.agent(i).found("consul").consul.quorum_recovery, protocol::QuorumRecovery{});
+    EXPECT_EQ(house.agent(i).found("swarm").swarm.quorum_recovery,
+              (protocol::QuorumRecovery{2, protocol::QuorumRecoveryState::Rejoined}));
   }
 }
 
 TEST_F(RecoverTest, AMajorityThatIsThereIsNotGivenUp) {
   outage({1, 2});
   EXPECT_EQ(failure(recover({node(3)})), "");
-  EXPECT_EQ(house.ledger().fact("regain").value_or(""), "");
-  EXPECT_EQ(house.agent(1).found("consul", "regained"), "");
+  EXPECT_FALSE(house.ledger().has(fact::kQuorumRecovery));
+  EXPECT_EQ(house.agent(1).found("consul").consul.quorum_recovery, protocol::QuorumRecovery{});
 }
 
 // Five are named, the last is a worker still, and two are left out: two of four are no majority.
@@ -339,7 +349,8 @@ TEST(Regain, BeginsLateWhereANamedManagerIsAWorkerStill) {
   for (const int i : {2, 4, 5}) {
     NodeState& one = *fleet.find(node(i));
     one.phase = Phase::Speaking;
-    one.health = protocol::Health{.swarm_role = i == 5 ? "worker" : "manager"};
+    one.health = protocol::Health{.swarm_role = i == 5 ? protocol::SwarmRole::Worker
+                                                       : protocol::SwarmRole::Manager};
     one.rooms["swarm"].waiting_since = Tick{};
   }
   const Request request;
@@ -347,21 +358,23 @@ TEST(Regain, BeginsLateWhereANamedManagerIsAWorkerStill) {
   const auto keeper = [&](Duration waited) {
     const Situation situation{config, request, record, fleet, {.tick = Tick{} + waited}};
     const auto planned = regain_after_all(situation, {node(1), node(3)}, 2);
-    return planned ? std::get<Put>(planned->entries.at(0)).facts.at("regain") : "";
+    if (!planned) return std::optional<QuorumRecoveryRequest>();
+    return Facts(std::get<Put>(planned->entries.at(0)).facts).find(fact::kQuorumRecovery);
   };
-  EXPECT_EQ(keeper(kFormPatience), "2 sw2");
-  EXPECT_EQ(keeper(kFormPatience / 2), "") << "an engine that has just started may say so";
+  EXPECT_EQ(keeper(kFormPatience), (QuorumRecoveryRequest{2, node(2)}));
+  EXPECT_EQ(keeper(kFormPatience / 2), std::nullopt)
+      << "an engine that has just started may say so";
 
-  record.facts["regain"] = "2 sw2";
-  EXPECT_EQ(keeper(kFormPatience), "") << "once";
-  record.facts.clear();
+  record.apply(Put{{{fact::kQuorumRecovery, QuorumRecoveryRequest{2, NodeId("sw2")}}}});
+  EXPECT_EQ(keeper(kFormPatience), std::nullopt) << "once";
+  record.facts = {};
 
   fleet.find(node(4))->rooms["swarm"].waiting_since.reset();
-  EXPECT_EQ(keeper(kFormPatience), "") << "one of them has a leader";
+  EXPECT_EQ(keeper(kFormPatience), std::nullopt) << "one of them has a leader";
   fleet.find(node(4))->rooms["swarm"].waiting_since = Tick{};
 
-  fleet.find(node(5))->health->swarm_role = "manager";
-  EXPECT_EQ(keeper(kFormPatience), "") << "three of five elect one by themselves";
+  fleet.find(node(5))->health->swarm_role = protocol::SwarmRole::Manager;
+  EXPECT_EQ(keeper(kFormPatience), std::nullopt) << "three of five elect one by themselves";
 }
 
 // Whom it struck off would wait for a leader for ever.
@@ -376,26 +389,33 @@ TEST(Regain, AKeeperThatWentOnAloneIsHeardThoughOthersWereAskedSince) {
   record.apply(Put{regain_facts(situation, {node(1), node(2)}, 4)});
   EXPECT_FALSE(end_regain(situation));
 
-  fleet.find(node(1))->rooms["swarm"].report.found["regained"] = "2 forced";
+  fleet.find(node(1))->rooms["swarm"].report.found.swarm.quorum_recovery = {
+      2, protocol::QuorumRecoveryState::Forced};
   const auto heard = end_regain(situation);
   ASSERT_TRUE(heard);
   record.apply(heard->entries.at(0));
-  EXPECT_EQ(regain_goal(record, node(2), "swarm"), (protocol::RegainSpec{2, true}));
+  EXPECT_EQ(regain_goal(record, node(2), protocol::RaftGroup::Swarm),
+            (protocol::RegainSpec{2, true}));
   EXPECT_FALSE(end_regain(situation)) << "once";
 }
 
 TEST_F(RecoverTest, NobodyEntersAnewBesideAMajorityThatCameBack) {
   Record record;
-  record.facts = {{"regain", "7 sw1"}, {"regain/consul", "7 forced"}, {"regain/swarm", "7 held"}};
-  for (const char* layer : {"consul", "swarm"}) {
+  record.facts.apply({{fact::kQuorumRecovery, QuorumRecoveryRequest{7, NodeId("sw1")}},
+                      {fact::kConsulRecoveryResult,
+                       protocol::QuorumRecovery{7, protocol::QuorumRecoveryState::Forced}},
+                      {fact::kSwarmRecoveryResult,
+                       protocol::QuorumRecovery{7, protocol::QuorumRecoveryState::LeaderPresent}}});
+  for (const auto layer : {protocol::RaftGroup::Consul, protocol::RaftGroup::Swarm}) {
     EXPECT_EQ(regain_goal(record, node(1), layer).number, 7U);
     EXPECT_FALSE(regain_goal(record, node(1), layer).anew);
     EXPECT_EQ(regain_goal(record, node(2), layer).number, 0U);
   }
   // It was forced by an earlier recovery, and this node has not been back since.
-  record.facts["regain/forced"] = "5";
-  EXPECT_EQ(regain_goal(record, node(2), "swarm"), (protocol::RegainSpec{5, true}));
-  EXPECT_EQ(regain_goal(record, node(2), "consul").number, 0U);
+  record.apply(Put{{{fact::kSwarmForcedEpoch, 5U}}});
+  EXPECT_EQ(regain_goal(record, node(2), protocol::RaftGroup::Swarm),
+            (protocol::RegainSpec{5, true}));
+  EXPECT_EQ(regain_goal(record, node(2), protocol::RaftGroup::Consul).number, 0U);
 }
 
 TEST_F(RecoverTest, WhereAPrimaryStandsThereIsNothingToRecover) {
@@ -409,7 +429,7 @@ TEST_F(RecoverTest, WhatWasStoppedInOrderIsStartedByUp) {
   house.cut(1);
   EXPECT_THAT(failure(recover({node(1)})),
               HasSubstr("was stopped in order, and not started since"));
-  EXPECT_TRUE(house.ledger().intents("recover").empty());
+  EXPECT_TRUE(house.ledger().intents(IntentKind::Recovery).empty());
 }
 
 TEST_F(RecoverTest, WhereItIsToAskUpOnlySaysSo) {
@@ -421,7 +441,7 @@ TEST_F(RecoverTest, WhereItIsToAskUpOnlySaysSo) {
   for (const int i : {1, 2, 3}) other.cut(i);
   const View view = other.up();
   EXPECT_THAT(failure(view), HasSubstr("skep recover"));
-  EXPECT_TRUE(other.ledger().intents("recover").empty());
+  EXPECT_TRUE(other.ledger().intents(IntentKind::Recovery).empty());
   EXPECT_EQ(failure(other.run({.aim = Aim::Recover})), "");
 }
 
@@ -436,7 +456,8 @@ TEST_F(RecoverTest, ACutAtAnyWriteOfARegainEndsInTheSamePlace) {
     other.cut_at(write);
     const View view = other.run({.aim = Aim::Recover, .missing = {node(2), node(3)}});
     EXPECT_EQ(failure(view), "") << "cut at write " << write;
-    EXPECT_EQ(other.ledger().fact("regain/swarm").value_or(""), "2 forced");
+    EXPECT_EQ(other.ledger().get(fact::kSwarmRecoveryResult),
+              (protocol::QuorumRecovery{2, protocol::QuorumRecoveryState::Forced}));
     EXPECT_EQ(other.cluster.histories, 1);
     if (other.restarts() == 0) break;
     ASSERT_LT(write, 100U);
@@ -466,11 +487,11 @@ TEST_F(RecoverTest, ACutAtAnyWriteEndsInTheSamePlace) {
 class RecoveryPlanTest : public testing::Test {
  protected:
   RecoveryPlanTest() {
-    record.apply(Put{{{"round", "1"},
-                      {"gate/quorate", "1"},
-                      {"gate/seeded", "1"},
-                      {"epoch", "1"},
-                      {"state_uuid", kUuid}}});
+    record.apply(Put{{{fact::kIncarnation, 1U},
+                      {fact::kQuorateGate, 1U},
+                      {fact::kBootstrapGate, 1U},
+                      {fact::kEpoch, 1U},
+                      {fact::kStateUuid, kUuid}}});
     for (NodeState& one : fleet.nodes) {
       one.phase = Phase::Speaking;
       one.health.emplace();
@@ -480,16 +501,16 @@ class RecoveryPlanTest : public testing::Test {
   }
   Situation situation() const { return {config, request, record, fleet, now}; }
   void begin_without_sw3() {
-    record.apply(Begin{{.kind = "recover", .detail = "epoch 2 without sw3"}});
-    record.apply(Put{{{"epoch", "2"}, {"gate/seeded", ""}, {"node/sw3/left_out", "yes"}}});
+    record.apply(Begin{{.params = RecoveryIntent{.epoch = 2, .excluded = {NodeId("sw3")}}}});
+    record.apply(Put{{{fact::kEpoch, 2U},
+                      {fact::kBootstrapGate, kUnset},
+                      {fact::kExcluded.of(NodeId("sw3")), Exclusion{}}}});
   }
 
   /// And its node has been told.
   NodeState& begin_seed_of_sw1() {
     begin_without_sw3();
-    record.apply(Begin{{.kind = "seed",
-                        .node = node(1),
-                        .detail = std::string("epoch 2 from ") + kUuid + ":100 sw1"}});
+    record.apply(Begin{{.node = node(1), .params = BootstrapIntent{2, Position{kUuid, 100}}}});
     NodeState& seeder = fleet.nodes[0];
     seeder.sent.emplace();
     seeder.sent->galera.seeder = node(1);
@@ -498,7 +519,7 @@ class RecoveryPlanTest : public testing::Test {
   }
 
   /// As `recover --missing` does; the facts that it writes.
-  std::map<std::string, std::string> begin_without(std::vector<NodeId> missing) {
+  FactUpdates begin_without(std::vector<NodeId> missing) {
     request = {.aim = Aim::Recover, .missing = missing, .surely_off = std::move(missing)};
     fleet.nodes[2].phase = Phase::Absent;
     for (NodeState& one : fleet.nodes) one.samples = 2;
@@ -508,17 +529,18 @@ class RecoveryPlanTest : public testing::Test {
     fleet.nodes[2].phase = Phase::Speaking;
     return facts_of(*begun);
   }
-  void take_census(const std::string& epoch) {
+  void take_census(Epoch epoch) {
     for (NodeState& one : fleet.nodes) {
       one.first_goal = 1;
       one.hello.emplace();
-      for (const char* name : {"census", "consul", "swarm", "network"}) {
+      for (const char* name : {"position", "consul", "swarm", "network"}) {
         RoomSeen& room = one.rooms[name];
         room.proved_goal = 1;
         room.report = {.room = RoomName(name), .state = protocol::RoomState::Proved};
       }
-      one.rooms["census"].report.found = {
-          {"data", "state"}, {"epoch", epoch}, {"position", std::string(kUuid) + ":100"}};
+      one.rooms["position"].report.found.position = {.data = protocol::DataState::HasState,
+                                                     .epoch = epoch,
+                                                     .position = Position{std::string(kUuid), 100}};
     }
   }
   static void make_primary(NodeState& node) {
@@ -529,11 +551,14 @@ class RecoveryPlanTest : public testing::Test {
                            .state_uuid = kUuid,
                            .ready = true};
   }
-  static std::map<std::string, std::string> facts_of(const Planned& planned) {
-    std::map<std::string, std::string> all;
+  static bool includes(const FactUpdates& updates, const FactUpdate& update) {
+    return std::ranges::find(updates, update) != updates.end();
+  }
+  static Exclusion diverged_at(Seqno seqno) { return {Position{kUuid, seqno}}; }
+  static FactUpdates facts_of(const Planned& planned) {
+    FactUpdates all;
     for (const Entry& entry : planned.entries) {
-      if (const auto* put = std::get_if<Put>(&entry))
-        all.insert(put->facts.begin(), put->facts.end());
+      if (const auto* put = std::get_if<Put>(&entry)) all.append(put->facts);
     }
     return all;
   }
@@ -551,7 +576,7 @@ class RecoveryPlanTest : public testing::Test {
 TEST_F(RecoveryPlanTest, AMemberThatRunsIsAloneWhateverWaitsBelowIt) {
   const auto begun = begin_recovery(situation());
   ASSERT_TRUE(begun);
-  EXPECT_EQ(begun->event, "recovery_begun");
+  EXPECT_EQ(begun->event, EventKind::RecoveryStarted);
   config.recover = RecoverBy::Asking;
   EXPECT_FALSE(begin_recovery(situation()));
   ASSERT_TRUE(outage(situation()));
@@ -563,17 +588,17 @@ TEST_F(RecoveryPlanTest, AMemberThatRunsIsAloneWhateverWaitsBelowIt) {
 // Seen after a power cut of all: one member was stopped in the second in which its group formed.
 TEST_F(RecoveryPlanTest, WhileMembersTellOfTwoLastViewsTheirGroupMayBeForming) {
   now.tick = Tick(kFormPatience - kStrandedPatience - kHeartbeat);
-  const auto tells = [&](NodeState& node, const char* view) {
+  const auto tells = [&](NodeState& node, const protocol::SavedView& view) {
     hear(node,
          protocol::Report{.room = RoomName("galera"),
                           .state = protocol::RoomState::Waiting,
-                          .found = {{"view", view}}},
+                          .found = {.galera = {.restorable_view = view}}},
          now.tick);
   };
-  for (NodeState& one : fleet.nodes) tells(one, "48901a98:13 3");
+  for (NodeState& one : fleet.nodes) tells(one, protocol::SavedView{13, "48901a98", 3});
   now.tick += kHeartbeat;
   EXPECT_FALSE(begin_recovery(situation()));
-  tells(fleet.nodes[0], "48901a98:17 3");
+  tells(fleet.nodes[0], protocol::SavedView{17, "48901a98", 3});
   EXPECT_FALSE(begin_recovery(situation()));
   now.tick += kStrandedPatience - Duration(1);
   EXPECT_FALSE(begin_recovery(situation()));
@@ -583,7 +608,7 @@ TEST_F(RecoveryPlanTest, WhileMembersTellOfTwoLastViewsTheirGroupMayBeForming) {
 
 // Its agent comes no further than Consul, and never to the database.
 TEST_F(RecoveryPlanTest, WhatCanBeLeftOutIsSaidWhereConsulHasNoMajorityEither) {
-  take_census("1");
+  take_census(1);
   now.tick = Tick(2 * kEnrolLimit);
   fleet.nodes[0].health->galera.container_running = false;
   RoomSeen& consul = fleet.nodes[0].rooms["consul"];
@@ -604,7 +629,7 @@ TEST_F(RecoveryPlanTest, WhatCanBeLeftOutIsSaidWhereConsulHasNoMajorityEither) {
 
 // It was taken out of the file, and not forgotten before.
 TEST_F(RecoveryPlanTest, ThatTheYamlLacksANodeIsSaidWhereAllWaitForASeed) {
-  record.apply(Put{{{"node/sw4/agent_key", "key"}}});
+  record.apply(Put{{{fact::kAgentKey.of(NodeId("sw4")), "key"}}});
   EXPECT_FALSE(begin_recovery(situation()));
   ASSERT_TRUE(outage(situation()));
   EXPECT_THAT(outage(situation())->message, HasSubstr("rows may be on sw4"));
@@ -616,7 +641,8 @@ TEST_F(RecoveryPlanTest, WhoTakesConnectionsAndAnswersNoneIsNotRecovered) {
   protocol::Health health = *full.health;
   ++health.sequence;
   health.galera.may_serve = true;
-  health.galera.phase = "1040 Too many connections";
+  health.galera.phase = protocol::GaleraPhase::Unresponsive;
+  health.galera.probe_error = "1040 Too many connections";
   hear(full, health, now.tick);
   EXPECT_FALSE(begin_recovery(situation()));
   EXPECT_FALSE(outage(situation()));
@@ -626,7 +652,7 @@ TEST_F(RecoveryPlanTest, WhoTakesConnectionsAndAnswersNoneIsNotRecovered) {
 }
 
 TEST_F(RecoveryPlanTest, WhileARecoveryIsOpenTheLastViewIsCountedAsBefore) {
-  for (const int i : {1, 2, 3}) record.apply(Put{{{of_node(node(i), "member"), "1"}}});
+  for (const int i : {1, 2, 3}) record.apply(Put{{{fact::kMember.of(node(i)), 1U}}});
   (void)begin_without({node(3)});
   for (const std::size_t i : {1U, 2U}) fleet.nodes[i].phase = Phase::Lost;
   request = {.aim = Aim::Recover, .missing = {node(2), node(3)}, .surely_off = {node(2), node(3)}};
@@ -643,9 +669,9 @@ TEST_F(RecoveryPlanTest, AMajorityOfTheLastViewMayBePrimaryThoughMoreWereMembers
   }
   for (NodeState& one : fleet.nodes) {
     one.samples = 2;
-    record.apply(Put{{{of_node(one.name, "member"), "1"}}});
+    record.apply(Put{{{fact::kMember.of(one.name), 1U}}});
   }
-  fleet.nodes[0].rooms["galera"].report.found["last_view"] = "5e11:7 3";
+  fleet.nodes[0].rooms["galera"].report.found.galera.last_view = protocol::SavedView{7, "5e11", 3};
   request.aim = Aim::Recover;
   const auto begun = begin_recovery(situation());
   ASSERT_TRUE(begun);
@@ -660,14 +686,15 @@ TEST_F(RecoveryPlanTest, AMajorityOfTheLastViewMayBePrimaryThoughMoreWereMembers
   EXPECT_THAT(may_recover(situation()).words, HasSubstr(words));
 
   // The third of it was not sw3, but sw4.
-  fleet.nodes[3].rooms["galera"].report.found["last_view"] = "5e11:7 3";
+  fleet.nodes[3].rooms["galera"].report.found.galera.last_view = protocol::SavedView{7, "5e11", 3};
   EXPECT_TRUE(may_recover(situation()).open) << may_recover(situation()).words;
 }
 
 // It formed a Primary, and the coordinator hears it no more.
 TEST_F(RecoveryPlanTest, WhoSeededIsAMajorityByItselfUntilAnotherHasJoined) {
   begin_seed_of_sw1();
-  record.apply(Put{{{"node/sw1/recovers", "1"}, {"node/sw2/recovers", "1"}}});
+  record.apply(Put{{{fact::kMemberBeforeRecovery.of(NodeId("sw1")), 1U},
+                    {fact::kMemberBeforeRecovery.of(NodeId("sw2")), 1U}}});
   for (NodeState& one : fleet.nodes) one.samples = 2;
   fleet.nodes[0].phase = Phase::Lost;
   request = {.aim = Aim::Recover, .missing = {node(1)}, .surely_off = {node(1)}};
@@ -688,14 +715,14 @@ TEST_F(RecoveryPlanTest, AMachineThatIsNotKnownToBeOffWantsAWordThatItIs) {
 
 // The power of both came back while nobody told them that sw1 had gone on without them.
 TEST_F(RecoveryPlanTest, WhoWereLeftOutAndArePrimaryByThemselvesHaveNotJoined) {
-  take_census("1");
+  take_census(1);
   for (NodeState& one : fleet.nodes) make_primary(one);
-  for (const char* kind : {"swarm-init", "network"}) {
-    record.apply(Begin{{.kind = kind, .node = node(1), .detail = "round 1"}});
-    record.apply(End{kind, node(1), "round 1", IntentState::Done, ""});
+  for (const auto& params : std::vector<IntentParams>{SwarmInitIntent{1}, NetworkCreateIntent{1}}) {
+    record.apply(Begin{{.node = node(1), .params = params}});
+    record.apply(End{node(1), params});
   }
   for (const int i : {2, 3}) {
-    record.apply(Put{{{of_node(node(i), "left_out"), std::string(kUuid) + ":100"}}});
+    record.apply(Put{{{fact::kExcluded.of(node(i)), Exclusion{Position{kUuid, 100}}}}});
     fleet.find(node(i))->health->galera.size = 2;
   }
   fleet.nodes[0].health->galera.size = 1;
@@ -704,7 +731,7 @@ TEST_F(RecoveryPlanTest, WhoWereLeftOutAndArePrimaryByThemselvesHaveNotJoined) {
   EXPECT_EQ(planned->because, "sw1 is Synced");
   // Below a number of theirs sw1 would not serve any more.
   for (const int i : {1, 2, 3}) fleet.find(node(i))->health->galera.last_committed = 100 * i;
-  EXPECT_EQ(facts_of(plan_position(situation()).value()).at("highest_seqno"), "100");
+  EXPECT_TRUE(includes(facts_of(plan_position(situation()).value()), {fact::kHighestSeqno, 100}));
 
   for (NodeState& one : fleet.nodes) one.health->galera.size = 3;
   planned = plan(situation());
@@ -716,12 +743,9 @@ TEST_F(RecoveryPlanTest, WhoWereLeftOutAndArePrimaryByThemselvesHaveNotJoined) {
 TEST_F(RecoveryPlanTest, WhoIsBackAfterASeedWithoutItIsNotTakenBack) {
   (void)begin_without({node(3)});
   EXPECT_TRUE(take_back(situation()));
-  record.apply(Begin{{.kind = "seed",
-                      .node = node(1),
-                      .detail = std::string("epoch 2 from ") + kUuid + ":100 sw1"}});
-  record.apply(End{"seed", node(1), std::string("epoch 2 from ") + kUuid + ":100 sw1",
-                   IntentState::Failed, "it died"});
-  record.apply(Put{{{"epoch", "3"}}});
+  record.apply(Begin{{.node = node(1), .params = BootstrapIntent{2, Position{kUuid, 100}}}});
+  record.apply(End::failed(record.intents.back(), "it died"));
+  record.apply(Put{{{fact::kEpoch, 3U}}});
   EXPECT_FALSE(take_back(situation()));
 }
 
@@ -732,7 +756,7 @@ TEST_F(RecoveryPlanTest, WhatItsProviderHasNoMoreCanBeNamedAsMissing) {
   ASSERT_TRUE(outage(situation()));
   EXPECT_THAT(outage(situation())->message, HasSubstr("`skep recover --missing sw3`"));
   config.provider = ProviderKind::Hosts;
-  EXPECT_THAT(outage(situation())->message, HasSubstr("--missing sw3 --surely-off sw3`"));
+  EXPECT_THAT(outage(situation())->message, HasSubstr("--missing sw3 --assume-off sw3`"));
   // It may serve, and not say so to this ledger.
   fleet.nodes[2].hello.emplace();
   EXPECT_FALSE(outage(situation()));
@@ -747,60 +771,63 @@ TEST_F(RecoveryPlanTest, WhoIsLeftOutIsTakenFromTheLedger) {
   const auto ended = end_seed(situation());
   ASSERT_TRUE(ended);
   for (const Entry& entry : ended->entries) record.apply(entry);
-  EXPECT_EQ(record.fact("node/sw3/left_out"), std::string(kUuid) + ":100");
-  EXPECT_EQ(record.fact("node/sw1/left_out"), "");
+  EXPECT_EQ(record.get(fact::kExcluded.of(NodeId("sw3"))), (Exclusion{Position{kUuid, 100}}));
+  EXPECT_FALSE(record.has(fact::kExcluded.of(NodeId("sw1"))));
 }
 
 // Its turn to take the copy had not come when all lost their power once more.
 TEST_F(RecoveryPlanTest, WhoIsToJoinByAWholeCopyIsSoInALaterEpochToo) {
-  record.apply(Put{{{"node/sw2/anew", "1"}, {"node/sw3/anew", "1"}, {"node/sw3/member", "1"}}});
+  record.apply(Put{{{fact::kForceSstEpoch.of(NodeId("sw2")), 1U},
+                    {fact::kForceSstEpoch.of(NodeId("sw3")), 1U},
+                    {fact::kMember.of(NodeId("sw3")), 1U}}});
   const auto begun = begin_recovery(situation());
   ASSERT_TRUE(begun);
   for (const Entry& entry : begun->entries) record.apply(entry);
-  EXPECT_EQ(record.fact("epoch"), "2");
+  EXPECT_EQ(record.get(fact::kEpoch), 2U);
   EXPECT_TRUE(joins_anew(record, node(2)));
   EXPECT_FALSE(joins_anew(record, node(3)));
 }
 
 // `up` was cut once the goal had gone out; what was committed last may be only there.
 TEST_F(RecoveryPlanTest, WhoWasLetInAgainIsACandidateThoughNobodySawItJoin) {
-  const std::string fact = "node/sw3/left_out";
-  record.apply(Put{{{fact, std::string(kUuid) + ":90"}}});
+  const NodeId sw3 = node(3);
+  const auto excluded = fact::kExcluded.of(sw3);
+  record.apply(Put{{{excluded, diverged_at(90)}}});
   ASSERT_TRUE(begin_recovery(situation()));
-  EXPECT_FALSE(facts_of(*begin_recovery(situation())).contains(fact));
-  record.apply(Put{{{"node/sw3/join", "1"}}});
-  EXPECT_EQ(facts_of(*begin_recovery(situation())).at(fact), "");
+  EXPECT_EQ(facts_of(*begin_recovery(situation())).find(excluded), nullptr);
+  record.apply(Put{{{fact::kJoinAllowed.of(NodeId("sw3")), 1U}}});
+  EXPECT_TRUE(includes(facts_of(*begin_recovery(situation())), {excluded, kUnset}));
 
-  record.apply(Put{{{"down", "done"}}});
-  EXPECT_EQ(facts_of(plan(situation()).value()).at(fact), "");
-  record.apply(Put{{{"down", ""}}});
-  EXPECT_EQ(begin_without({node(3)}).at(fact), "yes") << "from the next seed on";
+  record.apply(Put{{{fact::kDown, DownState::Done}}});
+  EXPECT_TRUE(includes(facts_of(plan(situation()).value()), {excluded, kUnset}));
+  record.apply(Put{{{fact::kDown, kUnset}}});
+  EXPECT_TRUE(includes(begin_without({sw3}), {excluded, Exclusion{}})) << "from the next bootstrap";
 }
 
 // A member whose view came back by itself is Primary under the name that its group had.
 TEST_F(RecoveryPlanTest, TheGroupIsRenamedOnlyWhereItIsSeeded) {
   const auto begun = begin_without({node(3)});
-  EXPECT_FALSE(begun.contains("group"));
-  take_census("2");
+  EXPECT_EQ(begun.find(fact::kGroupEpoch), nullptr);
+  take_census(2);
   make_primary(fleet.nodes[0]);
   auto planned = begin_seed(situation());
   ASSERT_TRUE(planned);
-  EXPECT_EQ(planned->event, "gate_opened");
-  EXPECT_FALSE(facts_of(*planned).contains("group"));
+  EXPECT_EQ(planned->event, EventKind::GateOpened);
+  EXPECT_EQ(facts_of(*planned).find(fact::kGroupEpoch), nullptr);
 
   for (NodeState& one : fleet.nodes) one.health->galera = {};
   planned = begin_seed(situation());
   ASSERT_TRUE(planned);
-  EXPECT_EQ(planned->event, "seed_begun");
-  EXPECT_EQ(facts_of(*planned)["group"], "2");
+  EXPECT_EQ(planned->event, EventKind::BootstrapStarted);
+  EXPECT_TRUE(includes(facts_of(*planned), {fact::kGroupEpoch, 2U}));
   // Before the seed, which may begin as soon as it is in the ledger.
   EXPECT_TRUE(std::holds_alternative<Begin>(planned->entries.back()));
 }
 
 // It came back from a backup, and no disk holds the rest.
 TEST_F(RecoveryPlanTest, AnOlderLedgerLearnsFromTheAgentsHowFarTheHistoryWent) {
-  record.apply(Put{{{"gate/seeded", ""}, {"epoch", "2"}}});
-  take_census("2");
+  record.apply(Put{{{fact::kBootstrapGate, kUnset}, {fact::kEpoch, 2U}}});
+  take_census(2);
   for (NodeState& one : fleet.nodes) one.health->galera = {};
   fleet.nodes[1].hello->kept = {.state_uuid = kUuid, .highest_seqno = 120};
   const auto learned = begin_seed(situation());
@@ -811,67 +838,70 @@ TEST_F(RecoveryPlanTest, AnOlderLedgerLearnsFromTheAgentsHowFarTheHistoryWent) {
   EXPECT_THAT(who_seeds(situation()).gate.words, HasSubstr("below 120, which was seen committed"));
 
   // It has yet to hear that a person settled for less.
-  record.apply(Put{{{"highest_seqno", "100"}, {"lowered_in", "2"}}});
+  record.apply(Put{{{fact::kHighestSeqno, 100}, {fact::kSeqnoLoweredEpoch, 2U}}});
   const auto seeds = begin_seed(situation());
   ASSERT_TRUE(seeds);
-  EXPECT_EQ(seeds->event, "seed_begun");
+  EXPECT_EQ(seeds->event, EventKind::BootstrapStarted);
 }
 
 // Its agent may have seen more, which is no loss to the others any more.
 TEST_F(RecoveryPlanTest, WithWhoIsLeftOutGoesWhatItAloneHasSeen) {
   (void)begin_without({node(3)});
-  take_census("2");
+  take_census(2);
   for (NodeState& one : fleet.nodes) one.health->galera = {};
   fleet.nodes[2].hello->kept = {.state_uuid = kUuid, .highest_seqno = 120};
   const auto planned = begin_seed(situation());
   ASSERT_TRUE(planned);
-  EXPECT_EQ(planned->event, "seed_begun");
-  EXPECT_EQ(facts_of(*planned)["lowered_in"], "2");
+  EXPECT_EQ(planned->event, EventKind::BootstrapStarted);
+  EXPECT_TRUE(includes(facts_of(*planned), {fact::kSeqnoLoweredEpoch, 2U}));
 }
 
 // An earlier Skep told no agent that a recovery had settled for what the others have.
 TEST_F(RecoveryPlanTest, WhatWhoWasLeftOutHasSeenHoldsUpNoLaterSeedEither) {
-  record.apply(Put{
-      {{"gate/seeded", ""}, {"epoch", "3"}, {"node/sw3/left_out", std::string(kUuid) + ":90"}}});
-  take_census("3");
+  record.apply(Put{{{fact::kBootstrapGate, kUnset},
+                    {fact::kEpoch, 3U},
+                    {fact::kExcluded.of(NodeId("sw3")), Exclusion{Position{kUuid, 90}}}}});
+  take_census(3);
   for (NodeState& one : fleet.nodes) one.health->galera = {};
   fleet.nodes[2].hello->kept = {.state_uuid = kUuid, .highest_seqno = 120};
   const auto planned = begin_seed(situation());
   ASSERT_TRUE(planned);
-  EXPECT_EQ(planned->event, "seed_begun");
+  EXPECT_EQ(planned->event, EventKind::BootstrapStarted);
 }
 
 // Once the group has 105 again, sw3 would join by IST with other rows under those numbers.
 TEST_F(RecoveryPlanTest, ASeedFromBelowWhereOneWasLeftOutPartsFromItThere) {
-  const std::string fact = "node/sw3/left_out";
-  record.apply(Put{{{"gate/seeded", ""}, {"epoch", "3"}, {fact, std::string(kUuid) + ":105"}}});
-  take_census("3");
+  const NodeId sw3 = node(3);
+  const auto excluded = fact::kExcluded.of(sw3);
+  record.apply(
+      Put{{{fact::kBootstrapGate, kUnset}, {fact::kEpoch, 3U}, {excluded, diverged_at(105)}}});
+  take_census(3);
   for (NodeState& one : fleet.nodes) one.health->galera = {};
-  EXPECT_EQ(facts_of(begin_seed(situation()).value())[fact], std::string(kUuid) + ":100");
+  EXPECT_TRUE(includes(facts_of(begin_seed(situation()).value()), {excluded, diverged_at(100)}));
 
-  record.apply(Put{{{fact, std::string(kUuid) + ":90"}}});
-  EXPECT_FALSE(facts_of(begin_seed(situation()).value()).contains(fact));
+  record.apply(Put{{{excluded, diverged_at(90)}}});
+  EXPECT_EQ(facts_of(begin_seed(situation()).value()).find(excluded), nullptr);
 
-  for (NodeState& one : fleet.nodes) one.rooms["census"].report.found["ahead_of"] = "80";
-  EXPECT_EQ(facts_of(begin_seed(situation()).value())[fact], std::string(kUuid) + ":80")
+  for (NodeState& one : fleet.nodes) one.rooms["position"].report.found.position.ahead_of = 80;
+  EXPECT_TRUE(includes(facts_of(begin_seed(situation()).value()), {excluded, diverged_at(80)}))
       << "the seed's own branch began there";
 }
 
 // This ledger may be an older copy, and know nothing of that seed.
 TEST_F(RecoveryPlanTest, NoFirstSeedIsMadeWhileTheYamlLacksWhoWouldHaveMadeIt) {
-  record.apply(Put{{{"state_uuid", ""},
-                    {"gate/seeded", ""},
-                    {"node/sw1/number", "1"},
-                    {"node/sw9/number", "0"},
-                    {"node/sw9/agent_key", "k"}}});
-  take_census("1");
+  record.apply(Put{{{fact::kStateUuid, kUnset},
+                    {fact::kBootstrapGate, kUnset},
+                    {fact::kNodeNumber.of(NodeId("sw1")), 1U},
+                    {fact::kNodeNumber.of(NodeId("sw9")), 0U},
+                    {fact::kAgentKey.of(NodeId("sw9")), "k"}}});
+  take_census(1);
   for (NodeState& one : fleet.nodes) {
     one.health->galera = {};
-    one.rooms["census"].report.found = {{"data", "empty"}, {"epoch", "1"}};
+    one.rooms["position"].report.found.position = {.data = protocol::DataState::Empty, .epoch = 1};
   }
   EXPECT_THAT(who_seeds(situation()).gate.words, HasSubstr("sw9 may hold the newest rows"));
 
-  record.apply(Put{{{"node/sw9/number", "4"}}});
+  record.apply(Put{{{fact::kNodeNumber.of(NodeId("sw9")), 4U}}});
   EXPECT_TRUE(who_seeds(situation()).seed) << "another that is taken out holds up nobody";
 }
 
@@ -880,12 +910,12 @@ TEST_F(RecoveryPlanTest, WhereAllAreBackTheGroupKeepsItsName) {
   const auto taken = take_back(situation());
   ASSERT_TRUE(taken);
   for (const Entry& entry : taken->entries) record.apply(entry);
-  take_census(record.fact("epoch"));
+  take_census(record.get(fact::kEpoch));
   for (NodeState& one : fleet.nodes) one.health->galera = {};
   const auto planned = begin_seed(situation());
   ASSERT_TRUE(planned);
-  EXPECT_EQ(planned->event, "seed_begun");
-  EXPECT_FALSE(facts_of(*planned).contains("group"));
+  EXPECT_EQ(planned->event, EventKind::BootstrapStarted);
+  EXPECT_EQ(facts_of(*planned).find(fact::kGroupEpoch), nullptr);
 }
 
 // The power failed between the token and the new view: the member that is started again has no
@@ -896,14 +926,14 @@ TEST_F(RecoveryPlanTest, ASeedWhoseMemberLooksForAGroupIsOver) {
   room.looked = now.tick;
   room.report = {.room = RoomName("galera"), .state = protocol::RoomState::Waiting};
   EXPECT_FALSE(end_seed(situation()));
-  room.report.found["seed_cut"] = "yes";
+  room.report.found.galera.bootstrap_interrupted = true;
   EXPECT_FALSE(end_seed(situation()));  // it may find its own view yet
   now.tick += kSeedPatience;
   const auto ended = end_seed(situation());
   ASSERT_TRUE(ended);
-  EXPECT_EQ(ended->event, "seed_failed");
+  EXPECT_EQ(ended->event, EventKind::BootstrapFailed);
   EXPECT_THAT(ended->because, HasSubstr("looks for a group"));
-  room.report.found.clear();
+  room.report.found = {};
   EXPECT_FALSE(end_seed(situation()));
 }
 
@@ -956,10 +986,10 @@ TEST_F(RecoveryPlanTest, AGroupThatFormsAgainEndsTheRecoveryWhateverIsNotKnownYe
 
 TEST_F(RecoveryPlanTest, NobodySeedsInARecoveryWhileTheYamlLacksANode) {
   begin_without_sw3();
-  take_census("2");
+  take_census(2);
   for (NodeState& one : fleet.nodes) one.health->galera = {};
   ASSERT_TRUE(who_seeds(situation()).gate.open);
-  record.apply(Put{{{"node/sw4/agent_key", "k"}}});
+  record.apply(Put{{{fact::kAgentKey.of(NodeId("sw4")), "k"}}});
   EXPECT_THAT(who_seeds(situation()).gate.words, HasSubstr("recover --missing sw4"));
 }
 
@@ -967,7 +997,7 @@ TEST_F(RecoveryPlanTest, AfterADownNobodyIsSentUpToBeStopped) {
   begin_without_sw3();
   EXPECT_TRUE(fenced(situation(), fleet.nodes[0]));
   EXPECT_TRUE(fenced(situation(), fleet.nodes[2]));
-  record.apply(Put{{{"round", "2"}}});
+  record.apply(Put{{{fact::kIncarnation, 2U}}});
   EXPECT_FALSE(fenced(situation(), fleet.nodes[0]));
   EXPECT_FALSE(fenced(situation(), fleet.nodes[2]));
 }

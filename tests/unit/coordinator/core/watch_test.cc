@@ -17,15 +17,21 @@ constexpr Duration kMinute{60'000};
 /// The alarm that says what a person has to do; empty: there is none.
 std::string why_it_is_out(const View& view) {
   const auto& remarks = view.verdict.remarks;
-  const auto found = std::ranges::find(remarks, "galera.outage", &Remark::key);
-  return found != remarks.end() && found->gravity == Gravity::Critical ? found->words : "";
+  const auto found = std::ranges::find_if(remarks, [](const Remark& remark) {
+    return remark.reason == Reason::RecoveryRequired || remark.reason == Reason::OutageNodePaused ||
+           remark.reason == Reason::OutageNodeNotInConfig ||
+           remark.reason == Reason::OutageNodeUnreachable;
+  });
+  return found != remarks.end() && found->severity == Severity::Critical ? found->words : "";
 }
 
 class ServiceWatchTest : public testing::Test {
  protected:
   View watch(Duration time = kMinute) { return house.run({.aim = Aim::Watch}, time); }
 
-  std::size_t intents(const std::string& kind) { return house.ledger().intents(kind).size(); }
+  std::size_t intents(std::optional<IntentKind> kind = {}) {
+    return house.ledger().intents(kind).size();
+  }
 
   BringUp house;
 };
@@ -41,14 +47,14 @@ TEST_F(ServiceWatchTest, GoesOnWhateverIsThere) {
 TEST_F(ServiceWatchTest, BeforeAnyUpItMakesNothing) {
   watch();
   EXPECT_EQ(house.provider.made(), 0);
-  EXPECT_EQ(intents(""), 0U);
+  EXPECT_EQ(intents(), 0U);
 }
 
 TEST_F(ServiceWatchTest, AClimbThatWasBrokenOffIsNotItsToGoOnWith) {
   house.run({.aim = Aim::Up, .until = Stage::Prepared});
-  const std::size_t begun = intents("");
+  const std::size_t begun = intents();
   watch();
-  EXPECT_EQ(intents(""), begun);
+  EXPECT_EQ(intents(), begun);
   EXPECT_TRUE(house.cluster.seeds.empty());
 }
 
@@ -98,9 +104,9 @@ TEST_F(ServiceWatchTest, WhatIsDownStaysDown) {
 TEST_F(ServiceWatchTest, ADownThatWasBrokenOffIsNotItsToGoOnWith) {
   house.up();
   house.run({.aim = Aim::Down}, Duration(4'000));
-  const auto before = house.ledger().facts("");
+  const auto before = house.ledger().facts();
   watch();
-  EXPECT_EQ(*house.ledger().fact("down"), before.at("down"));
+  EXPECT_EQ(house.ledger().get(fact::kDown), before.find(fact::kDown));
 }
 
 TEST_F(ServiceWatchTest, AnOutageOfAllIsMendedByItselfWhereTheYamlAllowsIt) {
@@ -112,26 +118,28 @@ TEST_F(ServiceWatchTest, AnOutageOfAllIsMendedByItselfWhereTheYamlAllowsIt) {
   const View view = watch(10 * kMinute);
   EXPECT_TRUE(view.serves);
   for (const NodeView& one : view.nodes) EXPECT_EQ(one.stage, Stage::Serving) << one.name.value;
-  EXPECT_EQ(intents("recover"), 1U);
+  EXPECT_EQ(intents(IntentKind::Recovery), 1U);
   EXPECT_EQ(house.cluster.histories, 1);
 }
 
 TEST_F(ServiceWatchTest, ThatRowsAreLostIsOnRecordBeforeItIsToldAndUntilAPersonHasActed) {
-  const auto on_record = [&] { return house.ledger().fact("stays/galera.rows_lost").value_or(""); };
+  const auto on_record = [&] {
+    return house.ledger().get(fact::kLatchedCondition.of("CommittedRowsLost"));
+  };
   const auto told = [](const View& view) {
     return std::ranges::any_of(view.verdict.remarks, [](const Remark& one) {
-      return one.key == "galera.rows_lost" && one.gravity == Gravity::Critical;
+      return one.reason == Reason::CommittedRowsLost && one.severity == Severity::Critical;
     });
   };
   house.up();
-  const std::string highest = house.ledger().fact("highest_seqno").value_or("");
+  const auto highest = house.ledger().facts().find(fact::kHighestSeqno);
   house.meanwhile = [&](Duration) { EXPECT_TRUE(!told(house.look_now()) || !on_record().empty()); };
-  ASSERT_TRUE(house.ledger().put({{"highest_seqno", "900"}}));
+  ASSERT_TRUE(house.ledger().put({{fact::kHighestSeqno, 900}}));
   EXPECT_TRUE(told(watch()));
   EXPECT_THAT(on_record(), testing::HasSubstr("rows are lost"));
 
   // What was written since hides it from the next service.
-  ASSERT_TRUE(house.ledger().put({{"highest_seqno", highest}}));
+  ASSERT_TRUE(house.ledger().put({{fact::kHighestSeqno, highest}}));
   EXPECT_TRUE(told(watch()));
 
   house.up();
@@ -150,21 +158,21 @@ TEST_F(ServiceWatchTest, OneThatIsAskedForWaitsForThePerson) {
   for (const int i : {1, 2, 3}) asked.start(i);
   const View view = asked.run({.aim = Aim::Watch}, 10 * kMinute);
   EXPECT_FALSE(view.serves);
-  EXPECT_TRUE(asked.ledger().intents("recover").empty());
+  EXPECT_TRUE(asked.ledger().intents(IntentKind::Recovery).empty());
   EXPECT_THAT(why_it_is_out(view), testing::HasSubstr("`skep recover` shows where each stands"));
 }
 
 TEST_F(ServiceWatchTest, SaysWhyItRecoversNothingWithoutANodeThatTheYamlLacks) {
   house.up();
-  ASSERT_TRUE(house.ledger().put(
-      {{"node/sw9/agent_key", "key"}, {"node/sw9/private_address", "10.77.0.19"}}));
+  ASSERT_TRUE(house.ledger().put({{fact::kAgentKey.of(NodeId("sw9")), "key"},
+                                  {fact::kPrivateAddress.of(NodeId("sw9")), "10.77.0.19"}}));
   EXPECT_EQ(why_it_is_out(watch(10 * kMinute)), "");
   house.cluster.uuid = house.agent(1).database.uuid;
   house.cluster.views_kept = false;
   for (const int i : {1, 2, 3}) house.cut(i);
   for (const int i : {1, 2, 3}) house.start(i);
   EXPECT_THAT(why_it_is_out(watch(10 * kMinute)), testing::HasSubstr("may be on sw9"));
-  EXPECT_EQ(intents("recover"), 0U);
+  EXPECT_EQ(intents(IntentKind::Recovery), 0U);
 }
 
 }  // namespace watch_test

@@ -6,7 +6,13 @@
 
 #include <algorithm>
 
-#include "coordinator/limits.h"
+#include "coordinator/health/agreement.h"
+#include "coordinator/health/limits.h"
+#include "coordinator/health/member.h"
+#include "coordinator/health/quorum.h"
+#include "coordinator/health/trend.h"
+#include "coordinator/model/condition.h"
+#include "coordinator/model/limits.h"
 #include "coordinator/policy/plan_recover.h"
 #include "tests/fakes/coordinator/bring_up.h"
 
@@ -23,15 +29,15 @@ constexpr const char* kUuid = "6f1d2c3a-7b1e-11f0-9d55-02420a4e000b";
 class WatchTest : public testing::Test {
  protected:
   WatchTest() {
-    record.apply(Put{{{"gate/quorate", "1"},
-                      {"gate/seeded", "1"},
-                      {"round", "1"},
-                      {"swarm_cluster", "s"},
-                      {"state_uuid", kUuid},
-                      {"highest_seqno", "100"},
-                      {"node/sw1/member", "1"},
-                      {"node/sw2/member", "1"},
-                      {"node/sw3/member", "1"}}});
+    record.apply(Put{{{fact::kQuorateGate, 1U},
+                      {fact::kBootstrapGate, 1U},
+                      {fact::kIncarnation, 1U},
+                      {fact::kSwarmId, "s"},
+                      {fact::kStateUuid, kUuid},
+                      {fact::kHighestSeqno, 100},
+                      {fact::kMember.of(NodeId("sw1")), 1U},
+                      {fact::kMember.of(NodeId("sw2")), 1U},
+                      {fact::kMember.of(NodeId("sw3")), 1U}}});
     fleet = make_fleet(config, now.tick);
     for (NodeState& node : fleet.nodes) {
       node.phase = Phase::Speaking;
@@ -51,8 +57,10 @@ class WatchTest : public testing::Test {
                      .last_committed = 100,
                      .ready = true,
                      .view = 7};
-    health.consul_role = node == "sw1" ? "voter, leader" : "voter";
-    health.swarm_role = node == "sw1" ? "manager, leader" : "manager";
+    health.consul_role = protocol::ConsulRole::Voter;
+    health.consul_leader = node == "sw1";
+    health.swarm_role = protocol::SwarmRole::Manager;
+    health.swarm_leader = node == "sw1";
     health.good_samples = 2;
     return health;
   }
@@ -97,8 +105,8 @@ class WatchTest : public testing::Test {
 TEST_F(WatchTest, IsWellWhereAllIs) {
   pass(minutes(20));
 
-  EXPECT_EQ(cluster().gravity, Gravity::Well) << cluster().words;
-  EXPECT_EQ(of(1).gravity, Gravity::Well);
+  EXPECT_EQ(cluster().severity, Severity::Ok) << cluster().words;
+  EXPECT_EQ(of(1).severity, Severity::Ok);
   EXPECT_EQ(of(1).age, Duration{0});
 }
 
@@ -107,16 +115,16 @@ TEST_F(WatchTest, AMemberIsNotWellBeforeItIsLookedAtAgain) {
   NodeState& state = *fleet.find(node(2));
   hear(state, protocol::Hello{.node = node(2), .boot_id = "c"}, now.tick);
   look();
-  EXPECT_EQ(of(2).gravity, Gravity::Notes);
+  EXPECT_EQ(of(2).severity, Severity::Info);
   EXPECT_THAT(of(2).words, HasSubstr("was not looked at since its agent spoke"));
   health(2).boot_id = "c";
   tell_all();
-  EXPECT_EQ(of(2).gravity, Gravity::Well) << of(2).words;
+  EXPECT_EQ(of(2).severity, Severity::Ok) << of(2).words;
 
   state.phase = Phase::Enrolled;
   state.phase_words = "its agent is installed";
   look();
-  EXPECT_EQ(of(2).gravity, Gravity::Notes);
+  EXPECT_EQ(of(2).severity, Severity::Info);
   EXPECT_THAT(of(2).words, HasSubstr("has not spoken yet: its agent is installed"));
 }
 
@@ -124,22 +132,22 @@ TEST_F(WatchTest, AMemberThatIsGoneWarnsAtOnceAndIsCriticalWhenItStaysAway) {
   member(2).container_running = false;
   member(2).answered = false;
   tell_all();
-  EXPECT_EQ(of(2).gravity, Gravity::Warns);
+  EXPECT_EQ(of(2).severity, Severity::Warning);
   EXPECT_EQ(of(2).words, "sw2: its database does not run");
 
   pass(kGoneCritical);
-  EXPECT_EQ(of(2).gravity, Gravity::Critical);
+  EXPECT_EQ(of(2).severity, Severity::Critical);
   EXPECT_EQ(of(2).lasts, kGoneCritical);
-  EXPECT_EQ(of(1).gravity, Gravity::Well);
-  EXPECT_EQ(cluster().gravity, Gravity::Critical);
+  EXPECT_EQ(of(1).severity, Severity::Ok);
+  EXPECT_EQ(cluster().severity, Severity::Critical);
 }
 
 TEST_F(WatchTest, NonPrimaryIsCriticalAfterOneMoreLook) {
   member(3).cluster_status = "non-Primary";
   tell_all();
-  EXPECT_LT(of(3).gravity, Gravity::Critical);
+  EXPECT_LT(of(3).severity, Severity::Critical);
   pass(kOneRecheck);
-  EXPECT_EQ(of(3).gravity, Gravity::Critical);
+  EXPECT_EQ(of(3).severity, Severity::Critical);
   EXPECT_EQ(of(3).words, "sw3: its component is non-Primary");
 }
 
@@ -149,26 +157,26 @@ TEST_F(WatchTest, AJoinerThatSaysNonPrimaryHasTheTimeOfATransfer) {
   member(3).ready = false;
   tell_all();
   pass(2 * kNotReady);
-  EXPECT_LT(of(3).gravity, Gravity::Critical);
+  EXPECT_LT(of(3).severity, Severity::Critical);
   EXPECT_THAT(of(3).words, HasSubstr("its member is Joining"));
   pass(kTransferLongest);
-  EXPECT_EQ(of(3).gravity, Gravity::Critical);
+  EXPECT_EQ(of(3).severity, Severity::Critical);
 }
 
 TEST_F(WatchTest, AJoinerMayNameNoHistoryYetAndOneThatIsSyncedMust) {
   member(3).state = "Joining: receiving State Transfer";
   member(3).state_uuid = "";
   tell_all();
-  EXPECT_LT(of(3).gravity, Gravity::Warns);
+  EXPECT_LT(of(3).severity, Severity::Warning);
   member(3).state = "Synced";
   tell_all();
-  EXPECT_EQ(of(3).gravity, Gravity::Critical);
+  EXPECT_EQ(of(3).severity, Severity::Critical);
 }
 
 TEST_F(WatchTest, AnotherHistoryIsCriticalAtOnce) {
   member(3).state_uuid = "00000000-0000-0000-0000-000000000000";
   tell_all();
-  EXPECT_EQ(of(3).gravity, Gravity::Critical);
+  EXPECT_EQ(of(3).severity, Severity::Critical);
   EXPECT_THAT(of(3).words, HasSubstr("is not the pinned"));
 }
 
@@ -176,42 +184,42 @@ TEST_F(WatchTest, LosingTheMajorityIsCriticalAfterOneMoreLookAndOneMemberWarnsAf
   // Who gives a copy answers clients all the same.
   member(1).state = "Donor/Desynced";
   pass(2 * kSizeWarns);
-  EXPECT_LT(cluster().gravity, Gravity::Warns);
+  EXPECT_LT(cluster().severity, Severity::Warning);
   // Under way, as its files say.
   member(1) = {.container_running = true,
-               .phase = "SST",
+               .phase = protocol::GaleraPhase::Sst,
                .transfer = {.under_way = true, .bytes = mib(312), .still = seconds(2)}};
   pass(kSizeWarns);
-  EXPECT_EQ(cluster().gravity, Gravity::Notes);
+  EXPECT_EQ(cluster().severity, Severity::Info);
   pass(kHeartbeat);
-  EXPECT_EQ(cluster().gravity, Gravity::Warns);
+  EXPECT_EQ(cluster().severity, Severity::Warning);
   EXPECT_THAT(cluster().words, HasSubstr("2 of 3 members serve"));
 
   member(2).cluster_status = member(3).cluster_status = "non-Primary";
   pass(2 * kHeartbeat);
-  EXPECT_EQ(cluster().gravity, Gravity::Critical);
+  EXPECT_EQ(cluster().severity, Severity::Critical);
 }
 
 TEST_F(WatchTest, ATransferLivesAsLongAsItsFilesGrow) {
   member(2) = {.container_running = true,
-               .phase = "SST",
+               .phase = protocol::GaleraPhase::Sst,
                .transfer = {.under_way = true, .bytes = mib(312), .still = seconds(2)}};
   pass(minutes(40));
-  EXPECT_EQ(of(2).gravity, Gravity::Notes);
+  EXPECT_EQ(of(2).severity, Severity::Info);
   EXPECT_EQ(of(2).words, "sw2: receives the data: 312 MiB, which grew 2 s ago");
 
   member(2).transfer.still = kTransferStill;
   pass(kHeartbeat);
-  EXPECT_EQ(of(2).gravity, Gravity::Warns);
+  EXPECT_EQ(of(2).severity, Severity::Warning);
   EXPECT_THAT(of(2).words, HasSubstr("has stood still at 312 MiB for 300 s"));
 }
 
 TEST_F(WatchTest, SilenceWithoutATransferIsNoLife) {
-  member(2) = {.container_running = true, .phase = "starts"};
+  member(2) = {.container_running = true, .phase = protocol::GaleraPhase::Starting};
   pass(kSilentWarns);
-  EXPECT_EQ(of(2).gravity, Gravity::Notes);
+  EXPECT_EQ(of(2).severity, Severity::Info);
   pass(kHeartbeat);
-  EXPECT_EQ(of(2).gravity, Gravity::Warns);
+  EXPECT_EQ(of(2).severity, Severity::Warning);
   EXPECT_EQ(of(2).words, "sw2: its database runs and does not answer (starts)");
 }
 
@@ -219,13 +227,13 @@ TEST_F(WatchTest, SilenceWithoutATransferIsNoLife) {
 TEST_F(WatchTest, AMemberThatIsNotLookedAtAnyMoreIsNotCalledWell) {
   health(2).age = kLookOld;
   tell_all();
-  EXPECT_EQ(of(2).gravity, Gravity::Well) << of(2).words;
+  EXPECT_EQ(of(2).severity, Severity::Ok) << of(2).words;
   health(2).age += kHeartbeat;
   tell_all();
-  EXPECT_EQ(of(2).gravity, Gravity::Warns);
+  EXPECT_EQ(of(2).severity, Severity::Warning);
   EXPECT_THAT(of(2).words, HasSubstr("cannot look at its database"));
   pass(kLookOld);
-  EXPECT_EQ(of(2).gravity, Gravity::Critical);
+  EXPECT_EQ(of(2).severity, Severity::Critical);
 }
 
 // galera.md 10.5: the laggard alone is Primary, ready, with the right UUID, without the rows.
@@ -238,11 +246,11 @@ TEST_F(WatchTest, RowsThatAreGoneAreSeenAtTheFirstLookAfterTheRestartAndNotForgo
   tell_all();
 
   const Verdict verdict = cluster();
-  EXPECT_EQ(verdict.gravity, Gravity::Critical);
+  EXPECT_EQ(verdict.severity, Severity::Critical);
   EXPECT_THAT(verdict.words, HasSubstr("sw3 came back as Primary at 91, and 100 was committed"));
 
   member(3).last_committed = 5'000;
-  record.apply(Put{{{"highest_seqno", "5000"}}});
+  record.apply(Put{{{fact::kHighestSeqno, 5000}}});
   pass(minutes(1));
   EXPECT_THAT(cluster().words, HasSubstr("rows are lost"));
 }
@@ -255,7 +263,7 @@ TEST_F(WatchTest, RowsThatAreGoneWhileOneIsSilentStayAsSoonAsAllAreHeard) {
   member(3).last_committed = 91;
   pass(2 * kCausalHolds);
   EXPECT_TRUE(std::ranges::any_of(cluster().remarks, [](const Remark& one) {
-    return one.key == "galera.rows_lost" && one.gravity == Gravity::Critical;
+    return one.reason == Reason::CommittedRowsLost && one.severity == Severity::Critical;
   }));
 
   fleet.find(node(1))->phase = Phase::Speaking;
@@ -269,7 +277,7 @@ TEST_F(WatchTest, AMemberThatComesBackBehindOneThatStayedHasLostNothing) {
   member(2) = well("sw2").galera;
   member(2).last_committed = 99;  // its apply queue
   tell_all();
-  EXPECT_EQ(cluster().gravity, Gravity::Well) << cluster().words;
+  EXPECT_EQ(cluster().severity, Severity::Ok) << cluster().words;
 }
 
 // The record of a watch that ended under load is younger than the first looks of the next one.
@@ -281,7 +289,7 @@ TEST_F(WatchTest, WhoFollowedAMemberWithAllRowsHasLostNoneWhenThatOneIsAway) {
   member(3) = {.container_running = true};
   pass(minutes(1));
   EXPECT_TRUE(std::ranges::none_of(cluster().remarks, [](const Remark& one) {
-    return one.key == "galera.rows_lost";
+    return one.reason == Reason::CommittedRowsLost;
   })) << cluster().words;
 }
 
@@ -293,10 +301,10 @@ TEST_F(WatchTest, LooksThatAreOlderThanTheRecordSayNothingOfRowsAndTheNextOnesDo
       health(i).age = seconds(1);
     }
     tell_all();
-    EXPECT_EQ(cluster().gravity, Gravity::Well) << cluster().words;
+    EXPECT_EQ(cluster().severity, Severity::Ok) << cluster().words;
     for (int i = 1; i <= 3; ++i) member(i).last_committed = next;
     pass(kHeartbeat);
-    EXPECT_EQ(cluster().gravity, next < 100 ? Gravity::Critical : Gravity::Well);
+    EXPECT_EQ(cluster().severity, next < 100 ? Severity::Critical : Severity::Ok);
   }
 }
 
@@ -306,12 +314,12 @@ TEST_F(WatchTest, MembersThatDifferInSilenceAreSeenByTheSentinel) {
     member(i).sentinel = {.beat = 40, .rows = 40, .digest = "aa", .committed = 100};
   }
   pass(minutes(1));
-  EXPECT_EQ(cluster().gravity, Gravity::Well) << cluster().words;
+  EXPECT_EQ(cluster().severity, Severity::Ok) << cluster().words;
 
   member(3).sentinel->rows = 35;
   member(3).sentinel->digest = "bb";
   tell_all();
-  EXPECT_EQ(cluster().gravity, Gravity::Critical);
+  EXPECT_EQ(cluster().severity, Severity::Critical);
   EXPECT_EQ(cluster().words,
             "members differ in silence: sw1 has 40 rows, digest aa; sw3 has 35 rows, digest bb");
 }
@@ -321,16 +329,16 @@ TEST_F(WatchTest, ReadingsOfDifferentRowsAreNotHeldAgainstEachOther) {
   member(2).sentinel = {.beat = 40, .rows = 40, .digest = "bb", .committed = 100};
   member(3).sentinel = {.beat = 41, .rows = 41, .digest = "aa", .committed = 100};
   tell_all();
-  EXPECT_EQ(cluster().gravity, Gravity::Well) << cluster().words;
+  EXPECT_EQ(cluster().severity, Severity::Ok) << cluster().words;
 }
 
 TEST_F(WatchTest, ACausalReadingBelowWhatAnotherHadCommittedBeforeIsTold) {
   member(3).sentinel = {.beat = 1, .rows = 1, .digest = "a", .committed = 96};
   pass(kCausalHolds - kHeartbeat);
-  EXPECT_EQ(cluster().gravity, Gravity::Warns);
+  EXPECT_EQ(cluster().severity, Severity::Warning);
   EXPECT_THAT(cluster().words, HasSubstr("sw3 is at 96 after a causal wait, while"));
   pass(2 * kHeartbeat);
-  EXPECT_EQ(cluster().gravity, Gravity::Critical);
+  EXPECT_EQ(cluster().severity, Severity::Critical);
 }
 
 TEST_F(WatchTest, ACausalReadingUnderLoadIsNotBehindWhatWasCommittedLater) {
@@ -344,14 +352,14 @@ TEST_F(WatchTest, ACausalReadingUnderLoadIsNotBehindWhatWasCommittedLater) {
                             .age = seconds(7)};
     }
     pass(kHeartbeat);
-    EXPECT_LE(cluster().gravity, Gravity::Notes) << cluster().words;
+    EXPECT_LE(cluster().severity, Severity::Info) << cluster().words;
   }
 }
 
 TEST_F(WatchTest, WhatTheAgentFoundWrongWithAStartIsAFaultInItself) {
   member(2).fault = "a start position stands in its container's arguments";
   tell_all();
-  EXPECT_EQ(of(2).gravity, Gravity::Critical);
+  EXPECT_EQ(of(2).severity, Severity::Critical);
   EXPECT_THAT(of(2).words, HasSubstr("start position"));
 }
 
@@ -359,12 +367,12 @@ TEST_F(WatchTest, FlowControlIsAShareOfTheTimeNotASpike) {
   pass(minutes(5));
   member(1).load.paused_ns += 2'000'000'000;  // 2 s once: a view change
   pass(minutes(1));
-  EXPECT_EQ(of(1).gravity, Gravity::Well) << of(1).words;
+  EXPECT_EQ(of(1).severity, Severity::Ok) << of(1).words;
   for (int i = 0; i < 150; ++i) {
     member(1).load.paused_ns += 100'000'000;  // 5 %
     pass(kHeartbeat);
   }
-  EXPECT_EQ(of(1).gravity, Gravity::Warns);
+  EXPECT_EQ(of(1).severity, Severity::Warning);
   EXPECT_THAT(of(1).words, HasSubstr("flow control paused it 5."));
 }
 
@@ -373,27 +381,27 @@ TEST_F(WatchTest, CountersThatBeginAnewAreNoNegativeShare) {
   pass(minutes(5));
   member(1).load = {};
   pass(minutes(2));
-  EXPECT_EQ(of(1).gravity, Gravity::Well) << of(1).words;
+  EXPECT_EQ(of(1).severity, Severity::Ok) << of(1).words;
 }
 
 TEST_F(WatchTest, ALongQueueCountsOnlyWhileItGrowsOrHolds) {
   member(1).load.receive_queue = 4'439;  // right after a transfer (galera.md 6.2)
   pass(minutes(2));
-  EXPECT_EQ(of(1).gravity, Gravity::Notes);
+  EXPECT_EQ(of(1).severity, Severity::Info);
   for (int i = 0; i < 40; ++i) {
     member(1).load.receive_queue += 10;
     pass(kHeartbeat);
   }
-  EXPECT_EQ(of(1).gravity, Gravity::Critical);
+  EXPECT_EQ(of(1).severity, Severity::Critical);
 }
 
 TEST_F(WatchTest, ADonorMayFallBehindForMinutesAndThenWarns) {
   member(1).state = "Donor/Desynced";
   member(1).load.receive_queue = 4'439;
   pass(kTrendWindow);
-  EXPECT_EQ(of(1).gravity, Gravity::Notes);
+  EXPECT_EQ(of(1).severity, Severity::Info);
   pass(kHeartbeat);
-  EXPECT_EQ(of(1).gravity, Gravity::Warns);
+  EXPECT_EQ(of(1).severity, Severity::Warning);
   EXPECT_EQ(of(1).words, "sw1: 4439 write sets wait to be applied while it is Donor/Desynced");
 }
 
@@ -403,7 +411,7 @@ TEST_F(WatchTest, TellsTheHourInWhichAVolumeWillBeFull) {
     health(1).volumes["mysql"].used.count += gib(3).count / 600;
     pass(kHeartbeat);
   }
-  EXPECT_EQ(of(1).gravity, Gravity::Warns);
+  EXPECT_EQ(of(1).severity, Severity::Warning);
   EXPECT_THAT(of(1).words, HasSubstr("volume mysql fills up and will be full by "));
   EXPECT_THAT(of(1).words, HasSubstr(rfc3339(now.utc + hours(7)).substr(0, 10)));
 
@@ -415,73 +423,80 @@ TEST_F(WatchTest, TellsTheHourInWhichAVolumeWillBeFull) {
 TEST_F(WatchTest, AClockThatNobodyKeepsIsTold) {
   RoomSeen& time = fleet.find(node(1))->rooms["time"];
   time.report.state = protocol::RoomState::Proved;
-  time.report.found["offset_ms"] = "0";
+  time.report.found.time.offset = Duration(0);
   pass(hours(1));
-  EXPECT_EQ(of(1).gravity, Gravity::Well) << of(1).words;
-  time.report.found.erase("offset_ms");
+  EXPECT_EQ(of(1).severity, Severity::Ok) << of(1).words;
+  time.report.found.time.offset.reset();
   pass(hours(1));
-  EXPECT_EQ(of(1).gravity, Gravity::Warns);
+  EXPECT_EQ(of(1).severity, Severity::Warning);
   EXPECT_THAT(of(1).words, HasSubstr("no time server answers"));
 }
 
 TEST_F(WatchTest, AVolumeThatDoesNotGrowIsNeverFull) {
   health(1).volumes["mysql"] = {.size = gib(100), .used = gib(84)};
   pass(hours(2));
-  EXPECT_EQ(of(1).gravity, Gravity::Well) << of(1).words;
+  EXPECT_EQ(of(1).severity, Severity::Ok) << of(1).words;
 }
 
 TEST_F(WatchTest, ALostVoterWarnsAndALostMajorityOfConsulIsCritical) {
-  health(3).consul_role = "";
+  health(3).consul_role = protocol::ConsulRole::None;
+  health(3).consul_leader = false;
   pass(kRolesWarn + kHeartbeat);
-  EXPECT_EQ(cluster().gravity, Gravity::Warns);
+  EXPECT_EQ(cluster().severity, Severity::Warning);
   EXPECT_EQ(cluster().words, "Consul voters: 2 of 3, missing sw3");
-  health(1).consul_role = "";
+  health(1).consul_role = protocol::ConsulRole::None;
+  health(1).consul_leader = false;
   pass(kRolesCritical + kHeartbeat);
-  EXPECT_EQ(cluster().gravity, Gravity::Critical);
+  EXPECT_EQ(cluster().severity, Severity::Critical);
   EXPECT_EQ(cluster().words, "Consul voters: 1 of 3, no majority; missing sw1 sw3");
 }
 
 TEST_F(WatchTest, ConsulWithoutALeaderIsCriticalAndOneThatChangesOftenWarns) {
-  health(1).consul_role = "voter";
+  health(1).consul_role = protocol::ConsulRole::Voter;
+  health(1).consul_leader = false;
   pass(kRolesCritical + kHeartbeat);
   EXPECT_EQ(cluster().words, "Consul voters: no leader");
-  EXPECT_EQ(cluster().gravity, Gravity::Critical);
+  EXPECT_EQ(cluster().severity, Severity::Critical);
   for (const int leader : {2, 3, 1}) {
-    for (int i = 1; i <= 3; ++i) health(i).consul_role = i == leader ? "voter, leader" : "voter";
+    for (int i = 1; i <= 3; ++i) health(i).consul_leader = i == leader;
     pass(kHeartbeat);
   }
-  EXPECT_EQ(cluster().gravity, Gravity::Warns);
+  EXPECT_EQ(cluster().severity, Severity::Warning);
   EXPECT_THAT(cluster().words, HasSubstr("leader changed 3 times"));
 }
 
 // Its agent asks every 10 s: one restart of Consul was told as ten changes.
 TEST_F(WatchTest, AFormerLeaderWhoseRoleIsOldMakesOneChangeOfLeaderNoMore) {
-  health(2).consul_role = "voter, leader";
+  health(2).consul_role = protocol::ConsulRole::Voter;
+  health(2).consul_leader = true;
   pass(seconds(10));
-  health(1).consul_role = "voter";
+  health(1).consul_role = protocol::ConsulRole::Voter;
+  health(1).consul_leader = false;
   pass(seconds(10));
-  EXPECT_EQ(cluster().gravity, Gravity::Well) << cluster().words;
+  EXPECT_EQ(cluster().severity, Severity::Ok) << cluster().words;
 }
 
 TEST_F(WatchTest, ALeaderWhoseAgentAloneIsSilentIsNotCalledMissing) {
   fleet.find(node(1))->phase = Phase::Lost;
   pass(2 * kSwarmLeader);
   EXPECT_TRUE(std::ranges::none_of(cluster().remarks, [](const Remark& one) {
-    return one.key.ends_with(".leader");
+    return one.reason == Reason::ConsulNoLeader || one.reason == Reason::SwarmNoLeader;
   })) << cluster().words;
 }
 
 TEST_F(WatchTest, ALeaderMayBeOnANodeThatTheYamlLacks) {
-  health(1).swarm_role = "manager";
+  health(1).swarm_role = protocol::SwarmRole::Manager;
+  health(1).swarm_leader = false;
   pass(2 * kSwarmLeader);
   EXPECT_THAT(cluster().words, HasSubstr("no leader"));
-  record.apply(Put{{{"node/sw4/agent_key", "its key"}}});
+  record.apply(Put{{{fact::kAgentKey.of(NodeId("sw4")), "its key"}}});
   look();
-  EXPECT_EQ(cluster().gravity, Gravity::Well) << cluster().words;
+  EXPECT_EQ(cluster().severity, Severity::Ok) << cluster().words;
 }
 
 TEST_F(WatchTest, AManagerThatIsLostWarns) {
-  health(2).swarm_role = "";
+  health(2).swarm_role = protocol::SwarmRole::None;
+  health(2).swarm_leader = false;
   pass(kRolesWarn + kHeartbeat);
   EXPECT_EQ(cluster().words, "swarm managers: 2 of 3, missing sw2");
 }
@@ -489,7 +504,7 @@ TEST_F(WatchTest, AManagerThatIsLostWarns) {
 TEST_F(WatchTest, AnEngineThatAnswersAndStartsNothingIsCritical) {
   health(2).engine_fault = "3 starts in a row came to nothing: timed out";
   tell_all();
-  EXPECT_EQ(of(2).gravity, Gravity::Critical);
+  EXPECT_EQ(of(2).severity, Severity::Critical);
   EXPECT_THAT(of(2).words, HasSubstr("answers and starts nothing"));
 }
 
@@ -497,25 +512,24 @@ TEST_F(WatchTest, AnEngineThatAnswersAndStartsNothingIsCritical) {
 TEST_F(WatchTest, OneLookThatAnEngineMissedIsNoTroubleYet) {
   health(2).engine_answers = false;
   pass(seconds(30));
-  EXPECT_EQ(of(2).gravity, Gravity::Notes);
+  EXPECT_EQ(of(2).severity, Severity::Info);
   pass(seconds(10));
-  EXPECT_EQ(of(2).gravity, Gravity::Warns);
+  EXPECT_EQ(of(2).severity, Severity::Warning);
   pass(seconds(30));
-  EXPECT_EQ(of(2).gravity, Gravity::Critical);
+  EXPECT_EQ(of(2).severity, Severity::Critical);
 }
 
 TEST_F(WatchTest, ACertificateWarnsAMonthBeforeItsEndAndIsCriticalAWeekBefore) {
   const auto until = now.utc + hours(24 * 31);
-  record.apply(
-      Put{{{"node/sw1/certificate_until", std::to_string(until.time_since_epoch().count())}}});
+  record.apply(Put{{{fact::kCertificateExpiry.of(NodeId("sw1")), until}}});
   tell_all();
-  EXPECT_EQ(of(1).gravity, Gravity::Well);
+  EXPECT_EQ(of(1).severity, Severity::Ok);
   now.utc += hours(48);
   tell_all();
-  EXPECT_EQ(of(1).gravity, Gravity::Warns);
+  EXPECT_EQ(of(1).severity, Severity::Warning);
   now.utc += hours(24 * 24);
   tell_all();
-  EXPECT_EQ(of(1).gravity, Gravity::Critical);
+  EXPECT_EQ(of(1).severity, Severity::Critical);
   EXPECT_THAT(of(1).words, HasSubstr("its certificate expires on " + rfc3339(until).substr(0, 10)));
 }
 
@@ -525,7 +539,7 @@ TEST_F(WatchTest, ASilentAgentIsToldAtOnceAndItsOldFiguresAreNotJudged) {
   look();
   ASSERT_EQ(of(2).remarks.size(), 1U);
   EXPECT_THAT(of(2).words, HasSubstr("its agent is silent"));
-  EXPECT_EQ(of(2).gravity, Gravity::Warns);
+  EXPECT_EQ(of(2).severity, Severity::Warning);
 }
 
 TEST_F(WatchTest, AnAgentThatRefusesIsNotCalledWell) {
@@ -534,7 +548,7 @@ TEST_F(WatchTest, AnAgentThatRefusesIsNotCalledWell) {
       Error{Code::Refused, "its agent refuses: the goal could not be stored: no space left"};
   look();
   EXPECT_THAT(of(2).words, HasSubstr("no space left"));
-  EXPECT_EQ(of(2).gravity, Gravity::Critical);
+  EXPECT_EQ(of(2).severity, Severity::Critical);
 }
 
 TEST_F(WatchTest, ARecoveryThatServesNobodyYetIsNotCalledWell) {
@@ -546,27 +560,44 @@ TEST_F(WatchTest, ARecoveryThatServesNobodyYetIsNotCalledWell) {
   ASSERT_TRUE(begun);
   for (const auto& entry : begun->entries) record.apply(entry);
   pass(minutes(1));
-  EXPECT_EQ(cluster().gravity, Gravity::Critical);
+  EXPECT_EQ(cluster().severity, Severity::Critical);
   EXPECT_EQ(cluster().words, "Galera: no member serves");
 
   // Until the last of them is back.
-  record.apply(Put{{{"gate/seeded", "1"}, {"node/sw1/member", "1"}, {"node/sw1/recovers", ""}}});
+  record.apply(Put{{{fact::kBootstrapGate, 1U},
+                    {fact::kMember.of(NodeId("sw1")), 1U},
+                    {fact::kMemberBeforeRecovery.of(NodeId("sw1")), kUnset}}});
   member(1) = well("sw1").galera;
   pass(minutes(1));
   EXPECT_THAT(cluster().words, HasSubstr("1 of 3 members"));
 }
 
 TEST_F(WatchTest, NothingIsExpectedOfAClusterThatIsTakenDown) {
-  record.apply(Put{{{"down", "done"}}});
+  record.apply(Put{{{fact::kDown, DownState::Done}}});
   for (int i = 1; i <= 3; ++i) health(i) = {.boot_id = "b"};
   pass(minutes(2));
-  EXPECT_EQ(cluster().gravity, Gravity::Well) << cluster().words;
+  EXPECT_EQ(cluster().severity, Severity::Ok) << cluster().words;
 }
 
 TEST_F(WatchTest, ANodesOwnWordsAreCut) {
   member(2).fault = std::string(60'000, 'x');
   tell_all();
   EXPECT_LE(of(2).words.size(), kConditionWords + 8);
+}
+
+TEST_F(WatchTest, SetAsideDataIsCriticalUntilTheDirectoryIsGone) {
+  health(2).set_aside = {{.path = "/opt/mysql/inconsistent.1-r.m", .table = "r.m"}};
+  tell(2);
+  const auto raised = watch.look({config, request, record, fleet, now});
+  ASSERT_EQ(raised.size(), 1U);
+  EXPECT_EQ(raised[0].reason, Reason::InconsistentDataSetAside);
+  EXPECT_THAT(raised[0].words, HasSubstr("table r.m"));
+  EXPECT_THAT(raised[0].words, HasSubstr("skep ssh sw2 -- rm -r /opt/mysql/inconsistent.1-r.m`"));
+  pass(minutes(10));
+  EXPECT_EQ(of(2).severity, Severity::Critical);
+  health(2).set_aside.clear();
+  pass(minutes(1));
+  EXPECT_EQ(of(2).severity, Severity::Ok);
 }
 
 }  // namespace watch_test

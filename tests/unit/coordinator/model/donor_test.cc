@@ -6,7 +6,6 @@
 #include <utility>
 
 #include "coordinator/core/core.h"
-#include "coordinator/limits.h"
 #include "tests/fakes/coordinator/bring_up.h"
 
 namespace skep::coordinator {
@@ -26,7 +25,8 @@ const std::vector<std::string> kLog{
 
 protocol::Report report(const std::string& cut_short) {
   protocol::Report report{.room = RoomName("galera"), .state = protocol::RoomState::Waiting};
-  if (!cut_short.empty()) report.found["cut_short"] = cut_short;
+  if (!cut_short.empty())
+    report.found.galera.failed_transfer = {protocol::TransferKind::Sst, cut_short};
   return report;
 }
 
@@ -85,16 +85,17 @@ TEST(DonorTest, WhyAFailedJoinerIsNotThereTellsWhatItsDonorSaid) {
     // Nobody asks any more.
     if (house.agent(3).database.primary) house.agent(1).hear(donor_log(node(1)));
     if (std::exchange(house.agent(3).transfer_fails, false))
-      why = house.look_now().nodes[2].why_seen;
+      why = house.look_now().nodes[2].why.explanation.evidence;
   };
   const View view = house.up();
 
   EXPECT_THAT(why, testing::Contains(testing::HasSubstr("Access denied for user 'mysql'")));
   EXPECT_TRUE(view.serves);
-  EXPECT_THAT(view.nodes[2].why_seen, testing::Not(testing::Contains(testing::HasSubstr("donor"))));
+  EXPECT_THAT(view.nodes[2].why.explanation.evidence,
+              testing::Not(testing::Contains(testing::HasSubstr("donor"))));
   const auto events = house.ledger().events({}, 100'000);
   EXPECT_TRUE(std::ranges::any_of(events, [](const LedgerEvent& one) {
-    return one.kind == "donor_said" && one.node == NodeId("sw3");
+    return one.kind == EventKind::DonorLog && one.node == NodeId("sw3");
   }));
 }
 

@@ -6,10 +6,10 @@
 #include <sstream>
 
 #include "coordinator/core/call_scheduler.h"
-#include "coordinator/health/serving.h"
-#include "coordinator/limits.h"
 #include "coordinator/model/critical_path.h"
-#include "coordinator/model/said.h"
+#include "coordinator/model/limits.h"
+#include "coordinator/model/report.h"
+#include "coordinator/model/serving.h"
 #include "source_root.h"
 
 namespace skep::coordinator {
@@ -66,30 +66,9 @@ class FleetTest : public testing::Test {
   NodeState node;
 };
 
-constexpr const char* kRefusal =
-    "no disk that may be taken\n"
-    "seen   /dev/vdb  4.0 GiB  ext4 \"backup\"\n"
-    "       /dev/vda  10.0 GiB holds /\n"
-    "means  this is somebody's data. Not one byte was written.\n"
-    "next   empty it by hand";
-
-TEST(SaidTest, TakesARefusalApart) {
-  const Said all = said(kRefusal);
-  EXPECT_EQ(all.headline, "no disk that may be taken");
-  EXPECT_THAT(all.seen,
-              ElementsAre("/dev/vdb  4.0 GiB  ext4 \"backup\"", "/dev/vda  10.0 GiB holds /"));
-  EXPECT_EQ(all.means, "this is somebody's data. Not one byte was written.");
-  EXPECT_THAT(all.next, ElementsAre("empty it by hand"));
-  EXPECT_EQ(one_line(kRefusal),
-            "no disk that may be taken; seen: /dev/vdb  4.0 GiB  ext4 \"backup\", /dev/vda  10.0 "
-            "GiB holds /; means: this is somebody's data. Not one byte was written.; next: empty "
-            "it by hand");
-}
-
-TEST(SaidTest, WordsWithoutLabelsAreAHeadlineOfOneLine) {
-  EXPECT_EQ(said("pull: denied\n  by the registry\n").headline, "pull: denied by the registry");
-  EXPECT_EQ(one_line("seen well once, looks again"), "seen well once, looks again");
-  EXPECT_EQ(said("").headline, "");
+TEST(ReportTest, HeadlineIsOneLine) {
+  EXPECT_EQ(headline({.room = RoomName("images"), .words = "pull: denied\n  by the registry\n"}),
+            "images: pull: denied by the registry");
   EXPECT_EQ(headline(report("swarm", Stage::Swarmed, RoomState::Working)), "swarm");
 }
 
@@ -110,7 +89,7 @@ TEST_F(FleetTest, RowsThatClientsWriteMoveOnlyAMemberThatCatchesUp) {
 }
 
 TEST_F(FleetTest, OfTwoRoomsThatFailTheEarlierInTheClimbHinders) {
-  hear(node, report("reach", Stage::Quorate, RoomState::Failed), at(1));
+  hear(node, report("connectivity", Stage::Quorate, RoomState::Failed), at(1));
   hear(node, report("images", Stage::Prepared, RoomState::Failed), at(2));
   hear(node, report("consul", Stage::Quorate, RoomState::Waiting), at(2));
   EXPECT_EQ(hindered(node)->report.room.value, "images");
@@ -121,14 +100,18 @@ TEST_F(FleetTest, OfTwoRoomsThatFailTheEarlierInTheClimbHinders) {
 
 TEST_F(FleetTest, WhatItIsStuckAtIsOneLine) {
   auto refused = report("partition", Stage::Prepared, RoomState::Refused);
-  refused.words = kRefusal;
+  refused.words = "no disk that may be taken";
+  refused.reason = Reason::NoUsableDisk;
+  refused.explanation = {"The disk holds data.", {"/dev/vdb: ext4"}, {"Attach an empty disk."}};
   hear(node, refused, at(1));
-  EXPECT_EQ(stuck(node, at(2)), "partition: no disk that may be taken");
+  EXPECT_EQ(stuck(node, at(2)).value().reason, Reason::NoUsableDisk);
+  EXPECT_EQ(stuck(node, at(2)).value().explanation, refused.explanation);
+  EXPECT_EQ(stuck(node, at(2)).value().message, "partition: no disk that may be taken");
 }
 
 TEST_F(FleetTest, AStageIsReachedWhenItsLastRoomAndAllOthersOfItStand) {
   hear(node, report("engine", Stage::Prepared, RoomState::Waiting), at(1));
-  hear(node, report("census", Stage::Prepared, RoomState::Proved), at(1));
+  hear(node, report("position", Stage::Prepared, RoomState::Proved), at(1));
   EXPECT_EQ(stage_of(node, true), Stage::Enrolled);
 
   hear(node, report("engine", Stage::Prepared, RoomState::Proved), at(2));
@@ -136,7 +119,7 @@ TEST_F(FleetTest, AStageIsReachedWhenItsLastRoomAndAllOthersOfItStand) {
 }
 
 TEST_F(FleetTest, AProofFromBeforeThisRunDoesNotCountThoughItIsRepeatedUnderTheNewGoal) {
-  auto old = report("census", Stage::Prepared, RoomState::Proved);
+  auto old = report("position", Stage::Prepared, RoomState::Proved);
   old.age = Duration(60'000);
   hear(node, old, at(1));
 
@@ -145,16 +128,16 @@ TEST_F(FleetTest, AProofFromBeforeThisRunDoesNotCountThoughItIsRepeatedUnderTheN
 }
 
 TEST_F(FleetTest, ARoomThatLooksAgainStillStands) {
-  hear(node, report("census", Stage::Prepared, RoomState::Proved), at(1));
-  hear(node, report("census", Stage::Prepared, RoomState::Working), at(2));
+  hear(node, report("position", Stage::Prepared, RoomState::Proved), at(1));
+  hear(node, report("position", Stage::Prepared, RoomState::Working), at(2));
   EXPECT_EQ(stage_of(node, true), Stage::Prepared);
 
-  hear(node, report("census", Stage::Prepared, RoomState::Failed), at(3));
+  hear(node, report("position", Stage::Prepared, RoomState::Failed), at(3));
   EXPECT_EQ(stage_of(node, true), Stage::Enrolled);
 }
 
 TEST_F(FleetTest, AnotherBootForgetsWhatWasProved) {
-  hear(node, report("census", Stage::Prepared, RoomState::Proved), at(1));
+  hear(node, report("position", Stage::Prepared, RoomState::Proved), at(1));
   hear(node, protocol::Hello{.boot_id = "two"}, at(2));
 
   EXPECT_EQ(stage_of(node, false), Stage::Enrolled);
@@ -213,9 +196,9 @@ TEST_F(FleetTest, ANewLifeOfTheAgentObeysNothingThoughItsHelloGotLost) {
 
 TEST_F(FleetTest, DownIsNotStuckAtWhatAnEarlierGoalWasRefused) {
   hear(node, report("partition", Stage::Prepared, RoomState::Refused), at(1));
-  EXPECT_THAT(stuck(node, at(2)), testing::StartsWith("partition"));
+  EXPECT_THAT(stuck(node, at(2)).value().message, testing::StartsWith("partition"));
   node.down_goal = 6;
-  EXPECT_EQ(stuck(node, at(2)), "");
+  EXPECT_FALSE(stuck(node, at(2)));
 }
 
 TEST_F(FleetTest, WhatFailedInAFormerRunIsNotTheReasonNow) {
@@ -227,9 +210,9 @@ TEST_F(FleetTest, WhatFailedInAFormerRunIsNotTheReasonNow) {
   node.first_sent = at(100);
   hear(node, report("galera", Stage::Serving, RoomState::Waiting, 6), at(101));
   EXPECT_EQ(hindered(node)->report.room.value, "galera");
-  EXPECT_EQ(stuck(node, at(500)), "");
+  EXPECT_FALSE(stuck(node, at(500)));
   hear(node, report("settings", Stage::Serving, RoomState::Failed, 6), at(501));
-  EXPECT_THAT(stuck(node, at(900)), testing::StartsWith("settings"));
+  EXPECT_THAT(stuck(node, at(900)).value().message, testing::StartsWith("settings"));
 }
 
 TEST_F(FleetTest, WhatARoomTriesBetweenItsWaitsDoesNotBeginThemAnew) {
@@ -255,7 +238,7 @@ TEST_F(FleetTest, CountsEachChangeOnce) {
 }
 
 TEST_F(FleetTest, ANodeThatLacksOnlyAnotherImageServesAndIsNotAsWanted) {
-  hear(node, report("census", Stage::Prepared, RoomState::Proved), at(1));
+  hear(node, report("position", Stage::Prepared, RoomState::Proved), at(1));
   hear(node, report("consul", Stage::Quorate, RoomState::Proved), at(1));
   hear(node, report("swarm", Stage::Swarmed, RoomState::Proved), at(1));
   hear(node, report("network", Stage::Networked, RoomState::Proved), at(1));
@@ -270,8 +253,8 @@ TEST_F(FleetTest, ARoomThatFailsForLongIsWhereItStops) {
     hear(node, report("packages", Stage::Prepared, RoomState::Failed), at(1 + tries));
     hear(node, report("packages", Stage::Prepared, RoomState::Working), at(1 + tries));
   }
-  EXPECT_EQ(stuck(node, at(10)), "");
-  EXPECT_NE(stuck(node, at(1) + kFailedPatience + Duration(1)), "");
+  EXPECT_FALSE(stuck(node, at(10)));
+  EXPECT_TRUE(stuck(node, at(1) + kFailedPatience + Duration(1)));
 }
 
 TEST_F(FleetTest, OneThatIsGivenUpInTheMiddleOfATryIsToldByItsFailure) {
@@ -281,18 +264,19 @@ TEST_F(FleetTest, OneThatIsGivenUpInTheMiddleOfATryIsToldByItsFailure) {
   tries.words = "look";
   hear(node, failed, at(1));
   hear(node, tries, at(2));
-  EXPECT_EQ(stuck(node, at(2) + kFailedSlowly), "time: timedatectl: no end in 10 s");
+  EXPECT_EQ(stuck(node, at(2) + kFailedSlowly).value().message,
+            "time: timedatectl: no end in 10 s");
 
   hear(node, report("time", Stage::Prepared, RoomState::Proved), at(3));
   hear(node, tries, at(4));
-  EXPECT_EQ(node.rooms.at("time").trouble(), "look") << "what was overcome is not told again";
+  EXPECT_EQ(node.rooms.at("time").trouble().words, "look") << "what was overcome is not told again";
 }
 
 TEST_F(FleetTest, FewFailuresInALongTimeAreTriesThatTakeLong) {
   hear(node, report("galera", Stage::Serving, RoomState::Failed), at(1));
   hear(node, report("galera", Stage::Serving, RoomState::Working), at(2));
-  EXPECT_EQ(stuck(node, at(1) + kFailedPatience + Duration(1)), "") << "its engine is restarted";
-  EXPECT_NE(stuck(node, at(1) + kFailedSlowly + Duration(1)), "");
+  EXPECT_FALSE(stuck(node, at(1) + kFailedPatience + Duration(1))) << "its engine is restarted";
+  EXPECT_TRUE(stuck(node, at(1) + kFailedSlowly + Duration(1)));
 }
 
 TEST_F(FleetTest, WhatCameToStandBeganAnew) {
@@ -302,7 +286,7 @@ TEST_F(FleetTest, WhatCameToStandBeganAnew) {
   }
   hear(node, report("galera", Stage::Serving, RoomState::Proved), at(2));
   hear(node, report("galera", Stage::Serving, RoomState::Failed), at(3));
-  EXPECT_EQ(stuck(node, at(3) + kFailedPatience + Duration(1)), "");
+  EXPECT_FALSE(stuck(node, at(3) + kFailedPatience + Duration(1)));
 }
 
 TEST_F(FleetTest, AShortWaitBetweenTwoFailuresIsAPartOfThem) {
@@ -310,8 +294,8 @@ TEST_F(FleetTest, AShortWaitBetweenTwoFailuresIsAPartOfThem) {
     hear(node, report("galera", Stage::Serving, RoomState::Failed), at(second));
     hear(node, report("galera", Stage::Serving, RoomState::Waiting), at(second + 5));
   }
-  EXPECT_THAT(stuck(node, at(110)), testing::StartsWith("galera"));
-  EXPECT_EQ(stuck(node, at(150)), "") << "by then it waits, and may be taking a copy";
+  EXPECT_THAT(stuck(node, at(110)).value().message, testing::StartsWith("galera"));
+  EXPECT_FALSE(stuck(node, at(150))) << "by then it waits, and may be taking a copy";
 }
 
 TEST_F(FleetTest, WhatANodeInventsIsBounded) {
@@ -362,7 +346,7 @@ TEST(ServingTest, NeedsTheSizeOfWhatRunsAndNeitherLagNorAnotherHistory) {
 
 class CriticalPathTest : public testing::Test {
  protected:
-  void event(int second, const char* node, const char* room, const char* kind) {
+  void event(int second, const char* node, const char* room, EventKind kind) {
     events.push_back({.at = began + std::chrono::seconds(second),
                       .node = NodeId(node),
                       .room = room,
@@ -370,7 +354,10 @@ class CriticalPathTest : public testing::Test {
   }
   static std::vector<std::string> names(const std::vector<Span>& spans) {
     std::vector<std::string> all;
-    for (const Span& span : spans) all.push_back(span.what);
+    for (const Span& span : spans) {
+      const std::string prefix = span.node.empty() ? "" : span.node.value + " ";
+      all.push_back(prefix + std::string(to_string(span.what)));
+    }
     return all;
   }
   Utc began{Duration(1'790'000'000'000)};
@@ -378,35 +365,35 @@ class CriticalPathTest : public testing::Test {
 };
 
 TEST_F(CriticalPathTest, GoesThroughWhoEndedTheWait) {
-  event(0, "sw1", "", "machine_ordered");
-  event(0, "sw2", "", "machine_ordered");
-  event(5, "sw1", "", "reached");
-  event(9, "sw2", "", "reached");
-  event(5, "sw1", "packages", "room_began");
-  event(9, "sw2", "packages", "room_began");
-  event(15, "sw1", "packages", "room_proved");
-  event(40, "sw2", "packages", "room_proved");
-  event(40, "sw1", "consul", "room_began");
-  event(40, "sw2", "consul", "room_began");
-  event(44, "sw2", "consul", "room_proved");
-  event(47, "sw1", "consul", "room_proved");
+  event(0, "sw1", "", EventKind::MachineOrdered);
+  event(0, "sw2", "", EventKind::MachineOrdered);
+  event(5, "sw1", "", EventKind::SshConnected);
+  event(9, "sw2", "", EventKind::SshConnected);
+  event(5, "sw1", "packages", EventKind::ReconcilerStarted);
+  event(9, "sw2", "packages", EventKind::ReconcilerStarted);
+  event(15, "sw1", "packages", EventKind::ReconcilerReady);
+  event(40, "sw2", "packages", EventKind::ReconcilerReady);
+  event(40, "sw1", "consul", EventKind::ReconcilerStarted);
+  event(40, "sw2", "consul", EventKind::ReconcilerStarted);
+  event(44, "sw2", "consul", EventKind::ReconcilerReady);
+  event(47, "sw1", "consul", EventKind::ReconcilerReady);
 
   const NodeSpans bars = spans(events, began, began + std::chrono::seconds(47));
 
-  EXPECT_THAT(names(bars.at(NodeId("sw1"))), ElementsAre("boot", "packages", "", "consul"));
+  EXPECT_THAT(names(bars.at(NodeId("sw1"))), ElementsAre("boot", "packages", "waiting", "consul"));
   EXPECT_THAT(names(critical_path(bars)), ElementsAre("sw2 boot", "sw2 packages", "sw1 consul"));
 }
 
 TEST_F(CriticalPathTest, AnAgentThatSpokeBeforeIsInstalledOnceThatIsDone) {
-  event(1, "sw1", "", "agent_spoke");
-  event(2, "sw1", "", "install_began");
-  event(5, "sw1", "", "agent_installed");
-  event(5, "sw1", "engine", "room_began");
-  event(9, "sw1", "engine", "room_proved");
+  event(1, "sw1", "", EventKind::AgentConnected);
+  event(2, "sw1", "", EventKind::InstallStarted);
+  event(5, "sw1", "", EventKind::AgentInstalled);
+  event(5, "sw1", "engine", EventKind::ReconcilerStarted);
+  event(9, "sw1", "engine", EventKind::ReconcilerReady);
 
   const NodeSpans bars = spans(events, began, began + std::chrono::seconds(60));
 
-  EXPECT_THAT(names(bars.at(NodeId("sw1"))), ElementsAre("install", "engine"));
+  EXPECT_THAT(names(bars.at(NodeId("sw1"))), ElementsAre("install", "docker"));
   EXPECT_EQ(bars.at(NodeId("sw1")).front().to, std::chrono::seconds(5));
 }
 
@@ -414,7 +401,7 @@ TEST_F(CriticalPathTest, EarlierRunsTellHowLongItGoesOn) {
   EXPECT_FALSE(still_to_go({}, {NodeId("sw1")}, {}, Duration(0)));
   const std::map<std::string, Duration> earlier{{"boot", Duration(10'000)},
                                                 {"packages", Duration(30'000)},
-                                                {"seed", Duration(8'000)},
+                                                {"bootstrap", Duration(8'000)},
                                                 {"join", Duration(5'000)}};
   EXPECT_EQ(still_to_go({}, {NodeId("sw1"), NodeId("sw2")}, earlier, Duration(0)),
             Duration(40'000 + 8'000 + 5'000));

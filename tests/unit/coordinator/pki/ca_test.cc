@@ -5,7 +5,7 @@
 
 #include "common/files.h"
 #include "common/processes.h"
-#include "coordinator/limits.h"
+#include "coordinator/config/limits.h"
 #include "coordinator/pki/secrets.h"
 #include "coordinator/store/identity.h"
 #include "tests/support/temp_folder.h"
@@ -140,7 +140,7 @@ TEST(IdentityTest, IsMadeOnceAndAPartOfItIsCorrupt) {
   EXPECT_EQ(identity(*ledger, random)->instance, made->instance);
 
   const auto broken = make_memory_ledger();
-  ASSERT_TRUE(broken->put({{"cluster", "x"}}));
+  ASSERT_TRUE(broken->put({{fact::kClusterId, ClusterId("x")}}));
   EXPECT_EQ(identity(*broken, random).error().code, Code::Corrupt);
 }
 

@@ -18,13 +18,16 @@ class GateSeedTest : public testing::Test {
  protected:
   static Census empty(const std::string& name) {
     return {.node = NodeId(name),
-            .data = "empty",
-            .position = {std::string(kNoUuid), -1},
+            .data = protocol::DataState::Empty,
+            .position = {std::string(protocol::kZeroUuid), -1},
             .promised = 4};
   }
   static Census state(const std::string& name, std::int64_t seqno,
                       const std::string& uuid = kUuid) {
-    return {.node = NodeId(name), .data = "state", .position = {uuid, seqno}, .promised = 4};
+    return {.node = NodeId(name),
+            .data = protocol::DataState::HasState,
+            .position = {uuid, seqno},
+            .promised = 4};
   }
   static Census runs(const std::string& name, const std::string& uuid = kUuid) {
     Census census = state(name, -1);
@@ -54,13 +57,14 @@ TEST_F(GateSeedTest, AnUnreachableNodeHoldsTheSeedBack) {
   EXPECT_FALSE(choice.gate.open);
   EXPECT_FALSE(choice.gate.refused);
   EXPECT_THAT(choice.gate.words, HasSubstr("sw3 is lost"));
+  EXPECT_EQ(choice.gate.reason, Reason::AwaitingPositions);
 }
 
 // A late report of the look before it (simulation, 730282).
 TEST_F(GateSeedTest, APositionThatIsNotFoundYetHoldsTheSeedBack) {
   history.state_uuid = kUuid;
-  const SeedChoice choice =
-      choose({state("sw1", 7), state("sw2", 8), state("sw3", -1, std::string(kNoUuid))});
+  const SeedChoice choice = choose(
+      {state("sw1", 7), state("sw2", 8), state("sw3", -1, std::string(protocol::kZeroUuid))});
   EXPECT_FALSE(choice.gate.open);
   EXPECT_THAT(choice.gate.words, HasSubstr("the position on sw3 is not found yet"));
 }
@@ -134,6 +138,7 @@ TEST_F(GateSeedTest, WhereBothBranchesHaveRowsAPersonDecides) {
 
   EXPECT_TRUE(choice.gate.refused);
   EXPECT_THAT(choice.gate.words, HasSubstr("only up to 25 do they hold the same"));
+  EXPECT_EQ(choice.gate.reason, Reason::HistoriesDiverged);
 }
 
 TEST_F(GateSeedTest, AnEmptyNodeNeverSeedsBesideUnknownData) {
@@ -141,6 +146,7 @@ TEST_F(GateSeedTest, AnEmptyNodeNeverSeedsBesideUnknownData) {
 
   EXPECT_TRUE(choice.gate.refused);
   EXPECT_THAT(choice.gate.words, HasSubstr("sw3 holds a database"));
+  EXPECT_EQ(choice.gate.reason, Reason::UnknownData);
   // `adopt` refuses beside a ledger.
   EXPECT_THAT(choice.gate.words, HasSubstr("move .skep/ledger.db* elsewhere, then `skep adopt`"));
 }
@@ -165,7 +171,7 @@ TEST_F(GateSeedTest, ALedgerFromBeforeTheFirstSeedEndedIsToldThoughAMemberLooksF
 TEST_F(GateSeedTest, TheSeederOfTheLastEpochGetsTheNextOneByItself) {
   history.last_seeder = NodeId("sw2");
   Census partial = empty("sw2");
-  partial.data = "partial";
+  partial.data = protocol::DataState::Partial;
 
   const SeedChoice choice = choose({empty("sw1"), partial, empty("sw3")});
 
@@ -205,7 +211,7 @@ TEST_F(GateSeedTest, TheHighestPositionOfThePinnedHistorySeeds) {
 
   ASSERT_TRUE(choice.seed && choice.seed->from);
   EXPECT_EQ(choice.seed->node.value, "sw2");
-  EXPECT_EQ(words(*choice.seed->from), kUuid + ":42");
+  EXPECT_EQ(to_string(*choice.seed->from), kUuid + ":42");
 }
 
 TEST_F(GateSeedTest, ATieGoesToTheMemberThatWasStoppedLast) {
@@ -224,6 +230,7 @@ TEST_F(GateSeedTest, AForeignHistoryIsRefusedHoweverFarItIs) {
 
   EXPECT_TRUE(choice.gate.refused);
   EXPECT_THAT(choice.gate.words, HasSubstr("sw2 holds " + kOther));
+  EXPECT_EQ(choice.gate.reason, Reason::DataUuidMismatch);
 }
 
 TEST_F(GateSeedTest, APositionBelowTheHighestOnRecordIsRefused) {
@@ -234,7 +241,9 @@ TEST_F(GateSeedTest, APositionBelowTheHighestOnRecordIsRefused) {
 
   EXPECT_TRUE(choice.gate.refused);
   EXPECT_THAT(choice.gate.words, HasSubstr("would lose up to 8 transactions"));
+  EXPECT_EQ(choice.gate.reason, Reason::BelowHighWaterMark);
   EXPECT_THAT(choice.gate.words, HasSubstr("`skep up --lose-after 42`"));
+  EXPECT_EQ(choice.gate.lose_after, 42);
 }
 
 TEST_F(GateSeedTest, WhatIsLostForGoodIsGivenUpByItsNumberOnly) {
@@ -258,7 +267,7 @@ TEST_F(GateSeedTest, WhatIsLostForGoodIsGivenUpByItsNumberOnly) {
 TEST_F(GateSeedTest, AnUnfinishedTransferAndAnUnknownPositionAreNoCandidates) {
   history.state_uuid = kUuid;
   Census transfer = state("sw1", 99);
-  transfer.data = "sst";
+  transfer.data = protocol::DataState::InterruptedSst;
 
   EXPECT_TRUE(choose({transfer, state("sw2", -1)}).gate.refused);
 }
@@ -273,6 +282,7 @@ TEST_F(GateSeedTest, WhatOnlyWhoWasLeftOutHoldsIsNotCalledNothing) {
 
   EXPECT_TRUE(choice.gate.refused);
   EXPECT_THAT(choice.gate.words, HasSubstr("only sw3 holds data"));
+  EXPECT_EQ(choice.gate.reason, Reason::OnlyExcludedNodeHasData);
   EXPECT_THAT(choice.gate.words, HasSubstr("load the dump into a new cluster"));
   EXPECT_THAT(choice.gate.words, Not(HasSubstr("wipe")));
 }
@@ -291,12 +301,14 @@ TEST_F(GateSeedTest, APrimaryOfAnotherHistoryNeedsAPerson) {
   history.state_uuid = kUuid;
   const Gate split = choose({runs("sw1", kOther), empty("sw2")}).gate;
   EXPECT_TRUE(split.refused);
+  EXPECT_EQ(split.reason, Reason::MemberUuidMismatch);
   EXPECT_THAT(split.words, HasSubstr("save what is wanted on sw1"));
   EXPECT_THAT(split.words, HasSubstr("first so on every node of that history"));
 
   history.state_uuid.clear();
   const Gate unknown = choose({runs("sw1", kOther), empty("sw2")}).gate;
   EXPECT_TRUE(unknown.refused);
+  EXPECT_EQ(unknown.reason, Reason::UnknownPrimary);
   // With the ledger in its place it finds nothing to adopt.
   EXPECT_THAT(unknown.words, HasSubstr("move .skep/ledger.db* elsewhere, then `skep adopt`"));
 }
@@ -310,16 +322,6 @@ TEST_F(GateSeedTest, AMemberThatRunsWithoutAPrimaryIsWaitedFor) {
 
   EXPECT_FALSE(choice.gate.open);
   EXPECT_FALSE(choice.gate.refused);
-}
-
-TEST(SeedDetail, IsReadBackAsItWasWritten) {
-  const Seed from{.node = NodeId("sw2"), .from = Position{kUuid, 42}};
-  const Intent intent{.kind = "seed", .node = from.node, .detail = seed_detail(12, from)};
-
-  EXPECT_EQ(intent.detail, "epoch 12 from " + kUuid + ":42 sw2");
-  EXPECT_EQ(epoch_of(intent), 12U);
-  ASSERT_TRUE(seed_of(intent));
-  EXPECT_EQ(words(*seed_of(intent)->from), kUuid + ":42");
 }
 
 TEST(PositionTest, TakesNothingThatIsNotExactlyOne) {

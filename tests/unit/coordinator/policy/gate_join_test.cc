@@ -14,7 +14,7 @@ const std::string kUuid = "6f1d2c3a-7b1e-11f0-9d55-000000000001";
 class GateJoinTest : public testing::Test {
  protected:
   GateJoinTest() {
-    record.apply(Put{{{"gate/seeded", "1"}, {"state_uuid", kUuid}}});
+    record.apply(Put{{{fact::kBootstrapGate, 1U}, {fact::kStateUuid, kUuid}}});
     for (NodeState& one : fleet.nodes) {
       one.phase = Phase::Speaking;
       one.health.emplace().volumes["mysql"].size = gib(10);
@@ -33,8 +33,8 @@ class GateJoinTest : public testing::Test {
   }
   /// It was a member, and its data went.
   void loses_its_state(int number) {
-    record.apply(Put{{{of_node(node(number), "member"), "1"}}});
-    fleet.find(node(number))->rooms["galera"].report.found["stateless"] = "yes";
+    record.apply(Put{{{fact::kMember.of(node(number)), 1U}}});
+    fleet.find(node(number))->rooms["galera"].report.found.galera.stateless = true;
   }
   Gate gate() const { return gate_join({config, {}, record, fleet, {}}, fleet.nodes[2]); }
 

@@ -12,14 +12,15 @@ TEST(PlanLines, NameWhoIsRestartedForOtherSettings) {
   Config wanted = applied;
   wanted.path = "vega.yaml";
   wanted.galera.sentinel = false;
-  std::vector<PlanLine> lines{{.verb = "prepare", .what = "sw2"}, {.verb = "keep", .what = "sw1"}};
+  std::vector<PlanLine> lines{{.verb = PlanAction::Prepare, .what = "sw2"},
+                              {.verb = PlanAction::Keep, .what = "sw1"}};
   add_settings(applied, wanted, lines);
-  EXPECT_EQ(lines[1].verb, "keep");
+  EXPECT_EQ(lines[1].verb, PlanAction::Keep);
   wanted.galera.buffer_pool = mib(512);
   add_settings(applied, wanted, lines);
   EXPECT_FALSE(lines[0].disruptive);
   EXPECT_TRUE(lines[1].disruptive);
-  EXPECT_EQ(lines[1].verb, "disturb");
+  EXPECT_EQ(lines[1].verb, PlanAction::Restart);
   EXPECT_THAT(lines[1].because, testing::HasSubstr("vega.yaml was changed since the last `up`"));
 }
 

@@ -9,9 +9,9 @@ namespace order_of_stop_test {
 class OrderOfStopTest : public testing::Test {
  protected:
   OrderOfStopTest() {
-    record.apply(Put{{{"state_uuid", "u"}}});
+    record.apply(Put{{{fact::kStateUuid, "u"}}});
     for (NodeState& one : fleet.nodes) {
-      record.apply(Put{{{of_node(one.name, "agent_key"), "k"}}});
+      record.apply(Put{{{fact::kAgentKey.of(one.name), "k"}}});
       one.phase = Phase::Speaking;
       one.samples = 2;
       one.health = protocol::Health{.galera = {.container_running = true,

@@ -7,40 +7,53 @@ namespace record_test {
 
 TEST(RecordTest, AGateStaysOpenForItsRoundOnly) {
   Record record;
-  record.apply(Put{{{"gate/quorate", "1"}}});
-  EXPECT_TRUE(opened(record, "quorate"));
+  record.apply(Put{{{fact::kQuorateGate, 1U}}});
+  EXPECT_TRUE(opened(record, fact::kQuorateGate));
 
-  record.apply(Put{{{"round", "2"}}});
-  EXPECT_FALSE(opened(record, "quorate"));
+  record.apply(Put{{{fact::kIncarnation, 2U}}});
+  EXPECT_FALSE(opened(record, fact::kQuorateGate));
 }
 
 TEST(RecordTest, AnEndMeetsItsOwnOpenBeginning) {
   Record record;
-  record.apply(Begin{{.kind = "order", .node = NodeId("sw1"), .detail = "made"}});
-  record.apply(Begin{{.kind = "order", .node = NodeId("sw2"), .detail = "made"}});
-  record.apply(End{"order", NodeId("sw1"), "made", IntentState::Done, "10.77.0.11"});
+  record.apply(Begin{{.node = NodeId("sw1"), .params = ProvisionIntent{}}});
+  record.apply(Begin{{.node = NodeId("sw2"), .params = ProvisionIntent{}}});
+  record.apply(End{NodeId("sw1"), ProvisionIntent{}, IntentState::Done});
 
-  EXPECT_EQ(record.open("order", NodeId("sw1")), nullptr);
-  EXPECT_NE(record.open("order", NodeId("sw2")), nullptr);
+  EXPECT_EQ(record.open(IntentKind::Provision, NodeId("sw1")), nullptr);
+  EXPECT_NE(record.open(IntentKind::Provision, NodeId("sw2")), nullptr);
 }
 
-TEST(RecordTest, ANumberThatIsNoneIsWhatTheCallerSays) {
+TEST(RecordTest, EmptyValuesRemoveAFactButZeroDoesNot) {
+  const NodeId node("sw1");
   Record record;
-  record.apply(Put{{{"epoch", "4x"}, {"goal", "7"}}});
+  record.apply(Put{{{fact::kStateUuid, "u"}, {fact::kDownPurges, true}}});
+  record.apply(Put{{{fact::kStateUuid, std::string()},
+                    {fact::kDownPurges, false},
+                    {fact::kNodeNumber.of(node), 0U}}});
 
-  EXPECT_EQ(record.number("epoch"), 0U);
-  EXPECT_EQ(record.number("goal"), 7U);
-  EXPECT_EQ(record.position("highest_seqno"), -1);
+  EXPECT_FALSE(record.has(fact::kStateUuid));
+  EXPECT_FALSE(record.has(fact::kDownPurges));
+  EXPECT_EQ(record.find(fact::kNodeNumber.of(node)), 0U);
+}
+
+TEST(RecordTest, UnsetFactsReadAsDefaults) {
+  Record record;
+  record.apply(Put{{{fact::kGeneration, 7U}}});
+
+  EXPECT_EQ(record.get(fact::kEpoch), 0U);
+  EXPECT_EQ(record.get(fact::kGeneration), 7U);
+  EXPECT_EQ(record.get(fact::kHighestSeqno), -1);
 }
 
 TEST(RecordTest, AHostIsKnownByItsAddressUntilItIsForgotten) {
   Record record;
-  record.apply(Put{{{"node/sw2/agent_key", "k"},
-                    {"node/sw2/private_address", "10.0.8.12"},
-                    {"node/sw4/private_address", "10.0.8.12"}}});
+  record.apply(Put{{{fact::kAgentKey.of(NodeId("sw2")), "k"},
+                    {fact::kPrivateAddress.of(NodeId("sw2")), "10.0.8.12"},
+                    {fact::kPrivateAddress.of(NodeId("sw4")), "10.0.8.12"}}});
   EXPECT_EQ(installed_at(record, "10.0.8.12"), std::vector{NodeId("sw2")});
   EXPECT_TRUE(installed_at(record, "10.0.8.11").empty());
-  record.apply(Put{{{"node/sw2/agent_key", ""}}});
+  record.apply(Put{{{fact::kAgentKey.of(NodeId("sw2")), kUnset}}});
   EXPECT_TRUE(installed_at(record, "10.0.8.12").empty());
 }
 

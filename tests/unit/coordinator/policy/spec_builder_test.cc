@@ -2,7 +2,7 @@
 
 #include <gmock/gmock.h>
 
-#include "coordinator/limits.h"
+#include "coordinator/model/fleet.h"
 #include "coordinator/model/servers.h"
 #include "coordinator/policy/gate_join.h"
 #include "coordinator/policy/gate_network.h"
@@ -20,9 +20,9 @@ namespace spec_builder_test {
 class GoalTest : public testing::Test {
  protected:
   GoalTest() {
-    record.apply(Put{{{"cluster", "00112233aabbccdd"},
-                      {"node/sw1/private_address", "10.77.0.11"},
-                      {"node/sw2/private_address", "10.77.0.12"}}});
+    record.apply(Put{{{fact::kClusterId, ClusterId("00112233aabbccdd")},
+                      {fact::kPrivateAddress.of(NodeId("sw1")), "10.77.0.11"},
+                      {fact::kPrivateAddress.of(NodeId("sw2")), "10.77.0.12"}}});
   }
   Situation situation() const { return {config, request, record, fleet, {}}; }
   protocol::NodeSpec goal_of(const NodeState& one) const {
@@ -31,11 +31,11 @@ class GoalTest : public testing::Test {
 
   /// It stood, and every manager is outside.
   void leave_the_swarm() {
-    record.apply(Begin{{.kind = "swarm-init", .node = node(1), .detail = "round 1"}});
-    record.apply(End{"swarm-init", node(1), "round 1", IntentState::Done, "s"});
+    record.apply(Begin{{.node = node(1), .params = SwarmInitIntent{1}}});
+    record.apply(End{node(1), SwarmInitIntent{1}, IntentState::Done});
     for (NodeState& one : fleet.nodes) {
       one.phase = Phase::Speaking;
-      one.rooms["swarm"].report.found["outside"] = "yes";
+      one.rooms["swarm"].report.found.swarm.inactive = true;
     }
   }
 
@@ -66,9 +66,9 @@ TEST_F(GoalTest, WhatFailedBehindAGateThatHasClosedSinceKeepsNobodyFromHisTurn) 
                         .state = protocol::RoomState::Failed},
        Tick{});
   const Tick later = Tick{} + 2 * kFailedSlowly;
-  EXPECT_NE(stuck(one, later), "");
+  EXPECT_TRUE(stuck(one, later));
   one.sent->until = protocol::Stage::Networked;
-  EXPECT_EQ(stuck(one, later), "");
+  EXPECT_FALSE(stuck(one, later));
 }
 
 TEST_F(GoalTest, TakesImagesFromTheGroundsRegistry) {
@@ -83,13 +83,13 @@ TEST_F(GoalTest, TakesImagesFromTheGroundsRegistry) {
 }
 
 TEST_F(GoalTest, ASwarmThatEveryManagerHasLeftIsMadeAnewInARoundOfItsOwn) {
-  record.apply(Put{{{"swarm_cluster", "s"}}});
+  record.apply(Put{{{fact::kSwarmId, "s"}}});
   leave_the_swarm();
   NodeState& last = fleet.nodes[2];
-  last.rooms["swarm"].report.found.clear();
+  last.rooms["swarm"].report.found = {};
   EXPECT_FALSE(swarm_is_gone(situation()));
 
-  last.rooms["swarm"].report.found["outside"] = "yes";
+  last.rooms["swarm"].report.found.swarm.inactive = true;
   last.health = protocol::Health{};
   last.health->galera.container_running = true;
   EXPECT_FALSE(swarm_is_gone(situation()));
@@ -97,11 +97,11 @@ TEST_F(GoalTest, ASwarmThatEveryManagerHasLeftIsMadeAnewInARoundOfItsOwn) {
   last.health.reset();
   const auto planned = plan(situation());
   ASSERT_TRUE(planned);
-  EXPECT_EQ(planned->event, "round_begun");
+  EXPECT_EQ(planned->event, EventKind::IncarnationStarted);
   EXPECT_FALSE(planned->entries.empty());
   for (const Entry& entry : planned->entries) record.apply(entry);
   EXPECT_FALSE(swarm_is_gone(situation()));
-  EXPECT_FALSE(opened(record, "quorate")) << "no Consul was seen to stand";
+  EXPECT_FALSE(opened(record, fact::kQuorateGate)) << "no Consul was seen to stand";
 }
 
 TEST_F(GoalTest, AConsulThatStandsStaysLetInWhereOnlyTheSwarmIsGone) {
@@ -109,15 +109,15 @@ TEST_F(GoalTest, AConsulThatStandsStaysLetInWhereOnlyTheSwarmIsGone) {
   NodeState& quorate = fleet.nodes[1];
   quorate.hello = protocol::Hello{};
   quorate.first_goal = 1;
-  quorate.rooms["census"].report.stage = protocol::Stage::Prepared;
+  quorate.rooms["position"].report.stage = protocol::Stage::Prepared;
   quorate.rooms["consul"].report.stage = protocol::Stage::Quorate;
   quorate.rooms["swarm"].report.stage = protocol::Stage::Swarmed;
-  quorate.rooms["census"].proved_goal = quorate.rooms["consul"].proved_goal = 1;
+  quorate.rooms["position"].proved_goal = quorate.rooms["consul"].proved_goal = 1;
 
   const auto planned = plan(situation());
   ASSERT_TRUE(planned);
   for (const Entry& entry : planned->entries) record.apply(entry);
-  EXPECT_TRUE(opened(record, "quorate"));
+  EXPECT_TRUE(opened(record, fact::kQuorateGate));
 }
 
 // sw9 was given up by `skep replace` and taken out of skep.yaml in the middle of what it did.
@@ -130,33 +130,33 @@ TEST_F(GoalTest, WhatAMachineThatIsGoneHadBegunIsBegunByAnother) {
     other.rooms[room].report.stage = stage;
     other.rooms[room].proved_goal = 1;
   };
-  proves("census", protocol::Stage::Prepared);
+  proves("position", protocol::Stage::Prepared);
   proves("consul", protocol::Stage::Quorate);
-  const auto apply_next = [&] {
+  const auto apply_next = [&]() -> std::optional<EventKind> {
     const auto planned = plan(situation());
-    if (!planned) return std::string("nothing");
+    if (!planned) return std::nullopt;
     for (const Entry& entry : planned->entries) record.apply(entry);
     return planned->event;
   };
 
-  record.apply(Put{{{"node/sw9/agent_key", "k"}}});
-  record.apply(Begin{{.kind = "swarm-init", .node = node(9), .detail = "round 1"}});
-  EXPECT_EQ(apply_next(), "epoch_raised");
-  EXPECT_EQ(apply_next(), "nothing") << "it may come back";
-  record.apply(Put{{{"node/sw9/agent_key", ""}}});
-  EXPECT_EQ(apply_next(), "swarm-init_begun");
-  EXPECT_EQ(record.open("swarm-init", node(9)), nullptr);
+  record.apply(Put{{{fact::kAgentKey.of(NodeId("sw9")), "k"}}});
+  record.apply(Begin{{.node = node(9), .params = SwarmInitIntent{1}}});
+  EXPECT_EQ(apply_next(), EventKind::EpochRaised);
+  EXPECT_EQ(apply_next(), std::nullopt) << "it may come back";
+  record.apply(Put{{{fact::kAgentKey.of(NodeId("sw9")), kUnset}}});
+  EXPECT_EQ(apply_next(), EventKind::SwarmInitStarted);
+  EXPECT_EQ(record.open(IntentKind::SwarmInit, node(9)), nullptr);
   EXPECT_TRUE(gate_swarm(situation(), other).open);
 
-  record.apply(End{"swarm-init", node(2), "round 1", IntentState::Done, "s"});
-  record.apply(Begin{{.kind = "network", .node = node(9), .detail = "round 1"}});
+  record.apply(End{node(2), SwarmInitIntent{1}, IntentState::Done});
+  record.apply(Begin{{.node = node(9), .params = NetworkCreateIntent{1}}});
   proves("swarm", protocol::Stage::Swarmed);
-  EXPECT_EQ(apply_next(), "network_begun");
-  EXPECT_NE(record.open("network", node(2)), nullptr);
+  EXPECT_EQ(apply_next(), EventKind::NetworkCreateStarted);
+  EXPECT_NE(record.open(IntentKind::NetworkCreate, node(2)), nullptr);
 
-  record.apply(Begin{{.kind = "seed", .node = node(9), .detail = "epoch 1 empty sw9"}});
-  EXPECT_EQ(apply_next(), "seed_failed");
-  EXPECT_EQ(apply_next(), "epoch_raised");
+  record.apply(Begin{{.node = node(9), .params = BootstrapIntent{.epoch = 1}}});
+  EXPECT_EQ(apply_next(), EventKind::BootstrapFailed);
+  EXPECT_EQ(apply_next(), EventKind::EpochRaised);
 }
 
 // A misspelled name had made it one of the managers.
@@ -167,21 +167,21 @@ TEST_F(GoalTest, TheOverlayIsCreatedByAnotherWhereWhoHadBegunBecameAWorker) {
   manager.phase = Phase::Speaking;
   manager.hello = protocol::Hello{};
   manager.first_goal = 1;
-  for (const auto& [room, stage] : {std::pair("census", protocol::Stage::Prepared),
+  for (const auto& [room, stage] : {std::pair("position", protocol::Stage::Prepared),
                                     std::pair("consul", protocol::Stage::Quorate),
                                     std::pair("swarm", protocol::Stage::Swarmed)}) {
     manager.rooms[room].report.stage = stage;
     manager.rooms[room].proved_goal = 1;
   }
-  record.apply(Put{{{"epoch", "1"}}});
-  record.apply(Begin{{.kind = "swarm-init", .node = node(2), .detail = "round 1"}});
-  record.apply(End{"swarm-init", node(2), "round 1", IntentState::Done, "s"});
-  record.apply(Begin{{.kind = "network", .node = node(4), .detail = "round 1"}});
+  record.apply(Put{{{fact::kEpoch, 1U}}});
+  record.apply(Begin{{.node = node(2), .params = SwarmInitIntent{1}}});
+  record.apply(End{node(2), SwarmInitIntent{1}, IntentState::Done});
+  record.apply(Begin{{.node = node(4), .params = NetworkCreateIntent{1}}});
 
   const auto planned = plan(situation());
 
   ASSERT_TRUE(planned);
-  EXPECT_EQ(planned->event, "network_begun");
+  EXPECT_EQ(planned->event, EventKind::NetworkCreateStarted);
   EXPECT_EQ(planned->node, node(2));
 }
 
@@ -189,11 +189,11 @@ TEST_F(GoalTest, WhoWaitsForANodeThatTheYamlDoesNotNameIsToldWhatToDo) {
   const std::string name_it =
       "sw9 is not in skep.yaml any more. Name it there again, then `skep up`";
   const NodeState& waits = fleet.nodes[0];
-  record.apply(Put{{{"node/sw9/agent_key", "k"}}});
-  record.apply(Begin{{.kind = "swarm-init", .node = node(9), .detail = "round 1"}});
-  record.apply(Begin{{.kind = "network", .node = node(9), .detail = "round 1"}});
-  record.apply(Put{{{"epoch", "1"}}});
-  record.apply(Begin{{.kind = "seed", .node = node(9), .detail = "epoch 1 empty sw9"}});
+  record.apply(Put{{{fact::kAgentKey.of(NodeId("sw9")), "k"}}});
+  record.apply(Begin{{.node = node(9), .params = SwarmInitIntent{1}}});
+  record.apply(Begin{{.node = node(9), .params = NetworkCreateIntent{1}}});
+  record.apply(Put{{{fact::kEpoch, 1U}}});
+  record.apply(Begin{{.node = node(9), .params = BootstrapIntent{.epoch = 1}}});
 
   EXPECT_THAT(gate_swarm(situation(), waits).words, testing::EndsWith(name_it));
   EXPECT_THAT(gate_network(situation(), waits).words, testing::EndsWith(name_it));
@@ -203,18 +203,18 @@ TEST_F(GoalTest, WhoWaitsForANodeThatTheYamlDoesNotNameIsToldWhatToDo) {
   EXPECT_TRUE(gate_join(situation(), waits).refused);
   config.provider = ProviderKind::Hosts;
   EXPECT_THAT(gate_swarm(situation(), waits).words, testing::HasSubstr("`skep replace sw9`"));
-  record.apply(Put{{{"node/sw9/agent_key", ""}}});
+  record.apply(Put{{{fact::kAgentKey.of(NodeId("sw9")), kUnset}}});
   EXPECT_FALSE(gate_swarm(situation(), waits).refused) << "another makes it";
 }
 
 // Its seed was not known to have come about, and the others' folders are empty.
 TEST_F(GoalTest, NobodySeedsAnewWhileTheYamlLacksWhoHadBegunTo) {
-  record.apply(Put{{{"node/sw9/agent_key", "k"}, {"epoch", "2"}}});
-  record.apply(Begin{{.kind = "seed", .node = node(9), .detail = "epoch 1 empty sw9"}});
-  record.apply(End{"seed", node(9), "epoch 1 empty sw9", IntentState::Failed, ""});
+  record.apply(Put{{{fact::kAgentKey.of(NodeId("sw9")), "k"}, {fact::kEpoch, 2U}}});
+  record.apply(Begin{{.node = node(9), .params = BootstrapIntent{.epoch = 1}}});
+  record.apply(End{node(9), BootstrapIntent{.epoch = 1}, IntentState::Failed});
   const std::string refusal = "nobody seeds: sw9 had begun to, and may hold rows since";
   EXPECT_THAT(who_seeds(situation()).gate.words, testing::StartsWith(refusal));
-  record.apply(Put{{{"node/sw9/agent_key", ""}}});
+  record.apply(Put{{{fact::kAgentKey.of(NodeId("sw9")), kUnset}}});
   EXPECT_THAT(who_seeds(situation()).gate.words, testing::Not(testing::HasSubstr("sw9")));
 }
 
@@ -226,13 +226,14 @@ TEST_F(GoalTest, AnEngineThatAnswersNobodyAnyMoreIsRestartedByAPerson) {
   one.health->engine_answers = false;
   NodeView young;
   explain(situation(), one, young);
-  EXPECT_THAT(young.why_next, testing::Not(testing::Contains(restart))) << "it never answered yet";
-  record.apply(Put{{{"node/sw1/member", "1"}}});
+  EXPECT_THAT(young.why.explanation.fix, testing::Not(testing::Contains(restart)))
+      << "it never answered yet";
+  record.apply(Put{{{fact::kMember.of(NodeId("sw1")), 1U}}});
   NodeView member;
   explain(situation(), one, member);
-  EXPECT_THAT(member.why_next, testing::Contains(restart));
+  EXPECT_THAT(member.why.explanation.fix, testing::Contains(restart));
 
-  record.apply(Put{{{"state_uuid", "u"}}});
+  record.apply(Put{{{fact::kStateUuid, "u"}}});
   protocol::GaleraSample& sample = one.health->galera;
   sample.container_running = sample.answered = sample.ready = true;
   sample.state = "Synced";
@@ -240,7 +241,8 @@ TEST_F(GoalTest, AnEngineThatAnswersNobodyAnyMoreIsRestartedByAPerson) {
   sample.state_uuid = "u";
   NodeView serving;
   explain(situation(), one, serving);
-  EXPECT_THAT(serving.why_next, testing::Not(testing::Contains(restart))) << "its member serves";
+  EXPECT_THAT(serving.why.explanation.fix, testing::Not(testing::Contains(restart)))
+      << "its member serves";
 }
 
 TEST_F(GoalTest, OfAMachineThatDoesNotBootTheConsoleTells) {
@@ -249,8 +251,10 @@ TEST_F(GoalTest, OfAMachineThatDoesNotBootTheConsoleTells) {
   one.machine = Machine{.node = node(1), .kind = "vm", .running = true, .console = "(initramfs)"};
   NodeView view;
   explain(situation(), one, view);
-  EXPECT_THAT(view.why_seen, testing::Contains("its console says last: (initramfs)"));
-  EXPECT_THAT(view.why_next, testing::Contains("skep local console sw1|what its boot printed"));
+  EXPECT_THAT(view.why.explanation.evidence,
+              testing::Contains("its console says last: (initramfs)"));
+  EXPECT_THAT(view.why.explanation.fix,
+              testing::Contains("skep local console sw1  # what its boot printed"));
 }
 
 TEST_F(GoalTest, WhatToDoAboutAFailureIsToldWhileTheRoomTriesAgain) {
@@ -259,32 +263,39 @@ TEST_F(GoalTest, WhatToDoAboutAFailureIsToldWhileTheRoomTriesAgain) {
       .room = RoomName("mount"),
       .stage = protocol::Stage::Prepared,
       .state = protocol::RoomState::Failed,
-      .words = "it does not mount\nseen   bad superblock\nnext   skep replace sw1"};
+      .words = "it does not mount",
+      .reason = Reason::MountFailed,
+      .explanation = {.evidence = {"bad superblock"}, .fix = {"skep replace sw1"}}};
   hear(one, told, Tick{});
   told.state = protocol::RoomState::Working;
   told.words = "look";
+  told.reason = Reason::None;
+  told.explanation = {};
+  one.phase = Phase::Speaking;
   hear(one, told, Tick{});
   NodeView view;
   explain(situation(), one, view);
-  EXPECT_THAT(view.why_seen, testing::IsSupersetOf({"mount: it does not mount", "bad superblock"}));
-  EXPECT_THAT(view.why_next, testing::Contains("skep replace sw1"));
+  EXPECT_THAT(view.why.explanation.evidence,
+              testing::IsSupersetOf({"mount: it does not mount", "bad superblock"}));
+  EXPECT_THAT(view.why.explanation.fix, testing::Contains("skep replace sw1"));
+  EXPECT_EQ(view.why.reason, Reason::MountFailed);
 }
 
 TEST_F(GoalTest, WhoIsNoManagerIsGivenAWorkersToken) {
   config.nodes.push_back({.name = node(4)});
   fleet = make_fleet(config, Tick{});
-  record.apply(Put{{{"node/sw4/private_address", "10.77.0.14"}, {"swarm_cluster", "s"}}});
-  record.apply(Begin{{.kind = "swarm-init", .node = node(1), .detail = "round 1"}});
-  record.apply(End{"swarm-init", node(1), "round 1", IntentState::Done, "s"});
-  fleet.nodes[0].rooms["swarm"].report.secrets = {{"join_manager", Secret("m")},
-                                                  {"join_worker", Secret("w")}};
+  record.apply(
+      Put{{{fact::kPrivateAddress.of(NodeId("sw4")), "10.77.0.14"}, {fact::kSwarmId, "s"}}});
+  record.apply(Begin{{.node = node(1), .params = SwarmInitIntent{1}}});
+  record.apply(End{node(1), SwarmInitIntent{1}, IntentState::Done});
+  fleet.nodes[0].rooms["swarm"].report.secrets = {.manager = Secret("m"), .worker = Secret("w")};
   EXPECT_EQ(goal_of(fleet.nodes[1]).swarm.join_token.reveal(), "m");
   EXPECT_EQ(goal_of(fleet.nodes[3]).swarm.join_token.reveal(), "w");
 }
 
 TEST_F(GoalTest, ADiskThatWasGivenIsToldToItsNodeUntilTheClaimStands) {
-  record.apply(Put{{{"node/sw1/agent_key", "k"}}});
-  record.apply(Begin{{.kind = "disk", .node = node(1), .detail = "SK-0007"}});
+  record.apply(Put{{{fact::kAgentKey.of(NodeId("sw1")), "k"}}});
+  record.apply(Begin{{.node = node(1), .params = DiskGrantIntent{"SK-0007"}}});
   EXPECT_EQ(goal_of(fleet.nodes[0]).disk.given, "SK-0007");
   EXPECT_FALSE(goal_of(fleet.nodes[1]).disk.given);
   EXPECT_FALSE(end_gift(situation()));
@@ -293,10 +304,10 @@ TEST_F(GoalTest, ADiskThatWasGivenIsToldToItsNodeUntilTheClaimStands) {
   taker.first_goal = 1;
   RoomSeen& room = taker.rooms["partition"];
   room.proved_goal = 1;
-  room.report.found["serial"] = "SK-0007";
+  room.report.found.partition.serial = "SK-0007";
   const auto ended = end_gift(situation());
   ASSERT_TRUE(ended);
-  EXPECT_EQ(ended->event, "disk_taken");
+  EXPECT_EQ(ended->event, EventKind::DiskClaimed);
   for (const Entry& entry : ended->entries) record.apply(entry);
   // Used once: what somebody writes on it later is not given.
   EXPECT_FALSE(goal_of(fleet.nodes[0]).disk.given);
@@ -304,25 +315,25 @@ TEST_F(GoalTest, ADiskThatWasGivenIsToldToItsNodeUntilTheClaimStands) {
 }
 
 TEST_F(GoalTest, ADiskThatWasGivenWhereAnotherIsClaimedIsNotWaitedFor) {
-  record.apply(Put{{{"node/sw1/agent_key", "k"}}});
-  record.apply(Begin{{.kind = "disk", .node = node(1), .detail = "SK-0007"}});
+  record.apply(Put{{{fact::kAgentKey.of(NodeId("sw1")), "k"}}});
+  record.apply(Begin{{.node = node(1), .params = DiskGrantIntent{"SK-0007"}}});
   NodeState& taker = fleet.nodes[0];
   taker.first_goal = 1;
   RoomSeen& room = taker.rooms["partition"];
   room.proved_goal = 1;
-  room.report.found["serial"] = "SK-0001";
+  room.report.found.partition.serial = "SK-0001";
 
   const auto ended = end_gift(situation());
 
   ASSERT_TRUE(ended);
-  EXPECT_EQ(ended->event, "disk_not_taken");
+  EXPECT_EQ(ended->event, EventKind::DiskNotClaimed);
   EXPECT_EQ(std::get<End>(ended->entries[0]).state, IntentState::Failed);
 }
 
 TEST_F(GoalTest, ADiskThatWasGivenOnAMachineThatIsGoneIsNotAskedOfTheNext) {
-  record.apply(Put{{{"node/sw1/agent_key", "k"}}});
-  record.apply(Begin{{.kind = "disk", .node = node(1), .detail = "SK-0007"}});
-  record.apply(Put{{{"node/sw1/agent_key", ""}}});
+  record.apply(Put{{{fact::kAgentKey.of(NodeId("sw1")), "k"}}});
+  record.apply(Begin{{.node = node(1), .params = DiskGrantIntent{"SK-0007"}}});
+  record.apply(Put{{{fact::kAgentKey.of(NodeId("sw1")), kUnset}}});
 
   const auto ended = end_gift(situation());
 
@@ -332,12 +343,12 @@ TEST_F(GoalTest, ADiskThatWasGivenOnAMachineThatIsGoneIsNotAskedOfTheNext) {
 }
 
 TEST_F(GoalTest, OfAnotherHistoryThanThePinnedOneItIsSaidWhatAPersonMayDo) {
-  record.apply(Put{{{"state_uuid", "p"}}});
+  record.apply(Put{{{fact::kStateUuid, "p"}}});
   fleet.nodes[1].phase = Phase::Speaking;
   fleet.nodes[1].health = protocol::Health{
       .galera = {
           .answered = true, .state = "Synced", .cluster_status = "Primary", .state_uuid = "u"}};
-  EXPECT_THAT(alarm(situation()), testing::HasSubstr("save what is wanted on sw2"));
+  EXPECT_THAT(alarm(situation()).value().message, testing::HasSubstr("save what is wanted on sw2"));
 }
 
 TEST_F(GoalTest, WhoServesWhatThisLedgerNeverSeededIsToldAtOnce) {
@@ -346,17 +357,19 @@ TEST_F(GoalTest, WhoServesWhatThisLedgerNeverSeededIsToldAtOnce) {
   server.health = protocol::Health{
       .galera = {
           .answered = true, .state = "Synced", .cluster_status = "Primary", .state_uuid = "u"}};
-  EXPECT_THAT(alarm(situation()), testing::HasSubstr("sw2 serves state UUID u, which this ledger"));
+  EXPECT_THAT(alarm(situation()).value().message,
+              testing::HasSubstr("sw2 serves state UUID u, which this ledger"));
 
   // Its own first seeder is Synced before the ledger knows the UUID.
-  record.apply(Begin{{.kind = "seed", .node = node(2), .detail = "epoch 1 empty sw2"}});
-  EXPECT_EQ(alarm(situation()), "");
+  record.apply(Begin{{.node = node(2), .params = BootstrapIntent{.epoch = 1}}});
+  EXPECT_FALSE(alarm(situation()));
 }
 
 TEST_F(GoalTest, TheWordsOfAGateAreNoOtherGoal) {
   const auto spec = goal_of(fleet.nodes[0]);
   auto words = spec;
   words.waits_for = "something else";
+  words.wait_reason = Reason::AwaitingDonor;
   words.galera.highest_seqno = 99;
   auto further = spec;
   further.until = protocol::Stage::Quorate;
@@ -366,12 +379,12 @@ TEST_F(GoalTest, TheWordsOfAGateAreNoOtherGoal) {
 }
 
 TEST_F(GoalTest, OnlyTheSeederOfTheOpenEpochIsToldToSeed) {
-  record.apply(Put{{{"epoch", "3"}, {"gate/quorate", "1"}, {"swarm_cluster", "s"}}});
-  for (const char* kind : {"swarm-init", "network"}) {
-    record.apply(Begin{{.kind = kind, .node = node(1), .detail = "round 1"}});
-    record.apply(End{kind, node(1), "round 1", IntentState::Done, "x"});
+  record.apply(Put{{{fact::kEpoch, 3U}, {fact::kQuorateGate, 1U}, {fact::kSwarmId, "s"}}});
+  for (const auto& params : std::vector<IntentParams>{SwarmInitIntent{1}, NetworkCreateIntent{1}}) {
+    record.apply(Begin{{.node = node(1), .params = params}});
+    record.apply(End{node(1), params});
   }
-  record.apply(Begin{{.kind = "seed", .node = node(2), .detail = "epoch 3 empty sw2"}});
+  record.apply(Begin{{.node = node(2), .params = BootstrapIntent{.epoch = 3}}});
 
   const auto other = goal_of(fleet.nodes[0]);
   const auto seeder = goal_of(fleet.nodes[1]);
@@ -385,14 +398,14 @@ TEST_F(GoalTest, OnlyTheSeederOfTheOpenEpochIsToldToSeed) {
 }
 
 TEST_F(GoalTest, AJoinerThatWasToldToJoinStartsThoughNoDonorIsSeen) {
-  record.apply(Put{{{"state_uuid", "u"},
-                    {"gate/quorate", "1"},
-                    {"gate/seeded", "1"},
-                    {"swarm_cluster", "s"},
-                    {"node/sw2/join", "1"}}});
-  for (const char* kind : {"swarm-init", "network"}) {
-    record.apply(Begin{{.kind = kind, .node = node(1), .detail = "round 1"}});
-    record.apply(End{kind, node(1), "round 1", IntentState::Done, "x"});
+  record.apply(Put{{{fact::kStateUuid, "u"},
+                    {fact::kQuorateGate, 1U},
+                    {fact::kBootstrapGate, 1U},
+                    {fact::kSwarmId, "s"},
+                    {fact::kJoinAllowed.of(NodeId("sw2")), 1U}}});
+  for (const auto& params : std::vector<IntentParams>{SwarmInitIntent{1}, NetworkCreateIntent{1}}) {
+    record.apply(Begin{{.node = node(1), .params = params}});
+    record.apply(End{node(1), params});
   }
 
   const auto joiner = goal_of(fleet.nodes[1]);
@@ -402,21 +415,23 @@ TEST_F(GoalTest, AJoinerThatWasToldToJoinStartsThoughNoDonorIsSeen) {
   EXPECT_TRUE(joiner.galera.run);
   EXPECT_EQ(other.until, protocol::Stage::Networked);
   EXPECT_EQ(other.waits_for, "waits for a Synced donor: no member is one now");
+  EXPECT_EQ(other.wait_reason, Reason::AwaitingDonor);
 }
 
 TEST_F(GoalTest, APrimaryOfAnotherHistoryIsAnAlarmAndAJoinerThatNamesNoneYetIsNot) {
-  record.apply(Put{{{"state_uuid", "u"}}});
+  record.apply(Put{{{fact::kStateUuid, "u"}}});
   fleet.nodes[2].phase = Phase::Speaking;
   fleet.nodes[2].health = protocol::Health{
       .galera = {.answered = true, .state = "Joining", .cluster_status = "Primary"}};
-  EXPECT_EQ(alarm(situation()), "");
+  EXPECT_FALSE(alarm(situation()));
 
   fleet.nodes[2].health->galera.state_uuid = "v";
-  EXPECT_THAT(alarm(situation()), testing::HasSubstr("sw3 is Primary with state UUID v"));
+  EXPECT_THAT(alarm(situation()).value().message,
+              testing::HasSubstr("sw3 is Primary with state UUID v"));
 }
 
 TEST_F(GoalTest, WhoJoinsIsToldOfTheDonorThatServesMeanwhile) {
-  record.apply(Put{{{"state_uuid", "u"}}});
+  record.apply(Put{{{fact::kStateUuid, "u"}}});
   fleet.nodes[0].phase = Phase::Speaking;
   fleet.nodes[0].health = protocol::Health{.galera = {.container_running = true,
                                                       .answered = true,
@@ -428,7 +443,8 @@ TEST_F(GoalTest, WhoJoinsIsToldOfTheDonorThatServesMeanwhile) {
 
   explain(situation(), fleet.nodes[1], joiner);
 
-  EXPECT_EQ(joiner.why_holds, "no other node may be taken out until it is back: Galera 1 of 3");
+  EXPECT_EQ(joiner.why.impact,
+            "vega serves on 1 of 3 nodes; no other node may be taken out until it is back");
 }
 
 TEST_F(GoalTest, WhyNamesTheGateAndNotTheRoomBehindIt) {
@@ -437,15 +453,15 @@ TEST_F(GoalTest, WhyNamesTheGateAndNotTheRoomBehindIt) {
                                            .state = protocol::RoomState::Waiting};
   NodeView held{.name = node(2), .stage = protocol::Stage::Networked};
   held.doing = "its disk is too small";
-  held.waits = true;
+  held.gate = Reason::DiskTooSmall;
 
   explain(situation(), fleet.nodes[1], held);
 
-  EXPECT_EQ(held.why_means, "its disk is too small");
+  EXPECT_EQ(held.why.explanation.cause, "its disk is too small");
 }
 
 TEST_F(GoalTest, NobodyJoinsBesideAJoinerWhileOneMemberHasTheData) {
-  record.apply(Put{{{"state_uuid", "u"}, {"node/sw2/join", "1"}}});
+  record.apply(Put{{{fact::kStateUuid, "u"}, {fact::kJoinAllowed.of(NodeId("sw2")), 1U}}});
   const auto speaks = [this](std::size_t index, protocol::GaleraSample sample) {
     fleet.nodes[index].phase = Phase::Speaking;
     fleet.nodes[index].health = protocol::Health{.galera = std::move(sample)};
@@ -461,16 +477,18 @@ TEST_F(GoalTest, NobodyJoinsBesideAJoinerWhileOneMemberHasTheData) {
   // Between two starts it does not run; its agent starts it again.
   speaks(1, {});
   EXPECT_TRUE(outvoted_by_joiners(situation()));
-  record.apply(Put{{{"gate/seeded", "1"}}});
+  record.apply(Put{{{fact::kBootstrapGate, 1U}}});
   fleet.nodes[0].health->galera.last_committed = 1;
   EXPECT_THAT(gate_join(situation(), fleet.nodes[2]).words, testing::HasSubstr("to end (sw2)"));
-  record.apply(Put{{{"node/sw2/member", "1"}}});
+  record.apply(Put{{{fact::kMember.of(NodeId("sw2")), 1U}}});
   speaks(1, synced);
   EXPECT_FALSE(outvoted_by_joiners(situation()));
 }
 
 TEST_F(GoalTest, AMemberThatTakesACopyIsNoVoiceForAnotherJoiner) {
-  record.apply(Put{{{"state_uuid", "u"}, {"node/sw1/member", "1"}, {"node/sw2/member", "1"}}});
+  record.apply(Put{{{fact::kStateUuid, "u"},
+                    {fact::kMember.of(NodeId("sw1")), 1U},
+                    {fact::kMember.of(NodeId("sw2")), 1U}}});
   const auto speaks = [this](std::size_t index, protocol::GaleraSample sample) {
     fleet.nodes[index].phase = Phase::Speaking;
     fleet.nodes[index].health = protocol::Health{.galera = std::move(sample)};
@@ -489,16 +507,16 @@ TEST_F(GoalTest, AMemberThatTakesACopyIsNoVoiceForAnotherJoiner) {
 }
 
 TEST_F(GoalTest, AMemberThatLostItsStateWaitsForTheOtherCopyAndNotForALastView) {
-  record.apply(Put{{{"state_uuid", "u"},
-                    {"gate/quorate", "1"},
-                    {"gate/seeded", "1"},
-                    {"swarm_cluster", "s"},
-                    {"node/sw1/member", "1"},
-                    {"node/sw2/member", "1"},
-                    {"node/sw3/member", "1"}}});
-  for (const char* kind : {"swarm-init", "network"}) {
-    record.apply(Begin{{.kind = kind, .node = node(1), .detail = "round 1"}});
-    record.apply(End{kind, node(1), "round 1", IntentState::Done, "x"});
+  record.apply(Put{{{fact::kStateUuid, "u"},
+                    {fact::kQuorateGate, 1U},
+                    {fact::kBootstrapGate, 1U},
+                    {fact::kSwarmId, "s"},
+                    {fact::kMember.of(NodeId("sw1")), 1U},
+                    {fact::kMember.of(NodeId("sw2")), 1U},
+                    {fact::kMember.of(NodeId("sw3")), 1U}}});
+  for (const auto& params : std::vector<IntentParams>{SwarmInitIntent{1}, NetworkCreateIntent{1}}) {
+    record.apply(Begin{{.node = node(1), .params = params}});
+    record.apply(End{node(1), params});
   }
   const auto speaks = [this](std::size_t index, protocol::GaleraSample sample) {
     fleet.nodes[index].phase = Phase::Speaking;
@@ -512,7 +530,7 @@ TEST_F(GoalTest, AMemberThatLostItsStateWaitsForTheOtherCopyAndNotForALastView) 
              .last_committed = 9});
   speaks(1, {.container_running = true});
   speaks(2, {});
-  fleet.nodes[2].rooms["galera"].report.found["stateless"] = "yes";
+  fleet.nodes[2].rooms["galera"].report.found.galera.stateless = true;
   EXPECT_FALSE(goal_of(fleet.nodes[2]).galera.run);
   EXPECT_TRUE(goal_of(fleet.nodes[1]).galera.run);
 
@@ -531,7 +549,7 @@ TEST_F(GoalTest, ServersAreAnOddNumberOfFiveAtMost) {
 class PermitTest : public GoalTest {
  protected:
   PermitTest() {
-    record.apply(Put{{{"state_uuid", kUuid}}});
+    record.apply(Put{{{fact::kStateUuid, kUuid}}});
     for (NodeState& one : fleet.nodes) {
       one.phase = Phase::Speaking;
       one.heard = Tick{};
@@ -551,7 +569,7 @@ class PermitTest : public GoalTest {
   void ask(std::size_t index) {
     RoomSeen& room = fleet.nodes[index].rooms["engine"];
     room.report.state = protocol::RoomState::Waiting;
-    room.report.found["needs_permit"] = "yes";
+    room.report.reason = Reason::PermitRequired;
   }
   const std::string kUuid = "6f1d2c3a-7b1e-11f0-9d55-000000000001";
 };
@@ -562,14 +580,14 @@ TEST_F(PermitTest, GoesToOneNodeAtATime) {
   ASSERT_NE(who_gets_permit(situation()), nullptr);
   EXPECT_EQ(who_gets_permit(situation())->name, node(2));
 
-  record.apply(Begin{{.kind = "permit", .node = node(2), .detail = "number 1 engine"}});
+  record.apply(Begin{{.node = node(2), .params = PermitIntent{1, RoomName("engine")}}});
   EXPECT_EQ(who_gets_permit(situation()), nullptr);
 }
 
 TEST_F(PermitTest, OfAnOldLedgerThatItsHolderKnowsToBeOverIsTakenBack) {
   ask(1);
-  record.apply(Put{{{"permit", "27"}}});
-  record.apply(Begin{{.kind = "permit", .node = node(2), .detail = "number 27 engine"}});
+  record.apply(Put{{{fact::kLastPermit, 27U}}});
+  record.apply(Begin{{.node = node(2), .params = PermitIntent{27, RoomName("engine")}}});
   NodeState& holder = fleet.nodes[1];
   holder.sent.emplace();
   holder.hello.emplace();
@@ -588,9 +606,9 @@ TEST_F(PermitTest, OfAnOldLedgerThatItsHolderKnowsToBeOverIsTakenBack) {
 // Its database serves on, and its Consul is away.
 TEST_F(PermitTest, WaitsForAServerWithoutWhichThereWouldBeNoMajority) {
   ask(0);
-  for (NodeState& node : fleet.nodes) node.health->consul_role = "voter";
+  for (NodeState& node : fleet.nodes) node.health->consul_role = protocol::ConsulRole::Voter;
   ASSERT_NE(who_gets_permit(situation()), nullptr);
-  fleet.nodes[1].health->consul_role = "";
+  fleet.nodes[1].health->consul_role = protocol::ConsulRole::None;
   EXPECT_EQ(who_gets_permit(situation()), nullptr);
   EXPECT_EQ(permit_waits_for(situation(), fleet.nodes[0]),
             "a majority of Consul's voters without it");
@@ -602,7 +620,7 @@ TEST_F(PermitTest, WaitsForAServerWithoutWhichThereWouldBeNoMajority) {
 TEST_F(PermitTest, WhileARaftIsDownIsOnlyForWhatMayBringItBack) {
   fleet.nodes[0].rooms["settings"].report = {.stage = protocol::Stage::Serving,
                                              .state = protocol::RoomState::Waiting,
-                                             .found = {{"needs_permit", "yes"}}};
+                                             .reason = Reason::PermitRequired};
   EXPECT_EQ(who_gets_permit(situation()), nullptr);
   ask(0);
   EXPECT_NE(who_gets_permit(situation()), nullptr);
@@ -610,7 +628,7 @@ TEST_F(PermitTest, WhileARaftIsDownIsOnlyForWhatMayBringItBack) {
 
 TEST_F(PermitTest, IsNotGivenToAVoterThatSaysItIsNeeded) {
   ask(0);
-  fleet.nodes[0].rooms["consul"].report.found["needed"] = "yes";
+  fleet.nodes[0].rooms["consul"].report.found.consul.needed_for_quorum = true;
   EXPECT_EQ(who_gets_permit(situation()), nullptr);
 }
 
@@ -619,21 +637,21 @@ TEST_F(PermitTest, OfTwoVotersWaitsForTheSecondWhereOneSaysItIsNeeded) {
   fleet.nodes.pop_back();
   for (NodeState& one : fleet.nodes) one.health->galera.size = 2;
   ask(0);
-  fleet.nodes[0].health->consul_role = "voter";
+  fleet.nodes[0].health->consul_role = protocol::ConsulRole::Voter;
   EXPECT_NE(who_gets_permit(situation()), nullptr) << "of two none can ever be spared";
-  fleet.nodes[0].rooms["consul"].report.found["needed"] = "yes";
+  fleet.nodes[0].rooms["consul"].report.found.consul.needed_for_quorum = true;
   EXPECT_EQ(who_gets_permit(situation()), nullptr);
-  fleet.nodes[1].health->consul_role = "voter";
+  fleet.nodes[1].health->consul_role = protocol::ConsulRole::Voter;
   EXPECT_NE(who_gets_permit(situation()), nullptr);
 }
 
 TEST_F(PermitTest, GoesToOneOfTwoManagersWhoseEnginesHang) {
-  fleet.nodes[0].health->swarm_role = "manager";
+  fleet.nodes[0].health->swarm_role = protocol::SwarmRole::Manager;
   ask(1);
   protocol::Report& engine = fleet.nodes[1].rooms["engine"].report;
   engine.room = RoomName("engine");
   EXPECT_NE(who_gets_permit(situation()), nullptr);
-  engine.found["version"] = "20.10.24";
+  engine.found.engine.responsive = true;
   EXPECT_EQ(who_gets_permit(situation()), nullptr) << "it answers, and would gain no vote";
 }
 
@@ -642,32 +660,31 @@ TEST_F(PermitTest, ThatIsWaitedForDoesNotHideWhatAPersonHasToDo) {
   RoomSeen& galera = fleet.nodes[0].rooms["galera"];
   galera.report = {.stage = protocol::Stage::Serving,
                    .state = protocol::RoomState::Waiting,
-                   .words = "a person: the member refuses the agent"};
+                   .reason = Reason::AgentLockedOut};
   EXPECT_EQ(hindered(fleet.nodes[0]), &galera);
 }
 
 TEST_F(PermitTest, IsNumberedAboveWhatAnOldLedgerMayHaveGivenBefore) {
-  for (const char* name : {"gate/quorate", "gate/seeded", "epoch"})
-    record.apply(Put{{{name, "1"}}});
-  for (const char* kind : {"swarm-init", "network"}) {
-    record.apply(Begin{{.kind = kind, .node = node(1), .detail = "round 1"}});
-    record.apply(End{kind, node(1), "round 1", IntentState::Done, "x"});
+  record.apply(Put{{{fact::kQuorateGate, 1U}, {fact::kBootstrapGate, 1U}, {fact::kEpoch, 1U}}});
+  for (const auto& params : std::vector<IntentParams>{SwarmInitIntent{1}, NetworkCreateIntent{1}}) {
+    record.apply(Begin{{.node = node(1), .params = params}});
+    record.apply(End{node(1), params});
   }
-  record.apply(Begin{{.kind = "seed", .node = node(1), .detail = "epoch 1 empty sw1"}});
-  record.apply(End{"seed", node(1), "epoch 1 empty sw1", IntentState::Done, kUuid});
-  record.apply(Put{{{"permit", "3"}, {"goal", "41"}}});
+  record.apply(Begin{{.node = node(1), .params = BootstrapIntent{.epoch = 1}}});
+  record.apply(End{node(1), BootstrapIntent{.epoch = 1}, IntentState::Done});
+  record.apply(Put{{{fact::kLastPermit, 3U}, {fact::kGeneration, 41U}}});
   ask(1);
 
   const auto planned = plan(situation());
 
   ASSERT_TRUE(planned);
-  EXPECT_EQ(planned->event, "permit_given");
-  EXPECT_EQ(std::get<Put>(planned->entries[0]).facts.at("permit"), "42");
+  EXPECT_EQ(planned->event, EventKind::PermitGranted);
+  EXPECT_EQ(Facts(std::get<Put>(planned->entries[0]).facts).get(fact::kLastPermit), 42U);
 }
 
 TEST_F(PermitTest, IsOverInTheLedgerOnlyOnceItsHolderKnows) {
-  record.apply(Put{{{"permit", "7"}}});
-  record.apply(Begin{{.kind = "permit", .node = node(2), .detail = "number 7 engine"}});
+  record.apply(Put{{{fact::kLastPermit, 7U}}});
+  record.apply(Begin{{.node = node(2), .params = PermitIntent{7, RoomName("engine")}}});
   NodeState& holder = fleet.nodes[1];
   holder.sent = protocol::NodeSpec{};
   holder.assign.permit = permit_for(record, node(2));
@@ -676,7 +693,7 @@ TEST_F(PermitTest, IsOverInTheLedgerOnlyOnceItsHolderKnows) {
   ASSERT_TRUE(holder.assign.permit);
   EXPECT_FALSE(knows_that_it_is_over(holder));
 
-  record.apply(Put{{{"permit_over", "7"}}});
+  record.apply(Put{{{fact::kRevokedPermit, 7U}}});
   EXPECT_TRUE(taken_back(record, node(2)));
   EXPECT_FALSE(permit_for(record, node(2)));
   EXPECT_EQ(who_gets_permit(situation()), nullptr);

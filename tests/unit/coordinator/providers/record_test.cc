@@ -4,6 +4,11 @@
 
 #include <gmock/gmock.h>
 
+#include <nlohmann/json.hpp>
+
+#include "common/files.h"
+#include "common/json.h"
+#include "common/reason.h"
 #include "tests/support/temp_folder.h"
 
 namespace skep::coordinator::local {
@@ -34,18 +39,20 @@ TEST(Record, ReadsBackAsItWasWritten) {
 }
 
 TEST(Record, IsCorruptWhenAnythingIsMissingOrOfAnotherKind) {
-  for (const char* text :
-       {"", "[]", "{}", R"({"cluster": 7})", R"({"cluster": "a", "kind": "vm", "subnet": "s",
-        "depot_port": 70000, "registry_port": 1, "group_port": 1, "hosts": {}})",
-        R"({"cluster": "a", "kind": "vm", "subnet": "s", "depot_port": 1, "registry_port": 1,
-        "group_port": 1, "hosts": {"sw1": "eleven"}})",
-        R"({"cluster": "a", "kind": "vm", "subnet": "s", "depot_port": 1, "registry_port": 1,
-        "group_port": 1, "hosts": [11]})"}) {
+  const auto with = [](const char* key, const Json& value) {
+    Json record = *parse_json(write_ground(kGround));
+    record[key] = value;
+    return dump_json(record);
+  };
+  for (const std::string& text : std::vector<std::string>{
+           "", "[]", "{}", with("cluster", 7), with("package_server_port", 70000),
+           with("host_numbers", {{"sw1", "eleven"}}), with("host_numbers", {{"sw1", 70000}}),
+           with("host_numbers", Json::array({11}))}) {
     const auto ground = read_ground(text);
     ASSERT_FALSE(ground) << text;
     EXPECT_EQ(ground.error().code, Code::Corrupt);
   }
-  EXPECT_EQ(read_machine(R"({"node": "sw1"})").error().code, Code::Corrupt);
+  EXPECT_EQ(read_machine(R"({"format_version": 2, "node": "sw1"})").error().code, Code::Corrupt);
 }
 
 TEST(Record, OfAFolderThatWasCopiedIsRefused) {
@@ -65,11 +72,24 @@ TEST(Record, OfAFolderThatWasCopiedIsRefused) {
               testing::HasSubstr("is a copy: its machines stand in " + first.state));
 }
 
-TEST(Record, OfAnOlderBuildNamesNoHome) {
-  const auto ground = read_ground(R"({"cluster": "a", "kind": "vm", "subnet": "s",
-      "depot_port": 1, "registry_port": 1, "group_port": 1, "hosts": {}})");
-  ASSERT_TRUE(ground);
-  EXPECT_EQ(ground->home, "");
+TEST(Record, RefusesOtherFormatVersions) {
+  for (const char* text : {R"({"node": "sw1", "base": "b", "host_key": "k", "loop": "",
+                               "ssh_port": 22})",
+                           R"({"format_version": 3})"}) {
+    const auto machine = read_machine(text);
+    ASSERT_FALSE(machine) << text;
+    EXPECT_EQ(machine.error().reason, Reason::LocalFormatUnsupported);
+  }
+}
+
+TEST(Record, DoesNotMistakeAVersion1DirectoryForAnEmptyOne) {
+  const test::TempFolder temp;
+  const Folder folder{temp / "state"};
+  ASSERT_TRUE(replace_file(folder.local() + "/ground.json", R"({"cluster": "a"})"));
+  const auto loaded = load_ground(folder);
+  ASSERT_FALSE(loaded);
+  EXPECT_EQ(loaded.error().reason, Reason::LocalFormatUnsupported);
+  EXPECT_THAT(loaded.error().message, testing::HasSubstr("Skep 0.1"));
 }
 
 TEST(Record, CutAnywhereIsCorruptAndNotSomethingElse) {

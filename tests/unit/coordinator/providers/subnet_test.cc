@@ -21,7 +21,7 @@ constexpr const char* kRoutes =
 
 std::vector<std::string> words_of(const std::vector<Subnet>& subnets) {
   std::vector<std::string> words;
-  for (const Subnet& subnet : subnets) words.push_back(config::text_of(subnet));
+  for (const Subnet& subnet : subnets) words.push_back(to_string(subnet));
   return words;
 }
 
@@ -85,7 +85,7 @@ TEST(Subnet, OfTheOperatorMustHoldTheMachines) {
 }
 
 TEST(Subnet, AddressesCountFromItsBeginning) {
-  const auto subnet = config::parse_subnet("10.30.4.0/24");
+  const auto subnet = parse_subnet("10.30.4.0/24");
 
   ASSERT_TRUE(subnet);
   EXPECT_EQ(address_in(*subnet, 1), "10.30.4.1");

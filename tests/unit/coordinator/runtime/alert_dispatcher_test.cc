@@ -18,6 +18,7 @@
 #include "common/files.h"
 #include "common/time.h"
 #include "coordinator/api/http/http_server.h"
+#include "coordinator/runtime/service/alerts.h"
 #include "coordinator/runtime/service/without_ledger.h"
 
 namespace skep::coordinator {
@@ -110,7 +111,7 @@ TEST_F(MessengerTest, AWebhookIsPostedTo) {
   });
   // Ours takes no POST: that an answer other than 2xx is a failure shows at once.
   ASSERT_TRUE(in_time([&] {
-    (*server)->pump([](const HttpRequest&) { return HttpAnswer{}; }, SystemClock().now().tick);
+    (*server)->pump([](const HttpRequest&) { return HttpResponse{}; });
     return done.load();
   }));
   ASSERT_FALSE(told);
@@ -175,7 +176,7 @@ TEST_F(MessengerTest, ACommandThatFailsForAWhileIsNotGivenUp) {
 // A webhook that answered 500 in an outage never heard of most of it.
 TEST_F(MessengerTest, WhatWasRefusedIsToldOnceAnotherIsTakenUnlessItHasEnded) {
   const auto alert = [](const std::string& node, const std::string& what) {
-    return R"({"alert":")" + what + R"(","key":"lost","node":")" + node + R"("})";
+    return R"({"alert":")" + what + R"(","reason":"NodeLost","node":")" + node + R"("})";
   };
   // Refuses all until it is told of an end.
   auto heralds = alone(make_command({"/bin/sh", "-c",
@@ -227,7 +228,7 @@ TEST_F(WithoutLedgerTest, IsToldOnceOverRestartsAndItsEndByTheLedger) {
   EXPECT_EQ(text("heard"), once);
   EXPECT_FALSE(std::filesystem::exists(beside));
 
-  Alerts alerts(ledger->facts("alert/"));
+  Alerts alerts(ledger->facts());
   EXPECT_EQ(alerts.standing(), 1U);
   EXPECT_TRUE(alerts.on({}, now).alerts.empty());
   now.tick += kAlertGone;

@@ -3,7 +3,9 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "coordinator/limits.h"
+#include <nlohmann/json.hpp>
+
+#include "common/json.h"
 #include "tests/support/sample_cluster.h"
 
 namespace skep::coordinator {
@@ -16,7 +18,10 @@ using testing::SizeIs;
 constexpr Duration kStep{1'000};
 
 Concern lost(const std::string& node) {
-  return {.node = NodeId(node), .key = "lost", .words = "the host hangs", .next = {"skep why"}};
+  return {.node = NodeId(node),
+          .reason = Reason::NodeLost,
+          .words = "the host hangs",
+          .explanation = {.fix = {"skep why"}}};
 }
 
 /// Those of which somebody would be woken.
@@ -36,18 +41,12 @@ class AlertsTest : public testing::Test {
       now.utc += kStep;
       Alerts::Told told = alerts.on(concerns, now);
       for (Alert& alert : told.alerts) all.push_back(std::move(alert));
-      for (const auto& [name, value] : told.facts) {
-        if (value.empty()) {
-          ledger.erase(name);
-        } else {
-          ledger[name] = value;
-        }
-      }
+      ledger.apply(told.facts);
     }
     return all;
   }
 
-  std::map<std::string, std::string> ledger;
+  Facts ledger;
   Alerts alerts{ledger};
   Now now{.tick = Tick(Duration(1'000'000)), .utc = vega::utc("2026-11-23T02:11:40Z")};
 };
@@ -63,7 +62,26 @@ TEST_F(AlertsTest, ToldOnceWhenItBeginsAndOnceWhenItEnds) {
   EXPECT_FALSE(ended[0].begins);
   EXPECT_EQ(ended[0].since, begun[0].since);
   EXPECT_EQ(alerts.standing(), 0U);
-  EXPECT_THAT(ledger, IsEmpty());
+  EXPECT_EQ(ledger.size(), 0U);
+}
+
+TEST_F(AlertsTest, ChangingMessageOrNodeReasonDoesNotRaiseAnotherAlert) {
+  Concern concern = lost("sw2");
+  ASSERT_THAT(hold({concern}, 2 * kAlertAfter), SizeIs(1));
+  concern.words = "the machine is off";
+  concern.node_reason = Reason::MachineOff;
+  EXPECT_THAT(hold({concern}, 2 * kAlertGone), IsEmpty());
+}
+
+TEST_F(AlertsTest, EachSubjectHasItsOwnAlertAcrossRestarts) {
+  const Concern first{.node = NodeId("sw2"), .reason = Reason::DriftDetected, .subject = "/etc/a"};
+  const Concern second{.node = NodeId("sw2"), .reason = Reason::DriftDetected, .subject = "/etc/b"};
+  ASSERT_THAT(hold({first, second}, 2 * kAlertAfter), SizeIs(2));
+  alerts = Alerts(ledger);
+  const auto ended = hold({first}, 2 * kAlertGone);
+  ASSERT_THAT(ended, SizeIs(1));
+  EXPECT_FALSE(ended[0].begins);
+  EXPECT_EQ(ended[0].concern, second);
 }
 
 TEST_F(AlertsTest, WhatIsShortIsNotTold) {
@@ -101,10 +119,11 @@ TEST_F(AlertsTest, ThatTheClusterDoesNotServeWaitsBehindNoNode) {
   std::vector<Concern> all;
   for (int i = 0; i < 12; ++i) all.push_back(lost("sw" + std::to_string(i)));
   ASSERT_THAT(hold(all, kAlertAfter + kStep), SizeIs(kAlertsMost));
-  all.push_back({.key = std::string(kServes), .critical = true, .words = "vega does not serve"});
+  all.push_back(
+      {.reason = Reason::ClusterNotServing, .critical = true, .words = "vega does not serve"});
   const auto told = hold(all, kAlertAfter + kStep);
   ASSERT_THAT(told, SizeIs(1));
-  EXPECT_EQ(told[0].concern.key, kServes);
+  EXPECT_EQ(told[0].concern.reason, Reason::ClusterNotServing);
 }
 
 TEST_F(AlertsTest, AServiceThatStartsAgainRepeatsNothingAndTellsTheEnd) {
@@ -119,7 +138,7 @@ TEST_F(AlertsTest, AServiceThatStartsAgainRepeatsNothingAndTellsTheEnd) {
 }
 
 TEST_F(AlertsTest, WhatTurnsCriticalIsToldOnceMore) {
-  Concern disk{.node = NodeId("sw2"), .key = "health.disk", .words = "85 % full"};
+  Concern disk{.node = NodeId("sw2"), .reason = Reason::VolumeAlmostFull, .words = "85 % full"};
   hold({disk}, Duration(20'000));
   disk.critical = true;
   disk.words = "95 % full";
@@ -130,7 +149,10 @@ TEST_F(AlertsTest, WhatTurnsCriticalIsToldOnceMore) {
 }
 
 TEST_F(AlertsTest, WhatIsYoungKeepsATroubleAndBeginsNone) {
-  Concern disk{.node = NodeId("sw2"), .key = "health.disk", .words = "85 % full", .quiet = true};
+  Concern disk{.node = NodeId("sw2"),
+               .reason = Reason::VolumeAlmostFull,
+               .words = "85 % full",
+               .quiet = true};
   EXPECT_THAT(hold({disk}, Duration(60'000)), IsEmpty());
   disk.quiet = false;
   EXPECT_THAT(hold({disk}, Duration(60'000)), SizeIs(1));
@@ -143,8 +165,9 @@ TEST_F(AlertsTest, WhatIsNotKnownNowHasNotEnded) {
   hold({lost("sw2")}, Duration(20'000));
   for (Duration passed{0}; passed < 2 * kAlertGone; passed += kStep) {
     now.tick += kStep;
-    const auto told = alerts.on({{.key = "watch", .critical = true}}, now, Alerts::Unknown::All);
-    for (const Alert& alert : told.alerts) EXPECT_EQ(alert.concern.key, "watch");
+    const auto told =
+        alerts.on({{.reason = Reason::NotMonitored, .critical = true}}, now, Alerts::Unknown::All);
+    for (const Alert& alert : told.alerts) EXPECT_EQ(alert.concern.reason, Reason::NotMonitored);
   }
   EXPECT_EQ(alerts.standing(), 2U);
 }
@@ -156,11 +179,13 @@ TEST_F(AlertsTest, ThatItEndedIsToldThoughItEndedWhileNobodyWatched) {
 }
 
 TEST_F(AlertsTest, AnEndThatReachedNobodyIsToldByTheNextService) {
-  const auto json = [&](const Alert& one) { return to_json(alert_document("vega", one, now.utc)); };
+  const auto json = [&](const Alert& one) {
+    return dump_json(alert_document("vega", one, now.utc));
+  };
   const auto begun = hold({lost("sw2")}, Duration(20'000));
   const auto ended = hold({}, Duration(60'000));
   ASSERT_THAT(ended, SizeIs(1));
-  alerts = Alerts(facts_of_untold({json(ended[0])}));
+  alerts = Alerts(Facts(facts_of_untold({json(ended[0])})));
   const auto again = hold({}, Duration(60'000));
   ASSERT_THAT(again, SizeIs(1));
   EXPECT_FALSE(again[0].begins);
@@ -168,7 +193,7 @@ TEST_F(AlertsTest, AnEndThatReachedNobodyIsToldByTheNextService) {
   EXPECT_EQ(rfc3339(again[0].since), rfc3339(ended[0].since));
 
   // One heard that it began, and another did not.
-  alerts = Alerts(facts_of_untold({json(begun[0]), json(ended[0])}));
+  alerts = Alerts(Facts(facts_of_untold({json(begun[0]), json(ended[0])})));
   EXPECT_THAT(hold({}, Duration(60'000)), SizeIs(1));
 }
 
@@ -180,7 +205,7 @@ TEST(ConcernTest, AClusterThatServesGivesNoCause) {
 TEST(ConcernTest, AClusterThatNobodyWatchesIsNotCalledWell) {
   const View last = vega::brought_up();
   const View view = unwatched(last, "the disk is full", last.at + Duration(3'600'000));
-  EXPECT_EQ(view.verdict.gravity, Gravity::Critical);
+  EXPECT_EQ(view.verdict.severity, Severity::Critical);
   EXPECT_EQ(view.verdict.words, "nobody watches it: the disk is full");
   EXPECT_EQ(view.at, last.at);
   EXPECT_EQ(*view.nodes[0].seen, *last.nodes[0].seen + Duration(3'600'000));
@@ -191,9 +216,10 @@ TEST(ConcernTest, ALostNodeIsToldInTheWordsOfWhy) {
   const View view = vega::one_short();
   const auto concerns = wakes(view);
   ASSERT_THAT(concerns, SizeIs(1));
-  EXPECT_EQ(concerns[0].key, "lost");
-  EXPECT_EQ(concerns[0].words, view.nodes[1].why_means);
-  EXPECT_EQ(concerns[0].seen, view.nodes[1].why_seen);
+  EXPECT_EQ(concerns[0].reason, Reason::NodeLost);
+  EXPECT_EQ(concerns[0].node_reason, Reason::AgentSilent);
+  EXPECT_EQ(concerns[0].words, view.nodes[1].why.summary);
+  EXPECT_EQ(concerns[0].explanation, view.nodes[1].why.explanation);
 }
 
 TEST(ConcernTest, OfMaintenanceAndOfWhatIsDownNothingIsSaid) {
@@ -207,10 +233,17 @@ TEST(ConcernTest, OfMaintenanceAndOfWhatIsDownNothingIsSaid) {
 
 TEST(ConcernTest, WhatTheVerdictsWarnOfIsToldThoughEveryNodeServes) {
   View view = vega::brought_up();
-  view.verdict.remarks = {
-      {.gravity = Gravity::Critical, .key = "galera.rows", .words = "rows are lost"},
-      {.node = NodeId("sw2"), .gravity = Gravity::Warns, .key = "disk", .words = "full at 04:00"},
-      {.node = NodeId("sw3"), .gravity = Gravity::Notes, .key = "sst", .words = "young"}};
+  view.verdict.remarks = {{.severity = Severity::Critical,
+                           .reason = Reason::CommittedRowsLost,
+                           .words = "rows are lost"},
+                          {.node = NodeId("sw2"),
+                           .severity = Severity::Warning,
+                           .reason = Reason::VolumeAlmostFull,
+                           .words = "full at 04:00"},
+                          {.node = NodeId("sw3"),
+                           .severity = Severity::Info,
+                           .reason = Reason::TransferInProgress,
+                           .words = "young"}};
   const auto concerns = concerns_of(view);
   ASSERT_THAT(concerns, SizeIs(3));
   EXPECT_TRUE(concerns[0].critical && !concerns[0].quiet);
@@ -221,8 +254,11 @@ TEST(ConcernTest, WhatTheVerdictsWarnOfIsToldThoughEveryNodeServes) {
 TEST(ConcernTest, AServerThatIsMissingIsToldOnceAsTheNodeThatItIs) {
   View view = vega::one_short();
   view.verdict.remarks = {
-      {.gravity = Gravity::Warns, .key = "consul.missing", .words = "2 of 3"},
-      {.node = NodeId("sw2"), .gravity = Gravity::Critical, .key = "agent", .words = "silent"}};
+      {.severity = Severity::Warning, .reason = Reason::ConsulVotersMissing, .words = "2 of 3"},
+      {.node = NodeId("sw2"),
+       .severity = Severity::Critical,
+       .reason = Reason::AgentSilent,
+       .words = "silent"}};
   EXPECT_THAT(wakes(view), SizeIs(1));
 }
 

@@ -202,7 +202,7 @@ TEST(LoopTest, WhatNodesGoByIsNotMadeAnewBesideALedgerThatKnowsThem) {
     return run(config, {.aim = Aim::Up}, {provider, installer, **ledger, folder.path(), ""}, host);
   };
   ASSERT_TRUE(command());
-  ASSERT_TRUE((*ledger)->put({{"node/sw1/agent_key", "k"}}));
+  ASSERT_TRUE((*ledger)->put({{fact::kAgentKey.of(NodeId("sw1")), "k"}}));
   ASSERT_TRUE(command());
 
   for (const char* name : {"/secrets/gossip_key", "/ca/cert.pem", "/ca/key.pem"}) {

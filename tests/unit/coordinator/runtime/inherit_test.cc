@@ -3,12 +3,14 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "common/base64.h"
 #include "common/random.h"
+#include "common/reason.h"
+#include "coordinator/cli/render/adopt.h"
 #include "coordinator/model/cluster_state.h"
 #include "coordinator/policy/gate_bootstrap.h"
 #include "coordinator/policy/plan_quorum_recovery.h"
 #include "coordinator/policy/stop_order.h"
-#include "coordinator/runtime/state/adopt_text.h"
 #include "protocol/codec.h"
 #include "tests/fakes/coordinator/bring_up.h"
 
@@ -56,7 +58,7 @@ Bequest member(int number, GoalNumber goal = 17) {
 class InheritTest : public testing::Test {
  protected:
   static Record record(const StateFile& state) {
-    return {.facts = {state.facts.begin(), state.facts.end()}, .intents = state.intents};
+    return {.facts = state.facts, .intents = state.intents};
   }
   Result<StateFile> take() const { return inherit(config, nodes, Utc(Duration(5))); }
 
@@ -69,8 +71,8 @@ TEST_F(InheritTest, WhoWasLeftOutIsSoStillWhateverItHolds) {
   for (Bequest& one : nodes) one.goal->peers[2].left_out = true;
   const auto state = take();
   ASSERT_TRUE(state);
-  EXPECT_EQ(record(*state).fact("node/sw3/left_out"), std::string(kUuid) + ":0");
-  EXPECT_EQ(record(*state).fact("node/sw1/left_out"), "");
+  EXPECT_EQ(record(*state).get(fact::kExcluded.of(NodeId("sw3"))), (Exclusion{Position{kUuid, 0}}));
+  EXPECT_FALSE(record(*state).has(fact::kExcluded.of(NodeId("sw1"))));
 }
 
 // A member it would be stopped for what it may hold, and never asked to join.
@@ -78,13 +80,14 @@ TEST_F(InheritTest, WhoWasLeftOutIsNoMemberBeforeItHasJoined) {
   nodes[2] = member(3, 16);
   for (const std::size_t i : {0U, 1U}) nodes[i].goal->peers[2].left_out = true;
   Record known = record(*take());
-  EXPECT_EQ(known.fact("node/sw3/member") + known.fact("node/sw3/join"), "");
-  EXPECT_EQ(known.fact("node/sw1/member"), "1");
+  EXPECT_FALSE(known.has(fact::kMember.of(node(3))));
+  EXPECT_FALSE(known.has(fact::kJoinAllowed.of(node(3))));
+  EXPECT_EQ(known.get(fact::kMember.of(NodeId("sw1"))), 1U);
   // It was let in since.
   nodes[2].goal->peers[2].left_out = true;
   known = record(*take());
-  EXPECT_EQ(known.fact("node/sw3/member"), "");
-  EXPECT_EQ(known.fact("node/sw3/join"), "1");
+  EXPECT_FALSE(known.has(fact::kMember.of(NodeId("sw3"))));
+  EXPECT_EQ(known.get(fact::kJoinAllowed.of(NodeId("sw3"))), 1U);
 }
 
 TEST_F(InheritTest, WhoIsToJoinByAWholeCopyIsSoStill) {
@@ -92,7 +95,7 @@ TEST_F(InheritTest, WhoIsToJoinByAWholeCopyIsSoStill) {
   nodes[2].goal->galera.anew = true;
   const Record known = record(*take());
   EXPECT_TRUE(joins_anew(known, node(3)));
-  EXPECT_EQ(known.fact("node/sw3/join"), "1");
+  EXPECT_EQ(known.get(fact::kJoinAllowed.of(NodeId("sw3"))), 1U);
   EXPECT_FALSE(joins_anew(known, node(1)));
 }
 
@@ -100,11 +103,13 @@ TEST_F(InheritTest, WhoIsToJoinByAWholeCopyIsSoStill) {
 TEST_F(InheritTest, WhoComesBackToASwarmThatWasForcedEntersItAnewStill) {
   nodes[0].goal->swarm.regain = {.number = 2};
   Record known = record(*take());
-  EXPECT_EQ(regain_goal(known, node(1), "swarm"), (protocol::RegainSpec{.number = 2}));
+  EXPECT_EQ(regain_goal(known, node(1), protocol::RaftGroup::Swarm),
+            (protocol::RegainSpec{.number = 2}));
   nodes[1].goal->swarm.regain = {.number = 2, .anew = true};
   known = record(*take());
-  EXPECT_EQ(regain_goal(known, node(1), "swarm"), (protocol::RegainSpec{.number = 2}));
-  EXPECT_EQ(regain_goal(known, node(3), "swarm"),
+  EXPECT_EQ(regain_goal(known, node(1), protocol::RaftGroup::Swarm),
+            (protocol::RegainSpec{.number = 2}));
+  EXPECT_EQ(regain_goal(known, node(3), protocol::RaftGroup::Swarm),
             (protocol::RegainSpec{.number = 2, .anew = true}));
 }
 
@@ -112,34 +117,34 @@ TEST_F(InheritTest, WhatStandsIsOnRecordAgain) {
   const auto state = take();
   ASSERT_TRUE(state) << state.error().message;
   const Record known = record(*state);
-  EXPECT_EQ(known.fact("cluster"), "c1");
-  EXPECT_EQ(known.fact("term"), "3");
-  EXPECT_EQ(known.fact("goal"), "19");
-  EXPECT_EQ(known.fact("epoch"), "2");
-  EXPECT_EQ(known.fact("state_uuid"), kUuid);
-  EXPECT_EQ(known.fact("highest_seqno"), "103");
-  EXPECT_EQ(known.fact(of_node(node(2), "private_address")), "10.77.0.12");
-  EXPECT_TRUE(opened(known, "quorate"));
-  EXPECT_TRUE(opened(known, "seeded"));
-  EXPECT_EQ(known.fact("swarm_cluster"), "swarm1");
-  for (const char* kind : {"swarm-init", "network"}) {
-    const Intent* intent = known.intent(kind, round_detail(known));
-    ASSERT_NE(intent, nullptr) << kind;
-    EXPECT_EQ(intent->state, IntentState::Done) << kind;
+  EXPECT_EQ(known.get(fact::kClusterId), ClusterId("c1"));
+  EXPECT_EQ(known.get(fact::kTerm), 3U);
+  EXPECT_EQ(known.get(fact::kGeneration), 19U);
+  EXPECT_EQ(known.get(fact::kEpoch), 2U);
+  EXPECT_EQ(known.get(fact::kStateUuid), kUuid);
+  EXPECT_EQ(known.get(fact::kHighestSeqno), 103);
+  EXPECT_EQ(known.get(fact::kPrivateAddress.of(node(2))), "10.77.0.12");
+  EXPECT_TRUE(opened(known, fact::kQuorateGate));
+  EXPECT_TRUE(opened(known, fact::kBootstrapGate));
+  EXPECT_EQ(known.get(fact::kSwarmId), "swarm1");
+  for (const auto& params : std::vector<IntentParams>{SwarmInitIntent{1}, NetworkCreateIntent{1}}) {
+    const Intent* intent = known.intent(params);
+    ASSERT_NE(intent, nullptr);
+    EXPECT_EQ(intent->state, IntentState::Done);
   }
   const Intent* seed = seed_intent(known, 2);
   ASSERT_NE(seed, nullptr);
   EXPECT_EQ(seed->node, node(2));
   EXPECT_EQ(seed->state, IntentState::Done);
-  EXPECT_TRUE(seed_of(*seed)->from);
+  EXPECT_TRUE(seed->as<BootstrapIntent>().from);
   EXPECT_EQ(state->files.at("secrets/gossip_key"), "gossip\n");
 }
 
 TEST_F(InheritTest, WhoHeardThatThePositionWasLoweredKnowsBetter) {
   for (const std::size_t i : {0U, 1U}) nodes[i].kept.lowered_in = 2;
   const Record known = record(*take());
-  EXPECT_EQ(known.fact("highest_seqno"), "102");
-  EXPECT_EQ(known.fact("lowered_in"), "2");
+  EXPECT_EQ(known.get(fact::kHighestSeqno), 102);
+  EXPECT_EQ(known.get(fact::kSeqnoLoweredEpoch), 2U);
 }
 
 TEST_F(InheritTest, ItIsAStateLikeAnyOther) {
@@ -172,8 +177,8 @@ TEST_F(InheritTest, ANodeThatIsNewChangesNothing) {
   nodes[2] = {.node = node(3)};
   const auto state = take();
   ASSERT_TRUE(state);
-  EXPECT_FALSE(state->facts.contains(of_node(node(3), "member")));
-  EXPECT_TRUE(state->facts.contains(of_node(node(1), "member")));
+  EXPECT_FALSE(state->facts.has(fact::kMember.of(node(3))));
+  EXPECT_TRUE(state->facts.has(fact::kMember.of(node(1))));
 }
 
 TEST_F(InheritTest, WhatTheYamlDoesNotNameIsTold) {
@@ -210,7 +215,7 @@ TEST_F(InheritTest, ADownThatWasBegunIsToBeEnded) {
 
 TEST_F(InheritTest, TheNameOfAGroupThatWasRecoveredIsKept) {
   for (Bequest& one : nodes) one.goal->galera.cluster_name = "vega.2";
-  EXPECT_EQ(take()->facts.at("group"), "2");
+  EXPECT_EQ(take()->facts.get(fact::kGroupEpoch), 2U);
 }
 
 TEST_F(InheritTest, ASeedWithoutAHistoryYetGoesOn) {
@@ -218,32 +223,17 @@ TEST_F(InheritTest, ASeedWithoutAHistoryYetGoesOn) {
   const auto state = take();
   ASSERT_TRUE(state);
   const Record known = record(*state);
-  EXPECT_FALSE(opened(known, "seeded"));
+  EXPECT_FALSE(opened(known, fact::kBootstrapGate));
   ASSERT_NE(seed_intent(known, 2), nullptr);
-  EXPECT_EQ(seed_intent(known, 2)->state, IntentState::Begun);
-}
-
-std::string base64(const std::string& bytes) {
-  constexpr std::string_view kLetters =
-      "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
-  std::string text;
-  std::uint32_t group = 0;
-  unsigned bits = 0;
-  for (const char c : bytes) {
-    group = (group << 8U) | static_cast<unsigned char>(c);
-    for (bits += 8; bits >= 6; bits -= 6) text += kLetters[(group >> (bits - 6)) & 63U];
-  }
-  if (bits > 0) text += kLetters[(group << (6 - bits)) & 63U];
-  while (text.size() % 4 != 0) text += '=';
-  return text;
+  EXPECT_EQ(seed_intent(known, 2)->state, IntentState::Open);
 }
 
 const char* const kKept =
-    R"({"cluster": "c1", "term": 3, "epoch": 2, "state_uuid": "u", "highest_seqno": 7})";
+    R"({"format": 2, "cluster": "c1", "term": 3, "epoch": 2, "state_uuid": "u", "highest_seqno": 7})";
 
 TEST(BequestTest, ReadsWhatAnAgentKeeps) {
   const std::string printed =
-      std::string(kKept) + "\n--skep--\n" + base64(protocol::encode(*member(1).goal)) + "\n";
+      std::string(kKept) + "\n--skep--\n" + encode_base64(protocol::encode(*member(1).goal)) + "\n";
   const auto read = read_bequest(node(1), printed);
   ASSERT_TRUE(read) << read.error().message;
   EXPECT_EQ(read->kept.cluster.value, "c1");
@@ -259,12 +249,18 @@ TEST(BequestTest, AHostOfNobodyKeepsNothing) {
   EXPECT_FALSE(read->goal);
 }
 
+TEST(BequestTest, RefusesStateOfVersion01) {
+  const auto read = read_bequest(node(1), "{\"format\": 1}\n--skep--\n");
+  ASSERT_FALSE(read);
+  EXPECT_EQ(read.error().reason, Reason::NodeStateUnsupported);
+}
+
 TEST(BequestTest, SurvivesAnyAnswer) {
   constexpr std::uint64_t kSeed = 11;
   SCOPED_TRACE("seed " + std::to_string(kSeed));
   SeededRandom random(kSeed);
   const std::string good =
-      std::string(kKept) + "\n--skep--\n" + base64(protocol::encode(*member(1).goal)) + "\n";
+      std::string(kKept) + "\n--skep--\n" + encode_base64(protocol::encode(*member(1).goal)) + "\n";
   for (int i = 0; i < 2'000; ++i) {
     std::string bad = good;
     for (int n = 0; n < 3; ++n)

@@ -3,13 +3,12 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "coordinator/cli/render/document.h"
+#include <nlohmann/json.hpp>
+
 #include "tests/support/sample_cluster.h"
 
 namespace skep::coordinator {
 namespace operation_tracker_test {
-
-using Facts = std::map<std::string, std::string>;
 
 const AskChange kUp{{.aim = Aim::Up, .until = protocol::Stage::Prepared},
                     {{NodeId("sw1"), "5f1d2c3a"}}};
@@ -32,9 +31,7 @@ class DeskTest : public testing::Test {
     put(*facts);
     desk.taken(true);
   }
-  void put(const Facts& facts) {
-    for (const auto& [name, value] : facts) ledger[name] = value;
-  }
+  void put(const FactUpdates& updates) { ledger.apply(updates); }
 
   Facts ledger;
 };
@@ -82,10 +79,10 @@ TEST_F(DeskTest, AServiceThatWasKilledGoesOnUnderTheSameNumber) {
 TEST_F(DeskTest, WhatAStoppedServiceLeftIsDroppedByWhoeverChangesByHand) {
   const auto kept = make_memory_ledger();
   EXPECT_EQ(*drop_change(*kept), "");
-  Desk desk(kept->facts("change/"));
+  Desk desk(kept->facts());
   ASSERT_TRUE(kept->put(*desk.take(kDown, anna())));
   EXPECT_EQ(*drop_change(*kept), "skep down");
-  EXPECT_EQ(Desk(kept->facts("change/")).change(), nullptr);
+  EXPECT_EQ(Desk(kept->facts()).change(), nullptr);
   EXPECT_EQ(*drop_change(*kept), "");
 }
 
@@ -151,9 +148,11 @@ TEST_F(DeskTest, OnlyTheChangeThatIsMeantIsInterrupted) {
 TEST_F(DeskTest, AnyLedgerIsBorne) {
   for (const char* bad :
        {"", "{", "[]", "{\"aim\":\"look\"}", "{\"aim\":\"up\",\"until\":\"x\"}"}) {
-    EXPECT_EQ(Desk({{"change/number", "3"}, {"change/request", bad}}).change(), nullptr) << bad;
+    const Facts facts({{fact::kOperationNumber, 3U}, {fact::kOperationRequest, JsonObject{bad}}});
+    EXPECT_EQ(Desk(facts).change(), nullptr) << bad;
   }
-  EXPECT_EQ(Desk({{"change/number", "-3"}, {"change/request", "{}"}}).change(), nullptr);
+  put({{fact::kOperationRequest, JsonObject{encode_change(kUp)}}});
+  EXPECT_EQ(Desk(ledger).change(), nullptr) << "the operation has no number";
 }
 
 }  // namespace operation_tracker_test

@@ -26,10 +26,14 @@ class PauseTest : public testing::Test {
   View resume(std::vector<NodeId> nodes) {
     return house.run({.aim = Aim::Up, .resume = std::move(nodes)});
   }
-  static std::string failure(const View& view) { return view.failed ? view.failed->message : ""; }
-  static Gravity gravity(const View& view, const std::string& key) {
-    const auto at = std::ranges::find(view.verdict.remarks, key, &Remark::key);
-    return at == view.verdict.remarks.end() ? Gravity::Well : at->gravity;
+  static std::string failure(const View& view) {
+    if (!view.failed) return "";
+    EXPECT_NE(view.failed->reason, Reason::None) << view.failed->message;
+    return view.failed->message;
+  }
+  static Severity severity(const View& view, Reason reason) {
+    const auto at = std::ranges::find(view.verdict.remarks, reason, &Remark::reason);
+    return at == view.verdict.remarks.end() ? Severity::Ok : at->severity;
   }
   void stop_database(int number) {
     house.agent(number).database.running = house.agent(number).database.primary = false;
@@ -70,13 +74,13 @@ TEST_F(PauseTest, NobodyStartsAPausedMachineOrInstallsAnythingThere) {
 TEST_F(PauseTest, APausedNodeThatServesKeepsNoPermitFromTheOthers) {
   house.agent(2).ask_permit("engine");
   house.run({.aim = Aim::Up}, Duration(10'000));
-  ASSERT_EQ(house.ledger().intents("permit").size(), 1U);
+  ASSERT_EQ(house.ledger().intents(IntentKind::Permit).size(), 1U);
   pause({node(2)});
 
   house.agent(1).ask_permit("engine");
   house.run({.aim = Aim::Up}, Duration(20'000));
 
-  const auto permits = house.ledger().intents("permit");
+  const auto permits = house.ledger().intents(IntentKind::Permit);
   ASSERT_EQ(permits.size(), 2U);
   EXPECT_EQ(permits[0].state, IntentState::Done);
   EXPECT_EQ(permits[1].node, node(1));
@@ -88,20 +92,20 @@ TEST_F(PauseTest, WhatWouldTouchEveryNodeIsRefusedAndNothingIsChanged) {
   EXPECT_THAT(failure(down), HasSubstr("sw1 sw3 are paused"));
   EXPECT_THAT(failure(down), HasSubstr("skep resume sw1 sw3"));
   EXPECT_TRUE(house.agent(2).database.primary);
-  EXPECT_TRUE(house.ledger().fact("down").value_or("").empty());
+  EXPECT_FALSE(house.ledger().has(fact::kDown));
 
   stop_database(1);
   stop_database(2);
   stop_database(3);
   const View recover = house.run({.aim = Aim::Recover});
   EXPECT_THAT(failure(recover), HasSubstr("are paused"));
-  EXPECT_TRUE(house.ledger().intents("recover").empty());
+  EXPECT_TRUE(house.ledger().intents(IntentKind::Recovery).empty());
 }
 
 // It began while skep.yaml did not name the node.
 TEST_F(PauseTest, ADownThatWasBrokenOffKeepsNobodyFromBeingResumed) {
   pause({node(3)});
-  ASSERT_TRUE(house.ledger().put({{"down", "begun"}}));
+  ASSERT_TRUE(house.ledger().put({{fact::kDown, DownState::InProgress}}));
   house.cut(3);
   const View view = resume({node(3)});
   EXPECT_EQ(failure(view), "");
@@ -117,7 +121,7 @@ TEST_F(PauseTest, AnOutageThatWaitsForAPausedNodeSaysWhichAndRecoversNothing) {
   house.pass(Duration(20'000));
   const View view = house.up();
   EXPECT_THAT(failure(view), HasSubstr("which is paused: `skep resume sw2`"));
-  EXPECT_TRUE(house.ledger().intents("recover").empty());
+  EXPECT_TRUE(house.ledger().intents(IntentKind::Recovery).empty());
   EXPECT_EQ(failure(resume({node(2)})), "");
   EXPECT_TRUE(house.agent(2).database.primary);
 }
@@ -128,22 +132,22 @@ TEST_F(PauseTest, ItsAlertsAreSilentAndTheMajorityIsGuardedAllTheSame) {
   house.pass(Duration(20'000));
   const View one = house.run({.aim = Aim::Look, .patience = Duration(150'000), .watch = true},
                              Duration(150'000));
-  EXPECT_LT(one.nodes[1].verdict.gravity, Gravity::Warns) << one.nodes[1].verdict.words;
+  EXPECT_LT(one.nodes[1].verdict.severity, Severity::Warning) << one.nodes[1].verdict.words;
   EXPECT_THAT(one.nodes[1].verdict.words, HasSubstr("paused since"));
-  EXPECT_EQ(gravity(one, "galera.size"), Gravity::Well);
+  EXPECT_EQ(severity(one, Reason::MembersMissing), Severity::Ok);
 
   stop_database(1);
   house.agent(1).fail("galera");
   const View two = house.run({.aim = Aim::Look, .patience = Duration(150'000), .watch = true},
                              Duration(150'000));
-  EXPECT_EQ(gravity(two, "galera.size"), Gravity::Critical);
+  EXPECT_EQ(severity(two, Reason::MembersMissing), Severity::Critical);
 }
 
 TEST_F(PauseTest, WhoDoesNotHearOfItIsNamedAndItIsOnRecord) {
   house.cut(2);
   const View view = pause({node(2)});
   EXPECT_THAT(failure(view), HasSubstr("sw2 did not hear of it yet"));
-  EXPECT_FALSE(house.ledger().fact("node/sw2/paused").value_or("").empty());
+  EXPECT_TRUE(house.ledger().has(fact::kPausedSince.of(NodeId("sw2"))));
 }
 
 TEST_F(PauseTest, AllMayBePausedAndThereIsNothingToPauseOnceTheLayersAreOff) {

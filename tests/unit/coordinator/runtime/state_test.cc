@@ -9,6 +9,7 @@
 
 #include "common/files.h"
 #include "common/random.h"
+#include "common/reason.h"
 #include "coordinator/runtime/state/move.h"
 #include "coordinator/store/identity.h"
 
@@ -19,20 +20,23 @@ using testing::HasSubstr;
 
 StateFile some_state() {
   StateFile state{.cluster = "vega", .at = Utc(Duration(1'795'595'356'271))};
-  state.facts = {{"cluster", "00ff"}, {"term", "3"}, {"instance", "aa"}, {"goal", "17"}};
-  state.intents = {{.id = 1,
-                    .kind = "seed",
-                    .node = NodeId("sw1"),
-                    .detail = "epoch 1 empty sw1",
-                    .state = IntentState::Done,
-                    .at = Utc(Duration(5)),
-                    .result = "7"},
-                   {.id = 2, .kind = "permit", .node = NodeId("sw2"), .at = Utc(Duration(6))}};
+  state.facts.apply({{fact::kClusterId, ClusterId("00ff")},
+                     {fact::kTerm, 3U},
+                     {fact::kInstanceId, InstanceId("aa")},
+                     {fact::kGeneration, 17U}});
+  state.intents = {
+      {.id = 1,
+       .node = NodeId("sw1"),
+       .params = BootstrapIntent{.epoch = 1},
+       .state = IntentState::Done,
+       .at = Utc(Duration(5)),
+       .outcome = {.message = "7"}},
+      {.id = 2, .node = NodeId("sw2"), .params = PermitIntent{}, .at = Utc(Duration(6))}};
   state.events = {{.number = 1,
                    .at = Utc(Duration(1'795'595'350'000)),
                    .node = NodeId("sw1"),
                    .room = "disk",
-                   .kind = "room_proved",
+                   .kind = EventKind::ReconcilerReady,
                    .words = "\"quoted\", and\nmore",
                    .took = Duration(1'500)}};
   state.files = {{"secrets/curve", "public\nsecret\n"}, {"ca/key.pem", "key\n"}};
@@ -66,10 +70,21 @@ TEST(StateFileTest, AnyChangedByteIsRefused) {
   }
 }
 
-TEST(StateFileTest, ALaterVersionIsToldAsSuch) {
-  std::string text = encode(some_state());
-  text.replace(text.find(" 1 "), 3, " 2 ");
-  EXPECT_EQ(decode_state(text).error().code, Code::Refused);
+TEST(StateFileTest, RefusesOtherFormatVersions) {
+  const auto error_with = [](const char* version) {
+    std::string text = encode(some_state());
+    return decode_state(text.replace(text.find(" 2 "), 3, version)).error();
+  };
+  EXPECT_EQ(error_with(" 3 ").code, Code::Refused);
+  EXPECT_EQ(error_with(" 3 ").reason, Reason::LedgerFormatTooNew);
+  EXPECT_EQ(error_with(" 1 ").reason, Reason::LedgerFormatTooOld);
+  EXPECT_THAT(error_with(" 1 ").message, HasSubstr("Skep 0.1"));
+}
+
+TEST(StateFileTest, RefusesAMalformedValueDespiteAValidChecksum) {
+  StateFile state = some_state();
+  state.facts.apply({{fact::kLastStoppedPosition, protocol::Position{"not a UUID", 7}}});
+  EXPECT_EQ(decode_state(encode(state)).error().reason, Reason::LedgerCorrupt);
 }
 
 TEST(StateFileTest, FilesStayBelowTheFolder) {
@@ -114,8 +129,7 @@ TEST_F(MoveTest, WhatIsPutSomewhereIsThereWithAHigherTermAndAnotherInstance) {
   auto again = gather_state(folder, "vega", **ledger, some_state().at);
   ASSERT_TRUE(again);
   StateFile wanted = some_state();
-  wanted.facts["term"] = "4";
-  wanted.facts["instance"] = who->instance.value;
+  wanted.facts.apply({{fact::kTerm, 4U}, {fact::kInstanceId, who->instance}});
   EXPECT_EQ(*again, wanted);
   struct stat status {};
   ASSERT_EQ(::stat((folder + "/secrets/curve").c_str(), &status), 0);
@@ -135,12 +149,12 @@ TEST_F(MoveTest, TheGroupOfAServiceReadsTheYamlThatCameAlong) {
 // Its end was told since; a node that is lost now would be taken for told.
 TEST_F(MoveTest, WhatWasToldWhenItWasWrittenIsNotOnRecord) {
   StateFile state = some_state();
-  state.facts["alert/sw2/lost"] = "{}";
+  state.facts.apply({{fact::kActiveAlert.of("sw2/NodeLost/"), JsonObject{"{}"}}});
   ASSERT_TRUE(put_state(folder, state, random));
   const auto ledger = open_sqlite_ledger(folder + "/ledger.db");
   ASSERT_TRUE(ledger);
-  EXPECT_TRUE((*ledger)->facts("alert/").empty());
-  EXPECT_EQ((*ledger)->fact("goal"), "17");
+  EXPECT_TRUE((*ledger)->facts().all(fact::kActiveAlert).empty());
+  EXPECT_EQ((*ledger)->get(fact::kGeneration), 17U);
 }
 
 TEST_F(MoveTest, ALedgerThatIsThereStays) {
@@ -155,7 +169,7 @@ TEST_F(MoveTest, WhatIsLeftOfALostLedgerDoesNotComeBackInTheNext) {
   {
     const auto lost = open_sqlite_ledger(path);
     ASSERT_TRUE(lost);
-    ASSERT_TRUE((*lost)->put({{"term", "1"}}));
+    ASSERT_TRUE((*lost)->put({{fact::kTerm, 1U}}));
     std::filesystem::copy_file(path + "-wal", folder + "/kept");
   }
   std::filesystem::remove(path);
@@ -165,7 +179,7 @@ TEST_F(MoveTest, WhatIsLeftOfALostLedgerDoesNotComeBackInTheNext) {
 
   const auto ledger = open_sqlite_ledger(path);
   ASSERT_TRUE(ledger);
-  EXPECT_EQ((*ledger)->fact("term"), "4");
+  EXPECT_EQ((*ledger)->get(fact::kTerm), 4U);
 }
 
 TEST_F(MoveTest, WhatWasCutHalfwayIsBegunAnew) {

@@ -4,6 +4,9 @@
 
 #include <gmock/gmock.h>
 
+#include "common/explanation.h"
+#include "common/reason.h"
+
 namespace skep::coordinator::install {
 namespace answers_test {
 
@@ -35,9 +38,17 @@ TEST(Standing, OfABareHostIsEmpty) {
   EXPECT_FALSE(standing->enabled);
 }
 
+TEST(Standing, RefusesStateOfVersion01) {
+  const auto standing = read_standing("abc123\n--skep--\n{\"format\": 1}\n--skep--\n--skep--\n");
+  ASSERT_FALSE(standing);
+  EXPECT_EQ(standing.error().code, Code::Refused);
+  EXPECT_EQ(standing.error().reason, Reason::NodeStateUnsupported);
+}
+
 TEST(Standing, OfANodeSaysBuildClusterAndTerm) {
   const auto standing = read_standing(
-      "abc123\n\n--skep--\n{\"cluster\": \"c1\",\n \"term\": 4, \"epoch\": 2}\n\n--skep--\n" +
+      "abc123\n\n--skep--\n{\"format\": 2, \"cluster\": \"c1\",\n \"term\": 4, \"epoch\": "
+      "2}\n\n--skep--\n" +
       kConfig + "\n--skep--\nactive\nenabled\n");
 
   ASSERT_TRUE(standing);
@@ -67,7 +78,7 @@ TEST(Standing, WithAnUnreadableMemoryIsNotTakenForABareHost) {
   const auto standing = read_standing("b\n--skep--\n{\"clus\n--skep--\n\n--skep--\nactive\n");
 
   ASSERT_FALSE(standing);
-  EXPECT_THAT(standing.error().message, HasSubstr("/var/lib/skep/kept"));
+  EXPECT_THAT(standing.error().message, HasSubstr("/var/lib/skep"));
 }
 
 TEST(SaysHome, OnlyWhereEveryValueIsTheSame) {
@@ -83,7 +94,7 @@ TEST(SaysHome, OnlyWhereEveryValueIsTheSame) {
 TEST(Enrolled, TheAgentsKeyIsOnALineOfItsOwn) {
   const auto enrolled =
       read_enrolled(std::string("some library speaks\n{\"agent_key\": \"") + kKey +
-                    "\", \"request\": \"\", \"kept\": {\"cluster\": \"\"}}\n");
+                    "\", \"request\": \"\", \"state\": {\"format\": 2, \"cluster\": \"\"}}\n");
 
   ASSERT_TRUE(enrolled);
   EXPECT_EQ(enrolled->agent_key, kKey);
@@ -91,7 +102,7 @@ TEST(Enrolled, TheAgentsKeyIsOnALineOfItsOwn) {
 
 TEST(Enrolled, WhatIsNoKeyIsNotPinned) {
   for (const char* answer : {"", "{", "{}", "[]", "{\"agent_key\": \"short\"}",
-                             "{\"agent_key\": 7}", "{\"agent_key\": null, \"kept\": []}"}) {
+                             "{\"agent_key\": 7}", "{\"agent_key\": null, \"state\": []}"}) {
     const auto enrolled = read_enrolled(answer);
     ASSERT_FALSE(enrolled) << answer;
     EXPECT_EQ(enrolled.error().code, Code::Corrupt) << answer;
@@ -100,7 +111,7 @@ TEST(Enrolled, WhatIsNoKeyIsNotPinned) {
 
 TEST(Enrolled, ANoOfTheAgentIsARefusalInItsWords) {
   const auto enrolled =
-      read_enrolled(R"({"refused": "this host belongs to cluster c1", "kept": {}})");
+      read_enrolled(R"({"refused": "this host belongs to cluster c1", "state": {}})");
 
   ASSERT_FALSE(enrolled);
   EXPECT_EQ(enrolled.error().code, Code::Refused);
@@ -157,10 +168,10 @@ TEST(BelongsElsewhere, SaysWhatWasSeenAndWhatIsNext) {
   EXPECT_THAT(error.message, HasSubstr("cluster c1 (term 3), not to c2"));
   EXPECT_THAT(error.message, HasSubstr("run skep in the folder that holds it"));
   EXPECT_THAT(error.message, HasSubstr("move .skep/ledger.db* elsewhere, then `skep adopt`"));
-  EXPECT_THAT(error.message, HasSubstr("gone for good"));
-  EXPECT_THAT(error.message, HasSubstr("skep ssh sw1 -- sh -c 'systemctl stop skep-agent"));
+  EXPECT_THAT(full_text(error), HasSubstr("gone for good"));
+  EXPECT_THAT(full_text(error), HasSubstr("skep ssh sw1 -- sh -c 'systemctl stop skep-agent"));
   // In layout plain the whole disk is mounted there, and would move along, still in use.
-  EXPECT_THAT(error.message, HasSubstr("/opt/mysql /var/lib/skep/disk; vgchange"));
+  EXPECT_THAT(full_text(error), HasSubstr("/opt/mysql /var/lib/skep/disk; vgchange"));
 }
 
 TEST(SshError, AWrongHostKeyIsRefused) {

@@ -5,6 +5,7 @@
 #include <sys/stat.h>
 
 #include "common/files.h"
+#include "common/reason.h"
 #include "coordinator/cli/render/trouble.h"
 #include "tests/support/temp_folder.h"
 
@@ -12,7 +13,6 @@ namespace skep::coordinator {
 namespace ledger_test {
 
 using testing::HasSubstr;
-using testing::Pair;
 using testing::SizeIs;
 using testing::UnorderedElementsAre;
 
@@ -32,60 +32,64 @@ INSTANTIATE_TEST_SUITE_P(Each, LedgerTest, testing::Bool(), [](const auto& kind)
   return std::string(kind.param ? "Sqlite" : "Memory");
 });
 
-TEST_P(LedgerTest, FactsAreReadBackByNameAndPrefix) {
+TEST_P(LedgerTest, SetsOverwritesAndRemovesFacts) {
   const auto ledger = open();
-  ASSERT_TRUE(
-      ledger->put({{"epoch", "3"}, {"node/sw1/agent_key", "k1"}, {"node/sw2/agent_key", "k2"}}));
-  ASSERT_TRUE(ledger->put({{"epoch", "4"}}));
+  ASSERT_TRUE(ledger->put({{fact::kEpoch, 3U},
+                           {fact::kAgentKey.of(NodeId("sw1")), "k1"},
+                           {fact::kAgentKey.of(NodeId("sw2")), "k2"}}));
+  ASSERT_TRUE(ledger->put({{fact::kEpoch, 4U}}));
 
-  EXPECT_EQ(ledger->fact("epoch"), "4");
-  EXPECT_EQ(ledger->fact("nothing"), std::nullopt);
-  EXPECT_THAT(ledger->facts("node/sw1/"), UnorderedElementsAre(Pair("node/sw1/agent_key", "k1")));
+  EXPECT_EQ(ledger->get(fact::kEpoch), 4U);
+  EXPECT_FALSE(ledger->has(fact::kStateUuid));
+  EXPECT_EQ(ledger->get(fact::kAgentKey.of(NodeId("sw1"))), "k1");
+
+  ASSERT_TRUE(ledger->put({{fact::kAgentKey.of(NodeId("sw1")), kUnset}}));
+  EXPECT_THAT(ledger->facts().nodes_with(fact::kAgentKey), UnorderedElementsAre(NodeId("sw2")));
 }
 
 TEST_P(LedgerTest, AnIntentIsBegunAndEnded) {
   const auto ledger = open();
-  const auto id =
-      ledger->begin({.kind = "seed", .node = NodeId("sw1"), .detail = "epoch 1 empty sw1"});
+  const auto id = ledger->begin({.node = NodeId("sw1"), .params = BootstrapIntent{.epoch = 1}});
   ASSERT_TRUE(id);
-  ASSERT_TRUE(ledger->end(*id, IntentState::Done, "uuid"));
+  ASSERT_TRUE(ledger->end(*id, IntentState::Done, {.message = "uuid"}));
 
-  const auto intents = ledger->intents("seed");
+  const auto intents = ledger->intents(IntentKind::Bootstrap);
   ASSERT_THAT(intents, SizeIs(1));
   EXPECT_EQ(intents[0].state, IntentState::Done);
-  EXPECT_EQ(intents[0].result, "uuid");
-  EXPECT_THAT(ledger->intents("order"), SizeIs(0));
-  EXPECT_EQ(ledger->end(99, IntentState::Done, "").error().code, Code::NotFound);
+  EXPECT_EQ(intents[0].as<BootstrapIntent>().epoch, 1U);
+  EXPECT_EQ(intents[0].outcome.message, "uuid");
+  EXPECT_THAT(ledger->intents(IntentKind::Provision), SizeIs(0));
+  EXPECT_EQ(ledger->end(99, IntentState::Done, {}).error().code, Code::NotFound);
 }
 
 TEST_P(LedgerTest, WhatIsWrittenTogetherStandsTogetherOrNotAtAll) {
   const auto ledger = open();
   const auto writes = [](std::int64_t ends) {
     return [ends](Ledger& own) -> Result<void> {
-      auto id = own.begin({.kind = "recover", .detail = "without sw3"});
+      auto id = own.begin({.params = RecoveryIntent{1, {NodeId("sw3")}}});
       if (!id) return std::move(id).error();
-      auto put = own.put({{"regain", "1 sw1"}});
-      return put ? own.end(ends, IntentState::Failed, "taken back") : put;
+      auto put = own.put({{fact::kQuorumRecovery, QuorumRecoveryRequest{1, NodeId("sw1")}}});
+      return put ? own.end(ends, IntentState::Failed, {}) : put;
     };
   };
   EXPECT_EQ(ledger->together(writes(99)).error().code, Code::NotFound);
-  EXPECT_THAT(ledger->intents(""), SizeIs(0));
-  EXPECT_EQ(ledger->fact("regain"), std::nullopt);
+  EXPECT_THAT(ledger->intents(), SizeIs(0));
+  EXPECT_FALSE(ledger->has(fact::kQuorumRecovery));
 
   ASSERT_TRUE(ledger->together(writes(1)));
-  ASSERT_THAT(ledger->intents("recover"), SizeIs(1));
-  EXPECT_EQ(ledger->intents("recover")[0].state, IntentState::Failed);
-  EXPECT_EQ(ledger->fact("regain"), "1 sw1");
-  ASSERT_TRUE(ledger->put({{"regain", "2 sw2"}}));
+  ASSERT_THAT(ledger->intents(IntentKind::Recovery), SizeIs(1));
+  EXPECT_EQ(ledger->intents(IntentKind::Recovery)[0].state, IntentState::Failed);
+  EXPECT_EQ(ledger->get(fact::kQuorumRecovery), (QuorumRecoveryRequest{1, NodeId("sw1")}));
+  ASSERT_TRUE(ledger->put({{fact::kQuorumRecovery, QuorumRecoveryRequest{2, NodeId("sw2")}}}));
   EXPECT_FALSE(ledger->together(writes(99)));
-  EXPECT_EQ(ledger->fact("regain"), "2 sw2");
+  EXPECT_EQ(ledger->get(fact::kQuorumRecovery), (QuorumRecoveryRequest{2, NodeId("sw2")}));
 }
 
 TEST_P(LedgerTest, TheLastEventsComeInTheirOrder) {
   const auto ledger = open();
   for (int i = 0; i < 5; ++i) {
     ASSERT_TRUE(ledger->record({.node = NodeId(i % 2 == 0 ? "sw1" : "sw2"),
-                                .kind = "room_proved",
+                                .kind = EventKind::ReconcilerReady,
                                 .words = std::to_string(i),
                                 .took = Duration(i)}));
   }
@@ -128,20 +132,20 @@ TEST_F(SqliteLedgerTest, IsReadByItsOwnerOnlyAndIsSomebodyAtOnce) {
     ASSERT_EQ(::stat((path() + end).c_str(), &file), 0) << end;
     EXPECT_EQ(file.st_mode & 0777U, 0600U) << end;
   }
-  EXPECT_THAT(*(*ledger)->fact("cluster"), SizeIs(16));
-  EXPECT_EQ((*ledger)->fact("term"), "1");
+  EXPECT_THAT((*ledger)->get(fact::kClusterId).value, SizeIs(16));
+  EXPECT_EQ((*ledger)->get(fact::kTerm), 1U);
 }
 
 TEST_F(SqliteLedgerTest, KeepsWhatItHoldsAcrossAnEnd) {
-  std::string cluster;
+  ClusterId cluster;
   {
     const auto ledger = open_sqlite_ledger(path());
-    ASSERT_TRUE((*ledger)->put({{"epoch", "7"}}));
-    cluster = *(*ledger)->fact("cluster");
+    ASSERT_TRUE((*ledger)->put({{fact::kEpoch, 7U}}));
+    cluster = (*ledger)->get(fact::kClusterId);
   }
   const auto again = open_sqlite_ledger(path());
-  EXPECT_EQ((*again)->fact("epoch"), "7");
-  EXPECT_EQ((*again)->fact("cluster"), cluster);
+  EXPECT_EQ((*again)->get(fact::kEpoch), 7U);
+  EXPECT_EQ((*again)->get(fact::kClusterId), cluster);
 }
 
 TEST_F(SqliteLedgerTest, RefusesOneThatALaterVersionMade) {
@@ -152,7 +156,49 @@ TEST_F(SqliteLedgerTest, RefusesOneThatALaterVersionMade) {
 
   ASSERT_FALSE(ledger);
   EXPECT_EQ(ledger.error().code, Code::Refused);
-  EXPECT_THAT(ledger.error().message, HasSubstr("later Skep"));
+  EXPECT_EQ(ledger.error().reason, Reason::LedgerFormatTooNew);
+}
+
+TEST_F(SqliteLedgerTest, RefusesALedgerOfSkep01AndLeavesItUnchanged) {
+  run("PRAGMA journal_mode = WAL; PRAGMA user_version = 1;"
+      "CREATE TABLE facts (name TEXT PRIMARY KEY, value TEXT NOT NULL) WITHOUT ROWID;"
+      "INSERT INTO facts VALUES ('cluster', '00112233aabbccdd'), ('gate/seeded', '1')");
+  const auto before = read_file(path());
+
+  const auto ledger = open_sqlite_ledger(path());
+
+  ASSERT_FALSE(ledger);
+  EXPECT_EQ(ledger.error().code, Code::Refused);
+  EXPECT_EQ(ledger.error().reason, Reason::LedgerFormatTooOld);
+  EXPECT_THAT(ledger.error().message, HasSubstr("Skep 0.1"));
+  EXPECT_EQ(read_file(path()).value(), before.value());
+}
+
+TEST_F(SqliteLedgerTest, ReportsAMalformedRowAsCorruptionWhenOpened) {
+  for (const char* insert : {"INSERT INTO facts VALUES ('highest_seqno', '', '4x')",
+                             "INSERT INTO intents VALUES (1, 'bootstrap', '', '{}', 'open', 0, '')",
+                             "INSERT INTO events VALUES (1, 0, '', '', 'no_such_kind', '', 0)"}) {
+    { ASSERT_TRUE(open_sqlite_ledger(path())); }
+    run(insert);
+
+    const auto ledger = open_sqlite_ledger(path());
+
+    ASSERT_FALSE(ledger) << insert;
+    EXPECT_EQ(ledger.error().code, Code::Corrupt) << insert;
+    EXPECT_EQ(ledger.error().reason, Reason::LedgerCorrupt) << insert;
+    ASSERT_TRUE(remove_file(path()));
+  }
+}
+
+TEST_F(SqliteLedgerTest, DoesNotStoreAValueThatItCouldNotLoad) {
+  const auto ledger = open_sqlite_ledger(path());
+  const protocol::Position malformed{"not a UUID", 7};
+
+  EXPECT_FALSE((*ledger)->put({{fact::kEpoch, 2U}, {fact::kLastStoppedPosition, malformed}}));
+  EXPECT_FALSE((*ledger)->begin({.params = BootstrapIntent{2, malformed}}));
+
+  EXPECT_FALSE((*ledger)->has(fact::kEpoch));
+  EXPECT_TRUE(open_sqlite_ledger(path()));
 }
 
 TEST_F(SqliteLedgerTest, SaysWhatToDoWithACorruptOne) {
@@ -168,9 +214,9 @@ TEST_F(SqliteLedgerTest, SaysWhatToDoWithACorruptOne) {
 TEST_F(SqliteLedgerTest, SyncedWritesCanBeCountedFromOutside) {
   const auto ledger = open_sqlite_ledger(path());
   const int before = synced_writes();
-  ASSERT_TRUE((*ledger)->put({{"a", "1"}, {"b", "2"}}));
-  ASSERT_TRUE((*ledger)->begin({.kind = "seed"}));
-  ASSERT_TRUE((*ledger)->record({.kind = "telemetry"}));
+  ASSERT_TRUE((*ledger)->put({{fact::kEpoch, 1U}, {fact::kGeneration, 2U}}));
+  ASSERT_TRUE((*ledger)->begin({.params = BootstrapIntent{}}));
+  ASSERT_TRUE((*ledger)->record({.kind = EventKind::StageReached}));
 
   EXPECT_EQ(synced_writes() - before, 2);
 }
@@ -185,15 +231,18 @@ TEST_F(SqliteLedgerTest, AnOpeningSyncsWhatItFinds) {
 }
 
 TEST_F(SqliteLedgerTest, HalfOfTheFactsIsNeverTakenForAll) {
-  { ASSERT_TRUE(open_sqlite_ledger(path())); }
-  // The second one cannot be read.
-  run("DROP TABLE facts; CREATE TABLE half (name, value);"
-      "INSERT INTO half VALUES ('epoch', 1), ('seed', -9223372036854775808);"
-      "CREATE VIEW facts AS SELECT name, abs(value) AS value FROM half");
+  const auto read_after_damage = [&] {
+    const auto ledger = open_sqlite_ledger(path());
+    // Reading the second row fails.
+    run("DROP TABLE facts; CREATE TABLE half (name, value);"
+        "INSERT INTO half VALUES ('epoch', 1), ('term', -9223372036854775808);"
+        "CREATE VIEW facts AS SELECT name, '' AS subject, abs(value) AS value FROM half");
+    (*ledger)->facts();
+  };
 
-  EXPECT_EXIT((*open_sqlite_ledger(path()))->facts(""),
-              testing::ExitedWithCode(static_cast<int>(Exit::NotDone)),
-              "ledger.db: cannot be read: integer overflow");
+  EXPECT_EXIT(read_after_damage(), testing::ExitedWithCode(static_cast<int>(Exit::NotDone)),
+              "cannot read .*ledger.db: .*integer overflow");
+  EXPECT_FALSE(open_sqlite_ledger(path()));
 }
 
 }  // namespace ledger_test

@@ -3,6 +3,10 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <nlohmann/json.hpp>
+
+#include "common/explanation.h"
+#include "common/json.h"
 #include "common/random.h"
 #include "coordinator/providers/softlayer/service.h"
 
@@ -23,7 +27,7 @@ Meaning meaning(int status, const std::string& code, const std::string& words) {
 TEST(AnswerTest, ReadsASuccess) {
   const Answer answer = read_answer(reply(201, R"({"id": 7})"));
   ASSERT_TRUE(answer.well());
-  EXPECT_EQ(answer.value["id"].number(), 7);
+  EXPECT_EQ(json_int(answer.value, "id"), 7);
   EXPECT_TRUE(read_answer(reply(200, "true")).well());
   EXPECT_TRUE(read_answer(reply(200, "[]")).well());
 }
@@ -114,7 +118,7 @@ TEST(AnswerTest, AnOrderThatMissesAnObjectMayHaveBeenCarriedOut) {
 TEST(AnswerTest, SaysWhatASearcherNeeds) {
   const Answer denied = read_answer(reply(401, R"({"error": "Invalid API token."})"));
   EXPECT_EQ(error_of(denied, "order sw1").code, Code::Denied);
-  EXPECT_THAT(error_of(denied, "order sw1").message,
+  EXPECT_THAT(full_text(error_of(denied, "order sw1")),
               HasSubstr("order sw1: SoftLayer refuses the credentials: Invalid API token."));
   const Answer unlinked = read_answer(reply(500, R"({"error": "Failed to exchange token"})"));
   EXPECT_EQ(error_of(unlinked, "ask what is sold").code, Code::Denied);

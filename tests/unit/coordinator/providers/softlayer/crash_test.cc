@@ -3,7 +3,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "tests/sim/orders/history.h"
+#include "tests/sim/orders/simulation.h"
 
 namespace skep::sim::orders {
 namespace crash_test {

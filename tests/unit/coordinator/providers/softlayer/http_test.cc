@@ -11,6 +11,7 @@
 #include <filesystem>
 #include <thread>
 
+#include "common/explanation.h"
 #include "common/files.h"
 #include "common/log.h"
 #include "common/processes.h"
@@ -416,7 +417,7 @@ TEST_F(SoftLayerHttpTest, GuestsOfALostLedgerAreTakenOverByTheirMark) {
     ASSERT_TRUE(lost->prepare());
     const auto stopped = lost->order(NodeId("sw1"));
     ASSERT_FALSE(stopped);
-    EXPECT_THAT(stopped.error().message, HasSubstr("skep orphans"));
+    EXPECT_THAT(full_text(stopped.error()), HasSubstr("skep orphans"));
   }
   const auto guests = provider_with({})->cancellation().orphans();
   ASSERT_TRUE(guests);
@@ -426,11 +427,11 @@ TEST_F(SoftLayerHttpTest, GuestsOfALostLedgerAreTakenOverByTheirMark) {
   {
     const auto ledger = open_sqlite_ledger(folder.path() + "/ledger.db");
     ASSERT_TRUE(ledger);
-    ASSERT_TRUE((*ledger)->put(state.facts));
+    ASSERT_TRUE((*ledger)->put(state.facts.to_updates()));
     for (const Intent& intent : state.intents) {
       const auto id = (*ledger)->begin(intent);
       ASSERT_TRUE(id);
-      ASSERT_TRUE((*ledger)->end(*id, intent.state, intent.result));
+      ASSERT_TRUE((*ledger)->end(*id, intent.state, intent.outcome));
     }
   }
   const auto after = provider_with({});
@@ -463,7 +464,7 @@ TEST_F(SoftLayerHttpTest, AGuestThatIsBilledAfterItsCancellationIsNamedAndNoneIs
   ASSERT_TRUE(after->prepare());
   const auto stopped = after->order(node);
   ASSERT_FALSE(stopped);
-  EXPECT_THAT(stopped.error().message, HasSubstr("skep orphans"));
+  EXPECT_THAT(full_text(stopped.error()), HasSubstr("skep orphans"));
   EXPECT_EQ(after->cancellation().orphans()->size(), 1U);
   EXPECT_EQ(service.orders(), 1U);
 }
@@ -482,7 +483,7 @@ TEST_F(SoftLayerHttpTest, NoGuestIsAddedInAnAccountThatKnowsNoneOfTheOthers) {
   ASSERT_TRUE(one->prepare());
   const auto refused = one->order(NodeId("sw2"));
   ASSERT_FALSE(refused);
-  EXPECT_THAT(refused.error().message, HasSubstr("in the ledger: 77 of sw1"));
+  EXPECT_THAT(full_text(refused.error()), HasSubstr("in the ledger: 77 of sw1"));
   EXPECT_EQ(service.orders(), 0U);
   // One is enough, though the YAML no longer names it and no list has it.
   server.locked(
@@ -540,7 +541,8 @@ TEST_F(SoftLayerHttpTest, AVerbTheAccountMayNotCallIsNamedAndNothingElseIsDone) 
   ASSERT_FALSE(refused);
   EXPECT_EQ(refused.error().code, Code::Refused);
   EXPECT_THAT(refused.error().message, HasSubstr("permission to createObject"));
-  EXPECT_THAT(refused.error().message, HasSubstr("next   "));
+  EXPECT_EQ(refused.error().reason, Reason::ProviderPermissionDenied);
+  EXPECT_FALSE(refused.error().explanation.fix.empty());
   // Once it may, the same command goes on.
   server.locked([&] { service.forbidden.clear(); });
   EXPECT_TRUE(one->order(NodeId("sw1")));

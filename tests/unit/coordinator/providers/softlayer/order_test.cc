@@ -3,10 +3,16 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "common/explanation.h"
+
 namespace skep::coordinator::softlayer {
 namespace order_test {
 
 using testing::HasSubstr;
+
+std::string printed(const Decision& decision) {
+  return full_text(decision.words, decision.explanation);
+}
 
 const Nonce kNonce(std::string(32, 'a'));
 const Nonce kOther(std::string(32, 'b'));
@@ -56,7 +62,7 @@ TEST_F(OrderTest, AStrangerOfTheSameNameStopsIt) {
   facts.named_so = {stranger};
   const Decision decision = decide(facts);
   EXPECT_EQ(decision.step, Step::Stop);
-  EXPECT_THAT(decision.words, HasSubstr("neither taken nor cancelled"));
+  EXPECT_THAT(printed(decision), HasSubstr("neither taken nor cancelled"));
 }
 
 TEST_F(OrderTest, AGuestWhoseMarkCannotBeReadIsNotCalledAStranger) {
@@ -65,12 +71,12 @@ TEST_F(OrderTest, AGuestWhoseMarkCannotBeReadIsNotCalledAStranger) {
   facts.named_so = {unread};
   const Decision decision = decide(facts);
   EXPECT_EQ(decision.step, Step::Stop);
-  EXPECT_THAT(decision.words, HasSubstr("it may be the living cluster's"));
+  EXPECT_THAT(printed(decision), HasSubstr("it may be the living cluster's"));
 }
 
 TEST_F(OrderTest, AGuestOfALostLedgerStopsIt) {
   facts.named_so = {guest(5, kOther)};
-  EXPECT_THAT(decide(facts).words, HasSubstr("skep adopt"));
+  EXPECT_THAT(printed(decide(facts)), HasSubstr("skep adopt"));
   EXPECT_EQ(decide(facts).step, Step::Stop);
 }
 
@@ -99,10 +105,10 @@ TEST_F(OrderTest, AnUnknownOrderStaysUnknownAndSaysWhatWasSeen) {
   facts.named_so = {unreadable};
   const Decision decision = decide(facts);
   EXPECT_EQ(decision.step, Step::Stop);
-  EXPECT_THAT(decision.words, HasSubstr("order 17"));
-  EXPECT_THAT(decision.words, HasSubstr("guest 5"));
-  EXPECT_THAT(decision.words, HasSubstr("cannot be read"));
-  EXPECT_THAT(decision.words, HasSubstr("skep settle sw1"));
+  EXPECT_THAT(printed(decision), HasSubstr("order 17"));
+  EXPECT_THAT(printed(decision), HasSubstr("guest 5"));
+  EXPECT_THAT(printed(decision), HasSubstr("cannot be read"));
+  EXPECT_THAT(printed(decision), HasSubstr("skep settle sw1"));
 }
 
 TEST_F(OrderTest, OneLookIsNotEnoughToCallItUnknown) {
@@ -116,8 +122,8 @@ TEST_F(OrderTest, TwoGuestsOfOneNonceAreNamedAndLeftAlone) {
   facts.named_so = {guest(5, kNonce), guest(6, kNonce)};
   const Decision decision = decide(facts);
   EXPECT_EQ(decision.step, Step::Stop);
-  EXPECT_THAT(decision.words, HasSubstr("guest 5"));
-  EXPECT_THAT(decision.words, HasSubstr("--surplus"));
+  EXPECT_THAT(printed(decision), HasSubstr("guest 5"));
+  EXPECT_THAT(printed(decision), HasSubstr("--surplus"));
   bought(5);
   ASSERT_EQ(surplus(facts).size(), 1U);
   EXPECT_EQ(surplus(facts)[0].id, 6);
@@ -131,11 +137,11 @@ TEST_F(OrderTest, IsReadyAfterTwoQuietLooksWithAddresses) {
   facts.quiet_looks = 2;
   EXPECT_EQ(decide(facts).step, Step::Ready);
   facts.named_so[0].public_address.clear();
-  EXPECT_THAT(decide(facts).words, HasSubstr("waits for its addresses"));
+  EXPECT_THAT(printed(decide(facts)), HasSubstr("waits for its addresses"));
   facts.private_only = true;
   EXPECT_EQ(decide(facts).step, Step::Ready);
   facts.named_so[0].transaction = "SERVICE_SETUP";
-  EXPECT_THAT(decide(facts).words, HasSubstr("SERVICE_SETUP"));
+  EXPECT_THAT(printed(decide(facts)), HasSubstr("SERVICE_SETUP"));
 }
 
 TEST_F(OrderTest, PastTheDeadlineItNamesTheTransaction) {
@@ -145,7 +151,7 @@ TEST_F(OrderTest, PastTheDeadlineItNamesTheTransaction) {
   facts.age = kProvisioning + kMinute;
   const Decision decision = decide(facts);
   EXPECT_EQ(decision.step, Step::Stop);
-  EXPECT_THAT(decision.words, HasSubstr("CLOUD_PROVISION_SETUP, 1:31:00 after its order"));
+  EXPECT_THAT(printed(decision), HasSubstr("CLOUD_PROVISION_SETUP, 1:31:00 after its order"));
 }
 
 TEST_F(OrderTest, OnceReadyARebootIsNoMatter) {
@@ -160,7 +166,7 @@ TEST_F(OrderTest, OnceReadyARebootIsNoMatter) {
   EXPECT_EQ(decide(facts).step, Step::Start);
   facts.away = kComesOn + kMinute;
   EXPECT_EQ(decide(facts).step, Step::Stop);
-  EXPECT_THAT(decide(facts).words, HasSubstr("guest 5: is switched off, for 16:00"));
+  EXPECT_THAT(printed(decide(facts)), HasSubstr("guest 5: is switched off, for 16:00"));
 }
 
 // `recover --missing` goes on without what is off by the provider's word.
@@ -184,8 +190,8 @@ TEST_F(OrderTest, AGuestThatIsGoneIsNamedAndNotReplaced) {
   EXPECT_EQ(decide(facts).step, Step::Ask);
   facts.exists = false;
   EXPECT_EQ(decide(facts).step, Step::Stop);
-  EXPECT_THAT(decide(facts).words, HasSubstr("none is ordered in its place"));
-  EXPECT_THAT(decide(facts).words, HasSubstr("these credentials are of another account"));
+  EXPECT_THAT(printed(decide(facts)), HasSubstr("none is ordered in its place"));
+  EXPECT_THAT(printed(decide(facts)), HasSubstr("these credentials are of another account"));
 }
 
 }  // namespace order_test

@@ -3,6 +3,9 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <nlohmann/json.hpp>
+
+#include "common/json.h"
 #include "coordinator/providers/softlayer/budget.h"
 #include "coordinator/providers/softlayer/credentials.h"
 #include "coordinator/providers/softlayer/keys.h"
@@ -33,12 +36,12 @@ TEST(RequestTest, EncodesMaskAndFilter) {
           "https://x/rest/v3.1/SoftLayer_Account/getVirtualGuests.json?objectMask=mask%5Bid"));
   EXPECT_THAT(address, Not(HasSubstr("\"")));
   EXPECT_THAT(address, HasSubstr("resultLimit=98%2C50"));
-  const auto filter = from_json(request.query[1].second);
+  const auto filter = parse_json(request.query[1].second);
   ASSERT_TRUE(filter);
-  const Document& guests = (*filter)["virtualGuests"];
-  EXPECT_EQ(guests["domain"]["operation"].text(), "example.com");
-  EXPECT_EQ(guests["hostname"]["options"].items()[0]["value"].items()[1].text(), "sw2");
-  EXPECT_EQ(guests["id"]["operation"].text(), "orderBy");
+  const Json& guests = json_at(*filter, "virtualGuests");
+  EXPECT_EQ(json_string(guests, "domain.operation"), "example.com");
+  EXPECT_EQ(json_array(guests, "hostname.options").at(0).at("value").at(1), "sw2");
+  EXPECT_EQ(json_string(guests, "id.operation"), "orderBy");
 }
 
 TEST(RequestTest, AnOrderSaysAllThatTheShapeSays) {
@@ -46,18 +49,18 @@ TEST(RequestTest, AnOrderSaysAllThatTheShapeSays) {
   one.shape.public_vlan = 1111111;
   one.shape.private_vlan = 2222222;
   one.extra["supplementalCreateObjectOptions.bootMode"] = "\"HVM\"";
-  const Document order = order_template(one);
-  EXPECT_EQ(order["hostname"].text(), "sw1");
-  EXPECT_EQ(order["startCpus"].number(), 1);
-  EXPECT_EQ(order["maxMemory"].number(), 1024);
-  EXPECT_EQ(order["blockDevices"].items()[1]["device"].text(), "2");
-  EXPECT_EQ(order["blockDevices"].items()[2]["diskImage"]["capacity"].number(), 100);
-  EXPECT_EQ(order["primaryBackendNetworkComponent"]["networkVlan"]["id"].number(), 2222222);
-  EXPECT_EQ(order["sshKeys"].items()[0]["id"].number(), 17);
-  EXPECT_EQ(order["userData"].items()[0]["value"].text(), "#cloud-config\n");
-  const Document& more = order["supplementalCreateObjectOptions"];
-  EXPECT_TRUE(more["immediateApprovalOnlyFlag"].flag());
-  EXPECT_EQ(more["bootMode"].text(), "HVM");
+  const Json order = order_template(one);
+  EXPECT_EQ(json_string(order, "hostname"), "sw1");
+  EXPECT_EQ(json_int(order, "startCpus"), 1);
+  EXPECT_EQ(json_int(order, "maxMemory"), 1024);
+  EXPECT_EQ(json_array(order, "blockDevices").at(1).at("device"), "2");
+  EXPECT_EQ(json_array(order, "blockDevices").at(2).at("diskImage").at("capacity"), 100);
+  EXPECT_EQ(json_int(order, "primaryBackendNetworkComponent.networkVlan.id"), 2222222);
+  EXPECT_EQ(json_array(order, "sshKeys").at(0).at("id"), 17);
+  EXPECT_EQ(json_array(order, "userData").at(0).at("value"), "#cloud-config\n");
+  const Json& more = json_at(order, "supplementalCreateObjectOptions");
+  EXPECT_TRUE(json_bool(more, "immediateApprovalOnlyFlag"));
+  EXPECT_EQ(json_string(more, "bootMode"), "HVM");
   EXPECT_EQ(create_guest(one).kind, Kind::Order);
   EXPECT_NE(generate_template(one).kind, Kind::Order);
 }
@@ -65,10 +68,10 @@ TEST(RequestTest, AnOrderSaysAllThatTheShapeSays) {
 TEST(RequestTest, AFlavorTakesThePlaceOfItsSize) {
   Wanted one = wanted();
   one.shape.flavor = "B1_1X2X25";
-  const Document order = order_template(one);
-  EXPECT_TRUE(order["startCpus"].is_null());
-  EXPECT_EQ(order["blockDevices"].items()[0]["device"].text(), "2");
-  EXPECT_EQ(order["supplementalCreateObjectOptions"]["flavorKeyName"].text(), "B1_1X2X25");
+  const Json order = order_template(one);
+  EXPECT_TRUE(json_at(order, "startCpus").is_null());
+  EXPECT_EQ(json_array(order, "blockDevices").at(0).at("device"), "2");
+  EXPECT_EQ(json_string(order, "supplementalCreateObjectOptions.flavorKeyName"), "B1_1X2X25");
 }
 
 TEST(BudgetTest, LetsABurstThroughAndThenKeepsThePace) {
@@ -88,13 +91,13 @@ TEST(PriceTest, ReadsMoneyAsTheServiceWritesIt) {
                                                                               {"\"17.5\"", 175'000},
                                                                               {"3", 30'000},
                                                                               {"\".02\"", 200}}) {
-    const auto read = read_money(*from_json(text));
+    const auto read = read_money(*parse_json(text));
     ASSERT_TRUE(read) << text;
     EXPECT_EQ(*read, units) << text;
   }
   for (const char* text :
        {"null", "true", "\"\"", "\"-1\"", "\"1.2.3\"", "\"x\"", "[]", "\"99999999999\""}) {
-    EXPECT_FALSE(read_money(*from_json(text))) << text;
+    EXPECT_FALSE(read_money(*parse_json(text))) << text;
   }
   EXPECT_EQ(text_of(2170), "0.217");
   EXPECT_EQ(text_of(125'000), "12.50");
@@ -102,7 +105,7 @@ TEST(PriceTest, ReadsMoneyAsTheServiceWritesIt) {
 
 TEST(PriceTest, TakesTheTotalsNotTheSumOfTheParts) {
   const auto quote = read_quote(
-      *from_json(
+      *parse_json(
           R"({"postTaxRecurringHourly": ".25", "postTaxSetup": "1", "currencyShortName": "USD",
                      "prices": [{"hourlyRecurringFee": ".1"}]})"),
       true);
@@ -110,7 +113,7 @@ TEST(PriceTest, TakesTheTotalsNotTheSumOfTheParts) {
   Quote two = *quote;
   two.nodes = {NodeId("sw1"), NodeId("sw2")};
   EXPECT_EQ(words_of(two), "0.25 USD an hour each, 0.50 together, 1.00 once for each");
-  EXPECT_FALSE(read_quote(*from_json("{}"), false));
+  EXPECT_FALSE(read_quote(*parse_json("{}"), false));
 }
 
 TEST(CredentialsTest, ReadsWhatSlcliKeeps) {

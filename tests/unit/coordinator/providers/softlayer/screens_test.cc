@@ -9,7 +9,7 @@
 #include "coordinator/providers/softlayer/price.h"
 #include "coordinator/providers/softlayer/provisioner.h"
 #include "coordinator/providers/softlayer/sold.h"
-#include "tests/sim/orders/street.h"
+#include "tests/sim/orders/faulty_transport.h"
 #include "tests/support/golden.h"
 
 namespace skep::coordinator::softlayer {
@@ -71,7 +71,7 @@ class SoftLayerScreens : public testing::Test {
   sim::orders::SimClock clock;
   sim::orders::Fuse fuse;
   fakes::FakeSoftLayer account{"", ""};
-  sim::orders::Street street{account, clock, random, fuse};
+  sim::orders::Street street{account, clock, fuse};
   Service service{street,
                   {.clock = clock, .random = random, .pause = [](Duration) {}},
                   []() -> Result<Credentials> {

@@ -2,6 +2,10 @@
 
 #include <gtest/gtest.h>
 
+#include <nlohmann/json.hpp>
+
+#include "common/json.h"
+
 namespace skep::coordinator::softlayer {
 namespace sold_test {
 
@@ -10,7 +14,7 @@ TEST(SoldTest, AnExtraMayNotHideAGuestFromSkep) {
   config.softlayer.extra = {{"dedicatedAccountHostOnlyFlag", "true"}, {"domain", "\"other.com\""}};
   config.softlayer.lines["extra.domain"] = 12;
 
-  const auto faults = not_sold(config, Document::object(), Document::list());
+  const auto faults = not_sold(config, Json::object(), Json::array());
 
   ASSERT_EQ(faults.size(), 1U);
   EXPECT_EQ(faults.front().line, 12);

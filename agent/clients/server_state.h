@@ -1,0 +1,55 @@
+// The files in which wsrep-notify records what MariaDB is doing. Unlike MariaDB's log, they cannot
+// be forged by a client, and unlike SQL they work when the server rejects the agent or has exited.
+// Header-only, because wsrep-notify links no library.
+
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <string_view>
+
+namespace skep::agent::database {
+
+enum class ServerState : std::uint8_t {
+  Unknown,       // The start program is still running, or the server is bootstrapping.
+  Connecting,    // The start program has launched a server that has to find its group.
+  Joining,       // In a Primary Component, but not Synced yet.
+  Synced,        // Includes donors.
+  NonPrimary,    // Not in a Primary Component.
+  Disconnected,  // It had opened its database, and left its group without being told to.
+  Stopping,      // It was told to shut down.
+};
+
+/// The state of the container's latest run. The file is in the socket directory.
+inline constexpr std::string_view kServerStateName = "skep-state";
+inline constexpr std::string_view kServerStatePath = "/run/skep/mysqld/skep-state";
+/// MariaDB's wsrep_status_file, in the same directory (galera.md 1.6).
+inline constexpr std::string_view kStatusFileName = "wsrep-status.json";
+inline constexpr std::string_view kStatusFilePath = "/run/skep/mysqld/wsrep-status.json";
+/// Marks a data directory that Galera declared inconsistent (galera.md 2.10). It counts only while
+/// grastate.dat has the zero UUID. It holds a copy of the status file, if there was one.
+inline constexpr std::string_view kInconsistentName = "skep-inconsistent";
+
+inline constexpr std::array<std::string_view, 7> kServerStateTexts{
+    "", "connecting\n", "joining\n", "synced\n", "non-primary\n", "disconnected\n", "stopping\n"};
+
+/// Returns the contents of the state file.
+constexpr std::string_view serialize(ServerState state) {
+  return kServerStateTexts[static_cast<std::size_t>(state)];
+}
+
+/// Returns Unknown for anything that serialize() does not produce.
+constexpr ServerState parse_server_state(std::string_view text) {
+  for (std::size_t i = 0; i < kServerStateTexts.size(); ++i) {
+    if (text == kServerStateTexts[i]) return static_cast<ServerState>(i);
+  }
+  return ServerState::Unknown;
+}
+
+/// Returns whether the server is known to have lost or left its Primary Component.
+constexpr bool is_outside_primary(ServerState state) {
+  return state == ServerState::NonPrimary || state == ServerState::Disconnected ||
+         state == ServerState::Stopping;
+}
+
+}  // namespace skep::agent::database

@@ -1,0 +1,81 @@
+#include "agent/datadir/set_aside.h"
+
+#include <algorithm>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "agent/clients/database.h"
+#include "agent/clients/server_state.h"
+#include "common/strings.h"
+
+namespace skep::agent::datadir {
+namespace {
+
+constexpr std::string_view kSetAsidePrefix = "inconsistent.";
+constexpr std::size_t kMaxReported = 16;
+/// Two identifiers and a dot.
+constexpr std::size_t kMaxLabel = 129;
+
+/// Returns whether the text is safe in a path, a shell command and a terminal.
+bool is_safe_label(std::string_view text) {
+  return !text.empty() && text.size() <= kMaxLabel && std::ranges::all_of(text, [](char c) {
+    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '_' ||
+           c == '.';
+  });
+}
+
+std::string label_between(std::string_view line, std::string_view before, char after) {
+  const std::size_t at = line.find(before);
+  if (at == std::string_view::npos) return {};
+  line.remove_prefix(at + before.size());
+  line = line.substr(0, line.find(after));
+  return is_safe_label(line) ? std::string(line) : std::string();
+}
+
+std::string failed_table(const std::vector<std::string>& log) {
+  std::string table;
+  for (const std::string& line : log) {
+    if (auto name = label_between(line, " event on table ", ';'); !name.empty()) table = name;
+    // A vote quotes the error without the schema. It is all that the write's origin sees.
+    const std::string name = label_between(line, "Can't find record in '", '\'');
+    if (!name.empty() && !table.ends_with("." + name)) table = name;
+  }
+  return table;
+}
+
+}  // namespace
+
+bool is_inconsistent(const std::vector<std::string>& names,
+                     const std::optional<database::SavedState>& saved) {
+  return contains(names, database::kInconsistentName) &&
+         (!saved || saved->position.uuid == protocol::kZeroUuid);
+}
+
+std::vector<protocol::SetAsideData> find_set_aside(const protocol::NodeSpec& spec,
+                                                   const std::vector<std::string>& volume) {
+  std::vector<protocol::SetAsideData> found;
+  for (const std::string& name : volume) {
+    if (!name.starts_with(kSetAsidePrefix) || found.size() == kMaxReported) continue;
+    found.push_back(
+        {.path = spec.disk.mysql_path + "/" + name, .table = label_between(name, "-", '/')});
+  }
+  return found;
+}
+
+std::string set_aside_path(const protocol::NodeSpec& spec, const std::vector<std::string>& volume,
+                           const std::vector<std::string>& log) {
+  std::uint64_t highest = 0;
+  for (const std::string& name : volume) {
+    if (!name.starts_with(kSetAsidePrefix)) continue;
+    const auto number = parse_leading_integer<std::uint32_t>(name.substr(kSetAsidePrefix.size()));
+    highest = std::max<std::uint64_t>(highest, number.value_or(0));
+  }
+  const std::string table = failed_table(log);
+  return spec.disk.mysql_path + "/" + std::string(kSetAsidePrefix) + std::to_string(highest + 1) +
+         (table.empty() ? "" : "-" + table);
+}
+
+}  // namespace skep::agent::datadir

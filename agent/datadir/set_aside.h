@@ -1,0 +1,28 @@
+// Recognizes the data directory of an inconsistent member, and names the place that it moves to.
+
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "agent/clients/database.h"
+#include "protocol/health.h"
+
+namespace skep::agent::datadir {
+
+/// Returns whether Galera declared the data inconsistent. `names` lists the data directory.
+bool is_inconsistent(const std::vector<std::string>& names,
+                     const std::optional<database::SavedState>& saved);
+
+/// Returns the directories that were set aside, at most 16. `volume` lists the MariaDB volume.
+std::vector<protocol::SetAsideData> find_set_aside(const protocol::NodeSpec& spec,
+                                                   const std::vector<std::string>& volume);
+
+/// Returns an unused path, VOLUME/inconsistent.N or VOLUME/inconsistent.N-TABLE. TABLE is a label
+/// for the operator: the last table that `log` names in a replication error, if it has only
+/// letters, digits, dots and underscores.
+std::string set_aside_path(const protocol::NodeSpec& spec, const std::vector<std::string>& volume,
+                           const std::vector<std::string>& log);
+
+}  // namespace skep::agent::datadir

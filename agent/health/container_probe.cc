@@ -1,0 +1,77 @@
+#include "agent/health/container_probe.h"
+
+#include <algorithm>
+#include <optional>
+#include <string>
+
+#include "agent/clients/database.h"
+#include "agent/clients/docker.h"
+#include "agent/clients/json.h"
+#include "agent/effects/answers.h"
+#include "agent/effects/limits.h"
+#include "agent/health/limits.h"
+#include "common/strings.h"
+
+namespace skep::agent {
+namespace {
+
+/// Returns whether an argument or environment variable bootstraps or sets a start position.
+bool overrides_start(const std::string& setting) {
+  std::string text = to_lower(setting);
+  std::ranges::replace(text, '-', '_');
+  return contains(text, "start_position") || contains(text, "new_cluster") ||
+         contains(text, "wsrep_recover");
+}
+
+/// A member must start from the position that the start program has just recovered, because a
+/// stale one diverges silently (galera.md 10.6). Returns what prevents that, or an empty string.
+std::string start_fault(const Json& container) {
+  const Json config = container["Config"];
+  for (const Json& list : {config["Entrypoint"], config["Cmd"], config["Env"], container["Args"]}) {
+    for (const Json& setting : list.elements()) {
+      if (!overrides_start(setting.text())) continue;
+      return "\"" + setting.text().substr(0, kWordsMax / 4) +
+             "\" stands in its container's specification: the next start goes from there, "
+             "whatever was written since";
+    }
+  }
+  const std::string program = container["Path"].text();
+  if (program.empty() || program == database::kEntrypoint) return {};
+  return "the MariaDB container bypasses Skep's start program, so no position was recovered";
+}
+
+}  // namespace
+
+std::optional<bool> read_running(const Answer& answer) {
+  const auto body = body_of(answer);
+  if (!body) return std::nullopt;
+  if (!*body) return false;
+  return document_of(answer).root()["State"]["Running"].flag();
+}
+
+bool ContainerProbe::enabled(const HealthState& state) const {
+  if (state.check_container) return true;
+  // A member may still be running although the spec asks for none.
+  const auto& spec = state.context.spec;
+  return !state.member_expected() && !state.running() &&
+         (state.prepared() || spec.down || spec.galera.stopped);
+}
+
+Effect ContainerProbe::request(const HealthState& state) const {
+  return docker::look_at_container(database::container_name(state.context.spec));
+}
+
+Duration ContainerProbe::on_result(const Answer& answer, HealthState& state, Tick now) const {
+  const std::optional<bool> running = read_running(answer);
+  const JsonDocument document = document_of(answer);
+  if (!state.member.answered && running.has_value()) {
+    state.set_running(*running, now);
+    state.run.paused = *running && document.root()["State"]["Status"].text() == "paused";
+  }
+  if (running.value_or(false)) state.run.fault = start_fault(document.root());
+  // Without Docker, only the process list tells a stopped server from a starting or hung one.
+  state.check_process = !running.has_value() && (state.socket_closed || state.run.sql_error);
+  return running.has_value() && !state.member_expected() ? kEngineLook : kHeartbeat;
+}
+
+}  // namespace skep::agent

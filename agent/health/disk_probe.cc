@@ -1,0 +1,63 @@
+#include "agent/health/disk_probe.h"
+
+#include <algorithm>
+#include <cstdint>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "agent/effects/answers.h"
+#include "agent/effects/limits.h"
+#include "common/strings.h"
+
+namespace skep::agent {
+namespace {
+
+constexpr Duration kDiskInterval{60'000};
+
+}  // namespace
+
+Disks read_disks(const Answer& answer) {
+  const auto tool = as<ToolEnded>(answer);
+  if (!tool || tool->status != 0) return {};
+  Disks found;
+  std::string_view rest = tool->out;
+  rest.remove_prefix(std::min(rest.size(), rest.find('\n') + 1));  // the heading
+  for (const char* name : {"docker", "mysql", "system"}) {
+    std::string_view line = rest.substr(0, rest.find('\n'));
+    rest.remove_prefix(std::min(rest.size(), line.size() + 1));
+    std::vector<std::string_view> cells;
+    while (!line.empty()) {
+      const std::string_view cell = line.substr(0, line.find(' '));
+      line.remove_prefix(std::min(line.size(), cell.size() + 1));
+      if (!cell.empty()) cells.push_back(cell);
+    }
+    if (cells.empty()) continue;
+    const auto percent =
+        parse_integer<std::uint32_t>(cells.back().substr(0, cells.back().find('%'))).value_or(101);
+    if (percent <= 100) found.percent[name] = percent;
+    if (cells.size() != 3) continue;
+    found.volumes[name] = {Bytes{parse_integer<std::uint64_t>(cells[0]).value_or(0)},
+                           Bytes{parse_integer<std::uint64_t>(cells[1]).value_or(0)}};
+  }
+  return found;
+}
+
+bool DiskProbe::enabled(const HealthState& state) const {
+  return state.prepared();
+}
+
+Effect DiskProbe::request(const HealthState& state) const {
+  const auto& disk = state.context.spec.disk;
+  return RunTool{.argv = {"df", "-B1", "--output=size,used,pcent", disk.docker_path,
+                          disk.mysql_path, "/var/lib/skep"},
+                 .deadline = kQuickDeadline};
+}
+
+Duration DiskProbe::on_result(const Answer& answer, HealthState& state, Tick /*now*/) const {
+  // Keep the last figures if df times out on a busy disk: the volume may still be full.
+  if (Disks disks = read_disks(answer); !disks.percent.empty()) state.disks = std::move(disks);
+  return kDiskInterval;
+}
+
+}  // namespace skep::agent

@@ -1,0 +1,19 @@
+// Reads the member's wsrep status over SQL.
+
+#pragma once
+
+#include "agent/health/probe.h"
+
+namespace skep::agent {
+
+class MemberProbe final : public Probe {
+ public:
+  bool enabled(const HealthState& state) const override;
+  Effect request(const HealthState& state) const override;
+  Duration on_result(const Answer& answer, HealthState& state, Tick now) const override;
+};
+
+/// Parses the wsrep status variables. `answered` is false if the query failed.
+protocol::GaleraSample read_member(const Answer& answer);
+
+}  // namespace skep::agent

@@ -1,0 +1,30 @@
+// The interface of a health probe.
+
+#pragma once
+
+#include "agent/clients/json.h"
+#include "agent/effects/answers.h"
+#include "agent/effects/effect.h"
+#include "agent/health/state.h"
+
+namespace skep::agent {
+
+/// One periodic observation. A probe is pure and keeps all of its results in the HealthState.
+class Probe {
+ public:
+  virtual ~Probe() = default;
+
+  /// Returns whether the probe should run in this state.
+  virtual bool enabled(const HealthState& state) const = 0;
+  virtual Effect request(const HealthState& state) const = 0;
+  /// Records the answer to request(), and returns the time until the next run.
+  virtual Duration on_result(const Answer& answer, HealthState& state, Tick now) const = 0;
+};
+
+/// Parses the body of an HTTP response. The document is empty if the request failed.
+inline JsonDocument document_of(const Answer& answer) {
+  const auto body = body_of(answer);
+  return JsonDocument(body ? body->value_or("") : "");
+}
+
+}  // namespace skep::agent

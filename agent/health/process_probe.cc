@@ -1,0 +1,25 @@
+#include "agent/health/process_probe.h"
+
+#include "agent/effects/answers.h"
+#include "agent/effects/limits.h"
+#include "agent/health/limits.h"
+
+namespace skep::agent {
+
+bool ProcessProbe::enabled(const HealthState& state) const {
+  return state.check_process;
+}
+
+Effect ProcessProbe::request(const HealthState& /*state*/) const {
+  return RunTool{.argv = {"pidof", "mariadbd"}, .deadline = kQuickDeadline};
+}
+
+Duration ProcessProbe::on_result(const Answer& answer, HealthState& state, Tick now) const {
+  if (const auto pidof = as<ToolEnded>(answer); pidof && !state.member.answered) {
+    state.check_process = false;
+    state.set_running(pidof->status == 0, now);
+  }
+  return kHeartbeat;
+}
+
+}  // namespace skep::agent

@@ -1,0 +1,16 @@
+// Reads the state that wsrep-notify recorded, for a server that does not answer the SQL probe.
+
+#pragma once
+
+#include "agent/health/probe.h"
+
+namespace skep::agent {
+
+class ServerStateProbe final : public Probe {
+ public:
+  bool enabled(const HealthState& state) const override;
+  Effect request(const HealthState& state) const override;
+  Duration on_result(const Answer& answer, HealthState& state, Tick now) const override;
+};
+
+}  // namespace skep::agent

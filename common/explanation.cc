@@ -1,0 +1,78 @@
+#include "common/explanation.h"
+
+#include <algorithm>
+#include <array>
+#include <span>
+#include <utility>
+
+namespace skep {
+namespace {
+
+struct ExplanationPart {
+  std::string_view label;
+  std::span<const std::string> lines;
+};
+
+std::array<ExplanationPart, 3> parts_of(const Explanation& explanation) {
+  const std::span cause(&explanation.cause, explanation.cause.empty() ? 0U : 1U);
+  return {{{"seen", explanation.evidence}, {"means", cause}, {"next", explanation.fix}}};
+}
+
+/// Replaces each line break, together with the indentation after it, by one space.
+std::string unwrap_lines(std::string_view text) {
+  std::string result;
+  while (true) {
+    text.remove_prefix(std::min(text.find_first_not_of(" \n"), text.size()));
+    if (text.empty()) return result;
+    const std::string_view line = text.substr(0, text.find('\n'));
+    result.append(result.empty() ? "" : " ").append(line);
+    text.remove_prefix(line.size());
+  }
+}
+
+}  // namespace
+
+Error refusal(Reason reason, std::string message, Explanation explanation) {
+  return {Code::Refused, std::move(message), reason, std::move(explanation)};
+}
+
+bool requires_operator(Reason reason) {
+  return reason == Reason::AgentLockedOut || reason == Reason::MemberFrozen ||
+         reason == Reason::SwarmCertificateExpired || reason == Reason::NoSpaceToSetAside;
+}
+
+std::string full_text(std::string_view message, const Explanation& explanation) {
+  constexpr std::size_t kLabelWidth = 7;
+  std::string text(message);
+  for (const ExplanationPart& part : parts_of(explanation)) {
+    std::string label(part.label);
+    for (const std::string& line : part.lines) {
+      label.resize(kLabelWidth, ' ');
+      text.append("\n").append(label).append(line);
+      label.clear();
+    }
+  }
+  return text;
+}
+
+std::string full_text(const Error& error) {
+  return full_text(error.message, error.explanation);
+}
+
+std::string one_line(std::string_view message, const Explanation& explanation) {
+  std::string text = unwrap_lines(message);
+  for (const ExplanationPart& part : parts_of(explanation)) {
+    std::string separator = (text.empty() ? "" : "; ") + std::string(part.label) + ": ";
+    for (const std::string& line : part.lines) {
+      text.append(separator).append(unwrap_lines(line));
+      separator = ", ";
+    }
+  }
+  return text;
+}
+
+std::string one_line(const Error& error) {
+  return one_line(error.message, error.explanation);
+}
+
+}  // namespace skep

@@ -1,0 +1,41 @@
+// The applied configuration: a copy of skep.yaml as the last `up` or `recover` used it.
+//
+// The service runs on this copy, so edits to skep.yaml have no effect until the next `up`.
+
+#pragma once
+
+#include <memory>
+#include <variant>
+
+#include "common/result.h"
+#include "coordinator/cli/cluster_context.h"
+#include "coordinator/model/ledger.h"
+
+namespace skep::coordinator {
+
+/// Like load_context(), but prefers the applied configuration, so that the service still starts
+/// when skep.yaml is half edited or missing.
+std::variant<std::unique_ptr<ClusterContext>, int> load_applied_context(
+    const Invocation& invocation);
+
+/// Atomically saves the current skep.yaml as the applied configuration.
+Result<void> save_applied_config(const ClusterContext& context);
+
+/// Returns true if skep.yaml is identical to the applied configuration.
+bool is_applied(const ClusterContext& context);
+
+/// Returns false if this user is denied access to the applied configuration.
+bool can_read_applied_config(const ClusterContext& context);
+
+/// Returns the applied configuration, or the current one if it is missing, unreadable or invalid.
+Config applied_config(const ClusterContext& context);
+
+/// Checks that skep.yaml can be applied to the existing cluster.
+///
+/// Fails with Reason::ImmutableSetting if it changes a value that all nodes must share, because the
+/// first node to apply it would drop out of the cluster. Fails with Reason::UpgradeNotSupported if
+/// it changes the MariaDB release series, and with Reason::ClusterMismatch if it renames the
+/// cluster.
+Result<void> check_config_change(const ClusterContext& context, const Ledger& ledger);
+
+}  // namespace skep::coordinator

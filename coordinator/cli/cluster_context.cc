@@ -1,0 +1,142 @@
+#include "coordinator/cli/cluster_context.h"
+
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <cstdlib>
+#include <filesystem>
+#include <nlohmann/json.hpp>
+
+#include "common/files.h"
+#include "common/reason.h"
+#include "common/strings.h"
+#include "coordinator/cli/state_directory.h"
+#include "coordinator/cli/terminal.h"
+#include "coordinator/config/limits.h"
+#include "coordinator/config/nearest.h"
+
+namespace skep::coordinator {
+namespace {
+
+namespace fs = std::filesystem;
+
+/// "~/.ssh/id" and paths relative to the YAML, as people write them there.
+std::string key_path(const std::string& written, const fs::path& folder) {
+  if (written.empty()) return written;
+  const char* home = std::getenv("HOME");
+  if (written.starts_with("~/") && home != nullptr) return home + written.substr(1);
+  return written.starts_with('/') ? written : (folder / written).string();
+}
+
+}  // namespace
+
+Result<NodeConfig> ClusterContext::node(const std::string& name) const {
+  const auto found = std::ranges::find(config.nodes, NodeId(name), &NodeConfig::name);
+  if (found != config.nodes.end()) return *found;
+  std::vector<std::string> names;
+  for (const NodeConfig& one : config.nodes) names.push_back(one.name.value);
+  const auto meant = config::nearest(name, names);
+  return Error{Code::Invalid,
+               file + " names no node " + name +
+                   (meant ? "; did you mean " + *meant + "?" : "; it has " + join(names, " "))};
+}
+
+Result<std::vector<NodeId>> select_nodes(const Invocation& invocation,
+                                         const ClusterContext& context,
+                                         const NodeSelection& selection) {
+  std::vector<NodeId> nodes;
+  if (selection.all == !selection.names.empty()) {
+    return Error{Code::Invalid, "`" + invocation.command + "` wants the names of nodes, or --all"};
+  }
+  for (const std::string& name : selection.names) {
+    const auto node = context.node(name);
+    if (!node) return node.error();
+    nodes.emplace_back(name);
+  }
+  if (selection.all) {
+    for (const NodeConfig& node : context.config.nodes) nodes.push_back(node.name);
+  }
+  return nodes;
+}
+
+void resolve_paths(Config& config, const fs::path& folder) {
+  std::error_code problem;
+  SoftLayerConfig& softlayer = config.softlayer;
+  for (std::string* own :
+       {&softlayer.credentials.file, &softlayer.ssh_key, &softlayer.user_data, &softlayer.ca}) {
+    *own = key_path(*own, folder);
+  }
+  for (NodeConfig& node : config.nodes) {
+    const std::string own = copied_key_path((folder / ".skep").string(), node.name);
+    node.key = fs::exists(own, problem) ? own : key_path(node.key, folder);
+  }
+}
+
+std::variant<std::unique_ptr<ClusterContext>, int> load_context(const Invocation& invocation,
+                                                                ConfigWarnings warnings) {
+  const std::string found = invocation.config.empty() ? find_config(".") : invocation.config;
+  if (found.empty()) {
+    return fail(invocation, "", Exit::Usage, "no skep.yaml here or in a folder above",
+                {"skep init", "-c FILE"});
+  }
+  std::error_code problem;
+  const fs::path path = fs::absolute(found, problem);
+  auto text = read_file(path.string(), Bytes{kConfigMax.count + 1});
+  if (!text && ::access(path.c_str(), R_OK) != 0 && errno == EACCES) {
+    return refuse(invocation, "", Reason::RootRequired,
+                  path.lexically_normal().string() +
+                      " is another user's, a service's say, which answers root, and who was in the "
+                      "group skep when they logged in: run this command with sudo");
+  }
+  if (!text) return fail(invocation, "", Exit::Usage, text.error().message);
+  if (!*text) return fail(invocation, "", Exit::Usage, found + ": no such file", {"skep init"});
+
+  auto context = std::make_unique<ClusterContext>();
+  context->file = fs::proximate(path, fs::current_path(problem), problem).string();
+  if (context->file.empty()) context->file = found;
+  Parsed parsed = parse_config(context->file, **text);
+  if (!parsed.faults.empty()) {
+    if (invocation.json) {
+      print_document(faults_document(invocation.command, context->file, parsed.faults,
+                                     SystemClock().now().utc));
+    } else {
+      tell(faults_text(context->file, parsed.faults));
+    }
+    return static_cast<int>(Exit::Usage);
+  }
+  if (warnings == ConfigWarnings::Show) tell(remarks_text(context->file, parsed.remarks));
+  context->config = std::move(parsed.config);
+  context->text = std::move(**text);
+  const fs::path folder = path.lexically_normal().parent_path();
+  context->folder = (folder / ".skep").string();
+  resolve_paths(context->config, folder);
+  return context;
+}
+
+std::vector<NodeConfig> nodes_as_written(const ClusterContext& context) {
+  std::vector<NodeConfig> nodes = parse_config(context.file, context.text).config.nodes;
+  for (NodeConfig& node : nodes) {
+    node.key = key_path(node.key, fs::path(context.folder).parent_path());
+  }
+  return nodes;
+}
+
+Result<void> check_key_paths_under_sudo(const ClusterContext& context) {
+  const char* caller = std::getenv("SUDO_USER");
+  struct stat seen {};
+  const bool roots = ::stat(context.folder.c_str(), &seen) == 0 && seen.st_uid == 0;
+  if (caller == nullptr || std::string_view(caller) == "root" || roots) return {};
+  for (const NodeConfig& node : parse_config(context.file, context.text).config.nodes) {
+    if (!node.key.starts_with("~/")) continue;
+    return Error{Code::Refused,
+                 context.file + ":" + std::to_string(node.line) + ": the key of " +
+                     node.name.value + " is " + node.key +
+                     ", and under sudo ~ is root's home; write its whole path",
+                 Reason::SshKeyPathAmbiguous};
+  }
+  return {};
+}
+
+}  // namespace skep::coordinator

@@ -1,0 +1,53 @@
+// The cluster that a command acts on: its configuration and where its state is stored.
+
+#pragma once
+
+#include <cstdint>
+#include <filesystem>
+#include <memory>
+#include <string>
+#include <variant>
+#include <vector>
+
+#include "common/result.h"
+#include "coordinator/cli/invocation.h"
+#include "coordinator/config/config.h"
+#include "coordinator/providers/softlayer/agreement.h"
+
+namespace skep::coordinator {
+
+struct ClusterContext {
+  Config config;
+  std::string file;             // Path of skep.yaml, as shown in messages.
+  std::string text;             // Contents of that file.
+  std::string folder;           // Absolute path of the state directory, which may not exist yet.
+  softlayer::Agreement agreed;  // The paid orders that the operator approved. No other is placed.
+
+  /// Fails with Code::Invalid, suggesting a similar name, if skep.yaml has no such node.
+  Result<NodeConfig> node(const std::string& name) const;
+};
+
+enum class ConfigWarnings : std::uint8_t { Hide, Show };
+
+/// Finds and parses skep.yaml. On failure, prints the errors and returns the exit status.
+std::variant<std::unique_ptr<ClusterContext>, int> load_context(
+    const Invocation& invocation, ConfigWarnings warnings = ConfigWarnings::Hide);
+
+/// Returns the selected nodes. Fails with Code::Invalid for an unknown name, and unless exactly one
+/// of a list of names and --all was given.
+Result<std::vector<NodeId>> select_nodes(const Invocation& invocation,
+                                         const ClusterContext& context,
+                                         const NodeSelection& selection);
+
+/// Expands "~/" in the file paths of `config` and resolves relative ones against `folder`, the
+/// directory of skep.yaml. A copy of a node's SSH key in the state directory takes precedence.
+void resolve_paths(Config& config, const std::filesystem::path& folder);
+
+/// Returns the nodes with the key paths from skep.yaml, ignoring copies in the state directory.
+std::vector<NodeConfig> nodes_as_written(const ClusterContext& context);
+
+/// Fails with Reason::SshKeyPathAmbiguous if a key path starts with "~/" under sudo. It would then
+/// name root's key instead of the one that the cluster was set up with.
+Result<void> check_key_paths_under_sudo(const ClusterContext& context);
+
+}  // namespace skep::coordinator

@@ -1,0 +1,147 @@
+#include "coordinator/cli/remote.h"
+
+#include <algorithm>
+
+#include "common/explanation.h"
+#include "common/strings.h"
+#include "coordinator/cli/commands/verify/probes.h"
+#include "coordinator/cli/provider_factory.h"
+#include "coordinator/cli/state_directory.h"
+#include "coordinator/cli/terminal.h"
+#include "coordinator/ssh/answers.h"
+#include "coordinator/ssh/argv.h"
+#include "coordinator/ssh/ssh_installer.h"
+
+namespace skep::coordinator {
+namespace {
+
+// In one session with what it guards: another would cost its ssh.
+constexpr const char* kContainerScript = R"(
+node=$1 container=$2 wants=$3 not_done=$4
+shift 4
+stop() {
+  printf 'skep: %s: %s; %s\nnext: %s\n' "$node" "$1" "$2" "$3" >&2
+  exit "$not_done"
+}
+seen=$(docker container inspect --format '{{.State.Status}}' "$container" 2>&1 </dev/null)
+ended=$?
+last=${seen##*
+}
+case $ended.$last in
+  0.running) ;;
+  0.*) [ "$wants" = container ] || stop "$container is $last" "nothing answers in it" \
+         "skep why $node · skep logs $node" ;;
+  127.*) stop "it has no docker" "its engine is not installed yet" "skep why $node · skep up" ;;
+  *"o such container"*) stop "its engine has no container $container" \
+      'it was not started yet, or `skep down` took it off' "skep why $node · skep up" ;;
+  *) stop "$last" "its engine does not answer" "skep why $node · skep up" ;;
+esac
+exec "$@"
+)";
+
+}  // namespace
+
+std::string root_line(const Machine& machine, const std::vector<std::string>& argv) {
+  std::string line = machine.ssh_user == "root" ? "exec" : "exec sudo -n --";
+  for (const std::string& word : argv) line += " " + install::quoted(word);
+  return line;
+}
+
+std::string root_shell(const Machine& machine) {
+  return machine.ssh_user == "root" ? "" : "exec sudo -n -i";
+}
+
+std::vector<std::string> in_container(const std::string& node, const std::string& container,
+                                      Wants wants, const std::vector<std::string>& argv) {
+  std::vector<std::string> all{"sh",
+                               "-c",
+                               kContainerScript,
+                               "skep",
+                               node,
+                               container,
+                               wants == Wants::Running ? "running" : "container",
+                               std::to_string(static_cast<int>(Exit::NotDone))};
+  all.insert(all.end(), argv.begin(), argv.end());
+  return all;
+}
+
+std::vector<std::string> sql_argv(const std::string& node, bool prompt) {
+  std::vector<std::string> argv{"docker",
+                                "exec",
+                                prompt ? "-it" : "-i",
+                                "db-" + node,
+                                "mariadb",
+                                "--user=root",
+                                "--default-character-set=utf8mb4"};
+  if (!prompt) argv.emplace_back("--batch");
+  return argv;
+}
+
+Result<std::vector<Machine>> find_machines(const ClusterContext& context) {
+  if (auto may = check_state_access(context); !may) return std::move(may).error();
+  const auto provider = make_provider(context, ClusterId{});
+  auto machines = provider->describe();
+  if (!machines) return std::move(machines).error();
+  std::erase_if(*machines,
+                [&](const Machine& machine) { return !context.node(machine.node.value); });
+  return machines;
+}
+
+Result<Machine> find_machine(const ClusterContext& context, const std::string& node) {
+  if (auto known = context.node(node); !known) return std::move(known).error();
+  auto machines = find_machines(context);
+  if (!machines) return std::move(machines).error();
+  const auto found = std::ranges::find(*machines, NodeId(node), &Machine::node);
+  if (found == machines->end()) {
+    return Error{Code::Unavailable, node + " does not exist yet: skep up makes it"};
+  }
+  if (!found->running) {
+    return Error{
+        Code::Unavailable,
+        node + " is off" +
+            (context.config.provider == ProviderKind::Local ? ": skep local start " + node : "")};
+  }
+  return *found;
+}
+
+Result<std::vector<std::string>> ssh_to(const ClusterContext& context, const Machine& machine,
+                                        bool terminal, const std::string& line) {
+  if (auto made = create_state_directory(context); !made) return std::move(made).error();
+  auto argv = install::pinned_ssh(context.folder, machine);
+  if (!argv) return std::move(argv).error();
+  if (terminal) std::ranges::replace(*argv, std::string("-T"), std::string("-t"));
+  if (!line.empty()) argv->push_back(line);
+  return argv;
+}
+
+int become_ssh(const Invocation& invocation, const ClusterContext& context, const Machine& machine,
+               bool terminal, const std::string& line) {
+  auto argv = ssh_to(context, machine, terminal, line);
+  if (!argv) return fail(invocation, context.config.cluster, argv.error());
+  return fail(invocation, context.config.cluster, exec(*argv));
+}
+
+Result<Ended> run_script(const ClusterContext& context, const Machine& machine,
+                         const std::string& script,
+                         const std::function<void(std::string_view)>& on_line, Duration deadline) {
+  // The script goes through stdin: its length has no limit there, and nothing needs quotes.
+  auto argv = ssh_to(context, machine, false, root_line(machine, {"sh", "-s"}));
+  if (!argv) return std::move(argv).error();
+  auto ended = skep::run({.argv = std::move(*argv),
+                          .input = script,
+                          .inherit_environment = true,
+                          .deadline = deadline,
+                          .on_line = on_line});
+  if (!ended) return std::move(ended).error().within(machine.node.value);
+  constexpr int kSshItself = 255;  // ssh(1)
+  if (ended->status == kSshItself) return install::ssh_error(machine, kSshItself, ended->err);
+  return ended;
+}
+
+std::vector<std::string> lines_or_why(const Result<Ended>& ended) {
+  constexpr const char* kWhy = "not read: ";
+  if (!ended) return split_crlf_lines(kWhy + one_line(ended.error()));
+  return split_crlf_lines(ended->status == 0 ? ended->out : ended->out + kWhy + ended->err);
+}
+
+}  // namespace skep::coordinator

@@ -1,0 +1,124 @@
+#include "coordinator/cli/state_directory.h"
+
+#include <unistd.h>
+
+#include <cerrno>
+#include <filesystem>
+
+#include "common/files.h"
+#include "common/reason.h"
+#include "coordinator/model/cluster_state.h"
+#include "coordinator/ssh/ssh_installer.h"
+
+namespace skep::coordinator {
+namespace {
+
+namespace fs = std::filesystem;
+
+constexpr std::uint32_t kOwnerOnly = 0700;
+
+std::string ledger_path(const ClusterContext& context) {
+  return context.folder + "/ledger.db";
+}
+
+/// An `up` keeps its YAML only beside a ledger that is open.  An `adopt` that failed has set it
+/// aside.
+bool has_lost_ledger(const ClusterContext& context) {
+  std::error_code problem;
+  const std::string applied = applied_config_path(context);
+  const bool was_here = fs::exists(applied, problem) || fs::exists(applied + ".before", problem);
+  return was_here && (!has_ledger(context) || fs::is_empty(ledger_path(context), problem));
+}
+
+Result<void> same_cluster(Ledger& ledger, const std::string& name) {
+  if (auto same = check_cluster_name(ledger, name); !same) return same;
+  return ledger.has(fact::kClusterName) ? Result<void>{} : ledger.put({{fact::kClusterName, name}});
+}
+
+}  // namespace
+
+std::string applied_config_path(const ClusterContext& context) {
+  return context.folder + "/applied.yaml";
+}
+
+std::string copied_key_path(const std::string& folder, const NodeId& node) {
+  return folder + "/node-keys/" + node.value;
+}
+
+bool is_half_moved(const ClusterContext& context) {
+  std::error_code problem;
+  // One that may not be looked into is there.
+  return fs::status(context.folder, problem).type() == fs::file_type::not_found &&
+         fs::exists(context.folder + ".moved/ledger.db", problem);
+}
+
+Result<void> create_state_directory(const ClusterContext& context) {
+  if (is_half_moved(context)) {
+    return Error{Code::Refused,
+                 context.folder +
+                     " is half moved, by a `skep serve --install` that was cut; "
+                     "nothing was changed. `sudo skep serve --install` goes on",
+                 Reason::InstallInterrupted};
+  }
+  return make_folder(context.folder, kOwnerOnly);
+}
+
+Result<void> check_state_access(const ClusterContext& context) {
+  if (::access(context.folder.c_str(), R_OK) == 0 || errno != EACCES) return {};
+  return Error{Code::Refused,
+               context.folder +
+                   " is another user's, with the ledger and the keys to the nodes: "
+                   "run this command with sudo",
+               Reason::RootRequired};
+}
+
+bool has_ledger(const ClusterContext& context) {
+  std::error_code problem;
+  // One that may not be looked for is there: `open_ledger` says that it wants sudo.
+  return fs::status(ledger_path(context), problem).type() != fs::file_type::not_found;
+}
+
+Result<void> check_cluster_name(const Ledger& ledger, const std::string& name) {
+  const std::string known = ledger.facts().find(fact::kClusterName).value_or(name);
+  if (known == name) return {};
+  return Error{Code::Refused,
+               "the ledger here is that of cluster " + known + ", not " + name +
+                   "; give each cluster a folder of its own",
+               Reason::ClusterMismatch};
+}
+
+Result<std::unique_ptr<Ledger>> open_ledger(const ClusterContext& context) {
+  if (auto made = create_state_directory(context); !made) return std::move(made).error();
+  if (auto may = check_state_access(context); !may) return std::move(may).error();
+  if (has_lost_ledger(context)) {
+    return Error{Code::Refused,
+                 ledger_path(context) +
+                     ": is gone or empty since the last `up`, and none is made in "
+                     "its place; take away what is left of it, then `skep state "
+                     "import FILE`, or `skep adopt`",
+                 Reason::LedgerLost};
+  }
+  auto ledger = open_sqlite_ledger(ledger_path(context));
+  if (!ledger) return std::move(ledger).error().within(ledger_path(context));
+  if (auto same = same_cluster(**ledger, context.config.cluster); !same) {
+    return std::move(same).error();
+  }
+  return ledger;
+}
+
+Result<std::unique_ptr<Ledger>> open_ledger_or_empty(const ClusterContext& context) {
+  if (has_ledger(context) || has_lost_ledger(context)) return open_ledger(context);
+  return make_memory_ledger();
+}
+
+Result<FactUpdates> forget_machines(const ClusterContext& context, const Ledger& ledger,
+                                    std::span<const NodeId> nodes) {
+  // Another machine has another host key.
+  for (const NodeId& node : nodes) {
+    auto removed = remove_file(install::known_hosts_path(context.folder, node));
+    if (!removed) return std::move(removed).error();
+  }
+  return without_machines(ledger, nodes);
+}
+
+}  // namespace skep::coordinator

@@ -1,0 +1,53 @@
+// The state directory (.skep, next to skep.yaml) and the ledger inside it.
+
+#pragma once
+
+#include <map>
+#include <memory>
+#include <span>
+#include <string>
+
+#include "common/result.h"
+#include "coordinator/cli/cluster_context.h"
+#include "coordinator/model/ledger.h"
+
+namespace skep::coordinator {
+
+/// Returns the absolute path of the applied configuration; see applied_config.h.
+std::string applied_config_path(const ClusterContext& context);
+
+/// Returns where `skep serve --install` copies the SSH key of `node` inside the state directory
+/// `folder`. The service runs as its own user and cannot read the original.
+std::string copied_key_path(const std::string& folder, const NodeId& node);
+
+/// Returns true if `skep serve --install` was interrupted after it renamed the directory and before
+/// it linked the new location.
+bool is_half_moved(const ClusterContext& context);
+
+/// Creates the directory with mode 0700 unless it exists. Fails with Reason::InstallInterrupted if
+/// it is half moved, because an empty directory would start a second cluster.
+Result<void> create_state_directory(const ClusterContext& context);
+
+/// Fails with Reason::RootRequired if this user cannot read the directory, usually because the
+/// service owns it. Members of the group skep may only use the control socket.
+Result<void> check_state_access(const ClusterContext& context);
+
+/// Returns true unless the ledger file is known not to exist.
+bool has_ledger(const ClusterContext& context);
+
+/// Fails with Reason::ClusterMismatch if `ledger` belongs to a cluster that is not called `name`.
+Result<void> check_cluster_name(const Ledger& ledger, const std::string& name);
+
+/// Opens the ledger, and creates it for a new cluster. Fails with Reason::LedgerLost if there was
+/// one before, and with the errors of the checks above.
+Result<std::unique_ptr<Ledger>> open_ledger(const ClusterContext& context);
+
+/// Like open_ledger(), but returns an empty in-memory ledger instead of creating a file.
+Result<std::unique_ptr<Ledger>> open_ledger_or_empty(const ClusterContext& context);
+
+/// Deletes the pinned host keys of `nodes`, whose machines are gone. Returns the ledger changes
+/// that forget those machines, for the caller to commit in one transaction. Idempotent.
+Result<FactUpdates> forget_machines(const ClusterContext& context, const Ledger& ledger,
+                                    std::span<const NodeId> nodes);
+
+}  // namespace skep::coordinator

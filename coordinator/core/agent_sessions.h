@@ -1,0 +1,46 @@
+// Tracks the connection to each agent: checks its Hello against the ledger, applies its reports and
+// health samples to the fleet, issues its certificate, and notices when it falls silent.
+
+#pragma once
+
+#include <optional>
+#include <string>
+#include <utility>
+
+#include "coordinator/core/run_state.h"
+#include "coordinator/health/watch.h"
+
+namespace skep::coordinator {
+
+class AgentSessions {
+ public:
+  /// `run` and `watch` must outlive this object; `watch` receives every new health sample. Agents
+  /// whose version is not `agent_version` are marked for reinstallation, unless it is empty.
+  AgentSessions(RunState& run, Watch& watch, std::string agent_version)
+      : run_(run), watch_(watch), agent_version_(std::move(agent_version)) {}
+
+  /// Handles one message from an agent. Returns true if it can affect a decision.
+  bool on_message(const Heard& event);
+  /// Records a new certificate. If signing failed and the node has none, the node is refused.
+  void on_signed(const Signed& event);
+
+  /// Times out silent agents, at most once per kSilenceEvery. Returns true if a phase changed.
+  bool detect_silent_agents();
+  /// Emits Sign for each connected node whose certificate is missing, expiring or outdated.
+  void sign_due_certificates();
+
+ private:
+  void on_hello(NodeState& node, const protocol::Hello& hello);
+  bool on_report(NodeState& node, const protocol::Report& report);
+  void sign_certificate_if_due(NodeState& node);
+  void request_donor_log(const NodeState& joiner);
+  void on_donor_log(NodeState& donor, const protocol::LogLines& log);
+  void reconnect_relays();
+
+  RunState& run_;
+  Watch& watch_;
+  std::string agent_version_;
+  std::optional<Tick> silence_at_;  // When detect_silent_agents() last ran.
+};
+
+}  // namespace skep::coordinator

@@ -1,0 +1,85 @@
+// The state that all parts of the coordinator core share during one run (one command, or one
+// monitoring period of the service), and the queue of effects that they produce.
+
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "coordinator/core/events.h"
+#include "coordinator/model/situation.h"
+
+namespace skep::coordinator {
+
+class RunState {
+ public:
+  /// `record` is the content of the ledger when the run starts at `now`.
+  RunState(Config config, Request request, Record record, Now now);
+
+  const Config& config() const { return config_; }
+  const Request& request() const { return request_; }
+  /// Returns the ledger's content, including entries that are queued but not yet written.
+  const Record& record() const { return record_; }
+  const Fleet& fleet() const { return fleet_; }
+  Fleet& fleet() { return fleet_; }
+  /// Returns the input of policy functions. The result refers to this object.
+  Situation situation() const;
+  /// Returns false for a read-only run, which must not change the ledger or any node.
+  bool may_write() const { return request_.aim != Aim::Look; }
+
+  const Now& began() const { return began_; }
+  /// Returns the time of the events that are being handled.
+  const Now& now() const { return now_; }
+  void set_now(Now now) { now_ = now; }
+
+  /// Returns the provider's network environment. It is empty until set_environment() is called.
+  const Ground& environment() const { return environment_; }
+  void set_environment(Ground environment);
+  /// Returns true if agents cannot dial the coordinator and must be relayed over SSH.
+  bool uses_relay() const { return environment_.listen.empty(); }
+  /// Returns true once the socket for agents is bound.
+  bool listening() const { return listening_; }
+  void set_listening() { listening_ = true; }
+  /// Returns a counter that increases whenever record() or environment() changes.
+  std::uint64_t revision() const { return revision_; }
+
+  /// Queues an effect. Effects are executed in the order in which they were queued.
+  void emit(Act effect) { effects_.push_back(std::move(effect)); }
+  std::vector<Act> take_effects() { return std::exchange(effects_, {}); }
+  /// Applies `entries` to record() and queues one atomic ledger write for them.
+  void save(std::vector<Entry> entries);
+  void save(Entry entry) { save(std::vector{std::move(entry)}); }
+  /// Adds an entry to the event log. An empty `node` means the whole cluster.
+  void log_event(const NodeId& node, const std::string& room, EventKind kind,
+                 const std::string& words, Duration took = Duration{0});
+  /// Returns the events logged in this run, timed by the monotonic clock.
+  const std::vector<LedgerEvent>& events() const { return events_; }
+
+  /// Applies the phase table to `node`, and logs the new phase if it changed.
+  void transition(NodeState& node, Happening happening);
+  /// Stops work on `node` for the rest of the run, because `error` needs an operator.
+  void refuse(NodeState& node, Error error);
+
+  /// Requests that health be evaluated again without waiting for the next interval.
+  void invalidate_health() { health_invalid_ = true; }
+  /// Returns whether such a request is pending, and clears it.
+  bool take_health_invalid() { return std::exchange(health_invalid_, false); }
+
+ private:
+  Config config_;
+  Request request_;
+  Record record_;
+  Fleet fleet_;
+  Now began_;
+  Now now_;
+  Ground environment_;
+  bool listening_ = false;
+  bool health_invalid_ = true;
+  std::uint64_t revision_ = 0;
+  std::vector<Act> effects_;
+  std::vector<LedgerEvent> events_;
+};
+
+}  // namespace skep::coordinator

@@ -1,0 +1,22 @@
+// Identifies the process that holds the lock of a cluster.
+
+#pragma once
+
+#include <string>
+
+#include "common/time.h"
+
+namespace skep::coordinator {
+
+/// Who changes the cluster, as it wrote beside its lock.
+struct Holder {
+  int pid = 0;
+  std::string user;
+  std::string host;
+  std::string command;  // "skep up"
+  Utc since;
+  std::string doing;        // "sw3, packages"
+  bool is_service = false;  // The holder is `skep serve`, which keeps the lock until it stops.
+};
+
+}  // namespace skep::coordinator

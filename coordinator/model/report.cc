@@ -1,0 +1,27 @@
+#include "coordinator/model/report.h"
+
+#include "common/explanation.h"
+
+namespace skep::coordinator {
+
+std::string headline(const protocol::Report& report) {
+  if (report.words.empty()) return report.room.value;
+  return report.room.value + ": " + one_line(report.words);
+}
+
+Error timeout_error(const protocol::Report& report) {
+  return {.code = Code::TimedOut,
+          .message = headline(report),
+          .reason = report.reason == Reason::None ? Reason::NoProgress : report.reason,
+          .explanation = report.explanation};
+}
+
+bool waits_for_permit(const protocol::Report& report) {
+  return report.state == protocol::RoomState::Waiting && report.reason == Reason::PermitRequired;
+}
+
+bool waits_for_operator(const protocol::Report& report) {
+  return report.state == protocol::RoomState::Waiting && requires_operator(report.reason);
+}
+
+}  // namespace skep::coordinator

@@ -1,0 +1,24 @@
+// Queries on the report of one reconciler.
+
+#pragma once
+
+#include <string>
+
+#include "common/result.h"
+#include "protocol/messages.h"
+
+namespace skep::coordinator {
+
+/// Returns "RECONCILER: MESSAGE" on one line, without the explanation.
+std::string headline(const protocol::Report& report);
+
+/// Returns a Code::TimedOut error with the headline, reason and explanation of `report`.
+Error timeout_error(const protocol::Report& report);
+
+/// Returns true if the reconciler needs a permit for a disruptive change.
+bool waits_for_permit(const protocol::Report& report);
+
+/// Returns true if the reconciler is waiting for the operator, and will then continue by itself.
+bool waits_for_operator(const protocol::Report& report);
+
+}  // namespace skep::coordinator

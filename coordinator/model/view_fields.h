@@ -1,0 +1,140 @@
+// Field tables for sending a View over the control socket (see common/json_codec.h).
+//
+// Every member needs a row here, or commands that query a running coordinator will not see it.
+
+#pragma once
+
+#include "coordinator/model/verdict.h"
+#include "coordinator/model/view.h"
+#include "protocol/fields.h"
+
+namespace skep::coordinator {
+
+constexpr Severity highest(Severity) {
+  return Severity::Critical;
+}
+constexpr Activity highest(Activity) {
+  return Activity::Other;
+}
+constexpr PositionSource highest(PositionSource) {
+  return PositionSource::InSchemaChange;
+}
+constexpr PlanAction highest(PlanAction) {
+  return PlanAction::Restart;
+}
+constexpr Beside highest(Beside) {
+  return Beside::Refused;
+}
+
+template <protocol::Is<Remark> M, typename F>
+void fields(M& m, F&& f) {
+  f("node", m.node);
+  f("severity", m.severity);
+  f("reason", m.reason);
+  f("subject", m.subject);
+  f("message", m.words);
+  f("duration_ms", m.lasts);
+}
+
+template <protocol::Is<Verdict> M, typename F>
+void fields(M& m, F&& f) {
+  f("severity", m.severity);
+  f("message", m.words);
+  f("duration_ms", m.lasts);
+  f("reason", m.reason);
+  f("age_ms", m.age);
+  f("conditions", m.remarks);
+}
+
+template <protocol::Is<RoomView> M, typename F>
+void fields(M& m, F&& f) {
+  f("name", m.name);
+  f("stage", m.stage);
+  f("state", m.state);
+  f("reason", m.reason);
+  f("explanation", m.explanation);
+  f("message", m.words);
+  f("changes", m.changes);
+  f("age_ms", m.age);
+}
+
+template <protocol::Is<Span> M, typename F>
+void fields(M& m, F&& f) {
+  f("activity", m.what);
+  f("from_ms", m.from);
+  f("to_ms", m.to);
+  f("node", m.node);
+}
+
+template <protocol::Is<StandsAt> M, typename F>
+void fields(M& m, F&& f) {
+  f("source", m.source);
+  f("uuid", m.uuid);
+  f("seqno", m.seqno);
+}
+
+template <protocol::Is<Why> M, typename F>
+void fields(M& m, F&& f) {
+  f("reason", m.reason);
+  f("summary", m.summary);
+  f("duration_ms", m.duration);
+  f("explanation", m.explanation);
+  f("impact", m.impact);
+}
+
+template <protocol::Is<NodeView> M, typename F>
+void fields(M& m, F&& f) {
+  f("name", m.name);
+  f("stage", m.stage);
+  f("condition", m.beside);
+  f("condition_message", m.beside_words);
+  f("activity", m.doing);
+  f("gate", m.gate);
+  f("reconciler", m.reconciler);
+  f("since_ms", m.since);
+  f("last_seen_ms", m.seen);
+  f("address", m.address);
+  f("machine_kind", m.machine_kind);
+  f("health", m.health);
+  f("position", m.stands_at);
+  f("verdict", m.verdict);
+  f("reconcilers", m.rooms);
+  f("spans", m.spans);
+  f("why", m.why);
+}
+
+template <protocol::Is<PlanLine> M, typename F>
+void fields(M& m, F&& f) {
+  f("action", m.verb);
+  f("target", m.what);
+  f("cause", m.because);
+  f("disruptive", m.disruptive);
+}
+
+template <protocol::Is<View> M, typename F>
+void fields(M& m, F&& f) {
+  f("cluster", m.cluster);
+  f("provider", m.provider);
+  f("time_ms", m.at);
+  f("target_stage", m.until);
+  f("serving", m.serves);
+  f("state_uuid", m.state_uuid);
+  f("highest_seqno", m.highest_seqno);
+  f("verdict", m.verdict);
+  f("elapsed_ms", m.running);
+  f("remaining_ms", m.left);
+  f("nodes", m.nodes);
+  f("plan", m.plan);
+  f("observations", m.looks);
+  f("oldest_observation_ms", m.oldest_look);
+  f("changes", m.changes);
+  f("critical_path", m.critical_path);
+  f("error", m.failed);
+  f("failed_node", m.failed_node);
+  f("lose_after", m.lose_after);
+  f("interrupted", m.interrupted);
+  f("down", m.down);
+  f("recovering", m.recovers);
+}
+
+}  // namespace skep::coordinator

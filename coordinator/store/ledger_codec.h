@@ -1,0 +1,53 @@
+// The stored form of facts and intents. Both ledger.db and `skep state export` use these rows.
+//
+// Values are JSON. Decoding is strict: an unknown name, a missing or extra member, or a value of
+// the wrong type is corruption. Reading such a value as a default could disable a safety check.
+
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+
+#include "common/result.h"
+#include "coordinator/model/facts.h"
+#include "coordinator/model/intent.h"
+#include "coordinator/model/ledger_event.h"
+
+namespace skep::coordinator {
+
+/// The format version of ledger.db and of state exports. Skep 0.1 wrote version 1.
+inline constexpr int kLedgerFormat = 2;
+
+/// Fails with Code::Refused, and Reason::LedgerFormatTooOld or Reason::LedgerFormatTooNew, unless
+/// `version` is kLedgerFormat.
+Result<void> check_ledger_format(std::int64_t version);
+
+/// Returns an error with Code::Corrupt and Reason::LedgerCorrupt that starts with `problem`.
+Error ledger_corruption(const std::string& problem);
+
+struct FactRow {
+  std::string name;     // From facts.def.
+  std::string subject;  // The node or name. Empty for a fact about the cluster.
+  std::string value;    // JSON. Empty if the update removes the fact.
+};
+
+struct IntentRow {
+  std::int64_t id = 0;
+  std::string kind;
+  std::string node;
+  std::string params;  // A JSON object whose members depend on the kind.
+  std::string state;
+  std::int64_t opened_at_ms = 0;  // Unix time.
+  std::string outcome;            // A JSON object.
+};
+
+FactRow encode_fact(const FactUpdate& update);
+IntentRow encode_intent(const Intent& intent);
+
+/// These fail with ledger_corruption(), naming the malformed row.
+Result<FactUpdate> decode_fact(const FactRow& row);
+Result<Intent> decode_intent(const IntentRow& row);
+Result<EventKind> decode_event_kind(std::string_view name);
+
+}  // namespace skep::coordinator

@@ -1,0 +1,24 @@
+// The part of a node spec that configures Consul.
+
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "common/secret.h"
+#include "protocol/quorum_recovery.h"
+
+namespace skep::protocol {
+
+struct ConsulSpec {
+  std::string image;
+  std::string datacenter = "dc1";
+  std::uint32_t bootstrap_expect = 3;
+  Secret gossip_key;  // base64 of 32 bytes
+  std::vector<std::string> recursors;
+  RegainSpec regain;
+  bool operator==(const ConsulSpec&) const = default;
+};
+
+}  // namespace skep::protocol

@@ -1,0 +1,25 @@
+// The names that identify the agent's reconcilers in reports, in the order in which they run.
+
+#pragma once
+
+namespace skep::protocol::reconciler {
+
+inline constexpr const char* kIdentity = "identity";
+inline constexpr const char* kTime = "time";
+inline constexpr const char* kPackages = "packages";
+inline constexpr const char* kPartition = "partition";
+inline constexpr const char* kLvm = "lvm";
+inline constexpr const char* kFilesystem = "filesystem";
+inline constexpr const char* kMount = "mount";
+inline constexpr const char* kResolv = "resolv";
+inline constexpr const char* kEngine = "engine";
+inline constexpr const char* kImages = "images";
+inline constexpr const char* kPosition = "position";
+inline constexpr const char* kConnectivity = "connectivity";
+inline constexpr const char* kConsul = "consul";
+inline constexpr const char* kSwarm = "swarm";
+inline constexpr const char* kNetwork = "network";
+inline constexpr const char* kGalera = "galera";
+inline constexpr const char* kSettings = "settings";
+
+}  // namespace skep::protocol::reconciler

@@ -1,0 +1,146 @@
+#include "tests/sim/command_line.h"
+
+#include <fstream>
+#include <map>
+#include <string_view>
+
+#include "common/strings.h"
+
+namespace skep::sim {
+namespace {
+
+const std::map<std::string, Planted> kInjectableBugs{
+    {"intent-is-dropped", Planted::BeginIsDropped},
+    {"disk-looks-empty", Planted::DiskLooksEmpty},
+    {"data-looks-empty", Planted::DataLooksEmpty},
+    {"position-is-stale", Planted::PositionIsStale},
+};
+
+bool parse_fault_list(const std::string& value, std::vector<std::string>& faults) {
+  for (const std::string& fault : split(value, ',')) {
+    if (!contains(kinds_of_weather(), fault)) return false;
+    faults.push_back(fault);
+  }
+  return true;
+}
+
+/// Accepts "3" or "3-5".
+bool parse_node_range(const std::string& value, Options& options) {
+  const auto bounds = split(value, '-');
+  if (bounds.empty() || bounds.size() > 2) return false;
+  return parse_integer_into(bounds.front(), options.nodes_least) &&
+         parse_integer_into(bounds.back(), options.nodes_most) && options.nodes_least > 0 &&
+         options.nodes_least <= options.nodes_most;
+}
+
+bool* find_flag(const std::string& name, CommandLine& command) {
+  if (name == "--trace") return &command.trace;
+  if (name == "--expect-failure") return &command.expect_failure;
+  if (name == "--no-checks") return &command.options.unchecked;
+  if (name == "--bring-up") return &command.options.climate.bring_up;
+  return nullptr;
+}
+
+bool apply_option(const std::string& name, const std::string& value, CommandLine& command) {
+  Climate& profile = command.options.climate;
+  if (name == "--runs") return parse_integer_into(value, command.runs);
+  if (name == "--jobs") return parse_integer_into(value, command.jobs) && command.jobs > 0;
+  if (name == "--nodes") return parse_node_range(value, command.options);
+  if (name == "--disable") return parse_fault_list(value, profile.calm);
+  if (name == "--boost") return parse_fault_list(value, profile.rough);
+  if (name == "--fault-minutes") {
+    return parse_integer_into(value, profile.storm) && profile.storm > 0;
+  }
+  if (name == "--seed") {
+    command.has_seed = true;
+    return parse_integer_into(value, command.options.seed);
+  }
+  if (name == "--regressions") {
+    command.regressions_file = value;
+    return true;
+  }
+  if (name == "--only") {
+    if (!parse_fault_list(value, profile.rough)) return false;
+    profile.calm = kinds_of_weather();
+    for (const std::string& fault : profile.rough) std::erase(profile.calm, fault);
+    return true;
+  }
+  if (name == "--inject-bug" && kInjectableBugs.contains(value)) {
+    command.options.planted = kInjectableBugs.at(value);
+    command.expect_failure = true;
+    return true;
+  }
+  return false;
+}
+
+}  // namespace
+
+const char* const kUsage = R"(Usage: sim --runs N [OPTION...]    Simulate N runs
+       sim --seed S [OPTION...]    Replay one run
+
+Options:
+  --seed S             First random seed (default: random)
+  --nodes MIN[-MAX]    Cluster size (default: 3)
+  --jobs N             Number of worker processes (default: 1)
+  --regressions FILE   Replay the seeds in FILE before the N runs
+  --trace              Print every event of a replayed run
+
+Fault profile:
+  --boost FAULT,...    Inject these faults at their highest rate
+  --disable FAULT,...  Never inject these faults
+  --only FAULT,...     Boost these faults and disable all others
+  --fault-minutes N    Inject faults for N simulated minutes
+  --bring-up           Simulate one bring-up and no other command
+
+Testing the simulator:
+  --expect-failure     Stop at the first failing run, and exit with 0 only if there is one
+  --no-checks          Check neither the invariants nor convergence
+  --inject-bug NAME    Break a model and expect a failure. NAME is disk-looks-empty,
+                       data-looks-empty, position-is-stale or intent-is-dropped
+)";
+
+std::optional<CommandLine> parse_command_line(const std::vector<std::string>& arguments,
+                                              CommandLine command) {
+  for (std::size_t i = 0; i < arguments.size(); ++i) {
+    const std::string& name = arguments[i];
+    if (bool* flag = find_flag(name, command)) {
+      *flag = true;
+      continue;
+    }
+    ++i;
+    if (i == arguments.size() || !apply_option(name, arguments[i], command)) return std::nullopt;
+  }
+  if (command.runs == 0 && !command.has_seed) return std::nullopt;
+  return command;
+}
+
+std::string to_arguments(const Options& options) {
+  const Climate& profile = options.climate;
+  std::string text = "--seed " + std::to_string(options.seed) + " --nodes " +
+                     std::to_string(options.nodes_least) + "-" + std::to_string(options.nodes_most);
+  if (!profile.rough.empty()) text += " --boost " + join(profile.rough, ",");
+  if (!profile.calm.empty()) text += " --disable " + join(profile.calm, ",");
+  if (profile.storm > 0) text += " --fault-minutes " + std::to_string(profile.storm);
+  if (profile.bring_up) text += " --bring-up";
+  if (options.unchecked) text += " --no-checks";
+  for (const auto& [name, bug] : kInjectableBugs) {
+    if (bug == options.planted) text += " --inject-bug " + name;
+  }
+  return text;
+}
+
+Result<std::vector<Options>> read_regressions(const std::string& path, const Options& defaults) {
+  std::ifstream file(path);
+  if (!file) return Error{Code::Invalid, "cannot read " + path};
+  std::vector<Options> runs;
+  for (std::string line; std::getline(file, line);) {
+    const std::string entry = line.substr(0, line.find('#'));
+    if (is_blank(entry)) continue;
+    const auto command = parse_command_line(split_fields("--seed " + entry), {.options = defaults});
+    if (!command) return Error{Code::Invalid, "invalid line: " + line}.within(path);
+    runs.push_back(command->options);
+  }
+  return runs;
+}
+
+}  // namespace skep::sim

@@ -1,0 +1,111 @@
+// These tests pin the stored format. If an expected text has to change, raise kLedgerFormat.
+
+#include "coordinator/store/ledger_codec.h"
+
+#include <gmock/gmock.h>
+
+#include "common/reason.h"
+
+namespace skep::coordinator {
+namespace ledger_codec_test {
+
+const protocol::Position kPosition{"7f24c1aa-0000-4000-8000-0123456789ab", 42};
+const std::string kPositionJson = R"({"seqno":42,"uuid":")" + kPosition.uuid + "\"}";
+const NodeId kNode("sw1");
+
+TEST(LedgerCodecTest, FactNamesAreUnique) {
+  for (FactId id = 0; id < kFactCount; ++id) EXPECT_EQ(fact_id(kFactSchema[id].name), id);
+}
+
+TEST(LedgerCodecTest, RoundTripsEveryTypeOfFact) {
+  const QuorumRecoveryRequest request{3, kNode};
+  const std::vector<std::pair<FactUpdate, std::string>> cases{
+      {{fact::kDownPurges, true}, "true"},
+      {{fact::kNodeNumber.of(kNode), 0U}, "0"},
+      {{fact::kHighestSeqno, -1}, "-1"},
+      {{fact::kCertificate.of(kNode), "a\nb"}, R"("a\nb")"},
+      {{fact::kClusterId, ClusterId("00ff")}, R"("00ff")"},
+      {{fact::kInstanceId, InstanceId("12")}, R"("12")"},
+      {{fact::kLastMember, kNode}, R"("sw1")"},
+      {{fact::kPausedSince.of(kNode), Utc(Duration(5))}, "5"},
+      {{fact::kStepDuration.of("boot"), Duration(1500)}, "1500"},
+      {{fact::kDown, DownState::InProgress}, R"("in_progress")"},
+      {{fact::kExcluded.of(kNode), Exclusion{}}, R"({"diverged_at":null})"},
+      {{fact::kQuorumRecovery, request}, R"({"epoch":3,"survivor":"sw1"})"},
+      {{fact::kUnconfirmedRecoveries, std::vector{request}}, R"([{"epoch":3,"survivor":"sw1"}])"},
+      {{fact::kOperationHolder, JsonObject{"{}"}}, "{}"},
+      {{fact::kLastStoppedPosition, kPosition}, kPositionJson},
+      {{fact::kLastView.of(kNode), protocol::SavedView{7, "u", 3}},
+       R"({"members":3,"number":7,"uuid":"u"})"},
+      {{fact::kSwarmRecoveryResult,
+        protocol::QuorumRecovery{3, protocol::QuorumRecoveryState::Forced}},
+       R"({"number":3,"state":"forced"})"},
+      {{fact::kLastStage.of(kNode), protocol::Stage::Serving}, R"("serving")"}};
+  ASSERT_EQ(cases.size(), std::variant_size_v<FactValue>);
+  for (const auto& [update, text] : cases) {
+    const FactRow row = encode_fact(update);
+    EXPECT_EQ(row.value, text);
+    const auto decoded = decode_fact(row);
+    EXPECT_TRUE(decoded && *decoded == update) << row.name;
+  }
+}
+
+TEST(LedgerCodecTest, RejectsMalformedFacts) {
+  const std::vector<FactRow> rows{{"epoch", "", "4x"},
+                                  {"epoch", "", "-1"},
+                                  {"epoch", "", "\"4\""},
+                                  {"epoch", "", ""},
+                                  {"epoch", "sw1", "4"},
+                                  {"node.member", "", "1"},
+                                  {"no_such_fact", "", "1"},
+                                  {"down.state", "", "\"almost\""},
+                                  {"node.excluded", "sw1", "{}"},
+                                  {"node.excluded", "sw1", R"({"diverged_at":null,"extra":1})"},
+                                  {"last_stopped_position", "", R"({"seqno":1,"uuid":"x"})"},
+                                  {"operation.request", "", "[]"}};
+  for (const FactRow& row : rows) {
+    const auto decoded = decode_fact(row);
+    ASSERT_FALSE(decoded) << row.name << " " << row.value;
+    EXPECT_EQ(decoded.error().reason, Reason::LedgerCorrupt);
+    EXPECT_THAT(decoded.error().message, testing::HasSubstr(row.name));
+  }
+}
+
+TEST(LedgerCodecTest, RoundTripsEveryKindOfIntent) {
+  const std::vector<std::pair<IntentParams, std::string>> cases{
+      {ProvisionIntent{}, "provision {}"},
+      {InstallIntent{}, "install {}"},
+      {SwarmInitIntent{2}, R"(swarm_init {"incarnation":2})"},
+      {NetworkCreateIntent{2}, R"(network_create {"incarnation":2})"},
+      {BootstrapIntent{12, kPosition}, R"(bootstrap {"epoch":12,"from":)" + kPositionJson + "}"},
+      {RecoveryIntent{4, {kNode}}, R"(recovery {"epoch":4,"excluded":["sw1"]})"},
+      {PermitIntent{7, RoomName("engine")}, R"(permit {"number":7,"reconciler":"engine"})"},
+      {DiskGrantIntent{"SK-7"}, R"(disk_grant {"disk":"SK-7"})"},
+      {ReplaceIntent{"17"}, R"(replace {"machine_id":"17"})"},
+      {PurchaseIntent{"ab"}, R"(purchase {"nonce":"ab"})"},
+      {CancelIntent{17}, R"(cancel {"guest_id":17})"}};
+  ASSERT_EQ(cases.size(), std::variant_size_v<IntentParams>);
+  for (const auto& [params, text] : cases) {
+    const Intent intent{9, kNode, params, IntentState::Failed, Utc(Duration(5)), {"m", true, 17}};
+    const IntentRow row = encode_intent(intent);
+    EXPECT_EQ(row.kind + " " + row.params, text);
+    EXPECT_EQ(row.outcome, R"({"guest_id":17,"message":"m","refused":true})");
+    const auto decoded = decode_intent(row);
+    EXPECT_TRUE(decoded && *decoded == intent) << text;
+  }
+}
+
+TEST(LedgerCodecTest, RejectsMalformedIntents) {
+  for (const auto column :
+       {&IntentRow::kind, &IntentRow::params, &IntentRow::state, &IntentRow::outcome}) {
+    IntentRow row = encode_intent({.params = BootstrapIntent{12, kPosition}});
+    // As parameters, this must not be taken for a bootstrap from an empty data directory.
+    row.*column = R"({"epoch":12})";
+    const auto decoded = decode_intent(row);
+    ASSERT_FALSE(decoded);
+    EXPECT_EQ(decoded.error().reason, Reason::LedgerCorrupt);
+  }
+}
+
+}  // namespace ledger_codec_test
+}  // namespace skep::coordinator
