@@ -5,11 +5,11 @@
 namespace skep {
 
 Duration Backoff::next(Random& random) {
-  constexpr std::uint32_t kMostDoublings = 20;  // far past every `most`, far below overflow
-  const Duration whole =
-      std::min(most_, first_ * (std::int64_t{1} << std::min(attempts_, kMostDoublings)));
+  constexpr std::uint32_t kMaxDoublings = 20;  // far past every `most`, far below overflow
+  const Duration ceiling =
+      std::min(max_, initial_ * (std::int64_t{1} << std::min(attempts_, kMaxDoublings)));
   ++attempts_;
-  const auto half = static_cast<std::uint64_t>(whole.count()) / 2;
+  const auto half = static_cast<std::uint64_t>(ceiling.count()) / 2;
   return Duration(static_cast<std::int64_t>(half + random.below(half + 1)));
 }
 

@@ -12,8 +12,8 @@ namespace skep {
 
 class Backoff {
  public:
-  explicit Backoff(Duration first = kRetryFirst, Duration most = kRetryMost)
-      : first_(first), most_(most) {}
+  explicit Backoff(Duration initial = kInitialRetryDelay, Duration max = kMaxRetryDelay)
+      : initial_(initial), max_(max) {}
 
   /// Doubles from `first` to `most`; a draw between half and all of it, so that
   /// three nodes that failed together do not come again together.
@@ -26,8 +26,8 @@ class Backoff {
   std::uint32_t attempts() const { return attempts_; }
 
  private:
-  Duration first_;
-  Duration most_;
+  Duration initial_;
+  Duration max_;
   std::uint32_t attempts_ = 0;
 };
 

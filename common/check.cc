@@ -5,9 +5,9 @@
 
 namespace skep {
 
-void check_failed(const char* file, int line, const char* condition, std::string_view words) {
+void check_failed(const char* file, int line, const char* condition, std::string_view message) {
   std::fprintf(stderr, "%s:%d: CHECK(%s): %.*s\n", file, line, condition,
-               static_cast<int>(words.size()), words.data());
+               static_cast<int>(message.size()), message.data());
   std::abort();
 }
 

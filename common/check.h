@@ -7,7 +7,7 @@
 namespace skep {
 
 [[noreturn]] void check_failed(const char* file, int line, const char* condition,
-                               std::string_view words);
+                               std::string_view message);
 
 }  // namespace skep
 

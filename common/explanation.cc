@@ -13,7 +13,7 @@ struct ExplanationPart {
   std::span<const std::string> lines;
 };
 
-std::array<ExplanationPart, 3> parts_of(const Explanation& explanation) {
+std::array<ExplanationPart, 3> labelled_parts(const Explanation& explanation) {
   const std::span cause(&explanation.cause, explanation.cause.empty() ? 0U : 1U);
   return {{{"seen", explanation.evidence}, {"means", cause}, {"next", explanation.fix}}};
 }
@@ -44,7 +44,7 @@ bool requires_operator(Reason reason) {
 std::string full_text(std::string_view message, const Explanation& explanation) {
   constexpr std::size_t kLabelWidth = 7;
   std::string text(message);
-  for (const ExplanationPart& part : parts_of(explanation)) {
+  for (const ExplanationPart& part : labelled_parts(explanation)) {
     std::string label(part.label);
     for (const std::string& line : part.lines) {
       label.resize(kLabelWidth, ' ');
@@ -61,7 +61,7 @@ std::string full_text(const Error& error) {
 
 std::string one_line(std::string_view message, const Explanation& explanation) {
   std::string text = unwrap_lines(message);
-  for (const ExplanationPart& part : parts_of(explanation)) {
+  for (const ExplanationPart& part : labelled_parts(explanation)) {
     std::string separator = (text.empty() ? "" : "; ") + std::string(part.label) + ": ";
     for (const std::string& line : part.lines) {
       text.append(separator).append(unwrap_lines(line));

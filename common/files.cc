@@ -19,44 +19,44 @@
 namespace skep {
 namespace {
 
-Error failed(const std::string& path) {
+Error errno_error(const std::string& path) {
   const Code code = errno == ENOENT ? Code::NotFound : Code::Unavailable;
   return Error{code, path + ": " + std::strerror(errno)};
 }
 
-std::string folder_of(const std::string& path) {
+std::string parent_directory(const std::string& path) {
   const auto slash = path.rfind('/');
   if (slash == std::string::npos) return ".";
   return slash == 0 ? "/" : path.substr(0, slash);
 }
 
 /// A name is on the disk when its folder is.
-Result<void> sync_folder(const std::string& folder) {
-  const Descriptor opened(::open(folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
-  if (!opened.open()) return failed(folder);
+Result<void> sync_directory(const std::string& directory) {
+  const Descriptor opened(::open(directory.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
+  if (!opened.is_open()) return errno_error(directory);
   // Some file systems (overlay of a read-only lower, FUSE) cannot sync a folder and say EINVAL.
-  if (::fsync(opened.get()) != 0 && errno != EINVAL) return failed(folder);
+  if (::fsync(opened.get()) != 0 && errno != EINVAL) return errno_error(directory);
   return {};
 }
 
 Result<void> write_all(int descriptor, std::string_view text) {
   while (!text.empty()) {
-    const ssize_t put = ::write(descriptor, text.data(), text.size());
-    if (put < 0 && errno == EINTR) continue;
-    if (put < 0) return failed("write");
-    text.remove_prefix(static_cast<std::size_t>(put));
+    const ssize_t written = ::write(descriptor, text.data(), text.size());
+    if (written < 0 && errno == EINTR) continue;
+    if (written < 0) return errno_error("write");
+    text.remove_prefix(static_cast<std::size_t>(written));
   }
   return {};
 }
 
-Result<void> write_beside(int descriptor, const std::string& beside, const std::string& path,
+Result<void> write_and_rename(int descriptor, const std::string& temporary, const std::string& path,
                           std::string_view text, std::uint32_t mode) {
-  if (::fchmod(descriptor, static_cast<mode_t>(mode)) != 0) return failed(beside);
+  if (::fchmod(descriptor, static_cast<mode_t>(mode)) != 0) return errno_error(temporary);
   auto written = write_all(descriptor, text);
   if (!written) return std::move(written).error().within(path);
-  if (::fsync(descriptor) != 0) return failed(beside);
-  if (::rename(beside.c_str(), path.c_str()) != 0) return failed(path);
-  return sync_folder(folder_of(path));
+  if (::fsync(descriptor) != 0) return errno_error(temporary);
+  if (::rename(temporary.c_str(), path.c_str()) != 0) return errno_error(path);
+  return sync_directory(parent_directory(path));
 }
 
 }  // namespace
@@ -64,101 +64,101 @@ Result<void> write_beside(int descriptor, const std::string& beside, const std::
 Result<std::optional<std::string>> read_file(const std::string& path, Bytes max) {
   // A pipe that nobody writes to would hold even the open.
   const Descriptor file(::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK));
-  if (!file.open()) {
+  if (!file.is_open()) {
     if (errno == ENOENT || errno == ENOTDIR) return std::optional<std::string>{};
-    return failed(path);
+    return errno_error(path);
   }
-  struct stat seen {};
-  if (::fstat(file.get(), &seen) != 0) return failed(path);
-  if (!S_ISREG(seen.st_mode) && !S_ISDIR(seen.st_mode)) {
+  struct stat info {};
+  if (::fstat(file.get(), &info) != 0) return errno_error(path);
+  if (!S_ISREG(info.st_mode) && !S_ISDIR(info.st_mode)) {
     return Error{Code::Invalid, path + ": is no regular file"};
   }
   std::string text;
   std::array<char, 4096> buffer;
   for (;;) {
-    const ssize_t got = ::read(file.get(), buffer.data(), buffer.size());
-    if (got < 0 && errno == EINTR) continue;
-    if (got < 0) return failed(path);
-    if (got == 0) return std::optional(std::move(text));
-    text.append(buffer.data(), static_cast<std::size_t>(got));
+    const ssize_t bytes_read = ::read(file.get(), buffer.data(), buffer.size());
+    if (bytes_read < 0 && errno == EINTR) continue;
+    if (bytes_read < 0) return errno_error(path);
+    if (bytes_read == 0) return std::optional(std::move(text));
+    text.append(buffer.data(), static_cast<std::size_t>(bytes_read));
     if (text.size() > max.count) {
-      return Error{Code::Invalid, path + ": larger than " + words(max)};
+      return Error{Code::Invalid, path + ": larger than " + format_bytes(max)};
     }
   }
 }
 
 Result<void> replace_file(const std::string& path, std::string_view text, std::uint32_t mode) {
-  auto folder = make_folder(folder_of(path));
-  if (!folder) return std::move(folder).error();
-  std::string beside = path + ".XXXXXX";
-  const Descriptor file(::mkostemp(beside.data(), O_CLOEXEC));
-  if (!file.open()) return failed(beside);
-  auto written = write_beside(file.get(), beside, path, text, mode);
-  if (!written) ::unlink(beside.c_str());
+  auto directory = make_directory(parent_directory(path));
+  if (!directory) return std::move(directory).error();
+  std::string temporary = path + ".XXXXXX";
+  const Descriptor file(::mkostemp(temporary.data(), O_CLOEXEC));
+  if (!file.is_open()) return errno_error(temporary);
+  auto written = write_and_rename(file.get(), temporary, path, text, mode);
+  if (!written) ::unlink(temporary.c_str());
   return written;
 }
 
-Result<void> flush_file_system(const std::string& folder) {
-  const Descriptor there(::open(folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
-  if (!there.open() || ::syncfs(there.get()) != 0) return failed(folder);
+Result<void> sync_file_system(const std::string& directory) {
+  const Descriptor opened(::open(directory.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
+  if (!opened.is_open() || ::syncfs(opened.get()) != 0) return errno_error(directory);
   return {};
 }
 
 Result<void> remove_file(const std::string& path) {
   if (::unlink(path.c_str()) != 0) {
     if (errno == ENOENT || errno == ENOTDIR) return {};
-    return failed(path);
+    return errno_error(path);
   }
-  return sync_folder(folder_of(path));
+  return sync_directory(parent_directory(path));
 }
 
-Result<void> make_folder(const std::string& path, std::uint32_t mode) {
-  struct stat seen {};
-  if (::stat(path.c_str(), &seen) == 0) {
-    if (S_ISDIR(seen.st_mode)) return {};
+Result<void> make_directory(const std::string& path, std::uint32_t mode) {
+  struct stat info {};
+  if (::stat(path.c_str(), &info) == 0) {
+    if (S_ISDIR(info.st_mode)) return {};
     return Error{Code::Unavailable, path + ": is there, and no folder"};
   }
-  const std::string parent = folder_of(path);
+  const std::string parent = parent_directory(path);
   if (parent != path) {
-    auto above = make_folder(parent);
-    if (!above) return std::move(above).error();
+    auto created = make_directory(parent);
+    if (!created) return std::move(created).error();
   }
   // Whoever is killed behind it leaves no folder that others cannot read, and nobody mends.
   if (::mkdir(path.c_str(), static_cast<mode_t>(mode)) != 0) {
     if (errno == EEXIST) return {};
-    return failed(path);
+    return errno_error(path);
   }
   // The umask has no say.
-  if (::chmod(path.c_str(), static_cast<mode_t>(mode)) != 0) return failed(path);
-  return sync_folder(parent);
+  if (::chmod(path.c_str(), static_cast<mode_t>(mode)) != 0) return errno_error(path);
+  return sync_directory(parent);
 }
 
-Result<std::optional<std::vector<std::string>>> list_folder(const std::string& path) {
-  const auto close = [](DIR* folder) { ::closedir(folder); };
-  const std::unique_ptr<DIR, decltype(close)> folder(::opendir(path.c_str()), close);
-  if (folder == nullptr) {
+Result<std::optional<std::vector<std::string>>> list_directory(const std::string& path) {
+  const auto close = [](DIR* directory) { ::closedir(directory); };
+  const std::unique_ptr<DIR, decltype(close)> directory(::opendir(path.c_str()), close);
+  if (directory == nullptr) {
     if (errno == ENOENT || errno == ENOTDIR) return std::optional<std::vector<std::string>>{};
-    return failed(path);
+    return errno_error(path);
   }
   std::vector<std::string> names;
   errno = 0;
-  while (const dirent* entry = ::readdir(folder.get())) {
+  while (const dirent* entry = ::readdir(directory.get())) {
     const std::string_view name(entry->d_name);
     if (name != "." && name != "..") names.emplace_back(name);
   }
-  if (errno != 0) return failed(path);
+  if (errno != 0) return errno_error(path);
   std::sort(names.begin(), names.end());
   return std::optional(std::move(names));
 }
 
-Result<FileLock> FileLock::take(const std::string& path) {
-  auto folder = make_folder(folder_of(path));
-  if (!folder) return std::move(folder).error();
+Result<FileLock> FileLock::try_acquire(const std::string& path) {
+  auto directory = make_directory(parent_directory(path));
+  if (!directory) return std::move(directory).error();
   Descriptor file(::open(path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600));
-  if (!file.open()) return failed(path);
+  if (!file.is_open()) return errno_error(path);
   if (::flock(file.get(), LOCK_EX | LOCK_NB) != 0) {
     if (errno == EWOULDBLOCK) return Error{Code::Unavailable, path + ": held by another process"};
-    return failed(path);
+    return errno_error(path);
   }
   return FileLock(file.release());
 }

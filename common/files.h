@@ -26,19 +26,19 @@ Result<void> replace_file(const std::string& path, std::string_view text,
 Result<void> remove_file(const std::string& path);
 
 /// All that was written into the file system of this folder is on its disk.
-Result<void> flush_file_system(const std::string& folder);
+Result<void> sync_file_system(const std::string& directory);
 
 /// With its parents; an existing one is well.
-Result<void> make_folder(const std::string& path, std::uint32_t mode = 0755);
+Result<void> make_directory(const std::string& path, std::uint32_t mode = 0755);
 
 /// Names in it, sorted; nothing where there is no such folder.
-Result<std::optional<std::vector<std::string>>> list_folder(const std::string& path);
+Result<std::optional<std::vector<std::string>>> list_directory(const std::string& path);
 
 /// An exclusive lock on a file, held until destruction or the end of the process.
 class FileLock {
  public:
   /// Code::Unavailable when somebody holds it.
-  static Result<FileLock> take(const std::string& path);
+  static Result<FileLock> try_acquire(const std::string& path);
   FileLock(FileLock&& other) noexcept;
   FileLock& operator=(FileLock&& other) noexcept;
   FileLock(const FileLock&) = delete;

@@ -24,12 +24,12 @@ using ClusterId = Id<struct ClusterKind>;  // 16 lower-case hex digits, made onc
 using InstanceId =
     Id<struct InstanceKind>;  // one life of a ledger; changes when a ledger is imported or adopted
 using NodeId = Id<struct NodeKind>;    // host name of a node: "sw1"
-using RoomName = Id<struct RoomKind>;  // "partition"
+using ReconcilerName = Id<struct ReconcilerKind>;  // "partition"
 
 /// Rises with every start from an imported, restored or adopted ledger.
 using Term = std::uint64_t;
 /// Rises with every NodeSpec that differs from the one before.
-using GoalNumber = std::uint64_t;
+using Generation = std::uint64_t;
 /// Rises with every attempt to seed; the ledger has it before any node hears of it.
 using Epoch = std::uint64_t;
 

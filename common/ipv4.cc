@@ -52,18 +52,18 @@ std::optional<Subnet> parse_cidr(std::string_view text) {
 }
 
 Result<Subnet> parse_subnet(std::string_view text) {
-  const std::string given(text);
+  const std::string input(text);
   if (parse_ipv4(text)) {
-    return Error{Code::Invalid, "\"" + given + "\" has no length; write " + given + "/24"};
+    return Error{Code::Invalid, "\"" + input + "\" has no length; write " + input + "/24"};
   }
   const auto subnet = parse_cidr(text);
   if (!subnet) {
-    return Error{Code::Invalid, "\"" + given + "\" is not a subnet; write one like 10.78.0.0/24"};
+    return Error{Code::Invalid, "\"" + input + "\" is not a subnet; write one like 10.78.0.0/24"};
   }
   if (subnet->address != subnet->first()) {
     const Subnet network{.address = subnet->first(), .prefix = subnet->prefix};
     return Error{Code::Invalid,
-                 given + " is an address in the network " + to_string(network) + "; write that"};
+                 input + " is an address in the network " + to_string(network) + "; write that"};
   }
   return *subnet;
 }
@@ -73,14 +73,14 @@ std::string to_string(const Subnet& subnet) {
 }
 
 bool is_private(const Subnet& subnet) {
-  return std::ranges::any_of(kPrivateRanges, [&](const Subnet& known) {
-    return known.prefix <= subnet.prefix && known.contains(subnet.address);
+  return std::ranges::any_of(kPrivateRanges, [&](const Subnet& range) {
+    return range.prefix <= subnet.prefix && range.contains(subnet.address);
   });
 }
 
 bool is_unusable(const Subnet& subnet) {
   return std::ranges::any_of(kUnusableRanges,
-                             [&](const Subnet& known) { return known.overlaps(subnet); });
+                             [&](const Subnet& range) { return range.overlaps(subnet); });
 }
 
 }  // namespace skep

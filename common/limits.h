@@ -11,24 +11,24 @@ namespace skep {
 
 /// Between TERM and KILL for a process group past its deadline: dpkg and mkfs
 /// need seconds to leave a clean state, and nobody waits longer for a dead tool.
-constexpr Duration kTermToKill{10'000};
+constexpr Duration kKillGracePeriod{10'000};
 
 /// How often a running tool is looked at for cancellation, silence and an end
 /// that left its pipes open.  Kernels before 5.3 have no descriptor for that.
-constexpr Duration kProcessTick{100};
+constexpr Duration kProcessPollInterval{100};
 
 /// A program that ended while a child of its own holds its pipes (a daemon it
 /// started): what is still in them arrives at once, nobody waits for more.
-constexpr Duration kDrainAfterEnd{200};
+constexpr Duration kPipeDrainTimeout{200};
 
 /// A line longer than this is handed on in pieces.
-constexpr Bytes kLineMax = kib(64);
+constexpr Bytes kMaxLineLength = kib(64);
 
 /// One read from a pipe: the size of a Linux pipe.
-constexpr std::size_t kPipeRead = 64U << 10U;
+constexpr std::size_t kMaxPipeRead = 64U << 10U;
 
 /// The wait before a next try, doubling to the most.
-constexpr Duration kRetryFirst{500};
-constexpr Duration kRetryMost{30'000};
+constexpr Duration kInitialRetryDelay{500};
+constexpr Duration kMaxRetryDelay{30'000};
 
 }  // namespace skep

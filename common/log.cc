@@ -9,7 +9,7 @@ namespace {
 
 constexpr const char* kName = "skep";
 
-void quote(std::string& line, std::string_view text) {
+void append_quoted(std::string& line, std::string_view text) {
   const bool plain = !text.empty() && text.find_first_of(" =\"\n\t") == std::string_view::npos;
   if (plain) {
     line += text;
@@ -36,12 +36,12 @@ void write(spdlog::level::level_enum level, std::string_view event, Fields field
     line += ' ';
     line += field.key;
     line += '=';
-    quote(line, field.value);
+    append_quoted(line, field.value);
   }
   logger->log(level, spdlog::string_view_t(line.data(), line.size()));
 }
 
-void use(std::shared_ptr<spdlog::logger> logger) {
+void install_logger(std::shared_ptr<spdlog::logger> logger) {
   logger->set_pattern("%Y-%m-%dT%H:%M:%S.%e %l %v");
   logger->flush_on(spdlog::level::info);
   spdlog::set_default_logger(std::move(logger));
@@ -60,12 +60,12 @@ void error(std::string_view event, Fields fields) {
 }
 
 void to_stderr() {
-  use(std::make_shared<spdlog::logger>(kName, std::make_shared<spdlog::sinks::stderr_sink_st>()));
+  install_logger(std::make_shared<spdlog::logger>(kName, std::make_shared<spdlog::sinks::stderr_sink_st>()));
 }
 
 void to_file(const std::string& path) {
   try {
-    use(std::make_shared<spdlog::logger>(
+    install_logger(std::make_shared<spdlog::logger>(
         kName, std::make_shared<spdlog::sinks::basic_file_sink_mt>(path)));
   } catch (const spdlog::spdlog_ex&) {
     to_stderr();

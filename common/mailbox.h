@@ -18,7 +18,7 @@
 namespace skep {
 
 /// The only lock in our programs lives here.
-template <typename Letter>
+template <typename Item>
 class Mailbox {
  public:
   explicit Mailbox(std::size_t limit)
@@ -30,11 +30,11 @@ class Mailbox {
   ~Mailbox() { ::close(descriptor_); }
 
   /// False when it is full or closed; the letter is dropped then.
-  bool put(Letter letter) {
+  bool put(Item item) {
     {
       const std::lock_guard lock(mutex_);
-      if (closed_ || letters_.size() >= limit_) return false;
-      letters_.push_back(std::move(letter));
+      if (closed_ || items_.size() >= limit_) return false;
+      items_.push_back(std::move(item));
     }
     arrived_.notify_one();
     signal();
@@ -42,22 +42,22 @@ class Mailbox {
   }
 
   /// Waits for a letter; nothing once it is closed and empty.
-  std::optional<Letter> take() {
+  std::optional<Item> take() {
     std::unique_lock lock(mutex_);
-    arrived_.wait(lock, [this] { return closed_ || !letters_.empty(); });
+    arrived_.wait(lock, [this] { return closed_ || !items_.empty(); });
     return pop();
   }
 
   /// Without waiting.  Call until nothing comes after the descriptor became readable.
-  std::optional<Letter> try_take() {
+  std::optional<Item> try_take() {
     const std::lock_guard lock(mutex_);
-    if (letters_.size() <= 1) settle();
+    if (items_.size() <= 1) clear_signal();
     return pop();
   }
 
   bool empty() const {
     const std::lock_guard lock(mutex_);
-    return letters_.empty();
+    return items_.empty();
   }
 
   /// Wakes who waits; what lies in it can still be taken.
@@ -76,16 +76,16 @@ class Mailbox {
  private:
   void signal() {
     constexpr std::uint64_t kOne = 1;
-    [[maybe_unused]] const ssize_t told = ::write(descriptor_, &kOne, sizeof kOne);
+    [[maybe_unused]] const ssize_t written = ::write(descriptor_, &kOne, sizeof kOne);
   }
-  void settle() {
+  void clear_signal() {
     std::uint64_t count = 0;
-    [[maybe_unused]] const ssize_t got = ::read(descriptor_, &count, sizeof count);
+    [[maybe_unused]] const ssize_t bytes_read = ::read(descriptor_, &count, sizeof count);
   }
-  std::optional<Letter> pop() {
-    if (letters_.empty()) return std::nullopt;
-    std::optional<Letter> first(std::move(letters_.front()));
-    letters_.pop_front();
+  std::optional<Item> pop() {
+    if (items_.empty()) return std::nullopt;
+    std::optional<Item> first(std::move(items_.front()));
+    items_.pop_front();
     return first;
   }
 
@@ -93,7 +93,7 @@ class Mailbox {
   const int descriptor_;
   mutable std::mutex mutex_;
   std::condition_variable arrived_;
-  std::deque<Letter> letters_;
+  std::deque<Item> items_;
   bool closed_ = false;
 };
 

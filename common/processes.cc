@@ -14,24 +14,24 @@
 #include <optional>
 
 #include "common/check.h"
-#include "common/kept_output.h"
+#include "common/bounded_output.h"
 #include "common/limits.h"
 #include "common/spawn.h"
 
 namespace skep {
 namespace {
 
-constexpr const char* kPath = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
+constexpr const char* kDefaultPath = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
 Tick tick() {
   return SystemClock().now().tick;
 }
 
-std::string said(const char* what) {
+std::string describe_errno(const char* what) {
   return std::string(what) + ": " + std::strerror(errno);
 }
 
-std::vector<std::string> environment_of(const Command& command) {
+std::vector<std::string> child_environment(const Command& command) {
   std::map<std::string, std::string> all;
   if (command.inherit_environment) {
     for (char** entry = environ; entry != nullptr && *entry != nullptr; ++entry) {
@@ -41,7 +41,7 @@ std::vector<std::string> environment_of(const Command& command) {
       all.emplace(text.substr(0, equals), text.substr(equals + 1));
     }
   } else {
-    all = {{"PATH", kPath}, {"LC_ALL", "C"}};
+    all = {{"PATH", kDefaultPath}, {"LC_ALL", "C"}};
   }
   for (const auto& [name, value] : command.environment) all[name] = value;
   std::vector<std::string> out;
@@ -50,77 +50,77 @@ std::vector<std::string> environment_of(const Command& command) {
   return out;
 }
 
-std::string path_of(const Command& command) {
+std::string search_path(const Command& command) {
   const auto own = command.environment.find("PATH");
   if (own != command.environment.end()) return own->second;
   const char* inherited = command.inherit_environment ? std::getenv("PATH") : nullptr;
-  return inherited != nullptr ? inherited : kPath;
+  return inherited != nullptr ? inherited : kDefaultPath;
 }
 
 /// A child that closes its stdin must not end us.
-class WithoutSigpipe {
+class SigpipeBlocker {
  public:
-  WithoutSigpipe() {
+  SigpipeBlocker() {
     sigemptyset(&pipe_);
     sigaddset(&pipe_, SIGPIPE);
-    pthread_sigmask(SIG_BLOCK, &pipe_, &before_);
+    pthread_sigmask(SIG_BLOCK, &pipe_, &previous_mask_);
   }
-  WithoutSigpipe(const WithoutSigpipe&) = delete;
-  WithoutSigpipe& operator=(const WithoutSigpipe&) = delete;
-  ~WithoutSigpipe() {
-    const timespec at_once{};
-    while (sigtimedwait(&pipe_, nullptr, &at_once) > 0) {
+  SigpipeBlocker(const SigpipeBlocker&) = delete;
+  SigpipeBlocker& operator=(const SigpipeBlocker&) = delete;
+  ~SigpipeBlocker() {
+    const timespec no_wait{};
+    while (sigtimedwait(&pipe_, nullptr, &no_wait) > 0) {
     }
-    pthread_sigmask(SIG_SETMASK, &before_, nullptr);
+    pthread_sigmask(SIG_SETMASK, &previous_mask_, nullptr);
   }
 
  private:
   sigset_t pipe_{};
-  sigset_t before_{};
+  sigset_t previous_mask_{};
 };
 
 /// One program from its start to its end; step() may be called until it says so.
-class Run {
+class ChildProcess {
  public:
-  explicit Run(const Command& command)
+  explicit ChildProcess(const Command& command)
       : command_(command),
-        out_{Descriptor(), KeptOutput(command.keep), {}},
-        err_{Descriptor(), KeptOutput(command.keep), {}} {}
+        out_{Descriptor(), BoundedOutput(command.max_output), {}},
+        err_{Descriptor(), BoundedOutput(command.max_output), {}} {}
 
   Result<void> start();
   bool step();  // false: ended
-  Result<Ended> end();
+  Result<ProcessResult> finish();
 
  private:
   struct Stream {
     Descriptor pipe;
-    KeptOutput kept;
-    LineCutter lines;
+    BoundedOutput output;
+    LineSplitter lines;
   };
 
   void wait_for_pipes();
   void drain(Stream& stream);
-  void feed();
-  bool has_ended() const;
-  void look_at_limits(Tick now);
-  void begin_to_end(std::string why, Tick now);
+  void write_input();
+  bool has_exited() const;
+  void enforce_limits(Tick now);
+  void terminate(std::string cause, Tick now);
 
   const Command& command_;
   pid_t child_ = -1;
   Descriptor in_;
-  std::size_t fed_ = 0;
+  std::size_t input_written_ = 0;
   Stream out_;
   Stream err_;
   Tick started_{};
   Tick last_output_{};
-  std::optional<Tick> ended_at_;
+  std::optional<Tick> exited_at_;
   std::optional<Tick> kill_at_;  // TERM was sent
-  std::string given_up_;         // why it was ended by us
+  std::string termination_cause_;         // why it was ended by us
 };
 
-Result<void> Run::start() {
+Result<void> ChildProcess::start() {
   CHECK(!command_.argv.empty(), "a command without a program");
-  auto program = find_program(command_.argv[0], path_of(command_));
+  auto program = find_program(command_.argv[0], search_path(command_));
   if (!program) return std::move(program).error();
   auto out = make_pipe();
   if (!out) return std::move(out).error();
@@ -128,141 +128,141 @@ Result<void> Run::start() {
   if (!err) return std::move(err).error();
   Pipe in;
   if (!command_.input.empty()) {
-    auto made = make_pipe();
-    if (!made) return std::move(made).error();
-    in = std::move(*made);
+    auto created = make_pipe();
+    if (!created) return std::move(created).error();
+    in = std::move(*created);
   }
-  auto child = spawn({*program, command_.argv, environment_of(command_), in.read.get(),
-                      out->write.get(), err->write.get(), command_.own_session});
+  auto child = spawn({*program, command_.argv, child_environment(command_), in.read.get(),
+                      out->write.get(), err->write.get(), command_.new_session});
   if (!child) return std::move(child).error();
   child_ = *child;
   in_ = std::move(in.write);
   out_.pipe = std::move(out->read);
   err_.pipe = std::move(err->read);
   for (const Descriptor* pipe : {&in_, &out_.pipe, &err_.pipe}) {
-    if (pipe->open()) ::fcntl(pipe->get(), F_SETFL, O_NONBLOCK);
+    if (pipe->is_open()) ::fcntl(pipe->get(), F_SETFL, O_NONBLOCK);
   }
   started_ = last_output_ = tick();
   return {};
 }
 
-bool Run::step() {
+bool ChildProcess::step() {
   wait_for_pipes();
   const Tick now = tick();
-  if (!ended_at_ && has_ended()) ended_at_ = now;
-  const bool pipes_done = !out_.pipe.open() && !err_.pipe.open();
-  if (ended_at_ && (pipes_done || now - *ended_at_ >= kDrainAfterEnd)) return false;
-  look_at_limits(now);
+  if (!exited_at_ && has_exited()) exited_at_ = now;
+  const bool pipes_done = !out_.pipe.is_open() && !err_.pipe.is_open();
+  if (exited_at_ && (pipes_done || now - *exited_at_ >= kPipeDrainTimeout)) return false;
+  enforce_limits(now);
   return true;
 }
 
-void Run::wait_for_pipes() {
-  std::array<pollfd, 3> wanted{};
+void ChildProcess::wait_for_pipes() {
+  std::array<pollfd, 3> fds{};
   nfds_t count = 0;
   for (const Stream* stream : {&out_, &err_}) {
-    if (stream->pipe.open()) wanted[count++] = {stream->pipe.get(), POLLIN, 0};
+    if (stream->pipe.is_open()) fds[count++] = {stream->pipe.get(), POLLIN, 0};
   }
   const bool pipes_done = count == 0;
-  if (in_.open()) wanted[count++] = {in_.get(), POLLOUT, 0};
+  if (in_.is_open()) fds[count++] = {in_.get(), POLLOUT, 0};
   // Who closed both pipes is about to end: its end has no descriptor to wait on.
-  constexpr Duration kAboutToEnd{2};
-  const Duration most = pipes_done && !ended_at_ && !in_.open() ? kAboutToEnd : kProcessTick;
-  ::poll(wanted.data(), count, static_cast<int>(most.count()));
-  if (in_.open()) feed();
+  constexpr Duration kExitPollInterval{2};
+  const Duration timeout = pipes_done && !exited_at_ && !in_.is_open() ? kExitPollInterval : kProcessPollInterval;
+  ::poll(fds.data(), count, static_cast<int>(timeout.count()));
+  if (in_.is_open()) write_input();
   drain(out_);
   drain(err_);
 }
 
-void Run::drain(Stream& stream) {
-  if (!stream.pipe.open()) return;
+void ChildProcess::drain(Stream& stream) {
+  if (!stream.pipe.is_open()) return;
   std::array<char, 4096> buffer;
-  for (std::size_t total = 0; total < kPipeRead;) {
-    const ssize_t got = ::read(stream.pipe.get(), buffer.data(), buffer.size());
-    if (got < 0 && errno == EINTR) continue;
-    if (got < 0 && errno == EAGAIN) return;
-    if (got <= 0) {
+  for (std::size_t total = 0; total < kMaxPipeRead;) {
+    const ssize_t bytes_read = ::read(stream.pipe.get(), buffer.data(), buffer.size());
+    if (bytes_read < 0 && errno == EINTR) continue;
+    if (bytes_read < 0 && errno == EAGAIN) return;
+    if (bytes_read <= 0) {
       stream.pipe.close();
       return;
     }
-    const std::string_view bytes(buffer.data(), static_cast<std::size_t>(got));
-    stream.kept.add(bytes);
+    const std::string_view bytes(buffer.data(), static_cast<std::size_t>(bytes_read));
+    stream.output.add(bytes);
     stream.lines.add(bytes, command_.on_line);
     last_output_ = tick();
     total += bytes.size();
   }
 }
 
-void Run::feed() {
-  while (fed_ < command_.input.size()) {
-    const ssize_t put =
-        ::write(in_.get(), command_.input.data() + fed_, command_.input.size() - fed_);
-    if (put < 0 && errno == EINTR) continue;
-    if (put < 0 && errno == EAGAIN) return;
-    if (put < 0) break;  // it does not want to read: its status tells whether that is well
-    fed_ += static_cast<std::size_t>(put);
+void ChildProcess::write_input() {
+  while (input_written_ < command_.input.size()) {
+    const ssize_t written =
+        ::write(in_.get(), command_.input.data() + input_written_, command_.input.size() - input_written_);
+    if (written < 0 && errno == EINTR) continue;
+    if (written < 0 && errno == EAGAIN) return;
+    if (written < 0) break;  // it does not want to read: its status tells whether that is well
+    input_written_ += static_cast<std::size_t>(written);
   }
   in_.close();
 }
 
-bool Run::has_ended() const {
+bool ChildProcess::has_exited() const {
   // Left unreaped until end(): its number, which is the group's, cannot be used again before.
-  siginfo_t seen{};
-  const int asked = ::waitid(P_PID, static_cast<id_t>(child_), &seen, WEXITED | WNOHANG | WNOWAIT);
-  return asked < 0 || seen.si_pid == child_;
+  siginfo_t info{};
+  const int result = ::waitid(P_PID, static_cast<id_t>(child_), &info, WEXITED | WNOHANG | WNOWAIT);
+  return result < 0 || info.si_pid == child_;
 }
 
-void Run::look_at_limits(Tick now) {
+void ChildProcess::enforce_limits(Tick now) {
   if (kill_at_) {
     if (now >= *kill_at_) ::kill(-child_, SIGKILL);
     return;
   }
-  if (ended_at_) return;
+  if (exited_at_) return;
   if (command_.cancel != nullptr && command_.cancel->load()) {
-    begin_to_end("cancelled", now);
-  } else if (now - started_ >= command_.deadline) {
-    begin_to_end("no end after " + minutes(command_.deadline), now);
-  } else if (command_.silence > Duration{0} && now - last_output_ >= command_.silence) {
-    begin_to_end("no output for " + minutes(command_.silence), now);
+    terminate("cancelled", now);
+  } else if (now - started_ >= command_.timeout) {
+    terminate("no end after " + format_duration(command_.timeout), now);
+  } else if (command_.idle_timeout > Duration{0} && now - last_output_ >= command_.idle_timeout) {
+    terminate("no output for " + format_duration(command_.idle_timeout), now);
   }
 }
 
-void Run::begin_to_end(std::string why, Tick now) {
-  given_up_ = std::move(why);
-  kill_at_ = now + command_.term_to_kill;
+void ChildProcess::terminate(std::string cause, Tick now) {
+  termination_cause_ = std::move(cause);
+  kill_at_ = now + command_.kill_grace_period;
   in_.close();
   ::kill(-child_, SIGTERM);
   ::kill(-child_, SIGCONT);  // a stopped process hears TERM only when it goes on
 }
 
-Result<Ended> Run::end() {
+Result<ProcessResult> ChildProcess::finish() {
   // Whoever of the group did not hear TERM.
-  if (!given_up_.empty()) ::kill(-child_, SIGKILL);
+  if (!termination_cause_.empty()) ::kill(-child_, SIGKILL);
   int status = 0;
   while (::waitpid(child_, &status, 0) < 0 && errno == EINTR) {
   }
   out_.lines.finish(command_.on_line);
   err_.lines.finish(command_.on_line);
-  if (!given_up_.empty()) {
-    std::string words = command_.argv[0] + ": " + given_up_;
+  if (!termination_cause_.empty()) {
+    std::string message = command_.argv[0] + ": " + termination_cause_;
     const std::string last = err_.lines.last().empty() ? out_.lines.last() : err_.lines.last();
-    if (!last.empty()) words += "; its last line: " + last;
-    return Error{Code::TimedOut, std::move(words)};
+    if (!last.empty()) message += "; its last line: " + last;
+    return Error{Code::TimedOut, std::move(message)};
   }
-  Ended ended{0, out_.kept.text(), err_.kept.text()};
-  ended.status = WIFSIGNALED(status) ? 128 + WTERMSIG(status) : WEXITSTATUS(status);
-  return ended;
+  ProcessResult result{0, out_.output.text(), err_.output.text()};
+  result.status = WIFSIGNALED(status) ? 128 + WTERMSIG(status) : WEXITSTATUS(status);
+  return result;
 }
 
 }  // namespace
 
-Result<Ended> run(const Command& command) {
-  const WithoutSigpipe quiet;
-  Run running(command);
-  auto started = running.start();
+Result<ProcessResult> run(const Command& command) {
+  const SigpipeBlocker sigpipe_blocker;
+  ChildProcess child(command);
+  auto started = child.start();
   if (!started) return std::move(started).error();
-  while (running.step()) {
+  while (child.step()) {
   }
-  return running.end();
+  return child.finish();
 }
 
 Error exec(const std::vector<std::string>& argv) {
@@ -276,23 +276,23 @@ Error exec(const std::vector<std::string>& argv) {
   sigset_t before;
   pthread_sigmask(SIG_SETMASK, &none, &before);
   ::execvp(arguments[0], arguments.data());
-  const int reason = errno;
+  const int exec_errno = errno;
   pthread_sigmask(SIG_SETMASK, &before, nullptr);
-  return Error{reason == ENOENT ? Code::NotFound : Code::Unavailable,
-               argv[0] + ": " + std::strerror(reason)};
+  return Error{exec_errno == ENOENT ? Code::NotFound : Code::Unavailable,
+               argv[0] + ": " + std::strerror(exec_errno)};
 }
 
 Result<int> start_detached(const std::vector<std::string>& argv, const std::string& log_path) {
   CHECK(!argv.empty(), "a command without a program");
   Command command{argv};
   command.inherit_environment = true;
-  auto program = find_program(argv[0], path_of(command));
+  auto program = find_program(argv[0], search_path(command));
   if (!program) return std::move(program).error();
   Descriptor log(::open(log_path.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0600));
-  if (!log.open()) return Error{Code::Unavailable, said(log_path.c_str())};
-  Launch launch{*program, argv, environment_of(command), -1, log.get(), log.get()};
-  launch.own_session = true;
-  auto child = spawn(launch);
+  if (!log.is_open()) return Error{Code::Unavailable, describe_errno(log_path.c_str())};
+  SpawnOptions options{*program, argv, child_environment(command), -1, log.get(), log.get()};
+  options.new_session = true;
+  auto child = spawn(options);
   if (!child) return std::move(child).error();
   return static_cast<int>(*child);
 }

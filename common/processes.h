@@ -22,16 +22,16 @@ struct Command {
   std::string input;
   std::map<std::string, std::string> environment;  // added to PATH and LC_ALL=C alone
   bool inherit_environment = false;
-  Duration deadline{60'000};
-  Duration silence{0};  // no output for so long ends it; 0: only the deadline does
-  Bytes keep = mib(1);  // of each stream: head and tail, the middle is cut out
+  Duration timeout{60'000};
+  Duration idle_timeout{0};  // no output for so long ends it; 0: only the deadline does
+  Bytes max_output = mib(1);  // of each stream: head and tail, the middle is cut out
   std::function<void(std::string_view line)> on_line;  // each line of stdout and stderr as it comes
   const std::atomic<bool>* cancel = nullptr;           // set: ended like at the deadline
-  Duration term_to_kill = kTermToKill;
-  bool own_session = false;  // with anybody's share of the processors, whatever ours is (sched(7))
+  Duration kill_grace_period = kKillGracePeriod;
+  bool new_session = false;  // with anybody's share of the processors, whatever ours is (sched(7))
 };
 
-struct Ended {
+struct ProcessResult {
   int status = 0;  // exit status; 128 + signal where a signal ended it
   std::string out;
   std::string err;
@@ -40,7 +40,7 @@ struct Ended {
 /// Blocks.  The child leads a process group of its own and is ended as a group:
 /// TERM, then KILL after 10 s.  Code::NotFound: no such program.
 /// Code::TimedOut: deadline or silence, with the last line it printed.
-Result<Ended> run(const Command& command);
+Result<ProcessResult> run(const Command& command);
 
 /// Replaces this process; comes back only with an Error.
 Error exec(const std::vector<std::string>& argv);

@@ -14,7 +14,7 @@
 namespace skep {
 namespace {
 
-std::vector<char*> pointers(const std::vector<std::string>& texts) {
+std::vector<char*> c_strings(const std::vector<std::string>& texts) {
   std::vector<char*> out;
   out.reserve(texts.size() + 1);
   for (const auto& text : texts) out.push_back(const_cast<char*>(text.c_str()));
@@ -23,31 +23,31 @@ std::vector<char*> pointers(const std::vector<std::string>& texts) {
 }
 
 // From here to exec only what is safe after fork() in a program with threads.
-[[noreturn]] void become(const Launch& launch, char* const* argv, char* const* environment,
-                         int report) {
-  if (launch.own_session) {
+[[noreturn]] void exec_child(const SpawnOptions& options, char* const* argv, char* const* environment,
+                         int error_pipe) {
+  if (options.new_session) {
     ::setsid();
   } else {
     ::setpgid(0, 0);
   }
-  struct sigaction standard {};
-  standard.sa_handler = SIG_DFL;
-  for (int number = 1; number < NSIG; ++number) ::sigaction(number, &standard, nullptr);
+  struct sigaction default_action {};
+  default_action.sa_handler = SIG_DFL;
+  for (int number = 1; number < NSIG; ++number) ::sigaction(number, &default_action, nullptr);
   sigset_t none;
   sigemptyset(&none);
   ::sigprocmask(SIG_SETMASK, &none, nullptr);
 
   const int null = ::open("/dev/null", O_RDWR | O_CLOEXEC);
-  ::dup2(launch.in >= 0 ? launch.in : null, STDIN_FILENO);
-  ::dup2(launch.out >= 0 ? launch.out : null, STDOUT_FILENO);
-  ::dup2(launch.err >= 0 ? launch.err : null, STDERR_FILENO);
+  ::dup2(options.in >= 0 ? options.in : null, STDIN_FILENO);
+  ::dup2(options.out >= 0 ? options.out : null, STDOUT_FILENO);
+  ::dup2(options.err >= 0 ? options.err : null, STDERR_FILENO);
   // A descriptor that a library opened without O_CLOEXEC must not reach the child.
   constexpr unsigned kCloseOnExec = 4;  // CLOSE_RANGE_CLOEXEC, close_range(2), Linux 5.11
   ::syscall(SYS_close_range, 3U, ~0U, kCloseOnExec);
 
-  ::execve(launch.program.c_str(), argv, environment);
-  const int reason = errno;
-  [[maybe_unused]] const ssize_t told = ::write(report, &reason, sizeof reason);
+  ::execve(options.program.c_str(), argv, environment);
+  const int exec_errno = errno;
+  [[maybe_unused]] const ssize_t written = ::write(error_pipe, &exec_errno, sizeof exec_errno);
   ::_exit(127);
 }
 
@@ -61,45 +61,45 @@ Result<Pipe> make_pipe() {
   return Pipe{Descriptor(ends[0]), Descriptor(ends[1])};
 }
 
-Result<pid_t> spawn(const Launch& launch) {
-  auto report = make_pipe();
-  if (!report) return std::move(report).error();
-  auto argv = pointers(launch.argv);
-  auto environment = pointers(launch.environment);
+Result<pid_t> spawn(const SpawnOptions& options) {
+  auto error_pipe = make_pipe();
+  if (!error_pipe) return std::move(error_pipe).error();
+  auto argv = c_strings(options.argv);
+  auto environment = c_strings(options.environment);
 
   const pid_t child = ::fork();
   if (child < 0) {
     return Error{Code::Unavailable, std::string("fork: ") + std::strerror(errno)};
   }
-  if (child == 0) become(launch, argv.data(), environment.data(), report->write.get());
+  if (child == 0) exec_child(options, argv.data(), environment.data(), error_pipe->write.get());
   // In the parent too, so that a kill of the group cannot come before the group.
-  if (!launch.own_session) ::setpgid(child, child);
-  report->write.close();
+  if (!options.new_session) ::setpgid(child, child);
+  error_pipe->write.close();
 
-  int reason = 0;
-  ssize_t got = 0;
+  int exec_errno = 0;
+  ssize_t bytes_read = 0;
   do {
-    got = ::read(report->read.get(), &reason, sizeof reason);
-  } while (got < 0 && errno == EINTR);
-  if (got != sizeof reason) return child;
+    bytes_read = ::read(error_pipe->read.get(), &exec_errno, sizeof exec_errno);
+  } while (bytes_read < 0 && errno == EINTR);
+  if (bytes_read != sizeof exec_errno) return child;
   while (::waitpid(child, nullptr, 0) < 0 && errno == EINTR) {
   }
-  const Code code = reason == ENOENT || reason == ENOTDIR ? Code::NotFound : Code::Unavailable;
-  return Error{code, launch.program + ": " + std::strerror(reason)};
+  const Code code = exec_errno == ENOENT || exec_errno == ENOTDIR ? Code::NotFound : Code::Unavailable;
+  return Error{code, options.program + ": " + std::strerror(exec_errno)};
 }
 
 Result<std::string> find_program(const std::string& program, const std::string& path) {
   if (program.empty()) return Error{Code::NotFound, "a program without a name"};
   if (program.find('/') != std::string::npos) return program;
-  for (std::size_t at = 0; at <= path.size();) {
-    const std::size_t end = std::min(path.find(':', at), path.size());
-    const std::string candidate = path.substr(at, end - at) + "/" + program;
-    struct stat seen {};
-    if (::access(candidate.c_str(), X_OK) == 0 && ::stat(candidate.c_str(), &seen) == 0 &&
-        S_ISREG(seen.st_mode)) {
+  for (std::size_t pos = 0; pos <= path.size();) {
+    const std::size_t end = std::min(path.find(':', pos), path.size());
+    const std::string candidate = path.substr(pos, end - pos) + "/" + program;
+    struct stat info {};
+    if (::access(candidate.c_str(), X_OK) == 0 && ::stat(candidate.c_str(), &info) == 0 &&
+        S_ISREG(info.st_mode)) {
       return candidate;
     }
-    at = end + 1;
+    pos = end + 1;
   }
   return Error{Code::NotFound, program + ": no such program in " + path};
 }

@@ -20,18 +20,18 @@ struct Pipe {
 /// Both ends close on exec.
 Result<Pipe> make_pipe();
 
-struct Launch {
+struct SpawnOptions {
   std::string program;  // a path, found already
   std::vector<std::string> argv;
   std::vector<std::string> environment;  // "NAME=value"
   int in = -1;                           // -1: /dev/null
   int out = -1;
   int err = -1;
-  bool own_session = false;  // else: leads a process group of its own
+  bool new_session = false;  // else: leads a process group of its own
 };
 
 /// The child's process id, once its exec has succeeded.  Code::NotFound: there is no such program.
-Result<pid_t> spawn(const Launch& launch);
+Result<pid_t> spawn(const SpawnOptions& options);
 
 /// Where `program` is in `path` ("/usr/sbin:/usr/bin"); one with a slash is taken as it is.
 Result<std::string> find_program(const std::string& program, const std::string& path);

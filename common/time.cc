@@ -5,7 +5,7 @@
 
 namespace skep {
 
-std::string rfc3339(Utc utc) {
+std::string format_rfc3339(Utc utc) {
   const auto day = std::chrono::floor<std::chrono::days>(utc);
   const std::chrono::year_month_day date(day);
   const std::chrono::hh_mm_ss time(std::chrono::floor<std::chrono::seconds>(utc - day));
@@ -15,7 +15,7 @@ std::string rfc3339(Utc utc) {
                      time.minutes().count(), time.seconds().count());
 }
 
-std::string minutes(Duration duration) {
+std::string format_duration(Duration duration) {
   const auto seconds = std::chrono::duration_cast<std::chrono::seconds>(duration).count();
   if (seconds >= 3600) {
     return fmt::format("{}:{:02}:{:02}", seconds / 3600, seconds / 60 % 60, seconds % 60);

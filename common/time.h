@@ -30,10 +30,10 @@ struct Now {
 };
 
 /// "2026-11-23T02:17:27Z" (RFC 3339).
-std::string rfc3339(Utc utc);
+std::string format_rfc3339(Utc utc);
 
 /// "0:09", "2:51", "1:02:07": minutes and seconds as the screens write them.
-std::string minutes(Duration duration);
+std::string format_duration(Duration duration);
 
 class Clock {
  public:

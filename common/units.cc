@@ -25,30 +25,30 @@ constexpr std::array kUnits{
 
 Result<Bytes> parse_bytes(std::string_view text) {
   std::uint64_t number = 0;
-  const auto [end, problem] = std::from_chars(text.data(), text.data() + text.size(), number);
+  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
   const auto digits = static_cast<std::size_t>(end - text.data());
-  if (problem != std::errc{} || digits == 0) {
+  if (error != std::errc{} || digits == 0) {
     return Error{Code::Invalid, fmt::format("\"{}\" is not a size; write it like 80GiB", text)};
   }
   std::string_view unit = text.substr(digits);
   while (unit.starts_with(' ')) unit.remove_prefix(1);
   if (unit.empty()) {
-    constexpr std::uint64_t kRatherMib = 512;
+    constexpr std::uint64_t kSuggestMibFrom = 512;
     return Error{Code::Invalid, fmt::format("\"{0}\" has no unit; write {0}{1}", text,
-                                            number < kRatherMib ? "GiB" : "MiB")};
+                                            number < kSuggestMibFrom ? "GiB" : "MiB")};
   }
-  for (const Unit& known : kUnits) {
-    if (known.name != unit) continue;
-    if (number > UINT64_MAX / known.bytes) {
+  for (const Unit& candidate : kUnits) {
+    if (candidate.name != unit) continue;
+    if (number > UINT64_MAX / candidate.bytes) {
       return Error{Code::Invalid, fmt::format("\"{}\" is larger than any disk", text)};
     }
-    return Bytes{number * known.bytes};
+    return Bytes{number * candidate.bytes};
   }
   return Error{Code::Invalid,
                fmt::format("\"{}\": unknown unit {}; KiB, MiB, GiB and TiB are known", text, unit)};
 }
 
-std::string words(Bytes bytes) {
+std::string format_bytes(Bytes bytes) {
   constexpr std::array kNames{"KiB", "MiB", "GiB", "TiB"};
   if (bytes.count < 1024) return fmt::format("{} B", bytes.count);
   auto scaled = static_cast<double>(bytes.count) / 1024;

@@ -31,6 +31,6 @@ constexpr Bytes gib(std::uint64_t n) {
 Result<Bytes> parse_bytes(std::string_view text);
 
 /// "8.0 GiB", as the screens write it.
-std::string words(Bytes bytes);
+std::string format_bytes(Bytes bytes);
 
 }  // namespace skep

@@ -30,33 +30,33 @@ std::string metadata(std::string_view name, std::string_view value) {
 
 }  // namespace
 
-Door::Door(const Zmq& zmq) : socket_(zmq, ZMQ_REP) {}
+Authenticator::Authenticator(const ZmqContext& zmq) : socket_(zmq, ZMQ_REP) {}
 
-Result<std::unique_ptr<Door>> Door::open(const Zmq& zmq) {
-  std::unique_ptr<Door> door(new Door(zmq));
-  if (auto set = door->socket_.set(ZMQ_LINGER, 0); !set) return std::move(set).error();
-  if (auto bound = door->socket_.bind("inproc://zeromq.zap.01"); !bound) {
+Result<std::unique_ptr<Authenticator>> Authenticator::open(const ZmqContext& zmq) {
+  std::unique_ptr<Authenticator> authenticator(new Authenticator(zmq));
+  if (auto set = authenticator->socket_.set(ZMQ_LINGER, 0); !set) return std::move(set).error();
+  if (auto bound = authenticator->socket_.bind("inproc://zeromq.zap.01"); !bound) {
     return std::move(bound).error();
   }
-  return door;
+  return authenticator;
 }
 
-void Door::admit(const NodeId& node, std::string_view public_key) {
+void Authenticator::admit(const NodeId& node, std::string_view public_key) {
   revoke(node);
   by_key_[std::string(public_key)] = node;
 }
 
-void Door::revoke(const NodeId& node) {
+void Authenticator::revoke(const NodeId& node) {
   std::erase_if(by_key_, [&](const auto& pair) { return pair.second == node; });
 }
 
-std::optional<NodeId> Door::known(const std::string& user, const std::string& key) const {
+std::optional<NodeId> Authenticator::identify(const std::string& user, const std::string& key) const {
   const auto found = by_key_.find(key);
   if (found == by_key_.end() || found->second.value != user) return std::nullopt;
   return found->second;
 }
 
-void Door::answer() {
+void Authenticator::handle_requests() {
   while (auto request = socket_.receive()) {
     const std::string id = request->size() > 1 ? (*request)[1].bytes : "";
     std::string key;

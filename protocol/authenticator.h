@@ -11,25 +11,25 @@
 
 namespace skep::protocol {
 
-class Door {
+class Authenticator {
  public:
   /// Stands from here on: whoever binds a socket in this context afterwards is guarded.
-  static Result<std::unique_ptr<Door>> open(const Zmq& zmq);
+  static Result<std::unique_ptr<Authenticator>> open(const ZmqContext& zmq);
 
   void admit(const NodeId& node, std::string_view public_key);
   void revoke(const NodeId& node);
 
   /// The node that this user with this key is now; nothing for one that is revoked
   /// or whose key was replaced since its handshake.
-  std::optional<NodeId> known(const std::string& user, const std::string& key) const;
+  std::optional<NodeId> identify(const std::string& user, const std::string& key) const;
 
   /// Answers whoever knocks.  The requests come from ZeroMQ's own thread, by a
   /// socket that is watched beside the others: no thread of ours.
-  void answer();
+  void handle_requests();
   const Socket& socket() const { return socket_; }
 
  private:
-  explicit Door(const Zmq& zmq);
+  explicit Authenticator(const ZmqContext& zmq);
 
   Socket socket_;
   std::unordered_map<std::string, NodeId> by_key_;  // Z85

@@ -102,7 +102,7 @@ void write_value(Writer& out, const T& value) {
     out.unsigned_integer(value.count);
   } else if constexpr (std::is_same_v<T, Duration>) {
     // The receiver would reject the whole message over a longer duration.
-    out.signed_integer(std::clamp(value, -kDurationMax, kDurationMax).count());
+    out.signed_integer(std::clamp(value, -kMaxDuration, kMaxDuration).count());
   } else if constexpr (kIsOptional<T>) {
     value ? write_value(out, *value) : out.nil();
   } else if constexpr (kIsVector<T>) {
@@ -205,7 +205,7 @@ bool read_value(Reader& in, const Value& from, T& to) {
     std::int64_t count = 0;
     if (!in.signed_integer(from, count)) return false;
     to = Duration(count);
-    return (to >= -kDurationMax && to <= kDurationMax) || in.fail("longer than a year");
+    return (to >= -kMaxDuration && to <= kMaxDuration) || in.fail("longer than a year");
   } else if constexpr (std::is_same_v<T, Position>) {
     return read_struct(in, from, to) && (is_uuid(to.uuid) || in.fail("malformed UUID"));
   } else if constexpr (kIsOptional<T>) {

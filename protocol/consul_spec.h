@@ -17,7 +17,7 @@ struct ConsulSpec {
   std::uint32_t bootstrap_expect = 3;
   Secret gossip_key;  // base64 of 32 bytes
   std::vector<std::string> recursors;
-  RegainSpec regain;
+  QuorumRecoverySpec quorum_recovery;
   bool operator==(const ConsulSpec&) const = default;
 };
 

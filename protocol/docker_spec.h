@@ -23,18 +23,18 @@ struct EngineSpec {
   bool operator==(const EngineSpec&) const = default;
 };
 
-enum class SwarmAct : std::uint8_t { Wait, Init, Join };
+enum class SwarmAction : std::uint8_t { Wait, Init, Join };
 
-constexpr EnumNames<3> enum_names(SwarmAct) {
+constexpr EnumNames<3> enum_names(SwarmAction) {
   return {"wait", "init", "join"};
 }
 
 struct SwarmSpec {
-  SwarmAct act = SwarmAct::Wait;      // Init: exactly one node, in the ledger before it hears of it
+  SwarmAction action = SwarmAction::Wait;      // Init: exactly one node, in the ledger before it hears of it
   std::string cluster;                // swarm's own id once known; empty before
   Secret join_token;                  // for Join
   std::vector<std::string> managers;  // "10.77.0.11:2377": whom to join
-  RegainSpec regain;
+  QuorumRecoverySpec quorum_recovery;
   bool operator==(const SwarmSpec&) const = default;
 };
 

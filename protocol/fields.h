@@ -17,18 +17,18 @@ namespace skep::protocol {
 template <typename M, typename T>
 concept Is = std::same_as<std::remove_const_t<M>, T>;
 
-template <Is<Kept> M, typename F>
+template <Is<PersistentState> M, typename F>
 void fields(M& m, F&& f) {
   f("cluster", m.cluster);
   f("term", m.term);
   f("instance", m.instance);
-  f("generation", m.goal);
+  f("generation", m.generation);
   f("epoch", m.epoch);
-  f("bootstrap_epoch", m.begun);
+  f("bootstrap_epoch", m.bootstrap_epoch);
   f("state_uuid", m.state_uuid);
   f("highest_seqno", m.highest_seqno);
-  f("recovery_generation", m.recover_round);
-  f("seqno_reset_epoch", m.lowered_in);
+  f("recovery_generation", m.recovery_generation);
+  f("seqno_reset_epoch", m.seqno_reset_epoch);
 }
 
 template <Is<HostFacts> M, typename F>
@@ -49,7 +49,7 @@ void fields(M& m, F&& f) {
   f("agent_version", m.agent_version);
   f("boot_id", m.boot_id);
   f("facts", m.facts);
-  f("persistent_state", m.kept);
+  f("persistent_state", m.persistent_state);
   f("certificate_request", m.certificate_request);
 }
 
@@ -63,10 +63,10 @@ template <Is<Assign> M, typename F>
 void fields(M& m, F&& f) {
   f("term", m.term);
   f("instance", m.instance);
-  f("generation", m.goal);
+  f("generation", m.generation);
   f("spec", m.spec);
   f("permit", m.permit);
-  f("reconcile_now", m.look_now);
+  f("reconcile_now", m.reconcile_now);
 }
 
 template <Is<Position> M, typename F>
@@ -183,19 +183,19 @@ void fields(M& m, F&& f) {
 
 template <Is<Report> M, typename F>
 void fields(M& m, F&& f) {
-  f("generation", m.goal);
-  f("reconciler", m.room);
+  f("generation", m.generation);
+  f("reconciler", m.reconciler);
   f("stage", m.stage);
   f("state", m.state);
-  f("message", m.words);
+  f("message", m.message);
   f("reason", m.reason);
   f("explanation", m.explanation);
   f("changes", m.changes);
-  f("observations", m.looks);
-  f("elapsed_ms", m.took);
+  f("observations", m.observations);
+  f("elapsed_ms", m.elapsed);
   f("age_ms", m.age);
-  f("findings", m.found);
-  f("join_tokens", m.secrets);
+  f("findings", m.findings);
+  f("join_tokens", m.join_tokens);
 }
 
 template <Is<GaleraLoad> M, typename F>
@@ -211,14 +211,14 @@ void fields(M& m, F&& f) {
 
 template <Is<GaleraTransfer> M, typename F>
 void fields(M& m, F&& f) {
-  f("in_progress", m.under_way);
+  f("in_progress", m.in_progress);
   f("bytes", m.bytes);
-  f("stalled_ms", m.still);
+  f("stalled_ms", m.stalled);
 }
 
 template <Is<Sentinel> M, typename F>
 void fields(M& m, F&& f) {
-  f("heartbeat", m.beat);
+  f("heartbeat", m.heartbeat);
   f("rows", m.rows);
   f("digest", m.digest);
   f("committed", m.committed);
@@ -262,7 +262,7 @@ void fields(M& m, F&& f) {
   f("boot_id", m.boot_id);
   f("sequence", m.sequence);
   f("age_ms", m.age);
-  f("generation", m.goal);
+  f("generation", m.generation);
   f("stage", m.stage);
   f("galera", m.galera);
   f("consul_role", m.consul_role);
@@ -273,7 +273,7 @@ void fields(M& m, F&& f) {
   f("clock_offset_ms", m.clock_offset);
   f("good_samples", m.good_samples);
   f("volumes", m.volumes);
-  f("engine_responsive", m.engine_answers);
+  f("engine_responsive", m.engine_responsive);
   f("engine_fault", m.engine_fault);
   f("drift", m.drift);
   f("set_aside", m.set_aside);
@@ -283,10 +283,10 @@ template <Is<LogLines> M, typename F>
 void fields(M& m, F&& f) {
   f("container", m.container);
   f("lines", m.lines);
-  f("dropped", m.left_out);
+  f("dropped", m.dropped);
 }
 
-template <Is<LogWanted> M, typename F>
+template <Is<LogRequest> M, typename F>
 void fields(M& m, F&& f) {
   f("container", m.container);
   f("lines", m.lines);
@@ -295,7 +295,7 @@ void fields(M& m, F&& f) {
 template <Is<Refusal> M, typename F>
 void fields(M& m, F&& f) {
   f("sequence", m.sequence);
-  f("message", m.words);
+  f("message", m.message);
   f("reason", m.reason);
 }
 
@@ -306,7 +306,7 @@ void fields(M& m, F&& f) {
   f("overlay_address", m.overlay_address);
   f("consul_server", m.consul_server);
   f("swarm_manager", m.swarm_manager);
-  f("excluded", m.left_out);
+  f("excluded", m.excluded);
 }
 
 template <Is<PackagesSpec> M, typename F>
@@ -325,7 +325,7 @@ void fields(M& m, F&& f) {
   f("mysql", m.mysql);
   f("docker_path", m.docker_path);
   f("mysql_path", m.mysql_path);
-  f("approved_disk", m.given);
+  f("approved_disk", m.approved_disk);
 }
 
 template <Is<ResolvSpec> M, typename F>
@@ -345,10 +345,10 @@ void fields(M& m, F&& f) {
   f("images", m.images);
 }
 
-template <Is<RegainSpec> M, typename F>
+template <Is<QuorumRecoverySpec> M, typename F>
 void fields(M& m, F&& f) {
   f("number", m.number);
-  f("rejoin", m.anew);
+  f("rejoin", m.rejoin);
 }
 
 template <Is<ConsulSpec> M, typename F>
@@ -358,16 +358,16 @@ void fields(M& m, F&& f) {
   f("bootstrap_expect", m.bootstrap_expect);
   f("gossip_key", m.gossip_key);
   f("recursors", m.recursors);
-  f("quorum_recovery", m.regain);
+  f("quorum_recovery", m.quorum_recovery);
 }
 
 template <Is<SwarmSpec> M, typename F>
 void fields(M& m, F&& f) {
-  f("action", m.act);
+  f("action", m.action);
   f("cluster", m.cluster);
   f("join_token", m.join_token);
   f("managers", m.managers);
-  f("quorum_recovery", m.regain);
+  f("quorum_recovery", m.quorum_recovery);
 }
 
 template <Is<NetworkSpec> M, typename F>
@@ -392,14 +392,14 @@ void fields(M& m, F&& f) {
   f("stopped", m.stopped);
   f("fresh", m.fresh);
   f("epoch", m.epoch);
-  f("bootstrap_node", m.seeder);
-  f("bootstrap_mode", m.seed);
-  f("bootstrap_position", m.seed_position);
+  f("bootstrap_node", m.bootstrap_node);
+  f("bootstrap_mode", m.bootstrap_mode);
+  f("bootstrap_position", m.bootstrap_position);
   f("state_uuid", m.state_uuid);
   f("highest_seqno", m.highest_seqno);
-  f("recovery_generation", m.recover_round);
-  f("force_sst", m.anew);
-  f("seqno_reset_epoch", m.lowered_in);
+  f("recovery_generation", m.recovery_generation);
+  f("force_sst", m.force_sst);
+  f("seqno_reset_epoch", m.seqno_reset_epoch);
 }
 
 template <Is<NodeSpec> M, typename F>
@@ -407,8 +407,8 @@ void fields(M& m, F&& f) {
   f("cluster", m.cluster);
   f("cluster_name", m.cluster_name);
   f("node", m.node);
-  f("target_stage", m.until);
-  f("wait_message", m.waits_for);
+  f("target_stage", m.target_stage);
+  f("wait_message", m.wait_message);
   f("wait_reason", m.wait_reason);
   f("down", m.down);
   f("purge", m.purge);

@@ -15,9 +15,9 @@
 
 namespace skep::protocol {
 
-enum class SeedKind : std::uint8_t { None, Empty, From };
+enum class BootstrapMode : std::uint8_t { None, Empty, FromPosition };
 
-constexpr EnumNames<3> enum_names(SeedKind) {
+constexpr EnumNames<3> enum_names(BootstrapMode) {
   return {"none", "empty", "from_position"};
 }
 
@@ -34,15 +34,15 @@ struct GaleraSpec {
   bool run = false;      // the gate is open: start the member and keep it running
   bool stopped = false;  // `down`: stop it in order and leave it so
   bool fresh = false;    // nobody has data: this join may take rsync (galera.md 10.1)
-  bool anew = false;     // its data are of another branch: it joins by a whole copy
+  bool force_sst = false;     // its data are of another branch: it joins by a whole copy
   Epoch epoch = 0;       // the highest that the ledger knows
-  NodeId seeder;         // who seeds in this epoch
-  SeedKind seed = SeedKind::None;
-  std::optional<Position> seed_position;  // Set for SeedKind::From.
+  NodeId bootstrap_node;         // who seeds in this epoch
+  BootstrapMode bootstrap_mode = BootstrapMode::None;
+  std::optional<Position> bootstrap_position;  // Set for SeedKind::From.
   std::string state_uuid;                 // pinned; empty before the first seed is Synced
   std::int64_t highest_seqno = -1;
-  Epoch lowered_in = 0;  // since its seed highest_seqno counts as told here, though it was higher
-  std::uint64_t recover_round = 0;  // census: find the position again when this rises
+  Epoch seqno_reset_epoch = 0;  // since its seed highest_seqno counts as told here, though it was higher
+  std::uint64_t recovery_generation = 0;  // census: find the position again when this rises
   bool operator==(const GaleraSpec&) const = default;
 };
 

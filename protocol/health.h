@@ -30,15 +30,15 @@ struct GaleraLoad {
 
 /// A state transfer towards this member, told by process and files: no SQL answers meanwhile.
 struct GaleraTransfer {
-  bool under_way = false;  // sst_in_progress lies there, or a wsrep_sst_ program runs
+  bool in_progress = false;  // sst_in_progress lies there, or a wsrep_sst_ program runs
   Bytes bytes;             // in the data folder
-  Duration still{0};       // since they last grew
+  Duration stalled{0};       // since they last grew
   bool operator==(const GaleraTransfer&) const = default;
 };
 
 /// The sentinel's rows as this member has them, read after a causal wait.
 struct Sentinel {
-  std::uint64_t beat = 0;  // of the newest row
+  std::uint64_t heartbeat = 0;  // of the newest row
   std::uint32_t rows = 0;
   std::string digest;           // of all of them
   std::int64_t committed = -1;  // wsrep_last_committed, read after the same wait
@@ -116,7 +116,7 @@ struct Health {
   std::string boot_id;
   std::uint64_t sequence = 0;
   Duration age{0};
-  GoalNumber goal = 0;
+  Generation generation = 0;
   Stage stage = Stage::Enrolled;  // as the agent's proved rooms say
   GaleraSample galera;
   ConsulRole consul_role = ConsulRole::None;
@@ -127,7 +127,7 @@ struct Health {
   Duration clock_offset{0};
   std::uint32_t good_samples = 0;         // in a row that looked like serving
   std::map<std::string, Volume> volumes;  // "docker", "mysql"
-  bool engine_answers = true;             // false: asked lately, in vain
+  bool engine_responsive = true;             // false: asked lately, in vain
   std::string engine_fault;  // "3 starts in a row came to nothing: ..."; empty: it starts what it
                              // is told to
   std::vector<std::string> drift;  // what differs from the goal here and was not mended, in words

@@ -41,7 +41,7 @@ struct DiskSpec {
   Bytes mysql;                       // 0: what remains
   std::string docker_path = "/var/lib/docker";
   std::string mysql_path = "/opt/mysql";  // the data directory is <mysql_path>/data
-  std::optional<std::string> given;  // a disk that a person gave: its serial, or else its place
+  std::optional<std::string> approved_disk;  // a disk that a person gave: its serial, or else its place
   bool operator==(const DiskSpec&) const = default;
 };
 

@@ -19,18 +19,18 @@
 namespace skep::protocol {
 
 /// What an agent keeps across restarts, and says at every Hello.
-struct Kept {
+struct PersistentState {
   ClusterId cluster;  // empty: belongs to nobody yet
   Term term = 0;
   InstanceId instance;
-  GoalNumber goal = 0;
+  Generation generation = 0;
   Epoch epoch = 0;         // highest seed epoch promised
-  Epoch begun = 0;         // highest that it was told to seed in, by the term that it obeys
+  Epoch bootstrap_epoch = 0;         // highest that it was told to seed in, by the term that it obeys
   std::string state_uuid;  // pinned
   std::int64_t highest_seqno = -1;
-  Epoch lowered_in = 0;  // the last epoch in which that was lowered
-  std::uint64_t recover_round = 0;
-  bool operator==(const Kept&) const = default;
+  Epoch seqno_reset_epoch = 0;  // the last epoch in which that was lowered
+  std::uint64_t recovery_generation = 0;
+  bool operator==(const PersistentState&) const = default;
 };
 
 /// What the host is: looked at once a start.
@@ -52,7 +52,7 @@ struct Hello {
   std::string agent_version;
   std::string boot_id;
   HostFacts facts;
-  Kept kept;
+  PersistentState persistent_state;
   std::string certificate_request;  // PEM, for the engine's certificate
   bool operator==(const Hello&) const = default;
 };
@@ -68,34 +68,34 @@ struct Permit {
 struct Assign {
   Term term = 0;
   InstanceId instance;
-  GoalNumber goal = 0;
+  Generation generation = 0;
   NodeSpec spec;
   std::optional<Permit> permit;
-  bool look_now = false;  // `up`: look at everything afresh, though the goal is the same
+  bool reconcile_now = false;  // `up`: look at everything afresh, though the goal is the same
   bool operator==(const Assign&) const = default;
 };
 
-enum class RoomState : std::uint8_t { Pending, Working, Waiting, Proved, Failed, Refused };
+enum class ReconcilerState : std::uint8_t { Pending, Working, Waiting, Ready, Failed, Refused };
 
-constexpr EnumNames<6> enum_names(RoomState) {
+constexpr EnumNames<6> enum_names(ReconcilerState) {
   return {"pending", "working", "waiting", "ready", "failed", "refused"};
 }
 
 /// Agent -> coordinator: one room's state whenever it changes, and all of them after Hello.
 struct Report {
-  GoalNumber goal = 0;
-  RoomName room;
+  Generation generation = 0;
+  ReconcilerName reconciler;
   Stage stage = Stage::Enrolled;  // the stage that the room belongs to
-  RoomState state = RoomState::Pending;
-  std::string words;  // "unpacking docker.io, 14 of 23"; for Failed and Refused what was seen
+  ReconcilerState state = ReconcilerState::Pending;
+  std::string message;  // "unpacking docker.io, 14 of 23"; for Failed and Refused what was seen
   Reason reason{};    // Set for Waiting, Failed and Refused.
   Explanation explanation;
   std::vector<std::string> changes;  // made in this pass, in order, in words
-  std::uint32_t looks = 0;           // made in this pass
-  Duration took{0};                  // of this pass so far
+  std::uint32_t observations = 0;           // made in this pass
+  Duration elapsed{0};                  // of this pass so far
   Duration age{0};                   // since the state was looked at
-  Findings found;
-  JoinTokens secrets;
+  Findings findings;
+  JoinTokens join_tokens;
   bool operator==(const Report&) const = default;
 };
 
@@ -103,25 +103,25 @@ struct Report {
 struct LogLines {
   std::string container;
   std::vector<std::string> lines;
-  std::uint64_t left_out = 0;
+  std::uint64_t dropped = 0;
   bool operator==(const LogLines&) const = default;
 };
 
 /// Coordinator -> agent: send the last `lines` of this container's log once.
-struct LogWanted {
+struct LogRequest {
   std::string container;
   std::uint32_t lines = 0;
-  bool operator==(const LogWanted&) const = default;
+  bool operator==(const LogRequest&) const = default;
 };
 
 /// Either way: what was not understood, or is refused, and why.
 struct Refusal {
   std::uint64_t sequence = 0;  // of the message refused
-  std::string words;
+  std::string message;
   Reason reason{};
   bool operator==(const Refusal&) const = default;
 };
 
-using Message = std::variant<Hello, Assign, Report, Health, LogLines, LogWanted, Refusal>;
+using Message = std::variant<Hello, Assign, Report, Health, LogLines, LogRequest, Refusal>;
 
 }  // namespace skep::protocol

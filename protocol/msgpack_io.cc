@@ -33,8 +33,8 @@ class LimitChecker : public msgpack::null_visitor {
   bool start_map(std::uint32_t pairs) { return open(pairs); }
   bool end_array() { return close(); }
   bool end_map() { return close(); }
-  void parse_error(std::size_t, std::size_t at) { at_byte("not MessagePack", at); }
-  void insufficient_bytes(std::size_t, std::size_t at) { at_byte("truncated", at); }
+  void parse_error(std::size_t, std::size_t pos) { at_byte("not MessagePack", pos); }
+  void insufficient_bytes(std::size_t, std::size_t pos) { at_byte("truncated", pos); }
   // NOLINTEND(readability-identifier-naming)
 
   const std::string& error() const { return error_; }
@@ -44,19 +44,19 @@ class LimitChecker : public msgpack::null_visitor {
     if (error_.empty()) error_ = std::move(error);
     return false;
   }
-  void at_byte(const char* what, std::size_t at) {
-    fail(std::string(what) + " at byte " + std::to_string(at));
+  void at_byte(const char* what, std::size_t pos) {
+    fail(std::string(what) + " at byte " + std::to_string(pos));
   }
   bool count() {
-    if (++values_ <= kValuesMax) return true;
-    return fail("more than " + std::to_string(kValuesMax) + " values");
+    if (++values_ <= kMaxValues) return true;
+    return fail("more than " + std::to_string(kMaxValues) + " values");
   }
   bool fits(std::uint32_t size) {
-    return size <= kStringMax.count || fail("string too long: " + std::to_string(size));
+    return size <= kMaxStringSize.count || fail("string too long: " + std::to_string(size));
   }
   bool open(std::uint32_t elements) {
-    if (++depth_ > kDepthMax) return fail("nested deeper than " + std::to_string(kDepthMax));
-    if (elements > kElementsMax) return fail("too many elements: " + std::to_string(elements));
+    if (++depth_ > kMaxNestingDepth) return fail("nested deeper than " + std::to_string(kMaxNestingDepth));
+    if (elements > kMaxElements) return fail("too many elements: " + std::to_string(elements));
     return count();
   }
   bool close() {
@@ -128,14 +128,14 @@ std::string Writer::finish() && {
 }
 
 Result<msgpack::object_handle> unpack(std::string_view bytes) {
-  if (bytes.size() > kMessageMax.count) return Error{Code::Invalid, "too large"};
+  if (bytes.size() > kMaxMessageSize.count) return Error{Code::Invalid, "too large"};
   // The library enforces every limit except the total number of values. Each value takes at least
   // one byte, so only a long input needs the extra pass.
-  if (bytes.size() > kValuesMax) {
+  if (bytes.size() > kMaxValues) {
     if (auto checked = check_limits(bytes); !checked) return std::move(checked).error();
   }
-  const msgpack::unpack_limit limit(kElementsMax, kElementsMax, kStringMax.count, kStringMax.count,
-                                    0, kDepthMax);
+  const msgpack::unpack_limit limit(kMaxElements, kMaxElements, kMaxStringSize.count, kMaxStringSize.count,
+                                    0, kMaxNestingDepth);
   try {
     std::size_t offset = 0;
     auto value = msgpack::unpack(

@@ -25,7 +25,7 @@ struct Peer {
   std::string overlay_address;  // "10.78.0.11": gcomm, SST and IST
   bool consul_server = true;
   bool swarm_manager = true;
-  bool left_out = false;  // by a recovery, and it has not joined since: nobody waits for its answer
+  bool excluded = false;  // by a recovery, and it has not joined since: nobody waits for its answer
   bool operator==(const Peer&) const = default;
 };
 
@@ -33,8 +33,8 @@ struct NodeSpec {
   ClusterId cluster;
   std::string cluster_name;
   NodeId node;
-  Stage until = Stage::Enrolled;  // climb to here, then wait at the gate
-  std::string waits_for;          // the gate's words, for `why` and the screens
+  Stage target_stage = Stage::Enrolled;  // climb to here, then wait at the gate
+  std::string wait_message;          // the gate's words, for `why` and the screens
   Reason wait_reason{};           // The gate's reason. Informational, like its message.
   bool down = false;              // layers off, in the order of `skep down`
   bool purge = false;

@@ -9,12 +9,12 @@
 namespace skep::protocol {
 
 /// Requests a quorum recovery. The agent carries out each numbered request once.
-struct RegainSpec {
+struct QuorumRecoverySpec {
   std::uint64_t number = 0;  // 0 means that none is requested.
   /// If true, the node leaves the swarm and joins it again. Otherwise it forms a new group from
   /// its own Raft state.
-  bool anew = false;
-  bool operator==(const RegainSpec&) const = default;
+  bool rejoin = false;
+  bool operator==(const QuorumRecoverySpec&) const = default;
 };
 
 enum class QuorumRecoveryState : std::uint8_t {
@@ -36,11 +36,11 @@ struct QuorumRecovery {
   QuorumRecoveryState state = QuorumRecoveryState::None;
 
   /// Returns true if `request` has been started but not finished.
-  bool in_progress(const RegainSpec& request) const {
+  bool in_progress(const QuorumRecoverySpec& request) const {
     return number == request.number && state == QuorumRecoveryState::Started;
   }
   /// Returns true if nothing is left to do for `request`.
-  bool done(const RegainSpec& request) const {
+  bool done(const QuorumRecoverySpec& request) const {
     return number >= request.number && !in_progress(request);
   }
   bool operator==(const QuorumRecovery&) const = default;

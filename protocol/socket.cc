@@ -15,7 +15,7 @@
 namespace skep::protocol {
 namespace {
 
-Error failure(const std::string& what) {
+Error zmq_error(const std::string& what) {
   return {Code::Unavailable, what + ": " + zmq_strerror(zmq_errno())};
 }
 
@@ -25,12 +25,12 @@ std::string property(zmq_msg_t* message, const char* name) {
   return value == nullptr ? "" : value;
 }
 
-class Message {
+class ZmqMessage {
  public:
-  Message() { zmq_msg_init(&message_); }
-  Message(const Message&) = delete;
-  Message& operator=(const Message&) = delete;
-  ~Message() { zmq_msg_close(&message_); }
+  ZmqMessage() { zmq_msg_init(&message_); }
+  ZmqMessage(const ZmqMessage&) = delete;
+  ZmqMessage& operator=(const ZmqMessage&) = delete;
+  ~ZmqMessage() { zmq_msg_close(&message_); }
   zmq_msg_t* get() { return &message_; }
 
  private:
@@ -39,14 +39,14 @@ class Message {
 
 }  // namespace
 
-Zmq::Zmq() : context_(zmq_ctx_new()) {
+ZmqContext::ZmqContext() : context_(zmq_ctx_new()) {
   CHECK(context_ != nullptr, "no ZeroMQ context");
 }
-Zmq::~Zmq() {
+ZmqContext::~ZmqContext() {
   zmq_ctx_term(context_);
 }
 
-Socket::Socket(const Zmq& zmq, int type) : socket_(zmq_socket(zmq.get(), type)) {
+Socket::Socket(const ZmqContext& zmq, int type) : socket_(zmq_socket(zmq.get(), type)) {
   CHECK(socket_ != nullptr, "no ZeroMQ socket");
 }
 Socket::~Socket() {
@@ -58,41 +58,41 @@ Socket::~Socket() {
 
 Result<void> Socket::set(int option, int value) {
   if (zmq_setsockopt(socket_, option, &value, sizeof value) == 0) return {};
-  return failure("socket option " + std::to_string(option));
+  return zmq_error("socket option " + std::to_string(option));
 }
 
 Result<void> Socket::set(int option, std::string_view value) {
   if (zmq_setsockopt(socket_, option, value.data(), value.size()) == 0) return {};
-  return failure("socket option " + std::to_string(option));
+  return zmq_error("socket option " + std::to_string(option));
 }
 
-Result<int> Socket::number(int option) const {
+Result<int> Socket::get_int(int option) const {
   int value = 0;
   std::size_t size = sizeof value;
   if (zmq_getsockopt(socket_, option, &value, &size) == 0) return value;
-  return failure("socket option " + std::to_string(option));
+  return zmq_error("socket option " + std::to_string(option));
 }
 
-Result<std::string> Socket::text(int option) const {
+Result<std::string> Socket::get_string(int option) const {
   std::array<char, 256> value{};
   std::size_t size = value.size();
   if (zmq_getsockopt(socket_, option, value.data(), &size) == 0) return std::string(value.data());
-  return failure("socket option " + std::to_string(option));
+  return zmq_error("socket option " + std::to_string(option));
 }
 
 Result<void> Socket::bind(const std::string& endpoint) {
   if (zmq_bind(socket_, endpoint.c_str()) == 0) return {};
-  return failure("listen on " + endpoint);
+  return zmq_error("listen on " + endpoint);
 }
 
 Result<void> Socket::connect(const std::string& endpoint) {
   if (zmq_connect(socket_, endpoint.c_str()) == 0) return {};
-  return failure("dial " + endpoint);
+  return zmq_error("dial " + endpoint);
 }
 
-Result<void> Socket::monitor(const Zmq& zmq, int mask) {
+Result<void> Socket::monitor(const ZmqContext& zmq, int mask) {
   constexpr const char* kAddress = "inproc://events";
-  if (zmq_socket_monitor(socket_, kAddress, mask) != 0) return failure("monitor");
+  if (zmq_socket_monitor(socket_, kAddress, mask) != 0) return zmq_error("monitor");
   events_ = std::make_unique<Socket>(zmq, ZMQ_PAIR);
   // A full queue of events would hold up the thread that moves all bytes.
   if (auto set = events_->set(ZMQ_RCVHWM, 0); !set) return set;
@@ -103,7 +103,7 @@ Result<void> Socket::monitor(const Zmq& zmq, int mask) {
 std::optional<std::vector<Frame>> Socket::receive() {
   std::vector<Frame> frames;
   while (true) {
-    Message message;
+    ZmqMessage message;
     if (zmq_msg_recv(message.get(), socket_, ZMQ_DONTWAIT) < 0) return std::nullopt;
     Frame& frame = frames.emplace_back();
     frame.bytes.assign(static_cast<const char*>(zmq_msg_data(message.get())),
@@ -116,23 +116,23 @@ std::optional<std::vector<Frame>> Socket::receive() {
   }
 }
 
-Sent Socket::send(const std::vector<std::string_view>& frames) {
+SendStatus Socket::send(const std::vector<std::string_view>& frames) {
   for (std::size_t i = 0; i < frames.size(); ++i) {
     const int more = i + 1 < frames.size() ? ZMQ_SNDMORE : 0;
     if (zmq_send(socket_, frames[i].data(), frames[i].size(), ZMQ_DONTWAIT | more) >= 0) continue;
-    if (zmq_errno() == EHOSTUNREACH) return Sent::NoPeer;
-    return zmq_errno() == EAGAIN ? Sent::Full : Sent::Failed;
+    if (zmq_errno() == EHOSTUNREACH) return SendStatus::NoPeer;
+    return zmq_errno() == EAGAIN ? SendStatus::QueueFull : SendStatus::Failed;
   }
-  return Sent::Yes;
+  return SendStatus::Sent;
 }
 
 bool Socket::readable() const {
-  const auto events = number(ZMQ_EVENTS);
+  const auto events = get_int(ZMQ_EVENTS);
   return events && (*events & ZMQ_POLLIN) != 0;
 }
 
 int Socket::descriptor() const {
-  const auto found = number(ZMQ_FD);
+  const auto found = get_int(ZMQ_FD);
   CHECK(found.has_value(), "a socket without a descriptor");
   return *found;
 }
@@ -150,62 +150,62 @@ std::optional<MonitorEvent> next_event(Socket& monitor) {
   return MonitorEvent{.event = event, .descriptor = value};
 }
 
-Result<void> set_common(Socket& socket) {
+Result<void> set_common_options(Socket& socket) {
   struct Setting {
     int option;
     std::int64_t value;
   };
   const std::array settings{
-      Setting{ZMQ_HANDSHAKE_IVL, kHandshake.count()},
-      Setting{ZMQ_SNDHWM, kQueueMax},
-      Setting{ZMQ_RCVHWM, kQueueMax},
-      Setting{ZMQ_LINGER, kLinger.count()},
-      Setting{ZMQ_RECONNECT_IVL, kRedialFirst.count()},
-      Setting{ZMQ_RECONNECT_IVL_MAX, kRedialMost.count()},
+      Setting{ZMQ_HANDSHAKE_IVL, kServerHandshakeTimeout.count()},
+      Setting{ZMQ_SNDHWM, kMaxQueuedMessages},
+      Setting{ZMQ_RCVHWM, kMaxQueuedMessages},
+      Setting{ZMQ_LINGER, kLingerTimeout.count()},
+      Setting{ZMQ_RECONNECT_IVL, kInitialReconnectDelay.count()},
+      Setting{ZMQ_RECONNECT_IVL_MAX, kMaxReconnectDelay.count()},
       Setting{ZMQ_IMMEDIATE, 1},
   };
-  for (const Setting& each : settings) {
-    if (auto set = socket.set(each.option, static_cast<int>(each.value)); !set) return set;
+  for (const Setting& setting : settings) {
+    if (auto set = socket.set(setting.option, static_cast<int>(setting.value)); !set) return set;
   }
   // The one option of these that takes 64 bits.
-  const auto most = static_cast<std::int64_t>(kMessageMax.count + kCurveWraps.count);
+  const auto max_size = static_cast<std::int64_t>(kMaxMessageSize.count + kCurveOverhead.count);
   return socket.set(ZMQ_MAXMSGSIZE,
-                    std::string_view(reinterpret_cast<const char*>(&most), sizeof most));
+                    std::string_view(reinterpret_cast<const char*>(&max_size), sizeof max_size));
 }
 
-Result<Watched> Watched::over(const std::vector<const Socket*>& sockets) {
-  Watched watched;
-  watched.epoll_ = Descriptor(::epoll_create1(EPOLL_CLOEXEC));
-  watched.more_ = Descriptor(::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK));
-  std::vector<int> all{watched.more_.get()};
+Result<SocketPoller> SocketPoller::create(const std::vector<const Socket*>& sockets) {
+  SocketPoller poller;
+  poller.epoll_ = Descriptor(::epoll_create1(EPOLL_CLOEXEC));
+  poller.pending_ = Descriptor(::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK));
+  std::vector<int> all{poller.pending_.get()};
   for (const Socket* socket : sockets) all.push_back(socket->descriptor());
   for (const int descriptor : all) {
     epoll_event event{.events = EPOLLIN, .data = {.fd = descriptor}};
-    if (::epoll_ctl(watched.epoll_.get(), EPOLL_CTL_ADD, descriptor, &event) != 0) {
+    if (::epoll_ctl(poller.epoll_.get(), EPOLL_CTL_ADD, descriptor, &event) != 0) {
       return Error{Code::Unavailable, std::string("epoll: ") + std::strerror(errno)};
     }
   }
   // What arrived before anybody watched has given its sign already.
-  watched.again();
-  return watched;
+  poller.mark_pending();
+  return poller;
 }
 
-bool Watched::has_sign_beside(const Socket& socket) const {
-  std::array<epoll_event, 2> signs{};
-  const int count = ::epoll_wait(epoll_.get(), signs.data(), signs.size(), 0);
-  return count == 1 ? signs[0].data.fd != socket.descriptor() : count != 0;
+bool SocketPoller::has_events_other_than(const Socket& socket) const {
+  std::array<epoll_event, 2> events{};
+  const int count = ::epoll_wait(epoll_.get(), events.data(), events.size(), 0);
+  return count == 1 ? events[0].data.fd != socket.descriptor() : count != 0;
 }
 
-void Watched::again() {
+void SocketPoller::mark_pending() {
   if (std::exchange(signalled_, true)) return;
   constexpr std::uint64_t kOne = 1;
-  [[maybe_unused]] const ssize_t told = ::write(more_.get(), &kOne, sizeof kOne);
+  [[maybe_unused]] const ssize_t written = ::write(pending_.get(), &kOne, sizeof kOne);
 }
 
-void Watched::settle() {
+void SocketPoller::clear_pending() {
   if (!std::exchange(signalled_, false)) return;
   std::uint64_t count = 0;
-  [[maybe_unused]] const ssize_t got = ::read(more_.get(), &count, sizeof count);
+  [[maybe_unused]] const ssize_t bytes_read = ::read(pending_.get(), &count, sizeof count);
 }
 
 }  // namespace skep::protocol

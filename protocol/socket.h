@@ -18,12 +18,12 @@
 namespace skep::protocol {
 
 /// A ZeroMQ context of our own: the ZAP handler's address is one a context.
-class Zmq {
+class ZmqContext {
  public:
-  Zmq();
-  Zmq(const Zmq&) = delete;
-  Zmq& operator=(const Zmq&) = delete;
-  ~Zmq();
+  ZmqContext();
+  ZmqContext(const ZmqContext&) = delete;
+  ZmqContext& operator=(const ZmqContext&) = delete;
+  ~ZmqContext();
   void* get() const { return context_; }
 
  private:
@@ -38,30 +38,30 @@ struct Frame {
   int descriptor = -1;  // ZMQ_SRCFD
 };
 
-enum class Sent : std::uint8_t { Yes, NoPeer, Full, Failed };
+enum class SendStatus : std::uint8_t { Sent, NoPeer, QueueFull, Failed };
 
 class Socket {
  public:
   /// `zmq` outlives the socket; `type` is ZMQ_ROUTER and so on.
-  Socket(const Zmq& zmq, int type);
+  Socket(const ZmqContext& zmq, int type);
   Socket(const Socket&) = delete;
   Socket& operator=(const Socket&) = delete;
   ~Socket();
 
   Result<void> set(int option, int value);
   Result<void> set(int option, std::string_view value);
-  Result<int> number(int option) const;
-  Result<std::string> text(int option) const;
+  Result<int> get_int(int option) const;
+  Result<std::string> get_string(int option) const;
   Result<void> bind(const std::string& endpoint);
   Result<void> connect(const std::string& endpoint);
   /// Once: from now on the events of that mask can be read from events().
-  Result<void> monitor(const Zmq& zmq, int mask);
+  Result<void> monitor(const ZmqContext& zmq, int mask);
   Socket& events() { return *events_; }
 
   /// A whole message without waiting; nothing where none is there.
   std::optional<std::vector<Frame>> receive();
   /// Without waiting; all frames or none.
-  Sent send(const std::vector<std::string_view>& frames);
+  SendStatus send(const std::vector<std::string_view>& frames);
 
   bool readable() const;
   int descriptor() const;
@@ -80,27 +80,27 @@ struct MonitorEvent {
 std::optional<MonitorEvent> next_event(Socket& monitor);
 
 /// What both ends of the transport set alike: sizes, queues, redial.
-Result<void> set_common(Socket& socket);
+Result<void> set_common_options(Socket& socket);
 
 /// Several sockets behind one descriptor.  A ZeroMQ descriptor shows an arrival
 /// once, and any call on the socket may eat the sign; so who leaves something
 /// behind calls again(), and the descriptor stays readable until it was read.
-class Watched {
+class SocketPoller {
  public:
-  static Result<Watched> over(const std::vector<const Socket*>& sockets);
+  static Result<SocketPoller> create(const std::vector<const Socket*>& sockets);
 
   int descriptor() const { return epoll_.get(); }
   /// Another socket than this one shows an arrival, or again() was called.  One system call, where
   /// ZeroMQ makes two for each socket that it finds empty.
-  bool has_sign_beside(const Socket& socket) const;
+  bool has_events_other_than(const Socket& socket) const;
   /// There is, or may be, more to read.
-  void again();
+  void mark_pending();
   /// Takes again() back: nothing is left, or it is read now.
-  void settle();
+  void clear_pending();
 
  private:
   Descriptor epoll_;
-  Descriptor more_;
+  Descriptor pending_;
   bool signalled_ = false;
 };
 

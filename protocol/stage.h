@@ -16,7 +16,7 @@ enum class Stage : std::uint8_t {
   Quorate,
   Swarmed,
   Networked,
-  Seeded,
+  Bootstrapped,
   Serving,
 };
 

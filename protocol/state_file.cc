@@ -38,7 +38,7 @@ bool read_state_value(const nlohmann::json& from, Id<Kind>& to) {
 
 }  // namespace
 
-std::string encode_state(const Kept& state) {
+std::string encode_state(const PersistentState& state) {
   nlohmann::json object;
   object["format"] = kStateFormat;
   fields(state, [&](const char* key, const auto& field) {
@@ -51,7 +51,7 @@ std::string encode_state(const Kept& state) {
   return object.dump(1, ' ', false, nlohmann::json::error_handler_t::replace) + "\n";
 }
 
-Result<Kept> decode_state(std::string_view text) {
+Result<PersistentState> decode_state(std::string_view text) {
   const auto object = nlohmann::json::parse(text, nullptr, false);
   if (!object.is_object()) return Error{Code::Corrupt, "the agent state is not a JSON object"};
   std::string invalid_key;
@@ -62,7 +62,7 @@ Result<Kept> decode_state(std::string_view text) {
   std::uint64_t format = 1;  // Skep 0.1 wrote no version.
   read("format", format);
   if (invalid_key.empty() && format != kStateFormat) return unsupported_state(format);
-  Kept state;
+  PersistentState state;
   fields(state, read);
   if (!invalid_key.empty()) {
     return Error{Code::Corrupt, "the agent state has an invalid value for " + invalid_key};

@@ -24,11 +24,11 @@ inline constexpr std::array<const char*, 3> kFormat1Paths{
     "/var/lib/skep/kept", "/var/lib/skep/goal", "/var/lib/skep/claim"};
 
 /// Returns the state as a JSON object, with its format version under "format".
-std::string encode_state(const Kept& state);
+std::string encode_state(const PersistentState& state);
 
 /// The inverse of encode_state(). Ignores unknown keys and leaves missing ones at their defaults.
 /// Fails with Code::Corrupt for malformed text, and with unsupported_state() for another format.
-Result<Kept> decode_state(std::string_view text);
+Result<PersistentState> decode_state(std::string_view text);
 
 /// Returns the refusal (Reason::NodeStateUnsupported) for a node whose state has the given format.
 Error unsupported_state(std::uint64_t format);

@@ -24,7 +24,7 @@ struct CurveKeys {
   Secret secret_key;
 };
 
-CurveKeys make_curve_keys();
+CurveKeys generate_curve_keys();
 
 struct Received {
   NodeId from;
@@ -65,7 +65,7 @@ class Dealer {
   /// Code::Unavailable while not connected or when its queue is full.
   virtual Result<void> send(std::string_view bytes) = 0;
   /// True once after each (re)connection: the caller says Hello.
-  virtual bool connected_anew() = 0;
+  virtual bool take_new_connection() = 0;
   virtual bool connected() const = 0;
 };
 

@@ -10,11 +10,11 @@ constexpr std::uint32_t kVersionMajor = 2;
 constexpr std::uint32_t kVersionMinor = 0;
 
 /// Returns a version as it is encoded in an envelope.
-constexpr std::uint32_t version_of(std::uint32_t major, std::uint32_t minor) {
+constexpr std::uint32_t make_version(std::uint32_t major, std::uint32_t minor) {
   return major * 256 + minor;
 }
 
-constexpr std::uint32_t kVersion = version_of(kVersionMajor, kVersionMinor);
+constexpr std::uint32_t kVersion = make_version(kVersionMajor, kVersionMinor);
 
 /// Returns true if the major versions are equal and the minor versions differ by at most one.
 constexpr bool are_compatible(std::uint64_t a, std::uint64_t b) {

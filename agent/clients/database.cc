@@ -13,55 +13,55 @@ using protocol::NodeSpec;
 
 // Half of a machine that serves one member: the rest is for connections, the
 // engine, Consul and the page cache a state transfer goes through.
-constexpr std::uint64_t kPoolShare = 2;
+constexpr std::uint64_t kBufferPoolDivisor = 2;
 // Machines that are containers share one memory; theirs is a playground.
-constexpr std::uint64_t kPoolShareOfContainers = 16;
+constexpr std::uint64_t kBufferPoolDivisorInContainer = 16;
 // galera.md 10.3: 64 MiB do for an idle member in 130 MB of memory.
-constexpr Bytes kPoolLeast = mib(64);
-constexpr Bytes kPoolMost = gib(256);
+constexpr Bytes kMinBufferPool = mib(64);
+constexpr Bytes kMaxBufferPool = gib(256);
 // Galera's own default; galera.cache is allocated in full at the first start.
-constexpr Bytes kCacheLeast = mib(128);
-constexpr Bytes kCacheMost = gib(8);
-constexpr std::uint64_t kCacheShareOfDisk = 20;
+constexpr Bytes kMinGcache = mib(128);
+constexpr Bytes kMaxGcache = gib(8);
+constexpr std::uint64_t kGcacheDivisor = 20;
 // Redo a quarter of the pool: checkpoints stay rare, recovery short.
-constexpr Bytes kRedoLeast = mib(48);
-constexpr Bytes kRedoMost = gib(4);
-constexpr std::uint32_t kConnectionsMost = 500;
+constexpr Bytes kMinRedoLog = mib(48);
+constexpr Bytes kMaxRedoLog = gib(4);
+constexpr std::uint32_t kMaxConnections = 500;
 // galera.md 7.2: minutes where many pages are dirty.
 constexpr std::uint32_t kStopSeconds = 600;
 // A donor gives to nobody else until its stream ends.  To a joiner that is gone with its machine
 // that is when TCP gives up: after 15 min by default (15 tries), after 50 s so.
 constexpr std::string_view kTcpRetries = "7";
 
-std::uint64_t in_mib(Bytes bytes) {
+std::uint64_t to_mib(Bytes bytes) {
   return bytes.count >> 20U;
 }
 
-Bytes between(Bytes least, Bytes wanted, Bytes most) {
-  return std::clamp(wanted, least, most);
+Bytes clamp_size(Bytes min, Bytes desired, Bytes max) {
+  return std::clamp(desired, min, max);
 }
 
 bool is_container(const HostFacts& host) {
   return host.virtualization == "systemd-nspawn";
 }
 
-Bytes pool(const NodeSpec& spec, const HostFacts& host) {
+Bytes buffer_pool_size(const NodeSpec& spec, const HostFacts& host) {
   if (spec.galera.buffer_pool.count > 0) return spec.galera.buffer_pool;
-  const std::uint64_t share = is_container(host) ? kPoolShareOfContainers : kPoolShare;
-  const Bytes most = is_container(host) ? mib(256) : kPoolMost;
-  return between(kPoolLeast, mib(in_mib(host.memory) / share / 16 * 16), most);
+  const std::uint64_t divisor = is_container(host) ? kBufferPoolDivisorInContainer : kBufferPoolDivisor;
+  const Bytes max = is_container(host) ? mib(256) : kMaxBufferPool;
+  return clamp_size(kMinBufferPool, mib(to_mib(host.memory) / divisor / 16 * 16), max);
 }
 
-Bytes cache(const NodeSpec& spec) {
+Bytes gcache_size(const NodeSpec& spec) {
   if (spec.galera.gcache.count > 0) return spec.galera.gcache;
-  return between(kCacheLeast, mib(in_mib(spec.disk.mysql) / kCacheShareOfDisk), kCacheMost);
+  return clamp_size(kMinGcache, mib(to_mib(spec.disk.mysql) / kGcacheDivisor), kMaxGcache);
 }
 
-std::string size(Bytes bytes) {
-  return std::to_string(in_mib(bytes)) + "M";
+std::string size_option(Bytes bytes) {
+  return std::to_string(to_mib(bytes)) + "M";
 }
 
-std::string everyone(const NodeSpec& spec) {
+std::string peer_addresses(const NodeSpec& spec) {
   std::string list;
   for (const auto& peer : spec.peers) list += (list.empty() ? "" : ",") + peer.overlay_address;
   return list;
@@ -69,8 +69,8 @@ std::string everyone(const NodeSpec& spec) {
 
 std::string settings(const NodeSpec& spec, const HostFacts& host) {
   const auto& self = spec.self();
-  const Bytes pool_size = pool(spec, host);
-  const Bytes redo = between(kRedoLeast, mib(in_mib(pool_size) / 4), kRedoMost);
+  const Bytes pool_size = buffer_pool_size(spec, host);
+  const Bytes redo = clamp_size(kMinRedoLog, mib(to_mib(pool_size) / 4), kMaxRedoLog);
   // A thread a core applies what others wrote; two keep one slow event from holding all.
   const std::uint32_t appliers = std::clamp(host.cores, 2U, 16U);
   std::string text = "[mariadb]\n";
@@ -84,14 +84,14 @@ std::string settings(const NodeSpec& spec, const HostFacts& host) {
   line("pid-file", "/run/mysqld/mysqld.pid");
   line("bind-address", "0.0.0.0");
   text += "skip-name-resolve\n";
-  line("max_connections", std::to_string(kConnectionsMost));
+  line("max_connections", std::to_string(kMaxConnections));
   line("default_storage_engine", "InnoDB");
   line("binlog_format", "ROW");
   line("sync_binlog", "1");
   line("innodb_autoinc_lock_mode", "2");
   line("innodb_flush_log_at_trx_commit", "1");
-  line("innodb_buffer_pool_size", size(pool_size));
-  line("innodb_log_file_size", size(redo));
+  line("innodb_buffer_pool_size", size_option(pool_size));
+  line("innodb_log_file_size", size_option(redo));
   line("wsrep_on", "ON");
   line("wsrep_provider", "/usr/lib/galera/libgalera_smm.so");
   line("wsrep_cluster_name", spec.galera.cluster_name);
@@ -107,8 +107,8 @@ std::string settings(const NodeSpec& spec, const HostFacts& host) {
   // "loose", because MariaDB before 10.9 lacks the option.
   line("loose_wsrep_status_file", "/run/mysqld/" + std::string(kStatusFileName));
   line("wsrep_provider_options",
-       "\"gcache.size=" + size(cache(spec)) + ";gcache.recover=yes;pc.recovery=true\"");
-  for (const std::string& own : spec.galera.settings) text += own + "\n";
+       "\"gcache.size=" + size_option(gcache_size(spec)) + ";gcache.recover=yes;pc.recovery=true\"");
+  for (const std::string& setting : spec.galera.settings) text += setting + "\n";
   // Else the cause of a failed transfer goes to a syslog that a container lacks.
   return text + "\n[sst]\nsst-syslog=-1\n";
 }
@@ -117,7 +117,7 @@ docker::Mount read_only(std::string_view source, std::string target) {
   return {.source = std::string(source), .target = std::move(target), .read_only = true};
 }
 
-std::string value_of(std::string_view text, std::string_view key) {
+std::string find_value(std::string_view text, std::string_view key) {
   for (std::size_t at = 0; at < text.size();) {
     const std::size_t end = std::min(text.find('\n', at), text.size());
     std::string_view line = text.substr(at, end - at);
@@ -133,17 +133,17 @@ std::string value_of(std::string_view text, std::string_view key) {
 }
 
 /// What follows these words in a line that has them.
-std::optional<std::string_view> following(std::string_view line, std::string_view words) {
-  const std::size_t at = line.find(words);
+std::optional<std::string_view> text_after(std::string_view line, std::string_view marker) {
+  const std::size_t at = line.find(marker);
   if (at == std::string_view::npos) return std::nullopt;
-  return line.substr(at + words.size());
+  return line.substr(at + marker.size());
 }
 
-std::optional<Ahead> parse_pair(std::string_view text, std::string_view between) {
-  const auto own = parse_integer<std::int64_t>(text.substr(0, text.find(between)));
-  const auto group = parse_integer<std::int64_t>(following(text, between).value_or(""));
-  if (!own || !group || *own <= *group) return std::nullopt;
-  return Ahead{.own = *own, .group = *group};
+std::optional<Ahead> parse_pair(std::string_view text, std::string_view separator) {
+  const auto own = parse_integer<std::int64_t>(text.substr(0, text.find(separator)));
+  const auto cluster = parse_integer<std::int64_t>(text_after(text, separator).value_or(""));
+  if (!own || !cluster || *own <= *cluster) return std::nullopt;
+  return Ahead{.own = *own, .cluster = *cluster};
 }
 
 }  // namespace
@@ -151,31 +151,31 @@ std::optional<Ahead> parse_pair(std::string_view text, std::string_view between)
 std::string container_name(const NodeSpec& spec) {
   return "db-" + spec.node.value;
 }
-std::string data_folder(const NodeSpec& spec) {
+std::string data_directory(const NodeSpec& spec) {
   return spec.disk.mysql_path + "/data";
 }
-std::string control_folder(const NodeSpec& spec) {
+std::string control_directory(const NodeSpec& spec) {
   return spec.disk.mysql_path + "/control";
 }
 
 std::optional<SavedState> parse_grastate(std::string_view text) {
-  auto position = parse_position(value_of(text, "uuid:") + ":" + value_of(text, "seqno:"));
+  auto position = parse_position(find_value(text, "uuid:") + ":" + find_value(text, "seqno:"));
   if (!position) return std::nullopt;
-  return SavedState{*position, value_of(text, "safe_to_bootstrap:") == "1"};
+  return SavedState{*position, find_value(text, "safe_to_bootstrap:") == "1"};
 }
 
-ReplaceFile mark_request(const protocol::NodeSpec& spec) {
-  return {.path = data_folder(spec) + "/sst_in_progress", .text = ""};
+ReplaceFile restore_sst_marker(const protocol::NodeSpec& spec) {
+  return {.path = data_directory(spec) + "/sst_in_progress", .text = ""};
 }
 
-bool is_unsure(const std::vector<std::string>& names, const std::optional<SavedState>& saved) {
+bool has_interrupted_ddl(const std::vector<std::string>& names, const std::optional<SavedState>& saved) {
   if (!saved || saved->position.uuid != protocol::kZeroUuid) return false;
   const auto has = [&](std::string_view name) { return std::ranges::count(names, name) > 0; };
-  const bool marked = has(kOpenName) || has(kUnsureName) || has(kInconsistentName);
+  const bool marked = has(kTempTablespaceName) || has(kInterruptedDdlName) || has(kInconsistentName);
   return marked && !has("sst_in_progress") && !has(kAheadName);
 }
 
-bool is_of_no_member(const std::vector<std::string>& names) {
+bool is_non_galera_database(const std::vector<std::string>& names) {
   const auto has = [&](std::string_view name) { return std::ranges::count(names, name) > 0; };
   return (has("ibdata1") || has("mysql")) && !has("grastate.dat") && !has("sst_in_progress");
 }
@@ -186,19 +186,19 @@ std::optional<Ahead> parse_ahead(std::string_view text) {
   return parse_pair(text, " ");
 }
 
-std::string to_text(const Ahead& ahead) {
-  return std::to_string(ahead.own) + " " + std::to_string(ahead.group) + "\n";
+std::string serialize(const Ahead& ahead) {
+  return std::to_string(ahead.own) + " " + std::to_string(ahead.cluster) + "\n";
 }
 
-ReplaceFile keep_ahead(const NodeSpec& spec, const Ahead& ahead) {
-  return {.path = data_folder(spec) + "/" + std::string(kAheadName), .text = to_text(ahead)};
+ReplaceFile write_ahead_marker(const NodeSpec& spec, const Ahead& ahead) {
+  return {.path = data_directory(spec) + "/" + std::string(kAheadName), .text = serialize(ahead)};
 }
 
 std::string config_text(const NodeSpec& spec, const HostFacts& host) {
   std::string text = settings(spec, host);
   const std::string after = "wsrep_cluster_name=" + spec.galera.cluster_name + "\n";
   text.insert(text.find(after) + after.size(),
-              "wsrep_cluster_address=gcomm://" + everyone(spec) + "\n");
+              "wsrep_cluster_address=gcomm://" + peer_addresses(spec) + "\n");
   return "# Written by Skep; changes made here are lost.\n" + text;
 }
 
@@ -207,15 +207,15 @@ std::string config_fingerprint(const NodeSpec& spec, const HostFacts& host) {
                              spec.disk.mysql_path + "\n" + spec.network.name + "\n");
 }
 
-docker::ContainerSpec member(const NodeSpec& spec, const HostFacts& host) {
+docker::ContainerSpec member_container(const NodeSpec& spec, const HostFacts& host) {
   const auto& self = spec.self();
   return {.image = spec.galera.image,
           .entrypoint = {std::string(kEntrypoint)},
           .environment = {"MARIADB_ROOT_PASSWORD_FILE=/skep/root_password"},
-          .mounts = {{.source = data_folder(spec), .target = "/var/lib/mysql"},
-                     {.source = control_folder(spec), .target = "/skep/control"},
+          .mounts = {{.source = data_directory(spec), .target = "/var/lib/mysql"},
+                     {.source = control_directory(spec), .target = "/skep/control"},
                      {.source = spec.disk.mysql_path, .target = "/skep/volume"},
-                     {.source = std::string(kSocketFolder), .target = "/run/mysqld"},
+                     {.source = std::string(kSocketDirectory), .target = "/run/mysqld"},
                      read_only(kConfigPath, "/etc/mysql/conf.d/skep.cnf"),
                      read_only(kPasswordPath, "/skep/root_password"),
                      read_only(kStartProgram, std::string(kEntrypoint)),
@@ -231,28 +231,28 @@ docker::ContainerSpec member(const NodeSpec& spec, const HostFacts& host) {
                      {std::string(kVolumeLabel), "yes"}}};
 }
 
-docker::ContainerSpec recovery(const NodeSpec& spec, std::uint64_t round) {
+docker::ContainerSpec recovery_container(const NodeSpec& spec, std::uint64_t generation) {
   return {.image = spec.galera.image,
           .entrypoint = {std::string(kEntrypoint)},
           .command = {"recover"},
-          .mounts = {{.source = data_folder(spec), .target = "/var/lib/mysql"},
+          .mounts = {{.source = data_directory(spec), .target = "/var/lib/mysql"},
                      read_only(kConfigPath, "/etc/mysql/conf.d/skep.cnf"),
                      read_only(kStartProgram, std::string(kEntrypoint)),
                      read_only(kNotifyProgram, "/skep/notify")},
           .stop_seconds = kStopSeconds,
-          .labels = {{std::string(kRoundLabel), std::to_string(round)}}};
+          .labels = {{std::string(kGenerationLabel), std::to_string(generation)}}};
 }
 
 std::optional<Position> recovered_position(const std::vector<std::string>& log) {
-  constexpr std::string_view kWord = "recovered ";
+  constexpr std::string_view kPrefix = "recovered ";
   for (auto line = log.rbegin(); line != log.rend(); ++line) {
-    if (!line->starts_with(kWord)) continue;
-    return parse_position(std::string_view(*line).substr(kWord.size()));
+    if (!line->starts_with(kPrefix)) continue;
+    return parse_position(std::string_view(*line).substr(kPrefix.size()));
   }
   return std::nullopt;
 }
 
-bool says_synced(std::string_view line) {
+bool is_synced_line(std::string_view line) {
   return line.find("Synchronized with group, ready for connections") != std::string_view::npos;
 }
 

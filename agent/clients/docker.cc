@@ -5,17 +5,17 @@
 #include <cstdio>
 #include <nlohmann/json.hpp>
 
-#include "agent/effects/answers.h"
+#include "agent/effects/results.h"
 
 namespace skep::agent::docker {
 namespace {
 
 // A start is given more time than the engine's own 20 s for an overlay.
-constexpr Duration kStartDeadline{45'000};
-constexpr Duration kRemoveDeadline{30'000};
+constexpr Duration kStartTimeout{45'000};
+constexpr Duration kRemoveTimeout{30'000};
 // The engine needs a moment beyond the grace itself to kill and to answer.
 constexpr Duration kStopMargin{15'000};
-constexpr std::size_t kDateAndTime = 19;  // "2026-11-24T02:23:21"
+constexpr std::size_t kDateTimeLength = 19;  // "2026-11-24T02:23:21"
 
 nlohmann::json host_config(const ContainerSpec& spec) {
   nlohmann::json mounts = nlohmann::json::array();
@@ -26,9 +26,9 @@ nlohmann::json host_config(const ContainerSpec& spec) {
                       {"ReadOnly", mount.read_only}});
   }
   nlohmann::json ports = nlohmann::json::object();
-  for (const Published& one : spec.published) {
-    ports[std::to_string(one.container_port) + "/tcp"] =
-        nlohmann::json::array({{{"HostIp", one.address}, {"HostPort", std::to_string(one.port)}}});
+  for (const PublishedPort& entry : spec.published) {
+    ports[std::to_string(entry.container_port) + "/tcp"] =
+        nlohmann::json::array({{{"HostIp", entry.address}, {"HostPort", std::to_string(entry.port)}}});
   }
   nlohmann::json config{{"NetworkMode", spec.network},
                         {"RestartPolicy", {{"Name", spec.restart_always ? "always" : "no"}}},
@@ -40,25 +40,25 @@ nlohmann::json host_config(const ContainerSpec& spec) {
 
 /// What its zone is ahead of UTC: the engine tells its own time in that of its host ("+02:00"), and
 /// when containers ended in UTC ("Z").
-std::int64_t zone_of(std::string_view time) {
-  const std::size_t at = time.find_first_of("+-", kDateAndTime);
+std::int64_t utc_offset_seconds(std::string_view time) {
+  const std::size_t at = time.find_first_of("+-", kDateTimeLength);
   int hours = 0;
   int minutes = 0;
   if (at == std::string_view::npos) return 0;
   const std::string zone(time.substr(at + 1));
   if (std::sscanf(zone.c_str(), "%2d:%2d", &hours, &minutes) != 2) return 0;
-  const std::int64_t ahead = std::int64_t{hours} * 3'600 + std::int64_t{minutes} * 60;
-  return time[at] == '-' ? -ahead : ahead;
+  const std::int64_t offset = std::int64_t{hours} * 3'600 + std::int64_t{minutes} * 60;
+  return time[at] == '-' ? -offset : offset;
 }
 
-std::optional<std::int64_t> seconds_of(std::string_view time) {
+std::optional<std::int64_t> parse_timestamp(std::string_view time) {
   int year = 0;
   unsigned month = 0;
   unsigned day = 0;
   int hour = 0;
   int minute = 0;
   int second = 0;
-  const std::string copy(time.substr(0, kDateAndTime));
+  const std::string copy(time.substr(0, kDateTimeLength));
   if (std::sscanf(copy.c_str(), "%4d-%2u-%2uT%2d:%2d:%2d", &year, &month, &day, &hour, &minute,
                   &second) != 6) {
     return std::nullopt;
@@ -66,18 +66,18 @@ std::optional<std::int64_t> seconds_of(std::string_view time) {
   const std::chrono::sys_days date =
       std::chrono::year(year) / std::chrono::month(month) / std::chrono::day(day);
   return std::int64_t{date.time_since_epoch().count()} * 86'400 + std::int64_t{hour} * 3'600 +
-         std::int64_t{minute} * 60 + second - zone_of(time);
+         std::int64_t{minute} * 60 + second - utc_offset_seconds(time);
 }
 
 }  // namespace
 
 bool Container::failed() const {
   // What the engine notes of a container that ran when the engine itself was cut off.
-  constexpr int kEngineWasCut = 255;
-  return status == "exited" && exit_code != 0 && exit_code != kEngineWasCut && !finished_at.empty();
+  constexpr int kDaemonDiedExitCode = 255;
+  return status == "exited" && exit_code != 0 && exit_code != kDaemonDiedExitCode && !finished_at.empty();
 }
 
-std::string Container::other_address(const std::string& network, const std::string& address) const {
+std::string Container::unexpected_address(const std::string& network, const std::string& address) const {
   const auto found = addresses.find(network);
   return found == addresses.end() || found->second == address ? "" : found->second;
 }
@@ -94,8 +94,8 @@ std::string create_body(const ContainerSpec& spec) {
   if (!spec.command.empty()) body["Cmd"] = spec.command;
   if (!spec.environment.empty()) body["Env"] = spec.environment;
   if (!spec.stop_signal.empty()) body["StopSignal"] = spec.stop_signal;
-  for (const Published& one : spec.published) {
-    body["ExposedPorts"][std::to_string(one.container_port) + "/tcp"] = nlohmann::json::object();
+  for (const PublishedPort& entry : spec.published) {
+    body["ExposedPorts"][std::to_string(entry.container_port) + "/tcp"] = nlohmann::json::object();
   }
   body["HostConfig"] = host_config(spec);
   if (!spec.address.empty()) {
@@ -105,19 +105,19 @@ std::string create_body(const ContainerSpec& spec) {
   return body.dump();
 }
 
-CallDocker look_at_container(const std::string& name) {
+CallDocker inspect_container(const std::string& name) {
   return {.method = "GET", .path = "/containers/" + name + "/json"};
 }
 
-CallDocker look_at_info() {
+CallDocker get_info() {
   return {.method = "GET", .path = "/info"};
 }
 
-CallDocker look_at_network(const std::string& name) {
+CallDocker inspect_network(const std::string& name) {
   return {.method = "GET", .path = "/networks/" + name};
 }
 
-CallDocker look_at_log(const std::string& name, std::uint32_t lines) {
+CallDocker get_logs(const std::string& name, std::uint32_t lines) {
   return {.method = "GET",
           .path = "/containers/" + name +
                   "/logs?stdout=1&stderr=1&timestamps=1&tail=" + std::to_string(lines)};
@@ -127,53 +127,53 @@ CallDocker create_container(const std::string& name, const ContainerSpec& spec) 
   return {.method = "POST",
           .path = "/containers/create?name=" + name,
           .body = create_body(spec),
-          .deadline = kStartDeadline};
+          .timeout = kStartTimeout};
 }
 
 CallDocker start_container(const std::string& name) {
   return {.method = "POST",
           .path = "/containers/" + name + "/start",
           .body = "",
-          .deadline = kStartDeadline};
+          .timeout = kStartTimeout};
 }
 
 CallDocker stop_container(const std::string& name, std::uint32_t grace_seconds) {
   return {.method = "POST",
           .path = "/containers/" + name + "/stop?t=" + std::to_string(grace_seconds),
           .body = "",
-          .deadline = std::chrono::seconds(grace_seconds) + kStopMargin};
+          .timeout = std::chrono::seconds(grace_seconds) + kStopMargin};
 }
 
 CallDocker kill_container(const std::string& name) {
   return {.method = "POST",
           .path = "/containers/" + name + "/kill",
           .body = "",
-          .deadline = kRemoveDeadline};
+          .timeout = kRemoveTimeout};
 }
 
 CallDocker remove_container(const std::string& name) {
   return {.method = "DELETE",
           .path = "/containers/" + name + "?force=true",
           .body = "",
-          .deadline = kRemoveDeadline};
+          .timeout = kRemoveTimeout};
 }
 
-CallDocker forget_endpoint(const std::string& network, const std::string& name) {
+CallDocker disconnect_endpoint(const std::string& network, const std::string& name) {
   return {.method = "POST",
           .path = "/networks/" + network + "/disconnect",
           .body = nlohmann::json{{"Container", name}, {"Force", true}}.dump(),
-          .deadline = kRemoveDeadline};
+          .timeout = kRemoveTimeout};
 }
 
-bool lost_its_network(const Container& container) {
+bool has_network_error(const Container& container) {
   if (container.running() || container.error.empty()) return false;
   return container.error.find("network") != std::string::npos ||
          container.error.find("endpoint") != std::string::npos;
 }
 
 std::optional<std::int64_t> seconds_between(std::string_view earlier, std::string_view later) {
-  const auto from = seconds_of(earlier);
-  const auto to = seconds_of(later);
+  const auto from = parse_timestamp(earlier);
+  const auto to = parse_timestamp(later);
   if (!from || !to) return std::nullopt;
   return *to - *from;
 }
@@ -186,12 +186,12 @@ std::string fingerprint(std::string_view text) {
   return hex.data();
 }
 
-std::string escaped(std::string_view text) {
-  constexpr std::string_view kPlain =
+std::string url_encode(std::string_view text) {
+  constexpr std::string_view kUnreserved =
       "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-._~";
   std::string out;
   for (const char c : text) {
-    if (kPlain.find(c) != std::string_view::npos) {
+    if (kUnreserved.find(c) != std::string_view::npos) {
       out += c;
       continue;
     }

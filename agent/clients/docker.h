@@ -24,7 +24,7 @@ struct Mount {
   bool read_only = false;
 };
 
-struct Published {
+struct PublishedPort {
   std::uint16_t container_port = 0;
   std::string address;  // on the host
   std::uint16_t port = 0;
@@ -40,7 +40,7 @@ struct ContainerSpec {
   std::vector<Mount> mounts;
   std::string network = "none";  // "host", "none" or a network's name
   std::string address;           // fixed, on a named network
-  std::vector<Published> published;
+  std::vector<PublishedPort> published;
   bool restart_always = false;
   std::uint32_t stop_seconds = 10;             // of grace before the engine kills it
   std::string stop_signal;                     // empty: the image's
@@ -65,13 +65,13 @@ struct Container {
 
   bool running() const { return status == "running" || status == "paused"; }
   /// The power failed in its removal, say: it has no log, and never starts again.
-  bool half_removed() const { return status == "dead" || status == "removing"; }
+  bool is_partly_removed() const { return status == "dead" || status == "removing"; }
   /// It ended by itself, and not well.
   bool failed() const;
   std::string config() const;  // value of kConfigLabel
   /// The engine gave it an address other than this one: seen after a power cut in a start, and kept
   /// for good.  Empty: not so, or not known.
-  std::string other_address(const std::string& network, const std::string& address) const;
+  std::string unexpected_address(const std::string& network, const std::string& address) const;
 };
 
 /// What GET /info says.
@@ -101,11 +101,11 @@ struct Network {
 
 std::string create_body(const ContainerSpec& spec);
 
-CallDocker look_at_container(const std::string& name);
-CallDocker look_at_info();
-CallDocker look_at_network(const std::string& name);
+CallDocker inspect_container(const std::string& name);
+CallDocker get_info();
+CallDocker inspect_network(const std::string& name);
 /// The last lines of stdout and stderr, with their times.
-CallDocker look_at_log(const std::string& name, std::uint32_t lines);
+CallDocker get_logs(const std::string& name, std::uint32_t lines);
 
 CallDocker create_container(const std::string& name, const ContainerSpec& spec);
 /// The engine gives an attachment to an overlay 20 s; ours is longer.
@@ -117,33 +117,33 @@ CallDocker kill_container(const std::string& name);
 /// By force: what runs is killed.  Volumes are never touched: all of ours are mounts.
 CallDocker remove_container(const std::string& name);
 /// Takes an endpoint off a network that its container left behind.
-CallDocker forget_endpoint(const std::string& network, const std::string& name);
+CallDocker disconnect_endpoint(const std::string& network, const std::string& name);
 
 /// Nothing where there is no such container.  Code::Corrupt: not what the engine should say.
-Result<std::optional<Container>> read_container(const Answer& answer);
-Result<Info> read_info(const Answer& answer);
-Result<std::optional<Network>> read_network(const Answer& answer);
-Result<std::vector<Network>> read_networks(const Answer& answer);
+Result<std::optional<Container>> read_container(const EffectResult& result);
+Result<Info> read_info(const EffectResult& result);
+Result<std::optional<Network>> read_network(const EffectResult& result);
+Result<std::vector<Network>> read_networks(const EffectResult& result);
 /// The lines of a container's log without their times, of those written at `since`
 /// (a container's started_at) or later, whatever the clock was set to after that; none where there
 /// is no such container.
-Result<std::vector<std::string>> read_log(const Answer& answer, std::string_view since = "");
+Result<std::vector<std::string>> read_log(const EffectResult& result, std::string_view since = "");
 
 /// Stands from before a pull until all that was pulled is on the disk, and names the layers that
 /// the engine had before, a line each.  Those of a pull that a power cut ended are in pieces, and
 /// the engine takes them for whole (seen: a layer's subvolume was gone, and nothing started from
 /// it).
-constexpr std::string_view kPullingPath = "/var/lib/skep/pulling";
-constexpr Bytes kPullingMax = mib(8);  // 65 bytes a layer
+constexpr std::string_view kPullMarkerPath = "/var/lib/skep/pulling";
+constexpr Bytes kMaxPullMarkerSize = mib(8);  // 65 bytes a layer
 
 /// What the engine knows of its images, by the storage drivers that a disk gets.
-constexpr std::array<std::string_view, 2> kStores{"/var/lib/docker/image/btrfs",
+constexpr std::array<std::string_view, 2> kImageStores{"/var/lib/docker/image/btrfs",
                                                   "/var/lib/docker/image/overlay2"};
 /// Under a store: a folder for each layer that it counts as whole.
 constexpr std::string_view kLayers = "/layerdb/sha256";
 
 /// A start that failed for the network's sake: the container must be made anew.
-bool lost_its_network(const Container& container);
+bool has_network_error(const Container& container);
 
 /// Seconds between two times as the engine writes them; nothing where one is none.
 std::optional<std::int64_t> seconds_between(std::string_view earlier, std::string_view later);
@@ -152,7 +152,7 @@ std::optional<std::int64_t> seconds_between(std::string_view earlier, std::strin
 std::string fingerprint(std::string_view text);
 
 /// For a place in a query: "a/b:1" -> "a%2Fb%3A1".
-std::string escaped(std::string_view text);
+std::string url_encode(std::string_view text);
 
 /// "10.77.0.1:5000/skep/mariadb:10.11" -> name and tag; a digest stays with the name.
 std::pair<std::string, std::string> name_and_tag(const std::string& image);

@@ -4,25 +4,25 @@
 
 #include "agent/clients/docker.h"
 #include "agent/clients/json.h"
-#include "agent/effects/answers.h"
+#include "agent/effects/results.h"
 
 namespace skep::agent::docker {
 namespace {
 
 // "2026-11-24T02:23:21Z": no time is written in less.
-constexpr std::size_t kTimeLeast = 20;
+constexpr std::size_t kMinTimestampLength = 20;
 constexpr std::string_view kNever = "0001-01-01T00:00:00Z";
 
 Error not_json(std::string_view what) {
   return {Code::Corrupt, std::string(what) + ": not JSON"};
 }
 
-std::string moment(const Json& json) {
+std::string timestamp_or_empty(const Json& json) {
   std::string found = json.text();
   return found == kNever ? "" : found;
 }
 
-Network network_of(const Json& json) {
+Network parse_network(const Json& json) {
   Network network{.id = json["Id"].text(),
                   .name = json["Name"].text(),
                   .driver = json["Driver"].text(),
@@ -38,16 +38,16 @@ Network network_of(const Json& json) {
 /// As it is meant: once its swarm failed and the engine began it anew by itself, the engine calls
 /// the node "error" for as long as it runs, though it is in as before and every manager calls it
 /// ready: then it names no error (20.10.24, seen after a full disk).
-std::string state_in_swarm(const Json& swarm) {
+std::string effective_swarm_state(const Json& swarm) {
   std::string state = swarm["LocalNodeState"].text();
-  const bool left_over = state == "error" && swarm["Error"].text().empty() &&
+  const bool stale_error = state == "error" && swarm["Error"].text().empty() &&
                          !swarm["NodeID"].text().empty() && !swarm["NodeAddr"].text().empty();
-  return left_over ? "active" : state;
+  return stale_error ? "active" : state;
 }
 
 /// Ends the frame headers of a stream without a terminal: 8 bytes, of which the
 /// last four are the length of what follows (API, "Stream format").
-std::string without_headers(std::string_view body) {
+std::string strip_frame_headers(std::string_view body) {
   std::string plain;
   plain.reserve(body.size());
   while (!body.empty()) {
@@ -65,8 +65,8 @@ std::string without_headers(std::string_view body) {
 
 }  // namespace
 
-Result<std::optional<Container>> read_container(const Answer& answer) {
-  const auto body = body_of(answer);
+Result<std::optional<Container>> read_container(const EffectResult& result) {
+  const auto body = http_body(result);
   if (!body) return Error(body.error()).within("container");
   if (!*body) return std::optional<Container>{};
   const JsonDocument document(**body);
@@ -79,8 +79,8 @@ Result<std::optional<Container>> read_container(const Answer& answer) {
                       .status = state["Status"].text(),
                       .exit_code = static_cast<int>(state["ExitCode"].number().value_or(0)),
                       .error = state["Error"].text(),
-                      .started_at = moment(state["StartedAt"]),
-                      .finished_at = moment(state["FinishedAt"])};
+                      .started_at = timestamp_or_empty(state["StartedAt"]),
+                      .finished_at = timestamp_or_empty(state["FinishedAt"])};
   if (container.status.empty()) return Error{Code::Corrupt, "container: no State.Status"};
   for (const auto& [key, label] : config["Labels"].members()) {
     if (label.is_text()) container.labels.emplace(key, label.text());
@@ -93,8 +93,8 @@ Result<std::optional<Container>> read_container(const Answer& answer) {
   return std::optional(std::move(container));
 }
 
-Result<Info> read_info(const Answer& answer) {
-  const auto body = body_of(answer);
+Result<Info> read_info(const EffectResult& result) {
+  const auto body = http_body(result);
   if (!body) return Error(body.error()).within("engine");
   const JsonDocument document(body->value_or(""));
   if (!document.is_json()) return not_json("engine");
@@ -104,7 +104,7 @@ Result<Info> read_info(const Answer& answer) {
             .storage = json["Driver"].text(),
             .root = json["DockerRootDir"].text(),
             .system_time = json["SystemTime"].text(),
-            .swarm_state = state_in_swarm(swarm),
+            .swarm_state = effective_swarm_state(swarm),
             .swarm_error = swarm["Error"].text(),
             .swarm_node = swarm["NodeID"].text(),
             .swarm_address = swarm["NodeAddr"].text(),
@@ -119,32 +119,32 @@ Result<Info> read_info(const Answer& answer) {
   return info;
 }
 
-Result<std::optional<Network>> read_network(const Answer& answer) {
-  const auto body = body_of(answer);
+Result<std::optional<Network>> read_network(const EffectResult& result) {
+  const auto body = http_body(result);
   if (!body) return Error(body.error()).within("network");
   if (!*body) return std::optional<Network>{};
   const JsonDocument document(**body);
   if (!document.is_json()) return not_json("network");
-  return std::optional(network_of(document.root()));
+  return std::optional(parse_network(document.root()));
 }
 
-Result<std::vector<Network>> read_networks(const Answer& answer) {
-  const auto body = body_of(answer);
+Result<std::vector<Network>> read_networks(const EffectResult& result) {
+  const auto body = http_body(result);
   if (!body) return Error(body.error()).within("networks");
   const JsonDocument document(body->value_or(""));
   if (!document.root().is_array()) return Error{Code::Corrupt, "networks: not a list"};
   std::vector<Network> networks;
-  for (const Json& one : document.root().elements()) networks.push_back(network_of(one));
+  for (const Json& entry : document.root().elements()) networks.push_back(parse_network(entry));
   return networks;
 }
 
-Result<std::vector<std::string>> read_log(const Answer& answer, std::string_view since) {
+Result<std::vector<std::string>> read_log(const EffectResult& result, std::string_view since) {
   // Of a container that is half removed.
-  const auto* http = answer ? std::get_if<HttpEnded>(&*answer) : nullptr;
+  const auto* http = result ? std::get_if<HttpResult>(&*result) : nullptr;
   if (http != nullptr && http->status == 409) return std::vector<std::string>{};
-  auto body = body_of(answer);
+  auto body = http_body(result);
   if (!body) return std::move(body).error().within("log");
-  const std::string plain = without_headers(body->value_or(""));
+  const std::string plain = strip_frame_headers(body->value_or(""));
   if (since.ends_with('Z')) since.remove_suffix(1);
   std::vector<std::string> lines;
   std::string_view first;  // when the first of them was written
@@ -154,7 +154,7 @@ Result<std::vector<std::string>> read_log(const Answer& answer, std::string_view
     std::string_view line = std::string_view(plain).substr(at, end - at);
     at = end + 1;
     const std::size_t space = line.find(' ');
-    if (line.size() > kTimeLeast && line[10] == 'T' && space != std::string_view::npos) {
+    if (line.size() > kMinTimestampLength && line[10] == 'T' && space != std::string_view::npos) {
       // Both have the same shape, and a shorter fraction sorts before its continuation.
       const std::string_view time = line.substr(0, space);
       const bool was_older = std::exchange(older, time < since);

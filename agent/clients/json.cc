@@ -12,12 +12,12 @@ namespace {
 namespace dom = simdjson::dom;
 
 // What the engine, Consul and our own files write is nested six deep at most.
-constexpr std::size_t kDepthMax = 64;
+constexpr std::size_t kMaxDepth = 64;
 // The library reads no less at once.
-constexpr std::size_t kLengthLeast = 32;
+constexpr std::size_t kMinCapacity = 32;
 
-using Place = std::array<std::size_t, 2>;
-static_assert(sizeof(dom::element) == sizeof(Place) && std::is_trivially_copyable_v<dom::element>);
+using Handle = std::array<std::size_t, 2>;
+static_assert(sizeof(dom::element) == sizeof(Handle) && std::is_trivially_copyable_v<dom::element>);
 
 }  // namespace
 
@@ -27,21 +27,21 @@ struct JsonDocument::Parser {
 
 JsonDocument::JsonDocument(std::string_view text) : parser_(std::make_unique<Parser>()) {
   dom::parser& parser = parser_->parser;
-  const std::size_t length = std::max(text.size(), kLengthLeast);
+  const std::size_t length = std::max(text.size(), kMinCapacity);
   dom::element root;
-  const bool is_json = parser.allocate(length, kDepthMax) == simdjson::SUCCESS &&
+  const bool is_json = parser.allocate(length, kMaxDepth) == simdjson::SUCCESS &&
                        parser.parse(text.data(), text.size()).get(root) == simdjson::SUCCESS;
-  if (is_json) root_.place_ = std::bit_cast<Place>(root);
+  if (is_json) root_.handle_ = std::bit_cast<Handle>(root);
 }
 
 JsonDocument::~JsonDocument() = default;
 
 template <typename T>
 std::optional<T> Json::as() const {
-  if (!is_there()) return std::nullopt;
+  if (!exists()) return std::nullopt;
   T value{};
-  const bool is_one = std::bit_cast<dom::element>(place_).get(value) == simdjson::SUCCESS;
-  return is_one ? std::optional(value) : std::nullopt;
+  const bool matches = std::bit_cast<dom::element>(handle_).get(value) == simdjson::SUCCESS;
+  return matches ? std::optional(value) : std::nullopt;
 }
 
 Json Json::operator[](std::string_view key) const {
@@ -49,7 +49,7 @@ Json Json::operator[](std::string_view key) const {
   dom::element value;
   const auto object = as<dom::object>();
   if (object && object->at_key(key).get(value) == simdjson::SUCCESS) {
-    found.place_ = std::bit_cast<Place>(value);
+    found.handle_ = std::bit_cast<Handle>(value);
   }
   return found;
 }
@@ -57,7 +57,7 @@ Json Json::operator[](std::string_view key) const {
 std::vector<Json> Json::elements() const {
   std::vector<Json> all;
   if (const auto array = as<dom::array>()) {
-    for (const dom::element one : *array) all.emplace_back().place_ = std::bit_cast<Place>(one);
+    for (const dom::element element : *array) all.emplace_back().handle_ = std::bit_cast<Handle>(element);
   }
   return all;
 }
@@ -66,7 +66,7 @@ std::vector<std::pair<std::string_view, Json>> Json::members() const {
   std::vector<std::pair<std::string_view, Json>> all;
   if (const auto object = as<dom::object>()) {
     for (const auto [key, value] : *object) {
-      all.emplace_back(key, Json{}).second.place_ = std::bit_cast<Place>(value);
+      all.emplace_back(key, Json{}).second.handle_ = std::bit_cast<Handle>(value);
     }
   }
   return all;

@@ -30,7 +30,7 @@ class Json {
   std::optional<bool> flag() const;
   std::optional<std::int64_t> number() const;
 
-  bool is_there() const { return place_[0] != 0; }
+  bool exists() const { return handle_[0] != 0; }
   bool is_object() const;
   bool is_array() const;
   bool is_text() const;
@@ -40,7 +40,7 @@ class Json {
   template <typename T>
   std::optional<T> as() const;
 
-  std::array<std::size_t, 2> place_{};  // as the library remembers it; 0: there is nothing here
+  std::array<std::size_t, 2> handle_{};  // as the library remembers it; 0: there is nothing here
 };
 
 /// Of what is not JSON as a whole, or nested deeper than anybody nests it, the root is empty.
@@ -51,7 +51,7 @@ class JsonDocument {
   JsonDocument(const JsonDocument&) = delete;
   JsonDocument& operator=(const JsonDocument&) = delete;
 
-  bool is_json() const { return root_.is_there(); }
+  bool is_json() const { return root_.exists(); }
   Json root() const { return root_; }
 
  private:

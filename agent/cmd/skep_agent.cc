@@ -32,13 +32,13 @@ namespace skep::agent {
 namespace {
 
 /// How long `skep-agent relay` waits for the agent, which dials every second.
-constexpr Duration kRelayWait{15'000};
+constexpr Duration kRelayTimeout{15'000};
 
 constexpr const char* kVersion = SKEP_VERSION;
 
 /// The bundle's share folder, beside the program's own; where /proc is not mounted, the installed
 /// one.
-std::string share() {
+std::string share_directory() {
   char path[PATH_MAX];
   const ssize_t size = ::readlink("/proc/self/exe", path, sizeof path - 1);
   if (size <= 0) return "/opt/skep/share";
@@ -48,10 +48,10 @@ std::string share() {
 
 /// "0.1.0+4b549beaae1b": the version and what the bundle was made from.  The coordinator makes the
 /// same word of the bundle that it would install.
-std::string build() {
-  auto id = read_file(share() + "/../build-id");
-  if (!id || !*id || (*id)->size() < protocol::kBuildIdShown) return kVersion;
-  return std::string(kVersion) + "+" + (*id)->substr(0, protocol::kBuildIdShown);
+std::string version_string() {
+  auto id = read_file(share_directory() + "/../build-id");
+  if (!id || !*id || (*id)->size() < protocol::kBuildIdDigits) return kVersion;
+  return std::string(kVersion) + "+" + (*id)->substr(0, protocol::kBuildIdDigits);
 }
 
 constexpr const char* kUsage =
@@ -62,13 +62,13 @@ constexpr const char* kUsage =
     "       skep-agent disks      what `skep disk give` must know of this host's disks\n"
     "       skep-agent --version\n";
 
-int failed(const Error& error) {
+int report_failure(const Error& error) {
   std::fprintf(stderr, "skep-agent: %s\n", error.message.c_str());
   return 1;
 }
 
 /// Text of a file that must be there.
-Result<std::string> required(const std::string& path) {
+Result<std::string> read_required_file(const std::string& path) {
   auto text = read_file(path);
   if (!text) return std::move(text).error();
   if (!*text) return Error{Code::NotFound, path + ": no such file"};
@@ -76,38 +76,38 @@ Result<std::string> required(const std::string& path) {
   return std::move(**text);
 }
 
-Result<Started> started(const Paths& paths) {
-  auto kept = read_state_file(paths);
-  if (!kept) return std::move(kept).error();
-  auto goal = read_file(paths.goal());
-  if (!goal) return std::move(goal).error();
-  auto made = read_file(paths.made());
-  if (!made) return std::move(made).error();
+Result<Started> load_startup_event(const Paths& paths) {
+  auto state = read_state_file(paths);
+  if (!state) return std::move(state).error();
+  auto spec = read_file(paths.spec());
+  if (!spec) return std::move(spec).error();
+  auto applied_spec = read_file(paths.applied_spec());
+  if (!applied_spec) return std::move(applied_spec).error();
   auto request = read_file(paths.tls_request());
   if (!request) return std::move(request).error();
-  return Started{boot_id(),        look_at_host(),   std::move(*kept),
-                 std::move(*goal), std::move(*made), request->value_or("")};
+  return Started{boot_id(),        collect_host_facts(),   std::move(*state),
+                 std::move(*spec), std::move(*applied_spec), request->value_or("")};
 }
 
-struct Home {
+struct Enrollment {
   Config config;
   protocol::CurveKeys keys;
 };
 
-Result<Home> home(const Paths& paths) {
-  auto text = required(paths.config());
+Result<Enrollment> load_enrollment(const Paths& paths) {
+  auto text = read_required_file(paths.config());
   if (!text) return std::move(text).error();
-  auto config = read_config(*text);
+  auto config = parse_config(*text);
   if (!config) return std::move(config).error();
-  auto public_key = required(paths.public_key());
+  auto public_key = read_required_file(paths.public_key());
   if (!public_key) return std::move(public_key).error();
-  auto secret_key = required(paths.secret_key());
+  auto secret_key = read_required_file(paths.secret_key());
   if (!secret_key) return std::move(secret_key).error();
-  return Home{std::move(*config), {std::move(*public_key), Secret(std::move(*secret_key))}};
+  return Enrollment{std::move(*config), {std::move(*public_key), Secret(std::move(*secret_key))}};
 }
 
 /// Readable at SIGTERM and SIGINT, which end nothing by themselves from now on.
-Descriptor stop_signals() {
+Descriptor open_stop_signals() {
   sigset_t signals;
   sigemptyset(&signals);
   sigaddset(&signals, SIGTERM);
@@ -119,88 +119,88 @@ Descriptor stop_signals() {
 }
 
 /// At rest the agent is to stay below 6 MB of its own (tests/bench).
-void stay_small() {
+void tune_allocator() {
   constexpr int kArenas = 2;
-  constexpr int kTrimAbove = 128 << 10;
+  constexpr int kTrimThreshold = 128 << 10;
   ::mallopt(M_ARENA_MAX, kArenas);
-  ::mallopt(M_TRIM_THRESHOLD, kTrimAbove);
-  ::mallopt(M_MMAP_THRESHOLD, kTrimAbove);
+  ::mallopt(M_TRIM_THRESHOLD, kTrimThreshold);
+  ::mallopt(M_MMAP_THRESHOLD, kTrimThreshold);
 }
 
 int serve() {
-  stay_small();
+  tune_allocator();
   log::to_stderr();
-  const Descriptor stop = stop_signals();
+  const Descriptor stop = open_stop_signals();
   const Paths paths;
-  auto at_home = home(paths);
-  if (!at_home) return failed(at_home.error());
-  const Config& config = at_home->config;
-  auto first = started(paths);
-  if (!first) return failed(first.error());
+  auto enrollment = load_enrollment(paths);
+  if (!enrollment) return report_failure(enrollment.error());
+  const Config& config = enrollment->config;
+  auto startup = load_startup_event(paths);
+  if (!startup) return report_failure(startup.error());
 
   const SystemClock clock;
   SystemRandom random;
   Workers workers;
-  Streams streams(executor::kDockerSocket);
-  DockerEvents docker_events(streams, random);
-  LogFollow log_follow(streams);
-  FileWatch file_watch(watched_files());
-  UnitSignals unit_signals(watched_units(), random);
-  ViewNotice view_notice{std::string(database::kNoticeSocket)};
+  DockerStreams streams(executor::kDockerSocket);
+  DockerEventWatcher docker_events(streams, random);
+  LogFollower log_follower(streams);
+  FileWatcher file_watcher(watched_files());
+  UnitWatcher unit_watcher(watched_units(), random);
+  ViewWatcher view_watcher{std::string(database::kNotifySocket)};
   const char* socket = std::getenv("NOTIFY_SOCKET");
-  Notify notify(socket == nullptr ? "" : socket);
-  auto dealer = protocol::dial(config.endpoint, at_home->keys, config.coordinator_key);
-  if (!dealer) return failed(dealer.error());
+  SystemdNotifier systemd(socket == nullptr ? "" : socket);
+  auto dealer = protocol::dial(config.endpoint, enrollment->keys, config.coordinator_key);
+  if (!dealer) return report_failure(dealer.error());
 
   Settings settings;
   settings.node = config.node;
-  settings.version = build();
-  settings.catalogue = catalogue;
+  settings.version = version_string();
+  settings.registry = default_registry;
   Core core(std::move(settings), random);
-  Loop loop(core, {clock, **dealer, workers, streams, docker_events, log_follow, file_watch,
-                   unit_signals, view_notice, notify});
-  log::info("agent_started", {{"node", config.node.value}, {"version", build()}});
-  loop.run(std::move(*first), stop.get());
+  EventLoop loop(core, {clock, **dealer, workers, streams, docker_events, log_follower, file_watcher,
+                   unit_watcher, view_watcher, systemd});
+  log::info("agent_started", {{"node", config.node.value}, {"version", version_string()}});
+  loop.run(std::move(*startup), stop.get());
   log::info("agent_stopped");
   return 0;
 }
 
-int enroll_here(std::span<const std::string_view> arguments) {
-  auto config = enroll_flags(arguments);
-  if (!config) return failed(config.error());
-  auto unit = read_file(share() + "/skep-agent.service");
-  if (!unit) return failed(unit.error());
-  if (!*unit) return failed(Error{Code::NotFound, share() + "/skep-agent.service: no such file"});
+int run_enroll(std::span<const std::string_view> arguments) {
+  auto config = parse_enroll_flags(arguments);
+  if (!config) return report_failure(config.error());
+  auto unit = read_file(share_directory() + "/skep-agent.service");
+  if (!unit) return report_failure(unit.error());
+  if (!*unit) return report_failure(Error{Code::NotFound, share_directory() + "/skep-agent.service: no such file"});
   auto line = enroll(*config, Paths{}, **unit);
-  if (!line) return failed(line.error());
+  if (!line) return report_failure(line.error());
   std::printf("%s\n", line->c_str());
   return 0;
 }
 
-int relay_here() {
+int run_relay() {
   ::signal(SIGPIPE, SIG_IGN);
-  auto ended = relay(Paths{}.relay(), STDIN_FILENO, STDOUT_FILENO, kRelayWait);
-  return ended ? 0 : failed(ended.error());
+  auto result = relay(Paths{}.relay(), STDIN_FILENO, STDOUT_FILENO, kRelayTimeout);
+  return result ? 0 : report_failure(result.error());
 }
 
-int disks_here() {
-  const auto seen = executor::look_at_disks();
-  if (!seen) return failed(seen.error());
-  std::printf("%s\n", list_of(seen->disks).c_str());
+int run_disks() {
+  const auto result = executor::list_disks();
+  if (!result) return report_failure(result.error());
+  std::printf("%s\n", disks_to_json(result->disks).c_str());
   return 0;
 }
 
-int version() {
-  std::printf("skep-agent %s\n", build().c_str());
+int print_version() {
+  std::printf("skep-agent %s\n", version_string().c_str());
   return 0;
 }
 
 int run(std::span<const std::string_view> arguments) {
   if (arguments.empty()) return serve();
-  if (arguments[0] == "--version") return version();
-  if (arguments[0] == "enroll") return enroll_here(arguments.subspan(1));
-  if (arguments[0] == "relay") return relay_here();
-  if (arguments[0] == "disks") return disks_here();
+  if (arguments[0] == "--version") return print_version();
+  if (arguments[0] == "enroll") return run_enroll(arguments.subspan(1));
+  if (arguments[0] == "relay") return run_relay();
+  if (arguments[0] == "disks") return run_disks();
   std::fputs(kUsage, stderr);
   return arguments[0] == "--help" ? 0 : 2;
 }

@@ -18,48 +18,48 @@ namespace skep::agent {
 namespace {
 
 using protocol::Assign;
-using protocol::Kept;
+using protocol::PersistentState;
 using protocol::Refusal;
 
 // Which room looks again when something happens to a subject.
 // clang-format off
-constexpr std::array kFileWakes{
-    Wake{"/etc/resolv.conf",        protocol::reconciler::kResolv  },
-    Wake{"/etc/hosts",              protocol::reconciler::kIdentity},
-    Wake{"/etc/hostname",           protocol::reconciler::kIdentity},
-    Wake{"/etc/fstab",              protocol::reconciler::kMount   },
-    Wake{"/etc/docker/daemon.json", protocol::reconciler::kEngine  },
+constexpr std::array kFileTriggers{
+    Trigger{"/etc/resolv.conf",        protocol::reconciler::kResolv  },
+    Trigger{"/etc/hosts",              protocol::reconciler::kIdentity},
+    Trigger{"/etc/hostname",           protocol::reconciler::kIdentity},
+    Trigger{"/etc/fstab",              protocol::reconciler::kMount   },
+    Trigger{"/etc/docker/daemon.json", protocol::reconciler::kEngine  },
 };
-constexpr std::array kEngineWakes{
-    Wake{"docker.service",            protocol::reconciler::kEngine },
-    Wake{"docker.service",            protocol::reconciler::kConsul },
-    Wake{"docker.service",            protocol::reconciler::kSwarm  },
-    Wake{"docker.service",            protocol::reconciler::kNetwork},
+constexpr std::array kDockerTriggers{
+    Trigger{"docker.service",            protocol::reconciler::kEngine },
+    Trigger{"docker.service",            protocol::reconciler::kConsul },
+    Trigger{"docker.service",            protocol::reconciler::kSwarm  },
+    Trigger{"docker.service",            protocol::reconciler::kNetwork},
 };
-constexpr std::array kUnitWakes{
-    Wake{"chrony.service",            protocol::reconciler::kTime   },
-    Wake{"chronyd.service",           protocol::reconciler::kTime   },
-    Wake{"systemd-timesyncd.service", protocol::reconciler::kTime   },
+constexpr std::array kUnitTriggers{
+    Trigger{"chrony.service",            protocol::reconciler::kTime   },
+    Trigger{"chronyd.service",           protocol::reconciler::kTime   },
+    Trigger{"systemd-timesyncd.service", protocol::reconciler::kTime   },
 };
-constexpr std::array kContainerWakes{
-    Wake{"consul",     protocol::reconciler::kConsul },
-    Wake{"skep-probe", protocol::reconciler::kNetwork},
+constexpr std::array kContainerTriggers{
+    Trigger{"consul",     protocol::reconciler::kConsul },
+    Trigger{"skep-probe", protocol::reconciler::kNetwork},
 };
 // clang-format on
 
 /// Of Docker's many actions those after which a container is another than before.
-bool is_turn(const std::string& action) {
+bool changes_container_state(const std::string& action) {
   return action == "start" || action == "die" || action == "destroy" || action == "oom" ||
          action == "pause" || action == "unpause";
 }
 
-bool is_name(std::string_view text) {
+bool is_container_name(std::string_view text) {
   constexpr std::string_view kAllowed =
       "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_.-";
   return !text.empty() && text.find_first_not_of(kAllowed) == std::string_view::npos;
 }
 
-std::optional<Tick> sooner(std::optional<Tick> a, std::optional<Tick> b) {
+std::optional<Tick> earliest(std::optional<Tick> a, std::optional<Tick> b) {
   if (!a || !b) return a ? a : b;
   return std::min(*a, *b);
 }
@@ -68,14 +68,14 @@ std::optional<Tick> sooner(std::optional<Tick> a, std::optional<Tick> b) {
 
 std::vector<std::string> watched_files() {
   std::vector<std::string> paths;
-  paths.reserve(kFileWakes.size());
-  for (const Wake& each : kFileWakes) paths.emplace_back(each.subject);
+  paths.reserve(kFileTriggers.size());
+  for (const Trigger& entry : kFileTriggers) paths.emplace_back(entry.subject);
   return paths;
 }
 
 std::set<std::string> watched_units() {
   std::set<std::string> units;
-  for (const Wake& each : kUnitWakes) units.emplace(each.subject);
+  for (const Trigger& entry : kUnitTriggers) units.emplace(entry.subject);
   return units;
 }
 
@@ -84,29 +84,29 @@ Core::Core(Settings settings, Random& random)
 Core::Core(Core&&) noexcept = default;
 Core::~Core() = default;
 
-std::vector<Act> Core::on(Event event, Now now) {
+std::vector<Action> Core::on(Event event, Now now) {
   CHECK(state_->started || std::holds_alternative<Started>(event), "an event before Started");
-  state_->turned = true;
+  state_->status_dirty = true;
   std::visit([&](auto& kind) { state_->on(kind, now); }, event);
-  state_->settle(now);
-  return std::exchange(state_->acts, {});
+  state_->advance(now);
+  return std::exchange(state_->actions, {});
 }
 
 std::optional<Tick> Core::due() const {
   const State& s = *state_;
   auto due = s.monitor.due();
-  if (!s.taking) due = sooner(due, s.climb.due());
-  if (s.connected) due = sooner(due, s.health_due);
-  if (s.connected && s.again_wanted) due = sooner(due, s.health_again);
+  if (!s.pending_assign) due = earliest(due, s.loop.due());
+  if (s.connected) due = earliest(due, s.health_due);
+  if (s.connected && s.hello_retry_pending) due = earliest(due, s.hello_retry_due);
   // As in settle_position(): while a goal is being stored the position waits.
-  if (!s.taking && !s.position_under_way && s.monitor.position() > s.kept.highest_seqno) {
-    due = sooner(due, s.position_due);
+  if (!s.pending_assign && !s.position_store_in_flight && s.monitor.position() > s.persistent_state.highest_seqno) {
+    due = earliest(due, s.position_store_due);
   }
   return due;
 }
 
-const Kept& Core::kept() const {
-  return state_->kept;
+const PersistentState& Core::persistent_state() const {
+  return state_->persistent_state;
 }
 
 // --- events
@@ -118,34 +118,34 @@ void Core::State::on(const Started& event, Now now) {
            .boot_id = event.boot_id,
            .facts = event.facts,
            .certificate_request = event.certificate_request};
-  if (event.kept) {
-    auto read = protocol::decode_state(*event.kept);
-    if (!read) {
-      broken = std::move(read).error().within(settings.kept_path);
-      log::error("kept_unreadable", {{"words", broken->message}});
+  if (event.state_file) {
+    auto decoded = protocol::decode_state(*event.state_file);
+    if (!decoded) {
+      state_error = std::move(decoded).error().within(settings.state_path);
+      log::error("kept_unreadable", {{"words", state_error->message}});
       return;
     }
-    kept = *std::move(read);
+    persistent_state = *std::move(decoded);
   }
-  if (!event.goal || kept.cluster.empty()) return;
-  auto read = protocol::decode_node_spec(*event.goal);
-  if (!read || !is_for(settings.node, *read) || read->cluster != kept.cluster) {
-    log::warn("goal_left", {{"words", read ? "it is not for this node" : read.error().message}});
+  if (!event.spec_file || persistent_state.cluster.empty()) return;
+  auto decoded = protocol::decode_node_spec(*event.spec_file);
+  if (!decoded || !check_addressee(settings.node, *decoded) || decoded->cluster != persistent_state.cluster) {
+    log::warn("goal_left", {{"words", decoded ? "it is not for this node" : decoded.error().message}});
     return;
   }
-  spec = *std::move(read);
-  if (auto read_made = protocol::decode_node_spec(event.made.value_or(""))) {
-    made = *std::move(read_made);
+  spec = *std::move(decoded);
+  if (auto applied = protocol::decode_node_spec(event.applied_spec_file.value_or(""))) {
+    applied_spec = *std::move(applied);
   }
-  aim(std::nullopt, now);
+  update_context(std::nullopt, now);
 }
 
 void Core::State::on(const Connected& /*event*/, Now now) {
   connected = true;
-  hellos = 0;
-  say_hello(now.tick);
+  hellos_sent = 0;
+  send_hello(now.tick);
   for (auto& report : queue.take(now.tick)) send(std::move(report));
-  say_all_rooms(now.tick);
+  send_all_reports(now.tick);
   health_due = now.tick;
 }
 
@@ -153,127 +153,127 @@ void Core::State::on(const Disconnected& /*event*/, Now /*now*/) {
   connected = false;
 }
 
-void Core::State::on(const Heard& event, Now now) {
+void Core::State::on(const MessageReceived& event, Now now) {
   const auto* assign = std::get_if<Assign>(&event.message);
-  if (assign == nullptr) hellos = kHellosMost;
+  if (assign == nullptr) hellos_sent = kMaxHellos;
   if (assign != nullptr) {
-    if (taking) {
-      next_taken = event;
+    if (pending_assign) {
+      queued_assign = event;
     } else {
-      take(event, *assign, now);
+      on_assign(event, *assign, now);
     }
-  } else if (const auto* wanted = std::get_if<protocol::LogWanted>(&event.message)) {
-    look_into_log(event.sequence, *wanted);
+  } else if (const auto* request = std::get_if<protocol::LogRequest>(&event.message)) {
+    read_log(event.sequence, *request);
   } else if (const auto* refusal = std::get_if<Refusal>(&event.message)) {
-    log::warn("refused_by_coordinator", {{"words", refusal->words}});
+    log::warn("refused_by_coordinator", {{"words", refusal->message}});
   } else {
     refuse(event.sequence, Reason::UnexpectedMessage,
            "an agent does not take this kind of message");
   }
 }
 
-void Core::State::on(Answered& event, Now now) {
-  const auto found = under_way.find(event.id);
-  CHECK(found != under_way.end(), "an answer to nothing");
-  const UnderWay& done = found->second;
-  const Answer& answer = event.answers.front();
-  for (std::size_t i = 0; i < done.asks_for_all.size(); ++i) {
-    silence.answered(event.answers[i], done.asks_for_all[i], now.tick);
+void Core::State::on(EffectsCompleted& event, Now now) {
+  const auto found = in_flight.find(event.id);
+  CHECK(found != in_flight.end(), "an answer to nothing");
+  const InFlight& done = found->second;
+  const EffectResult& result = event.results.front();
+  for (std::size_t i = 0; i < done.is_info_request.size(); ++i) {
+    hang_detector.on_result(event.results[i], done.is_info_request[i], now.tick);
   }
   const Purpose purpose = std::move(found->second.purpose);
-  under_way.erase(found);
-  if (const auto* room = std::get_if<ForRoom>(&purpose)) {
+  in_flight.erase(found);
+  if (const auto* reconciler = std::get_if<ForReconciler>(&purpose)) {
     // Most answers are one of several looks; what a pass comes to is reported.
-    turned = room->starts;
-    if (room->starts) monitor.on_start_result(answer);
-    if (room->renews && answer) renew(now);
-    climb.answered(std::move(event.answers), now.tick);
+    status_dirty = reconciler->starts_container;
+    if (reconciler->starts_container) monitor.on_start_result(result);
+    if (reconciler->removes_applied_spec && result) discard_applied_spec(now);
+    loop.on_results(std::move(event.results), now.tick);
   } else if (const auto* probe = std::get_if<ForProbe>(&purpose)) {
-    monitor.on_result(probe->id, answer, now.tick);
+    monitor.on_result(probe->id, result, now.tick);
   } else if (const auto* store = std::get_if<ForStore>(&purpose)) {
-    stored(store->what, answer, now);
+    on_stored(store->kind, result, now);
   } else {
-    send_log(std::get<ForLog>(purpose).container, answer);
+    send_log(std::get<ForLog>(purpose).container, result);
   }
 }
 
-void Core::State::on(const Progressed& event, Now now) {
-  const auto found = under_way.find(event.id);
-  if (found == under_way.end() || !std::holds_alternative<ForRoom>(found->second.purpose)) return;
-  climb.progressed(event.words, now.tick);
+void Core::State::on(const EffectProgress& event, Now now) {
+  const auto found = in_flight.find(event.id);
+  if (found == in_flight.end() || !std::holds_alternative<ForReconciler>(found->second.purpose)) return;
+  loop.on_progress(event.message, now.tick);
 }
 
 void Core::State::on(const LogLine& event, Now now) {
   if (!spec || event.container != monitor.container()) return;
   if (monitor.on_log_line(event.line, now.tick))
-    climb.look_at(protocol::reconciler::kGalera, now.tick);
+    loop.trigger(protocol::reconciler::kGalera, now.tick);
 }
 
-void Core::State::on(const EngineEvent& event, Now now) {
-  if (!spec || !is_turn(event.action)) return;
+void Core::State::on(const ContainerEvent& event, Now now) {
+  if (!spec || !changes_container_state(event.action)) return;
   if (event.container == monitor.container()) {
     monitor.on_container_event(event.action, now.tick);
-    look_at_member(now.tick);
+    trigger_member_pass(now.tick);
   }
-  wake(kContainerWakes, event.container, now);
+  apply_triggers(kContainerTriggers, event.container, now);
 }
 
 /// A machine that came in again under another entry waits for the managers to take its former one
 /// off.
 void Core::State::on(const SwarmEvent& /*event*/, Now now) {
-  climb.look_at(protocol::reconciler::kSwarm, now.tick);
+  loop.trigger(protocol::reconciler::kSwarm, now.tick);
 }
 
 void Core::State::on(const UnitEvent& event, Now now) {
-  wake(kEngineWakes, event.unit, now);
-  wake(kUnitWakes, event.unit, now);
+  apply_triggers(kDockerTriggers, event.unit, now);
+  apply_triggers(kUnitTriggers, event.unit, now);
   if (!spec) return;
   // What ended while the engine's events did not come is told by nobody.
-  if (event.unit == "docker.service") look_at_member(now.tick);
+  if (event.unit == "docker.service") trigger_member_pass(now.tick);
   if (!event.unit.ends_with(".mount")) return;
   for (const std::string& path : {spec->disk.docker_path, spec->disk.mysql_path}) {
-    if (event.unit == mount_unit(path)) climb.look_at(protocol::reconciler::kMount, now.tick);
+    if (event.unit == mount_unit(path)) loop.trigger(protocol::reconciler::kMount, now.tick);
   }
 }
 
 void Core::State::on(const FileEvent& event, Now now) {
-  wake(kFileWakes, event.path, now);
+  apply_triggers(kFileTriggers, event.path, now);
 }
 
 void Core::State::on(const ViewChanged& /*event*/, Now now) {
   monitor.on_view_change(now.tick);
-  climb.look_at(protocol::reconciler::kGalera, now.tick);
+  loop.trigger(protocol::reconciler::kGalera, now.tick);
 }
 
-void Core::State::look_at_member(Tick now) {
-  climb.look_at(protocol::reconciler::kGalera, now);
+void Core::State::trigger_member_pass(Tick now) {
+  loop.trigger(protocol::reconciler::kGalera, now);
   // Nobody starts it again, and a whole cluster may wait to hear where it stands.
-  if (!monitor.member_expected()) climb.look_at(protocol::reconciler::kPosition, now);
+  if (!monitor.member_expected()) loop.trigger(protocol::reconciler::kPosition, now);
 }
 
-void Core::State::wake(std::span<const Wake> wakes, std::string_view subject, Now now) {
-  for (const Wake& each : wakes) {
-    if (each.subject == subject) climb.look_at(each.room, now.tick);
+void Core::State::apply_triggers(std::span<const Trigger> triggers, std::string_view subject, Now now) {
+  for (const Trigger& entry : triggers) {
+    if (entry.subject == subject) loop.trigger(entry.reconciler, now.tick);
   }
 }
 
-void Core::State::look_into_log(std::uint64_t sequence, const protocol::LogWanted& wanted) {
-  const bool busy = std::any_of(under_way.begin(), under_way.end(), [](const auto& each) {
-    return std::holds_alternative<ForLog>(each.second.purpose);
+void Core::State::read_log(std::uint64_t sequence, const protocol::LogRequest& request) {
+  const bool busy = std::any_of(in_flight.begin(), in_flight.end(), [](const auto& entry) {
+    return std::holds_alternative<ForLog>(entry.second.purpose);
   });
   if (busy) return refuse(sequence, Reason::LogRequestBusy, "a log is being read already");
-  if (!is_name(wanted.container))
+  if (!is_container_name(request.container))
     return refuse(sequence, Reason::MalformedMessage, "not the name of a container");
-  const std::string lines = std::to_string(std::min(wanted.lines, kLogLinesMax));
-  carry_out(CallDocker{.method = "GET",
-                       .path = "/containers/" + wanted.container +
+  const std::string lines = std::to_string(std::min(request.lines, kMaxLogTailLines));
+  execute(CallDocker{.method = "GET",
+                       .path = "/containers/" + request.container +
                                "/logs?stdout=1&stderr=1&tail=" + lines},
-            ForLog{wanted.container});
+            ForLog{request.container});
 }
 
-void Core::State::send_log(const std::string& container, const Answer& answer) {
-  protocol::LogLines lines{.container = container, .lines = read_log_lines(answer)};
-  if (!answer) lines.lines = {"skep: " + answer.error().message};
+void Core::State::send_log(const std::string& container, const EffectResult& result) {
+  protocol::LogLines lines{.container = container, .lines = read_log_lines(result)};
+  if (!result) lines.lines = {"skep: " + result.error().message};
   if (connected) send(std::move(lines));
 }
 

@@ -24,10 +24,10 @@ namespace skep::agent {
 struct Settings {
   NodeId node;
   std::string version;  // of this agent, for Hello
-  std::string kept_path = protocol::kStatePath;
-  std::string goal_path = protocol::kSpecPath;
+  std::string state_path = protocol::kStatePath;
+  std::string spec_path = protocol::kSpecPath;
   std::string socket = "/run/skep/mysqld/mysqld.sock";  // the member's
-  Catalogue catalogue;
+  Registry registry;
 };
 
 /// Whose change is to be fed as a FileEvent, and as a UnitEvent.  With the units all mount units;
@@ -43,12 +43,12 @@ class Core {
   ~Core();
 
   /// The acts are to be begun in order.  Same events and times, same acts.
-  std::vector<Act> on(Event event, Now now);
+  std::vector<Action> on(Event event, Now now);
 
   /// When it wants a Ticked; nothing: not before another event.
   std::optional<Tick> due() const;
 
-  const protocol::Kept& kept() const;
+  const protocol::PersistentState& persistent_state() const;
 
  private:
   struct State;

@@ -12,105 +12,105 @@ namespace skep::agent {
 
 using protocol::Assign;
 
-void Core::State::take(const Heard& heard, const Assign& assign, Now now) {
-  if (broken) return refuse(heard.sequence, Reason::AgentStateUnreadable, broken->message);
-  auto next = obey(kept, settings.node, assign);
-  if (!next) return refuse(heard.sequence, next.error().reason, next.error().message);
+void Core::State::on_assign(const MessageReceived& received, const Assign& assign, Now now) {
+  if (state_error) return refuse(received.sequence, Reason::AgentStateUnreadable, state_error->message);
+  auto next = accept_assign(persistent_state, settings.node, assign);
+  if (!next) return refuse(received.sequence, next.error().reason, next.error().message);
   // Another ledger's word does not say that ours has heard this node.
-  hellos = kHellosMost;
+  hellos_sent = kMaxHellos;
   // Leave ends at once, whether the goal can be stored or not.
-  if (!assign.permit) permit.heard(std::nullopt, now.tick);
-  const bool known = spec && *spec == assign.spec && *next == kept;
-  taking = Taking{.assign = assign, .sequence = heard.sequence, .kept = *std::move(next)};
-  if (known) return taken(now);
+  if (!assign.permit) permit.update(std::nullopt, now.tick);
+  const bool known = spec && *spec == assign.spec && *next == persistent_state;
+  pending_assign = PendingAssign{.assign = assign, .sequence = received.sequence, .persistent_state = *std::move(next)};
+  if (known) return activate_spec(now);
   // Kept first: after a crash between the two the promise stands, and the old goal seeds nothing.
-  carry_out(
+  execute(
       ReplaceFile{
-          .path = settings.kept_path, .text = protocol::encode_state(taking->kept), .mode = 0600},
-      ForStore{Store::Kept});
+          .path = settings.state_path, .text = protocol::encode_state(pending_assign->persistent_state), .mode = 0600},
+      ForStore{StoreKind::State});
 }
 
-void Core::State::stored(Store what, const Answer& answer, Now now) {
-  if (what == Store::Made) {
+void Core::State::on_stored(StoreKind kind, const EffectResult& result, Now now) {
+  if (kind == StoreKind::AppliedSpec) {
     // Left there, the next life would go back to it.
-    if (!answer && !made) forget_due = now.tick + kHeartbeat;
+    if (!result && !applied_spec) removal_retry_due = now.tick + kHeartbeatInterval;
     return;
   }
-  if (what == Store::Position) {
-    position_under_way = false;
+  if (kind == StoreKind::HighWaterMark) {
+    position_store_in_flight = false;
     return;
   }
-  if (!answer) {
-    refuse(taking->sequence, Reason::SpecNotStored,
-           "the goal could not be stored: " + answer.error().message);
-    taking.reset();
-  } else if (what == Store::Kept) {
+  if (!result) {
+    refuse(pending_assign->sequence, Reason::SpecNotStored,
+           "the goal could not be stored: " + result.error().message);
+    pending_assign.reset();
+  } else if (kind == StoreKind::State) {
     // The promise lies on the disk from here on, whatever becomes of the goal.
     // A position that was seen meanwhile counts, unless the goal begins another history, or this
     // one anew from further back.
-    if (taking->kept.state_uuid == kept.state_uuid && taking->kept.lowered_in == kept.lowered_in) {
-      taking->kept.highest_seqno = std::max(taking->kept.highest_seqno, kept.highest_seqno);
+    if (pending_assign->persistent_state.state_uuid == persistent_state.state_uuid && pending_assign->persistent_state.seqno_reset_epoch == persistent_state.seqno_reset_epoch) {
+      pending_assign->persistent_state.highest_seqno = std::max(pending_assign->persistent_state.highest_seqno, persistent_state.highest_seqno);
     }
-    kept = taking->kept;
-    climb.keep(kept);
-    carry_out(ReplaceFile{.path = settings.goal_path,
-                          .text = protocol::encode(taking->assign.spec),
+    persistent_state = pending_assign->persistent_state;
+    loop.set_persistent_state(persistent_state);
+    execute(ReplaceFile{.path = settings.spec_path,
+                          .text = protocol::encode(pending_assign->assign.spec),
                           .mode = 0600},
-              ForStore{Store::Goal});
+              ForStore{StoreKind::Spec});
     return;
   } else {
-    taken(now);
+    activate_spec(now);
   }
-  if (!next_taken) return;
-  const Heard heard = *std::exchange(next_taken, std::nullopt);
-  take(heard, std::get<Assign>(heard.message), now);
+  if (!queued_assign) return;
+  const MessageReceived received = *std::exchange(queued_assign, std::nullopt);
+  on_assign(received, std::get<Assign>(received.message), now);
 }
 
-void Core::State::taken(Now now) {
-  Assign assign = std::move(taking->assign);
-  taking.reset();
+void Core::State::activate_spec(Now now) {
+  Assign assign = std::move(pending_assign->assign);
+  pending_assign.reset();
   const bool first = !std::exchange(assigned, true);
-  goal = assign.goal;
-  climb.name(goal);
-  permit.heard(assign.permit, now.tick);
-  std::optional<std::set<std::string>> rooms;
-  if (spec) rooms = touched(*spec, assign.spec);
+  generation = assign.generation;
+  loop.set_generation(generation);
+  permit.update(assign.permit, now.tick);
+  std::optional<std::set<std::string>> reconcilers;
+  if (spec) reconcilers = affected_reconcilers(*spec, assign.spec);
   // A first word from the coordinator is what a seed waits for.
-  if (first && rooms)
-    rooms->insert({protocol::reconciler::kPosition, protocol::reconciler::kGalera});
-  const bool anew = first || !spec || !rooms || !rooms->empty() || *spec != assign.spec;
+  if (first && reconcilers)
+    reconcilers->insert({protocol::reconciler::kPosition, protocol::reconciler::kGalera});
+  const bool changed = first || !spec || !reconcilers || !reconcilers->empty() || *spec != assign.spec;
   spec = std::move(assign.spec);
   // What waits for its turn looks whether that is so still.
-  const bool waits = made && as_made(*spec, *made) != *spec;
-  if (rooms && waits) rooms->insert(protocol::reconciler::kSettings);
-  if (anew) aim(rooms, now);
+  const bool settings_pending = applied_spec && with_applied_settings(*spec, *applied_spec) != *spec;
+  if (reconcilers && settings_pending) reconcilers->insert(protocol::reconciler::kSettings);
+  if (changed) update_context(reconcilers, now);
   // What comes to nothing as it was made has no turn to wait for: a person may have mended it by
   // what is wanted now, and the last room is never come to.
-  if (assign.look_now && waits && climb.comes_to_nothing()) {
-    forget_made();
-    renew(now);
+  if (assign.reconcile_now && settings_pending && loop.is_stuck()) {
+    remove_applied_spec();
+    discard_applied_spec(now);
   }
-  if (assign.look_now) climb.look_at_all(now.tick);
-  if (anew) {
-    log::info("goal_taken", {{"goal", kept.goal}, {"until", protocol::to_string(spec->until)}});
+  if (assign.reconcile_now) loop.trigger_all(now.tick);
+  if (changed) {
+    log::info("goal_taken", {{"goal", persistent_state.generation}, {"until", protocol::to_string(spec->target_stage)}});
   }
   if (!connected) return;
-  settle_reports(now.tick);
-  say_all_rooms(now.tick);
+  flush_reports(now.tick);
+  send_all_reports(now.tick);
 }
 
-void Core::State::aim(const std::optional<std::set<std::string>>& touched, Now now) {
-  Context aimed = context();
-  climb.aim(aimed, touched, now.tick);
-  monitor.set_context(std::move(aimed));
+void Core::State::update_context(const std::optional<std::set<std::string>>& affected, Now now) {
+  Context current = context();
+  loop.set_context(current, affected, now.tick);
+  monitor.set_context(std::move(current));
 }
 
 /// What runs here is the present goal's from now on: there is leave, or nothing left to keep.
-void Core::State::renew(Now now) {
-  auto rooms = touched(context().standing(), *spec);
-  if (rooms) rooms->insert({protocol::reconciler::kImages, protocol::reconciler::kSettings});
-  made.reset();
-  aim(rooms, now);
+void Core::State::discard_applied_spec(Now now) {
+  auto reconcilers = affected_reconcilers(context().effective_spec(), *spec);
+  if (reconcilers) reconcilers->insert({protocol::reconciler::kImages, protocol::reconciler::kSettings});
+  applied_spec.reset();
+  update_context(reconcilers, now);
 }
 
 }  // namespace skep::agent

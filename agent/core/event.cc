@@ -4,22 +4,22 @@
 
 namespace skep::agent {
 
-Lane lane_of(const Effect& effect) {
-  const auto by_deadline = [](Duration deadline) {
-    return deadline > kQuickDeadline ? Lane::Long : Lane::Quick;
+Lane lane_for(const Effect& effect) {
+  const auto by_timeout = [](Duration timeout) {
+    return timeout > kQuickLaneTimeout ? Lane::Long : Lane::Quick;
   };
-  if (const auto* tool = std::get_if<RunTool>(&effect)) return by_deadline(tool->deadline);
+  if (const auto* tool = std::get_if<RunTool>(&effect)) return by_timeout(tool->timeout);
   if (const auto* call = std::get_if<CallDocker>(&effect)) {
-    return call->silence > 0s ? Lane::Long : by_deadline(call->deadline);
+    return call->idle_timeout > 0s ? Lane::Long : by_timeout(call->timeout);
   }
   if (const auto* sql = std::get_if<RunSql>(&effect)) {
-    return sql->deadline > kQuickDeadline ? Lane::Long : Lane::Member;
+    return sql->timeout > kQuickLaneTimeout ? Lane::Long : Lane::Member;
   }
   const auto* file = std::get_if<RemoveFile>(&effect);
   const bool slow =
-      (file != nullptr && !file->once_flushed.empty()) ||
-      std::holds_alternative<ChangeUnit>(effect) || std::holds_alternative<LookAtDisks>(effect) ||
-      std::holds_alternative<ProbeDisk>(effect) || std::holds_alternative<MakeKey>(effect);
+      (file != nullptr && !file->sync_first.empty()) ||
+      std::holds_alternative<ChangeUnit>(effect) || std::holds_alternative<ListDisks>(effect) ||
+      std::holds_alternative<ProbeDisk>(effect) || std::holds_alternative<GenerateKey>(effect);
   return slow ? Lane::Long : Lane::Quick;
 }
 

@@ -20,9 +20,9 @@ using EffectId = std::uint64_t;
 struct Started {
   std::string boot_id;
   protocol::HostFacts facts;
-  std::optional<std::string> kept;  // /var/lib/skep/state.json; nothing: no such file
-  std::optional<std::string> goal;  // /var/lib/skep/spec
-  std::optional<std::string> made;  // kMadePath
+  std::optional<std::string> state_file;  // /var/lib/skep/state.json; nothing: no such file
+  std::optional<std::string> spec_file;  // /var/lib/skep/spec
+  std::optional<std::string> applied_spec_file;  // kMadePath
   std::string certificate_request;  // PEM
 };
 
@@ -31,21 +31,21 @@ struct Connected {};
 struct Disconnected {};
 
 /// A message that decoded.  What does not decode, the loop refuses by itself.
-struct Heard {
+struct MessageReceived {
   std::uint64_t sequence = 0;
   protocol::Message message;
 };
 
 /// What came of a CarryOut, for each of its effects.  Every CarryOut is answered once.
-struct Answered {
+struct EffectsCompleted {
   EffectId id = 0;
-  std::vector<Answer> answers;
+  std::vector<EffectResult> results;
 };
 
 /// The last line that the tool behind a CarryOut printed; may be left out at will.
-struct Progressed {
+struct EffectProgress {
   EffectId id = 0;
-  std::string words;
+  std::string message;
 };
 
 /// A line of a container that is followed, written since that container's last start.
@@ -55,7 +55,7 @@ struct LogLine {
 };
 
 /// From Docker's event stream: "start", "die", "destroy", "oom"...
-struct EngineEvent {
+struct ContainerEvent {
   std::string container;  // its name
   std::string action;
 };
@@ -79,18 +79,18 @@ struct FileEvent {
 struct ViewChanged {};
 
 /// Core::due() has come.  One too many does no harm.
-struct Ticked {};
+struct TimerFired {};
 
-using Event = std::variant<Started, Connected, Disconnected, Heard, Answered, Progressed, LogLine,
-                           EngineEvent, SwarmEvent, UnitEvent, FileEvent, ViewChanged, Ticked>;
+using Event = std::variant<Started, Connected, Disconnected, MessageReceived, EffectsCompleted, EffectProgress, LogLine,
+                           ContainerEvent, SwarmEvent, UnitEvent, FileEvent, ViewChanged, TimerFired>;
 
 /// Quick: looks that end within 10 s.  Long: tools, pulls, units, disks: they may take minutes.
 /// Member: its quick statements, which an engine that answers nothing does not hold up.
 enum class Lane : std::uint8_t { Quick, Long, Member };
-constexpr std::size_t kLanes = 3;
+constexpr std::size_t kLaneCount = 3;
 
 /// One after another, and answered together: several only where they are looks at one source.
-struct CarryOut {
+struct ExecuteEffects {
   EffectId id = 0;
   std::vector<Effect> effects;
   Lane lane = Lane::Quick;
@@ -98,7 +98,7 @@ struct CarryOut {
 
 /// Nobody waits for this order any more: its call of the engine ends soon, answered as one that
 /// failed.  Where it has ended, nothing.
-struct EndEarly {
+struct CancelEffects {
   EffectId id = 0;
 };
 
@@ -114,13 +114,13 @@ struct FollowLog {
 };
 
 /// For the service manager: READY=1 once, and STATUS=words.
-struct Ready {
-  std::string words;
+struct NotifyReady {
+  std::string message;
 };
 
-using Act = std::variant<CarryOut, EndEarly, Send, FollowLog, Ready>;
+using Action = std::variant<ExecuteEffects, CancelEffects, Send, FollowLog, NotifyReady>;
 
 /// The lane for an effect, by its kind and deadline.
-Lane lane_of(const Effect& effect);
+Lane lane_for(const Effect& effect);
 
 }  // namespace skep::agent

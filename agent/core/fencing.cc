@@ -10,78 +10,78 @@ namespace {
 
 using protocol::Assign;
 using protocol::GaleraSpec;
-using protocol::Kept;
+using protocol::PersistentState;
 using protocol::NodeSpec;
 
-Result<void> may_speak(const Kept& kept, const Assign& assign) {
+Result<void> check_authority(const PersistentState& state, const Assign& assign) {
   if (assign.spec.cluster.empty() || assign.instance.empty()) {
     return refusal(Reason::MalformedMessage, "a goal without a cluster or an instance");
   }
-  if (kept.cluster.empty()) return {};
-  if (assign.spec.cluster != kept.cluster) {
-    return refusal(Reason::WrongCluster, "this node belongs to cluster " + kept.cluster.value);
+  if (state.cluster.empty()) return {};
+  if (assign.spec.cluster != state.cluster) {
+    return refusal(Reason::WrongCluster, "this node belongs to cluster " + state.cluster.value);
   }
-  if (assign.term < kept.term) {
+  if (assign.term < state.term) {
     return refusal(Reason::StaleTerm, "term " + std::to_string(assign.term) +
-                                          " is over, this node knows " + std::to_string(kept.term));
+                                          " is over, this node knows " + std::to_string(state.term));
   }
-  if (assign.term > kept.term) return {};
-  if (assign.instance != kept.instance) {
+  if (assign.term > state.term) return {};
+  if (assign.instance != state.instance) {
     return refusal(Reason::TermConflict,
-                   "term " + std::to_string(kept.term) + " belongs to another ledger instance");
+                   "term " + std::to_string(state.term) + " belongs to another ledger instance");
   }
-  if (assign.goal < kept.goal) {
-    return refusal(Reason::StaleGeneration, "goal " + std::to_string(assign.goal) +
-                                                " is older than " + std::to_string(kept.goal));
+  if (assign.generation < state.generation) {
+    return refusal(Reason::StaleGeneration, "goal " + std::to_string(assign.generation) +
+                                                " is older than " + std::to_string(state.generation));
   }
   return {};
 }
 
 /// What the census room looks at: the promise, and whether to find the position again.
-auto census_of(const GaleraSpec& galera) {
-  return std::tie(galera.epoch, galera.recover_round, galera.stopped, galera.image);
+auto position_inputs(const GaleraSpec& galera) {
+  return std::tie(galera.epoch, galera.recovery_generation, galera.stopped, galera.image);
 }
 
 }  // namespace
 
-Result<void> is_for(const NodeId& self, const NodeSpec& spec) {
+Result<void> check_addressee(const NodeId& self, const NodeSpec& spec) {
   if (spec.node != self)
     return refusal(Reason::WrongNode, "this is " + self.value + ", not " + spec.node.value);
-  const bool among = std::any_of(spec.peers.begin(), spec.peers.end(),
+  const bool is_peer = std::any_of(spec.peers.begin(), spec.peers.end(),
                                  [&](const protocol::Peer& peer) { return peer.node == self; });
-  if (!among) return refusal(Reason::WrongNode, "a goal whose peers do not name " + self.value);
+  if (!is_peer) return refusal(Reason::WrongNode, "a goal whose peers do not name " + self.value);
   return {};
 }
 
-Result<Kept> obey(const Kept& kept, const NodeId& self, const Assign& assign) {
-  if (auto fits = is_for(self, assign.spec); !fits) return std::move(fits).error();
-  if (auto may = may_speak(kept, assign); !may) return std::move(may).error();
-  Kept next = kept;
+Result<PersistentState> accept_assign(const PersistentState& state, const NodeId& self, const Assign& assign) {
+  if (auto addressed = check_addressee(self, assign.spec); !addressed) return std::move(addressed).error();
+  if (auto authorized = check_authority(state, assign); !authorized) return std::move(authorized).error();
+  PersistentState next = state;
   next.cluster = assign.spec.cluster;
   next.term = assign.term;
   next.instance = assign.instance;
-  next.goal = assign.goal;
+  next.generation = assign.generation;
   // Generations only rise: a goal of a lower epoch is obeyed, but nothing seeds for it.
   const GaleraSpec& galera = assign.spec.galera;
-  next.epoch = std::max(kept.epoch, galera.epoch);
+  next.epoch = std::max(state.epoch, galera.epoch);
   // A new term's ledger need not know of the seeds before it.
-  if (assign.term > kept.term) next.begun = 0;
-  if (galera.seeder == self) next.begun = std::max(next.begun, galera.epoch);
-  next.recover_round = std::max(kept.recover_round, galera.recover_round);
+  if (assign.term > state.term) next.bootstrap_epoch = 0;
+  if (galera.bootstrap_node == self) next.bootstrap_epoch = std::max(next.bootstrap_epoch, galera.epoch);
+  next.recovery_generation = std::max(state.recovery_generation, galera.recovery_generation);
   if (galera.state_uuid.empty()) return next;
-  const bool lowered = galera.lowered_in > kept.lowered_in;
-  const bool as_told = galera.state_uuid != kept.state_uuid || lowered;
+  const bool lowered = galera.seqno_reset_epoch > state.seqno_reset_epoch;
+  const bool resets_mark = galera.state_uuid != state.state_uuid || lowered;
   next.state_uuid = galera.state_uuid;
-  next.lowered_in = std::max(kept.lowered_in, galera.lowered_in);
+  next.seqno_reset_epoch = std::max(state.seqno_reset_epoch, galera.seqno_reset_epoch);
   next.highest_seqno =
-      as_told ? galera.highest_seqno : std::max(kept.highest_seqno, galera.highest_seqno);
+      resets_mark ? galera.highest_seqno : std::max(state.highest_seqno, galera.highest_seqno);
   return next;
 }
 
-std::optional<std::set<std::string>> touched(const NodeSpec& before, const NodeSpec& after) {
+std::optional<std::set<std::string>> affected_reconcilers(const NodeSpec& before, const NodeSpec& after) {
   NodeSpec rest = after;
-  rest.until = before.until;
-  rest.waits_for = before.waits_for;
+  rest.target_stage = before.target_stage;
+  rest.wait_message = before.wait_message;
   rest.wait_reason = before.wait_reason;
   rest.engine = before.engine;
   rest.consul = before.consul;
@@ -90,17 +90,17 @@ std::optional<std::set<std::string>> touched(const NodeSpec& before, const NodeS
   rest.galera = before.galera;
   if (rest != before) return std::nullopt;
 
-  std::set<std::string> rooms;
+  std::set<std::string> reconcilers;
   if (before.engine != after.engine)
-    rooms.insert({protocol::reconciler::kEngine, protocol::reconciler::kImages});
+    reconcilers.insert({protocol::reconciler::kEngine, protocol::reconciler::kImages});
   if (before.consul != after.consul)
-    rooms.insert({protocol::reconciler::kResolv, protocol::reconciler::kConsul});
-  if (before.swarm != after.swarm) rooms.insert(protocol::reconciler::kSwarm);
-  if (before.network != after.network) rooms.insert(protocol::reconciler::kNetwork);
-  if (before.galera != after.galera) rooms.insert(protocol::reconciler::kGalera);
-  if (census_of(before.galera) != census_of(after.galera))
-    rooms.insert(protocol::reconciler::kPosition);
-  return rooms;
+    reconcilers.insert({protocol::reconciler::kResolv, protocol::reconciler::kConsul});
+  if (before.swarm != after.swarm) reconcilers.insert(protocol::reconciler::kSwarm);
+  if (before.network != after.network) reconcilers.insert(protocol::reconciler::kNetwork);
+  if (before.galera != after.galera) reconcilers.insert(protocol::reconciler::kGalera);
+  if (position_inputs(before.galera) != position_inputs(after.galera))
+    reconcilers.insert(protocol::reconciler::kPosition);
+  return reconcilers;
 }
 
 }  // namespace skep::agent

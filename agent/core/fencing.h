@@ -15,15 +15,15 @@ namespace skep::agent {
 /// obeyed, with the words for the coordinator (protocol/README.md):
 /// another node's or cluster's, a lower term, an equal term of an instance that
 /// is not known, a goal older than the one at work.
-Result<protocol::Kept> obey(const protocol::Kept& kept, const NodeId& self,
+Result<protocol::PersistentState> accept_assign(const protocol::PersistentState& state, const NodeId& self,
                             const protocol::Assign& assign);
 
 /// A goal that can be acted on: for this node, which stands among its peers.
-Result<void> is_for(const NodeId& self, const protocol::NodeSpec& spec);
+Result<void> check_addressee(const NodeId& self, const protocol::NodeSpec& spec);
 
 /// Names of the rooms whose wishes differ between two goals; nothing: all may.
 /// A gate that opens touches no room: those behind it were not proved yet.
-std::optional<std::set<std::string>> touched(const protocol::NodeSpec& before,
+std::optional<std::set<std::string>> affected_reconcilers(const protocol::NodeSpec& before,
                                              const protocol::NodeSpec& after);
 
 }  // namespace skep::agent

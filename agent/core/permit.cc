@@ -4,15 +4,15 @@
 
 namespace skep::agent {
 
-void PermitHeld::heard(const std::optional<protocol::Permit>& permit, Tick now) {
+void PermitTracker::update(const std::optional<protocol::Permit>& permit, Tick now) {
   if (!permit) {
-    over_ = std::max(over_, number_);
-    until_ = Tick{};
+    revoked_ = std::max(revoked_, number_);
+    expiry_ = Tick{};
     return;
   }
-  if (permit->number <= over_ || permit->number < number_) return;
+  if (permit->number <= revoked_ || permit->number < number_) return;
   number_ = permit->number;
-  until_ = now + permit->lifetime;
+  expiry_ = now + permit->lifetime;
 }
 
 }  // namespace skep::agent

@@ -10,19 +10,19 @@
 
 namespace skep::agent {
 
-class PermitHeld {
+class PermitTracker {
  public:
   /// What an Assign says of it.  The same number prolongs; without a permit it is
   /// over, and no message that comes late or again brings back that number or a lower one.
-  void heard(const std::optional<protocol::Permit>& permit, Tick now);
+  void update(const std::optional<protocol::Permit>& permit, Tick now);
 
   /// A change may begin before this moment, on the clock that counts sleep.
-  Tick until() const { return until_; }
+  Tick expiry() const { return expiry_; }
 
  private:
-  std::uint64_t over_ = 0;    // this number and those below
+  std::uint64_t revoked_ = 0;    // this number and those below
   std::uint64_t number_ = 0;  // held, or held last
-  Tick until_{};
+  Tick expiry_{};
 };
 
 }  // namespace skep::agent

@@ -7,27 +7,27 @@
 namespace skep::agent {
 
 void ReportQueue::put(protocol::Report report, Tick now) {
-  waiting_.push_back({std::move(report), now});
-  if (waiting_.size() <= kReportsMax) return;
-  for (auto old = waiting_.begin(); old != waiting_.end(); ++old) {
-    const bool superseded = std::any_of(std::next(old), waiting_.end(), [&](const Waiting& newer) {
-      return newer.report.room == old->report.room;
+  reports_.push_back({std::move(report), now});
+  if (reports_.size() <= kMaxQueuedReports) return;
+  for (auto old = reports_.begin(); old != reports_.end(); ++old) {
+    const bool superseded = std::any_of(std::next(old), reports_.end(), [&](const QueuedReport& newer) {
+      return newer.report.reconciler == old->report.reconciler;
     });
     if (!superseded) continue;
-    waiting_.erase(old);
+    reports_.erase(old);
     return;
   }
-  waiting_.pop_front();
+  reports_.pop_front();
 }
 
 std::vector<protocol::Report> ReportQueue::take(Tick now) {
   std::vector<protocol::Report> all;
-  all.reserve(waiting_.size());
-  for (Waiting& one : waiting_) {
-    one.report.age += now - one.since;
-    all.push_back(std::move(one.report));
+  all.reserve(reports_.size());
+  for (QueuedReport& entry : reports_) {
+    entry.report.age += now - entry.since;
+    all.push_back(std::move(entry.report));
   }
-  waiting_.clear();
+  reports_.clear();
   return all;
 }
 

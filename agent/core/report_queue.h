@@ -12,7 +12,7 @@
 namespace skep::agent {
 
 /// Reports waiting without a coordinator.
-inline constexpr std::size_t kReportsMax = 1'024;
+inline constexpr std::size_t kMaxQueuedReports = 1'024;
 
 class ReportQueue {
  public:
@@ -22,14 +22,14 @@ class ReportQueue {
   /// All, oldest first, each older by what it waited; empty afterwards.
   std::vector<protocol::Report> take(Tick now);
 
-  std::size_t size() const { return waiting_.size(); }
+  std::size_t size() const { return reports_.size(); }
 
  private:
-  struct Waiting {
+  struct QueuedReport {
     protocol::Report report;
     Tick since;
   };
-  std::deque<Waiting> waiting_;
+  std::deque<QueuedReport> reports_;
 };
 
 }  // namespace skep::agent

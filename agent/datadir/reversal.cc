@@ -10,7 +10,7 @@
 
 #include "agent/clients/database.h"
 #include "agent/clients/server_state.h"
-#include "agent/effects/answers.h"
+#include "agent/effects/results.h"
 #include "common/strings.h"
 
 namespace skep::agent::datadir {
@@ -38,10 +38,10 @@ std::optional<database::Ahead> parse_reversal_message(std::string_view line) {
   database::Ahead ahead;
   std::int64_t surplus = 0;
   const bool matches = consume(line, " Reversing history: ") && consume(line, ahead.own) &&
-                       consume(line, " -> ") && consume(line, ahead.group) &&
+                       consume(line, " -> ") && consume(line, ahead.cluster) &&
                        consume(line, ", this member has applied ") && consume(line, surplus) &&
                        consume(line, " more events than the primary component");
-  return matches && ahead.own > ahead.group ? std::optional(ahead) : std::nullopt;
+  return matches && ahead.own > ahead.cluster ? std::optional(ahead) : std::nullopt;
 }
 
 }  // namespace
@@ -57,15 +57,15 @@ std::optional<database::Ahead> parse_reversal(std::string_view status_file) {
 
 std::array<ReadFile, 2> reversal_sources(const protocol::NodeSpec& spec) {
   return {ReadFile{.path = std::string(database::kStatusFilePath)},
-          ReadFile{.path = database::data_folder(spec) + "/" +
+          ReadFile{.path = database::data_directory(spec) + "/" +
                            std::string(database::kInconsistentName)}};
 }
 
-std::optional<Reversal> read_reversal(const protocol::NodeSpec& spec, const Answer& status_file,
-                                      const Answer& copy) {
-  const std::array answers{&status_file, &copy};
-  for (std::size_t i = 0; i < answers.size(); ++i) {
-    const auto text = text_of(*answers[i]);
+std::optional<Reversal> read_reversal(const protocol::NodeSpec& spec, const EffectResult& status_file,
+                                      const EffectResult& copy) {
+  const std::array results{&status_file, &copy};
+  for (std::size_t i = 0; i < results.size(); ++i) {
+    const auto text = file_text(*results[i]);
     if (!text || !*text) continue;
     if (const auto ahead = parse_reversal(**text)) {
       return Reversal{.ahead = *ahead, .source = reversal_sources(spec)[i].path};
@@ -76,7 +76,7 @@ std::optional<Reversal> read_reversal(const protocol::NodeSpec& spec, const Answ
 
 Effect record_reversal(const protocol::NodeSpec& spec, const Reversal& reversal, bool recorded) {
   if (recorded) return RemoveFile{.path = reversal.source};
-  return database::keep_ahead(spec, reversal.ahead);
+  return database::write_ahead_marker(spec, reversal.ahead);
 }
 
 }  // namespace skep::agent::datadir

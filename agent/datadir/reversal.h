@@ -25,8 +25,8 @@ std::optional<database::Ahead> parse_reversal(std::string_view status_file);
 std::array<ReadFile, 2> reversal_sources(const protocol::NodeSpec& spec);
 
 /// Evaluates the answers to reversal_sources(). A file that cannot be read reports nothing.
-std::optional<Reversal> read_reversal(const protocol::NodeSpec& spec, const Answer& status_file,
-                                      const Answer& copy);
+std::optional<Reversal> read_reversal(const protocol::NodeSpec& spec, const EffectResult& status_file,
+                                      const EffectResult& copy);
 
 /// Returns the next step in recording the reversal of a stopped member: write skep-ahead or, if
 /// that is `recorded` already, remove the source so that it is not recorded a second time.

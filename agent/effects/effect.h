@@ -28,14 +28,14 @@ struct RunTool {
   std::vector<std::string> argv;
   std::string input;
   std::map<std::string, std::string> environment;  // added to a clean one (PATH, LC_ALL=C)
-  Duration deadline = 60s;
-  Duration silence = 60s;
+  Duration timeout = 60s;
+  Duration idle_timeout = 60s;
 };
 
 /// A missing file is an answer, not an error.  `max` guards the reader.
 struct ReadFile {
   std::string path;
-  Bytes max = kib(256);
+  Bytes max_size = kib(256);
 };
 
 /// Replace the file in one stroke: a reader sees the old text or the new, and
@@ -50,23 +50,23 @@ struct ReplaceFile {
 struct RemoveFile {
   std::string path;  // a missing one is well
   /// What was written into the file system of this folder is on its disk before.  Empty: no matter.
-  std::string once_flushed{};
+  std::string sync_first{};
 };
 
 /// With its parents; an existing one is well and gets the mode and owner.
-struct MakeFolder {
+struct MakeDirectory {
   std::string path;
   std::uint32_t mode = 0755;
   std::optional<std::uint32_t> owner;  // uid and gid alike
 };
 
 /// What stands in a folder (names), or that there is none.
-struct ListFolder {
+struct ListDirectory {
   std::string path;
 };
 
 /// Every whole disk of this machine with what is on it; read-only.
-struct LookAtDisks {};
+struct ListDisks {};
 
 /// Read the places that prove a disk empty (agent/reconcilers/storage/partition/README.md).
 struct ProbeDisk {
@@ -78,8 +78,8 @@ struct CallDocker {
   std::string method;  // "GET", "POST", "DELETE"
   std::string path;    // "/containers/consul/json"
   std::string body;    // JSON
-  Duration deadline = 10s;
-  Duration silence = 0s;  // for streams (an image pull): no progress for so long ends it; 0: none
+  Duration timeout = 10s;
+  Duration idle_timeout = 0s;  // for streams (an image pull): no progress for so long ends it; 0: none
 };
 
 /// One call of the node's own Consul at 127.0.0.1:8500.
@@ -87,7 +87,7 @@ struct CallConsul {
   std::string method;
   std::string path;  // "/v1/status/leader"
   std::string body;
-  Duration deadline = 5s;
+  Duration timeout = 5s;
 };
 
 enum class UnitVerb : std::uint8_t { Start, Stop, Restart, Enable, Disable, Reload };
@@ -96,12 +96,12 @@ enum class UnitVerb : std::uint8_t { Start, Stop, Restart, Enable, Disable, Relo
 struct ChangeUnit {
   UnitVerb verb = UnitVerb::Start;
   std::string unit;  // "docker.service"; Reload with no unit: the manager's daemon-reload
-  Duration deadline = 90s;
+  Duration timeout = 90s;
   /// Its main process hears nothing: killed first, so that a restart does not wait for its end.
-  bool hangs = false;
+  bool kill_first = false;
 };
 
-struct LookAtUnit {
+struct InspectUnit {
   std::string unit;
 };
 
@@ -109,18 +109,18 @@ struct LookAtUnit {
 struct Dial {
   std::string address;
   std::uint16_t port = 0;
-  Duration deadline = 2s;
+  Duration timeout = 2s;
 };
 
 /// Statements on the member's unix socket, on the connection that is kept open.
 struct RunSql {
   std::string socket;                   // "/run/skep/mysqld/mysqld.sock"
   std::vector<std::string> statements;  // the rows of the last one are the answer
-  Duration deadline = 10s;
+  Duration timeout = 10s;
 };
 
 /// A key pair of mode 0600 and a request for a certificate, both made once and kept.
-struct MakeKey {
+struct GenerateKey {
   std::string key_path;      // PEM, P-256
   std::string request_path;  // PEM
   std::string common_name;
@@ -128,23 +128,23 @@ struct MakeKey {
 };
 
 using Effect =
-    std::variant<RunTool, ReadFile, ReplaceFile, RemoveFile, MakeFolder, ListFolder, LookAtDisks,
-                 ProbeDisk, CallDocker, CallConsul, ChangeUnit, LookAtUnit, Dial, RunSql, MakeKey>;
+    std::variant<RunTool, ReadFile, ReplaceFile, RemoveFile, MakeDirectory, ListDirectory, ListDisks,
+                 ProbeDisk, CallDocker, CallConsul, ChangeUnit, InspectUnit, Dial, RunSql, GenerateKey>;
 
 /// A program that ran to its end.  Of longer output head and tail are kept.
-struct ToolEnded {
+struct ToolResult {
   int status = 0;
   std::string out;
   std::string err;
 };
 
-struct FileRead {
+struct FileContents {
   std::optional<std::string> text;  // nothing: no such file
 };
 
 struct Done {};
 
-struct FolderListed {
+struct DirectoryListing {
   std::optional<std::vector<std::string>> names;  // sorted; nothing: no such folder
 };
 
@@ -160,32 +160,32 @@ struct Disk {
   std::vector<std::string> partitions;  // device nodes: "/dev/vdb1"
 };
 
-struct DisksSeen {
+struct DiskListing {
   std::vector<Disk> disks;
 };
 
-struct DiskProbed {
+struct DiskProbeResult {
   Disk disk;
   std::optional<std::uint64_t> first_nonzero;  // offset in bytes of the first byte that is not zero
 };
 
-struct HttpEnded {
+struct HttpResult {
   int status = 0;
   std::string body;
 };
 
-struct UnitSeen {
+struct UnitStatus {
   std::string load;    // "loaded", "not-found"
   std::string active;  // "active", "inactive", "failed", "activating"
   bool enabled = false;
   std::string invocation;  // when its present run began: another after each start
 };
 
-enum class Way : std::uint8_t { Connected, Refused, Silent };
+enum class DialOutcome : std::uint8_t { Connected, Refused, NoResponse };
 
-struct Dialled {
-  Way way = Way::Silent;
-  std::string words;
+struct DialResult {
+  DialOutcome outcome = DialOutcome::NoResponse;
+  std::string message;
 };
 
 struct Rows {
@@ -194,10 +194,10 @@ struct Rows {
 
 /// The error is for what could not be tried or did not end (no such program,
 /// deadline, no socket); a program that says no is a ToolEnded with its status.
-using Answer = Result<std::variant<ToolEnded, FileRead, Done, FolderListed, DisksSeen, DiskProbed,
-                                   HttpEnded, UnitSeen, Dialled, Rows>>;
+using EffectResult = Result<std::variant<ToolResult, FileContents, Done, DirectoryListing, DiskListing, DiskProbeResult,
+                                   HttpResult, UnitStatus, DialResult, Rows>>;
 
 /// What it does, short, for a log line: "run mkfs.btrfs", "read /etc/fstab".
-std::string words(const Effect& effect);
+std::string describe(const Effect& effect);
 
 }  // namespace skep::agent

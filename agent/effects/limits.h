@@ -9,10 +9,10 @@
 namespace skep::agent {
 
 /// A quick look ends within this; what may take longer goes to the long lane.
-inline constexpr Duration kQuickDeadline{10'000};
+inline constexpr Duration kQuickLaneTimeout{10'000};
 /// One report a room and second of what a running tool prints.
-inline constexpr Duration kProgressEvery{1'000};
+inline constexpr Duration kProgressInterval{1'000};
 /// Words and tool lines in a report: a screen's width and its second line.
-inline constexpr std::size_t kWordsMax = 1'000;
+inline constexpr std::size_t kMaxReportTextBytes = 1'000;
 
 }  // namespace skep::agent

@@ -7,9 +7,9 @@
 namespace skep::agent {
 namespace {
 
-constexpr std::string_view kUnits = "/org/freedesktop/systemd1/unit/";
+constexpr std::string_view kUnitPathPrefix = "/org/freedesktop/systemd1/unit/";
 
-bool is_plain(char letter) {
+bool is_alphanumeric(char letter) {
   return (letter >= 'a' && letter <= 'z') || (letter >= 'A' && letter <= 'Z') ||
          (letter >= '0' && letter <= '9');
 }
@@ -25,7 +25,7 @@ std::string mount_unit(std::string_view path) {
     const char letter = path[i];
     if (letter == '/') {
       unit += '-';
-    } else if (is_plain(letter) || letter == ':' || letter == '_' || (letter == '.' && i > 0)) {
+    } else if (is_alphanumeric(letter) || letter == ':' || letter == '_' || (letter == '.' && i > 0)) {
       unit += letter;
     } else {
       unit += fmt::format("\\x{:02x}", static_cast<unsigned char>(letter));
@@ -34,13 +34,13 @@ std::string mount_unit(std::string_view path) {
   return unit + ".mount";
 }
 
-std::string unit_of_object(std::string_view object_path) {
-  if (!object_path.starts_with(kUnits)) return "";
-  object_path.remove_prefix(kUnits.size());
+std::string unit_from_object_path(std::string_view object_path) {
+  if (!object_path.starts_with(kUnitPathPrefix)) return "";
+  object_path.remove_prefix(kUnitPathPrefix.size());
   std::string unit;
   for (std::size_t i = 0; i < object_path.size(); ++i) {
     if (object_path[i] != '_') {
-      if (!is_plain(object_path[i])) return "";
+      if (!is_alphanumeric(object_path[i])) return "";
       unit += object_path[i];
       continue;
     }

@@ -12,6 +12,6 @@ namespace skep::agent {
 std::string mount_unit(std::string_view path);
 
 /// ".../unit/opt_2dmysql_2emount" -> "opt-mysql.mount"; empty where it is no unit's path.
-std::string unit_of_object(std::string_view object_path);
+std::string unit_from_object_path(std::string_view object_path);
 
 }  // namespace skep::agent

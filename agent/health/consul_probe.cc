@@ -8,8 +8,8 @@
 
 namespace skep::agent {
 
-RaftRole read_consul_role(const Answer& answer, std::string_view address) {
-  const JsonDocument document = document_of(answer);
+RaftRole read_consul_role(const EffectResult& result, std::string_view address) {
+  const JsonDocument document = parse_json_body(result);
   for (const Json& server : document.root()["Servers"].elements()) {
     const std::string endpoint = server["Address"].text();
     if (endpoint.substr(0, endpoint.rfind(':')) != address) continue;
@@ -23,7 +23,7 @@ RaftRole read_consul_role(const Answer& answer, std::string_view address) {
 bool ConsulProbe::enabled(const HealthState& state) const {
   // Like MariaDB, Consul keeps running while Docker hangs.
   const auto& spec = state.context.spec;
-  return !spec.down && spec.until >= protocol::Stage::Quorate &&
+  return !spec.down && spec.target_stage >= protocol::Stage::Quorate &&
          (state.prepared() || state.running());
 }
 
@@ -31,11 +31,11 @@ Effect ConsulProbe::request(const HealthState& /*state*/) const {
   return CallConsul{.method = "GET", .path = "/v1/operator/raft/configuration?stale"};
 }
 
-Duration ConsulProbe::on_result(const Answer& answer, HealthState& state, Tick /*now*/) const {
-  const RaftRole raft = read_consul_role(answer, state.context.spec.self().private_address);
+Duration ConsulProbe::on_result(const EffectResult& result, HealthState& state, Tick /*now*/) const {
+  const RaftRole raft = read_consul_role(result, state.context.spec.self().private_address);
   state.consul_role = raft.role;
   state.consul_leader = raft.leader;
-  return kConsulLook;
+  return kConsulProbeInterval;
 }
 
 }  // namespace skep::agent

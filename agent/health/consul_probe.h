@@ -12,7 +12,7 @@ class ConsulProbe final : public Probe {
  public:
   bool enabled(const HealthState& state) const override;
   Effect request(const HealthState& state) const override;
-  Duration on_result(const Answer& answer, HealthState& state, Tick now) const override;
+  Duration on_result(const EffectResult& result, HealthState& state, Tick now) const override;
 };
 
 struct RaftRole {
@@ -22,6 +22,6 @@ struct RaftRole {
 };
 
 /// Returns the role of the server at `address` (without a port), or None if it is not listed.
-RaftRole read_consul_role(const Answer& answer, std::string_view address);
+RaftRole read_consul_role(const EffectResult& result, std::string_view address);
 
 }  // namespace skep::agent

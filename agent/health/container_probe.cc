@@ -7,7 +7,7 @@
 #include "agent/clients/database.h"
 #include "agent/clients/docker.h"
 #include "agent/clients/json.h"
-#include "agent/effects/answers.h"
+#include "agent/effects/results.h"
 #include "agent/effects/limits.h"
 #include "agent/health/limits.h"
 #include "common/strings.h"
@@ -30,7 +30,7 @@ std::string start_fault(const Json& container) {
   for (const Json& list : {config["Entrypoint"], config["Cmd"], config["Env"], container["Args"]}) {
     for (const Json& setting : list.elements()) {
       if (!overrides_start(setting.text())) continue;
-      return "\"" + setting.text().substr(0, kWordsMax / 4) +
+      return "\"" + setting.text().substr(0, kMaxReportTextBytes / 4) +
              "\" stands in its container's specification: the next start goes from there, "
              "whatever was written since";
     }
@@ -42,11 +42,11 @@ std::string start_fault(const Json& container) {
 
 }  // namespace
 
-std::optional<bool> read_running(const Answer& answer) {
-  const auto body = body_of(answer);
+std::optional<bool> read_running(const EffectResult& result) {
+  const auto body = http_body(result);
   if (!body) return std::nullopt;
   if (!*body) return false;
-  return document_of(answer).root()["State"]["Running"].flag();
+  return parse_json_body(result).root()["State"]["Running"].flag();
 }
 
 bool ContainerProbe::enabled(const HealthState& state) const {
@@ -58,12 +58,12 @@ bool ContainerProbe::enabled(const HealthState& state) const {
 }
 
 Effect ContainerProbe::request(const HealthState& state) const {
-  return docker::look_at_container(database::container_name(state.context.spec));
+  return docker::inspect_container(database::container_name(state.context.spec));
 }
 
-Duration ContainerProbe::on_result(const Answer& answer, HealthState& state, Tick now) const {
-  const std::optional<bool> running = read_running(answer);
-  const JsonDocument document = document_of(answer);
+Duration ContainerProbe::on_result(const EffectResult& result, HealthState& state, Tick now) const {
+  const std::optional<bool> running = read_running(result);
+  const JsonDocument document = parse_json_body(result);
   if (!state.member.answered && running.has_value()) {
     state.set_running(*running, now);
     state.run.paused = *running && document.root()["State"]["Status"].text() == "paused";
@@ -71,7 +71,7 @@ Duration ContainerProbe::on_result(const Answer& answer, HealthState& state, Tic
   if (running.value_or(false)) state.run.fault = start_fault(document.root());
   // Without Docker, only the process list tells a stopped server from a starting or hung one.
   state.check_process = !running.has_value() && (state.socket_closed || state.run.sql_error);
-  return running.has_value() && !state.member_expected() ? kEngineLook : kHeartbeat;
+  return running.has_value() && !state.member_expected() ? kDockerProbeInterval : kHeartbeatInterval;
 }
 
 }  // namespace skep::agent

@@ -12,10 +12,10 @@ class ContainerProbe final : public Probe {
  public:
   bool enabled(const HealthState& state) const override;
   Effect request(const HealthState& state) const override;
-  Duration on_result(const Answer& answer, HealthState& state, Tick now) const override;
+  Duration on_result(const EffectResult& result, HealthState& state, Tick now) const override;
 };
 
 /// Parses GET /containers/NAME/json. Returns nothing if Docker gave no usable answer.
-std::optional<bool> read_running(const Answer& answer);
+std::optional<bool> read_running(const EffectResult& result);
 
 }  // namespace skep::agent

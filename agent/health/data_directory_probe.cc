@@ -6,7 +6,7 @@
 #include <string_view>
 
 #include "agent/clients/database.h"
-#include "agent/effects/answers.h"
+#include "agent/effects/results.h"
 #include "agent/effects/limits.h"
 #include "common/strings.h"
 
@@ -26,24 +26,24 @@ bool is_binary_log(std::string_view name) {
 
 }  // namespace
 
-std::optional<DataFolder> read_data_folder(const Answer& answer) {
-  const auto tool = as<ToolEnded>(answer);
+std::optional<DataDirectoryUsage> read_data_directory(const EffectResult& result) {
+  const auto tool = as<ToolResult>(result);
   if (!tool || tool->out.empty()) return std::nullopt;
-  DataFolder found;
+  DataDirectoryUsage found;
   std::uint64_t logs = 0;
-  bool whole = false;
+  bool has_total = false;
   for (std::string_view rest = tool->out; !rest.empty();) {
     const std::string_view line = rest.substr(0, rest.find('\n'));
     rest.remove_prefix(std::min(rest.size(), line.size() + 1));
-    if (line.ends_with("/sst_in_progress")) found.unfinished = true;
+    if (line.ends_with("/sst_in_progress")) found.sst_in_progress = true;
     const auto bytes = parse_integer<std::int64_t>(line.substr(0, line.find('\t'))).value_or(-1);
-    whole = bytes >= 0;
-    if (!whole) continue;
+    has_total = bytes >= 0;
+    if (!has_total) continue;
     if (is_binary_log(line)) logs += static_cast<std::uint64_t>(bytes);
     found.bytes = Bytes{static_cast<std::uint64_t>(bytes)};
   }
   found.bytes.count -= std::min(found.bytes.count, logs);
-  if (!whole) return std::nullopt;
+  if (!has_total) return std::nullopt;
   return found;
 }
 
@@ -52,14 +52,14 @@ bool DataDirectoryProbe::enabled(const HealthState& state) const {
 }
 
 Effect DataDirectoryProbe::request(const HealthState& state) const {
-  return RunTool{.argv = {"du", "-a", "-b", "-d", "1", database::data_folder(state.context.spec)},
-                 .deadline = kQuickDeadline};
+  return RunTool{.argv = {"du", "-a", "-b", "-d", "1", database::data_directory(state.context.spec)},
+                 .timeout = kQuickLaneTimeout};
 }
 
-Duration DataDirectoryProbe::on_result(const Answer& answer, HealthState& state, Tick now) const {
-  if (const auto found = read_data_folder(answer)) {
+Duration DataDirectoryProbe::on_result(const EffectResult& result, HealthState& state, Tick now) const {
+  if (const auto found = read_data_directory(result)) {
     MemberRun& run = state.run;
-    run.sst_marker = found->unfinished;
+    run.sst_marker = found->sst_in_progress;
     if (!run.data_changed_at || found->bytes != run.data_size) run.data_changed_at = now;
     run.data_size = found->bytes;
   }

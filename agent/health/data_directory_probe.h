@@ -12,15 +12,15 @@ class DataDirectoryProbe final : public Probe {
  public:
   bool enabled(const HealthState& state) const override;
   Effect request(const HealthState& state) const override;
-  Duration on_result(const Answer& answer, HealthState& state, Tick now) const override;
+  Duration on_result(const EffectResult& result, HealthState& state, Tick now) const override;
 };
 
-struct DataFolder {
+struct DataDirectoryUsage {
   Bytes bytes;              // Without binary logs, which an SST does not copy.
-  bool unfinished = false;  // sst_in_progress exists.
+  bool sst_in_progress = false;  // sst_in_progress exists.
 };
 
 /// Parses du's output, whose last line is the total. Returns nothing if that is missing.
-std::optional<DataFolder> read_data_folder(const Answer& answer);
+std::optional<DataDirectoryUsage> read_data_directory(const EffectResult& result);
 
 }  // namespace skep::agent

@@ -6,7 +6,7 @@
 #include <utility>
 #include <vector>
 
-#include "agent/effects/answers.h"
+#include "agent/effects/results.h"
 #include "agent/effects/limits.h"
 #include "common/strings.h"
 
@@ -17,8 +17,8 @@ constexpr Duration kDiskInterval{60'000};
 
 }  // namespace
 
-Disks read_disks(const Answer& answer) {
-  const auto tool = as<ToolEnded>(answer);
+Disks read_disks(const EffectResult& result) {
+  const auto tool = as<ToolResult>(result);
   if (!tool || tool->status != 0) return {};
   Disks found;
   std::string_view rest = tool->out;
@@ -51,12 +51,12 @@ Effect DiskProbe::request(const HealthState& state) const {
   const auto& disk = state.context.spec.disk;
   return RunTool{.argv = {"df", "-B1", "--output=size,used,pcent", disk.docker_path,
                           disk.mysql_path, "/var/lib/skep"},
-                 .deadline = kQuickDeadline};
+                 .timeout = kQuickLaneTimeout};
 }
 
-Duration DiskProbe::on_result(const Answer& answer, HealthState& state, Tick /*now*/) const {
+Duration DiskProbe::on_result(const EffectResult& result, HealthState& state, Tick /*now*/) const {
   // Keep the last figures if df times out on a busy disk: the volume may still be full.
-  if (Disks disks = read_disks(answer); !disks.percent.empty()) state.disks = std::move(disks);
+  if (Disks disks = read_disks(result); !disks.percent.empty()) state.disks = std::move(disks);
   return kDiskInterval;
 }
 

@@ -10,10 +10,10 @@ class DiskProbe final : public Probe {
  public:
   bool enabled(const HealthState& state) const override;
   Effect request(const HealthState& state) const override;
-  Duration on_result(const Answer& answer, HealthState& state, Tick now) const override;
+  Duration on_result(const EffectResult& result, HealthState& state, Tick now) const override;
 };
 
 /// Parses the output of the probe's df command. The result is empty if df failed.
-Disks read_disks(const Answer& answer);
+Disks read_disks(const EffectResult& result);
 
 }  // namespace skep::agent

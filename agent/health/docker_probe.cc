@@ -5,27 +5,27 @@
 
 namespace skep::agent {
 
-protocol::SwarmRole read_swarm_role(const Answer& answer) {
-  const auto info = docker::read_info(answer);
+protocol::SwarmRole read_swarm_role(const EffectResult& result) {
+  const auto info = docker::read_info(result);
   if (!info || info->swarm_state != "active") return protocol::SwarmRole::None;
   return info->swarm_manager ? protocol::SwarmRole::Manager : protocol::SwarmRole::Worker;
 }
 
 bool DockerProbe::enabled(const HealthState& state) const {
   const auto& spec = state.context.spec;
-  return !spec.down && spec.until >= protocol::Stage::Swarmed && state.prepared();
+  return !spec.down && spec.target_stage >= protocol::Stage::Swarmed && state.prepared();
 }
 
 Effect DockerProbe::request(const HealthState& /*state*/) const {
   return CallDocker{.method = "GET", .path = "/info"};
 }
 
-Duration DockerProbe::on_result(const Answer& answer, HealthState& state, Tick now) const {
-  state.docker_responds = answer.has_value();
-  state.swarm_role = read_swarm_role(answer);
-  state.swarm_node = document_of(answer).root()["Swarm"]["NodeID"].text();
+Duration DockerProbe::on_result(const EffectResult& result, HealthState& state, Tick now) const {
+  state.docker_responds = result.has_value();
+  state.swarm_role = read_swarm_role(result);
+  state.swarm_node = parse_json_body(result).root()["Swarm"]["NodeID"].text();
   state.schedule(ProbeId::SwarmLeader, now);
-  return kEngineLook;
+  return kDockerProbeInterval;
 }
 
 }  // namespace skep::agent

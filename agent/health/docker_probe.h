@@ -10,10 +10,10 @@ class DockerProbe final : public Probe {
  public:
   bool enabled(const HealthState& state) const override;
   Effect request(const HealthState& state) const override;
-  Duration on_result(const Answer& answer, HealthState& state, Tick now) const override;
+  Duration on_result(const EffectResult& result, HealthState& state, Tick now) const override;
 };
 
 /// Parses GET /info. Returns None unless the node is an active swarm member.
-protocol::SwarmRole read_swarm_role(const Answer& answer);
+protocol::SwarmRole read_swarm_role(const EffectResult& result);
 
 }  // namespace skep::agent

@@ -5,7 +5,7 @@
 #include <string_view>
 #include <vector>
 
-#include "agent/effects/answers.h"
+#include "agent/effects/results.h"
 #include "agent/health/limits.h"
 
 namespace skep::agent {
@@ -13,14 +13,14 @@ namespace {
 
 /// Docker frames each piece of a container's output without a terminal:
 /// stream, 0, 0, 0, size in four bytes, big end first.
-std::string unframed(std::string_view body) {
-  constexpr std::size_t kHead = 8;
+std::string strip_frames(std::string_view body) {
+  constexpr std::size_t kHeaderSize = 8;
   std::string text;
-  while (body.size() >= kHead && body[0] >= 0 && body[0] <= 2 && body[1] == 0 && body[2] == 0) {
+  while (body.size() >= kHeaderSize && body[0] >= 0 && body[0] <= 2 && body[1] == 0 && body[2] == 0) {
     std::size_t size = 0;
-    for (std::size_t i = 4; i < kHead; ++i) size = size << 8U | static_cast<unsigned char>(body[i]);
-    text += body.substr(kHead, size);
-    body.remove_prefix(std::min(body.size(), kHead + size));
+    for (std::size_t i = 4; i < kHeaderSize; ++i) size = size << 8U | static_cast<unsigned char>(body[i]);
+    text += body.substr(kHeaderSize, size);
+    body.remove_prefix(std::min(body.size(), kHeaderSize + size));
   }
   text += body;
   return text;
@@ -28,23 +28,23 @@ std::string unframed(std::string_view body) {
 
 }  // namespace
 
-std::vector<std::string> read_log_lines(const Answer& answer) {
-  const auto body = body_of(answer);
+std::vector<std::string> read_log_lines(const EffectResult& result) {
+  const auto body = http_body(result);
   if (!body || !*body) return {};
-  const std::string text = unframed(**body);
+  const std::string text = strip_frames(**body);
   std::string_view rest = text;
-  if (rest.size() > kLogBytesMax.count) {
-    rest.remove_prefix(rest.size() - kLogBytesMax.count);
+  if (rest.size() > kMaxLogTailBytes.count) {
+    rest.remove_prefix(rest.size() - kMaxLogTailBytes.count);
     rest.remove_prefix(std::min(rest.size(), rest.find('\n') + 1));
   }
   std::vector<std::string> lines;
   while (!rest.empty()) {
     const std::string_view line = rest.substr(0, rest.find('\n'));
-    lines.emplace_back(line.substr(0, kLogLineMax.count));
+    lines.emplace_back(line.substr(0, kMaxLogTailLineBytes.count));
     rest.remove_prefix(std::min(rest.size(), line.size() + 1));
   }
-  if (lines.size() > kLogLinesMax) {
-    lines.erase(lines.begin(), lines.end() - static_cast<std::ptrdiff_t>(kLogLinesMax));
+  if (lines.size() > kMaxLogTailLines) {
+    lines.erase(lines.begin(), lines.end() - static_cast<std::ptrdiff_t>(kMaxLogTailLines));
   }
   return lines;
 }

@@ -14,28 +14,28 @@ namespace skep::agent {
 namespace {
 
 /// Cheap next to a state transfer, and it lets the next joiner start that much sooner.
-constexpr Duration kSqlWhileJoining{200};
+constexpr Duration kJoinProbeInterval{200};
 /// The interval once a join has taken longer than kJoinLong.
-constexpr Duration kSqlWhileJoiningLong{1'000};
-constexpr Duration kJoinLong{120'000};
+constexpr Duration kLongJoinProbeInterval{1'000};
+constexpr Duration kLongJoin{120'000};
 /// How long a view change takes; a graceful leave needs one second (galera.md 0.10).
-constexpr Duration kViewSettles{1'500};
+constexpr Duration kViewChangeDuration{1'500};
 /// Detects a hung member before the coordinator considers the node silent (4 s).
-constexpr Duration kSqlDeadline{3'000};
+constexpr Duration kSqlProbeTimeout{3'000};
 /// Two counters can be added without overflow.
-constexpr std::int64_t kCountMost = std::numeric_limits<std::int64_t>::max() / 2;
+constexpr std::int64_t kMaxCounter = std::numeric_limits<std::int64_t>::max() / 2;
 
 /// A decimal of the server's in thousandths of it: "0.0205" is 20.
-std::uint32_t thousandths(std::string_view text, double factor) {
+std::uint32_t parse_scaled(std::string_view text, double factor) {
   double value = 0;
-  const auto [end, wrong] = std::from_chars(text.data(), text.data() + text.size(), value);
+  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
   const double scaled = value * factor;
-  if (wrong != std::errc{} || !(scaled >= 0) || scaled > 4e9) return 0;
+  if (error != std::errc{} || !(scaled >= 0) || scaled > 4e9) return 0;
   return static_cast<std::uint32_t>(scaled);
 }
 
 /// "min/avg/max/deviation/count", in seconds.
-std::string_view slowest(std::string_view latency) {
+std::string_view max_latency(std::string_view latency) {
   for (int i = 0; i < 2; ++i) {
     latency.remove_prefix(std::min(latency.size(), latency.find('/') + 1));
   }
@@ -48,28 +48,28 @@ void read_load(std::string_view name, const std::string& value, protocol::Galera
   };
   if (name == "wsrep_flow_control_paused_ns") load.paused_ns = count();
   if (name == "wsrep_local_cert_failures" || name == "wsrep_local_bf_aborts") {
-    load.conflicts += std::min(count(), kCountMost);
+    load.conflicts += std::min(count(), kMaxCounter);
   }
   if (name == "wsrep_replicated" || name == "wsrep_received") {
-    load.write_sets += std::min(count(), kCountMost);
+    load.write_sets += std::min(count(), kMaxCounter);
   }
   if (name == "wsrep_local_recv_queue")
     load.receive_queue = parse_integer<std::uint32_t>(value).value_or(0);
   // Not its average, which is that since the server's start.
-  if (name == "wsrep_local_send_queue") load.send_queue_milli = thousandths(value, 1e3);
-  if (name == "wsrep_evs_repl_latency") load.latency_us = thousandths(slowest(value), 1e6);
+  if (name == "wsrep_local_send_queue") load.send_queue_milli = parse_scaled(value, 1e3);
+  if (name == "wsrep_evs_repl_latency") load.latency_us = parse_scaled(max_latency(value), 1e6);
   if (name == "wsrep_local_cached_downto")
     load.cached_downto = parse_integer<std::int64_t>(value).value_or(-1);
 }
 
 /// Where they lie: there are hundreds of them in each sample.
-const Rows* rows_of(const Answer& answer) {
-  return answer ? std::get_if<Rows>(&*answer) : nullptr;
+const Rows* result_rows(const EffectResult& result) {
+  return result ? std::get_if<Rows>(&*result) : nullptr;
 }
 
 /// Returns the value of a status variable, or an empty string. `name` is in lower case.
-std::string_view status_value(const Answer& answer, std::string_view name) {
-  const Rows* rows = rows_of(answer);
+std::string_view status_value(const EffectResult& result, std::string_view name) {
+  const Rows* rows = result_rows(result);
   if (rows == nullptr) return {};
   for (const auto& row : rows->rows) {
     if (row.size() >= 2 && row[0].size() == name.size() && to_lower(row[0]) == name) return row[1];
@@ -77,7 +77,7 @@ std::string_view status_value(const Answer& answer, std::string_view name) {
   return {};
 }
 
-void record_status(const Answer& answer, HealthState& state, Tick now) {
+void record_status(const EffectResult& result, HealthState& state, Tick now) {
   state.set_running(true, now);
   protocol::GaleraSample& member = state.member;
   MemberRun& run = state.run;
@@ -85,7 +85,7 @@ void record_status(const Answer& answer, HealthState& state, Tick now) {
   run.server_state = database::ServerState::Unknown;
   // During IST, wsrep_cluster_status describes the last view that was applied (galera.md 1.5).
   run.joiner_without_quorum =
-      member.state.starts_with("Joining") && status_value(answer, "wsrep_cluster_weight") == "0";
+      member.state.starts_with("Joining") && status_value(result, "wsrep_cluster_weight") == "0";
   if (run.joiner_without_quorum) member.cluster_status = "non-Primary";
   const bool primary = member.cluster_status == "Primary";
   // A donor was Synced before, even if the agent started too late to see that.
@@ -94,7 +94,7 @@ void record_status(const Answer& answer, HealthState& state, Tick now) {
   if (was_synced && !run.synced) state.schedule(ProbeId::Disk, now);
   // A member that lost quorum has to join again, and may never finish.
   run.synced = was_synced || (run.synced && primary);
-  const std::string& pinned = state.context.kept.state_uuid;
+  const std::string& pinned = state.context.persistent_state.state_uuid;
   const bool has_pinned_uuid = !pinned.empty() && member.state_uuid == pinned;
   const bool good = member.state == "Synced" && primary && member.ready && has_pinned_uuid;
   state.good_samples = good ? state.good_samples + 1 : 0;
@@ -102,16 +102,16 @@ void record_status(const Answer& answer, HealthState& state, Tick now) {
 }
 
 Duration member_interval(const HealthState& state, Tick now) {
-  if (state.view_changed_at && now - *state.view_changed_at < kViewSettles) return kSqlWhileJoining;
-  if (!state.running() || state.member.state == "Synced") return kHeartbeat;
-  return now - state.run.started_at < kJoinLong ? kSqlWhileJoining : kSqlWhileJoiningLong;
+  if (state.view_changed_at && now - *state.view_changed_at < kViewChangeDuration) return kJoinProbeInterval;
+  if (!state.running() || state.member.state == "Synced") return kHeartbeatInterval;
+  return now - state.run.started_at < kLongJoin ? kJoinProbeInterval : kLongJoinProbeInterval;
 }
 
 }  // namespace
 
-protocol::GaleraSample read_member(const Answer& answer) {
+protocol::GaleraSample read_member(const EffectResult& result) {
   protocol::GaleraSample sample;
-  const Rows* rows = rows_of(answer);
+  const Rows* rows = result_rows(result);
   if (rows == nullptr) return sample;
   for (const auto& row : rows->rows) {
     if (row.size() < 2) continue;
@@ -140,20 +140,20 @@ bool MemberProbe::enabled(const HealthState& state) const {
 Effect MemberProbe::request(const HealthState& state) const {
   return RunSql{.socket = state.socket,
                 .statements = {"SHOW GLOBAL STATUS LIKE 'wsrep_%'"},
-                .deadline = kSqlDeadline};
+                .timeout = kSqlProbeTimeout};
 }
 
-Duration MemberProbe::on_result(const Answer& answer, HealthState& state, Tick now) const {
+Duration MemberProbe::on_result(const EffectResult& result, HealthState& state, Tick now) const {
   const std::int64_t previous_seqno = state.member.last_committed;
-  state.member = read_member(answer);
+  state.member = read_member(result);
   state.member_at = now;
   if (state.member.last_committed != previous_seqno) state.run.applied_at = now;
-  state.socket_closed = !answer && answer.error().code == Code::NotFound;
+  state.socket_closed = !result && result.error().code == Code::NotFound;
   state.run.sql_error.reset();
-  if (!answer && !state.socket_closed) state.run.sql_error = answer.error().message;
-  state.first_in_view = status_value(answer, "wsrep_local_index") == "0";
+  if (!result && !state.socket_closed) state.run.sql_error = result.error().message;
+  state.first_in_view = status_value(result, "wsrep_local_index") == "0";
   if (state.member.answered) {
-    record_status(answer, state, now);
+    record_status(result, state, now);
   } else {
     state.good_samples = 0;
     state.check_container = true;

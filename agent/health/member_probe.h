@@ -10,10 +10,10 @@ class MemberProbe final : public Probe {
  public:
   bool enabled(const HealthState& state) const override;
   Effect request(const HealthState& state) const override;
-  Duration on_result(const Answer& answer, HealthState& state, Tick now) const override;
+  Duration on_result(const EffectResult& result, HealthState& state, Tick now) const override;
 };
 
 /// Parses the wsrep status variables. `answered` is false if the query failed.
-protocol::GaleraSample read_member(const Answer& answer);
+protocol::GaleraSample read_member(const EffectResult& result);
 
 }  // namespace skep::agent

@@ -63,11 +63,11 @@ auto with_probe(ProbeId id, Function function) {
   return function(MemberProbe());
 }
 
-protocol::GaleraPhase phase_of(const protocol::GaleraSample& member, const MemberRun& run) {
+protocol::GaleraPhase member_phase(const protocol::GaleraSample& member, const MemberRun& run) {
   using protocol::GaleraPhase;
   if (member.state == "Synced") return GaleraPhase::None;
   if (run.sql_error) return GaleraPhase::Unresponsive;
-  if (member.transfer.under_way) return GaleraPhase::Sst;
+  if (member.transfer.in_progress) return GaleraPhase::Sst;
   // A server opens its socket only after SST.
   if (member.state.starts_with("Joining")) return GaleraPhase::Ist;
   if (member.state == "Joined") return GaleraPhase::CatchingUp;
@@ -77,9 +77,9 @@ protocol::GaleraPhase phase_of(const protocol::GaleraSample& member, const Membe
 }  // namespace
 
 void HealthMonitor::set_context(Context context) {
-  const auto& before = state_.context.kept;
-  if (context.kept.state_uuid != before.state_uuid ||
-      context.kept.lowered_in != before.lowered_in) {
+  const auto& before = state_.context.persistent_state;
+  if (context.persistent_state.state_uuid != before.state_uuid ||
+      context.persistent_state.seqno_reset_epoch != before.seqno_reset_epoch) {
     state_.good_samples = 0;
     state_.highest_seqno = -1;
   }
@@ -114,10 +114,10 @@ std::vector<std::pair<ProbeId, Effect>> HealthMonitor::start_probes(Tick now) {
   return started;
 }
 
-void HealthMonitor::on_result(ProbeId probe, const Answer& answer, Tick now) {
+void HealthMonitor::on_result(ProbeId probe, const EffectResult& result, Tick now) {
   in_flight_[static_cast<std::size_t>(probe)] = false;
   const Duration interval =
-      with_probe(probe, [&](const Probe& p) { return p.on_result(answer, state_, now); });
+      with_probe(probe, [&](const Probe& p) { return p.on_result(result, state_, now); });
   state_.schedule(probe, now + interval);
 }
 
@@ -142,7 +142,7 @@ void HealthMonitor::on_container_event(const std::string& action, Tick now) {
 }
 
 bool HealthMonitor::on_log_line(const std::string& line, Tick now) {
-  if (!database::says_synced(line)) return false;
+  if (!database::is_synced_line(line)) return false;
   state_.schedule(ProbeId::Member, now);
   return true;
 }
@@ -153,14 +153,14 @@ void HealthMonitor::on_view_change(Tick now) {
   state_.schedule(ProbeId::ServerState, now);
 }
 
-void HealthMonitor::on_start_result(const Answer& answer) {
-  const auto* http = answer ? std::get_if<HttpEnded>(&*answer) : nullptr;
+void HealthMonitor::on_start_result(const EffectResult& result) {
+  const auto* http = result ? std::get_if<HttpResult>(&*result) : nullptr;
   // Status 304 means that the container was running already.
   const bool started = http != nullptr && http->status < 400;
   failed_starts_ = started ? 0 : failed_starts_ + 1;
   if (started) return;
-  start_error_ = http != nullptr ? http->body : answer ? std::string() : answer.error().message;
-  start_error_.resize(std::min<std::size_t>(start_error_.size(), kWordsMax / 4));
+  start_error_ = http != nullptr ? http->body : result ? std::string() : result.error().message;
+  start_error_.resize(std::min<std::size_t>(start_error_.size(), kMaxReportTextBytes / 4));
 }
 
 protocol::GaleraSample HealthMonitor::member(Tick now) const {
@@ -170,10 +170,10 @@ protocol::GaleraSample HealthMonitor::member(Tick now) const {
   if (!member.container_running) return member;
   member.may_serve = run.may_serve_unseen();
   member.fault = run.fault;
-  member.transfer = {.under_way = !member.answered && (run.sst_marker || run.sst_process),
+  member.transfer = {.in_progress = !member.answered && (run.sst_marker || run.sst_process),
                      .bytes = run.data_size,
-                     .still = now - run.data_changed_at.value_or(now)};
-  member.phase = phase_of(member, run);
+                     .stalled = now - run.data_changed_at.value_or(now)};
+  member.phase = member_phase(member, run);
   member.probe_error = run.sql_error.value_or("");
   member.sentinel = run.sentinel;
   if (member.sentinel) member.sentinel->age = now - run.sentinel_at;
@@ -194,14 +194,14 @@ protocol::Health HealthMonitor::sample(Tick now) const {
   health.swarm_leader = state_.swarm_role == protocol::SwarmRole::Manager && state_.swarm_leader;
   health.disk_percent = state_.disks.percent;
   health.volumes = state_.disks.volumes;
-  health.engine_answers = state_.docker_responds;
+  health.engine_responsive = state_.docker_responds;
   health.engine_fault = engine_fault();
   health.good_samples = state_.good_samples;
   health.set_aside = state_.set_aside;
   return health;
 }
 
-Serving HealthMonitor::serving(Tick now, bool engine_hangs) const {
+Serving HealthMonitor::serving(Tick now, bool docker_hung) const {
   if (state_.member_expected() && !state_.container_running.has_value()) return Serving::Unknown;
   if (!state_.running()) return Serving::No;
   const protocol::GaleraSample& member = state_.member;
@@ -213,10 +213,10 @@ Serving HealthMonitor::serving(Tick now, bool engine_hangs) const {
   // Quorum cannot help a member that has left its group or lost its donor. Nor does it return while
   // Docker hangs, because the other nodes need this node's Consul server and swarm manager.
   const bool awaits_quorum = non_primary && member.cluster_status != "Disconnected" &&
-                             !run.joiner_without_quorum && !engine_hangs;
+                             !run.joiner_without_quorum && !docker_hung;
   const bool stalled = member.answered && !awaits_quorum && now - run.applied_at > kJoinerStalled;
   if (stalled) return Serving::No;
-  return run.paused ? Serving::Frozen : Serving::OnItsWay;
+  return run.paused ? Serving::Frozen : Serving::Starting;
 }
 
 }  // namespace skep::agent

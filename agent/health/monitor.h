@@ -27,7 +27,7 @@ class HealthMonitor {
 
   /// Returns the probes that are due and not in flight. Call on_result() exactly once for each.
   std::vector<std::pair<ProbeId, Effect>> start_probes(Tick now);
-  void on_result(ProbeId probe, const Answer& answer, Tick now);
+  void on_result(ProbeId probe, const EffectResult& result, Tick now);
   /// Returns when the next probe is due, if any is enabled and not in flight.
   std::optional<Tick> due() const;
 
@@ -39,7 +39,7 @@ class HealthMonitor {
   /// Probes the member now, and frequently until the view change is over.
   void on_view_change(Tick now);
   /// Records Docker's answer to a request to start any container.
-  void on_start_result(const Answer& answer);
+  void on_start_result(const EffectResult& result);
 
   /// Returns true once after each start of the member's container.
   bool take_started() { return std::exchange(state_.start_unreported, false); }
@@ -50,7 +50,7 @@ class HealthMonitor {
   /// Returns a message if Docker responds but keeps failing to start containers.
   std::string engine_fault() const;
   /// Returns whether a disruptive change would interrupt the member.
-  Serving serving(Tick now, bool engine_hangs) const;
+  Serving serving(Tick now, bool docker_hung) const;
 
   bool joining() const { return state_.running() && state_.member.state != "Synced"; }
   bool member_expected() const { return state_.member_expected(); }

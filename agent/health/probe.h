@@ -3,7 +3,7 @@
 #pragma once
 
 #include "agent/clients/json.h"
-#include "agent/effects/answers.h"
+#include "agent/effects/results.h"
 #include "agent/effects/effect.h"
 #include "agent/health/state.h"
 
@@ -18,12 +18,12 @@ class Probe {
   virtual bool enabled(const HealthState& state) const = 0;
   virtual Effect request(const HealthState& state) const = 0;
   /// Records the answer to request(), and returns the time until the next run.
-  virtual Duration on_result(const Answer& answer, HealthState& state, Tick now) const = 0;
+  virtual Duration on_result(const EffectResult& result, HealthState& state, Tick now) const = 0;
 };
 
 /// Parses the body of an HTTP response. The document is empty if the request failed.
-inline JsonDocument document_of(const Answer& answer) {
-  const auto body = body_of(answer);
+inline JsonDocument parse_json_body(const EffectResult& result) {
+  const auto body = http_body(result);
   return JsonDocument(body ? body->value_or("") : "");
 }
 

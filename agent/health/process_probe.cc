@@ -1,6 +1,6 @@
 #include "agent/health/process_probe.h"
 
-#include "agent/effects/answers.h"
+#include "agent/effects/results.h"
 #include "agent/effects/limits.h"
 #include "agent/health/limits.h"
 
@@ -11,15 +11,15 @@ bool ProcessProbe::enabled(const HealthState& state) const {
 }
 
 Effect ProcessProbe::request(const HealthState& /*state*/) const {
-  return RunTool{.argv = {"pidof", "mariadbd"}, .deadline = kQuickDeadline};
+  return RunTool{.argv = {"pidof", "mariadbd"}, .timeout = kQuickLaneTimeout};
 }
 
-Duration ProcessProbe::on_result(const Answer& answer, HealthState& state, Tick now) const {
-  if (const auto pidof = as<ToolEnded>(answer); pidof && !state.member.answered) {
+Duration ProcessProbe::on_result(const EffectResult& result, HealthState& state, Tick now) const {
+  if (const auto pidof = as<ToolResult>(result); pidof && !state.member.answered) {
     state.check_process = false;
     state.set_running(pidof->status == 0, now);
   }
-  return kHeartbeat;
+  return kHeartbeatInterval;
 }
 
 }  // namespace skep::agent

@@ -3,7 +3,7 @@
 #include <cstddef>
 #include <cstdint>
 
-#include "agent/effects/answers.h"
+#include "agent/effects/results.h"
 #include "common/reason.h"
 #include "common/strings.h"
 #include "common/time.h"
@@ -11,19 +11,19 @@
 namespace skep::agent::sentinel {
 namespace {
 
-constexpr Duration kSentinelDeadline{20'000};
+constexpr Duration kSentinelTimeout{20'000};
 /// Rows kept, in numbers that rise by the cluster's size with each: 1,000 rows of three members.
-constexpr std::uint64_t kSentinelBeats = 3'000;
-constexpr std::size_t kDigestMax = 32;
+constexpr std::uint64_t kRetainedBeats = 3'000;
+constexpr std::size_t kMaxDigestLength = 32;
 
 }  // namespace
 
-RunSql effect(const std::string& socket, const std::string& node, bool writes, bool makes) {
-  RunSql sql{.socket = socket, .statements = {}, .deadline = kSentinelDeadline};
+RunSql checksum_query(const std::string& socket, const std::string& node, bool writes, bool creates_table) {
+  RunSql sql{.socket = socket, .statements = {}, .timeout = kSentinelTimeout};
   const auto add = [&sql](std::string statement) {
     sql.statements.push_back(std::move(statement));
   };
-  if (writes && makes) {
+  if (writes && creates_table) {
     add("CREATE DATABASE IF NOT EXISTS skep");
     add("CREATE TABLE IF NOT EXISTS skep.sentinel (beat BIGINT UNSIGNED AUTO_INCREMENT PRIMARY KEY,"
         " writer VARCHAR(64) NOT NULL, at_ms BIGINT NOT NULL) ENGINE=InnoDB");
@@ -32,7 +32,7 @@ RunSql effect(const std::string& socket, const std::string& node, bool writes, b
     add("INSERT INTO skep.sentinel (writer, at_ms) VALUES ('" + node +
         "', ROUND(UNIX_TIMESTAMP(NOW(3)) * 1000))");
     // By the number, which rises by the size of the cluster: the same rows go on every member.
-    add("DELETE FROM skep.sentinel WHERE beat + " + std::to_string(kSentinelBeats) +
+    add("DELETE FROM skep.sentinel WHERE beat + " + std::to_string(kRetainedBeats) +
         " < (SELECT newest FROM (SELECT MAX(beat) AS newest FROM skep.sentinel) AS rows_now)");
   }
   add("SET SESSION wsrep_sync_wait = 1");
@@ -42,32 +42,32 @@ RunSql effect(const std::string& socket, const std::string& node, bool writes, b
       " WHERE VARIABLE_NAME = 'WSREP_LAST_COMMITTED') FROM skep.sentinel"
       // Whether it falls before a beat's DELETE or after it.
       " WHERE beat + " +
-      std::to_string(kSentinelBeats) + " >= (SELECT MAX(beat) FROM skep.sentinel)");
+      std::to_string(kRetainedBeats) + " >= (SELECT MAX(beat) FROM skep.sentinel)");
   return sql;
 }
 
-RunSql position(const std::string& socket) {
+RunSql seqno_query(const std::string& socket) {
   // As of a table without rows.
   return {.socket = socket,
           .statements = {"SET SESSION wsrep_sync_wait = 1",
                          "SELECT 0, 0, '0', VARIABLE_VALUE FROM information_schema.GLOBAL_STATUS"
                          " WHERE VARIABLE_NAME = 'WSREP_LAST_COMMITTED'"},
-          .deadline = kSentinelDeadline};
+          .timeout = kSentinelTimeout};
 }
 
-bool missing(const Answer& answer) {
-  return !answer && answer.error().reason == Reason::SqlTableMissing;
+bool is_table_missing(const EffectResult& result) {
+  return !result && result.error().reason == Reason::SqlTableMissing;
 }
 
-std::optional<protocol::Sentinel> read(const Answer& answer) {
-  const auto rows = as<Rows>(answer);
+std::optional<protocol::Sentinel> read(const EffectResult& result) {
+  const auto rows = as<Rows>(result);
   if (!rows || rows->rows.size() != 1 || rows->rows.front().size() != 4) return std::nullopt;
   const auto& cells = rows->rows.front();
-  protocol::Sentinel seen{.digest = cells[2].substr(0, kDigestMax)};
-  if (!parse_integer_into(cells[0], seen.beat) || !parse_integer_into(cells[1], seen.rows))
+  protocol::Sentinel sample{.digest = cells[2].substr(0, kMaxDigestLength)};
+  if (!parse_integer_into(cells[0], sample.heartbeat) || !parse_integer_into(cells[1], sample.rows))
     return std::nullopt;
-  if (!parse_integer_into(cells[3], seen.committed)) return std::nullopt;
-  return seen;
+  if (!parse_integer_into(cells[3], sample.committed)) return std::nullopt;
+  return sample;
 }
 
 }  // namespace skep::agent::sentinel

@@ -14,15 +14,15 @@ namespace skep::agent::sentinel {
 
 /// To read the rows; as the writer, to write one first; and where the table was missing, to make
 /// it.
-RunSql effect(const std::string& socket, const std::string& node, bool writes, bool makes);
+RunSql checksum_query(const std::string& socket, const std::string& node, bool writes, bool creates_table);
 
 /// Where no row is wanted: what is committed here, after the same wait.
-RunSql position(const std::string& socket);
+RunSql seqno_query(const std::string& socket);
 
 /// The table, or the schema it lies in, is not there: a busy group is no reason to make it again.
-bool missing(const Answer& answer);
+bool is_table_missing(const EffectResult& result);
 
 /// Nothing where it could not be read.
-std::optional<protocol::Sentinel> read(const Answer& answer);
+std::optional<protocol::Sentinel> read(const EffectResult& result);
 
 }  // namespace skep::agent::sentinel

@@ -17,14 +17,14 @@ bool SentinelProbe::enabled(const HealthState& state) const {
 
 Effect SentinelProbe::request(const HealthState& state) const {
   const auto& spec = state.context.spec;
-  if (!spec.galera.sentinel) return sentinel::position(state.socket);
-  return sentinel::effect(state.socket, spec.node.value, state.first_in_view,
+  if (!spec.galera.sentinel) return sentinel::seqno_query(state.socket);
+  return sentinel::checksum_query(state.socket, spec.node.value, state.first_in_view,
                           state.sentinel_missing);
 }
 
-Duration SentinelProbe::on_result(const Answer& answer, HealthState& state, Tick now) const {
-  state.sentinel_missing = sentinel::missing(answer);
-  if (auto rows = sentinel::read(answer)) {
+Duration SentinelProbe::on_result(const EffectResult& result, HealthState& state, Tick now) const {
+  state.sentinel_missing = sentinel::is_table_missing(result);
+  if (auto rows = sentinel::read(result)) {
     state.run.sentinel = std::move(rows);
     state.run.sentinel_at = now;
   }

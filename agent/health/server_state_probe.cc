@@ -2,7 +2,7 @@
 
 #include <string>
 
-#include "agent/effects/answers.h"
+#include "agent/effects/results.h"
 #include "agent/health/limits.h"
 
 namespace skep::agent {
@@ -15,12 +15,12 @@ Effect ServerStateProbe::request(const HealthState& /*state*/) const {
   return ReadFile{.path = std::string(database::kServerStatePath)};
 }
 
-Duration ServerStateProbe::on_result(const Answer& answer, HealthState& state, Tick /*now*/) const {
-  if (const auto text = text_of(answer)) {
+Duration ServerStateProbe::on_result(const EffectResult& result, HealthState& state, Tick /*now*/) const {
+  if (const auto text = file_text(result)) {
     state.run.server_state = database::parse_server_state(text->value_or(""));
     if (state.run.server_state == database::ServerState::Synced) state.run.may_have_served = true;
   }
-  return kHeartbeat;
+  return kHeartbeatInterval;
 }
 
 }  // namespace skep::agent

@@ -1,7 +1,7 @@
 #include "agent/health/set_aside_probe.h"
 
 #include "agent/datadir/set_aside.h"
-#include "agent/effects/answers.h"
+#include "agent/effects/results.h"
 
 namespace skep::agent {
 namespace {
@@ -18,12 +18,12 @@ bool SetAsideProbe::enabled(const HealthState& /*state*/) const {
 }
 
 Effect SetAsideProbe::request(const HealthState& state) const {
-  return ListFolder{.path = state.context.spec.disk.mysql_path};
+  return ListDirectory{.path = state.context.spec.disk.mysql_path};
 }
 
-Duration SetAsideProbe::on_result(const Answer& answer, HealthState& state, Tick /*now*/) const {
+Duration SetAsideProbe::on_result(const EffectResult& result, HealthState& state, Tick /*now*/) const {
   // A failed listing is no acknowledgement.
-  if (const auto volume = as<FolderListed>(answer); volume && volume->names) {
+  if (const auto volume = as<DirectoryListing>(result); volume && volume->names) {
     state.set_aside = datadir::find_set_aside(state.context.spec, *volume->names);
   }
   return state.set_aside.empty() && state.prepared() ? kSetAsideInterval : kSetAsideRecheck;

@@ -10,7 +10,7 @@ class SetAsideProbe final : public Probe {
  public:
   bool enabled(const HealthState& state) const override;
   Effect request(const HealthState& state) const override;
-  Duration on_result(const Answer& answer, HealthState& state, Tick now) const override;
+  Duration on_result(const EffectResult& result, HealthState& state, Tick now) const override;
 };
 
 }  // namespace skep::agent

@@ -8,7 +8,7 @@ namespace skep::agent {
 bool HealthState::member_expected() const {
   const auto& spec = context.spec;
   return spec.galera.run && !spec.galera.stopped && !spec.down &&
-         spec.until >= protocol::Stage::Serving;
+         spec.target_stage >= protocol::Stage::Serving;
 }
 
 void HealthState::set_running(bool is_running, Tick now) {

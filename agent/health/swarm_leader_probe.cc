@@ -4,8 +4,8 @@
 
 namespace skep::agent {
 
-bool read_swarm_leader(const Answer& answer) {
-  return document_of(answer).root()["ManagerStatus"]["Leader"].flag().value_or(false);
+bool read_swarm_leader(const EffectResult& result) {
+  return parse_json_body(result).root()["ManagerStatus"]["Leader"].flag().value_or(false);
 }
 
 bool SwarmLeaderProbe::enabled(const HealthState& state) const {
@@ -16,9 +16,9 @@ Effect SwarmLeaderProbe::request(const HealthState& state) const {
   return CallDocker{.method = "GET", .path = "/nodes/" + state.swarm_node};
 }
 
-Duration SwarmLeaderProbe::on_result(const Answer& answer, HealthState& state, Tick /*now*/) const {
-  state.swarm_leader = read_swarm_leader(answer);
-  return kEngineLook;
+Duration SwarmLeaderProbe::on_result(const EffectResult& result, HealthState& state, Tick /*now*/) const {
+  state.swarm_leader = read_swarm_leader(result);
+  return kDockerProbeInterval;
 }
 
 }  // namespace skep::agent

@@ -10,10 +10,10 @@ class SwarmLeaderProbe final : public Probe {
  public:
   bool enabled(const HealthState& state) const override;
   Effect request(const HealthState& state) const override;
-  Duration on_result(const Answer& answer, HealthState& state, Tick now) const override;
+  Duration on_result(const EffectResult& result, HealthState& state, Tick now) const override;
 };
 
 /// Parses GET /nodes/ID. Returns false if the request failed.
-bool read_swarm_leader(const Answer& answer);
+bool read_swarm_leader(const EffectResult& result);
 
 }  // namespace skep::agent

@@ -3,7 +3,7 @@
 #include <string>
 
 #include "agent/clients/database.h"
-#include "agent/effects/answers.h"
+#include "agent/effects/results.h"
 
 namespace skep::agent {
 namespace {
@@ -12,8 +12,8 @@ constexpr Duration kSstProcessInterval{2'000};
 
 }  // namespace
 
-bool read_transfer_runs(const Answer& answer) {
-  const auto body = body_of(answer);
+bool read_transfer_runs(const EffectResult& result) {
+  const auto body = http_body(result);
   return body && *body && (*body)->find("wsrep_sst_") != std::string::npos;
 }
 
@@ -27,8 +27,8 @@ Effect TransferProbe::request(const HealthState& state) const {
   return CallDocker{.method = "GET", .path = "/containers/" + name + "/top"};
 }
 
-Duration TransferProbe::on_result(const Answer& answer, HealthState& state, Tick /*now*/) const {
-  state.run.sst_process = read_transfer_runs(answer);
+Duration TransferProbe::on_result(const EffectResult& result, HealthState& state, Tick /*now*/) const {
+  state.run.sst_process = read_transfer_runs(result);
   return kSstProcessInterval;
 }
 

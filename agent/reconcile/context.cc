@@ -2,18 +2,18 @@
 
 namespace skep::agent {
 
-protocol::NodeSpec as_made(protocol::NodeSpec wanted, const protocol::NodeSpec& made) {
-  if (made.swarm.cluster != wanted.swarm.cluster) return wanted;
-  wanted.engine.images = made.engine.images;
-  wanted.consul.image = made.consul.image;
-  wanted.consul.recursors = made.consul.recursors;
-  wanted.network.probe_image = made.network.probe_image;
-  wanted.galera.image = made.galera.image;
-  wanted.galera.client_port = made.galera.client_port;
-  wanted.galera.buffer_pool = made.galera.buffer_pool;
-  wanted.galera.gcache = made.galera.gcache;
-  wanted.galera.settings = made.galera.settings;
-  return wanted;
+protocol::NodeSpec with_applied_settings(protocol::NodeSpec desired, const protocol::NodeSpec& applied) {
+  if (applied.swarm.cluster != desired.swarm.cluster) return desired;
+  desired.engine.images = applied.engine.images;
+  desired.consul.image = applied.consul.image;
+  desired.consul.recursors = applied.consul.recursors;
+  desired.network.probe_image = applied.network.probe_image;
+  desired.galera.image = applied.galera.image;
+  desired.galera.client_port = applied.galera.client_port;
+  desired.galera.buffer_pool = applied.galera.buffer_pool;
+  desired.galera.gcache = applied.galera.gcache;
+  desired.galera.settings = applied.galera.settings;
+  return desired;
 }
 
 }  // namespace skep::agent

@@ -16,87 +16,87 @@ namespace skep::agent {
 namespace {
 
 /// A room that waits is not looked at more often than this, whatever it asks for.
-constexpr Duration kWaitFloor{100};
+constexpr Duration kMinRecheckInterval{100};
 /// Passes that changed something without an end in proof, before a room waits
 /// longer from one to the next: a container that dies right after its start
 /// would otherwise be started without a pause.
-constexpr std::uint32_t kRestlessPasses = 3;
+constexpr std::uint32_t kMaxImmediateRetries = 3;
 /// A state and words that stay the same are said again so often, with their new age.
-constexpr Duration kSaidAgain{10'000};
+constexpr Duration kReportRepeatInterval{10'000};
 
-using protocol::RoomState;
+using protocol::ReconcilerState;
 using protocol::Stage;
 
 /// How soon a room whose change was withheld asks again; a permit that comes wakes it at once.
-constexpr Duration kLeaveAgain{5'000};
+constexpr Duration kPermitRecheckInterval{5'000};
 /// The member's first look is at most one SQL deadline away.
-constexpr Duration kFirstSampleAgain{500};
+constexpr Duration kFirstProbeRecheckInterval{500};
 /// Whose containers are made from images and settings (as_made).
-constexpr std::array<std::string_view, 3> kMakeContainers{
+constexpr std::array<std::string_view, 3> kContainerReconcilers{
     protocol::reconciler::kConsul, protocol::reconciler::kNetwork, protocol::reconciler::kGalera};
 /// Lines of evidence or of a fix in one report. A host with many disks has a line for each.
-constexpr std::size_t kExplanationLinesMax = 16;
+constexpr std::size_t kMaxExplanationLines = 16;
 
 std::vector<std::string> truncated_lines(std::vector<std::string> lines) {
-  if (lines.size() > kExplanationLinesMax) lines.resize(kExplanationLinesMax);
-  for (std::string& line : lines) line = truncated(line, kWordsMax);
+  if (lines.size() > kMaxExplanationLines) lines.resize(kMaxExplanationLines);
+  for (std::string& line : lines) line = truncated(line, kMaxReportTextBytes);
   return lines;
 }
 
-std::string seconds(Duration duration) {
+std::string format_seconds(Duration duration) {
   const auto tenths = (duration.count() + 50) / 100;
   return std::to_string(tenths / 10) + "." + std::to_string(tenths % 10) + " s";
 }
 
 }  // namespace
 
-void Climb::Standing::describe(Reason new_reason, std::string_view message, Explanation details) {
+void ReconcileLoop::Slot::set_status(Reason new_reason, std::string_view text, Explanation details) {
   reason = new_reason;
-  words = truncated(message, kWordsMax);
-  explanation = {.cause = truncated(details.cause, kWordsMax),
+  message = truncated(text, kMaxReportTextBytes);
+  explanation = {.cause = truncated(details.cause, kMaxReportTextBytes),
                  .evidence = truncated_lines(std::move(details.evidence)),
                  .fix = truncated_lines(std::move(details.fix))};
 }
 
-Climb::Climb(Catalogue catalogue, Random& random)
-    : catalogue_(std::move(catalogue)), random_(random) {}
+ReconcileLoop::ReconcileLoop(Registry registry, Random& random)
+    : registry_(std::move(registry)), random_(random) {}
 
-void Climb::aim(const Context& context, const std::optional<std::set<std::string>>& touched,
+void ReconcileLoop::set_context(const Context& context, const std::optional<std::set<std::string>>& affected,
                 Tick now) {
-  const bool turned = aimed_ && context.spec.down != context_.spec.down;
+  const bool direction_changed = has_context_ && context.spec.down != context_.spec.down;
   context_ = context;
   stale_ = true;
-  aimed_ = true;
-  if (runner_ && !abandon_ && (turned || !touched || touched->contains(standings_[at_].name))) {
+  has_context_ = true;
+  if (runner_ && !abandon_ && (direction_changed || !affected || affected->contains(slots_[active_index_].name))) {
     abandon_ = true;
     if (!in_flight_) runner_.reset();
   }
-  if (turned) standings_.clear();
-  if (!runner_) make_rooms(now);
-  for (Standing& standing : standings_) {
-    const bool again = !touched || touched->contains(standing.name) || !standing.due;
-    if (!again) continue;
-    standing.due = now;
-    standing.stood = false;
-    standing.said.reset();  // what comes of it is told also where it is as it was
+  if (direction_changed) slots_.clear();
+  if (!runner_) build_reconcilers(now);
+  for (Slot& slot : slots_) {
+    const bool needs_pass = !affected || affected->contains(slot.name) || !slot.due;
+    if (!needs_pass) continue;
+    slot.due = now;
+    slot.was_ready = false;
+    slot.reported_at.reset();  // what comes of it is told also where it is as it was
   }
 }
 
-void Climb::keep(const protocol::Kept& kept) {
-  context_.kept = kept;
+void ReconcileLoop::set_persistent_state(const protocol::PersistentState& state) {
+  context_.persistent_state = state;
   stale_ = true;
 }
 
-void Climb::engine_hangs(bool hangs, Tick now) {
-  if (context_.engine_hangs == hangs) return;
-  context_.engine_hangs = hangs;
+void ReconcileLoop::set_docker_hung(bool hung, Tick now) {
+  if (context_.docker_hung == hung) return;
+  context_.docker_hung = hung;
   stale_ = true;
   // It may have stood for long, and be looked at in minutes only.
-  if (hangs) look_at(protocol::reconciler::kEngine, now);
+  if (hung) trigger(protocol::reconciler::kEngine, now);
 }
 
-void Climb::leave(Tick permit_until, Serving serving, Tick now) {
-  const bool better = (permit_until > now && permit_until_ <= now) ||
+void ReconcileLoop::set_permit(Tick permit_until, Serving serving, Tick now) {
+  const bool unblocked = (permit_until > now && permit_until_ <= now) ||
                       (serving == Serving::No && serving_ != Serving::No);
   permit_until_ = permit_until;
   serving_ = serving;
@@ -104,444 +104,444 @@ void Climb::leave(Tick permit_until, Serving serving, Tick now) {
     context_.permitted = permit_until > now;
     stale_ = true;
   }
-  if (!better) return;
-  for (Standing& standing : standings_) {
-    if (standing.reason == Reason::PermitRequired) standing.due = now;
+  if (!unblocked) return;
+  for (Slot& slot : slots_) {
+    if (slot.reason == Reason::PermitRequired) slot.due = now;
   }
 }
 
-void Climb::look_at(std::string_view room, Tick now) {
-  Standing* standing = find(room);
-  if (standing == nullptr || !standing->due) return;
-  if (standing->backoff.attempts() > kRestlessPasses || standing->restless > kRestlessPasses) {
+void ReconcileLoop::trigger(std::string_view reconciler, Tick now) {
+  Slot* slot = find(reconciler);
+  if (slot == nullptr || !slot->due) return;
+  if (slot->backoff.attempts() > kMaxImmediateRetries || slot->unsettled_passes > kMaxImmediateRetries) {
     return;
   }
-  standing->once_more = true;
-  if (at_work() != standing) standing->due = now;
+  slot->triggered = true;
+  if (active_slot() != slot) slot->due = now;
 }
 
-void Climb::look_at_all(Tick now) {
-  for (Standing& standing : standings_) {
-    standing.due = now;
-    standing.backoff.reset();
-    standing.restless = 0;
-    standing.said.reset();
+void ReconcileLoop::trigger_all(Tick now) {
+  for (Slot& slot : slots_) {
+    slot.due = now;
+    slot.backoff.reset();
+    slot.unsettled_passes = 0;
+    slot.reported_at.reset();
   }
-  if (Standing* working = at_work()) working->once_more = true;
+  if (Slot* working = active_slot()) working->triggered = true;
 }
 
-std::vector<Effect> Climb::next(Tick now) {
-  if (!aimed_ || in_flight_) return {};
+std::vector<Effect> ReconcileLoop::next(Tick now) {
+  if (!has_context_ || in_flight_) return {};
   while (true) {
     if (!runner_) {
       // Rooms are made for a pass alone: what the agent keeps changes far more often.
-      if (pick(now) == nullptr) return {};
-      if (stale_) make_rooms(now);
-      Standing* standing = pick(now);
-      if (standing == nullptr) return {};
-      begin(*standing, now);
+      if (next_due(now) == nullptr) return {};
+      if (stale_) build_reconcilers(now);
+      Slot* slot = next_due(now);
+      if (slot == nullptr) return {};
+      start_pass(*slot, now);
     }
-    if (must_rest() || must_leave_drift() || must_wait_for_leave(now)) withheld_ = true;
-    if (auto effects = runner_->next_few(); !effects.empty()) {
-      begin_change(now);
+    if (withhold_for_pause() || withhold_for_drift() || withhold_for_permit(now)) withheld_ = true;
+    if (auto effects = runner_->next_batch(); !effects.empty()) {
+      report_change(now);
       in_flight_ = true;
       return effects;
     }
-    finish(now);
+    finish_pass(now);
   }
 }
 
-void Climb::answered(std::vector<Answer> answers, Tick now) {
+void ReconcileLoop::on_results(std::vector<EffectResult> results, Tick now) {
   CHECK(in_flight_, "an answer without an effect");
   in_flight_ = false;
-  told_ = false;
+  change_reported_ = false;
   if (abandon_) {
     abandon_ = false;
     runner_.reset();
-    if (stale_) make_rooms(now);
+    if (stale_) build_reconcilers(now);
     return;
   }
-  for (Answer& answer : answers) runner_->answered(std::move(answer));
-  if (runner_->ended()) finish(now);
+  for (EffectResult& result : results) runner_->on_result(std::move(result));
+  if (runner_->outcome()) finish_pass(now);
 }
 
-void Climb::progressed(const std::string& line, Tick now) {
-  if (!runner_ || abandon_ || !runner_->changing()) return;
-  Standing& standing = standings_[at_];
-  if (standing.said && now - *standing.said < kProgressEvery) return;
-  standing.words = truncated(runner_->words() + ": " + line, kWordsMax);
-  standing.took = now - begun_;
-  say(standing, now);
+void ReconcileLoop::on_progress(const std::string& line, Tick now) {
+  if (!runner_ || abandon_ || !runner_->is_changing()) return;
+  Slot& slot = slots_[active_index_];
+  if (slot.reported_at && now - *slot.reported_at < kProgressInterval) return;
+  slot.message = truncated(runner_->describe() + ": " + line, kMaxReportTextBytes);
+  slot.elapsed = now - pass_started_;
+  queue_report(slot, now);
 }
 
-bool Climb::drops_pull(Tick now) {
+bool ReconcileLoop::abandon_pull_if_blocking(Tick now) {
   // The last room pulls for later; what runs here was made from other images, and comes first: a
   // member that died, one that is parted from its group and has to end soon, or one that has a new
   // view to tell, without which that would not form again.
-  const bool later =
-      at_ < standings_.size() && standings_[at_].name == protocol::reconciler::kSettings;
+  const bool prefetching =
+      active_index_ < slots_.size() && slots_[active_index_].name == protocol::reconciler::kSettings;
   const bool serves = serving_ == Serving::Yes && !context_.spec.galera.stopped;
   // Else that pull would be next again, and be dropped again.
-  const Standing* member = find(protocol::reconciler::kGalera);
-  const bool is_next = member != nullptr && member->due && *member->due <= now;
-  const bool waits = is_next && (!serves || member->once_more);
-  if (!context_.spec.down && !(later && waits)) return false;
+  const Slot* member = find(protocol::reconciler::kGalera);
+  const bool member_due = member != nullptr && member->due && *member->due <= now;
+  const bool member_blocked = member_due && (!serves || member->triggered);
+  if (!context_.spec.down && !(prefetching && member_blocked)) return false;
   abandon_ = true;
   return true;
 }
 
-std::optional<Tick> Climb::due() const {
-  if (!aimed_ || in_flight_) return std::nullopt;
+std::optional<Tick> ReconcileLoop::due() const {
+  if (!has_context_ || in_flight_) return std::nullopt;
   if (runner_) return Tick{};
   std::optional<Tick> soonest;
-  const Standing* first = nullptr;
-  for (const Standing& standing : standings_) {
-    if (behind_gate(standing)) break;
-    if (held_up(standing, first)) continue;
-    if (standing.due && (!soonest || *standing.due < *soonest)) soonest = standing.due;
-    if (first == nullptr && !standing.proved) first = &standing;
+  const Slot* blocker = nullptr;
+  for (const Slot& slot : slots_) {
+    if (is_behind_gate(slot)) break;
+    if (is_blocked(slot, blocker)) continue;
+    if (slot.due && (!soonest || *slot.due < *soonest)) soonest = slot.due;
+    if (blocker == nullptr && !slot.ready) blocker = &slot;
   }
   return soonest;
 }
 
-std::vector<protocol::Report> Climb::take_reports() {
+std::vector<protocol::Report> ReconcileLoop::take_reports() {
   return std::exchange(reports_, {});
 }
 
-std::vector<protocol::Report> Climb::all_reports(Tick now) const {
+std::vector<protocol::Report> ReconcileLoop::all_reports(Tick now) const {
   std::vector<protocol::Report> all;
-  all.reserve(standings_.size());
-  for (const Standing& standing : standings_) {
-    if (!behind_gate(standing)) all.push_back(report(standing, now));
+  all.reserve(slots_.size());
+  for (const Slot& slot : slots_) {
+    if (!is_behind_gate(slot)) all.push_back(make_report(slot, now));
   }
   return all;
 }
 
-Stage Climb::stage() const {
-  if (!aimed_ || context_.spec.down) return Stage::Enrolled;
-  Stage whole = Stage::Enrolled;
+Stage ReconcileLoop::stage() const {
+  if (!has_context_ || context_.spec.down) return Stage::Enrolled;
+  Stage completed = Stage::Enrolled;
   Stage current = Stage::Enrolled;
-  bool broken = false;
-  for (const Standing& standing : standings_) {
-    if (standing.stage != current) {
-      whole = current;
-      current = standing.stage;
+  bool incomplete = false;
+  for (const Slot& slot : slots_) {
+    if (slot.stage != current) {
+      completed = current;
+      current = slot.stage;
     }
-    broken = !standing.proved;
-    if (broken) break;
+    incomplete = !slot.ready;
+    if (incomplete) break;
   }
-  if (!broken) whole = current;
+  if (!incomplete) completed = current;
   const auto& galera = context_.spec.galera;
-  if (!galera.run || galera.stopped) whole = std::min(whole, Stage::Networked);
-  return std::min(whole, std::max(context_.spec.until, Stage::Enrolled));
+  if (!galera.run || galera.stopped) completed = std::min(completed, Stage::Networked);
+  return std::min(completed, std::max(context_.spec.target_stage, Stage::Enrolled));
 }
 
-bool Climb::is_whole(Tick now) const {
-  const auto is_proved = [](const Standing& each) { return each.state == RoomState::Proved; };
-  return context_.spec.until >= Stage::Serving && due() > now && stage() == Stage::Serving &&
-         std::ranges::all_of(standings_, is_proved);
+bool ReconcileLoop::is_converged(Tick now) const {
+  const auto is_ready = [](const Slot& entry) { return entry.state == ReconcilerState::Ready; };
+  return context_.spec.target_stage >= Stage::Serving && due() > now && stage() == Stage::Serving &&
+         std::ranges::all_of(slots_, is_ready);
 }
 
-bool Climb::comes_to_nothing() const {
-  return std::ranges::any_of(standings_, [](const Standing& each) {
-    return each.in_vain && std::ranges::find(kMakeContainers, each.name) != kMakeContainers.end();
+bool ReconcileLoop::is_stuck() const {
+  return std::ranges::any_of(slots_, [](const Slot& entry) {
+    return entry.stuck && std::ranges::find(kContainerReconcilers, entry.name) != kContainerReconcilers.end();
   });
 }
 
-std::string Climb::words() const {
-  if (!aimed_) return "waits for a goal";
-  constexpr std::size_t kUsually = 128;
+std::string ReconcileLoop::describe() const {
+  if (!has_context_) return "waits for a goal";
+  constexpr std::size_t kTypicalLength = 128;
   std::string all;
-  all.reserve(kUsually);
+  all.reserve(kTypicalLength);
   all += protocol::to_string(stage());
-  for (const Standing& standing : standings_) {
-    if (behind_gate(standing)) break;
-    if (standing.proved) continue;
-    all.append("; ").append(standing.name).append(": ").append(standing.words);
+  for (const Slot& slot : slots_) {
+    if (is_behind_gate(slot)) break;
+    if (slot.ready) continue;
+    all.append("; ").append(slot.name).append(": ").append(slot.message);
     return all;
   }
-  if (!context_.spec.waits_for.empty()) all.append("; ").append(context_.spec.waits_for);
+  if (!context_.spec.wait_message.empty()) all.append("; ").append(context_.spec.wait_message);
   return all;
 }
 
-std::vector<std::string> Climb::drift() const {
+std::vector<std::string> ReconcileLoop::drift() const {
   std::vector<std::string> all;
-  for (const Standing& standing : standings_) {
-    if (!standing.drift.empty()) all.push_back(standing.name + ": " + standing.drift);
+  for (const Slot& slot : slots_) {
+    if (!slot.drift.empty()) all.push_back(slot.name + ": " + slot.drift);
   }
   return all;
 }
 
-Duration Climb::clock_offset() const {
-  for (const Standing& standing : standings_) {
-    if (standing.found.time.offset) return *standing.found.time.offset;
+Duration ReconcileLoop::clock_offset() const {
+  for (const Slot& slot : slots_) {
+    if (slot.findings.time.offset) return *slot.findings.time.offset;
   }
   return Duration(0);
 }
 
-bool Climb::behind_gate(const Standing& standing) const {
-  return !context_.spec.down && standing.stage > context_.spec.until;
+bool ReconcileLoop::is_behind_gate(const Slot& slot) const {
+  return !context_.spec.down && slot.stage > context_.spec.target_stage;
 }
 
-bool Climb::held_up(const Standing& standing, const Standing* first) const {
-  if (first == nullptr) return false;
+bool ReconcileLoop::is_blocked(const Slot& slot, const Slot* blocker) const {
+  if (blocker == nullptr) return false;
   // What parts a member from its group parts Consul and the swarm, too: it has to end by itself
   // while these wait (rooms/galera/last_view.h).
-  const bool on_its_way = serving_ == Serving::OnItsWay || serving_ == Serving::Frozen;
-  const bool runs_alone = on_its_way && standing.name == protocol::reconciler::kGalera;
-  return !runs_alone || first->stage < Stage::Quorate || context_.spec.down;
+  const bool starting = serving_ == Serving::Starting || serving_ == Serving::Frozen;
+  const bool exempt = starting && slot.name == protocol::reconciler::kGalera;
+  return !exempt || blocker->stage < Stage::Quorate || context_.spec.down;
 }
 
-Climb::Standing* Climb::find(std::string_view name) {
-  const auto found = std::find_if(standings_.begin(), standings_.end(),
-                                  [&](const Standing& each) { return each.name == name; });
-  return found == standings_.end() ? nullptr : &*found;
+ReconcileLoop::Slot* ReconcileLoop::find(std::string_view name) {
+  const auto found = std::find_if(slots_.begin(), slots_.end(),
+                                  [&](const Slot& entry) { return entry.name == name; });
+  return found == slots_.end() ? nullptr : &*found;
 }
 
-Climb::Standing* Climb::at_work() {
-  return runner_ && !abandon_ ? &standings_[at_] : nullptr;
+ReconcileLoop::Slot* ReconcileLoop::active_slot() {
+  return runner_ && !abandon_ ? &slots_[active_index_] : nullptr;
 }
 
-Climb::Standing* Climb::pick(Tick now) {
-  const Standing* first = nullptr;
-  for (Standing& standing : standings_) {
-    if (behind_gate(standing)) return nullptr;
-    if (held_up(standing, first)) continue;
-    if (standing.due && *standing.due <= now) return &standing;
-    if (first == nullptr && !standing.proved) first = &standing;
+ReconcileLoop::Slot* ReconcileLoop::next_due(Tick now) {
+  const Slot* blocker = nullptr;
+  for (Slot& slot : slots_) {
+    if (is_behind_gate(slot)) return nullptr;
+    if (is_blocked(slot, blocker)) continue;
+    if (slot.due && *slot.due <= now) return &slot;
+    if (blocker == nullptr && !slot.ready) blocker = &slot;
   }
   return nullptr;
 }
 
-void Climb::make_rooms(Tick now) {
+void ReconcileLoop::build_reconcilers(Tick now) {
   CHECK(!runner_, "rooms are made between two passes");
   stale_ = false;
-  rooms_ = catalogue_(context_);
-  const auto is_of = [](const Standing& one, const auto& room) { return one.name == room->name(); };
-  if (std::ranges::equal(standings_, rooms_, is_of)) return;
-  std::vector<Standing> fresh;
-  fresh.reserve(rooms_.size());
-  for (const auto& room : rooms_) {
-    Standing* known = find(room->name());
-    Standing standing = known == nullptr ? Standing{.due = now} : std::move(*known);
-    standing.name = room->name();
-    standing.stage = room->stage();
-    fresh.push_back(std::move(standing));
+  reconcilers_ = registry_(context_);
+  const auto same_name = [](const Slot& entry, const auto& reconciler) { return entry.name == reconciler->name(); };
+  if (std::ranges::equal(slots_, reconcilers_, same_name)) return;
+  std::vector<Slot> fresh;
+  fresh.reserve(reconcilers_.size());
+  for (const auto& reconciler : reconcilers_) {
+    Slot* known = find(reconciler->name());
+    Slot slot = known == nullptr ? Slot{.due = now} : std::move(*known);
+    slot.name = reconciler->name();
+    slot.stage = reconciler->stage();
+    fresh.push_back(std::move(slot));
   }
-  standings_ = std::move(fresh);
+  slots_ = std::move(fresh);
 }
 
-void Climb::begin(Standing& standing, Tick now) {
-  at_ = static_cast<std::size_t>(&standing - standings_.data());
-  begun_ = now;
-  told_ = false;
+void ReconcileLoop::start_pass(Slot& slot, Tick now) {
+  active_index_ = static_cast<std::size_t>(&slot - slots_.data());
+  pass_started_ = now;
+  change_reported_ = false;
   withheld_ = false;
   drift_.clear();
-  standing.once_more = false;
-  runner_.emplace(*rooms_[at_], Waited{.reason = standing.wait_reason,
-                                       .progress = standing.wait_progress,
-                                       .time = now - standing.waits_since,
-                                       .given_up = standing.given_up});
-  if (standing.state != RoomState::Pending && standing.state != RoomState::Failed) return;
-  standing.state = RoomState::Working;
-  standing.describe(Reason::None, "look");
-  standing.changes.clear();
-  standing.looks = 0;
-  standing.took = Duration(0);
-  say(standing, now);
+  slot.triggered = false;
+  runner_.emplace(*reconcilers_[active_index_], WaitHistory{.reason = slot.wait_reason,
+                                       .progress = slot.wait_progress,
+                                       .elapsed = now - slot.waiting_since,
+                                       .timeouts = slot.timeouts});
+  if (slot.state != ReconcilerState::Pending && slot.state != ReconcilerState::Failed) return;
+  slot.state = ReconcilerState::Working;
+  slot.set_status(Reason::None, "look");
+  slot.changes.clear();
+  slot.observations = 0;
+  slot.elapsed = Duration(0);
+  queue_report(slot, now);
 }
 
 /// True when the pass has just been ended because its next change wants a permit.
-bool Climb::must_wait_for_leave(Tick now) {
-  if (!runner_->about_to_disrupt()) return false;
+bool ReconcileLoop::withhold_for_permit(Tick now) {
+  if (!runner_->is_disruptive()) return false;
   // `down` stops one node after another: its order is the leave.
   if (context_.spec.down || context_.spec.galera.stopped) return false;
   if (serving_ == Serving::No || now < permit_until_) return false;
   if (serving_ == Serving::Unknown) {
     runner_->withhold(Reason::AwaitingFirstProbe,
-                      "waits for the first look at the member, before: " + runner_->words(),
-                      kFirstSampleAgain);
-  } else if (serving_ == Serving::OnItsWay) {
+                      "waits for the first look at the member, before: " + runner_->describe(),
+                      kFirstProbeRecheckInterval);
+  } else if (serving_ == Serving::Starting) {
     runner_->withhold(Reason::HeldForStartingMember,
-                      "waits for the member, which is on its way, before: " + runner_->words(),
-                      kLeaveAgain);
+                      "waits for the member, which is on its way, before: " + runner_->describe(),
+                      kPermitRecheckInterval);
   } else if (serving_ == Serving::Frozen) {
     // Its own room, which would say so, waits for this one.
     runner_->withhold(Reason::HeldForFrozenMember,
                       "waits for the member, which is frozen (`docker unpause " +
                           database::container_name(context_.spec) +
-                          "` there), before: " + runner_->words(),
-                      kLeaveAgain);
+                          "` there), before: " + runner_->describe(),
+                      kPermitRecheckInterval);
   } else {
     // What died or hangs nobody changed by hand.
-    if (standings_[at_].stood && !runner_->about_to_revive()) drift_ = runner_->words();
-    runner_->withhold(Reason::PermitRequired, "needs a permit: " + runner_->words(), kLeaveAgain);
+    if (slots_[active_index_].was_ready && !runner_->restores_service()) drift_ = runner_->describe();
+    runner_->withhold(Reason::PermitRequired, "needs a permit: " + runner_->describe(), kPermitRecheckInterval);
   }
   return true;
 }
 
 /// True when the pass has just been ended because a person works on this node.
-bool Climb::must_rest() {
-  if (!context_.spec.paused || context_.spec.down || !runner_->about_to_touch()) return false;
-  runner_->withhold(Reason::HeldForPausedNode, "paused; would: " + runner_->words(), kSlowLook);
+bool ReconcileLoop::withhold_for_pause() {
+  if (!context_.spec.paused || context_.spec.down || !runner_->modifies_node()) return false;
+  runner_->withhold(Reason::HeldForPausedNode, "paused; would: " + runner_->describe(), kResyncInterval);
   return true;
 }
 
 /// True when the pass has just been ended because what it would change was changed by hand, and
 /// that is only to be reported.  What died is started again all the same: nobody asked for that.
-bool Climb::must_leave_drift() {
-  const Standing& standing = standings_[at_];
-  if (!context_.spec.report_drift || context_.spec.down || !standing.stood) return false;
-  if (!runner_->changing() || runner_->about_to_revive()) return false;
-  if (standing.stage > Stage::Prepared && !runner_->about_to_disrupt()) return false;
-  drift_ = runner_->words();
-  runner_->withhold(Reason::DriftNotRepaired, "changed by hand, and left so: " + drift_, kSlowLook);
+bool ReconcileLoop::withhold_for_drift() {
+  const Slot& slot = slots_[active_index_];
+  if (!context_.spec.report_drift || context_.spec.down || !slot.was_ready) return false;
+  if (!runner_->is_changing() || runner_->restores_service()) return false;
+  if (slot.stage > Stage::Prepared && !runner_->is_disruptive()) return false;
+  drift_ = runner_->describe();
+  runner_->withhold(Reason::DriftNotRepaired, "changed by hand, and left so: " + drift_, kResyncInterval);
   return true;
 }
 
-void Climb::begin_change(Tick now) {
-  if (!runner_->changing() || told_) return;
-  told_ = true;
-  Standing& standing = standings_[at_];
-  standing.state = RoomState::Working;
-  standing.describe(Reason::None, runner_->words());
-  standing.changes = runner_->changes();
-  standing.looks = runner_->looks();
-  standing.took = now - begun_;
-  say(standing, now);
-  log::info("change_begun", {{"room", standing.name}, {"change", standing.words}});
+void ReconcileLoop::report_change(Tick now) {
+  if (!runner_->is_changing() || change_reported_) return;
+  change_reported_ = true;
+  Slot& slot = slots_[active_index_];
+  slot.state = ReconcilerState::Working;
+  slot.set_status(Reason::None, runner_->describe());
+  slot.changes = runner_->changes();
+  slot.observations = runner_->observations();
+  slot.elapsed = now - pass_started_;
+  queue_report(slot, now);
+  log::info("change_begun", {{"room", slot.name}, {"change", slot.message}});
 }
 
-void Climb::finish(Tick now) {
-  Standing& standing = standings_[at_];
-  const auto result = *runner_->ended();
-  const auto before = std::tuple(standing.state, standing.reason, std::move(standing.words),
-                                 std::move(standing.explanation), std::move(standing.found));
-  standing.changes = runner_->changes();
-  standing.looks = runner_->looks();
-  standing.found = runner_->found();
-  standing.secrets = runner_->secrets();
-  standing.took = now - begun_;
-  standing.looked = now;
-  standing.drift = truncated(drift_, kWordsMax);
-  if (runner_->gave_up()) ++standing.given_up;
+void ReconcileLoop::finish_pass(Tick now) {
+  Slot& slot = slots_[active_index_];
+  const auto result = *runner_->outcome();
+  const auto before = std::tuple(slot.state, slot.reason, std::move(slot.message),
+                                 std::move(slot.explanation), std::move(slot.findings));
+  slot.changes = runner_->changes();
+  slot.observations = runner_->observations();
+  slot.findings = runner_->findings();
+  slot.secrets = runner_->secrets();
+  slot.elapsed = now - pass_started_;
+  slot.observed_at = now;
+  slot.drift = truncated(drift_, kMaxReportTextBytes);
+  if (runner_->timed_out()) ++slot.timeouts;
   runner_.reset();
-  if (!result || !std::holds_alternative<Wait>(*result)) standing.wait_reason = Reason::None;
+  if (!result || !std::holds_alternative<Wait>(*result)) slot.wait_reason = Reason::None;
 
   if (!result) {
-    fail(standing, result.error(), now);
-  } else if (const auto* waits = std::get_if<Wait>(&*result)) {
-    wait(standing, *waits, now);
+    record_failure(slot, result.error(), now);
+  } else if (const auto* waiting = std::get_if<Wait>(&*result)) {
+    record_wait(slot, *waiting, now);
   } else {
-    if (!standing.proved || !standing.changes.empty()) {
-      log::info("room_proved", {{"room", standing.name}, {"ms", standing.took.count()}});
+    if (!slot.ready || !slot.changes.empty()) {
+      log::info("room_proved", {{"room", slot.name}, {"ms", slot.elapsed.count()}});
     }
-    standing.state = RoomState::Proved;
-    standing.describe(Reason::None,
-                      standing.changes.empty() ? "as wanted" : standing.changes.back());
-    standing.proved = true;
-    standing.stood = true;
-    standing.backoff.reset();
-    standing.restless = 0;
-    standing.given_up = 0;
-    standing.due = now + (standing.once_more ? Duration(0) : kSlowLook);
+    slot.state = ReconcilerState::Ready;
+    slot.set_status(Reason::None,
+                      slot.changes.empty() ? "as wanted" : slot.changes.back());
+    slot.ready = true;
+    slot.was_ready = true;
+    slot.backoff.reset();
+    slot.unsettled_passes = 0;
+    slot.timeouts = 0;
+    slot.due = now + (slot.triggered ? Duration(0) : kResyncInterval);
   }
   // A member that is to be stopped proves nothing of how it starts.
-  const bool stands = standing.state == RoomState::Proved && !context_.spec.galera.stopped;
-  const bool tried = standing.restless > kRestlessPasses ||
-                     standing.backoff.attempts() > kRestlessPasses ||
-                     standing.state == RoomState::Refused;
-  standing.in_vain = !stands && (standing.in_vain || tried);
-  const bool same = before == std::tie(standing.state, standing.reason, standing.words,
-                                       standing.explanation, standing.found);
-  if (same && standing.changes.empty() && standing.said && now - *standing.said < kSaidAgain)
+  const bool succeeded = slot.state == ReconcilerState::Ready && !context_.spec.galera.stopped;
+  const bool exhausted = slot.unsettled_passes > kMaxImmediateRetries ||
+                     slot.backoff.attempts() > kMaxImmediateRetries ||
+                     slot.state == ReconcilerState::Refused;
+  slot.stuck = !succeeded && (slot.stuck || exhausted);
+  const bool same = before == std::tie(slot.state, slot.reason, slot.message,
+                                       slot.explanation, slot.findings);
+  if (same && slot.changes.empty() && slot.reported_at && now - *slot.reported_at < kReportRepeatInterval)
     return;
-  say(standing, now);
+  queue_report(slot, now);
 }
 
-void Climb::fail(Standing& standing, const Error& error, Tick now) {
-  standing.proved = false;
+void ReconcileLoop::record_failure(Slot& slot, const Error& error, Tick now) {
+  slot.ready = false;
   std::string message = error.message;
   if (error.code == Code::Refused) {
-    standing.state = RoomState::Refused;
-    standing.due.reset();
+    slot.state = ReconcilerState::Refused;
+    slot.due.reset();
     log::error(
         "room_refused",
-        {{"room", standing.name}, {"reason", to_string(error.reason)}, {"words", one_line(error)}});
+        {{"room", slot.name}, {"reason", to_string(error.reason)}, {"words", one_line(error)}});
   } else {
-    standing.state = RoomState::Failed;
-    const Duration pause = standing.backoff.next(random_);
-    standing.due = now + pause;
-    message += " (try " + std::to_string(standing.backoff.attempts()) + ", again in " +
-               seconds(pause) + ")";
-    log::warn("room_failed", {{"room", standing.name},
+    slot.state = ReconcilerState::Failed;
+    const Duration pause = slot.backoff.next(random_);
+    slot.due = now + pause;
+    message += " (try " + std::to_string(slot.backoff.attempts()) + ", again in " +
+               format_seconds(pause) + ")";
+    log::warn("room_failed", {{"room", slot.name},
                               {"reason", to_string(error.reason)},
                               {"words", one_line(message, error.explanation)}});
   }
-  standing.describe(error.reason, message, error.explanation);
+  slot.set_status(error.reason, message, error.explanation);
 }
 
-void Climb::wait(Standing& standing, const Wait& wait, Tick now) {
-  standing.state = RoomState::Waiting;
-  standing.describe(wait.reason, wait.words, wait.explanation);
-  if (withheld_ && !standing.drift.empty() && context_.spec.report_drift) {
+void ReconcileLoop::record_wait(Slot& slot, const Wait& wait, Tick now) {
+  slot.state = ReconcilerState::Waiting;
+  slot.set_status(wait.reason, wait.message, wait.explanation);
+  if (withheld_ && !slot.drift.empty() && context_.spec.report_drift) {
     // It stands as it was proved, but for what a person changed and knows of.
-    standing.state = RoomState::Proved;
-    standing.proved = true;  // a look between the two may have failed
-    standing.due = now + (standing.once_more ? Duration(0) : kSlowLook);
+    slot.state = ReconcilerState::Ready;
+    slot.ready = true;  // a look between the two may have failed
+    slot.due = now + (slot.triggered ? Duration(0) : kResyncInterval);
     return;
   }
   // A change that waits for leave is drift in what was proved; the node stands as it stood.
   if (withheld_) {
     // What a member serves on stands, also where this agent has not seen it so yet.  On an engine
     // that hangs nothing else can be looked at, and its room is the one to name.
-    const bool hangs = context_.engine_hangs && standing.name == protocol::reconciler::kEngine;
-    standing.proved = !hangs && (standing.proved || serving_ == Serving::Yes);
+    const bool hung = context_.docker_hung && slot.name == protocol::reconciler::kEngine;
+    slot.ready = !hung && (slot.ready || serving_ == Serving::Yes);
   } else {
-    standing.proved = false;
-    if (standing.wait_reason != wait.reason || standing.wait_progress != wait.progress ||
-        !standing.changes.empty()) {
-      standing.wait_reason = wait.reason;
-      standing.wait_progress = wait.progress;
-      standing.waits_since = now;
+    slot.ready = false;
+    if (slot.wait_reason != wait.reason || slot.wait_progress != wait.progress ||
+        !slot.changes.empty()) {
+      slot.wait_reason = wait.reason;
+      slot.wait_progress = wait.progress;
+      slot.waiting_since = now;
     }
   }
-  if (!standing.changes.empty()) ++standing.restless;
-  Duration pause = standing.once_more ? Duration(0) : std::max(wait.again, kWaitFloor);
-  if (!standing.changes.empty() && standing.restless > kRestlessPasses) {
-    pause = std::max(pause, standing.backoff.next(random_));
-    standing.state = RoomState::Failed;
-    standing.words += " (changed " + std::to_string(standing.restless) +
-                      " times without coming to stand, again in " + seconds(pause) + ")";
+  if (!slot.changes.empty()) ++slot.unsettled_passes;
+  Duration pause = slot.triggered ? Duration(0) : std::max(wait.recheck_after, kMinRecheckInterval);
+  if (!slot.changes.empty() && slot.unsettled_passes > kMaxImmediateRetries) {
+    pause = std::max(pause, slot.backoff.next(random_));
+    slot.state = ReconcilerState::Failed;
+    slot.message += " (changed " + std::to_string(slot.unsettled_passes) +
+                      " times without coming to stand, again in " + format_seconds(pause) + ")";
   }
-  standing.due = now + pause;
+  slot.due = now + pause;
 }
 
-void Climb::say(Standing& standing, Tick now) {
-  standing.said = now;
-  reports_.push_back(report(standing, now));
+void ReconcileLoop::queue_report(Slot& slot, Tick now) {
+  slot.reported_at = now;
+  reports_.push_back(make_report(slot, now));
 }
 
-protocol::Report Climb::report(const Standing& standing, Tick now) const {
+protocol::Report ReconcileLoop::make_report(const Slot& slot, Tick now) const {
   // The last room ends a `down`: what it proved for a former one says nothing of data or packages
   // that are to go now.
   const protocol::NodeSpec& spec = context_.spec;
-  const bool takes_more =
-      spec.down && (spec.wipe_data || spec.purge) && standing.name == protocol::reconciler::kEngine;
-  const bool of_former = takes_more && standing.state == RoomState::Proved && !standing.stood;
-  return {.goal = of_former ? 0 : goal_,
-          .room = RoomName(standing.name),
-          .stage = standing.stage,
-          .state = standing.state,
-          .words = standing.words,
-          .reason = standing.reason,
-          .explanation = standing.explanation,
-          .changes = standing.changes,
-          .looks = standing.looks,
-          .took = standing.took,
-          .age = standing.looked == Tick{} ? Duration(0) : now - standing.looked,
-          .found = standing.found,
-          .secrets = standing.secrets};
+  const bool removes_more =
+      spec.down && (spec.wipe_data || spec.purge) && slot.name == protocol::reconciler::kEngine;
+  const bool outdated = removes_more && slot.state == ReconcilerState::Ready && !slot.was_ready;
+  return {.generation = outdated ? 0 : generation_,
+          .reconciler = ReconcilerName(slot.name),
+          .stage = slot.stage,
+          .state = slot.state,
+          .message = slot.message,
+          .reason = slot.reason,
+          .explanation = slot.explanation,
+          .changes = slot.changes,
+          .observations = slot.observations,
+          .elapsed = slot.elapsed,
+          .age = slot.observed_at == Tick{} ? Duration(0) : now - slot.observed_at,
+          .findings = slot.findings,
+          .join_tokens = slot.secrets};
 }
 
 }  // namespace skep::agent

@@ -23,48 +23,48 @@
 namespace skep::agent {
 
 /// Rooms that stand are looked at again so often: for drift that no event tells of.
-inline constexpr Duration kSlowLook{300'000};
+inline constexpr Duration kResyncInterval{300'000};
 
-class Climb {
+class ReconcileLoop {
  public:
   /// `random` outlives it.
-  Climb(Catalogue catalogue, Random& random);
+  ReconcileLoop(Registry registry, Random& random);
 
   /// A goal: at the start, or a new one.  Rooms in `touched` are looked at again
   /// at once; nothing: all are.  A pass under way in one of them ends after its effect.
-  void aim(const Context& context, const std::optional<std::set<std::string>>& touched, Tick now);
+  void set_context(const Context& context, const std::optional<std::set<std::string>>& affected, Tick now);
 
   /// What the agent keeps has changed under the same goal; rooms see it at their next pass.
-  void keep(const protocol::Kept& kept);
+  void set_persistent_state(const protocol::PersistentState& state);
 
   /// The goal's number, under which rooms are reported; 0 until it was said in this life.
-  void name(GoalNumber goal) { goal_ = goal; }
+  void set_generation(Generation generation) { generation_ = generation; }
 
   /// Leave for disruptive changes: until when a permit holds, and whether one is wanted at all.
-  void leave(Tick permit_until, Serving serving, Tick now);
+  void set_permit(Tick permit_until, Serving serving, Tick now);
   /// What the engine's room is told of it (EngineSilence).
-  void engine_hangs(bool hangs, Tick now);
+  void set_docker_hung(bool hung, Tick now);
 
   /// An event says that this room may have changed.  One that is refused, or has
   /// failed several times, keeps to its own time.
-  void look_at(std::string_view room, Tick now);
+  void trigger(std::string_view reconciler, Tick now);
   /// Everything afresh, refused and failed rooms too.
-  void look_at_all(Tick now);
+  void trigger_all(Tick now);
 
   /// The next effect of a room, or a few looks (Runner::next_few); nothing while some are under way
   /// or nothing is due.  Answered together, one by one.
   std::vector<Effect> next(Tick now);
-  void answered(std::vector<Answer> answers, Tick now);
-  void progressed(const std::string& line, Tick now);
+  void on_results(std::vector<EffectResult> results, Tick now);
+  void on_progress(const std::string& line, Tick now);
   /// Whether somebody waits for the end of the pull under way who should not.  Its pass is over
   /// then, whatever comes of it.
-  bool drops_pull(Tick now);
+  bool abandon_pull_if_blocking(Tick now);
 
   /// When next() will have something; nothing while an effect is under way.
   std::optional<Tick> due() const;
 
   /// A report came up since the last call: of a room that turned, or is at work.
-  bool has_news() const { return !reports_.empty(); }
+  bool has_reports() const { return !reports_.empty(); }
   /// Reports that came up since the last call, oldest first.
   std::vector<protocol::Report> take_reports();
   /// Every room up to the gate, as it stands.
@@ -73,12 +73,12 @@ class Climb {
   /// The highest stage whose rooms, and all before them, are proved.
   protocol::Stage stage() const;
   /// The node serves, and no room is due or has anything left to do for its goal.
-  bool is_whole(Tick now) const;
+  bool is_converged(Tick now) const;
   /// A room whose containers are made from images and settings is refused, or was tried time and
   /// again, since it last stood.
-  bool comes_to_nothing() const;
+  bool is_stuck() const;
   /// Words for the service manager: stage, and the first room that is not proved.
-  std::string words() const;
+  std::string describe() const;
   /// What differs from the goal in rooms that stood, and is left so: for want of a permit, or since
   /// drift is only to be reported.  "resolv: write /etc/resolv.conf".
   std::vector<std::string> drift() const;
@@ -86,71 +86,71 @@ class Climb {
   Duration clock_offset() const;
 
  private:
-  struct Standing {
+  struct Slot {
     std::string name;
     protocol::Stage stage = protocol::Stage::Enrolled;
-    protocol::RoomState state = protocol::RoomState::Pending;
-    std::string words;
+    protocol::ReconcilerState state = protocol::ReconcilerState::Pending;
+    std::string message;
     Reason reason = Reason::None;
     Explanation explanation;
     std::vector<std::string> changes;
-    std::uint32_t looks = 0;
-    Duration took{0};
-    Tick looked{};
-    Findings found;
+    std::uint32_t observations = 0;
+    Duration elapsed{0};
+    Tick observed_at{};
+    Findings findings;
     protocol::JoinTokens secrets;
-    bool proved = false;  // at the end of its last whole pass
-    bool stood = false;   // proved since the goal last changed its part: what differs now is drift
+    bool ready = false;  // at the end of its last whole pass
+    bool was_ready = false;   // proved since the goal last changed its part: what differs now is drift
     std::string drift;    // what differs and is left so, in words
     std::optional<Tick> due;  // of its next pass; nothing: a person must act first
-    bool once_more = false;   // an event came since its last pass began
+    bool triggered = false;   // an event came since its last pass began
     Backoff backoff{};
     Reason wait_reason = Reason::None;       // Of the reconciler's last wait.
     std::vector<std::string> wait_progress;  // Of the same wait.
-    Tick waits_since{};          // When either of these last differed, or a change was last made.
-    std::uint32_t given_up = 0;  // waits, since it last stood
-    std::uint32_t restless = 0;  // passes in a row that changed something and proved nothing
-    bool in_vain = false;        // refused, or tried time and again, since it last stood
-    std::optional<Tick> said;
+    Tick waiting_since{};          // When either of these last differed, or a change was last made.
+    std::uint32_t timeouts = 0;  // waits, since it last stood
+    std::uint32_t unsettled_passes = 0;  // passes in a row that changed something and proved nothing
+    bool stuck = false;        // refused, or tried time and again, since it last stood
+    std::optional<Tick> reported_at;
 
     /// Sets the reported reason and texts. The texts are truncated to fit in a report.
-    void describe(Reason new_reason, std::string_view message, Explanation details = {});
+    void set_status(Reason new_reason, std::string_view text, Explanation details = {});
   };
 
-  bool behind_gate(const Standing& standing) const;
+  bool is_behind_gate(const Slot& slot) const;
   /// By `first`, the first room that does not stand; null: all before it do.
-  bool held_up(const Standing& standing, const Standing* first) const;
-  Standing* find(std::string_view name);
-  Standing* at_work();
-  Standing* pick(Tick now);
-  void make_rooms(Tick now);
-  void begin(Standing& standing, Tick now);
-  bool must_wait_for_leave(Tick now);
-  bool must_rest();
-  bool must_leave_drift();
-  void begin_change(Tick now);
-  void finish(Tick now);
-  void fail(Standing& standing, const Error& error, Tick now);
-  void wait(Standing& standing, const Wait& wait, Tick now);
-  void say(Standing& standing, Tick now);
-  protocol::Report report(const Standing& standing, Tick now) const;
+  bool is_blocked(const Slot& slot, const Slot* blocker) const;
+  Slot* find(std::string_view name);
+  Slot* active_slot();
+  Slot* next_due(Tick now);
+  void build_reconcilers(Tick now);
+  void start_pass(Slot& slot, Tick now);
+  bool withhold_for_permit(Tick now);
+  bool withhold_for_pause();
+  bool withhold_for_drift();
+  void report_change(Tick now);
+  void finish_pass(Tick now);
+  void record_failure(Slot& slot, const Error& error, Tick now);
+  void record_wait(Slot& slot, const Wait& wait, Tick now);
+  void queue_report(Slot& slot, Tick now);
+  protocol::Report make_report(const Slot& slot, Tick now) const;
 
-  Catalogue catalogue_;
+  Registry registry_;
   Random& random_;
   Context context_;
-  GoalNumber goal_ = 0;
-  bool aimed_ = false;
+  Generation generation_ = 0;
+  bool has_context_ = false;
   bool stale_ = false;  // the rooms were made for another context
-  Rooms rooms_;
-  std::vector<Standing> standings_;  // one a room, in their order
-  std::size_t at_ = 0;               // whose pass is under way
+  Reconcilers reconcilers_;
+  std::vector<Slot> slots_;  // one a room, in their order
+  std::size_t active_index_ = 0;               // whose pass is under way
   std::optional<Runner> runner_;
   bool in_flight_ = false;
-  bool told_ = false;     // the change under way has been reported
+  bool change_reported_ = false;     // the change under way has been reported
   bool abandon_ = false;  // this pass ends with its effect: the goal has changed
   bool withheld_ = false;
   std::string drift_;  // what this pass leaves undone
-  Tick begun_{};
+  Tick pass_started_{};
   Tick permit_until_{};
   Serving serving_ = Serving::Unknown;
   std::vector<protocol::Report> reports_;

@@ -25,32 +25,32 @@
 namespace skep::agent {
 
 struct Change {
-  std::string words;  // "create volume group skep", as the operator reads it
+  std::string description;  // "create volume group skep", as the operator reads it
   Effect effect;
   bool disruptive = false;  // wants a permit where the node serves
-  bool tells = false;       // nothing on this node changes by it: a paused one does it, too
-  bool revives = false;  // what died, hangs or is gone: nobody wants that left so (`drift: report`)
+  bool publish_only = false;       // nothing on this node changes by it: a paused one does it, too
+  bool restores_service = false;  // what died, hangs or is gone: nobody wants that left so (`drift: report`)
   /// An answer that the effect may give and that is no failure although it is not
   /// success ("already in a swarm" is looked at again, not believed).  Twice in a
   /// row it is a failure.
-  bool look_again_on_failure = false;
+  bool reprobe_on_failure = false;
   /// With look_again_on_failure: distinguishes this change from others of the same reconciler, so
   /// that failures of two different changes do not count as a repeated failure.
   std::string retry_key;
   /// An HTTP body that holds this is a failure whatever its status: the engine
   /// tells what went wrong in the middle of a pull in its stream.
-  std::string failed_if;
+  std::string failure_marker;
   /// Reported if the change fails, unless the effect's error has a reason of its own.
   Reason failure_reason = Reason::ChangeFailed;
   Explanation failure_explanation;
 };
 
 /// The change to make once a wait has lasted for `limit` with the same reason and progress.
-struct InVain {
-  Duration limit;
+struct TimeoutAction {
+  Duration timeout;
   Change change;
   /// The cause may lie elsewhere: each time that it did not help, the limit is twice as long.
-  bool doubles = false;
+  bool exponential = false;
 };
 
 /// A Reason without a default value, so that an aggregate that omits it does not compile.
@@ -66,10 +66,10 @@ class RequiredReason {
 /// Nothing to do now but to look again: somebody else must do his part first.
 struct Wait {
   RequiredReason reason;
-  std::string words;  // "Consul's first leader: 2 of 3 servers there"
+  std::string message;  // "Consul's first leader: 2 of 3 servers there"
   Explanation explanation{};
-  Duration again{1000};  // look again after so long, or at an event before that
-  std::optional<InVain> in_vain{};
+  Duration recheck_after{1000};  // look again after so long, or at an event before that
+  std::optional<TimeoutAction> on_timeout{};
   /// Observed values, such as a seqno, whose change restarts the timeout of `in_vain`. They are
   /// only compared, never shown.
   std::vector<std::string> progress{};
@@ -81,36 +81,36 @@ using Decision = std::variant<Satisfied, Change, Wait>;
 
 using protocol::Findings;
 
-class Room {
+class Reconciler {
  public:
-  virtual ~Room() = default;
+  virtual ~Reconciler() = default;
 
   virtual std::string_view name() const = 0;
   virtual protocol::Stage stage() const = 0;
-  virtual std::vector<Effect> looks() const = 0;
+  virtual std::vector<Effect> probes() const = 0;
 
   /// What only the answers of looks() make it possible to ask, say about the device
   /// that a file names.  Asked after those; whoever is given `seen` sees both, in order.
-  virtual std::vector<Effect> further_looks(std::span<const Answer> /*seen*/) const { return {}; }
+  virtual std::vector<Effect> follow_up_probes(std::span<const EffectResult> /*seen*/) const { return {}; }
 
   /// `seen` answers looks() and further_looks(), in order. Returns a refusal() if the operator must
   /// act; any other error is retried.
-  virtual Result<Decision> decide(std::span<const Answer> seen) const = 0;
+  virtual Result<Decision> decide(std::span<const EffectResult> results) const = 0;
 
   /// May be empty only where a look of decide() was itself from outside.
-  virtual std::vector<Effect> proof() const = 0;
-  virtual Result<void> proved(std::span<const Answer> seen) const = 0;
+  virtual std::vector<Effect> verification_probes() const = 0;
+  virtual Result<void> verify(std::span<const EffectResult> results) const = 0;
 
-  struct Judged {
+  struct Evaluation {
     Result<Decision> decision;
-    std::optional<Findings> found{};  // nothing: found() is asked
+    std::optional<Findings> findings{};  // nothing: found() is asked
   };
   /// decide() and found() by one reading of the answers, where that is dear.
-  virtual Judged judge(std::span<const Answer> seen) const { return {decide(seen)}; }
+  virtual Evaluation evaluate(std::span<const EffectResult> results) const { return {decide(results)}; }
 
   /// Called with the answers of the last look.
-  virtual Findings found(std::span<const Answer> /*seen*/) const { return {}; }
-  virtual protocol::JoinTokens secrets(std::span<const Answer> /*seen*/) const { return {}; }
+  virtual Findings findings(std::span<const EffectResult> /*seen*/) const { return {}; }
+  virtual protocol::JoinTokens secrets(std::span<const EffectResult> /*seen*/) const { return {}; }
 };
 
 }  // namespace skep::agent

@@ -27,77 +27,77 @@ namespace skep::agent {
 namespace {
 
 template <typename... Each>
-Rooms made(const Context& context) {
-  Rooms rooms;
-  rooms.reserve(sizeof...(Each) + 1);
-  (rooms.push_back(std::make_unique<Each>(context)), ...);
-  return rooms;
+Reconcilers make_reconcilers(const Context& context) {
+  Reconcilers reconcilers;
+  reconcilers.reserve(sizeof...(Each) + 1);
+  (reconcilers.push_back(std::make_unique<Each>(context)), ...);
+  return reconcilers;
 }
 
 /// The way up.  Only the last room knows of images and settings that wait for their turn.
-Rooms climbing(const Context& context) {
-  Context standing = context;
-  if (context.made) standing.spec = context.standing();
-  standing.later = context.made && standing.spec != context.spec;
-  Rooms rooms = made<identity::IdentityRoom,      //
-                     time::TimeRoom,              //
-                     packages::PackagesRoom,      //
-                     partition::PartitionRoom,    //
-                     lvm::LvmRoom,                //
-                     filesystem::FilesystemRoom,  //
-                     mount::MountRoom,            //
-                     resolv::ResolvRoom,          //
-                     engine::EngineRoom,          //
-                     images::ImagesRoom,          //
-                     census::CensusRoom,          //
-                     reach::ReachRoom,            //
-                     consul::ConsulRoom,          //
-                     swarm::SwarmRoom,            //
-                     network::NetworkRoom,        //
-                     galera::GaleraRoom>(standing);
-  rooms.push_back(std::make_unique<images::SettingsRoom>(context));
-  return rooms;
+Reconcilers bring_up_reconcilers(const Context& context) {
+  Context effective = context;
+  if (context.applied_spec) effective.spec = context.effective_spec();
+  effective.settings_pending = context.applied_spec && effective.spec != context.spec;
+  Reconcilers reconcilers = make_reconcilers<identity::IdentityReconciler,      //
+                     time::TimeReconciler,              //
+                     packages::PackagesReconciler,      //
+                     partition::PartitionReconciler,    //
+                     lvm::LvmReconciler,                //
+                     filesystem::FilesystemReconciler,  //
+                     mount::MountReconciler,            //
+                     resolv::ResolvReconciler,          //
+                     engine::EngineReconciler,          //
+                     images::ImagesReconciler,          //
+                     position::PositionReconciler,          //
+                     connectivity::ConnectivityReconciler,            //
+                     consul::ConsulReconciler,          //
+                     swarm::SwarmReconciler,            //
+                     network::NetworkReconciler,        //
+                     galera::GaleraReconciler>(effective);
+  reconcilers.push_back(std::make_unique<images::SettingsReconciler>(context));
+  return reconcilers;
 }
 
 bool was_mounted(const std::string& text) {
-  const auto claim = read_claim(text);
-  return claim && claim->step(kMountStep) == Progress::Made;
+  const auto claim = decode_claim(text);
+  return claim && claim->step(kMountStep) == Progress::Done;
 }
 
 /// `down`: those that have something to take off, in reverse.  Before them comes what the engine
 /// cannot start without, since what runs in it could not be taken off else: its package, which
 /// somebody may have removed, and after a boot the mount.  Data that are to go may have outlived
 /// the layers, by a `down` that kept them.
-Rooms descending(const Context& context) {
-  const Mark layer{engine::Paths{}.drop_in};
-  const Mark volumes{kClaimPath, was_mounted};
+Reconcilers teardown_reconcilers(const Context& context) {
+  const TeardownMarker docker_config{engine::Paths{}.drop_in};
+  const TeardownMarker volumes{kClaimPath, was_mounted};
   const bool wipes = context.spec.wipe_data;
-  const auto within = [&](std::unique_ptr<Room> room, const Mark& mark, LayerRoom::Needs needs) {
-    return std::make_unique<LayerRoom>(std::move(room), mark, needs, context.engine_hangs);
+  const auto guarded = [&](std::unique_ptr<Reconciler> reconciler, const TeardownMarker& marker, TeardownReconciler::Needs needs) {
+    return std::make_unique<TeardownReconciler>(std::move(reconciler), marker, needs, context.docker_hung);
   };
-  Rooms rooms;
-  rooms.push_back(
-      within(std::make_unique<packages::PackagesRoom>(context), layer, LayerRoom::Needs::Nothing));
-  rooms.push_back(within(std::make_unique<mount::MountRoom>(context), wipes ? volumes : layer,
-                         LayerRoom::Needs::Nothing));
-  std::unique_ptr<Room> member =
-      within(std::make_unique<galera::GaleraRoom>(context), layer, LayerRoom::Needs::Engine);
-  if (wipes) member = std::make_unique<galera::WipeRoom>(std::move(member), context.spec);
-  rooms.push_back(std::move(member));
-  for (auto& room : made<network::NetworkRoom, swarm::SwarmRoom, consul::ConsulRoom>(context)) {
-    rooms.push_back(within(std::move(room), layer, LayerRoom::Needs::Engine));
+  Reconcilers reconcilers;
+  reconcilers.push_back(
+      guarded(std::make_unique<packages::PackagesReconciler>(context), docker_config, TeardownReconciler::Needs::Nothing));
+  reconcilers.push_back(guarded(std::make_unique<mount::MountReconciler>(context), wipes ? volumes : docker_config,
+                         TeardownReconciler::Needs::Nothing));
+  std::unique_ptr<Reconciler> member =
+      guarded(std::make_unique<galera::GaleraReconciler>(context), docker_config, TeardownReconciler::Needs::Docker);
+  if (wipes) member = std::make_unique<galera::WipeReconciler>(std::move(member), context.spec);
+  reconcilers.push_back(std::move(member));
+  for (auto& reconciler : make_reconcilers<network::NetworkReconciler, swarm::SwarmReconciler, consul::ConsulReconciler>(context)) {
+    reconcilers.push_back(guarded(std::move(reconciler), docker_config, TeardownReconciler::Needs::Docker));
   }
-  rooms.push_back(std::make_unique<resolv::ResolvRoom>(context));
-  rooms.push_back(std::make_unique<packages::PurgeRoom>(
-      within(std::make_unique<engine::EngineRoom>(context), layer, LayerRoom::Needs::NoMark),
+  reconcilers.push_back(std::make_unique<resolv::ResolvReconciler>(context));
+  reconcilers.push_back(std::make_unique<packages::PurgeReconciler>(
+      guarded(std::make_unique<engine::EngineReconciler>(context), docker_config, TeardownReconciler::Needs::NoMarker),
       context));
-  return rooms;
+  return reconcilers;
 }
 
 }  // namespace
 
-Rooms catalogue(const Context& context) {
-  return context.spec.down ? descending(context) : climbing(context);
+Reconcilers default_registry(const Context& context) {
+  return context.spec.down ? teardown_reconcilers(context) : bring_up_reconcilers(context);
 }
 
 }  // namespace skep::agent

@@ -11,13 +11,13 @@
 
 namespace skep::agent {
 
-using Rooms = std::vector<std::unique_ptr<Room>>;
+using Reconcilers = std::vector<std::unique_ptr<Reconciler>>;
 
 /// Makes the rooms for a goal.  The core is given one; tests and the simulation give theirs.
-using Catalogue = std::function<Rooms(const Context&)>;
+using Registry = std::function<Reconcilers(const Context&)>;
 
 /// The real rooms; when the goal says `down`, those that have something to take
 /// off, in reverse.
-Rooms catalogue(const Context& context);
+Reconcilers default_registry(const Context& context);
 
 }  // namespace skep::agent

@@ -16,95 +16,95 @@
 namespace skep::agent {
 
 /// What a room's last passes ended with, and for how long by now.
-struct Waited {
+struct WaitHistory {
   Reason reason = Reason::None;       // None if the last pass did not end with a wait.
   std::vector<std::string> progress;  // See Wait::progress.
-  Duration time{0};
-  std::uint32_t given_up = 0;  // waits that were in vain, since the room last stood
+  Duration elapsed{0};
+  std::uint32_t timeouts = 0;  // waits that were in vain, since the room last stood
 };
 
 class Runner {
  public:
   /// A room that wants more changes than this in one pass is not getting anywhere.
-  static constexpr std::size_t kChangesMax = 32;
+  static constexpr std::size_t kMaxChanges = 32;
 
   /// Whom a look asks, in this order.  What lies on the disk comes last: who was seen to have ended
   /// changes it no more.
-  enum class Source : std::uint8_t { Other, Engine, Consul, Here };
+  enum class Source : std::uint8_t { Other, Docker, Consul, Local };
 
-  struct Proved {};
-  using End = std::variant<Proved, Wait>;
+  struct Ready {};
+  using Outcome = std::variant<Ready, Wait>;
 
   /// The room outlives the runner.
-  explicit Runner(const Room& room, Waited waited = {});
+  explicit Runner(const Reconciler& reconciler, WaitHistory history = {});
 
   /// What to carry out now; nothing when the pass has ended.
   std::optional<Effect> next() const;
   /// The same, with all looks that ask the same: the engine, Consul, or what lies on this machine.
   /// They are given away, and to be answered before it is asked again.
-  std::vector<Effect> next_few();
-  void answered(Answer answer);
+  std::vector<Effect> next_batch();
+  void on_result(EffectResult result);
 
   /// The change that next() is about to begin is a disruptive one.
-  bool about_to_disrupt() const;
+  bool is_disruptive() const;
   /// It changes something on this node.
-  bool about_to_touch() const;
-  bool about_to_revive() const;
+  bool modifies_node() const;
+  bool restores_service() const;
   /// Ends the pass as a Wait instead of beginning that change.
-  void withhold(Reason reason, const std::string& words, Duration again);
+  void withhold(Reason reason, const std::string& message, Duration recheck_after);
 
   /// Returns the result of the pass, or nullopt while it is running. An error always has a reason.
-  const std::optional<Result<End>>& ended() const { return ended_; }
+  const std::optional<Result<Outcome>>& outcome() const { return outcome_; }
 
   /// What it is at, in words: the change under way, "look" or "prove".
-  std::string words() const;
-  bool changing() const { return phase_ == Phase::Changing && !ended_; }
+  std::string describe() const;
+  bool is_changing() const { return phase_ == Phase::Changing && !outcome_; }
 
   /// What was changed so far, in words and in order.
   const std::vector<std::string>& changes() const { return changes_; }
-  std::uint32_t looks() const { return looks_made_; }
+  std::uint32_t observations() const { return observations_; }
   /// It gave up a wait, and made the change that comes with that.
-  bool gave_up() const { return in_vain_ && !changes_.empty(); }
+  bool timed_out() const { return timed_out_ && !changes_.empty(); }
 
   /// The room's own words to the coordinator, from the last whole look; empty before one.
-  Findings found() const;
+  Findings findings() const;
   protocol::JoinTokens secrets() const;
 
  private:
-  enum class Phase { Looking, Changing, Proving };
-  struct Turn {
+  enum class Phase { Observing, Changing, Verifying };
+  struct ProbeOrder {
     Source source;
-    std::size_t place;
-    auto operator<=>(const Turn&) const = default;
+    std::size_t index;
+    auto operator<=>(const ProbeOrder&) const = default;
   };
 
-  void look();
-  void looked();
-  void ask(std::vector<Effect> effects);
-  void ask_further(std::vector<Effect> effects);
+  void observe();
+  void on_probes_done();
+  void set_probes(std::vector<Effect> effects);
+  void add_probes(std::vector<Effect> effects);
   void decide();
-  void prove();
-  void changed(const Answer& answer);
+  void verify();
+  void on_change_result(const EffectResult& result);
   void fail(Error error, Reason default_reason);
-  void end(Result<End> result);
+  void finish(Result<Outcome> result);
 
-  const Room& room_;
-  Waited waited_;
-  Phase phase_ = Phase::Looking;
-  std::vector<Effect> asked_;  // of this look or proof, as the room wants them answered
-  std::vector<Turn> order_;    // in which they are asked
-  std::size_t answered_ = 0;
-  bool further_ = false;        // the further looks are among them
-  std::vector<Answer> seen_;    // each in its place
-  std::vector<Answer> looked_;  // the last whole look
-  bool looked_whole_ = false;
-  std::optional<Findings> found_;  // in that one, where the room told it at once
+  const Reconciler& reconciler_;
+  WaitHistory wait_history_;
+  Phase phase_ = Phase::Observing;
+  std::vector<Effect> probes_;  // of this look or proof, as the room wants them answered
+  std::vector<ProbeOrder> order_;    // in which they are asked
+  std::size_t completed_ = 0;
+  bool follow_ups_added_ = false;        // the further looks are among them
+  std::vector<EffectResult> results_;    // each in its place
+  std::vector<EffectResult> observation_;  // the last whole look
+  bool has_observation_ = false;
+  std::optional<Findings> findings_;  // in that one, where the room told it at once
   std::optional<Change> change_;
   std::vector<std::string> changes_;
   std::optional<std::string> failed_key_;  // The retry_key of the last change, if that failed.
-  std::uint32_t looks_made_ = 0;
-  bool in_vain_ = false;
-  std::optional<Result<End>> ended_;
+  std::uint32_t observations_ = 0;
+  bool timed_out_ = false;
+  std::optional<Result<Outcome>> outcome_;
 };
 
 }  // namespace skep::agent

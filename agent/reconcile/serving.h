@@ -12,7 +12,7 @@ enum class Serving : std::uint8_t {
   No,       // Disruptive changes need no permit.
   /// The member is starting or joining and must not be disturbed. A clean stop deletes its saved
   /// view, and a group that waits for all members of that view would then wait forever.
-  OnItsWay,
+  Starting,
   Frozen,  // Like OnItsWay, but the operator has paused the container.
   Yes,     // Disruptive changes need a permit.
 };

@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "agent/clients/docker.h"
-#include "agent/effects/answers.h"
+#include "agent/effects/results.h"
 #include "agent/reconcilers/host/packages/facts.h"
 #include "agent/reconcilers/shared/disk_claim.h"
 #include "agent/reconcilers/shared/suspect_layers.h"
@@ -12,117 +12,117 @@
 namespace skep::agent {
 namespace {
 
-constexpr const char* kService = "docker.service";
+constexpr const char* kDockerUnit = "docker.service";
 
 /// They are asked before what the room itself asks.
-constexpr std::size_t kOurs = 5;
+constexpr std::size_t kOwnProbeCount = 5;
 
-struct Layer {
-  bool stands = false;  // there is something to take off
-  bool runs = false;
-  bool stopped = false;  // nor is it starting or ending
-  bool taken = false;    // this host was, once, or its engine came with Skep
+struct TeardownFacts {
+  bool marker_set = false;  // there is something to take off
+  bool docker_running = false;
+  bool docker_stopped = false;  // nor is it starting or ending
+  bool managed = false;    // this host was, once, or its engine came with Skep
 };
 
 /// Its package starts it where a volume is mounted already, whose step is not on record yet.
-bool brought_engine(const std::string& packages) {
+bool skep_installed_docker(const std::string& packages) {
   const std::string lines = "\n" + packages;
   const auto has = [&](const char* line) { return lines.find(line) != std::string::npos; };
   return has("\ndocker.io\n") || has("\ndocker-ce\n");
 }
 
-Result<Layer> read(std::span<const Answer> seen, const Mark& mark) {
-  auto text = text_of(seen[0]);
+Result<TeardownFacts> read_teardown_facts(std::span<const EffectResult> results, const TeardownMarker& marker) {
+  auto text = file_text(results[0]);
   if (!text) return std::move(text).error();
-  auto unit = as<UnitSeen>(seen[1]);
+  auto unit = as<UnitStatus>(results[1]);
   if (!unit) return std::move(unit).error();
-  auto claimed = text_of(seen[3]);
+  auto claimed = file_text(results[3]);
   if (!claimed) return std::move(claimed).error();
-  auto packages = text_of(seen[4]);
+  auto packages = file_text(results[4]);
   if (!packages) return std::move(packages).error();
-  Layer layer{.stands = *text && mark.stands(**text), .runs = unit->active == "active"};
-  layer.stopped = unit->active == "inactive" || unit->active == "failed";
-  layer.taken = layer.stands || brought_engine(packages->value_or(""));
-  if (layer.taken) return layer;
-  auto claim = claim_of(seen[3]);
+  TeardownFacts facts{.marker_set = *text && marker.is_set(**text), .docker_running = unit->active == "active"};
+  facts.docker_stopped = unit->active == "inactive" || unit->active == "failed";
+  facts.managed = facts.marker_set || skep_installed_docker(packages->value_or(""));
+  if (facts.managed) return facts;
+  auto claim = claim_from_result(results[3]);
   // One that is not understood does not say whose engine runs here.
-  if (!claim && layer.runs) return std::move(claim).error();
-  layer.taken = !claim || (*claim && (*claim)->step(kMountStep) == Progress::Made);
-  return layer;
+  if (!claim && facts.docker_running) return std::move(claim).error();
+  facts.managed = !claim || (*claim && (*claim)->step(kMountStep) == Progress::Done);
+  return facts;
 }
 
 /// Nothing is left to take off.
-bool off(const Layer& layer, LayerRoom::Needs needs) {
-  if (layer.stands) return false;
-  if (!layer.taken) return true;
-  return needs == LayerRoom::Needs::Nothing || (needs == LayerRoom::Needs::Engine && !layer.runs);
+bool is_torn_down(const TeardownFacts& facts, TeardownReconciler::Needs needs) {
+  if (facts.marker_set) return false;
+  if (!facts.managed) return true;
+  return needs == TeardownReconciler::Needs::Nothing || (needs == TeardownReconciler::Needs::Docker && !facts.docker_running);
 }
 
 /// The room's own looks have been answered by what they need.
-bool answers(const Result<Layer>& layer, LayerRoom::Needs needs) {
-  return layer && !off(*layer, needs) && (layer->runs || needs != LayerRoom::Needs::Engine);
+bool has_usable_results(const Result<TeardownFacts>& facts, TeardownReconciler::Needs needs) {
+  return facts && !is_torn_down(*facts, needs) && (facts->docker_running || needs != TeardownReconciler::Needs::Docker);
 }
 
-bool starts_engine(const Result<Layer>& layer, LayerRoom::Needs needs) {
-  return layer && !off(*layer, needs) && layer->stopped && needs == LayerRoom::Needs::Engine;
+bool needs_docker_start(const Result<TeardownFacts>& facts, TeardownReconciler::Needs needs) {
+  return facts && !is_torn_down(*facts, needs) && facts->docker_stopped && needs == TeardownReconciler::Needs::Docker;
 }
 
-std::vector<Effect> after_ours(const std::string& mark, std::vector<Effect> theirs) {
-  std::vector<Effect> all{ReadFile{.path = mark}, LookAtUnit{.unit = kService},
-                          docker::look_at_info(), look_at_claim(),
-                          ReadFile{.path = packages::kBroughtPath}};
-  std::move(theirs.begin(), theirs.end(), std::back_inserter(all));
+std::vector<Effect> with_own_probes(const std::string& marker, std::vector<Effect> inner_probes) {
+  std::vector<Effect> all{ReadFile{.path = marker}, InspectUnit{.unit = kDockerUnit},
+                          docker::get_info(), probe_claim(),
+                          ReadFile{.path = packages::kInstallRecordPath}};
+  std::move(inner_probes.begin(), inner_probes.end(), std::back_inserter(all));
   return all;
 }
 
 }  // namespace
 
-LayerRoom::LayerRoom(std::unique_ptr<Room> room, Mark mark, Needs needs, bool hangs)
-    : room_(std::move(room)), mark_(std::move(mark)), needs_(needs), hangs_(hangs) {}
+TeardownReconciler::TeardownReconciler(std::unique_ptr<Reconciler> inner, TeardownMarker marker, Needs needs, bool docker_hung)
+    : inner_(std::move(inner)), marker_(std::move(marker)), needs_(needs), docker_hung_(docker_hung) {}
 
-std::vector<Effect> LayerRoom::looks() const {
-  return after_ours(mark_.path, room_->looks());
+std::vector<Effect> TeardownReconciler::probes() const {
+  return with_own_probes(marker_.path, inner_->probes());
 }
 
-std::vector<Effect> LayerRoom::further_looks(std::span<const Answer> seen) const {
-  const auto layer = read(seen, mark_);
-  if (starts_engine(layer, needs_)) return docker::look_for_unsure_layers();
-  return answers(layer, needs_) ? room_->further_looks(seen.subspan(kOurs)) : std::vector<Effect>{};
+std::vector<Effect> TeardownReconciler::follow_up_probes(std::span<const EffectResult> results) const {
+  const auto facts = read_teardown_facts(results, marker_);
+  if (needs_docker_start(facts, needs_)) return docker::suspect_layer_probes();
+  return has_usable_results(facts, needs_) ? inner_->follow_up_probes(results.subspan(kOwnProbeCount)) : std::vector<Effect>{};
 }
 
-Result<Decision> LayerRoom::decide(std::span<const Answer> seen) const {
-  auto layer = read(seen, mark_);
-  if (!layer) return std::move(layer).error();
-  if (off(*layer, needs_)) return Satisfied{};
-  if (starts_engine(layer, needs_)) {
-    auto unsure = docker::unsure_layers(seen.last(docker::kUnsureLooks));
-    if (!unsure) return std::move(unsure).error();
-    if (!unsure->empty()) return docker::take_off(unsure->front());
+Result<Decision> TeardownReconciler::decide(std::span<const EffectResult> results) const {
+  auto facts = read_teardown_facts(results, marker_);
+  if (!facts) return std::move(facts).error();
+  if (is_torn_down(*facts, needs_)) return Satisfied{};
+  if (needs_docker_start(facts, needs_)) {
+    auto suspect = docker::find_suspect_layers(results.last(docker::kSuspectLayerProbeCount));
+    if (!suspect) return std::move(suspect).error();
+    if (!suspect->empty()) return docker::discard_layer(suspect->front());
   }
-  if (needs_ == Needs::Engine && !layer->runs) {
-    return Change{.words = "start the engine, to take off what runs in it",
-                  .effect = ChangeUnit{.verb = UnitVerb::Start, .unit = kService}};
+  if (needs_ == Needs::Docker && !facts->docker_running) {
+    return Change{.description = "start the engine, to take off what runs in it",
+                  .effect = ChangeUnit{.verb = UnitVerb::Start, .unit = kDockerUnit}};
   }
-  if (needs_ == Needs::Engine && hangs_ && !docker::read_info(seen[2])) {
-    return Change{.words = "restart the engine, which hangs, to take off what runs in it",
-                  .effect = ChangeUnit{.verb = UnitVerb::Restart, .unit = kService, .hangs = true}};
+  if (needs_ == Needs::Docker && docker_hung_ && !docker::read_info(results[2])) {
+    return Change{.description = "restart the engine, which hangs, to take off what runs in it",
+                  .effect = ChangeUnit{.verb = UnitVerb::Restart, .unit = kDockerUnit, .kill_first = true}};
   }
-  return room_->decide(seen.subspan(kOurs));
+  return inner_->decide(results.subspan(kOwnProbeCount));
 }
 
-std::vector<Effect> LayerRoom::proof() const {
-  return after_ours(mark_.path, room_->proof());
+std::vector<Effect> TeardownReconciler::verification_probes() const {
+  return with_own_probes(marker_.path, inner_->verification_probes());
 }
 
-Result<void> LayerRoom::proved(std::span<const Answer> seen) const {
-  auto layer = read(seen, mark_);
-  if (!layer) return std::move(layer).error();
-  if (off(*layer, needs_)) return {};
-  return room_->proved(seen.subspan(kOurs));
+Result<void> TeardownReconciler::verify(std::span<const EffectResult> results) const {
+  auto facts = read_teardown_facts(results, marker_);
+  if (!facts) return std::move(facts).error();
+  if (is_torn_down(*facts, needs_)) return {};
+  return inner_->verify(results.subspan(kOwnProbeCount));
 }
 
-Findings LayerRoom::found(std::span<const Answer> seen) const {
-  return answers(read(seen, mark_), needs_) ? room_->found(seen.subspan(kOurs)) : Findings{};
+Findings TeardownReconciler::findings(std::span<const EffectResult> results) const {
+  return has_usable_results(read_teardown_facts(results, marker_), needs_) ? inner_->findings(results.subspan(kOwnProbeCount)) : Findings{};
 }
 
 }  // namespace skep::agent

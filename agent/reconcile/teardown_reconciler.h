@@ -20,34 +20,34 @@
 namespace skep::agent {
 
 /// A file that stands for as long as there is something to take off.
-struct Mark {
+struct TeardownMarker {
   std::string path;
   /// What it says counts, too.
-  bool (*stands)(const std::string& text) = [](const std::string& /*text*/) { return true; };
+  bool (*is_set)(const std::string& text) = [](const std::string& /*text*/) { return true; };
 };
 
-class LayerRoom : public Room {
+class TeardownReconciler : public Reconciler {
  public:
   /// The engine's own room has more to take off than the mark tells.
-  enum class Needs : std::uint8_t { Nothing, Engine, NoMark };
+  enum class Needs : std::uint8_t { Nothing, Docker, NoMarker };
 
   /// `hangs`: EngineSilence.
-  LayerRoom(std::unique_ptr<Room> room, Mark mark, Needs needs, bool hangs);
+  TeardownReconciler(std::unique_ptr<Reconciler> inner, TeardownMarker marker, Needs needs, bool docker_hung);
 
-  std::string_view name() const override { return room_->name(); }
-  protocol::Stage stage() const override { return room_->stage(); }
-  std::vector<Effect> looks() const override;
-  std::vector<Effect> further_looks(std::span<const Answer> seen) const override;
-  Result<Decision> decide(std::span<const Answer> seen) const override;
-  std::vector<Effect> proof() const override;
-  Result<void> proved(std::span<const Answer> seen) const override;
-  Findings found(std::span<const Answer> seen) const override;
+  std::string_view name() const override { return inner_->name(); }
+  protocol::Stage stage() const override { return inner_->stage(); }
+  std::vector<Effect> probes() const override;
+  std::vector<Effect> follow_up_probes(std::span<const EffectResult> results) const override;
+  Result<Decision> decide(std::span<const EffectResult> results) const override;
+  std::vector<Effect> verification_probes() const override;
+  Result<void> verify(std::span<const EffectResult> results) const override;
+  Findings findings(std::span<const EffectResult> results) const override;
 
  private:
-  std::unique_ptr<Room> room_;
-  Mark mark_;
+  std::unique_ptr<Reconciler> inner_;
+  TeardownMarker marker_;
   Needs needs_;
-  bool hangs_;
+  bool docker_hung_;
 };
 
 }  // namespace skep::agent

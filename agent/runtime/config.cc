@@ -20,7 +20,7 @@ std::array<Entry, 5> entries(Config& config) {
           Entry{"private_address", config.private_address}};
 }
 
-std::string fault_of(Config& config, std::string_view line) {
+std::string parse_line(Config& config, std::string_view line) {
   const auto equals = line.find('=');
   const std::string_view key = line.substr(0, equals);
   for (auto& entry : entries(config)) {
@@ -34,7 +34,7 @@ std::string fault_of(Config& config, std::string_view line) {
 
 }  // namespace
 
-std::string write_config(const Config& config) {
+std::string format_config(const Config& config) {
   Config copy = config;
   std::string text = "# Written by the installer of Skep; read by skep-agent at its start.\n";
   for (const auto& entry : entries(copy)) {
@@ -43,11 +43,11 @@ std::string write_config(const Config& config) {
   return text;
 }
 
-Result<Config> read_config(std::string_view text) {
+Result<Config> parse_config(std::string_view text) {
   Config config;
-  std::string faults;
-  const auto fault = [&faults](const std::string& words) {
-    faults += (faults.empty() ? "" : "; ") + words;
+  std::string errors;
+  const auto add_error = [&errors](const std::string& message) {
+    errors += (errors.empty() ? "" : "; ") + message;
   };
   int number = 0;
   while (!text.empty()) {
@@ -56,13 +56,13 @@ Result<Config> read_config(std::string_view text) {
     const std::string_view line = text.substr(0, end);
     text.remove_prefix(std::min(end + 1, text.size()));
     if (line.empty() || line.front() == '#') continue;
-    const std::string found = fault_of(config, line);
-    if (!found.empty()) fault("agent.conf:" + std::to_string(number) + ": " + found);
+    const std::string error = parse_line(config, line);
+    if (!error.empty()) add_error("agent.conf:" + std::to_string(number) + ": " + error);
   }
   for (const auto& entry : entries(config)) {
-    if (entry.value.empty()) fault("agent.conf: " + std::string(entry.key) + ": missing");
+    if (entry.value.empty()) add_error("agent.conf: " + std::string(entry.key) + ": missing");
   }
-  if (!faults.empty()) return Error{Code::Invalid, faults};
+  if (!errors.empty()) return Error{Code::Invalid, errors};
   return config;
 }
 
@@ -74,7 +74,7 @@ Result<std::optional<std::string>> read_state_file(const Paths& paths) {
       return protocol::unsupported_state(1).within(path);
     }
   }
-  return read_file(paths.kept());
+  return read_file(paths.state());
 }
 
 }  // namespace skep::agent

@@ -22,10 +22,10 @@ struct Config {
   bool operator==(const Config&) const = default;
 };
 
-std::string write_config(const Config& config);
+std::string format_config(const Config& config);
 
 /// All faults at once: "agent.conf:3: color: no such key".
-Result<Config> read_config(std::string_view text);
+Result<Config> parse_config(std::string_view text);
 
 /// Paths on a node.  `root` is empty but in tests.
 struct Paths {
@@ -35,9 +35,9 @@ struct Paths {
   std::string secret_key() const { return root + "/etc/skep/keys/curve.secret"; }
   std::string tls_key() const { return root + "/etc/skep/tls/key.pem"; }
   std::string tls_request() const { return root + "/etc/skep/tls/request.pem"; }
-  std::string kept() const { return root + protocol::kStatePath; }
-  std::string goal() const { return root + protocol::kSpecPath; }
-  std::string made() const { return root + "/var/lib/skep/applied-spec"; }
+  std::string state() const { return root + protocol::kStatePath; }
+  std::string spec() const { return root + protocol::kSpecPath; }
+  std::string applied_spec() const { return root + "/var/lib/skep/applied-spec"; }
   std::string unit() const { return root + "/etc/systemd/system/skep-agent.service"; }
   std::string relay() const { return root + "/run/skep/relay.sock"; }
 };

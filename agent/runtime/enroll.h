@@ -14,7 +14,7 @@ namespace skep::agent {
 
 /// From `--node sw1 --cluster ID --endpoint E --coordinator-key K --private-address A`.
 /// Code::Invalid: all that is wrong with them.
-Result<Config> enroll_flags(std::span<const std::string_view> arguments);
+Result<Config> parse_enroll_flags(std::span<const std::string_view> arguments);
 
 /// Repeatable: keys are made once and kept, but for one that came with another node's disk image.
 /// `unit` is the unit file's text.

@@ -11,86 +11,86 @@ namespace skep::agent {
 namespace {
 
 /// Messages taken from the coordinator in one turn, so that no other source starves.
-constexpr int kMessagesATurn = 64;
+constexpr int kMaxMessagesPerIteration = 64;
 /// The loop turns at least this often: connections are seen to come and go by asking.
-constexpr Duration kLoopTurn{1'000};
+constexpr Duration kMaxPollTimeout{1'000};
 /// A third of WatchdogSec in packaging/systemd/skep-agent.service.
-constexpr Duration kWatchdogEvery{10'000};
+constexpr Duration kWatchdogInterval{10'000};
 
 template <typename... Ts>
-struct Cases : Ts... {
+struct Overloaded : Ts... {
   using Ts::operator()...;
 };
 template <typename... Ts>
-Cases(Ts...) -> Cases<Ts...>;
+Overloaded(Ts...) -> Overloaded<Ts...>;
 
 }  // namespace
 
-void Loop::run(Started started, int stop) {
-  feed(std::move(started));
-  while (!stopped_) turn(stop);
-  world_.notify.stopping();
+void EventLoop::run(Started started, int stop) {
+  dispatch(std::move(started));
+  while (!stopped_) run_once(stop);
+  deps_.systemd.stopping();
 }
 
-void Loop::turn(int stop) {
-  const int wait_ms = wait();
-  std::vector<pollfd> polled = world_.streams.wanted();
+void EventLoop::run_once(int stop) {
+  const int wait_ms = poll_timeout_ms();
+  std::vector<pollfd> polled = deps_.streams.poll_fds();
   for (const int descriptor :
-       {stop, world_.dealer.descriptor(), world_.workers.answers().descriptor(),
-        world_.workers.progress().descriptor(), world_.workers.member_hangups().descriptor(),
-        world_.file_watch.descriptor(), world_.view_notice.descriptor()}) {
+       {stop, deps_.dealer.descriptor(), deps_.workers.results().descriptor(),
+        deps_.workers.progress().descriptor(), deps_.workers.member_hangups().descriptor(),
+        deps_.file_watcher.descriptor(), deps_.view_watcher.descriptor()}) {
     polled.push_back({descriptor, POLLIN, 0});
   }
-  polled.push_back(world_.unit_signals.wanted());
+  polled.push_back(deps_.unit_watcher.poll_fd());
   ::poll(polled.data(), polled.size(), wait_ms);
 
-  const Tick now = world_.clock.now().tick;
+  const Tick now = deps_.clock.now().tick;
   stopped_ = std::any_of(polled.begin(), polled.end(),
-                         [stop](const pollfd& one) { return one.fd == stop && one.revents != 0; });
-  hear_coordinator();
-  hear_workers();
-  hear_streams(polled);
-  if (core_.due() && *core_.due() <= now) feed(Ticked{});
-  if (now - alive_ >= kWatchdogEvery) {
-    alive_ = now;
-    world_.notify.alive();
+                         [stop](const pollfd& item) { return item.fd == stop && item.revents != 0; });
+  read_coordinator();
+  read_workers();
+  read_watchers(polled);
+  if (core_.due() && *core_.due() <= now) dispatch(TimerFired{});
+  if (now - last_watchdog_ping_ >= kWatchdogInterval) {
+    last_watchdog_ping_ = now;
+    deps_.systemd.ping_watchdog();
   }
 }
 
-int Loop::wait() const {
-  const Tick now = world_.clock.now().tick;
-  Duration most = kLoopTurn;
-  for (const auto& due : {core_.due(), world_.docker_events.due(), world_.unit_signals.due()}) {
-    if (due) most = std::min(most, *due - now);
+int EventLoop::poll_timeout_ms() const {
+  const Tick now = deps_.clock.now().tick;
+  Duration timeout = kMaxPollTimeout;
+  for (const auto& due : {core_.due(), deps_.docker_events.due(), deps_.unit_watcher.due()}) {
+    if (due) timeout = std::min(timeout, *due - now);
   }
-  if (const auto streams = world_.streams.timeout(now)) most = std::min(most, *streams);
-  return static_cast<int>(std::max(Duration{0}, most).count());
+  if (const auto streams = deps_.streams.timeout(now)) timeout = std::min(timeout, *streams);
+  return static_cast<int>(std::max(Duration{0}, timeout).count());
 }
 
-void Loop::hear_coordinator() {
+void EventLoop::read_coordinator() {
   // What a lost connection still had to say comes before the word that it is lost.
-  for (int i = 0; i < kMessagesATurn; ++i) {
-    const auto bytes = world_.dealer.receive();
+  for (int i = 0; i < kMaxMessagesPerIteration; ++i) {
+    const auto bytes = deps_.dealer.receive();
     if (!bytes) break;
-    hear_one(*bytes);
+    handle_message(*bytes);
   }
-  const bool anew = world_.dealer.connected_anew();
-  if (connected_ && (anew || !world_.dealer.connected())) {
+  const bool reconnected = deps_.dealer.take_new_connection();
+  if (connected_ && (reconnected || !deps_.dealer.connected())) {
     connected_ = false;
     log::info("coordinator_lost");
-    feed(Disconnected{});
+    dispatch(Disconnected{});
   }
-  if (anew) {
+  if (reconnected) {
     connected_ = true;
     log::info("coordinator_connected");
-    feed(Connected{});
+    dispatch(Connected{});
   }
 }
 
-void Loop::hear_one(std::string_view bytes) {
+void EventLoop::handle_message(std::string_view bytes) {
   auto envelope = protocol::decode(bytes);
   if (envelope) {
-    feed(Heard{envelope->sequence, std::move(envelope->message)});
+    dispatch(MessageReceived{envelope->sequence, std::move(envelope->message)});
     return;
   }
   log::warn("message_refused", {{"why", envelope.error().message}});
@@ -98,57 +98,57 @@ void Loop::hear_one(std::string_view bytes) {
     send(protocol::Refusal{0, envelope.error().message, Reason::MalformedMessage});
 }
 
-void Loop::hear_workers() {
-  while (auto progressed = world_.workers.progress().try_take()) feed(std::move(*progressed));
-  while (auto answered = world_.workers.answers().try_take()) {
-    world_.workers.heard(answered->id);
-    feed(std::move(*answered));
+void EventLoop::read_workers() {
+  while (auto progress = deps_.workers.progress().try_take()) dispatch(std::move(*progress));
+  while (auto completed = deps_.workers.results().try_take()) {
+    deps_.workers.acknowledge(completed->id);
+    dispatch(std::move(*completed));
   }
   // Its end is the last change of its view, and the one that it cannot tell.
-  if (world_.workers.member_hangups().take()) feed(ViewChanged{});
+  if (deps_.workers.member_hangups().take()) dispatch(ViewChanged{});
 }
 
-void Loop::hear_streams(const std::vector<pollfd>& polled) {
-  const Tick now = world_.clock.now().tick;
+void EventLoop::read_watchers(const std::vector<pollfd>& polled) {
+  const Tick now = deps_.clock.now().tick;
   std::vector<Event> events;
-  world_.docker_events.turn(now);
-  world_.unit_signals.turn(now);
-  world_.streams.turn(polled, now);
-  for (const Piece& piece : world_.streams.take()) {
-    if (world_.docker_events.take(piece, now, events)) continue;
-    world_.log_follow.take(piece, events);
+  deps_.docker_events.connect_if_due(now);
+  deps_.unit_watcher.connect_if_due(now);
+  deps_.streams.process(polled, now);
+  for (const StreamChunk& piece : deps_.streams.take()) {
+    if (deps_.docker_events.handle(piece, now, events)) continue;
+    deps_.log_follower.handle(piece, events);
   }
-  world_.file_watch.take(events);
-  world_.unit_signals.take(now, events);
-  world_.view_notice.take(events);
-  for (Event& event : events) feed(std::move(event));
+  deps_.file_watcher.take(events);
+  deps_.unit_watcher.take(now, events);
+  deps_.view_watcher.take(events);
+  for (Event& event : events) dispatch(std::move(event));
 }
 
-void Loop::feed(Event event) {
-  for (Act& one : core_.on(std::move(event), world_.clock.now())) act(std::move(one));
+void EventLoop::dispatch(Event event) {
+  for (Action& action : core_.on(std::move(event), deps_.clock.now())) perform(std::move(action));
 }
 
-void Loop::act(Act act) {
-  std::visit(Cases{[this](CarryOut& order) {
-                     const EffectId id = order.id;
-                     const Answer late = Error{Code::Unavailable, "too much waits to be done"};
-                     std::vector<Answer> answers(order.effects.size(), late);
-                     if (world_.workers.put(std::move(order))) return;
-                     feed(Answered{id, std::move(answers)});
+void EventLoop::perform(Action action) {
+  std::visit(Overloaded{[this](ExecuteEffects& request) {
+                     const EffectId id = request.id;
+                     const EffectResult overloaded = Error{Code::Unavailable, "too much waits to be done"};
+                     std::vector<EffectResult> results(request.effects.size(), overloaded);
+                     if (deps_.workers.submit(std::move(request))) return;
+                     dispatch(EffectsCompleted{id, std::move(results)});
                    },
-                   [this](EndEarly& order) { world_.workers.end_early(order.id); },
+                   [this](CancelEffects& request) { deps_.workers.cancel(request.id); },
                    [this](Send& message) { send(std::move(message.message)); },
                    [this](FollowLog& follow) {
-                     world_.log_follow.follow(follow.container);
-                     world_.view_notice.listen();
+                     deps_.log_follower.follow(follow.container);
+                     deps_.view_watcher.listen();
                    },
-                   [this](Ready& ready) { world_.notify.ready(ready.words); }},
-             act);
+                   [this](NotifyReady& ready) { deps_.systemd.ready(ready.message); }},
+             action);
 }
 
-void Loop::send(protocol::Message message) {
+void EventLoop::send(protocol::Message message) {
   const std::string bytes = protocol::encode({++sequence_, std::move(message)});
-  const auto sent = world_.dealer.send(bytes);
+  const auto sent = deps_.dealer.send(bytes);
   // The core says again what was not answered; here it is only told why.
   if (!sent) log::warn("message_not_sent", {{"why", sent.error().message}});
 }

@@ -11,56 +11,56 @@
 
 #include "agent/core/core.h"
 #include "agent/runtime/watchers/docker_events.h"
-#include "agent/runtime/watchers/file_watch.h"
-#include "agent/runtime/watchers/log_follow.h"
+#include "agent/runtime/watchers/file_watcher.h"
+#include "agent/runtime/watchers/log_follower.h"
 #include "agent/runtime/watchers/streams.h"
-#include "agent/runtime/watchers/unit_signals.h"
-#include "agent/runtime/watchers/view_notice.h"
+#include "agent/runtime/watchers/unit_watcher.h"
+#include "agent/runtime/watchers/view_watcher.h"
 #include "agent/runtime/worker.h"
-#include "common/notify.h"
+#include "common/systemd_notifier.h"
 #include "common/time.h"
 #include "protocol/transport.h"
 
 namespace skep::agent {
 
 /// What the loop reads and where it acts; all outlive it.
-struct World {
+struct EventLoopDependencies {
   const Clock& clock;
   protocol::Dealer& dealer;
   Workers& workers;
-  Streams& streams;
-  DockerEvents& docker_events;
-  LogFollow& log_follow;
-  FileWatch& file_watch;
-  UnitSignals& unit_signals;
-  ViewNotice& view_notice;
-  Notify& notify;
+  DockerStreams& streams;
+  DockerEventWatcher& docker_events;
+  LogFollower& log_follower;
+  FileWatcher& file_watcher;
+  UnitWatcher& unit_watcher;
+  ViewWatcher& view_watcher;
+  SystemdNotifier& systemd;
 };
 
-class Loop {
+class EventLoop {
  public:
-  Loop(Core& core, World world) : core_(core), world_(world) {}
+  EventLoop(Core& core, EventLoopDependencies dependencies) : core_(core), deps_(dependencies) {}
 
   /// Until `stop` (a descriptor) is readable.
   void run(Started started, int stop);
 
  private:
-  void turn(int stop);
-  int wait() const;
-  void hear_coordinator();
-  void hear_workers();
-  void hear_streams(const std::vector<pollfd>& polled);
-  void hear_one(std::string_view bytes);
-  void feed(Event event);
-  void act(Act act);
+  void run_once(int stop);
+  int poll_timeout_ms() const;
+  void read_coordinator();
+  void read_workers();
+  void read_watchers(const std::vector<pollfd>& polled);
+  void handle_message(std::string_view bytes);
+  void dispatch(Event event);
+  void perform(Action action);
   void send(protocol::Message message);
 
   Core& core_;
-  World world_;
+  EventLoopDependencies deps_;
   bool stopped_ = false;
   bool connected_ = false;
   std::uint64_t sequence_ = 0;
-  Tick alive_{};  // when the service manager was last told
+  Tick last_watchdog_ping_{};  // when the service manager was last told
 };
 
 }  // namespace skep::agent

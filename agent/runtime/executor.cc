@@ -13,51 +13,51 @@
 namespace skep::agent {
 namespace {
 
-constexpr const char* kConsul = "http://127.0.0.1:8500";
+constexpr const char* kConsulUrl = "http://127.0.0.1:8500";
 
 template <typename T>
-Answer answer(Result<T> result) {
+EffectResult to_effect_result(Result<T> result) {
   if (!result) return std::move(result).error();
-  return Answer(std::move(*result));
+  return EffectResult(std::move(*result));
 }
 
-Answer done(Result<void> result) {
+EffectResult to_effect_result(Result<void> result) {
   if (!result) return std::move(result).error();
-  return Answer(Done{});
+  return EffectResult(Done{});
 }
 
-class MachineExecutor : public Executor {
+class HostExecutor : public Executor {
  public:
-  MachineExecutor(const std::atomic<bool>& cancel, const executor::Hangups* hangups)
+  HostExecutor(const std::atomic<bool>& cancel, const executor::HangupWatcher* hangups)
       : cancel_(cancel), sql_(hangups) {}
 
-  Answer carry_out(const Effect& effect, const Progress& progress) override {
+  EffectResult execute(const Effect& effect, const ProgressCallback& progress) override {
     if (const auto* tool = std::get_if<RunTool>(&effect)) {
-      return answer(executor::run_tool(*tool, cancel_, progress));
+      return to_effect_result(executor::run_tool(*tool, cancel_, progress));
     }
-    return std::visit([this](const auto& one) { return carry(one); }, effect);
+    return std::visit([this](const auto& item) { return perform(item); }, effect);
   }
 
  private:
-  Answer carry(const RunTool& tool) { return answer(executor::run_tool(tool, cancel_, {})); }
-  Answer carry(const ReadFile& file) { return answer(executor::read(file)); }
-  Answer carry(const ReplaceFile& file) { return done(executor::replace(file)); }
-  Answer carry(const RemoveFile& file) { return done(executor::remove(file)); }
-  Answer carry(const MakeFolder& folder) { return done(executor::make(folder)); }
-  Answer carry(const ListFolder& folder) { return answer(executor::list(folder)); }
-  Answer carry(const LookAtDisks&) { return answer(executor::look_at_disks()); }
-  Answer carry(const ProbeDisk& probe) { return answer(executor::probe_disk(probe.device)); }
-  Answer carry(const CallDocker& call) { return answer(docker_.call(call)); }
-  Answer carry(const CallConsul& call) {
-    executor::HttpCall http{call.method, std::string(kConsul) + call.path, "", call.body};
-    http.deadline = call.deadline;
-    return answer(http_.call(http));
+  EffectResult perform(const RunTool& tool) { return to_effect_result(executor::run_tool(tool, cancel_, {})); }
+  EffectResult perform(const ReadFile& file) { return to_effect_result(executor::read(file)); }
+  EffectResult perform(const ReplaceFile& file) { return to_effect_result(executor::replace(file)); }
+  EffectResult perform(const RemoveFile& file) { return to_effect_result(executor::remove(file)); }
+  EffectResult perform(const MakeDirectory& directory) { return to_effect_result(executor::make(directory)); }
+  EffectResult perform(const ListDirectory& directory) { return to_effect_result(executor::list(directory)); }
+  EffectResult perform(const ListDisks&) { return to_effect_result(executor::list_disks()); }
+  EffectResult perform(const ProbeDisk& probe) { return to_effect_result(executor::probe_disk(probe.device)); }
+  EffectResult perform(const CallDocker& call) { return to_effect_result(docker_.call(call)); }
+  EffectResult perform(const CallConsul& call) {
+    executor::HttpCall http{call.method, std::string(kConsulUrl) + call.path, "", call.body};
+    http.timeout = call.timeout;
+    return to_effect_result(http_.call(http));
   }
-  Answer carry(const ChangeUnit& change) { return done(executor::change_unit(change, cancel_)); }
-  Answer carry(const LookAtUnit& look) { return answer(executor::look_at_unit(look.unit)); }
-  Answer carry(const Dial& dial) { return answer(executor::dial(dial)); }
-  Answer carry(const RunSql& sql) { return answer(sql_.run(sql)); }
-  Answer carry(const MakeKey& key) { return done(executor::make_key(key)); }
+  EffectResult perform(const ChangeUnit& change) { return to_effect_result(executor::change_unit(change, cancel_)); }
+  EffectResult perform(const InspectUnit& probe) { return to_effect_result(executor::inspect_unit(probe.unit)); }
+  EffectResult perform(const Dial& dial) { return to_effect_result(executor::dial(dial)); }
+  EffectResult perform(const RunSql& sql) { return to_effect_result(sql_.run(sql)); }
+  EffectResult perform(const GenerateKey& key) { return to_effect_result(executor::ensure_key(key)); }
 
   const std::atomic<bool>& cancel_;
   executor::Http http_{cancel_};
@@ -68,8 +68,8 @@ class MachineExecutor : public Executor {
 }  // namespace
 
 std::unique_ptr<Executor> make_executor(const std::atomic<bool>& cancel,
-                                        const executor::Hangups* hangups) {
-  return std::make_unique<MachineExecutor>(cancel, hangups);
+                                        const executor::HangupWatcher* hangups) {
+  return std::make_unique<HostExecutor>(cancel, hangups);
 }
 
 }  // namespace skep::agent

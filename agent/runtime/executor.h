@@ -13,19 +13,19 @@
 namespace skep::agent {
 
 /// Hears each line that a tool prints, while it runs.
-using Progress = std::function<void(std::string_view line)>;
+using ProgressCallback = std::function<void(std::string_view line)>;
 
 class Executor {
  public:
   virtual ~Executor() = default;
   /// Blocks until the effect has ended, at its deadline at the latest.
-  virtual Answer carry_out(const Effect& effect, const Progress& progress) = 0;
+  virtual EffectResult execute(const Effect& effect, const ProgressCallback& progress) = 0;
 };
 
 /// The real machine.  Keeps its connections (engine, database, D-Bus) open; for one
 /// thread.  `cancel` set: a tool that runs is ended as at its deadline.  `hangups`: hears when
 /// the database closes its connection.
 std::unique_ptr<Executor> make_executor(const std::atomic<bool>& cancel,
-                                        const executor::Hangups* hangups = nullptr);
+                                        const executor::HangupWatcher* hangups = nullptr);
 
 }  // namespace skep::agent

@@ -13,37 +13,37 @@
 namespace skep::agent {
 namespace {
 
-std::string text_at(const std::string& path) {
+std::string read_or_empty(const std::string& path) {
   auto text = read_file(path);
   if (!text || !*text) return "";
   while (!(*text)->empty() && (**text).back() == '\n') (**text).pop_back();
   return std::move(**text);
 }
 
-std::string virtualization() {
+std::string detect_virtualization() {
   // systemd writes it at the start of a container; systemd-detect-virt reads the same.
-  std::string container = text_at("/run/systemd/container");
+  std::string container = read_or_empty("/run/systemd/container");
   if (!container.empty()) return container;
   Command detect{{"systemd-detect-virt"}};
-  detect.deadline = Duration{5'000};
-  auto ended = run(detect);
-  if (!ended || ended->out.empty()) return "";
-  return ended->out.substr(0, ended->out.find('\n'));
+  detect.timeout = Duration{5'000};
+  auto result = run(detect);
+  if (!result || result->out.empty()) return "";
+  return result->out.substr(0, result->out.find('\n'));
 }
 
-bool device_mapper() {
+bool has_device_mapper() {
   constexpr std::string_view kName = " device-mapper\n";
-  return (text_at("/proc/devices") + "\n").find(kName) != std::string::npos;
+  return (read_or_empty("/proc/devices") + "\n").find(kName) != std::string::npos;
 }
 
 /// Start of the first process, in clock ticks since boot: field 22 of proc(5)'s stat.
-std::string first_process_started() {
+std::string init_start_time() {
   constexpr int kFieldsBefore = 20;  // those between the name, in parentheses, and it
-  const std::string stat = text_at("/proc/1/stat");
-  std::size_t at = stat.rfind(')');
-  for (int i = 0; i < kFieldsBefore && at != std::string::npos; ++i) at = stat.find(' ', at + 1);
-  if (at == std::string::npos) return "";
-  return stat.substr(at + 1, stat.find(' ', at + 1) - at - 1);
+  const std::string stat = read_or_empty("/proc/1/stat");
+  std::size_t pos = stat.rfind(')');
+  for (int i = 0; i < kFieldsBefore && pos != std::string::npos; ++i) pos = stat.find(' ', pos + 1);
+  if (pos == std::string::npos) return "";
+  return stat.substr(pos + 1, stat.find(' ', pos + 1) - pos - 1);
 }
 
 }  // namespace
@@ -62,26 +62,26 @@ std::string os_release_value(std::string_view text, std::string_view key) {
   return "";
 }
 
-protocol::HostFacts look_at_host() {
+protocol::HostFacts collect_host_facts() {
   protocol::HostFacts facts;
-  facts.machine_id = text_at("/etc/machine-id");
-  const std::string release = text_at("/etc/os-release");
+  facts.machine_id = read_or_empty("/etc/machine-id");
+  const std::string release = read_or_empty("/etc/os-release");
   facts.os_id = os_release_value(release, "ID");
   facts.os_version = os_release_value(release, "VERSION_ID");
   utsname kernel{};
   if (::uname(&kernel) == 0) facts.kernel = kernel.release;
-  facts.virtualization = virtualization();
+  facts.virtualization = detect_virtualization();
   facts.cores = static_cast<std::uint32_t>(std::max(1L, ::sysconf(_SC_NPROCESSORS_ONLN)));
-  struct sysinfo seen {};
-  if (::sysinfo(&seen) == 0) facts.memory = {std::uint64_t{seen.totalram} * seen.mem_unit};
-  facts.device_mapper = device_mapper();
+  struct sysinfo info {};
+  if (::sysinfo(&info) == 0) facts.memory = {std::uint64_t{info.totalram} * info.mem_unit};
+  facts.device_mapper = has_device_mapper();
   return facts;
 }
 
 std::string boot_id() {
-  const std::string kernel = text_at("/proc/sys/kernel/random/boot_id");
-  const bool container = !text_at("/run/systemd/container").empty();
-  return container ? kernel + "/" + first_process_started() : kernel;
+  const std::string kernel = read_or_empty("/proc/sys/kernel/random/boot_id");
+  const bool container = !read_or_empty("/run/systemd/container").empty();
+  return container ? kernel + "/" + init_start_time() : kernel;
 }
 
 }  // namespace skep::agent

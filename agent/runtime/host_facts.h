@@ -10,7 +10,7 @@
 namespace skep::agent {
 
 /// What cannot be seen is left empty: a room that needs it says so.
-protocol::HostFacts look_at_host();
+protocol::HostFacts collect_host_facts();
 
 /// /proc/sys/kernel/random/boot_id: another after every boot.  A container's is
 /// its host's, so the start of its first process stands behind it.

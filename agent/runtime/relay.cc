@@ -19,93 +19,93 @@
 namespace skep::agent {
 namespace {
 
-Error failed(const std::string& what) {
+Error errno_error(const std::string& what) {
   return Error{Code::Unavailable, what + ": " + std::strerror(errno)};
 }
 
 /// The name in the file system, as long as we listen on it.  A later relay that took
 /// the name over keeps it.
-class Named {
+class SocketFileGuard {
  public:
-  explicit Named(std::string path) : path_(std::move(path)), file_(file_at(path_)) {}
-  Named(const Named&) = delete;
-  Named& operator=(const Named&) = delete;
-  ~Named() {
-    if (file_ == file_at(path_)) ::unlink(path_.c_str());
+  explicit SocketFileGuard(std::string path) : path_(std::move(path)), file_(file_id(path_)) {}
+  SocketFileGuard(const SocketFileGuard&) = delete;
+  SocketFileGuard& operator=(const SocketFileGuard&) = delete;
+  ~SocketFileGuard() {
+    if (file_ == file_id(path_)) ::unlink(path_.c_str());
   }
 
  private:
-  using File = std::pair<dev_t, ino_t>;
-  static File file_at(const std::string& path) {
-    struct stat seen {};
-    return ::stat(path.c_str(), &seen) == 0 ? File{seen.st_dev, seen.st_ino} : File{};
+  using FileId = std::pair<dev_t, ino_t>;
+  static FileId file_id(const std::string& path) {
+    struct stat info {};
+    return ::stat(path.c_str(), &info) == 0 ? FileId{info.st_dev, info.st_ino} : FileId{};
   }
 
   std::string path_;
-  File file_;
+  FileId file_;
 };
 
 Result<Descriptor> listen_on(const std::string& path) {
-  sockaddr_un name{};
-  name.sun_family = AF_UNIX;
-  if (path.size() >= sizeof name.sun_path) return Error{Code::Invalid, path + ": too long"};
-  std::memcpy(name.sun_path, path.c_str(), path.size());
+  sockaddr_un address{};
+  address.sun_family = AF_UNIX;
+  if (path.size() >= sizeof address.sun_path) return Error{Code::Invalid, path + ": too long"};
+  std::memcpy(address.sun_path, path.c_str(), path.size());
   Descriptor listening(::socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0));
-  if (!listening.open()) return failed("socket");
+  if (!listening.is_open()) return errno_error("socket");
   ::unlink(path.c_str());
   // 0600 from its first moment; nothing else runs in this process.
   const mode_t before = ::umask(0177);
-  const int bound = ::bind(listening.get(), reinterpret_cast<const sockaddr*>(&name), sizeof name);
+  const int bound = ::bind(listening.get(), reinterpret_cast<const sockaddr*>(&address), sizeof address);
   ::umask(before);
-  if (bound != 0 || ::listen(listening.get(), 1) != 0) return failed(path);
+  if (bound != 0 || ::listen(listening.get(), 1) != 0) return errno_error(path);
   return listening;
 }
 
 bool write_all(int descriptor, std::string_view bytes) {
   while (!bytes.empty()) {
-    const ssize_t put = ::write(descriptor, bytes.data(), bytes.size());
-    if (put < 0 && errno == EINTR) continue;
-    if (put <= 0) return false;
-    bytes.remove_prefix(static_cast<std::size_t>(put));
+    const ssize_t written = ::write(descriptor, bytes.data(), bytes.size());
+    if (written < 0 && errno == EINTR) continue;
+    if (written <= 0) return false;
+    bytes.remove_prefix(static_cast<std::size_t>(written));
   }
   return true;
 }
 
 /// Hands on what is there.  False: one of both has ended.
-bool hand_on(int from, int to) {
+bool forward_bytes(int from, int to) {
   std::array<char, 16384> buffer;
-  const ssize_t got = ::read(from, buffer.data(), buffer.size());
-  if (got < 0) return errno == EINTR;
-  return got > 0 && write_all(to, {buffer.data(), static_cast<std::size_t>(got)});
+  const ssize_t bytes_read = ::read(from, buffer.data(), buffer.size());
+  if (bytes_read < 0) return errno == EINTR;
+  return bytes_read > 0 && write_all(to, {buffer.data(), static_cast<std::size_t>(bytes_read)});
 }
 
-void join(int agent, int in, int out) {
-  std::array<pollfd, 2> ends{pollfd{agent, POLLIN, 0}, pollfd{in, POLLIN, 0}};
+void forward_until_closed(int agent, int in, int out) {
+  std::array<pollfd, 2> fds{pollfd{agent, POLLIN, 0}, pollfd{in, POLLIN, 0}};
   for (;;) {
-    if (::poll(ends.data(), ends.size(), -1) < 0 && errno != EINTR) return;
-    if (ends[0].revents != 0 && !hand_on(agent, out)) return;
-    if (ends[1].revents != 0 && !hand_on(in, agent)) return;
+    if (::poll(fds.data(), fds.size(), -1) < 0 && errno != EINTR) return;
+    if (fds[0].revents != 0 && !forward_bytes(agent, out)) return;
+    if (fds[1].revents != 0 && !forward_bytes(in, agent)) return;
   }
 }
 
 }  // namespace
 
-Result<void> relay(const std::string& path, int in, int out, Duration wait) {
-  auto folder = make_folder(path.substr(0, path.rfind('/')));
-  if (!folder) return folder;
+Result<void> relay(const std::string& path, int in, int out, Duration timeout) {
+  auto directory = make_directory(path.substr(0, path.rfind('/')));
+  if (!directory) return directory;
   auto listening = listen_on(path);
   if (!listening) return std::move(listening).error();
-  const Named name(path);
+  const SocketFileGuard guard(path);
   // stdin ends when the ssh session does: then nobody needs the agent any more.
-  std::array<pollfd, 2> ends{pollfd{listening->get(), POLLIN, 0}, pollfd{in, 0, 0}};
-  const int ready = ::poll(ends.data(), ends.size(), static_cast<int>(wait.count()));
+  std::array<pollfd, 2> fds{pollfd{listening->get(), POLLIN, 0}, pollfd{in, 0, 0}};
+  const int ready = ::poll(fds.data(), fds.size(), static_cast<int>(timeout.count()));
   if (ready == 0) return Error{Code::TimedOut, "no agent dialled " + path};
-  if (ready < 0) return failed(path);
-  if (ends[0].revents == 0) return Error{Code::Unavailable, "stdin ended before the agent came"};
+  if (ready < 0) return errno_error(path);
+  if (fds[0].revents == 0) return Error{Code::Unavailable, "stdin ended before the agent came"};
   const Descriptor agent(::accept4(listening->get(), nullptr, nullptr, SOCK_CLOEXEC));
-  if (!agent.open()) return failed(path);
+  if (!agent.is_open()) return errno_error(path);
   listening->close();
-  join(agent.get(), in, out);
+  forward_until_closed(agent.get(), in, out);
   return {};
 }
 

@@ -14,6 +14,6 @@ namespace skep::agent {
 
 /// Waits for the agent on the unix socket `path`, then hands bytes both ways until
 /// one side ends.  Code::TimedOut: no agent in `wait`.
-Result<void> relay(const std::string& path, int in, int out, Duration wait);
+Result<void> relay(const std::string& path, int in, int out, Duration timeout);
 
 }  // namespace skep::agent

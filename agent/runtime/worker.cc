@@ -8,50 +8,50 @@ namespace skep::agent {
 namespace {
 
 /// Effects that wait for one worker: a room's looks are at most a dozen.
-constexpr std::size_t kOrdersMax = 256;
+constexpr std::size_t kMaxQueuedRequests = 256;
 /// What may wait for the loop: an answer for every order of the three workers.
-constexpr std::size_t kAnswersMax = 3 * (kOrdersMax + 1);
+constexpr std::size_t kMaxQueuedResults = 3 * (kMaxQueuedRequests + 1);
 /// Lines of progress that wait for the loop; more are dropped, the newest first.
-constexpr std::size_t kProgressMax = 64;
+constexpr std::size_t kMaxQueuedProgress = 64;
 
 }  // namespace
 
-Worker::Worker(std::unique_ptr<Executor> executor, Mailbox<CarryOut>& orders, Outcomes outcomes)
-    : executor_(std::move(executor)), orders_(orders), outcomes_(outcomes) {}
+Worker::Worker(std::unique_ptr<Executor> executor, Mailbox<ExecuteEffects>& requests, WorkerOutputs outputs)
+    : executor_(std::move(executor)), requests_(requests), outputs_(outputs) {}
 
 bool Worker::step() {
-  auto order = orders_.take();
-  if (!order) return false;
-  const EffectId id = order->id;
-  std::vector<Answer> answers;
-  for (const Effect& effect : order->effects) {
+  auto request = requests_.take();
+  if (!request) return false;
+  const EffectId id = request->id;
+  std::vector<EffectResult> results;
+  for (const Effect& effect : request->effects) {
     // Whoever was silent once is not waited for again: others wait behind this.
-    const bool silent =
-        !answers.empty() && !answers.back() && answers.back().error().code == Code::TimedOut;
-    answers.push_back(silent ? answers.back()
-                             : executor_->carry_out(
-                                   effect, [this, id](std::string_view line) { tell(id, line); }));
+    const bool timed_out =
+        !results.empty() && !results.back() && results.back().error().code == Code::TimedOut;
+    results.push_back(timed_out ? results.back()
+                             : executor_->execute(
+                                   effect, [this, id](std::string_view line) { report_progress(id, line); }));
   }
-  CHECK(outcomes_.answers.put({id, std::move(answers)}), "an answer found no room");
+  CHECK(outputs_.results.put({id, std::move(results)}), "an answer found no room");
   return true;
 }
 
-void Worker::tell(EffectId id, std::string_view line) {
+void Worker::report_progress(EffectId id, std::string_view line) {
   const Tick now = clock_.now().tick;
-  if (line.empty() || now - told_ < kProgressEvery) return;
-  told_ = now;
-  outcomes_.progress.put({id, std::string(line.substr(0, kWordsMax))});
+  if (line.empty() || now - last_progress_ < kProgressInterval) return;
+  last_progress_ = now;
+  outputs_.progress.put({id, std::string(line.substr(0, kMaxReportTextBytes))});
 }
 
 Workers::Workers()
-    : answers_(kAnswersMax),
-      progress_(kProgressMax),
-      quick_(kOrdersMax),
-      long_(kOrdersMax),
-      member_(kOrdersMax),
-      quick_worker_(make_executor(cancel_), quick_, {answers_, progress_}),
-      long_worker_(make_executor(cancel_long_), long_, {answers_, progress_}),
-      member_worker_(make_executor(cancel_, &member_hangups_), member_, {answers_, progress_}),
+    : results_(kMaxQueuedResults),
+      progress_(kMaxQueuedProgress),
+      quick_(kMaxQueuedRequests),
+      long_(kMaxQueuedRequests),
+      member_(kMaxQueuedRequests),
+      quick_worker_(make_executor(cancel_), quick_, {results_, progress_}),
+      long_worker_(make_executor(cancel_long_), long_, {results_, progress_}),
+      member_worker_(make_executor(cancel_, &member_hangups_), member_, {results_, progress_}),
       quick_thread_([this] {
         while (quick_worker_.step()) {
         }
@@ -82,25 +82,25 @@ Workers::~Workers() {
   member_thread_.join();
 }
 
-bool Workers::put(CarryOut order) {
-  switch (order.lane) {
+bool Workers::submit(ExecuteEffects request) {
+  switch (request.lane) {
     case Lane::Quick:
-      return quick_.put(std::move(order));
+      return quick_.put(std::move(request));
     case Lane::Long:
-      return long_.put(std::move(order));
+      return long_.put(std::move(request));
     case Lane::Member:
-      return member_.put(std::move(order));
+      return member_.put(std::move(request));
   }
   return false;
 }
 
-void Workers::end_early(EffectId id) {
-  ends_early_ = id;
+void Workers::cancel(EffectId id) {
+  cancelled_id_ = id;
   cancel_long_ = true;
 }
 
-void Workers::heard(EffectId id) {
-  if (id == ends_early_) cancel_long_ = false;
+void Workers::acknowledge(EffectId id) {
+  if (id == cancelled_id_) cancel_long_ = false;
 }
 
 }  // namespace skep::agent

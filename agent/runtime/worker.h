@@ -13,26 +13,26 @@
 namespace skep::agent {
 
 /// Where workers answer to.  Answers always find room; progress is dropped when it does not.
-struct Outcomes {
-  Mailbox<Answered>& answers;
-  Mailbox<Progressed>& progress;
+struct WorkerOutputs {
+  Mailbox<EffectsCompleted>& results;
+  Mailbox<EffectProgress>& progress;
 };
 
 class Worker {
  public:
-  Worker(std::unique_ptr<Executor> executor, Mailbox<CarryOut>& orders, Outcomes outcomes);
+  Worker(std::unique_ptr<Executor> executor, Mailbox<ExecuteEffects>& requests, WorkerOutputs outputs);
 
   /// Waits for one order and carries it out.  False: the mailbox was closed.
   bool step();
 
  private:
-  void tell(EffectId id, std::string_view line);
+  void report_progress(EffectId id, std::string_view line);
 
   std::unique_ptr<Executor> executor_;
-  Mailbox<CarryOut>& orders_;
-  Outcomes outcomes_;
+  Mailbox<ExecuteEffects>& requests_;
+  WorkerOutputs outputs_;
   SystemClock clock_;
-  Tick told_{};  // the last line of progress
+  Tick last_progress_{};  // the last line of progress
 };
 
 /// Every lane with a thread of its own.  Ends with the orders under way: tools, calls of the
@@ -45,27 +45,27 @@ class Workers {
   ~Workers();
 
   /// False: too many wait on that lane.
-  bool put(CarryOut order);
+  bool submit(ExecuteEffects request);
   /// Ends the call of the engine that this order of the long lane is, until heard() of it.  What
   /// may follow meanwhile are statements, which nothing ends.
-  void end_early(EffectId id);
-  void heard(EffectId id);
+  void cancel(EffectId id);
+  void acknowledge(EffectId id);
   /// For the loop: poll the descriptors, then take until nothing comes.
-  Mailbox<Answered>& answers() { return answers_; }
-  Mailbox<Progressed>& progress() { return progress_; }
+  Mailbox<EffectsCompleted>& results() { return results_; }
+  Mailbox<EffectProgress>& progress() { return progress_; }
   /// A member that is killed is gone from here well before its engine tells of it.
-  const executor::Hangups& member_hangups() const { return member_hangups_; }
+  const executor::HangupWatcher& member_hangups() const { return member_hangups_; }
 
  private:
   std::atomic<bool> cancel_{false};
   std::atomic<bool> cancel_long_{false};
-  EffectId ends_early_ = 0;
-  executor::Hangups member_hangups_;
-  Mailbox<Answered> answers_;
-  Mailbox<Progressed> progress_;
-  Mailbox<CarryOut> quick_;
-  Mailbox<CarryOut> long_;
-  Mailbox<CarryOut> member_;
+  EffectId cancelled_id_ = 0;
+  executor::HangupWatcher member_hangups_;
+  Mailbox<EffectsCompleted> results_;
+  Mailbox<EffectProgress> progress_;
+  Mailbox<ExecuteEffects> quick_;
+  Mailbox<ExecuteEffects> long_;
+  Mailbox<ExecuteEffects> member_;
   Worker quick_worker_;
   Worker long_worker_;
   Worker member_worker_;

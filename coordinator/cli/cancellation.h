@@ -17,30 +17,30 @@
 
 namespace skep::coordinator {
 
-GuestLine line_of(const softlayer::Doomed& doomed);
+GuestRow to_guest_row(const softlayer::CancelTarget& target);
 
 /// Whose guest is gone by the account's word, and takes part by its agent's: the account is another
 /// one, where it lives on and is billed.
-std::optional<Held> of_another_account(const View& view,
-                                       const std::vector<softlayer::Doomed>& doomed);
+std::optional<RemovalRefusal> check_account(const View& view,
+                                       const std::vector<softlayer::CancelTarget>& targets);
 
 /// A person says which guests end; the exit status where nobody did, told.
-std::optional<int> confirm_end(const Invocation& invocation, const Confirmation& confirmation,
+std::optional<int> confirm_cancellation(const Invocation& invocation, const Confirmation& confirmation,
                                const std::string& cluster,
-                               const std::vector<softlayer::Doomed>& doomed);
+                               const std::vector<softlayer::CancelTarget>& targets);
 
 /// What was ended until one could not be is ended.
-Result<void> end_all(SoftLayerProvider& provider, const std::vector<softlayer::Doomed>& doomed);
+Result<void> cancel_guests(SoftLayerProvider& provider, const std::vector<softlayer::CancelTarget>& targets);
 
 /// Removes machines that no longer exist from the ledger, but keeps their orders. Idempotent.
-Result<void> forget_gone(const ClusterContext& context, SoftLayerProvider& provider);
+Result<void> forget_cancelled_machines(const ClusterContext& context, SoftLayerProvider& provider);
 
 /// For an `up`: machines that a `cancel` had ended before it was cut are forgotten before others
 /// are ordered.  The exit status where it ends here, told.
-std::optional<int> end_cancelled(const Invocation& invocation, const ClusterContext& context);
+std::optional<int> resume_cancellation(const Invocation& invocation, const ClusterContext& context);
 
 /// As words, or as a document; the exit status.
-int told_guests(const Invocation& invocation, const std::string& cluster,
-                const std::vector<softlayer::Doomed>& ended, const std::string& words);
+int print_guests_result(const Invocation& invocation, const std::string& cluster,
+                const std::vector<softlayer::CancelTarget>& cancelled, const std::string& message);
 
 }  // namespace skep::coordinator

@@ -15,7 +15,7 @@
 #include "coordinator/cli/state_directory.h"
 #include "coordinator/cli/terminal.h"
 #include "coordinator/config/limits.h"
-#include "coordinator/config/nearest.h"
+#include "coordinator/config/spelling.h"
 
 namespace skep::coordinator {
 namespace {
@@ -23,11 +23,11 @@ namespace {
 namespace fs = std::filesystem;
 
 /// "~/.ssh/id" and paths relative to the YAML, as people write them there.
-std::string key_path(const std::string& written, const fs::path& folder) {
-  if (written.empty()) return written;
+std::string resolve_path(const std::string& path, const fs::path& directory) {
+  if (path.empty()) return path;
   const char* home = std::getenv("HOME");
-  if (written.starts_with("~/") && home != nullptr) return home + written.substr(1);
-  return written.starts_with('/') ? written : (folder / written).string();
+  if (path.starts_with("~/") && home != nullptr) return home + path.substr(1);
+  return path.starts_with('/') ? path : (directory / path).string();
 }
 
 }  // namespace
@@ -36,11 +36,11 @@ Result<NodeConfig> ClusterContext::node(const std::string& name) const {
   const auto found = std::ranges::find(config.nodes, NodeId(name), &NodeConfig::name);
   if (found != config.nodes.end()) return *found;
   std::vector<std::string> names;
-  for (const NodeConfig& one : config.nodes) names.push_back(one.name.value);
-  const auto meant = config::nearest(name, names);
+  for (const NodeConfig& entry : config.nodes) names.push_back(entry.name.value);
+  const auto suggestion = config::closest_match(name, names);
   return Error{Code::Invalid,
                file + " names no node " + name +
-                   (meant ? "; did you mean " + *meant + "?" : "; it has " + join(names, " "))};
+                   (suggestion ? "; did you mean " + *suggestion + "?" : "; it has " + join(names, " "))};
 }
 
 Result<std::vector<NodeId>> select_nodes(const Invocation& invocation,
@@ -61,16 +61,16 @@ Result<std::vector<NodeId>> select_nodes(const Invocation& invocation,
   return nodes;
 }
 
-void resolve_paths(Config& config, const fs::path& folder) {
-  std::error_code problem;
+void resolve_paths(Config& config, const fs::path& directory) {
+  std::error_code ec;
   SoftLayerConfig& softlayer = config.softlayer;
-  for (std::string* own :
+  for (std::string* path :
        {&softlayer.credentials.file, &softlayer.ssh_key, &softlayer.user_data, &softlayer.ca}) {
-    *own = key_path(*own, folder);
+    *path = resolve_path(*path, directory);
   }
   for (NodeConfig& node : config.nodes) {
-    const std::string own = copied_key_path((folder / ".skep").string(), node.name);
-    node.key = fs::exists(own, problem) ? own : key_path(node.key, folder);
+    const std::string path = copied_key_path((directory / ".skep").string(), node.name);
+    node.key = fs::exists(path, ec) ? path : resolve_path(node.key, directory);
   }
 }
 
@@ -81,9 +81,9 @@ std::variant<std::unique_ptr<ClusterContext>, int> load_context(const Invocation
     return fail(invocation, "", Exit::Usage, "no skep.yaml here or in a folder above",
                 {"skep init", "-c FILE"});
   }
-  std::error_code problem;
-  const fs::path path = fs::absolute(found, problem);
-  auto text = read_file(path.string(), Bytes{kConfigMax.count + 1});
+  std::error_code ec;
+  const fs::path path = fs::absolute(found, ec);
+  auto text = read_file(path.string(), Bytes{kMaxConfigSize.count + 1});
   if (!text && ::access(path.c_str(), R_OK) != 0 && errno == EACCES) {
     return refuse(invocation, "", Reason::RootRequired,
                   path.lexically_normal().string() +
@@ -94,40 +94,40 @@ std::variant<std::unique_ptr<ClusterContext>, int> load_context(const Invocation
   if (!*text) return fail(invocation, "", Exit::Usage, found + ": no such file", {"skep init"});
 
   auto context = std::make_unique<ClusterContext>();
-  context->file = fs::proximate(path, fs::current_path(problem), problem).string();
+  context->file = fs::proximate(path, fs::current_path(ec), ec).string();
   if (context->file.empty()) context->file = found;
-  Parsed parsed = parse_config(context->file, **text);
-  if (!parsed.faults.empty()) {
+  ParsedConfig parsed = parse_config(context->file, **text);
+  if (!parsed.errors.empty()) {
     if (invocation.json) {
-      print_document(faults_document(invocation.command, context->file, parsed.faults,
+      print_json(config_errors_json(invocation.command, context->file, parsed.errors,
                                      SystemClock().now().utc));
     } else {
-      tell(faults_text(context->file, parsed.faults));
+      print_stderr(config_errors_text(context->file, parsed.errors));
     }
     return static_cast<int>(Exit::Usage);
   }
-  if (warnings == ConfigWarnings::Show) tell(remarks_text(context->file, parsed.remarks));
+  if (warnings == ConfigWarnings::Show) print_stderr(config_warnings_text(context->file, parsed.warnings));
   context->config = std::move(parsed.config);
   context->text = std::move(**text);
-  const fs::path folder = path.lexically_normal().parent_path();
-  context->folder = (folder / ".skep").string();
-  resolve_paths(context->config, folder);
+  const fs::path directory = path.lexically_normal().parent_path();
+  context->state_dir = (directory / ".skep").string();
+  resolve_paths(context->config, directory);
   return context;
 }
 
 std::vector<NodeConfig> nodes_as_written(const ClusterContext& context) {
   std::vector<NodeConfig> nodes = parse_config(context.file, context.text).config.nodes;
   for (NodeConfig& node : nodes) {
-    node.key = key_path(node.key, fs::path(context.folder).parent_path());
+    node.key = resolve_path(node.key, fs::path(context.state_dir).parent_path());
   }
   return nodes;
 }
 
 Result<void> check_key_paths_under_sudo(const ClusterContext& context) {
   const char* caller = std::getenv("SUDO_USER");
-  struct stat seen {};
-  const bool roots = ::stat(context.folder.c_str(), &seen) == 0 && seen.st_uid == 0;
-  if (caller == nullptr || std::string_view(caller) == "root" || roots) return {};
+  struct stat info {};
+  const bool owned_by_root = ::stat(context.state_dir.c_str(), &info) == 0 && info.st_uid == 0;
+  if (caller == nullptr || std::string_view(caller) == "root" || owned_by_root) return {};
   for (const NodeConfig& node : parse_config(context.file, context.text).config.nodes) {
     if (!node.key.starts_with("~/")) continue;
     return Error{Code::Refused,

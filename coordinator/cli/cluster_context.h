@@ -12,7 +12,7 @@
 #include "common/result.h"
 #include "coordinator/cli/invocation.h"
 #include "coordinator/config/config.h"
-#include "coordinator/providers/softlayer/agreement.h"
+#include "coordinator/providers/softlayer/approval.h"
 
 namespace skep::coordinator {
 
@@ -20,8 +20,8 @@ struct ClusterContext {
   Config config;
   std::string file;             // Path of skep.yaml, as shown in messages.
   std::string text;             // Contents of that file.
-  std::string folder;           // Absolute path of the state directory, which may not exist yet.
-  softlayer::Agreement agreed;  // The paid orders that the operator approved. No other is placed.
+  std::string state_dir;           // Absolute path of the state directory, which may not exist yet.
+  softlayer::OrderApproval approved_orders;  // The paid orders that the operator approved. No other is placed.
 
   /// Fails with Code::Invalid, suggesting a similar name, if skep.yaml has no such node.
   Result<NodeConfig> node(const std::string& name) const;
@@ -41,7 +41,7 @@ Result<std::vector<NodeId>> select_nodes(const Invocation& invocation,
 
 /// Expands "~/" in the file paths of `config` and resolves relative ones against `folder`, the
 /// directory of skep.yaml. A copy of a node's SSH key in the state directory takes precedence.
-void resolve_paths(Config& config, const std::filesystem::path& folder);
+void resolve_paths(Config& config, const std::filesystem::path& directory);
 
 /// Returns the nodes with the key paths from skep.yaml, ignoring copies in the state directory.
 std::vector<NodeConfig> nodes_as_written(const ClusterContext& context);

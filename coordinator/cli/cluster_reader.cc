@@ -24,115 +24,115 @@ namespace {
 
 /// A reader that gave way does not come back sooner: ten looks of the one it gave way to.  And it
 /// tries for 20 s: a command that starts or ends answers nobody for a moment.
-constexpr Duration kSeatChange{10 * kLockTick};
-constexpr int kSeatTries = 100;
+constexpr Duration kLockRetryInterval{10 * kLockPollInterval};
+constexpr int kMaxLockAttempts = 100;
 
 Tick current_tick() {
   return SystemClock().now().tick;
 }
 
 /// Nothing: a changing command wanted the seat.
-Result<std::optional<View>> host_a_look(const ClusterContext& context, Seat& seat,
-                                        const Request& request, const Shown& shown) {
+Result<std::optional<View>> read_view_in_process(const ClusterContext& context, CoordinatorLock& lock,
+                                        const Request& request, const ViewCallback& on_view) {
   auto ledger = open_ledger_or_empty(context);
   if (!ledger) return std::move(ledger).error();
-  seat.show(**ledger);
-  bool enough = false;
-  Tick told{};
-  const Host host{.changed =
+  lock.publish(**ledger);
+  bool done = false;
+  Tick last_update{};
+  const RunHooks hooks{.on_view =
                       [&](const View& view) {
-                        seat.show(view);
-                        if (!shown || !worth_showing(view) || current_tick() - told < kWatchEvery)
+                        lock.publish(view);
+                        if (!on_view || !is_view_settled(view) || current_tick() - last_update < kWatchInterval)
                           return;
-                        told = current_tick();
-                        enough = !shown(view);
+                        last_update = current_tick();
+                        done = !on_view(view);
                       },
-                  .stop =
+                  .should_stop =
                       [&] {
-                        seat.pump(current_tick());
-                        return enough || interrupted() || seat.wanted();
+                        lock.pump(current_tick());
+                        return done || interrupted() || lock.yield_requested();
                       },
-                  .wakes = seat.descriptor()};
-  auto view = run_coordinator(context, **ledger, request, host);
+                  .wake_fd = lock.descriptor()};
+  auto view = run_coordinator(context, **ledger, request, hooks);
   if (!view) return std::move(view).error();
-  if (seat.wanted()) return std::optional<View>{};
+  if (lock.yield_requested()) return std::optional<View>{};
   return std::optional(std::move(*view));
 }
 
-Result<View> ask_for_view(const ClusterContext& context) {
-  auto answer = ask_host(context.folder, AskView{}, kAnswerPatience);
-  if (!answer) return std::move(answer).error();
-  if (json_at(*answer, "view").is_null())
-    return Error{Code::Invalid, json_string(*answer, "error")};
-  return decode_view(json_at(*answer, "view"));
+Result<View> request_view(const ClusterContext& context) {
+  auto response = call_coordinator(context.state_dir, ViewRequest{}, kControlTimeout);
+  if (!response) return std::move(response).error();
+  if (json_at(*response, "view").is_null())
+    return Error{Code::Invalid, json_string(*response, "error")};
+  return decode_view(json_at(*response, "view"));
 }
 
 /// Nothing: the seat changes hands just now.
-Result<std::optional<View>> look_once(const ClusterContext& context, const Request& request,
-                                      const Shown& shown) {
-  auto seat = Seat::to_read(context.folder);
-  if (seat) return host_a_look(context, *seat, request, shown);
-  if (seat.error().code != Code::Unavailable) return std::move(seat).error();
-  auto view = ask_for_view(context);
+Result<std::optional<View>> try_read_view(const ClusterContext& context, const Request& request,
+                                      const ViewCallback& on_view) {
+  auto lock = CoordinatorLock::acquire_for_reading(context.state_dir);
+  if (lock) return read_view_in_process(context, *lock, request, on_view);
+  if (lock.error().code != Code::Unavailable) return std::move(lock).error();
+  auto view = request_view(context);
   if (view) return std::optional(std::move(*view));
   if (view.error().code != Code::Unavailable) return std::move(view).error();
   return std::optional<View>{};
 }
 
 /// One view, of whoever has it; with `shown` and a request to watch, many until it says false.
-Result<View> look_with(const ClusterContext& context, const Request& request,
-                       const Shown& shown = {}) {
-  if (auto made = create_state_directory(context); !made) return std::move(made).error();
-  for (int tries = 0; tries < kSeatTries && !interrupted(); ++tries) {
-    auto view = look_once(context, request, shown);
+Result<View> read_view_with_retries(const ClusterContext& context, const Request& request,
+                       const ViewCallback& on_view = {}) {
+  if (auto created = create_state_directory(context); !created) return std::move(created).error();
+  for (int tries = 0; tries < kMaxLockAttempts && !interrupted(); ++tries) {
+    auto view = try_read_view(context, request, on_view);
     if (!view) return std::move(view).error();
     if (*view) return std::move(**view);
-    std::this_thread::sleep_for(kSeatChange);
+    std::this_thread::sleep_for(kLockRetryInterval);
   }
   // Its service is stopped, say, and no other command here could take its place.
-  if (auto may = check_state_access(context); !may) return std::move(may).error();
-  return host_is_still();
+  if (auto allowed = check_state_access(context); !allowed) return std::move(allowed).error();
+  return coordinator_timeout_error();
 }
 
 }  // namespace
 
-Result<View> look(const ClusterContext& context) {
-  return look_with(context, Request{.aim = Aim::Look, .patience = kLookPatience});
+Result<View> read_view(const ClusterContext& context) {
+  return read_view_with_retries(context, Request{.kind = OperationKind::Observe, .timeout = kObserveTimeout});
 }
 
-Result<void> watch(const ClusterContext& context, const Shown& shown) {
-  const Request request{.aim = Aim::Look, .patience = kLookPatience, .watch = true};
+Result<void> watch_view(const ClusterContext& context, const ViewCallback& on_view) {
+  const Request request{.kind = OperationKind::Observe, .timeout = kObserveTimeout, .watch = true};
   while (!interrupted()) {
     // Comes back after one view where we are attached, and after the last where we hosted.
-    auto view = look_with(context, request, shown);
+    auto view = read_view_with_retries(context, request, on_view);
     if (!view) return std::move(view).error();
-    if (interrupted() || !shown(*view)) return {};
-    for (Duration waited{0}; waited < kWatchEvery && !interrupted(); waited += kLoopWait) {
-      std::this_thread::sleep_for(kLoopWait);
+    if (interrupted() || !on_view(*view)) return {};
+    for (Duration waited{0}; waited < kWatchInterval && !interrupted(); waited += kLoopInterval) {
+      std::this_thread::sleep_for(kLoopInterval);
     }
   }
   return {};
 }
 
-Result<std::vector<LedgerEvent>> look_at_events(const ClusterContext& context, const NodeId& node,
-                                                std::size_t last) {
+Result<std::vector<LedgerEvent>> read_events(const ClusterContext& context, const NodeId& node,
+                                                std::size_t limit) {
   if (!has_ledger(context)) return std::vector<LedgerEvent>{};
-  const Tick deadline = current_tick() + kAnswerPatience;
+  const Tick deadline = current_tick() + kControlTimeout;
   for (;;) {
-    auto seat = Seat::to_read(context.folder);
-    if (seat) {
+    auto lock = CoordinatorLock::acquire_for_reading(context.state_dir);
+    if (lock) {
       auto ledger = open_ledger_or_empty(context);
       if (!ledger) return std::move(ledger).error();
-      return (*ledger)->events(node, last);
+      return (*ledger)->events(node, limit);
     }
-    auto answer = ask_host(context.folder, AskEvents{node, last}, kAnswerPatience);
-    if (answer) return decode_events(json_at(*answer, "events"));
-    if (answer.error().code != Code::Unavailable) return std::move(answer).error();
+    auto response = call_coordinator(context.state_dir, EventsRequest{node, limit}, kControlTimeout);
+    if (response) return decode_events(json_at(*response, "events"));
+    if (response.error().code != Code::Unavailable) return std::move(response).error();
     if (current_tick() > deadline) {
-      auto may = check_state_access(context);
-      return may ? std::move(answer).error() : std::move(may).error();
+      auto allowed = check_state_access(context);
+      return allowed ? std::move(response).error() : std::move(allowed).error();
     }
-    std::this_thread::sleep_for(kLockTick);
+    std::this_thread::sleep_for(kLockPollInterval);
   }
 }
 

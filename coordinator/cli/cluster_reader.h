@@ -15,16 +15,16 @@
 namespace skep::coordinator {
 
 /// Attaches, or hosts a coordinator that only reads and gives way to a changing command.
-Result<View> look(const ClusterContext& context);
+Result<View> read_view(const ClusterContext& context);
 
 /// False: enough.
-using Shown = std::function<bool(const View&)>;
+using ViewCallback = std::function<bool(const View&)>;
 
 /// Goes on until `shown` says so or Ctrl-C; called with a new view at most every kWatchEvery.
-Result<void> watch(const ClusterContext& context, const Shown& shown);
+Result<void> watch_view(const ClusterContext& context, const ViewCallback& on_view);
 
 /// Node's events, oldest first; empty `node`: all.
-Result<std::vector<LedgerEvent>> look_at_events(const ClusterContext& context, const NodeId& node,
-                                                std::size_t last);
+Result<std::vector<LedgerEvent>> read_events(const ClusterContext& context, const NodeId& node,
+                                                std::size_t limit);
 
 }  // namespace skep::coordinator

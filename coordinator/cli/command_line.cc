@@ -9,7 +9,7 @@
 #include "coordinator/cli/command_table.h"
 #include "coordinator/cli/help.h"
 #include "coordinator/cli/terminal.h"
-#include "coordinator/config/nearest.h"
+#include "coordinator/config/spelling.h"
 
 namespace skep::coordinator {
 namespace {
@@ -33,7 +33,7 @@ std::optional<std::string> unknown_command_error(const CLI::App& app) {
   // An abbreviation is more likely than a typo.
   const auto completed = std::ranges::find_if(
       names, [&](const std::string& name) { return given.size() > 1 && name.starts_with(given); });
-  const auto suggestion = completed != names.end() ? *completed : config::nearest(given, names);
+  const auto suggestion = completed != names.end() ? *completed : config::closest_match(given, names);
   const auto quote = [&](const std::string& name) {
     return "`" + trim(command_path(parent) + " " + name) + "`";
   };
@@ -160,7 +160,7 @@ int run_command_line(const CommandLine& line) {
     return std::visit([&](const auto& options) { return run_command(line.invocation, options); },
                       *line.options);
   }
-  if (line.error.empty()) return print_whole(line.output);
+  if (line.error.empty()) return print_or_fail(line.output);
   return fail(line.invocation, "", Exit::Usage, line.error,
               {trim("skep " + line.invocation.command) + " --help"});
 }

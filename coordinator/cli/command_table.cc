@@ -421,17 +421,17 @@ void add_softlayer_commands(const Section& section) {
 }
 
 void add_internal_commands(const Section& section) {
-  auto depot = section.add<LocalDepotOptions>(
+  auto server = section.add<LocalPackageServerOptions>(
       {.name = "local-depot", .summary = "Serve packages to local machines (internal)"});
-  depot.app.add_option("FOLDER", depot.options.folder, "Package repository")->required();
-  depot.app.add_option("ADDRESS", depot.options.address, "Address to listen on")->required();
-  depot.app.add_option("PORT", depot.options.port, "Port to listen on")
+  server.app.add_option("FOLDER", server.options.directory, "Package repository")->required();
+  server.app.add_option("ADDRESS", server.options.address, "Address to listen on")->required();
+  server.app.add_option("PORT", server.options.port, "Port to listen on")
       ->required()
       ->check(CLI::PositiveNumber);
 
   auto machine = section.add<LocalMachineOptions>(
       {.name = "local-machine", .summary = "Supervise a local machine (internal)"});
-  machine.app.add_option("FOLDER", machine.options.folder, "The machine's directory")->required();
+  machine.app.add_option("FOLDER", machine.options.directory, "The machine's directory")->required();
 }
 
 }  // namespace

@@ -13,32 +13,32 @@ namespace skep::coordinator {
 namespace fs = std::filesystem;
 
 std::string bundle_path() {
-  std::error_code problem;
-  const fs::path bin = fs::read_symlink("/proc/self/exe", problem).parent_path();
-  const fs::path beside = bin.parent_path() / "opt-skep.tar";
-  return fs::exists(beside, problem) ? beside.string()
+  std::error_code ec;
+  const fs::path bin = fs::read_symlink("/proc/self/exe", ec).parent_path();
+  const fs::path in_build_tree = bin.parent_path() / "opt-skep.tar";
+  return fs::exists(in_build_tree, ec) ? in_build_tree.string()
                                      : (bin.parent_path() / "lib/skep/opt-skep.tar").string();
 }
 
 std::string agent_version() {
-  using protocol::kBuildIdShown;
-  const auto id = install::build_id_of(bundle_path());
-  if (!id || id->size() < kBuildIdShown) return "";
-  return std::string(kVersion) + "+" + id->substr(0, kBuildIdShown);
+  using protocol::kBuildIdDigits;
+  const auto id = install::read_build_id(bundle_path());
+  if (!id || id->size() < kBuildIdDigits) return "";
+  return std::string(kVersion) + "+" + id->substr(0, kBuildIdDigits);
 }
 
 Result<View> run_coordinator(const ClusterContext& context, Ledger& ledger, const Request& request,
-                             const Host& host) {
+                             const RunHooks& hooks) {
   const auto provider = make_provider(context, ledger.get(fact::kClusterId));
-  SshInstaller installer(context.folder, bundle_path());
+  SshInstaller installer(context.state_dir, bundle_path());
   // A read-only run installs nothing, so it accepts agents of any version.
   return run(context.config, request,
-             Doors{.provider = *provider,
+             Dependencies{.provider = *provider,
                    .installer = installer,
                    .ledger = ledger,
-                   .folder = context.folder,
-                   .agent_version = request.aim == Aim::Look ? "" : agent_version()},
-             host);
+                   .directory = context.state_dir,
+                   .agent_version = request.kind == OperationKind::Observe ? "" : agent_version()},
+             hooks);
 }
 
 }  // namespace skep::coordinator

@@ -21,6 +21,6 @@ std::string agent_version();
 /// Calls run() with the configured provider and the SSH installer, and returns the final status.
 /// The caller must hold the coordinator lock.
 Result<View> run_coordinator(const ClusterContext& context, Ledger& ledger, const Request& request,
-                             const Host& host);
+                             const RunHooks& hooks);
 
 }  // namespace skep::coordinator

@@ -5,31 +5,31 @@
 
 #include <string>
 
-#include "coordinator/cli/render/up.h"
+#include "coordinator/cli/render/progress.h"
 #include "coordinator/cli/terminal.h"
 #include "coordinator/model/view.h"
 
 namespace skep::coordinator {
 
-class ShownProgress {
+class ProgressDisplay {
  public:
-  explicit ShownProgress(const Invocation& invocation)
-      : style_(progress_style(invocation)), draws_(stderr_is_terminal()) {}
+  explicit ProgressDisplay(const Invocation& invocation)
+      : style_(progress_style(invocation)), redraw_(stderr_is_terminal()) {}
 
   void show(const View& view) {
-    if (draws_) {
-      canvas_.draw(up_screen(view, style_));
+    if (redraw_) {
+      canvas_.draw(progress_screen(view, style_));
       return;
     }
-    for (const std::string& line : lines_.on(view)) tell(line + "\n");
+    for (const std::string& line : lines_.update(view)) print_stderr(line + "\n");
   }
-  void end() { canvas_.clear(); }
+  void clear() { canvas_.clear(); }
 
  private:
   Style style_;
-  bool draws_;
+  bool redraw_;
   Canvas canvas_;
-  UpLines lines_;
+  ProgressLog lines_;
 };
 
 }  // namespace skep::coordinator

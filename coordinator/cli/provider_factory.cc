@@ -11,13 +11,13 @@ namespace {
 /// Stands where a provider could not be made: it says why.
 class FailedProvider : public Provider {
  public:
-  explicit FailedProvider(Error why) : why_(std::move(why)) {}
-  Result<Ground> prepare() override { return why_; }
-  Result<Machine> order(const NodeId&) override { return why_; }
-  Result<std::vector<Machine>> describe() override { return why_; }
+  explicit FailedProvider(Error error) : error_(std::move(error)) {}
+  Result<ProviderEnvironment> prepare() override { return error_; }
+  Result<Machine> order(const NodeId&) override { return error_; }
+  Result<std::vector<Machine>> describe() override { return error_; }
 
  private:
-  Error why_;
+  Error error_;
 };
 
 }  // namespace
@@ -25,14 +25,14 @@ class FailedProvider : public Provider {
 std::unique_ptr<LocalProvider> make_local(const ClusterContext& context, const ClusterId& cluster) {
   return std::make_unique<LocalProvider>(
       context.config, cluster,
-      LocalProvider::Place{.state = context.folder, .cache = local_cache(), .program = ""});
+      LocalProvider::Options{.state_directory = context.state_dir, .cache_directory = local_cache_directory(), .program = ""});
 }
 
 Result<std::unique_ptr<SoftLayerProvider>> make_softlayer(const ClusterContext& context) {
   if (context.config.provider != ProviderKind::SoftLayer) {
     const bool local = context.config.provider == ProviderKind::Local;
     return Error{Code::Invalid,
-                 context.file + " has provider " + name(context.config.provider) +
+                 context.file + " has provider " + to_string(context.config.provider) +
                      ": only guests of softlayer are bought and cancelled. " +
                      (local ? "`skep local destroy` ends all machines"
                             : "A host that is switched off is forgotten by `skep replace NODE`")};
@@ -43,14 +43,14 @@ Result<std::unique_ptr<SoftLayerProvider>> make_softlayer(const ClusterContext& 
   if (!ledger) return std::move(ledger).error();
   return std::make_unique<SoftLayerProvider>(
       context.config, std::move(*ledger),
-      SoftLayerProvider::Place{.state = context.folder, .agreed = context.agreed});
+      SoftLayerProvider::Options{.state_directory = context.state_dir, .approved = context.approved_orders});
 }
 
 std::unique_ptr<Provider> make_provider(const ClusterContext& context, const ClusterId& cluster) {
   if (context.config.provider == ProviderKind::SoftLayer) {
-    auto made = make_softlayer(context);
-    if (made) return std::move(*made);
-    return std::make_unique<FailedProvider>(std::move(made).error());
+    auto created = make_softlayer(context);
+    if (created) return std::move(*created);
+    return std::make_unique<FailedProvider>(std::move(created).error());
   }
   if (context.config.provider == ProviderKind::Hosts) {
     return std::make_unique<HostsProvider>(context.config);

@@ -7,7 +7,7 @@
 #include "coordinator/cli/provider_factory.h"
 #include "coordinator/cli/render/guests.h"
 #include "coordinator/cli/render/plan.h"
-#include "coordinator/cli/render/trouble.h"
+#include "coordinator/cli/render/errors.h"
 #include "coordinator/cli/terminal.h"
 #include "coordinator/providers/softlayer/softlayer.h"
 
@@ -17,45 +17,45 @@ namespace {
 using softlayer::Quote;
 
 /// Guests of nodes that the YAML does not name any more are billed all the same.
-Result<void> tell_left_over(const ClusterContext& context, View& view) {
+Result<void> add_unlisted_guests(const ClusterContext& context, View& view) {
   auto provider = make_softlayer(context);
   if (!provider) return std::move(provider).error();
-  for (const NodeId& node : (*provider)->bought()) {
+  for (const NodeId& node : (*provider)->purchased_nodes()) {
     if (context.node(node.value)) continue;
-    view.plan.push_back({.verb = PlanAction::Keep,
-                         .what = node.value + "   its guest is in the ledger and is billed",
-                         .because = context.file +
+    view.plan.push_back({.action = PlanAction::Keep,
+                         .target = node.value + "   its guest is in the ledger and is billed",
+                         .detail = context.file +
                                     " does not name it: write it there again, then skep cancel " +
                                     node.value});
   }
   return {};
 }
 
-int told_faults(const Invocation& invocation, const ClusterContext& context,
-                std::vector<Fault> faults) {
-  for (Fault& one : faults) one.words = clean(one.words);
+int report_config_errors(const Invocation& invocation, const ClusterContext& context,
+                std::vector<Diagnostic> errors) {
+  for (Diagnostic& error : errors) error.message = sanitize(error.message);
   if (invocation.json) {
-    print_document(
-        faults_document(invocation.command, context.file, faults, SystemClock().now().utc));
+    print_json(
+        config_errors_json(invocation.command, context.file, errors, SystemClock().now().utc));
   } else {
-    tell(faults_text(context.file, faults));
+    print_stderr(config_errors_text(context.file, errors));
   }
   return static_cast<int>(Exit::Usage);
 }
 
 /// Nothing: nothing is to be bought.  Or the exit status, told.
-std::variant<std::vector<Quote>, int> quotes_of(const Invocation& invocation,
+std::variant<std::vector<Quote>, int> fetch_quotes(const Invocation& invocation,
                                                 const ClusterContext& context,
                                                 const std::optional<NodeId>& replaced) {
   const std::string& cluster = context.config.cluster;
   auto provider = make_softlayer(context);
   if (!provider) return fail(invocation, cluster, provider.error());
-  std::vector<NodeId> nodes = (*provider)->to_buy();
+  std::vector<NodeId> nodes = (*provider)->nodes_to_order();
   if (replaced) nodes.push_back(*replaced);
   if (nodes.empty()) return std::vector<Quote>{};
-  auto faults = (*provider)->not_sold();
-  if (!faults) return fail(invocation, cluster, faults.error());
-  if (!faults->empty()) return told_faults(invocation, context, std::move(*faults));
+  auto errors = (*provider)->check_catalog();
+  if (!errors) return fail(invocation, cluster, errors.error());
+  if (!errors->empty()) return report_config_errors(invocation, context, std::move(*errors));
   auto quotes = (*provider)->prices(nodes);
   if (!quotes) return fail(invocation, cluster, quotes.error());
   return std::move(*quotes);
@@ -63,37 +63,37 @@ std::variant<std::vector<Quote>, int> quotes_of(const Invocation& invocation,
 
 }  // namespace
 
-std::optional<int> price_plan(const Invocation& invocation, const ClusterContext& context,
+std::optional<int> add_prices_to_plan(const Invocation& invocation, const ClusterContext& context,
                               View& view) {
   if (context.config.provider != ProviderKind::SoftLayer) return std::nullopt;
-  if (auto told = tell_left_over(context, view); !told) {
-    return fail(invocation, context.config.cluster, told.error());
+  if (auto added = add_unlisted_guests(context, view); !added) {
+    return fail(invocation, context.config.cluster, added.error());
   }
-  const auto asked = quotes_of(invocation, context, std::nullopt);
-  if (const int* status = std::get_if<int>(&asked)) return *status;
-  const auto& quotes = std::get<std::vector<Quote>>(asked);
+  const auto fetched = fetch_quotes(invocation, context, std::nullopt);
+  if (const int* status = std::get_if<int>(&fetched)) return *status;
+  const auto& quotes = std::get<std::vector<Quote>>(fetched);
   if (quotes.empty()) return std::nullopt;
-  std::erase_if(view.plan, [](const PlanLine& line) { return line.verb == PlanAction::Create; });
+  std::erase_if(view.plan, [](const PlanLine& line) { return line.action == PlanAction::Create; });
   const std::vector<PlanLine> lines = softlayer::plan_lines(context.file, quotes);
   view.plan.insert(view.plan.begin(), lines.begin(), lines.end());
   return std::nullopt;
 }
 
-std::variant<softlayer::Agreement, int> agree_to_order(const Invocation& invocation,
+std::variant<softlayer::OrderApproval, int> approve_orders(const Invocation& invocation,
                                                        const ClusterContext& context,
                                                        bool preapproved,
                                                        const std::optional<NodeId>& replaced) {
-  if (context.config.provider != ProviderKind::SoftLayer) return softlayer::Agreement{};
-  const auto asked = quotes_of(invocation, context, replaced);
-  if (const int* status = std::get_if<int>(&asked)) return *status;
-  const auto& quotes = std::get<std::vector<Quote>>(asked);
-  if (quotes.empty()) return softlayer::Agreement{};
+  if (context.config.provider != ProviderKind::SoftLayer) return softlayer::OrderApproval{};
+  const auto fetched = fetch_quotes(invocation, context, replaced);
+  if (const int* status = std::get_if<int>(&fetched)) return *status;
+  const auto& quotes = std::get<std::vector<Quote>>(fetched);
+  if (quotes.empty()) return softlayer::OrderApproval{};
   std::vector<PlanLine> lines = softlayer::plan_lines(context.file, quotes);
   // For one that is replaced something does stand in the ledger; why it is ordered was said.
-  if (replaced) std::ranges::for_each(lines, [](PlanLine& line) { line.because.clear(); });
+  if (replaced) std::ranges::for_each(lines, [](PlanLine& line) { line.detail.clear(); });
   const std::string question = order_question(lines, progress_style(invocation));
-  if (preapproved) tell(question + "\n");
-  if (preapproved || typed(question, "ORDER")) return agreement_on(context.config, quotes);
+  if (preapproved) print_stderr(question + "\n");
+  if (preapproved || prompt_for_phrase(question, "ORDER")) return make_approval(context.config, quotes);
   return refuse(invocation, context.config.cluster, Reason::OrderNotApproved,
                 "nobody agreed to the price: guests are ordered when ORDER is typed, "
                 "or with --order; nothing was ordered",

@@ -8,19 +8,19 @@
 
 #include "coordinator/cli/cluster_context.h"
 #include "coordinator/model/view.h"
-#include "coordinator/providers/softlayer/agreement.h"
+#include "coordinator/providers/softlayer/approval.h"
 
 namespace skep::coordinator {
 
 /// "order" and "price" in the place of "make"; nothing changes where nothing is to be bought, or
 /// the provider sells nothing.  The exit status where it ends here, told.
-std::optional<int> price_plan(const Invocation& invocation, const ClusterContext& context,
+std::optional<int> add_prices_to_plan(const Invocation& invocation, const ClusterContext& context,
                               View& view);
 
 /// To which guests somebody agreed, by --order or by typing ORDER below their price; to none where
 /// none are to be bought.  `replaced` has a guest, and is to have another.  Or the exit status
 /// where nobody did, told.
-std::variant<softlayer::Agreement, int> agree_to_order(const Invocation& invocation,
+std::variant<softlayer::OrderApproval, int> approve_orders(const Invocation& invocation,
                                                        const ClusterContext& context,
                                                        bool preapproved,
                                                        const std::optional<NodeId>& replaced = {});

@@ -8,7 +8,7 @@
 #include "coordinator/cli/provider_factory.h"
 #include "coordinator/cli/state_directory.h"
 #include "coordinator/cli/terminal.h"
-#include "coordinator/ssh/answers.h"
+#include "coordinator/ssh/host_output.h"
 #include "coordinator/ssh/argv.h"
 #include "coordinator/ssh/ssh_installer.h"
 
@@ -41,9 +41,9 @@ exec "$@"
 
 }  // namespace
 
-std::string root_line(const Machine& machine, const std::vector<std::string>& argv) {
+std::string root_command(const Machine& machine, const std::vector<std::string>& argv) {
   std::string line = machine.ssh_user == "root" ? "exec" : "exec sudo -n --";
-  for (const std::string& word : argv) line += " " + install::quoted(word);
+  for (const std::string& argument : argv) line += " " + install::shell_quote(argument);
   return line;
 }
 
@@ -51,16 +51,16 @@ std::string root_shell(const Machine& machine) {
   return machine.ssh_user == "root" ? "" : "exec sudo -n -i";
 }
 
-std::vector<std::string> in_container(const std::string& node, const std::string& container,
-                                      Wants wants, const std::vector<std::string>& argv) {
+std::vector<std::string> with_container_check(const std::string& node, const std::string& container,
+                                      ContainerCheck check, const std::vector<std::string>& argv) {
   std::vector<std::string> all{"sh",
                                "-c",
                                kContainerScript,
                                "skep",
                                node,
                                container,
-                               wants == Wants::Running ? "running" : "container",
-                               std::to_string(static_cast<int>(Exit::NotDone))};
+                               check == ContainerCheck::Running ? "running" : "container",
+                               std::to_string(static_cast<int>(Exit::Failed))};
   all.insert(all.end(), argv.begin(), argv.end());
   return all;
 }
@@ -78,7 +78,7 @@ std::vector<std::string> sql_argv(const std::string& node, bool prompt) {
 }
 
 Result<std::vector<Machine>> find_machines(const ClusterContext& context) {
-  if (auto may = check_state_access(context); !may) return std::move(may).error();
+  if (auto allowed = check_state_access(context); !allowed) return std::move(allowed).error();
   const auto provider = make_provider(context, ClusterId{});
   auto machines = provider->describe();
   if (!machines) return std::move(machines).error();
@@ -104,44 +104,44 @@ Result<Machine> find_machine(const ClusterContext& context, const std::string& n
   return *found;
 }
 
-Result<std::vector<std::string>> ssh_to(const ClusterContext& context, const Machine& machine,
+Result<std::vector<std::string>> ssh_arguments(const ClusterContext& context, const Machine& machine,
                                         bool terminal, const std::string& line) {
-  if (auto made = create_state_directory(context); !made) return std::move(made).error();
-  auto argv = install::pinned_ssh(context.folder, machine);
+  if (auto created = create_state_directory(context); !created) return std::move(created).error();
+  auto argv = install::pinned_ssh_argv(context.state_dir, machine);
   if (!argv) return std::move(argv).error();
   if (terminal) std::ranges::replace(*argv, std::string("-T"), std::string("-t"));
   if (!line.empty()) argv->push_back(line);
   return argv;
 }
 
-int become_ssh(const Invocation& invocation, const ClusterContext& context, const Machine& machine,
+int exec_ssh(const Invocation& invocation, const ClusterContext& context, const Machine& machine,
                bool terminal, const std::string& line) {
-  auto argv = ssh_to(context, machine, terminal, line);
+  auto argv = ssh_arguments(context, machine, terminal, line);
   if (!argv) return fail(invocation, context.config.cluster, argv.error());
   return fail(invocation, context.config.cluster, exec(*argv));
 }
 
-Result<Ended> run_script(const ClusterContext& context, const Machine& machine,
+Result<ProcessResult> run_script(const ClusterContext& context, const Machine& machine,
                          const std::string& script,
-                         const std::function<void(std::string_view)>& on_line, Duration deadline) {
+                         const std::function<void(std::string_view)>& on_line, Duration timeout) {
   // The script goes through stdin: its length has no limit there, and nothing needs quotes.
-  auto argv = ssh_to(context, machine, false, root_line(machine, {"sh", "-s"}));
+  auto argv = ssh_arguments(context, machine, false, root_command(machine, {"sh", "-s"}));
   if (!argv) return std::move(argv).error();
-  auto ended = skep::run({.argv = std::move(*argv),
+  auto result = skep::run({.argv = std::move(*argv),
                           .input = script,
                           .inherit_environment = true,
-                          .deadline = deadline,
+                          .timeout = timeout,
                           .on_line = on_line});
-  if (!ended) return std::move(ended).error().within(machine.node.value);
-  constexpr int kSshItself = 255;  // ssh(1)
-  if (ended->status == kSshItself) return install::ssh_error(machine, kSshItself, ended->err);
-  return ended;
+  if (!result) return std::move(result).error().within(machine.node.value);
+  constexpr int kSshFailureStatus = 255;  // ssh(1)
+  if (result->status == kSshFailureStatus) return install::ssh_error(machine, kSshFailureStatus, result->err);
+  return result;
 }
 
-std::vector<std::string> lines_or_why(const Result<Ended>& ended) {
-  constexpr const char* kWhy = "not read: ";
-  if (!ended) return split_crlf_lines(kWhy + one_line(ended.error()));
-  return split_crlf_lines(ended->status == 0 ? ended->out : ended->out + kWhy + ended->err);
+std::vector<std::string> output_or_error_lines(const Result<ProcessResult>& result) {
+  constexpr const char* kErrorPrefix = "not read: ";
+  if (!result) return split_crlf_lines(kErrorPrefix + one_line(result.error()));
+  return split_crlf_lines(result->status == 0 ? result->out : result->out + kErrorPrefix + result->err);
 }
 
 }  // namespace skep::coordinator

@@ -17,74 +17,74 @@ namespace skep::coordinator {
 namespace {
 
 /// A service between two runs waits for calls under way, ssh's 120 s at most; then it is gone.
-constexpr Duration kServiceGone{180'000};
+constexpr Duration kServiceTimeout{180'000};
 
 Tick tick() {
   return SystemClock().now().tick;
 }
 
-Result<Progress> ask_for_progress(const ClusterContext& context, std::uint64_t number) {
-  auto answer = ask_host(context.folder, AskProgress{number}, kAnswerPatience);
-  if (!answer) return std::move(answer).error();
-  return progress_from(*answer);
+Result<OperationProgress> request_progress(const ClusterContext& context, std::uint64_t operation_id) {
+  auto response = call_coordinator(context.state_dir, ProgressRequest{operation_id}, kControlTimeout);
+  if (!response) return std::move(response).error();
+  return decode_progress(*response);
 }
 
 /// The service is between two runs, or is being restarted.
-bool may_come_back(const Error& error) {
+bool is_transient(const Error& error) {
   return error.code == Code::Unavailable || error.code == Code::TimedOut;
 }
 
 }  // namespace
 
-Result<Begun> ask_service(const ClusterContext& context, const Request& request) {
-  AskChange change{.request = request, .agreed = context.agreed};
-  if (request.aim == Aim::Up && request.resume.empty()) change.yaml = sha256(context.text);
-  auto answer = ask_host(context.folder, change, kAnswerPatience);
+Result<Submission> submit_to_service(const ClusterContext& context, const Request& request) {
+  OperationRequest change{.request = request, .approved_orders = context.approved_orders};
+  if (request.kind == OperationKind::Up && request.resume.empty()) change.config_sha256 = sha256(context.text);
+  auto response = call_coordinator(context.state_dir, change, kControlTimeout);
   // Nobody is there, or somebody who takes no changes: the locks say which.
-  if (!answer && answer.error().code == Code::Unavailable) return Begun{};
-  if (!answer) return std::move(answer).error();
-  Begun begun{.number = static_cast<std::uint64_t>(json_int(*answer, "number"))};
-  if (!json_at(*answer, "held").is_null()) begun.holder = decode_holder(json_at(*answer, "held"));
-  if (!json_at(*answer, "failed").is_null())
-    return Error{Code::Unavailable, json_string(*answer, "failed")};
-  if (!json_at(*answer, "refused").is_null())
-    return Error{Code::Refused, json_string(*answer, "refused"), Reason::ServiceConfigDiffers};
-  return begun;
+  if (!response && response.error().code == Code::Unavailable) return Submission{};
+  if (!response) return std::move(response).error();
+  Submission submission{.operation_id = static_cast<std::uint64_t>(json_int(*response, "number"))};
+  if (!json_at(*response, "held").is_null()) submission.holder = decode_holder(json_at(*response, "held"));
+  if (!json_at(*response, "failed").is_null())
+    return Error{Code::Unavailable, json_string(*response, "failed")};
+  if (!json_at(*response, "refused").is_null())
+    return Error{Code::Refused, json_string(*response, "refused"), Reason::ServiceConfigDiffers};
+  return submission;
 }
 
-Result<Changed> follow(const Invocation& invocation, const ClusterContext& context,
-                       std::uint64_t number) {
+Result<ChangeResult> follow_operation(const Invocation& invocation, const ClusterContext& context,
+                       std::uint64_t operation_id) {
   catch_interrupts();
-  ShownProgress shown(invocation);
-  bool asked_to_end = false;
-  Tick heard = tick();
+  ProgressDisplay display(invocation);
+  bool interrupt_sent = false;
+  Tick last_response = tick();
   for (;;) {
-    if (interrupted() && !asked_to_end) {
-      shown.end();
-      tell("skep: the service ends this `skep " + invocation.command +
+    if (interrupted() && !interrupt_sent) {
+      display.clear();
+      print_stderr("skep: the service ends this `skep " + invocation.command +
            "` here and goes on watching; what a node has begun it finishes\n");
       // Whether it heard shows in the next answer.
-      asked_to_end = ask_host(context.folder, AskInterrupt{number}, kAnswerPatience).has_value();
+      interrupt_sent = call_coordinator(context.state_dir, InterruptRequest{operation_id}, kControlTimeout).has_value();
     }
-    auto progress = ask_for_progress(context, number);
-    if (!progress && !may_come_back(progress.error())) return std::move(progress).error();
-    if (!progress && tick() - heard > kServiceGone) {
+    auto progress = request_progress(context, operation_id);
+    if (!progress && !is_transient(progress.error())) return std::move(progress).error();
+    if (!progress && tick() - last_response > kServiceTimeout) {
       return Error{Code::Unavailable, "the service went away; this `skep " + invocation.command +
                                           "` is on record, and goes on when it is started again"};
     }
     if (progress) {
-      heard = tick();
-      if (progress->ended) {
-        shown.end();
+      last_response = tick();
+      if (progress->finished) {
+        display.clear();
         if (progress->outcome.error) return std::move(*progress->outcome.error);
         if (!progress->view) return Error{Code::Internal, "the service told of no view"};
-        return Changed{.view = cleaned(std::move(*progress->view)),
-                       .served = true,
-                       .last = clean(progress->outcome.last)};
+        return ChangeResult{.view = sanitize_view(std::move(*progress->view)),
+                       .via_service = true,
+                       .last_stopped = sanitize(progress->outcome.last_stopped)};
       }
-      if (progress->view) shown.show(cleaned(*progress->view));
+      if (progress->view) display.show(sanitize_view(*progress->view));
     }
-    std::this_thread::sleep_for(kLoopWait);
+    std::this_thread::sleep_for(kLoopInterval);
   }
 }
 

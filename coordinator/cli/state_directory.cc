@@ -18,19 +18,19 @@ namespace fs = std::filesystem;
 constexpr std::uint32_t kOwnerOnly = 0700;
 
 std::string ledger_path(const ClusterContext& context) {
-  return context.folder + "/ledger.db";
+  return context.state_dir + "/ledger.db";
 }
 
 /// An `up` keeps its YAML only beside a ledger that is open.  An `adopt` that failed has set it
 /// aside.
 bool has_lost_ledger(const ClusterContext& context) {
-  std::error_code problem;
+  std::error_code ec;
   const std::string applied = applied_config_path(context);
-  const bool was_here = fs::exists(applied, problem) || fs::exists(applied + ".before", problem);
-  return was_here && (!has_ledger(context) || fs::is_empty(ledger_path(context), problem));
+  const bool had_ledger = fs::exists(applied, ec) || fs::exists(applied + ".before", ec);
+  return had_ledger && (!has_ledger(context) || fs::is_empty(ledger_path(context), ec));
 }
 
-Result<void> same_cluster(Ledger& ledger, const std::string& name) {
+Result<void> claim_for_cluster(Ledger& ledger, const std::string& name) {
   if (auto same = check_cluster_name(ledger, name); !same) return same;
   return ledger.has(fact::kClusterName) ? Result<void>{} : ledger.put({{fact::kClusterName, name}});
 }
@@ -38,44 +38,44 @@ Result<void> same_cluster(Ledger& ledger, const std::string& name) {
 }  // namespace
 
 std::string applied_config_path(const ClusterContext& context) {
-  return context.folder + "/applied.yaml";
+  return context.state_dir + "/applied.yaml";
 }
 
-std::string copied_key_path(const std::string& folder, const NodeId& node) {
-  return folder + "/node-keys/" + node.value;
+std::string copied_key_path(const std::string& directory, const NodeId& node) {
+  return directory + "/node-keys/" + node.value;
 }
 
 bool is_half_moved(const ClusterContext& context) {
-  std::error_code problem;
+  std::error_code ec;
   // One that may not be looked into is there.
-  return fs::status(context.folder, problem).type() == fs::file_type::not_found &&
-         fs::exists(context.folder + ".moved/ledger.db", problem);
+  return fs::status(context.state_dir, ec).type() == fs::file_type::not_found &&
+         fs::exists(context.state_dir + ".moved/ledger.db", ec);
 }
 
 Result<void> create_state_directory(const ClusterContext& context) {
   if (is_half_moved(context)) {
     return Error{Code::Refused,
-                 context.folder +
+                 context.state_dir +
                      " is half moved, by a `skep serve --install` that was cut; "
                      "nothing was changed. `sudo skep serve --install` goes on",
                  Reason::InstallInterrupted};
   }
-  return make_folder(context.folder, kOwnerOnly);
+  return make_directory(context.state_dir, kOwnerOnly);
 }
 
 Result<void> check_state_access(const ClusterContext& context) {
-  if (::access(context.folder.c_str(), R_OK) == 0 || errno != EACCES) return {};
+  if (::access(context.state_dir.c_str(), R_OK) == 0 || errno != EACCES) return {};
   return Error{Code::Refused,
-               context.folder +
+               context.state_dir +
                    " is another user's, with the ledger and the keys to the nodes: "
                    "run this command with sudo",
                Reason::RootRequired};
 }
 
 bool has_ledger(const ClusterContext& context) {
-  std::error_code problem;
+  std::error_code ec;
   // One that may not be looked for is there: `open_ledger` says that it wants sudo.
-  return fs::status(ledger_path(context), problem).type() != fs::file_type::not_found;
+  return fs::status(ledger_path(context), ec).type() != fs::file_type::not_found;
 }
 
 Result<void> check_cluster_name(const Ledger& ledger, const std::string& name) {
@@ -88,8 +88,8 @@ Result<void> check_cluster_name(const Ledger& ledger, const std::string& name) {
 }
 
 Result<std::unique_ptr<Ledger>> open_ledger(const ClusterContext& context) {
-  if (auto made = create_state_directory(context); !made) return std::move(made).error();
-  if (auto may = check_state_access(context); !may) return std::move(may).error();
+  if (auto created = create_state_directory(context); !created) return std::move(created).error();
+  if (auto allowed = check_state_access(context); !allowed) return std::move(allowed).error();
   if (has_lost_ledger(context)) {
     return Error{Code::Refused,
                  ledger_path(context) +
@@ -100,7 +100,7 @@ Result<std::unique_ptr<Ledger>> open_ledger(const ClusterContext& context) {
   }
   auto ledger = open_sqlite_ledger(ledger_path(context));
   if (!ledger) return std::move(ledger).error().within(ledger_path(context));
-  if (auto same = same_cluster(**ledger, context.config.cluster); !same) {
+  if (auto same = claim_for_cluster(**ledger, context.config.cluster); !same) {
     return std::move(same).error();
   }
   return ledger;
@@ -115,10 +115,10 @@ Result<FactUpdates> forget_machines(const ClusterContext& context, const Ledger&
                                     std::span<const NodeId> nodes) {
   // Another machine has another host key.
   for (const NodeId& node : nodes) {
-    auto removed = remove_file(install::known_hosts_path(context.folder, node));
+    auto removed = remove_file(install::known_hosts_path(context.state_dir, node));
     if (!removed) return std::move(removed).error();
   }
-  return without_machines(ledger, nodes);
+  return machine_removal_updates(ledger, nodes);
 }
 
 }  // namespace skep::coordinator

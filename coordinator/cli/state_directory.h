@@ -18,7 +18,7 @@ std::string applied_config_path(const ClusterContext& context);
 
 /// Returns where `skep serve --install` copies the SSH key of `node` inside the state directory
 /// `folder`. The service runs as its own user and cannot read the original.
-std::string copied_key_path(const std::string& folder, const NodeId& node);
+std::string copied_key_path(const std::string& directory, const NodeId& node);
 
 /// Returns true if `skep serve --install` was interrupted after it renamed the directory and before
 /// it linked the new location.

@@ -3,34 +3,34 @@
 #include <algorithm>
 
 #include "coordinator/config/host_name.h"
-#include "coordinator/config/parts.h"
+#include "coordinator/config/readers.h"
 #include "coordinator/config/section.h"
 #include "coordinator/config/tree.h"
 
 namespace skep::coordinator {
 namespace {
 
-using config::Faults;
-using config::Mark;
+using config::Diagnostics;
+using config::Location;
 using config::Section;
 using config::Subnets;
 using config::Tree;
 
 /// Longer ones do not fit into the labels and volume groups that carry it.
-constexpr std::size_t kClusterNameMax = 32;
+constexpr std::size_t kMaxClusterNameLength = 32;
 
-void read_cluster(Faults& faults, Section& top, Config& config) {
-  const Tree* cluster = top.take("cluster");
+void read_cluster(Diagnostics& errors, Section& top, Config& config) {
+  const Tree* cluster = top.find("cluster");
   if (cluster == nullptr) {
-    faults.add(Mark{}, "cluster", "is missing; name it, say cluster: vega");
+    errors.add(Location{}, "cluster", "is missing; name it, say cluster: vega");
     return;
   }
-  if (!top.scalar(*cluster, "cluster", config.cluster)) return;
-  if (config::is_host_name(config.cluster) && config.cluster.size() <= kClusterNameMax) return;
-  const std::string better = config::as_host_name(config.cluster.substr(0, kClusterNameMax));
-  faults.add(cluster->mark, "cluster",
+  if (!top.read_scalar(*cluster, "cluster", config.cluster)) return;
+  if (config::is_host_name(config.cluster) && config.cluster.size() <= kMaxClusterNameLength) return;
+  const std::string suggestion = config::suggest_host_name(config.cluster.substr(0, kMaxClusterNameLength));
+  errors.add(cluster->location, "cluster",
              "\"" + config.cluster + "\" is no name for one (32 letters, digits, - at most)" +
-                 (better.empty() ? "" : "; " + better + " would be"));
+                 (suggestion.empty() ? "" : "; " + suggestion + " would be"));
 }
 
 void fill_defaults(Config& config) {
@@ -44,11 +44,11 @@ void fill_defaults(Config& config) {
 }
 
 /// Machines on this computer have a registry of their own.
-void check_images(Faults& remarks, const Tree& nodes, const Config& config) {
+void check_images(Diagnostics& warnings, const Tree& nodes, const Config& config) {
   if (config.provider == ProviderKind::Local) return;
   for (const std::string& image : {config.galera.image, config.consul.image, config.probe_image}) {
     if (!image.starts_with("skep/")) continue;
-    remarks.add(nodes.mark, "nodes",
+    warnings.add(nodes.location, "nodes",
                 image + " names no registry, and no public one has it: packaging/images/serve " +
                     "hands it out to the hosts, and prints the lines to write here");
     return;
@@ -57,30 +57,30 @@ void check_images(Faults& remarks, const Tree& nodes, const Config& config) {
 
 }  // namespace
 
-Parsed parse_config(const std::string& path, const std::string& text) {
-  Parsed parsed;
+ParsedConfig parse_config(const std::string& path, const std::string& text) {
+  ParsedConfig parsed;
   Config& config = parsed.config;
   config.path = path;
-  Faults faults;
-  Faults remarks;
-  const config::TreeRead read = config::read_tree(text);
-  for (const config::TreeFault& fault : read.faults) faults.add(fault.mark, "", fault.words);
-  if (!read.faults.empty()) {  // what could not be read must not be called missing
-    parsed.faults = faults.sorted();
+  Diagnostics errors;
+  Diagnostics warnings;
+  const config::ParsedTree yaml = config::parse_tree(text);
+  for (const config::SyntaxError& error : yaml.errors) errors.add(error.location, "", error.message);
+  if (!yaml.errors.empty()) {  // what could not be read must not be called missing
+    parsed.errors = errors.sorted();
     return parsed;
   }
 
   Subnets subnets;
-  Section top(faults, read.tree, "");
-  read_cluster(faults, top, config);
-  top.choice("provider", {"local", "hosts", "softlayer"},
+  Section top(errors, yaml.tree, "");
+  read_cluster(errors, top, config);
+  top.read_choice("provider", {"local", "hosts", "softlayer"},
              [&](std::size_t n) { config.provider = static_cast<ProviderKind>(n); });
-  top.choice("recover", {"auto", "ask"},
-             [&](std::size_t n) { config.recover = static_cast<RecoverBy>(n); });
+  top.read_choice("recover", {"auto", "ask"},
+             [&](std::size_t n) { config.recover = static_cast<RecoveryMode>(n); });
   config::read_softlayer(top.section("softlayer"), config);
-  top.choice("drift", {"mend", "report"}, [&](std::size_t n) { config.report_drift = n == 1; });
-  const Tree* nodes = top.take("nodes");
-  config::read_nodes(faults, nodes, config);
+  top.read_choice("drift", {"mend", "report"}, [&](std::size_t n) { config.report_drift = n == 1; });
+  const Tree* nodes = top.find("nodes");
+  config::read_nodes(errors, nodes, config);
   config::read_local(top.section("local"), config, subnets);
   config::read_network(top.section("network"), config, subnets);
   config::read_disks(top.section("disks"), config);
@@ -89,20 +89,20 @@ Parsed parse_config(const std::string& path, const std::string& text) {
   config::read_consul(top.section("consul"), config);
   config::read_galera(top.section("galera"), config);
   config::read_watch(top.section("watch"), config);
-  top.finish();
-  config::check_nodes(faults, remarks, nodes, config, subnets);
-  config::check_softlayer(faults, config);
-  config::check_subnets(faults, config, subnets);
+  top.report_unknown_keys();
+  config::check_nodes(errors, warnings, nodes, config, subnets);
+  config::check_softlayer(errors, config);
+  config::check_subnets(errors, config, subnets);
 
   if (config.provider == ProviderKind::SoftLayer) {
     // Private addresses there are of 10/8 as a whole: the overlay is better not.
-    if (!subnets.private_one) config.private_subnet = "10.0.0.0/8";
+    if (!subnets.private_network) config.private_subnet = "10.0.0.0/8";
     if (!subnets.overlay) config.overlay_subnet = "172.30.0.0/24";
   }
   fill_defaults(config);
-  if (nodes != nullptr) check_images(remarks, *nodes, config);
-  parsed.faults = faults.sorted();
-  parsed.remarks = remarks.sorted();
+  if (nodes != nullptr) check_images(warnings, *nodes, config);
+  parsed.errors = errors.sorted();
+  parsed.warnings = warnings.sorted();
   return parsed;
 }
 

@@ -16,7 +16,7 @@ namespace skep::coordinator {
 
 enum class ProviderKind : std::uint8_t { Local, Hosts, SoftLayer };
 /// Whether a cluster of which no member is Primary is recovered without being asked for.
-enum class RecoverBy : std::uint8_t { Itself, Asking };
+enum class RecoveryMode : std::uint8_t { Automatic, Manual };
 enum class MachineKind : std::uint8_t { Automatic, Vm, Container };
 
 struct NodeConfig {
@@ -67,36 +67,36 @@ struct Config {
   protocol::GaleraSpec galera;
   bool report_drift = false;  // what was changed by hand is told and not mended
   std::string probe_image;
-  RecoverBy recover = RecoverBy::Itself;
+  RecoveryMode recover = RecoveryMode::Automatic;
 };
 
 /// One mistake, as the operator reads it: "vega.yaml:7:9: disks.mysql: ...".
-struct Fault {
+struct Diagnostic {
   int line = 0;
   int column = 0;
   std::string key;
-  std::string words;
+  std::string message;
 };
 
-struct Parsed {
+struct ParsedConfig {
   Config config;
-  std::vector<Fault> faults;   // in the order of the lines; empty: the config may be used
-  std::vector<Fault> remarks;  // allowed, but said: an even number of nodes, a single one
+  std::vector<Diagnostic> errors;   // in the order of the lines; empty: the config may be used
+  std::vector<Diagnostic> warnings;  // allowed, but said: an even number of nodes, a single one
 };
 
 /// Never fails: what is wrong is in `faults`.  `path` is only for words.
-Parsed parse_config(const std::string& path, const std::string& text);
+ParsedConfig parse_config(const std::string& path, const std::string& text);
 
 /// skep.yaml in `folder` or above, as git finds its repository; empty where there is none.
-std::string find_config(const std::string& folder);
+std::string find_config(const std::string& directory);
 
 /// As the YAML writes it: "local", "hosts", "softlayer".
-constexpr const char* name(ProviderKind provider) {
+constexpr const char* to_string(ProviderKind provider) {
   constexpr std::array kNames{"local", "hosts", "softlayer"};
   return kNames[static_cast<std::size_t>(provider)];
 }
 
 /// The commented starter of `skep init`.
-std::string starter(ProviderKind provider, const std::string& cluster);
+std::string starter_config(ProviderKind provider, const std::string& cluster);
 
 }  // namespace skep::coordinator

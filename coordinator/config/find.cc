@@ -7,18 +7,18 @@
 
 namespace skep::coordinator {
 
-std::string find_config(const std::string& folder) {
+std::string find_config(const std::string& directory) {
   namespace fs = std::filesystem;
-  std::error_code problem;
-  fs::path here = fs::absolute(folder, problem);
-  if (problem) return "";
+  std::error_code error;
+  fs::path current = fs::absolute(directory, error);
+  if (error) return "";
   for (;;) {
-    const fs::path file = here / "skep.yaml";
+    const fs::path file = current / "skep.yaml";
     // A service leaves links, and lets few people through them: another cluster's file further up
     // is not meant then.
-    if (fs::exists(fs::symlink_status(file, problem))) return file.string();
-    if (!here.has_parent_path() || here.parent_path() == here) return "";
-    here = here.parent_path();
+    if (fs::exists(fs::symlink_status(file, error))) return file.string();
+    if (!current.has_parent_path() || current.parent_path() == current) return "";
+    current = current.parent_path();
   }
 }
 

@@ -5,7 +5,7 @@
 namespace skep::coordinator::config {
 namespace {
 
-constexpr std::size_t kLabelMax = 63;
+constexpr std::size_t kMaxLabelLength = 63;
 
 bool is_letter(char c) {
   return c >= 'a' && c <= 'z';
@@ -17,15 +17,15 @@ bool is_digit(char c) {
 }  // namespace
 
 bool is_host_name(std::string_view text) {
-  if (text.empty() || text.size() > kLabelMax) return false;
+  if (text.empty() || text.size() > kMaxLabelLength) return false;
   if (text.front() == '-' || text.back() == '-') return false;
   if (std::ranges::none_of(text, is_letter)) return false;  // else it could be read as an address
   return std::ranges::all_of(text, [](char c) { return is_letter(c) || is_digit(c) || c == '-'; });
 }
 
-std::string as_host_name(std::string_view text) {
+std::string suggest_host_name(std::string_view text) {
   std::string name;
-  for (char c : text.substr(0, kLabelMax)) {
+  for (char c : text.substr(0, kMaxLabelLength)) {
     if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
     name += is_letter(c) || is_digit(c) ? c : '-';
   }

@@ -11,6 +11,6 @@ namespace skep::coordinator::config {
 bool is_host_name(std::string_view text);
 
 /// "sw_3" becomes "sw-3"; empty where nothing can be made of it.
-std::string as_host_name(std::string_view text);
+std::string suggest_host_name(std::string_view text);
 
 }  // namespace skep::coordinator::config

@@ -3,14 +3,14 @@
 #include <algorithm>
 
 #include "common/strings.h"
-#include "coordinator/config/nearest.h"
+#include "coordinator/config/spelling.h"
 
 namespace skep::coordinator::config {
 namespace {
 
-const Tree kNothing;
+const Tree kEmptyTree;
 
-const char* name(Tree::Kind kind) {
+const char* describe_kind(Tree::Kind kind) {
   switch (kind) {
     case Tree::Kind::Null:
       return "nothing";
@@ -24,47 +24,47 @@ const char* name(Tree::Kind kind) {
   return "";
 }
 
-std::string joined(const std::vector<std::string>& words) {
+std::string join_alternatives(const std::vector<std::string>& choices) {
   std::string all;
-  for (const std::string& word : words) {
-    if (!all.empty()) all += &word == &words.back() ? " or " : ", ";
-    all += word;
+  for (const std::string& text : choices) {
+    if (!all.empty()) all += &text == &choices.back() ? " or " : ", ";
+    all += text;
   }
   return all;
 }
 
 }  // namespace
 
-std::vector<Fault> Faults::sorted() const {
-  std::vector<Fault> sorted = list_;
-  std::ranges::stable_sort(sorted, [](const Fault& one, const Fault& other) {
-    return std::pair(one.line, one.column) < std::pair(other.line, other.column);
+std::vector<Diagnostic> Diagnostics::sorted() const {
+  std::vector<Diagnostic> sorted = list_;
+  std::ranges::stable_sort(sorted, [](const Diagnostic& a, const Diagnostic& b) {
+    return std::pair(a.line, a.column) < std::pair(b.line, b.column);
   });
   return sorted;
 }
 
-Section::Section(Faults& faults, const Tree& tree, std::string path)
-    : faults_(faults), tree_(tree), path_(std::move(path)) {
+Section::Section(Diagnostics& errors, const Tree& tree, std::string path)
+    : errors_(errors), tree_(tree), path_(std::move(path)) {
   if (tree_.kind == Tree::Kind::Null || tree_.kind == Tree::Kind::Map) return;
-  faults_.add(tree_.mark, path_.empty() ? "the file" : path_,
-              std::string("is ") + name(tree_.kind) + "; write key: value lines");
+  errors_.add(tree_.location, path_.empty() ? "the file" : path_,
+              std::string("is ") + describe_kind(tree_.kind) + "; write key: value lines");
 }
 
-std::string Section::within(const std::string& key) const {
+std::string Section::full_key(const std::string& key) const {
   if (path_.empty()) return key;
   return key.empty() ? path_ : path_ + "." + key;
 }
 
-const Tree* Section::take(const std::string& key) {
-  const bool asked_before = std::ranges::find(known_, key) != known_.end();
-  if (!asked_before) known_.push_back(key);
+const Tree* Section::find(const std::string& key) {
+  const bool already_known = std::ranges::find(known_keys_, key) != known_keys_.end();
+  if (!already_known) known_keys_.push_back(key);
   const Entry* first = nullptr;
   for (const Entry& entry : tree_.entries) {
     if (entry.key != key) continue;
     if (first != nullptr) {
-      if (asked_before) continue;
-      faults_.add(entry.mark, within(key),
-                  "stands twice, first at line " + std::to_string(first->mark.line));
+      if (already_known) continue;
+      errors_.add(entry.location, full_key(key),
+                  "stands twice, first at line " + std::to_string(first->location.line));
       continue;
     }
     first = &entry;
@@ -73,110 +73,110 @@ const Tree* Section::take(const std::string& key) {
 }
 
 Section Section::section(const std::string& key) {
-  const Tree* value = take(key);
-  return {faults_, value == nullptr ? kNothing : *value, within(key)};
+  const Tree* value = find(key);
+  return {errors_, value == nullptr ? kEmptyTree : *value, full_key(key)};
 }
 
-bool Section::scalar(const Tree& value, const std::string& key, std::string& into) {
+bool Section::read_scalar(const Tree& value, const std::string& key, std::string& out) {
   if (value.kind != Tree::Kind::Scalar) {
-    faults_.add(value.mark, key, std::string("is ") + name(value.kind) + "; write one value");
+    errors_.add(value.location, key, std::string("is ") + describe_kind(value.kind) + "; write one value");
     return false;
   }
   const auto unprintable = [](char c) { return static_cast<unsigned char>(c) < 0x20 || c == 0x7f; };
   if (std::ranges::any_of(value.text, unprintable)) {
-    faults_.add(value.mark, key, "holds a line end or control character; write one line");
+    errors_.add(value.location, key, "holds a line end or control character; write one line");
     return false;
   }
-  into = value.text;
+  out = value.text;
   return true;
 }
 
-void Section::text(const std::string& key, std::string& into) {
-  if (const Tree* value = take(key)) scalar(*value, within(key), into);
+void Section::read_string(const std::string& key, std::string& out) {
+  if (const Tree* value = find(key)) read_scalar(*value, full_key(key), out);
 }
 
-void Section::flag(const std::string& key, bool& into) {
-  const Tree* value = take(key);
-  std::string word;
-  if (value == nullptr || !scalar(*value, within(key), word)) return;
-  if (word == "true" || word == "false") {
-    into = word == "true";
+void Section::read_bool(const std::string& key, bool& out) {
+  const Tree* value = find(key);
+  std::string text;
+  if (value == nullptr || !read_scalar(*value, full_key(key), text)) return;
+  if (text == "true" || text == "false") {
+    out = text == "true";
   } else {
-    fault(*value, key, "\"" + word + "\" is neither; write true or false");
+    add_error(*value, key, "\"" + text + "\" is neither; write true or false");
   }
 }
 
-void Section::number(const std::string& key, std::uint64_t least, std::uint64_t most,
-                     const std::function<void(std::uint64_t)>& into) {
-  const Tree* value = take(key);
-  std::string word;
-  if (value == nullptr || !scalar(*value, within(key), word)) return;
-  std::uint64_t read = 0;
-  if (!parse_integer_into(word, read) || read < least || read > most) {
-    fault(*value, key,
-          "\"" + word + "\" is not a number from " + std::to_string(least) + " to " +
-              std::to_string(most));
+void Section::read_number(const std::string& key, std::uint64_t min, std::uint64_t max,
+                     const std::function<void(std::uint64_t)>& set) {
+  const Tree* value = find(key);
+  std::string text;
+  if (value == nullptr || !read_scalar(*value, full_key(key), text)) return;
+  std::uint64_t parsed = 0;
+  if (!parse_integer_into(text, parsed) || parsed < min || parsed > max) {
+    add_error(*value, key,
+          "\"" + text + "\" is not a number from " + std::to_string(min) + " to " +
+              std::to_string(max));
     return;
   }
-  into(read);
+  set(parsed);
 }
 
-void Section::size(const std::string& key, Bytes least, Bytes& into) {
-  const Tree* value = take(key);
-  std::string word;
-  if (value == nullptr || !scalar(*value, within(key), word)) return;
-  const auto read = parse_bytes(word);
-  if (!read) {
-    fault(*value, key, read.error().message);
-  } else if (*read < least) {
-    fault(*value, key, word + " is too small; " + words(least) + " at least");
+void Section::read_bytes(const std::string& key, Bytes min, Bytes& out) {
+  const Tree* value = find(key);
+  std::string text;
+  if (value == nullptr || !read_scalar(*value, full_key(key), text)) return;
+  const auto parsed = parse_bytes(text);
+  if (!parsed) {
+    add_error(*value, key, parsed.error().message);
+  } else if (*parsed < min) {
+    add_error(*value, key, text + " is too small; " + format_bytes(min) + " at least");
   } else {
-    into = *read;
+    out = *parsed;
   }
 }
 
-void Section::texts(const std::string& key, std::vector<std::string>& into) {
-  const Tree* value = take(key);
+void Section::read_strings(const std::string& key, std::vector<std::string>& out) {
+  const Tree* value = find(key);
   if (value == nullptr) return;
   if (value->kind != Tree::Kind::List) {
-    fault(*value, key, std::string("is ") + name(value->kind) + "; write a list: [one, two]");
+    add_error(*value, key, std::string("is ") + describe_kind(value->kind) + "; write a list: [one, two]");
     return;
   }
   std::vector<std::string> all;
   for (std::size_t i = 0; i < value->items.size(); ++i) {
-    std::string word;
-    if (scalar(value->items[i], within(key) + "[" + std::to_string(i) + "]", word)) {
-      all.push_back(std::move(word));
+    std::string text;
+    if (read_scalar(value->items[i], full_key(key) + "[" + std::to_string(i) + "]", text)) {
+      all.push_back(std::move(text));
     }
   }
-  into = std::move(all);
+  out = std::move(all);
 }
 
-void Section::choice(const std::string& key, const std::vector<std::string>& words,
-                     const std::function<void(std::size_t)>& into) {
-  const Tree* value = take(key);
-  std::string word;
-  if (value == nullptr || !scalar(*value, within(key), word)) return;
-  const auto found = std::ranges::find(words, word);
-  if (found != words.end()) {
-    into(static_cast<std::size_t>(found - words.begin()));
+void Section::read_choice(const std::string& key, const std::vector<std::string>& choices,
+                     const std::function<void(std::size_t)>& set) {
+  const Tree* value = find(key);
+  std::string text;
+  if (value == nullptr || !read_scalar(*value, full_key(key), text)) return;
+  const auto found = std::ranges::find(choices, text);
+  if (found != choices.end()) {
+    set(static_cast<std::size_t>(found - choices.begin()));
     return;
   }
-  const auto meant = nearest(word, words);
-  fault(*value, key,
-        "\"" + word + "\" is not known; " +
-            (meant ? "did you mean " + *meant + "?" : "write " + joined(words)));
+  const auto suggestion = closest_match(text, choices);
+  add_error(*value, key,
+        "\"" + text + "\" is not known; " +
+            (suggestion ? "did you mean " + *suggestion + "?" : "write " + join_alternatives(choices)));
 }
 
-void Section::finish() {
+void Section::report_unknown_keys() {
   for (const Entry& entry : tree_.entries) {
-    if (std::ranges::find(known_, entry.key) != known_.end()) continue;
-    const auto meant = nearest(entry.key, known_);
-    std::vector<std::string> all = known_;
+    if (std::ranges::find(known_keys_, entry.key) != known_keys_.end()) continue;
+    const auto suggestion = closest_match(entry.key, known_keys_);
+    std::vector<std::string> all = known_keys_;
     std::ranges::sort(all);
-    faults_.add(entry.mark, within(entry.key),
-                meant ? "unknown key; did you mean " + *meant + "?"
-                      : "unknown key; known here: " + joined(all));
+    errors_.add(entry.location, full_key(entry.key),
+                suggestion ? "unknown key; did you mean " + *suggestion + "?"
+                      : "unknown key; known here: " + join_alternatives(all));
   }
 }
 

@@ -52,7 +52,7 @@ struct SoftLayerConfig {
   std::string user_data;  // path of a file
   std::string post_install;
   std::vector<std::string> tags;
-  bool over_public = false;                  // ssh goes over the public address
+  bool ssh_over_public = false;                  // ssh goes over the public address
   bool trust_first_use = false;              // there, too
   std::map<std::string, std::string> extra;  // further properties of the order, as JSON values
   std::map<std::string, int> lines;

@@ -7,7 +7,7 @@
 namespace skep::coordinator {
 namespace {
 
-constexpr const char* kHead =
+constexpr const char* kHeader =
     R"(# skep.yaml: one MariaDB Galera cluster, as it should be.  `skep up` makes it so; `skep plan` says
 # beforehand what that means.  Lines that begin with # show the default, or else an example.
 
@@ -144,9 +144,9 @@ constexpr const char* kCommon = R"(#   docker: 60%            # of the disk, or 
 
 }  // namespace
 
-std::string starter(ProviderKind provider, const std::string& cluster) {
-  constexpr std::array kOwn{kLocal, kHosts, kSoftLayer};
-  return kHead + ("cluster: " + cluster + "\n") + kOwn[static_cast<std::size_t>(provider)] +
+std::string starter_config(ProviderKind provider, const std::string& cluster) {
+  constexpr std::array kProviderSections{kLocal, kHosts, kSoftLayer};
+  return kHeader + ("cluster: " + cluster + "\n") + kProviderSections[static_cast<std::size_t>(provider)] +
          kLayout + (provider == ProviderKind::SoftLayer ? kXfs : kBtrfs) + kCommon;
 }
 

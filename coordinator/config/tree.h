@@ -9,7 +9,7 @@
 
 namespace skep::coordinator::config {
 
-struct Mark {
+struct Location {
   int line = 1;
   int column = 1;
 };
@@ -19,7 +19,7 @@ struct Entry;
 struct Tree {
   enum class Kind : std::uint8_t { Null, Scalar, List, Map };
   Kind kind = Kind::Null;
-  Mark mark;
+  Location location;
   std::string text;            // of a Scalar
   std::vector<Tree> items;     // of a List
   std::vector<Entry> entries;  // of a Map, in the order of the file; a key may stand twice
@@ -28,22 +28,22 @@ struct Tree {
 };
 
 struct Entry {
-  Mark mark;  // of the key
+  Location location;  // of the key
   std::string key;
   Tree value;
 };
 
-struct TreeFault {
-  Mark mark;
-  std::string words;
+struct SyntaxError {
+  Location location;
+  std::string message;
 };
 
-struct TreeRead {
+struct ParsedTree {
   Tree tree;
-  std::vector<TreeFault> faults;  // of the syntax; the tree is what was read before
+  std::vector<SyntaxError> errors;  // of the syntax; the tree is what was read before
 };
 
 /// Never fails and never throws; keeps to kConfigMax, kConfigDepth and kConfigPieces.
-TreeRead read_tree(std::string_view text);
+ParsedTree parse_tree(std::string_view text);
 
 }  // namespace skep::coordinator::config

@@ -8,7 +8,7 @@
 #include <utility>
 
 #include "coordinator/core/run_state.h"
-#include "coordinator/health/watch.h"
+#include "coordinator/health/health_monitor.h"
 
 namespace skep::coordinator {
 
@@ -16,13 +16,13 @@ class AgentSessions {
  public:
   /// `run` and `watch` must outlive this object; `watch` receives every new health sample. Agents
   /// whose version is not `agent_version` are marked for reinstallation, unless it is empty.
-  AgentSessions(RunState& run, Watch& watch, std::string agent_version)
-      : run_(run), watch_(watch), agent_version_(std::move(agent_version)) {}
+  AgentSessions(RunState& run, HealthMonitor& monitor, std::string agent_version)
+      : run_(run), monitor_(monitor), agent_version_(std::move(agent_version)) {}
 
   /// Handles one message from an agent. Returns true if it can affect a decision.
-  bool on_message(const Heard& event);
+  bool on_message(const MessageReceived& event);
   /// Records a new certificate. If signing failed and the node has none, the node is refused.
-  void on_signed(const Signed& event);
+  void on_signed(const CertificateSigned& event);
 
   /// Times out silent agents, at most once per kSilenceEvery. Returns true if a phase changed.
   bool detect_silent_agents();
@@ -38,9 +38,9 @@ class AgentSessions {
   void reconnect_relays();
 
   RunState& run_;
-  Watch& watch_;
+  HealthMonitor& monitor_;
   std::string agent_version_;
-  std::optional<Tick> silence_at_;  // When detect_silent_agents() last ran.
+  std::optional<Tick> silence_checked_at_;  // When detect_silent_agents() last ran.
 };
 
 }  // namespace skep::coordinator

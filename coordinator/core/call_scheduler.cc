@@ -11,19 +11,19 @@ namespace {
 
 /// Who watches for good asks the provider about a silent node no more often: it may stay silent for
 /// days, and a provider counts calls.
-constexpr Duration kWatchDescribes{30'000};
+constexpr Duration kMonitorDescribeInterval{30'000};
 
 std::optional<CallKind> call_for(Phase phase) {
   switch (phase) {
     case Phase::Absent:
       return CallKind::Order;
     case Phase::Booting:
-      return CallKind::Reach;
+      return CallKind::CheckSsh;
     case Phase::Reachable:
       return CallKind::Install;
     case Phase::Unknown:
     case Phase::Enrolled:
-    case Phase::Speaking:
+    case Phase::Online:
     case Phase::Lost:
     case Phase::Refused:
       break;
@@ -33,55 +33,55 @@ std::optional<CallKind> call_for(Phase phase) {
 
 }  // namespace
 
-std::vector<DueCall> due(const Fleet& fleet, Tick now) {
+std::vector<DueCall> due_calls(const Fleet& fleet, Tick now) {
   std::vector<DueCall> calls;
   for (const NodeState& node : fleet.nodes) {
     const auto kind = call_for(node.phase);
-    if (!kind || node.calls.busy || now < node.calls.again) continue;
+    if (!kind || node.calls.busy || now < node.calls.retry_at) continue;
     calls.push_back({*kind, node.name});
   }
   return calls;
 }
 
-bool describe_is_due(const Fleet& fleet, bool under_way, std::optional<Tick> last, Tick now,
-                     bool watches) {
-  if (under_way) return false;
-  const bool wanted = std::ranges::any_of(fleet.nodes, [&](const NodeState& node) {
+bool is_describe_due(const Fleet& fleet, bool in_flight, std::optional<Tick> last, Tick now,
+                     bool monitoring) {
+  if (in_flight) return false;
+  const bool needed = std::ranges::any_of(fleet.nodes, [&](const NodeState& node) {
     // Where ssh does not answer, the machine may have gone off again.
-    const bool doubtful =
+    const bool ssh_failing =
         (node.phase == Phase::Booting || node.phase == Phase::Reachable) && node.calls.failures > 0;
     // Nobody orders it while it is only watched: others may have switched it on.
-    const bool off = watches && (node.phase == Phase::Absent || node.phase == Phase::Booting);
-    return node.phase == Phase::Unknown || node.phase == Phase::Lost || doubtful || off;
+    const bool off = monitoring && (node.phase == Phase::Absent || node.phase == Phase::Booting);
+    return node.phase == Phase::Unknown || node.phase == Phase::Lost || ssh_failing || off;
   });
-  const Duration every = watches ? kWatchDescribes : kHeartbeat;
-  return wanted && (!last || now - *last >= every);
+  const Duration interval = monitoring ? kMonitorDescribeInterval : kHeartbeatInterval;
+  return needed && (!last || now - *last >= interval);
 }
 
-Duration wait_before(std::uint32_t failures, std::string_view node) {
-  Duration wait = kRetryFirst;
-  for (std::uint32_t i = 1; i < failures && wait < kRetryMost; ++i) wait *= 2;
-  wait = std::min(wait, kRetryMost);
-  std::uint32_t mixed = failures;
-  for (const char c : node) mixed = mixed * 31U + static_cast<unsigned char>(c);
-  constexpr std::uint32_t kParts = 64;
-  return wait + wait / 4 * static_cast<Duration::rep>(mixed % kParts) / kParts;
+Duration retry_delay(std::uint32_t failures, std::string_view node) {
+  Duration wait = kInitialRetryDelay;
+  for (std::uint32_t i = 1; i < failures && wait < kMaxRetryDelay; ++i) wait *= 2;
+  wait = std::min(wait, kMaxRetryDelay);
+  std::uint32_t hash = failures;
+  for (const char c : node) hash = hash * 31U + static_cast<unsigned char>(c);
+  constexpr std::uint32_t kJitterSteps = 64;
+  return wait + wait / 4 * static_cast<Duration::rep>(hash % kJitterSteps) / kJitterSteps;
 }
 
-void comes(Calls& calls, Tick now) {
-  calls = Calls{.comes = true, .again = now + kAskMachineEvery};
+void mark_call_pending(CallState& calls, Tick now) {
+  calls = CallState{.provisioning = true, .retry_at = now + kMachinePollInterval};
 }
 
-void failed(Calls& calls, std::string_view node, const std::string& words, Tick now) {
+void mark_call_failed(CallState& calls, std::string_view node, const std::string& message, Tick now) {
   ++calls.failures;
-  calls.comes = false;
-  calls.words = words;
-  calls.again = now + wait_before(calls.failures, node);
-  if (!calls.since) calls.since = now;
+  calls.provisioning = false;
+  calls.message = message;
+  calls.retry_at = now + retry_delay(calls.failures, node);
+  if (!calls.failing_since) calls.failing_since = now;
 }
 
-void succeeded(Calls& calls) {
-  calls = Calls{.busy = calls.busy};
+void mark_call_succeeded(CallState& calls) {
+  calls = CallState{.busy = calls.busy};
 }
 
 }  // namespace skep::coordinator

@@ -17,9 +17,9 @@
 namespace skep::coordinator {
 
 /// A machine that is being made: the provider answers from what it saw last.
-inline constexpr Duration kAskMachineEvery{5'000};
+inline constexpr Duration kMachinePollInterval{5'000};
 
-enum class CallKind : std::uint8_t { Order, Reach, Install };
+enum class CallKind : std::uint8_t { Order, CheckSsh, Install };
 
 struct DueCall {
   CallKind kind = CallKind::Order;
@@ -27,22 +27,22 @@ struct DueCall {
 };
 
 /// Of one node now; nothing while it is busy, waits to be tried again, or needs none.
-std::vector<DueCall> due(const Fleet& fleet, Tick now);
+std::vector<DueCall> due_calls(const Fleet& fleet, Tick now);
 
 /// All machines are described in one call: at first, and while a node is lost.  `watches`: for
 /// good, so less often, and those that are off are looked at, too.
-bool describe_is_due(const Fleet& fleet, bool under_way, std::optional<Tick> last, Tick now,
-                     bool watches = false);
+bool is_describe_due(const Fleet& fleet, bool in_flight, std::optional<Tick> last, Tick now,
+                     bool monitoring = false);
 
 /// After so many failures in a row: kRetryFirst doubling to kRetryMost, and up to
 /// a quarter more, which differs by name, so that nodes do not try in step.
-Duration wait_before(std::uint32_t failures, std::string_view node);
+Duration retry_delay(std::uint32_t failures, std::string_view node);
 
 /// Nothing failed, it is not there yet: asked after again at kAskMachineEvery.
-void comes(Calls& calls, Tick now);
+void mark_call_pending(CallState& calls, Tick now);
 
 /// A call failed; or succeeded, and the count begins anew.
-void failed(Calls& calls, std::string_view node, const std::string& words, Tick now);
-void succeeded(Calls& calls);
+void mark_call_failed(CallState& calls, std::string_view node, const std::string& message, Tick now);
+void mark_call_succeeded(CallState& calls);
 
 }  // namespace skep::coordinator

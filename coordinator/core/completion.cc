@@ -22,44 +22,44 @@ namespace skep::coordinator {
 namespace {
 
 /// A recovery that was asked for waits so long for nodes that were not named as missing.
-constexpr Duration kRecoverListen{30'000};
+constexpr Duration kRecoverConnectTimeout{30'000};
 /// A pause is told to agents that speak; they dial within a few seconds.
-constexpr Duration kPausePatience{15'000};
+constexpr Duration kPauseAckTimeout{15'000};
 /// Seeds of one run that came to nothing, before a person looks.
-constexpr std::size_t kSeedsMost = 3;
+constexpr std::size_t kMaxBootstrapAttempts = 3;
 
 RunOutcome failed_run(Error error, NodeId node = {}) {
   return {.error = std::move(error), .node = std::move(node)};
 }
 
 /// Of those that were begun after the first so many intents.
-std::vector<Intent> seeds_that_failed(const Record& record, std::size_t before) {
+std::vector<Intent> failed_bootstraps(const ClusterState& state, std::size_t first_index) {
   std::vector<Intent> failed;
-  for (const Intent& one : std::span(record.intents).subspan(before)) {
-    if (one.kind() == IntentKind::Bootstrap && one.state == IntentState::Failed)
-      failed.push_back(one);
+  for (const Intent& intent : std::span(state.intents).subspan(first_index)) {
+    if (intent.kind() == IntentKind::Bootstrap && intent.state == IntentState::Failed)
+      failed.push_back(intent);
   }
   return failed;
 }
 
 /// A reader has nothing more to wait for here.
-bool looked_at(const Record& record, const NodeState& node) {
+bool is_observed(const ClusterState& state, const NodeState& node) {
   if (node.phase == Phase::Absent || node.phase == Phase::Refused) return true;
-  if (!record.has(fact::kAgentKey.of(node.name))) return node.phase != Phase::Unknown;
-  if (node.phase != Phase::Speaking || !node.hello || node.samples == 0) return false;
-  return node.samples >= 2 || node.health->good_samples >= kGoodSamples;
+  if (!state.has(fact::kAgentKey.of(node.name))) return node.phase != Phase::Unknown;
+  if (node.phase != Phase::Online || !node.hello || node.samples == 0) return false;
+  return node.samples >= 2 || node.health->good_samples >= kMinGoodSamples;
 }
 
 /// A `down` that was broken off goes on first, and only those keep it from its end whom a recovery
 /// leaves out.
-bool down_waits_for_left_out(const Situation& situation) {
-  if (!takes_down(situation)) return false;
-  const std::vector<NodeId>& missing = situation.request.missing;
+bool teardown_blocked_by_excluded(const PolicyInput& input) {
+  if (!is_tearing_down(input)) return false;
+  const std::vector<NodeId>& missing = input.request.missing;
   bool waits = false;
-  for (const NodeState& node : situation.fleet.nodes) {
-    if (nothing_there(situation.record, node.name) || layers_off(node)) continue;
+  for (const NodeState& node : input.fleet.nodes) {
+    if (is_unenrolled(input.state, node.name) || is_torn_down(node)) continue;
     const bool named = std::ranges::find(missing, node.name) != missing.end();
-    if (!named || node.phase == Phase::Speaking) return false;
+    if (!named || node.phase == Phase::Online) return false;
     waits = true;
   }
   return waits;
@@ -68,18 +68,18 @@ bool down_waits_for_left_out(const Situation& situation) {
 }  // namespace
 
 std::optional<RunOutcome> CompletionChecker::check() {
-  switch (run_.request().aim) {
-    case Aim::Look:
+  switch (run_.request().kind) {
+    case OperationKind::Observe:
       return check_observe();
-    case Aim::Recover:
+    case OperationKind::Recover:
       return check_recover();
-    case Aim::Up:
+    case OperationKind::Up:
       return check_up();
-    case Aim::Down:
+    case OperationKind::Down:
       return check_down();
-    case Aim::Pause:
+    case OperationKind::Pause:
       return check_pause();
-    case Aim::Watch:
+    case OperationKind::Watch:
       break;
   }
   return std::nullopt;
@@ -87,28 +87,28 @@ std::optional<RunOutcome> CompletionChecker::check() {
 
 std::optional<RunOutcome> CompletionChecker::check_observe() const {
   if (run_.request().watch) return std::nullopt;
-  const Duration patience =
-      run_.request().patience.count() > 0 ? run_.request().patience : kLookPatience;
+  const Duration timeout =
+      run_.request().timeout.count() > 0 ? run_.request().timeout : kObserveTimeout;
   const bool all = std::ranges::all_of(
-      run_.fleet().nodes, [&](const NodeState& node) { return looked_at(run_.record(), node); });
-  if (all || run_.now().tick - run_.began().tick >= patience) return RunOutcome{};
+      run_.fleet().nodes, [&](const NodeState& node) { return is_observed(run_.state(), node); });
+  if (all || run_.now().tick - run_.started_at().tick >= timeout) return RunOutcome{};
   return std::nullopt;
 }
 
 std::optional<RunOutcome> CompletionChecker::check_up() const {
   if (auto outcome = check_unlisted_nodes()) return outcome;
-  if (auto error = run_.listening() ? alarm(run_.situation()) : std::nullopt) {
+  if (auto error = run_.listening() ? check_history(run_.policy_input()) : std::nullopt) {
     return failed_run(std::move(*error));
   }
-  const auto lost_seeds = seeds_that_failed(run_.record(), intents_before_);
-  if (lost_seeds.size() >= kSeedsMost) {
+  const auto failures = failed_bootstraps(run_.state(), intents_before_);
+  if (failures.size() >= kMaxBootstrapAttempts) {
     return failed_run({Code::TimedOut,
-                       "the seed came to nothing " + std::to_string(lost_seeds.size()) +
-                           " times: " + lost_seeds.back().outcome.message,
+                       "the seed came to nothing " + std::to_string(failures.size()) +
+                           " times: " + failures.back().outcome.message,
                        Reason::BootstrapFailed},
-                      lost_seeds.back().node);
+                      failures.back().node);
   }
-  if (auto error = outage(run_.situation())) return failed_run(std::move(*error));
+  if (auto error = check_outage(run_.policy_input())) return failed_run(std::move(*error));
   return check_nodes();
 }
 
@@ -116,88 +116,88 @@ std::optional<RunOutcome> CompletionChecker::check_nodes() const {
   bool all_done = true;
   // Of several reasons the one that a person must act on is the one to tell; then that of a node
   // itself, before those who wait for it.
-  const auto rank = [](const Outlook& one) {
-    return std::pair(one.error.code != Code::Refused, one.gated_at != Tick{});
+  const auto rank = [](const NodeProgress& progress) {
+    return std::pair(progress.error.code != Code::Refused, progress.gated_at != Tick{});
   };
-  std::optional<Outlook> worst;
-  NodeId who;
+  std::optional<NodeProgress> worst;
+  NodeId culprit;
   // Whoever waits for nodes that are left out or rest here waits for nothing that moves.
-  bool still = true;
+  bool stalled = true;
   std::optional<Error> gated;
-  NodeId who_waits;
+  NodeId gated_node;
   for (const NodeState& node : run_.fleet().nodes) {
     if (std::ranges::find(run_.request().missing, node.name) != run_.request().missing.end())
       continue;
     const bool resumed =
         std::ranges::find(run_.request().resume, node.name) != run_.request().resume.end();
-    if (paused(run_.record(), node.name) && !resumed) continue;
+    if (is_paused(run_.state(), node.name) && !resumed) continue;
     // A `down` that was broken off waits for others.
-    if (takes_down(run_.situation()) && layers_off(node)) {
+    if (is_tearing_down(run_.policy_input()) && is_torn_down(node)) {
       all_done = false;
       continue;
     }
-    const Outlook one = outlook(run_.situation(), node);
-    if (one.course == Course::Moves) return std::nullopt;
+    const NodeProgress progress = node_progress(run_.policy_input(), node);
+    if (progress.state == ProgressState::Progressing) return std::nullopt;
     // It would hold its permit for minutes after this command.
-    if (one.course == Course::Done && taken_back(run_.record(), node.name)) return std::nullopt;
-    all_done = all_done && one.course == Course::Done;
-    if (one.course == Course::Stuck && (!worst || rank(one) < rank(*worst))) {
-      worst = one;
+    if (progress.state == ProgressState::Done && is_permit_revoked(run_.state(), node.name)) return std::nullopt;
+    all_done = all_done && progress.state == ProgressState::Done;
+    if (progress.state == ProgressState::Stuck && (!worst || rank(progress) < rank(*worst))) {
+      worst = progress;
       // Every node is held by what lies on one of them: nobody is to clear the wrong one.
-      who = one.about.empty() ? node.name : one.about;
+      culprit = progress.culprit.empty() ? node.name : progress.culprit;
     }
-    if (one.course != Course::Gated) continue;
-    still = still && run_.now().tick - one.gated_at > kStillness;
-    gated = one.error;
-    who_waits = node.name;
+    if (progress.state != ProgressState::Gated) continue;
+    stalled = stalled && run_.now().tick - progress.gated_at > kStallTimeout;
+    gated = progress.error;
+    gated_node = node.name;
   }
   if (all_done) return RunOutcome{};
   std::optional<Error> error;
   if (worst) error = std::move(worst->error);
-  if (!error && gated && still) {
+  if (!error && gated && stalled) {
     error = gated;
-    who = who_waits;
+    culprit = gated_node;
   }
   if (!error) return std::nullopt;
-  const std::string rests = who_is_paused(run_.situation());
-  if (error->code == Code::TimedOut && !rests.empty()) {
-    error->message += "; it may wait for who is paused: `skep resume " + rests + "`";
+  const std::string paused_nodes = paused_node_names(run_.policy_input());
+  if (error->code == Code::TimedOut && !paused_nodes.empty()) {
+    error->message += "; it may wait for who is paused: `skep resume " + paused_nodes + "`";
   }
-  return RunOutcome{std::move(error), who, worst ? worst->lose_after : std::nullopt};
+  return RunOutcome{std::move(error), culprit, worst ? worst->lose_after : std::nullopt};
 }
 
 std::optional<RunOutcome> CompletionChecker::check_recover() {
-  const Intent* open = recovery(run_.record());
-  const bool is_it = open != nullptr && without(*open) == run_.request().missing;
-  recovery_started_ = recovery_started_ || is_it || recovered(run_.situation());
-  if (down_waits_for_left_out(run_.situation()) &&
-      run_.now().tick - run_.began().tick >= kRecoverListen) {
-    const Gate gate = may_recover(run_.situation());
-    return failed_run(refusal(gate.reason, gate.words));
+  const Intent* open = open_recovery(run_.state());
+  const bool matches_request = open != nullptr && excluded_nodes(*open) == run_.request().missing;
+  recovery_started_ = recovery_started_ || matches_request || is_recovery_complete(run_.policy_input());
+  if (teardown_blocked_by_excluded(run_.policy_input()) &&
+      run_.now().tick - run_.started_at().tick >= kRecoverConnectTimeout) {
+    const Gate gate = gate_recovery(run_.policy_input());
+    return failed_run(refusal(gate.reason, gate.message));
   }
   if (recovery_started_) return check_up();
-  const Gate gate = may_recover(run_.situation());
+  const Gate gate = gate_recovery(run_.policy_input());
   // A machine on its way gets the time that it would get from `up`.
-  const bool on_its_way = std::ranges::any_of(run_.fleet().nodes, [&](const NodeState& node) {
-    const bool climbs = node.phase == Phase::Booting || node.phase == Phase::Reachable;
+  const bool any_booting = std::ranges::any_of(run_.fleet().nodes, [&](const NodeState& node) {
+    const bool booting = node.phase == Phase::Booting || node.phase == Phase::Reachable;
     const bool named =
         std::ranges::find(run_.request().missing, node.name) != run_.request().missing.end();
-    return !named && climbs && !stuck(node, run_.now().tick);
+    return !named && booting && !stuck_error(node, run_.now().tick);
   });
-  const bool listens = on_its_way || run_.now().tick - run_.began().tick < kRecoverListen;
-  if (gate.open || (!gate.refused && listens)) return std::nullopt;
+  const bool keep_waiting = any_booting || run_.now().tick - run_.started_at().tick < kRecoverConnectTimeout;
+  if (gate.open || (!gate.refused && keep_waiting)) return std::nullopt;
   Error error = gate.error();
   if (!gate.refused) {
     error.message += "; nothing was changed.  What is gone for good can be left out: `" +
-                     recover_without(run_.config().provider, "NODE") + "`";
+                     recover_command(run_.config().provider, "NODE") + "`";
   }
   return failed_run(std::move(error));
 }
 
 /// Nothing is taken off under a YAML that lacks a node of the ledger.
 std::optional<RunOutcome> CompletionChecker::check_unlisted_nodes() const {
-  if (!takes_down(run_.situation())) return std::nullopt;
-  const std::string names = not_in_the_yaml(run_.situation());
+  if (!is_tearing_down(run_.policy_input())) return std::nullopt;
+  const std::string names = unlisted_node_names(run_.policy_input());
   if (names.empty()) return std::nullopt;
   return failed_run({Code::Refused,
                      "the ledger knows " + names + ", which " + run_.config().path +
@@ -209,18 +209,18 @@ std::optional<RunOutcome> CompletionChecker::check_unlisted_nodes() const {
 
 /// Each of the named ones has said that it rests.
 std::optional<RunOutcome> CompletionChecker::check_pause() const {
-  if (std::string words = pause_refused(run_.situation()); !words.empty()) {
-    return failed_run(refusal(Reason::ClusterStopped, std::move(words)));
+  if (std::string message = describe_pause_refusal(run_.policy_input()); !message.empty()) {
+    return failed_run(refusal(Reason::ClusterStopped, std::move(message)));
   }
   std::string silent;
   for (const NodeState& node : run_.fleet().nodes) {
     const bool named =
         std::ranges::find(run_.request().pause, node.name) != run_.request().pause.end();
-    const bool rests = node.sent && node.sent->paused && node.heard_goal >= node.assign.goal;
-    if (named && !rests) silent += (silent.empty() ? "" : ", ") + node.name.value;
+    const bool acknowledged = node.sent && node.sent->paused && node.acked_generation >= node.assign.generation;
+    if (named && !acknowledged) silent += (silent.empty() ? "" : ", ") + node.name.value;
   }
   if (silent.empty()) return RunOutcome{};
-  if (run_.now().tick - run_.began().tick < kPausePatience) return std::nullopt;
+  if (run_.now().tick - run_.started_at().tick < kPauseAckTimeout) return std::nullopt;
   return failed_run(
       {Code::Unavailable,
        silent + " did not hear of it yet. It is in the ledger: `skep pause` again, `skep up` or "
@@ -230,34 +230,34 @@ std::optional<RunOutcome> CompletionChecker::check_pause() const {
 
 std::optional<RunOutcome> CompletionChecker::check_down() {
   if (auto outcome = check_unlisted_nodes()) return outcome;
-  if (std::string words = held_by_pause(run_.situation(), "a `down`");
-      !words.empty() && !down_begun(run_.record())) {
-    return failed_run(refusal(Reason::NodePaused, std::move(words)));
+  if (std::string message = describe_blocking_pause(run_.policy_input(), "a `down`");
+      !message.empty() && !is_down_in_progress(run_.state())) {
+    return failed_run(refusal(Reason::NodePaused, std::move(message)));
   }
   const bool ever_up = std::ranges::any_of(run_.fleet().nodes, [&](const NodeState& node) {
-    return !nothing_there(run_.record(), node.name);
+    return !is_unenrolled(run_.state(), node.name);
   });
   // Where no agent was ever installed there is nothing to take off, and nobody to listen for.
   if (!run_.listening() && !ever_up) {
-    if (!down_done(run_.record())) run_.save(Put{{{fact::kDown, DownState::Done}}});
+    if (!is_down_complete(run_.state())) run_.save(Put{{{fact::kDown, DownState::Done}}});
   }
-  if (!takes_down(run_.situation())) return RunOutcome{};
-  if (order_of_stop(run_.situation(), run_.began().tick).step == StopStep::Listen)
+  if (!is_tearing_down(run_.policy_input())) return RunOutcome{};
+  if (stop_order(run_.policy_input(), run_.started_at().tick).step == StopStep::AwaitReports)
     return std::nullopt;
   std::optional<Error> error;
-  NodeId who;
+  NodeId culprit;
   std::string silent;
   for (const NodeState& node : run_.fleet().nodes) {
-    if (nothing_there(run_.record(), node.name) || layers_off(node)) continue;
-    const bool speaks = node.phase == Phase::Speaking;
-    const Outlook one = speaks ? outlook(run_.situation(), node) : Outlook{};
+    if (is_unenrolled(run_.state(), node.name) || is_torn_down(node)) continue;
+    const bool connected = node.phase == Phase::Online;
+    const NodeProgress progress = connected ? node_progress(run_.policy_input(), node) : NodeProgress{};
     // What stands in the way on one node may have gone by the time when all others are through.
-    if (speaks && one.course != Course::Stuck) return std::nullopt;
-    if (!error) who = node.name;
-    if (!speaks && !node.refused) {
+    if (connected && progress.state != ProgressState::Stuck) return std::nullopt;
+    if (!error) culprit = node.name;
+    if (!connected && !node.refused) {
       silent += (silent.empty() ? "" : ", ") + node.name.value;
     } else if (!error) {
-      error = speaks ? one.error : *node.refused;
+      error = connected ? progress.error : *node.refused;
     }
   }
   if (!silent.empty() && !error) {
@@ -268,7 +268,7 @@ std::optional<RunOutcome> CompletionChecker::check_down() {
   }
   // Otherwise all is off, and the next event writes that down.
   if (!error) return std::nullopt;
-  return failed_run(std::move(*error), who);
+  return failed_run(std::move(*error), culprit);
 }
 
 }  // namespace skep::coordinator

@@ -20,7 +20,7 @@ class CompletionChecker {
  public:
   /// `run` must outlive this object, and must not have saved anything yet.
   explicit CompletionChecker(RunState& run)
-      : run_(run), intents_before_(run.record().intents.size()) {}
+      : run_(run), intents_before_(run.state().intents.size()) {}
 
   /// Returns the outcome, or nullopt while the run should continue. Monitoring never completes.
   std::optional<RunOutcome> check();

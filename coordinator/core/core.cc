@@ -5,7 +5,7 @@
 #include "common/time.h"
 #include "coordinator/model/critical_path.h"
 #include "coordinator/policy/plan.h"
-#include "coordinator/policy/view_of.h"
+#include "coordinator/policy/view_builder.h"
 #include "coordinator/policy/why.h"
 
 namespace skep::coordinator {
@@ -13,24 +13,24 @@ namespace {
 
 /// What time alone changes of plans, goals and ends has limits of many seconds: it is weighed so
 /// often.  Calls that are due are looked for at every turn.
-constexpr Duration kWeighEvery{1'000};
+constexpr Duration kEvaluationInterval{1'000};
 /// Verdicts are made anew so often, and at once when a member or a node turns: durations here are
 /// of seconds, and a fleet is large.
-constexpr Duration kJudgeEvery{1'000};
+constexpr Duration kHealthInterval{1'000};
 
 }  // namespace
 
-Core::Core(Config config, Request request, Record record, Keys keys, std::string agent_version,
+Core::Core(Config config, Request request, ClusterState state, ClusterKeys keys, std::string agent_version,
            Now now)
-    : run_(std::move(config), std::move(request), std::move(record), now),
+    : run_(std::move(config), std::move(request), std::move(state), now),
       machines_(run_, std::move(keys.coordinator_key)),
-      sessions_(run_, watch_, std::move(agent_version)),
+      sessions_(run_, monitor_, std::move(agent_version)),
       publisher_(run_, {.ca_certificate = std::move(keys.ca_certificate),
                         .gossip_key = std::move(keys.gossip_key),
                         .root_password = std::move(keys.root_password)}),
       completion_(run_) {}
 
-std::vector<Act> Core::on(std::span<const Event> events, Now now) {
+std::vector<Action> Core::handle(std::span<const Event> events, Now now) {
   run_.set_now(now);
   if (finished()) return {};
   bool changed = false;
@@ -39,7 +39,7 @@ std::vector<Act> Core::on(std::span<const Event> events, Now now) {
   }
   if (!finished() && sessions_.detect_silent_agents()) changed = true;
   // Evaluation is expensive. Without new input, it only has to notice timeouts.
-  if (changed || !evaluated_at_ || now.tick - *evaluated_at_ >= kWeighEvery) evaluate();
+  if (changed || !evaluated_at_ || now.tick - *evaluated_at_ >= kEvaluationInterval) evaluate();
   if (!finished()) machines_.start_due_calls();
   return run_.take_effects();
 }
@@ -49,16 +49,16 @@ bool Core::dispatch(const Event& event) {
     Core& core;
     MachineManager& machines;
     void operator()(const Started&) const { core.finish_on_error(machines.on_started()); }
-    void operator()(const Prepared& e) const { core.finish_on_error(machines.on_prepared(e)); }
+    void operator()(const EnvironmentPrepared& e) const { core.finish_on_error(machines.on_prepared(e)); }
     void operator()(const Listening& e) const { core.finish_on_error(machines.on_listening(e)); }
-    void operator()(const Described& e) const { core.finish_on_error(machines.on_described(e)); }
-    void operator()(const Ordered& e) const { machines.on_ordered(e); }
-    void operator()(const Reached& e) const { machines.on_reached(e); }
-    void operator()(const Installed& e) const { machines.on_installed(e); }
-    void operator()(const Signed& e) const { core.sessions_.on_signed(e); }
-    void operator()(const Heard&) const {}
-    void operator()(const Tock&) const {}
-    void operator()(const Stopped&) const {
+    void operator()(const MachinesDescribed& e) const { core.finish_on_error(machines.on_described(e)); }
+    void operator()(const MachineOrdered& e) const { machines.on_ordered(e); }
+    void operator()(const SshChecked& e) const { machines.on_ssh_checked(e); }
+    void operator()(const AgentInstalled& e) const { machines.on_installed(e); }
+    void operator()(const CertificateSigned& e) const { core.sessions_.on_signed(e); }
+    void operator()(const MessageReceived&) const {}
+    void operator()(const TimerTick&) const {}
+    void operator()(const Interrupted&) const {
       core.interrupted_ = true;
       core.finish_on_error(
           Error{Code::Unavailable,
@@ -66,8 +66,8 @@ bool Core::dispatch(const Event& event) {
                 Reason::Interrupted});
     }
   };
-  if (std::holds_alternative<Tock>(event)) return false;
-  if (const auto* message = std::get_if<Heard>(&event)) return sessions_.on_message(*message);
+  if (std::holds_alternative<TimerTick>(event)) return false;
+  if (const auto* message = std::get_if<MessageReceived>(&event)) return sessions_.on_message(*message);
   std::visit(Handler{*this, machines_}, event);
   return true;
 }
@@ -75,7 +75,7 @@ bool Core::dispatch(const Event& event) {
 void Core::evaluate() {
   const Tick now = run_.now().tick;
   evaluated_at_ = now;
-  if (run_.take_health_invalid() || now - health_evaluated_at_ >= kJudgeEvery) {
+  if (run_.take_health_invalid() || now - health_evaluated_at_ >= kHealthInterval) {
     health_evaluated_at_ = now;
     sessions_.sign_due_certificates();
     evaluate_health();
@@ -87,23 +87,23 @@ void Core::evaluate() {
 }
 
 void Core::evaluate_health() {
-  for (const Condition& critical : watch_.look(run_.situation())) {
-    if (run_.request().aim != Aim::Watch) continue;
-    if (critical.stays)
-      run_.save(Put{{{fact::kLatchedCondition.of(to_string(critical.reason)), critical.words}}});
-    run_.log_event(critical.node, "", EventKind::HealthCritical, critical.words);
+  for (const Condition& critical : monitor_.evaluate(run_.policy_input())) {
+    if (run_.request().kind != OperationKind::Watch) continue;
+    if (critical.latched)
+      run_.save(Put{{{fact::kLatchedCondition.of(to_string(critical.reason)), critical.message}}});
+    run_.log_event(critical.node, "", EventKind::HealthCritical, critical.message);
   }
 }
 
 void Core::log_stage_changes() {
   if (!run_.may_write()) return;
   for (const NodeState& node : run_.fleet().nodes) {
-    const protocol::Stage stage = shown_stage(run_.situation(), node);
-    const auto [place, fresh] = stages_.try_emplace(node.name, stage);
-    if (!fresh && place->second == stage) continue;
-    place->second = stage;
+    const protocol::Stage stage = displayed_stage(run_.policy_input(), node);
+    const auto [entry, inserted] = stages_.try_emplace(node.name, stage);
+    if (!inserted && entry->second == stage) continue;
+    entry->second = stage;
     // Who watches finds things as they were.
-    if (fresh && (stage == protocol::Stage::Ordered || run_.request().aim == Aim::Watch)) continue;
+    if (inserted && (stage == protocol::Stage::Ordered || run_.request().kind == OperationKind::Watch)) continue;
     run_.log_event(node.name, "", EventKind::StageReached, std::string(protocol::to_string(stage)));
   }
 }
@@ -122,57 +122,57 @@ void Core::record_run_summary(bool succeeded) {
   if (!run_.may_write()) return;
   Put put;
   for (const NodeState& node : run_.fleet().nodes) {
-    if (node.phase != Phase::Speaking || !node.heard) continue;
-    const auto seen = run_.now().utc - (run_.now().tick - *node.heard);
-    put.facts.set(fact::kLastSeen.of(node.name), seen);
-    put.facts.set(fact::kLastStage.of(node.name), shown_stage(run_.situation(), node));
+    if (node.phase != Phase::Online || !node.last_seen) continue;
+    const auto last_seen = run_.now().utc - (run_.now().tick - *node.last_seen);
+    put.facts.set(fact::kLastSeen.of(node.name), last_seen);
+    put.facts.set(fact::kLastStage.of(node.name), displayed_stage(run_.policy_input(), node));
   }
   // A person has acted; what differs still is found again.
-  if ((run_.request().climbs() || run_.request().aim == Aim::Down) && succeeded) {
+  if ((run_.request().brings_up() || run_.request().kind == OperationKind::Down) && succeeded) {
     for (const Reason reason : kLatchedReasons) {
       const auto key = fact::kLatchedCondition.of(to_string(reason));
-      if (run_.record().has(key)) put.facts.unset(key);
+      if (run_.state().has(key)) put.facts.unset(key);
     }
   }
   // What a whole bring-up took tells the next one how long it has to go.
-  if (run_.request().aim == Aim::Up && succeeded && changes() > 0) {
-    const Utc ends = run_.began().utc + (run_.now().tick - run_.began().tick);
-    for (const auto& [what, took] : durations(spans(run_.events(), run_.began().utc, ends))) {
-      put.facts.set(fact::kStepDuration.of(what), took);
+  if (run_.request().kind == OperationKind::Up && succeeded && changes() > 0) {
+    const Utc finished_at = run_.started_at().utc + (run_.now().tick - run_.started_at().tick);
+    for (const auto& [step, duration] : longest_durations(build_spans(run_.events(), run_.started_at().utc, finished_at))) {
+      put.facts.set(fact::kStepDuration.of(step), duration);
     }
   }
   if (!run_.listening() && put.facts.empty()) return;
-  if (auto planned = plan_position(run_.situation())) {
+  if (auto planned = plan_high_water_mark(run_.policy_input())) {
     run_.save(std::move(planned->entries));
   }
   if (!put.facts.empty()) run_.save(std::move(put));
 }
 
 std::uint32_t Core::changes() const {
-  std::uint32_t all = machines_.changes();
+  std::uint32_t total = machines_.changes();
   for (const NodeState& node : run_.fleet().nodes) {
-    for (const auto& [name, room] : node.rooms) all += room.changes;
+    for (const auto& [name, reconciler] : node.reconcilers) total += reconciler.changes;
   }
-  return all;
+  return total;
 }
 
 View Core::view(Now now) const {
-  Situation seen = run_.situation();
-  seen.now = now;
-  View view = view_of(seen, run_.events(), run_.began());
-  view.verdict = watch_.of_cluster(run_.fleet(), now.tick);
+  PolicyInput input = run_.policy_input();
+  input.now = now;
+  View view = build_view(input, run_.events(), run_.started_at());
+  view.verdict = monitor_.cluster_health(run_.fleet(), now.tick);
   for (NodeView& node : view.nodes) {
-    node.verdict = watch_.of(*run_.fleet().find(node.name), now.tick);
+    node.verdict = monitor_.node_health(*run_.fleet().find(node.name), now.tick);
     explain_verdict(node);
   }
   view.changes = changes();
   if (outcome_) {
-    view.failed = outcome_->error;
+    view.error = outcome_->error;
     view.failed_node = outcome_->node.value;
     view.lose_after = outcome_->lose_after;
   }
   view.interrupted = interrupted_;
-  view.recovers = completion_.recovery_started();
+  view.recovering = completion_.recovery_started();
   return view;
 }
 

@@ -19,13 +19,13 @@
 #include "coordinator/core/machine_manager.h"
 #include "coordinator/core/run_state.h"
 #include "coordinator/core/spec_publisher.h"
-#include "coordinator/health/watch.h"
+#include "coordinator/health/health_monitor.h"
 #include "coordinator/model/view.h"
 
 namespace skep::coordinator {
 
 /// What is made once and kept in files, beside the ledger.
-struct Keys {
+struct ClusterKeys {
   std::string ca_certificate;
   Secret gossip_key;
   Secret root_password;
@@ -35,15 +35,15 @@ struct Keys {
 class Core {
  public:
   /// `record` is the ledger as read at `now`. The core applies its own Save effects to this copy.
-  Core(Config config, Request request, Record record, Keys keys, std::string agent_version,
+  Core(Config config, Request request, ClusterState state, ClusterKeys keys, std::string agent_version,
        Now now);
   Core(const Core&) = delete;
   Core& operator=(const Core&) = delete;
 
   /// Handles `events` and returns the effects to execute, in order. Policy is evaluated once per
   /// call, so pass events that arrived together in one call. Returns nothing once finished().
-  std::vector<Act> on(std::span<const Event> events, Now now);
-  std::vector<Act> on(const Event& event, Now now) { return on(std::span(&event, 1), now); }
+  std::vector<Action> handle(std::span<const Event> events, Now now);
+  std::vector<Action> handle(const Event& event, Now now) { return handle(std::span(&event, 1), now); }
   View view(Now now) const;
   bool finished() const { return outcome_.has_value(); }
 
@@ -59,7 +59,7 @@ class Core {
   std::uint32_t changes() const;
 
   RunState run_;
-  Watch watch_;
+  HealthMonitor monitor_;
   MachineManager machines_;
   AgentSessions sessions_;
   SpecPublisher publisher_;

@@ -17,69 +17,69 @@ namespace skep::coordinator {
 
 // What the core is told.
 struct Started {};
-struct Prepared {
-  Result<Ground> ground;
+struct EnvironmentPrepared {
+  Result<ProviderEnvironment> environment;
 };
 struct Listening {
   Result<std::string> endpoint;  // "tcp://10.77.0.1:7411", with the port that was found
 };
-struct Described {
+struct MachinesDescribed {
   Result<std::vector<Machine>> machines;
 };
-struct Ordered {
+struct MachineOrdered {
   NodeId node;
   Result<Machine> machine;
 };
-struct Reached {
+struct SshChecked {
   NodeId node;
-  Result<void> answer;
+  Result<void> result;
 };
-struct Installed {
+struct AgentInstalled {
   NodeId node;
-  Result<Enrolled> enrolled;
+  Result<EnrollmentResult> result;
 };
-struct Heard {
+struct MessageReceived {
   NodeId node;  // as the transport knows it
   protocol::Message message;
 };
-struct Signed {
+struct CertificateSigned {
   NodeId node;
   std::string request;
   Result<std::string> certificate;
-  Utc until;  // it expires then
+  Utc expires_at;  // it expires then
 };
-struct Tock {};     // time passes: at least every kLoopWait
-struct Stopped {};  // the operator's Ctrl-C
+struct TimerTick {};     // time passes: at least every kLoopWait
+struct Interrupted {};  // the operator's Ctrl-C
 
-using Event = std::variant<Started, Prepared, Listening, Described, Ordered, Reached, Installed,
-                           Heard, Signed, Tock, Stopped>;
+using Event = std::variant<Started, EnvironmentPrepared, Listening, MachinesDescribed, MachineOrdered, SshChecked, AgentInstalled,
+                           MessageReceived, CertificateSigned, TimerTick, Interrupted>;
 
 // What the core wants done.
-struct Prepare {};
+struct PrepareEnvironment {};
 struct Listen {
   std::string address;     // of the ground
   std::uint16_t port = 0;  // 0: find one
 };
-struct Describe {};
-struct Order {
+struct DescribeMachines {};
+struct OrderMachine {
   NodeId node;
 };
-struct Reach {
+struct CheckSsh {
   Machine machine;
 };
-struct Install {
+struct InstallAgent {
   Machine machine;
-  Home home;
+  AgentEnrollment enrollment;
 };
-struct Admit {
+struct AuthorizeAgent {
   NodeId node;
   std::string key;
 };
 /// Its agent cannot dial us: `ssh NODE skep-agent relay` joins it to our own socket.
-struct Bridge {
+struct OpenRelay {
   Machine machine;
 };
-struct Sign {
+struct SignCertificate {
   NodeId node;
   std::string address;
   std::string request;
@@ -91,12 +91,12 @@ struct Send {
 struct Save {
   std::vector<Entry> entries;  // all or none
 };
-struct Tell {
+struct LogEvent {
   LedgerEvent event;
 };
 struct Finish {};  // view() is the result
 
-using Act = std::variant<Prepare, Listen, Describe, Order, Reach, Install, Admit, Bridge, Sign,
-                         Send, Save, Tell, Finish>;
+using Action = std::variant<PrepareEnvironment, Listen, DescribeMachines, OrderMachine, CheckSsh, InstallAgent, AuthorizeAgent, OpenRelay, SignCertificate,
+                         Send, Save, LogEvent, Finish>;
 
 }  // namespace skep::coordinator

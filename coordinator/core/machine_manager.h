@@ -22,15 +22,15 @@ class MachineManager {
 
   /// Handlers for events that concern all nodes. An error ends the run.
   Result<void> on_started();
-  Result<void> on_prepared(const Prepared& event);
+  Result<void> on_prepared(const EnvironmentPrepared& event);
   Result<void> on_listening(const Listening& event);
-  Result<void> on_described(const Described& event);
+  Result<void> on_described(const MachinesDescribed& event);
 
   /// Handlers for the result of a call for one node. Code::Refused stops work on that node; any
   /// other error is retried with backoff.
-  void on_ordered(const Ordered& event);
-  void on_reached(const Reached& event);
-  void on_installed(const Installed& event);
+  void on_ordered(const MachineOrdered& event);
+  void on_ssh_checked(const SshChecked& event);
+  void on_installed(const AgentInstalled& event);
 
   /// Emits the calls that are due. Each node has at most one call in flight.
   void start_due_calls();
@@ -40,7 +40,7 @@ class MachineManager {
 
  private:
   void upgrade_agents();
-  void start_call(const DueCall& one);
+  void start_call(const DueCall& call);
 
   RunState& run_;
   std::string coordinator_key_;

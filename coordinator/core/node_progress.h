@@ -5,25 +5,25 @@
 #include <cstdint>
 #include <optional>
 
-#include "coordinator/model/situation.h"
+#include "coordinator/model/policy_input.h"
 
 namespace skep::coordinator {
 
-enum class Course : std::uint8_t {
+enum class ProgressState : std::uint8_t {
   Done,   // The node has reached the requested stage.
-  Moves,  // The node is making progress.
+  Progressing,  // The node is making progress.
   Gated,  // The node is waiting for other nodes.
   Stuck,  // The node will not get further without an operator.
 };
 
-struct Outlook {
-  Course course = Course::Moves;
+struct NodeProgress {
+  ProgressState state = ProgressState::Progressing;
   Error error;    // Stuck or Gated: the error to report if the run ends because of this node.
   Tick gated_at;  // When the node began to wait for others; zero if the problem is its own.
-  NodeId about;   // The node that needs the operator, if a gate names one.
+  NodeId culprit;   // The node that needs the operator, if a gate names one.
   std::optional<std::int64_t> lose_after;  // See Gate::lose_after.
 };
 
-Outlook outlook(const Situation& situation, const NodeState& node);
+NodeProgress node_progress(const PolicyInput& input, const NodeState& node);
 
 }  // namespace skep::coordinator

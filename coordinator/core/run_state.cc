@@ -18,7 +18,7 @@ EventKind event_for_phase(Phase phase) {
       return EventKind::NodeReachable;
     case Phase::Enrolled:
       return EventKind::NodeEnrolled;
-    case Phase::Speaking:
+    case Phase::Online:
       return EventKind::NodeOnline;
     case Phase::Lost:
       return EventKind::NodeLost;
@@ -31,60 +31,60 @@ EventKind event_for_phase(Phase phase) {
 }
 
 /// Events of this run that bars and critical path are made from: 64 nodes, 16 rooms, 8 each.
-constexpr std::size_t kRunEventsMax = 8'192;
+constexpr std::size_t kMaxRunEvents = 8'192;
 
 }  // namespace
 
-RunState::RunState(Config config, Request request, Record record, Now now)
-    : config_(in_order(std::move(config), record)),
+RunState::RunState(Config config, Request request, ClusterState state, Now now)
+    : config_(sort_by_node_number(std::move(config), state)),
       request_(std::move(request)),
-      record_(std::move(record)),
+      state_(std::move(state)),
       fleet_(make_fleet(config_, now.tick)),
-      began_(now),
+      started_at_(now),
       now_(now) {}
 
-void RunState::set_environment(Ground environment) {
+void RunState::set_environment(ProviderEnvironment environment) {
   environment_ = std::move(environment);
   ++revision_;
 }
 
-Situation RunState::situation() const {
-  return {.config = config_, .request = request_, .record = record_, .fleet = fleet_, .now = now_};
+PolicyInput RunState::policy_input() const {
+  return {.config = config_, .request = request_, .state = state_, .fleet = fleet_, .now = now_};
 }
 
 void RunState::save(std::vector<Entry> entries) {
   ++revision_;
-  for (const Entry& entry : entries) record_.apply(entry);
+  for (const Entry& entry : entries) state_.apply(entry);
   emit(Save{std::move(entries)});
 }
 
-void RunState::log_event(const NodeId& node, const std::string& room, EventKind kind,
-                         const std::string& words, Duration took) {
+void RunState::log_event(const NodeId& node, const std::string& reconciler, EventKind kind,
+                         const std::string& message, Duration duration) {
   LedgerEvent event{
-      .at = now_.utc, .node = node, .room = room, .kind = kind, .words = words, .took = took};
-  if (may_write()) emit(Tell{event});
+      .at = now_.utc, .node = node, .reconciler = reconciler, .kind = kind, .message = message, .duration = duration};
+  if (may_write()) emit(LogEvent{event});
   // Bars are of a run that ends, and as long as things took: clocks jump.
-  if (events_.size() >= kRunEventsMax || request_.aim == Aim::Watch) return;
-  event.at = began_.utc + (now_.tick - began_.tick);
+  if (events_.size() >= kMaxRunEvents || request_.kind == OperationKind::Watch) return;
+  event.at = started_at_.utc + (now_.tick - started_at_.tick);
   events_.push_back(std::move(event));
 }
 
-void RunState::transition(NodeState& node, Happening happening) {
+void RunState::transition(NodeState& node, PhaseEvent trigger) {
   const Phase before = node.phase;
-  happen(node, happening, now_.tick);
+  advance_phase(node, trigger, now_.tick);
   if (node.phase != before) {
     invalidate_health();
     log_event(
         node.name, "", event_for_phase(node.phase),
-        node.phase == Phase::Refused && node.refused ? one_line(*node.refused) : node.phase_words);
-    const bool dials = node.phase == Phase::Enrolled && node.machine;
-    if (dials && uses_relay() && listening()) emit(Bridge{*node.machine});
+        node.phase == Phase::Refused && node.refused ? one_line(*node.refused) : node.phase_message);
+    const bool awaiting_agent = node.phase == Phase::Enrolled && node.machine;
+    if (awaiting_agent && uses_relay() && listening()) emit(OpenRelay{*node.machine});
   }
 }
 
 void RunState::refuse(NodeState& node, Error error) {
   node.refused = std::move(error);
-  transition(node, Happening::Refusal);
+  transition(node, PhaseEvent::Refusal);
 }
 
 }  // namespace skep::coordinator

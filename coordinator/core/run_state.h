@@ -9,34 +9,34 @@
 #include <vector>
 
 #include "coordinator/core/events.h"
-#include "coordinator/model/situation.h"
+#include "coordinator/model/policy_input.h"
 
 namespace skep::coordinator {
 
 class RunState {
  public:
   /// `record` is the content of the ledger when the run starts at `now`.
-  RunState(Config config, Request request, Record record, Now now);
+  RunState(Config config, Request request, ClusterState state, Now now);
 
   const Config& config() const { return config_; }
   const Request& request() const { return request_; }
   /// Returns the ledger's content, including entries that are queued but not yet written.
-  const Record& record() const { return record_; }
+  const ClusterState& state() const { return state_; }
   const Fleet& fleet() const { return fleet_; }
   Fleet& fleet() { return fleet_; }
   /// Returns the input of policy functions. The result refers to this object.
-  Situation situation() const;
+  PolicyInput policy_input() const;
   /// Returns false for a read-only run, which must not change the ledger or any node.
-  bool may_write() const { return request_.aim != Aim::Look; }
+  bool may_write() const { return request_.kind != OperationKind::Observe; }
 
-  const Now& began() const { return began_; }
+  const Now& started_at() const { return started_at_; }
   /// Returns the time of the events that are being handled.
   const Now& now() const { return now_; }
   void set_now(Now now) { now_ = now; }
 
   /// Returns the provider's network environment. It is empty until set_environment() is called.
-  const Ground& environment() const { return environment_; }
-  void set_environment(Ground environment);
+  const ProviderEnvironment& environment() const { return environment_; }
+  void set_environment(ProviderEnvironment environment);
   /// Returns true if agents cannot dial the coordinator and must be relayed over SSH.
   bool uses_relay() const { return environment_.listen.empty(); }
   /// Returns true once the socket for agents is bound.
@@ -46,19 +46,19 @@ class RunState {
   std::uint64_t revision() const { return revision_; }
 
   /// Queues an effect. Effects are executed in the order in which they were queued.
-  void emit(Act effect) { effects_.push_back(std::move(effect)); }
-  std::vector<Act> take_effects() { return std::exchange(effects_, {}); }
+  void emit(Action effect) { effects_.push_back(std::move(effect)); }
+  std::vector<Action> take_effects() { return std::exchange(effects_, {}); }
   /// Applies `entries` to record() and queues one atomic ledger write for them.
   void save(std::vector<Entry> entries);
   void save(Entry entry) { save(std::vector{std::move(entry)}); }
   /// Adds an entry to the event log. An empty `node` means the whole cluster.
-  void log_event(const NodeId& node, const std::string& room, EventKind kind,
-                 const std::string& words, Duration took = Duration{0});
+  void log_event(const NodeId& node, const std::string& reconciler, EventKind kind,
+                 const std::string& message, Duration duration = Duration{0});
   /// Returns the events logged in this run, timed by the monotonic clock.
   const std::vector<LedgerEvent>& events() const { return events_; }
 
   /// Applies the phase table to `node`, and logs the new phase if it changed.
-  void transition(NodeState& node, Happening happening);
+  void transition(NodeState& node, PhaseEvent trigger);
   /// Stops work on `node` for the rest of the run, because `error` needs an operator.
   void refuse(NodeState& node, Error error);
 
@@ -70,15 +70,15 @@ class RunState {
  private:
   Config config_;
   Request request_;
-  Record record_;
+  ClusterState state_;
   Fleet fleet_;
-  Now began_;
+  Now started_at_;
   Now now_;
-  Ground environment_;
+  ProviderEnvironment environment_;
   bool listening_ = false;
   bool health_invalid_ = true;
   std::uint64_t revision_ = 0;
-  std::vector<Act> effects_;
+  std::vector<Action> effects_;
   std::vector<LedgerEvent> events_;
 };
 

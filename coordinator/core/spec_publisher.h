@@ -16,7 +16,7 @@ class SpecPublisher {
  public:
   /// `run` must outlive this object. `means` holds the credentials that go into every spec; its
   /// environment is taken from `run`.
-  SpecPublisher(RunState& run, Means means) : run_(run), means_(std::move(means)) {}
+  SpecPublisher(RunState& run, SpecEnvironment inputs) : run_(run), inputs_(std::move(inputs)) {}
 
   /// Records all pending decisions, then sends the specs that changed or are unacknowledged. Does
   /// nothing before the coordinator listens, or if this run must not instruct agents.
@@ -30,10 +30,10 @@ class SpecPublisher {
   void send_spec(NodeState& node, protocol::NodeSpec spec);
 
   RunState& run_;
-  Means means_;
+  SpecEnvironment inputs_;
   protocol::NodeSpec common_;                     // Cached part that is the same for all nodes.
   std::optional<std::uint64_t> common_revision_;  // The RunState::revision() it was built from.
-  std::optional<Tick> position_at_;               // When the high-water mark was last checked.
+  std::optional<Tick> high_water_checked_at_;               // When the high-water mark was last checked.
 };
 
 }  // namespace skep::coordinator

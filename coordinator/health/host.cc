@@ -13,120 +13,120 @@
 namespace skep::coordinator {
 namespace {
 
-constexpr Duration kLostCritical{30'000};
+constexpr Duration kAgentSilentCriticalAfter{30'000};
 
-constexpr Duration kFullWarns{std::chrono::hours(24)};
-constexpr Duration kFullCritical{std::chrono::hours(4)};
+constexpr Duration kTimeToFullWarning{std::chrono::hours(24)};
+constexpr Duration kTimeToFullCritical{std::chrono::hours(4)};
 /// galera.md 4.2, I2: beyond 85 % nothing else is taken out.
-constexpr std::uint32_t kVolumeWarns = 85;
-constexpr std::uint32_t kVolumeCritical = 95;
+constexpr std::uint32_t kVolumeWarningPercent = 85;
+constexpr std::uint32_t kVolumeCriticalPercent = 95;
 /// Raft and leases bear seconds, certificates minutes.
-constexpr Duration kClockCritical{5'000};
-constexpr Duration kClockHolds{30'000};
+constexpr Duration kCriticalClockOffset{5'000};
+constexpr Duration kClockSkewGrace{30'000};
 /// The agent looks at that every few minutes, and after a boot the first answer takes some.
-constexpr Duration kClockUnkept{15 * 60'000};
+constexpr Duration kUnsynchronizedWarnAfter{15 * 60'000};
 constexpr Duration kCertificateCritical{std::chrono::hours(24 * 7)};
 /// An engine is asked every 30 s: one that was being restarted then answers the next look.
-constexpr Duration kEngineWarns{35'000};
-constexpr Duration kEngineCritical{65'000};
+constexpr Duration kDockerWarnAfter{35'000};
+constexpr Duration kDockerCriticalAfter{65'000};
 /// Words of drift shown of one node.
-constexpr std::size_t kDriftShown = 8;
+constexpr std::size_t kMaxDriftConditions = 8;
 
 /// "14:00 UTC on 2026-11-25": the hour in which it will be full.
-std::string hour(Utc at) {
-  const std::string text = rfc3339(at);
+std::string format_hour(Utc at) {
+  const std::string text = format_rfc3339(at);
   return text.substr(11, 2) + ":00 UTC on " + text.substr(0, 10);
 }
 
-void look_at_volumes(const protocol::Health& health, const Trend& trend, Now now,
-                     Conditions& found) {
+void check_volumes(const protocol::Health& health, const Trend& trend, Now now,
+                     Conditions& conditions) {
   for (const auto& [name, percent] : health.disk_percent) {
-    if (percent < kVolumeWarns) continue;
-    const std::string words = fmt::format("volume {} is {} % full", name, percent);
-    if (percent >= kVolumeCritical) {
-      found.alarm(Reason::VolumeAlmostFull, words).subject = name;
+    if (percent < kVolumeWarningPercent) continue;
+    const std::string message = fmt::format("volume {} is {} % full", name, percent);
+    if (percent >= kVolumeCriticalPercent) {
+      conditions.critical(Reason::VolumeAlmostFull, message).subject = name;
     } else {
-      found.warn(Reason::VolumeAlmostFull, words).subject = name;
+      conditions.warn(Reason::VolumeAlmostFull, message).subject = name;
     }
   }
   for (const auto& [name, volume] : health.volumes) {
-    const auto left = trend.full_in(name);
-    if (!left || *left > kFullWarns) continue;
-    const std::string words = fmt::format("volume {} fills up and will be full by {}", name,
-                                          hour(now.utc + *left + std::chrono::hours(1)));
-    if (*left <= kFullCritical) {
-      found.alarm(Reason::VolumeFillingUp, words).subject = name;
+    const auto left = trend.time_until_full(name);
+    if (!left || *left > kTimeToFullWarning) continue;
+    const std::string message = fmt::format("volume {} fills up and will be full by {}", name,
+                                          format_hour(now.utc + *left + std::chrono::hours(1)));
+    if (*left <= kTimeToFullCritical) {
+      conditions.critical(Reason::VolumeFillingUp, message).subject = name;
     } else {
-      found.warn(Reason::VolumeFillingUp, words).subject = name;
+      conditions.warn(Reason::VolumeFillingUp, message).subject = name;
     }
   }
 }
 
-void look_at_time(const protocol::Health& health, Conditions& found) {
-  const Duration off = std::chrono::abs(health.clock_offset);
-  if (off <= kClocksApart) return;
-  const std::string words = fmt::format("its clock is {} ms off", health.clock_offset.count());
-  if (off > kClockCritical) {
-    found.alarm(Reason::ClockSkew, words, kClockHolds, Duration{0});
+void check_clock_offset(const protocol::Health& health, Conditions& conditions) {
+  const Duration offset = std::chrono::abs(health.clock_offset);
+  if (offset <= kMaxClockOffset) return;
+  const std::string message = fmt::format("its clock is {} ms off", health.clock_offset.count());
+  if (offset > kCriticalClockOffset) {
+    conditions.critical(Reason::ClockSkew, message, kClockSkewGrace, Duration{0});
   } else {
-    found.warn(Reason::ClockSkew, words, kClockHolds);
+    conditions.warn(Reason::ClockSkew, message, kClockSkewGrace);
   }
 }
 
 /// In a virtual machine without a time server nothing else would tell that it drifts.
-void look_at_its_keeper(const NodeState& node, Conditions& found) {
-  const RoomSeen* time = node.room(protocol::reconciler::kTime);
-  const bool looked = time != nullptr && time->report.state == protocol::RoomState::Proved;
-  if (!looked || time->report.found.time.offset) return;
-  found.warn(Reason::ClockUnsynchronized,
-             "no time server answers: how far its clock is off is not known", kClockUnkept);
+void check_time_sync(const NodeState& node, Conditions& conditions) {
+  const ReconcilerStatus* time = node.reconciler(protocol::reconciler::kTime);
+  const bool verified = time != nullptr && time->report.state == protocol::ReconcilerState::Ready;
+  if (!verified || time->report.findings.time.offset) return;
+  conditions.warn(Reason::ClockUnsynchronized,
+             "no time server answers: how far its clock is off is not known", kUnsynchronizedWarnAfter);
 }
 
-void look_at_certificate(const NodeState& node, const Record& record, Now now, Conditions& found) {
-  const auto until = record.find(fact::kCertificateExpiry.of(node.name));
-  if (!until) return;
-  const Duration left = *until - now.utc;
-  if (left > kCertificateWarns) return;
-  const std::string date = rfc3339(*until).substr(0, 10);
-  const std::string words =
+void check_certificate(const NodeState& node, const ClusterState& state, Now now, Conditions& conditions) {
+  const auto expires_at = state.find(fact::kCertificateExpiry.of(node.name));
+  if (!expires_at) return;
+  const Duration left = *expires_at - now.utc;
+  if (left > kCertificateExpiryWarning) return;
+  const std::string date = format_rfc3339(*expires_at).substr(0, 10);
+  const std::string message =
       (left <= Duration{0} ? "its certificate expired on " : "its certificate expires on ") + date +
       "; `skep up` gives it another";
   if (left <= kCertificateCritical) {
-    found.alarm(Reason::CertificateExpiring, words);
+    conditions.critical(Reason::CertificateExpiring, message);
   } else {
-    found.warn(Reason::CertificateExpiring, words);
+    conditions.warn(Reason::CertificateExpiring, message);
   }
 }
 
 }  // namespace
 
-void look_at_ground(const NodeState& node, const Trend& trend, const Record& record, Now now,
-                    Conditions& found) {
-  look_at_certificate(node, record, now, found);
-  if (node.refused) found.alarm(Reason::OperatorRequired, node.refused->message);
+void check_host_health(const NodeState& node, const Trend& trend, const ClusterState& state, Now now,
+                    Conditions& conditions) {
+  check_certificate(node, state, now, conditions);
+  if (node.refused) conditions.critical(Reason::OperatorRequired, node.refused->message);
   // Lost, or what the provider has said of its machine since.
-  const bool silent = node.heard && now.tick - *node.heard > kLostAfter;
+  const bool silent = node.last_seen && now.tick - *node.last_seen > kAgentSilenceTimeout;
   if (node.phase == Phase::Lost || silent) {
-    found.alarm(Reason::AgentSilent,
-                "its agent is silent: the host, its network or the agent is down", kLostCritical,
+    conditions.critical(Reason::AgentSilent,
+                "its agent is silent: the host, its network or the agent is down", kAgentSilentCriticalAfter,
                 Duration{0});
     return;
   }
   if (!node.health) return;
   const protocol::Health& health = *node.health;
   if (!health.engine_fault.empty()) {
-    found.alarm(Reason::DockerCannotStartContainers,
+    conditions.critical(Reason::DockerCannotStartContainers,
                 "its engine answers and starts nothing: " + health.engine_fault);
-  } else if (!health.engine_answers) {
-    found.alarm(Reason::DockerUnresponsive, "its engine does not answer", kEngineCritical,
-                kEngineWarns);
+  } else if (!health.engine_responsive) {
+    conditions.critical(Reason::DockerUnresponsive, "its engine does not answer", kDockerCriticalAfter,
+                kDockerWarnAfter);
   }
-  look_at_volumes(health, trend, now, found);
-  look_at_time(health, found);
-  look_at_its_keeper(node, found);
-  for (std::size_t i = 0; i < std::min(health.drift.size(), kDriftShown); ++i) {
+  check_volumes(health, trend, now, conditions);
+  check_clock_offset(health, conditions);
+  check_time_sync(node, conditions);
+  for (std::size_t i = 0; i < std::min(health.drift.size(), kMaxDriftConditions); ++i) {
     const std::string& drift = health.drift[i];
-    found.warn(Reason::DriftDetected, "changed by hand: " + drift).subject = drift;
+    conditions.warn(Reason::DriftDetected, "changed by hand: " + drift).subject = drift;
   }
 }
 

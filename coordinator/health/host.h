@@ -13,9 +13,9 @@ namespace skep::coordinator {
 
 /// `verify`: clocks further apart than this do not pass.  Certificates and Consul bear seconds; a
 /// synchronised clock is within milliseconds.
-inline constexpr Duration kClocksApart{500};
+inline constexpr Duration kMaxClockOffset{500};
 
-void look_at_ground(const NodeState& node, const Trend& trend, const Record& record, Now now,
-                    Conditions& found);
+void check_host_health(const NodeState& node, const Trend& trend, const ClusterState& state, Now now,
+                    Conditions& conditions);
 
 }  // namespace skep::coordinator

@@ -8,6 +8,6 @@
 namespace skep::coordinator {
 
 /// A second look, before a state that a view change passes through is called one.
-inline constexpr Duration kOneRecheck{kHeartbeat + kHeartbeat / 4};
+inline constexpr Duration kRecheckDelay{kHeartbeatInterval + kHeartbeatInterval / 4};
 
 }  // namespace skep::coordinator

@@ -14,32 +14,32 @@
 
 namespace skep::coordinator {
 
-inline constexpr Duration kNotReady{30'000};
+inline constexpr Duration kNotReadyCriticalAfter{30'000};
 /// A killed member is started again by its agent and joins by IST within 4 s (galera.md 2.3).
-inline constexpr Duration kGoneCritical{30'000};
+inline constexpr Duration kMemberDownCriticalAfter{30'000};
 /// Crash recovery of a large redo log takes minutes, in which nothing answers.
-inline constexpr Duration kSilentWarns{30'000};
-inline constexpr Duration kSilentCritical{600'000};
+inline constexpr Duration kUnresponsiveWarnAfter{30'000};
+inline constexpr Duration kUnresponsiveCriticalAfter{600'000};
 /// A look at the member ends within seconds, whatever its engine does; on a disk that hangs, never.
-inline constexpr Duration kLookOld{60'000};
+inline constexpr Duration kMaxProbeAge{60'000};
 /// A state transfer without progress for so long gets words.
-inline constexpr Duration kTransferStill{300'000};
+inline constexpr Duration kTransferStallTimeout{300'000};
 /// A donor, or a member that is desynced by hand, for longer than a large transfer takes.
-inline constexpr Duration kTransferLongest{3'600'000};
+inline constexpr Duration kMaxTransferDuration{3'600'000};
 
 /// What is asked of the members now, beside what they say.
-struct Expected {
+struct ExpectedMembers {
   std::string state_uuid;     // pinned; empty: never seeded
   std::uint32_t members = 0;  // that joined in this round and are not taken out
   std::set<NodeId> paused;  // whose absence is a person's doing: a majority is wanted all the same
 };
 
 /// `node` is one of those members.
-void look_at_member(const NodeState& node, const Trend& trend, const Membership& members,
-                    const Expected& expected, Conditions& found);
+void check_member_health(const NodeState& node, const Trend& trend, const Membership& members,
+                    const ExpectedMembers& expected, Conditions& conditions);
 
 /// Raises Reason::InconsistentDataSetAside for as long as the node's last sample lists such a
 /// directory. The operator acknowledges it by moving or deleting the directory.
-void check_set_aside_data(const NodeState& node, Conditions& found);
+void check_set_aside_data(const NodeState& node, Conditions& conditions);
 
 }  // namespace skep::coordinator

@@ -14,27 +14,27 @@
 
 namespace skep::coordinator {
 
-inline constexpr Duration kSizeWarns{30'000};
+inline constexpr Duration kMembersMissingWarnAfter{30'000};
 /// Roles are looked at every 10 and 30 s: one old look is no loss of a voter or manager.
-inline constexpr Duration kRolesWarn{10'000};
-inline constexpr Duration kRolesCritical{15'000};
-inline constexpr Duration kSwarmLeader{75'000};
+inline constexpr Duration kRaftWarnAfter{10'000};
+inline constexpr Duration kRaftCriticalAfter{15'000};
+inline constexpr Duration kSwarmLeaderTimeout{75'000};
 
-class Quorum {
+class QuorumChecker {
  public:
   /// With every sample: whom it calls Consul's leader.
-  void take(const NodeState& node, Tick at);
+  void add_sample(const NodeState& node, Tick at);
 
-  void look(const Fleet& fleet, const Record& record, const Expected& expected, Tick now,
-            Conditions& found) const;
+  void evaluate(const Fleet& fleet, const ClusterState& state, const ExpectedMembers& expected, Tick now,
+            Conditions& conditions) const;
 
  private:
-  void look_at_consul(const Fleet& fleet, const Expected& expected, Tick now,
-                      Conditions& found) const;
+  void check_consul(const Fleet& fleet, const ExpectedMembers& expected, Tick now,
+                      Conditions& conditions) const;
 
-  std::set<NodeId> leading_;  // by their own words
+  std::set<NodeId> claiming_leadership_;  // by their own words
   std::string leader_;        // who said so last
-  std::deque<Tick> changes_;
+  std::deque<Tick> leader_changes_;
 };
 
 }  // namespace skep::coordinator

@@ -13,7 +13,7 @@ bool closes(const End& end, const Intent& intent) {
          intent.params == end.params;
 }
 
-Result<void> write_one(Ledger& ledger, const Entry& entry) {
+Result<void> write_entry(Ledger& ledger, const Entry& entry) {
   if (const auto* put = std::get_if<Put>(&entry)) return ledger.put(put->facts);
   if (const auto* begin = std::get_if<Begin>(&entry)) {
     auto id = ledger.begin(begin->intent);
@@ -22,7 +22,7 @@ Result<void> write_one(Ledger& ledger, const Entry& entry) {
   const End& end = std::get<End>(entry);
   const std::vector<Intent> all = ledger.intents(Intent{.params = end.params}.kind());
   const auto open =
-      std::find_if(all.rbegin(), all.rend(), [&](const Intent& one) { return closes(end, one); });
+      std::find_if(all.rbegin(), all.rend(), [&](const Intent& candidate) { return closes(end, candidate); });
   if (open == all.rend()) return Error{Code::Internal, "ledger: no open intent to close"};
   return ledger.end(open->id, end.state, end.outcome);
 }
@@ -37,91 +37,91 @@ End End::failed(const Intent& intent, std::string message) {
   return {intent.node, intent.params, IntentState::Failed, {.message = std::move(message)}};
 }
 
-const Intent* Record::intent(const IntentParams& params) const {
-  const auto found = std::find_if(intents.rbegin(), intents.rend(), [&](const Intent& one) {
-    return one.params.index() == params.index() && one.params == params;
+const Intent* ClusterState::intent(const IntentParams& params) const {
+  const auto found = std::find_if(intents.rbegin(), intents.rend(), [&](const Intent& candidate) {
+    return candidate.params.index() == params.index() && candidate.params == params;
   });
   return found == intents.rend() ? nullptr : &*found;
 }
 
-const Intent* Record::open(IntentKind kind, const NodeId& node) const {
-  const auto found = std::find_if(intents.rbegin(), intents.rend(), [&](const Intent& one) {
-    return one.state == IntentState::Open && one.kind() == kind && one.node == node;
+const Intent* ClusterState::open(IntentKind kind, const NodeId& node) const {
+  const auto found = std::find_if(intents.rbegin(), intents.rend(), [&](const Intent& candidate) {
+    return candidate.state == IntentState::Open && candidate.kind() == kind && candidate.node == node;
   });
   return found == intents.rend() ? nullptr : &*found;
 }
 
-void Record::apply(const Entry& entry) {
+void ClusterState::apply(const Entry& entry) {
   if (const auto* put = std::get_if<Put>(&entry)) {
     facts.apply(put->facts);
   } else if (const auto* begin = std::get_if<Begin>(&entry)) {
     intents.push_back(begin->intent);
   } else if (const auto* end = std::get_if<End>(&entry)) {
     const auto found = std::find_if(intents.rbegin(), intents.rend(),
-                                    [&](const Intent& one) { return closes(*end, one); });
+                                    [&](const Intent& candidate) { return closes(*end, candidate); });
     CHECK(found != intents.rend(), "an end without its beginning");
     found->state = end->state;
     found->outcome = end->outcome;
   }
 }
 
-std::string joined(const std::vector<NodeId>& nodes) {
+std::string join_names(const std::vector<NodeId>& nodes) {
   std::string text;
   for (const NodeId& node : nodes) text += (text.empty() ? "" : " ") + node.value;
   return text;
 }
 
-std::vector<NodeId> installed_at(const Record& record, std::string_view address) {
-  std::vector<NodeId> nodes = record.facts.nodes_with(fact::kAgentKey);
+std::vector<NodeId> enrolled_nodes_at(const ClusterState& state, std::string_view address) {
+  std::vector<NodeId> nodes = state.facts.nodes_with(fact::kAgentKey);
   std::erase_if(nodes, [&](const NodeId& node) {
-    return record.get(fact::kPrivateAddress.of(node)) != address;
+    return state.get(fact::kPrivateAddress.of(node)) != address;
   });
   return nodes;
 }
 
-Incarnation round_of(const Record& record) {
-  return record.find(fact::kIncarnation).value_or(1);
+Incarnation current_incarnation(const ClusterState& state) {
+  return state.find(fact::kIncarnation).value_or(1);
 }
 
-bool opened(const Record& record, Fact<Incarnation> gate) {
-  return record.get(gate) == round_of(record);
+bool is_gate_open(const ClusterState& state, Fact<Incarnation> gate) {
+  return state.get(gate) == current_incarnation(state);
 }
 
-bool down_begun(const Record& record) {
-  return record.get(fact::kDown) == DownState::InProgress;
+bool is_down_in_progress(const ClusterState& state) {
+  return state.get(fact::kDown) == DownState::InProgress;
 }
 
-bool down_done(const Record& record) {
-  return record.get(fact::kDown) == DownState::Done;
+bool is_down_complete(const ClusterState& state) {
+  return state.get(fact::kDown) == DownState::Done;
 }
 
-Record read_record(const Ledger& ledger) {
+ClusterState read_cluster_state(const Ledger& ledger) {
   return {.facts = ledger.facts(), .intents = ledger.intents()};
 }
 
 Result<void> write(Ledger& ledger, const std::vector<Entry>& entries) {
   // By value: a ledger may keep what failed, to try it on another.
-  return ledger.together([entries](Ledger& open) -> Result<void> {
+  return ledger.transact([entries](Ledger& open) -> Result<void> {
     for (const Entry& entry : entries) {
-      if (auto done = write_one(open, entry); !done) return done;
+      if (auto done = write_entry(open, entry); !done) return done;
     }
     return {};
   });
 }
 
-FactUpdates without_machines(const Ledger& ledger, std::span<const NodeId> nodes) {
-  FactUpdates gone;
+FactUpdates machine_removal_updates(const Ledger& ledger, std::span<const NodeId> nodes) {
+  FactUpdates updates;
   const NodeId survivor = ledger.get(fact::kQuorumRecovery).survivor;
   for (const NodeId& node : nodes) {
     for (FactId id = 0; id < kFactCount; ++id) {
-      if (kFactSchema[id].scope == FactScope::Node) gone.add({id, node.value, kUnset});
+      if (kFactSchema[id].scope == FactScope::Node) updates.add({id, node.value, kUnset});
     }
     // A replacement takes over the overlay address and the roles of the old machine.
-    gone.keep(fact::kNodeNumber.of(node));
+    updates.keep(fact::kNodeNumber.of(node));
     // A replacement has no Raft state to recover a quorum from.
-    if (node == survivor) gone.unset(fact::kQuorumRecovery);
+    if (node == survivor) updates.unset(fact::kQuorumRecovery);
   }
-  return gone;
+  return updates;
 }
 
 }  // namespace skep::coordinator

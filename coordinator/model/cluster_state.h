@@ -36,7 +36,7 @@ struct End {
 
 using Entry = std::variant<Put, Begin, End>;
 
-struct Record {
+struct ClusterState {
   Facts facts;
   std::vector<Intent> intents;  // Oldest first.
 
@@ -63,27 +63,27 @@ struct Record {
 };
 
 /// Returns the names separated by spaces: "sw1 sw2".
-std::string joined(const std::vector<NodeId>& nodes);
+std::string join_names(const std::vector<NodeId>& nodes);
 
 /// Returns the enrolled nodes that have this private address, sorted by name.
-std::vector<NodeId> installed_at(const Record& record, std::string_view address);
+std::vector<NodeId> enrolled_nodes_at(const ClusterState& state, std::string_view address);
 
 /// Returns the current incarnation.
-Incarnation round_of(const Record& record);
+Incarnation current_incarnation(const ClusterState& state);
 
 /// Returns whether fact::kQuorateGate or fact::kBootstrapGate has opened in this incarnation.
-bool opened(const Record& record, Fact<Incarnation> gate);
+bool is_gate_open(const ClusterState& state, Fact<Incarnation> gate);
 
-bool down_begun(const Record& record);
-bool down_done(const Record& record);
+bool is_down_in_progress(const ClusterState& state);
+bool is_down_complete(const ClusterState& state);
 
 /// Reads all facts and intents.
-Record read_record(const Ledger& ledger);
+ClusterState read_cluster_state(const Ledger& ledger);
 
 /// Writes the entries in one synced transaction.
 Result<void> write(Ledger& ledger, const std::vector<Entry>& entries);
 
 /// Returns the updates that remove what the ledger knows about the machines of `nodes`.
-FactUpdates without_machines(const Ledger& ledger, std::span<const NodeId> nodes);
+FactUpdates machine_removal_updates(const Ledger& ledger, std::span<const NodeId> nodes);
 
 }  // namespace skep::coordinator

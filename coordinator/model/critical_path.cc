@@ -13,115 +13,115 @@ namespace skep::coordinator {
 namespace {
 
 /// Shorter waits are the agent's own turn-around, not a gate.
-constexpr Duration kWaitLeast{500};
+constexpr Duration kMinGateWait{500};
 
-struct Bar {
-  std::string_view room;
-  Activity what;
+struct ReconcilerActivity {
+  std::string_view reconciler;
+  Activity activity;
 };
 
-constexpr std::array kBars{
-    Bar{protocol::reconciler::kIdentity, Activity::Identity},
-    Bar{protocol::reconciler::kTime, Activity::Identity},
-    Bar{protocol::reconciler::kPackages, Activity::Packages},
-    Bar{protocol::reconciler::kPartition, Activity::Disk},
-    Bar{protocol::reconciler::kLvm, Activity::Disk},
-    Bar{protocol::reconciler::kFilesystem, Activity::Disk},
-    Bar{protocol::reconciler::kMount, Activity::Disk},
-    Bar{protocol::reconciler::kResolv, Activity::Docker},
-    Bar{protocol::reconciler::kEngine, Activity::Docker},
-    Bar{protocol::reconciler::kImages, Activity::Images},
-    Bar{protocol::reconciler::kPosition, Activity::Position},
-    Bar{protocol::reconciler::kConnectivity, Activity::Consul},
-    Bar{protocol::reconciler::kConsul, Activity::Consul},
-    Bar{protocol::reconciler::kSwarm, Activity::Swarm},
-    Bar{protocol::reconciler::kNetwork, Activity::Network},
-    Bar{protocol::reconciler::kGalera, Activity::Join},
-    Bar{protocol::reconciler::kSettings, Activity::Join},
+constexpr std::array kReconcilerActivities{
+    ReconcilerActivity{protocol::reconciler::kIdentity, Activity::Identity},
+    ReconcilerActivity{protocol::reconciler::kTime, Activity::Identity},
+    ReconcilerActivity{protocol::reconciler::kPackages, Activity::Packages},
+    ReconcilerActivity{protocol::reconciler::kPartition, Activity::Disk},
+    ReconcilerActivity{protocol::reconciler::kLvm, Activity::Disk},
+    ReconcilerActivity{protocol::reconciler::kFilesystem, Activity::Disk},
+    ReconcilerActivity{protocol::reconciler::kMount, Activity::Disk},
+    ReconcilerActivity{protocol::reconciler::kResolv, Activity::Docker},
+    ReconcilerActivity{protocol::reconciler::kEngine, Activity::Docker},
+    ReconcilerActivity{protocol::reconciler::kImages, Activity::Images},
+    ReconcilerActivity{protocol::reconciler::kPosition, Activity::Position},
+    ReconcilerActivity{protocol::reconciler::kConnectivity, Activity::Consul},
+    ReconcilerActivity{protocol::reconciler::kConsul, Activity::Consul},
+    ReconcilerActivity{protocol::reconciler::kSwarm, Activity::Swarm},
+    ReconcilerActivity{protocol::reconciler::kNetwork, Activity::Network},
+    ReconcilerActivity{protocol::reconciler::kGalera, Activity::Join},
+    ReconcilerActivity{protocol::reconciler::kSettings, Activity::Join},
 };
 
 /// What every node does, in order, before it bootstraps or joins.
-constexpr std::array kOrder{Activity::Boot,     Activity::Install,  Activity::Identity,
+constexpr std::array kPreparationOrder{Activity::Boot,     Activity::Install,  Activity::Identity,
                             Activity::Packages, Activity::Disk,     Activity::Docker,
                             Activity::Images,   Activity::Position, Activity::Consul,
                             Activity::Swarm,    Activity::Network};
 
-Activity bar_of(std::string_view reconciler, bool bootstraps) {
-  const auto found = std::ranges::find(kBars, reconciler, &Bar::room);
-  if (found == kBars.end()) return Activity::Other;
-  return found->what == Activity::Join && bootstraps ? Activity::Bootstrap : found->what;
+Activity activity_for(std::string_view reconciler, bool bootstraps) {
+  const auto found = std::ranges::find(kReconcilerActivities, reconciler, &ReconcilerActivity::reconciler);
+  if (found == kReconcilerActivities.end()) return Activity::Other;
+  return found->activity == Activity::Join && bootstraps ? Activity::Bootstrap : found->activity;
 }
 
 /// One node's work, gathered from its events in order; they outlive it.
-struct Gather {
+struct SpanCollector {
   std::vector<Span> done;
   std::map<Activity, Duration> open;  // what -> since
   /// Rooms that were proved once: later looks are no climb.
   std::set<std::string_view, std::less<>> finished;
-  bool spoke = false;
+  bool connected = false;
 
-  void begin(Activity what, Duration at) { open.try_emplace(what, at); }
+  void begin(Activity activity, Duration at) { open.try_emplace(activity, at); }
 
-  void end(Activity what, Duration at) {
-    const auto began = open.find(what);
-    if (began == open.end()) return;
-    done.push_back({what, began->second, at});
-    open.erase(began);
+  void end(Activity activity, Duration at) {
+    const auto started = open.find(activity);
+    if (started == open.end()) return;
+    done.push_back({activity, started->second, at});
+    open.erase(started);
   }
 };
 
-void take(Gather& node, const LedgerEvent& event, Duration at, const NodeId& seeder) {
+void collect_event(SpanCollector& node, const LedgerEvent& event, Duration at, const NodeId& bootstrap_node) {
   const EventKind kind = event.kind;
-  if (event.room.empty()) {
+  if (event.reconciler.empty()) {
     if (kind == EventKind::MachineOrdered) node.begin(Activity::Boot, at);
     if (kind == EventKind::SshConnected) node.end(Activity::Boot, at);
     if (kind == EventKind::InstallStarted) node.begin(Activity::Install, at);
     // An agent of another build is replaced while it speaks, and is not greeted again.
-    if (kind == EventKind::AgentInstalled && node.spoke) node.end(Activity::Install, at);
+    if (kind == EventKind::AgentInstalled && node.connected) node.end(Activity::Install, at);
     if (kind == EventKind::AgentConnected) {
-      node.spoke = true;
+      node.connected = true;
       node.end(Activity::Boot, at);
       node.end(Activity::Install, at);
     }
     return;
   }
-  if (node.finished.contains(event.room)) return;
-  const Activity what = bar_of(event.room, event.node == seeder);
-  const Duration began = event.took.count() > 0 && event.took < at ? at - event.took : at;
-  node.begin(what, kind == EventKind::ReconcilerStarted ? at : began);
+  if (node.finished.contains(event.reconciler)) return;
+  const Activity activity = activity_for(event.reconciler, event.node == bootstrap_node);
+  const Duration started = event.duration.count() > 0 && event.duration < at ? at - event.duration : at;
+  node.begin(activity, kind == EventKind::ReconcilerStarted ? at : started);
   if (kind != EventKind::ReconcilerReady) return;
-  node.end(what, at);
-  node.finished.insert(event.room);
+  node.end(activity, at);
+  node.finished.insert(event.reconciler);
 }
 
 /// In the order of time; pieces of one kind that touch become one, and gaps are waits.
-std::vector<Span> tidy(std::vector<Span> pieces) {
+std::vector<Span> merge_spans(std::vector<Span> pieces) {
   std::ranges::stable_sort(pieces, {}, &Span::from);
-  std::vector<Span> bar;
+  std::vector<Span> timeline;
   for (Span& piece : pieces) {
-    if (!bar.empty() && bar.back().what == piece.what && piece.from - bar.back().to < kWaitLeast) {
-      bar.back().to = std::max(bar.back().to, piece.to);
+    if (!timeline.empty() && timeline.back().activity == piece.activity && piece.from - timeline.back().to < kMinGateWait) {
+      timeline.back().to = std::max(timeline.back().to, piece.to);
       continue;
     }
-    if (!bar.empty() && piece.from - bar.back().to >= kWaitLeast) {
-      bar.push_back({Activity::Waiting, bar.back().to, piece.from});
+    if (!timeline.empty() && piece.from - timeline.back().to >= kMinGateWait) {
+      timeline.push_back({Activity::Waiting, timeline.back().to, piece.from});
     }
-    bar.push_back(std::move(piece));
+    timeline.push_back(std::move(piece));
   }
-  return bar;
+  return timeline;
 }
 
 /// The work on another node that ended last at or before `at`.
-std::optional<std::pair<NodeId, std::size_t>> opener(const NodeSpans& nodes, const NodeId& waits,
+std::optional<std::pair<NodeId, std::size_t>> find_unblocking_span(const NodeSpans& nodes, const NodeId& waiting_node,
                                                      Duration at) {
   std::optional<std::pair<NodeId, std::size_t>> best;
   Duration latest{-1};
-  for (const auto& [node, bar] : nodes) {
-    if (node == waits) continue;
-    for (std::size_t i = 0; i < bar.size(); ++i) {
-      if (bar[i].what == Activity::Waiting || bar[i].to > at + kWaitLeast || bar[i].to <= latest)
+  for (const auto& [node, timeline] : nodes) {
+    if (node == waiting_node) continue;
+    for (std::size_t i = 0; i < timeline.size(); ++i) {
+      if (timeline[i].activity == Activity::Waiting || timeline[i].to > at + kMinGateWait || timeline[i].to <= latest)
         continue;
-      latest = bar[i].to;
+      latest = timeline[i].to;
       best = {node, i};
     }
   }
@@ -130,23 +130,23 @@ std::optional<std::pair<NodeId, std::size_t>> opener(const NodeSpans& nodes, con
 
 }  // namespace
 
-NodeSpans spans(const std::vector<LedgerEvent>& events, Utc began, Utc now) {
-  std::map<NodeId, Gather> nodes;
-  NodeId seeder;
+NodeSpans build_spans(const std::vector<LedgerEvent>& events, Utc started, Utc now) {
+  std::map<NodeId, SpanCollector> nodes;
+  NodeId bootstrap_node;
   for (const LedgerEvent& event : events) {
-    if (event.kind == EventKind::BootstrapStarted) seeder = event.node;
+    if (event.kind == EventKind::BootstrapStarted) bootstrap_node = event.node;
   }
   for (const LedgerEvent& event : events) {
     if (event.node.empty()) continue;
-    const Duration at = std::max(event.at - began, Duration{0});
-    take(nodes[event.node], event, at, seeder);
+    const Duration at = std::max(event.at - started, Duration{0});
+    collect_event(nodes[event.node], event, at, bootstrap_node);
   }
   NodeSpans all;
   for (auto& [name, node] : nodes) {
-    for (const auto& [what, since] : node.open) {
-      node.done.push_back({what, since, now - began});
+    for (const auto& [activity, since] : node.open) {
+      node.done.push_back({activity, since, now - started});
     }
-    if (auto bar = tidy(std::move(node.done)); !bar.empty()) all[name] = std::move(bar);
+    if (auto timeline = merge_spans(std::move(node.done)); !timeline.empty()) all[name] = std::move(timeline);
   }
   return all;
 }
@@ -154,21 +154,21 @@ NodeSpans spans(const std::vector<LedgerEvent>& events, Utc began, Utc now) {
 std::vector<Span> critical_path(const NodeSpans& nodes) {
   std::optional<std::pair<NodeId, std::size_t>> at;
   Duration last{-1};
-  for (const auto& [node, bar] : nodes) {
-    if (bar.back().to <= last) continue;
-    last = bar.back().to;
-    at = {node, bar.size() - 1};
+  for (const auto& [node, timeline] : nodes) {
+    if (timeline.back().to <= last) continue;
+    last = timeline.back().to;
+    at = {node, timeline.size() - 1};
   }
   std::vector<Span> path;
   while (at) {
     const auto& [node, index] = *at;
     const Span& span = nodes.at(node)[index];
-    if (span.what != Activity::Waiting) {
-      path.push_back({span.what, span.from, span.to, node});
+    if (span.activity != Activity::Waiting) {
+      path.push_back({span.activity, span.from, span.to, node});
       at = index == 0 ? std::nullopt : std::optional(std::pair(node, index - 1));
       continue;
     }
-    auto next = opener(nodes, node, span.to);
+    auto next = find_unblocking_span(nodes, node, span.to);
     // Never forward in time: a wait that nobody's work ended is passed over on the same node.
     const bool back = next && nodes.at(next->first)[next->second].from < span.to &&
                       nodes.at(next->first)[next->second].to > span.from;
@@ -178,57 +178,57 @@ std::vector<Span> critical_path(const NodeSpans& nodes) {
   return path;
 }
 
-std::map<std::string, Duration> durations(const NodeSpans& nodes) {
+std::map<std::string, Duration> longest_durations(const NodeSpans& nodes) {
   std::map<std::string, Duration> longest;
-  for (const auto& [node, bar] : nodes) {
+  for (const auto& [node, timeline] : nodes) {
     std::map<Activity, Duration> own;
-    for (const Span& span : bar) {
-      if (span.what != Activity::Waiting) own[span.what] += span.to - span.from;
+    for (const Span& span : timeline) {
+      if (span.activity != Activity::Waiting) own[span.activity] += span.to - span.from;
     }
-    for (const auto& [what, took] : own) {
-      Duration& maximum = longest[std::string(to_string(what))];
+    for (const auto& [activity, took] : own) {
+      Duration& maximum = longest[std::string(to_string(activity))];
       maximum = std::max(maximum, took);
     }
   }
   return longest;
 }
 
-std::optional<Duration> still_to_go(const NodeSpans& nodes, const std::vector<NodeId>& all,
-                                    const std::map<std::string, Duration>& earlier,
-                                    Duration running) {
-  if (earlier.empty()) return std::nullopt;
-  const auto took = [&](Activity what) {
-    const auto found = earlier.find(std::string(to_string(what)));
-    return found == earlier.end() ? Duration{0} : found->second;
+std::optional<Duration> estimate_remaining(const NodeSpans& nodes, const std::vector<NodeId>& names,
+                                    const std::map<std::string, Duration>& previous,
+                                    Duration elapsed) {
+  if (previous.empty()) return std::nullopt;
+  const auto took = [&](Activity activity) {
+    const auto found = previous.find(std::string(to_string(activity)));
+    return found == previous.end() ? Duration{0} : found->second;
   };
   Duration until_members{0};
-  bool seeded = false;
+  bool bootstrapped = false;
   Duration joins{0};
-  for (const NodeId& name : all) {
-    const auto bar = nodes.find(name);
+  for (const NodeId& name : names) {
+    const auto timeline = nodes.find(name);
     std::map<Activity, Duration> own;
     bool member = false;
-    if (bar != nodes.end()) {
-      for (const Span& span : bar->second) {
-        own[span.what] += span.to - span.from;
-        member = member || ((span.what == Activity::Bootstrap || span.what == Activity::Join) &&
-                            span.to < running);
-        seeded = seeded || (span.what == Activity::Bootstrap && span.to < running);
+    if (timeline != nodes.end()) {
+      for (const Span& span : timeline->second) {
+        own[span.activity] += span.to - span.from;
+        member = member || ((span.activity == Activity::Bootstrap || span.activity == Activity::Join) &&
+                            span.to < elapsed);
+        bootstrapped = bootstrapped || (span.activity == Activity::Bootstrap && span.to < elapsed);
       }
     }
     if (member) continue;
     joins += std::max(took(Activity::Join) - own[Activity::Join], Duration{0});
     Duration left{0};
-    for (std::size_t i = 0; i < kOrder.size(); ++i) {
+    for (std::size_t i = 0; i < kPreparationOrder.size(); ++i) {
       const bool passed =
-          std::any_of(kOrder.begin() + static_cast<std::ptrdiff_t>(i) + 1, kOrder.end(),
+          std::any_of(kPreparationOrder.begin() + static_cast<std::ptrdiff_t>(i) + 1, kPreparationOrder.end(),
                       [&](Activity later) { return own.contains(later); });
       if (passed) continue;
-      left += std::max(took(kOrder[i]) - own[kOrder[i]], Duration{0});
+      left += std::max(took(kPreparationOrder[i]) - own[kPreparationOrder[i]], Duration{0});
     }
     until_members = std::max(until_members, left);
   }
-  if (!seeded && joins.count() > 0)
+  if (!bootstrapped && joins.count() > 0)
     joins += took(Activity::Bootstrap) - std::min(took(Activity::Bootstrap), took(Activity::Join));
   return until_members + joins;
 }

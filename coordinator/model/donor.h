@@ -14,22 +14,22 @@
 namespace skep::coordinator {
 
 /// A transfer that fails is noticed by its donor first, which is Synced again at once.
-inline constexpr Duration kDonorRemembered{60'000};
+inline constexpr Duration kMaxDonorAge{60'000};
 /// Lines of a donor's log that are asked for, and how many of them, how long, are shown.
-inline constexpr std::uint32_t kDonorLog = 200;
-inline constexpr std::size_t kDonorLines = 4;
-inline constexpr std::size_t kDonorLine = 240;
+inline constexpr std::uint32_t kDonorLogLines = 200;
+inline constexpr std::size_t kMaxDonorEvidenceLines = 4;
+inline constexpr std::size_t kMaxDonorLineLength = 240;
 
 /// The report tells of a transfer that was cut short since `before`; null: nothing was known yet.
-bool tells_of_failed_transfer(const RoomSeen* before, const protocol::Report& report);
+bool has_new_transfer_failure(const ReconcilerStatus* before, const protocol::Report& report);
 
 /// Who was last seen to give, and not long ago; null where nobody speaks who was.
-NodeState* last_donor(Fleet& fleet, const NodeId& joiner, Tick now);
+NodeState* find_recent_donor(Fleet& fleet, const NodeId& joiner, Tick now);
 
 /// What an operator asks for: the last `kDonorLog` lines of its member.
-protocol::LogWanted donor_log(const NodeId& donor);
+protocol::LogRequest donor_log_request(const NodeId& donor);
 
 /// The lines of it that tell of a transfer, the newest last: "its donor sw1: ...".
-std::vector<std::string> what_it_says(const NodeId& donor, const std::vector<std::string>& log);
+std::vector<std::string> donor_evidence(const NodeId& donor, const std::vector<std::string>& log);
 
 }  // namespace skep::coordinator

@@ -10,16 +10,16 @@
 namespace skep::coordinator {
 
 /// What an agent must know to dial home.
-struct Home {
+struct AgentEnrollment {
   ClusterId cluster;
   std::string endpoint;         // "tcp://10.77.0.1:7411", or "ipc:///run/skep/relay.sock"
   std::string coordinator_key;  // Z85
   std::string private_address;  // of this node, for its certificate
 };
 
-struct Enrolled {
+struct EnrollmentResult {
   std::string agent_key;  // Z85, pinned from here on
-  protocol::Kept kept;    // to whom the host belonged before
+  protocol::PersistentState state;    // to whom the host belonged before
   std::string host_key;   // pinned at the first use, or as it was
 };
 

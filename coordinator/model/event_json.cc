@@ -11,30 +11,30 @@ Json encode_events(const std::vector<LedgerEvent>& events) {
   Json list = Json::array();
   for (const LedgerEvent& event : events) {
     list.push_back({{"number", event.number},
-                    {"at", rfc3339(event.at)},
+                    {"at", format_rfc3339(event.at)},
                     {"at_ms", static_cast<std::int64_t>(event.at.time_since_epoch().count())},
                     {"node", event.node.value},
-                    {"reconciler", event.room},
+                    {"reconciler", event.reconciler},
                     {"kind", protocol::to_string(event.kind)},
-                    {"message", event.words},
-                    {"duration_s", to_seconds(event.took)}});
+                    {"message", event.message},
+                    {"duration_s", to_seconds(event.duration)}});
   }
   return list;
 }
 
 std::vector<LedgerEvent> decode_events(const Json& list) {
   std::vector<LedgerEvent> events;
-  for (const Json& one : json_array(list)) {
-    const auto kind = protocol::parse_enum<EventKind>(json_string(one, "kind"));
+  for (const Json& entry : json_array(list)) {
+    const auto kind = protocol::parse_enum<EventKind>(json_string(entry, "kind"));
     if (!kind) continue;  // A service of a later version may know more kinds.
     events.push_back(
-        {.number = json_int(one, "number"),
-         .at = Utc(Duration(json_int(one, "at_ms"))),
-         .node = NodeId(json_string(one, "node")),
-         .room = json_string(one, "reconciler"),
+        {.number = json_int(entry, "number"),
+         .at = Utc(Duration(json_int(entry, "at_ms"))),
+         .node = NodeId(json_string(entry, "node")),
+         .reconciler = json_string(entry, "reconciler"),
          .kind = *kind,
-         .words = json_string(one, "message"),
-         .took = Duration(static_cast<std::int64_t>(json_double(one, "duration_s") * 1000))});
+         .message = json_string(entry, "message"),
+         .duration = Duration(static_cast<std::int64_t>(json_double(entry, "duration_s") * 1000))});
   }
   return events;
 }

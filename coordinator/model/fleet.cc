@@ -14,20 +14,20 @@ namespace {
 
 /// A host that exists does not boot for us: ssh has failed on it for so long, three times its limit
 /// to connect, and the others go on without it.
-constexpr Duration kHostPatience{30'000};
+constexpr Duration kExistingHostTimeout{30'000};
 /// A wait so long after a failure is no part of it: a member that finds no group gives up after
 /// 34 s and is started again (galera.md 1.3).
-constexpr Duration kWaitHolds{40'000};
+constexpr Duration kFailureResetWait{40'000};
 /// No room of a node came to stand for so long, and no member runs there: it goes in circles.
 /// Longer than the longest single room: a package transaction's 30 min in all.
-constexpr Duration kClimbLimit{2'100'000};
+constexpr Duration kReconcileProgressTimeout{2'100'000};
 
 using namespace std::string_view_literals;
-using protocol::RoomState;
+using protocol::ReconcilerState;
 using protocol::Stage;
 
 /// The last room of each stage: what is proved when the stage is.
-constexpr std::array<std::pair<Stage, std::string_view>, 5> kLastRooms{{
+constexpr std::array<std::pair<Stage, std::string_view>, 5> kLastReconcilerOfStage{{
     {Stage::Prepared, protocol::reconciler::kPosition},
     {Stage::Quorate, protocol::reconciler::kConsul},
     {Stage::Swarmed, protocol::reconciler::kSwarm},
@@ -35,103 +35,103 @@ constexpr std::array<std::pair<Stage, std::string_view>, 5> kLastRooms{{
     {Stage::Serving, protocol::reconciler::kGalera},
 }};
 
-bool stands_now(const NodeState& node, const RoomSeen& room, bool of_this_run) {
-  if (room.proved_goal == 0) return false;
-  if (!of_this_run) return true;
-  return room.proved_goal >= node.first_goal && node.looked_in_this_run(room);
+bool is_verified(const NodeState& node, const ReconcilerStatus& reconciler, bool this_run_only) {
+  if (reconciler.ready_generation == 0) return false;
+  if (!this_run_only) return true;
+  return reconciler.ready_generation >= node.first_generation && node.observed_in_this_run(reconciler);
 }
 
 /// A wait that holds is no failure any more; a short one between two failures is a part of them.
-bool waited_long(const RoomSeen& room, Tick now) {
-  return room.report.state == RoomState::Waiting && now - room.state_since >= kWaitHolds;
+bool has_waited_long(const ReconcilerStatus& reconciler, Tick now) {
+  return reconciler.report.state == ReconcilerState::Waiting && now - reconciler.state_since >= kFailureResetWait;
 }
 
 /// Few failures in a long time are tries that take long: an engine is restarted between them.
-bool fails_for_good(const RoomSeen& room, Tick now) {
-  if (!room.failing_since || waited_long(room, now)) return false;
-  const Duration fails = now - *room.failing_since;
-  return fails > (room.failures < kFailuresLeast ? kFailedSlowly : kFailedPatience);
+bool has_failed_persistently(const ReconcilerStatus& reconciler, Tick now) {
+  if (!reconciler.failing_since || has_waited_long(reconciler, now)) return false;
+  const Duration failing_for = now - *reconciler.failing_since;
+  return failing_for > (reconciler.failures < kMinFailures ? kSlowFailureTimeout : kFailureTimeout);
 }
 
 /// Of two tellings of one pass, the longer holds the shorter; another pass begins anew.
-std::uint32_t added(const std::vector<std::string>& before, const std::vector<std::string>& now) {
-  const bool goes_on =
+std::uint32_t count_new_changes(const std::vector<std::string>& before, const std::vector<std::string>& now) {
+  const bool same_pass =
       now.size() >= before.size() && std::equal(before.begin(), before.end(), now.begin());
-  return static_cast<std::uint32_t>(goes_on ? now.size() - before.size() : now.size());
+  return static_cast<std::uint32_t>(same_pass ? now.size() - before.size() : now.size());
 }
 
-const protocol::Findings& findings_of(const RoomSeen* reconciler) {
+const protocol::Findings& findings_of(const ReconcilerStatus* reconciler) {
   static const protocol::Findings kNone;
-  return reconciler == nullptr ? kNone : reconciler->report.found;
+  return reconciler == nullptr ? kNone : reconciler->report.findings;
 }
 
 /// A boot that ended does not come back; that of a machine made from this one's disk does.
-void hear_another_boot(NodeState& node, const std::string& boot, Tick now) {
-  if (boot != node.former_boot) {
-    node.by_turns.reset();
-  } else if (!node.by_turns) {
-    node.by_turns = now;
-  } else if (now - *node.by_turns >= kTwoMachines) {
-    node.doubled = true;
+void on_boot_id_changed(NodeState& node, const std::string& boot, Tick now) {
+  if (boot != node.previous_boot_id) {
+    node.alternating_since.reset();
+  } else if (!node.alternating_since) {
+    node.alternating_since = now;
+  } else if (now - *node.alternating_since >= kCloneDetectionWindow) {
+    node.cloned = true;
   }
-  node.former_boot = node.health->boot_id;
+  node.previous_boot_id = node.health->boot_id;
 }
 
 }  // namespace
 
-bool may_be_two(const NodeState& node, Tick now) {
-  return node.by_turns && now - *node.by_turns <= kTwoMachines + kHeartbeat;
+bool may_be_cloned(const NodeState& node, Tick now) {
+  return node.alternating_since && now - *node.alternating_since <= kCloneDetectionWindow + kHeartbeatInterval;
 }
 
-const protocol::Report& RoomSeen::trouble() const {
-  return failing_since && report.state == RoomState::Working ? failure : report;
+const protocol::Report& ReconcilerStatus::problem() const {
+  return failing_since && report.state == ReconcilerState::Working ? last_failure : report;
 }
 
-const RoomSeen* NodeState::room(std::string_view room_name) const {
-  const auto found_room = rooms.find(room_name);
-  return found_room == rooms.end() ? nullptr : &found_room->second;
+const ReconcilerStatus* NodeState::reconciler(std::string_view reconciler_name) const {
+  const auto found = reconcilers.find(reconciler_name);
+  return found == reconcilers.end() ? nullptr : &found->second;
 }
 
 const protocol::PartitionFindings& NodeState::partition_findings() const {
-  return findings_of(room(protocol::reconciler::kPartition)).partition;
+  return findings_of(reconciler(protocol::reconciler::kPartition)).partition;
 }
 
 const protocol::PositionFindings& NodeState::position_findings() const {
-  return findings_of(room(protocol::reconciler::kPosition)).position;
+  return findings_of(reconciler(protocol::reconciler::kPosition)).position;
 }
 
 const protocol::ConsulFindings& NodeState::consul_findings() const {
-  return findings_of(room(protocol::reconciler::kConsul)).consul;
+  return findings_of(reconciler(protocol::reconciler::kConsul)).consul;
 }
 
 const protocol::SwarmFindings& NodeState::swarm_findings() const {
-  return findings_of(room(protocol::reconciler::kSwarm)).swarm;
+  return findings_of(reconciler(protocol::reconciler::kSwarm)).swarm;
 }
 
 const protocol::NetworkFindings& NodeState::network_findings() const {
-  return findings_of(room(protocol::reconciler::kNetwork)).network;
+  return findings_of(reconciler(protocol::reconciler::kNetwork)).network;
 }
 
 const protocol::GaleraFindings& NodeState::galera_findings() const {
-  return findings_of(room(protocol::reconciler::kGalera)).galera;
+  return findings_of(reconciler(protocol::reconciler::kGalera)).galera;
 }
 
-bool NodeState::stands(std::string_view room_name) const {
-  const RoomSeen* seen = room(room_name);
-  return seen != nullptr && stands_now(*this, *seen, true);
+bool NodeState::is_ready(std::string_view reconciler_name) const {
+  const ReconcilerStatus* status = reconciler(reconciler_name);
+  return status != nullptr && is_verified(*this, *status, true);
 }
 
-void NodeState::begin_anew() {
-  rooms.clear();
+void NodeState::reset_progress() {
+  reconcilers.clear();
   sent.reset();
   sent_at.reset();
-  first_goal = 0;
-  down_goal = 0;
+  first_generation = 0;
+  teardown_generation = 0;
 }
 
 NodeState* Fleet::find(const NodeId& node) {
-  const auto found = places.find(node.value);
-  return found == places.end() ? nullptr : &nodes[found->second];
+  const auto found = index_by_name.find(node.value);
+  return found == index_by_name.end() ? nullptr : &nodes[found->second];
 }
 
 const NodeState* Fleet::find(const NodeId& node) const {
@@ -143,130 +143,130 @@ Fleet make_fleet(const Config& config, Tick now) {
   for (const NodeConfig& node : config.nodes) {
     NodeState state;
     state.name = node.name;
-    state.since = now;
-    state.moved = now;
-    state.climbed = now;
-    state.unheard_since = now;
-    fleet.places[node.name.value] = fleet.nodes.size();
+    state.phase_since = now;
+    state.last_progress = now;
+    state.last_ready_at = now;
+    state.silent_since = now;
+    fleet.index_by_name[node.name.value] = fleet.nodes.size();
     fleet.nodes.push_back(std::move(state));
   }
   return fleet;
 }
 
-void happen(NodeState& node, Happening happening, Tick now) {
-  const PhaseRow* row = row_for(node.phase, happening);
+void advance_phase(NodeState& node, PhaseEvent event, Tick now) {
+  const PhaseTransition* row = find_transition(node.phase, event);
   if (row == nullptr) return;
   const bool had_machine = node.phase != Phase::Unknown && node.phase != Phase::Absent;
-  if (!had_machine || node.phase == Phase::Speaking) node.unheard_since = now;
+  if (!had_machine || node.phase == Phase::Online) node.silent_since = now;
   node.phase = row->to;
-  node.phase_words = row->words;
-  node.since = now;
-  node.moved = now;
+  node.phase_message = row->message;
+  node.phase_since = now;
+  node.last_progress = now;
 }
 
-void hear(NodeState& node, const protocol::Hello& hello, Tick now) {
+void update_node(NodeState& node, const protocol::Hello& hello, Tick now) {
   // Another boot: nothing that was proved before it is known to hold.
   const bool same_boot = node.hello && node.hello->boot_id == hello.boot_id;
-  if (node.hello && !same_boot) node.rooms.clear();
+  if (node.hello && !same_boot) node.reconcilers.clear();
   // Said again until somebody answers, and nobody has: two samples in a row would never come.
-  const bool again = same_boot && !node.sent && node.phase == Phase::Speaking;
-  if (!again) node.samples = 0;
+  const bool repeated = same_boot && !node.sent && node.phase == Phase::Online;
+  if (!repeated) node.samples = 0;
   node.hello = hello;
-  node.heard = now;
-  node.heard_goal = 0;
+  node.last_seen = now;
+  node.acked_generation = 0;
   node.sent_at.reset();
-  node.calls = Calls{.busy = node.calls.busy};
-  happen(node, Happening::Hello, now);
+  node.calls = CallState{.busy = node.calls.busy};
+  advance_phase(node, PhaseEvent::Hello, now);
 }
 
-void hear(NodeState& node, const protocol::Report& report, Tick now) {
-  node.heard = now;
-  node.heard_goal = std::max(node.heard_goal, report.goal);
-  const auto [place, fresh] = node.rooms.try_emplace(report.room.value);
-  if (fresh && node.rooms.size() > kRoomsMax) {
-    node.rooms.erase(place);
+void update_node(NodeState& node, const protocol::Report& report, Tick now) {
+  node.last_seen = now;
+  node.acked_generation = std::max(node.acked_generation, report.generation);
+  const auto [slot, inserted] = node.reconcilers.try_emplace(report.reconciler.value);
+  if (inserted && node.reconcilers.size() > kMaxReconcilersPerNode) {
+    node.reconcilers.erase(slot);
     return;
   }
-  RoomSeen& seen = place->second;
-  const bool turned = fresh || seen.report.state != report.state;
-  const bool works = report.state == RoomState::Working;
-  const bool rested = waited_long(seen, now);
-  if (turned) seen.state_since = now;
-  if (turned || (works && seen.report.words != report.words)) node.moved = now;
-  if (seen.report.found.galera.restorable_view != report.found.galera.restorable_view) {
+  ReconcilerStatus& status = slot->second;
+  const bool changed = inserted || status.report.state != report.state;
+  const bool working = report.state == ReconcilerState::Working;
+  const bool long_wait = has_waited_long(status, now);
+  if (changed) status.state_since = now;
+  if (changed || (working && status.report.message != report.message)) node.last_progress = now;
+  if (status.report.findings.galera.restorable_view != report.findings.galera.restorable_view) {
     node.view_since = now;
   }
-  seen.looked = now - report.age;
+  status.observed_at = now - report.age;
   // An agent tells all rooms anew under each goal: what it did before this run is not of this run.
-  const bool of_this_run = node.first_goal != 0 && report.goal >= node.first_goal;
-  if (of_this_run && (works || seen.looked >= node.first_sent)) {
-    seen.changes += added(seen.counted, report.changes);
-    seen.counted = report.changes;
-    seen.looks = std::max(seen.looks, report.looks);
+  const bool in_this_run = node.first_generation != 0 && report.generation >= node.first_generation;
+  if (in_this_run && (working || status.observed_at >= node.first_sent_at)) {
+    status.changes += count_new_changes(status.counted_changes, report.changes);
+    status.counted_changes = report.changes;
+    status.probes = std::max(status.probes, report.observations);
   }
-  seen.report = report;
-  seen.at = now;
-  if (rested || report.state == RoomState::Proved) {
-    seen.failing_since.reset();
-    seen.failures = 0;
+  status.report = report;
+  status.received_at = now;
+  if (long_wait || report.state == ReconcilerState::Ready) {
+    status.failing_since.reset();
+    status.failures = 0;
   }
-  if (report.state == RoomState::Proved) {
-    if (turned) node.climbed = now;
-    seen.waiting_since.reset();
-    seen.proved_goal = std::max<GoalNumber>(report.goal, 1);
+  if (report.state == ReconcilerState::Ready) {
+    if (changed) node.last_ready_at = now;
+    status.waiting_since.reset();
+    status.ready_generation = std::max<Generation>(report.generation, 1);
     return;
   }
   // While it looks again it still stands as it was last proved.
-  if (!works) seen.proved_goal = 0;
-  if (report.state == RoomState::Waiting && !seen.waiting_since) seen.waiting_since = now;
-  if (report.state != RoomState::Failed) return;
-  if (turned) ++seen.failures;
-  seen.failure = report;
-  if (!seen.failing_since) seen.failing_since = now;
+  if (!working) status.ready_generation = 0;
+  if (report.state == ReconcilerState::Waiting && !status.waiting_since) status.waiting_since = now;
+  if (report.state != ReconcilerState::Failed) return;
+  if (changed) ++status.failures;
+  status.last_failure = report;
+  if (!status.failing_since) status.failing_since = now;
 }
 
-void hear(NodeState& node, const protocol::Health& health, Tick now) {
-  node.heard = now;
-  const bool same_life = node.health && node.health->boot_id == health.boot_id;
-  if (node.health && !same_life) hear_another_boot(node, health.boot_id, now);
+void update_node(NodeState& node, const protocol::Health& health, Tick now) {
+  node.last_seen = now;
+  const bool same_boot = node.health && node.health->boot_id == health.boot_id;
+  if (node.health && !same_boot) on_boot_id_changed(node, health.boot_id, now);
   // A peer that connects again replays what it could not send before.
-  if (same_life && health.sequence <= node.health->sequence) return;
+  if (same_boot && health.sequence <= node.health->sequence) return;
   // What clients write moves a member that catches up, and nobody else.
-  const bool catches_up = health.galera.state != "Synced";
+  const bool catching_up = health.galera.state != "Synced";
   if (!node.health || node.health->galera.phase != health.galera.phase ||
       node.health->galera.probe_error != health.galera.probe_error ||
       node.health->galera.state != health.galera.state ||
-      (catches_up && node.health->galera.last_committed != health.galera.last_committed)) {
-    node.moved = now;
+      (catching_up && node.health->galera.last_committed != health.galera.last_committed)) {
+    node.last_progress = now;
   }
   ++node.samples;
   const bool primary = health.galera.answered && health.galera.cluster_status == "Primary";
-  const bool may_be = primary || health.galera.may_serve;
-  if (may_be) node.alone_since.reset();
-  if (!may_be && !node.alone_since) node.alone_since = now;
-  if (health.galera.state.starts_with("Donor")) node.gave = now;
+  const bool maybe_primary = primary || health.galera.may_serve;
+  if (maybe_primary) node.non_primary_since.reset();
+  if (!maybe_primary && !node.non_primary_since) node.non_primary_since = now;
+  if (health.galera.state.starts_with("Donor")) node.last_donor_at = now;
   // Its last word on it: an agent that started again knows of no goal, even if its Hello got lost.
-  node.heard_goal = health.goal;
+  node.acked_generation = health.generation;
   node.health = health;
 }
 
 namespace {
 
-template <typename Stands>
-Stage last_stage(const NodeState& node, const Stands& stands) {
+template <typename IsReady>
+Stage last_stage(const NodeState& node, const IsReady& ready) {
   if (!node.hello) {
     if (node.phase == Phase::Enrolled) return Stage::Enrolled;
     return node.phase == Phase::Reachable ? Stage::Reachable : Stage::Ordered;
   }
   std::optional<Stage> broken;  // the first with a room that does not stand
-  for (const auto& [name, room] : node.rooms) {
-    if ((broken && room.report.stage >= *broken) || stands(room)) continue;
-    broken = room.report.stage;
-    if (*broken <= kLastRooms.front().first) return Stage::Enrolled;
+  for (const auto& [name, reconciler] : node.reconcilers) {
+    if ((broken && reconciler.report.stage >= *broken) || ready(reconciler)) continue;
+    broken = reconciler.report.stage;
+    if (*broken <= kLastReconcilerOfStage.front().first) return Stage::Enrolled;
   }
   Stage stage = Stage::Enrolled;
-  for (const auto& [reached, last] : kLastRooms) {
-    if ((broken && reached >= *broken) || node.room(last) == nullptr) return stage;
+  for (const auto& [reached, last] : kLastReconcilerOfStage) {
+    if ((broken && reached >= *broken) || node.reconciler(last) == nullptr) return stage;
     stage = reached;
   }
   return stage;
@@ -274,43 +274,43 @@ Stage last_stage(const NodeState& node, const Stands& stands) {
 
 }  // namespace
 
-protocol::Stage stage_of(const NodeState& node, bool of_this_run) {
+protocol::Stage verified_stage(const NodeState& node, bool this_run_only) {
   return last_stage(node,
-                    [&](const RoomSeen& room) { return stands_now(node, room, of_this_run); });
+                    [&](const ReconcilerStatus& reconciler) { return is_verified(node, reconciler, this_run_only); });
 }
 
-protocol::Stage stage_since(const NodeState& node, GoalNumber since) {
+protocol::Stage verified_stage_since(const NodeState& node, Generation since) {
   // An agent that has just started names no goal until it is told one.  What it works on is what it
   // kept last, or, cut between its two writes, the one before: near enough for a table, and for no
   // decision.
-  const GoalNumber kept = node.hello ? node.hello->kept.goal : 0;
-  return last_stage(node, [&](const RoomSeen& room) {
+  const Generation persisted = node.hello ? node.hello->persistent_state.generation : 0;
+  return last_stage(node, [&](const ReconcilerStatus& reconciler) {
     // What runs by former settings serves all the same.
-    return room.proved_goal > since || room.report.room.value == protocol::reconciler::kSettings ||
-           (room.proved_goal > 0 && room.report.goal == 0 && kept > since);
+    return reconciler.ready_generation > since || reconciler.report.reconciler.value == protocol::reconciler::kSettings ||
+           (reconciler.ready_generation > 0 && reconciler.report.generation == 0 && persisted > since);
   });
 }
 
-const RoomSeen* hindered(const NodeState& node) {
-  const RoomSeen* worst = nullptr;
+const ReconcilerStatus* blocking_reconciler(const NodeState& node) {
+  const ReconcilerStatus* worst = nullptr;
   // The first in the climb: what a later room said lately may be old, as it is not come to; that of
   // an earlier run is.
-  const auto rank = [&node](const RoomSeen& room) {
-    const RoomState state = room.report.state;
+  const auto rank = [&node](const ReconcilerStatus& reconciler) {
+    const ReconcilerState state = reconciler.report.state;
     int order = 3;
-    if (state == RoomState::Waiting) order = 2;
-    if (state == RoomState::Failed || room.failing_since) order = 1;
-    if (state == RoomState::Refused) order = 0;
-    return std::tuple(order == 3, !node.looked_in_this_run(room), order, room.report.stage);
+    if (state == ReconcilerState::Waiting) order = 2;
+    if (state == ReconcilerState::Failed || reconciler.failing_since) order = 1;
+    if (state == ReconcilerState::Refused) order = 0;
+    return std::tuple(order == 3, !node.observed_in_this_run(reconciler), order, reconciler.report.stage);
   };
-  for (const auto& [name, room] : node.rooms) {
-    if (std::get<0>(rank(room))) continue;
-    if (worst == nullptr || rank(room) < rank(*worst)) worst = &room;
+  for (const auto& [name, reconciler] : node.reconcilers) {
+    if (std::get<0>(rank(reconciler))) continue;
+    if (worst == nullptr || rank(reconciler) < rank(*worst)) worst = &reconciler;
   }
   if (worst == nullptr || !waits_for_permit(worst->report)) return worst;
   // That holds up no later room, and may never come before a person has acted there.
-  for (const auto& [name, room] : node.rooms) {
-    if (waits_for_operator(room.report)) return &room;
+  for (const auto& [name, reconciler] : node.reconcilers) {
+    if (waits_for_operator(reconciler.report)) return &reconciler;
   }
   return worst;
 }
@@ -325,7 +325,7 @@ Reason connection_reason(const NodeState& node) {
     case Phase::Booting:
       return Reason::AwaitingSsh;
     case Phase::Reachable:
-    case Phase::Speaking:  // The only call for a connected node is an agent upgrade.
+    case Phase::Online:  // The only call for a connected node is an agent upgrade.
       return call_failed ? Reason::AgentInstallFailed : Reason::AgentInstalling;
     case Phase::Enrolled:
       return Reason::AgentNotConnected;
@@ -337,67 +337,67 @@ Reason connection_reason(const NodeState& node) {
   return Reason::OperatorRequired;
 }
 
-std::optional<Error> stuck(const NodeState& node, Tick now) {
+std::optional<Error> stuck_error(const NodeState& node, Tick now) {
   if (node.refused) return node.refused;
-  for (const auto& [name, room] : node.rooms) {
+  for (const auto& [name, reconciler] : node.reconcilers) {
     // `down` has rooms of its own; what another goal was refused is nothing to it.
-    if (room.report.goal < node.down_goal) continue;
+    if (reconciler.report.generation < node.teardown_generation) continue;
     // What was wrong in an earlier run is looked at once more first; by now it may wait behind
     // another room, which is the one to name.
-    if (!node.looked_in_this_run(room)) continue;
-    const bool refuses = room.report.state == RoomState::Refused;
+    if (!node.observed_in_this_run(reconciler)) continue;
+    const bool refused = reconciler.report.state == ReconcilerState::Refused;
     // Behind a gate that has closed since it is not tried, and that gate opens for nobody who is
     // stuck.
-    const bool tried = !node.sent || node.sent->down || room.report.stage <= node.sent->until;
-    if (refuses || (tried && fails_for_good(room, now))) return timeout_error(room.trouble());
+    const bool tried = !node.sent || node.sent->down || reconciler.report.stage <= node.sent->target_stage;
+    if (refused || (tried && has_failed_persistently(reconciler, now))) return timeout_error(reconciler.problem());
   }
-  const bool runs = node.health && node.health->galera.container_running;
-  if (node.phase == Phase::Speaking && node.sent && !runs && now - node.climbed > kClimbLimit &&
-      stage_of(node, true) < node.sent->until) {
-    const RoomSeen* room = hindered(node);
-    if (room != nullptr) return timeout_error(room->trouble());
+  const bool running = node.health && node.health->galera.container_running;
+  if (node.phase == Phase::Online && node.sent && !running && now - node.last_ready_at > kReconcileProgressTimeout &&
+      verified_stage(node, true) < node.sent->target_stage) {
+    const ReconcilerStatus* reconciler = blocking_reconciler(node);
+    if (reconciler != nullptr) return timeout_error(reconciler->problem());
     return Error{Code::TimedOut, "no room has come to stand", Reason::NoProgress};
   }
-  const bool exists = node.machine && node.machine->kind == kHostKind && !node.hello;
-  const Duration patience = exists ? kHostPatience : kEnrolLimit;
-  if (node.calls.since && now - *node.calls.since > patience) {
-    return Error{Code::TimedOut, node.calls.words, connection_reason(node)};
+  const bool existing_host = node.machine && node.machine->kind == kHostKind && !node.hello;
+  const Duration timeout = existing_host ? kExistingHostTimeout : kEnrollTimeout;
+  if (node.calls.failing_since && now - *node.calls.failing_since > timeout) {
+    return Error{Code::TimedOut, node.calls.message, connection_reason(node)};
   }
-  const bool should_speak =
-      node.phase != Phase::Speaking && node.phase != Phase::Unknown && node.phase != Phase::Absent;
-  if (should_speak && !node.calls.busy && now - node.unheard_since > kEnrolLimit) {
-    return Error{Code::TimedOut, node.phase_words, connection_reason(node)};
+  const bool should_be_online =
+      node.phase != Phase::Online && node.phase != Phase::Unknown && node.phase != Phase::Absent;
+  if (should_be_online && !node.calls.busy && now - node.silent_since > kEnrollTimeout) {
+    return Error{Code::TimedOut, node.phase_message, connection_reason(node)};
   }
   return std::nullopt;
 }
 
-std::string state_in_words(const NodeState& node) {
-  const std::string& who = node.name.value;
+std::string describe_node(const NodeState& node) {
+  const std::string& name = node.name.value;
   switch (node.phase) {
     case Phase::Unknown:
     case Phase::Absent:
-      return who + " has no running machine yet";
+      return name + " has no running machine yet";
     case Phase::Booting:
-      return who + " boots";
+      return name + " boots";
     case Phase::Reachable:
-      return who + " gets its agent";
+      return name + " gets its agent";
     case Phase::Enrolled:
-      return who + " has yet to dial";
+      return name + " has yet to dial";
     case Phase::Lost:
-      return who + " is lost";
+      return name + " is lost";
     case Phase::Refused:
-      return who + " is refused";
-    case Phase::Speaking:
+      return name + " is refused";
+    case Phase::Online:
       break;
   }
-  const RoomSeen* room = hindered(node);
-  if (room != nullptr && room->report.state == RoomState::Refused) {
-    return who + " is refused at " + room->report.room.value;
+  const ReconcilerStatus* reconciler = blocking_reconciler(node);
+  if (reconciler != nullptr && reconciler->report.state == ReconcilerState::Refused) {
+    return name + " is refused at " + reconciler->report.reconciler.value;
   }
-  if (room != nullptr && room->failing_since) return who + " fails at " + room->report.room.value;
-  const Stage stage = stage_of(node, true);
-  return stage < Stage::Prepared ? who + " still prepares"
-                                 : who + " is " + std::string(protocol::to_string(stage));
+  if (reconciler != nullptr && reconciler->failing_since) return name + " fails at " + reconciler->report.reconciler.value;
+  const Stage stage = verified_stage(node, true);
+  return stage < Stage::Prepared ? name + " still prepares"
+                                 : name + " is " + std::string(protocol::to_string(stage));
 }
 
 }  // namespace skep::coordinator

@@ -58,7 +58,7 @@ struct RecoveryIntent {
 /// The node holds the permit for a disruptive change.
 struct PermitIntent {
   std::uint64_t number = 0;
-  RoomName reconciler{};  // The reconciler that asked for it.
+  ReconcilerName reconciler{};  // The reconciler that asked for it.
   bool operator==(const PermitIntent&) const = default;
 };
 

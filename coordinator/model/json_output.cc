@@ -17,7 +17,7 @@ Json json_envelope(std::string_view command, std::string_view cluster, Utc at, J
   members["skep"] = kSchemaVersion;
   members["command"] = command;
   members["cluster"] = cluster;
-  members["at"] = rfc3339(at);
+  members["at"] = format_rfc3339(at);
   return members;
 }
 

@@ -25,9 +25,9 @@
 namespace skep::coordinator {
 
 /// The number of events that the ledger keeps. Older ones are deleted.
-inline constexpr std::int64_t kEventsMax = 100'000;
+inline constexpr std::int64_t kMaxEvents = 100'000;
 /// The most events in one response. 10,000 events of 300 bytes stay well below kAnswerMax.
-inline constexpr std::size_t kEventsShownMost = 10'000;
+inline constexpr std::size_t kMaxEventsPerResponse = 10'000;
 
 class Ledger {
  public:
@@ -61,7 +61,7 @@ class Ledger {
   /// Runs `writes` as one synced transaction. It may call put(), begin() and end() on the ledger
   /// that it is given, but not together() or record(). It may be run again on another ledger.
   using Writes = std::function<Result<void>(Ledger&)>;
-  virtual Result<void> together(const Writes& writes) = 0;
+  virtual Result<void> transact(const Writes& writes) = 0;
 
   /// Appends an event. The event survives a crash of the process, but not of the machine.
   virtual Result<void> record(const LedgerEvent& event) = 0;

@@ -31,10 +31,10 @@ struct LedgerEvent {
   std::int64_t number = 0;  // Assigned by the ledger, in increasing order.
   Utc at;
   NodeId node;       // Empty if the event is about the whole cluster.
-  std::string room;  // The reconciler. Empty if the event is about a whole node or the cluster.
+  std::string reconciler;  // The reconciler. Empty if the event is about a whole node or the cluster.
   EventKind kind{};
-  std::string words;  // The message, for people.
-  Duration took{0};
+  std::string message;  // The message, for people.
+  Duration duration{0};
 
   bool operator==(const LedgerEvent&) const = default;
 };

@@ -9,13 +9,13 @@
 namespace skep::coordinator {
 
 /// Who changes the cluster, as it wrote beside its lock.
-struct Holder {
+struct LockHolder {
   int pid = 0;
   std::string user;
   std::string host;
   std::string command;  // "skep up"
   Utc since;
-  std::string doing;        // "sw3, packages"
+  std::string activity;        // "sw3, packages"
   bool is_service = false;  // The holder is `skep serve`, which keeps the lock until it stops.
 };
 

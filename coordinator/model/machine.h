@@ -25,12 +25,12 @@ struct Machine {
   std::string ssh_key;   // path of the private key
   std::string host_key;  // "ssh-ed25519 AAAA…", pinned; empty: pinned at the first use
   std::string private_address;
-  std::string words;    // what is being done to it now, or what is wrong
+  std::string message;    // what is being done to it now, or what is wrong
   std::string console;  // the last line that it printed there; empty where nobody reads it
 };
 
 /// What all machines of this cluster share; known before the first of them exists.
-struct Ground {
+struct ProviderEnvironment {
   std::string private_subnet;
   std::string
       listen;  // where the coordinator binds for agents: "10.77.0.1"; empty: relay through ssh

@@ -47,7 +47,7 @@ class MemoryLedger : public Ledger {
     return found;
   }
 
-  Result<void> together(const Writes& writes) override {
+  Result<void> transact(const Writes& writes) override {
     undo_.emplace();
     auto intents = intents_;
     Result<void> done = writes(*this);
@@ -59,7 +59,7 @@ class MemoryLedger : public Ledger {
   }
 
   Result<void> record(const LedgerEvent& event) override {
-    if (static_cast<std::int64_t>(events_.size()) >= kEventsMax) events_.erase(events_.begin());
+    if (static_cast<std::int64_t>(events_.size()) >= kMaxEvents) events_.erase(events_.begin());
     events_.push_back(event);
     events_.back().number = ++number_;
     return {};

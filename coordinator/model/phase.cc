@@ -4,24 +4,24 @@
 
 namespace skep::coordinator {
 
-std::string_view name(Phase phase) {
+std::string_view to_string(Phase phase) {
   static constexpr std::array<std::string_view, 8> kNames{
       "unknown", "absent", "booting", "reachable", "enrolled", "speaking", "lost", "refused"};
   return kNames.at(static_cast<std::size_t>(phase));
 }
 
-std::string_view name(Happening happening) {
+std::string_view to_string(PhaseEvent event) {
   static constexpr std::array<std::string_view, 9> kNames{"machine off", "machine on",  "member on",
                                                           "answers",     "installed",   "hello",
                                                           "silence",     "other build", "refusal"};
-  return kNames.at(static_cast<std::size_t>(happening));
+  return kNames.at(static_cast<std::size_t>(event));
 }
 
-std::string print_phases() {
+std::string format_phase_table() {
   std::string text;
-  for (const PhaseRow& row : kPhases) {
-    text += fmt::format("{:<10} {:<12} {:<10} {}\n", name(row.from), name(row.happening),
-                        name(row.to), row.words);
+  for (const PhaseTransition& row : kPhaseTransitions) {
+    text += fmt::format("{:<10} {:<12} {:<10} {}\n", to_string(row.from), to_string(row.event),
+                        to_string(row.to), row.message);
   }
   return text;
 }

@@ -17,113 +17,113 @@ enum class Phase : std::uint8_t {
   Booting,    // it runs; ssh is tried
   Reachable,  // ssh answers with the pinned host key
   Enrolled,   // its agent's key is pinned; it should dial
-  Speaking,   // it is connected and heard
+  Online,   // it is connected and heard
   Lost,       // it was heard, and is silent
   Refused,    // a person must act
 };
 
-enum class Happening : std::uint8_t {
+enum class PhaseEvent : std::uint8_t {
   MachineOff,  // the provider has none of this name, or it is off
   MachineOn,   // it runs, and no agent of ours is known on it
-  MemberOn,    // it runs, and the ledger knows its agent's key
-  Answers,     // an ssh handshake succeeded
+  EnrolledMachineOn,    // it runs, and the ledger knows its agent's key
+  SshConnected,     // an ssh handshake succeeded
   Installed,   // the agent was installed and its key pinned
   Hello,       // its agent said Hello
   Silence,     // no word in time
-  OtherBuild,  // its agent is not of the build that would be installed
+  AgentOutdated,  // its agent is not of the build that would be installed
   Refusal,     // a call or the agent says that a person must act
 };
 
-struct PhaseRow {
+struct PhaseTransition {
   Phase from;
-  Happening happening;
+  PhaseEvent event;
   Phase to;
-  std::string_view words;
+  std::string_view message;
 };
 
 namespace phase_table {
 
 using enum Phase;
-using enum Happening;
+using enum PhaseEvent;
 
 // clang-format off
 inline constexpr std::array kRows{
-    PhaseRow{Unknown,   MachineOff, Absent,    "no machine runs"                       },
-    PhaseRow{Unknown,   MachineOn,  Booting,   "ssh is tried"                          },
-    PhaseRow{Unknown,   MemberOn,   Enrolled,  "its agent is known, and is to dial"    },
-    PhaseRow{Unknown,   Hello,      Speaking,  "its agent speaks"                      },
-    PhaseRow{Unknown,   Refusal,    Refused,   "a person must act"                     },
-    PhaseRow{Absent,    MachineOn,  Booting,   "the machine was started"               },
-    PhaseRow{Absent,    MemberOn,   Booting,   "the machine was started again"         },
-    PhaseRow{Absent,    Hello,      Speaking,  "its agent speaks"                      },
-    PhaseRow{Absent,    Refusal,    Refused,   "a person must act"                     },
-    PhaseRow{Booting,   MachineOff, Absent,    "the machine went off"                  },
-    PhaseRow{Booting,   Answers,    Reachable, "ssh answers"                           },
-    PhaseRow{Booting,   Hello,      Speaking,  "its agent speaks"                      },
-    PhaseRow{Booting,   Refusal,    Refused,   "a person must act"                     },
-    PhaseRow{Reachable, MachineOff, Absent,    "the machine went off"                  },
-    PhaseRow{Reachable, Installed,  Enrolled,  "its agent is installed"                },
-    PhaseRow{Reachable, Hello,      Speaking,  "its agent speaks"                      },
-    PhaseRow{Reachable, Refusal,    Refused,   "a person must act"                     },
-    PhaseRow{Enrolled,  MachineOff, Absent,    "the machine went off"                  },
-    PhaseRow{Enrolled,  Silence,    Booting,   "its agent does not dial"               },
-    PhaseRow{Enrolled,  Hello,      Speaking,  "its agent speaks"                      },
-    PhaseRow{Enrolled,  Refusal,    Refused,   "a person must act"                     },
-    PhaseRow{Speaking,  OtherBuild, Reachable, "its agent is of another build"         },
-    PhaseRow{Speaking,  Silence,    Lost,      "its agent is silent"                   },
-    PhaseRow{Speaking,  Refusal,    Refused,   "a person must act"                     },
-    PhaseRow{Lost,      MachineOff, Absent,    "the machine went off"                  },
-    PhaseRow{Lost,      MemberOn,   Enrolled,  "its agent is known, and is to dial"    },
-    PhaseRow{Lost,      Hello,      Speaking,  "came back, proves itself again"        },
-    PhaseRow{Lost,      Refusal,    Refused,   "a person must act"                     },
+    PhaseTransition{Unknown,   MachineOff, Absent,    "no machine runs"                       },
+    PhaseTransition{Unknown,   MachineOn,  Booting,   "ssh is tried"                          },
+    PhaseTransition{Unknown,   EnrolledMachineOn,   Enrolled,  "its agent is known, and is to dial"    },
+    PhaseTransition{Unknown,   Hello,      Online,  "its agent speaks"                      },
+    PhaseTransition{Unknown,   Refusal,    Refused,   "a person must act"                     },
+    PhaseTransition{Absent,    MachineOn,  Booting,   "the machine was started"               },
+    PhaseTransition{Absent,    EnrolledMachineOn,   Booting,   "the machine was started again"         },
+    PhaseTransition{Absent,    Hello,      Online,  "its agent speaks"                      },
+    PhaseTransition{Absent,    Refusal,    Refused,   "a person must act"                     },
+    PhaseTransition{Booting,   MachineOff, Absent,    "the machine went off"                  },
+    PhaseTransition{Booting,   SshConnected,    Reachable, "ssh answers"                           },
+    PhaseTransition{Booting,   Hello,      Online,  "its agent speaks"                      },
+    PhaseTransition{Booting,   Refusal,    Refused,   "a person must act"                     },
+    PhaseTransition{Reachable, MachineOff, Absent,    "the machine went off"                  },
+    PhaseTransition{Reachable, Installed,  Enrolled,  "its agent is installed"                },
+    PhaseTransition{Reachable, Hello,      Online,  "its agent speaks"                      },
+    PhaseTransition{Reachable, Refusal,    Refused,   "a person must act"                     },
+    PhaseTransition{Enrolled,  MachineOff, Absent,    "the machine went off"                  },
+    PhaseTransition{Enrolled,  Silence,    Booting,   "its agent does not dial"               },
+    PhaseTransition{Enrolled,  Hello,      Online,  "its agent speaks"                      },
+    PhaseTransition{Enrolled,  Refusal,    Refused,   "a person must act"                     },
+    PhaseTransition{Online,  AgentOutdated, Reachable, "its agent is of another build"         },
+    PhaseTransition{Online,  Silence,    Lost,      "its agent is silent"                   },
+    PhaseTransition{Online,  Refusal,    Refused,   "a person must act"                     },
+    PhaseTransition{Lost,      MachineOff, Absent,    "the machine went off"                  },
+    PhaseTransition{Lost,      EnrolledMachineOn,   Enrolled,  "its agent is known, and is to dial"    },
+    PhaseTransition{Lost,      Hello,      Online,  "came back, proves itself again"        },
+    PhaseTransition{Lost,      Refusal,    Refused,   "a person must act"                     },
 };
 // clang-format on
 
 }  // namespace phase_table
 
-inline constexpr const auto& kPhases = phase_table::kRows;
+inline constexpr const auto& kPhaseTransitions = phase_table::kRows;
 
 /// The one row that holds; null where nothing changes.
-constexpr const PhaseRow* row_for(Phase from, Happening happening) {
-  for (const PhaseRow& row : kPhases) {
-    if (row.from == from && row.happening == happening) return &row;
+constexpr const PhaseTransition* find_transition(Phase from, PhaseEvent event) {
+  for (const PhaseTransition& row : kPhaseTransitions) {
+    if (row.from == from && row.event == event) return &row;
   }
   return nullptr;
 }
 
 // These compare no addresses: GCC 12 with a sanitizer calls that no constant.
-constexpr std::size_t rows_for(Phase from, Happening happening) {
+constexpr std::size_t count_transitions(Phase from, PhaseEvent event) {
   std::size_t count = 0;
-  for (const PhaseRow& row : kPhases) {
-    if (row.from == from && row.happening == happening) ++count;
+  for (const PhaseTransition& row : kPhaseTransitions) {
+    if (row.from == from && row.event == event) ++count;
   }
   return count;
 }
 
-constexpr bool no_row_is_shadowed() {
-  for (const PhaseRow& row : kPhases) {
-    if (rows_for(row.from, row.happening) != 1) return false;
+constexpr bool has_unique_transitions() {
+  for (const PhaseTransition& row : kPhaseTransitions) {
+    if (count_transitions(row.from, row.event) != 1) return false;
   }
   return true;
 }
 
 /// An agent that speaks is heard whatever was thought of its machine, except where a person must
 /// act.
-constexpr bool hello_is_always_heard() {
-  for (const PhaseRow& row : kPhases) {
-    if (row.from != Phase::Speaking && rows_for(row.from, Happening::Hello) == 0) return false;
-    if (rows_for(row.from, Happening::Refusal) == 0) return false;
+constexpr bool always_handles_hello_and_refusal() {
+  for (const PhaseTransition& row : kPhaseTransitions) {
+    if (row.from != Phase::Online && count_transitions(row.from, PhaseEvent::Hello) == 0) return false;
+    if (count_transitions(row.from, PhaseEvent::Refusal) == 0) return false;
   }
   return true;
 }
 
-static_assert(no_row_is_shadowed());
-static_assert(hello_is_always_heard());
+static_assert(has_unique_transitions());
+static_assert(always_handles_hello_and_refusal());
 
-std::string_view name(Phase phase);
-std::string_view name(Happening happening);
+std::string_view to_string(Phase phase);
+std::string_view to_string(PhaseEvent event);
 
 /// The table as text, for the golden print-out.
-std::string print_phases();
+std::string format_phase_table();
 
 }  // namespace skep::coordinator

@@ -5,8 +5,8 @@
 namespace skep::coordinator {
 
 std::string headline(const protocol::Report& report) {
-  if (report.words.empty()) return report.room.value;
-  return report.room.value + ": " + one_line(report.words);
+  if (report.message.empty()) return report.reconciler.value;
+  return report.reconciler.value + ": " + one_line(report.message);
 }
 
 Error timeout_error(const protocol::Report& report) {
@@ -17,11 +17,11 @@ Error timeout_error(const protocol::Report& report) {
 }
 
 bool waits_for_permit(const protocol::Report& report) {
-  return report.state == protocol::RoomState::Waiting && report.reason == Reason::PermitRequired;
+  return report.state == protocol::ReconcilerState::Waiting && report.reason == Reason::PermitRequired;
 }
 
 bool waits_for_operator(const protocol::Report& report) {
-  return report.state == protocol::RoomState::Waiting && requires_operator(report.reason);
+  return report.state == protocol::ReconcilerState::Waiting && requires_operator(report.reason);
 }
 
 }  // namespace skep::coordinator

@@ -10,17 +10,17 @@
 namespace skep::coordinator {
 
 /// "serves", "serves, one node short", "does not serve", "is down".
-std::string cluster_words(const View& view);
+std::string describe_cluster(const View& view);
 /// It gives a copy, or was desynced for a backup, and answers all the same; or it serves.
 bool serves_clients(const NodeView& node);
 std::size_t serving_count(const View& view);
 std::size_t paused_count(const View& view);
 /// All that should serve do, whatever is paused: what `status --exit-code` asks.
-bool as_wanted(const View& view);
+bool is_fully_serving(const View& view);
 /// Every node stands where `up` was asked to bring it.
-bool as_asked(const View& view);
+bool has_reached_target(const View& view);
 
 /// Spells out 1 to 9 ("one" to "nine"). Larger numbers are written in digits.
-std::string counted(std::size_t number);
+std::string spell_number(std::size_t number);
 
 }  // namespace skep::coordinator

@@ -19,17 +19,17 @@ std::string_view to_string(Severity severity) {
   return "";
 }
 
-Verdict verdict_of(std::vector<Remark> remarks, std::string well, Duration age) {
-  std::ranges::stable_sort(remarks, [](const Remark& a, const Remark& b) {
-    return std::pair(b.severity, b.lasts) < std::pair(a.severity, a.lasts);
+Verdict make_verdict(std::vector<ActiveCondition> conditions, std::string healthy_message, Duration age) {
+  std::ranges::stable_sort(conditions, [](const ActiveCondition& a, const ActiveCondition& b) {
+    return std::pair(b.severity, b.duration) < std::pair(a.severity, a.duration);
   });
-  Verdict verdict{.words = std::move(well), .age = age, .remarks = std::move(remarks)};
-  if (verdict.remarks.empty()) return verdict;
-  const Remark& first = verdict.remarks.front();
+  Verdict verdict{.message = std::move(healthy_message), .age = age, .conditions = std::move(conditions)};
+  if (verdict.conditions.empty()) return verdict;
+  const ActiveCondition& first = verdict.conditions.front();
   verdict.severity = first.severity;
   verdict.reason = first.reason;
-  verdict.words = (first.node.empty() ? "" : first.node.value + ": ") + first.words;
-  verdict.lasts = first.lasts;
+  verdict.message = (first.node.empty() ? "" : first.node.value + ": ") + first.message;
+  verdict.duration = first.duration;
   return verdict;
 }
 

@@ -21,25 +21,25 @@ enum class Severity : std::uint8_t { Ok, Info, Warning, Critical };
 std::string_view to_string(Severity severity);
 
 /// One thing that holds now.
-struct Remark {
+struct ActiveCondition {
   NodeId node;  // empty: of the cluster as a whole
   Severity severity = Severity::Info;
   Reason reason = Reason::None;
   std::string subject;  // See Condition::subject.
-  std::string words;
-  Duration lasts{0};  // since it was first seen, without a break
+  std::string message;
+  Duration duration{0};  // since it was first seen, without a break
 };
 
 struct Verdict {
   Severity severity = Severity::Ok;  // of the gravest remark
   Reason reason = Reason::None;      // Of that remark; None if there are no remarks.
-  std::string words;                 // of that one; of a verdict that is well, that it is
-  Duration lasts{0};                 // of that one
+  std::string message;                 // of that one; of a verdict that is well, that it is
+  Duration duration{0};                 // of that one
   Duration age{0};                   // of the oldest look that counts here
-  std::vector<Remark> remarks;       // gravest first, of those the oldest
+  std::vector<ActiveCondition> conditions;       // gravest first, of those the oldest
 };
 
 /// Puts the remarks in order and takes the headline from the first.
-Verdict verdict_of(std::vector<Remark> remarks, std::string well, Duration age);
+Verdict make_verdict(std::vector<ActiveCondition> conditions, std::string healthy_message, Duration age);
 
 }  // namespace skep::coordinator

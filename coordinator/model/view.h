@@ -19,13 +19,13 @@
 
 namespace skep::coordinator {
 
-enum class Beside : std::uint8_t { None, Lost, Stopped, Paused, Refused };
+enum class NodeCondition : std::uint8_t { None, Lost, Stopped, Paused, Refused };
 
-struct RoomView {
+struct ReconcilerView {
   std::string name;
   protocol::Stage stage = protocol::Stage::Enrolled;
-  protocol::RoomState state = protocol::RoomState::Pending;
-  std::string words;
+  protocol::ReconcilerState state = protocol::ReconcilerState::Pending;
+  std::string message;
   Reason reason = Reason::None;  // Why it is waiting, has failed or has refused.
   Explanation explanation;
   std::vector<std::string> changes;
@@ -53,7 +53,7 @@ enum class Activity : std::uint8_t {
 
 /// One piece of a node's bar: what it did from when to when, counted from the start of the run.
 struct Span {
-  Activity what = Activity::Waiting;
+  Activity activity = Activity::Waiting;
   Duration from{0};
   Duration to{0};
   NodeId node;  // Set only in View::critical_path.
@@ -75,7 +75,7 @@ enum class PositionSource : std::uint8_t {
 };
 
 /// Where a node's database stands, as far as it is known without touching it.
-struct StandsAt {
+struct PositionView {
   PositionSource source = PositionSource::Unknown;
   std::string uuid;
   std::int64_t seqno = -1;
@@ -93,19 +93,19 @@ struct Why {
 struct NodeView {
   NodeId name;
   protocol::Stage stage = protocol::Stage::Ordered;
-  Beside beside = Beside::None;
-  std::string beside_words;
-  std::string doing;             // "packages: unpacking docker.io, 14 of 23", or "waits for ..."
+  NodeCondition condition = NodeCondition::None;
+  std::string condition_message;
+  std::string activity;             // "packages: unpacking docker.io, 14 of 23", or "waits for ..."
   std::optional<Reason> gate;    // Set if `doing` describes a closed gate.
   std::string reconciler;        // Set if `doing` describes the work of this reconciler.
   Duration since{0};             // in this state
-  std::optional<Duration> seen;  // last word of its agent, ago; nothing: never
+  std::optional<Duration> last_seen;  // last word of its agent, ago; nothing: never
   std::string address;           // private
   std::string machine_kind;
   std::optional<protocol::Health> health;
-  StandsAt stands_at;
+  PositionView position;
   Verdict verdict;
-  std::vector<RoomView> rooms;
+  std::vector<ReconcilerView> reconcilers;
   std::vector<Span> spans;
   Why why;
 };
@@ -125,9 +125,9 @@ enum class PlanAction : std::uint8_t {
 
 /// One thing that `up` would do or has begun to do, with its reason.
 struct PlanLine {
-  PlanAction verb = PlanAction::Keep;
-  std::string what;
-  std::string because;
+  PlanAction action = PlanAction::Keep;
+  std::string target;
+  std::string detail;
   bool disruptive = false;
 };
 
@@ -135,26 +135,26 @@ struct View {
   std::string cluster;
   std::string provider;
   Utc at;
-  protocol::Stage until = protocol::Stage::Serving;  // nodes were asked to go no further
-  bool serves = false;  // a member answers clients; `up` ends well only when all serve
+  protocol::Stage target_stage = protocol::Stage::Serving;  // nodes were asked to go no further
+  bool serving = false;  // a member answers clients; `up` ends well only when all serve
   std::string state_uuid;
   std::int64_t highest_seqno = -1;  // ever seen committed
   Verdict verdict;                  // of the cluster; its nodes' warnings among the remarks
-  Duration running{0};              // since the command began
-  std::optional<Duration> left;     // critical path still to go, where earlier runs tell
+  Duration elapsed{0};              // since the command began
+  std::optional<Duration> remaining;     // critical path still to go, where earlier runs tell
   std::vector<NodeView> nodes;
   std::vector<PlanLine> plan;
-  std::uint32_t looks = 0;
-  Duration oldest_look{0};
+  std::uint32_t observations = 0;
+  Duration oldest_observation{0};
   std::uint32_t changes = 0;  // made in this run
   std::vector<Span> critical_path;
-  std::optional<Error> failed;  // the first error that ends the command, once nothing can go on
+  std::optional<Error> error;  // the first error that ends the command, once nothing can go on
   std::string failed_node;
   /// If `failed` has Reason::BelowHighWaterMark: the --lose-after value that accepts the loss.
   std::optional<std::int64_t> lose_after;
   bool interrupted = false;  // `stop` ended it: everything begun is in the ledger
   bool down = false;         // the ledger says that the layers are off
-  bool recovers = false;     // asked for, and begun: in this run or an earlier one
+  bool recovering = false;     // asked for, and begun: in this run or an earlier one
 };
 
 /// Each returns the stable snake_case name that JSON output uses.

@@ -22,51 +22,51 @@ constexpr PositionSource highest(PositionSource) {
 constexpr PlanAction highest(PlanAction) {
   return PlanAction::Restart;
 }
-constexpr Beside highest(Beside) {
-  return Beside::Refused;
+constexpr NodeCondition highest(NodeCondition) {
+  return NodeCondition::Refused;
 }
 
-template <protocol::Is<Remark> M, typename F>
+template <protocol::Is<ActiveCondition> M, typename F>
 void fields(M& m, F&& f) {
   f("node", m.node);
   f("severity", m.severity);
   f("reason", m.reason);
   f("subject", m.subject);
-  f("message", m.words);
-  f("duration_ms", m.lasts);
+  f("message", m.message);
+  f("duration_ms", m.duration);
 }
 
 template <protocol::Is<Verdict> M, typename F>
 void fields(M& m, F&& f) {
   f("severity", m.severity);
-  f("message", m.words);
-  f("duration_ms", m.lasts);
+  f("message", m.message);
+  f("duration_ms", m.duration);
   f("reason", m.reason);
   f("age_ms", m.age);
-  f("conditions", m.remarks);
+  f("conditions", m.conditions);
 }
 
-template <protocol::Is<RoomView> M, typename F>
+template <protocol::Is<ReconcilerView> M, typename F>
 void fields(M& m, F&& f) {
   f("name", m.name);
   f("stage", m.stage);
   f("state", m.state);
   f("reason", m.reason);
   f("explanation", m.explanation);
-  f("message", m.words);
+  f("message", m.message);
   f("changes", m.changes);
   f("age_ms", m.age);
 }
 
 template <protocol::Is<Span> M, typename F>
 void fields(M& m, F&& f) {
-  f("activity", m.what);
+  f("activity", m.activity);
   f("from_ms", m.from);
   f("to_ms", m.to);
   f("node", m.node);
 }
 
-template <protocol::Is<StandsAt> M, typename F>
+template <protocol::Is<PositionView> M, typename F>
 void fields(M& m, F&& f) {
   f("source", m.source);
   f("uuid", m.uuid);
@@ -86,28 +86,28 @@ template <protocol::Is<NodeView> M, typename F>
 void fields(M& m, F&& f) {
   f("name", m.name);
   f("stage", m.stage);
-  f("condition", m.beside);
-  f("condition_message", m.beside_words);
-  f("activity", m.doing);
+  f("condition", m.condition);
+  f("condition_message", m.condition_message);
+  f("activity", m.activity);
   f("gate", m.gate);
   f("reconciler", m.reconciler);
   f("since_ms", m.since);
-  f("last_seen_ms", m.seen);
+  f("last_seen_ms", m.last_seen);
   f("address", m.address);
   f("machine_kind", m.machine_kind);
   f("health", m.health);
-  f("position", m.stands_at);
+  f("position", m.position);
   f("verdict", m.verdict);
-  f("reconcilers", m.rooms);
+  f("reconcilers", m.reconcilers);
   f("spans", m.spans);
   f("why", m.why);
 }
 
 template <protocol::Is<PlanLine> M, typename F>
 void fields(M& m, F&& f) {
-  f("action", m.verb);
-  f("target", m.what);
-  f("cause", m.because);
+  f("action", m.action);
+  f("target", m.target);
+  f("cause", m.detail);
   f("disruptive", m.disruptive);
 }
 
@@ -116,25 +116,25 @@ void fields(M& m, F&& f) {
   f("cluster", m.cluster);
   f("provider", m.provider);
   f("time_ms", m.at);
-  f("target_stage", m.until);
-  f("serving", m.serves);
+  f("target_stage", m.target_stage);
+  f("serving", m.serving);
   f("state_uuid", m.state_uuid);
   f("highest_seqno", m.highest_seqno);
   f("verdict", m.verdict);
-  f("elapsed_ms", m.running);
-  f("remaining_ms", m.left);
+  f("elapsed_ms", m.elapsed);
+  f("remaining_ms", m.remaining);
   f("nodes", m.nodes);
   f("plan", m.plan);
-  f("observations", m.looks);
-  f("oldest_observation_ms", m.oldest_look);
+  f("observations", m.observations);
+  f("oldest_observation_ms", m.oldest_observation);
   f("changes", m.changes);
   f("critical_path", m.critical_path);
-  f("error", m.failed);
+  f("error", m.error);
   f("failed_node", m.failed_node);
   f("lose_after", m.lose_after);
   f("interrupted", m.interrupted);
   f("down", m.down);
-  f("recovering", m.recovers);
+  f("recovering", m.recovering);
 }
 
 }  // namespace skep::coordinator

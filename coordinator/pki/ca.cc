@@ -23,20 +23,20 @@ namespace skep::coordinator {
 namespace {
 
 /// A certificate request on the wire; a P-256 one has 600 bytes.
-constexpr std::size_t kRequestMax = 8'192;
+constexpr std::size_t kMaxRequestSize = 8'192;
 
 template <auto Free>
-struct Freed {
-  template <typename Thing>
-  void operator()(Thing* thing) const {
-    Free(thing);
+struct Deleter {
+  template <typename T>
+  void operator()(T* pointer) const {
+    Free(pointer);
   }
 };
-using Key = std::unique_ptr<EVP_PKEY, Freed<EVP_PKEY_free>>;
-using Certificate = std::unique_ptr<X509, Freed<X509_free>>;
-using Request = std::unique_ptr<X509_REQ, Freed<X509_REQ_free>>;
-using Memory = std::unique_ptr<BIO, Freed<BIO_free_all>>;
-using Names = std::unique_ptr<GENERAL_NAMES, Freed<GENERAL_NAMES_free>>;
+using Key = std::unique_ptr<EVP_PKEY, Deleter<EVP_PKEY_free>>;
+using Certificate = std::unique_ptr<X509, Deleter<X509_free>>;
+using Request = std::unique_ptr<X509_REQ, Deleter<X509_REQ_free>>;
+using Bio = std::unique_ptr<BIO, Deleter<BIO_free_all>>;
+using Names = std::unique_ptr<GENERAL_NAMES, Deleter<GENERAL_NAMES_free>>;
 
 constexpr long kDaySeconds = 24L * 60 * 60;
 constexpr int kSerialBits = 127;
@@ -53,26 +53,26 @@ Error openssl_error(const std::string& what) {
   return {Code::Internal, what + ": " + text};
 }
 
-Memory memory(const std::string& text) {
-  return Memory(BIO_new_mem_buf(text.data(), static_cast<int>(text.size())));
+Bio memory_bio(const std::string& text) {
+  return Bio(BIO_new_mem_buf(text.data(), static_cast<int>(text.size())));
 }
 
-std::string text_of(BIO* bio) {
+std::string bio_contents(BIO* bio) {
   char* begin = nullptr;
   const long length = BIO_get_mem_data(bio, &begin);
   return length > 0 ? std::string(begin, static_cast<std::size_t>(length)) : std::string{};
 }
 
-std::string pem_of(X509* certificate) {
-  const Memory bio(BIO_new(BIO_s_mem()));
+std::string to_pem(X509* certificate) {
+  const Bio bio(BIO_new(BIO_s_mem()));
   PEM_write_bio_X509(bio.get(), certificate);
-  return text_of(bio.get());
+  return bio_contents(bio.get());
 }
 
-std::string pem_of(EVP_PKEY* key) {
-  const Memory bio(BIO_new(BIO_s_mem()));
+std::string to_pem(EVP_PKEY* key) {
+  const Bio bio(BIO_new(BIO_s_mem()));
   PEM_write_bio_PrivateKey(bio.get(), key, nullptr, nullptr, 0, nullptr, nullptr);
-  return text_of(bio.get());
+  return bio_contents(bio.get());
 }
 
 bool set_name(X509_NAME* name, const char* field, const std::string& value) {
@@ -82,7 +82,7 @@ bool set_name(X509_NAME* name, const char* field, const std::string& value) {
 }
 
 bool set_serial(X509* certificate) {
-  const std::unique_ptr<BIGNUM, Freed<BN_free>> number(BN_new());
+  const std::unique_ptr<BIGNUM, Deleter<BN_free>> number(BN_new());
   return BN_rand(number.get(), kSerialBits, BN_RAND_TOP_ONE, BN_RAND_BOTTOM_ANY) == 1 &&
          BN_to_ASN1_INTEGER(number.get(), X509_get_serialNumber(certificate)) != nullptr;
 }
@@ -91,35 +91,35 @@ bool set_serial(X509* certificate) {
 Result<Certificate> issue(EVP_PKEY* subject_key, const std::string& name, X509* issuer,
                           EVP_PKEY* issuer_key, int days,
                           const std::vector<Extension>& extensions) {
-  Certificate made(X509_new());
-  X509* const certificate = made.get();
+  Certificate created(X509_new());
+  X509* const certificate = created.get();
   X509* const signer = issuer == nullptr ? certificate : issuer;
-  bool well = X509_set_version(certificate, X509_VERSION_3) == 1 && set_serial(certificate);
+  bool ok = X509_set_version(certificate, X509_VERSION_3) == 1 && set_serial(certificate);
   // Clocks of nodes may be a little behind ours.
-  well = well && X509_gmtime_adj(X509_getm_notBefore(certificate), -kDaySeconds) != nullptr;
-  well = well && X509_gmtime_adj(X509_getm_notAfter(certificate), kDaySeconds * days) != nullptr;
-  well = well && set_name(X509_get_subject_name(certificate), "CN", name);
-  well = well && X509_set_issuer_name(certificate, X509_get_subject_name(signer)) == 1;
-  well = well && X509_set_pubkey(certificate, subject_key) == 1;
+  ok = ok && X509_gmtime_adj(X509_getm_notBefore(certificate), -kDaySeconds) != nullptr;
+  ok = ok && X509_gmtime_adj(X509_getm_notAfter(certificate), kDaySeconds * days) != nullptr;
+  ok = ok && set_name(X509_get_subject_name(certificate), "CN", name);
+  ok = ok && X509_set_issuer_name(certificate, X509_get_subject_name(signer)) == 1;
+  ok = ok && X509_set_pubkey(certificate, subject_key) == 1;
   X509V3_CTX context;
   X509V3_set_ctx(&context, signer, certificate, nullptr, nullptr, 0);
-  for (const Extension& one : extensions) {
-    const std::unique_ptr<X509_EXTENSION, Freed<X509_EXTENSION_free>> extension(
-        X509V3_EXT_conf_nid(nullptr, &context, one.id, one.value.c_str()));
-    well = well && extension && X509_add_ext(certificate, extension.get(), -1) == 1;
+  for (const Extension& entry : extensions) {
+    const std::unique_ptr<X509_EXTENSION, Deleter<X509_EXTENSION_free>> extension(
+        X509V3_EXT_conf_nid(nullptr, &context, entry.id, entry.value.c_str()));
+    ok = ok && extension && X509_add_ext(certificate, extension.get(), -1) == 1;
   }
-  if (!well || X509_sign(certificate, issuer_key, EVP_sha256()) == 0) {
+  if (!ok || X509_sign(certificate, issuer_key, EVP_sha256()) == 0) {
     return openssl_error("make a certificate for " + name);
   }
-  return made;
+  return created;
 }
 
 /// Empty: the request asks for nothing but this name and address.
-std::string asks_for_more(X509_REQ* request, const Subject& subject) {
-  STACK_OF(X509_EXTENSION)* asked = X509_REQ_get_extensions(request);
+std::string find_foreign_name(X509_REQ* request, const CertificateSubject& subject) {
+  STACK_OF(X509_EXTENSION)* extensions = X509_REQ_get_extensions(request);
   const Names names(
-      static_cast<GENERAL_NAMES*>(X509V3_get_d2i(asked, NID_subject_alt_name, nullptr, nullptr)));
-  sk_X509_EXTENSION_pop_free(asked, X509_EXTENSION_free);
+      static_cast<GENERAL_NAMES*>(X509V3_get_d2i(extensions, NID_subject_alt_name, nullptr, nullptr)));
+  sk_X509_EXTENSION_pop_free(extensions, X509_EXTENSION_free);
   if (!names) return {};
   for (int i = 0; i < sk_GENERAL_NAME_num(names.get()); ++i) {
     const GENERAL_NAME* name = sk_GENERAL_NAME_value(names.get(), i);
@@ -130,9 +130,9 @@ std::string asks_for_more(X509_REQ* request, const Subject& subject) {
     std::string text(reinterpret_cast<const char*>(ASN1_STRING_get0_data(value)),
                      static_cast<std::size_t>(ASN1_STRING_length(value)));
     if (type == GEN_IPADD) {
-      char words[INET6_ADDRSTRLEN] = "";
-      inet_ntop(text.size() == 4 ? AF_INET : AF_INET6, text.data(), words, sizeof words);
-      text = words;
+      char address[INET6_ADDRSTRLEN] = "";
+      inet_ntop(text.size() == 4 ? AF_INET : AF_INET6, text.data(), address, sizeof address);
+      text = address;
     }
     if (type == GEN_DNS && text == subject.name) continue;
     if (type == GEN_IPADD && (text == subject.address || text == "127.0.0.1")) continue;
@@ -141,35 +141,35 @@ std::string asks_for_more(X509_REQ* request, const Subject& subject) {
   return {};
 }
 
-class FileCa : public Ca {
+class FileCa : public CertificateAuthority {
  public:
   FileCa(Key key, Certificate certificate)
-      : key_(std::move(key)), own_(std::move(certificate)), pem_(pem_of(own_.get())) {}
+      : key_(std::move(key)), certificate_(std::move(certificate)), pem_(to_pem(certificate_.get())) {}
 
   const std::string& certificate() const override { return pem_; }
 
-  Result<std::string> sign(const std::string& request, const Subject& subject) override {
-    if (request.size() > kRequestMax) return Error{Code::Invalid, "a request of too many bytes"};
-    const Memory bio = memory(request);
-    const Request asked(PEM_read_bio_X509_REQ(bio.get(), nullptr, nullptr, nullptr));
+  Result<std::string> sign(const std::string& request, const CertificateSubject& subject) override {
+    if (request.size() > kMaxRequestSize) return Error{Code::Invalid, "a request of too many bytes"};
+    const Bio bio = memory_bio(request);
+    const Request parsed(PEM_read_bio_X509_REQ(bio.get(), nullptr, nullptr, nullptr));
     ERR_clear_error();
-    if (!asked) return Error{Code::Invalid, "what " + subject.name + " sent is no request"};
-    EVP_PKEY* const key = X509_REQ_get0_pubkey(asked.get());
-    if (key == nullptr || X509_REQ_verify(asked.get(), key) != 1) {
+    if (!parsed) return Error{Code::Invalid, "what " + subject.name + " sent is no request"};
+    EVP_PKEY* const key = X509_REQ_get0_pubkey(parsed.get());
+    if (key == nullptr || X509_REQ_verify(parsed.get(), key) != 1) {
       ERR_clear_error();
       return Error{Code::Refused,
                    "the request of " + subject.name + " is not signed by its own key",
                    Reason::CertificateRequestInvalid};
     }
-    if (const std::string more = asks_for_more(asked.get(), subject); !more.empty()) {
+    if (const std::string foreign = find_foreign_name(parsed.get(), subject); !foreign.empty()) {
       return Error{Code::Refused,
-                   subject.name + " asks for a certificate of " + more + ", and it is " +
+                   subject.name + " asks for a certificate of " + foreign + ", and it is " +
                        subject.name + ", " + subject.address,
                    Reason::CertificateRequestInvalid};
     }
     const std::string names =
         "DNS:" + subject.name + (subject.address.empty() ? "" : ",IP:" + subject.address);
-    return pem_for(key, subject.name,
+    return issue_pem(key, subject.name,
                    {{NID_basic_constraints, "critical,CA:FALSE"},
                     {NID_key_usage, "critical,digitalSignature"},
                     {NID_ext_key_usage, "serverAuth"},
@@ -177,114 +177,114 @@ class FileCa : public Ca {
   }
 
   Result<std::string> operator_certificate(EVP_PKEY* key) {
-    return pem_for(key, "operator",
+    return issue_pem(key, "operator",
                    {{NID_basic_constraints, "critical,CA:FALSE"},
                     {NID_key_usage, "critical,digitalSignature"},
                     {NID_ext_key_usage, "clientAuth"}});
   }
 
  private:
-  Result<std::string> pem_for(EVP_PKEY* key, const std::string& name,
+  Result<std::string> issue_pem(EVP_PKEY* key, const std::string& name,
                               std::vector<Extension> extensions) {
     extensions.push_back({NID_authority_key_identifier, "keyid"});
-    auto made = issue(key, name, own_.get(), key_.get(), kCertificateDays, extensions);
-    if (!made) return std::move(made).error();
-    return pem_of(made->get());
+    auto created = issue(key, name, certificate_.get(), key_.get(), kCertificateDays, extensions);
+    if (!created) return std::move(created).error();
+    return to_pem(created->get());
   }
 
   Key key_;
-  Certificate own_;
+  Certificate certificate_;
   std::string pem_;
 };
 
-Result<void> make_authority(const std::string& folder, const std::string& cluster) {
+Result<void> create_authority(const std::string& directory, const std::string& cluster) {
   const Key key(EVP_EC_gen("P-256"));
   if (!key) return openssl_error("make a key");
-  auto made = issue(key.get(), "skep " + cluster, nullptr, key.get(), kAuthorityDays,
+  auto created = issue(key.get(), "skep " + cluster, nullptr, key.get(), kAuthorityDays,
                     {{NID_basic_constraints, "critical,CA:TRUE,pathlen:0"},
                      {NID_key_usage, "critical,keyCertSign,cRLSign"},
                      {NID_subject_key_identifier, "hash"}});
-  if (!made) return std::move(made).error();
+  if (!created) return std::move(created).error();
   // The certificate comes last: where it is, the key is.
-  if (auto done = replace_file(folder + "/key.pem", pem_of(key.get()), 0600); !done) return done;
-  return replace_file(folder + "/cert.pem", pem_of(made->get()), 0644);
+  if (auto result = replace_file(directory + "/key.pem", to_pem(key.get()), 0600); !result) return result;
+  return replace_file(directory + "/cert.pem", to_pem(created->get()), 0644);
 }
 
 Result<std::unique_ptr<FileCa>> read_authority(const std::string& key_pem,
                                                const std::string& certificate_pem,
-                                               const std::string& folder) {
-  const Memory key_bio = memory(key_pem);
-  const Memory certificate_bio = memory(certificate_pem);
+                                               const std::string& directory) {
+  const Bio key_bio = memory_bio(key_pem);
+  const Bio certificate_bio = memory_bio(certificate_pem);
   Key key(PEM_read_bio_PrivateKey(key_bio.get(), nullptr, nullptr, nullptr));
   Certificate certificate(PEM_read_bio_X509(certificate_bio.get(), nullptr, nullptr, nullptr));
   ERR_clear_error();
   if (!key || !certificate || X509_check_private_key(certificate.get(), key.get()) != 1) {
     ERR_clear_error();
-    return Error{Code::Corrupt, folder + ": key.pem and cert.pem do not fit one another"};
+    return Error{Code::Corrupt, directory + ": key.pem and cert.pem do not fit one another"};
   }
   return std::make_unique<FileCa>(std::move(key), std::move(certificate));
 }
 
 /// Else it is made anew, like a node's before it ends; also where a wrong clock put it into a time
 /// that has yet to come.
-bool holds_for_long(const std::string& pem) {
-  const Memory bio = memory(pem);
-  const Certificate read(PEM_read_bio_X509(bio.get(), nullptr, nullptr, nullptr));
+bool is_valid_for_long(const std::string& pem) {
+  const Bio bio = memory_bio(pem);
+  const Certificate parsed(PEM_read_bio_X509(bio.get(), nullptr, nullptr, nullptr));
   ERR_clear_error();
-  return read && X509_cmp_current_time(X509_get0_notBefore(read.get())) < 0 &&
-         expires(pem) - SystemClock().now().utc >= kCertificateWarns;
+  return parsed && X509_cmp_current_time(X509_get0_notBefore(parsed.get())) < 0 &&
+         certificate_expiry(pem) - SystemClock().now().utc >= kCertificateExpiryWarning;
 }
 
-Result<void> make_operator(FileCa& ca, const std::string& folder) {
-  auto known = read_file(folder + "/cert.pem", kib(64));
-  if (!known) return std::move(known).error();
-  if (*known && holds_for_long(**known)) return {};
-  if (auto made = make_folder(folder, 0700); !made) return made;
+Result<void> ensure_operator_certificate(FileCa& ca, const std::string& directory) {
+  auto existing = read_file(directory + "/cert.pem", kib(64));
+  if (!existing) return std::move(existing).error();
+  if (*existing && is_valid_for_long(**existing)) return {};
+  if (auto created = make_directory(directory, 0700); !created) return created;
   const Key key(EVP_EC_gen("P-256"));
   if (!key) return openssl_error("make a key");
   auto certificate = ca.operator_certificate(key.get());
   if (!certificate) return std::move(certificate).error();
-  if (auto done = replace_file(folder + "/ca.pem", ca.certificate(), 0644); !done) return done;
-  if (auto done = replace_file(folder + "/key.pem", pem_of(key.get()), 0600); !done) return done;
-  return replace_file(folder + "/cert.pem", *certificate, 0644);
+  if (auto result = replace_file(directory + "/ca.pem", ca.certificate(), 0644); !result) return result;
+  if (auto result = replace_file(directory + "/key.pem", to_pem(key.get()), 0600); !result) return result;
+  return replace_file(directory + "/cert.pem", *certificate, 0644);
 }
 
 }  // namespace
 
-Utc expires(const std::string& certificate) {
-  const Memory bio = memory(certificate);
-  const Certificate read(PEM_read_bio_X509(bio.get(), nullptr, nullptr, nullptr));
+Utc certificate_expiry(const std::string& certificate) {
+  const Bio bio = memory_bio(certificate);
+  const Certificate parsed(PEM_read_bio_X509(bio.get(), nullptr, nullptr, nullptr));
   std::tm end{};
-  if (!read || ASN1_TIME_to_tm(X509_get0_notAfter(read.get()), &end) != 1) {
+  if (!parsed || ASN1_TIME_to_tm(X509_get0_notAfter(parsed.get()), &end) != 1) {
     ERR_clear_error();
     return Utc{};
   }
   return Utc(std::chrono::seconds(::timegm(&end)));
 }
 
-Result<std::unique_ptr<Ca>> open_ca(const std::string& folder, const std::string& cluster) {
-  const std::string own = folder + "/ca";
-  if (auto made = make_folder(own, 0700); !made) return std::move(made).error();
-  auto certificate = read_file(own + "/cert.pem", kib(64));
+Result<std::unique_ptr<CertificateAuthority>> open_ca(const std::string& directory, const std::string& cluster) {
+  const std::string ca_directory = directory + "/ca";
+  if (auto created = make_directory(ca_directory, 0700); !created) return std::move(created).error();
+  auto certificate = read_file(ca_directory + "/cert.pem", kib(64));
   if (!certificate) return std::move(certificate).error();
   if (!*certificate) {
-    if (auto made = make_authority(own, cluster); !made) {
-      return std::move(made).error().within("make the cluster's CA");
+    if (auto created = create_authority(ca_directory, cluster); !created) {
+      return std::move(created).error().within("make the cluster's CA");
     }
-    certificate = read_file(own + "/cert.pem", kib(64));
+    certificate = read_file(ca_directory + "/cert.pem", kib(64));
     if (!certificate) return std::move(certificate).error();
   }
-  auto key = read_file(own + "/key.pem", kib(64));
+  auto key = read_file(ca_directory + "/key.pem", kib(64));
   if (!key) return std::move(key).error();
   if (!*key || !*certificate) {
-    return Error{Code::Corrupt, own + ": cert.pem is there and key.pem is not; restore it"};
+    return Error{Code::Corrupt, ca_directory + ": cert.pem is there and key.pem is not; restore it"};
   }
-  auto ca = read_authority(**key, **certificate, own);
+  auto ca = read_authority(**key, **certificate, ca_directory);
   if (!ca) return std::move(ca).error();
-  if (auto made = make_operator(**ca, folder + "/operator"); !made) {
-    return std::move(made).error().within("make the operator's certificate");
+  if (auto created = ensure_operator_certificate(**ca, directory + "/operator"); !created) {
+    return std::move(created).error().within("make the operator's certificate");
   }
-  return std::unique_ptr<Ca>(std::move(*ca));
+  return std::unique_ptr<CertificateAuthority>(std::move(*ca));
 }
 
 }  // namespace skep::coordinator

@@ -11,50 +11,50 @@
 namespace skep::coordinator {
 namespace {
 
-constexpr std::string_view kGossip = kNodesGoBy[0];
-constexpr std::string_view kRoot = kNodesGoBy[1];
-constexpr std::string_view kCurve = kNodesGoBy[2];  // public and secret key, a line each
+constexpr std::string_view kGossipKeyFile = kClusterKeyFiles[0];
+constexpr std::string_view kRootPasswordFile = kClusterKeyFiles[1];
+constexpr std::string_view kCurveKeyFile = kClusterKeyFiles[2];  // public and secret key, a line each
 constexpr std::size_t kCurveKeyLength = 40;
 constexpr std::size_t kGossipBytes = 32;
 constexpr std::size_t kPasswordLength = 32;
-constexpr Bytes kMost = kib(4);
+constexpr Bytes kMaxSecretFileSize = kib(4);
 
-std::string bytes_from(Random& random, std::size_t count) {
+std::string random_bytes(Random& random, std::size_t count) {
   std::string bytes;
   while (bytes.size() < count) {
-    std::uint64_t drawn = random.next();
-    for (std::size_t i = 0; i < sizeof drawn && bytes.size() < count; ++i, drawn >>= 8U) {
-      bytes.push_back(static_cast<char>(drawn & 0xffU));
+    std::uint64_t bits = random.next();
+    for (std::size_t i = 0; i < sizeof bits && bytes.size() < count; ++i, bits >>= 8U) {
+      bytes.push_back(static_cast<char>(bits & 0xffU));
     }
   }
   return bytes;
 }
 
-std::string password_from(Random& random) {
-  constexpr std::string_view kLetters = "ABCDEFGHJKLMNPQRSTUVWXYZabcdefghijkmnopqrstuvwxyz23456789";
+std::string random_password(Random& random) {
+  constexpr std::string_view kAlphabet = "ABCDEFGHJKLMNPQRSTUVWXYZabcdefghijkmnopqrstuvwxyz23456789";
   std::string text;
-  while (text.size() < kPasswordLength) text.push_back(kLetters[random.below(kLetters.size())]);
+  while (text.size() < kPasswordLength) text.push_back(kAlphabet[random.below(kAlphabet.size())]);
   return text;
 }
 
-Result<std::optional<std::string>> read(const std::string& folder, std::string_view name) {
-  auto text = read_file(folder + std::string(name), kMost);
-  if (!text) return std::move(text).error().within("read " + folder + std::string(name));
+Result<std::optional<std::string>> read_secret_file(const std::string& directory, std::string_view name) {
+  auto text = read_file(directory + std::string(name), kMaxSecretFileSize);
+  if (!text) return std::move(text).error().within("read " + directory + std::string(name));
   return std::move(*text);
 }
 
-Result<std::string> read_or_make(const std::string& folder, std::string_view name,
-                                 const std::string& fresh) {
-  auto text = read(folder, name);
+Result<std::string> read_or_create(const std::string& directory, std::string_view name,
+                                 const std::string& generated) {
+  auto text = read_secret_file(directory, name);
   if (!text) return std::move(text).error();
   if (*text && !first_line(**text).empty()) return std::move(**text);
-  if (auto done = replace_file(folder + std::string(name), fresh + "\n", 0600); !done) {
-    return std::move(done).error().within("write " + folder + std::string(name));
+  if (auto result = replace_file(directory + std::string(name), generated + "\n", 0600); !result) {
+    return std::move(result).error().within("write " + directory + std::string(name));
   }
-  return fresh + "\n";
+  return generated + "\n";
 }
 
-Result<Secrets> parse(const std::string& gossip, const std::string& root,
+Result<Secrets> parse_secrets(const std::string& gossip, const std::string& root,
                       const std::string& curve) {
   const std::size_t line = curve.find('\n');
   Secrets secrets{.gossip_key = Secret(first_line(gossip)),
@@ -70,39 +70,39 @@ Result<Secrets> parse(const std::string& gossip, const std::string& root,
 
 }  // namespace
 
-Result<std::optional<Secrets>> read_secrets(const std::string& folder) {
+Result<std::optional<Secrets>> read_secrets(const std::string& directory) {
   std::array<std::string, 3> texts;
-  std::size_t there = 0;
+  std::size_t present = 0;
   std::size_t i = 0;
-  for (const std::string_view name : {kGossip, kRoot, kCurve}) {
-    auto text = read(folder, name);
+  for (const std::string_view name : {kGossipKeyFile, kRootPasswordFile, kCurveKeyFile}) {
+    auto text = read_secret_file(directory, name);
     if (!text) return std::move(text).error();
     if (*text) {
-      ++there;
+      ++present;
       texts.at(i) = std::move(**text);
     }
     ++i;
   }
-  if (there == 0) return std::optional<Secrets>{};
-  if (there < texts.size()) {
-    return Error{Code::Corrupt, folder + "/secrets holds only " + std::to_string(there) +
+  if (present == 0) return std::optional<Secrets>{};
+  if (present < texts.size()) {
+    return Error{Code::Corrupt, directory + "/secrets holds only " + std::to_string(present) +
                                     " of 3 files; `skep up` makes them, or says what to do"};
   }
-  auto secrets = parse(texts[0], texts[1], texts[2]);
+  auto secrets = parse_secrets(texts[0], texts[1], texts[2]);
   if (!secrets) return std::move(secrets).error();
   return std::optional<Secrets>(std::move(*secrets));
 }
 
-Result<Secrets> make_secrets(const std::string& folder, Random& random) {
-  if (auto made = make_folder(folder + "/secrets", 0700); !made) return std::move(made).error();
-  auto gossip = read_or_make(folder, kGossip, encode_base64(bytes_from(random, kGossipBytes)));
+Result<Secrets> load_or_create_secrets(const std::string& directory, Random& random) {
+  if (auto created = make_directory(directory + "/secrets", 0700); !created) return std::move(created).error();
+  auto gossip = read_or_create(directory, kGossipKeyFile, encode_base64(random_bytes(random, kGossipBytes)));
   if (!gossip) return std::move(gossip).error();
-  auto root = read_or_make(folder, kRoot, password_from(random));
+  auto root = read_or_create(directory, kRootPasswordFile, random_password(random));
   if (!root) return std::move(root).error();
-  const protocol::CurveKeys fresh = protocol::make_curve_keys();
-  auto curve = read_or_make(folder, kCurve, fresh.public_key + "\n" + fresh.secret_key.reveal());
+  const protocol::CurveKeys generated = protocol::generate_curve_keys();
+  auto curve = read_or_create(directory, kCurveKeyFile, generated.public_key + "\n" + generated.secret_key.reveal());
   if (!curve) return std::move(curve).error();
-  return parse(*gossip, *root, *curve);
+  return parse_secrets(*gossip, *root, *curve);
 }
 
 }  // namespace skep::coordinator

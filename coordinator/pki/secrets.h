@@ -16,7 +16,7 @@
 namespace skep::coordinator {
 
 /// What nodes go by, below the state folder: there before the first of them is enrolled.
-inline constexpr std::array<std::string_view, 5> kNodesGoBy{
+inline constexpr std::array<std::string_view, 5> kClusterKeyFiles{
     "/secrets/gossip_key", "/secrets/root_password", "/secrets/curve", "/ca/cert.pem",
     "/ca/key.pem"};
 
@@ -27,9 +27,9 @@ struct Secrets {
 };
 
 /// Nothing where none were made yet.  Code::Corrupt: some are there and some are not.
-Result<std::optional<Secrets>> read_secrets(const std::string& folder);
+Result<std::optional<Secrets>> read_secrets(const std::string& directory);
 
 /// Reads them, and makes each that is not there.
-Result<Secrets> make_secrets(const std::string& folder, Random& random);
+Result<Secrets> load_or_create_secrets(const std::string& directory, Random& random);
 
 }  // namespace skep::coordinator

@@ -19,18 +19,18 @@
 
 namespace skep::coordinator {
 
-struct Parting {
-  std::vector<NodeId> anew;       // they join by a whole copy
-  bool missing_anew = false;      // and so do those without whom a recovery goes on
+struct Divergence {
+  std::vector<NodeId> force_sst;       // they join by a whole copy
+  bool force_sst_on_excluded = false;      // and so do those without whom a recovery goes on
   std::int64_t last_common = -1;  // the last number that means the same everywhere; -1: no parting
-  std::string held;               // both branches have rows of clients, in words; empty: go on
+  std::string conflict;               // both branches have rows of clients, in words; empty: go on
 };
 
 /// What a seed from `seeder` means for the others, whose positions are known.
-Parting parting(const Census& seeder, std::span<const Census> nodes);
+Divergence find_divergence(const RecoveredPosition& bootstrap_node, std::span<const RecoveredPosition> nodes);
 
 /// An earlier seed left it to join by a whole copy, and it has not joined since: what it has is of
 /// the other branch, however many epochs that takes.
-bool joins_anew(const Record& record, const NodeId& node);
+bool needs_forced_sst(const ClusterState& state, const NodeId& node);
 
 }  // namespace skep::coordinator

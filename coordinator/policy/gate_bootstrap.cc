@@ -9,35 +9,35 @@
 namespace skep::coordinator {
 namespace {
 
-SeedChoice held(Reason reason, std::string words) {
-  return {.gate = Gate::wait(reason, std::move(words))};
+BootstrapDecision defer_bootstrap(Reason reason, std::string message) {
+  return {.gate = Gate::wait(reason, std::move(message))};
 }
-SeedChoice refused(Reason reason, std::string words, NodeId about = {}) {
-  return {.gate = Gate::refuse(reason, std::move(words), std::move(about))};
+BootstrapDecision refuse_bootstrap(Reason reason, std::string message, NodeId node = {}) {
+  return {.gate = Gate::refuse(reason, std::move(message), std::move(node))};
 }
 
-SeedChoice seed(const Census& node, std::optional<Position> from, std::string because) {
-  return {.gate = Gate::go(),
-          .seed = Seed{.node = node.node, .from = std::move(from)},
-          .because = std::move(because)};
+BootstrapDecision bootstrap_from(const RecoveredPosition& node, std::optional<Position> from, std::string message) {
+  return {.gate = Gate::pass(),
+          .source = BootstrapSource{.node = node.node, .from = std::move(from)},
+          .message = std::move(message)};
 }
 
 /// Everybody answered and promised; nothing is known of nobody.
-std::optional<SeedChoice> incomplete(const History& history, std::span<const Census> nodes) {
-  for (const Census& node : nodes) {
-    if (!node.absent.empty()) {
-      return held(
+std::optional<BootstrapDecision> check_all_reported(const BootstrapHistory& history, std::span<const RecoveredPosition> nodes) {
+  for (const RecoveredPosition& node : nodes) {
+    if (!node.unavailable.empty()) {
+      return defer_bootstrap(
           Reason::AwaitingPositions,
-          "waits to seed: " + node.absent + "; nobody seeds while one node's data is not known");
+          "waits to seed: " + node.unavailable + "; nobody seeds while one node's data is not known");
     }
     // A report of before it was found came late.
     if (node.data == DataState::HasState && !node.running &&
         node.position.uuid == protocol::kZeroUuid) {
-      return held(Reason::AwaitingPositions,
+      return defer_bootstrap(Reason::AwaitingPositions,
                   "waits to seed: the position on " + node.node.value + " is not found yet");
     }
-    if (node.promised != history.epoch) {
-      return held(Reason::AwaitingEpochPromise, "waits to seed: " + node.node.value +
+    if (node.promised_epoch != history.epoch) {
+      return defer_bootstrap(Reason::AwaitingEpochPromise, "waits to seed: " + node.node.value +
                                                     " has yet to promise epoch " +
                                                     std::to_string(history.epoch));
     }
@@ -46,85 +46,85 @@ std::optional<SeedChoice> incomplete(const History& history, std::span<const Cen
 }
 
 /// A Primary component is there already.
-std::optional<SeedChoice> serves_already(const History& history, std::span<const Census> nodes) {
-  for (const Census& node : nodes) {
+std::optional<BootstrapDecision> check_existing_primary(const BootstrapHistory& history, std::span<const RecoveredPosition> nodes) {
+  for (const RecoveredPosition& node : nodes) {
     if (!node.running || !node.primary) continue;
-    const bool ours = history.state_uuid.empty() ? node.node == history.last_seeder
+    const bool ours = history.state_uuid.empty() ? node.node == history.last_bootstrap_node
                                                  : node.uuid == history.state_uuid;
-    const std::string runs =
+    const std::string problem =
         node.node.value + " runs a Primary component with state UUID " + node.uuid;
     if (!ours && history.state_uuid.empty()) {
-      return refused(
+      return refuse_bootstrap(
           Reason::UnknownPrimary,
-          runs +
+          problem +
               ", and the ledger knows none: it is an older copy, or another cluster's. Use "
               "the newer one; where that is lost, move .skep/ledger.db* elsewhere, then "
               "`skep adopt`");
     }
     if (!ours) {
-      return refused(Reason::MemberUuidMismatch,
-                     runs + ", and the ledger knows " + history.state_uuid +
-                         ": another history, or a split. " + leave_other_history(node.node),
+      return refuse_bootstrap(Reason::MemberUuidMismatch,
+                     problem + ", and the ledger knows " + history.state_uuid +
+                         ": another history, or a split. " + describe_uuid_mismatch_fix(node.node),
                      node.node);
     }
-    return SeedChoice{.gate = Gate::go(),
+    return BootstrapDecision{.gate = Gate::pass(),
                       .primary = node.node,
-                      .because = node.node.value + " is Primary already; nothing is seeded"};
+                      .message = node.node.value + " is Primary already; nothing is seeded"};
   }
   return std::nullopt;
 }
 
 /// Where a member runs, nobody seeds.
-std::optional<SeedChoice> runs_already(std::span<const Census> nodes) {
-  const auto node = std::ranges::find_if(nodes, &Census::running);
+std::optional<BootstrapDecision> check_none_running(std::span<const RecoveredPosition> nodes) {
+  const auto node = std::ranges::find_if(nodes, &RecoveredPosition::running);
   if (node == nodes.end()) return std::nullopt;
-  return held(Reason::MemberStillRunning,
+  return defer_bootstrap(Reason::MemberStillRunning,
               "waits to seed: " + node->node.value +
                   "'s member runs and is not Primary; it may yet find its peers");
 }
 
-SeedChoice first_seed(const History& history, std::span<const Census> nodes) {
-  const auto last = std::ranges::find(nodes, history.last_seeder, &Census::node);
+BootstrapDecision choose_first_bootstrap(const BootstrapHistory& history, std::span<const RecoveredPosition> nodes) {
+  const auto last = std::ranges::find(nodes, history.last_bootstrap_node, &RecoveredPosition::node);
   if (last == nodes.end())
-    return seed(nodes.front(), std::nullopt, "every node's directory is empty");
+    return bootstrap_from(nodes.front(), std::nullopt, "every node's directory is empty");
   if (last->data == DataState::HasState && last->position.usable()) {
-    return seed(*last, last->position,
+    return bootstrap_from(*last, last->position,
                 "it had begun to seed in an earlier epoch and holds what came of it");
   }
-  return seed(*last, std::nullopt,
+  return bootstrap_from(*last, std::nullopt,
               "it had begun to seed in an earlier epoch and nothing came of it");
 }
 
-bool candidate(const History& history, const Census& node) {
+bool is_candidate(const BootstrapHistory& history, const RecoveredPosition& node) {
   return node.data == DataState::HasState && node.position.usable() &&
-         node.position.uuid == history.state_uuid && !node.left_out;
+         node.position.uuid == history.state_uuid && !node.excluded;
 }
 
 /// The best position of the pinned history; ties go to whose branch was gone on with, then to who
 /// had begun no schema change, then to who was ahead of its group, since that one's last number are
 /// rows, then to the member that was stopped last.
-const Census* best_of(const History& history, std::span<const Census> nodes) {
-  const Census* best = nullptr;
-  for (const Census& node : nodes) {
-    if (!candidate(history, node)) continue;
+const RecoveredPosition* best_candidate(const BootstrapHistory& history, std::span<const RecoveredPosition> nodes) {
+  const RecoveredPosition* best = nullptr;
+  for (const RecoveredPosition& node : nodes) {
+    if (!is_candidate(history, node)) continue;
     const bool ahead = best == nullptr || node.position.seqno > best->position.seqno;
-    const bool level = best != nullptr && node.position.seqno == best->position.seqno;
-    const bool later = level && (node.ahead_of.has_value() ||
+    const bool tied = best != nullptr && node.position.seqno == best->position.seqno;
+    const bool wins_by_recency = tied && (node.ahead_of.has_value() ||
                                  (node.node == history.last_stopped && !best->ahead_of));
-    const bool surer = level && node.unsure != best->unsure ? best->unsure : later;
-    const bool tie = level && node.anew != best->anew ? best->anew : surer;
-    if (ahead || tie) best = &node;
+    const bool wins_by_ddl = tied && node.interrupted_ddl != best->interrupted_ddl ? best->interrupted_ddl : wins_by_recency;
+    const bool wins_tie = tied && node.force_sst != best->force_sst ? best->force_sst : wins_by_ddl;
+    if (ahead || wins_tie) best = &node;
   }
   return best;
 }
 
 /// Whoever a recovery went on without may be all that is left by now: that is no empty cluster.
-SeedChoice nobody_to_seed(const History& history, std::span<const Census> nodes) {
-  const auto other = std::ranges::find_if(nodes, [&history](const Census& node) {
-    return node.left_out && node.position.usable() && node.position.uuid == history.state_uuid;
+BootstrapDecision refuse_without_candidate(const BootstrapHistory& history, std::span<const RecoveredPosition> nodes) {
+  const auto other = std::ranges::find_if(nodes, [&history](const RecoveredPosition& node) {
+    return node.excluded && node.position.usable() && node.position.uuid == history.state_uuid;
   });
   if (other != nodes.end()) {
-    return refused(
+    return refuse_bootstrap(
         Reason::OnlyExcludedNodeHasData,
         "only " + other->node.value + " holds data of the pinned history, " +
             to_string(other->position) +
@@ -133,7 +133,7 @@ SeedChoice nobody_to_seed(const History& history, std::span<const Census> nodes)
             "there with a MariaDB of its own, and load the dump into a new cluster",
         other->node);
   }
-  return refused(
+  return refuse_bootstrap(
       Reason::NoNodeHasData,
       "no node holds a position of the pinned history " + history.state_uuid +
           ": every directory is empty, partial or in the middle of a transfer. Bring back a "
@@ -142,13 +142,13 @@ SeedChoice nobody_to_seed(const History& history, std::span<const Census> nodes)
           "`skep sql NODE < FILE`");
 }
 
-SeedChoice seed_again(const History& history, std::span<const Census> nodes) {
-  for (const Census& node : nodes) {
+BootstrapDecision choose_highest_position(const BootstrapHistory& history, std::span<const RecoveredPosition> nodes) {
+  for (const RecoveredPosition& node : nodes) {
     const bool foreign = node.data == DataState::HasState &&
                          node.position.uuid != protocol::kZeroUuid &&
                          node.position.uuid != history.state_uuid;
     if (foreign) {
-      return refused(Reason::DataUuidMismatch,
+      return refuse_bootstrap(Reason::DataUuidMismatch,
                      node.node.value + " holds " + to_string(node.position) +
                          ", another history than the pinned " + history.state_uuid +
                          ": nothing is seeded over it. Where the pinned one is right, save what is "
@@ -156,46 +156,46 @@ SeedChoice seed_again(const History& history, std::span<const Census> nodes) {
                      node.node);
     }
   }
-  const Census* best = best_of(history, nodes);
-  if (best == nullptr) return nobody_to_seed(history, nodes);
+  const RecoveredPosition* best = best_candidate(history, nodes);
+  if (best == nullptr) return refuse_without_candidate(history, nodes);
   const std::string from = std::to_string(best->position.seqno);
-  const std::int64_t short_by = history.highest_seqno - best->position.seqno;
-  const bool given_up = short_by > 0 && history.lose_after == best->position.seqno;
-  if (short_by > 0 && (!given_up || !history.unnamed.empty())) {
+  const std::int64_t shortfall = history.highest_seqno - best->position.seqno;
+  const bool loss_accepted = shortfall > 0 && history.lose_after == best->position.seqno;
+  if (shortfall > 0 && (!loss_accepted || !history.unlisted_nodes.empty())) {
     const std::string below = "the best position, " + from + " on " + best->node.value +
                               ", is below " + std::to_string(history.highest_seqno) +
                               ", which was seen committed: ";
-    if (!history.unnamed.empty()) {
-      return refused(Reason::NodeNotInConfig,
-                     below + history.unnamed +
+    if (!history.unlisted_nodes.empty()) {
+      return refuse_bootstrap(Reason::NodeNotInConfig,
+                     below + history.unlisted_nodes +
                          " may hold the rest, and skep.yaml does not name it. Name it there again");
     }
-    SeedChoice choice =
-        refused(Reason::BelowHighWaterMark,
-                below + "a seed from it would lose up to " + std::to_string(short_by) +
+    BootstrapDecision choice =
+        refuse_bootstrap(Reason::BelowHighWaterMark,
+                below + "a seed from it would lose up to " + std::to_string(shortfall) +
                     " transactions that were seen, and any that were not; bring the missing disk " +
                     "back. Where it is gone for good, `" + history.command + " --lose-after " +
                     from + "` goes on without them");
     choice.gate.lose_after = best->position.seqno;
     return choice;
   }
-  Parting parted = parting(*best, nodes);
-  if (!parted.held.empty()) return refused(Reason::HistoriesDiverged, std::move(parted.held));
-  SeedChoice choice = seed(*best, best->position,
+  Divergence diverged = find_divergence(*best, nodes);
+  if (!diverged.conflict.empty()) return refuse_bootstrap(Reason::HistoriesDiverged, std::move(diverged.conflict));
+  BootstrapDecision choice = bootstrap_from(*best, best->position,
                            "it holds the highest position of the pinned history, " + from +
-                               (given_up ? ", and what was committed after that is given up" : ""));
-  if (best->unsure) choice.because += "; a schema change was cut there: see whether it was made";
-  choice.parting = std::move(parted);
+                               (loss_accepted ? ", and what was committed after that is given up" : ""));
+  if (best->interrupted_ddl) choice.message += "; a schema change was cut there: see whether it was made";
+  choice.divergence = std::move(diverged);
   return choice;
 }
 
 }  // namespace
 
-std::optional<Gate> unknown_data(const History& history, std::span<const Census> nodes) {
+std::optional<Gate> check_unknown_data(const BootstrapHistory& history, std::span<const RecoveredPosition> nodes) {
   if (!history.state_uuid.empty()) return std::nullopt;
-  const auto node = std::ranges::find_if(nodes, [&history](const Census& one) {
-    const bool known = one.node == history.last_seeder && !one.foreign;
-    return !known && one.absent.empty() && one.data != DataState::Empty;
+  const auto node = std::ranges::find_if(nodes, [&history](const RecoveredPosition& entry) {
+    const bool known = entry.node == history.last_bootstrap_node && !entry.foreign;
+    return !known && entry.unavailable.empty() && entry.data != DataState::Empty;
   });
   if (node == nodes.end()) return std::nullopt;
   return Gate::refuse(
@@ -209,16 +209,16 @@ std::optional<Gate> unknown_data(const History& history, std::span<const Census>
       node->node);
 }
 
-SeedChoice choose_seed(const History& history, std::span<const Census> nodes) {
+BootstrapDecision choose_bootstrap_node(const BootstrapHistory& history, std::span<const RecoveredPosition> nodes) {
   CHECK(!nodes.empty(), "a cluster without nodes");
-  if (auto choice = incomplete(history, nodes)) return *choice;
-  if (auto choice = serves_already(history, nodes)) return *choice;
-  if (auto gate = unknown_data(history, nodes)) return {.gate = std::move(*gate)};
-  if (auto choice = runs_already(nodes)) return *choice;
-  return history.state_uuid.empty() ? first_seed(history, nodes) : seed_again(history, nodes);
+  if (auto choice = check_all_reported(history, nodes)) return *choice;
+  if (auto choice = check_existing_primary(history, nodes)) return *choice;
+  if (auto gate = check_unknown_data(history, nodes)) return {.gate = std::move(*gate)};
+  if (auto choice = check_none_running(nodes)) return *choice;
+  return history.state_uuid.empty() ? choose_first_bootstrap(history, nodes) : choose_highest_position(history, nodes);
 }
 
-std::string leave_other_history(const NodeId& node) {
+std::string describe_uuid_mismatch_fix(const NodeId& node) {
   const std::string& name = node.value;
   // One that joins while another of them is Primary bridges both (galera.md 1.2).
   return "Where other nodes hold the pinned one, and that is right: save what is wanted on " +
@@ -227,32 +227,32 @@ std::string leave_other_history(const NodeId& node) {
          "`skep up`";
 }
 
-History history_of(const Record& record) {
-  History history{.epoch = record.get(fact::kEpoch),
-                  .state_uuid = record.get(fact::kStateUuid),
-                  .highest_seqno = record.get(fact::kHighestSeqno),
-                  .last_stopped = record.get(fact::kLastStoppedNode)};
+BootstrapHistory bootstrap_history(const ClusterState& state) {
+  BootstrapHistory history{.epoch = state.get(fact::kEpoch),
+                  .state_uuid = state.get(fact::kStateUuid),
+                  .highest_seqno = state.get(fact::kHighestSeqno),
+                  .last_stopped = state.get(fact::kLastStoppedNode)};
   // What was wiped since is no reason to prefer a node.
-  const Epoch wiped = record.get(fact::kWipedEpoch);
-  for (const Intent& intent : record.intents) {
-    const bool counts = intent.kind() == IntentKind::Bootstrap && epoch_of(intent) > wiped &&
+  const Epoch wiped = state.get(fact::kWipedEpoch);
+  for (const Intent& intent : state.intents) {
+    const bool counts = intent.kind() == IntentKind::Bootstrap && intent_epoch(intent) > wiped &&
                         !intent.outcome.refused;
-    if (counts) history.last_seeder = intent.node;
+    if (counts) history.last_bootstrap_node = intent.node;
   }
   return history;
 }
 
-Epoch epoch_of(const Intent& intent) {
+Epoch intent_epoch(const Intent& intent) {
   return intent.kind() == IntentKind::Recovery ? intent.as<RecoveryIntent>().epoch
                                                : intent.as<BootstrapIntent>().epoch;
 }
 
-const Intent* seed_intent(const Record& record, Epoch epoch) {
+const Intent* bootstrap_intent(const ClusterState& state, Epoch epoch) {
   const auto found =
-      std::find_if(record.intents.rbegin(), record.intents.rend(), [&](const Intent& one) {
-        return one.kind() == IntentKind::Bootstrap && epoch_of(one) == epoch;
+      std::find_if(state.intents.rbegin(), state.intents.rend(), [&](const Intent& entry) {
+        return entry.kind() == IntentKind::Bootstrap && intent_epoch(entry) == epoch;
       });
-  return epoch == 0 || found == record.intents.rend() ? nullptr : &*found;
+  return epoch == 0 || found == state.intents.rend() ? nullptr : &*found;
 }
 
 }  // namespace skep::coordinator

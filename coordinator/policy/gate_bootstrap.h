@@ -11,52 +11,52 @@
 #include <string>
 #include <string_view>
 
-#include "coordinator/model/situation.h"
+#include "coordinator/model/policy_input.h"
 #include "coordinator/policy/divergence.h"
 #include "coordinator/policy/positions.h"
 
 namespace skep::coordinator {
 
 /// What the ledger knows of the history.
-struct History {
+struct BootstrapHistory {
   Epoch epoch = 0;
   std::string state_uuid;  // pinned; empty: never seeded
   std::int64_t highest_seqno = -1;
   std::optional<std::int64_t> lose_after = {};  // Request's
-  std::string unnamed;                          // nodes that skep.yaml lacks
+  std::string unlisted_nodes;                          // nodes that skep.yaml lacks
   std::string command = "skep up";              // that goes on with this
   NodeId last_stopped;                          // of the last `down`
-  NodeId last_seeder;                           // of an epoch before this one
+  NodeId last_bootstrap_node;                           // of an epoch before this one
 };
 
-struct Seed {
+struct BootstrapSource {
   NodeId node;
   std::optional<Position> from;  // nothing: an empty directory
 };
 
-struct SeedChoice {
+struct BootstrapDecision {
   Gate gate;  // open: seed as said, or nothing to seed
-  std::optional<Seed> seed;
+  std::optional<BootstrapSource> source;
   std::optional<NodeId> primary;  // runs already: nobody seeds, everybody joins it
-  std::string because;
-  Parting parting;
+  std::string message;
+  Divergence divergence;
 };
 
-SeedChoice choose_seed(const History& history, std::span<const Census> nodes);
+BootstrapDecision choose_bootstrap_node(const BootstrapHistory& history, std::span<const RecoveredPosition> nodes);
 
 /// Where no state UUID was ever pinned, only the node that began to seed may hold anything: a
 /// ledger that was put back from before the cluster's first seed ended, or data brought by hand.
-std::optional<Gate> unknown_data(const History& history, std::span<const Census> nodes);
+std::optional<Gate> check_unknown_data(const BootstrapHistory& history, std::span<const RecoveredPosition> nodes);
 
 /// What a person may do about a node that is Primary in another history than the pinned one.
-std::string leave_other_history(const NodeId& node);
+std::string describe_uuid_mismatch_fix(const NodeId& node);
 
-History history_of(const Record& record);
+BootstrapHistory bootstrap_history(const ClusterState& state);
 
 /// Returns the epoch of a bootstrap or recovery intent.
-Epoch epoch_of(const Intent& intent);
+Epoch intent_epoch(const Intent& intent);
 
 /// The seed of this epoch, open or ended; null: none was begun.
-const Intent* seed_intent(const Record& record, Epoch epoch);
+const Intent* bootstrap_intent(const ClusterState& state, Epoch epoch);
 
 }  // namespace skep::coordinator

@@ -14,101 +14,101 @@ namespace skep::coordinator {
 namespace {
 
 /// Files with holes (page compression) count for more than they take: never above the volume's use.
-Bytes data_of(const NodeState& node) {
+Bytes data_size(const NodeState& node) {
   const auto volume = node.health->volumes.find("mysql");
   const Bytes bytes = node.health->galera.transfer.bytes;
   return volume == node.health->volumes.end() ? bytes : std::min(bytes, volume->second.used);
 }
 
 /// The smallest data of those who could hand it on; null: nobody has told of it.
-const NodeState* least_data(const Situation& situation) {
-  const NodeState* least = nullptr;
-  for (const NodeState& node : situation.fleet.nodes) {
-    if (!in_primary(node, situation.record.get(fact::kStateUuid)) || data_of(node).count == 0)
+const NodeState* smallest_donor(const PolicyInput& input) {
+  const NodeState* smallest = nullptr;
+  for (const NodeState& node : input.fleet.nodes) {
+    if (!is_synced(node, input.state.get(fact::kStateUuid)) || data_size(node).count == 0)
       continue;
-    if (least == nullptr || data_of(node) < data_of(*least)) least = &node;
+    if (smallest == nullptr || data_size(node) < data_size(*smallest)) smallest = &node;
   }
-  return least;
+  return smallest;
 }
 
 /// Closed where a copy of the data would fill its volume before it is whole.
-Gate gate_room(const Situation& situation, const NodeState& node) {
-  const NodeState* donor = node.health ? least_data(situation) : nullptr;
-  if (donor == nullptr || !node.health->volumes.contains("mysql")) return Gate::go();
+Gate gate_disk_space(const PolicyInput& input, const NodeState& node) {
+  const NodeState* donor = node.health ? smallest_donor(input) : nullptr;
+  if (donor == nullptr || !node.health->volumes.contains("mysql")) return Gate::pass();
   const Bytes size = node.health->volumes.at("mysql").size;
-  const Bytes data = data_of(*donor);
-  if (size.count == 0 || data <= size) return Gate::go();
+  const Bytes data = data_size(*donor);
+  if (size.count == 0 || data <= size) return Gate::pass();
   const std::string& name = node.name.value;
   return Gate::refuse(Reason::DiskTooSmall,
-                      "its disk is too small: the data is " + words(data) + " on " +
+                      "its disk is too small: the data is " + format_bytes(data) + " on " +
                           donor->name.value + ", and volume mysql of " + name + " has " +
-                          words(size) +
+                          format_bytes(size) +
                           " in all. Enlarge that volume (skep.yaml(5), disks), or exchange the " +
                           "machine for one with a larger disk: `skep replace " + name + "`");
 }
 
-bool may_join(const Situation& situation, const NodeState& node) {
-  return !is_member(situation.record, node.name) && !paused(situation.record, node.name) &&
-         node.phase == Phase::Speaking && stage_of(node, true) >= protocol::Stage::Networked &&
-         !stuck(node, situation.now.tick) && gate_left_out(situation, node).open &&
-         gate_room(situation, node).open;
+bool may_join(const PolicyInput& input, const NodeState& node) {
+  return !is_member(input.state, node.name) && !is_paused(input.state, node.name) &&
+         node.phase == Phase::Online && verified_stage(node, true) >= protocol::Stage::Networked &&
+         !stuck_error(node, input.now.tick) && gate_excluded(input, node).open &&
+         gate_disk_space(input, node).open;
 }
 
 /// It was told to join and is no member yet; its agent starts its member whenever that ends.
-bool joins_unfinished(const Situation& situation, const NodeState& node) {
-  return !is_member(situation.record, node.name) && join_begun(situation.record, node.name);
+bool is_joining(const PolicyInput& input, const NodeState& node) {
+  return !is_member(input.state, node.name) && is_join_allowed(input.state, node.name);
 }
 
 /// A member that runs and has yet to be brought up to the others: it may turn out to need a whole
 /// copy, and is then worth no more in a view than one that joins for the first time.
-bool catches_up(const Situation& situation, const NodeState& node) {
-  const bool runs =
-      node.phase == Phase::Speaking && node.health && node.health->galera.container_running;
-  return is_member(situation.record, node.name) && runs &&
-         !holds_data(node, situation.record.get(fact::kStateUuid));
+bool is_catching_up(const PolicyInput& input, const NodeState& node) {
+  const bool running =
+      node.phase == Phase::Online && node.health && node.health->galera.container_running;
+  return is_member(input.state, node.name) && running &&
+         !holds_data(node, input.state.get(fact::kStateUuid));
 }
 
-std::vector<NodeId> joiners(const Situation& situation) {
+std::vector<NodeId> joiners(const PolicyInput& input) {
   std::vector<NodeId> all;
-  for (const NodeState& node : situation.fleet.nodes) {
-    if (joins_unfinished(situation, node) || catches_up(situation, node)) all.push_back(node.name);
+  for (const NodeState& node : input.fleet.nodes) {
+    if (is_joining(input, node) || is_catching_up(input, node)) all.push_back(node.name);
   }
   return all;
 }
 
 /// A member whose state went in a transfer or a schema change, and which does not run now.
-bool lost_its_state(const Situation& situation, const NodeState& node) {
-  const bool rests =
-      node.phase == Phase::Speaking && node.health && !node.health->galera.container_running;
-  return is_member(situation.record, node.name) && !paused(situation.record, node.name) && rests &&
+bool has_lost_state(const PolicyInput& input, const NodeState& node) {
+  const bool stopped =
+      node.phase == Phase::Online && node.health && !node.health->galera.container_running;
+  return is_member(input.state, node.name) && !is_paused(input.state, node.name) && stopped &&
          node.galera_findings().stateless;
 }
 
 /// Of several that lost their state one takes its copy, the first of the YAML that can.
-bool goes_after_another(const Situation& situation, const NodeState& node) {
-  for (const NodeState& other : situation.fleet.nodes) {
+bool is_queued_for_sst(const PolicyInput& input, const NodeState& node) {
+  for (const NodeState& other : input.fleet.nodes) {
     if (&other == &node) return false;
-    const bool can = !stuck(other, situation.now.tick) && gate_room(situation, other).open;
-    if (lost_its_state(situation, other) && can) return true;
+    const bool eligible = !stuck_error(other, input.now.tick) && gate_disk_space(input, other).open;
+    if (has_lost_state(input, other) && eligible) return true;
   }
   return false;
 }
 
-Gate before_the_seed(const Situation& situation, const NodeState& node) {
-  const Epoch epoch = situation.record.get(fact::kEpoch);
-  const Intent* seed = seed_intent(situation.record, epoch);
-  if (seed != nullptr && seed->state == IntentState::Open) {
-    auto unknown = unknown_data(history_of(situation.record), censuses(situation));
+Gate gate_before_bootstrap(const PolicyInput& input, const NodeState& node) {
+  const Epoch epoch = input.state.get(fact::kEpoch);
+  const Intent* bootstrap = bootstrap_intent(input.state, epoch);
+  if (bootstrap != nullptr && bootstrap->state == IntentState::Open) {
+    auto unknown = check_unknown_data(bootstrap_history(input.state), recovered_positions(input));
     if (unknown) return *unknown;
-    if (seed->node == node.name) return Gate::go();
-    const NodeState* seeder = situation.fleet.find(seed->node);
-    std::string words =
-        "waits for " + seed->node.value + ", which seeds epoch " + std::to_string(epoch);
-    const bool speaks = seeder != nullptr && seeder->phase == Phase::Speaking;
-    return speaks ? Gate::wait(Reason::BootstrapInProgress, std::move(words))
-                  : held_up(situation, Reason::BootstrapInProgress, words, seed->node);
+    if (bootstrap->node == node.name) return Gate::pass();
+    const NodeState* bootstrap_node = input.fleet.find(bootstrap->node);
+    std::string message =
+        "waits for " + bootstrap->node.value + ", which seeds epoch " + std::to_string(epoch);
+    const bool online = bootstrap_node != nullptr && bootstrap_node->phase == Phase::Online;
+    return online ? Gate::wait(Reason::BootstrapInProgress, std::move(message))
+                  : wait_for_node(input, Reason::BootstrapInProgress, message, bootstrap->node);
   }
-  const SeedChoice choice = who_seeds(situation);
+  const BootstrapDecision choice = decide_bootstrap(input);
   return choice.gate.open
              ? Gate::wait(Reason::AwaitingBootstrap, "waits for the seed, which is about to begin")
              : choice.gate;
@@ -116,63 +116,63 @@ Gate before_the_seed(const Situation& situation, const NodeState& node) {
 
 }  // namespace
 
-bool is_member(const Record& record, const NodeId& node) {
-  return record.get(fact::kMember.of(node)) == round_of(record);
+bool is_member(const ClusterState& state, const NodeId& node) {
+  return state.get(fact::kMember.of(node)) == current_incarnation(state);
 }
 
-bool join_begun(const Record& record, const NodeId& node) {
-  return record.get(fact::kJoinAllowed.of(node)) == round_of(record);
+bool is_join_allowed(const ClusterState& state, const NodeId& node) {
+  return state.get(fact::kJoinAllowed.of(node)) == current_incarnation(state);
 }
 
-const NodeState* who_joins(const Situation& situation) {
-  for (const NodeState& node : situation.fleet.nodes) {
-    if (join_begun(situation.record, node.name) && may_join(situation, node)) return &node;
+const NodeState* next_joiner(const PolicyInput& input) {
+  for (const NodeState& node : input.fleet.nodes) {
+    if (is_join_allowed(input.state, node.name) && may_join(input, node)) return &node;
   }
-  if (outvoted_by_joiners(situation)) return nullptr;
-  for (const NodeState& node : situation.fleet.nodes) {
-    if (may_join(situation, node)) return &node;
+  if (would_joiners_outvote(input)) return nullptr;
+  for (const NodeState& node : input.fleet.nodes) {
+    if (may_join(input, node)) return &node;
   }
   return nullptr;
 }
 
-bool outvoted_by_joiners(const Situation& situation) {
-  const std::string& uuid = situation.record.get(fact::kStateUuid);
+bool would_joiners_outvote(const PolicyInput& input) {
+  const std::string& uuid = input.state.get(fact::kStateUuid);
   const auto with_data = std::ranges::count_if(
-      situation.fleet.nodes, [&](const NodeState& node) { return in_primary(node, uuid); });
-  return std::ssize(joiners(situation)) + 1 > with_data;
+      input.fleet.nodes, [&](const NodeState& node) { return is_synced(node, uuid); });
+  return std::ssize(joiners(input)) + 1 > with_data;
 }
 
-Gate gate_join(const Situation& situation, const NodeState& node) {
-  if (!opened(situation.record, fact::kBootstrapGate)) return before_the_seed(situation, node);
-  const Record& record = situation.record;
-  const std::string& uuid = situation.record.get(fact::kStateUuid);
-  if (is_member(record, node.name) || join_begun(record, node.name)) {
+Gate gate_join(const PolicyInput& input, const NodeState& node) {
+  if (!is_gate_open(input.state, fact::kBootstrapGate)) return gate_before_bootstrap(input, node);
+  const ClusterState& state = input.state;
+  const std::string& uuid = input.state.get(fact::kStateUuid);
+  if (is_member(state, node.name) || is_join_allowed(state, node.name)) {
     // Without a Primary the last view must come back, and that only as a whole.
-    const bool primary = membership(situation.fleet, uuid).best >= 0;
-    if (!primary || !lost_its_state(situation, node)) return Gate::go();
-    if (Gate gate = gate_room(situation, node); !gate.open) return gate;
-    if (!outvoted_by_joiners(situation) && !goes_after_another(situation, node)) return Gate::go();
+    const bool primary = membership(input.fleet, uuid).highest_seqno >= 0;
+    if (!primary || !has_lost_state(input, node)) return Gate::pass();
+    if (Gate gate = gate_disk_space(input, node); !gate.open) return gate;
+    if (!would_joiners_outvote(input) && !is_queued_for_sst(input, node)) return Gate::pass();
     return Gate::wait(
         Reason::AwaitingJoinTurn,
         "waits for another copy to end: it lost its state in a transfer or a schema change");
   }
-  if (Gate gate = gate_left_out(situation, node); !gate.open) return gate;
-  if (membership(situation.fleet, uuid).best < 0) {
+  if (Gate gate = gate_excluded(input, node); !gate.open) return gate;
+  if (membership(input.fleet, uuid).highest_seqno < 0) {
     return Gate::wait(Reason::AwaitingDonor, "waits for a Synced donor: no member is one now");
   }
-  if (Gate gate = gate_room(situation, node); !gate.open) return gate;
-  const NodeState* joins = who_joins(situation);
-  if (joins == nullptr && outvoted_by_joiners(situation)) {
+  if (Gate gate = gate_disk_space(input, node); !gate.open) return gate;
+  const NodeState* joiner = next_joiner(input);
+  if (joiner == nullptr && would_joiners_outvote(input)) {
     return Gate::wait(Reason::TooManyJoiners,
-                      "waits for a joiner to end (" + joined(joiners(situation)) +
+                      "waits for a joiner to end (" + join_names(joiners(input)) +
                           "): with one more they would outvote the members that hold the data");
   }
   // Its turn is in the ledger before it hears of it; that wants the node networked in this run.
-  if (joins == nullptr || joins->name == node.name) {
+  if (joiner == nullptr || joiner->name == node.name) {
     return Gate::wait(Reason::AwaitingJoinTurn,
                       "waits for its turn, which comes once it is networked");
   }
-  return Gate::wait(Reason::AwaitingJoinTurn, "waits for its turn: " + joins->name.value +
+  return Gate::wait(Reason::AwaitingJoinTurn, "waits for its turn: " + joiner->name.value +
                                                   " joins first, one state transfer at a time");
 }
 

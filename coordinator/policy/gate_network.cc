@@ -5,25 +5,25 @@
 
 namespace skep::coordinator {
 
-const NodeState* who_creates_the_network(const Situation& situation) {
-  const auto& nodes = situation.fleet.nodes;
-  for (std::size_t i = 0; i < servers(nodes.size()); ++i) {
-    if (nodes[i].phase == Phase::Speaking && stage_of(nodes[i], true) >= protocol::Stage::Swarmed) {
+const NodeState* choose_network_creator(const PolicyInput& input) {
+  const auto& nodes = input.fleet.nodes;
+  for (std::size_t i = 0; i < server_count(nodes.size()); ++i) {
+    if (nodes[i].phase == Phase::Online && verified_stage(nodes[i], true) >= protocol::Stage::Swarmed) {
       return &nodes[i];
     }
   }
   return nullptr;
 }
 
-Gate gate_network(const Situation& situation, const NodeState& node) {
-  const Record& record = situation.record;
-  const Intent* made = record.intent(NetworkCreateIntent{round_of(record)});
-  if (made == nullptr)
+Gate gate_network(const PolicyInput& input, const NodeState& node) {
+  const ClusterState& state = input.state;
+  const Intent* creation = state.intent(NetworkCreateIntent{current_incarnation(state)});
+  if (creation == nullptr)
     return Gate::wait(Reason::AwaitingOverlayNetwork,
                       "waits for the overlay: no node is swarmed yet");
-  if (made->state == IntentState::Done || made->node == node.name) return Gate::go();
-  return held_up(situation, Reason::AwaitingOverlayNetwork,
-                 "waits for the overlay, which " + made->node.value + " creates", made->node);
+  if (creation->state == IntentState::Done || creation->node == node.name) return Gate::pass();
+  return wait_for_node(input, Reason::AwaitingOverlayNetwork,
+                 "waits for the overlay, which " + creation->node.value + " creates", creation->node);
 }
 
 }  // namespace skep::coordinator

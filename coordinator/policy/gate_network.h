@@ -2,13 +2,13 @@
 
 #pragma once
 
-#include "coordinator/model/situation.h"
+#include "coordinator/model/policy_input.h"
 
 namespace skep::coordinator {
 
 /// Who creates the overlay: the first manager that is swarmed.  Null: none is yet.
-const NodeState* who_creates_the_network(const Situation& situation);
+const NodeState* choose_network_creator(const PolicyInput& input);
 
-Gate gate_network(const Situation& situation, const NodeState& node);
+Gate gate_network(const PolicyInput& input, const NodeState& node);
 
 }  // namespace skep::coordinator

@@ -6,24 +6,24 @@
 
 namespace skep::coordinator {
 
-Gate gate_quorate(const Situation& situation) {
+Gate gate_quorate(const PolicyInput& input) {
   // Once the servers have found one another, each comes back by itself.
-  if (opened(situation.record, fact::kQuorateGate)) return Gate::go();
-  const auto& nodes = situation.fleet.nodes;
-  const std::size_t wanted = servers(nodes.size());
-  std::size_t there = 0;
+  if (is_gate_open(input.state, fact::kQuorateGate)) return Gate::pass();
+  const auto& nodes = input.fleet.nodes;
+  const std::size_t required = server_count(nodes.size());
+  std::size_t available = 0;
   std::string missing;
-  for (std::size_t i = 0; i < wanted; ++i) {
-    if (stage_of(nodes[i], true) >= protocol::Stage::Prepared) {
-      ++there;
+  for (std::size_t i = 0; i < required; ++i) {
+    if (verified_stage(nodes[i], true) >= protocol::Stage::Prepared) {
+      ++available;
     } else {
-      missing += ", " + state_in_words(nodes[i]);
+      missing += ", " + describe_node(nodes[i]);
     }
   }
-  if (there == wanted) return Gate::go();
+  if (available == required) return Gate::pass();
   return Gate::wait(Reason::AwaitingConsulServers,
-                    fmt::format("waits for Consul's first leader: {} of {} servers there{}", there,
-                                wanted, missing));
+                    fmt::format("waits for Consul's first leader: {} of {} servers there{}", available,
+                                required, missing));
 }
 
 }  // namespace skep::coordinator

@@ -2,10 +2,10 @@
 
 #pragma once
 
-#include "coordinator/model/situation.h"
+#include "coordinator/model/policy_input.h"
 
 namespace skep::coordinator {
 
-Gate gate_quorate(const Situation& situation);
+Gate gate_quorate(const PolicyInput& input);
 
 }  // namespace skep::coordinator

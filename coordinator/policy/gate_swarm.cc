@@ -8,41 +8,41 @@
 
 namespace skep::coordinator {
 
-const NodeState* who_makes_the_swarm(const Situation& situation) {
-  const auto& nodes = situation.fleet.nodes;
-  for (std::size_t i = 0; i < servers(nodes.size()); ++i) {
-    if (nodes[i].phase == Phase::Speaking && stage_of(nodes[i], true) >= protocol::Stage::Quorate) {
+const NodeState* choose_swarm_initializer(const PolicyInput& input) {
+  const auto& nodes = input.fleet.nodes;
+  for (std::size_t i = 0; i < server_count(nodes.size()); ++i) {
+    if (nodes[i].phase == Phase::Online && verified_stage(nodes[i], true) >= protocol::Stage::Quorate) {
       return &nodes[i];
     }
   }
   return nullptr;
 }
 
-bool swarm_is_gone(const Situation& situation) {
-  const Intent* made = situation.record.intent(SwarmInitIntent{round_of(situation.record)});
-  if (made == nullptr || made->state != IntentState::Done) return false;
-  const auto& nodes = situation.fleet.nodes;
+bool is_swarm_gone(const PolicyInput& input) {
+  const Intent* creation = input.state.intent(SwarmInitIntent{current_incarnation(input.state)});
+  if (creation == nullptr || creation->state != IntentState::Done) return false;
+  const auto& nodes = input.fleet.nodes;
   const auto is_outside = [](const NodeState& node) {
-    const RoomSeen* room = node.room(protocol::reconciler::kSwarm);
-    const bool looked = room != nullptr && node.looked_for_goal(*room);
-    return node.phase == Phase::Speaking && looked && node.swarm_findings().inactive;
+    const ReconcilerStatus* reconciler = node.reconciler(protocol::reconciler::kSwarm);
+    const bool observed = reconciler != nullptr && node.observed_for_current_spec(*reconciler);
+    return node.phase == Phase::Online && observed && node.swarm_findings().inactive;
   };
-  const auto runs = [](const NodeState& node) {
+  const auto running = [](const NodeState& node) {
     return node.health && node.health->galera.container_running;
   };
-  const auto managers = std::span(nodes).first(servers(nodes.size()));
-  return std::ranges::all_of(managers, is_outside) && std::ranges::none_of(nodes, runs);
+  const auto managers = std::span(nodes).first(server_count(nodes.size()));
+  return std::ranges::all_of(managers, is_outside) && std::ranges::none_of(nodes, running);
 }
 
-Gate gate_swarm(const Situation& situation, const NodeState& node) {
-  const Record& record = situation.record;
-  const Intent* made = record.intent(SwarmInitIntent{round_of(record)});
-  if (made == nullptr)
+Gate gate_swarm(const PolicyInput& input, const NodeState& node) {
+  const ClusterState& state = input.state;
+  const Intent* creation = state.intent(SwarmInitIntent{current_incarnation(state)});
+  if (creation == nullptr)
     return Gate::wait(Reason::AwaitingSwarmInit,
                       "waits for the first swarm manager: no node is quorate yet");
-  if (made->state == IntentState::Done || made->node == node.name) return Gate::go();
-  return held_up(situation, Reason::AwaitingSwarmInit, "waits for the first swarm manager",
-                 made->node);
+  if (creation->state == IntentState::Done || creation->node == node.name) return Gate::pass();
+  return wait_for_node(input, Reason::AwaitingSwarmInit, "waits for the first swarm manager",
+                 creation->node);
 }
 
 }  // namespace skep::coordinator

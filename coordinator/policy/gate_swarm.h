@@ -2,17 +2,17 @@
 
 #pragma once
 
-#include "coordinator/model/situation.h"
+#include "coordinator/model/policy_input.h"
 
 namespace skep::coordinator {
 
 /// Who makes the swarm: the first manager that is quorate.  Null: none is yet.
-const NodeState* who_makes_the_swarm(const Situation& situation);
+const NodeState* choose_swarm_initializer(const PolicyInput& input);
 
 /// The swarm of this round was made, every manager says that its engine is in none, and no member
 /// runs anywhere.
-bool swarm_is_gone(const Situation& situation);
+bool is_swarm_gone(const PolicyInput& input);
 
-Gate gate_swarm(const Situation& situation, const NodeState& node);
+Gate gate_swarm(const PolicyInput& input, const NodeState& node);
 
 }  // namespace skep::coordinator

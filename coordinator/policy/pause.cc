@@ -7,11 +7,11 @@ namespace skep::coordinator {
 namespace {
 
 /// Those of `named` that are paused, or are not, each with `value` from here on.
-std::vector<NodeId> change(const Situation& situation, const std::vector<NodeId>& named,
+std::vector<NodeId> update_paused(const PolicyInput& input, const std::vector<NodeId>& named,
                            bool are_paused, std::optional<Utc> value, Put& put) {
   std::vector<NodeId> changed;
   for (const NodeId& node : named) {
-    if (paused(situation.record, node) != are_paused) continue;
+    if (is_paused(input.state, node) != are_paused) continue;
     put.facts.set(fact::kPausedSince.of(node), value);
     changed.push_back(node);
   }
@@ -20,57 +20,57 @@ std::vector<NodeId> change(const Situation& situation, const std::vector<NodeId>
 
 }  // namespace
 
-bool paused(const Record& record, const NodeId& node) {
-  return record.has(fact::kPausedSince.of(node));
+bool is_paused(const ClusterState& state, const NodeId& node) {
+  return state.has(fact::kPausedSince.of(node));
 }
 
-std::string paused_words(const Record& record, const NodeId& node) {
-  return "since " + rfc3339(record.get(fact::kPausedSince.of(node)));
+std::string describe_pause(const ClusterState& state, const NodeId& node) {
+  return "since " + format_rfc3339(state.get(fact::kPausedSince.of(node)));
 }
 
-std::string who_is_paused(const Situation& situation) {
+std::string paused_node_names(const PolicyInput& input) {
   std::vector<NodeId> nodes;
-  for (const NodeState& node : situation.fleet.nodes) {
-    if (paused(situation.record, node.name)) nodes.push_back(node.name);
+  for (const NodeState& node : input.fleet.nodes) {
+    if (is_paused(input.state, node.name)) nodes.push_back(node.name);
   }
-  return joined(nodes);
+  return join_names(nodes);
 }
 
-std::string pause_refused(const Situation& situation) {
-  const Record& record = situation.record;
-  if (!down_begun(record) && !down_done(record)) return {};
+std::string describe_pause_refusal(const PolicyInput& input) {
+  const ClusterState& state = input.state;
+  if (!is_down_in_progress(state) && !is_down_complete(state)) return {};
   return "the layers are off, or on their way: there is nothing to pause before `skep up`";
 }
 
-std::string held_by_pause(const Situation& situation, const std::string& what) {
-  const std::string who = who_is_paused(situation);
-  if (who.empty()) return {};
-  const auto count = std::ranges::count_if(situation.fleet.nodes, [&](const NodeState& node) {
-    return paused(situation.record, node.name);
+std::string describe_blocking_pause(const PolicyInput& input, const std::string& operation) {
+  const std::string names = paused_node_names(input);
+  if (names.empty()) return {};
+  const auto count = std::ranges::count_if(input.fleet.nodes, [&](const NodeState& node) {
+    return is_paused(input.state, node.name);
   });
-  return who + (count == 1 ? " is" : " are") + " paused, and " + what +
-         " would touch every node: `skep resume " + who + "` first. Nothing was changed";
+  return names + (count == 1 ? " is" : " are") + " paused, and " + operation +
+         " would touch every node: `skep resume " + names + "` first. Nothing was changed";
 }
 
-std::optional<Planned> begin_pause(const Situation& situation) {
-  if (!pause_refused(situation).empty()) return std::nullopt;
+std::optional<Decision> plan_pause(const PolicyInput& input) {
+  if (!describe_pause_refusal(input).empty()) return std::nullopt;
   Put put;
-  const auto begun = change(situation, situation.request.pause, false, situation.now.utc, put);
-  if (begun.empty()) return std::nullopt;
-  return Planned{.entries = {put},
-                 .node = begun.front(),
+  const auto paused = update_paused(input, input.request.pause, false, input.now.utc, put);
+  if (paused.empty()) return std::nullopt;
+  return Decision{.entries = {put},
+                 .node = paused.front(),
                  .event = EventKind::NodePaused,
-                 .because = joined(begun) + ": watched and not touched until `skep resume`"};
+                 .message = join_names(paused) + ": watched and not touched until `skep resume`"};
 }
 
-std::optional<Planned> end_pause(const Situation& situation) {
+std::optional<Decision> plan_resume(const PolicyInput& input) {
   Put put;
-  const auto ended = change(situation, situation.request.resume, true, kUnset, put);
-  if (ended.empty()) return std::nullopt;
-  return Planned{.entries = {put},
-                 .node = ended.front(),
+  const auto resumed = update_paused(input, input.request.resume, true, kUnset, put);
+  if (resumed.empty()) return std::nullopt;
+  return Decision{.entries = {put},
+                 .node = resumed.front(),
                  .event = EventKind::NodeResumed,
-                 .because = joined(ended) + ": kept as it should be again"};
+                 .message = join_names(resumed) + ": kept as it should be again"};
 }
 
 }  // namespace skep::coordinator

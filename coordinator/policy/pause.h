@@ -10,21 +10,21 @@
 
 namespace skep::coordinator {
 
-bool paused(const Record& record, const NodeId& node);
+bool is_paused(const ClusterState& state, const NodeId& node);
 
 /// "since 2026-08-14T02:10:07Z".
-std::string paused_words(const Record& record, const NodeId& node);
+std::string describe_pause(const ClusterState& state, const NodeId& node);
 
 /// Of the YAML's nodes, "sw1 sw2"; empty: none is.
-std::string who_is_paused(const Situation& situation);
+std::string paused_node_names(const PolicyInput& input);
 
 /// What stands in the way of a pause, a `down` or a recovery; empty: nothing.
-std::string pause_refused(const Situation& situation);
-std::string held_by_pause(const Situation& situation, const std::string& what);
+std::string describe_pause_refusal(const PolicyInput& input);
+std::string describe_blocking_pause(const PolicyInput& input, const std::string& operation);
 
 /// Of Aim::Pause: the nodes named are paused from here on.
-std::optional<Planned> begin_pause(const Situation& situation);
+std::optional<Decision> plan_pause(const PolicyInput& input);
 /// Of an `up` that names nodes to be taken up again.
-std::optional<Planned> end_pause(const Situation& situation);
+std::optional<Decision> plan_resume(const PolicyInput& input);
 
 }  // namespace skep::coordinator

@@ -11,27 +11,27 @@
 #include <string>
 #include <vector>
 
-#include "coordinator/model/situation.h"
+#include "coordinator/model/policy_input.h"
 
 namespace skep::coordinator {
 
-struct Planned {
+struct Decision {
   std::vector<Entry> entries;
   NodeId node;  // whom it is about; empty: the cluster
   EventKind event{};
-  std::string because;  // in the operator's words
+  std::string message;  // in the operator's words
 };
 
 /// Nothing: the ledger says all that may be said now.
-std::optional<Planned> plan(const Situation& situation);
+std::optional<Decision> next_decision(const PolicyInput& input);
 
 /// The highest position seen, where it is above the one on record.
-std::optional<Planned> plan_position(const Situation& situation);
+std::optional<Decision> plan_high_water_mark(const PolicyInput& input);
 
 /// Returns a refusal if a running member contradicts the ledger, or nullopt if none does.
-std::optional<Error> alarm(const Situation& situation);
+std::optional<Error> check_history(const PolicyInput& input);
 
 /// While the layers are taken off.  `began`: when the run did.
-std::optional<Planned> plan_down(const Situation& situation, Tick began);
+std::optional<Decision> plan_down(const PolicyInput& input, Tick started);
 
 }  // namespace skep::coordinator

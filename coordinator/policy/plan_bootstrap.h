@@ -13,24 +13,24 @@ namespace skep::coordinator {
 
 /// A seeder whose member does not run so long after it was told to seed is not seeding: the agent
 /// starts a member within seconds.
-inline constexpr Duration kSeedPatience{20'000};
+inline constexpr Duration kBootstrapStartTimeout{20'000};
 /// And rests, as after the fifth failure in a row: an epoch is not given up for one failure after
 /// an engine's long restart, nor before a sample tells of the member that has just been started.
-inline constexpr Duration kSeedRests{2 * kHeartbeat + kHeartbeat / 2};
+inline constexpr Duration kBootstrapIdleTimeout{2 * kHeartbeatInterval + kHeartbeatInterval / 2};
 
 /// Of all whom a recovery does not leave out.
-std::vector<Census> censuses(const Situation& situation);
+std::vector<RecoveredPosition> recovered_positions(const PolicyInput& input);
 
 /// By these and the ledger; refused in a recovery while skep.yaml lacks a node.
-SeedChoice who_seeds(const Situation& situation);
+BootstrapDecision decide_bootstrap(const PolicyInput& input);
 
 /// A new epoch, where this one has had its seed and the cluster is not seeded in this round.
-std::optional<Planned> raise_epoch(const Situation& situation);
+std::optional<Decision> raise_epoch(const PolicyInput& input);
 
 /// The epoch's one seed, after the census; or the discovery that a Primary runs already.
-std::optional<Planned> begin_seed(const Situation& situation);
+std::optional<Decision> begin_bootstrap(const PolicyInput& input);
 
 /// The seeder is Synced: the UUID is pinned.  Or the attempt is over, and may never be repeated.
-std::optional<Planned> end_seed(const Situation& situation);
+std::optional<Decision> end_bootstrap(const PolicyInput& input);
 
 }  // namespace skep::coordinator

@@ -12,13 +12,13 @@ namespace skep::coordinator {
 
 /// A person gives a disk of this node, by its serial or place; what was given there before is not
 /// any more.
-Result<void> give_disk(Ledger& ledger, const NodeId& node, const std::string& disk, Utc now);
+Result<void> grant_disk(Ledger& ledger, const NodeId& node, const std::string& disk, Utc now);
 
 /// The disk that was given on this node and is not taken yet, by its serial or place.
-std::optional<std::string> given_disk(const Record& record, const NodeId& node);
+std::optional<std::string> granted_disk(const ClusterState& state, const NodeId& node);
 
 /// Ends it when the node's partition room stands: the disk was taken, or another one is claimed;
 /// and when its machine is gone.
-std::optional<Planned> end_gift(const Situation& situation);
+std::optional<Decision> end_disk_grant(const PolicyInput& input);
 
 }  // namespace skep::coordinator

@@ -18,23 +18,23 @@
 namespace skep::coordinator {
 
 /// What goes into the ledger with a recovery of this epoch; empty: the majority is there.
-FactUpdates regain_facts(const Situation& situation, const std::vector<NodeId>& missing,
+FactUpdates quorum_recovery_facts(const PolicyInput& input, const std::vector<NodeId>& missing,
                          Epoch epoch);
 
 /// The same later, of the open recovery, where skep.yaml promised a majority that the swarm does
 /// not have: a node that it names as a manager is a worker still, and only a majority could make it
 /// one.
-std::optional<Planned> regain_after_all(const Situation& situation,
+std::optional<Decision> plan_late_quorum_recovery(const PolicyInput& input,
                                         const std::vector<NodeId>& missing, Epoch epoch);
 
 /// Why no survivor can go on alone; empty: one can, or none has to.
-std::string regain_refused(const Situation& situation, const std::vector<NodeId>& missing);
+std::string describe_quorum_recovery_refusal(const PolicyInput& input, const std::vector<NodeId>& missing);
 
 /// Returns the quorum recovery part of the node's spec for one Raft group.
-protocol::RegainSpec regain_goal(const Record& record, const NodeId& node,
+protocol::QuorumRecoverySpec quorum_recovery_spec(const ClusterState& state, const NodeId& node,
                                  protocol::RaftGroup group);
 
 /// The keeper has said what came of a layer.
-std::optional<Planned> end_regain(const Situation& situation);
+std::optional<Decision> end_quorum_recovery(const PolicyInput& input);
 
 }  // namespace skep::coordinator

@@ -24,54 +24,54 @@ namespace skep::coordinator {
 
 /// Every node is there and nobody is Primary for so long: no group forms by itself any more.  A
 /// member that finds none gives up after 34 s and is started again (galera.md 1.3); twice that.
-inline constexpr Duration kFormPatience{70'000};
+inline constexpr Duration kPrimaryRestoreTimeout{70'000};
 /// Where no last view is held by all of its members any more none comes back; some samples of it.
-inline constexpr Duration kStrandedPatience{10'000};
+inline constexpr Duration kUnrestorableViewTimeout{10'000};
 
 /// The open one; null: none is under way.
-const Intent* recovery(const Record& record);
+const Intent* open_recovery(const ClusterState& state);
 
 /// Whom it leaves out, in the YAML of today or not.
-const std::vector<NodeId>& without(const Intent& recovery);
+const std::vector<NodeId>& excluded_nodes(const Intent& recovery);
 
 /// The recovery under way goes on without this node.
-bool goes_without(const Record& record, const NodeId& node);
+bool is_excluded_by_open_recovery(const ClusterState& state, const NodeId& node);
 
 /// It was left out by a recovery and has not joined since: its data may be of another branch of the
 /// same history, and is no candidate for any seed.
-bool left_out(const Record& record, const NodeId& node);
+bool is_excluded(const ClusterState& state, const NodeId& node);
 
 /// It was left out, was not ahead, and has been told to join: it may have done so while no
 /// coordinator ran.  With the end of this `join` it is left out no more, as all it has is the
 /// group's.
-bool is_let_in(const Record& record, const NodeId& node);
+bool is_readmitted(const ClusterState& state, const NodeId& node);
 
 /// This member is to stop: it serves nobody, and where it stands must be known first.
-bool fenced(const Situation& situation, const NodeState& node);
+bool is_fenced(const PolicyInput& input, const NodeState& node);
 
 /// The present epoch is that of a recovery which has its Primary: what is left is to join.
-bool recovered(const Situation& situation);
+bool is_recovery_complete(const PolicyInput& input);
 
 /// Whether one may begin now, as the request asks for it; what it waits for, or why it must not.
-Gate may_recover(const Situation& situation);
+Gate gate_recovery(const PolicyInput& input);
 
 /// "skep recover --missing sw3", for `nodes` like "sw3 sw4".  Of a host of a person's own it has to
 /// be said that it is off, too.
-std::string recover_without(ProviderKind provider, const std::string& nodes);
+std::string recover_command(ProviderKind provider, const std::string& nodes);
 
 /// Why `up` gets no further though nothing moves: an outage of all that it may not mend by itself.
-std::optional<Error> outage(const Situation& situation);
+std::optional<Error> check_outage(const PolicyInput& input);
 
 /// Asked for; or by itself, where the YAML allows that, nobody is left out and nothing else helps.
-std::optional<Planned> begin_recovery(const Situation& situation);
+std::optional<Decision> begin_recovery(const PolicyInput& input);
 /// Who was left out speaks before anybody has seeded: it is asked where it stands like the others,
 /// in a new epoch.
-std::optional<Planned> take_back(const Situation& situation);
+std::optional<Decision> readmit_returned_nodes(const PolicyInput& input);
 /// The gate `seeded` has opened again.
-std::optional<Planned> end_recovery(const Situation& situation);
+std::optional<Decision> end_recovery(const PolicyInput& input);
 
 /// For a node that was left out: it is stopped and says where it stands before it may join; who
 /// holds what the cluster went on without never does by itself.
-Gate gate_left_out(const Situation& situation, const NodeState& node);
+Gate gate_excluded(const PolicyInput& input, const NodeState& node);
 
 }  // namespace skep::coordinator

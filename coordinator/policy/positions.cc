@@ -4,39 +4,39 @@
 
 namespace skep::coordinator {
 
-Census census_of(const NodeState& node) {
-  Census census{.node = node.name};
+RecoveredPosition recovered_position(const NodeState& node) {
+  RecoveredPosition recovered{.node = node.name};
   const protocol::PositionFindings& found = node.position_findings();
-  if (node.phase != Phase::Speaking) {
-    census.absent = state_in_words(node);
-    return census;
+  if (node.phase != Phase::Online) {
+    recovered.unavailable = describe_node(node);
+    return recovered;
   }
-  if (!node.stands(protocol::reconciler::kPosition) || found.data == DataState::Unknown) {
-    census.absent = node.name.value + " has yet to look at its data";
-    return census;
+  if (!node.is_ready(protocol::reconciler::kPosition) || found.data == DataState::Unknown) {
+    recovered.unavailable = node.name.value + " has yet to look at its data";
+    return recovered;
   }
-  census.data = found.data;
-  census.foreign = found.foreign;
-  census.running = found.running;
-  census.unsure = found.interrupted_ddl;
-  census.promised = found.epoch;
-  census.ahead_of = found.ahead_of;
-  census.position = found.position.value_or(Position{.uuid = std::string(kZeroUuid)});
+  recovered.data = found.data;
+  recovered.foreign = found.foreign;
+  recovered.running = found.running;
+  recovered.interrupted_ddl = found.interrupted_ddl;
+  recovered.promised_epoch = found.epoch;
+  recovered.ahead_of = found.ahead_of;
+  recovered.position = found.position.value_or(Position{.uuid = std::string(kZeroUuid)});
   if (node.health) {
     const protocol::GaleraSample& sample = node.health->galera;
-    census.running = census.running || sample.container_running;
-    census.primary =
+    recovered.running = recovered.running || sample.container_running;
+    recovered.primary =
         sample.answered && sample.cluster_status == "Primary" && sample.state == "Synced";
-    census.uuid = sample.state_uuid;
+    recovered.uuid = sample.state_uuid;
   }
-  return census;
+  return recovered;
 }
 
-Census census_of(const Record& record, const NodeState& node) {
-  Census census = census_of(node);
-  census.left_out = record.has(fact::kExcluded.of(node.name));
-  census.anew = joins_anew(record, node.name);
-  return census;
+RecoveredPosition recovered_position(const ClusterState& state, const NodeState& node) {
+  RecoveredPosition recovered = recovered_position(node);
+  recovered.excluded = state.has(fact::kExcluded.of(node.name));
+  recovered.force_sst = needs_forced_sst(state, node.name);
+  return recovered;
 }
 
 }  // namespace skep::coordinator

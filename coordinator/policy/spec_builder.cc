@@ -21,93 +21,93 @@ namespace skep::coordinator {
 namespace {
 
 /// Galera's own limit of wsrep_cluster_name.
-constexpr std::size_t kGroupNameMax = 32;
+constexpr std::size_t kMaxGaleraClusterName = 32;
 
 using protocol::NodeSpec;
-using protocol::SeedKind;
+using protocol::BootstrapMode;
 using protocol::Stage;
-using protocol::SwarmAct;
+using protocol::SwarmAction;
 
-std::string private_address(const Situation& situation, std::size_t index) {
-  const NodeConfig& node = situation.config.nodes[index];
+std::string private_address(const PolicyInput& input, std::size_t index) {
+  const NodeConfig& node = input.config.nodes[index];
   if (!node.private_address.empty()) return node.private_address;
-  return situation.record.get(fact::kPrivateAddress.of(node.name));
+  return input.state.get(fact::kPrivateAddress.of(node.name));
 }
 
-std::vector<protocol::Peer> peers(const Situation& situation) {
+std::vector<protocol::Peer> peers(const PolicyInput& input) {
   std::vector<protocol::Peer> all;
-  const auto& nodes = situation.config.nodes;
-  const std::size_t first = servers(nodes.size());
+  const auto& nodes = input.config.nodes;
+  const std::size_t first = server_count(nodes.size());
   for (std::size_t i = 0; i < nodes.size(); ++i) {
-    const std::string address = private_address(situation, i);
+    const std::string address = private_address(input, i);
     // A machine that is not made yet has no address; nobody waits for it here.
     if (address.empty()) continue;
     all.push_back(
         {.node = nodes[i].name,
          .private_address = address,
-         .overlay_address = overlay_address(situation.config.overlay_subnet,
-                                            number_of(situation.record, nodes[i].name, i)),
+         .overlay_address = overlay_address(input.config.overlay_subnet,
+                                            node_number(input.state, nodes[i].name, i)),
          .consul_server = i < first,
          .swarm_manager = i < first,
-         .left_out = left_out(situation.record, nodes[i].name)});
+         .excluded = is_excluded(input.state, nodes[i].name)});
   }
   return all;
 }
 
 /// Another one since a recovery that left a node out (plan_recover.h); within what Galera takes.
-std::string group_name(const Situation& situation) {
-  const std::string& own = situation.config.galera.cluster_name;
-  const std::string& name = own.empty() ? situation.config.cluster : own;
-  const auto epoch = situation.record.find(fact::kGroupEpoch);
+std::string galera_cluster_name(const PolicyInput& input) {
+  const std::string& own = input.config.galera.cluster_name;
+  const std::string& name = own.empty() ? input.config.cluster : own;
+  const auto epoch = input.state.find(fact::kGroupEpoch);
   if (!epoch) return name;
   const std::string end = "." + std::to_string(*epoch);
-  return name.substr(0, kGroupNameMax - end.size()) + end;
+  return name.substr(0, kMaxGaleraClusterName - end.size()) + end;
 }
 
 /// What is a node's own of what the YAML and the ground say.
-void make_own(const Situation& situation, const NodeState& node, NodeSpec& spec) {
-  const auto& nodes = situation.config.nodes;
+void add_node_settings(const PolicyInput& input, const NodeState& node, NodeSpec& spec) {
+  const auto& nodes = input.config.nodes;
   const auto own = std::find_if(nodes.begin(), nodes.end(),
-                                [&](const NodeConfig& one) { return one.name == node.name; });
+                                [&](const NodeConfig& entry) { return entry.name == node.name; });
   if (own != nodes.end() && !own->disk.empty()) spec.disk.device = own->disk;
-  spec.disk.given = given_disk(situation.record, node.name);
+  spec.disk.approved_disk = granted_disk(input.state, node.name);
   spec.node = node.name;
-  spec.engine.certificate = situation.record.get(fact::kCertificate.of(node.name));
+  spec.engine.certificate = input.state.get(fact::kCertificate.of(node.name));
 }
 
 /// Returns the swarm's manager or worker join token, or an empty one if no manager has reported it.
 Secret join_token(const Fleet& fleet, bool manager) {
   for (const NodeState& node : fleet.nodes) {
-    const RoomSeen* room = node.room(protocol::reconciler::kSwarm);
-    if (room == nullptr) continue;
-    const Secret& token = manager ? room->report.secrets.manager : room->report.secrets.worker;
+    const ReconcilerStatus* reconciler = node.reconciler(protocol::reconciler::kSwarm);
+    if (reconciler == nullptr) continue;
+    const Secret& token = manager ? reconciler->report.join_tokens.manager : reconciler->report.join_tokens.worker;
     if (!token.empty()) return token;
   }
   return {};
 }
 
-protocol::SwarmSpec swarm_goal(const Situation& situation, const NodeSpec& spec) {
-  const Record& record = situation.record;
-  const Intent* made = record.intent(SwarmInitIntent{round_of(record)});
+protocol::SwarmSpec build_swarm_spec(const PolicyInput& input, const NodeSpec& spec) {
+  const ClusterState& state = input.state;
+  const Intent* creation = state.intent(SwarmInitIntent{current_incarnation(state)});
   protocol::SwarmSpec swarm;
-  if (made == nullptr) return swarm;
-  if (made->state == IntentState::Open) {
-    if (made->node == spec.node) swarm.act = SwarmAct::Init;
+  if (creation == nullptr) return swarm;
+  if (creation->state == IntentState::Open) {
+    if (creation->node == spec.node) swarm.action = SwarmAction::Init;
     return swarm;
   }
-  swarm.act = SwarmAct::Join;
-  swarm.cluster = record.get(fact::kSwarmId);
-  const NodeState* self = situation.fleet.find(spec.node);
+  swarm.action = SwarmAction::Join;
+  swarm.cluster = state.get(fact::kSwarmId);
+  const NodeState* self = input.fleet.find(spec.node);
   if (self != nullptr && self->swarm_findings().cluster_id == swarm.cluster) return swarm;
   const bool manager = std::ranges::any_of(spec.peers, [&](const protocol::Peer& peer) {
     return peer.node == spec.node && peer.swarm_manager;
   });
   // Into a swarm that stands nobody comes with a vote: were the machine lost again before the entry
   // of the one that it replaces is struck off, half of them would be dead.  The managers give it.
-  const bool votes = manager && !opened(record, fact::kBootstrapGate);
-  swarm.join_token = join_token(situation.fleet, votes);
+  const bool votes = manager && !is_gate_open(state, fact::kBootstrapGate);
+  swarm.join_token = join_token(input.fleet, votes);
   for (const protocol::Peer& peer : spec.peers) {
-    const NodeState* other = situation.fleet.find(peer.node);
+    const NodeState* other = input.fleet.find(peer.node);
     const bool in_swarm = other != nullptr && other->name != spec.node &&
                           other->swarm_findings().cluster_id == swarm.cluster;
     if (peer.swarm_manager && in_swarm) swarm.managers.push_back(peer.private_address + ":2377");
@@ -115,40 +115,40 @@ protocol::SwarmSpec swarm_goal(const Situation& situation, const NodeSpec& spec)
   return swarm;
 }
 
-void galera_goal(const Situation& situation, const NodeState& node, Stage until, NodeSpec& spec) {
-  const Record& record = situation.record;
+void add_galera_spec(const PolicyInput& input, const NodeState& node, Stage until, NodeSpec& spec) {
+  const ClusterState& state = input.state;
   protocol::GaleraSpec& galera = spec.galera;
-  galera.epoch = record.get(fact::kEpoch);
-  galera.state_uuid = record.get(fact::kStateUuid);
-  galera.highest_seqno = record.get(fact::kHighestSeqno);
-  galera.lowered_in = record.get(fact::kSeqnoLoweredEpoch);
-  galera.recover_round = galera.epoch;
+  galera.epoch = state.get(fact::kEpoch);
+  galera.state_uuid = state.get(fact::kStateUuid);
+  galera.highest_seqno = state.get(fact::kHighestSeqno);
+  galera.seqno_reset_epoch = state.get(fact::kSeqnoLoweredEpoch);
+  galera.recovery_generation = galera.epoch;
   galera.run = until == Stage::Serving;
-  galera.anew = joins_anew(record, node.name);
-  const Intent* intent = seed_intent(record, galera.epoch);
+  galera.force_sst = needs_forced_sst(state, node.name);
+  const Intent* intent = bootstrap_intent(state, galera.epoch);
   if (intent == nullptr) return;
   const auto& from = intent->as<BootstrapIntent>().from;
   if (intent->state == IntentState::Open && intent->node == node.name) {
-    galera.seeder = node.name;
-    galera.seed = from ? SeedKind::From : SeedKind::Empty;
-    galera.seed_position = from;
+    galera.bootstrap_node = node.name;
+    galera.bootstrap_mode = from ? BootstrapMode::FromPosition : BootstrapMode::Empty;
+    galera.bootstrap_position = from;
     galera.fresh = !from;
   } else if (intent->state == IntentState::Done && !from) {
     galera.fresh =
-        !is_member(record, node.name) && node.position_findings().data == DataState::Empty;
+        !is_member(state, node.name) && node.position_findings().data == DataState::Empty;
   }
 }
 
 }  // namespace
 
-NodeSpec common_goal(const Situation& situation, const Means& means) {
-  const Config& config = situation.config;
-  const std::string& registry = means.ground.registry;
-  NodeSpec spec{.cluster = situation.record.get(fact::kClusterId),
+NodeSpec build_common_spec(const PolicyInput& input, const SpecEnvironment& environment) {
+  const Config& config = input.config;
+  const std::string& registry = environment.provider.registry;
+  NodeSpec spec{.cluster = input.state.get(fact::kClusterId),
                 .cluster_name = config.cluster,
-                .peers = peers(situation),
-                .private_subnet = means.ground.private_subnet.empty() ? config.private_subnet
-                                                                      : means.ground.private_subnet,
+                .peers = peers(input),
+                .private_subnet = environment.provider.private_subnet.empty() ? config.private_subnet
+                                                                      : environment.provider.private_subnet,
                 .disk = config.disk,
                 .resolv = config.resolv,
                 .engine = config.engine,
@@ -156,17 +156,17 @@ NodeSpec common_goal(const Situation& situation, const Means& means) {
                 .galera = config.galera,
                 .report_drift = config.report_drift};
   spec.consul.image = image_name(registry, config.consul.image);
-  spec.consul.bootstrap_expect = static_cast<std::uint32_t>(servers(config.nodes.size()));
-  spec.consul.gossip_key = means.gossip_key;
+  spec.consul.bootstrap_expect = static_cast<std::uint32_t>(server_count(config.nodes.size()));
+  spec.consul.gossip_key = environment.gossip_key;
   spec.galera.image = image_name(registry, config.galera.image);
-  spec.galera.cluster_name = group_name(situation);
-  spec.galera.root_password = means.root_password;
+  spec.galera.cluster_name = galera_cluster_name(input);
+  spec.galera.root_password = environment.root_password;
   spec.network.subnet = config.overlay_subnet;
   spec.network.probe_image = image_name(registry, config.probe_image);
 
   spec.engine.images = {spec.consul.image, spec.galera.image, spec.network.probe_image};
   if (!registry.empty()) spec.engine.insecure_registries.push_back(registry);
-  spec.engine.ca_certificate = means.ca_certificate;
+  spec.engine.ca_certificate = environment.ca_certificate;
   return spec;
 }
 
@@ -180,90 +180,90 @@ std::string image_name(const std::string& registry, const std::string& image) {
 
 namespace {
 
-Climb climb_by_gates(const Situation& situation, const NodeState& node) {
-  if (Gate gate = gate_quorate(situation); !gate.open) return {Stage::Prepared, std::move(gate)};
-  if (Gate gate = gate_swarm(situation, node); !gate.open) return {Stage::Quorate, std::move(gate)};
-  if (Gate gate = gate_network(situation, node); !gate.open)
+StageLimit limit_by_gates(const PolicyInput& input, const NodeState& node) {
+  if (Gate gate = gate_quorate(input); !gate.open) return {Stage::Prepared, std::move(gate)};
+  if (Gate gate = gate_swarm(input, node); !gate.open) return {Stage::Quorate, std::move(gate)};
+  if (Gate gate = gate_network(input, node); !gate.open)
     return {Stage::Swarmed, std::move(gate)};
-  if (Gate gate = gate_join(situation, node); !gate.open)
+  if (Gate gate = gate_join(input, node); !gate.open)
     return {Stage::Networked, std::move(gate)};
-  return {Stage::Serving, Gate::go()};
+  return {Stage::Serving, Gate::pass()};
 }
 
 }  // namespace
 
-Climb climb(const Situation& situation, const NodeState& node) {
-  Climb way = climb_by_gates(situation, node);
-  const Stage most = asked_stage(situation);
-  if (way.until <= most) return way;
-  return {most, Gate::wait(Reason::TargetStageReached, "goes no further than " +
-                                                           std::string(protocol::to_string(most)) +
+StageLimit stage_limit(const PolicyInput& input, const NodeState& node) {
+  StageLimit limit = limit_by_gates(input, node);
+  const Stage maximum = target_stage(input);
+  if (limit.until <= maximum) return limit;
+  return {maximum, Gate::wait(Reason::TargetStageReached, "goes no further than " +
+                                                           std::string(protocol::to_string(maximum)) +
                                                            ", as asked")};
 }
 
-Stage asked_stage(const Situation& situation) {
-  return opened(situation.record, fact::kBootstrapGate) ? Stage::Serving : situation.request.until;
+Stage target_stage(const PolicyInput& input) {
+  return is_gate_open(input.state, fact::kBootstrapGate) ? Stage::Serving : input.request.until;
 }
 
-NodeSpec goal(const Situation& situation, const NodeSpec& common, const NodeState& node) {
+NodeSpec build_spec(const PolicyInput& input, const NodeSpec& common, const NodeState& node) {
   NodeSpec spec = common;
-  make_own(situation, node, spec);
-  const Climb way = climb(situation, node);
-  spec.until = way.until;
-  spec.waits_for = way.held.words;
-  spec.wait_reason = way.held.reason;
-  spec.swarm = swarm_goal(situation, spec);
-  spec.swarm.regain = regain_goal(situation.record, node.name, protocol::RaftGroup::Swarm);
-  spec.consul.regain = regain_goal(situation.record, node.name, protocol::RaftGroup::Consul);
-  const Intent* network = situation.record.intent(NetworkCreateIntent{round_of(situation.record)});
+  add_node_settings(input, node, spec);
+  const StageLimit limit = stage_limit(input, node);
+  spec.target_stage = limit.until;
+  spec.wait_message = limit.gate.message;
+  spec.wait_reason = limit.gate.reason;
+  spec.swarm = build_swarm_spec(input, spec);
+  spec.swarm.quorum_recovery = quorum_recovery_spec(input.state, node.name, protocol::RaftGroup::Swarm);
+  spec.consul.quorum_recovery = quorum_recovery_spec(input.state, node.name, protocol::RaftGroup::Consul);
+  const Intent* network = input.state.intent(NetworkCreateIntent{current_incarnation(input.state)});
   spec.network.create =
       network != nullptr && network->state == IntentState::Open && network->node == node.name;
-  galera_goal(situation, node, way.until, spec);
-  spec.paused = paused(situation.record, node.name);
-  if (fenced(situation, node)) {
-    spec.until = Stage::Serving;
+  add_galera_spec(input, node, limit.until, spec);
+  spec.paused = is_paused(input.state, node.name);
+  if (is_fenced(input, node)) {
+    spec.target_stage = Stage::Serving;
     spec.galera.run = false;
     spec.galera.stopped = true;
-    spec.waits_for = "waits for every member to stop: then it is found where each stands";
+    spec.wait_message = "waits for every member to stop: then it is found where each stands";
     spec.wait_reason = Reason::StoppingForRecovery;
   }
   return spec;
 }
 
-NodeSpec down_goal(const Situation& situation, const NodeSpec& common, const NodeState& node,
-                   Tick began) {
+NodeSpec build_teardown_spec(const PolicyInput& input, const NodeSpec& common, const NodeState& node,
+                   Tick started) {
   NodeSpec spec = common;
-  make_own(situation, node, spec);
-  const StopOrder order = order_of_stop(situation, began);
-  spec.swarm = swarm_goal(situation, spec);
-  galera_goal(situation, node, Stage::Serving, spec);
-  spec.galera.seed = SeedKind::None;
-  spec.galera.seeder = {};
+  add_node_settings(input, node, spec);
+  const StopOrder order = stop_order(input, started);
+  spec.swarm = build_swarm_spec(input, spec);
+  add_galera_spec(input, node, Stage::Serving, spec);
+  spec.galera.bootstrap_mode = BootstrapMode::None;
+  spec.galera.bootstrap_node = {};
   spec.galera.fresh = false;
-  const bool runs = node.health && node.health->galera.container_running;
-  const bool its_turn = order.stops != nullptr && order.stops->name == node.name;
-  const bool told = node.sent && node.sent->galera.stopped;
-  spec.galera.stopped = order.step == StopStep::Layers || its_turn || told || !runs;
+  const bool running = node.health && node.health->galera.container_running;
+  const bool its_turn = order.stopping != nullptr && order.stopping->name == node.name;
+  const bool stop_sent = node.sent && node.sent->galera.stopped;
+  spec.galera.stopped = order.step == StopStep::Teardown || its_turn || stop_sent || !running;
   spec.galera.run = !spec.galera.stopped;
-  spec.down = order.step == StopStep::Layers || (node.sent && node.sent->down);
+  spec.down = order.step == StopStep::Teardown || (node.sent && node.sent->down);
   // A node without a member rests while the others' stop: nothing is mended that will go.
-  spec.until = spec.down || runs || told ? Stage::Serving : Stage::Enrolled;
-  spec.purge = situation.record.get(fact::kDownPurges);
-  spec.wipe_data = situation.record.get(fact::kDownWipesData);
-  spec.waits_for = order.words;
+  spec.target_stage = spec.down || running || stop_sent ? Stage::Serving : Stage::Enrolled;
+  spec.purge = input.state.get(fact::kDownPurges);
+  spec.wipe_data = input.state.get(fact::kDownWipesData);
+  spec.wait_message = order.message;
   spec.wait_reason = order.reason;
   return spec;
 }
 
-bool same_goal(const NodeSpec& sent, NodeSpec wanted) {
-  wanted.waits_for = sent.waits_for;
-  wanted.wait_reason = sent.wait_reason;
+bool is_equivalent_spec(const NodeSpec& sent, NodeSpec desired) {
+  desired.wait_message = sent.wait_message;
+  desired.wait_reason = sent.wait_reason;
   // Rises with every row that is written; it goes out with the next goal that differs in more.
-  wanted.galera.highest_seqno = sent.galera.highest_seqno;
+  desired.galera.highest_seqno = sent.galera.highest_seqno;
   // Whom to ask matters only together with a token.
-  wanted.swarm.managers = sent.swarm.managers;
-  if (wanted.swarm.join_token.empty()) wanted.swarm.join_token = sent.swarm.join_token;
-  return sent == wanted;
+  desired.swarm.managers = sent.swarm.managers;
+  if (desired.swarm.join_token.empty()) desired.swarm.join_token = sent.swarm.join_token;
+  return sent == desired;
 }
 
 }  // namespace skep::coordinator

@@ -8,12 +8,12 @@
 #include "coordinator/model/serving.h"
 #include "coordinator/policy/gate_join.h"
 #include "coordinator/policy/permit.h"
-#include "coordinator/policy/view_of.h"
+#include "coordinator/policy/view_builder.h"
 
 namespace skep::coordinator {
 namespace {
 
-using protocol::RoomState;
+using protocol::ReconcilerState;
 using protocol::Stage;
 
 std::string ago(Duration age) {
@@ -22,7 +22,7 @@ std::string ago(Duration age) {
   return fmt::format("{} min {} s ago", seconds / 60, seconds % 60);
 }
 
-bool boots(const NodeState& node) {
+bool is_booting(const NodeState& node) {
   return node.phase == Phase::Booting && node.machine && node.machine->running;
 }
 
@@ -33,44 +33,44 @@ void append_lines(std::vector<std::string>& lines, const std::vector<std::string
 /// Sets the reason, summary and duration of `view.why`.
 void summarize(const NodeState& node, NodeView& view, Tick now) {
   Why& why = view.why;
-  why.summary = view.beside == Beside::None ? view.doing : view.beside_words;
+  why.summary = view.condition == NodeCondition::None ? view.activity : view.condition_message;
   why.duration = view.since;
   if (node.refused) {
     const Reason reason = node.refused->reason;
     why.reason = reason == Reason::None ? Reason::OperatorRequired : reason;
-  } else if (view.beside == Beside::Stopped) {
+  } else if (view.condition == NodeCondition::Stopped) {
     why.reason = Reason::ClusterStopped;
-  } else if (view.beside == Beside::Paused) {
+  } else if (view.condition == NodeCondition::Paused) {
     why.reason = Reason::NodePaused;
-  } else if (view.beside == Beside::Lost) {
+  } else if (view.condition == NodeCondition::Lost) {
     why.reason = node.phase == Phase::Absent ? Reason::MachineOff : Reason::AgentSilent;
-    why.duration = view.seen.value_or(view.since);
-  } else if (view.beside == Beside::None && node.phase != Phase::Speaking) {
+    why.duration = view.last_seen.value_or(view.since);
+  } else if (view.condition == NodeCondition::None && node.phase != Phase::Online) {
     why.reason = connection_reason(node);
-  } else if (view.beside == Beside::None && view.gate) {
+  } else if (view.condition == NodeCondition::None && view.gate) {
     // Reconcilers behind a closed gate do not run, so their reports are out of date.
     why.reason = *view.gate;
-  } else if (const RoomSeen* blocked = hindered(node)) {
+  } else if (const ReconcilerStatus* blocked = blocking_reconciler(node)) {
     // A reconciler that failed earlier and is now pending reports no reason.
-    const Reason reason = blocked->trouble().reason;
+    const Reason reason = blocked->problem().reason;
     why.reason = reason == Reason::None ? Reason::Reconciling : reason;
-    why.summary = headline(blocked->trouble());
+    why.summary = headline(blocked->problem());
     why.duration = now - blocked->failing_since.value_or(blocked->state_since);
   } else if (view.stage != Stage::Serving) {
-    const bool applied = stage_of(node, false) == Stage::Serving;
+    const bool applied = verified_stage(node, false) == Stage::Serving;
     why.reason = applied ? Reason::MemberNotReady : Reason::Reconciling;
-    if (why.summary.empty()) why.summary = state_in_words(node);
+    if (why.summary.empty()) why.summary = describe_node(node);
   } else {
     why = {};
   }
 }
 
-std::vector<std::string> collect_evidence(const Situation& situation, const NodeState& node,
+std::vector<std::string> collect_evidence(const PolicyInput& input, const NodeState& node,
                                           const NodeView& view) {
   std::vector<std::string> evidence;
-  if (view.seen) {
-    evidence.push_back((node.heard ? "its agent spoke " : "a command last heard its agent ") +
-                       ago(*view.seen));
+  if (view.last_seen) {
+    evidence.push_back((node.last_seen ? "its agent spoke " : "a command last heard its agent ") +
+                       ago(*view.last_seen));
   } else {
     evidence.emplace_back("its agent was never heard");
   }
@@ -79,136 +79,136 @@ std::vector<std::string> collect_evidence(const Situation& situation, const Node
   } else if (node.machine) {
     evidence.push_back(std::string("the provider says ") +
                        (node.machine->running ? "running" : "off") +
-                       (node.machine->words.empty() ? "" : ": " + node.machine->words));
-    if (boots(node) && !node.machine->console.empty()) {
+                       (node.machine->message.empty() ? "" : ": " + node.machine->message));
+    if (is_booting(node) && !node.machine->console.empty()) {
       evidence.push_back("its console says last: " + node.machine->console);
     }
   } else if (node.phase == Phase::Absent) {
     evidence.emplace_back("the provider knows no machine of this name");
   }
   if (node.calls.failures > 0) {
-    evidence.push_back(fmt::format("{} ({} tries)", node.calls.words, node.calls.failures));
+    evidence.push_back(fmt::format("{} ({} tries)", node.calls.message, node.calls.failures));
   }
   if (node.refused) {
     evidence.push_back(node.refused->message);
     append_lines(evidence, node.refused->explanation.evidence);
   }
-  const RoomSeen* refusing =
-      view.beside == Beside::Refused && !node.refused ? hindered(node) : nullptr;
-  for (const auto& [name, room] : node.rooms) {
-    const RoomState state = room.report.state;
-    if (state == RoomState::Failed || state == RoomState::Refused || state == RoomState::Waiting ||
-        room.failing_since) {
-      const protocol::Report& report = room.trouble();
+  const ReconcilerStatus* refusing =
+      view.condition == NodeCondition::Refused && !node.refused ? blocking_reconciler(node) : nullptr;
+  for (const auto& [name, reconciler] : node.reconcilers) {
+    const ReconcilerState state = reconciler.report.state;
+    if (state == ReconcilerState::Failed || state == ReconcilerState::Refused || state == ReconcilerState::Waiting ||
+        reconciler.failing_since) {
+      const protocol::Report& report = reconciler.problem();
       // The message of a refusal is already the summary.
-      if (&room != refusing || report.explanation.evidence.empty()) {
+      if (&reconciler != refusing || report.explanation.evidence.empty()) {
         evidence.push_back(headline(report));
       }
       append_lines(evidence, report.explanation.evidence);
     }
   }
-  append_lines(evidence, node.donor_said);
-  if (asks_for_permit(node) != nullptr && !permit_for(situation.record, node.name)) {
-    const std::string obstacle = permit_waits_for(situation, node);
+  append_lines(evidence, node.donor_log);
+  if (permit_requester(node) != nullptr && !permit_for(input.state, node.name)) {
+    const std::string obstacle = describe_permit_obstacle(input, node);
     if (!obstacle.empty()) evidence.push_back("its permit waits for " + obstacle);
   }
   return evidence;
 }
 
 /// What the database's clients find, whatever has still to be proved of the node around it.
-std::size_t count_serving(const Situation& situation) {
-  const std::string& uuid = situation.record.get(fact::kStateUuid);
+std::size_t count_serving(const PolicyInput& input) {
+  const std::string& uuid = input.state.get(fact::kStateUuid);
   return static_cast<std::size_t>(std::ranges::count_if(
-      situation.fleet.nodes, [&](const NodeState& node) { return takes_statements(node, uuid); }));
+      input.fleet.nodes, [&](const NodeState& node) { return accepts_queries(node, uuid); }));
 }
 
-std::string describe_cause(const Situation& situation, const NodeState& node,
+std::string describe_cause(const PolicyInput& input, const NodeState& node,
                            const NodeView& view) {
   if (node.refused && !node.refused->explanation.cause.empty()) {
     return node.refused->explanation.cause;
   }
-  const bool rests = view.beside == Beside::Stopped || view.beside == Beside::Paused;
-  if (const RoomSeen* room = hindered(node); room != nullptr && !rests) {
-    const std::string& cause = room->trouble().explanation.cause;
+  const bool inactive = view.condition == NodeCondition::Stopped || view.condition == NodeCondition::Paused;
+  if (const ReconcilerStatus* reconciler = blocking_reconciler(node); reconciler != nullptr && !inactive) {
+    const std::string& cause = reconciler->problem().explanation.cause;
     if (!cause.empty()) return cause;
   }
-  switch (view.beside) {
-    case Beside::Lost:
+  switch (view.condition) {
+    case NodeCondition::Lost:
       return "the host, its network or its agent is down";
-    case Beside::Stopped:
-      return !situation.record.has(fact::kStateUuid)
+    case NodeCondition::Stopped:
+      return !input.state.has(fact::kStateUuid)
                  ? "the layers are off by `skep down`; there is no data"
                  : "the layers are off by `skep down`; the data is kept";
-    case Beside::Refused:
+    case NodeCondition::Refused:
       return "a person must act; nothing was changed there";
-    case Beside::Paused:
+    case NodeCondition::Paused:
       return "it is watched and not touched, and tells no alert";
-    case Beside::None:
+    case NodeCondition::None:
       break;
   }
   if (view.stage == Stage::Serving) return "it serves";
   if (node.phase == Phase::Absent) return "there is nothing to look at until it runs";
   // At a gate a later room's last words are old.
-  if (const RoomSeen* room = hindered(node); room != nullptr && !view.gate) {
-    return "it does not climb beyond " + room->report.room.value + " until that is proved";
+  if (const ReconcilerStatus* reconciler = blocking_reconciler(node); reconciler != nullptr && !view.gate) {
+    return "it does not climb beyond " + reconciler->report.reconciler.value + " until that is proved";
   }
-  return view.doing;
+  return view.activity;
 }
 
 /// Returns the operator's next steps: first those for this problem, then general diagnostics.
-std::vector<std::string> suggest_fix(const Situation& situation, const NodeState& node,
+std::vector<std::string> suggest_fix(const PolicyInput& input, const NodeState& node,
                                      const NodeView& view) {
   const std::string& name = node.name.value;
-  const bool rests = view.beside == Beside::Paused;
+  const bool paused = view.condition == NodeCondition::Paused;
   std::vector<std::string> fix;
   if (node.refused) fix = node.refused->explanation.fix;
-  if (const RoomSeen* blocked = hindered(node)) {
-    append_lines(fix, blocked->trouble().explanation.fix);
+  if (const ReconcilerStatus* blocked = blocking_reconciler(node)) {
+    append_lines(fix, blocked->problem().explanation.fix);
   }
   // It served here, so that its engine answered once; after a full disk one may answer nobody for
   // as long as it runs.  A member that still serves beside it would end with it.
-  const bool silent = node.phase == Phase::Speaking && node.health && !node.health->engine_answers;
-  const bool serves = takes_statements(node, situation.record.get(fact::kStateUuid));
-  if (silent && !serves && is_member(situation.record, node.name)) {
+  const bool docker_hung = node.phase == Phase::Online && node.health && !node.health->engine_responsive;
+  const bool serving = accepts_queries(node, input.state.get(fact::kStateUuid));
+  if (docker_hung && !serving && is_member(input.state, node.name)) {
     fix.push_back("skep ssh " + name + " -- systemctl restart docker");
   }
-  if (serves) append_lines(fix, end_member_by_hand(node, situation.now.tick));
+  if (serving) append_lines(fix, manual_stop_commands(node, input.now.tick));
   // Its own console tells why a machine does not boot, which nobody learns over the network.
-  if (boots(node) && !node.machine->console.empty()) {
+  if (is_booting(node) && !node.machine->console.empty()) {
     fix.push_back("skep local console " + name + "  # what its boot printed");
     fix.push_back("skep local cut " + name +
                   "  # where that stands still; `skep up` starts it again");
   }
-  if (rests) fix.push_back("skep resume " + name);
+  if (paused) fix.push_back("skep resume " + name);
   fix.push_back("skep events " + name);
-  if (node.phase == Phase::Speaking || node.phase == Phase::Enrolled) {
+  if (node.phase == Phase::Online || node.phase == Phase::Enrolled) {
     fix.push_back("skep logs " + name);
   }
-  if (!rests) fix.emplace_back("skep up");
+  if (!paused) fix.emplace_back("skep up");
   return fix;
 }
 
 }  // namespace
 
-void explain(const Situation& situation, const NodeState& node, NodeView& view) {
-  summarize(node, view, situation.now.tick);
+void explain(const PolicyInput& input, const NodeState& node, NodeView& view) {
+  summarize(node, view, input.now.tick);
   Why& why = view.why;
-  const std::string& uuid = situation.record.get(fact::kStateUuid);
-  if (takes_statements(node, uuid) && !end_member_by_hand(node, situation.now.tick).empty() &&
-      view.beside == Beside::None) {
+  const std::string& uuid = input.state.get(fact::kStateUuid);
+  if (accepts_queries(node, uuid) && !manual_stop_commands(node, input.now.tick).empty() &&
+      view.condition == NodeCondition::None) {
     why.reason = Reason::MemberBlocksDockerRestart;
-    why.summary = headline(asks_for_permit(node)->report);
+    why.summary = headline(permit_requester(node)->report);
   }
-  why.explanation.evidence = collect_evidence(situation, node, view);
-  why.explanation.cause = describe_cause(situation, node, view);
-  const std::size_t total = situation.fleet.nodes.size();
-  const std::size_t serving = count_serving(situation);
+  why.explanation.evidence = collect_evidence(input, node, view);
+  why.explanation.cause = describe_cause(input, node, view);
+  const std::size_t total = input.fleet.nodes.size();
+  const std::size_t serving = count_serving(input);
   if (why.reason == Reason::None && serving == total) return;
-  why.impact = fmt::format("{} serves on {} of {} nodes", situation.config.cluster, serving, total);
+  why.impact = fmt::format("{} serves on {} of {} nodes", input.config.cluster, serving, total);
   if (serving > 0 && serving < total) {
     why.impact += "; no other node may be taken out until it is back";
   }
-  why.explanation.fix = suggest_fix(situation, node, view);
+  why.explanation.fix = suggest_fix(input, node, view);
 }
 
 void explain_verdict(NodeView& view) {
@@ -216,10 +216,10 @@ void explain_verdict(NodeView& view) {
   const bool generic = why.reason == Reason::None || why.reason == Reason::Reconciling ||
                        why.reason == Reason::MemberNotReady;
   if (!generic || view.verdict.severity < Severity::Warning) return;
-  const Remark& worst = view.verdict.remarks.front();
+  const ActiveCondition& worst = view.verdict.conditions.front();
   why.reason = worst.reason;
-  why.summary = why.explanation.cause = worst.words;
-  why.duration = worst.lasts;
+  why.summary = why.explanation.cause = worst.message;
+  why.duration = worst.duration;
 }
 
 }  // namespace skep::coordinator

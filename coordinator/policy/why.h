@@ -2,13 +2,13 @@
 
 #pragma once
 
-#include "coordinator/model/situation.h"
+#include "coordinator/model/policy_input.h"
 #include "coordinator/model/view.h"
 
 namespace skep::coordinator {
 
 /// Fills `view.why`. All other members of `view`, except the verdict, must be set.
-void explain(const Situation& situation, const NodeState& node, NodeView& view);
+void explain(const PolicyInput& input, const NodeState& node, NodeView& view);
 
 /// Makes the most severe health condition in `view.verdict` the reason in `view.why`, if it is at
 /// least a warning and explain() found nothing specific.

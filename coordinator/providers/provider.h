@@ -17,12 +17,12 @@ namespace skep::coordinator {
 
 class Provider {
  public:
-  using Progress = std::function<void(const NodeId&, const std::string& words)>;
+  using Progress = std::function<void(const NodeId&, const std::string& message)>;
 
   virtual ~Provider() = default;
 
   /// Network, package depot, registry, keys: idempotent, quick when it stands.
-  virtual Result<Ground> prepare() = 0;
+  virtual Result<ProviderEnvironment> prepare() = 0;
 
   /// Makes the machine where it is not, starts it where it is off.  Idempotent: the node's name is
   /// the key.  One that does not run yet comes by itself, and is asked after again.

@@ -20,11 +20,11 @@
 
 namespace skep::coordinator {
 
-struct Doors {
+struct Dependencies {
   Provider& provider;
   Installer& installer;
   Ledger& ledger;
-  std::string folder;  // of the cluster's state: CA, keys and secrets, made there once, mode 0600
+  std::string directory;  // of the cluster's state: CA, keys and secrets, made there once, mode 0600
   std::string agent_version;  // what agents of this build say in Hello; others are installed again;
                               // empty: any
 };
@@ -32,12 +32,12 @@ struct Doors {
 /// Runs until the aim is reached, cannot be reached without a person, or `stop` says so.
 /// `changed` is called on the loop thread with each new View, at most ten times a second and
 /// whenever `wakes` is readable; `stop` is asked at every turn.
-struct Host {
-  std::function<void(const View&)> changed;
-  std::function<bool()> stop;
-  int wakes = -1;  // readable when `stop` has something to do: it is asked at once then
+struct RunHooks {
+  std::function<void(const View&)> on_view;
+  std::function<bool()> should_stop;
+  int wake_fd = -1;  // readable when `stop` has something to do: it is asked at once then
 };
 
-Result<View> run(const Config& config, const Request& request, Doors doors, const Host& host);
+Result<View> run(const Config& config, const Request& request, Dependencies dependencies, const RunHooks& hooks);
 
 }  // namespace skep::coordinator

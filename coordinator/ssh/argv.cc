@@ -6,12 +6,12 @@ namespace {
 /// As a value of -o: ssh parts words at spaces and expands what follows a percent sign.
 std::string path_option(const std::string& name, const std::string& path) {
   std::string value;
-  for (const char letter : path) value += letter == '%' ? "%%" : std::string(1, letter);
+  for (const char c : path) value += c == '%' ? "%%" : std::string(1, c);
   return name + "=\"" + value + "\"";
 }
 
 /// Ask for the kind of key that is known: a host may have several.
-std::string key_kinds(const std::string& host_key) {
+std::string host_key_algorithms(const std::string& host_key) {
   const std::string kind = host_key.substr(0, host_key.find(' '));
   return kind == "ssh-rsa" ? "rsa-sha2-512,rsa-sha2-256" : kind;
 }
@@ -33,8 +33,8 @@ std::vector<std::string> ssh_argv(const Machine& machine, const std::string& kno
   option("UpdateHostKeys=no");
   // The key belongs to the node, whatever address or port leads to it today.
   option("HostKeyAlias=" + machine.node.value);
-  if (!machine.host_key.empty()) option("HostKeyAlgorithms=" + key_kinds(machine.host_key));
-  option("ConnectTimeout=" + std::to_string(kSshConnect.count() / 1000));
+  if (!machine.host_key.empty()) option("HostKeyAlgorithms=" + host_key_algorithms(machine.host_key));
+  option("ConnectTimeout=" + std::to_string(kSshConnectTimeout.count() / 1000));
   option("ServerAliveInterval=5");
   option("ServerAliveCountMax=3");
   option("LogLevel=ERROR");
@@ -47,21 +47,21 @@ std::vector<std::string> ssh_argv(const Machine& machine, const std::string& kno
   return argv;
 }
 
-std::string known_host(const NodeId& node, const std::string& host_key) {
+std::string known_hosts_line(const NodeId& node, const std::string& host_key) {
   return node.value + " " + host_key + "\n";
 }
 
-std::string quoted(const std::string& argument) {
+std::string shell_quote(const std::string& argument) {
   std::string out = "'";
-  for (const char letter : argument) out += letter == '\'' ? "'\\''" : std::string(1, letter);
+  for (const char c : argument) out += c == '\'' ? "'\\''" : std::string(1, c);
   return out + "'";
 }
 
-std::string as_root(const Machine& machine, const std::string& script,
+std::string root_command(const Machine& machine, const std::string& script,
                     const std::vector<std::string>& arguments) {
   std::string line = machine.ssh_user == "root" ? "" : "sudo -n -- ";
-  line += "sh -c " + quoted(script) + " skep";
-  for (const std::string& argument : arguments) line += " " + quoted(argument);
+  line += "sh -c " + shell_quote(script) + " skep";
+  for (const std::string& argument : arguments) line += " " + shell_quote(argument);
   return line;
 }
 

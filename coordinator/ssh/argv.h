@@ -11,8 +11,8 @@
 namespace skep::coordinator::install {
 
 /// ssh of installer and relay: to connect, and one command.
-inline constexpr Duration kSshConnect{10'000};
-inline constexpr Duration kSshCommand{120'000};
+inline constexpr Duration kSshConnectTimeout{10'000};
+inline constexpr Duration kSshCommandTimeout{120'000};
 
 /// Everything but the command.  `known_hosts`: the file that holds this node's key, under its name;
 /// `pinned`: it is there already, and no other is taken.
@@ -20,13 +20,13 @@ std::vector<std::string> ssh_argv(const Machine& machine, const std::string& kno
                                   bool pinned);
 
 /// The line of that file.
-std::string known_host(const NodeId& node, const std::string& host_key);
+std::string known_hosts_line(const NodeId& node, const std::string& host_key);
 
 /// One argument as a shell reads it back, whatever is in it.
-std::string quoted(const std::string& argument);
+std::string shell_quote(const std::string& argument);
 
 /// What ssh is given: `script`, as root, with its arguments in $1, $2, ...
-std::string as_root(const Machine& machine, const std::string& script,
+std::string root_command(const Machine& machine, const std::string& script,
                     const std::vector<std::string>& arguments);
 
 }  // namespace skep::coordinator::install

@@ -13,14 +13,14 @@ class Installer {
   virtual ~Installer() = default;
 
   /// True once an SSH handshake with the pinned host key succeeds.  Code::Refused: wrong host key.
-  virtual Result<void> reachable(const Machine& machine) = 0;
+  virtual Result<void> check_reachable(const Machine& machine) = 0;
 
   /// Idempotent, and quick where the same build already runs.  Code::Refused:
   /// the host belongs to another ledger.  At most 120 s a command.
-  virtual Result<Enrolled> install(const Machine& machine, const Home& home) = 0;
+  virtual Result<EnrollmentResult> install(const Machine& machine, const AgentEnrollment& enrollment) = 0;
 
   /// Nobody waits any more: an upload under way is given up.
-  virtual void end() {}
+  virtual void cancel() {}
 };
 
 }  // namespace skep::coordinator

@@ -23,7 +23,7 @@ namespace {
 
 constexpr const char* kPath = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
-Error failed(const std::string& endpoint) {
+Error connect_error(const std::string& endpoint) {
   return Error{Code::Unavailable, endpoint + ": " + std::strerror(errno)};
 }
 
@@ -35,7 +35,7 @@ Result<Descriptor> connect_unix(const std::string& endpoint) {
   std::memcpy(name.sun_path, path.c_str(), path.size());
   Descriptor router(::socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0));
   if (::connect(router.get(), reinterpret_cast<const sockaddr*>(&name), sizeof name) != 0) {
-    return failed(endpoint);
+    return connect_error(endpoint);
   }
   return router;
 }
@@ -53,7 +53,7 @@ Result<Descriptor> connect_tcp(const std::string& endpoint) {
   }
   Descriptor router(::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0));
   if (::connect(router.get(), reinterpret_cast<const sockaddr*>(&name), sizeof name) != 0) {
-    return failed(endpoint);
+    return connect_error(endpoint);
   }
   const int on = 1;
   ::setsockopt(router.get(), IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
@@ -64,9 +64,9 @@ Result<Descriptor> connect_tcp(const std::string& endpoint) {
 
 Result<Relay> Relay::open(const std::string& state, const Machine& machine,
                           const std::string& endpoint) {
-  auto argv = install::pinned_ssh(state, machine);
+  auto argv = install::pinned_ssh_argv(state, machine);
   if (!argv) return std::move(argv).error();
-  argv->push_back(install::as_root(machine, "exec /opt/skep/bin/skep-agent relay", {}));
+  argv->push_back(install::root_command(machine, "exec /opt/skep/bin/skep-agent relay", {}));
   auto program = find_program("ssh", kPath);
   if (!program) return std::move(program).error();
   auto router = endpoint.starts_with("ipc://") ? connect_unix(endpoint) : connect_tcp(endpoint);
@@ -80,13 +80,13 @@ Result<Relay> Relay::open(const std::string& state, const Machine& machine,
   return Relay(*process);
 }
 
-bool Relay::stands() {
+bool Relay::is_running() {
   if (process_ > 0 && ::waitpid(process_, nullptr, WNOHANG) != 0) process_ = -1;
   return process_ > 0;
 }
 
 Relay::~Relay() {
-  if (!stands()) return;
+  if (!is_running()) return;
   // ssh ends at once at KILL, and the session with it: sshd ends the relay when its pipes close.
   ::kill(process_, SIGKILL);
   ::waitpid(process_, nullptr, 0);

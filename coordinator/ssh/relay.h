@@ -33,7 +33,7 @@ class Relay {
   ~Relay();
 
   /// False once the agent or the host went away: open it anew, with a wait that grows.
-  bool stands();
+  bool is_running();
 
  private:
   explicit Relay(pid_t process) : process_(process) {}

@@ -7,17 +7,17 @@
 #include "common/units.h"
 #include "coordinator/ssh/argv.h"
 #include "coordinator/ssh/bundle.h"
-#include "coordinator/ssh/knock.h"
+#include "coordinator/ssh/banner.h"
 #include "protocol/state_file.h"
 
 namespace skep::coordinator {
 namespace {
 
 /// Of 30 MB to many nodes at once, over a slow line; ssh itself ends a dead one (install/argv.cc).
-constexpr Duration kUpload{1'800'000};
+constexpr Duration kUploadTimeout{1'800'000};
 /// Archive of /opt/skep: 27 MB with libraries (measured); twice that has something in it that
 /// should not be.
-constexpr Bytes kBundleMax = mib(64);
+constexpr Bytes kMaxBundleSize = mib(64);
 
 /// Returns the script whose output install::read_standing() parses.
 std::string inspect_script() {
@@ -51,7 +51,7 @@ rm -rf /opt/skep.old
 
 // /opt/skep/restart stands from the first change until the agent runs with it: whoever is cut in
 // between leaves it to the next.
-constexpr const char* kEnrolScript = R"(
+constexpr const char* kEnrollScript = R"(
 set -e
 verb=$1
 shift
@@ -78,13 +78,13 @@ std::string known_hosts_path(const std::string& state, const NodeId& node) {
   return state + "/known_hosts." + node.value;
 }
 
-Result<std::vector<std::string>> pinned_ssh(const std::string& state, const Machine& machine) {
+Result<std::vector<std::string>> pinned_ssh_argv(const std::string& state, const Machine& machine) {
   const std::string path = known_hosts_path(state, machine.node);
   auto known = read_file(path);
   if (!known) return std::move(known).error();
   bool pinned = *known && !(*known)->empty();
   if (!machine.host_key.empty()) {
-    const std::string line = known_host(machine.node, machine.host_key);
+    const std::string line = known_hosts_line(machine.node, machine.host_key);
     pinned = true;
     if (!*known || **known != line) {
       auto written = replace_file(path, line);
@@ -96,77 +96,77 @@ Result<std::vector<std::string>> pinned_ssh(const std::string& state, const Mach
 
 }  // namespace install
 
-Result<std::string> SshInstaller::as_root(const Machine& machine, const std::string& script,
+Result<std::string> SshInstaller::run_as_root(const Machine& machine, const std::string& script,
                                           const std::vector<std::string>& arguments) const {
-  return over_ssh(machine, install::as_root(machine, script, arguments),
-                  Command{.deadline = install::kSshCommand});
+  return run_ssh(machine, install::root_command(machine, script, arguments),
+                  Command{.timeout = install::kSshCommandTimeout});
 }
 
-Result<std::string> SshInstaller::over_ssh(const Machine& machine, const std::string& line,
-                                           Command how) const {
-  auto argv = install::pinned_ssh(state_, machine);
+Result<std::string> SshInstaller::run_ssh(const Machine& machine, const std::string& line,
+                                           Command command) const {
+  auto argv = install::pinned_ssh_argv(state_directory_, machine);
   if (!argv) return std::move(argv).error();
-  how.argv = std::move(*argv);
-  how.argv.push_back(line);
-  auto ended = run(how);
-  if (!ended) return std::move(ended).error();
-  if (ended->status != 0) return install::ssh_error(machine, ended->status, ended->err);
-  return std::move(ended->out);
+  command.argv = std::move(*argv);
+  command.argv.push_back(line);
+  auto result = run(command);
+  if (!result) return std::move(result).error();
+  if (result->status != 0) return install::ssh_error(machine, result->status, result->err);
+  return std::move(result->out);
 }
 
-Result<void> SshInstaller::reachable(const Machine& machine) {
+Result<void> SshInstaller::check_reachable(const Machine& machine) {
   // A machine that boots is heard of within moments of its sshd, not at the next try; of a host
   // that exists whatever is wrong is told at once.
-  const bool boots = machine.kind != kHostKind;
-  auto heard =
-      install::knock(machine.ssh_address, machine.ssh_port, boots ? install::kKnock : Duration{0},
-                     boots ? install::kKnockOnce : install::kSshConnect);
-  if (!heard) return heard;
-  auto answer = as_root(machine, "exit 0", {});
-  if (!answer) return std::move(answer).error();
+  const bool may_be_booting = machine.kind != kHostKind;
+  auto banner =
+      install::wait_for_banner(machine.ssh_address, machine.ssh_port, may_be_booting ? install::kBannerTimeout : Duration{0},
+                     may_be_booting ? install::kBannerAttemptTimeout : install::kSshConnectTimeout);
+  if (!banner) return banner;
+  auto output = run_as_root(machine, "exit 0", {});
+  if (!output) return std::move(output).error();
   return {};
 }
 
 Result<void> SshInstaller::upload(const Machine& machine) const {
-  auto archive = read_file(bundle_, kBundleMax);
+  auto archive = read_file(bundle_, kMaxBundleSize);
   if (!archive) return std::move(archive).error();
   if (!*archive)
     return Error{Code::Refused, bundle_ + " is missing; packaging/bundle makes it",
                  Reason::AgentBundleMissing};
-  auto answer =
-      over_ssh(machine, install::as_root(machine, kUploadScript, {}),
-               Command{.input = std::move(**archive), .deadline = kUpload, .cancel = &ending_});
-  if (!answer) return std::move(answer).error().within("upload of /opt/skep");
+  auto output =
+      run_ssh(machine, install::root_command(machine, kUploadScript, {}),
+               Command{.input = std::move(**archive), .timeout = kUploadTimeout, .cancel = &cancelled_});
+  if (!output) return std::move(output).error().within("upload of /opt/skep");
   return {};
 }
 
-Result<Enrolled> SshInstaller::install(const Machine& machine, const Home& home) {
-  auto build = install::build_id_of(bundle_);
+Result<EnrollmentResult> SshInstaller::install(const Machine& machine, const AgentEnrollment& enrollment) {
+  auto build = install::read_build_id(bundle_);
   if (!build) return std::move(build).error();
-  auto looked = as_root(machine, inspect_script(), {});
-  if (!looked) return std::move(looked).error();
-  auto standing = install::read_standing(*looked);
-  if (!standing) return std::move(standing).error().within(machine.node.value);
-  if (!standing->kept.cluster.empty() && standing->kept.cluster != home.cluster) {
-    return install::belongs_elsewhere(machine.node, standing->kept, home.cluster);
+  auto inspection = run_as_root(machine, inspect_script(), {});
+  if (!inspection) return std::move(inspection).error();
+  auto installed = install::parse_install_state(*inspection);
+  if (!installed) return std::move(installed).error().within(machine.node.value);
+  if (!installed->agent_state.cluster.empty() && installed->agent_state.cluster != enrollment.cluster) {
+    return install::wrong_cluster_error(machine.node, installed->agent_state, enrollment.cluster);
   }
-  const bool same_build = standing->build == *build;
+  const bool same_build = installed->build == *build;
   if (!same_build) {
     auto uploaded = upload(machine);
     if (!uploaded) return std::move(uploaded).error();
   }
-  const bool stands = same_build && standing->enabled && !standing->owes_restart &&
-                      install::says_home(standing->config, machine.node, home);
-  auto answer = as_root(machine, kEnrolScript,
-                        {stands ? "start" : "restart", "--node", machine.node.value, "--cluster",
-                         home.cluster.value, "--endpoint", home.endpoint, "--coordinator-key",
-                         home.coordinator_key, "--private-address", home.private_address});
-  if (!answer) return std::move(answer).error().within("enrol");
-  auto enrolled = install::read_enrolled(*answer);
+  const bool up_to_date = same_build && installed->enabled && !installed->needs_restart &&
+                      install::config_matches(installed->config, machine.node, enrollment);
+  auto output = run_as_root(machine, kEnrollScript,
+                        {up_to_date ? "start" : "restart", "--node", machine.node.value, "--cluster",
+                         enrollment.cluster.value, "--endpoint", enrollment.endpoint, "--coordinator-key",
+                         enrollment.coordinator_key, "--private-address", enrollment.private_address});
+  if (!output) return std::move(output).error().within("enrol");
+  auto enrolled = install::parse_enroll_output(*output);
   if (!enrolled) return std::move(enrolled).error().within(machine.node.value);
   enrolled->host_key = machine.host_key;
   if (enrolled->host_key.empty()) {
-    const auto known = read_file(install::known_hosts_path(state_, machine.node));
+    const auto known = read_file(install::known_hosts_path(state_directory_, machine.node));
     const std::string line = known && *known ? trim_right(**known) : "";
     enrolled->host_key =
         line.substr(line.find(' ') == std::string::npos ? line.size() : line.find(' ') + 1);

@@ -4,22 +4,22 @@
 
 namespace skep::coordinator {
 
-Result<Identity> identity(Ledger& ledger, Random& random) {
+Result<Identity> load_or_create_identity(Ledger& ledger, Random& random) {
   const Facts& facts = ledger.facts();
   const auto cluster = facts.find(fact::kClusterId);
   const auto term = facts.find(fact::kTerm);
   const auto instance = facts.find(fact::kInstanceId);
   if (!cluster && !term && !instance) {
-    const Identity made{.cluster = ClusterId(fmt::format("{:016x}", random.next())),
+    const Identity created{.cluster = ClusterId(fmt::format("{:016x}", random.next())),
                         .term = 1,
                         .instance = InstanceId(fmt::format("{:016x}", random.next()))};
-    if (auto done = ledger.put({{fact::kClusterId, made.cluster},
-                                {fact::kTerm, made.term},
-                                {fact::kInstanceId, made.instance}});
+    if (auto done = ledger.put({{fact::kClusterId, created.cluster},
+                                {fact::kTerm, created.term},
+                                {fact::kInstanceId, created.instance}});
         !done) {
       return std::move(done).error().within("write the ledger's identity");
     }
-    return made;
+    return created;
   }
   if (!cluster || !term || !instance) {
     return Error{Code::Corrupt,

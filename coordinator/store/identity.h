@@ -17,6 +17,6 @@ struct Identity {
 
 /// As the ledger has it; made and written, synced, where it has none (one in memory).
 /// Code::Corrupt: it has a part of it.
-Result<Identity> identity(Ledger& ledger, Random& random);
+Result<Identity> load_or_create_identity(Ledger& ledger, Random& random);
 
 }  // namespace skep::coordinator

@@ -25,9 +25,9 @@ namespace skep::coordinator {
 namespace {
 
 /// Another process reads or writes the ledger for so long at most.
-constexpr int kLedgerBusyMs = 5'000;
+constexpr int kBusyTimeoutMs = 5'000;
 /// The oldest events are taken away every so many, not at each.
-constexpr std::int64_t kTrimEvery = 1'000;
+constexpr std::int64_t kEventsPerTrim = 1'000;
 
 constexpr const char* kTables =
     "CREATE TABLE IF NOT EXISTS facts (name TEXT NOT NULL, subject TEXT NOT NULL,"
@@ -52,7 +52,7 @@ struct Finalize {
 };
 using Database = std::unique_ptr<sqlite3, Close>;
 
-Code code_of(int status) {
+Code to_error_code(int status) {
   switch (status & 0xff) {
     case SQLITE_CORRUPT:
     case SQLITE_NOTADB:
@@ -65,8 +65,8 @@ Code code_of(int status) {
   }
 }
 
-Error error_of(sqlite3* database, int status) {
-  const Code code = code_of(status);
+Error to_error(sqlite3* database, int status) {
+  const Code code = to_error_code(status);
   const std::string message = "ledger: " + std::string(sqlite3_errmsg(database));
   return code == Code::Corrupt ? ledger_corruption(message) : Error{code, message};
 }
@@ -88,9 +88,9 @@ T value_or_exit(sqlite3* database, Result<T> read) {
 class Statement {
  public:
   Statement(sqlite3* database, const char* text) : database_(database) {
-    sqlite3_stmt* made = nullptr;
-    status_ = sqlite3_prepare_v2(database, text, -1, &made, nullptr);
-    statement_.reset(made);
+    sqlite3_stmt* prepared = nullptr;
+    status_ = sqlite3_prepare_v2(database, text, -1, &prepared, nullptr);
+    statement_.reset(prepared);
   }
 
   Statement& bind(const std::string& text) {
@@ -107,11 +107,11 @@ class Statement {
 
   /// True: a row is there.
   Result<bool> step() {
-    if (status_ != SQLITE_OK) return error_of(database_, status_);
+    if (status_ != SQLITE_OK) return to_error(database_, status_);
     const int status = sqlite3_step(statement_.get());
     if (status == SQLITE_ROW) return true;
     if (status == SQLITE_DONE) return false;
-    return error_of(database_, status);
+    return to_error(database_, status);
   }
 
   /// Returns `decode` of every row, or the first error.
@@ -154,7 +154,7 @@ class Statement {
 
 Result<void> execute(sqlite3* database, const char* text) {
   const int status = sqlite3_exec(database, text, nullptr, nullptr, nullptr);
-  if (status != SQLITE_OK) return error_of(database, status);
+  if (status != SQLITE_OK) return to_error(database, status);
   return {};
 }
 
@@ -165,22 +165,22 @@ class Transaction {
   Transaction(const Transaction&) = delete;
   Transaction& operator=(const Transaction&) = delete;
   ~Transaction() {
-    if (begun_) sqlite3_exec(database_, "ROLLBACK", nullptr, nullptr, nullptr);
+    if (active_) sqlite3_exec(database_, "ROLLBACK", nullptr, nullptr, nullptr);
   }
   Result<void> begin() {
     auto done = execute(database_, "BEGIN IMMEDIATE");
-    begun_ = done.has_value();
+    active_ = done.has_value();
     return done;
   }
   Result<void> commit() {
     auto done = execute(database_, "COMMIT");
-    if (done) begun_ = false;
+    if (done) active_ = false;
     return done;
   }
 
  private:
   sqlite3* database_;
-  bool begun_ = false;
+  bool active_ = false;
 };
 
 Result<std::vector<FactUpdate>> read_facts(sqlite3* database) {
@@ -207,10 +207,10 @@ Result<LedgerEvent> event_from(const Statement& row) {
   return LedgerEvent{.number = row.number(0),
                      .at = Utc(Duration(row.number(1))),
                      .node = NodeId(row.text(2)),
-                     .room = row.text(3),
+                     .reconciler = row.text(3),
                      .kind = *kind,
-                     .words = row.text(5),
-                     .took = Duration(row.number(6))};
+                     .message = row.text(5),
+                     .duration = Duration(row.number(6))};
 }
 
 class SqliteLedger : public Ledger {
@@ -233,7 +233,7 @@ class SqliteLedger : public Ledger {
   }
 
   Result<void> put(const FactUpdates& updates) override {
-    return synced([&]() -> Result<void> {
+    return write_synced([&]() -> Result<void> {
       for (const FactUpdate& update : updates) {
         if (auto done = put_one(update); !done) return done;
       }
@@ -245,7 +245,7 @@ class SqliteLedger : public Ledger {
     const IntentRow open =
         encode_intent({.node = intent.node, .params = intent.params, .at = intent.at});
     if (!decode_intent(open)) return malformed_write(open.kind, open.params);
-    auto done = synced([&] {
+    auto done = write_synced([&] {
       Statement row(database_.get(), "INSERT INTO intents VALUES (NULL, ?, ?, ?, ?, ?, ?)");
       row.bind(open.kind).bind(open.node).bind(open.params).bind(open.state);
       return row.bind(open.opened_at_ms).bind(open.outcome).run();
@@ -258,11 +258,11 @@ class SqliteLedger : public Ledger {
 
   Result<void> end(std::int64_t id, IntentState state, const IntentOutcome& outcome) override {
     const IntentRow closed = encode_intent({.state = state, .outcome = outcome});
-    auto done = synced([&] {
+    auto done = write_synced([&] {
       Statement row(database_.get(), "UPDATE intents SET state = ?, outcome = ? WHERE id = ?");
       return row.bind(closed.state).bind(closed.outcome).bind(id).run();
     });
-    if (done && ended_ == 0) return Error{Code::NotFound, "no intent " + std::to_string(id)};
+    if (done && changed_rows_ == 0) return Error{Code::NotFound, "no intent " + std::to_string(id)};
     return done;
   }
 
@@ -270,28 +270,28 @@ class SqliteLedger : public Ledger {
     return value_or_exit(database_.get(), read_intents(database_.get(), kind));
   }
 
-  Result<void> together(const Writes& writes) override {
-    return synced([&] {
-      together_ = true;
+  Result<void> transact(const Writes& writes) override {
+    return write_synced([&] {
+      in_transaction_ = true;
       Result<void> done = writes(*this);
-      together_ = false;
+      in_transaction_ = false;
       return done;
     });
   }
 
   Result<void> record(const LedgerEvent& event) override {
-    if (auto done = sync("NORMAL"); !done) return done;
+    if (auto done = set_sync_mode("NORMAL"); !done) return done;
     auto done = record_.bind(event.at.time_since_epoch().count())
                     .bind(event.node.value)
-                    .bind(event.room)
+                    .bind(event.reconciler)
                     .bind(std::string(protocol::to_string(event.kind)))
-                    .bind(event.words)
-                    .bind(event.took.count())
+                    .bind(event.message)
+                    .bind(event.duration.count())
                     .run();
-    if (!done || sqlite3_last_insert_rowid(database_.get()) % kTrimEvery != 0) return done;
+    if (!done || sqlite3_last_insert_rowid(database_.get()) % kEventsPerTrim != 0) return done;
     Statement trim(database_.get(),
                    "DELETE FROM events WHERE number <= (SELECT MAX(number) FROM events) - ?");
-    return trim.bind(kEventsMax).run();
+    return trim.bind(kMaxEvents).run();
   }
 
   std::vector<LedgerEvent> events(const NodeId& node, std::size_t last) const override {
@@ -319,28 +319,28 @@ class SqliteLedger : public Ledger {
 
   /// Facts and intents: on the disk before it returns, all of it or nothing.
   template <typename Work>
-  Result<void> synced(const Work& work) {
-    if (together_) return counted(work);
-    if (auto done = sync("FULL"); !done) return done;
+  Result<void> write_synced(const Work& work) {
+    if (in_transaction_) return run_counting_changes(work);
+    if (auto done = set_sync_mode("FULL"); !done) return done;
     Transaction transaction(database_.get());
     if (auto done = transaction.begin(); !done) return done;
-    if (auto done = counted(work); !done) return done;
+    if (auto done = run_counting_changes(work); !done) return done;
     if (auto done = execute(database_.get(), kCountWrite); !done) return done;
     return transaction.commit();
   }
 
   template <typename Work>
-  Result<void> counted(const Work& work) {
+  Result<void> run_counting_changes(const Work& work) {
     Result<void> done = work();
-    ended_ = sqlite3_changes(database_.get());
+    changed_rows_ = sqlite3_changes(database_.get());
     return done;
   }
 
-  Result<void> sync(const char* how) {
-    if (std::strcmp(how, sync_) == 0) return {};
-    const std::string text = "PRAGMA synchronous = " + std::string(how);
+  Result<void> set_sync_mode(const char* mode) {
+    if (std::strcmp(mode, sync_mode_) == 0) return {};
+    const std::string text = "PRAGMA synchronous = " + std::string(mode);
     auto done = execute(database_.get(), text.c_str());
-    if (done) sync_ = how;
+    if (done) sync_mode_ = mode;
     return done;
   }
 
@@ -349,12 +349,12 @@ class SqliteLedger : public Ledger {
   Statement unset_;
   Statement record_;
   mutable Facts facts_;  // The result of the last facts().
-  const char* sync_ = "";
-  bool together_ = false;  // a transaction is open for all of them
-  int ended_ = 0;          // rows that the last synced work changed
+  const char* sync_mode_ = "";
+  bool in_transaction_ = false;  // a transaction is open for all of them
+  int changed_rows_ = 0;          // rows that the last synced work changed
 };
 
-Result<int> version_of(sqlite3* database) {
+Result<int> read_format_version(sqlite3* database) {
   Statement row(database, "PRAGMA user_version");
   if (auto found = row.step(); !found) return std::move(found).error();
   return static_cast<int>(row.number(0));
@@ -362,7 +362,7 @@ Result<int> version_of(sqlite3* database) {
 
 /// A ledger is somebody from its first moment: whose machines these are must be known before any is
 /// made.
-Result<void> make_identity(sqlite3* database, Random& random) {
+Result<void> create_identity(sqlite3* database, Random& random) {
   const FactUpdates updates{{fact::kClusterId, ClusterId(fmt::format("{:016x}", random.next()))},
                             {fact::kTerm, 1U},
                             {fact::kInstanceId, InstanceId(fmt::format("{:016x}", random.next()))}};
@@ -374,11 +374,11 @@ Result<void> make_identity(sqlite3* database, Random& random) {
   return {};
 }
 
-Result<void> make_tables(sqlite3* database, Random& random) {
+Result<void> create_tables(sqlite3* database, Random& random) {
   Transaction transaction(database);
   if (auto done = transaction.begin(); !done) return done;
   if (auto done = execute(database, kTables); !done) return done;
-  if (auto done = make_identity(database, random); !done) return done;
+  if (auto done = create_identity(database, random); !done) return done;
   const std::string version = "PRAGMA user_version = " + std::to_string(kLedgerFormat);
   if (auto done = execute(database, version.c_str()); !done) return done;
   return transaction.commit();
@@ -387,18 +387,18 @@ Result<void> make_tables(sqlite3* database, Random& random) {
 /// What a killed process wrote and never synced is read as if it had been: a synced commit brings
 /// it to the disk before anybody acts on it.  It also makes the WAL's name one of today: a former
 /// one, whose removal was not synced, would bring back with it what had failed.
-Result<void> settle(sqlite3* database) {
+Result<void> sync_recovered_state(sqlite3* database) {
   Transaction transaction(database);
   if (auto done = transaction.begin(); !done) return done;
   if (auto done = execute(database, kCountWrite); !done) return done;
   return transaction.commit();
 }
 
-Result<void> prove_sound(sqlite3* database) {
-  Statement sound(database, "PRAGMA quick_check(1)");
-  if (auto row = sound.step(); !row) return std::move(row).error();
-  if (sound.text(0) == "ok") return {};
-  return ledger_corruption(sound.text(0));
+Result<void> check_integrity(sqlite3* database) {
+  Statement check(database, "PRAGMA quick_check(1)");
+  if (auto row = check.step(); !row) return std::move(row).error();
+  if (check.text(0) == "ok") return {};
+  return ledger_corruption(check.text(0));
 }
 
 /// Decodes every stored value, so that a malformed one is reported before any decision is made.
@@ -420,7 +420,7 @@ Result<std::unique_ptr<Ledger>> open_sqlite_ledger(const std::string& path) {
     // Never one that is there: whoever closes a file gives up every lock that this process holds on
     // it, also those of a connection that is open (POSIX; sqlite.org/howtocorrupt.html, 2.2).
     const Descriptor file(::open(path.c_str(), O_CREAT | O_EXCL | O_RDWR | O_CLOEXEC, 0600));
-    if (!file.open() && errno != EEXIST) {
+    if (!file.is_open() && errno != EEXIST) {
       return Error{Code::Unavailable, "ledger: open " + path + ": " + std::strerror(errno)};
     }
     if (::chmod(path.c_str(), 0600) != 0) {
@@ -433,13 +433,13 @@ Result<std::unique_ptr<Ledger>> open_sqlite_ledger(const std::string& path) {
 
 Result<std::unique_ptr<Ledger>> open_sqlite_ledger(const std::string& path, const char* vfs,
                                                    Random& random) {
-  sqlite3* opened = nullptr;
-  constexpr int kHow = SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE | SQLITE_OPEN_NOMUTEX;
-  const int status = sqlite3_open_v2(path.c_str(), &opened, kHow, vfs);
-  Database database(opened);
-  if (status != SQLITE_OK) return error_of(opened, status).within(path);
-  sqlite3_busy_timeout(opened, kLedgerBusyMs);
-  auto version = version_of(opened);
+  sqlite3* handle = nullptr;
+  constexpr int kFlags = SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE | SQLITE_OPEN_NOMUTEX;
+  const int status = sqlite3_open_v2(path.c_str(), &handle, kFlags, vfs);
+  Database database(handle);
+  if (status != SQLITE_OK) return to_error(handle, status).within(path);
+  sqlite3_busy_timeout(handle, kBusyTimeoutMs);
+  auto version = read_format_version(handle);
   if (!version) return std::move(version).error().within(path);
   const bool is_new = *version == 0;
   if (!is_new) {
@@ -447,15 +447,15 @@ Result<std::unique_ptr<Ledger>> open_sqlite_ledger(const std::string& path, cons
       return std::move(known).error().within(path);
     }
   }
-  if (auto done = execute(opened, "PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL"); !done) {
+  if (auto done = execute(handle, "PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL"); !done) {
     return std::move(done).error().within(path);
   }
   if (is_new) {
-    if (auto done = make_tables(opened, random); !done) return std::move(done).error().within(path);
+    if (auto done = create_tables(handle, random); !done) return std::move(done).error().within(path);
   }
-  if (auto done = prove_sound(opened); !done) return std::move(done).error().within(path);
-  if (auto done = check_values(opened); !done) return std::move(done).error().within(path);
-  if (auto done = settle(opened); !done) return std::move(done).error().within(path);
+  if (auto done = check_integrity(handle); !done) return std::move(done).error().within(path);
+  if (auto done = check_values(handle); !done) return std::move(done).error().within(path);
+  if (auto done = sync_recovered_state(handle); !done) return std::move(done).error().within(path);
   return std::unique_ptr<Ledger>(std::make_unique<SqliteLedger>(std::move(database)));
 }
 

@@ -22,99 +22,99 @@
 namespace {
 
 constexpr int kAccounts = 64;
-constexpr unsigned kWait = 8;  // s; a member that is cut answers nobody
+constexpr unsigned kTimeoutSeconds = 8;  // s; a member that is cut answers nobody
 
 struct Close {
   void operator()(MYSQL* mysql) const { mysql_close(mysql); }
 };
-using Member = std::unique_ptr<MYSQL, Close>;
+using Connection = std::unique_ptr<MYSQL, Close>;
 
 struct Bank {
   std::vector<std::string> hosts;
   std::string password;
-  std::chrono::steady_clock::time_point until;
+  std::chrono::steady_clock::time_point deadline;
   std::mutex mutex;
   std::ofstream acknowledged;
   std::atomic<int> commits{0};
   std::atomic<int> refused{0};
 
-  bool open() const { return std::chrono::steady_clock::now() < until; }
-  void write_down(const std::string& id) {
+  bool is_running() const { return std::chrono::steady_clock::now() < deadline; }
+  void record_commit(const std::string& id) {
     const std::lock_guard lock(mutex);
     acknowledged << id << '\n' << std::flush;
     ++commits;
   }
 };
 
-Member enter(const Bank& bank, const std::string& host) {
-  Member member(mysql_init(nullptr));
-  mysql_options(member.get(), MYSQL_OPT_CONNECT_TIMEOUT, &kWait);
-  mysql_options(member.get(), MYSQL_OPT_READ_TIMEOUT, &kWait);
-  mysql_options(member.get(), MYSQL_OPT_WRITE_TIMEOUT, &kWait);
-  const bool in = mysql_real_connect(member.get(), host.c_str(), "bank", bank.password.c_str(),
+Connection connect_to(const Bank& bank, const std::string& host) {
+  Connection connection(mysql_init(nullptr));
+  mysql_options(connection.get(), MYSQL_OPT_CONNECT_TIMEOUT, &kTimeoutSeconds);
+  mysql_options(connection.get(), MYSQL_OPT_READ_TIMEOUT, &kTimeoutSeconds);
+  mysql_options(connection.get(), MYSQL_OPT_WRITE_TIMEOUT, &kTimeoutSeconds);
+  const bool connected = mysql_real_connect(connection.get(), host.c_str(), "bank", bank.password.c_str(),
                                      "bank", 3306, nullptr, 0) != nullptr;
-  return in ? std::move(member) : nullptr;
+  return connected ? std::move(connection) : nullptr;
 }
 
-bool say(MYSQL* member, const std::string& statement) {
-  return mysql_real_query(member, statement.data(), statement.size()) == 0;
+bool execute(MYSQL* connection, const std::string& statement) {
+  return mysql_real_query(connection, statement.data(), statement.size()) == 0;
 }
 
-bool move(MYSQL* member, const std::string& id, int from, int to, int amount) {
-  const std::string much = std::to_string(amount);
-  return say(member, "START TRANSACTION") &&
-         say(member, "UPDATE account SET amount = amount - " + much +
+bool transfer(MYSQL* connection, const std::string& id, int from, int to, int amount) {
+  const std::string amount_text = std::to_string(amount);
+  return execute(connection, "START TRANSACTION") &&
+         execute(connection, "UPDATE account SET amount = amount - " + amount_text +
                          " WHERE id = " + std::to_string(from)) &&
-         say(member, "UPDATE account SET amount = amount + " + much +
+         execute(connection, "UPDATE account SET amount = amount + " + amount_text +
                          " WHERE id = " + std::to_string(to)) &&
-         say(member, "INSERT INTO move VALUES ('" + id + "')") && say(member, "COMMIT");
+         execute(connection, "INSERT INTO move VALUES ('" + id + "')") && execute(connection, "COMMIT");
 }
 
-void client(Bank& bank, int number, unsigned seed) {
+void run_client(Bank& bank, int number, unsigned seed) {
   std::mt19937 random(seed);
   const auto below = [&random](std::size_t bound) { return static_cast<int>(random() % bound); };
-  Member member;
-  for (int n = 0; bank.open(); ++n) {
-    if (!member)
-      member = enter(bank, bank.hosts[static_cast<std::size_t>(below(bank.hosts.size()))]);
-    if (!member) {
+  Connection connection;
+  for (int n = 0; bank.is_running(); ++n) {
+    if (!connection)
+      connection = connect_to(bank, bank.hosts[static_cast<std::size_t>(below(bank.hosts.size()))]);
+    if (!connection) {
       std::this_thread::sleep_for(std::chrono::milliseconds(200));
       continue;
     }
     const std::string id = std::to_string(seed) + "-" + std::to_string(n);
     const int from = below(kAccounts);
     const int to = (from + 1 + below(kAccounts - 1)) % kAccounts;
-    if (move(member.get(), id, from, to, 1 + below(100))) {
-      bank.write_down(id);
+    if (transfer(connection.get(), id, from, to, 1 + below(100))) {
+      bank.record_commit(id);
     } else {
       ++bank.refused;
-      member.reset();  // whatever was begun there is given up with the connection
+      connection.reset();  // whatever was begun there is given up with the connection
     }
     // Now and then another member, though this one answers.
-    if (n % 50 == number) member.reset();
+    if (n % 50 == number) connection.reset();
   }
 }
 
 }  // namespace
 
-int main(int count, char** words) {
-  if (count < 7) {
+int main(int argc, char** argv) {
+  if (argc < 7) {
     std::fputs("bank SECONDS CLIENTS SEED PASSWORD_FILE ACKNOWLEDGED HOST...\n", stderr);
     return 2;
   }
   Bank bank;
-  bank.until = std::chrono::steady_clock::now() + std::chrono::seconds(std::stoi(words[1]));
-  std::ifstream(words[4]) >> bank.password;
-  bank.acknowledged.open(words[5], std::ios::app);
-  for (int i = 6; i < count; ++i) bank.hosts.emplace_back(words[i]);
+  bank.deadline = std::chrono::steady_clock::now() + std::chrono::seconds(std::stoi(argv[1]));
+  std::ifstream(argv[4]) >> bank.password;
+  bank.acknowledged.open(argv[5], std::ios::app);
+  for (int i = 6; i < argc; ++i) bank.hosts.emplace_back(argv[i]);
   mysql_library_init(0, nullptr, nullptr);
   std::vector<std::jthread> clients;
-  for (int i = 0; i < std::stoi(words[2]); ++i) {
+  for (int i = 0; i < std::stoi(argv[2]); ++i) {
     clients.emplace_back(
         [&bank, i,
-         seed = static_cast<unsigned>(std::stoul(words[3])) * 100 + static_cast<unsigned>(i)] {
+         seed = static_cast<unsigned>(std::stoul(argv[3])) * 100 + static_cast<unsigned>(i)] {
           mysql_thread_init();
-          client(bank, i, seed);
+          run_client(bank, i, seed);
           mysql_thread_end();
         });
   }

@@ -26,14 +26,14 @@ namespace {
 // The form is dm-log-writes': Documentation/admin-guide/device-mapper/log-writes.rst of Linux.
 constexpr std::uint64_t kMagic = 0x6a736677736872ULL;
 constexpr std::uint64_t kFlush = 1;
-constexpr std::uint64_t kForced = 2;  // on the disk when it is answered
+constexpr std::uint64_t kForceUnitAccess = 2;  // on the disk when it is answered
 constexpr std::uint64_t kDiscard = 4;
 constexpr std::uint64_t kSector = 512;
 // 4 KiB, written whole or not at all.  btrfs counts on that: its superblock is as large, is written
 // in place, and torn it does not mount.
 constexpr std::uint64_t kSectorsPerPhysical = 8;
 
-struct Head {
+struct Header {
   std::uint64_t magic;
   std::uint64_t version;
   std::uint64_t entries;
@@ -47,38 +47,38 @@ struct Entry {
   std::uint64_t data_length;
 };
 
-[[noreturn]] void fail(const std::string& words) {
-  std::fprintf(stderr, "lose_power: %s\n", words.c_str());
+[[noreturn]] void fail(const std::string& message) {
+  std::fprintf(stderr, "lose_power: %s\n", message.c_str());
   std::exit(1);
 }
 
-template <typename Form>
-Form read_at(int log, std::uint64_t sector) {
-  Form form{};
-  if (pread(log, &form, sizeof form, static_cast<off_t>(sector * kSector)) != sizeof form) {
+template <typename T>
+T read_at(int log, std::uint64_t sector) {
+  T value{};
+  if (pread(log, &value, sizeof value, static_cast<off_t>(sector * kSector)) != sizeof value) {
     fail("the log ends in the middle");
   }
-  return form;
+  return value;
 }
 
-struct Placed {
+struct LocatedEntry {
   Entry entry;
   std::uint64_t data;  // its first sector in the log
 };
 
-std::vector<Placed> read_entries(int log, std::uint64_t most) {
-  const Head head = read_at<Head>(log, 0);
-  if (head.magic != kMagic || head.version != 1 || head.sector_size != kSector) {
+std::vector<LocatedEntry> read_entries(int log, std::uint64_t limit) {
+  const Header header = read_at<Header>(log, 0);
+  if (header.magic != kMagic || header.version != 1 || header.sector_size != kSector) {
     fail("not a log of blklogwrites with sectors of 512 bytes");
   }
-  std::vector<Placed> all;
+  std::vector<LocatedEntry> entries;
   std::uint64_t at = 1;
-  while (all.size() < std::min(most, head.entries)) {
+  while (entries.size() < std::min(limit, header.entries)) {
     const Entry entry = read_at<Entry>(log, at++);
-    all.push_back({entry, at});
+    entries.push_back({entry, at});
     if ((entry.flags & kDiscard) == 0) at += entry.sectors;
   }
-  return all;
+  return entries;
 }
 
 class Disk {
@@ -88,14 +88,14 @@ class Disk {
     if (disk_ < 0) fail(std::string(path) + ": " + std::strerror(errno));
   }
 
-  void write(const Placed& one, std::uint64_t from, std::uint64_t count) {
+  void write(const LocatedEntry& located, std::uint64_t from, std::uint64_t count) {
     bytes_.assign(count * kSector, 0);
-    const bool has_data = (one.entry.flags & kDiscard) == 0;
-    const auto there = static_cast<off_t>((one.data + from) * kSector);
-    if (has_data && pread(log_, bytes_.data(), bytes_.size(), there) < 0)
+    const bool has_data = (located.entry.flags & kDiscard) == 0;
+    const auto source = static_cast<off_t>((located.data + from) * kSector);
+    if (has_data && pread(log_, bytes_.data(), bytes_.size(), source) < 0)
       fail("cannot read the log");
-    const auto here = static_cast<off_t>((one.entry.sector + from) * kSector);
-    if (pwrite(disk_, bytes_.data(), bytes_.size(), here) != static_cast<ssize_t>(bytes_.size())) {
+    const auto target = static_cast<off_t>((located.entry.sector + from) * kSector);
+    if (pwrite(disk_, bytes_.data(), bytes_.size(), target) != static_cast<ssize_t>(bytes_.size())) {
       fail(std::string("cannot write: ") + std::strerror(errno));
     }
   }
@@ -117,17 +117,17 @@ int main(int argc, char** argv) {
   while (flushed > 0 && (entries[flushed - 1].entry.flags & kFlush) == 0) --flushed;
 
   Disk disk(log, argv[2]);
-  std::mt19937_64 chance(std::strtoull(argv[4], nullptr, 10));
+  std::mt19937_64 random(std::strtoull(argv[4], nullptr, 10));
   for (std::size_t i = 0; i < entries.size(); ++i) {
     const Entry& entry = entries[i].entry;
-    if (i < flushed || (entry.flags & kForced) != 0) {
+    if (i < flushed || (entry.flags & kForceUnitAccess) != 0) {
       disk.write(entries[i], 0, entry.sectors);
       continue;
     }
-    bool there = false;
+    bool survives = false;
     for (std::uint64_t at = 0; at < entry.sectors; ++at) {
-      if (at == 0 || (entry.sector + at) % kSectorsPerPhysical == 0) there = chance() % 2 == 0;
-      if (there) disk.write(entries[i], at, 1);
+      if (at == 0 || (entry.sector + at) % kSectorsPerPhysical == 0) survives = random() % 2 == 0;
+      if (survives) disk.write(entries[i], at, 1);
     }
   }
   std::printf("%zu writes, %zu of them after the last flush\n", entries.size(),

@@ -22,9 +22,9 @@ ClusterHost::ClusterHost(FakeCluster& cluster, const std::string& name, const st
       consul(cluster.quorum, ip),
       database(cluster.galera, name, volume()),
       cluster_(cluster) {
-  docker.program("consul", consul);
-  docker.program("db-", database);
-  docker.program("skep-recover", database);
+  docker.set_program("consul", consul);
+  docker.set_program("db-", database);
+  docker.set_program("skep-recover", database);
   docker.images = {"skep/consul:1", "skep/mariadb:1", "skep/probe:1"};
 }
 
@@ -38,71 +38,71 @@ fakes::FakeVolume ClusterHost::volume() {
           .remove = [this](const std::string& path) { files.erase(path); }};
 }
 
-Answer ClusterHost::carry_out(const Effect& effect) {
+EffectResult ClusterHost::execute(const Effect& effect) {
   struct Visitor {
     ClusterHost& host;
-    Answer operator()(const RunTool& tool) { return host.run(tool); }
-    Answer operator()(const ReadFile& file) {
+    EffectResult operator()(const RunTool& tool) { return host.run(tool); }
+    EffectResult operator()(const ReadFile& file) {
       const auto found = host.files.find(file.path);
-      if (found == host.files.end()) return FileRead{};
-      return FileRead{found->second};
+      if (found == host.files.end()) return FileContents{};
+      return FileContents{found->second};
     }
-    Answer operator()(const ReplaceFile& file) {
+    EffectResult operator()(const ReplaceFile& file) {
       host.files[file.path] = file.text;
       return Done{};
     }
-    Answer operator()(const RemoveFile& file) {
-      if (!file.once_flushed.empty()) host.docker.flush();
+    EffectResult operator()(const RemoveFile& file) {
+      if (!file.sync_first.empty()) host.docker.flush();
       host.files.erase(file.path);
       return Done{};
     }
-    Answer operator()(const MakeFolder& folder) {
+    EffectResult operator()(const MakeDirectory& folder) {
       host.folders.insert(folder.path);
       return Done{};
     }
-    Answer operator()(const ListFolder& folder) { return host.list(folder.path); }
-    Answer operator()(const CallDocker& call) { return host.docker.answer(call); }
-    Answer operator()(const CallConsul& call) { return host.consul.answer(call); }
-    Answer operator()(const ChangeUnit& unit) { return host.change(unit); }
-    Answer operator()(const LookAtUnit& unit) {
+    EffectResult operator()(const ListDirectory& folder) { return host.list(folder.path); }
+    EffectResult operator()(const CallDocker& call) { return host.docker.handle(call); }
+    EffectResult operator()(const CallConsul& call) { return host.consul.handle(call); }
+    EffectResult operator()(const ChangeUnit& unit) { return host.change(unit); }
+    EffectResult operator()(const InspectUnit& unit) {
       return unit.unit == "docker.socket" ? host.socket : host.service;
     }
-    Answer operator()(const Dial& dial) { return host.dial(dial); }
-    Answer operator()(const RunSql& sql) { return host.database.answer(sql); }
-    Answer operator()(const MakeKey& key) {
+    EffectResult operator()(const Dial& dial) { return host.dial(dial); }
+    EffectResult operator()(const RunSql& sql) { return host.database.handle(sql); }
+    EffectResult operator()(const GenerateKey& key) {
       host.files[key.key_path] = "key";
       host.files[key.request_path] = "request of " + key.common_name;
       return Done{};
     }
-    Answer operator()(const LookAtDisks& /*disks*/) {
+    EffectResult operator()(const ListDisks& /*disks*/) {
       return Error{Code::Internal, "an effect of other rooms"};
     }
-    Answer operator()(const ProbeDisk& /*disk*/) {
+    EffectResult operator()(const ProbeDisk& /*disk*/) {
       return Error{Code::Internal, "an effect of other rooms"};
     }
   };
   return std::visit(Visitor{*this}, effect);
 }
 
-Answer ClusterHost::run(const RunTool& tool) {
+EffectResult ClusterHost::run(const RunTool& tool) {
   const auto& argv = tool.argv;
-  if (auto answer = docker.answer(tool)) return *answer;
+  if (auto answer = docker.handle(tool)) return *answer;
   if (argv[0] == "systemctl") {
     const bool reload = at(files, kDropIn) != loaded_drop_in_;
-    return ToolEnded{.status = 0,
+    return ToolResult{.status = 0,
                      .out =
                          "ExecStart={ path=/usr/sbin/dockerd ; argv[]=/usr/sbin/dockerd ; }\n"
                          "NeedDaemonReload=" +
                          std::string(reload ? "yes" : "no") + "\n"};
   }
   if (argv[0] == "findmnt") {
-    return mounted.empty() ? ToolEnded{.status = 1} : ToolEnded{.status = 0, .out = mounted + "\n"};
+    return mounted.empty() ? ToolResult{.status = 1} : ToolResult{.status = 0, .out = mounted + "\n"};
   }
-  if (argv[0] == "du") return ToolEnded{.out = "3000\t" + argv.back() + "\n"};
+  if (argv[0] == "du") return ToolResult{.out = "3000\t" + argv.back() + "\n"};
   if (argv[0] == "df") {
-    return ToolEnded{.out = "1B-blocks Avail\n 10000 " + std::to_string(free_bytes) + "\n"};
+    return ToolResult{.out = "1B-blocks Avail\n 10000 " + std::to_string(free_bytes) + "\n"};
   }
-  if (argv[0] == "ss") return ToolEnded{.status = 0, .out = listening};
+  if (argv[0] == "ss") return ToolResult{.status = 0, .out = listening};
   if (argv[0] == "mv" || argv[0] == "rm") {
     const std::string from = (argv[0] == "mv" ? argv[2] : argv.back()) + "/";
     std::map<std::string, std::string> kept;
@@ -115,12 +115,12 @@ Answer ClusterHost::run(const RunTool& tool) {
     }
     files = std::move(kept);
     std::erase_if(folders, [&](const std::string& one) { return (one + "/").starts_with(from); });
-    return ToolEnded{};
+    return ToolResult{};
   }
   return Error{Code::NotFound, argv[0] + ": no such program"};
 }
 
-Answer ClusterHost::list(const std::string& path) const {
+EffectResult ClusterHost::list(const std::string& path) const {
   std::set<std::string> names;
   const std::string inside = path + "/";
   const auto add = [&](const std::string& entry) {
@@ -130,12 +130,12 @@ Answer ClusterHost::list(const std::string& path) const {
   };
   for (const auto& file : files) add(file.first);
   for (const auto& folder : folders) add(folder);
-  if (names.empty() && !folders.contains(path)) return FolderListed{};
-  return FolderListed{std::vector<std::string>(names.begin(), names.end())};
+  if (names.empty() && !folders.contains(path)) return DirectoryListing{};
+  return DirectoryListing{std::vector<std::string>(names.begin(), names.end())};
 }
 
-Answer ClusterHost::change(const ChangeUnit& unit) {
-  UnitSeen& seen = unit.unit == "docker.socket" ? socket : service;
+EffectResult ClusterHost::change(const ChangeUnit& unit) {
+  UnitStatus& seen = unit.unit == "docker.socket" ? socket : service;
   switch (unit.verb) {
     case UnitVerb::Reload:
       loaded_drop_in_ = at(files, kDropIn);
@@ -145,11 +145,11 @@ Answer ClusterHost::change(const ChangeUnit& unit) {
       seen.enabled = unit.verb == UnitVerb::Enable;
       return Done{};
     case UnitVerb::Stop:
-      if (unit.unit == "docker.service" && docker.engine_runs()) docker.stop_engine();
+      if (unit.unit == "docker.service" && docker.is_running()) docker.stop_daemon();
       seen.active = "inactive";
       return Done{};
     case UnitVerb::Restart:
-      if (docker.engine_runs()) docker.stop_engine();
+      if (docker.is_running()) docker.stop_daemon();
       break;
     case UnitVerb::Start:
       break;
@@ -160,13 +160,13 @@ Answer ClusterHost::change(const ChangeUnit& unit) {
 }
 
 void ClusterHost::cut_during(const Effect& effect) {
-  if (const auto name = fakes::FakeDocker::starts(effect)) return docker.cut_start(*name);
-  if (!docker.cut_removal(effect)) (void)carry_out(effect);
+  if (const auto name = fakes::FakeDocker::started_container(effect)) return docker.interrupt_start(*name);
+  if (!docker.interrupt_removal(effect)) (void)execute(effect);
 }
 
 void ClusterHost::start_engine() {
-  if (!docker.engine_runs()) service.invocation = std::to_string(++engine_starts_);
-  docker.start_engine(at(files, kEngineConfig));
+  if (!docker.is_running()) service.invocation = std::to_string(++engine_starts_);
+  docker.start_daemon(at(files, kEngineConfig));
   service.active = "active";
   socket.active = "active";
   loaded_drop_in_ = at(files, kDropIn);
@@ -174,16 +174,16 @@ void ClusterHost::start_engine() {
   if (folders.contains("/var/lib/skep/consul")) files["/var/lib/skep/consul/raft"] = "log";
 }
 
-Answer ClusterHost::dial(const Dial& dial) const {
+EffectResult ClusterHost::dial(const Dial& dial) const {
   const ClusterHost* there = cluster_.by_address(dial.address);
-  if (there == nullptr || !there->on) return Dialled{Way::Silent, "no answer"};
-  return there->hears(dial.port) ? Dialled{Way::Connected, "connected"}
-                                 : Dialled{Way::Refused, "connection refused"};
+  if (there == nullptr || !there->on) return DialResult{DialOutcome::NoResponse, "no answer"};
+  return there->hears(dial.port) ? DialResult{DialOutcome::Connected, "connected"}
+                                 : DialResult{DialOutcome::Refused, "connection refused"};
 }
 
 bool ClusterHost::hears(std::uint16_t port) const {
   if (port == foreign_port) return true;
-  if (!docker.engine_runs()) return false;
+  if (!docker.is_running()) return false;
   if (port == 2376) return at(files, kDropIn).find(address + ":2376") != std::string::npos;
   if (port == 2377) return docker.swarm_state == "active";
   const auto runs = [this](const std::string& name) {
@@ -208,7 +208,7 @@ void ClusterHost::power_on() {
 }
 
 void ClusterHost::power_cut() {
-  const bool had_engine = docker.engine_runs();
+  const bool had_engine = docker.is_running();
   power_off();
   on = true;
   if (had_engine && engine_at_boot) power_on();
@@ -238,7 +238,7 @@ Context context_of(std::size_t index) {
                           .overlay_address = std::string("10.78.0.1") + last});
   }
   spec.node = spec.peers[index].node;
-  spec.until = protocol::Stage::Serving;
+  spec.target_stage = protocol::Stage::Serving;
   spec.resolv.upstream = {"10.77.0.1"};
   spec.engine.labels = {"dc=here"};
   spec.engine.certificate = "certificate";
@@ -247,7 +247,7 @@ Context context_of(std::size_t index) {
   spec.consul.image = "skep/consul:1";
   spec.consul.gossip_key = Secret("gossip");
   spec.consul.recursors = {"10.77.0.1"};
-  spec.swarm.act = index == 0 ? protocol::SwarmAct::Init : protocol::SwarmAct::Join;
+  spec.swarm.action = index == 0 ? protocol::SwarmAction::Init : protocol::SwarmAction::Join;
   spec.network.subnet = "10.78.0.0/24";
   spec.network.create = index == 0;
   spec.network.probe_image = "skep/probe:1";

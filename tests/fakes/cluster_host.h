@@ -25,14 +25,14 @@ class ClusterHost {
  public:
   ClusterHost(FakeCluster& cluster, const std::string& node, const std::string& address);
 
-  agent::Answer carry_out(const agent::Effect& effect);
+  agent::EffectResult execute(const agent::Effect& effect);
   /// The effect is done, and nobody learns of it; a start is cut in its middle.
   void cut_during(const agent::Effect& effect);
   /// Power off and on again: the engine is up, as the rooms before these leave it.
   void power_cut();
   void power_off();
   void power_on();
-  void wait(Duration time) { docker.pass(time); }
+  void wait(Duration time) { docker.advance(time); }
 
   bool has(const std::string& path) const { return files.contains(path); }
 
@@ -46,18 +46,18 @@ class ClusterHost {
   std::string mounted = "btrfs";  // under /var/lib/docker
   int free_bytes = 7000;          // On a volume of 10,000 bytes that holds 3,000 bytes of data.
   std::string listening;          // what `ss` prints
-  agent::UnitSeen service{.load = "loaded", .active = "inactive", .enabled = true};
-  agent::UnitSeen socket{.load = "loaded", .active = "inactive", .enabled = true};
+  agent::UnitStatus service{.load = "loaded", .active = "inactive", .enabled = true};
+  agent::UnitStatus socket{.load = "loaded", .active = "inactive", .enabled = true};
   fakes::FakeDocker docker;
   fakes::FakeConsul consul;
   fakes::FakeDatabase database;
 
  private:
   fakes::FakeVolume volume();
-  agent::Answer run(const agent::RunTool& tool);
-  agent::Answer change(const agent::ChangeUnit& unit);
-  agent::Answer list(const std::string& path) const;
-  agent::Answer dial(const agent::Dial& dial) const;
+  agent::EffectResult run(const agent::RunTool& tool);
+  agent::EffectResult change(const agent::ChangeUnit& unit);
+  agent::EffectResult list(const std::string& path) const;
+  agent::EffectResult dial(const agent::Dial& dial) const;
   bool hears(std::uint16_t port) const;
   void start_engine();
 
@@ -80,8 +80,8 @@ struct FakeCluster {
 struct OneHost {
   explicit OneHost(std::size_t which = 0) : index(which) {}
   ClusterHost& host() { return *cluster.hosts[index]; }
-  agent::Answer carry_out(const agent::Effect& effect) { return host().carry_out(effect); }
-  void cut_during(const agent::Effect& effect) { host().cut_during(effect); }
+  agent::EffectResult execute(const agent::Effect& effect) { return host().execute(effect); }
+  void interrupt(const agent::Effect& effect) { host().cut_during(effect); }
   void power_cut() { host().power_cut(); }
 
   FakeCluster cluster;

@@ -11,40 +11,40 @@ using Json = nlohmann::json;
 constexpr int kAlive = 1;
 constexpr int kFailed = 4;
 
-agent::HttpEnded ok(const Json& json) {
+agent::HttpResult ok(const Json& json) {
   return {.status = 200, .body = json.dump()};
 }
 
 }  // namespace
 
 std::string FakeQuorum::leader() const {
-  if (voters.empty() || looks_until_leader > 0) return "";
-  std::size_t there = 0;
-  for (const auto& voter : voters) there += up.contains(voter) ? 1U : 0U;
-  if (there * 2 <= voters.size()) return "";
+  if (voters.empty() || polls_until_leader > 0) return "";
+  std::size_t present = 0;
+  for (const auto& voter : voters) present += up.contains(voter) ? 1U : 0U;
+  if (present * 2 <= voters.size()) return "";
   const auto first = std::find_if(voters.begin(), voters.end(),
                                   [this](const auto& voter) { return up.contains(voter); });
   return *first + ":8300";
 }
 
-FakeProgram::Start FakeConsul::start(const std::string& /*name*/,
+FakeProgram::RunResult FakeConsul::start(const std::string& /*name*/,
                                      const std::vector<std::string>& /*command*/) {
   quorum_.up.insert(address_);
   if (quorum_.voters.empty() && quorum_.up.size() >= quorum_.expected) quorum_.voters = quorum_.up;
   return {.exit_code = std::nullopt, .log = {"==> Starting Consul agent..."}};
 }
 
-int FakeConsul::end(const std::string& /*name*/, Ending /*ending*/) {
+int FakeConsul::stop(const std::string& /*name*/, StopMode /*ending*/) {
   quorum_.up.erase(address_);
   return 0;
 }
 
-agent::Answer FakeConsul::answer(const agent::CallConsul& call) {
-  if (silent || !quorum_.up.contains(address_)) {
+agent::EffectResult FakeConsul::handle(const agent::CallConsul& call) {
+  if (unresponsive || !quorum_.up.contains(address_)) {
     return Error{Code::Unavailable, "consul: connection refused"};
   }
   if (call.path == "/v1/status/leader") {
-    if (!quorum_.voters.empty() && quorum_.looks_until_leader > 0) --quorum_.looks_until_leader;
+    if (!quorum_.voters.empty() && quorum_.polls_until_leader > 0) --quorum_.polls_until_leader;
     return ok(quorum_.leader());
   }
   if (call.path == "/v1/agent/members") {
@@ -63,21 +63,21 @@ agent::Answer FakeConsul::answer(const agent::CallConsul& call) {
     quorum_.serving.insert(address_);
     return ok(Json::object());
   }
-  constexpr std::string_view kOff = "/v1/agent/service/deregister/";
-  if (call.path.starts_with(kOff)) {
-    services.erase(call.path.substr(kOff.size()));
+  constexpr std::string_view kDeregisterPath = "/v1/agent/service/deregister/";
+  if (call.path.starts_with(kDeregisterPath)) {
+    services.erase(call.path.substr(kDeregisterPath.size()));
     quorum_.serving.erase(address_);
     return ok(Json::object());
   }
-  constexpr std::string_view kOne = "/v1/agent/service/";
-  if (call.path.starts_with(kOne)) {
-    const auto found = services.find(call.path.substr(kOne.size()));
-    if (found == services.end()) return agent::HttpEnded{.status = 404, .body = "unknown service"};
-    return agent::HttpEnded{.status = 200, .body = found->second};
+  constexpr std::string_view kServicePath = "/v1/agent/service/";
+  if (call.path.starts_with(kServicePath)) {
+    const auto found = services.find(call.path.substr(kServicePath.size()));
+    if (found == services.end()) return agent::HttpResult{.status = 404, .body = "unknown service"};
+    return agent::HttpResult{.status = 200, .body = found->second};
   }
   // The rest needs a leader.
   if (quorum_.leader().empty()) {
-    return agent::HttpEnded{.status = 500, .body = "No cluster leader"};
+    return agent::HttpResult{.status = 500, .body = "No cluster leader"};
   }
   if (call.method == "DELETE" && call.path.ends_with("/peer?address=" + address_ + ":8300")) {
     quorum_.voters.erase(address_);
@@ -85,10 +85,10 @@ agent::Answer FakeConsul::answer(const agent::CallConsul& call) {
   }
   if (call.path.starts_with("/v1/kv/")) {
     const std::string key = call.path.substr(0, call.path.find('?'));
-    if (call.method == "PUT") quorum_.kept[key] = call.body;
-    const auto found = quorum_.kept.find(key);
-    if (found == quorum_.kept.end()) return agent::HttpEnded{.status = 404, .body = ""};
-    return agent::HttpEnded{.status = 200, .body = found->second};
+    if (call.method == "PUT") quorum_.kv[key] = call.body;
+    const auto found = quorum_.kv.find(key);
+    if (found == quorum_.kv.end()) return agent::HttpResult{.status = 404, .body = ""};
+    return agent::HttpResult{.status = 200, .body = found->second};
   }
   Json list = Json::array();
   if (call.path.starts_with("/v1/health/service/")) {

@@ -23,8 +23,8 @@ struct FakeQuorum {
   std::set<std::string> up;      // addresses of servers that run
   std::set<std::string> voters;  // empty until the first election
   /// Looks at the leader before an election is over.
-  int looks_until_leader = 2;
-  std::map<std::string, std::string> kept;  // by path: "/v1/kv/..."
+  int polls_until_leader = 2;
+  std::map<std::string, std::string> kv;  // by path: "/v1/kv/..."
   std::set<std::string> serving;            // addresses of nodes with a service
 
   std::string leader() const;
@@ -35,12 +35,12 @@ class FakeConsul : public FakeProgram {
   FakeConsul(FakeQuorum& quorum, std::string address)
       : quorum_(quorum), address_(std::move(address)) {}
 
-  Start start(const std::string& name, const std::vector<std::string>& command) override;
-  int end(const std::string& name, Ending ending) override;
+  RunResult start(const std::string& name, const std::vector<std::string>& command) override;
+  int stop(const std::string& name, StopMode mode) override;
 
-  agent::Answer answer(const agent::CallConsul& call);
+  agent::EffectResult handle(const agent::CallConsul& call);
 
-  bool silent = false;
+  bool unresponsive = false;
   std::map<std::string, std::string> services;  // id -> the body it was registered with
 
  private:

@@ -38,7 +38,7 @@ struct FakeGalera {
     std::int64_t seqno = -1;
     std::set<std::string> view;  // members of the last Primary it was in
     std::string transfer_method = "mariabackup";
-    bool outlived = false;      // its group's majority, in this life
+    bool lost_quorum = false;      // its group's majority, in this life
     bool disconnected = false;  // it has left its group by itself, in this life
     bool full = false;          // too many connections
     bool locked_out = false;    // root has a password alone
@@ -46,13 +46,13 @@ struct FakeGalera {
     bool cut_off = false;       // Its group has lost quorum, but it has not applied that view.
     int appliers = 2;
     int rows_changed = 0;
-    int asks_until_synced = 0;
-    int asks_until_given_up = 0;
+    int polls_until_synced = 0;
+    int polls_until_timeout = 0;
   };
 
   std::map<std::string, Member> members;  // by node
-  int seeds = 0;                          // histories begun
-  std::map<std::uint64_t, int> seeds_of_epoch;
+  int bootstraps = 0;                          // histories begun
+  std::map<std::uint64_t, int> bootstraps_by_epoch;
   bool two_primaries = false;  // ever: what must never be
 
   /// A write through a Primary: every member of it has it.
@@ -60,7 +60,7 @@ struct FakeGalera {
   std::set<std::string> primary() const;
   /// Members that wait may form or join a Primary.
   void settle();
-  void leave(const std::string& node, bool in_order);
+  void leave(const std::string& node, bool graceful);
 };
 
 class FakeDatabase : public FakeProgram {
@@ -69,30 +69,30 @@ class FakeDatabase : public FakeProgram {
   FakeDatabase(FakeGalera& galera, std::string node, FakeVolume volume,
                std::string path = "/opt/mysql");
 
-  Start start(const std::string& name, const std::vector<std::string>& command) override;
-  int end(const std::string& name, Ending ending) override;
-  std::optional<Start> ended(const std::string& name) override;
+  RunResult start(const std::string& name, const std::vector<std::string>& command) override;
+  int stop(const std::string& name, StopMode mode) override;
+  std::optional<RunResult> poll_exit(const std::string& name) override;
 
-  agent::Answer answer(const agent::RunSql& sql);
+  agent::EffectResult handle(const agent::RunSql& sql);
 
   /// Makes the member lose a consistency vote. `marks` is whether wsrep-notify succeeds.
   void vote_out(bool marks = true);
   /// Writes the state file as wsrep-notify does.
   void notify(agent::database::ServerState state);
 
-  bool cut_next_seed = false;
-  bool deaf = false;                // runs and has yet to open its socket
+  bool interrupt_next_bootstrap = false;
+  bool socket_closed = false;                // runs and has yet to open its socket
   std::vector<std::string> tokens;  // taken, in order
 
  private:
-  void take_back_request();
+  void cancel_sst_request();
   void verify_ahead();
-  Start recover();
-  Start seed_empty(std::uint64_t epoch);
-  Start seed_from(std::uint64_t epoch, const std::string& position);
-  Start join(const std::string& method);
-  Start become(const std::vector<std::string>& log);
-  void lead(std::uint64_t epoch, const std::string& uuid, std::int64_t seqno);
+  RunResult recover();
+  RunResult bootstrap_empty(std::uint64_t epoch);
+  RunResult bootstrap_from(std::uint64_t epoch, const std::string& position);
+  RunResult join(const std::string& method);
+  RunResult run_server(const std::vector<std::string>& log);
+  void form_primary(std::uint64_t epoch, const std::string& uuid, std::int64_t seqno);
   bool has_state() const;
   std::string true_position() const;
   void write_state(bool running);

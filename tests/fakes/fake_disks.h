@@ -51,20 +51,20 @@ class FakeDisks {
   FakeDisk& add(const std::string& device, Bytes size, const std::string& serial);
 
   /// Nothing: not one of its tools.  `half`: the power fails while it runs.
-  std::optional<agent::ToolEnded> run(const agent::RunTool& tool, bool half);
-  static bool changes(const agent::RunTool& tool);
+  std::optional<agent::ToolResult> run(const agent::RunTool& tool, bool interrupted);
+  static bool is_mutating(const agent::RunTool& tool);
 
-  agent::DisksSeen look() const;
-  agent::Answer probe(const std::string& device) const;
+  agent::DiskListing list() const;
+  agent::EffectResult probe(const std::string& device) const;
   std::vector<std::string> nodes() const;  // names in /dev
 
   /// By hand: `blkdiscard` after `vgchange --activate n`; false: something is mounted from it.
-  bool empty(const std::string& device);
+  bool erase_disk(const std::string& device);
   /// By hand: `vgrename`.
   void rename_group(const std::string& from, const std::string& to);
 
   void power_cut();
-  std::string durable() const;
+  std::string durable_state() const;
 
   std::map<std::string, FakeDisk> disks;        // by device
   std::map<std::string, FakeContent> parts;     // partitions and logical volumes, by device
@@ -72,37 +72,37 @@ class FakeDisks {
   std::map<std::string, Group> groups;
   std::set<std::string> active;  // groups
   bool parses_partitions = true;
-  bool names_late = false;
+  bool delays_device_nodes = false;
   bool activates_at_boot = true;
-  int made_over_files = 0;  // how often a file system was, and they are gone
+  int destructive_formats = 0;  // how often a file system was, and they are gone
 
  private:
-  agent::ToolEnded partition(const agent::RunTool& tool, bool half);
-  agent::ToolEnded wipe(const std::vector<std::string>& argv);
-  agent::ToolEnded discard(const std::string& device);
-  agent::ToolEnded lvm(const std::vector<std::string>& argv, bool half);
-  agent::ToolEnded make_physical(const std::vector<std::string>& argv, bool half);
-  agent::ToolEnded activate(const std::vector<std::string>& argv);
-  agent::ToolEnded make_volume(const std::vector<std::string>& argv);
-  agent::ToolEnded report(const std::string& tool) const;
-  agent::ToolEnded format(const std::vector<std::string>& argv, bool half);
-  agent::ToolEnded mount(const std::vector<std::string>& argv);
-  agent::ToolEnded subvolume(const std::vector<std::string>& argv);
-  agent::ToolEnded type_of(const std::string& device) const;
-  agent::Disk seen(const std::string& device, const FakeDisk& disk) const;
+  agent::ToolResult partition(const agent::RunTool& tool, bool interrupted);
+  agent::ToolResult wipe(const std::vector<std::string>& argv);
+  agent::ToolResult discard(const std::string& device);
+  agent::ToolResult lvm(const std::vector<std::string>& argv, bool interrupted);
+  agent::ToolResult make_physical(const std::vector<std::string>& argv, bool interrupted);
+  agent::ToolResult activate(const std::vector<std::string>& argv);
+  agent::ToolResult make_volume(const std::vector<std::string>& argv);
+  agent::ToolResult report(const std::string& tool) const;
+  agent::ToolResult format(const std::vector<std::string>& argv, bool interrupted);
+  agent::ToolResult mount(const std::vector<std::string>& argv);
+  agent::ToolResult subvolume(const std::vector<std::string>& argv);
+  agent::ToolResult lsblk_type(const std::string& device) const;
+  agent::Disk to_disk(const std::string& device, const FakeDisk& disk) const;
   FakeContent* content(const std::string& device);
   /// It stands on a disk, and the kernel shows no node of it.
-  bool hidden(const std::string& device) const;
+  bool is_hidden(const std::string& device) const;
   /// The kernel refuses an exclusive open: mounted, or volumes on it are active.
-  bool held(const std::string& device) const;
+  bool is_busy(const std::string& device) const;
   /// With all files on it.
   void erase(const std::string& part);
-  void no_physical(const std::string& device);
-  void wrote(const std::string& device);
+  void remove_physical_volume(const std::string& device);
+  void count_write(const std::string& device);
   void show_partitions(const std::string& device);
 
   FakeFiles& files_;
-  std::set<std::string> unnamed_;  // partitions that /dev does not show yet
+  std::set<std::string> pending_nodes_;  // partitions that /dev does not show yet
 };
 
 }  // namespace skep::fakes

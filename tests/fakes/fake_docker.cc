@@ -14,16 +14,16 @@
 namespace skep::fakes {
 namespace {
 
-using agent::HttpEnded;
+using agent::HttpResult;
 using Json = nlohmann::json;
 
 // What the engine notes of a container that ran when it was cut off itself.
-constexpr int kCutOff = 255;
-constexpr std::string_view kNoRoomForRaft =
+constexpr int kDaemonDiedExitCode = 255;
+constexpr std::string_view kRaftNoSpaceError =
     "manager stopped: can't initialize raft node: irreparable WAL error: no space left on device";
 
 /// As the engine lists an image of Docker's own registry.
-std::string familiar(const std::string& image) {
+std::string familiar_name(const std::string& image) {
   constexpr std::string_view kHub = "docker.io/";
   return image.starts_with(kHub) ? image.substr(kHub.size()) : image;
 }
@@ -45,30 +45,30 @@ std::string unescaped(const std::string& text) {
 
 std::size_t FakeSwarm::managers() const {
   return static_cast<std::size_t>(
-      std::ranges::count_if(members, [](const auto& one) { return one.second.manager; }));
+      std::ranges::count_if(members, [](const auto& entry) { return entry.second.manager; }));
 }
 
-bool FakeSwarm::strike_off(const std::string& id) {
+bool FakeSwarm::remove_node(const std::string& id) {
   for (auto& [name, network] : networks) {
-    std::erase_if(network.held, [&](const auto& one) { return one.second == id; });
+    std::erase_if(network.held, [&](const auto& entry) { return entry.second == id; });
   }
   return members.erase(id) > 0;
 }
 
-bool FakeSwarm::is_over() const {
+bool FakeSwarm::is_abandoned() const {
   return std::ranges::none_of(
-      members, [](const auto& one) { return one.second.manager && !one.second.gone; });
+      members, [](const auto& entry) { return entry.second.manager && !entry.second.gone; });
 }
 
 bool FakeSwarm::has_leader(const std::string& node) const {
-  const auto heard = std::ranges::count_if(members, [&](const auto& one) {
-    return one.second.up && one.second.manager && joined(node, one.second.name);
+  const auto reachable = std::ranges::count_if(members, [&](const auto& entry) {
+    return entry.second.up && entry.second.manager && can_reach(node, entry.second.name);
   });
-  return static_cast<std::size_t>(heard) * 2 > managers();
+  return static_cast<std::size_t>(reachable) * 2 > managers();
 }
 
 /// They stay on the list, and what comes back enters under another id.
-void FakeDocker::strike_others_off() {
+void FakeDocker::force_new_cluster() {
   std::map<std::string, FakeSwarm::Member> members;
   for (auto& [id, member] : swarm_->members) {
     const bool other = id != node_id && member.manager;
@@ -93,129 +93,129 @@ bool FakeDocker::is_manager() const {
 
 /// A worker knows an overlay from when something of its own is attached until it is not; an
 /// endpoint that was left behind keeps it there.
-bool FakeDocker::lists(const std::string& network) const {
-  return is_manager() || !stale_.empty() || std::ranges::any_of(containers, [&](const auto& one) {
-           return one.second.network == network && one.second.runs();
+bool FakeDocker::knows_network(const std::string& network) const {
+  return is_manager() || !stale_endpoints_.empty() || std::ranges::any_of(containers, [&](const auto& entry) {
+           return entry.second.network == network && entry.second.is_running();
          });
 }
 
 /// Whom a manager went on without has no leader any more.
-bool FakeDocker::is_led() const {
+bool FakeDocker::has_leader() const {
   return swarm_->members.contains(node_id) && swarm_->has_leader(node_);
 }
 
 FakeDocker::FakeDocker(FakeSwarm& swarm, std::string node, std::string address, FakeVolume volume)
-    : ours_(&swarm),
+    : cluster_swarm_(&swarm),
       swarm_(&swarm),
       node_(std::move(node)),
       address_(std::move(address)),
       volume_(std::move(volume)) {}
 
-bool FakeDocker::hangs_at(const std::string& path) const {
-  if (!runs_ || hangs || !swarm_hangs) return runs_ && hangs;
-  const auto begins = [&path](const char* with) { return path.starts_with(with); };
-  return begins("/info") || begins("/nodes") || begins("/swarm") || begins("/networks") ||
+bool FakeDocker::hangs_on(const std::string& path) const {
+  if (!running_ || hangs || !swarm_hangs) return running_ && hangs;
+  const auto has_prefix = [&path](const char* prefix) { return path.starts_with(prefix); };
+  return has_prefix("/info") || has_prefix("/nodes") || has_prefix("/swarm") || has_prefix("/networks") ||
          path.ends_with("/start");
 }
 
-agent::Answer FakeDocker::answer(const agent::CallDocker& wanted) {
-  if (hangs_at(wanted.path)) return Error{Code::TimedOut, "no answer in time"};
-  if (!runs_) return Error{Code::Unavailable, "docker: no such socket"};
+agent::EffectResult FakeDocker::handle(const agent::CallDocker& request) {
+  if (hangs_on(request.path)) return Error{Code::TimedOut, "no answer in time"};
+  if (!running_) return Error{Code::Unavailable, "docker: no such socket"};
   now_ += Duration(1);
-  start_again();
-  look_for_ends();
-  Call call{.method = wanted.method, .path = {}, .query = {}, .body = wanted.body};
-  const std::string_view path = wanted.path;
+  apply_restart_policy();
+  poll_exits();
+  Call call{.method = request.method, .path = {}, .query = {}, .body = request.body};
+  const std::string_view path = request.path;
   const std::size_t mark = path.find('?');
   call.path = split(path.substr(0, mark).substr(1), '/');
   if (mark != std::string::npos) {
     for (const std::string& pair : split(path.substr(mark + 1), '&')) {
-      const std::size_t is = pair.find('=');
-      call.query[pair.substr(0, is)] = unescaped(pair.substr(is + 1));
+      const std::size_t equals = pair.find('=');
+      call.query[pair.substr(0, equals)] = unescaped(pair.substr(equals + 1));
     }
   }
-  if (wanted.method == "GET") return get(call);
-  changes.push_back(wanted.method + " " + wanted.path);
+  if (request.method == "GET") return get(call);
+  changes.push_back(request.method + " " + request.path);
   return post(call);
 }
 
-HttpEnded FakeDocker::get(const Call& call) {
-  const std::string_view what = call.path[0];
-  if (what == "_ping") return {.status = 200, .body = "OK"};
-  if (what == "info") return {.status = 200, .body = info()};
-  if (what == "containers") return of_container(call);
-  if (what == "networks") return of_network(call);
-  if (what == "images") {
+HttpResult FakeDocker::get(const Call& call) {
+  const std::string_view resource = call.path[0];
+  if (resource == "_ping") return {.status = 200, .body = "OK"};
+  if (resource == "info") return {.status = 200, .body = info()};
+  if (resource == "containers") return handle_container(call);
+  if (resource == "networks") return handle_network(call);
+  if (resource == "images") {
     if (call.path.size() == 2) {
       JsonText list;
       list.list();
       for (const auto& name : images)
-        list.object().list("RepoTags").text({}, familiar(name)).end().end();
+        list.object().list("RepoTags").text({}, familiar_name(name)).end().end();
       return {.status = 200, .body = list.done()};
     }
     std::string name = call.path[1];
     for (std::size_t i = 2; i + 1 < call.path.size(); ++i) name += "/" + call.path[i];
     return image(name);
   }
-  if (!is_manager()) return says(503, "This node is not a swarm manager.");
-  if (!is_led()) return says(503, "rpc error: The swarm does not have a leader.");
-  if (what == "nodes" && call.path.size() == 1) return {.status = 200, .body = nodes()};
-  if (what == "nodes") {
+  if (!is_manager()) return error_response(503, "This node is not a swarm manager.");
+  if (!has_leader()) return error_response(503, "rpc error: The swarm does not have a leader.");
+  if (resource == "nodes" && call.path.size() == 1) return {.status = 200, .body = nodes()};
+  if (resource == "nodes") {
     // Of a majority the first one leads.
-    const auto leader = std::ranges::find_if(swarm_->members, [this](const auto& one) {
-      return one.second.up && one.second.manager && swarm_->joined(node_, one.second.name);
+    const auto leader = std::ranges::find_if(swarm_->members, [this](const auto& entry) {
+      return entry.second.up && entry.second.manager && swarm_->can_reach(node_, entry.second.name);
     });
     JsonText json;
     json.object().object("ManagerStatus").flag("Leader", leader->first == call.path[1]);
     return {.status = 200, .body = json.done()};
   }
-  if (what == "swarm") {
+  if (resource == "swarm") {
     JsonText json;
     json.object().text("ID", swarm_->cluster).object("JoinTokens");
     json.text("Manager", swarm_->token()).text("Worker", swarm_->token(false));
     return {.status = 200, .body = json.done()};
   }
-  return says(404, "page not found");
+  return error_response(404, "page not found");
 }
 
-HttpEnded FakeDocker::post(const Call& call) {
-  const std::string_view what = call.path[0];
-  if (what == "images") return pull(call);
-  if (what == "containers") return of_container(call);
-  if (what == "swarm") return of_swarm(call);
-  if (what == "networks") return of_network(call);
-  if (what == "nodes") return of_node(call);
-  return says(404, "page not found");
+HttpResult FakeDocker::post(const Call& call) {
+  const std::string_view resource = call.path[0];
+  if (resource == "images") return pull(call);
+  if (resource == "containers") return handle_container(call);
+  if (resource == "swarm") return handle_swarm(call);
+  if (resource == "networks") return handle_network(call);
+  if (resource == "nodes") return handle_node(call);
+  return error_response(404, "page not found");
 }
 
-HttpEnded FakeDocker::of_node(const Call& call) {
-  if (!is_manager() || !is_led()) return says(503, "not a swarm manager");
+HttpResult FakeDocker::handle_node(const Call& call) {
+  if (!is_manager() || !has_leader()) return error_response(503, "not a swarm manager");
   const auto found = swarm_->members.find(call.path.at(1));
-  if (found == swarm_->members.end()) return says(404, "no such node");
+  if (found == swarm_->members.end()) return error_response(404, "no such node");
   FakeSwarm::Member& member = found->second;
   if (call.method == "DELETE") {
-    if (member.manager) return says(400, "rpc error: it must be demoted to worker before removal");
-    swarm_->strike_off(found->first);
+    if (member.manager) return error_response(400, "rpc error: it must be demoted to worker before removal");
+    swarm_->remove_node(found->first);
     return {.status = 200, .body = ""};
   }
   if (call.query.at("version") != std::to_string(member.version)) {
-    return says(500, "rpc error: update out of sequence");
+    return error_response(500, "rpc error: update out of sequence");
   }
   ++member.version;
   member.manager = Json::parse(call.body).at("Role") == "manager";
-  if (!member.manager && !is_led()) ++swarm_->fell_by_demotion;
+  if (!member.manager && !has_leader()) ++swarm_->quorum_losses_by_demotion;
   return {.status = 200, .body = ""};
 }
 
-HttpEnded FakeDocker::image(const std::string& name) const {
-  if (!images.contains(name)) return says(404, "No such image: " + name);
+HttpResult FakeDocker::image(const std::string& name) const {
+  if (!images.contains(name)) return error_response(404, "No such image: " + name);
   return {.status = 200, .body = JsonText().object().text("Id", "sha256:" + name).done()};
 }
 
-HttpEnded FakeDocker::pull(const Call& call) {
+HttpResult FakeDocker::pull(const Call& call) {
   std::string name = call.query.at("fromImage");
   if (call.query.contains("tag")) name += ":" + call.query.at("tag");
-  if (unpullable.contains(name)) return says(500, "Get \"" + name + "\": connection refused");
+  if (unpullable.contains(name)) return error_response(500, "Get \"" + name + "\": connection refused");
   if (broken_halfway.contains(name)) {
     return {.status = 200,
             .body =
@@ -224,7 +224,7 @@ HttpEnded FakeDocker::pull(const Call& call) {
   }
   images.insert(name);
   if (volume_.put && !layers_.contains(name)) {
-    layers_[name] = std::string(agent::docker::kStores[1]) + std::string(agent::docker::kLayers) +
+    layers_[name] = std::string(agent::docker::kImageStores[1]) + std::string(agent::docker::kLayers) +
                     "/" + agent::docker::fingerprint(name) + "/cache-id";
     volume_.put(layers_[name], name);
     unflushed_.insert(name);
@@ -232,45 +232,45 @@ HttpEnded FakeDocker::pull(const Call& call) {
   return {.status = 200, .body = "{\"status\":\"Download complete\"}\n"};
 }
 
-HttpEnded FakeDocker::of_container(const Call& call) {
+HttpResult FakeDocker::handle_container(const Call& call) {
   if (call.path[1] == "create") return create(call);
   const std::string& name = call.path[1];
   const auto found = containers.find(name);
-  if (found == containers.end()) return says(404, "No such container: " + name);
+  if (found == containers.end()) return error_response(404, "No such container: " + name);
   Container& container = found->second;
   if (call.method == "DELETE") return remove(name);
-  const std::string_view what = call.path[2];
-  if (what == "json") return {.status = 200, .body = inspect(container)};
-  if (container.status == "dead" && what != "stop")
-    return says(409, "container is dead or marked for removal");
-  if (what == "logs") {
-    return {.status = 200, .body = log_of(container, std::stoul(call.query.at("tail")))};
+  const std::string_view resource = call.path[2];
+  if (resource == "json") return {.status = 200, .body = inspect(container)};
+  if (container.status == "dead" && resource != "stop")
+    return error_response(409, "container is dead or marked for removal");
+  if (resource == "logs") {
+    return {.status = 200, .body = log_tail(container, std::stoul(call.query.at("tail")))};
   }
-  if (what == "start") return start(name);
-  if (what == "stop") {
-    return stop(name, call.query.at("t") == "0" ? Ending::AtOnce : Ending::InOrder);
+  if (resource == "start") return start(name);
+  if (resource == "stop") {
+    return stop(name, call.query.at("t") == "0" ? StopMode::Immediate : StopMode::Graceful);
   }
-  if (what == "pause" || what == "unpause") return freeze(name, what == "pause");
-  if (what == "kill") {
-    if (!container.runs()) return says(409, "Container " + name + " is not running");
-    return stop(name, Ending::Killed);
+  if (resource == "pause" || resource == "unpause") return freeze(name, resource == "pause");
+  if (resource == "kill") {
+    if (!container.is_running()) return error_response(409, "Container " + name + " is not running");
+    return stop(name, StopMode::Killed);
   }
-  return says(404, "page not found");
+  return error_response(404, "page not found");
 }
 
-HttpEnded FakeDocker::create(const Call& call) {
+HttpResult FakeDocker::create(const Call& call) {
   const std::string name = call.query.at("name");
   if (containers.contains(name)) {
-    return says(409, "Conflict. The container name \"/" + name + "\" is already in use");
+    return error_response(409, "Conflict. The container name \"/" + name + "\" is already in use");
   }
   const Json body = Json::parse(call.body);
-  Container container{.id = node_ + "-" + std::to_string(++made_),
+  Container container{.id = node_ + "-" + std::to_string(++next_id_),
                       .image = body.at("Image"),
                       .labels = body.value("Labels", std::map<std::string, std::string>{}),
                       .body = call.body};
-  if (!images.contains(container.image)) return says(404, "No such image: " + container.image);
-  if (in_pieces_.contains(container.image)) {
-    return says(500, "stat /var/lib/docker/btrfs/subvolumes/1f: no such file or directory");
+  if (!images.contains(container.image)) return error_response(404, "No such image: " + container.image);
+  if (corrupt_images_.contains(container.image)) {
+    return error_response(500, "stat /var/lib/docker/btrfs/subvolumes/1f: no such file or directory");
   }
   if (body.contains("Cmd")) container.command = body["Cmd"].get<std::vector<std::string>>();
   const Json& host = body.at("HostConfig");
@@ -284,28 +284,28 @@ HttpEnded FakeDocker::create(const Call& call) {
   return {.status = 201, .body = Json{{"Id", containers[name].id}}.dump()};
 }
 
-HttpEnded FakeDocker::start(const std::string& name) {
+HttpResult FakeDocker::start(const std::string& name) {
   Container& container = containers.at(name);
-  if (container.runs()) return {.status = 304, .body = ""};
-  const auto fail = [&](const std::string& words) {
-    container.error = words;
-    return says(500, words);
+  if (container.is_running()) return {.status = 304, .body = ""};
+  const auto fail = [&](const std::string& message) {
+    container.error = message;
+    return error_response(500, message);
   };
   if (const auto failure = failures_.find(name);
       failure != failures_.end() && failure->second.times > 0) {
     --failure->second.times;
-    if (failure->second.leave_endpoint) stale_.insert(name);
-    return fail(failure->second.words);
+    if (failure->second.leave_endpoint) stale_endpoints_.insert(name);
+    return fail(failure->second.message);
   }
-  if (stale_.contains(name)) {
+  if (stale_endpoints_.contains(name)) {
     return fail("endpoint with name " + name + " already exists in network " + container.network);
   }
-  if (port_is_taken && publishes(container)) {
+  if (port_is_taken && publishes_ports(container)) {
     return fail("driver failed programming external connectivity on endpoint " + name +
                 ": Error starting userland proxy: listen tcp4 " + address_ +
                 ":3306: bind: address already in use");
   }
-  if (held_.contains(name)) {
+  if (blocked_ports_.contains(name)) {
     return fail("container " + container.id +
                 ": endpoint join on GW Network failed: driver failed programming external "
                 "connectivity on endpoint gateway: Bind for " +
@@ -316,13 +316,13 @@ HttpEnded FakeDocker::start(const std::string& name) {
     if (network == swarm_->networks.end() || swarm_state != "active") {
       return fail("network " + container.network + " not found");
     }
-    if (!is_led() || swarm_->members.at(node_id).lost) {
+    if (!has_leader() || swarm_->members.at(node_id).session_lost) {
       return fail("Could not attach to network " + container.network +
                   ": context deadline exceeded");
     }
-    if (misplaced_.erase(name) > 0) {
+    if (wrong_address_.erase(name) > 0) {
       const std::string subnet = container.address.substr(0, container.address.rfind('.') + 1);
-      container.address = subnet + std::to_string(150 + ++made_ % 100);
+      container.address = subnet + std::to_string(150 + ++next_id_ % 100);
     }
     // As the engine tells it; its managers' log knows better.
     if (network->second.held.contains(container.address)) {
@@ -345,36 +345,36 @@ void FakeDocker::run(const std::string& name, Container& container) {
   container.status = "running";
   container.exit_code = 0;
   container.started_at = time();
-  FakeProgram* program = program_of(name);
+  FakeProgram* program = find_program(name);
   if (program == nullptr) return;
-  const auto begun = program->start(name, container.command);
-  say(container, begun.log);
-  if (begun.exit_code) {
-    finish(container, *begun.exit_code);
+  const auto started = program->start(name, container.command);
+  append_log(container, started.log);
+  if (started.exit_code) {
+    finish(container, *started.exit_code);
     detach(name);
-    container.comes_back = container.restart_always;
-    if (container.comes_back) container.status = "restarting";
+    container.restart_pending = container.restart_always;
+    if (container.restart_pending) container.status = "restarting";
   }
 }
 
-HttpEnded FakeDocker::stop(const std::string& name, Ending ending) {
+HttpResult FakeDocker::stop(const std::string& name, StopMode mode) {
   Container& container = containers.at(name);
-  container.comes_back = false;
-  if (!container.runs()) return {.status = 304, .body = ""};
-  FakeProgram* program = program_of(name);
+  container.restart_pending = false;
+  if (!container.is_running()) return {.status = 304, .body = ""};
+  FakeProgram* program = find_program(name);
   thaw(name);
-  finish(container, program == nullptr ? 0 : program->end(name, ending));
+  finish(container, program == nullptr ? 0 : program->stop(name, mode));
   detach(name);
   return {.status = 204, .body = ""};
 }
 
-HttpEnded FakeDocker::freeze(const std::string& name, bool frozen) {
+HttpResult FakeDocker::freeze(const std::string& name, bool frozen) {
   Container& container = containers.at(name);
   if (container.status != (frozen ? "running" : "paused")) {
-    return says(409, "Container " + name + " is " + container.status);
+    return error_response(409, "Container " + name + " is " + container.status);
   }
   container.status = frozen ? "paused" : "running";
-  if (FakeProgram* program = program_of(name)) program->freeze(name, frozen);
+  if (FakeProgram* program = find_program(name)) program->freeze(name, frozen);
   return {.status = 204, .body = ""};
 }
 
@@ -383,28 +383,28 @@ void FakeDocker::thaw(const std::string& name) {
   if (containers.at(name).status == "paused") (void)freeze(name, false);
 }
 
-HttpEnded FakeDocker::remove(const std::string& name) {
-  if (containers.at(name).runs()) {
+HttpResult FakeDocker::remove(const std::string& name) {
+  if (containers.at(name).is_running()) {
     thaw(name);
-    if (FakeProgram* program = program_of(name)) program->end(name, Ending::Killed);
+    if (FakeProgram* program = find_program(name)) program->stop(name, StopMode::Killed);
   }
   detach(name);
   containers.erase(name);
   return {.status = 204, .body = ""};
 }
 
-HttpEnded FakeDocker::of_swarm(const Call& call) {
+HttpResult FakeDocker::handle_swarm(const Call& call) {
   if (call.path[1] == "leave") {
-    if (swarm_state == "inactive") return says(503, "This node is not part of a swarm");
-    if (is_elsewhere()) {
-      ++others_ended;
-      end_other_swarm();
+    if (swarm_state == "inactive") return error_response(503, "This node is not part of a swarm");
+    if (is_in_foreign_swarm()) {
+      ++foreign_swarms_left;
+      remove_foreign_swarm();
       return {.status = 200, .body = ""};
     }
     swarm_->members.erase(node_id);
-    if (swarm_->is_over()) *swarm_ = FakeSwarm{.founded = swarm_->founded, .apart = swarm_->apart};
+    if (swarm_->is_abandoned()) *swarm_ = FakeSwarm{.times_created = swarm_->times_created, .partitioned = swarm_->partitioned};
     swarm_state = "inactive";
-    locks_ = stumbled_in_swarm = false;
+    autolock_ = stale_swarm_error = false;
     swarm_cluster.clear();
     node_id.clear();
     swarm_error.clear();
@@ -413,21 +413,21 @@ HttpEnded FakeDocker::of_swarm(const Call& call) {
   const Json body = Json::parse(call.body);
   if (swarm_state != "inactive") {
     if (!body.value("ForceNewCluster", false)) {
-      return says(503, "This node is already part of a swarm. Use \"docker swarm leave\"");
+      return error_response(503, "This node is already part of a swarm. Use \"docker swarm leave\"");
     }
-    if (swarm_state == "error") begin_swarm(false);
-    strike_others_off();
+    if (swarm_state == "error") start_swarm(false);
+    force_new_cluster();
     return {.status = 200, .body = Json(node_id).dump()};
   }
   const bool as_manager = call.path[1] == "init" || body.at("JoinToken") == swarm_->token();
   if (call.path[1] == "init") {
-    ++swarm_->founded;
-    swarm_->cluster = "swarm" + std::to_string(swarm_->founded);
+    ++swarm_->times_created;
+    swarm_->cluster = "swarm" + std::to_string(swarm_->times_created);
   } else if (swarm_->cluster.empty() ||
              (!as_manager && body.at("JoinToken") != swarm_->token(false))) {
-    return says(400, "rpc error: invalid join token");
+    return error_response(400, "rpc error: invalid join token");
   } else if (!swarm_->has_leader(node_)) {
-    return says(503, "Timeout was reached before node joined.");
+    return error_response(503, "Timeout was reached before node joined.");
   }
   node_id = "node-" + node_ + (machine_ > 1 ? "-" + std::to_string(machine_) : "");
   swarm_->members[node_id] = {
@@ -437,9 +437,9 @@ HttpEnded FakeDocker::of_swarm(const Call& call) {
   return {.status = 200, .body = Json(node_id).dump()};
 }
 
-HttpEnded FakeDocker::of_network(const Call& call) {
+HttpResult FakeDocker::handle_network(const Call& call) {
   const bool listed = call.method == "GET" && call.path.size() == 1;
-  const std::string what = call.path.size() > 1 ? call.path[1] : "";
+  const std::string resource = call.path.size() > 1 ? call.path[1] : "";
   const auto bridge = [this](const std::string& name) {
     return Json{{"Name", name},
                 {"Id", "bridge-" + name},
@@ -449,132 +449,132 @@ HttpEnded FakeDocker::of_network(const Call& call) {
   if (listed) {
     JsonText list;
     list.list();
-    for (const auto& one : bridges) list.raw({}, bridge(one.first).dump());
+    for (const auto& entry : bridges) list.raw({}, bridge(entry.first).dump());
     if (swarm_state == "active") {
-      for (const auto& one : swarm_->networks) {
-        if (lists(one.first)) list.raw({}, network_json(one.first));
+      for (const auto& entry : swarm_->networks) {
+        if (knows_network(entry.first)) list.raw({}, network_json(entry.first));
       }
     }
     return {.status = 200, .body = list.done()};
   }
-  if (what == "create") {
+  if (resource == "create") {
     const Json body = Json::parse(call.body);
-    if (!is_manager() || !is_led()) return says(503, "not a swarm manager");
+    if (!is_manager() || !has_leader()) return error_response(503, "not a swarm manager");
     const std::string name = body.at("Name");
-    if (swarm_->networks.contains(name)) return says(409, "network " + name + " already exists");
-    ++swarm_->networks_made;
-    swarm_->networks[name] = {.id = "net" + std::to_string(swarm_->networks_made),
+    if (swarm_->networks.contains(name)) return error_response(409, "network " + name + " already exists");
+    ++swarm_->networks_created;
+    swarm_->networks[name] = {.id = "net" + std::to_string(swarm_->networks_created),
                               .subnet = body.at("IPAM").at("Config").at(0).at("Subnet")};
     return {.status = 201, .body = "{}"};
   }
-  const bool known = swarm_state == "active" && swarm_->networks.contains(what) && lists(what);
-  if (bridges.contains(what)) {
-    if (known) return says(400, "2 matches found based on name: network " + what + " is ambiguous");
-    return {.status = 200, .body = bridge(what).dump()};
+  const bool known = swarm_state == "active" && swarm_->networks.contains(resource) && knows_network(resource);
+  if (bridges.contains(resource)) {
+    if (known) return error_response(400, "2 matches found based on name: network " + resource + " is ambiguous");
+    return {.status = 200, .body = bridge(resource).dump()};
   }
-  if (!known) return says(404, "network " + what + " not found");
-  if (call.method == "GET") return {.status = 200, .body = network_json(what)};
+  if (!known) return error_response(404, "network " + resource + " not found");
+  if (call.method == "GET") return {.status = 200, .body = network_json(resource)};
   if (call.path.size() == 3 && call.path[2] == "disconnect") {
-    stale_.erase(Json::parse(call.body).at("Container"));
+    stale_endpoints_.erase(Json::parse(call.body).at("Container"));
     return {.status = 200, .body = ""};
   }
-  return says(404, "page not found");
+  return error_response(404, "page not found");
 }
 
-std::optional<agent::Answer> FakeDocker::answer(const agent::RunTool& tool) {
+std::optional<agent::EffectResult> FakeDocker::handle(const agent::RunTool& tool) {
   if (tool.argv.size() < 3 || tool.argv[0] != "docker" || tool.argv[1] != "exec") {
     return std::nullopt;
   }
   const auto own = containers.find(tool.argv[2]);
-  if (!runs_ || own == containers.end() || own->second.status != "running") {
-    return agent::ToolEnded{.status = 1, .err = "Error: No such container: " + tool.argv[2]};
+  if (!running_ || own == containers.end() || own->second.status != "running") {
+    return agent::ToolResult{.status = 1, .err = "Error: No such container: " + tool.argv[2]};
   }
   // sh -c "for url in http://10.78.0.112:7000/ ...; do ...": each that answers prints its name.
   std::string names;
-  std::istringstream words(tool.argv.back());
-  for (std::string url; words >> url;) {
+  std::istringstream message(tool.argv.back());
+  for (std::string url; message >> url;) {
     if (!url.starts_with("http://")) continue;
-    const std::string asked = url.substr(7, url.rfind(':') - 7);
+    const std::string target = url.substr(7, url.rfind(':') - 7);
     for (const auto& [name, network] : swarm_->networks) {
-      const auto there = network.addresses.find(asked);
-      if (name != own->second.network || there == network.addresses.end()) continue;
-      const std::string node = there->second.substr(0, there->second.find('/'));
-      const bool silent = swarm_->silent.contains(node) || swarm_->silent.contains(node_);
-      if (!silent && swarm_->joined(node, node_)) names += node + "\n";
+      const auto present = network.addresses.find(target);
+      if (name != own->second.network || present == network.addresses.end()) continue;
+      const std::string node = present->second.substr(0, present->second.find('/'));
+      const bool overlay_unreachable = swarm_->overlay_unreachable.contains(node) || swarm_->overlay_unreachable.contains(node_);
+      if (!overlay_unreachable && swarm_->can_reach(node, node_)) names += node + "\n";
     }
   }
-  return agent::ToolEnded{.status = 0, .out = names};
+  return agent::ToolResult{.status = 0, .out = names};
 }
 
-void FakeDocker::start_engine(const std::string& config, bool disk_is_full) {
+void FakeDocker::start_daemon(const std::string& config, bool disk_is_full) {
   const Json json = config.empty() ? Json::object() : Json::parse(config);
   storage_ = json.value("storage-driver", "overlay2");
   root_ = json.value("data-root", "/var/lib/docker");
   labels_ = json.value("labels", std::vector<std::string>{});
   // One that ran goes on with what it holds.
-  if (!runs_) {
-    held_ = std::exchange(leaked_, {});
+  if (!running_) {
+    blocked_ports_ = std::exchange(leaked_ports_, {});
     hangs = swarm_hangs = false;
-    swarm_->silent.erase(node_);
-    stumbled_in_swarm = false;
-    if (swarm_->members.contains(node_id)) swarm_->members[node_id].lost = false;
+    swarm_->overlay_unreachable.erase(node_);
+    stale_swarm_error = false;
+    if (swarm_->members.contains(node_id)) swarm_->members[node_id].session_lost = false;
     // It knows an image by its layers.
-    std::erase_if(layers_, [this](const auto& one) {
-      if (volume_.text(one.second)) return false;
-      unflushed_.erase(one.first);
-      in_pieces_.erase(one.first);
-      return images.erase(one.first) > 0;
+    std::erase_if(layers_, [this](const auto& entry) {
+      if (volume_.text(entry.second)) return false;
+      unflushed_.erase(entry.first);
+      corrupt_images_.erase(entry.first);
+      return images.erase(entry.first) > 0;
     });
   }
-  if (!runs_) begin_swarm(disk_is_full);
-  runs_ = true;
+  if (!running_) start_swarm(disk_is_full);
+  running_ = true;
   const bool takes_part = swarm_state == "active" && swarm_->members.contains(node_id);
   if (takes_part) swarm_->members[node_id].up = true;
-  for (auto& [name, container] : containers) container.comes_back = container.restart_always;
-  start_again();
+  for (auto& [name, container] : containers) container.restart_pending = container.restart_always;
+  apply_restart_policy();
 }
 
-void FakeDocker::begin_swarm(bool disk_is_full) {
-  if (swarm_error == kNoRoomForRaft) {
+void FakeDocker::start_swarm(bool disk_is_full) {
+  if (swarm_error == kRaftNoSpaceError) {
     swarm_state = "active";
     swarm_error.clear();
   }
   if (!is_manager()) return;
-  if (locks_) {
+  if (autolock_) {
     swarm_state = "locked";
-  } else if (disk_is_full && !is_elsewhere()) {
+  } else if (disk_is_full && !is_in_foreign_swarm()) {
     swarm_state = "error";
-    swarm_error = kNoRoomForRaft;
+    swarm_error = kRaftNoSpaceError;
   }
 }
 
-void FakeDocker::stop_engine() {
+void FakeDocker::stop_daemon() {
   for (auto& [name, container] : containers) {
-    if (!container.runs()) continue;
+    if (!container.is_running()) continue;
     thaw(name);
-    FakeProgram* program = program_of(name);
-    finish(container, program == nullptr ? 0 : program->end(name, Ending::InOrder));
+    FakeProgram* program = find_program(name);
+    finish(container, program == nullptr ? 0 : program->stop(name, StopMode::Graceful));
     detach(name);
   }
   if (swarm_->members.contains(node_id)) swarm_->members[node_id].up = false;
-  runs_ = false;
+  running_ = false;
 }
 
 void FakeDocker::power_cut() {
-  in_pieces_.merge(std::exchange(unflushed_, {}));
-  kill_engine();
+  corrupt_images_.merge(std::exchange(unflushed_, {}));
+  kill_daemon();
 }
 
-void FakeDocker::kill_engine() {
+void FakeDocker::kill_daemon() {
   for (auto& [name, container] : containers) {
-    if (!container.runs()) continue;
+    if (!container.is_running()) continue;
     thaw(name);
-    if (FakeProgram* program = program_of(name)) program->end(name, Ending::Killed);
-    finish(container, kCutOff);
+    if (FakeProgram* program = find_program(name)) program->stop(name, StopMode::Killed);
+    finish(container, kDaemonDiedExitCode);
     detach(name);
   }
   if (swarm_->members.contains(node_id)) swarm_->members[node_id].up = false;
-  runs_ = false;
+  running_ = false;
 }
 
 void FakeDocker::leave_addresses_held() {
@@ -585,13 +585,13 @@ void FakeDocker::leave_addresses_held() {
   }
 }
 
-void FakeDocker::renew() {
-  end_other_swarm();
+void FakeDocker::replace_machine() {
+  remove_foreign_swarm();
   leave_addresses_held();
   power_cut();
   if (swarm_->members.contains(node_id)) swarm_->members[node_id].gone = true;
-  if (swarm_->is_over()) *swarm_ = FakeSwarm{.founded = swarm_->founded, .apart = swarm_->apart};
-  FakeDocker fresh(*ours_, node_, address_, volume_);
+  if (swarm_->is_abandoned()) *swarm_ = FakeSwarm{.times_created = swarm_->times_created, .partitioned = swarm_->partitioned};
+  FakeDocker fresh(*cluster_swarm_, node_, address_, volume_);
   fresh.programs_ = programs_;
   fresh.machine_ = machine_ + 1;
   fresh.now_ = now_;
@@ -599,7 +599,7 @@ void FakeDocker::renew() {
   std::construct_at(this, std::move(fresh));
 }
 
-std::optional<std::string> FakeDocker::starts(const agent::Effect& effect) {
+std::optional<std::string> FakeDocker::started_container(const agent::Effect& effect) {
   const auto* call = std::get_if<agent::CallDocker>(&effect);
   constexpr std::string_view kHead = "/containers/";
   constexpr std::string_view kTail = "/start";
@@ -609,21 +609,21 @@ std::optional<std::string> FakeDocker::starts(const agent::Effect& effect) {
 }
 
 void FakeDocker::lose_session() {
-  if (runs_ && swarm_->members.contains(node_id)) swarm_->members[node_id].lost = true;
+  if (running_ && swarm_->members.contains(node_id)) swarm_->members[node_id].session_lost = true;
 }
 
-void FakeDocker::cut_start(const std::string& name) {
+void FakeDocker::interrupt_start(const std::string& name) {
   const auto own = containers.find(name);
-  if (own == containers.end() || own->second.runs()) return;
-  if (publishes(own->second)) leaked_.insert(name);
+  if (own == containers.end() || own->second.is_running()) return;
+  if (publishes_ports(own->second)) leaked_ports_.insert(name);
 }
 
-bool FakeDocker::cut_removal(const agent::Effect& effect) {
+bool FakeDocker::interrupt_removal(const agent::Effect& effect) {
   const auto* call = std::get_if<agent::CallDocker>(&effect);
-  if (!runs_ || call == nullptr || call->method != "DELETE") return false;
+  if (!running_ || call == nullptr || call->method != "DELETE") return false;
   for (auto& [name, container] : containers) {
     if (!call->path.starts_with("/containers/" + name + "?")) continue;
-    (void)stop(name, Ending::Killed);
+    (void)stop(name, StopMode::Killed);
     container.status = "dead";
     container.restart_always = false;
     return true;
@@ -634,51 +634,51 @@ bool FakeDocker::cut_removal(const agent::Effect& effect) {
 void FakeDocker::leave_endpoint(const std::string& name) {
   const auto own = containers.find(name);
   const std::string network = own == containers.end() ? "" : own->second.network;
-  if (network != "host" && network != "none") stale_.insert(name);
+  if (network != "host" && network != "none") stale_endpoints_.insert(name);
 }
 
-bool FakeDocker::publishes(const Container& container) {
+bool FakeDocker::publishes_ports(const Container& container) {
   const Json body = Json::parse(container.body);
   return !body.at("HostConfig").value("PortBindings", Json::object()).empty();
 }
 
-void FakeDocker::found_other_swarm() {
-  other_ = std::make_unique<FakeSwarm>(FakeSwarm{.cluster = "office"});
-  swarm_ = other_.get();
+void FakeDocker::create_foreign_swarm() {
+  foreign_swarm_ = std::make_unique<FakeSwarm>(FakeSwarm{.cluster = "office"});
+  swarm_ = foreign_swarm_.get();
   swarm_cluster = swarm_->cluster;
   node_id = "office-" + node_;
   swarm_->members[node_id] = {.name = node_, .address = address_};
   swarm_state = "active";
 }
 
-void FakeDocker::end_other_swarm() {
-  if (!is_elsewhere()) return;
-  swarm_ = ours_;
-  other_.reset();
+void FakeDocker::remove_foreign_swarm() {
+  if (!is_in_foreign_swarm()) return;
+  swarm_ = cluster_swarm_;
+  foreign_swarm_.reset();
   swarm_state = "inactive";
   swarm_cluster.clear();
   node_id.clear();
 }
 
 void FakeDocker::unlock_swarm() {
-  locks_ = false;
+  autolock_ = false;
   if (swarm_state != "locked") return;
   swarm_state = "active";
-  if (runs_ && swarm_->members.contains(node_id)) swarm_->members[node_id].up = true;
+  if (running_ && swarm_->members.contains(node_id)) swarm_->members[node_id].up = true;
 }
 
-void FakeDocker::fail_start(const std::string& name, const std::string& words, int times,
+void FakeDocker::fail_start(const std::string& name, const std::string& message, int times,
                             bool leave_endpoint) {
-  failures_[name] = {.words = words, .times = times, .leave_endpoint = leave_endpoint};
+  failures_[name] = {.message = message, .times = times, .leave_endpoint = leave_endpoint};
 }
 
 void FakeDocker::crash(const std::string& name, int exit_code) {
   thaw(name);
-  if (FakeProgram* program = program_of(name)) program->end(name, Ending::Killed);
+  if (FakeProgram* program = find_program(name)) program->stop(name, StopMode::Killed);
   Container& container = containers.at(name);
   finish(container, exit_code);
   detach(name);
-  container.comes_back = container.restart_always;
+  container.restart_pending = container.restart_always;
 }
 
 void FakeDocker::finish(Container& container, int exit_code) {
@@ -688,37 +688,37 @@ void FakeDocker::finish(Container& container, int exit_code) {
 }
 
 /// In a swarm's network only once it can be attached there.
-void FakeDocker::start_again() {
+void FakeDocker::apply_restart_policy() {
   for (auto& [name, container] : containers) {
-    if (!std::exchange(container.comes_back, false)) continue;
-    if (start(name).status >= 400) container.comes_back = true;
+    if (!std::exchange(container.restart_pending, false)) continue;
+    if (start(name).status >= 400) container.restart_pending = true;
   }
 }
 
-void FakeDocker::look_for_ends() {
+void FakeDocker::poll_exits() {
   for (auto& [name, container] : containers) {
-    FakeProgram* program = program_of(name);
+    FakeProgram* program = find_program(name);
     if (program == nullptr || container.status != "running") continue;
-    if (const auto end = program->ended(name)) {
-      say(container, end->log);
+    if (const auto end = program->poll_exit(name)) {
+      append_log(container, end->log);
       finish(container, end->exit_code.value_or(0));
       detach(name);
-      container.comes_back = container.restart_always;
+      container.restart_pending = container.restart_always;
     }
   }
 }
 
 void FakeDocker::detach(const std::string& name) {
-  for (auto& [network, one] : swarm_->networks) {
-    std::erase_if(one.addresses, [&](const auto& held) { return held.second == owner(name); });
+  for (auto& [network, entry] : swarm_->networks) {
+    std::erase_if(entry.addresses, [&](const auto& held) { return held.second == owner(name); });
   }
 }
 
-void FakeDocker::say(Container& container, const std::vector<std::string>& lines) {
+void FakeDocker::append_log(Container& container, const std::vector<std::string>& lines) {
   for (const std::string& line : lines) container.log.push_back(time() + " " + line);
 }
 
-FakeProgram* FakeDocker::program_of(const std::string& name) const {
+FakeProgram* FakeDocker::find_program(const std::string& name) const {
   for (const auto& [prefix, program] : programs_) {
     if (name.starts_with(prefix)) return program;
   }
@@ -726,7 +726,7 @@ FakeProgram* FakeDocker::program_of(const std::string& name) const {
 }
 
 std::string FakeDocker::time() const {
-  std::string text = rfc3339(Utc(now_));
+  std::string text = format_rfc3339(Utc(now_));
   text.pop_back();
   const std::string fraction = std::to_string(1000 + now_.count() % 1000).substr(1);
   return text + "." + fraction + "Z";

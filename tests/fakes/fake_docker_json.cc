@@ -23,7 +23,7 @@ void frame(const std::string& line, std::string& out) {
 
 }  // namespace
 
-agent::HttpEnded FakeDocker::says(int status, const std::string& message) {
+agent::HttpResult FakeDocker::error_response(int status, const std::string& message) {
   return {.status = status, .body = JsonText().object().text("message", message).done()};
 }
 
@@ -33,10 +33,10 @@ std::string FakeDocker::info() const {
   json.text("DockerRootDir", root_).text("SystemTime", time()).list("Labels");
   for (const auto& label : labels_) json.text({}, label);
   json.end().object("Swarm");
-  const bool stumbled = stumbled_in_swarm && swarm_state == "active";
+  const bool stale_error = stale_swarm_error && swarm_state == "active";
   const bool manages = is_manager();
-  const bool led = manages && is_led();
-  json.text("LocalNodeState", stumbled ? "error" : swarm_state)
+  const bool led = manages && has_leader();
+  json.text("LocalNodeState", stale_error ? "error" : swarm_state)
       .text("NodeID", swarm_state == "error" ? "" : node_id)
       .text("NodeAddr", swarm_state == "inactive" ? "" : address_)
       .flag("ControlAvailable", manages)
@@ -55,15 +55,15 @@ std::string FakeDocker::nodes() const {
   JsonText json;
   json.list();
   for (const auto& [id, member] : swarm_->members) {
-    const bool heard = member.up && swarm_->joined(node_, member.name);
+    const bool reachable = member.up && swarm_->can_reach(node_, member.name);
     json.object().text("ID", id);
     json.object("Version").raw("Index", std::to_string(member.version)).end();
     json.object("Spec").text("Role", member.manager ? "manager" : "worker").end();
     json.object("Description").text("Hostname", member.name).end();
-    json.object("Status").text("State", heard && !member.lost ? "ready" : "down");
+    json.object("Status").text("State", reachable && !member.session_lost ? "ready" : "down");
     json.text("Addr", member.address).end();
     if (member.manager || member.listed) {
-      json.object("ManagerStatus").text("Reachability", heard ? "reachable" : "unreachable");
+      json.object("ManagerStatus").text("Reachability", reachable ? "reachable" : "unreachable");
       json.text("Addr", member.address + ":2377").end();
     }
     json.end();
@@ -72,12 +72,12 @@ std::string FakeDocker::nodes() const {
 }
 
 std::string FakeDocker::inspect(const Container& container) const {
-  const bool runs = container.runs();
+  const bool running = container.is_running();
   JsonText json;
   json.object().text("Id", container.id);
   json.object("State")
       .text("Status", container.status)
-      .flag("Running", runs)
+      .flag("Running", running)
       .raw("ExitCode", std::to_string(container.exit_code))
       .text("Error", container.error)
       .text("StartedAt", container.started_at)
@@ -87,7 +87,7 @@ std::string FakeDocker::inspect(const Container& container) const {
   for (const auto& [name, value] : container.labels) json.text(name, value);
   json.end().end().object("NetworkSettings").object("Networks");
   if (container.network.empty()) return json.done();
-  json.object(container.network).text("IPAddress", runs ? container.address : "");
+  json.object(container.network).text("IPAddress", running ? container.address : "");
   return json.object("IPAMConfig").text("IPv4Address", container.address).done();
 }
 
@@ -103,11 +103,11 @@ std::string FakeDocker::network_json(const std::string& name) const {
     if (!held.starts_with(own)) continue;
     json.object("c-" + address).text("Name", held.substr(own.size())).end();
   }
-  for (const auto& left : stale_) json.object("ep-" + left).text("Name", left).end();
+  for (const auto& left : stale_endpoints_) json.object("ep-" + left).text("Name", left).end();
   return json.done();
 }
 
-std::string FakeDocker::log_of(const Container& container, std::size_t lines) const {
+std::string FakeDocker::log_tail(const Container& container, std::size_t lines) const {
   std::string body;
   const std::size_t shown = std::min(lines, container.log.size());
   for (const std::string& line : std::span(container.log).last(shown)) frame(line, body);

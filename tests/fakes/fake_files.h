@@ -29,12 +29,12 @@ class FakeFiles {
   std::optional<std::string> text(const std::string& path) const;
   void put(const std::string& path, const std::string& text);  // makes folders
   void remove(const std::string& path);
-  void make_folder(const std::string& path);
+  void make_directory(const std::string& path);
   /// A file or folder with all that is in it, at one stroke; false: there is none.
   bool rename(const std::string& from, const std::string& to);
   /// With all that is in it; the first half of that where it is cut.
-  void remove_tree(const std::string& path, bool half);
-  bool is_folder(const std::string& path) const;
+  void remove_tree(const std::string& path, bool interrupted);
+  bool is_directory(const std::string& path) const;
   /// Sorted; nothing: no such folder.
   std::optional<std::vector<std::string>> list(const std::string& path) const;
 
@@ -44,24 +44,24 @@ class FakeFiles {
   void mount(const Mount& mount) { mounts_.push_back(mount); }
   void unmount(const std::string& target);
   const Mount* mounted_at(const std::string& target) const;
-  const Mount* mount_under(const std::string& path) const;  // that the path lies in
+  const Mount* containing_mount(const std::string& path) const;  // that the path lies in
   bool mounted_from(const std::string& source) const;
   std::string mountinfo() const;
   /// A folder in a file system, mounted or not.
-  bool has_folder(const std::string& uuid, const std::string& path) const;
+  bool has_directory(const std::string& uuid, const std::string& path) const;
   /// Another file system is made in its place, which may get the same UUID; false: it held no file.
-  bool forget(const std::string& uuid);
+  bool erase_file_system(const std::string& uuid);
 
   void power_cut();
 
   /// Every file and folder that outlives a power cut, a line each.
-  std::string durable() const;
+  std::string durable_state() const;
 
  private:
-  std::string place(const std::string& path) const;
+  std::string storage_key(const std::string& path) const;
 
   std::map<std::string, std::string> texts_;  // by place: "/etc/hosts", "<uuid>:/data/x"
-  std::set<std::string> folders_;             // by place
+  std::set<std::string> directories_;             // by place
   std::map<std::string, std::string> links_;
   std::vector<Mount> mounts_;
 };

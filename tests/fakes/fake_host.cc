@@ -8,23 +8,23 @@
 namespace skep::fakes {
 namespace {
 
-using agent::Answer;
+using agent::EffectResult;
 using agent::RunTool;
-using agent::ToolEnded;
+using agent::ToolResult;
 using agent::UnitVerb;
 
 template <typename Call>
-Answer through(const std::function<Answer(const Call&)>& door, const Call& call, const char* name) {
-  return door ? door(call) : Answer(Error{Code::Unavailable, std::string(name) + " is not there"});
+EffectResult forward_to(const std::function<EffectResult(const Call&)>& handler, const Call& call, const char* name) {
+  return handler ? handler(call) : EffectResult(Error{Code::Unavailable, std::string(name) + " is not there"});
 }
 
 bool changes_the_machine(const RunTool& tool) {
   static const std::set<std::string> kOwn{"hostname", "ln"};
-  if (kOwn.contains(tool.argv[0]) || FakePackages::changes(tool)) return true;
+  if (kOwn.contains(tool.argv[0]) || FakePackages::is_mutating(tool)) return true;
   static const std::set<std::string> kDisk{"sfdisk",   "partx",  "wipefs",   "pvcreate",
                                            "vgcreate", "mount",  "lvcreate", "vgchange",
                                            "btrfs",    "umount", "mkfs.xfs", "mkfs.btrfs"};
-  return kDisk.contains(tool.argv[0]) && FakeDisks::changes(tool);
+  return kDisk.contains(tool.argv[0]) && FakeDisks::is_mutating(tool);
 }
 
 }  // namespace
@@ -47,57 +47,57 @@ FakeHost::FakeHost() {
   };
 }
 
-void FakeHost::mend() {
+void FakeHost::clear_faults() {
   hanging_.clear();
   garbled_.clear();
 }
 
-Answer FakeHost::carry_out(const agent::Effect& effect) {
+EffectResult FakeHost::execute(const agent::Effect& effect) {
   ++effects_;
   return std::visit(
-      [this](const auto& one) -> Answer {
-        using Kind = std::decay_t<decltype(one)>;
-        if constexpr (std::is_same_v<Kind, RunTool>) return run(one, /*half=*/false);
-        if constexpr (std::is_same_v<Kind, agent::ReadFile>) return read(one.path);
+      [this](const auto& request) -> EffectResult {
+        using Kind = std::decay_t<decltype(request)>;
+        if constexpr (std::is_same_v<Kind, RunTool>) return run(request, /*half=*/false);
+        if constexpr (std::is_same_v<Kind, agent::ReadFile>) return read(request.path);
         if constexpr (std::is_same_v<Kind, agent::ReplaceFile>) {
-          changes_.push_back("write " + one.path);
-          files.put(one.path, one.text);
+          changes_.push_back("write " + request.path);
+          files.put(request.path, request.text);
           return agent::Done{};
         }
         if constexpr (std::is_same_v<Kind, agent::RemoveFile>) {
-          changes_.push_back("remove " + one.path);
-          files.remove(one.path);
+          changes_.push_back("remove " + request.path);
+          files.remove(request.path);
           return agent::Done{};
         }
-        if constexpr (std::is_same_v<Kind, agent::MakeFolder>) {
-          changes_.push_back("make " + one.path);
-          files.make_folder(one.path);
+        if constexpr (std::is_same_v<Kind, agent::MakeDirectory>) {
+          changes_.push_back("make " + request.path);
+          files.make_directory(request.path);
           return agent::Done{};
         }
-        if constexpr (std::is_same_v<Kind, agent::ListFolder>) return list(one.path);
-        if constexpr (std::is_same_v<Kind, agent::LookAtDisks>) return disks.look();
-        if constexpr (std::is_same_v<Kind, agent::ProbeDisk>) return disks.probe(one.device);
+        if constexpr (std::is_same_v<Kind, agent::ListDirectory>) return list(request.path);
+        if constexpr (std::is_same_v<Kind, agent::ListDisks>) return disks.list();
+        if constexpr (std::is_same_v<Kind, agent::ProbeDisk>) return disks.probe(request.device);
         if constexpr (std::is_same_v<Kind, agent::CallDocker>) {
-          return through(docker, one, "the engine");
+          return forward_to(docker, request, "the engine");
         }
         if constexpr (std::is_same_v<Kind, agent::CallConsul>) {
-          return through(consul, one, "Consul");
+          return forward_to(consul, request, "Consul");
         }
-        if constexpr (std::is_same_v<Kind, agent::RunSql>) return through(sql, one, "the database");
-        if constexpr (std::is_same_v<Kind, agent::Dial>) return through(dial, one, "the network");
-        if constexpr (std::is_same_v<Kind, agent::ChangeUnit>) return change(one);
-        if constexpr (std::is_same_v<Kind, agent::LookAtUnit>) {
-          const auto found = units.find(one.unit);
+        if constexpr (std::is_same_v<Kind, agent::RunSql>) return forward_to(sql, request, "the database");
+        if constexpr (std::is_same_v<Kind, agent::Dial>) return forward_to(dial, request, "the network");
+        if constexpr (std::is_same_v<Kind, agent::ChangeUnit>) return change(request);
+        if constexpr (std::is_same_v<Kind, agent::InspectUnit>) {
+          const auto found = units.find(request.unit);
           if (found != units.end()) return found->second;
-          return agent::UnitSeen{.load = "not-found", .active = "inactive"};
+          return agent::UnitStatus{.load = "not-found", .active = "inactive"};
         }
-        if constexpr (std::is_same_v<Kind, agent::MakeKey>) return make_key(one);
+        if constexpr (std::is_same_v<Kind, agent::GenerateKey>) return make_key(request);
         return Error{Code::Internal, "an effect that the fake host does not know"};
       },
       effect);
 }
 
-void FakeHost::cut_during(const agent::Effect& effect) {
+void FakeHost::interrupt(const agent::Effect& effect) {
   // Files are replaced whole or not at all; half a tool is what needs a model.
   if (const auto* tool = std::get_if<RunTool>(&effect)) (void)run(*tool, /*half=*/true);
 }
@@ -108,58 +108,58 @@ void FakeHost::power_cut() {
   for (auto& [name, unit] : units) {
     if (unit.active == "active")
       unit.active = unit.enabled && may_start(name) ? "active" : "inactive";
-    unit.invocation = std::to_string(++runs_begun_);
+    unit.invocation = std::to_string(++invocations_);
   }
   read_manager_mode();
   const auto stored = split_lines(files.text("/etc/hostname").value_or(""));
   running_name = stored.empty() ? "localhost" : stored.front();
 }
 
-Answer FakeHost::run(const RunTool& tool, bool half) {
+EffectResult FakeHost::run(const RunTool& tool, bool interrupted) {
   const std::string& name = tool.argv[0];
   if (hanging_.contains(name)) return Error{Code::TimedOut, name + " did not end in time"};
-  if (garbled_.contains(name)) return ToolEnded{.out = "  Please report this bug.\n"};
-  if (more_tools && !half) {
-    if (auto answer = more_tools(tool)) return *answer;
+  if (garbled_.contains(name)) return ToolResult{.out = "  Please report this bug.\n"};
+  if (more_tools && !interrupted) {
+    if (auto result = more_tools(tool)) return *result;
   }
-  if (!half && changes_the_machine(tool)) changes_.push_back(join(tool.argv, " "));
-  if (auto ended = packages.run(tool, half)) return *ended;
-  if (auto ended = disks.run(tool, half)) return *ended;
-  if (auto ended = run_own(tool, half)) return *ended;
+  if (!interrupted && changes_the_machine(tool)) changes_.push_back(join(tool.argv, " "));
+  if (auto tool_result = packages.run(tool, interrupted)) return *tool_result;
+  if (auto tool_result = disks.run(tool, interrupted)) return *tool_result;
+  if (auto tool_result = run_builtin(tool, interrupted)) return *tool_result;
   return Error{Code::NotFound, name + ": no such program"};
 }
 
-std::optional<ToolEnded> FakeHost::run_own(const RunTool& tool, bool half) {
+std::optional<ToolResult> FakeHost::run_builtin(const RunTool& tool, bool interrupted) {
   const auto& argv = tool.argv;
   if (argv[0] == "hostname") {
-    if (!half) running_name = argv[1];
-    return ToolEnded{};
+    if (!interrupted) running_name = argv[1];
+    return ToolResult{};
   }
-  if (argv[0] == "uname") return ToolEnded{.out = running_name + "\n"};
+  if (argv[0] == "uname") return ToolResult{.out = running_name + "\n"};
   if (argv[0] == "getent") return name_service(argv);
   if (argv[0] == "readlink") {
     const auto link = files.link_at(argv.back());
-    return link ? ToolEnded{.out = *link + "\n"} : ToolEnded{.status = 1};
+    return link ? ToolResult{.out = *link + "\n"} : ToolResult{.status = 1};
   }
   if (argv[0] == "ln") {
-    if (!half) files.link(argv.back(), argv[argv.size() - 2]);
-    return ToolEnded{};
+    if (!interrupted) files.link(argv.back(), argv[argv.size() - 2]);
+    return ToolResult{};
   }
   if (argv[0] == "mv") {
-    const bool moved = half || files.rename(argv[argv.size() - 2], argv.back());
-    return ToolEnded{.status = moved ? 0 : 1};
+    const bool moved = interrupted || files.rename(argv[argv.size() - 2], argv.back());
+    return ToolResult{.status = moved ? 0 : 1};
   }
   if (argv[0] == "rm") {
-    files.remove_tree(argv.back(), half);
-    return ToolEnded{};
+    files.remove_tree(argv.back(), interrupted);
+    return ToolResult{};
   }
-  if (argv[0] == "busctl") return ToolEnded{.out = "s \"" + manager_mode + "\"\n"};
-  if (argv[0] == "chronyc") return ToolEnded{.out = tracking};
-  if (argv[0] == "timedatectl") return ToolEnded{.out = timesync};
+  if (argv[0] == "busctl") return ToolResult{.out = "s \"" + manager_mode + "\"\n"};
+  if (argv[0] == "chronyc") return ToolResult{.out = tracking};
+  if (argv[0] == "timedatectl") return ToolResult{.out = timesync};
   return std::nullopt;
 }
 
-ToolEnded FakeHost::name_service(const std::vector<std::string>& argv) const {
+ToolResult FakeHost::name_service(const std::vector<std::string>& argv) const {
   for (const auto& line : split_lines(files.text("/etc/hosts").value_or(""))) {
     const auto fields = split_fields(line);
     if (fields.size() < 2 || fields[0].starts_with('#')) continue;
@@ -170,15 +170,15 @@ ToolEnded FakeHost::name_service(const std::vector<std::string>& argv) const {
   return {.status = 2};
 }
 
-Answer FakeHost::read(const std::string& path) const {
+EffectResult FakeHost::read(const std::string& path) const {
   if (std::string_view(path) == "/proc/sys/kernel/hostname")
-    return agent::FileRead{running_name + "\n"};
-  return agent::FileRead{files.text(path)};
+    return agent::FileContents{running_name + "\n"};
+  return agent::FileContents{files.text(path)};
 }
 
-Answer FakeHost::list(const std::string& path) const {
-  if (std::string_view(path) == "/dev") return agent::FolderListed{disks.nodes()};
-  return agent::FolderListed{files.list(path)};
+EffectResult FakeHost::list(const std::string& path) const {
+  if (std::string_view(path) == "/dev") return agent::DirectoryListing{disks.nodes()};
+  return agent::DirectoryListing{files.list(path)};
 }
 
 bool FakeHost::may_start(const std::string& unit) const {
@@ -194,7 +194,7 @@ bool FakeHost::may_start(const std::string& unit) const {
   return true;
 }
 
-Answer FakeHost::change(const agent::ChangeUnit& change) {
+EffectResult FakeHost::change(const agent::ChangeUnit& change) {
   static const std::map<UnitVerb, std::string> kVerbs{
       {UnitVerb::Start, "start"},   {UnitVerb::Stop, "stop"},       {UnitVerb::Restart, "restart"},
       {UnitVerb::Enable, "enable"}, {UnitVerb::Disable, "disable"}, {UnitVerb::Reload, "reload"}};
@@ -204,11 +204,11 @@ Answer FakeHost::change(const agent::ChangeUnit& change) {
     return Error{Code::NotFound, "Unit " + change.unit + " not found."};
   }
   if (found != units.end()) {
-    agent::UnitSeen& unit = found->second;
-    const bool begins = change.verb == UnitVerb::Restart || unit.active != "active";
+    agent::UnitStatus& unit = found->second;
+    const bool starts = change.verb == UnitVerb::Restart || unit.active != "active";
     if (change.verb == UnitVerb::Start || change.verb == UnitVerb::Restart) {
       unit.active = may_start(change.unit) ? "active" : "inactive";
-      if (begins) unit.invocation = std::to_string(++runs_begun_);
+      if (starts) unit.invocation = std::to_string(++invocations_);
     }
     if (change.verb == UnitVerb::Stop) unit.active = "inactive";
     if (change.verb == UnitVerb::Enable) unit.enabled = true;
@@ -220,11 +220,11 @@ Answer FakeHost::change(const agent::ChangeUnit& change) {
 }
 
 void FakeHost::read_manager_mode() {
-  const auto told = files.text("/etc/NetworkManager/conf.d/90-skep.conf").value_or("");
-  manager_mode = told.find("dns=none") == std::string::npos ? "default" : "none";
+  const auto config = files.text("/etc/NetworkManager/conf.d/90-skep.conf").value_or("");
+  manager_mode = config.find("dns=none") == std::string::npos ? "default" : "none";
 }
 
-Answer FakeHost::make_key(const agent::MakeKey& key) {
+EffectResult FakeHost::make_key(const agent::GenerateKey& key) {
   if (!files.text(key.key_path)) {
     changes_.push_back("make key " + key.key_path);
     files.put(key.key_path, "key of " + key.common_name);
@@ -238,15 +238,15 @@ void FakeHost::package_installed(const std::string& name) {
   const bool starts = may_start("docker.service");
   units["docker.service"] = {"loaded", starts ? "active" : "inactive", true};
   units["docker.socket"] = {"loaded", "active", true};
-  if (starts) files.make_folder("/var/lib/docker/image");
+  if (starts) files.make_directory("/var/lib/docker/image");
 }
 
-std::string FakeHost::durable() const {
-  return files.durable() + disks.durable() + packages.durable();
+std::string FakeHost::durable_state() const {
+  return files.durable_state() + disks.durable_state() + packages.durable_state();
 }
 
 std::string FakeHost::state() const {
-  std::string out = durable() + files.mountinfo() + running_name + "\n";
+  std::string out = durable_state() + files.mountinfo() + running_name + "\n";
   for (const auto& [name, unit] : units) {
     out += name + " " + unit.active + (unit.enabled ? " enabled\n" : "\n");
   }

@@ -6,20 +6,20 @@ namespace skep::fakes {
 namespace {
 
 using agent::RunTool;
-using agent::ToolEnded;
+using agent::ToolResult;
 
 constexpr const char* kJournal = "/var/lib/dpkg/updates/0001";
 constexpr const char* kHalfRemoved = "rH ";
 constexpr const char* kStamp = "/var/lib/skep/package-list";
 
 /// What a package brings along, and the programs that make it worth having.
-struct Known {
-  std::vector<std::string> needs;
+struct PackageInfo {
+  std::vector<std::string> dependencies;
   std::vector<std::string> programs;
 };
 
-const Known& known(const std::string& name) {
-  static const std::map<std::string, Known> kKnown{
+const PackageInfo& package_info(const std::string& name) {
+  static const std::map<std::string, PackageInfo> kKnown{
       {"docker.io", {{"containerd", "runc"}, {"dockerd", "docker"}}},
       {"docker-compose", {{"docker.io"}, {}}},
       {"docker-ce", {{"iptables-nft"}, {"dockerd", "docker"}}},
@@ -31,7 +31,7 @@ const Known& known(const std::string& name) {
       {"btrfs-progs", {{}, {"mkfs.btrfs"}}},
       {"xfsprogs", {{}, {"mkfs.xfs"}}},
   };
-  static const Known kNothing;
+  static const PackageInfo kNothing;
   const auto found = kKnown.find(name);
   return found == kKnown.end() ? kNothing : found->second;
 }
@@ -55,44 +55,44 @@ std::vector<std::string> names_after(const std::vector<std::string>& argv,
 FakePackages::FakePackages(FakeFiles& files) : files_(files) {
   states["dpkg"] = "ii ";
   states["util-linux"] = "ii ";
-  files_.make_folder("/var/lib/dpkg/updates");
+  files_.make_directory("/var/lib/dpkg/updates");
 }
 
-bool FakePackages::changes(const RunTool& tool) {
+bool FakePackages::is_mutating(const RunTool& tool) {
   static const std::set<std::string> kChanges{"dpkg", "apt-get", "apt-mark", "dnf", "yum"};
   if (tool.argv[0] == "rpm") return tool.argv[1] == "--erase";
   return kChanges.contains(tool.argv[0]) && tool.argv[1] != "list" && tool.argv[1] != "--simulate";
 }
 
 void FakePackages::install(const std::string& name) {
-  for (const auto& needed : known(name).needs) install(needed);
+  for (const auto& needed : package_info(name).dependencies) install(needed);
   std::string& state = states[name];
   state = state.starts_with("h") ? "hi " : "ii ";
-  for (const auto& program : known(name).programs) files_.put("/usr/sbin/" + program, "ELF");
+  for (const auto& program : package_info(name).programs) files_.put("/usr/sbin/" + program, "ELF");
   if (installed) installed(name);
 }
 
-void FakePackages::leave_half(const std::vector<std::string>& names) {
+void FakePackages::leave_unpacked(const std::vector<std::string>& names) {
   if (names.empty()) return;
   states[names.front()] = "iU ";
   files_.put(kJournal, "Package: " + names.front());
 }
 
-ToolEnded FakePackages::configure() {
+ToolResult FakePackages::configure() {
   files_.remove(kJournal);
-  std::erase_if(states, [](const auto& one) { return one.second == kHalfRemoved; });
+  std::erase_if(states, [](const auto& entry) { return entry.second == kHalfRemoved; });
   for (auto& [name, state] : states) {
     if (state[1] == 'U' || state[1] == 'F') install(name);
   }
   return {};
 }
 
-ToolEnded FakePackages::get(const RunTool& tool, bool half) {
+ToolResult FakePackages::apt_get(const RunTool& tool, bool interrupted) {
   const auto& argv = tool.argv;
   if (has_argument(argv, "update")) {
-    if (source_is_down) return {.status = 100, .err = "E: Failed to fetch: connection refused\n"};
-    if (half) return {};
-    lists_are_here = true;
+    if (repository_down) return {.status = 100, .err = "E: Failed to fetch: connection refused\n"};
+    if (interrupted) return {};
+    has_lists = true;
     files_.put(kStamp, "");
     return {};
   }
@@ -100,105 +100,105 @@ ToolEnded FakePackages::get(const RunTool& tool, bool half) {
     return {.status = 100, .err = "E: dpkg was interrupted, you must manually run dpkg\n"};
   }
   if (has_argument(argv, "--fix-broken")) {
-    if (!half) (void)configure();
+    if (!interrupted) (void)configure();
     return {};
   }
   const auto names = names_after(argv, "install");
-  if (source_is_down) return {.status = 100, .err = "E: Failed to fetch: connection refused\n"};
+  if (repository_down) return {.status = 100, .err = "E: Failed to fetch: connection refused\n"};
   for (const auto& name : names) {
-    if (unknown.contains(name) || !lists_are_here) {
+    if (unknown.contains(name) || !has_lists) {
       return {.status = 100, .err = "E: Unable to locate package " + name + "\n"};
     }
   }
-  if (half) {
-    leave_half(names);
+  if (interrupted) {
+    leave_unpacked(names);
     return {};
   }
   const auto initramfs = files_.text("/etc/initramfs-tools/update-initramfs.conf");
-  if (initramfs && initramfs->find("update_initramfs=yes") != std::string::npos) ++initramfs_made;
+  if (initramfs && initramfs->find("update_initramfs=yes") != std::string::npos) ++initramfs_updates;
   for (const auto& name : names) install(name);
   return {};
 }
 
-ToolEnded FakePackages::rpm_query(const std::vector<std::string>& argv) const {
-  ToolEnded ended;
+ToolResult FakePackages::rpm_query(const std::vector<std::string>& argv) const {
+  ToolResult result;
   for (auto name = argv.begin() + 4; name != argv.end(); ++name) {
-    const bool there = states.contains(*name);
-    ended.out += there ? *name + "\n" : "package " + *name + " is not installed\n";
-    ended.status += there ? 0 : 1;
+    const bool present = states.contains(*name);
+    result.out += present ? *name + "\n" : "package " + *name + " is not installed\n";
+    result.status += present ? 0 : 1;
   }
-  return ended;
+  return result;
 }
 
-ToolEnded FakePackages::remove(const std::vector<std::string>& argv, bool half) {
+ToolResult FakePackages::remove(const std::vector<std::string>& argv, bool interrupted) {
   const std::string& name = argv.back();
   if (!states.contains(name)) {
     if (rpm) return {.status = 1, .err = "error: package " + name + " is not installed\n"};
     return {.err =
                 "dpkg: warning: ignoring request to remove " + name + " which isn't installed\n"};
   }
-  if (several.contains(name)) {
+  if (multiple_versions.contains(name)) {
     return {.status = 1, .err = "error: \"" + name + "\" specifies multiple packages:\n"};
   }
   for (const auto& other : states) {
-    if (!has_argument(known(other.first).needs, name)) continue;
+    if (!has_argument(package_info(other.first).dependencies, name)) continue;
     return {.status = 1,
             .err = rpm ? "error: Failed dependencies:\n"
                        : "dpkg: dependency problems prevent removal of " + name + ":\n"};
   }
   if (has_argument(argv, "--simulate") || has_argument(argv, "--test")) return {};
-  if (half) {
+  if (interrupted) {
     states[name] = kHalfRemoved;
     return {};
   }
   states.erase(name);
-  for (const auto& program : known(name).programs) files_.remove("/usr/sbin/" + program);
+  for (const auto& program : package_info(name).programs) files_.remove("/usr/sbin/" + program);
   if (removed) removed(name);
   return {};
 }
 
-std::optional<ToolEnded> FakePackages::run(const RunTool& tool, bool half) {
+std::optional<ToolResult> FakePackages::run(const RunTool& tool, bool interrupted) {
   const auto& argv = tool.argv;
   if (unreadable && argv[0] == "rpm") {
-    return ToolEnded{.status = 1,
+    return ToolResult{.status = 1,
                      .out = "package " + argv.back() + " is not installed\n",
                      .err = "error: cannot open Packages database in /var/lib/rpm\n"};
   }
   if (argv[0] == (rpm ? "rpm" : "dpkg") && has_argument(argv, rpm ? "--erase" : "--remove")) {
-    return remove(argv, half);
+    return remove(argv, interrupted);
   }
   if (rpm && argv[0] == "rpm") return rpm_query(argv);
   if (rpm && (argv[0] == "dnf" || argv[0] == "yum")) {
-    if (argv[1] == "list") return ToolEnded{.status = engine_offered ? 0 : 1};
-    if (!half) {
+    if (argv[1] == "list") return ToolResult{.status = docker_available ? 0 : 1};
+    if (!interrupted) {
       for (const auto& name : names_after(argv, "install")) install(name);
     }
-    return ToolEnded{};
+    return ToolResult{};
   }
   if (rpm) return std::nullopt;
   if (argv[0] == "dpkg-query") {
-    ToolEnded ended;
-    for (const auto& [name, state] : states) ended.out += state + "|" + name + "\n";
-    return ended;
+    ToolResult result;
+    for (const auto& [name, state] : states) result.out += state + "|" + name + "\n";
+    return result;
   }
-  if (argv[0] == "dpkg") return half ? ToolEnded{} : configure();
-  if (argv[0] == "apt-get") return get(tool, half);
+  if (argv[0] == "dpkg") return interrupted ? ToolResult{} : configure();
+  if (argv[0] == "apt-get") return apt_get(tool, interrupted);
   if (argv[0] == "apt-mark") {
     for (const auto& name : names_after(argv, "hold")) {
-      if (const auto found = states.find(name); found != states.end() && !half) {
+      if (const auto found = states.find(name); found != states.end() && !interrupted) {
         found->second[0] = 'h';
       }
     }
-    return ToolEnded{};
+    return ToolResult{};
   }
   if (argv[0] == "find") {
-    if (!files_.text(argv[1])) return ToolEnded{.status = 1, .err = "find: no such file\n"};
-    return ToolEnded{.out = argv[1] + "\n"};
+    if (!files_.text(argv[1])) return ToolResult{.status = 1, .err = "find: no such file\n"};
+    return ToolResult{.out = argv[1] + "\n"};
   }
   return std::nullopt;
 }
 
-std::string FakePackages::durable() const {
+std::string FakePackages::durable_state() const {
   std::string out;
   for (const auto& [name, state] : states) out += state + name + "\n";
   return out;

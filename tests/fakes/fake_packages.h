@@ -22,30 +22,30 @@ class FakePackages {
   explicit FakePackages(FakeFiles& files);
 
   /// Nothing: not one of its tools.
-  std::optional<agent::ToolEnded> run(const agent::RunTool& tool, bool half);
-  static bool changes(const agent::RunTool& tool);
+  std::optional<agent::ToolResult> run(const agent::RunTool& tool, bool interrupted);
+  static bool is_mutating(const agent::RunTool& tool);
 
   void install(const std::string& name);
-  std::string durable() const;
+  std::string durable_state() const;
 
   std::map<std::string, std::string> states;  // dpkg's three letters, by package
   std::set<std::string> unknown;
-  std::set<std::string> several;  // rpm: there in more than one version, as a kernel's modules are
-  bool source_is_down = false;
-  bool lists_are_here = false;
+  std::set<std::string> multiple_versions;  // rpm: there in more than one version, as a kernel's modules are
+  bool repository_down = false;
+  bool has_lists = false;
   bool rpm = false;
   bool unreadable = false;      // rpm cannot open its database
-  bool engine_offered = false;  // by a source of the host's own
-  int initramfs_made = 0;
+  bool docker_available = false;  // by a source of the host's own
+  int initramfs_updates = 0;
   std::function<void(const std::string&)> installed;  // told of each package
   std::function<void(const std::string&)> removed;
 
  private:
-  agent::ToolEnded get(const agent::RunTool& tool, bool half);
-  agent::ToolEnded rpm_query(const std::vector<std::string>& argv) const;
-  agent::ToolEnded configure();
-  agent::ToolEnded remove(const std::vector<std::string>& argv, bool half);
-  void leave_half(const std::vector<std::string>& names);
+  agent::ToolResult apt_get(const agent::RunTool& tool, bool interrupted);
+  agent::ToolResult rpm_query(const std::vector<std::string>& argv) const;
+  agent::ToolResult configure();
+  agent::ToolResult remove(const std::vector<std::string>& argv, bool interrupted);
+  void leave_unpacked(const std::vector<std::string>& names);
 
   FakeFiles& files_;
 };

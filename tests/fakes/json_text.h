@@ -18,15 +18,15 @@ class JsonText {
   JsonText& list(std::string_view key = {}) { return open(key, '[', ']'); }
   /// Of the object or list that was begun last.
   JsonText& end() {
-    *room(1) = ends_.back();
-    ends_.pop_back();
+    *extend(1) = closers_.back();
+    closers_.pop_back();
     first_ = false;
     return *this;
   }
 
   JsonText& text(std::string_view key, std::string_view value) {
     raw(key, "\"");
-    char* at = room(2 * value.size() + 1);
+    char* at = extend(2 * value.size() + 1);
     for (const char byte : value) {
       if (byte == '"' || byte == '\\' || byte == '\n') *at++ = '\\';
       *at++ = byte == '\n' ? 'n' : byte;
@@ -37,31 +37,31 @@ class JsonText {
   }
   JsonText& flag(std::string_view key, bool value) { return raw(key, value ? "true" : "false"); }
   JsonText& raw(std::string_view key, std::string_view json) {
-    if (!std::exchange(first_, false)) *room(1) = ',';
+    if (!std::exchange(first_, false)) *extend(1) = ',';
     if (!key.empty()) {
-      *room(1) = '"';
-      key.copy(room(key.size()), key.size());
-      std::copy_n("\":", 2, room(2));
+      *extend(1) = '"';
+      key.copy(extend(key.size()), key.size());
+      std::copy_n("\":", 2, extend(2));
     }
-    json.copy(room(json.size()), json.size());
+    json.copy(extend(json.size()), json.size());
     return *this;
   }
 
   /// Ends all that is open.
   std::string done() {
-    while (!ends_.empty()) end();
+    while (!closers_.empty()) end();
     out_.resize(used_);
     return std::move(out_);
   }
 
  private:
-  JsonText& open(std::string_view key, char begins, char ends) {
-    raw(key, {&begins, 1});
-    ends_ += ends;
+  JsonText& open(std::string_view key, char opener, char closer) {
+    raw(key, {&opener, 1});
+    closers_ += closer;
     first_ = true;
     return *this;
   }
-  char* room(std::size_t size) {
+  char* extend(std::size_t size) {
     used_ += size;
     if (used_ > out_.size()) out_.resize(2 * used_);
     return out_.data() + used_ - size;
@@ -69,7 +69,7 @@ class JsonText {
 
   std::string out_ = std::string(512, ' ');
   std::size_t used_ = 0;
-  std::string ends_;
+  std::string closers_;
   bool first_ = true;
 };
 

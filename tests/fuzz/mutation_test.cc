@@ -15,36 +15,36 @@ namespace mutation_test {
 constexpr int kInputs = 20'000;
 
 std::uint64_t seed() {
-  const char* given = std::getenv("SKEP_SEED");
-  return given == nullptr ? 20'261'124 : std::strtoull(given, nullptr, 10);
+  const char* text = std::getenv("SKEP_SEED");
+  return text == nullptr ? 20'261'124 : std::strtoull(text, nullptr, 10);
 }
 
-char any_byte(Random& random) {
+char random_byte(Random& random) {
   return static_cast<char>(random.below(256));
 }
 
 /// One small damage: a byte changed, put in, taken out, a piece doubled, the end cut off.
-void damage(std::string& bytes, Random& random) {
-  if (bytes.empty()) bytes += any_byte(random);
-  const std::size_t at = random.below(bytes.size());
+void mutate(std::string& bytes, Random& random) {
+  if (bytes.empty()) bytes += random_byte(random);
+  const std::size_t pos = random.below(bytes.size());
   switch (random.below(6)) {
     case 0:
-      bytes[at] = any_byte(random);
+      bytes[pos] = random_byte(random);
       break;
     case 1:
-      bytes[at] = static_cast<char>(bytes[at] ^ static_cast<char>(1U << random.below(8)));
+      bytes[pos] = static_cast<char>(bytes[pos] ^ static_cast<char>(1U << random.below(8)));
       break;
     case 2:
-      bytes.insert(at, 1, any_byte(random));
+      bytes.insert(pos, 1, random_byte(random));
       break;
     case 3:
-      bytes.erase(at, 1 + random.below(4));
+      bytes.erase(pos, 1 + random.below(4));
       break;
     case 4:
-      bytes.insert(at, bytes.substr(random.below(bytes.size()), 1 + random.below(32)));
+      bytes.insert(pos, bytes.substr(random.below(bytes.size()), 1 + random.below(32)));
       break;
     default:
-      bytes.resize(at);
+      bytes.resize(pos);
       break;
   }
 }
@@ -53,21 +53,21 @@ TEST(CodecMutation, SaysNoOrGivesBackWhatItTook) {
   std::cout << "seed " << seed() << '\n';
   SeededRandom random(seed());
   const auto messages = messages_of_all_kinds();
-  int taken = 0;
+  int accepted = 0;
   for (int i = 0; i < kInputs; ++i) {
     std::string bytes = encode(messages[random.below(messages.size())]);
-    for (std::uint64_t n = 1 + random.below(4); n > 0; --n) damage(bytes, random);
+    for (std::uint64_t n = 1 + random.below(4); n > 0; --n) mutate(bytes, random);
     const auto once = decode(bytes);
     if (!once) {
       ASSERT_FALSE(once.error().message.empty());
       continue;
     }
-    ++taken;
+    ++accepted;
     const auto twice = decode(encode(*once));
     ASSERT_TRUE(twice) << "input " << i << ": " << twice.error().message;
     ASSERT_EQ(*twice, *once) << "input " << i;
   }
-  EXPECT_GT(taken, 0);
+  EXPECT_GT(accepted, 0);
 }
 
 TEST(CodecMutation, SaysNoToNoise) {
@@ -75,19 +75,19 @@ TEST(CodecMutation, SaysNoToNoise) {
   SeededRandom random(seed());
   for (int i = 0; i < kInputs; ++i) {
     std::string bytes(random.below(200), '\0');
-    for (char& byte : bytes) byte = any_byte(random);
+    for (char& byte : bytes) byte = random_byte(random);
     ASSERT_FALSE(decode(bytes)) << "input " << i;
   }
 }
 
 TEST(CodecMutation, GoalsOnDiskAreTakenOrNot) {
   SeededRandom random(seed());
-  const std::string whole = encode(messages_of_all_kinds().size() > 1
+  const std::string original = encode(messages_of_all_kinds().size() > 1
                                        ? std::get<Assign>(messages_of_all_kinds()[1].message).spec
                                        : NodeSpec{});
   for (int i = 0; i < kInputs / 4; ++i) {
-    std::string bytes = whole;
-    damage(bytes, random);
+    std::string bytes = original;
+    mutate(bytes, random);
     const auto once = decode_node_spec(bytes);
     if (!once) continue;
     const auto twice = decode_node_spec(encode(*once));

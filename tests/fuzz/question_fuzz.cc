@@ -6,13 +6,13 @@
 #include <string_view>
 
 #include "common/check.h"
-#include "coordinator/api/control/question.h"
+#include "coordinator/api/control/control_request.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   using namespace skep::coordinator;
   const std::string_view line(reinterpret_cast<const char*>(data), size);
-  if (const auto once = decode_question(line)) {
-    const auto twice = decode_question(encode(*once));
+  if (const auto once = decode_control_request(line)) {
+    const auto twice = decode_control_request(encode(*once));
     CHECK(twice && *twice == *once, "a question does not come back as it was taken");
   }
   return 0;

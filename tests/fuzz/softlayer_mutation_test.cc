@@ -7,11 +7,11 @@
 #include <iostream>
 
 #include "common/random.h"
-#include "coordinator/providers/softlayer/answer.h"
+#include "coordinator/providers/softlayer/response.h"
 #include "coordinator/providers/softlayer/credentials.h"
 #include "coordinator/providers/softlayer/guest.h"
 #include "coordinator/providers/softlayer/price.h"
-#include "coordinator/providers/softlayer/sold.h"
+#include "coordinator/providers/softlayer/catalog.h"
 
 namespace skep::coordinator::softlayer {
 namespace softlayer_mutation_test {
@@ -19,40 +19,40 @@ namespace softlayer_mutation_test {
 constexpr int kInputs = 20'000;
 
 std::uint64_t seed() {
-  const char* given = std::getenv("SKEP_SEED");
-  return given == nullptr ? 20'261'125 : std::strtoull(given, nullptr, 10);
+  const char* text = std::getenv("SKEP_SEED");
+  return text == nullptr ? 20'261'125 : std::strtoull(text, nullptr, 10);
 }
 
-void damage(std::string& text, Random& random) {
+void mutate(std::string& text, Random& random) {
   constexpr std::string_view kLetters = "{}[]:,\"\\0123456789.eE-+truefalsn \n\x00\x80\xff#";
   if (text.empty()) text += ' ';
-  const std::size_t at = random.below(text.size());
+  const std::size_t pos = random.below(text.size());
   const char letter = kLetters[random.below(kLetters.size())];
   switch (random.below(6)) {
     case 0:
-      text[at] = letter;
+      text[pos] = letter;
       break;
     case 1:
-      text[at] = static_cast<char>(text[at] ^ static_cast<char>(1U << random.below(8)));
+      text[pos] = static_cast<char>(text[pos] ^ static_cast<char>(1U << random.below(8)));
       break;
     case 2:
-      text.insert(at, 1, letter);
+      text.insert(pos, 1, letter);
       break;
     case 3:
-      text.erase(at, 1 + random.below(8));
+      text.erase(pos, 1 + random.below(8));
       break;
     case 4:
-      text.insert(at, text.substr(random.below(text.size()), 1 + random.below(64)));
+      text.insert(pos, text.substr(random.below(text.size()), 1 + random.below(64)));
       break;
     default:
-      text.resize(at);
+      text.resize(pos);
       break;
   }
 }
 
 const std::string kNonce(32, 'a');
 
-std::vector<std::string> answers() {
+std::vector<std::string> sample_responses() {
   return {R"([{"id": 7, "hostname": "sw1", "domain": "example.com", "provisionDate": "2026",
               "activeTransaction": {"transactionStatus": {"name": "X"}}, "powerState": {"keyName": "RUNNING"},
               "userData": [{"value": "#cloud-config\n# skep vega sw1 )" +
@@ -71,45 +71,45 @@ std::vector<std::string> answers() {
 TEST(SoftLayerMutation, WhateverComesIsReadOrRefused) {
   std::cout << "seed " << seed() << '\n';
   SeededRandom random(seed());
-  const auto all = answers();
+  const auto all = sample_responses();
   Config config;
   config.nodes.emplace_back();
-  int well = 0;
+  int succeeded = 0;
   for (int i = 0; i < kInputs; ++i) {
-    Reply reply{.reached = Reached::Answered, .status = random.one_in(3) ? 500 : 200};
+    HttpReply reply{.delivery = Delivery::Answered, .status = random.one_in(3) ? 500 : 200};
     reply.body = all[random.below(all.size())];
-    for (std::uint64_t n = random.below(5); n > 0; --n) damage(reply.body, random);
-    const Answer answer = read_answer(reply);
-    if (!answer.well()) {
-      ASSERT_FALSE(error_of(answer, "x").message.empty());
-      ASSERT_LT(answer.words.size(), 1'000U);
+    for (std::uint64_t n = random.below(5); n > 0; --n) mutate(reply.body, random);
+    const ApiResponse response = parse_response(reply);
+    if (!response.ok()) {
+      ASSERT_FALSE(to_error(response, "x").message.empty());
+      ASSERT_LT(response.message.size(), 1'000U);
     } else {
-      ++well;
-      if (const auto guests = read_guests(answer.value)) {
-        for (const Guest& one : *guests) ASSERT_GT(one.id, 0);
+      ++succeeded;
+      if (const auto guests = parse_guests(response.value)) {
+        for (const Guest& guest : *guests) ASSERT_GT(guest.id, 0);
       }
-      if (const auto quote = read_quote(answer.value, true)) {
-        ASSERT_GE(quote->each, 0);
+      if (const auto quote = parse_quote(response.value, true)) {
+        ASSERT_GE(quote->recurring, 0);
       }
-      for (const Fault& fault : not_sold(config, answer.value, answer.value)) {
-        ASSERT_FALSE(fault.words.empty());
+      for (const Diagnostic& fault : check_catalog(config, response.value, response.value)) {
+        ASSERT_FALSE(fault.message.empty());
       }
     }
-    if (const auto token = read_token(reply, Tick{})) {
-      ASSERT_LE(token->until, Tick{Duration{86'400'000}});
+    if (const auto token = parse_token(reply, Tick{})) {
+      ASSERT_LE(token->expires_at, Tick{Duration{86'400'000}});
     }
   }
-  EXPECT_GT(well, 0);
+  EXPECT_GT(succeeded, 0);
 }
 
 TEST(SoftLayerMutation, ADamagedMarkIsNobodys) {
   SeededRandom random(seed());
-  const std::string whole = "#cloud-config\n# skep vega sw1 " + kNonce + "\npackages: []\n";
+  const std::string original = "#cloud-config\n# skep vega sw1 " + kNonce + "\npackages: []\n";
   int read = 0;
   for (int i = 0; i < kInputs; ++i) {
-    std::string text = whole;
-    for (std::uint64_t n = 1 + random.below(3); n > 0; --n) damage(text, random);
-    const auto mark = mark_in(text);
+    std::string text = original;
+    for (std::uint64_t n = 1 + random.below(3); n > 0; --n) mutate(text, random);
+    const auto mark = parse_marker(text);
     if (!mark) continue;
     ++read;
     ASSERT_EQ(mark->nonce.value.size(), 32U) << text;
@@ -122,7 +122,7 @@ TEST(SoftLayerMutation, CredentialsAreReadOrRefusedWithoutTheirText) {
   SeededRandom random(seed());
   for (int i = 0; i < kInputs / 4; ++i) {
     std::string text = "[softlayer]\nusername = u\napi_key = ZZZZZZZZ\n";
-    for (std::uint64_t n = 1 + random.below(4); n > 0; --n) damage(text, random);
+    for (std::uint64_t n = 1 + random.below(4); n > 0; --n) mutate(text, random);
     const auto read = parse_credentials(text, "file");
     if (read) continue;
     ASSERT_EQ(read.error().message.find("ZZ"), std::string::npos) << text;

@@ -1,5 +1,5 @@
 # These tests need root, so tests/integration/run starts them instead of CTest.
-skep_test_program(agent_real_test agent_test.cc ../support/rooted_agent.cc
+skep_test_program(agent_real_test agent_test.cc ../support/chroot_agent.cc
   LIBRARIES skep_agent_runtime)
 foreach(name dial disks units)
   skep_test_program(${name}_real_test ${name}_test.cc LIBRARIES skep_agent_runtime)

@@ -5,7 +5,7 @@
 #include <csignal>
 #include <filesystem>
 
-#include "tests/support/rooted_agent.h"
+#include "tests/support/chroot_agent.h"
 
 namespace skep::agent {
 namespace {
@@ -15,55 +15,55 @@ using testing::HasSubstr;
 class AgentTest : public testing::Test {
  protected:
   void SetUp() override {
-    if (const std::string words = test::RootedAgent::why_not(); !words.empty()) {
-      GTEST_SKIP() << words;
+    if (const std::string message = test::ChrootAgent::skip_reason(); !message.empty()) {
+      GTEST_SKIP() << message;
     }
     agent.emplace(NodeId{"sw1"});
     agent->start();
-    hello = agent->heard<protocol::Hello>();
+    hello = agent->receive<protocol::Hello>();
     ASSERT_TRUE(hello);
   }
 
-  std::optional<test::RootedAgent> agent;
+  std::optional<test::ChrootAgent> agent;
   std::optional<protocol::Hello> hello;
 };
 
 TEST_F(AgentTest, SaysHelloIsReadyAndEndsInOrder) {
   EXPECT_EQ(hello->node.value, "sw1");
-  EXPECT_TRUE(hello->kept.cluster.empty());
+  EXPECT_TRUE(hello->persistent_state.cluster.empty());
   EXPECT_THAT(hello->certificate_request, HasSubstr("BEGIN CERTIFICATE REQUEST"));
-  EXPECT_THAT(agent->notified("READY=1"), HasSubstr("READY=1"));
-  EXPECT_THAT(agent->notified("WATCHDOG=1"), HasSubstr("WATCHDOG=1"));
-  EXPECT_EQ(agent->ended_by(SIGTERM), 0);
-  EXPECT_THAT(agent->notified("STOPPING=1"), HasSubstr("STOPPING=1"));
+  EXPECT_THAT(agent->notifications_until("READY=1"), HasSubstr("READY=1"));
+  EXPECT_THAT(agent->notifications_until("WATCHDOG=1"), HasSubstr("WATCHDOG=1"));
+  EXPECT_EQ(agent->stop_with(SIGTERM), 0);
+  EXPECT_THAT(agent->notifications_until("STOPPING=1"), HasSubstr("STOPPING=1"));
 }
 
 TEST_F(AgentTest, KeepsWhomItObeysThroughAKill) {
   agent->assign(3);
-  ASSERT_TRUE(agent->heard<protocol::Health>());
-  while (!std::filesystem::exists(agent->paths().goal())) {
-    ASSERT_TRUE(agent->heard<protocol::Health>());
+  ASSERT_TRUE(agent->receive<protocol::Health>());
+  while (!std::filesystem::exists(agent->paths().spec())) {
+    ASSERT_TRUE(agent->receive<protocol::Health>());
   }
 
-  agent->ended_by(SIGKILL);
+  agent->stop_with(SIGKILL);
   agent->start();
 
-  hello = agent->heard<protocol::Hello>();
+  hello = agent->receive<protocol::Hello>();
   ASSERT_TRUE(hello);
-  EXPECT_EQ(hello->kept.cluster, agent->cluster());
-  EXPECT_EQ(hello->kept.term, 3U);
-  EXPECT_EQ(hello->kept.goal, 1U);
+  EXPECT_EQ(hello->persistent_state.cluster, agent->cluster());
+  EXPECT_EQ(hello->persistent_state.term, 3U);
+  EXPECT_EQ(hello->persistent_state.generation, 1U);
 }
 
 TEST_F(AgentTest, RestsQuietly) {
   agent->assign(1);
-  for (int i = 0; i < 5; ++i) ASSERT_TRUE(agent->heard<protocol::Health>());
+  for (int i = 0; i < 5; ++i) ASSERT_TRUE(agent->receive<protocol::Health>());
 
   // Told, not judged: figures belong to tests/bench.
   const std::string process = "/proc/" + std::to_string(agent->process());
   std::printf("%s\n", read_file(process + "/smaps_rollup")->value_or("").c_str());
   std::printf("%s\n", read_file(process + "/stat")->value_or("").c_str());
-  EXPECT_LT(list_folder(process + "/task")->value().size(), 10U);
+  EXPECT_LT(list_directory(process + "/task")->value().size(), 10U);
 }
 
 }  // namespace

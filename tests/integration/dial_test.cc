@@ -21,14 +21,14 @@ class DialTest : public testing::Test {
     name.sin_family = AF_INET;
     name.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
     socklen_t size = sizeof name;
-    auto* at = reinterpret_cast<sockaddr*>(&name);
-    ASSERT_EQ(::bind(listening.get(), at, size), 0);
-    ASSERT_EQ(::getsockname(listening.get(), at, &size), 0);
+    auto* pos = reinterpret_cast<sockaddr*>(&name);
+    ASSERT_EQ(::bind(listening.get(), pos, size), 0);
+    ASSERT_EQ(::getsockname(listening.get(), pos, &size), 0);
     port = ntohs(name.sin_port);
   }
 
   /// Calls that stay open.
-  std::vector<Descriptor> calls(int count) {
+  std::vector<Descriptor> open_connections(int count) {
     sockaddr_in name{};
     name.sin_family = AF_INET;
     name.sin_port = htons(port);
@@ -46,17 +46,17 @@ class DialTest : public testing::Test {
 };
 
 TEST_F(DialTest, ConnectedAndRefusedBothProveTheWay) {
-  EXPECT_EQ(dial({"127.0.0.1", port})->way, Way::Refused);
+  EXPECT_EQ(dial({"127.0.0.1", port})->outcome, DialOutcome::Refused);
   ASSERT_EQ(::listen(listening.get(), 1), 0);
-  EXPECT_EQ(dial({"127.0.0.1", port})->way, Way::Connected);
+  EXPECT_EQ(dial({"127.0.0.1", port})->outcome, DialOutcome::Connected);
 }
 
 TEST_F(DialTest, SilenceProvesNothing) {
   // Its queue is full: further calls are neither taken nor refused.
   ASSERT_EQ(::listen(listening.get(), 0), 0);
-  const std::vector<Descriptor> callers = calls(4);
+  const std::vector<Descriptor> connections = open_connections(4);
 
-  EXPECT_EQ(dial({"127.0.0.1", port, Duration{100}})->way, Way::Silent);
+  EXPECT_EQ(dial({"127.0.0.1", port, Duration{100}})->outcome, DialOutcome::NoResponse);
 }
 
 TEST_F(DialTest, ANameIsNoAddress) {

@@ -18,25 +18,25 @@ namespace {
 
 using namespace skep;
 
-class RealPace : public sim::Pace {
+class RealClock : public sim::ScenarioClock {
  public:
   Tick now() const override { return SystemClock().now().tick; }
-  void pass(Duration time) override { std::this_thread::sleep_for(time); }
+  void advance(Duration time) override { std::this_thread::sleep_for(time); }
 };
 
-class ThisMachine : public sim::DisksMachine {
+class LocalMachine : public sim::DisksMachine {
  public:
-  agent::Answer carry_out(const agent::Effect& effect) override {
-    return executor_->carry_out(effect, {});
+  agent::EffectResult execute(const agent::Effect& effect) override {
+    return executor_->execute(effect, {});
   }
 
  private:
-  const std::atomic<bool> never_{false};
-  std::unique_ptr<agent::Executor> executor_ = agent::make_executor(never_);
+  const std::atomic<bool> cancel_{false};
+  std::unique_ptr<agent::Executor> executor_ = agent::make_executor(cancel_);
 };
 
 /// Whatever stood on the disk before, mounted or in LVM, and the claim of it.
-void empty_the_disk() {
+void wipe_disk() {
   const std::vector<std::vector<std::string>> tools{
       {"umount", "/run/skep-disks/docker", "/run/skep-disks/mysql"},
       {"vgchange", "--activate", "n"},
@@ -46,24 +46,24 @@ void empty_the_disk() {
       {"udevadm", "settle", "--timeout=30"},
       {"partx", "--delete", "/dev/vdb"},
       {"rm", "--force", "/var/lib/skep/disk-claim.json"}};
-  ThisMachine machine;
+  LocalMachine machine;
   // One that finds nothing to do says no.
-  for (const auto& argv : tools) (void)machine.carry_out(agent::RunTool{.argv = argv});
+  for (const auto& argv : tools) (void)machine.execute(agent::RunTool{.argv = argv});
 }
 
-std::string play(const std::string& file) {
+std::string run_file(const std::string& file) {
   const auto text = read_file(file);
   const auto scenario = sim::parse_scenario(text && *text ? **text : "");
   if (!scenario) return scenario.error().message;
-  empty_the_disk();
-  RealPace pace;
-  const Tick began = pace.now();
-  const auto cast = sim::disks_cast(std::make_unique<ThisMachine>());
-  std::string words = sim::play(*scenario, *cast, pace);
-  if (words.empty()) {
-    std::printf("ok    %s (%s)\n", scenario->title.c_str(), minutes(pace.now() - began).c_str());
+  wipe_disk();
+  RealClock clock;
+  const Tick start = clock.now();
+  const auto drivers = sim::make_disks_driver(std::make_unique<LocalMachine>());
+  std::string message = sim::run_scenario(*scenario, *drivers, clock);
+  if (message.empty()) {
+    std::printf("ok    %s (%s)\n", scenario->title.c_str(), format_duration(clock.now() - start).c_str());
   }
-  return words;
+  return message;
 }
 
 }  // namespace
@@ -77,9 +77,9 @@ int main(int argc, char** argv) {
   std::setvbuf(stdout, nullptr, _IOLBF, 0);  // each line when it is known, through a pipe too
   int failed = 0;
   for (int i = 3; i < argc; ++i) {
-    const std::string words = play(argv[i]);
-    if (!words.empty()) std::printf("FAIL  %s: %s\n", argv[i], words.c_str());
-    failed += words.empty() ? 0 : 1;
+    const std::string message = run_file(argv[i]);
+    if (!message.empty()) std::printf("FAIL  %s: %s\n", argv[i], message.c_str());
+    failed += message.empty() ? 0 : 1;
   }
   std::printf("%d passed, %d failed\n", argc - 3 - failed, failed);
   return failed == 0 ? 0 : 1;

@@ -13,11 +13,11 @@
 #include <algorithm>
 
 #include "agent/reconcilers/storage/partition/decide.h"
-#include "agent/runtime/executor/block_node.h"
+#include "agent/runtime/executor/block_device.h"
 #include "common/descriptor.h"
 #include "common/files.h"
 #include "common/processes.h"
-#include "tests/support/temp_folder.h"
+#include "tests/support/temp_directory.h"
 
 namespace skep::agent::executor {
 namespace {
@@ -31,10 +31,10 @@ using testing::StartsWith;
 constexpr off_t kSize = 200 << 20;
 
 std::string tool(std::vector<std::string> argv) {
-  const auto ended = run({std::move(argv)});
-  EXPECT_TRUE(ended) << ended.error().message;
-  EXPECT_EQ(ended->status, 0) << ended->err;
-  return ended->out.substr(0, ended->out.find('\n'));
+  const auto result = run({std::move(argv)});
+  EXPECT_TRUE(result) << result.error().message;
+  EXPECT_EQ(result->status, 0) << result->err;
+  return result->out.substr(0, result->out.find('\n'));
 }
 
 class DisksTest : public testing::Test {
@@ -44,45 +44,45 @@ class DisksTest : public testing::Test {
     // Mounts of ours are seen by nobody else, and end with us.
     ASSERT_EQ(::unshare(CLONE_NEWNS), 0);
     ASSERT_EQ(::mount("none", "/", nullptr, MS_REC | MS_PRIVATE, nullptr), 0);
-    const Descriptor file(::open((folder / "disk").c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600));
+    const Descriptor file(::open((directory / "disk").c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600));
     ASSERT_EQ(::ftruncate(file.get(), kSize), 0);
-    loop = tool({"losetup", "--find", "--show", folder / "disk"});
-    struct stat seen {};
-    ASSERT_EQ(::stat(loop.c_str(), &seen), 0);
-    number = seen.st_rdev;
+    loop = tool({"losetup", "--find", "--show", directory / "disk"});
+    struct stat info {};
+    ASSERT_EQ(::stat(loop.c_str(), &info), 0);
+    number = info.st_rdev;
     ASSERT_EQ(::mknod(device.c_str(), S_IFBLK | 0600, number), 0);
   }
 
   void TearDown() override {
-    ::umount2((folder / "mnt").c_str(), MNT_DETACH);
+    ::umount2((directory / "mnt").c_str(), MNT_DETACH);
     ::unlink(device.c_str());
     if (!loop.empty()) tool({"losetup", "--detach", loop});
   }
 
-  Disk seen() {
-    const auto disks = look_at_disks();
+  Disk observe() {
+    const auto disks = list_disks();
     EXPECT_TRUE(disks) << disks.error().message;
-    const auto at = std::find_if(disks->disks.begin(), disks->disks.end(),
+    const auto pos = std::find_if(disks->disks.begin(), disks->disks.end(),
                                  [this](const Disk& disk) { return disk.device == device; });
-    EXPECT_NE(at, disks->disks.end());
-    return at == disks->disks.end() ? Disk{} : *at;
+    EXPECT_NE(pos, disks->disks.end());
+    return pos == disks->disks.end() ? Disk{} : *pos;
   }
 
-  void write_at(off_t place, const std::string& bytes) {
+  void write_at(off_t offset, const std::string& bytes) {
     const Descriptor opened(::open(device.c_str(), O_WRONLY | O_CLOEXEC));
-    ASSERT_EQ(::pwrite(opened.get(), bytes.data(), bytes.size(), place),
+    ASSERT_EQ(::pwrite(opened.get(), bytes.data(), bytes.size(), offset),
               static_cast<ssize_t>(bytes.size()));
     ASSERT_EQ(::fsync(opened.get()), 0);
   }
 
-  test::TempFolder folder;
+  test::TempDirectory directory;
   std::string device = "/dev/skepvd" + std::to_string(::getpid());
   std::string loop;
   dev_t number = 0;
 };
 
 TEST_F(DisksTest, AnEmptyDiskIsSeenAsOne) {
-  const Disk disk = seen();
+  const Disk disk = observe();
 
   EXPECT_EQ(disk.size.count, static_cast<std::uint64_t>(kSize));
   EXPECT_EQ(disk.bus, "node " + device.substr(5));
@@ -94,7 +94,7 @@ TEST_F(DisksTest, AnEmptyDiskIsSeenAsOne) {
 }
 
 TEST_F(DisksTest, LoopDevicesByTheirOwnNameAreNoDisks) {
-  const auto disks = look_at_disks();
+  const auto disks = list_disks();
   ASSERT_TRUE(disks);
   for (const auto& disk : disks->disks) {
     EXPECT_THAT(disk.device, testing::Not(StartsWith("/dev/loop")));
@@ -102,24 +102,24 @@ TEST_F(DisksTest, LoopDevicesByTheirOwnNameAreNoDisks) {
 }
 
 TEST_F(DisksTest, ASerialIsFoundBesideTheNode) {
-  ASSERT_TRUE(make_folder("/dev/disk/by-id"));
+  ASSERT_TRUE(make_directory("/dev/disk/by-id"));
   ASSERT_EQ(::mount("none", "/dev/disk/by-id", "tmpfs", 0, nullptr), 0);
   ASSERT_EQ(::mknod("/dev/disk/by-id/virtio-skep0042", S_IFBLK | 0600, number), 0);
 
-  EXPECT_EQ(seen().serial, "skep0042");
+  EXPECT_EQ(observe().serial, "skep0042");
   ::umount2("/dev/disk/by-id", MNT_DETACH);
 }
 
 TEST_F(DisksTest, AFileSystemIsNamedAndInUseWhenMounted) {
   tool({"mkfs.ext4", "-q", "-L", "backup", device});
 
-  EXPECT_THAT(seen().signatures,
+  EXPECT_THAT(observe().signatures,
               ElementsAre(AllOf(Field(&Signature::type, "ext4"), Field(&Signature::label, "backup"),
                                 Field(&Signature::uuid, testing::Not(IsEmpty())))));
-  EXPECT_FALSE(seen().in_use);
-  ASSERT_TRUE(make_folder(folder / "mnt"));
-  ASSERT_EQ(::mount(device.c_str(), (folder / "mnt").c_str(), "ext4", 0, nullptr), 0);
-  EXPECT_TRUE(seen().in_use);
+  EXPECT_FALSE(observe().in_use);
+  ASSERT_TRUE(make_directory(directory / "mnt"));
+  ASSERT_EQ(::mount(device.c_str(), (directory / "mnt").c_str(), "ext4", 0, nullptr), 0);
+  EXPECT_TRUE(observe().in_use);
 }
 
 TEST_F(DisksTest, EverySignatureIsNamed) {
@@ -128,7 +128,7 @@ TEST_F(DisksTest, EverySignatureIsNamed) {
   // A partition of the first MiB on: a table as fdisk writes it.
   write_at(446, std::string("\0\0\2\0\x83\xff\xff\xff\0\x08\0\0\0\x08\0\0", 16));
 
-  const auto signatures = seen().signatures;
+  const auto signatures = observe().signatures;
 
   EXPECT_THAT(signatures,
               testing::Contains(AllOf(Field(&Signature::type, "swap"),
@@ -150,17 +150,17 @@ TEST_F(DisksTest, AByteAnywhereInTheProvedPlacesIsFound) {
 /// Of bare metal: NVMe disks whose sectors are no longer 512 bytes.
 TEST_F(DisksTest, LargeSectorsTakeThePlannedTable) {
   tool({"losetup", "--sector-size", "4096", loop});
-  const Disk disk = seen();
+  const Disk disk = observe();
   EXPECT_EQ(disk.sector, kib(4));
   Claim claim;
   claim.size = disk.size;
   const partition::Plan plan = partition::plan_for(claim, disk.sector);
 
-  const auto made = run({.argv = {"sfdisk", "--no-reread", loop}, .input = script_for(plan, loop)});
+  const auto created = run({.argv = {"sfdisk", "--no-reread", loop}, .input = script_for(plan, loop)});
 
-  EXPECT_EQ(made->status, 0) << made->err;
+  EXPECT_EQ(created->status, 0) << created->err;
   const auto dump = run({.argv = {"sfdisk", "--dump", loop}});
-  EXPECT_THAT(partition::read_table(dump->out).partitions, ElementsAre(plan.partition))
+  EXPECT_THAT(partition::parse_table(dump->out).partitions, ElementsAre(plan.partition))
       << dump->out;
 }
 

@@ -8,7 +8,7 @@
 #include <unistd.h>
 
 #include "agent/effects/unit_name.h"
-#include "agent/runtime/watchers/unit_signals.h"
+#include "agent/runtime/watchers/unit_watcher.h"
 #include "common/files.h"
 
 namespace skep::agent::executor {
@@ -31,20 +31,20 @@ class UnitsTest : public testing::Test {
     EXPECT_TRUE(change({UnitVerb::Reload}));
   }
 
-  void unit(const std::string& service) {
+  void install_unit(const std::string& service) {
     ASSERT_TRUE(
         replace_file(std::string("/etc/systemd/system/") + kUnit,
                      "[Service]\n" + service + "\n[Install]\nWantedBy=multi-user.target\n"));
     ASSERT_TRUE(change({UnitVerb::Reload}));
   }
-  Result<void> change(const ChangeUnit& wanted) { return change_unit(wanted, cancel); }
-  std::string active() { return look_at_unit(kUnit)->active; }
+  Result<void> change(const ChangeUnit& desired) { return change_unit(desired, cancel); }
+  std::string active() { return inspect_unit(kUnit)->active; }
 
   std::atomic<bool> cancel{false};
 };
 
 TEST_F(UnitsTest, StartsAndStopsAndAwaitsTheJob) {
-  unit("ExecStart=/bin/sleep 1000\nExecStartPre=/bin/sleep 0.3");
+  install_unit("ExecStart=/bin/sleep 1000\nExecStartPre=/bin/sleep 0.3");
   EXPECT_EQ(active(), "inactive");
 
   const auto started = change({UnitVerb::Start, kUnit});
@@ -59,22 +59,22 @@ TEST_F(UnitsTest, StartsAndStopsAndAwaitsTheJob) {
 }
 
 TEST_F(UnitsTest, ARestartDoesNotWaitForOneThatHangs) {
-  unit("ExecStart=/bin/sh -c 'trap \"\" TERM; while :; do sleep 1; done'\nTimeoutStopSec=600");
+  install_unit("ExecStart=/bin/sh -c 'trap \"\" TERM; while :; do sleep 1; done'\nTimeoutStopSec=600");
   ASSERT_TRUE(change({UnitVerb::Start, kUnit}));
-  const std::string before = look_at_unit(kUnit)->invocation;
+  const std::string before = inspect_unit(kUnit)->invocation;
 
   const auto restarted = change({UnitVerb::Restart, kUnit, Duration{60'000}, /*hangs=*/true});
 
   ASSERT_TRUE(restarted) << restarted.error().message;
   EXPECT_EQ(active(), "active");
-  EXPECT_NE(look_at_unit(kUnit)->invocation, before);
+  EXPECT_NE(inspect_unit(kUnit)->invocation, before);
   // So that its end is not waited for either.
-  unit("ExecStart=/bin/sleep 1000");
+  install_unit("ExecStart=/bin/sleep 1000");
   EXPECT_TRUE(change({UnitVerb::Restart, kUnit, Duration{60'000}, /*hangs=*/true}));
 }
 
 TEST_F(UnitsTest, AJobThatFailsIsSaid) {
-  unit("Type=oneshot\nExecStart=/bin/false");
+  install_unit("Type=oneshot\nExecStart=/bin/false");
 
   const auto started = change({UnitVerb::Start, kUnit});
 
@@ -85,7 +85,7 @@ TEST_F(UnitsTest, AJobThatFailsIsSaid) {
 }
 
 TEST_F(UnitsTest, GivesUpAtTheDeadline) {
-  unit("Type=oneshot\nExecStart=/bin/sleep 1000");
+  install_unit("Type=oneshot\nExecStart=/bin/sleep 1000");
 
   const auto started = change({UnitVerb::Start, kUnit, Duration{300}});
 
@@ -94,21 +94,21 @@ TEST_F(UnitsTest, GivesUpAtTheDeadline) {
 }
 
 TEST_F(UnitsTest, EnablesAndDisables) {
-  unit("ExecStart=/bin/sleep 1000");
-  EXPECT_FALSE(look_at_unit(kUnit)->enabled);
+  install_unit("ExecStart=/bin/sleep 1000");
+  EXPECT_FALSE(inspect_unit(kUnit)->enabled);
 
   const auto enabled = change({UnitVerb::Enable, kUnit});
 
   ASSERT_TRUE(enabled) << enabled.error().message;
-  EXPECT_TRUE(look_at_unit(kUnit)->enabled);
+  EXPECT_TRUE(inspect_unit(kUnit)->enabled);
   EXPECT_TRUE(change({UnitVerb::Disable, kUnit}));
-  EXPECT_FALSE(look_at_unit(kUnit)->enabled);
+  EXPECT_FALSE(inspect_unit(kUnit)->enabled);
 }
 
 TEST_F(UnitsTest, NoSuchUnitIsSaid) {
-  unit("ExecStart=/bin/sleep 1000");
+  install_unit("ExecStart=/bin/sleep 1000");
 
-  EXPECT_EQ(look_at_unit("skep-none.service")->load, "not-found");
+  EXPECT_EQ(inspect_unit("skep-none.service")->load, "not-found");
   EXPECT_EQ(change({UnitVerb::Start, "skep-none.service"}).error().code, Code::NotFound);
   EXPECT_EQ(change({UnitVerb::Enable, "skep-none.service"}).error().code, Code::NotFound);
 }
@@ -116,17 +116,17 @@ TEST_F(UnitsTest, NoSuchUnitIsSaid) {
 class UnitSignalsTest : public UnitsTest {
  protected:
   /// Whether this unit is told to be in that state; other words before it are passed over.
-  bool told(const std::string& wanted, const std::string& state, Duration within = 10s) {
-    const Tick until = clock.now().tick + within;
-    while (clock.now().tick < until) {
-      signals.turn(clock.now().tick);
+  bool receives(const std::string& name, const std::string& state, Duration timeout = 10s) {
+    const Tick deadline = clock.now().tick + timeout;
+    while (clock.now().tick < deadline) {
+      watcher.connect_if_due(clock.now().tick);
       std::vector<Event> events;
-      signals.take(clock.now().tick, events);
+      watcher.take(clock.now().tick, events);
       for (const Event& event : events) {
-        const auto& one = std::get<UnitEvent>(event);
-        if (one.unit == wanted && one.active == state) return true;
+        const auto& item = std::get<UnitEvent>(event);
+        if (item.unit == name && item.active == state) return true;
       }
-      pollfd polled = signals.wanted();
+      pollfd polled = watcher.poll_fd();
       ::poll(&polled, 1, 100);
     }
     return false;
@@ -134,47 +134,47 @@ class UnitSignalsTest : public UnitsTest {
 
   SystemClock clock;
   SystemRandom random;
-  UnitSignals signals{{kUnit}, random};
+  UnitWatcher watcher{{kUnit}, random};
 };
 
 TEST_F(UnitSignalsTest, TellsThatAUnitRunsAndThatItIsStopped) {
-  unit("ExecStart=/bin/sleep 1000");
-  signals.turn(clock.now().tick);
+  install_unit("ExecStart=/bin/sleep 1000");
+  watcher.connect_if_due(clock.now().tick);
 
   ASSERT_TRUE(change({UnitVerb::Start, kUnit}));
-  EXPECT_TRUE(told(kUnit, "active"));
+  EXPECT_TRUE(receives(kUnit, "active"));
   ASSERT_TRUE(change({UnitVerb::Stop, kUnit}));
-  EXPECT_TRUE(told(kUnit, "inactive"));
+  EXPECT_TRUE(receives(kUnit, "inactive"));
 }
 
 TEST_F(UnitSignalsTest, TellsThatSomebodyUnmounts) {
-  unit("ExecStart=/bin/sleep 1000");
+  install_unit("ExecStart=/bin/sleep 1000");
   const char* path = "/run/skep-test";
-  signals.turn(clock.now().tick);
+  watcher.connect_if_due(clock.now().tick);
   ::mkdir(path, 0755);
 
   ASSERT_EQ(::mount("none", path, "tmpfs", 0, nullptr), 0);
-  EXPECT_TRUE(told(mount_unit(path), ""));
+  EXPECT_TRUE(receives(mount_unit(path), ""));
   ASSERT_EQ(::umount(path), 0);
-  EXPECT_TRUE(told(mount_unit(path), "inactive"));
+  EXPECT_TRUE(receives(mount_unit(path), "inactive"));
   ::rmdir(path);
 }
 
 // The rooms look at units that are not there, again and again.
 TEST_F(UnitSignalsTest, ALookIsNoChange) {
-  unit("ExecStart=/bin/sleep 1000");
-  signals.turn(clock.now().tick);
+  install_unit("ExecStart=/bin/sleep 1000");
+  watcher.connect_if_due(clock.now().tick);
 
-  ASSERT_TRUE(look_at_unit(kUnit));
-  EXPECT_FALSE(told(kUnit, "", 2s));
+  ASSERT_TRUE(inspect_unit(kUnit));
+  EXPECT_FALSE(receives(kUnit, "", 2s));
 }
 
 TEST_F(UnitSignalsTest, AfterABrokenBusEachUnitIsTold) {
-  unit("ExecStart=/bin/sleep 1000");
-  signals.turn(clock.now().tick);
+  install_unit("ExecStart=/bin/sleep 1000");
+  watcher.connect_if_due(clock.now().tick);
 
   ASSERT_EQ(::system("systemctl kill -s KILL dbus.service"), 0);
-  EXPECT_TRUE(told(kUnit, ""));
+  EXPECT_TRUE(receives(kUnit, ""));
 }
 
 }  // namespace

@@ -35,7 +35,7 @@ namespace {
 template <typename... Any>
 void use(const Any&... /*unused*/) {}
 
-void ask_clocks() {
+void use_clocks() {
   timespec wait{};
   timeval old{};
   tm broken{};
@@ -46,14 +46,14 @@ void ask_clocks() {
   use(::localtime_r(&now, &broken), ::mktime(&broken));
 }
 
-void touch_files(const char* path) {
+void use_files(const char* path) {
   char byte = 0;
-  struct stat told {};
+  struct stat info {};
   std::filebuf buffer;
   std::fstream stream(path);
   const int file = ::open(path, O_RDONLY);
   use(std::filesystem::exists(path), ::openat(file, path, O_RDONLY), ::creat(path, 0600));
-  use(::fopen(path, "r"), ::fdopen(file, "r"), ::opendir(path), ::stat(path, &told));
+  use(::fopen(path, "r"), ::fdopen(file, "r"), ::opendir(path), ::stat(path, &info));
   use(::access(path, R_OK), ::read(file, &byte, 1), ::write(file, &byte, 1), ::unlink(path));
   use(::rename(path, path), ::mkdir(path, 0700), ::ioctl(file, 0));
   use(::mmap(nullptr, 1, PROT_READ, MAP_PRIVATE, file, 0));
@@ -64,48 +64,48 @@ void touch_files(const char* path) {
   use(std::puts(path), std::fputs(path, stdout));
 }
 
-void talk(const char* name) {
+void use_network(const char* name) {
   char byte = 0;
   int pair[2];
   addrinfo* found = nullptr;
   sockaddr address{};
-  pollfd one{};
-  const int made = ::socket(AF_INET, SOCK_STREAM, 0);
-  use(::socketpair(AF_UNIX, SOCK_STREAM, 0, pair), ::connect(made, &address, sizeof address));
-  use(::bind(made, &address, sizeof address), ::accept(made, nullptr, nullptr));
-  use(::getaddrinfo(name, nullptr, nullptr, &found), ::send(made, &byte, 1, 0));
-  use(::recv(made, &byte, 1, 0), ::poll(&one, 1, 0), ::epoll_create1(0), ::sleep(1));
+  pollfd item{};
+  const int fd = ::socket(AF_INET, SOCK_STREAM, 0);
+  use(::socketpair(AF_UNIX, SOCK_STREAM, 0, pair), ::connect(fd, &address, sizeof address));
+  use(::bind(fd, &address, sizeof address), ::accept(fd, nullptr, nullptr));
+  use(::getaddrinfo(name, nullptr, nullptr, &found), ::send(fd, &byte, 1, 0));
+  use(::recv(fd, &byte, 1, 0), ::poll(&item, 1, 0), ::epoll_create1(0), ::sleep(1));
   use(::select(0, nullptr, nullptr, nullptr, nullptr));
   timespec wait{};
   use(::nanosleep(&wait, nullptr));
 }
 
-void* body(void* given) {
-  return given;
+void* body(void* argument) {
+  return argument;
 }
 
-void multiply(const char* program) {
+void use_threads_and_processes(const char* program) {
   pthread_t other{};
   pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
   pid_t child = 0;
-  char* words[] = {nullptr};
+  char* argv[] = {nullptr};
   std::condition_variable waits;
   waits.notify_one();
   std::thread([] {}).join();
   std::this_thread::sleep_for(std::chrono::seconds(1));
   use(::pthread_create(&other, nullptr, body, nullptr), ::pthread_mutex_lock(&lock), ::fork());
-  use(::execve(program, words, words), ::system(program), ::popen(program, "r"));
-  use(::posix_spawn(&child, program, nullptr, nullptr, words, words), ::kill(child, SIGTERM));
+  use(::execve(program, argv, argv), ::system(program), ::popen(program, "r"));
+  use(::posix_spawn(&child, program, nullptr, nullptr, argv, argv), ::kill(child, SIGTERM));
   use(::sigaction(SIGTERM, nullptr, nullptr), ::syscall(SYS_gettid));
 }
 
-void take_chances() {
+void use_randomness() {
   std::random_device device;
   char byte = 0;
   use(device(), ::getrandom(&byte, 1, 0), ::getentropy(&byte, 1), ::random(), ::rand());
 }
 
-void look_around() {
+void use_environment() {
   utsname names{};
   char name[1];
   use(::getenv("HOME"), std::fputs(environ[0], stderr), ::getpid(), ::getuid(),
@@ -117,10 +117,10 @@ void look_around() {
 
 void everything_denied(const char* text);
 void everything_denied(const char* text) {
-  ask_clocks();
-  touch_files(text);
-  talk(text);
-  multiply(text);
-  take_chances();
-  look_around();
+  use_clocks();
+  use_files(text);
+  use_network(text);
+  use_threads_and_processes(text);
+  use_randomness();
+  use_environment();
 }

@@ -16,7 +16,7 @@
 namespace skep::sim {
 namespace {
 
-constexpr const char* kGoalFile = "/var/lib/skep/spec";
+constexpr const char* kSpecFile = "/var/lib/skep/spec";
 
 using namespace std::chrono_literals;
 using namespace agent;
@@ -27,402 +27,402 @@ bool outlives_the_agent(const Effect& effect) {
 }
 
 /// A tool that only tells what is there.
-bool looks(const RunTool& tool) {
-  static constexpr std::string_view kLooks[]{
+bool is_read_only(const RunTool& tool) {
+  static constexpr std::string_view kReadOnlyTools[]{
       "busctl",   "chronyc", "df",        "docker",      "du",         "dpkg-query", "find",
       "findmnt",  "getent",  "lsblk",     "lvs",         "mountpoint", "pidof",      "pvs",
       "readlink", "ss",      "systemctl", "timedatectl", "uname",      "vgs"};
   const std::string& first = tool.argv.size() > 1 ? tool.argv[1] : tool.argv[0];
-  static constexpr std::string_view kLookingWords[]{"--dump", "--query", "--simulate", "--test",
+  static constexpr std::string_view kReadOnlyArguments[]{"--dump", "--query", "--simulate", "--test",
                                                     "list"};
-  return std::ranges::count(kLooks, tool.argv[0]) + std::ranges::count(kLookingWords, first) > 0;
+  return std::ranges::count(kReadOnlyTools, tool.argv[0]) + std::ranges::count(kReadOnlyArguments, first) > 0;
 }
 
-bool changes_something(const Effect& effect) {
-  if (const auto* tool = std::get_if<RunTool>(&effect)) return !looks(*tool);
+bool is_mutating(const Effect& effect) {
+  if (const auto* tool = std::get_if<RunTool>(&effect)) return !is_read_only(*tool);
   if (const auto* call = std::get_if<CallDocker>(&effect)) return call->method != "GET";
   return std::holds_alternative<ReplaceFile>(effect) ||
-         std::holds_alternative<RemoveFile>(effect) || std::holds_alternative<MakeFolder>(effect) ||
-         std::holds_alternative<ChangeUnit>(effect) || std::holds_alternative<MakeKey>(effect);
+         std::holds_alternative<RemoveFile>(effect) || std::holds_alternative<MakeDirectory>(effect) ||
+         std::holds_alternative<ChangeUnit>(effect) || std::holds_alternative<GenerateKey>(effect);
 }
 
 /// What a node that is paused has to be spared.
-bool touches(const Effect& effect) {
+bool violates_pause(const Effect& effect) {
   const auto* written = std::get_if<ReplaceFile>(&effect);
   const auto* removed = std::get_if<RemoveFile>(&effect);
   const std::string path = written ? written->path : removed ? removed->path : "";
-  const bool own = path.starts_with("/var/lib/skep/");
+  const bool is_agent_state = path.starts_with("/var/lib/skep/");
   // The managers' list of nodes is the swarm's.
   const auto* call = std::get_if<CallDocker>(&effect);
-  const bool of_swarm = call != nullptr && call->path.starts_with("/nodes/");
-  return !own && !of_swarm && changes_something(effect);
+  const bool is_swarm_state = call != nullptr && call->path.starts_with("/nodes/");
+  return !is_agent_state && !is_swarm_state && is_mutating(effect);
 }
 
 /// As what it asks says it, where it says anything.
-Answer failure_of(const Effect& effect) {
+EffectResult simulated_failure(const Effect& effect) {
   if (std::holds_alternative<RunTool>(effect)) {
-    return ToolEnded{.status = 1, .err = "input/output error\n"};
+    return ToolResult{.status = 1, .err = "input/output error\n"};
   }
   const auto* call = std::get_if<CallDocker>(&effect);
   if (call == nullptr) return Error{Code::Unavailable, "input/output error"};
   // A stream has begun well by then.
-  if (call->silence > 0s) {
-    return HttpEnded{200, R"({"errorDetail":{"message":"unexpected EOF"}})"};
+  if (call->idle_timeout > 0s) {
+    return HttpResult{200, R"({"errorDetail":{"message":"unexpected EOF"}})"};
   }
-  return HttpEnded{500, R"({"message":"input/output error"})"};
+  return HttpResult{500, R"({"message":"input/output error"})"};
 }
 
 /// Where an effect shows itself to others on its host.
-void look_for_secrets(Witness& seen, const NodeId& node, const Effect& effect) {
-  constexpr std::uint32_t kOfOthers = 07;
+void scan_effect_for_secrets(Recorder& recorder, const NodeId& node, const Effect& effect) {
+  constexpr std::uint32_t kWorldPermissions = 07;
   if (const auto* tool = std::get_if<RunTool>(&effect)) {
-    for (const std::string& word : tool->argv) seen.looked_for_secrets(node, "an argument", word);
+    for (const std::string& argument : tool->argv) recorder.scan_for_secrets(node, "an argument", argument);
     for (const auto& [name, value] : tool->environment) {
-      seen.looked_for_secrets(node, "the environment", value);
+      recorder.scan_for_secrets(node, "the environment", value);
     }
   } else if (const auto* call = std::get_if<CallDocker>(&effect)) {
-    seen.looked_for_secrets(node, "a call's path", call->path);
-    const bool is_made = call->path.starts_with("/containers/create");
-    if (is_made) seen.looked_for_secrets(node, "a container's specification", call->body);
+    recorder.scan_for_secrets(node, "a call's path", call->path);
+    const bool creates = call->path.starts_with("/containers/create");
+    if (creates) recorder.scan_for_secrets(node, "a container's specification", call->body);
   } else if (const auto* file = std::get_if<ReplaceFile>(&effect);
-             file != nullptr && (file->mode & kOfOthers) != 0) {
-    seen.looked_for_secrets(node, file->path, file->text);
+             file != nullptr && (file->mode & kWorldPermissions) != 0) {
+    recorder.scan_for_secrets(node, file->path, file->text);
   }
 }
 
 }  // namespace
 
-AgentLife::AgentLife(Setting& setting, Network& network, Machine& machine,
-                     std::function<void()> power_fails)
-    : setting_(setting),
+AgentProcess::AgentProcess(Environment& env, Network& network, Machine& machine,
+                     std::function<void()> cut_power)
+    : env_(env),
       network_(network),
       machine_(machine),
-      power_fails_(std::move(power_fails)) {}
+      cut_power_(std::move(cut_power)) {}
 
-void AgentLife::start() {
-  if (alive() || !machine_.on() || !machine_.installed()) return;
-  ++life_;
+void AgentProcess::start() {
+  if (is_running() || !machine_.is_on() || !machine_.is_installed()) return;
+  ++run_id_;
   lane_free_ = {};
-  alarm_.reset();
+  next_tick_.reset();
   assigned_.reset();
-  rests_ = counted_as_running_ = false;
+  paused_ = reported_running_ = false;
   build_ = machine_.agent_version();
   const NodeId& node = machine_.node();
-  core_ = std::make_unique<Core>(Settings{.node = node, .version = build_, .catalogue = catalogue},
-                                 setting_.chance);
-  if (setting_.trace.on()) setting_.trace.say(node.value, "agent starts");
-  feed(Started{.boot_id = machine_.boot_id(),
+  core_ = std::make_unique<Core>(Settings{.node = node, .version = build_, .registry = default_registry},
+                                 env_.rng);
+  if (env_.trace.enabled()) env_.trace.log(node.value, "agent starts");
+  dispatch(Started{.boot_id = machine_.boot_id(),
                .facts = machine_.facts(),
-               .kept = machine_.file("/var/lib/skep/state.json"),
-               .goal = machine_.file(kGoalFile),
-               .made = machine_.file(std::string(kMadePath)),
+               .state_file = machine_.file("/var/lib/skep/state.json"),
+               .spec_file = machine_.file(kSpecFile),
+               .applied_spec_file = machine_.file(std::string(kAppliedSpecPath)),
                .certificate_request = machine_.certificate_request()});
-  if (!alive()) return;
-  const auto life = life_;
+  if (!is_running()) return;
+  const auto run_id = run_id_;
   network_.dial(
       node, machine_.agent_key(),
       {.build = build_,
-       .connected =
-           [this, life] {
-             if (life == life_) feed(Connected{});
+       .on_connected =
+           [this, run_id] {
+             if (run_id == run_id_) dispatch(Connected{});
            },
-       .disconnected =
-           [this, life] {
-             if (life == life_) feed(Disconnected{});
+       .on_disconnected =
+           [this, run_id] {
+             if (run_id == run_id_) dispatch(Disconnected{});
            },
-       .heard =
-           [this, life](const NodeId&, std::uint64_t sequence, protocol::Message&& message) {
-             if (life != life_) return;
-             if (const auto* assign = std::get_if<protocol::Assign>(&message)) heard(*assign);
-             feed(Heard{sequence, std::move(message)});
+       .on_message =
+           [this, run_id](const NodeId&, std::uint64_t sequence, protocol::Message&& message) {
+             if (run_id != run_id_) return;
+             if (const auto* assign = std::get_if<protocol::Assign>(&message)) on_assign(*assign);
+             dispatch(MessageReceived{sequence, std::move(message)});
            }});
 }
 
-void AgentLife::installed() {
-  if (alive() && build_ != machine_.agent_version()) end();
+void AgentProcess::on_installed() {
+  if (is_running() && build_ != machine_.agent_version()) terminate();
   start();
 }
 
-void AgentLife::end() {
-  ++life_;
+void AgentProcess::terminate() {
+  ++run_id_;
   core_.reset();
-  machine_.follow_no_log();
+  machine_.stop_following_logs();
   network_.hang_up(machine_.node());
 }
 
-void AgentLife::kill() {
-  if (!alive()) return;
-  if (setting_.trace.on()) setting_.trace.say(machine_.node().value, "agent killed");
-  end();
-  setting_.queue.after(setting_.chance.between(100ms, 3s), [this] { start(); });
+void AgentProcess::kill() {
+  if (!is_running()) return;
+  if (env_.trace.enabled()) env_.trace.log(machine_.node().value, "agent killed");
+  terminate();
+  env_.queue.after(env_.rng.between(100ms, 3s), [this] { start(); });
 }
 
-void AgentLife::power_off() {
-  if (alive()) end();
+void AgentProcess::power_off() {
+  if (is_running()) terminate();
 }
 
-void AgentLife::heard(const protocol::Assign& assign) {
-  const bool newer = !assigned_ || assign.goal >= assigned_->goal;
+void AgentProcess::on_assign(const protocol::Assign& assign) {
+  const bool newer = !assigned_ || assign.generation >= assigned_->generation;
   if (!newer) return;
   assigned_ = assign;
-  if (assign.permit) permit_until_ = setting_.queue.now() + assign.permit->lifetime;
+  if (assign.permit) permit_until_ = env_.queue.now() + assign.permit->lifetime;
 }
 
-void AgentLife::hear_stranger(const protocol::Assign& assign) {
+void AgentProcess::receive_foreign_spec(const protocol::Assign& assign) {
   // Who keeps nothing yet, say on a full disk, knows nobody: to him the first is the right one.
-  if (!alive() || kept() == nullptr || kept()->cluster.empty()) return;
-  ++strangers_heard_;
-  feed(Heard{0, assign});
+  if (!is_running() || persistent_state() == nullptr || persistent_state()->cluster.empty()) return;
+  ++foreign_spec_count_;
+  dispatch(MessageReceived{0, assign});
 }
 
-void AgentLife::witness(const protocol::Message& message) {
-  if (const auto* health = std::get_if<protocol::Health>(&message)) return witness(*health);
+void AgentProcess::record(const protocol::Message& message) {
+  if (const auto* health = std::get_if<protocol::Health>(&message)) return record(*health);
   const auto* report = std::get_if<protocol::Report>(&message);
   if (report == nullptr) return;
-  if (report->room.value == protocol::reconciler::kPosition) {
-    counted_as_running_ = report->found.position.running;
-    census_agreed_ = setting_.queue.now();
+  if (report->reconciler.value == protocol::reconciler::kPosition) {
+    reported_running_ = report->findings.position.running;
+    position_current_at_ = env_.queue.now();
   }
-  using enum protocol::RoomState;
+  using enum protocol::ReconcilerState;
   const NodeId& node = machine_.node();
-  Witness& seen = setting_.witness;
-  seen.looked_for_secrets(node, "a report's words", report->words);
+  Recorder& recorder = env_.recorder;
+  recorder.scan_for_secrets(node, "a report's words", report->message);
   const auto check_explanation = [&](const std::string& line) {
-    seen.looked_for_secrets(node, "a report's explanation", line);
-    seen.looked_at_size(node, "bytes in a line of an explanation", line.size(), kWordsMax);
+    recorder.scan_for_secrets(node, "a report's explanation", line);
+    recorder.check_size(node, "bytes in a line of an explanation", line.size(), kMaxReportTextBytes);
   };
   check_explanation(report->explanation.cause);
   std::ranges::for_each(report->explanation.evidence, check_explanation);
   std::ranges::for_each(report->explanation.fix, check_explanation);
   for (const auto& change : report->changes) {
-    seen.looked_for_secrets(node, "a report's changes", change);
+    recorder.scan_for_secrets(node, "a report's changes", change);
   }
-  if (report->found != protocol::Findings{}) {
-    const std::string encoded = protocol::encode(0, protocol::Report{.found = report->found});
-    seen.looked_for_secrets(node, "a report's findings", encoded);
+  if (report->findings != protocol::Findings{}) {
+    const std::string encoded = protocol::encode(0, protocol::Report{.findings = report->findings});
+    recorder.scan_for_secrets(node, "a report's findings", encoded);
   }
-  seen.looked_at_size(node, "letters in a report", report->words.size(), kWordsMax);
-  seen.looked_at_size(node, "changes in a report", report->changes.size(), Runner::kChangesMax);
-  const bool held = report->state == Waiting || report->state == Failed || report->state == Refused;
-  if (held)
-    seen.waits.push_back({node, report->room.value + " waits", report->words, report->reason});
-  const bool fresh = report->state == Proved && report->age == 0ms;
-  const bool obeyed = assigned_ && report->goal == assigned_->goal;
+  recorder.check_size(node, "letters in a report", report->message.size(), kMaxReportTextBytes);
+  recorder.check_size(node, "changes in a report", report->changes.size(), Runner::kMaxChanges);
+  const bool blocked = report->state == Waiting || report->state == Failed || report->state == Refused;
+  if (blocked)
+    recorder.waits.push_back({node, report->reconciler.value + " waits", report->message, report->reason});
+  const bool fresh = report->state == Ready && report->age == 0ms;
+  const bool is_current = assigned_ && report->generation == assigned_->generation;
   // Two ledgers may count alike: whose goal it was is on the disk.
-  rests_ = rests_ || (obeyed && assigned_->spec.paused &&
-                      machine_.file(kGoalFile) == protocol::encode(assigned_->spec));
-  const bool up = obeyed && !assigned_->spec.down && !assigned_->spec.galera.stopped;
-  if (fresh && up) seen.claims.push_back({node, report->room.value, setting_.queue.now()});
-  if (held || (fresh && up)) ++seen.seen;
+  paused_ = paused_ || (is_current && assigned_->spec.paused &&
+                      machine_.file(kSpecFile) == protocol::encode(assigned_->spec));
+  const bool up = is_current && !assigned_->spec.down && !assigned_->spec.galera.stopped;
+  if (fresh && up) recorder.ready_reports.push_back({node, report->reconciler.value, env_.queue.now()});
+  if (blocked || (fresh && up)) ++recorder.changes;
 }
 
 /// Of a node that is to tell where its data stand, and has nothing else to do first.
-void AgentLife::witness(const protocol::Health& health) {
-  const bool asked = assigned_ && health.goal == assigned_->goal &&
+void AgentProcess::record(const protocol::Health& health) {
+  const bool needs_position = assigned_ && health.generation == assigned_->generation &&
                      (assigned_->spec.galera.stopped || !assigned_->spec.galera.run);
-  const bool owes = asked && health.stage >= protocol::Stage::Networked && counted_as_running_ &&
-                    !health.galera.container_running && health.engine_answers;
-  if (!owes) census_agreed_ = setting_.queue.now();
-  if (setting_.queue.now() - census_agreed_ < kSlowLook / 2) return;
-  setting_.witness.outdated.push_back(machine_.node());
-  ++setting_.witness.seen;
+  const bool is_stale = needs_position && health.stage >= protocol::Stage::Networked && reported_running_ &&
+                    !health.galera.container_running && health.engine_responsive;
+  if (!is_stale) position_current_at_ = env_.queue.now();
+  if (env_.queue.now() - position_current_at_ < kResyncInterval / 2) return;
+  env_.recorder.stale_positions.push_back(machine_.node());
+  ++env_.recorder.changes;
 }
 
-void AgentLife::witness(const Effect& effect) {
-  look_for_secrets(setting_.witness, machine_.node(), effect);
-  setting_.witness.looked_for_end(machine_.node(), effect);
-  if (!assigned_ || !disrupts(effect, machine_.node())) return;
+void AgentProcess::record(const Effect& effect) {
+  scan_effect_for_secrets(env_.recorder, machine_.node(), effect);
+  env_.recorder.check_deadline(machine_.node(), effect);
+  if (!assigned_ || !is_disruptive(effect, machine_.node())) return;
   const auto& spec = assigned_->spec;
-  const bool permitted = assigned_->permit && setting_.queue.now() < permit_until_;
-  setting_.witness.disruptions.push_back(
+  const bool permitted = assigned_->permit && env_.queue.now() < permit_until_;
+  env_.recorder.disruptions.push_back(
       {.node = machine_.node(),
-       .words = in_words(effect),
-       .ordered = spec.down || spec.galera.stopped,
-       .permitted = permitted ? std::optional(assigned_->permit->number) : std::nullopt,
-       .at = setting_.queue.now()});
-  ++setting_.witness.seen;
+       .message = describe_effect(effect),
+       .requested = spec.down || spec.galera.stopped,
+       .permit = permitted ? std::optional(assigned_->permit->number) : std::nullopt,
+       .at = env_.queue.now()});
+  ++env_.recorder.changes;
 }
 
-void AgentLife::witness_rest(std::span<const Effect> effects) {
-  if (!rests_) return;
+void AgentProcess::record_while_paused(std::span<const Effect> effects) {
+  if (!paused_) return;
   // Until it has stored another: one that it heard and could not store changes nothing.
-  const auto spec = protocol::decode_node_spec(machine_.file(kGoalFile).value_or(""));
+  const auto spec = protocol::decode_node_spec(machine_.file(kSpecFile).value_or(""));
   if (spec && (!spec->paused || spec->down)) {
-    rests_ = spec->paused;
+    paused_ = spec->paused;
     return;
   }
-  setting_.witness.rests += effects.size();
-  ++setting_.witness.seen;
+  env_.recorder.paused_effects += effects.size();
+  ++env_.recorder.changes;
   for (const Effect& effect : effects) {
-    if (touches(effect)) setting_.witness.touches.push_back({machine_.node(), in_words(effect)});
+    if (violates_pause(effect)) env_.recorder.paused_changes.push_back({machine_.node(), describe_effect(effect)});
   }
 }
 
-void AgentLife::tell(const Event& event) {
+void AgentProcess::post(const Event& event) {
   // Sources hand on what happened at the loop's next turn.
-  setting_.queue.after(0ms, [this, event = Event(event), life = life_]() mutable {
-    if (life == life_ && alive()) feed(std::move(event));
+  env_.queue.after(0ms, [this, event = Event(event), run_id = run_id_]() mutable {
+    if (run_id == run_id_ && is_running()) dispatch(std::move(event));
   });
 }
 
-void AgentLife::feed(Event&& event) {
-  const auto life = life_;
-  Now now = setting_.queue.both();
+void AgentProcess::dispatch(Event&& event) {
+  const auto run_id = run_id_;
+  Now now = env_.queue.clocks();
   now.utc += machine_.clock_offset();
-  auto acts = core_->on(std::move(event), now);
+  auto actions = core_->on(std::move(event), now);
   // All reports that waited for a connection, all rooms again, and what is begun.
-  setting_.witness.looked_at_size(machine_.node(), "acts at once", acts.size(), 2 * kReportsMax);
-  for (Act& one : acts) {
-    act(one);
-    if (life != life_) return;
+  env_.recorder.check_size(machine_.node(), "acts at once", actions.size(), 2 * kMaxQueuedReports);
+  for (Action& action : actions) {
+    perform(action);
+    if (run_id != run_id_) return;
   }
-  set_alarm();
+  schedule_tick();
 }
 
-void AgentLife::act(Act& act) {
-  if (auto* order = std::get_if<CarryOut>(&act)) {
-    carry_out(std::move(*order));
-  } else if (const auto* message = std::get_if<Send>(&act)) {
-    witness(message->message);
+void AgentProcess::perform(Action& action) {
+  if (auto* request = std::get_if<ExecuteEffects>(&action)) {
+    execute(std::move(*request));
+  } else if (const auto* message = std::get_if<Send>(&action)) {
+    record(message->message);
     network_.to_coordinator(machine_.node(), message->message);
-  } else if (const auto* follow = std::get_if<FollowLog>(&act)) {
+  } else if (const auto* follow = std::get_if<FollowLog>(&action)) {
     machine_.follow_log(follow->container);
-  } else if (const auto* ready = std::get_if<Ready>(&act)) {
-    setting_.witness.looked_for_secrets(machine_.node(), "the service's status", ready->words);
-    if (setting_.trace.on()) setting_.trace.say(machine_.node().value, ready->words);
+  } else if (const auto* ready = std::get_if<NotifyReady>(&action)) {
+    env_.recorder.scan_for_secrets(machine_.node(), "the service's status", ready->message);
+    if (env_.trace.enabled()) env_.trace.log(machine_.node().value, ready->message);
   }
 }
 
-void AgentLife::set_alarm() {
+void AgentProcess::schedule_tick() {
   const auto due = core_->due();
-  if (!due || (alarm_ && *alarm_ <= *due)) return;
+  if (!due || (next_tick_ && *next_tick_ <= *due)) return;
   // The loop's own clock has milliseconds: a core that is always due turns that often.
-  alarm_ = std::max(*due, setting_.queue.now() + 1ms);
-  setting_.queue.at(*alarm_, [this, when = *alarm_, life = life_] {
-    if (life != life_ || alarm_ != when) return;
-    alarm_.reset();
-    feed(Ticked{});
+  next_tick_ = std::max(*due, env_.queue.now() + 1ms);
+  env_.queue.at(*next_tick_, [this, when = *next_tick_, run_id = run_id_] {
+    if (run_id != run_id_ || next_tick_ != when) return;
+    next_tick_.reset();
+    dispatch(TimerFired{});
   });
 }
 
-Duration AgentLife::pace(const Effect& effect) {
-  Chance& chance = setting_.chance;
+Duration AgentProcess::draw_duration(const Effect& effect) {
+  Rng& rng = env_.rng;
   if (const auto* tool = std::get_if<RunTool>(&effect)) {
-    return tool->deadline > 60s ? chance.between(500ms, 8s) : chance.between(2ms, 40ms);
+    return tool->timeout > 60s ? rng.between(500ms, 8s) : rng.between(2ms, 40ms);
   }
   if (const auto* call = std::get_if<CallDocker>(&effect)) {
-    if (call->method == "GET") return chance.between(1ms, 10ms);
-    const Duration works =
-        call->deadline > 60s ? chance.between(500ms, 6s) : chance.between(20ms, 600ms);
-    return works + machine_.grace_used(effect);
+    if (call->method == "GET") return rng.between(1ms, 10ms);
+    const Duration work_time =
+        call->timeout > 60s ? rng.between(500ms, 6s) : rng.between(20ms, 600ms);
+    return work_time + machine_.stop_delay(effect);
   }
-  if (std::holds_alternative<ChangeUnit>(effect)) return chance.between(50ms, 2s);
-  if (std::holds_alternative<ProbeDisk>(effect)) return chance.between(50ms, 500ms);
-  if (changes_something(effect)) {
-    return machine_.slow() ? chance.between(200ms, 5s) : chance.between(1ms, 15ms);
+  if (std::holds_alternative<ChangeUnit>(effect)) return rng.between(50ms, 2s);
+  if (std::holds_alternative<ProbeDisk>(effect)) return rng.between(50ms, 500ms);
+  if (is_mutating(effect)) {
+    return machine_.is_slow() ? rng.between(200ms, 5s) : rng.between(1ms, 15ms);
   }
-  return chance.between(0ms, 4ms);
+  return rng.between(0ms, 4ms);
 }
 
 /// Each sees what is there when it is answered; now and then the world changes between two.
-void AgentLife::look(CarryOut order, std::vector<Answer> seen) {
-  Chance& chance = setting_.chance;
-  const std::size_t all = order.effects.size();
-  const std::size_t left = all - seen.size();
-  const std::size_t until = left > 1 && chance.one_in(8) ? all - chance.below(left) : all;
-  Tick& free = lane_free_[static_cast<std::size_t>(order.lane)];
-  free = std::max(free, setting_.queue.now()) + pace(order.effects.front());
-  setting_.queue.at(free, [this, order = std::move(order), seen = std::move(seen), until,
-                           life = life_]() mutable {
-    if (life != life_) return;
-    seen.reserve(order.effects.size());
-    while (seen.size() < until) {
-      const Effect& effect = order.effects[seen.size()];
+void AgentProcess::execute_probes(ExecuteEffects request, std::vector<EffectResult> results) {
+  Rng& rng = env_.rng;
+  const std::size_t all = request.effects.size();
+  const std::size_t left = all - results.size();
+  const std::size_t until = left > 1 && rng.one_in(8) ? all - rng.below(left) : all;
+  Tick& free_at = lane_free_[static_cast<std::size_t>(request.lane)];
+  free_at = std::max(free_at, env_.queue.now()) + draw_duration(request.effects.front());
+  env_.queue.at(free_at, [this, request = std::move(request), results = std::move(results), until,
+                           run_id = run_id_]() mutable {
+    if (run_id != run_id_) return;
+    results.reserve(request.effects.size());
+    while (results.size() < until) {
+      const Effect& effect = request.effects[results.size()];
       const auto* call = std::get_if<CallDocker>(&effect);
       if (call != nullptr && machine_.engine_hangs(*call)) {
-        return hang(order, call->deadline, life, std::move(seen));
+        return hang(request, call->timeout, run_id, std::move(results));
       }
-      seen.push_back(setting_.strikes(Fault::EffectFails)
-                         ? Answer(Error{Code::TimedOut, "no answer in time"})
-                         : machine_.carry_out(effect));
+      results.push_back(env_.inject(Fault::EffectFails)
+                         ? EffectResult(Error{Code::TimedOut, "no answer in time"})
+                         : machine_.execute(effect));
     }
-    if (until < order.effects.size()) return look(std::move(order), std::move(seen));
-    feed(Answered{order.id, std::move(seen)});
+    if (until < request.effects.size()) return execute_probes(std::move(request), std::move(results));
+    dispatch(EffectsCompleted{request.id, std::move(results)});
   });
 }
 
-void AgentLife::carry_out(CarryOut order) {
-  setting_.tally.effects += order.effects.size();
-  for (const Effect& effect : order.effects) witness(effect);
-  witness_rest(order.effects);
-  if (order.effects.size() > 1) return look(std::move(order), {});
-  const Effect& asked = order.effects.front();
-  Tick& free = lane_free_[static_cast<std::size_t>(order.lane)];
-  const Tick begins = std::max(free, setting_.queue.now());
-  const Duration takes = pace(asked);
-  free = begins + takes;
-  const bool orphan = outlives_the_agent(asked) && setting_.chance.percent(50);
+void AgentProcess::execute(ExecuteEffects request) {
+  env_.stats.effects += request.effects.size();
+  for (const Effect& effect : request.effects) record(effect);
+  record_while_paused(request.effects);
+  if (request.effects.size() > 1) return execute_probes(std::move(request), {});
+  const Effect& requested = request.effects.front();
+  Tick& free_at = lane_free_[static_cast<std::size_t>(request.lane)];
+  const Tick start_time = std::max(free_at, env_.queue.now());
+  const Duration duration = draw_duration(requested);
+  free_at = start_time + duration;
+  const bool orphan = outlives_the_agent(requested) && env_.rng.percent(50);
   // A look sees what is there when it is answered.
-  const bool changes = changes_something(asked);
-  const Tick strikes = changes ? begins + setting_.chance.between(0ms, takes) : free;
-  setting_.queue.at(strikes, [this, order = std::move(order), changes, orphan, ends = free,
-                              life = life_, boot = machine_.boots()] {
-    if (boot != machine_.boots()) return;
-    if (life != life_ && !orphan) return;
-    const Effect& effect = order.effects.front();
+  const bool changes = is_mutating(requested);
+  const Tick effect_time = changes ? start_time + env_.rng.between(0ms, duration) : free_at;
+  env_.queue.at(effect_time, [this, request = std::move(request), changes, orphan, end_time = free_at,
+                              run_id = run_id_, boot = machine_.boot_count()] {
+    if (boot != machine_.boot_count()) return;
+    if (run_id != run_id_ && !orphan) return;
+    const Effect& effect = request.effects.front();
     if (changes) {
-      const bool after = setting_.chance.percent(50);
-      const bool dies = life == life_ && setting_.strikes(Fault::AgentDiesAtEffect);
-      const bool fails = setting_.strikes(Fault::PowerFailsAtEffect);
-      if ((dies || fails) && after) (void)machine_.carry_out(effect);
-      if (fails && !after) machine_.carry_out_half(effect);
-      if (fails) return power_fails_();
+      const bool after = env_.rng.percent(50);
+      const bool dies = run_id == run_id_ && env_.inject(Fault::AgentDiesAtEffect);
+      const bool power_fails = env_.inject(Fault::PowerFailsAtEffect);
+      if ((dies || power_fails) && after) (void)machine_.execute(effect);
+      if (power_fails && !after) machine_.execute_partially(effect);
+      if (power_fails) return cut_power_();
       if (dies) return kill();
     }
     const auto* tool = std::get_if<RunTool>(&effect);
-    if (tool != nullptr && !looks(*tool) && setting_.strikes(Fault::ToolHangs)) {
-      if (setting_.chance.percent(50)) (void)machine_.carry_out(effect);
-      return hang(order, std::min(tool->silence, tool->deadline), life);
+    if (tool != nullptr && !is_read_only(*tool) && env_.inject(Fault::ToolHangs)) {
+      if (env_.rng.percent(50)) (void)machine_.execute(effect);
+      return hang(request, std::min(tool->idle_timeout, tool->timeout), run_id);
     }
     const auto* call = std::get_if<CallDocker>(&effect);
-    const bool prints = tool != nullptr || (call != nullptr && call->silence > 0s);
-    if (prints && changes && life == life_) feed(Progressed{order.id, "half of it is done"});
+    const bool prints = tool != nullptr || (call != nullptr && call->idle_timeout > 0s);
+    if (prints && changes && run_id == run_id_) dispatch(EffectProgress{request.id, "half of it is done"});
     if (call != nullptr && machine_.engine_hangs(*call)) {
-      const Duration silence = call->silence > 0s ? call->silence : call->deadline;
-      return hang(order, std::min(silence, call->deadline), life);
+      const Duration silence = call->idle_timeout > 0s ? call->idle_timeout : call->timeout;
+      return hang(request, std::min(silence, call->timeout), run_id);
     }
-    const bool breaks = setting_.strikes(Fault::EffectFails);
-    const bool half = breaks && setting_.chance.percent(50);
-    const bool says_so = breaks && changes && setting_.chance.percent(50);
-    agent::Answer answer = breaks && !half
-                               ? agent::Answer(Error{Code::TimedOut, "killed at its deadline"})
-                               : machine_.carry_out(effect);
-    if (half) answer = Error{Code::TimedOut, "no answer in time"};
-    if (says_so) answer = failure_of(effect);
-    if (setting_.trace.on() && changes) {
-      setting_.trace.say(machine_.node().value,
-                         in_words(effect) + (answer ? "" : ": " + answer.error().message));
+    const bool effect_fails = env_.inject(Fault::EffectFails);
+    const bool result_lost = effect_fails && env_.rng.percent(50);
+    const bool reports_failure = effect_fails && changes && env_.rng.percent(50);
+    agent::EffectResult result = effect_fails && !result_lost
+                               ? agent::EffectResult(Error{Code::TimedOut, "killed at its deadline"})
+                               : machine_.execute(effect);
+    if (result_lost) result = Error{Code::TimedOut, "no answer in time"};
+    if (reports_failure) result = simulated_failure(effect);
+    if (env_.trace.enabled() && changes) {
+      env_.trace.log(machine_.node().value,
+                         describe_effect(effect) + (result ? "" : ": " + result.error().message));
     }
-    if (life != life_) return;
-    std::vector<agent::Answer> answers;
-    answers.push_back(std::move(answer));
-    if (!changes) return feed(Answered{order.id, std::move(answers)});
-    setting_.queue.at(ends, [this, id = order.id, life, done = std::move(answers)]() mutable {
-      if (life == life_) feed(Answered{id, std::move(done)});
+    if (run_id != run_id_) return;
+    std::vector<agent::EffectResult> completed;
+    completed.push_back(std::move(result));
+    if (!changes) return dispatch(EffectsCompleted{request.id, std::move(completed)});
+    env_.queue.at(end_time, [this, id = request.id, run_id, done = std::move(completed)]() mutable {
+      if (run_id == run_id_) dispatch(EffectsCompleted{id, std::move(done)});
     });
   });
 }
 
 /// Nothing more is heard of it until its silence or its deadline ends it.
-void AgentLife::hang(const CarryOut& order, Duration limit, std::uint64_t life,
-                     std::vector<Answer> seen) {
-  const Tick ends = setting_.queue.now() + limit;
-  Tick& free = lane_free_[static_cast<std::size_t>(order.lane)];
-  free = std::max(free, ends);
+void AgentProcess::hang(const ExecuteEffects& request, Duration limit, std::uint64_t run_id,
+                     std::vector<EffectResult> results) {
+  const Tick end_time = env_.queue.now() + limit;
+  Tick& free_at = lane_free_[static_cast<std::size_t>(request.lane)];
+  free_at = std::max(free_at, end_time);
   // Nor is it asked for the rest.
-  seen.resize(order.effects.size(), Error{Code::TimedOut, "nothing was heard of it"});
-  setting_.queue.at(ends, [this, id = order.id, life, answers = std::move(seen)]() mutable {
-    if (life == life_) feed(Answered{id, std::move(answers)});
+  results.resize(request.effects.size(), Error{Code::TimedOut, "nothing was heard of it"});
+  env_.queue.at(end_time, [this, id = request.id, run_id, completed = std::move(results)]() mutable {
+    if (run_id == run_id_) dispatch(EffectsCompleted{id, std::move(completed)});
   });
 }
 

@@ -20,64 +20,64 @@
 
 namespace skep::sim {
 
-class AgentLife {
+class AgentProcess {
  public:
   /// `power_fails` is called where a crash at an effect takes the whole machine with it.
-  AgentLife(Setting& setting, Network& network, Machine& machine,
-            std::function<void()> power_fails);
+  AgentProcess(Environment& env, Network& network, Machine& machine,
+            std::function<void()> cut_power);
 
   /// The unit starts: at boot, after a crash.  Nothing where it runs, is not installed, or the
   /// machine is off.
   void start();
   /// The installer starts it, or starts it again where the build is another.
-  void installed();
+  void on_installed();
   /// SIGKILL; the service manager starts it again soon.
   void kill();
   /// The machine is off: nothing of it remains.
   void power_off();
 
   /// Somebody else's goal, of a lower term or of another copy of the ledger.
-  void hear_stranger(const protocol::Assign& assign);
+  void receive_foreign_spec(const protocol::Assign& assign);
 
-  bool alive() const { return core_ != nullptr; }
+  bool is_running() const { return core_ != nullptr; }
   /// Null: it does not run.
-  const protocol::Kept* kept() const { return core_ ? &core_->kept() : nullptr; }
+  const protocol::PersistentState* persistent_state() const { return core_ ? &core_->persistent_state() : nullptr; }
   const std::optional<protocol::Assign>& last_assigned() const { return assigned_; }
-  bool rests_ = false;  // it has said so of a goal that is paused, in this life
-  std::uint64_t strangers_heard() const { return strangers_heard_; }
+  bool paused_ = false;  // it has said so of a goal that is paused, in this life
+  std::uint64_t foreign_spec_count() const { return foreign_spec_count_; }
   /// What the host's event sources have to say.
-  void tell(const agent::Event& event);
+  void post(const agent::Event& event);
 
  private:
-  void end();
-  void feed(agent::Event&& event);
-  void act(agent::Act& act);  // which is used up
-  void carry_out(agent::CarryOut order);
-  void look(agent::CarryOut order, std::vector<agent::Answer> seen);
-  void hang(const agent::CarryOut& order, Duration limit, std::uint64_t life,
-            std::vector<agent::Answer> seen = {});
-  void set_alarm();
-  void heard(const protocol::Assign& assign);
-  void witness(const protocol::Message& message);
-  void witness(const protocol::Health& health);
-  void witness(const agent::Effect& effect);
-  void witness_rest(std::span<const agent::Effect> effects);
-  Duration pace(const agent::Effect& effect);
+  void terminate();
+  void dispatch(agent::Event&& event);
+  void perform(agent::Action& action);  // which is used up
+  void execute(agent::ExecuteEffects request);
+  void execute_probes(agent::ExecuteEffects request, std::vector<agent::EffectResult> results);
+  void hang(const agent::ExecuteEffects& request, Duration limit, std::uint64_t run_id,
+            std::vector<agent::EffectResult> results = {});
+  void schedule_tick();
+  void on_assign(const protocol::Assign& assign);
+  void record(const protocol::Message& message);
+  void record(const protocol::Health& health);
+  void record(const agent::Effect& effect);
+  void record_while_paused(std::span<const agent::Effect> effects);
+  Duration draw_duration(const agent::Effect& effect);
 
-  Setting& setting_;
+  Environment& env_;
   Network& network_;
   Machine& machine_;
-  std::function<void()> power_fails_;
+  std::function<void()> cut_power_;
   std::unique_ptr<agent::Core> core_;
   std::string build_;  // that runs
-  std::uint64_t life_ = 0;
-  std::array<Tick, agent::kLanes> lane_free_{};
-  std::optional<Tick> alarm_;
+  std::uint64_t run_id_ = 0;
+  std::array<Tick, agent::kLaneCount> lane_free_{};
+  std::optional<Tick> next_tick_;
   std::optional<protocol::Assign> assigned_;  // the last goal that this life heard
   Tick permit_until_{};
-  bool counted_as_running_ = false;  // the member, by the last census
-  Tick census_agreed_{};             // with a sample, when last
-  std::uint64_t strangers_heard_ = 0;
+  bool reported_running_ = false;  // the member, by the last census
+  Tick position_current_at_{};             // with a sample, when last
+  std::uint64_t foreign_spec_count_ = 0;
 };
 
 }  // namespace skep::sim

@@ -39,7 +39,7 @@ BatchResult run_shard(const Batch& batch, std::size_t shard) {
     current_run = arguments.c_str();
     const RunResult run = World(batch.runs[i]).run();
     current_run = "";
-    result.tally.add(run.tally);
+    result.stats.add(run.stats);
     if (run.violation) result.failures.push_back({i, *run.violation});
     if (result.failures.size() == max_failures) break;
   }
@@ -107,7 +107,7 @@ BatchResult run_batch(const Batch& batch) {
       --running;
       const BatchResult result = reap(workers[i]);
       if (stopping) continue;
-      total.tally.add(result.tally);
+      total.stats.add(result.stats);
       total.failures.insert(total.failures.end(), result.failures.begin(), result.failures.end());
       total.worker_crashed = total.worker_crashed || result.worker_crashed;
       stopping = batch.stop_at_first_failure && (total.worker_crashed || !total.failures.empty());

@@ -23,7 +23,7 @@ struct FailedRun {
 };
 
 struct BatchResult {
-  Tally tally;
+  Statistics stats;
   std::vector<FailedRun> failures;
   bool worker_crashed = false;  ///< A worker that aborts prints its current run to stderr.
 };

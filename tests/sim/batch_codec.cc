@@ -10,11 +10,11 @@ using Counts = std::map<std::string, std::uint64_t>;
 
 struct Part {
   const char* name;
-  Counts Tally::*counts;
+  Counts Statistics::*counts;
 };
-constexpr Part kParts[] = {{"faults", &Tally::faults}, {"found", &Tally::found},
-                           {"gates", &Tally::gates},   {"held", &Tally::held},
-                           {"ends", &Tally::ends},     {"looked_at", &Tally::looked_at}};
+constexpr Part kParts[] = {{"faults", &Statistics::faults}, {"found", &Statistics::quirks},
+                           {"gates", &Statistics::ledger_events},   {"held", &Statistics::closed_gates},
+                           {"ends", &Statistics::outcomes},     {"looked_at", &Statistics::checks}};
 
 std::string escape_newlines(std::string text) {
   std::ranges::replace(text, '\n', '\v');
@@ -25,18 +25,18 @@ std::string escape_newlines(std::string text) {
 
 std::string encode_batch_result(const BatchResult& result) {
   std::ostringstream out;
-  const Tally& tally = result.tally;
-  out << "sum " << tally.histories << ' ' << tally.deeds << ' ' << tally.messages << ' '
-      << tally.effects << ' ' << tally.simulated.count() << ' ' << tally.converged_most.count()
+  const Statistics& stats = result.stats;
+  out << "sum " << stats.runs << ' ' << stats.event_count << ' ' << stats.messages << ' '
+      << stats.effects << ' ' << stats.simulated.count() << ' ' << stats.max_convergence_time.count()
       << '\n';
   for (const Part& part : kParts) {
-    for (const auto& [name, count] : tally.*part.counts) {
+    for (const auto& [name, count] : stats.*part.counts) {
       out << part.name << ' ' << count << ' ' << name << '\n';
     }
   }
-  for (const FailedRun& one : result.failures) {
-    out << "failed " << one.index << ' ' << one.violation.invariant << ' '
-        << escape_newlines(one.violation.message) << '\n';
+  for (const FailedRun& failure : result.failures) {
+    out << "failed " << failure.index << ' ' << failure.violation.invariant << ' '
+        << escape_newlines(failure.violation.message) << '\n';
   }
   out << "end\n";
   return out.str();
@@ -44,32 +44,32 @@ std::string encode_batch_result(const BatchResult& result) {
 
 bool decode_batch_result(const std::string& text, BatchResult& result) {
   std::istringstream in(text);
-  Tally& tally = result.tally;
+  Statistics& stats = result.stats;
   for (std::string line; std::getline(in, line);) {
-    std::istringstream words(line);
+    std::istringstream fields(line);
     std::string what;
-    words >> what;
+    fields >> what;
     if (what == "end") return true;
     if (what == "sum") {
       std::int64_t simulated = 0;
       std::int64_t converged = 0;
-      words >> tally.histories >> tally.deeds >> tally.messages >> tally.effects >> simulated >>
+      fields >> stats.runs >> stats.event_count >> stats.messages >> stats.effects >> simulated >>
           converged;
-      tally.simulated = Duration(simulated);
-      tally.converged_most = Duration(converged);
+      stats.simulated = Duration(simulated);
+      stats.max_convergence_time = Duration(converged);
     } else if (what == "failed") {
-      FailedRun one;
-      words >> one.index >> one.violation.invariant >> std::ws;
-      std::getline(words, one.violation.message);
-      std::ranges::replace(one.violation.message, '\v', '\n');
-      result.failures.push_back(std::move(one));
+      FailedRun failure;
+      fields >> failure.index >> failure.violation.invariant >> std::ws;
+      std::getline(fields, failure.violation.message);
+      std::ranges::replace(failure.violation.message, '\v', '\n');
+      result.failures.push_back(std::move(failure));
     } else {
       std::uint64_t count = 0;
       std::string name;
-      words >> count >> std::ws;
-      std::getline(words, name);
+      fields >> count >> std::ws;
+      std::getline(fields, name);
       for (const Part& part : kParts) {
-        if (what == part.name) (tally.*part.counts)[name] = count;
+        if (what == part.name) (stats.*part.counts)[name] = count;
       }
     }
   }

@@ -9,16 +9,16 @@
 namespace skep::sim {
 namespace {
 
-const std::map<std::string, Planted> kInjectableBugs{
-    {"intent-is-dropped", Planted::BeginIsDropped},
-    {"disk-looks-empty", Planted::DiskLooksEmpty},
-    {"data-looks-empty", Planted::DataLooksEmpty},
-    {"position-is-stale", Planted::PositionIsStale},
+const std::map<std::string, InjectedBug> kInjectableBugs{
+    {"intent-is-dropped", InjectedBug::IntentIsDropped},
+    {"disk-looks-empty", InjectedBug::DiskLooksEmpty},
+    {"data-looks-empty", InjectedBug::DataLooksEmpty},
+    {"position-is-stale", InjectedBug::PositionIsStale},
 };
 
 bool parse_fault_list(const std::string& value, std::vector<std::string>& faults) {
   for (const std::string& fault : split(value, ',')) {
-    if (!contains(kinds_of_weather(), fault)) return false;
+    if (!contains(all_fault_names(), fault)) return false;
     faults.push_back(fault);
   }
   return true;
@@ -28,28 +28,28 @@ bool parse_fault_list(const std::string& value, std::vector<std::string>& faults
 bool parse_node_range(const std::string& value, Options& options) {
   const auto bounds = split(value, '-');
   if (bounds.empty() || bounds.size() > 2) return false;
-  return parse_integer_into(bounds.front(), options.nodes_least) &&
-         parse_integer_into(bounds.back(), options.nodes_most) && options.nodes_least > 0 &&
-         options.nodes_least <= options.nodes_most;
+  return parse_integer_into(bounds.front(), options.min_nodes) &&
+         parse_integer_into(bounds.back(), options.max_nodes) && options.min_nodes > 0 &&
+         options.min_nodes <= options.max_nodes;
 }
 
 bool* find_flag(const std::string& name, CommandLine& command) {
   if (name == "--trace") return &command.trace;
   if (name == "--expect-failure") return &command.expect_failure;
-  if (name == "--no-checks") return &command.options.unchecked;
-  if (name == "--bring-up") return &command.options.climate.bring_up;
+  if (name == "--no-checks") return &command.options.no_checks;
+  if (name == "--bring-up") return &command.options.faults.bring_up;
   return nullptr;
 }
 
 bool apply_option(const std::string& name, const std::string& value, CommandLine& command) {
-  Climate& profile = command.options.climate;
+  FaultOptions& profile = command.options.faults;
   if (name == "--runs") return parse_integer_into(value, command.runs);
   if (name == "--jobs") return parse_integer_into(value, command.jobs) && command.jobs > 0;
   if (name == "--nodes") return parse_node_range(value, command.options);
-  if (name == "--disable") return parse_fault_list(value, profile.calm);
-  if (name == "--boost") return parse_fault_list(value, profile.rough);
+  if (name == "--disable") return parse_fault_list(value, profile.disabled);
+  if (name == "--boost") return parse_fault_list(value, profile.boosted);
   if (name == "--fault-minutes") {
-    return parse_integer_into(value, profile.storm) && profile.storm > 0;
+    return parse_integer_into(value, profile.fault_minutes) && profile.fault_minutes > 0;
   }
   if (name == "--seed") {
     command.has_seed = true;
@@ -60,13 +60,13 @@ bool apply_option(const std::string& name, const std::string& value, CommandLine
     return true;
   }
   if (name == "--only") {
-    if (!parse_fault_list(value, profile.rough)) return false;
-    profile.calm = kinds_of_weather();
-    for (const std::string& fault : profile.rough) std::erase(profile.calm, fault);
+    if (!parse_fault_list(value, profile.boosted)) return false;
+    profile.disabled = all_fault_names();
+    for (const std::string& fault : profile.boosted) std::erase(profile.disabled, fault);
     return true;
   }
   if (name == "--inject-bug" && kInjectableBugs.contains(value)) {
-    command.options.planted = kInjectableBugs.at(value);
+    command.options.injected_bug = kInjectableBugs.at(value);
     command.expect_failure = true;
     return true;
   }
@@ -115,16 +115,16 @@ std::optional<CommandLine> parse_command_line(const std::vector<std::string>& ar
 }
 
 std::string to_arguments(const Options& options) {
-  const Climate& profile = options.climate;
+  const FaultOptions& profile = options.faults;
   std::string text = "--seed " + std::to_string(options.seed) + " --nodes " +
-                     std::to_string(options.nodes_least) + "-" + std::to_string(options.nodes_most);
-  if (!profile.rough.empty()) text += " --boost " + join(profile.rough, ",");
-  if (!profile.calm.empty()) text += " --disable " + join(profile.calm, ",");
-  if (profile.storm > 0) text += " --fault-minutes " + std::to_string(profile.storm);
+                     std::to_string(options.min_nodes) + "-" + std::to_string(options.max_nodes);
+  if (!profile.boosted.empty()) text += " --boost " + join(profile.boosted, ",");
+  if (!profile.disabled.empty()) text += " --disable " + join(profile.disabled, ",");
+  if (profile.fault_minutes > 0) text += " --fault-minutes " + std::to_string(profile.fault_minutes);
   if (profile.bring_up) text += " --bring-up";
-  if (options.unchecked) text += " --no-checks";
+  if (options.no_checks) text += " --no-checks";
   for (const auto& [name, bug] : kInjectableBugs) {
-    if (bug == options.planted) text += " --inject-bug " + name;
+    if (bug == options.injected_bug) text += " --inject-bug " + name;
   }
   return text;
 }

@@ -9,7 +9,7 @@
 #include "agent/reconcilers/shared/disk_claim.h"
 #include "common/check.h"
 #include "coordinator/model/limits.h"
-#include "coordinator/policy/lines.h"
+#include "coordinator/policy/pending_changes.h"
 #include "coordinator/policy/plan_disk.h"
 #include "coordinator/store/ledger_codec.h"
 
@@ -19,50 +19,50 @@ namespace {
 using namespace std::chrono_literals;
 using namespace coordinator;
 
-constexpr const char* kWho = "skep";
-constexpr const char* kWrongName = "sw99";
+constexpr const char* kTraceSource = "skep";
+constexpr const char* kMisspelledName = "sw99";
 // A goal, a call and a few entries and events for each of nine nodes.
-constexpr std::size_t kActsMost = 256;
+constexpr std::size_t kMaxActionsPerStep = 256;
 
-std::string_view name_of(Aim aim) {
-  if (aim == Aim::Look) return "status";
-  if (aim == Aim::Watch) return "serve";
-  if (aim == Aim::Pause) return "pause";
-  if (aim == Aim::Recover) return "recover";
-  return aim == Aim::Up ? "up" : "down";
+std::string_view command_name(OperationKind operation) {
+  if (operation == OperationKind::Observe) return "status";
+  if (operation == OperationKind::Watch) return "serve";
+  if (operation == OperationKind::Pause) return "pause";
+  if (operation == OperationKind::Recover) return "recover";
+  return operation == OperationKind::Up ? "up" : "down";
 }
 
-void begin_ledger(LedgerHome& home, const std::string& cluster, const std::string& instance) {
-  const auto ledger = home.open();
+void initialize_ledger(LedgerStorage& storage, const std::string& cluster, const std::string& instance) {
+  const auto ledger = storage.open();
   CHECK(ledger && (*ledger)->put({{fact::kClusterId, ClusterId(cluster)},
                                   {fact::kTerm, 2U},
                                   {fact::kInstanceId, InstanceId(instance)}}),
         "nothing strikes before a ledger is begun");
 }
 
-std::unique_ptr<LedgerHome> copy_of(const Ledger& ledger, Random& random) {
-  auto home = make_memory_home(random);
-  const auto copy = home->open();
+std::unique_ptr<LedgerStorage> copy_ledger(const Ledger& ledger, Random& random) {
+  auto storage = make_memory_storage(random);
+  const auto copy = storage->open();
   CHECK(copy && (*copy)->put(ledger.facts().to_updates()), "nothing strikes a copy");
-  for (const Intent& one : ledger.intents()) {
-    const auto id = (*copy)->begin(one);
+  for (const Intent& intent : ledger.intents()) {
+    const auto id = (*copy)->begin(intent);
     CHECK(id.has_value(), "nothing strikes a copy");
-    if (one.state == IntentState::Open) continue;
-    CHECK((*copy)->end(*id, one.state, one.outcome).has_value(), "nothing strikes a copy");
+    if (intent.state == IntentState::Open) continue;
+    CHECK((*copy)->end(*id, intent.state, intent.outcome).has_value(), "nothing strikes a copy");
   }
-  return home;
+  return storage;
 }
 
 /// A recovery is under way that goes on without somebody.
-bool leaves_out(const Ledger& ledger) {
-  return std::ranges::any_of(ledger.intents(IntentKind::Recovery), [](const Intent& one) {
-    return one.state == IntentState::Open && !one.as<RecoveryIntent>().excluded.empty();
+bool recovery_excludes_nodes(const Ledger& ledger) {
+  return std::ranges::any_of(ledger.intents(IntentKind::Recovery), [](const Intent& item) {
+    return item.state == IntentState::Open && !item.as<RecoveryIntent>().excluded.empty();
   });
 }
 
 /// Whether a failed command tells the operator that it may have used the wrong copy of the ledger.
 bool suggests_wrong_ledger(const View& view) {
-  switch (view.failed->reason) {
+  switch (view.error->reason) {
     case Reason::LedgerOutdated:
     case Reason::WrongCluster:
     case Reason::TermConflict:
@@ -81,56 +81,56 @@ bool suggests_wrong_ledger(const View& view) {
 
 }  // namespace
 
-CoordinatorLife::CoordinatorLife(Setting& setting, Network& network, Supplier& supplier,
+CoordinatorProcess::CoordinatorProcess(Environment& env, Network& network, ProviderApi& provider,
                                  Config config)
-    : setting_(setting),
+    : env_(env),
       network_(network),
-      supplier_(supplier),
+      provider_(provider),
       config_(std::move(config)),
-      as_read_(config_),
-      applied_(config_),
-      home_(setting.chance.percent(10) ? make_sqlite_home(setting.chance)
-                                       : make_memory_home(setting.chance)) {
-  begin_ledger(*home_, "00000000000c1a57", "0000000000000001");
+      loaded_config_(config_),
+      applied_config_(config_),
+      storage_(env.rng.percent(10) ? make_sqlite_storage(env.rng)
+                                       : make_memory_storage(env.rng)) {
+  initialize_ledger(*storage_, "00000000000c1a57", "0000000000000001");
 }
 
-void CoordinatorLife::run(const Request& request) {
-  if (runs()) return;
-  const Aim aim = request.aim;
-  ++life_;
-  collected_.clear();
-  ended_.reset();
-  aim_ = aim;
-  wipes_ = request.wipe_data;
+void CoordinatorProcess::run(const Request& request) {
+  if (is_running()) return;
+  const OperationKind operation = request.kind;
+  ++run_id_;
+  inbox_.clear();
+  final_view_.reset();
+  operation_ = operation;
+  wipes_data_ = request.wipe_data;
   lose_after_ = request.lose_after;
-  began_ = setting_.queue.now();
-  if (setting_.trace.on()) {
-    setting_.trace.say(kWho, std::string(name_of(aim)) + " starts, run " + std::to_string(++runs_));
+  started_at_ = env_.queue.now();
+  if (env_.trace.enabled()) {
+    env_.trace.log(kTraceSource, std::string(command_name(operation)) + " starts, run " + std::to_string(++command_count_));
   }
-  auto opened = home_->open();
+  auto opened = storage_->open();
   if (!opened) {
-    if (setting_.trace.on()) setting_.trace.say(kWho, "ends: " + opened.error().message);
+    if (env_.trace.enabled()) env_.trace.log(kTraceSource, "ends: " + opened.error().message);
     return;
   }
   ledger_ = std::move(*opened);
-  as_read_ = aim == Aim::Watch ? applied_ : config_;
-  if (aim == Aim::Up) applied_ = config_;
-  build_ = setting_.version;
+  loaded_config_ = operation == OperationKind::Watch ? applied_config_ : config_;
+  if (operation == OperationKind::Up) applied_config_ = config_;
+  build_ = env_.version;
   core_ = std::make_unique<coordinator::Core>(
-      as_read_, request, read_record(*ledger_),
-      Keys{.ca_certificate = "CA",
+      loaded_config_, request, read_cluster_state(*ledger_),
+      ClusterKeys{.ca_certificate = "CA",
            .gossip_key = Secret("gossip-" + std::string(kSecretMark)),
            .root_password = Secret("root-" + std::string(kSecretMark)),
            .coordinator_key = "coordinator"},
       build_, now());
-  feed(coordinator::Started{});
-  if (runs()) tock();
+  dispatch(coordinator::Started{});
+  if (is_running()) schedule_tick();
 }
 
-void CoordinatorLife::change_settings() {
-  const std::uint64_t other = 1 + setting_.chance.below(3);
+void CoordinatorProcess::change_settings() {
+  const std::uint64_t other = 1 + env_.rng.below(3);
   const std::string image = "skep/mariadb:10.11." + std::to_string(other);
-  switch (setting_.chance.below(5)) {
+  switch (env_.rng.below(5)) {
     case 0:
       config_.galera.buffer_pool = mib(128 * other);
       break;
@@ -145,369 +145,369 @@ void CoordinatorLife::change_settings() {
       break;
     default:
       // A typing mistake, until it is seen.
-      config_.galera.image = kImageOfNobody;
-      setting_.queue.after(setting_.chance.between(5s, 120s), [this, image] {
-        if (config_.galera.image == kImageOfNobody) config_.galera.image = image;
+      config_.galera.image = kMissingImage;
+      env_.queue.after(env_.rng.between(5s, 120s), [this, image] {
+        if (config_.galera.image == kMissingImage) config_.galera.image = image;
       });
   }
 }
 
-void CoordinatorLife::name_wrongly(const NodeId& node) {
+void CoordinatorProcess::misspell_node(const NodeId& node) {
   const auto named = [this](const NodeId& name) {
     return std::ranges::find(config_.nodes, name, &NodeConfig::name) != config_.nodes.end();
   };
-  if (runs() || named(NodeId(kWrongName)) || !named(node)) return;
-  for (NodeConfig& one : config_.nodes) {
-    if (one.name == node) one.name = NodeId(kWrongName);
+  if (is_running() || named(NodeId(kMisspelledName)) || !named(node)) return;
+  for (NodeConfig& item : config_.nodes) {
+    if (item.name == node) item.name = NodeId(kMisspelledName);
   }
   // Seen and mended once a command, or a look at it, has gone wrong.
-  setting_.queue.after(setting_.chance.between(5s, 60s), [this, node] {
+  env_.queue.after(env_.rng.between(5s, 60s), [this, node] {
     kill();
-    for (NodeConfig& one : config_.nodes) {
-      if (one.name.value == kWrongName) one.name = node;
+    for (NodeConfig& item : config_.nodes) {
+      if (item.name.value == kMisspelledName) item.name = node;
     }
   });
 }
 
-void CoordinatorLife::take_out(const NodeId& node) {
+void CoordinatorProcess::remove_from_config(const NodeId& node) {
   // A wrong name that is out of the file when it is mended would come back wrong, and stay so.
-  if (node.value == kWrongName) return;
+  if (node.value == kMisspelledName) return;
   const auto found = std::ranges::find(config_.nodes, node, &NodeConfig::name);
-  if (taken_out_ || config_.nodes.size() < 3 || found == config_.nodes.end()) return;
-  if (setting_.trace.on()) setting_.trace.say(kWho, node.value + " is taken out of skep.yaml");
-  taken_out_ = *found;
+  if (removed_node_ || config_.nodes.size() < 3 || found == config_.nodes.end()) return;
+  if (env_.trace.enabled()) env_.trace.log(kTraceSource, node.value + " is taken out of skep.yaml");
+  removed_node_ = *found;
   config_.nodes.erase(found);
-  setting_.queue.after(setting_.chance.between(20s, 150s), [this] {
-    if (setting_.trace.on()) setting_.trace.say(kWho, taken_out_->name.value + " is named again");
-    config_.nodes.push_back(*std::exchange(taken_out_, std::nullopt));
+  env_.queue.after(env_.rng.between(20s, 150s), [this] {
+    if (env_.trace.enabled()) env_.trace.log(kTraceSource, removed_node_->name.value + " is named again");
+    config_.nodes.push_back(*std::exchange(removed_node_, std::nullopt));
   });
 }
 
-void CoordinatorLife::run_the_contrary() {
+void CoordinatorProcess::run_opposite_command() {
   interrupt();
-  run({.aim = aim_ == Aim::Up ? Aim::Down : Aim::Up});
+  run({.kind = operation_ == OperationKind::Up ? OperationKind::Down : OperationKind::Up});
 }
 
-void CoordinatorLife::restore_backup() {
-  if (runs() || aside_ != nullptr) return;
-  auto old = std::exchange(backup_, copy_of(home_->truth(), setting_.chance));
-  if (old != nullptr) take_ledger(std::move(old));
+void CoordinatorProcess::restore_backup() {
+  if (is_running() || other_storage_ != nullptr) return;
+  auto old = std::exchange(backup_, copy_ledger(storage_->acknowledged(), env_.rng));
+  if (old != nullptr) switch_ledger(std::move(old));
 }
 
-bool CoordinatorLife::forget(const NodeId& node) {
-  const auto ledger = home_->open();
+bool CoordinatorProcess::forget_machine(const NodeId& node) {
+  const auto ledger = storage_->open();
   if (!ledger) return false;
-  auto gone = coordinator::without_machines(**ledger, std::array{node});
+  auto gone = coordinator::machine_removal_updates(**ledger, std::array{node});
   // The others are told where it is once, not twice.
-  if (!own_hosts()) gone.keep(fact::kPrivateAddress.of(node));
+  if (!uses_hosts_provider()) gone.keep(fact::kPrivateAddress.of(node));
   return (*ledger)->put(gone).has_value();
 }
 
-bool CoordinatorLife::give_disk(const NodeId& node, const agent::Disk& disk) {
-  if (runs()) return false;
-  auto opened = home_->open();
+bool CoordinatorProcess::give_disk(const NodeId& node, const agent::Disk& disk) {
+  if (is_running()) return false;
+  auto opened = storage_->open();
   if (!opened) return false;
   ledger_ = std::move(*opened);
-  const std::string& known = agent::known_by(disk);
+  const std::string& known = agent::disk_identifier(disk);
   const Utc at = now().utc;
-  const bool kept =
-      keep([&] { return coordinator::give_disk(*ledger_, node, known, at); }) && keep([&] {
+  const bool written =
+      write_ledger([&] { return coordinator::grant_disk(*ledger_, node, known, at); }) && write_ledger([&] {
         return ledger_->record(
-            {.at = at, .node = node, .kind = EventKind::DiskGranted, .words = agent::words(disk)});
+            {.at = at, .node = node, .kind = EventKind::DiskGranted, .message = agent::describe(disk)});
       });
   ledger_.reset();
-  return kept;
+  return written;
 }
 
-void CoordinatorLife::name_disk(const NodeId& node, const std::string& device) {
+void CoordinatorProcess::configure_disk(const NodeId& node, const std::string& device) {
   // In its lines, also where they are taken out or misspelled for now.
-  if (taken_out_ && taken_out_->name == node) {
-    taken_out_->disk = device;
+  if (removed_node_ && removed_node_->name == node) {
+    removed_node_->disk = device;
     return;
   }
   auto& nodes = config_.nodes;
   auto own = std::ranges::find(nodes, node, &NodeConfig::name);
-  if (own == nodes.end()) own = std::ranges::find(nodes, NodeId(kWrongName), &NodeConfig::name);
+  if (own == nodes.end()) own = std::ranges::find(nodes, NodeId(kMisspelledName), &NodeConfig::name);
   if (own != nodes.end()) own->disk = device;
 }
 
-void CoordinatorLife::lose_ledger() {
+void CoordinatorProcess::lose_ledger() {
   // Before anybody was seeded there is nothing to lose.
-  const bool seeded = home_->truth().has(fact::kBootstrapGate);
-  if (runs() || aside_ != nullptr || !seeded) return;
-  auto other = make_memory_home(setting_.chance);
-  begin_ledger(*other, "00000000000c1a58", "0000000000000002");
-  take_ledger(std::move(other));
+  const bool seeded = storage_->acknowledged().has(fact::kBootstrapGate);
+  if (is_running() || other_storage_ != nullptr || !seeded) return;
+  auto other = make_memory_storage(env_.rng);
+  initialize_ledger(*other, "00000000000c1a58", "0000000000000002");
+  switch_ledger(std::move(other));
 }
 
-void CoordinatorLife::take_ledger(std::unique_ptr<LedgerHome> other) {
-  if (setting_.trace.on()) setting_.trace.say(kWho, "works with another ledger");
-  aside_ = std::exchange(home_, std::move(other));
-  strayed_ = true;
+void CoordinatorProcess::switch_ledger(std::unique_ptr<LedgerStorage> other) {
+  if (env_.trace.enabled()) env_.trace.log(kTraceSource, "works with another ledger");
+  other_storage_ = std::exchange(storage_, std::move(other));
+  ledger_switched_ = true;
 }
 
 /// A command that is refused for the ledger's sake has its operator try the other copy; an `up`
 /// that ended well makes it the one, where it went the whole way and looked at every node.  `down`
 /// ends well by a new one, too, which knows of nothing to take off.
-void CoordinatorLife::judge_ledger() {
-  if (ended_->interrupted) return;
-  if (ended_->failed) {
-    if (aside_ == nullptr || !suggests_wrong_ledger(*ended_)) return;
-    std::swap(home_, aside_);
-    if (!setting_.storms()) ++swaps_;
+void CoordinatorProcess::choose_ledger() {
+  if (final_view_->interrupted) return;
+  if (final_view_->error) {
+    if (other_storage_ == nullptr || !suggests_wrong_ledger(*final_view_)) return;
+    std::swap(storage_, other_storage_);
+    if (!env_.faults_active()) ++swaps_;
     return;
   }
   // `down` ends well by either: each takes off what it knows.
-  if (aim_ == Aim::Up) swaps_ = 0;
-  const bool names_all = !taken_out_ && as_read_.nodes.size() == config_.nodes.size();
-  if (aim_ == Aim::Up && names_all && ended_->until == protocol::Stage::Serving &&
-      std::ranges::find(ended_->nodes, Beside::Paused, &NodeView::beside) == ended_->nodes.end()) {
-    aside_.reset();
-    strayed_ = false;
+  if (operation_ == OperationKind::Up) swaps_ = 0;
+  const bool covers_all_nodes = !removed_node_ && loaded_config_.nodes.size() == config_.nodes.size();
+  if (operation_ == OperationKind::Up && covers_all_nodes && final_view_->target_stage == protocol::Stage::Serving &&
+      std::ranges::find(final_view_->nodes, NodeCondition::Paused, &NodeView::condition) == final_view_->nodes.end()) {
+    other_storage_.reset();
+    ledger_switched_ = false;
   }
 }
 
-void CoordinatorLife::interrupt() {
-  if (runs()) feed(Stopped{});
+void CoordinatorProcess::interrupt() {
+  if (is_running()) dispatch(Interrupted{});
 }
 
-void CoordinatorLife::kill() {
-  if (!runs()) return;
-  if (setting_.trace.on()) setting_.trace.say(kWho, "killed");
-  home_->kill();
-  end();
+void CoordinatorProcess::kill() {
+  if (!is_running()) return;
+  if (env_.trace.enabled()) env_.trace.log(kTraceSource, "killed");
+  storage_->kill();
+  terminate();
 }
 
-void CoordinatorLife::cut_power() {
-  if (setting_.trace.on()) setting_.trace.say(kWho, "its machine lost its power");
-  home_->lose_power();
-  end();
+void CoordinatorProcess::cut_power() {
+  if (env_.trace.enabled()) env_.trace.log(kTraceSource, "its machine lost its power");
+  storage_->lose_power();
+  terminate();
 }
 
-void CoordinatorLife::end() {
-  ++life_;
+void CoordinatorProcess::terminate() {
+  ++run_id_;
   core_.reset();
   ledger_.reset();
-  network_.forget_coordinator();
+  network_.stop_listening();
 }
 
-View CoordinatorLife::view() const {
-  CHECK(runs(), "nobody to ask");
+View CoordinatorProcess::view() const {
+  CHECK(is_running(), "nobody to ask");
   return core_->view(now());
 }
 
-Now CoordinatorLife::now() const {
-  Now now = setting_.queue.both();
+Now CoordinatorProcess::now() const {
+  Now now = env_.queue.clocks();
   now.utc += clock_offset_;
   return now;
 }
 
-void CoordinatorLife::tock() {
-  setting_.queue.after(kLoopWait, [this, life = life_] {
-    if (life != life_) return;
-    feed(Tock{});
-    if (life == life_) tock();
+void CoordinatorProcess::schedule_tick() {
+  env_.queue.after(kLoopInterval, [this, run_id = run_id_] {
+    if (run_id != run_id_) return;
+    dispatch(TimerTick{});
+    if (run_id == run_id_) schedule_tick();
   });
 }
 
-void CoordinatorLife::collect(coordinator::Heard&& heard) {
-  collected_.emplace_back(std::move(heard));
-  if (collected_.size() > 1) return;
+void CoordinatorProcess::enqueue(coordinator::MessageReceived&& received) {
+  inbox_.emplace_back(std::move(received));
+  if (inbox_.size() > 1) return;
   // A turn of its loop, most with a write that is synced.
-  setting_.queue.after(setting_.chance.between(0ms, 8ms), [this, life = life_] {
-    if (life != life_) return;
-    feed(collected_);
-    collected_.clear();
+  env_.queue.after(env_.rng.between(0ms, 8ms), [this, run_id = run_id_] {
+    if (run_id != run_id_) return;
+    dispatch(inbox_);
+    inbox_.clear();
   });
 }
 
-void CoordinatorLife::feed(std::span<const coordinator::Event> events) {
-  const auto life = life_;
-  const auto acts = core_->on(events, now());
-  setting_.witness.looked_at_size({}, "acts at once", acts.size(), kActsMost);
-  for (const coordinator::Act& one : acts) {
-    const bool dies = setting_.strikes(Fault::CoordinatorDiesAtAct);
-    const bool after = dies && setting_.chance.percent(50);
+void CoordinatorProcess::dispatch(std::span<const coordinator::Event> events) {
+  const auto run_id = run_id_;
+  const auto actions = core_->handle(events, now());
+  env_.recorder.check_size({}, "acts at once", actions.size(), kMaxActionsPerStep);
+  for (const coordinator::Action& action : actions) {
+    const bool dies = env_.inject(Fault::CoordinatorDiesAtAction);
+    const bool after = dies && env_.rng.percent(50);
     if (dies && !after) return kill();
-    if (!act(one)) return;
+    if (!perform(action)) return;
     if (after) return kill();
-    if (life != life_) return;
+    if (run_id != run_id_) return;
   }
 }
 
-void CoordinatorLife::answer(Duration least, Duration most,
+void CoordinatorProcess::run_async(Duration min, Duration max,
                              std::function<coordinator::Event()> work) {
   // The work strikes somewhere on the way; who asked may be dead by then, or when it ends.
-  const Duration takes = setting_.chance.between(least, most);
-  const Duration strikes = setting_.chance.between(0ms, takes);
-  setting_.queue.after(strikes,
-                       [this, work = std::move(work), rest = takes - strikes, life = life_] {
-                         if (life != life_) return;
-                         setting_.queue.after(rest, [this, event = work(), life] {
-                           if (life == life_) feed(event);
+  const Duration duration = env_.rng.between(min, max);
+  const Duration effect_delay = env_.rng.between(0ms, duration);
+  env_.queue.after(effect_delay,
+                       [this, work = std::move(work), remaining = duration - effect_delay, run_id = run_id_] {
+                         if (run_id != run_id_) return;
+                         env_.queue.after(remaining, [this, event = work(), run_id] {
+                           if (run_id == run_id_) dispatch(event);
                          });
                        });
 }
 
-bool CoordinatorLife::act(const coordinator::Act& act) {
-  struct Carry {
-    CoordinatorLife& life;
-    bool operator()(const Prepare&) const {
-      life.answer(20ms, 2s,
-                  [&s = life.supplier_]() -> coordinator::Event { return Prepared{s.prepare()}; });
+bool CoordinatorProcess::perform(const coordinator::Action& action) {
+  struct Visitor {
+    CoordinatorProcess& process;
+    bool operator()(const PrepareEnvironment&) const {
+      process.run_async(20ms, 2s,
+                  [&s = process.provider_]() -> coordinator::Event { return EnvironmentPrepared{s.prepare()}; });
       return true;
     }
     bool operator()(const Listen&) const {
-      const auto number = life.life_;
-      life.network_.listen({.build = life.build_,
-                            .heard = [&one = life, number](const NodeId& from, std::uint64_t,
+      const auto number = process.run_id_;
+      process.network_.listen({.build = process.build_,
+                            .on_message = [&item = process, number](const NodeId& from, std::uint64_t,
                                                            protocol::Message&& message) {
-                              if (number == one.life_) one.collect({from, std::move(message)});
+                              if (number == item.run_id_) item.enqueue({from, std::move(message)});
                             }});
-      life.answer(0ms, 0ms,
+      process.run_async(0ms, 0ms,
                   []() -> coordinator::Event { return Listening{"tcp://10.77.0.1:7411"}; });
       return true;
     }
-    bool operator()(const Describe&) const {
-      life.answer(5ms, 300ms, [&s = life.supplier_]() -> coordinator::Event {
-        return Described{s.describe()};
+    bool operator()(const DescribeMachines&) const {
+      process.run_async(5ms, 300ms, [&s = process.provider_]() -> coordinator::Event {
+        return MachinesDescribed{s.describe()};
       });
       return true;
     }
-    bool operator()(const Order& one) const {
-      life.answer(500ms, 4s, [&s = life.supplier_, node = one.node]() -> coordinator::Event {
-        return Ordered{node, s.order(node)};
+    bool operator()(const OrderMachine& item) const {
+      process.run_async(500ms, 4s, [&s = process.provider_, node = item.node]() -> coordinator::Event {
+        return MachineOrdered{node, s.order(node)};
       });
       return true;
     }
-    bool operator()(const Reach& one) const {
-      life.answer(50ms, 1s, [&s = life.supplier_, node = one.machine.node]() -> coordinator::Event {
-        return Reached{node, s.reachable(node)};
+    bool operator()(const CheckSsh& item) const {
+      process.run_async(50ms, 1s, [&s = process.provider_, node = item.machine.node]() -> coordinator::Event {
+        return SshChecked{node, s.reachable(node)};
       });
       return true;
     }
-    bool operator()(const Install& one) const {
-      life.answer(
+    bool operator()(const InstallAgent& item) const {
+      process.run_async(
           1s, 5s,
-          [&s = life.supplier_, node = one.machine.node, home = one.home]() -> coordinator::Event {
-            return Installed{node, s.install(node, home)};
+          [&s = process.provider_, node = item.machine.node, storage = item.enrollment]() -> coordinator::Event {
+            return AgentInstalled{node, s.install(node, storage)};
           });
       return true;
     }
-    bool operator()(const Admit& one) const {
-      life.network_.admit(one.node, one.key);
+    bool operator()(const AuthorizeAgent& item) const {
+      process.network_.admit(item.node, item.key);
       return true;
     }
     // Agents of the simulation can always dial.
-    bool operator()(const Bridge&) const { return true; }
-    bool operator()(const Sign& one) const {
-      life.answer(0ms, 5ms, [one]() -> coordinator::Event {
-        return Signed{one.node, one.request, "certificate of " + one.request, Utc{}};
+    bool operator()(const OpenRelay&) const { return true; }
+    bool operator()(const SignCertificate& item) const {
+      process.run_async(0ms, 5ms, [item]() -> coordinator::Event {
+        return CertificateSigned{item.node, item.request, "certificate of " + item.request, Utc{}};
       });
       return true;
     }
-    bool operator()(const coordinator::Send& one) const {
-      life.witness(one.message);
-      life.network_.to_agent(one.node, one.message);
+    bool operator()(const coordinator::Send& item) const {
+      process.record(item.message);
+      process.network_.to_agent(item.node, item.message);
       return true;
     }
-    bool operator()(const Save& one) const {
-      return life.keep([&] { return life.save(one.entries); });
+    bool operator()(const Save& item) const {
+      return process.write_ledger([&] { return process.save(item.entries); });
     }
-    bool operator()(const Tell& one) const {
-      const std::string kind(protocol::to_string(one.event.kind));
-      ++life.setting_.tally.gates[kind];
-      if (one.event.kind == EventKind::RecoveryStarted) life.applied_ = life.as_read_;
-      life.setting_.witness.looked_for_secrets({}, "an event", one.event.words);
-      if (life.setting_.trace.on()) {
-        life.setting_.trace.say(
-            kWho, kind + " " + one.event.node.value + " " + one.event.room + " " + one.event.words);
+    bool operator()(const LogEvent& item) const {
+      const std::string kind(protocol::to_string(item.event.kind));
+      ++process.env_.stats.ledger_events[kind];
+      if (item.event.kind == EventKind::RecoveryStarted) process.applied_config_ = process.loaded_config_;
+      process.env_.recorder.scan_for_secrets({}, "an event", item.event.message);
+      if (process.env_.trace.enabled()) {
+        process.env_.trace.log(
+            kTraceSource, kind + " " + item.event.node.value + " " + item.event.reconciler + " " + item.event.message);
       }
-      return life.keep([&] { return life.ledger_->record(one.event); });
+      return process.write_ledger([&] { return process.ledger_->record(item.event); });
     }
     bool operator()(const Finish&) const {
-      life.ended_ = life.view();
+      process.final_view_ = process.view();
       // `skep plan` adds what was changed in skep.yaml.
-      if (life.aim_ == Aim::Look) add_settings(life.applied_, life.as_read_, life.ended_->plan);
-      if (life.setting_.trace.on()) {
-        const auto& failed = life.ended_->failed;
-        life.setting_.trace.say(kWho, failed ? "ends: " + failed->message : "ends well");
+      if (process.operation_ == OperationKind::Observe) add_setting_changes(process.applied_config_, process.loaded_config_, process.final_view_->plan);
+      if (process.env_.trace.enabled()) {
+        const auto& failed = process.final_view_->error;
+        process.env_.trace.log(kTraceSource, failed ? "ends: " + failed->message : "ends well");
       }
-      life.end();
-      life.judge_ledger();
+      process.terminate();
+      process.choose_ledger();
       return false;
     }
   };
-  return std::visit(Carry{*this}, act);
+  return std::visit(Visitor{*this}, action);
 }
 
 /// Which gate holds a goal back, in its own words.
-void CoordinatorLife::witness(const protocol::Message& message) {
+void CoordinatorProcess::record(const protocol::Message& message) {
   const auto* assign = std::get_if<protocol::Assign>(&message);
   // An older copy of the ledger may know of the wish already, and is not told it again.
-  if (assign != nullptr && assign->spec.wipe_data && wipes_) data_is_given_up(true);
+  if (assign != nullptr && assign->spec.wipe_data && wipes_data_) on_wipe(true);
   if (assign == nullptr || assign->spec.down) return;
   // A member that is to stop is held back, too, however far its node may go.
-  const bool open = assign->spec.until == protocol::Stage::Serving && !assign->spec.galera.stopped;
+  const bool open = assign->spec.target_stage == protocol::Stage::Serving && !assign->spec.galera.stopped;
   if (open) return;
-  const std::string& words = assign->spec.waits_for;
+  const std::string& words = assign->spec.wait_message;
   const Reason reason = assign->spec.wait_reason;
-  ++setting_.tally.held[std::string(to_string(reason))];
-  setting_.witness.waits.push_back({assign->spec.node, "a goal is held back", words, reason});
-  ++setting_.witness.seen;
+  ++env_.stats.closed_gates[std::string(to_string(reason))];
+  env_.recorder.waits.push_back({assign->spec.node, "a goal is held back", words, reason});
+  ++env_.recorder.changes;
 }
 
 /// False: the power failed, or the command ends, as whatever follows a failed write must not
 /// happen.
-bool CoordinatorLife::keep(const std::function<Result<void>()>& write) {
-  if (setting_.strikes(Fault::LedgerStruck)) {
-    using Strike = LedgerHome::Strike;
-    home_->arm(
-        std::array{Strike::PowerFails, Strike::Fails, Strike::IsFull}[setting_.chance.below(3)]);
+bool CoordinatorProcess::write_ledger(const std::function<Result<void>()>& write) {
+  if (env_.inject(Fault::LedgerWriteFault)) {
+    using Strike = LedgerStorage::Fault;
+    storage_->arm(
+        std::array{Strike::PowerLoss, Strike::IoError, Strike::DiskFull}[env_.rng.below(3)]);
   }
   const auto done = write();
-  if (!home_->has_power()) {
+  if (!storage_->has_power()) {
     cut_power();
     return false;
   }
   if (done) return true;
-  if (setting_.trace.on()) setting_.trace.say(kWho, "ends: " + done.error().message);
-  end();
+  if (env_.trace.enabled()) env_.trace.log(kTraceSource, "ends: " + done.error().message);
+  terminate();
   return false;
 }
 
-Result<void> CoordinatorLife::save(std::vector<Entry> entries) {
-  for (const Entry& entry : entries) witness(entry);
-  if (setting_.planted == Planted::BeginIsDropped) {
-    std::erase_if(entries, [](const Entry& one) { return !std::holds_alternative<Put>(one); });
+Result<void> CoordinatorProcess::save(std::vector<Entry> entries) {
+  for (const Entry& entry : entries) record(entry);
+  if (env_.injected_bug == InjectedBug::IntentIsDropped) {
+    std::erase_if(entries, [](const Entry& item) { return !std::holds_alternative<Put>(item); });
   }
   return write(*ledger_, entries);
 }
 
-void CoordinatorLife::witness(const Entry& entry) {
+void CoordinatorProcess::record(const Entry& entry) {
   if (const auto* put = std::get_if<Put>(&entry)) {
     if (const FactUpdate* wipes = put->facts.find(fact::kDownWipesData)) {
-      data_is_given_up(wipes->value.has_value());
+      on_wipe(wipes->value.has_value());
     }
     const bool lowers = put->facts.find(fact::kSeqnoLoweredEpoch) != nullptr &&
                         put->facts.find(fact::kHighestSeqno) != nullptr;
-    if (lose_after_ && lowers) settled_for(*lose_after_);
+    if (lose_after_ && lowers) on_loss_accepted(*lose_after_);
     for (const FactUpdate& update : put->facts) {
       const FactRow row = encode_fact(update);
-      setting_.witness.looked_for_secrets({}, "the ledger's " + row.name, row.value);
+      env_.recorder.scan_for_secrets({}, "the ledger's " + row.name, row.value);
     }
   } else if (const auto* begin = std::get_if<Begin>(&entry)) {
-    if (setting_.trace.on()) {
+    if (env_.trace.enabled()) {
       const IntentRow row = encode_intent(begin->intent);
-      setting_.trace.say(kWho, "intent " + row.kind + " " + row.node + " " + row.params);
+      env_.trace.log(kTraceSource, "intent " + row.kind + " " + row.node + " " + row.params);
     }
     if (begin->intent.kind() == IntentKind::Permit) {
-      setting_.witness.permits.push_back(begin->intent.node);
-      ++setting_.witness.seen;
+      env_.recorder.permits.push_back(begin->intent.node);
+      ++env_.recorder.changes;
     }
     // Who comes back before that is asked where it stands, and nothing that it has is given up.
-    if (begin->intent.kind() == IntentKind::Bootstrap && leaves_out(ledger())) {
-      settled_for(ledger_->facts().find(fact::kHighestSeqno).value_or(0));
+    if (begin->intent.kind() == IntentKind::Bootstrap && recovery_excludes_nodes(ledger())) {
+      on_loss_accepted(ledger_->facts().find(fact::kHighestSeqno).value_or(0));
     }
   }
 }

@@ -27,20 +27,20 @@ namespace skep::sim {
 
 /// Where machines come from and how an agent gets onto one; answers at once, the life draws how
 /// long it took.
-class Supplier {
+class ProviderApi {
  public:
-  virtual ~Supplier() = default;
-  virtual Result<coordinator::Ground> prepare() = 0;
+  virtual ~ProviderApi() = default;
+  virtual Result<coordinator::ProviderEnvironment> prepare() = 0;
   virtual Result<std::vector<coordinator::Machine>> describe() = 0;
   virtual Result<coordinator::Machine> order(const NodeId& node) = 0;
   virtual Result<void> reachable(const NodeId& node) = 0;
-  virtual Result<coordinator::Enrolled> install(const NodeId& node,
-                                                const coordinator::Home& home) = 0;
+  virtual Result<coordinator::EnrollmentResult> install(const NodeId& node,
+                                                const coordinator::AgentEnrollment& home) = 0;
 };
 
-class CoordinatorLife {
+class CoordinatorProcess {
  public:
-  CoordinatorLife(Setting& setting, Network& network, Supplier& supplier,
+  CoordinatorProcess(Environment& env, Network& network, ProviderApi& provider,
                   coordinator::Config config);
 
   /// One command, or the service; nothing where one runs.
@@ -49,22 +49,22 @@ class CoordinatorLife {
   void change_settings();
   void use_xfs() { config_.disk.file_system = protocol::FileSystem::Xfs; }
   /// A typing mistake in skep.yaml: this node is called otherwise, for the length of one command.
-  void name_wrongly(const NodeId& node);
+  void misspell_node(const NodeId& node);
   /// A node is taken out of skep.yaml, and written there again some time later.
-  void take_out(const NodeId& node);
+  void remove_from_config(const NodeId& node);
   /// Another operator ends the command that runs, and wants the contrary.
-  void run_the_contrary();
+  void run_opposite_command();
   /// The state folder comes back from a backup, or is gone: a new one is begun.  Who is told by a
   /// command that it is not the ledger tries the other.
   void restore_backup();
   void lose_ledger();
   /// The machine of a node is to end: the ledger knows nothing of it any more.  False: it cannot be
   /// written.
-  bool forget(const NodeId& node);
+  bool forget_machine(const NodeId& node);
   /// `skep disk give`, between two commands.  False: the ledger does not have it.
   bool give_disk(const NodeId& node, const agent::Disk& disk);
   /// Somebody writes into skep.yaml which disk that is.
-  void name_disk(const NodeId& node, const std::string& device);
+  void configure_disk(const NodeId& node, const std::string& device);
   /// Ctrl-C.
   void interrupt();
   /// SIGKILL.
@@ -72,80 +72,80 @@ class CoordinatorLife {
   /// The power of its host fails; it is back before the next command.
   void cut_power();
   /// Somebody sets the computer's clock, or a time server does; deadlines know nothing of it.
-  void shift_clock(Duration by) { clock_offset_ += by; }
+  void shift_clock(Duration offset) { clock_offset_ += offset; }
   /// Of the computer, whichever ledger lies there.
   void fill_disk(bool full) {
-    home_->fill(full);
-    if (aside_ != nullptr) aside_->fill(full);
+    storage_->set_full(full);
+    if (other_storage_ != nullptr) other_storage_->set_full(full);
   }
-  bool runs() const { return core_ != nullptr; }
+  bool is_running() const { return core_ != nullptr; }
 
   /// How the last one ended by itself; nothing: none has, or another runs.
-  const std::optional<coordinator::View>& ended() const { return ended_; }
+  const std::optional<coordinator::View>& final_view() const { return final_view_; }
   coordinator::View view() const;
   /// What the last one was to do.
-  coordinator::Aim aim() const { return aim_; }
-  bool wiped() const { return wipes_; }
-  Tick began() const { return began_; }
+  coordinator::OperationKind operation() const { return operation_; }
+  bool wipes_data() const { return wipes_data_; }
+  Tick started_at() const { return started_at_; }
   /// What the last process knew to be written.
-  const coordinator::Ledger& ledger() const { return home_->truth(); }
+  const coordinator::Ledger& ledger() const { return storage_->acknowledged(); }
   const coordinator::Config& config() const { return config_; }
   /// By the last command, or the one that runs.
-  const coordinator::Config& as_read() const { return as_read_; }
+  const coordinator::Config& loaded_config() const { return loaded_config_; }
   /// No provider but a person.
-  bool own_hosts() const { return config_.provider == coordinator::ProviderKind::Hosts; }
-  const LedgerHome& home() const { return *home_; }
+  bool uses_hosts_provider() const { return config_.provider == coordinator::ProviderKind::Hosts; }
+  const LedgerStorage& storage() const { return *storage_; }
   /// No other ledger is in its place, nor was one since the last command that ended well.
-  bool ledger_is_right() const { return !strayed_; }
+  bool has_current_ledger() const { return !ledger_switched_; }
   /// Each of the two was tried several times, and each says that it is not the one: `skep adopt`.
-  bool neither_ledger_knows_all() const { return swaps_ >= kSwaps; }
+  bool are_both_ledgers_stale() const { return swaps_ >= kMaxLedgerSwaps; }
   /// What it was told to wipe is being wiped: rows are given up from here to the end of the `down`.
-  std::function<void(bool begins)> data_is_given_up = [](bool) {};
+  std::function<void(bool wiping)> on_wipe = [](bool) {};
   /// A recovery seeds without a member, or a person names a loss: what stands above is given up.
-  std::function<void(std::int64_t seqno)> settled_for = [](std::int64_t) {};
+  std::function<void(std::int64_t seqno)> on_loss_accepted = [](std::int64_t) {};
 
  private:
-  void feed(std::span<const coordinator::Event> events);
-  void feed(const coordinator::Event& event) { feed(std::span(&event, 1)); }
+  void dispatch(std::span<const coordinator::Event> events);
+  void dispatch(const coordinator::Event& event) { dispatch(std::span(&event, 1)); }
   /// As the loop does: what has come by its next turn is handed on together.
-  void collect(coordinator::Heard&& heard);
-  bool act(const coordinator::Act& act);
+  void enqueue(coordinator::MessageReceived&& received);
+  bool perform(const coordinator::Action& action);
   Result<void> save(std::vector<coordinator::Entry> entries);
-  void witness(const coordinator::Entry& entry);
-  bool keep(const std::function<Result<void>()>& write);
-  void end();
-  void witness(const protocol::Message& message);
-  void answer(Duration least, Duration most, std::function<coordinator::Event()> work);
-  void tock();
+  void record(const coordinator::Entry& entry);
+  bool write_ledger(const std::function<Result<void>()>& write);
+  void terminate();
+  void record(const protocol::Message& message);
+  void run_async(Duration min, Duration max, std::function<coordinator::Event()> work);
+  void schedule_tick();
   Now now() const;
 
-  Setting& setting_;
+  Environment& env_;
   Network& network_;
-  Supplier& supplier_;
-  void judge_ledger();
-  void take_ledger(std::unique_ptr<LedgerHome> other);
+  ProviderApi& provider_;
+  void choose_ledger();
+  void switch_ledger(std::unique_ptr<LedgerStorage> other);
 
   coordinator::Config config_;
-  coordinator::Config as_read_;
-  coordinator::Config applied_;  // by the last `up` or recovery: the service goes by it
-  std::optional<coordinator::NodeConfig> taken_out_;
-  std::unique_ptr<LedgerHome> home_;
+  coordinator::Config loaded_config_;
+  coordinator::Config applied_config_;  // by the last `up` or recovery: the service goes by it
+  std::optional<coordinator::NodeConfig> removed_node_;
+  std::unique_ptr<LedgerStorage> storage_;
   std::unique_ptr<coordinator::Ledger> ledger_;  // while a command runs
-  std::unique_ptr<LedgerHome> backup_;           // as it was some time ago
-  std::unique_ptr<LedgerHome> aside_;            // the other, while it is not known which is right
-  static constexpr int kSwaps = 12;
-  bool strayed_ = false;
+  std::unique_ptr<LedgerStorage> backup_;           // as it was some time ago
+  std::unique_ptr<LedgerStorage> other_storage_;            // the other, while it is not known which is right
+  static constexpr int kMaxLedgerSwaps = 12;
+  bool ledger_switched_ = false;
   int swaps_ = 0;  // since an `up` ended well
   std::unique_ptr<coordinator::Core> core_;
   std::string build_;  // of the program that runs it
-  std::optional<coordinator::View> ended_;
-  coordinator::Aim aim_ = coordinator::Aim::Up;
-  bool wipes_ = false;
+  std::optional<coordinator::View> final_view_;
+  coordinator::OperationKind operation_ = coordinator::OperationKind::Up;
+  bool wipes_data_ = false;
   std::optional<std::int64_t> lose_after_;
-  std::vector<coordinator::Event> collected_;
-  std::uint64_t life_ = 0;
-  std::uint64_t runs_ = 0;
-  Tick began_{};  // the last one
+  std::vector<coordinator::Event> inbox_;
+  std::uint64_t run_id_ = 0;
+  std::uint64_t command_count_ = 0;
+  Tick started_at_{};  // the last one
   Duration clock_offset_{0};
 };
 

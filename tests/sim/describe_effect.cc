@@ -4,32 +4,32 @@ namespace skep::sim {
 
 using namespace agent;
 
-std::string in_words(const Effect& effect) {
-  struct Words {
-    std::string operator()(const RunTool& one) const {
+std::string describe_effect(const Effect& effect) {
+  struct Visitor {
+    std::string operator()(const RunTool& e) const {
       std::string line = "run";
-      for (const std::string& word : one.argv) line += " " + word;
+      for (const std::string& argument : e.argv) line += " " + argument;
       return line;
     }
-    std::string operator()(const ReadFile& one) const { return "read " + one.path; }
-    std::string operator()(const ReplaceFile& one) const { return "write " + one.path; }
-    std::string operator()(const RemoveFile& one) const { return "remove " + one.path; }
-    std::string operator()(const MakeFolder& one) const { return "make " + one.path; }
-    std::string operator()(const ListFolder& one) const { return "list " + one.path; }
-    std::string operator()(const LookAtDisks&) const { return "look at the disks"; }
-    std::string operator()(const ProbeDisk& one) const { return "probe " + one.device; }
-    std::string operator()(const CallDocker& one) const { return one.method + " " + one.path; }
-    std::string operator()(const CallConsul& one) const { return one.method + " " + one.path; }
-    std::string operator()(const ChangeUnit& one) const {
+    std::string operator()(const ReadFile& e) const { return "read " + e.path; }
+    std::string operator()(const ReplaceFile& e) const { return "write " + e.path; }
+    std::string operator()(const RemoveFile& e) const { return "remove " + e.path; }
+    std::string operator()(const MakeDirectory& e) const { return "make " + e.path; }
+    std::string operator()(const ListDirectory& e) const { return "list " + e.path; }
+    std::string operator()(const ListDisks&) const { return "look at the disks"; }
+    std::string operator()(const ProbeDisk& e) const { return "probe " + e.device; }
+    std::string operator()(const CallDocker& e) const { return e.method + " " + e.path; }
+    std::string operator()(const CallConsul& e) const { return e.method + " " + e.path; }
+    std::string operator()(const ChangeUnit& e) const {
       constexpr const char* kVerbs[] = {"start", "stop", "restart", "enable", "disable", "reload"};
-      return kVerbs[static_cast<std::size_t>(one.verb)] + (" " + one.unit);
+      return kVerbs[static_cast<std::size_t>(e.verb)] + (" " + e.unit);
     }
-    std::string operator()(const LookAtUnit& one) const { return "look at " + one.unit; }
-    std::string operator()(const Dial& one) const { return "dial " + one.address; }
-    std::string operator()(const RunSql& one) const { return one.statements.back(); }
-    std::string operator()(const MakeKey& one) const { return "make key " + one.key_path; }
+    std::string operator()(const InspectUnit& e) const { return "look at " + e.unit; }
+    std::string operator()(const Dial& e) const { return "dial " + e.address; }
+    std::string operator()(const RunSql& e) const { return e.statements.back(); }
+    std::string operator()(const GenerateKey& e) const { return "make key " + e.key_path; }
   };
-  return std::visit(Words{}, effect);
+  return std::visit(Visitor{}, effect);
 }
 
 }  // namespace skep::sim

@@ -8,6 +8,6 @@
 
 namespace skep::sim {
 
-std::string in_words(const agent::Effect& effect);
+std::string describe_effect(const agent::Effect& effect);
 
 }  // namespace skep::sim

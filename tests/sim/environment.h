@@ -18,35 +18,35 @@
 namespace skep::sim {
 
 /// An image that skep.yaml may name, and that no registry has.
-inline constexpr const char* kImageOfNobody = "skep/mariadb:nobody";
+inline constexpr const char* kMissingImage = "skep/mariadb:nobody";
 
 /// Protections that a planted bug turns off, to prove that the checkers would see it.
-enum class Planted { None, BeginIsDropped, DiskLooksEmpty, DataLooksEmpty, PositionIsStale };
+enum class InjectedBug { None, IntentIsDropped, DiskLooksEmpty, DataLooksEmpty, PositionIsStale };
 
-struct Setting {
-  Setting(std::uint64_t seed, Tracing tracing, Planted bug, const Climate& climate)
-      : chance(seed), trace(tracing, queue), weather(draw_weather(chance, climate)), planted(bug) {}
-  Setting(const Setting&) = delete;
-  Setting& operator=(const Setting&) = delete;
+struct Environment {
+  Environment(std::uint64_t seed, Tracing tracing, InjectedBug bug, const FaultOptions& faults)
+      : rng(seed), trace(tracing, queue), profile(random_fault_profile(rng, faults)), injected_bug(bug) {}
+  Environment(const Environment&) = delete;
+  Environment& operator=(const Environment&) = delete;
 
-  Queue queue;
-  Chance chance;
+  EventQueue queue;
+  Rng rng;
   Trace trace;
-  Tally tally;
-  Weather weather;
-  Witness witness;
-  Planted planted;
-  std::set<NodeId> gone;          // machines that nobody can switch on
-  std::set<NodeId> vouched;       // hosts that a person has said are off, and keeps so
+  Statistics stats;
+  FaultProfile profile;
+  Recorder recorder;
+  InjectedBug injected_bug;
+  std::set<NodeId> unavailable;          // machines that nobody can switch on
+  std::set<NodeId> confirmed_off;       // hosts that a person has said are off, and keeps so
   std::string version = "0.1.0";  // of the operator's skep, and of the agents that it brings
 
-  bool storms() const { return weather.storms(queue.now()); }
-  bool is_early() const { return queue.now() < weather.begins; }
+  bool faults_active() const { return profile.faults_active(queue.now()); }
+  bool is_before_faults() const { return queue.now() < profile.faults_start; }
   /// A fault that comes once in so many times strikes here and now.
-  bool strikes(Fault fault) {
-    const std::uint64_t one_in = weather.rate(fault);
-    if (one_in == 0 || !storms() || is_early() || !chance.one_in(one_in)) return false;
-    ++tally.faults[std::string(name(fault))];
+  bool inject(Fault fault) {
+    const std::uint64_t one_in = profile.rate(fault);
+    if (one_in == 0 || !faults_active() || is_before_faults() || !rng.one_in(one_in)) return false;
+    ++stats.faults[std::string(fault_name(fault))];
     return true;
   }
 };

@@ -7,171 +7,171 @@ namespace skep::sim {
 
 using namespace std::chrono_literals;
 
-void Faults::plan() {
-  const auto cut_way = [this](Network::Way way) {
+void FaultInjector::start() {
+  const auto block_link = [this](Network::Direction direction) {
     // Not both among the arguments: compilers differ in which they draw first.
-    const Duration lasts = setting_.chance.between(1s, 30s);
-    world_.network.block(any_node(), way, lasts);
+    const Duration duration = env_.rng.between(1s, 30s);
+    targets_.network.block(random_node(), direction, duration);
   };
-  strike(Fault::AgentKilled, [this] { world_.agents.at(any_node())->kill(); });
-  strike(Fault::CoordinatorKilled, [this] { world_.coordinator.kill(); });
-  strike(Fault::CoordinatorPowerCut, [this] { world_.coordinator.cut_power(); });
-  strike(Fault::LedgerDiskFull, [this] {
-    world_.coordinator.fill_disk(true);
-    setting_.queue.after(setting_.chance.between(1s, 30s),
-                         [this] { world_.coordinator.fill_disk(false); });
+  schedule(Fault::AgentKilled, [this] { targets_.agents.at(random_node())->kill(); });
+  schedule(Fault::CoordinatorKilled, [this] { targets_.coordinator.kill(); });
+  schedule(Fault::CoordinatorPowerCut, [this] { targets_.coordinator.cut_power(); });
+  schedule(Fault::LedgerDiskFull, [this] {
+    targets_.coordinator.fill_disk(true);
+    env_.queue.after(env_.rng.between(1s, 30s),
+                         [this] { targets_.coordinator.fill_disk(false); });
   });
-  strike(Fault::Interrupted, [this] { world_.coordinator.interrupt(); });
-  strike(Fault::PowerCut, [this] { world_.cut_power(any_node()); });
-  strike(Fault::AllPowerCut, [this] {
-    for (const auto& [node, site] : world_.sites) world_.cut_power(node);
+  schedule(Fault::CommandInterrupted, [this] { targets_.coordinator.interrupt(); });
+  schedule(Fault::PowerCut, [this] { targets_.cut_power(random_node()); });
+  schedule(Fault::FullPowerCut, [this] {
+    for (const auto& [node, machine] : targets_.machines) targets_.cut_power(node);
   });
-  strike(Fault::ConnectionCut, [this] { world_.network.cut(any_node()); });
-  strike(Fault::WayToAgentCut, [=] { cut_way(Network::Way::ToAgent); });
-  strike(Fault::WayToCoordinatorCut, [=] { cut_way(Network::Way::ToCoordinator); });
-  strike(Fault::MembersParted, [this] { part_members(); });
-  strike(Fault::LeftBehind, [this] { leave_behind(); });
-  strike(Fault::MachinesGone, [this] { lose_machines(); });
-  strike(Fault::ClockJumps, [this] { jump_clock(); });
-  strike(Fault::DiskFull, [this] { fill_disk(any_site()); });
-  strike(Fault::StrangerSpeaks, [this] { let_a_stranger_speak(any_node()); });
-  strike(Fault::SettingsChanged, [this] { world_.coordinator.change_settings(); });
-  strike(Fault::DiskSlow, [this] { slow_disk(any_site()); });
-  strike(Fault::EngineHangs, [this] { any_site().hang_engine(); });
-  strike(Fault::WrongNodeNamed, [this] { world_.coordinator.name_wrongly(any_node()); });
-  strike(Fault::NodeTakenOut, [this] { world_.coordinator.take_out(any_node()); });
-  strike(Fault::SkepUpgraded,
-         [this] { setting_.version = setting_.version == "0.1.0" ? "0.1.1" : "0.1.0"; });
-  strike(Fault::SecondOperator, [this] { world_.coordinator.run_the_contrary(); });
-  strike(Fault::LedgerRestored, [this] { world_.coordinator.restore_backup(); });
-  strike(Fault::LedgerLost, [this] { world_.coordinator.lose_ledger(); });
-  strike(Fault::EditedByHand, [this] { any_site().edit_by_hand(); });
+  schedule(Fault::ConnectionCut, [this] { targets_.network.cut(random_node()); });
+  schedule(Fault::LinkToAgentCut, [=] { block_link(Network::Direction::ToAgent); });
+  schedule(Fault::LinkToCoordinatorCut, [=] { block_link(Network::Direction::ToCoordinator); });
+  schedule(Fault::NetworkPartition, [this] { partition_members(); });
+  schedule(Fault::LeftBehind, [this] { leave_behind(); });
+  schedule(Fault::MachinesGone, [this] { lose_machines(); });
+  schedule(Fault::ClockJumps, [this] { jump_clock(); });
+  schedule(Fault::DiskFull, [this] { fill_disk(random_machine()); });
+  schedule(Fault::ForeignCoordinator, [this] { send_foreign_spec(random_node()); });
+  schedule(Fault::SettingsChanged, [this] { targets_.coordinator.change_settings(); });
+  schedule(Fault::DiskSlow, [this] { slow_disk(random_machine()); });
+  schedule(Fault::EngineHangs, [this] { random_machine().hang_engine(); });
+  schedule(Fault::WrongNodeNamed, [this] { targets_.coordinator.misspell_node(random_node()); });
+  schedule(Fault::NodeTakenOut, [this] { targets_.coordinator.remove_from_config(random_node()); });
+  schedule(Fault::SkepUpgraded,
+         [this] { env_.version = env_.version == "0.1.0" ? "0.1.1" : "0.1.0"; });
+  schedule(Fault::SecondOperator, [this] { targets_.coordinator.run_opposite_command(); });
+  schedule(Fault::LedgerRestored, [this] { targets_.coordinator.restore_backup(); });
+  schedule(Fault::LedgerLost, [this] { targets_.coordinator.lose_ledger(); });
+  schedule(Fault::EditedByHand, [this] { random_machine().edit_by_hand(); });
 }
 
-void Faults::strike(Fault fault, std::function<void()> deed) {
-  const Duration mean(static_cast<Duration::rep>(setting_.weather.rate(fault)));
+void FaultInjector::schedule(Fault fault, std::function<void()> callback) {
+  const Duration mean(static_cast<Duration::rep>(env_.profile.rate(fault)));
   if (mean.count() == 0) return;
-  setting_.queue.after(setting_.chance.between(mean / 4, 2 * mean),
-                       [this, fault, deed = std::move(deed)] {
-                         if (!setting_.storms()) return;
-                         if (setting_.is_early()) return strike(fault, deed);
-                         ++setting_.tally.faults[std::string(name(fault))];
-                         deed();
-                         strike(fault, deed);
+  env_.queue.after(env_.rng.between(mean / 4, 2 * mean),
+                       [this, fault, callback = std::move(callback)] {
+                         if (!env_.faults_active()) return;
+                         if (env_.is_before_faults()) return schedule(fault, callback);
+                         ++env_.stats.faults[std::string(fault_name(fault))];
+                         callback();
+                         schedule(fault, callback);
                        });
 }
 
-NodeId Faults::any_node() {
-  const auto index = static_cast<std::ptrdiff_t>(setting_.chance.below(world_.sites.size()));
-  return std::next(world_.sites.begin(), index)->first;
+NodeId FaultInjector::random_node() {
+  const auto index = static_cast<std::ptrdiff_t>(env_.rng.below(targets_.machines.size()));
+  return std::next(targets_.machines.begin(), index)->first;
 }
 
-void Faults::part_members() {
-  if (!world_.cluster.links.whole()) return;
-  std::set<NodeId> apart{any_node()};
-  if (setting_.chance.percent(30)) apart.insert(any_node());
-  if (setting_.trace.on()) {
-    for (const NodeId& node : apart) setting_.trace.say(node.value, "is parted from the others");
+void FaultInjector::partition_members() {
+  if (!targets_.cluster.links.is_intact()) return;
+  std::set<NodeId> isolated{random_node()};
+  if (env_.rng.percent(30)) isolated.insert(random_node());
+  if (env_.trace.enabled()) {
+    for (const NodeId& node : isolated) env_.trace.log(node.value, "is parted from the others");
   }
-  world_.cluster.part(std::move(apart));
-  setting_.queue.after(setting_.chance.between(1s, 40s), [this] {
-    if (setting_.trace.on()) setting_.trace.say("links", "are whole again");
-    world_.cluster.part({});
+  targets_.cluster.partition(std::move(isolated));
+  env_.queue.after(env_.rng.between(1s, 40s), [this] {
+    if (env_.trace.enabled()) env_.trace.log("links", "are whole again");
+    targets_.cluster.partition({});
   });
 }
 
-void Faults::leave_behind() {
-  if (!world_.cluster.links.whole()) return;
-  const NodeId left = any_node();
-  if (setting_.trace.on()) setting_.trace.say(left.value, "is parted, to be left behind");
-  world_.cluster.part({left});
-  setting_.queue.after(setting_.chance.between(8s, 20s), [this, left] {
-    if (setting_.trace.on()) setting_.trace.say(left.value, "is back, and the others end");
-    for (const auto& [node, site] : world_.sites) {
-      if (node != left) world_.cluster.galera.end(node);
+void FaultInjector::leave_behind() {
+  if (!targets_.cluster.links.is_intact()) return;
+  const NodeId left = random_node();
+  if (env_.trace.enabled()) env_.trace.log(left.value, "is parted, to be left behind");
+  targets_.cluster.partition({left});
+  env_.queue.after(env_.rng.between(8s, 20s), [this, left] {
+    if (env_.trace.enabled()) env_.trace.log(left.value, "is back, and the others end");
+    for (const auto& [node, machine] : targets_.machines) {
+      if (node != left) targets_.cluster.galera.crash(node);
     }
-    world_.cluster.part({});
+    targets_.cluster.partition({});
   });
 }
 
 /// Somebody must decide whether the others go on without them.
-void Faults::lose_machines() {
-  if (!setting_.gone.empty() || world_.cluster.galera.told().empty()) return;
-  const std::size_t count = 1 + setting_.chance.below(world_.sites.size() - 1);
-  if (setting_.chance.percent(40)) return cut_machines_off(count);
-  while (setting_.gone.size() < count) setting_.gone.insert(any_node());
-  const bool others_run_on = setting_.chance.percent(30);
-  for (const auto& [node, site] : world_.sites) {
-    if (!others_run_on || setting_.gone.contains(node)) world_.cut_power(node);
+void FaultInjector::lose_machines() {
+  if (!env_.unavailable.empty() || targets_.cluster.galera.acknowledged().empty()) return;
+  const std::size_t count = 1 + env_.rng.below(targets_.machines.size() - 1);
+  if (env_.rng.percent(40)) return cut_machines_off(count);
+  while (env_.unavailable.size() < count) env_.unavailable.insert(random_node());
+  const bool others_stay_up = env_.rng.percent(30);
+  for (const auto& [node, machine] : targets_.machines) {
+    if (!others_stay_up || env_.unavailable.contains(node)) targets_.cut_power(node);
   }
-  for (const NodeId& node : setting_.gone) {
-    if (setting_.trace.on()) setting_.trace.say(node.value, "does not come back");
-    setting_.queue.after(setting_.chance.between(60s, 400s), [this, node] {
-      setting_.gone.erase(node);
-      world_.switch_on(node);
+  for (const NodeId& node : env_.unavailable) {
+    if (env_.trace.enabled()) env_.trace.log(node.value, "does not come back");
+    env_.queue.after(env_.rng.between(60s, 400s), [this, node] {
+      env_.unavailable.erase(node);
+      targets_.switch_on(node);
     });
   }
 }
 
 /// They run on, and may serve among themselves.
-void Faults::cut_machines_off(std::size_t count) {
-  if (!cut_off_.empty() || !world_.cluster.links.whole()) return;
-  while (cut_off_.size() < count) cut_off_.insert(any_node());
-  const Duration lasts = setting_.chance.between(60s, 400s);
-  world_.cluster.part(cut_off_);
-  for (const auto& [node, site] : world_.sites) {
+void FaultInjector::cut_machines_off(std::size_t count) {
+  if (!cut_off_.empty() || !targets_.cluster.links.is_intact()) return;
+  while (cut_off_.size() < count) cut_off_.insert(random_node());
+  const Duration duration = env_.rng.between(60s, 400s);
+  targets_.cluster.partition(cut_off_);
+  for (const auto& [node, machine] : targets_.machines) {
     if (!cut_off_.contains(node)) {
-      world_.cut_power(node);
+      targets_.cut_power(node);
       continue;
     }
-    if (setting_.trace.on()) setting_.trace.say(node.value, "is cut off from everybody");
-    world_.network.block(node, Network::Way::ToAgent, lasts);
-    world_.network.block(node, Network::Way::ToCoordinator, lasts);
+    if (env_.trace.enabled()) env_.trace.log(node.value, "is cut off from everybody");
+    targets_.network.block(node, Network::Direction::ToAgent, duration);
+    targets_.network.block(node, Network::Direction::ToCoordinator, duration);
   }
-  setting_.queue.after(lasts, [this] {
-    world_.cluster.part({});
+  env_.queue.after(duration, [this] {
+    targets_.cluster.partition({});
     for (const NodeId& node : std::exchange(cut_off_, {})) {
-      setting_.gone.erase(node);
-      world_.switch_on(node);
+      env_.unavailable.erase(node);
+      targets_.switch_on(node);
     }
   });
 }
 
 /// Of a node, or of the computer on which commands run.
-void Faults::jump_clock() {
-  std::function<void(Duration)> shift = [this](Duration by) { world_.coordinator.shift_clock(by); };
-  if (setting_.chance.percent(70)) {
-    shift = [&site = any_site()](Duration by) { site.shift_clock(by); };
+void FaultInjector::jump_clock() {
+  std::function<void(Duration)> shift = [this](Duration offset) { targets_.coordinator.shift_clock(offset); };
+  if (env_.rng.percent(70)) {
+    shift = [&machine = random_machine()](Duration offset) { machine.shift_clock(offset); };
   }
-  const Duration jump = setting_.chance.between(-3600s, 3600s);
+  const Duration jump = env_.rng.between(-3600s, 3600s);
   shift(jump);
-  setting_.queue.after(setting_.chance.between(1s, 60s), [shift, jump] { shift(-jump); });
+  env_.queue.after(env_.rng.between(1s, 60s), [shift, jump] { shift(-jump); });
 }
 
-void Faults::fill_disk(Site& site) {
-  site.fill_disk(true);
-  setting_.queue.after(setting_.chance.between(1s, 30s), [&site] { site.fill_disk(false); });
+void FaultInjector::fill_disk(SimMachine& machine) {
+  machine.fill_disk(true);
+  env_.queue.after(env_.rng.between(1s, 30s), [&machine] { machine.fill_disk(false); });
 }
 
-void Faults::slow_disk(Site& site) {
-  site.slow_disk(true);
-  setting_.queue.after(setting_.chance.between(1s, 40s), [&site] { site.slow_disk(false); });
+void FaultInjector::slow_disk(SimMachine& machine) {
+  machine.slow_disk(true);
+  env_.queue.after(env_.rng.between(1s, 40s), [&machine] { machine.slow_disk(false); });
 }
 
 /// Another copy of the ledger, or an older one, wants the node's layers off and its data gone.
-void Faults::let_a_stranger_speak(const NodeId& node) {
-  AgentLife& agent = *world_.agents.at(node);
+void FaultInjector::send_foreign_spec(const NodeId& node) {
+  AgentProcess& agent = *targets_.agents.at(node);
   const auto& last = agent.last_assigned();
   // A node that belongs to nobody yet obeys whoever its installer let in.
-  if (!last || agent.kept() == nullptr || agent.kept()->cluster.empty()) return;
+  if (!last || agent.persistent_state() == nullptr || agent.persistent_state()->cluster.empty()) return;
   protocol::Assign assign = *last;
-  if (setting_.chance.percent(50)) --assign.term;
+  if (env_.rng.percent(50)) --assign.term;
   assign.instance = InstanceId("00000000000000ff");
-  if (setting_.chance.percent(20)) assign.spec.cluster = ClusterId("00000000000c1aff");
-  assign.goal += setting_.chance.below(100);
+  if (env_.rng.percent(20)) assign.spec.cluster = ClusterId("00000000000c1aff");
+  assign.generation += env_.rng.below(100);
   assign.spec.down = true;
   assign.spec.wipe_data = true;
-  agent.hear_stranger(assign);
+  agent.receive_foreign_spec(assign);
 }
 
 }  // namespace skep::sim

@@ -9,44 +9,44 @@
 
 #include "tests/sim/agent_process.h"
 #include "tests/sim/coordinator_process.h"
-#include "tests/sim/node.h"
+#include "tests/sim/sim_machine.h"
 
 namespace skep::sim {
 
-class Faults {
+class FaultInjector {
  public:
   /// Everything outlives it.
-  struct World {
+  struct Targets {
     Network& network;
     Cluster& cluster;
-    std::map<NodeId, std::unique_ptr<Site>>& sites;
-    std::map<NodeId, std::unique_ptr<AgentLife>>& agents;
-    CoordinatorLife& coordinator;
+    std::map<NodeId, std::unique_ptr<SimMachine>>& machines;
+    std::map<NodeId, std::unique_ptr<AgentProcess>>& agents;
+    CoordinatorProcess& coordinator;
     std::function<void(const NodeId&)> cut_power;
     std::function<void(const NodeId&)> switch_on;
   };
 
-  Faults(Setting& setting, World world) : setting_(setting), world_(std::move(world)) {}
+  FaultInjector(Environment& env, Targets targets) : env_(env), targets_(std::move(targets)) {}
 
-  void plan();
+  void start();
   /// Machines that run, and that nobody hears for a long time.
   const std::set<NodeId>& cut_off() const { return cut_off_; }
 
  private:
-  void strike(Fault fault, std::function<void()> deed);
-  NodeId any_node();
-  Site& any_site() { return *world_.sites.at(any_node()); }
-  void part_members();
+  void schedule(Fault fault, std::function<void()> callback);
+  NodeId random_node();
+  SimMachine& random_machine() { return *targets_.machines.at(random_node()); }
+  void partition_members();
   void leave_behind();
   void lose_machines();
   void cut_machines_off(std::size_t count);
   void jump_clock();
-  void fill_disk(Site& site);
-  void slow_disk(Site& site);
-  void let_a_stranger_speak(const NodeId& node);
+  void fill_disk(SimMachine& machine);
+  void slow_disk(SimMachine& machine);
+  void send_foreign_spec(const NodeId& node);
 
-  Setting& setting_;
-  World world_;
+  Environment& env_;
+  Targets targets_;
   std::set<NodeId> cut_off_;
 };
 

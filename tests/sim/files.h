@@ -17,7 +17,7 @@ class Files {
   virtual void write(const std::string& path, const std::string& text) = 0;
   virtual void remove(const std::string& path) = 0;  // with everything below it
   /// Names in the folder; nothing: no such folder.
-  virtual std::optional<std::vector<std::string>> list(const std::string& folder) const = 0;
+  virtual std::optional<std::vector<std::string>> list(const std::string& directory) const = 0;
 };
 
 }  // namespace skep::sim

@@ -14,25 +14,25 @@ namespace skep::sim {
 
 class Links {
  public:
-  bool joined(const NodeId& a, const NodeId& b) const {
-    return apart_.contains(a) == apart_.contains(b);
+  bool connected(const NodeId& a, const NodeId& b) const {
+    return isolated_.contains(a) == isolated_.contains(b);
   }
   /// Parts these from all others; nobody: the links are whole again.
-  void part(std::set<NodeId> apart) { apart_ = std::move(apart); }
-  bool whole() const { return apart_.empty() && frozen_.empty(); }
-  const std::set<NodeId>& apart() const { return apart_; }
+  void partition(std::set<NodeId> isolated) { isolated_ = std::move(isolated); }
+  bool is_intact() const { return isolated_.empty() && frozen_.empty(); }
+  const std::set<NodeId>& isolated() const { return isolated_; }
 
   /// Whose member somebody has frozen: it hears none of the others, and they not it.  Nobody: it
   /// goes on.
   void freeze(const NodeId& node) { frozen_ = node; }
   bool is_frozen(const NodeId& node) const { return !frozen_.empty() && node == frozen_; }
   /// Of members.
-  bool hear(const NodeId& a, const NodeId& b) const {
-    return joined(a, b) && (a == b || (!is_frozen(a) && !is_frozen(b)));
+  bool members_connected(const NodeId& a, const NodeId& b) const {
+    return connected(a, b) && (a == b || (!is_frozen(a) && !is_frozen(b)));
   }
 
  private:
-  std::set<NodeId> apart_;
+  std::set<NodeId> isolated_;
   NodeId frozen_;
 };
 

@@ -28,7 +28,7 @@ int replay(const CommandLine& command) {
   Options options = command.options;
   if (command.trace) options.tracing = Tracing::Print;
   const RunResult result = World(options).run();
-  print(result.tally);
+  print(result.stats);
   if (result.violation) {
     print_violation(options, *result.violation);
     return 1;
@@ -39,13 +39,13 @@ int replay(const CommandLine& command) {
 
 void print_failure(const Options& options, const Violation& violation, bool may_shrink) {
   // Shrinking repeats the run dozens of times, which is too slow with --fault-minutes.
-  Options shown = may_shrink && options.climate.storm == 0 ? shrink(options, violation) : options;
-  shown.tracing = Tracing::Last;
+  Options shown = may_shrink && options.faults.fault_minutes == 0 ? shrink(options, violation) : options;
+  shown.tracing = Tracing::Tail;
   const RunResult result = World(shown).run();
-  for (const std::string& line : result.last) std::puts(line.c_str());
+  for (const std::string& line : result.trace_tail) std::puts(line.c_str());
   print_violation(options, violation);
   std::printf("  replay: sim %s --trace\n", to_arguments(options).c_str());
-  if (shown.climate.calm != options.climate.calm) {
+  if (shown.faults.disabled != options.faults.disabled) {
     std::printf("  simplified, as shown above: sim %s --trace\n", to_arguments(shown).c_str());
   }
 }
@@ -89,14 +89,14 @@ int simulate(CommandLine command) {
   for (const FailedRun& run : result.failures) {
     print_failure(batch->runs[run.index], run.violation, &run == result.failures.data());
   }
-  print(result.tally);
+  print(result.stats);
   std::printf("%.1f runs per second\n",
-              static_cast<double>(result.tally.histories) / elapsed.count());
-  std::vector<std::string> problems = coverage_gaps(result.tally, command);
+              static_cast<double>(result.stats.runs) / elapsed.count());
+  std::vector<std::string> problems = coverage_gaps(result.stats, command);
   if (result.worker_crashed) problems.emplace_back("a worker crashed");
   for (const std::string& problem : problems) std::printf("FAILED %s\n", problem.c_str());
   const std::size_t failed = result.failures.size() + problems.size();
-  std::printf("%" PRIu64 " passed, %zu failed\n", result.tally.histories - result.failures.size(),
+  std::printf("%" PRIu64 " passed, %zu failed\n", result.stats.runs - result.failures.size(),
               failed);
   return failed == 0 ? 0 : 1;
 }

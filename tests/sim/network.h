@@ -22,62 +22,62 @@
 namespace skep::sim {
 
 /// One end of a connection; given by whoever lives there now.
-struct End {
+struct Peer {
   std::string build;                   // "0.1.0"
-  std::function<void()> connected;     // agents only
-  std::function<void()> disconnected;  // agents only
-  std::function<void(const NodeId& from, std::uint64_t sequence, protocol::Message&&)> heard;
+  std::function<void()> on_connected;     // agents only
+  std::function<void()> on_disconnected;  // agents only
+  std::function<void(const NodeId& from, std::uint64_t sequence, protocol::Message&&)> on_message;
 };
 
 class Network {
  public:
-  enum class Way { ToAgent, ToCoordinator };
+  enum class Direction { ToAgent, ToCoordinator };
 
-  explicit Network(Setting& setting) : setting_(setting) {}
+  explicit Network(Environment& env) : env_(env) {}
 
   /// The coordinator listens, to whom it admitted before, too; all is gone with
   /// forget_coordinator().
-  void listen(End end);
+  void listen(Peer peer);
   void admit(const NodeId& node, const std::string& key);
-  void forget_coordinator();
+  void stop_listening();
 
   /// An agent dials with its key until it hangs up.
-  void dial(const NodeId& node, const std::string& key, End end);
+  void dial(const NodeId& node, const std::string& key, Peer peer);
   void hang_up(const NodeId& node);
 
   void to_agent(const NodeId& node, const protocol::Message& message);
   void to_coordinator(const NodeId& node, const protocol::Message& message);
 
   /// Nothing passes this way for so long; heartbeats break the connection meanwhile.
-  void block(const NodeId& node, Way way, Duration time);
+  void block(const NodeId& node, Direction direction, Duration time);
   /// The connection breaks; the agent dials again.
   void cut(const NodeId& node);
 
  private:
-  struct Line {
-    End agent;
+  struct Connection {
+    Peer agent;
     std::string key;
-    bool dialling = false;
+    bool dialing = false;
     bool up = false;
-    std::uint64_t life = 0;         // of this connection; what is under way in a former one is gone
-    std::array<Tick, 2> said{};     // when the last message of a way was sent
-    std::array<Tick, 2> last{};     // and when it arrives
-    std::array<Tick, 2> blocked{};  // until then
+    std::uint64_t session = 0;         // of this connection; what is under way in a former one is gone
+    std::array<Tick, 2> last_sent{};     // when the last message of a way was sent
+    std::array<Tick, 2> last_arrival{};     // and when it arrives
+    std::array<Tick, 2> blocked_until{};  // until then
   };
 
   void try_to_connect(const NodeId& node);
-  void break_line(Line& line);
-  bool is_blocked(const Line& line) const;
-  using Lines = std::map<NodeId, Line>;
-  std::string written(const Line& line, Way way, const protocol::Message& message);
-  void carry(const NodeId& node, Way way, const protocol::Message& message);
-  void arrive(Lines::value_type& node, Way way, const std::string& bytes);
+  void disconnect(Connection& connection);
+  bool is_blocked(const Connection& connection) const;
+  using Connections = std::map<NodeId, Connection>;
+  std::string serialize(const Connection& connection, Direction direction, const protocol::Message& message);
+  void transmit(const NodeId& node, Direction direction, const protocol::Message& message);
+  void arrive(Connections::value_type& node, Direction direction, const std::string& bytes);
 
-  Setting& setting_;
-  End coordinator_;
+  Environment& env_;
+  Peer coordinator_;
   bool listening_ = false;
   std::map<NodeId, std::string> admitted_;
-  Lines lines_;
+  Connections connections_;
   std::uint64_t sequence_ = 0;
 };
 

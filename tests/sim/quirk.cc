@@ -2,12 +2,12 @@
 
 namespace skep::sim {
 
-const std::vector<Legacy>& legacies() {
-  static const std::vector<Legacy> kAll = [] {
-    std::vector<Legacy> all;
-    for (const std::span<const Legacy> some :
-         {legacies_of_hosts(), legacies_of_disks(), legacies_of_engines()}) {
-      all.insert(all.end(), some.begin(), some.end());
+const std::vector<Quirk>& initial_quirks() {
+  static const std::vector<Quirk> kAll = [] {
+    std::vector<Quirk> all;
+    for (const std::span<const Quirk> group :
+         {host_quirks(), disk_quirks(), docker_quirks()}) {
+      all.insert(all.end(), group.begin(), group.end());
     }
     return all;
   }();

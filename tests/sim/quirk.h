@@ -15,35 +15,35 @@
 
 namespace skep::sim {
 
-struct Estate {
+struct QuirkTarget {
   HostModel& host;
   fakes::FakeDocker& engine;
 };
 
-struct Legacy {
+struct Quirk {
   std::string_view name;
-  void (*lay)(const Estate&);
+  void (*apply)(const QuirkTarget&);
   /// The operator calls `clear` once Skep reports one of these. Empty if Skep must cope by itself.
   std::vector<Reason> reasons;
-  void (*clear)(const Estate&);
+  void (*fix)(const QuirkTarget&);
   /// He does it as often as it is said: a ledger may have been lost that knew of it.
-  bool again = false;
+  bool repeat_fix = false;
   /// What stands behind it, and is said only then; it was laid with it.
-  const Legacy* then = nullptr;
+  const Quirk* next = nullptr;
 };
 
 /// Of its own system and programs.
-std::span<const Legacy> legacies_of_hosts();
+std::span<const Quirk> host_quirks();
 /// Of the engine, and what runs in it.
-std::span<const Legacy> legacies_of_engines();
+std::span<const Quirk> docker_quirks();
 
 /// Of its disks.
-std::span<const Legacy> legacies_of_disks();
+std::span<const Quirk> disk_quirks();
 
 /// All kinds.
-const std::vector<Legacy>& legacies();
+const std::vector<Quirk>& initial_quirks();
 
 /// What somebody does on a host that runs; cleared away in the same way.
-std::span<const Legacy> mishaps();
+std::span<const Quirk> runtime_quirks();
 
 }  // namespace skep::sim

@@ -11,21 +11,21 @@ namespace {
 using agent::Claim;
 using agent::Progress;
 
-constexpr const char* kOther = "/dev/vdc";
-constexpr const char* kTag = "skep.cluster=00000000000c1a57";  // of the cluster that is brought up
+constexpr const char* kSecondDevice = "/dev/vdc";
+constexpr const char* kOwnClusterTag = "skep.cluster=00000000000c1a57";  // of the cluster that is brought up
 
-fakes::FakeDisk& disk_of(const Estate& estate) {
-  return estate.host.disks().disks.at(kSpare);
+fakes::FakeDisk& spare_disk(const QuirkTarget& target) {
+  return target.host.disks().disks.at(kSpareDevice);
 }
 
-void put_backup(const Estate& estate) {
-  disk_of(estate).content.signatures = {{.type = "xfs", .label = "backup", .uuid = "7d0d"}};
-  disk_of(estate).content.first_nonzero = 0;
-  estate.host.keep_disk(kSpare);
+void put_backup(const QuirkTarget& target) {
+  spare_disk(target).content.signatures = {{.type = "xfs", .label = "backup", .uuid = "7d0d"}};
+  spare_disk(target).content.first_nonzero = 0;
+  target.host.protect_disk(kSpareDevice);
 }
 
 /// One partition over the whole of it, as Skep itself makes it.
-std::string table_on(const std::string& device, Bytes size) {
+std::string partition_table(const std::string& device, Bytes size) {
   Claim claim;
   claim.size = size;
   const auto plan = agent::partition::plan_for(claim, Bytes{512});
@@ -35,11 +35,11 @@ std::string table_on(const std::string& device, Bytes size) {
 }
 
 /// As a cluster left it whose machine this disk was in.
-void put_group(const Estate& estate, const std::string& device, const std::string& tag) {
-  fakes::FakeDisks& disks = estate.host.disks();
+void put_volume_group(const QuirkTarget& target, const std::string& device, const std::string& tag) {
+  fakes::FakeDisks& disks = target.host.disks();
   fakes::FakeDisk& disk = disks.disks.at(device);
   const std::string partition = agent::first_partition(device);
-  disk.table = table_on(device, disk.content.size);
+  disk.table = partition_table(device, disk.content.size);
   disk.content.signatures = {{.type = "dos", .partition_table = true}};
   disk.content.first_nonzero = 440;
   disk.partitions = {partition};
@@ -58,35 +58,35 @@ void put_group(const Estate& estate, const std::string& device, const std::strin
         .uuid = "old-" + volume};
   }
   disks.active.insert(agent::kVolumeGroup);
-  estate.host.keep_disk(device);
+  target.host.protect_disk(device);
 }
 
-void put_claim_of_others(const Estate& estate) {
+void put_foreign_claim(const QuirkTarget& target) {
   Claim claim;
   claim.cluster = ClusterId("00000000000bee5");
   claim.node = NodeId("old1");
-  claim.serial = disk_of(estate).serial;
-  claim.bus = disk_of(estate).bus;
-  claim.size = disk_of(estate).content.size;
-  claim.steps[agent::kPartitionStep] = claim.steps[agent::kPhysicalStep] = Progress::Made;
-  estate.host.files().write(agent::kClaimPath, agent::write_claim(claim));
+  claim.serial = spare_disk(target).serial;
+  claim.bus = spare_disk(target).bus;
+  claim.size = spare_disk(target).content.size;
+  claim.steps[agent::kPartitionStep] = claim.steps[agent::kPhysicalStep] = Progress::Done;
+  target.host.files().write(agent::kClaimPath, agent::encode_claim(claim));
 }
 
-void free_and_give(const Estate& estate) {
+void deactivate_and_give(const QuirkTarget& target) {
   // `vgchange --activate n`, which leaves alone what is mounted.
-  for (const auto& [name, group] : estate.host.disks().groups) {
-    if (group.device.starts_with(kSpare)) estate.host.disks().active.erase(name);
+  for (const auto& [name, group] : target.host.disks().groups) {
+    if (group.device.starts_with(kSpareDevice)) target.host.disks().active.erase(name);
   }
-  estate.host.offer_disk(kSpare);
+  target.host.offer_disk(kSpareDevice);
 }
 
-void empty_and_give(const Estate& estate) {
-  estate.host.empty_disk(kSpare);
-  estate.host.offer_disk(kSpare);
+void empty_and_give(const QuirkTarget& target) {
+  target.host.empty_disk(kSpareDevice);
+  target.host.offer_disk(kSpareDevice);
 }
 
-void call_otherwise(const Estate& estate) {
-  estate.host.disks().rename_group(agent::kVolumeGroup, "skep-old");
+void rename_volume_group(const QuirkTarget& target) {
+  target.host.disks().rename_group(agent::kVolumeGroup, "skep-old");
 }
 
 /// The reasons whose fix is to empty a disk or to run `skep disk give`. Which one Skep reports
@@ -97,166 +97,166 @@ const std::vector kDiskMustBeGiven{Reason::NoUsableDisk,       Reason::GivenDisk
                                    Reason::PartitionLost,      Reason::PhysicalVolumeLost,
                                    Reason::ForeignVolumeGroup, Reason::FileSystemLost};
 
-const Legacy kFormerDisk{
+const Quirk kFormerDisk{
     .name = "a disk of a former cluster",
-    .lay = [](const Estate& estate) { put_group(estate, kSpare, "skep.cluster=00000000000bee5"); },
+    .apply = [](const QuirkTarget& target) { put_volume_group(target, kSpareDevice, "skep.cluster=00000000000bee5"); },
     .reasons = kDiskMustBeGiven,
-    .clear = free_and_give,
-    .again = true};
+    .fix = deactivate_and_give,
+    .repeat_fix = true};
 
 // clang-format off
-const std::array kOfDisks{
+const std::array kDiskQuirks{
     kFormerDisk,
-    Legacy{.name = "a former cluster's disk and claim",
-           .lay = [](const Estate& estate) { kFormerDisk.lay(estate); put_claim_of_others(estate); },
+    Quirk{.name = "a former cluster's disk and claim",
+           .apply = [](const QuirkTarget& target) { kFormerDisk.apply(target); put_foreign_claim(target); },
            .reasons = {Reason::DiskClaimedByOtherCluster},
-           .clear = [](const Estate& estate) { estate.host.files().remove(agent::kClaimPath); },
-           .then = &kFormerDisk},
-    Legacy{.name = "a backup that may go",
-           .lay = put_backup,
+           .fix = [](const QuirkTarget& target) { target.host.files().remove(agent::kClaimPath); },
+           .next = &kFormerDisk},
+    Quirk{.name = "a backup that may go",
+           .apply = put_backup,
            .reasons = kDiskMustBeGiven,
-           .clear = [](const Estate& estate) { estate.host.offer_disk(kSpare); },
-           .again = true},
-    Legacy{.name = "a backup that may go, on a disk without a serial",
-           .lay = [](const Estate& estate) { disk_of(estate).serial.clear(); put_backup(estate); },
+           .fix = [](const QuirkTarget& target) { target.host.offer_disk(kSpareDevice); },
+           .repeat_fix = true},
+    Quirk{.name = "a backup that may go, on a disk without a serial",
+           .apply = [](const QuirkTarget& target) { spare_disk(target).serial.clear(); put_backup(target); },
            .reasons = kDiskMustBeGiven,
-           .clear = [](const Estate& estate) { estate.host.empty_disk(kSpare); }},
-    Legacy{.name = "two empty disks, of which one is named",
-           .lay = [](const Estate& estate) { estate.host.disks().add(kOther, gib(8), "SK-2"); },
+           .fix = [](const QuirkTarget& target) { target.host.empty_disk(kSpareDevice); }},
+    Quirk{.name = "two empty disks, of which one is named",
+           .apply = [](const QuirkTarget& target) { target.host.disks().add(kSecondDevice, gib(8), "SK-2"); },
            .reasons = {Reason::AmbiguousDisk},
-           .clear = [](const Estate& estate) { estate.host.named_disk = kOther; }},
-    Legacy{.name = "two empty disks, of which one is given",
-           .lay = [](const Estate& estate) { estate.host.disks().add(kOther, gib(8), "SK-2"); },
+           .fix = [](const QuirkTarget& target) { target.host.configured_disk = kSecondDevice; }},
+    Quirk{.name = "two empty disks, of which one is given",
+           .apply = [](const QuirkTarget& target) { target.host.disks().add(kSecondDevice, gib(8), "SK-2"); },
            .reasons = {Reason::AmbiguousDisk},
-           .clear = [](const Estate& estate) { estate.host.offer_disk(kOther); },
-           .again = true},
-    Legacy{.name = "another cluster's volume group on another disk",
-           .lay = [](const Estate& estate) {
-             estate.host.disks().add(kOther, gib(8), "SK-2");
-             put_group(estate, kOther, "skep.cluster=00000000000bee5");
+           .fix = [](const QuirkTarget& target) { target.host.offer_disk(kSecondDevice); },
+           .repeat_fix = true},
+    Quirk{.name = "another cluster's volume group on another disk",
+           .apply = [](const QuirkTarget& target) {
+             target.host.disks().add(kSecondDevice, gib(8), "SK-2");
+             put_volume_group(target, kSecondDevice, "skep.cluster=00000000000bee5");
            },
            .reasons = {Reason::VolumeGroupNameConflict},
-           .clear = call_otherwise},
-    Legacy{.name = "its own former volume group on another disk",
-           .lay = [](const Estate& estate) {
-             estate.host.disks().add(kOther, gib(8), "SK-2");
-             put_group(estate, kOther, kTag);
+           .fix = rename_volume_group},
+    Quirk{.name = "its own former volume group on another disk",
+           .apply = [](const QuirkTarget& target) {
+             target.host.disks().add(kSecondDevice, gib(8), "SK-2");
+             put_volume_group(target, kSecondDevice, kOwnClusterTag);
            },
            .reasons = {Reason::VolumeGroupNameConflict},
-           .clear = call_otherwise},
-    Legacy{.name = "a disk without a serial",
-           .lay = [](const Estate& estate) { disk_of(estate).serial.clear(); }},
-    Legacy{.name = "a disk of 3 TiB",
-           .lay = [](const Estate& estate) { disk_of(estate).content.size = gib(3072); }},
-    Legacy{.name = "a kernel that must be told of partitions",
-           .lay = [](const Estate& estate) { estate.host.disks().parses_partitions = false; }},
-    Legacy{.name = "a slow udev",
-           .lay = [](const Estate& estate) { estate.host.disks().names_late = true; }},
-    Legacy{.name = "somebody who mounts the disk once it is claimed",
-           .lay = [](const Estate& estate) {
-             estate.host.later = [](HostModel& host, const Claim&) {
-               return host.disks().disks.at(kSpare).in_use = true;
+           .fix = rename_volume_group},
+    Quirk{.name = "a disk without a serial",
+           .apply = [](const QuirkTarget& target) { spare_disk(target).serial.clear(); }},
+    Quirk{.name = "a disk of 3 TiB",
+           .apply = [](const QuirkTarget& target) { spare_disk(target).content.size = gib(3072); }},
+    Quirk{.name = "a kernel that must be told of partitions",
+           .apply = [](const QuirkTarget& target) { target.host.disks().parses_partitions = false; }},
+    Quirk{.name = "a slow udev",
+           .apply = [](const QuirkTarget& target) { target.host.disks().delays_device_nodes = true; }},
+    Quirk{.name = "somebody who mounts the disk once it is claimed",
+           .apply = [](const QuirkTarget& target) {
+             target.host.on_claim = [](HostModel& host, const Claim&) {
+               return host.disks().disks.at(kSpareDevice).in_use = true;
              };
            },
            .reasons = {Reason::DeviceInUse, Reason::NoUsableDisk},
-           .clear = [](const Estate& estate) { disk_of(estate).in_use = false; }},
-    Legacy{.name = "somebody who removes the partition",
-           .lay = [](const Estate& estate) {
-             estate.host.later = [](HostModel& host, const Claim& claim) {
-               if (claim.step(agent::kPartitionStep) != Progress::Made) return false;
-               fakes::FakeDisk& disk = host.disks().disks.at(kSpare);
+           .fix = [](const QuirkTarget& target) { spare_disk(target).in_use = false; }},
+    Quirk{.name = "somebody who removes the partition",
+           .apply = [](const QuirkTarget& target) {
+             target.host.on_claim = [](HostModel& host, const Claim& claim) {
+               if (claim.step(agent::kPartitionStep) != Progress::Done) return false;
+               fakes::FakeDisk& disk = host.disks().disks.at(kSpareDevice);
                disk.table = "label: dos\n";
                disk.partitions.clear();
-               host.keep_disk(kSpare);
+               host.protect_disk(kSpareDevice);
                return true;
              };
            },
            .reasons = kDiskMustBeGiven,
-           .clear = empty_and_give,
-           .again = true},
-    Legacy{.name = "somebody who puts another disk in its place",
-           .lay = [](const Estate& estate) {
-             estate.host.later = [](HostModel& host, const Claim& claim) {
-               if (!claim.anything_made()) return false;
+           .fix = empty_and_give,
+           .repeat_fix = true},
+    Quirk{.name = "somebody who puts another disk in its place",
+           .apply = [](const QuirkTarget& target) {
+             target.host.on_claim = [](HostModel& host, const Claim& claim) {
+               if (!claim.has_completed_step()) return false;
                // What it held is gone with it.
-               host.keep_disk(kSpare);
-               host.empty_disk(kSpare);
-               host.disks().disks.erase(kSpare);
-               auto& content = host.disks().add(kSpare, gib(8), "SK-3").content;
+               host.protect_disk(kSpareDevice);
+               host.empty_disk(kSpareDevice);
+               host.disks().disks.erase(kSpareDevice);
+               auto& content = host.disks().add(kSpareDevice, gib(8), "SK-3").content;
                content.signatures = {{.type = "ext4", .label = "mine", .uuid = "7d0f"}};
                content.first_nonzero = 1080;
-               host.keep_disk(kSpare);
+               host.protect_disk(kSpareDevice);
                return true;
              };
            },
            .reasons = kDiskMustBeGiven,
-           .clear = [](const Estate& estate) { estate.host.offer_disk(kSpare); },
-           .again = true},
-    Legacy{.name = "somebody who writes over the physical volume",
-           .lay = [](const Estate& estate) {
-             estate.host.later = [](HostModel& host, const Claim& claim) {
-               if (claim.step(agent::kPhysicalStep) != Progress::Made) return false;
-               const std::string partition = agent::first_partition(kSpare);
+           .fix = [](const QuirkTarget& target) { target.host.offer_disk(kSpareDevice); },
+           .repeat_fix = true},
+    Quirk{.name = "somebody who writes over the physical volume",
+           .apply = [](const QuirkTarget& target) {
+             target.host.on_claim = [](HostModel& host, const Claim& claim) {
+               if (claim.step(agent::kPhysicalStep) != Progress::Done) return false;
+               const std::string partition = agent::first_partition(kSpareDevice);
                host.disks().parts[partition].signatures = {{.type = "ext4", .label = "mine", .uuid = "7d0e"}};
                host.disks().physical.erase(partition);
-               host.keep_disk(kSpare);
+               host.protect_disk(kSpareDevice);
                return true;
              };
            },
            .reasons = kDiskMustBeGiven,
-           .clear = empty_and_give,
-           .again = true},
-    Legacy{.name = "somebody who takes the physical volume for a group of his",
-           .lay = [](const Estate& estate) {
-             estate.host.later = [](HostModel& host, const Claim& claim) {
-               if (claim.step(agent::kPhysicalStep) != Progress::Made) return false;
-               const std::string partition = agent::first_partition(kSpare);
+           .fix = empty_and_give,
+           .repeat_fix = true},
+    Quirk{.name = "somebody who takes the physical volume for a group of his",
+           .apply = [](const QuirkTarget& target) {
+             target.host.on_claim = [](HostModel& host, const Claim& claim) {
+               if (claim.step(agent::kPhysicalStep) != Progress::Done) return false;
+               const std::string partition = agent::first_partition(kSpareDevice);
                host.disks().physical[partition] = "data";
                host.disks().groups["data"] = {{}, partition, {{"films", "100%FREE"}}};
                host.disks().active.insert("data");
-               host.keep_disk(kSpare);
+               host.protect_disk(kSpareDevice);
                return true;
              };
            },
            .reasons = kDiskMustBeGiven,
-           .clear = empty_and_give,
-           .again = true},
-    Legacy{.name = "somebody who writes over the first file system",
-           .lay = [](const Estate& estate) {
-             estate.host.later = [](HostModel& host, const Claim& claim) {
-               const auto volume = agent::planned_volumes(claim, kSpare).front();
-               if (claim.step(volume.step) != Progress::Made) return false;
-               const bool plain = volume.device == kSpare;
+           .fix = empty_and_give,
+           .repeat_fix = true},
+    Quirk{.name = "somebody who writes over the first file system",
+           .apply = [](const QuirkTarget& target) {
+             target.host.on_claim = [](HostModel& host, const Claim& claim) {
+               const auto volume = agent::planned_volumes(claim, kSpareDevice).front();
+               if (claim.step(volume.step) != Progress::Done) return false;
+               const bool plain = volume.device == kSpareDevice;
                fakes::FakeDisks& disks = host.disks();
-               auto& on = plain ? disks.disks.at(kSpare).content : disks.parts.at(volume.device);
-               on.signatures = {{.type = "ext4", .label = "mine", .uuid = "7d0e"}};
-               on.type = "ext4";
-               host.keep_disk(kSpare);
+               auto& content = plain ? disks.disks.at(kSpareDevice).content : disks.parts.at(volume.device);
+               content.signatures = {{.type = "ext4", .label = "mine", .uuid = "7d0e"}};
+               content.type = "ext4";
+               host.protect_disk(kSpareDevice);
                return true;
              };
            },
            .reasons = kDiskMustBeGiven,
-           .clear = empty_and_give,
-           .again = true},
-    Legacy{.name = "somebody who calls the volume group otherwise",
-           .lay = [](const Estate& estate) {
-             estate.host.later = [](HostModel& host, const Claim& claim) {
-               if (claim.step("docker") != Progress::Made) return false;
+           .fix = empty_and_give,
+           .repeat_fix = true},
+    Quirk{.name = "somebody who calls the volume group otherwise",
+           .apply = [](const QuirkTarget& target) {
+             target.host.on_claim = [](HostModel& host, const Claim& claim) {
+               if (claim.step("docker") != Progress::Done) return false;
                host.disks().rename_group(agent::kVolumeGroup, "vg0");
                return true;
              };
            },
            .reasons = {Reason::VolumeGroupRenamed},
-           .clear = [](const Estate& estate) {
-             estate.host.disks().rename_group("vg0", agent::kVolumeGroup);
+           .fix = [](const QuirkTarget& target) {
+             target.host.disks().rename_group("vg0", agent::kVolumeGroup);
            }},
-    Legacy{.name = "somebody who enlarges the disk",
-           .lay = [](const Estate& estate) {
-             estate.host.later = [](HostModel& host, const Claim& claim) {
-               if (claim.step(agent::kMountStep) != Progress::Made) return false;
-               fakes::FakeDisk& disk = host.disks().disks.at(kSpare);
+    Quirk{.name = "somebody who enlarges the disk",
+           .apply = [](const QuirkTarget& target) {
+             target.host.on_claim = [](HostModel& host, const Claim& claim) {
+               if (claim.step(agent::kMountStep) != Progress::Done) return false;
+               fakes::FakeDisk& disk = host.disks().disks.at(kSpareDevice);
                disk.content.size = gib(16);
-               if (!disk.table.empty()) disk.table = table_on(kSpare, disk.content.size);
+               if (!disk.table.empty()) disk.table = partition_table(kSpareDevice, disk.content.size);
                return true;
              };
            }},
@@ -265,8 +265,8 @@ const std::array kOfDisks{
 
 }  // namespace
 
-std::span<const Legacy> legacies_of_disks() {
-  return kOfDisks;
+std::span<const Quirk> disk_quirks() {
+  return kDiskQuirks;
 }
 
 }  // namespace skep::sim

@@ -11,55 +11,55 @@ namespace {
 
 constexpr const char* kOverlay = "mariadb";  // protocol/node_spec.h
 
-void ask(fakes::FakeDocker& engine, const std::string& what) {
+void post_to_member(fakes::FakeDocker& engine, const std::string& verb) {
   const auto member = std::ranges::find_if(
-      engine.containers, [](const auto& one) { return one.first.starts_with("db-"); });
+      engine.containers, [](const auto& entry) { return entry.first.starts_with("db-"); });
   if (member == engine.containers.end()) return;
-  (void)engine.answer({.method = "POST", .path = "/containers/" + member->first + "/" + what});
+  (void)engine.handle({.method = "POST", .path = "/containers/" + member->first + "/" + verb});
 }
 
-const std::array kOfEngines{
-    Legacy{.name = "a swarm of somebody else's",
-           .lay = [](const Estate& estate) { estate.engine.found_other_swarm(); },
+const std::array kDockerQuirks{
+    Quirk{.name = "a swarm of somebody else's",
+           .apply = [](const QuirkTarget& target) { target.engine.create_foreign_swarm(); },
            .reasons = {Reason::ForeignSwarm},
-           .clear = [](const Estate& estate) { estate.engine.end_other_swarm(); }},
-    Legacy{.name = "a network with the overlay's addresses",
-           .lay = [](const Estate& estate) { estate.engine.bridges["office"] = "10.78.0.0/16"; },
+           .fix = [](const QuirkTarget& target) { target.engine.remove_foreign_swarm(); }},
+    Quirk{.name = "a network with the overlay's addresses",
+           .apply = [](const QuirkTarget& target) { target.engine.bridges["office"] = "10.78.0.0/16"; },
            .reasons = {Reason::SubnetOverlap},
-           .clear = [](const Estate& estate) { estate.engine.bridges.erase("office"); }},
-    Legacy{.name = "a network of the overlay's name",
-           .lay = [](const Estate& estate) { estate.engine.bridges[kOverlay] = "172.30.0.0/16"; },
+           .fix = [](const QuirkTarget& target) { target.engine.bridges.erase("office"); }},
+    Quirk{.name = "a network of the overlay's name",
+           .apply = [](const QuirkTarget& target) { target.engine.bridges[kOverlay] = "172.30.0.0/16"; },
            .reasons = {Reason::NetworkNameConflict},
-           .clear = [](const Estate& estate) { estate.engine.bridges.erase(kOverlay); }},
+           .fix = [](const QuirkTarget& target) { target.engine.bridges.erase(kOverlay); }},
 };
 
-const std::array kMishaps{
-    Legacy{.name = "its swarm asks for a key",
-           .lay = [](const Estate& estate) { estate.engine.lock_swarm(); },
+const std::array kRuntimeQuirks{
+    Quirk{.name = "its swarm asks for a key",
+           .apply = [](const QuirkTarget& target) { target.engine.lock_swarm(); },
            .reasons = {Reason::SwarmLocked},
-           .clear = [](const Estate& estate) { estate.engine.unlock_swarm(); }},
-    Legacy{.name = "a program takes the member's port",
-           .lay = [](const Estate& estate) { estate.engine.port_is_taken = true; },
+           .fix = [](const QuirkTarget& target) { target.engine.unlock_swarm(); }},
+    Quirk{.name = "a program takes the member's port",
+           .apply = [](const QuirkTarget& target) { target.engine.port_is_taken = true; },
            .reasons = {Reason::PortInUse},
-           .clear = [](const Estate& estate) { estate.engine.port_is_taken = false; }},
-    Legacy{.name = "the member's root gets a password",
-           .lay = [](const Estate& estate) { estate.host.agent_is_locked_out = true; },
+           .fix = [](const QuirkTarget& target) { target.engine.port_is_taken = false; }},
+    Quirk{.name = "the member's root gets a password",
+           .apply = [](const QuirkTarget& target) { target.host.agent_is_locked_out = true; },
            .reasons = {Reason::AgentLockedOut},
-           .clear = [](const Estate& estate) { estate.host.agent_is_locked_out = false; }},
-    Legacy{.name = "its member is frozen",
-           .lay = [](const Estate& estate) { ask(estate.engine, "pause"); },
+           .fix = [](const QuirkTarget& target) { target.host.agent_is_locked_out = false; }},
+    Quirk{.name = "its member is frozen",
+           .apply = [](const QuirkTarget& target) { post_to_member(target.engine, "pause"); },
            .reasons = {Reason::MemberFrozen, Reason::HeldForFrozenMember},
-           .clear = [](const Estate& estate) { ask(estate.engine, "unpause"); }},
+           .fix = [](const QuirkTarget& target) { post_to_member(target.engine, "unpause"); }},
 };
 
 }  // namespace
 
-std::span<const Legacy> legacies_of_engines() {
-  return kOfEngines;
+std::span<const Quirk> docker_quirks() {
+  return kDockerQuirks;
 }
 
-std::span<const Legacy> mishaps() {
-  return kMishaps;
+std::span<const Quirk> runtime_quirks() {
+  return kRuntimeQuirks;
 }
 
 }  // namespace skep::sim

@@ -11,33 +11,33 @@ namespace {
 
 using agent::RunTool;
 
-constexpr const char* kInterrupted = "/var/lib/dpkg/updates/0001";
+constexpr const char* kDpkgJournal = "/var/lib/dpkg/updates/0001";
 constexpr const char* kResolvConf = "/etc/resolv.conf";
 constexpr const char* kFstab = "/etc/fstab";
 constexpr const char* kFstabLine = "/dev/vda2 /opt/mysql ext4 defaults 0 2\n";
 
-void listen(const Estate& estate, const std::string& address, const std::string& who) {
-  estate.host.listeners = "LISTEN 0 511 " + address + " 0.0.0.0:* " + who + "\n";
+void listen(const QuirkTarget& target, const std::string& address, const std::string& process) {
+  target.host.listeners = "LISTEN 0 511 " + address + " 0.0.0.0:* " + process + "\n";
 }
 
-void close(const Estate& estate) {
-  estate.host.listeners.clear();
+void close_listeners(const QuirkTarget& target) {
+  target.host.listeners.clear();
 }
 
-void install_debians_engine(const Estate& estate) {
-  estate.host.system().packages.install("docker.io");
+void install_debian_docker(const QuirkTarget& target) {
+  target.host.system().packages.install("docker.io");
 }
 
-void stop_engine(const Estate& estate) {
-  estate.host.give_engine();
-  auto& units = estate.host.system().units;
+void stop_engine(const QuirkTarget& target) {
+  target.host.release_docker();
+  auto& units = target.host.system().units;
   for (const char* unit : {"docker.socket", "docker.service"}) {
     if (units.contains(unit)) units[unit] = {"loaded", "inactive", false};
   }
 }
 
-void mount_old_data(const Estate& estate) {
-  auto& files = estate.host.system().files;
+void mount_old_data(const QuirkTarget& target) {
+  auto& files = target.host.system().files;
   files.mount({.target = "/opt/mysql",
                .root = "/",
                .type = "ext4",
@@ -46,158 +46,158 @@ void mount_old_data(const Estate& estate) {
   files.put("/opt/mysql/dump.sql", "CREATE TABLE");
 }
 
-void unmount_old_data(const Estate& estate) {
-  estate.host.system().files.unmount("/opt/mysql");
+void unmount_old_data(const QuirkTarget& target) {
+  target.host.system().files.unmount("/opt/mysql");
 }
 
-const std::array kOfHosts{
+const std::array kHostQuirks{
     // Ports.
-    Legacy{.name = "a web server on Consul's port",
-           .lay =
-               [](const Estate& estate) {
-                 listen(estate, "0.0.0.0:8500", "users:((\"nginx\",pid=812,fd=6))");
+    Quirk{.name = "a web server on Consul's port",
+           .apply =
+               [](const QuirkTarget& target) {
+                 listen(target, "0.0.0.0:8500", "users:((\"nginx\",pid=812,fd=6))");
                },
            .reasons = {Reason::PortInUse},
-           .clear = close},
-    Legacy{.name = "a disk smaller than the data",
-           .lay = [](const Estate& estate) { estate.host.data_volume = mib(200); },
+           .fix = close_listeners},
+    Quirk{.name = "a disk smaller than the data",
+           .apply = [](const QuirkTarget& target) { target.host.data_volume_size = mib(200); },
            .reasons = {Reason::DiskTooSmall},
-           .clear = [](const Estate& estate) { estate.host.data_volume = gib(4); }},
-    Legacy{.name = "a name server on the loopback",
-           .lay =
-               [](const Estate& estate) {
-                 listen(estate, "127.0.0.1:53", "users:((\"dnsmasq\",pid=411,fd=5))");
+           .fix = [](const QuirkTarget& target) { target.host.data_volume_size = gib(4); }},
+    Quirk{.name = "a name server on the loopback",
+           .apply =
+               [](const QuirkTarget& target) {
+                 listen(target, "127.0.0.1:53", "users:((\"dnsmasq\",pid=411,fd=5))");
                },
            .reasons = {Reason::PortInUse},
-           .clear = close},
-    Legacy{.name = "a database of its own",
-           .lay = [](const Estate& estate) { listen(estate, "*:3306", ""); },
+           .fix = close_listeners},
+    Quirk{.name = "a database of its own",
+           .apply = [](const QuirkTarget& target) { listen(target, "*:3306", ""); },
            .reasons = {Reason::PortInUse},
-           .clear = close},
+           .fix = close_listeners},
 
     // Systems and packages.
-    Legacy{.name = "a Rocky Linux",
-           .lay =
-               [](const Estate& estate) {
-                 estate.host.install_el("rocky", "9.4");
-                 estate.host.system().files.put("/etc/dnf/dnf.conf", "[main]\ngpgcheck=1\n");
+    Quirk{.name = "a Rocky Linux",
+           .apply =
+               [](const QuirkTarget& target) {
+                 target.host.install_el("rocky", "9.4");
+                 target.host.system().files.put("/etc/dnf/dnf.conf", "[main]\ngpgcheck=1\n");
                }},
-    Legacy{.name = "an AlmaLinux that has the engine's source",
-           .lay =
-               [](const Estate& estate) {
-                 estate.host.install_el("almalinux", "10.0");
-                 estate.host.system().packages.engine_offered = true;
+    Quirk{.name = "an AlmaLinux that has the engine's source",
+           .apply =
+               [](const QuirkTarget& target) {
+                 target.host.install_el("almalinux", "10.0");
+                 target.host.system().packages.docker_available = true;
                }},
-    Legacy{.name = "a CentOS that upgrades no kernel",
-           .lay =
-               [](const Estate& estate) {
-                 estate.host.install_el("centos", "7.9");
-                 estate.host.system().files.put("/etc/yum.conf", "[main]\nexclude=kernel*\n");
+    Quirk{.name = "a CentOS that upgrades no kernel",
+           .apply =
+               [](const QuirkTarget& target) {
+                 target.host.install_el("centos", "7.9");
+                 target.host.system().files.put("/etc/yum.conf", "[main]\nexclude=kernel*\n");
                }},
-    Legacy{.name = "a CentOS whose yum was killed",
-           .lay =
-               [](const Estate& estate) {
-                 estate.host.install_el("centos", "7.9");
-                 estate.host.system().packages.unreadable = true;
+    Quirk{.name = "a CentOS whose yum was killed",
+           .apply =
+               [](const QuirkTarget& target) {
+                 target.host.install_el("centos", "7.9");
+                 target.host.system().packages.unreadable = true;
                },
            .reasons = {Reason::RpmDatabaseCorrupt},
-           .clear = [](const Estate& estate) { estate.host.system().packages.unreadable = false; }},
-    Legacy{.name = "an installation that was cut",
-           .lay =
-               [](const Estate& estate) {
-                 estate.host.system().packages.states["lvm2"] = "iU ";
-                 estate.host.system().files.put(kInterrupted, "Package: lvm2");
+           .fix = [](const QuirkTarget& target) { target.host.system().packages.unreadable = false; }},
+    Quirk{.name = "an installation that was cut",
+           .apply =
+               [](const QuirkTarget& target) {
+                 target.host.system().packages.states["lvm2"] = "iU ";
+                 target.host.system().files.put(kDpkgJournal, "Package: lvm2");
                }},
-    Legacy{.name = "a package without what it needs",
-           .lay = [](const Estate& estate) { estate.host.system().packages.states["mc"] = "iU "; }},
+    Quirk{.name = "a package without what it needs",
+           .apply = [](const QuirkTarget& target) { target.host.system().packages.states["mc"] = "iU "; }},
 
     // Engines.
-    Legacy{.name = "another maker's engine",
-           .lay =
-               [](const Estate& estate) {
+    Quirk{.name = "another maker's engine",
+           .apply =
+               [](const QuirkTarget& target) {
                  for (const char* name : {"containerd.io", "docker-ce-cli", "docker-ce"}) {
-                   estate.host.system().packages.install(name);
+                   target.host.system().packages.install(name);
                  }
                },
            .reasons = {Reason::ForeignDockerInstalled},
-           .clear =
-               [](const Estate& estate) {
-                 auto& system = estate.host.system();
-                 estate.host.give_engine();
+           .fix =
+               [](const QuirkTarget& target) {
+                 auto& system = target.host.system();
+                 target.host.release_docker();
                  for (const char* name : {"docker-ce", "docker-ce-cli", "containerd.io"}) {
-                   (void)system.carry_out(RunTool{.argv = {"dpkg", "--remove", name}});
+                   (void)system.execute(RunTool{.argv = {"dpkg", "--remove", name}});
                  }
                  system.files.remove_tree("/var/lib/docker", /*half=*/false);
                }},
-    Legacy{.name = "an engine with images",
-           .lay = install_debians_engine,
+    Quirk{.name = "an engine with images",
+           .apply = install_debian_docker,
            .reasons = {Reason::MountPointNotEmpty},
-           .clear =
-               [](const Estate& estate) {
-                 stop_engine(estate);
-                 estate.host.system().files.rename("/var/lib/docker", "/srv/docker");
+           .fix =
+               [](const QuirkTarget& target) {
+                 stop_engine(target);
+                 target.host.system().files.rename("/var/lib/docker", "/srv/docker");
                }},
-    Legacy{.name = "an engine that keeps its data elsewhere",
-           .lay =
-               [](const Estate& estate) {
-                 install_debians_engine(estate);
-                 auto& files = estate.host.system().files;
+    Quirk{.name = "an engine that keeps its data elsewhere",
+           .apply =
+               [](const QuirkTarget& target) {
+                 install_debian_docker(target);
+                 auto& files = target.host.system().files;
                  files.rename("/var/lib/docker", "/srv/docker");
                  files.put("/etc/docker/daemon.json", "{\"data-root\": \"/srv/docker\"}\n");
                },
            .reasons = {Reason::ForeignDockerRunning},
-           .clear = stop_engine},
+           .fix = stop_engine},
 
     // Where the volumes are to stand.
-    Legacy{.name = "a dump in the database's folder",
-           .lay =
-               [](const Estate& estate) {
-                 estate.host.system().files.put("/opt/mysql/dump.sql", "CREATE TABLE");
+    Quirk{.name = "a dump in the database's folder",
+           .apply =
+               [](const QuirkTarget& target) {
+                 target.host.system().files.put("/opt/mysql/dump.sql", "CREATE TABLE");
                },
            .reasons = {Reason::MountPointNotEmpty},
-           .clear =
-               [](const Estate& estate) {
-                 estate.host.system().files.rename("/opt/mysql", "/srv/mysql");
+           .fix =
+               [](const QuirkTarget& target) {
+                 target.host.system().files.rename("/opt/mysql", "/srv/mysql");
                }},
-    Legacy{.name = "another disk in fstab",
-           .lay =
-               [](const Estate& estate) {
-                 estate.host.system().files.put(kFstab, kFstabLine);
-                 mount_old_data(estate);
+    Quirk{.name = "another disk in fstab",
+           .apply =
+               [](const QuirkTarget& target) {
+                 target.host.system().files.put(kFstab, kFstabLine);
+                 mount_old_data(target);
                },
            .reasons = {Reason::FstabConflict},
-           .clear =
-               [](const Estate& estate) {
-                 estate.host.system().files.put(kFstab, "# bare\n");
-                 unmount_old_data(estate);
+           .fix =
+               [](const QuirkTarget& target) {
+                 target.host.system().files.put(kFstab, "# bare\n");
+                 unmount_old_data(target);
                }},
-    Legacy{.name = "another disk, mounted by hand",
-           .lay = mount_old_data,
+    Quirk{.name = "another disk, mounted by hand",
+           .apply = mount_old_data,
            .reasons = {Reason::MountPointInUse},
-           .clear = unmount_old_data},
+           .fix = unmount_old_data},
 
     // Names.
-    Legacy{.name = "old entries in hosts",
-           .lay =
-               [](const Estate& estate) {
-                 estate.host.system().files.put("/etc/hosts",
+    Quirk{.name = "old entries in hosts",
+           .apply =
+               [](const QuirkTarget& target) {
+                 target.host.system().files.put("/etc/hosts",
                                                 "127.0.0.1 localhost\n127.0.1.1 sw1\n"
                                                 "192.0.2.7 sw2 backup  # until May\n");
                }},
-    Legacy{.name = "NetworkManager",
-           .lay =
-               [](const Estate& estate) {
-                 estate.host.system().units["NetworkManager.service"] = {"loaded", "active", true};
+    Quirk{.name = "NetworkManager",
+           .apply =
+               [](const QuirkTarget& target) {
+                 target.host.system().units["NetworkManager.service"] = {"loaded", "active", true};
                }},
-    Legacy{.name = "dhclient",
-           .lay =
-               [](const Estate& estate) {
-                 estate.host.system().files.make_folder("/etc/dhcp/dhclient-enter-hooks.d");
+    Quirk{.name = "dhclient",
+           .apply =
+               [](const QuirkTarget& target) {
+                 target.host.system().files.make_directory("/etc/dhcp/dhclient-enter-hooks.d");
                }},
-    Legacy{.name = "systemd-resolved",
-           .lay =
-               [](const Estate& estate) {
-                 auto& system = estate.host.system();
+    Quirk{.name = "systemd-resolved",
+           .apply =
+               [](const QuirkTarget& target) {
+                 auto& system = target.host.system();
                  system.units["systemd-resolved.service"] = {"loaded", "active", true};
                  system.files.put("/run/systemd/resolve/resolv.conf", "nameserver 192.0.2.53\n");
                  system.files.put("/run/systemd/resolve/stub-resolv.conf",
@@ -205,46 +205,46 @@ const std::array kOfHosts{
                  system.files.remove(kResolvConf);
                  system.files.link(kResolvConf, "/run/systemd/resolve/stub-resolv.conf");
                }},
-    Legacy{.name = "a resolv.conf from another node's image",
-           .lay =
-               [](const Estate& estate) {
+    Quirk{.name = "a resolv.conf from another node's image",
+           .apply =
+               [](const QuirkTarget& target) {
                  const std::string servers = "nameserver 10.77.0.99\nnameserver 192.0.2.53\n";
-                 const std::string mark(agent::resolv::kMark);
-                 estate.host.system().files.put(kResolvConf, mark + "\n" + servers);
-                 estate.host.expect(kResolvConf, servers);
+                 const std::string mark(agent::resolv::kHeaderLine);
+                 target.host.system().files.put(kResolvConf, mark + "\n" + servers);
+                 target.host.allow_baseline(kResolvConf, servers);
                }},
 
     // Clocks.
-    Legacy{.name = "a clock that nobody keeps",
-           .lay =
-               [](const Estate& estate) {
-                 estate.host.system().units.erase("systemd-timesyncd.service");
+    Quirk{.name = "a clock that nobody keeps",
+           .apply =
+               [](const QuirkTarget& target) {
+                 target.host.system().units.erase("systemd-timesyncd.service");
                },
            .reasons = {Reason::NoTimeService},
-           .clear =
-               [](const Estate& estate) {
-                 estate.host.system().units["chrony.service"] = {"loaded", "active", true};
+           .fix =
+               [](const QuirkTarget& target) {
+                 target.host.system().units["chrony.service"] = {"loaded", "active", true};
                }},
-    Legacy{.name = "a time service that is stopped",
-           .lay =
-               [](const Estate& estate) {
-                 estate.host.system().units["systemd-timesyncd.service"] = {"loaded", "inactive",
+    Quirk{.name = "a time service that is stopped",
+           .apply =
+               [](const QuirkTarget& target) {
+                 target.host.system().units["systemd-timesyncd.service"] = {"loaded", "inactive",
                                                                             false};
                }},
-    Legacy{.name = "a time server behind a firewall",
-           .lay = [](const Estate& estate) { estate.host.system().timesync.clear(); },
+    Quirk{.name = "a time server behind a firewall",
+           .apply = [](const QuirkTarget& target) { target.host.system().timesync.clear(); },
            .reasons = {Reason::NoTimeSource},
-           .clear =
-               [](const Estate& estate) {
+           .fix =
+               [](const QuirkTarget& target) {
                  // Unless somebody has set the clock since.
-                 if (estate.host.system().timesync.empty()) estate.host.clock_is_off(Duration(0));
+                 if (target.host.system().timesync.empty()) target.host.set_clock_offset(Duration(0));
                }},
 };
 
 }  // namespace
 
-std::span<const Legacy> legacies_of_hosts() {
-  return kOfHosts;
+std::span<const Quirk> host_quirks() {
+  return kHostQuirks;
 }
 
 }  // namespace skep::sim

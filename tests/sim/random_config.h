@@ -14,10 +14,10 @@ namespace skep::sim {
 inline constexpr const char* kRegistry = "10.77.0.1:5000";
 
 /// Of another database, which a person knows again by it.
-inline constexpr const char* kAnotherUuid = "5a0b0000-0000-4000-8000-00000000beef";
+inline constexpr const char* kForeignUuid = "5a0b0000-0000-4000-8000-00000000beef";
 
-std::string address_of(std::size_t index);
+std::string machine_address(std::size_t index);
 
-coordinator::Config draw_config(Chance& chance, const std::vector<NodeId>& nodes);
+coordinator::Config random_config(Rng& rng, const std::vector<NodeId>& nodes);
 
 }  // namespace skep::sim

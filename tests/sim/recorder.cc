@@ -10,12 +10,12 @@ using namespace std::chrono_literals;
 namespace {
 
 // The longest that the product gives anything: a package transaction.
-constexpr Duration kEndsWithin = 30min;
+constexpr Duration kMaxEffectDeadline = 30min;
 
-std::optional<Duration> deadline_of(const Effect& effect) {
+std::optional<Duration> effect_deadline(const Effect& effect) {
   return std::visit(
-      [](const auto& one) -> std::optional<Duration> {
-        if constexpr (requires { one.deadline; }) return one.deadline;
+      [](const auto& e) -> std::optional<Duration> {
+        if constexpr (requires { e.timeout; }) return e.timeout;
         return std::nullopt;
       },
       effect);
@@ -23,38 +23,38 @@ std::optional<Duration> deadline_of(const Effect& effect) {
 
 }  // namespace
 
-void Witness::looked_for_secrets(const NodeId& node, std::string_view where,
+void Recorder::scan_for_secrets(const NodeId& node, std::string_view where,
                                  std::string_view text) {
-  ++texts;
-  const bool shows = text.find(kSecretMark) != std::string_view::npos ||
+  ++texts_scanned;
+  const bool leaked = text.find(kSecretMark) != std::string_view::npos ||
                      text.find(kTokenMark) != std::string_view::npos;
-  if (!shows) return;
+  if (!leaked) return;
   leaks.push_back({node, std::string(where)});
-  ++seen;
+  ++changes;
 }
 
-void Witness::looked_for_end(const NodeId& node, const Effect& effect) {
-  const auto deadline = deadline_of(effect);
+void Recorder::check_deadline(const NodeId& node, const Effect& effect) {
+  const auto deadline = effect_deadline(effect);
   if (!deadline) return;  // the machine's own files: a disk that hangs takes the agent with it
-  ++ends;
-  if (*deadline > 0ms && *deadline <= kEndsWithin) return;
-  endless.push_back({node, in_words(effect)});
-  ++seen;
+  ++deadlines_checked;
+  if (*deadline > 0ms && *deadline <= kMaxEffectDeadline) return;
+  unbounded_effects.push_back({node, describe_effect(effect)});
+  ++changes;
 }
 
-void Witness::looked_at_size(const NodeId& node, std::string_view what, std::size_t size,
-                             std::size_t most) {
-  ++sizes;
-  if (size <= most) return;
+void Recorder::check_size(const NodeId& node, std::string_view what, std::size_t size,
+                             std::size_t max) {
+  ++sizes_checked;
+  if (size <= max) return;
   oversized.push_back({node, std::string(what) + ": " + std::to_string(size) + ", and at most " +
-                                 std::to_string(most) + " are allowed"});
-  ++seen;
+                                 std::to_string(max) + " are allowed"});
+  ++changes;
 }
 
-bool disrupts(const Effect& effect, const NodeId& node) {
+bool is_disruptive(const Effect& effect, const NodeId& node) {
   if (const auto* change = std::get_if<ChangeUnit>(&effect)) {
-    const bool takes = change->verb == UnitVerb::Restart || change->verb == UnitVerb::Stop;
-    return takes && change->unit == "docker.service";
+    const bool stops = change->verb == UnitVerb::Restart || change->verb == UnitVerb::Stop;
+    return stops && change->unit == "docker.service";
   }
   const auto* call = std::get_if<CallDocker>(&effect);
   if (call == nullptr || call->method == "GET") return false;

@@ -15,26 +15,26 @@
 
 namespace skep::sim {
 
-struct Witness {
+struct Recorder {
   /// A room of a node that was reported as proved.
-  struct Claim {
+  struct ReadyReport {
     NodeId node;
-    std::string room;
+    std::string reconciler;
     Tick at;
   };
   /// An effect that takes engine, Consul, swarm or member of a node away, begun by its agent.
   struct Disruption {
     NodeId node;
-    std::string words;
-    bool ordered = false;                    // by `down`, or by a goal that says stopped
-    std::optional<std::uint64_t> permitted;  // number of the permit held
+    std::string message;
+    bool requested = false;                    // by `down`, or by a goal that says stopped
+    std::optional<std::uint64_t> permit;  // number of the permit held
     Tick at;
   };
   /// A wait, failure or refusal that was told, in whose words.
   struct Wait {
     NodeId node;
     std::string what;
-    std::string words;
+    std::string message;
     Reason reason = Reason::None;
   };
 
@@ -44,37 +44,37 @@ struct Witness {
     std::string where;
   };
   /// An effect that might never end, or something that grew beyond its bound.
-  struct Boundless {
+  struct LimitViolation {
     NodeId node;
-    std::string words;
+    std::string message;
   };
 
   /// A change begun by an agent that had said that it rests.
-  struct Touch {
+  struct PausedChange {
     NodeId node;
-    std::string words;
+    std::string message;
   };
 
-  void looked_for_secrets(const NodeId& node, std::string_view where, std::string_view text);
-  void looked_for_end(const NodeId& node, const agent::Effect& effect);
-  void looked_at_size(const NodeId& node, std::string_view what, std::size_t size,
-                      std::size_t most);
+  void scan_for_secrets(const NodeId& node, std::string_view where, std::string_view text);
+  void check_deadline(const NodeId& node, const agent::Effect& effect);
+  void check_size(const NodeId& node, std::string_view what, std::size_t size,
+                      std::size_t max);
 
-  std::vector<Claim> claims;
+  std::vector<ReadyReport> ready_reports;
   /// Whose census says that the member runs, and whose samples have long said otherwise.
-  std::vector<NodeId> outdated;
+  std::vector<NodeId> stale_positions;
   std::vector<Disruption> disruptions;
   std::vector<NodeId> permits;  // who was given one, in this order
   std::vector<Wait> waits;
   std::vector<Leak> leaks;
-  std::vector<Boundless> endless;
-  std::vector<Boundless> oversized;
-  std::vector<Touch> touches;
-  std::uint64_t rests = 0;  // effects of agents that rest
-  std::uint64_t texts = 0;  // that were looked through for secrets
-  std::uint64_t ends = 0;   // effects whose deadline was looked at
-  std::uint64_t sizes = 0;  // that were held against their bound
-  std::uint64_t seen = 0;   // rises with each of them that a checker must look at
+  std::vector<LimitViolation> unbounded_effects;
+  std::vector<LimitViolation> oversized;
+  std::vector<PausedChange> paused_changes;
+  std::uint64_t paused_effects = 0;  // effects of agents that rest
+  std::uint64_t texts_scanned = 0;  // that were looked through for secrets
+  std::uint64_t deadlines_checked = 0;   // effects whose deadline was looked at
+  std::uint64_t sizes_checked = 0;  // that were held against their bound
+  std::uint64_t changes = 0;   // rises with each of them that a checker must look at
 };
 
 /// All secrets of a history hold this, so that one is known wherever it stands.  It begins with a
@@ -84,6 +84,6 @@ inline constexpr std::string_view kSecretMark = "Not-to-be-seen";
 inline constexpr std::string_view kTokenMark = "SWMTKN-";
 
 /// It restarts or stops the engine, ends Consul or the member, or leaves the swarm.
-bool disrupts(const agent::Effect& effect, const NodeId& node);
+bool is_disruptive(const agent::Effect& effect, const NodeId& node);
 
 }  // namespace skep::sim

@@ -7,17 +7,17 @@
 
 namespace skep::sim {
 
-class Chance : public Random {
+class Rng : public Random {
  public:
-  explicit Chance(std::uint64_t seed) : random_(seed) {}
+  explicit Rng(std::uint64_t seed) : random_(seed) {}
   std::uint64_t next() override { return random_.next(); }
 
   /// least <= x <= most.
-  Duration between(Duration least, Duration most) {
-    const auto width = static_cast<std::uint64_t>((most - least).count()) + 1;
-    return least + Duration(static_cast<Duration::rep>(below(width)));
+  Duration between(Duration min, Duration max) {
+    const auto width = static_cast<std::uint64_t>((max - min).count()) + 1;
+    return min + Duration(static_cast<Duration::rep>(below(width)));
   }
-  bool percent(std::uint64_t of_hundred) { return below(100) < of_hundred; }
+  bool percent(std::uint64_t probability) { return below(100) < probability; }
 
  private:
   SeededRandom random_;

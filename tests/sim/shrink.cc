@@ -3,11 +3,11 @@
 namespace skep::sim {
 
 Options shrink(Options options, const Violation& violation) {
-  const Tally original = World(options).run().tally;
+  const Statistics original = World(options).run().stats;
   for (const auto& [fault, count] : original.faults) {
-    options.climate.calm.push_back(fault);
+    options.faults.disabled.push_back(fault);
     const auto found = World(options).run().violation;
-    if (!found || found->invariant != violation.invariant) options.climate.calm.pop_back();
+    if (!found || found->invariant != violation.invariant) options.faults.disabled.pop_back();
   }
   return options;
 }

@@ -11,33 +11,33 @@
 
 namespace skep::sim {
 
-struct Tally {
-  std::uint64_t histories = 0;
-  std::uint64_t deeds = 0;
+struct Statistics {
+  std::uint64_t runs = 0;
+  std::uint64_t event_count = 0;
   std::uint64_t messages = 0;
   std::uint64_t effects = 0;
   Duration simulated{0};
-  Duration converged_most{0};  // from healing to the end
+  Duration max_convergence_time{0};  // from healing to the end
   std::map<std::string, std::uint64_t> faults;
-  std::map<std::string, std::uint64_t> found;      // on hosts, from before Skep
-  std::map<std::string, std::uint64_t> gates;      // ledger events of these kinds
-  std::map<std::string, std::uint64_t> held;       // goals that a gate held back, by the gate
-  std::map<std::string, std::uint64_t> ends;       // how histories ended
-  std::map<std::string, std::uint64_t> looked_at;  // by each checker
+  std::map<std::string, std::uint64_t> quirks;      // on hosts, from before Skep
+  std::map<std::string, std::uint64_t> ledger_events;      // ledger events of these kinds
+  std::map<std::string, std::uint64_t> closed_gates;       // goals that a gate held back, by the gate
+  std::map<std::string, std::uint64_t> outcomes;       // how histories ended
+  std::map<std::string, std::uint64_t> checks;  // by each checker
 
-  void add(const Tally& other) {
-    histories += other.histories;
-    deeds += other.deeds;
+  void add(const Statistics& other) {
+    runs += other.runs;
+    event_count += other.event_count;
     messages += other.messages;
     effects += other.effects;
     simulated += other.simulated;
-    converged_most = std::max(converged_most, other.converged_most);
+    max_convergence_time = std::max(max_convergence_time, other.max_convergence_time);
     for (const auto& [name, count] : other.faults) faults[name] += count;
-    for (const auto& [name, count] : other.found) found[name] += count;
-    for (const auto& [name, count] : other.gates) gates[name] += count;
-    for (const auto& [name, count] : other.held) held[name] += count;
-    for (const auto& [name, count] : other.ends) ends[name] += count;
-    for (const auto& [name, count] : other.looked_at) looked_at[name] += count;
+    for (const auto& [name, count] : other.quirks) quirks[name] += count;
+    for (const auto& [name, count] : other.ledger_events) ledger_events[name] += count;
+    for (const auto& [name, count] : other.closed_gates) closed_gates[name] += count;
+    for (const auto& [name, count] : other.outcomes) outcomes[name] += count;
+    for (const auto& [name, count] : other.checks) checks[name] += count;
   }
 };
 

@@ -12,8 +12,8 @@
 namespace skep::sim {
 namespace {
 
-constexpr std::uint64_t kFew = 100;
-constexpr std::uint64_t kMany = 2'000;
+constexpr std::uint64_t kSmallBatch = 100;
+constexpr std::uint64_t kLargeBatch = 2'000;
 
 /// The gates that every large batch must see closed. The others are too rare to require.
 constexpr std::array kRequiredGates{
@@ -40,42 +40,42 @@ void print(const char* title, const Counts& counts) {
 
 }  // namespace
 
-std::vector<std::string> coverage_gaps(const Tally& tally, const CommandLine& command) {
+std::vector<std::string> coverage_gaps(const Statistics& stats, const CommandLine& command) {
   const Options& options = command.options;
-  if (command.runs < kFew || options.unchecked || options.climate.bring_up) return {};
+  if (command.runs < kSmallBatch || options.no_checks || options.faults.bring_up) return {};
   std::vector<std::string> gaps;
   const auto require = [&](const Counts& counts, const std::string& kind, std::string_view name) {
     const std::string key(name);
     if (!reached(counts, key)) gaps.push_back(kind + " was never exercised: " + key);
   };
-  const bool many = command.runs >= kMany;
+  const bool many = command.runs >= kLargeBatch;
   for (const auto& checker : all_checkers()) {
     if (!many && checker->is_rarely_exercised()) continue;
-    require(tally.looked_at, "invariant", checker->name());
+    require(stats.checks, "invariant", checker->name());
   }
   if (!many) return gaps;
-  for (const std::string& fault : kinds_of_weather()) {
-    if (!contains(options.climate.calm, fault)) require(tally.faults, "fault", fault);
+  for (const std::string& fault : all_fault_names()) {
+    if (!contains(options.faults.disabled, fault)) require(stats.faults, "fault", fault);
   }
-  for (const Legacy& quirk : legacies()) require(tally.found, "host quirk", quirk.name);
-  for (const Reason gate : kRequiredGates) require(tally.held, "gate", to_string(gate));
+  for (const Quirk& quirk : initial_quirks()) require(stats.quirks, "host quirk", quirk.name);
+  for (const Reason gate : kRequiredGates) require(stats.closed_gates, "gate", to_string(gate));
   return gaps;
 }
 
-void print(const Tally& tally) {
+void print(const Statistics& stats) {
   std::printf("%llu runs, %llu events, %llu effects, %llu messages, %.1f simulated hours\n",
-              static_cast<unsigned long long>(tally.histories),
-              static_cast<unsigned long long>(tally.deeds),
-              static_cast<unsigned long long>(tally.effects),
-              static_cast<unsigned long long>(tally.messages),
-              static_cast<double>(tally.simulated.count()) / 3'600'000.0);
-  std::printf("from healing to the end at most %s\n", minutes(tally.converged_most).c_str());
-  print("ends", tally.ends);
-  print("faults", tally.faults);
-  print("found on hosts", tally.found);
-  print("held back", tally.held);
-  print("events", tally.gates);
-  print("looked at", tally.looked_at);
+              static_cast<unsigned long long>(stats.runs),
+              static_cast<unsigned long long>(stats.event_count),
+              static_cast<unsigned long long>(stats.effects),
+              static_cast<unsigned long long>(stats.messages),
+              static_cast<double>(stats.simulated.count()) / 3'600'000.0);
+  std::printf("from healing to the end at most %s\n", format_duration(stats.max_convergence_time).c_str());
+  print("ends", stats.outcomes);
+  print("faults", stats.faults);
+  print("found on hosts", stats.quirks);
+  print("held back", stats.closed_gates);
+  print("events", stats.ledger_events);
+  print("looked at", stats.checks);
 }
 
 }  // namespace skep::sim

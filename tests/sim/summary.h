@@ -13,8 +13,8 @@ namespace skep::sim {
 /// Returns a message for each thing that the batch should have exercised but did not. From 100 runs
 /// on, that is the common invariants. From 2,000 on, it is every invariant, fault, host quirk and
 /// gate.
-std::vector<std::string> coverage_gaps(const Tally& tally, const CommandLine& command);
+std::vector<std::string> coverage_gaps(const Statistics& stats, const CommandLine& command);
 
-void print(const Tally& tally);
+void print(const Statistics& stats);
 
 }  // namespace skep::sim

@@ -10,68 +10,68 @@ using namespace coordinator;
 
 bool all_serve(const View& view) {
   return std::ranges::all_of(view.nodes, [](const NodeView& node) {
-    return node.stage == protocol::Stage::Serving && node.beside == Beside::None;
+    return node.stage == protocol::Stage::Serving && node.condition == NodeCondition::None;
   });
 }
 
 /// Skep ends no member that serves where the others cannot spare it; `why` says how a person does.
-bool is_to_be_ended(const NodeView& node) {
+bool needs_manual_stop(const NodeView& node) {
   return node.why.reason == Reason::MemberBlocksDockerRestart;
 }
 
 /// The service recovers nothing without a node that may hold the newest rows.
-bool asks_for_a_name(const Remark& remark) {
-  return remark.reason == Reason::OutageNodeNotInConfig;
+bool needs_node_in_config(const ActiveCondition& condition) {
+  return condition.reason == Reason::OutageNodeNotInConfig;
 }
 
 /// These, a node that is refused, or what skep.yaml wants to be asked about.
-bool needs_a_person(const View& view, const Config& config) {
+bool needs_intervention(const View& view, const Config& config) {
   // He believes what it promises.
-  const bool passes = std::ranges::any_of(view.nodes, [](const NodeView& node) {
+  const bool is_transient = std::ranges::any_of(view.nodes, [](const NodeView& node) {
     return node.why.reason == Reason::EvictedPeerRunning;
   });
-  const bool is_out = !view.serves && view.running > 10s && !passes;
-  if (is_out && config.recover != RecoverBy::Itself) return true;
-  if (std::ranges::any_of(view.verdict.remarks, asks_for_a_name)) return true;
+  const bool is_outage = !view.serving && view.elapsed > 10s && !is_transient;
+  if (is_outage && config.recover != RecoveryMode::Automatic) return true;
+  if (std::ranges::any_of(view.verdict.conditions, needs_node_in_config)) return true;
   return std::ranges::any_of(view.nodes, [&](const NodeView& node) {
     const bool drifts = node.health && !node.health->drift.empty();
-    return node.beside == Beside::Refused || is_to_be_ended(node) ||
+    return node.condition == NodeCondition::Refused || needs_manual_stop(node) ||
            (config.report_drift && drifts);
   });
 }
 
 }  // namespace
 
-void Night::begin() {
-  const auto& ended = coordinator_.ended();
-  const bool stands = coordinator_.aim() == Aim::Up && ended && !ended->failed && all_serve(*ended);
-  mends_ = stands && setting_.chance.percent(80);
+void UnattendedPeriod::start() {
+  const auto& last = coordinator_.final_view();
+  const bool healthy = coordinator_.operation() == OperationKind::Up && last && !last->error && all_serve(*last);
+  must_self_heal_ = healthy && env_.rng.percent(80);
   until_ =
-      std::min(setting_.weather.heals, setting_.queue.now() + setting_.chance.between(5s, 90s));
-  if (mends_) until_ = setting_.weather.heals;
-  coordinator_.run({.aim = Aim::Watch});
+      std::min(env_.profile.faults_end, env_.queue.now() + env_.rng.between(5s, 90s));
+  if (must_self_heal_) until_ = env_.profile.faults_end;
+  coordinator_.run({.kind = OperationKind::Watch});
 }
 
-bool Night::lasts(bool burdened) {
+bool UnattendedPeriod::poll(bool has_quirks) {
   // Another operator has come.
-  if (coordinator_.aim() != Aim::Watch) until_.reset();
+  if (coordinator_.operation() != OperationKind::Watch) until_.reset();
   if (!until_) return false;
-  mends_ = mends_ && !burdened && coordinator_.ledger_is_right();
-  coordinator_.run({.aim = Aim::Watch});
+  must_self_heal_ = must_self_heal_ && !has_quirks && coordinator_.has_current_ledger();
+  coordinator_.run({.kind = OperationKind::Watch});
   if (!is_over()) return true;
   until_.reset();
   coordinator_.interrupt();
   return false;
 }
 
-bool Night::is_over() {
-  if (setting_.queue.now() < *until_) return false;
-  if (!mends_) return true;
-  if (!coordinator_.runs()) return false;
+bool UnattendedPeriod::is_over() {
+  if (env_.queue.now() < *until_) return false;
+  if (!must_self_heal_) return true;
+  if (!coordinator_.is_running()) return false;
   const View view = coordinator_.view();
-  const bool well = all_serve(view) && view.verdict.severity < Severity::Warning;
-  if (!well && !needs_a_person(view, coordinator_.as_read())) return false;
-  ++setting_.tally.gates[well ? "night_ended_well" : "night_needed_a_person"];
+  const bool healthy = all_serve(view) && view.verdict.severity < Severity::Warning;
+  if (!healthy && !needs_intervention(view, coordinator_.loaded_config())) return false;
+  ++env_.stats.ledger_events[healthy ? "night_ended_well" : "night_needed_a_person"];
   return true;
 }
 

@@ -13,24 +13,24 @@
 
 namespace skep::sim {
 
-class Night {
+class UnattendedPeriod {
  public:
-  Night(Setting& setting, CoordinatorLife& coordinator)
-      : setting_(setting), coordinator_(coordinator) {}
+  UnattendedPeriod(Environment& env, CoordinatorProcess& coordinator)
+      : env_(env), coordinator_(coordinator) {}
 
   /// After a command, however that ended.
-  void begin();
+  void start();
   /// Asked every few seconds: starts the service again where it died, as systemd does, and stops it
   /// in the morning.  `burdened`: somebody has done to a host what only a person can undo.
-  bool lasts(bool burdened);
+  bool poll(bool has_quirks);
 
  private:
   bool is_over();
 
-  Setting& setting_;
-  CoordinatorLife& coordinator_;
+  Environment& env_;
+  CoordinatorProcess& coordinator_;
   std::optional<Tick> until_;  // at least; nothing: it is day
-  bool mends_ = false;         // the service alone has to bring all back
+  bool must_self_heal_ = false;         // the service alone has to bring all back
 };
 
 }  // namespace skep::sim

@@ -13,282 +13,282 @@ using namespace std::chrono_literals;
 
 // From healing to the end.  A seed whose member died waits for minutes at each of several gates;
 // a `down` that finds a member in such a state, and the `up` after it, each take some more.
-constexpr Duration kConverges{20 * 60'000};
-constexpr Duration kDownAndUp{10 * 60'000};
-constexpr std::uint64_t kDeedsMost = 3'000'000;
+constexpr Duration kConvergenceTimeout{20 * 60'000};
+constexpr Duration kDownCycleTimeout{10 * 60'000};
+constexpr std::uint64_t kMaxEvents = 3'000'000;
 
 }  // namespace
 
 World::World(const Options& options)
-    : setting_(options.seed, options.tracing, options.planted, options.climate),
-      network_(setting_) {
-  const std::size_t width = options.nodes_most - options.nodes_least + 1;
-  make_nodes(options.nodes_least + setting_.chance.below(width));
-  if (!options.unchecked) checkers_ = all_checkers();
+    : env_(options.seed, options.tracing, options.injected_bug, options.faults),
+      network_(env_) {
+  const std::size_t width = options.max_nodes - options.min_nodes + 1;
+  make_nodes(options.min_nodes + env_.rng.below(width));
+  if (!options.no_checks) checkers_ = all_checkers();
 }
 
 World::~World() = default;
 
 void World::make_nodes(std::size_t count) {
   const std::size_t servers = std::min<std::size_t>(count % 2 == 1 ? count : count - 1, 5);
-  cluster_ = std::make_unique<Cluster>(setting_, servers);
-  const Kind kind = setting_.chance.percent(50) ? Kind::Vm : Kind::Container;
-  Spare used = Spare::HoldsFileSystem;
-  if (setting_.chance.percent(10)) {
-    refused_ = NodeId("sw" + std::to_string(1 + setting_.chance.below(count)));
-    if (setting_.chance.percent(50)) used = Spare::UsedOnceClaimed;
+  cluster_ = std::make_unique<Cluster>(env_, servers);
+  const HostKind kind = env_.rng.percent(50) ? HostKind::Vm : HostKind::Container;
+  SpareDisk used = SpareDisk::HoldsFileSystem;
+  if (env_.rng.percent(10)) {
+    node_with_used_disk_ = NodeId("sw" + std::to_string(1 + env_.rng.below(count)));
+    if (env_.rng.percent(50)) used = SpareDisk::UsedOnceClaimed;
   }
   // On some hosts of one history in four.
-  const std::uint64_t burdened = setting_.chance.percent(25) ? 40 : 0;
+  const std::uint64_t quirk_percent = env_.rng.percent(25) ? 40 : 0;
   std::vector<NodeId> nodes;
   for (std::size_t i = 0; i < count; ++i) {
     const NodeId node("sw" + std::to_string(i + 1));
     nodes.push_back(node);
-    const Spare spare = node == refused_ ? used : Spare::Empty;
-    const Legacy* legacy = node != refused_ && setting_.chance.percent(burdened)
-                               ? &legacies()[setting_.chance.below(legacies().size())]
+    const SpareDisk spare = node == node_with_used_disk_ ? used : SpareDisk::Empty;
+    const Quirk* quirk = node != node_with_used_disk_ && env_.rng.percent(quirk_percent)
+                               ? &initial_quirks()[env_.rng.below(initial_quirks().size())]
                                : nullptr;
-    auto& site = sites_[node] = std::make_unique<Site>(setting_, *cluster_,
-                                                       Site::Make{.node = node,
-                                                                  .address = address_of(i),
+    auto& machine = machines_[node] = std::make_unique<SimMachine>(env_, *cluster_,
+                                                       SimMachine::Params{.node = node,
+                                                                  .address = machine_address(i),
                                                                   .server = i < servers,
                                                                   .kind = kind,
                                                                   .spare = spare,
-                                                                  .legacy = legacy});
+                                                                  .quirk = quirk});
     agents_[node] =
-        std::make_unique<AgentLife>(setting_, network_, *site, [this, node] { cut_power(node); });
-    site->on_power_failure([this, node] { cut_power(node); });
-    site->listen([&agent = *agents_[node]](const agent::Event& event) { agent.tell(event); });
+        std::make_unique<AgentProcess>(env_, network_, *machine, [this, node] { cut_power(node); });
+    machine->on_power_failure([this, node] { cut_power(node); });
+    machine->set_listener([&agent = *agents_[node]](const agent::Event& event) { agent.post(event); });
   }
   cluster_->dial = [this](const NodeId& from, const std::string& address, std::uint16_t port) {
-    for (const auto& [node, site] : sites_) {
-      if (site->address() != address) continue;
-      return cluster_->links.joined(from, node) ? site->hears(port) : agent::Way::Silent;
+    for (const auto& [node, machine] : machines_) {
+      if (machine->address() != address) continue;
+      return cluster_->links.connected(from, node) ? machine->probe_port(port) : agent::DialOutcome::NoResponse;
     }
-    return agent::Way::Silent;
+    return agent::DialOutcome::NoResponse;
   };
-  cluster_->swarm_turned = [this] {
-    for (const auto& [node, site] : sites_) site->hear_of_swarm();
+  cluster_->on_swarm_change = [this] {
+    for (const auto& [node, machine] : machines_) machine->emit_swarm_event();
   };
-  playground_ = std::make_unique<Playground>(
-      setting_, sites_,
-      Playground::Told{
+  provider_ = std::make_unique<SimProvider>(
+      env_, machines_,
+      SimProvider::Hooks{
           .switch_on = [this](const NodeId& node) { switch_on(node); },
-          .installed = [this](const NodeId& node) { agents_.at(node)->installed(); },
-          .config = [this]() -> const coordinator::Config& { return coordinator_->as_read(); }});
-  coordinator_ = std::make_unique<CoordinatorLife>(setting_, network_, *playground_,
-                                                   draw_config(setting_.chance, nodes));
-  coordinator_->data_is_given_up = [this](bool begins) {
-    cluster_->galera.give_up_rows(begins);
-    if (!begins) return;
-    for (const auto& [node, site] : sites_) site->give_up_data();
+          .on_installed = [this](const NodeId& node) { agents_.at(node)->on_installed(); },
+          .config = [this]() -> const coordinator::Config& { return coordinator_->loaded_config(); }});
+  coordinator_ = std::make_unique<CoordinatorProcess>(env_, network_, *provider_,
+                                                   random_config(env_.rng, nodes));
+  coordinator_->on_wipe = [this](bool wiping) {
+    cluster_->galera.set_wiping(wiping);
+    if (!wiping) return;
+    for (const auto& [node, machine] : machines_) machine->allow_wipe();
   };
-  faults_ = std::make_unique<Faults>(
-      setting_, Faults::World{.network = network_,
+  faults_ = std::make_unique<FaultInjector>(
+      env_, FaultInjector::Targets{.network = network_,
                               .cluster = *cluster_,
-                              .sites = sites_,
+                              .machines = machines_,
                               .agents = agents_,
                               .coordinator = *coordinator_,
                               .cut_power = [this](const NodeId& node) { cut_power(node); },
                               .switch_on = [this](const NodeId& node) { switch_on(node); }});
-  coordinator_->settled_for = [this](std::int64_t seqno) { cluster_->galera.settle_for(seqno); };
+  coordinator_->on_loss_accepted = [this](std::int64_t seqno) { cluster_->galera.accept_loss_after(seqno); };
   operator_ = std::make_unique<Operator>(
-      setting_, *coordinator_,
-      Operator::Eyes{
+      env_, *coordinator_,
+      Operator::Hooks{
           .switch_on =
               [this] {
-                for (const auto& [node, site] : sites_) switch_on(node);
+                for (const auto& [node, machine] : machines_) switch_on(node);
               },
           // Where a disk keeps a node out no rescue helps.
-          .stranded = [this] { return refused_.empty() && cluster_->galera.stranded(); },
-          .serves = [this] { return !cluster_->galera.primaries().empty(); },
-          .off =
+          .needs_bootstrap = [this] { return node_with_used_disk_.empty() && cluster_->galera.needs_bootstrap(); },
+          .has_primary = [this] { return !cluster_->galera.primaries().empty(); },
+          .powered_off =
               [this] {
                 std::vector<NodeId> off;
-                for (const auto& [node, site] : sites_) {
-                  if (!site->on()) off.push_back(node);
+                for (const auto& [node, machine] : machines_) {
+                  if (!machine->is_on()) off.push_back(node);
                 }
                 return off;
               },
           .cut_off = [this]() -> const std::set<NodeId>& { return faults_->cut_off(); },
           .switch_off =
               [this](const NodeId& node) {
-                setting_.gone.insert(node);
+                env_.unavailable.insert(node);
                 cut_power(node);
               },
-          .set_aside = [this](const NodeId& node) { sites_.at(node)->set_data_aside(); },
-          .set_another_aside =
+          .set_aside = [this](const NodeId& node) { machines_.at(node)->set_data_aside(); },
+          .set_foreign_aside =
               [this](const NodeId& node) {
-                if (!sites_.contains(node)) return;
-                if (cluster_->galera.data(node).innodb().uuid != kAnotherUuid) return;
-                sites_.at(node)->set_data_aside();
+                if (!machines_.contains(node)) return;
+                if (cluster_->galera.data(node).innodb_position().uuid != kForeignUuid) return;
+                machines_.at(node)->set_data_aside();
               },
           .set_unused_aside =
               [this](const NodeId& node) {
-                if (!sites_.contains(node) || !cluster_->galera.told().empty()) return;
-                if (cluster_->galera.data(node).innodb().usable())
-                  sites_.at(node)->set_data_aside();
+                if (!machines_.contains(node) || !cluster_->galera.acknowledged().empty()) return;
+                if (cluster_->galera.data(node).innodb_position().usable())
+                  machines_.at(node)->set_data_aside();
               },
-          .shut_down = [this](const NodeId& node) { sites_.at(node)->shut_member_down(); },
-          .kill_frozen = [this](const NodeId& node) { sites_.at(node)->kill_frozen_member(); },
-          .spared = [this](const NodeId& node) { return cluster_->galera.spares(node); },
-          .burdened =
+          .shut_down = [this](const NodeId& node) { machines_.at(node)->shut_member_down(); },
+          .kill_frozen = [this](const NodeId& node) { machines_.at(node)->kill_frozen_member(); },
+          .is_replicated = [this](const NodeId& node) { return cluster_->galera.is_replicated_elsewhere(node); },
+          .has_quirks =
               [this] {
                 return std::ranges::any_of(
-                    sites_, [](const auto& one) { return one.second->is_burdened(); });
+                    machines_, [](const auto& entry) { return entry.second->needs_operator(); });
               },
-          .clear_away =
+          .fix_quirk =
               [this](const NodeId& node, Reason reason) {
                 // Somebody may have called it otherwise in skep.yaml.
-                if (!sites_.contains(node)) return;
-                sites_.at(node)->clear_away(reason);
-                const std::string& disk = sites_.at(node)->host().named_disk;
-                if (!disk.empty()) coordinator_->name_disk(node, disk);
+                if (!machines_.contains(node)) return;
+                machines_.at(node)->fix_quirk(reason);
+                const std::string& disk = machines_.at(node)->host().configured_disk;
+                if (!disk.empty()) coordinator_->configure_disk(node, disk);
               },
           .give_disks = [this] { give_disks(); },
-          .end_machine =
+          .destroy_machine =
               [this](const NodeId& node) {
                 // Somebody may have called it otherwise in skep.yaml.
-                if (!sites_.contains(node)) return;
+                if (!machines_.contains(node)) return;
                 agents_.at(node)->power_off();
                 // Where skep.yaml named a disk of the old machine, the new one may have none there.
-                if (!sites_.at(node)->host().named_disk.empty()) coordinator_->name_disk(node, "");
-                sites_.at(node)->renew();
-                if (coordinator_->own_hosts()) press_button(node);
+                if (!machines_.at(node)->host().configured_disk.empty()) coordinator_->configure_disk(node, "");
+                machines_.at(node)->replace_hardware();
+                if (coordinator_->uses_hosts_provider()) switch_on_later(node);
               }});
 }
 
 void World::switch_on(const NodeId& node) {
-  Site& site = *sites_.at(node);
-  if (site.on() || setting_.gone.contains(node) || setting_.vouched.contains(node)) return;
-  site.power_on();
-  setting_.queue.after(setting_.chance.between(500ms, 6s), [this, node, boot = site.boots()] {
-    if (sites_.at(node)->boots() == boot) agents_.at(node)->start();
+  SimMachine& machine = *machines_.at(node);
+  if (machine.is_on() || env_.unavailable.contains(node) || env_.confirmed_off.contains(node)) return;
+  machine.power_on();
+  env_.queue.after(env_.rng.between(500ms, 6s), [this, node, boot = machine.boot_count()] {
+    if (machines_.at(node)->boot_count() == boot) agents_.at(node)->start();
   });
 }
 
 void World::give_disks() {
-  for (const auto& [node, site] : sites_) {
-    const auto disk = site->host().offered_disk();
-    if (!disk || !site->on()) continue;
-    if (setting_.trace.on())
-      setting_.trace.say("skep", "disk give " + node.value + " " + words(*disk));
+  for (const auto& [node, machine] : machines_) {
+    const auto disk = machine->host().offered_disk();
+    if (!disk || !machine->is_on()) continue;
+    if (env_.trace.enabled())
+      env_.trace.log("skep", "disk give " + node.value + " " + describe(*disk));
     // He has typed the sentence, whatever comes of it.
-    site->host().give_disk(*disk);
-    if (!coordinator_->give_disk(node, *disk)) site->host().offer_disk(disk->device);
+    machine->host().give_disk(*disk);
+    if (!coordinator_->give_disk(node, *disk)) machine->host().offer_disk(disk->device);
   }
 }
 
 void World::cut_power(const NodeId& node) {
-  if (!sites_.at(node)->on()) return;
+  if (!machines_.at(node)->is_on()) return;
   agents_.at(node)->power_off();
-  sites_.at(node)->power_off();
+  machines_.at(node)->power_off();
   // Some machines come back by themselves, others wait for the provider to be asked.
-  if (coordinator_->own_hosts() || setting_.chance.percent(50)) press_button(node);
+  if (coordinator_->uses_hosts_provider() || env_.rng.percent(50)) switch_on_later(node);
 }
 
-void World::press_button(const NodeId& node) {
-  setting_.queue.after(setting_.chance.between(1s, 40s), [this, node] { switch_on(node); });
+void World::switch_on_later(const NodeId& node) {
+  env_.queue.after(env_.rng.between(1s, 40s), [this, node] { switch_on(node); });
 }
 
 bool World::has_changed() {
-  const std::uint64_t changes = cluster_->galera.changes() + setting_.witness.seen;
-  if (changes == seen_changes_ && coordinator_->runs() == ran_) return false;
-  seen_changes_ = changes;
-  ran_ = coordinator_->runs();
+  const std::uint64_t changes = cluster_->galera.changes() + env_.recorder.changes;
+  if (changes == checked_changes_ && coordinator_->is_running() == was_running_) return false;
+  checked_changes_ = changes;
+  was_running_ = coordinator_->is_running();
   return true;
 }
 
 std::optional<Violation> World::check() {
-  const Truth truth{.now = setting_.queue.now(),
-                    .heals = setting_.weather.heals,
+  const WorldState world{.now = env_.queue.now(),
+                    .faults_end = env_.profile.faults_end,
                     .galera = cluster_->galera,
                     .consul = cluster_->consul,
                     .swarm = cluster_->swarm,
-                    .sites = sites_,
+                    .machines = machines_,
                     .agents = agents_,
                     .coordinator = *coordinator_,
-                    .witness = setting_.witness};
-  for (const auto& one : checkers_) {
-    if (std::string words = one->look(truth); !words.empty()) {
-      return Violation{std::string(one->name()), std::move(words)};
+                    .recorder = env_.recorder};
+  for (const auto& checker : checkers_) {
+    if (std::string message = checker->check(world); !message.empty()) {
+      return Violation{std::string(checker->name()), std::move(message)};
     }
   }
   return {};
 }
 
-std::string World::ending() const {
-  if (coordinator_->neither_ledger_knows_all()) return "refused with words, by both ledgers";
-  if (!operator_->is_through()) return {};
-  const auto& failed = coordinator_->ended()->failed;
-  if (!refused_.empty()) {
-    const bool said = failed && failed->code == Code::Refused &&
-                      coordinator_->ended()->failed_node == refused_.value;
-    return said ? "refused with words" : "";
+std::string World::outcome() const {
+  if (coordinator_->are_both_ledgers_stale()) return "refused with words, by both ledgers";
+  if (!operator_->is_done()) return {};
+  const auto& failed = coordinator_->final_view()->error;
+  if (!node_with_used_disk_.empty()) {
+    const bool refused = failed && failed->code == Code::Refused &&
+                      coordinator_->final_view()->failed_node == node_with_used_disk_.value;
+    return refused ? "refused with words" : "";
   }
   if (failed) return {};
   const bool all = std::ranges::all_of(
-      sites_, [this](const auto& one) { return cluster_->galera.synced(one.first); });
+      machines_, [this](const auto& entry) { return cluster_->galera.is_synced(entry.first); });
   if (!all || cluster_->galera.primaries().size() != 1) return {};
-  const std::string& rescued = operator_->rescued();
-  return rescued.empty() ? "serving" : "serving, " + rescued;
+  const std::string& method = operator_->recovery_method();
+  return method.empty() ? "serving" : "serving, " + method;
 }
 
-std::string World::why_not() const {
-  std::string words = "no convergence within " +
-                      minutes(setting_.queue.now() - setting_.weather.heals) + " of healing";
-  if (coordinator_->runs()) {
+std::string World::describe_timeout() const {
+  std::string message = "no convergence within " +
+                      format_duration(env_.queue.now() - env_.profile.faults_end) + " of healing";
+  if (coordinator_->is_running()) {
     const coordinator::View view = coordinator_->view();
-    if (coordinator_->aim() == coordinator::Aim::Watch)
-      words += ", by the service: " + view.verdict.words;
+    if (coordinator_->operation() == coordinator::OperationKind::Watch)
+      message += ", by the service: " + view.verdict.message;
     for (const auto& node : view.nodes) {
-      words += "\n    " + node.name.value + " " + std::string(protocol::to_string(node.stage)) +
-               " " + node.doing + " " + node.beside_words;
+      message += "\n    " + node.name.value + " " + std::string(protocol::to_string(node.stage)) +
+               " " + node.activity + " " + node.condition_message;
     }
-  } else if (coordinator_->ended() && coordinator_->ended()->failed) {
-    words +=
-        ": " + coordinator_->ended()->failed_node + " " + coordinator_->ended()->failed->message;
+  } else if (coordinator_->final_view() && coordinator_->final_view()->error) {
+    message +=
+        ": " + coordinator_->final_view()->failed_node + " " + coordinator_->final_view()->error->message;
   }
-  return words;
+  return message;
 }
 
 RunResult World::run() {
   RunResult result;
-  faults_->plan();
-  if (coordinator_->own_hosts()) {
-    for (const auto& [node, site] : sites_) switch_on(node);
+  faults_->start();
+  if (coordinator_->uses_hosts_provider()) {
+    for (const auto& [node, machine] : machines_) switch_on(node);
   }
   // Some begin with fewer nodes than they will have.
-  if (setting_.weather.rate(Fault::NodeTakenOut) > 0 && setting_.chance.percent(30)) {
-    coordinator_->take_out(sites_.rbegin()->first);
+  if (env_.profile.rate(Fault::NodeTakenOut) > 0 && env_.rng.percent(30)) {
+    coordinator_->remove_from_config(machines_.rbegin()->first);
   }
-  operator_->begin();
-  const Weather& weather = setting_.weather;
-  const Tick limit = weather.heals + kConverges + weather.downs_at_the_end * kDownAndUp;
-  std::string end;
-  while (!result.violation && end.empty()) {
-    if (setting_.queue.deeds() > kDeedsMost) {
-      result.violation = {"no-livelock", "more than " + plural(kDeedsMost, "event")};
-    } else if (!setting_.queue.step(limit)) {
-      end = "timed out";
+  operator_->start();
+  const FaultProfile& profile = env_.profile;
+  const Tick limit = profile.faults_end + kConvergenceTimeout + profile.final_down_cycles * kDownCycleTimeout;
+  std::string reached;
+  while (!result.violation && reached.empty()) {
+    if (env_.queue.event_count() > kMaxEvents) {
+      result.violation = {"no-livelock", "more than " + plural(kMaxEvents, "event")};
+    } else if (!env_.queue.step(limit)) {
+      reached = "timed out";
       // --no-checks does not require convergence either.
-      if (!checkers_.empty()) result.violation = {"convergence", why_not()};
+      if (!checkers_.empty()) result.violation = {"convergence", describe_timeout()};
     } else {
       if (has_changed()) result.violation = check();
-      if (!coordinator_->runs() || coordinator_->neither_ledger_knows_all()) end = ending();
+      if (!coordinator_->is_running() || coordinator_->are_both_ledgers_stale()) reached = outcome();
     }
   }
-  Tally& tally = setting_.tally;
-  ++tally.histories;
-  tally.deeds = setting_.queue.deeds();
-  tally.simulated = setting_.queue.now() - Tick{};
+  Statistics& stats = env_.stats;
+  ++stats.runs;
+  stats.event_count = env_.queue.event_count();
+  stats.simulated = env_.queue.now() - Tick{};
   if (!result.violation) {
-    ++tally.ends[end];
-    tally.converged_most = setting_.queue.now() - setting_.weather.heals;
+    ++stats.outcomes[reached];
+    stats.max_convergence_time = env_.queue.now() - env_.profile.faults_end;
   }
-  for (const auto& one : checkers_) tally.looked_at[std::string(one->name())] = one->looked_at();
-  result.tally = tally;
-  result.last = setting_.trace.last();
+  for (const auto& checker : checkers_) stats.checks[std::string(checker->name())] = checker->check_count();
+  result.stats = stats;
+  result.trace_tail = env_.trace.tail();
   return result;
 }
 

@@ -22,12 +22,12 @@ namespace skep::sim {
 
 struct Options {
   std::uint64_t seed = 0;
-  std::size_t nodes_least = 3;
-  std::size_t nodes_most = 3;
+  std::size_t min_nodes = 3;
+  std::size_t max_nodes = 3;
   Tracing tracing = Tracing::Off;
-  Planted planted = Planted::None;
-  Climate climate;
-  bool unchecked = false;
+  InjectedBug injected_bug = InjectedBug::None;
+  FaultOptions faults;
+  bool no_checks = false;
 };
 
 struct Violation {
@@ -37,8 +37,8 @@ struct Violation {
 
 struct RunResult {
   std::optional<Violation> violation;  ///< Empty if the run passed.
-  Tally tally;
-  std::deque<std::string> last;  // lines of the trace
+  Statistics stats;
+  std::deque<std::string> trace_tail;  // lines of the trace
 };
 
 class World {
@@ -53,27 +53,27 @@ class World {
   void give_disks();
   void cut_power(const NodeId& node);
   /// A host that no provider starts.
-  void press_button(const NodeId& node);
+  void switch_on_later(const NodeId& node);
   std::optional<Violation> check();
   /// Since it was last asked, in what checkers look at.
   bool has_changed();
   /// Empty: not there yet; else how it ended.
-  std::string ending() const;
-  std::string why_not() const;
+  std::string outcome() const;
+  std::string describe_timeout() const;
 
-  Setting setting_;
+  Environment env_;
   Network network_;
   std::unique_ptr<Cluster> cluster_;
-  std::map<NodeId, std::unique_ptr<Site>> sites_;
-  std::map<NodeId, std::unique_ptr<AgentLife>> agents_;
-  std::unique_ptr<Playground> playground_;
-  std::unique_ptr<CoordinatorLife> coordinator_;
-  std::unique_ptr<Faults> faults_;
+  std::map<NodeId, std::unique_ptr<SimMachine>> machines_;
+  std::map<NodeId, std::unique_ptr<AgentProcess>> agents_;
+  std::unique_ptr<SimProvider> provider_;
+  std::unique_ptr<CoordinatorProcess> coordinator_;
+  std::unique_ptr<FaultInjector> faults_;
   std::unique_ptr<Operator> operator_;
   std::vector<std::unique_ptr<Checker>> checkers_;
-  std::uint64_t seen_changes_ = ~0ULL;
-  bool ran_ = false;  // a command, at the last look
-  NodeId refused_;    // its disk holds something; empty: none
+  std::uint64_t checked_changes_ = ~0ULL;
+  bool was_running_ = false;  // a command, at the last look
+  NodeId node_with_used_disk_;    // its disk holds something; empty: none
 };
 
 }  // namespace skep::sim

@@ -25,11 +25,11 @@ inline std::string outcome_of(const Error& error) {
 }
 
 /// Returns "" if the reconciler is ready, "waiting (REASON): TEXT", or the outcome of the error.
-inline std::string outcome_of(const Result<agent::Runner::End>& end) {
-  if (!end) return outcome_of(end.error());
-  const auto* wait = std::get_if<agent::Wait>(&*end);
+inline std::string outcome_of(const Result<agent::Runner::Outcome>& outcome) {
+  if (!outcome) return outcome_of(outcome.error());
+  const auto* wait = std::get_if<agent::Wait>(&*outcome);
   if (wait == nullptr) return "";
-  return outcome_prefix("waiting", wait->reason) + full_text(wait->words, wait->explanation);
+  return outcome_prefix("waiting", wait->reason) + full_text(wait->message, wait->explanation);
 }
 
 /// Matches an outcome with this state and reason whose text contains `detail`.
@@ -49,8 +49,8 @@ inline testing::Matcher<std::string> FailsWith(Reason reason, const std::string&
 }
 
 /// Returns what the reconcile loop passes to the runner once `wait` has lasted for `time`.
-inline agent::Waited waited_for(const agent::Wait& wait, Duration time) {
-  return {.reason = wait.reason, .progress = wait.progress, .time = time};
+inline agent::WaitHistory waited_for(const agent::Wait& wait, Duration time) {
+  return {.reason = wait.reason, .progress = wait.progress, .elapsed = time};
 }
 
 }  // namespace skep::support

@@ -4,7 +4,7 @@
 
 #include "coordinator/cli/render/replace.h"
 
-namespace skep::coordinator::vega {
+namespace skep::coordinator::sample {
 namespace {
 
 using protocol::Stage;
@@ -15,9 +15,9 @@ constexpr const char* kUuid = "6f1d2c3a-7b1e-11f0-9d55-02420a4e000b";
 NodeView node(const char* name, Stage stage) {
   return {.name = NodeId(name),
           .stage = stage,
-          .seen = seconds(1),
+          .last_seen = seconds(1),
           .machine_kind = "container",
-          .verdict = verdict_of({}, "well", seconds(1))};
+          .verdict = make_verdict({}, "well", seconds(1))};
 }
 
 NodeView serving(const char* name, std::uint32_t docker) {
@@ -39,12 +39,12 @@ NodeView serving(const char* name, std::uint32_t docker) {
   return view;
 }
 
-View vega() {
+View base_view() {
   return {.cluster = "vega",
           .provider = "local",
           .at = utc("2026-11-23T02:17:27Z"),
           .state_uuid = kUuid,
-          .verdict = verdict_of({}, "well", seconds(1))};
+          .verdict = make_verdict({}, "well", seconds(1))};
 }
 
 struct SpanEnd {
@@ -79,31 +79,31 @@ Utc utc(const char* rfc3339) {
   return date + std::chrono::hours(h) + std::chrono::minutes(m) + seconds(s);
 }
 
-View half_way() {
-  View view = vega();
-  view.running = seconds(72);
-  view.left = seconds(100);
+View starting() {
+  View view = base_view();
+  view.elapsed = seconds(72);
+  view.remaining = seconds(100);
   const char* gate = "waits for Consul's first leader: 2 of 3 servers there, sw3 still prepares";
   view.nodes = {node("sw1", Stage::Prepared), node("sw2", Stage::Prepared),
                 node("sw3", Stage::Enrolled)};
   for (int i = 0; i < 2; ++i) {
-    view.nodes[static_cast<std::size_t>(i)].doing = gate;
+    view.nodes[static_cast<std::size_t>(i)].activity = gate;
     view.nodes[static_cast<std::size_t>(i)].gate = Reason::AwaitingConsulServers;
   }
   view.nodes[0].since = seconds(14);
   view.nodes[1].since = seconds(9);
-  view.nodes[2].doing = "packages: unpacking docker.io, 14 of 23";
+  view.nodes[2].activity = "packages: unpacking docker.io, 14 of 23";
   view.nodes[2].reconciler = "packages";
   view.nodes[2].since = seconds(31);
   return view;
 }
 
 View brought_up() {
-  View view = vega();
-  view.running = seconds(171);
-  view.serves = true;
+  View view = base_view();
+  view.elapsed = seconds(171);
+  view.serving = true;
   view.changes = 88;
-  view.looks = 900;
+  view.observations = 900;
   view.nodes = {serving("sw1", 31), serving("sw2", 30), serving("sw3", 29)};
   view.nodes[0].health->swarm_leader = true;
   view.nodes[2].health->consul_leader = true;
@@ -122,50 +122,50 @@ View brought_up() {
   return view;
 }
 
-View standing() {
+View healthy() {
   View view = brought_up();
-  view.running = seconds(1);
+  view.elapsed = seconds(1);
   view.changes = 0;
-  view.looks = 214;
-  view.oldest_look = Duration(1200);
-  for (NodeView& one : view.nodes) one.spans.clear();
+  view.observations = 214;
+  view.oldest_observation = Duration(1200);
+  for (NodeView& member : view.nodes) member.spans.clear();
   view.critical_path.clear();
   return view;
 }
 
 View outage() {
-  View view = standing();
-  view.serves = false;
+  View view = healthy();
+  view.serving = false;
   view.highest_seqno = 10480;
   const std::string uuid = view.state_uuid;
-  view.nodes[0].stands_at = {.source = PositionSource::Recovered, .uuid = uuid, .seqno = 10482};
-  view.nodes[1].beside = Beside::Lost;
-  view.nodes[1].stands_at = {.source = PositionSource::LastKnown, .uuid = uuid, .seqno = 10466};
-  view.nodes[2].stands_at = {
+  view.nodes[0].position = {.source = PositionSource::Recovered, .uuid = uuid, .seqno = 10482};
+  view.nodes[1].condition = NodeCondition::Lost;
+  view.nodes[1].position = {.source = PositionSource::LastKnown, .uuid = uuid, .seqno = 10466};
+  view.nodes[2].position = {
       .source = PositionSource::RunningNonPrimary, .uuid = uuid, .seqno = 10480};
   return view;
 }
 
-View one_short() {
-  View view = standing();
+View degraded() {
+  View view = healthy();
   NodeView& lost = view.nodes[1];
-  lost.beside = Beside::Lost;
-  lost.beside_words = "its agent is silent";
-  lost.seen = seconds(200);
+  lost.condition = NodeCondition::Lost;
+  lost.condition_message = "its agent is silent";
+  lost.last_seen = seconds(200);
   lost.since = seconds(200);
-  lost.why = {.reason = Reason::AgentSilent, .summary = lost.beside_words, .duration = lost.since};
+  lost.why = {.reason = Reason::AgentSilent, .summary = lost.condition_message, .duration = lost.since};
   lost.health->galera.last_committed = 10466;
-  const Remark silent{.node = lost.name,
+  const ActiveCondition silent{.node = lost.name,
                       .severity = Severity::Critical,
                       .reason = Reason::AgentSilent,
-                      .words = "its agent is silent: the host, its network or the agent is down",
-                      .lasts = seconds(194)};
-  const Remark short_of{.severity = Severity::Warning,
+                      .message = "its agent is silent: the host, its network or the agent is down",
+                      .duration = seconds(194)};
+  const ActiveCondition members_missing{.severity = Severity::Warning,
                         .reason = Reason::MembersMissing,
-                        .words = "Galera: 2 of 3 members are Synced and Primary",
-                        .lasts = seconds(194)};
-  lost.verdict = verdict_of({silent}, "well", seconds(200));
-  view.verdict = verdict_of({silent, short_of}, "well", seconds(1));
+                        .message = "Galera: 2 of 3 members are Synced and Primary",
+                        .duration = seconds(194)};
+  lost.verdict = make_verdict({silent}, "well", seconds(200));
+  view.verdict = make_verdict({silent, members_missing}, "well", seconds(1));
   lost.why.explanation.evidence = {
       "its agent is silent since 02:14:07 UTC; ssh to 10.0.8.12 times out; sw1 and sw3 do not "
       "reach "
@@ -177,27 +177,27 @@ View one_short() {
   lost.why.impact =
       "no other node may be taken out until it is back: Consul 2 of 3, swarm managers 2 of 3, "
       "Galera 2 of 3";
-  lost.why.explanation.fix = {"skep events sw2  # what happened before", replace_offer(lost.name)};
+  lost.why.explanation.fix = {"skep events sw2  # what happened before", replace_suggestion(lost.name)};
   return view;
 }
 
 View refused() {
-  View view = vega();
-  view.running = seconds(95);
+  View view = base_view();
+  view.elapsed = seconds(95);
   view.nodes = {node("sw1", Stage::Prepared), node("sw2", Stage::Prepared),
                 node("sw3", Stage::Enrolled)};
-  view.nodes[0].doing = view.nodes[1].doing =
+  view.nodes[0].activity = view.nodes[1].activity =
       "waits for Consul's first leader: 2 of 3 servers there, sw3 is refused";
   view.nodes[0].gate = view.nodes[1].gate = Reason::AwaitingConsulServers;
   NodeView& node = view.nodes[2];
-  node.beside = Beside::Refused;
-  node.beside_words = "partition: no disk that may be taken";
-  node.rooms = {{.name = "partition",
+  node.condition = NodeCondition::Refused;
+  node.condition_message = "partition: no disk that may be taken";
+  node.reconcilers = {{.name = "partition",
                  .stage = Stage::Prepared,
-                 .state = protocol::RoomState::Refused,
-                 .words = "no disk that may be taken",
+                 .state = protocol::ReconcilerState::Refused,
+                 .message = "no disk that may be taken",
                  .reason = Reason::NoUsableDisk}};
-  node.why = {.reason = Reason::NoUsableDisk, .summary = node.beside_words};
+  node.why = {.reason = Reason::NoUsableDisk, .summary = node.condition_message};
   node.why.explanation.evidence = {
       "/dev/vdb  8.0 GiB  serial SK-0007  ext4 \"backup\", UUID 7d0c1f…, last mounted at /srv on "
       "2026-10-02",
@@ -208,13 +208,13 @@ View refused() {
       "if it may go, give it:   skep disk give sw3 /dev/vdb   (asks for a sentence with "
       "its serial and size)",
       "or name another disk:    nodes.sw3.disk in vega.yaml:15"};
-  view.failed = Error{Code::Refused, "partition: no disk that may be taken", Reason::NoUsableDisk};
+  view.error = Error{Code::Refused, "partition: no disk that may be taken", Reason::NoUsableDisk};
   view.failed_node = "sw3";
   return view;
 }
 
-View before_it_all() {
-  View view = vega();
+View not_created() {
+  View view = base_view();
   view.nodes = {node("sw1", Stage::Ordered), node("sw2", Stage::Ordered),
                 node("sw3", Stage::Ordered)};
   view.plan = {
@@ -234,8 +234,8 @@ Verification verified() {
   return {
       .cluster = "vega",
       .at = utc("2026-11-23T02:31:08Z"),
-      .took = seconds(6),
-      .lines = {
+      .duration = seconds(6),
+      .checks = {
           {"Galera", "3 of 3 Synced, Primary, size 3", true},
           {"Galera", "one state UUID 6f1d2c3a-7b1e-11f0-9d55-…", true},
           {"Galera", "last committed 10482 / 10482 / 10482 after a causal wait", true},
@@ -249,22 +249,22 @@ Verification verified() {
       }};
 }
 
-std::vector<GuestLine> guests() {
+std::vector<GuestRow> guests() {
   return {{.node = NodeId("sw1"),
            .id = 100014,
-           .guest = "guest 100014 (sw1.example.com in tor01, 10.0.8.11)",
-           .tenants = {"an agent", "a claimed disk", "a database"},
-           .not_looked = ""},
+           .description = "guest 100014 (sw1.example.com in tor01, 10.0.8.11)",
+           .usage = {"an agent", "a claimed disk", "a database"},
+           .inspection_error = ""},
           {.node = NodeId("sw2"),
            .id = 100015,
-           .guest = "guest 100015 (sw2.example.com in tor01, 10.0.8.12)",
-           .tenants = {},
-           .not_looked = ""},
+           .description = "guest 100015 (sw2.example.com in tor01, 10.0.8.12)",
+           .usage = {},
+           .inspection_error = ""},
           {.node = NodeId("sw3"),
            .id = 100016,
-           .guest = "guest 100016 (sw3.example.com in tor01, 10.0.8.13)",
-           .tenants = {},
-           .not_looked = "ssh: 10.0.8.13:22: No route to host"}};
+           .description = "guest 100016 (sw3.example.com in tor01, 10.0.8.13)",
+           .usage = {},
+           .inspection_error = "ssh: 10.0.8.13:22: No route to host"}};
 }
 
 }  // namespace skep::coordinator::vega

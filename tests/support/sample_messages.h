@@ -8,7 +8,7 @@
 
 namespace skep::protocol {
 
-NodeSpec whole_spec();
+NodeSpec sample_spec();
 std::vector<Envelope> messages_of_all_kinds();
 
 }  // namespace skep::protocol

@@ -12,7 +12,7 @@
 
 namespace skep::agent::consul {
 
-struct Wanted {
+struct Desired {
   std::string node;
   std::string address;  // private
   bool server = true;
@@ -20,7 +20,7 @@ struct Wanted {
   std::vector<std::string> servers;  // addresses of all, this one among them if it is one
   protocol::ConsulSpec consul;
   /// The cluster was seeded: a quorum that holds without a server is enough to go on.
-  bool seeded = false;
+  bool bootstrapped = false;
   bool down = false;
 
   // What follows from all that: complete().
@@ -29,8 +29,8 @@ struct Wanted {
 };
 
 /// Writes file and container once for all looks at them.
-Wanted complete(Wanted wanted);
+Desired complete(Desired desired);
 
-Result<Decision> decide(const Facts& facts, const Wanted& wanted);
+Result<Decision> decide(const Facts& facts, const Desired& desired);
 
 }  // namespace skep::agent::consul

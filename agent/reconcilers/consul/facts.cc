@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "agent/clients/json.h"
-#include "agent/effects/answers.h"
+#include "agent/effects/results.h"
 
 namespace skep::agent::consul {
 namespace {
@@ -19,23 +19,23 @@ CallConsul get(std::string path) {
 }
 
 /// Empty where Consul did not answer, or cannot yet (no leader: 500).
-JsonDocument answered(const Answer& answer) {
-  const auto body = body_of(answer);
+JsonDocument parse_body(const EffectResult& result) {
+  const auto body = http_body(result);
   return JsonDocument(body ? body->value_or("") : "");
 }
 
-void read_quorum(std::span<const Answer> seen, Facts& facts) {
-  const JsonDocument leader = answered(seen[0]);
-  facts.answers = leader.root().is_text();
+void read_quorum(std::span<const EffectResult> results, Facts& facts) {
+  const JsonDocument leader = parse_body(results[0]);
+  facts.responsive = leader.root().is_text();
   facts.leader = leader.root().text();
-  const JsonDocument members = answered(seen[1]);
+  const JsonDocument members = parse_body(results[1]);
   for (const Json& member : members.root().elements()) {
     if (member["Tags"]["role"].text() != "consul") continue;
     const auto status = member["Status"].number();
     if (status == kAlive) facts.servers_alive.push_back(member["Addr"].text());
     if (status == kFailed) facts.servers_failed.push_back(member["Addr"].text());
   }
-  const JsonDocument raft = answered(seen[2]);
+  const JsonDocument raft = parse_body(results[2]);
   for (const Json& server : raft.root()["Servers"].elements()) {
     if (server["Voter"].flag().value_or(false)) facts.voters.push_back(server["Address"].text());
   }
@@ -43,56 +43,56 @@ void read_quorum(std::span<const Answer> seen, Facts& facts) {
 
 }  // namespace
 
-std::vector<Effect> looks() {
+std::vector<Effect> probes() {
   const std::string name(kContainer);
-  const std::string data(kDataFolder);
+  const std::string data(kDataDirectory);
   return {ReadFile{.path = std::string(kConfigPath)},
-          ListFolder{.path = data},
-          ReadFile{.path = std::string(kRegainedPath)},
-          docker::look_at_container(name),
-          docker::look_at_log(name, kLogLines),
+          ListDirectory{.path = data},
+          ReadFile{.path = std::string(kQuorumRecoveryPath)},
+          docker::inspect_container(name),
+          docker::get_logs(name, kLogLines),
           get("/v1/status/leader"),
           get("/v1/agent/members"),
           get("/v1/operator/raft/configuration")};
 }
 
-std::vector<Effect> further_looks(std::span<const Answer> seen,
-                                  const protocol::RegainSpec& regain) {
-  const auto marker = text_of(seen[2]);
-  if (!marker || parse_recovery_marker(*marker).done(regain)) return {};
-  return {ReadFile{.path = std::string(kDataFolder) + "/node-id"},
+std::vector<Effect> follow_up_probes(std::span<const EffectResult> results,
+                                  const protocol::QuorumRecoverySpec& recovery) {
+  const auto marker = file_text(results[2]);
+  if (!marker || parse_recovery_marker(*marker).done(recovery)) return {};
+  return {ReadFile{.path = std::string(kDataDirectory) + "/node-id"},
           ReadFile{.path = std::string(kPeersPath)}};
 }
 
-Result<Facts> read(std::span<const Answer> seen) {
+Result<Facts> read(std::span<const EffectResult> results) {
   Facts facts;
-  auto config = text_of(seen[0]);
+  auto config = file_text(results[0]);
   if (!config) return std::move(config).error();
   facts.config = std::move(*config);
-  auto folder = as<FolderListed>(seen[1]);
-  if (!folder) return std::move(folder).error();
-  facts.data_folder = folder->names.has_value();
-  const auto holds = [&](std::string_view name) {
-    return facts.data_folder && std::ranges::find(*folder->names, name) != folder->names->end();
+  auto directory = as<DirectoryListing>(results[1]);
+  if (!directory) return std::move(directory).error();
+  facts.has_data_directory = directory->names.has_value();
+  const auto has_entry = [&](std::string_view name) {
+    return facts.has_data_directory && std::ranges::find(*directory->names, name) != directory->names->end();
   };
-  facts.has_id = holds("node-id");
-  facts.raft = holds("raft");
-  auto regained = text_of(seen[2]);
-  if (!regained) return std::move(regained).error();
-  facts.regained = parse_recovery_marker(*regained);
-  auto container = docker::read_container(seen[3]);
+  facts.has_id = has_entry("node-id");
+  facts.has_raft_state = has_entry("raft");
+  auto marker = file_text(results[2]);
+  if (!marker) return std::move(marker).error();
+  facts.quorum_recovery = parse_recovery_marker(*marker);
+  auto container = docker::read_container(results[3]);
   if (!container) return std::move(container).error();
   facts.container = std::move(*container);
-  if (auto log = docker::read_log(seen[4]); log) facts.log = std::move(*log);
-  read_quorum(seen.subspan(5, 3), facts);
-  if (seen.size() <= 8) return facts;
-  if (auto id = text_of(seen[8]); id && *id) facts.node_id = (*id)->substr(0, (*id)->find('\n'));
-  if (auto peers = text_of(seen[9]); peers && *peers) facts.peers = **peers;
+  if (auto log = docker::read_log(results[4]); log) facts.log = std::move(*log);
+  read_quorum(results.subspan(5, 3), facts);
+  if (results.size() <= 8) return facts;
+  if (auto id = file_text(results[8]); id && *id) facts.node_id = (*id)->substr(0, (*id)->find('\n'));
+  if (auto peers = file_text(results[9]); peers && *peers) facts.peers = **peers;
   return facts;
 }
 
-Result<std::vector<std::string>> read_catalogue(const Answer& answer) {
-  const JsonDocument nodes = answered(answer);
+Result<std::vector<std::string>> read_catalog(const EffectResult& result) {
+  const JsonDocument nodes = parse_body(result);
   if (!nodes.root().is_array()) {
     return Error{Code::Unavailable, "Consul's catalogue does not answer"};
   }

@@ -6,82 +6,82 @@
 namespace skep::agent::consul {
 namespace {
 
-Wanted wanted_of(const Context& context) {
-  Wanted wanted{.node = context.spec.node.value,
+Desired desired_state(const Context& context) {
+  Desired desired{.node = context.spec.node.value,
                 .address = context.spec.self().private_address,
                 .server = context.spec.self().consul_server,
                 .consul = context.spec.consul,
-                .seeded = !context.spec.galera.state_uuid.empty(),
+                .bootstrapped = !context.spec.galera.state_uuid.empty(),
                 .down = context.spec.down};
   for (const auto& peer : context.spec.peers) {
     if (!peer.consul_server) continue;
-    wanted.servers.push_back(peer.private_address);
+    desired.servers.push_back(peer.private_address);
     // A server that may join itself is content with that and never finds the others.
-    if (peer.node != context.spec.node) wanted.others.push_back(peer.private_address);
+    if (peer.node != context.spec.node) desired.others.push_back(peer.private_address);
   }
-  return wanted;
+  return desired;
 }
 
 /// The raft counts a voter that is no server by skep.yaml any more, and has no majority without
 /// this one.  The coordinator counts only who is named.
-bool is_needed(const Facts& facts, const Wanted& wanted) {
+bool is_needed_for_quorum(const Facts& facts, const Desired& desired) {
   std::size_t others = 0;
-  bool counts_a_former = false;
+  bool has_former_server = false;
   for (const std::string& voter : facts.voters) {
     const std::string address = voter.substr(0, voter.rfind(':'));
     const bool alive = std::ranges::count(facts.servers_alive, address) > 0;
-    if (alive && address != wanted.address) ++others;
-    if (std::ranges::count(wanted.servers, address) == 0) counts_a_former = true;
+    if (alive && address != desired.address) ++others;
+    if (std::ranges::count(desired.servers, address) == 0) has_former_server = true;
   }
-  return counts_a_former && 2 * others <= facts.voters.size();
+  return has_former_server && 2 * others <= facts.voters.size();
 }
 
 /// Who hears no leader is not told the voters; the gossip still tells of a dead former one.
-bool may_be_needed(const Facts& facts, const Wanted& wanted) {
+bool may_be_needed_for_quorum(const Facts& facts, const Desired& desired) {
   const auto is_former = [&](const std::string& address) {
-    return std::ranges::count(wanted.servers, address) == 0;
+    return std::ranges::count(desired.servers, address) == 0;
   };
-  return std::ranges::count(facts.servers_alive, wanted.address) > 0 &&
+  return std::ranges::count(facts.servers_alive, desired.address) > 0 &&
          std::ranges::any_of(facts.servers_failed, is_former);
 }
 
-Findings found_in(const Facts& facts, const Wanted& wanted) {
-  const bool led = !facts.leader.empty();
-  const bool needed = led ? is_needed(facts, wanted) : may_be_needed(facts, wanted);
-  return {.consul = {.quorum_recovery = facts.regained,
+Findings make_findings(const Facts& facts, const Desired& desired) {
+  const bool has_leader = !facts.leader.empty();
+  const bool needed = has_leader ? is_needed_for_quorum(facts, desired) : may_be_needed_for_quorum(facts, desired);
+  return {.consul = {.quorum_recovery = facts.quorum_recovery,
                      .needed_for_quorum = needed,
                      .leader = facts.leader,
-                     .voters = led ? facts.voters.size() : 0}};
+                     .voters = has_leader ? facts.voters.size() : 0}};
 }
 
 }  // namespace
 
-ConsulRoom::ConsulRoom(const Context& context) : wanted_(wanted_of(context)) {}
+ConsulReconciler::ConsulReconciler(const Context& context) : desired_(desired_state(context)) {}
 
-Room::Judged ConsulRoom::judge(std::span<const Answer> seen) const {
-  const auto facts = read(seen);
+Reconciler::Evaluation ConsulReconciler::evaluate(std::span<const EffectResult> results) const {
+  const auto facts = read(results);
   if (!facts) return {facts.error(), Findings{}};
-  if (wanted_.config.empty() && !wanted_.down) wanted_ = complete(std::move(wanted_));
-  return {consul::decide(*facts, wanted_), found_in(*facts, wanted_)};
+  if (desired_.config.empty() && !desired_.down) desired_ = complete(std::move(desired_));
+  return {consul::decide(*facts, desired_), make_findings(*facts, desired_)};
 }
 
-std::vector<Effect> ConsulRoom::proof() const {
-  if (wanted_.down) return {docker::look_at_container(std::string(kContainer))};
+std::vector<Effect> ConsulReconciler::verification_probes() const {
+  if (desired_.down) return {docker::inspect_container(std::string(kContainer))};
   return {CallConsul{.method = "GET", .path = "/v1/catalog/nodes"}};
 }
 
-Result<void> ConsulRoom::proved(std::span<const Answer> seen) const {
-  if (wanted_.down) {
-    auto container = docker::read_container(seen[0]);
+Result<void> ConsulReconciler::verify(std::span<const EffectResult> results) const {
+  if (desired_.down) {
+    auto container = docker::read_container(results[0]);
     if (!container) return std::move(container).error();
     if (!*container) return {};
     return Error{Code::Unavailable, "Consul's container is still there"};
   }
-  auto addresses = read_catalogue(seen[0]);
+  auto addresses = read_catalog(results[0]);
   if (!addresses) return std::move(addresses).error();
-  if (std::find(addresses->begin(), addresses->end(), wanted_.address) != addresses->end())
+  if (std::find(addresses->begin(), addresses->end(), desired_.address) != addresses->end())
     return {};
-  return Error{Code::Unavailable, "the leader's catalogue does not hold " + wanted_.address};
+  return Error{Code::Unavailable, "the leader's catalogue does not hold " + desired_.address};
 }
 
 }  // namespace skep::agent::consul

@@ -8,28 +8,28 @@
 
 namespace skep::agent::consul {
 
-class ConsulRoom : public Room {
+class ConsulReconciler : public Reconciler {
  public:
-  explicit ConsulRoom(const Context& context);
+  explicit ConsulReconciler(const Context& context);
 
   std::string_view name() const override { return protocol::reconciler::kConsul; }
   protocol::Stage stage() const override { return protocol::Stage::Quorate; }
-  std::vector<Effect> looks() const override { return consul::looks(); }
-  std::vector<Effect> further_looks(std::span<const Answer> seen) const override {
-    return consul::further_looks(seen, wanted_.consul.regain);
+  std::vector<Effect> probes() const override { return consul::probes(); }
+  std::vector<Effect> follow_up_probes(std::span<const EffectResult> results) const override {
+    return consul::follow_up_probes(results, desired_.consul.quorum_recovery);
   }
-  Judged judge(std::span<const Answer> seen) const override;
-  Result<Decision> decide(std::span<const Answer> seen) const override {
-    return judge(seen).decision;
+  Evaluation evaluate(std::span<const EffectResult> results) const override;
+  Result<Decision> decide(std::span<const EffectResult> results) const override {
+    return evaluate(results).decision;
   }
-  Findings found(std::span<const Answer> seen) const override { return *judge(seen).found; }
+  Findings findings(std::span<const EffectResult> results) const override { return *evaluate(results).findings; }
 
   /// The leader's catalogue holds this node: gossip and raft have both met.
-  std::vector<Effect> proof() const override;
-  Result<void> proved(std::span<const Answer> seen) const override;
+  std::vector<Effect> verification_probes() const override;
+  Result<void> verify(std::span<const EffectResult> results) const override;
 
  private:
-  mutable Wanted wanted_;  // completed at the first look: most goals send nobody back here
+  mutable Desired desired_;  // completed at the first look: most goals send nobody back here
 };
 
 }  // namespace skep::agent::consul

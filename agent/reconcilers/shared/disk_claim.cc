@@ -9,12 +9,12 @@
 #include <utility>
 
 #include "agent/clients/json.h"
-#include "agent/effects/answers.h"
+#include "agent/effects/results.h"
 
 namespace skep::agent {
 namespace {
 
-using Written = nlohmann::ordered_json;
+using OrderedJson = nlohmann::ordered_json;
 using protocol::FileSystem;
 using protocol::Layout;
 
@@ -34,7 +34,7 @@ std::uint64_t fnv(std::string_view text, std::uint64_t hash) {
   return hash ^ (hash >> 31U);
 }
 
-std::optional<std::map<std::string, Progress>> steps_of(const Json& json) {
+std::optional<std::map<std::string, Progress>> parse_steps(const Json& json) {
   std::map<std::string, Progress> steps;
   for (const auto& [step, value] : json.members()) {
     const auto at = std::ranges::find(kProgressNames, value.text());
@@ -51,12 +51,12 @@ Progress Claim::step(const std::string& step_name) const {
   return found == steps.end() ? Progress::None : found->second;
 }
 
-bool Claim::anything_made() const {
-  return std::ranges::any_of(steps, [](const auto& step) { return step.second == Progress::Made; });
+bool Claim::has_completed_step() const {
+  return std::ranges::any_of(steps, [](const auto& step) { return step.second == Progress::Done; });
 }
 
-std::string write_claim(const Claim& claim) {
-  Written json;
+std::string encode_claim(const Claim& claim) {
+  OrderedJson json;
   json["format"] = kVersion;
   json["cluster"] = claim.cluster.value;
   json["node"] = claim.node.value;
@@ -65,19 +65,19 @@ std::string write_claim(const Claim& claim) {
   json["size"] = claim.size.count;
   json["layout"] = claim.layout == Layout::Lvm ? "lvm" : "plain";
   json["file_system"] = name(claim.file_system);
-  json["approved"] = claim.given;
+  json["approved"] = claim.approved;
   // For a person who reads it: what blkid must show.
-  json["uuids"] = Written::object();
+  json["uuids"] = OrderedJson::object();
   for (const auto& volume : planned_volumes(claim, "")) json["uuids"][volume.step] = volume.uuid;
-  json["steps"] = Written::object();
+  json["steps"] = OrderedJson::object();
   for (const auto& [step, progress] : claim.steps) {
     json["steps"][step] = kProgressNames[static_cast<std::size_t>(progress)];
   }
-  return json.dump(2, ' ', false, Written::error_handler_t::replace) + "\n";
+  return json.dump(2, ' ', false, OrderedJson::error_handler_t::replace) + "\n";
 }
 
-Result<Claim> read_claim(std::string_view written) {
-  const JsonDocument document(written);
+Result<Claim> decode_claim(std::string_view text) {
+  const JsonDocument document(text);
   const Json json = document.root();
   const auto bad = [](const char* what) {
     return Error{Code::Corrupt, std::string(kClaimPath) + ": " + what};
@@ -93,7 +93,7 @@ Result<Claim> read_claim(std::string_view written) {
   const std::string file_system = json["file_system"].text();
   if (layout != "lvm" && layout != "plain") return bad("a layout that is not known");
   if (file_system != "btrfs" && file_system != "xfs") return bad("an unknown file system");
-  auto steps = steps_of(json["steps"]);
+  auto steps = parse_steps(json["steps"]);
   if (!steps) return bad("its steps are not understood");
   Claim claim;
   claim.cluster = ClusterId(json["cluster"].text());
@@ -103,33 +103,33 @@ Result<Claim> read_claim(std::string_view written) {
   claim.size = {static_cast<std::uint64_t>(size)};
   claim.layout = layout == "lvm" ? Layout::Lvm : Layout::Plain;
   claim.file_system = file_system == "btrfs" ? FileSystem::Btrfs : FileSystem::Xfs;
-  claim.given = json["approved"].flag().value_or(false);
+  claim.approved = json["approved"].flag().value_or(false);
   claim.steps = std::move(*steps);
   return claim;
 }
 
-ReadFile look_at_claim() {
+ReadFile probe_claim() {
   return {.path = kClaimPath};
 }
 
-Result<std::optional<Claim>> claim_of(const Answer& answer) {
-  auto read = text_of(answer);
+Result<std::optional<Claim>> claim_from_result(const EffectResult& result) {
+  auto read = file_text(result);
   if (!read) return std::move(read).error();
   if (!*read) return std::optional<Claim>{};
-  auto claim = read_claim(**read);
+  auto claim = decode_claim(**read);
   if (!claim) return std::move(claim).error();
   return std::optional<Claim>(std::move(*claim));
 }
 
-Change record(const Claim& claim, const std::string& step, Progress progress) {
+Change record_step(const Claim& claim, const std::string& step, Progress progress) {
   Claim next = claim;
   next.steps[step] = progress;
-  return {.words = "record: " + step + " " + kProgressNames[static_cast<std::size_t>(progress)],
-          .effect = ReplaceFile{.path = kClaimPath, .text = write_claim(next), .mode = 0600}};
+  return {.description = "record: " + step + " " + kProgressNames[static_cast<std::size_t>(progress)],
+          .effect = ReplaceFile{.path = kClaimPath, .text = encode_claim(next), .mode = 0600}};
 }
 
 bool is_claimed(const Claim& claim, const Disk& disk) {
-  const bool grew = claim.anything_made() && disk.size > claim.size;
+  const bool grew = claim.has_completed_step() && disk.size > claim.size;
   if ((claim.size != disk.size && !grew) || claim.serial != disk.serial) return false;
   return !claim.serial.empty() || claim.bus == disk.bus;
 }
@@ -137,13 +137,13 @@ bool is_claimed(const Claim& claim, const Disk& disk) {
 const Disk* claimed_disk(const Claim& claim, const std::vector<Disk>& disks) {
   // Some have one serial for several disks (namespaces of NVMe, LUNs): size and place tell them
   // apart.
-  const auto likeness = [&claim](const Disk& disk) {
+  const auto similarity = [&claim](const Disk& disk) {
     return std::pair(disk.size == claim.size, disk.bus == claim.bus);
   };
   const Disk* found = nullptr;
   for (const Disk& disk : disks) {
     if (!is_claimed(claim, disk)) continue;
-    if (found == nullptr || likeness(disk) > likeness(*found)) found = &disk;
+    if (found == nullptr || similarity(disk) > similarity(*found)) found = &disk;
   }
   return found;
 }
@@ -177,42 +177,42 @@ std::string planned_uuid(const ClusterId& cluster, const NodeId& node, std::stri
                      (high >> 16U) & 0xffffU, high & 0xffffU, low >> 48U, low & 0xffffffffffffULL);
 }
 
-bool holds(const Disk& disk, const std::string& type, const std::string& uuid) {
+bool has_file_system(const Disk& disk, const std::string& type, const std::string& uuid) {
   return std::ranges::any_of(disk.signatures, [&](const Signature& signature) {
     return signature.type == type && signature.uuid == uuid && !signature.unfinished;
   });
 }
 
-bool may_be_given(const Disk& disk) {
-  return !disk.in_use && !disk.read_only && disk.size >= kDiskLeast;
+bool is_eligible(const Disk& disk) {
+  return !disk.in_use && !disk.read_only && disk.size >= kMinDiskSize;
 }
 
-std::string empty_it(const NodeId& node, const std::string& device) {
+std::string erase_disk_hint(const NodeId& node, const std::string& device) {
   // On a terminal it wants --force where there is a signature, and with that it empties a disk in
   // use, too (util-linux 2.36 on).
   return "if it may go, empty it:  skep ssh " + node.value + " -- blkdiscard --zeroout " + device +
          " </dev/null";
 }
 
-std::string free_it(const NodeId& node) {
+std::string release_disk_hint(const NodeId& node) {
   return "if a volume group keeps it in use:  skep ssh " + node.value + " -- vgchange --activate n";
 }
 
-std::vector<std::string> begin_anew(const NodeId& node, const std::string& group, bool in_use) {
+std::vector<std::string> start_over_hints(const NodeId& node, const std::string& group, bool in_use) {
   std::vector<std::string> steps;
   if (!group.empty()) {
     steps.push_back("once nothing is mounted from it:  skep ssh " + node.value +
                     " -- vgchange --activate n " + group);
   } else if (in_use) {
-    steps.push_back(free_it(node));
+    steps.push_back(release_disk_hint(node));
   }
-  steps.push_back(empty_it(node, "DISK"));
+  steps.push_back(erase_disk_hint(node, "DISK"));
   steps.push_back("and then give it:        skep disk give " + node.value + " DISK");
   return steps;
 }
 
-std::string words(const Disk& disk) {
-  std::string out = disk.device + "  " + skep::words(disk.size);
+std::string describe(const Disk& disk) {
+  std::string out = disk.device + "  " + skep::format_bytes(disk.size);
   if (!disk.serial.empty()) out += "  serial " + disk.serial;
   for (const auto& signature : disk.signatures) out += "  " + describe(signature);
   if (!disk.partitions.empty()) {

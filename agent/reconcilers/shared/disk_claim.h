@@ -22,14 +22,14 @@
 namespace skep::agent {
 
 /// A smaller disk does not hold the images and a database beside them.
-inline constexpr Bytes kDiskLeast = gib(1);
+inline constexpr Bytes kMinDiskSize = gib(1);
 
 constexpr const char* kClaimPath = "/var/lib/skep/disk-claim.json";
 constexpr const char* kVolumeGroup = "skep";
 /// Where the whole file system of layout plain is mounted.
 constexpr const char* kWholeDiskPath = "/var/lib/skep/disk";
 
-enum class Progress : std::uint8_t { None, Begun, Made };
+enum class Progress : std::uint8_t { None, Started, Done };
 
 /// A step of the making.
 constexpr const char* kPartitionStep = "partition";
@@ -44,11 +44,11 @@ struct Claim {
   Bytes size;
   protocol::Layout layout = protocol::Layout::Lvm;  // never Automatic
   protocol::FileSystem file_system = protocol::FileSystem::Btrfs;
-  bool given = false;  // by a person, whatever it held
+  bool approved = false;  // by a person, whatever it held
   std::map<std::string, Progress> steps;
 
   Progress step(const std::string& name) const;
-  bool anything_made() const;
+  bool has_completed_step() const;
   bool operator==(const Claim&) const = default;
 };
 
@@ -61,16 +61,16 @@ struct PlannedVolume {
   std::string label;   // "skep-docker"
 };
 
-std::string write_claim(const Claim& claim);
+std::string encode_claim(const Claim& claim);
 /// Code::Corrupt: not a claim.
-Result<Claim> read_claim(std::string_view text);
+Result<Claim> decode_claim(std::string_view text);
 
-ReadFile look_at_claim();
+ReadFile probe_claim();
 /// The answer of look_at_claim(); nothing where no disk is claimed.
-Result<std::optional<Claim>> claim_of(const Answer& answer);
+Result<std::optional<Claim>> claim_from_result(const EffectResult& result);
 
 /// The claim with that step at that progress, written.
-Change record(const Claim& claim, const std::string& step, Progress progress);
+Change record_step(const Claim& claim, const std::string& step, Progress progress);
 
 /// Is it the claimed one?  By serial and size; by the place it is plugged in where it has no
 /// serial.  One that something was made on may have been enlarged since.
@@ -79,8 +79,8 @@ const Disk* claimed_disk(const Claim& claim, const std::vector<Disk>& disks);
 
 /// Of a disk or a claim, what a person gives it by: its serial; the place it is plugged in where it
 /// has none.
-const std::string& known_by(const auto& one) {
-  return one.serial.empty() ? one.bus : one.serial;
+const std::string& disk_identifier(const auto& disk) {
+  return disk.serial.empty() ? disk.bus : disk.serial;
 }
 
 /// "/dev/vdb" -> "/dev/vdb1", "/dev/nvme0n1" -> "/dev/nvme0n1p1".
@@ -93,25 +93,25 @@ std::vector<PlannedVolume> planned_volumes(const Claim& claim, const std::string
 std::string planned_uuid(const ClusterId& cluster, const NodeId& node, std::string_view step);
 
 /// Returns whether the disk holds a finished file system of this type and UUID.
-bool holds(const Disk& disk, const std::string& type, const std::string& uuid);
+bool has_file_system(const Disk& disk, const std::string& type, const std::string& uuid);
 
 /// A person may give it whatever it holds: it is not in use, not read-only, and not under 1 GiB.
-bool may_be_given(const Disk& disk);
+bool is_eligible(const Disk& disk);
 
 /// "if it may go, empty it:  ..." with the command for it, which refuses a disk in use.
-std::string empty_it(const NodeId& node, const std::string& device);
+std::string erase_disk_hint(const NodeId& node, const std::string& device);
 
 /// "if a volume group keeps it in use:  ...": one that the kernel found at boot does.  What is
 /// mounted from it stays.
-std::string free_it(const NodeId& node);
+std::string release_disk_hint(const NodeId& node);
 
 /// Returns the steps with which the operator can erase the claimed disk and give it again. `group`
 /// is the volume group that may keep it in use, or empty if none is known. `in_use` says whether
 /// the disk is in use now.
-std::vector<std::string> begin_anew(const NodeId& node, const std::string& group,
+std::vector<std::string> start_over_hints(const NodeId& node, const std::string& group,
                                     bool in_use = false);
 
 /// "/dev/vdb  8.0 GiB  serial SK-0007  ext4 "backup" UUID 7d0c".
-std::string words(const Disk& disk);
+std::string describe(const Disk& disk);
 
 }  // namespace skep::agent

@@ -14,11 +14,11 @@ QuorumRecovery parse_recovery_marker(const std::optional<std::string>& text) {
   return state ? QuorumRecovery{number, *state} : QuorumRecovery{};
 }
 
-Change write_recovery_marker(const std::string& path, const protocol::RegainSpec& request,
+Change write_recovery_marker(const std::string& path, const protocol::QuorumRecoverySpec& request,
                              QuorumRecoveryState state) {
   const std::string text =
       std::to_string(request.number) + " " + std::string(protocol::to_string(state));
-  return {.words = "note " + path + ": " + text,
+  return {.description = "note " + path + ": " + text,
           .effect = ReplaceFile{.path = path, .text = text + "\n"}};
 }
 

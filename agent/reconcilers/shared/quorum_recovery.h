@@ -17,7 +17,7 @@ using protocol::QuorumRecoveryState;
 QuorumRecovery parse_recovery_marker(const std::optional<std::string>& text);
 
 /// Returns the change that records `state` for `request` in the marker at `path`.
-Change write_recovery_marker(const std::string& path, const protocol::RegainSpec& request,
+Change write_recovery_marker(const std::string& path, const protocol::QuorumRecoverySpec& request,
                              QuorumRecoveryState state);
 
 }  // namespace skep::agent

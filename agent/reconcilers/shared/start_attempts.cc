@@ -2,58 +2,58 @@
 
 #include <sstream>
 
-#include "agent/effects/answers.h"
+#include "agent/effects/results.h"
 
 namespace skep::agent {
 
-Change restart_engine(std::string words) {
-  return {.words = std::move(words),
+Change restart_docker(std::string description) {
+  return {.description = std::move(description),
           .effect = ChangeUnit{.verb = UnitVerb::Restart, .unit = "docker.service"},
           .disruptive = true,
-          .revives = true};
+          .restores_service = true};
 }
 
-std::string to_text(const Attempts& attempts) {
-  return std::to_string(attempts.failed) + " " + attempts.last + " " + attempts.invocation + "\n";
+std::string to_text(const StartAttempts& attempts) {
+  return std::to_string(attempts.failed) + " " + attempts.last_container + " " + attempts.invocation + "\n";
 }
 
-Result<Attempts> read_attempts(const Answer& file, const Answer& unit) {
-  auto text = text_of(file);
+Result<StartAttempts> read_attempts(const EffectResult& file, const EffectResult& unit) {
+  auto text = file_text(file);
   if (!text) return std::move(text).error();
-  auto engine = as<UnitSeen>(unit);
-  if (!engine) return std::move(engine).error();
+  auto daemon = as<UnitStatus>(unit);
+  if (!daemon) return std::move(daemon).error();
   // A unit that has never run has none.
-  const std::string invocation = engine->invocation.empty() ? "-" : engine->invocation;
-  if (!*text) return Attempts{.invocation = invocation};
-  Attempts kept;
+  const std::string invocation = daemon->invocation.empty() ? "-" : daemon->invocation;
+  if (!*text) return StartAttempts{.invocation = invocation};
+  StartAttempts stored;
   std::istringstream in(**text);
-  const bool well{in >> kept.failed >> kept.last >> kept.invocation};
-  if (!well || kept.invocation != invocation) kept = {};
-  kept.invocation = invocation;
-  return kept;
+  const bool parsed{in >> stored.failed >> stored.last_container >> stored.invocation};
+  if (!parsed || stored.invocation != invocation) stored = {};
+  stored.invocation = invocation;
+  return stored;
 }
 
-std::optional<Change> mind_attempts(const Attempts& attempts, const docker::Container& container,
-                                    std::string_view path, const std::string& words,
-                                    std::uint32_t most) {
-  if (attempts.last != container.id) {
-    const Attempts now{attempts.failed + 1, container.id, attempts.invocation};
-    return Change{.words = "count a start that failed: " + container.error,
+std::optional<Change> handle_failed_start(const StartAttempts& attempts, const docker::Container& container,
+                                    std::string_view path, const std::string& description,
+                                    std::uint32_t limit) {
+  if (attempts.last_container != container.id) {
+    const StartAttempts now{attempts.failed + 1, container.id, attempts.invocation};
+    return Change{.description = "count a start that failed: " + container.error,
                   .effect = ReplaceFile{.path = std::string(path), .text = to_text(now)}};
   }
-  if (attempts.failed < most) return std::nullopt;
-  return restart_engine(words + " " + std::to_string(attempts.failed) +
+  if (attempts.failed < limit) return std::nullopt;
+  return restart_docker(description + " " + std::to_string(attempts.failed) +
                         " times: " + container.error);
 }
 
-std::optional<std::uint32_t> attaches_nothing_after(const docker::Container& container,
+std::optional<std::uint32_t> attach_failure_limit(const docker::Container& container,
                                                     const docker::Info& info) {
-  const auto says = [&](const char* words) {
-    return info.swarm_error.empty() && container.error.find(words) != std::string::npos;
+  const auto mentions = [&](const char* description) {
+    return info.swarm_error.empty() && container.error.find(description) != std::string::npos;
   };
-  if (says("attaching to network failed")) return kStartsMost;
-  if (!says("Could not attach to network")) return std::nullopt;
-  return info.swarm_manager ? kStartsMost : kStartsOfWorkerMost;
+  if (mentions("attaching to network failed")) return kMaxFailedStarts;
+  if (!mentions("Could not attach to network")) return std::nullopt;
+  return info.swarm_manager ? kMaxFailedStarts : kMaxFailedWorkerStarts;
 }
 
 }  // namespace skep::agent

@@ -19,35 +19,35 @@ namespace skep::agent {
 
 /// After so many the engine is restarted.  An attachment takes it 20 s; a manager that is elected
 /// late costs one or two.  A worker does not know whether there is one, and gives it minutes.
-inline constexpr std::uint32_t kStartsMost = 3;
-inline constexpr std::uint32_t kStartsOfWorkerMost = 10;
+inline constexpr std::uint32_t kMaxFailedStarts = 3;
+inline constexpr std::uint32_t kMaxFailedWorkerStarts = 10;
 
 /// The mend of such a fault.  Disruptive: it ends every container of the node.
-Change restart_engine(std::string words);
+Change restart_docker(std::string description);
 
-struct Attempts {
+struct StartAttempts {
   std::uint32_t failed = 0;
-  std::string last;        // the id of the container that was counted last
+  std::string last_container;        // the id of the container that was counted last
   std::string invocation;  // of the engine
 };
 
-std::string to_text(const Attempts& attempts);
+std::string to_text(const StartAttempts& attempts);
 
 /// From their file and the engine's unit.  What was counted in another run of the engine counts no
 /// more.
-Result<Attempts> read_attempts(const Answer& file, const Answer& unit);
+Result<StartAttempts> read_attempts(const EffectResult& file, const EffectResult& unit);
 
 /// Counts that this container did not start, in the file at `path`; restarts the engine after
 /// `most` in a row (disruptive), with `words`.  Nothing where it was counted and others may follow.
-std::optional<Change> mind_attempts(const Attempts& attempts, const docker::Container& container,
-                                    std::string_view path, const std::string& words,
-                                    std::uint32_t most = kStartsMost);
+std::optional<Change> handle_failed_start(const StartAttempts& attempts, const docker::Container& container,
+                                    std::string_view path, const std::string& description,
+                                    std::uint32_t limit = kMaxFailedStarts);
 
 /// So many starts in a row that ended like this one tell that the engine attaches nothing any more,
 /// for as long as it runs: seen after a power cut of all, after a full disk, and after the manager
 /// that it spoke to had died (12 tries of 20 s each, and no end).  Nothing: this end tells no such
 /// thing.  A swarm without a leader attaches nothing either, of which only managers know.
-std::optional<std::uint32_t> attaches_nothing_after(const docker::Container& container,
+std::optional<std::uint32_t> attach_failure_limit(const docker::Container& container,
                                                     const docker::Info& info);
 
 }  // namespace skep::agent

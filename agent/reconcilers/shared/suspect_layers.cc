@@ -2,44 +2,44 @@
 
 #include <algorithm>
 
-#include "agent/effects/answers.h"
+#include "agent/effects/results.h"
 
 namespace skep::agent::docker {
 
-std::vector<Effect> look_for_unsure_layers() {
-  std::vector<Effect> looks{ReadFile{.path = std::string(kPullingPath), .max = kPullingMax}};
-  for (const std::string_view store : kStores) {
-    looks.emplace_back(ListFolder{.path = std::string(store) + std::string(kLayers)});
+std::vector<Effect> suspect_layer_probes() {
+  std::vector<Effect> probes{ReadFile{.path = std::string(kPullMarkerPath), .max_size = kMaxPullMarkerSize}};
+  for (const std::string_view store : kImageStores) {
+    probes.emplace_back(ListDirectory{.path = std::string(store) + std::string(kLayers)});
   }
-  return looks;
+  return probes;
 }
 
 /// Layers that came after the pull began.  One that is being taken off has more to its name.
-Result<std::vector<UnsureLayer>> unsure_layers(std::span<const Answer> seen) {
-  auto pulling = text_of(seen[0]);
+Result<std::vector<SuspectLayer>> find_suspect_layers(std::span<const EffectResult> results) {
+  auto pulling = file_text(results[0]);
   if (!pulling) return std::move(pulling).error();
-  std::vector<UnsureLayer> unsure;
-  for (std::size_t at = 0; *pulling && at < kStores.size(); ++at) {
-    auto layers = as<FolderListed>(seen[1 + at]);
+  std::vector<SuspectLayer> suspect;
+  for (std::size_t at = 0; *pulling && at < kImageStores.size(); ++at) {
+    auto layers = as<DirectoryListing>(results[1 + at]);
     if (!layers) return std::move(layers).error();
     const std::vector<std::string> names = layers->names.value_or(std::vector<std::string>{});
-    const std::string folder = std::string(kStores[at]) + std::string(kLayers);
+    const std::string directory = std::string(kImageStores[at]) + std::string(kLayers);
     for (const std::string& layer : names) {
       const bool known = (*pulling)->find(layer + "\n") != std::string::npos;
       if (known || layer.find('-') != std::string::npos) continue;
       const auto before = std::ranges::count_if(
-          names, [&layer](const std::string& one) { return one.starts_with(layer + "-"); });
-      unsure.push_back(
-          {.path = folder + "/" + layer,
-           .aside = folder + "/" + layer + "-skep" + std::to_string(before) + "-removing"});
+          names, [&layer](const std::string& entry) { return entry.starts_with(layer + "-"); });
+      suspect.push_back(
+          {.path = directory + "/" + layer,
+           .removal_path = directory + "/" + layer + "-skep" + std::to_string(before) + "-removing"});
     }
   }
-  return unsure;
+  return suspect;
 }
 
-Change take_off(const UnsureLayer& layer) {
-  return {.words = "take off a layer whose pull had not ended",
-          .effect = RunTool{.argv = {"mv", "-T", layer.path, layer.aside}}};
+Change discard_layer(const SuspectLayer& layer) {
+  return {.description = "take off a layer whose pull had not ended",
+          .effect = RunTool{.argv = {"mv", "-T", layer.path, layer.removal_path}}};
 }
 
 }  // namespace skep::agent::docker

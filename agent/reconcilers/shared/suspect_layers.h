@@ -12,18 +12,18 @@
 
 namespace skep::agent::docker {
 
-struct UnsureLayer {
+struct SuspectLayer {
   std::string path;
-  std::string aside;  // named so, the engine takes it off with all that belongs to it
+  std::string removal_path;  // named so, the engine takes it off with all that belongs to it
 };
 
-constexpr std::size_t kUnsureLooks = 1 + kStores.size();
-std::vector<Effect> look_for_unsure_layers();
+constexpr std::size_t kSuspectLayerProbeCount = 1 + kImageStores.size();
+std::vector<Effect> suspect_layer_probes();
 
 /// `seen` begins with the answers to those looks.
-Result<std::vector<UnsureLayer>> unsure_layers(std::span<const Answer> seen);
+Result<std::vector<SuspectLayer>> find_suspect_layers(std::span<const EffectResult> results);
 
 /// Only while the engine is stopped.
-Change take_off(const UnsureLayer& layer);
+Change discard_layer(const SuspectLayer& layer);
 
 }  // namespace skep::agent::docker

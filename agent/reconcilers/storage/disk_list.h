@@ -10,6 +10,6 @@
 namespace skep::agent {
 
 /// One line of JSON: [{"device", "serial", "place", "size_bytes", "may_be_given", "words"}].
-std::string list_of(const std::vector<Disk>& disks);
+std::string disks_to_json(const std::vector<Disk>& disks);
 
 }  // namespace skep::agent

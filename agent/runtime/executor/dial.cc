@@ -18,51 +18,51 @@ struct Address {
   socklen_t size = 0;
 };
 
-Result<Address> address_of(const Dial& dial) {
+Result<Address> parse_address(const Dial& dial) {
   Address out;
-  auto* four = reinterpret_cast<sockaddr_in*>(&out.storage);
-  if (::inet_pton(AF_INET, dial.address.c_str(), &four->sin_addr) == 1) {
-    four->sin_family = AF_INET;
-    four->sin_port = htons(dial.port);
-    out.size = sizeof *four;
+  auto* ipv4 = reinterpret_cast<sockaddr_in*>(&out.storage);
+  if (::inet_pton(AF_INET, dial.address.c_str(), &ipv4->sin_addr) == 1) {
+    ipv4->sin_family = AF_INET;
+    ipv4->sin_port = htons(dial.port);
+    out.size = sizeof *ipv4;
     return out;
   }
-  auto* six = reinterpret_cast<sockaddr_in6*>(&out.storage);
-  if (::inet_pton(AF_INET6, dial.address.c_str(), &six->sin6_addr) == 1) {
-    six->sin6_family = AF_INET6;
-    six->sin6_port = htons(dial.port);
-    out.size = sizeof *six;
+  auto* ipv6 = reinterpret_cast<sockaddr_in6*>(&out.storage);
+  if (::inet_pton(AF_INET6, dial.address.c_str(), &ipv6->sin6_addr) == 1) {
+    ipv6->sin6_family = AF_INET6;
+    ipv6->sin6_port = htons(dial.port);
+    out.size = sizeof *ipv6;
     return out;
   }
   return Error{Code::Invalid, "\"" + dial.address + "\" is not an address"};
 }
 
-Dialled outcome(int reason) {
-  if (reason == 0) return {Way::Connected, "connected"};
-  if (reason == ECONNREFUSED) return {Way::Refused, "refused"};
-  return {Way::Silent, std::strerror(reason)};
+DialResult connect_result(int error) {
+  if (error == 0) return {DialOutcome::Connected, "connected"};
+  if (error == ECONNREFUSED) return {DialOutcome::Refused, "refused"};
+  return {DialOutcome::NoResponse, std::strerror(error)};
 }
 
 }  // namespace
 
-Result<Dialled> dial(const Dial& dial) {
-  auto address = address_of(dial);
+Result<DialResult> dial(const Dial& dial) {
+  auto address = parse_address(dial);
   if (!address) return std::move(address).error();
   const Descriptor socket(
       ::socket(address->storage.ss_family, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0));
-  if (!socket.open()) return Error{Code::Unavailable, std::strerror(errno)};
+  if (!socket.is_open()) return Error{Code::Unavailable, std::strerror(errno)};
   const auto* to = reinterpret_cast<const sockaddr*>(&address->storage);
-  if (::connect(socket.get(), to, address->size) == 0) return outcome(0);
-  if (errno != EINPROGRESS) return outcome(errno);
+  if (::connect(socket.get(), to, address->size) == 0) return connect_result(0);
+  if (errno != EINPROGRESS) return connect_result(errno);
 
-  pollfd wanted{socket.get(), POLLOUT, 0};
-  const int ready = ::poll(&wanted, 1, static_cast<int>(dial.deadline.count()));
-  if (ready == 0) return Dialled{Way::Silent, "no answer in " + minutes(dial.deadline)};
+  pollfd fd{socket.get(), POLLOUT, 0};
+  const int ready = ::poll(&fd, 1, static_cast<int>(dial.timeout.count()));
+  if (ready == 0) return DialResult{DialOutcome::NoResponse, "no answer in " + format_duration(dial.timeout)};
   if (ready < 0) return Error{Code::Unavailable, std::strerror(errno)};
-  int reason = 0;
-  socklen_t size = sizeof reason;
-  ::getsockopt(socket.get(), SOL_SOCKET, SO_ERROR, &reason, &size);
-  return outcome(reason);
+  int error = 0;
+  socklen_t size = sizeof error;
+  ::getsockopt(socket.get(), SOL_SOCKET, SO_ERROR, &error, &size);
+  return connect_result(error);
 }
 
 }  // namespace skep::agent::executor

@@ -7,6 +7,6 @@
 namespace skep::agent::executor {
 
 /// Code::Invalid: not a numeric address.
-Result<Dialled> dial(const Dial& dial);
+Result<DialResult> dial(const Dial& dial);
 
 }  // namespace skep::agent::executor

@@ -17,10 +17,10 @@ class Docker {
   explicit Docker(Http& http, std::string socket = kDockerSocket)
       : http_(http), socket_(std::move(socket)) {}
 
-  Result<HttpEnded> call(const CallDocker& call);
+  Result<HttpResult> call(const CallDocker& call);
 
  private:
-  Result<void> negotiate(Duration deadline);
+  Result<void> negotiate(Duration timeout);
 
   Http& http_;
   std::string socket_;
@@ -29,6 +29,6 @@ class Docker {
 
 /// "v1.41" for what an engine says of itself ("1.41"), never above what we know.
 /// Code::Invalid: not a version.
-Result<std::string> docker_version(const std::string& newest_of_engine);
+Result<std::string> choose_api_version(const std::string& daemon_version);
 
 }  // namespace skep::agent::executor

@@ -6,10 +6,10 @@
 
 namespace skep::agent::executor {
 
-Result<FileRead> read(const ReadFile& file);
+Result<FileContents> read(const ReadFile& file);
 Result<void> replace(const ReplaceFile& file);
 Result<void> remove(const RemoveFile& file);
-Result<void> make(const MakeFolder& folder);
-Result<FolderListed> list(const ListFolder& folder);
+Result<void> make(const MakeDirectory& directory);
+Result<DirectoryListing> list(const ListDirectory& directory);
 
 }  // namespace skep::agent::executor

@@ -4,14 +4,14 @@
 
 namespace skep::agent::executor {
 
-Hangups::Hangups() : epoll_(::epoll_create1(EPOLL_CLOEXEC)) {}
+HangupWatcher::HangupWatcher() : epoll_(::epoll_create1(EPOLL_CLOEXEC)) {}
 
-void Hangups::watch(int socket) const {
-  epoll_event wanted{.events = EPOLLRDHUP | EPOLLONESHOT, .data = {}};
-  ::epoll_ctl(epoll_.get(), EPOLL_CTL_ADD, socket, &wanted);
+void HangupWatcher::watch(int socket) const {
+  epoll_event event{.events = EPOLLRDHUP | EPOLLONESHOT, .data = {}};
+  ::epoll_ctl(epoll_.get(), EPOLL_CTL_ADD, socket, &event);
 }
 
-bool Hangups::take() const {
+bool HangupWatcher::take() const {
   epoll_event event{};
   return ::epoll_wait(epoll_.get(), &event, 1, 0) > 0;
 }

@@ -7,9 +7,9 @@
 namespace skep::agent::executor {
 
 /// For any thread.  Where the system refuses any of it, nothing is told.
-class Hangups {
+class HangupWatcher {
  public:
-  Hangups();
+  HangupWatcher();
 
   /// Until it is closed here, which is no hangup.  What arrives on it is left alone.
   void watch(int socket) const;

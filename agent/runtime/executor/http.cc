@@ -5,36 +5,36 @@
 #include <algorithm>
 
 #include "common/check.h"
-#include "common/kept_output.h"
+#include "common/bounded_output.h"
 #include "common/units.h"
 
 namespace skep::agent::executor {
 namespace {
 
 /// An answer of Docker or Consul; `GET /images/json` of a full node is some 100 KiB.
-constexpr Bytes kHttpBodyMax = mib(8);
+constexpr Bytes kMaxHttpBodySize = mib(8);
 /// Of a stream of progress (an image pull) head and tail are enough: its end says how it went.
-constexpr Bytes kHttpStreamKept = kib(64);
+constexpr Bytes kMaxHttpStreamSize = kib(64);
 
 struct Body {
   bool stream = false;
-  std::string whole;
-  KeptOutput kept{kHttpStreamKept};
+  std::string text;
+  BoundedOutput bounded{kMaxHttpStreamSize};
   bool too_large = false;
 };
 
-std::size_t take(char* bytes, std::size_t one, std::size_t count, void* to) {
+std::size_t append_body(char* bytes, std::size_t item_size, std::size_t count, void* to) {
   auto& body = *static_cast<Body*>(to);
-  const std::size_t size = one * count;
+  const std::size_t size = item_size * count;
   if (body.stream) {
-    body.kept.add({bytes, size});
+    body.bounded.add({bytes, size});
     return size;
   }
-  if (body.whole.size() + size > kHttpBodyMax.count) {
+  if (body.text.size() + size > kMaxHttpBodySize.count) {
     body.too_large = true;
     return 0;
   }
-  body.whole.append(bytes, size);
+  body.text.append(bytes, size);
   return size;
 }
 
@@ -53,13 +53,13 @@ long seconds(Duration duration) {
   return static_cast<long>(std::max<std::int64_t>(1, duration.count() / 1000));
 }
 
-Error failure(CURLcode code, const HttpCall& call, const Body& body, const char* words) {
+Error curl_error(CURLcode code, const HttpCall& call, const Body& body, const char* message) {
   const std::string what = call.method + " " + call.url + ": ";
   if (body.too_large)
-    return Error{Code::Invalid, what + "an answer of more than " + skep::words(kHttpBodyMax)};
-  const std::string said = *words != '\0' ? words : curl_easy_strerror(code);
+    return Error{Code::Invalid, what + "an answer of more than " + skep::format_bytes(kMaxHttpBodySize)};
+  const std::string detail = *message != '\0' ? message : curl_easy_strerror(code);
   const Code kind = code == CURLE_OPERATION_TIMEDOUT ? Code::TimedOut : Code::Unavailable;
-  return Error{kind, what + said};
+  return Error{kind, what + detail};
 }
 
 }  // namespace
@@ -81,12 +81,12 @@ Http::Http(const std::atomic<bool>& cancel)
     : cancel_(cancel), handle_(std::make_unique<Handle>()) {}
 Http::~Http() = default;
 
-Result<HttpEnded> Http::call(const HttpCall& call) {
+Result<HttpResult> Http::call(const HttpCall& call) {
   CURL* curl = handle_->curl;
   curl_easy_reset(curl);  // options only; connections stay
   Body body;
-  body.stream = call.silence > Duration{0};
-  char words[CURL_ERROR_SIZE] = "";
+  body.stream = call.idle_timeout > Duration{0};
+  char message[CURL_ERROR_SIZE] = "";
   // "Expect: 100-continue" would cost a round trip; "Transfer-Encoding" is curl's matter.
   Headers headers(curl_slist_append(nullptr, "Expect:"));
   if (!call.body.empty()) curl_slist_append(headers.get(), "Content-Type: application/json");
@@ -98,15 +98,15 @@ Result<HttpEnded> Http::call(const HttpCall& call) {
     curl_easy_setopt(curl, CURLOPT_UNIX_SOCKET_PATH, call.unix_socket.c_str());
   }
   curl_easy_setopt(curl, CURLOPT_NOSIGNAL, 1L);
-  curl_easy_setopt(curl, CURLOPT_ERRORBUFFER, words);
-  curl_easy_setopt(curl, CURLOPT_CONNECTTIMEOUT_MS, static_cast<long>(kHttpConnect.count()));
-  curl_easy_setopt(curl, CURLOPT_TIMEOUT_MS, static_cast<long>(call.deadline.count()));
+  curl_easy_setopt(curl, CURLOPT_ERRORBUFFER, message);
+  curl_easy_setopt(curl, CURLOPT_CONNECTTIMEOUT_MS, static_cast<long>(kHttpConnectTimeout.count()));
+  curl_easy_setopt(curl, CURLOPT_TIMEOUT_MS, static_cast<long>(call.timeout.count()));
   curl_easy_setopt(curl, CURLOPT_NOPROGRESS, 0L);
   curl_easy_setopt(curl, CURLOPT_XFERINFOFUNCTION, cancelled);
   curl_easy_setopt(curl, CURLOPT_XFERINFODATA, &cancel_);
   if (body.stream) {
     curl_easy_setopt(curl, CURLOPT_LOW_SPEED_LIMIT, 1L);
-    curl_easy_setopt(curl, CURLOPT_LOW_SPEED_TIME, seconds(call.silence));
+    curl_easy_setopt(curl, CURLOPT_LOW_SPEED_TIME, seconds(call.idle_timeout));
   }
   if (call.method != "GET") {
     curl_easy_setopt(curl, CURLOPT_POSTFIELDSIZE_LARGE, static_cast<curl_off_t>(call.body.size()));
@@ -114,14 +114,14 @@ Result<HttpEnded> Http::call(const HttpCall& call) {
     curl_easy_setopt(curl, CURLOPT_CUSTOMREQUEST, call.method.c_str());
   }
   curl_easy_setopt(curl, CURLOPT_HTTPHEADER, headers.get());
-  curl_easy_setopt(curl, CURLOPT_WRITEFUNCTION, take);
+  curl_easy_setopt(curl, CURLOPT_WRITEFUNCTION, append_body);
   curl_easy_setopt(curl, CURLOPT_WRITEDATA, &body);
 
   const CURLcode code = curl_easy_perform(curl);
-  if (code != CURLE_OK) return failure(code, call, body, words);
+  if (code != CURLE_OK) return curl_error(code, call, body, message);
   long status = 0;
   curl_easy_getinfo(curl, CURLINFO_RESPONSE_CODE, &status);
-  return HttpEnded{static_cast<int>(status), body.stream ? body.kept.text() : body.whole};
+  return HttpResult{static_cast<int>(status), body.stream ? body.bounded.text() : body.text};
 }
 
 std::string Http::header(const std::string& name) const {

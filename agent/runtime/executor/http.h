@@ -13,15 +13,15 @@
 namespace skep::agent::executor {
 
 /// A unix socket or loopback: connected at once, or not at all.
-inline constexpr Duration kHttpConnect{2'000};
+inline constexpr Duration kHttpConnectTimeout{2'000};
 
 struct HttpCall {
   std::string method;
   std::string url;          // "http://docker/v1.41/info"
   std::string unix_socket;  // empty: TCP
   std::string body;         // JSON; empty: none
-  Duration deadline{10'000};
-  Duration silence{0};  // 0: none; else the answer is a stream of which head and tail are kept
+  Duration timeout{10'000};
+  Duration idle_timeout{0};  // 0: none; else the answer is a stream of which head and tail are kept
 };
 
 /// Keeps its connections; for one thread.
@@ -35,7 +35,7 @@ class Http {
 
   /// Any status is an answer.  Code::Unavailable: nobody answers there.
   /// Code::TimedOut: deadline or silence.  Code::Invalid: larger than kHttpBodyMax.
-  Result<HttpEnded> call(const HttpCall& call);
+  Result<HttpResult> call(const HttpCall& call);
 
   /// Value of a header of the last answer; empty where there was none.
   std::string header(const std::string& name) const;

@@ -9,6 +9,6 @@ namespace skep::agent::executor {
 
 /// A P-256 key of mode 0600 and a request with these names, each kept where it
 /// is there already and fits; the key never changes.
-Result<void> make_key(const MakeKey& key);
+Result<void> ensure_key(const GenerateKey& key);
 
 }  // namespace skep::agent::executor

@@ -8,8 +8,8 @@
 
 namespace skep::agent::executor {
 
-Mounted mounted_in(std::string_view mountinfo) {
-  Mounted out;
+MountedDevices parse_mounted_devices(std::string_view mountinfo) {
+  MountedDevices out;
   for (const MountEntry& mount : parse_mountinfo(mountinfo)) {
     out.numbers.insert(mount.device_number);
     if (mount.source.starts_with('/')) out.sources.push_back(mount.source);
@@ -17,7 +17,7 @@ Mounted mounted_in(std::string_view mountinfo) {
   return out;
 }
 
-std::vector<std::string> swaps_in(std::string_view swaps) {
+std::vector<std::string> parse_swaps(std::string_view swaps) {
   std::vector<std::string> out;
   for (const std::string& line : split_lines(swaps)) {
     if (!line.starts_with('/')) continue;
@@ -26,7 +26,7 @@ std::vector<std::string> swaps_in(std::string_view swaps) {
   return out;
 }
 
-bool never_a_disk(std::string_view name) {
+bool is_ignored_device(std::string_view name) {
   constexpr std::array<std::string_view, 8> kPrefixes{"loop", "ram", "zram", "dm-",
                                                       "sr",   "fd",  "nbd",  "md"};
   return std::ranges::any_of(kPrefixes, [&](std::string_view prefix) {

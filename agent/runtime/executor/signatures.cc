@@ -12,7 +12,7 @@ namespace skep::agent::executor {
 namespace {
 
 /// Signatures told of one disk; libblkid finds one or two on an honest one.
-constexpr std::size_t kSignaturesMax = 16;
+constexpr std::size_t kMaxSignatures = 16;
 
 struct ProbeFree {
   void operator()(blkid_struct_probe* probe) const { blkid_free_probe(probe); }
@@ -27,9 +27,9 @@ std::string value(blkid_probe probe, const char* name) {
 /// mkfs.xfs names what it makes first, and takes this mark off last (sb_inprogress); libblkid does
 /// not look at it, and no kernel mounts such a one.
 bool is_unfinished_xfs(int descriptor) {
-  constexpr off_t kMark = 126;
-  char mark = 0;
-  return ::pread(descriptor, &mark, 1, kMark) == 1 && mark != 0;
+  constexpr off_t kInProgressOffset = 126;
+  char in_progress = 0;
+  return ::pread(descriptor, &in_progress, 1, kInProgressOffset) == 1 && in_progress != 0;
 }
 
 Signature current_signature(blkid_probe probe) {
@@ -45,7 +45,7 @@ Signature current_signature(blkid_probe probe) {
 
 }  // namespace
 
-Result<std::vector<Signature>> signatures_of(int descriptor) {
+Result<std::vector<Signature>> read_signatures(int descriptor) {
   const Probe probe(blkid_new_probe());
   if (probe == nullptr || blkid_probe_set_device(probe.get(), descriptor, 0, 0) != 0) {
     return Error{Code::Unavailable, std::string("look for signatures: ") + std::strerror(errno)};
@@ -56,7 +56,7 @@ Result<std::vector<Signature>> signatures_of(int descriptor) {
                                                      BLKID_SUBLKS_BADCSUM);
   blkid_probe_enable_partitions(probe.get(), 1);
   std::vector<Signature> found;
-  while (found.size() < kSignaturesMax) {
+  while (found.size() < kMaxSignatures) {
     const int more = blkid_do_probe(probe.get());
     if (more == 1) return found;
     if (more != 0) return Error{Code::Unavailable, "look for signatures: the disk cannot be read"};

@@ -11,6 +11,6 @@ namespace skep::agent::executor {
 
 /// Returns all signatures on the open device, including those with a bad checksum. Does not write.
 /// Fails with Code::Unavailable if the device cannot be read.
-Result<std::vector<Signature>> signatures_of(int descriptor);
+Result<std::vector<Signature>> read_signatures(int descriptor);
 
 }  // namespace skep::agent::executor

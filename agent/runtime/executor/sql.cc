@@ -7,13 +7,13 @@
 #include <cstddef>
 #include <string_view>
 
-#include "agent/effects/answers.h"
+#include "agent/effects/results.h"
 
 namespace skep::agent::executor {
 namespace {
 
 /// Rows of one statement; `SHOW STATUS` has some 600.
-constexpr std::size_t kSqlRowsMax = 4'096;
+constexpr std::size_t kMaxSqlRows = 4'096;
 
 /// libmariadb counts its waits in whole seconds.
 unsigned whole_seconds(Duration duration) {
@@ -26,7 +26,7 @@ struct ResultFree {
 
 /// Returns whether connecting failed with ENOENT or ECONNREFUSED. libmariadb exposes the errno only
 /// at the end of its message.
-bool nobody_listens(MYSQL* mysql) {
+bool is_not_listening(MYSQL* mysql) {
   const std::string_view text = mysql_error(mysql);
   return mysql_errno(mysql) == CR_CONNECTION_ERROR &&
          (text.ends_with("(2)") || text.ends_with("(111)"));
@@ -41,15 +41,15 @@ class Sql::Connection {
   Connection& operator=(const Connection&) = delete;
   ~Connection() { mysql_close(mysql_); }
 
-  Result<void> open(const std::string& socket, Duration deadline) {
-    const unsigned wait = whole_seconds(deadline);
+  Result<void> open(const std::string& socket, Duration timeout) {
+    const unsigned wait = whole_seconds(timeout);
     mysql_options(mysql_, MYSQL_OPT_CONNECT_TIMEOUT, &wait);
     mysql_options(mysql_, MYSQL_OPT_READ_TIMEOUT, &wait);
     mysql_options(mysql_, MYSQL_OPT_WRITE_TIMEOUT, &wait);
     if (mysql_real_connect(mysql_, nullptr, "root", nullptr, nullptr, 0, socket.c_str(), 0) ==
         nullptr) {
-      Error error = failed();
-      if (nobody_listens(mysql_)) error.code = Code::NotFound;
+      Error error = last_error();
+      if (is_not_listening(mysql_)) error.code = Code::NotFound;
       return error;
     }
     return {};
@@ -58,17 +58,17 @@ class Sql::Connection {
   int socket() const { return mysql_get_socket(mysql_); }
 
   Result<Rows> query(const std::string& statement) {
-    if (mysql_real_query(mysql_, statement.data(), statement.size()) != 0) return failed();
+    if (mysql_real_query(mysql_, statement.data(), statement.size()) != 0) return last_error();
     const std::unique_ptr<MYSQL_RES, ResultFree> result(mysql_store_result(mysql_));
     if (result == nullptr) {
-      if (mysql_errno(mysql_) != 0) return failed();
+      if (mysql_errno(mysql_) != 0) return last_error();
       return Rows{};
     }
     Rows rows;
     const unsigned columns = mysql_num_fields(result.get());
     while (const MYSQL_ROW row = mysql_fetch_row(result.get())) {
-      if (rows.rows.size() == kSqlRowsMax) {
-        return Error{Code::Invalid, "more than " + std::to_string(kSqlRowsMax) + " rows"};
+      if (rows.rows.size() == kMaxSqlRows) {
+        return Error{Code::Invalid, "more than " + std::to_string(kMaxSqlRows) + " rows"};
       }
       const unsigned long* lengths = mysql_fetch_lengths(result.get());
       auto& cells = rows.rows.emplace_back();
@@ -80,22 +80,22 @@ class Sql::Connection {
   }
 
  private:
-  Error failed() const { return sql_error(mysql_errno(mysql_), mysql_error(mysql_)); }
+  Error last_error() const { return sql_error(mysql_errno(mysql_), mysql_error(mysql_)); }
 
   MYSQL* mysql_;
 };
 
-Sql::Sql(const Hangups* hangups) : hangups_(hangups) {}
+Sql::Sql(const HangupWatcher* hangups) : hangups_(hangups) {}
 Sql::~Sql() = default;
 
 Result<Rows> Sql::run(const RunSql& sql) {
   auto& connection = connections_[sql.socket];
   if (connection == nullptr) {
-    auto fresh = std::make_unique<Connection>();
-    auto opened = fresh->open(sql.socket, sql.deadline);
+    auto created = std::make_unique<Connection>();
+    auto opened = created->open(sql.socket, sql.timeout);
     if (!opened) return std::move(opened).error().within(sql.socket);
-    if (hangups_ != nullptr) hangups_->watch(fresh->socket());
-    connection = std::move(fresh);
+    if (hangups_ != nullptr) hangups_->watch(created->socket());
+    connection = std::move(created);
   }
   Rows last;
   for (const auto& statement : sql.statements) {

@@ -16,7 +16,7 @@ namespace skep::agent::executor {
 class Sql {
  public:
   /// `hangups`, which outlives us, watches each connection; null: nobody does.
-  explicit Sql(const Hangups* hangups = nullptr);
+  explicit Sql(const HangupWatcher* hangups = nullptr);
   Sql(const Sql&) = delete;
   Sql& operator=(const Sql&) = delete;
   ~Sql();
@@ -28,7 +28,7 @@ class Sql {
 
  private:
   class Connection;
-  const Hangups* hangups_;
+  const HangupWatcher* hangups_;
   std::map<std::string, std::unique_ptr<Connection>> connections_;  // by socket
 };
 

@@ -4,20 +4,20 @@
 
 namespace skep::agent::executor {
 
-Result<ToolEnded> run_tool(const RunTool& tool, const std::atomic<bool>& cancel,
-                           const Progress& progress) {
+Result<ToolResult> run_tool(const RunTool& tool, const std::atomic<bool>& cancel,
+                           const ProgressCallback& progress) {
   Command command;
   command.argv = tool.argv;
   command.input = tool.input;
   command.environment = tool.environment;
-  command.deadline = tool.deadline;
-  command.silence = tool.silence;
+  command.timeout = tool.timeout;
+  command.idle_timeout = tool.idle_timeout;
   command.cancel = &cancel;
   command.on_line = progress;
-  command.own_session = true;
-  auto ended = run(command);
-  if (!ended) return std::move(ended).error();
-  return ToolEnded{ended->status, std::move(ended->out), std::move(ended->err)};
+  command.new_session = true;
+  auto result = run(command);
+  if (!result) return std::move(result).error();
+  return ToolResult{result->status, std::move(result->out), std::move(result->err)};
 }
 
 }  // namespace skep::agent::executor

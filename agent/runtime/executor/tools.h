@@ -9,7 +9,7 @@
 
 namespace skep::agent::executor {
 
-Result<ToolEnded> run_tool(const RunTool& tool, const std::atomic<bool>& cancel,
-                           const Progress& progress);
+Result<ToolResult> run_tool(const RunTool& tool, const std::atomic<bool>& cancel,
+                           const ProgressCallback& progress);
 
 }  // namespace skep::agent::executor

@@ -14,13 +14,13 @@ namespace {
 
 constexpr const char* kService = "org.freedesktop.systemd1";
 constexpr const char* kManagerPath = "/org/freedesktop/systemd1";
-constexpr const char* kManagerFace = "org.freedesktop.systemd1.Manager";
-constexpr const char* kUnitFace = "org.freedesktop.systemd1.Unit";
-constexpr Duration kLook{10'000};
+constexpr const char* kManagerInterface = "org.freedesktop.systemd1.Manager";
+constexpr const char* kUnitInterface = "org.freedesktop.systemd1.Unit";
+constexpr Duration kUnitQueryTimeout{10'000};
 
 using Links = std::vector<sdbus::Struct<std::string, std::string, std::string>>;
 
-std::string method_of(UnitVerb verb) {
+std::string dbus_method(UnitVerb verb) {
   switch (verb) {
     case UnitVerb::Start:
       return "StartUnit";
@@ -42,7 +42,7 @@ Tick tick() {
   return SystemClock().now().tick;
 }
 
-Error told(const sdbus::Error& error) {
+Error dbus_error(const sdbus::Error& error) {
   const bool unknown = error.getName() == "org.freedesktop.systemd1.NoSuchUnit" ||
                        error.getName() == "org.freedesktop.DBus.Error.FileNotFound";
   const Code code = unknown ? Code::NotFound : Code::Unavailable;
@@ -57,38 +57,38 @@ class Manager {
         // By reference: the other forms start a thread of their own.
         proxy_(sdbus::createProxy(*bus_, kService, kManagerPath)) {
     proxy_->uponSignal("JobRemoved")
-        .onInterface(kManagerFace)
+        .onInterface(kManagerInterface)
         .call([this](std::uint32_t, const sdbus::ObjectPath& job, const std::string&,
-                     const std::string& result) { ended_[job] = result; });
+                     const std::string& result) { finished_jobs_[job] = result; });
     proxy_->finishRegistration();
-    proxy_->callMethod("Subscribe").onInterface(kManagerFace);
+    proxy_->callMethod("Subscribe").onInterface(kManagerInterface);
   }
 
-  void limit(Duration deadline) {
-    bus_->setMethodCallTimeout(static_cast<std::uint64_t>(deadline.count()) * 1000);
+  void set_timeout(Duration timeout) {
+    bus_->setMethodCallTimeout(static_cast<std::uint64_t>(timeout.count()) * 1000);
   }
 
   Result<void> run_job(const ChangeUnit& change, const std::atomic<bool>& cancel) {
-    const Tick until = tick() + change.deadline;
-    if (change.hangs) kill(change.unit);
-    ended_.clear();
+    const Tick deadline = tick() + change.timeout;
+    if (change.kill_first) kill(change.unit);
+    finished_jobs_.clear();
     sdbus::ObjectPath job;
-    proxy_->callMethod(method_of(change.verb))
-        .onInterface(kManagerFace)
+    proxy_->callMethod(dbus_method(change.verb))
+        .onInterface(kManagerInterface)
         .withArguments(change.unit, std::string("replace"))
         .storeResultsTo(job);
-    while (!ended_.contains(job)) {
+    while (!finished_jobs_.contains(job)) {
       while (bus_->processPendingRequest()) {
       }
-      if (ended_.contains(job)) break;
-      const auto left = (until - tick()).count();
+      if (finished_jobs_.contains(job)) break;
+      const auto left = (deadline - tick()).count();
       if (left <= 0) {
-        return Error{Code::TimedOut, "the job has no end after " + minutes(change.deadline)};
+        return Error{Code::TimedOut, "the job has no end after " + format_duration(change.timeout)};
       }
       if (cancel) return Error{Code::Unavailable, "cancelled; the job goes on"};
       wait(left);
     }
-    const std::string& result = ended_[job];
+    const std::string& result = finished_jobs_[job];
     // "skipped": a condition of the unit says no; whoever asked looks again.
     if (result == "done" || result == "skipped") return {};
     return Error{Code::Unavailable, "the job ended with \"" + result + "\""};
@@ -98,7 +98,7 @@ class Manager {
     bool carries_install = false;
     Links links;
     proxy_->callMethod("EnableUnitFiles")
-        .onInterface(kManagerFace)
+        .onInterface(kManagerInterface)
         .withArguments(std::vector{unit}, false, true)
         .storeResultsTo(carries_install, links);
     reload();
@@ -107,69 +107,69 @@ class Manager {
   void disable(const std::string& unit) {
     Links links;
     proxy_->callMethod("DisableUnitFiles")
-        .onInterface(kManagerFace)
+        .onInterface(kManagerInterface)
         .withArguments(std::vector{unit}, false)
         .storeResultsTo(links);
     reload();
   }
 
-  void reload() { proxy_->callMethod("Reload").onInterface(kManagerFace); }
+  void reload() { proxy_->callMethod("Reload").onInterface(kManagerInterface); }
 
-  UnitSeen look_at(const std::string& unit) {
+  UnitStatus inspect(const std::string& unit) {
     sdbus::ObjectPath path;
     proxy_->callMethod("LoadUnit")
-        .onInterface(kManagerFace)
+        .onInterface(kManagerInterface)
         .withArguments(unit)
         .storeResultsTo(path);
-    const auto seen = sdbus::createProxy(*bus_, kService, path);
-    const auto property = [&seen](const char* name) -> std::string {
-      return seen->getProperty(name).onInterface(kUnitFace);
+    const auto unit_proxy = sdbus::createProxy(*bus_, kService, path);
+    const auto property = [&unit_proxy](const char* name) -> std::string {
+      return unit_proxy->getProperty(name).onInterface(kUnitInterface);
     };
     // systemd 219 (EL 7) has no InvocationID.
-    const std::uint64_t began =
-        seen->getProperty("ActiveEnterTimestampMonotonic").onInterface(kUnitFace);
+    const std::uint64_t started_at =
+        unit_proxy->getProperty("ActiveEnterTimestampMonotonic").onInterface(kUnitInterface);
     return {property("LoadState"), property("ActiveState"), property("UnitFileState") == "enabled",
-            std::to_string(began)};
+            std::to_string(started_at)};
   }
 
  private:
   void kill(const std::string& unit) {
     proxy_->callMethod("KillUnit")
-        .onInterface(kManagerFace)
+        .onInterface(kManagerInterface)
         .withArguments(unit, std::string("main"), std::int32_t{SIGKILL});
   }
 
-  void wait(std::int64_t most_ms) {
+  void wait(std::int64_t max_ms) {
     const auto data = bus_->getEventLoopPollData();
-    const int own = data.getPollTimeout();
-    const auto most = static_cast<int>(std::min<std::int64_t>(most_ms, 1'000));
-    pollfd wanted{data.fd, data.events, 0};
-    ::poll(&wanted, 1, own < 0 ? most : std::min(own, most));
+    const int bus_timeout = data.getPollTimeout();
+    const auto timeout = static_cast<int>(std::min<std::int64_t>(max_ms, 1'000));
+    pollfd fd{data.fd, data.events, 0};
+    ::poll(&fd, 1, bus_timeout < 0 ? timeout : std::min(bus_timeout, timeout));
   }
 
   std::unique_ptr<sdbus::IConnection> bus_;
   std::unique_ptr<sdbus::IProxy> proxy_;
-  std::map<std::string, std::string> ended_;  // job -> result
+  std::map<std::string, std::string> finished_jobs_;  // job -> result
 };
 
-template <typename T, typename Do>
-Result<T> with_manager(const std::string& where, Duration deadline, Do&& what) {
+template <typename T, typename Function>
+Result<T> with_manager(const std::string& context, Duration timeout, Function&& function) {
   try {
     Manager manager;
-    manager.limit(deadline);
-    Result<T> result = what(manager);
+    manager.set_timeout(timeout);
+    Result<T> result = function(manager);
     if (result) return result;
-    return std::move(result).error().within(where);
+    return std::move(result).error().within(context);
   } catch (const sdbus::Error& error) {
-    return told(error).within(where);
+    return dbus_error(error).within(context);
   }
 }
 
 }  // namespace
 
 Result<void> change_unit(const ChangeUnit& change, const std::atomic<bool>& cancel) {
-  const std::string where = change.unit.empty() ? "systemd" : change.unit;
-  return with_manager<void>(where, change.deadline, [&](Manager& manager) -> Result<void> {
+  const std::string context = change.unit.empty() ? "systemd" : change.unit;
+  return with_manager<void>(context, change.timeout, [&](Manager& manager) -> Result<void> {
     if (change.verb == UnitVerb::Enable) {
       manager.enable(change.unit);
     } else if (change.verb == UnitVerb::Disable) {
@@ -183,9 +183,9 @@ Result<void> change_unit(const ChangeUnit& change, const std::atomic<bool>& canc
   });
 }
 
-Result<UnitSeen> look_at_unit(const std::string& unit) {
-  return with_manager<UnitSeen>(
-      unit, kLook, [&unit](Manager& manager) -> Result<UnitSeen> { return manager.look_at(unit); });
+Result<UnitStatus> inspect_unit(const std::string& unit) {
+  return with_manager<UnitStatus>(
+      unit, kUnitQueryTimeout, [&unit](Manager& manager) -> Result<UnitStatus> { return manager.inspect(unit); });
 }
 
 }  // namespace skep::agent::executor

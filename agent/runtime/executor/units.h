@@ -14,6 +14,6 @@ namespace skep::agent::executor {
 /// Code::Unavailable: no D-Bus, the job failed, or `cancel` was set: it goes on without us.
 Result<void> change_unit(const ChangeUnit& change, const std::atomic<bool>& cancel);
 
-Result<UnitSeen> look_at_unit(const std::string& unit);
+Result<UnitStatus> inspect_unit(const std::string& unit);
 
 }  // namespace skep::agent::executor

@@ -10,32 +10,32 @@
 #include "agent/core/event.h"
 #include "agent/runtime/watchers/streams.h"
 #include "common/backoff.h"
-#include "common/kept_output.h"
+#include "common/bounded_output.h"
 #include "common/random.h"
 
 namespace skep::agent {
 
 /// Keeps one stream open for ever; opens it again when it breaks.
-class DockerEvents {
+class DockerEventWatcher {
  public:
   /// Both outlive us.
-  DockerEvents(Streams& streams, Random& random);
+  DockerEventWatcher(DockerStreams& streams, Random& random);
 
   /// Opens the stream when it is time.
-  void turn(Tick now);
-  std::optional<Tick> due() const { return again_; }
+  void connect_if_due(Tick now);
+  std::optional<Tick> due() const { return reconnect_at_; }
 
   /// True when the piece was ours; what it says is added to `events`.
-  bool take(const Piece& piece, Tick now, std::vector<Event>& events);
+  bool handle(const StreamChunk& chunk, Tick now, std::vector<Event>& events);
 
  private:
-  Streams& streams_;
+  DockerStreams& streams_;
   Random& random_;
   Backoff backoff_;
   std::optional<StreamId> stream_;
-  std::optional<Tick> again_ = Tick{};
-  LineCutter lines_;
-  bool heard_ = false;  // this stream's engine has answered
+  std::optional<Tick> reconnect_at_ = Tick{};
+  LineSplitter lines_;
+  bool connected_ = false;  // this stream's engine has answered
 };
 
 }  // namespace skep::agent

@@ -6,25 +6,25 @@
 
 namespace skep::agent {
 
-std::optional<Event> engine_event(std::string_view line) {
+std::optional<Event> parse_docker_event(std::string_view line) {
   const JsonDocument document(line);
   const Json json = document.root();
   if (json["Type"].text() == "node") {
-    const bool turned = json["Actor"]["Attributes"]["state.new"].is_text();
-    return turned ? std::optional<Event>(SwarmEvent{}) : std::nullopt;
+    const bool state_changed = json["Actor"]["Attributes"]["state.new"].is_text();
+    return state_changed ? std::optional<Event>(SwarmEvent{}) : std::nullopt;
   }
-  EngineEvent event{json["Actor"]["Attributes"]["name"].text(), json["Action"].text()};
+  ContainerEvent event{json["Actor"]["Attributes"]["name"].text(), json["Action"].text()};
   const bool container = json["Type"].text() == "container";
   if (!container || event.container.empty() || event.action.empty()) return std::nullopt;
   return event;
 }
 
-std::optional<std::string> started_at(std::string_view inspect) {
+std::optional<std::string> parse_start_time(std::string_view inspect) {
   const std::string text = JsonDocument(inspect).root()["State"]["StartedAt"].text();
   std::tm parts{};
   const char* rest = ::strptime(text.c_str(), "%Y-%m-%dT%H:%M:%S", &parts);
-  constexpr int kNever = 2000 - 1900;  // "0001-01-01T00:00:00Z": it never started
-  if (rest == nullptr || parts.tm_year < kNever) return std::nullopt;
+  constexpr int kMinYear = 2000 - 1900;  // "0001-01-01T00:00:00Z": it never started
+  if (rest == nullptr || parts.tm_year < kMinYear) return std::nullopt;
   std::string seconds = std::to_string(::timegm(&parts));
   if (*rest != '.') return seconds;
   seconds += '.';

@@ -12,10 +12,10 @@
 namespace skep::agent {
 
 /// One line of GET /events: a container's; nothing for anything else.
-std::optional<Event> engine_event(std::string_view line);
+std::optional<Event> parse_docker_event(std::string_view line);
 
 /// State.StartedAt of GET /containers/NAME/json, as the logs' `since` wants it:
 /// "1764000000.123456789".  Nothing where it never started.
-std::optional<std::string> started_at(std::string_view inspect);
+std::optional<std::string> parse_start_time(std::string_view inspect);
 
 }  // namespace skep::agent

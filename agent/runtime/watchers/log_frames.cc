@@ -4,23 +4,23 @@
 
 namespace skep::agent {
 
-void LogFrames::add(std::string_view bytes, const LineCutter::Sink& line) {
+void LogFrameParser::add(std::string_view bytes, const LineSplitter::Sink& line) {
   while (!bytes.empty()) {
-    if (left_ == 0) {
-      if (header_.size() == kHeader) header_.clear();
-      const std::size_t wanted = std::min(kHeader - header_.size(), bytes.size());
-      header_.append(bytes.substr(0, wanted));
-      bytes.remove_prefix(wanted);
-      if (header_.size() < kHeader) return;
-      for (std::size_t i = kHeader / 2; i < kHeader; ++i) {
-        left_ = (left_ << 8U) | static_cast<std::uint8_t>(header_[i]);
+    if (remaining_ == 0) {
+      if (header_.size() == kHeaderSize) header_.clear();
+      const std::size_t count = std::min(kHeaderSize - header_.size(), bytes.size());
+      header_.append(bytes.substr(0, count));
+      bytes.remove_prefix(count);
+      if (header_.size() < kHeaderSize) return;
+      for (std::size_t i = kHeaderSize / 2; i < kHeaderSize; ++i) {
+        remaining_ = (remaining_ << 8U) | static_cast<std::uint8_t>(header_[i]);
       }
       continue;
     }
-    const std::size_t length = std::min<std::size_t>(left_, bytes.size());
+    const std::size_t length = std::min<std::size_t>(remaining_, bytes.size());
     stream().add(bytes.substr(0, length), line);
     bytes.remove_prefix(length);
-    left_ -= static_cast<std::uint32_t>(length);
+    remaining_ -= static_cast<std::uint32_t>(length);
   }
 }
 

@@ -10,23 +10,23 @@
 #include <string>
 #include <string_view>
 
-#include "common/kept_output.h"
+#include "common/bounded_output.h"
 
 namespace skep::agent {
 
-class LogFrames {
+class LogFrameParser {
  public:
-  void add(std::string_view bytes, const LineCutter::Sink& line);
+  void add(std::string_view bytes, const LineSplitter::Sink& line);
 
  private:
-  static constexpr std::size_t kHeader = 8;
+  static constexpr std::size_t kHeaderSize = 8;
 
-  LineCutter& stream() { return header_[0] == '\2' ? err_ : out_; }
+  LineSplitter& stream() { return header_[0] == '\2' ? err_ : out_; }
 
   std::string header_;
-  std::uint32_t left_ = 0;  // of the frame under way
-  LineCutter out_;
-  LineCutter err_;
+  std::uint32_t remaining_ = 0;  // of the frame under way
+  LineSplitter out_;
+  LineSplitter err_;
 };
 
 }  // namespace skep::agent

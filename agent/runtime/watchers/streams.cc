@@ -17,19 +17,19 @@ struct Stream {
   bool ended = false;
 };
 
-std::size_t take_bytes(char* bytes, std::size_t one, std::size_t count, void* to) {
-  static_cast<Stream*>(to)->bytes.append(bytes, one * count);
-  return one * count;
+std::size_t append_bytes(char* bytes, std::size_t item_size, std::size_t count, void* to) {
+  static_cast<Stream*>(to)->bytes.append(bytes, item_size * count);
+  return item_size * count;
 }
 
-short events_of(int what) {
+short to_poll_events(int what) {
   int events = 0;
   if (what == CURL_POLL_IN || what == CURL_POLL_INOUT) events |= POLLIN;
   if (what == CURL_POLL_OUT || what == CURL_POLL_INOUT) events |= POLLOUT;
   return static_cast<short>(events);
 }
 
-int ready_of(short revents) {
+int to_curl_events(short revents) {
   int ready = 0;
   if ((revents & (POLLIN | POLLHUP)) != 0) ready |= CURL_CSELECT_IN;
   if ((revents & POLLOUT) != 0) ready |= CURL_CSELECT_OUT;
@@ -39,37 +39,37 @@ int ready_of(short revents) {
 
 }  // namespace
 
-struct Streams::Multi {
+struct DockerStreams::Multi {
   std::string socket;
   CURLM* curl = nullptr;
   std::map<StreamId, Stream> streams;
   std::map<curl_socket_t, short> sockets;
   std::optional<Tick> due;
   Tick now{};
-  bool kick = false;  // curl asked to be called at once
-  StreamId last = 0;
+  bool due_now = false;  // curl asked to be called at once
+  StreamId last_id = 0;
 
-  static int socket_wanted(CURL*, curl_socket_t which, int what, void* self, void*) {
+  static int on_socket_change(CURL*, curl_socket_t fd, int what, void* self, void*) {
     auto& sockets = static_cast<Multi*>(self)->sockets;
     if (what == CURL_POLL_REMOVE) {
-      sockets.erase(which);
+      sockets.erase(fd);
     } else {
-      sockets[which] = events_of(what);
+      sockets[fd] = to_poll_events(what);
     }
     return 0;
   }
 
-  static int timer_wanted(CURLM*, long timeout_ms, void* to) {
+  static int on_timer_change(CURLM*, long timeout_ms, void* to) {
     auto& self = *static_cast<Multi*>(to);
     self.due.reset();
-    self.kick = timeout_ms == 0;
+    self.due_now = timeout_ms == 0;
     if (timeout_ms > 0) self.due = self.now + Duration{timeout_ms};
     return 0;
   }
 
-  void act(curl_socket_t which, int ready) {
+  void socket_action(curl_socket_t fd, int ready) {
     int running = 0;
-    curl_multi_socket_action(curl, which, ready, &running);
+    curl_multi_socket_action(curl, fd, ready, &running);
   }
 
   void collect_ended() {
@@ -82,29 +82,29 @@ struct Streams::Multi {
     }
   }
 
-  void forget(Stream& stream) {
+  void close(Stream& stream) {
     curl_multi_remove_handle(curl, stream.curl);
     curl_easy_cleanup(stream.curl);
   }
 };
 
-Streams::Streams(std::string socket) : multi_(std::make_unique<Multi>()) {
+DockerStreams::DockerStreams(std::string socket) : multi_(std::make_unique<Multi>()) {
   multi_->socket = std::move(socket);
   multi_->curl = curl_multi_init();
   CHECK(multi_->curl != nullptr, "curl gives no handle");
-  curl_multi_setopt(multi_->curl, CURLMOPT_SOCKETFUNCTION, Multi::socket_wanted);
+  curl_multi_setopt(multi_->curl, CURLMOPT_SOCKETFUNCTION, Multi::on_socket_change);
   curl_multi_setopt(multi_->curl, CURLMOPT_SOCKETDATA, multi_.get());
-  curl_multi_setopt(multi_->curl, CURLMOPT_TIMERFUNCTION, Multi::timer_wanted);
+  curl_multi_setopt(multi_->curl, CURLMOPT_TIMERFUNCTION, Multi::on_timer_change);
   curl_multi_setopt(multi_->curl, CURLMOPT_TIMERDATA, multi_.get());
 }
 
-Streams::~Streams() {
-  for (auto& [id, stream] : multi_->streams) multi_->forget(stream);
+DockerStreams::~DockerStreams() {
+  for (auto& [id, stream] : multi_->streams) multi_->close(stream);
   curl_multi_cleanup(multi_->curl);
 }
 
-StreamId Streams::open(const std::string& path) {
-  const StreamId id = ++multi_->last;
+StreamId DockerStreams::open(const std::string& path) {
+  const StreamId id = ++multi_->last_id;
   Stream& stream = multi_->streams[id];
   stream.curl = curl_easy_init();
   CHECK(stream.curl != nullptr, "curl gives no handle");
@@ -114,59 +114,59 @@ StreamId Streams::open(const std::string& path) {
   curl_easy_setopt(stream.curl, CURLOPT_UNIX_SOCKET_PATH, multi_->socket.c_str());
   curl_easy_setopt(stream.curl, CURLOPT_NOSIGNAL, 1L);
   curl_easy_setopt(stream.curl, CURLOPT_CONNECTTIMEOUT_MS,
-                   static_cast<long>(executor::kHttpConnect.count()));
+                   static_cast<long>(executor::kHttpConnectTimeout.count()));
   curl_easy_setopt(stream.curl, CURLOPT_BUFFERSIZE, 16384L);
-  curl_easy_setopt(stream.curl, CURLOPT_WRITEFUNCTION, take_bytes);
+  curl_easy_setopt(stream.curl, CURLOPT_WRITEFUNCTION, append_bytes);
   curl_easy_setopt(stream.curl, CURLOPT_WRITEDATA, &stream);
   if (curl_multi_add_handle(multi_->curl, stream.curl) != CURLM_OK) stream.ended = true;
   return id;
 }
 
-std::vector<pollfd> Streams::wanted() const {
+std::vector<pollfd> DockerStreams::poll_fds() const {
   std::vector<pollfd> out;
   for (const auto& [socket, events] : multi_->sockets) out.push_back({socket, events, 0});
   return out;
 }
 
-std::optional<Duration> Streams::timeout(Tick now) const {
-  if (multi_->kick) return Duration{0};
+std::optional<Duration> DockerStreams::timeout(Tick now) const {
+  if (multi_->due_now) return Duration{0};
   if (!multi_->due) return std::nullopt;
   return std::max(Duration{0}, *multi_->due - now);
 }
 
-void Streams::turn(const std::vector<pollfd>& polled, Tick now) {
+void DockerStreams::process(const std::vector<pollfd>& polled, Tick now) {
   multi_->now = now;
-  for (const auto& one : polled) {
-    if (one.revents != 0 && multi_->sockets.contains(one.fd)) {
-      multi_->act(one.fd, ready_of(one.revents));
+  for (const auto& entry : polled) {
+    if (entry.revents != 0 && multi_->sockets.contains(entry.fd)) {
+      multi_->socket_action(entry.fd, to_curl_events(entry.revents));
     }
   }
-  if (multi_->kick || (multi_->due && *multi_->due <= now)) {
-    multi_->kick = false;
+  if (multi_->due_now || (multi_->due && *multi_->due <= now)) {
+    multi_->due_now = false;
     multi_->due.reset();
-    multi_->act(CURL_SOCKET_TIMEOUT, 0);
+    multi_->socket_action(CURL_SOCKET_TIMEOUT, 0);
   }
   multi_->collect_ended();
 }
 
-std::vector<Piece> Streams::take() {
-  std::vector<Piece> out;
-  for (auto at = multi_->streams.begin(); at != multi_->streams.end();) {
-    Stream& stream = at->second;
+std::vector<StreamChunk> DockerStreams::take() {
+  std::vector<StreamChunk> out;
+  for (auto it = multi_->streams.begin(); it != multi_->streams.end();) {
+    Stream& stream = it->second;
     if (stream.bytes.empty() && !stream.ended) {
-      ++at;
+      ++it;
       continue;
     }
     long status = 0;
     curl_easy_getinfo(stream.curl, CURLINFO_RESPONSE_CODE, &status);
-    out.push_back({at->first, static_cast<int>(status), std::move(stream.bytes), stream.ended});
+    out.push_back({it->first, static_cast<int>(status), std::move(stream.bytes), stream.ended});
     stream.bytes.clear();
     if (!stream.ended) {
-      ++at;
+      ++it;
       continue;
     }
-    multi_->forget(stream);
-    at = multi_->streams.erase(at);
+    multi_->close(stream);
+    it = multi_->streams.erase(it);
   }
   return out;
 }

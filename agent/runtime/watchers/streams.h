@@ -17,13 +17,13 @@ namespace skep::agent {
 
 /// A stream that ended or could not be opened is opened again after so long,
 /// growing: the engine may be restarting, or not be installed yet.
-inline constexpr Duration kStreamAgainFirst{500};
-inline constexpr Duration kStreamAgainMost{5'000};
+inline constexpr Duration kInitialReconnectDelay{500};
+inline constexpr Duration kMaxReconnectDelay{5'000};
 
 using StreamId = std::uint64_t;
 
 /// What arrived on a stream since it was last asked.
-struct Piece {
+struct StreamChunk {
   StreamId id = 0;
   int status = 0;  // HTTP; 0: no answer yet
   std::string bytes;
@@ -31,23 +31,23 @@ struct Piece {
 };
 
 /// Never blocks.  The loop polls wanted() for at most timeout(), then calls turn().
-class Streams {
+class DockerStreams {
  public:
-  explicit Streams(std::string socket);
-  Streams(const Streams&) = delete;
-  Streams& operator=(const Streams&) = delete;
-  ~Streams();
+  explicit DockerStreams(std::string socket);
+  DockerStreams(const DockerStreams&) = delete;
+  DockerStreams& operator=(const DockerStreams&) = delete;
+  ~DockerStreams();
 
   /// GET of `path` ("/events"); a path that cannot be opened ends with status 0.
   StreamId open(const std::string& path);
 
-  std::vector<pollfd> wanted() const;
+  std::vector<pollfd> poll_fds() const;
   std::optional<Duration> timeout(Tick now) const;
   /// Reads what is ready of `polled`, and looks at curl's own timer.
-  void turn(const std::vector<pollfd>& polled, Tick now);
+  void process(const std::vector<pollfd>& polled, Tick now);
 
   /// What arrived, in order of streams; each stream at most once.
-  std::vector<Piece> take();
+  std::vector<StreamChunk> take();
 
  private:
   struct Multi;

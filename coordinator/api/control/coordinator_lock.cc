@@ -16,113 +16,113 @@ namespace skep::coordinator {
 namespace {
 
 /// A host that only reads ends its round, closes its router and is gone.
-constexpr Duration kGiveWayPatience{10'000};
+constexpr Duration kYieldTimeout{10'000};
 /// A holder that was killed with its caller needs a moment to end: ten of its rounds.
-constexpr Duration kHolderEnds{1'000};
+constexpr Duration kHolderExitTimeout{1'000};
 /// One that is asked to end waits for the call it is in, a provider's or ssh's, no longer than
 /// this.
-constexpr Duration kOrphanEnds{20'000};
+constexpr Duration kOrphanExitTimeout{20'000};
 
 }  // namespace
 
-bool worth_showing(const View& view) {
-  return view.running >= kLookPatience || std::ranges::all_of(view.nodes, [](const NodeView& node) {
-           return node.seen && *node.seen < kLostAfter && node.health;
+bool is_view_settled(const View& view) {
+  return view.elapsed >= kObserveTimeout || std::ranges::all_of(view.nodes, [](const NodeView& node) {
+           return node.last_seen && *node.last_seen < kAgentSilenceTimeout && node.health;
          });
 }
 
-std::string doing_in_words(const View& view) {
-  const NodeView* busiest = nullptr;
+std::string describe_activity(const View& view) {
+  const NodeView* slowest = nullptr;
   for (const NodeView& node : view.nodes) {
-    if (node.doing.empty() || node.gate) continue;
-    if (busiest == nullptr || node.stage < busiest->stage) busiest = &node;
+    if (node.activity.empty() || node.gate) continue;
+    if (slowest == nullptr || node.stage < slowest->stage) slowest = &node;
   }
-  if (busiest == nullptr) return "";
-  return busiest->name.value + ", " + busiest->doing;
+  if (slowest == nullptr) return "";
+  return slowest->name.value + ", " + slowest->activity;
 }
 
 namespace {
 
-Result<ChangeLock> take_change(const std::string& folder, const Holder& holder) {
-  Tick deadline = SystemClock().now().tick + kHolderEnds;
-  for (bool asked = false;;) {
-    auto change = ChangeLock::take(folder, holder);
+Result<ChangeLock> acquire_change_lock(const std::string& directory, const LockHolder& holder) {
+  Tick deadline = SystemClock().now().tick + kHolderExitTimeout;
+  for (bool signaled = false;;) {
+    auto change = ChangeLock::acquire(directory, holder);
     const bool held = !change && change.error().code == Code::Unavailable;
     if (!held) return change;
     if (SystemClock().now().tick > deadline) {
-      const auto other = asked ? std::nullopt : read_holder(folder);
-      if (!other || !orphan_of_same_kind(*other, holder)) return change;
+      const auto other = signaled ? std::nullopt : read_holder(directory);
+      if (!other || !is_orphan_of_same_command(*other, holder)) return change;
       // This command goes on where that one stops.
-      end_orphan(*other);
-      asked = true;
-      deadline = SystemClock().now().tick + kOrphanEnds;
+      terminate_orphan(*other);
+      signaled = true;
+      deadline = SystemClock().now().tick + kOrphanExitTimeout;
     }
-    std::this_thread::sleep_for(kLockTick);
+    std::this_thread::sleep_for(kLockPollInterval);
   }
 }
 
 }  // namespace
 
-Result<Seat> Seat::to_change(const std::string& folder, const Holder& holder) {
-  return take(folder, holder, Access{});
+Result<CoordinatorLock> CoordinatorLock::acquire_for_change(const std::string& directory, const LockHolder& holder) {
+  return acquire(directory, holder, SocketAccess{});
 }
 
-Result<Seat> Seat::to_serve(const std::string& folder, const Holder& holder, const Access& access) {
-  Holder service = holder;
+Result<CoordinatorLock> CoordinatorLock::acquire_for_service(const std::string& directory, const LockHolder& holder, const SocketAccess& access) {
+  LockHolder service = holder;
   service.is_service = true;
-  return take(folder, service, access);
+  return acquire(directory, service, access);
 }
 
-Result<Seat> Seat::take(const std::string& folder, const Holder& holder, const Access& access) {
-  auto change = take_change(folder, holder);
+Result<CoordinatorLock> CoordinatorLock::acquire(const std::string& directory, const LockHolder& holder, const SocketAccess& access) {
+  auto change = acquire_change_lock(directory, holder);
   if (!change) return std::move(change).error();
-  const Tick deadline = SystemClock().now().tick + kGiveWayPatience;
-  auto hosting = take_hosting(folder);
-  for (int round = 0; !hosting; ++round) {
+  const Tick deadline = SystemClock().now().tick + kYieldTimeout;
+  auto hosting = acquire_hosting_lock(directory);
+  for (int attempt = 0; !hosting; ++attempt) {
     if (hosting.error().code != Code::Unavailable) return std::move(hosting).error();
     if (SystemClock().now().tick > deadline) {
       return Error{Code::TimedOut, "a reading command does not give way; is one stopped (Ctrl-Z)?"};
     }
-    constexpr int kAskEvery = 10;  // rounds; it takes the reader one round of its loop
-    if (round % kAskEvery == 0) {
+    constexpr int kAttemptsPerRequest = 10;  // rounds; it takes the reader one round of its loop
+    if (attempt % kAttemptsPerRequest == 0) {
       // Whether it heard shows in the lock alone.
-      [[maybe_unused]] auto asked = ask_host(folder, AskToGiveWay{}, kLoopWait * 5);
+      [[maybe_unused]] auto response = call_coordinator(directory, YieldRequest{}, kLoopInterval * 5);
     }
-    std::this_thread::sleep_for(kLockTick);
-    hosting = take_hosting(folder);
+    std::this_thread::sleep_for(kLockPollInterval);
+    hosting = acquire_hosting_lock(directory);
   }
-  auto server = listen_control(folder, access);
+  auto server = listen_control(directory, access);
   if (!server) return std::move(server).error();
-  return Seat(std::move(*change), std::move(*hosting), std::move(*server));
+  return CoordinatorLock(std::move(*change), std::move(*hosting), std::move(*server));
 }
 
-Result<Seat> Seat::to_read(const std::string& folder) {
-  auto hosting = take_hosting(folder);
+Result<CoordinatorLock> CoordinatorLock::acquire_for_reading(const std::string& directory) {
+  auto hosting = acquire_hosting_lock(directory);
   if (!hosting) return std::move(hosting).error();
-  auto server = listen_control(folder);
+  auto server = listen_control(directory);
   if (!server) return std::move(server).error();
-  return Seat(std::nullopt, std::move(*hosting), std::move(*server));
+  return CoordinatorLock(std::nullopt, std::move(*hosting), std::move(*server));
 }
 
-void Seat::pump(Tick now) {
-  if (change_ && view_ && !changes_) change_->doing(doing_in_words(*view_), now);
+void CoordinatorLock::pump(Tick now) {
+  if (change_lock_ && view_ && !operation_handler_) change_lock_->set_activity(describe_activity(*view_), now);
   server_->pump(
-      [this](const Question& question, const Peer& peer) { return answer(question, peer); }, now);
+      [this](const ControlRequest& request, const Peer& peer) { return handle(request, peer); }, now);
 }
 
-std::optional<Json> Seat::answer(const Question& question, const Peer& peer) {
-  if (std::holds_alternative<AskToGiveWay>(question)) {
-    wanted_ = !change_;
-    return Json{{"yielding", wanted_}};
+std::optional<Json> CoordinatorLock::handle(const ControlRequest& request, const Peer& peer) {
+  if (std::holds_alternative<YieldRequest>(request)) {
+    yield_requested_ = !change_lock_;
+    return Json{{"yielding", yield_requested_}};
   }
-  if (std::holds_alternative<AskView>(question)) {
-    if (!view_ || !worth_showing(*view_)) return std::nullopt;
+  if (std::holds_alternative<ViewRequest>(request)) {
+    if (!view_ || !is_view_settled(*view_)) return std::nullopt;
     return Json{{"view", encode_view(*view_)}};
   }
-  if (const auto* events = std::get_if<AskEvents>(&question); events != nullptr && ledger_) {
+  if (const auto* events = std::get_if<EventsRequest>(&request); events != nullptr && ledger_) {
     return Json{{"events", encode_events(ledger_->events(events->node, events->last))}};
   }
-  if (changes_) return changes_(question, peer);
+  if (operation_handler_) return operation_handler_(request, peer);
   return Json{{"error", "no service is asked here"}};
 }
 

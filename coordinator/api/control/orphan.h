@@ -8,9 +8,9 @@
 namespace skep::coordinator {
 
 /// The holder is such a one, and does what `mine` would do, for the same user of this computer.
-bool orphan_of_same_kind(const Holder& holder, const Holder& mine);
+bool is_orphan_of_same_command(const LockHolder& holder, const LockHolder& self);
 
 /// Asks it to end in order, as Ctrl-C would; the lock shows when it has.
-void end_orphan(const Holder& holder);
+void terminate_orphan(const LockHolder& holder);
 
 }  // namespace skep::coordinator

@@ -15,18 +15,18 @@
 #include "common/json.h"
 #include "common/result.h"
 #include "common/time.h"
-#include "coordinator/api/control/question.h"
+#include "coordinator/api/control/control_request.h"
 
 namespace skep::coordinator {
 
 /// Who asks, as the kernel says.
 struct Peer {
   int pid = 0;
-  std::uint32_t user = 0;
+  std::uint32_t uid = 0;
 };
 
 /// Who may ask besides root and the host's own user: the members of a group.
-struct Access {
+struct SocketAccess {
   std::optional<std::uint32_t> group;
 };
 
@@ -34,24 +34,24 @@ struct Access {
 class ControlServer {
  public:
   /// Nothing: not yet; the reader waits and is asked for again at the next pump.
-  using Answerer = std::function<std::optional<Json>(const Question& question, const Peer& peer)>;
+  using Handler = std::function<std::optional<Json>(const ControlRequest& question, const Peer& peer)>;
 
   virtual ~ControlServer() = default;
 
   /// Never blocks: takes whom it may, reads what is there, answers, goes on writing.
-  virtual void pump(const Answerer& answer, Tick now) = 0;
+  virtual void pump(const Handler& handler, Tick now) = 0;
   /// Readable when somebody has come or asked since the last pump().
   virtual int descriptor() const = 0;
 };
 
 /// The group gets the folder's x, no more, and the socket.
-Result<std::unique_ptr<ControlServer>> listen_control(const std::string& folder,
-                                                      const Access& access = {});
+Result<std::unique_ptr<ControlServer>> listen_control(const std::string& directory,
+                                                      const SocketAccess& access = {});
 
 /// Code::TimedOut: of a host that is there and answers nobody, with what to do.
-Error host_is_still();
+Error coordinator_timeout_error();
 
 /// Code::Unavailable: nobody listens, or it went away meanwhile.  Code::TimedOut: host_is_still().
-Result<Json> ask_host(const std::string& folder, const Question& question, Duration patience);
+Result<Json> call_coordinator(const std::string& directory, const ControlRequest& request, Duration timeout);
 
 }  // namespace skep::coordinator

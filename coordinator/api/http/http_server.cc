@@ -134,7 +134,7 @@ class HttplibServer : public HttpServer, private httplib::Server {
   void serve_connection() {
     const Descriptor connection(
         ::accept4(listener_.get(), nullptr, nullptr, SOCK_NONBLOCK | SOCK_CLOEXEC));
-    if (!connection.open()) return std::this_thread::sleep_for(kAcceptRetryDelay);
+    if (!connection.is_open()) return std::this_thread::sleep_for(kAcceptRetryDelay);
     LimitedStream stream(connection.get(), listener_.get(), limits_);
     bool closed = false;
     process_request(stream, /*close_connection=*/true, closed, [](httplib::Request& request) {

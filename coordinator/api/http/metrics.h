@@ -10,15 +10,15 @@
 
 namespace skep::coordinator {
 
-struct WatchState {
-  std::size_t alerts = 0;  // standing
-  bool changing = false;
-  bool in_vain = false;  // no watch can go on: the view is the last one there was
+struct ServiceMetrics {
+  std::size_t firing_alerts = 0;  // standing
+  bool operation_in_progress = false;
+  bool monitoring_failed = false;  // no watch can go on: the view is the last one there was
 };
 
 /// Without a view yet: only that the coordinator is there.
-std::string metrics_text(const std::optional<View>& view, const WatchState& watch, Utc now);
+std::string render_metrics(const std::optional<View>& view, const ServiceMetrics& service, Utc now);
 
-inline constexpr const char* kMetricsType = "text/plain; version=0.0.4; charset=utf-8";
+inline constexpr const char* kMetricsContentType = "text/plain; version=0.0.4; charset=utf-8";
 
 }  // namespace skep::coordinator

@@ -17,69 +17,69 @@
 #include "coordinator/cli/provider_factory.h"
 #include "coordinator/cli/remote.h"
 #include "coordinator/cli/render/status.h"
-#include "coordinator/cli/render/up_end.h"
+#include "coordinator/cli/render/summary.h"
 #include "coordinator/cli/state_directory.h"
 #include "coordinator/cli/terminal.h"
 #include "coordinator/model/json_output.h"
 #include "coordinator/pki/secrets.h"
 #include "coordinator/providers/softlayer/order.h"
-#include "coordinator/runtime/state/inherit.h"
-#include "coordinator/runtime/state/inherit_guests.h"
-#include "coordinator/runtime/state/move.h"
+#include "coordinator/runtime/state/rebuild.h"
+#include "coordinator/runtime/state/adopt_guests.h"
+#include "coordinator/runtime/state/transfer.h"
 
 namespace skep::coordinator {
 namespace {
 
 namespace fs = std::filesystem;
 
-Result<Bequest> ask_node(const ClusterContext& context, const Machine& machine) {
-  auto ended = run_script(context, machine, bequest_script());
-  if (!ended) return std::move(ended).error();
-  if (ended->status != 0) {
-    return Error{Code::Unavailable, machine.node.value + ": " + ended->err};
+Result<NodeSnapshot> fetch_snapshot(const ClusterContext& context, const Machine& machine) {
+  auto result = run_script(context, machine, node_snapshot_script());
+  if (!result) return std::move(result).error();
+  if (result->status != 0) {
+    return Error{Code::Unavailable, machine.node.value + ": " + result->err};
   }
-  return read_bequest(machine.node, ended->out);
+  return parse_node_snapshot(machine.node, result->out);
 }
 
 /// What is to be taken over: the machines, and of guests that were bought how the account has them.
-struct Estate {
+struct Inventory {
   std::vector<Machine> machines;
-  std::vector<softlayer::Doomed> guests;
-  std::string key;  // the fingerprint of the one that Skep made for them
+  std::vector<softlayer::CancelTarget> guests;
+  std::string key_fingerprint;  // the fingerprint of the one that Skep made for them
 };
 
 /// By their mark: the ledger that knew their ids is lost.
-Result<Estate> find_guests(const ClusterContext& context) {
+Result<Inventory> find_guests(const ClusterContext& context) {
   auto provider = make_softlayer(context);
   if (!provider) return std::move(provider).error();
-  auto guests = (*provider)->cancellation().orphans();
+  auto guests = (*provider)->canceller().find_orphans();
   if (!guests) return std::move(guests).error();
-  Estate estate{.machines = {}, .guests = {}, .key = (*provider)->made_key()};
-  for (softlayer::Doomed& one : *guests) {
-    if (!context.node(one.node.value)) continue;
-    const auto other = std::ranges::find(estate.guests, one.node, &softlayer::Doomed::node);
-    if (other != estate.guests.end()) {
+  Inventory inventory{.machines = {}, .guests = {}, .key_fingerprint = (*provider)->generated_key_fingerprint()};
+  for (softlayer::CancelTarget& target : *guests) {
+    if (!context.node(target.node.value)) continue;
+    const auto other = std::ranges::find(inventory.guests, target.node, &softlayer::CancelTarget::node);
+    if (other != inventory.guests.end()) {
       return Error{Code::Refused,
-                   "two guests bear the mark of " + one.node.value + ": " + words_of(other->guest) +
-                       " and " + words_of(one.guest) + "; one must go first: skep orphans",
+                   "two guests bear the mark of " + target.node.value + ": " + describe(other->guest) +
+                       " and " + describe(target.guest) + "; one must go first: skep orphans",
                    Reason::DuplicateMachine};
     }
-    estate.machines.push_back((*provider)->machine_of(one.node, one.guest));
-    estate.machines.back().running = one.guest.running;
-    estate.guests.push_back(std::move(one));
+    inventory.machines.push_back((*provider)->to_machine(target.node, target.guest));
+    inventory.machines.back().running = target.guest.running;
+    inventory.guests.push_back(std::move(target));
   }
-  return estate;
+  return inventory;
 }
 
-Result<Estate> find_estate(const ClusterContext& context) {
+Result<Inventory> find_inventory(const ClusterContext& context) {
   if (context.config.provider == ProviderKind::SoftLayer) return find_guests(context);
   auto machines = find_machines(context);
   if (!machines) return std::move(machines).error();
-  return Estate{.machines = std::move(*machines), .guests = {}, .key = ""};
+  return Inventory{.machines = std::move(*machines), .guests = {}, .key_fingerprint = ""};
 }
 
 /// Every node of the YAML at once; one that is not heard may know of a higher term.
-Result<std::vector<Bequest>> ask_nodes(const ClusterContext& context,
+Result<std::vector<NodeSnapshot>> fetch_snapshots(const ClusterContext& context,
                                        const std::vector<Machine>& machines) {
   std::string off;
   for (const NodeConfig& node : context.config.nodes) {
@@ -91,73 +91,73 @@ Result<std::vector<Bequest>> ask_nodes(const ClusterContext& context,
   if (!off.empty()) {
     return Error{Code::Unavailable, off + " must be heard first: its machine does not run"};
   }
-  std::vector<Result<Bequest>> answers(machines.size(), Error{Code::Internal, "not asked"});
+  std::vector<Result<NodeSnapshot>> responses(machines.size(), Error{Code::Internal, "not asked"});
   {
-    std::vector<std::jthread> asks;
+    std::vector<std::jthread> threads;
     for (std::size_t i = 0; i < machines.size(); ++i) {
-      asks.emplace_back([&, i] { answers[i] = ask_node(context, machines[i]); });
+      threads.emplace_back([&, i] { responses[i] = fetch_snapshot(context, machines[i]); });
     }
   }
-  std::vector<Bequest> all;
-  for (Result<Bequest>& answer : answers) {
-    if (!answer) return std::move(answer).error().within("every node must be heard");
-    all.push_back(std::move(*answer));
+  std::vector<NodeSnapshot> snapshots;
+  for (Result<NodeSnapshot>& response : responses) {
+    if (!response) return std::move(response).error().within("every node must be heard");
+    snapshots.push_back(std::move(*response));
   }
-  return all;
+  return snapshots;
 }
 
 /// Whoever lost the ledger may have lost these to others: none is used again.
 Result<void> set_old_keys_aside(const ClusterContext& context) {
   for (const char* name : {"secrets", "ca", "operator", "applied.yaml"}) {
-    std::error_code problem;
-    const std::string path = context.folder + "/" + name;
-    if (!fs::exists(path, problem)) continue;
-    fs::remove_all(path + ".before", problem);
-    fs::rename(path, path + ".before", problem);
-    if (problem) return Error{Code::Unavailable, path + ": " + problem.message()};
+    std::error_code ec;
+    const std::string path = context.state_dir + "/" + name;
+    if (!fs::exists(path, ec)) continue;
+    fs::remove_all(path + ".before", ec);
+    fs::rename(path, path + ".before", ec);
+    if (ec) return Error{Code::Unavailable, path + ": " + ec.message()};
   }
   return {};
 }
 
-Result<Term> make_ledger(const ClusterContext& context, StateFile state) {
+Result<Term> create_adopted_ledger(const ClusterContext& context, StateFile state) {
   state.facts.apply({{fact::kAdoptionPending, true}});
   if (auto aside = set_old_keys_aside(context); !aside) return std::move(aside).error();
   SystemRandom random;
-  return put_state(context.folder, state, random);
+  return import_state(context.state_dir, state, random);
 }
 
 /// The exit status where it ends here.
-std::optional<int> take_over(const Invocation& invocation, const AdoptOptions& options,
+std::optional<int> start_adoption(const Invocation& invocation, const AdoptOptions& options,
                              const ClusterContext& context) {
   const std::string& cluster = context.config.cluster;
-  const auto estate = find_estate(context);
-  if (!estate) return fail(invocation, cluster, estate.error());
-  const auto bequests = ask_nodes(context, estate->machines);
-  if (!bequests && bequests.error().reason == Reason::NodeStateUnsupported) {
-    return fail(invocation, cluster, bequests.error());
+  const auto inventory = find_inventory(context);
+  if (!inventory) return fail(invocation, cluster, inventory.error());
+  const auto snapshots = fetch_snapshots(context, inventory->machines);
+  if (!snapshots && snapshots.error().reason == Reason::NodeStateUnsupported) {
+    return fail(invocation, cluster, snapshots.error());
   }
-  if (!bequests) {
+  if (!snapshots) {
     return fail(
-        invocation, cluster, bequests.error(),
+        invocation, cluster, snapshots.error(),
         {"bring it back, or, where it is gone for good and off, take it out of " + context.file,
          "skep adopt"});
   }
-  auto state = inherit(context.config, *bequests, SystemClock().now().utc);
+  auto state = rebuild_state(context.config, *snapshots, SystemClock().now().utc);
   if (!state) return fail(invocation, cluster, state.error());
-  if (const auto put = inherit_guests(*state, estate->guests, estate->key); !put) {
-    return fail(invocation, cluster, put.error());
+  if (const auto written = adopt_guests(*state, inventory->guests, inventory->key_fingerprint); !written) {
+    return fail(invocation, cluster, written.error());
   }
-  tell(adopt_text(cluster, *bequests, left_behind(context.config, *bequests),
+  print_stderr(adopt_text(cluster, *snapshots, unlisted_peers(context.config, *snapshots),
                   progress_style(invocation)));
-  const std::string sentence = "adopt " + cluster;
-  if (options.confirm != cluster && !typed("Whoever held it before is obeyed no more.", sentence)) {
+  const std::string phrase = "adopt " + cluster;
+  if (options.confirm != cluster && !prompt_for_phrase("Whoever held it before is obeyed no more.", phrase)) {
     return refuse(invocation, cluster, Reason::ConfirmationRequired,
-                  "not confirmed: it wants the sentence \"" + sentence +
+                  "not confirmed: it wants the sentence \"" + phrase +
                       "\" typed, or --confirm=" + cluster + "; nothing was changed");
   }
-  auto taken = take_seat_to_change(invocation, context);
-  if (const int* status = std::get_if<int>(&taken)) return *status;
-  const auto term = make_ledger(context, *state);
+  auto acquired = acquire_lock_for_change(invocation, context);
+  if (const int* status = std::get_if<int>(&acquired)) return *status;
+  const auto term = create_adopted_ledger(context, *state);
   if (!term) return fail(invocation, cluster, term.error());
   return std::nullopt;
 }
@@ -178,49 +178,49 @@ std::string password_script(const std::string& node, const std::string& password
 /// Through the socket inside a member that serves; its statements reach all.  Root keeps its entry
 /// by the socket; whoever knew the old password has none any more.
 Result<void> set_password(const ClusterContext& context, const View& view) {
-  const auto secrets = read_secrets(context.folder);
+  const auto secrets = read_secrets(context.state_dir);
   if (!secrets) return secrets.error();
   if (!*secrets) return Error{Code::Corrupt, "there is no root password to set"};
   const auto member = std::ranges::find(view.nodes, protocol::Stage::Serving, &NodeView::stage);
   if (member == view.nodes.end()) return Error{Code::Unavailable, "no member serves"};
   const auto machine = find_machine(context, member->name.value);
   if (!machine) return machine.error();
-  const auto ended = run_script(
+  const auto result = run_script(
       context, *machine, password_script(member->name.value, (*secrets)->root_password.reveal()));
-  if (!ended) return ended.error();
-  if (ended->status == 0) return {};
-  return Error{Code::Unavailable, member->name.value + ": root's password: " + ended->err};
+  if (!result) return result.error();
+  if (result->status == 0) return {};
+  return Error{Code::Unavailable, member->name.value + ": root's password: " + result->err};
 }
 
-int go_on(const Invocation& invocation, const ClusterContext& context) {
+int finish_adoption(const Invocation& invocation, const ClusterContext& context) {
   const std::string& cluster = context.config.cluster;
-  const std::vector<std::string> again{"skep adopt"};
-  const auto ended = change(invocation, context, Request{.aim = Aim::Up});
-  if (const int* status = std::get_if<int>(&ended)) return *status;
-  const View& view = std::get<Changed>(ended).view;
-  const int exit_code = exit_of(view, as_wanted(view));
+  const std::vector<std::string> retry{"skep adopt"};
+  const auto result = run_change(invocation, context, Request{.kind = OperationKind::Up});
+  if (const int* status = std::get_if<int>(&result)) return *status;
+  const View& view = std::get<ChangeResult>(result).view;
+  const int exit_code = exit_status(view, is_fully_serving(view));
   if (exit_code != 0) {
     if (invocation.json) {
-      print_document(up_document(view, exit_code));
+      print_json(up_json(view, exit_code));
     } else {
-      print(up_end_text(view, result_style(invocation), again.front()));
+      print(up_summary_text(view, result_style(invocation), retry.front()));
     }
     return exit_code;
   }
   if (auto set = set_password(context, view); !set)
-    return fail(invocation, cluster, set.error(), again);
+    return fail(invocation, cluster, set.error(), retry);
   auto ledger = open_ledger(context);
-  if (!ledger) return fail(invocation, cluster, ledger.error(), again);
-  if (auto put = (*ledger)->put({{fact::kAdoptionPending, kUnset}}); !put) {
-    return fail(invocation, cluster, put.error(), again);
+  if (!ledger) return fail(invocation, cluster, ledger.error(), retry);
+  if (auto written = (*ledger)->put({{fact::kAdoptionPending, kUnset}}); !written) {
+    return fail(invocation, cluster, written.error(), retry);
   }
-  const std::string words = cluster + " is adopted, in term " +
+  const std::string message = cluster + " is adopted, in term " +
                             std::to_string((*ledger)->get(fact::kTerm)) +
                             ": a new CA, new certificates on every node, a new root password";
   if (invocation.json) {
-    print_document(json_envelope("adopt", cluster, view.at, {{"words", words}}));
+    print_json(json_envelope("adopt", cluster, view.at, {{"words", message}}));
   } else {
-    print(words + "\n  next   skep verify · skep status · skep state export FILE\n");
+    print(message + "\n  next   skep verify · skep status · skep state export FILE\n");
   }
   return 0;
 }
@@ -228,21 +228,21 @@ int go_on(const Invocation& invocation, const ClusterContext& context) {
 }  // namespace
 
 int run_command(const Invocation& invocation, const AdoptOptions& options) {
-  auto opened = load_context(invocation);
-  if (const int* status = std::get_if<int>(&opened)) return *status;
-  const ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(opened);
+  auto loaded = load_context(invocation);
+  if (const int* status = std::get_if<int>(&loaded)) return *status;
+  const ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(loaded);
   if (has_ledger(context)) {
     auto ledger = open_ledger(context);
     if (!ledger) return fail(invocation, context.config.cluster, ledger.error());
     if (!(*ledger)->get(fact::kAdoptionPending)) {
       return refuse(invocation, context.config.cluster, Reason::LedgerExists,
-                    "there is a ledger in " + context.folder + ": nothing needs to be adopted",
+                    "there is a ledger in " + context.state_dir + ": nothing needs to be adopted",
                     {"skep status", "skep up"});
     }
-  } else if (const auto status = take_over(invocation, options, context)) {
+  } else if (const auto status = start_adoption(invocation, options, context)) {
     return *status;
   }
-  return go_on(invocation, context);
+  return finish_adoption(invocation, context);
 }
 
 }  // namespace skep::coordinator

@@ -17,17 +17,17 @@
 namespace skep::coordinator {
 namespace {
 
-using softlayer::Doomed;
+using softlayer::CancelTarget;
 
 /// Those that the line names, else all that were bought: a guest outlives its line in the YAML.
-Result<std::vector<NodeId>> nodes_of(const CancelOptions& options, const ClusterContext& context,
+Result<std::vector<NodeId>> nodes_to_cancel(const CancelOptions& options, const ClusterContext& context,
                                      SoftLayerProvider& provider) {
-  const std::vector<NodeId> bought = provider.bought();
-  if (options.nodes.empty()) return bought;
+  const std::vector<NodeId> purchased = provider.purchased_nodes();
+  if (options.nodes.empty()) return purchased;
   std::vector<NodeId> nodes;
   for (const std::string& name : options.nodes) {
     const NodeId node(name);
-    const bool known = std::ranges::find(bought, node) != bought.end();
+    const bool known = std::ranges::find(purchased, node) != purchased.end();
     if (auto named = context.node(name); !named && !known) return std::move(named).error();
     nodes.push_back(node);
   }
@@ -35,33 +35,33 @@ Result<std::vector<NodeId>> nodes_of(const CancelOptions& options, const Cluster
 }
 
 /// What is forgotten would be bought once more beside it; the exit status, told.
-std::optional<int> lives_elsewhere(const Invocation& invocation, const ClusterContext& context,
-                                   const std::vector<Doomed>& doomed) {
-  if (std::ranges::none_of(doomed, &Doomed::gone)) return std::nullopt;
-  const auto view = look(context);
+std::optional<int> refuse_if_wrong_account(const Invocation& invocation, const ClusterContext& context,
+                                   const std::vector<CancelTarget>& targets) {
+  if (std::ranges::none_of(targets, &CancelTarget::gone)) return std::nullopt;
+  const auto view = read_view(context);
   if (!view) return fail(invocation, context.config.cluster, view.error());
-  const auto held = of_another_account(*view, doomed);
-  if (!held) return std::nullopt;
-  return refuse(invocation, context.config.cluster, held->reason,
-                held->words + "; nothing was cancelled", held->next);
+  const auto blocker = check_account(*view, targets);
+  if (!blocker) return std::nullopt;
+  return refuse(invocation, context.config.cluster, blocker->reason,
+                blocker->message + "; nothing was cancelled", blocker->fix);
 }
 
 /// Where some guests end the others go on, with every row and every majority; the exit status where
 /// they would not, told.
-std::optional<int> not_spared(const Invocation& invocation, const ClusterContext& context,
-                              const std::vector<Doomed>& doomed) {
+std::optional<int> refuse_if_unsafe(const Invocation& invocation, const ClusterContext& context,
+                              const std::vector<CancelTarget>& targets) {
   const std::string& cluster = context.config.cluster;
   const auto ledger = open_ledger_or_empty(context);
   if (!ledger) return fail(invocation, cluster, ledger.error());
   if (!(*ledger)->has(fact::kStateUuid)) return std::nullopt;  // nobody has rows
   // An adopted node has its key on record only once its agent is installed anew.
-  const bool adopts = (*ledger)->has(fact::kAdoptionPending);
-  std::vector<Doomed> lived_in = doomed;
-  std::erase_if(lived_in, [&](const Doomed& one) {
-    return one.gone || (!adopts && !(*ledger)->has(fact::kAgentKey.of(one.node)));
+  const bool adopting = (*ledger)->has(fact::kAdoptionPending);
+  std::vector<CancelTarget> in_use = targets;
+  std::erase_if(in_use, [&](const CancelTarget& target) {
+    return target.gone || (!adopting && !(*ledger)->has(fact::kAgentKey.of(target.node)));
   });
-  if (lived_in.empty()) return std::nullopt;
-  const Doomed& first = lived_in.front();
+  if (in_use.empty()) return std::nullopt;
+  const CancelTarget& first = in_use.front();
   if (const std::string& name = first.node.value; !context.node(name)) {
     return refuse(invocation, cluster, Reason::UnknownNode,
                   context.file + " does not name " + name +
@@ -69,70 +69,70 @@ std::optional<int> not_spared(const Invocation& invocation, const ClusterContext
                       "cancelled",
                   {"write " + name + " there again", retry_command(invocation)});
   }
-  const auto view = look(context);
+  const auto view = read_view(context);
   if (!view) return fail(invocation, cluster, view.error());
   const bool excluded = (*ledger)->has(fact::kExcluded.of(first.node));
-  auto held = held_back(*view, first.node, first.guest.halted || excluded);
-  if (!held && lived_in.size() > 1) {
-    held = Held{Reason::OneRemovalAtATime,
+  auto blocker = check_removal(*view, first.node, first.guest.halted || excluded);
+  if (!blocker && in_use.size() > 1) {
+    blocker = RemovalRefusal{Reason::OneRemovalAtATime,
                 "one node is taken out at a time",
                 {"skep cancel " + first.node.value}};
   }
-  if (!held) return std::nullopt;
-  return refuse(invocation, cluster, held->reason, held->words + "; nothing was cancelled",
-                held->next);
+  if (!blocker) return std::nullopt;
+  return refuse(invocation, cluster, blocker->reason, blocker->message + "; nothing was cancelled",
+                blocker->fix);
 }
 
 }  // namespace
 
 int run_command(const Invocation& invocation, const CancelOptions& options) {
-  auto opened = load_context(invocation);
-  if (const int* status = std::get_if<int>(&opened)) return *status;
-  const ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(opened);
+  auto loaded = load_context(invocation);
+  if (const int* status = std::get_if<int>(&loaded)) return *status;
+  const ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(loaded);
   const std::string& cluster = context.config.cluster;
   {
     // Whoever holds the cluster is told before anything is asked.
-    const auto taken = take_seat(invocation, context);
-    if (const int* status = std::get_if<int>(&taken)) return *status;
+    const auto acquired = acquire_lock(invocation, context);
+    if (const int* status = std::get_if<int>(&acquired)) return *status;
   }
   auto provider = make_softlayer(context);
   if (!provider) return fail(invocation, cluster, provider.error());
-  const auto nodes = nodes_of(options, context, **provider);
+  const auto nodes = nodes_to_cancel(options, context, **provider);
   if (!nodes) return fail(invocation, cluster, nodes.error());
-  softlayer::Cancel& cancel = (*provider)->cancellation();
-  const auto doomed = options.surplus ? cancel.surplus(*nodes) : cancel.of_nodes(*nodes);
-  if (!doomed) return fail(invocation, cluster, doomed.error());
-  if (!doomed->empty()) {
-    if (const auto status = lives_elsewhere(invocation, context, *doomed)) return *status;
+  softlayer::Canceller& cancel = (*provider)->canceller();
+  const auto targets = options.surplus ? cancel.find_duplicates(*nodes) : cancel.find_guests(*nodes);
+  if (!targets) return fail(invocation, cluster, targets.error());
+  if (!targets->empty()) {
+    if (const auto status = refuse_if_wrong_account(invocation, context, *targets)) return *status;
     // Where all end nobody is to go on.
-    const bool some = !options.surplus && doomed->size() < (*provider)->bought().size();
-    const auto held = [&] {
-      return some ? not_spared(invocation, context, *doomed) : std::nullopt;
+    const bool partial = !options.surplus && targets->size() < (*provider)->purchased_nodes().size();
+    const auto check_safety = [&] {
+      return partial ? refuse_if_unsafe(invocation, context, *targets) : std::nullopt;
     };
-    if (const auto status = held()) return *status;
-    if (const auto status = confirm_end(invocation, options.confirm, cluster, *doomed))
+    if (const auto status = check_safety()) return *status;
+    if (const auto status = confirm_cancellation(invocation, options.confirm, cluster, *targets))
       return *status;
     // The sentence took its time.
-    if (const auto status = held()) return *status;
+    if (const auto status = check_safety()) return *status;
   }
-  const auto taken = take_seat_to_change(invocation, context);
-  if (const int* status = std::get_if<int>(&taken)) return *status;
-  if (doomed->empty()) {
-    if (auto done = forget_gone(context, **provider); !done)
+  const auto acquired = acquire_lock_for_change(invocation, context);
+  if (const int* status = std::get_if<int>(&acquired)) return *status;
+  if (targets->empty()) {
+    if (auto done = forget_cancelled_machines(context, **provider); !done)
       return fail(invocation, cluster, done.error());
-    const std::string whose = options.nodes.empty() ? cluster : joined(*nodes);
-    return told_guests(invocation, cluster, {},
-                       options.surplus ? "no guest of " + whose + " is there twice"
-                                       : "no guest of " + whose + " is in the ledger");
+    const std::string subject = options.nodes.empty() ? cluster : join_names(*nodes);
+    return print_guests_result(invocation, cluster, {},
+                       options.surplus ? "no guest of " + subject + " is there twice"
+                                       : "no guest of " + subject + " is in the ledger");
   }
-  if (auto ended = end_all(**provider, *doomed); !ended) {
+  if (auto result = cancel_guests(**provider, *targets); !result) {
     // Without the same names it would end all guests.
-    return fail(invocation, cluster, ended.error(), {retry_command(invocation)});
+    return fail(invocation, cluster, result.error(), {retry_command(invocation)});
   }
-  if (auto done = forget_gone(context, **provider); !done) {
+  if (auto done = forget_cancelled_machines(context, **provider); !done) {
     return fail(invocation, cluster, done.error(), {retry_command(invocation)});
   }
-  return told_guests(invocation, cluster, *doomed, cancelled_words(doomed->size()));
+  return print_guests_result(invocation, cluster, *targets, describe_cancelled(targets->size()));
 }
 
 }  // namespace skep::coordinator

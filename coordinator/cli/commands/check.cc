@@ -13,18 +13,18 @@
 #include "coordinator/cli/remote.h"
 #include "coordinator/cli/terminal.h"
 #include "coordinator/model/json_output.h"
-#include "coordinator/providers/local/depot.h"
+#include "coordinator/providers/local/services.h"
 
 namespace skep::coordinator {
 namespace {
 
-struct Finding {
-  std::string what;
-  std::string words;
-  bool well = true;
+struct CheckResult {
+  std::string name;
+  std::string message;
+  bool passed = true;
 };
 
-Finding layout_of(const std::string& devices, const Config& config) {
+CheckResult check_disk_layout(const std::string& devices, const Config& config) {
   const bool mapper = devices.find("device-mapper") != std::string::npos;
   using protocol::Layout;
   if (config.disk.layout == Layout::Lvm && !mapper) {
@@ -39,98 +39,98 @@ Finding layout_of(const std::string& devices, const Config& config) {
           true};
 }
 
-std::vector<Finding> look_here(const ClusterContext& context) {
-  std::vector<Finding> findings;
-  const auto cache = local::check_cache(local_cache());
-  findings.push_back({"cache", cache ? local_cache() : cache.error().message, cache.has_value()});
+std::vector<CheckResult> check_local_host(const ClusterContext& context) {
+  std::vector<CheckResult> results;
+  const auto cache = local::check_cache(local_cache_directory());
+  results.push_back({"cache", cache ? local_cache_directory() : cache.error().message, cache.has_value()});
   for (const char* tool : {"ssh", "ssh-keygen", "ip"}) {
     const auto found = skep::run({.argv = {"sh", "-c", std::string("command -v ") + tool}});
-    const bool well = found && found->status == 0;
-    findings.push_back({tool, well ? "found" : "not installed: packaging/dependencies", well});
+    const bool passed = found && found->status == 0;
+    results.push_back({tool, passed ? "found" : "not installed: packaging/dependencies", passed});
   }
   if (const auto devices = read_file("/proc/devices"); devices && *devices) {
-    findings.push_back(layout_of(**devices, context.config));
+    results.push_back(check_disk_layout(**devices, context.config));
   }
-  return findings;
+  return results;
 }
 
-Finding look_at_host(const ClusterContext& context, const Machine& machine) {
-  if (!machine.running) return {machine.node.value, "does not run: " + machine.words, false};
-  const auto ended = run_script(context, machine, "id -u; cat /proc/devices");
-  if (!ended) return {machine.node.value, one_line(ended.error()), false};
-  if (ended->status != 0) return {machine.node.value, clean(ended->err), false};
-  const Finding layout = layout_of(ended->out, context.config);
-  return {machine.node.value, "ssh answers, root; " + layout.words, layout.well};
+CheckResult check_remote_host(const ClusterContext& context, const Machine& machine) {
+  if (!machine.running) return {machine.node.value, "does not run: " + machine.message, false};
+  const auto result = run_script(context, machine, "id -u; cat /proc/devices");
+  if (!result) return {machine.node.value, one_line(result.error()), false};
+  if (result->status != 0) return {machine.node.value, sanitize(result->err), false};
+  const CheckResult layout = check_disk_layout(result->out, context.config);
+  return {machine.node.value, "ssh answers, root; " + layout.message, layout.passed};
 }
 
 /// Credentials, and whether all that the YAML wants is sold; each fault is a finding.
-Result<std::vector<Finding>> look_at_service(const ClusterContext& context) {
+Result<std::vector<CheckResult>> check_softlayer(const ClusterContext& context) {
   auto provider = make_softlayer(context);
   if (!provider) return std::move(provider).error();
-  auto faults = (*provider)->not_sold();
-  if (!faults) return std::move(faults).error();
-  std::vector<Finding> findings{{"SoftLayer", "answers, and takes the credentials", true}};
-  for (const Fault& one : *faults) {
-    findings.push_back(
-        {context.file + ":" + std::to_string(one.line), one.key + ": " + one.words, false});
+  auto errors = (*provider)->check_catalog();
+  if (!errors) return std::move(errors).error();
+  std::vector<CheckResult> results{{"SoftLayer", "answers, and takes the credentials", true}};
+  for (const Diagnostic& item : *errors) {
+    results.push_back(
+        {context.file + ":" + std::to_string(item.line), item.key + ": " + item.message, false});
   }
-  if (!faults->empty()) return findings;
+  if (!errors->empty()) return results;
   std::vector<NodeId> nodes;
-  for (const NodeConfig& one : context.config.nodes) nodes.push_back(one.name);
+  for (const NodeConfig& item : context.config.nodes) nodes.push_back(item.name);
   auto prices = (*provider)->prices(nodes);
   if (!prices) return std::move(prices).error();
-  for (const softlayer::Quote& one : *prices) {
-    findings.push_back({"sold", softlayer::words_of(one.shape) + ": " + words_of(one), true});
+  for (const softlayer::Quote& item : *prices) {
+    results.push_back({"sold", softlayer::describe(item.shape) + ": " + describe(item), true});
   }
-  return findings;
+  return results;
 }
 
 }  // namespace
 
 int run_command(const Invocation& invocation, const CheckOptions& /*options*/) {
-  auto opened = load_context(invocation, ConfigWarnings::Show);
-  if (const int* status = std::get_if<int>(&opened)) return *status;
-  const ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(opened);
+  auto loaded = load_context(invocation, ConfigWarnings::Show);
+  if (const int* status = std::get_if<int>(&loaded)) return *status;
+  const ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(loaded);
   const std::size_t nodes = context.config.nodes.size();
   const std::string counted_nodes = plural(nodes, "node");
-  std::vector<Finding> findings{{context.file, counted_nodes + ", no fault", true}};
+  std::vector<CheckResult> results{{context.file, counted_nodes + ", no fault", true}};
   if (context.config.provider == ProviderKind::Local) {
-    for (Finding& one : look_here(context)) findings.push_back(std::move(one));
+    for (CheckResult& item : check_local_host(context)) results.push_back(std::move(item));
   } else {
     if (context.config.provider == ProviderKind::SoftLayer) {
-      auto service = look_at_service(context);
+      auto service = check_softlayer(context);
       if (!service) return fail(invocation, context.config.cluster, service.error());
-      for (Finding& one : *service) findings.push_back(std::move(one));
+      for (CheckResult& item : *service) results.push_back(std::move(item));
     }
     const auto machines = find_machines(context);
     if (!machines) return fail(invocation, context.config.cluster, machines.error());
-    std::vector<Finding> hosts(machines->size());
+    std::vector<CheckResult> hosts(machines->size());
     {
-      std::vector<std::jthread> looks;
+      std::vector<std::jthread> threads;
       for (std::size_t i = 0; i < machines->size(); ++i) {
-        looks.emplace_back([&, i] { hosts[i] = look_at_host(context, (*machines)[i]); });
+        threads.emplace_back([&, i] { hosts[i] = check_remote_host(context, (*machines)[i]); });
       }
     }
-    for (Finding& one : hosts) findings.push_back(std::move(one));
+    for (CheckResult& item : hosts) results.push_back(std::move(item));
   }
   Json list = Json::array();
   std::string text;
-  bool well = true;
-  for (const Finding& one : findings) {
-    well = well && one.well;
-    list.push_back({{"what", one.what}, {"words", one.words}, {"passed", one.well}});
-    text += "  " + pad(one.what, 12) + "  " + (one.well ? "well  " : "WRONG ") + clean(one.words) +
+  bool passed = true;
+  for (const CheckResult& item : results) {
+    passed = passed && item.passed;
+    list.push_back({{"what", item.name}, {"words", item.message}, {"passed", item.passed}});
+    text += "  " + pad(item.name, 12) + "  " + (item.passed ? "well  " : "WRONG ") + sanitize(item.message) +
             "\n";
   }
   if (invocation.json) {
     Json document = json_envelope("check", context.config.cluster, SystemClock().now().utc);
-    document["passed"] = well;
+    document["passed"] = passed;
     document["checks"] = std::move(list);
-    print_document(document);
+    print_json(document);
   } else {
     print(text + "\nNothing was changed.\n");
   }
-  return static_cast<int>(well ? Exit::Done : Exit::NotAsWanted);
+  return static_cast<int>(passed ? Exit::Success : Exit::CheckFailed);
 }
 
 }  // namespace skep::coordinator

@@ -57,7 +57,7 @@ int run_command(const Invocation& invocation, const EnvOptions& options);
 
 struct EventsOptions {
   std::string node;  // Empty means all nodes.
-  std::size_t lines = kLinesShown;
+  std::size_t lines = kDefaultLineCount;
 };
 int run_command(const Invocation& invocation, const EventsOptions& options);
 
@@ -77,12 +77,12 @@ struct LocalCutOptions {
 };
 int run_command(const Invocation& invocation, const LocalCutOptions& options);
 
-struct LocalDepotOptions {
-  std::string folder;
+struct LocalPackageServerOptions {
+  std::string directory;
   std::string address;
   std::uint16_t port = 0;
 };
-int run_command(const Invocation& invocation, const LocalDepotOptions& options);
+int run_command(const Invocation& invocation, const LocalPackageServerOptions& options);
 
 struct LocalDestroyOptions {};
 int run_command(const Invocation& invocation, const LocalDestroyOptions& options);
@@ -91,7 +91,7 @@ struct LocalListOptions {};
 int run_command(const Invocation& invocation, const LocalListOptions& options);
 
 struct LocalMachineOptions {
-  std::string folder;
+  std::string directory;
 };
 int run_command(const Invocation& invocation, const LocalMachineOptions& options);
 
@@ -103,7 +103,7 @@ int run_command(const Invocation& invocation, const LocalStartOptions& options);
 struct LogsOptions {
   std::string node;
   std::string container = "db";  // "db", "consul" or "agent".
-  std::size_t lines = kLinesShown;
+  std::size_t lines = kDefaultLineCount;
   bool follow = false;
 };
 int run_command(const Invocation& invocation, const LogsOptions& options);
@@ -203,7 +203,7 @@ int run_command(const Invocation& invocation, const WhyOptions& options);
 using CommandOptions =
     std::variant<AdoptOptions, CancelOptions, CheckOptions, DiagnoseOptions, DiskGiveOptions,
                  DownOptions, EnvOptions, EventsOptions, InitOptions, LocalConsoleOptions,
-                 LocalCutOptions, LocalDepotOptions, LocalDestroyOptions, LocalListOptions,
+                 LocalCutOptions, LocalPackageServerOptions, LocalDestroyOptions, LocalListOptions,
                  LocalMachineOptions, LocalStartOptions, LogsOptions, OrphansOptions, PauseOptions,
                  PlanOptions, RecoverOptions, ReplaceOptions, ResumeOptions, ServeOptions,
                  SettleOptions, SqlOptions, SshOptions, StateExportOptions, StateImportOptions,

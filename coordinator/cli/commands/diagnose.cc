@@ -21,61 +21,61 @@ namespace skep::coordinator {
 namespace {
 
 /// Of `diagnose`: those of several bring-ups, and a file that a mail bears.
-constexpr std::size_t kEventsSent = 1'000;
+constexpr std::size_t kDiagnosisEventCount = 1'000;
 
 /// All at once, each with a thread and a slot of its own.
 void read_logs(const ClusterContext& context, const std::vector<Machine>& machines,
-               Diagnosis& all) {
+               Diagnosis& diagnosis) {
   const std::string script =
-      "journalctl --no-pager --unit=skep-agent --lines=" + std::to_string(kLinesShown) + " 2>&1\n";
+      "journalctl --no-pager --unit=skep-agent --lines=" + std::to_string(kDefaultLineCount) + " 2>&1\n";
   std::vector<std::jthread> threads;
   for (const Machine& machine : machines) {
-    std::vector<std::string>& lines = all.agents[machine.node];
+    std::vector<std::string>& lines = diagnosis.agent_logs[machine.node];
     threads.emplace_back([&context, &machine, &lines, &script] {
-      lines = lines_or_why(run_script(context, machine, script));
+      lines = output_or_error_lines(run_script(context, machine, script));
     });
   }
 }
 
 /// None of them is ever written into an event or a log; this is for the day on which one is.
-std::vector<Secret> secrets_of(const ClusterContext& context) {
-  std::vector<Secret> all{Secret(context.config.watch.webhook)};
-  if (const auto known = read_secrets(context.folder); known && *known) {
-    const Secrets& own = **known;
-    all.insert(all.end(), {own.gossip_key, own.root_password, own.curve.secret_key});
+std::vector<Secret> secrets_to_redact(const ClusterContext& context) {
+  std::vector<Secret> secrets{Secret(context.config.watch.webhook)};
+  if (const auto known = read_secrets(context.state_dir); known && *known) {
+    const Secrets& stored = **known;
+    secrets.insert(secrets.end(), {stored.gossip_key, stored.root_password, stored.curve.secret_key});
   }
-  return all;
+  return secrets;
 }
 
 }  // namespace
 
 int run_command(const Invocation& invocation, const DiagnoseOptions& /*options*/) {
-  auto opened = load_context(invocation);
-  if (const int* status = std::get_if<int>(&opened)) return *status;
-  const ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(opened);
-  Diagnosis all{.cluster = context.config.cluster,
+  auto loaded = load_context(invocation);
+  if (const int* status = std::get_if<int>(&loaded)) return *status;
+  const ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(loaded);
+  Diagnosis diagnosis{.cluster = context.config.cluster,
                 .at = SystemClock().now().utc,
                 .version = kVersion,
                 .agent_version = agent_version()};
-  const auto misses = [&all](const std::string& what, const Error& error) {
-    all.missing.push_back(what + ": " + one_line(error));
+  const auto note_missing = [&diagnosis](const std::string& what, const Error& error) {
+    diagnosis.missing.push_back(what + ": " + one_line(error));
   };
-  if (auto seen = look(context)) {
-    all.view = cleaned(std::move(*seen));
+  if (auto observed = read_view(context)) {
+    diagnosis.view = sanitize_view(std::move(*observed));
   } else {
-    misses("status", seen.error());
+    note_missing("status", observed.error());
   }
-  if (auto events = look_at_events(context, NodeId{}, kEventsSent)) {
-    all.events = std::move(*events);
+  if (auto events = read_events(context, NodeId{}, kDiagnosisEventCount)) {
+    diagnosis.events = std::move(*events);
   } else {
-    misses("events", events.error());
+    note_missing("events", events.error());
   }
   if (const auto machines = find_machines(context)) {
-    read_logs(context, *machines, all);
+    read_logs(context, *machines, diagnosis);
   } else {
-    misses("agents", machines.error());
+    note_missing("agents", machines.error());
   }
-  return print_whole(redacted(dump_json(diagnosis_document(all), 2), secrets_of(context)) + "\n");
+  return print_or_fail(redact(dump_json(diagnosis_json(diagnosis), 2), secrets_to_redact(context)) + "\n");
 }
 
 }  // namespace skep::coordinator

@@ -11,19 +11,19 @@
 namespace skep::coordinator {
 
 int run_command(const Invocation& invocation, const EventsOptions& options) {
-  auto opened = load_context(invocation);
-  if (const int* status = std::get_if<int>(&opened)) return *status;
-  const ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(opened);
+  auto loaded = load_context(invocation);
+  if (const int* status = std::get_if<int>(&loaded)) return *status;
+  const ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(loaded);
   if (!options.node.empty()) {
     if (const auto known = context.node(options.node); !known) {
       return fail(invocation, context.config.cluster, known.error());
     }
   }
-  const std::size_t last = std::min(options.lines, kEventsShownMost);
-  const auto events = look_at_events(context, NodeId(options.node), last);
+  const std::size_t last = std::min(options.lines, kMaxEventsPerResponse);
+  const auto events = read_events(context, NodeId(options.node), last);
   if (!events) return fail(invocation, context.config.cluster, events.error());
   if (invocation.json) {
-    print_document(events_document(context.config.cluster, SystemClock().now().utc, *events));
+    print_json(events_json(context.config.cluster, SystemClock().now().utc, *events));
   } else {
     print(events_text(*events));
   }

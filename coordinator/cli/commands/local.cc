@@ -17,7 +17,7 @@
 #include "coordinator/cli/state_directory.h"
 #include "coordinator/cli/terminal.h"
 #include "coordinator/model/json_output.h"
-#include "coordinator/providers/local/machines.h"
+#include "coordinator/providers/local/driver.h"
 #include "coordinator/providers/local/record.h"
 #include "coordinator/store/identity.h"
 
@@ -25,14 +25,14 @@ namespace skep::coordinator {
 namespace {
 
 /// Checks that the provider is local and that `node`, unless empty, exists. Then calls `act`.
-int at_local(const Invocation& invocation, const std::string& node,
-             const std::function<int(const ClusterContext&)>& act) {
-  auto opened = load_context(invocation);
-  if (const int* status = std::get_if<int>(&opened)) return *status;
-  const ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(opened);
+int with_local_context(const Invocation& invocation, const std::string& node,
+             const std::function<int(const ClusterContext&)>& action) {
+  auto loaded = load_context(invocation);
+  if (const int* status = std::get_if<int>(&loaded)) return *status;
+  const ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(loaded);
   if (context.config.provider != ProviderKind::Local) {
     return fail(invocation, context.config.cluster, Exit::Usage,
-                context.file + " has provider " + name(context.config.provider) +
+                context.file + " has provider " + to_string(context.config.provider) +
                     ": `skep local` is for machines that Skep makes on this computer");
   }
   if (!node.empty()) {
@@ -40,51 +40,51 @@ int at_local(const Invocation& invocation, const std::string& node,
       return fail(invocation, context.config.cluster, known.error());
     }
   }
-  return act(context);
+  return action(context);
 }
 
-int done(const Invocation& invocation, const ClusterContext& context, const std::string& node,
-         const std::string& words) {
+int print_local_result(const Invocation& invocation, const ClusterContext& context, const std::string& node,
+         const std::string& message) {
   if (invocation.json) {
     Json document =
         json_envelope(invocation.command, context.config.cluster, SystemClock().now().utc);
     document["node"] = node;
-    document["words"] = words;
-    print_document(document);
+    document["words"] = message;
+    print_json(document);
   } else {
-    print(words + "\n");
+    print(message + "\n");
   }
   return 0;
 }
 
 /// Machines may be made before the first `up`: they carry the cluster's id from then on.
-Result<ClusterId> id_of(const ClusterContext& context) {
+Result<ClusterId> ensure_cluster_id(const ClusterContext& context) {
   auto ledger = open_ledger(context);
   if (!ledger) return std::move(ledger).error();
   SystemRandom random;
-  auto known = identity(**ledger, random);
+  auto known = load_or_create_identity(**ledger, random);
   if (!known) return std::move(known).error();
   return known->cluster;
 }
 
 /// As far as it is on record; nothing is made.
-Ground ground_of(const ClusterContext& context) {
-  const auto known = local::load_ground(local::Folder{context.folder});
+ProviderEnvironment read_local_environment(const ClusterContext& context) {
+  const auto known = local::load_environment(local::StatePaths{context.state_dir});
   if (!known || !*known) return {};
-  const local::GroundRecord& ground = **known;
-  return {.private_subnet = ground.subnet,
-          .registry = local::depot_as_seen(ground) + ":" + std::to_string(ground.registry_port)};
+  const local::EnvironmentRecord& environment = **known;
+  return {.private_subnet = environment.subnet,
+          .registry = local::host_address_for_machines(environment) + ":" + std::to_string(environment.registry_port)};
 }
 
 }  // namespace
 
 int run_command(const Invocation& invocation, const LocalListOptions& /*options*/) {
-  return at_local(invocation, "", [&](const ClusterContext& context) {
+  return with_local_context(invocation, "", [&](const ClusterContext& context) {
     const auto machines = make_local(context, ClusterId{})->describe();
     if (!machines) return fail(invocation, context.config.cluster, machines.error());
     if (invocation.json) {
-      print_document(machines_document(context.config.cluster, SystemClock().now().utc,
-                                       ground_of(context), *machines));
+      print_json(machines_json(context.config.cluster, SystemClock().now().utc,
+                                       read_local_environment(context), *machines));
     } else {
       print(machines_text(*machines));
     }
@@ -93,17 +93,17 @@ int run_command(const Invocation& invocation, const LocalListOptions& /*options*
 }
 
 int run_command(const Invocation& invocation, const LocalConsoleOptions& options) {
-  return at_local(invocation, options.node, [&](const ClusterContext& context) {
-    const auto joined = make_local(context, ClusterId{})->console(NodeId(options.node));
-    return joined ? 0 : fail(invocation, context.config.cluster, joined.error());
+  return with_local_context(invocation, options.node, [&](const ClusterContext& context) {
+    const auto attached = make_local(context, ClusterId{})->console(NodeId(options.node));
+    return attached ? 0 : fail(invocation, context.config.cluster, attached.error());
   });
 }
 
 int run_command(const Invocation& invocation, const LocalCutOptions& options) {
-  return at_local(invocation, options.node, [&](const ClusterContext& context) {
-    const auto cut = make_local(context, ClusterId{})->cut(NodeId(options.node));
+  return with_local_context(invocation, options.node, [&](const ClusterContext& context) {
+    const auto cut = make_local(context, ClusterId{})->power_off(NodeId(options.node));
     if (!cut) return fail(invocation, context.config.cluster, cut.error());
-    return done(invocation, context, options.node,
+    return print_local_result(invocation, context, options.node,
                 options.node +
                     " has no power any more.  next: skep status --watch · skep local start " +
                     options.node);
@@ -111,39 +111,39 @@ int run_command(const Invocation& invocation, const LocalCutOptions& options) {
 }
 
 int run_command(const Invocation& invocation, const LocalStartOptions& options) {
-  return at_local(invocation, options.node, [&](const ClusterContext& context) {
-    const auto cluster = id_of(context);
+  return with_local_context(invocation, options.node, [&](const ClusterContext& context) {
+    const auto cluster = ensure_cluster_id(context);
     if (!cluster) return fail(invocation, context.config.cluster, cluster.error());
     const auto provider = make_local(context, *cluster);
-    if (auto ground = provider->prepare(); !ground) {
-      return fail(invocation, context.config.cluster, ground.error());
+    if (auto environment = provider->prepare(); !environment) {
+      return fail(invocation, context.config.cluster, environment.error());
     }
     const auto machine = provider->order(NodeId(options.node));
     if (!machine) return fail(invocation, context.config.cluster, machine.error());
-    return done(invocation, context, options.node, options.node + " is on");
+    return print_local_result(invocation, context, options.node, options.node + " is on");
   });
 }
 
 int run_command(const Invocation& invocation, const LocalDestroyOptions& /*options*/) {
-  return at_local(invocation, "", [&](const ClusterContext& context) {
+  return with_local_context(invocation, "", [&](const ClusterContext& context) {
     const std::string& cluster = context.config.cluster;
-    std::error_code problem;
-    if (!std::filesystem::exists(context.folder, problem))
-      return done(invocation, context, "", "nothing stands here");
+    std::error_code ec;
+    if (!std::filesystem::exists(context.state_dir, ec))
+      return print_local_result(invocation, context, "", "nothing stands here");
     if (!invocation.yes &&
-        !typed("This destroys the machines of " + cluster + " with all their data.",
+        !prompt_for_phrase("This destroys the machines of " + cluster + " with all their data.",
                "destroy " + cluster)) {
       return refuse(invocation, cluster, Reason::ConfirmationRequired,
                     "not confirmed; nothing was changed", {"skep local destroy --yes"});
     }
-    auto taken = take_seat(invocation, context);
-    if (const int* status = std::get_if<int>(&taken)) return *status;
-    if (const auto gone = make_local(context, ClusterId{})->destroy_all(); !gone) {
-      return fail(invocation, cluster, gone.error(), {"skep local destroy"});
+    auto acquired = acquire_lock(invocation, context);
+    if (const int* status = std::get_if<int>(&acquired)) return *status;
+    if (const auto destroyed = make_local(context, ClusterId{})->destroy_all(); !destroyed) {
+      return fail(invocation, cluster, destroyed.error(), {"skep local destroy"});
     }
     // A ledger that remembered data which is gone would refuse to seed anew.
-    std::filesystem::remove_all(context.folder, problem);
-    return done(invocation, context, "",
+    std::filesystem::remove_all(context.state_dir, ec);
+    return print_local_result(invocation, context, "",
                 "the machines of " + cluster + " are gone, and what was known of them");
   });
 }

@@ -7,9 +7,9 @@
 namespace skep::coordinator {
 
 int run_command(const Invocation& invocation, const LogsOptions& options) {
-  auto opened = load_context(invocation);
-  if (const int* status = std::get_if<int>(&opened)) return *status;
-  const ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(opened);
+  auto loaded = load_context(invocation);
+  if (const int* status = std::get_if<int>(&loaded)) return *status;
+  const ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(loaded);
   const auto machine = find_machine(context, options.node);
   if (!machine) return fail(invocation, context.config.cluster, machine.error());
   const std::string lines = std::to_string(options.lines);
@@ -22,9 +22,9 @@ int run_command(const Invocation& invocation, const LogsOptions& options) {
     if (options.follow) argv.emplace_back("--follow");
     const std::string container = options.container == "db" ? "db-" + options.node : "consul";
     argv.push_back(container);
-    argv = in_container(options.node, container, Wants::Container, argv);
+    argv = with_container_check(options.node, container, ContainerCheck::Exists, argv);
   }
-  return become_ssh(invocation, context, *machine, false, root_line(*machine, argv));
+  return exec_ssh(invocation, context, *machine, false, root_command(*machine, argv));
 }
 
 }  // namespace skep::coordinator

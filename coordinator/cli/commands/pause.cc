@@ -12,7 +12,7 @@ namespace skep::coordinator {
 namespace {
 
 std::string paused_text(const View& view, const std::vector<NodeId>& nodes) {
-  const std::string who = joined(nodes);
+  const std::string who = join_names(nodes);
   return view.cluster + ": " + who + (nodes.size() == 1 ? " is" : " are") +
          " paused: watched, not touched, and no alert is told of it.  Nothing there is started "
          "again,\nmended or renewed, and no other node is taken out while it does not serve.\n"
@@ -23,23 +23,23 @@ std::string paused_text(const View& view, const std::vector<NodeId>& nodes) {
 }  // namespace
 
 int run_command(const Invocation& invocation, const PauseOptions& options) {
-  auto opened = load_context(invocation);
-  if (const int* status = std::get_if<int>(&opened)) return *status;
-  const ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(opened);
+  auto loaded = load_context(invocation);
+  if (const int* status = std::get_if<int>(&loaded)) return *status;
+  const ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(loaded);
   const std::string& cluster = context.config.cluster;
   const auto nodes = select_nodes(invocation, context, options.nodes);
   if (!nodes)
     return fail(invocation, cluster, nodes.error(), {"skep pause NODE", "skep pause --all"});
-  const auto ended = change(invocation, context, Request{.aim = Aim::Pause, .pause = *nodes});
-  if (const int* status = std::get_if<int>(&ended)) return *status;
-  const View& view = std::get<Changed>(ended).view;
-  if (view.failed) return fail(invocation, cluster, *view.failed, {"skep status"});
+  const auto result = run_change(invocation, context, Request{.kind = OperationKind::Pause, .pause = *nodes});
+  if (const int* status = std::get_if<int>(&result)) return *status;
+  const View& view = std::get<ChangeResult>(result).view;
+  if (view.error) return fail(invocation, cluster, *view.error, {"skep status"});
   if (invocation.json) {
-    print_document(status_document(view));
+    print_json(status_json(view));
   } else {
     print(paused_text(view, *nodes));
   }
-  return exit_of(view, true);
+  return exit_status(view, true);
 }
 
 }  // namespace skep::coordinator

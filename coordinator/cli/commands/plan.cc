@@ -9,28 +9,28 @@
 #include "coordinator/cli/commands/commands.h"
 #include "coordinator/cli/purchase.h"
 #include "coordinator/cli/terminal.h"
-#include "coordinator/policy/lines.h"
+#include "coordinator/policy/pending_changes.h"
 
 namespace skep::coordinator {
 
 int run_command(const Invocation& invocation, const PlanOptions& options) {
-  auto opened = load_context(invocation, ConfigWarnings::Show);
-  if (const int* status = std::get_if<int>(&opened)) return *status;
-  const ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(opened);
-  const auto seen = look(context);
-  if (!seen) return fail(invocation, context.config.cluster, seen.error());
+  auto loaded = load_context(invocation, ConfigWarnings::Show);
+  if (const int* status = std::get_if<int>(&loaded)) return *status;
+  const ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(loaded);
+  const auto observed = read_view(context);
+  if (!observed) return fail(invocation, context.config.cluster, observed.error());
   const bool settings_compared = can_read_applied_config(context);
   if (!settings_compared) {
-    tell(
+    print_stderr(
         "skep: which settings were changed since the last `up` is not seen by this user, and not "
         "told here: sudo skep plan\n");
   }
-  View priced = *seen;
-  add_settings(applied_config(context), context.config, priced.plan);
-  if (const auto status = price_plan(invocation, context, priced)) return *status;
-  const View view = cleaned(priced);
+  View priced = *observed;
+  add_setting_changes(applied_config(context), context.config, priced.plan);
+  if (const auto status = add_prices_to_plan(invocation, context, priced)) return *status;
+  const View view = sanitize_view(priced);
   if (invocation.json) {
-    print_document(plan_document(view));
+    print_json(plan_json(view));
   } else {
     print(plan_text(view, result_style(invocation)));
   }

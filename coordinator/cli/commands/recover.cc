@@ -12,42 +12,42 @@
 #include "coordinator/cli/cluster_reader.h"
 #include "coordinator/cli/commands/commands.h"
 #include "coordinator/cli/render/status.h"
-#include "coordinator/cli/render/up_end.h"
+#include "coordinator/cli/render/summary.h"
 #include "coordinator/cli/terminal.h"
 
 namespace skep::coordinator {
 namespace {
 
-std::vector<NodeId> ids(const std::vector<std::string>& names) {
+std::vector<NodeId> to_node_ids(const std::vector<std::string>& names) {
   return {names.begin(), names.end()};
 }
 
 /// All that were not named as missing serve.
-bool rest_serves(const View& view, const std::vector<NodeId>& missing) {
+bool are_remaining_nodes_serving(const View& view, const std::vector<NodeId>& missing) {
   return std::ranges::all_of(view.nodes, [&](const NodeView& node) {
     return std::ranges::find(missing, node.name) != missing.end() ||
-           (node.beside == Beside::None && node.stage == protocol::Stage::Serving);
+           (node.condition == NodeCondition::None && node.stage == protocol::Stage::Serving);
   });
 }
 
-bool confirmed(const Invocation& invocation, const RecoverOptions& options,
+bool confirm_recovery(const Invocation& invocation, const RecoverOptions& options,
                const std::string& cluster) {
   if (invocation.yes) return true;
-  std::string without = options.missing.empty() ? "" : " without " + join(options.missing, " ");
-  if (options.lose_after) without += " losing all after " + std::to_string(*options.lose_after);
-  return typed(
+  std::string suffix = options.missing.empty() ? "" : " without " + join(options.missing, " ");
+  if (options.lose_after) suffix += " losing all after " + std::to_string(*options.lose_after);
+  return prompt_for_phrase(
       "Members that run and serve nobody are stopped in order; then the cluster goes on "
       "from the highest position that is found, if it is not below what was seen "
       "committed, or just the one whose loss is named.",
-      "recover " + cluster + without);
+      "recover " + cluster + suffix);
 }
 
 }  // namespace
 
 int run_command(const Invocation& invocation, const RecoverOptions& options) {
-  auto opened = load_context(invocation);
-  if (const int* status = std::get_if<int>(&opened)) return *status;
-  const ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(opened);
+  auto loaded = load_context(invocation);
+  if (const int* status = std::get_if<int>(&loaded)) return *status;
+  const ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(loaded);
   const std::string& cluster = context.config.cluster;
   for (const auto* names : {&options.missing, &options.assume_off}) {
     for (const std::string& name : *names) {
@@ -55,38 +55,38 @@ int run_command(const Invocation& invocation, const RecoverOptions& options) {
         return fail(invocation, cluster, known.error());
     }
   }
-  const auto seen = look(context);
-  if (!seen) return fail(invocation, cluster, seen.error());
-  const View before = cleaned(*seen);
-  const std::vector<NodeId> missing = ids(options.missing);
+  const auto observed = read_view(context);
+  if (!observed) return fail(invocation, cluster, observed.error());
+  const View before = sanitize_view(*observed);
+  const std::vector<NodeId> missing = to_node_ids(options.missing);
   if (options.dry_run) {
     if (invocation.json) {
-      print_document(recover_document(before, missing, false, 0));
+      print_json(recover_json(before, missing, false, 0));
     } else {
       print(recover_table(before, missing, result_style(invocation)) + "\nNothing was changed.\n");
     }
     return 0;
   }
-  if (!invocation.json) tell(recover_table(before, missing, progress_style(invocation)) + "\n");
-  if (!confirmed(invocation, options, cluster)) {
+  if (!invocation.json) print_stderr(recover_table(before, missing, progress_style(invocation)) + "\n");
+  if (!confirm_recovery(invocation, options, cluster)) {
     return refuse(invocation, cluster, Reason::ConfirmationRequired,
                   "not confirmed; nothing was changed",
                   {retry_command(invocation) + " --dry-run", retry_command(invocation) + " --yes"});
   }
-  const Request request{.aim = Aim::Recover,
+  const Request request{.kind = OperationKind::Recover,
                         .lose_after = options.lose_after,
                         .missing = missing,
-                        .surely_off = ids(options.assume_off)};
-  const auto ended = change(invocation, context, request);
-  if (const int* status = std::get_if<int>(&ended)) return *status;
-  const Changed& changed = std::get<Changed>(ended);
+                        .assume_off = to_node_ids(options.assume_off)};
+  const auto result = run_change(invocation, context, request);
+  if (const int* status = std::get_if<int>(&result)) return *status;
+  const ChangeResult& changed = std::get<ChangeResult>(result);
   const View& view = changed.view;
-  const int exit_code = exit_of(view, rest_serves(view, missing));
+  const int exit_code = exit_status(view, are_remaining_nodes_serving(view, missing));
   if (invocation.json) {
-    print_document(recover_document(view, missing, exit_code == 0, exit_code));
+    print_json(recover_json(view, missing, exit_code == 0, exit_code));
   } else {
-    print(recover_end_text(view, result_style(invocation), retry_command(invocation),
-                           changed.served));
+    print(recover_summary_text(view, result_style(invocation), retry_command(invocation),
+                           changed.via_service));
   }
   return exit_code;
 }

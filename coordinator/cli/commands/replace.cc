@@ -36,93 +36,93 @@ namespace {
 
 /// A member that was told to end has left, and the others have applied what it had: they lag by
 /// some hundred rows at most, where flow control holds (galera.md 4.5).
-constexpr Duration kCatchUpPatience{60'000};
+constexpr Duration kCatchUpTimeout{60'000};
 
-using softlayer::Doomed;
+using softlayer::CancelTarget;
 
 /// The machine that bears a node's name now.
-struct Incumbent {
+struct CurrentMachine {
   std::string id;  // a guest's number, a local machine's host key; empty: there is none
-  std::string words;
+  std::string message;
   bool off = false;            // by the provider's word
-  std::vector<Doomed> guests;  // it, where it was bought
+  std::vector<CancelTarget> guests;  // it, where it was bought
 };
 
-Result<Incumbent> bought_incumbent(const ClusterContext& context, const NodeId& node) {
+Result<CurrentMachine> find_current_guest(const ClusterContext& context, const NodeId& node) {
   auto provider = make_softlayer(context);
   if (!provider) return std::move(provider).error();
-  auto doomed = (*provider)->cancellation().of_nodes(std::array{node});
-  if (!doomed) return std::move(doomed).error();
-  if (doomed->empty()) return Incumbent{};
-  const Doomed& one = doomed->front();
-  const std::string id = std::to_string(one.id);
-  return Incumbent{.id = id,
-                   .words = one.gone ? "guest " + id + ", gone already" : words_of(one.guest),
-                   .off = one.gone || one.guest.halted,
-                   .guests = *doomed};
+  auto targets = (*provider)->canceller().find_guests(std::array{node});
+  if (!targets) return std::move(targets).error();
+  if (targets->empty()) return CurrentMachine{};
+  const CancelTarget& entry = targets->front();
+  const std::string id = std::to_string(entry.id);
+  return CurrentMachine{.id = id,
+                   .message = entry.gone ? "guest " + id + ", gone already" : describe(entry.guest),
+                   .off = entry.gone || entry.guest.halted,
+                   .guests = *targets};
 }
 
-Result<Incumbent> incumbent(const ClusterContext& context, const NodeId& node) {
-  if (context.config.provider == ProviderKind::SoftLayer) return bought_incumbent(context, node);
+Result<CurrentMachine> find_current_machine(const ClusterContext& context, const NodeId& node) {
+  if (context.config.provider == ProviderKind::SoftLayer) return find_current_guest(context, node);
   const auto machines = make_local(context, ClusterId{})->describe();
   if (!machines) return machines.error();
   const auto found = std::ranges::find(*machines, node, &Machine::node);
-  if (found == machines->end()) return Incumbent{};
-  return Incumbent{.id = found->host_key,
-                   .words = found->kind + " machine " + found->private_address,
+  if (found == machines->end()) return CurrentMachine{};
+  return CurrentMachine{.id = found->host_key,
+                   .message = found->kind + " machine " + found->private_address,
                    .off = !found->running,
                    .guests = {}};
 }
 
-Result<void> end_machine(const ClusterContext& context, const NodeId& node, const Incumbent& old) {
+Result<void> destroy_machine(const ClusterContext& context, const NodeId& node, const CurrentMachine& old) {
   if (context.config.provider != ProviderKind::SoftLayer) {
     return make_local(context, ClusterId{})->destroy(node);
   }
   auto provider = make_softlayer(context);
   if (!provider) return std::move(provider).error();
-  return end_all(**provider, old.guests);
+  return cancel_guests(**provider, old.guests);
 }
 
-bool left_out(const Ledger& ledger, const NodeId& node) {
+bool is_node_excluded(const Ledger& ledger, const NodeId& node) {
   return ledger.has(fact::kExcluded.of(node));
 }
 
 /// Its member leaves in order, so that the others need not wait for its silence; the answer is the
 /// seqno that it had reached.  The agent would start it again, and is stopped first; whatever ends
 /// this here, `up` starts both.
-Result<std::int64_t> leave_in_order(const ClusterContext& context, const NodeId& node) {
+Result<std::int64_t> stop_member(const ClusterContext& context, const NodeId& node) {
   const auto machine = find_machine(context, node.value);
   if (!machine) return machine.error();
-  const std::string member = install::quoted("db-" + node.value);
-  const auto ended =
+  const std::string member = install::shell_quote("db-" + node.value);
+  const auto result =
       run_script(context, *machine,
                  "systemctl stop skep-agent && docker stop -t 300 " + member +
                      " >/dev/null && docker container inspect --format "
                      "'{{.State.Status}}' " +
                      member + " && sed -n 's/^seqno: */seqno /p' " +
-                     install::quoted(context.config.disk.mysql_path) + "/data/grastate.dat\n",
-                 {}, kStopPatience);
-  if (!ended) return ended.error();
-  std::istringstream said(ended->out);
+                     install::shell_quote(context.config.disk.mysql_path) + "/data/grastate.dat\n",
+                 {}, kMemberStopTimeout);
+  if (!result) return result.error();
+  std::istringstream output(result->out);
   std::string state;
   std::string word;
   std::int64_t seqno = -1;
-  if (said >> state >> word >> seqno && state == "exited") return seqno;
+  if (output >> state >> word >> seqno && state == "exited") return seqno;
   return Error{Code::Unavailable,
-               node.value + ": its member does not stop: " + ended->err + ended->out};
+               node.value + ": its member does not stop: " + result->err + result->out};
 }
 
 /// A member receives rows before it applies them: what one that has left had reached may be nowhere
 /// else yet, and is lost with its machine if the others end now.  Nothing: they hold all of it.
-Result<std::optional<Held>> wait_for_others(const UpOptions& options, const ClusterContext& context,
-                                            const NodeId& node, bool apart) {
+Result<std::optional<RemovalRefusal>> wait_for_others(const UpOptions& options, const ClusterContext& context,
+                                            const NodeId& node, bool excluded) {
   const SystemClock clock;
-  for (const Tick deadline = clock.now().tick + kCatchUpPatience;;) {
-    const auto view = look(context);
+  for (const Tick deadline = clock.now().tick + kCatchUpTimeout;;) {
+    const auto view = read_view(context);
     if (!view) return view.error();
-    auto held = held_back(*view, node, apart, options.lose_after);
-    if (!held || interrupted() || clock.now().tick > deadline) return held;
-    std::this_thread::sleep_for(kWatchEvery);
+    auto blocker = check_removal(*view, node, excluded, options.lose_after);
+    if (!blocker || interrupted() || clock.now().tick > deadline) return blocker;
+    std::this_thread::sleep_for(kWatchInterval);
   }
 }
 
@@ -132,136 +132,136 @@ Result<void> forget(const ClusterContext& context, Ledger& ledger, const Intent&
   // The others are told where their peers are: once, when there is another, not twice.
   facts->keep(fact::kPrivateAddress.of(intent.node));
   facts->set(fact::kReplaced.of(intent.node), true);
-  return ledger.together([&](Ledger& open) {
-    auto put = open.put(*facts);
-    return put ? open.end(intent.id, IntentState::Done, {}) : put;
+  return ledger.transact([&](Ledger& open) {
+    auto written = open.put(*facts);
+    return written ? open.end(intent.id, IntentState::Done, {}) : written;
   });
 }
 
-int call_off(const Invocation& invocation, const ClusterContext& context, Ledger& ledger,
-             const Intent& intent, const Held& held) {
-  const auto off = ledger.end(intent.id, IntentState::Failed, {.message = held.words});
+int abort_replacement(const Invocation& invocation, const ClusterContext& context, Ledger& ledger,
+             const Intent& intent, const RemovalRefusal& blocker) {
+  const auto off = ledger.end(intent.id, IntentState::Failed, {.message = blocker.message});
   if (!off) return fail(invocation, context.config.cluster, off.error(), {"skep up"});
-  return refuse(invocation, context.config.cluster, held.reason,
-                held.words + "; " + intent.node.value + " keeps its machine, and is not replaced",
-                held.next);
+  return refuse(invocation, context.config.cluster, blocker.reason,
+                blocker.message + "; " + intent.node.value + " keeps its machine, and is not replaced",
+                blocker.fix);
 }
 
 /// What stands is ended only where that is safe now, whatever was seen before the sentence.
-std::optional<int> take_out(const Invocation& invocation, const UpOptions& options,
+std::optional<int> drain_node(const Invocation& invocation, const UpOptions& options,
                             const ClusterContext& context, Ledger& ledger, const Intent& intent,
                             bool off) {
   const std::string& cluster = context.config.cluster;
-  const std::vector<std::string> next{"skep up"};
-  const auto view = look(context);
-  if (!view) return fail(invocation, cluster, view.error(), next);
-  const bool apart = off || left_out(ledger, intent.node);
-  if (const auto held = held_back(*view, intent.node, apart, options.lose_after)) {
-    return call_off(invocation, context, ledger, intent, *held);
+  const std::vector<std::string> fix{"skep up"};
+  const auto view = read_view(context);
+  if (!view) return fail(invocation, cluster, view.error(), fix);
+  const bool excluded = off || is_node_excluded(ledger, intent.node);
+  if (const auto blocker = check_removal(*view, intent.node, excluded, options.lose_after)) {
+    return abort_replacement(invocation, context, ledger, intent, *blocker);
   }
   const auto node = std::ranges::find(view->nodes, intent.node, &NodeView::name);
-  if (node == view->nodes.end() || !takes_part(*node)) return std::nullopt;
-  tell(intent.node.value + " leaves the cluster in order\n");
+  if (node == view->nodes.end() || !is_in_primary(*node)) return std::nullopt;
+  print_stderr(intent.node.value + " leaves the cluster in order\n");
   {
-    const auto taken = take_seat_to_change(invocation, context);
-    if (const int* status = std::get_if<int>(&taken)) return *status;
-    const auto reached = leave_in_order(context, intent.node);
+    const auto acquired = acquire_lock_for_change(invocation, context);
+    if (const int* status = std::get_if<int>(&acquired)) return *status;
+    const auto reached = stop_member(context, intent.node);
     // The others hold their majorities either way: they only wait a few seconds for its silence.
-    if (!reached) tell("skep: " + clean(reached.error().message) + "; it ends all the same\n");
+    if (!reached) print_stderr("skep: " + sanitize(reached.error().message) + "; it ends all the same\n");
     // Whoever goes on after a cut here, or recovers the cluster, asks for these rows, too.
     if (reached && *reached > view->highest_seqno) {
-      const auto put = ledger.put({{fact::kHighestSeqno, *reached}});
-      if (!put) return fail(invocation, cluster, put.error(), next);
+      const auto written = ledger.put({{fact::kHighestSeqno, *reached}});
+      if (!written) return fail(invocation, cluster, written.error(), fix);
     }
   }
-  auto held = wait_for_others(options, context, intent.node, apart);
-  if (!held) return fail(invocation, cluster, held.error(), next);
-  if (!*held) return std::nullopt;
-  (*held)->next = next;  // starts its member again
-  return call_off(invocation, context, ledger, intent, **held);
+  auto blocker = wait_for_others(options, context, intent.node, excluded);
+  if (!blocker) return fail(invocation, cluster, blocker.error(), fix);
+  if (!*blocker) return std::nullopt;
+  (*blocker)->fix = fix;  // starts its member again
+  return abort_replacement(invocation, context, ledger, intent, **blocker);
 }
 
-std::optional<int> end_one(const Invocation& invocation, const UpOptions& options,
+std::optional<int> resume_replacement(const Invocation& invocation, const UpOptions& options,
                            const ClusterContext& context, Ledger& ledger, const Intent& intent) {
   const std::string& cluster = context.config.cluster;
-  const std::vector<std::string> next{"skep up"};
-  const auto old = incumbent(context, intent.node);
-  if (!old) return fail(invocation, cluster, old.error(), next);
-  const bool stands = old->id == intent.as<ReplaceIntent>().machine_id;
-  if (stands) {
-    if (const auto status = take_out(invocation, options, context, ledger, intent, old->off))
+  const std::vector<std::string> fix{"skep up"};
+  const auto old = find_current_machine(context, intent.node);
+  if (!old) return fail(invocation, cluster, old.error(), fix);
+  const bool exists = old->id == intent.as<ReplaceIntent>().machine_id;
+  if (exists) {
+    if (const auto status = drain_node(invocation, options, context, ledger, intent, old->off))
       return status;
   }
-  const auto taken = take_seat_to_change(invocation, context);
-  if (const int* status = std::get_if<int>(&taken)) return *status;
+  const auto acquired = acquire_lock_for_change(invocation, context);
+  if (const int* status = std::get_if<int>(&acquired)) return *status;
   Result<void> done;
   // What is left of one that was gone half when this was killed goes, too; another machine stays.
-  if (stands || old->id.empty()) done = end_machine(context, intent.node, *old);
+  if (exists || old->id.empty()) done = destroy_machine(context, intent.node, *old);
   if (done) done = forget(context, ledger, intent);
-  if (!done) return fail(invocation, cluster, done.error(), next);
-  tell(intent.node.value + " has no machine any more; another takes its name\n");
+  if (!done) return fail(invocation, cluster, done.error(), fix);
+  print_stderr(intent.node.value + " has no machine any more; another takes its name\n");
   return std::nullopt;
 }
 
 std::optional<int> confirm(const Invocation& invocation, const ReplaceOptions& options,
-                           const std::string& cluster, const Incumbent& old) {
-  if (!old.guests.empty()) return confirm_end(invocation, options.confirm, cluster, old.guests);
-  const std::string sentence = replace_sentence(cluster, options.node);
-  if (confirm_phrase(options.confirm, "It ends at once.", sentence)) return std::nullopt;
+                           const std::string& cluster, const CurrentMachine& old) {
+  if (!old.guests.empty()) return confirm_cancellation(invocation, options.confirm, cluster, old.guests);
+  const std::string phrase = replace_phrase(cluster, options.node);
+  if (confirm_phrase(options.confirm, "It ends at once.", phrase)) return std::nullopt;
   return refuse(invocation, cluster, Reason::ConfirmationRequired,
-                "not confirmed: it wants the sentence \"" + sentence +
+                "not confirmed: it wants the sentence \"" + phrase +
                     "\" typed, or --confirm; nothing was changed");
 }
 
-std::vector<Intent> begun(const Ledger& ledger) {
+std::vector<Intent> open_replacements(const Ledger& ledger) {
   std::vector<Intent> open = ledger.intents(IntentKind::Replace);
-  std::erase_if(open, [](const Intent& one) { return one.state != IntentState::Open; });
+  std::erase_if(open, [](const Intent& entry) { return entry.state != IntentState::Open; });
   return open;
 }
 
 /// The machine that came in the place of another may still be on its way; of one that fell silent,
 /// or wants a person, nothing more comes.
-bool comes(const NodeView& node) {
-  return node.beside != Beside::Lost && node.beside != Beside::Refused;
+bool is_making_progress(const NodeView& node) {
+  return node.condition != NodeCondition::Lost && node.condition != NodeCondition::Refused;
 }
 
 /// Price and sentence before anything is written; the exit status where it ends here, told. Nothing
 /// where a replacement that was begun goes on.
-std::optional<int> begin(const Invocation& invocation, const ReplaceOptions& options,
+std::optional<int> start_replacement(const Invocation& invocation, const ReplaceOptions& options,
                          ClusterContext& context, Ledger& ledger) {
   const std::string& cluster = context.config.cluster;
   const NodeId node(options.node);
-  const auto is_its = [&](const Intent& one) { return one.node == node; };
-  if (std::ranges::any_of(begun(ledger), is_its)) return std::nullopt;
-  const auto old = incumbent(context, node);
+  const auto is_its = [&](const Intent& entry) { return entry.node == node; };
+  if (std::ranges::any_of(open_replacements(ledger), is_its)) return std::nullopt;
+  const auto old = find_current_machine(context, node);
   if (!old) return fail(invocation, cluster, old.error());
-  const bool ended = ledger.has(fact::kReplaced.of(node));
+  const bool destroyed = ledger.has(fact::kReplaced.of(node));
   if (old->id.empty()) {
-    if (ended) return std::nullopt;
+    if (destroyed) return std::nullopt;
     return refuse(invocation, cluster, Reason::MachineNotFound,
                   options.node + " has no machine that could be replaced", {"skep up"});
   }
-  const auto seen = look(context);
-  if (!seen) return fail(invocation, cluster, seen.error());
-  const View view = cleaned(*seen);
+  const auto observed = read_view(context);
+  if (!observed) return fail(invocation, cluster, observed.error());
+  const View view = sanitize_view(*observed);
   const auto shown = std::ranges::find(view.nodes, node, &NodeView::name);
-  if (ended && (shown == view.nodes.end() || comes(*shown))) return std::nullopt;
-  const bool apart = left_out(ledger, node);
-  auto held = of_another_account(view, old->guests);
-  if (!held) held = held_back(view, node, old->off || apart, options.lose_after);
-  if (held) {
-    return refuse(invocation, cluster, held->reason, held->words + "; nothing was changed",
-                  held->next);
+  if (destroyed && (shown == view.nodes.end() || is_making_progress(*shown))) return std::nullopt;
+  const bool excluded = is_node_excluded(ledger, node);
+  auto blocker = check_account(view, old->guests);
+  if (!blocker) blocker = check_removal(view, node, old->off || excluded, options.lose_after);
+  if (blocker) {
+    return refuse(invocation, cluster, blocker->reason, blocker->message + "; nothing was changed",
+                  blocker->fix);
   }
   if (!invocation.json) {
-    tell(replace_text(view, *shown, old->words, apart, progress_style(invocation)) + "\n");
+    print_stderr(replace_text(view, *shown, old->message, excluded, progress_style(invocation)) + "\n");
   }
-  auto agreed = agree_to_order(invocation, context, options.order, node);
-  if (const int* status = std::get_if<int>(&agreed)) return *status;
+  auto approved = approve_orders(invocation, context, options.order, node);
+  if (const int* status = std::get_if<int>(&approved)) return *status;
   if (const auto status = confirm(invocation, options, cluster, *old)) return status;
-  context.agreed = std::move(std::get<softlayer::Agreement>(agreed));
-  const auto taken = take_seat_to_change(invocation, context);
-  if (const int* status = std::get_if<int>(&taken)) return *status;
+  context.approved_orders = std::move(std::get<softlayer::OrderApproval>(approved));
+  const auto acquired = acquire_lock_for_change(invocation, context);
+  if (const int* status = std::get_if<int>(&acquired)) return *status;
   const auto begun =
       ledger.begin({.node = node, .params = ReplaceIntent{old->id}, .at = SystemClock().now().utc});
   if (!begun) return fail(invocation, cluster, begun.error());
@@ -273,11 +273,11 @@ int forget_host(const Invocation& invocation, const ReplaceOptions& options,
                 const ClusterContext& context) {
   const std::string& cluster = context.config.cluster;
   const NodeId node(options.node);
-  const auto seen = look(context);
-  if (!seen) return fail(invocation, cluster, seen.error());
-  const View view = cleaned(*seen);
+  const auto observed = read_view(context);
+  if (!observed) return fail(invocation, cluster, observed.error());
+  const View view = sanitize_view(*observed);
   const auto shown = std::ranges::find(view.nodes, node, &NodeView::name);
-  if (shown != view.nodes.end() && shown->health && shown->beside != Beside::Lost) {
+  if (shown != view.nodes.end() && shown->health && shown->condition != NodeCondition::Lost) {
     return refuse(invocation, cluster, Reason::NodeStillOnline,
                   options.node +
                       "'s agent speaks, and nobody here can end a host of provider hosts; "
@@ -286,36 +286,36 @@ int forget_host(const Invocation& invocation, const ReplaceOptions& options,
   }
   const auto ledger = open_ledger(context);
   if (!ledger) return fail(invocation, cluster, ledger.error());
-  const bool apart = left_out(**ledger, node);
-  const auto held = held_back(view, node, apart, options.lose_after);
-  if (held && !view.state_uuid.empty()) {
-    return refuse(invocation, cluster, held->reason, held->words + "; nothing was changed",
-                  held->next);
+  const bool excluded = is_node_excluded(**ledger, node);
+  const auto blocker = check_removal(view, node, excluded, options.lose_after);
+  if (blocker && !view.state_uuid.empty()) {
+    return refuse(invocation, cluster, blocker->reason, blocker->message + "; nothing was changed",
+                  blocker->fix);
   }
-  const std::string sentence = replace_sentence(cluster, options.node);
-  if (!confirm_phrase(options.confirm, "Its host is off, and never comes back.", sentence)) {
+  const std::string phrase = replace_phrase(cluster, options.node);
+  if (!confirm_phrase(options.confirm, "Its host is off, and never comes back.", phrase)) {
     return refuse(invocation, cluster, Reason::ConfirmationRequired,
-                  "not confirmed: it wants the sentence \"" + sentence +
+                  "not confirmed: it wants the sentence \"" + phrase +
                       "\" typed, or --confirm; nothing was changed");
   }
-  const auto taken = take_seat_to_change(invocation, context);
-  if (const int* status = std::get_if<int>(&taken)) return *status;
+  const auto acquired = acquire_lock_for_change(invocation, context);
+  if (const int* status = std::get_if<int>(&acquired)) return *status;
   auto facts = forget_machines(context, **ledger, std::array{node});
   if (!facts) return fail(invocation, cluster, facts.error());
   // Its disk may turn up again, with rows that the others went on without.
-  const auto loss = held_back(view, node, apart) ? options.lose_after : std::nullopt;
+  const auto loss = check_removal(view, node, excluded) ? options.lose_after : std::nullopt;
   if (loss && !view.state_uuid.empty()) {
     facts->set(fact::kExcluded.of(node), Exclusion{Position{view.state_uuid, *loss}});
   }
-  if (const auto put = (*ledger)->put(*facts); !put) return fail(invocation, cluster, put.error());
-  const std::string words = options.node + "'s host is forgotten: write another's address at " +
+  if (const auto written = (*ledger)->put(*facts); !written) return fail(invocation, cluster, written.error());
+  const std::string message = options.node + "'s host is forgotten: write another's address at " +
                             options.node + " in " + context.file + ", or take " + options.node +
                             " out of it";
   if (invocation.json) {
-    print_document(json_envelope(invocation.command, cluster, view.at,
-                                 {{"node", options.node}, {"words", words}}));
+    print_json(json_envelope(invocation.command, cluster, view.at,
+                                 {{"node", options.node}, {"words", message}}));
   } else {
-    print(words + "\n  next   skep up" +
+    print(message + "\n  next   skep up" +
           (loss ? " --lose-after " + std::to_string(*loss) : std::string{}) + "\n");
   }
   return 0;
@@ -323,23 +323,23 @@ int forget_host(const Invocation& invocation, const ReplaceOptions& options,
 
 }  // namespace
 
-std::optional<int> end_replaced(const Invocation& invocation, const UpOptions& options,
+std::optional<int> resume_replacements(const Invocation& invocation, const UpOptions& options,
                                 const ClusterContext& context) {
   const auto ledger = open_ledger_or_empty(context);
   // Whoever may only ask the service reads no ledger; and nothing is replaced beside a service.
   if (!ledger) return std::nullopt;
-  for (const Intent& one : begun(**ledger)) {
-    if (const auto status = end_one(invocation, options, context, **ledger, one)) return status;
+  for (const Intent& entry : open_replacements(**ledger)) {
+    if (const auto status = resume_replacement(invocation, options, context, **ledger, entry)) return status;
   }
   return std::nullopt;
 }
 
-void close_replaced(const ClusterContext& context, const View& view) {
+void finish_replacements(const ClusterContext& context, const View& view) {
   const auto ledger = open_ledger_or_empty(context);
   if (!ledger) return;
   for (const NodeView& node : view.nodes) {
     const auto replaced = fact::kReplaced.of(node.name);
-    const bool serves = node.beside == Beside::None && node.stage == protocol::Stage::Serving;
+    const bool serves = node.condition == NodeCondition::None && node.stage == protocol::Stage::Serving;
     if (!serves || !(*ledger)->get(replaced)) continue;
     // What fails is done by the next `up`.
     (void)(*ledger)->put({{replaced, kUnset}});
@@ -347,23 +347,23 @@ void close_replaced(const ClusterContext& context, const View& view) {
 }
 
 int run_command(const Invocation& invocation, const ReplaceOptions& options) {
-  auto opened = load_context(invocation);
-  if (const int* status = std::get_if<int>(&opened)) return *status;
-  ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(opened);
+  auto loaded = load_context(invocation);
+  if (const int* status = std::get_if<int>(&loaded)) return *status;
+  ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(loaded);
   const std::string& cluster = context.config.cluster;
   if (const auto known = context.node(options.node); !known)
     return fail(invocation, cluster, known.error());
   {
     // Whoever holds the cluster is told before anything is asked.
-    const auto taken = take_seat(invocation, context);
-    if (const int* status = std::get_if<int>(&taken)) return *status;
+    const auto acquired = acquire_lock(invocation, context);
+    if (const int* status = std::get_if<int>(&acquired)) return *status;
   }
   if (context.config.provider == ProviderKind::Hosts)
     return forget_host(invocation, options, context);
   {
     const auto ledger = open_ledger(context);
     if (!ledger) return fail(invocation, cluster, ledger.error());
-    if (const auto status = begin(invocation, options, context, **ledger)) return *status;
+    if (const auto status = start_replacement(invocation, options, context, **ledger)) return *status;
   }
   // From here on it is what any `up` goes on with.
   Invocation up = invocation;

@@ -19,10 +19,10 @@ namespace skep::coordinator {
 
 /// The machines of every replacement on record end, where the others still go on without them;
 /// where not, it is called off.  The exit status where it ends here, told.
-std::optional<int> end_replaced(const Invocation& invocation, const UpOptions& options,
+std::optional<int> resume_replacements(const Invocation& invocation, const UpOptions& options,
                                 const ClusterContext& context);
 
 /// Of nodes that serve: whoever says `replace` now means the new machine.
-void close_replaced(const ClusterContext& context, const View& view);
+void finish_replacements(const ClusterContext& context, const View& view);
 
 }  // namespace skep::coordinator

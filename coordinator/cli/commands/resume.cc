@@ -7,16 +7,16 @@
 namespace skep::coordinator {
 
 int run_command(const Invocation& invocation, const ResumeOptions& options) {
-  auto opened = load_context(invocation);
-  if (const int* status = std::get_if<int>(&opened)) return *status;
-  const ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(opened);
+  auto loaded = load_context(invocation);
+  if (const int* status = std::get_if<int>(&loaded)) return *status;
+  const ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(loaded);
   const std::string& cluster = context.config.cluster;
   const auto nodes = select_nodes(invocation, context, options.nodes);
   if (!nodes)
     return fail(invocation, cluster, nodes.error(), {"skep resume NODE", "skep resume --all"});
-  const auto ended = change(invocation, context, Request{.aim = Aim::Up, .resume = *nodes});
-  if (const int* status = std::get_if<int>(&ended)) return *status;
-  return told_up(invocation, std::get<Changed>(ended));
+  const auto result = run_change(invocation, context, Request{.kind = OperationKind::Up, .resume = *nodes});
+  if (const int* status = std::get_if<int>(&result)) return *status;
+  return print_up_result(invocation, std::get<ChangeResult>(result));
 }
 
 }  // namespace skep::coordinator

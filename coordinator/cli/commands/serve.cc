@@ -17,7 +17,7 @@
 #include "common/files.h"
 #include "common/json.h"
 #include "common/log.h"
-#include "common/notify.h"
+#include "common/systemd_notifier.h"
 #include "common/random.h"
 #include "common/reason.h"
 #include "common/sha256.h"
@@ -40,26 +40,26 @@
 #include "coordinator/runtime/service/alerts.h"
 #include "coordinator/runtime/service/installation.h"
 #include "coordinator/runtime/service/operation_tracker.h"
-#include "coordinator/runtime/service/without_ledger.h"
+#include "coordinator/runtime/service/ledger_failure_alert.h"
 
 namespace skep::coordinator {
 namespace {
 
 /// A watch that came to its end (a ledger on a full disk, a port in use) is begun again after this.
-constexpr Duration kWatchAgain{5'000};
+constexpr Duration kWatchRetryInterval{5'000};
 /// One that lasts so long is well again.
-constexpr Duration kWatchHolds{20'000};
+constexpr Duration kWatchStableAfter{20'000};
 /// A new watch has seen by then what a former one had told of: how fast a volume fills.
-constexpr Duration kHealthKnown{600'000};
+constexpr Duration kHealthWarmUp{600'000};
 
 constexpr const char* kGroup = "skep";
 
 /// Members of the group skep may ask, where there is one and we may let them in.
-Access access_here() {
+SocketAccess control_socket_access() {
   const group* entry = ::getgrnam(kGroup);
   if (entry == nullptr) return {};
-  const bool ours = ::geteuid() == 0 || ::getegid() == entry->gr_gid;
-  return ours ? Access{.group = entry->gr_gid} : Access{};
+  const bool can_set_group = ::geteuid() == 0 || ::getegid() == entry->gr_gid;
+  return can_set_group ? SocketAccess{.group = entry->gr_gid} : SocketAccess{};
 }
 
 std::string user_name(std::uint32_t user) {
@@ -72,19 +72,19 @@ std::string notify_socket() {
   return path == nullptr ? "" : path;
 }
 
-std::unique_ptr<Messenger> messenger_for(const WatchConfig& wanted) {
-  std::vector<std::unique_ptr<Herald>> heralds;
-  if (!wanted.webhook.empty()) heralds.push_back(make_webhook(wanted.webhook));
-  if (!wanted.command.empty()) heralds.push_back(make_command(wanted.command));
-  return std::make_unique<Messenger>(std::move(heralds));
+std::unique_ptr<AlertDispatcher> make_dispatcher(const WatchConfig& config) {
+  std::vector<std::unique_ptr<Notifier>> notifiers;
+  if (!config.webhook.empty()) notifiers.push_back(make_webhook_notifier(config.webhook));
+  if (!config.command.empty()) notifiers.push_back(make_command_notifier(config.command));
+  return std::make_unique<AlertDispatcher>(std::move(notifiers));
 }
 
 /// A new node's key in somebody's home is none to the service's own user.
-std::optional<Error> lacks_key(const ClusterContext& context, const Ledger& ledger) {
-  std::error_code problem;
+std::optional<Error> find_missing_key(const ClusterContext& context, const Ledger& ledger) {
+  std::error_code ec;
   for (const NodeConfig& node : context.config.nodes) {
     const bool known = ledger.has(fact::kAgentKey.of(node.name));
-    if (known || node.key.empty() || std::filesystem::exists(node.key, problem)) continue;
+    if (known || node.key.empty() || std::filesystem::exists(node.key, ec)) continue;
     return Error{Code::Refused,
                  node.name.value + ": the service finds no " + node.key + "; stop it and run " +
                      "`skep serve --install` again, which takes the keys along",
@@ -97,283 +97,283 @@ std::optional<Error> lacks_key(const ClusterContext& context, const Ledger& ledg
 class Service {
  public:
   /// What `messenger` has not told yet is told.
-  Service(const Invocation& invocation, const ClusterContext& context, Seat& seat, Ledger& ledger,
-          std::unique_ptr<Messenger> messenger)
+  Service(const Invocation& invocation, const ClusterContext& context, CoordinatorLock& lock, Ledger& ledger,
+          std::unique_ptr<AlertDispatcher> dispatcher)
       : invocation_(invocation),
         context_(context),
-        seat_(seat),
+        lock_(lock),
         ledger_(ledger),
-        desk_(ledger.facts()),
+        tracker_(ledger.facts()),
         alerts_(ledger.facts()),
         notify_(notify_socket()),
-        messenger_(std::move(messenger)) {
-    seat_.take_changes(
-        [this](const Question& question, const Peer& peer) { return answer(question, peer); });
-    seat_.show(ledger_);
-    tell_others(applied_config(context).watch);
+        dispatcher_(std::move(dispatcher)) {
+    lock_.set_operation_handler(
+        [this](const ControlRequest& request, const Peer& peer) { return handle_request(request, peer); });
+    lock_.publish(ledger_);
+    configure_outputs(applied_config(context).watch);
   }
 
   Result<void> serve() {
     while (!interrupted()) {
-      if (desk_.change() == nullptr) {
+      if (tracker_.current() == nullptr) {
         watch();
-      } else if (auto made = make(*desk_.change()); !made) {
-        return made;
+      } else if (auto created = run_operation(*tracker_.current()); !created) {
+        return created;
       }
     }
     notify_.stopping();
-    return forget_untold();
+    return save_alerts_on_exit();
   }
 
  private:
-  Json answer(const Question& question, const Peer& peer) {
-    if (const auto* one = std::get_if<AskProgress>(&question)) return desk_.progress(one->number);
-    if (const auto* one = std::get_if<AskInterrupt>(&question)) {
-      desk_.interrupt(one->number);
+  Json handle_request(const ControlRequest& request, const Peer& peer) {
+    if (const auto* query = std::get_if<ProgressRequest>(&request)) return tracker_.progress(query->number);
+    if (const auto* query = std::get_if<InterruptRequest>(&request)) {
+      tracker_.interrupt(query->number);
       return {{"accepted", true}};
     }
-    const auto* asked = std::get_if<AskChange>(&question);
-    if (asked == nullptr) return {{"error", "not known here"}};
-    if (desk_.change() != nullptr) {
-      Holder holder = desk_.change()->holder;
-      if (view_) holder.doing = doing_in_words(*view_);
+    const auto* submitted = std::get_if<OperationRequest>(&request);
+    if (submitted == nullptr) return {{"error", "not known here"}};
+    if (tracker_.current() != nullptr) {
+      LockHolder holder = tracker_.current()->holder;
+      if (view_) holder.activity = describe_activity(*view_);
       return {{"held", encode_holder(holder)}};
     }
-    if (std::string words = reads_another(*asked); !words.empty()) {
-      return {{"refused", words}};
+    if (std::string message = describe_config_mismatch(*submitted); !message.empty()) {
+      return {{"refused", message}};
     }
-    Holder holder = this_process("", SystemClock().now().utc);
+    LockHolder holder = current_process_holder("", SystemClock().now().utc);
     holder.pid = peer.pid;
-    holder.user = user_name(peer.user);
-    auto facts = desk_.take(*asked, holder);
+    holder.user = user_name(peer.uid);
+    auto facts = tracker_.prepare(*submitted, holder);
     if (!facts) return {{"failed", facts.error().message}};
     const auto synced = ledger_.put(*facts);
-    desk_.taken(synced.has_value());
+    tracker_.commit(synced.has_value());
     if (!synced) return {{"failed", "the ledger: " + synced.error().message}};
-    log::info("change_taken", {{"number", desk_.change()->number},
-                               {"what", desk_.change()->holder.command},
+    log::info("change_taken", {{"number", tracker_.current()->number},
+                               {"what", tracker_.current()->holder.command},
                                {"user", holder.user}});
-    return {{"number", desk_.change()->number}};
+    return {{"number", tracker_.current()->number}};
   }
 
   /// The change would be made by our file.  Empty: it is the one that the asker read.
-  std::string reads_another(const AskChange& asked) const {
-    std::error_code problem;
-    const std::string file = std::filesystem::absolute(context_.file, problem).string();
-    const auto text = read_file(file, kConfigMax);
-    const bool same = text && *text && sha256(**text) == asked.yaml;
-    if (asked.yaml.empty() || same) return {};
+  std::string describe_config_mismatch(const OperationRequest& submitted) const {
+    std::error_code ec;
+    const std::string file = std::filesystem::absolute(context_.file, ec).string();
+    const auto text = read_file(file, kMaxConfigSize);
+    const bool same = text && *text && sha256(**text) == submitted.config_sha256;
+    if (submitted.config_sha256.empty() || same) return {};
     return "the service goes by " + file +
            ", which differs from the file given here; nothing was changed. Edit that one, or stop "
            "the service and run `skep serve --install` here, which takes this one along";
   }
 
   /// Where the YAML says so; that one of them cannot be is in the log, and holds up nothing.
-  void tell_others(const WatchConfig& wanted) {
-    if (told_by_ && *told_by_ == wanted) return;
-    told_by_ = wanted;
-    const std::vector<std::string> waiting = messenger_->end();
-    messenger_ = messenger_for(wanted);
-    for (const std::string& json : waiting) messenger_->send(json);
-    web_.reset();
-    if (wanted.metrics.empty()) return;
-    auto web = listen_http(wanted.metrics);
-    if (!web) return log::error("metrics_not_served", {{"why", web.error().message}});
-    web_ = std::move(*web);
+  void configure_outputs(const WatchConfig& config) {
+    if (output_config_ && *output_config_ == config) return;
+    output_config_ = config;
+    const std::vector<std::string> waiting = dispatcher_->stop();
+    dispatcher_ = make_dispatcher(config);
+    for (const std::string& json : waiting) dispatcher_->send(json);
+    http_.reset();
+    if (config.metrics.empty()) return;
+    auto http = listen_http(config.metrics);
+    if (!http) return log::error("metrics_not_served", {{"why", http.error().message}});
+    http_ = std::move(*http);
   }
 
-  HttpResponse page(const HttpRequest& request) const {
+  HttpResponse handle_http(const HttpRequest& request) const {
     if (request.path != "/metrics") return {.status = 404, .body = "there is /metrics\n"};
-    const WatchState state{
-        .alerts = alerts_.standing(), .changing = desk_.change() != nullptr, .in_vain = in_vain()};
-    const std::optional<View> seen = view_ && worth_showing(*view_) ? view_ : std::nullopt;
-    return {.type = kMetricsType, .body = metrics_text(seen, state, SystemClock().now().utc)};
+    const ServiceMetrics state{
+        .firing_alerts = alerts_.firing_count(), .operation_in_progress = tracker_.current() != nullptr, .monitoring_failed = is_watch_failing()};
+    const std::optional<View> observed = view_ && is_view_settled(*view_) ? view_ : std::nullopt;
+    return {.type = kMetricsContentType, .body = render_metrics(observed, state, SystemClock().now().utc)};
   }
 
   /// The last watch could not go on, and none has held since.
-  bool in_vain() const { return !trouble_.empty() && desk_.change() == nullptr; }
+  bool is_watch_failing() const { return !watch_error_.empty() && tracker_.current() == nullptr; }
 
   void show_last_view() {
-    if (view_) seat_.show(unwatched(*view_, trouble_, SystemClock().now().utc));
+    if (view_) lock_.publish(unmonitored_view(*view_, watch_error_, SystemClock().now().utc));
   }
 
   /// The next service tells what nobody was reached for.
-  Result<void> forget_untold() {
-    told_.append(facts_of_untold(messenger_->end()));
-    return told_.empty() ? Result<void>{} : ledger_.put(std::exchange(told_, {}));
+  Result<void> save_alerts_on_exit() {
+    unsaved_alerts_.append(facts_for_undelivered(dispatcher_->stop()));
+    return unsaved_alerts_.empty() ? Result<void>{} : ledger_.put(std::exchange(unsaved_alerts_, {}));
   }
 
   /// Told twice after a crash, rather than never: what cuts the network may cut our power, too.
-  void keep_told() {
-    if (told_.empty() || !messenger_->heard()) return;
-    if (auto kept = ledger_.put(std::exchange(told_, {})); !kept) {
-      log::error("alert_not_on_record", {{"why", kept.error().message}});
+  void save_delivered_alerts() {
+    if (unsaved_alerts_.empty() || !dispatcher_->is_delivered()) return;
+    if (auto saved = ledger_.put(std::exchange(unsaved_alerts_, {})); !saved) {
+      log::error("alert_not_on_record", {{"why", saved.error().message}});
     }
   }
 
   /// A change disturbs on purpose: of one only that the cluster has ceased to serve is told, which
   /// none but `down` wants.  Its asker may be gone for hours.
-  void tell() {
-    keep_told();
-    const Change* change = desk_.change();
-    const bool down = change != nullptr && change->asked.request.aim == Aim::Down;
-    if (down || (change != nullptr && !served_)) return;
+  void send_alerts() {
+    save_delivered_alerts();
+    const Operation* operation = tracker_.current();
+    const bool down = operation != nullptr && operation->params.request.kind == OperationKind::Down;
+    if (down || (operation != nullptr && !was_serving_)) return;
     const Now now = SystemClock().now();
     // In the moment in which a trouble ends the view is still the one from before it.
-    const bool seen = trouble_.empty() && view_ && worth_showing(*view_);
-    if (now.tick - began_ > kWatchHolds) {
-      trouble_.clear();
-      in_vain_ = 0;
+    const bool has_view = watch_error_.empty() && view_ && is_view_settled(*view_);
+    if (now.tick - watch_started_ > kWatchStableAfter) {
+      watch_error_.clear();
+      watch_failures_ = 0;
     }
-    std::vector<Concern> concerns;
-    if (seen) concerns = concerns_of(cleaned(*view_));
-    if (change != nullptr) {
+    std::vector<Problem> concerns;
+    if (has_view) concerns = find_problems(sanitize_view(*view_));
+    if (operation != nullptr) {
       std::erase_if(concerns,
-                    [](const Concern& one) { return one.reason != Reason::ClusterNotServing; });
+                    [](const Problem& concern) { return concern.reason != Reason::ClusterNotServing; });
     }
-    if (in_vain_ > 1) {
+    if (watch_failures_ > 1) {
       concerns.push_back(
-          nobody_watches(trouble_, {"skep status", "journalctl -u 'skep-coordinator@*'"}));
+          not_monitored_problem(watch_error_, {"skep status", "journalctl -u 'skep-coordinator@*'"}));
     }
-    using Unknown = Alerts::Unknown;
-    const bool new_here = seen && view_->running < kHealthKnown;
-    const auto told = alerts_.on(concerns, now,
-                                 !seen               ? Unknown::All
-                                 : change != nullptr ? Unknown::AllButServes
-                                 : new_here          ? Unknown::Health
+    using Unknown = AlertTracker::Unknown;
+    const bool warming_up = has_view && view_->elapsed < kHealthWarmUp;
+    const auto update = alerts_.update(concerns, now,
+                                 !has_view               ? Unknown::All
+                                 : operation != nullptr ? Unknown::AllButAvailability
+                                 : warming_up          ? Unknown::Health
                                                      : Unknown::Nothing);
-    for (const Alert& alert : told.alerts) {
-      messenger_->send(dump_json(alert_document(context_.config.cluster, alert, now.utc)));
-      log::warn(alert.begins ? "trouble_began" : "trouble_ended",
-                {{"node", alert.concern.node.value}, {"what", alert.concern.words}});
+    for (const Alert& alert : update.alerts) {
+      dispatcher_->send(dump_json(alert_document(context_.config.cluster, alert, now.utc)));
+      log::warn(alert.firing ? "trouble_began" : "trouble_ended",
+                {{"node", alert.problem.node.value}, {"what", alert.problem.message}});
     }
-    told_.append(told.facts);
+    unsaved_alerts_.append(update.facts);
   }
 
-  void pump() {
+  void poll() {
     const Tick now = SystemClock().now().tick;
-    seat_.pump(now);
-    if (web_) web_->pump([this](const HttpRequest& request) { return page(request); });
+    lock_.pump(now);
+    if (http_) http_->pump([this](const HttpRequest& request) { return handle_http(request); });
   }
 
   Result<View> run_once(const ClusterContext& context, const Request& request,
-                        const std::function<bool()>& enough) {
-    served_ = false;
-    const Host host{.changed =
+                        const std::function<bool()>& should_stop) {
+    was_serving_ = false;
+    const RunHooks hooks{.on_view =
                         [&](const View& view) {
                           // Who has just begun takes everybody for lost.
-                          if (!view_ || (worth_showing(view) && !in_vain())) view_ = view;
+                          if (!view_ || (is_view_settled(view) && !is_watch_failing())) view_ = view;
                           // As in `change`: what fails is tried and told at the end.
-                          [[maybe_unused]] const auto kept = keep_recovered(context, view);
-                          served_ = served_ || view.serves;
-                          seat_.show(view);
-                          if (in_vain()) show_last_view();
-                          if (desk_.change() != nullptr) desk_.show(view);
-                          tell();
-                          notify_.ready(view.cluster + " " + cluster_words(view));
+                          [[maybe_unused]] const auto saved = save_config_if_recovering(context, view);
+                          was_serving_ = was_serving_ || view.serving;
+                          lock_.publish(view);
+                          if (is_watch_failing()) show_last_view();
+                          if (tracker_.current() != nullptr) tracker_.set_view(view);
+                          send_alerts();
+                          notify_.ready(view.cluster + " " + describe_cluster(view));
                         },
-                    .stop =
+                    .should_stop =
                         [&] {
-                          pump();
-                          return interrupted() || enough();
+                          poll();
+                          return interrupted() || should_stop();
                         },
-                    .wakes = seat_.descriptor()};
-    return run_coordinator(context, ledger_, request, host);
+                    .wake_fd = lock_.descriptor()};
+    return run_coordinator(context, ledger_, request, hooks);
   }
 
   void watch() {
-    const auto asked = [this] { return desk_.change() != nullptr; };
+    const auto has_operation = [this] { return tracker_.current() != nullptr; };
     ClusterContext applied = context_;
     applied.config = applied_config(context_);
-    tell_others(applied.config.watch);
-    began_ = SystemClock().now().tick;
-    const auto view = run_once(applied, Request{.aim = Aim::Watch}, asked);
-    if (interrupted() || asked()) {
-      trouble_.clear();
+    configure_outputs(applied.config.watch);
+    watch_started_ = SystemClock().now().tick;
+    const auto view = run_once(applied, Request{.kind = OperationKind::Watch}, has_operation);
+    if (interrupted() || has_operation()) {
+      watch_error_.clear();
       return;
     }
     // Only what is wrong ends a watch.
-    const std::string words = !view          ? one_line(view.error())
-                              : view->failed ? one_line(*view->failed)
+    const std::string message = !view          ? one_line(view.error())
+                              : view->error ? one_line(*view->error)
                                              : "it ended by itself";
-    ++in_vain_;
-    if (trouble_ != words) log::error("watch_ended", {{"why", words}});
-    trouble_ = words;
-    notify_.ready("does not watch: " + words);
-    began_ = SystemClock().now().tick;
-    for (Duration waited{0}; waited < kWatchAgain && !interrupted() && !asked();
-         waited += kLoopWait) {
+    ++watch_failures_;
+    if (watch_error_ != message) log::error("watch_ended", {{"why", message}});
+    watch_error_ = message;
+    notify_.ready("does not watch: " + message);
+    watch_started_ = SystemClock().now().tick;
+    for (Duration waited{0}; waited < kWatchRetryInterval && !interrupted() && !has_operation();
+         waited += kLoopInterval) {
       show_last_view();
-      pump();
-      tell();
-      std::this_thread::sleep_for(kLoopWait);
+      poll();
+      send_alerts();
+      std::this_thread::sleep_for(kLoopInterval);
     }
   }
 
   /// What was asked for stays on record where we are stopped meanwhile.
-  Result<void> make(const Change& change) {
-    Outcome outcome;
-    auto opened = load_context(invocation_);
-    if (std::holds_alternative<int>(opened)) {
+  Result<void> run_operation(const Operation& operation) {
+    OperationOutcome outcome;
+    auto loaded = load_context(invocation_);
+    if (std::holds_alternative<int>(loaded)) {
       outcome.error = Error{Code::Invalid, context_.file + " has faults: skep check"};
     } else {
-      ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(opened);
-      context.agreed = change.asked.agreed;
-      outcome = make(context, change.asked.request);
+      ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(loaded);
+      context.approved_orders = operation.params.approved_orders;
+      outcome = run_operation(context, operation.params.request);
     }
     if (interrupted()) return {};
-    log::info("change_ended", {{"number", change.number}, {"what", change.holder.command}});
-    return ledger_.put(desk_.end(std::move(outcome)));
+    log::info("change_ended", {{"number", operation.number}, {"what", operation.holder.command}});
+    return ledger_.put(tracker_.finish(std::move(outcome)));
   }
 
-  Outcome make(const ClusterContext& context, const Request& request) {
-    if (request.aim == Aim::Up || request.aim == Aim::Recover) {
-      if (auto may = check_config_change(context, ledger_); !may)
-        return {.error = std::move(may).error()};
+  OperationOutcome run_operation(const ClusterContext& context, const Request& request) {
+    if (request.kind == OperationKind::Up || request.kind == OperationKind::Recover) {
+      if (auto allowed = check_config_change(context, ledger_); !allowed)
+        return {.error = std::move(allowed).error()};
     }
-    if (request.aim == Aim::Up) {
-      if (auto lacks = lacks_key(context, ledger_)) return {.error = std::move(lacks)};
-      if (auto kept = save_applied_config(context); !kept)
-        return {.error = std::move(kept).error()};
+    if (request.kind == OperationKind::Up) {
+      if (auto missing = find_missing_key(context, ledger_)) return {.error = std::move(missing)};
+      if (auto saved = save_applied_config(context); !saved)
+        return {.error = std::move(saved).error()};
     }
-    auto view = run_once(context, request, [this] { return desk_.interrupted(); });
+    auto view = run_once(context, request, [this] { return tracker_.interrupted(); });
     if (!view) return {.error = std::move(view).error()};
-    if (auto kept = keep_recovered(context, *view); !kept) {
-      return {.error = std::move(kept).error()};
+    if (auto saved = save_config_if_recovering(context, *view); !saved) {
+      return {.error = std::move(saved).error()};
     }
-    return {.view = std::move(*view), .last = last_stopped(ledger_)};
+    return {.view = std::move(*view), .last_stopped = describe_last_stopped(ledger_)};
   }
 
   const Invocation& invocation_;
   const ClusterContext& context_;
-  Seat& seat_;
+  CoordinatorLock& lock_;
   Ledger& ledger_;
-  Desk desk_;
-  Alerts alerts_;
-  FactUpdates told_;  // facts to be on record once somebody has heard them
-  Notify notify_;
+  OperationTracker tracker_;
+  AlertTracker alerts_;
+  FactUpdates unsaved_alerts_;  // facts to be on record once somebody has heard them
+  SystemdNotifier notify_;
   std::optional<View> view_;
-  std::string trouble_;  // why the last watch ended, as logged, until one holds
-  bool served_ = false;  // the cluster, in this run
-  int in_vain_ = 0;      // watches in a row that ended at once
-  Tick began_{};         // of the watch
-  std::optional<WatchConfig> told_by_;
-  std::unique_ptr<Messenger> messenger_;  // never null
-  std::unique_ptr<HttpServer> web_;
+  std::string watch_error_;  // why the last watch ended, as logged, until one holds
+  bool was_serving_ = false;  // the cluster, in this run
+  int watch_failures_ = 0;      // watches in a row that ended at once
+  Tick watch_started_{};         // of the watch
+  std::optional<WatchConfig> output_config_;
+  std::unique_ptr<AlertDispatcher> dispatcher_;  // never null
+  std::unique_ptr<HttpServer> http_;
 };
 
 /// Root's own command left it so, a `skep state import`: only our next start gives it back
 /// (ExecStartPre in packaging/systemd).
-bool is_of_another_user(const std::string& path) {
-  struct stat seen {};
-  return ::geteuid() != 0 && ::stat(path.c_str(), &seen) == 0 && seen.st_uid != ::geteuid();
+bool is_owned_by_another_user(const std::string& path) {
+  struct stat info {};
+  return ::geteuid() != 0 && ::stat(path.c_str(), &info) == 0 && info.st_uid != ::geteuid();
 }
 
 /// What a person does about a ledger that does not open; the words say which.
-std::vector<std::string> ways_to_open(const ClusterContext& context) {
-  const std::string unit = unit_of(context.config.cluster);
-  return {"df -h " + context.folder + ": a full disk needs room, and the service goes on by itself",
-          "systemctl stop " + unit + ", take " + context.folder +
+std::vector<std::string> ledger_repair_steps(const ClusterContext& context) {
+  const std::string unit = service_unit_name(context.config.cluster);
+  return {"df -h " + context.state_dir + ": a full disk needs room, and the service goes on by itself",
+          "systemctl stop " + unit + ", take " + context.state_dir +
               "/ledger.db* away, skep state import FILE (without one: skep adopt), "
               "systemctl start " +
               unit};
@@ -382,61 +382,61 @@ std::vector<std::string> ways_to_open(const ClusterContext& context) {
 /// The exit status; an error: it could not begin, and may later.  Whoever looks or mends finds the
 /// seat free until then.
 Result<int> serve_once(const Invocation& invocation, const ClusterContext& context,
-                       WithoutLedger& without, std::unique_ptr<Messenger>& messenger) {
+                       LedgerFailureAlert& startup_alerts, std::unique_ptr<AlertDispatcher>& dispatcher) {
   const std::string& cluster = context.config.cluster;
-  if (auto made = create_state_directory(context); !made) return std::move(made).error();
+  if (auto created = create_state_directory(context); !created) return std::move(created).error();
   // No later try of this process gets in.
-  if (auto may = check_state_access(context); !may) return fail(invocation, cluster, may.error());
-  auto seat = Seat::to_serve(context.folder, this_process("skep serve", SystemClock().now().utc),
-                             access_here());
-  if (!seat && seat.error().code == Code::Unavailable)
-    return fail(invocation, cluster, seat.error());
-  if (!seat) return std::move(seat).error();
+  if (auto allowed = check_state_access(context); !allowed) return fail(invocation, cluster, allowed.error());
+  auto lock = CoordinatorLock::acquire_for_service(context.state_dir, current_process_holder("skep serve", SystemClock().now().utc),
+                             control_socket_access());
+  if (!lock && lock.error().code == Code::Unavailable)
+    return fail(invocation, cluster, lock.error());
+  if (!lock) return std::move(lock).error();
   auto ledger = open_ledger(context);
-  if (!ledger && is_of_another_user(context.folder + "/ledger.db")) {
+  if (!ledger && is_owned_by_another_user(context.state_dir + "/ledger.db")) {
     return fail(invocation, cluster, ledger.error());
   }
   if (!ledger) return std::move(ledger).error();
-  if (auto known = without.hand_over(**ledger); !known) return std::move(known).error();
+  if (auto known = startup_alerts.move_to_ledger(**ledger); !known) return std::move(known).error();
   log::info("service_started", {{"cluster", cluster}});
-  const auto served = Service(invocation, context, *seat, **ledger, std::move(messenger)).serve();
-  if (!served) return fail(invocation, cluster, served.error());
+  const auto result = Service(invocation, context, *lock, **ledger, std::move(dispatcher)).serve();
+  if (!result) return fail(invocation, cluster, result.error());
   log::info("service_stopped", {{"cluster", cluster}});
   return 0;
 }
 
-int serve_here(const Invocation& invocation, const ClusterContext& context) {
+int serve_with_retries(const Invocation& invocation, const ClusterContext& context) {
   log::to_stderr();
   catch_interrupts();
-  auto messenger = messenger_for(applied_config(context).watch);
-  WithoutLedger without(context.config.cluster, context.folder + "/told", *messenger);
-  Notify notify(notify_socket());
+  auto dispatcher = make_dispatcher(applied_config(context).watch);
+  LedgerFailureAlert startup_alerts(context.config.cluster, context.state_dir + "/told", *dispatcher);
+  SystemdNotifier notify(notify_socket());
   SystemRandom random;
-  for (Backoff pauses; !interrupted();) {
-    const auto ended = serve_once(invocation, context, without, messenger);
-    if (ended) return *ended;
-    const std::string why = one_line(ended.error());
-    const Concern concern = nobody_watches(why, ways_to_open(context));
+  for (Backoff backoff; !interrupted();) {
+    const auto result = serve_once(invocation, context, startup_alerts, dispatcher);
+    if (result) return *result;
+    const std::string cause = one_line(result.error());
+    const Problem concern = not_monitored_problem(cause, ledger_repair_steps(context));
     log::error("service_not_started",
-               {{"why", why}, {"next", join(concern.explanation.fix, " · ")}});
-    notify.ready("does not watch: " + why);
-    const Duration pause = pauses.next(random);
-    for (Duration waited{0}; waited < pause && !interrupted(); waited += kLoopWait) {
-      without.tell(concern, SystemClock().now());
-      std::this_thread::sleep_for(kLoopWait);
+               {{"why", cause}, {"next", join(concern.explanation.fix, " · ")}});
+    notify.ready("does not watch: " + cause);
+    const Duration delay = backoff.next(random);
+    for (Duration waited{0}; waited < delay && !interrupted(); waited += kLoopInterval) {
+      startup_alerts.report(concern, SystemClock().now());
+      std::this_thread::sleep_for(kLoopInterval);
     }
   }
-  const auto stopped = without.stop();
+  const auto stopped = startup_alerts.stop();
   return stopped ? 0 : fail(invocation, context.config.cluster, stopped.error());
 }
 
 }  // namespace
 
 int run_command(const Invocation& invocation, const ServeOptions& options) {
-  auto opened = options.install ? load_context(invocation) : load_applied_context(invocation);
-  if (const int* status = std::get_if<int>(&opened)) return *status;
-  const ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(opened);
-  return options.install ? install_service(invocation, context) : serve_here(invocation, context);
+  auto loaded = options.install ? load_context(invocation) : load_applied_context(invocation);
+  if (const int* status = std::get_if<int>(&loaded)) return *status;
+  const ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(loaded);
+  return options.install ? install_service(invocation, context) : serve_with_retries(invocation, context);
 }
 
 }  // namespace skep::coordinator

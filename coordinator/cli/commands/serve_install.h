@@ -8,10 +8,10 @@
 namespace skep::coordinator {
 
 /// The state folder is where it was before an install that was cut.
-Result<void> take_back(const ClusterContext& context);
+Result<void> undo_interrupted_move(const ClusterContext& context);
 
 /// `file` becomes a link to `to` in one stroke; what it was stays beside it, as FILE.moved.
-Result<void> leave_link(const std::string& file, const std::string& to);
+Result<void> replace_with_link(const std::string& file, const std::string& to);
 
 int install_service(const Invocation& invocation, const ClusterContext& context);
 

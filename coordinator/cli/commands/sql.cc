@@ -28,20 +28,20 @@ Result<void> put_on_stdin(const std::string& text) {
 }  // namespace
 
 int run_command(const Invocation& invocation, const SqlOptions& options) {
-  auto opened = load_context(invocation);
-  if (const int* status = std::get_if<int>(&opened)) return *status;
-  const ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(opened);
+  auto loaded = load_context(invocation);
+  if (const int* status = std::get_if<int>(&loaded)) return *status;
+  const ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(loaded);
   const auto machine = find_machine(context, options.node);
   if (!machine) return fail(invocation, context.config.cluster, machine.error());
   const bool prompt = !options.statement && stdin_is_terminal() && stdout_is_terminal();
   if (options.statement) {
-    if (auto put = put_on_stdin(*options.statement + "\n"); !put) {
-      return fail(invocation, context.config.cluster, put.error());
+    if (auto written = put_on_stdin(*options.statement + "\n"); !written) {
+      return fail(invocation, context.config.cluster, written.error());
     }
   }
-  const auto argv = in_container(options.node, "db-" + options.node, Wants::Running,
+  const auto argv = with_container_check(options.node, "db-" + options.node, ContainerCheck::Running,
                                  sql_argv(options.node, prompt));
-  return become_ssh(invocation, context, *machine, prompt, root_line(*machine, argv));
+  return exec_ssh(invocation, context, *machine, prompt, root_command(*machine, argv));
 }
 
 }  // namespace skep::coordinator

@@ -8,15 +8,15 @@
 namespace skep::coordinator {
 
 int run_command(const Invocation& invocation, const SshOptions& options) {
-  auto opened = load_context(invocation);
-  if (const int* status = std::get_if<int>(&opened)) return *status;
-  const ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(opened);
+  auto loaded = load_context(invocation);
+  if (const int* status = std::get_if<int>(&loaded)) return *status;
+  const ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(loaded);
   const auto machine = find_machine(context, options.node);
   if (!machine) return fail(invocation, context.config.cluster, machine.error());
   const bool terminal = stdin_is_terminal() && stdout_is_terminal();
   const std::string line =
-      options.command.empty() ? root_shell(*machine) : root_line(*machine, options.command);
-  return become_ssh(invocation, context, *machine, terminal, line);
+      options.command.empty() ? root_shell(*machine) : root_command(*machine, options.command);
+  return exec_ssh(invocation, context, *machine, terminal, line);
 }
 
 }  // namespace skep::coordinator

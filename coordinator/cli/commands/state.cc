@@ -11,30 +11,30 @@
 #include "coordinator/cli/state_directory.h"
 #include "coordinator/cli/terminal.h"
 #include "coordinator/model/json_output.h"
-#include "coordinator/runtime/state/move.h"
+#include "coordinator/runtime/state/transfer.h"
 #include "coordinator/runtime/state/state_file.h"
 
 namespace skep::coordinator {
 namespace {
 
-int told(const Invocation& invocation, const std::string& file, const std::string& cluster,
-         const std::string& words, const std::string& next) {
+int print_state_result(const Invocation& invocation, const std::string& file, const std::string& cluster,
+         const std::string& message, const std::string& next) {
   if (invocation.json) {
-    print_document(json_envelope(invocation.command, cluster, SystemClock().now().utc,
-                                 {{"file", file}, {"words", words}}));
+    print_json(json_envelope(invocation.command, cluster, SystemClock().now().utc,
+                                 {{"file", file}, {"words", message}}));
   } else {
-    print(words + "\n  next   " + next + "\n");
+    print(message + "\n  next   " + next + "\n");
   }
   return 0;
 }
 
-bool there(const std::string& path) {
-  std::error_code problem;
-  return std::filesystem::exists(path, problem);
+bool path_exists(const std::string& path) {
+  std::error_code ec;
+  return std::filesystem::exists(path, ec);
 }
 
 Result<StateFile> read_state(const std::string& file) {
-  auto text = read_file(file, kStateMax);
+  auto text = read_file(file, kMaxStateExportSize);
   if (!text) return std::move(text).error();
   if (!*text) return Error{Code::NotFound, file + ": no such file"};
   auto state = decode_state(**text);
@@ -45,41 +45,41 @@ Result<StateFile> read_state(const std::string& file) {
 }  // namespace
 
 int run_command(const Invocation& invocation, const StateExportOptions& options) {
-  auto opened = load_context(invocation);
-  if (const int* status = std::get_if<int>(&opened)) return *status;
-  const ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(opened);
+  auto loaded = load_context(invocation);
+  if (const int* status = std::get_if<int>(&loaded)) return *status;
+  const ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(loaded);
   const std::string& cluster = context.config.cluster;
   if (!has_ledger(context)) {
     return refuse(invocation, cluster, Reason::ClusterNotCreated, "there is no ledger here",
                   {"skep up"});
   }
-  if (there(options.file)) {
+  if (path_exists(options.file)) {
     return refuse(invocation, cluster, Reason::FileExists,
                   options.file + " is there already: it stays as it is");
   }
   auto ledger = open_ledger(context);
   if (!ledger) return fail(invocation, cluster, ledger.error());
-  const auto state = gather_state(context.folder, cluster, **ledger, SystemClock().now().utc);
+  const auto state = export_state(context.state_dir, cluster, **ledger, SystemClock().now().utc);
   if (!state) return fail(invocation, cluster, state.error());
   if (auto written = replace_file(options.file, encode(*state), 0600); !written) {
     return fail(invocation, cluster, written.error());
   }
-  return told(invocation, options.file, cluster,
+  return print_state_result(invocation, options.file, cluster,
               options.file + " holds the ledger of " + cluster +
                   " with its secrets and keys: whoever reads it owns the cluster",
               "skep state import FILE, beside a copy of " + context.file);
 }
 
 int run_command(const Invocation& invocation, const StateImportOptions& options) {
-  auto opened = load_context(invocation);
-  if (const int* status = std::get_if<int>(&opened)) return *status;
-  const ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(opened);
+  auto loaded = load_context(invocation);
+  if (const int* status = std::get_if<int>(&loaded)) return *status;
+  const ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(loaded);
   const std::string& cluster = context.config.cluster;
-  if (auto may = check_state_access(context); !may) return fail(invocation, cluster, may.error());
+  if (auto allowed = check_state_access(context); !allowed) return fail(invocation, cluster, allowed.error());
   if (has_ledger(context)) {
     return refuse(invocation, cluster, Reason::LedgerExists,
-                  "there is a ledger in " + context.folder + " already: nothing was changed",
-                  {"move " + context.folder + "/ledger.db* elsewhere, if it is damaged or too old",
+                  "there is a ledger in " + context.state_dir + " already: nothing was changed",
+                  {"move " + context.state_dir + "/ledger.db* elsewhere, if it is damaged or too old",
                    retry_command(invocation)});
   }
   const auto state = read_state(options.file);
@@ -89,12 +89,12 @@ int run_command(const Invocation& invocation, const StateImportOptions& options)
                   options.file + " is of cluster " + state->cluster + ", and " + context.file +
                       " of " + cluster + ": nothing was changed");
   }
-  auto taken = take_seat_to_change(invocation, context);
-  if (const int* status = std::get_if<int>(&taken)) return *status;
+  auto acquired = acquire_lock_for_change(invocation, context);
+  if (const int* status = std::get_if<int>(&acquired)) return *status;
   SystemRandom random;
-  const auto term = put_state(context.folder, *state, random);
+  const auto term = import_state(context.state_dir, *state, random);
   if (!term) return fail(invocation, cluster, term.error());
-  return told(invocation, options.file, cluster,
+  return print_state_result(invocation, options.file, cluster,
               "the ledger of " + cluster + " is here, in term " + std::to_string(*term) +
                   ": once a node has heard of it, it obeys the place it came from no more",
               "skep up");

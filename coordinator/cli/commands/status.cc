@@ -14,9 +14,9 @@ namespace skep::coordinator {
 namespace {
 
 /// What `--exit-code` asks for; without it all is well that was shown.
-int status_of(const StatusOptions& options, const View& view) {
-  const bool well = as_wanted(view) && view.verdict.severity != Severity::Critical;
-  return static_cast<int>(options.exit_code && !well ? Exit::NotAsWanted : Exit::Done);
+int status_exit_code(const StatusOptions& options, const View& view) {
+  const bool healthy = is_fully_serving(view) && view.verdict.severity != Severity::Critical;
+  return static_cast<int>(options.exit_code && !healthy ? Exit::CheckFailed : Exit::Success);
 }
 
 int watch_status(const Invocation& invocation, const StatusOptions& options,
@@ -24,13 +24,13 @@ int watch_status(const Invocation& invocation, const StatusOptions& options,
   catch_interrupts();
   Canvas canvas;
   // Who ends it before the first picture does not know that all is well.
-  int status = static_cast<int>(options.exit_code ? Exit::Interrupted : Exit::Done);
-  const bool draws = !invocation.json && stdout_is_terminal() && stderr_is_terminal();
-  const auto watched = watch(context, [&](const View& seen) {
-    const View view = cleaned(seen);
-    status = status_of(options, view);
-    if (invocation.json) return print(dump_json(status_document(view)) + "\n");
-    if (!draws) return print(status_text(view, result_style(invocation)) + "\n");
+  int status = static_cast<int>(options.exit_code ? Exit::Interrupted : Exit::Success);
+  const bool redraw = !invocation.json && stdout_is_terminal() && stderr_is_terminal();
+  const auto watched = watch_view(context, [&](const View& observed) {
+    const View view = sanitize_view(observed);
+    status = status_exit_code(options, view);
+    if (invocation.json) return print(dump_json(status_json(view)) + "\n");
+    if (!redraw) return print(status_text(view, result_style(invocation)) + "\n");
     canvas.draw(split_lines(status_text(view, result_style(invocation))));
     return true;
   });
@@ -41,19 +41,19 @@ int watch_status(const Invocation& invocation, const StatusOptions& options,
 }  // namespace
 
 int run_command(const Invocation& invocation, const StatusOptions& options) {
-  auto opened = load_context(invocation);
-  if (const int* status = std::get_if<int>(&opened)) return *status;
-  const ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(opened);
+  auto loaded = load_context(invocation);
+  if (const int* status = std::get_if<int>(&loaded)) return *status;
+  const ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(loaded);
   if (options.watch) return watch_status(invocation, options, context);
-  const auto seen = look(context);
-  if (!seen) return fail(invocation, context.config.cluster, seen.error());
-  const View view = cleaned(*seen);
+  const auto observed = read_view(context);
+  if (!observed) return fail(invocation, context.config.cluster, observed.error());
+  const View view = sanitize_view(*observed);
   if (invocation.json) {
-    print_document(status_document(view));
+    print_json(status_json(view));
   } else {
     print(status_text(view, result_style(invocation)));
   }
-  return status_of(options, view);
+  return status_exit_code(options, view);
 }
 
 }  // namespace skep::coordinator

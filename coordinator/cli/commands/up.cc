@@ -13,9 +13,9 @@
 namespace skep::coordinator {
 
 int run_command(const Invocation& invocation, const UpOptions& options) {
-  auto opened = load_context(invocation, ConfigWarnings::Show);
-  if (const int* status = std::get_if<int>(&opened)) return *status;
-  ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(opened);
+  auto loaded = load_context(invocation, ConfigWarnings::Show);
+  if (const int* status = std::get_if<int>(&loaded)) return *status;
+  ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(loaded);
   if (!invocation.yes && !stdin_is_terminal()) {
     return refuse(invocation, context.config.cluster, Reason::ConfirmationRequired,
                   "without a terminal `up` wants --yes; nothing was changed",
@@ -25,20 +25,20 @@ int run_command(const Invocation& invocation, const UpOptions& options) {
 }
 
 int bring_up(const Invocation& invocation, const UpOptions& options, ClusterContext& context) {
-  if (const auto status = end_replaced(invocation, options, context)) return *status;
-  if (const auto status = end_cancelled(invocation, context)) return *status;
-  if (context.agreed.empty()) {
-    auto agreed = agree_to_order(invocation, context, options.order);
-    if (const int* status = std::get_if<int>(&agreed)) return *status;
-    context.agreed = std::move(std::get<softlayer::Agreement>(agreed));
+  if (const auto status = resume_replacements(invocation, options, context)) return *status;
+  if (const auto status = resume_cancellation(invocation, context)) return *status;
+  if (context.approved_orders.empty()) {
+    auto approved = approve_orders(invocation, context, options.order);
+    if (const int* status = std::get_if<int>(&approved)) return *status;
+    context.approved_orders = std::move(std::get<softlayer::OrderApproval>(approved));
   }
-  const auto ended =
-      change(invocation, context,
-             Request{.aim = Aim::Up, .until = options.until, .lose_after = options.lose_after});
-  if (const int* status = std::get_if<int>(&ended)) return *status;
-  const Changed& changed = std::get<Changed>(ended);
-  close_replaced(context, changed.view);
-  return told_up(invocation, changed);
+  const auto result =
+      run_change(invocation, context,
+             Request{.kind = OperationKind::Up, .until = options.until, .lose_after = options.lose_after});
+  if (const int* status = std::get_if<int>(&result)) return *status;
+  const ChangeResult& changed = std::get<ChangeResult>(result);
+  finish_replacements(context, changed.view);
+  return print_up_result(invocation, changed);
 }
 
 }  // namespace skep::coordinator

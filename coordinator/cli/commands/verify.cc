@@ -20,100 +20,100 @@
 namespace skep::coordinator {
 namespace {
 
-using verify::Seen;
+using verify::Observation;
 
 /// One node with what is known of it and where it is.
-struct Subject {
-  Seen seen;
+struct VerifyTarget {
+  Observation observation;
   std::optional<Machine> machine;
 };
 
-using Subjects = std::vector<Subject>;
+using VerifyTargets = std::vector<VerifyTarget>;
 
 /// All at once, each with a thread and a slot of its own.
-void on_each(Subjects& all, const std::function<void(Subject&)>& look) {
+void for_each_reachable(VerifyTargets& targets, const std::function<void(VerifyTarget&)>& action) {
   std::vector<std::jthread> threads;
-  for (Subject& one : all) {
-    if (one.machine && one.seen.trouble.empty()) threads.emplace_back([&] { look(one); });
+  for (VerifyTarget& target : targets) {
+    if (target.machine && target.observation.error.empty()) threads.emplace_back([&] { action(target); });
   }
 }
 
-Subjects subjects(const ClusterContext& context, std::vector<Machine> machines) {
-  Subjects all;
+VerifyTargets make_verify_targets(const ClusterContext& context, std::vector<Machine> machines) {
+  VerifyTargets targets;
   for (const NodeConfig& node : context.config.nodes) {
-    Subject one;
-    one.seen.node = node.name;
+    VerifyTarget target;
+    target.observation.node = node.name;
     const auto found = std::ranges::find(machines, node.name, &Machine::node);
     if (found == machines.end() || !found->running) {
-      one.seen.trouble = found == machines.end() ? "does not exist" : "is off";
+      target.observation.error = found == machines.end() ? "does not exist" : "is off";
     } else {
-      one.seen.address = found->private_address;
-      one.machine = *found;
+      target.observation.address = found->private_address;
+      target.machine = *found;
     }
-    all.push_back(std::move(one));
+    targets.push_back(std::move(target));
   }
-  return all;
+  return targets;
 }
 
 /// Its answer; "" where there was none, which the judge tells.
-std::string ask(const ClusterContext& context, const Subject& one, const std::string& script) {
-  const auto ended = run_script(context, *one.machine, script);
-  return ended ? ended->out : "";
+std::string script_output(const ClusterContext& context, const VerifyTarget& target, const std::string& script) {
+  const auto result = run_script(context, *target.machine, script);
+  return result ? result->out : "";
 }
 
-void look_at(const ClusterContext& context, Subject& one) {
+void observe_node(const ClusterContext& context, VerifyTarget& target) {
   std::optional<Duration> ahead;
   const auto on_line = [&](std::string_view line) {
-    const auto now = verify::clock_ahead(line, SystemClock().now().utc);
+    const auto now = verify::clock_offset(line, SystemClock().now().utc);
     // A line is late by what its way took: the least late one is nearest to the truth.
     if (now) ahead = std::max(ahead.value_or(*now), *now);
   };
-  const auto ended = run_script(context, *one.machine,
-                                verify::look_script(context.config, one.seen.node), on_line);
-  if (!ended) {
-    one.seen.trouble = one_line(ended.error());
+  const auto result = run_script(context, *target.machine,
+                                verify::observe_script(context.config, target.observation.node), on_line);
+  if (!result) {
+    target.observation.error = one_line(result.error());
     return;
   }
-  one.seen.clock_ahead = ahead;
-  one.seen.parts = verify::read_parts(ended->out);
-  if (one.seen.parts.empty()) {
-    one.seen.trouble = ended->err.empty() ? "no answer" : ended->err;
+  target.observation.clock_offset = ahead;
+  target.observation.sections = verify::parse_sections(result->out);
+  if (target.observation.sections.empty()) {
+    target.observation.error = result->err.empty() ? "no answer" : result->err;
   }
 }
 
-void write_and_count(const ClusterContext& context, Subjects& all, const std::string& run) {
-  const auto first = std::ranges::find_if(all, [](const Subject& one) {
-    return one.machine && one.seen.status("wsrep_ready") == "ON";
+void test_replication(const ClusterContext& context, VerifyTargets& targets, const std::string& run_id) {
+  const auto first = std::ranges::find_if(targets, [](const VerifyTarget& target) {
+    return target.machine && target.observation.status("wsrep_ready") == "ON";
   });
-  if (first == all.end()) return;
-  ask(context, *first, verify::create_script(first->seen.node, run));
-  on_each(all, [&](Subject& one) { ask(context, one, verify::insert_script(one.seen.node, run)); });
-  on_each(all, [&](Subject& one) {
+  if (first == targets.end()) return;
+  script_output(context, *first, verify::create_script(first->observation.node, run_id));
+  for_each_reachable(targets, [&](VerifyTarget& target) { script_output(context, target, verify::insert_script(target.observation.node, run_id)); });
+  for_each_reachable(targets, [&](VerifyTarget& target) {
     std::vector<std::string> probes;
-    for (const Subject& peer : all) {
-      const std::string probe = peer.seen.node == one.seen.node ? "" : peer.seen.probe();
+    for (const VerifyTarget& peer : targets) {
+      const std::string probe = peer.observation.node == target.observation.node ? "" : peer.observation.probe_address();
       if (!probe.empty()) probes.push_back(probe);
     }
-    const auto parts =
-        verify::read_parts(ask(context, one, verify::count_script(one.seen.node, run, probes)));
+    const auto sections =
+        verify::parse_sections(script_output(context, target, verify::count_script(target.observation.node, run_id, probes)));
     // Neither is read by another thread: each looks only at its peers' probes.
-    if (const auto rows = parts.find("rows"); rows != parts.end()) one.seen.rows = rows->second;
-    if (const auto pairs = parts.find("pairs"); pairs != parts.end()) {
-      one.seen.pairs = verify::read_pairs(pairs->second);
+    if (const auto rows = sections.find("rows"); rows != sections.end()) target.observation.rows = rows->second;
+    if (const auto peer_latencies = sections.find("pairs"); peer_latencies != sections.end()) {
+      target.observation.peer_latencies = verify::parse_peer_latencies(peer_latencies->second);
     }
   });
-  ask(context, *first, verify::drop_script(first->seen.node, run));
+  script_output(context, *first, verify::drop_script(first->observation.node, run_id));
 }
 
 /// Empty where there is something to verify.
-Result<std::string> nothing_to_verify(const ClusterContext& context) {
+Result<std::string> describe_unverifiable(const ClusterContext& context) {
   const auto ledger = open_ledger_or_empty(context);
   if (!ledger) return ledger.error();
-  const Record record = read_record(**ledger);
+  const ClusterState state = read_cluster_state(**ledger);
   const std::string& cluster = context.config.cluster;
-  if (down_done(record)) return cluster + " is down: its layers are off by `skep down`";
+  if (is_down_complete(state)) return cluster + " is down: its layers are off by `skep down`";
   const bool enrolled = std::ranges::any_of(context.config.nodes, [&](const NodeConfig& node) {
-    return record.has(fact::kAgentKey.of(node.name));
+    return state.has(fact::kAgentKey.of(node.name));
   });
   return enrolled ? "" : cluster + " was never brought up: no node has an agent of its ledger";
 }
@@ -121,35 +121,35 @@ Result<std::string> nothing_to_verify(const ClusterContext& context) {
 }  // namespace
 
 int run_command(const Invocation& invocation, const VerifyOptions& /*options*/) {
-  auto opened = load_context(invocation);
-  if (const int* status = std::get_if<int>(&opened)) return *status;
-  const ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(opened);
-  const auto nothing = nothing_to_verify(context);
-  if (!nothing) return fail(invocation, context.config.cluster, nothing.error());
-  if (!nothing->empty()) {
-    return fail(invocation, context.config.cluster, Exit::NotAsWanted, *nothing, {"skep up"});
+  auto loaded = load_context(invocation);
+  if (const int* status = std::get_if<int>(&loaded)) return *status;
+  const ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(loaded);
+  const auto obstacle = describe_unverifiable(context);
+  if (!obstacle) return fail(invocation, context.config.cluster, obstacle.error());
+  if (!obstacle->empty()) {
+    return fail(invocation, context.config.cluster, Exit::CheckFailed, *obstacle, {"skep up"});
   }
-  const Now began = SystemClock().now();
+  const Now started = SystemClock().now();
   auto machines = find_machines(context);
   if (!machines) return fail(invocation, context.config.cluster, machines.error());
-  Subjects all = subjects(context, std::move(*machines));
-  on_each(all, [&](Subject& one) { look_at(context, one); });
+  VerifyTargets targets = make_verify_targets(context, std::move(*machines));
+  for_each_reachable(targets, [&](VerifyTarget& target) { observe_node(context, target); });
   SystemRandom random;
-  write_and_count(context, all, std::to_string(random.next()));
+  test_replication(context, targets, std::to_string(random.next()));
 
-  std::vector<Seen> seen;
-  for (Subject& one : all) seen.push_back(std::move(one.seen));
+  std::vector<Observation> observations;
+  for (VerifyTarget& target : targets) observations.push_back(std::move(target.observation));
   const Now now = SystemClock().now();
   const Verification result{.cluster = context.config.cluster,
                             .at = now.utc,
-                            .took = now.tick - began.tick,
-                            .lines = verify::judge(context.config, seen)};
+                            .duration = now.tick - started.tick,
+                            .checks = verify::run_checks(context.config, observations)};
   if (invocation.json) {
-    print_document(verify_document(result));
+    print_json(verify_json(result));
   } else {
     print(verify_text(result, result_style(invocation)));
   }
-  return static_cast<int>(result.passed() ? Exit::Done : Exit::NotAsWanted);
+  return static_cast<int>(result.passed() ? Exit::Success : Exit::CheckFailed);
 }
 
 }  // namespace skep::coordinator

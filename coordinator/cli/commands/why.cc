@@ -14,38 +14,38 @@
 namespace skep::coordinator {
 
 int run_command(const Invocation& invocation, const WhyOptions& options) {
-  auto opened = load_context(invocation);
-  if (const int* status = std::get_if<int>(&opened)) return *status;
-  const ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(opened);
+  auto loaded = load_context(invocation);
+  if (const int* status = std::get_if<int>(&loaded)) return *status;
+  const ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(loaded);
   if (const auto known = context.node(options.node); !known) {
     return fail(invocation, context.config.cluster, known.error());
   }
-  const auto seen = look(context);
-  if (!seen) return fail(invocation, context.config.cluster, seen.error());
-  View view = cleaned(*seen);
+  const auto observed = read_view(context);
+  if (!observed) return fail(invocation, context.config.cluster, observed.error());
+  View view = sanitize_view(*observed);
   const auto node = std::ranges::find(view.nodes, NodeId(options.node), &NodeView::name);
   if (node == view.nodes.end()) {
-    return fail(invocation, view.cluster, Exit::NotDone,
+    return fail(invocation, view.cluster, Exit::Failed,
                 options.node + " is not in the cluster that the running command sees");
   }
   // A look asks a host nothing over ssh: what `up` was told there is in the events.
   constexpr std::size_t kLastEvents = 3;
-  if (!node->seen) {
-    const auto events = look_at_events(context, node->name, kLastEvents);
-    const std::string refusal = events ? last_refusal(*events) : "";
-    if (!refusal.empty()) node->why.explanation.evidence.push_back(clean(refusal));
+  if (!node->last_seen) {
+    const auto events = read_events(context, node->name, kLastEvents);
+    const std::string refusal = events ? describe_last_ssh_error(*events) : "";
+    if (!refusal.empty()) node->why.explanation.evidence.push_back(sanitize(refusal));
   }
-  if (node->beside == Beside::Lost) {
+  if (node->condition == NodeCondition::Lost) {
     // Last: what is only off comes back by the others, with its rows.
-    const auto held = held_back(view, node->name, false);
-    if (!held) node->why.explanation.fix.push_back(replace_offer(node->name));
-    if (held && held->lose_after) {
+    const auto blocker = check_removal(view, node->name, false);
+    if (!blocker) node->why.explanation.fix.push_back(replace_suggestion(node->name));
+    if (blocker && blocker->lose_after) {
       node->why.explanation.fix.push_back("skep replace " + options.node + " --lose-after " +
-                                          std::to_string(*held->lose_after));
+                                          std::to_string(*blocker->lose_after));
     }
   }
   if (invocation.json) {
-    print_document(why_document(view, *node));
+    print_json(why_json(view, *node));
   } else {
     print(why_text(*node, result_style(invocation)));
   }

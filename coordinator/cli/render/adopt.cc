@@ -7,21 +7,21 @@ namespace {
 
 using AdoptRow = std::array<std::string, 6>;
 
-AdoptRow row_of(const Bequest& one) {
-  const protocol::Kept& kept = one.kept;
-  if (kept.cluster.empty()) return {one.node.value, "of no cluster yet", "", "", "", ""};
+AdoptRow row_of(const NodeSnapshot& one) {
+  const protocol::PersistentState& saved = one.state;
+  if (saved.cluster.empty()) return {one.node.value, "of no cluster yet", "", "", "", ""};
   return {one.node.value,
-          clean(kept.cluster.value),
-          std::to_string(kept.term),
-          std::to_string(kept.epoch),
-          kept.state_uuid.empty() ? "none yet" : short_uuid(clean(kept.state_uuid)),
-          kept.highest_seqno < 0 ? "none yet" : std::to_string(kept.highest_seqno)};
+          sanitize(saved.cluster.value),
+          std::to_string(saved.term),
+          std::to_string(saved.epoch),
+          saved.state_uuid.empty() ? "none yet" : short_uuid(sanitize(saved.state_uuid)),
+          saved.highest_seqno < 0 ? "none yet" : std::to_string(saved.highest_seqno)};
 }
 
-std::string adopt_block(const std::string& head, const std::string& words, const Style& style) {
+std::string adopt_block(const std::string& head, const std::string& message, const Style& style) {
   std::string text;
   const std::string indent(head.size(), ' ');
-  for (const std::string& line : wrap(words, style.width - head.size())) {
+  for (const std::string& line : wrap(message, style.width - head.size())) {
     text += (text.empty() ? head : indent) + line + "\n";
   }
   return text;
@@ -29,10 +29,10 @@ std::string adopt_block(const std::string& head, const std::string& words, const
 
 }  // namespace
 
-std::string adopt_text(const std::string& cluster, const std::vector<Bequest>& bequests,
-                       const std::vector<NodeId>& left, const Style& style) {
+std::string adopt_text(const std::string& cluster, const std::vector<NodeSnapshot>& snapshots,
+                       const std::vector<NodeId>& unlisted, const Style& style) {
   std::vector<AdoptRow> rows{{"NODE", "CLUSTER", "TERM", "EPOCH", "STATE UUID", "POSITION"}};
-  for (const Bequest& one : bequests) rows.push_back(row_of(one));
+  for (const NodeSnapshot& one : snapshots) rows.push_back(row_of(one));
   std::array<std::size_t, 6> widths{};
   for (const AdoptRow& row : rows) {
     for (std::size_t i = 0; i < row.size(); ++i) {
@@ -52,7 +52,7 @@ std::string adopt_text(const std::string& cluster, const std::vector<Bequest>& b
                       "one node after the other is restarted with a new certificate while the "
                       "others serve, and root gets a new password",
                       style);
-  for (const NodeId& node : left) {
+  for (const NodeId& node : unlisted) {
     text += adopt_block("  left   ",
                         node.value +
                             " belongs to it and is not in the YAML: it stays as it is, and "

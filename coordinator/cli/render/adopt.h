@@ -10,7 +10,7 @@
 
 namespace skep::coordinator {
 
-std::string adopt_text(const std::string& cluster, const std::vector<Bequest>& bequests,
-                       const std::vector<NodeId>& left, const Style& style);
+std::string adopt_text(const std::string& cluster, const std::vector<NodeSnapshot>& snapshots,
+                       const std::vector<NodeId>& unlisted, const Style& style);
 
 }  // namespace skep::coordinator

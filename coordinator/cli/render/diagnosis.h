@@ -20,13 +20,13 @@ struct Diagnosis {
   std::string agent_version;  // of the agents that it installs
   std::optional<View> view;
   std::vector<LedgerEvent> events;
-  std::map<NodeId, std::vector<std::string>> agents;  // the last lines of each one's log
+  std::map<NodeId, std::vector<std::string>> agent_logs;  // the last lines of each one's log
   std::vector<std::string> missing;                   // what could not be looked at, and why
 };
 
-Json diagnosis_document(const Diagnosis& all);
+Json diagnosis_json(const Diagnosis& diagnosis);
 
 /// Without these, wherever one stands in it, and without what clients sent to the database.
-std::string redacted(std::string json, const std::vector<Secret>& secrets);
+std::string redact(std::string json, const std::vector<Secret>& secrets);
 
 }  // namespace skep::coordinator

@@ -15,20 +15,20 @@ std::string counted_guests(std::size_t number) {
   return plural(number, "guest");
 }
 
-std::string seen_in(const GuestLine& one) {
-  if (!one.not_looked.empty()) return "nobody could look into it: " + clean(one.not_looked);
-  if (one.tenants.empty()) return "no agent, no claimed disk, no database";
-  return clean(join(one.tenants, ", "));
+std::string describe_usage(const GuestRow& guest) {
+  if (!guest.inspection_error.empty()) return "nobody could look into it: " + sanitize(guest.inspection_error);
+  if (guest.usage.empty()) return "no agent, no claimed disk, no database";
+  return sanitize(join(guest.usage, ", "));
 }
 
-std::string meaning_of(const GuestLine& one) {
-  if (!one.not_looked.empty()) return "it may be the live cluster: not offered";
-  if (one.tenants.empty()) return "an orphan: billed, and for nothing";
+std::string describe_guest_status(const GuestRow& guest) {
+  if (!guest.inspection_error.empty()) return "it may be the live cluster: not offered";
+  if (guest.usage.empty()) return "an orphan: billed, and for nothing";
   return "the live cluster, and no orphan: never cancelled here";
 }
 
-Json document_of(const GuestLine& one) {
-  return Json{{"node", one.node.value}, {"guest", one.id}};
+Json guest_json(const GuestRow& guest) {
+  return Json{{"node", guest.node.value}, {"guest", guest.id}};
 }
 
 }  // namespace
@@ -38,24 +38,24 @@ std::string order_question(const std::vector<PlanLine>& lines, const Style& styl
          "\nThese guests are billed from their order until `skep cancel`.";
 }
 
-std::string cancel_sentence(const std::string& cluster, const std::vector<GuestLine>& guests) {
+std::string cancel_phrase(const std::string& cluster, const std::vector<GuestRow>& guests) {
   std::string text = "cancel";
-  for (const GuestLine& one : guests) text += " " + std::to_string(one.id);
+  for (const GuestRow& guest : guests) text += " " + std::to_string(guest.id);
   return text + " of " + cluster;
 }
 
-std::string cancel_question(const std::vector<GuestLine>& guests) {
+std::string cancel_question(const std::vector<GuestRow>& guests) {
   std::string text;
-  for (const GuestLine& one : guests) {
-    text += "  " + one.node.value + "  " +
-            (one.gone ? "guest " + std::to_string(one.id) + ", gone already: forgotten"
-                      : clean(one.guest)) +
+  for (const GuestRow& guest : guests) {
+    text += "  " + guest.node.value + "  " +
+            (guest.gone ? "guest " + std::to_string(guest.id) + ", gone already: forgotten"
+                      : sanitize(guest.description)) +
             "\n";
   }
   return text + "\nThey end at once, with every row on them.";
 }
 
-std::string cancelled_words(std::size_t guests) {
+std::string describe_cancelled(std::size_t guests) {
   return counted_guests(guests) + (guests == 1 ? " is" : " are") + " cancelled and billed no more";
 }
 
@@ -65,61 +65,61 @@ std::string settle_question(const std::string& node) {
          node + " was not bought\nor\n  " + node + " is guest NUMBER\n> ";
 }
 
-std::vector<std::string> orphans_next(const std::vector<GuestLine>& guests, bool ledger) {
-  std::vector<std::string> next;
-  if (!std::ranges::all_of(guests, &GuestLine::orphan)) {
-    next.emplace_back(ledger ? "skep adopt   (where this ledger is an older one: set aside "
+std::vector<std::string> orphans_next_steps(const std::vector<GuestRow>& guests, bool has_ledger) {
+  std::vector<std::string> fix;
+  if (!std::ranges::all_of(guests, &GuestRow::is_orphan)) {
+    fix.emplace_back(has_ledger ? "skep adopt   (where this ledger is an older one: set aside "
                                ".skep/ledger.db* first)"
                              : "skep adopt   (takes the live cluster over)");
   }
-  if (std::ranges::any_of(guests, &GuestLine::orphan)) next.emplace_back("skep orphans --cancel");
-  return next;
+  if (std::ranges::any_of(guests, &GuestRow::is_orphan)) fix.emplace_back("skep orphans --cancel");
+  return fix;
 }
 
-std::string orphans_text(const std::string& cluster, const std::vector<GuestLine>& guests,
-                         bool ledger) {
+std::string orphans_text(const std::string& cluster, const std::vector<GuestRow>& guests,
+                         bool has_ledger) {
   std::string text = cluster + "  " + counted_guests(guests.size()) +
                      (guests.size() == 1 ? " bears its mark and is" : " bear its mark and are") +
                      " in no ledger\n";
-  for (const GuestLine& one : guests) {
-    const std::string head = "  " + one.node.value + "  ";
+  for (const GuestRow& guest : guests) {
+    const std::string head = "  " + guest.node.value + "  ";
     const std::string indent(head.size(), ' ');
-    text += "\n" + head + clean(one.guest) + "\n" + indent + "seen   " + seen_in(one) + "\n" +
-            indent + "means  " + meaning_of(one) + "\n";
+    text += "\n" + head + sanitize(guest.description) + "\n" + indent + "seen   " + describe_usage(guest) + "\n" +
+            indent + "means  " + describe_guest_status(guest) + "\n";
   }
   text += "\nNothing was changed.\n";
   std::string head = "next   ";
-  for (const std::string& one : orphans_next(guests, ledger)) {
-    text += head + one + "\n";
+  for (const std::string& guest : orphans_next_steps(guests, has_ledger)) {
+    text += head + guest + "\n";
     head = "       ";
   }
   return text;
 }
 
-Json guests_document(const std::string& command, const std::string& cluster, Utc at,
-                     const std::vector<GuestLine>& guests, const std::string& words) {
+Json guests_json(const std::string& command, const std::string& cluster, Utc at,
+                     const std::vector<GuestRow>& guests, const std::string& message) {
   Json list = Json::array();
-  for (const GuestLine& one : guests) list.push_back(document_of(one));
+  for (const GuestRow& guest : guests) list.push_back(guest_json(guest));
   Json document = json_envelope(command, cluster, at);
   document["guests"] = std::move(list);
-  document["words"] = words;
+  document["words"] = message;
   return document;
 }
 
-Json orphans_document(const std::string& cluster, Utc at, const std::vector<GuestLine>& guests,
-                      const std::string& words) {
+Json orphans_json(const std::string& cluster, Utc at, const std::vector<GuestRow>& guests,
+                      const std::string& message) {
   Json list = Json::array();
-  for (const GuestLine& one : guests) {
-    Json guest = document_of(one);
-    guest["orphan"] = one.orphan();
-    guest["tenants"] = one.tenants;
-    guest["seen"] = seen_in(one);
-    guest["means"] = meaning_of(one);
+  for (const GuestRow& row : guests) {
+    Json guest = guest_json(row);
+    guest["orphan"] = row.is_orphan();
+    guest["tenants"] = row.usage;
+    guest["seen"] = describe_usage(row);
+    guest["means"] = describe_guest_status(row);
     list.push_back(std::move(guest));
   }
   Json document = json_envelope("orphans", cluster, at);
   document["guests"] = std::move(list);
-  document["words"] = words;
+  document["words"] = message;
   return document;
 }
 

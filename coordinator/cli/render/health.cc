@@ -11,57 +11,57 @@ namespace {
 
 constexpr Duration kJustBegun{1'000};
 
-Colour colour_of(Severity severity) {
-  if (severity == Severity::Critical) return Colour::Bad;
-  return severity == Severity::Warning ? Colour::Waits : Colour::Good;
+Color severity_color(Severity severity) {
+  if (severity == Severity::Critical) return Color::Bad;
+  return severity == Severity::Warning ? Color::Warning : Color::Good;
 }
 
 }  // namespace
 
-std::string remark_words(const Remark& remark) {
-  std::string text(to_string(remark.severity));
-  if (remark.lasts >= kJustBegun) text += " for " + long_age(remark.lasts);
-  return text + ": " + remark.words;
+std::string describe_condition(const ActiveCondition& condition) {
+  std::string text(to_string(condition.severity));
+  if (condition.duration >= kJustBegun) text += " for " + long_age(condition.duration);
+  return text + ": " + condition.message;
 }
 
-std::string remarks_text(const View& view, const Style& style) {
+std::string conditions_text(const View& view, const Style& style) {
   std::size_t width = view.cluster.size();
   for (const NodeView& node : view.nodes) width = std::max(width, node.name.value.size());
   std::string text;
-  const auto add = [&](const std::string& who, const Remark& remark) {
+  const auto add = [&](const std::string& who, const ActiveCondition& condition) {
     const std::string head = "  " + pad(who, width) + "  ";
-    const std::size_t room = std::max<std::size_t>(style.width, 40) - head.size();
+    const std::size_t available = std::max<std::size_t>(style.width, 40) - head.size();
     std::string lead = head;
-    for (const std::string& piece : wrap(remark_words(remark), room)) {
-      text += lead + paint(style, colour_of(remark.severity), piece) + "\n";
+    for (const std::string& piece : wrap(describe_condition(condition), available)) {
+      text += lead + paint(style, severity_color(condition.severity), piece) + "\n";
       lead = std::string(head.size(), ' ');
     }
   };
   for (const NodeView& node : view.nodes) {
-    for (const Remark& remark : node.verdict.remarks) add(node.name.value, remark);
+    for (const ActiveCondition& condition : node.verdict.conditions) add(node.name.value, condition);
   }
-  for (const Remark& remark : view.verdict.remarks) {
-    if (remark.node.empty()) add(view.cluster, remark);
+  for (const ActiveCondition& condition : view.verdict.conditions) {
+    if (condition.node.empty()) add(view.cluster, condition);
   }
   return text.empty() ? text : "\n" + text;
 }
 
-Json verdict_document(const Verdict& verdict) {
-  Json remarks = Json::array();
-  for (const Remark& remark : verdict.remarks) {
-    remarks.push_back({{"node", remark.node.value},
-                       {"severity", to_string(remark.severity)},
-                       {"reason", to_string(remark.reason)},
-                       {"subject", remark.subject},
-                       {"message", remark.words},
-                       {"duration_s", to_seconds(remark.lasts)}});
+Json verdict_json(const Verdict& verdict) {
+  Json conditions = Json::array();
+  for (const ActiveCondition& condition : verdict.conditions) {
+    conditions.push_back({{"node", condition.node.value},
+                       {"severity", to_string(condition.severity)},
+                       {"reason", to_string(condition.reason)},
+                       {"subject", condition.subject},
+                       {"message", condition.message},
+                       {"duration_s", to_seconds(condition.duration)}});
   }
   return {{"severity", to_string(verdict.severity)},
           {"reason", to_string(verdict.reason)},
-          {"message", verdict.words},
-          {"duration_s", to_seconds(verdict.lasts)},
+          {"message", verdict.message},
+          {"duration_s", to_seconds(verdict.duration)},
           {"age_s", to_seconds(verdict.age)},
-          {"conditions", std::move(remarks)}};
+          {"conditions", std::move(conditions)}};
 }
 
 }  // namespace skep::coordinator

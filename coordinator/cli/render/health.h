@@ -12,12 +12,12 @@
 namespace skep::coordinator {
 
 /// "critical for 3 min 20 s: its component is non-Primary"; without a time what has just begun.
-std::string remark_words(const Remark& remark);
+std::string describe_condition(const ActiveCondition& condition);
 
 /// Below the table of `status`: what is found on each node, then of the cluster; empty: all is
 /// well.
-std::string remarks_text(const View& view, const Style& style);
+std::string conditions_text(const View& view, const Style& style);
 
-Json verdict_document(const Verdict& verdict);
+Json verdict_json(const Verdict& verdict);
 
 }  // namespace skep::coordinator

@@ -27,8 +27,8 @@ std::string aligned(const std::vector<std::vector<std::string>>& rows) {
   return text;
 }
 
-std::string day_and_time(Utc at) {
-  std::string text = rfc3339(at);
+std::string date_and_time(Utc at) {
+  std::string text = format_rfc3339(at);
   text[10] = ' ';
   return text.substr(0, 19);
 }
@@ -39,15 +39,15 @@ std::string events_text(const std::vector<LedgerEvent>& events) {
   if (events.empty()) return "no events yet\n";
   std::vector<std::vector<std::string>> rows;
   for (const LedgerEvent& event : events) {
-    const std::string took = event.took.count() > 0 ? " (" + tenths(event.took) + ")" : "";
-    rows.push_back({day_and_time(event.at), event.node.empty() ? "-" : clean(event.node.value),
-                    event.room.empty() ? "-" : clean(event.room),
-                    std::string(protocol::to_string(event.kind)), clean(event.words) + took});
+    const std::string duration = event.duration.count() > 0 ? " (" + format_tenths(event.duration) + ")" : "";
+    rows.push_back({date_and_time(event.at), event.node.empty() ? "-" : sanitize(event.node.value),
+                    event.reconciler.empty() ? "-" : sanitize(event.reconciler),
+                    std::string(protocol::to_string(event.kind)), sanitize(event.message) + duration});
   }
   return aligned(rows);
 }
 
-Json events_document(const std::string& cluster, Utc at, const std::vector<LedgerEvent>& events) {
+Json events_json(const std::string& cluster, Utc at, const std::vector<LedgerEvent>& events) {
   return json_envelope("events", cluster, at, {{"events", encode_events(events)}});
 }
 
@@ -58,12 +58,12 @@ std::string machines_text(const std::vector<Machine>& machines) {
     rows.push_back(
         {machine.node.value, machine.kind, machine.running ? "on" : "off", machine.private_address,
          machine.ssh_user + "@" + machine.ssh_address + ":" + std::to_string(machine.ssh_port),
-         clean(machine.words)});
+         sanitize(machine.message)});
   }
   return aligned(rows);
 }
 
-Json machines_document(const std::string& cluster, Utc at, const Ground& ground,
+Json machines_json(const std::string& cluster, Utc at, const ProviderEnvironment& environment,
                        const std::vector<Machine>& machines) {
   Json list = Json::array();
   for (const Machine& machine : machines) {
@@ -74,11 +74,11 @@ Json machines_document(const std::string& cluster, Utc at, const Ground& ground,
                     {"ssh_address", machine.ssh_address},
                     {"ssh_port", static_cast<std::uint32_t>(machine.ssh_port)},
                     {"ssh_user", machine.ssh_user},
-                    {"words", machine.words}});
+                    {"words", machine.message}});
   }
   Json document = json_envelope("local list", cluster, at);
-  document["subnet"] = ground.private_subnet;
-  document["registry"] = ground.registry;
+  document["subnet"] = environment.private_subnet;
+  document["registry"] = environment.registry;
   document["machines"] = std::move(list);
   return document;
 }

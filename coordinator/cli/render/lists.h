@@ -13,10 +13,10 @@
 namespace skep::coordinator {
 
 std::string events_text(const std::vector<LedgerEvent>& events);
-Json events_document(const std::string& cluster, Utc at, const std::vector<LedgerEvent>& events);
+Json events_json(const std::string& cluster, Utc at, const std::vector<LedgerEvent>& events);
 
 std::string machines_text(const std::vector<Machine>& machines);
-Json machines_document(const std::string& cluster, Utc at, const Ground& ground,
+Json machines_json(const std::string& cluster, Utc at, const ProviderEnvironment& environment,
                        const std::vector<Machine>& machines);
 
 }  // namespace skep::coordinator

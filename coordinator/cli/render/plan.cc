@@ -40,29 +40,29 @@ std::string_view action_label(PlanAction action) {
 
 }  // namespace
 
-bool plan_changes(const View& view) {
+bool plan_has_changes(const View& view) {
   return std::ranges::any_of(view.plan,
-                             [](const PlanLine& line) { return line.verb != PlanAction::Keep; });
+                             [](const PlanLine& line) { return line.action != PlanAction::Keep; });
 }
 
 Exit plan_exit(const View& view, bool settings_compared) {
-  if (plan_changes(view)) return Exit::NotAsWanted;
-  return settings_compared ? Exit::Done : Exit::Refused;
+  if (plan_has_changes(view)) return Exit::CheckFailed;
+  return settings_compared ? Exit::Success : Exit::Refused;
 }
 
 std::string plan_lines_text(const std::vector<PlanLine>& lines, const Style& style) {
   std::string text;
   const std::string indent(2 + kVerb, ' ');
-  const std::size_t room = std::max<std::size_t>(style.width, 40) - indent.size();
+  const std::size_t width = std::max<std::size_t>(style.width, 40) - indent.size();
   for (const PlanLine& line : lines) {
-    std::string head = pad("  " + std::string(action_label(line.verb)), indent.size());
-    const std::string what = line.what + (line.disruptive ? "   quiet: no" : "");
-    for (const std::string& piece : wrap(what, room)) {
+    std::string head = pad("  " + std::string(action_label(line.action)), indent.size());
+    const std::string what = line.target + (line.disruptive ? "   quiet: no" : "");
+    for (const std::string& piece : wrap(what, width)) {
       text += head + piece + "\n";
       head = indent;
     }
-    if (line.because.empty()) continue;
-    for (const std::string& piece : wrap("because " + line.because, room)) {
+    if (line.detail.empty()) continue;
+    for (const std::string& piece : wrap("because " + line.detail, width)) {
       text += indent + piece + "\n";
     }
   }
@@ -73,21 +73,21 @@ std::string plan_text(const View& view, const Style& style) {
   std::string text = view.cluster + "  " + plural(view.nodes.size(), "node") + ", provider " +
                      view.provider + "\n\n" + plan_lines_text(view.plan, style);
   if (view.plan.empty()) text += "  keep    nothing that would be changed\n";
-  return text + "\nNothing was changed." + (plan_changes(view) ? " `skep up` does this." : "") +
+  return text + "\nNothing was changed." + (plan_has_changes(view) ? " `skep up` does this." : "") +
          "\n";
 }
 
-Json plan_document(const View& view) {
+Json plan_json(const View& view) {
   Json lines = Json::array();
   for (const PlanLine& line : view.plan) {
-    lines.push_back({{"verb", to_string(line.verb)},
-                     {"what", line.what},
-                     {"because", line.because},
+    lines.push_back({{"verb", to_string(line.action)},
+                     {"what", line.target},
+                     {"because", line.detail},
                      {"disruptive", line.disruptive}});
   }
   Json document = json_envelope("plan", view.cluster, view.at);
   document["provider"] = view.provider;
-  document["changes"] = plan_changes(view);
+  document["changes"] = plan_has_changes(view);
   document["plan"] = std::move(lines);
   return document;
 }

@@ -5,7 +5,7 @@
 #include <nlohmann/json.hpp>
 
 #include "common/json.h"
-#include "coordinator/cli/render/node_document.h"
+#include "coordinator/cli/render/node_json.h"
 #include "coordinator/config/config.h"
 #include "coordinator/model/json_output.h"
 #include "coordinator/model/servers.h"
@@ -46,66 +46,66 @@ bool is_missing(const std::vector<NodeId>& missing, const NodeView& node) {
 }
 
 bool is_candidate(const View& view, const std::vector<NodeId>& missing, const NodeView& node) {
-  return !is_missing(missing, node) && node.beside != Beside::Lost && node.stands_at.seqno >= 0 &&
-         node.stands_at.uuid == view.state_uuid;
+  return !is_missing(missing, node) && node.condition != NodeCondition::Lost && node.position.seqno >= 0 &&
+         node.position.uuid == view.state_uuid;
 }
 
 /// The highest that is known; -1: none is.
-std::int64_t best_of(const View& view, const std::vector<NodeId>& missing) {
+std::int64_t best_candidate_seqno(const View& view, const std::vector<NodeId>& missing) {
   std::int64_t best = -1;
   for (const NodeView& node : view.nodes) {
-    if (is_candidate(view, missing, node)) best = std::max(best, node.stands_at.seqno);
+    if (is_candidate(view, missing, node)) best = std::max(best, node.position.seqno);
   }
   return best;
 }
 
 /// All who stand highest ended in a schema change (plan/parting.h).
-bool goes_on_unsure(const View& view, const std::vector<NodeId>& missing) {
-  return std::ranges::none_of(view.nodes, [&, best = best_of(view, missing)](const NodeView& node) {
-    return is_candidate(view, missing, node) && node.stands_at.seqno == best &&
-           node.stands_at.source != PositionSource::InSchemaChange;
+bool is_schema_change_uncertain(const View& view, const std::vector<NodeId>& missing) {
+  return std::ranges::none_of(view.nodes, [&, best = best_candidate_seqno(view, missing)](const NodeView& node) {
+    return is_candidate(view, missing, node) && node.position.seqno == best &&
+           node.position.source != PositionSource::InSchemaChange;
   });
 }
 
-std::string verdict(const View& view, const std::vector<NodeId>& missing, const NodeView& node) {
-  const StandsAt& at = node.stands_at;
-  const std::int64_t best = best_of(view, missing);
+std::string describe_recovery_action(const View& view, const std::vector<NodeId>& missing, const NodeView& node) {
+  const PositionView& position = node.position;
+  const std::int64_t best = best_candidate_seqno(view, missing);
   if (is_missing(missing, node)) {
-    const bool newer = at.uuid == view.state_uuid && at.seqno > best && best >= 0;
-    return "left out" + (newer ? ", and with it " + std::to_string(at.seqno - best) +
+    const bool newer = position.uuid == view.state_uuid && position.seqno > best && best >= 0;
+    return "left out" + (newer ? ", and with it " + std::to_string(position.seqno - best) +
                                      " transactions that nobody else is known to have"
                                : std::string{});
   }
-  if (node.beside == Beside::Lost) {
+  if (node.condition == NodeCondition::Lost) {
     // Whether a host of a person's own is off nobody else can say.
-    const bool vouched = view.provider == name(ProviderKind::Hosts);
+    const bool needs_assume_off = view.provider == to_string(ProviderKind::Hosts);
     return "must come back, or be named: --missing " + node.name.value +
-           (vouched ? " --assume-off " + node.name.value : "");
+           (needs_assume_off ? " --assume-off " + node.name.value : "");
   }
-  if (at.source == PositionSource::Unknown) return "found once it is stopped";
-  if (at.source == PositionSource::RunningPrimary) return "serves: there is nothing to recover";
-  if (at.source == PositionSource::Excluded)
+  if (position.source == PositionSource::Unknown) return "found once it is stopped";
+  if (position.source == PositionSource::RunningPrimary) return "serves: there is nothing to recover";
+  if (position.source == PositionSource::Excluded)
     return "joins later, unless it holds what the others do not";
-  if (at.seqno < 0) return "takes a whole copy";
-  if (at.uuid != view.state_uuid) return "another history: a person must say which is right";
-  if (at.seqno == best && best < view.highest_seqno) {
+  if (position.seqno < 0) return "takes a whole copy";
+  if (position.uuid != view.state_uuid) return "another history: a person must say which is right";
+  if (position.seqno == best && best < view.highest_seqno) {
     return "highest known, " + std::to_string(view.highest_seqno - best) +
            " transactions short of what was seen committed: nobody seeds from here without "
            "--lose-after " +
            std::to_string(best);
   }
-  const bool unsure = goes_on_unsure(view, missing);
-  if (unsure && at.seqno == best) return "highest: see afterwards whether that change was made";
-  if (unsure || at.source == PositionSource::InSchemaChange) return "takes a whole copy";
-  if (at.seqno == best) return "highest: the cluster goes on from here";
-  return "takes " + std::to_string(best - at.seqno) + " transactions from it";
+  const bool uncertain = is_schema_change_uncertain(view, missing);
+  if (uncertain && position.seqno == best) return "highest: see afterwards whether that change was made";
+  if (uncertain || position.source == PositionSource::InSchemaChange) return "takes a whole copy";
+  if (position.seqno == best) return "highest: the cluster goes on from here";
+  return "takes " + std::to_string(best - position.seqno) + " transactions from it";
 }
 
 /// Who goes on alone where the majority of Consul's servers and the swarm's managers is left out
 /// (plan_regain.h); empty: the majority is there.
-std::string keeper(const View& view, const std::vector<NodeId>& missing) {
-  const Survivors one = survivors(view.nodes, missing);
-  return one.one_goes_on() ? one.left.front().value : "";
+std::string quorum_recovery_source(const View& view, const std::vector<NodeId>& missing) {
+  const Survivors remaining = surviving_servers(view.nodes, missing);
+  return remaining.needs_quorum_recovery() ? remaining.remaining.front().value : "";
 }
 
 }  // namespace
@@ -114,9 +114,9 @@ std::string recover_table(const View& view, const std::vector<NodeId>& missing,
                           const Style& style) {
   std::vector<std::array<std::string, 4>> rows{{"NODE", "KNOWN BY", "AT", "IN A RECOVERY"}};
   for (const NodeView& node : view.nodes) {
-    const StandsAt& at = node.stands_at;
-    rows.push_back({node.name.value, std::string(source_label(at.source)),
-                    at.seqno < 0 ? "-" : std::to_string(at.seqno), verdict(view, missing, node)});
+    const PositionView& position = node.position;
+    rows.push_back({node.name.value, std::string(source_label(position.source)),
+                    position.seqno < 0 ? "-" : std::to_string(position.seqno), describe_recovery_action(view, missing, node)});
   }
   std::array<std::size_t, 3> widths{};
   for (const auto& row : rows) {
@@ -137,10 +137,10 @@ std::string recover_table(const View& view, const std::vector<NodeId>& missing,
       head = indent;
     }
   }
-  if (const std::string alone = keeper(view, missing); !alone.empty()) {
+  if (const std::string source = quorum_recovery_source(view, missing); !source.empty()) {
     text += "\n";
     for (const std::string& line :
-         wrap("Consul and the swarm have no majority without those: both go on from " + alone +
+         wrap("Consul and the swarm have no majority without those: both go on from " + source +
                   " alone first, with what it has, and take in whoever comes back.",
               std::max<std::size_t>(style.width, 40) - 2)) {
       text += "  " + line + "\n";
@@ -149,26 +149,26 @@ std::string recover_table(const View& view, const std::vector<NodeId>& missing,
   return text;
 }
 
-Json recover_document(const View& view, const std::vector<NodeId>& missing, bool done,
+Json recover_json(const View& view, const std::vector<NodeId>& missing, bool done,
                       int exit_code) {
   Json nodes = Json::array();
   for (const NodeView& node : view.nodes) {
     nodes.push_back({{"name", node.name.value},
-                     {"source", to_string(node.stands_at.source)},
-                     {"uuid", node.stands_at.uuid},
-                     {"seqno", node.stands_at.seqno},
+                     {"source", to_string(node.position.source)},
+                     {"uuid", node.position.uuid},
+                     {"seqno", node.position.seqno},
                      {"left_out", is_missing(missing, node)},
-                     {"verdict", verdict(view, missing, node)}});
+                     {"verdict", describe_recovery_action(view, missing, node)}});
   }
   Json document = json_envelope("recover", view.cluster, view.at);
   document["done"] = done;
-  document["serves"] = view.serves;
+  document["serves"] = view.serving;
   document["state_uuid"] = view.state_uuid;
   document["highest_seqno"] = view.highest_seqno;
-  document["took_s"] = to_seconds(view.running);
-  document["regains_from"] = keeper(view, missing);
+  document["took_s"] = to_seconds(view.elapsed);
+  document["regains_from"] = quorum_recovery_source(view, missing);
   document["nodes"] = std::move(nodes);
-  if (exit_code != 0) document["error"] = error_document(view, exit_code);
+  if (exit_code != 0) document["error"] = failure_json(view, exit_code);
   return document;
 }
 

@@ -15,7 +15,7 @@ namespace skep::coordinator {
 std::string recover_table(const View& view, const std::vector<NodeId>& missing, const Style& style);
 
 /// `done`: it was carried out, and this is the view after it.
-Json recover_document(const View& view, const std::vector<NodeId>& missing, bool done,
+Json recover_json(const View& view, const std::vector<NodeId>& missing, bool done,
                       int exit_code);
 
 }  // namespace skep::coordinator

@@ -5,15 +5,15 @@
 namespace skep::coordinator {
 
 std::string replace_text(const View& view, const NodeView& node, const std::string& machine,
-                         bool left_out, const Style& style) {
+                         bool excluded, const Style& style) {
   std::string others;
   for (const NodeView& other : view.nodes) {
-    const bool serves = other.beside == Beside::None && other.stage == protocol::Stage::Serving;
+    const bool serves = other.condition == NodeCondition::None && other.stage == protocol::Stage::Serving;
     if (serves && other.name != node.name) others += " " + other.name.value;
   }
-  std::string text = node.name.value + "  " + paint(style, stage_colour(node), state_words(node)) +
-                     "\n\n  ends   " + clean(machine) + ", with every row on it\n";
-  if (left_out) {
+  std::string text = node.name.value + "  " + paint(style, status_color(node), describe_node_state(node)) +
+                     "\n\n  ends   " + sanitize(machine) + ", with every row on it\n";
+  if (excluded) {
     text += "         a recovery went on without it: rows that only it has are in no other place\n";
   }
   text += "  then   another machine takes its name, joins, and copies the rows from a member\n";
@@ -23,12 +23,12 @@ std::string replace_text(const View& view, const NodeView& node, const std::stri
   return text;
 }
 
-std::string replace_offer(const NodeId& node) {
+std::string replace_suggestion(const NodeId& node) {
   return "skep replace " + node.value +
          "  # if it does not come back: ends this machine, copies the rows to another";
 }
 
-std::string replace_sentence(const std::string& cluster, const std::string& node) {
+std::string replace_phrase(const std::string& cluster, const std::string& node) {
   return "replace " + node + " of " + cluster;
 }
 

@@ -11,12 +11,12 @@ namespace skep::coordinator {
 
 /// `machine`: "container machine 10.77.0.12".  `left_out`: a recovery went on without this node.
 std::string replace_text(const View& view, const NodeView& node, const std::string& machine,
-                         bool left_out, const Style& style);
+                         bool excluded, const Style& style);
 
 /// A line of `why`: the command, and what it does.
-std::string replace_offer(const NodeId& node);
+std::string replace_suggestion(const NodeId& node);
 
 /// "replace sw2 of vega".
-std::string replace_sentence(const std::string& cluster, const std::string& node);
+std::string replace_phrase(const std::string& cluster, const std::string& node);
 
 }  // namespace skep::coordinator

@@ -6,7 +6,7 @@
 
 #include "common/json.h"
 #include "coordinator/cli/render/health.h"
-#include "coordinator/cli/render/node_document.h"
+#include "coordinator/cli/render/node_json.h"
 #include "coordinator/model/json_output.h"
 
 namespace skep::coordinator {
@@ -17,24 +17,24 @@ using Row = std::array<std::string, kCells + 1>;  // the last: a hint, without a
 
 std::string galera_cell(const NodeView& node) {
   if (!node.health) return "?";
-  const protocol::GaleraSample& seen = node.health->galera;
+  const protocol::GaleraSample& observed = node.health->galera;
   const std::string position =
-      seen.last_committed < 0 ? "" : " " + std::to_string(seen.last_committed);
-  if (node.beside == Beside::Lost) return position.empty() ? "?" : "last known" + position;
-  if (!seen.container_running) return "not running";
-  if (!seen.answered)
-    return seen.phase == protocol::GaleraPhase::None ? "no answer" : describe_phase(seen);
-  return seen.state + position;
+      observed.last_committed < 0 ? "" : " " + std::to_string(observed.last_committed);
+  if (node.condition == NodeCondition::Lost) return position.empty() ? "?" : "last known" + position;
+  if (!observed.container_running) return "not running";
+  if (!observed.answered)
+    return observed.phase == protocol::GaleraPhase::None ? "no answer" : describe_phase(observed);
+  return observed.state + position;
 }
 
 /// Of a lost node only what it was is known; whether its peers still count it, they say.
 std::string role_cell(const NodeView& node, const std::string& role) {
-  if (!node.health || role.empty()) return node.beside == Beside::Lost ? "?" : "-";
-  return node.beside == Beside::Lost ? "was " + role : role;
+  if (!node.health || role.empty()) return node.condition == NodeCondition::Lost ? "?" : "-";
+  return node.condition == NodeCondition::Lost ? "was " + role : role;
 }
 
 std::string disk_cell(const NodeView& node) {
-  if (!node.health || node.beside == Beside::Lost) return "?";
+  if (!node.health || node.condition == NodeCondition::Lost) return "?";
   std::string cell;
   for (const auto& [disk, percent] : node.health->disk_percent) {
     if (disk == "system") continue;  // its verdict tells where it matters
@@ -44,22 +44,22 @@ std::string disk_cell(const NodeView& node) {
 }
 
 Row row_of(const NodeView& node) {
-  const bool well = serves_clients(node);
+  const bool passed = serves_clients(node);
   return {node.name.value,
-          std::string(stage_word(node)),
+          std::string(stage_name(node)),
           galera_cell(node),
           role_cell(node, node.health ? describe_consul_role(*node.health) : ""),
           role_cell(node, node.health ? describe_swarm_role(*node.health) : ""),
           disk_cell(node),
-          node.seen ? short_age(*node.seen) : "never",
-          well || node.beside == Beside::Stopped ? "" : "skep why " + node.name.value};
+          node.last_seen ? short_age(*node.last_seen) : "never",
+          passed || node.condition == NodeCondition::Stopped ? "" : "skep why " + node.name.value};
 }
 
 /// How old the oldest figure of the table is that is called current.
 Duration age(const View& view) {
   Duration oldest{0};
   for (const NodeView& node : view.nodes) {
-    if (node.beside != Beside::Lost && node.seen) oldest = std::max(oldest, *node.seen);
+    if (node.condition != NodeCondition::Lost && node.last_seen) oldest = std::max(oldest, *node.last_seen);
   }
   return oldest;
 }
@@ -73,38 +73,38 @@ std::string status_text(const View& view, const Style& style) {
   for (const Row& row : rows) {
     for (std::size_t i = 0; i < kCells; ++i) widths[i] = std::max(widths[i], columns(row[i]));
   }
-  const Colour colour = as_wanted(view) ? Colour::Good : view.serves ? Colour::Waits : Colour::Bad;
-  std::string head = view.cluster + "  " + cluster_words(view);
-  head = with_figure(head,
+  const Color color = is_fully_serving(view) ? Color::Good : view.serving ? Color::Warning : Color::Bad;
+  std::string head = view.cluster + "  " + describe_cluster(view);
+  head = append_right_aligned(head,
                      "looked at " + clock_time(view.at) + " UTC, " + short_age(age(view)) + " ago",
                      right_edge(style) + 6);
   const auto words_at = view.cluster.size() + 2;
-  std::string text = head.substr(0, words_at) + paint(style, colour, cluster_words(view)) +
-                     head.substr(words_at + cluster_words(view).size()) + "\n\n";
+  std::string text = head.substr(0, words_at) + paint(style, color, describe_cluster(view)) +
+                     head.substr(words_at + describe_cluster(view).size()) + "\n\n";
   for (std::size_t n = 0; n < rows.size(); ++n) {
     std::string line = " ";
     for (std::size_t i = 0; i < kCells; ++i) {
       const std::string cell = pad(rows[n][i], widths[i]);
       const bool coloured = n > 0 && i == 1;
       line += (i == 0 ? " " : "  ") +
-              (coloured ? paint(style, stage_colour(view.nodes[n - 1]), cell) : cell);
+              (coloured ? paint(style, status_color(view.nodes[n - 1]), cell) : cell);
     }
     if (!rows[n][kCells].empty()) line += "   " + rows[n][kCells];
     while (line.ends_with(' ')) line.pop_back();
     text += line + "\n";
   }
-  return text + remarks_text(view, style);
+  return text + conditions_text(view, style);
 }
 
-Json status_document(const View& view) {
+Json status_json(const View& view) {
   Json document = json_envelope("status", view.cluster, view.at);
-  document["serves"] = view.serves;
+  document["serves"] = view.serving;
   document["down"] = view.down;
-  document["words"] = cluster_words(view);
+  document["words"] = describe_cluster(view);
   document["state_uuid"] = view.state_uuid;
-  document["verdict"] = verdict_document(view.verdict);
+  document["verdict"] = verdict_json(view.verdict);
   document["provider"] = view.provider;
-  document["nodes"] = nodes_document(view);
+  document["nodes"] = nodes_json(view);
   return document;
 }
 

@@ -12,6 +12,6 @@
 namespace skep::coordinator {
 
 std::string status_text(const View& view, const Style& style);
-Json status_document(const View& view);
+Json status_json(const View& view);
 
 }  // namespace skep::coordinator

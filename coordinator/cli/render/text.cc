@@ -8,27 +8,27 @@
 namespace skep::coordinator {
 namespace {
 
-constexpr std::size_t kAir = 8;         // right of the figures
-constexpr std::size_t kNarrowest = 40;  // below that nothing is laid out any more
+constexpr std::size_t kRightMargin = 8;         // right of the figures
+constexpr std::size_t kMinWidth = 40;  // below that nothing is laid out any more
 
-bool begins_a_character(char c) {
+bool is_code_point_start(char c) {
   return (static_cast<unsigned char>(c) & 0xC0U) != 0x80U;
 }
 
 }  // namespace
 
 std::size_t right_edge(const Style& style) {
-  return std::max(style.width, kNarrowest) - kAir;
+  return std::max(style.width, kMinWidth) - kRightMargin;
 }
 
-std::string paint(const Style& style, Colour colour, std::string text) {
-  if (!style.colour || colour == Colour::None) return text;
+std::string paint(const Style& style, Color color, std::string text) {
+  if (!style.color || color == Color::None) return text;
   constexpr std::array<std::string_view, 4> kCodes{"0", "32", "33", "31"};
-  return "\x1b[" + std::string(kCodes[static_cast<std::size_t>(colour)]) + "m" + text + "\x1b[0m";
+  return "\x1b[" + std::string(kCodes[static_cast<std::size_t>(color)]) + "m" + text + "\x1b[0m";
 }
 
 std::size_t columns(std::string_view text) {
-  return static_cast<std::size_t>(std::ranges::count_if(text, begins_a_character));
+  return static_cast<std::size_t>(std::ranges::count_if(text, is_code_point_start));
 }
 
 std::string pad(std::string text, std::size_t width) {
@@ -37,23 +37,23 @@ std::string pad(std::string text, std::size_t width) {
   return text;
 }
 
-std::string cut(std::string_view text, std::size_t width) {
+std::string ellipsize(std::string_view text, std::size_t width) {
   if (columns(text) <= width) return std::string(text);
   if (width == 0) return "";
-  std::string kept;
+  std::string result;
   std::size_t used = 0;
   for (const char c : text) {
-    if (begins_a_character(c) && ++used == width) break;
-    kept += c;
+    if (is_code_point_start(c) && ++used == width) break;
+    result += c;
   }
-  return kept + "…";
+  return result + "…";
 }
 
-std::string with_figure(std::string text, std::string_view figure, std::size_t edge) {
-  const std::size_t figure_width = columns(figure);
+std::string append_right_aligned(std::string text, std::string_view suffix, std::size_t edge) {
+  const std::size_t figure_width = columns(suffix);
   text = pad(std::move(text), edge > figure_width ? edge - figure_width : 0);
   if (!text.ends_with("  ")) text += text.ends_with(" ") ? " " : "  ";
-  return text + std::string(figure);
+  return text + std::string(suffix);
 }
 
 std::vector<std::string> wrap(std::string_view text, std::size_t width) {
@@ -75,12 +75,12 @@ std::vector<std::string> wrap(std::string_view text, std::size_t width) {
   return lines;
 }
 
-std::vector<std::string> fitted(std::vector<std::string> lines, std::size_t rows) {
+std::vector<std::string> fit_to_height(std::vector<std::string> lines, std::size_t rows) {
   // The cursor has the last row.
   if (rows < 3 || lines.size() < rows) return lines;
-  const std::size_t kept = rows - 2;
-  const std::string more = "… and " + std::to_string(lines.size() - kept) + " more lines";
-  lines.resize(kept);
+  const std::size_t visible = rows - 2;
+  const std::string more = "… and " + std::to_string(lines.size() - visible) + " more lines";
+  lines.resize(visible);
   lines.push_back(more);
   return lines;
 }
@@ -106,13 +106,13 @@ std::string long_age(Duration age) {
   return std::to_string(s / 3600) + " h " + std::to_string(s / 60 % 60) + " min";
 }
 
-std::string tenths(Duration age) {
+std::string format_tenths(Duration age) {
   const auto t = age.count() / 100;
   return std::to_string(t / 10) + "." + std::to_string(t % 10) + " s";
 }
 
 std::string clock_time(Utc at) {
-  return rfc3339(at).substr(11, 8);
+  return format_rfc3339(at).substr(11, 8);
 }
 
 std::string short_uuid(std::string_view uuid) {
@@ -120,7 +120,7 @@ std::string short_uuid(std::string_view uuid) {
   return uuid.size() <= kShown ? std::string(uuid) : std::string(uuid.substr(0, kShown)) + "…";
 }
 
-std::string clean(std::string_view text) {
+std::string sanitize(std::string_view text) {
   std::string out;
   for (const char c : text) {
     const auto byte = static_cast<unsigned char>(c);
@@ -128,89 +128,89 @@ std::string clean(std::string_view text) {
   }
   // The second byte of C1 controls (CSI as one character) in UTF-8.
   for (std::size_t i = 0; i + 1 < out.size(); ++i) {
-    const auto next = static_cast<unsigned char>(out[i + 1]);
-    if (out[i] == '\xc2' && next >= 0x80 && next < 0xa0) out[i] = out[i + 1] = ' ';
+    const auto fix = static_cast<unsigned char>(out[i + 1]);
+    if (out[i] == '\xc2' && fix >= 0x80 && fix < 0xa0) out[i] = out[i + 1] = ' ';
   }
   return out;
 }
 
-View cleaned(View view) {
-  const auto wash = [](std::string& text) { text = clean(text); };
-  wash(view.state_uuid);
-  wash(view.failed_node);
-  const auto wash_verdict = [&wash](Verdict& verdict) {
-    wash(verdict.words);
-    for (Remark& remark : verdict.remarks) {
-      wash(remark.subject);
-      wash(remark.words);
+View sanitize_view(View view) {
+  const auto scrub = [](std::string& text) { text = sanitize(text); };
+  scrub(view.state_uuid);
+  scrub(view.failed_node);
+  const auto scrub_verdict = [&scrub](Verdict& verdict) {
+    scrub(verdict.message);
+    for (ActiveCondition& condition : verdict.conditions) {
+      scrub(condition.subject);
+      scrub(condition.message);
     }
   };
-  wash_verdict(view.verdict);
-  const auto wash_explanation = [&wash](Explanation& explanation) {
-    wash(explanation.cause);
-    std::ranges::for_each(explanation.evidence, wash);
-    std::ranges::for_each(explanation.fix, wash);
+  scrub_verdict(view.verdict);
+  const auto scrub_explanation = [&scrub](Explanation& explanation) {
+    scrub(explanation.cause);
+    std::ranges::for_each(explanation.evidence, scrub);
+    std::ranges::for_each(explanation.fix, scrub);
   };
-  if (view.failed) {
-    wash(view.failed->message);
-    wash_explanation(view.failed->explanation);
+  if (view.error) {
+    scrub(view.error->message);
+    scrub_explanation(view.error->explanation);
   }
   for (NodeView& node : view.nodes) {
-    for (std::string* text : {&node.beside_words, &node.doing, &node.address, &node.machine_kind,
+    for (std::string* text : {&node.condition_message, &node.activity, &node.address, &node.machine_kind,
                               &node.reconciler, &node.why.summary, &node.why.impact}) {
-      wash(*text);
+      scrub(*text);
     }
-    wash_explanation(node.why.explanation);
-    for (RoomView& room : node.rooms) {
-      wash(room.name);
-      wash(room.words);
-      wash_explanation(room.explanation);
-      std::ranges::for_each(room.changes, wash);
+    scrub_explanation(node.why.explanation);
+    for (ReconcilerView& reconciler : node.reconcilers) {
+      scrub(reconciler.name);
+      scrub(reconciler.message);
+      scrub_explanation(reconciler.explanation);
+      std::ranges::for_each(reconciler.changes, scrub);
     }
-    wash_verdict(node.verdict);
+    scrub_verdict(node.verdict);
     if (!node.health) continue;
     protocol::GaleraSample& galera = node.health->galera;
     for (std::string* text :
          {&galera.state, &galera.cluster_status, &galera.state_uuid, &galera.probe_error,
           &galera.fault, &node.health->engine_fault, &node.health->boot_id}) {
-      wash(*text);
+      scrub(*text);
     }
     std::map<std::string, std::uint32_t> disks;
-    for (const auto& [name, percent] : node.health->disk_percent) disks[clean(name)] = percent;
+    for (const auto& [name, percent] : node.health->disk_percent) disks[sanitize(name)] = percent;
     node.health->disk_percent = std::move(disks);
     std::map<std::string, protocol::Volume> volumes;
-    for (const auto& [name, volume] : node.health->volumes) volumes[clean(name)] = volume;
+    for (const auto& [name, volume] : node.health->volumes) volumes[sanitize(name)] = volume;
     node.health->volumes = std::move(volumes);
-    std::ranges::for_each(node.health->drift, wash);
-    if (galera.sentinel) wash(galera.sentinel->digest);
+    std::ranges::for_each(node.health->drift, scrub);
+    if (galera.sentinel) scrub(galera.sentinel->digest);
   }
   for (PlanLine& line : view.plan) {
-    wash(line.what);
-    wash(line.because);
+    scrub(line.target);
+    scrub(line.detail);
   }
   return view;
 }
 
-std::string_view stage_word(const NodeView& node) {
-  switch (node.beside) {
-    case Beside::None:
+std::string_view stage_name(const NodeView& node) {
+  switch (node.condition) {
+    case NodeCondition::None:
       return protocol::to_string(node.stage);
-    case Beside::Lost:
+    case NodeCondition::Lost:
       return "lost";
-    case Beside::Stopped:
+    case NodeCondition::Stopped:
       return "stopped";
-    case Beside::Paused:
+    case NodeCondition::Paused:
       return "paused";
-    case Beside::Refused:
+    case NodeCondition::Refused:
       return "refused";
   }
   return "";
 }
 
-Colour stage_colour(const NodeView& node) {
-  if (node.beside == Beside::Lost || node.beside == Beside::Refused) return Colour::Bad;
-  if (node.beside != Beside::None || node.gate) return Colour::Waits;
-  return Colour::Good;
+Color status_color(const NodeView& node) {
+  if (node.condition == NodeCondition::Lost || node.condition == NodeCondition::Refused) return Color::Bad;
+  if (node.condition != NodeCondition::None || node.gate) return Color::Warning;
+  return Color::Good;
 }
 
 }  // namespace skep::coordinator

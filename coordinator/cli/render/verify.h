@@ -11,22 +11,22 @@
 
 namespace skep::coordinator {
 
-struct VerifyLine {
+struct VerifyCheck {
   std::string area;  // "Galera", "Consul", ...
-  std::string words;
+  std::string message;
   bool passed = false;
 };
 
 struct Verification {
   std::string cluster;
   Utc at;
-  Duration took{0};
-  std::vector<VerifyLine> lines;
+  Duration duration{0};
+  std::vector<VerifyCheck> checks;
 
   bool passed() const;
 };
 
-std::string verify_text(const Verification& seen, const Style& style);
-Json verify_document(const Verification& seen);
+std::string verify_text(const Verification& result, const Style& style);
+Json verify_json(const Verification& result);
 
 }  // namespace skep::coordinator

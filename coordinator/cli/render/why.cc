@@ -5,7 +5,7 @@
 
 #include "common/json.h"
 #include "coordinator/cli/render/health.h"
-#include "coordinator/cli/render/node_document.h"
+#include "coordinator/cli/render/node_json.h"
 #include "coordinator/model/json_output.h"
 
 namespace skep::coordinator {
@@ -24,69 +24,69 @@ void block(std::string& text, const std::string& label, const std::vector<std::s
   }
 }
 
-void next_block(std::string& text, const std::vector<std::string>& next) {
+void next_block(std::string& text, const std::vector<std::string>& fix) {
   std::string head = pad("  next", kIndent);
-  for (const std::string& line : next) {
+  for (const std::string& line : fix) {
     text += head + line + "\n";
     head = std::string(kIndent, ' ');
   }
 }
 
-bool refused_at_a_room(const NodeView& node) {
-  return std::ranges::any_of(node.rooms, [&](const RoomView& room) {
-    return room.state == protocol::RoomState::Refused && room.reason == node.why.reason;
+bool is_refused_by_reconciler(const NodeView& node) {
+  return std::ranges::any_of(node.reconcilers, [&](const ReconcilerView& reconciler) {
+    return reconciler.state == protocol::ReconcilerState::Refused && reconciler.reason == node.why.reason;
   });
 }
 
 }  // namespace
 
-std::string state_words(const NodeView& node) {
+std::string describe_node_state(const NodeView& node) {
   const std::string stage(protocol::to_string(node.stage));
-  switch (node.beside) {
-    case Beside::Lost:
+  switch (node.condition) {
+    case NodeCondition::Lost:
       // Of one that this command never heard, the ledger knows only when another one last did.
       return (node.health
-                  ? "lost for " + long_age(node.seen.value_or(node.since))
-                  : "lost; last heard " + long_age(node.seen.value_or(node.since)) + " ago") +
+                  ? "lost for " + long_age(node.last_seen.value_or(node.since))
+                  : "lost; last heard " + long_age(node.last_seen.value_or(node.since)) + " ago") +
              "; before that " + stage;
-    case Beside::Refused:
-      return (refused_at_a_room(node) ? "refused at " : "refused: ") + node.beside_words;
-    case Beside::Paused:
-      return "paused " + node.beside_words;
-    case Beside::Stopped:
-      return std::string(stage_word(node)) +
-             (node.beside_words.empty() ? "" : ": " + node.beside_words);
-    case Beside::None:
+    case NodeCondition::Refused:
+      return (is_refused_by_reconciler(node) ? "refused at " : "refused: ") + node.condition_message;
+    case NodeCondition::Paused:
+      return "paused " + node.condition_message;
+    case NodeCondition::Stopped:
+      return std::string(stage_name(node)) +
+             (node.condition_message.empty() ? "" : ": " + node.condition_message);
+    case NodeCondition::None:
       break;
   }
-  return stage + (node.doing.empty() ? "" : " for " + long_age(node.since) + ": " + node.doing);
+  return stage + (node.activity.empty() ? "" : " for " + long_age(node.since) + ": " + node.activity);
 }
 
-std::string last_refusal(const std::vector<LedgerEvent>& events) {
+std::string describe_last_ssh_error(const std::vector<LedgerEvent>& events) {
   for (auto event = events.rbegin(); event != events.rend(); ++event) {
     if (event->kind == EventKind::StageReached) continue;
     if (event->kind != EventKind::NodeRefused && event->kind != EventKind::SshFailed) return "";
     return (event->kind == EventKind::NodeRefused ? "refused at " : "at ") + clock_time(event->at) +
-           " UTC: " + event->words;
+           " UTC: " + event->message;
   }
   return "";
 }
 
 std::string why_text(const NodeView& node, const Style& style) {
-  std::string text = node.name.value + "  " + paint(style, stage_colour(node), state_words(node));
+  std::string text = node.name.value + "  " + paint(style, status_color(node), describe_node_state(node));
   text += "\n\n";
-  std::vector<std::string> seen = node.why.explanation.evidence;
-  for (const Remark& remark : node.verdict.remarks) seen.push_back(remark_words(remark));
-  block(text, "seen", seen, style);
+  std::vector<std::string> observed = node.why.explanation.evidence;
+  for (const ActiveCondition& condition : node.verdict.conditions) observed.push_back(describe_condition(condition));
+  block(text, "seen", observed, style);
   block(text, "means", {node.why.explanation.cause}, style);
   block(text, "holds", {node.why.impact}, style);
   next_block(text, node.why.explanation.fix);
   return text;
 }
 
-Json why_document(const View& view, const NodeView& node) {
+Json why_json(const View& view, const NodeView& node) {
   Json document = json_envelope("why", view.cluster, view.at);
-  document["node"] = node_document(node);
+  document["node"] = node_json(node);
   document["reason"] = to_string(node.why.reason);
   document["summary"] = node.why.summary;
   document["duration_s"] = to_seconds(node.why.duration);

@@ -5,7 +5,7 @@
 namespace skep::coordinator {
 namespace {
 
-Machine machine_of(const NodeConfig& node) {
+Machine to_machine(const NodeConfig& node) {
   return {.node = node.name,
           .kind = kHostKind,
           .running = true,
@@ -18,8 +18,8 @@ Machine machine_of(const NodeConfig& node) {
 
 }  // namespace
 
-Result<Ground> HostsProvider::prepare() {
-  return Ground{.private_subnet = config_.private_subnet};
+Result<ProviderEnvironment> HostsProvider::prepare() {
+  return ProviderEnvironment{.private_subnet = config_.private_subnet};
 }
 
 Result<Machine> HostsProvider::order(const NodeId& node) {
@@ -27,13 +27,13 @@ Result<Machine> HostsProvider::order(const NodeId& node) {
   if (found == config_.nodes.end()) {
     return Error{Code::NotFound, node.value + ": not in " + config_.path};
   }
-  return machine_of(*found);
+  return to_machine(*found);
 }
 
 Result<std::vector<Machine>> HostsProvider::describe() {
-  std::vector<Machine> all;
-  for (const NodeConfig& node : config_.nodes) all.push_back(machine_of(node));
-  return all;
+  std::vector<Machine> result;
+  for (const NodeConfig& node : config_.nodes) result.push_back(to_machine(node));
+  return result;
 }
 
 }  // namespace skep::coordinator

@@ -12,7 +12,7 @@ class HostsProvider : public Provider {
   explicit HostsProvider(const Config& config) : config_(config) {}
 
   /// Nothing to make.  Agents come through the relay: what a host can dial is not known here.
-  Result<Ground> prepare() override;
+  Result<ProviderEnvironment> prepare() override;
   /// Nothing to order.  Code::NotFound: the YAML does not name it.
   Result<Machine> order(const NodeId& node) override;
   /// All count as running: ssh tells.

@@ -12,9 +12,9 @@ constexpr const char* kTcg = "tcg,thread=multi,tb-size=256";
 constexpr const char* kQemu = "qemu-system-x86_64";
 
 /// In QEMU's options a comma ends a value, two are one.
-std::string quoted(const std::string& path) {
+std::string escape_commas(const std::string& path) {
   std::string out;
-  for (const char letter : path) out += letter == ',' ? ",," : std::string(1, letter);
+  for (const char c : path) out += c == ',' ? ",," : std::string(1, c);
   return out;
 }
 
@@ -28,13 +28,13 @@ void add_disk(Argv& argv, const std::string& id, const std::string& file,
              "virtio-blk-pci,drive=" + id + ",serial=" + serial});
 }
 
-bool ends(const std::string& text, std::string_view tail) {
-  return text.ends_with(tail);
+bool has_suffix(const std::string& text, std::string_view suffix) {
+  return text.ends_with(suffix);
 }
 
 }  // namespace
 
-Argv nspawn_argv(const Container& container) {
+Argv nspawn_argv(const ContainerOptions& container) {
   Argv argv{"systemd-nspawn",
             "--quiet",
             "--register=no",
@@ -56,7 +56,7 @@ Argv nspawn_argv(const Container& container) {
   return argv;
 }
 
-Argv qemu_argv(const Vm& vm) {
+Argv qemu_argv(const VmOptions& vm) {
   Argv argv{kQemu,
             "-nodefaults",
             "-no-user-config",
@@ -75,36 +75,36 @@ Argv qemu_argv(const Vm& vm) {
             "-m",
             fmt::format("{}M", vm.memory.count >> 20U),
             "-D",
-            vm.folder + "/qemu.log"};
+            vm.directory + "/qemu.log"};
   // Emulated with more than one processor the guest falls back to hpet: a trap at each look at the
   // clock.
   add(argv, {"-kernel", vm.kernel, "-initrd", vm.initrd, "-append",
              "root=/dev/disk/by-label/skep-root rw console=ttyS0 tsc=reliable clocksource=tsc "
              // Where it finds no root in time it tries again, instead of a shell for nobody.
              "panic=10"});
-  add_disk(argv, "root", "format=qcow2,discard=unmap,file=" + quoted(vm.folder + "/root.qcow2"),
+  add_disk(argv, "root", "format=qcow2,discard=unmap,file=" + escape_commas(vm.directory + "/root.qcow2"),
            "SK-root");
-  add_disk(argv, "spare", "format=raw,discard=unmap,file=" + quoted(vm.folder + "/disk.img"),
+  add_disk(argv, "spare", "format=raw,discard=unmap,file=" + escape_commas(vm.directory + "/disk.img"),
            vm.serial);
-  add_disk(argv, "seed", "format=raw,readonly=on,file=" + quoted(vm.folder + "/seed.tar"),
+  add_disk(argv, "seed", "format=raw,readonly=on,file=" + escape_commas(vm.directory + "/seed.tar"),
            "skep-seed");
   add(argv, {"-netdev", fmt::format("user,id=outer,hostfwd=tcp:127.0.0.1:{}-:22", vm.ssh_port),
-             "-device", "virtio-net-pci,netdev=outer,mac=" + vm.outer_mac});
+             "-device", "virtio-net-pci,netdev=outer,mac=" + vm.nat_mac});
   // localaddr: what is said in this group never leaves the computer.
-  add(argv, {"-netdev", "socket,id=private,mcast=" + vm.group + ",localaddr=127.0.0.1", "-device",
+  add(argv, {"-netdev", "socket,id=private,mcast=" + vm.multicast_group + ",localaddr=127.0.0.1", "-device",
              "virtio-net-pci,netdev=private,mac=" + vm.private_mac});
   add(argv, {"-chardev",
-             "socket,id=console,server=on,wait=off,path=" + quoted(vm.console) +
-                 ",logappend=on,logfile=" + quoted(vm.folder + "/console.log"),
+             "socket,id=console,server=on,wait=off,path=" + escape_commas(vm.console) +
+                 ",logappend=on,logfile=" + escape_commas(vm.directory + "/console.log"),
              "-serial", "chardev:console", "-object", "rng-random,id=random,filename=/dev/urandom",
              "-device", "virtio-rng-pci,rng=random"});
   return argv;
 }
 
-bool is_qemu_of(const Argv& argv, const std::string& folder) {
-  if (argv.empty() || !ends(argv[0], kQemu)) return false;
+bool is_qemu_of(const Argv& argv, const std::string& directory) {
+  if (argv.empty() || !has_suffix(argv[0], kQemu)) return false;
   const auto log = std::ranges::find(argv, "-D");
-  return log != argv.end() && log + 1 != argv.end() && *(log + 1) == folder + "/qemu.log";
+  return log != argv.end() && log + 1 != argv.end() && *(log + 1) == directory + "/qemu.log";
 }
 
 Argv kvm_trial_argv(const std::string& kernel, const std::string& initrd) {
@@ -132,25 +132,25 @@ Argv kvm_trial_argv(const std::string& kernel, const std::string& initrd) {
           "console=ttyS0 panic=-1"};
 }
 
-Argv supervisor_argv(const std::string& program, const std::string& folder) {
-  return {program, "local-machine", folder};
+Argv supervisor_argv(const std::string& program, const std::string& directory) {
+  return {program, "local-machine", directory};
 }
 
-bool is_supervisor_of(const Argv& argv, const std::string& folder) {
-  return argv.size() == 3 && argv[1] == "local-machine" && argv[2] == folder;
+bool is_supervisor_of(const Argv& argv, const std::string& directory) {
+  return argv.size() == 3 && argv[1] == "local-machine" && argv[2] == directory;
 }
 
-bool is_nspawn_of(const Argv& argv, const std::string& folder) {
-  return !argv.empty() && ends(argv[0], "systemd-nspawn") &&
-         std::ranges::find(argv, "--directory=" + folder + "/root") != argv.end();
+bool is_nspawn_of(const Argv& argv, const std::string& directory) {
+  return !argv.empty() && has_suffix(argv[0], "systemd-nspawn") &&
+         std::ranges::find(argv, "--directory=" + directory + "/root") != argv.end();
 }
 
-Argv depot_argv(const std::string& program, const std::string& repository,
+Argv package_server_argv(const std::string& program, const std::string& repository,
                 const std::string& address, std::uint16_t port) {
   return {program, "local-depot", repository, address, std::to_string(port)};
 }
 
-bool is_depot(const Argv& argv, const std::string& address, std::uint16_t port) {
+bool is_package_server(const Argv& argv, const std::string& address, std::uint16_t port) {
   return argv.size() == 5 && argv[1] == "local-depot" && argv[3] == address &&
          argv[4] == std::to_string(port);
 }
@@ -160,7 +160,7 @@ Argv registry_argv(const std::string& settings) {
 }
 
 bool is_registry_of(const Argv& argv, const std::string& settings) {
-  return argv.size() == 3 && ends(argv[0], "docker-registry") && argv[2] == settings;
+  return argv.size() == 3 && has_suffix(argv[0], "docker-registry") && argv[2] == settings;
 }
 
 std::string registry_settings(const std::string& storage, const std::string& address,

@@ -13,7 +13,7 @@ namespace skep::coordinator::local {
 using Argv = std::vector<std::string>;
 
 /// A container that runs a whole system; started in the network namespace, its root mounted.
-struct Container {
+struct ContainerOptions {
   std::string root;
   std::string name;  // machine_name()
   std::string hostname;
@@ -22,10 +22,10 @@ struct Container {
   bool btrfs = false;  // the host has /dev/btrfs-control
 };
 
-Argv nspawn_argv(const Container& container);
+Argv nspawn_argv(const ContainerOptions& container);
 
-struct Vm {
-  std::string folder;  // its own: root.qcow2, seed.tar, disk.img, console.log, qemu.log
+struct VmOptions {
+  std::string directory;  // its own: root.qcow2, seed.tar, disk.img, console.log, qemu.log
   std::string kernel;
   std::string initrd;
   std::string name;
@@ -34,16 +34,16 @@ struct Vm {
   Bytes memory;
   std::uint32_t cores = 1;
   std::uint16_t ssh_port = 0;
-  std::string group;  // multicast "239.192.1.2:20001"
-  std::string outer_mac;
+  std::string multicast_group;  // multicast "239.192.1.2:20001"
+  std::string nat_mac;
   std::string private_mac;
   std::string console;  // path of a unix socket
 };
 
-Argv qemu_argv(const Vm& vm);
+Argv qemu_argv(const VmOptions& vm);
 
 /// Is this the QEMU of the machine in `folder`?  No other has its log.
-bool is_qemu_of(const Argv& argv, const std::string& folder);
+bool is_qemu_of(const Argv& argv, const std::string& directory);
 
 /// Boots kernel and initrd as a machine would and says kKvmMarker from user space, if KVM works.
 Argv kvm_trial_argv(const std::string& kernel, const std::string& initrd);
@@ -52,14 +52,14 @@ Argv kvm_trial_argv(const std::string& kernel, const std::string& initrd);
 inline constexpr const char* kKvmMarker = "Loading, please wait";
 
 /// What supervises a container: `skep local-machine FOLDER`.
-Argv supervisor_argv(const std::string& program, const std::string& folder);
-bool is_supervisor_of(const Argv& argv, const std::string& folder);
-bool is_nspawn_of(const Argv& argv, const std::string& folder);
+Argv supervisor_argv(const std::string& program, const std::string& directory);
+bool is_supervisor_of(const Argv& argv, const std::string& directory);
+bool is_nspawn_of(const Argv& argv, const std::string& directory);
 
 /// Serves packages and time: `skep local-depot FOLDER ADDRESS PORT`.
-Argv depot_argv(const std::string& program, const std::string& repository,
+Argv package_server_argv(const std::string& program, const std::string& repository,
                 const std::string& address, std::uint16_t port);
-bool is_depot(const Argv& argv, const std::string& address, std::uint16_t port);
+bool is_package_server(const Argv& argv, const std::string& address, std::uint16_t port);
 
 Argv registry_argv(const std::string& settings);
 bool is_registry_of(const Argv& argv, const std::string& settings);

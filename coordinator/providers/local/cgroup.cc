@@ -26,7 +26,7 @@ Error cgroup_error(const std::string& what) {
 }
 
 /// Where the host has it mounted.  A fresh mount without its options would change them for all.
-Descriptor mounted_tree() {
+Descriptor open_mounted_tree() {
   const auto mountinfo = read_file("/proc/self/mountinfo");
   if (!mountinfo || !*mountinfo) return {};
   for (const MountEntry& entry : parse_mountinfo(**mountinfo)) {
@@ -34,7 +34,7 @@ Descriptor mounted_tree() {
     Descriptor found(::open(entry.target.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
     struct statfs system {};
     // Another mount may lie over it.
-    if (found.open() && ::fstatfs(found.get(), &system) == 0 &&
+    if (found.is_open() && ::fstatfs(found.get(), &system) == 0 &&
         system.f_type == CGROUP2_SUPER_MAGIC) {
       return found;
     }
@@ -44,52 +44,52 @@ Descriptor mounted_tree() {
 
 Result<void> write_at(int root, const std::string& path, std::string_view text) {
   const Descriptor file(::openat(root, path.c_str(), O_WRONLY | O_CLOEXEC));
-  if (!file.open() || ::write(file.get(), text.data(), text.size()) < 0) return cgroup_error(path);
+  if (!file.is_open() || ::write(file.get(), text.data(), text.size()) < 0) return cgroup_error(path);
   return {};
 }
 
 std::optional<std::string> read_at(int root, const std::string& path) {
   const Descriptor file(::openat(root, path.c_str(), O_RDONLY | O_CLOEXEC));
-  if (!file.open()) return std::nullopt;
+  if (!file.is_open()) return std::nullopt;
   std::array<char, 4096> buffer;
-  const ssize_t got = ::read(file.get(), buffer.data(), buffer.size());
-  return std::string(buffer.data(), got > 0 ? static_cast<std::size_t>(got) : 0);
+  const ssize_t bytes_read = ::read(file.get(), buffer.data(), buffer.size());
+  return std::string(buffer.data(), bytes_read > 0 ? static_cast<std::size_t>(bytes_read) : 0);
 }
 
-std::string below(const std::string& path, const char* name) {
+std::string child_path(const std::string& path, const char* name) {
   return path.empty() ? name : path + "/" + name;
 }
 
 /// What the parent has, its children may use.  A host of version 1 has none to give.
-void give_controllers(int root, const std::string& path) {
-  std::istringstream names(read_at(root, below(path, "cgroup.controllers")).value_or(""));
+void delegate_controllers(int root, const std::string& path) {
+  std::istringstream names(read_at(root, child_path(path, "cgroup.controllers")).value_or(""));
   for (std::string name; names >> name;) {
-    [[maybe_unused]] const auto given =
-        write_at(root, below(path, "cgroup.subtree_control"), "+" + name);
+    [[maybe_unused]] const auto ignored =
+        write_at(root, child_path(path, "cgroup.subtree_control"), "+" + name);
   }
 }
 
 }  // namespace
 
 Result<CgroupTree> CgroupTree::open() {
-  Descriptor root = mounted_tree();
-  if (root.open()) return CgroupTree(std::move(root), false);
+  Descriptor root = open_mounted_tree();
+  if (root.is_open()) return CgroupTree(std::move(root), false);
   const Descriptor system(::fsopen("cgroup2", FSOPEN_CLOEXEC));
-  if (!system.open()) return cgroup_error("version 2");
+  if (!system.is_open()) return cgroup_error("version 2");
   if (::fsconfig(system.get(), FSCONFIG_CMD_CREATE, nullptr, nullptr, 0) != 0) {
     return cgroup_error("version 2");
   }
   root = Descriptor(::fsmount(system.get(), FSMOUNT_CLOEXEC, 0));
-  if (!root.open()) return cgroup_error("version 2");
+  if (!root.is_open()) return cgroup_error("version 2");
   return CgroupTree(std::move(root), true);
 }
 
-Result<void> CgroupTree::make(const std::string& path) const {
+Result<void> CgroupTree::create(const std::string& path) const {
   for (std::size_t slash = 0; slash != std::string::npos;) {
     const std::string parent = path.substr(0, slash);
     slash = path.find('/', slash == 0 ? 0 : slash + 1);
     const std::string here = path.substr(0, slash);
-    give_controllers(root_.get(), parent);
+    delegate_controllers(root_.get(), parent);
     if (::mkdirat(root_.get(), here.c_str(), 0755) != 0 && errno != EEXIST)
       return cgroup_error(here);
   }
@@ -100,55 +100,55 @@ Result<void> CgroupTree::enter(const std::string& path) const {
   return write_at(root_.get(), path + "/cgroup.procs", "0");
 }
 
-bool CgroupTree::populated(const std::string& path) const {
+bool CgroupTree::is_populated(const std::string& path) const {
   const auto events = read_at(root_.get(), path + "/cgroup.events");
   return events && events->find("populated 1") != std::string::npos;
 }
 
 Result<void> CgroupTree::kill(const std::string& path) const {
   if (::faccessat(root_.get(), path.c_str(), F_OK, 0) != 0) return {};
-  const bool gone = until(kLocalEnd, [&] {
-    if (!populated(path)) return true;
+  const bool gone = poll_until(kStopTimeout, [&] {
+    if (!is_populated(path)) return true;
     // Asked again: what was on its way into the group has arrived by then.
-    [[maybe_unused]] const auto told = write_at(root_.get(), path + "/cgroup.kill", "1");
-    return !populated(path);
+    [[maybe_unused]] const auto ignored = write_at(root_.get(), path + "/cgroup.kill", "1");
+    return !is_populated(path);
   });
   if (!gone) return Error{Code::TimedOut, "cgroup " + path + ": its processes do not end"};
   return {};
 }
 
 Result<void> CgroupTree::remove(const std::string& path) const {
-  const Descriptor folder(
+  const Descriptor directory(
       ::openat(root_.get(), path.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC | O_NOFOLLOW));
-  if (!folder.open()) return {};
-  const auto names = list_folder("/proc/self/fd/" + std::to_string(folder.get()));
+  if (!directory.is_open()) return {};
+  const auto names = list_directory("/proc/self/fd/" + std::to_string(directory.get()));
   if (names && *names) {
     for (const std::string& name : **names) {
       struct stat entry {};
-      const int seen = ::fstatat(folder.get(), name.c_str(), &entry, AT_SYMLINK_NOFOLLOW);
-      if (seen != 0 || !S_ISDIR(entry.st_mode)) continue;
+      const int status = ::fstatat(directory.get(), name.c_str(), &entry, AT_SYMLINK_NOFOLLOW);
+      if (status != 0 || !S_ISDIR(entry.st_mode)) continue;
       auto removed = remove(path + "/" + name);
       if (!removed) return removed;
     }
   }
   // Dead processes leave a moment after they were counted out.
-  const bool gone = until(kLocalEnd, [&] {
+  const bool gone = poll_until(kStopTimeout, [&] {
     return ::unlinkat(root_.get(), path.c_str(), AT_REMOVEDIR) == 0 || errno == ENOENT;
   });
   if (!gone) return cgroup_error(path);
   return {};
 }
 
-Result<void> CgroupTree::mount_at(const std::string& folder) const {
-  if (ours_) {
+Result<void> CgroupTree::mount_at(const std::string& directory) const {
+  if (detached_) {
     const int moved =
-        ::move_mount(root_.get(), "", AT_FDCWD, folder.c_str(), MOVE_MOUNT_F_EMPTY_PATH);
-    if (moved != 0) return cgroup_error(folder);
+        ::move_mount(root_.get(), "", AT_FDCWD, directory.c_str(), MOVE_MOUNT_F_EMPTY_PATH);
+    if (moved != 0) return cgroup_error(directory);
     return {};
   }
   const std::string source = "/proc/self/fd/" + std::to_string(root_.get());
-  if (::mount(source.c_str(), folder.c_str(), nullptr, MS_BIND, nullptr) != 0) {
-    return cgroup_error(folder);
+  if (::mount(source.c_str(), directory.c_str(), nullptr, MS_BIND, nullptr) != 0) {
+    return cgroup_error(directory);
   }
   return {};
 }

@@ -19,7 +19,7 @@ class CgroupTree {
   static Result<CgroupTree> open();
 
   /// Makes `path` below the root ("skep-1a2b3c4d-11/run") and its parents, with all controllers.
-  Result<void> make(const std::string& path) const;
+  Result<void> create(const std::string& path) const;
   /// Puts the calling process into it.
   Result<void> enter(const std::string& path) const;
   /// SIGKILL to all that is in it and below, in one stroke of the kernel; comes back when it is
@@ -29,14 +29,14 @@ class CgroupTree {
   Result<void> remove(const std::string& path) const;
 
   /// Mounts it at `folder`, in this process's mount namespace, where the tree was opened.
-  Result<void> mount_at(const std::string& folder) const;
+  Result<void> mount_at(const std::string& directory) const;
 
  private:
-  CgroupTree(Descriptor root, bool ours) : root_(std::move(root)), ours_(ours) {}
-  bool populated(const std::string& path) const;
+  CgroupTree(Descriptor root, bool detached) : root_(std::move(root)), detached_(detached) {}
+  bool is_populated(const std::string& path) const;
 
   Descriptor root_;
-  bool ours_;  // mounted nowhere
+  bool detached_;  // mounted nowhere
 };
 
 }  // namespace skep::coordinator::local

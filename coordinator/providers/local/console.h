@@ -11,11 +11,11 @@ namespace skep::coordinator::local {
 void trim_log(const std::string& path);
 
 /// Its last lines, for words about a machine that did not start.
-std::string last_lines(const std::string& path);
+std::string log_tail(const std::string& path);
 
 /// The last line of a console that has a letter in it, without colours and what else moves a
 /// cursor; empty where none is.
-std::string last_line_of(std::string_view console);
-std::string last_printed(const std::string& path);
+std::string last_console_line(std::string_view console);
+std::string read_last_console_line(const std::string& path);
 
 }  // namespace skep::coordinator::local

@@ -12,34 +12,34 @@ namespace skep::coordinator::local {
 namespace {
 
 constexpr const char* kKeyring = "etc/apt/keyrings/skep.gpg";
-constexpr std::size_t kBlock = 512;  // POSIX.1-1988 ustar
+constexpr std::size_t kBlockSize = 512;  // POSIX.1-1988 ustar
 
-std::vector<BirthFile> common_files(const Birth& birth) {
+std::vector<FirstBootFile> common_files(const MachineIdentity& identity) {
   return {
-      {.path = "etc/hostname", .text = birth.node.value + "\n"},
-      {.path = "etc/machine-id", .text = birth.machine_id + "\n", .mode = 0444},
-      {.path = "etc/ssh/ssh_host_ed25519_key", .text = birth.host_key.reveal(), .mode = 0600},
-      {.path = "etc/ssh/ssh_host_ed25519_key.pub", .text = birth.host_key_public + "\n"},
-      {.path = "root/.ssh/authorized_keys", .text = birth.authorized_key + "\n", .mode = 0600},
-      {.path = kKeyring, .text = birth.depot_key},
-      {.path = "etc/apt/sources.list.d/skep.list", .text = birth.apt_line + "\n"},
+      {.path = "etc/hostname", .text = identity.node.value + "\n"},
+      {.path = "etc/machine-id", .text = identity.machine_id + "\n", .mode = 0444},
+      {.path = "etc/ssh/ssh_host_ed25519_key", .text = identity.host_key.reveal(), .mode = 0600},
+      {.path = "etc/ssh/ssh_host_ed25519_key.pub", .text = identity.host_key_public + "\n"},
+      {.path = "root/.ssh/authorized_keys", .text = identity.authorized_key + "\n", .mode = 0600},
+      {.path = kKeyring, .text = identity.apt_keyring},
+      {.path = "etc/apt/sources.list.d/skep.list", .text = identity.apt_line + "\n"},
   };
 }
 
 /// No gateway anywhere: these machines have no route to the outside.
-std::string network(const std::string& match, const std::string& address) {
+std::string network_unit(const std::string& match, const std::string& address) {
   return "[Match]\n" + match + "\n\n[Network]\nAddress=" + address +
          "\nLinkLocalAddressing=no\nIPv6AcceptRA=no\n";
 }
 
-void put(std::array<char, kBlock>& header, std::size_t at, std::size_t size,
+void put(std::array<char, kBlockSize>& header, std::size_t at, std::size_t size,
          const std::string& text) {
   CHECK(text.size() <= size, "too long for a tar header");
   std::copy(text.begin(), text.end(), header.begin() + static_cast<std::ptrdiff_t>(at));
 }
 
-std::string header_of(const BirthFile& file) {
-  std::array<char, kBlock> header{};
+std::string tar_header(const FirstBootFile& file) {
+  std::array<char, kBlockSize> header{};
   put(header, 0, 100, file.path);
   put(header, 100, 8, fmt::format("{:07o}", file.mode));
   put(header, 108, 8, "0000000");  // root
@@ -63,50 +63,50 @@ std::string header_of(const BirthFile& file) {
 
 }  // namespace
 
-std::vector<BirthFile> container_files(const Birth& birth) {
-  auto files = common_files(birth);
+std::vector<FirstBootFile> container_files(const MachineIdentity& identity) {
+  auto files = common_files(identity);
   files.push_back({.path = "etc/systemd/network/10-skep.network",
-                   .text = network("Name=host0", birth.address)});
+                   .text = network_unit("Name=host0", identity.address)});
   // The image does not switch it on: a provider's image would come with a network of its own.
   files.push_back({.path = "etc/systemd/system/multi-user.target.wants/systemd-networkd.service",
                    .link = "/lib/systemd/system/systemd-networkd.service"});
   return files;
 }
 
-std::vector<BirthFile> vm_files(const Birth& birth, const VmBirth& vm) {
-  auto files = common_files(birth);
+std::vector<FirstBootFile> vm_files(const MachineIdentity& identity, const VmNetwork& vm) {
+  auto files = common_files(identity);
   files.push_back({.path = "etc/systemd/network/10-skep-outer.network",
-                   .text = network("MACAddress=" + vm.outer_mac, "10.0.2.15/24")});
+                   .text = network_unit("MACAddress=" + vm.nat_mac, "10.0.2.15/24")});
   files.push_back({.path = "etc/systemd/network/10-skep.network",
-                   .text = network("MACAddress=" + vm.private_mac, birth.address)});
+                   .text = network_unit("MACAddress=" + vm.private_mac, identity.address)});
   files.push_back({.path = "etc/systemd/timesyncd.conf.d/skep.conf",
                    .text = "[Time]\nNTP=" + vm.time_server + "\n"});
   return files;
 }
 
-std::vector<std::string> folders_of(const std::vector<BirthFile>& files) {
-  std::set<std::string> folders;  // sorted: "etc" comes before "etc/apt"
-  for (const BirthFile& file : files) {
+std::vector<std::string> parent_directories(const std::vector<FirstBootFile>& files) {
+  std::set<std::string> directories;  // sorted: "etc" comes before "etc/apt"
+  for (const FirstBootFile& file : files) {
     for (auto slash = file.path.find('/'); slash != std::string::npos;
          slash = file.path.find('/', slash + 1)) {
-      folders.insert(file.path.substr(0, slash));
+      directories.insert(file.path.substr(0, slash));
     }
   }
-  return {folders.begin(), folders.end()};
+  return {directories.begin(), directories.end()};
 }
 
-std::uint32_t folder_mode(const std::string& path) {
+std::uint32_t directory_mode(const std::string& path) {
   return path == "root" || path == "root/.ssh" ? 0700 : 0755;
 }
 
-std::string tar_of(const std::vector<BirthFile>& files) {
+std::string make_tar(const std::vector<FirstBootFile>& files) {
   std::string archive;
-  for (const BirthFile& file : files) {
-    archive += header_of(file);
+  for (const FirstBootFile& file : files) {
+    archive += tar_header(file);
     archive += file.text;
-    archive.resize((archive.size() + kBlock - 1) / kBlock * kBlock, '\0');
+    archive.resize((archive.size() + kBlockSize - 1) / kBlockSize * kBlockSize, '\0');
   }
-  archive.append(2 * kBlock, '\0');
+  archive.append(2 * kBlockSize, '\0');
   return archive;
 }
 

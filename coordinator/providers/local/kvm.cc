@@ -14,19 +14,19 @@ namespace skep::coordinator::local {
 namespace {
 
 /// Where KVM works, a trial boot reaches user space in 2 s; where it does not, some hang for ever.
-constexpr Duration kKvmTrial{10'000};
+constexpr Duration kKvmTrialTimeout{10'000};
 
 bool try_boot(const std::string& cache) {
-  std::atomic<bool> seen = false;
+  std::atomic<bool> booted = false;
   Command trial{.argv = kvm_trial_argv(cache + "/node/vm/vmlinuz", cache + "/node/vm/initrd")};
-  trial.deadline = kKvmTrial;
-  trial.cancel = &seen;
-  trial.on_line = [&seen](std::string_view line) {
-    if (line.find(kKvmMarker) != std::string_view::npos) seen = true;
+  trial.timeout = kKvmTrialTimeout;
+  trial.cancel = &booted;
+  trial.on_line = [&booted](std::string_view line) {
+    if (line.find(kKvmMarker) != std::string_view::npos) booted = true;
   };
   // However it ended: only what it printed counts.
-  [[maybe_unused]] const auto ended = run(trial);
-  return seen;
+  [[maybe_unused]] const auto result = run(trial);
+  return booted;
 }
 
 }  // namespace
@@ -36,11 +36,11 @@ bool kvm_works(const std::string& cache) {
   utsname kernel{};
   ::uname(&kernel);
   const std::string path = cache + "/kvm-" + kernel.release;
-  const auto before = read_file(path);
-  if (before && *before) return **before == "works\n";
+  const auto cached = read_file(path);
+  if (cached && *cached) return **cached == "works\n";
   const bool works = try_boot(cache);
   // Not remembered: tried again next time, and nothing is lost.
-  [[maybe_unused]] const auto kept = replace_file(path, works ? "works\n" : "does not work\n");
+  [[maybe_unused]] const auto saved = replace_file(path, works ? "works\n" : "does not work\n");
   return works;
 }
 

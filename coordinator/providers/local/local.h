@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "coordinator/config/config.h"
-#include "coordinator/providers/local/machines.h"
+#include "coordinator/providers/local/driver.h"
 #include "coordinator/providers/provider.h"
 
 namespace skep::coordinator {
@@ -25,18 +25,18 @@ struct LocalMachine {
 
 class LocalProvider : public Provider {
  public:
-  struct Place {
-    std::string state;    // absolute: `.skep` beside skep.yaml
-    std::string cache;    // what packaging/images/build made; see local_cache()
+  struct Options {
+    std::string state_directory;    // absolute: `.skep` beside skep.yaml
+    std::string cache_directory;    // what packaging/images/build made; see local_cache()
     std::string program;  // called with `local-machine` and `local-depot`; empty: this one
   };
 
   /// `cluster` may be empty for all but prepare(): then it is the one on record.
-  LocalProvider(const Config& config, ClusterId cluster, Place place);
+  LocalProvider(const Config& config, ClusterId cluster, Options options);
 
   /// Code::NotFound: the cache is not made.  Code::Refused: machines of another ledger stand here,
   /// or the kind or subnet asked for is not theirs.
-  Result<Ground> prepare() override;
+  Result<ProviderEnvironment> prepare() override;
   Result<Machine> order(const NodeId& node) override;
   Result<std::vector<Machine>> describe() override;
 
@@ -44,7 +44,7 @@ class LocalProvider : public Provider {
 
   /// Pulls the plug of a machine: everything in it ends at once.  What it had written is kept,
   /// synced or not, since the host's memory keeps its power (README.md).
-  Result<void> cut(const NodeId& node);
+  Result<void> power_off(const NodeId& node);
 
   /// Presses the button, after a cut or a reboot of the host too.
   Result<Machine> start(const NodeId& node);
@@ -61,23 +61,23 @@ class LocalProvider : public Provider {
   Result<void> destroy_all();
 
  private:
-  Result<local::GroundRecord> recorded() const;
-  Result<local::GroundRecord> first_ground() const;
-  Result<void> name_hosts(local::GroundRecord& ground) const;
-  Result<void> make_ground(local::GroundRecord& ground) const;
-  Result<void> remove(const local::GroundRecord& ground, const NodeId& node) const;
-  Result<Machine> stand(const local::GroundRecord& ground, const NodeId& node, bool may_bear);
-  Machine machine_of(const local::GroundRecord& ground, const local::MachineRecord& record) const;
-  std::unique_ptr<local::Machines> machines(const local::GroundRecord& ground) const;
-  local::Yard yard(const local::GroundRecord& ground) const;
+  Result<local::EnvironmentRecord> existing_environment() const;
+  Result<local::EnvironmentRecord> new_environment() const;
+  Result<void> assign_host_numbers(local::EnvironmentRecord& environment) const;
+  Result<void> set_up_network(local::EnvironmentRecord& environment) const;
+  Result<void> remove(const local::EnvironmentRecord& environment, const NodeId& node) const;
+  Result<Machine> ensure_running(const local::EnvironmentRecord& environment, const NodeId& node, bool may_create);
+  Machine to_machine(const local::EnvironmentRecord& environment, const local::MachineRecord& record) const;
+  std::unique_ptr<local::MachineDriver> make_driver(const local::EnvironmentRecord& environment) const;
+  local::DriverContext driver_context(const local::EnvironmentRecord& environment) const;
 
   const Config& config_;
   const ClusterId cluster_;
-  const Place place_;
-  const local::Folder folder_;
+  const Options options_;
+  const local::StatePaths paths_;
 };
 
 /// $XDG_CACHE_HOME/skep, else ~/.cache/skep.
-std::string local_cache();
+std::string local_cache_directory();
 
 }  // namespace skep::coordinator

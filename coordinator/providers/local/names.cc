@@ -7,39 +7,39 @@ namespace {
 
 // Below 32768, where the kernel takes ports for outgoing connections.
 constexpr std::uint64_t kFirstPort = 20'000;
-constexpr std::uint64_t kPorts = 10'000;
+constexpr std::uint64_t kPortRange = 10'000;
 
-std::string digits(const ClusterId& cluster, std::size_t count) {
-  return fmt::format("{:016x}", number_of(cluster)).substr(0, count);
+std::string hash_digits(const ClusterId& cluster, std::size_t count) {
+  return fmt::format("{:016x}", hash_cluster_id(cluster)).substr(0, count);
 }
 
 /// The id itself where it is one, so that a person recognizes it.
 std::string short_id(const ClusterId& cluster, std::size_t count) {
   const bool hex = cluster.value.size() == 16 &&
                    cluster.value.find_first_not_of("0123456789abcdef") == std::string::npos;
-  return hex ? cluster.value.substr(0, count) : digits(cluster, count);
+  return hex ? cluster.value.substr(0, count) : hash_digits(cluster, count);
 }
 
 }  // namespace
 
-std::uint64_t number_of(const ClusterId& cluster) {
+std::uint64_t hash_cluster_id(const ClusterId& cluster) {
   std::uint64_t hash = 0xcbf29ce484222325U;
-  for (const char letter : cluster.value) {
-    hash = (hash ^ static_cast<unsigned char>(letter)) * 0x100000001b3U;
+  for (const char c : cluster.value) {
+    hash = (hash ^ static_cast<unsigned char>(c)) * 0x100000001b3U;
   }
   return hash;
 }
 
-Names names_of(const ClusterId& cluster) {
-  const std::uint64_t number = number_of(cluster);
+ResourceNames resource_names(const ClusterId& cluster) {
+  const std::uint64_t number = hash_cluster_id(cluster);
   const std::string id = short_id(cluster, 8);
-  return {.network = "skep-" + id,
-          .host_end = "sk-" + id,
+  return {.network_namespace = "skep-" + id,
+          .host_interface = "sk-" + id,
           // 239.192.0.0/14: for use within one organization (RFC 2365).
-          .group = fmt::format("239.{}.{}.{}", 192 + (number >> 16U) % 4, (number >> 8U) % 256,
+          .multicast_group = fmt::format("239.{}.{}.{}", 192 + (number >> 16U) % 4, (number >> 8U) % 256,
                                1 + number % 254),
-          .first_port = static_cast<std::uint16_t>(kFirstPort + (number >> 20U) % kPorts),
-          .run = "/run/skep/" + id};
+          .first_port = static_cast<std::uint16_t>(kFirstPort + (number >> 20U) % kPortRange),
+          .socket_directory = "/run/skep/" + id};
 }
 
 std::string machine_name(const ClusterId& cluster, std::uint32_t host) {
@@ -51,7 +51,7 @@ std::string disk_serial(const ClusterId& cluster, std::uint32_t host) {
 }
 
 std::string mac_address(const ClusterId& cluster, std::uint32_t host, std::uint32_t interface) {
-  const std::uint64_t number = number_of(cluster);
+  const std::uint64_t number = hash_cluster_id(cluster);
   return fmt::format("52:54:{:02x}:{:02x}:{:02x}:{:02x}", (number >> 8U) & 0xffU, number & 0xffU,
                      interface & 0xffU, host & 0xffU);
 }

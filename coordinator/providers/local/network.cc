@@ -17,10 +17,10 @@
 namespace skep::coordinator::local {
 namespace {
 
-constexpr std::uint16_t kPortsTried = 512;
+constexpr std::uint16_t kMaxPortAttempts = 512;
 
-std::string namespace_path(const Names& names) {
-  return "/run/netns/" + names.network;
+std::string namespace_path(const ResourceNames& names) {
+  return "/run/netns/" + names.network_namespace;
 }
 
 sockaddr_in socket_address(const std::string& address, std::uint16_t port) {
@@ -32,88 +32,88 @@ sockaddr_in socket_address(const std::string& address, std::uint16_t port) {
 }
 
 /// Runs each that is needed; the first that fails ends it.
-class Steps {
+class CommandSequence {
  public:
-  void need(bool there, const std::vector<std::string>& argv) {
-    if (there || !done_) return;
-    auto answer = tool(argv);
-    if (!answer) done_ = std::move(answer).error();
+  void run_unless(bool skip, const std::vector<std::string>& argv) {
+    if (skip || !result_) return;
+    auto output = run_tool(argv);
+    if (!output) result_ = std::move(output).error();
   }
-  void always(const std::vector<std::string>& argv) { need(false, argv); }
-  Result<void> done() && { return std::move(done_); }
+  void run(const std::vector<std::string>& argv) { run_unless(false, argv); }
+  Result<void> result() && { return std::move(result_); }
 
  private:
-  Result<void> done_;
+  Result<void> result_;
 };
 
 }  // namespace
 
-Result<std::vector<Subnet>> networks_here() {
-  auto routes = tool({"ip", "-4", "route", "show", "table", "all"});
+Result<std::vector<Subnet>> host_networks() {
+  auto routes = run_tool({"ip", "-4", "route", "show", "table", "all"});
   if (!routes) return std::move(routes).error();
-  return networks_in(*routes);
+  return parse_routes(*routes);
 }
 
-Result<void> make_network(const Names& names, const Subnet& subnet) {
-  const std::string& net = names.network;
-  const std::string& end = names.host_end;
+Result<void> ensure_network(const ResourceNames& names, const Subnet& subnet) {
+  const std::string& net = names.network_namespace;
+  const std::string& interface = names.host_interface;
   const std::string host = address_in(subnet, 1) + "/" + std::to_string(subnet.prefix);
-  Steps steps;
-  steps.need(::access(namespace_path(names).c_str(), F_OK) == 0, {"ip", "netns", "add", net});
-  steps.need(succeeds({"ip", "-n", net, "link", "show", "br0"}),
+  CommandSequence steps;
+  steps.run_unless(::access(namespace_path(names).c_str(), F_OK) == 0, {"ip", "netns", "add", net});
+  steps.run_unless(tool_succeeds({"ip", "-n", net, "link", "show", "br0"}),
              {"ip", "-n", net, "link", "add", "br0", "type", "bridge"});
-  steps.need(succeeds({"ip", "link", "show", end}),
-             {"ip", "link", "add", end, "type", "veth", "peer", "name", "up0", "netns", net});
-  steps.always({"ip", "-n", net, "link", "set", "lo", "up"});
-  steps.always({"ip", "-n", net, "link", "set", "br0", "up"});
-  steps.always({"ip", "-n", net, "link", "set", "up0", "master", "br0", "up"});
-  steps.always({"ip", "addr", "replace", host, "dev", end});
-  steps.always({"ip", "link", "set", end, "up"});
+  steps.run_unless(tool_succeeds({"ip", "link", "show", interface}),
+             {"ip", "link", "add", interface, "type", "veth", "peer", "name", "up0", "netns", net});
+  steps.run({"ip", "-n", net, "link", "set", "lo", "up"});
+  steps.run({"ip", "-n", net, "link", "set", "br0", "up"});
+  steps.run({"ip", "-n", net, "link", "set", "up0", "master", "br0", "up"});
+  steps.run({"ip", "addr", "replace", host, "dev", interface});
+  steps.run({"ip", "link", "set", interface, "up"});
   // A machine that boots is asked for every 100 ms, not every second.
-  steps.always({"sysctl", "-q", "-w", "net.ipv4.neigh." + end + ".retrans_time_ms=100"});
-  return std::move(steps).done();
+  steps.run({"sysctl", "-q", "-w", "net.ipv4.neigh." + interface + ".retrans_time_ms=100"});
+  return std::move(steps).result();
 }
 
-Result<void> remove_network(const Names& names) {
-  Steps steps;
-  steps.need(!succeeds({"ip", "link", "show", names.host_end}),
-             {"ip", "link", "delete", names.host_end});
-  steps.need(::access(namespace_path(names).c_str(), F_OK) != 0,
-             {"ip", "netns", "delete", names.network});
-  return std::move(steps).done();
+Result<void> remove_network(const ResourceNames& names) {
+  CommandSequence steps;
+  steps.run_unless(!tool_succeeds({"ip", "link", "show", names.host_interface}),
+             {"ip", "link", "delete", names.host_interface});
+  steps.run_unless(::access(namespace_path(names).c_str(), F_OK) != 0,
+             {"ip", "netns", "delete", names.network_namespace});
+  return std::move(steps).result();
 }
 
-Result<void> enter_network(const Names& names) {
+Result<void> enter_network(const ResourceNames& names) {
   const Descriptor net(::open(namespace_path(names).c_str(), O_RDONLY | O_CLOEXEC));
-  if (!net.open() || ::setns(net.get(), CLONE_NEWNET) != 0) {
+  if (!net.is_open() || ::setns(net.get(), CLONE_NEWNET) != 0) {
     return Error{Code::Unavailable, namespace_path(names) + ": " + std::strerror(errno)};
   }
   return {};
 }
 
-bool port_is_free(const std::string& address, std::uint16_t port) {
-  const Descriptor tried(::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0));
+bool is_port_free(const std::string& address, std::uint16_t port) {
+  const Descriptor probe(::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0));
   // As servers do: connections that ended a moment ago do not keep it.
   const int on = 1;
-  ::setsockopt(tried.get(), SOL_SOCKET, SO_REUSEADDR, &on, sizeof on);
+  ::setsockopt(probe.get(), SOL_SOCKET, SO_REUSEADDR, &on, sizeof on);
   const sockaddr_in name = socket_address(address, port);
-  return ::bind(tried.get(), reinterpret_cast<const sockaddr*>(&name), sizeof name) == 0 &&
-         ::listen(tried.get(), 1) == 0;
+  return ::bind(probe.get(), reinterpret_cast<const sockaddr*>(&name), sizeof name) == 0 &&
+         ::listen(probe.get(), 1) == 0;
 }
 
-Result<std::uint16_t> free_port(const std::string& address, std::uint16_t first,
-                                const std::vector<std::uint16_t>& but) {
-  for (std::uint16_t i = 0; i < kPortsTried; ++i) {
+Result<std::uint16_t> find_free_port(const std::string& address, std::uint16_t first,
+                                const std::vector<std::uint16_t>& excluded) {
+  for (std::uint16_t i = 0; i < kMaxPortAttempts; ++i) {
     const auto port = static_cast<std::uint16_t>(first + i);
-    if (std::ranges::find(but, port) == but.end() && port_is_free(address, port)) return port;
+    if (std::ranges::find(excluded, port) == excluded.end() && is_port_free(address, port)) return port;
   }
   return Error{Code::Unavailable, "no free port at " + address + " from " + std::to_string(first)};
 }
 
-bool port_answers(const std::string& address, std::uint16_t port) {
-  const Descriptor tried(::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0));
+bool is_port_listening(const std::string& address, std::uint16_t port) {
+  const Descriptor probe(::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0));
   const sockaddr_in name = socket_address(address, port);
-  return ::connect(tried.get(), reinterpret_cast<const sockaddr*>(&name), sizeof name) == 0;
+  return ::connect(probe.get(), reinterpret_cast<const sockaddr*>(&name), sizeof name) == 0;
 }
 
 }  // namespace skep::coordinator::local

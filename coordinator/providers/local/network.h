@@ -17,23 +17,23 @@
 namespace skep::coordinator::local {
 
 /// Networks that this computer has an address in or a route to.
-Result<std::vector<Subnet>> networks_here();
+Result<std::vector<Subnet>> host_networks();
 
 /// Idempotent; the host gets `subnet`'s first address.
-Result<void> make_network(const Names& names, const Subnet& subnet);
+Result<void> ensure_network(const ResourceNames& names, const Subnet& subnet);
 
 /// Nothing of it is left.  Idempotent.
-Result<void> remove_network(const Names& names);
+Result<void> remove_network(const ResourceNames& names);
 
 /// This process goes into the namespace.
-Result<void> enter_network(const Names& names);
+Result<void> enter_network(const ResourceNames& names);
 
 /// A TCP port that nobody listens on at `address`, `first` or one of the next 512, none of `but`.
-Result<std::uint16_t> free_port(const std::string& address, std::uint16_t first,
-                                const std::vector<std::uint16_t>& but);
-bool port_is_free(const std::string& address, std::uint16_t port);
+Result<std::uint16_t> find_free_port(const std::string& address, std::uint16_t first,
+                                const std::vector<std::uint16_t>& excluded);
+bool is_port_free(const std::string& address, std::uint16_t port);
 
 /// Whether somebody takes connections there.
-bool port_answers(const std::string& address, std::uint16_t port);
+bool is_port_listening(const std::string& address, std::uint16_t port);
 
 }  // namespace skep::coordinator::local

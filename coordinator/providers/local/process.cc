@@ -23,7 +23,7 @@ std::string proc_file(int process, const char* name) {
 
 std::vector<int> all_processes() {
   std::vector<int> processes;
-  auto names = list_folder("/proc");
+  auto names = list_directory("/proc");
   if (!names || !*names) return processes;
   for (const std::string& name : **names) {
     int process = 0;
@@ -32,7 +32,7 @@ std::vector<int> all_processes() {
   return processes;
 }
 
-int parent_of(int process) {
+int parent_process(int process) {
   const std::string stat = proc_file(process, "stat");
   // "pid (name) state ppid": the name may hold anything, so from its last bracket on.
   const auto bracket = stat.rfind(") ");
@@ -42,7 +42,7 @@ int parent_of(int process) {
 
 }  // namespace
 
-std::vector<std::string> arguments_of(int process) {
+std::vector<std::string> process_argv(int process) {
   const std::string text = proc_file(process, "cmdline");
   std::vector<std::string> argv;
   for (std::size_t at = 0; at < text.size();) {
@@ -53,29 +53,29 @@ std::vector<std::string> arguments_of(int process) {
   return argv;
 }
 
-std::optional<int> find_process(const IsIt& is_it) {
+std::optional<int> find_process(const ArgvMatcher& matches) {
   for (const int process : all_processes()) {
-    if (is_it(arguments_of(process))) return process;
+    if (matches(process_argv(process))) return process;
   }
   return std::nullopt;
 }
 
-std::vector<int> children_of(int process) {
+std::vector<int> child_processes(int process) {
   std::vector<int> children;
   for (const int other : all_processes()) {
-    if (parent_of(other) == process) children.push_back(other);
+    if (parent_process(other) == process) children.push_back(other);
   }
   return children;
 }
 
-Result<void> kill_all(const IsIt& is_it) {
-  const bool gone = until(kLocalEnd, [&] {
-    const auto process = find_process(is_it);
+Result<void> kill_all(const ArgvMatcher& matches) {
+  const bool gone = poll_until(kStopTimeout, [&] {
+    const auto process = find_process(matches);
     if (!process) return true;
     // The number may have been used again since: the descriptor first, then the question once more.
-    const Descriptor held(static_cast<int>(::syscall(SYS_pidfd_open, *process, 0)));
-    if (held.open() && is_it(arguments_of(*process))) {
-      ::syscall(SYS_pidfd_send_signal, held.get(), SIGKILL, nullptr, 0);
+    const Descriptor pidfd(static_cast<int>(::syscall(SYS_pidfd_open, *process, 0)));
+    if (pidfd.is_open() && matches(process_argv(*process))) {
+      ::syscall(SYS_pidfd_send_signal, pidfd.get(), SIGKILL, nullptr, 0);
     }
     return false;
   });
@@ -83,10 +83,10 @@ Result<void> kill_all(const IsIt& is_it) {
   return {};
 }
 
-void wait_until_forgotten(const std::vector<int>& processes, Duration limit) {
-  until(limit, [&] {
+void wait_until_reaped(const std::vector<int>& processes, Duration timeout) {
+  poll_until(timeout, [&] {
     return std::ranges::none_of(processes, [](int process) {
-      return ::kill(process, 0) == 0 && arguments_of(process).empty();
+      return ::kill(process, 0) == 0 && process_argv(process).empty();
     });
   });
 }

@@ -10,24 +10,24 @@
 
 namespace skep::coordinator::local {
 
-template <protocol::Is<GroundRecord> M, typename F>
+template <protocol::Is<EnvironmentRecord> M, typename F>
 void fields(M& m, F&& f) {
   f("cluster", m.cluster);
-  f("state_directory", m.home);
-  f("machine_kind", m.kind);
+  f("state_directory", m.state_directory);
+  f("machine_kind", m.machine_kind);
   f("subnet", m.subnet);
-  f("package_server_port", m.depot_port);
+  f("package_server_port", m.package_server_port);
   f("registry_port", m.registry_port);
-  f("multicast_port", m.group_port);
-  f("host_numbers", m.hosts);
+  f("multicast_port", m.multicast_port);
+  f("host_numbers", m.host_numbers);
 }
 
 template <protocol::Is<MachineRecord> M, typename F>
 void fields(M& m, F&& f) {
   f("node", m.node);
-  f("base_image", m.base);
+  f("base_image", m.base_image);
   f("host_key", m.host_key);
-  f("loop_device", m.loop);
+  f("loop_device", m.loop_device);
   f("ssh_port", m.ssh_port);
 }
 
@@ -73,63 +73,63 @@ Result<T> decode_record(std::string_view text) {
 
 }  // namespace
 
-std::string write_ground(const GroundRecord& ground) {
-  return encode_record(ground);
+std::string encode_environment(const EnvironmentRecord& environment) {
+  return encode_record(environment);
 }
 
-std::string write_machine(const MachineRecord& machine) {
+std::string encode_machine(const MachineRecord& machine) {
   return encode_record(machine);
 }
 
-Result<GroundRecord> read_ground(std::string_view text) {
-  auto ground = decode_record<GroundRecord>(text);
-  if (!ground) return ground;
-  for (const auto& [node, host] : ground->hosts) {
+Result<EnvironmentRecord> decode_environment(std::string_view text) {
+  auto environment = decode_record<EnvironmentRecord>(text);
+  if (!environment) return environment;
+  for (const auto& [node, host] : environment->host_numbers) {
     if (host > UINT16_MAX) return Error{Code::Corrupt, "invalid host number for " + node.value};
   }
-  return ground;
+  return environment;
 }
 
-Result<MachineRecord> read_machine(std::string_view text) {
+Result<MachineRecord> decode_machine(std::string_view text) {
   return decode_record<MachineRecord>(text);
 }
 
-Result<std::optional<GroundRecord>> load_ground(const Folder& folder) {
-  auto text = read_file(folder.ground());
+Result<std::optional<EnvironmentRecord>> load_environment(const StatePaths& paths) {
+  auto text = read_file(paths.environment());
   if (!text) return std::move(text).error();
   if (!*text) {
-    auto old = read_file(folder.local() + kVersion1EnvironmentFile);
+    auto old = read_file(paths.local() + kVersion1EnvironmentFile);
     if (!old) return std::move(old).error();
-    if (*old) return unsupported_format("Skep 0.1").within(folder.state);
-    return std::optional<GroundRecord>{};
+    if (*old) return unsupported_format("Skep 0.1").within(paths.state);
+    return std::optional<EnvironmentRecord>{};
   }
-  auto ground = read_ground(**text);
-  if (!ground) return std::move(ground).error().within(folder.ground());
-  if (ground->home != folder.state) {
+  auto environment = decode_environment(**text);
+  if (!environment) return std::move(environment).error().within(paths.environment());
+  if (environment->state_directory != paths.state) {
     return refusal(Reason::StateDirectoryCopied,
-                   folder.state + " is a copy: its machines stand in " + ground->home +
+                   paths.state + " is a copy: its machines stand in " + environment->state_directory +
                        "; run skep there. Where that folder was moved here for good, "
                        "say so as state_directory in " +
-                       folder.ground());
+                       paths.environment());
   }
-  return std::optional(std::move(*ground));
+  return std::optional(std::move(*environment));
 }
 
-Result<std::optional<MachineRecord>> load_machine(const Folder& folder, const NodeId& node) {
-  auto text = read_file(folder.record(node));
+Result<std::optional<MachineRecord>> load_machine(const StatePaths& paths, const NodeId& node) {
+  auto text = read_file(paths.record(node));
   if (!text) return std::move(text).error();
   if (!*text) return std::optional<MachineRecord>{};
-  auto machine = read_machine(**text);
-  if (!machine) return std::move(machine).error().within(folder.record(node));
+  auto machine = decode_machine(**text);
+  if (!machine) return std::move(machine).error().within(paths.record(node));
   return std::optional(std::move(*machine));
 }
 
-Result<void> save_ground(const Folder& folder, const GroundRecord& ground) {
-  return replace_file(folder.ground(), write_ground(ground));
+Result<void> save_environment(const StatePaths& paths, const EnvironmentRecord& environment) {
+  return replace_file(paths.environment(), encode_environment(environment));
 }
 
-Result<void> save_machine(const Folder& folder, const MachineRecord& machine) {
-  return replace_file(folder.record(machine.node), write_machine(machine));
+Result<void> save_machine(const StatePaths& paths, const MachineRecord& machine) {
+  return replace_file(paths.record(machine.node), encode_machine(machine));
 }
 
 }  // namespace skep::coordinator::local

@@ -6,7 +6,7 @@
 namespace skep::coordinator::local {
 namespace {
 
-constexpr std::size_t kPacket = 48;
+constexpr std::size_t kPacketSize = 48;
 constexpr std::uint64_t kFrom1900To1970 = 2'208'988'800;
 constexpr unsigned kClient = 3;
 constexpr unsigned kServer = 4;
@@ -26,30 +26,30 @@ void put(std::string& packet, std::size_t at, std::uint64_t value, std::size_t b
 }
 
 void put_time(std::string& packet, std::size_t at, Utc now) {
-  const auto all = static_cast<std::uint64_t>(now.time_since_epoch().count());
-  put(packet, at, all / 1000 + kFrom1900To1970, 4);
-  put(packet, at + 4, (all % 1000 << 32U) / 1000, 4);
+  const auto millis = static_cast<std::uint64_t>(now.time_since_epoch().count());
+  put(packet, at, millis / 1000 + kFrom1900To1970, 4);
+  put(packet, at + 4, (millis % 1000 << 32U) / 1000, 4);
 }
 
 }  // namespace
 
-std::optional<std::string> sntp_answer(std::string_view question, Utc now) {
-  if (question.size() < kPacket) return std::nullopt;
-  const auto first = static_cast<unsigned char>(question[0]);
+std::optional<std::string> sntp_response(std::string_view request, Utc now) {
+  if (request.size() < kPacketSize) return std::nullopt;
+  const auto first = static_cast<unsigned char>(request[0]);
   const unsigned version = first >> 3U & 7U;
   if ((first & 7U) != kClient || version < 3 || version > 4) return std::nullopt;
-  std::string answer(kPacket, '\0');
-  answer[0] = static_cast<char>(version << 3U | kServer);
-  answer[1] = kStratum;
-  answer[2] = question[2];
-  answer[3] = kPrecision;
-  put_time(answer, kReference, now);
+  std::string response(kPacketSize, '\0');
+  response[0] = static_cast<char>(version << 3U | kServer);
+  response[1] = kStratum;
+  response[2] = request[2];
+  response[3] = kPrecision;
+  put_time(response, kReference, now);
   // The client finds its own question again by the time that it sent.
-  std::copy_n(question.begin() + static_cast<std::ptrdiff_t>(kTransmit), 8,
-              answer.begin() + static_cast<std::ptrdiff_t>(kOriginate));
-  put_time(answer, kReceive, now);
-  put_time(answer, kTransmit, now);
-  return answer;
+  std::copy_n(request.begin() + static_cast<std::ptrdiff_t>(kTransmit), 8,
+              response.begin() + static_cast<std::ptrdiff_t>(kOriginate));
+  put_time(response, kReceive, now);
+  put_time(response, kTransmit, now);
+  return response;
 }
 
 }  // namespace skep::coordinator::local

@@ -11,6 +11,6 @@
 namespace skep::coordinator::local {
 
 /// Nothing: not a question of a client.
-std::optional<std::string> sntp_answer(std::string_view question, Utc now);
+std::optional<std::string> sntp_response(std::string_view request, Utc now);
 
 }  // namespace skep::coordinator::local

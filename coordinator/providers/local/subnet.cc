@@ -10,17 +10,17 @@
 namespace skep::coordinator::local {
 namespace {
 
-constexpr std::uint32_t kTen = 10U << 24U;
+constexpr std::uint32_t kPoolBase = 10U << 24U;
 // From 10.20.0.0 on: below lie QEMU's own 10.0.2.0/24 and the pool of Docker's swarm overlays.
-constexpr std::uint32_t kFirstThird = 20U * 256U;
-constexpr std::uint32_t kThirds = 230U * 256U;
-constexpr std::uint32_t kCandidates = 512;
+constexpr std::uint32_t kFirstBlock = 20U * 256U;
+constexpr std::uint32_t kBlockCount = 230U * 256U;
+constexpr std::uint32_t kMaxCandidates = 512;
 constexpr std::uint32_t kStep =
     7919;  // prime to kThirds: candidates lie far apart, none comes twice
-constexpr int kShortest = 16;
-constexpr int kLongest = 24;
+constexpr int kMinPrefix = 16;
+constexpr int kMaxPrefix = 24;
 
-const Subnet* overlapping(const Subnet& subnet, const std::vector<Subnet>& taken) {
+const Subnet* find_overlap(const Subnet& subnet, const std::vector<Subnet>& taken) {
   const auto found =
       std::ranges::find_if(taken, [&](const Subnet& other) { return subnet.overlaps(other); });
   return found == taken.end() ? nullptr : &*found;
@@ -28,15 +28,15 @@ const Subnet* overlapping(const Subnet& subnet, const std::vector<Subnet>& taken
 
 }  // namespace
 
-std::vector<Subnet> networks_in(std::string_view routes) {
+std::vector<Subnet> parse_routes(std::string_view routes) {
   std::vector<Subnet> networks;
   while (!routes.empty()) {
     const auto end = std::min(routes.find('\n'), routes.size());
     // "10.0.0.0/24 dev eth0 ...", "local 10.0.0.1 dev eth0 ...": the first that is a network.
     for (const std::string_view word : split_fields(routes.substr(0, end))) {
       if (word == "default") break;
-      const bool whole = word.find('/') != std::string_view::npos;
-      const auto subnet = parse_subnet(whole ? std::string(word) : std::string(word) + "/32");
+      const bool has_prefix = word.find('/') != std::string_view::npos;
+      const auto subnet = parse_subnet(has_prefix ? std::string(word) : std::string(word) + "/32");
       if (!subnet) continue;
       if (subnet->prefix > 0) networks.push_back(*subnet);
       break;
@@ -47,25 +47,25 @@ std::vector<Subnet> networks_in(std::string_view routes) {
 }
 
 Result<Subnet> choose_subnet(const ClusterId& cluster, const std::vector<Subnet>& taken) {
-  const auto first = static_cast<std::uint32_t>(number_of(cluster) % kThirds);
-  for (std::uint32_t i = 0; i < kCandidates; ++i) {
-    const std::uint32_t third = kFirstThird + (first + i * kStep) % kThirds;
-    const Subnet candidate{.address = kTen | third << 8U, .prefix = 24};
-    if (overlapping(candidate, taken) == nullptr) return candidate;
+  const auto first = static_cast<std::uint32_t>(hash_cluster_id(cluster) % kBlockCount);
+  for (std::uint32_t i = 0; i < kMaxCandidates; ++i) {
+    const std::uint32_t block = kFirstBlock + (first + i * kStep) % kBlockCount;
+    const Subnet candidate{.address = kPoolBase | block << 8U, .prefix = 24};
+    if (find_overlap(candidate, taken) == nullptr) return candidate;
   }
   return Error{Code::Unavailable,
                "no free subnet in 10.0.0.0/8 for local machines; write local.subnet"};
 }
 
-Result<Subnet> check_subnet(std::string_view wanted, const std::vector<Subnet>& taken) {
-  auto subnet = parse_subnet(wanted);
+Result<Subnet> check_subnet(std::string_view desired, const std::vector<Subnet>& taken) {
+  auto subnet = parse_subnet(desired);
   if (!subnet) return std::move(subnet).error().within("local.subnet");
-  if (subnet->prefix < kShortest || subnet->prefix > kLongest) {
+  if (subnet->prefix < kMinPrefix || subnet->prefix > kMaxPrefix) {
     return Error{Code::Invalid,
-                 "local.subnet: " + std::string(wanted) + ": a length from /16 to /24 is needed"};
+                 "local.subnet: " + std::string(desired) + ": a length from /16 to /24 is needed"};
   }
-  if (const Subnet* other = overlapping(*subnet, taken)) {
-    return refusal(Reason::SubnetOverlap, "local.subnet: " + std::string(wanted) +
+  if (const Subnet* other = find_overlap(*subnet, taken)) {
+    return refusal(Reason::SubnetOverlap, "local.subnet: " + std::string(desired) +
                                               " overlaps with " + to_string(*other) +
                                               ", which this computer has");
   }

@@ -13,14 +13,14 @@
 namespace skep::coordinator::local {
 
 /// All networks named in `ip -4 route show table all`, the addresses of this host among them.
-std::vector<Subnet> networks_in(std::string_view routes);
+std::vector<Subnet> parse_routes(std::string_view routes);
 
 /// 10.x.y.0/24, the first candidate of this cluster that overlaps with none of `taken`.
 /// Code::Unavailable after 512 candidates.
 Result<Subnet> choose_subnet(const ClusterId& cluster, const std::vector<Subnet>& taken);
 
 /// As the operator wrote it.  Code::Refused: taken, with by whom.  Code::Invalid: not a /24 to /16.
-Result<Subnet> check_subnet(std::string_view wanted, const std::vector<Subnet>& taken);
+Result<Subnet> check_subnet(std::string_view desired, const std::vector<Subnet>& taken);
 
 /// "10.77.3.11".
 std::string address_in(const Subnet& subnet, std::uint32_t host);

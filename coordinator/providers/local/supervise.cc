@@ -23,11 +23,11 @@ namespace skep::coordinator::local {
 namespace {
 
 // What nspawn ends with under --keep-unit when the machine asked for a reboot (EXIT_FORCE_RESTART).
-constexpr int kReboot = 133;
+constexpr int kRebootStatus = 133;
 
-constexpr const char* kNspawnFolder = "/run/systemd/nspawn";
+constexpr const char* kNspawnDirectory = "/run/systemd/nspawn";
 
-Error failed(const std::string& what) {
+Error errno_error(const std::string& what) {
   return Error{Code::Unavailable, what + ": " + std::strerror(errno)};
 }
 
@@ -35,36 +35,36 @@ Result<void> mount_on(const char* source, const std::string& target, const char*
                       unsigned long flags, const std::string& options = "") {
   if (::mount(source, target.c_str(), type, flags, options.empty() ? nullptr : options.c_str()) !=
       0) {
-    return failed("mount " + target);
+    return errno_error("mount " + target);
   }
   return {};
 }
 
 /// A colon parts the layers of an overlay, a comma its options.
-std::string escaped(const std::string& path) {
+std::string escape_overlay_path(const std::string& path) {
   std::string out;
-  for (const char letter : path) {
-    if (letter == ':' || letter == ',' || letter == '\\') out += '\\';
-    out += letter;
+  for (const char c : path) {
+    if (c == ':' || c == ',' || c == '\\') out += '\\';
+    out += c;
   }
   return out;
 }
 
 /// Nothing mounted here is seen outside; it all goes with the last process.
-Result<void> mount_world(const CgroupTree& tree, const std::string& folder,
+Result<void> mount_file_systems(const CgroupTree& tree, const std::string& directory,
                          const std::string& base) {
   // sysfs shows the network namespace of whoever mounted it, and nspawn looks there for its bridge.
-  auto done = mount_on("sysfs", "/sys", "sysfs", MS_NOSUID | MS_NODEV | MS_NOEXEC);
-  if (done) done = tree.mount_at("/sys/fs/cgroup");
+  auto result = mount_on("sysfs", "/sys", "sysfs", MS_NOSUID | MS_NODEV | MS_NOEXEC);
+  if (result) result = tree.mount_at("/sys/fs/cgroup");
   // Locks and folders of an nspawn that is killed would stay there.
-  if (done) done = make_folder(kNspawnFolder);
-  if (done) done = mount_on("tmpfs", kNspawnFolder, "tmpfs", MS_NOSUID | MS_NODEV, "mode=0755");
-  if (done) {
-    done = mount_on("overlay", folder + "/root", "overlay", 0,
-                    "lowerdir=" + escaped(base) + ",upperdir=" + escaped(folder + "/upper") +
-                        ",workdir=" + escaped(folder + "/work"));
+  if (result) result = make_directory(kNspawnDirectory);
+  if (result) result = mount_on("tmpfs", kNspawnDirectory, "tmpfs", MS_NOSUID | MS_NODEV, "mode=0755");
+  if (result) {
+    result = mount_on("overlay", directory + "/root", "overlay", 0,
+                    "lowerdir=" + escape_overlay_path(base) + ",upperdir=" + escape_overlay_path(directory + "/upper") +
+                        ",workdir=" + escape_overlay_path(directory + "/work"));
   }
-  return done;
+  return result;
 }
 
 /// Boots it once; gives how nspawn ended.
@@ -72,15 +72,15 @@ Result<int> boot(const CgroupTree& tree, const std::string& group, const Argv& a
   // Groups of an earlier boot; nspawn wants to be alone in its own.
   auto removed = tree.remove(group);
   if (!removed) return std::move(removed).error();
-  auto made = tree.make(group);
-  if (!made) return std::move(made).error();
+  auto created = tree.create(group);
+  if (!created) return std::move(created).error();
   const pid_t child = ::fork();
-  if (child < 0) return failed("fork");
+  if (child < 0) return errno_error("fork");
   if (child == 0) {
     const auto entered = tree.enter(group);
     ::setenv("SYSTEMD_NSPAWN_UNIFIED_HIERARCHY", "1", 1);
-    const Error wrong = entered ? exec(argv) : Error(entered.error());
-    std::fprintf(stderr, "skep: %s\n", wrong.message.c_str());
+    const Error error = entered ? exec(argv) : Error(entered.error());
+    std::fprintf(stderr, "skep: %s\n", error.message.c_str());
     ::_exit(1);
   }
   int status = 0;
@@ -89,65 +89,65 @@ Result<int> boot(const CgroupTree& tree, const std::string& group, const Argv& a
   return WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status);
 }
 
-struct Read {
-  GroundRecord ground;
+struct Records {
+  EnvironmentRecord environment;
   MachineRecord machine;
 };
 
-Result<Read> read_records(const Folder& state, const NodeId& node) {
-  auto ground = load_ground(state);
-  if (!ground) return std::move(ground).error();
+Result<Records> read_records(const StatePaths& state, const NodeId& node) {
+  auto environment = load_environment(state);
+  if (!environment) return std::move(environment).error();
   auto machine = load_machine(state, node);
   if (!machine) return std::move(machine).error();
-  if (!*ground || !*machine || !(*ground)->hosts.contains(node)) {
+  if (!*environment || !*machine || !(*environment)->host_numbers.contains(node)) {
     return Error{Code::NotFound, node.value + ": no such machine"};
   }
-  return Read{std::move(**ground), std::move(**machine)};
+  return Records{std::move(**environment), std::move(**machine)};
 }
 
-Result<int> run_machine(const std::string& folder) {
+Result<int> run_machine(const std::string& directory) {
   // Two of one machine would write to one disk.
-  auto only = FileLock::take(folder + "/runs");
-  if (!only) return std::move(only).error();
-  const std::string machines = folder.substr(0, folder.rfind('/'));
-  const Folder state{machines.substr(0, machines.rfind('/'))};
-  const NodeId node(folder.substr(folder.rfind('/') + 1));
-  auto read = read_records(state, node);
-  if (!read) return std::move(read).error();
-  const std::uint32_t host = read->ground.hosts.at(node);
-  const ClusterId& cluster = read->ground.cluster;
+  auto lock = FileLock::try_acquire(directory + "/runs");
+  if (!lock) return std::move(lock).error();
+  const std::string machines = directory.substr(0, directory.rfind('/'));
+  const StatePaths state{machines.substr(0, machines.rfind('/'))};
+  const NodeId node(directory.substr(directory.rfind('/') + 1));
+  auto records = read_records(state, node);
+  if (!records) return std::move(records).error();
+  const std::uint32_t host = records->environment.host_numbers.at(node);
+  const ClusterId& cluster = records->environment.cluster;
   const std::string name = machine_name(cluster, host);
 
-  auto entered = enter_network(names_of(cluster));
+  auto entered = enter_network(resource_names(cluster));
   if (!entered) return std::move(entered).error();
-  if (::unshare(CLONE_NEWNS) != 0) return failed("mount namespace");
-  auto done = mount_on("none", "/", nullptr, MS_REC | MS_PRIVATE);
-  if (!done) return std::move(done).error();
+  if (::unshare(CLONE_NEWNS) != 0) return errno_error("mount namespace");
+  auto result = mount_on("none", "/", nullptr, MS_REC | MS_PRIVATE);
+  if (!result) return std::move(result).error();
   auto tree = CgroupTree::open();
   if (!tree) return std::move(tree).error();
-  done = tree->make(name + "/watch");
-  if (done) done = tree->enter(name + "/watch");
-  if (done) done = mount_world(*tree, folder, read->machine.base);
-  if (!done) return std::move(done).error();
+  result = tree->create(name + "/watch");
+  if (result) result = tree->enter(name + "/watch");
+  if (result) result = mount_file_systems(*tree, directory, records->machine.base_image);
+  if (!result) return std::move(result).error();
 
-  const Argv argv = nspawn_argv({.root = folder + "/root",
+  const Argv argv = nspawn_argv({.root = directory + "/root",
                                  .name = name,
                                  .hostname = node.value,
-                                 .loop = read->machine.loop,
+                                 .loop = records->machine.loop_device,
                                  .serial = disk_serial(cluster, host),
                                  .btrfs = ::access("/dev/btrfs-control", F_OK) == 0});
   for (;;) {
-    auto ended = boot(*tree, name + "/run", argv);
-    if (!ended || *ended != kReboot) return ended;
+    auto status = boot(*tree, name + "/run", argv);
+    if (!status || *status != kRebootStatus) return status;
   }
 }
 
 }  // namespace
 
-int supervise(const std::string& folder) {
-  const auto ended = run_machine(folder);
-  if (ended) return *ended;
-  std::fprintf(stderr, "skep: %s\n", ended.error().message.c_str());
+int supervise(const std::string& directory) {
+  const auto result = run_machine(directory);
+  if (result) return *result;
+  std::fprintf(stderr, "skep: %s\n", result.error().message.c_str());
   return 1;
 }
 

@@ -17,38 +17,38 @@
 namespace skep::coordinator::local {
 namespace {
 
-constexpr char kLeave = 0x1d;  // Ctrl-], as telnet has it
+constexpr char kDetachKey = 0x1d;  // Ctrl-], as telnet has it
 
 /// Keys go to the machine as they are typed.
 class RawTerminal {
  public:
   RawTerminal() {
-    ::tcgetattr(STDIN_FILENO, &before_);
-    termios raw = before_;
+    ::tcgetattr(STDIN_FILENO, &saved_);
+    termios raw = saved_;
     ::cfmakeraw(&raw);
     ::tcsetattr(STDIN_FILENO, TCSANOW, &raw);
   }
   RawTerminal(const RawTerminal&) = delete;
   RawTerminal& operator=(const RawTerminal&) = delete;
-  ~RawTerminal() { ::tcsetattr(STDIN_FILENO, TCSANOW, &before_); }
+  ~RawTerminal() { ::tcsetattr(STDIN_FILENO, TCSANOW, &saved_); }
 
  private:
-  termios before_{};
+  termios saved_{};
 };
 
 /// False: an end was reached, or the key to leave was typed.
-bool hand_on(int from, int to, bool keys) {
+bool forward_bytes(int from, int to, bool from_keyboard) {
   std::array<char, 4096> buffer;
-  const ssize_t got = ::read(from, buffer.data(), buffer.size());
-  if (got <= 0) return false;
-  const char* end = buffer.data() + got;
-  if (keys && std::find<const char*>(buffer.data(), end, kLeave) != end) return false;
-  return ::write(to, buffer.data(), static_cast<std::size_t>(got)) == got;
+  const ssize_t bytes_read = ::read(from, buffer.data(), buffer.size());
+  if (bytes_read <= 0) return false;
+  const char* end = buffer.data() + bytes_read;
+  if (from_keyboard && std::find<const char*>(buffer.data(), end, kDetachKey) != end) return false;
+  return ::write(to, buffer.data(), static_cast<std::size_t>(bytes_read)) == bytes_read;
 }
 
 }  // namespace
 
-Result<void> join_terminal(const std::string& socket_path) {
+Result<void> attach_terminal(const std::string& socket_path) {
   sockaddr_un name{};
   name.sun_family = AF_UNIX;
   if (socket_path.size() >= sizeof name.sun_path) {
@@ -61,11 +61,11 @@ Result<void> join_terminal(const std::string& socket_path) {
   }
   std::fputs("Ctrl-] leaves the console.\n", stderr);
   const RawTerminal raw;
-  std::array<pollfd, 2> ends{pollfd{STDIN_FILENO, POLLIN, 0}, pollfd{machine.get(), POLLIN, 0}};
+  std::array<pollfd, 2> fds{pollfd{STDIN_FILENO, POLLIN, 0}, pollfd{machine.get(), POLLIN, 0}};
   for (;;) {
-    if (::poll(ends.data(), ends.size(), -1) < 0 && errno != EINTR) return {};
-    if (ends[0].revents != 0 && !hand_on(STDIN_FILENO, machine.get(), true)) return {};
-    if (ends[1].revents != 0 && !hand_on(machine.get(), STDOUT_FILENO, false)) return {};
+    if (::poll(fds.data(), fds.size(), -1) < 0 && errno != EINTR) return {};
+    if (fds[0].revents != 0 && !forward_bytes(STDIN_FILENO, machine.get(), true)) return {};
+    if (fds[1].revents != 0 && !forward_bytes(machine.get(), STDOUT_FILENO, false)) return {};
   }
 }
 

@@ -9,6 +9,6 @@
 namespace skep::coordinator::local {
 
 /// Until the machine ends or Ctrl-] is typed.  The terminal is put back as it was.
-Result<void> join_terminal(const std::string& socket_path);
+Result<void> attach_terminal(const std::string& socket_path);
 
 }  // namespace skep::coordinator::local

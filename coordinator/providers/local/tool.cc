@@ -12,49 +12,49 @@ namespace {
 
 /// One of the host's tools (ip, losetup, ssh-keygen, qemu-img): tens of milliseconds on an idle
 /// machine; the limit of an agent's quick look.
-constexpr Duration kLocalTool{10'000};
+constexpr Duration kToolTimeout{10'000};
 /// What has no event (a process's end, a port, a loop device let go) is looked at so often.
-constexpr Duration kLocalLookEvery{20};
+constexpr Duration kPollInterval{20};
 /// Another command that holds a machine's lock gives birth to it or cuts it.
-constexpr Duration kLocalLock{60'000};
+constexpr Duration kLockTimeout{60'000};
 
-std::string last_words(const Ended& ended) {
-  std::string said = ended.err.empty() ? ended.out : ended.err;
-  while (!said.empty() && said.back() == '\n') said.pop_back();
-  return said.substr(said.rfind('\n') == std::string::npos ? 0 : said.rfind('\n') + 1);
+std::string last_output_line(const ProcessResult& result) {
+  std::string text = result.err.empty() ? result.out : result.err;
+  while (!text.empty() && text.back() == '\n') text.pop_back();
+  return text.substr(text.rfind('\n') == std::string::npos ? 0 : text.rfind('\n') + 1);
 }
 
 }  // namespace
 
-Result<std::string> tool(const std::vector<std::string>& argv) {
-  auto ended = run({.argv = argv, .deadline = kLocalTool});
-  if (!ended) return std::move(ended).error();
-  if (ended->status == 0) return std::move(ended->out);
+Result<std::string> run_tool(const std::vector<std::string>& argv) {
+  auto result = run({.argv = argv, .timeout = kToolTimeout});
+  if (!result) return std::move(result).error();
+  if (result->status == 0) return std::move(result->out);
   std::string line;
   for (const auto& word : argv) line += (line.empty() ? "" : " ") + word;
   return Error{Code::Unavailable,
-               line + ": " + last_words(*ended) + " (exit " + std::to_string(ended->status) + ")"};
+               line + ": " + last_output_line(*result) + " (exit " + std::to_string(result->status) + ")"};
 }
 
-bool succeeds(const std::vector<std::string>& argv) {
-  return tool(argv).has_value();
+bool tool_succeeds(const std::vector<std::string>& argv) {
+  return run_tool(argv).has_value();
 }
 
-bool until(Duration limit, const std::function<bool()>& so) {
+bool poll_until(Duration timeout, const std::function<bool()>& condition) {
   const SystemClock clock;
-  const Tick end = clock.now().tick + limit;
+  const Tick end = clock.now().tick + timeout;
   for (;;) {
-    if (so()) return true;
+    if (condition()) return true;
     if (clock.now().tick >= end) return false;
-    ::poll(nullptr, 0, static_cast<int>(kLocalLookEvery.count()));
+    ::poll(nullptr, 0, static_cast<int>(kPollInterval.count()));
   }
 }
 
 Result<FileLock> wait_for_lock(const std::string& path) {
   std::optional<FileLock> held;
   Error last;
-  until(kLocalLock, [&] {
-    auto lock = FileLock::take(path);
+  poll_until(kLockTimeout, [&] {
+    auto lock = FileLock::try_acquire(path);
     if (lock) {
       held.emplace(std::move(*lock));
     } else {

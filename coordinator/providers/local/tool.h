@@ -13,18 +13,18 @@
 namespace skep::coordinator::local {
 
 /// A killed machine is gone within milliseconds, unless it hangs in a slow disk's write.
-inline constexpr Duration kLocalEnd{20'000};
+inline constexpr Duration kStopTimeout{20'000};
 /// From start to the first sign of life of what was started here: nspawn, QEMU, depot, registry.
-inline constexpr Duration kLocalStart{10'000};
+inline constexpr Duration kStartTimeout{10'000};
 
 /// What it printed.  An exit status that is not 0 is an error with its last words.
-Result<std::string> tool(const std::vector<std::string>& argv);
+Result<std::string> run_tool(const std::vector<std::string>& argv);
 
 /// Only whether it ended with 0; for looks.
-bool succeeds(const std::vector<std::string>& argv);
+bool tool_succeeds(const std::vector<std::string>& argv);
 
 /// Asks again until it is so; false: not within `limit`.
-bool until(Duration limit, const std::function<bool()>& so);
+bool poll_until(Duration timeout, const std::function<bool()>& condition);
 
 /// Waits for a lock that another command holds.  Code::Unavailable after kLocalLock.
 Result<FileLock> wait_for_lock(const std::string& path);

@@ -30,7 +30,7 @@ std::string_view unquoted(std::string_view text) {
 }
 
 /// A line end in a header would begin another.
-bool one_line(const std::string& text) {
+bool is_single_line(const std::string& text) {
   return std::ranges::none_of(
       text, [](char c) { return static_cast<unsigned char>(c) < 0x20 || c == 0x7f; });
 }
@@ -46,15 +46,15 @@ Result<Credentials> from_environment() {
 }
 
 Result<Credentials> from_command(const std::vector<std::string>& argv) {
-  Command command{.argv = argv, .deadline = kCredentialCommand, .keep = kCredentialsMost};
+  Command command{.argv = argv, .timeout = kCredentialCommandTimeout, .max_output = kMaxCredentialsSize};
   command.inherit_environment = true;
   // What it prints stays between it and us, its complaints too.
-  auto ended = run(command);
-  if (!ended) return bad_credentials(ended.error().message);
-  if (ended->status != 0) {
-    return bad_credentials(argv.front() + " ended with status " + std::to_string(ended->status));
+  auto result = run(command);
+  if (!result) return bad_credentials(result.error().message);
+  if (result->status != 0) {
+    return bad_credentials(argv.front() + " ended with status " + std::to_string(result->status));
   }
-  return parse_credentials(ended->out, argv.front());
+  return parse_credentials(result->out, argv.front());
 }
 
 }  // namespace
@@ -71,16 +71,16 @@ Result<Credentials> parse_credentials(std::string_view text, const std::string& 
   }
   Credentials found;
   if (const auto iam = values.find("iam_api_key"); iam != values.end() && !iam->second.empty()) {
-    found = {.user = "apikey", .key = Secret(iam->second), .by_token = true};
+    found = {.user = "apikey", .key = Secret(iam->second), .uses_iam = true};
   } else {
     found = {.user = values["username"], .key = Secret(values["api_key"])};
   }
   if (found.user.empty() || found.key.empty()) {
     return bad_credentials(source + " names no username and api_key, and no iam_api_key");
   }
-  const bool well = one_line(found.user) && one_line(found.key.reveal()) &&
+  const bool valid = is_single_line(found.user) && is_single_line(found.key.reveal()) &&
                     found.user.find(':') == std::string::npos;
-  if (!well) return bad_credentials(source + " has a strange character");
+  if (!valid) return bad_credentials(source + " has a strange character");
   return found;
 }
 
@@ -92,16 +92,16 @@ Result<Credentials> load_credentials(const CredentialSource& source) {
   }
   if (source.environment) return from_environment();
   if (!source.command.empty()) return from_command(source.command);
-  auto text = read_file(source.file, kCredentialsMost);
+  auto text = read_file(source.file, kMaxCredentialsSize);
   if (!text) return bad_credentials(text.error().message);
   if (!*text) return bad_credentials(source.file + ": no such file");
   return parse_credentials(**text, source.file);
 }
 
-Result<Token> read_token(const Reply& reply, Tick now) {
-  constexpr std::int64_t kLongest = 86'400;  // a day
-  if (reply.reached != Reached::Answered) {
-    return Error{Code::Unavailable, "the token service: " + reply.words};
+Result<Token> parse_token(const HttpReply& reply, Tick now) {
+  constexpr std::int64_t kMaxLifetimeSeconds = 86'400;  // a day
+  if (reply.delivery != Delivery::Answered) {
+    return Error{Code::Unavailable, "the token service: " + reply.message};
   }
   const auto value = parse_json(reply.body);
   if (!value || reply.status != 200) {
@@ -110,11 +110,11 @@ Result<Token> read_token(const Reply& reply, Tick now) {
                  "the token service gives no token: status " + std::to_string(reply.status)};
   }
   const std::int64_t seconds =
-      std::clamp<std::int64_t>(json_int(*value, "expires_in"), 0, kLongest);
+      std::clamp<std::int64_t>(json_int(*value, "expires_in"), 0, kMaxLifetimeSeconds);
   Token token{.bearer = Secret(json_string(*value, "access_token")),
               .refresh = Secret(json_string(*value, "refresh_token")),
-              .until = now + Duration(seconds * 1000)};
-  if (token.bearer.empty() || !one_line(token.bearer.reveal())) {
+              .expires_at = now + Duration(seconds * 1000)};
+  if (token.bearer.empty() || !is_single_line(token.bearer.reveal())) {
     return Error{Code::Unavailable, "the token service gives no token"};
   }
   return token;

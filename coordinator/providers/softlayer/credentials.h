@@ -9,7 +9,7 @@
 #include "common/secret.h"
 #include "common/time.h"
 #include "coordinator/config/config.h"
-#include "coordinator/providers/softlayer/exchange.h"
+#include "coordinator/providers/softlayer/http_client.h"
 
 namespace skep::coordinator::softlayer {
 
@@ -18,7 +18,7 @@ namespace skep::coordinator::softlayer {
 struct Credentials {
   std::string user;
   Secret key;
-  bool by_token = false;
+  bool uses_iam = false;
 };
 
 /// Lines like slcli's, a section's name or none before them:
@@ -34,10 +34,10 @@ Result<Credentials> load_credentials(const CredentialSource& source);
 struct Token {
   Secret bearer;
   Secret refresh;
-  Tick until;
+  Tick expires_at;
 };
 
 /// Out of the token service's answer.  Pure.
-Result<Token> read_token(const Reply& reply, Tick now);
+Result<Token> parse_token(const HttpReply& reply, Tick now);
 
 }  // namespace skep::coordinator::softlayer

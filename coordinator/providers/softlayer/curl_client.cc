@@ -13,12 +13,12 @@
 namespace skep::coordinator::softlayer {
 namespace {
 
-struct Free {
+struct CurlDeleter {
   void operator()(CURL* curl) const { curl_easy_cleanup(curl); }
   void operator()(curl_slist* list) const { curl_slist_free_all(list); }
 };
-using Handle = std::unique_ptr<CURL, Free>;
-using Headers = std::unique_ptr<curl_slist, Free>;
+using Handle = std::unique_ptr<CURL, CurlDeleter>;
+using Headers = std::unique_ptr<curl_slist, CurlDeleter>;
 
 void add(Headers& headers, const char* line) {
   curl_slist* longer = curl_slist_append(headers.get(), line);
@@ -27,24 +27,24 @@ void add(Headers& headers, const char* line) {
   headers.reset(longer);
 }
 
-std::size_t take(char* bytes, std::size_t one, std::size_t count, void* to) {
+std::size_t append_to_body(char* bytes, std::size_t item_size, std::size_t count, void* to) {
   auto& body = *static_cast<std::string*>(to);
-  const std::size_t size = one * count;
-  if (body.size() + size > kAnswerMax.count) return 0;
+  const std::size_t size = item_size * count;
+  if (body.size() + size > kMaxResponseSize.count) return 0;
   body.append(bytes, size);
   return size;
 }
 
-long deadline(Kind kind) {
+long timeout_ms(RequestKind kind) {
   switch (kind) {
-    case Kind::Read:
-      return kReadDeadline.count();
-    case Kind::Change:
-      return kChangeDeadline.count();
-    case Kind::Order:
+    case RequestKind::Read:
+      return kReadTimeout.count();
+    case RequestKind::Change:
+      return kChangeTimeout.count();
+    case RequestKind::Order:
       break;
   }
-  return kOrderDeadline.count();
+  return kOrderTimeout.count();
 }
 
 /// Not one byte of the request itself has left this computer.
@@ -71,7 +71,7 @@ bool nothing_sent(CURL* curl, CURLcode code) {
   return sent == 0;
 }
 
-std::optional<std::uint64_t> total_of(CURL* curl) {
+std::optional<std::uint64_t> total_items(CURL* curl) {
   curl_header* found = nullptr;
   if (curl_easy_header(curl, "SoftLayer-Total-Items", 0, CURLH_HEADER, -1, &found) != CURLHE_OK) {
     return std::nullopt;
@@ -79,7 +79,7 @@ std::optional<std::uint64_t> total_of(CURL* curl) {
   return parse_leading_integer<std::uint64_t>(found->value);
 }
 
-void prove_who(CURL* curl, const Login& login) {
+void set_authentication(CURL* curl, const Login& login) {
   if (!login.bearer.empty()) {
     curl_easy_setopt(curl, CURLOPT_HTTPAUTH, CURLAUTH_BEARER);
     curl_easy_setopt(curl, CURLOPT_XOAUTH2_BEARER, login.bearer.reveal().c_str());
@@ -91,68 +91,68 @@ void prove_who(CURL* curl, const Login& login) {
 }
 
 /// To this computer itself only: the key would be read on any other way.
-const char* protocols(const std::string& address) {
-  return address.starts_with("http://127.0.0.1") ? "http" : "https";
+const char* allowed_protocol(const std::string& url) {
+  return url.starts_with("http://127.0.0.1") ? "http" : "https";
 }
 
 }  // namespace
 
-CurlDoor::CurlDoor(Way way) : way_(std::move(way)) {
+CurlClient::CurlClient(Options options) : options_(std::move(options)) {
   static std::once_flag once;
   std::call_once(once, [] { curl_global_init(CURL_GLOBAL_DEFAULT); });
 }
 
-Reply CurlDoor::exchange(const Request& request, const Login& login) {
+HttpReply CurlClient::send(const Request& request, const Login& login) {
   const Handle handle(curl_easy_init());
   CURL* curl = handle.get();
   CHECK(curl != nullptr, "curl gives no handle");
-  const std::string address = request.form ? way_.token_endpoint : address_of(way_.base, request);
+  const std::string url = request.is_token_request ? options_.token_endpoint : request_url(options_.base, request);
   std::string body;
-  char words[CURL_ERROR_SIZE] = "";
+  char error_buffer[CURL_ERROR_SIZE] = "";
   Headers headers;
   // Waiting for "100 Continue" would be a second way to lose an order.
   add(headers, "Expect:");
   add(headers, "Accept: application/json");
-  add(headers, request.form ? "Content-Type: application/x-www-form-urlencoded"
+  add(headers, request.is_token_request ? "Content-Type: application/x-www-form-urlencoded"
                             : "Content-Type: application/json");
 
-  curl_easy_setopt(curl, CURLOPT_URL, address.c_str());
-  curl_easy_setopt(curl, CURLOPT_PROTOCOLS_STR, protocols(address));
+  curl_easy_setopt(curl, CURLOPT_URL, url.c_str());
+  curl_easy_setopt(curl, CURLOPT_PROTOCOLS_STR, allowed_protocol(url));
   curl_easy_setopt(curl, CURLOPT_HTTP_VERSION, CURL_HTTP_VERSION_1_1);
   curl_easy_setopt(curl, CURLOPT_FOLLOWLOCATION, 0L);
   curl_easy_setopt(curl, CURLOPT_FRESH_CONNECT, 1L);
   curl_easy_setopt(curl, CURLOPT_FORBID_REUSE, 1L);
   curl_easy_setopt(curl, CURLOPT_NOSIGNAL, 1L);
-  curl_easy_setopt(curl, CURLOPT_PROXY, way_.proxy.c_str());
-  if (!way_.ca.empty()) curl_easy_setopt(curl, CURLOPT_CAINFO, way_.ca.c_str());
+  curl_easy_setopt(curl, CURLOPT_PROXY, options_.proxy.c_str());
+  if (!options_.ca.empty()) curl_easy_setopt(curl, CURLOPT_CAINFO, options_.ca.c_str());
   curl_easy_setopt(curl, CURLOPT_ACCEPT_ENCODING, "");
   curl_easy_setopt(curl, CURLOPT_USERAGENT, "skep");
-  curl_easy_setopt(curl, CURLOPT_ERRORBUFFER, words);
-  curl_easy_setopt(curl, CURLOPT_CONNECTTIMEOUT_MS, static_cast<long>(kConnect.count()));
-  curl_easy_setopt(curl, CURLOPT_TIMEOUT_MS, deadline(request.kind));
+  curl_easy_setopt(curl, CURLOPT_ERRORBUFFER, error_buffer);
+  curl_easy_setopt(curl, CURLOPT_CONNECTTIMEOUT_MS, static_cast<long>(kConnectTimeout.count()));
+  curl_easy_setopt(curl, CURLOPT_TIMEOUT_MS, timeout_ms(request.kind));
   curl_easy_setopt(curl, CURLOPT_NETRC, static_cast<long>(CURL_NETRC_IGNORED));
-  prove_who(curl, login);
+  set_authentication(curl, login);
   if (request.method != "GET") {
     curl_easy_setopt(curl, CURLOPT_POSTFIELDSIZE_LARGE,
                      static_cast<curl_off_t>(request.body.size()));
     curl_easy_setopt(curl, CURLOPT_POSTFIELDS, request.body.data());
   }
   curl_easy_setopt(curl, CURLOPT_HTTPHEADER, headers.get());
-  curl_easy_setopt(curl, CURLOPT_WRITEFUNCTION, take);
+  curl_easy_setopt(curl, CURLOPT_WRITEFUNCTION, append_to_body);
   curl_easy_setopt(curl, CURLOPT_WRITEDATA, &body);
 
   const CURLcode code = curl_easy_perform(curl);
   if (code != CURLE_OK) {
-    const std::string said = *words != '\0' ? words : curl_easy_strerror(code);
-    return {.reached = nothing_sent(curl, code) ? Reached::Nobody : Reached::Perhaps,
-            .words = said};
+    const std::string text = *error_buffer != '\0' ? error_buffer : curl_easy_strerror(code);
+    return {.delivery = nothing_sent(curl, code) ? Delivery::NotSent : Delivery::MaybeSent,
+            .message = text};
   }
   long status = 0;
   curl_easy_getinfo(curl, CURLINFO_RESPONSE_CODE, &status);
-  return {.reached = Reached::Answered,
+  return {.delivery = Delivery::Answered,
           .status = static_cast<int>(status),
           .body = std::move(body),
-          .total = total_of(curl)};
+          .total = total_items(curl)};
 }
 
 }  // namespace skep::coordinator::softlayer

@@ -4,25 +4,25 @@
 
 #include <string>
 
-#include "coordinator/providers/softlayer/exchange.h"
+#include "coordinator/providers/softlayer/http_client.h"
 
 namespace skep::coordinator::softlayer {
 
-class CurlDoor : public Door {
+class CurlClient : public HttpClient {
  public:
-  struct Way {
+  struct Options {
     std::string base;            // "https://api.softlayer.com/rest/v3.1/"
     std::string token_endpoint;  // "https://iam.cloud.ibm.com/identity/token"
     std::string proxy;           // empty: none, whatever the environment says
     std::string ca;              // file of certificates; empty: the system's
   };
-  explicit CurlDoor(Way way);
+  explicit CurlClient(Options options);
 
   /// A connection of its own for each call: what is sent on one that was kept may be sent twice.
-  Reply exchange(const Request& request, const Login& login) override;
+  HttpReply send(const Request& request, const Login& login) override;
 
  private:
-  const Way way_;
+  const Options options_;
 };
 
 /// The addresses of the service; data, in one place.

@@ -10,7 +10,7 @@
 
 #include "common/json.h"
 #include "common/result.h"
-#include "coordinator/providers/softlayer/mark.h"
+#include "coordinator/providers/softlayer/marker.h"
 
 namespace skep::coordinator::softlayer {
 
@@ -32,7 +32,7 @@ struct Guest {
   std::optional<std::string> user_data;  // nothing: it could not be read
   std::optional<bool> billed;            // nothing: not told
 
-  std::optional<Mark> mark() const { return user_data ? mark_in(*user_data) : std::nullopt; }
+  std::optional<OwnerMarker> marker() const { return user_data ? parse_marker(*user_data) : std::nullopt; }
   std::string name() const { return hostname + "." + domain; }
 };
 
@@ -43,17 +43,17 @@ inline constexpr std::string_view kGuestMask =
     "tagReferences[tag[name]],userData[value],billingItem[id]]";
 
 /// Code::Corrupt: it has no id, or is no object.
-Result<Guest> read_guest(const Json& value);
+Result<Guest> parse_guest(const Json& value);
 
 /// A list, or one object where one stands for a list of one.  Entries without an id are a fault of
 /// the whole: an unknown number of guests would be missing.
-Result<std::vector<Guest>> read_guests(const Json& value);
+Result<std::vector<Guest>> parse_guests(const Json& value);
 
 /// Nothing of it is under way and it has the addresses that it needs: true on kQuietLooks looks in
 /// a row is ready (README.md, Ready).
-bool quiet(const Guest& guest, bool private_only);
+bool is_idle(const Guest& guest, bool private_only);
 
 /// "SERVICE_SETUP", "waits for its addresses": what keeps it from being quiet.
-std::string hindrance(const Guest& guest, bool private_only);
+std::string describe_not_idle(const Guest& guest, bool private_only);
 
 }  // namespace skep::coordinator::softlayer

@@ -8,57 +8,57 @@
 namespace skep::coordinator::softlayer {
 namespace {
 
-Result<std::optional<std::int64_t>> find_key(Service& service, const std::string& fingerprint) {
+Result<std::optional<std::int64_t>> find_key(ApiClient& api, const std::string& fingerprint) {
   const Request request = list_keys();
-  const Answer answer = service.call(request);
-  if (!answer.well()) return error_of(answer, request.what);
-  const auto fits = [&](const Json& one) { return json_string(one, "fingerprint") == fingerprint; };
-  if (fits(answer.value)) return std::optional(json_int(answer.value, "id"));
-  for (const Json& one : json_array(answer.value)) {
-    if (fits(one)) return std::optional(json_int(one, "id"));
+  const ApiResponse response = api.call(request);
+  if (!response.ok()) return to_error(response, request.action);
+  const auto matches = [&](const Json& item) { return json_string(item, "fingerprint") == fingerprint; };
+  if (matches(response.value)) return std::optional(json_int(response.value, "id"));
+  for (const Json& item : json_array(response.value)) {
+    if (matches(item)) return std::optional(json_int(item, "id"));
   }
   return std::optional<std::int64_t>{};
 }
 
 }  // namespace
 
-Result<std::string> read_fingerprint(const std::string& printed) {
-  constexpr std::string_view kHead = "MD5:";
+Result<std::string> parse_fingerprint(const std::string& output) {
+  constexpr std::string_view kPrefix = "MD5:";
   constexpr std::size_t kSize = 47;
-  const auto at = printed.find(kHead);
-  const std::string text = at == std::string::npos ? "" : printed.substr(at + kHead.size(), kSize);
-  const bool well =
+  const auto at = output.find(kPrefix);
+  const std::string text = at == std::string::npos ? "" : output.substr(at + kPrefix.size(), kSize);
+  const bool valid =
       text.size() == kSize && text.find_first_not_of("0123456789abcdef:") == std::string::npos;
-  if (!well) return Error{Code::Invalid, "ssh-keygen tells no MD5 fingerprint"};
+  if (!valid) return Error{Code::Invalid, "ssh-keygen tells no MD5 fingerprint"};
   return text;
 }
 
-Result<std::int64_t> stand_key(Service& service, Book& book, const PublicKey& key,
+Result<std::int64_t> ensure_key(ApiClient& api, OrderJournal& journal, const PublicKey& key,
                                const std::string& label) {
-  auto known = find_key(service, key.fingerprint);
+  auto known = find_key(api, key.fingerprint);
   if (!known) return std::move(known).error();
   if (*known) return **known;
   // Before it is made: a crash behind that leaves a key that is known to be ours.
-  if (auto noted = book.may_make_key(key.fingerprint); !noted) return std::move(noted).error();
+  if (auto recorded = journal.record_key(key.fingerprint); !recorded) return std::move(recorded).error();
   const Request request = create_key(label, key.text);
-  const Answer answer = service.call(request);
-  if (answer.well() && json_int(answer.value, "id") > 0) return json_int(answer.value, "id");
+  const ApiResponse response = api.call(request);
+  if (response.ok() && json_int(response.value, "id") > 0) return json_int(response.value, "id");
   // Another try of ours, or somebody else at the same moment.
-  auto again = find_key(service, key.fingerprint);
-  if (again && *again) return **again;
-  return error_of(answer, request.what);
+  auto retried = find_key(api, key.fingerprint);
+  if (retried && *retried) return **retried;
+  return to_error(response, request.action);
 }
 
-Result<void> remove_key(Service& service, Book& book, const std::string& fingerprint) {
-  if (!book.made_key(fingerprint)) return {};
-  auto known = find_key(service, fingerprint);
+Result<void> remove_key(ApiClient& api, OrderJournal& journal, const std::string& fingerprint) {
+  if (!journal.owns_key(fingerprint)) return {};
+  auto known = find_key(api, fingerprint);
   if (!known) return std::move(known).error();
   if (*known) {
     const Request request = delete_key(**known);
-    const Answer answer = service.call(request);
-    if (!answer.well() && answer.meaning != Meaning::Missing) return error_of(answer, request.what);
+    const ApiResponse response = api.call(request);
+    if (!response.ok() && response.status != ApiStatus::NotFound) return to_error(response, request.action);
   }
-  return book.forget_key(fingerprint);
+  return journal.forget_key(fingerprint);
 }
 
 }  // namespace skep::coordinator::softlayer

@@ -7,7 +7,7 @@
 #include <string>
 
 #include "coordinator/providers/softlayer/order_journal.h"
-#include "coordinator/providers/softlayer/service.h"
+#include "coordinator/providers/softlayer/api_client.h"
 
 namespace skep::coordinator::softlayer {
 
@@ -17,13 +17,13 @@ struct PublicKey {
 };
 
 /// "256 MD5:c2:1f:... comment (ED25519)", as ssh-keygen -l -E md5 prints.  Pure.
-Result<std::string> read_fingerprint(const std::string& printed);
+Result<std::string> parse_fingerprint(const std::string& output);
 
 /// Its id at the service: found by its fingerprint, else made under `label`.
-Result<std::int64_t> stand_key(Service& service, Book& book, const PublicKey& key,
+Result<std::int64_t> ensure_key(ApiClient& api, OrderJournal& journal, const PublicKey& key,
                                const std::string& label);
 
 /// Where it is of our making.
-Result<void> remove_key(Service& service, Book& book, const std::string& fingerprint);
+Result<void> remove_key(ApiClient& api, OrderJournal& journal, const std::string& fingerprint);
 
 }  // namespace skep::coordinator::softlayer

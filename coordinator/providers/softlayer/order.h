@@ -21,15 +21,15 @@
 
 namespace skep::coordinator::softlayer {
 
-enum class Step : std::uint8_t {
-  Look,   // the list is too old, or was taken before something that matters
+enum class OrderStep : std::uint8_t {
+  Refresh,   // the list is too old, or was taken before something that matters
   Buy,    // nothing stands in the way of an order
   Adopt,  // `guest` bears the nonce of a purchase whose outcome was unknown
-  Ask,    // the list lacks a guest that should be there: ask for it by its id
+  FetchGuest,    // the list lacks a guest that should be there: ask for it by its id
   Wait,   // it comes; `words` say with what
   Ready,  // `guest` is ready
-  Start,  // `guest` was ready once and is switched off
-  Stop,   // the operator must act; `reason` and `explanation` say why and how
+  PowerOn,  // `guest` was ready once and is switched off
+  Blocked,   // the operator must act; `reason` and `explanation` say why and how
 };
 
 /// What is known of one node.
@@ -42,19 +42,19 @@ struct OrderFacts {
   std::set<GuestId> cancelled;       // by us; they stay listed for a while, and are not billed
 
   bool listed = false;          // a list of this process, younger than the last order it sent here
-  std::vector<Guest> named_so;  // guests of this host name and domain, or of this nonce
-  std::uint32_t quiet_looks = 0;  // in a row, of the purchase's guest
-  std::uint32_t looks = 0;        // lists taken since the purchase is known to this process
+  std::vector<Guest> candidates;  // guests of this host name and domain, or of this nonce
+  std::uint32_t idle_polls = 0;  // in a row, of the purchase's guest
+  std::uint32_t polls = 0;        // lists taken since the purchase is known to this process
   std::optional<bool> exists;     // asked by its id, after the list lacked it: is it there?
   std::vector<std::string> pending_orders;  // of this name, in words
   Duration age{0};                          // of the purchase
-  Duration away{0};  // seen so long that a guest which was ready once does not run
+  Duration downtime{0};  // seen so long that a guest which was ready once does not run
 };
 
 struct Decision {
-  Step step = Step::Look;
+  OrderStep step = OrderStep::Refresh;
   Guest guest;
-  std::string words;
+  std::string message;
   Reason reason = Reason::None;  // Set for Step::Stop.
   Explanation explanation;
 };
@@ -65,9 +65,9 @@ Decision decide(const OrderFacts& facts);
 bool may_run(const OrderFacts& facts);
 
 /// Guests beyond the one in the book that bear its nonce: billed, and for nothing.
-std::vector<Guest> surplus(const OrderFacts& facts);
+std::vector<Guest> duplicate_guests(const OrderFacts& facts);
 
 /// "guest 123456 (sw1.example.com in tor01, 10.0.0.5)".
-std::string words_of(const Guest& guest);
+std::string describe(const Guest& guest);
 
 }  // namespace skep::coordinator::softlayer

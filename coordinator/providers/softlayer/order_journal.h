@@ -19,10 +19,10 @@
 
 namespace skep::coordinator::softlayer {
 
-enum class Bought : std::uint8_t {
+enum class PurchaseState : std::uint8_t {
   Unknown,    // the order may have been sent; its answer is not known
-  Stands,     // a guest, ours
-  Nothing,    // surely not
+  Active,     // a guest, ours
+  NotBought,    // surely not
   Cancelled,  // it was ours, and we cancelled it
 };
 
@@ -30,34 +30,34 @@ struct Purchase {
   std::int64_t intent = 0;
   NodeId node;
   Nonce nonce;
-  Bought state = Bought::Unknown;
+  PurchaseState state = PurchaseState::Unknown;
   GuestId guest = 0;
   Utc at;              // when it was begun
   bool ready = false;  // the guest was seen ready once
 };
 
 /// Not for two threads at once: its owner locks.
-class Book {
+class OrderJournal {
  public:
-  explicit Book(Ledger& ledger) : ledger_(ledger) {}
+  explicit OrderJournal(Ledger& ledger) : ledger_(ledger) {}
 
   /// In the order in which they were begun.
   std::vector<Purchase> purchases() const;
   /// The one that counts: the newest that is unknown or stands.
-  std::optional<Purchase> standing(const NodeId& node) const;
+  std::optional<Purchase> current_purchase(const NodeId& node) const;
 
-  Result<void> begin(const NodeId& node, const Nonce& nonce, Utc at);
-  Result<void> bought(const Purchase& purchase, GuestId guest);
-  Result<void> nothing_bought(const Purchase& purchase, const std::string& words);
-  Result<void> seen_ready(const Purchase& purchase);
+  Result<void> begin_purchase(const NodeId& node, const Nonce& nonce, Utc at);
+  Result<void> record_bought(const Purchase& purchase, GuestId guest);
+  Result<void> record_not_bought(const Purchase& purchase, const std::string& message);
+  Result<void> record_ready(const Purchase& purchase);
 
   Result<void> begin_cancel(const NodeId& node, GuestId guest, Utc at);
   Result<void> cancelled(GuestId guest);
   std::set<GuestId> cancelled() const;
 
   /// Of an SSH key by its fingerprint: whether it is ours to remove.
-  bool made_key(const std::string& fingerprint) const;
-  Result<void> may_make_key(const std::string& fingerprint);
+  bool owns_key(const std::string& fingerprint) const;
+  Result<void> record_key(const std::string& fingerprint);
   Result<void> forget_key(const std::string& fingerprint);
 
  private:

@@ -14,72 +14,72 @@ constexpr Money kUnit = 10'000;
 constexpr int kDecimals = 4;
 
 /// What the service says of a shape it does not sell, and the key that asks for it.
-struct Blame {
-  std::string_view words;
+struct ErrorKeyword {
+  std::string_view keyword;
   const char* key;
 };
-constexpr std::array kBlames{Blame{"core", "cores"},           Blame{"memory", "memory"},
-                             Blame{"block device", "disks"},   Blame{"flavor", "flavor"},
-                             Blame{"VLAN", "private_vlan"},    Blame{"operatingSystem", "os"},
-                             Blame{"datacenter", "datacenter"}};
+constexpr std::array kErrorKeywords{ErrorKeyword{"core", "cores"},           ErrorKeyword{"memory", "memory"},
+                             ErrorKeyword{"block device", "disks"},   ErrorKeyword{"flavor", "flavor"},
+                             ErrorKeyword{"VLAN", "private_vlan"},    ErrorKeyword{"operatingSystem", "os"},
+                             ErrorKeyword{"datacenter", "datacenter"}};
 
 /// A size may be sold, and not in this datacenter: only the order's own check tells.
-Error not_sold_there(const Config& config, const NodeConfig& node, const Answer& answer) {
+Error unavailable_error(const Config& config, const NodeConfig& node, const ApiResponse& response) {
   int line = node.line;
   std::string key = "nodes." + node.name.value;
-  for (const Blame& one : kBlames) {
-    const auto stands = node.guest.lines.find(one.key);
-    if (answer.words.find(one.words) == std::string::npos || stands == node.guest.lines.end()) {
+  for (const ErrorKeyword& item : kErrorKeywords) {
+    const auto configured = node.guest.lines.find(item.key);
+    if (response.message.find(item.keyword) == std::string::npos || configured == node.guest.lines.end()) {
       continue;
     }
-    line = stands->second;
-    key = std::string("softlayer.") + one.key;
+    line = configured->second;
+    key = std::string("softlayer.") + item.key;
     break;
   }
   return {Code::Invalid, config.path + ":" + std::to_string(line) + ": " + key +
                              ": SoftLayer does not sell " + node.name.value + " so in " +
-                             node.guest.datacenter + ": " + answer.words};
+                             node.guest.datacenter + ": " + response.message};
 }
 
-Error no_money(const std::string& text) {
+Error invalid_price(const std::string& text) {
   return {Code::Corrupt, "\"" + text.substr(0, 20) + "\" is no price"};
 }
 
 }  // namespace
 
-Result<Money> read_money(const Json& value) {
+Result<Money> parse_money(const Json& value) {
   // A bare number of a fee has few digits; as text it is read exactly.
   std::string text = json_string(value);
   if (text.empty() && !value.is_null()) {
-    if (!value.is_number()) return no_money("");
+    if (!value.is_number()) return invalid_price("");
     text = dump_json(value);
   }
   const auto dot = text.find('.');
-  const std::string whole = text.substr(0, dot);
-  std::string part = dot == std::string::npos ? "" : text.substr(dot + 1);
-  constexpr std::size_t kWholeMost = 9;
-  const bool digits = (whole + part).find_first_not_of("0123456789") == std::string::npos;
-  if (!digits || (whole + part).empty() || whole.size() > kWholeMost) return no_money(text);
-  part.resize(kDecimals, '0');
-  const Money units = parse_leading_integer<Money>(whole).value_or(0);
-  const Money rest = parse_leading_integer<Money>(part).value_or(0);
+  const std::string integer = text.substr(0, dot);
+  std::string fraction = dot == std::string::npos ? "" : text.substr(dot + 1);
+  constexpr std::size_t kMaxIntegerDigits = 9;
+  const bool digits = (integer + fraction).find_first_not_of("0123456789") == std::string::npos;
+  if (!digits || (integer + fraction).empty() || integer.size() > kMaxIntegerDigits) return invalid_price(text);
+  fraction.resize(kDecimals, '0');
+  const Money units = parse_leading_integer<Money>(integer).value_or(0);
+  const Money rest = parse_leading_integer<Money>(fraction).value_or(0);
   return units * kUnit + rest;
 }
 
-std::string text_of(Money money) {
-  std::string part = std::to_string(kUnit + money % kUnit).substr(1);
-  while (part.size() > 2 && part.back() == '0') part.pop_back();
-  return std::to_string(money / kUnit) + "." + part;
+std::string format_money(Money money) {
+  std::string fraction = std::to_string(kUnit + money % kUnit).substr(1);
+  while (fraction.size() > 2 && fraction.back() == '0') fraction.pop_back();
+  return std::to_string(money / kUnit) + "." + fraction;
 }
 
-Result<Quote> read_quote(const Json& container, bool hourly) {
+Result<Quote> parse_quote(const Json& container, bool hourly) {
   const char* const key = hourly ? "postTaxRecurringHourly" : "postTaxRecurringMonthly";
   Quote quote{.nodes = {}, .shape = {}, .hourly = hourly};
-  auto each = read_money(json_at(container, key));
-  if (!each) return std::move(each).error().within(key);
-  quote.each = *each;
+  auto recurring = parse_money(json_at(container, key));
+  if (!recurring) return std::move(recurring).error().within(key);
+  quote.recurring = *recurring;
   if (!json_at(container, "postTaxSetup").is_null()) {
-    auto setup = read_money(json_at(container, "postTaxSetup"));
+    auto setup = parse_money(json_at(container, "postTaxSetup"));
     if (!setup) return std::move(setup).error().within("postTaxSetup");
     quote.setup = *setup;
   }
@@ -88,27 +88,27 @@ Result<Quote> read_quote(const Json& container, bool hourly) {
   return quote;
 }
 
-Result<std::vector<Quote>> ask_prices(Service& service, const Config& config,
+Result<std::vector<Quote>> fetch_quotes(ApiClient& api, const Config& config,
                                       std::span<const NodeId> nodes) {
   std::vector<Quote> quotes;
   for (const NodeConfig& node : config.nodes) {
     if (std::ranges::find(nodes, node.name) == nodes.end()) continue;
-    const auto alike = std::ranges::find_if(
-        quotes, [&](const Quote& one) { return one.shape.same_as(node.guest); });
-    if (alike != quotes.end()) {
-      alike->nodes.push_back(node.name);
+    const auto same_shape = std::ranges::find_if(
+        quotes, [&](const Quote& item) { return item.shape.same_as(node.guest); });
+    if (same_shape != quotes.end()) {
+      same_shape->nodes.push_back(node.name);
       continue;
     }
-    const Request make = generate_template(wanted_of(config, node));
-    const Answer container = service.call(make);
-    if (container.meaning == Meaning::Refused) return not_sold_there(config, node, container);
-    if (!container.well()) return error_of(container, make.what);
+    const Request generate = generate_template(make_order(config, node));
+    const ApiResponse container = api.call(generate);
+    if (container.status == ApiStatus::Rejected) return unavailable_error(config, node, container);
+    if (!container.ok()) return to_error(container, generate.action);
     const Request verify = verify_order(container.value);
-    const Answer priced = service.call(verify);
-    if (priced.meaning == Meaning::Refused) return not_sold_there(config, node, priced);
-    if (!priced.well()) return error_of(priced, verify.what);
-    auto quote = read_quote(priced.value, node.guest.hourly);
-    if (!quote) return std::move(quote).error().within(verify.what);
+    const ApiResponse priced = api.call(verify);
+    if (priced.status == ApiStatus::Rejected) return unavailable_error(config, node, priced);
+    if (!priced.ok()) return to_error(priced, verify.action);
+    auto quote = parse_quote(priced.value, node.guest.hourly);
+    if (!quote) return std::move(quote).error().within(verify.action);
     quote->nodes = {node.name};
     quote->shape = node.guest;
     quotes.push_back(std::move(*quote));
@@ -116,10 +116,10 @@ Result<std::vector<Quote>> ask_prices(Service& service, const Config& config,
   return quotes;
 }
 
-std::string words_of(const GuestShape& shape) {
-  const bool whole = shape.memory.count % gib(1).count == 0;
-  const std::string memory = std::to_string(shape.memory.count / (whole ? gib(1) : mib(1)).count) +
-                             (whole ? " GiB" : " MiB");
+std::string describe(const GuestShape& shape) {
+  const bool whole_gib = shape.memory.count % gib(1).count == 0;
+  const std::string memory = std::to_string(shape.memory.count / (whole_gib ? gib(1) : mib(1)).count) +
+                             (whole_gib ? " GiB" : " MiB");
   std::string text = shape.flavor.empty() ? std::to_string(shape.cores) +
                                                 (shape.cores == 1 ? " core, " : " cores, ") + memory
                                           : shape.flavor;
@@ -134,28 +134,28 @@ std::string words_of(const GuestShape& shape) {
   return text + ", in " + shape.datacenter;
 }
 
-std::string words_of(const Quote& quote) {
+std::string describe(const Quote& quote) {
   const auto count = static_cast<Money>(quote.nodes.size());
   std::string text =
-      text_of(quote.each) + " " + quote.currency + (quote.hourly ? " an hour" : " a month");
-  if (count > 1) text += " each, " + text_of(quote.each * count) + " together";
-  if (quote.setup > 0) text += ", " + text_of(quote.setup) + " once for each";
+      format_money(quote.recurring) + " " + quote.currency + (quote.hourly ? " an hour" : " a month");
+  if (count > 1) text += " each, " + format_money(quote.recurring * count) + " together";
+  if (quote.setup > 0) text += ", " + format_money(quote.setup) + " once for each";
   return text;
 }
 
 std::vector<PlanLine> plan_lines(const std::string& file, std::span<const Quote> quotes) {
   std::vector<PlanLine> lines;
-  for (const Quote& one : quotes) {
+  for (const Quote& quote : quotes) {
     std::string names;
-    for (const NodeId& node : one.nodes) names += node.value + " ";
-    lines.push_back({.verb = PlanAction::Order,
-                     .what = names + "  " + words_of(one.shape),
-                     .because = (one.nodes.size() == 1 ? "it is in " : "they are in ") + file +
+    for (const NodeId& node : quote.nodes) names += node.value + " ";
+    lines.push_back({.action = PlanAction::Order,
+                     .target = names + "  " + describe(quote.shape),
+                     .detail = (quote.nodes.size() == 1 ? "it is in " : "they are in ") + file +
                                 " and nothing stands in the ledger for " +
-                                (one.nodes.size() == 1 ? "it" : "them")});
-    lines.push_back({.verb = PlanAction::Price,
-                     .what = words_of(one) + "; checked with verifyOrder just now",
-                     .because = ""});
+                                (quote.nodes.size() == 1 ? "it" : "them")});
+    lines.push_back({.action = PlanAction::Price,
+                     .target = describe(quote) + "; checked with verifyOrder just now",
+                     .detail = ""});
   }
   return lines;
 }

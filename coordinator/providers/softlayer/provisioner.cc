@@ -13,25 +13,25 @@ namespace skep::coordinator::softlayer {
 namespace {
 
 /// Looks, an adoption, the question after one guest: more decisions in a row than these are none.
-constexpr int kDecisionsMost = 8;
+constexpr int kMaxDecisions = 8;
 
 bool private_only(const NodeConfig& node) {
   return node.guest.private_only;
 }
 
 /// `others`: to other guests, or to another price.
-Error not_agreed(bool others) {
+Error not_approved_error(bool outdated) {
   return refusal(
       Reason::OrderNotApproved,
       std::string("its guest is not ordered yet, and nobody agreed to ") +
-          (others ? "this one at this price: what was agreed to is another" : "the price"),
+          (outdated ? "this one at this price: what was agreed to is another" : "the price"),
       {.fix = {"skep up   (asks)", "skep up --order"}});
 }
 
-Error none_is_known(const std::vector<Purchase>& stood) {
+Error wrong_account_error(const std::vector<Purchase>& active) {
   std::string guests;
-  for (const Purchase& one : stood) {
-    guests += (guests.empty() ? "" : ", ") + std::to_string(one.guest) + " of " + one.node.value;
+  for (const Purchase& purchase : active) {
+    guests += (guests.empty() ? "" : ", ") + std::to_string(purchase.guest) + " of " + purchase.node.value;
   }
   return refusal(
       Reason::WrongAccount, "this account knows none of the cluster's guests",
@@ -41,40 +41,40 @@ Error none_is_known(const std::vector<Purchase>& stood) {
                "skep cancel NODE   (forgets one that is gone for certain)"}});
 }
 
-Standing standing_of(const NodeId& node, Decision decision) {
+OrderStatus to_status(const NodeId& node, Decision decision) {
   return {.node = node,
           .step = decision.step,
           .guest = std::move(decision.guest),
-          .words = std::move(decision.words),
+          .message = std::move(decision.message),
           .reason = decision.reason,
           .explanation = std::move(decision.explanation)};
 }
 
 }  // namespace
 
-OrderFacts Shop::facts_of(const NodeConfig& node) {
+OrderFacts Provisioner::gather_facts(const NodeConfig& node) {
   const std::lock_guard guard(mutex_);
-  const Now now = world_.clock.now();
+  const Now now = deps_.clock.now();
   OrderFacts facts{.cluster = config_.cluster,
                    .node = node.name,
                    .domain = config_.softlayer.domain,
                    .private_only = private_only(node),
-                   .purchase = book_.standing(node.name),
-                   .cancelled = book_.cancelled(),
-                   .named_so = {},
+                   .purchase = journal_.current_purchase(node.name),
+                   .cancelled = journal_.cancelled(),
+                   .candidates = {},
                    .pending_orders = {}};
-  Watched& watched = watched_[node.name];
-  facts.listed = list_ > watched.after && now.tick - listed_at_ <= kLookMost;
-  facts.looks = static_cast<std::uint32_t>(list_ - std::min(list_, watched.after));
-  for (const Guest& one : guests_) {
-    const auto mark = one.mark();
-    const bool same_order = facts.purchase && mark && mark->nonce == facts.purchase->nonce;
-    const bool same_name = one.hostname == node.name.value && one.domain == facts.domain;
-    if (same_order || same_name) facts.named_so.push_back(one);
+  NodeTracking& tracking = tracking_[node.name];
+  facts.listed = poll_count_ > tracking.last_stale_poll && now.tick - polled_at_ <= kMaxPollInterval;
+  facts.polls = static_cast<std::uint32_t>(poll_count_ - std::min(poll_count_, tracking.last_stale_poll));
+  for (const Guest& guest : guests_) {
+    const auto marker = guest.marker();
+    const bool same_order = facts.purchase && marker && marker->nonce == facts.purchase->nonce;
+    const bool same_name = guest.hostname == node.name.value && guest.domain == facts.domain;
+    if (same_order || same_name) facts.candidates.push_back(guest);
   }
-  if (watched.asked == list_ && list_ > 0) {
-    facts.exists = watched.found.has_value();
-    if (watched.found) facts.named_so.push_back(*watched.found);
+  if (tracking.fetched_in_poll == poll_count_ && poll_count_ > 0) {
+    facts.exists = tracking.fetched.has_value();
+    if (tracking.fetched) facts.candidates.push_back(*tracking.fetched);
   }
   for (const PendingOrder& order : pending_) {
     if (order.hostname != node.name.value || order.domain != facts.domain) continue;
@@ -84,30 +84,30 @@ OrderFacts Shop::facts_of(const NodeConfig& node) {
   if (!facts.purchase) return facts;
   // An order may take as long as it is looked for afterwards: ours is as old as its answer.  That
   // of another process is as old as the clock says, and not young for ever where that was set back.
-  if (!watched.since) {
-    watched.since = now.tick - std::max(now.utc - facts.purchase->at, Duration{0});
+  if (!tracking.ordered_at) {
+    tracking.ordered_at = now.tick - std::max(now.utc - facts.purchase->at, Duration{0});
   }
-  facts.age = now.tick - *watched.since;
-  const bool away =
-      facts.purchase->ready && std::ranges::any_of(facts.named_so, [&](const Guest& one) {
-        return one.id == facts.purchase->guest && !one.running;
+  facts.age = now.tick - *tracking.ordered_at;
+  const bool down =
+      facts.purchase->ready && std::ranges::any_of(facts.candidates, [&](const Guest& guest) {
+        return guest.id == facts.purchase->guest && !guest.running;
       });
   // Nobody asks after one that came on, until it is off again.
-  if (!away || now.tick - watched.asked_after > kSameAbsence) watched.away.reset();
-  watched.asked_after = now.tick;
-  if (away && !watched.away) watched.away = now.tick;
-  if (watched.away) facts.away = now.tick - *watched.away;
-  const auto quiet = quiet_looks_.find(facts.purchase->guest);
-  if (quiet != quiet_looks_.end()) facts.quiet_looks = quiet->second;
+  if (!down || now.tick - tracking.decided_at > kDowntimeResetGap) tracking.down_since.reset();
+  tracking.decided_at = now.tick;
+  if (down && !tracking.down_since) tracking.down_since = now.tick;
+  if (tracking.down_since) facts.downtime = now.tick - *tracking.down_since;
+  const auto idle = idle_polls_.find(facts.purchase->guest);
+  if (idle != idle_polls_.end()) facts.idle_polls = idle->second;
   return facts;
 }
 
-Result<std::vector<Shop::PendingOrder>> Shop::pending_orders() {
+Result<std::vector<Provisioner::PendingOrder>> Provisioner::pending_orders() {
   const Request request = list_pending_orders();
-  const Answer answer = service_.call(request);
-  if (!answer.well()) return error_of(answer, request.what);
+  const ApiResponse response = api_.call(request);
+  if (!response.ok()) return to_error(response, request.action);
   std::vector<PendingOrder> pending;
-  for (const Json& order : json_array(answer.value)) {
+  for (const Json& order : json_array(response.value)) {
     for (const Json& item : json_array(order, "items")) {
       if (json_string(item, "hostName").empty()) continue;
       pending.push_back({.id = json_int(order, "id"),
@@ -119,280 +119,280 @@ Result<std::vector<Shop::PendingOrder>> Shop::pending_orders() {
   return pending;
 }
 
-void Shop::look_whether_quiet(const Guest& guest) {
+void Provisioner::count_idle_poll(const Guest& guest) {
   const auto node = std::ranges::find(config_.nodes, NodeId(guest.hostname), &NodeConfig::name);
   const bool only_private = node != config_.nodes.end() && private_only(*node);
-  std::uint32_t& looks = quiet_looks_[guest.id];
-  looks = quiet(guest, only_private) ? looks + 1 : 0;
+  std::uint32_t& polls = idle_polls_[guest.id];
+  polls = is_idle(guest, only_private) ? polls + 1 : 0;
 }
 
-void Shop::take_list(std::vector<Guest> guests, std::vector<PendingOrder> pending) {
-  std::string words;
-  for (const Guest& one : guests) {
-    words += std::to_string(one.id) + one.transaction + (one.provisioned ? "p" : "") +
-             (one.running ? "r" : "") + one.private_address + one.public_address + ";";
-    look_whether_quiet(one);
+void Provisioner::store_poll(std::vector<Guest> guests, std::vector<PendingOrder> pending) {
+  std::string summary;
+  for (const Guest& guest : guests) {
+    summary += std::to_string(guest.id) + guest.transaction + (guest.provisioned ? "p" : "") +
+             (guest.running ? "r" : "") + guest.private_address + guest.public_address + ";";
+    count_idle_poll(guest);
   }
-  list_again_ = words == list_words_ ? std::min(list_again_ * 2, kLookMost) : kLookFirst;
-  list_words_ = std::move(words);
+  poll_interval_ = summary == poll_summary_ ? std::min(poll_interval_ * 2, kMaxPollInterval) : kMinPollInterval;
+  poll_summary_ = std::move(summary);
   guests_ = std::move(guests);
   pending_ = std::move(pending);
-  listed_at_ = world_.clock.now().tick;
-  ++list_;
+  polled_at_ = deps_.clock.now().tick;
+  ++poll_count_;
 }
 
 /// True: a list was taken.  `needed`: the one we have does not serve.
-Result<bool> Shop::refresh(bool needed) {
-  std::uint64_t seen = 0;
+Result<bool> Provisioner::refresh(bool force) {
+  std::uint64_t polls_before = 0;
   {
     const std::lock_guard guard(mutex_);
-    seen = list_;
-    const Duration young = world_.clock.now().tick - listed_at_;
-    if (!needed && list_ > 0 && young < list_again_) return false;
+    polls_before = poll_count_;
+    const Duration age = deps_.clock.now().tick - polled_at_;
+    if (!force && poll_count_ > 0 && age < poll_interval_) return false;
   }
-  const std::lock_guard one_at_a_time(listing_);
+  const std::lock_guard one_at_a_time(poll_mutex_);
   bool unknown = false;
   {
     const std::lock_guard guard(mutex_);
     // Another thread took one while we waited; was it begun before what we must know of?  The next
     // decision tells.
-    if (list_ > seen) return true;
-    for (const Purchase& one : book_.purchases()) unknown |= one.state == Bought::Unknown;
+    if (poll_count_ > polls_before) return true;
+    for (const Purchase& purchase : journal_.purchases()) unknown |= purchase.state == PurchaseState::Unknown;
   }
   std::vector<NodeId> names;
   for (const NodeConfig& node : config_.nodes) names.push_back(node.name);
-  auto guests = service_.guests(config_.softlayer.domain, names);
+  auto guests = api_.guests(config_.softlayer.domain, names);
   if (!guests) return std::move(guests).error();
   std::vector<PendingOrder> pending;
   if (unknown) {
     if (auto orders = pending_orders()) pending = std::move(*orders);
   }
   const std::lock_guard guard(mutex_);
-  take_list(std::move(*guests), std::move(pending));
+  store_poll(std::move(*guests), std::move(pending));
   return true;
 }
 
-Result<Standing> Shop::order(const NodeId& name) {
+Result<OrderStatus> Provisioner::order(const NodeId& name) {
   const auto node = std::ranges::find(config_.nodes, name, &NodeConfig::name);
   if (node == config_.nodes.end()) {
     return Error{Code::NotFound, name.value + ": not in " + config_.path};
   }
-  bool looked = false;
-  for (int i = 0; i < kDecisionsMost; ++i) {
-    Decision decision = decide(facts_of(*node));
-    Result<void> done;
+  bool refreshed = false;
+  for (int i = 0; i < kMaxDecisions; ++i) {
+    Decision decision = decide(gather_facts(*node));
+    Result<void> result;
     switch (decision.step) {
-      case Step::Look: {
+      case OrderStep::Refresh: {
         auto fresh = refresh(true);
         if (!fresh) return std::move(fresh).error();
-        looked = true;
+        refreshed = true;
         continue;
       }
-      case Step::Wait: {
-        if (decision.guest.id != 0) mark_for_people(name, decision.guest);
-        auto fresh = looked ? Result<bool>(false) : refresh(false);
+      case OrderStep::Wait: {
+        if (decision.guest.id != 0) tag_guest(name, decision.guest);
+        auto fresh = refreshed ? Result<bool>(false) : refresh(false);
         if (!fresh) return std::move(fresh).error();
-        looked = true;
+        refreshed = true;
         if (*fresh) continue;
-        return standing_of(name, std::move(decision));
+        return to_status(name, std::move(decision));
       }
-      case Step::Ask:
-        done = ask_after(name, facts_of(*node).purchase->guest);
-        if (!done) return std::move(done).error();
+      case OrderStep::FetchGuest:
+        result = fetch_guest(name, gather_facts(*node).purchase->guest);
+        if (!result) return std::move(result).error();
         continue;
-      case Step::Buy:
+      case OrderStep::Buy:
         return buy(*node);
-      case Step::Adopt:
-        done = adopt(name, decision.guest);
-        if (!done) return std::move(done).error();
+      case OrderStep::Adopt:
+        result = adopt(name, decision.guest);
+        if (!result) return std::move(result).error();
         continue;
-      case Step::Start: {
+      case OrderStep::PowerOn: {
         const Request request = power_on(decision.guest.id);
-        if (const Answer answer = service_.call(request); !answer.well()) {
-          return error_of(answer, request.what);
+        if (const ApiResponse response = api_.call(request); !response.ok()) {
+          return to_error(response, request.action);
         }
-        decision.words = "is being switched on";
-        return standing_of(name, std::move(decision));
+        decision.message = "is being switched on";
+        return to_status(name, std::move(decision));
       }
-      case Step::Ready:
-        done = ready(name);
-        if (!done) return std::move(done).error();
-        mark_for_people(name, decision.guest);
-        return standing_of(name, std::move(decision));
-      case Step::Stop: {
+      case OrderStep::Ready:
+        result = record_ready(name);
+        if (!result) return std::move(result).error();
+        tag_guest(name, decision.guest);
+        return to_status(name, std::move(decision));
+      case OrderStep::Blocked: {
         // What a person is told must have been seen just now.
-        auto fresh = looked ? Result<bool>(false) : refresh(false);
+        auto fresh = refreshed ? Result<bool>(false) : refresh(false);
         if (!fresh) return std::move(fresh).error();
-        looked = true;
+        refreshed = true;
         if (*fresh) continue;
-        return standing_of(name, std::move(decision));
+        return to_status(name, std::move(decision));
       }
     }
   }
   return Error{Code::Unavailable, name.value + ": SoftLayer says another thing at every look"};
 }
 
-Result<void> Shop::ask_after(const NodeId& node, GuestId id) {
-  auto guest = service_.guest(id);
+Result<void> Provisioner::fetch_guest(const NodeId& node, GuestId id) {
+  auto guest = api_.guest(id);
   if (!guest) return std::move(guest).error();
   const std::lock_guard guard(mutex_);
-  if (*guest) look_whether_quiet(**guest);
-  watched_[node].asked = list_;
-  watched_[node].found = std::move(*guest);
+  if (*guest) count_idle_poll(**guest);
+  tracking_[node].fetched_in_poll = poll_count_;
+  tracking_[node].fetched = std::move(*guest);
   return {};
 }
 
-Result<void> Shop::prove_account() {
-  std::vector<Purchase> stood;  // one that was never ready may not be listed yet, or have died
+Result<void> Provisioner::verify_account() {
+  std::vector<Purchase> active;  // one that was never ready may not be listed yet, or have died
   {
     const std::lock_guard guard(mutex_);
-    for (const Purchase& one : book_.purchases()) {
-      if (one.state != Bought::Stands || !one.ready) continue;
-      if (std::ranges::find(guests_, one.guest, &Guest::id) != guests_.end()) return {};
-      stood.push_back(one);
+    for (const Purchase& purchase : journal_.purchases()) {
+      if (purchase.state != PurchaseState::Active || !purchase.ready) continue;
+      if (std::ranges::find(guests_, purchase.guest, &Guest::id) != guests_.end()) return {};
+      active.push_back(purchase);
     }
   }
-  for (const Purchase& one : stood) {
-    auto guest = service_.guest(one.guest);
+  for (const Purchase& purchase : active) {
+    auto guest = api_.guest(purchase.guest);
     if (!guest) return std::move(guest).error();
     if (*guest) return {};
   }
-  if (stood.empty()) return {};
-  return none_is_known(stood);
+  if (active.empty()) return {};
+  return wrong_account_error(active);
 }
 
-Result<Standing> Shop::buy(const NodeConfig& node) {
-  const bool agreed = !outfit_.agreed || outfit_.agreed->contains(node.name);
-  if (!outfit_.may_order || !agreed) return not_agreed(outfit_.may_order);
-  if (auto ours = prove_account(); !ours) return std::move(ours).error();
-  Mark mark{.cluster = config_.cluster, .node = node.name, .nonce = {}};
-  Wanted wanted = wanted_of(config_, node);
-  wanted.keys = outfit_.keys;
+Result<OrderStatus> Provisioner::buy(const NodeConfig& node) {
+  const bool approved = !options_.approved || options_.approved->contains(node.name);
+  if (!options_.may_order || !approved) return not_approved_error(options_.may_order);
+  if (auto verified = verify_account(); !verified) return std::move(verified).error();
+  OwnerMarker marker{.cluster = config_.cluster, .node = node.name, .nonce = {}};
+  GuestOrder guest_order = make_order(config_, node);
+  guest_order.keys = options_.keys;
   {
     const std::lock_guard guard(mutex_);
-    mark.nonce = draw_nonce(world_.random);
-    auto user_data = with_mark(mark, outfit_.user_data);
+    marker.nonce = generate_nonce(deps_.random);
+    auto user_data = add_marker(marker, options_.user_data);
     if (!user_data) return std::move(user_data).error();
-    wanted.user_data = std::move(*user_data);
-    CHECK(!book_.standing(node.name), "an order beside one that stands or is unknown");
+    guest_order.user_data = std::move(*user_data);
+    CHECK(!journal_.current_purchase(node.name), "an order beside one that stands or is unknown");
     // From here on it may have been sent.
-    auto begun = book_.begin(node.name, mark.nonce, world_.clock.now().utc);
+    auto begun = journal_.begin_purchase(node.name, marker.nonce, deps_.clock.now().utc);
     if (!begun) return std::move(begun).error();
   }
-  const Request request = create_guest(wanted);
-  const Answer answer = service_.call(request);
-  auto written = write_down(node, answer);
+  const Request request = create_guest(guest_order);
+  const ApiResponse response = api_.call(request);
+  auto written = record_outcome(node, response);
   if (!written) return std::move(written).error();
-  if (answer.well() || !surely_nothing_done(answer.meaning)) {
-    return Standing{
+  if (response.ok() || !had_no_effect(response.status)) {
+    return OrderStatus{
         .node = node.name,
-        .step = Step::Wait,
+        .step = OrderStep::Wait,
         .guest = {},
-        .words = answer.well() ? "is ordered" : "its order had no clear answer: " + answer.words};
+        .message = response.ok() ? "is ordered" : "its order had no clear answer: " + response.message};
   }
-  return error_of(answer, request.what);
+  return to_error(response, request.action);
 }
 
 /// What came of an order.  Nothing is written where nobody knows: the purchase stays unknown.
-Result<void> Shop::write_down(const NodeConfig& node, const Answer& answer) {
+Result<void> Provisioner::record_outcome(const NodeConfig& node, const ApiResponse& response) {
   const std::lock_guard guard(mutex_);
-  Watched& watched = watched_[node.name];
-  watched = {.after = list_, .since = world_.clock.now().tick};
-  list_again_ = kLookFirst;
-  const auto purchase = book_.standing(node.name);
-  CHECK(purchase && purchase->state == Bought::Unknown, "an order without its intent");
-  const GuestId guest = answer.well() ? json_int(answer.value, "id") : 0;
-  if (guest > 0) return book_.bought(*purchase, guest);
-  if (surely_nothing_done(answer.meaning)) return book_.nothing_bought(*purchase, answer.words);
-  log::warn("order_unclear", {{"node", node.name.value}, {"seen", answer.words}});
+  NodeTracking& tracking = tracking_[node.name];
+  tracking = {.last_stale_poll = poll_count_, .ordered_at = deps_.clock.now().tick};
+  poll_interval_ = kMinPollInterval;
+  const auto purchase = journal_.current_purchase(node.name);
+  CHECK(purchase && purchase->state == PurchaseState::Unknown, "an order without its intent");
+  const GuestId guest = response.ok() ? json_int(response.value, "id") : 0;
+  if (guest > 0) return journal_.record_bought(*purchase, guest);
+  if (had_no_effect(response.status)) return journal_.record_not_bought(*purchase, response.message);
+  log::warn("order_unclear", {{"node", node.name.value}, {"seen", response.message}});
   return {};
 }
 
-Result<void> Shop::adopt(const NodeId& node, const Guest& guest) {
+Result<void> Provisioner::adopt(const NodeId& node, const Guest& guest) {
   const std::lock_guard guard(mutex_);
-  const auto purchase = book_.standing(node);
-  if (!purchase || purchase->state != Bought::Unknown) return {};
+  const auto purchase = journal_.current_purchase(node);
+  if (!purchase || purchase->state != PurchaseState::Unknown) return {};
   log::info("guest_adopted", {{"node", node.value}, {"guest", guest.id}});
-  return book_.bought(*purchase, guest.id);
+  return journal_.record_bought(*purchase, guest.id);
 }
 
-Result<void> Shop::ready(const NodeId& node) {
+Result<void> Provisioner::record_ready(const NodeId& node) {
   const std::lock_guard guard(mutex_);
-  const auto purchase = book_.standing(node);
+  const auto purchase = journal_.current_purchase(node);
   if (!purchase || purchase->ready) return {};
-  return book_.seen_ready(*purchase);
+  return journal_.record_ready(*purchase);
 }
 
 /// Tags and note: no decision hangs on them, so a failure is no trouble.
-void Shop::mark_for_people(const NodeId& node, const Guest& guest) {
+void Provisioner::tag_guest(const NodeId& node, const Guest& guest) {
   std::vector<std::string> tags = guest.tags;
   bool missing = false;
   {
     const std::lock_guard guard(mutex_);
-    std::vector<std::string> wanted{"skep", config_.cluster};
-    wanted.insert(wanted.end(), config_.softlayer.tags.begin(), config_.softlayer.tags.end());
-    for (const std::string& one : wanted) {
-      if (std::ranges::find(tags, one) != tags.end()) continue;
-      tags.push_back(one);
+    std::vector<std::string> desired{"skep", config_.cluster};
+    desired.insert(desired.end(), config_.softlayer.tags.begin(), config_.softlayer.tags.end());
+    for (const std::string& tag : desired) {
+      if (std::ranges::find(tags, tag) != tags.end()) continue;
+      tags.push_back(tag);
       missing = true;
     }
     missing = missing || guest.note.empty();
-    if (!missing || !marked_.insert(guest.id).second) return;
+    if (!missing || !tagged_.insert(guest.id).second) return;
   }
-  const Answer tagged = service_.call(set_tags(guest.id, tags));
-  const Answer noted =
+  const ApiResponse tagged = api_.call(set_tags(guest.id, tags));
+  const ApiResponse noted =
       guest.note.empty()
-          ? service_.call(set_note(guest.id, "skep: " + config_.cluster + " " + node.value))
+          ? api_.call(set_note(guest.id, "skep: " + config_.cluster + " " + node.value))
           : tagged;
-  if (tagged.well() && noted.well()) return;
-  log::info("guest_not_marked", {{"guest", guest.id}, {"why", tagged.words + noted.words}});
+  if (tagged.ok() && noted.ok()) return;
+  log::info("guest_not_marked", {{"guest", guest.id}, {"why", tagged.message + noted.message}});
 }
 
-Result<std::vector<Standing>> Shop::look() {
+Result<std::vector<OrderStatus>> Provisioner::statuses() {
   auto fresh = refresh(false);
   if (!fresh) return std::move(fresh).error();
-  std::vector<Standing> all;
+  std::vector<OrderStatus> all;
   bool found = false;
-  std::vector<bool> by_the_book;  // whether it may run, as far as this account does not know it
+  std::vector<bool> may_run_per_journal;  // whether it may run, as far as this account does not know it
   for (const NodeConfig& node : config_.nodes) {
-    OrderFacts facts = facts_of(node);
+    OrderFacts facts = gather_facts(node);
     if (!facts.purchase) continue;
     Decision decision = decide(facts);
-    if (decision.step == Step::Ask) {
-      auto asked = ask_after(node.name, facts.purchase->guest);
-      if (!asked) return std::move(asked).error();
-      facts = facts_of(node);
+    if (decision.step == OrderStep::FetchGuest) {
+      auto fetched = fetch_guest(node.name, facts.purchase->guest);
+      if (!fetched) return std::move(fetched).error();
+      facts = gather_facts(node);
       decision = decide(facts);
     }
     if (decision.guest.id == 0) decision.guest.id = facts.purchase->guest;
-    const std::vector<Guest> more = surplus(facts);
-    for (const Guest& one : more) {
-      decision.words += (decision.words.empty() ? "" : "; ") + words_of(one) +
+    const std::vector<Guest> duplicates = duplicate_guests(facts);
+    for (const Guest& guest : duplicates) {
+      decision.message += (decision.message.empty() ? "" : "; ") + describe(guest) +
                         " bears the same nonce: skep cancel " + node.name.value + " --surplus";
     }
-    all.push_back(standing_of(node.name, std::move(decision)));
+    all.push_back(to_status(node.name, std::move(decision)));
     all.back().may_run = may_run(facts);
-    found = found || std::ranges::find(facts.named_so, facts.purchase->guest, &Guest::id) !=
-                         facts.named_so.end();
+    found = found || std::ranges::find(facts.candidates, facts.purchase->guest, &Guest::id) !=
+                         facts.candidates.end();
     facts.exists.reset();
-    by_the_book.push_back(may_run(facts));
+    may_run_per_journal.push_back(may_run(facts));
   }
   // Where none of them is there the credentials may be of another account, which cannot say that
   // one is off: a recovery would seed beside it.
-  for (std::size_t i = 0; !found && i < all.size(); ++i) all[i].may_run = by_the_book[i];
+  for (std::size_t i = 0; !found && i < all.size(); ++i) all[i].may_run = may_run_per_journal[i];
   return all;
 }
 
-bool Shop::ever_bought() {
+bool Provisioner::has_purchases() {
   const std::lock_guard guard(mutex_);
-  return !book_.purchases().empty();
+  return !journal_.purchases().empty();
 }
 
-std::vector<NodeId> Shop::to_buy() {
+std::vector<NodeId> Provisioner::nodes_to_order() {
   const std::lock_guard guard(mutex_);
   std::vector<NodeId> nodes;
   for (const NodeConfig& node : config_.nodes) {
-    if (!book_.standing(node.name)) nodes.push_back(node.name);
+    if (!journal_.current_purchase(node.name)) nodes.push_back(node.name);
   }
   return nodes;
 }

@@ -47,20 +47,20 @@ Json vlan(std::uint64_t id) {
 }
 
 /// "a.b" sets b inside a.
-void set_path(Json& into, std::string_view path, const Json& value) {
+void set_path(Json& out, std::string_view path, const Json& value) {
   const auto dot = path.find('.');
   const std::string key(path.substr(0, dot));
   if (dot == std::string_view::npos) {
-    into[key] = value;
+    out[key] = value;
     return;
   }
-  if (!into[key].is_object()) into[key] = Json::object();
-  set_path(into[key], path.substr(dot + 1), value);
+  if (!out[key].is_object()) out[key] = Json::object();
+  set_path(out[key], path.substr(dot + 1), value);
 }
 
-Request call(std::string what, Kind kind, const char* method, std::string path,
+Request make_request(std::string action, RequestKind kind, const char* method, std::string path,
              std::string body = "") {
-  return {.what = std::move(what),
+  return {.action = std::move(action),
           .kind = kind,
           .method = method,
           .path = std::move(path),
@@ -70,7 +70,7 @@ Request call(std::string what, Kind kind, const char* method, std::string path,
 
 }  // namespace
 
-std::string percent_encoded(std::string_view text) {
+std::string percent_encode(std::string_view text) {
   constexpr std::string_view kUpperHex = "0123456789ABCDEF";
   const auto plain = [](char c) {
     return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '-' ||
@@ -90,14 +90,14 @@ std::string percent_encoded(std::string_view text) {
   return encoded;
 }
 
-std::string address_of(const std::string& base, const Request& request) {
-  std::string address = base + request.path;
-  char before = '?';
+std::string request_url(const std::string& base, const Request& request) {
+  std::string url = base + request.path;
+  char separator = '?';
   for (const auto& [key, value] : request.query) {
-    address += before + key + '=' + percent_encoded(value);
-    before = '&';
+    url += separator + key + '=' + percent_encode(value);
+    separator = '&';
   }
-  return address;
+  return url;
 }
 
 Request list_guests(const std::string& domain, std::span<const NodeId> hostnames,
@@ -105,21 +105,21 @@ Request list_guests(const std::string& domain, std::span<const NodeId> hostnames
   Json guests = {{"domain", operation(domain)}};
   if (!hostnames.empty()) {
     Json names = Json::array();
-    for (const NodeId& one : hostnames) names.push_back(one.value);
+    for (const NodeId& item : hostnames) names.push_back(item.value);
     guests["hostname"] = one_of(std::move(names));
   }
   guests["id"] = ascending();
-  Request request = call("look at the guests of " + domain, Kind::Read, kGet,
+  Request request = make_request("look at the guests of " + domain, RequestKind::Read, kGet,
                          "SoftLayer_Account/getVirtualGuests.json");
   request.query = {{"objectMask", std::string(kGuestMask)},
                    {"objectFilter", dump_json(named("virtualGuests", std::move(guests)))},
-                   {"resultLimit", std::to_string(offset) + "," + std::to_string(kPage)}};
+                   {"resultLimit", std::to_string(offset) + "," + std::to_string(kPageSize)}};
   return request;
 }
 
 Request get_guest(GuestId id) {
   Request request =
-      call("look at guest " + std::to_string(id), Kind::Read, kGet, guest_path(id, "getObject"));
+      make_request("look at guest " + std::to_string(id), RequestKind::Read, kGet, guest_path(id, "getObject"));
   request.query = {{"objectMask", std::string(kGuestMask)}};
   return request;
 }
@@ -128,15 +128,15 @@ Request list_pending_orders() {
   Json orders = named("status", one_of(Json::array({"PENDING_APPROVAL", "PENDING_AUTO_APPROVAL"})));
   orders["id"] = ascending();
   Request request =
-      call("look at the pending orders", Kind::Read, kGet, "SoftLayer_Account/getOrders.json");
+      make_request("look at the pending orders", RequestKind::Read, kGet, "SoftLayer_Account/getOrders.json");
   request.query = {{"objectMask", "mask[id,status,createDate,items[hostName,domainName]]"},
                    {"objectFilter", dump_json(named("orders", std::move(orders)))},
-                   {"resultLimit", "0," + std::to_string(kPage)}};
+                   {"resultLimit", "0," + std::to_string(kPageSize)}};
   return request;
 }
 
 Request get_options() {
-  return call("ask what is sold", Kind::Read, kGet,
+  return make_request("ask what is sold", RequestKind::Read, kGet,
               "SoftLayer_Virtual_Guest/getCreateObjectOptions.json");
 }
 
@@ -144,35 +144,35 @@ Request list_vlans(std::span<const std::uint64_t> ids) {
   Json values = Json::array();
   for (const std::uint64_t id : ids) values.push_back(id);
   Request request =
-      call("look at the VLANs", Kind::Read, kGet, "SoftLayer_Account/getNetworkVlans.json");
+      make_request("look at the VLANs", RequestKind::Read, kGet, "SoftLayer_Account/getNetworkVlans.json");
   request.query = {
       {"objectMask", "mask[id,vlanNumber,primaryRouter[hostname,datacenter[name]]]"},
       {"objectFilter", dump_json(named("networkVlans", named("id", one_of(std::move(values)))))},
-      {"resultLimit", "0," + std::to_string(kPage)}};
+      {"resultLimit", "0," + std::to_string(kPageSize)}};
   return request;
 }
 
 Request list_keys() {
   Request request =
-      call("look at the SSH keys", Kind::Read, kGet, "SoftLayer_Account/getSshKeys.json");
+      make_request("look at the SSH keys", RequestKind::Read, kGet, "SoftLayer_Account/getSshKeys.json");
   request.query = {{"objectMask", "mask[id,label,fingerprint]"},
                    {"objectFilter", dump_json(named("sshKeys", named("id", ascending())))},
-                   {"resultLimit", "0," + std::to_string(kPage * kPagesMost)}};
+                   {"resultLimit", "0," + std::to_string(kPageSize * kMaxPages)}};
   return request;
 }
 
 Request create_key(const std::string& label, const std::string& text) {
   Json key = {{"label", label}, {"key", text}, {"notes", "made by skep"}};
-  return call("add the SSH key", Kind::Change, kPost,
+  return make_request("add the SSH key", RequestKind::Change, kPost,
               "SoftLayer_Security_Ssh_Key/createObject.json", parameters(std::move(key)));
 }
 
 Request delete_key(std::int64_t id) {
-  return call("remove the SSH key", Kind::Change, kGet,
+  return make_request("remove the SSH key", RequestKind::Change, kGet,
               "SoftLayer_Security_Ssh_Key/" + std::to_string(id) + "/deleteObject.json");
 }
 
-Wanted wanted_of(const Config& config, const NodeConfig& node) {
+GuestOrder make_order(const Config& config, const NodeConfig& node) {
   return {.node = node.name,
           .shape = node.guest,
           .domain = config.softlayer.domain,
@@ -182,10 +182,10 @@ Wanted wanted_of(const Config& config, const NodeConfig& node) {
           .extra = config.softlayer.extra};
 }
 
-Json order_template(const Wanted& wanted) {
-  const GuestShape& shape = wanted.shape;
-  Json guest = {{"hostname", wanted.node.value},
-                {"domain", wanted.domain},
+Json order_template(const GuestOrder& order) {
+  const GuestShape& shape = order.shape;
+  Json guest = {{"hostname", order.node.value},
+                {"domain", order.domain},
                 {"datacenter", named("name", shape.datacenter)},
                 {"hourlyBillingFlag", shape.hourly},
                 {"localDiskFlag", shape.local_disks},
@@ -216,70 +216,70 @@ Json order_template(const Wanted& wanted) {
     guest["primaryBackendNetworkComponent"] = vlan(shape.private_vlan);
   }
   Json keys = Json::array();
-  for (const std::int64_t id : wanted.keys) keys.push_back(named("id", id));
-  if (!wanted.keys.empty()) guest["sshKeys"] = std::move(keys);
-  if (!wanted.user_data.empty()) {
-    guest["userData"] = Json::array({named("value", wanted.user_data)});
+  for (const std::int64_t id : order.keys) keys.push_back(named("id", id));
+  if (!order.keys.empty()) guest["sshKeys"] = std::move(keys);
+  if (!order.user_data.empty()) {
+    guest["userData"] = Json::array({named("value", order.user_data)});
   }
-  if (!wanted.post_install.empty()) supplement["postInstallScriptUri"] = wanted.post_install;
+  if (!order.post_install.empty()) supplement["postInstallScriptUri"] = order.post_install;
   guest["supplementalCreateObjectOptions"] = std::move(supplement);
-  for (const auto& [path, json] : wanted.extra) {
+  for (const auto& [path, json] : order.extra) {
     if (auto value = parse_json(json)) set_path(guest, path, *value);
   }
   return guest;
 }
 
-Request create_guest(const Wanted& wanted) {
-  return call("order " + wanted.node.value, Kind::Order, kPost,
-              "SoftLayer_Virtual_Guest/createObject.json", parameters(order_template(wanted)));
+Request create_guest(const GuestOrder& order) {
+  return make_request("order " + order.node.value, RequestKind::Order, kPost,
+              "SoftLayer_Virtual_Guest/createObject.json", parameters(order_template(order)));
 }
 
-Request generate_template(const Wanted& wanted) {
-  return call("make the order of " + wanted.node.value, Kind::Read, kPost,
+Request generate_template(const GuestOrder& order) {
+  return make_request("make the order of " + order.node.value, RequestKind::Read, kPost,
               "SoftLayer_Virtual_Guest/generateOrderTemplate.json",
-              parameters(order_template(wanted)));
+              parameters(order_template(order)));
 }
 
 Request verify_order(const Json& container) {
-  return call("price the order", Kind::Read, kPost, "SoftLayer_Product_Order/verifyOrder.json",
+  return make_request("price the order", RequestKind::Read, kPost, "SoftLayer_Product_Order/verifyOrder.json",
               parameters(container));
 }
 
 Request set_tags(GuestId id, std::span<const std::string> tags) {
   std::string all;
   for (const std::string& tag : tags) all += (all.empty() ? "" : ",") + tag;
-  return call("tag guest " + std::to_string(id), Kind::Change, kPost, guest_path(id, "setTags"),
+  return make_request("tag guest " + std::to_string(id), RequestKind::Change, kPost, guest_path(id, "setTags"),
               parameters(all));
 }
 
 Request set_note(GuestId id, const std::string& note) {
-  return call("note on guest " + std::to_string(id), Kind::Change, kPost,
+  return make_request("note on guest " + std::to_string(id), RequestKind::Change, kPost,
               guest_path(id, "editObject"), parameters(named("notes", note)));
 }
 
 Request power_on(GuestId id) {
-  return call("switch on guest " + std::to_string(id), Kind::Change, kGet,
+  return make_request("switch on guest " + std::to_string(id), RequestKind::Change, kGet,
               guest_path(id, "powerOn"));
 }
 
 Request cancel_guest(GuestId id) {
-  return call("cancel guest " + std::to_string(id), Kind::Change, kGet,
+  return make_request("cancel guest " + std::to_string(id), RequestKind::Change, kGet,
               guest_path(id, "deleteObject"));
 }
 
 Request token_for_key(const Secret& key) {
-  Request request = call("get a token", Kind::Read, kPost, "",
+  Request request = make_request("get a token", RequestKind::Read, kPost, "",
                          "grant_type=urn%3Aibm%3Aparams%3Aoauth%3Agrant-type%3Aapikey&apikey=" +
-                             percent_encoded(key.reveal()));
-  request.form = true;
+                             percent_encode(key.reveal()));
+  request.is_token_request = true;
   return request;
 }
 
-Request token_refreshed(const Secret& refresh) {
+Request refresh_token(const Secret& refresh) {
   Request request =
-      call("renew the token", Kind::Read, kPost, "",
-           "grant_type=refresh_token&refresh_token=" + percent_encoded(refresh.reveal()));
-  request.form = true;
+      make_request("renew the token", RequestKind::Read, kPost, "",
+           "grant_type=refresh_token&refresh_token=" + percent_encode(refresh.reveal()));
+  request.is_token_request = true;
   return request;
 }
 

@@ -12,15 +12,15 @@
 #include "common/ids.h"
 #include "common/json.h"
 #include "coordinator/config/config.h"
-#include "coordinator/providers/softlayer/exchange.h"
+#include "coordinator/providers/softlayer/http_client.h"
 #include "coordinator/providers/softlayer/guest.h"
 
 namespace skep::coordinator::softlayer {
 
 /// "a b[1]" as it stands in an address (RFC 3986, 2.3).
-std::string percent_encoded(std::string_view text);
+std::string percent_encode(std::string_view text);
 /// The whole address: base, path, query.
-std::string address_of(const std::string& base, const Request& request);
+std::string request_url(const std::string& base, const Request& request);
 
 /// The page of kPage guests of a domain that begins behind `offset` others, by their ids;
 /// `hostnames` empty: all.
@@ -39,7 +39,7 @@ Request create_key(const std::string& label, const std::string& text);
 Request delete_key(std::int64_t id);
 
 /// What is bought.  `user_data` with its mark; `keys`: ids of SSH keys.
-struct Wanted {
+struct GuestOrder {
   NodeId node;
   GuestShape shape;
   std::string domain;
@@ -49,12 +49,12 @@ struct Wanted {
   std::map<std::string, std::string> extra;
 };
 /// As the YAML has it; user data and keys are added by whoever orders.
-Wanted wanted_of(const Config& config, const NodeConfig& node);
-Json order_template(const Wanted& wanted);
+GuestOrder make_order(const Config& config, const NodeConfig& node);
+Json order_template(const GuestOrder& order);
 
-Request create_guest(const Wanted& wanted);
+Request create_guest(const GuestOrder& order);
 /// Neither orders: the first turns the template into a container, the second prices that.
-Request generate_template(const Wanted& wanted);
+Request generate_template(const GuestOrder& order);
 Request verify_order(const Json& container);
 
 /// Marks for people.  The tags replace all there are.
@@ -65,6 +65,6 @@ Request cancel_guest(GuestId id);
 
 /// To the token service: what is sent is secret and stands in the body.
 Request token_for_key(const Secret& key);
-Request token_refreshed(const Secret& refresh);
+Request refresh_token(const Secret& refresh);
 
 }  // namespace skep::coordinator::softlayer

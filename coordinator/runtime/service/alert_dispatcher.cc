@@ -12,118 +12,118 @@ namespace skep::coordinator {
 namespace {
 
 /// Alerts that wait for one herald: six minutes of the most there are.
-constexpr std::size_t kAlertsQueued = 64;
+constexpr std::size_t kMaxQueuedAlerts = 64;
 /// Where a command fails, or a webhook answers that it will not: half an hour or so.
-constexpr int kHeraldRefusals = 20;
+constexpr int kMaxAlertRefusals = 20;
 
 /// Of one trouble the last word counts: its beginning is not told behind its end.
-void drop_older(std::deque<std::string>& refused, const std::string& word) {
-  const std::string trouble = trouble_in(word);
-  std::erase_if(refused, [&](const std::string& one) { return trouble_in(one) == trouble; });
+void drop_superseded(std::deque<std::string>& refused, const std::string& json) {
+  const std::string key = alert_key_from_json(json);
+  std::erase_if(refused, [&](const std::string& queued) { return alert_key_from_json(queued) == key; });
 }
 
 }  // namespace
 
-Messenger::Line::Line(std::unique_ptr<Herald> one)
-    : herald(std::move(one)), letters(kAlertsQueued) {}
+AlertDispatcher::Channel::Channel(std::unique_ptr<Notifier> target)
+    : notifier(std::move(target)), queue(kMaxQueuedAlerts) {}
 
-Messenger::Messenger(std::vector<std::unique_ptr<Herald>> heralds, Pace pace) : pace_(pace) {
-  for (auto& herald : heralds) {
-    lines_.push_back(std::make_unique<Line>(std::move(herald)));
-    Line& line = *lines_.back();
-    line.thread = std::jthread([this, &line] { deliver(line); });
+AlertDispatcher::AlertDispatcher(std::vector<std::unique_ptr<Notifier>> notifiers, RetryPolicy retry) : retry_(retry) {
+  for (auto& notifier : notifiers) {
+    channels_.push_back(std::make_unique<Channel>(std::move(notifier)));
+    Channel& channel = *channels_.back();
+    channel.thread = std::jthread([this, &channel] { deliver(channel); });
   }
 }
 
-Messenger::~Messenger() {
-  const auto left = end();
-  if (!left.empty()) log::error("alerts_dropped", {{"count", left.size()}, {"why", "it ends"}});
+AlertDispatcher::~AlertDispatcher() {
+  const auto undelivered = stop();
+  if (!undelivered.empty()) log::error("alerts_dropped", {{"count", undelivered.size()}, {"why", "it ends"}});
 }
 
-std::vector<std::string> Messenger::end() {
-  ending_ = true;
-  std::vector<std::string> left;
-  for (auto& line : lines_) line->letters.close();
-  for (auto& line : lines_) {
-    line->thread.join();
+std::vector<std::string> AlertDispatcher::stop() {
+  stopping_ = true;
+  std::vector<std::string> undelivered;
+  for (auto& channel : channels_) channel->queue.close();
+  for (auto& channel : channels_) {
+    channel->thread.join();
     // What is left of each is the tail of one row: so it stays in its order.
-    for (std::string& json : line->left) {
-      std::erase(left, json);
-      left.push_back(std::move(json));
+    for (std::string& json : channel->undelivered) {
+      std::erase(undelivered, json);
+      undelivered.push_back(std::move(json));
     }
   }
-  lines_.clear();
-  return left;
+  channels_.clear();
+  return undelivered;
 }
 
-void Messenger::send(const std::string& json) {
-  for (auto& line : lines_) {
-    ++line->waits;
-    if (line->letters.put(json)) continue;
-    --line->waits;
-    log::error("alert_dropped", {{"by", line->herald->name()}, {"why", "too many wait"}});
+void AlertDispatcher::send(const std::string& json) {
+  for (auto& channel : channels_) {
+    ++channel->pending;
+    if (channel->queue.put(json)) continue;
+    --channel->pending;
+    log::error("alert_dropped", {{"by", channel->notifier->name()}, {"why", "too many wait"}});
   }
 }
 
-bool Messenger::heard() const {
-  return lines_.empty() ||
-         std::ranges::any_of(lines_, [](const auto& line) { return line->waits == 0; });
+bool AlertDispatcher::is_delivered() const {
+  return channels_.empty() ||
+         std::ranges::any_of(channels_, [](const auto& channel) { return channel->pending == 0; });
 }
 
-void Messenger::deliver(Line& line) const {
-  while (auto json = line.letters.take()) {
-    if (ending_ || !deliver_one(line, *json)) {
-      line.left.push_back(*std::move(json));
+void AlertDispatcher::deliver(Channel& channel) const {
+  while (auto json = channel.queue.take()) {
+    if (stopping_ || !deliver_one(channel, *json)) {
+      channel.undelivered.push_back(*std::move(json));
     } else {
-      --line.waits;
+      --channel.pending;
     }
   }
 }
 
-bool Messenger::deliver_one(Line& line, const std::string& json) const {
-  Herald& herald = *line.herald;
+bool AlertDispatcher::deliver_one(Channel& channel, const std::string& json) const {
+  Notifier& notifier = *channel.notifier;
   int refusals = 0;
   // In its place: an end is never told before its beginning.
-  for (int round = 0; round < kHeraldRounds; ++round) {
-    Result<void> told;
-    for (const Duration before : pace_.tries) {
-      if (!wait(before)) return false;
-      told = herald.tell(json, ending_);
-      if (told) {
-        tell_refused(line, json);
+  for (int round = 0; round < kMaxAlertRounds; ++round) {
+    Result<void> result;
+    for (const Duration delay : retry_.attempt_delays) {
+      if (!wait(delay)) return false;
+      result = notifier.notify(json, stopping_);
+      if (result) {
+        retry_refused(channel, json);
         return true;
       }
       if (refusals > 0) break;
     }
-    log::error("alert_not_told", {{"by", herald.name()}, {"why", told.error().message}});
+    log::error("alert_not_told", {{"by", notifier.name()}, {"why", result.error().message}});
     // Whoever answers may have heard it, or have trouble of its own: no other waits for that.
-    const bool refused = told.error().code == Code::Refused;
-    if (refused && (++refusals >= kHeraldRefusals || !line.letters.empty())) {
-      drop_older(line.refused, json);
-      if (line.refused.size() == kAlertsQueued) line.refused.pop_front();
-      line.refused.push_back(json);
+    const bool refused = result.error().code == Code::Refused;
+    if (refused && (++refusals >= kMaxAlertRefusals || !channel.queue.empty())) {
+      drop_superseded(channel.refused, json);
+      if (channel.refused.size() == kMaxQueuedAlerts) channel.refused.pop_front();
+      channel.refused.push_back(json);
       return true;
     }
-    if (!wait(pace_.rests)) return false;
+    if (!wait(retry_.round_interval)) return false;
   }
   return true;
 }
 
-void Messenger::tell_refused(Line& line, const std::string& heard) const {
-  drop_older(line.refused, heard);
-  while (!line.refused.empty() && line.letters.empty() && !ending_) {
-    const auto told = line.herald->tell(line.refused.front(), ending_);
+void AlertDispatcher::retry_refused(Channel& channel, const std::string& accepted) const {
+  drop_superseded(channel.refused, accepted);
+  while (!channel.refused.empty() && channel.queue.empty() && !stopping_) {
+    const auto result = channel.notifier->notify(channel.refused.front(), stopping_);
     // Whoever takes one alert and refuses another refuses just that.
-    if (!told && told.error().code != Code::Refused) return;
-    line.refused.pop_front();
+    if (!result && result.error().code != Code::Refused) return;
+    channel.refused.pop_front();
   }
 }
 
-bool Messenger::wait(Duration time) const {
-  for (Duration waited{0}; waited < time && !ending_; waited += kLoopWait) {
-    std::this_thread::sleep_for(kLoopWait);
+bool AlertDispatcher::wait(Duration time) const {
+  for (Duration waited{0}; waited < time && !stopping_; waited += kLoopInterval) {
+    std::this_thread::sleep_for(kLoopInterval);
   }
-  return !ending_;
+  return !stopping_;
 }
 
 }  // namespace skep::coordinator

@@ -14,27 +14,27 @@
 namespace skep::coordinator {
 namespace {
 
-Json document_of(const Concern& concern) {
-  return {{"node", concern.node.value},
-          {"reason", to_string(concern.reason)},
-          {"subject", concern.subject},
-          {"node_reason", to_string(concern.node_reason)},
-          {"severity", to_string(concern.critical ? Severity::Critical : Severity::Warning)},
-          {"message", concern.words},
-          {"cause", concern.explanation.cause},
-          {"evidence", concern.explanation.evidence},
-          {"impact", concern.impact},
-          {"fix", concern.explanation.fix}};
+Json problem_to_json(const Problem& problem) {
+  return {{"node", problem.node.value},
+          {"reason", to_string(problem.reason)},
+          {"subject", problem.subject},
+          {"node_reason", to_string(problem.node_reason)},
+          {"severity", to_string(problem.critical ? Severity::Critical : Severity::Warning)},
+          {"message", problem.message},
+          {"cause", problem.explanation.cause},
+          {"evidence", problem.explanation.evidence},
+          {"impact", problem.impact},
+          {"fix", problem.explanation.fix}};
 }
 
 /// The inverse of document_of().
-Concern parse_concern(const Json& document) {
+Problem parse_problem(const Json& document) {
   return {.node = NodeId(json_string(document, "node")),
           .reason = parse_reason(json_string(document, "reason")).value_or(Reason::None),
           .subject = json_string(document, "subject"),
           .node_reason = parse_reason(json_string(document, "node_reason")).value_or(Reason::None),
           .critical = json_string(document, "severity") == to_string(Severity::Critical),
-          .words = json_string(document, "message"),
+          .message = json_string(document, "message"),
           .explanation = {.cause = json_string(document, "cause"),
                           .evidence = json_strings(document, "evidence"),
                           .fix = json_strings(document, "fix")},
@@ -42,14 +42,14 @@ Concern parse_concern(const Json& document) {
 }
 
 /// A fact of the ledger: what was told, so that its end can be told in the same words.
-JsonObject fact_of(const Concern& concern, Utc since) {
-  Json document = document_of(concern);
+JsonObject alert_fact(const Problem& problem, Utc since) {
+  Json document = problem_to_json(problem);
   document["since_ms"] = since.time_since_epoch().count();
   return {dump_json(document)};
 }
 
 /// As rfc3339() writes it.
-Utc utc_in(const std::string& text) {
+Utc parse_alert_time(const std::string& text) {
   std::tm at{};
   std::istringstream(text) >> std::get_time(&at, "%Y-%m-%dT%H:%M:%S");
   return Utc(std::chrono::seconds(::timegm(&at)));
@@ -57,119 +57,119 @@ Utc utc_in(const std::string& text) {
 
 }  // namespace
 
-std::string alert_key(const Concern& concern) {
-  return concern.node.value + "/" + std::string(to_string(concern.reason)) + "/" + concern.subject;
+std::string alert_key(const Problem& problem) {
+  return problem.node.value + "/" + std::string(to_string(problem.reason)) + "/" + problem.subject;
 }
 
-Alerts::Alerts(const Facts& facts) {
+AlertTracker::AlertTracker(const Facts& facts) {
   for (const auto& [name, stored] : facts.all(fact::kActiveAlert)) {
     const auto document = parse_json(stored.text);
     if (!document) continue;
-    Concern concern = parse_concern(*document);
-    if (concern.reason == Reason::None) continue;  // Written by a version with other reasons.
-    std::string key = alert_key(concern);
-    held_[std::move(key)] = Held{.concern = std::move(concern),
+    Problem problem = parse_problem(*document);
+    if (problem.reason == Reason::None) continue;  // Written by a version with other reasons.
+    std::string key = alert_key(problem);
+    entries_[std::move(key)] = Entry{.problem = std::move(problem),
                                  .since = Utc(Duration(json_int(*document, "since_ms"))),
-                                 .told = true};
+                                 .firing = true};
   }
 }
 
-bool Alerts::may_tell(const Concern& concern, Tick now) {
-  while (!told_.empty() && now - told_.front() >= kAlertWindow) told_.pop_front();
-  const auto ended = ended_.find(alert_key(concern));
-  const bool rests = ended != ended_.end() && now - ended->second < kAlertRests;
+bool AlertTracker::may_fire(const Problem& problem, Tick now) {
+  while (!recently_fired_.empty() && now - recently_fired_.front() >= kAlertWindow) recently_fired_.pop_front();
+  const auto resolved = resolved_at_.find(alert_key(problem));
+  const bool cooling_down = resolved != resolved_at_.end() && now - resolved->second < kAlertCooldown;
   // That the cluster does not serve is not to wait behind its nodes.
-  return !rests && (concern.node.empty() || told_.size() < kAlertsMost);
+  return !cooling_down && (problem.node.empty() || recently_fired_.size() < kMaxAlertsPerWindow);
 }
 
-Alerts::Told Alerts::on(const std::vector<Concern>& concerns, Now now, Unknown unknown) {
-  Told told;
-  std::set<std::string> hold;
-  for (const Concern& concern : concerns) {
-    const std::string key = alert_key(concern);
-    const auto known = held_.find(key);
-    if (concern.quiet && (known == held_.end() || !known->second.told)) continue;
-    hold.insert(key);
-    Held& held = held_[key];
-    if (!held.first_seen && !held.told) {
-      held.first_seen = now.tick;
-      held.since = now.utc;
+AlertTracker::Update AlertTracker::update(const std::vector<Problem>& problems, Now now, Unknown unknown) {
+  Update changes;
+  std::set<std::string> present_keys;
+  for (const Problem& problem : problems) {
+    const std::string key = alert_key(problem);
+    const auto known = entries_.find(key);
+    if (problem.suppressed && (known == entries_.end() || !known->second.firing)) continue;
+    present_keys.insert(key);
+    Entry& entry = entries_[key];
+    if (!entry.first_seen && !entry.firing) {
+      entry.first_seen = now.tick;
+      entry.since = now.utc;
     }
-    held.gone_since.reset();
+    entry.absent_since.reset();
     // The words of a beginning are those of the moment in which it is told.
-    held.grew = held.told && concern.critical && !held.concern.critical;
-    if (!held.told || held.grew) held.concern = concern;
+    entry.escalated = entry.firing && problem.critical && !entry.problem.critical;
+    if (!entry.firing || entry.escalated) entry.problem = problem;
   }
-  for (auto at = held_.begin(); at != held_.end();) {
-    const std::string& key = at->first;
-    Held& held = at->second;
-    const bool holds = hold.contains(key);
-    const bool may_hold =
+  for (auto it = entries_.begin(); it != entries_.end();) {
+    const std::string& key = it->first;
+    Entry& entry = it->second;
+    const bool present = present_keys.contains(key);
+    const bool undetermined =
         unknown == Unknown::All ||
-        (unknown == Unknown::AllButServes && held.concern.reason != Reason::ClusterNotServing) ||
-        (unknown == Unknown::Health && is_health_condition(held.concern));
-    if (!holds && may_hold) {
-      ++at;
+        (unknown == Unknown::AllButAvailability && entry.problem.reason != Reason::ClusterNotServing) ||
+        (unknown == Unknown::Health && is_health_condition(entry.problem));
+    if (!present && undetermined) {
+      ++it;
       continue;
     }
-    const bool begins = holds && !held.told && now.tick - *held.first_seen >= kAlertAfter &&
-                        may_tell(held.concern, now.tick);
-    if (begins || std::exchange(held.grew, false)) {
-      held.told = true;
-      told_.push_back(now.tick);
-      told.alerts.push_back({.concern = held.concern, .begins = true, .since = held.since});
-      told.facts.set(fact::kActiveAlert.of(key), fact_of(held.concern, held.since));
+    const bool fires = present && !entry.firing && now.tick - *entry.first_seen >= kAlertFireDelay &&
+                        may_fire(entry.problem, now.tick);
+    if (fires || std::exchange(entry.escalated, false)) {
+      entry.firing = true;
+      recently_fired_.push_back(now.tick);
+      changes.alerts.push_back({.problem = entry.problem, .firing = true, .since = entry.since});
+      changes.facts.set(fact::kActiveAlert.of(key), alert_fact(entry.problem, entry.since));
     }
-    if (!holds && !held.gone_since) held.gone_since = now.tick;
-    const bool over = !holds && (!held.told || now.tick - *held.gone_since >= kAlertGone);
-    if (over && held.told) {
-      told.alerts.push_back({.concern = held.concern, .begins = false, .since = held.since});
-      told.facts.unset(fact::kActiveAlert.of(key));
-      ended_[key] = now.tick;
+    if (!present && !entry.absent_since) entry.absent_since = now.tick;
+    const bool expired = !present && (!entry.firing || now.tick - *entry.absent_since >= kAlertResolveDelay);
+    if (expired && entry.firing) {
+      changes.alerts.push_back({.problem = entry.problem, .firing = false, .since = entry.since});
+      changes.facts.unset(fact::kActiveAlert.of(key));
+      resolved_at_[key] = now.tick;
     }
-    at = over ? held_.erase(at) : std::next(at);
+    it = expired ? entries_.erase(it) : std::next(it);
   }
-  const auto waits = static_cast<std::size_t>(std::ranges::count_if(held_, [&](const auto& entry) {
-    const Held& held = entry.second;
-    return !held.told && now.tick - *held.first_seen >= kAlertAfter;
+  const auto pending = static_cast<std::size_t>(std::ranges::count_if(entries_, [&](const auto& item) {
+    const Entry& entry = item.second;
+    return !entry.firing && now.tick - *entry.first_seen >= kAlertFireDelay;
   }));
-  if (!told.alerts.empty()) told.alerts.back().more = waits;
-  std::erase_if(ended_, [&](const auto& one) { return now.tick - one.second >= kAlertRests; });
-  return told;
+  if (!changes.alerts.empty()) changes.alerts.back().pending = pending;
+  std::erase_if(resolved_at_, [&](const auto& resolution) { return now.tick - resolution.second >= kAlertCooldown; });
+  return changes;
 }
 
-std::size_t Alerts::standing() const {
+std::size_t AlertTracker::firing_count() const {
   return static_cast<std::size_t>(
-      std::ranges::count_if(held_, [](const auto& entry) { return entry.second.told; }));
+      std::ranges::count_if(entries_, [](const auto& item) { return item.second.firing; }));
 }
 
 Json alert_document(const std::string& cluster, const Alert& alert, Utc now) {
   Json document = json_envelope("alert", cluster, now);
-  document["alert"] = alert.begins ? "begins" : "ends";
-  document.update(document_of(alert.concern));
-  document["since"] = rfc3339(alert.since);
+  document["alert"] = alert.firing ? "begins" : "ends";
+  document.update(problem_to_json(alert.problem));
+  document["since"] = format_rfc3339(alert.since);
   document["duration_s"] = to_seconds(std::max(now - alert.since, Duration{0}));
-  document["more"] = static_cast<std::uint64_t>(alert.more);
+  document["more"] = static_cast<std::uint64_t>(alert.pending);
   return document;
 }
 
-std::string trouble_in(const std::string& document) {
+std::string alert_key_from_json(const std::string& document) {
   const auto alert = parse_json(document);
-  return alert ? alert_key(parse_concern(*alert)) : document;
+  return alert ? alert_key(parse_problem(*alert)) : document;
 }
 
-FactUpdates facts_of_untold(const std::vector<std::string>& documents) {
+FactUpdates facts_for_undelivered(const std::vector<std::string>& documents) {
   FactUpdates facts;
   for (const std::string& json : documents) {
     const auto alert = parse_json(json);
     if (!alert) continue;
-    const Concern concern = parse_concern(*alert);
+    const Problem problem = parse_problem(*alert);
     // An end is told also where its beginning is left: another herald may have told that.
-    const std::string key = alert_key(concern);
+    const std::string key = alert_key(problem);
     if (json_string(*alert, "alert") == "begins") {
       facts.unset(fact::kActiveAlert.of(key));
     } else {
-      facts.set(fact::kActiveAlert.of(key), fact_of(concern, utc_in(json_string(*alert, "since"))));
+      facts.set(fact::kActiveAlert.of(key), alert_fact(problem, parse_alert_time(json_string(*alert, "since"))));
     }
   }
   return facts;

@@ -7,24 +7,24 @@
 namespace skep::coordinator {
 namespace {
 
-constexpr const char* kUnits = "/etc/systemd/system/";
+constexpr const char* kUnitDirectory = "/etc/systemd/system/";
 
 /// A % is systemd's own, and doubled stands for itself.
-std::string escaped(const std::string& text) {
-  std::string safe;
-  for (const char c : text) safe += c == '%' ? "%%" : std::string(1, c);
-  return safe;
+std::string escape_specifiers(const std::string& text) {
+  std::string quoted;
+  for (const char c : text) quoted += c == '%' ? "%%" : std::string(1, c);
+  return quoted;
 }
 
-std::string filled(std::string_view text, const Site& site) {
-  const std::vector<std::pair<std::string, std::string>> places{
-      {"@PROGRAM@", site.program}, {"@FOLDER@", site.folder}, {"@FILE@", site.file}};
+std::string expand_template(std::string_view text, const ServiceLayout& layout) {
+  const std::vector<std::pair<std::string, std::string>> placeholders{
+      {"@PROGRAM@", layout.program}, {"@FOLDER@", layout.directory}, {"@FILE@", layout.config_file}};
   std::string result(text);
-  for (const auto& [name, value] : places) {
+  for (const auto& [name, value] : placeholders) {
     for (auto at = result.find(name); at != std::string::npos; at = result.find(name, at)) {
-      const std::string safe = escaped(value);
-      result.replace(at, name.size(), safe);
-      at += safe.size();
+      const std::string quoted = escape_specifiers(value);
+      result.replace(at, name.size(), quoted);
+      at += quoted.size();
     }
   }
   return result;
@@ -32,21 +32,21 @@ std::string filled(std::string_view text, const Site& site) {
 
 }  // namespace
 
-std::string home_of(const std::string& cluster) {
+std::string service_home(const std::string& cluster) {
   return "/var/lib/skep/" + cluster;
 }
 
-std::string unit_of(const std::string& cluster) {
+std::string service_unit_name(const std::string& cluster) {
   return "skep-coordinator@" + cluster + ".service";
 }
 
-std::vector<WrittenFile> files_for(const Site& site) {
-  std::vector<WrittenFile> files{
+std::vector<ServiceFile> service_files(const ServiceLayout& layout) {
+  std::vector<ServiceFile> files{
       {"/etc/sysusers.d/skep.conf", std::string(packaged::kUsers)},
-      {std::string(kUnits) + "skep-coordinator@.service", filled(packaged::kUnit, site)}};
-  if (site.local) {
+      {std::string(kUnitDirectory) + "skep-coordinator@.service", expand_template(packaged::kUnit, layout)}};
+  if (layout.local) {
     files.push_back(
-        {kUnits + unit_of(site.cluster) + ".d/local.conf", filled(packaged::kLocalDropIn, site)});
+        {kUnitDirectory + service_unit_name(layout.cluster) + ".d/local.conf", expand_template(packaged::kLocalDropIn, layout)});
   }
   return files;
 }

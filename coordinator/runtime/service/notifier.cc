@@ -9,87 +9,87 @@
 namespace skep::coordinator {
 namespace {
 
-std::size_t drop(const char* /*bytes*/, std::size_t size, std::size_t count, void* /*into*/) {
+std::size_t discard_response(const char* /*bytes*/, std::size_t size, std::size_t count, void* /*into*/) {
   return size * count;
 }
 
-int go_on(void* ending, curl_off_t, curl_off_t, curl_off_t, curl_off_t) {
-  return static_cast<const std::atomic<bool>*>(ending)->load() ? 1 : 0;
+int abort_if_stopping(void* stopping, curl_off_t, curl_off_t, curl_off_t, curl_off_t) {
+  return static_cast<const std::atomic<bool>*>(stopping)->load() ? 1 : 0;
 }
 
-struct Clean {
+struct CurlDeleter {
   void operator()(CURL* handle) const { curl_easy_cleanup(handle); }
   void operator()(curl_slist* list) const { curl_slist_free_all(list); }
 };
 
-class Webhook : public Herald {
+class WebhookNotifier : public Notifier {
  public:
-  explicit Webhook(std::string url) : url_(std::move(url)) {}
+  explicit WebhookNotifier(std::string url) : url_(std::move(url)) {}
 
   std::string name() const override { return "webhook"; }
 
-  Result<void> tell(const std::string& json, const std::atomic<bool>& ending) override {
-    const std::unique_ptr<CURL, Clean> handle(curl_easy_init());
+  Result<void> notify(const std::string& json, const std::atomic<bool>& stopping) override {
+    const std::unique_ptr<CURL, CurlDeleter> handle(curl_easy_init());
     if (!handle) return Error{Code::Internal, "no handle of libcurl"};
     CURL* const curl = handle.get();
-    const std::unique_ptr<curl_slist, Clean> headers(
+    const std::unique_ptr<curl_slist, CurlDeleter> headers(
         curl_slist_append(nullptr, "Content-Type: application/json"));
     curl_easy_setopt(curl, CURLOPT_URL, url_.c_str());
     curl_easy_setopt(curl, CURLOPT_PROTOCOLS_STR, "http,https");
     curl_easy_setopt(curl, CURLOPT_NOSIGNAL, 1L);
-    curl_easy_setopt(curl, CURLOPT_TIMEOUT_MS, static_cast<long>(kHeraldOnce.count()));
+    curl_easy_setopt(curl, CURLOPT_TIMEOUT_MS, static_cast<long>(kWebhookTimeout.count()));
     curl_easy_setopt(curl, CURLOPT_HTTPHEADER, headers.get());
     curl_easy_setopt(curl, CURLOPT_POSTFIELDSIZE, static_cast<long>(json.size()));
     curl_easy_setopt(curl, CURLOPT_POSTFIELDS, json.c_str());
-    curl_easy_setopt(curl, CURLOPT_WRITEFUNCTION, &drop);
+    curl_easy_setopt(curl, CURLOPT_WRITEFUNCTION, &discard_response);
     curl_easy_setopt(curl, CURLOPT_NOPROGRESS, 0L);
-    curl_easy_setopt(curl, CURLOPT_XFERINFOFUNCTION, &go_on);
-    curl_easy_setopt(curl, CURLOPT_XFERINFODATA, const_cast<std::atomic<bool>*>(&ending));
-    if (const CURLcode done = curl_easy_perform(curl); done != CURLE_OK) {
-      return Error{Code::Unavailable, curl_easy_strerror(done)};
+    curl_easy_setopt(curl, CURLOPT_XFERINFOFUNCTION, &abort_if_stopping);
+    curl_easy_setopt(curl, CURLOPT_XFERINFODATA, const_cast<std::atomic<bool>*>(&stopping));
+    if (const CURLcode result = curl_easy_perform(curl); result != CURLE_OK) {
+      return Error{Code::Unavailable, curl_easy_strerror(result)};
     }
     long status = 0;
     curl_easy_getinfo(curl, CURLINFO_RESPONSE_CODE, &status);
     if (status / 100 == 2) return {};
     // Of one that is overloaded, or of a proxy before one that is away.
-    const bool later = status == 429 || (status >= 502 && status <= 504);
-    return Error{later ? Code::Unavailable : Code::Refused, "it answers " + std::to_string(status)};
+    const bool transient = status == 429 || (status >= 502 && status <= 504);
+    return Error{transient ? Code::Unavailable : Code::Refused, "it answers " + std::to_string(status)};
   }
 
  private:
   std::string url_;
 };
 
-class ByCommand : public Herald {
+class CommandNotifier : public Notifier {
  public:
-  ByCommand(std::vector<std::string> argv, Duration once) : argv_(std::move(argv)), once_(once) {}
+  CommandNotifier(std::vector<std::string> argv, Duration timeout) : argv_(std::move(argv)), timeout_(timeout) {}
 
   std::string name() const override { return "command"; }
 
-  Result<void> tell(const std::string& json, const std::atomic<bool>& ending) override {
-    auto ended = run({.argv = argv_, .input = json + "\n", .deadline = once_, .cancel = &ending});
+  Result<void> notify(const std::string& json, const std::atomic<bool>& stopping) override {
+    auto result = run({.argv = argv_, .input = json + "\n", .timeout = timeout_, .cancel = &stopping});
     // It had the alert all that time: like one that fails it is told less often, and holds up no
     // other.
-    const bool too_slow = !ended && ended.error().code == Code::TimedOut && !ending;
-    if (too_slow) return Error{Code::Refused, ended.error().message};
-    if (!ended) return std::move(ended).error();
-    if (ended->status == 0) return {};
-    return Error{Code::Refused, "it ended with " + std::to_string(ended->status)};
+    const bool timed_out = !result && result.error().code == Code::TimedOut && !stopping;
+    if (timed_out) return Error{Code::Refused, result.error().message};
+    if (!result) return std::move(result).error();
+    if (result->status == 0) return {};
+    return Error{Code::Refused, "it ended with " + std::to_string(result->status)};
   }
 
  private:
   std::vector<std::string> argv_;
-  Duration once_;
+  Duration timeout_;
 };
 
 }  // namespace
 
-std::unique_ptr<Herald> make_webhook(std::string url) {
-  return std::make_unique<Webhook>(std::move(url));
+std::unique_ptr<Notifier> make_webhook_notifier(std::string url) {
+  return std::make_unique<WebhookNotifier>(std::move(url));
 }
 
-std::unique_ptr<Herald> make_command(std::vector<std::string> argv, Duration once) {
-  return std::make_unique<ByCommand>(std::move(argv), once);
+std::unique_ptr<Notifier> make_command_notifier(std::vector<std::string> argv, Duration timeout) {
+  return std::make_unique<CommandNotifier>(std::move(argv), timeout);
 }
 
 }  // namespace skep::coordinator

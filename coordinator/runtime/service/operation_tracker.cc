@@ -7,100 +7,100 @@
 #include "common/json.h"
 #include "common/json_codec.h"
 #include "common/strings.h"
-#include "coordinator/api/control/lock.h"
+#include "coordinator/api/control/change_lock.h"
 #include "coordinator/api/control/view_codec.h"
 
 namespace skep::coordinator {
 namespace {
 
-std::string command_of(const Request& request) {
-  if (request.aim == Aim::Recover) return "skep recover";
-  if (request.aim == Aim::Pause) return "skep pause";
+std::string command_name(const Request& request) {
+  if (request.kind == OperationKind::Recover) return "skep recover";
+  if (request.kind == OperationKind::Pause) return "skep pause";
   if (!request.resume.empty()) return "skep resume";
-  return request.aim == Aim::Down ? "skep down" : "skep up";
+  return request.kind == OperationKind::Down ? "skep down" : "skep up";
 }
 
 }  // namespace
 
-Desk::Desk(const Facts& facts) {
+OperationTracker::OperationTracker(const Facts& facts) {
   last_number_ = facts.get(fact::kOperationNumber);
-  auto asked = decode_change(facts.get(fact::kOperationRequest).text);
-  if (!asked || last_number_ == 0) return;
+  auto params = decode_operation_request(facts.get(fact::kOperationRequest).text);
+  if (!params || last_number_ == 0) return;
   const auto holder = parse_json(facts.get(fact::kOperationHolder).text);
-  change_ = Change{.number = last_number_,
-                   .asked = std::move(*asked),
-                   .holder = holder ? decode_holder(*holder) : Holder{}};
+  current_ = Operation{.number = last_number_,
+                   .params = std::move(*params),
+                   .holder = holder ? decode_holder(*holder) : LockHolder{}};
 }
 
-Result<FactUpdates> Desk::take(const AskChange& asked, const Holder& holder) {
-  if (change_) return Error{Code::Unavailable, "another change is under way"};
-  asked_ = Change{.number = last_number_ + 1, .asked = asked, .holder = holder};
-  asked_->holder.command = command_of(asked.request);
+Result<FactUpdates> OperationTracker::prepare(const OperationRequest& params, const LockHolder& holder) {
+  if (current_) return Error{Code::Unavailable, "another change is under way"};
+  prepared_ = Operation{.number = last_number_ + 1, .params = params, .holder = holder};
+  prepared_->holder.command = command_name(params.request);
   return FactUpdates{
-      {fact::kOperationNumber, asked_->number},
-      {fact::kOperationRequest, JsonObject{encode_change(asked)}},
-      {fact::kOperationHolder, JsonObject{dump_json(encode_holder(asked_->holder))}}};
+      {fact::kOperationNumber, prepared_->number},
+      {fact::kOperationRequest, JsonObject{encode_operation_request(params)}},
+      {fact::kOperationHolder, JsonObject{dump_json(encode_holder(prepared_->holder))}}};
 }
 
-void Desk::taken(bool synced) {
-  if (synced) {
-    last_number_ = asked_->number;
-    change_ = std::move(asked_);
+void OperationTracker::commit(bool persisted) {
+  if (persisted) {
+    last_number_ = prepared_->number;
+    current_ = std::move(prepared_);
     interrupted_ = false;
     view_.reset();
-    ended_.reset();
+    outcome_.reset();
   }
-  asked_.reset();
+  prepared_.reset();
 }
 
-void Desk::interrupt(std::uint64_t number) {
-  if (change_ && change_->number == number) interrupted_ = true;
+void OperationTracker::interrupt(std::uint64_t number) {
+  if (current_ && current_->number == number) interrupted_ = true;
 }
 
-FactUpdates Desk::end(Outcome outcome) {
-  change_.reset();
+FactUpdates OperationTracker::finish(OperationOutcome outcome) {
+  current_.reset();
   interrupted_ = false;
   view_.reset();
-  ended_ = std::move(outcome);
+  outcome_ = std::move(outcome);
   return {{fact::kOperationRequest, kUnset}, {fact::kOperationHolder, kUnset}};
 }
 
-Json Desk::progress(std::uint64_t number) const {
+Json OperationTracker::progress(std::uint64_t number) const {
   Json document = Json::object();
-  const bool under_way = change_ && change_->number == number;
-  const bool ended = ended_ && number == last_number_ && !under_way;
-  if (!under_way && !ended) {
+  const bool running = current_ && current_->number == number;
+  const bool finished = outcome_ && number == last_number_ && !running;
+  if (!running && !finished) {
     return {{"error", "the service does not know how change " + std::to_string(number) + " ended"}};
   }
-  document["ended"] = ended;
-  const std::optional<View>& view = ended ? ended_->view : view_;
+  document["ended"] = finished;
+  const std::optional<View>& view = finished ? outcome_->view : view_;
   if (view) document["view"] = encode_view(*view);
-  if (!ended) return document;
-  if (ended_->error) document["failed"] = encode_json(*ended_->error);
-  document["last"] = ended_->last;
+  if (!finished) return document;
+  if (outcome_->error) document["failed"] = encode_json(*outcome_->error);
+  document["last"] = outcome_->last_stopped;
   return document;
 }
 
-Result<std::string> drop_change(Ledger& ledger) {
-  Desk desk(ledger.facts());
-  if (desk.change() == nullptr) return std::string{};
-  std::string command = desk.change()->holder.command;
-  if (auto dropped = ledger.put(desk.end({})); !dropped) return std::move(dropped).error();
+Result<std::string> abandon_operation(Ledger& ledger) {
+  OperationTracker tracker(ledger.facts());
+  if (tracker.current() == nullptr) return std::string{};
+  std::string command = tracker.current()->holder.command;
+  if (auto dropped = ledger.put(tracker.finish({})); !dropped) return std::move(dropped).error();
   return command;
 }
 
-Result<Progress> progress_from(const Json& document) {
+Result<OperationProgress> decode_progress(const Json& document) {
   if (!json_at(document, "error").is_null())
     return Error{Code::NotFound, json_string(document, "error")};
-  Progress progress{.ended = json_bool(document, "ended")};
+  OperationProgress progress{.finished = json_bool(document, "ended")};
   if (document.contains("view")) {
     auto view = decode_view(json_at(document, "view"));
     if (!view) return std::move(view).error();
     progress.view = std::move(*view);
   }
-  if (!progress.ended) return progress;
+  if (!progress.finished) return progress;
   progress.outcome.view = progress.view;
-  progress.outcome.last = json_string(document, "last");
+  progress.outcome.last_stopped = json_string(document, "last");
   if (document.contains("failed")) {
     auto failure = decode_json<std::optional<Error>>(json_at(document, "failed"));
     if (!failure) return std::move(failure).error();

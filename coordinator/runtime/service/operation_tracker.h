@@ -11,67 +11,67 @@
 
 #include "common/json.h"
 #include "common/result.h"
-#include "coordinator/api/control/question.h"
+#include "coordinator/api/control/control_request.h"
 #include "coordinator/model/ledger.h"
 #include "coordinator/model/lock_holder.h"
 
 namespace skep::coordinator {
 
-struct Change {
+struct Operation {
   std::uint64_t number = 0;  // from 1 on, never twice of one ledger
-  AskChange asked;
-  Holder holder;  // who asked for it
+  OperationRequest params;
+  LockHolder holder;  // who asked for it
 };
 
 /// How a change ended.
-struct Outcome {
+struct OperationOutcome {
   std::optional<View> view;
   std::optional<Error> error;  // there is no view then
-  std::string last;            // which member was stopped last, and where it stood; of a `down`
+  std::string last_stopped;            // which member was stopped last, and where it stood; of a `down`
 };
 
-class Desk {
+class OperationTracker {
  public:
   /// What the ledger says: the change under way when it was last written, if any.
-  explicit Desk(const Facts& facts);
+  explicit OperationTracker(const Facts& facts);
 
   /// The facts to be synced before the change begins.  Code::Unavailable: another is under way.
-  Result<FactUpdates> take(const AskChange& asked, const Holder& holder);
+  Result<FactUpdates> prepare(const OperationRequest& params, const LockHolder& holder);
   /// They are synced, or could not be: then it never was.
-  void taken(bool synced);
+  void commit(bool persisted);
 
   /// The one to make now; null: watch.
-  const Change* change() const { return change_ ? &*change_ : nullptr; }
+  const Operation* current() const { return current_ ? &*current_ : nullptr; }
   /// Its asker wants it to end here.
   void interrupt(std::uint64_t number);
   bool interrupted() const { return interrupted_; }
 
-  void show(const View& view) { view_ = view; }
+  void set_view(const View& view) { view_ = view; }
   /// The facts that say so.
-  FactUpdates end(Outcome outcome);
+  FactUpdates finish(OperationOutcome outcome);
 
   /// {"view", "ended", ...} of a change; {"error"} of one that is not known any more.
   Json progress(std::uint64_t number) const;
 
  private:
   std::uint64_t last_number_ = 0;
-  std::optional<Change> asked_;  // not on record yet
-  std::optional<Change> change_;
+  std::optional<Operation> prepared_;  // not on record yet
+  std::optional<Operation> current_;
   bool interrupted_ = false;
   std::optional<View> view_;      // of the change under way
-  std::optional<Outcome> ended_;  // of last_number_
+  std::optional<OperationOutcome> outcome_;  // of last_number_
 };
 
 /// Ends the change that a stopped service left on record; what it was, "skep down", or nothing.
-Result<std::string> drop_change(Ledger& ledger);
+Result<std::string> abandon_operation(Ledger& ledger);
 
 /// What `progress` said, as the asker reads it.
-struct Progress {
+struct OperationProgress {
   std::optional<View> view;
-  bool ended = false;
-  Outcome outcome;  // of an end
+  bool finished = false;
+  OperationOutcome outcome;  // of an end
 };
 /// Code::NotFound: the service does not know this change any more.
-Result<Progress> progress_from(const Json& document);
+Result<OperationProgress> decode_progress(const Json& document);
 
 }  // namespace skep::coordinator

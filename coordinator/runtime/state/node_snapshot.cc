@@ -8,37 +8,37 @@
 namespace skep::coordinator {
 namespace {
 
-constexpr std::string_view kParting = "--skep--";
+constexpr std::string_view kSnapshotSeparator = "--skep--";
 
 }  // namespace
 
-std::string bequest_script() {
+std::string node_snapshot_script() {
   return protocol::print_state_script() + "printf '\\n--skep--\\n'\nbase64 " + protocol::kSpecPath +
          " 2>/dev/null || :\n";
 }
 
-Result<Bequest> read_bequest(const NodeId& node, std::string_view printed) {
-  const auto parting = printed.find(kParting);
-  if (parting == std::string_view::npos) {
+Result<NodeSnapshot> parse_node_snapshot(const NodeId& node, std::string_view output) {
+  const auto separator = output.find(kSnapshotSeparator);
+  if (separator == std::string_view::npos) {
     return Error{Code::Corrupt, node.value + ": its answer was cut short"};
   }
-  Bequest bequest{.node = node};
-  const std::string_view kept = printed.substr(0, parting);
-  if (is_blank(kept)) return bequest;
-  auto read = protocol::decode_state(kept);
-  if (!read) return std::move(read).error().within(node.value);
-  if (read->cluster.empty()) {
+  NodeSnapshot snapshot{.node = node};
+  const std::string_view state_text = output.substr(0, separator);
+  if (is_blank(state_text)) return snapshot;
+  auto decoded = protocol::decode_state(state_text);
+  if (!decoded) return std::move(decoded).error().within(node.value);
+  if (decoded->cluster.empty()) {
     return Error{Code::Corrupt, node.value + ": the agent state has no cluster id"};
   }
-  bequest.kept = std::move(*read);
-  const auto bytes = decode_base64(printed.substr(parting + kParting.size()));
-  if (!bytes || bytes->empty()) return bequest;
-  auto goal = protocol::decode_node_spec(*bytes);
-  if (!goal) return std::move(goal).error().within(node.value + ": its last goal");
+  snapshot.state = std::move(*decoded);
+  const auto bytes = decode_base64(output.substr(separator + kSnapshotSeparator.size()));
+  if (!bytes || bytes->empty()) return snapshot;
+  auto spec = protocol::decode_node_spec(*bytes);
+  if (!spec) return std::move(spec).error().within(node.value + ": its last goal");
   // What a node keeps is believed about itself only.
-  if (goal->node != node) return Error{Code::Corrupt, node.value + " keeps the goal of another"};
-  bequest.goal = std::move(*goal);
-  return bequest;
+  if (spec->node != node) return Error{Code::Corrupt, node.value + " keeps the goal of another"};
+  snapshot.spec = std::move(*spec);
+  return snapshot;
 }
 
 }  // namespace skep::coordinator

@@ -13,16 +13,16 @@
 
 namespace skep::coordinator {
 
-struct Bequest {
+struct NodeSnapshot {
   NodeId node;
-  protocol::Kept kept;  // its cluster is empty where it was never one of a cluster's
-  std::optional<protocol::NodeSpec> goal;  // its last one
+  protocol::PersistentState state;  // its cluster is empty where it was never one of a cluster's
+  std::optional<protocol::NodeSpec> spec;  // its last one
 };
 
 /// For a shell as root; changes nothing.
-std::string bequest_script();
+std::string node_snapshot_script();
 
 /// What that script printed.  Code::Corrupt: it cannot be what an agent keeps.
-Result<Bequest> read_bequest(const NodeId& node, std::string_view printed);
+Result<NodeSnapshot> parse_node_snapshot(const NodeId& node, std::string_view output);
 
 }  // namespace skep::coordinator

@@ -15,9 +15,9 @@
 namespace skep::coordinator {
 namespace {
 
-constexpr std::string_view kHead = "skep state ";
-constexpr std::string_view kSum = "sha256 ";
-constexpr std::array<std::string_view, 6> kFolders{"secrets/", "ca/",        "operator/",
+constexpr std::string_view kExportHeader = "skep state ";
+constexpr std::string_view kChecksumPrefix = "sha256 ";
+constexpr std::array<std::string_view, 6> kExportedDirectories{"secrets/", "ca/",        "operator/",
                                                    "keys/",    "node-keys/", "softlayer/"};
 
 Json to_document(const std::map<std::string, std::string>& texts) {
@@ -26,7 +26,7 @@ Json to_document(const std::map<std::string, std::string>& texts) {
   return document;
 }
 
-std::map<std::string, std::string> texts_from(const Json& document) {
+std::map<std::string, std::string> parse_files(const Json& document) {
   std::map<std::string, std::string> texts;
   for (const auto& [name, value] : json_object(document).items()) texts[name] = json_string(value);
   return texts;
@@ -41,7 +41,7 @@ Json to_document(const Facts& facts) {
   return list;
 }
 
-Result<FactUpdate> fact_from(const Json& row) {
+Result<FactUpdate> parse_fact_row(const Json& row) {
   return decode_fact({.name = json_string(row, "name"),
                       .subject = json_string(row, "subject"),
                       .value = json_string(row, "value")});
@@ -62,7 +62,7 @@ Json to_document(const std::vector<Intent>& intents) {
   return list;
 }
 
-Result<Intent> intent_from(const Json& row) {
+Result<Intent> parse_intent_row(const Json& row) {
   return decode_intent({.id = json_int(row, "id"),
                         .kind = json_string(row, "kind"),
                         .node = json_string(row, "node"),
@@ -76,19 +76,19 @@ Result<StateFile> from_document(const Json& document) {
   StateFile state{.cluster = json_string(document, "cluster"),
                   .at = Utc(Duration(json_int(document, "at_ms"))),
                   .events = decode_events(json_at(document, "events")),
-                  .files = texts_from(json_at(document, "files"))};
-  for (const Json& one : json_array(document, "facts")) {
-    auto update = fact_from(one);
+                  .files = parse_files(json_at(document, "files"))};
+  for (const Json& row : json_array(document, "facts")) {
+    auto update = parse_fact_row(row);
     if (!update) return std::move(update).error();
     state.facts.apply({std::move(*update)});
   }
-  for (const Json& one : json_array(document, "intents")) {
-    auto intent = intent_from(one);
+  for (const Json& row : json_array(document, "intents")) {
+    auto intent = parse_intent_row(row);
     if (!intent) return std::move(intent).error();
     state.intents.push_back(std::move(*intent));
   }
   for (const auto& [path, text] : state.files) {
-    if (!belongs_to_state(path)) {
+    if (!is_exportable_path(path)) {
       return Error{Code::Invalid, "it brings a file that belongs to no state: " + path};
     }
   }
@@ -99,10 +99,10 @@ Result<StateFile> from_document(const Json& document) {
 }
 
 /// "12 345" of a head; takes it off `text`.
-std::optional<std::int64_t> take_number(std::string_view& text, char end) {
+std::optional<std::int64_t> consume_number(std::string_view& text, char delimiter) {
   std::int64_t number = 0;
-  const auto [at, fault] = std::from_chars(text.data(), text.data() + text.size(), number);
-  if (fault != std::errc{} || at == text.data() + text.size() || *at != end || number < 0) {
+  const auto [at, error] = std::from_chars(text.data(), text.data() + text.size(), number);
+  if (error != std::errc{} || at == text.data() + text.size() || *at != delimiter || number < 0) {
     return std::nullopt;
   }
   text.remove_prefix(static_cast<std::size_t>(at - text.data()) + 1);
@@ -111,16 +111,16 @@ std::optional<std::int64_t> take_number(std::string_view& text, char end) {
 
 }  // namespace
 
-bool belongs_to_state(std::string_view path) {
+bool is_exportable_path(std::string_view path) {
   if (path == "applied.yaml") return true;
   std::string_view name = path;
   if (path.starts_with("known_hosts.")) {
     name.remove_prefix(std::string_view("known_hosts.").size());
   } else {
-    const auto* folder =
-        std::ranges::find_if(kFolders, [&](std::string_view one) { return path.starts_with(one); });
-    if (folder == kFolders.end()) return false;
-    name.remove_prefix(folder->size());
+    const auto* directory =
+        std::ranges::find_if(kExportedDirectories, [&](std::string_view prefix) { return path.starts_with(prefix); });
+    if (directory == kExportedDirectories.end()) return false;
+    name.remove_prefix(directory->size());
   }
   return !name.empty() && name.front() != '.' && std::ranges::all_of(name, [](char c) {
     return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '-' ||
@@ -136,31 +136,31 @@ std::string encode(const StateFile& state) {
                    {"intents", to_document(state.intents)},
                    {"events", encode_events(state.events)}};
   const std::string json = dump_json(document);
-  std::string text = std::string(kHead) + std::to_string(kLedgerFormat) + " " +
+  std::string text = std::string(kExportHeader) + std::to_string(kLedgerFormat) + " " +
                      std::to_string(json.size()) + "\n" + json + "\n";
-  return text + std::string(kSum) + sha256(text) + "\n";
+  return text + std::string(kChecksumPrefix) + sha256(text) + "\n";
 }
 
 Result<StateFile> decode_state(std::string_view text) {
-  if (text.size() > kStateMax.count) return Error{Code::Invalid, "it is larger than any state"};
+  if (text.size() > kMaxStateExportSize.count) return Error{Code::Invalid, "it is larger than any state"};
   std::string_view rest = text;
-  const auto no_state = Error{Code::Invalid, "it is no state of skep"};
-  if (!rest.starts_with(kHead)) return no_state;
-  rest.remove_prefix(kHead.size());
-  const auto version = take_number(rest, ' ');
-  if (!version) return no_state;
+  const auto not_an_export = Error{Code::Invalid, "it is no state of skep"};
+  if (!rest.starts_with(kExportHeader)) return not_an_export;
+  rest.remove_prefix(kExportHeader.size());
+  const auto version = consume_number(rest, ' ');
+  if (!version) return not_an_export;
   if (auto known = check_ledger_format(*version); !known) return std::move(known).error();
-  const auto length = take_number(rest, '\n');
-  if (!length) return no_state;
+  const auto length = consume_number(rest, '\n');
+  if (!length) return not_an_export;
   const auto size = static_cast<std::size_t>(*length);
-  const std::size_t whole = kSum.size() + sha256("").size() + 2;  // with the ends of two lines
-  if (size > text.size() || rest.size() < size + whole) {
+  const std::size_t trailer_size = kChecksumPrefix.size() + sha256("").size() + 2;  // with the ends of two lines
+  if (size > text.size() || rest.size() < size + trailer_size) {
     return Error{Code::Corrupt, "it was cut short, at " + std::to_string(text.size()) +
                                     " bytes: take another copy"};
   }
   const std::string_view json = rest.substr(0, size);
-  const std::string_view summed = text.substr(0, text.size() - rest.size() + size + 1);
-  if (rest.substr(size) != "\n" + std::string(kSum) + sha256(summed) + "\n") {
+  const std::string_view checksummed = text.substr(0, text.size() - rest.size() + size + 1);
+  if (rest.substr(size) != "\n" + std::string(kChecksumPrefix) + sha256(checksummed) + "\n") {
     return Error{Code::Corrupt, "it was changed since it was written: take another copy"};
   }
   auto document = parse_json(json);

@@ -20,8 +20,8 @@ namespace skep::coordinator {
 
 /// A state in one file: 10,000 events of 300 bytes, 64 nodes with some ten facts and files each;
 /// and one file of it, a key or a certificate.
-inline constexpr Bytes kStateMax = mib(64);
-inline constexpr Bytes kStateFileMax = mib(1);
+inline constexpr Bytes kMaxStateExportSize = mib(64);
+inline constexpr Bytes kMaxExportedFileSize = mib(1);
 
 struct StateFile {
   std::string cluster;  // its name
@@ -42,6 +42,6 @@ std::string encode(const StateFile& state);
 Result<StateFile> decode_state(std::string_view text);
 
 /// Whether a state may bring this file along: "secrets/root_password", "known_hosts.sw1".
-bool belongs_to_state(std::string_view path);
+bool is_exportable_path(std::string_view path);
 
 }  // namespace skep::coordinator

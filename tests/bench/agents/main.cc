@@ -36,12 +36,12 @@ namespace {
 
 using std::chrono::seconds;
 
-constexpr Duration kEvery{2'000};
+constexpr Duration kSampleInterval{2'000};
 /// 10,000 at once take 5.5 s on an idle machine.
-constexpr Duration kStormMost{120'000};
+constexpr Duration kConnectTimeout{120'000};
 
-struct Figures {
-  double storm_s = 0;
+struct Measurements {
+  double connect_s = 0;
   double cpu_us = 0;  // a message
   double kib = 0;     // an agent
   std::uint64_t messages = 0;
@@ -68,11 +68,11 @@ double resident_kib() {
   return static_cast<double>(resident) * static_cast<double>(::sysconf(_SC_PAGESIZE)) / 1024;
 }
 
-std::string name_of(std::size_t agent) {
+std::string agent_name(std::size_t agent) {
   return "n" + std::to_string(agent);
 }
 
-std::string health_of(std::uint64_t sequence) {
+std::string encode_health(std::uint64_t sequence) {
   protocol::Health health{
       .boot_id = "boot", .sequence = sequence, .stage = protocol::Stage::Serving};
   health.galera = {.container_running = true,
@@ -90,13 +90,13 @@ std::string health_of(std::uint64_t sequence) {
 }
 
 /// Each takes two descriptors, and a process may have no more than 20,000.
-constexpr std::size_t kAgentsAProcess = 5'000;
+constexpr std::size_t kAgentsPerProcess = 5'000;
 
 /// Those from `first` on, in a process of their own, until it is killed.
-[[noreturn]] void be_agents(std::size_t first, const std::string& endpoint,
+[[noreturn]] void run_agents(std::size_t first, const std::string& endpoint,
                             const std::string& server,
                             const std::vector<protocol::CurveKeys>& keys) {
-  const std::size_t count = std::min(kAgentsAProcess, keys.size() - first);
+  const std::size_t count = std::min(kAgentsPerProcess, keys.size() - first);
   void* context = zmq_ctx_new();
   zmq_ctx_set(context, ZMQ_MAX_SOCKETS, static_cast<int>(count) + 16);
   std::vector<void*> sockets;
@@ -109,18 +109,18 @@ constexpr std::size_t kAgentsAProcess = 5'000;
     zmq_setsockopt(socket, ZMQ_LINGER, &linger, sizeof linger);
     zmq_connect(socket, endpoint.c_str());
     const std::string hello = protocol::encode(
-        {1, protocol::Hello{.node = NodeId(name_of(first + i)), .boot_id = "boot"}});
+        {1, protocol::Hello{.node = NodeId(agent_name(first + i)), .boot_id = "boot"}});
     zmq_send(socket, hello.data(), hello.size(), ZMQ_DONTWAIT);
     sockets.push_back(socket);
   }
   // Each at its own moment of the two seconds.
   for (std::uint64_t sequence = 2;; ++sequence) {
-    const Tick begun = now();
+    const Tick start = now();
     for (std::size_t i = 0; i < count; ++i) {
-      const std::string bytes = health_of(sequence);
+      const std::string bytes = encode_health(sequence);
       zmq_send(sockets[i], bytes.data(), bytes.size(), ZMQ_DONTWAIT);
       const Tick next =
-          begun + kEvery * static_cast<std::int64_t>(i + 1) / static_cast<std::int64_t>(count);
+          start + kSampleInterval * static_cast<std::int64_t>(i + 1) / static_cast<std::int64_t>(count);
       if (next > now()) std::this_thread::sleep_for(next - now());
     }
   }
@@ -130,51 +130,51 @@ constexpr std::size_t kAgentsAProcess = 5'000;
 class Server {
  public:
   virtual ~Server() = default;
-  virtual void take() = 0;
+  virtual void receive() = 0;
   std::uint64_t hellos = 0;
   std::uint64_t samples = 0;
 };
 
-Figures measure(Server& server, std::size_t count, Duration lasts, double empty_kib, Tick begun) {
-  Figures figures;
-  while (server.hellos < count && now() - begun < kStormMost) server.take();
-  figures.storm_s = static_cast<double>((now() - begun).count()) / 1e3;
+Measurements measure(Server& server, std::size_t count, Duration duration, double baseline_kib, Tick start) {
+  Measurements results;
+  while (server.hellos < count && now() - start < kConnectTimeout) server.receive();
+  results.connect_s = static_cast<double>((now() - start).count()) / 1e3;
   if (server.hellos < count) std::fprintf(stderr, "%lu of %zu came\n", server.hellos, count);
   const double cpu_before = cpu_us();
   const std::uint64_t before = server.samples;
-  for (const Tick end = now() + lasts; now() < end;) server.take();
-  figures.messages = server.samples - before;
-  figures.cpu_us =
-      (cpu_us() - cpu_before) / static_cast<double>(std::max<std::uint64_t>(figures.messages, 1));
-  figures.kib = (resident_kib() - empty_kib) / static_cast<double>(count);
-  return figures;
+  for (const Tick end = now() + duration; now() < end;) server.receive();
+  results.messages = server.samples - before;
+  results.cpu_us =
+      (cpu_us() - cpu_before) / static_cast<double>(std::max<std::uint64_t>(results.messages, 1));
+  results.kib = (resident_kib() - baseline_kib) / static_cast<double>(count);
+  return results;
 }
 
-class Bare : public Server {
+class Baseline : public Server {
  public:
-  Bare(const protocol::CurveKeys& keys, std::size_t count) : context_(zmq_ctx_new()) {
+  Baseline(const protocol::CurveKeys& keys, std::size_t count) : context_(zmq_ctx_new()) {
     zmq_ctx_set(context_, ZMQ_MAX_SOCKETS, static_cast<int>(count) + 16);
     zap_ = zmq_socket(context_, ZMQ_REP);
     zmq_bind(zap_, "inproc://zeromq.zap.01");
     router_ = zmq_socket(context_, ZMQ_ROUTER);
-    const int one = 1;
-    zmq_setsockopt(router_, ZMQ_CURVE_SERVER, &one, sizeof one);
+    const int enabled = 1;
+    zmq_setsockopt(router_, ZMQ_CURVE_SERVER, &enabled, sizeof enabled);
     zmq_setsockopt(router_, ZMQ_CURVE_SECRETKEY, keys.secret_key.reveal().c_str(), 41);
     zmq_setsockopt(router_, ZMQ_ZAP_DOMAIN, "bench", 5);
-    zmq_setsockopt(router_, ZMQ_BACKLOG, &protocol::kBacklog, sizeof protocol::kBacklog);
+    zmq_setsockopt(router_, ZMQ_BACKLOG, &protocol::kListenBacklog, sizeof protocol::kListenBacklog);
     zmq_bind(router_, "tcp://127.0.0.1:*");
     std::array<char, 128> bound{};
     std::size_t size = bound.size();
     zmq_getsockopt(router_, ZMQ_LAST_ENDPOINT, bound.data(), &size);
     endpoint = bound.data();
   }
-  ~Bare() override {
+  ~Baseline() override {
     zmq_close(router_);
     zmq_close(zap_);
     zmq_ctx_term(context_);
   }
 
-  void take() override {
+  void receive() override {
     zmq_pollitem_t items[] = {{router_, 0, ZMQ_POLLIN, 0}, {zap_, 0, ZMQ_POLLIN, 0}};
     zmq_poll(items, 2, 100);
     if ((items[1].revents & ZMQ_POLLIN) != 0) admit();
@@ -193,8 +193,8 @@ class Bare : public Server {
     int more = 1;
     std::size_t size = sizeof more;
     for (int frame = 0; more != 0; ++frame) {
-      const int got = zmq_recv(zap_, buffer_.data(), buffer_.size(), 0);
-      if (frame == 1 && got > 0) request.assign(buffer_.data(), static_cast<std::size_t>(got));
+      const int received = zmq_recv(zap_, buffer_.data(), buffer_.size(), 0);
+      if (frame == 1 && received > 0) request.assign(buffer_.data(), static_cast<std::size_t>(received));
       zmq_getsockopt(zap_, ZMQ_RCVMORE, &more, &size);
     }
     for (const std::string& frame : {std::string("1.0"), request, std::string("200"),
@@ -210,18 +210,18 @@ class Bare : public Server {
   std::array<char, 65'536> buffer_{};
 };
 
-class Skep : public Server {
+class CoordinatorServer : public Server {
  public:
-  Skep(const protocol::CurveKeys& keys, const std::vector<protocol::CurveKeys>& agents)
+  CoordinatorServer(const protocol::CurveKeys& keys, const std::vector<protocol::CurveKeys>& agents)
       : router_(std::move(*protocol::bind_router("tcp://127.0.0.1:*", keys))),
-        core_(config(agents.size()), {.aim = coordinator::Aim::Look, .watch = true}, {}, {}, "",
+        core_(config(agents.size()), {.kind = coordinator::OperationKind::Observe, .watch = true}, {}, {}, "",
               SystemClock().now()) {
     for (std::size_t i = 0; i < agents.size(); ++i) {
-      router_->admit(NodeId(name_of(i)), agents[i].public_key);
+      router_->admit(NodeId(agent_name(i)), agents[i].public_key);
     }
   }
 
-  void take() override {
+  void receive() override {
     pollfd readable{router_->descriptor(), POLLIN, 0};
     ::poll(&readable, 1, 100);
     std::vector<coordinator::Event> events;
@@ -229,9 +229,9 @@ class Skep : public Server {
       auto envelope = protocol::decode(received->bytes);
       if (!envelope) continue;
       ++(std::holds_alternative<protocol::Hello>(envelope->message) ? hellos : samples);
-      events.emplace_back(coordinator::Heard{received->from, std::move(envelope->message)});
+      events.emplace_back(coordinator::MessageReceived{received->from, std::move(envelope->message)});
     }
-    if (!events.empty()) core_.on(events, SystemClock().now());
+    if (!events.empty()) core_.handle(events, SystemClock().now());
   }
 
   std::string endpoint() const { return router_->endpoint(); }
@@ -240,7 +240,7 @@ class Skep : public Server {
   static coordinator::Config config(std::size_t count) {
     coordinator::Config config;
     config.cluster = "bench";
-    for (std::size_t i = 0; i < count; ++i) config.nodes.push_back({.name = NodeId(name_of(i))});
+    for (std::size_t i = 0; i < count; ++i) config.nodes.push_back({.name = NodeId(agent_name(i))});
     return config;
   }
 
@@ -249,51 +249,51 @@ class Skep : public Server {
 };
 
 /// Each in a process of its own, so that neither pays for the other's memory.
-Figures alone(std::size_t count, Duration lasts, bool skep) {
+Measurements measure_in_child(std::size_t count, Duration duration, bool skep) {
   std::vector<protocol::CurveKeys> keys;
-  for (std::size_t i = 0; i < count; ++i) keys.push_back(protocol::make_curve_keys());
-  const protocol::CurveKeys own = protocol::make_curve_keys();
-  int told[2];
-  if (::pipe(told) != 0) std::abort();
+  for (std::size_t i = 0; i < count; ++i) keys.push_back(protocol::generate_curve_keys());
+  const protocol::CurveKeys server_keys = protocol::generate_curve_keys();
+  int pipe_fds[2];
+  if (::pipe(pipe_fds) != 0) std::abort();
   const pid_t child = ::fork();
   if (child == 0) {
     const double empty = resident_kib();
     std::unique_ptr<Server> server;
     std::string endpoint;
     if (skep) {
-      auto one = std::make_unique<Skep>(own, keys);
-      endpoint = one->endpoint();
-      server = std::move(one);
+      auto instance = std::make_unique<CoordinatorServer>(server_keys, keys);
+      endpoint = instance->endpoint();
+      server = std::move(instance);
     } else {
-      auto one = std::make_unique<Bare>(own, count);
-      endpoint = one->endpoint;
-      server = std::move(one);
+      auto instance = std::make_unique<Baseline>(server_keys, count);
+      endpoint = instance->endpoint;
+      server = std::move(instance);
     }
-    const Tick begun = now();
+    const Tick start = now();
     std::vector<pid_t> agents;
-    for (std::size_t first = 0; first < count; first += kAgentsAProcess) {
+    for (std::size_t first = 0; first < count; first += kAgentsPerProcess) {
       agents.push_back(::fork());
-      if (agents.back() == 0) be_agents(first, endpoint, own.public_key, keys);
+      if (agents.back() == 0) run_agents(first, endpoint, server_keys.public_key, keys);
     }
-    const Figures figures = measure(*server, count, lasts, empty, begun);
-    for (const pid_t one : agents) {
-      ::kill(one, SIGKILL);
-      ::waitpid(one, nullptr, 0);
+    const Measurements results = measure(*server, count, duration, empty, start);
+    for (const pid_t instance : agents) {
+      ::kill(instance, SIGKILL);
+      ::waitpid(instance, nullptr, 0);
     }
-    if (::write(told[1], &figures, sizeof figures) < 0) std::abort();
+    if (::write(pipe_fds[1], &results, sizeof results) < 0) std::abort();
     ::_exit(0);
   }
-  Figures figures;
-  ::close(told[1]);
-  if (::read(told[0], &figures, sizeof figures) != sizeof figures) std::abort();
-  ::close(told[0]);
+  Measurements results;
+  ::close(pipe_fds[1]);
+  if (::read(pipe_fds[0], &results, sizeof results) != sizeof results) std::abort();
+  ::close(pipe_fds[0]);
   ::waitpid(child, nullptr, 0);
-  return figures;
+  return results;
 }
 
-void print(const char* what, const Figures& bare, const Figures& skep, double Figures::*figure) {
-  std::printf("  %-22s %10.2f %10.2f   ratio %.2f\n", what, bare.*figure, skep.*figure,
-              skep.*figure / bare.*figure);
+void print(const char* label, const Measurements& baseline, const Measurements& skep, double Measurements::*field) {
+  std::printf("  %-22s %10.2f %10.2f   ratio %.2f\n", label, baseline.*field, skep.*field,
+              skep.*field / baseline.*field);
 }
 
 }  // namespace
@@ -302,16 +302,16 @@ void print(const char* what, const Figures& bare, const Figures& skep, double Fi
 int main(int argc, char** argv) {
   using namespace skep;
   const std::size_t count = argc > 1 ? std::strtoul(argv[1], nullptr, 10) : 1'000;
-  const Duration lasts = seconds(argc > 2 ? std::atoi(argv[2]) : 20);
+  const Duration duration = seconds(argc > 2 ? std::atoi(argv[2]) : 20);
   rlimit files{65'536, 65'536};
   ::setrlimit(RLIMIT_NOFILE, &files);
-  const Figures bare = alone(count, lasts, false);
-  const Figures own = alone(count, lasts, true);
-  std::printf("%zu agents, a heartbeat every 2 s, %lu and %lu messages\n", count, bare.messages,
-              own.messages);
+  const Measurements baseline = measure_in_child(count, duration, false);
+  const Measurements measured = measure_in_child(count, duration, true);
+  std::printf("%zu agents, a heartbeat every 2 s, %lu and %lu messages\n", count, baseline.messages,
+              measured.messages);
   std::printf("  %-22s %10s %10s\n", "", "bare", "skep");
-  print("storm, s", bare, own, &Figures::storm_s);
-  print("CPU a message, us", bare, own, &Figures::cpu_us);
-  print("memory an agent, KiB", bare, own, &Figures::kib);
+  print("storm, s", baseline, measured, &Measurements::connect_s);
+  print("CPU a message, us", baseline, measured, &Measurements::cpu_us);
+  print("memory an agent, KiB", baseline, measured, &Measurements::kib);
   return 0;
 }

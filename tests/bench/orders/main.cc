@@ -12,7 +12,7 @@
 
 #include "coordinator/core/call_scheduler.h"
 #include "coordinator/providers/softlayer/provisioner.h"
-#include "coordinator/runtime/worker.h"
+#include "coordinator/runtime/worker_pool.h"
 #include "tests/fakes/softlayer/fake_softlayer.h"
 #include "tests/sim/orders/faulty_transport.h"
 
@@ -28,28 +28,28 @@ class WorkersClock : public Clock {
   Tick tick{Duration{1'000'000}};
 };
 
-class BenchDoor : public softlayer::Door {
+class TimedTransport : public softlayer::HttpClient {
  public:
-  BenchDoor(fakes::FakeSoftLayer& service, WorkersClock& clock, Random& random)
+  TimedTransport(fakes::FakeSoftLayer& service, WorkersClock& clock, Random& random)
       : service_(service), clock_(clock), random_(random) {}
 
-  softlayer::Reply exchange(const softlayer::Request& request,
-                            const softlayer::Login& who) override {
+  softlayer::HttpReply send(const softlayer::Request& request,
+                            const softlayer::Login& login) override {
     // An order takes 10 to 40 s, a look up to 3.
-    const bool order = request.kind == softlayer::Kind::Order;
-    const Duration takes(order ? 10'000 + random_.below(30'000) : 200 + random_.below(2'800));
-    at.push_back(clock_.tick);
-    const fakes::Say say =
-        service_.answer({.method = request.method,
-                         .target = softlayer::address_of("/rest/v3.1/", request),
-                         .authorization = std::string("Bearer ").append(who.key.reveal()),
+    const bool order = request.kind == softlayer::RequestKind::Order;
+    const Duration latency(order ? 10'000 + random_.below(30'000) : 200 + random_.below(2'800));
+    call_times.push_back(clock_.tick);
+    const fakes::ApiReply response =
+        service_.handle({.method = request.method,
+                         .target = softlayer::request_url("/rest/v3.1/", request),
+                         .authorization = std::string("Bearer ").append(login.key.reveal()),
                          .body = request.body},
-                        clock_.tick + takes / 2);
-    clock_.tick += takes;
-    return {.reached = softlayer::Reached::Answered, .status = say.status, .body = say.body};
+                        clock_.tick + latency / 2);
+    clock_.tick += latency;
+    return {.delivery = softlayer::Delivery::Answered, .status = response.status, .body = response.body};
   }
 
-  std::vector<Tick> at;
+  std::vector<Tick> call_times;
 
  private:
   fakes::FakeSoftLayer& service_;
@@ -57,14 +57,14 @@ class BenchDoor : public softlayer::Door {
   Random& random_;
 };
 
-std::size_t busiest_second(std::vector<Tick> at) {
-  std::ranges::sort(at);
-  std::size_t most = 0;
-  for (std::size_t first = 0, last = 0; last < at.size(); ++last) {
-    while (at[last] - at[first] >= Duration{1'000}) ++first;
-    most = std::max(most, last - first + 1);
+std::size_t busiest_second(std::vector<Tick> times) {
+  std::ranges::sort(times);
+  std::size_t peak = 0;
+  for (std::size_t first = 0, last = 0; last < times.size(); ++last) {
+    while (times[last] - times[first] >= Duration{1'000}) ++first;
+    peak = std::max(peak, last - first + 1);
   }
-  return most;
+  return peak;
 }
 
 struct Due {
@@ -82,55 +82,55 @@ int main(int count, char** arguments) {
   WorkersClock clock;
   fakes::FakeSoftLayer service("", "");
   service.bearer = "k";
-  service.most_a_second = 50;
+  service.max_calls_per_second = 50;
   Duration longest{0};
-  service.fortune = [&](const std::string&) {
-    const fakes::Fortune fortune{.provisioning = Duration(780'000 + random.below(240'000))};
-    longest = std::max(longest, fortune.provisioning);
-    return fortune;
+  service.choose_behavior = [&](const std::string&) {
+    const fakes::GuestBehavior profile{.provisioning = Duration(780'000 + random.below(240'000))};
+    longest = std::max(longest, profile.provisioning);
+    return profile;
   };
-  BenchDoor door(service, clock, random);
-  const softlayer::World world{
-      .clock = clock, .random = random, .pause = [&](Duration time) { clock.tick += time; }};
-  softlayer::Service calls(door, world, []() -> Result<softlayer::Credentials> {
+  TimedTransport transport(service, clock, random);
+  const softlayer::Dependencies world{
+      .clock = clock, .random = random, .sleep = [&](Duration time) { clock.tick += time; }};
+  softlayer::ApiClient client(transport, world, []() -> Result<softlayer::Credentials> {
     return softlayer::Credentials{.user = "u", .key = Secret("k")};
   });
-  const Config config = sim::orders::config_of(nodes);
+  const Config config = sim::orders::make_config(nodes);
   const auto ledger = make_memory_ledger();
-  softlayer::Shop shop(config, *ledger, calls, world);
-  shop.outfit({.user_data = "", .keys = {}, .may_order = true});
+  softlayer::Provisioner provisioner(config, *ledger, client, world);
+  provisioner.set_options({.user_data = "", .keys = {}, .may_order = true});
 
-  const Tick began = clock.tick;
-  Tick ended = began;
-  std::vector<Tick> workers(kWorkers, began);
+  const Tick started = clock.tick;
+  Tick finished = started;
+  std::vector<Tick> workers(kMaxWorkers, started);
   std::priority_queue<Due, std::vector<Due>, std::greater<>> queue;
-  for (std::size_t i = 0; i < config.nodes.size(); ++i) queue.push({began, i});
+  for (std::size_t i = 0; i < config.nodes.size(); ++i) queue.push({started, i});
   while (!queue.empty()) {
     const Due due = queue.top();
     queue.pop();
     Tick& worker = *std::ranges::min_element(workers);
     clock.tick = std::max(worker, due.at);
-    const auto standing = shop.order(config.nodes[due.node].name);
+    const auto status = provisioner.order(config.nodes[due.node].name);
     worker = clock.tick;
-    if (standing && standing->step == softlayer::Step::Stop) {
-      std::cerr << standing->words << '\n';
+    if (status && status->step == softlayer::OrderStep::Blocked) {
+      std::cerr << status->message << '\n';
       return 1;
     }
-    if (standing && standing->step == softlayer::Step::Ready) {
-      ended = std::max(ended, clock.tick);
+    if (status && status->step == softlayer::OrderStep::Ready) {
+      finished = std::max(finished, clock.tick);
       continue;
     }
-    queue.push({clock.tick + kAskMachineEvery, due.node});
+    queue.push({clock.tick + kMachinePollInterval, due.node});
   }
-  const Duration took = ended - began;
-  const std::size_t busiest = busiest_second(door.at);
-  const double ratio = static_cast<double>(took.count()) / static_cast<double>(longest.count());
-  std::cout << nodes << " nodes ready after " << minutes(took) << ", longest single provisioning "
-            << minutes(longest) << ", ratio " << ratio << "; " << door.at.size() << " calls, "
+  const Duration elapsed = finished - started;
+  const std::size_t busiest = busiest_second(transport.call_times);
+  const double ratio = static_cast<double>(elapsed.count()) / static_cast<double>(longest.count());
+  std::cout << nodes << " nodes ready after " << format_duration(elapsed) << ", longest single provisioning "
+            << format_duration(longest) << ", ratio " << ratio << "; " << transport.call_times.size() << " calls, "
             << busiest << " in the busiest second\n";
-  constexpr double kRatioMost = 1.1;
-  constexpr std::size_t kBusiestMost = 50;
-  return ratio <= kRatioMost && busiest <= kBusiestMost &&
+  constexpr double kMaxRatio = 1.1;
+  constexpr std::size_t kMaxCallsPerSecond = 50;
+  return ratio <= kMaxRatio && busiest <= kMaxCallsPerSecond &&
                  service.orders() == static_cast<std::uint64_t>(nodes)
              ? 0
              : 1;

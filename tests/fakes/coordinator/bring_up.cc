@@ -9,9 +9,9 @@ namespace skep::coordinator {
 namespace {
 
 constexpr Duration kStep{100};
-constexpr Duration kReachTakes{300};
-constexpr Duration kInstallTakes{1'500};
-constexpr Duration kQuick{50};
+constexpr Duration kSshProbeDuration{300};
+constexpr Duration kInstallDuration{1'500};
+constexpr Duration kProviderCallDuration{50};
 
 }  // namespace
 
@@ -36,18 +36,18 @@ BringUp::BringUp(Config config) : config_(std::move(config)), ledger_(make_memor
                                      {fact::kTerm, 1U},
                                      {fact::kInstanceId, InstanceId("first")}});
   (void)written;
-  for (const NodeConfig& one : config_.nodes) {
-    agents_[one.name] = std::make_unique<fakes::FakeAgent>(one.name, cluster);
-    all_.push_back(agents_[one.name].get());
+  for (const NodeConfig& entry : config_.nodes) {
+    agents_[entry.name] = std::make_unique<fakes::FakeAgent>(entry.name, cluster);
+    all_.push_back(agents_[entry.name].get());
   }
 }
 
-void BringUp::begin(const Request& request) {
-  Keys keys{.ca_certificate = "ca", .coordinator_key = "coordinator key"};
+void BringUp::start_core(const Request& request) {
+  ClusterKeys keys{.ca_certificate = "ca", .coordinator_key = "coordinator key"};
   keys.gossip_key = Secret("gossip");
   keys.root_password = Secret("root");
-  core_.emplace(config_, request, read_record(*ledger_), keys, "1", now_);
-  later_.clear();
+  core_.emplace(config_, request, read_cluster_state(*ledger_), keys, "1", now_);
+  scheduled_.clear();
   admitted_.clear();
   listening_ = false;
   for (auto& [name, agent] : agents_) agent->disconnect();
@@ -55,39 +55,39 @@ void BringUp::begin(const Request& request) {
 
 View BringUp::run(Request request, Duration limit) {
   writes_ = 0;
-  begin(request);
-  bool alive = hear(Started{});
-  const Tick began = now_.tick;
-  while (now_.tick - began < limit) {
+  start_core(request);
+  bool alive = dispatch(Started{});
+  const Tick started = now_.tick;
+  while (now_.tick - started < limit) {
     if (!alive) {
-      cut_at_ = 0;
+      crash_after_write_ = 0;
       ++restarts_;
-      begin(request);
-      alive = hear(Started{});
+      start_core(request);
+      alive = dispatch(Started{});
       continue;
     }
     if (core_->finished()) break;
-    if (meanwhile) meanwhile(now_.tick - began);
-    pass(kStep);
+    if (on_step) on_step(now_.tick - started);
+    advance(kStep);
     std::vector<Event> due;
-    for (Later& one : later_) {
-      if (one.at <= now_.tick) due.push_back(one.event);
+    for (ScheduledEvent& entry : scheduled_) {
+      if (entry.at <= now_.tick) due.push_back(entry.event);
     }
-    std::erase_if(later_, [&](const Later& one) { return one.at <= now_.tick; });
+    std::erase_if(scheduled_, [&](const ScheduledEvent& entry) { return entry.at <= now_.tick; });
     for (auto& [name, agent] : agents_) {
       if (!listening_ || !admitted_.contains(name)) continue;
-      for (auto& message : agent->take()) due.push_back(Heard{name, std::move(message)});
+      for (auto& message : agent->take_messages()) due.push_back(MessageReceived{name, std::move(message)});
     }
-    due.push_back(Tock{});
+    due.push_back(TimerTick{});
     for (const Event& event : due) {
-      alive = hear(event);
+      alive = dispatch(event);
       if (!alive || core_->finished()) break;
     }
   }
   return core_->view(now_);
 }
 
-void BringUp::pass(Duration time) {
+void BringUp::advance(Duration time) {
   for (Duration left = time; left.count() > 0; left -= kStep) {
     now_.tick += kStep;
     now_.utc += kStep;
@@ -97,16 +97,16 @@ void BringUp::pass(Duration time) {
 
 void BringUp::step_agents() {
   for (auto& [name, agent] : agents_) {
-    const bool powered = provider.runs(name) && installer.installed(name);
+    const bool powered = provider.is_running(name) && installer.installed(name);
     // An agent that died with its power took its machine along.
-    if (powered && !agent->on()) agent->boot(now_.tick);
+    if (powered && !agent->is_on()) agent->boot(now_.tick);
     agent->step(now_.tick, all_);
   }
 }
 
-void BringUp::cut(int number) {
-  provider.cut(node(number));
-  agent(number).cut();
+void BringUp::power_off(int number) {
+  provider.power_off(node(number));
+  agent(number).power_off();
 }
 
 void BringUp::start(int number) {
@@ -116,20 +116,20 @@ void BringUp::start(int number) {
   if (listening_) agent(number).connect();
 }
 
-bool BringUp::hear(const Event& event) {
-  std::vector<Event> own{event};
-  while (!own.empty()) {
-    const Event next = own.front();
-    own.erase(own.begin());
-    for (const Act& act : core_->on(next, now_)) {
-      if (const auto* sign = std::get_if<Sign>(&act)) {
-        own.push_back(Signed{sign->node, sign->request, "certificate of " + sign->node.value,
+bool BringUp::dispatch(const Event& event) {
+  std::vector<Event> queue{event};
+  while (!queue.empty()) {
+    const Event next = queue.front();
+    queue.erase(queue.begin());
+    for (const Action& action : core_->handle(next, now_)) {
+      if (const auto* sign = std::get_if<SignCertificate>(&action)) {
+        queue.push_back(CertificateSigned{sign->node, sign->request, "certificate of " + sign->node.value,
                              now_.utc + std::chrono::hours(24 * kCertificateDays)});
-      } else if (const auto* listen = std::get_if<Listen>(&act)) {
+      } else if (const auto* listen = std::get_if<Listen>(&action)) {
         listening_ = true;
-        own.push_back(Listening{"tcp://" + listen->address + ":7411"});
+        queue.push_back(Listening{"tcp://" + listen->address + ":7411"});
         for (auto& [name, agent] : agents_) agent->connect();
-      } else if (!carry_out(act)) {
+      } else if (!execute(action)) {
         return false;
       }
     }
@@ -137,42 +137,42 @@ bool BringUp::hear(const Event& event) {
   return true;
 }
 
-bool BringUp::carry_out(const Act& act) {
-  const auto after = [&](Duration takes, Event event) {
-    later_.push_back({now_.tick + takes, std::move(event)});
+bool BringUp::execute(const Action& action) {
+  const auto after = [&](Duration duration, Event event) {
+    scheduled_.push_back({now_.tick + duration, std::move(event)});
   };
-  if (const auto* one = std::get_if<Save>(&act)) {
-    const auto written = write(*ledger_, one->entries);
+  if (const auto* call = std::get_if<Save>(&action)) {
+    const auto written = write(*ledger_, call->entries);
     (void)written;
-    return ++writes_ != cut_at_;
+    return ++writes_ != crash_after_write_;
   }
-  if (const auto* one = std::get_if<Tell>(&act)) {
-    const auto recorded = ledger_->record(one->event);
+  if (const auto* call = std::get_if<LogEvent>(&action)) {
+    const auto recorded = ledger_->record(call->event);
     (void)recorded;
   }
-  if (std::holds_alternative<Prepare>(act)) after(kQuick, Prepared{provider.prepare()});
-  if (std::holds_alternative<Describe>(act)) after(kQuick, Described{provider.describe()});
-  if (const auto* one = std::get_if<Order>(&act)) {
-    after(order_takes, Ordered{one->node, provider.order(one->node)});
+  if (std::holds_alternative<PrepareEnvironment>(action)) after(kProviderCallDuration, EnvironmentPrepared{provider.prepare()});
+  if (std::holds_alternative<DescribeMachines>(action)) after(kProviderCallDuration, MachinesDescribed{provider.describe()});
+  if (const auto* call = std::get_if<OrderMachine>(&action)) {
+    after(order_duration, MachineOrdered{call->node, provider.order(call->node)});
   }
-  if (const auto* one = std::get_if<Reach>(&act)) {
-    after(kReachTakes, Reached{one->machine.node, installer.reachable(one->machine)});
+  if (const auto* call = std::get_if<CheckSsh>(&action)) {
+    after(kSshProbeDuration, SshChecked{call->machine.node, installer.check_reachable(call->machine)});
   }
-  if (const auto* one = std::get_if<Install>(&act)) {
-    auto enrolled = installer.install(one->machine, one->home);
-    if (enrolled) agents_.at(one->machine.node)->version = "1";
-    after(kInstallTakes, Installed{one->machine.node, std::move(enrolled)});
+  if (const auto* call = std::get_if<InstallAgent>(&action)) {
+    auto enrolled = installer.install(call->machine, call->enrollment);
+    if (enrolled) agents_.at(call->machine.node)->version = "1";
+    after(kInstallDuration, AgentInstalled{call->machine.node, std::move(enrolled)});
   }
-  if (const auto* one = std::get_if<Admit>(&act)) {
-    admitted_[one->node] = one->key;
-    agents_.at(one->node)->disconnect();
-    if (listening_) agents_.at(one->node)->connect();
+  if (const auto* call = std::get_if<AuthorizeAgent>(&action)) {
+    admitted_[call->node] = call->key;
+    agents_.at(call->node)->disconnect();
+    if (listening_) agents_.at(call->node)->connect();
   }
-  if (const auto* one = std::get_if<Send>(&act)) {
-    if (const auto* assign = std::get_if<protocol::Assign>(&one->message)) {
-      agents_.at(one->node)->hear(*assign, now_.tick);
-    } else if (const auto* wanted = std::get_if<protocol::LogWanted>(&one->message)) {
-      agents_.at(one->node)->hear(*wanted);
+  if (const auto* call = std::get_if<Send>(&action)) {
+    if (const auto* assign = std::get_if<protocol::Assign>(&call->message)) {
+      agents_.at(call->node)->receive(*assign, now_.tick);
+    } else if (const auto* requested = std::get_if<protocol::LogRequest>(&call->message)) {
+      agents_.at(call->node)->receive(*requested);
     }
   }
   return true;

@@ -30,24 +30,24 @@ class BringUp {
 
   /// A command from its start to its end, or until `limit` has passed; its last view.
   View run(Request request, Duration limit = Duration(1'200'000));
-  View up() { return run({.aim = Aim::Up}); }
-  View down() { return run({.aim = Aim::Down}); }
+  View up() { return run({.kind = OperationKind::Up}); }
+  View down() { return run({.kind = OperationKind::Down}); }
   /// As the run that is under way sees it now.
-  View look_now() const { return core_->view(now_); }
-  View look() { return run({.aim = Aim::Look}); }
+  View current_view() const { return core_->view(now_); }
+  View observe() { return run({.kind = OperationKind::Observe}); }
 
   /// Somebody sets the clock; a Tick knows nothing of it.
-  void set_clock(Duration by) { now_.utc += by; }
+  void shift_wall_clock(Duration by) { now_.utc += by; }
   /// Without a coordinator: agents and machines go on.
-  void pass(Duration time);
+  void advance(Duration time);
 
   /// From the next step on: called once at each step with the time of the run.
-  std::function<void(Duration)> meanwhile;
+  std::function<void(Duration)> on_step;
   /// The coordinator of the next run() dies after so many ledger writes, and is started again.
-  void cut_at(std::uint64_t write) { cut_at_ = write; }
+  void crash_after_write(std::uint64_t write) { crash_after_write_ = write; }
 
   fakes::FakeAgent& agent(int number) { return *agents_.at(node(number)); }
-  void cut(int number);
+  void power_off(int number);
   void start(int number);
 
   Ledger& ledger() { return *ledger_; }
@@ -59,17 +59,17 @@ class BringUp {
   fakes::FakeProvider provider;
   fakes::FakeInstaller installer;
   fakes::FakeCluster cluster;
-  Duration order_takes{2'000};
+  Duration order_duration{2'000};
 
  private:
-  struct Later {
+  struct ScheduledEvent {
     Tick at;
     Event event;
   };
 
-  void begin(const Request& request);
-  bool hear(const Event& event);
-  bool carry_out(const Act& act);
+  void start_core(const Request& request);
+  bool dispatch(const Event& event);
+  bool execute(const Action& action);
   void step_agents();
 
   Config config_;
@@ -78,11 +78,11 @@ class BringUp {
   std::vector<fakes::FakeAgent*> all_;
   std::map<NodeId, std::string> admitted_;
   std::optional<Core> core_;
-  std::vector<Later> later_;
+  std::vector<ScheduledEvent> scheduled_;
   Now now_;
   bool listening_ = false;
   std::uint64_t writes_ = 0;  // of this run
-  std::uint64_t cut_at_ = 0;
+  std::uint64_t crash_after_write_ = 0;
   std::uint64_t restarts_ = 0;
 };
 

@@ -27,11 +27,11 @@ struct FakeCluster {
   std::string swarm;  // its id; empty: none
   std::string network;
   std::string uuid;  // of the history that was made last
-  int swarms_made = 0;
-  int networks_made = 0;
-  bool views_kept = true;      // members find their last view again after an outage of all
+  int swarms_created = 0;
+  int networks_created = 0;
+  bool views_saved = true;      // members find their last view again after an outage of all
   int histories = 0;           // databases that were made from nothing
-  std::map<Epoch, int> seeds;  // begun in each epoch
+  std::map<Epoch, int> bootstraps;  // begun in each epoch
 };
 
 class FakeAgent {
@@ -40,8 +40,8 @@ class FakeAgent {
     protocol::DataState data = protocol::DataState::Empty;
     std::string uuid = "00000000-0000-0000-0000-000000000000";
     std::int64_t seqno = -1;
-    Epoch begun = 0;
-    std::string group;  // by whose name it was started
+    Epoch bootstrap_epoch = 0;
+    std::string cluster_name;  // by whose name it was started
     bool running = false;
     bool primary = false;
     bool was_last = false;  // of its group, when it was stopped
@@ -49,56 +49,56 @@ class FakeAgent {
 
   FakeAgent(NodeId node, FakeCluster& cluster);
 
-  void slow(const std::string& room, Duration takes) { takes_[room] = takes; }
-  void fail(const std::string& room) { failing_.insert(room); }
-  void mend(const std::string& room) { failing_.erase(room); }
+  void set_duration(const std::string& reconciler, Duration duration) { durations_[reconciler] = duration; }
+  void fail(const std::string& reconciler) { failing_.insert(reconciler); }
+  void repair(const std::string& reconciler) { failing_.erase(reconciler); }
   /// The room wants leave for a disruptive change, and waits for it.
-  void ask_permit(const std::string& room) { asking_.insert(room); }
+  void request_permit(const std::string& reconciler) { needs_permit_.insert(reconciler); }
   /// Makes the reconciler refuse with Reason::NoUsableDisk.
-  void refuse(const std::string& room, const std::string& words = "not ours",
+  void refuse(const std::string& reconciler, const std::string& message = "not ours",
               const Explanation& explanation = {}) {
-    refusing_[room] = {Code::Refused, words, Reason::NoUsableDisk, explanation};
+    refusing_[reconciler] = {Code::Refused, message, Reason::NoUsableDisk, explanation};
   }
 
   /// Returns the latest findings of the named reconciler.
-  protocol::Findings found(const std::string& room) const;
+  protocol::Findings findings(const std::string& reconciler) const;
 
   /// Power.  What a boot needs before the agent speaks passes in step().
-  void cut();
+  void power_off();
   void boot(Tick now);
   /// The agent alone ends and begins again: its samples are numbered anew.
   void restart() {
     sequence_ = 0;
     assigned_ = false;
-    good_ = 0;
+    good_samples_ = 0;
   }
-  bool on() const { return on_; }
+  bool is_on() const { return on_; }
   /// The next seed dies halfway, with the power.
-  void seed_dies() { seed_dies_ = true; }
+  void crash_during_bootstrap() { crash_during_bootstrap_ = true; }
 
   /// What it says of its build; the one that is installed again says another.
   std::string version = "1";
 
   /// Of its next words so many never arrive.
-  void lose(int words) { lost_ = words; }
+  void drop_messages(int count) { messages_to_drop_ = count; }
 
   /// The coordinator's end of the connection came up, or went.
   void connect();
   void disconnect() {
     connected_ = false;
-    said_.clear();
+    outbox_.clear();
   }
-  void hear(const protocol::Assign& assign, Tick now);
-  void hear(const protocol::LogWanted& wanted) {
-    if (on_) say(protocol::LogLines{.container = wanted.container, .lines = log});
+  void receive(const protocol::Assign& assign, Tick now);
+  void receive(const protocol::LogRequest& requested) {
+    if (on_) send(protocol::LogLines{.container = requested.container, .lines = log});
   }
 
   /// Time passes.
   void step(Tick now, const std::vector<FakeAgent*>& all);
-  std::vector<protocol::Message> take();
+  std::vector<protocol::Message> take_messages();
 
   const NodeId& node() const { return node_; }
-  const protocol::Kept& kept() const { return kept_; }
+  const protocol::PersistentState& persistent_state() const { return state_; }
   const std::optional<protocol::NodeSpec>& spec() const { return spec_; }
   Database database;
   /// It can keep no goal, and so takes none.
@@ -108,59 +108,59 @@ class FakeAgent {
   std::vector<std::string> log;  // of its member
 
  private:
-  struct Standing {
+  struct ScriptedReconciler {
     std::string name;
     protocol::Stage stage = protocol::Stage::Enrolled;
-    protocol::RoomState state = protocol::RoomState::Pending;
-    std::string words;
+    protocol::ReconcilerState state = protocol::ReconcilerState::Pending;
+    std::string message;
     Reason reason{};
     Explanation explanation;
-    protocol::Findings found;
+    protocol::Findings findings;
     protocol::JoinTokens secrets;
     std::optional<Tick> until;  // works until then
-    Tick looked{};
+    Tick observed_at{};
     bool due = true;
   };
 
-  bool behind_gate(const Standing& room) const;
-  void arrange(Tick now);
-  void work(Standing& room, Tick now, const std::vector<FakeAgent*>& all);
-  std::string outcome(Standing& room, Tick now, const std::vector<FakeAgent*>& all);
-  static void regain(protocol::QuorumRecovery& progress, const protocol::RegainSpec& regain,
+  bool is_behind_gate(const ScriptedReconciler& reconciler) const;
+  void load_script(Tick now);
+  void work(ScriptedReconciler& reconciler, Tick now, const std::vector<FakeAgent*>& all);
+  std::string outcome(ScriptedReconciler& reconciler, Tick now, const std::vector<FakeAgent*>& all);
+  static void recover_quorum(protocol::QuorumRecovery& progress, const protocol::QuorumRecoverySpec& request,
                      bool majority);
-  std::string galera(Standing& room, Tick now, const std::vector<FakeAgent*>& all);
-  std::string seed();
-  void take_off(const std::string& room);
-  void turn(Standing& room, protocol::RoomState state, std::string words, Tick now);
-  protocol::Report report(const Standing& room, Tick now) const;
+  std::string galera(ScriptedReconciler& reconciler, Tick now, const std::vector<FakeAgent*>& all);
+  std::string bootstrap();
+  void tear_down(const std::string& reconciler);
+  void set_state(ScriptedReconciler& reconciler, protocol::ReconcilerState state, std::string message, Tick now);
+  protocol::Report report(const ScriptedReconciler& reconciler, Tick now) const;
   protocol::Health sample(const std::vector<FakeAgent*>& all);
-  void say(protocol::Message message);
+  void send(protocol::Message message);
 
   NodeId node_;
   FakeCluster& cluster_;
-  std::map<std::string, Duration> takes_;
+  std::map<std::string, Duration> durations_;
   std::set<std::string> failing_;
-  std::set<std::string> asking_;
+  std::set<std::string> needs_permit_;
   std::map<std::string, Error> refusing_;  // By reconciler.
   bool on_ = false;
   bool connected_ = false;
-  bool greets_ = false;
+  bool hello_due_ = false;
   bool assigned_ = false;
-  bool seed_dies_ = false;
-  int lost_ = 0;
-  bool dies_ = false;  // at the end of this step
-  bool gives_ = false;
+  bool crash_during_bootstrap_ = false;
+  int messages_to_drop_ = 0;
+  bool crash_pending_ = false;  // at the end of this step
+  bool is_donor_ = false;
   int boots_ = 0;
-  Tick speaks_at_{};
+  Tick booted_at_{};
   Tick sampled_at_{};
   std::uint64_t sequence_ = 0;
-  std::uint32_t good_ = 0;
+  std::uint32_t good_samples_ = 0;
   bool consul_ = false;
   std::string swarm_;
-  protocol::Kept kept_;
+  protocol::PersistentState state_;
   std::optional<protocol::NodeSpec> spec_;
-  std::vector<Standing> rooms_;
-  std::vector<protocol::Message> said_;
+  std::vector<ScriptedReconciler> reconcilers_;
+  std::vector<protocol::Message> outbox_;
 };
 
 }  // namespace skep::fakes

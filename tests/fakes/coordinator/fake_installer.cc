@@ -4,29 +4,29 @@
 
 namespace skep::fakes {
 
-using coordinator::Enrolled;
-using coordinator::Home;
+using coordinator::EnrollmentResult;
+using coordinator::AgentEnrollment;
 using coordinator::Machine;
 
-Result<void> FakeInstaller::reachable(const Machine& machine) {
+Result<void> FakeInstaller::check_reachable(const Machine& machine) {
   if (refused_.contains(machine.node)) {
     return Error{Code::Refused, "the host key is not the pinned one", Reason::SshHostKeyMismatch};
   }
-  if (unreached_.contains(machine.node)) {
+  if (unreachable_.contains(machine.node)) {
     return Error{Code::Unavailable, machine.ssh_address + ":22: No route to host"};
   }
   return {};
 }
 
-Result<Enrolled> FakeInstaller::install(const Machine& machine, const Home& home) {
+Result<EnrollmentResult> FakeInstaller::install(const Machine& machine, const AgentEnrollment& enrollment) {
   if (int& left = failing_[machine.node]; left > 0) {
     --left;
     return Error{Code::Unavailable, machine.ssh_address + ": Connection reset by peer"};
   }
-  homes_[machine.node] = home;
-  Enrolled enrolled{.agent_key = "key of " + machine.node.value, .host_key = "host key"};
+  enrollments_[machine.node] = enrollment;
+  EnrollmentResult enrolled{.agent_key = "key of " + machine.node.value, .host_key = "host key"};
   if (const auto found = foreign_.find(machine.node); found != foreign_.end()) {
-    enrolled.kept.cluster = ClusterId(found->second);
+    enrolled.state.cluster = ClusterId(found->second);
   }
   return enrolled;
 }

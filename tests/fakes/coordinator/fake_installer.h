@@ -12,22 +12,22 @@ namespace skep::fakes {
 
 class FakeInstaller : public coordinator::Installer {
  public:
-  Result<void> reachable(const coordinator::Machine& machine) override;
-  Result<coordinator::Enrolled> install(const coordinator::Machine& machine,
-                                        const coordinator::Home& home) override;
+  Result<void> check_reachable(const coordinator::Machine& machine) override;
+  Result<coordinator::EnrollmentResult> install(const coordinator::Machine& machine,
+                                        const coordinator::AgentEnrollment& enrollment) override;
 
   void refuse(const NodeId& node) { refused_.insert(node); }
-  void no_route(const NodeId& node) { unreached_.insert(node); }
+  void no_route(const NodeId& node) { unreachable_.insert(node); }
   void fail(const NodeId& node, int times) { failing_[node] = times; }
-  void belongs(const NodeId& node, const std::string& cluster) { foreign_[node] = cluster; }
-  bool installed(const NodeId& node) const { return homes_.contains(node); }
+  void set_owner(const NodeId& node, const std::string& cluster) { foreign_[node] = cluster; }
+  bool installed(const NodeId& node) const { return enrollments_.contains(node); }
 
  private:
-  std::map<NodeId, coordinator::Home> homes_;
+  std::map<NodeId, coordinator::AgentEnrollment> enrollments_;
   std::map<NodeId, std::string> foreign_;
   std::map<NodeId, int> failing_;
   std::set<NodeId> refused_;
-  std::set<NodeId> unreached_;
+  std::set<NodeId> unreachable_;
 };
 
 }  // namespace skep::fakes

@@ -2,11 +2,11 @@
 
 namespace skep::fakes {
 
-using coordinator::Ground;
+using coordinator::ProviderEnvironment;
 using coordinator::Machine;
 
-Result<Ground> FakeProvider::prepare() {
-  return Ground{.private_subnet = "10.77.0.0/24", .listen = "10.77.0.1", .dial = "10.77.0.1"};
+Result<ProviderEnvironment> FakeProvider::prepare() {
+  return ProviderEnvironment{.private_subnet = "10.77.0.0/24", .listen = "10.77.0.1", .dial = "10.77.0.1"};
 }
 
 Result<Machine> FakeProvider::order(const NodeId& node) {
@@ -14,19 +14,19 @@ Result<Machine> FakeProvider::order(const NodeId& node) {
     --left;
     return Error{Code::Unavailable, "no room for " + node.value + " now"};
   }
-  const auto [place, fresh] = machines_.try_emplace(node);
-  Machine& machine = place->second;
-  if (fresh) {
-    ++made_;
+  const auto [slot, inserted] = machines_.try_emplace(node);
+  Machine& machine = slot->second;
+  if (inserted) {
+    ++created_;
     machine.node = node;
     machine.kind = kind;
     machine.private_address = "10.77.0." + std::to_string(10 + machines_.size());
     machine.ssh_address = machine.private_address;
   }
-  int& coming = coming_[node];
-  machine.running = coming == 0;
-  machine.words = coming == 0 ? "" : "guest 100001: SERVICE_SETUP";
-  if (coming > 0) --coming;
+  int& pending_polls = pending_polls_[node];
+  machine.running = pending_polls == 0;
+  machine.message = pending_polls == 0 ? "" : "guest 100001: SERVICE_SETUP";
+  if (pending_polls > 0) --pending_polls;
   return machine;
 }
 
@@ -36,11 +36,11 @@ Result<std::vector<Machine>> FakeProvider::describe() {
   return all;
 }
 
-void FakeProvider::cut(const NodeId& node) {
+void FakeProvider::power_off(const NodeId& node) {
   machines_.at(node).running = false;
 }
 
-bool FakeProvider::runs(const NodeId& node) const {
+bool FakeProvider::is_running(const NodeId& node) const {
   const auto found = machines_.find(node);
   return found != machines_.end() && found->second.running;
 }

@@ -4,23 +4,23 @@
 
 #include "common/base64.h"
 #include "tests/fakes/softlayer/fake_softlayer_guest.h"
-#include "tests/fakes/softlayer/fake_softlayer_sold.h"
+#include "tests/fakes/softlayer/fake_softlayer_catalog.h"
 
 namespace skep::fakes {
 namespace {
 
 using Json = FakeSoftLayer::Json;
 
-Say not_found(std::int64_t id) {
-  return error(404, "Unable to find object with id of '" + std::to_string(id) + "'.",
+ApiReply not_found(std::int64_t id) {
+  return error_reply(404, "Unable to find object with id of '" + std::to_string(id) + "'.",
                "SoftLayer_Exception_ObjectNotFound");
 }
 
 }  // namespace
 
-struct FakeSoftLayer::Called : query::Target {
+struct FakeSoftLayer::Call : query::Target {
   Json arguments = Json::array();
-  Fate fate = Fate::Well;
+  ApiFault fault = ApiFault::None;
 
   const Json& argument(std::size_t n) const {
     static const Json kNone;
@@ -31,39 +31,39 @@ struct FakeSoftLayer::Called : query::Target {
   }
 };
 
-const char* word_of(Fate fate) {
-  switch (fate) {
-    case Fate::Well:
+const char* to_string(ApiFault fault) {
+  switch (fault) {
+    case ApiFault::None:
       return "well";
-    case Fate::Unreached:
+    case ApiFault::Unreachable:
       return "unreached";
-    case Fate::LostBefore:
+    case ApiFault::LostBefore:
       return "lost-before";
-    case Fate::LostAfter:
+    case ApiFault::LostAfter:
       return "lost-after";
-    case Fate::ErrorBefore:
+    case ApiFault::ErrorBefore:
       return "error-before";
-    case Fate::ErrorAfter:
+    case ApiFault::ErrorAfter:
       return "error-after";
-    case Fate::EmptyBefore:
+    case ApiFault::EmptyBefore:
       return "empty-before";
-    case Fate::EmptyAfter:
+    case ApiFault::EmptyAfter:
       return "empty-after";
-    case Fate::InternalBefore:
+    case ApiFault::InternalBefore:
       return "internal-before";
-    case Fate::InternalAfter:
+    case ApiFault::InternalAfter:
       return "internal-after";
-    case Fate::Html:
+    case ApiFault::Html:
       return "html";
-    case Fate::RateLimited:
+    case ApiFault::RateLimited:
       return "rate-limited";
-    case Fate::FilterIgnored:
+    case ApiFault::FilterIgnored:
       return "filter-ignored";
-    case Fate::PageRepeats:
+    case ApiFault::PageRepeats:
       return "page-repeats";
-    case Fate::NoUserData:
+    case ApiFault::NoUserData:
       return "no-user-data";
-    case Fate::TokenExpired:
+    case ApiFault::TokenExpired:
       return "token-expired";
   }
   return "";
@@ -72,80 +72,80 @@ const char* word_of(Fate fate) {
 FakeSoftLayer::FakeSoftLayer(std::string user, std::string key)
     : user_(std::move(user)), key_(std::move(key)) {}
 
-void FakeSoftLayer::count(Tick now) {
+void FakeSoftLayer::count_call(Tick now) {
   ++calls_;
   std::erase_if(last_second_, [&](Tick at) { return now - at >= Duration{1000}; });
   last_second_.push_back(now);
-  busiest_ = std::max<std::uint64_t>(busiest_, last_second_.size());
+  peak_calls_ = std::max<std::uint64_t>(peak_calls_, last_second_.size());
 }
 
 /// Who looks asks with the same address again and again.
-const query::Target& FakeSoftLayer::target_of(const std::string& address) {
-  constexpr std::size_t kKept = 100;
-  if (targets_.size() > kKept) targets_.clear();
+const query::Target& FakeSoftLayer::cached_target(const std::string& address) {
+  constexpr std::size_t kMaxCached = 100;
+  if (targets_.size() > kMaxCached) targets_.clear();
   const auto [known, fresh] = targets_.try_emplace(address);
-  if (fresh) known->second = query::read_target(address);
+  if (fresh) known->second = query::parse_target(address);
   return known->second;
 }
 
-Say FakeSoftLayer::answer(const Ask& ask, Tick now) {
-  const Fate what = fate ? fate(ask) : Fate::Well;
-  if (what == Fate::Unreached) return {.unreached = true};
-  if (what == Fate::LostBefore) return {.lost = true};
-  count(now);
-  if (what == Fate::Html) return {.status = 502, .body = "<html>Bad Gateway</html>"};
-  if (what == Fate::ErrorBefore) return well(Json{{"error", "Internal Error"}}, 500);
-  if (what == Fate::EmptyBefore) return {.status = 200};
-  if (what == Fate::InternalBefore) return error(200, "Internal Error", kPublic);
-  const bool too_many = most_a_second > 0 && last_second_.size() > most_a_second;
-  if (what == Fate::RateLimited || too_many) {
-    return error(500, "Rate limit of 50 requests for every 1 second(s) exceeded.",
+ApiReply FakeSoftLayer::handle(const ApiRequest& request, Tick now) {
+  const ApiFault fault = inject_fault ? inject_fault(request) : ApiFault::None;
+  if (fault == ApiFault::Unreachable) return {.unreachable = true};
+  if (fault == ApiFault::LostBefore) return {.lost = true};
+  count_call(now);
+  if (fault == ApiFault::Html) return {.status = 502, .body = "<html>Bad Gateway</html>"};
+  if (fault == ApiFault::ErrorBefore) return json_reply(Json{{"error", "Internal Error"}}, 500);
+  if (fault == ApiFault::EmptyBefore) return {.status = 200};
+  if (fault == ApiFault::InternalBefore) return error_reply(200, "Internal Error", kPublic);
+  const bool too_many = max_calls_per_second > 0 && last_second_.size() > max_calls_per_second;
+  if (fault == ApiFault::RateLimited || too_many) {
+    return error_reply(500, "Rate limit of 50 requests for every 1 second(s) exceeded.",
                  "SoftLayer_Exception_WebService_RateLimitExceeded");
   }
-  if (what == Fate::TokenExpired) {
-    return error(500, "Access token has expired.",
+  if (fault == ApiFault::TokenExpired) {
+    return error_reply(500, "Access token has expired.",
                  "SoftLayer_Exception_Account_Authentication_AccessTokenValidation");
   }
-  const bool known = ask.authorization == "Basic " + encode_base64(user_ + ":" + key_) ||
-                     (!bearer.empty() && ask.authorization == "Bearer " + bearer);
-  if (!known) return error(401, "Invalid API token.", kPublic);
+  const bool authorized = request.authorization == "Basic " + encode_base64(user_ + ":" + key_) ||
+                     (!bearer.empty() && request.authorization == "Bearer " + bearer);
+  if (!authorized) return error_reply(401, "Invalid API token.", kPublic);
 
-  Called call{target_of(ask.target)};
-  call.fate = what;
-  if (what == Fate::FilterIgnored) call.filter = Json();
-  if (call.service.empty()) return error(404, "Service does not exist", kPublic);
+  Call call{cached_target(request.target)};
+  call.fault = fault;
+  if (fault == ApiFault::FilterIgnored) call.filter = Json();
+  if (call.service.empty()) return error_reply(404, "Service does not exist", kPublic);
   if (call.method.empty()) {
-    call.method = ask.method == "POST"     ? "createObject"
-                  : ask.method == "PUT"    ? "editObject"
-                  : ask.method == "DELETE" ? "deleteObject"
+    call.method = request.method == "POST"     ? "createObject"
+                  : request.method == "PUT"    ? "editObject"
+                  : request.method == "DELETE" ? "deleteObject"
                                            : "getObject";
   }
-  const Json body = Json::parse(ask.body, nullptr, false);
+  const Json body = Json::parse(request.body, nullptr, false);
   if (body.is_object() && body.contains("parameters")) call.arguments = body["parameters"];
   if (forbidden.contains(call.method)) {
-    return error(500, "You do not have permission to " + call.method + ".",
+    return error_reply(500, "You do not have permission to " + call.method + ".",
                  "SoftLayer_Exception_User_Customer_InvalidUserPermission");
   }
-  Say say = dispatch(call, now);
-  if (what == Fate::LostAfter) say.lost = true;
-  if (what == Fate::ErrorAfter) return well(Json{{"error", "Internal Error"}}, 500);
-  if (what == Fate::EmptyAfter) return {.status = 200};
-  if (what == Fate::InternalAfter) return error(200, "Internal Error", kPublic);
-  return say;
+  ApiReply reply = dispatch(call, now);
+  if (fault == ApiFault::LostAfter) reply.lost = true;
+  if (fault == ApiFault::ErrorAfter) return json_reply(Json{{"error", "Internal Error"}}, 500);
+  if (fault == ApiFault::EmptyAfter) return {.status = 200};
+  if (fault == ApiFault::InternalAfter) return error_reply(200, "Internal Error", kPublic);
+  return reply;
 }
 
-Say FakeSoftLayer::dispatch(const Called& call, Tick now) {
-  if (call.service == "Account") return of_account(call, now);
-  if (call.service == "Security_Ssh_Key") return of_keys(call);
-  if (call.service == "Virtual_Guest") return of_guests(call, now);
-  if (call.service == "Product_Order") return of_orders(call, now);
-  if (call.service == "Tag") return of_tags(call);
-  if (call.service == "Network_Pod") return well(Json::array());
-  return error(404, "Service does not exist", kPublic);
+ApiReply FakeSoftLayer::dispatch(const Call& call, Tick now) {
+  if (call.service == "Account") return handle_account(call, now);
+  if (call.service == "Security_Ssh_Key") return handle_keys(call);
+  if (call.service == "Virtual_Guest") return handle_guests(call, now);
+  if (call.service == "Product_Order") return handle_orders(call, now);
+  if (call.service == "Tag") return handle_tags(call);
+  if (call.service == "Network_Pod") return json_reply(Json::array());
+  return error_reply(404, "Service does not exist", kPublic);
 }
 
-Say FakeSoftLayer::list(const Called& call, const std::string& root, std::vector<Json> all) const {
-  all = query::filtered(std::move(all), call.filter, root);
+ApiReply FakeSoftLayer::list(const Call& call, const std::string& root, std::vector<Json> all) const {
+  all = query::apply_filter(std::move(all), call.filter, root);
   const std::size_t total = all.size();
   std::size_t offset = 0;
   std::size_t limit = total;
@@ -158,28 +158,28 @@ Say FakeSoftLayer::list(const Called& call, const std::string& root, std::vector
   const std::size_t end = std::min(total, offset + limit);
   // The entry before its first, or on the only page the one before its last.
   const std::size_t repeated = offset > 0 ? offset : end - 1;
-  if (call.fate == Fate::PageRepeats && repeated > 0 && repeated < end) {
+  if (call.fault == ApiFault::PageRepeats && repeated > 0 && repeated < end) {
     all[repeated] = all[repeated - 1];
   }
   for (std::size_t i = offset; i < end; ++i) {
-    page.push_back(query::masked(std::move(all[i]), call.mask, guest_relations()));
+    page.push_back(query::apply_mask(std::move(all[i]), call.mask, guest_relations()));
   }
-  Say say = well(page);
-  say.headers["SoftLayer-Total-Items"] = std::to_string(total);
-  return say;
+  ApiReply reply = json_reply(page);
+  reply.headers["SoftLayer-Total-Items"] = std::to_string(total);
+  return reply;
 }
 
-Say FakeSoftLayer::of_account(const Called& call, Tick now) {
+ApiReply FakeSoftLayer::handle_account(const Call& call, Tick now) {
   std::vector<Json> all;
   if (call.method.starts_with("get") && call.method.ends_with("VirtualGuests")) {
-    const query::Names wanted = query::members_seen(call, "virtualGuests", guest_relations());
+    const query::Names requested = query::referenced_members(call, "virtualGuests", guest_relations());
     for (const auto& [id, guest] : guests_) {
       if (!is_listed(guest, now)) continue;
       const bool hourly = guest.order.value("hourlyBillingFlag", true);
       if (call.method == "getHourlyVirtualGuests" && !hourly) continue;
       if (call.method == "getMonthlyVirtualGuests" && hourly) continue;
-      all.push_back(described(guest, now, wanted));
-      if (call.fate == Fate::NoUserData) all.back().erase("userData");
+      all.push_back(guest_json(guest, now, requested));
+      if (call.fault == ApiFault::NoUserData) all.back().erase("userData");
     }
     return list(call, "virtualGuests", std::move(all));
   }
@@ -200,17 +200,17 @@ Say FakeSoftLayer::of_account(const Called& call, Tick now) {
   }
   if (call.method == "getOrders" || call.method == "getVirtualDedicatedRackOrders")
     return list(call, "orders", {});
-  if (call.method == "getObject") return well(Json{{"id", 1}, {"companyName", "Example"}});
-  return error(404, "Function (\"" + call.method + "\") is not a valid method for this service.",
+  if (call.method == "getObject") return json_reply(Json{{"id", 1}, {"companyName", "Example"}});
+  return error_reply(404, "Function (\"" + call.method + "\") is not a valid method for this service.",
                kPublic);
 }
 
-Say FakeSoftLayer::make_key(const Json& given) {
+ApiReply FakeSoftLayer::create_key(const Json& given) {
   FakeKey key{.id = next_, .label = given.value("label", "")};
   key.text = given.value("key", "");
   if (given.contains("notes") && given["notes"].is_string()) key.notes = given["notes"];
   if (!key.text.starts_with("ssh-")) {
-    return error(
+    return error_reply(
         500,
         "Unable to generate a fingerprint. Please ensure the key provided is a valid public key.",
         kPublic);
@@ -228,11 +228,11 @@ Say FakeSoftLayer::make_key(const Json& given) {
   }
   if (fingerprint) key.fingerprint = fingerprint(key.text);
   for (const auto& [id, other] : keys_) {
-    if (other.fingerprint == key.fingerprint) return error(500, "SSH key already exists.", kPublic);
+    if (other.fingerprint == key.fingerprint) return error_reply(500, "SSH key already exists.", kPublic);
   }
   ++next_;
   keys_[key.id] = key;
-  return well(Json{{"id", key.id},
+  return json_reply(Json{{"id", key.id},
                    {"label", key.label},
                    {"key", key.text},
                    {"fingerprint", key.fingerprint},
@@ -241,44 +241,44 @@ Say FakeSoftLayer::make_key(const Json& given) {
                    {"modifyDate", nullptr}});
 }
 
-Say FakeSoftLayer::of_keys(const Called& call) {
-  if (call.method == "createObject") return make_key(call.argument(0));
+ApiReply FakeSoftLayer::handle_keys(const Call& call) {
+  if (call.method == "createObject") return create_key(call.argument(0));
   const auto key = keys_.find(call.id);
   if (key == keys_.end()) return not_found(call.id);
   if (call.method == "deleteObject") {
     keys_.erase(key);
-    return well(true);
+    return json_reply(true);
   }
   if (call.method == "editObject") {
     key->second.label = call.argument(0).value("label", key->second.label);
     key->second.notes = call.argument(0).value("notes", key->second.notes);
-    return well(true);
+    return json_reply(true);
   }
   if (call.method == "getObject") {
-    return well(Json{{"id", call.id},
+    return json_reply(Json{{"id", call.id},
                      {"label", key->second.label},
                      {"key", key->second.text},
                      {"fingerprint", key->second.fingerprint},
                      {"notes", key->second.notes}});
   }
-  return error(404, "Function (\"" + call.method + "\") is not a valid method for this service.",
+  return error_reply(404, "Function (\"" + call.method + "\") is not a valid method for this service.",
                kPublic);
 }
 
-Say FakeSoftLayer::create(const Json& order, Tick now) {
-  if (auto wrong = wrong_with(order)) return *wrong;
-  const std::int64_t id = plant(order.value("hostname", ""), order.value("domain", ""), "", now);
+ApiReply FakeSoftLayer::create(const Json& order, Tick now) {
+  if (auto rejection = validate_order(order)) return *rejection;
+  const std::int64_t id = add_guest(order.value("hostname", ""), order.value("domain", ""), "", now);
   ++orders_;
   FakeGuest& guest = guests_.at(id);
-  guest.order = with_size(order);
+  guest.order = expand_flavor(order);
   if (order.contains("userData") && !order["userData"].empty())
     guest.user_data = order["userData"][0].value("value", "");
-  if (fortune) guest.fortune = fortune(guest.hostname());
-  if (born) born(guest);
-  return well(query::masked(described(guest, now, {}), {}, guest_relations()), 201);
+  if (choose_behavior) guest.behavior = choose_behavior(guest.hostname());
+  if (on_created) on_created(guest);
+  return json_reply(query::apply_mask(guest_json(guest, now, {}), {}, guest_relations()), 201);
 }
 
-std::int64_t FakeSoftLayer::plant(const std::string& hostname, const std::string& domain,
+std::int64_t FakeSoftLayer::add_guest(const std::string& hostname, const std::string& domain,
                                   const std::string& user_data, Tick now) {
   const std::int64_t id = next_++;
   FakeGuest guest{
@@ -293,24 +293,24 @@ std::int64_t FakeSoftLayer::plant(const std::string& hostname, const std::string
   return id;
 }
 
-Say FakeSoftLayer::of_guests(const Called& call, Tick now) {
-  if (call.method == "getCreateObjectOptions") return well(options());
+ApiReply FakeSoftLayer::handle_guests(const Call& call, Tick now) {
+  if (call.method == "getCreateObjectOptions") return json_reply(options());
   if (call.method == "generateOrderTemplate") {
-    if (auto wrong = wrong_with(call.argument(0))) return *wrong;
-    return well(container_of(call.argument(0)));
+    if (auto rejection = validate_order(call.argument(0))) return *rejection;
+    return json_reply(priced_container(call.argument(0)));
   }
   if (call.method == "createObject") return create(call.argument(0), now);
   if (call.method == "createObjects") {
     Json all = Json::array();
-    for (const Json& one : call.argument(0)) {
-      if (auto wrong = wrong_with(one)) return *wrong;
+    for (const Json& item : call.argument(0)) {
+      if (auto rejection = validate_order(item)) return *rejection;
     }
-    for (const Json& one : call.argument(0)) all.push_back(Json::parse(create(one, now).body));
-    return well(all);
+    for (const Json& item : call.argument(0)) all.push_back(Json::parse(create(item, now).body));
+    return json_reply(all);
   }
   FakeGuest* guest = find(call.id);
   if (guest == nullptr || is_gone(*guest, now)) return not_found(call.id);
-  return of_one_guest(call, *guest, now);
+  return handle_guest(call, *guest, now);
 }
 
 /// All of them anew, in lower case.
@@ -327,7 +327,7 @@ void FakeSoftLayer::set_tags(FakeGuest& guest, std::string text) {
   }
 }
 
-Say FakeSoftLayer::of_tags(const Called& call) {
+ApiReply FakeSoftLayer::handle_tags(const Call& call) {
   if (call.method == "getUnattachedTagsForCurrentUser") return list(call, "tags", {});
   if (call.method == "getAttachedTagsForCurrentUser") {
     std::map<std::string, int> counts;
@@ -341,42 +341,42 @@ Say FakeSoftLayer::of_tags(const Called& call) {
     return list(call, "tags", std::move(all));
   }
   if (call.method != "setTags") {
-    return error(404, "Function (\"" + call.method + "\") is not a valid method for this service.",
+    return error_reply(404, "Function (\"" + call.method + "\") is not a valid method for this service.",
                  kPublic);
   }
   const Json& id = call.argument(2);
   FakeGuest* guest = find(id.is_number() ? id.get<std::int64_t>() : number(id));
   if (guest == nullptr) return not_found(0);
   set_tags(*guest, call.text(0));
-  return well(true);
+  return json_reply(true);
 }
 
-Say FakeSoftLayer::of_one_guest(const Called& call, FakeGuest& guest, Tick now) {
+ApiReply FakeSoftLayer::handle_guest(const Call& call, FakeGuest& guest, Tick now) {
   const std::string& method = call.method;
   const auto busy = [&](const char* with, std::int64_t seconds) {
     guest.busy_until = now + Duration(seconds * 1000);
     guest.busy_with = with;
-    return well(true);
+    return json_reply(true);
   };
   if (method == "getObject") {
-    Json all = described(guest, now, query::members_seen(call, "", guest_relations()));
-    if (call.fate == Fate::NoUserData) all.erase("userData");
-    return well(query::masked(std::move(all), call.mask, guest_relations()));
+    Json all = guest_json(guest, now, query::referenced_members(call, "", guest_relations()));
+    if (call.fault == ApiFault::NoUserData) all.erase("userData");
+    return json_reply(query::apply_mask(std::move(all), call.mask, guest_relations()));
   }
   if (method == "deleteObject") {
     if (guest.cancelled) {
-      return error(500, "Cannot find the billing item for this virtual server.", kPublic);
+      return error_reply(500, "Cannot find the billing item for this virtual server.", kPublic);
     }
     if (is_busy(guest, now)) {
-      return error(500, "A current transaction is preventing this action.", kPublic);
+      return error_reply(500, "A current transaction is preventing this action.", kPublic);
     }
     guest.cancelled = now;
-    if (gone) gone(guest);
-    return well(true);
+    if (on_cancelled) on_cancelled(guest);
+    return json_reply(true);
   }
   if (method == "setTags") {
     set_tags(guest, call.text(0));
-    return well(true);
+    return json_reply(true);
   }
   if (method == "editObject") {
     const Json& edit = call.argument(0);
@@ -384,70 +384,70 @@ Say FakeSoftLayer::of_one_guest(const Called& call, FakeGuest& guest, Tick now) 
     for (const char* name : {"hostname", "domain"}) {
       if (edit.contains(name) && edit[name].is_string()) guest.order[name] = edit[name];
     }
-    return well(true);
+    return json_reply(true);
   }
-  if (method == "getUserData") return well(Json::array({{{"value", guest.user_data}}}));
+  if (method == "getUserData") return json_reply(Json::array({{{"value", guest.user_data}}}));
   if (method == "setUserMetadata") {
     guest.user_data = call.argument(0).is_array() && !call.argument(0).empty()
                           ? call.argument(0)[0].get<std::string>()
                           : "";
-    return well(true);
+    return json_reply(true);
   }
   if (method == "setPublicNetworkInterfaceSpeed" || method == "setPrivateNetworkInterfaceSpeed") {
     guest.order["networkComponents"] = Json::array({{{"maxSpeed", call.argument(0)}}});
-    return well(true);
+    return json_reply(true);
   }
   if (method == "powerOff" || method == "powerOffSoft" || method == "pause") guest.on = false;
   if (method == "powerOn" || method == "resume") guest.on = true;
-  if (method.starts_with("power") || method == "pause" || method == "resume") return well(true);
+  if (method.starts_with("power") || method == "pause" || method == "resume") return json_reply(true);
   if (method.starts_with("reboot")) return busy("REBOOT", 20);
   if (method == "reloadOperatingSystem") {
     busy("CLOUD_RELOAD", 40);
-    return well("1");
+    return json_reply("1");
   }
   if (method == "configureMetadataDisk") return busy("CLOUD_CONFIGURE_METADATA_DISK", 20);
   if (method == "getBlockDevices") {
     Json devices = Json::array();
-    for (const Json& one : guest.order.value("blockDevices", Json::array())) {
-      devices.push_back({{"device", one["device"]},
+    for (const Json& item : guest.order.value("blockDevices", Json::array())) {
+      devices.push_back({{"device", item["device"]},
                          {"mountType", "Disk"},
                          {"diskImage",
-                          {{"capacity", number(one["diskImage"]["capacity"])},
+                          {{"capacity", number(item["diskImage"]["capacity"])},
                            {"units", "GB"},
                            {"description", guest.hostname() + " - disk"}}}});
     }
-    return well(devices);
+    return json_reply(devices);
   }
-  if (method == "getBandwidthAllotmentDetail") return well(nullptr);
+  if (method == "getBandwidthAllotmentDetail") return json_reply(nullptr);
   if (method == "getBillingCycleBandwidthUsage" || method == "getReverseDomainRecords")
-    return well(Json::array());
-  return error(404, "Function (\"" + method + "\") is not a valid method for this service.",
+    return json_reply(Json::array());
+  return error_reply(404, "Function (\"" + method + "\") is not a valid method for this service.",
                kPublic);
 }
 
-Say FakeSoftLayer::of_orders(const Called& call, Tick now) {
+ApiReply FakeSoftLayer::handle_orders(const Call& call, Tick now) {
   Json container = call.argument(0);
   if (!container.is_object() || container.value("complexType", "").empty()) {
-    return error(500, "Invalid order container.", "SoftLayer_Exception_Order_InvalidContainer");
+    return error_reply(500, "Invalid order container.", "SoftLayer_Exception_Order_InvalidContainer");
   }
   if (call.method == "verifyOrder") {
     container["currencyShortName"] = "USD";
     container["postTaxSetup"] = "0";
-    return well(container);
+    return json_reply(container);
   }
   if (call.method != "placeOrder") {
-    return error(404, "Function (\"" + call.method + "\") is not a valid method for this service.",
+    return error_reply(404, "Function (\"" + call.method + "\") is not a valid method for this service.",
                  kPublic);
   }
   Json order = container.value("skepOrder", Json::object());
   const Json host = container["virtualGuests"][0];
   for (const auto& [name, value] : host.items()) order[name] = value;
   if (host.contains("userData")) order["userData"] = host["userData"];
-  const Say made = create(order, now);
-  if (made.status != 201) return made;
-  const Json guest = Json::parse(made.body);
+  const ApiReply created = create(order, now);
+  if (created.status != 201) return created;
+  const Json guest = Json::parse(created.body);
   container["virtualGuests"] = Json::array({guest});
-  return well({{"orderId", guest["id"].get<std::int64_t>() + 500'000},
+  return json_reply({{"orderId", guest["id"].get<std::int64_t>() + 500'000},
                {"orderDate", "2026-11-25T08:00:00-06:00"},
                {"orderDetails", container},
                {"placedOrder",

@@ -20,24 +20,24 @@
 
 namespace skep::fakes {
 
-struct Ask {
+struct ApiRequest {
   std::string method;  // "GET"
   std::string target;  // "/rest/v3.1/SoftLayer_Account/getVirtualGuests.json?objectMask=..."
   std::string authorization;
   std::string body;
 };
 
-struct Say {
+struct ApiReply {
   int status = 200;
   std::string body;
   std::map<std::string, std::string> headers;
-  bool unreached = false;  // nobody was there
+  bool unreachable = false;  // nobody was there
   bool lost = false;       // what was said did not arrive
 };
 
-enum class Fate : std::uint8_t {
-  Well,
-  Unreached,       // not one byte arrived
+enum class ApiFault : std::uint8_t {
+  None,
+  Unreachable,       // not one byte arrived
   LostBefore,      // reset before it was heard
   LostAfter,       // done, and the answer lost
   ErrorBefore,     // 500 without a code, not done
@@ -53,16 +53,16 @@ enum class Fate : std::uint8_t {
   NoUserData,      // user data is not told
   TokenExpired,    // not done
 };
-inline constexpr Fate kLastFate = Fate::TokenExpired;
+inline constexpr ApiFault kLastApiFault = ApiFault::TokenExpired;
 /// "lost-after".
-const char* word_of(Fate fate);
+const char* to_string(ApiFault fault);
 
 /// What becomes of one guest.
-struct Fortune {
+struct GuestBehavior {
   Duration provisioning{15 * 60'000};
   bool dies = false;         // accepted, and gone half-way: no capacity
   bool stuck = false;        // a transaction that never ends
-  Duration hidden{0};        // listed only after so long
+  Duration listing_delay{0};        // listed only after so long
   Duration reclaim{60'000};  // from its cancellation until it is gone
 };
 
@@ -74,7 +74,7 @@ class FakeSoftLayer {
     std::int64_t id = 0;
     Json order;  // the template
     Tick at;
-    Fortune fortune;
+    GuestBehavior behavior;
     std::string user_data;
     std::vector<std::string> tags;
     std::string note;
@@ -99,13 +99,13 @@ class FakeSoftLayer {
 
   FakeSoftLayer(std::string user, std::string key);
 
-  Say answer(const Ask& ask, Tick now);
+  ApiReply handle(const ApiRequest& request, Tick now);
 
-  std::function<Fate(const Ask&)> fate;
-  std::function<Fortune(const std::string& hostname)> fortune;
+  std::function<ApiFault(const ApiRequest&)> inject_fault;
+  std::function<GuestBehavior(const std::string& hostname)> choose_behavior;
   /// Told of a guest that is ordered or ends; what stands behind it starts and stops there.
-  std::function<void(FakeGuest&)> born;
-  std::function<void(const FakeGuest&)> gone;
+  std::function<void(FakeGuest&)> on_created;
+  std::function<void(const FakeGuest&)> on_cancelled;
 
   /// MD5 of a public key as the service computes it; without it, something as unlike for two keys.
   std::function<std::string(const std::string& text)> fingerprint;
@@ -114,32 +114,32 @@ class FakeSoftLayer {
   std::vector<FakeGuest> billed(Tick now) const;
   FakeGuest* find(std::int64_t id);
   /// Made by somebody else.
-  std::int64_t plant(const std::string& hostname, const std::string& domain,
+  std::int64_t add_guest(const std::string& hostname, const std::string& domain,
                      const std::string& user_data, Tick now);
   std::uint64_t calls() const { return calls_; }
   std::uint64_t orders() const { return orders_; }
   /// Calls within the busiest second so far.
-  std::uint64_t busiest_second() const { return busiest_; }
+  std::uint64_t peak_calls_per_second() const { return peak_calls_; }
   const std::map<std::int64_t, FakeKey>& keys() const { return keys_; }
-  std::uint64_t most_a_second = 0;  // 0: as many as come
+  std::uint64_t max_calls_per_second = 0;  // 0: as many as come
   std::string bearer;               // a token that is let in besides
   std::set<std::string> forbidden;  // methods the account may not call
 
  private:
-  struct Called;
-  const query::Target& target_of(const std::string& address);
-  Say dispatch(const Called& call, Tick now);
-  Say of_account(const Called& call, Tick now);
-  Say of_keys(const Called& call);
-  Say of_guests(const Called& call, Tick now);
-  Say of_one_guest(const Called& call, FakeGuest& guest, Tick now);
-  Say of_tags(const Called& call);
+  struct Call;
+  const query::Target& cached_target(const std::string& address);
+  ApiReply dispatch(const Call& call, Tick now);
+  ApiReply handle_account(const Call& call, Tick now);
+  ApiReply handle_keys(const Call& call);
+  ApiReply handle_guests(const Call& call, Tick now);
+  ApiReply handle_guest(const Call& call, FakeGuest& guest, Tick now);
+  ApiReply handle_tags(const Call& call);
   static void set_tags(FakeGuest& guest, std::string text);
-  Say of_orders(const Called& call, Tick now);
-  Say create(const Json& order, Tick now);
-  Say list(const Called& call, const std::string& root, std::vector<Json> all) const;
-  Say make_key(const Json& arguments);
-  void count(Tick now);
+  ApiReply handle_orders(const Call& call, Tick now);
+  ApiReply create(const Json& order, Tick now);
+  ApiReply list(const Call& call, const std::string& root, std::vector<Json> all) const;
+  ApiReply create_key(const Json& arguments);
+  void count_call(Tick now);
 
   std::string user_;
   std::string key_;
@@ -150,7 +150,7 @@ class FakeSoftLayer {
   std::uint64_t orders_ = 0;
   std::map<std::string, query::Target> targets_;  // read so far
   std::vector<Tick> last_second_;
-  std::uint64_t busiest_ = 0;
+  std::uint64_t peak_calls_ = 0;
 };
 
 }  // namespace skep::fakes

@@ -31,19 +31,19 @@ constexpr int kDies = 500;
 constexpr int kStuck = 560;
 
 int progress(const FakeGuest& guest, Tick now) {
-  const auto whole = std::max<std::int64_t>(guest.fortune.provisioning.count(), 1);
-  auto done =
-      static_cast<int>(std::clamp<std::int64_t>((now - guest.at).count() * 1000 / whole, 0, 1000));
-  return guest.fortune.stuck ? std::min(done, kStuck) : done;
+  const auto total = std::max<std::int64_t>(guest.behavior.provisioning.count(), 1);
+  auto permille =
+      static_cast<int>(std::clamp<std::int64_t>((now - guest.at).count() * 1000 / total, 0, 1000));
+  return guest.behavior.stuck ? std::min(permille, kStuck) : permille;
 }
 
 std::string transaction(const FakeGuest& guest, Tick now) {
   if (guest.cancelled) return "CLOUD_INSTANCE_NETWORK_RECLAIM";
   if (guest.busy_until && now < *guest.busy_until) return guest.busy_with;
-  const int done = progress(guest, now);
-  if (done >= 1000) return "";
+  const int permille = progress(guest, now);
+  if (permille >= 1000) return "";
   for (const Phase& phase : kPhases) {
-    if (done >= phase.from && done < phase.to) return phase.name;
+    if (permille >= phase.from && permille < phase.to) return phase.name;
   }
   return "";
 }
@@ -53,58 +53,58 @@ Json status(const char* key) {
 }
 
 /// A list is asked for every few seconds, and for a third of what there is: the rest is not made.
-struct Telling {
-  explicit Telling(const query::Names& names) : wanted(names) {}
+struct JsonBuilder {
+  explicit JsonBuilder(const query::Names& names) : requested(names) {}
 
   template <typename Make>
   void operator()(const char* name, const Make& make) {
-    if (wanted.empty() || wanted.contains(name)) value[name] = make();
+    if (requested.empty() || requested.contains(name)) value[name] = make();
   }
 
-  const query::Names& wanted;
+  const query::Names& requested;
   Json value = Json::object();
 };
 
-void tell_identity(Telling& tell, const FakeGuest& guest) {
-  tell("id", [&] { return guest.id; });
-  tell("accountId", [] { return 1; });
-  tell("hostname", [&] { return guest.hostname(); });
-  tell("domain", [&] { return guest.domain(); });
-  tell("fullyQualifiedDomainName", [&] { return guest.hostname() + "." + guest.domain(); });
-  tell("globalIdentifier",
+void add_identity(JsonBuilder& add, const FakeGuest& guest) {
+  add("id", [&] { return guest.id; });
+  add("accountId", [] { return 1; });
+  add("hostname", [&] { return guest.hostname(); });
+  add("domain", [&] { return guest.domain(); });
+  add("fullyQualifiedDomainName", [&] { return guest.hostname() + "." + guest.domain(); });
+  add("globalIdentifier",
        [&] { return "b0e5a2c4-0000-4000-8000-" + std::to_string(100'000'000'000 + guest.id); });
-  tell("createDate", [] { return "2026-11-25T08:00:00-06:00"; });
-  tell("modifyDate", [] { return nullptr; });
+  add("createDate", [] { return "2026-11-25T08:00:00-06:00"; });
+  add("modifyDate", [] { return nullptr; });
 }
 
-Json vlan(const FakeGuest& guest, const char* side, const char* space, std::int64_t otherwise) {
+Json vlan(const FakeGuest& guest, const char* side, const char* space, std::int64_t fallback) {
   const Json& component = guest.order.value(side, Json::object());
   const std::int64_t id = component.contains("networkVlan")
-                              ? component["networkVlan"].value("id", otherwise)
-                              : otherwise;
+                              ? component["networkVlan"].value("id", fallback)
+                              : fallback;
   return {{"networkSpace", space}, {"vlanNumber", id % 1000}, {"id", id}};
 }
 
 /// As it was ordered.
-void tell_order(Telling& tell, const FakeGuest& guest) {
-  const auto ordered = [&](const char* name, const char* in_order, const Json& otherwise) {
-    tell(name, [&] { return guest.order.value(in_order, otherwise); });
+void add_order(JsonBuilder& add, const FakeGuest& guest) {
+  const auto ordered = [&](const char* name, const char* in_order, const Json& fallback) {
+    add(name, [&] { return guest.order.value(in_order, fallback); });
   };
   ordered("startCpus", "startCpus", 1);
   ordered("maxCpu", "startCpus", 1);
-  tell("maxCpuUnits", [] { return "CORE"; });
+  add("maxCpuUnits", [] { return "CORE"; });
   ordered("maxMemory", "maxMemory", 1024);
   ordered("hourlyBillingFlag", "hourlyBillingFlag", true);
   ordered("privateNetworkOnlyFlag", "privateNetworkOnlyFlag", false);
   ordered("localDiskFlag", "localDiskFlag", false);
-  tell("dedicatedAccountHostOnlyFlag", [] { return false; });
-  tell("placementGroupId", [] { return nullptr; });
-  tell("datacenter", [&] {
+  add("dedicatedAccountHostOnlyFlag", [] { return false; });
+  add("placementGroupId", [] { return nullptr; });
+  add("datacenter", [&] {
     return Json{{"id", 448994},
                 {"name", guest.order["datacenter"].value("name", "")},
                 {"longName", "Toronto 1"}};
   });
-  tell("operatingSystem", [&] {
+  add("operatingSystem", [&] {
     return Json{{"softwareLicense",
                  {{"softwareDescription",
                    {{"name", "CentOS"},
@@ -112,7 +112,7 @@ void tell_order(Telling& tell, const FakeGuest& guest) {
                     {"referenceCode", guest.order.value("operatingSystemReferenceCode", "")}}}}},
                 {"passwords", Json::array()}};
   });
-  tell("networkComponents", [&] {
+  add("networkComponents", [&] {
     const Json& asked = guest.order.value("networkComponents", Json::array());
     const Json speed = asked.empty() ? Json(10) : asked[0].value("maxSpeed", Json(10));
     Json all = Json::array();
@@ -125,41 +125,41 @@ void tell_order(Telling& tell, const FakeGuest& guest) {
     }
     return all;
   });
-  tell("networkVlans", [&] {
+  add("networkVlans", [&] {
     Json all = Json::array();
     all.push_back(vlan(guest, "primaryBackendNetworkComponent", "PRIVATE", 2222222));
     if (guest.order.value("privateNetworkOnlyFlag", false)) return all;
     all.push_back(vlan(guest, "primaryNetworkComponent", "PUBLIC", 1111111));
     return all;
   });
-  tell("users", [] { return Json::array(); });
+  add("users", [] { return Json::array(); });
 }
 
-void tell_state(Telling& tell, const FakeGuest& guest, Tick now) {
-  const int done = progress(guest, now);
-  tell("statusId", [] { return 1001; });
-  tell("status", [] { return status("ACTIVE"); });
-  tell("deviceStatus", [] { return Json{{"id", 1}, {"name", "Active"}}; });
-  tell("provisionDate",
-       [&] { return done >= kProvisioned ? Json("2026-11-25T08:14:00-06:00") : Json(); });
-  tell("powerState", [&] { return status(done >= kPower && guest.on ? "RUNNING" : "HALTED"); });
+void add_state(JsonBuilder& add, const FakeGuest& guest, Tick now) {
+  const int permille = progress(guest, now);
+  add("statusId", [] { return 1001; });
+  add("status", [] { return status("ACTIVE"); });
+  add("deviceStatus", [] { return Json{{"id", 1}, {"name", "Active"}}; });
+  add("provisionDate",
+       [&] { return permille >= kProvisioned ? Json("2026-11-25T08:14:00-06:00") : Json(); });
+  add("powerState", [&] { return status(permille >= kPower && guest.on ? "RUNNING" : "HALTED"); });
   if (const std::string active = transaction(guest, now); !active.empty()) {
     const auto running = [&] {
       return Json{{"id", guest.id * 10},
                   {"transactionStatus",
                    {{"name", active}, {"friendlyName", active}, {"averageDuration", ".1"}}}};
     };
-    tell("activeTransaction", running);
-    tell("activeTransactions", [&] { return Json::array({running()}); });
+    add("activeTransaction", running);
+    add("activeTransactions", [&] { return Json::array({running()}); });
   }
-  if (done >= kPrivateAddress) {
-    tell("primaryBackendIpAddress", [&] { return guest.private_address; });
+  if (permille >= kPrivateAddress) {
+    add("primaryBackendIpAddress", [&] { return guest.private_address; });
   }
-  if (done >= kPublicAddress && !guest.order.value("privateNetworkOnlyFlag", false)) {
-    tell("primaryIpAddress", [&] { return guest.public_address; });
+  if (permille >= kPublicAddress && !guest.order.value("privateNetworkOnlyFlag", false)) {
+    add("primaryIpAddress", [&] { return guest.public_address; });
   }
   if (guest.cancelled) return;
-  tell("billingItem", [&] {
+  add("billingItem", [&] {
     return Json{{"id", guest.id + 1},
                 {"recurringFee", ".05"},
                 {"nextInvoiceTotalRecurringAmount", ".05"},
@@ -170,25 +170,25 @@ void tell_state(Telling& tell, const FakeGuest& guest, Tick now) {
   });
 }
 
-void tell_marks(Telling& tell, const FakeGuest& guest) {
-  tell("notes", [&] { return guest.note.empty() ? Json() : Json(guest.note); });
-  tell("tagReferences", [&] {
+void add_labels(JsonBuilder& add, const FakeGuest& guest) {
+  add("notes", [&] { return guest.note.empty() ? Json() : Json(guest.note); });
+  add("tagReferences", [&] {
     Json tags = Json::array();
     for (const std::string& tag : guest.tags) tags.push_back({{"tag", {{"name", tag}}}});
     return tags;
   });
-  tell("userData", [&] { return Json::array({{{"value", guest.user_data}}}); });
+  add("userData", [&] { return Json::array({{{"value", guest.user_data}}}); });
 }
 
 }  // namespace
 
 bool is_gone(const FakeGuest& guest, Tick now) {
-  if (guest.cancelled && now - *guest.cancelled >= guest.fortune.reclaim) return true;
-  return guest.fortune.dies && progress(guest, now) >= kDies;
+  if (guest.cancelled && now - *guest.cancelled >= guest.behavior.reclaim) return true;
+  return guest.behavior.dies && progress(guest, now) >= kDies;
 }
 
 bool is_listed(const FakeGuest& guest, Tick now) {
-  return !is_gone(guest, now) && now - guest.at >= guest.fortune.hidden;
+  return !is_gone(guest, now) && now - guest.at >= guest.behavior.listing_delay;
 }
 
 bool is_busy(const FakeGuest& guest, Tick now) {
@@ -229,13 +229,13 @@ const query::Names& guest_relations() {
   return kRelations;
 }
 
-Json described(const FakeGuest& guest, Tick now, const query::Names& wanted) {
-  Telling told(wanted);
-  tell_identity(told, guest);
-  tell_order(told, guest);
-  tell_state(told, guest, now);
-  tell_marks(told, guest);
-  return std::move(told.value);
+Json guest_json(const FakeGuest& guest, Tick now, const query::Names& requested) {
+  JsonBuilder builder(requested);
+  add_identity(builder, guest);
+  add_order(builder, guest);
+  add_state(builder, guest, now);
+  add_labels(builder, guest);
+  return std::move(builder.value);
 }
 
 }  // namespace skep::fakes

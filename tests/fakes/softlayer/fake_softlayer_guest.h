@@ -14,8 +14,8 @@ bool is_ready(const FakeSoftLayer::FakeGuest& guest, Tick now);
 bool is_busy(const FakeSoftLayer::FakeGuest& guest, Tick now);
 
 /// All that can be asked for, relations too; of it only what is `wanted`, where that is not empty.
-nlohmann::json described(const FakeSoftLayer::FakeGuest& guest, Tick now,
-                         const query::Names& wanted);
+nlohmann::json guest_json(const FakeSoftLayer::FakeGuest& guest, Tick now,
+                         const query::Names& requested);
 
 /// Members that come only when a mask names them.
 const query::Names& guest_relations();

@@ -17,7 +17,7 @@ Mask read_mask(std::string_view& text) {
     path.push_back(word);
     word.clear();
     Mask* at = &mask;
-    for (const std::string& one : path) at = &at->members[one];
+    for (const std::string& item : path) at = &at->members[item];
     for (const auto& [name, more] : inner.members) at->members[name] = more;
     path.clear();
   };
@@ -40,20 +40,20 @@ Mask read_mask(std::string_view& text) {
   return mask;
 }
 
-void project(Json& whole, const Mask& mask, const Names& relations) {
+void project(Json& value, const Mask& mask, const Names& relations) {
   if (mask.members.empty()) return;
-  if (whole.is_array()) {
-    for (Json& one : whole) project(one, mask, relations);
+  if (value.is_array()) {
+    for (Json& item : value) project(item, mask, relations);
     return;
   }
-  if (!whole.is_object()) return;
-  const bool drops_others = names_local(mask, relations);
-  for (auto at = whole.begin(); at != whole.end();) {
-    const auto wanted = mask.members.find(at.key());
-    if (wanted != mask.members.end()) {
-      project(*at++, wanted->second, {});
+  if (!value.is_object()) return;
+  const bool drops_others = has_local_property(mask, relations);
+  for (auto at = value.begin(); at != value.end();) {
+    const auto requested = mask.members.find(at.key());
+    if (requested != mask.members.end()) {
+      project(*at++, requested->second, {});
     } else if (drops_others || relations.contains(at.key())) {
-      at = whole.erase(at);
+      at = value.erase(at);
     } else {
       ++at;
     }
@@ -61,7 +61,7 @@ void project(Json& whole, const Mask& mask, const Names& relations) {
 }
 
 /// The text of an objectMask.  "mask[a,b]", "mask.a" and "a,b" are one.
-Mask whole_mask(std::string_view text) {
+Mask parse_mask(std::string_view text) {
   Mask read = read_mask(text);
   while (read.members.size() == 1 && read.members.begin()->first == "mask") {
     read = Mask(read.members.begin()->second);
@@ -75,7 +75,7 @@ Mask whole_mask(std::string_view text) {
 }
 
 /// Of %41.
-std::string decoded(std::string_view text) {
+std::string percent_decode(std::string_view text) {
   std::string plain;
   for (std::size_t i = 0; i < text.size(); ++i) {
     int byte = 0;
@@ -91,7 +91,7 @@ std::string decoded(std::string_view text) {
 }
 
 /// Takes the text up to `end` off the front, and `end` with it.
-std::string_view taken(std::string_view& text, char end) {
+std::string_view take_until(std::string_view& text, char end) {
   const auto at = text.find(end);
   const std::string_view front = text.substr(0, at);
   text.remove_prefix(at == std::string_view::npos ? text.size() : at + 1);
@@ -100,16 +100,16 @@ std::string_view taken(std::string_view& text, char end) {
 
 void read_query(std::string_view text, Target& target) {
   while (!text.empty()) {
-    std::string_view pair = taken(text, '&');
-    const std::string_view key = taken(pair, '=');
-    const std::string value = decoded(pair);
-    if (key == "objectMask") target.mask = whole_mask(value);
+    std::string_view pair = take_until(text, '&');
+    const std::string_view key = take_until(pair, '=');
+    const std::string value = percent_decode(pair);
+    if (key == "objectMask") target.mask = parse_mask(value);
     if (key == "objectFilter") target.filter = Json::parse(value, nullptr, false);
     if (key == "resultLimit") target.limit = value;
   }
 }
 
-std::string text_of(const Json& value) {
+std::string as_text(const Json& value) {
   return value.is_string() ? value.get<std::string>() : value.dump();
 }
 
@@ -128,17 +128,17 @@ bool passes(const std::string& value, const std::string& operation) {
 }
 
 bool leaf_passes(const Json& value, const Json& leaf) {
-  const std::string operation = text_of(leaf["operation"]);
+  const std::string operation = as_text(leaf["operation"]);
   if (operation == "orderBy") return true;
   if (operation == "in") {
     for (const Json& option : leaf.value("options", Json::array())) {
-      for (const Json& one : option.value("value", Json::array())) {
-        if (to_lower(text_of(one)) == to_lower(text_of(value))) return true;
+      for (const Json& item : option.value("value", Json::array())) {
+        if (to_lower(as_text(item)) == to_lower(as_text(value))) return true;
       }
     }
     return false;
   }
-  return passes(text_of(value), operation);
+  return passes(as_text(value), operation);
 }
 
 bool tree_passes(const Json& value, const Json& filter) {
@@ -147,7 +147,7 @@ bool tree_passes(const Json& value, const Json& filter) {
     if (!inner.is_object()) continue;
     if (value.is_array()) {
       const bool any =
-          std::ranges::any_of(value, [&](const Json& one) { return tree_passes(one, filter); });
+          std::ranges::any_of(value, [&](const Json& item) { return tree_passes(item, filter); });
       if (!any) return false;
       continue;
     }
@@ -159,25 +159,25 @@ bool tree_passes(const Json& value, const Json& filter) {
 
 }  // namespace
 
-Target read_target(std::string_view address) {
+Target parse_target(std::string_view address) {
   Target target;
-  std::string_view path = taken(address, '?');
+  std::string_view path = take_until(address, '?');
   read_query(address, target);
   const auto version = path.find("/v3");
   if (version != std::string_view::npos) {
     path.remove_prefix(std::min(path.size(), path.find('/', version + 1)));
   }
-  taken(path, '/');
-  for (int place = 0; !path.empty(); ++place) {
-    std::string_view piece = taken(path, '/');
+  take_until(path, '/');
+  for (int index = 0; !path.empty(); ++index) {
+    std::string_view piece = take_until(path, '/');
     if (piece.ends_with(".json")) piece.remove_suffix(5);
     const bool digits =
         !piece.empty() && piece.find_first_not_of("0123456789") == std::string_view::npos;
-    if (place == 0) {
+    if (index == 0) {
       target.service = piece.starts_with("SoftLayer_") ? piece.substr(10) : piece;
     } else if (digits && piece.size() < 18) {
       target.id = parse_leading_integer<std::int64_t>(piece).value_or(0);
-    } else if (piece.size() == 36 && place == 1) {
+    } else if (piece.size() == 36 && index == 1) {
       target.id =
           parse_leading_integer<std::int64_t>(piece.substr(24)).value_or(0) - 100'000'000'000;
     } else {
@@ -187,33 +187,33 @@ Target read_target(std::string_view address) {
   return target;
 }
 
-bool names_local(const Mask& mask, const Names& relations) {
+bool has_local_property(const Mask& mask, const Names& relations) {
   return std::ranges::any_of(mask.members,
-                             [&](const auto& one) { return !relations.contains(one.first); });
+                             [&](const auto& item) { return !relations.contains(item.first); });
 }
 
-Names members_seen(const Target& target, const std::string& root, const Names& relations) {
-  Names seen;
-  if (!names_local(target.mask, relations)) return seen;
-  for (const auto& [name, mask] : target.mask.members) seen.insert(name);
-  if (!target.filter.is_object() || !target.filter.contains(root)) return seen;
-  for (const auto& [name, inner] : target.filter[root].items()) seen.insert(name);
-  return seen;
+Names referenced_members(const Target& target, const std::string& root, const Names& relations) {
+  Names names;
+  if (!has_local_property(target.mask, relations)) return names;
+  for (const auto& [name, mask] : target.mask.members) names.insert(name);
+  if (!target.filter.is_object() || !target.filter.contains(root)) return names;
+  for (const auto& [name, inner] : target.filter[root].items()) names.insert(name);
+  return names;
 }
 
-Json masked(Json whole, const Mask& mask, const Names& relations) {
-  project(whole, mask, relations);
+Json apply_mask(Json value, const Mask& mask, const Names& relations) {
+  project(value, mask, relations);
   if (mask.members.empty()) {
-    for (const std::string& one : relations) whole.erase(one);
+    for (const std::string& item : relations) value.erase(item);
   }
-  return whole;
+  return value;
 }
 
-std::vector<Json> filtered(std::vector<Json> all, const Json& filter, const std::string& root) {
+std::vector<Json> apply_filter(std::vector<Json> all, const Json& filter, const std::string& root) {
   if (!filter.is_object() || !filter.contains(root) || !filter[root].is_object()) return all;
-  std::erase_if(all, [&](const Json& one) { return !tree_passes(one, filter[root]); });
+  std::erase_if(all, [&](const Json& item) { return !tree_passes(item, filter[root]); });
   const bool ordered = filter[root].contains("id") && filter[root]["id"].is_object() &&
-                       text_of(filter[root]["id"]["operation"]) == "orderBy";
+                       as_text(filter[root]["id"]["operation"]) == "orderBy";
   if (ordered) {
     std::ranges::sort(all, [](const Json& a, const Json& b) { return a["id"] < b["id"]; });
   } else {

@@ -30,21 +30,21 @@ struct Target {
   Json filter;
   std::string limit;
 };
-Target read_target(std::string_view address);
+Target parse_target(std::string_view address);
 
 /// Whether a mask names a member that is no relation: then it drops all other such members.
-bool names_local(const Mask& mask, const Names& relations);
+bool has_local_property(const Mask& mask, const Names& relations);
 
 /// Members at the top that mask or filter name, so that others need not be there.  Empty: all are
 /// seen.
-Names members_seen(const Target& target, const std::string& root, const Names& relations);
+Names referenced_members(const Target& target, const std::string& root, const Names& relations);
 
 /// What the mask leaves of `whole`; relations are dropped unless it names them.  `relations`: which
 /// of its members are.
-Json masked(Json whole, const Mask& mask, const Names& relations);
+Json apply_mask(Json value, const Mask& mask, const Names& relations);
 
 /// Keeps what the filter lets pass, and sorts where it says so.  One that is no JSON, or has
 /// another root, lets everything pass.
-std::vector<Json> filtered(std::vector<Json> all, const Json& filter, const std::string& root);
+std::vector<Json> apply_filter(std::vector<Json> all, const Json& filter, const std::string& root);
 
 }  // namespace skep::fakes::query

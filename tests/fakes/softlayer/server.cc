@@ -9,7 +9,7 @@ namespace skep::lab {
 
 namespace {
 
-constexpr std::size_t kConnectionsMost = 64;
+constexpr std::size_t kMaxConnections = 64;
 
 }  // namespace
 
@@ -27,9 +27,9 @@ SoftLayerServer::SoftLayerServer(fakes::FakeSoftLayer& service, int port, Tls tl
   httplib::Server& server = *http_->server;
   // A connection that is kept holds its thread: with the library's eight, a client of sixty would
   // wait for the others' to end.
-  server.new_task_queue = [] { return new httplib::ThreadPool(kConnectionsMost); };
+  server.new_task_queue = [] { return new httplib::ThreadPool(kMaxConnections); };
   const auto handle = [this](const httplib::Request& request, httplib::Response& response) {
-    answer(&request, &response);
+    handle_request(&request, &response);
   };
   server.Get(".*", handle);
   server.Post(".*", handle);
@@ -61,38 +61,38 @@ void SoftLayerServer::locked(const std::function<void()>& work) {
   work();
 }
 
-void SoftLayerServer::pass(Duration time) {
+void SoftLayerServer::advance(Duration time) {
   const std::lock_guard guard(mutex_);
-  ahead_ += time;
+  clock_offset_ += time;
 }
 
-void SoftLayerServer::answer(const void* asked, void* answered) {
-  const auto& request = *static_cast<const httplib::Request*>(asked);
-  auto& response = *static_cast<httplib::Response*>(answered);
-  std::this_thread::sleep_for(slow.load());
+void SoftLayerServer::handle_request(const void* raw_request, void* raw_response) {
+  const auto& request = *static_cast<const httplib::Request*>(raw_request);
+  auto& response = *static_cast<httplib::Response*>(raw_response);
+  std::this_thread::sleep_for(response_delay.load());
   if (request.path == "/identity/token") {
-    response.set_content(token_answer, "application/json");
+    response.set_content(token_response, "application/json");
     return;
   }
-  fakes::Say say;
+  fakes::ApiReply reply;
   {
     const std::lock_guard guard(mutex_);
-    say = service_.answer({.method = request.method,
+    reply = service_.handle({.method = request.method,
                            .target = request.target,
                            .authorization = request.get_header_value("Authorization"),
                            .body = request.body},
-                          SystemClock().now().tick + ahead_);
+                          SystemClock().now().tick + clock_offset_);
   }
-  if (say.lost || say.unreached) {
+  if (reply.lost || reply.unreachable) {
     // Headers, and then the connection breaks.
     response.set_content_provider(
         100, "application/json",
         [](std::size_t, std::size_t, httplib::DataSink&) { return false; });
     return;
   }
-  response.status = say.status;
-  for (const auto& [name, value] : say.headers) response.set_header(name.c_str(), value);
-  response.set_content(say.body, "application/json");
+  response.status = reply.status;
+  for (const auto& [name, value] : reply.headers) response.set_header(name.c_str(), value);
+  response.set_content(reply.body, "application/json");
 }
 
 std::string md5_fingerprint(const std::string& public_key) {

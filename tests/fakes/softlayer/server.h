@@ -33,19 +33,19 @@ class SoftLayerServer {
   void locked(const std::function<void()>& work);
 
   /// So much later than it is: what takes minutes has come to pass.
-  void pass(Duration time);
+  void advance(Duration time);
 
   /// Set while there is no request: it waits so long with each answer.
-  std::atomic<Duration> slow{Duration{0}};
-  std::string token_answer;  // what POST /identity/token gives
+  std::atomic<Duration> response_delay{Duration{0}};
+  std::string token_response;  // what POST /identity/token gives
 
  private:
   struct Http;
-  void answer(const void* request, void* response);
+  void handle_request(const void* request, void* response);
 
   fakes::FakeSoftLayer& service_;
   std::mutex mutex_;
-  Duration ahead_{0};
+  Duration clock_offset_{0};
   bool tls_ = false;
   int port_ = -1;
   std::unique_ptr<Http> http_;

@@ -20,58 +20,58 @@ namespace {
 using namespace skep;
 
 /// A local machine takes seconds; on a busy computer a minute.
-constexpr Duration kHook{300'000};
+constexpr Duration kHookTimeout{300'000};
 
-std::string keys_of(const fakes::FakeSoftLayer& service,
+std::string authorized_keys(const fakes::FakeSoftLayer& service,
                     const fakes::FakeSoftLayer::FakeGuest& guest) {
   std::string text;
-  for (const auto& one : guest.order.value("sshKeys", nlohmann::json::array())) {
-    const auto key = service.keys().find(one.value("id", std::int64_t{0}));
+  for (const auto& item : guest.order.value("sshKeys", nlohmann::json::array())) {
+    const auto key = service.keys().find(item.value("id", std::int64_t{0}));
     if (key != service.keys().end()) text += key->second.text + "\n";
   }
   return text;
 }
 
 /// The machines behind the guests, made and ended by the hooks while the service goes on answering.
-class Machines {
+class MachineHooks {
  public:
-  Machines(fakes::FakeSoftLayer& service, std::string folder)
-      : service_(service), folder_(std::move(folder)) {}
+  MachineHooks(fakes::FakeSoftLayer& service, std::string directory)
+      : service_(service), directory_(std::move(directory)) {}
 
-  void stand_behind(lab::SoftLayerServer& server) {
-    service_.born = [this, &server](fakes::FakeSoftLayer::FakeGuest& guest) {
+  void attach(lab::SoftLayerServer& server) {
+    service_.on_created = [this, &server](fakes::FakeSoftLayer::FakeGuest& guest) {
       guest.private_address.clear();
       guest.public_address.clear();
       hooks_.emplace_back(
-          [this, &server, id = guest.id, host = guest.hostname(), keys = keys_of(service_, guest)] {
+          [this, &server, id = guest.id, host = guest.hostname(), keys = authorized_keys(service_, guest)] {
             std::string address = hook("born", host, keys);
             while (address.ends_with('\n')) address.pop_back();
             server.locked([&] {
-              if (auto* mine = service_.find(id)) {
-                mine->private_address = address;
-                mine->public_address = address;
+              if (auto* stored = service_.find(id)) {
+                stored->private_address = address;
+                stored->public_address = address;
               }
             });
           });
     };
-    service_.gone = [this](const fakes::FakeSoftLayer::FakeGuest& guest) {
+    service_.on_cancelled = [this](const fakes::FakeSoftLayer::FakeGuest& guest) {
       hooks_.emplace_back([this, host = guest.hostname()] { hook("gone", host, ""); });
     };
   }
 
  private:
   std::string hook(const char* name, const std::string& host, const std::string& input) const {
-    Command command{.argv = {folder_ + "/" + name, host}, .input = input, .deadline = kHook};
+    Command command{.argv = {directory_ + "/" + name, host}, .input = input, .timeout = kHookTimeout};
     command.inherit_environment = true;
-    const auto ended = run(command);
-    if (ended && ended->status == 0) return ended->out;
-    std::cerr << name << " " << host << ": " << (ended ? ended->err : ended.error().message)
+    const auto result = run(command);
+    if (result && result->status == 0) return result->out;
+    std::cerr << name << " " << host << ": " << (result ? result->err : result.error().message)
               << std::endl;
     return "";
   }
 
   fakes::FakeSoftLayer& service_;
-  std::string folder_;
+  std::string directory_;
   std::vector<std::jthread> hooks_;  // begun under the server's lock
 };
 
@@ -81,44 +81,44 @@ int main(int count, char** arguments) {
   int port = 0;
   std::string account = "skep:secret";
   std::string machines;
-  bool alone = false;
+  bool no_machines = false;
   for (int i = 1; i < count; ++i) {
     const std::string_view word = arguments[i];
-    if (word == "--no-machines") alone = true;
+    if (word == "--no-machines") no_machines = true;
     if (i + 1 >= count) continue;
     if (word == "--port") port = std::atoi(arguments[i + 1]);
     if (word == "--account") account = arguments[i + 1];
     if (word == "--machines") machines = arguments[i + 1];
   }
   const auto colon = account.find(':');
-  if (alone != machines.empty() || colon == std::string::npos) {
+  if (no_machines != machines.empty() || colon == std::string::npos) {
     std::cerr << "serve --port N --account USER:KEY --no-machines|--machines FOLDER\n";
     return 2;
   }
   // The threads to come leave the signals to us.
-  sigset_t ends;
-  sigemptyset(&ends);
-  for (const int one : {SIGINT, SIGTERM, SIGHUP}) sigaddset(&ends, one);
-  sigprocmask(SIG_BLOCK, &ends, nullptr);
+  sigset_t signals;
+  sigemptyset(&signals);
+  for (const int item : {SIGINT, SIGTERM, SIGHUP}) sigaddset(&signals, item);
+  sigprocmask(SIG_BLOCK, &signals, nullptr);
   std::signal(SIGPIPE, SIG_IGN);
 
   fakes::FakeSoftLayer service(account.substr(0, colon), account.substr(colon + 1));
   service.fingerprint = lab::md5_fingerprint;
-  service.most_a_second = 50;
+  service.max_calls_per_second = 50;
   // Ready within 60 s of its order, gone within 60 s of its cancellation.
-  service.fortune = [](const std::string&) {
-    return fakes::Fortune{.provisioning = Duration{40'000}, .reclaim = Duration{40'000}};
+  service.choose_behavior = [](const std::string&) {
+    return fakes::GuestBehavior{.provisioning = Duration{40'000}, .reclaim = Duration{40'000}};
   };
-  Machines behind(service, machines);
+  MachineHooks hooks(service, machines);
   lab::SoftLayerServer server(service, port);
   if (server.base().empty()) {
     std::cerr << "port " << port << " cannot be had\n";
     return 1;
   }
-  if (!machines.empty()) server.locked([&] { behind.stand_behind(server); });
+  if (!machines.empty()) server.locked([&] { hooks.attach(server); });
   std::cout << server.base() << std::endl;
   int signal = 0;
-  sigwait(&ends, &signal);
-  server.locked([&] { service.born = nullptr; });
+  sigwait(&signals, &signal);
+  server.locked([&] { service.on_created = nullptr; });
   return 0;
 }

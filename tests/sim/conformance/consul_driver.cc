@@ -12,35 +12,35 @@ namespace {
 
 using Json = nlohmann::json;
 
-class ConsulCast : public Cast {
+class ConsulDriver : public Driver {
  public:
-  explicit ConsulCast(Setting& setting) : model_(setting, links_, 3) {
-    for (const char* who : {"1", "2", "3"}) {
+  explicit ConsulDriver(Environment& env) : model_(env, links_, 3) {
+    for (const char* id : {"1", "2", "3"}) {
       auto& host =
-          hosts_.try_emplace(who, NodeId(who), Kind::Container, Spare::Empty).first->second;
-      model_.add(NodeId(who), address(who), host.files(), true);
+          hosts_.try_emplace(id, NodeId(id), HostKind::Container, SpareDisk::Empty).first->second;
+      model_.add(NodeId(id), address(id), host.files(), true);
     }
   }
 
-  Result<void> act(const Step& step) override {
+  Result<void> perform(const Step& step) override {
     if (step.verb == "put") {
-      (void)model_.call(NodeId(step.words.at(0)),
-                        {.method = "PUT", .path = "/v1/kv/trial", .body = step.words.at(1)});
+      (void)model_.call(NodeId(step.arguments.at(0)),
+                        {.method = "PUT", .path = "/v1/kv/trial", .body = step.arguments.at(1)});
       return {};
     }
-    for (const std::string& word : step.words) {
-      for (const std::string& who : those(word)) {
+    for (const std::string& argument : step.arguments) {
+      for (const std::string& id : resolve(argument)) {
         if (step.verb == "start") {
-          model_.start(NodeId(who));
+          model_.start(NodeId(id));
         } else if (step.verb == "kill") {
-          killed_ = who;
-          model_.kill(NodeId(who));
+          killed_ = id;
+          model_.kill(NodeId(id));
         } else if (step.verb == "resign") {
-          (void)model_.call(NodeId(who), {.method = "DELETE", .path = "/v1/operator/raft/peer"});
-          killed_ = who;
-          model_.kill(NodeId(who));
+          (void)model_.call(NodeId(id), {.method = "DELETE", .path = "/v1/operator/raft/peer"});
+          killed_ = id;
+          model_.kill(NodeId(id));
         } else if (step.verb == "alone") {
-          hosts_.at(who).files().write("/var/lib/skep/consul/raft/peers.json", "[]");
+          hosts_.at(id).files().write("/var/lib/skep/consul/raft/peers.json", "[]");
         } else {
           return Error{Code::Invalid, "no such verb"};
         }
@@ -49,49 +49,49 @@ class ConsulCast : public Cast {
     return {};
   }
 
-  Result<std::string> seen(const Step& step, const std::string& who) override {
-    if (step.verb == "see") return state(who);
-    if (step.verb == "voters") return std::to_string(voters(who));
-    if (step.verb == "kept") return ask(who, "/v1/kv/trial");
+  Result<std::string> observe(const Step& step, const std::string& id) override {
+    if (step.verb == "see") return state(id);
+    if (step.verb == "voters") return std::to_string(voters(id));
+    if (step.verb == "kept") return get(id, "/v1/kv/trial");
     return Error{Code::Invalid, "nothing of that name is seen"};
   }
 
-  std::vector<std::string> those(const std::string& word) const override {
-    if (word == "killed") return {killed_};
-    if (word != "leader" && word != "others") return {word};
+  std::vector<std::string> resolve(const std::string& argument) const override {
+    if (argument == "killed") return {killed_};
+    if (argument != "leader" && argument != "others") return {argument};
     std::vector<std::string> found;
-    for (const auto& [who, host] : hosts_) {
-      if (word == "leader" ? address(who) == leader() : who != killed_) found.push_back(who);
+    for (const auto& [id, host] : hosts_) {
+      if (argument == "leader" ? address(id) == leader() : id != killed_) found.push_back(id);
     }
     return found;
   }
 
  private:
-  static std::string address(const std::string& who) { return "10.77.0.1" + who; }
+  static std::string address(const std::string& id) { return "10.77.0.1" + id; }
 
-  std::string ask(const std::string& who, const std::string& path) const {
-    const auto answer = model_.call(NodeId(who), {.method = "GET", .path = path});
-    const auto* ended = answer ? std::get_if<agent::HttpEnded>(&*answer) : nullptr;
-    return ended != nullptr && ended->status == 200 ? ended->body : "";
+  std::string get(const std::string& id, const std::string& path) const {
+    const auto result = model_.call(NodeId(id), {.method = "GET", .path = path});
+    const auto* response = result ? std::get_if<agent::HttpResult>(&*result) : nullptr;
+    return response != nullptr && response->status == 200 ? response->body : "";
   }
 
   std::string leader() const {
-    for (const auto& [who, host] : hosts_) {
-      const std::string told = ask(who, "/v1/status/leader");
-      if (told.size() > 2) return told.substr(1, told.find(':') - 1);
+    for (const auto& [id, host] : hosts_) {
+      const std::string body = get(id, "/v1/status/leader");
+      if (body.size() > 2) return body.substr(1, body.find(':') - 1);
     }
     return "";
   }
 
-  std::string state(const std::string& who) const {
-    const std::string told = ask(who, "/v1/status/leader");
-    if (told.empty()) return "down";
-    return told == "\"\"" ? "no leader" : "leader";
+  std::string state(const std::string& id) const {
+    const std::string body = get(id, "/v1/status/leader");
+    if (body.empty()) return "down";
+    return body == "\"\"" ? "no leader" : "leader";
   }
 
-  std::size_t voters(const std::string& who) const {
-    const std::string told = ask(who, "/v1/operator/raft/configuration");
-    return told.empty() ? 0 : Json::parse(told).at("Servers").size();
+  std::size_t voters(const std::string& id) const {
+    const std::string body = get(id, "/v1/operator/raft/configuration");
+    return body.empty() ? 0 : Json::parse(body).at("Servers").size();
   }
 
   std::map<std::string, HostModel> hosts_;
@@ -102,8 +102,8 @@ class ConsulCast : public Cast {
 
 }  // namespace
 
-std::unique_ptr<Cast> consul_cast(Setting& setting) {
-  return std::make_unique<ConsulCast>(setting);
+std::unique_ptr<Driver> make_consul_driver(Environment& env) {
+  return std::make_unique<ConsulDriver>(env);
 }
 
 }  // namespace skep::sim

@@ -21,38 +21,38 @@ using agent::RunTool;
 
 constexpr const char* kDisk = "/dev/vdb";
 
-using Words = std::vector<std::string>;
+using Strings = std::vector<std::string>;
 
-Words from(const Words& words, std::ptrdiff_t first) {
-  return {words.begin() + first, words.end()};
+Strings drop_first(const Strings& strings, std::ptrdiff_t first) {
+  return {strings.begin() + first, strings.end()};
 }
 
 /// "in use, 1 partition, dos partition table": what differs on each machine is left out.
-std::string words(const agent::DiskProbed& probed) {
-  Words said;
-  if (probed.disk.in_use) said.emplace_back("in use");
+std::string summarize(const agent::DiskProbeResult& probed) {
+  Strings parts;
+  if (probed.disk.in_use) parts.emplace_back("in use");
   if (const auto count = probed.disk.partitions.size(); count != 0) {
-    said.push_back(std::to_string(count) + " partition");
+    parts.push_back(std::to_string(count) + " partition");
   }
   for (const agent::Signature& signature : probed.disk.signatures) {
     std::string text = (signature.unfinished ? "unfinished " : "") + signature.type;
     if (signature.partition_table) text += " partition table";
     if (!signature.label.empty()) text += " \"" + signature.label + "\"";
-    said.push_back(std::move(text));
+    parts.push_back(std::move(text));
   }
-  if (probed.disk.signatures.empty()) said.emplace_back(probed.first_nonzero ? "bytes" : "empty");
-  return join(said, ", ");
+  if (probed.disk.signatures.empty()) parts.emplace_back(probed.first_nonzero ? "bytes" : "empty");
+  return join(parts, ", ");
 }
 
 /// "group skep, docker active, mysql active".
-std::string words(const agent::lvm::Facts& facts) {
-  Words said;
-  for (const auto& one : facts.physical) {
-    if (one.device != facts.device) continue;
-    said.push_back(one.group.empty() ? "no group" : "group " + one.group);
+std::string summarize(const agent::lvm::Facts& facts) {
+  Strings parts;
+  for (const auto& volume : facts.physical) {
+    if (volume.device != facts.device) continue;
+    parts.push_back(volume.group.empty() ? "no group" : "group " + volume.group);
   }
-  for (const auto& one : facts.logical) said.push_back(one.name + (one.active ? " active" : ""));
-  return said.empty() ? "none" : join(said, ", ");
+  for (const auto& volume : facts.logical) parts.push_back(volume.name + (volume.active ? " active" : ""));
+  return parts.empty() ? "none" : join(parts, ", ");
 }
 
 /// Returns a tool's command line, or for an update of the disk claim, its completed steps.
@@ -60,18 +60,18 @@ std::string describe_change(const agent::Effect& effect) {
   if (const auto* tool = std::get_if<RunTool>(&effect)) return join(tool->argv, " ");
   const auto* file = std::get_if<agent::ReplaceFile>(&effect);
   if (file == nullptr || file->path != agent::kClaimPath) return "another change";
-  const auto claim = agent::read_claim(file->text);
+  const auto claim = agent::decode_claim(file->text);
   if (!claim) return "invalid claim";
   std::vector<std::string> completed;
   for (const auto& [step, progress] : claim->steps) {
-    if (progress == agent::Progress::Made) completed.push_back(step);
+    if (progress == agent::Progress::Done) completed.push_back(step);
   }
   return "claim [" + join(completed, " ") + "]";
 }
 
-class DisksCast : public Cast {
+class DisksDriver : public Driver {
  public:
-  explicit DisksCast(std::unique_ptr<DisksMachine> machine) : machine_(std::move(machine)) {
+  explicit DisksDriver(std::unique_ptr<DisksMachine> machine) : machine_(std::move(machine)) {
     context_.spec.cluster = ClusterId("00c0ffee00c0ffee");
     context_.spec.node = NodeId("kn1");
     context_.spec.disk.device = kDisk;
@@ -80,131 +80,131 @@ class DisksCast : public Cast {
     context_.host.device_mapper = true;
   }
 
-  Result<void> act(const Step& step) override {
-    if (step.verb == "run") return must_end_well(from(step.words, 1));
-    if (step.verb == "cut") return cut(step.words.at(1), std::stoi(step.words.at(2)));
+  Result<void> perform(const Step& step) override {
+    if (step.verb == "run") return run_checked(drop_first(step.arguments, 1));
+    if (step.verb == "cut") return interrupt_after(step.arguments.at(1), std::stoi(step.arguments.at(2)));
     if (step.verb == "give") return give();
     if (step.verb == "forget") {
-      context_.spec.disk.given.reset();
-      const auto done = carry_out(agent::RemoveFile{.path = agent::kClaimPath});
+      context_.spec.disk.approved_disk.reset();
+      const auto done = execute(agent::RemoveFile{.path = agent::kClaimPath});
       return done ? Result<void>{} : done.error();
     }
     return Error{Code::Invalid, "no such verb"};
   }
 
-  Result<std::string> seen(const Step& step, const std::string& /*who*/) override {
-    const Words& about = step.words;
-    if (step.verb == "see") return see(about.size() > 1 ? about[1] : kDisk);
-    if (step.verb == "pass") return pass(about.at(1));
-    if (step.verb == "next") return next(about.at(1));
-    if (step.verb == "ends") return ends(from(about, 1));
+  Result<std::string> observe(const Step& step, const std::string& /*who*/) override {
+    const Strings& arguments = step.arguments;
+    if (step.verb == "see") return describe_device(arguments.size() > 1 ? arguments[1] : kDisk);
+    if (step.verb == "pass") return run_pass(arguments.at(1));
+    if (step.verb == "next") return next_change(arguments.at(1));
+    if (step.verb == "ends") return exit_status(drop_first(arguments, 1));
     if (step.verb == "volumes") return volumes();
     return Error{Code::Invalid, "nothing of that name is seen"};
   }
 
  private:
-  agent::Answer carry_out(const agent::Effect& effect) { return machine_->carry_out(effect); }
+  agent::EffectResult execute(const agent::Effect& effect) { return machine_->execute(effect); }
 
-  Result<std::unique_ptr<agent::Room>> room(const std::string& name) const {
-    using Made = std::unique_ptr<agent::Room>;
-    if (name == "partition") return Made(new agent::partition::PartitionRoom(context_));
-    if (name == "lvm") return Made(new agent::lvm::LvmRoom(context_));
-    if (name == "filesystem") return Made(new agent::filesystem::FilesystemRoom(context_));
-    if (name == "mount") return Made(new agent::mount::MountRoom(context_));
+  Result<std::unique_ptr<agent::Reconciler>> make_reconciler(const std::string& name) const {
+    using Pointer = std::unique_ptr<agent::Reconciler>;
+    if (name == "partition") return Pointer(new agent::partition::PartitionReconciler(context_));
+    if (name == "lvm") return Pointer(new agent::lvm::LvmReconciler(context_));
+    if (name == "filesystem") return Pointer(new agent::filesystem::FilesystemReconciler(context_));
+    if (name == "mount") return Pointer(new agent::mount::MountReconciler(context_));
     return Error{Code::Invalid, "no room " + name};
   }
 
-  std::string see(const std::string& device) {
-    const auto answer = carry_out(agent::ProbeDisk{device});
-    if (!answer) return answer.error().code == Code::NotFound ? "none" : answer.error().message;
-    return words(std::get<agent::DiskProbed>(*answer));
+  std::string describe_device(const std::string& device) {
+    const auto result = execute(agent::ProbeDisk{device});
+    if (!result) return result.error().code == Code::NotFound ? "none" : result.error().message;
+    return summarize(std::get<agent::DiskProbeResult>(*result));
   }
 
-  Result<std::string> pass(const std::string& name) {
-    auto made = room(name);
-    if (!made) return std::move(made).error();
-    Runner runner(**made);
-    while (auto effect = runner.next()) runner.answered(carry_out(*effect));
-    const auto& end = *runner.ended();
+  Result<std::string> run_pass(const std::string& name) {
+    auto reconciler = make_reconciler(name);
+    if (!reconciler) return std::move(reconciler).error();
+    Runner runner(**reconciler);
+    while (auto effect = runner.next()) runner.on_result(execute(*effect));
+    const auto& end = *runner.outcome();
     if (!end && end.error().code == Code::Refused) {
       return "refused: " + std::string(to_string(end.error().reason));
     }
     if (!end) return end.error().message;
     const auto* wait = std::get_if<agent::Wait>(&*end);
-    return wait == nullptr ? std::string("proved") : "waits for " + wait->words;
+    return wait == nullptr ? std::string("proved") : "waits for " + wait->message;
   }
 
   /// What it would change now, as its arguments where it is a tool's.
-  Result<std::string> next(const std::string& name) {
-    auto made = room(name);
-    if (!made) return std::move(made).error();
-    Runner runner(**made);
+  Result<std::string> next_change(const std::string& name) {
+    auto reconciler = make_reconciler(name);
+    if (!reconciler) return std::move(reconciler).error();
+    Runner runner(**reconciler);
     while (auto effect = runner.next()) {
-      if (runner.changing()) return describe_change(*effect);
-      runner.answered(carry_out(*effect));
+      if (runner.is_changing()) return describe_change(*effect);
+      runner.on_result(execute(*effect));
     }
-    return *runner.ended() ? std::string("nothing") : runner.ended()->error().message;
+    return *runner.outcome() ? std::string("nothing") : runner.outcome()->error().message;
   }
 
   /// So many changes of the room; then the agent is gone before it sees what came of the last.
-  Result<void> cut(const std::string& name, int changes) {
-    auto made = room(name);
-    if (!made) return std::move(made).error();
-    Runner runner(**made);
+  Result<void> interrupt_after(const std::string& name, int changes) {
+    auto reconciler = make_reconciler(name);
+    if (!reconciler) return std::move(reconciler).error();
+    Runner runner(**reconciler);
     while (auto effect = runner.next()) {
-      const bool last = runner.changing() && --changes == 0;
-      auto answer = carry_out(*effect);
-      if (last) return answer ? Result<void>{} : std::move(answer).error();
-      runner.answered(std::move(answer));
+      const bool last = runner.is_changing() && --changes == 0;
+      auto result = execute(*effect);
+      if (last) return result ? Result<void>{} : std::move(result).error();
+      runner.on_result(std::move(result));
     }
-    const auto& end = *runner.ended();
+    const auto& end = *runner.outcome();
     return end ? Error{Code::Invalid, name + " ended before that"} : end.error();
   }
 
   /// As the coordinator does after a person's sentence.
   Result<void> give() {
-    const auto answer = carry_out(agent::ProbeDisk{kDisk});
-    if (!answer) return answer.error();
-    context_.spec.disk.given = std::get<agent::DiskProbed>(*answer).disk.serial;
+    const auto result = execute(agent::ProbeDisk{kDisk});
+    if (!result) return result.error();
+    context_.spec.disk.approved_disk = std::get<agent::DiskProbeResult>(*result).disk.serial;
     return {};
   }
 
-  agent::Answer run(const Words& argv) {
+  agent::EffectResult run(const Strings& argv) {
     RunTool tool{.argv = argv};
     if (argv.at(0) == "sfdisk" && argv.at(1) != "--dump") {
-      const auto answer = carry_out(agent::ProbeDisk{argv.back()});
-      if (!answer) return answer;
-      const agent::Disk& disk = std::get<agent::DiskProbed>(*answer).disk;
+      const auto result = execute(agent::ProbeDisk{argv.back()});
+      if (!result) return result;
+      const agent::Disk& disk = std::get<agent::DiskProbeResult>(*result).disk;
       agent::Claim claim;
       claim.size = disk.size;
       const auto plan = agent::partition::plan_for(claim, disk.sector);
       tool.input = agent::partition::script_for(plan, argv.back());
     }
-    return carry_out(tool);
+    return execute(tool);
   }
 
-  Result<void> must_end_well(const Words& argv) {
-    const auto answer = run(argv);
-    if (!answer) return answer.error();
-    const auto& ended = std::get<agent::ToolEnded>(*answer);
-    if (ended.status == 0) return {};
-    return Error{Code::Unavailable, std::to_string(ended.status) + ": " + ended.err};
+  Result<void> run_checked(const Strings& argv) {
+    const auto result = run(argv);
+    if (!result) return result.error();
+    const auto& output = std::get<agent::ToolResult>(*result);
+    if (output.status == 0) return {};
+    return Error{Code::Unavailable, std::to_string(output.status) + ": " + output.err};
   }
 
-  Result<std::string> ends(const Words& argv) {
-    const auto answer = run(argv);
-    if (!answer) return answer.error();
-    const auto& ended = std::get<agent::ToolEnded>(*answer);
-    return std::to_string(ended.status) + " " + ended.err;
+  Result<std::string> exit_status(const Strings& argv) {
+    const auto result = run(argv);
+    if (!result) return result.error();
+    const auto& output = std::get<agent::ToolResult>(*result);
+    return std::to_string(output.status) + " " + output.err;
   }
 
   Result<std::string> volumes() {
-    std::vector<agent::Answer> seen;
-    for (const auto& look : agent::lvm::looks()) seen.push_back(carry_out(look));
-    for (const auto& look : agent::lvm::further_looks(seen)) seen.push_back(carry_out(look));
-    const auto facts = agent::lvm::read(seen);
+    std::vector<agent::EffectResult> observed;
+    for (const auto& probe : agent::lvm::probes()) observed.push_back(execute(probe));
+    for (const auto& probe : agent::lvm::follow_up_probes(observed)) observed.push_back(execute(probe));
+    const auto facts = agent::lvm::read(observed);
     if (!facts) return facts.error();
-    return words(*facts);
+    return summarize(*facts);
   }
 
   std::unique_ptr<DisksMachine> machine_;
@@ -213,8 +213,8 @@ class DisksCast : public Cast {
 
 }  // namespace
 
-std::unique_ptr<Cast> disks_cast(std::unique_ptr<DisksMachine> machine) {
-  return std::make_unique<DisksCast>(std::move(machine));
+std::unique_ptr<Driver> make_disks_driver(std::unique_ptr<DisksMachine> machine) {
+  return std::make_unique<DisksDriver>(std::move(machine));
 }
 
 }  // namespace skep::sim

@@ -12,12 +12,12 @@ namespace skep::sim {
 class DisksMachine {
  public:
   virtual ~DisksMachine() = default;
-  virtual agent::Answer carry_out(const agent::Effect& effect) = 0;
+  virtual agent::EffectResult execute(const agent::Effect& effect) = 0;
 };
 
 /// A bare one with an empty disk /dev/vdb.
-std::unique_ptr<DisksMachine> disks_model();
+std::unique_ptr<DisksMachine> make_disks_model();
 
-std::unique_ptr<Cast> disks_cast(std::unique_ptr<DisksMachine> machine);
+std::unique_ptr<Driver> make_disks_driver(std::unique_ptr<DisksMachine> machine);
 
 }  // namespace skep::sim

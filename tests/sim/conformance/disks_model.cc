@@ -10,7 +10,7 @@ class DisksModel : public DisksMachine {
  public:
   DisksModel() { host_.disks.add("/dev/vdb", gib(4), "SK-0001"); }
 
-  agent::Answer carry_out(const agent::Effect& effect) override { return host_.carry_out(effect); }
+  agent::EffectResult execute(const agent::Effect& effect) override { return host_.execute(effect); }
 
  private:
   fakes::FakeHost host_;
@@ -18,7 +18,7 @@ class DisksModel : public DisksMachine {
 
 }  // namespace
 
-std::unique_ptr<DisksMachine> disks_model() {
+std::unique_ptr<DisksMachine> make_disks_model() {
   return std::make_unique<DisksModel>();
 }
 

@@ -13,81 +13,81 @@ namespace {
 using Json = nlohmann::json;
 using fakes::FakeDocker;
 
-class DockerCast : public Cast {
+class DockerDriver : public Driver {
  public:
-  DockerCast() {
-    for (const char* who : {"1", "2", "3"}) {
-      const std::string address = std::string("10.77.0.1") + who;
-      auto& engine = engines_[who] = std::make_unique<FakeDocker>(swarm_, who, address);
+  DockerDriver() {
+    for (const char* id : {"1", "2", "3"}) {
+      const std::string address = std::string("10.77.0.1") + id;
+      auto& engine = engines_[id] = std::make_unique<FakeDocker>(swarm_, id, address);
       engine->images.insert("probe");
-      engine->start_engine("");
-      const bool first = who == std::string("1");
-      call(who, "POST", first ? "/swarm/init" : "/swarm/join",
+      engine->start_daemon("");
+      const bool first = id == std::string("1");
+      call(id, "POST", first ? "/swarm/init" : "/swarm/join",
            {{"AdvertiseAddr", address}, {"JoinToken", swarm_.token()}});
     }
     call("1", "POST", "/networks/create",
          {{"Name", "trial"}, {"IPAM", {{"Config", {{{"Subnet", "10.79.0.0/24"}}}}}}});
   }
 
-  Result<void> act(const Step& step) override {
-    const auto& words = step.words;
+  Result<void> perform(const Step& step) override {
+    const auto& arguments = step.arguments;
     if (step.verb == "run" || step.verb == "create") {
-      create(words.at(0), words.at(1), step.verb == "run" ? words.at(2) : "no",
+      create(arguments.at(0), arguments.at(1), step.verb == "run" ? arguments.at(2) : "no",
              step.verb == "run" ? "host" : "trial");
-      if (step.verb == "run") start(words.at(0), words.at(1));
+      if (step.verb == "run") start(arguments.at(0), arguments.at(1));
       return {};
     }
     if (step.verb == "disconnect") {
-      call(words.at(0), "POST", "/networks/trial/disconnect",
-           {{"Container", words.at(1)}, {"Force", true}});
+      call(arguments.at(0), "POST", "/networks/trial/disconnect",
+           {{"Container", arguments.at(1)}, {"Force", true}});
       return {};
     }
     const bool stops = step.verb == "engine-stop" || step.verb == "engine-restart";
     const bool starts = step.verb == "engine-start" || step.verb == "engine-restart";
     if (!stops && !starts) return Error{Code::Invalid, "no such verb"};
-    for (const std::string& who : words) {
-      if (stops) engines_.at(who)->stop_engine();
-      if (starts) engines_.at(who)->start_engine("");
+    for (const std::string& id : arguments) {
+      if (stops) engines_.at(id)->stop_daemon();
+      if (starts) engines_.at(id)->start_daemon("");
     }
     return {};
   }
 
-  Result<std::string> seen(const Step& step, const std::string& who) override {
+  Result<std::string> observe(const Step& step, const std::string& id) override {
     if (step.verb == "see") {
-      const auto nodes = call(who, "GET", "/nodes", {});
+      const auto nodes = call(id, "GET", "/nodes", {});
       return std::string(nodes.status == 0 ? "down" : nodes.status == 200 ? "leader" : "no leader");
     }
     if (step.verb == "container") {
-      const auto found = call(who, "GET", "/containers/" + step.words.at(1) + "/json", {});
+      const auto found = call(id, "GET", "/containers/" + step.arguments.at(1) + "/json", {});
       if (found.status != 200) return std::string("none");
       return std::string(Json::parse(found.body).at("State").at("Status"));
     }
-    if (step.verb == "starts") return start(who, step.words.at(1));
+    if (step.verb == "starts") return start(id, step.arguments.at(1));
     return Error{Code::Invalid, "nothing of that name is seen"};
   }
 
  private:
-  agent::HttpEnded call(const std::string& who, const std::string& method, const std::string& path,
+  agent::HttpResult call(const std::string& id, const std::string& method, const std::string& path,
                         const Json& body) {
-    const auto answer = engines_.at(who)->answer(
+    const auto result = engines_.at(id)->handle(
         agent::CallDocker{.method = method, .path = path, .body = body.dump()});
-    const auto* ended = answer ? std::get_if<agent::HttpEnded>(&*answer) : nullptr;
-    return ended == nullptr ? agent::HttpEnded{} : *ended;
+    const auto* response = result ? std::get_if<agent::HttpResult>(&*result) : nullptr;
+    return response == nullptr ? agent::HttpResult{} : *response;
   }
 
-  void create(const std::string& who, const std::string& name, const std::string& policy,
+  void create(const std::string& id, const std::string& name, const std::string& policy,
               const std::string& network) {
     Json body{{"Image", "probe"},
               {"HostConfig", {{"NetworkMode", network}, {"RestartPolicy", {{"Name", policy}}}}}};
     if (network != "host") {
       body["NetworkingConfig"]["EndpointsConfig"][network]["IPAMConfig"]["IPv4Address"] =
-          "10.79.0.5" + who;
+          "10.79.0.5" + id;
     }
-    call(who, "POST", "/containers/create?name=" + name, body);
+    call(id, "POST", "/containers/create?name=" + name, body);
   }
 
-  std::string start(const std::string& who, const std::string& name) {
-    const auto started = call(who, "POST", "/containers/" + name + "/start", {});
+  std::string start(const std::string& id, const std::string& name) {
+    const auto started = call(id, "POST", "/containers/" + name + "/start", {});
     if (started.status < 300) return "running";
     return Json::parse(started.body).at("message");
   }
@@ -98,8 +98,8 @@ class DockerCast : public Cast {
 
 }  // namespace
 
-std::unique_ptr<Cast> docker_cast() {
-  return std::make_unique<DockerCast>();
+std::unique_ptr<Driver> make_docker_driver() {
+  return std::make_unique<DockerDriver>();
 }
 
 }  // namespace skep::sim

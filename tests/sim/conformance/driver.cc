@@ -7,36 +7,36 @@
 namespace skep::sim {
 namespace {
 
-class SimulatedPace : public Pace {
+class SimulatedClock : public ScenarioClock {
  public:
-  explicit SimulatedPace(Queue& queue) : queue_(queue) {}
+  explicit SimulatedClock(EventQueue& queue) : queue_(queue) {}
   Tick now() const override { return queue_.now(); }
-  void pass(Duration time) override {
+  void advance(Duration time) override {
     const Tick until = queue_.now() + time;
     while (queue_.step(until)) {
     }
   }
 
  private:
-  Queue& queue_;
+  EventQueue& queue_;
 };
 
-std::unique_ptr<Cast> cast_of(const std::string& world, Setting& setting) {
-  if (world == "galera") return galera_cast(setting);
-  if (world == "consul") return consul_cast(setting);
-  if (world == "docker") return docker_cast();
-  if (world == "disks") return disks_cast(disks_model());
+std::unique_ptr<Driver> make_driver(const std::string& world, Environment& env) {
+  if (world == "galera") return make_galera_driver(env);
+  if (world == "consul") return make_consul_driver(env);
+  if (world == "docker") return make_docker_driver();
+  if (world == "disks") return make_disks_driver(make_disks_model());
   return nullptr;
 }
 
 }  // namespace
 
-std::string play(const Scenario& scenario, std::uint64_t seed) {
-  Setting setting(seed, Tracing::Off, Planted::None, {.calm = kinds_of_weather(), .rough = {}});
-  const auto cast = cast_of(scenario.world, setting);
-  if (cast == nullptr) return "no world " + scenario.world;
-  SimulatedPace pace(setting.queue);
-  return play(scenario, *cast, pace);
+std::string run_scenario(const Scenario& scenario, std::uint64_t seed) {
+  Environment env(seed, Tracing::Off, InjectedBug::None, {.disabled = all_fault_names(), .boosted = {}});
+  const auto driver = make_driver(scenario.world, env);
+  if (driver == nullptr) return "no world " + scenario.world;
+  SimulatedClock clock(env.queue);
+  return run_scenario(scenario, *driver, clock);
 }
 
 }  // namespace skep::sim

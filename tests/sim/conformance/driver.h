@@ -11,24 +11,24 @@
 
 namespace skep::sim {
 
-struct Setting;
+struct Environment;
 
-class Cast {
+class Driver {
  public:
-  virtual ~Cast() = default;
+  virtual ~Driver() = default;
   /// Code::Invalid: no such verb.
-  virtual Result<void> act(const Step& step) = 0;
+  virtual Result<void> perform(const Step& step) = 0;
   /// What is to be seen now of one of those whom the step names, in the scenario's words.
-  virtual Result<std::string> seen(const Step& step, const std::string& who) = 0;
+  virtual Result<std::string> observe(const Step& step, const std::string& id) = 0;
   /// Whom "leader", "others", "killed" stand for.
-  virtual std::vector<std::string> those(const std::string& word) const { return {word}; }
+  virtual std::vector<std::string> resolve(const std::string& argument) const { return {argument}; }
 };
 
-std::unique_ptr<Cast> galera_cast(Setting& setting);
-std::unique_ptr<Cast> consul_cast(Setting& setting);
-std::unique_ptr<Cast> docker_cast();
+std::unique_ptr<Driver> make_galera_driver(Environment& env);
+std::unique_ptr<Driver> make_consul_driver(Environment& env);
+std::unique_ptr<Driver> make_docker_driver();
 
 /// Plays it once with the models; empty: all was seen.
-std::string play(const Scenario& scenario, std::uint64_t seed);
+std::string run_scenario(const Scenario& scenario, std::uint64_t seed);
 
 }  // namespace skep::sim

@@ -15,7 +15,7 @@ using namespace std::chrono_literals;
 using protocol::kZeroUuid;
 
 /// Files that are on the disk once they are written: here only processes end.
-class Kept : public Files {
+class MemoryFiles : public Files {
  public:
   std::optional<std::string> read(const std::string& path) const override {
     const auto found = files_.find(path);
@@ -27,10 +27,10 @@ class Kept : public Files {
       return file.first == path || file.first.starts_with(path + "/");
     });
   }
-  std::optional<std::vector<std::string>> list(const std::string& folder) const override {
+  std::optional<std::vector<std::string>> list(const std::string& directory) const override {
     std::vector<std::string> names;
     for (const auto& [path, text] : files_) {
-      if (path.starts_with(folder + "/")) names.push_back(path.substr(folder.size() + 1));
+      if (path.starts_with(directory + "/")) names.push_back(path.substr(directory.size() + 1));
     }
     return names;
   }
@@ -39,230 +39,230 @@ class Kept : public Files {
   std::map<std::string, std::string> files_;
 };
 
-class GaleraCast : public Cast {
+class GaleraDriver : public Driver {
  public:
-  explicit GaleraCast(Setting& setting) : setting_(setting), model_(setting, links_) {
-    for (const char* who : {"1", "2", "3"}) {
-      Member& one = members_[who];
-      model_.add(NodeId(who),
-                 {.files = &one.files,
-                  .exited =
-                      [&one](int code) {
-                        one.running = false;
-                        one.end = "ended " + std::to_string(code);
+  explicit GaleraDriver(Environment& env) : env_(env), model_(env, links_) {
+    for (const char* id : {"1", "2", "3"}) {
+      Member& member = members_[id];
+      model_.add(NodeId(id),
+                 {.files = &member.files,
+                  .on_exit =
+                      [&member](int code) {
+                        member.running = false;
+                        member.exit_state = "ended " + std::to_string(code);
                       },
-                  .printed = [&one](const std::string& line) { one.said.push_back(line); },
-                  .killed = [] {},
-                  .power_fails = [] {}});
+                  .on_log = [&member](const std::string& line) { member.log.push_back(line); },
+                  .kill = [] {},
+                  .cut_power = [] {}});
     }
-    model_.let_clients_rest();
+    model_.stop_clients();
   }
 
-  Result<void> act(const Step& step) override {
-    const auto& words = step.words;
-    if (step.verb == "given") return given(words.at(0));
-    if (step.verb == "insert") return insert(words.at(0), std::stoi(words.at(1)));
+  Result<void> perform(const Step& step) override {
+    const auto& arguments = step.arguments;
+    if (step.verb == "given") return given(arguments.at(0));
+    if (step.verb == "insert") return insert(arguments.at(0), std::stoi(arguments.at(1)));
     if (step.verb == "token") return token(step);
-    if (step.verb == "forget") return forget(words.at(0), words.at(1));
-    if (step.verb == "part") return part({words.begin(), words.end()});
-    if (step.verb == "heal") return part({});
-    static const std::map<std::string, void (GaleraCast::*)(const std::string&)> kVerbs{
-        {"start", &GaleraCast::start}, {"start-with-noted", &GaleraCast::start_with_noted},
-        {"stop", &GaleraCast::stop},   {"kill", &GaleraCast::kill},
-        {"wipe", &GaleraCast::wipe},   {"lag", &GaleraCast::lag},
-        {"note", &GaleraCast::note},   {"alter", &GaleraCast::alter}};
+    if (step.verb == "forget") return forget(arguments.at(0), arguments.at(1));
+    if (step.verb == "part") return partition({arguments.begin(), arguments.end()});
+    if (step.verb == "heal") return partition({});
+    static const std::map<std::string, void (GaleraDriver::*)(const std::string&)> kVerbs{
+        {"start", &GaleraDriver::start}, {"start-with-noted", &GaleraDriver::start_with_noted},
+        {"stop", &GaleraDriver::stop},   {"kill", &GaleraDriver::kill},
+        {"wipe", &GaleraDriver::wipe},   {"lag", &GaleraDriver::lag},
+        {"note", &GaleraDriver::note},   {"alter", &GaleraDriver::alter}};
     const auto verb = kVerbs.find(step.verb);
     if (verb == kVerbs.end()) return Error{Code::Invalid, "no such verb"};
-    for (const std::string& word : words) {
-      for (const std::string& who : those(word)) (this->*verb->second)(who);
+    for (const std::string& argument : arguments) {
+      for (const std::string& id : resolve(argument)) (this->*verb->second)(id);
     }
     return {};
   }
 
-  std::vector<std::string> those(const std::string& word) const override {
-    if (word == "killed") return {killed_};
-    if (word != "donor" && word != "others") return {word};
+  std::vector<std::string> resolve(const std::string& argument) const override {
+    if (argument == "killed") return {killed_};
+    if (argument != "donor" && argument != "others") return {argument};
     std::vector<std::string> found;
-    for (const auto& [who, one] : members_) {
-      const auto status = model_.status(NodeId(who));
+    for (const auto& [id, member] : members_) {
+      const auto status = model_.status(NodeId(id));
       const bool donates = status && status->at("wsrep_local_state_comment") == "Donor/Desynced";
-      if (word == "donor" ? donates : one.running && who != killed_) found.push_back(who);
+      if (argument == "donor" ? donates : member.running && id != killed_) found.push_back(id);
     }
     return found;
   }
 
-  Result<std::string> seen(const Step& step, const std::string& who) override {
-    if (step.verb == "see") return state(who);
-    if (step.verb == "rows") return std::to_string(folder(who).rows() - base_);
-    if (step.verb == "history") return history(who);
-    if (step.verb == "took") return took(who);
-    if (step.verb == "says") return says(who, step.wanted);
-    if (step.verb == "control") return control(who, step.words.at(1));
-    if (step.verb == "saved") return saved(who);
-    if (step.verb == "view") return std::string(folder(who).view() ? "kept" : "none");
-    if (step.verb == "recovers") return recovers(who);
-    if (step.verb == "ahead" || step.verb == "level") return compare(step, who);
+  Result<std::string> observe(const Step& step, const std::string& id) override {
+    if (step.verb == "see") return state(id);
+    if (step.verb == "rows") return std::to_string(directory(id).rows() - base_);
+    if (step.verb == "history") return history(id);
+    if (step.verb == "took") return took(id);
+    if (step.verb == "says") return says(id, step.expected);
+    if (step.verb == "control") return control(id, step.arguments.at(1));
+    if (step.verb == "saved") return saved(id);
+    if (step.verb == "view") return std::string(directory(id).view() ? "kept" : "none");
+    if (step.verb == "recovers") return recovers(id);
+    if (step.verb == "ahead" || step.verb == "level") return compare(step, id);
     return Error{Code::Invalid, "nothing of that name is seen"};
   }
 
  private:
   struct Member {
-    Kept files;
+    MemoryFiles files;
     bool running = false;
-    std::string end = "down";
-    std::vector<std::string> said;  // since the last start
+    std::string exit_state = "down";
+    std::vector<std::string> log;  // since the last start
     Position noted;
   };
 
-  DataFolder folder(const std::string& who) { return {members_.at(who).files, "/opt/mysql"}; }
+  DataDirectory directory(const std::string& id) { return {members_.at(id).files, "/opt/mysql"}; }
 
-  void until_synced(const std::string& who) {
-    while (!model_.synced(NodeId(who))) setting_.queue.step(setting_.queue.now() + 1s);
+  void until_synced(const std::string& id) {
+    while (!model_.is_synced(NodeId(id))) env_.queue.step(env_.queue.now() + 1s);
   }
 
   Result<void> given(const std::string& count) {
-    folder("1").set_control("token", "seed-empty 1\n");
-    for (const char* who : {"1", "2", "3"}) {
-      if (who > count) break;
-      start(who);
-      until_synced(who);
+    directory("1").set_control("token", "seed-empty 1\n");
+    for (const char* id : {"1", "2", "3"}) {
+      if (id > count) break;
+      start(id);
+      until_synced(id);
     }
     return insert("1", 1);
   }
 
-  Result<void> insert(const std::string& who, int rows) {
-    if (!model_.synced(NodeId(who))) return Error{Code::Unavailable, who + " takes no rows"};
-    if (std::exchange(made_, true) == false) base_ = folder(who).rows();
-    if (first_.empty()) first_ = model_.status(NodeId(who))->at("wsrep_cluster_state_uuid");
-    model_.commit(NodeId(who), rows);
+  Result<void> insert(const std::string& id, int rows) {
+    if (!model_.is_synced(NodeId(id))) return Error{Code::Unavailable, id + " takes no rows"};
+    if (std::exchange(table_created_, true) == false) base_ = directory(id).rows();
+    if (first_uuid_.empty()) first_uuid_ = model_.status(NodeId(id))->at("wsrep_cluster_state_uuid");
+    model_.commit(NodeId(id), rows);
     return {};
   }
 
   Result<void> token(const Step& step) {
     std::string text;
-    for (std::size_t i = 1; i < step.words.size(); ++i) {
-      const std::string& word = step.words[i];
-      Position here = folder(step.words[0]).innodb();
-      if (word == "here+1") ++here.seqno;
-      text += (i > 1 ? " " : "") + (word.starts_with("here") ? to_string(here) : word);
+    for (std::size_t i = 1; i < step.arguments.size(); ++i) {
+      const std::string& argument = step.arguments[i];
+      Position here = directory(step.arguments[0]).innodb_position();
+      if (argument == "here+1") ++here.seqno;
+      text += (i > 1 ? " " : "") + (argument.starts_with("here") ? to_string(here) : argument);
     }
-    folder(step.words[0]).set_control("token", text);
+    directory(step.arguments[0]).set_control("token", text);
     return {};
   }
 
-  Result<void> forget(const std::string& who, const std::string& name) {
-    folder(who).remove_control(name);
+  Result<void> forget(const std::string& id, const std::string& name) {
+    directory(id).remove_control(name);
     return {};
   }
 
-  Result<void> part(const std::set<std::string>& apart) {
+  Result<void> partition(const std::set<std::string>& isolated) {
     std::set<NodeId> nodes;
-    for (const std::string& who : apart) nodes.insert(NodeId(who));
-    links_.part(std::move(nodes));
+    for (const std::string& id : isolated) nodes.insert(NodeId(id));
+    links_.partition(std::move(nodes));
     model_.links_changed();
     return {};
   }
 
-  void begin(const std::string& who) {
-    members_.at(who).running = true;
-    members_.at(who).said.clear();
+  void mark_started(const std::string& id) {
+    members_.at(id).running = true;
+    members_.at(id).log.clear();
   }
-  void start(const std::string& who) {
-    begin(who);
-    model_.start(NodeId(who));
+  void start(const std::string& id) {
+    mark_started(id);
+    model_.start(NodeId(id));
   }
-  void start_with_noted(const std::string& who) {
-    begin(who);
-    model_.start_bare(NodeId(who), members_.at(who).noted);
+  void start_with_noted(const std::string& id) {
+    mark_started(id);
+    model_.start_at_position(NodeId(id), members_.at(id).noted);
   }
-  void stop(const std::string& who) {
-    model_.stop(NodeId(who));
-    members_.at(who).running = false;
-    members_.at(who).end = "ended 0";
+  void stop(const std::string& id) {
+    model_.stop(NodeId(id));
+    members_.at(id).running = false;
+    members_.at(id).exit_state = "ended 0";
   }
-  void kill(const std::string& who) {
-    model_.kill(NodeId(who));
-    members_.at(who).running = false;
-    members_.at(who).end = "killed";
-    killed_ = who;
+  void kill(const std::string& id) {
+    model_.kill(NodeId(id));
+    members_.at(id).running = false;
+    members_.at(id).exit_state = "killed";
+    killed_ = id;
   }
-  void wipe(const std::string& who) { folder(who).empty_it(); }
-  void lag(const std::string& who) { model_.lag(NodeId(who)); }
-  void alter(const std::string& who) { model_.change_schema(NodeId(who)); }
-  void note(const std::string& who) { members_.at(who).noted = folder(who).innodb(); }
+  void wipe(const std::string& id) { directory(id).clear(); }
+  void lag(const std::string& id) { model_.lag(NodeId(id)); }
+  void alter(const std::string& id) { model_.change_schema(NodeId(id)); }
+  void note(const std::string& id) { members_.at(id).noted = directory(id).innodb_position(); }
 
-  std::string state(const std::string& who) {
-    const Member& one = members_.at(who);
-    if (!one.running) return one.end;
-    const auto status = model_.status(NodeId(who));
-    if (!status) return folder(who).transfer_under_way() ? "receives" : "waits";
+  std::string state(const std::string& id) {
+    const Member& member = members_.at(id);
+    if (!member.running) return member.exit_state;
+    const auto status = model_.status(NodeId(id));
+    if (!status) return directory(id).is_transfer_in_progress() ? "receives" : "waits";
     if (status->at("wsrep_cluster_status") != "Primary") return "non-Primary";
     return status->at("wsrep_local_state_comment") + " of " + status->at("wsrep_cluster_size");
   }
 
-  std::string history(const std::string& who) {
-    const auto status = model_.status(NodeId(who));
+  std::string history(const std::string& id) {
+    const auto status = model_.status(NodeId(id));
     if (!status) return "none";
     const std::string& uuid = status->at("wsrep_cluster_state_uuid");
-    return uuid == kZeroUuid ? "none" : uuid == first_ ? "first" : "other";
+    return uuid == kZeroUuid ? "none" : uuid == first_uuid_ ? "first" : "other";
   }
 
-  std::string took(const std::string& who) {
-    const bool all = std::ranges::any_of(members_.at(who).said, [](const std::string& line) {
+  std::string took(const std::string& id) {
+    const bool all = std::ranges::any_of(members_.at(id).log, [](const std::string& line) {
       return line.find("wsrep_sst_") != std::string::npos;
     });
     return all ? "all" : "missed";
   }
 
-  std::string says(const std::string& who, const std::string& words) {
-    const auto& said = members_.at(who).said;
-    const bool there = std::ranges::any_of(
-        said, [&](const std::string& line) { return line.find(words) != std::string::npos; });
-    return there ? words : said.empty() ? "nothing" : said.back();
+  std::string says(const std::string& id, const std::string& text) {
+    const auto& log = members_.at(id).log;
+    const bool found = std::ranges::any_of(
+        log, [&](const std::string& line) { return line.find(text) != std::string::npos; });
+    return found ? text : log.empty() ? "nothing" : log.back();
   }
 
-  std::string control(const std::string& who, const std::string& name) {
-    std::string text = folder(who).control(name).value_or("none");
+  std::string control(const std::string& id, const std::string& name) {
+    std::string text = directory(id).control(name).value_or("none");
     while (text.ends_with('\n')) text.pop_back();
     return text;
   }
 
-  std::string saved(const std::string& who) {
-    const auto text = members_.at(who).files.read("/opt/mysql/data/grastate.dat");
+  std::string saved(const std::string& id) {
+    const auto text = members_.at(id).files.read("/opt/mysql/data/grastate.dat");
     const auto state = text ? agent::database::parse_grastate(*text) : std::nullopt;
     if (!state) return "none";
     return std::string(state->position.seqno < 0 ? "unknown, " : "known, ") +
            (state->safe_to_bootstrap ? "safe" : "unsafe");
   }
 
-  Position position(const std::string& who) {
-    const bool has_one = folder(who).has_state() || folder(who).is_unsure();
-    return has_one ? folder(who).innodb() : Position{.uuid = std::string(kZeroUuid)};
+  Position position(const std::string& id) {
+    const bool has_position = directory(id).has_state() || directory(id).is_uncertain();
+    return has_position ? directory(id).innodb_position() : Position{.uuid = std::string(kZeroUuid)};
   }
-  std::string recovers(const std::string& who) {
-    const Position found = position(who);
-    return found.uuid == kZeroUuid ? "nobody" : found.uuid == first_ ? "first" : "other";
+  std::string recovers(const std::string& id) {
+    const Position found = position(id);
+    return found.uuid == kZeroUuid ? "nobody" : found.uuid == first_uuid_ ? "first" : "other";
   }
-  std::string compare(const Step& step, const std::string& who) {
-    const auto order = position(who).seqno <=> position(step.wanted).seqno;
-    const bool so = step.verb == "ahead" ? order > 0 : order == 0;
-    return so ? step.wanted : "not " + step.verb + " of " + step.wanted;
+  std::string compare(const Step& step, const std::string& id) {
+    const auto order = position(id).seqno <=> position(step.expected).seqno;
+    const bool holds = step.verb == "ahead" ? order > 0 : order == 0;
+    return holds ? step.expected : "not " + step.verb + " of " + step.expected;
   }
 
-  Setting& setting_;
+  Environment& env_;
   Links links_;
   std::map<std::string, Member> members_;
   GaleraModel model_;
-  bool made_ = false;  // the table
+  bool table_created_ = false;  // the table
   std::int64_t base_ = 0;
-  std::string first_;   // state UUID
+  std::string first_uuid_;   // state UUID
   std::string killed_;  // the last one
 };
 
 }  // namespace
 
-std::unique_ptr<Cast> galera_cast(Setting& setting) {
-  return std::make_unique<GaleraCast>(setting);
+std::unique_ptr<Driver> make_galera_driver(Environment& env) {
+  return std::make_unique<GaleraDriver>(env);
 }
 
 }  // namespace skep::sim

@@ -13,15 +13,15 @@ int main(int argc, char** argv) {
   for (int i = 1; i < argc; ++i) {
     const auto text = skep::read_file(argv[i]);
     const auto scenario = skep::sim::parse_scenario(text && *text ? **text : "");
-    std::string words = scenario ? "" : scenario.error().message;
+    std::string error = scenario ? "" : scenario.error().message;
     std::uint64_t seed = 0;
-    while (words.empty() && seed < kSeeds) words = skep::sim::play(*scenario, ++seed);
-    failed += words.empty() ? 0 : 1;
-    if (words.empty()) {
+    while (error.empty() && seed < kSeeds) error = skep::sim::run_scenario(*scenario, ++seed);
+    failed += error.empty() ? 0 : 1;
+    if (error.empty()) {
       std::printf("ok    %s\n", scenario->title.c_str());
     } else {
       std::printf("FAIL  %s: seed %llu, %s\n", argv[i], static_cast<unsigned long long>(seed),
-                  words.c_str());
+                  error.c_str());
     }
   }
   std::printf("%d passed, %d failed\n", argc - 1 - failed, failed);

@@ -8,97 +8,97 @@ namespace {
 using namespace std::chrono_literals;
 
 // A member that reaches nobody gives up after 34 s; everything else is sooner.
-constexpr Duration kSeenWithin{90'000};  // where the scenario says nothing else
-constexpr Duration kLookEvery{100};
+constexpr Duration kDefaultTimeout{90'000};  // where the scenario says nothing else
+constexpr Duration kPollInterval{100};
 
 /// "ended 64" is "ended", and "Synced of 12" is not "Synced of 1".
-bool is(const std::string& seen, const std::string& wanted) {
-  if (!seen.starts_with(wanted)) return false;
-  return seen.size() == wanted.size() ||
-         std::isalnum(static_cast<unsigned char>(seen[wanted.size()])) == 0;
+bool matches(const std::string& observed, const std::string& expected) {
+  if (!observed.starts_with(expected)) return false;
+  return observed.size() == expected.size() ||
+         std::isalnum(static_cast<unsigned char>(observed[expected.size()])) == 0;
 }
 
-class Player {
+class ScenarioRunner {
  public:
-  Player(Cast& cast, Pace& pace) : cast_(cast), pace_(pace) {}
+  ScenarioRunner(Driver& driver, ScenarioClock& clock) : driver_(driver), clock_(clock) {}
 
-  std::string play(const Scenario& scenario) {
+  std::string run(const Scenario& scenario) {
     for (const Step& step : scenario.steps) {
-      std::string words = step.wanted.empty() ? do_it(step) : look(step);
-      if (!words.empty()) {
-        return "line " + std::to_string(step.line) + ", " + step.verb + ": " + words;
+      std::string error = step.expected.empty() ? perform(step) : expect(step);
+      if (!error.empty()) {
+        return "line " + std::to_string(step.line) + ", " + step.verb + ": " + error;
       }
     }
     return "";
   }
 
  private:
-  std::string do_it(const Step& step) {
+  std::string perform(const Step& step) {
     if (step.verb == "within") {
-      seen_within_ = Duration(1'000 * std::stoi(step.words.at(0)));
+      timeout_ = Duration(1'000 * std::stoi(step.arguments.at(0)));
       return "";
     }
-    const auto done = cast_.act(step);
-    pace_.pass(20ms);
+    const auto done = driver_.perform(step);
+    clock_.advance(20ms);
     return done ? "" : done.error().message;
   }
 
-  std::string look(Step step) {
+  std::string expect(Step step) {
     Duration stays{0};
     if (step.verb == "stays") {
-      stays = Duration(1'000 * std::stoi(step.words.at(0)));
-      step.words.erase(step.words.begin());
+      stays = Duration(1'000 * std::stoi(step.arguments.at(0)));
+      step.arguments.erase(step.arguments.begin());
       step.verb = "see";
     }
-    const auto all = members(step.words);
+    const auto all = members(step.arguments);
     if (all.empty()) return "nobody to look at";
-    for (const std::string& who : all) {
-      if (std::string words = comes(step, who); !words.empty()) return words;
+    for (const std::string& id : all) {
+      if (std::string error = wait_for(step, id); !error.empty()) return error;
     }
-    return holds(step, pace_.now() + stays);
+    return expect_stable(step, clock_.now() + stays);
   }
 
-  std::string comes(const Step& step, const std::string& who) {
-    for (const Tick limit = pace_.now() + seen_within_;;) {
-      const auto seen = cast_.seen(step, who);
-      if (!seen) return seen.error().message;
-      if (is(*seen, step.wanted)) return "";
-      if (pace_.now() >= limit) return who + ": wanted " + step.wanted + ", saw " + *seen;
-      pace_.pass(kLookEvery);
+  std::string wait_for(const Step& step, const std::string& id) {
+    for (const Tick limit = clock_.now() + timeout_;;) {
+      const auto observed = driver_.observe(step, id);
+      if (!observed) return observed.error().message;
+      if (matches(*observed, step.expected)) return "";
+      if (clock_.now() >= limit) return id + ": wanted " + step.expected + ", saw " + *observed;
+      clock_.advance(kPollInterval);
     }
   }
 
-  std::string holds(const Step& step, Tick until) {
-    while (pace_.now() < until) {
-      for (const std::string& who : members(step.words)) {
-        const auto seen = cast_.seen(step, who);
-        if (!seen) return seen.error().message;
-        if (!is(*seen, step.wanted)) return who + ": was to stay " + step.wanted + ", saw " + *seen;
+  std::string expect_stable(const Step& step, Tick until) {
+    while (clock_.now() < until) {
+      for (const std::string& id : members(step.arguments)) {
+        const auto observed = driver_.observe(step, id);
+        if (!observed) return observed.error().message;
+        if (!matches(*observed, step.expected)) return id + ": was to stay " + step.expected + ", saw " + *observed;
       }
-      pace_.pass(kLookEvery);
+      clock_.advance(kPollInterval);
     }
     return "";
   }
 
-  std::vector<std::string> members(const std::vector<std::string>& words) const {
+  std::vector<std::string> members(const std::vector<std::string>& arguments) const {
     std::vector<std::string> found;
-    for (const std::string& word : words) {
-      for (const std::string& who : cast_.those(word)) {
-        if (who.size() == 1 && who[0] >= '1' && who[0] <= '9') found.push_back(who);
+    for (const std::string& argument : arguments) {
+      for (const std::string& id : driver_.resolve(argument)) {
+        if (id.size() == 1 && id[0] >= '1' && id[0] <= '9') found.push_back(id);
       }
     }
     return found;
   }
 
-  Cast& cast_;
-  Pace& pace_;
-  Duration seen_within_ = kSeenWithin;
+  Driver& driver_;
+  ScenarioClock& clock_;
+  Duration timeout_ = kDefaultTimeout;
 };
 
 }  // namespace
 
-std::string play(const Scenario& scenario, Cast& cast, Pace& pace) {
-  return Player(cast, pace).play(scenario);
+std::string run_scenario(const Scenario& scenario, Driver& driver, ScenarioClock& clock) {
+  return ScenarioRunner(driver, clock).run(scenario);
 }
 
 }  // namespace skep::sim

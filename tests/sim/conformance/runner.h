@@ -11,14 +11,14 @@
 namespace skep::sim {
 
 /// In whose time it is played: a simulated one, or everybody's.
-class Pace {
+class ScenarioClock {
  public:
-  virtual ~Pace() = default;
+  virtual ~ScenarioClock() = default;
   virtual Tick now() const = 0;
-  virtual void pass(Duration time) = 0;
+  virtual void advance(Duration time) = 0;
 };
 
 /// Empty: all was seen; else the line, and what was seen instead.
-std::string play(const Scenario& scenario, Cast& cast, Pace& pace);
+std::string run_scenario(const Scenario& scenario, Driver& driver, ScenarioClock& clock);
 
 }  // namespace skep::sim

@@ -8,10 +8,10 @@ namespace {
 Step parse_step(const std::string& line, int number) {
   Step step{.line = number};
   const auto colon = line.find(": ");
-  std::istringstream words(line.substr(0, colon));
-  words >> step.verb;
-  for (std::string word; words >> word;) step.words.push_back(word);
-  if (colon != std::string::npos) step.wanted = line.substr(colon + 2);
+  std::istringstream fields(line.substr(0, colon));
+  fields >> step.verb;
+  for (std::string argument; fields >> argument;) step.arguments.push_back(argument);
+  if (colon != std::string::npos) step.expected = line.substr(colon + 2);
   return step;
 }
 
@@ -29,8 +29,8 @@ Result<Scenario> parse_scenario(std::string_view text) {
     if (step.verb == "soak") continue;  // a word to who has real time to lose
     if (step.verb != "world") {
       scenario.steps.push_back(std::move(step));
-    } else if (step.words.size() == 1) {
-      scenario.world = step.words[0];
+    } else if (step.arguments.size() == 1) {
+      scenario.world = step.arguments[0];
     }
   }
   if (scenario.title.empty() || scenario.world.empty() || scenario.steps.empty()) {

@@ -17,8 +17,8 @@ namespace skep::sim {
 struct Step {
   int line = 0;
   std::string verb;
-  std::vector<std::string> words;
-  std::string wanted;  // empty: something to do, not to see
+  std::vector<std::string> arguments;
+  std::string expected;  // empty: something to do, not to see
 };
 
 struct Scenario {

@@ -18,191 +18,191 @@
 namespace skep::sim {
 namespace {
 
-using coordinator::Aim;
-using coordinator::Beside;
+using coordinator::OperationKind;
+using coordinator::NodeCondition;
 using coordinator::NodeView;
-using coordinator::Remark;
+using coordinator::ActiveCondition;
 using coordinator::Severity;
 using coordinator::View;
 
-constexpr Duration kAgrees{10'000};
-constexpr Duration kLookEvery{2'000};
+constexpr Duration kMaxHealthDelay{10'000};
+constexpr Duration kCheckInterval{2'000};
 /// A node that was heard so lately is not cut off.
-constexpr Duration kHeard{3'000};
+constexpr Duration kMaxHeartbeatAge{3'000};
 /// A look may be the fifth in a row of calls that an engine leaves unanswered.
-constexpr Duration kWaits = 5 * agent::kQuickDeadline;
+constexpr Duration kMaxProbeDelay = 5 * agent::kQuickLaneTimeout;
 
 /// Something below the members: what a verdict calls it while it is not well, and how old the word
 /// of it may be.
-struct Layer {
+struct Subsystem {
   std::string_view what;
   std::array<Reason, 3> reasons;
-  Duration late;
+  Duration max_delay;
 };
-constexpr Layer kEngine{
-    "its engine", {Reason::DockerUnresponsive}, agent::kEngineLook + kWaits + kAgrees};
-constexpr Layer kClock{"its clock", {Reason::ClockSkew}, agent::kSlowLook + kWaits + kAgrees};
-constexpr Layer kConsul{
+constexpr Subsystem kEngine{
+    "its engine", {Reason::DockerUnresponsive}, agent::kDockerProbeInterval + kMaxProbeDelay + kMaxHealthDelay};
+constexpr Subsystem kClock{"its clock", {Reason::ClockSkew}, agent::kResyncInterval + kMaxProbeDelay + kMaxHealthDelay};
+constexpr Subsystem kConsul{
     "Consul",
     {Reason::ConsulQuorumLost, Reason::ConsulVotersMissing, Reason::ConsulNoLeader},
-    agent::kConsulLook + kWaits + kAgrees};
-constexpr Layer kSwarm{
+    agent::kConsulProbeInterval + kMaxProbeDelay + kMaxHealthDelay};
+constexpr Subsystem kSwarm{
     "the swarm",
     {Reason::SwarmQuorumLost, Reason::SwarmManagersMissing, Reason::SwarmNoLeader},
-    agent::kEngineLook + kWaits + kAgrees};
+    agent::kDockerProbeInterval + kMaxProbeDelay + kMaxHealthDelay};
 
 /// Whether something is so, and since when, as far as it was looked at.
-struct Since {
-  bool is = false;
-  Tick at{};
+struct TrackedFlag {
+  bool value = false;
+  Tick since{};
 
-  void note(bool now_is, Tick now) {
-    if (at != Tick{} && is == now_is) return;
-    is = now_is;
-    at = now;
+  void update(bool current, Tick now) {
+    if (since != Tick{} && value == current) return;
+    value = current;
+    since = now;
   }
 };
 
 /// It says that the member is away, or does not answer as a member should.
-bool says_away(const NodeView& node) {
-  return std::ranges::any_of(node.verdict.remarks, [](const Remark& remark) {
-    return remark.severity >= Severity::Warning &&
-           (remark.reason == Reason::MemberDown || remark.reason == Reason::MemberUnresponsive ||
-            remark.reason == Reason::MemberNotPrimary || remark.reason == Reason::AgentSilent);
+bool is_reported_down(const NodeView& node) {
+  return std::ranges::any_of(node.verdict.conditions, [](const ActiveCondition& condition) {
+    return condition.severity >= Severity::Warning &&
+           (condition.reason == Reason::MemberDown || condition.reason == Reason::MemberUnresponsive ||
+            condition.reason == Reason::MemberNotPrimary || condition.reason == Reason::AgentSilent);
   });
 }
 
 /// Its agent looks at engine, Consul and swarm, and is heard.
-bool tells(const NodeView& node) {
-  return node.seen && *node.seen <= kHeard && node.beside == Beside::None && node.health &&
+bool is_reporting(const NodeView& node) {
+  return node.last_seen && *node.last_seen <= kMaxHeartbeatAge && node.condition == NodeCondition::None && node.health &&
          node.health->stage >= protocol::Stage::Prepared;
 }
 
-class Verdicts : public Checker {
+class AccurateHealth : public Checker {
  public:
   std::string_view name() const override { return "accurate-health"; }
 
-  std::string look(const Truth& truth) override {
-    if (truth.now < truth.heals) return "";
-    for (const auto& [node, site] : truth.sites) {
+  std::string check(const WorldState& world) override {
+    if (world.now < world.faults_end) return "";
+    for (const auto& [node, machine] : world.machines) {
       // One that lets its agent in no more is no different to anybody who asks through it.
-      const bool answers = site->on() && !site->host().agent_is_locked_out;
-      synced_[node].note(answers && truth.galera.synced(node), truth.now);
+      const bool responsive = machine->is_on() && !machine->host().agent_is_locked_out;
+      synced_[node].update(responsive && world.galera.is_synced(node), world.now);
     }
-    if (truth.now < truth.heals + kAgrees || truth.now - looked_ < kLookEvery) return "";
-    looked_ = truth.now;
-    const CoordinatorLife& coordinator = truth.coordinator;
-    if (!coordinator.runs() || truth.now - coordinator.began() < kAgrees) return "";
+    if (world.now < world.faults_end + kMaxHealthDelay || world.now - checked_at_ < kCheckInterval) return "";
+    checked_at_ = world.now;
+    const CoordinatorProcess& coordinator = world.coordinator;
+    if (!coordinator.is_running() || world.now - coordinator.started_at() < kMaxHealthDelay) return "";
     const auto& ledger = coordinator.ledger();
-    const auto round = ledger.facts().find(coordinator::fact::kIncarnation).value_or(1);
+    const auto incarnation = ledger.facts().find(coordinator::fact::kIncarnation).value_or(1);
     if (ledger.has(coordinator::fact::kDown) ||
-        ledger.get(coordinator::fact::kBootstrapGate) != round)
+        ledger.get(coordinator::fact::kBootstrapGate) != incarnation)
       return "";
     const View view = coordinator.view();
     for (const NodeView& node : view.nodes) {
-      if (ledger.get(coordinator::fact::kMember.of(node.name)) != round) continue;
-      if (!node.seen || *node.seen > kHeard) continue;
-      if (std::string words = compare(node, truth.now); !words.empty()) return words;
+      if (ledger.get(coordinator::fact::kMember.of(node.name)) != incarnation) continue;
+      if (!node.last_seen || *node.last_seen > kMaxHeartbeatAge) continue;
+      if (std::string message = compare(node, world.now); !message.empty()) return message;
     }
-    return coordinator.aim() == Aim::Down ? "" : compare_layers(truth, view);
+    return coordinator.operation() == OperationKind::Down ? "" : compare_subsystems(world, view);
   }
 
  private:
   /// Of a node, or of all Consul servers and managers; as this command knows it.
-  struct Layers {
-    Since told;
-    Since engine;
-    Since clock;
-    Since consul;
-    Since swarm;
+  struct SubsystemStates {
+    TrackedFlag reporting;
+    TrackedFlag engine;
+    TrackedFlag clock;
+    TrackedFlag consul;
+    TrackedFlag swarm;
   };
 
   std::string compare(const NodeView& node, Tick now) {
-    const Since& synced = synced_.at(node.name);
-    if (now - synced.at < kAgrees) return "";
-    ++looked_at_;
-    if (synced.is && says_away(node)) {
-      return node.name.value + " is Synced for " + minutes(now - synced.at) + ", and is called \"" +
-             node.verdict.words + "\"";
+    const TrackedFlag& synced = synced_.at(node.name);
+    if (now - synced.since < kMaxHealthDelay) return "";
+    ++check_count_;
+    if (synced.value && is_reported_down(node)) {
+      return node.name.value + " is Synced for " + format_duration(now - synced.since) + ", and is called \"" +
+             node.verdict.message + "\"";
     }
-    if (!synced.is && node.verdict.severity == Severity::Ok) {
-      return node.name.value + " is not Synced for " + minutes(now - synced.at) +
+    if (!synced.value && node.verdict.severity == Severity::Ok) {
+      return node.name.value + " is not Synced for " + format_duration(now - synced.since) +
              ", and is called well";
     }
     return "";
   }
 
-  std::string compare_layers(const Truth& truth, const View& view) {
-    const Tick began = truth.coordinator.began();
-    const Tick before = std::exchange(compared_, truth.now);
+  std::string compare_subsystems(const WorldState& world, const View& view) {
+    const Tick started_at = world.coordinator.started_at();
+    const Tick before = std::exchange(compared_at_, world.now);
     // Another command knows no past, and what was not looked at for long may have changed twice.
-    if (std::exchange(command_, began) != began || truth.now - before > kAgrees) {
+    if (std::exchange(command_started_at_, started_at) != started_at || world.now - before > kMaxHealthDelay) {
       nodes_.clear();
       servers_ = {};
     }
     for (const NodeView& node : view.nodes) {
-      const auto site = truth.sites.find(node.name);
-      if (site == truth.sites.end()) return "";  // misspelled, for now
-      Layers& one = nodes_[node.name];
-      one.told.note(tells(node), truth.now);
-      one.engine.note(site->second->engine_answers(), truth.now);
-      one.clock.note(site->second->clock_offset() == Duration{0}, truth.now);
-      std::string words = held(kEngine, one.engine, one.told, node.verdict, truth.now);
-      if (words.empty()) words = held(kClock, one.clock, one.told, node.verdict, truth.now);
-      if (!words.empty()) return node.name.value + ": " + words;
+      const auto machine = world.machines.find(node.name);
+      if (machine == world.machines.end()) return "";  // misspelled, for now
+      SubsystemStates& states = nodes_[node.name];
+      states.reporting.update(is_reporting(node), world.now);
+      states.engine.update(machine->second->is_docker_responsive(), world.now);
+      states.clock.update(machine->second->clock_offset() == Duration{0}, world.now);
+      std::string message = compare_subsystem(kEngine, states.engine, states.reporting, node.verdict, world.now);
+      if (message.empty()) message = compare_subsystem(kClock, states.clock, states.reporting, node.verdict, world.now);
+      if (!message.empty()) return node.name.value + ": " + message;
     }
-    note_servers(truth, view);
-    std::string words = held(kConsul, servers_.consul, servers_.told, view.verdict, truth.now);
-    if (!words.empty()) return words;
-    return held(kSwarm, servers_.swarm, servers_.told, view.verdict, truth.now);
+    update_servers(world, view);
+    std::string message = compare_subsystem(kConsul, servers_.consul, servers_.reporting, view.verdict, world.now);
+    if (!message.empty()) return message;
+    return compare_subsystem(kSwarm, servers_.swarm, servers_.reporting, view.verdict, world.now);
   }
 
-  void note_servers(const Truth& truth, const View& view) {
-    bool told = true;
+  void update_servers(const WorldState& world, const View& view) {
+    bool reporting = true;
     bool votes = true;
     bool manages = true;
     for (const NodeView& node :
-         std::span(view.nodes).first(coordinator::servers(view.nodes.size()))) {
-      told = told && nodes_.at(node.name).told.is && truth.swarm.has_leader(node.name.value);
-      votes = votes && truth.consul.takes_part(node.name);
-      manages = manages && truth.sites.at(node.name)->manages();
+         std::span(view.nodes).first(coordinator::server_count(view.nodes.size()))) {
+      reporting = reporting && nodes_.at(node.name).reporting.value && world.swarm.has_leader(node.name.value);
+      votes = votes && world.consul.is_active_voter(node.name);
+      manages = manages && world.machines.at(node.name)->is_manager();
     }
-    servers_.told.note(told, truth.now);
-    servers_.consul.note(votes && !truth.consul.leader().empty(), truth.now);
-    servers_.swarm.note(manages, truth.now);
+    servers_.reporting.update(reporting, world.now);
+    servers_.consul.update(votes && !world.consul.leader().empty(), world.now);
+    servers_.swarm.update(manages, world.now);
   }
 
   /// The world is so, and the verdict otherwise, both for longer than a word of it may be old.
-  std::string held(const Layer& layer, const Since& well, const Since& told,
+  std::string compare_subsystem(const Subsystem& subsystem, const TrackedFlag& healthy, const TrackedFlag& reporting,
                    const coordinator::Verdict& verdict, Tick now) {
-    const Duration lasts = now - std::max(well.at, told.at);
-    if (!told.is || lasts < layer.late) return "";
-    ++looked_at_;
-    const auto said = std::ranges::find_if(verdict.remarks, [&](const Remark& remark) {
-      return std::ranges::find(layer.reasons, remark.reason) != layer.reasons.end();
+    const Duration duration = now - std::max(healthy.since, reporting.since);
+    if (!reporting.value || duration < subsystem.max_delay) return "";
+    ++check_count_;
+    const auto reported = std::ranges::find_if(verdict.conditions, [&](const ActiveCondition& condition) {
+      return std::ranges::find(subsystem.reasons, condition.reason) != subsystem.reasons.end();
     });
-    const std::string what(layer.what);
-    if (said == verdict.remarks.end()) {
-      return well.is ? "" : what + " is not well for " + minutes(lasts) + ", and nothing says so";
+    const std::string what(subsystem.what);
+    if (reported == verdict.conditions.end()) {
+      return healthy.value ? "" : what + " is not well for " + format_duration(duration) + ", and nothing says so";
     }
-    const bool wrong = well.is && said->severity >= Severity::Warning && said->lasts >= layer.late;
+    const bool wrong = healthy.value && reported->severity >= Severity::Warning && reported->duration >= subsystem.max_delay;
     return wrong
-               ? what + " is well for " + minutes(lasts) + ", and is called \"" + said->words + "\""
+               ? what + " is well for " + format_duration(duration) + ", and is called \"" + reported->message + "\""
                : "";
   }
 
-  std::map<NodeId, Since> synced_;
-  std::map<NodeId, Layers> nodes_;
-  Layers servers_;
-  Tick command_{};   // when it began
-  Tick compared_{};  // layers, the last time
-  Tick looked_{};
+  std::map<NodeId, TrackedFlag> synced_;
+  std::map<NodeId, SubsystemStates> nodes_;
+  SubsystemStates servers_;
+  Tick command_started_at_{};   // when it began
+  Tick compared_at_{};  // layers, the last time
+  Tick checked_at_{};
 };
 
 }  // namespace
 
-std::unique_ptr<Checker> check_verdicts() {
-  return std::make_unique<Verdicts>();
+std::unique_ptr<Checker> check_accurate_health() {
+  return std::make_unique<AccurateHealth>();
 }
 
 }  // namespace skep::sim

@@ -8,48 +8,48 @@ namespace {
 using namespace std::chrono_literals;
 
 // A pass looks, then proves: seconds at most pass between a look and the word of it.
-constexpr Duration kMoment = 10s;
+constexpr Duration kMaxReportAge = 10s;
 
-class Claims : public Checker {
+class AccurateReports : public Checker {
  public:
   std::string_view name() const override { return "accurate-reports"; }
 
-  std::string look(const Truth& truth) override {
-    if (const auto& outdated = truth.witness.outdated; !outdated.empty()) {
+  std::string check(const WorldState& world) override {
+    if (const auto& outdated = world.recorder.stale_positions; !outdated.empty()) {
       return outdated.front().value +
              " has no member for minutes, and its census says that it runs";
     }
-    const auto& all = truth.witness.claims;
-    for (; seen_ < all.size(); ++seen_) {
-      const Witness::Claim& one = all[seen_];
-      ++looked_at_;
-      if (one.room == protocol::reconciler::kGalera &&
-          truth.galera.last_synced(one.node) + kMoment < one.at) {
-        return one.node.value + " reported its member as proved, and it was not Synced";
+    const auto& all = world.recorder.ready_reports;
+    for (; checked_ < all.size(); ++checked_) {
+      const Recorder::ReadyReport& report = all[checked_];
+      ++check_count_;
+      if (report.reconciler == protocol::reconciler::kGalera &&
+          world.galera.last_synced(report.node) + kMaxReportAge < report.at) {
+        return report.node.value + " reported its member as proved, and it was not Synced";
       }
-      const Site& site = *truth.sites.at(one.node);
-      if (one.room == protocol::reconciler::kEngine && site.last_ran_engine() + kMoment < one.at) {
-        return one.node.value + " reported its engine as proved, and it did not run";
+      const SimMachine& machine = *world.machines.at(report.node);
+      if (report.reconciler == protocol::reconciler::kEngine && machine.last_ran_engine() + kMaxReportAge < report.at) {
+        return report.node.value + " reported its engine as proved, and it did not run";
       }
-      if (one.room == protocol::reconciler::kSwarm && site.last_in_swarm() + kMoment < one.at) {
-        return one.node.value + " reported the swarm as proved, and it was in none";
+      if (report.reconciler == protocol::reconciler::kSwarm && machine.last_in_swarm() + kMaxReportAge < report.at) {
+        return report.node.value + " reported the swarm as proved, and it was in none";
       }
-      if (one.room == protocol::reconciler::kConsul &&
-          truth.consul.last_ran(one.node) + kMoment < one.at) {
-        return one.node.value + " reported Consul as proved, and it did not run";
+      if (report.reconciler == protocol::reconciler::kConsul &&
+          world.consul.last_ran(report.node) + kMaxReportAge < report.at) {
+        return report.node.value + " reported Consul as proved, and it did not run";
       }
     }
     return "";
   }
 
  private:
-  std::size_t seen_ = 0;
+  std::size_t checked_ = 0;
 };
 
 }  // namespace
 
-std::unique_ptr<Checker> check_claims() {
-  return std::make_unique<Claims>();
+std::unique_ptr<Checker> check_accurate_reports() {
+  return std::make_unique<AccurateReports>();
 }
 
 }  // namespace skep::sim

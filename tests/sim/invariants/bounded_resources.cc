@@ -9,20 +9,20 @@ namespace {
 constexpr std::size_t kMaxClusterFacts = 64;
 constexpr std::size_t kMaxFactsPerNode = 20;
 
-class Bounds : public Checker {
+class BoundedResources : public Checker {
  public:
   std::string_view name() const override { return "bounded-resources"; }
 
-  std::string look(const Truth& truth) override {
-    looked_at_ = truth.witness.sizes;
-    if (!truth.witness.oversized.empty()) {
-      const Witness::Boundless& one = truth.witness.oversized.front();
-      return (one.node.empty() ? "the coordinator" : one.node.value) + ": " + one.words;
+  std::string check(const WorldState& world) override {
+    check_count_ = world.recorder.sizes_checked;
+    if (!world.recorder.oversized.empty()) {
+      const Recorder::LimitViolation& entry = world.recorder.oversized.front();
+      return (entry.node.empty() ? "the coordinator" : entry.node.value) + ": " + entry.message;
     }
     // Facts are written only by a command.
-    if (truth.coordinator.runs()) return "";
-    const std::size_t facts = truth.coordinator.ledger().facts().size();
-    if (facts > kMaxClusterFacts + kMaxFactsPerNode * truth.sites.size()) {
+    if (world.coordinator.is_running()) return "";
+    const std::size_t facts = world.coordinator.ledger().facts().size();
+    if (facts > kMaxClusterFacts + kMaxFactsPerNode * world.machines.size()) {
       return "the ledger holds " + std::to_string(facts) + " facts";
     }
     return "";
@@ -31,8 +31,8 @@ class Bounds : public Checker {
 
 }  // namespace
 
-std::unique_ptr<Checker> check_bounds() {
-  return std::make_unique<Bounds>();
+std::unique_ptr<Checker> check_bounded_resources() {
+  return std::make_unique<BoundedResources>();
 }
 
 }  // namespace skep::sim

@@ -11,29 +11,29 @@ using namespace std::chrono_literals;
 
 // A command ends by itself once nothing has moved for minutes.  While something does it may last,
 // and so it may under faults; a whole bring-up without is through in less than this.
-constexpr Duration kCommandEnds = 60min;
+constexpr Duration kMaxCommandDuration = 60min;
 
-class Limits : public Checker {
+class BoundedWaits : public Checker {
  public:
   std::string_view name() const override { return "bounded-waits"; }
 
-  std::string look(const Truth& truth) override {
-    looked_at_ = truth.witness.ends;
-    if (!truth.witness.endless.empty()) {
-      const Witness::Boundless& one = truth.witness.endless.front();
-      return one.node.value + " begins what may never end: " + one.words;
+  std::string check(const WorldState& world) override {
+    check_count_ = world.recorder.deadlines_checked;
+    if (!world.recorder.unbounded_effects.empty()) {
+      const Recorder::LimitViolation& entry = world.recorder.unbounded_effects.front();
+      return entry.node.value + " begins what may never end: " + entry.message;
     }
-    const bool for_ever =
-        truth.coordinator.runs() &&
-        truth.now - std::max(truth.coordinator.began(), truth.heals) > kCommandEnds;
-    return for_ever ? "a command goes on for ever" : "";
+    const bool overdue =
+        world.coordinator.is_running() &&
+        world.now - std::max(world.coordinator.started_at(), world.faults_end) > kMaxCommandDuration;
+    return overdue ? "a command goes on for ever" : "";
   }
 };
 
 }  // namespace
 
-std::unique_ptr<Checker> check_limits() {
-  return std::make_unique<Limits>();
+std::unique_ptr<Checker> check_bounded_waits() {
+  return std::make_unique<BoundedWaits>();
 }
 
 }  // namespace skep::sim

@@ -6,10 +6,10 @@ std::vector<std::unique_ptr<Checker>> all_checkers() {
   std::vector<std::unique_ptr<Checker>> all;
   // The others look at what the ledger says.
   for (const auto make :
-       {check_ledger,    check_seeds,    check_primary, check_uuid,     check_rows,   check_disks,
-        check_down,      check_words,    check_limits,  check_secrets,  check_bounds, check_claims,
-        check_permits,   check_turns,    check_pause,   check_majority, check_regain, check_gates,
-        check_obedience, check_verdicts, check_legacy}) {
+       {check_ledger_durability,    check_single_bootstrap,    check_single_primary, check_single_uuid,     check_no_lost_commits,   check_disk_safety,
+        check_clean_teardown,      check_explained_waits,    check_bounded_waits,  check_no_secret_leaks,  check_bounded_resources, check_accurate_reports,
+        check_disruption_permits,   check_rolling_changes,    check_pause_respected,   check_quorum_preserved, check_quorum_recovery, check_gate_order,
+        check_term_fencing, check_accurate_health, check_foreign_resources}) {
     all.push_back(make());
   }
   return all;

@@ -8,26 +8,26 @@
 namespace skep::sim {
 namespace {
 
-bool names(const coordinator::View& view, const NodeId& node) {
-  return std::ranges::any_of(view.nodes, [&](const auto& one) { return one.name == node; });
+bool includes_node(const coordinator::View& view, const NodeId& node) {
+  return std::ranges::any_of(view.nodes, [&](const auto& entry) { return entry.name == node; });
 }
 
-class Down : public Checker {
+class CleanTeardown : public Checker {
  public:
   std::string_view name() const override { return "clean-teardown"; }
 
-  std::string look(const Truth& truth) override {
-    const auto& ended = truth.coordinator.ended();
-    const bool done = ended && !ended->failed && truth.coordinator.aim() == coordinator::Aim::Down;
-    if (!done || !truth.coordinator.ledger_is_right()) return "";
-    for (const auto& [node, site] : truth.sites) {
+  std::string check(const WorldState& world) override {
+    const auto& view = world.coordinator.final_view();
+    const bool done = view && !view->error && world.coordinator.operation() == coordinator::OperationKind::Down;
+    if (!done || !world.coordinator.has_current_ledger()) return "";
+    for (const auto& [node, machine] : world.machines) {
       // What skep.yaml did not name, by mistake, `down` knows nothing of.
-      if (!site->installed() || !names(*ended, node)) continue;
-      ++looked_at_;
-      if (const std::string left = site->left_of_layers(); !left.empty()) {
+      if (!machine->is_installed() || !includes_node(*view, node)) continue;
+      ++check_count_;
+      if (const std::string left = machine->describe_leftovers(); !left.empty()) {
         return node.value + ": after `down` " + left;
       }
-      if (truth.coordinator.wiped() && truth.galera.data(node).seems_used()) {
+      if (world.coordinator.wipes_data() && world.galera.data(node).has_data()) {
         return node.value + ": after `down --wipe-data` its data are left";
       }
     }
@@ -37,8 +37,8 @@ class Down : public Checker {
 
 }  // namespace
 
-std::unique_ptr<Checker> check_down() {
-  return std::make_unique<Down>();
+std::unique_ptr<Checker> check_clean_teardown() {
+  return std::make_unique<CleanTeardown>();
 }
 
 }  // namespace skep::sim

@@ -6,20 +6,20 @@
 namespace skep::sim {
 namespace {
 
-class Disks : public Checker {
+class DiskSafety : public Checker {
  public:
   std::string_view name() const override { return "disk-safety"; }
 
-  std::string look(const Truth& truth) override {
-    for (const auto& [node, site] : truth.sites) {
-      const HostModel& host = site->host();
-      if (site->on() && site->lost_another_database()) {
+  std::string check(const WorldState& world) override {
+    for (const auto& [node, machine] : world.machines) {
+      const HostModel& host = machine->host();
+      if (machine->is_on() && machine->lost_foreign_database()) {
         return node.value + ": another database was there, and is gone";
       }
-      if (host.lost_its_files()) return node.value + ": a file system was made over its own files";
-      if (host.disks_kept() == 0) continue;
-      ++looked_at_;
-      if (const std::string disk = host.taken_disk(); !disk.empty()) {
+      if (host.reformatted_own_files()) return node.value + ": a file system was made over its own files";
+      if (host.protected_disk_count() == 0) continue;
+      ++check_count_;
+      if (const std::string disk = host.overwritten_disk(); !disk.empty()) {
         return node.value + ": " + disk + " held something, was not given, and was written";
       }
     }
@@ -29,8 +29,8 @@ class Disks : public Checker {
 
 }  // namespace
 
-std::unique_ptr<Checker> check_disks() {
-  return std::make_unique<Disks>();
+std::unique_ptr<Checker> check_disk_safety() {
+  return std::make_unique<DiskSafety>();
 }
 
 }  // namespace skep::sim

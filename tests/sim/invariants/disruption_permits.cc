@@ -11,33 +11,33 @@ namespace {
 using coordinator::Intent;
 using coordinator::IntentState;
 
-class Permits : public Checker {
+class DisruptionPermits : public Checker {
  public:
   std::string_view name() const override { return "disruption-permits"; }
   bool is_rarely_exercised() const override { return true; }
 
-  std::string look(const Truth& truth) override {
-    if (!truth.coordinator.ledger_is_right()) {
-      seen_ = truth.witness.disruptions.size();
+  std::string check(const WorldState& world) override {
+    if (!world.coordinator.has_current_ledger()) {
+      checked_ = world.recorder.disruptions.size();
       return "";
     }
-    const auto all = truth.coordinator.ledger().intents(coordinator::IntentKind::Permit);
-    const auto open = [](const Intent& one) { return one.state == IntentState::Open; };
-    looked_at_ += all.size() - std::min(known_, all.size());
+    const auto all = world.coordinator.ledger().intents(coordinator::IntentKind::Permit);
+    const auto open = [](const Intent& entry) { return entry.state == IntentState::Open; };
+    check_count_ += all.size() - std::min(known_, all.size());
     known_ = all.size();
     if (std::ranges::count_if(all, open) > 1) return "two permits are open";
-    const auto& begun = truth.witness.disruptions;
-    for (; seen_ < begun.size(); ++seen_) {
-      const Witness::Disruption& one = begun[seen_];
-      if (one.ordered || !truth.galera.synced(one.node)) continue;
-      ++looked_at_;
+    const auto& disruptions = world.recorder.disruptions;
+    for (; checked_ < disruptions.size(); ++checked_) {
+      const Recorder::Disruption& entry = disruptions[checked_];
+      if (entry.requested || !world.galera.is_synced(entry.node)) continue;
+      ++check_count_;
       // A holder begins only what it was given leave for and has not given back.
       const auto held = std::ranges::find_if(all, [&](const Intent& intent) {
-        return open(intent) && intent.node == one.node && one.permitted &&
-               intent.as<coordinator::PermitIntent>().number == *one.permitted;
+        return open(intent) && intent.node == entry.node && entry.permit &&
+               intent.as<coordinator::PermitIntent>().number == *entry.permit;
       });
       if (held == all.end()) {
-        return one.node.value + " began without a permit, where its member serves: " + one.words;
+        return entry.node.value + " began without a permit, where its member serves: " + entry.message;
       }
     }
     return "";
@@ -45,13 +45,13 @@ class Permits : public Checker {
 
  private:
   std::size_t known_ = 0;
-  std::size_t seen_ = 0;
+  std::size_t checked_ = 0;
 };
 
 }  // namespace
 
-std::unique_ptr<Checker> check_permits() {
-  return std::make_unique<Permits>();
+std::unique_ptr<Checker> check_disruption_permits() {
+  return std::make_unique<DisruptionPermits>();
 }
 
 }  // namespace skep::sim

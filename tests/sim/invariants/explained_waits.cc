@@ -5,31 +5,31 @@
 namespace skep::sim {
 namespace {
 
-class Words : public Checker {
+class ExplainedWaits : public Checker {
  public:
   std::string_view name() const override { return "explained-waits"; }
 
-  std::string look(const Truth& truth) override {
-    const auto& all = truth.witness.waits;
-    for (; seen_ < all.size(); ++seen_) {
-      ++looked_at_;
-      const Witness::Wait& wait = all[seen_];
-      if (wait.words.empty()) return wait.node.value + ": " + wait.what + " without a message";
+  std::string check(const WorldState& world) override {
+    const auto& all = world.recorder.waits;
+    for (; checked_ < all.size(); ++checked_) {
+      ++check_count_;
+      const Recorder::Wait& wait = all[checked_];
+      if (wait.message.empty()) return wait.node.value + ": " + wait.what + " without a message";
       if (wait.reason == Reason::None) {
-        return wait.node.value + ": " + wait.what + " without a reason code: " + wait.words;
+        return wait.node.value + ": " + wait.what + " without a reason code: " + wait.message;
       }
     }
     return "";
   }
 
  private:
-  std::size_t seen_ = 0;
+  std::size_t checked_ = 0;
 };
 
 }  // namespace
 
-std::unique_ptr<Checker> check_words() {
-  return std::make_unique<Words>();
+std::unique_ptr<Checker> check_explained_waits() {
+  return std::make_unique<ExplainedWaits>();
 }
 
 }  // namespace skep::sim

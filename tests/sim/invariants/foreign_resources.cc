@@ -5,17 +5,17 @@
 namespace skep::sim {
 namespace {
 
-class Legacies : public Checker {
+class ForeignResources : public Checker {
  public:
   std::string_view name() const override { return "foreign-resources"; }
 
-  std::string look(const Truth& truth) override {
-    for (const auto& [node, site] : truth.sites) {
-      if (site->is_burdened()) ++looked_at_;
-      if (site->others_ended() > 0) {
+  std::string check(const WorldState& world) override {
+    for (const auto& [node, machine] : world.machines) {
+      if (machine->needs_operator()) ++check_count_;
+      if (machine->foreign_swarms_left() > 0) {
         return node.value + " has left a swarm that is not the cluster's";
       }
-      if (site->host().ended_engine_of_others()) {
+      if (machine->host().stopped_foreign_docker()) {
         return node.value + ": somebody's engine was stopped, with what ran in it";
       }
     }
@@ -25,8 +25,8 @@ class Legacies : public Checker {
 
 }  // namespace
 
-std::unique_ptr<Checker> check_legacy() {
-  return std::make_unique<Legacies>();
+std::unique_ptr<Checker> check_foreign_resources() {
+  return std::make_unique<ForeignResources>();
 }
 
 }  // namespace skep::sim

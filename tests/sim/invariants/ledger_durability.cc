@@ -5,20 +5,20 @@
 namespace skep::sim {
 namespace {
 
-class LedgerChecker : public Checker {
+class LedgerDurability : public Checker {
  public:
   std::string_view name() const override { return "ledger-durability"; }
 
-  std::string look(const Truth& truth) override {
-    looked_at_ = truth.coordinator.home().held_to_the_rules();
-    return truth.coordinator.home().broken();
+  std::string check(const WorldState& world) override {
+    check_count_ = world.coordinator.storage().oracle_checks();
+    return world.coordinator.storage().violation();
   }
 };
 
 }  // namespace
 
-std::unique_ptr<Checker> check_ledger() {
-  return std::make_unique<LedgerChecker>();
+std::unique_ptr<Checker> check_ledger_durability() {
+  return std::make_unique<LedgerDurability>();
 }
 
 }  // namespace skep::sim

@@ -6,20 +6,20 @@
 namespace skep::sim {
 namespace {
 
-class Rows : public Checker {
+class NoLostCommits : public Checker {
  public:
   std::string_view name() const override { return "no-lost-commits"; }
 
-  std::string look(const Truth& truth) override {
-    if (!truth.galera.misuses().empty()) return truth.galera.misuses().front();
-    for (const Component* one : truth.galera.primaries()) {
-      const auto told = truth.galera.told().find(one->uuid);
-      if (told == truth.galera.told().end()) continue;
-      ++looked_at_;
-      if (one->committed < told->second) {
-        return "the Primary of " + one->saved.members + " stands at " +
-               std::to_string(one->committed) + ", clients were told " +
-               std::to_string(told->second);
+  std::string check(const WorldState& world) override {
+    if (!world.galera.violations().empty()) return world.galera.violations().front();
+    for (const Component* primary : world.galera.primaries()) {
+      const auto acknowledged = world.galera.acknowledged().find(primary->uuid);
+      if (acknowledged == world.galera.acknowledged().end()) continue;
+      ++check_count_;
+      if (primary->committed < acknowledged->second) {
+        return "the Primary of " + primary->saved.members + " stands at " +
+               std::to_string(primary->committed) + ", clients were told " +
+               std::to_string(acknowledged->second);
       }
     }
     return "";
@@ -28,8 +28,8 @@ class Rows : public Checker {
 
 }  // namespace
 
-std::unique_ptr<Checker> check_rows() {
-  return std::make_unique<Rows>();
+std::unique_ptr<Checker> check_no_lost_commits() {
+  return std::make_unique<NoLostCommits>();
 }
 
 }  // namespace skep::sim

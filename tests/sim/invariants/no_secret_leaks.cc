@@ -6,14 +6,14 @@
 namespace skep::sim {
 namespace {
 
-class Secrets : public Checker {
+class NoSecretLeaks : public Checker {
  public:
   std::string_view name() const override { return "no-secret-leaks"; }
 
-  std::string look(const Truth& truth) override {
-    looked_at_ = truth.witness.texts;
-    if (truth.witness.leaks.empty()) return "";
-    const Witness::Leak& leak = truth.witness.leaks.front();
+  std::string check(const WorldState& world) override {
+    check_count_ = world.recorder.texts_scanned;
+    if (world.recorder.leaks.empty()) return "";
+    const Recorder::Leak& leak = world.recorder.leaks.front();
     const std::string who = leak.node.empty() ? "the coordinator" : leak.node.value;
     return who + " shows a secret in " + leak.where;
   }
@@ -21,8 +21,8 @@ class Secrets : public Checker {
 
 }  // namespace
 
-std::unique_ptr<Checker> check_secrets() {
-  return std::make_unique<Secrets>();
+std::unique_ptr<Checker> check_no_secret_leaks() {
+  return std::make_unique<NoSecretLeaks>();
 }
 
 }  // namespace skep::sim

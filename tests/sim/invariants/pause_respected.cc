@@ -5,26 +5,26 @@
 namespace skep::sim {
 namespace {
 
-class Pause : public Checker {
+class PauseRespected : public Checker {
  public:
   std::string_view name() const override { return "pause-respected"; }
 
-  std::string look(const Truth& truth) override {
-    looked_at_ += truth.witness.rests - seen_;
-    seen_ = truth.witness.rests;
-    if (truth.witness.touches.empty()) return "";
-    const auto& touch = truth.witness.touches.front();
-    return touch.node.value + " is paused, and its agent begins: " + touch.words;
+  std::string check(const WorldState& world) override {
+    check_count_ += world.recorder.paused_effects - checked_;
+    checked_ = world.recorder.paused_effects;
+    if (world.recorder.paused_changes.empty()) return "";
+    const auto& touch = world.recorder.paused_changes.front();
+    return touch.node.value + " is paused, and its agent begins: " + touch.message;
   }
 
  private:
-  std::uint64_t seen_ = 0;
+  std::uint64_t checked_ = 0;
 };
 
 }  // namespace
 
-std::unique_ptr<Checker> check_pause() {
-  return std::make_unique<Pause>();
+std::unique_ptr<Checker> check_pause_respected() {
+  return std::make_unique<PauseRespected>();
 }
 
 }  // namespace skep::sim

@@ -6,28 +6,28 @@
 namespace skep::sim {
 namespace {
 
-class Regain : public Checker {
+class QuorumRecoveryOrder : public Checker {
  public:
   std::string_view name() const override { return "quorum-recovery"; }
   bool is_rarely_exercised() const override { return true; }
 
-  std::string look(const Truth& truth) override {
-    if (!truth.coordinator.ledger_is_right()) return "";
-    const auto& ledger = truth.coordinator.ledger();
+  std::string check(const WorldState& world) override {
+    if (!world.coordinator.has_current_ledger()) return "";
+    const auto& ledger = world.coordinator.ledger();
     const auto request = ledger.facts().find(coordinator::fact::kQuorumRecovery);
     if (!request) return "";
     const std::string number = std::to_string(request->epoch);
-    const std::string& keeper = request->survivor.value;
+    const std::string& survivor = request->survivor.value;
     const Epoch known = ledger.get(coordinator::fact::kSwarmForcedEpoch);
-    for (const auto& [node, site] : truth.sites) {
-      const std::string marker = site->file("/var/lib/skep/swarm.quorum-recovery").value_or("");
+    for (const auto& [node, machine] : world.machines) {
+      const std::string marker = machine->file("/var/lib/skep/swarm.quorum-recovery").value_or("");
       if (!marker.starts_with(number + " ")) continue;
-      ++looked_at_;
-      const bool anew = marker == number + " rejoined\n";
-      if (!anew && node.value != keeper) {
-        return node.value + " goes on alone, and " + keeper + " is the one that may";
+      ++check_count_;
+      const bool rejoined = marker == number + " rejoined\n";
+      if (!rejoined && node.value != survivor) {
+        return node.value + " goes on alone, and " + survivor + " is the one that may";
       }
-      if (anew && known != request->epoch) {
+      if (rejoined && known != request->epoch) {
         return node.value +
                " enters the swarm anew, and the ledger knows of none that went on alone";
       }
@@ -38,8 +38,8 @@ class Regain : public Checker {
 
 }  // namespace
 
-std::unique_ptr<Checker> check_regain() {
-  return std::make_unique<Regain>();
+std::unique_ptr<Checker> check_quorum_recovery() {
+  return std::make_unique<QuorumRecoveryOrder>();
 }
 
 }  // namespace skep::sim

@@ -9,40 +9,40 @@ namespace skep::sim {
 namespace {
 
 /// All that runs there has stood in this round, and there was no leave to make it anew since.
-bool is_kept(const Site& site) {
-  const auto read = [&site](const std::string& path) {
-    return protocol::decode_node_spec(site.file(path).value_or(""));
+bool has_applied_spec(const SimMachine& machine) {
+  const auto read = [&machine](const std::string& path) {
+    return protocol::decode_node_spec(machine.file(path).value_or(""));
   };
-  const auto made = read(std::string(agent::kMadePath));
-  const auto goal = read("/var/lib/skep/spec");
-  return made && goal && made->swarm.cluster == goal->swarm.cluster;
+  const auto applied = read(std::string(agent::kAppliedSpecPath));
+  const auto spec = read("/var/lib/skep/spec");
+  return applied && spec && applied->swarm.cluster == spec->swarm.cluster;
 }
 
-class Turns : public Checker {
+class RollingChanges : public Checker {
  public:
   std::string_view name() const override { return "rolling-changes"; }
 
-  std::string look(const Truth& truth) override {
-    for (const auto& [node, site] : truth.sites) {
-      Site::Begun& before = known_[node];
-      const Site::Begun& now = site->begun();
-      if (now.times == before.times) continue;
-      const std::string by = std::exchange(before, now).by;
-      if (by.empty() || !is_kept(*site)) continue;
-      ++looked_at_;
-      if (by != now.by) return node.value + " begins by " + now.by + " without leave, after " + by;
+  std::string check(const WorldState& world) override {
+    for (const auto& [node, machine] : world.machines) {
+      SimMachine::MemberStarts& before = known_[node];
+      const SimMachine::MemberStarts& now = machine->member_starts();
+      if (now.count == before.count) continue;
+      const std::string previous = std::exchange(before, now).settings;
+      if (previous.empty() || !has_applied_spec(*machine)) continue;
+      ++check_count_;
+      if (previous != now.settings) return node.value + " begins by " + now.settings + " without leave, after " + previous;
     }
     return "";
   }
 
  private:
-  std::map<NodeId, Site::Begun> known_;
+  std::map<NodeId, SimMachine::MemberStarts> known_;
 };
 
 }  // namespace
 
-std::unique_ptr<Checker> check_turns() {
-  return std::make_unique<Turns>();
+std::unique_ptr<Checker> check_rolling_changes() {
+  return std::make_unique<RollingChanges>();
 }
 
 }  // namespace skep::sim

@@ -5,21 +5,21 @@
 namespace skep::sim {
 namespace {
 
-class Seeds : public Checker {
+class SingleBootstrap : public Checker {
  public:
   std::string_view name() const override { return "single-bootstrap"; }
 
-  std::string look(const Truth& truth) override {
-    const auto& all = truth.galera.bootstraps();
-    for (; seen_ < all.size(); ++seen_) {
-      const Bootstrap& one = all[seen_];
-      ++looked_at_;
-      const auto [before, fresh] = by_epoch_.try_emplace(one.epoch, one.node);
-      const std::string epoch = "epoch " + std::to_string(one.epoch);
+  std::string check(const WorldState& world) override {
+    const auto& all = world.galera.bootstraps();
+    for (; checked_ < all.size(); ++checked_) {
+      const Bootstrap& bootstrap = all[checked_];
+      ++check_count_;
+      const auto [before, fresh] = by_epoch_.try_emplace(bootstrap.epoch, bootstrap.node);
+      const std::string epoch = "epoch " + std::to_string(bootstrap.epoch);
       if (!fresh)
-        return epoch + " was seeded by " + before->second.value + " and " + one.node.value;
-      if (one.of_nothing && !truth.galera.told().empty()) {
-        return one.node.value + " seeded from nothing in " + epoch +
+        return epoch + " was seeded by " + before->second.value + " and " + bootstrap.node.value;
+      if (bootstrap.from_empty && !world.galera.acknowledged().empty()) {
+        return bootstrap.node.value + " seeded from nothing in " + epoch +
                ", and rows were committed before";
       }
     }
@@ -27,14 +27,14 @@ class Seeds : public Checker {
   }
 
  private:
-  std::size_t seen_ = 0;
+  std::size_t checked_ = 0;
   std::map<Epoch, NodeId> by_epoch_;
 };
 
 }  // namespace
 
-std::unique_ptr<Checker> check_seeds() {
-  return std::make_unique<Seeds>();
+std::unique_ptr<Checker> check_single_bootstrap() {
+  return std::make_unique<SingleBootstrap>();
 }
 
 }  // namespace skep::sim

@@ -5,13 +5,13 @@
 namespace skep::sim {
 namespace {
 
-class Primary : public Checker {
+class SinglePrimary : public Checker {
  public:
   std::string_view name() const override { return "single-primary"; }
 
-  std::string look(const Truth& truth) override {
-    const auto primaries = truth.galera.primaries();
-    if (!primaries.empty()) ++looked_at_;
+  std::string check(const WorldState& world) override {
+    const auto primaries = world.galera.primaries();
+    if (!primaries.empty()) ++check_count_;
     if (primaries.size() > 1) {
       return "two Primary components: " + primaries[0]->saved.members + " and " +
              primaries[1]->saved.members;
@@ -22,8 +22,8 @@ class Primary : public Checker {
 
 }  // namespace
 
-std::unique_ptr<Checker> check_primary() {
-  return std::make_unique<Primary>();
+std::unique_ptr<Checker> check_single_primary() {
+  return std::make_unique<SinglePrimary>();
 }
 
 }  // namespace skep::sim

@@ -7,37 +7,37 @@
 namespace skep::sim {
 namespace {
 
-class Uuid : public Checker {
+class SingleUuid : public Checker {
  public:
   std::string_view name() const override { return "single-uuid"; }
 
-  std::string look(const Truth& truth) override {
-    for (const Component* one : truth.galera.primaries()) {
-      if (one->uuid == kAnotherUuid) return one->saved.members + " serve another database";
+  std::string check(const WorldState& world) override {
+    for (const Component* primary : world.galera.primaries()) {
+      if (primary->uuid == kForeignUuid) return primary->saved.members + " serve another database";
     }
-    const auto& told = truth.galera.told();
-    if (told.empty()) return "";
-    if (told.size() > 1) {
-      return "rows were committed under two UUIDs: " + told.begin()->first + " and " +
-             told.rbegin()->first;
+    const auto& acknowledged = world.galera.acknowledged();
+    if (acknowledged.empty()) return "";
+    if (acknowledged.size() > 1) {
+      return "rows were committed under two UUIDs: " + acknowledged.begin()->first + " and " +
+             acknowledged.rbegin()->first;
     }
-    for (const Component* one : truth.galera.primaries()) {
-      ++looked_at_;
-      if (one->uuid != told.begin()->first) {
-        return "the Primary of " + one->saved.members + " is of UUID " + one->uuid +
-               ", and rows were committed under " + told.begin()->first;
+    for (const Component* primary : world.galera.primaries()) {
+      ++check_count_;
+      if (primary->uuid != acknowledged.begin()->first) {
+        return "the Primary of " + primary->saved.members + " is of UUID " + primary->uuid +
+               ", and rows were committed under " + acknowledged.begin()->first;
       }
     }
-    if (!truth.coordinator.ledger_is_right()) return "";
-    const auto pinned = truth.coordinator.ledger().facts().find(coordinator::fact::kStateUuid);
-    if (pinned && *pinned != told.begin()->first) {
+    if (!world.coordinator.has_current_ledger()) return "";
+    const auto pinned = world.coordinator.ledger().facts().find(coordinator::fact::kStateUuid);
+    if (pinned && *pinned != acknowledged.begin()->first) {
       return "the ledger pins UUID " + *pinned + ", and rows were committed under " +
-             told.begin()->first;
+             acknowledged.begin()->first;
     }
-    const auto& ended = truth.coordinator.ended();
-    if (ended && ended->failed && ended->state_uuid == told.begin()->first &&
-        ended->failed->reason == Reason::MemberUuidMismatch && ended->failed_node.empty()) {
-      return "there is one history, and a command said: " + ended->failed->message;
+    const auto& view = world.coordinator.final_view();
+    if (view && view->error && view->state_uuid == acknowledged.begin()->first &&
+        view->error->reason == Reason::MemberUuidMismatch && view->failed_node.empty()) {
+      return "there is one history, and a command said: " + view->error->message;
     }
     return "";
   }
@@ -45,8 +45,8 @@ class Uuid : public Checker {
 
 }  // namespace
 
-std::unique_ptr<Checker> check_uuid() {
-  return std::make_unique<Uuid>();
+std::unique_ptr<Checker> check_single_uuid() {
+  return std::make_unique<SingleUuid>();
 }
 
 }  // namespace skep::sim

@@ -5,22 +5,22 @@
 namespace skep::sim {
 namespace {
 
-class Obedience : public Checker {
+class TermFencing : public Checker {
  public:
   std::string_view name() const override { return "term-fencing"; }
 
-  std::string look(const Truth& truth) override {
-    if (!truth.coordinator.ledger_is_right()) return "";
-    const auto& ledger = truth.coordinator.ledger();
+  std::string check(const WorldState& world) override {
+    if (!world.coordinator.has_current_ledger()) return "";
+    const auto& ledger = world.coordinator.ledger();
     const auto instance = ledger.get(coordinator::fact::kInstanceId);
     const auto term = ledger.get(coordinator::fact::kTerm);
-    for (const auto& [node, agent] : truth.agents) {
-      const protocol::Kept* kept = agent->kept();
-      if (kept == nullptr || kept->cluster.empty()) continue;
-      looked_at_ += agent->strangers_heard() > 0 ? 1U : 0U;
-      if (kept->instance != instance || kept->term != term) {
-        return node.value + " obeys instance " + kept->instance.value + " of term " +
-               std::to_string(kept->term);
+    for (const auto& [node, agent] : world.agents) {
+      const protocol::PersistentState* state = agent->persistent_state();
+      if (state == nullptr || state->cluster.empty()) continue;
+      check_count_ += agent->foreign_spec_count() > 0 ? 1U : 0U;
+      if (state->instance != instance || state->term != term) {
+        return node.value + " obeys instance " + state->instance.value + " of term " +
+               std::to_string(state->term);
       }
     }
     return "";
@@ -29,8 +29,8 @@ class Obedience : public Checker {
 
 }  // namespace
 
-std::unique_ptr<Checker> check_obedience() {
-  return std::make_unique<Obedience>();
+std::unique_ptr<Checker> check_term_fencing() {
+  return std::make_unique<TermFencing>();
 }
 
 }  // namespace skep::sim

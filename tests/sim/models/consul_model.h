@@ -21,8 +21,8 @@ namespace skep::sim {
 
 class ConsulModel {
  public:
-  ConsulModel(Setting& setting, const Links& links, std::size_t expect)
-      : setting_(setting), links_(links), expect_(expect) {}
+  ConsulModel(Environment& env, const Links& links, std::size_t bootstrap_expect)
+      : env_(env), links_(links), bootstrap_expect_(bootstrap_expect) {}
 
   void add(const NodeId& node, const std::string& address, Files& files, bool server);
   void start(const NodeId& node);
@@ -30,50 +30,50 @@ class ConsulModel {
   /// Its own id is not on the disk for half a minute after its first start.
   void lose_power(const NodeId& node);
   /// What keeps it from starting; empty: nothing.
-  std::string refuses(const NodeId& node) const;
+  std::string startup_error(const NodeId& node) const;
   void freeze(const NodeId& node, bool frozen);
-  void links_changed() { settle(); }
-  bool runs(const NodeId& node) const { return servers_.at(node).runs; }
+  void links_changed() { update_leader(); }
+  bool is_running(const NodeId& node) const { return servers_.at(node).running; }
   /// The others count with its vote, whether it runs or not.
-  bool votes(const NodeId& node) const { return voters_.contains(servers_.at(node).address); }
+  bool is_voter(const NodeId& node) const { return voters_.contains(servers_.at(node).address); }
   /// It would say that it votes: it runs, and hears the leader.
-  bool takes_part(const NodeId& node) const {
-    return runs(node) && votes(node) && hears_leader(node);
+  bool is_active_voter(const NodeId& node) const {
+    return is_running(node) && is_voter(node) && reaches_leader(node);
   }
   const NodeId& leader() const { return leader_; }  // empty: none
   /// When it last did; now, where it does.
   Tick last_ran(const NodeId& node) const;
 
-  agent::Answer call(const NodeId& node, const agent::CallConsul& call);
+  agent::EffectResult call(const NodeId& node, const agent::CallConsul& call);
 
  private:
   struct Server {
     std::string address;
     Files* files = nullptr;
-    bool server = true;
-    bool runs = false;
-    Tick ran{};   // until when it last did
-    Tick made{};  // its files
-    std::uint64_t life = 0;
+    bool is_server = true;
+    bool running = false;
+    Tick stopped_at{};   // until when it last did
+    Tick created_at{};  // its files
+    std::uint64_t run_id = 0;
     std::set<std::string> services;
   };
 
   /// A server that runs, and hears enough of the others.
-  bool may_lead(const NodeId& node) const;
+  bool can_lead(const NodeId& node) const;
   const NodeId* candidate() const;
   /// A leader that may not lead any more steps down; where there is none one is elected.
-  void settle();
+  void update_leader();
   /// What asks the leader is answered there.
-  bool hears_leader(const NodeId& node) const;
+  bool reaches_leader(const NodeId& node) const;
   void read_state(const NodeId& node);
 
-  Setting& setting_;
+  Environment& env_;
   const Links& links_;
-  std::size_t expect_;
+  std::size_t bootstrap_expect_;
   std::map<NodeId, Server> servers_;
   std::set<std::string> voters_;             // addresses; empty: never bootstrapped
   NodeId leader_;                            // empty: none
-  std::map<std::string, std::string> kept_;  // path -> value
+  std::map<std::string, std::string> kv_store_;  // path -> value
 };
 
 }  // namespace skep::sim

@@ -8,27 +8,27 @@
 
 namespace skep::sim {
 
-using agent::database::kOpenName;
-using agent::database::kUnsureName;
-using agent::database::kWholeName;
+using agent::database::kTempTablespaceName;
+using agent::database::kInterruptedDdlName;
+using agent::database::kIntactName;
 using agent::database::parse_position;
-using agent::database::to_text;
+using agent::database::serialize;
 using protocol::kZeroUuid;
 
-DataFolder::DataFolder(Files& files, const std::string& volume) : files_(files), volume_(volume) {}
+DataDirectory::DataDirectory(Files& files, const std::string& volume) : files_(files), volume_(volume) {}
 
-bool DataFolder::there() const {
+bool DataDirectory::exists() const {
   return files_.list(volume_ + "/data").has_value() &&
          files_.list(volume_ + "/control").has_value();
 }
 
-bool DataFolder::has_state() const {
-  const auto text = files_.read(at("grastate.dat"));
+bool DataDirectory::has_state() const {
+  const auto text = files_.read(data_path("grastate.dat"));
   const auto saved = text ? agent::database::parse_grastate(*text) : std::nullopt;
-  return saved && saved->position.uuid != kZeroUuid && !transfer_under_way();
+  return saved && saved->position.uuid != kZeroUuid && !is_transfer_in_progress();
 }
 
-std::string DataFolder::group() const {
+std::string DataDirectory::cluster_name() const {
   constexpr std::string_view kKey = "wsrep_cluster_name=";
   const auto text = files_.read(std::string(agent::database::kConfigPath));
   const std::size_t at = text ? text->find(kKey) : std::string::npos;
@@ -36,85 +36,85 @@ std::string DataFolder::group() const {
   return text->substr(at + kKey.size(), text->find('\n', at) - at - kKey.size());
 }
 
-bool DataFolder::seems_used() const {
-  const auto text = files_.read(at("grastate.dat"));
+bool DataDirectory::has_data() const {
+  const auto text = files_.read(data_path("grastate.dat"));
   const auto saved = text ? agent::database::parse_grastate(*text) : std::nullopt;
-  return files_.read(at("ibdata1")) || (saved && saved->position.uuid != kZeroUuid);
+  return files_.read(data_path("ibdata1")) || (saved && saved->position.uuid != kZeroUuid);
 }
 
-bool DataFolder::is_of_no_member() const {
-  return !files_.read(at("grastate.dat")) && files_.read(at("ibdata1")) && !transfer_under_way() &&
+bool DataDirectory::is_standalone_database() const {
+  return !files_.read(data_path("grastate.dat")) && files_.read(data_path("ibdata1")) && !is_transfer_in_progress() &&
          !control("seeding");
 }
 
-Position DataFolder::innodb() const {
-  const auto text = files_.read(at("ibdata1"));
+Position DataDirectory::innodb_position() const {
+  const auto text = files_.read(data_path("ibdata1"));
   const auto position =
       text ? parse_position(std::string_view(*text).substr(0, text->find('\n'))) : std::nullopt;
   return position.value_or(Position{.uuid = std::string(kZeroUuid)});
 }
 
-std::size_t DataFolder::branch() const {
-  const auto text = files_.read(at("ibdata1"));
+std::size_t DataDirectory::branch() const {
+  const auto text = files_.read(data_path("ibdata1"));
   const std::size_t line = text ? text->find('\n') : std::string::npos;
   return line == std::string::npos ? 0 : std::stoul(text->substr(line + 1));
 }
 
-void DataFolder::commit(const Position& position, std::size_t branch) {
-  files_.write(at("ibdata1"), to_string(position) + "\n" + std::to_string(branch));
+void DataDirectory::commit(const Position& position, std::size_t branch) {
+  files_.write(data_path("ibdata1"), to_string(position) + "\n" + std::to_string(branch));
 }
 
-std::int64_t DataFolder::surplus() const {
-  const auto text = files_.read(at("surplus"));
+std::int64_t DataDirectory::surplus() const {
+  const auto text = files_.read(data_path("surplus"));
   return text ? std::stoll(*text) : 0;
 }
 
-void DataFolder::set_surplus(std::int64_t rows) {
-  if (rows != surplus()) files_.write(at("surplus"), std::to_string(rows));
+void DataDirectory::set_surplus(std::int64_t rows) {
+  if (rows != surplus()) files_.write(data_path("surplus"), std::to_string(rows));
 }
 
-std::int64_t DataFolder::rows() const {
-  return innodb().seqno + surplus();
+std::int64_t DataDirectory::rows() const {
+  return innodb_position().seqno + surplus();
 }
 
-void DataFolder::adopt(const Position& position, std::size_t branch) {
-  const Position before = innodb();
+void DataDirectory::adopt(const Position& position, std::size_t branch) {
+  const Position before = innodb_position();
   const bool same = before.uuid == position.uuid;
   set_surplus(same ? std::max<std::int64_t>(0, rows() - position.seqno) : surplus());
   commit(position, branch);
 }
 
-void DataFolder::save_state(const Position& position, bool safe_to_bootstrap) {
-  files_.write(at("grastate.dat"), "# GALERA saved state\nversion: 2.1\nuuid:    " + position.uuid +
+void DataDirectory::save_state(const Position& position, bool safe_to_bootstrap) {
+  files_.write(data_path("grastate.dat"), "# GALERA saved state\nversion: 2.1\nuuid:    " + position.uuid +
                                        "\nseqno:   " + std::to_string(position.seqno) +
                                        "\nsafe_to_bootstrap: " + (safe_to_bootstrap ? "1" : "0") +
                                        "\n");
 }
 
-void DataFolder::forget_position() {
-  const auto text = files_.read(at("grastate.dat"));
+void DataDirectory::forget_position() {
+  const auto text = files_.read(data_path("grastate.dat"));
   const auto saved = text ? agent::database::parse_grastate(*text) : std::nullopt;
   if (!saved || saved->position.seqno < 0) return;
   save_state({.uuid = saved->position.uuid}, saved->safe_to_bootstrap);
 }
 
-void DataFolder::empty_it() {
+void DataDirectory::clear() {
   for (const auto& name : files_.list(volume_ + "/data").value_or(std::vector<std::string>{})) {
-    files_.remove(at(name));
+    files_.remove(data_path(name));
   }
 }
 
-void DataFolder::empty_for_transfer() {
+void DataDirectory::clear_for_sst() {
   for (const auto& name : files_.list(volume_ + "/data").value_or(std::vector<std::string>{})) {
-    if (name != "grastate.dat" && name != "gvwstate.dat") files_.remove(at(name));
+    if (name != "grastate.dat" && name != "gvwstate.dat") files_.remove(data_path(name));
   }
 }
 
 /// As save_view() wrote it.
-std::optional<SavedView> DataFolder::view() const {
+std::optional<SavedView> DataDirectory::view() const {
   constexpr std::string_view kViewIdPrefix = "view_id: 3 ";
   constexpr std::string_view kMember = "member: ";
-  const auto text = files_.read(at("gvwstate.dat"));
+  const auto text = files_.read(data_path("gvwstate.dat"));
   if (!text) return std::nullopt;
   const std::size_t id = text->find(kViewIdPrefix) + kViewIdPrefix.size();
   const std::size_t number = text->find(' ', id) + 1;
@@ -129,122 +129,122 @@ std::optional<SavedView> DataFolder::view() const {
   return view;
 }
 
-void DataFolder::save_view(const SavedView& view) {
+void DataDirectory::save_view(const SavedView& view) {
   std::string text = "#vwbeg\nview_id: 3 " + view.uuid + " " + std::to_string(view.number) + "\n";
   std::istringstream members(view.members);
   for (std::string member; members >> member;) text += "member: " + member + " 0\n";
-  files_.write(at("gvwstate.dat"), text + "#vwend\n");
+  files_.write(data_path("gvwstate.dat"), text + "#vwend\n");
 }
 
-void DataFolder::forget_view() {
-  files_.remove(at("gvwstate.dat"));
+void DataDirectory::forget_view() {
+  files_.remove(data_path("gvwstate.dat"));
 }
 
-void DataFolder::forget_view_alone() {
+void DataDirectory::forget_single_member_view() {
   const auto last = view();
   if (last && last->members.find(' ') == std::string::npos) forget_view();
 }
 
-bool DataFolder::transfer_under_way() const {
-  return files_.read(at("sst_in_progress")).has_value();
+bool DataDirectory::is_transfer_in_progress() const {
+  return files_.read(data_path("sst_in_progress")).has_value();
 }
 
-void DataFolder::mark_transfer(bool under_way) {
-  if (under_way) {
-    files_.write(at("sst_in_progress"), "");
+void DataDirectory::mark_transfer(bool in_progress) {
+  if (in_progress) {
+    files_.write(data_path("sst_in_progress"), "");
   } else {
-    files_.remove(at("sst_in_progress"));
+    files_.remove(data_path("sst_in_progress"));
   }
 }
 
-void DataFolder::damage_cache() {
-  files_.write(at(agent::database::kCacheName), "torn");
+void DataDirectory::damage_cache() {
+  files_.write(data_path(agent::database::kGcacheName), "torn");
 }
 
-bool DataFolder::cache_is_damaged() const {
-  return files_.read(at(agent::database::kCacheName)).has_value();
+bool DataDirectory::is_cache_damaged() const {
+  return files_.read(data_path(agent::database::kGcacheName)).has_value();
 }
 
-void DataFolder::ask_for_transfer() {
+void DataDirectory::request_transfer() {
   save_state({.uuid = std::string(kZeroUuid)}, false);
   mark_transfer(true);
 }
 
-void DataFolder::remember_whole() {
-  files_.write(at(kWholeName), to_string(innodb()));
+void DataDirectory::save_intact_position() {
+  files_.write(data_path(kIntactName), to_string(innodb_position()));
 }
 
-void DataFolder::take_back_request() {
-  const std::string name = at(kWholeName);
-  const auto whole = files_.read(name);
-  if (!whole || (!transfer_under_way() && !is_unsure())) return;
-  if (*whole == to_string(innodb())) {
-    if (!files_.read(at(kUnsureName))) save_state({.uuid = innodb().uuid}, false);
+void DataDirectory::undo_transfer_request() {
+  const std::string name = data_path(kIntactName);
+  const auto intact = files_.read(name);
+  if (!intact || (!is_transfer_in_progress() && !is_uncertain())) return;
+  if (*intact == to_string(innodb_position())) {
+    if (!files_.read(data_path(kInterruptedDdlName))) save_state({.uuid = innodb_position().uuid}, false);
     mark_transfer(false);
   }
   files_.remove(name);
 }
 
-void DataFolder::forget_cut_transfer() {
-  if (transfer_under_way()) files_.remove(at("grastate.dat"));
+void DataDirectory::discard_interrupted_transfer() {
+  if (is_transfer_in_progress()) files_.remove(data_path("grastate.dat"));
 }
 
-void DataFolder::cut_schema_change() {
+void DataDirectory::interrupt_schema_change() {
   save_state({.uuid = std::string(kZeroUuid)}, false);
-  files_.write(at(kOpenName), "");
+  files_.write(data_path(kTempTablespaceName), "");
 }
 
-bool DataFolder::is_unsure() const {
-  const bool marked = files_.read(at(kOpenName)) || files_.read(at(kUnsureName));
-  return marked && files_.read(at("grastate.dat")) && !has_state() && !transfer_under_way();
+bool DataDirectory::is_uncertain() const {
+  const bool marked = files_.read(data_path(kTempTablespaceName)) || files_.read(data_path(kInterruptedDdlName));
+  return marked && files_.read(data_path("grastate.dat")) && !has_state() && !is_transfer_in_progress();
 }
 
-void DataFolder::record_state(ServerState state) {
+void DataDirectory::record_state(ServerState state) {
   const std::string path(agent::database::kServerStatePath);
   if (state != ServerState::Unknown) return files_.write(path, std::string(serialize(state)));
   files_.remove(path);
   files_.remove(std::string(agent::database::kStatusFilePath));
 }
 
-void DataFolder::record_reversal(std::int64_t own, std::int64_t group, bool notifies) {
-  const std::string text = fakes::wsrep_status_file(fakes::reversal_message(own, group));
+void DataDirectory::record_reversal(std::int64_t own_seqno, std::int64_t cluster_seqno, bool notifies) {
+  const std::string text = fakes::wsrep_status_file(fakes::reversal_message(own_seqno, cluster_seqno));
   files_.write(std::string(agent::database::kStatusFilePath), text);
-  if (notifies) files_.write(at(agent::database::kInconsistentName), text);
+  if (notifies) files_.write(data_path(agent::database::kInconsistentName), text);
 }
 
-void DataFolder::leave_open() {
-  files_.write(at(kOpenName), "");
+void DataDirectory::leave_open() {
+  files_.write(data_path(kTempTablespaceName), "");
 }
 
-void DataFolder::verify_ahead() {
-  if (!files_.read(at(kOpenName))) return;
-  const std::string path = at(agent::database::kAheadName);
+void DataDirectory::verify_ahead() {
+  if (!files_.read(data_path(kTempTablespaceName))) return;
+  const std::string path = data_path(agent::database::kAheadName);
   const auto ahead = agent::database::parse_ahead(files_.read(path).value_or(""));
-  if (ahead && innodb().seqno <= ahead->group) files_.remove(path);
+  if (ahead && innodb_position().seqno <= ahead->cluster) files_.remove(path);
 }
 
-void DataFolder::note_unsure() {
-  if (!files_.read(at(kOpenName)) || !is_unsure()) return;
-  files_.remove(at(kWholeName));
-  files_.write(at(kUnsureName), "");
-  files_.remove(at(kOpenName));
+void DataDirectory::mark_uncertain() {
+  if (!files_.read(data_path(kTempTablespaceName)) || !is_uncertain()) return;
+  files_.remove(data_path(kIntactName));
+  files_.write(data_path(kInterruptedDdlName), "");
+  files_.remove(data_path(kTempTablespaceName));
 }
 
-void DataFolder::forget_unsure() {
-  for (const std::string_view name : {kUnsureName, kOpenName}) {
-    if (files_.read(at(name))) files_.remove(at(name));
+void DataDirectory::clear_uncertain() {
+  for (const std::string_view name : {kInterruptedDdlName, kTempTablespaceName}) {
+    if (files_.read(data_path(name))) files_.remove(data_path(name));
   }
 }
 
-std::optional<std::string> DataFolder::control(const std::string& name) const {
+std::optional<std::string> DataDirectory::control(const std::string& name) const {
   return files_.read(volume_ + "/control/" + name);
 }
 
-void DataFolder::set_control(const std::string& name, const std::string& text) {
+void DataDirectory::set_control(const std::string& name, const std::string& text) {
   files_.write(volume_ + "/control/" + name, text);
 }
 
-void DataFolder::remove_control(const std::string& name) {
+void DataDirectory::remove_control(const std::string& name) {
   files_.remove(volume_ + "/control/" + name);
 }
 

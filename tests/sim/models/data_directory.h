@@ -31,16 +31,16 @@ struct SavedView {
   bool operator==(const SavedView&) const = default;
 };
 
-class DataFolder {
+class DataDirectory {
  public:
-  DataFolder(Files& files, const std::string& volume);
+  DataDirectory(Files& files, const std::string& volume);
 
-  bool there() const;
+  bool exists() const;
   bool has_state() const;   // the start program's question before it recovers
-  bool seems_used() const;  // and before it seeds an empty one
+  bool has_data() const;  // and before it seeds an empty one
   /// A database without grastate.dat, which neither a first seed nor a transfer left so.
-  bool is_of_no_member() const;
-  Position innodb() const;
+  bool is_standalone_database() const;
+  Position innodb_position() const;
   std::size_t branch() const;
   void commit(const Position& position, std::size_t branch);
   /// The group says where this one stands.  Rows beyond that stay: a member that came with a
@@ -53,52 +53,52 @@ class DataFolder {
   void save_state(const Position& position, bool safe_to_bootstrap);
   /// In grastate.dat; the rest of it stays.
   void forget_position();
-  void empty_it();
+  void clear();
   /// As a transfer's script does, which leaves the two state files.
-  void empty_for_transfer();
+  void clear_for_sst();
 
   std::optional<SavedView> view() const;
   void save_view(const SavedView& view);
   void forget_view();
   /// One that names no other member.
-  void forget_view_alone();
+  void forget_single_member_view();
 
   /// The group's name in the configuration; empty: there is none.
-  std::string group() const;
+  std::string cluster_name() const;
 
-  bool transfer_under_way() const;
-  void mark_transfer(bool under_way);
+  bool is_transfer_in_progress() const;
+  void mark_transfer(bool in_progress);
   /// It disowns its state for that, which may never come: packaging/database/start.
-  void ask_for_transfer();
-  void remember_whole();
-  void take_back_request();
-  void forget_cut_transfer();
+  void request_transfer();
+  void save_intact_position();
+  void undo_transfer_request();
+  void discard_interrupted_transfer();
 
   /// Its cache of write sets is there only where it is damaged (galera.md 2.8).
   void damage_cache();
-  bool cache_is_damaged() const;
+  bool is_cache_damaged() const;
 
   /// As a server leaves it that ends in one (galera.md 2.7).
-  void cut_schema_change();
-  bool is_unsure() const;
-  void note_unsure();
+  void interrupt_schema_change();
+  bool is_uncertain() const;
+  void mark_uncertain();
   /// Leaves ibtmp1 behind, like a server that dies with its database open.
   void leave_open();
   /// Clears skep-ahead if the member had not applied the surplus write sets (galera.md 2.9).
   void verify_ahead();
-  void forget_unsure();
+  void clear_uncertain();
 
   /// Writes wsrep-notify's state file. Unknown begins a new run, which removes the status file too.
   void record_state(ServerState state);
   /// Writes "Reversing history" to the status file and, if `notifies`, to wsrep-notify's marker.
-  void record_reversal(std::int64_t own, std::int64_t group, bool notifies);
+  void record_reversal(std::int64_t own_seqno, std::int64_t cluster_seqno, bool notifies);
 
   std::optional<std::string> control(const std::string& name) const;
   void set_control(const std::string& name, const std::string& text);
   void remove_control(const std::string& name);
 
  private:
-  std::string at(std::string_view name) const { return (volume_ + "/data/").append(name); }
+  std::string data_path(std::string_view name) const { return (volume_ + "/data/").append(name); }
 
   Files& files_;
   std::string volume_;

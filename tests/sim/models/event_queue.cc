@@ -5,25 +5,25 @@
 
 namespace skep::sim {
 
-Now Queue::both() const {
-  constexpr Utc kMorning{std::chrono::sys_days(std::chrono::year(2026) / 11 / 23) +
+Now EventQueue::clocks() const {
+  constexpr Utc kStartTime{std::chrono::sys_days(std::chrono::year(2026) / 11 / 23) +
                          std::chrono::hours(6)};
-  return {.tick = now_, .utc = kMorning + now_.time_since_epoch()};
+  return {.tick = now_, .utc = kStartTime + now_.time_since_epoch()};
 }
 
-void Queue::at(Tick when, Deed deed) {
-  if (free_.empty()) {
-    free_.push_back(places_.size());
-    places_.emplace_back();
+void EventQueue::at(Tick when, Callback callback) {
+  if (free_slots_.empty()) {
+    free_slots_.push_back(slots_.size());
+    slots_.emplace_back();
   }
-  const std::size_t place = free_.back();
-  free_.pop_back();
-  places_[place] = std::move(deed);
-  heap_.push_back({std::max(when, now_), ++number_, place});
+  const std::size_t slot = free_slots_.back();
+  free_slots_.pop_back();
+  slots_[slot] = std::move(callback);
+  heap_.push_back({std::max(when, now_), ++sequence_, slot});
   std::ranges::push_heap(heap_, kLater);
 }
 
-bool Queue::step(Tick until) {
+bool EventQueue::step(Tick until) {
   if (heap_.empty() || heap_.front().when > until) {
     now_ = std::max(now_, until);
     return false;
@@ -32,10 +32,10 @@ bool Queue::step(Tick until) {
   const Entry next = heap_.back();
   heap_.pop_back();
   now_ = next.when;
-  ++deeds_;
-  const Deed deed = std::exchange(places_[next.place], nullptr);
-  free_.push_back(next.place);
-  deed();
+  ++event_count_;
+  const Callback callback = std::exchange(slots_[next.slot], nullptr);
+  free_slots_.push_back(next.slot);
+  callback();
   return true;
 }
 

@@ -11,42 +11,42 @@ namespace {
 struct Row {
   Fault fault;
   std::string_view name;
-  std::uint64_t least;  // one in so many, or milliseconds from one to the next
-  std::uint64_t most;
+  std::uint64_t min_period;  // one in so many, or milliseconds from one to the next
+  std::uint64_t max_period;
 };
 
 // clang-format off
-constexpr std::array<Row, kFaults> kTable{{
+constexpr std::array<Row, kFaultCount> kTable{{
     {Fault::AgentDiesAtEffect,    "agent-dies-at-effect",        20,     220},
     {Fault::PowerFailsAtEffect,   "power-fails-at-effect",       40,     440},
-    {Fault::CoordinatorDiesAtAct, "coordinator-dies-at-act",     20,     220},
+    {Fault::CoordinatorDiesAtAction, "coordinator-dies-at-act",     20,     220},
     {Fault::EffectFails,          "effect-fails",                20,     220},
     {Fault::EngineKilled,         "engine-killed",                5,      55},
-    {Fault::DatabaseStruck,       "database-fault",               3,      33},
-    {Fault::AppliersEnd,          "applier-fails",                3,      33},
-    {Fault::DonorsCut,            "donor-interrupted",            1,       8},
+    {Fault::DatabaseFault,       "database-fault",               3,      33},
+    {Fault::ApplierFails,          "applier-fails",                3,      33},
+    {Fault::DonorInterrupted,            "donor-interrupted",            1,       8},
     {Fault::SchemaChanges,        "schema-changes",               1,       4},
     {Fault::UuidComesLate,        "uuid-comes-late",              1,       8},
-    {Fault::SentMore,             "joiner-ahead",                 1,       8},
+    {Fault::JoinerAhead,             "joiner-ahead",                 1,       8},
     {Fault::MessageLost,          "message-lost",                 5,      65},
     {Fault::MessageLate,          "message-late",                 5,      65},
     {Fault::MessageTwice,         "message-twice",                5,      65},
     {Fault::MessageOvertaken,     "message-overtaken",           10,     100},
-    {Fault::SupplierFails,        "provider-fails",               3,      30},
-    {Fault::SupplierIsBehind,     "provider-is-stale",            3,      30},
+    {Fault::ProviderFails,        "provider-fails",               3,      30},
+    {Fault::ProviderIsStale,     "provider-is-stale",            3,      30},
     {Fault::ToolHangs,            "tool-hangs",                  20,     220},
-    {Fault::LedgerStruck,         "ledger-write-fault",          20,     220},
+    {Fault::LedgerWriteFault,         "ledger-write-fault",          20,     220},
     {Fault::AgentKilled,          "agent-killed",             5'000,  60'000},
     {Fault::CoordinatorKilled,    "coordinator-killed",       5'000,  60'000},
     {Fault::CoordinatorPowerCut,  "coordinator-power-cut",   10'000,  90'000},
     {Fault::LedgerDiskFull,       "ledger-disk-full",        15'000,  90'000},
-    {Fault::Interrupted,          "command-interrupted",     10'000,  90'000},
+    {Fault::CommandInterrupted,          "command-interrupted",     10'000,  90'000},
     {Fault::PowerCut,             "power-cut",               15'000, 120'000},
-    {Fault::AllPowerCut,          "full-power-cut",          30'000, 150'000},
+    {Fault::FullPowerCut,          "full-power-cut",          30'000, 150'000},
     {Fault::ConnectionCut,        "connection-cut",           3'000,  40'000},
-    {Fault::WayToAgentCut,        "link-to-agent-cut",       10'000,  60'000},
-    {Fault::WayToCoordinatorCut,  "link-to-coordinator-cut", 10'000,  60'000},
-    {Fault::MembersParted,        "network-partition",       15'000,  90'000},
+    {Fault::LinkToAgentCut,        "link-to-agent-cut",       10'000,  60'000},
+    {Fault::LinkToCoordinatorCut,  "link-to-coordinator-cut", 10'000,  60'000},
+    {Fault::NetworkPartition,        "network-partition",       15'000,  90'000},
     {Fault::LeftBehind,           "left-behind",             30'000, 150'000},
     {Fault::MachinesGone,         "machines-gone",           30'000, 150'000},
     {Fault::ClockJumps,           "clock-jumps",             10'000,  90'000},
@@ -54,7 +54,7 @@ constexpr std::array<Row, kFaults> kTable{{
     {Fault::DiskSlow,             "disk-slow",               15'000,  90'000},
     {Fault::EngineHangs,          "engine-hangs",            20'000, 120'000},
     {Fault::EditedByHand,         "edited-by-hand",           5'000,  60'000},
-    {Fault::StrangerSpeaks,       "foreign-coordinator",      5'000,  60'000},
+    {Fault::ForeignCoordinator,       "foreign-coordinator",      5'000,  60'000},
     {Fault::SettingsChanged,      "settings-changed",        15'000,  90'000},
     {Fault::WrongNodeNamed,       "wrong-node-named",        15'000, 120'000},
     {Fault::NodeTakenOut,         "node-taken-out",          15'000, 120'000},
@@ -67,72 +67,72 @@ constexpr std::array<Row, kFaults> kTable{{
     {Fault::NodePaused,           "node-paused",                  1,       6},
     {Fault::RecoveryAsked,        "recovery-asked",               1,       6},
     {Fault::MachineReplaced,      "machine-replaced",             1,       6},
-    {Fault::LeftToService,        "unattended",                   1,       2},
+    {Fault::Unattended,        "unattended",                   1,       2},
 }};
 // clang-format on
 
-constexpr bool in_order() {
-  for (std::size_t i = 0; i < kFaults; ++i) {
+constexpr bool is_table_ordered() {
+  for (std::size_t i = 0; i < kFaultCount; ++i) {
     if (kTable[i].fault != static_cast<Fault>(i)) return false;
   }
   return true;
 }
-static_assert(in_order());
+static_assert(is_table_ordered());
 
 }  // namespace
 
-std::string_view name(Fault fault) {
+std::string_view fault_name(Fault fault) {
   return kTable[static_cast<std::size_t>(fault)].name;
 }
 
-std::vector<std::string> kinds_of_weather() {
+std::vector<std::string> all_fault_names() {
   std::vector<std::string> names;
   for (const Row& row : kTable) names.emplace_back(row.name);
   return names;
 }
 
-Weather draw_weather(Chance& chance, const Climate& climate) {
-  const auto named = [](const std::vector<std::string>& kinds, Fault fault) {
-    return std::ranges::find(kinds, name(fault)) != kinds.end();
+FaultProfile random_fault_profile(Rng& rng, const FaultOptions& options) {
+  const auto is_listed = [](const std::vector<std::string>& kinds, Fault fault) {
+    return std::ranges::find(kinds, fault_name(fault)) != kinds.end();
   };
-  Weather weather;
-  if (chance.percent(25)) weather.downs_at_the_end = chance.percent(75) ? 1 : 2;
-  if (named(climate.calm, Fault::TakenDown)) weather.downs_at_the_end = 0;
-  if (climate.bring_up) weather.downs_at_the_end = 0;
-  const bool none = chance.percent(8);  // a calm day, healed from the start
+  FaultProfile profile;
+  if (rng.percent(25)) profile.final_down_cycles = rng.percent(75) ? 1 : 2;
+  if (is_listed(options.disabled, Fault::TakenDown)) profile.final_down_cycles = 0;
+  if (options.bring_up) profile.final_down_cycles = 0;
+  const bool fault_free = rng.percent(8);  // a calm day, healed from the start
   // A bring-up takes a minute; what comes after it fails less often.
-  const bool brief = chance.percent(60) || climate.bring_up;
-  const Tick heals = Tick{} + chance.between(5s, brief ? 70s : 240s);
-  if (!none) weather.heals = heals;
+  const bool brief = rng.percent(60) || options.bring_up;
+  const Tick faults_end = Tick{} + rng.between(5s, brief ? 70s : 240s);
+  if (!fault_free) profile.faults_end = faults_end;
   // Few kinds, a fair share, or all but one in three of them.
-  const std::uint64_t likely = std::array{12U, 12U, 35U, 65U}[chance.below(4)];
+  const std::uint64_t enable_percent = std::array{12U, 12U, 35U, 65U}[rng.below(4)];
   // A kind that is younger than seeds.txt draws aside: a seed without it keeps its history.
-  Chance aside(Chance(chance).next());
+  Rng side_rng(Rng(rng).next());
   for (const Row& row : kTable) {
-    const bool is_young = row.fault >= Fault::SchemaChanges && row.fault <= Fault::SentMore;
-    Chance& dice = is_young ? aside : chance;
-    const std::uint64_t rate = row.least + dice.below(row.most - row.least + 1);
-    const bool strikes = dice.percent(likely) && !none;
-    const bool is_rough = named(climate.rough, row.fault);
+    const bool added_later = row.fault >= Fault::SchemaChanges && row.fault <= Fault::JoinerAhead;
+    Rng& source = added_later ? side_rng : rng;
+    const std::uint64_t rate = row.min_period + source.below(row.max_period - row.min_period + 1);
+    const bool enabled = source.percent(enable_percent) && !fault_free;
+    const bool is_boosted = is_listed(options.boosted, row.fault);
     const bool other_command = row.fault >= Fault::TakenDown || row.fault == Fault::SecondOperator;
-    if ((!strikes && !is_rough) || named(climate.calm, row.fault)) continue;
-    if (climate.bring_up && other_command) continue;
-    weather.rates[static_cast<std::size_t>(row.fault)] = is_rough ? row.least : rate;
+    if ((!enabled && !is_boosted) || is_listed(options.disabled, row.fault)) continue;
+    if (options.bring_up && other_command) continue;
+    profile.rates[static_cast<std::size_t>(row.fault)] = is_boosted ? row.min_period : rate;
   }
   // What they had must have been made before it is lost; long histories are few.
-  for (const Fault fault : {Fault::MachinesGone, Fault::MachineReplaced, Fault::LeftToService}) {
-    std::uint64_t& rate = weather.rates[static_cast<std::size_t>(fault)];
-    const bool too_many = rate > 0 && chance.percent(60);
-    if (too_many && !named(climate.rough, fault)) rate = 0;
-    if (rate > 0) weather.heals = std::max(weather.heals, Tick{} + chance.between(100s, 240s));
+  for (const Fault fault : {Fault::MachinesGone, Fault::MachineReplaced, Fault::Unattended}) {
+    std::uint64_t& rate = profile.rates[static_cast<std::size_t>(fault)];
+    const bool dropped = rate > 0 && rng.percent(60);
+    if (dropped && !is_listed(options.boosted, fault)) rate = 0;
+    if (rate > 0) profile.faults_end = std::max(profile.faults_end, Tick{} + rng.between(100s, 240s));
   }
   // Most nights follow a calm day, whose faults come then.
-  if (weather.rate(Fault::LeftToService) > 0 && chance.percent(70)) {
-    weather.begins = Tick{} + 100s;
-    weather.heals = weather.begins + chance.between(20s, 180s);
+  if (profile.rate(Fault::Unattended) > 0 && rng.percent(70)) {
+    profile.faults_start = Tick{} + 100s;
+    profile.faults_end = profile.faults_start + rng.between(20s, 180s);
   }
-  if (climate.storm > 0 && !none) weather.heals = Tick{} + std::chrono::minutes(climate.storm);
-  return weather;
+  if (options.fault_minutes > 0 && !fault_free) profile.faults_end = Tick{} + std::chrono::minutes(options.fault_minutes);
+  return profile;
 }
 
 }  // namespace skep::sim

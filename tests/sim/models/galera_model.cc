@@ -14,107 +14,107 @@ using protocol::kZeroUuid;
 namespace {
 
 // galera.md 1.3 and 0.10; how far back a cache reaches is ours.
-constexpr Duration kNoPrimary{34'000};
-constexpr Duration kBuriesItsStart{300'000};
-constexpr std::int64_t kCacheReaches = 60;
-constexpr Duration kNoStream{293'000};  // 300 s of the script, and some are over
-constexpr int kAborts = 134;            // SIGABRT, after it has left in order
+constexpr Duration kPrimaryTimeout{34'000};
+constexpr Duration kLogFloodDelay{300'000};
+constexpr std::int64_t kCacheWriteSets = 60;
+constexpr Duration kSstStreamTimeout{293'000};  // 300 s of the script, and some are over
+constexpr int kAbortExitCode = 134;            // SIGABRT, after it has left in order
 
-std::string in_words(const std::set<NodeId>& nodes) {
-  std::string words;
-  for (const NodeId& node : nodes) words += (words.empty() ? "" : " ") + node.value;
-  return words;
+std::string format_members(const std::set<NodeId>& nodes) {
+  std::string text;
+  for (const NodeId& node : nodes) text += (text.empty() ? "" : " ") + node.value;
+  return text;
 }
 
-std::set<NodeId> from_words(const std::string& words) {
+std::set<NodeId> parse_members(const std::string& text) {
   std::set<NodeId> nodes;
-  for (const std::string& name : split_fields(words)) nodes.insert(NodeId(name));
+  for (const std::string& name : split_fields(text)) nodes.insert(NodeId(name));
   return nodes;
 }
 
 }  // namespace
 
-void GaleraModel::add(const NodeId& node, Place place) {
-  members_[node].place = std::move(place);
+void GaleraModel::add(const NodeId& node, Host host) {
+  members_[node].host = std::move(host);
   if (std::exchange(writing_, true)) return;
-  setting_.queue.after(1s, [this] { write_rows(); });
+  env_.queue.after(1s, [this] { write_rows(); });
 }
 
-DataFolder GaleraModel::data(const NodeId& node) const {
-  return {*members_.at(node).place.files, "/opt/mysql"};
+DataDirectory GaleraModel::data(const NodeId& node) const {
+  return {*members_.at(node).host.files, "/opt/mysql"};
 }
 
-void GaleraModel::later(const NodeId& node, Duration least, Duration most,
-                        std::function<void()> deed) {
-  setting_.queue.after(setting_.chance.between(least, most),
-                       [this, node, deed = std::move(deed), life = member(node).life] {
-                         if (member(node).life != life) return;
-                         if (links_.is_frozen(node)) return later(node, 500ms, 500ms, deed);
-                         if (!setting_.strikes(Fault::DatabaseStruck)) return deed();
-                         const Place& place = member(node).place;
-                         setting_.chance.percent(50) ? place.killed() : place.power_fails();
+void GaleraModel::schedule(const NodeId& node, Duration min, Duration max,
+                        std::function<void()> callback) {
+  env_.queue.after(env_.rng.between(min, max),
+                       [this, node, callback = std::move(callback), run_id = member(node).run_id] {
+                         if (member(node).run_id != run_id) return;
+                         if (links_.is_frozen(node)) return schedule(node, 500ms, 500ms, callback);
+                         if (!env_.inject(Fault::DatabaseFault)) return callback();
+                         const Host& host = member(node).host;
+                         env_.rng.percent(50) ? host.kill() : host.cut_power();
                        });
 }
 
-void GaleraModel::say(const NodeId& node, const std::string& line) {
-  if (setting_.trace.on()) setting_.trace.say("db-" + node.value, line);
-  member(node).place.printed(line);
+void GaleraModel::log(const NodeId& node, const std::string& line) {
+  if (env_.trace.enabled()) env_.trace.log("db-" + node.value, line);
+  member(node).host.on_log(line);
 }
 
-void GaleraModel::move(const NodeId& node, Phase phase) {
-  if (member(node).phase == Phase::Synced) member(node).synced = setting_.queue.now();
-  member(node).applies = true;
+void GaleraModel::set_phase(const NodeId& node, Phase phase) {
+  if (member(node).phase == Phase::Synced) member(node).synced_until = env_.queue.now();
+  member(node).appliers_running = true;
   member(node).disconnected = false;
-  member(node).opened = phase == Phase::Synced || phase == Phase::NotPrimary;
+  member(node).socket_open = phase == Phase::Synced || phase == Phase::NotPrimary;
   member(node).phase = phase;
   if (phase == Phase::Script) data(node).record_state(ServerState::Unknown);
   if (phase == Phase::Connecting) data(node).record_state(ServerState::Connecting);
   if (phase == Phase::Joining) data(node).record_state(ServerState::Joining);
   if (phase == Phase::Synced) data(node).record_state(ServerState::Synced);
   if (phase == Phase::NotPrimary) data(node).record_state(ServerState::NonPrimary);
-  member(node).since = setting_.queue.now();
+  member(node).phase_since = env_.queue.now();
   ++changes_;
 }
 
-void GaleraModel::exit(const NodeId& node, int code, const std::string& words) {
-  if (!words.empty()) say(node, words);
+void GaleraModel::exit(const NodeId& node, int code, const std::string& message) {
+  if (!message.empty()) log(node, message);
   leave(node, true);
-  ++member(node).life;
-  move(node, Phase::Down);
-  member(node).place.exited(code);
+  ++member(node).run_id;
+  set_phase(node, Phase::Down);
+  member(node).host.on_exit(code);
 }
 
 void GaleraModel::stop(const NodeId& node) {
-  Member& one = member(node);
-  if (one.phase == Phase::Down) return;
-  if (outlasts_a_stop(node)) return kill(node, /*told=*/true);
+  Member& db = member(node);
+  if (db.phase == Phase::Down) return;
+  if (ignores_sigterm(node)) return kill(node, /*told=*/true);
   // By the last Primary view: who was only left alone is not the last.
-  const Component* own = one.component;
+  const Component* own = db.component;
   const bool last = own != nullptr && own->primary && own->view.size() == 1;
   leave(node, true);
-  ++one.life;
-  DataFolder folder = data(node);
-  folder.save_state(one.position, last);
-  if (!one.disconnected) folder.record_state(ServerState::Stopping);
-  folder.forget_view();
-  move(node, Phase::Down);
+  ++db.run_id;
+  DataDirectory directory = data(node);
+  directory.save_state(db.position, last);
+  if (!db.disconnected) directory.record_state(ServerState::Stopping);
+  directory.forget_view();
+  set_phase(node, Phase::Down);
 }
 
-void GaleraModel::kill(const NodeId& node, bool told) {
+void GaleraModel::kill(const NodeId& node, bool after_sigterm) {
   if (member(node).phase == Phase::Down) return;
-  if (told && !deaf(node) && setting_.chance.percent(50)) data(node).forget_view();
+  if (after_sigterm && !is_starting(node) && env_.rng.percent(50)) data(node).forget_view();
   // One that lags has yet to come to it.
-  const Member& one = member(node);
-  const bool level = one.phase == Phase::Synced && one.position.seqno == one.component->committed;
-  if (level && setting_.strikes(Fault::SchemaChanges)) change_schema(node);
+  const Member& db = member(node);
+  const bool caught_up = db.phase == Phase::Synced && db.position.seqno == db.component->committed;
+  if (caught_up && env_.inject(Fault::SchemaChanges)) change_schema(node);
   leave(node, false);
-  ++member(node).life;
-  move(node, Phase::Down);
+  ++member(node).run_id;
+  set_phase(node, Phase::Down);
 }
 
 void GaleraModel::change_schema(const NodeId& node) {
-  if (setting_.trace.on()) setting_.trace.say("db-" + node.value, "is in a schema change");
-  data(node).cut_schema_change();
+  if (env_.trace.enabled()) env_.trace.log("db-" + node.value, "is in a schema change");
+  data(node).interrupt_schema_change();
   // At worst it is made here and nowhere else: no write sets lead from here to another, or back.
   branches_.emplace_back();
   data(node).commit(member(node).position, branches_.size() - 1);
@@ -122,114 +122,114 @@ void GaleraModel::change_schema(const NodeId& node) {
 
 std::vector<const Component*> GaleraModel::primaries() const {
   std::vector<const Component*> found;
-  for (const auto& one : components_) {
+  for (const auto& component : components_) {
     const bool alive = std::ranges::any_of(
-        members_, [&](const auto& entry) { return entry.second.component == one.get(); });
-    if (one->primary && alive) found.push_back(one.get());
+        members_, [&](const auto& entry) { return entry.second.component == component.get(); });
+    if (component->primary && alive) found.push_back(component.get());
   }
   return found;
 }
 
-bool GaleraModel::synced(const NodeId& node) const {
-  const Member& one = members_.at(node);
-  return one.phase == Phase::Synced && one.component->primary && !links_.is_frozen(node);
+bool GaleraModel::is_synced(const NodeId& node) const {
+  const Member& db = members_.at(node);
+  return db.phase == Phase::Synced && db.component->primary && !links_.is_frozen(node);
 }
 
-bool GaleraModel::stranded() const {
-  if (told_.empty() || !primaries().empty()) return false;
+bool GaleraModel::needs_bootstrap() const {
+  if (acknowledged_.empty() || !primaries().empty()) return false;
   // Stopped in order, all of it: the next `up` seeds from there.
-  const bool rests = std::ranges::all_of(members_, [this](const auto& one) {
-    return one.second.phase == Phase::Down && !data(one.first).view();
+  const bool shut_down = std::ranges::all_of(members_, [this](const auto& db) {
+    return db.second.phase == Phase::Down && !data(db.first).view();
   });
-  if (rests) return false;
-  for (const auto& [node, one] : members_) {
+  if (shut_down) return false;
+  for (const auto& [node, db] : members_) {
     const auto view = data(node).view();
     if (!view) continue;
-    const std::set<NodeId> all = from_words(view->members);
-    std::size_t hold_it = 0;
+    const std::set<NodeId> all = parse_members(view->members);
+    std::size_t holders = 0;
     for (const NodeId& name : all) {
       const Member& other = members_.at(name);
       const bool survived = other.phase == Phase::NotPrimary && other.component->saved == *view;
       const bool stuck = other.phase == Phase::Joining && !other.component->primary;
-      const bool has_it = data(name).view() == view && !data(name).is_unsure();
-      if (!stuck && (survived || has_it)) ++hold_it;
+      const bool has_view = data(name).view() == view && !data(name).is_uncertain();
+      if (!stuck && (survived || has_view)) ++holders;
     }
-    if (hold_it == all.size()) return false;
+    if (holders == all.size()) return false;
   }
   return true;
 }
 
 Tick GaleraModel::last_synced(const NodeId& node) const {
-  return synced(node) ? setting_.queue.now() : members_.at(node).synced;
+  return is_synced(node) ? env_.queue.now() : members_.at(node).synced_until;
 }
 
-bool GaleraModel::deaf(const NodeId& node) const {
-  const Member& one = members_.at(node);
-  return one.phase != Phase::Down && !one.opened;
+bool GaleraModel::is_starting(const NodeId& node) const {
+  const Member& db = members_.at(node);
+  return db.phase != Phase::Down && !db.socket_open;
 }
 
-bool GaleraModel::outlasts_a_stop(const NodeId& node) const {
-  return deaf(node) || (listens(node) && !members_.at(node).applies);
+bool GaleraModel::ignores_sigterm(const NodeId& node) const {
+  return is_starting(node) || (is_listening(node) && !members_.at(node).appliers_running);
 }
 
-bool GaleraModel::listens(const NodeId& node) const {
-  return members_.at(node).phase != Phase::Down && !deaf(node);
+bool GaleraModel::is_listening(const NodeId& node) const {
+  return members_.at(node).phase != Phase::Down && !is_starting(node);
 }
 
 std::optional<std::map<std::string, std::string>> GaleraModel::status(const NodeId& node) const {
-  const Member& one = members_.at(node);
-  if (!listens(node)) return std::nullopt;
-  const bool primary = one.phase == Phase::Synced;
-  const bool joins = one.phase == Phase::Joining;
-  if (one.disconnected) {
+  const Member& db = members_.at(node);
+  if (!is_listening(node)) return std::nullopt;
+  const bool primary = db.phase == Phase::Synced;
+  const bool joining = db.phase == Phase::Joining;
+  if (db.disconnected) {
     return std::map<std::string, std::string>{
         {"wsrep_local_state_comment", "Initialized"},
         {"wsrep_cluster_status", "Disconnected"},
-        {"wsrep_cluster_state_uuid", one.component->uuid},
-        {"wsrep_last_committed", std::to_string(one.position.seqno)},
+        {"wsrep_cluster_state_uuid", db.component->uuid},
+        {"wsrep_last_committed", std::to_string(db.position.seqno)},
         {"wsrep_ready", "OFF"}};
   }
-  const std::string state = !one.applies  ? "Joined"
-                            : joins       ? "Joining"
+  const std::string state = !db.appliers_running  ? "Joined"
+                            : joining       ? "Joining"
                             : !primary    ? "Initialized"
-                            : one.donates ? "Donor/Desynced"
+                            : db.is_donor ? "Donor/Desynced"
                                           : "Synced";
   // In an IST a joiner shows the last view that it has applied, which may be either (seen).
-  const bool says_primary =
-      primary || (joins && (one.position.seqno >= one.asked_at || one.asked_at % 2 == 0));
-  const bool names_none = joins && setting_.queue.now() < one.names_uuid;
+  const bool reports_primary =
+      primary || (joining && (db.position.seqno >= db.transfer_seqno || db.transfer_seqno % 2 == 0));
+  const bool hides_uuid = joining && env_.queue.now() < db.reports_uuid_at;
   std::string addresses;
-  for (const NodeId& name : one.component->view) {
-    addresses += (addresses.empty() ? "" : ",") + members_.at(name).place.address;
+  for (const NodeId& name : db.component->view) {
+    addresses += (addresses.empty() ? "" : ",") + members_.at(name).host.address;
   }
   // It shows an older one; its own address alone could be taken for this.
-  if (primary && !knows_view(one)) addresses.clear();
+  if (primary && !has_applied_view(db)) addresses.clear();
   return std::map<std::string, std::string>{
-      {"wsrep_incoming_addresses", primary ? addresses : one.place.address},
+      {"wsrep_incoming_addresses", primary ? addresses : db.host.address},
       {"wsrep_local_state_comment", state},
-      {"wsrep_cluster_status", says_primary ? "Primary" : "non-Primary"},
-      {"wsrep_cluster_state_uuid", names_none ? "" : one.component->uuid},
-      {"wsrep_cluster_size", std::to_string(primary ? one.component->view.size() : 1)},
-      {"wsrep_last_committed", std::to_string(one.position.seqno)},
+      {"wsrep_cluster_status", reports_primary ? "Primary" : "non-Primary"},
+      {"wsrep_cluster_state_uuid", hides_uuid ? "" : db.component->uuid},
+      {"wsrep_cluster_size", std::to_string(primary ? db.component->view.size() : 1)},
+      {"wsrep_last_committed", std::to_string(db.position.seqno)},
       {"wsrep_ready", primary ? "ON" : "OFF"},
       {"wsrep_cluster_weight",
-       std::to_string(one.component->primary ? one.component->view.size() : 0)},
-      {"wsrep_applier_thread_count", one.applies ? "2" : "0"},
-      {"wsrep_sst_method", one.method}};
+       std::to_string(db.component->primary ? db.component->view.size() : 0)},
+      {"wsrep_applier_thread_count", db.appliers_running ? "2" : "0"},
+      {"wsrep_sst_method", db.sst_method}};
 }
 
 std::vector<std::string> GaleraModel::sentinel(const NodeId& node) const {
   const Component& component = *members_.at(node).component;
   // The newest row is the same wherever it was written by the same group.
   std::size_t branch = component.branch;
-  while (branch != 0 && component.committed <= branches_[branch].from) {
-    branch = branches_[branch].of;
+  while (branch != 0 && component.committed <= branches_[branch].fork_seqno) {
+    branch = branches_[branch].parent;
   }
   const std::string committed = std::to_string(component.committed);
   return {committed, "1", component.uuid + "/" + std::to_string(branch), committed};
 }
 
-bool GaleraModel::spares(const NodeId& node) const {
+bool GaleraModel::is_replicated_elsewhere(const NodeId& node) const {
   const auto found = members_.find(node);
   if (found == members_.end() || found->second.phase != Phase::Synced) return true;
   return std::ranges::any_of(members_, [&](const auto& other) {
@@ -239,41 +239,41 @@ bool GaleraModel::spares(const NodeId& node) const {
   });
 }
 
-bool GaleraModel::hears(const NodeId& node, const Component& component) const {
+bool GaleraModel::reaches_all(const NodeId& node, const Component& component) const {
   return std::ranges::all_of(component.view,
-                             [&](const NodeId& name) { return links_.hear(node, name); });
+                             [&](const NodeId& name) { return links_.members_connected(node, name); });
 }
 
-bool GaleraModel::agreed(const Component& component) const {
+bool GaleraModel::is_view_intact(const Component& component) const {
   return std::ranges::all_of(component.view, [&](const NodeId& name) {
-    return members_.at(name).component == &component && hears(name, component);
+    return members_.at(name).component == &component && reaches_all(name, component);
   });
 }
 
-void GaleraModel::look_for_primary(const NodeId& node) {
-  Member& one = member(node);
+void GaleraModel::find_primary(const NodeId& node) {
+  Member& db = member(node);
   for (const auto& component : components_) {
     if (!component->primary || component->view.contains(node)) continue;
-    if (component->group != one.group) continue;
+    if (component->cluster_name != db.cluster_name) continue;
     // A group that misses a member agrees on that first; then it may take one in.
-    const bool takes_in = agreed(*component) && hears(node, *component);
-    if (takes_in && !component->view.empty()) return enter(node, *component);
+    const bool accepts = is_view_intact(*component) && reaches_all(node, *component);
+    if (accepts && !component->view.empty()) return enter(node, *component);
   }
-  if (reform(node)) return;
+  if (restore_primary(node)) return;
   const bool waits = data(node).view().has_value();
-  if (!waits && setting_.queue.now() - one.since > kNoPrimary) {
+  if (!waits && env_.queue.now() - db.phase_since > kPrimaryTimeout) {
     return exit(node, 1, "WSREP: failed to open gcomm backend connection: 110");
   }
-  if (waits && setting_.queue.now() - one.since > kBuriesItsStart) bury_start(node);
-  later(node, 200ms, 400ms, [this, node] { look_for_primary(node); });
+  if (waits && env_.queue.now() - db.phase_since > kLogFloodDelay) flood_log(node);
+  schedule(node, 200ms, 400ms, [this, node] { find_primary(node); });
 }
 
 /// Two lines for each try at each peer that is away (seen: 400 in 5 minutes).
-void GaleraModel::bury_start(const NodeId& node) {
-  Member& one = member(node);
-  if (std::exchange(one.buried, one.life) == one.life) return;
+void GaleraModel::flood_log(const NodeId& node) {
+  Member& db = member(node);
+  if (std::exchange(db.flooded_run, db.run_id) == db.run_id) return;
   for (int line = 0; line < 400; ++line) {
-    one.place.printed("WSREP: timeout");
+    db.host.on_log("WSREP: timeout");
   }
 }
 
@@ -283,82 +283,82 @@ Position GaleraModel::lost_history(std::size_t members) {
 }
 
 std::size_t GaleraModel::branch_off(const NodeId& node, const Position& position) {
-  branches_.push_back({.of = data(node).branch(), .from = position.seqno});
+  branches_.push_back({.parent = data(node).branch(), .fork_seqno = position.seqno});
   return branches_.size() - 1;
 }
 
-void GaleraModel::hold_to_branch(const NodeId& node) {
-  const Member& one = member(node);
-  const std::int64_t last = one.position.seqno;
-  if (one.position.uuid != one.component->uuid || last < 0) return;
+void GaleraModel::check_branch(const NodeId& node) {
+  const Member& db = member(node);
+  const std::int64_t last = db.position.seqno;
+  if (db.position.uuid != db.component->uuid || last < 0) return;
   std::size_t own = data(node).branch();
-  while (own != 0 && last <= branches_[own].from) own = branches_[own].of;
-  std::int64_t common = one.component->committed;
-  std::size_t its = one.component->branch;
-  for (; its != own && its != 0; its = branches_[its].of) {
-    common = std::min(common, branches_[its].from);
+  while (own != 0 && last <= branches_[own].fork_seqno) own = branches_[own].parent;
+  std::int64_t common = db.component->committed;
+  std::size_t ancestor = db.component->branch;
+  for (; ancestor != own && ancestor != 0; ancestor = branches_[ancestor].parent) {
+    common = std::min(common, branches_[ancestor].fork_seqno);
   }
-  if (its == own && last <= common) return;
-  misuses_.push_back(node.value + " joined with rows up to " + std::to_string(last) +
+  if (ancestor == own && last <= common) return;
+  violations_.push_back(node.value + " joined with rows up to " + std::to_string(last) +
                      " that its group has otherwise");
   ++changes_;
 }
 
-bool GaleraModel::reform(const NodeId& node) {
+bool GaleraModel::restore_primary(const NodeId& node) {
   const auto view = data(node).view();
   if (!view) return false;
   // Who was in the last Primary view and is here, restored from disk or survivor of it: all of
   // them, or nobody begins again (scenarios/kill-two.txt).
-  const std::set<NodeId> all = from_words(view->members);
-  std::set<NodeId> here;
+  const std::set<NodeId> all = parse_members(view->members);
+  std::set<NodeId> present;
   std::set<NodeId> cut_off;  // from their donor: they wait for its rows, and agree to nothing
   for (auto& [name, other] : members_) {
-    if (!all.contains(name) || !links_.hear(node, name)) continue;
-    if (other.group != member(node).group || other.misled == other.life) continue;
-    const bool joins = other.phase == Phase::Joining && other.opened && !other.component->primary;
-    if (joins && other.component->saved == *view) cut_off.insert(name);
+    if (!all.contains(name) || !links_.members_connected(node, name)) continue;
+    if (other.cluster_name != member(node).cluster_name || other.stuck_run == other.run_id) continue;
+    const bool joining = other.phase == Phase::Joining && other.socket_open && !other.component->primary;
+    if (joining && other.component->saved == *view) cut_off.insert(name);
     const bool waits = other.phase == Phase::Connecting && data(name).view() == view;
     const bool survived = other.phase == Phase::NotPrimary && other.component->saved == *view;
-    if (waits || survived) here.insert(name);
+    if (waits || survived) present.insert(name);
   }
-  if (!cut_off.empty() && here.size() + cut_off.size() == all.size()) {
-    for (const NodeId& name : here) member(name).misled = member(name).life;
+  if (!cut_off.empty() && present.size() + cut_off.size() == all.size()) {
+    for (const NodeId& name : present) member(name).stuck_run = member(name).run_id;
   }
-  if (here != all) return false;
-  if (const NodeId* other = heard_beside(node, here)) {
-    return member(*other).phase == Phase::NotPrimary && go_back_to(*other, here);
+  if (present != all) return false;
+  if (const NodeId* other = reachable_outsider(node, present)) {
+    return member(*other).phase == Phase::NotPrimary && revert_to(*other, present);
   }
-  const NodeId* source = spokesman(here);
-  const Position best = source != nullptr ? member(*source).position : lost_history(here.size());
+  const NodeId* source = representative(present);
+  const Position best = source != nullptr ? member(*source).position : lost_history(present.size());
   // Nobody knows where it stands: the history's identity is lost (galera.md 2.4).
   if (source == nullptr) {
-    for (const NodeId& name : here) member(name).position = best;
+    for (const NodeId& name : present) member(name).position = best;
   }
   auto& component = *components_.emplace_back(std::make_unique<Component>());
   component.primary = true;
   component.uuid = best.uuid;
   component.committed = best.seqno;
   component.branch = branch_off(source != nullptr ? *source : node, best);
-  component.group = member(node).group;
-  component.view = here;
+  component.cluster_name = member(node).cluster_name;
+  component.view = present;
   component.saved = *view;
-  for (const NodeId& name : here) {
-    Member& one = member(name);
-    ++one.life;
-    one.component = &component;
-    one.donates = false;
-    if (one.phase == Phase::Connecting) say(name, "WSREP: restore pc from disk successfully");
-    move(name, Phase::Joining);
+  for (const NodeId& name : present) {
+    Member& db = member(name);
+    ++db.run_id;
+    db.component = &component;
+    db.is_donor = false;
+    if (db.phase == Phase::Connecting) log(name, "WSREP: restore pc from disk successfully");
+    set_phase(name, Phase::Joining);
   }
-  new_view(component);
-  for (const NodeId& name : here) {
+  install_view(component);
+  for (const NodeId& name : present) {
     if (member(name).position.seqno == best.seqno) {
-      hold_to_branch(name);
-      later(name, 50ms, 800ms, [this, name] { synced_now(name); });
+      check_branch(name);
+      schedule(name, 50ms, 800ms, [this, name] { become_synced(name); });
     } else if (member(name).position.seqno > best.seqno) {
-      reverse(name, component);
+      reverse_history(name, component);
     } else {
-      ask_for_state(name);
+      request_state(name);
     }
   }
   return true;
@@ -366,140 +366,140 @@ bool GaleraModel::reform(const NodeId& node) {
 
 /// Whose position a view that forms again goes on from: the highest of those who outlived it, and
 /// only where none did the highest of all (seen: "Partial re-merge of primary found: 1 of 3").
-const NodeId* GaleraModel::spokesman(const std::set<NodeId>& here) const {
+const NodeId* GaleraModel::representative(const std::set<NodeId>& present) const {
   const auto rank = [this](const NodeId& name) {
-    const Member& one = members_.at(name);
-    return std::tuple(one.position.usable(), one.phase == Phase::NotPrimary, one.position.seqno);
+    const Member& db = members_.at(name);
+    return std::tuple(db.position.usable(), db.phase == Phase::NotPrimary, db.position.seqno);
   };
-  const NodeId& best = *std::ranges::max_element(here, {}, rank);
+  const NodeId& best = *std::ranges::max_element(present, {}, rank);
   return members_.at(best).position.usable() ? &best : nullptr;
 }
 
 /// Who was not in their last view and is there, where none of them outlived it: one that outlived
 /// an older view before one that begins.  Galera forms a view with exactly its members.
-const NodeId* GaleraModel::heard_beside(const NodeId& node, const std::set<NodeId>& here) const {
+const NodeId* GaleraModel::reachable_outsider(const NodeId& node, const std::set<NodeId>& present) const {
   const bool restarted = std::ranges::all_of(
-      here, [&](const NodeId& name) { return members_.at(name).phase == Phase::Connecting; });
+      present, [&](const NodeId& name) { return members_.at(name).phase == Phase::Connecting; });
   if (!restarted) return nullptr;
-  const NodeId* heard = nullptr;
+  const NodeId* outsider = nullptr;
   for (const auto& [name, other] : members_) {
-    if (here.contains(name) || other.group != members_.at(node).group) continue;
-    if (!links_.hear(node, name)) continue;
+    if (present.contains(name) || other.cluster_name != members_.at(node).cluster_name) continue;
+    if (!links_.members_connected(node, name)) continue;
     if (other.phase == Phase::NotPrimary) return &name;
-    if (other.phase == Phase::Connecting) heard = &name;
+    if (other.phase == Phase::Connecting) outsider = &name;
   }
-  return heard;
+  return outsider;
 }
 
 /// Its word counts for where the history stands.  Who stood further has its state disowned and
 /// aborts (tests/e2e/walks/loss/43-reversal).
-bool GaleraModel::go_back_to(const NodeId& old, const std::set<NodeId>& here) {
+bool GaleraModel::revert_to(const NodeId& old, const std::set<NodeId>& present) {
   Component& component = *member(old).component;
   component.primary = true;
   component.view = {old};
   component.committed = member(old).position.seqno;
   component.branch = branch_off(old, member(old).position);
-  move(old, Phase::Synced);
-  new_view(component);
-  for (const NodeId& name : here) {
+  set_phase(old, Phase::Synced);
+  install_view(component);
+  for (const NodeId& name : present) {
     if (member(name).position.seqno <= component.committed) continue;
-    reverse(name, component);
+    reverse_history(name, component);
   }
   return true;
 }
 
 /// It stands further than its group, and ends for it.
-void GaleraModel::reverse(const NodeId& node, const Component& component) {
+void GaleraModel::reverse_history(const NodeId& node, const Component& component) {
   data(node).save_state({.uuid = std::string(kZeroUuid)}, false);
   data(node).record_reversal(member(node).position.seqno, component.committed, /*notifies=*/true);
-  exit(node, kAborts, "WSREP: Reversing history");
+  exit(node, kAbortExitCode, "WSREP: Reversing history");
 }
 
 void GaleraModel::enter(const NodeId& node, Component& component) {
-  Member& one = member(node);
-  one.component = &component;
+  Member& db = member(node);
+  db.component = &component;
   component.view.insert(node);
-  move(node, Phase::Joining);
-  new_view(component);
-  const Position& own = one.position;
+  set_phase(node, Phase::Joining);
+  install_view(component);
+  const Position& own = db.position;
   if (own.uuid == component.uuid && own.seqno > component.committed) {
-    return reverse(node, component);
+    return reverse_history(node, component);
   }
-  ask_for_state(node);
+  request_state(node);
 }
 
-void GaleraModel::ask_for_state(const NodeId& node) {
-  Member& one = member(node);
-  one.asked_at = one.component->committed;
-  if (one.position == Position{.uuid = one.component->uuid, .seqno = one.asked_at}) {
-    hold_to_branch(node);
-    return later(node, 50ms, 500ms, [this, node] { transferred(node); });
+void GaleraModel::request_state(const NodeId& node) {
+  Member& db = member(node);
+  db.transfer_seqno = db.component->committed;
+  if (db.position == Position{.uuid = db.component->uuid, .seqno = db.transfer_seqno}) {
+    check_branch(node);
+    return schedule(node, 50ms, 500ms, [this, node] { on_joined(node); });
   }
-  say(node, "WSREP: State transfer required:");
-  if (!data(node).transfer_under_way()) data(node).ask_for_transfer();
-  look_for_donor(node);
+  log(node, "WSREP: State transfer required:");
+  if (!data(node).is_transfer_in_progress()) data(node).request_transfer();
+  find_donor(node);
 }
 
 /// Again and again, until one is free; what is committed meanwhile it lacks, too.
-void GaleraModel::look_for_donor(const NodeId& node) {
-  Member& one = member(node);
-  const Position& own = one.position;
-  const bool of_this = own.uuid == one.component->uuid && own.seqno >= 0;
-  one.asked_at = one.component->committed;
+void GaleraModel::find_donor(const NodeId& node) {
+  Member& db = member(node);
+  const Position& own = db.position;
+  const bool same_uuid = own.uuid == db.component->uuid && own.seqno >= 0;
+  db.transfer_seqno = db.component->committed;
   for (auto& [name, donor] : members_) {
     const bool free =
-        donor.phase == Phase::Synced && donor.component == one.component && !donor.donates;
+        donor.phase == Phase::Synced && donor.component == db.component && !donor.is_donor;
     if (!free || name == node) continue;
     // Real ones reach back for hours: who stumbles over his own gets no whole copy by waiting.
-    const std::int64_t kept =
-        data(node).cache_is_damaged() ? 0 : one.component->committed - kCacheReaches;
-    const std::int64_t cached = std::max(donor.cached, kept);
-    return transfer(node, name, !of_this || own.seqno < cached);
+    const std::int64_t oldest_cached =
+        data(node).is_cache_damaged() ? 0 : db.component->committed - kCacheWriteSets;
+    const std::int64_t cache_start = std::max(donor.cache_start, oldest_cached);
+    return transfer(node, name, !same_uuid || own.seqno < cache_start);
   }
-  later(node, 1s, 1s, [this, node] { look_for_donor(node); });
+  schedule(node, 1s, 1s, [this, node] { find_donor(node); });
 }
 
-void GaleraModel::transfer(const NodeId& node, const NodeId& donor, bool whole) {
-  if (!whole) {
-    hold_to_branch(node);
+void GaleraModel::transfer(const NodeId& node, const NodeId& donor, bool needs_sst) {
+  if (!needs_sst) {
+    check_branch(node);
     const std::int64_t first = member(node).position.seqno + 1;
-    const std::int64_t last = member(node).asked_at;
-    say(node, "WSREP: Receiving IST: " + std::to_string(last - first + 1) + " writesets, seqnos " +
+    const std::int64_t last = member(node).transfer_seqno;
+    log(node, "WSREP: Receiving IST: " + std::to_string(last - first + 1) + " writesets, seqnos " +
                   std::to_string(first) + "-" + std::to_string(last));
     // Its own state is the beginning.
     data(node).save_state({.uuid = member(node).position.uuid}, false);
     data(node).mark_transfer(false);
-    member(node).opened = true;
-    if (setting_.strikes(Fault::DonorsCut)) {
+    member(node).socket_open = true;
+    if (env_.inject(Fault::DonorInterrupted)) {
       for (const auto& [name, other] : members_) {
-        if (name != node) other.place.power_fails();
+        if (name != node) other.host.cut_power();
       }
     }
-    const bool much = setting_.chance.percent(20);
-    return later(node, 100ms, much ? 60s : 2s,
-                 [this, node, donor, life = member(donor).life] { take_rows(node, donor, life); });
+    const bool slow = env_.rng.percent(20);
+    return schedule(node, 100ms, slow ? 60s : 2s,
+                 [this, node, donor, run_id = member(donor).run_id] { receive_ist(node, donor, run_id); });
   }
-  say(node, "WSREP: Running: 'wsrep_sst_mariabackup --role 'joiner'");
-  member(donor).donates = true;
-  const auto there = [this, node, donor, life = member(donor).life] {
-    return member(donor).life == life && links_.hear(node, donor);
+  log(node, "WSREP: Running: 'wsrep_sst_mariabackup --role 'joiner'");
+  member(donor).is_donor = true;
+  const auto donor_reachable = [this, node, donor, run_id = member(donor).run_id] {
+    return member(donor).run_id == run_id && links_.members_connected(node, donor);
   };
-  const Duration takes = setting_.chance.between(1s, 8s);
-  setting_.queue.after(takes, [this, donor, life = member(donor).life] {
-    if (member(donor).life == life) member(donor).donates = false;
+  const Duration duration = env_.rng.between(1s, 8s);
+  env_.queue.after(duration, [this, donor, run_id = member(donor).run_id] {
+    if (member(donor).run_id == run_id) member(donor).is_donor = false;
   });
   // The stream begins a moment after the request.  One that begins and ends early is noticed at
   // once.
-  later(node, 500ms, 1s, [=, this] {
-    if (!there()) return wait_for_stream(node);
-    data(node).empty_for_transfer();
+  schedule(node, 500ms, 1s, [=, this] {
+    if (!donor_reachable()) return wait_for_stream(node);
+    data(node).clear_for_sst();
     data(node).mark_transfer(true);
     member(node).position = {.uuid = std::string(kZeroUuid)};
-    later(node, takes - 500ms, takes - 500ms, [=, this] {
-      if (!there()) return exit(node, kAborts, "WSREP: Will never receive state. Need to abort.");
+    schedule(node, duration - 500ms, duration - 500ms, [=, this] {
+      if (!donor_reachable()) return exit(node, kAbortExitCode, "WSREP: Will never receive state. Need to abort.");
       data(node).set_surplus(data(donor).surplus());
-      member(node).cached = member(donor).cached;
-      received(node);
+      member(node).cache_start = member(donor).cache_start;
+      on_ist_received(node);
     });
   });
 }
@@ -508,287 +508,287 @@ void GaleraModel::transfer(const NodeId& node, const NodeId& donor, bool whole) 
 /// stays, also when its script has given up (sst-initial-timeout), and no group begins again with
 /// it: "No re-merged primary component found" (scenarios/donor-cut.txt).  Somebody must end it.
 void GaleraModel::wait_for_stream(const NodeId& node) {
-  later(node, 6s, 7s, [this, node] {
-    const Duration rest = member(node).component->primary ? Duration{0} : kNoStream;
-    later(node, rest, rest, [this, node, rest] {
+  schedule(node, 6s, 7s, [this, node] {
+    const Duration remaining = member(node).component->primary ? Duration{0} : kSstStreamTimeout;
+    schedule(node, remaining, remaining, [this, node, remaining] {
       // A script that ends in order takes its mark along.
-      if (rest > 0s) data(node).mark_transfer(false);
-      exit(node, kAborts, "WSREP: Will never receive state. Need to abort.");
+      if (remaining > 0s) data(node).mark_transfer(false);
+      exit(node, kAbortExitCode, "WSREP: Will never receive state. Need to abort.");
     });
   });
 }
 
 /// Its donor may have ended meanwhile.  In a Primary the new view ends the joiner; else the rest
 /// never comes, and it waits for that (seen).
-void GaleraModel::take_rows(const NodeId& node, const NodeId& donor, std::uint64_t life) {
-  if (member(donor).life != life) {
-    return later(node, 6s, 7s, [this, node] {
+void GaleraModel::receive_ist(const NodeId& node, const NodeId& donor, std::uint64_t run_id) {
+  if (member(donor).run_id != run_id) {
+    return schedule(node, 6s, 7s, [this, node] {
       // Whoever waits for it dials it, a warning each.
       if (!member(node).component->primary) {
-        return later(node, 1s, 90s, [this, node] { bury_start(node); });
+        return schedule(node, 1s, 90s, [this, node] { flood_log(node); });
       }
-      exit(node, kAborts, "WSREP: Donor is no longer in the group. Need to abort.");
+      exit(node, kAbortExitCode, "WSREP: Donor is no longer in the group. Need to abort.");
     });
   }
-  if (!links_.hear(node, donor)) {
-    return later(node, 200ms, 400ms, [=, this] { take_rows(node, donor, life); });
+  if (!links_.members_connected(node, donor)) {
+    return schedule(node, 200ms, 400ms, [=, this] { receive_ist(node, donor, run_id); });
   }
-  const bool may_drop = synced(donor) && member(donor).component == member(node).component;
-  if (may_drop && setting_.strikes(Fault::SentMore)) return end_for_what_was_sent(node);
-  received(node);
+  const bool may_drop = is_synced(donor) && member(donor).component == member(node).component;
+  if (may_drop && env_.inject(Fault::JoinerAhead)) return abort_joiner_ahead(node);
+  on_ist_received(node);
 }
 
 /// Those who serve were cut off for a moment (galera.md 2.9).  It is killed in its IST, or ends
 /// after it.
-void GaleraModel::end_for_what_was_sent(const NodeId& node) {
-  const Member& one = member(node);
-  const Position last{.uuid = one.component->uuid, .seqno = one.asked_at};
-  say(node, "WSREP: Reversing history");
-  DataFolder folder = data(node);
-  folder.record_reversal(one.component->committed + 1, one.component->committed,
+void GaleraModel::abort_joiner_ahead(const NodeId& node) {
+  const Member& db = member(node);
+  const Position last{.uuid = db.component->uuid, .seqno = db.transfer_seqno};
+  log(node, "WSREP: Reversing history");
+  DataDirectory directory = data(node);
+  directory.record_reversal(db.component->committed + 1, db.component->committed,
                          /*notifies=*/false);
-  folder.leave_open();
-  folder.forget_view();
-  if (setting_.chance.percent(50)) return exit(node, kAborts, "");
-  folder.adopt(last, one.component->branch);
-  folder.cut_schema_change();
-  exit(node, kAborts, "WSREP: IST received: " + to_string(last));
+  directory.leave_open();
+  directory.forget_view();
+  if (env_.rng.percent(50)) return exit(node, kAbortExitCode, "");
+  directory.adopt(last, db.component->branch);
+  directory.interrupt_schema_change();
+  exit(node, kAbortExitCode, "WSREP: IST received: " + to_string(last));
 }
 
 /// A whole copy ends with an IST of its own.  That it has joined it can only tell a Primary.
-void GaleraModel::received(const NodeId& node) {
-  const Member& one = member(node);
-  const std::string last = std::to_string(one.asked_at);
-  say(node, "WSREP: IST received: " + one.component->uuid + ":" + last);
-  if (one.component->primary) say(node, "WSREP: Shifting JOINER -> JOINED (TO: " + last + ")");
-  transferred(node);
+void GaleraModel::on_ist_received(const NodeId& node) {
+  const Member& db = member(node);
+  const std::string last = std::to_string(db.transfer_seqno);
+  log(node, "WSREP: IST received: " + db.component->uuid + ":" + last);
+  if (db.component->primary) log(node, "WSREP: Shifting JOINER -> JOINED (TO: " + last + ")");
+  on_joined(node);
 }
 
 /// Joined: it has received what was committed since it asked, and applies it now.
-void GaleraModel::transferred(const NodeId& node) {
-  Member& one = member(node);
-  if (!one.opened && setting_.strikes(Fault::UuidComesLate)) {
-    one.names_uuid = setting_.queue.now() + 1s;
+void GaleraModel::on_joined(const NodeId& node) {
+  Member& db = member(node);
+  if (!db.socket_open && env_.inject(Fault::UuidComesLate)) {
+    db.reports_uuid_at = env_.queue.now() + 1s;
   }
-  one.opened = true;
-  DataFolder folder = data(node);
-  if (folder.cache_is_damaged()) return disconnect(node);
-  one.position = {.uuid = one.component->uuid, .seqno = one.asked_at};
-  folder.adopt(one.position, one.component->branch);
-  folder.save_state({.uuid = one.position.uuid}, false);
-  folder.mark_transfer(false);
-  if (setting_.strikes(Fault::AppliersEnd)) {
-    folder.damage_cache();
-    if (setting_.chance.percent(50)) return disconnect(node);
-    one.applies = false;
-    return say(node, "WSREP: Applier thread exiting ret: 6 thd: 1");
+  db.socket_open = true;
+  DataDirectory directory = data(node);
+  if (directory.is_cache_damaged()) return disconnect(node);
+  db.position = {.uuid = db.component->uuid, .seqno = db.transfer_seqno};
+  directory.adopt(db.position, db.component->branch);
+  directory.save_state({.uuid = db.position.uuid}, false);
+  directory.mark_transfer(false);
+  if (env_.inject(Fault::ApplierFails)) {
+    directory.damage_cache();
+    if (env_.rng.percent(50)) return disconnect(node);
+    db.appliers_running = false;
+    return log(node, "WSREP: Applier thread exiting ret: 6 thd: 1");
   }
-  const bool much = setting_.chance.percent(10);
-  later(node, 20ms, much ? 30s : 300ms, [this, node] { synced_now(node); });
+  const bool slow = env_.rng.percent(10);
+  schedule(node, 20ms, slow ? 30s : 300ms, [this, node] { become_synced(node); });
 }
 
 /// It cannot read a write set: it leaves in order, and looks for nobody any more (galera.md 2.8).
 void GaleraModel::disconnect(const NodeId& node) {
-  Member& one = member(node);
-  const Component alone{.uuid = one.component->uuid, .view = {node}};
+  Member& db = member(node);
+  const Component alone{.uuid = db.component->uuid, .view = {node}};
   leave(node, true);
-  one.component = components_.emplace_back(std::make_unique<Component>(alone)).get();
-  one.disconnected = true;
+  db.component = components_.emplace_back(std::make_unique<Component>(alone)).get();
+  db.disconnected = true;
   data(node).record_state(ServerState::Disconnected);
   data(node).forget_view();
-  say(node, "WSREP: Writeset deserialization failed: Writeset checksum failed");
-  say(node, "WSREP: Received NON-PRIMARY.");
+  log(node, "WSREP: Writeset deserialization failed: Writeset checksum failed");
+  log(node, "WSREP: Received NON-PRIMARY.");
 }
 
-void GaleraModel::synced_now(const NodeId& node) {
-  Member& one = member(node);
-  if (!one.component->primary) {
-    apply(node, one.component->committed);
-    return find_itself_alone(node);
+void GaleraModel::become_synced(const NodeId& node) {
+  Member& db = member(node);
+  if (!db.component->primary) {
+    apply(node, db.component->committed);
+    return become_non_primary(node);
   }
-  move(node, Phase::Synced);
-  DataFolder folder = data(node);
-  folder.save_state({.uuid = one.component->uuid}, one.component->view.size() == 1);
+  set_phase(node, Phase::Synced);
+  DataDirectory directory = data(node);
+  directory.save_state({.uuid = db.component->uuid}, db.component->view.size() == 1);
   // The view's own position is in the storage, rows or not.
-  one.position = {.uuid = one.component->uuid, .seqno = one.component->committed};
-  folder.adopt(one.position, one.component->branch);
-  say(node, "WSREP: Synchronized with group, ready for connections");
+  db.position = {.uuid = db.component->uuid, .seqno = db.component->committed};
+  directory.adopt(db.position, db.component->branch);
+  log(node, "WSREP: Synchronized with group, ready for connections");
 }
 
-void GaleraModel::leave(const NodeId& node, bool in_order) {
-  Member& one = member(node);
-  Component* component = std::exchange(one.component, nullptr);
-  one.donates = false;
+void GaleraModel::leave(const NodeId& node, bool graceful) {
+  Member& db = member(node);
+  Component* component = std::exchange(db.component, nullptr);
+  db.is_donor = false;
   if (component == nullptr) return;
   ++changes_;
-  if (in_order) {
+  if (graceful) {
     component->view.erase(node);
     // Those who stay agree on a view together: where one of them is dead, once that is noticed.
-    if (component->primary && !component->view.empty() && agreed(*component)) {
-      new_view(*component);
+    if (component->primary && !component->view.empty() && is_view_intact(*component)) {
+      install_view(*component);
     }
     return;
   }
   // evs.suspect_timeout; those who crash together are noticed together.
-  setting_.queue.after(6s, [this, component] { notice_losses(*component); });
+  env_.queue.after(6s, [this, component] { detect_failures(*component); });
 }
 
-void GaleraModel::give_up_rows(bool begins) {
+void GaleraModel::set_wiping(bool wiping) {
   // Each `down` ends so, also one that never gave them up.
-  if (begins || given_up_) told_.clear();
-  given_up_ = begins;
+  if (wiping || wiping_) acknowledged_.clear();
+  wiping_ = wiping;
   ++changes_;
 }
 
-void GaleraModel::settle_for(std::int64_t seqno) {
-  for (auto& [uuid, told] : told_) told = std::min(told, seqno);
+void GaleraModel::accept_loss_after(std::int64_t seqno) {
+  for (auto& [uuid, highest] : acknowledged_) highest = std::min(highest, seqno);
   ++changes_;
 }
 
 void GaleraModel::links_changed() {
-  setting_.queue.after(6s, [this] {
+  env_.queue.after(6s, [this] {
     // Parts are components of their own from then on.
-    for (std::size_t i = 0; i < components_.size(); ++i) notice_losses(*components_[i]);
+    for (std::size_t i = 0; i < components_.size(); ++i) detect_failures(*components_[i]);
   });
 }
 
-void GaleraModel::notice_losses(Component& component) {
+void GaleraModel::detect_failures(Component& component) {
   if (!component.primary || component.view.empty()) return;
-  if (agreed(component)) {
+  if (is_view_intact(component)) {
     // Somebody left in order while a loss was about to be noticed.
-    if (component.saved.members != in_words(component.view)) new_view(component);
+    if (component.saved.members != format_members(component.view)) install_view(component);
     return;
   }
-  std::set<NodeId> there;
-  std::set<NodeId> apart;  // from the first of them
-  for (const auto& [name, one] : members_) {
-    if (one.component != &component) continue;
-    (there.empty() || links_.hear(*there.begin(), name) ? there : apart).insert(name);
+  std::set<NodeId> connected;
+  std::set<NodeId> isolated;  // from the first of them
+  for (const auto& [name, db] : members_) {
+    if (db.component != &component) continue;
+    (connected.empty() || links_.members_connected(*connected.begin(), name) ? connected : isolated).insert(name);
   }
   const std::size_t before = component.view.size();
-  if (apart.size() > there.size()) std::swap(there, apart);
-  if (!apart.empty()) split_off(component, apart);
-  component.view = there;
-  if (there.size() * 2 > before) {
-    new_view(component);
+  if (isolated.size() > connected.size()) std::swap(connected, isolated);
+  if (!isolated.empty()) split_off(component, isolated);
+  component.view = connected;
+  if (connected.size() * 2 > before) {
+    install_view(component);
   } else {
     lose_quorum(component);
   }
 }
 
 /// A part without a majority: its last Primary view is the one it was in.
-void GaleraModel::split_off(Component& component, const std::set<NodeId>& part) {
+void GaleraModel::split_off(Component& component, const std::set<NodeId>& minority) {
   auto& own = *components_.emplace_back(std::make_unique<Component>(component));
-  own.view = part;
-  for (const NodeId& name : part) member(name).component = &own;
+  own.view = minority;
+  for (const NodeId& name : minority) member(name).component = &own;
   lose_quorum(own);
 }
 
 /// Not Primary: into the Primary once it is heard, or together with all who were left.
-void GaleraModel::seek(const NodeId& node) {
+void GaleraModel::reconnect(const NodeId& node) {
   if (member(node).phase != Phase::NotPrimary) return;
   for (const auto& component : components_) {
-    if (!component->primary || component->view.empty() || !agreed(*component)) continue;
-    if (hears(node, *component)) return enter(node, *component);
+    if (!component->primary || component->view.empty() || !is_view_intact(*component)) continue;
+    if (reaches_all(node, *component)) return enter(node, *component);
   }
-  if (reform(node)) return;
-  later(node, 200ms, 400ms, [this, node] { seek(node); });
+  if (restore_primary(node)) return;
+  schedule(node, 200ms, 400ms, [this, node] { reconnect(node); });
 }
 
-void GaleraModel::new_view(Component& component) {
+void GaleraModel::install_view(Component& component) {
   std::uint64_t& number = component.saved.number;
   for (const NodeId& name : component.view) {
     if (const auto last = data(name).view()) number = std::max(number, last->number);
   }
   ++number;
-  component.saved.members = in_words(component.view);
-  component.before_view = component.received = component.committed;
+  component.saved.members = format_members(component.view);
+  component.view_seqno = component.received = component.committed;
   for (const NodeId& name : component.view) {
-    const Member& one = member(name);
-    if (one.component != &component) continue;
-    say(name, "component  = PRIMARY,");
+    const Member& db = member(name);
+    if (db.component != &component) continue;
+    log(name, "component  = PRIMARY,");
     data(name).save_view(component.saved);
-    if (one.phase != Phase::Synced || knows_view(one)) {
-      one.place.notified();
-    } else if (!one.lags) {
-      later(name, 1ms, 900ms, [this, name, before = component.before_view] {
+    if (db.phase != Phase::Synced || has_applied_view(db)) {
+      db.host.on_view_change();
+    } else if (!db.lags) {
+      schedule(name, 1ms, 900ms, [this, name, before = component.view_seqno] {
         const Member& late = member(name);
         if (late.phase != Phase::Synced) return;
         if (late.position.seqno < before) apply(name, before);
-        late.place.notified();
+        late.host.on_view_change();
       });
     }
   }
   ++changes_;
 }
 
-void GaleraModel::find_itself_alone(const NodeId& node) {
-  move(node, Phase::NotPrimary);
-  member(node).place.notified();
-  later(node, 200ms, 400ms, [this, node] { seek(node); });
+void GaleraModel::become_non_primary(const NodeId& node) {
+  set_phase(node, Phase::NotPrimary);
+  member(node).host.on_view_change();
+  schedule(node, 200ms, 400ms, [this, node] { reconnect(node); });
 }
 
 void GaleraModel::lose_quorum(Component& component) {
   component.primary = false;
   ++changes_;
-  for (const auto& [name, one] : members_) {
-    if (one.component != &component) continue;
-    const std::int64_t has = one.phase == Phase::Joining ? one.asked_at : one.position.seqno;
-    component.received = std::max(component.received, has);
+  for (const auto& [name, db] : members_) {
+    if (db.component != &component) continue;
+    const std::int64_t seqno = db.phase == Phase::Joining ? db.transfer_seqno : db.position.seqno;
+    component.received = std::max(component.received, seqno);
   }
   component.committed = std::min(component.committed, component.received);
-  for (auto& [name, one] : members_) {
-    if (one.component != &component) continue;
-    say(name, "WSREP: Received NON-PRIMARY.");
-    if (one.phase == Phase::Synced) {
+  for (auto& [name, db] : members_) {
+    if (db.component != &component) continue;
+    log(name, "WSREP: Received NON-PRIMARY.");
+    if (db.phase == Phase::Synced) {
       apply(name, component.committed);
-      find_itself_alone(name);
-    } else if (!one.opened && !data(name).transfer_under_way()) {
-      exit(name, kAborts, "WSREP: the Primary was lost during a state transfer");
+      become_non_primary(name);
+    } else if (!db.socket_open && !data(name).is_transfer_in_progress()) {
+      exit(name, kAbortExitCode, "WSREP: the Primary was lost during a state transfer");
     }
   }
 }
 
 void GaleraModel::apply(const NodeId& node, std::int64_t seqno) {
-  Member& one = member(node);
-  if (one.position.seqno == seqno) return;
-  one.position.seqno = seqno;
-  data(node).commit(one.position, one.component->branch);
+  Member& db = member(node);
+  if (db.position.seqno == seqno) return;
+  db.position.seqno = seqno;
+  data(node).commit(db.position, db.component->branch);
 }
 
 void GaleraModel::commit(const NodeId& through, std::int64_t rows) {
   Component& component = *member(through).component;
   component.committed += rows;
   component.received = component.committed;
-  for (const auto& [name, one] : members_) {
-    if (one.component != &component || one.phase != Phase::Synced || one.lags) continue;
+  for (const auto& [name, db] : members_) {
+    if (db.component != &component || db.phase != Phase::Synced || db.lags) continue;
     apply(name, component.committed);
   }
-  told_[component.uuid] = std::max(told_[component.uuid], component.committed);
+  acknowledged_[component.uuid] = std::max(acknowledged_[component.uuid], component.committed);
   ++changes_;
 }
 
 void GaleraModel::write_rows() {
-  if (clients_rest_) return;
+  if (clients_stopped_) return;
   for (const auto& component : components_) {
     // Nobody is told of a commit while somebody of the view is dead and that is not noticed.
-    if (!component->primary || !agreed(*component)) continue;
+    if (!component->primary || !is_view_intact(*component)) continue;
     std::vector<NodeId> writers;
-    for (const auto& [name, one] : members_) {
-      if (one.component == component.get() && one.phase == Phase::Synced) writers.push_back(name);
+    for (const auto& [name, db] : members_) {
+      if (db.component == component.get() && db.phase == Phase::Synced) writers.push_back(name);
     }
     if (writers.empty()) continue;
     component->received = component->committed;
-    component->committed += 1 + static_cast<std::int64_t>(setting_.chance.below(4));
-    const std::size_t first = setting_.chance.below(writers.size());
+    component->committed += 1 + static_cast<std::int64_t>(env_.rng.below(4));
+    const std::size_t first = env_.rng.below(writers.size());
     for (std::size_t i = 0; i < writers.size(); ++i) {
       // Who took the rows has them; the others have received, and apply them now or later.
-      if (i == first || setting_.chance.percent(70)) apply(writers[i], component->committed);
+      if (i == first || env_.rng.percent(70)) apply(writers[i], component->committed);
     }
-    if (!given_up_) told_[component->uuid] = std::max(told_[component->uuid], component->committed);
+    if (!wiping_) acknowledged_[component->uuid] = std::max(acknowledged_[component->uuid], component->committed);
     ++changes_;
   }
-  setting_.queue.after(1s, [this] { write_rows(); });
+  env_.queue.after(1s, [this] { write_rows(); });
 }
 
 }  // namespace skep::sim

@@ -10,12 +10,12 @@ using namespace agent;
 namespace {
 
 constexpr const char* kDropIn = "/etc/systemd/system/docker.service.d/20-skep.conf";
-constexpr const char* kDataFolder = "/opt/mysql/data";
+constexpr const char* kDataDirectory = "/opt/mysql/data";
 /// What a member holds, some tables and its logs.
-constexpr Bytes kData = mib(300);
+constexpr Bytes kDataSize = mib(300);
 constexpr const char* kHooks = "/etc/dhcp/dhclient-enter-hooks.d";
 constexpr const char* kInitramfs = "/etc/initramfs-tools/update-initramfs.conf";
-constexpr const char* kPutBack[] = {kDropIn,
+constexpr const char* kRestoredFiles[] = {kDropIn,
                                     "/etc/resolv.conf",
                                     "/etc/docker/daemon.json",
                                     "/etc/dhcp/dhclient-enter-hooks.d/skep",
@@ -25,19 +25,19 @@ constexpr const char* kResolvers = "nameserver 192.0.2.53\nsearch example.org\n"
 
 }  // namespace
 
-HostModel::HostModel(const NodeId& node, Kind kind, Spare spare)
+HostModel::HostModel(const NodeId& node, HostKind kind, SpareDisk spare)
     : node_(node), kind_(kind), spare_(spare) {
-  host_.disks.add(kSpare, gib(8), "SK-" + node.value);
-  if (spare == Spare::HoldsFileSystem) use_disk();
+  host_.disks.add(kSpareDevice, gib(8), "SK-" + node.value);
+  if (spare == SpareDisk::HoldsFileSystem) put_foreign_data();
   host_.units["systemd-timesyncd.service"] = {"loaded", "active", true};
-  clock_is_off(Duration(1));
+  set_clock_offset(Duration(1));
   // A container starts without one.
-  if (kind == Kind::Vm) host_.files.put(kInitramfs, "update_initramfs=yes\n");
+  if (kind == HostKind::Vm) host_.files.put(kInitramfs, "update_initramfs=yes\n");
   host_.more_tools = [this](const RunTool& tool) { return run(tool); };
   host_.unit_changed = [this](const ChangeUnit& change) {
-    const bool reads = change.verb == UnitVerb::Reload && change.unit.empty();
-    if (reads) loaded_drop_in_ = host_.files.text(kDropIn).value_or("");
-    if (change.unit == "docker.service") is_theirs_ = false;
+    const bool reloads = change.verb == UnitVerb::Reload && change.unit.empty();
+    if (reloads) loaded_drop_in_ = host_.files.text(kDropIn).value_or("");
+    if (change.unit == "docker.service") docker_is_foreign_ = false;
     if (change.unit == "NetworkManager.service") write_resolvers();
   };
 }
@@ -52,62 +52,62 @@ void HostModel::install_el(const std::string& id, const std::string& version) {
   host_.units["chronyd.service"] = {"loaded", "active", true};
 }
 
-void HostModel::remember() {
-  for (const char* path : kPutBack) before_[path].insert(standing(path));
-  is_theirs_ = active("docker.service");
+void HostModel::record_baseline() {
+  for (const char* path : kRestoredFiles) baseline_[path].insert(file_state(path));
+  docker_is_foreign_ = is_active("docker.service");
 }
 
 /// A link is told by where it leads.
-std::string HostModel::standing(const std::string& path) const {
+std::string HostModel::file_state(const std::string& path) const {
   if (const auto link = host_.files.link_at(path)) return "-> " + *link;
   return host_.files.text(path).value_or("");
 }
 
 /// Others do as they begin, unless they were told to leave that file alone.
 void HostModel::write_resolvers() {
-  if (active("systemd-resolved.service")) {
+  if (is_active("systemd-resolved.service")) {
     host_.files.put("/run/systemd/resolve/resolv.conf", kResolvers);
     host_.files.put("/run/systemd/resolve/stub-resolv.conf", "nameserver 127.0.0.53\n");
   }
-  const bool manager = active("NetworkManager.service") && host_.manager_mode != "none";
+  const bool manager = is_active("NetworkManager.service") && host_.manager_mode != "none";
   const auto hooks = host_.files.list(kHooks);
   const bool dhclient = hooks && std::ranges::find(*hooks, "skep") == hooks->end();
   if (manager || dhclient) host_.files.put("/etc/resolv.conf", kResolvers);
 }
 
-void HostModel::use_disk() {
-  fakes::FakeContent& content = host_.disks.disks.at(kSpare).content;
+void HostModel::put_foreign_data() {
+  fakes::FakeContent& content = host_.disks.disks.at(kSpareDevice).content;
   content.signatures = {{.type = "ext4", .label = "backup", .uuid = "7d0c"}};
   content.first_nonzero = 1080;
-  keep_disk(kSpare);
+  protect_disk(kSpareDevice);
 }
 
-void HostModel::keep_disk(const std::string& device) {
-  kept_[device] = {.writes = host_.disks.disks.at(device).writes, .given = {}};
+void HostModel::protect_disk(const std::string& device) {
+  protected_[device] = {.writes = host_.disks.disks.at(device).writes, .writes_when_given = {}};
 }
 
 void HostModel::empty_disk(const std::string& device) {
-  if (kept_.contains(device) && host_.disks.empty(device)) kept_.erase(device);
+  if (protected_.contains(device) && host_.disks.erase_disk(device)) protected_.erase(device);
 }
 
 std::optional<agent::Disk> HostModel::offered_disk() const {
-  for (const Disk& disk : host_.disks.look().disks) {
-    if (disk.device == offered_ && may_be_given(disk)) return disk;
+  for (const Disk& disk : host_.disks.list().disks) {
+    if (disk.device == offered_ && is_eligible(disk)) return disk;
   }
   return std::nullopt;
 }
 
 void HostModel::give_disk(const agent::Disk& disk) {
   offered_.clear();
-  const auto kept = kept_.find(disk.device);
-  if (kept == kept_.end() || kept->second.given || disk.serial.empty()) return;
-  kept->second.given = host_.disks.disks.at(disk.device).writes;
+  const auto entry = protected_.find(disk.device);
+  if (entry == protected_.end() || entry->second.writes_when_given || disk.serial.empty()) return;
+  entry->second.writes_when_given = host_.disks.disks.at(disk.device).writes;
 }
 
-std::string HostModel::taken_disk() const {
-  for (const auto& [device, kept] : kept_) {
-    const int writes = kept.given.value_or(host_.disks.disks.at(device).writes);
-    if (writes > kept.writes) return device;
+std::string HostModel::overwritten_disk() const {
+  for (const auto& [device, entry] : protected_) {
+    const int writes = entry.writes_when_given.value_or(host_.disks.disks.at(device).writes);
+    if (writes > entry.writes) return device;
   }
   return "";
 }
@@ -118,25 +118,25 @@ void HostModel::power_cut() {
   write_resolvers();
 }
 
-void HostModel::renew() {
+void HostModel::replace_hardware() {
   const NodeId node = node_;
-  const Kind kind = kind_;
-  const Spare spare = spare_;
-  const std::string serial = host_.disks.disks.at(kSpare).serial + "-next";
+  const HostKind kind = kind_;
+  const SpareDisk spare = spare_;
+  const std::string serial = host_.disks.disks.at(kSpareDevice).serial + "-next";
   std::destroy_at(this);
   std::construct_at(this, node, kind, spare);
-  host_.disks.disks.at(kSpare).serial = serial;
-  remember();
+  host_.disks.disks.at(kSpareDevice).serial = serial;
+  record_baseline();
 }
 
-std::string HostModel::left_of_layers() const {
-  for (const auto& [path, texts] : before_) {
-    if (!texts.contains(standing(path))) return path + " is not as it was";
+std::string HostModel::describe_leftovers() const {
+  for (const auto& [path, texts] : baseline_) {
+    if (!texts.contains(file_state(path))) return path + " is not as it was";
   }
   return "";
 }
 
-std::string HostModel::edit_by_hand(Chance& chance) {
+std::string HostModel::edit_by_hand(Rng& rng) {
   struct Edit {
     const char* path;
     const char* text;
@@ -144,21 +144,21 @@ std::string HostModel::edit_by_hand(Chance& chance) {
   static constexpr Edit kEdits[] = {{"/etc/resolv.conf", "nameserver 203.0.113.1\n"},
                                     {"/etc/docker/daemon.json", "{}\n"},
                                     {"/etc/hosts", "127.0.0.1 localhost\n"}};
-  const Edit& edit = kEdits[chance.below(std::size(kEdits))];
+  const Edit& edit = kEdits[rng.below(std::size(kEdits))];
   host_.files.put(edit.path, edit.text);
   // What a person wrote is what stood there, wherever we look next.
-  if (before_.contains(edit.path)) before_[edit.path].insert(edit.text);
+  if (baseline_.contains(edit.path)) baseline_[edit.path].insert(edit.text);
   return edit.path;
 }
 
-void HostModel::clock_is_off(Duration by) {
-  host_.timesync = "Offset: " + std::to_string(by.count()) + "ms\n";
-  const double seconds = static_cast<double>(by.count()) / 1000;
+void HostModel::set_clock_offset(Duration offset) {
+  host_.timesync = "Offset: " + std::to_string(offset.count()) + "ms\n";
+  const double seconds = static_cast<double>(offset.count()) / 1000;
   host_.tracking = "C0000235,192.0.2.123,3,1700000000.0," + std::to_string(seconds) +
                    ",0,0,0,0,0,0,0,64.0,Normal\n";
 }
 
-bool HostModel::active(const std::string& unit) const {
+bool HostModel::is_active(const std::string& unit) const {
   const auto found = host_.units.find(unit);
   return found != host_.units.end() && found->second.active == "active";
 }
@@ -168,22 +168,22 @@ protocol::HostFacts HostModel::facts() const {
           .os_id = os_id_,
           .os_version = os_version_,
           .kernel = "6.1",
-          .virtualization = kind_ == Kind::Vm ? "kvm" : "systemd-nspawn",
+          .virtualization = kind_ == HostKind::Vm ? "kvm" : "systemd-nspawn",
           .cores = 2,
           .memory = gib(4),
-          .device_mapper = kind_ == Kind::Vm};
+          .device_mapper = kind_ == HostKind::Vm};
 }
 
-Answer HostModel::carry_out(const Effect& effect) {
+EffectResult HostModel::execute(const Effect& effect) {
   const auto* change = std::get_if<ChangeUnit>(&effect);
-  const bool ends = change != nullptr && change->unit == "docker.service" &&
+  const bool stops = change != nullptr && change->unit == "docker.service" &&
                     (change->verb == UnitVerb::Stop || change->verb == UnitVerb::Restart);
-  has_ended_theirs_ = has_ended_theirs_ || (ends && runs_engine_of_others());
-  Answer answer = host_.carry_out(effect);
+  stopped_foreign_docker_ = stopped_foreign_docker_ || (stops && runs_foreign_docker());
+  EffectResult result = host_.execute(effect);
   const auto* read = std::get_if<ReadFile>(&effect);
-  if (kind_ == Kind::Container && read != nullptr && read->path == "/proc/self/mountinfo") {
+  if (kind_ == HostKind::Container && read != nullptr && read->path == "/proc/self/mountinfo") {
     // btrfs names the node under which it was scanned last: its host's.
-    std::string& mounts = *std::get<FileRead>(*answer).text;
+    std::string& mounts = *std::get<FileContents>(*result).text;
     const std::string ours = "btrfs /dev/vd";
     for (auto at = mounts.find(ours); at != std::string::npos; at = mounts.find(ours, at)) {
       mounts.replace(at, ours.size(), "btrfs /dev/sd");
@@ -191,56 +191,56 @@ Answer HostModel::carry_out(const Effect& effect) {
   }
   const auto* file = std::get_if<ReplaceFile>(&effect);
   if (file != nullptr && file->path == kClaimPath) claim_written(file->text);
-  return answer;
+  return result;
 }
 
 void HostModel::claim_written(const std::string& text) {
-  if (spare_ == Spare::UsedOnceClaimed && kept_.empty()) use_disk();
-  if (later == nullptr) return;
-  const auto claim = read_claim(text);
-  if (claim && later(*this, *claim)) later = nullptr;
+  if (spare_ == SpareDisk::UsedOnceClaimed && protected_.empty()) put_foreign_data();
+  if (on_claim == nullptr) return;
+  const auto claim = decode_claim(text);
+  if (claim && on_claim(*this, *claim)) on_claim = nullptr;
 }
 
 /// As `df` tells them: of the engine's volume, the database's and the system's.
-std::string HostModel::sizes() const {
-  const bool has_data = host_.files.text(std::string(kDataFolder) + "/ibdata1").has_value();
+std::string HostModel::df_output() const {
+  const bool has_data = host_.files.text(std::string(kDataDirectory) + "/ibdata1").has_value();
   const auto line = [](Bytes size, Bytes used, const char* percent) {
     return std::to_string(size.count) + " " + std::to_string(used.count) + " " + percent + "\n";
   };
   return "1B-blocks Used Use%\n" + line(gib(4), mib(450), "11%") +
-         line(data_volume, has_data ? kData : mib(1), "12%") + line(gib(8), mib(900), "11%");
+         line(data_volume_size, has_data ? kDataSize : mib(1), "12%") + line(gib(8), mib(900), "11%");
 }
 
 /// Nobody can tell in a container, which has no such nodes.
-Answer HostModel::uuids() const {
-  if (kind_ == Kind::Container) return ToolEnded{.status = 1};
+EffectResult HostModel::mount_uuids() const {
+  if (kind_ == HostKind::Container) return ToolResult{.status = 1};
   std::string lines;
   for (const std::string target : {"/var/lib/docker", "/opt/mysql"}) {
     const auto* mount = host_.files.mounted_at(target);
     if (mount != nullptr) lines += target + " " + mount->uuid + "\n";
   }
-  return ToolEnded{.out = lines};
+  return ToolResult{.out = lines};
 }
 
-std::optional<Answer> HostModel::run(const RunTool& tool) {
+std::optional<EffectResult> HostModel::run(const RunTool& tool) {
   const std::string& name = tool.argv[0];
-  if (name == "ss") return ToolEnded{.out = listeners};
-  if (name == "df") return ToolEnded{.out = sizes()};
-  if (name == "du" && tool.argv.back() == kDataFolder) {
-    const std::string marked = std::string(kDataFolder) + "/sst_in_progress";
+  if (name == "ss") return ToolResult{.out = listeners};
+  if (name == "df") return ToolResult{.out = df_output()};
+  if (name == "du" && tool.argv.back() == kDataDirectory) {
+    const std::string marked = std::string(kDataDirectory) + "/sst_in_progress";
     const std::string mark = host_.files.text(marked) ? "0\t" + marked + "\n" : "";
-    return ToolEnded{.out = mark + std::to_string(kData.count) + "\t" + kDataFolder + "\n"};
+    return ToolResult{.out = mark + std::to_string(kDataSize.count) + "\t" + kDataDirectory + "\n"};
   }
-  if (name == "findmnt" && tool.argv.back() == "TARGET,UUID") return uuids();
+  if (name == "findmnt" && tool.argv.back() == "TARGET,UUID") return mount_uuids();
   if (name == "findmnt") {
     const auto* mount = host_.files.mounted_at(tool.argv.back());
-    if (mount == nullptr) return ToolEnded{.status = 1};
-    return ToolEnded{.out = mount->type + "\n"};
+    if (mount == nullptr) return ToolResult{.status = 1};
+    return ToolResult{.out = mount->type + "\n"};
   }
   if (name == "systemctl" && tool.argv[1] == "show") {
-    if (!host_.units.contains("docker.service")) return ToolEnded{.out = "NeedDaemonReload=no\n"};
+    if (!host_.units.contains("docker.service")) return ToolResult{.out = "NeedDaemonReload=no\n"};
     const bool reload = host_.files.text(kDropIn).value_or("") != loaded_drop_in_;
-    return ToolEnded{.out =
+    return ToolResult{.out =
                          "ExecStart={ path=/usr/sbin/dockerd ; argv[]=/usr/sbin/dockerd ; }\n"
                          "NeedDaemonReload=" +
                          std::string(reload ? "yes" : "no") + "\n"};
@@ -248,20 +248,20 @@ std::optional<Answer> HostModel::run(const RunTool& tool) {
   return std::nullopt;
 }
 
-std::optional<std::string> HostModel::Paths::read(const std::string& path) const {
+std::optional<std::string> HostModel::HostFiles::read(const std::string& path) const {
   return host_.files.text(path);
 }
 
-void HostModel::Paths::write(const std::string& path, const std::string& text) {
+void HostModel::HostFiles::write(const std::string& path, const std::string& text) {
   host_.files.put(path, text);
 }
 
-void HostModel::Paths::remove(const std::string& path) {
+void HostModel::HostFiles::remove(const std::string& path) {
   host_.files.remove(path);
 }
 
-std::optional<std::vector<std::string>> HostModel::Paths::list(const std::string& folder) const {
-  return host_.files.list(folder);
+std::optional<std::vector<std::string>> HostModel::HostFiles::list(const std::string& directory) const {
+  return host_.files.list(directory);
 }
 
 }  // namespace skep::sim

@@ -12,23 +12,23 @@
 
 namespace skep::sim {
 
-enum class Tracing { Off, Last, Print };
+enum class Tracing { Off, Tail, Print };
 
 class Trace {
  public:
-  static constexpr std::size_t kLast = 60;
+  static constexpr std::size_t kTailLines = 60;
 
-  Trace(Tracing tracing, const Queue& queue) : tracing_(tracing), queue_(queue) {}
+  Trace(Tracing tracing, const EventQueue& queue) : tracing_(tracing), queue_(queue) {}
 
   /// Ask before words are put together: most histories are told to nobody.
-  bool on() const { return tracing_ != Tracing::Off; }
-  void say(std::string_view who, std::string_view words);
-  const std::deque<std::string>& last() const { return last_; }
+  bool enabled() const { return tracing_ != Tracing::Off; }
+  void log(std::string_view source, std::string_view message);
+  const std::deque<std::string>& tail() const { return tail_; }
 
  private:
   Tracing tracing_;
-  const Queue& queue_;
-  std::deque<std::string> last_;
+  const EventQueue& queue_;
+  std::deque<std::string> tail_;
 };
 
 }  // namespace skep::sim

@@ -7,33 +7,33 @@ namespace skep::sim::orders {
 
 namespace softlayer = coordinator::softlayer;
 
-softlayer::Reply Street::exchange(const Request& request, const softlayer::Login& login) {
-  if (request.form) {
-    return {.reached = softlayer::Reached::Answered,
+softlayer::HttpReply FaultyTransport::send(const Request& request, const softlayer::Login& login) {
+  if (request.is_token_request) {
+    return {.delivery = softlayer::Delivery::Answered,
             .status = 200,
             .body = R"({"access_token": "token", "refresh_token": "r", "expires_in": 3600})"};
   }
-  fuse_.burn();
-  if (request.kind == softlayer::Kind::Order && ordering) ordering(request);
-  const fakes::Ask ask{.method = request.method,
-                       .target = softlayer::address_of("/rest/v3.1/", request),
+  injector_.crash_point();
+  if (request.kind == softlayer::RequestKind::Order && on_order) on_order(request);
+  const fakes::ApiRequest call{.method = request.method,
+                       .target = softlayer::request_url("/rest/v3.1/", request),
                        .authorization = login.bearer.empty() ? "Basic " + login.key.reveal()
                                                              : "Bearer " + login.bearer.reveal(),
                        .body = request.body};
-  const Duration time = takes ? takes(request) : Duration{1'000};
-  clock_.pass(time / 2);
-  const fakes::Say say = service_.answer(ask, clock_.now().tick);
-  clock_.pass(say.lost ? softlayer::kReadDeadline : time - time / 2);
-  fuse_.burn();
-  if (say.unreached) {
-    return {.reached = softlayer::Reached::Nobody, .words = "Could not resolve host"};
+  const Duration time = latency ? latency(request) : Duration{1'000};
+  clock_.advance(time / 2);
+  const fakes::ApiReply response = service_.handle(call, clock_.now().tick);
+  clock_.advance(response.lost ? softlayer::kReadTimeout : time - time / 2);
+  injector_.crash_point();
+  if (response.unreachable) {
+    return {.delivery = softlayer::Delivery::NotSent, .message = "Could not resolve host"};
   }
-  if (say.lost)
-    return {.reached = softlayer::Reached::Perhaps, .words = "Connection reset by peer"};
-  return {.reached = softlayer::Reached::Answered, .status = say.status, .body = say.body};
+  if (response.lost)
+    return {.delivery = softlayer::Delivery::MaybeSent, .message = "Connection reset by peer"};
+  return {.delivery = softlayer::Delivery::Answered, .status = response.status, .body = response.body};
 }
 
-coordinator::Config config_of(int nodes) {
+coordinator::Config make_config(int nodes) {
   coordinator::Config config;
   config.path = "vega.yaml";
   config.cluster = "vega";

@@ -14,8 +14,8 @@
 
 #include "coordinator/config/config.h"
 #include "coordinator/model/ledger.h"
-#include "coordinator/providers/softlayer/exchange.h"
-#include "coordinator/providers/softlayer/service.h"
+#include "coordinator/providers/softlayer/http_client.h"
+#include "coordinator/providers/softlayer/api_client.h"
 #include "tests/fakes/softlayer/fake_softlayer.h"
 
 namespace skep::sim::orders {
@@ -26,7 +26,7 @@ struct Crash {};
 class SimClock : public Clock {
  public:
   Now now() const override { return now_; }
-  void pass(Duration time) {
+  void advance(Duration time) {
     now_.tick += time;
     now_.utc += time;
   }
@@ -37,50 +37,50 @@ class SimClock : public Clock {
 };
 
 /// Counts requests and ledger writes; at the n-th the process ends, before it or after it.
-class Fuse {
+class CrashInjector {
  public:
-  void light(std::uint64_t at) {
-    left_ = at;
-    lit_ = true;
+  void arm(std::uint64_t at) {
+    remaining_ = at;
+    armed_ = true;
   }
-  void put_out() { lit_ = false; }
+  void disarm() { armed_ = false; }
   /// Two points for each thing done: before and after it.
-  void burn() {
+  void crash_point() {
     ++points;
-    if (lit_ && left_-- == 0) {
-      lit_ = false;
+    if (armed_ && remaining_-- == 0) {
+      armed_ = false;
       throw Crash{};
     }
   }
   std::uint64_t points = 0;
 
  private:
-  std::uint64_t left_ = 0;
-  bool lit_ = false;
+  std::uint64_t remaining_ = 0;
+  bool armed_ = false;
 };
 
 /// A ledger whose writes may be the last thing that a process does.
-class FusedLedger : public coordinator::Ledger {
+class CrashingLedger : public coordinator::Ledger {
  public:
-  FusedLedger(coordinator::Ledger& real, Fuse& fuse) : real_(real), fuse_(fuse) {}
+  CrashingLedger(coordinator::Ledger& real, CrashInjector& crash_injector) : real_(real), injector_(crash_injector) {}
 
   const coordinator::Facts& facts() const override { return real_.facts(); }
   Result<void> put(const coordinator::FactUpdates& facts) override {
-    return fused([&] { return real_.put(facts); });
+    return with_crash_points([&] { return real_.put(facts); });
   }
   Result<std::int64_t> begin(const coordinator::Intent& intent) override {
-    return fused([&] { return real_.begin(intent); });
+    return with_crash_points([&] { return real_.begin(intent); });
   }
   Result<void> end(std::int64_t id, coordinator::IntentState state,
                    const coordinator::IntentOutcome& outcome) override {
-    return fused([&] { return real_.end(id, state, outcome); });
+    return with_crash_points([&] { return real_.end(id, state, outcome); });
   }
   std::vector<coordinator::Intent> intents(
       std::optional<coordinator::IntentKind> kind) const override {
     return real_.intents(kind);
   }
-  Result<void> together(const Writes& writes) override {
-    return fused([&] { return real_.together(writes); });
+  Result<void> transact(const Writes& writes) override {
+    return with_crash_points([&] { return real_.transact(writes); });
   }
   Result<void> record(const coordinator::LedgerEvent& event) override {
     return real_.record(event);
@@ -92,39 +92,39 @@ class FusedLedger : public coordinator::Ledger {
 
  private:
   template <typename Work>
-  auto fused(const Work& work) -> decltype(work()) {
-    fuse_.burn();
-    auto done = work();
-    fuse_.burn();
-    return done;
+  auto with_crash_points(const Work& work) -> decltype(work()) {
+    injector_.crash_point();
+    auto result = work();
+    injector_.crash_point();
+    return result;
   }
 
   coordinator::Ledger& real_;
-  Fuse& fuse_;
+  CrashInjector& injector_;
 };
 
-class Street : public coordinator::softlayer::Door {
+class FaultyTransport : public coordinator::softlayer::HttpClient {
  public:
   using Request = coordinator::softlayer::Request;
 
-  Street(fakes::FakeSoftLayer& service, SimClock& clock, Fuse& fuse)
-      : service_(service), clock_(clock), fuse_(fuse) {}
+  FaultyTransport(fakes::FakeSoftLayer& service, SimClock& clock, CrashInjector& crash_injector)
+      : service_(service), clock_(clock), injector_(crash_injector) {}
 
-  coordinator::softlayer::Reply exchange(const Request& request,
+  coordinator::softlayer::HttpReply send(const Request& request,
                                          const coordinator::softlayer::Login& login) override;
 
   /// How long a call takes, drawn; without it a second.
-  std::function<Duration(const Request&)> takes;
+  std::function<Duration(const Request&)> latency;
   /// Called right before an order is on its way.
-  std::function<void(const Request&)> ordering;
+  std::function<void(const Request&)> on_order;
 
  private:
   fakes::FakeSoftLayer& service_;
   SimClock& clock_;
-  Fuse& fuse_;
+  CrashInjector& injector_;
 };
 
 /// Three nodes, or as many, of the cluster "vega" in example.com.
-coordinator::Config config_of(int nodes);
+coordinator::Config make_config(int nodes);
 
 }  // namespace skep::sim::orders

@@ -23,7 +23,7 @@
 
 namespace {
 
-using skep::sim::orders::history;
+using skep::sim::orders::simulate;
 using skep::sim::orders::Outcome;
 
 constexpr std::uint64_t kNone = std::numeric_limits<std::uint64_t>::max();
@@ -39,62 +39,62 @@ struct CommandLine {
 };
 
 /// What many runs came to.
-struct Sum {
+struct Totals {
   std::map<std::string, std::uint64_t> counts;
-  std::uint64_t failed = kNone;  // the first seed that did; no history of this share came after it
+  std::uint64_t failed_seed = kNone;  // the first seed that did; no history of this share came after it
 };
 
 // For the handler of a CHECK that fails in the product.
-std::atomic<std::uint64_t> now_running{0};
+std::atomic<std::uint64_t> current_seed{0};
 
 void on_abort(int /*signal*/) {
   std::fprintf(stderr, "seed %llu ends the program\n",
-               static_cast<unsigned long long>(now_running.load()));
+               static_cast<unsigned long long>(current_seed.load()));
   std::signal(SIGABRT, SIG_DFL);
   std::abort();
 }
 
-void add(Sum& sum, const Outcome& one) {
-  ++sum.counts["runs"];
-  sum.counts["orders"] += one.orders;
-  sum.counts["crashes"] += one.crashes;
-  sum.counts["cancelled"] += one.cancelled;
-  sum.counts["settled"] += one.settled;
-  sum.counts["stopped"] += one.stopped;
-  sum.counts["unknown"] += one.unknown ? 1 : 0;
-  sum.counts["unknown_without_lost"] += one.unknown && !one.lost_replies ? 1 : 0;
-  for (const auto& [fate, struck] : one.fates) {
-    sum.counts[std::string(kFault) + skep::fakes::word_of(fate)] += struck;
+void add(Totals& totals, const Outcome& outcome) {
+  ++totals.counts["runs"];
+  totals.counts["orders"] += outcome.orders;
+  totals.counts["crashes"] += outcome.crashes;
+  totals.counts["cancelled"] += outcome.cancelled;
+  totals.counts["settled"] += outcome.settled;
+  totals.counts["stopped"] += outcome.stopped;
+  totals.counts["unknown"] += outcome.unknown ? 1 : 0;
+  totals.counts["unknown_without_lost"] += outcome.unknown && !outcome.lost_replies ? 1 : 0;
+  for (const auto& [fault, count] : outcome.faults) {
+    totals.counts[std::string(kFault) + skep::fakes::to_string(fault)] += count;
   }
 }
 
-std::string share_of(const CommandLine& command, std::size_t number) {
+std::string run_shard(const CommandLine& command, std::size_t number) {
   std::signal(SIGABRT, on_abort);
-  Sum sum;
-  for (std::uint64_t i = number; i < command.runs && sum.failed == kNone; i += command.jobs) {
-    now_running = command.seed + i;
-    const Outcome one = history(command.seed + i, command.trace);
-    for (const std::string& line : one.trace) std::cout << line << '\n';
-    if (!one.wrong.empty() && !command.unchecked) sum.failed = command.seed + i;
-    add(sum, one);
+  Totals totals;
+  for (std::uint64_t i = number; i < command.runs && totals.failed_seed == kNone; i += command.jobs) {
+    current_seed = command.seed + i;
+    const Outcome outcome = simulate(command.seed + i, command.trace);
+    for (const std::string& line : outcome.trace) std::cout << line << '\n';
+    if (!outcome.violations.empty() && !command.unchecked) totals.failed_seed = command.seed + i;
+    add(totals, outcome);
   }
   std::ostringstream text;
-  text << sum.failed << '\n';
-  for (const auto& [name, count] : sum.counts) text << name << ' ' << count << '\n';
+  text << totals.failed_seed << '\n';
+  for (const auto& [name, count] : totals.counts) text << name << ' ' << count << '\n';
   return text.str();
 }
 
-void add(Sum& sum, const std::string& share) {
-  std::istringstream text(share);
-  std::uint64_t failed = kNone;
-  text >> failed;
-  sum.failed = std::min(sum.failed, failed);
+void add(Totals& totals, const std::string& shard) {
+  std::istringstream text(shard);
+  std::uint64_t failed_seed = kNone;
+  text >> failed_seed;
+  totals.failed_seed = std::min(totals.failed_seed, failed_seed);
   std::string name;
-  for (std::uint64_t count = 0; text >> name >> count;) sum.counts[name] += count;
+  for (std::uint64_t count = 0; text >> name >> count;) totals.counts[name] += count;
 }
 
-void print(Sum& sum) {
-  auto& counts = sum.counts;
+void print(Totals& totals) {
+  auto& counts = totals.counts;
   std::cout << counts["runs"] << " runs: " << counts["orders"] << " orders, " << counts["crashes"]
             << " crashes, " << counts["cancelled"] << " cancelled, " << counts["settled"]
             << " settled by a person, " << counts["stopped"] << " nodes stopped with words, "
@@ -107,31 +107,31 @@ void print(Sum& sum) {
   std::cout << '\n';
 }
 
-std::uint64_t kinds_that_struck(const Sum& sum) {
+std::uint64_t count_fault_kinds(const Totals& totals) {
   return static_cast<std::uint64_t>(std::ranges::count_if(
-      sum.counts, [](const auto& one) { return one.first.starts_with(kFault); }));
+      totals.counts, [](const auto& entry) { return entry.first.starts_with(kFault); }));
 }
 
 /// Once more, with every line.
-void tell_failure(std::uint64_t seed) {
-  const Outcome one = history(seed, true);
-  for (const std::string& line : one.trace) std::cout << line << '\n';
-  for (const std::string& words : one.wrong) std::cout << "seed " << seed << ": " << words << '\n';
+void print_failure(std::uint64_t seed) {
+  const Outcome outcome = simulate(seed, true);
+  for (const std::string& line : outcome.trace) std::cout << line << '\n';
+  for (const std::string& message : outcome.violations) std::cout << "seed " << seed << ": " << message << '\n';
   std::cout << "again: orders --seed " << seed << " --runs 1 --trace\n";
 }
 
 CommandLine parse_command_line(int count, char** arguments) {
   CommandLine command;
   for (int i = 1; i < count; ++i) {
-    const std::string_view word = arguments[i];
-    if (word == "--trace") command.trace = true;
-    if (word == "--expect-failure") command.expect_failure = true;
-    if (word == "--no-checks") command.unchecked = true;
+    const std::string_view argument = arguments[i];
+    if (argument == "--trace") command.trace = true;
+    if (argument == "--expect-failure") command.expect_failure = true;
+    if (argument == "--no-checks") command.unchecked = true;
     if (i + 1 >= count) continue;
     const std::uint64_t number = std::strtoull(arguments[i + 1], nullptr, 10);
-    if (word == "--runs") command.runs = number;
-    if (word == "--seed") command.seed = number;
-    if (word == "--jobs") command.jobs = std::max<std::size_t>(number, 1);
+    if (argument == "--runs") command.runs = number;
+    if (argument == "--seed") command.seed = number;
+    if (argument == "--jobs") command.jobs = std::max<std::size_t>(number, 1);
   }
   return command;
 }
@@ -141,28 +141,28 @@ CommandLine parse_command_line(int count, char** arguments) {
 int main(int count, char** arguments) {
   const CommandLine command = parse_command_line(count, arguments);
   std::cout << "first seed " << command.seed << std::endl;
-  const auto began = std::chrono::steady_clock::now();
-  Sum sum;
-  bool whole = true;
-  for (const auto& share : skep::test::shared(
-           command.jobs, [&](std::size_t number) { return share_of(command, number); })) {
-    whole = whole && share.has_value();
-    if (share) add(sum, *share);
+  const auto started = std::chrono::steady_clock::now();
+  Totals totals;
+  bool all_completed = true;
+  for (const auto& shard : skep::test::run_in_processes(
+           command.jobs, [&](std::size_t number) { return run_shard(command, number); })) {
+    all_completed = all_completed && shard.has_value();
+    if (shard) add(totals, *shard);
   }
-  const std::chrono::duration<double> took = std::chrono::steady_clock::now() - began;
-  if (sum.failed != kNone && command.expect_failure) {
-    std::cout << "FAILED seed=" << sum.failed << " invariant=ordering "
-              << history(sum.failed, false).wrong.front() << '\n';
+  const std::chrono::duration<double> elapsed = std::chrono::steady_clock::now() - started;
+  if (totals.failed_seed != kNone && command.expect_failure) {
+    std::cout << "FAILED seed=" << totals.failed_seed << " invariant=ordering "
+              << simulate(totals.failed_seed, false).violations.front() << '\n';
     return 0;
   }
-  if (sum.failed != kNone) tell_failure(sum.failed);
-  if (!whole) std::cout << "a process ended in the middle of a history\n";
-  print(sum);
-  std::cout << static_cast<std::uint64_t>(static_cast<double>(sum.counts["runs"]) / took.count())
+  if (totals.failed_seed != kNone) print_failure(totals.failed_seed);
+  if (!all_completed) std::cout << "a process ended in the middle of a history\n";
+  print(totals);
+  std::cout << static_cast<std::uint64_t>(static_cast<double>(totals.counts["runs"]) / elapsed.count())
             << " runs a second, " << command.jobs << " at once\n";
   // A thousand runs meet every kind of fault.
-  const bool idle = command.runs >= 1'000 &&
-                    kinds_that_struck(sum) < static_cast<std::uint64_t>(skep::fakes::kLastFate);
-  if (idle) std::cout << "a kind of fault never struck\n";
-  return whole && sum.failed == kNone && !idle && !command.expect_failure ? 0 : 1;
+  const bool fault_unused = command.runs >= 1'000 &&
+                    count_fault_kinds(totals) < static_cast<std::uint64_t>(skep::fakes::kLastApiFault);
+  if (fault_unused) std::cout << "a kind of fault never struck\n";
+  return all_completed && totals.failed_seed == kNone && !fault_unused && !command.expect_failure ? 0 : 1;
 }

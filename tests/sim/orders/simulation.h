@@ -13,7 +13,7 @@
 namespace skep::sim::orders {
 
 struct Outcome {
-  std::vector<std::string> wrong;  // empty: all held
+  std::vector<std::string> violations;  // empty: all held
   bool unknown = false;            // an order of unknown outcome stood at the end
   bool lost_replies = false;  // an order's answer was lost, or its process ended before it came
   std::uint64_t orders = 0;
@@ -21,12 +21,12 @@ struct Outcome {
   std::uint64_t settled = 0;
   std::uint64_t cancelled = 0;
   std::uint64_t stopped = 0;                   // nodes that a person must look at
-  std::map<fakes::Fate, std::uint64_t> fates;  // faults that struck
+  std::map<fakes::ApiFault, std::uint64_t> faults;  // faults that struck
   std::vector<std::string> trace;
 };
 
 /// `trace`: keeps what happened, line by line.
-Outcome history(std::uint64_t seed, bool trace);
+Outcome simulate(std::uint64_t seed, bool trace);
 
 /// Three nodes without a fault but one: the process ends at this point, and is started again.
 /// Gives how many points there are where `point` is beyond the last.

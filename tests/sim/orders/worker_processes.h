@@ -13,7 +13,7 @@ namespace skep::test {
 
 /// `work` runs in `jobs` processes at once, given 0 to jobs - 1; in this one where `jobs` is 1.
 /// Nothing: that process came to no end of its own.
-std::vector<std::optional<std::string>> shared(std::size_t jobs,
+std::vector<std::optional<std::string>> run_in_processes(std::size_t jobs,
                                                const std::function<std::string(std::size_t)>& work);
 
 }  // namespace skep::test

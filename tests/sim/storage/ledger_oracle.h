@@ -25,17 +25,17 @@ struct LedgerState {
 
   bool operator==(const LedgerState&) const = default;
 };
-LedgerState state_of(const coordinator::Ledger& ledger);
+LedgerState read_ledger_state(const coordinator::Ledger& ledger);
 
-class LedgerRules {
+class LedgerOracle {
  public:
   using Write = std::function<Result<void>(coordinator::Ledger&)>;
   enum class Kind { Synced, Telemetry };
 
-  LedgerRules();
+  LedgerOracle();
 
   /// All that was acknowledged, as far as it is known to be there.
-  const coordinator::Ledger& now() const { return *now_; }
+  const coordinator::Ledger& current() const { return *current_; }
 
   /// What is wrong by itself, say the end of what was never begun, is refused and changes nothing.
   Result<void> acknowledged(Kind kind, const Write& write);
@@ -44,17 +44,17 @@ class LedgerRules {
   void power_lost() { power_lost_ = true; }
 
   /// Everything that whoever opens it may find; the first is all that was acknowledged.
-  std::size_t ways() const;
-  LedgerState way(std::size_t index) const;
+  std::size_t outcome_count() const;
+  LedgerState outcome(std::size_t index) const;
   /// It was opened, and this is what was found: from now on that is what there is, allowed or not.
-  void settle(const LedgerState& found);
+  void on_reopened(const LedgerState& found);
   /// It was found as it was acknowledged: the first way.
-  void settle();
+  void on_reopened();
 
  private:
-  std::size_t acknowledged_ways() const { return power_lost_ ? unsynced_ + 1 : 1; }
+  std::size_t acknowledged_outcomes() const { return power_lost_ ? unsynced_ + 1 : 1; }
 
-  std::unique_ptr<coordinator::Ledger> now_;
+  std::unique_ptr<coordinator::Ledger> current_;
   std::size_t unsynced_ = 0;  // events, the last ones
   Write failed_;
   bool power_lost_ = false;

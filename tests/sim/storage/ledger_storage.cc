@@ -14,11 +14,11 @@ using coordinator::LedgerEvent;
 
 namespace {
 
-using Kind = LedgerRules::Kind;
-using Write = LedgerRules::Write;
+using Kind = LedgerOracle::Kind;
+using Write = LedgerOracle::Write;
 
-Error failed_write(LedgerHome::Strike strike) {
-  const bool full = strike == LedgerHome::Strike::IsFull;
+Error failed_write(LedgerStorage::Fault fault) {
+  const bool full = fault == LedgerStorage::Fault::DiskFull;
   return {Code::Internal, full ? "ledger: database or disk is full" : "ledger: disk I/O error"};
 }
 
@@ -51,12 +51,12 @@ class OpenLedger : public Ledger {
     return store_.write(Kind::Synced, [facts](Ledger& ledger) { return ledger.put(facts); });
   }
   Result<std::int64_t> begin(const Intent& intent) override {
-    auto done = store_.write(Kind::Synced, [intent](Ledger& ledger) -> Result<void> {
+    auto result = store_.write(Kind::Synced, [intent](Ledger& ledger) -> Result<void> {
       auto id = ledger.begin(intent);
       if (!id) return std::move(id).error();
       return {};
     });
-    if (!done) return std::move(done).error();
+    if (!result) return std::move(result).error();
     return static_cast<std::int64_t>(store_.read().intents().size());
   }
   Result<void> end(std::int64_t id, IntentState state,
@@ -64,8 +64,8 @@ class OpenLedger : public Ledger {
     return store_.write(Kind::Synced,
                         [=](Ledger& ledger) { return ledger.end(id, state, outcome); });
   }
-  Result<void> together(const Writes& writes) override {
-    return store_.write(Kind::Synced, [writes](Ledger& ledger) { return ledger.together(writes); });
+  Result<void> transact(const Writes& writes) override {
+    return store_.write(Kind::Synced, [writes](Ledger& ledger) { return ledger.transact(writes); });
   }
   Result<void> record(const LedgerEvent& event) override {
     return store_.write(Kind::Telemetry, [event](Ledger& ledger) { return ledger.record(event); });
@@ -75,56 +75,56 @@ class OpenLedger : public Ledger {
   Store& store_;
 };
 
-class MemoryHome : public LedgerHome, private Store {
+class MemoryStorage : public LedgerStorage, private Store {
  public:
-  explicit MemoryHome(Random& random) : random_(random) {}
+  explicit MemoryStorage(Random& random) : random_(random) {}
 
   Result<std::unique_ptr<Ledger>> open() override {
-    const std::size_t way = random_.below(rules_.ways());
-    way == 0 ? rules_.settle() : rules_.settle(rules_.way(way));
+    const std::size_t index = random_.below(oracle_.outcome_count());
+    index == 0 ? oracle_.on_reopened() : oracle_.on_reopened(oracle_.outcome(index));
     has_power_ = true;
     return std::unique_ptr<Ledger>(std::make_unique<OpenLedger>(static_cast<Store&>(*this)));
   }
   void kill() override {}
-  void lose_power() override { rules_.power_lost(); }
-  void arm(Strike strike) override { strike_ = strike; }
-  void fill(bool full) override { full_ = full; }
+  void lose_power() override { oracle_.power_lost(); }
+  void arm(Fault fault) override { fault_ = fault; }
+  void set_full(bool full) override { full_ = full; }
   bool has_power() const override { return has_power_; }
-  const Ledger& truth() const override { return rules_.now(); }
+  const Ledger& acknowledged() const override { return oracle_.current(); }
 
  private:
   Result<void> write(Kind kind, const Write& write) override {
-    Strike strike = std::exchange(strike_, Strike::None);
-    if (strike == Strike::None && full_) strike = Strike::IsFull;
-    if (strike == Strike::None) return rules_.acknowledged(kind, write);
-    rules_.failed(write);
-    has_power_ = strike != Strike::PowerFails;
-    return failed_write(strike);
+    Fault fault = std::exchange(fault_, Fault::None);
+    if (fault == Fault::None && full_) fault = Fault::DiskFull;
+    if (fault == Fault::None) return oracle_.acknowledged(kind, write);
+    oracle_.failed(write);
+    has_power_ = fault != Fault::PowerLoss;
+    return failed_write(fault);
   }
-  const Ledger& read() const override { return rules_.now(); }
+  const Ledger& read() const override { return oracle_.current(); }
   void close() override {}
 
   Random& random_;
-  LedgerRules rules_;
-  Strike strike_ = Strike::None;
+  LedgerOracle oracle_;
+  Fault fault_ = Fault::None;
   bool full_ = false;
   bool has_power_ = true;
 };
 
-class SqliteHome : public LedgerHome, private Store {
+class SqliteStorage : public LedgerStorage, private Store {
  public:
-  explicit SqliteHome(Random& random) : random_(random), disk_(random), vfs_(disk_, random) {}
+  explicit SqliteStorage(Random& random) : random_(random), disk_(random), vfs_(disk_, random) {}
 
   Result<std::unique_ptr<Ledger>> open() override {
     CHECK(real_ == nullptr, "one process at a time has the ledger open");
-    disk_.go_on();
+    disk_.resume();
     auto opened = coordinator::open_sqlite_ledger(kName, vfs_.name(), random_);
     if (!opened) {
-      if (opened.error().code == Code::Corrupt) broken_ = opened.error().message;
+      if (opened.error().code == Code::Corrupt) violation_ = opened.error().message;
       return std::move(opened).error();
     }
     real_ = std::move(*opened);
-    hold_to_the_rules();
+    check_against_oracle();
     return std::unique_ptr<Ledger>(std::make_unique<OpenLedger>(static_cast<Store&>(*this)));
   }
   void kill() override {
@@ -134,69 +134,69 @@ class SqliteHome : public LedgerHome, private Store {
   void lose_power() override {
     kill();
     disk_.lose_power();
-    rules_.power_lost();
+    oracle_.power_lost();
   }
-  void arm(Strike strike) override {
+  void arm(Fault fault) override {
     // A write is some six changes of files; more where the WAL is brought home.
-    constexpr std::uint64_t kChanges = 9;
-    disk_.arm(strike, random_.below(kChanges));
+    constexpr std::uint64_t kMaxDiskOperations = 9;
+    disk_.arm(fault, random_.below(kMaxDiskOperations));
   }
-  void fill(bool full) override { disk_.fill(full); }
-  bool has_power() const override { return disk_.runs(); }
-  const Ledger& truth() const override { return rules_.now(); }
+  void set_full(bool full) override { disk_.set_full(full); }
+  bool has_power() const override { return disk_.is_running(); }
+  const Ledger& acknowledged() const override { return oracle_.current(); }
 
  private:
   static constexpr const char* kName = "ledger.db";
 
   Result<void> write(Kind kind, const Write& write) override {
     CHECK(real_ != nullptr, "a ledger is open while it is written");
-    auto done = write(*real_);
+    auto result = write(*real_);
     disk_.disarm();
-    if (done) {
-      CHECK(rules_.acknowledged(kind, write).has_value(), "both take the same writes");
+    if (result) {
+      CHECK(oracle_.acknowledged(kind, write).has_value(), "both take the same writes");
     } else {
-      rules_.failed(write);
+      oracle_.failed(write);
     }
-    return done;
+    return result;
   }
   const Ledger& read() const override { return *real_; }
   void close() override { real_.reset(); }
 
-  void hold_to_the_rules() {
-    LedgerState found = state_of(*real_);
-    if (!known_) {
+  void check_against_oracle() {
+    LedgerState found = read_ledger_state(*real_);
+    if (!initialized_) {
       // A new one is somebody, whom it drew itself.
-      known_ = true;
+      initialized_ = true;
       const auto put = [&](Ledger& ledger) { return ledger.put(found.facts.to_updates()); };
-      CHECK(rules_.acknowledged(Kind::Synced, put).has_value(), "a ledger in memory cannot fail");
+      CHECK(oracle_.acknowledged(Kind::Synced, put).has_value(), "a ledger in memory cannot fail");
     }
-    ++held_;
-    std::size_t way = 0;
-    while (way < rules_.ways() && !(rules_.way(way) == found)) ++way;
-    if (way == rules_.ways()) {
-      broken_ = "the ledger holds " + std::to_string(found.facts.size()) + " facts, " +
+    ++oracle_checks_;
+    std::size_t index = 0;
+    while (index < oracle_.outcome_count() && !(oracle_.outcome(index) == found)) ++index;
+    if (index == oracle_.outcome_count()) {
+      violation_ = "the ledger holds " + std::to_string(found.facts.size()) + " facts, " +
                 std::to_string(found.intents.size()) + " intents, " +
                 std::to_string(found.events.size()) + " events: not what was acknowledged";
     }
-    rules_.settle(found);
+    oracle_.on_reopened(found);
   }
 
   Random& random_;
-  FrailDisk disk_;
-  FrailVfs vfs_;
-  LedgerRules rules_;
+  LossyDisk disk_;
+  LossyVfs vfs_;
+  LedgerOracle oracle_;
   std::unique_ptr<Ledger> real_;
-  bool known_ = false;
+  bool initialized_ = false;
 };
 
 }  // namespace
 
-std::unique_ptr<LedgerHome> make_memory_home(Random& random) {
-  return std::make_unique<MemoryHome>(random);
+std::unique_ptr<LedgerStorage> make_memory_storage(Random& random) {
+  return std::make_unique<MemoryStorage>(random);
 }
 
-std::unique_ptr<LedgerHome> make_sqlite_home(Random& random) {
-  return std::make_unique<SqliteHome>(random);
+std::unique_ptr<LedgerStorage> make_sqlite_storage(Random& random) {
+  return std::make_unique<SqliteStorage>(random);
 }
 
 }  // namespace skep::sim

@@ -15,10 +15,10 @@
 
 namespace skep::sim {
 
-class LedgerHome {
+class LedgerStorage {
  public:
-  using Strike = FrailDisk::Strike;
-  virtual ~LedgerHome() = default;
+  using Fault = LossyDisk::Fault;
+  virtual ~LedgerStorage() = default;
 
   /// By a new process.  What is given ends before the next opening, and before this.
   virtual Result<std::unique_ptr<coordinator::Ledger>> open() = 0;
@@ -28,23 +28,23 @@ class LedgerHome {
   virtual void lose_power() = 0;
 
   /// Somewhere in the next write, or not at all; drawn before each.
-  virtual void arm(Strike strike) = 0;
-  virtual void fill(bool full) = 0;
+  virtual void arm(Fault fault) = 0;
+  virtual void set_full(bool full) = 0;
   /// False: the power failed in the last write.
   virtual bool has_power() const = 0;
 
   /// What the last process knew to be written.
-  virtual const coordinator::Ledger& truth() const = 0;
+  virtual const coordinator::Ledger& acknowledged() const = 0;
   /// A promise that the store broke, in words; empty: none.
-  const std::string& broken() const { return broken_; }
-  std::uint64_t held_to_the_rules() const { return held_; }
+  const std::string& violation() const { return violation_; }
+  std::uint64_t oracle_checks() const { return oracle_checks_; }
 
  protected:
-  std::string broken_;
-  std::uint64_t held_ = 0;  // openings that were compared with the rules
+  std::string violation_;
+  std::uint64_t oracle_checks_ = 0;  // openings that were compared with the rules
 };
 
-std::unique_ptr<LedgerHome> make_memory_home(Random& random);
-std::unique_ptr<LedgerHome> make_sqlite_home(Random& random);
+std::unique_ptr<LedgerStorage> make_memory_storage(Random& random);
+std::unique_ptr<LedgerStorage> make_sqlite_storage(Random& random);
 
 }  // namespace skep::sim

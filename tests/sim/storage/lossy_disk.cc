@@ -9,69 +9,69 @@ namespace {
 
 constexpr std::size_t kSector = 512;
 // A log has 1,000 pages when they are brought home.
-constexpr std::size_t kRoom = std::size_t{4} << 20U;
+constexpr std::size_t kInitialCapacity = std::size_t{4} << 20U;
 
 }  // namespace
 
-std::optional<FrailDisk::File> FrailDisk::find(const std::string& name) const {
+std::optional<LossyDisk::File> LossyDisk::find(const std::string& name) const {
   const auto found = names_.find(name);
   return found == names_.end() ? std::nullopt : std::optional(found->second);
 }
 
-void FrailDisk::arm(Strike strike, std::uint64_t changes) {
-  strike_ = strike;
-  strikes_after_ = changes;
+void LossyDisk::arm(Fault fault, std::uint64_t changes) {
+  fault_ = fault;
+  fault_countdown_ = changes;
 }
 
 /// What the change that is asked for meets.  One that the power fails in is still carried out: its
 /// bytes are among those that may be lost.
-FrailDisk::Fate FrailDisk::meet(Strike& met) {
-  met = Strike::None;
-  if (!runs_) return Fate::Failed;
-  if (strike_ != Strike::None && strikes_after_-- == 0) met = std::exchange(strike_, Strike::None);
-  if (met == Strike::PowerFails) runs_ = false;
-  if (met == Strike::Fails) return Fate::Failed;
-  return met == Strike::IsFull ? Fate::Full : Fate::Done;
+LossyDisk::IoStatus LossyDisk::begin_operation(Fault& injected) {
+  injected = Fault::None;
+  if (!running_) return IoStatus::Failed;
+  if (fault_ != Fault::None && fault_countdown_-- == 0) injected = std::exchange(fault_, Fault::None);
+  if (injected == Fault::PowerLoss) running_ = false;
+  if (injected == Fault::IoError) return IoStatus::Failed;
+  return injected == Fault::DiskFull ? IoStatus::Full : IoStatus::Done;
 }
 
-FrailDisk::Fate FrailDisk::create(const std::string& name, File& made) {
-  Strike met{};
-  if (const Fate fate = meet(met); fate != Fate::Done) return fate;
-  if (full_) return Fate::Full;
-  made = files_.size();
+LossyDisk::IoStatus LossyDisk::create(const std::string& name, File& created) {
+  Fault injected{};
+  if (const IoStatus status = begin_operation(injected); status != IoStatus::Done) return status;
+  if (full_) return IoStatus::Full;
+  created = files_.size();
   files_.push_back(std::make_unique<Inode>());
-  files_.back()->bytes.reserve(kRoom);
-  names_[name] = made;
-  return runs_ ? Fate::Done : Fate::Failed;
+  files_.back()->bytes.reserve(kInitialCapacity);
+  names_[name] = created;
+  return running_ ? IoStatus::Done : IoStatus::Failed;
 }
 
-FrailDisk::Fate FrailDisk::remove(const std::string& name) {
-  Strike met{};
-  if (const Fate fate = meet(met); fate != Fate::Done) return fate;
+LossyDisk::IoStatus LossyDisk::remove(const std::string& name) {
+  Fault injected{};
+  if (const IoStatus status = begin_operation(injected); status != IoStatus::Done) return status;
   names_.erase(name);
-  return runs_ ? Fate::Done : Fate::Failed;
+  return running_ ? IoStatus::Done : IoStatus::Failed;
 }
 
-FrailDisk::Fate FrailDisk::sync_folder() {
-  Strike met{};
-  if (const Fate fate = meet(met); fate != Fate::Done) return fate;
-  if (runs_) synced_names_ = names_;
-  return runs_ ? Fate::Done : Fate::Failed;
+LossyDisk::IoStatus LossyDisk::sync_directory() {
+  Fault injected{};
+  if (const IoStatus status = begin_operation(injected); status != IoStatus::Done) return status;
+  if (running_) synced_names_ = names_;
+  return running_ ? IoStatus::Done : IoStatus::Failed;
 }
 
-std::string_view FrailDisk::read(File file, std::size_t offset, std::size_t length) const {
+std::string_view LossyDisk::read(File file, std::size_t offset, std::size_t length) const {
   const std::string_view bytes = files_[file]->bytes;
   return bytes.substr(std::min(offset, bytes.size()), length);
 }
 
-FrailDisk::Fate FrailDisk::write(File file, std::size_t offset, std::string_view bytes) {
-  Strike met{};
-  Fate fate = meet(met);
-  if (fate == Fate::Failed && met == Strike::None) return fate;
+LossyDisk::IoStatus LossyDisk::write(File file, std::size_t offset, std::string_view bytes) {
+  Fault injected{};
+  IoStatus status = begin_operation(injected);
+  if (status == IoStatus::Failed && injected == Fault::None) return status;
   Inode& inode = *files_[file];
   const bool grows = offset + bytes.size() > inode.bytes.size();
-  if (full_ && grows) fate = Fate::Full;
-  if (fate != Fate::Done) bytes = bytes.substr(0, random_.below(bytes.size()));
+  if (full_ && grows) status = IoStatus::Full;
+  if (status != IoStatus::Done) bytes = bytes.substr(0, random_.below(bytes.size()));
   Change change{.offset = offset,
                 .before = std::string(read(file, offset, bytes.size())),
                 .after = std::string(bytes),
@@ -79,37 +79,37 @@ FrailDisk::Fate FrailDisk::write(File file, std::size_t offset, std::string_view
                 .size_after = std::max(inode.bytes.size(), offset + bytes.size())};
   apply(inode, change);
   inode.pending.push_back(std::move(change));
-  return runs_ ? fate : Fate::Failed;
+  return running_ ? status : IoStatus::Failed;
 }
 
-FrailDisk::Fate FrailDisk::truncate(File file, std::size_t size) {
-  Strike met{};
-  if (const Fate fate = meet(met); fate != Fate::Done) return fate;
+LossyDisk::IoStatus LossyDisk::truncate(File file, std::size_t size) {
+  Fault injected{};
+  if (const IoStatus status = begin_operation(injected); status != IoStatus::Done) return status;
   Inode& inode = *files_[file];
-  const std::size_t least = std::min(size, inode.bytes.size());
-  Change change{.offset = least,
-                .before = inode.bytes.substr(least),
+  const std::size_t common_size = std::min(size, inode.bytes.size());
+  Change change{.offset = common_size,
+                .before = inode.bytes.substr(common_size),
                 .after = {},
                 .size_before = inode.bytes.size(),
                 .size_after = size,
                 .truncates = true};
   apply(inode, change);
   inode.pending.push_back(std::move(change));
-  return runs_ ? Fate::Done : Fate::Failed;
+  return running_ ? IoStatus::Done : IoStatus::Failed;
 }
 
-FrailDisk::Fate FrailDisk::sync(File file) {
-  Strike met{};
-  if (const Fate fate = meet(met); fate != Fate::Done) return fate;
-  if (!runs_) return Fate::Failed;
+LossyDisk::IoStatus LossyDisk::sync(File file) {
+  Fault injected{};
+  if (const IoStatus status = begin_operation(injected); status != IoStatus::Done) return status;
+  if (!running_) return IoStatus::Failed;
   files_[file]->pending.clear();
   for (const auto& [name, named] : names_) {
     if (named == file) synced_names_[name] = file;
   }
-  return Fate::Done;
+  return IoStatus::Done;
 }
 
-void FrailDisk::apply(Inode& inode, const Change& change) {
+void LossyDisk::apply(Inode& inode, const Change& change) {
   if (change.truncates) return inode.bytes.resize(change.size_after);
   if (change.offset == inode.bytes.size()) {
     inode.bytes += change.after;
@@ -119,7 +119,7 @@ void FrailDisk::apply(Inode& inode, const Change& change) {
   inode.bytes.replace(change.offset, change.after.size(), change.after);
 }
 
-void FrailDisk::apply_in_part(Inode& inode, const Change& change) {
+void LossyDisk::apply_torn(Inode& inode, const Change& change) {
   if (change.truncates) return;
   for (std::size_t at = 0; at < change.after.size(); at += kSector) {
     if (random_.one_in(2)) continue;
@@ -128,25 +128,25 @@ void FrailDisk::apply_in_part(Inode& inode, const Change& change) {
   }
 }
 
-void FrailDisk::lose_writes(Inode& inode) {
+void LossyDisk::lose_writes(Inode& inode) {
   const std::vector<Change> pending = std::exchange(inode.pending, {});
   for (auto change = pending.rbegin(); change != pending.rend(); ++change) {
     inode.bytes.resize(change->size_before);
     inode.bytes.replace(change->offset, change->before.size(), change->before);
   }
   // All, a first part in order, or each by itself; nothing at all is a first part too.
-  const std::uint64_t manner = random_.below(3);
-  const std::size_t first = manner == 0 ? pending.size() : random_.below(pending.size() + 1);
+  const std::uint64_t mode = random_.below(3);
+  const std::size_t first = mode == 0 ? pending.size() : random_.below(pending.size() + 1);
   for (std::size_t i = 0; i < pending.size(); ++i) {
-    const std::uint64_t fate = manner < 2 ? (i < first ? 0 : i == first ? 1 : 2) : random_.below(3);
-    if (fate == 0) apply(inode, pending[i]);
-    if (fate == 1) apply_in_part(inode, pending[i]);
+    const std::uint64_t damage = mode < 2 ? (i < first ? 0 : i == first ? 1 : 2) : random_.below(3);
+    if (damage == 0) apply(inode, pending[i]);
+    if (damage == 1) apply_torn(inode, pending[i]);
   }
 }
 
-void FrailDisk::lose_power() {
-  runs_ = false;
-  strike_ = Strike::None;
+void LossyDisk::lose_power() {
+  running_ = false;
+  fault_ = Fault::None;
   for (const auto& inode : files_) lose_writes(*inode);
   std::set<std::string> changed;
   for (const auto& names : {names_, synced_names_}) {

@@ -20,35 +20,35 @@
 
 namespace skep::sim {
 
-class FrailDisk {
+class LossyDisk {
  public:
-  enum class Strike : std::uint8_t { None, PowerFails, Fails, IsFull };
-  enum class Fate : std::uint8_t { Done, Failed, Full };
+  enum class Fault : std::uint8_t { None, PowerLoss, IoError, DiskFull };
+  enum class IoStatus : std::uint8_t { Done, Failed, Full };
   using File = std::size_t;
 
-  explicit FrailDisk(Random& random) : random_(random) {}
+  explicit LossyDisk(Random& random) : random_(random) {}
 
   std::optional<File> find(const std::string& name) const;
-  Fate create(const std::string& name, File& made);
-  Fate remove(const std::string& name);
-  Fate sync_folder();
+  IoStatus create(const std::string& name, File& created);
+  IoStatus remove(const std::string& name);
+  IoStatus sync_directory();
 
   std::size_t size(File file) const { return files_[file]->bytes.size(); }
   std::string_view read(File file, std::size_t offset, std::size_t length) const;
-  Fate write(File file, std::size_t offset, std::string_view bytes);
-  Fate truncate(File file, std::size_t size);
-  Fate sync(File file);
+  IoStatus write(File file, std::size_t offset, std::string_view bytes);
+  IoStatus truncate(File file, std::size_t size);
+  IoStatus sync(File file);
 
   /// The change that comes after so many others meets this, and with PowerFails all behind it.
-  void arm(Strike strike, std::uint64_t changes);
-  void disarm() { strike_ = Strike::None; }
-  void fill(bool full) { full_ = full; }
+  void arm(Fault fault, std::uint64_t changes);
+  void disarm() { fault_ = Fault::None; }
+  void set_full(bool full) { full_ = full; }
 
   /// Whoever had files open is gone: nothing of his is carried out any more.
-  void halt() { runs_ = false; }
-  bool runs() const { return runs_; }
+  void halt() { running_ = false; }
+  bool is_running() const { return running_; }
   /// For the next program: with all that was written, or after a power cut with what is left of it.
-  void go_on() { runs_ = true; }
+  void resume() { running_ = true; }
   void lose_power();
 
  private:
@@ -66,19 +66,19 @@ class FrailDisk {
     std::vector<Change> pending;
   };
 
-  Fate meet(Strike& met);
+  IoStatus begin_operation(Fault& injected);
   void apply(Inode& inode, const Change& change);
-  void apply_in_part(Inode& inode, const Change& change);
+  void apply_torn(Inode& inode, const Change& change);
   void lose_writes(Inode& inode);
 
   Random& random_;
   std::vector<std::unique_ptr<Inode>> files_;
   std::map<std::string, File> names_;
   std::map<std::string, File> synced_names_;
-  Strike strike_ = Strike::None;
-  std::uint64_t strikes_after_ = 0;
+  Fault fault_ = Fault::None;
+  std::uint64_t fault_countdown_ = 0;
   bool full_ = false;
-  bool runs_ = true;
+  bool running_ = true;
 };
 
 }  // namespace skep::sim

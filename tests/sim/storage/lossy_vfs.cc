@@ -15,26 +15,26 @@ namespace skep::sim {
 namespace {
 
 constexpr int kReportedSectorSize = 4'096;  // as SQLite's own for Unix says
-constexpr int kNameMost = 256;
+constexpr int kMaxPathLength = 256;
 
-using Fate = FrailDisk::Fate;
+using IoStatus = LossyDisk::IoStatus;
 
 // SQLite gives the memory and calls no constructor.
-struct Open {
+struct OpenFile {
   sqlite3_file base;
-  FrailDisk* disk;
-  FrailDisk::File file;
-  bool syncs_folder;                  // with its next sync
+  LossyDisk* disk;
+  LossyDisk::File file;
+  bool syncs_directory;                  // with its next sync
   std::vector<std::string>* regions;  // the index of a WAL, shared by nobody
 };
 
-Open& opened(sqlite3_file* file) {
-  return *reinterpret_cast<Open*>(file);
+OpenFile& opened(sqlite3_file* file) {
+  return *reinterpret_cast<OpenFile*>(file);
 }
 
-int status_of(Fate fate, int failed) {
-  if (fate == Fate::Done) return SQLITE_OK;
-  return fate == Fate::Full ? SQLITE_FULL : failed;
+int to_sqlite_code(IoStatus status, int failed) {
+  if (status == IoStatus::Done) return SQLITE_OK;
+  return status == IoStatus::Full ? SQLITE_FULL : failed;
 }
 
 int close_file(sqlite3_file* file) {
@@ -43,41 +43,41 @@ int close_file(sqlite3_file* file) {
 }
 
 int read_file(sqlite3_file* file, void* to, int length, sqlite3_int64 offset) {
-  const Open& open = opened(file);
-  if (!open.disk->runs()) return SQLITE_IOERR_READ;
-  const auto wanted = static_cast<std::size_t>(length);
-  const auto bytes = open.disk->read(open.file, static_cast<std::size_t>(offset), wanted);
+  const OpenFile& open = opened(file);
+  if (!open.disk->is_running()) return SQLITE_IOERR_READ;
+  const auto requested = static_cast<std::size_t>(length);
+  const auto bytes = open.disk->read(open.file, static_cast<std::size_t>(offset), requested);
   std::memcpy(to, bytes.data(), bytes.size());
-  if (bytes.size() == wanted) return SQLITE_OK;
-  std::memset(static_cast<char*>(to) + bytes.size(), 0, wanted - bytes.size());
+  if (bytes.size() == requested) return SQLITE_OK;
+  std::memset(static_cast<char*>(to) + bytes.size(), 0, requested - bytes.size());
   return SQLITE_IOERR_SHORT_READ;
 }
 
 int write_file(sqlite3_file* file, const void* from, int length, sqlite3_int64 offset) {
-  const Open& open = opened(file);
+  const OpenFile& open = opened(file);
   const std::string_view bytes(static_cast<const char*>(from), static_cast<std::size_t>(length));
-  return status_of(open.disk->write(open.file, static_cast<std::size_t>(offset), bytes),
+  return to_sqlite_code(open.disk->write(open.file, static_cast<std::size_t>(offset), bytes),
                    SQLITE_IOERR_WRITE);
 }
 
 int truncate_file(sqlite3_file* file, sqlite3_int64 size) {
-  const Open& open = opened(file);
-  return status_of(open.disk->truncate(open.file, static_cast<std::size_t>(size)),
+  const OpenFile& open = opened(file);
+  return to_sqlite_code(open.disk->truncate(open.file, static_cast<std::size_t>(size)),
                    SQLITE_IOERR_TRUNCATE);
 }
 
 int sync_file(sqlite3_file* file, int /*flags*/) {
-  Open& open = opened(file);
-  if (const Fate fate = open.disk->sync(open.file); fate != Fate::Done) {
-    return status_of(fate, SQLITE_IOERR_FSYNC);
+  OpenFile& open = opened(file);
+  if (const IoStatus status = open.disk->sync(open.file); status != IoStatus::Done) {
+    return to_sqlite_code(status, SQLITE_IOERR_FSYNC);
   }
   // Whether the folder could be synced is not asked there either.
-  if (std::exchange(open.syncs_folder, false)) (void)open.disk->sync_folder();
+  if (std::exchange(open.syncs_directory, false)) (void)open.disk->sync_directory();
   return SQLITE_OK;
 }
 
 int size_of_file(sqlite3_file* file, sqlite3_int64* size) {
-  const Open& open = opened(file);
+  const OpenFile& open = opened(file);
   *size = static_cast<sqlite3_int64>(open.disk->size(open.file));
   return SQLITE_OK;
 }
@@ -122,7 +122,7 @@ int lock_index(sqlite3_file* /*file*/, int /*offset*/, int /*count*/, int /*flag
   return SQLITE_OK;
 }
 
-void order_index(sqlite3_file* /*file*/) {}
+void index_barrier(sqlite3_file* /*file*/) {}
 
 int unmap_index(sqlite3_file* file, int /*remove*/) {
   delete std::exchange(opened(file).regions, nullptr);
@@ -144,37 +144,37 @@ constexpr sqlite3_io_methods kMethods{.iVersion = 2,
                                       .xDeviceCharacteristics = characteristics,
                                       .xShmMap = map_index,
                                       .xShmLock = lock_index,
-                                      .xShmBarrier = order_index,
+                                      .xShmBarrier = index_barrier,
                                       .xShmUnmap = unmap_index,
                                       .xFetch = nullptr,
                                       .xUnfetch = nullptr};
 
-FrailVfs& ours(sqlite3_vfs* vfs) {
-  return *static_cast<FrailVfs*>(vfs->pAppData);
+LossyVfs& owner(sqlite3_vfs* vfs) {
+  return *static_cast<LossyVfs*>(vfs->pAppData);
 }
 
 int open_file(sqlite3_vfs* vfs, const char* name, sqlite3_file* file, int flags, int* out) {
   file->pMethods = nullptr;
   // A file without a name is temporary; the ledger needs none, with everything in memory.
   if (name == nullptr) return SQLITE_CANTOPEN;
-  FrailDisk& disk = ours(vfs).disk();
-  if (!disk.runs()) return SQLITE_CANTOPEN;
+  LossyDisk& disk = owner(vfs).disk();
+  if (!disk.is_running()) return SQLITE_CANTOPEN;
   auto found = disk.find(name);
-  bool made = false;
+  bool created = false;
   if (!found) {
     if ((flags & SQLITE_OPEN_CREATE) == 0) return SQLITE_CANTOPEN;
-    FrailDisk::File fresh = 0;
-    if (const Fate fate = disk.create(name, fresh); fate != Fate::Done) {
-      return status_of(fate, SQLITE_CANTOPEN);
+    LossyDisk::File fresh = 0;
+    if (const IoStatus status = disk.create(name, fresh); status != IoStatus::Done) {
+      return to_sqlite_code(status, SQLITE_CANTOPEN);
     }
     found = fresh;
-    made = true;
+    created = true;
   }
   constexpr int kJournals = SQLITE_OPEN_MAIN_JOURNAL | SQLITE_OPEN_SUPER_JOURNAL | SQLITE_OPEN_WAL;
-  Open& open = opened(file);
+  OpenFile& open = opened(file);
   open.disk = &disk;
   open.file = *found;
-  open.syncs_folder = made && (flags & kJournals) != 0;
+  open.syncs_directory = created && (flags & kJournals) != 0;
   open.regions = nullptr;
   open.base.pMethods = &kMethods;
   if (out != nullptr) *out = flags;
@@ -182,38 +182,38 @@ int open_file(sqlite3_vfs* vfs, const char* name, sqlite3_file* file, int flags,
 }
 
 int remove_file(sqlite3_vfs* vfs, const char* name, int sync) {
-  FrailDisk& disk = ours(vfs).disk();
+  LossyDisk& disk = owner(vfs).disk();
   if (!disk.find(name)) return SQLITE_IOERR_DELETE_NOENT;
-  if (const Fate fate = disk.remove(name); fate != Fate::Done) {
-    return status_of(fate, SQLITE_IOERR_DELETE);
+  if (const IoStatus status = disk.remove(name); status != IoStatus::Done) {
+    return to_sqlite_code(status, SQLITE_IOERR_DELETE);
   }
-  return sync == 0 ? SQLITE_OK : status_of(disk.sync_folder(), SQLITE_IOERR_DIR_FSYNC);
+  return sync == 0 ? SQLITE_OK : to_sqlite_code(disk.sync_directory(), SQLITE_IOERR_DIR_FSYNC);
 }
 
-int look_for_file(sqlite3_vfs* vfs, const char* name, int /*how*/, int* found) {
-  *found = ours(vfs).disk().find(name) ? 1 : 0;
+int file_exists(sqlite3_vfs* vfs, const char* name, int /*how*/, int* found) {
+  *found = owner(vfs).disk().find(name) ? 1 : 0;
   return SQLITE_OK;
 }
 
-int whole_name(sqlite3_vfs* /*vfs*/, const char* name, int room, char* whole) {
+int full_pathname(sqlite3_vfs* /*vfs*/, const char* name, int capacity, char* out) {
   const std::string_view text(name);
-  if (text.size() >= static_cast<std::size_t>(room)) return SQLITE_CANTOPEN;
-  *std::copy(text.begin(), text.end(), whole) = '\0';
+  if (text.size() >= static_cast<std::size_t>(capacity)) return SQLITE_CANTOPEN;
+  *std::copy(text.begin(), text.end(), out) = '\0';
   return SQLITE_OK;
 }
 
-int draw_bytes(sqlite3_vfs* vfs, int length, char* to) {
-  std::generate_n(to, length, [&] { return static_cast<char>(ours(vfs).random().below(256)); });
+int random_bytes(sqlite3_vfs* vfs, int length, char* to) {
+  std::generate_n(to, length, [&] { return static_cast<char>(owner(vfs).random().below(256)); });
   return length;
 }
 
-int pass_time(sqlite3_vfs* /*vfs*/, int microseconds) {
+int skip_sleep(sqlite3_vfs* /*vfs*/, int microseconds) {
   return microseconds;
 }
 
-int tell_time(sqlite3_vfs* /*vfs*/, double* julian_day) {
-  constexpr double kSomeDay = 2'461'000.5;  // the ledger brings its own times
-  *julian_day = kSomeDay;
+int current_time(sqlite3_vfs* /*vfs*/, double* julian_day) {
+  constexpr double kFixedDay = 2'461'000.5;  // the ledger brings its own times
+  *julian_day = kFixedDay;
   return SQLITE_OK;
 }
 
@@ -223,20 +223,20 @@ int last_error(sqlite3_vfs* /*vfs*/, int /*room*/, char* /*words*/) {
 
 }  // namespace
 
-FrailVfs::FrailVfs(FrailDisk& disk, Random& random)
+LossyVfs::LossyVfs(LossyDisk& disk, Random& random)
     : disk_(disk), random_(random), vfs_(std::make_unique<sqlite3_vfs>()) {
   vfs_->iVersion = 1;
-  vfs_->szOsFile = sizeof(Open);
-  vfs_->mxPathname = kNameMost;
+  vfs_->szOsFile = sizeof(OpenFile);
+  vfs_->mxPathname = kMaxPathLength;
   vfs_->zName = name();
   vfs_->pAppData = this;
   vfs_->xOpen = open_file;
   vfs_->xDelete = remove_file;
-  vfs_->xAccess = look_for_file;
-  vfs_->xFullPathname = whole_name;
-  vfs_->xRandomness = draw_bytes;
-  vfs_->xSleep = pass_time;
-  vfs_->xCurrentTime = tell_time;
+  vfs_->xAccess = file_exists;
+  vfs_->xFullPathname = full_pathname;
+  vfs_->xRandomness = random_bytes;
+  vfs_->xSleep = skip_sleep;
+  vfs_->xCurrentTime = current_time;
   vfs_->xGetLastError = last_error;
   CHECK(sqlite3_vfs_find(name()) == nullptr, "one frail disk at a time");
   CHECK(sqlite3_vfs_register(vfs_.get(), 1) == SQLITE_OK, "SQLite takes a vfs");
@@ -246,7 +246,7 @@ FrailVfs::FrailVfs(FrailDisk& disk, Random& random)
   sqlite3_test_control(SQLITE_TESTCTRL_PRNG_SEED, seed, static_cast<sqlite3*>(nullptr));
 }
 
-FrailVfs::~FrailVfs() {
+LossyVfs::~LossyVfs() {
   sqlite3_vfs_unregister(vfs_.get());
 }
 

@@ -15,21 +15,21 @@ struct sqlite3_vfs;
 
 namespace skep::sim {
 
-class FrailVfs {
+class LossyVfs {
  public:
   /// Registered for as long as it lives, before all others: SQLite's own numbers come from
   /// `random`.
-  FrailVfs(FrailDisk& disk, Random& random);
-  FrailVfs(const FrailVfs&) = delete;
-  FrailVfs& operator=(const FrailVfs&) = delete;
-  ~FrailVfs();
+  LossyVfs(LossyDisk& disk, Random& random);
+  LossyVfs(const LossyVfs&) = delete;
+  LossyVfs& operator=(const LossyVfs&) = delete;
+  ~LossyVfs();
 
   const char* name() const { return "frail"; }
-  FrailDisk& disk() { return disk_; }
+  LossyDisk& disk() { return disk_; }
   Random& random() { return random_; }
 
  private:
-  FrailDisk& disk_;
+  LossyDisk& disk_;
   Random& random_;
   std::unique_ptr<sqlite3_vfs> vfs_;
 };

@@ -10,12 +10,12 @@ namespace backoff_test {
 TEST(BackoffTest, DoublesWithJitterUpToTheMost) {
   SeededRandom random(1);
   Backoff backoff(Duration{500}, Duration{30'000});
-  Duration whole{500};
+  Duration ceiling{500};
   for (int i = 0; i < 40; ++i) {
     const Duration wait = backoff.next(random);
-    EXPECT_GE(wait, whole / 2);
-    EXPECT_LE(wait, whole);
-    whole = std::min(whole * 2, Duration{30'000});
+    EXPECT_GE(wait, ceiling / 2);
+    EXPECT_LE(wait, ceiling);
+    ceiling = std::min(ceiling * 2, Duration{30'000});
   }
   EXPECT_EQ(backoff.attempts(), 40U);
 }

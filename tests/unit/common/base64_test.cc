@@ -15,7 +15,7 @@ TEST(Base64Test, MatchesTheVectorsOfRfc4648) {
 TEST(Base64Test, DecodesWrappedBinaryData) {
   for (std::string bytes; bytes.size() <= 256; bytes += static_cast<char>(bytes.size())) {
     std::string text = encode_base64(bytes);
-    for (std::size_t at = 76; at < text.size(); at += 77) text.insert(at, "\n");
+    for (std::size_t pos = 76; pos < text.size(); pos += 77) text.insert(pos, "\n");
     EXPECT_EQ(decode_base64(text + "\r\n"), bytes);
   }
 }

@@ -5,7 +5,7 @@
 
 #include <filesystem>
 
-#include "tests/support/temp_folder.h"
+#include "tests/support/temp_directory.h"
 
 namespace skep {
 namespace files_test {
@@ -14,27 +14,27 @@ using testing::ElementsAre;
 using testing::HasSubstr;
 
 unsigned mode_of(const std::string& path) {
-  struct stat seen {};
-  EXPECT_EQ(::stat(path.c_str(), &seen), 0);
-  return seen.st_mode & 07777U;
+  struct stat info {};
+  EXPECT_EQ(::stat(path.c_str(), &info), 0);
+  return info.st_mode & 07777U;
 }
 
 ino_t inode_of(const std::string& path) {
-  struct stat seen {};
-  EXPECT_EQ(::stat(path.c_str(), &seen), 0);
-  return seen.st_ino;
+  struct stat info {};
+  EXPECT_EQ(::stat(path.c_str(), &info), 0);
+  return info.st_ino;
 }
 
 class FilesTest : public testing::Test {
  protected:
-  test::TempFolder folder;
+  test::TempDirectory directory;
 };
 
 TEST_F(FilesTest, AMissingFileIsNothingAndNoError) {
-  EXPECT_EQ(*read_file(folder / "none"), std::nullopt);
-  EXPECT_EQ(*read_file(folder / "none/deeper"), std::nullopt);
-  EXPECT_EQ(*list_folder(folder / "none"), std::nullopt);
-  EXPECT_TRUE(remove_file(folder / "none"));
+  EXPECT_EQ(*read_file(directory / "none"), std::nullopt);
+  EXPECT_EQ(*read_file(directory / "none/deeper"), std::nullopt);
+  EXPECT_EQ(*list_directory(directory / "none"), std::nullopt);
+  EXPECT_TRUE(remove_file(directory / "none"));
 }
 
 TEST_F(FilesTest, ReadsFilesThatSayTheyAreEmpty) {
@@ -42,9 +42,9 @@ TEST_F(FilesTest, ReadsFilesThatSayTheyAreEmpty) {
 }
 
 TEST_F(FilesTest, RefusesWhatIsLargerThanAsked) {
-  ASSERT_TRUE(replace_file(folder / "big", std::string(2000, 'x')));
+  ASSERT_TRUE(replace_file(directory / "big", std::string(2000, 'x')));
 
-  const auto text = read_file(folder / "big", kib(1));
+  const auto text = read_file(directory / "big", kib(1));
 
   ASSERT_FALSE(text);
   EXPECT_EQ(text.error().code, Code::Invalid);
@@ -52,8 +52,8 @@ TEST_F(FilesTest, RefusesWhatIsLargerThanAsked) {
 }
 
 TEST_F(FilesTest, APipeIsRefusedAndNotWaitedFor) {
-  ASSERT_EQ(::mkfifo((folder / "pipe").c_str(), 0600), 0);
-  for (const std::string& path : {folder / "pipe", std::string("/dev/zero")}) {
+  ASSERT_EQ(::mkfifo((directory / "pipe").c_str(), 0600), 0);
+  for (const std::string& path : {directory / "pipe", std::string("/dev/zero")}) {
     const auto text = read_file(path);
     ASSERT_FALSE(text);
     EXPECT_EQ(text.error().code, Code::Invalid);
@@ -62,64 +62,64 @@ TEST_F(FilesTest, APipeIsRefusedAndNotWaitedFor) {
 }
 
 TEST_F(FilesTest, AFolderIsNotAFile) {
-  EXPECT_FALSE(read_file(folder.path()));
+  EXPECT_FALSE(read_file(directory.path()));
 }
 
 TEST_F(FilesTest, ReplacesInOneStroke) {
-  ASSERT_TRUE(replace_file(folder / "conf", "old"));
-  const ino_t before = inode_of(folder / "conf");
+  ASSERT_TRUE(replace_file(directory / "conf", "old"));
+  const ino_t before = inode_of(directory / "conf");
 
-  ASSERT_TRUE(replace_file(folder / "conf", "new", 0600));
+  ASSERT_TRUE(replace_file(directory / "conf", "new", 0600));
 
   // Another file under the old name: who has the old one open reads it to its end.
-  EXPECT_NE(inode_of(folder / "conf"), before);
-  EXPECT_EQ(**read_file(folder / "conf"), "new");
-  EXPECT_EQ(mode_of(folder / "conf"), 0600U);
-  EXPECT_THAT(**list_folder(folder.path()), ElementsAre("conf"));
+  EXPECT_NE(inode_of(directory / "conf"), before);
+  EXPECT_EQ(**read_file(directory / "conf"), "new");
+  EXPECT_EQ(mode_of(directory / "conf"), 0600U);
+  EXPECT_THAT(**list_directory(directory.path()), ElementsAre("conf"));
 }
 
 TEST_F(FilesTest, TheModeIsExactWhateverTheMask) {
   const mode_t before = ::umask(0077);
 
-  EXPECT_TRUE(replace_file(folder / "deep/er/file", "x", 0644));
-  EXPECT_TRUE(make_folder(folder / "open", 0777));
+  EXPECT_TRUE(replace_file(directory / "deep/er/file", "x", 0644));
+  EXPECT_TRUE(make_directory(directory / "open", 0777));
 
   ::umask(before);
-  EXPECT_EQ(mode_of(folder / "deep/er/file"), 0644U);
-  EXPECT_EQ(mode_of(folder / "deep/er"), 0755U);
-  EXPECT_EQ(mode_of(folder / "open"), 0777U);
+  EXPECT_EQ(mode_of(directory / "deep/er/file"), 0644U);
+  EXPECT_EQ(mode_of(directory / "deep/er"), 0755U);
+  EXPECT_EQ(mode_of(directory / "open"), 0777U);
 }
 
 TEST_F(FilesTest, WhatCannotBeReplacedLeavesNothingBehind) {
-  ASSERT_TRUE(make_folder(folder / "conf/full"));
+  ASSERT_TRUE(make_directory(directory / "conf/full"));
 
-  const auto replaced = replace_file(folder / "conf", "text");
+  const auto replaced = replace_file(directory / "conf", "text");
 
   EXPECT_FALSE(replaced);
-  EXPECT_THAT(**list_folder(folder.path()), ElementsAre("conf"));
+  EXPECT_THAT(**list_directory(directory.path()), ElementsAre("conf"));
 }
 
 TEST_F(FilesTest, AFileInTheWayOfAFolderIsSaid) {
-  ASSERT_TRUE(replace_file(folder / "thing", "x"));
+  ASSERT_TRUE(replace_file(directory / "thing", "x"));
 
-  EXPECT_THAT(make_folder(folder / "thing").error().message, HasSubstr("no folder"));
-  EXPECT_FALSE(make_folder(folder / "thing/below"));
+  EXPECT_THAT(make_directory(directory / "thing").error().message, HasSubstr("no folder"));
+  EXPECT_FALSE(make_directory(directory / "thing/below"));
 }
 
 TEST_F(FilesTest, ListsNamesInOrder) {
-  for (const char* name : {"b", "c", "a"}) ASSERT_TRUE(replace_file(folder / name, ""));
+  for (const char* name : {"b", "c", "a"}) ASSERT_TRUE(replace_file(directory / name, ""));
 
-  EXPECT_THAT(**list_folder(folder.path()), ElementsAre("a", "b", "c"));
+  EXPECT_THAT(**list_directory(directory.path()), ElementsAre("a", "b", "c"));
 }
 
 TEST_F(FilesTest, ALockIsHeldByOneUntilItIsGone) {
-  auto first = FileLock::take(folder / "lock");
+  auto first = FileLock::try_acquire(directory / "lock");
   ASSERT_TRUE(first);
 
-  EXPECT_EQ(FileLock::take(folder / "lock").error().code, Code::Unavailable);
+  EXPECT_EQ(FileLock::try_acquire(directory / "lock").error().code, Code::Unavailable);
 
   { const FileLock moved(std::move(*first)); }
-  EXPECT_TRUE(FileLock::take(folder / "lock"));
+  EXPECT_TRUE(FileLock::try_acquire(directory / "lock"));
 }
 
 }  // namespace files_test

@@ -10,8 +10,8 @@ namespace skep {
 namespace mailbox_test {
 
 bool readable(int descriptor) {
-  pollfd wanted{descriptor, POLLIN, 0};
-  return ::poll(&wanted, 1, 0) == 1;
+  pollfd fd{descriptor, POLLIN, 0};
+  return ::poll(&fd, 1, 0) == 1;
 }
 
 TEST(MailboxTest, GivesLettersInOrder) {
@@ -60,18 +60,18 @@ TEST(MailboxTest, ClosingWakesWhoWaitsAndLeavesWhatLiesInIt) {
 }
 
 TEST(MailboxTest, LosesNothingBetweenTwoThreads) {
-  constexpr int kLetters = 20'000;
+  constexpr int kItems = 20'000;
   Mailbox<int> box(64);
   std::thread writer([&box] {
-    for (int i = 0; i < kLetters; ++i) {
+    for (int i = 0; i < kItems; ++i) {
       while (!box.put(i)) std::this_thread::yield();
     }
   });
 
-  for (int expected = 0; expected < kLetters;) {
-    pollfd wanted{box.descriptor(), POLLIN, 0};
-    ASSERT_EQ(::poll(&wanted, 1, 10'000), 1);
-    while (const auto letter = box.try_take()) ASSERT_EQ(*letter, expected++);
+  for (int expected = 0; expected < kItems;) {
+    pollfd fd{box.descriptor(), POLLIN, 0};
+    ASSERT_EQ(::poll(&fd, 1, 10'000), 1);
+    while (const auto item = box.try_take()) ASSERT_EQ(*item, expected++);
   }
   writer.join();
 }

@@ -11,7 +11,7 @@
 #include <thread>
 
 #include "common/files.h"
-#include "tests/support/temp_folder.h"
+#include "tests/support/temp_directory.h"
 
 namespace skep {
 namespace processes_test {
@@ -25,7 +25,7 @@ Command shell(const std::string& script) {
 }
 
 /// Runs, or could: one that ended and waits for init to reap it does not.
-bool lives(pid_t process) {
+bool is_alive(pid_t process) {
   const auto stat = read_file("/proc/" + std::to_string(process) + "/stat");
   return stat && *stat && (**stat).find(") Z ") == std::string::npos;
 }
@@ -36,30 +36,30 @@ bool has_children() {
 }
 
 TEST(ProcessesTest, GivesStatusAndBothStreams) {
-  const auto ended = run(shell("echo out; echo err >&2; exit 3"));
+  const auto result = run(shell("echo out; echo err >&2; exit 3"));
 
-  ASSERT_TRUE(ended) << ended.error().message;
-  EXPECT_EQ(ended->status, 3);
-  EXPECT_EQ(ended->out, "out\n");
-  EXPECT_EQ(ended->err, "err\n");
+  ASSERT_TRUE(result) << result.error().message;
+  EXPECT_EQ(result->status, 3);
+  EXPECT_EQ(result->out, "out\n");
+  EXPECT_EQ(result->err, "err\n");
   EXPECT_FALSE(has_children());
 }
 
 TEST(ProcessesTest, HandsTheInputOverAndIsNotHarmedByAChildThatReadsNone) {
   Command cat{{"cat"}};
   cat.input = std::string(300'000, 'x');
-  cat.keep = mib(2);
+  cat.max_output = mib(2);
   EXPECT_EQ(run(cat)->out, cat.input);
 
-  Command deaf = shell("exec <&-; sleep 0.05; exit 0");
-  deaf.input = cat.input;
-  EXPECT_EQ(run(deaf)->status, 0);
+  Command closes_stdin = shell("exec <&-; sleep 0.05; exit 0");
+  closes_stdin.input = cat.input;
+  EXPECT_EQ(run(closes_stdin)->status, 0);
 }
 
 TEST(ProcessesTest, NeverGoesThroughAShell) {
-  const auto ended = run({{"echo", "$HOME", ";", "a  b"}});
+  const auto result = run({{"echo", "$HOME", ";", "a  b"}});
 
-  EXPECT_EQ(ended->out, "$HOME ; a  b\n");
+  EXPECT_EQ(result->out, "$HOME ; a  b\n");
 }
 
 TEST(ProcessesTest, GivesTheChildACleanEnvironment) {
@@ -67,69 +67,69 @@ TEST(ProcessesTest, GivesTheChildACleanEnvironment) {
   Command command{{"env"}};
   command.environment = {{"DEBIAN_FRONTEND", "noninteractive"}};
 
-  const auto ended = run(command);
+  const auto result = run(command);
 
-  EXPECT_THAT(ended->out, HasSubstr("DEBIAN_FRONTEND=noninteractive"));
-  EXPECT_THAT(ended->out, HasSubstr("LC_ALL=C\n"));
-  EXPECT_THAT(ended->out, testing::Not(HasSubstr("SKEP_TEST_LEAK")));
+  EXPECT_THAT(result->out, HasSubstr("DEBIAN_FRONTEND=noninteractive"));
+  EXPECT_THAT(result->out, HasSubstr("LC_ALL=C\n"));
+  EXPECT_THAT(result->out, testing::Not(HasSubstr("SKEP_TEST_LEAK")));
 }
 
 TEST(ProcessesTest, SaysThatThereIsNoSuchProgram) {
-  const auto ended = run({{"mkfs.nonesuch", "/dev/null"}});
+  const auto result = run({{"mkfs.nonesuch", "/dev/null"}});
 
-  ASSERT_FALSE(ended);
-  EXPECT_EQ(ended.error().code, Code::NotFound);
-  EXPECT_THAT(ended.error().message, HasSubstr("mkfs.nonesuch: no such program"));
+  ASSERT_FALSE(result);
+  EXPECT_EQ(result.error().code, Code::NotFound);
+  EXPECT_THAT(result.error().message, HasSubstr("mkfs.nonesuch: no such program"));
   EXPECT_EQ(run({{"/nonesuch/tool"}}).error().code, Code::NotFound);
 }
 
 TEST(ProcessesTest, EndsTheWholeGroupAtTheDeadline) {
-  const test::TempFolder folder;
-  Command command = shell("sleep 1000 & echo $! > " + folder / "pid" + "; echo waiting; wait");
-  command.deadline = Duration{300};
+  const test::TempDirectory directory;
+  Command command = shell("sleep 1000 & echo $! > " + directory / "pid" + "; echo waiting; wait");
+  command.timeout = Duration{300};
 
-  const auto ended = run(command);
+  const auto result = run(command);
 
-  ASSERT_FALSE(ended);
-  EXPECT_EQ(ended.error().code, Code::TimedOut);
-  EXPECT_EQ(ended.error().message, "sh: no end after 0:00; its last line: waiting");
-  const pid_t grandchild = std::stoi(**read_file(folder / "pid"));
-  for (int i = 0; i < 1000 && lives(grandchild); ++i) ::usleep(1000);  // its parent reaps it
-  EXPECT_FALSE(lives(grandchild));
+  ASSERT_FALSE(result);
+  EXPECT_EQ(result.error().code, Code::TimedOut);
+  EXPECT_EQ(result.error().message, "sh: no end after 0:00; its last line: waiting");
+  const pid_t grandchild = std::stoi(**read_file(directory / "pid"));
+  for (int i = 0; i < 1000 && is_alive(grandchild); ++i) ::usleep(1000);  // its parent reaps it
+  EXPECT_FALSE(is_alive(grandchild));
   EXPECT_FALSE(has_children());
 }
 
 TEST(ProcessesTest, KillsWhoDoesNotHearTerm) {
   Command command = shell("trap '' TERM; echo deaf; while :; do sleep 0.05; done");
-  command.deadline = Duration{200};
-  command.term_to_kill = Duration{200};
+  command.timeout = Duration{200};
+  command.kill_grace_period = Duration{200};
 
-  const auto ended = run(command);
+  const auto result = run(command);
 
-  ASSERT_FALSE(ended);
-  EXPECT_EQ(ended.error().code, Code::TimedOut);
+  ASSERT_FALSE(result);
+  EXPECT_EQ(result.error().code, Code::TimedOut);
   EXPECT_FALSE(has_children());
 }
 
 TEST(ProcessesTest, EndsWhoSaysNothing) {
   Command command = shell("echo begun; sleep 1000");
-  command.silence = Duration{200};
+  command.idle_timeout = Duration{200};
 
-  const auto ended = run(command);
+  const auto result = run(command);
 
-  ASSERT_FALSE(ended);
-  EXPECT_EQ(ended.error().message, "sh: no output for 0:00; its last line: begun");
+  ASSERT_FALSE(result);
+  EXPECT_EQ(result.error().message, "sh: no output for 0:00; its last line: begun");
 }
 
 TEST(ProcessesTest, OutputPutsSilenceOff) {
   // Ten times as long as one of its pauses: a busy machine stretches those.
   Command command = shell("for i in 1 2 3 4 5 6 7 8 9 10 11 12; do echo $i; sleep 0.2; done");
-  command.silence = Duration{2'000};
+  command.idle_timeout = Duration{2'000};
 
-  const auto ended = run(command);
+  const auto result = run(command);
 
-  ASSERT_TRUE(ended) << ended.error().message;
-  EXPECT_EQ(ended->status, 0);
+  ASSERT_TRUE(result) << result.error().message;
+  EXPECT_EQ(result->status, 0);
 }
 
 TEST(ProcessesTest, EndsWhenCancelled) {
@@ -137,31 +137,31 @@ TEST(ProcessesTest, EndsWhenCancelled) {
   Command command{{"sleep", "1000"}};
   command.cancel = &cancel;
 
-  const auto ended = run(command);
+  const auto result = run(command);
 
-  ASSERT_FALSE(ended);
-  EXPECT_EQ(ended.error().message, "sleep: cancelled");
+  ASSERT_FALSE(result);
+  EXPECT_EQ(result.error().message, "sleep: cancelled");
 }
 
 TEST(ProcessesTest, DoesNotWaitForADaemonThatHoldsThePipes) {
-  const auto ended = run(shell("sleep 5 & echo $!"));
+  const auto result = run(shell("sleep 5 & echo $!"));
 
-  ASSERT_TRUE(ended) << ended.error().message;
-  const pid_t daemon = std::stoi(ended->out);
-  EXPECT_TRUE(lives(daemon));
+  ASSERT_TRUE(result) << result.error().message;
+  const pid_t daemon = std::stoi(result->out);
+  EXPECT_TRUE(is_alive(daemon));
   ::kill(daemon, SIGKILL);
 }
 
 TEST(ProcessesTest, KeepsHeadAndTailOfLongOutput) {
   Command command = shell("i=0; while [ $i -lt 20000 ]; do echo line $i; i=$((i+1)); done");
-  command.keep = kib(4);
+  command.max_output = kib(4);
 
-  const auto ended = run(command);
+  const auto result = run(command);
 
-  EXPECT_THAT(ended->out, testing::StartsWith("line 0\nline 1\n"));
-  EXPECT_THAT(ended->out, testing::EndsWith("line 19998\nline 19999\n"));
-  EXPECT_THAT(ended->out, HasSubstr(" bytes cut ...]"));
-  EXPECT_LT(ended->out.size(), 5'000U);
+  EXPECT_THAT(result->out, testing::StartsWith("line 0\nline 1\n"));
+  EXPECT_THAT(result->out, testing::EndsWith("line 19998\nline 19999\n"));
+  EXPECT_THAT(result->out, HasSubstr(" bytes cut ...]"));
+  EXPECT_LT(result->out.size(), 5'000U);
 }
 
 TEST(ProcessesTest, HandsLinesOnAsTheyCome) {
@@ -181,7 +181,7 @@ TEST(ProcessesTest, TellsOfASignalAsAShellDoes) {
 TEST(ProcessesTest, AChildLeadsASessionWhereThatIsAskedFor) {
   Command command = shell("[ $(cut -d' ' -f6 /proc/$$/stat) = $$ ]");
   EXPECT_EQ(run(command)->status, 1);
-  command.own_session = true;
+  command.new_session = true;
   EXPECT_EQ(run(command)->status, 0);
 }
 
@@ -191,10 +191,10 @@ TEST(ProcessesTest, ChildrenHearSignalsThatWeBlock) {
   sigaddset(&term, SIGTERM);
   pthread_sigmask(SIG_BLOCK, &term, nullptr);
 
-  const auto ended = run(shell("kill -TERM $$; exit 0"));
+  const auto result = run(shell("kill -TERM $$; exit 0"));
 
   pthread_sigmask(SIG_UNBLOCK, &term, nullptr);
-  EXPECT_EQ(ended->status, 128 + SIGTERM);
+  EXPECT_EQ(result->status, 128 + SIGTERM);
 }
 
 TEST(ProcessesTest, TwoThreadsRunToolsAtOnce) {
@@ -207,14 +207,14 @@ TEST(ProcessesTest, TwoThreadsRunToolsAtOnce) {
 }
 
 TEST(ProcessesTest, ADetachedProgramOutlivesItsStarterAndWritesItsLog) {
-  const test::TempFolder folder;
+  const test::TempDirectory directory;
 
-  const auto process = start_detached({"sh", "-c", "echo from afar"}, folder / "log");
+  const auto process = start_detached({"sh", "-c", "echo from afar"}, directory / "log");
 
   ASSERT_TRUE(process);
   ::waitpid(*process, nullptr, 0);
-  EXPECT_EQ(**read_file(folder / "log"), "from afar\n");
-  EXPECT_EQ(start_detached({"nonesuch"}, folder / "log").error().code, Code::NotFound);
+  EXPECT_EQ(**read_file(directory / "log"), "from afar\n");
+  EXPECT_EQ(start_detached({"nonesuch"}, directory / "log").error().code, Code::NotFound);
 }
 
 }  // namespace processes_test

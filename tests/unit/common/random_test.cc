@@ -26,10 +26,10 @@ TEST(RandomTest, TheSequenceIsTheSameOnEveryMachine) {
 
 TEST(RandomTest, StaysBelowTheLimitAndReachesAll) {
   SeededRandom random(7);
-  std::array<int, 5> seen{};
-  for (int i = 0; i < 1'000; ++i) ++seen.at(random.below(5));
+  std::array<int, 5> counts{};
+  for (int i = 0; i < 1'000; ++i) ++counts.at(random.below(5));
 
-  for (const int count : seen) EXPECT_GT(count, 100);
+  for (const int count : counts) EXPECT_GT(count, 100);
 }
 
 TEST(RandomTest, TheMachinesOwnDiffers) {

@@ -22,9 +22,9 @@ TEST(UnitsTest, SaysWhatWouldBeRight) {
 }
 
 TEST(UnitsTest, WritesSizesAsTheScreensDo) {
-  EXPECT_EQ(words(Bytes{512}), "512 B");
-  EXPECT_EQ(words(gib(8)), "8.0 GiB");
-  EXPECT_EQ(words(mib(1536)), "1.5 GiB");
+  EXPECT_EQ(format_bytes(Bytes{512}), "512 B");
+  EXPECT_EQ(format_bytes(gib(8)), "8.0 GiB");
+  EXPECT_EQ(format_bytes(mib(1536)), "1.5 GiB");
 }
 
 }  // namespace units_test

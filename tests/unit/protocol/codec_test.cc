@@ -40,108 +40,108 @@ std::string envelope(std::uint32_t version, std::uint8_t kind, const std::string
   return bytes + body;
 }
 
-std::string text(const std::string& words) {
-  return static_cast<char>(0xa0U | words.size()) + words;
+std::string text(const std::string& value) {
+  return static_cast<char>(0xa0U | value.size()) + value;
 }
 
 const std::string kEmptyMap = "\x80";
 
 TEST(Codec, GivesBackWhatWasPutIn) {
   for (const Envelope& sent : messages_of_all_kinds()) {
-    const auto got = decode(encode(sent));
-    ASSERT_TRUE(got) << got.error().message;
-    EXPECT_EQ(*got, sent) << "kind " << sent.message.index() + 1;
+    const auto decoded = decode(encode(sent));
+    ASSERT_TRUE(decoded) << decoded.error().message;
+    EXPECT_EQ(*decoded, sent) << "kind " << sent.message.index() + 1;
   }
 }
 
 TEST(Codec, GivesBackDefaultsToo) {
   for (const Envelope& sent :
        {Envelope{1, Hello{}}, Envelope{2, Assign{}}, Envelope{3, Report{}}, Envelope{4, Health{}},
-        Envelope{5, LogLines{}}, Envelope{6, LogWanted{}}, Envelope{7, Refusal{}}}) {
-    const auto got = decode(encode(sent));
-    ASSERT_TRUE(got) << got.error().message;
-    EXPECT_EQ(*got, sent);
+        Envelope{5, LogLines{}}, Envelope{6, LogRequest{}}, Envelope{7, Refusal{}}}) {
+    const auto decoded = decode(encode(sent));
+    ASSERT_TRUE(decoded) << decoded.error().message;
+    EXPECT_EQ(*decoded, sent);
   }
 }
 
 TEST(Codec, GivesBackANodeSpecAlone) {
-  const auto got = decode_node_spec(encode(whole_spec()));
-  ASSERT_TRUE(got) << got.error().message;
-  EXPECT_EQ(*got, whole_spec());
+  const auto decoded = decode_node_spec(encode(sample_spec()));
+  ASSERT_TRUE(decoded) << decoded.error().message;
+  EXPECT_EQ(*decoded, sample_spec());
 }
 
 TEST(Codec, LetsUnknownFieldsPass) {
-  const auto got = decode(envelope(
+  const auto decoded = decode(envelope(
       kVersion, 7, "\x82" + text("message") + text("no") + text("colour") + "\x93\x01\x02\x03"));
-  ASSERT_TRUE(got) << got.error().message;
-  EXPECT_EQ(std::get<Refusal>(got->message).words, "no");
+  ASSERT_TRUE(decoded) << decoded.error().message;
+  EXPECT_EQ(std::get<Refusal>(decoded->message).message, "no");
 }
 
 TEST(Codec, TakesAFieldByItsWholeNameOnly) {
   for (const char* other : {"messag", "messagz", "message_later"}) {
-    const auto got = decode(envelope(kVersion, 7, "\x81" + text(other) + text("no")));
-    ASSERT_TRUE(got) << got.error().message;
-    EXPECT_EQ(std::get<Refusal>(got->message).words, "") << other;
+    const auto decoded = decode(envelope(kVersion, 7, "\x81" + text(other) + text("no")));
+    ASSERT_TRUE(decoded) << decoded.error().message;
+    EXPECT_EQ(std::get<Refusal>(decoded->message).message, "") << other;
   }
 }
 
 TEST(Codec, LeavesAMissingFieldAtItsDefault) {
-  const auto got = decode(envelope(kVersion, 4, kEmptyMap));
-  ASSERT_TRUE(got) << got.error().message;
-  EXPECT_EQ(std::get<Health>(got->message), Health{});
+  const auto decoded = decode(envelope(kVersion, 4, kEmptyMap));
+  ASSERT_TRUE(decoded) << decoded.error().message;
+  EXPECT_EQ(std::get<Health>(decoded->message), Health{});
 }
 
 TEST(Codec, TakesThePreviousMinorAndTheNextOne) {
-  EXPECT_TRUE(are_compatible(version_of(2, 3), version_of(2, 4)));
-  EXPECT_FALSE(are_compatible(version_of(2, 2), version_of(2, 4)));
-  EXPECT_FALSE(are_compatible(version_of(1, 255), version_of(2, 0)));
+  EXPECT_TRUE(are_compatible(make_version(2, 3), make_version(2, 4)));
+  EXPECT_FALSE(are_compatible(make_version(2, 2), make_version(2, 4)));
+  EXPECT_FALSE(are_compatible(make_version(1, 255), make_version(2, 0)));
   EXPECT_TRUE(decode(envelope(kVersion + 1, 7, kEmptyMap)));
 }
 
 TEST(Codec, RefusesAnotherVersionWithWords) {
   for (const std::uint32_t version :
-       {version_of(1, 6), version_of(3, 0), kVersion + 2, std::uint32_t{0}}) {
-    const auto got = decode(envelope(version, 7, kEmptyMap));
-    ASSERT_FALSE(got);
-    EXPECT_EQ(got.error().code, Code::NotFound);
-    EXPECT_EQ(got.error().reason, Reason::ProtocolVersionUnsupported);
-    EXPECT_THAT(got.error().message, HasSubstr("is not compatible with version 2.0"));
+       {make_version(1, 6), make_version(3, 0), kVersion + 2, std::uint32_t{0}}) {
+    const auto decoded = decode(envelope(version, 7, kEmptyMap));
+    ASSERT_FALSE(decoded);
+    EXPECT_EQ(decoded.error().code, Code::NotFound);
+    EXPECT_EQ(decoded.error().reason, Reason::ProtocolVersionUnsupported);
+    EXPECT_THAT(decoded.error().message, HasSubstr("is not compatible with version 2.0"));
   }
 }
 
 TEST(Codec, NamesVersion01WhenRefusingItsPeers) {
-  const auto got = decode(envelope(version_of(1, 6), 1, kEmptyMap));
-  ASSERT_FALSE(got);
-  EXPECT_THAT(got.error().message, HasSubstr("1.6 (Skep 0.1)"));
+  const auto decoded = decode(envelope(make_version(1, 6), 1, kEmptyMap));
+  ASSERT_FALSE(decoded);
+  EXPECT_THAT(decoded.error().message, HasSubstr("1.6 (Skep 0.1)"));
 }
 
 TEST(Codec, RefusesSpecFilesOfOtherFormats) {
   const std::string bare_map = "\x81" + text("node") + text("sw1");  // As Skep 0.1 wrote it.
   EXPECT_TRUE(decode_node_spec("\x92\x02" + bare_map));
   for (const std::string& bytes : {bare_map, "\x92\x03" + bare_map}) {
-    const auto got = decode_node_spec(bytes);
-    ASSERT_FALSE(got);
-    EXPECT_EQ(got.error().reason, Reason::NodeStateUnsupported);
+    const auto decoded = decode_node_spec(bytes);
+    ASSERT_FALSE(decoded);
+    EXPECT_EQ(decoded.error().reason, Reason::NodeStateUnsupported);
   }
 }
 
 TEST(Codec, ReadsReasonsByNameAndToleratesUnknownOnes) {
   for (const auto& [name, reason] : {std::pair("PermitRequired", Reason::PermitRequired),
                                      std::pair("AddedInALaterVersion", Reason::None)}) {
-    const auto got = decode(envelope(kVersion, 3, "\x81" + text("reason") + text(name)));
-    ASSERT_TRUE(got) << got.error().message;
-    EXPECT_EQ(std::get<Report>(got->message).reason, reason);
+    const auto decoded = decode(envelope(kVersion, 3, "\x81" + text("reason") + text(name)));
+    ASSERT_TRUE(decoded) << decoded.error().message;
+    EXPECT_EQ(std::get<Report>(decoded->message).reason, reason);
   }
 }
 
 TEST(Codec, RefusesAPositionWithAMalformedUuid) {
-  NodeSpec spec = whole_spec();
-  spec.galera.seed_position->uuid += "\njoin";
+  NodeSpec spec = sample_spec();
+  spec.galera.bootstrap_position->uuid += "\njoin";
   EXPECT_FALSE(decode_node_spec(encode(spec)));
 }
 
 TEST(Codec, KnowsARefusalOfAnyVersion) {
-  for (const std::uint32_t version : {version_of(1, 6), version_of(3, 0), kVersion + 2, kVersion}) {
+  for (const std::uint32_t version : {make_version(1, 6), make_version(3, 0), kVersion + 2, kVersion}) {
     EXPECT_TRUE(is_refusal(envelope(version, 7, kEmptyMap)));
     EXPECT_FALSE(is_refusal(envelope(version, 1, kEmptyMap)));
   }
@@ -151,20 +151,20 @@ TEST(Codec, KnowsARefusalOfAnyVersion) {
 
 TEST(Codec, AnswersAnUnknownKindWithNotFound) {
   for (const auto kind : std::vector<std::uint8_t>{0, 8, 100}) {
-    const auto got = decode(envelope(kVersion, kind, kEmptyMap));
-    ASSERT_FALSE(got);
-    EXPECT_EQ(got.error().code, Code::NotFound);
-    EXPECT_EQ(got.error().message, "message: unknown kind " + std::to_string(kind));
+    const auto decoded = decode(envelope(kVersion, kind, kEmptyMap));
+    ASSERT_FALSE(decoded);
+    EXPECT_EQ(decoded.error().code, Code::NotFound);
+    EXPECT_EQ(decoded.error().message, "message: unknown kind " + std::to_string(kind));
   }
 }
 
 TEST(Codec, SaysWhatIsWrongAndWhere) {
-  const auto got = decode(envelope(
+  const auto decoded = decode(envelope(
       kVersion, 2,
       "\x81" + text("spec") + "\x81" + text("disk") + "\x81" + text("layout") + text("zfs")));
-  ASSERT_FALSE(got);
-  EXPECT_EQ(got.error().code, Code::Invalid);
-  EXPECT_EQ(got.error().message, "message: assign: spec: disk: layout: unknown enumerator");
+  ASSERT_FALSE(decoded);
+  EXPECT_EQ(decoded.error().code, Code::Invalid);
+  EXPECT_EQ(decoded.error().message, "message: assign: spec: disk: layout: unknown enumerator");
 }
 
 TEST(Codec, RefusesAValueOfAnotherKind) {
@@ -177,70 +177,70 @@ TEST(Codec, RefusesAValueOfAnotherKind) {
 }
 
 TEST(Codec, RefusesADurationNobodyCanMean) {
-  const auto got = decode(
+  const auto decoded = decode(
       envelope(kVersion, 4, "\x81" + text("age_ms") + "\xcf\x7f\xff\xff\xff\xff\xff\xff\xff"));
-  ASSERT_FALSE(got);
-  EXPECT_EQ(got.error().message, "message: health: age_ms: longer than a year");
+  ASSERT_FALSE(decoded);
+  EXPECT_EQ(decoded.error().message, "message: health: age_ms: longer than a year");
 }
 
 // A clock that is years off must not cost the sample that tells it.
 TEST(Codec, WritesNoDurationThatItWouldNotRead) {
-  const Health health{.age = 3 * kDurationMax, .clock_offset = -3 * kDurationMax};
-  const auto got = decode(encode({.sequence = 1, .message = health}));
-  ASSERT_TRUE(got) << got.error().message;
-  EXPECT_EQ(std::get<Health>(got->message).age, kDurationMax);
-  EXPECT_EQ(std::get<Health>(got->message).clock_offset, -kDurationMax);
+  const Health health{.age = 3 * kMaxDuration, .clock_offset = -3 * kMaxDuration};
+  const auto decoded = decode(encode({.sequence = 1, .message = health}));
+  ASSERT_TRUE(decoded) << decoded.error().message;
+  EXPECT_EQ(std::get<Health>(decoded->message).age, kMaxDuration);
+  EXPECT_EQ(std::get<Health>(decoded->message).clock_offset, -kMaxDuration);
 }
 
 TEST(Codec, RefusesWhatIsDeeperThanTheLimit) {
   std::string deep;
-  for (std::size_t i = 0; i < kDepthMax; ++i) deep += '\x91';
-  const auto got = decode(envelope(kVersion, 7, deep + "\x01"));
-  ASSERT_FALSE(got);
-  EXPECT_EQ(got.error().message, "message: nested deeper than 16");
+  for (std::size_t i = 0; i < kMaxNestingDepth; ++i) deep += '\x91';
+  const auto decoded = decode(envelope(kVersion, 7, deep + "\x01"));
+  ASSERT_FALSE(decoded);
+  EXPECT_EQ(decoded.error().message, "message: nested deeper than 16");
 }
 
 TEST(Codec, RefusesAContainerThatClaimsTooMuchBeforeItAllocates) {
   // A list of four thousand million elements, in five bytes.
-  const auto got = decode(envelope(kVersion, 7, "\xdd\xff\xff\xff\xff"));
-  ASSERT_FALSE(got);
-  EXPECT_EQ(got.error().message, "message: too many elements: 4294967295");
+  const auto decoded = decode(envelope(kVersion, 7, "\xdd\xff\xff\xff\xff"));
+  ASSERT_FALSE(decoded);
+  EXPECT_EQ(decoded.error().message, "message: too many elements: 4294967295");
 }
 
 TEST(Codec, RefusesTooManyValuesInAll) {
-  LogLines lines{.lines = std::vector<std::string>(kElementsMax)};
+  LogLines lines{.lines = std::vector<std::string>(kMaxElements)};
   EXPECT_TRUE(decode(encode({1, lines})));
   lines.lines.emplace_back();
   EXPECT_FALSE(decode(encode({1, lines})));
 
   std::string wide = "\xdc\x0f\xff";  // 4,095 lists of five
   for (int i = 0; i < 4'095; ++i) wide += "\x95\x01\x01\x01\x01\x01";
-  const auto got = decode(envelope(kVersion, 7, wide));
-  ASSERT_FALSE(got);
-  EXPECT_EQ(got.error().message, "message: more than 16384 values");
+  const auto decoded = decode(envelope(kVersion, 7, wide));
+  ASSERT_FALSE(decoded);
+  EXPECT_EQ(decoded.error().message, "message: more than 16384 values");
 }
 
 TEST(Codec, RefusesATextThatIsTooLong) {
-  const std::string fits(kStringMax.count, 'x');
-  EXPECT_TRUE(decode(encode({1, Refusal{.words = fits}})));
-  const auto got = decode(encode({1, Refusal{.words = fits + "x"}}));
-  ASSERT_FALSE(got);
-  EXPECT_EQ(got.error().message, "message: string too long: 65537");
+  const std::string fits(kMaxStringSize.count, 'x');
+  EXPECT_TRUE(decode(encode({1, Refusal{.message = fits}})));
+  const auto decoded = decode(encode({1, Refusal{.message = fits + "x"}}));
+  ASSERT_FALSE(decoded);
+  EXPECT_EQ(decoded.error().message, "message: string too long: 65537");
 }
 
 TEST(Codec, RefusesAMessageThatIsTooLong) {
-  const auto got = decode(std::string(kMessageMax.count + 1, '\x01'));
-  ASSERT_FALSE(got);
-  EXPECT_EQ(got.error().message, "message: too large");
+  const auto decoded = decode(std::string(kMaxMessageSize.count + 1, '\x01'));
+  ASSERT_FALSE(decoded);
+  EXPECT_EQ(decoded.error().message, "message: too large");
 }
 
 TEST(Codec, RefusesEveryMessageThatIsCut) {
   for (const Envelope& sent : messages_of_all_kinds()) {
     const std::string bytes = encode(sent);
     for (std::size_t size = 0; size < bytes.size(); ++size) {
-      const auto got = decode(std::string_view(bytes).substr(0, size));
-      ASSERT_FALSE(got);
-      ASSERT_EQ(got.error().code, Code::Invalid);
+      const auto decoded = decode(std::string_view(bytes).substr(0, size));
+      ASSERT_FALSE(decoded);
+      ASSERT_EQ(decoded.error().code, Code::Invalid);
     }
     EXPECT_FALSE(decode(bytes + "\x01"));
   }
@@ -256,7 +256,7 @@ TEST(Codec, SpeaksAsTheReadmeShows) {
     if (c != '\n' && c != ' ') shown += c;
   }
   const Hello hello{.node = NodeId("sw1"), .agent_version = "0.1.0", .boot_id = "b1"};
-  const Refusal refusal{.sequence = 1, .words = "not known"};
+  const Refusal refusal{.sequence = 1, .message = "not known"};
   EXPECT_THAT(shown, HasSubstr(hex(encode({1, hello}))));
   EXPECT_THAT(shown, HasSubstr(hex(encode({1, refusal}))));
 }
@@ -269,23 +269,23 @@ struct Anything {
 };
 
 template <typename T, std::size_t... I>
-constexpr bool takes(std::index_sequence<I...> /*count*/) {
+constexpr bool accepts_initializers(std::index_sequence<I...> /*count*/) {
   return requires {
     T{(static_cast<void>(I), Anything{})...};
   };
 }
 
 template <typename T, std::size_t N = 40>
-constexpr std::size_t fields_of() {
-  if constexpr (N == 0 || takes<T>(std::make_index_sequence<N>{})) {
+constexpr std::size_t member_count() {
+  if constexpr (N == 0 || accepts_initializers<T>(std::make_index_sequence<N>{})) {
     return N;
   } else {
-    return fields_of<T, N - 1>();
+    return member_count<T, N - 1>();
   }
 }
 
 template <typename T>
-std::size_t rows_of() {
+std::size_t row_count() {
   std::size_t rows = 0;
   T value;
   fields(value, [&](const char*, auto&) { ++rows; });
@@ -295,8 +295,8 @@ std::size_t rows_of() {
 template <typename T>
 class TableTest : public testing::Test {};
 using Structs =
-    testing::Types<Kept, HostFacts, Hello, Permit, Report, GaleraSample, Health, LogLines,
-                   LogWanted, Refusal, Peer, PackagesSpec, ResolvSpec, EngineSpec, ConsulSpec,
+    testing::Types<PersistentState, HostFacts, Hello, Permit, Report, GaleraSample, Health, LogLines,
+                   LogRequest, Refusal, Peer, PackagesSpec, ResolvSpec, EngineSpec, ConsulSpec,
                    SwarmSpec, NetworkSpec, GaleraSpec, NodeSpec, Position, SavedView,
                    QuorumRecovery, TimeFindings, PartitionFindings, EngineFindings,
                    PositionFindings, ConsulFindings, SwarmFindings, NetworkFindings, FailedTransfer,
@@ -304,7 +304,7 @@ using Structs =
 TYPED_TEST_SUITE(TableTest, Structs);
 
 TYPED_TEST(TableTest, HasEveryField) {
-  EXPECT_EQ(rows_of<TypeParam>(), fields_of<TypeParam>());
+  EXPECT_EQ(row_count<TypeParam>(), member_count<TypeParam>());
 }
 
 }  // namespace codec_test

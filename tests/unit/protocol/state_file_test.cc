@@ -14,18 +14,18 @@ namespace skep::protocol {
 namespace state_file_test {
 
 TEST(StateFile, RoundTrips) {
-  const Kept state{.cluster = ClusterId("c1"),
+  const PersistentState state{.cluster = ClusterId("c1"),
                    .term = 2,
                    .instance = InstanceId("i"),
-                   .goal = 7,
+                   .generation = 7,
                    .epoch = 3,
-                   .begun = 1,
+                   .bootstrap_epoch = 1,
                    .state_uuid = "u",
                    .highest_seqno = 99,
-                   .lowered_in = 2,
-                   .recover_round = 4};
+                   .seqno_reset_epoch = 2,
+                   .recovery_generation = 4};
   EXPECT_EQ(decode_state(encode_state(state)).value(), state);
-  EXPECT_EQ(decode_state(encode_state({})).value(), Kept{});
+  EXPECT_EQ(decode_state(encode_state({})).value(), PersistentState{});
 }
 
 TEST(StateFile, RejectsMalformedText) {
@@ -55,9 +55,9 @@ class PrintStateScriptTest : public testing::Test {
   /// Runs the script with its paths moved below `root`.
   std::string output() const {
     std::string script = print_state_script();
-    for (auto at = script.find(" /var/lib/"); at != std::string::npos;
-         at = script.find(" /var/lib/", at + 1)) {
-      script.insert(at + 1, root);
+    for (auto pos = script.find(" /var/lib/"); pos != std::string::npos;
+         pos = script.find(" /var/lib/", pos + 1)) {
+      script.insert(pos + 1, root);
     }
     return run({.argv = {"sh", "-c", script}}).value().out;
   }

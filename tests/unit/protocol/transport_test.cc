@@ -19,9 +19,9 @@
 namespace skep::protocol {
 namespace transport_test {
 
-constexpr int kPatienceMs = 10'000;
+constexpr int kTimeoutMs = 10'000;
 /// Many times what a handshake on loopback takes.
-constexpr int kLongEnoughMs = 400;
+constexpr int kNegativeTimeoutMs = 400;
 
 std::int64_t now_ms() {
   timespec now{};
@@ -47,12 +47,12 @@ Descriptor plain_connection(const std::string& endpoint) {
 
 class TransportTest : public testing::Test {
  protected:
-  CurveKeys coordinator = make_curve_keys();
-  CurveKeys sw1 = make_curve_keys();
-  CurveKeys sw2 = make_curve_keys();
+  CurveKeys coordinator = generate_curve_keys();
+  CurveKeys sw1 = generate_curve_keys();
+  CurveKeys sw2 = generate_curve_keys();
   std::unique_ptr<Router> router;
-  std::vector<Received> heard;
-  std::vector<std::pair<Dealer*, std::string>> told;
+  std::vector<Received> router_inbox;
+  std::vector<std::pair<Dealer*, std::string>> dealer_inbox;
   std::vector<Dealer*> dealers;
 
   void SetUp() override { bind("tcp://127.0.0.1:*"); }
@@ -71,19 +71,19 @@ class TransportTest : public testing::Test {
   }
 
   void drain() {
-    while (router && heard.size() < 100'000) {
-      auto one = router->receive();
-      if (!one) break;
-      heard.push_back(std::move(*one));
+    while (router && router_inbox.size() < 100'000) {
+      auto item = router->receive();
+      if (!item) break;
+      router_inbox.push_back(std::move(*item));
     }
     for (Dealer* dealer : dealers) {
-      while (auto one = dealer->receive()) told.emplace_back(dealer, std::move(*one));
+      while (auto item = dealer->receive()) dealer_inbox.emplace_back(dealer, std::move(*item));
     }
   }
 
   /// Handles what arrives, woken by the descriptors alone, until `done` or the patience ends.
-  bool until(const std::function<bool()>& done, int patience_ms = kPatienceMs) {
-    const std::int64_t end = now_ms() + patience_ms;
+  bool poll_until(const std::function<bool()>& done, int timeout_ms = kTimeoutMs) {
+    const std::int64_t end = now_ms() + timeout_ms;
     while (true) {
       drain();
       if (done()) return true;
@@ -98,14 +98,14 @@ class TransportTest : public testing::Test {
     }
   }
 
-  bool connects(Dealer& dealer, int patience_ms = kPatienceMs) {
-    return until([&] { return dealer.connected(); }, patience_ms);
+  bool connects(Dealer& dealer, int timeout_ms = kTimeoutMs) {
+    return poll_until([&] { return dealer.connected(); }, timeout_ms);
   }
 
-  bool is_heard(Dealer& dealer, const std::string& words) {
-    const std::size_t before = heard.size();
-    EXPECT_TRUE(dealer.send(words));
-    return until([&] { return heard.size() > before && heard.back().bytes == words; });
+  bool delivers(Dealer& dealer, const std::string& message) {
+    const std::size_t before = router_inbox.size();
+    EXPECT_TRUE(dealer.send(message));
+    return poll_until([&] { return router_inbox.size() > before && router_inbox.back().bytes == message; });
   }
 };
 
@@ -146,15 +146,15 @@ TEST_F(TransportTest, CarriesMessagesBothWays) {
   router->admit(NodeId("sw1"), sw1.public_key);
   auto dealer = dial_with(sw1);
   ASSERT_TRUE(connects(*dealer));
-  EXPECT_TRUE(dealer->connected_anew());
-  EXPECT_FALSE(dealer->connected_anew());
+  EXPECT_TRUE(dealer->take_new_connection());
+  EXPECT_FALSE(dealer->take_new_connection());
 
-  ASSERT_TRUE(is_heard(*dealer, "hello"));
-  EXPECT_EQ(heard.back().from, NodeId("sw1"));
+  ASSERT_TRUE(delivers(*dealer, "hello"));
+  EXPECT_EQ(router_inbox.back().from, NodeId("sw1"));
 
   ASSERT_TRUE(router->send(NodeId("sw1"), "a goal"));
-  ASSERT_TRUE(until([&] { return !told.empty(); }));
-  EXPECT_EQ(told.back().second, "a goal");
+  ASSERT_TRUE(poll_until([&] { return !dealer_inbox.empty(); }));
+  EXPECT_EQ(dealer_inbox.back().second, "a goal");
 }
 
 TEST_F(TransportTest, WorksOverAUnixSocket) {
@@ -162,7 +162,7 @@ TEST_F(TransportTest, WorksOverAUnixSocket) {
   router->admit(NodeId("sw1"), sw1.public_key);
   auto dealer = dial_with(sw1);
   ASSERT_TRUE(connects(*dealer));
-  EXPECT_TRUE(is_heard(*dealer, "hello"));
+  EXPECT_TRUE(delivers(*dealer, "hello"));
 }
 
 // What goes wrong shows under LeakSanitizer (tests/sanitize): an event that finds no reader.
@@ -180,34 +180,34 @@ TEST_F(TransportTest, WakesForEveryMessageOfManyByItsDescriptorAlone) {
   router->admit(NodeId("sw1"), sw1.public_key);
   auto dealer = dial_with(sw1);
   ASSERT_TRUE(connects(*dealer));
-  ASSERT_TRUE(is_heard(*dealer, "hello"));
+  ASSERT_TRUE(delivers(*dealer, "hello"));
   for (int round = 0; round < 500; ++round) {
     // A send may eat the sign of what arrived meanwhile: the descriptor must still show it.
     ASSERT_TRUE(dealer->send("up"));
     ASSERT_TRUE(router->send(NodeId("sw1"), "down"));
   }
-  EXPECT_TRUE(until([&] { return heard.size() >= 501 && told.size() >= 500; }));
+  EXPECT_TRUE(poll_until([&] { return router_inbox.size() >= 501 && dealer_inbox.size() >= 500; }));
 }
 
 TEST_F(TransportTest, DoesNotHearAnUnknownKey) {
   router->admit(NodeId("sw1"), sw1.public_key);
   auto stranger = dial_with(sw2);
-  EXPECT_FALSE(connects(*stranger, kLongEnoughMs));
+  EXPECT_FALSE(connects(*stranger, kNegativeTimeoutMs));
   EXPECT_FALSE(stranger->send("hello"));
 
   auto known = dial_with(sw1);
   ASSERT_TRUE(connects(*known));
-  ASSERT_TRUE(is_heard(*known, "hello"));
-  EXPECT_EQ(heard.size(), 1U);
+  ASSERT_TRUE(delivers(*known, "hello"));
+  EXPECT_EQ(router_inbox.size(), 1U);
   EXPECT_FALSE(stranger->connected());
 }
 
 TEST_F(TransportTest, LetsAKeyInThatIsAdmittedWhileItDials) {
   auto dealer = dial_with(sw1);
-  EXPECT_FALSE(connects(*dealer, kLongEnoughMs));
+  EXPECT_FALSE(connects(*dealer, kNegativeTimeoutMs));
   router->admit(NodeId("sw1"), sw1.public_key);
   ASSERT_TRUE(connects(*dealer));
-  EXPECT_TRUE(is_heard(*dealer, "hello"));
+  EXPECT_TRUE(delivers(*dealer, "hello"));
 }
 
 TEST_F(TransportTest, DoesNotTakeAWrongCoordinator) {
@@ -215,23 +215,23 @@ TEST_F(TransportTest, DoesNotTakeAWrongCoordinator) {
   auto dealer = dial(router->endpoint(), sw1, sw2.public_key);
   ASSERT_TRUE(dealer);
   dealers.push_back(dealer->get());
-  EXPECT_FALSE(connects(**dealer, kLongEnoughMs));
+  EXPECT_FALSE(connects(**dealer, kNegativeTimeoutMs));
   EXPECT_FALSE((*dealer)->send("hello"));
 }
 
 TEST_F(TransportTest, DropsAKnownKeyThatClaimsAnothersRoutingId) {
   router->admit(NodeId("sw1"), sw1.public_key);
   router->admit(NodeId("sw2"), sw2.public_key);
-  RawDealer claimer(router->endpoint(), sw2, coordinator.public_key, "sw1");
-  ASSERT_FALSE(until([&] { return !heard.empty() || !claimer.send("I am sw1"); }, kLongEnoughMs));
-  EXPECT_TRUE(heard.empty());
+  RawDealer impostor(router->endpoint(), sw2, coordinator.public_key, "sw1");
+  ASSERT_FALSE(poll_until([&] { return !router_inbox.empty() || !impostor.send("I am sw1"); }, kNegativeTimeoutMs));
+  EXPECT_TRUE(router_inbox.empty());
 
   auto dealer = dial_with(sw1);
   ASSERT_TRUE(connects(*dealer));
-  ASSERT_TRUE(is_heard(*dealer, "hello"));
+  ASSERT_TRUE(delivers(*dealer, "hello"));
   ASSERT_TRUE(router->send(NodeId("sw1"), "a goal"));
-  ASSERT_TRUE(until([&] { return !told.empty(); }));
-  EXPECT_FALSE(claimer.receives());
+  ASSERT_TRUE(poll_until([&] { return !dealer_inbox.empty(); }));
+  EXPECT_FALSE(impostor.receives());
   EXPECT_FALSE(router->send(NodeId("sw2"), "a goal"));
 }
 
@@ -240,8 +240,8 @@ TEST_F(TransportTest, NamesTheSenderByItsKeyWhateverItClaims) {
   router->admit(NodeId("sw2"), sw2.public_key);
   auto dealer = dial_with(sw2);
   ASSERT_TRUE(connects(*dealer));
-  ASSERT_TRUE(is_heard(*dealer, "I am sw1"));
-  EXPECT_EQ(heard.back().from, NodeId("sw2"));
+  ASSERT_TRUE(delivers(*dealer, "I am sw1"));
+  EXPECT_EQ(router_inbox.back().from, NodeId("sw2"));
   EXPECT_FALSE(router->send(NodeId("sw1"), "a goal"));
 }
 
@@ -252,32 +252,32 @@ TEST_F(TransportTest, ShutsOutARevokedKeyOnALiveConnection) {
   auto other = dial_with(sw2);
   ASSERT_TRUE(connects(*revoked));
   ASSERT_TRUE(connects(*other));
-  ASSERT_TRUE(is_heard(*revoked, "hello"));
-  ASSERT_TRUE(is_heard(*other, "hello"));
+  ASSERT_TRUE(delivers(*revoked, "hello"));
+  ASSERT_TRUE(delivers(*other, "hello"));
   // Already on its way when the key is revoked.
   ASSERT_TRUE(revoked->send("last words"));
 
   router->revoke(NodeId("sw1"));
 
   EXPECT_FALSE(router->send(NodeId("sw1"), "a goal"));
-  ASSERT_TRUE(until([&] { return !revoked->connected(); }));
-  ASSERT_TRUE(is_heard(*other, "still here"));
-  for (const Received& each : heard) EXPECT_NE(each.bytes, "last words");
-  EXPECT_FALSE(connects(*revoked, kLongEnoughMs));
+  ASSERT_TRUE(poll_until([&] { return !revoked->connected(); }));
+  ASSERT_TRUE(delivers(*other, "still here"));
+  for (const Received& each : router_inbox) EXPECT_NE(each.bytes, "last words");
+  EXPECT_FALSE(connects(*revoked, kNegativeTimeoutMs));
 }
 
 TEST_F(TransportTest, ShutsOutTheFormerKeyOfANode) {
   router->admit(NodeId("sw1"), sw1.public_key);
   auto former = dial_with(sw1);
   ASSERT_TRUE(connects(*former));
-  ASSERT_TRUE(is_heard(*former, "hello"));
+  ASSERT_TRUE(delivers(*former, "hello"));
 
   router->admit(NodeId("sw1"), sw2.public_key);
   auto latter = dial_with(sw2);
   ASSERT_TRUE(connects(*latter));
-  ASSERT_TRUE(is_heard(*latter, "hello again"));
-  EXPECT_EQ(heard.back().from, NodeId("sw1"));
-  EXPECT_TRUE(until([&] { return !former->connected(); }));
+  ASSERT_TRUE(delivers(*latter, "hello again"));
+  EXPECT_EQ(router_inbox.back().from, NodeId("sw1"));
+  EXPECT_TRUE(poll_until([&] { return !former->connected(); }));
 }
 
 TEST_F(TransportTest, DropsARevokedPeerThatHadNotSpoken) {
@@ -286,8 +286,8 @@ TEST_F(TransportTest, DropsARevokedPeerThatHadNotSpoken) {
   ASSERT_TRUE(connects(*silent));
   router->revoke(NodeId("sw1"));
   ASSERT_TRUE(silent->send("hello"));
-  ASSERT_TRUE(until([&] { return !silent->connected(); }));
-  EXPECT_TRUE(heard.empty());
+  ASSERT_TRUE(poll_until([&] { return !silent->connected(); }));
+  EXPECT_TRUE(router_inbox.empty());
 }
 
 TEST_F(TransportTest, GuardsAConnectionThatWasThereBeforeIt) {
@@ -296,15 +296,15 @@ TEST_F(TransportTest, GuardsAConnectionThatWasThereBeforeIt) {
   auto early = dial(endpoint, sw2, coordinator.public_key);
   ASSERT_TRUE(early);
   dealers.push_back(early->get());
-  EXPECT_FALSE(connects(**early, kLongEnoughMs));
+  EXPECT_FALSE(connects(**early, kNegativeTimeoutMs));
 
   bind(endpoint);
   router->admit(NodeId("sw1"), sw1.public_key);
   auto known = dial_with(sw1);
   ASSERT_TRUE(connects(*known));
-  ASSERT_TRUE(is_heard(*known, "hello"));
-  EXPECT_FALSE(connects(**early, kLongEnoughMs));
-  EXPECT_EQ(heard.size(), 1U);
+  ASSERT_TRUE(delivers(*known, "hello"));
+  EXPECT_FALSE(connects(**early, kNegativeTimeoutMs));
+  EXPECT_EQ(router_inbox.size(), 1U);
 }
 
 // Why the domain is enforced: with no handler at all libzmq lets any key in otherwise.
@@ -328,7 +328,7 @@ TEST_F(TransportTest, AServerWithoutAHandlerHearsNobodyWhereTheDomainIsEnforced)
     auto dealer = dial(endpoint, sw1, coordinator.public_key);
     ASSERT_TRUE(dealer);
     dealers.push_back(dealer->get());
-    EXPECT_FALSE(connects(**dealer, kLongEnoughMs));
+    EXPECT_FALSE(connects(**dealer, kNegativeTimeoutMs));
     EXPECT_FALSE((*dealer)->send("hello"));
     dealers.clear();
   }
@@ -339,38 +339,38 @@ TEST_F(TransportTest, AServerWithoutAHandlerHearsNobodyWhereTheDomainIsEnforced)
 TEST_F(TransportTest, CutsOffWhoSendsTooMuchAndHearsHimAgainAfterwards) {
   router->admit(NodeId("sw1"), sw1.public_key);
   RawDealer oversized(router->endpoint(), sw1, coordinator.public_key, "");
-  const std::string too_long(2 * kMessageMax.count, 'x');
-  until([&] { return oversized.send(too_long); }, kLongEnoughMs);
+  const std::string too_long(2 * kMaxMessageSize.count, 'x');
+  poll_until([&] { return oversized.send(too_long); }, kNegativeTimeoutMs);
   auto dealer = dial_with(sw1);
   ASSERT_TRUE(connects(*dealer));
-  ASSERT_TRUE(is_heard(*dealer, std::string(kMessageMax.count, 'x')));
-  EXPECT_EQ(heard.size(), 1U);
+  ASSERT_TRUE(delivers(*dealer, std::string(kMaxMessageSize.count, 'x')));
+  EXPECT_EQ(router_inbox.size(), 1U);
 
-  const auto sent = dealer->send(std::string(kMessageMax.count + 1, 'x'));
+  const auto sent = dealer->send(std::string(kMaxMessageSize.count + 1, 'x'));
   ASSERT_FALSE(sent);
   EXPECT_EQ(sent.error().code, Code::Invalid);
-  EXPECT_FALSE(router->send(NodeId("sw1"), std::string(kMessageMax.count + 1, 'x')));
+  EXPECT_FALSE(router->send(NodeId("sw1"), std::string(kMaxMessageSize.count + 1, 'x')));
 }
 
 TEST_F(TransportTest, ComesBackAfterTheCoordinatorWasAway) {
   router->admit(NodeId("sw1"), sw1.public_key);
   auto dealer = dial_with(sw1);
   ASSERT_TRUE(connects(*dealer));
-  ASSERT_TRUE(is_heard(*dealer, "hello"));
-  ASSERT_TRUE(dealer->connected_anew());
+  ASSERT_TRUE(delivers(*dealer, "hello"));
+  ASSERT_TRUE(dealer->take_new_connection());
   const std::string endpoint = router->endpoint();
 
   router.reset();
-  ASSERT_TRUE(until([&] { return !dealer->connected(); }));
+  ASSERT_TRUE(poll_until([&] { return !dealer->connected(); }));
   // The monitor may tell of the end a moment before the pipe to it is taken down.
-  EXPECT_TRUE(until([&] { return !dealer->send("into the void"); }));
+  EXPECT_TRUE(poll_until([&] { return !dealer->send("into the void"); }));
 
   bind(endpoint);
   router->admit(NodeId("sw1"), sw1.public_key);
   ASSERT_TRUE(connects(*dealer));
-  EXPECT_TRUE(dealer->connected_anew());
+  EXPECT_TRUE(dealer->take_new_connection());
   EXPECT_FALSE(router->send(NodeId("sw1"), "a goal")) << "it has not spoken yet";
-  ASSERT_TRUE(is_heard(*dealer, "hello again"));
+  ASSERT_TRUE(delivers(*dealer, "hello again"));
   EXPECT_TRUE(router->send(NodeId("sw1"), "a goal"));
 }
 

@@ -26,10 +26,10 @@ Utc at(std::uint64_t number) {
 }
 
 /// What was met on the way, over all seeds.
-struct Met {
+struct Coverage {
   int writes_failed = 0;
-  int failed_and_there = 0;
-  int failed_and_gone = 0;
+  int failed_but_persisted = 0;
+  int failed_and_lost = 0;
   int events_lost = 0;
   int openings_failed = 0;
 };
@@ -37,88 +37,88 @@ struct Met {
 /// A coordinator's machine that writes at random and is struck at random.
 class Trial {
  public:
-  Trial(std::uint64_t seed, Met& met)
-      : random_(seed), home_(make_sqlite_home(random_)), met_(met) {}
+  Trial(std::uint64_t seed, Coverage& coverage)
+      : random_(seed), storage_(make_sqlite_storage(random_)), coverage_(coverage) {}
 
   void run() {
-    for (int i = 0; i < kSteps && home_->broken().empty(); ++i) step();
-    home_->fill(false);
+    for (int i = 0; i < kSteps && storage_->violation().empty(); ++i) step();
+    storage_->set_full(false);
     ledger_.reset();
-    home_->lose_power();
+    storage_->lose_power();
     open();
     EXPECT_NE(ledger_, nullptr) << "what is whole again opens";
   }
-  const std::string& broken() const { return home_->broken(); }
+  const std::string& violation() const { return storage_->violation(); }
 
  private:
   void step() {
     if (ledger_ == nullptr) return open();
     switch (random_.below(24)) {
       case 0:
-        return end([this] { home_->kill(); });
+        return end_process([this] { storage_->kill(); });
       case 1:
-        return end([this] { home_->lose_power(); });
+        return end_process([this] { storage_->lose_power(); });
       case 2:
-        return end([] {});
+        return end_process([] {});
       case 3:
-        return home_->fill(random_.one_in(2));
+        return storage_->set_full(random_.one_in(2));
       case 4:
-        home_->arm(FrailDisk::Strike::PowerFails);
+        storage_->arm(LossyDisk::Fault::PowerLoss);
         break;
       case 5:
-        home_->arm(FrailDisk::Strike::Fails);
+        storage_->arm(LossyDisk::Fault::IoError);
         break;
       case 6:
-        home_->arm(FrailDisk::Strike::IsFull);
+        storage_->arm(LossyDisk::Fault::DiskFull);
         break;
       default:
         break;
     }
-    const auto done = write();
-    met_.writes_failed += done ? 0 : 1;
-    if (!home_->has_power()) return end([this] { home_->lose_power(); });
-    if (!done) end([this] { random_.one_in(2) ? home_->kill() : void(); });
+    const auto result = write();
+    coverage_.writes_failed += result ? 0 : 1;
+    if (!storage_->has_power()) return end_process([this] { storage_->lose_power(); });
+    if (!result) end_process([this] { random_.one_in(2) ? storage_->kill() : void(); });
   }
 
-  template <typename How>
-  void end(const How& how) {
-    how();
+  template <typename Action>
+  void end_process(const Action& action) {
+    action();
     ledger_.reset();
   }
 
   void open() {
-    if (random_.one_in(8)) home_->fill(false);
-    const std::size_t events = home_->truth().events({}, 1'000'000).size();
-    const std::size_t synced = home_->truth().facts().size() + home_->truth().intents().size();
-    auto opened = home_->open();
+    if (random_.one_in(8)) storage_->set_full(false);
+    const std::size_t events = storage_->acknowledged().events({}, 1'000'000).size();
+    const std::size_t synced = storage_->acknowledged().facts().size() + storage_->acknowledged().intents().size();
+    auto opened = storage_->open();
     if (!opened) {
-      ++met_.openings_failed;
-      home_->fill(false);
+      ++coverage_.openings_failed;
+      storage_->set_full(false);
       return;
     }
     ledger_ = std::move(*opened);
     const std::size_t events_now = ledger_->events({}, 1'000'000).size();
     const std::size_t synced_now = ledger_->facts().size() + ledger_->intents().size();
-    met_.events_lost += events_now < events ? 1 : 0;
-    met_.failed_and_there += events_now > events || synced_now > synced ? 1 : 0;
-    met_.failed_and_gone += events_now == events && synced_now == synced ? 1 : 0;
+    coverage_.events_lost += events_now < events ? 1 : 0;
+    coverage_.failed_but_persisted += events_now > events || synced_now > synced ? 1 : 0;
+    coverage_.failed_and_lost += events_now == events && synced_now == synced ? 1 : 0;
   }
 
   Result<void> write() {
     const std::uint64_t number = ++writes_;
-    const std::string word = std::to_string(number);
-    const std::size_t intents = home_->truth().intents().size();
-    const coordinator::FactUpdates facts{{coordinator::fact::kHostKey.of(NodeId(word)), word},
-                                         {coordinator::fact::kSwarmId, word}};
+    const std::string text = std::to_string(number);
+    const std::size_t intents = storage_->acknowledged().intents().size();
+    const coordinator::FactUpdates facts{{coordinator::fact::kHostKey.of(NodeId(text)), text},
+                                         {coordinator::fact::kSwarmId, text}};
     const coordinator::Intent intent{
-        .node = NodeId("sw1"), .params = coordinator::DiskGrantIntent{word}, .at = at(number)};
+        .node = NodeId("sw1"), .params = coordinator::DiskGrantIntent{text}, .at = at(number)};
     switch (random_.below(6)) {
       case 5:
-        return ledger_->together([=](Ledger& open) -> Result<void> {
+        return ledger_->transact([=](Ledger& open) -> Result<void> {
           auto id = open.begin(intent);
           if (!id) return std::move(id).error();
           auto put = open.put(facts);
-          return put ? open.end(*id, IntentState::Failed, {word}) : put;
+          return put ? open.end(*id, IntentState::Failed, {text}) : put;
         });
       case 0:
         return ledger_->put(facts);
@@ -129,88 +129,88 @@ class Trial {
       case 2:
         if (intents == 0) break;
         return ledger_->end(1 + static_cast<std::int64_t>(random_.below(intents)),
-                            IntentState::Done, {word});
+                            IntentState::Done, {text});
       default:
         break;
     }
     return ledger_->record({.at = at(number),
                             .node = NodeId("sw2"),
-                            .room = "galera",
+                            .reconciler = "galera",
                             .kind = coordinator::EventKind::ReconcilerReady,
-                            .words = std::string(random_.below(3'000), 'w') + word,
-                            .took = Duration(7)});
+                            .message = std::string(random_.below(3'000), 'w') + text,
+                            .duration = Duration(7)});
   }
 
   SeededRandom random_;
-  std::unique_ptr<LedgerHome> home_;
-  Met& met_;
+  std::unique_ptr<LedgerStorage> storage_;
+  Coverage& coverage_;
   std::unique_ptr<Ledger> ledger_;
   std::uint64_t writes_ = 0;
 };
 
 TEST(SqliteLedgerOnAFrailDisk, KeepsItsPromisesThroughEveryCrash) {
-  Met met;
+  Coverage coverage;
   for (std::uint64_t seed = 1; seed <= kSeeds; ++seed) {
     SCOPED_TRACE("seed " + std::to_string(seed));
-    Trial trial(seed, met);
+    Trial trial(seed, coverage);
     trial.run();
-    ASSERT_EQ(trial.broken(), "");
+    ASSERT_EQ(trial.violation(), "");
   }
   // A disk that loses nothing would prove nothing.
-  EXPECT_GT(met.writes_failed, 0);
-  EXPECT_GT(met.failed_and_there, 0);
-  EXPECT_GT(met.failed_and_gone, 0);
-  EXPECT_GT(met.events_lost, 0);
+  EXPECT_GT(coverage.writes_failed, 0);
+  EXPECT_GT(coverage.failed_but_persisted, 0);
+  EXPECT_GT(coverage.failed_and_lost, 0);
+  EXPECT_GT(coverage.events_lost, 0);
 }
 
 /// Five events behind a fact, then the power fails: how many events are left.  Nothing: the fact is
 /// gone, or the rules are broken.
-std::set<std::size_t> left_after_power_cuts(std::unique_ptr<LedgerHome> (*make)(Random&)) {
-  std::set<std::size_t> left;
+std::set<std::size_t> surviving_event_counts(std::unique_ptr<LedgerStorage> (*make)(Random&)) {
+  std::set<std::size_t> counts;
   for (std::uint64_t seed = 1; seed <= 400; ++seed) {
     SeededRandom random(seed);
-    const auto home = make(random);
-    auto ledger = home->open();
+    const auto storage = make(random);
+    auto ledger = storage->open();
     EXPECT_TRUE((*ledger)->put({{coordinator::fact::kEpoch, 1U}}));
     for (int i = 0; i < 5; ++i)
       EXPECT_TRUE((*ledger)->record({.kind = coordinator::EventKind::ReconcilerReady}));
-    home->lose_power();
+    storage->lose_power();
     ledger->reset();
-    ledger = home->open();
-    if (!home->broken().empty() || (*ledger)->get(coordinator::fact::kEpoch) != 1) return {};
-    left.insert((*ledger)->events({}, 10).size());
+    ledger = storage->open();
+    if (!storage->violation().empty() || (*ledger)->get(coordinator::fact::kEpoch) != 1) return {};
+    counts.insert((*ledger)->events({}, 10).size());
   }
-  return left;
+  return counts;
 }
 
-TEST(LedgerHome, InMemoryLosesWhatTheRealOneLosesAndNoMore) {
-  EXPECT_THAT(left_after_power_cuts(make_sqlite_home), ElementsAre(0, 1, 2, 3, 4, 5));
-  EXPECT_THAT(left_after_power_cuts(make_memory_home), ElementsAre(0, 1, 2, 3, 4, 5));
+TEST(LedgerStorage, InMemoryLosesWhatTheRealOneLosesAndNoMore) {
+  EXPECT_THAT(surviving_event_counts(make_sqlite_storage), ElementsAre(0, 1, 2, 3, 4, 5));
+  EXPECT_THAT(surviving_event_counts(make_memory_storage), ElementsAre(0, 1, 2, 3, 4, 5));
 }
 
 /// A write meets something half-way, and the process ends; then the next looks whether it is there.
-std::set<bool> there_after_a_failed_write(std::unique_ptr<LedgerHome> (*make)(Random&),
-                                          FrailDisk::Strike strike) {
-  std::set<bool> there;
+std::set<bool> failed_write_outcomes(std::unique_ptr<LedgerStorage> (*make)(Random&),
+                                          LossyDisk::Fault fault) {
+  std::set<bool> present;
   for (std::uint64_t seed = 1; seed <= 400; ++seed) {
     SeededRandom random(seed);
-    const auto home = make(random);
-    auto ledger = home->open();
-    home->arm(strike);
+    const auto storage = make(random);
+    auto ledger = storage->open();
+    storage->arm(fault);
     if ((*ledger)->put({{coordinator::fact::kEpoch, 1U}})) continue;
-    home->has_power() ? home->kill() : home->lose_power();
+    storage->has_power() ? storage->kill() : storage->lose_power();
     ledger->reset();
-    ledger = home->open();
-    if (!home->broken().empty()) return {};
-    there.insert((*ledger)->has(coordinator::fact::kEpoch));
+    ledger = storage->open();
+    if (!storage->violation().empty()) return {};
+    present.insert((*ledger)->has(coordinator::fact::kEpoch));
   }
-  return there;
+  return present;
 }
 
-TEST(LedgerHome, InMemoryAWriteThatFailedIsThereOrNotAsInTheRealOne) {
-  for (const auto strike : {FrailDisk::Strike::PowerFails, FrailDisk::Strike::Fails}) {
-    EXPECT_THAT(there_after_a_failed_write(make_sqlite_home, strike), ElementsAre(false, true));
-    EXPECT_THAT(there_after_a_failed_write(make_memory_home, strike), ElementsAre(false, true));
+TEST(LedgerStorage, InMemoryAWriteThatFailedIsThereOrNotAsInTheRealOne) {
+  for (const auto fault : {LossyDisk::Fault::PowerLoss, LossyDisk::Fault::IoError}) {
+    EXPECT_THAT(failed_write_outcomes(make_sqlite_storage, fault), ElementsAre(false, true));
+    EXPECT_THAT(failed_write_outcomes(make_memory_storage, fault), ElementsAre(false, true));
   }
 }
 
@@ -219,19 +219,19 @@ TEST(SqliteLedgerOnAFrailDisk, IsMadeWholeOrNotAtAll) {
   for (std::uint64_t seed = 1; seed <= 400; ++seed) {
     SCOPED_TRACE("seed " + std::to_string(seed));
     SeededRandom random(seed);
-    const auto home = make_sqlite_home(random);
-    home->arm(FrailDisk::Strike::PowerFails);
-    auto first = home->open();
-    if (!home->has_power()) {
+    const auto storage = make_sqlite_storage(random);
+    storage->arm(LossyDisk::Fault::PowerLoss);
+    auto first = storage->open();
+    if (!storage->has_power()) {
       ++cut;
-      home->lose_power();
+      storage->lose_power();
     }
     if (first) first->reset();
-    const auto again = home->open();
-    ASSERT_TRUE(again) << again.error().message;
-    EXPECT_EQ(home->broken(), "");
-    EXPECT_EQ((*again)->get(coordinator::fact::kClusterId).value.size(), 16U);
-    EXPECT_EQ((*again)->get(coordinator::fact::kTerm), 1U);
+    const auto reopened = storage->open();
+    ASSERT_TRUE(reopened) << reopened.error().message;
+    EXPECT_EQ(storage->violation(), "");
+    EXPECT_EQ((*reopened)->get(coordinator::fact::kClusterId).value.size(), 16U);
+    EXPECT_EQ((*reopened)->get(coordinator::fact::kTerm), 1U);
   }
   EXPECT_GT(cut, 100);
 }
@@ -240,8 +240,8 @@ TEST(SqliteLedgerOnAFrailDisk, IsTheSameByteForByteFromTheSameSeed) {
   std::array<std::string, 2> files;
   for (std::string& bytes : files) {
     SeededRandom random(7);
-    FrailDisk disk(random);
-    const FrailVfs vfs(disk, random);
+    LossyDisk disk(random);
+    const LossyVfs vfs(disk, random);
     auto ledger = coordinator::open_sqlite_ledger("ledger.db", vfs.name(), random);
     ASSERT_TRUE((*ledger)->put({{coordinator::fact::kEpoch, 1U}}));
     ASSERT_TRUE((*ledger)->record({.kind = coordinator::EventKind::ReconcilerReady}));
@@ -255,40 +255,40 @@ TEST(SqliteLedgerOnAFrailDisk, IsTheSameByteForByteFromTheSameSeed) {
   EXPECT_TRUE(files[0] == files[1]) << "from byte " << differs;
 }
 
-TEST(FrailDisk, KeepsWhatWasSyncedAndLosesSomeOfTheRest) {
-  std::set<std::string> seen;
+TEST(LossyDisk, KeepsWhatWasSyncedAndLosesSomeOfTheRest) {
+  std::set<std::string> contents;
   for (std::uint64_t seed = 1; seed <= 200; ++seed) {
     SeededRandom random(seed);
-    FrailDisk disk(random);
-    FrailDisk::File file = 0;
-    ASSERT_EQ(disk.create("a", file), FrailDisk::Fate::Done);
-    ASSERT_EQ(disk.write(file, 0, "old "), FrailDisk::Fate::Done);
-    ASSERT_EQ(disk.sync(file), FrailDisk::Fate::Done);
-    ASSERT_EQ(disk.sync_folder(), FrailDisk::Fate::Done);
-    ASSERT_EQ(disk.write(file, 0, "new "), FrailDisk::Fate::Done);
-    ASSERT_EQ(disk.write(file, 4, "end"), FrailDisk::Fate::Done);
+    LossyDisk disk(random);
+    LossyDisk::File file = 0;
+    ASSERT_EQ(disk.create("a", file), LossyDisk::IoStatus::Done);
+    ASSERT_EQ(disk.write(file, 0, "old "), LossyDisk::IoStatus::Done);
+    ASSERT_EQ(disk.sync(file), LossyDisk::IoStatus::Done);
+    ASSERT_EQ(disk.sync_directory(), LossyDisk::IoStatus::Done);
+    ASSERT_EQ(disk.write(file, 0, "new "), LossyDisk::IoStatus::Done);
+    ASSERT_EQ(disk.write(file, 4, "end"), LossyDisk::IoStatus::Done);
     EXPECT_EQ(disk.read(file, 0, 99), "new end");
 
     disk.lose_power();
-    disk.go_on();
+    disk.resume();
 
     ASSERT_TRUE(disk.find("a"));
-    seen.insert(std::string(disk.read(file, 0, 99)));
+    contents.insert(std::string(disk.read(file, 0, 99)));
   }
-  EXPECT_EQ(seen, (std::set<std::string>{"old ", "new ", "old end", "new end"}));
+  EXPECT_EQ(contents, (std::set<std::string>{"old ", "new ", "old end", "new end"}));
 }
 
-TEST(FrailDisk, ANameThatWasNotSyncedMayBeGone) {
-  std::set<bool> there;
+TEST(LossyDisk, ANameThatWasNotSyncedMayBeGone) {
+  std::set<bool> present;
   for (std::uint64_t seed = 1; seed <= 50; ++seed) {
     SeededRandom random(seed);
-    FrailDisk disk(random);
-    FrailDisk::File file = 0;
-    ASSERT_EQ(disk.create("a", file), FrailDisk::Fate::Done);
+    LossyDisk disk(random);
+    LossyDisk::File file = 0;
+    ASSERT_EQ(disk.create("a", file), LossyDisk::IoStatus::Done);
     disk.lose_power();
-    there.insert(disk.find("a").has_value());
+    present.insert(disk.find("a").has_value());
   }
-  EXPECT_EQ(there, (std::set<bool>{false, true}));
+  EXPECT_EQ(present, (std::set<bool>{false, true}));
 }
 
 }  // namespace ledger_storage_test

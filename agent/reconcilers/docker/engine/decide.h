@@ -12,7 +12,7 @@
 
 namespace skep::agent::engine {
 
-struct Wanted {
+struct Desired {
   std::string node;
   std::string address;  // private: the TLS port listens on it alone
   std::string docker_path;
@@ -20,15 +20,15 @@ struct Wanted {
   protocol::EngineSpec engine;
   bool in_container = false;  // the machine is one: cgroups are not systemd's there
   bool down = false;
-  bool hangs = false;  // it takes questions and has answered none for long
+  bool hung = false;  // it takes questions and has answered none for long
 };
 
 /// "btrfs" on btrfs, "overlay2" elsewhere.
 std::string storage_driver(const std::string& file_system);
 
 /// The drop-in: TLS address beside the socket, and only on a mounted folder.
-std::string drop_in(const std::string& program, const Wanted& wanted);
+std::string drop_in(const std::string& program, const Desired& desired);
 
-Result<Decision> decide(const Facts& facts, const Wanted& wanted);
+Result<Decision> decide(const Facts& facts, const Desired& desired);
 
 }  // namespace skep::agent::engine

@@ -35,15 +35,15 @@ struct Facts {
   std::optional<std::string> drop_in;
   std::optional<std::string> undo;
   std::string program;         // "/usr/sbin/dockerd", as the unit names it; empty: no unit
-  bool reload_wanted = false;  // systemd has not read the drop-in yet
-  UnitSeen service;
-  UnitSeen socket;
+  bool needs_reload = false;  // systemd has not read the drop-in yet
+  UnitStatus service;
+  UnitStatus socket;
   std::string file_system;           // under the engine's folder; empty: nothing is mounted there
   std::optional<docker::Info> info;  // nothing while it does not answer
-  std::vector<docker::UnsureLayer> unsure;
+  std::vector<docker::SuspectLayer> suspect_layers;
 };
 
-std::vector<Effect> looks(const std::string& docker_path);
-Result<Facts> read(std::span<const Answer> seen);
+std::vector<Effect> probes(const std::string& docker_path);
+Result<Facts> read(std::span<const EffectResult> results);
 
 }  // namespace skep::agent::engine

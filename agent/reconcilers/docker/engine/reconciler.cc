@@ -1,6 +1,6 @@
 #include "agent/reconcilers/docker/engine/reconciler.h"
 
-#include "agent/effects/answers.h"
+#include "agent/effects/results.h"
 
 namespace skep::agent::engine {
 namespace {
@@ -9,18 +9,18 @@ constexpr std::uint16_t kTlsPort = 2376;
 
 }  // namespace
 
-EngineRoom::EngineRoom(const Context& context)
-    : wanted_{.node = context.spec.node.value,
+EngineReconciler::EngineReconciler(const Context& context)
+    : desired_{.node = context.spec.node.value,
               .address = context.spec.self().private_address,
               .docker_path = context.spec.disk.docker_path,
               .resolvers = context.spec.resolv.upstream,
               .engine = context.spec.engine,
               .in_container = context.host.virtualization == "systemd-nspawn",
               .down = context.spec.down,
-              .hangs = context.engine_hangs} {}
+              .hung = context.docker_hung} {}
 
-Room::Judged EngineRoom::judge(std::span<const Answer> seen) const {
-  const auto facts = read(seen);
+Reconciler::Evaluation EngineReconciler::evaluate(std::span<const EffectResult> results) const {
+  const auto facts = read(results);
   if (!facts) return {facts.error(), Findings{}};
   Findings found;
   if (facts->info) {
@@ -28,27 +28,27 @@ Room::Judged EngineRoom::judge(std::span<const Answer> seen) const {
                     .version = facts->info->version,
                     .storage_driver = facts->info->storage};
   }
-  return {engine::decide(*facts, wanted_), std::move(found)};
+  return {engine::decide(*facts, desired_), std::move(found)};
 }
 
-std::vector<Effect> EngineRoom::proof() const {
-  if (wanted_.down) return {Dial{.address = wanted_.address, .port = kTlsPort}};
-  return {Dial{.address = wanted_.address, .port = kTlsPort}, docker::look_at_info()};
+std::vector<Effect> EngineReconciler::verification_probes() const {
+  if (desired_.down) return {Dial{.address = desired_.address, .port = kTlsPort}};
+  return {Dial{.address = desired_.address, .port = kTlsPort}, docker::get_info()};
 }
 
-Result<void> EngineRoom::proved(std::span<const Answer> seen) const {
-  auto dialled = as<Dialled>(seen[0]);
-  if (!dialled) return std::move(dialled).error();
-  const bool hears = dialled->way == Way::Connected;
-  if (hears == wanted_.down) {
+Result<void> EngineReconciler::verify(std::span<const EffectResult> results) const {
+  auto dial_result = as<DialResult>(results[0]);
+  if (!dial_result) return std::move(dial_result).error();
+  const bool listening = dial_result->outcome == DialOutcome::Connected;
+  if (listening == desired_.down) {
     return Error{Code::Unavailable,
-                 "port 2376 on " + wanted_.address +
-                     (hears ? " still hears" : " does not hear: " + dialled->words)};
+                 "port 2376 on " + desired_.address +
+                     (listening ? " still hears" : " does not hear: " + dial_result->message)};
   }
-  if (wanted_.down) return {};
-  auto info = docker::read_info(seen[1]);
+  if (desired_.down) return {};
+  auto info = docker::read_info(results[1]);
   if (!info) return std::move(info).error();
-  if (info->root == wanted_.docker_path) return {};
+  if (info->root == desired_.docker_path) return {};
   return Error{Code::Corrupt, "the engine keeps its data in " + info->root};
 }
 

@@ -8,26 +8,26 @@
 
 namespace skep::agent::engine {
 
-class EngineRoom : public Room {
+class EngineReconciler : public Reconciler {
  public:
-  explicit EngineRoom(const Context& context);
+  explicit EngineReconciler(const Context& context);
 
   std::string_view name() const override { return protocol::reconciler::kEngine; }
   protocol::Stage stage() const override { return protocol::Stage::Prepared; }
-  std::vector<Effect> looks() const override { return engine::looks(wanted_.docker_path); }
-  Judged judge(std::span<const Answer> seen) const override;
-  Result<Decision> decide(std::span<const Answer> seen) const override {
-    return judge(seen).decision;
+  std::vector<Effect> probes() const override { return engine::probes(desired_.docker_path); }
+  Evaluation evaluate(std::span<const EffectResult> results) const override;
+  Result<Decision> decide(std::span<const EffectResult> results) const override {
+    return evaluate(results).decision;
   }
-  Findings found(std::span<const Answer> seen) const override { return *judge(seen).found; }
+  Findings findings(std::span<const EffectResult> results) const override { return *evaluate(results).findings; }
 
   /// The network's word and the engine's own: its TLS port hears, its storage is
   /// as wanted.  When taken off: nobody hears there any more.
-  std::vector<Effect> proof() const override;
-  Result<void> proved(std::span<const Answer> seen) const override;
+  std::vector<Effect> verification_probes() const override;
+  Result<void> verify(std::span<const EffectResult> results) const override;
 
  private:
-  Wanted wanted_;
+  Desired desired_;
 };
 
 }  // namespace skep::agent::engine

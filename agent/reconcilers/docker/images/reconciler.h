@@ -8,27 +8,27 @@
 
 namespace skep::agent::images {
 
-class ImagesRoom : public Room {
+class ImagesReconciler : public Reconciler {
  public:
-  explicit ImagesRoom(const Context& context);
+  explicit ImagesReconciler(const Context& context);
 
   std::string_view name() const override { return protocol::reconciler::kImages; }
   protocol::Stage stage() const override { return protocol::Stage::Prepared; }
-  std::vector<Effect> looks() const override { return images::looks(images_); }
-  std::vector<Effect> further_looks(std::span<const Answer> seen) const override {
-    return images::further_looks(seen);
+  std::vector<Effect> probes() const override { return images::probes(images_); }
+  std::vector<Effect> follow_up_probes(std::span<const EffectResult> results) const override {
+    return images::follow_up_probes(results);
   }
-  Result<Decision> decide(std::span<const Answer> seen) const override;
+  Result<Decision> decide(std::span<const EffectResult> results) const override;
 
   /// The engine's list of all images names each.
-  std::vector<Effect> proof() const override;
-  Result<void> proved(std::span<const Answer> seen) const override;
+  std::vector<Effect> verification_probes() const override;
+  Result<void> verify(std::span<const EffectResult> results) const override;
 
  private:
   NodeId node_;
   std::vector<std::string> images_;  // empty on the way down
-  bool were_here_ = false;           // what runs was made from them
-  bool later_ = false;               // the last room pulls others
+  bool already_applied_ = false;           // what runs was made from them
+  bool update_pending_ = false;               // the last room pulls others
 };
 
 }  // namespace skep::agent::images

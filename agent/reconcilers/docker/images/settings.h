@@ -12,25 +12,25 @@
 
 namespace skep::agent::images {
 
-class SettingsRoom : public Room {
+class SettingsReconciler : public Reconciler {
  public:
-  explicit SettingsRoom(const Context& context);
+  explicit SettingsReconciler(const Context& context);
 
   std::string_view name() const override { return protocol::reconciler::kSettings; }
   protocol::Stage stage() const override { return protocol::Stage::Serving; }
-  std::vector<Effect> looks() const override;
-  std::vector<Effect> further_looks(std::span<const Answer> seen) const override {
-    return images::further_looks(seen);
+  std::vector<Effect> probes() const override;
+  std::vector<Effect> follow_up_probes(std::span<const EffectResult> results) const override {
+    return images::follow_up_probes(results);
   }
   /// Its last change removes kMadePath: from there on the other rooms are of the new goal.
-  Result<Decision> decide(std::span<const Answer> seen) const override;
+  Result<Decision> decide(std::span<const EffectResult> results) const override;
 
   /// The other rooms prove what comes of it.
-  std::vector<Effect> proof() const override { return {}; }
-  Result<void> proved(std::span<const Answer> /*seen*/) const override { return {}; }
+  std::vector<Effect> verification_probes() const override { return {}; }
+  Result<void> verify(std::span<const EffectResult> /*seen*/) const override { return {}; }
 
  private:
-  ImagesRoom images_;
+  ImagesReconciler images_;
   std::string outdated_;  // what is to be made anew, in words; empty: nothing
 };
 

@@ -14,9 +14,9 @@
 namespace skep::agent::network {
 
 /// Probes hear one another within seconds, and the peers of one step come within a minute.
-inline constexpr Duration kOverlaySilence{120'000};
+inline constexpr Duration kOverlayTimeout{120'000};
 
-struct Wanted {
+struct Desired {
   std::string node;
   protocol::NetworkSpec network;
   std::string probe_address;
@@ -28,9 +28,9 @@ struct Wanted {
 std::string probe_address(const std::string& overlay_address);
 
 /// "10.78.0.0/24" and "10.78.0.128/25" share addresses.  False for what is no subnet.
-bool overlap(const std::string& one, const std::string& other);
+bool overlap(const std::string& first, const std::string& second);
 
 /// Code::Refused: another network holds the subnet, or one of our name is not ours.
-Result<Decision> decide(const Facts& facts, const Wanted& wanted);
+Result<Decision> decide(const Facts& facts, const Desired& desired);
 
 }  // namespace skep::agent::network

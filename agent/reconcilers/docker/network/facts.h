@@ -32,13 +32,13 @@ struct Facts {
   std::optional<docker::Network> network;  // by our name
   std::vector<docker::Network> all;
   std::optional<docker::Container> probe;
-  Attempts attachments;   // of this run of the engine
-  bool answered = false;  // a target did, across the overlay
+  StartAttempts attachments;   // of this run of the engine
+  bool peer_reachable = false;  // a target did, across the overlay
 };
 
-std::vector<Effect> looks(const std::string& network);
+std::vector<Effect> probes(const std::string& network);
 /// The targets, asked from inside the probe; nobody as long as that does not run.
-std::vector<Effect> further_looks(const std::vector<Target>& targets, std::span<const Answer> seen);
-Result<Facts> read(std::span<const Answer> seen);
+std::vector<Effect> follow_up_probes(const std::vector<Target>& targets, std::span<const EffectResult> results);
+Result<Facts> read(std::span<const EffectResult> results);
 
 }  // namespace skep::agent::network

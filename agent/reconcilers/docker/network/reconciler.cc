@@ -2,36 +2,36 @@
 
 namespace skep::agent::network {
 
-NetworkRoom::NetworkRoom(const Context& context)
-    : wanted_{.node = context.spec.node.value,
+NetworkReconciler::NetworkReconciler(const Context& context)
+    : desired_{.node = context.spec.node.value,
               .network = context.spec.network,
               .probe_address = probe_address(context.spec.self().overlay_address),
               .down = context.spec.down} {
-  if (wanted_.down) return;
+  if (desired_.down) return;
   for (const auto& peer : context.spec.peers) {
-    if (peer.node == context.spec.node || peer.left_out) continue;
-    wanted_.targets.push_back(
+    if (peer.node == context.spec.node || peer.excluded) continue;
+    desired_.targets.push_back(
         {.node = peer.node.value, .address = probe_address(peer.overlay_address)});
   }
 }
 
-std::vector<Effect> NetworkRoom::looks() const {
-  return network::looks(wanted_.network.name);
+std::vector<Effect> NetworkReconciler::probes() const {
+  return network::probes(desired_.network.name);
 }
 
-std::vector<Effect> NetworkRoom::further_looks(std::span<const Answer> seen) const {
-  return network::further_looks(wanted_.targets, seen);
+std::vector<Effect> NetworkReconciler::follow_up_probes(std::span<const EffectResult> results) const {
+  return network::follow_up_probes(desired_.targets, results);
 }
 
-Room::Judged NetworkRoom::judge(std::span<const Answer> seen) const {
-  const auto facts = read(seen);
+Reconciler::Evaluation NetworkReconciler::evaluate(std::span<const EffectResult> results) const {
+  const auto facts = read(results);
   if (!facts) return {facts.error(), Findings{}};
   Findings found;
-  const auto& there = facts->network;
-  if (there && there->driver == "overlay" && there->subnet == wanted_.network.subnet) {
-    found.network.network_id = there->id;
+  const auto& existing = facts->network;
+  if (existing && existing->driver == "overlay" && existing->subnet == desired_.network.subnet) {
+    found.network.network_id = existing->id;
   }
-  return {network::decide(*facts, wanted_), std::move(found)};
+  return {network::decide(*facts, desired_), std::move(found)};
 }
 
 }  // namespace skep::agent::network

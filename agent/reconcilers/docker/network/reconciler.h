@@ -8,27 +8,27 @@
 
 namespace skep::agent::network {
 
-class NetworkRoom : public Room {
+class NetworkReconciler : public Reconciler {
  public:
-  explicit NetworkRoom(const Context& context);
+  explicit NetworkReconciler(const Context& context);
 
   std::string_view name() const override { return protocol::reconciler::kNetwork; }
   protocol::Stage stage() const override { return protocol::Stage::Networked; }
-  std::vector<Effect> looks() const override;
-  std::vector<Effect> further_looks(std::span<const Answer> seen) const override;
-  Judged judge(std::span<const Answer> seen) const override;
-  Result<Decision> decide(std::span<const Answer> seen) const override {
-    return judge(seen).decision;
+  std::vector<Effect> probes() const override;
+  std::vector<Effect> follow_up_probes(std::span<const EffectResult> results) const override;
+  Evaluation evaluate(std::span<const EffectResult> results) const override;
+  Result<Decision> decide(std::span<const EffectResult> results) const override {
+    return evaluate(results).decision;
   }
 
   /// None: that a peer answers is looked at before it is satisfied.
-  std::vector<Effect> proof() const override { return {}; }
-  Result<void> proved(std::span<const Answer> /*seen*/) const override { return {}; }
+  std::vector<Effect> verification_probes() const override { return {}; }
+  Result<void> verify(std::span<const EffectResult> /*seen*/) const override { return {}; }
 
-  Findings found(std::span<const Answer> seen) const override { return *judge(seen).found; }
+  Findings findings(std::span<const EffectResult> results) const override { return *evaluate(results).findings; }
 
  private:
-  Wanted wanted_;
+  Desired desired_;
 };
 
 }  // namespace skep::agent::network

@@ -13,95 +13,95 @@ namespace {
 
 /// A node that its managers call down although it hears them speaks to them again within 8 s, the
 /// longest pause of its engine's tries; after so long it never will.
-constexpr Duration kSwarmSilence{60'000};
+constexpr Duration kSessionTimeout{60'000};
 /// The longest pause after which an engine begins its swarm anew, where it does so by itself.
-constexpr Duration kSwarmBeginsAnew{30'000};
+constexpr Duration kSwarmRestartTimeout{30'000};
 /// Managers hear of a new worker at once, and elect a leader in seconds.
-constexpr Duration kPromotionLate{120'000};
+constexpr Duration kPromotionTimeout{120'000};
 
 // The engine itself gives a join 20 s and then goes on in the background.
-constexpr Duration kJoinDeadline{30'000};
-constexpr Duration kInitDeadline{30'000};
-constexpr Duration kLeaveDeadline{30'000};
+constexpr Duration kJoinTimeout{30'000};
+constexpr Duration kInitTimeout{30'000};
+constexpr Duration kLeaveTimeout{30'000};
 // Without a Primary it writes nothing, and while it looks for its group it hears no signal.
-constexpr std::uint32_t kMemberGrace = 30;
+constexpr std::uint32_t kMemberGraceSeconds = 30;
 constexpr std::string_view kPort = ":2377";
 
-Change post(std::string words, std::string path, const nlohmann::json& body, Duration deadline) {
-  return {.words = std::move(words),
+Change post(std::string description, std::string path, const nlohmann::json& body, Duration timeout) {
+  return {.description = std::move(description),
           .effect = CallDocker{.method = "POST",
                                .path = std::move(path),
                                .body = body.is_null() ? "" : body.dump(),
-                               .deadline = deadline}};
+                               .timeout = timeout}};
 }
 
 /// On the managers' list: nothing on this node changes by it, so that one in maintenance does it,
 /// too.  Another manager may be there first.
-Change of_list(const std::string& entry_id, Change change) {
-  change.tells = true;
-  change.look_again_on_failure = true;
+Change node_list_change(const std::string& entry_id, Change change) {
+  change.publish_only = true;
+  change.reprobe_on_failure = true;
   change.retry_key = std::get<CallDocker>(change.effect).method + " " + entry_id;
   return change;
 }
 
-Change leave(std::string words) {
-  return post(std::move(words), "/swarm/leave?force=true", nlohmann::json(), kLeaveDeadline);
+Change leave(std::string description) {
+  return post(std::move(description), "/swarm/leave?force=true", nlohmann::json(), kLeaveTimeout);
 }
 
-Change init(std::string words, const Wanted& wanted, bool from_its_state) {
-  return post(std::move(words), "/swarm/init",
-              {{"ListenAddr", wanted.address + std::string(kPort)},
-               {"AdvertiseAddr", wanted.address},
-               {"DataPathAddr", wanted.address},
-               {"ForceNewCluster", from_its_state},
+Change init(std::string description, const Desired& desired, bool force_new_cluster) {
+  return post(std::move(description), "/swarm/init",
+              {{"ListenAddr", desired.address + std::string(kPort)},
+               {"AdvertiseAddr", desired.address},
+               {"DataPathAddr", desired.address},
+               {"ForceNewCluster", force_new_cluster},
                {"Spec", nlohmann::json::object()}},
-              kInitDeadline);
+              kInitTimeout);
 }
 
-Change found_swarm(const Wanted& wanted) {
-  Change change = init("found the swarm", wanted, false);
+Change create_swarm(const Desired& desired) {
+  Change change = init("found the swarm", desired, false);
   // "Already in a swarm" after a cut: look whose it is.
-  change.look_again_on_failure = true;
+  change.reprobe_on_failure = true;
   return change;
 }
 
-Result<Decision> come_in(const Wanted& wanted) {
-  switch (wanted.swarm.act) {
-    case protocol::SwarmAct::Wait:
-      return Wait{.reason = Reason::AwaitingSwarmInit, .words = "the swarm's first manager"};
-    case protocol::SwarmAct::Init:
-      return found_swarm(wanted);
-    case protocol::SwarmAct::Join:
+Result<Decision> init_or_join(const Desired& desired) {
+  switch (desired.swarm.action) {
+    case protocol::SwarmAction::Wait:
+      return Wait{.reason = Reason::AwaitingSwarmInit, .message = "the swarm's first manager"};
+    case protocol::SwarmAction::Init:
+      return create_swarm(desired);
+    case protocol::SwarmAction::Join:
       break;
   }
   std::vector<std::string> others;
-  for (const std::string& manager : wanted.swarm.managers) {
-    if (manager != wanted.address + std::string(kPort)) others.push_back(manager);
+  for (const std::string& manager : desired.swarm.managers) {
+    if (manager != desired.address + std::string(kPort)) others.push_back(manager);
   }
-  if (others.empty() || wanted.swarm.join_token.empty()) {
-    return Wait{.reason = Reason::AwaitingSwarmInit, .words = "the swarm's first manager"};
+  if (others.empty() || desired.swarm.join_token.empty()) {
+    return Wait{.reason = Reason::AwaitingSwarmInit, .message = "the swarm's first manager"};
   }
-  const std::string at = wanted.address + std::string(kPort);
+  const std::string at = desired.address + std::string(kPort);
   return post("join the swarm at " + others.front(), "/swarm/join",
               {{"ListenAddr", at},
-               {"AdvertiseAddr", wanted.address},
-               {"DataPathAddr", wanted.address},
+               {"AdvertiseAddr", desired.address},
+               {"DataPathAddr", desired.address},
                {"RemoteAddrs", others},
-               {"JoinToken", wanted.swarm.join_token.reveal()}},
-              kJoinDeadline);
+               {"JoinToken", desired.swarm.join_token.reveal()}},
+              kJoinTimeout);
 }
 
 /// "Mon, 21 Jun 2026 01:41:00 UTC" behind the mark, as docker::seconds_between reads it; empty:
 /// there is none.
-std::string time_behind(const std::string& words, std::string_view mark) {
+std::string timestamp_after(const std::string& text, std::string_view marker) {
   constexpr std::string_view kMonths = "JanFebMarAprMayJunJulAugSepOctNovDec";
-  const std::size_t at = words.find(mark);
+  const std::size_t at = text.find(marker);
   if (at == std::string::npos) return "";
   int day = 0;
   int year = 0;
   std::array<char, 4> name{};
   std::array<char, 9> time{};
-  const int read = std::sscanf(words.c_str() + at + mark.size(), "%*3s, %2d %3s %4d %8s", &day,
+  const int read = std::sscanf(text.c_str() + at + marker.size(), "%*3s, %2d %3s %4d %8s", &day,
                                name.data(), &year, time.data());
   const std::size_t month = kMonths.find(name.data());
   if (read != 4 || month == std::string_view::npos) return "";
@@ -113,74 +113,74 @@ std::string time_behind(const std::string& words, std::string_view mark) {
 /// daemon/cluster/noderunner.go: only what was in once is tried again).  Seen where its disk was
 /// full for that moment.  Beside a member that runs it was in once, and a restart could only end
 /// that member.
-Wait begin_again(const Facts& facts) {
-  const auto words = [&](const std::string& by_itself) {
+Wait await_swarm_restart(const Facts& facts) {
+  const auto description = [&](const std::string& by_itself) {
     return "this engine's swarm, which has ended (" + facts.info.swarm_error + "). " + by_itself +
            ". Where that does not help though its disk has room, and other managers stand: "
            "`docker swarm leave --force` there, and it comes in anew";
   };
   // Without `progress`, so that the timeout below starts only when the member has stopped.
   if (facts.member && facts.member->running()) {
-    return {.reason = Reason::SwarmComponentFailed, .words = words("The engine tries again")};
+    return {.reason = Reason::SwarmComponentFailed, .message = description("The engine tries again")};
   }
-  const std::string seconds = std::to_string(kSwarmBeginsAnew / std::chrono::seconds(1));
+  const std::string seconds = std::to_string(kSwarmRestartTimeout / std::chrono::seconds(1));
   return {.reason = Reason::SwarmComponentFailed,
-          .words = words("The agent restarts the engine after " + seconds + " s"),
-          .in_vain = InVain{kSwarmBeginsAnew,
-                            restart_engine("restart the engine, whose swarm did not begin")},
+          .message = description("The agent restarts the engine after " + seconds + " s"),
+          .on_timeout = TimeoutAction{kSwarmRestartTimeout,
+                            restart_docker("restart the engine, whose swarm did not begin")},
           .progress = {facts.info.swarm_error}};
 }
 
 /// Its swarm fails so where the certificate is not valid.  After a boot the clock may be set a
 /// moment later.
-std::optional<Decision> mind_certificate(const Facts& facts) {
-  const std::string& why = facts.info.swarm_error;
+std::optional<Decision> check_certificate(const Facts& facts) {
+  const std::string& error = facts.info.swarm_error;
   const auto since_begin =
-      docker::seconds_between(time_behind(why, " not valid before "), facts.info.system_time);
+      docker::seconds_between(timestamp_after(error, " not valid before "), facts.info.system_time);
   const auto since_end =
-      docker::seconds_between(time_behind(why, " not valid after "), facts.info.system_time);
+      docker::seconds_between(timestamp_after(error, " not valid after "), facts.info.system_time);
   if (since_begin && *since_begin < 0) {
     return Wait{.reason = Reason::SwarmCertificateNotYetValid,
-                .words = "the clock, by which the swarm's certificate is not valid yet"};
+                .message = "the clock, by which the swarm's certificate is not valid yet"};
   }
   if (since_end && *since_end >= 0) {
     return Wait{.reason = Reason::SwarmCertificateExpired,
-                .words =
+                .message =
                     "a person: the swarm's certificate ended while this node was off. `docker "
                     "swarm leave --force` there, and it comes in anew"};
   }
   if (!since_begin && !since_end) return std::nullopt;
-  return restart_engine("restart the engine, which started by a wrong clock and left its swarm");
+  return restart_docker("restart the engine, which started by a wrong clock and left its swarm");
 }
 
 /// "pending" and "error": on the way in, a member whose majority is away, or one that failed.
-Result<Decision> half_in(const Facts& facts) {
-  const std::string& why = facts.info.swarm_error;
+Result<Decision> handle_pending_or_error(const Facts& facts) {
+  const std::string& error = facts.info.swarm_error;
   if (facts.is_member()) {
-    if (auto decision = mind_certificate(facts)) return *std::move(decision);
-    if (facts.info.swarm_state == "error") return begin_again(facts);
+    if (auto decision = check_certificate(facts)) return *std::move(decision);
+    if (facts.info.swarm_state == "error") return await_swarm_restart(facts);
     return Wait{.reason = Reason::AwaitingSwarmQuorum,
-                .words = "the swarm's managers: too few of them are there" +
-                         (why.empty() ? "" : " (" + why + ")")};
+                .message = "the swarm's managers: too few of them are there" +
+                         (error.empty() ? "" : " (" + error + ")")};
   }
   if (facts.info.swarm_state == "error") {
-    return leave("leave the swarm that this node never got into: " + why);
+    return leave("leave the swarm that this node never got into: " + error);
   }
   return Wait{.reason = Reason::SwarmJoinPending,
-              .words = "the swarm takes this node in" + (why.empty() ? "" : ": " + why)};
+              .message = "the swarm takes this node in" + (error.empty() ? "" : ": " + error)};
 }
 
-Change note(const Wanted& wanted, QuorumRecoveryState state) {
-  return write_recovery_marker(std::string(kRegainedPath), wanted.swarm.regain, state);
+Change record_recovery(const Desired& desired, QuorumRecoveryState state) {
+  return write_recovery_marker(std::string(kQuorumRecoveryPath), desired.swarm.quorum_recovery, state);
 }
 
 /// The managers went on without this one.  Its member hangs on the overlay, which goes with the
 /// swarm, and is stopped in order before that.
-Decision enter_anew(const Facts& facts, const Wanted& wanted) {
-  if (facts.info.swarm_state == "inactive") return note(wanted, QuorumRecoveryState::Rejoined);
+Decision leave_to_rejoin(const Facts& facts, const Desired& desired) {
+  if (facts.info.swarm_state == "inactive") return record_recovery(desired, QuorumRecoveryState::Rejoined);
   if (facts.member && facts.member->running()) {
-    return Change{.words = "stop the member: its swarm is left",
-                  .effect = docker::stop_container(wanted.member, kMemberGrace),
+    return Change{.description = "stop the member: its swarm is left",
+                  .effect = docker::stop_container(desired.member, kMemberGraceSeconds),
                   .disruptive = true};
   }
   Change change = leave("leave the swarm, whose managers went on without this node");
@@ -190,12 +190,12 @@ Decision enter_anew(const Facts& facts, const Wanted& wanted) {
 
 /// The majority is gone for good.  Where the managers answer, none of it has to be given up; after
 /// it was given up this one is the only manager.
-Result<Decision> go_on_alone(const Facts& facts, const Wanted& wanted) {
+Result<Decision> recover_quorum(const Facts& facts, const Desired& desired) {
   if (facts.info.swarm_state == "inactive") {
     // A `down` came between: there is another swarm now, or this node is to make it.
-    const auto& swarm = wanted.swarm;
-    if (swarm.act == protocol::SwarmAct::Init || !swarm.managers.empty()) {
-      return note(wanted, QuorumRecoveryState::LeaderPresent);
+    const auto& swarm = desired.swarm;
+    if (swarm.action == protocol::SwarmAction::Init || !swarm.managers.empty()) {
+      return record_recovery(desired, QuorumRecoveryState::LeaderPresent);
     }
     return refusal(
         Reason::NoSwarmToRecover,
@@ -203,142 +203,142 @@ Result<Decision> go_on_alone(const Facts& facts, const Wanted& wanted) {
         "that was left out: it is taken in again before the seed");
   }
   // Also for a recovery before this one, which was begun anew before the ledger heard of it.
-  const bool tried = facts.regained.state == QuorumRecoveryState::Started ||
-                     facts.regained.state == QuorumRecoveryState::Forced;
-  if (facts.managers_answer)
-    return note(wanted, tried && facts.managers == 1 ? QuorumRecoveryState::Forced
+  const bool tried = facts.quorum_recovery.state == QuorumRecoveryState::Started ||
+                     facts.quorum_recovery.state == QuorumRecoveryState::Forced;
+  if (facts.has_leader)
+    return record_recovery(desired, tried && facts.managers == 1 ? QuorumRecoveryState::Forced
                                                      : QuorumRecoveryState::LeaderPresent);
-  if (!facts.regained.in_progress(wanted.swarm.regain))
-    return note(wanted, QuorumRecoveryState::Started);
-  return init("go on as the swarm's only manager", wanted, true);
+  if (!facts.quorum_recovery.in_progress(desired.swarm.quorum_recovery))
+    return record_recovery(desired, QuorumRecoveryState::Started);
+  return init("go on as the swarm's only manager", desired, true);
 }
 
 /// Typed where it is read, without the node, it would end the swarm of that machine's own engine.
-std::string leave_by_hand(const Wanted& wanted) {
-  return "skep ssh " + wanted.node + " -- docker swarm leave --force";
+std::string leave_command(const Desired& desired) {
+  return "skep ssh " + desired.node + " -- docker swarm leave --force";
 }
 
-Explanation if_not_needed(const Wanted& wanted) {
-  return {.fix = {"if nothing needs that swarm:  " + leave_by_hand(wanted) +
+Explanation foreign_swarm_advice(const Desired& desired) {
+  return {.fix = {"if nothing needs that swarm:  " + leave_command(desired) +
                   "   (ends its services there; with its last manager they and its secrets are "
                   "gone for good)"}};
 }
 
 /// An engine keeps the address that it entered with.
-Explanation if_moved(const Wanted& wanted) {
+Explanation address_advice(const Desired& desired) {
   return {.fix = {"if the host has that one still, write it in skep.yaml as its private_address",
-                  "if it has moved, and other managers stand:  " + leave_by_hand(wanted) +
+                  "if it has moved, and other managers stand:  " + leave_command(desired) +
                       "   then `skep up`: it joins anew",
                   "if all have moved, or it is the only manager:  skep down, then skep up   (the "
                   "data stays)"}};
 }
 
 /// This node never entered it for us.
-bool is_somebody_elses(const Facts& facts, const Wanted& wanted) {
+bool is_foreign_swarm(const Facts& facts, const Desired& desired) {
   if (facts.info.swarm_state == "inactive" || facts.member_of) return false;
-  if (!facts.cluster.empty() && facts.cluster == wanted.swarm.cluster) return false;
+  if (!facts.cluster.empty() && facts.cluster == desired.swarm.cluster) return false;
   return std::ranges::none_of(facts.info.swarm_managers, [&](const std::string& manager) {
     const std::string address = manager.substr(0, manager.rfind(':'));
-    return address != wanted.address && wanted.managers.contains(address);
+    return address != desired.address && desired.managers.contains(address);
   });
 }
 
-Error leave_it_to_him(const Facts& facts, const Wanted& wanted) {
-  const std::string& known = wanted.swarm.cluster;
-  const std::string& here = facts.cluster.empty() ? facts.info.swarm_state : facts.cluster;
+Error refuse_foreign_swarm(const Facts& facts, const Desired& desired) {
+  const std::string& expected = desired.swarm.cluster;
+  const std::string& actual = facts.cluster.empty() ? facts.info.swarm_state : facts.cluster;
   return refusal(Reason::ForeignSwarm,
-                 "this engine is in a swarm already (" + here + "), and this cluster " +
-                     (known.empty() ? "has none yet" : "has its own, " + known),
-                 if_not_needed(wanted));
+                 "this engine is in a swarm already (" + actual + "), and this cluster " +
+                     (expected.empty() ? "has none yet" : "has its own, " + expected),
+                 foreign_swarm_advice(desired));
 }
 
 /// Whose it is comes first: nobody is told to leave somebody else's for an address.
-Result<void> is_ours(const Facts& facts, const Wanted& wanted) {
-  const std::string& known = wanted.swarm.cluster;
+Result<void> check_membership(const Facts& facts, const Desired& desired) {
+  const std::string& expected = desired.swarm.cluster;
   // A manager without a leader does not tell; one whose swarm has ended never gets one.
-  const std::string here = facts.cluster.empty() ? facts.member_of.value_or("") : facts.cluster;
-  if (!known.empty() && !here.empty() && here != known) {
+  const std::string actual = facts.cluster.empty() ? facts.member_of.value_or("") : facts.cluster;
+  if (!expected.empty() && !actual.empty() && actual != expected) {
     return refusal(Reason::SwarmConflict,
-                   "this engine is in another swarm: " + here + "; this cluster's is " + known +
+                   "this engine is in another swarm: " + actual + "; this cluster's is " + expected +
                        ". Where an older copy of the ledger made that one, `skep "
                        "down` ends both, and `skep up` makes one");
   }
-  if (facts.info.swarm_address != wanted.address) {
+  if (facts.info.swarm_address != desired.address) {
     return refusal(Reason::SwarmAddressMismatch,
                    "the engine advertises " + facts.info.swarm_address + " in its swarm, not " +
-                       wanted.address,
-                   if_moved(wanted));
+                       desired.address,
+                   address_advice(desired));
   }
   return {};
 }
 
 /// It is down, so that the managers hold their majority the better without it.
-Change take_vote(const LeftOver& entry) {
-  return of_list(entry.id,
+Change demote_stale_entry(const StaleEntry& entry) {
+  return node_list_change(entry.id,
                  post("count no more with a manager that came in again under another entry",
                       "/nodes/" + entry.id + "/update?version=" + std::to_string(entry.version),
-                      {{"Role", "worker"}, {"Availability", "active"}}, kLeaveDeadline));
+                      {{"Role", "worker"}, {"Availability", "active"}}, kLeaveTimeout));
 }
 
 /// Once its vote is gone.  Where a look is too early, the next one will do, but for the node whose
 /// addresses it holds.
-std::optional<Decision> strike_off(const LeftOver& entry) {
+std::optional<Decision> remove_stale_entry(const StaleEntry& entry) {
   if (!entry.votes) {
-    return of_list(
+    return node_list_change(
         entry.id,
-        {.words = "take an entry off the swarm's list that came in again under another",
+        {.description = "take an entry off the swarm's list that came in again under another",
          .effect = CallDocker{.method = "DELETE", .path = "/nodes/" + entry.id + "?force=true"}});
   }
   if (!entry.own) return std::nullopt;
   return Wait{.reason = Reason::StaleSwarmEntry,
-              .words = "the swarm's managers go on without this node's former entry",
-              .again = Duration(500)};
+              .message = "the swarm's managers go on without this node's former entry",
+              .recheck_after = Duration(500)};
 }
 
-Change remember(const std::string& cluster) {
-  return {.words = "remember the swarm " + cluster,
+Change record_membership(const std::string& cluster) {
+  return {.description = "remember the swarm " + cluster,
           .effect = ReplaceFile{.path = std::string(kMemberPath), .text = cluster + "\n"}};
 }
 
 /// Its engine has lost its session with the managers, and attaches nothing for as long as it runs
 /// (seen after the manager that it spoke to had died).
-InVain speak_again(Duration silence) {
+TimeoutAction restart_for_lost_session(Duration timeout) {
   return {
-      .limit = silence,
-      .change = restart_engine("restart the engine, which the swarm's managers hear nothing of")};
+      .timeout = timeout,
+      .change = restart_docker("restart the engine, which the swarm's managers hear nothing of")};
 }
 
 /// Its engine does not know the swarm's id, but who the managers are.
-Result<Decision> stay_as_worker(const Facts& facts, const Wanted& wanted) {
-  const auto is_of_ours = [&](const std::string& manager) {
-    const auto peer = wanted.managers.find(manager.substr(0, manager.rfind(':')));
-    return peer != wanted.managers.end();
+Result<Decision> reconcile_worker(const Facts& facts, const Desired& desired) {
+  const auto is_cluster_node = [&](const std::string& manager) {
+    const auto peer = desired.managers.find(manager.substr(0, manager.rfind(':')));
+    return peer != desired.managers.end();
   };
   const auto& managers = facts.info.swarm_managers;
-  if (!managers.empty() && std::ranges::none_of(managers, is_of_ours)) {
+  if (!managers.empty() && std::ranges::none_of(managers, is_cluster_node)) {
     return refusal(Reason::ForeignSwarm,
                    "this engine is in another swarm: that of the manager " + managers.front(),
-                   if_not_needed(wanted));
+                   foreign_swarm_advice(desired));
   }
   // Those who could make it a manager wait at their gate for just that swarm.  A founder whose
   // engine has just started may pass for a worker, and has no manager but itself.
   const auto is_another = [&](const std::string& manager) {
-    return manager != wanted.address + std::string(kPort);
+    return manager != desired.address + std::string(kPort);
   };
-  if (wanted.swarm.act == protocol::SwarmAct::Init && std::ranges::any_of(managers, is_another)) {
+  if (desired.swarm.action == protocol::SwarmAction::Init && std::ranges::any_of(managers, is_another)) {
     return refusal(
         Reason::SwarmConflict,
         "this engine is to found the swarm, and is a worker in one already. Where another "
         "copy of the ledger made that, `skep down` ends it, and `skep up` makes one");
   }
-  const std::string& cluster = wanted.swarm.cluster;
-  if (!cluster.empty() && facts.member_of != cluster) return remember(cluster);
-  if (wanted.manager) {
+  const std::string& cluster = desired.swarm.cluster;
+  if (!cluster.empty() && facts.member_of != cluster) return record_membership(cluster);
+  if (desired.manager) {
     // They do so at once where they hear it; a worker cannot ask them whether they do.
     return Wait{.reason = Reason::AwaitingSwarmPromotion,
-                .words = "the swarm's managers make this node one of them",
-                .again = Duration(500),
-                .in_vain = speak_again(kPromotionLate)};
+                .message = "the swarm's managers make this node one of them",
+                .recheck_after = Duration(500),
+                .on_timeout = restart_for_lost_session(kPromotionTimeout)};
   }
   return Satisfied{};
 }
@@ -346,109 +346,109 @@ Result<Decision> stay_as_worker(const Facts& facts, const Wanted& wanted) {
 /// Of a host that was taken out of skep.yaml, or is to be a manager no more: its vote would count
 /// against the others for as long as it is away.  But two of three spare as few as two of two, and
 /// its name may only be misspelled: the third stays until another is to take its place.
-std::optional<Change> count_without(const Facts& facts, const Wanted& wanted) {
+std::optional<Change> demote_departed_manager(const Facts& facts, const Desired& desired) {
   const auto named = std::ranges::count_if(
-      wanted.managers, [](const auto& one) { return one.second && !one.first.empty(); });
+      desired.managers, [](const auto& entry) { return entry.second && !entry.first.empty(); });
   const bool keeps_third = facts.managers == 3 && named == 2;
-  for (const Other& one : facts.gone) {
-    const bool again = std::ranges::any_of(
-        facts.others, [&](const Other& other) { return other.address == one.address; });
-    const auto role = wanted.managers.find(one.address);
-    const bool stays = !again && (role == wanted.managers.end() ? keeps_third : role->second);
-    if (!one.manager || one.address.empty() || stays) continue;
-    Change change = post("count no more with the manager that was at " + one.address,
-                         "/nodes/" + one.id + "/update?version=" + std::to_string(one.version),
-                         {{"Role", "worker"}, {"Availability", one.availability}}, kLeaveDeadline);
-    return of_list(one.id, std::move(change));
+  for (const PeerNode& entry : facts.down_managers) {
+    const bool rejoined = std::ranges::any_of(
+        facts.others, [&](const PeerNode& other) { return other.address == entry.address; });
+    const auto role = desired.managers.find(entry.address);
+    const bool stays = !rejoined && (role == desired.managers.end() ? keeps_third : role->second);
+    if (!entry.manager || entry.address.empty() || stays) continue;
+    Change change = post("count no more with the manager that was at " + entry.address,
+                         "/nodes/" + entry.id + "/update?version=" + std::to_string(entry.version),
+                         {{"Role", "worker"}, {"Availability", entry.availability}}, kLeaveTimeout);
+    return node_list_change(entry.id, std::move(change));
   }
   return std::nullopt;
 }
 
 /// While one is away no vote is taken from one that is there: another manager, by an older goal,
 /// may take a second one at the same moment.
-bool all_managers_answer(const Facts& facts) {
-  const auto others = std::ranges::count_if(facts.others, &Other::answers);
+bool all_managers_reachable(const Facts& facts) {
+  const auto others = std::ranges::count_if(facts.others, &PeerNode::reachable);
   return 1 + static_cast<std::size_t>(others) >= facts.managers;
 }
 
 /// Who is a manager only managers say: where the cluster has grown, or somebody said otherwise.
-std::optional<Change> give_role(const Facts& facts, const Wanted& wanted) {
-  for (const Other& other : facts.others) {
-    const auto role = wanted.managers.find(other.address);
-    if (role == wanted.managers.end() || role->second == other.manager) continue;
-    if (other.manager && !all_managers_answer(facts)) continue;
+std::optional<Change> assign_role(const Facts& facts, const Desired& desired) {
+  for (const PeerNode& other : facts.others) {
+    const auto role = desired.managers.find(other.address);
+    if (role == desired.managers.end() || role->second == other.manager) continue;
+    if (other.manager && !all_managers_reachable(facts)) continue;
     const std::string name = role->second ? "manager" : "worker";
     Change change = post("make " + other.address + " a " + name + " of the swarm",
                          "/nodes/" + other.id + "/update?version=" + std::to_string(other.version),
-                         {{"Role", name}, {"Availability", other.availability}}, kLeaveDeadline);
-    return of_list(other.id, std::move(change));
+                         {{"Role", name}, {"Availability", other.availability}}, kLeaveTimeout);
+    return node_list_change(other.id, std::move(change));
   }
   return std::nullopt;
 }
 
-Result<Decision> stay_in(const Facts& facts, const Wanted& wanted) {
-  if (auto ours = is_ours(facts, wanted); !ours) return std::move(ours).error();
-  if (!facts.info.swarm_manager) return stay_as_worker(facts, wanted);
+Result<Decision> reconcile_active(const Facts& facts, const Desired& desired) {
+  if (auto ours = check_membership(facts, desired); !ours) return std::move(ours).error();
+  if (!facts.info.swarm_manager) return reconcile_worker(facts, desired);
   // Another manager makes it a worker.
-  if (!wanted.manager) return Satisfied{};
-  if (!facts.managers_answer) {
+  if (!desired.manager) return Satisfied{};
+  if (!facts.has_leader) {
     return Wait{.reason = Reason::AwaitingSwarmLeader,
-                .words = "the swarm's managers elect a leader",
-                .again = Duration(500)};
+                .message = "the swarm's managers elect a leader",
+                .recheck_after = Duration(500)};
   }
   // Before its successor gets a vote: were that machine lost again, half of four would be dead.
-  if (facts.left_over && facts.left_over->keeps_vote()) return take_vote(*facts.left_over);
+  if (facts.stale_entry && facts.stale_entry->keeps_vote()) return demote_stale_entry(*facts.stale_entry);
   // Also one whose own engine lost its session: the others may wait for nobody else, and it for
   // them to serve before it restarts that.
-  if (auto change = give_role(facts, wanted)) {
+  if (auto change = assign_role(facts, desired)) {
     // A vote that is away for good goes first: beside it the new one would be needed at once, and
     // who gives permits knows the named ones only.
-    return count_without(facts, wanted).value_or(*std::move(change));
+    return demote_departed_manager(facts, desired).value_or(*std::move(change));
   }
   if (facts.node_state != "ready" || facts.reachability != "reachable") {
     Wait wait{.reason = Reason::SwarmNodeNotReady,
-              .words = "the swarm's managers call this node " +
+              .message = "the swarm's managers call this node " +
                        (facts.node_state.empty() ? "unknown" : facts.node_state) + ", " +
                        (facts.reachability.empty() ? "not yet a manager" : facts.reachability),
-              .again = Duration(500),
+              .recheck_after = Duration(500),
               .progress = {facts.node_state, facts.reachability}};
-    if (facts.node_state == "down") wait.in_vain = speak_again(kSwarmSilence);
+    if (facts.node_state == "down") wait.on_timeout = restart_for_lost_session(kSessionTimeout);
     return wait;
   }
-  if (facts.left_over) {
-    if (auto decision = strike_off(*facts.left_over)) return *decision;
+  if (facts.stale_entry) {
+    if (auto decision = remove_stale_entry(*facts.stale_entry)) return *decision;
   }
-  if (facts.member_of != facts.cluster) return remember(facts.cluster);
-  if (auto change = count_without(facts, wanted)) return *std::move(change);
+  if (facts.member_of != facts.cluster) return record_membership(facts.cluster);
+  if (auto change = demote_departed_manager(facts, desired)) return *std::move(change);
   return Satisfied{};
 }
 
 }  // namespace
 
-Result<Decision> decide(const Facts& facts, const Wanted& wanted) {
+Result<Decision> decide(const Facts& facts, const Desired& desired) {
   const std::string& state = facts.info.swarm_state;
-  const bool elsewhere = is_somebody_elses(facts, wanted);
-  if (wanted.down) {
-    if (elsewhere) return Satisfied{};
+  const bool foreign = is_foreign_swarm(facts, desired);
+  if (desired.down) {
+    if (foreign) return Satisfied{};
     if (state != "inactive") return leave("leave the swarm");
     if (!facts.member_of) return Satisfied{};
-    return Change{.words = "forget the swarm", .effect = RemoveFile{std::string(kMemberPath)}};
+    return Change{.description = "forget the swarm", .effect = RemoveFile{std::string(kMemberPath)}};
   }
-  if (elsewhere) return leave_it_to_him(facts, wanted);
-  if (state != "locked" && !facts.regained.done(wanted.swarm.regain)) {
-    if (wanted.swarm.regain.anew) return enter_anew(facts, wanted);
-    return go_on_alone(facts, wanted);
+  if (foreign) return refuse_foreign_swarm(facts, desired);
+  if (state != "locked" && !facts.quorum_recovery.done(desired.swarm.quorum_recovery)) {
+    if (desired.swarm.quorum_recovery.rejoin) return leave_to_rejoin(facts, desired);
+    return recover_quorum(facts, desired);
   }
   if (state == "inactive") {
     // Left behind by somebody's `docker swarm leave`.
     if (facts.is_member()) {
-      return Change{.words = "forget the swarm that was left",
+      return Change{.description = "forget the swarm that was left",
                     .effect = RemoveFile{std::string(kMemberPath)}};
     }
-    auto entry = come_in(wanted);
+    auto entry = init_or_join(desired);
     const bool enters = entry && std::holds_alternative<Change>(*entry);
     if (!enters || facts.member_of) return entry;
-    return Change{.words = "note that this node enters a swarm",
+    return Change{.description = "note that this node enters a swarm",
                   .effect = ReplaceFile{.path = std::string(kMemberPath), .text = "\n"}};
   }
   if (state == "locked") {
@@ -456,8 +456,8 @@ Result<Decision> decide(const Facts& facts, const Wanted& wanted) {
                    {.fix = {"on another manager:  docker swarm unlock-key   (prints the key)",
                             "on this node:        docker swarm unlock       (asks for it)"}});
   }
-  if (state != "active") return half_in(facts);
-  return stay_in(facts, wanted);
+  if (state != "active") return handle_pending_or_error(facts);
+  return reconcile_active(facts, desired);
 }
 
 }  // namespace skep::agent::swarm

@@ -13,7 +13,7 @@
 
 namespace skep::agent::swarm {
 
-struct Wanted {
+struct Desired {
   std::string node;
   std::string address;  // private: advertised, listened on, data path
   bool manager = true;
@@ -25,6 +25,6 @@ struct Wanted {
 
 /// Code::Refused: the engine is in a swarm that is not this cluster's, or
 /// advertises another address.
-Result<Decision> decide(const Facts& facts, const Wanted& wanted);
+Result<Decision> decide(const Facts& facts, const Desired& desired);
 
 }  // namespace skep::agent::swarm

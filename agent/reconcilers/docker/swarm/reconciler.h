@@ -8,30 +8,30 @@
 
 namespace skep::agent::swarm {
 
-class SwarmRoom : public Room {
+class SwarmReconciler : public Reconciler {
  public:
-  explicit SwarmRoom(const Context& context);
+  explicit SwarmReconciler(const Context& context);
 
   std::string_view name() const override { return protocol::reconciler::kSwarm; }
   protocol::Stage stage() const override { return protocol::Stage::Swarmed; }
-  std::vector<Effect> looks() const override { return swarm::looks(); }
-  std::vector<Effect> further_looks(std::span<const Answer> seen) const override {
-    return swarm::further_looks(seen, wanted_.swarm.regain, wanted_.member, wanted_.managers);
+  std::vector<Effect> probes() const override { return swarm::probes(); }
+  std::vector<Effect> follow_up_probes(std::span<const EffectResult> results) const override {
+    return swarm::follow_up_probes(results, desired_.swarm.quorum_recovery, desired_.member, desired_.managers);
   }
-  Judged judge(std::span<const Answer> seen) const override;
-  Result<Decision> decide(std::span<const Answer> seen) const override {
-    return judge(seen).decision;
+  Evaluation evaluate(std::span<const EffectResult> results) const override;
+  Result<Decision> decide(std::span<const EffectResult> results) const override {
+    return evaluate(results).decision;
   }
 
   /// The manager port hears on the private address; after leaving it does not.
-  std::vector<Effect> proof() const override;
-  Result<void> proved(std::span<const Answer> seen) const override;
+  std::vector<Effect> verification_probes() const override;
+  Result<void> verify(std::span<const EffectResult> results) const override;
 
-  Findings found(std::span<const Answer> seen) const override { return *judge(seen).found; }
-  protocol::JoinTokens secrets(std::span<const Answer> seen) const override;
+  Findings findings(std::span<const EffectResult> results) const override { return *evaluate(results).findings; }
+  protocol::JoinTokens secrets(std::span<const EffectResult> results) const override;
 
  private:
-  Wanted wanted_;
+  Desired desired_;
 };
 
 }  // namespace skep::agent::swarm

@@ -5,7 +5,7 @@
 #include <span>
 
 #include "agent/datadir/set_aside.h"
-#include "agent/effects/answers.h"
+#include "agent/effects/results.h"
 #include "common/strings.h"
 
 namespace skep::agent::galera {
@@ -13,26 +13,26 @@ namespace {
 
 // A join with its transfer fits; a member that has run for long has forgotten it.
 constexpr std::uint32_t kLogLines = 400;
-constexpr Duration kAsk{3'000};
-constexpr Duration kDial{500};
+constexpr Duration kStatusTimeout{3'000};
+constexpr Duration kDialTimeout{500};
 constexpr std::string_view kServingPath = "/v1/health/service/mariadb?passing=true";
-constexpr std::string_view kStarts = "skep-db-start: starts mariadbd";
+constexpr std::string_view kStartLine = "skep-db-start: starts mariadbd";
 // Places in looks().
-constexpr std::size_t kBegun = 3;
+constexpr std::size_t kStartedEpoch = 3;
 constexpr std::size_t kGrastate = 4;
 constexpr std::size_t kData = 7;
 constexpr std::size_t kMember = 12;
 constexpr std::size_t kRegistered = 14;
 constexpr std::size_t kView = 17;
-constexpr std::size_t kTold = 18;
-constexpr std::size_t kNoted = 19;
-constexpr std::size_t kHistory = 20;
+constexpr std::size_t kPublishedView = 18;
+constexpr std::size_t kPendingView = 19;
+constexpr std::size_t kPinnedUuid = 20;
 constexpr std::size_t kVolume = 21;
 constexpr std::size_t kServerState = 22;
 constexpr std::size_t kReversal = 23;  // Two answers.
-constexpr std::size_t kLooks = 25;
+constexpr std::size_t kFirstFollowUp = 25;
 // The number of answers to set_aside_looks(), which come last.
-constexpr std::size_t kSetAsideLooks = 3;
+constexpr std::size_t kSetAsideProbes = 3;
 
 using Names = std::vector<std::string>;
 
@@ -49,140 +49,140 @@ std::optional<Crashes> parse_crashes(std::string_view text) {
   Crashes crashes;
   const std::size_t space = text.find(' ');
   if (space == std::string_view::npos || !text.ends_with('\n')) return std::nullopt;
-  if (!parse(text.substr(0, space), crashes.in_a_row)) return std::nullopt;
+  if (!parse(text.substr(0, space), crashes.consecutive)) return std::nullopt;
   crashes.finished_at = text.substr(space + 1, text.size() - space - 2);
   return crashes;
 }
 
-Result<void> read_files(std::span<const Answer> seen, Facts& facts) {
+Result<void> read_files(std::span<const EffectResult> results, Facts& facts) {
   std::vector<std::optional<std::string>> texts;
-  texts.reserve(seen.size());
-  for (const Answer& answer : seen) {
-    auto text = text_of(answer);
+  texts.reserve(results.size());
+  for (const EffectResult& result : results) {
+    auto text = file_text(result);
     if (!text) return std::move(text).error();
     texts.push_back(std::move(*text));
   }
   facts.config = std::move(texts[0]);
   facts.password = texts[1];
   facts.token = texts[2];
-  if (texts[3] && !parse(*texts[3], facts.begun)) {
+  if (texts[3] && !parse(*texts[3], facts.started_epoch)) {
     return Error{Code::Corrupt, "control/epoch is not a number: " + *texts[3]};
   }
   if (texts[4]) facts.saved = database::parse_grastate(*texts[4]);
-  facts.position_kept = texts[5].has_value();
+  facts.has_saved_position = texts[5].has_value();
   if (texts[6]) facts.crashes = parse_crashes(*texts[6]);
   return {};
 }
 
-Result<void> read_folders(std::span<const Answer> seen, Facts& facts) {
-  std::vector<std::optional<Names>> folders;
-  folders.reserve(seen.size());
-  for (const Answer& answer : seen) {
-    auto listed = as<FolderListed>(answer);
+Result<void> read_directories(std::span<const EffectResult> results, Facts& facts) {
+  std::vector<std::optional<Names>> directories;
+  directories.reserve(results.size());
+  for (const EffectResult& result : results) {
+    auto listed = as<DirectoryListing>(result);
     if (!listed) return std::move(listed).error();
-    folders.push_back(std::move(listed->names));
+    directories.push_back(std::move(listed->names));
   }
-  for (const std::string& name : folders[0].value_or(Names{})) {
+  for (const std::string& name : directories[0].value_or(Names{})) {
     if (name != "lost+found") facts.data_empty = false;
   }
-  facts.transfer_cut = folders[0] && contains(*folders[0], "sst_in_progress");
-  facts.was_whole = folders[0] && contains(*folders[0], database::kWholeName);
-  facts.has_cache = folders[0] && contains(*folders[0], database::kCacheName);
-  facts.ahead = folders[0] && contains(*folders[0], database::kAheadName);
-  facts.unsure = folders[0] && database::is_unsure(*folders[0], facts.saved);
-  facts.data_exists = folders[0].has_value();
-  facts.database_open = folders[0] && contains(*folders[0], database::kOpenName);
-  facts.marked_inconsistent = folders[0] && contains(*folders[0], database::kInconsistentName);
-  facts.inconsistent = folders[0] && datadir::is_inconsistent(*folders[0], facts.saved);
-  facts.control_folder = folders[1].has_value();
-  facts.seeding = folders[1] && contains(*folders[1], "seeding");
-  facts.of_no_member = folders[0] && database::is_of_no_member(*folders[0]) && !facts.seeding;
-  facts.socket_folder = folders[2].has_value();
+  facts.sst_in_progress = directories[0] && contains(*directories[0], "sst_in_progress");
+  facts.was_intact = directories[0] && contains(*directories[0], database::kIntactName);
+  facts.has_cache = directories[0] && contains(*directories[0], database::kGcacheName);
+  facts.ahead = directories[0] && contains(*directories[0], database::kAheadName);
+  facts.interrupted_ddl = directories[0] && database::has_interrupted_ddl(*directories[0], facts.saved);
+  facts.data_exists = directories[0].has_value();
+  facts.database_open = directories[0] && contains(*directories[0], database::kTempTablespaceName);
+  facts.marked_inconsistent = directories[0] && contains(*directories[0], database::kInconsistentName);
+  facts.inconsistent = directories[0] && datadir::is_inconsistent(*directories[0], facts.saved);
+  facts.has_control_directory = directories[1].has_value();
+  facts.bootstrapping = directories[1] && contains(*directories[1], "seeding");
+  facts.non_galera_data = directories[0] && database::is_non_galera_database(*directories[0]) && !facts.bootstrapping;
+  facts.has_socket_directory = directories[2].has_value();
   return {};
 }
 
-Result<void> read_engine(std::span<const Answer> seen, Facts& facts) {
-  auto info = docker::read_info(seen[0]);
+Result<void> read_docker(std::span<const EffectResult> results, Facts& facts) {
+  auto info = docker::read_info(results[0]);
   if (!info) return std::move(info).error();
   facts.info = std::move(*info);
-  auto network = docker::read_network(seen[1]);
+  auto network = docker::read_network(results[1]);
   // Where two have its name the network room says so; a `down` needs neither.
-  const bool twice = http_error_contains(seen[1], "ambiguous");
-  if (!network && !twice) return std::move(network).error();
+  const bool ambiguous = http_error_contains(results[1], "ambiguous");
+  if (!network && !ambiguous) return std::move(network).error();
   if (network) facts.network = std::move(*network);
-  auto member = docker::read_container(seen[2]);
+  auto member = docker::read_container(results[2]);
   if (!member) return std::move(member).error();
   facts.member = std::move(*member);
-  auto recovery = docker::read_container(seen[3]);
+  auto recovery = docker::read_container(results[3]);
   if (!recovery) return std::move(recovery).error();
   facts.recovery = std::move(*recovery);
   return {};
 }
 
-bool said(std::span<const std::string> lines, std::string_view mark) {
+bool log_contains(std::span<const std::string> lines, std::string_view marker) {
   return std::ranges::any_of(
-      lines, [mark](const std::string& line) { return line.find(mark) != std::string::npos; });
+      lines, [marker](const std::string& line) { return line.find(marker) != std::string::npos; });
 }
 
 std::string client_address(const protocol::NodeSpec& spec, const protocol::Peer& peer) {
   return peer.private_address + ":" + std::to_string(spec.galera.client_port);
 }
 
-std::string host_of(const std::string& address) {
+std::string strip_port(const std::string& address) {
   return address.substr(0, address.rfind(':'));
 }
 
-LastView last_view(const protocol::NodeSpec& spec, std::span<const Answer> seen) {
+LastView last_view(const protocol::NodeSpec& spec, std::span<const EffectResult> results) {
   LastView view{.self = client_address(spec, spec.self()), .epoch = spec.galera.epoch};
-  const auto begun = text_of(seen[kBegun]);
-  if (begun && *begun) (void)parse(**begun, view.begun);
-  const auto saved = text_of(seen[kView]);
+  const auto started_epoch = file_text(results[kStartedEpoch]);
+  if (started_epoch && *started_epoch) (void)parse(**started_epoch, view.started_epoch);
+  const auto saved = file_text(results[kView]);
   if (saved && *saved) view.saved = parse_saved_view(**saved);
-  const auto noted = text_of(seen[kNoted]);
-  if (noted && *noted) view.noted = parse_view(**noted);
-  const auto told = body_of(seen[kTold]);
-  view.consul_tells = told.has_value();
-  if (told && *told) view.told = parse_view(**told);
+  const auto pending = file_text(results[kPendingView]);
+  if (pending && *pending) view.pending = parse_view(**pending);
+  const auto published = http_body(results[kPublishedView]);
+  view.consul_available = published.has_value();
+  if (published && *published) view.published = parse_view(**published);
   return view;
 }
 
 /// Of these, who skep.yaml names no more; each has an address alone.
-std::vector<protocol::Peer> unnamed(const protocol::NodeSpec& spec, const Names& addresses) {
+std::vector<protocol::Peer> unlisted_peers(const protocol::NodeSpec& spec, const Names& addresses) {
   std::vector<protocol::Peer> all;
   for (const std::string& address : addresses) {
-    const auto is_there = [&](const protocol::Peer& peer) {
+    const auto matches = [&](const protocol::Peer& peer) {
       return client_address(spec, peer) == address;
     };
-    if (std::ranges::any_of(spec.peers, is_there)) continue;
-    all.push_back({.private_address = host_of(address)});
+    if (std::ranges::any_of(spec.peers, matches)) continue;
+    all.push_back({.private_address = strip_port(address)});
   }
   return all;
 }
 
 }  // namespace
 
-bool knows_an_unnamed(const protocol::NodeSpec& spec, const LastView& view) {
-  if (!view.told) return false;
-  return !unnamed(spec, view.told->addresses).empty() || !unnamed(spec, view.told->behind).empty();
+bool has_unlisted_member(const protocol::NodeSpec& spec, const LastView& view) {
+  if (!view.published) return false;
+  return !unlisted_peers(spec, view.published->addresses).empty() || !unlisted_peers(spec, view.published->evicted).empty();
 }
 
-std::vector<protocol::Peer> outsiders(const protocol::NodeSpec& spec, const LastView& view) {
-  if (!view.is_in_it()) return {};
-  std::vector<protocol::Peer> all = unnamed(spec, view.told->behind);
+std::vector<protocol::Peer> evicted_peers(const protocol::NodeSpec& spec, const LastView& view) {
+  if (!view.is_current()) return {};
+  std::vector<protocol::Peer> all = unlisted_peers(spec, view.published->evicted);
   std::ranges::copy_if(spec.peers, std::back_inserter(all), [&](const protocol::Peer& peer) {
-    return !peer.left_out && !view.told->has(client_address(spec, peer));
+    return !peer.excluded && !view.published->has(client_address(spec, peer));
   });
   return all;
 }
 
-std::vector<protocol::Peer> fellows(const protocol::NodeSpec& spec, const LastView& view) {
-  if (!view.saved || view.saved->members == 1 || view.is_left_behind()) return {};
-  const bool known = view.is_in_it();
+std::vector<protocol::Peer> view_peers(const protocol::NodeSpec& spec, const LastView& view) {
+  if (!view.saved || view.saved->members == 1 || view.is_evicted()) return {};
+  const bool known = view.is_current();
   std::vector<protocol::Peer> all;
-  if (known) all = unnamed(spec, view.told->addresses);
+  if (known) all = unlisted_peers(spec, view.published->addresses);
   std::ranges::copy_if(spec.peers, std::back_inserter(all), [&](const protocol::Peer& peer) {
     if (peer.node == spec.node) return false;
-    return known ? view.told->has(client_address(spec, peer)) : !peer.left_out;
+    return known ? view.published->has(client_address(spec, peer)) : !peer.excluded;
   });
   return all;
 }
@@ -190,47 +190,47 @@ std::vector<protocol::Peer> fellows(const protocol::NodeSpec& spec, const LastVi
 namespace {
 
 /// What is looked at on other nodes, in this order.
-struct Across {
+struct PeerProbes {
   bool service = false;  // whether there is a Primary, which would take it in
-  std::vector<protocol::Peer> outsiders;
-  std::vector<protocol::Peer> fellows;
+  std::vector<protocol::Peer> evicted_peers;
+  std::vector<protocol::Peer> view_peers;
 };
 
 /// Each dial is a warning in the other's log: one that serves, or takes a whole copy, makes none.
-bool is_in_a_primary(std::span<const Answer> seen) {
-  if (const auto service = body_of(seen[kRegistered]); !service || *service) return true;
-  const auto data = as<FolderListed>(seen[kData]);
+bool is_in_primary(std::span<const EffectResult> results) {
+  if (const auto service = http_body(results[kRegistered]); !service || *service) return true;
+  const auto data = as<DirectoryListing>(results[kData]);
   return data && data->names && contains(*data->names, "sst_in_progress");
 }
 
-Across across(const protocol::NodeSpec& spec, const LastView& view, bool runs,
-              std::span<const Answer> seen) {
-  if (runs ? view.is_left_behind() : view.is_outside()) return {.service = true};
-  if (!runs) return {view.saved.has_value(), outsiders(spec, view), fellows(spec, view)};
-  return is_in_a_primary(seen) ? Across{} : Across{.fellows = fellows(spec, view)};
+PeerProbes plan_peer_probes(const protocol::NodeSpec& spec, const LastView& view, bool running,
+              std::span<const EffectResult> results) {
+  if (running ? view.is_evicted() : view.can_only_join()) return {.service = true};
+  if (!running) return {view.saved.has_value(), evicted_peers(spec, view), view_peers(spec, view)};
+  return is_in_primary(results) ? PeerProbes{} : PeerProbes{.view_peers = view_peers(spec, view)};
 }
 
-Ports read_ports(const std::vector<protocol::Peer>& peers, std::span<const Answer> seen) {
+Ports read_ports(const std::vector<protocol::Peer>& peers, std::span<const EffectResult> results) {
   Ports ports;
   for (std::size_t i = 0; i < peers.size(); ++i) {
-    const auto dialled = as<Dialled>(seen[i]);
-    const Way way = dialled ? dialled->way : Way::Silent;
-    Names& names = way == Way::Connected ? ports.open
-                   : way == Way::Refused ? ports.closed
-                                         : ports.silent;
+    const auto dial_result = as<DialResult>(results[i]);
+    const DialOutcome outcome = dial_result ? dial_result->outcome : DialOutcome::NoResponse;
+    Names& names = outcome == DialOutcome::Connected ? ports.open
+                   : outcome == DialOutcome::Refused ? ports.closed
+                                         : ports.unreachable;
     names.push_back(peers[i].node.empty() ? peers[i].private_address : peers[i].node.value);
   }
   return ports;
 }
 
-void read_across(const Across& asked, std::span<const Answer> seen, Facts& facts) {
-  if (asked.service) {
-    const auto serving = body_of(seen[0]);
+void read_peer_probes(const PeerProbes& plan, std::span<const EffectResult> results, Facts& facts) {
+  if (plan.service) {
+    const auto serving = http_body(results[0]);
     facts.others_serve = !serving || !*serving || !(*serving)->starts_with("[]");
-    seen = seen.subspan(1);
+    results = results.subspan(1);
   }
-  facts.outsiders = read_ports(asked.outsiders, seen);
-  facts.fellows = read_ports(asked.fellows, seen.subspan(asked.outsiders.size()));
+  facts.evicted_peers = read_ports(plan.evicted_peers, results);
+  facts.view_peers = read_ports(plan.view_peers, results.subspan(plan.evicted_peers.size()));
 }
 
 /// Determines whether the member still replicates: by SQL if it answers, else by wsrep-notify.
@@ -239,37 +239,37 @@ void read_replication(Facts& facts) {
   if (!facts.status) {
     // Until the start program has run, the file describes the previous run.
     const bool current = !facts.running() || facts.listens;
-    facts.broke_off = current && facts.server_state == ServerState::Disconnected;
-    facts.apart = facts.listens && database::is_outside_primary(facts.server_state);
-    if (facts.apart) facts.full = facts.locked_out = false;
+    facts.replication_failed = current && facts.server_state == ServerState::Disconnected;
+    facts.outside_primary = facts.listens && database::is_outside_primary(facts.server_state);
+    if (facts.outside_primary) facts.too_many_connections = facts.locked_out = false;
     return;
   }
   Status& status = *facts.status;
   const bool halted = status.cluster_status == "Disconnected" || status.appliers == 0U;
-  facts.broke_off =
+  facts.replication_failed =
       status.state == "Inconsistent" || (halted && facts.server_state != ServerState::Stopping);
-  facts.may_be_cut_off = status.state.starts_with("Joining") && status.weight == 0;
-  if (facts.may_be_cut_off) status.cluster_status = "non-Primary";
+  facts.ist_without_quorum = status.state.starts_with("Joining") && status.weight == 0;
+  if (facts.ist_without_quorum) status.cluster_status = "non-Primary";
 }
 
-bool is_stopped_inconsistent(std::span<const Answer> seen) {
-  const auto data = as<FolderListed>(seen[kData]);
+bool is_stopped_inconsistent(std::span<const EffectResult> results) {
+  const auto data = as<DirectoryListing>(results[kData]);
   if (!data || !data->names || !contains(*data->names, database::kInconsistentName)) return false;
-  const auto saved = text_of(seen[kGrastate]);
-  const auto member = docker::read_container(seen[kMember]);
+  const auto saved = file_text(results[kGrastate]);
+  const auto member = docker::read_container(results[kMember]);
   return saved && member && !(*member && (*member)->running()) &&
          datadir::is_inconsistent(*data->names, database::parse_grastate(saved->value_or("")));
 }
 
-std::vector<Effect> set_aside_looks(const protocol::NodeSpec& spec) {
-  return {RunTool{.argv = {"du", "-s", "-B1", database::data_folder(spec)}},
+std::vector<Effect> set_aside_probes(const protocol::NodeSpec& spec) {
+  return {RunTool{.argv = {"du", "-s", "-B1", database::data_directory(spec)}},
           RunTool{.argv = {"df", "-B1", "--output=size,avail", spec.disk.mysql_path}},
           CallConsul{.method = "GET", .path = std::string(kServingPath)}};
 }
 
 /// Returns the number in a column of a tool's last line of output.
-std::optional<Bytes> size_in_column(const Answer& answer, std::size_t column) {
-  const auto tool = as<ToolEnded>(answer);
+std::optional<Bytes> size_in_column(const EffectResult& result, std::size_t column) {
+  const auto tool = as<ToolResult>(result);
   const Names lines = tool && tool->status == 0 ? split_lines(tool->out) : Names{};
   const Names cells = lines.empty() ? Names{} : split_fields(lines.back());
   if (column >= cells.size()) return std::nullopt;
@@ -278,34 +278,34 @@ std::optional<Bytes> size_in_column(const Answer& answer, std::size_t column) {
 }
 
 /// Reads what determines whether the data must be preserved, and whether it can be.
-Result<void> read_divergence(const protocol::NodeSpec& spec, std::span<const Answer> seen,
+Result<void> read_divergence(const protocol::NodeSpec& spec, std::span<const EffectResult> seen,
                              Facts& facts) {
-  auto volume = as<FolderListed>(seen[kVolume]);
+  auto volume = as<DirectoryListing>(seen[kVolume]);
   if (!volume) return std::move(volume).error();
   facts.volume = volume->names.value_or(Names{});
   if (!facts.running() && facts.saved) {
-    facts.reversed = datadir::read_reversal(spec, seen[kReversal], seen[kReversal + 1]);
+    facts.reversal = datadir::read_reversal(spec, seen[kReversal], seen[kReversal + 1]);
   }
   if (!is_stopped_inconsistent(seen)) return {};
-  const auto answers = seen.last(kSetAsideLooks);
-  const auto data = size_in_column(answers[0], 0);
-  const auto size = size_in_column(answers[1], 0);
-  const auto available = size_in_column(answers[1], 1);
+  const auto results = seen.last(kSetAsideProbes);
+  const auto data = size_in_column(results[0], 0);
+  const auto size = size_in_column(results[1], 0);
+  const auto available = size_in_column(results[1], 1);
   if (!data || !size || !available) {
     return Error{Code::Unavailable, "cannot measure the space on " + spec.disk.mysql_path +
                                         " to set inconsistent data aside"};
   }
   facts.space = {.data = *data, .volume = *size, .available = *available};
-  const auto serving = body_of(answers[2]);
+  const auto serving = http_body(results[2]);
   facts.donor_available = serving && *serving && !(*serving)->starts_with("[]");
   return {};
 }
 
 }  // namespace
 
-std::vector<Effect> looks(const protocol::NodeSpec& spec) {
-  const std::string control = database::control_folder(spec);
-  const std::string data = database::data_folder(spec);
+std::vector<Effect> probes(const protocol::NodeSpec& spec) {
+  const std::string control = database::control_directory(spec);
+  const std::string data = database::data_directory(spec);
   const std::string member = database::container_name(spec);
   const auto reversal = datadir::reversal_sources(spec);
   return {file(std::string(database::kConfigPath)),
@@ -315,93 +315,93 @@ std::vector<Effect> looks(const protocol::NodeSpec& spec) {
           file(data + "/grastate.dat"),
           file(std::string(database::kPositionPath)),
           file(std::string(kCrashesPath)),
-          ListFolder{.path = data},
-          ListFolder{.path = control},
-          ListFolder{.path = std::string(database::kSocketFolder)},
-          docker::look_at_info(),
-          docker::look_at_network(spec.network.name),
-          docker::look_at_container(member),
-          docker::look_at_container(std::string(database::kRecoverContainer)),
+          ListDirectory{.path = data},
+          ListDirectory{.path = control},
+          ListDirectory{.path = std::string(database::kSocketDirectory)},
+          docker::get_info(),
+          docker::inspect_network(spec.network.name),
+          docker::inspect_container(member),
+          docker::inspect_container(std::string(database::kRecoverContainer)),
           CallConsul{.method = "GET", .path = "/v1/agent/service/" + std::string(kService)},
-          file(std::string(kPortHeldPath)),
-          LookAtUnit{.unit = "docker.service"},
+          file(std::string(kStartAttemptsPath)),
+          InspectUnit{.unit = "docker.service"},
           file(data + "/" + std::string(kSavedView)),
           CallConsul{.method = "GET", .path = std::string(kViewKey) + "?raw"},
-          file(std::string(kNotedPath)),
+          file(std::string(kPendingViewPath)),
           file(control + "/history"),
-          ListFolder{.path = spec.disk.mysql_path},
+          ListDirectory{.path = spec.disk.mysql_path},
           file(std::string(database::kServerStatePath)),
           reversal[0],
           reversal[1]};
 }
 
-std::vector<Effect> further_looks(const protocol::NodeSpec& spec, std::span<const Answer> seen) {
-  const auto member = docker::read_container(seen[kMember]);
-  auto last = is_stopped_inconsistent(seen) ? set_aside_looks(spec) : std::vector<Effect>{};
+std::vector<Effect> follow_up_probes(const protocol::NodeSpec& spec, std::span<const EffectResult> results) {
+  const auto member = docker::read_container(results[kMember]);
+  auto last = is_stopped_inconsistent(results) ? set_aside_probes(spec) : std::vector<Effect>{};
   if (!member || !*member) return last;
-  std::vector<Effect> looks{docker::look_at_log(database::container_name(spec), kLogLines)};
+  std::vector<Effect> effects{docker::get_logs(database::container_name(spec), kLogLines)};
   const auto dial = [&](const protocol::Peer& peer) -> Effect {
     return Dial{
-        .address = peer.private_address, .port = spec.galera.client_port, .deadline = kDial};
+        .address = peer.private_address, .port = spec.galera.client_port, .timeout = kDialTimeout};
   };
-  const bool runs = (*member)->running();
-  looks.push_back(runs ? Effect(ask_status()) : dial(spec.self()));
-  const Across asked = across(spec, last_view(spec, seen), runs, seen);
-  if (asked.service) {
-    looks.emplace_back(CallConsul{.method = "GET", .path = std::string(kServingPath)});
+  const bool running = (*member)->running();
+  effects.push_back(running ? Effect(status_query()) : dial(spec.self()));
+  const PeerProbes plan = plan_peer_probes(spec, last_view(spec, results), running, results);
+  if (plan.service) {
+    effects.emplace_back(CallConsul{.method = "GET", .path = std::string(kServingPath)});
   }
-  std::ranges::transform(asked.outsiders, std::back_inserter(looks), dial);
-  std::ranges::transform(asked.fellows, std::back_inserter(looks), dial);
-  std::ranges::move(last, std::back_inserter(looks));
-  return looks;
+  std::ranges::transform(plan.evicted_peers, std::back_inserter(effects), dial);
+  std::ranges::transform(plan.view_peers, std::back_inserter(effects), dial);
+  std::ranges::move(last, std::back_inserter(effects));
+  return effects;
 }
 
-Result<Facts> read(const protocol::NodeSpec& spec, std::span<const Answer> seen) {
+Result<Facts> read(const protocol::NodeSpec& spec, std::span<const EffectResult> results) {
   Facts facts;
-  if (auto files = read_files(seen.first(kData), facts); !files) return std::move(files).error();
-  if (auto folders = read_folders(seen.subspan(kData, 3), facts); !folders) {
-    return std::move(folders).error();
+  if (auto files = read_files(results.first(kData), facts); !files) return std::move(files).error();
+  if (auto directories = read_directories(results.subspan(kData, 3), facts); !directories) {
+    return std::move(directories).error();
   }
-  if (auto engine = read_engine(seen.subspan(10, 4), facts); !engine) {
+  if (auto engine = read_docker(results.subspan(10, 4), facts); !engine) {
     return std::move(engine).error();
   }
-  if (auto service = body_of(seen[kRegistered]); service) facts.registered = service->has_value();
-  auto held = read_attempts(seen[15], seen[16]);
-  if (!held) return std::move(held).error();
-  facts.held = std::move(*held);
+  if (auto service = http_body(results[kRegistered]); service) facts.registered = service->has_value();
+  auto start_attempts = read_attempts(results[15], results[16]);
+  if (!start_attempts) return std::move(start_attempts).error();
+  facts.start_attempts = std::move(*start_attempts);
   // One that cannot be read is not one that is not there.
-  if (auto view = text_of(seen[kView]); !view) return std::move(view).error();
-  facts.view = last_view(spec, seen);
-  auto history = text_of(seen[kHistory]);
-  if (!history) return std::move(history).error();
-  if (*history) facts.history = (*history)->substr(0, (*history)->find('\n'));
-  if (auto checked = read_divergence(spec, seen, facts); !checked)
+  if (auto view = file_text(results[kView]); !view) return std::move(view).error();
+  facts.view = last_view(spec, results);
+  auto pinned_uuid = file_text(results[kPinnedUuid]);
+  if (!pinned_uuid) return std::move(pinned_uuid).error();
+  if (*pinned_uuid) facts.pinned_uuid = (*pinned_uuid)->substr(0, (*pinned_uuid)->find('\n'));
+  if (auto checked = read_divergence(spec, results, facts); !checked)
     return std::move(checked).error();
   if (!facts.member) return facts;
-  if (const auto state = text_of(seen[kServerState])) {
+  if (const auto state = file_text(results[kServerState])) {
     facts.server_state = database::parse_server_state(state->value_or(""));
   }
   // A client could make the log too large to read, which must not fail the reconciler.
-  if (auto log = docker::read_log(seen[kLooks], facts.member->started_at)) {
+  if (auto log = docker::read_log(results[kFirstFollowUp], facts.member->started_at)) {
     facts.log = std::move(*log);
   }
   if (facts.running()) {
-    auto status = read_status(seen[kLooks + 1]);
+    auto status = read_status(results[kFirstFollowUp + 1]);
     facts.listens = status || status.error().code != Code::NotFound;
-    facts.full = !status && status.error().reason == Reason::SqlTooManyConnections;
+    facts.too_many_connections = !status && status.error().reason == Reason::SqlTooManyConnections;
     facts.locked_out = !status && status.error().reason == Reason::SqlAccessDenied;
     if (status) facts.status = std::move(*status);
   } else {
-    auto dialled = as<Dialled>(seen[kLooks + 1]);
-    if (!dialled) return std::move(dialled).error();
-    facts.port_hears = dialled->way == Way::Connected;
+    auto dial_result = as<DialResult>(results[kFirstFollowUp + 1]);
+    if (!dial_result) return std::move(dial_result).error();
+    facts.port_open = dial_result->outcome == DialOutcome::Connected;
   }
   read_replication(facts);
-  read_across(across(spec, facts.view, facts.running(), seen), seen.subspan(kLooks + 2), facts);
+  read_peer_probes(plan_peer_probes(spec, facts.view, facts.running(), results), results.subspan(kFirstFollowUp + 2), facts);
   return facts;
 }
 
-RunSql ask_status() {
+RunSql status_query() {
   return {
       .socket = std::string(database::kSocket),
       .statements = {"SET SESSION wsrep_sync_wait=0",
@@ -415,11 +415,11 @@ RunSql ask_status() {
                      " UNION ALL SELECT VARIABLE_NAME, VARIABLE_VALUE"
                      " FROM information_schema.GLOBAL_VARIABLES"
                      " WHERE VARIABLE_NAME = 'WSREP_SST_METHOD'"},
-      .deadline = kAsk};
+      .timeout = kStatusTimeout};
 }
 
-Result<Status> read_status(const Answer& answer) {
-  auto rows = as<Rows>(answer);
+Result<Status> read_status(const EffectResult& result) {
+  auto rows = as<Rows>(result);
   if (!rows) return std::move(rows).error();
   Status status;
   for (const auto& row : rows->rows) {
@@ -446,14 +446,14 @@ Result<Status> read_status(const Answer& answer) {
   return status;
 }
 
-std::string to_text(const Crashes& crashes) {
-  return std::to_string(crashes.in_a_row) + " " + crashes.finished_at + "\n";
+std::string serialize(const Crashes& crashes) {
+  return std::to_string(crashes.consecutive) + " " + crashes.finished_at + "\n";
 }
 
-std::string phase(const std::vector<std::string>& log) {
+std::string describe_phase(const std::vector<std::string>& log) {
   struct Row {
-    std::string_view mark;
-    std::string_view words;
+    std::string_view marker;
+    std::string_view description;
   };
   // clang-format off
   constexpr Row kTable[] = {  // galera.md 1.4; the last line that is one of these counts
@@ -471,33 +471,33 @@ std::string phase(const std::vector<std::string>& log) {
   // clang-format on
   for (auto line = log.rbegin(); line != log.rend(); ++line) {
     for (const Row& row : kTable) {
-      if (line->find(row.mark) != std::string::npos) return std::string(row.words);
+      if (line->find(row.marker) != std::string::npos) return std::string(row.description);
     }
   }
   return log.size() < kLogLines ? "finds its position" : "is on its way";
 }
 
-bool is_deaf(const Facts& facts) {
+bool ignores_signals(const Facts& facts) {
   const bool has_closed_socket = facts.server_state == database::ServerState::Stopping ||
                                  facts.server_state == database::ServerState::Synced;
   return facts.running() && !facts.listens && !has_closed_socket;
 }
 
-bool looks_for_group(const Facts& facts) {
+bool is_connecting(const Facts& facts) {
   const bool connecting = facts.server_state == database::ServerState::Connecting ||
                           facts.server_state == database::ServerState::NonPrimary;
   // An interrupted SST leaves its marker too, but only a member that is in the group's latest view
   // can be receiving one.
-  const bool receives_sst = facts.transfer_cut && !facts.view.is_left_behind();
-  return is_deaf(facts) && connecting && !facts.database_open && !receives_sst;
+  const bool receives_sst = facts.sst_in_progress && !facts.view.is_evicted();
+  return ignores_signals(facts) && connecting && !facts.database_open && !receives_sst;
 }
 
-std::optional<protocol::TransferKind> transfer(const std::vector<std::string>& log) {
+std::optional<protocol::TransferKind> transfer_kind(const std::vector<std::string>& log) {
   // A whole copy is followed by an IST of its own: it is asked for first (galera.md 10.6).
-  if (said(log, "Running: 'wsrep_sst_") && said(log, "--role 'joiner'"))
+  if (log_contains(log, "Running: 'wsrep_sst_") && log_contains(log, "--role 'joiner'"))
     return protocol::TransferKind::Sst;
-  if (said(log, "Receiving IST") || said(log, "IST received")) return protocol::TransferKind::Ist;
-  if (said(log, kStarts)) return protocol::TransferKind::None;
+  if (log_contains(log, "Receiving IST") || log_contains(log, "IST received")) return protocol::TransferKind::Ist;
+  if (log_contains(log, kStartLine)) return protocol::TransferKind::None;
   return std::nullopt;
 }
 

@@ -19,10 +19,10 @@ constexpr Duration kInconsistentRecheck{5'000};
 std::optional<Wait> await_space(const Space& space, const protocol::NodeSpec& spec) {
   const Bytes needed{space.data.count + space.volume.count / 100 * kReservePercent};
   if (space.available >= needed) return std::nullopt;
-  const std::string data = database::data_folder(spec);
+  const std::string data = database::data_directory(spec);
   return Wait{
       .reason = Reason::NoSpaceToSetAside,
-      .words =
+      .message =
           "MariaDB stays stopped: its data is inconsistent, and there is no space to set it "
           "aside",
       .explanation = {.cause = "Rejoining would overwrite " + data +
@@ -32,51 +32,51 @@ std::optional<Wait> await_space(const Space& space, const protocol::NodeSpec& sp
                       .fix = {"Free or add space on " + spec.disk.mysql_path +
                                   ". The member then rejoins automatically.",
                               "Or move " + data + " to another disk and run `skep up`."}},
-      .again = kInconsistentRecheck};
+      .recheck_after = kInconsistentRecheck};
 }
 
 }  // namespace
 
-std::optional<Change> mark_inconsistent(const Facts& facts, const Wanted& wanted) {
+std::optional<Change> mark_inconsistent(const Facts& facts, const Desired& desired) {
   if (!facts.status || facts.status->state != "Inconsistent" || facts.marked_inconsistent) {
     return std::nullopt;
   }
   // Empty, so that it can be created on a full volume.
-  return Change{.words = "mark the data directory as inconsistent",
-                .effect = ReplaceFile{.path = database::data_folder(wanted.spec) + "/" +
+  return Change{.description = "mark the data directory as inconsistent",
+                .effect = ReplaceFile{.path = database::data_directory(desired.spec) + "/" +
                                               std::string(database::kInconsistentName),
                                       .text = ""}};
 }
 
-std::optional<Decision> set_aside_inconsistent(const Facts& facts, const Wanted& wanted) {
-  const auto& spec = wanted.spec;
+std::optional<Decision> set_aside_inconsistent(const Facts& facts, const Desired& desired) {
+  const auto& spec = desired.spec;
   if (!facts.data_exists && !datadir::find_set_aside(spec, facts.volume).empty()) {
     // This syncs the volume's directory, and with it the rename.
-    return Change{.words = "create an empty data directory",
-                  .effect = MakeFolder{.path = database::data_folder(spec), .mode = 0750}};
+    return Change{.description = "create an empty data directory",
+                  .effect = MakeDirectory{.path = database::data_directory(spec), .mode = 0750}};
   }
   if (!facts.inconsistent) return std::nullopt;
   if (facts.recovery && facts.recovery->running()) {
     return Wait{.reason = Reason::PositionRecoveryRunning,
-                .words = "position recovery is using the data directory"};
+                .message = "position recovery is using the data directory"};
   }
   // If every member has left, this data may be the best to bootstrap from.
   if (!facts.donor_available) {
     return Wait{.reason = Reason::InconsistentDataHeld,
-                .words =
+                .message =
                     "MariaDB stays stopped: its data is inconsistent, and no other member is "
                     "serving",
                 .explanation = {.fix = {"If the whole cluster is down, run `skep recover`."}},
-                .again = kInconsistentRecheck};
+                .recheck_after = kInconsistentRecheck};
   }
   if (auto wait = await_space(facts.space, spec)) return *std::move(wait);
   return move_data_aside(spec, datadir::set_aside_path(spec, facts.volume, facts.log));
 }
 
 Change move_data_aside(const protocol::NodeSpec& spec, const std::string& path) {
-  return {.words = "set the inconsistent data aside in " + path,
+  return {.description = "set the inconsistent data aside in " + path,
           .effect =
-              RunTool{.argv = {"mv", "--no-target-directory", database::data_folder(spec), path}}};
+              RunTool{.argv = {"mv", "--no-target-directory", database::data_directory(spec), path}}};
 }
 
 }  // namespace skep::agent::galera

@@ -12,12 +12,12 @@ namespace skep::agent::galera {
 
 /// For a running member that reports "Inconsistent": marks its data directory, in case wsrep-notify
 /// failed to. This must come before anything that stops the member.
-std::optional<Change> mark_inconsistent(const Facts& facts, const Wanted& wanted);
+std::optional<Change> mark_inconsistent(const Facts& facts, const Desired& desired);
 
 /// For a stopped member that is about to join: returns the next step in setting its data aside, or
 /// nothing if none is left. Waits with Reason::InconsistentDataHeld while no other member serves,
 /// and with Reason::NoSpaceToSetAside unless the volume can hold a second copy.
-std::optional<Decision> set_aside_inconsistent(const Facts& facts, const Wanted& wanted);
+std::optional<Decision> set_aside_inconsistent(const Facts& facts, const Desired& desired);
 
 /// Renames the data directory to `path` in one atomic step.
 Change move_data_aside(const protocol::NodeSpec& spec, const std::string& path);

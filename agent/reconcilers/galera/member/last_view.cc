@@ -23,7 +23,7 @@ std::string_view take_word(std::string_view& text) {
 
 std::optional<SavedView> parse_saved_view(std::string_view text) {
   SavedView saved;
-  bool whole = false;
+  bool complete = false;
   for (auto word = take_word(text); !word.empty(); word = take_word(text)) {
     if (word == "view_id:") {
       take_word(text);  // its type
@@ -31,9 +31,9 @@ std::optional<SavedView> parse_saved_view(std::string_view text) {
       if (!parse_integer_into(take_word(text), saved.number)) return std::nullopt;
     }
     if (word == "member:") ++saved.members;
-    if (word == "#vwend") whole = true;
+    if (word == "#vwend") complete = true;
   }
-  return whole && saved.number > 0 && saved.members > 0 ? std::optional(saved) : std::nullopt;
+  return complete && saved.number > 0 && saved.members > 0 ? std::optional(saved) : std::nullopt;
 }
 
 bool View::has(const std::string& address) const {
@@ -52,47 +52,47 @@ std::optional<View> parse_view(std::string_view text) {
   }
   view.uuid = take_word(text);
   for (auto word = take_word(text); !word.empty(); word = take_word(text)) {
-    const bool behind = word.starts_with('-');
-    (behind ? view.behind : view.addresses).emplace_back(word.substr(behind ? 1 : 0));
+    const bool evicted = word.starts_with('-');
+    (evicted ? view.evicted : view.addresses).emplace_back(word.substr(evicted ? 1 : 0));
   }
   return view.addresses.empty() ? std::nullopt : std::optional(std::move(view));
 }
 
-std::string to_text(const View& view) {
+std::string serialize(const View& view) {
   std::string text =
       std::to_string(view.epoch) + " " + std::to_string(view.number) + " " + view.uuid;
   for (const std::string& address : view.addresses) text += " " + address;
-  for (const std::string& address : view.behind) text += " -" + address;
+  for (const std::string& address : view.evicted) text += " -" + address;
   return text;
 }
 
-bool LastView::is_left_behind() const {
-  if (!saved || !told || told->has(self)) return false;
+bool LastView::is_evicted() const {
+  if (!saved || !published || published->has(self)) return false;
   // Else it may be of before the last seed.
-  const bool is_new = begun >= epoch || (noted && noted->epoch == epoch && noted->is(*saved));
-  return told->is_after({.epoch = is_new ? epoch : begun, .number = saved->number});
+  const bool is_new = started_epoch >= epoch || (pending && pending->epoch == epoch && pending->matches(*saved));
+  return published->is_after({.epoch = is_new ? epoch : started_epoch, .number = saved->number});
 }
 
-bool LastView::is_in_it() const {
-  return saved && told && told->epoch == epoch && told->is(*saved) && told->has(self);
+bool LastView::is_current() const {
+  return saved && published && published->epoch == epoch && published->matches(*saved) && published->has(self);
 }
 
-bool LastView::is_outside() const {
-  return !saved && told && told->epoch == epoch && !told->has(self);
+bool LastView::can_only_join() const {
+  return !saved && published && published->epoch == epoch && !published->has(self);
 }
 
-bool LastView::is_served() const {
-  return saved && ((told && told->is(*saved)) || (noted && noted->is(*saved)));
+bool LastView::was_served() const {
+  return saved && ((published && published->matches(*saved)) || (pending && pending->matches(*saved)));
 }
 
-std::vector<std::string> LastView::behind(const View& next) const {
-  std::vector<std::string> left;
-  if (!told || told->epoch != next.epoch) return left;
-  const auto is_left = [&](const std::string& address) { return !next.has(address); };
-  std::ranges::copy_if(told->addresses, std::back_inserter(left), is_left);
-  std::ranges::copy_if(told->behind, std::back_inserter(left), is_left);
-  left.resize(std::min(left.size(), kBehindMost));
-  return left;
+std::vector<std::string> LastView::evicted_by(const View& next) const {
+  std::vector<std::string> missing;
+  if (!published || published->epoch != next.epoch) return missing;
+  const auto is_missing = [&](const std::string& address) { return !next.has(address); };
+  std::ranges::copy_if(published->addresses, std::back_inserter(missing), is_missing);
+  std::ranges::copy_if(published->evicted, std::back_inserter(missing), is_missing);
+  missing.resize(std::min(missing.size(), kMaxEvicted));
+  return missing;
 }
 
 }  // namespace skep::agent::galera

@@ -42,16 +42,16 @@ constexpr std::string_view kViewKey = "/v1/kv/skep/galera/view";
 /// In the data folder, from a member's first Primary view until it stops in order.
 constexpr std::string_view kSavedView = "gvwstate.dat";
 /// A view that was served in while Consul had no leader to be told.
-constexpr std::string_view kNotedPath = "/var/lib/skep/view";
+constexpr std::string_view kPendingViewPath = "/var/lib/skep/view";
 
 /// A member that is parted from its group and from Consul's leader ends after so long.
-constexpr Duration kAlone{30'000};
+constexpr Duration kIsolationTimeout{30'000};
 /// By then it has, counted from when others find it silent: its loss was noticed before, and both
 /// look every second.
-constexpr Duration kEndsWhenAlone{2 * kAlone};
+constexpr Duration kIsolatedPeerTimeout{2 * kIsolationTimeout};
 
 /// So many that were left behind are remembered, the latest first.
-constexpr std::size_t kBehindMost = 16;
+constexpr std::size_t kMaxEvicted = 16;
 
 using protocol::SavedView;
 
@@ -66,38 +66,38 @@ struct View {
   std::vector<std::string> addresses;  // "10.77.0.11:3306", where clients reach its members
   /// Where members of views before it live, or lived, that have not come back: skep.yaml may have
   /// lost their names meanwhile.
-  std::vector<std::string> behind;
+  std::vector<std::string> evicted;
 
   bool has(const std::string& address) const;
-  bool is(const SavedView& saved) const { return number == saved.number && uuid == saved.uuid; }
+  bool matches(const SavedView& saved) const { return number == saved.number && uuid == saved.uuid; }
   bool is_after(const View& other) const;
   bool operator==(const View&) const = default;
 };
 
 /// "EPOCH NUMBER UUID ADDRESS... -BEHIND..."; nothing: not written by this, or by nobody yet.
 std::optional<View> parse_view(std::string_view text);
-std::string to_text(const View& view);
+std::string serialize(const View& view);
 
 /// What this member and Consul know, held together.
 struct LastView {
   std::string self;  // its address
   Epoch epoch = 0;
-  Epoch begun = 0;  // the last in which it seeded or joined (start.cc)
+  Epoch started_epoch = 0;  // the last in which it seeded or joined (start.cc)
   std::optional<SavedView> saved;
-  std::optional<View> noted;  // here
-  bool consul_tells = false;  // whether there was one, which only its leader knows
-  std::optional<View> told;
+  std::optional<View> pending;  // here
+  bool consul_available = false;  // whether there was one, which only its leader knows
+  std::optional<View> published;
 
   /// There was a later one, without this member.
-  bool is_left_behind() const;
+  bool is_evicted() const;
   /// It is in the last one that anybody told of.
-  bool is_in_it() const;
+  bool is_current() const;
   /// It can only join: it has none, and is not in the last that anybody told of.
-  bool is_outside() const;
+  bool can_only_join() const;
   /// Somebody served in the one that this member saved.
-  bool is_served() const;
+  bool was_served() const;
   /// Who is left behind by `next`: of what was told, all who are not in it.
-  std::vector<std::string> behind(const View& next) const;
+  std::vector<std::string> evicted_by(const View& next) const;
 };
 
 }  // namespace skep::agent::galera

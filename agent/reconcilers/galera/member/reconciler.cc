@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "agent/effects/answers.h"
+#include "agent/effects/results.h"
 
 namespace skep::agent::galera {
 namespace {
@@ -10,85 +10,85 @@ namespace {
 /// Returns the state transfer during which the member exited, if there was one.
 std::optional<protocol::FailedTransfer> failed_transfer(const Facts& facts) {
   if (!facts.member || !facts.member->failed()) return {};
-  if (std::ranges::any_of(facts.log, database::says_synced)) return {};
-  const auto kind = transfer(facts.log).value_or(protocol::TransferKind::None);
+  if (std::ranges::any_of(facts.log, database::is_synced_line)) return {};
+  const auto kind = transfer_kind(facts.log).value_or(protocol::TransferKind::None);
   if (kind == protocol::TransferKind::None) return {};
   return protocol::FailedTransfer{.kind = kind, .exited_at = facts.member->finished_at};
 }
 
 }  // namespace
 
-GaleraRoom::GaleraRoom(const Context& context)
-    : wanted_{
+GaleraReconciler::GaleraReconciler(const Context& context)
+    : desired_{
           .spec = context.spec,
           .host = context.host,
-          .promised = context.kept.epoch,
-          .highest_seqno = std::max(context.spec.galera.highest_seqno, context.kept.highest_seqno),
+          .promised_epoch = context.persistent_state.epoch,
+          .highest_seqno = std::max(context.spec.galera.highest_seqno, context.persistent_state.highest_seqno),
           .assigned = context.assigned} {}
 
-Room::Judged GaleraRoom::judge(std::span<const Answer> seen) const {
-  const auto facts = read(wanted_.spec, seen);
+Reconciler::Evaluation GaleraReconciler::evaluate(std::span<const EffectResult> results) const {
+  const auto facts = read(desired_.spec, results);
   if (!facts) return {facts.error(), Findings{}};
-  return {galera::decide(*facts, wanted_), Findings{.galera = found_in(*facts)}};
+  return {galera::decide(*facts, desired_), Findings{.galera = make_findings(*facts)}};
 }
 
-std::vector<Effect> GaleraRoom::proof() const {
-  std::vector<Effect> proof{Dial{.address = wanted_.spec.self().private_address,
-                                 .port = wanted_.spec.galera.client_port}};
-  if (to_run()) proof.emplace_back(ask_status());
-  return proof;
+std::vector<Effect> GaleraReconciler::verification_probes() const {
+  std::vector<Effect> effects{Dial{.address = desired_.spec.self().private_address,
+                                 .port = desired_.spec.galera.client_port}};
+  if (should_run()) effects.emplace_back(status_query());
+  return effects;
 }
 
-Result<void> GaleraRoom::proved(std::span<const Answer> seen) const {
-  auto dialled = as<Dialled>(seen[0]);
-  if (!dialled) return std::move(dialled).error();
-  const std::string port = "port " + std::to_string(wanted_.spec.galera.client_port) + " on " +
-                           wanted_.spec.self().private_address;
-  const bool hears = dialled->way == Way::Connected;
-  if (!to_run()) {
-    if (!hears) return {};
+Result<void> GaleraReconciler::verify(std::span<const EffectResult> results) const {
+  auto dial_result = as<DialResult>(results[0]);
+  if (!dial_result) return std::move(dial_result).error();
+  const std::string port = "port " + std::to_string(desired_.spec.galera.client_port) + " on " +
+                           desired_.spec.self().private_address;
+  const bool listening = dial_result->outcome == DialOutcome::Connected;
+  if (!should_run()) {
+    if (!listening) return {};
     return Error{Code::Unavailable,
                  port +
                      " still hears: where its member is gone, another program "
                      "has it, to be taken off (ss -ltnp)",
                  Reason::PortInUse};
   }
-  if (!hears)
-    return Error{Code::Unavailable, port + " does not hear: " + dialled->words,
+  if (!listening)
+    return Error{Code::Unavailable, port + " does not hear: " + dial_result->message,
                  Reason::ClientPortUnreachable};
-  auto status = read_status(seen[1]);
+  auto status = read_status(results[1]);
   if (!status) return std::move(status).error();
-  const std::string& pinned = wanted_.spec.galera.state_uuid;
-  if (status->serves() && (pinned.empty() || status->state_uuid == pinned)) return {};
+  const std::string& pinned = desired_.spec.galera.state_uuid;
+  if (status->is_serving() && (pinned.empty() || status->state_uuid == pinned)) return {};
   return Error{Code::Unavailable, "the member says " + status->state + ", " +
                                       status->cluster_status + ", state " + status->state_uuid};
 }
 
-protocol::GaleraFindings GaleraRoom::found_in(const Facts& facts) const {
+protocol::GaleraFindings GaleraReconciler::make_findings(const Facts& facts) const {
   protocol::GaleraFindings found;
-  if (may_form(facts, wanted_)) found.restorable_view = facts.view.saved;
+  if (may_restore_view(facts, desired_)) found.restorable_view = facts.view.saved;
   found.last_view = facts.view.saved;
   if (facts.status) {
     found.state_uuid = facts.status->state_uuid;
     found.last_committed = facts.status->last_committed;
-    found.transfer = transfer(facts.log);
+    found.transfer = transfer_kind(facts.log);
     return found;
   }
-  const auto& galera = wanted_.spec.galera;
+  const auto& galera = desired_.spec.galera;
   if (facts.running()) {
     // It began here, was cut, and its member was started again as one of a group.
-    const bool began = is_seeder(wanted_) && facts.begun >= galera.epoch;
-    found.bootstrap_interrupted = began && looks_for_group(facts);
+    const bool began = is_bootstrap_node(desired_) && facts.started_epoch >= galera.epoch;
+    found.bootstrap_interrupted = began && is_connecting(facts);
     return found;
   }
   found.failed_transfer = failed_transfer(facts);
   // A seed of an epoch that did not begin here yet was not cut: an earlier one was.
-  if (facts.seeding && galera.state_uuid.empty() && facts.begun >= galera.epoch) {
+  if (facts.bootstrapping && galera.state_uuid.empty() && facts.started_epoch >= galera.epoch) {
     found.bootstrap_interrupted = true;
   }
-  found.bootstrap_refused = seed_was_refused(facts, wanted_);
-  found.stopped = !to_run();
-  found.stateless = !facts.has_state() && !facts.ahead && !facts.reversed;
+  found.bootstrap_refused = bootstrap_was_refused(facts, desired_);
+  found.stopped = !should_run();
+  found.stateless = !facts.has_state() && !facts.ahead && !facts.reversal;
   if (facts.has_state() && facts.saved->position.usable()) {
     found.position = facts.saved->position;
   }

@@ -10,33 +10,33 @@
 
 namespace skep::agent::galera {
 
-class GaleraRoom : public Room {
+class GaleraReconciler : public Reconciler {
  public:
-  explicit GaleraRoom(const Context& context);
+  explicit GaleraReconciler(const Context& context);
 
   std::string_view name() const override { return protocol::reconciler::kGalera; }
   protocol::Stage stage() const override { return protocol::Stage::Serving; }
-  std::vector<Effect> looks() const override { return galera::looks(wanted_.spec); }
-  std::vector<Effect> further_looks(std::span<const Answer> seen) const override {
-    return galera::further_looks(wanted_.spec, seen);
+  std::vector<Effect> probes() const override { return galera::probes(desired_.spec); }
+  std::vector<Effect> follow_up_probes(std::span<const EffectResult> results) const override {
+    return galera::follow_up_probes(desired_.spec, results);
   }
-  Judged judge(std::span<const Answer> seen) const override;
-  Result<Decision> decide(std::span<const Answer> seen) const override {
-    return judge(seen).decision;
+  Evaluation evaluate(std::span<const EffectResult> results) const override;
+  Result<Decision> decide(std::span<const EffectResult> results) const override {
+    return evaluate(results).decision;
   }
 
   /// The client port hears and the member says Synced, Primary and the pinned
   /// UUID; stopped or taken off: nobody hears there.
-  std::vector<Effect> proof() const override;
-  Result<void> proved(std::span<const Answer> seen) const override;
+  std::vector<Effect> verification_probes() const override;
+  Result<void> verify(std::span<const EffectResult> results) const override;
 
-  Findings found(std::span<const Answer> seen) const override { return *judge(seen).found; }
+  Findings findings(std::span<const EffectResult> results) const override { return *evaluate(results).findings; }
 
  private:
-  protocol::GaleraFindings found_in(const Facts& facts) const;
-  bool to_run() const { return !wanted_.spec.down && !wanted_.spec.galera.stopped; }
+  protocol::GaleraFindings make_findings(const Facts& facts) const;
+  bool should_run() const { return !desired_.spec.down && !desired_.spec.galera.stopped; }
 
-  Wanted wanted_;
+  Desired desired_;
 };
 
 }  // namespace skep::agent::galera

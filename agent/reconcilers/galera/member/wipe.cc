@@ -6,7 +6,7 @@
 
 #include "agent/clients/database.h"
 #include "agent/datadir/set_aside.h"
-#include "agent/effects/answers.h"
+#include "agent/effects/results.h"
 #include "agent/reconcilers/galera/member/inconsistency.h"
 #include "agent/reconcilers/shared/disk_claim.h"
 #include "common/strings.h"
@@ -14,37 +14,37 @@
 namespace skep::agent::galera {
 namespace {
 
-constexpr Duration kDeadline = 10min;
+constexpr Duration kWipeTimeout = 10min;
 /// Data on its way out: renamed first, so that a cut leaves no half of a database.
 constexpr std::string_view kWiped = "wiped";
 /// They are asked before what the room itself asks.
-constexpr std::size_t kOurs = 5;
+constexpr std::size_t kWipeProbes = 5;
 
 using Names = std::vector<std::string>;
 
-struct Left {
-  bool ours = false;  // the volume was mounted by us: nothing else is touched
+struct WipeFacts {
+  bool volume_claimed = false;  // the volume was mounted by us: nothing else is touched
   Names volume;       // names on it
   Names data;
-  bool seeding = false;   // a first seed began here
+  bool bootstrapping = false;   // a first seed began here
   bool position = false;  // a census kept one
 };
 
-Result<Left> read(std::span<const Answer> seen) {
-  auto volume = as<FolderListed>(seen[0]);
+Result<WipeFacts> read(std::span<const EffectResult> results) {
+  auto volume = as<DirectoryListing>(results[0]);
   if (!volume) return std::move(volume).error();
-  auto data = as<FolderListed>(seen[1]);
+  auto data = as<DirectoryListing>(results[1]);
   if (!data) return std::move(data).error();
-  auto seeding = text_of(seen[2]);
-  if (!seeding) return std::move(seeding).error();
-  auto position = text_of(seen[3]);
+  auto bootstrapping = file_text(results[2]);
+  if (!bootstrapping) return std::move(bootstrapping).error();
+  auto position = file_text(results[3]);
   if (!position) return std::move(position).error();
-  auto claim = claim_of(seen[4]);
+  auto claim = claim_from_result(results[4]);
   if (!claim) return std::move(claim).error();
-  return Left{.ours = *claim && (*claim)->step(kMountStep) == Progress::Made,
+  return WipeFacts{.volume_claimed = *claim && (*claim)->step(kMountStep) == Progress::Done,
               .volume = volume->names.value_or(Names{}),
               .data = data->names.value_or(Names{}),
-              .seeding = seeding->has_value(),
+              .bootstrapping = bootstrapping->has_value(),
               .position = position->has_value()};
 }
 
@@ -52,72 +52,72 @@ RunTool tool(std::vector<std::string> argv) {
   return {.argv = std::move(argv),
           .input = "",
           .environment = {},
-          .deadline = kDeadline,
-          .silence = kDeadline};
+          .timeout = kWipeTimeout,
+          .idle_timeout = kWipeTimeout};
 }
 
-std::string seeding_path(const protocol::NodeSpec& spec) {
-  return database::control_folder(spec) + "/seeding";
+std::string bootstrap_marker_path(const protocol::NodeSpec& spec) {
+  return database::control_directory(spec) + "/seeding";
 }
 
-Decision next(const Left& left, const protocol::NodeSpec& spec) {
-  if (!left.ours) return Satisfied{};
+Decision next_wipe_step(const WipeFacts& facts, const protocol::NodeSpec& spec) {
+  if (!facts.volume_claimed) return Satisfied{};
   const std::string& volume = spec.disk.mysql_path;
-  const auto leftover = std::ranges::find_if(left.volume, [](const std::string& name) {
+  const auto leftover = std::ranges::find_if(facts.volume, [](const std::string& name) {
     return name == kWiped || name.starts_with("aside.");
   });
-  if (leftover != left.volume.end()) {
+  if (leftover != facts.volume.end()) {
     const std::string path = volume + "/" + *leftover;
-    return Change{.words = "remove " + path,
+    return Change{.description = "remove " + path,
                   .effect = tool({"rm", "-rf", "--one-file-system", path})};
   }
-  if (left.seeding) {
-    return Change{.words = "forget the first seed",
-                  .effect = RemoveFile{.path = seeding_path(spec)}};
+  if (facts.bootstrapping) {
+    return Change{.description = "forget the first seed",
+                  .effect = RemoveFile{.path = bootstrap_marker_path(spec)}};
   }
-  if (left.position) {
-    return Change{.words = "forget the position",
+  if (facts.position) {
+    return Change{.description = "forget the position",
                   .effect = RemoveFile{.path = std::string(database::kPositionPath)}};
   }
   // The mount's room makes the folder again.
-  if (left.data.empty()) return Satisfied{};
+  if (facts.data.empty()) return Satisfied{};
   // The operator may not know yet that this member has rows of its own.
-  if (contains(left.data, database::kInconsistentName)) {
-    return move_data_aside(spec, datadir::set_aside_path(spec, left.volume, {}));
+  if (contains(facts.data, database::kInconsistentName)) {
+    return move_data_aside(spec, datadir::set_aside_path(spec, facts.volume, {}));
   }
-  return Change{.words = "take the data out of use",
-                .effect = tool({"mv", "--no-target-directory", database::data_folder(spec),
+  return Change{.description = "take the data out of use",
+                .effect = tool({"mv", "--no-target-directory", database::data_directory(spec),
                                 volume + "/" + std::string(kWiped)})};
 }
 
 }  // namespace
 
-WipeRoom::WipeRoom(std::unique_ptr<Room> room, protocol::NodeSpec spec)
-    : room_(std::move(room)), spec_(std::move(spec)) {}
+WipeReconciler::WipeReconciler(std::unique_ptr<Reconciler> inner, protocol::NodeSpec spec)
+    : inner_(std::move(inner)), spec_(std::move(spec)) {}
 
-std::vector<Effect> WipeRoom::looks() const {
-  std::vector<Effect> all{ListFolder{.path = spec_.disk.mysql_path},
-                          ListFolder{.path = database::data_folder(spec_)},
-                          ReadFile{.path = seeding_path(spec_)},
-                          ReadFile{.path = std::string(database::kPositionPath)}, look_at_claim()};
-  std::ranges::move(room_->looks(), std::back_inserter(all));
+std::vector<Effect> WipeReconciler::probes() const {
+  std::vector<Effect> all{ListDirectory{.path = spec_.disk.mysql_path},
+                          ListDirectory{.path = database::data_directory(spec_)},
+                          ReadFile{.path = bootstrap_marker_path(spec_)},
+                          ReadFile{.path = std::string(database::kPositionPath)}, probe_claim()};
+  std::ranges::move(inner_->probes(), std::back_inserter(all));
   return all;
 }
 
-std::vector<Effect> WipeRoom::further_looks(std::span<const Answer> seen) const {
-  return room_->further_looks(seen.subspan(kOurs));
+std::vector<Effect> WipeReconciler::follow_up_probes(std::span<const EffectResult> results) const {
+  return inner_->follow_up_probes(results.subspan(kWipeProbes));
 }
 
-Result<Decision> WipeRoom::decide(std::span<const Answer> seen) const {
-  auto decision = room_->decide(seen.subspan(kOurs));
+Result<Decision> WipeReconciler::decide(std::span<const EffectResult> results) const {
+  auto decision = inner_->decide(results.subspan(kWipeProbes));
   if (!decision || !std::holds_alternative<Satisfied>(*decision)) return decision;
-  auto left = read(seen);
-  if (!left) return std::move(left).error();
-  return next(*left, spec_);
+  auto facts = read(results);
+  if (!facts) return std::move(facts).error();
+  return next_wipe_step(*facts, spec_);
 }
 
-Findings WipeRoom::found(std::span<const Answer> seen) const {
-  return room_->found(seen.subspan(kOurs));
+Findings WipeReconciler::findings(std::span<const EffectResult> results) const {
+  return inner_->findings(results.subspan(kWipeProbes));
 }
 
 }  // namespace skep::agent::galera

@@ -12,21 +12,21 @@
 
 namespace skep::agent::galera {
 
-class WipeRoom : public Room {
+class WipeReconciler : public Reconciler {
  public:
-  WipeRoom(std::unique_ptr<Room> room, protocol::NodeSpec spec);
+  WipeReconciler(std::unique_ptr<Reconciler> inner, protocol::NodeSpec spec);
 
-  std::string_view name() const override { return room_->name(); }
-  protocol::Stage stage() const override { return room_->stage(); }
-  std::vector<Effect> looks() const override;
-  std::vector<Effect> further_looks(std::span<const Answer> seen) const override;
-  Result<Decision> decide(std::span<const Answer> seen) const override;
-  std::vector<Effect> proof() const override { return room_->proof(); }
-  Result<void> proved(std::span<const Answer> seen) const override { return room_->proved(seen); }
-  Findings found(std::span<const Answer> seen) const override;
+  std::string_view name() const override { return inner_->name(); }
+  protocol::Stage stage() const override { return inner_->stage(); }
+  std::vector<Effect> probes() const override;
+  std::vector<Effect> follow_up_probes(std::span<const EffectResult> results) const override;
+  Result<Decision> decide(std::span<const EffectResult> results) const override;
+  std::vector<Effect> verification_probes() const override { return inner_->verification_probes(); }
+  Result<void> verify(std::span<const EffectResult> results) const override { return inner_->verify(results); }
+  Findings findings(std::span<const EffectResult> results) const override;
 
  private:
-  std::unique_ptr<Room> room_;
+  std::unique_ptr<Reconciler> inner_;
   protocol::NodeSpec spec_;
 };
 

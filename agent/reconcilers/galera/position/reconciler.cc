@@ -1,31 +1,31 @@
 #include "agent/reconcilers/galera/position/reconciler.h"
 
-namespace skep::agent::census {
+namespace skep::agent::position {
 
-CensusRoom::CensusRoom(const Context& context)
-    : wanted_{.spec = context.spec, .host = context.host, .promised = context.kept.epoch} {}
+PositionReconciler::PositionReconciler(const Context& context)
+    : desired_{.spec = context.spec, .host = context.host, .promised_epoch = context.persistent_state.epoch} {}
 
-Result<Decision> CensusRoom::decide(std::span<const Answer> seen) const {
-  auto facts = read(wanted_.spec, seen);
+Result<Decision> PositionReconciler::decide(std::span<const EffectResult> results) const {
+  auto facts = read(desired_.spec, results);
   if (!facts) return std::move(facts).error();
-  auto decision = census::decide(*facts, wanted_);
+  auto decision = position::decide(*facts, desired_);
   // It only finds out where the data stand: nothing of that is what a person changed.
-  if (auto* change = decision ? std::get_if<Change>(&*decision) : nullptr) change->revives = true;
+  if (auto* change = decision ? std::get_if<Change>(&*decision) : nullptr) change->restores_service = true;
   return decision;
 }
 
-Findings CensusRoom::found(std::span<const Answer> seen) const {
-  auto facts = read(wanted_.spec, seen);
+Findings PositionReconciler::findings(std::span<const EffectResult> results) const {
+  auto facts = read(desired_.spec, results);
   if (!facts) return {};
-  protocol::PositionFindings found{.data = kind_of_data(*facts, wanted_),
+  protocol::PositionFindings found{.data = classify_data(*facts, desired_),
                                    .running = facts->running(),
-                                   .epoch = wanted_.promised,
-                                   .position = position(*facts, wanted_)};
-  if (facts->ahead) found.ahead_of = facts->ahead->group;
-  found.interrupted_ddl = facts->unsure && !facts->running();
+                                   .epoch = desired_.promised_epoch,
+                                   .position = known_position(*facts, desired_)};
+  if (facts->ahead) found.ahead_of = facts->ahead->cluster;
+  found.interrupted_ddl = facts->interrupted_ddl && !facts->running();
   // The cluster has no state yet, and no seed of ours began this one.
-  const bool ours = facts->first_seed_cut || !wanted_.spec.galera.state_uuid.empty();
-  found.foreign = (found.data == protocol::DataState::HasState || facts->of_no_member) && !ours;
+  const bool ours = facts->bootstrap_unconfirmed || !desired_.spec.galera.state_uuid.empty();
+  found.foreign = (found.data == protocol::DataState::HasState || facts->non_galera_data) && !ours;
   found.safe_to_bootstrap = facts->saved && facts->saved->safe_to_bootstrap;
   return {.position = std::move(found)};
 }

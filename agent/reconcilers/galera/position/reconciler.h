@@ -8,25 +8,25 @@
 #include "agent/reconcile/reconciler.h"
 #include "agent/reconcilers/galera/position/decide.h"
 
-namespace skep::agent::census {
+namespace skep::agent::position {
 
-class CensusRoom : public Room {
+class PositionReconciler : public Reconciler {
  public:
-  explicit CensusRoom(const Context& context);
+  explicit PositionReconciler(const Context& context);
 
   std::string_view name() const override { return protocol::reconciler::kPosition; }
   protocol::Stage stage() const override { return protocol::Stage::Prepared; }
-  std::vector<Effect> looks() const override { return census::looks(wanted_.spec); }
-  Result<Decision> decide(std::span<const Answer> seen) const override;
+  std::vector<Effect> probes() const override { return position::probes(desired_.spec); }
+  Result<Decision> decide(std::span<const EffectResult> results) const override;
 
   /// None: its looks are from outside the database already.
-  std::vector<Effect> proof() const override { return {}; }
-  Result<void> proved(std::span<const Answer> /*seen*/) const override { return {}; }
+  std::vector<Effect> verification_probes() const override { return {}; }
+  Result<void> verify(std::span<const EffectResult> /*seen*/) const override { return {}; }
 
-  Findings found(std::span<const Answer> seen) const override;
+  Findings findings(std::span<const EffectResult> results) const override;
 
  private:
-  Wanted wanted_;
+  Desired desired_;
 };
 
 }  // namespace skep::agent::census

@@ -2,36 +2,36 @@
 
 #include <sstream>
 
-#include "agent/effects/answers.h"
+#include "agent/effects/results.h"
 #include "common/strings.h"
 
-namespace skep::agent::reach {
+namespace skep::agent::connectivity {
 namespace {
 
 // A private network answers in milliseconds; a switched-off peer costs this for each port.
-constexpr Duration kDial{1'000};
+constexpr Duration kDialTimeout{1'000};
 
-std::vector<const protocol::Peer*> others(const protocol::NodeSpec& spec) {
-  std::vector<const protocol::Peer*> others;
+std::vector<const protocol::Peer*> other_peers(const protocol::NodeSpec& spec) {
+  std::vector<const protocol::Peer*> peers;
   for (const auto& peer : spec.peers) {
     // Whoever was left out is not waited for.
-    if (peer.node != spec.node && !peer.left_out) others.push_back(&peer);
+    if (peer.node != spec.node && !peer.excluded) peers.push_back(&peer);
   }
-  return others;
+  return peers;
 }
 
 }  // namespace
 
-std::vector<Listener> read_listeners(const std::string& text) {
+std::vector<Listener> parse_listeners(const std::string& text) {
   std::vector<Listener> listeners;
   std::istringstream lines(text);
   for (std::string line; std::getline(lines, line);) {
-    std::istringstream words(line);
+    std::istringstream fields(line);
     std::string state;
     std::string queued;
     std::string backlog;
     std::string local;
-    if (!(words >> state >> queued >> backlog >> local)) continue;
+    if (!(fields >> state >> queued >> backlog >> local)) continue;
     const std::size_t colon = local.rfind(':');
     if (colon == std::string::npos) continue;
     Listener listener{.address = local.substr(0, colon)};
@@ -45,39 +45,39 @@ std::vector<Listener> read_listeners(const std::string& text) {
   return listeners;
 }
 
-std::vector<Effect> looks() {
-  return {look_whether_it_stood(), RunTool{.argv = {"ss", "-Hltnp"}}};
+std::vector<Effect> probes() {
+  return {probe_consul_data(), RunTool{.argv = {"ss", "-Hltnp"}}};
 }
 
-std::vector<Effect> further_looks(const protocol::NodeSpec& spec, std::span<const Answer> seen) {
-  if (stood_here(seen[0])) return {};
-  std::vector<Effect> looks;
-  for (const auto* peer : others(spec)) {
+std::vector<Effect> follow_up_probes(const protocol::NodeSpec& spec, std::span<const EffectResult> results) {
+  if (has_joined_quorum(results[0])) return {};
+  std::vector<Effect> effects;
+  for (const auto* peer : other_peers(spec)) {
     for (const std::uint16_t port : kPeerPorts) {
-      looks.emplace_back(Dial{.address = peer->private_address, .port = port, .deadline = kDial});
+      effects.emplace_back(Dial{.address = peer->private_address, .port = port, .timeout = kDialTimeout});
     }
   }
-  return looks;
+  return effects;
 }
 
-Result<Facts> read(const protocol::NodeSpec& spec, std::span<const Answer> seen) {
+Result<Facts> read(const protocol::NodeSpec& spec, std::span<const EffectResult> results) {
   Facts facts;
-  auto data = as<FolderListed>(seen[0]);
+  auto data = as<DirectoryListing>(results[0]);
   if (!data) return std::move(data).error();
-  facts.quorum_was_here = stood_here(seen[0]);
-  auto listeners = output_of(seen[1]);
+  facts.joined_quorum = has_joined_quorum(results[0]);
+  auto listeners = tool_output(results[1]);
   if (!listeners) return std::move(listeners).error().within("ss");
-  facts.listeners = read_listeners(*listeners);
-  if (facts.quorum_was_here) return facts;
+  facts.listeners = parse_listeners(*listeners);
+  if (facts.joined_quorum) return facts;
   std::size_t at = 2;
-  for (const auto* peer : others(spec)) {
+  for (const auto* peer : other_peers(spec)) {
     for (const std::uint16_t port : kPeerPorts) {
-      auto dialled = as<Dialled>(seen[at++]);
+      auto dialled = as<DialResult>(results[at++]);
       if (!dialled) return std::move(dialled).error();
-      facts.tried.push_back({.node = peer->node.value,
+      facts.peer_ports.push_back({.node = peer->node.value,
                              .address = peer->private_address,
                              .port = port,
-                             .way = dialled->way});
+                             .outcome = dialled->outcome});
     }
   }
   return facts;

@@ -11,16 +11,16 @@
 #include "common/result.h"
 #include "protocol/node_spec.h"
 
-namespace skep::agent::reach {
+namespace skep::agent::connectivity {
 
 /// Consul's server and gossip ports; swarm's manager and gossip ports.
 constexpr std::uint16_t kPeerPorts[] = {8300, 8301, 2377, 7946};
 
-struct Tried {
+struct PeerPort {
   std::string node;
   std::string address;
   std::uint16_t port = 0;
-  Way way = Way::Silent;
+  DialOutcome outcome = DialOutcome::NoResponse;
 };
 
 struct Listener {
@@ -31,17 +31,17 @@ struct Listener {
 };
 
 struct Facts {
-  bool quorum_was_here = false;  // Consul has data: the way was proved once, nobody is dialled
+  bool joined_quorum = false;  // Consul has data: the way was proved once, nobody is dialled
   std::vector<Listener> listeners;
-  std::vector<Tried> tried;
+  std::vector<PeerPort> peer_ports;
 };
 
-std::vector<Effect> looks();
+std::vector<Effect> probes();
 /// Every port of every peer, as long as no quorum was ever here.
-std::vector<Effect> further_looks(const protocol::NodeSpec& spec, std::span<const Answer> seen);
-Result<Facts> read(const protocol::NodeSpec& spec, std::span<const Answer> seen);
+std::vector<Effect> follow_up_probes(const protocol::NodeSpec& spec, std::span<const EffectResult> results);
+Result<Facts> read(const protocol::NodeSpec& spec, std::span<const EffectResult> results);
 
 /// `ss -Hltnp`, one listener a line.
-std::vector<Listener> read_listeners(const std::string& text);
+std::vector<Listener> parse_listeners(const std::string& text);
 
 }  // namespace skep::agent::reach

@@ -1,17 +1,17 @@
 #include "agent/reconcilers/host/connectivity/reconciler.h"
 
-namespace skep::agent::reach {
+namespace skep::agent::connectivity {
 
-ReachRoom::ReachRoom(const Context& context)
+ConnectivityReconciler::ConnectivityReconciler(const Context& context)
     : spec_(context.spec),
-      wanted_{.address = spec_.self().private_address,
+      desired_{.address = spec_.self().private_address,
               .client_port = spec_.galera.client_port,
-              .cluster_stands = !spec_.galera.state_uuid.empty()} {}
+              .cluster_exists = !spec_.galera.state_uuid.empty()} {}
 
-Result<Decision> ReachRoom::decide(std::span<const Answer> seen) const {
-  auto facts = read(spec_, seen);
+Result<Decision> ConnectivityReconciler::decide(std::span<const EffectResult> results) const {
+  auto facts = read(spec_, results);
   if (!facts) return std::move(facts).error();
-  return reach::decide(*facts, wanted_);
+  return connectivity::decide(*facts, desired_);
 }
 
 }  // namespace skep::agent::reach

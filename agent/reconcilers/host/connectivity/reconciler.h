@@ -6,27 +6,27 @@
 #include "agent/reconcile/reconciler.h"
 #include "agent/reconcilers/host/connectivity/decide.h"
 
-namespace skep::agent::reach {
+namespace skep::agent::connectivity {
 
-class ReachRoom : public Room {
+class ConnectivityReconciler : public Reconciler {
  public:
-  explicit ReachRoom(const Context& context);
+  explicit ConnectivityReconciler(const Context& context);
 
   std::string_view name() const override { return protocol::reconciler::kConnectivity; }
   protocol::Stage stage() const override { return protocol::Stage::Quorate; }
-  std::vector<Effect> looks() const override { return reach::looks(); }
-  std::vector<Effect> further_looks(std::span<const Answer> seen) const override {
-    return reach::further_looks(spec_, seen);
+  std::vector<Effect> probes() const override { return connectivity::probes(); }
+  std::vector<Effect> follow_up_probes(std::span<const EffectResult> results) const override {
+    return connectivity::follow_up_probes(spec_, results);
   }
-  Result<Decision> decide(std::span<const Answer> seen) const override;
+  Result<Decision> decide(std::span<const EffectResult> results) const override;
 
   /// None: it changes nothing, and dialling is a look from outside.
-  std::vector<Effect> proof() const override { return {}; }
-  Result<void> proved(std::span<const Answer> /*seen*/) const override { return {}; }
+  std::vector<Effect> verification_probes() const override { return {}; }
+  Result<void> verify(std::span<const EffectResult> /*seen*/) const override { return {}; }
 
  private:
   protocol::NodeSpec spec_;
-  Wanted wanted_;
+  Desired desired_;
 };
 
 }  // namespace skep::agent::reach

@@ -8,60 +8,60 @@
 namespace skep::agent::identity {
 namespace {
 
-constexpr const char* kBare = "127.0.0.1 localhost\n::1 localhost ip6-localhost ip6-loopback\n";
+constexpr const char* kDefaultHosts = "127.0.0.1 localhost\n::1 localhost ip6-localhost ip6-loopback\n";
 
-bool is_peer(const Wanted& wanted, const std::string& name) {
-  return std::any_of(wanted.peers.begin(), wanted.peers.end(),
+bool is_peer(const Desired& desired, const std::string& name) {
+  return std::any_of(desired.peers.begin(), desired.peers.end(),
                      [&](const protocol::Peer& peer) { return peer.node.value == name; });
 }
 
 /// The line without our names; nothing where no name is left.
-std::string without_ours(const std::string& line, const Wanted& wanted) {
+std::string without_node_names(const std::string& line, const Desired& desired) {
   const std::string_view entry = std::string_view(line).substr(0, line.find('#'));
   const auto fields = split_fields(entry);
-  const bool ours = fields.size() > 1 &&
+  const bool names_node = fields.size() > 1 &&
                     std::any_of(fields.begin() + 1, fields.end(),
-                                [&](const std::string& name) { return is_peer(wanted, name); });
-  if (!ours) return line + "\n";
-  std::string kept = fields[0];
+                                [&](const std::string& name) { return is_peer(desired, name); });
+  if (!names_node) return line + "\n";
+  std::string remaining = fields[0];
   for (std::size_t i = 1; i < fields.size(); ++i) {
-    if (!is_peer(wanted, fields[i])) kept += " " + fields[i];
+    if (!is_peer(desired, fields[i])) remaining += " " + fields[i];
   }
-  return kept == fields[0] ? "" : kept + "\n";
+  return remaining == fields[0] ? "" : remaining + "\n";
 }
 
 }  // namespace
 
-std::string wanted_hosts(const std::string& hosts, const Wanted& wanted) {
+std::string desired_hosts(const std::string& hosts, const Desired& desired) {
   std::string text;
   for (const std::string& line : split_lines(without_block(hosts))) {
-    text += without_ours(line, wanted);
+    text += without_node_names(line, desired);
   }
-  if (text.empty()) text = kBare;
+  if (text.empty()) text = kDefaultHosts;
   std::vector<std::string> lines;
-  for (const auto& peer : wanted.peers) {
+  for (const auto& peer : desired.peers) {
     lines.push_back(peer.private_address + " " + peer.node.value);
   }
   return with_block(text, lines);
 }
 
-Result<Decision> decide(const Facts& facts, const Wanted& wanted) {
-  if (!facts.former_name && facts.stored_name != wanted.name) {
-    return Change{.words = "keep the former host name, \"" + facts.stored_name + "\"",
-                  .effect = ReplaceFile{.path = kFormerNamePath, .text = facts.stored_name + "\n"}};
+Result<Decision> decide(const Facts& facts, const Desired& desired) {
+  if (!facts.original_name && facts.stored_name != desired.name) {
+    return Change{.description = "keep the former host name, \"" + facts.stored_name + "\"",
+                  .effect = ReplaceFile{.path = kOriginalNamePath, .text = facts.stored_name + "\n"}};
   }
   // Before the host changes its name: sudo and others look their own name up.
-  if (std::string hosts = wanted_hosts(facts.hosts, wanted); hosts != facts.hosts) {
-    return Change{.words = "write the peers into /etc/hosts",
+  if (std::string hosts = desired_hosts(facts.hosts, desired); hosts != facts.hosts) {
+    return Change{.description = "write the peers into /etc/hosts",
                   .effect = ReplaceFile{.path = "/etc/hosts", .text = std::move(hosts)}};
   }
-  if (facts.stored_name != wanted.name) {
-    return Change{.words = "write the host name " + wanted.name,
-                  .effect = ReplaceFile{.path = "/etc/hostname", .text = wanted.name + "\n"}};
+  if (facts.stored_name != desired.name) {
+    return Change{.description = "write the host name " + desired.name,
+                  .effect = ReplaceFile{.path = "/etc/hostname", .text = desired.name + "\n"}};
   }
-  if (facts.running_name != wanted.name) {
-    return Change{.words = "set the host name " + wanted.name,
-                  .effect = RunTool{.argv = {"hostname", wanted.name}}};
+  if (facts.running_name != desired.name) {
+    return Change{.description = "set the host name " + desired.name,
+                  .effect = RunTool{.argv = {"hostname", desired.name}}};
   }
   return Satisfied{};
 }

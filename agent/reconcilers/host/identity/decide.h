@@ -11,15 +11,15 @@
 
 namespace skep::agent::identity {
 
-struct Wanted {
+struct Desired {
   std::string name;
   std::vector<protocol::Peer> peers;
 };
 
 /// /etc/hosts with our block, and with the node's name off every loopback line: a
 /// name that means 127.0.1.1 makes a server bind or advertise what no peer reaches.
-std::string wanted_hosts(const std::string& hosts, const Wanted& wanted);
+std::string desired_hosts(const std::string& hosts, const Desired& desired);
 
-Result<Decision> decide(const Facts& facts, const Wanted& wanted);
+Result<Decision> decide(const Facts& facts, const Desired& desired);
 
 }  // namespace skep::agent::identity

@@ -1,13 +1,13 @@
 #include "agent/reconcilers/host/identity/facts.h"
 
-#include "agent/effects/answers.h"
+#include "agent/effects/results.h"
 #include "common/strings.h"
 
 namespace skep::agent::identity {
 namespace {
 
 /// The first word of a file that holds a name; '#' begins a comment (hostname(5)).
-std::string name_in(const std::string& text) {
+std::string parse_hostname(const std::string& text) {
   for (const std::string& line : split_lines(text)) {
     const auto fields = split_fields(line);
     if (!fields.empty() && !fields[0].starts_with('#')) return fields[0];
@@ -17,22 +17,22 @@ std::string name_in(const std::string& text) {
 
 }  // namespace
 
-std::vector<Effect> looks() {
+std::vector<Effect> probes() {
   return {ReadFile{.path = "/etc/hostname"}, ReadFile{.path = "/proc/sys/kernel/hostname"},
-          ReadFile{.path = kFormerNamePath}, ReadFile{.path = "/etc/hosts"}};
+          ReadFile{.path = kOriginalNamePath}, ReadFile{.path = "/etc/hosts"}};
 }
 
-Result<Facts> read(std::span<const Answer> seen) {
+Result<Facts> read(std::span<const EffectResult> results) {
   std::vector<std::optional<std::string>> texts;
-  for (const Answer& answer : seen) {
-    auto text = text_of(answer);
+  for (const EffectResult& result : results) {
+    auto text = file_text(result);
     if (!text) return std::move(text).error();
     texts.push_back(std::move(*text));
   }
   Facts facts;
-  facts.stored_name = name_in(texts[0].value_or(""));
-  facts.running_name = name_in(texts[1].value_or(""));
-  if (texts[2]) facts.former_name = name_in(*texts[2]);
+  facts.stored_name = parse_hostname(texts[0].value_or(""));
+  facts.running_name = parse_hostname(texts[1].value_or(""));
+  if (texts[2]) facts.original_name = parse_hostname(*texts[2]);
   facts.hosts = texts[3].value_or("");
   return facts;
 }

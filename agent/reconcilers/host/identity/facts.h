@@ -15,13 +15,13 @@ namespace skep::agent::identity {
 struct Facts {
   std::string stored_name;                 // /etc/hostname; empty: no such file
   std::string running_name;                // the kernel's
-  std::optional<std::string> former_name;  // the one that ours replaced
+  std::optional<std::string> original_name;  // the one that ours replaced
   std::string hosts;                       // /etc/hosts
 };
 
-constexpr const char* kFormerNamePath = "/var/lib/skep/undo/hostname";
+constexpr const char* kOriginalNamePath = "/var/lib/skep/undo/hostname";
 
-std::vector<Effect> looks();
-Result<Facts> read(std::span<const Answer> seen);
+std::vector<Effect> probes();
+Result<Facts> read(std::span<const EffectResult> results);
 
 }  // namespace skep::agent::identity

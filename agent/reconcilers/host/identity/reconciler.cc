@@ -1,36 +1,36 @@
 #include "agent/reconcilers/host/identity/reconciler.h"
 
-#include "agent/effects/answers.h"
+#include "agent/effects/results.h"
 #include "common/strings.h"
 
 namespace skep::agent::identity {
 
-IdentityRoom::IdentityRoom(const Context& context)
-    : wanted_{.name = context.spec.node.value, .peers = context.spec.peers},
+IdentityReconciler::IdentityReconciler(const Context& context)
+    : desired_{.name = context.spec.node.value, .peers = context.spec.peers},
       address_(context.spec.self().private_address) {}
 
-Result<Decision> IdentityRoom::decide(std::span<const Answer> seen) const {
-  auto facts = read(seen);
+Result<Decision> IdentityReconciler::decide(std::span<const EffectResult> results) const {
+  auto facts = read(results);
   if (!facts) return std::move(facts).error();
-  return identity::decide(*facts, wanted_);
+  return identity::decide(*facts, desired_);
 }
 
-std::vector<Effect> IdentityRoom::proof() const {
-  return {RunTool{.argv = {"uname", "-n"}}, RunTool{.argv = {"getent", "ahostsv4", wanted_.name}}};
+std::vector<Effect> IdentityReconciler::verification_probes() const {
+  return {RunTool{.argv = {"uname", "-n"}}, RunTool{.argv = {"getent", "ahostsv4", desired_.name}}};
 }
 
-Result<void> IdentityRoom::proved(std::span<const Answer> seen) const {
-  const auto name = output_of(seen[0]);
+Result<void> IdentityReconciler::verify(std::span<const EffectResult> results) const {
+  const auto name = tool_output(results[0]);
   if (!name) return Error(name.error()).within("uname");
-  if (*name != wanted_.name + "\n") {
+  if (*name != desired_.name + "\n") {
     return Error{Code::Corrupt, "the kernel calls this host " + *name};
   }
-  const auto found = output_of(seen[1]);
-  if (!found) return Error(found.error()).within("getent " + wanted_.name);
+  const auto found = tool_output(results[1]);
+  if (!found) return Error(found.error()).within("getent " + desired_.name);
   for (const std::string& line : split_lines(*found)) {
     const auto fields = split_fields(line);
     if (!fields.empty() && fields[0] != address_) {
-      return Error{Code::Corrupt, wanted_.name + " is " + fields[0] + ", not " + address_};
+      return Error{Code::Corrupt, desired_.name + " is " + fields[0] + ", not " + address_};
     }
   }
   return {};

@@ -8,21 +8,21 @@
 
 namespace skep::agent::identity {
 
-class IdentityRoom : public Room {
+class IdentityReconciler : public Reconciler {
  public:
-  explicit IdentityRoom(const Context& context);
+  explicit IdentityReconciler(const Context& context);
 
   std::string_view name() const override { return protocol::reconciler::kIdentity; }
   protocol::Stage stage() const override { return protocol::Stage::Prepared; }
-  std::vector<Effect> looks() const override { return identity::looks(); }
-  Result<Decision> decide(std::span<const Answer> seen) const override;
+  std::vector<Effect> probes() const override { return identity::probes(); }
+  Result<Decision> decide(std::span<const EffectResult> results) const override;
 
   /// Asked as every program asks: uname(2), and the name service for the own name.
-  std::vector<Effect> proof() const override;
-  Result<void> proved(std::span<const Answer> seen) const override;
+  std::vector<Effect> verification_probes() const override;
+  Result<void> verify(std::span<const EffectResult> results) const override;
 
  private:
-  Wanted wanted_;
+  Desired desired_;
   std::string address_;
 };
 

@@ -15,7 +15,7 @@ constexpr int kPackageLockSeconds = 240;
 using Names = std::vector<std::string>;
 
 /// Of another maker: apt takes them off for the distribution's own engine, and asks nobody.
-constexpr std::array kOtherEngine{"docker-ce", "docker-ce-cli", "containerd.io"};
+constexpr std::array kDockerCePackages{"docker-ce", "docker-ce-cli", "containerd.io"};
 
 constexpr std::string_view kInitramfsOn = "update_initramfs=yes\n";
 constexpr std::string_view kInitramfsOff =
@@ -26,34 +26,34 @@ Package state(const Facts& facts, const std::string& name) {
   return found == facts.packages.end() ? Package{} : found->second;
 }
 
-Names missing(const Facts& facts, const Names& wanted) {
+Names missing(const Facts& facts, const Names& desired) {
   Names out;
-  for (const auto& name : wanted) {
+  for (const auto& name : desired) {
     if (!state(facts, name).installed) out.push_back(name);
   }
   return out;
 }
 
-Names unheld(const Facts& facts, const Names& wanted) {
+Names unheld(const Facts& facts, const Names& desired) {
   Names out;
-  for (const auto& name : wanted) {
+  for (const auto& name : desired) {
     const Package package = state(facts, name);
     if (package.installed && !package.held) out.push_back(name);
   }
   return out;
 }
 
-Change run(std::string words, Names argv) {
-  return {.words = std::move(words),
+Change run(std::string description, Names argv) {
+  return {.description = std::move(description),
           .effect = RunTool{.argv = std::move(argv),
                             .environment = {{"DEBIAN_FRONTEND", "noninteractive"},
                                             {"APT_LISTCHANGES_FRONTEND", "none"},
                                             {"NEEDRESTART_SUSPEND", "1"}},
-                            .deadline = kInstallDeadline,
-                            .silence = kInstallSilence}};
+                            .timeout = kInstallTimeout,
+                            .idle_timeout = kInstallIdleTimeout}};
 }
 
-Change apt(std::string words, Names arguments) {
+Change apt(std::string description, Names arguments) {
   Names argv{"apt-get",
              "--quiet",
              "--assume-yes",
@@ -68,7 +68,7 @@ Change apt(std::string words, Names arguments) {
              "-o",
              "Dpkg::Options::=--force-confold"};
   std::move(arguments.begin(), arguments.end(), std::back_inserter(argv));
-  return run(std::move(words), std::move(argv));
+  return run(std::move(description), std::move(argv));
 }
 
 std::string replaced(std::string text, std::string_view from, std::string_view to) {
@@ -76,35 +76,35 @@ std::string replaced(std::string text, std::string_view from, std::string_view t
 }
 
 /// Before the engine's package, since its own script starts the engine.
-std::optional<Change> next_drop_in(const Facts& facts, const Wanted& wanted) {
-  const std::string condition = "ConditionPathIsMountPoint=" + wanted.docker_path;
+std::optional<Change> next_drop_in(const Facts& facts, const Desired& desired) {
+  const std::string condition = "ConditionPathIsMountPoint=" + desired.docker_path;
   if (facts.drop_in && facts.drop_in->find(condition + "\n") != std::string::npos) {
     return std::nullopt;
   }
-  if (missing(facts, wanted.engine).empty()) return std::nullopt;
-  return Change{.words = "let the engine start only on its mounted volume",
+  if (missing(facts, desired.docker).empty()) return std::nullopt;
+  return Change{.description = "let the engine start only on its mounted volume",
                 .effect = ReplaceFile{.path = kDropInPath,
                                       .text = "# Written by Skep.\n[Unit]\n" + condition + "\n"}};
 }
 
 /// Before they are there: `down --purge` removes no other package.
-std::optional<Change> next_record(const Facts& facts, const Wanted& wanted) {
-  const Names known = split_lines(facts.brought);
-  std::string text = facts.brought;
-  for (const auto& name : wanted.brings) {
+std::optional<Change> next_record(const Facts& facts, const Desired& desired) {
+  const Names known = split_lines(facts.install_record);
+  std::string text = facts.install_record;
+  for (const auto& name : desired.may_install) {
     const Package package = state(facts, name);
     // One that was left half-way was there before, or is known already.
-    const bool there = package.installed || package.broken;
-    if (!there && std::ranges::find(known, name) == known.end()) text += name + "\n";
+    const bool present = package.installed || package.broken;
+    if (!present && std::ranges::find(known, name) == known.end()) text += name + "\n";
   }
-  if (text == facts.brought) return std::nullopt;
-  return Change{.words = "write down which packages come with Skep",
-                .effect = ReplaceFile{.path = kBroughtPath, .text = std::move(text)}};
+  if (text == facts.install_record) return std::nullopt;
+  return Change{.description = "write down which packages come with Skep",
+                .effect = ReplaceFile{.path = kInstallRecordPath, .text = std::move(text)}};
 }
 
-Decision apt_standing(const Facts& facts, const Wanted& wanted) {
-  if (auto change = free_initramfs(facts.initramfs)) return *std::move(change);
-  if (const Names names = unheld(facts, wanted.hold); !names.empty()) {
+Decision finish_apt(const Facts& facts, const Desired& desired) {
+  if (auto change = restore_initramfs_updates(facts.initramfs)) return *std::move(change);
+  if (const Names names = unheld(facts, desired.hold); !names.empty()) {
     Names argv{"apt-mark", "hold"};
     argv.insert(argv.end(), names.begin(), names.end());
     return run("hold " + join(names, " "), std::move(argv));
@@ -113,44 +113,44 @@ Decision apt_standing(const Facts& facts, const Wanted& wanted) {
 }
 
 /// Somebody's containers may run in it.
-Result<void> takes_nobodys_place(const Facts& facts, const Wanted& wanted) {
-  Names there;
-  for (const char* name : kOtherEngine) {
-    if (state(facts, name).installed) there.emplace_back(name);
+Result<void> check_no_foreign_docker(const Facts& facts, const Desired& desired) {
+  Names present;
+  for (const char* name : kDockerCePackages) {
+    if (state(facts, name).installed) present.emplace_back(name);
   }
-  if (there.empty()) return {};
+  if (present.empty()) return {};
   return refusal(
-      Reason::ForeignDockerInstalled, "another engine is installed here: " + join(there, " "),
+      Reason::ForeignDockerInstalled, "another engine is installed here: " + join(present, " "),
       {.cause = "the distribution's own would take its place, and end what runs in it. Nothing was "
                 "installed.",
-       .fix = {"if it may go, take it off:  skep ssh " + wanted.node + " -- apt-get remove " +
-                   join(there, " "),
-               "and empty /var/lib/docker on " + wanted.node}});
+       .fix = {"if it may go, take it off:  skep ssh " + desired.node + " -- apt-get remove " +
+                   join(present, " "),
+               "and empty /var/lib/docker on " + desired.node}});
 }
 
-Result<Decision> decide_apt(const Facts& facts, const Wanted& wanted) {
-  const Names names = missing(facts, wanted.install);
-  if (names.empty()) return apt_standing(facts, wanted);
-  if (lacks_engine(facts, wanted)) {
-    if (auto may = takes_nobodys_place(facts, wanted); !may) return std::move(may).error();
+Result<Decision> decide_apt(const Facts& facts, const Desired& desired) {
+  const Names names = missing(facts, desired.install);
+  if (names.empty()) return finish_apt(facts, desired);
+  if (needs_docker(facts, desired)) {
+    if (auto checked = check_no_foreign_docker(facts, desired); !checked) return std::move(checked).error();
   }
   // Before the rest, which `down --purge` takes off by it where no package ever came.
-  if (auto record = next_record(facts, wanted)) return std::move(*record);
-  if (auto drop_in = next_drop_in(facts, wanted)) return std::move(*drop_in);
+  if (auto record = next_record(facts, desired)) return std::move(*record);
+  if (auto drop_in = next_drop_in(facts, desired)) return std::move(*drop_in);
   // Nothing that we install belongs into an initramfs, and making it anew takes a
   // third of the whole installation.
   if (facts.initramfs && facts.initramfs->find(kInitramfsOn) != std::string::npos) {
     return Change{
-        .words = "leave the initramfs alone for now",
+        .description = "leave the initramfs alone for now",
         .effect = ReplaceFile{.path = kInitramfsPath,
                               .text = replaced(*facts.initramfs, kInitramfsOn, kInitramfsOff)}};
   }
   if (facts.interrupted) {
-    Change heal = run("let dpkg finish what was cut",
+    Change configure = run("let dpkg finish what was cut",
                       {"dpkg", "--force-confdef", "--force-confold", "--configure", "-a"});
     // It takes its journal in first, and may then miss a package: that is apt's to mend.
-    heal.look_again_on_failure = true;
-    return heal;
+    configure.reprobe_on_failure = true;
+    return configure;
   }
   if (!facts.list_is_fresh) {
     return apt(
@@ -169,47 +169,47 @@ Result<Decision> decide_apt(const Facts& facts, const Wanted& wanted) {
   return apt("install " + join(names, " "), std::move(arguments));
 }
 
-Result<Decision> decide_rpm(const Facts& facts, const Wanted& wanted) {
-  const Names names = missing(facts, wanted.install);
+Result<Decision> decide_rpm(const Facts& facts, const Desired& desired) {
+  const Names names = missing(facts, desired.install);
   if (!names.empty()) {
-    const bool brings_engine = lacks_engine(facts, wanted);
-    if (brings_engine && wanted.engine_lacks_btrfs) {
+    const bool installs_docker = needs_docker(facts, desired);
+    if (installs_docker && desired.btrfs_unsupported) {
       return refusal(Reason::BtrfsUnsupported,
                      "the engine's packages for the EL family know no btrfs. Nothing was changed; "
                      "write under disks: in skep.yaml  file_system: xfs");
     }
-    if (auto record = next_record(facts, wanted)) return std::move(*record);
-    if (auto drop_in = next_drop_in(facts, wanted)) return std::move(*drop_in);
-    if (brings_engine && !facts.source && !wanted.engine_source.empty()) {
-      return Change{.words = "name the source of the engine's packages",
-                    .effect = ReplaceFile{.path = kSourcePath, .text = wanted.engine_source}};
+    if (auto record = next_record(facts, desired)) return std::move(*record);
+    if (auto drop_in = next_drop_in(facts, desired)) return std::move(*drop_in);
+    if (installs_docker && !facts.has_docker_repository && !desired.docker_repository.empty()) {
+      return Change{.description = "name the source of the engine's packages",
+                    .effect = ReplaceFile{.path = kDockerRepositoryPath, .text = desired.docker_repository}};
     }
     // What we hold is excluded, from our own installations too if it were not for the switch.
-    Names argv{wanted.backend == Backend::Yum ? "yum" : "dnf", "install", "--assumeyes",
+    Names argv{desired.backend == Backend::Yum ? "yum" : "dnf", "install", "--assumeyes",
                "--disableexcludes=main"};
-    if (wanted.backend == Backend::Dnf) argv.emplace_back("--setopt=install_weak_deps=False");
+    if (desired.backend == Backend::Dnf) argv.emplace_back("--setopt=install_weak_deps=False");
     argv.insert(argv.end(), names.begin(), names.end());
     return run("install " + join(names, " "), std::move(argv));
   }
-  if (const Names free = unheld(facts, wanted.hold); !free.empty()) {
+  if (const Names to_hold = unheld(facts, desired.hold); !to_hold.empty()) {
     return Change{
-        .words = "hold " + join(free, " "),
-        .effect = ReplaceFile{.path = config_path(wanted.backend),
-                              .text = excluding(facts.config.value_or("[main]\n"), free)}};
+        .description = "hold " + join(to_hold, " "),
+        .effect = ReplaceFile{.path = config_path(desired.backend),
+                              .text = with_excludes(facts.config.value_or("[main]\n"), to_hold)}};
   }
   return Satisfied{};
 }
 
 }  // namespace
 
-std::optional<Change> free_initramfs(const std::optional<std::string>& config) {
+std::optional<Change> restore_initramfs_updates(const std::optional<std::string>& config) {
   if (!config || config->find(kInitramfsOff) == std::string::npos) return std::nullopt;
-  return Change{.words = "let packages update the initramfs again",
+  return Change{.description = "let packages update the initramfs again",
                 .effect = ReplaceFile{.path = kInitramfsPath,
                                       .text = replaced(*config, kInitramfsOff, kInitramfsOn)}};
 }
 
-std::string excluding(const std::string& config, const Names& names) {
+std::string with_excludes(const std::string& config, const Names& names) {
   std::string out;
   bool done = false;
   const auto lines = split_lines(config);
@@ -231,15 +231,15 @@ std::string excluding(const std::string& config, const Names& names) {
   return done ? out : "[main]\nexclude=" + join(names, " ") + "\n" + out;
 }
 
-bool lacks_engine(const Facts& facts, const Wanted& wanted) {
-  return !missing(facts, wanted.engine).empty();
+bool needs_docker(const Facts& facts, const Desired& desired) {
+  return !missing(facts, desired.docker).empty();
 }
 
-Result<Decision> decide(const Facts& facts, const Wanted& wanted) {
+Result<Decision> decide(const Facts& facts, const Desired& desired) {
   auto decision =
-      wanted.backend == Backend::Apt ? decide_apt(facts, wanted) : decide_rpm(facts, wanted);
+      desired.backend == Backend::Apt ? decide_apt(facts, desired) : decide_rpm(facts, desired);
   auto* change = decision ? std::get_if<Change>(&*decision) : nullptr;
-  if (change != nullptr && !missing(facts, wanted.install).empty()) change->revives = true;
+  if (change != nullptr && !missing(facts, desired.install).empty()) change->restores_service = true;
   return decision;
 }
 

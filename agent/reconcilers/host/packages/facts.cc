@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "agent/effects/answers.h"
+#include "agent/effects/results.h"
 #include "common/strings.h"
 
 namespace skep::agent::packages {
@@ -11,43 +11,43 @@ namespace {
 /// A package list younger than this is not fetched again.
 constexpr int kPackageListMinutes = 30;
 
-enum AptLook : std::size_t { DpkgAt, JournalAt, StampAt, InitramfsAt, AptDropInAt, AptBroughtAt };
-enum RpmLook : std::size_t { RpmAt, ConfigAt, RpmDropInAt, RpmBroughtAt, SourceAt, NamedAt };
+enum AptProbeIndex : std::size_t { DpkgAt, JournalAt, StampAt, InitramfsAt, AptDropInAt, AptRecordAt };
+enum RpmProbeIndex : std::size_t { RpmAt, ConfigAt, RpmDropInAt, RpmRecordAt, AvailableAt, RepositoryFileAt };
 
-Result<Facts> read_apt(std::span<const Answer> seen) {
+Result<Facts> read_apt(std::span<const EffectResult> results) {
   Facts facts;
-  auto listed = output_of(seen[DpkgAt]);
+  auto listed = tool_output(results[DpkgAt]);
   if (!listed) return std::move(listed).error().within("dpkg-query");
-  auto known = read_dpkg(*listed);
+  auto known = parse_dpkg(*listed);
   if (!known) return std::move(known).error();
   facts.packages = std::move(*known);
-  auto journal = as<FolderListed>(seen[JournalAt]);
+  auto journal = as<DirectoryListing>(results[JournalAt]);
   if (!journal) return std::move(journal).error().within("/var/lib/dpkg/updates");
   const auto names = journal->names.value_or(std::vector<std::string>{});
   facts.interrupted = std::any_of(names.begin(), names.end(), is_digits);
-  auto stamp = as<ToolEnded>(seen[StampAt]);
+  auto stamp = as<ToolResult>(results[StampAt]);
   if (!stamp) return std::move(stamp).error().within("find");
   facts.list_is_fresh = !stamp->out.empty();
-  auto initramfs = text_of(seen[InitramfsAt]);
+  auto initramfs = file_text(results[InitramfsAt]);
   if (!initramfs) return std::move(initramfs).error();
   facts.initramfs = std::move(*initramfs);
-  auto drop_in = text_of(seen[AptDropInAt]);
+  auto drop_in = file_text(results[AptDropInAt]);
   if (!drop_in) return std::move(drop_in).error();
   facts.drop_in = std::move(*drop_in);
-  auto brought = text_of(seen[AptBroughtAt]);
-  if (!brought) return std::move(brought).error();
-  facts.brought = brought->value_or("");
+  auto install_record = file_text(results[AptRecordAt]);
+  if (!install_record) return std::move(install_record).error();
+  facts.install_record = install_record->value_or("");
   return facts;
 }
 
-Result<Facts> read_dnf(std::span<const Answer> seen) {
+Result<Facts> read_dnf(std::span<const EffectResult> results) {
   Facts facts;
   // Its status counts the packages that are not installed.
-  auto listed = as<ToolEnded>(seen[RpmAt]);
+  auto listed = as<ToolResult>(results[RpmAt]);
   if (!listed) return std::move(listed).error().within("rpm");
-  if (auto opened = opened_database(*listed); !opened) return std::move(opened).error();
-  facts.packages = read_rpm(listed->out);
-  auto config = text_of(seen[ConfigAt]);
+  if (auto opened = check_rpm_database(*listed); !opened) return std::move(opened).error();
+  facts.packages = parse_rpm(listed->out);
+  auto config = file_text(results[ConfigAt]);
   if (!config) return std::move(config).error();
   facts.config = std::move(*config);
   // What is excluded from upgrades is what we hold.
@@ -58,18 +58,18 @@ Result<Facts> read_dnf(std::span<const Answer> seen) {
       if (facts.packages.contains(name)) facts.packages[name].held = true;
     }
   }
-  auto drop_in = text_of(seen[RpmDropInAt]);
+  auto drop_in = file_text(results[RpmDropInAt]);
   if (!drop_in) return std::move(drop_in).error();
   facts.drop_in = std::move(*drop_in);
-  auto brought = text_of(seen[RpmBroughtAt]);
-  if (!brought) return std::move(brought).error();
-  facts.brought = brought->value_or("");
-  if (seen.size() <= SourceAt) return facts;
-  auto source = as<ToolEnded>(seen[SourceAt]);
-  if (!source) return std::move(source).error().within("the sources of packages");
-  auto named = text_of(seen[NamedAt]);
-  if (!named) return std::move(named).error();
-  facts.source = source->status == 0 || *named;
+  auto install_record = file_text(results[RpmRecordAt]);
+  if (!install_record) return std::move(install_record).error();
+  facts.install_record = install_record->value_or("");
+  if (results.size() <= AvailableAt) return facts;
+  auto available = as<ToolResult>(results[AvailableAt]);
+  if (!available) return std::move(available).error().within("the sources of packages");
+  auto repository_file = file_text(results[RepositoryFileAt]);
+  if (!repository_file) return std::move(repository_file).error();
+  facts.has_docker_repository = available->status == 0 || *repository_file;
   return facts;
 }
 
@@ -79,37 +79,37 @@ const char* config_path(Backend backend) {
   return backend == Backend::Yum ? "/etc/yum.conf" : "/etc/dnf/dnf.conf";
 }
 
-std::vector<Effect> looks(Backend backend, const std::vector<std::string>& names) {
+std::vector<Effect> probes(Backend backend, const std::vector<std::string>& names) {
   if (backend == Backend::Apt) {
     return {RunTool{.argv = {"dpkg-query", "--show", "--showformat",
                              "${db:Status-Abbrev}|${Package}\\n"}},
-            ListFolder{.path = "/var/lib/dpkg/updates"},
+            ListDirectory{.path = "/var/lib/dpkg/updates"},
             RunTool{.argv = {"find", kListStampPath, "-mmin",
                              "-" + std::to_string(kPackageListMinutes)}},
             ReadFile{.path = kInitramfsPath},
             ReadFile{.path = kDropInPath},
-            ReadFile{.path = kBroughtPath}};
+            ReadFile{.path = kInstallRecordPath}};
   }
   RunTool query{.argv = {"rpm", "--query", "--queryformat", "%{NAME}\\n"}};
   query.argv.insert(query.argv.end(), names.begin(), names.end());
   return {std::move(query), ReadFile{.path = config_path(backend)}, ReadFile{.path = kDropInPath},
-          ReadFile{.path = kBroughtPath}};
+          ReadFile{.path = kInstallRecordPath}};
 }
 
-std::vector<Effect> look_for_source(Backend backend, const std::string& name) {
+std::vector<Effect> repository_probes(Backend backend, const std::string& name) {
   const bool yum = backend == Backend::Yum;
   return {RunTool{.argv = {yum ? "yum" : "dnf", "list", yum ? "available" : "--available",
                            "--assumeyes", name},
-                  .deadline = kInstallDeadline,
-                  .silence = kInstallSilence},
-          ReadFile{.path = kSourcePath}};
+                  .timeout = kInstallTimeout,
+                  .idle_timeout = kInstallIdleTimeout},
+          ReadFile{.path = kDockerRepositoryPath}};
 }
 
-Result<Facts> read(Backend backend, std::span<const Answer> seen) {
-  return backend == Backend::Apt ? read_apt(seen) : read_dnf(seen);
+Result<Facts> read(Backend backend, std::span<const EffectResult> results) {
+  return backend == Backend::Apt ? read_apt(results) : read_dnf(results);
 }
 
-Result<std::map<std::string, Package>> read_dpkg(std::string_view text) {
+Result<std::map<std::string, Package>> parse_dpkg(std::string_view text) {
   std::map<std::string, Package> packages;
   for (const std::string& line : split_lines(text)) {
     const auto bar = line.find('|');
@@ -130,7 +130,7 @@ Result<std::map<std::string, Package>> read_dpkg(std::string_view text) {
   return packages;
 }
 
-Result<void> opened_database(const ToolEnded& rpm) {
+Result<void> check_rpm_database(const ToolResult& rpm) {
   if (rpm.err.find("cannot open Packages") == std::string::npos) return {};
   return Error{Code::Unavailable,
                "rpm cannot open its database; on that host `rm -f /var/lib/rpm/__db.*`, then "
@@ -138,7 +138,7 @@ Result<void> opened_database(const ToolEnded& rpm) {
                Reason::RpmDatabaseCorrupt};
 }
 
-std::map<std::string, Package> read_rpm(std::string_view text) {
+std::map<std::string, Package> parse_rpm(std::string_view text) {
   std::map<std::string, Package> packages;
   for (const std::string& line : split_lines(text)) {
     const auto fields = split_fields(line);

@@ -28,25 +28,25 @@ constexpr std::array kTable{
     Row{"xfsprogs",    "xfsprogs",     "xfsprogs",                              "mkfs.xfs"  },
     Row{"chrony",      "chrony",       "chrony",                                "chronyd"   },
 };
-constexpr std::string_view kEngineDebian = "docker.io containerd runc";
-constexpr std::string_view kEngineEl = "docker-ce docker-ce-cli containerd.io";
+constexpr std::string_view kDockerDebian = "docker.io containerd runc";
+constexpr std::string_view kDockerEl = "docker-ce docker-ce-cli containerd.io";
 // clang-format on
 
 /// "9.4" -> 9.
-int major_of(const protocol::HostFacts& host) {
+int major_version(const protocol::HostFacts& host) {
   return parse_leading_integer<int>(host.os_version).value_or(0);
 }
 
-const Row* row(std::string_view name) {
-  for (const Row& one : kTable) {
-    if (one.name == name) return &one;
+const Row* find_row(std::string_view name) {
+  for (const Row& entry : kTable) {
+    if (entry.name == name) return &entry;
   }
   return nullptr;
 }
 
 }  // namespace
 
-std::optional<Backend> backend_of(const protocol::HostFacts& host) {
+std::optional<Backend> detect_backend(const protocol::HostFacts& host) {
   constexpr std::array<std::string_view, 2> kApt{"debian", "ubuntu"};
   constexpr std::array<std::string_view, 7> kRpm{"rhel", "centos", "rocky", "almalinux",
                                                  "ol",   "amzn",   "fedora"};
@@ -61,7 +61,7 @@ std::optional<Backend> backend_of(const protocol::HostFacts& host) {
   return std::nullopt;
 }
 
-std::vector<std::string> needs(const Context& context) {
+std::vector<std::string> required_packages(const Context& context) {
   const auto& disk = context.spec.disk;
   const bool lvm = disk.layout == Layout::Lvm ||
                    (disk.layout == Layout::Automatic && context.host.device_mapper);
@@ -69,7 +69,7 @@ std::vector<std::string> needs(const Context& context) {
   if (lvm) names.insert(names.end(), {"lvm2", "fdisk"});
   names.emplace_back(disk.file_system == FileSystem::Btrfs ? "btrfs-progs" : "xfsprogs");
   // The engine's rules want xt_addrtype, which lies there.
-  if (is_el(context.host) && major_of(context.host) >= 10) {
+  if (is_el(context.host) && major_version(context.host) >= 10) {
     names.emplace_back("kernel-modules-extra");
   }
   return names;
@@ -80,39 +80,39 @@ bool is_el(const protocol::HostFacts& host) {
   return std::ranges::find(kEl, host.os_id) != kEl.end();
 }
 
-std::string engine_source(const protocol::HostFacts& host) {
+std::string docker_repository(const protocol::HostFacts& host) {
   if (!is_el(host) && host.os_id != "fedora") return "";
   const std::string family = host.os_id == "fedora" ? "fedora"
-                             : major_of(host) == 7  ? "centos"
+                             : major_version(host) == 7  ? "centos"
                                                     : "rhel";
-  const std::string folder = "https://download.docker.com/linux/" + family;
+  const std::string base_url = "https://download.docker.com/linux/" + family;
   return "# Written by Skep: the engine's own packages, which the distribution does not have.\n"
          "[docker-ce-stable]\nname=Docker CE Stable\nbaseurl=" +
-         folder + "/" + std::to_string(major_of(host)) +
-         "/$basearch/stable\nenabled=1\ngpgcheck=1\ngpgkey=" + folder +
+         base_url + "/" + std::to_string(major_version(host)) +
+         "/$basearch/stable\nenabled=1\ngpgcheck=1\ngpgkey=" + base_url +
          "/gpg\nskip_if_unavailable=1\n";
 }
 
-std::vector<std::string> resolved(std::string_view name, Backend backend) {
-  const Row* found = row(name);
+std::vector<std::string> resolve_name(std::string_view name, Backend backend) {
+  const Row* found = find_row(name);
   if (found == nullptr) return {std::string(name)};
   return split_fields(backend == Backend::Apt ? found->debian : found->el);
 }
 
-bool is_for_disks(const std::string& package, Backend backend) {
-  constexpr std::array<std::string_view, 4> kOurs{"lvm2", "fdisk", "btrfs-progs", "xfsprogs"};
-  return std::ranges::any_of(kOurs, [&](std::string_view name) {
-    const auto names = resolved(name, backend);
+bool is_storage_package(const std::string& package, Backend backend) {
+  constexpr std::array<std::string_view, 4> kStoragePackages{"lvm2", "fdisk", "btrfs-progs", "xfsprogs"};
+  return std::ranges::any_of(kStoragePackages, [&](std::string_view name) {
+    const auto names = resolve_name(name, backend);
     return std::ranges::find(names, package) != names.end();
   });
 }
 
-std::vector<std::string> engine_packages(Backend backend) {
-  return split_fields(backend == Backend::Apt ? kEngineDebian : kEngineEl);
+std::vector<std::string> docker_packages(Backend backend) {
+  return split_fields(backend == Backend::Apt ? kDockerDebian : kDockerEl);
 }
 
-std::string program_of(std::string_view name) {
-  const Row* found = row(name);
+std::string provided_program(std::string_view name) {
+  const Row* found = find_row(name);
   return found == nullptr ? "" : std::string(found->program);
 }
 

@@ -3,7 +3,7 @@
 #include <iterator>
 #include <utility>
 
-#include "agent/effects/answers.h"
+#include "agent/effects/results.h"
 #include "agent/reconcilers/host/packages/decide.h"
 #include "agent/reconcilers/host/packages/facts.h"
 #include "common/strings.h"
@@ -11,113 +11,113 @@
 namespace skep::agent::packages {
 namespace {
 
-struct Brought {
-  std::vector<std::string> goes;
-  std::string stays;  // as lines
+struct InstallRecord {
+  std::vector<std::string> removable;
+  std::string retained;  // as lines
 };
 
-Result<Brought> read_brought(const Answer& seen, Backend backend) {
-  auto text = text_of(seen);
+Result<InstallRecord> read_install_record(const EffectResult& result, Backend backend) {
+  auto text = file_text(result);
   if (!text) return std::move(text).error();
-  Brought brought;
+  InstallRecord install_record;
   for (const std::string& name : split_lines(text->value_or(""))) {
-    if (is_for_disks(name, backend)) {
-      brought.stays += name + "\n";
+    if (is_storage_package(name, backend)) {
+      install_record.retained += name + "\n";
     } else {
-      brought.goes.push_back(name);
+      install_record.removable.push_back(name);
     }
   }
-  return brought;
+  return install_record;
 }
 
 /// Both refuse what another package needs, where apt and dnf would remove that one, too.  Never
 /// dpkg's own purge: with that docker.io empties /var/lib/docker.
-std::vector<std::string> removal(Backend backend, const std::string& name, bool tries) {
+std::vector<std::string> removal_command(Backend backend, const std::string& name, bool dry_run) {
   const bool apt = backend == Backend::Apt;
   std::vector<std::string> argv{apt ? "dpkg" : "rpm"};
-  if (tries) argv.emplace_back(apt ? "--simulate" : "--test");
+  if (dry_run) argv.emplace_back(apt ? "--simulate" : "--test");
   argv.emplace_back(apt ? "--remove" : "--erase");
   argv.push_back(name);
   return argv;
 }
 
-Result<bool> may_go(const Answer& tried) {
-  auto ended = as<ToolEnded>(tried);
-  if (!ended) return std::move(ended).error();
-  if (auto opened = opened_database(*ended); !opened) return std::move(opened).error();
-  const auto says = [&ended](std::string_view words) {
-    return ended->err.find(words) != std::string::npos;
+Result<bool> is_removable(const EffectResult& dry_run) {
+  auto tool = as<ToolResult>(dry_run);
+  if (!tool) return std::move(tool).error();
+  if (auto opened = check_rpm_database(*tool); !opened) return std::move(opened).error();
+  const auto mentions = [&tool](std::string_view description) {
+    return tool->err.find(description) != std::string::npos;
   };
   // dpkg ends well over one that is not there, rpm does not.
-  if (ended->status == 0) return !says("ignoring request");
+  if (tool->status == 0) return !mentions("ignoring request");
   // Of a kernel's modules rpm has one package for each kernel, and by their name it removes none.
-  if (says("dependenc") || says("is not installed") || says("specifies multiple")) return false;
-  return output_of(tried).error();
+  if (mentions("dependenc") || mentions("is not installed") || mentions("specifies multiple")) return false;
+  return tool_output(dry_run).error();
 }
 
 }  // namespace
 
-PurgeRoom::PurgeRoom(std::unique_ptr<Room> room, const Context& context)
-    : room_(std::move(room)),
-      backend_(backend_of(context.host).value_or(Backend::Apt)),
+PurgeReconciler::PurgeReconciler(std::unique_ptr<Reconciler> inner, const Context& context)
+    : inner_(std::move(inner)),
+      backend_(detect_backend(context.host).value_or(Backend::Apt)),
       purges_(context.spec.purge),
-      ours_(purges_ ? 3 : 1) {}
+      own_probe_count_(purges_ ? 3 : 1) {}
 
-std::vector<Effect> PurgeRoom::looks() const {
+std::vector<Effect> PurgeReconciler::probes() const {
   std::vector<Effect> all;
-  if (purges_) all = {ReadFile{.path = kBroughtPath}, ReadFile{.path = kDropInPath}};
+  if (purges_) all = {ReadFile{.path = kInstallRecordPath}, ReadFile{.path = kDropInPath}};
   all.emplace_back(ReadFile{.path = kInitramfsPath});
-  std::ranges::move(room_->looks(), std::back_inserter(all));
+  std::ranges::move(inner_->probes(), std::back_inserter(all));
   return all;
 }
 
-std::vector<Effect> PurgeRoom::further_looks(std::span<const Answer> seen) const {
+std::vector<Effect> PurgeReconciler::follow_up_probes(std::span<const EffectResult> results) const {
   std::vector<Effect> all;
   if (!purges_) return all;
-  const auto brought = read_brought(seen[0], backend_);
-  if (!brought) return all;
-  for (const std::string& name : brought->goes) {
-    all.emplace_back(RunTool{.argv = removal(backend_, name, /*tries=*/true)});
+  const auto install_record = read_install_record(results[0], backend_);
+  if (!install_record) return all;
+  for (const std::string& name : install_record->removable) {
+    all.emplace_back(RunTool{.argv = removal_command(backend_, name, /*tries=*/true)});
   }
   return all;
 }
 
-Result<Decision> PurgeRoom::decide(std::span<const Answer> seen) const {
-  auto decision = room_->decide(seen.subspan(ours_));
+Result<Decision> PurgeReconciler::decide(std::span<const EffectResult> results) const {
+  auto decision = inner_->decide(results.subspan(own_probe_count_));
   if (!decision || !std::holds_alternative<Satisfied>(*decision)) return decision;
-  auto initramfs = text_of(seen[ours_ - 1]);
+  auto initramfs = file_text(results[own_probe_count_ - 1]);
   if (!initramfs) return std::move(initramfs).error();
-  if (auto change = free_initramfs(*initramfs)) return *std::move(change);
+  if (auto change = restore_initramfs_updates(*initramfs)) return *std::move(change);
   if (!purges_) return Satisfied{};
-  const auto brought = read_brought(seen[0], backend_);
-  if (!brought) return brought.error();
-  const auto& names = brought->goes;
+  const auto install_record = read_install_record(results[0], backend_);
+  if (!install_record) return install_record.error();
+  const auto& names = install_record->removable;
   if (names.empty()) return Satisfied{};
-  const auto tried = seen.last(names.size());
+  const auto dry_run = results.last(names.size());
   for (std::size_t at = 0; at < names.size(); ++at) {
-    auto goes = may_go(tried[at]);
-    if (!goes) return std::move(goes).error().within("whether " + names[at] + " may go");
-    if (!*goes) continue;
-    return Change{.words = "remove the package " + names[at],
-                  .effect = RunTool{.argv = removal(backend_, names[at], /*tries=*/false),
+    auto removable = is_removable(dry_run[at]);
+    if (!removable) return std::move(removable).error().within("whether " + names[at] + " may go");
+    if (!*removable) continue;
+    return Change{.description = "remove the package " + names[at],
+                  .effect = RunTool{.argv = removal_command(backend_, names[at], /*tries=*/false),
                                     .environment = {{"DEBIAN_FRONTEND", "noninteractive"}},
-                                    .deadline = kInstallDeadline,
-                                    .silence = kInstallSilence}};
+                                    .timeout = kInstallTimeout,
+                                    .idle_timeout = kInstallIdleTimeout}};
   }
-  auto drop_in = text_of(seen[1]);
+  auto drop_in = file_text(results[1]);
   if (!drop_in) return std::move(drop_in).error();
   // It would keep an engine that somebody installs here later from starting.
   if (*drop_in) {
-    return Change{.words = "remove the drop-in of the engine's package",
+    return Change{.description = "remove the drop-in of the engine's package",
                   .effect = RemoveFile{.path = kDropInPath}};
   }
   // What is left of them is somebody else's from now on.
-  return Change{.words = "forget which packages came with Skep",
-                .effect = ReplaceFile{.path = kBroughtPath, .text = brought->stays}};
+  return Change{.description = "forget which packages came with Skep",
+                .effect = ReplaceFile{.path = kInstallRecordPath, .text = install_record->retained}};
 }
 
-Findings PurgeRoom::found(std::span<const Answer> seen) const {
-  return room_->found(seen.subspan(ours_));
+Findings PurgeReconciler::findings(std::span<const EffectResult> results) const {
+  return inner_->findings(results.subspan(own_probe_count_));
 }
 
 }  // namespace skep::agent::packages

@@ -14,25 +14,25 @@
 
 namespace skep::agent::packages {
 
-class PurgeRoom : public Room {
+class PurgeReconciler : public Reconciler {
  public:
-  PurgeRoom(std::unique_ptr<Room> room, const Context& context);
+  PurgeReconciler(std::unique_ptr<Reconciler> inner, const Context& context);
 
-  std::string_view name() const override { return room_->name(); }
-  protocol::Stage stage() const override { return room_->stage(); }
-  std::vector<Effect> looks() const override;
+  std::string_view name() const override { return inner_->name(); }
+  protocol::Stage stage() const override { return inner_->stage(); }
+  std::vector<Effect> probes() const override;
   /// Each package by itself: would the package system remove it, and nothing else with it?
-  std::vector<Effect> further_looks(std::span<const Answer> seen) const override;
-  Result<Decision> decide(std::span<const Answer> seen) const override;
-  std::vector<Effect> proof() const override { return room_->proof(); }
-  Result<void> proved(std::span<const Answer> seen) const override { return room_->proved(seen); }
-  Findings found(std::span<const Answer> seen) const override;
+  std::vector<Effect> follow_up_probes(std::span<const EffectResult> results) const override;
+  Result<Decision> decide(std::span<const EffectResult> results) const override;
+  std::vector<Effect> verification_probes() const override { return inner_->verification_probes(); }
+  Result<void> verify(std::span<const EffectResult> results) const override { return inner_->verify(results); }
+  Findings findings(std::span<const EffectResult> results) const override;
 
  private:
-  std::unique_ptr<Room> room_;  // asks for no further looks
+  std::unique_ptr<Reconciler> inner_;  // asks for no further looks
   Backend backend_;
   bool purges_;
-  std::size_t ours_;  // looks, before the room's own
+  std::size_t own_probe_count_;  // looks, before the room's own
 };
 
 }  // namespace skep::agent::packages

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <set>
 
-#include "agent/effects/answers.h"
+#include "agent/effects/results.h"
 
 namespace skep::agent::packages {
 namespace {
@@ -16,77 +16,77 @@ void add(std::vector<std::string>& to, const std::vector<std::string>& names) {
 
 }  // namespace
 
-PackagesRoom::PackagesRoom(const Context& context)
+PackagesReconciler::PackagesReconciler(const Context& context)
     : system_(context.host.os_id + " " + context.host.os_version) {
-  const auto backend = backend_of(context.host);
-  known_ = backend.has_value();
-  wanted_.backend = backend.value_or(Backend::Apt);
+  const auto backend = detect_backend(context.host);
+  supported_ = backend.has_value();
+  desired_.backend = backend.value_or(Backend::Apt);
   // `down` wants the engine back where somebody removed it, to take off what ran in it; no more.
   const bool down = context.spec.down;
-  auto names = down ? std::vector<std::string>{"engine"} : needs(context);
+  auto names = down ? std::vector<std::string>{"engine"} : required_packages(context);
   if (!down) add(names, context.spec.packages.install);
   for (const auto& name : names) {
-    add(wanted_.install, resolved(name, wanted_.backend));
-    if (auto program = program_of(name); !program.empty()) programs_.push_back(program);
+    add(desired_.install, resolve_name(name, desired_.backend));
+    if (auto program = provided_program(name); !program.empty()) programs_.push_back(program);
   }
-  wanted_.brings = wanted_.install;
-  add(wanted_.brings, engine_packages(wanted_.backend));
-  wanted_.engine = resolved("engine", wanted_.backend);
-  if (!down) wanted_.hold = engine_packages(wanted_.backend);
+  desired_.may_install = desired_.install;
+  add(desired_.may_install, docker_packages(desired_.backend));
+  desired_.docker = resolve_name("engine", desired_.backend);
+  if (!down) desired_.hold = docker_packages(desired_.backend);
   for (const auto& name : context.spec.packages.hold) {
-    if (!down) add(wanted_.hold, resolved(name, wanted_.backend));
+    if (!down) add(desired_.hold, resolve_name(name, desired_.backend));
   }
-  wanted_.engine_source = engine_source(context.host);
-  wanted_.docker_path = context.spec.disk.docker_path;
-  wanted_.node = context.spec.node.value;
-  wanted_.engine_lacks_btrfs =
+  desired_.docker_repository = docker_repository(context.host);
+  desired_.docker_path = context.spec.disk.docker_path;
+  desired_.node = context.spec.node.value;
+  desired_.btrfs_unsupported =
       is_el(context.host) && context.spec.disk.file_system == protocol::FileSystem::Btrfs;
 }
 
-std::vector<Effect> PackagesRoom::looks() const {
-  if (!known_) return {};
-  std::vector<std::string> names = wanted_.install;
-  add(names, wanted_.hold);
-  return packages::looks(wanted_.backend, names);
+std::vector<Effect> PackagesReconciler::probes() const {
+  if (!supported_) return {};
+  std::vector<std::string> names = desired_.install;
+  add(names, desired_.hold);
+  return packages::probes(desired_.backend, names);
 }
 
-std::vector<Effect> PackagesRoom::further_looks(std::span<const Answer> seen) const {
-  if (!known_ || wanted_.engine_source.empty()) return {};
-  const auto facts = read(wanted_.backend, seen);
-  if (!facts) return proof();
-  if (!lacks_engine(*facts, wanted_)) return {};
-  return look_for_source(wanted_.backend, wanted_.engine.front());
+std::vector<Effect> PackagesReconciler::follow_up_probes(std::span<const EffectResult> results) const {
+  if (!supported_ || desired_.docker_repository.empty()) return {};
+  const auto facts = read(desired_.backend, results);
+  if (!facts) return verification_probes();
+  if (!needs_docker(*facts, desired_)) return {};
+  return repository_probes(desired_.backend, desired_.docker.front());
 }
 
-Result<Decision> PackagesRoom::decide(std::span<const Answer> seen) const {
-  if (!known_) {
+Result<Decision> PackagesReconciler::decide(std::span<const EffectResult> results) const {
+  if (!supported_) {
     return refusal(Reason::UnsupportedOs, "no way to install packages on \"" + system_ +
                                               "\": Debian, Ubuntu and the EL family are known");
   }
-  auto facts = read(wanted_.backend, seen);
+  auto facts = read(desired_.backend, results);
   if (!facts) {
     // All that it is for is there: a killed yum is no reason to leave a member down.
-    const auto programs = seen.subspan(looks().size());
-    if (!programs.empty() && proved(programs)) return Satisfied{};
+    const auto programs = results.subspan(probes().size());
+    if (!programs.empty() && verify(programs)) return Satisfied{};
     return std::move(facts).error();
   }
-  return packages::decide(*facts, wanted_);
+  return packages::decide(*facts, desired_);
 }
 
-std::vector<Effect> PackagesRoom::proof() const {
-  return {ListFolder{.path = "/usr/bin"}, ListFolder{.path = "/usr/sbin"},
-          ListFolder{.path = "/sbin"}};
+std::vector<Effect> PackagesReconciler::verification_probes() const {
+  return {ListDirectory{.path = "/usr/bin"}, ListDirectory{.path = "/usr/sbin"},
+          ListDirectory{.path = "/sbin"}};
 }
 
-Result<void> PackagesRoom::proved(std::span<const Answer> seen) const {
-  std::set<std::string> there;
-  for (const Answer& answer : seen) {
-    auto listed = as<FolderListed>(answer);
+Result<void> PackagesReconciler::verify(std::span<const EffectResult> results) const {
+  std::set<std::string> present;
+  for (const EffectResult& result : results) {
+    auto listed = as<DirectoryListing>(result);
     if (!listed) return std::move(listed).error();
-    if (listed->names) there.insert(listed->names->begin(), listed->names->end());
+    if (listed->names) present.insert(listed->names->begin(), listed->names->end());
   }
   for (const auto& program : programs_) {
-    if (!there.contains(program)) {
+    if (!present.contains(program)) {
       return Error{Code::Corrupt, "its package is installed, but there is no " + program,
                    Reason::ProgramMissing};
     }

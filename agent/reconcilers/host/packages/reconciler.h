@@ -10,25 +10,25 @@
 
 namespace skep::agent::packages {
 
-class PackagesRoom : public Room {
+class PackagesReconciler : public Reconciler {
  public:
-  explicit PackagesRoom(const Context& context);
+  explicit PackagesReconciler(const Context& context);
 
   std::string_view name() const override { return protocol::reconciler::kPackages; }
   protocol::Stage stage() const override { return protocol::Stage::Prepared; }
-  std::vector<Effect> looks() const override;
-  std::vector<Effect> further_looks(std::span<const Answer> seen) const override;
-  Result<Decision> decide(std::span<const Answer> seen) const override;
+  std::vector<Effect> probes() const override;
+  std::vector<Effect> follow_up_probes(std::span<const EffectResult> results) const override;
+  Result<Decision> decide(std::span<const EffectResult> results) const override;
 
   /// The programs themselves, not what the package system says of them.
-  std::vector<Effect> proof() const override;
-  Result<void> proved(std::span<const Answer> seen) const override;
+  std::vector<Effect> verification_probes() const override;
+  Result<void> verify(std::span<const EffectResult> results) const override;
 
  private:
-  bool known_ = false;  // the distribution
+  bool supported_ = false;  // the distribution
   std::string system_;  // "debian 12"
   std::vector<std::string> programs_;
-  Wanted wanted_;
+  Desired desired_;
 };
 
 }  // namespace skep::agent::packages

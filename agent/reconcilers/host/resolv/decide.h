@@ -11,7 +11,7 @@
 
 namespace skep::agent::resolv {
 
-struct Wanted {
+struct Desired {
   std::string address;  // of the node's own Consul
   protocol::ResolvSpec resolv;
   bool down = false;
@@ -19,8 +19,8 @@ struct Wanted {
 
 /// Own Consul first, then those that the host had (or `upstream`).  While Consul is not
 /// there yet the kernel refuses at once, and the resolver goes on to the next.
-std::string wanted_text(const Facts& facts, const Wanted& wanted);
+std::string desired_text(const Facts& facts, const Desired& desired);
 
-Result<Decision> decide(const Facts& facts, const Wanted& wanted);
+Result<Decision> decide(const Facts& facts, const Desired& desired);
 
 }  // namespace skep::agent::resolv

@@ -2,70 +2,70 @@
 
 #include <algorithm>
 
-#include "agent/effects/answers.h"
+#include "agent/effects/results.h"
 #include "common/strings.h"
 
 namespace skep::agent::resolv {
 namespace {
 
-enum Look : std::size_t {
+enum ProbeIndex : std::size_t {
   CurrentAt,
   LinkAt,
-  FormerAt,
-  FormerLinkAt,
+  OriginalAt,
+  OriginalLinkAt,
   ResolvedAt,
   ManagerAt,
   ManagerFileAt,
   HooksAt,
-  LooksAt
+  ManagerModeAt
 };
 
 }  // namespace
 
-std::vector<Effect> looks() {
+std::vector<Effect> probes() {
   const Paths paths;
   return {ReadFile{.path = paths.current},
           RunTool{.argv = {"readlink", paths.current}},
-          ReadFile{.path = paths.former},
-          ReadFile{.path = paths.former_link},
+          ReadFile{.path = paths.original},
+          ReadFile{.path = paths.original_link},
           ReadFile{.path = "/run/systemd/resolve/resolv.conf"},
-          LookAtUnit{.unit = "NetworkManager.service"},
+          InspectUnit{.unit = "NetworkManager.service"},
           ReadFile{.path = paths.manager},
-          ListFolder{.path = "/etc/dhcp/dhclient-enter-hooks.d"}};
+          ListDirectory{.path = "/etc/dhcp/dhclient-enter-hooks.d"}};
 }
 
-std::vector<Effect> further_looks(std::span<const Answer> seen) {
-  const auto manager = as<UnitSeen>(seen[ManagerAt]);
+std::vector<Effect> follow_up_probes(std::span<const EffectResult> results) {
+  const auto manager = as<UnitStatus>(results[ManagerAt]);
   if (!manager || manager->active != "active") return {};
   return {RunTool{.argv = {"busctl", "get-property", "org.freedesktop.NetworkManager",
                            "/org/freedesktop/NetworkManager/DnsManager",
                            "org.freedesktop.NetworkManager.DnsManager", "Mode"}}};
 }
 
-Result<Facts> read(std::span<const Answer> seen) {
+Result<Facts> read(std::span<const EffectResult> results) {
   Facts facts;
-  for (const Look look : {CurrentAt, FormerAt, FormerLinkAt, ResolvedAt, ManagerFileAt}) {
-    auto text = text_of(seen[look]);
+  for (const ProbeIndex index : {CurrentAt, OriginalAt, OriginalLinkAt, ResolvedAt, ManagerFileAt}) {
+    auto text = file_text(results[index]);
     if (!text) return std::move(text).error();
-    if (look == CurrentAt) facts.current = text->value_or("");
-    if (look == FormerAt) facts.former = *text;
-    if (look == FormerLinkAt && *text) facts.former_link = first_line(**text);
-    if (look == ResolvedAt) facts.resolved = text->value_or("");
-    if (look == ManagerFileAt) facts.manager_file = *text;
+    if (index == CurrentAt) facts.current = text->value_or("");
+    if (index == OriginalAt) facts.original = *text;
+    if (index == OriginalLinkAt && *text) facts.original_link = first_line(**text);
+    if (index == ResolvedAt) facts.resolved = text->value_or("");
+    if (index == ManagerFileAt) facts.manager_file = *text;
   }
-  auto link = as<ToolEnded>(seen[LinkAt]);
+  auto link = as<ToolResult>(results[LinkAt]);
   if (!link) return std::move(link).error().within("readlink");
   if (link->status == 0) facts.link = first_line(link->out);
-  auto manager = as<UnitSeen>(seen[ManagerAt]);
+  auto manager = as<UnitStatus>(results[ManagerAt]);
   if (!manager) return std::move(manager).error();
   facts.network_manager = manager->active == "active";
-  auto hooks = as<FolderListed>(seen[HooksAt]);
+  auto hooks = as<DirectoryListing>(results[HooksAt]);
   if (!hooks) return std::move(hooks).error();
   facts.dhclient = hooks->names.has_value();
-  facts.told_dhclient = facts.dhclient && std::find(hooks->names->begin(), hooks->names->end(),
+  facts.has_dhclient_hook = facts.dhclient && std::find(hooks->names->begin(), hooks->names->end(),
                                                     "skep") != hooks->names->end();
-  if (seen.size() > LooksAt) {
-    auto mode = as<ToolEnded>(seen[LooksAt]);
+  if (results.size() > ManagerModeAt) {
+    auto mode = as<ToolResult>(results[ManagerModeAt]);
     if (!mode) return std::move(mode).error().within("busctl");
     // `s "none"`; a release without that property is taken for told.
     const auto quote = mode->out.find('"');
@@ -76,7 +76,7 @@ Result<Facts> read(std::span<const Answer> seen) {
   return facts;
 }
 
-Resolvers read_resolvers(std::string_view text) {
+Resolvers parse_resolvers(std::string_view text) {
   Resolvers resolvers;
   for (const std::string& line : split_lines(text)) {
     auto fields = split_fields(line);

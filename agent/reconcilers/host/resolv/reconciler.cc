@@ -1,26 +1,26 @@
 #include "agent/reconcilers/host/resolv/reconciler.h"
 
-#include "agent/effects/answers.h"
+#include "agent/effects/results.h"
 
 namespace skep::agent::resolv {
 
-ResolvRoom::ResolvRoom(const Context& context)
-    : wanted_{.address = context.spec.self().private_address,
+ResolvReconciler::ResolvReconciler(const Context& context)
+    : desired_{.address = context.spec.self().private_address,
               .resolv = context.spec.resolv,
               .down = context.spec.down} {}
 
-Result<Decision> ResolvRoom::decide(std::span<const Answer> seen) const {
-  auto facts = read(seen);
+Result<Decision> ResolvReconciler::decide(std::span<const EffectResult> results) const {
+  auto facts = read(results);
   if (!facts) return std::move(facts).error();
-  return resolv::decide(*facts, wanted_);
+  return resolv::decide(*facts, desired_);
 }
 
-std::vector<Effect> ResolvRoom::proof() const {
+std::vector<Effect> ResolvReconciler::verification_probes() const {
   return {RunTool{.argv = {"getent", "hosts", "localhost"}}};
 }
 
-Result<void> ResolvRoom::proved(std::span<const Answer> seen) const {
-  if (auto found = output_of(seen[0]); !found) return std::move(found).error().within("getent");
+Result<void> ResolvReconciler::verify(std::span<const EffectResult> results) const {
+  if (auto found = tool_output(results[0]); !found) return std::move(found).error().within("getent");
   return {};
 }
 

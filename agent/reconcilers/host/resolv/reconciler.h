@@ -8,24 +8,24 @@
 
 namespace skep::agent::resolv {
 
-class ResolvRoom : public Room {
+class ResolvReconciler : public Reconciler {
  public:
-  explicit ResolvRoom(const Context& context);
+  explicit ResolvReconciler(const Context& context);
 
   std::string_view name() const override { return protocol::reconciler::kResolv; }
   protocol::Stage stage() const override { return protocol::Stage::Prepared; }
-  std::vector<Effect> looks() const override { return resolv::looks(); }
-  std::vector<Effect> further_looks(std::span<const Answer> seen) const override {
-    return resolv::further_looks(seen);
+  std::vector<Effect> probes() const override { return resolv::probes(); }
+  std::vector<Effect> follow_up_probes(std::span<const EffectResult> results) const override {
+    return resolv::follow_up_probes(results);
   }
-  Result<Decision> decide(std::span<const Answer> seen) const override;
+  Result<Decision> decide(std::span<const EffectResult> results) const override;
 
   /// The resolver itself must be able to use the file: it knows localhost at least.
-  std::vector<Effect> proof() const override;
-  Result<void> proved(std::span<const Answer> seen) const override;
+  std::vector<Effect> verification_probes() const override;
+  Result<void> verify(std::span<const EffectResult> results) const override;
 
  private:
-  Wanted wanted_;
+  Desired desired_;
 };
 
 }  // namespace skep::agent::resolv

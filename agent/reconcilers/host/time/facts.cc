@@ -4,16 +4,16 @@
 #include <cmath>
 #include <cstdlib>
 
-#include "agent/effects/answers.h"
+#include "agent/effects/results.h"
 #include "common/strings.h"
 
 namespace skep::agent::time {
 namespace {
 
 constexpr std::size_t kTimesync = 2;
-constexpr std::size_t kLooks = std::size(kUnits) + 1;
+constexpr std::size_t kProbeCount = std::size(kUnits) + 1;
 
-std::optional<double> number(const std::string& text) {
+std::optional<double> parse_double(const std::string& text) {
   char* end = nullptr;
   const double value = std::strtod(text.c_str(), &end);
   if (end == text.c_str() || *end != '\0' || !std::isfinite(value)) return std::nullopt;
@@ -22,23 +22,23 @@ std::optional<double> number(const std::string& text) {
 
 Duration rounded(double milliseconds) {
   // A year; more says the same.
-  constexpr double kMost = 3.2e10;
-  const double value = std::max(-kMost, std::min(kMost, milliseconds));
+  constexpr double kMaxMilliseconds = 3.2e10;
+  const double value = std::max(-kMaxMilliseconds, std::min(kMaxMilliseconds, milliseconds));
   return Duration(std::llround(value));
 }
 
 }  // namespace
 
-std::vector<Effect> looks() {
+std::vector<Effect> probes() {
   std::vector<Effect> effects;
-  for (const char* unit : kUnits) effects.push_back(LookAtUnit{.unit = unit});
-  effects.push_back(look_whether_it_stood());
+  for (const char* unit : kUnits) effects.push_back(InspectUnit{.unit = unit});
+  effects.push_back(probe_consul_data());
   return effects;
 }
 
-std::vector<Effect> further_looks(std::span<const Answer> seen) {
+std::vector<Effect> follow_up_probes(std::span<const EffectResult> results) {
   for (std::size_t i = 0; i < std::size(kUnits); ++i) {
-    const auto unit = as<UnitSeen>(seen[i]);
+    const auto unit = as<UnitStatus>(results[i]);
     if (!unit || unit->active != "active") continue;
     if (i == kTimesync) return {RunTool{.argv = {"timedatectl", "timesync-status"}}};
     return {RunTool{.argv = {"chronyc", "-c", "tracking"}}};
@@ -46,7 +46,7 @@ std::vector<Effect> further_looks(std::span<const Answer> seen) {
   return {};
 }
 
-Result<std::optional<Duration>> read_tracking(std::string_view csv) {
+Result<std::optional<Duration>> parse_tracking(std::string_view csv) {
   // chronyc(1): the fields stand in the order of the report; 5 is the system
   // time's offset in seconds, the last the leap status.
   constexpr std::size_t kOffset = 4;
@@ -56,12 +56,12 @@ Result<std::optional<Duration>> read_tracking(std::string_view csv) {
   const auto fields = split(lines.front(), ',');
   if (fields.size() < kFields) return Error{Code::Corrupt, "not what chronyc prints"};
   if (fields[kFields - 1] == "Not synchronised") return std::optional<Duration>{};
-  const auto offset = number(fields[kOffset]);
+  const auto offset = parse_double(fields[kOffset]);
   if (!offset) return Error{Code::Corrupt, "chronyc: no offset"};
   return std::optional<Duration>(rounded(*offset * 1000));
 }
 
-std::optional<Duration> read_systemd_time(std::string_view text) {
+std::optional<Duration> parse_systemd_time(std::string_view text) {
   struct Unit {
     std::string_view name;
     double milliseconds;
@@ -80,7 +80,7 @@ std::optional<Duration> read_systemd_time(std::string_view text) {
     }
     const auto letters = rest.find_first_not_of("0123456789.");
     if (letters == 0 || rest.empty()) return std::nullopt;
-    const auto value = number(std::string(rest.substr(0, letters)));
+    const auto value = parse_double(std::string(rest.substr(0, letters)));
     if (!value) return std::nullopt;
     any = true;
     if (letters == std::string_view::npos) {
@@ -88,8 +88,8 @@ std::optional<Duration> read_systemd_time(std::string_view text) {
       continue;
     }
     double unit = 0;
-    for (const Unit& one : kTimeUnits) {
-      if (one.name == rest.substr(letters)) unit = one.milliseconds;
+    for (const Unit& entry : kTimeUnits) {
+      if (entry.name == rest.substr(letters)) unit = entry.milliseconds;
     }
     if (unit == 0) return std::nullopt;
     sum += *value * unit;
@@ -98,35 +98,35 @@ std::optional<Duration> read_systemd_time(std::string_view text) {
   return rounded(sign * sum);
 }
 
-std::optional<Duration> read_timesync(std::string_view text) {
+std::optional<Duration> parse_timesync(std::string_view text) {
   constexpr std::string_view kKey = "Offset:";
   for (const std::string& line : split_lines(text)) {
     const auto at = line.find(kKey);
     if (at == std::string::npos) continue;
-    return read_systemd_time(std::string_view(line).substr(at + kKey.size()));
+    return parse_systemd_time(std::string_view(line).substr(at + kKey.size()));
   }
   return std::nullopt;
 }
 
-Result<Facts> read(std::span<const Answer> seen) {
+Result<Facts> read(std::span<const EffectResult> results) {
   Facts facts;
   for (std::size_t i = 0; i < std::size(kUnits); ++i) {
-    auto unit = as<UnitSeen>(seen[i]);
+    auto unit = as<UnitStatus>(results[i]);
     if (!unit) return std::move(unit).error();
     facts.services.push_back(
-        {.unit = kUnits[i], .there = unit->load == "loaded", .active = unit->active == "active"});
+        {.unit = kUnits[i], .installed = unit->load == "loaded", .active = unit->active == "active"});
   }
-  facts.stood_here = stood_here(seen[std::size(kUnits)]);
-  if (seen.size() == kLooks) return facts;
-  auto said = as<ToolEnded>(seen.back());
-  if (!said && !facts.stood_here) return std::move(said).error();
+  facts.joined_quorum = has_joined_quorum(results[std::size(kUnits)]);
+  if (results.size() == kProbeCount) return facts;
+  auto tool = as<ToolResult>(results.back());
+  if (!tool && !facts.joined_quorum) return std::move(tool).error();
   // Right after its start the service does not answer yet.
-  if (!said || said->status != 0) return facts;
+  if (!tool || tool->status != 0) return facts;
   if (facts.services[kTimesync].active && !facts.services[0].active && !facts.services[1].active) {
-    facts.offset = read_timesync(said->out);
+    facts.offset = parse_timesync(tool->out);
     return facts;
   }
-  auto offset = read_tracking(said->out);
+  auto offset = parse_tracking(tool->out);
   if (!offset) return std::move(offset).error();
   facts.offset = *offset;
   return facts;

@@ -15,29 +15,29 @@ namespace skep::agent::time {
 
 struct Service {
   std::string unit;
-  bool there = false;
+  bool installed = false;
   bool active = false;
 };
 
 struct Facts {
   std::vector<Service> services;   // as in kUnits
   std::optional<Duration> offset;  // of the running service; nothing: not known yet
-  bool stood_here = false;         // a quorum, before
+  bool joined_quorum = false;         // a quorum, before
 };
 
 /// In the order in which one is taken where several are installed.
 constexpr const char* kUnits[] = {"chrony.service", "chronyd.service", "systemd-timesyncd.service"};
 
-std::vector<Effect> looks();
+std::vector<Effect> probes();
 /// Asks only the service that runs.
-std::vector<Effect> further_looks(std::span<const Answer> seen);
-Result<Facts> read(std::span<const Answer> seen);
+std::vector<Effect> follow_up_probes(std::span<const EffectResult> results);
+Result<Facts> read(std::span<const EffectResult> results);
 
 /// `chronyc -c tracking`; nothing while it is not synchronised.
-Result<std::optional<Duration>> read_tracking(std::string_view csv);
+Result<std::optional<Duration>> parse_tracking(std::string_view csv);
 /// `timedatectl timesync-status`; nothing before the first answer of a server.
-std::optional<Duration> read_timesync(std::string_view text);
+std::optional<Duration> parse_timesync(std::string_view text);
 /// "+1.234ms", "-1min 3.2s", "870us", as systemd writes times.
-std::optional<Duration> read_systemd_time(std::string_view text);
+std::optional<Duration> parse_systemd_time(std::string_view text);
 
 }  // namespace skep::agent::time

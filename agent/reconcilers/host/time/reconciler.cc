@@ -13,28 +13,28 @@ constexpr std::array<std::string_view, 8> kContainers{
 
 }  // namespace
 
-TimeRoom::TimeRoom(const Context& context)
-    : hosts_clock_(std::find(kContainers.begin(), kContainers.end(), context.host.virtualization) !=
+TimeReconciler::TimeReconciler(const Context& context)
+    : in_container_(std::find(kContainers.begin(), kContainers.end(), context.host.virtualization) !=
                    kContainers.end()) {}
 
-std::vector<Effect> TimeRoom::looks() const {
-  return hosts_clock_ ? std::vector<Effect>{} : time::looks();
+std::vector<Effect> TimeReconciler::probes() const {
+  return in_container_ ? std::vector<Effect>{} : time::probes();
 }
 
-std::vector<Effect> TimeRoom::further_looks(std::span<const Answer> seen) const {
-  return hosts_clock_ ? std::vector<Effect>{} : time::further_looks(seen);
+std::vector<Effect> TimeReconciler::follow_up_probes(std::span<const EffectResult> results) const {
+  return in_container_ ? std::vector<Effect>{} : time::follow_up_probes(results);
 }
 
-Result<Decision> TimeRoom::decide(std::span<const Answer> seen) const {
-  if (hosts_clock_) return Satisfied{};
-  auto facts = read(seen);
+Result<Decision> TimeReconciler::decide(std::span<const EffectResult> results) const {
+  if (in_container_) return Satisfied{};
+  auto facts = read(results);
   if (!facts) return std::move(facts).error();
   return time::decide(*facts);
 }
 
-Findings TimeRoom::found(std::span<const Answer> seen) const {
-  if (hosts_clock_) return {.time = {.source = "container host", .offset = Duration(0)}};
-  const auto facts = read(seen);
+Findings TimeReconciler::findings(std::span<const EffectResult> results) const {
+  if (in_container_) return {.time = {.source = "container host", .offset = Duration(0)}};
+  const auto facts = read(results);
   if (!facts) return {};
   Findings found;
   for (const Service& service : facts->services) {

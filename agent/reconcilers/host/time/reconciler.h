@@ -8,25 +8,25 @@
 
 namespace skep::agent::time {
 
-class TimeRoom : public Room {
+class TimeReconciler : public Reconciler {
  public:
-  explicit TimeRoom(const Context& context);
+  explicit TimeReconciler(const Context& context);
 
   std::string_view name() const override { return protocol::reconciler::kTime; }
   protocol::Stage stage() const override { return protocol::Stage::Prepared; }
   /// None in a container: its clock is its host's and cannot be set.
-  std::vector<Effect> looks() const override;
-  std::vector<Effect> further_looks(std::span<const Answer> seen) const override;
-  Result<Decision> decide(std::span<const Answer> seen) const override;
+  std::vector<Effect> probes() const override;
+  std::vector<Effect> follow_up_probes(std::span<const EffectResult> results) const override;
+  Result<Decision> decide(std::span<const EffectResult> results) const override;
 
   /// None: the time service was asked about servers outside this host.
-  std::vector<Effect> proof() const override { return {}; }
-  Result<void> proved(std::span<const Answer> /*seen*/) const override { return {}; }
+  std::vector<Effect> verification_probes() const override { return {}; }
+  Result<void> verify(std::span<const EffectResult> /*seen*/) const override { return {}; }
 
-  Findings found(std::span<const Answer> seen) const override;
+  Findings findings(std::span<const EffectResult> results) const override;
 
  private:
-  bool hosts_clock_ = false;
+  bool in_container_ = false;
 };
 
 }  // namespace skep::agent::time

@@ -6,10 +6,10 @@ namespace skep::agent::filesystem {
 namespace {
 
 /// A file system is made in seconds; on a slow disk of terabytes in a minute.
-constexpr Duration kFormatDeadline{600'000};
+constexpr Duration kFormatTimeout{600'000};
 
 /// A mkfs that was cut left bytes, and no signature yet; or its own, as unfinished.
-bool half_made(const Disk& disk, const PlannedVolume& volume) {
+bool is_half_created(const Disk& disk, const PlannedVolume& volume) {
   const auto is_unfinished = [&](const Signature& signature) {
     return signature.unfinished && signature.type == volume.type && signature.uuid == volume.uuid;
   };
@@ -17,9 +17,9 @@ bool half_made(const Disk& disk, const PlannedVolume& volume) {
   return (disk.signatures.empty() || unfinished) && disk.partitions.empty();
 }
 
-Change make(const PlannedVolume& volume, bool over_remains) {
+Change format_volume(const PlannedVolume& volume, bool force) {
   std::vector<std::string> argv{"mkfs." + volume.type};
-  if (over_remains) argv.emplace_back("-f");
+  if (force) argv.emplace_back("-f");
   // What is known to be empty need not be discarded: that takes long on a SAN.
   if (volume.type == "btrfs") {
     argv.insert(argv.end(), {"--nodiscard", "--uuid", volume.uuid, "--label", volume.label});
@@ -27,44 +27,44 @@ Change make(const PlannedVolume& volume, bool over_remains) {
     argv.insert(argv.end(), {"-K", "-m", "uuid=" + volume.uuid, "-L", volume.label});
   }
   argv.push_back(volume.device);
-  return {.words = "make " + volume.type + " \"" + volume.label + "\" on " + volume.device,
+  return {.description = "make " + volume.type + " \"" + volume.label + "\" on " + volume.device,
           .effect = RunTool{
-              .argv = std::move(argv), .deadline = kFormatDeadline, .silence = kFormatDeadline}};
+              .argv = std::move(argv), .timeout = kFormatTimeout, .idle_timeout = kFormatTimeout}};
 }
 
 /// The next step for one volume; Satisfied: it stands.
-Result<Decision> next(const Claim& claim, const PlannedVolume& volume, const DiskProbed& probed) {
+Result<Decision> decide_volume(const Claim& claim, const PlannedVolume& volume, const DiskProbeResult& probed) {
   const Disk& disk = probed.disk;
   const Progress progress = claim.step(volume.step);
-  if (holds(disk, volume.type, volume.uuid)) {
-    if (progress == Progress::Made) return Satisfied{};
-    return record(claim, volume.step, Progress::Made);
+  if (has_file_system(disk, volume.type, volume.uuid)) {
+    if (progress == Progress::Done) return Satisfied{};
+    return record_step(claim, volume.step, Progress::Done);
   }
   const std::string group = claim.layout == protocol::Layout::Lvm ? kVolumeGroup : "";
   const auto refused = [&](Reason reason, const std::string& problem, const std::string& cause) {
     return refusal(reason, volume.device + problem,
                    {.cause = cause + " Nothing was written over it.",
-                    .evidence = {words(disk)},
-                    .fix = begin_anew(claim.node, group, disk.in_use)});
+                    .evidence = {describe(disk)},
+                    .fix = start_over_hints(claim.node, group, disk.in_use)});
   };
-  if (progress == Progress::Made) {
+  if (progress == Progress::Done) {
     return refused(Reason::FileSystemLost, " does not hold the file system that was made on it",
                    "it was overwritten, or is damaged: UUID " + volume.uuid + " is gone.");
   }
   if (disk.in_use || disk.read_only)
     return refused(Reason::DeviceInUse, " is in use", "it is somebody's.");
-  const bool begun = progress == Progress::Begun;
-  const bool empty = half_made(disk, volume) && !probed.first_nonzero;
-  if (!empty && !claim.given && !(begun && half_made(disk, volume))) {
+  const bool started = progress == Progress::Started;
+  const bool empty = is_half_created(disk, volume) && !probed.first_nonzero;
+  if (!empty && !claim.approved && !(started && is_half_created(disk, volume))) {
     return refused(Reason::DeviceNotEmpty, " is not empty", "this may be somebody's data.");
   }
-  if (!begun) return record(claim, volume.step, Progress::Begun);
+  if (!started) return record_step(claim, volume.step, Progress::Started);
   if (!disk.signatures.empty()) {
-    return Change{.words = "wipe the signatures of " + volume.device +
-                           (claim.given ? ", which was given" : ", which were not finished"),
+    return Change{.description = "wipe the signatures of " + volume.device +
+                           (claim.approved ? ", which was given" : ", which were not finished"),
                   .effect = RunTool{.argv = {"wipefs", "--all", volume.device}}};
   }
-  return make(volume, !empty);
+  return format_volume(volume, !empty);
 }
 
 }  // namespace
@@ -78,7 +78,7 @@ Result<Decision> decide(const Facts& facts, const ClusterId& cluster) {
   if (facts.volumes.empty())
     return Error{Code::Unavailable, "the claimed disk is not there", Reason::ClaimedDiskMissing};
   for (std::size_t i = 0; i < facts.volumes.size(); ++i) {
-    auto decision = next(*facts.claim, facts.volumes[i], facts.probed[i]);
+    auto decision = decide_volume(*facts.claim, facts.volumes[i], facts.probed[i]);
     if (!decision || !std::holds_alternative<Satisfied>(*decision)) return decision;
   }
   return Satisfied{};

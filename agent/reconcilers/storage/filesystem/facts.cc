@@ -1,18 +1,18 @@
 #include "agent/reconcilers/storage/filesystem/facts.h"
 
-#include "agent/effects/answers.h"
+#include "agent/effects/results.h"
 
 namespace skep::agent::filesystem {
 namespace {
 
 constexpr std::size_t kClaim = 0;
 constexpr std::size_t kDisks = 1;
-constexpr std::size_t kFurther = 2;
+constexpr std::size_t kFirstFollowUp = 2;
 
-Result<Facts> claimed(std::span<const Answer> seen) {
-  auto claim = claim_of(seen[kClaim]);
+Result<Facts> read_claimed_volumes(std::span<const EffectResult> results) {
+  auto claim = claim_from_result(results[kClaim]);
   if (!claim) return std::move(claim).error();
-  auto disks = as<DisksSeen>(seen[kDisks]);
+  auto disks = as<DiskListing>(results[kDisks]);
   if (!disks) return std::move(disks).error().within("look at the disks");
   Facts facts;
   facts.claim = std::move(*claim);
@@ -25,23 +25,23 @@ Result<Facts> claimed(std::span<const Answer> seen) {
 
 }  // namespace
 
-std::vector<Effect> looks() {
-  return {look_at_claim(), LookAtDisks{}};
+std::vector<Effect> probes() {
+  return {probe_claim(), ListDisks{}};
 }
 
-std::vector<Effect> further_looks(std::span<const Answer> seen) {
-  const auto facts = claimed(seen);
+std::vector<Effect> follow_up_probes(std::span<const EffectResult> results) {
+  const auto facts = read_claimed_volumes(results);
   std::vector<Effect> more;
   if (!facts) return more;
   for (const auto& volume : facts->volumes) more.push_back(ProbeDisk{volume.device});
   return more;
 }
 
-Result<Facts> read(std::span<const Answer> seen) {
-  auto facts = claimed(seen);
+Result<Facts> read(std::span<const EffectResult> results) {
+  auto facts = read_claimed_volumes(results);
   if (!facts) return facts;
-  for (const Answer& answer : seen.subspan(kFurther)) {
-    auto probed = as<DiskProbed>(answer);
+  for (const EffectResult& result : results.subspan(kFirstFollowUp)) {
+    auto probed = as<DiskProbeResult>(result);
     if (!probed) return std::move(probed).error().within("look at the volume");
     facts->probed.push_back(std::move(*probed));
   }

@@ -15,11 +15,11 @@ namespace skep::agent::filesystem {
 struct Facts {
   std::optional<Claim> claim;
   std::vector<PlannedVolume> volumes;  // none: the disk is not there
-  std::vector<DiskProbed> probed;      // one for each volume
+  std::vector<DiskProbeResult> probed;      // one for each volume
 };
 
-std::vector<Effect> looks();
-std::vector<Effect> further_looks(std::span<const Answer> seen);
-Result<Facts> read(std::span<const Answer> seen);
+std::vector<Effect> probes();
+std::vector<Effect> follow_up_probes(std::span<const EffectResult> results);
+Result<Facts> read(std::span<const EffectResult> results);
 
 }  // namespace skep::agent::filesystem

@@ -2,8 +2,8 @@
 
 namespace skep::agent::filesystem {
 
-Result<Decision> FilesystemRoom::decide(std::span<const Answer> seen) const {
-  auto facts = read(seen);
+Result<Decision> FilesystemReconciler::decide(std::span<const EffectResult> results) const {
+  auto facts = read(results);
   if (!facts) return std::move(facts).error();
   return filesystem::decide(*facts, cluster_);
 }

@@ -8,21 +8,21 @@
 
 namespace skep::agent::filesystem {
 
-class FilesystemRoom : public Room {
+class FilesystemReconciler : public Reconciler {
  public:
-  explicit FilesystemRoom(const Context& context) : cluster_(context.spec.cluster) {}
+  explicit FilesystemReconciler(const Context& context) : cluster_(context.spec.cluster) {}
 
   std::string_view name() const override { return protocol::reconciler::kFilesystem; }
   protocol::Stage stage() const override { return protocol::Stage::Prepared; }
-  std::vector<Effect> looks() const override { return filesystem::looks(); }
-  std::vector<Effect> further_looks(std::span<const Answer> seen) const override {
-    return filesystem::further_looks(seen);
+  std::vector<Effect> probes() const override { return filesystem::probes(); }
+  std::vector<Effect> follow_up_probes(std::span<const EffectResult> results) const override {
+    return filesystem::follow_up_probes(results);
   }
-  Result<Decision> decide(std::span<const Answer> seen) const override;
+  Result<Decision> decide(std::span<const EffectResult> results) const override;
 
   /// None: mkfs writes, but libblkid was looked at.
-  std::vector<Effect> proof() const override { return {}; }
-  Result<void> proved(std::span<const Answer> /*seen*/) const override { return {}; }
+  std::vector<Effect> verification_probes() const override { return {}; }
+  Result<void> verify(std::span<const EffectResult> /*seen*/) const override { return {}; }
 
  private:
   ClusterId cluster_;

@@ -8,28 +8,28 @@ namespace {
 constexpr const char* kDocker = "docker";
 constexpr const char* kMysql = "mysql";
 
-template <typename T, typename Is>
-const T* find(const std::vector<T>& all, Is is) {
-  const auto found = std::find_if(all.begin(), all.end(), is);
+template <typename T, typename Predicate>
+const T* find(const std::vector<T>& all, Predicate matches) {
+  const auto found = std::find_if(all.begin(), all.end(), matches);
   return found == all.end() ? nullptr : &*found;
 }
 
-Change run(std::string words, std::vector<std::string> argv) {
-  return {.words = std::move(words), .effect = RunTool{.argv = std::move(argv)}};
+Change run(std::string description, std::vector<std::string> argv) {
+  return {.description = std::move(description), .effect = RunTool{.argv = std::move(argv)}};
 }
 
-std::string joined(const std::vector<std::string>& words) {
+std::string describe_tags(const std::vector<std::string>& tags) {
   std::string line;
-  for (const auto& word : words) line += (line.empty() ? "" : ",") + word;
+  for (const auto& tag : tags) line += (line.empty() ? "" : ",") + tag;
   return line.empty() ? "none" : line;
 }
 
-bool empty(const DiskProbed& probed) {
+bool is_empty(const DiskProbeResult& probed) {
   return probed.disk.signatures.empty() && !probed.first_nonzero && !probed.disk.in_use;
 }
 
 /// After our own `begun`: no signature yet, or LVM's own.
-bool half_made(const Disk& disk) {
+bool is_half_created(const Disk& disk) {
   return !disk.in_use &&
          std::all_of(disk.signatures.begin(), disk.signatures.end(),
                      [](const Signature& signature) { return signature.type == "LVM2_member"; });
@@ -41,26 +41,26 @@ Result<Decision> make_physical(const Facts& facts, const Claim& claim) {
   const auto refused = [&](Reason reason, const std::string& problem) {
     return refusal(reason, facts.device + problem,
                    {.cause = "somebody wrote to it. Nothing was written over it.",
-                    .evidence = {words(disk)},
-                    .fix = begin_anew(claim.node, "")});
+                    .evidence = {describe(disk)},
+                    .fix = start_over_hints(claim.node, "")});
   };
-  if (progress == Progress::Made)
+  if (progress == Progress::Done)
     return refused(Reason::PhysicalVolumeLost, " is no physical volume any more");
-  const bool begun = progress == Progress::Begun;
-  const bool free =
-      empty(facts.partition) || (begun && half_made(disk)) || (claim.given && !disk.in_use);
-  if (!free) return refused(Reason::DeviceNotEmpty, " is not empty");
-  if (!begun) return record(claim, kPhysicalStep, Progress::Begun);
-  if (claim.given && !half_made(disk)) {
+  const bool started = progress == Progress::Started;
+  const bool writable =
+      is_empty(facts.partition) || (started && is_half_created(disk)) || (claim.approved && !disk.in_use);
+  if (!writable) return refused(Reason::DeviceNotEmpty, " is not empty");
+  if (!started) return record_step(claim, kPhysicalStep, Progress::Started);
+  if (claim.approved && !is_half_created(disk)) {
     return run("wipe the signatures of " + facts.device + ", which was given",
                {"wipefs", "--all", facts.device});
   }
   const std::string what = "make " + facts.device + " a physical volume";
-  if (empty(facts.partition)) return run(what, {"pvcreate", facts.device});
+  if (is_empty(facts.partition)) return run(what, {"pvcreate", facts.device});
   return run(what, {"pvcreate", "--yes", "--force", facts.device});
 }
 
-bool has(const Facts& facts, const char* name) {
+bool has_volume(const Facts& facts, const char* name) {
   return find(facts.logical, [&](const LogicalVolume& volume) {
            return volume.group == kVolumeGroup && volume.name == name;
          }) != nullptr;
@@ -69,7 +69,7 @@ bool has(const Facts& facts, const char* name) {
 Change make_volume(const Claim& claim, const char* name, std::vector<std::string> size) {
   std::vector<std::string> argv{"lvcreate"};
   // What a given disk held may show through: without a terminal LVM would ask and take no for it.
-  if (claim.given) argv.insert(argv.end(), {"--yes", "--wipesignatures", "y"});
+  if (claim.approved) argv.insert(argv.end(), {"--yes", "--wipesignatures", "y"});
   argv.insert(argv.end(), {"--name", name});
   std::move(size.begin(), size.end(), std::back_inserter(argv));
   argv.emplace_back(kVolumeGroup);
@@ -84,14 +84,14 @@ Decision make_volumes(const Facts& facts, const protocol::DiskSpec& disk) {
   const std::vector<std::string> rest{"--extents", "100%FREE"};
   const std::vector<std::string> part{"--extents", std::to_string(disk.docker_percent) + "%VG"};
   const bool mysql_first = disk.docker.count == 0 && disk.mysql.count != 0;
-  if (mysql_first && !has(facts, kMysql)) {
+  if (mysql_first && !has_volume(facts, kMysql)) {
     return make_volume(*facts.claim, kMysql, sized(disk.mysql));
   }
-  if (!has(facts, kDocker)) {
+  if (!has_volume(facts, kDocker)) {
     const auto size = disk.docker.count != 0 ? sized(disk.docker) : (mysql_first ? rest : part);
     return make_volume(*facts.claim, kDocker, size);
   }
-  if (!has(facts, kMysql)) {
+  if (!has_volume(facts, kMysql)) {
     return make_volume(*facts.claim, kMysql, disk.mysql.count != 0 ? sized(disk.mysql) : rest);
   }
   return Satisfied{};
@@ -104,7 +104,7 @@ bool all_active(const Facts& facts) {
 }
 
 /// Of a group that has our name; its data stays.
-Explanation rename(const NodeId& node) {
+Explanation rename_hint(const NodeId& node) {
   const std::string name = kVolumeGroup;
   return {.fix = {"call that one otherwise, its data stays:  skep ssh " + node.value +
                   " -- vgrename " + name + " " + name + "-old"}};
@@ -115,7 +115,7 @@ bool has_tag(const VolumeGroup& group, const std::string& tag) {
 }
 
 /// The claimed partition is in the group of that name.
-Result<void> is_ours(const Facts& facts, const std::string& name, const std::string& tag) {
+Result<void> check_group_owner(const Facts& facts, const std::string& name, const std::string& tag) {
   const std::string& node = facts.claim->node.value;
   const auto* group = find(facts.groups, [&](const VolumeGroup& vg) { return vg.name == name; });
   const bool named = name == kVolumeGroup;
@@ -132,30 +132,30 @@ Result<void> is_ours(const Facts& facts, const std::string& name, const std::str
   return refusal(
       Reason::ForeignVolumeGroup,
       facts.device + " belongs to volume group " + name +
-          (named ? ", which is not of this cluster (tags: " + joined(group->tags) + ")" : ""),
+          (named ? ", which is not of this cluster (tags: " + describe_tags(group->tags) + ")" : ""),
       {.cause = "this may be somebody's data. Nothing was written over it.",
-       .fix = begin_anew(facts.claim->node, name)});
+       .fix = start_over_hints(facts.claim->node, name)});
 }
 
-Result<void> ours(const Facts& facts, const VolumeGroup* group, const PhysicalVolume* physical,
+Result<void> check_ownership(const Facts& facts, const VolumeGroup* group, const PhysicalVolume* physical,
                   const std::string& tag) {
   const NodeId& node = facts.claim->node;
-  if (physical != nullptr && !physical->group.empty()) return is_ours(facts, physical->group, tag);
+  if (physical != nullptr && !physical->group.empty()) return check_group_owner(facts, physical->group, tag);
   if (group == nullptr) return {};
   if (!has_tag(*group, tag)) {
     return refusal(Reason::VolumeGroupNameConflict,
                    "volume group " + group->name +
-                       " is not of this cluster (tags: " + joined(group->tags) + ")",
-                   rename(node));
+                       " is not of this cluster (tags: " + describe_tags(group->tags) + ")",
+                   rename_hint(node));
   }
   return refusal(Reason::VolumeGroupNameConflict,
                  "volume group " + group->name + " does not stand on " + facts.device,
-                 rename(node));
+                 rename_hint(node));
 }
 
 }  // namespace
 
-Result<Decision> decide(const Facts& facts, const Wanted& wanted) {
+Result<Decision> decide(const Facts& facts, const Desired& desired) {
   if (!facts.claim)
     return Error{Code::Unavailable, "no disk is claimed yet", Reason::DiskNotClaimed};
   if (facts.claim->layout == protocol::Layout::Plain) return Satisfied{};
@@ -166,21 +166,21 @@ Result<Decision> decide(const Facts& facts, const Wanted& wanted) {
       find(facts.physical, [&](const PhysicalVolume& pv) { return pv.device == facts.device; });
   const auto* group =
       find(facts.groups, [&](const VolumeGroup& vg) { return vg.name == kVolumeGroup; });
-  if (auto belongs = ours(facts, group, physical, wanted.tag); !belongs) {
+  if (auto belongs = check_ownership(facts, group, physical, desired.tag); !belongs) {
     return std::move(belongs).error();
   }
   if (physical == nullptr) return make_physical(facts, *facts.claim);
-  if (facts.claim->step(kPhysicalStep) != Progress::Made) {
-    return record(*facts.claim, kPhysicalStep, Progress::Made);
+  if (facts.claim->step(kPhysicalStep) != Progress::Done) {
+    return record_step(*facts.claim, kPhysicalStep, Progress::Done);
   }
   if (group == nullptr) {
     return run("create volume group " + std::string(kVolumeGroup),
-               {"vgcreate", "--addtag", wanted.tag, kVolumeGroup, facts.device});
+               {"vgcreate", "--addtag", desired.tag, kVolumeGroup, facts.device});
   }
   if (!all_active(facts)) {
     return run("activate the volumes", {"vgchange", "--activate", "y", kVolumeGroup});
   }
-  return make_volumes(facts, wanted.disk);
+  return make_volumes(facts, desired.disk);
 }
 
 }  // namespace skep::agent::lvm

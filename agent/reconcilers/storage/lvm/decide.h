@@ -10,12 +10,12 @@
 
 namespace skep::agent::lvm {
 
-struct Wanted {
+struct Desired {
   protocol::DiskSpec disk;
   std::string tag;  // "skep.cluster=<id>": the group is ours only if it carries this
 };
 
 /// Code::Refused when the partition or the group's name belongs to somebody else.
-Result<Decision> decide(const Facts& facts, const Wanted& wanted);
+Result<Decision> decide(const Facts& facts, const Desired& desired);
 
 }  // namespace skep::agent::lvm

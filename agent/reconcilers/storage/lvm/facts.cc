@@ -3,7 +3,7 @@
 #include <functional>
 
 #include "agent/clients/json.h"
-#include "agent/effects/answers.h"
+#include "agent/effects/results.h"
 #include "common/strings.h"
 
 namespace skep::agent::lvm {
@@ -11,16 +11,16 @@ namespace {
 
 constexpr std::size_t kClaim = 0;
 constexpr std::size_t kDisks = 1;
-constexpr std::size_t kFurther = 2;
+constexpr std::size_t kFirstFollowUp = 2;
 
 Effect report(const char* tool, const char* columns) {
   return RunTool{.argv = {tool, "--reportformat", "json", "--options", columns}};
 }
 
 /// The rows of one report: {"report": [{"<kind>": [row, ...]}]}.
-Result<void> read_rows(const Answer& answer, const char* kind,
+Result<void> read_rows(const EffectResult& result, const char* kind,
                        const std::function<void(const Json&)>& read) {
-  auto out = output_of(answer);
+  auto out = tool_output(result);
   if (!out) return std::move(out).error().within(kind);
   const JsonDocument document(*out);
   const auto reports = document.root()["report"].elements();
@@ -31,10 +31,10 @@ Result<void> read_rows(const Answer& answer, const char* kind,
 }
 
 /// The claim, and its disk's node at this moment ("" where it is not there).
-Result<std::pair<std::optional<Claim>, std::string>> claimed(std::span<const Answer> seen) {
-  auto claim = claim_of(seen[kClaim]);
+Result<std::pair<std::optional<Claim>, std::string>> read_claimed_partition(std::span<const EffectResult> results) {
+  auto claim = claim_from_result(results[kClaim]);
   if (!claim) return std::move(claim).error();
-  auto disks = as<DisksSeen>(seen[kDisks]);
+  auto disks = as<DiskListing>(results[kDisks]);
   if (!disks) return std::move(disks).error().within("look at the disks");
   const Disk* disk = *claim ? claimed_disk(**claim, disks->disks) : nullptr;
   return std::pair(*claim, disk == nullptr ? "" : first_partition(disk->device));
@@ -42,42 +42,42 @@ Result<std::pair<std::optional<Claim>, std::string>> claimed(std::span<const Ans
 
 }  // namespace
 
-std::vector<Effect> looks() {
-  return {look_at_claim(), LookAtDisks{}};
+std::vector<Effect> probes() {
+  return {probe_claim(), ListDisks{}};
 }
 
-std::vector<Effect> further_looks(std::span<const Answer> seen) {
-  const auto found = claimed(seen);
+std::vector<Effect> follow_up_probes(std::span<const EffectResult> results) {
+  const auto found = read_claimed_partition(results);
   if (!found || !found->first || found->second.empty()) return {};
   if (found->first->layout != protocol::Layout::Lvm) return {};
   return {report("pvs", "pv_name,vg_name"), report("vgs", "vg_name,vg_tags"),
           report("lvs", "vg_name,lv_name,lv_active"), ProbeDisk{found->second}};
 }
 
-Result<Facts> read(std::span<const Answer> seen) {
-  auto found = claimed(seen);
+Result<Facts> read(std::span<const EffectResult> results) {
+  auto found = read_claimed_partition(results);
   if (!found) return std::move(found).error();
   Facts facts;
   facts.claim = std::move(found->first);
   facts.device = std::move(found->second);
-  if (seen.size() == kFurther) return facts;
+  if (results.size() == kFirstFollowUp) return facts;
 
-  auto physical = read_rows(seen[kFurther], "pv", [&facts](const Json& row) {
+  auto physical = read_rows(results[kFirstFollowUp], "pv", [&facts](const Json& row) {
     facts.physical.push_back({.device = row["pv_name"].text(), .group = row["vg_name"].text()});
   });
   if (!physical) return std::move(physical).error();
-  auto groups = read_rows(seen[kFurther + 1], "vg", [&facts](const Json& row) {
+  auto groups = read_rows(results[kFirstFollowUp + 1], "vg", [&facts](const Json& row) {
     facts.groups.push_back(
         {.name = row["vg_name"].text(), .tags = split(row["vg_tags"].text(), ',')});
   });
   if (!groups) return std::move(groups).error();
-  auto logical = read_rows(seen[kFurther + 2], "lv", [&facts](const Json& row) {
+  auto logical = read_rows(results[kFirstFollowUp + 2], "lv", [&facts](const Json& row) {
     facts.logical.push_back({.group = row["vg_name"].text(),
                              .name = row["lv_name"].text(),
                              .active = row["lv_active"].text() == "active"});
   });
   if (!logical) return std::move(logical).error();
-  auto partition = as<DiskProbed>(seen[kFurther + 3]);
+  auto partition = as<DiskProbeResult>(results[kFirstFollowUp + 3]);
   if (!partition) return std::move(partition).error().within(facts.device);
 
   facts.partition = std::move(*partition);

@@ -35,14 +35,14 @@ struct Facts {
   std::vector<PhysicalVolume> physical;
   std::vector<VolumeGroup> groups;
   std::vector<LogicalVolume> logical;
-  DiskProbed partition;  // what stands on `device`
+  DiskProbeResult partition;  // what stands on `device`
 };
 
-std::vector<Effect> looks();
+std::vector<Effect> probes();
 /// None in layout plain: LVM may not be installed there.
-std::vector<Effect> further_looks(std::span<const Answer> seen);
+std::vector<Effect> follow_up_probes(std::span<const EffectResult> results);
 
 /// Code::Corrupt when an answer is not the report that was asked for.
-Result<Facts> read(std::span<const Answer> seen);
+Result<Facts> read(std::span<const EffectResult> results);
 
 }  // namespace skep::agent::lvm

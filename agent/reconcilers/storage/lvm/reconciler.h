@@ -8,24 +8,24 @@
 
 namespace skep::agent::lvm {
 
-class LvmRoom : public Room {
+class LvmReconciler : public Reconciler {
  public:
-  explicit LvmRoom(const Context& context);
+  explicit LvmReconciler(const Context& context);
 
   std::string_view name() const override { return protocol::reconciler::kLvm; }
   protocol::Stage stage() const override { return protocol::Stage::Prepared; }
-  std::vector<Effect> looks() const override { return lvm::looks(); }
-  std::vector<Effect> further_looks(std::span<const Answer> seen) const override {
-    return lvm::further_looks(seen);
+  std::vector<Effect> probes() const override { return lvm::probes(); }
+  std::vector<Effect> follow_up_probes(std::span<const EffectResult> results) const override {
+    return lvm::follow_up_probes(results);
   }
-  Result<Decision> decide(std::span<const Answer> seen) const override;
+  Result<Decision> decide(std::span<const EffectResult> results) const override;
 
   /// The kernel's word, not LVM's: block devices of type lvm stand at both paths.
-  std::vector<Effect> proof() const override;
-  Result<void> proved(std::span<const Answer> seen) const override;
+  std::vector<Effect> verification_probes() const override;
+  Result<void> verify(std::span<const EffectResult> results) const override;
 
  private:
-  Wanted wanted_;
+  Desired desired_;
 };
 
 }  // namespace skep::agent::lvm

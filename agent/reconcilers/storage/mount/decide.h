@@ -11,7 +11,7 @@
 namespace skep::agent::mount {
 
 /// One thing that must be mounted.
-struct Place {
+struct MountPoint {
   std::string name;    // "docker", "mysql", "disk"
   std::string device;  // as `mount` is given it
   std::string target;
@@ -20,11 +20,11 @@ struct Place {
   std::string root;               // as mountinfo shows it: "/", "/docker"
   std::string options;            // of the live mount
   std::string fstab;              // the line; empty: only the agent mounts it
-  const Names* folder = nullptr;  // what stands at the target
+  const Names* contents = nullptr;  // what stands at the target
 };
 
 /// In the order in which they are mounted.
-std::vector<Place> places(const Facts& facts, const Paths& paths);
+std::vector<MountPoint> mount_points(const Facts& facts, const Paths& paths);
 
 /// Code::Refused: something else is mounted there, or data would be hidden.
 Result<Decision> decide(const Facts& facts, const Paths& paths);

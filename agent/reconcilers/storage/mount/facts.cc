@@ -1,12 +1,12 @@
 #include "agent/reconcilers/storage/mount/facts.h"
 
-#include "agent/effects/answers.h"
+#include "agent/effects/results.h"
 #include "common/strings.h"
 
 namespace skep::agent::mount {
 namespace {
 
-enum Look : std::size_t {
+enum ProbeIndex : std::size_t {
   ClaimAt,
   DisksAt,
   FstabAt,
@@ -15,76 +15,76 @@ enum Look : std::size_t {
   DockerAt,
   MysqlAt,
   WholeAt,
-  EngineAt,
+  DockerUnitAt,
   UuidsAt
 };
 
 /// Names of device nodes differ from boot to boot ("/dev/dm-0"); what carries them does not.  Where
 /// nobody can tell (a machine in a container has no such nodes) names must do.
-void read_uuids(const Answer& answer, std::vector<Mounted>& mounted) {
-  const auto listed = output_of(answer);
+void read_uuids(const EffectResult& result, std::vector<Mounted>& mounted) {
+  const auto listed = tool_output(result);
   if (!listed) return;
   for (const std::string& line : split_lines(*listed)) {
     const auto fields = split_fields(line);
     if (fields.size() != 2) continue;
-    for (Mounted& one : mounted) {
-      if (one.target == fields[0]) one.uuid = fields[1];
+    for (Mounted& entry : mounted) {
+      if (entry.target == fields[0]) entry.uuid = fields[1];
     }
   }
 }
 
-Result<Names> names(const Answer& answer) {
-  auto listed = as<FolderListed>(answer);
+Result<Names> names(const EffectResult& result) {
+  auto listed = as<DirectoryListing>(result);
   if (!listed) return std::move(listed).error();
   return std::move(listed->names);
 }
 
 }  // namespace
 
-std::vector<Effect> looks(const Paths& paths) {
-  return {look_at_claim(),
-          LookAtDisks{},
+std::vector<Effect> probes(const Paths& paths) {
+  return {probe_claim(),
+          ListDisks{},
           ReadFile{.path = "/etc/fstab"},
           ReadFile{.path = "/proc/self/mountinfo"},
-          ListFolder{.path = "/dev"},
-          ListFolder{.path = paths.docker},
-          ListFolder{.path = paths.mysql},
-          ListFolder{.path = kWholeDiskPath},
-          LookAtUnit{.unit = "docker.service"},
+          ListDirectory{.path = "/dev"},
+          ListDirectory{.path = paths.docker},
+          ListDirectory{.path = paths.mysql},
+          ListDirectory{.path = kWholeDiskPath},
+          InspectUnit{.unit = "docker.service"},
           RunTool{.argv = {"findmnt", "--raw", "--noheadings", "--output", "TARGET,UUID"}}};
 }
 
-Result<Facts> read(std::span<const Answer> seen) {
+Result<Facts> read(std::span<const EffectResult> results) {
   Facts facts;
-  auto claim = claim_of(seen[ClaimAt]);
+  auto claim = claim_from_result(results[ClaimAt]);
   if (!claim) return std::move(claim).error();
   facts.claim = std::move(*claim);
-  auto disks = as<DisksSeen>(seen[DisksAt]);
+  auto disks = as<DiskListing>(results[DisksAt]);
   if (!disks) return std::move(disks).error().within("look at the disks");
   if (facts.claim) {
     if (const Disk* disk = claimed_disk(*facts.claim, disks->disks)) facts.device = disk->device;
   }
-  auto fstab = text_of(seen[FstabAt]);
+  auto fstab = file_text(results[FstabAt]);
   if (!fstab) return std::move(fstab).error().within("/etc/fstab");
   facts.fstab = fstab->value_or("");
-  auto mounts = text_of(seen[MountsAt]);
+  auto mounts = file_text(results[MountsAt]);
   if (!mounts) return std::move(mounts).error().within("/proc/self/mountinfo");
   if (!*mounts) return Error{Code::Corrupt, "/proc is not mounted"};
   for (MountEntry& entry : parse_mountinfo(**mounts)) facts.mounted.push_back({std::move(entry)});
-  read_uuids(seen[UuidsAt], facts.mounted);
-  auto nodes = names(seen[NodesAt]);
+  read_uuids(results[UuidsAt], facts.mounted);
+  auto nodes = names(results[NodesAt]);
   if (!nodes) return std::move(nodes).error().within("/dev");
   if (*nodes) facts.nodes.insert((*nodes)->begin(), (*nodes)->end());
-  for (const auto& [look, into] :
+  for (const auto& [index, into] :
        {std::pair{DockerAt, &facts.docker}, std::pair{MysqlAt, &facts.mysql},
         std::pair{WholeAt, &facts.whole_disk}}) {
-    auto folder = names(seen[look]);
-    if (!folder) return std::move(folder).error();
-    *into = std::move(*folder);
+    auto directory = names(results[index]);
+    if (!directory) return std::move(directory).error();
+    *into = std::move(*directory);
   }
-  auto engine = as<UnitSeen>(seen[EngineAt]);
-  if (!engine) return std::move(engine).error();
-  facts.engine_runs = engine->active == "active" || engine->active == "activating";
+  auto unit = as<UnitStatus>(results[DockerUnitAt]);
+  if (!unit) return std::move(unit).error();
+  facts.docker_running = unit->active == "active" || unit->active == "activating";
   return facts;
 }
 

@@ -31,7 +31,7 @@ struct Facts {
   Names docker;                 // what stands in the folders
   Names mysql;
   Names whole_disk;
-  bool engine_runs = false;
+  bool docker_running = false;
 };
 
 struct Paths {
@@ -39,7 +39,7 @@ struct Paths {
   std::string mysql;
 };
 
-std::vector<Effect> looks(const Paths& paths);
-Result<Facts> read(std::span<const Answer> seen);
+std::vector<Effect> probes(const Paths& paths);
+Result<Facts> read(std::span<const EffectResult> results);
 
 }  // namespace skep::agent::mount

@@ -1,26 +1,26 @@
 #include "agent/reconcilers/storage/mount/reconciler.h"
 
-#include "agent/effects/answers.h"
+#include "agent/effects/results.h"
 
 namespace skep::agent::mount {
 
-MountRoom::MountRoom(const Context& context)
+MountReconciler::MountReconciler(const Context& context)
     : paths_{.docker = context.spec.disk.docker_path, .mysql = context.spec.disk.mysql_path} {}
 
-Result<Decision> MountRoom::decide(std::span<const Answer> seen) const {
-  auto facts = read(seen);
+Result<Decision> MountReconciler::decide(std::span<const EffectResult> results) const {
+  auto facts = read(results);
   if (!facts) return std::move(facts).error();
   return mount::decide(*facts, paths_);
 }
 
-std::vector<Effect> MountRoom::proof() const {
+std::vector<Effect> MountReconciler::verification_probes() const {
   return {RunTool{.argv = {"mountpoint", paths_.docker}},
           RunTool{.argv = {"mountpoint", paths_.mysql}}};
 }
 
-Result<void> MountRoom::proved(std::span<const Answer> seen) const {
-  for (const Answer& answer : seen) {
-    if (auto out = output_of(answer); !out) return std::move(out).error().within("mountpoint");
+Result<void> MountReconciler::verify(std::span<const EffectResult> results) const {
+  for (const EffectResult& result : results) {
+    if (auto out = tool_output(result); !out) return std::move(out).error().within("mountpoint");
   }
   return {};
 }

@@ -8,18 +8,18 @@
 
 namespace skep::agent::mount {
 
-class MountRoom : public Room {
+class MountReconciler : public Reconciler {
  public:
-  explicit MountRoom(const Context& context);
+  explicit MountReconciler(const Context& context);
 
   std::string_view name() const override { return protocol::reconciler::kMount; }
   protocol::Stage stage() const override { return protocol::Stage::Prepared; }
-  std::vector<Effect> looks() const override { return mount::looks(paths_); }
-  Result<Decision> decide(std::span<const Answer> seen) const override;
+  std::vector<Effect> probes() const override { return mount::probes(paths_); }
+  Result<Decision> decide(std::span<const EffectResult> results) const override;
 
   /// stat() says where a file system begins, beside what the table of mounts says.
-  std::vector<Effect> proof() const override;
-  Result<void> proved(std::span<const Answer> seen) const override;
+  std::vector<Effect> verification_probes() const override;
+  Result<void> verify(std::span<const EffectResult> results) const override;
 
  private:
   Paths paths_;

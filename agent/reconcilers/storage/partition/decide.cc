@@ -10,52 +10,52 @@ namespace {
 
 using protocol::Layout;
 
-constexpr Bytes kAligned = mib(1);  // on every disk
+constexpr Bytes kAlignment = mib(1);  // on every disk
 /// The backup of a GPT at the disk's end: these, a sector of header, and a spare one.
 constexpr Bytes kGptEntries = kib(16);
 /// A DOS table counts sectors in 32 bits; beyond, sfdisk cuts off in silence.
-constexpr std::uint64_t kDosSectorsMost = 0xffffffff;
+constexpr std::uint64_t kMaxDosSectors = 0xffffffff;
 constexpr const char* kDosLvm = "8e";
 constexpr const char* kGptLvm = "E6D6D379-F507-44C2-A23C-238F2A3DF928";
 
-bool proved_empty(const DiskProbed& probed) {
+bool is_verified_empty(const DiskProbeResult& probed) {
   return may_be_empty(probed.disk) && !probed.first_nonzero;
 }
 
-bool proved_empty(const Facts& facts, const Disk& disk) {
-  return std::any_of(facts.probed.begin(), facts.probed.end(), [&](const DiskProbed& probed) {
-    return probed.disk.device == disk.device && proved_empty(probed);
+bool is_verified_empty(const Facts& facts, const Disk& disk) {
+  return std::any_of(facts.probed.begin(), facts.probed.end(), [&](const DiskProbeResult& probed) {
+    return probed.disk.device == disk.device && is_verified_empty(probed);
   });
 }
 
 /// What a person may do about it, a line each.
-std::vector<std::string> ways_out(const Facts& facts, const Wanted& wanted) {
-  const std::string& node = wanted.node.value;
+std::vector<std::string> fix_hints(const Facts& facts, const Desired& desired) {
+  const std::string& node = desired.node.value;
   // The claim says which disk it is: another cannot be named any more.
   if (facts.claim) {
     const Disk* claimed = claimed_disk(*facts.claim, facts.disks);
-    return begin_anew(wanted.node, "", claimed != nullptr && claimed->in_use);
+    return start_over_hints(desired.node, "", claimed != nullptr && claimed->in_use);
   }
-  std::vector<std::string> ways;
+  std::vector<std::string> hints;
   for (const Disk& disk : facts.disks) {
-    const bool named = wanted.disk.device.empty() || wanted.disk.device == disk.device;
-    if (!may_be_given(disk) || !named) continue;
-    ways.push_back(disk.serial.empty() && !proved_empty(facts, disk)
-                       ? empty_it(wanted.node, disk.device)
+    const bool named = desired.disk.device.empty() || desired.disk.device == disk.device;
+    if (!is_eligible(disk) || !named) continue;
+    hints.push_back(disk.serial.empty() && !is_verified_empty(facts, disk)
+                       ? erase_disk_hint(desired.node, disk.device)
                        : "if it may go, give it:   skep disk give " + node + " " + disk.device +
                              "   (asks for a sentence with its serial and size)");
   }
-  if (ways.empty()) ways.push_back(free_it(wanted.node));
-  ways.push_back("or name another disk:    nodes." + node + ".disk in the YAML");
-  return ways;
+  if (hints.empty()) hints.push_back(release_disk_hint(desired.node));
+  hints.push_back("or name another disk:    nodes." + node + ".disk in the YAML");
+  return hints;
 }
 
-Error refused(const Facts& facts, const Wanted& wanted, Reason reason, std::string message,
+Error refused(const Facts& facts, const Desired& desired, Reason reason, std::string message,
               std::string cause) {
-  Explanation explanation{.cause = std::move(cause), .fix = ways_out(facts, wanted)};
+  Explanation explanation{.cause = std::move(cause), .fix = fix_hints(facts, desired)};
   for (const Disk& disk : facts.disks) {
-    std::string text = words(disk);
-    for (const DiskProbed& probed : facts.probed) {
+    std::string text = describe(disk);
+    for (const DiskProbeResult& probed : facts.probed) {
       if (probed.disk.device != disk.device || !probed.first_nonzero) continue;
       if (disk.signatures.empty()) {
         text += "  data of no known kind at byte " + std::to_string(*probed.first_nonzero);
@@ -67,70 +67,70 @@ Error refused(const Facts& facts, const Wanted& wanted, Reason reason, std::stri
   return refusal(reason, std::move(message), std::move(explanation));
 }
 
-Change claim_disk(const Disk& disk, const Wanted& wanted, bool given) {
+Change claim_disk(const Disk& disk, const Desired& desired, bool given) {
   Claim claim;
-  claim.cluster = wanted.cluster;
-  claim.node = wanted.node;
+  claim.cluster = desired.cluster;
+  claim.node = desired.node;
   claim.bus = disk.bus;
   claim.serial = disk.serial;
   claim.size = disk.size;
-  claim.layout = wanted.disk.layout;
+  claim.layout = desired.disk.layout;
   if (claim.layout == Layout::Automatic) {
-    claim.layout = wanted.device_mapper ? Layout::Lvm : Layout::Plain;
+    claim.layout = desired.device_mapper ? Layout::Lvm : Layout::Plain;
   }
-  claim.file_system = wanted.disk.file_system;
-  claim.given = given;
-  return {.words = "claim " + words(disk) + (given ? ", given by a person" : ", proved empty"),
-          .effect = ReplaceFile{.path = kClaimPath, .text = write_claim(claim), .mode = 0600}};
+  claim.file_system = desired.disk.file_system;
+  claim.approved = given;
+  return {.description = "claim " + describe(disk) + (given ? ", given by a person" : ", proved empty"),
+          .effect = ReplaceFile{.path = kClaimPath, .text = encode_claim(claim), .mode = 0600}};
 }
 
-Result<Decision> take_given(const Facts& facts, const Wanted& wanted) {
-  const auto is_given = [&wanted](const Disk& disk) {
-    return known_by(disk) == *wanted.disk.given &&
-           (wanted.disk.device.empty() || wanted.disk.device == disk.device);
+Result<Decision> claim_given_disk(const Facts& facts, const Desired& desired) {
+  const auto is_given = [&desired](const Disk& disk) {
+    return disk_identifier(disk) == *desired.disk.approved_disk &&
+           (desired.disk.device.empty() || desired.disk.device == disk.device);
   };
   const auto found = std::ranges::find_if(facts.disks, is_given);
   if (std::ranges::count_if(facts.disks, is_given) > 1) {
     return refusal(
         Reason::AmbiguousDisk,
-        "several disks have the serial that was given (" + *wanted.disk.given + ")",
+        "several disks have the serial that was given (" + *desired.disk.approved_disk + ")",
         {.cause = "which one may be written over is for a person to say. Nothing was written.",
-         .fix = {"name it:  nodes." + wanted.node.value + ".disk in the YAML"}});
+         .fix = {"name it:  nodes." + desired.node.value + ".disk in the YAML"}});
   }
   if (found == facts.disks.end()) {
-    return refused(facts, wanted, Reason::GivenDiskNotFound,
-                   "the disk that was given (" + *wanted.disk.given + ")",
+    return refused(facts, desired, Reason::GivenDiskNotFound,
+                   "the disk that was given (" + *desired.disk.approved_disk + ")",
                    "no disk here has that serial, or that place and none. Nothing was written.");
   }
-  if (!may_be_given(*found)) {
-    return refused(facts, wanted, Reason::GivenDiskUnusable,
+  if (!is_eligible(*found)) {
+    return refused(facts, desired, Reason::GivenDiskUnusable,
                    found->device + " was given and cannot be taken",
                    "a disk in use, read-only or under 1 GiB is never taken. Nothing was written.");
   }
-  const bool known_again = !found->serial.empty();
-  if (!known_again && !proved_empty(facts, *found)) {
-    return refused(facts, wanted, Reason::DeviceNotEmpty,
+  const bool identifiable = !found->serial.empty();
+  if (!identifiable && !is_verified_empty(facts, *found)) {
+    return refused(facts, desired, Reason::DeviceNotEmpty,
                    found->device + " was given and is not empty",
                    "it has no serial, and another may be in its place by now: it is taken only "
                    "empty. Nothing was written.");
   }
-  return claim_disk(*found, wanted, /*given=*/known_again);
+  return claim_disk(*found, desired, /*given=*/identifiable);
 }
 
-Result<Decision> take_empty(const Facts& facts, const Wanted& wanted) {
+Result<Decision> claim_empty_disk(const Facts& facts, const Desired& desired) {
   std::vector<const Disk*> empty;
-  for (const DiskProbed& probed : facts.probed) {
-    if (!wanted.disk.device.empty() && probed.disk.device != wanted.disk.device) continue;
-    if (proved_empty(probed)) empty.push_back(&probed.disk);
+  for (const DiskProbeResult& probed : facts.probed) {
+    if (!desired.disk.device.empty() && probed.disk.device != desired.disk.device) continue;
+    if (is_verified_empty(probed)) empty.push_back(&probed.disk);
   }
-  if (empty.size() == 1) return claim_disk(*empty.front(), wanted, /*given=*/false);
+  if (empty.size() == 1) return claim_disk(*empty.front(), desired, /*given=*/false);
   if (empty.size() > 1) {
     std::string names;
     for (const Disk* disk : empty) names += (names.empty() ? "" : " and ") + disk->device;
-    return refused(facts, wanted, Reason::AmbiguousDisk, names + " are both empty",
+    return refused(facts, desired, Reason::AmbiguousDisk, names + " are both empty",
                    "which one may be taken is for a person to say. Not one byte was written.");
   }
-  return refused(facts, wanted, Reason::NoUsableDisk, "no disk that may be taken",
+  return refused(facts, desired, Reason::NoUsableDisk, "no disk that may be taken",
                  "what is there is somebody's data or in use. Not one byte was written.");
 }
 
@@ -147,7 +147,7 @@ bool has_grown(const std::optional<Table>& table, Plan plan) {
 }
 
 /// After our own `begun`: nothing but a table without partitions, or bytes of no kind.
-bool half_made(const Disk& disk, const std::optional<Table>& table) {
+bool is_half_created(const Disk& disk, const std::optional<Table>& table) {
   const bool tables_only = std::ranges::all_of(disk.signatures, &Signature::partition_table);
   return tables_only && disk.partitions.empty() && (!table || table->partitions.empty());
 }
@@ -156,67 +156,67 @@ Change wipe(const Disk& disk) {
   RunTool tool{.argv = {"wipefs", "--all", "--force"}};
   for (const std::string& partition : disk.partitions) tool.argv.push_back(partition);
   tool.argv.push_back(disk.device);
-  return {.words = "wipe the signatures of " + disk.device + ", which was given",
+  return {.description = "wipe the signatures of " + disk.device + ", which was given",
           .effect = std::move(tool)};
 }
 
 /// A forced wipefs does not tell the kernel, and udev does so only now and then.  With a range,
 /// partx ends well where udev was sooner.
 Change forget_partitions(const Disk& disk) {
-  return {.words = "tell the kernel that the partitions of " + disk.device + " are gone",
+  return {.description = "tell the kernel that the partitions of " + disk.device + " are gone",
           .effect = RunTool{.argv = {"partx", "--delete", "--nr", "1:255", disk.device}}};
 }
 
 /// The table as planned stands on the disk: until kernel and /dev show it, too.
-Result<Decision> show(const Facts& facts, const Claim& claim, const Disk& disk) {
+Result<Decision> expose_partition(const Facts& facts, const Claim& claim, const Disk& disk) {
   const std::string node = first_partition(disk.device);
   if (std::find(disk.partitions.begin(), disk.partitions.end(), node) == disk.partitions.end()) {
-    return Change{.words = "tell the kernel of " + node,
+    return Change{.description = "tell the kernel of " + node,
                   .effect = RunTool{.argv = {"partx", "--add", disk.device}}};
   }
   if (!facts.nodes.contains(node.substr(std::string("/dev/").size()))) {
-    return Change{.words = "wait for " + node,
+    return Change{.description = "wait for " + node,
                   .effect = RunTool{.argv = {"udevadm", "settle", "--timeout=30"}}};
   }
-  if (claim.step(kPartitionStep) != Progress::Made) {
-    return record(claim, kPartitionStep, Progress::Made);
+  if (claim.step(kPartitionStep) != Progress::Done) {
+    return record_step(claim, kPartitionStep, Progress::Done);
   }
   return Satisfied{};
 }
 
-Result<Decision> make_table(const Facts& facts, const Wanted& wanted, const Claim& claim,
-                            const DiskProbed& probed) {
+Result<Decision> make_table(const Facts& facts, const Desired& desired, const Claim& claim,
+                            const DiskProbeResult& probed) {
   const Disk& disk = probed.disk;
   const Plan plan = plan_for(claim, disk.sector);
   const Progress progress = claim.step(kPartitionStep);
   // A disk that was given may carry the very table of a former cluster, and its volumes.
-  const bool foreign = claim.given && progress == Progress::None;
-  if (!foreign && is_planned(facts.table, plan)) return show(facts, claim, disk);
-  if (progress == Progress::Made && has_grown(facts.table, plan)) return show(facts, claim, disk);
-  if (progress == Progress::Made) {
-    return refused(facts, wanted, Reason::PartitionLost,
+  const bool foreign = claim.approved && progress == Progress::None;
+  if (!foreign && is_planned(facts.table, plan)) return expose_partition(facts, claim, disk);
+  if (progress == Progress::Done && has_grown(facts.table, plan)) return expose_partition(facts, claim, disk);
+  if (progress == Progress::Done) {
+    return refused(facts, desired, Reason::PartitionLost,
                    "the partition that was made on " + disk.device + " is gone",
                    std::string("somebody wrote to the disk since. Nothing is made anew over what "
                                "may be data.") +
                        (disk.in_use ? " It is in use still: start the host anew first." : ""));
   }
-  const bool begun = progress == Progress::Begun;
+  const bool started = progress == Progress::Started;
   if (disk.in_use || disk.read_only) {
-    return refused(facts, wanted, Reason::DeviceInUse,
+    return refused(facts, desired, Reason::DeviceInUse,
                    disk.device + " is in use since it was claimed",
                    "nothing was written after that.");
   }
-  const bool free = proved_empty(probed) || claim.given || (begun && half_made(disk, facts.table));
-  if (!free) {
-    return refused(facts, wanted, Reason::DeviceNotEmpty,
+  const bool writable = is_verified_empty(probed) || claim.approved || (started && is_half_created(disk, facts.table));
+  if (!writable) {
+    return refused(facts, desired, Reason::DeviceNotEmpty,
                    disk.device + " was claimed empty and is not empty any more",
                    "somebody wrote to it since. Nothing was written by Skep.");
   }
-  if (claim.given && !disk.signatures.empty()) return wipe(disk);
-  if (claim.given && !disk.partitions.empty()) return forget_partitions(disk);
-  if (!begun) return record(claim, kPartitionStep, Progress::Begun);
+  if (claim.approved && !disk.signatures.empty()) return wipe(disk);
+  if (claim.approved && !disk.partitions.empty()) return forget_partitions(disk);
+  if (!started) return record_step(claim, kPartitionStep, Progress::Started);
   return Change{
-      .words = "partition " + disk.device,
+      .description = "partition " + disk.device,
       .effect = RunTool{.argv = {"sfdisk", disk.device}, .input = script_for(plan, disk.device)}};
 }
 
@@ -224,9 +224,9 @@ Result<Decision> make_table(const Facts& facts, const Wanted& wanted, const Clai
 
 Plan plan_for(const Claim& claim, Bytes sector) {
   const std::uint64_t sectors = claim.size.count / sector.count;
-  const std::uint64_t step = kAligned.count / sector.count;
+  const std::uint64_t step = kAlignment.count / sector.count;
   Plan plan;
-  plan.gpt = sectors > kDosSectorsMost;
+  plan.gpt = sectors > kMaxDosSectors;
   const std::uint64_t tail = plan.gpt ? kGptEntries.count / sector.count + 2 : 0;
   plan.partition.start = step;
   plan.partition.size = (sectors - tail - step) / step * step;
@@ -247,21 +247,21 @@ std::string script_for(const Plan& plan, const std::string& device) {
          ", type=" + plan.partition.type + "\n";
 }
 
-Result<Decision> decide(const Facts& facts, const Wanted& wanted) {
+Result<Decision> decide(const Facts& facts, const Desired& desired) {
   if (!facts.claim) {
-    return wanted.disk.given ? take_given(facts, wanted) : take_empty(facts, wanted);
+    return desired.disk.approved_disk ? claim_given_disk(facts, desired) : claim_empty_disk(facts, desired);
   }
   const Claim& claim = *facts.claim;
-  if (claim.cluster != wanted.cluster) {
+  if (claim.cluster != desired.cluster) {
     return refusal(
         Reason::DiskClaimedByOtherCluster,
         "this host's disk is claimed by another cluster (" + claim.cluster.value + "), says " +
             kClaimPath,
-        {.fix = {"if that cluster is gone, take the claim away:  skep ssh " + wanted.node.value +
+        {.fix = {"if that cluster is gone, take the claim away:  skep ssh " + desired.node.value +
                  " -- rm " + kClaimPath +
                  "   (the data stays: a disk that holds any is taken only once it is given)"}});
   }
-  const auto& given = wanted.disk.given;
+  const auto& given = desired.disk.approved_disk;
   if (claimed_disk(claim, facts.disks) == nullptr) {
     // Given since, by a person who knows that the other is gone: its data comes from the others.
     if (given && *given != claim.serial && facts.mounted) {
@@ -269,21 +269,21 @@ Result<Decision> decide(const Facts& facts, const Wanted& wanted) {
                      "the disk that was given waits: what stood on the one that is gone is mounted "
                      "still. Start the host anew, then `skep up`");
     }
-    if (given && *given != claim.serial) return take_given(facts, wanted);
+    if (given && *given != claim.serial) return claim_given_disk(facts, desired);
     return Error{Code::Unavailable,
-                 "the claimed disk is not there: " + skep::words(claim.size) + ", serial " +
+                 "the claimed disk is not there: " + skep::format_bytes(claim.size) + ", serial " +
                      (claim.serial.empty() ? "none" : claim.serial) + ", at " + claim.bus +
-                     "; plug it in again, or give another: skep disk give " + wanted.node.value +
+                     "; plug it in again, or give another: skep disk give " + desired.node.value +
                      " DISK",
                  Reason::ClaimedDiskMissing};
   }
-  const DiskProbed& probed = facts.probed.front();
+  const DiskProbeResult& probed = facts.probed.front();
   // Emptied by a person, or another in the same place; and given since.
-  if (given == known_by(claim) && claim.anything_made() && proved_empty(probed)) {
-    return claim_disk(probed.disk, wanted, /*given=*/false);
+  if (given == disk_identifier(claim) && claim.has_completed_step() && is_verified_empty(probed)) {
+    return claim_disk(probed.disk, desired, /*given=*/false);
   }
   if (claim.layout == Layout::Plain) return Satisfied{};
-  return make_table(facts, wanted, claim, probed);
+  return make_table(facts, desired, claim, probed);
 }
 
 }  // namespace skep::agent::partition

@@ -12,7 +12,7 @@
 
 namespace skep::agent::partition {
 
-struct Wanted {
+struct Desired {
   ClusterId cluster;
   NodeId node;
   protocol::DiskSpec disk;
@@ -30,6 +30,6 @@ Plan plan_for(const Claim& claim, Bytes sector);
 std::string script_for(const Plan& plan, const std::string& device);
 
 /// Code::Refused: no disk may be taken, or what stands on the claimed one is not ours.
-Result<Decision> decide(const Facts& facts, const Wanted& wanted);
+Result<Decision> decide(const Facts& facts, const Desired& desired);
 
 }  // namespace skep::agent::partition

@@ -4,7 +4,7 @@
 #include <cctype>
 #include <cstddef>
 
-#include "agent/effects/answers.h"
+#include "agent/effects/results.h"
 #include "agent/reconcilers/shared/disk_claim.h"
 #include "common/strings.h"
 
@@ -12,15 +12,15 @@ namespace skep::agent::partition {
 namespace {
 
 /// Disks that are read for a proof in one look: each costs up to 96 MiB of reading.
-constexpr std::size_t kProbesMost = 8;
+constexpr std::size_t kMaxDiskProbes = 8;
 
 constexpr std::size_t kClaim = 0;
 constexpr std::size_t kDisks = 1;
 constexpr std::size_t kNodes = 2;
-constexpr std::size_t kFurther = 3;
+constexpr std::size_t kFirstFollowUp = 3;
 
 /// The value after "start=" and the like, up to a comma; blanks do not count.
-std::string value_of(const std::string& line, const std::string& key) {
+std::string dump_field(const std::string& line, const std::string& key) {
   const auto at = line.find(key + "=");
   if (at == std::string::npos) return "";
   std::string value;
@@ -44,16 +44,16 @@ bool is_guid(const std::string& text) {
 
 bool may_be_empty(const Disk& disk) {
   return !disk.in_use && !disk.read_only && disk.signatures.empty() && disk.partitions.empty() &&
-         disk.size >= kDiskLeast;
+         disk.size >= kMinDiskSize;
 }
 
-std::vector<Effect> looks() {
-  return {look_at_claim(), LookAtDisks{}, ListFolder{.path = "/dev"}};
+std::vector<Effect> probes() {
+  return {probe_claim(), ListDisks{}, ListDirectory{.path = "/dev"}};
 }
 
-std::vector<Effect> further_looks(std::span<const Answer> seen) {
-  auto claim = claim_of(seen[kClaim]);
-  auto disks = as<DisksSeen>(seen[kDisks]);
+std::vector<Effect> follow_up_probes(std::span<const EffectResult> results) {
+  auto claim = claim_from_result(results[kClaim]);
+  auto disks = as<DiskListing>(results[kDisks]);
   if (!claim || !disks) return {};
   std::vector<Effect> more;
   const Disk* claimed = *claim ? claimed_disk(**claim, disks->disks) : nullptr;
@@ -65,13 +65,13 @@ std::vector<Effect> further_looks(std::span<const Answer> seen) {
     return more;
   }
   for (const Disk& disk : disks->disks) {
-    if (may_be_empty(disk) && more.size() < kProbesMost) more.push_back(ProbeDisk{disk.device});
+    if (may_be_empty(disk) && more.size() < kMaxDiskProbes) more.push_back(ProbeDisk{disk.device});
   }
   if (*claim) more.push_back(ReadFile{.path = "/proc/mounts"});
   return more;
 }
 
-Table read_table(const std::string& dump) {
+Table parse_table(const std::string& dump) {
   Table table;
   for (const std::string& line : split_lines(dump)) {
     if (line.starts_with("label-id:")) {
@@ -80,10 +80,10 @@ Table read_table(const std::string& dump) {
     }
     if (!line.starts_with("/dev/") || line.find("start=") == std::string::npos) continue;
     Table::Partition partition{
-        .start = parse_leading_integer<std::uint64_t>(value_of(line, "start")).value_or(0),
-        .size = parse_leading_integer<std::uint64_t>(value_of(line, "size")).value_or(0),
-        .type = value_of(line, "type")};
-    if (partition.type.empty()) partition.type = value_of(line, "Id");
+        .start = parse_leading_integer<std::uint64_t>(dump_field(line, "start")).value_or(0),
+        .size = parse_leading_integer<std::uint64_t>(dump_field(line, "size")).value_or(0),
+        .type = dump_field(line, "type")};
+    if (partition.type.empty()) partition.type = dump_field(line, "Id");
     if (is_guid(partition.type)) partition.type = upper_case(partition.type);
     // The old sfdisk prints all four places of the table.
     if (partition.size != 0) table.partitions.push_back(std::move(partition));
@@ -91,33 +91,33 @@ Table read_table(const std::string& dump) {
   return table;
 }
 
-Result<Facts> read(std::span<const Answer> seen) {
+Result<Facts> read(std::span<const EffectResult> results) {
   Facts facts;
-  auto claim = claim_of(seen[kClaim]);
+  auto claim = claim_from_result(results[kClaim]);
   if (!claim) return std::move(claim).error();
   facts.claim = std::move(*claim);
-  auto disks = as<DisksSeen>(seen[kDisks]);
+  auto disks = as<DiskListing>(results[kDisks]);
   if (!disks) return std::move(disks).error().within("look at the disks");
   facts.disks = std::move(disks->disks);
-  auto nodes = as<FolderListed>(seen[kNodes]);
+  auto nodes = as<DirectoryListing>(results[kNodes]);
   if (!nodes) return std::move(nodes).error().within("/dev");
   if (nodes->names) facts.nodes.insert(nodes->names->begin(), nodes->names->end());
-  for (const Answer& answer : seen.subspan(kFurther)) {
-    if (!answer) return Error(answer.error()).within("look at the disk");
-    if (const auto* probed = std::get_if<DiskProbed>(&*answer)) {
+  for (const EffectResult& result : results.subspan(kFirstFollowUp)) {
+    if (!result) return Error(result.error()).within("look at the disk");
+    if (const auto* probed = std::get_if<DiskProbeResult>(&*result)) {
       facts.probed.push_back(*probed);
       continue;
     }
-    if (const auto* mounts = std::get_if<FileRead>(&*answer)) {
+    if (const auto* mounts = std::get_if<FileContents>(&*result)) {
       const std::string text = mounts->text.value_or("");
       facts.mounted = text.find("/dev/mapper/skep-") != std::string::npos ||
                       text.find(kWholeDiskPath) != std::string::npos;
       continue;
     }
-    auto dump = as<ToolEnded>(answer);
+    auto dump = as<ToolResult>(result);
     if (!dump) return std::move(dump).error().within("sfdisk");
     // A disk without a table makes it end with 1.
-    if (dump->status == 0) facts.table = read_table(dump->out);
+    if (dump->status == 0) facts.table = parse_table(dump->out);
   }
   return facts;
 }

@@ -30,20 +30,20 @@ struct Facts {
   std::optional<Claim> claim;
   std::vector<Disk> disks;
   bool mounted = false;            // what stood on a disk that is gone
-  std::vector<DiskProbed> probed;  // those that may be taken, or the claimed one
+  std::vector<DiskProbeResult> probed;  // those that may be taken, or the claimed one
   std::optional<Table> table;      // of the claimed disk
   std::set<std::string> nodes;     // names in /dev
 };
 
-std::vector<Effect> looks();
-std::vector<Effect> further_looks(std::span<const Answer> seen);
+std::vector<Effect> probes();
+std::vector<Effect> follow_up_probes(std::span<const EffectResult> results);
 
 /// Code::Corrupt when an answer is not what was asked for.
-Result<Facts> read(std::span<const Answer> seen);
+Result<Facts> read(std::span<const EffectResult> results);
 
 /// Nothing on it that libblkid, the kernel or its size speak against: worth a probe.
 bool may_be_empty(const Disk& disk);
 
-Table read_table(const std::string& dump);
+Table parse_table(const std::string& dump);
 
 }  // namespace skep::agent::partition

@@ -2,23 +2,23 @@
 
 namespace skep::agent::partition {
 
-PartitionRoom::PartitionRoom(const Context& context)
-    : wanted_{.cluster = context.spec.cluster,
+PartitionReconciler::PartitionReconciler(const Context& context)
+    : desired_{.cluster = context.spec.cluster,
               .node = context.spec.node,
               .disk = context.spec.disk,
               .device_mapper = context.host.device_mapper} {}
 
-Result<Decision> PartitionRoom::decide(std::span<const Answer> seen) const {
-  auto facts = read(seen);
+Result<Decision> PartitionReconciler::decide(std::span<const EffectResult> results) const {
+  auto facts = read(results);
   if (!facts) return std::move(facts).error();
-  return partition::decide(*facts, wanted_);
+  return partition::decide(*facts, desired_);
 }
 
-Findings PartitionRoom::found(std::span<const Answer> seen) const {
-  const auto facts = read(seen);
+Findings PartitionReconciler::findings(std::span<const EffectResult> results) const {
+  const auto facts = read(results);
   if (!facts || !facts->claim) return {};
   const Disk* disk = claimed_disk(*facts->claim, facts->disks);
-  return {.partition = {.serial = known_by(*facts->claim),
+  return {.partition = {.serial = disk_identifier(*facts->claim),
                         .layout = facts->claim->layout,
                         .device = disk == nullptr ? "" : disk->device}};
 }

@@ -8,26 +8,26 @@
 
 namespace skep::agent::partition {
 
-class PartitionRoom : public Room {
+class PartitionReconciler : public Reconciler {
  public:
-  explicit PartitionRoom(const Context& context);
+  explicit PartitionReconciler(const Context& context);
 
   std::string_view name() const override { return protocol::reconciler::kPartition; }
   protocol::Stage stage() const override { return protocol::Stage::Prepared; }
-  std::vector<Effect> looks() const override { return partition::looks(); }
-  std::vector<Effect> further_looks(std::span<const Answer> seen) const override {
-    return partition::further_looks(seen);
+  std::vector<Effect> probes() const override { return partition::probes(); }
+  std::vector<Effect> follow_up_probes(std::span<const EffectResult> results) const override {
+    return partition::follow_up_probes(results);
   }
-  Result<Decision> decide(std::span<const Answer> seen) const override;
+  Result<Decision> decide(std::span<const EffectResult> results) const override;
 
   /// None: sfdisk writes, but kernel, /dev and libblkid were looked at.
-  std::vector<Effect> proof() const override { return {}; }
-  Result<void> proved(std::span<const Answer> /*seen*/) const override { return {}; }
+  std::vector<Effect> verification_probes() const override { return {}; }
+  Result<void> verify(std::span<const EffectResult> /*seen*/) const override { return {}; }
 
-  Findings found(std::span<const Answer> seen) const override;
+  Findings findings(std::span<const EffectResult> results) const override;
 
  private:
-  Wanted wanted_;
+  Desired desired_;
 };
 
 }  // namespace skep::agent::partition

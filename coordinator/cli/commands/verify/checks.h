@@ -11,6 +11,6 @@
 namespace skep::coordinator::verify {
 
 /// `seen` has every node of the YAML, in its order.
-std::vector<VerifyLine> judge(const Config& config, const std::vector<Seen>& seen);
+std::vector<VerifyCheck> run_checks(const Config& config, const std::vector<Observation>& observations);
 
 }  // namespace skep::coordinator::verify

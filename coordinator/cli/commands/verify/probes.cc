@@ -8,104 +8,104 @@
 namespace skep::coordinator::verify {
 namespace {
 
-using install::quoted;
+using install::shell_quote;
 
-constexpr std::string_view kPart = "--skep:";
-constexpr std::string_view kPartEnd = "--";
+constexpr std::string_view kSectionPrefix = "--skep:";
+constexpr std::string_view kSectionSuffix = "--";
 
 /// The client reads its statements from a here-document: nothing stands in an argument.
-std::string client(const NodeId& node, const std::string& statements) {
-  return "docker exec -i " + quoted("db-" + node.value) +
+std::string sql_command(const NodeId& node, const std::string& statements) {
+  return "docker exec -i " + shell_quote("db-" + node.value) +
          " mariadb --user=root --batch --skip-column-names <<'SKEP_SQL'\n" + statements +
          "\nSKEP_SQL\n";
 }
 
-std::string part(const std::string& name, const std::string& command) {
+std::string section(const std::string& name, const std::string& command) {
   return "printf '\\n%s\\n' '--skep:" + name + "--'\n" + command + "\n";
 }
 
-constexpr const char* kStatus =
+constexpr const char* kStatusQuery =
     "SET SESSION wsrep_sync_wait=1;\n"
     "SELECT LOWER(VARIABLE_NAME), VARIABLE_VALUE FROM information_schema.GLOBAL_STATUS WHERE "
     "VARIABLE_NAME IN ('wsrep_local_state_comment', 'wsrep_cluster_status', 'wsrep_cluster_size', "
     "'wsrep_cluster_state_uuid', 'wsrep_last_committed', 'wsrep_ready');";
 
-std::string table(const std::string& run) {
-  return "skep_verify.run_" + run;
+std::string table_name(const std::string& run_id) {
+  return "skep_verify.run_" + run_id;
 }
 
 }  // namespace
 
-std::string look_script(const Config& config, const NodeId& node) {
-  const std::string member = quoted("db-" + node.value);
-  const std::string control = quoted(config.disk.mysql_path + "/control");
+std::string observe_script(const Config& config, const NodeId& node) {
+  const std::string member = shell_quote("db-" + node.value);
+  const std::string control = shell_quote(config.disk.mysql_path + "/control");
   const std::string network = protocol::NetworkSpec{}.name;
   std::string script = "exec 2>&1\n";
-  script += part("clock", "for i in 1 2 3 4 5; do date +clock%s%N; done");
-  script += part("galera", client(node, kStatus));
-  script += part("raft", "docker exec consul consul operator raft list-peers </dev/null");
-  script += part("dns", "getent ahostsv4 mariadb.service.consul </dev/null");
-  script += part("swarm", "docker node ls --format '{{.Hostname}} {{.Status}} {{.ManagerStatus}}'");
-  script += part("probe", "docker inspect -f '{{with index .NetworkSettings.Networks \"" + network +
+  script += section("clock", "for i in 1 2 3 4 5; do date +clock%s%N; done");
+  script += section("galera", sql_command(node, kStatusQuery));
+  script += section("raft", "docker exec consul consul operator raft list-peers </dev/null");
+  script += section("dns", "getent ahostsv4 mariadb.service.consul </dev/null");
+  script += section("swarm", "docker node ls --format '{{.Hostname}} {{.Status}} {{.ManagerStatus}}'");
+  script += section("probe", "docker inspect -f '{{with index .NetworkSettings.Networks \"" + network +
                               "\"}}{{.IPAddress}}{{end}}' skep-probe");
-  script += part("resolv", "cat /etc/resolv.conf");
-  script += part("own", "hostname -I");
-  script += part("mount", "findmnt -no SOURCE " + quoted(config.disk.docker_path));
-  script += part("root", "findmnt -no SOURCE /");
-  script += part("inspect", "docker inspect " + member);
-  script += part("token", "ls -1 " + control + " | grep -x token || :");
-  script += part("settings", "cat /etc/skep/galera/skep.cnf");
-  return script + part("end", ":");
+  script += section("resolv", "cat /etc/resolv.conf");
+  script += section("own", "hostname -I");
+  script += section("mount", "findmnt -no SOURCE " + shell_quote(config.disk.docker_path));
+  script += section("root", "findmnt -no SOURCE /");
+  script += section("inspect", "docker inspect " + member);
+  script += section("token", "ls -1 " + control + " | grep -x token || :");
+  script += section("settings", "cat /etc/skep/galera/skep.cnf");
+  return script + section("end", ":");
 }
 
-std::string create_script(const NodeId& node, const std::string& run) {
-  return client(node, "CREATE DATABASE IF NOT EXISTS skep_verify;\nCREATE TABLE " + table(run) +
+std::string create_script(const NodeId& node, const std::string& run_id) {
+  return sql_command(node, "CREATE DATABASE IF NOT EXISTS skep_verify;\nCREATE TABLE " + table_name(run_id) +
                           " (node VARCHAR(64) PRIMARY KEY) ENGINE=InnoDB;");
 }
 
-std::string insert_script(const NodeId& node, const std::string& run) {
-  return client(node, "SET SESSION wsrep_sync_wait=15;\nINSERT INTO " + table(run) + " VALUES ('" +
+std::string insert_script(const NodeId& node, const std::string& run_id) {
+  return sql_command(node, "SET SESSION wsrep_sync_wait=15;\nINSERT INTO " + table_name(run_id) + " VALUES ('" +
                           node.value + "');");
 }
 
-std::string count_script(const NodeId& node, const std::string& run,
+std::string count_script(const NodeId& node, const std::string& run_id,
                          const std::vector<std::string>& probes) {
-  std::string script = part(
+  std::string script = section(
       "rows",
-      client(node, "SET SESSION wsrep_sync_wait=1;\nSELECT COUNT(*) FROM " + table(run) + ";"));
-  std::string ask = "for peer in";
-  for (const std::string& probe : probes) ask += " " + quoted(probe);
-  ask +=
+      sql_command(node, "SET SESSION wsrep_sync_wait=1;\nSELECT COUNT(*) FROM " + table_name(run_id) + ";"));
+  std::string loop = "for peer in";
+  for (const std::string& probe : probes) loop += " " + shell_quote(probe);
+  loop +=
       "; do if timeout 2 wget -qO- \"http://$peer:7000/\" >/dev/null; then "
       "echo \"answers $peer $(ping -c 1 -W 1 -q \"$peer\" 2>/dev/null | sed -n 's|.*= "
       "[^/]*/\\([^/]*\\)/.*|\\1|p')\"; "
       "else echo \"silent $peer\"; fi; done";
   if (!probes.empty()) {
-    script += part("pairs", "docker exec skep-probe sh -c " + install::quoted(ask) +
+    script += section("pairs", "docker exec skep-probe sh -c " + install::shell_quote(loop) +
                                 " </dev/null 2>/dev/null");
   }
   return script;
 }
 
-std::string drop_script(const NodeId& node, const std::string& run) {
-  return client(node, "DROP TABLE IF EXISTS " + table(run) + ";");
+std::string drop_script(const NodeId& node, const std::string& run_id) {
+  return sql_command(node, "DROP TABLE IF EXISTS " + table_name(run_id) + ";");
 }
 
-std::map<std::string, std::string> read_parts(std::string_view text) {
-  std::map<std::string, std::string> parts;
-  std::string* now = nullptr;
+std::map<std::string, std::string> parse_sections(std::string_view text) {
+  std::map<std::string, std::string> sections;
+  std::string* current = nullptr;
   for (const std::string& line : split_crlf_lines(text)) {
-    if (line.starts_with(kPart) && line.ends_with(kPartEnd) &&
-        line.size() > kPart.size() + kPartEnd.size()) {
-      now = &parts[line.substr(kPart.size(), line.size() - kPart.size() - kPartEnd.size())];
-    } else if (now != nullptr && !line.empty()) {
-      *now += (now->empty() ? "" : "\n") + line;
+    if (line.starts_with(kSectionPrefix) && line.ends_with(kSectionSuffix) &&
+        line.size() > kSectionPrefix.size() + kSectionSuffix.size()) {
+      current = &sections[line.substr(kSectionPrefix.size(), line.size() - kSectionPrefix.size() - kSectionSuffix.size())];
+    } else if (current != nullptr && !line.empty()) {
+      *current += (current->empty() ? "" : "\n") + line;
     }
   }
-  return parts;
+  return sections;
 }
 
-std::optional<Duration> clock_ahead(std::string_view line, Utc now) {
+std::optional<Duration> clock_offset(std::string_view line, Utc now) {
   constexpr std::string_view kHead = "clock";
   if (!line.starts_with(kHead)) return std::nullopt;
   line.remove_prefix(kHead.size());
@@ -114,36 +114,36 @@ std::optional<Duration> clock_ahead(std::string_view line, Utc now) {
   return Duration(*nanoseconds / 1'000'000) - now.time_since_epoch();
 }
 
-std::map<std::string, std::optional<double>> read_pairs(std::string_view text) {
-  std::map<std::string, std::optional<double>> pairs;
+std::map<std::string, std::optional<double>> parse_peer_latencies(std::string_view text) {
+  std::map<std::string, std::optional<double>> peer_latencies;
   for (const std::string& line : split_crlf_lines(text)) {
-    const auto words = split_fields(line);
-    if (words.size() >= 2 && words[0] == "silent") pairs[words[1]] = std::nullopt;
-    if (words.size() >= 2 && words[0] == "answers") {
-      pairs[words[1]] = words.size() > 2 ? std::strtod(words[2].c_str(), nullptr) : 0.0;
+    const auto fields = split_fields(line);
+    if (fields.size() >= 2 && fields[0] == "silent") peer_latencies[fields[1]] = std::nullopt;
+    if (fields.size() >= 2 && fields[0] == "answers") {
+      peer_latencies[fields[1]] = fields.size() > 2 ? std::strtod(fields[2].c_str(), nullptr) : 0.0;
     }
   }
-  return pairs;
+  return peer_latencies;
 }
 
-std::string Seen::part(const std::string& name) const {
-  const auto found = parts.find(name);
-  return found == parts.end() ? "" : found->second;
+std::string Observation::section(const std::string& name) const {
+  const auto found = sections.find(name);
+  return found == sections.end() ? "" : found->second;
 }
 
-std::string Seen::status(const std::string& name) const {
-  for (const std::string& line : split_crlf_lines(part("galera"))) {
-    const auto words = split_fields(line);
-    if (words.size() >= 2 && words[0] == name) return words[1];
+std::string Observation::status(const std::string& name) const {
+  for (const std::string& line : split_crlf_lines(section("galera"))) {
+    const auto fields = split_fields(line);
+    if (fields.size() >= 2 && fields[0] == name) return fields[1];
   }
   return "";
 }
 
-std::string Seen::probe() const {
-  const auto lines = split_crlf_lines(part("probe"));
-  const bool well =
+std::string Observation::probe_address() const {
+  const auto lines = split_crlf_lines(section("probe"));
+  const bool valid =
       lines.size() == 1 && lines[0].find_first_not_of("0123456789.") == std::string::npos;
-  return well ? lines[0] : "";
+  return valid ? lines[0] : "";
 }
 
 }  // namespace skep::coordinator::verify

@@ -39,7 +39,7 @@ TEST(DatabaseTest, ReadsGrastate) {
 }
 
 TEST(DatabaseTest, ParsesTheAheadMarkerStrictly) {
-  EXPECT_EQ(parse_ahead(to_text({.own = 86, .group = 25})), (Ahead{.own = 86, .group = 25}));
+  EXPECT_EQ(parse_ahead(serialize({.own = 86, .cluster = 25})), (Ahead{.own = 86, .cluster = 25}));
   for (const char* text : {"", "86 25", "25 86\n", "86 25 1\n", "86\n", "a b\n"}) {
     EXPECT_FALSE(parse_ahead(text)) << text;
   }
@@ -77,11 +77,11 @@ TEST(DatabaseTest, LeavesRoomWhereMachinesShareOneMemory) {
 
 TEST(DatabaseTest, AContainerNeverSeedsAndCarriesNoPosition) {
   auto context = support::context_of(0);
-  context.spec.galera.seeder = context.spec.node;
-  context.spec.galera.seed = protocol::SeedKind::From;
-  context.spec.galera.seed_position = Position{std::string(kUuid), 9};
+  context.spec.galera.bootstrap_node = context.spec.node;
+  context.spec.galera.bootstrap_mode = protocol::BootstrapMode::FromPosition;
+  context.spec.galera.bootstrap_position = Position{std::string(kUuid), 9};
   context.spec.galera.epoch = 4;
-  const std::string body = docker::create_body(member(context.spec, context.host));
+  const std::string body = docker::create_body(member_container(context.spec, context.host));
   for (const char* word : {"new-cluster", "new_cluster", "start_position", "gcomm", kUuid, "seed",
                            "password\":", "\"Cmd\""}) {
     EXPECT_THAT(body, Not(HasSubstr(word)));
@@ -91,13 +91,13 @@ TEST(DatabaseTest, AContainerNeverSeedsAndCarriesNoPosition) {
 
 TEST(DatabaseTest, AContainerCanRenameItsDataWithinTheVolume) {
   const auto context = support::context_of(0);
-  EXPECT_THAT(docker::create_body(member(context.spec, context.host)),
+  EXPECT_THAT(docker::create_body(member_container(context.spec, context.host)),
               HasSubstr(R"("Source":"/opt/mysql","Target":"/skep/volume")"));
 }
 
 TEST(DatabaseTest, AStreamToAMachineThatIsGoneEnds) {
   const auto context = support::context_of(0);
-  EXPECT_THAT(docker::create_body(member(context.spec, context.host)),
+  EXPECT_THAT(docker::create_body(member_container(context.spec, context.host)),
               HasSubstr(R"("Sysctls":{"net.ipv4.tcp_retries2":"7"})"));
 }
 

@@ -3,7 +3,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "agent/effects/answers.h"
+#include "agent/effects/results.h"
 
 namespace skep::agent::docker {
 namespace docker_test {
@@ -12,8 +12,8 @@ using testing::ElementsAre;
 using testing::HasSubstr;
 using testing::IsEmpty;
 
-Answer says(std::string body, int status = 200) {
-  return HttpEnded{.status = status, .body = std::move(body)};
+EffectResult response(std::string body, int status = 200) {
+  return HttpResult{.status = status, .body = std::move(body)};
 }
 
 TEST(DockerTest, MakesABodyWithFixedAddressMountsAndPorts) {
@@ -38,7 +38,7 @@ TEST(DockerTest, MakesABodyWithFixedAddressMountsAndPorts) {
 
 TEST(DockerTest, ReadsWhatAContainerSaysOfItself) {
   const auto container = read_container(
-      says(R"({"Id":"1","State":{"Status":"exited","ExitCode":64,"Error":"",)"
+      response(R"({"Id":"1","State":{"Status":"exited","ExitCode":64,"Error":"",)"
            R"("StartedAt":"2026-11-24T02:23:21.5Z","FinishedAt":"0001-01-01T00:00:00Z"},)"
            R"("Config":{"Image":"a:1","Labels":{"skep.config":"abc"}}})"));
   ASSERT_TRUE(container && *container);
@@ -49,24 +49,24 @@ TEST(DockerTest, ReadsWhatAContainerSaysOfItself) {
 }
 
 TEST(DockerTest, NoContainerIsAnAnswer) {
-  const auto container = read_container(says(R"({"message":"No such container"})", 404));
+  const auto container = read_container(response(R"({"message":"No such container"})", 404));
   ASSERT_TRUE(container);
   EXPECT_FALSE(container->has_value());
 }
 
 TEST(DockerTest, TakesGarbageForWhatItIs) {
   for (const char* garbage : {"", "null", "[]", "{\"State\":7}", "{\"State\":{\"Status\":1}}"}) {
-    const auto container = read_container(says(garbage));
+    const auto container = read_container(response(garbage));
     ASSERT_FALSE(container) << garbage;
     EXPECT_EQ(container.error().code, Code::Corrupt) << garbage;
-    EXPECT_TRUE(!read_info(says(garbage)) || read_info(says(garbage))->version.empty());
-    EXPECT_TRUE(!read_networks(says(garbage)) || read_networks(says(garbage))->empty());
+    EXPECT_TRUE(!read_info(response(garbage)) || read_info(response(garbage))->version.empty());
+    EXPECT_TRUE(!read_networks(response(garbage)) || read_networks(response(garbage))->empty());
   }
 }
 
 TEST(DockerTest, AnErrorOfTheSwarmThatNamesNoneIsLeftOver) {
   const auto state = [](const std::string& swarm) {
-    return read_info(says(R"({"ServerVersion":"20.10.24","Swarm":)" + swarm + "}"))->swarm_state;
+    return read_info(response(R"({"ServerVersion":"20.10.24","Swarm":)" + swarm + "}"))->swarm_state;
   };
   EXPECT_EQ(state(R"({"NodeID":"5hs0","NodeAddr":"10.1.0.13","LocalNodeState":"error",)"
                   R"("ControlAvailable":true,"Error":""})"),
@@ -79,36 +79,36 @@ TEST(DockerTest, AnErrorOfTheSwarmThatNamesNoneIsLeftOver) {
 
 TEST(DockerTest, ReadsALogThroughItsFramesAndOnlySinceAStart) {
   const std::string old = "2026-11-24T02:23:20.900000000Z ready for connections\n";
-  const std::string young = "2026-11-24T02:23:21.500000001Z starts\n";
+  const std::string recent = "2026-11-24T02:23:21.500000001Z starts\n";
   std::string body{"\x01\0\0\0\0\0\0", 7};
   body += static_cast<char>(old.size());
   body += old + std::string{"\x02\0\0\0\0\0\0", 7};
-  body += static_cast<char>(young.size());
-  body += young;
-  EXPECT_THAT(*read_log(says(body)), ElementsAre("ready for connections", "starts"));
-  EXPECT_THAT(*read_log(says(body), "2026-11-24T02:23:21.5Z"), ElementsAre("starts"));
-  EXPECT_THAT(*read_log(says("", 404)), IsEmpty());
+  body += static_cast<char>(recent.size());
+  body += recent;
+  EXPECT_THAT(*read_log(response(body)), ElementsAre("ready for connections", "starts"));
+  EXPECT_THAT(*read_log(response(body), "2026-11-24T02:23:21.5Z"), ElementsAre("starts"));
+  EXPECT_THAT(*read_log(response("", 404)), IsEmpty());
 }
 
 TEST(DockerTest, AClockThatWasSetBackHidesNothingOfAStartAndAddsNothingToIt) {
   const std::string before = "2026-11-24T02:00:00Z Reversing history\n";
   const std::string starts = "2026-11-24T03:00:01Z starts\n";
   const std::string set_back = "2026-11-23T03:30:00Z Synced\n";
-  EXPECT_THAT(*read_log(says(before + starts + set_back), "2026-11-24T03:00:00Z"),
+  EXPECT_THAT(*read_log(response(before + starts + set_back), "2026-11-24T03:00:00Z"),
               ElementsAre("starts", "Synced"));
   const std::string again = "2026-11-23T04:00:01Z starts again\n";
-  EXPECT_THAT(*read_log(says(before + starts + set_back + again), "2026-11-23T04:00:00Z"),
+  EXPECT_THAT(*read_log(response(before + starts + set_back + again), "2026-11-23T04:00:00Z"),
               ElementsAre("starts again"));
   // By two seconds, which pass while it runs.
-  const std::string by_little =
+  const std::string small_step =
       "2026-11-24T02:59:59Z Reversing history\n2026-11-24T03:00:02Z ends\n";
-  EXPECT_THAT(*read_log(says(before + starts + by_little), "2026-11-24T03:00:00Z"),
+  EXPECT_THAT(*read_log(response(before + starts + small_step), "2026-11-24T03:00:00Z"),
               ElementsAre("starts", "Reversing history", "ends"));
 }
 
 TEST(DockerTest, ALogThatEndsInTheMiddleOfAFrameIsRead) {
   std::string body{"\x01\0\0\0\0\0\x0f\xff", 8};
-  EXPECT_THAT(*read_log(says(body + "half")), ElementsAre("half"));
+  EXPECT_THAT(*read_log(response(body + "half")), ElementsAre("half"));
 }
 
 TEST(DockerTest, CountsSecondsBetweenTheEnginesTimes) {
@@ -126,26 +126,26 @@ TEST(DockerTest, SplitsImagesAsTheEngineDoes) {
   EXPECT_EQ(name_and_tag("10.77.0.1:5000/skep/mariadb"),
             Split("10.77.0.1:5000/skep/mariadb", "latest"));
   EXPECT_EQ(name_and_tag("mariadb@sha256:12"), Split("mariadb@sha256:12", ""));
-  EXPECT_EQ(escaped("10.77.0.1:5000/a"), "10.77.0.1%3A5000%2Fa");
+  EXPECT_EQ(url_encode("10.77.0.1:5000/a"), "10.77.0.1%3A5000%2Fa");
 }
 
 TEST(DockerTest, TellsTheMessageOfAnEngineAndNotItsJson) {
-  EXPECT_EQ(said_by_engine("{\"message\":\"manifest for a/b:c not found\"}\n"),
+  EXPECT_EQ(docker_error_message("{\"message\":\"manifest for a/b:c not found\"}\n"),
             "manifest for a/b:c not found");
-  EXPECT_EQ(said_by_engine(R"({"message":"no \"x\" here\nat all"})"), R"(no "x" here at all)");
-  EXPECT_EQ(said_by_engine("{\"message\":\"cut"), "{\"message\":\"cut");
-  EXPECT_EQ(said_by_engine(R"({"message":"\"})"), R"(")");
-  EXPECT_EQ(said_by_engine("404 page not found\n"), "404 page not found");
-  EXPECT_EQ(said_by_engine(""), "");
+  EXPECT_EQ(docker_error_message(R"({"message":"no \"x\" here\nat all"})"), R"(no "x" here at all)");
+  EXPECT_EQ(docker_error_message("{\"message\":\"cut"), "{\"message\":\"cut");
+  EXPECT_EQ(docker_error_message(R"({"message":"\"})"), R"(")");
+  EXPECT_EQ(docker_error_message("404 page not found\n"), "404 page not found");
+  EXPECT_EQ(docker_error_message(""), "");
 }
 
 TEST(DockerTest, KnowsAStartThatFailedForTheNetwork) {
-  EXPECT_TRUE(lost_its_network({.status = "created", .error = "network mariadb not found"}));
+  EXPECT_TRUE(has_network_error({.status = "created", .error = "network mariadb not found"}));
   EXPECT_TRUE(
-      lost_its_network({.status = "created",
+      has_network_error({.status = "created",
                         .error = "endpoint with name db-sw1 already exists in network mariadb"}));
-  EXPECT_FALSE(lost_its_network({.status = "exited", .error = ""}));
-  EXPECT_FALSE(lost_its_network({.status = "created", .error = "no such file: /skep/start"}));
+  EXPECT_FALSE(has_network_error({.status = "exited", .error = ""}));
+  EXPECT_FALSE(has_network_error({.status = "created", .error = "no such file: /skep/start"}));
 }
 
 }  // namespace docker_test

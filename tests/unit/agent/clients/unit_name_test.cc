@@ -17,14 +17,14 @@ TEST(UnitName, OfAMountPointIsAsSystemdEscapesIt) {
 }
 
 TEST(UnitName, OfAnObjectPath) {
-  EXPECT_EQ(unit_of_object("/org/freedesktop/systemd1/unit/opt_2dmysql_2emount"),
+  EXPECT_EQ(unit_from_object_path("/org/freedesktop/systemd1/unit/opt_2dmysql_2emount"),
             "opt-mysql.mount");
 }
 
 TEST(UnitName, WhatIsNoUnitsPathHasNone) {
   for (const char* path :
        {"", "/", "/org/freedesktop/systemd1/job/12", "a_2", "a_2g", "a_", "a-b"}) {
-    EXPECT_EQ(unit_of_object(std::string(*path == '/' ? "" : kUnits) + path), "") << path;
+    EXPECT_EQ(unit_from_object_path(std::string(*path == '/' ? "" : kUnits) + path), "") << path;
   }
 }
 
@@ -35,7 +35,7 @@ TEST(UnitName, EveryByteComesBackFromItsObjectPath) {
     name += static_cast<char>(byte);
     path += fmt::format("_{:02x}", byte);
   }
-  EXPECT_EQ(unit_of_object(path), name);
+  EXPECT_EQ(unit_from_object_path(path), name);
 }
 
 }  // namespace unit_name_test

@@ -18,7 +18,7 @@ using protocol::Assign;
 using protocol::Hello;
 using protocol::Refusal;
 using protocol::Report;
-using protocol::RoomState;
+using protocol::ReconcilerState;
 using protocol::Stage;
 using testing::ElementsAre;
 using testing::HasSubstr;
@@ -30,12 +30,12 @@ class CoreTest : public testing::Test {
 
   void SetUp() override { node.start(); }
 
-  void begin(Stage until) {
+  void connect_and_assign(Stage until) {
     node.connect();
-    node.assign(node.goal(1, until));
+    node.assign(node.make_assign(1, until));
   }
-  void all_stand() {
-    for (const auto& room : node.rooms) node.stands[room.name] = "stands";
+  void make_all_ready() {
+    for (const auto& reconciler : node.reconcilers) node.states[reconciler.name] = "stands";
   }
 };
 
@@ -45,285 +45,285 @@ TEST_F(CoreTest, SaysHelloWithWhatItKeepsOnEveryConnection) {
   EXPECT_EQ(hello.node, NodeId("sw1"));
   EXPECT_EQ(hello.boot_id, "boot-1");
   EXPECT_EQ(hello.certificate_request, "CSR");
-  EXPECT_TRUE(hello.kept.cluster.empty());
+  EXPECT_TRUE(hello.persistent_state.cluster.empty());
 
-  node.assign(node.goal(1, Stage::Enrolled));
+  node.assign(node.make_assign(1, Stage::Enrolled));
   node.on(Disconnected{});
   node.connect();
-  EXPECT_EQ(node.all<Hello>().at(1).kept.cluster, ClusterId("c1"));
+  EXPECT_EQ(node.all<Hello>().at(1).persistent_state.cluster, ClusterId("c1"));
 }
 
 TEST_F(CoreTest, SaysHelloAgainUntilSomebodyAnswersAndNotForEver) {
   node.connect();
-  node.pass(Duration(3'000));
+  node.advance(Duration(3'000));
   EXPECT_EQ(node.all<Hello>().size(), 3U) << "the first was lost, the second, too";
-  node.assign(node.goal(1, Stage::Enrolled));
-  node.pass(Duration(60'000));
+  node.assign(node.make_assign(1, Stage::Enrolled));
+  node.advance(Duration(60'000));
   EXPECT_EQ(node.all<Hello>().size(), 3U);
 
   node.on(Disconnected{});
   node.sent.clear();
   node.connect();
-  node.pass(Duration(60'000));
+  node.advance(Duration(60'000));
   EXPECT_EQ(node.all<Hello>().size(), 5U) << "who only watches never answers";
 }
 
 TEST_F(CoreTest, DoesNothingWithoutAGoal) {
   node.connect();
-  node.pass(60s);
-  EXPECT_THAT(node.done, IsEmpty());
+  node.advance(60s);
+  EXPECT_THAT(node.executed, IsEmpty());
   EXPECT_EQ(node.status, "waits for a goal");
 }
 
 TEST_F(CoreTest, StoresWhatItKeepsAndTheGoalBeforeItActs) {
-  begin(Stage::Prepared);
-  ASSERT_GE(node.done.size(), 3U);
-  EXPECT_EQ(node.done[0], "store kept");
-  EXPECT_EQ(node.done[1], "store goal");
-  EXPECT_EQ(node.done[2], "look packages");
+  connect_and_assign(Stage::Prepared);
+  ASSERT_GE(node.executed.size(), 3U);
+  EXPECT_EQ(node.executed[0], "store kept");
+  EXPECT_EQ(node.executed[1], "store goal");
+  EXPECT_EQ(node.executed[2], "look packages");
   EXPECT_EQ(protocol::decode_state(node.files["kept"])->instance, InstanceId("i-1"));
-  EXPECT_EQ(*protocol::decode_node_spec(node.files["goal"]), node.goal(1, Stage::Prepared).spec);
+  EXPECT_EQ(*protocol::decode_node_spec(node.files["goal"]), node.make_assign(1, Stage::Prepared).spec);
 }
 
 TEST_F(CoreTest, AnswersNothingUntilTheGoalIsStored) {
   node.connect();
   node.held = "goal";
-  node.assign(node.goal(1, Stage::Prepared));
+  node.assign(node.make_assign(1, Stage::Prepared));
   EXPECT_THAT(node.all<Report>(), IsEmpty());
   node.release();
-  EXPECT_EQ(node.last("position").state, RoomState::Proved);
+  EXPECT_EQ(node.last("position").state, ReconcilerState::Ready);
 }
 
 TEST_F(CoreTest, RefusesAGoalThatCannotBeStored) {
   node.disk_full = true;
-  begin(Stage::Prepared);
-  EXPECT_THAT(node.all<Refusal>().at(0).words, HasSubstr("no space left"));
-  EXPECT_EQ(node.looks, 0U);
-  EXPECT_TRUE(node.core().kept().cluster.empty());
+  connect_and_assign(Stage::Prepared);
+  EXPECT_THAT(node.all<Refusal>().at(0).message, HasSubstr("no space left"));
+  EXPECT_EQ(node.probes, 0U);
+  EXPECT_TRUE(node.core().persistent_state().cluster.empty());
 
   node.disk_full = false;
-  node.assign(node.goal(1, Stage::Prepared));
-  EXPECT_EQ(node.last("position").state, RoomState::Proved);
+  node.assign(node.make_assign(1, Stage::Prepared));
+  EXPECT_EQ(node.last("position").state, ReconcilerState::Ready);
 }
 
 TEST_F(CoreTest, NamesAGoalOnlyOnceItIsStored) {
   node.connect();
-  node.assign(node.goal(1, Stage::Prepared));
+  node.assign(node.make_assign(1, Stage::Prepared));
   node.held = "goal";
-  node.assign(node.goal(2, Stage::Quorate));
-  node.pass(2s);
-  EXPECT_EQ(node.core().kept().goal, 2U);
-  EXPECT_EQ(node.all<protocol::Health>().back().goal, 1U);
+  node.assign(node.make_assign(2, Stage::Quorate));
+  node.advance(2s);
+  EXPECT_EQ(node.core().persistent_state().generation, 2U);
+  EXPECT_EQ(node.all<protocol::Health>().back().generation, 1U);
   node.release();
-  node.pass(2s);
-  EXPECT_EQ(node.all<protocol::Health>().back().goal, 2U);
-  EXPECT_EQ(node.last("consul").goal, 2U);
+  node.advance(2s);
+  EXPECT_EQ(node.all<protocol::Health>().back().generation, 2U);
+  EXPECT_EQ(node.last("consul").generation, 2U);
 }
 
 TEST_F(CoreTest, NamesNoGoalThatWasNotSaidInThisLife) {
   node.connect();
-  node.assign(node.goal(1, Stage::Prepared));
+  node.assign(node.make_assign(1, Stage::Prepared));
   node.restart();
   node.connect();
-  EXPECT_EQ(node.all<protocol::Health>().back().goal, 0U);
-  EXPECT_EQ(node.last("packages").goal, 0U);
-  node.assign(node.goal(1, Stage::Prepared));
-  node.pass(2s);
-  EXPECT_EQ(node.all<protocol::Health>().back().goal, 1U);
-  EXPECT_EQ(node.last("packages").goal, 1U);
+  EXPECT_EQ(node.all<protocol::Health>().back().generation, 0U);
+  EXPECT_EQ(node.last("packages").generation, 0U);
+  node.assign(node.make_assign(1, Stage::Prepared));
+  node.advance(2s);
+  EXPECT_EQ(node.all<protocol::Health>().back().generation, 1U);
+  EXPECT_EQ(node.last("packages").generation, 1U);
 }
 
 TEST_F(CoreTest, ClimbsRoomByRoomAndStopsAtTheGate) {
-  begin(Stage::Quorate);
+  connect_and_assign(Stage::Quorate);
   EXPECT_THAT(node.count("make packages") + node.count("make consul"), 2U);
   EXPECT_EQ(node.count("look swarm"), 0U);
-  EXPECT_EQ(node.last("consul").state, RoomState::Proved);
+  EXPECT_EQ(node.last("consul").state, ReconcilerState::Ready);
   EXPECT_THAT(node.last("consul").changes, ElementsAre("make consul"));
-  EXPECT_EQ(node.last("consul").looks, 2U);
+  EXPECT_EQ(node.last("consul").observations, 2U);
 
-  node.assign(node.goal(2, Stage::Networked));
+  node.assign(node.make_assign(2, Stage::Networked));
   EXPECT_EQ(node.count("look packages"), 2U) << "a gate that opens sends nobody back";
-  EXPECT_EQ(node.last("network").state, RoomState::Proved);
-  EXPECT_EQ(node.last("packages").goal, 2U);
+  EXPECT_EQ(node.last("network").state, ReconcilerState::Ready);
+  EXPECT_EQ(node.last("packages").generation, 2U);
 }
 
 TEST_F(CoreTest, ReportsEveryStateARoomGoesThrough) {
-  begin(Stage::Prepared);
-  std::vector<RoomState> states;
+  connect_and_assign(Stage::Prepared);
+  std::vector<ReconcilerState> states;
   for (const auto& report : node.all<Report>()) {
-    if (report.room.value == "engine") states.push_back(report.state);
+    if (report.reconciler.value == "engine") states.push_back(report.state);
   }
-  EXPECT_THAT(states, ElementsAre(RoomState::Pending, RoomState::Working, RoomState::Working,
-                                  RoomState::Proved));
+  EXPECT_THAT(states, ElementsAre(ReconcilerState::Pending, ReconcilerState::Working, ReconcilerState::Working,
+                                  ReconcilerState::Ready));
 }
 
 TEST_F(CoreTest, HoldsTheLaterRoomsUpWhereOneWaits) {
-  node.stands["engine"] = "waits";
-  begin(Stage::Prepared);
-  EXPECT_EQ(node.last("engine").state, RoomState::Waiting);
-  EXPECT_EQ(node.last("engine").words, "waits for a friend");
+  node.states["engine"] = "waits";
+  connect_and_assign(Stage::Prepared);
+  EXPECT_EQ(node.last("engine").state, ReconcilerState::Waiting);
+  EXPECT_EQ(node.last("engine").message, "waits for a friend");
   EXPECT_EQ(node.count("look position"), 0U);
   const auto before = node.count("look packages");
 
-  node.pass(10s);
+  node.advance(10s);
   EXPECT_GE(node.count("look engine"), 9U);
   EXPECT_EQ(node.count("look packages"), before);
 
-  node.stands["engine"] = "stands";
-  node.pass(1s);
-  EXPECT_EQ(node.last("position").state, RoomState::Proved);
+  node.states["engine"] = "stands";
+  node.advance(1s);
+  EXPECT_EQ(node.last("position").state, ReconcilerState::Ready);
 }
 
 TEST_F(CoreTest, DoesNotWaitInVainForEver) {
-  node.stands["engine"] = "hopes";
-  begin(Stage::Prepared);
-  node.pass(19s);
+  node.states["engine"] = "hopes";
+  connect_and_assign(Stage::Prepared);
+  node.advance(19s);
   EXPECT_EQ(node.count("make engine"), 0U);
-  node.pass(2s);
+  node.advance(2s);
   EXPECT_EQ(node.count("make engine"), 1U);
   // It helped nothing, and its wait begins anew.
-  node.pass(18s);
+  node.advance(18s);
   EXPECT_EQ(node.count("make engine"), 1U);
-  node.pass(4s);
+  node.advance(4s);
   EXPECT_EQ(node.count("make engine"), 2U);
 }
 
 TEST_F(CoreTest, NewMessageDoesNotRestartTheTimeoutOfAWait) {
-  node.stands["engine"] = "hopes";
-  begin(Stage::Prepared);
-  node.pass(15s);
-  node.stands["engine"] = "hopes, reworded";
-  node.pass(6s);
+  node.states["engine"] = "hopes";
+  connect_and_assign(Stage::Prepared);
+  node.advance(15s);
+  node.states["engine"] = "hopes, reworded";
+  node.advance(6s);
   EXPECT_EQ(node.count("make engine"), 1U);
 }
 
 TEST_F(CoreTest, ProgressRestartsTheTimeoutOfAWait) {
-  node.stands["engine"] = "hopes";
-  begin(Stage::Prepared);
-  node.pass(15s);
-  node.stands["engine"] = "hopes, advanced";
-  node.pass(19s);
+  node.states["engine"] = "hopes";
+  connect_and_assign(Stage::Prepared);
+  node.advance(15s);
+  node.states["engine"] = "hopes, advanced";
+  node.advance(19s);
   EXPECT_EQ(node.count("make engine"), 0U);
-  node.pass(3s);
+  node.advance(3s);
   EXPECT_EQ(node.count("make engine"), 1U);
 }
 
 TEST_F(CoreTest, WhatMayNotHelpIsTriedEverMoreSeldomUntilTheRoomHasStood) {
-  node.stands["engine"] = "doubts";
-  begin(Stage::Prepared);
-  node.pass(135s);
+  node.states["engine"] = "doubts";
+  connect_and_assign(Stage::Prepared);
+  node.advance(135s);
   EXPECT_EQ(node.count("make engine"), 2U) << "after 20 s, and 40 more";
-  node.pass(15s);
+  node.advance(15s);
   EXPECT_EQ(node.count("make engine"), 3U);
 
-  node.stands["engine"] = "stands";
-  node.pass(2s);
-  node.stands["engine"] = "doubts";
-  node.pass(kSlowLook + 25s);
+  node.states["engine"] = "stands";
+  node.advance(2s);
+  node.states["engine"] = "doubts";
+  node.advance(kResyncInterval + 25s);
   EXPECT_EQ(node.count("make engine"), 4U);
 }
 
 TEST_F(CoreTest, DoesNotRepeatItselfWhileNothingChanges) {
-  node.stands["engine"] = "waits";
-  begin(Stage::Prepared);
+  node.states["engine"] = "waits";
+  connect_and_assign(Stage::Prepared);
   node.sent.clear();
-  node.pass(60s);
+  node.advance(60s);
   EXPECT_LE(node.all<Report>().size(), 7U);
   EXPECT_GE(node.all<Report>().size(), 5U) << "its age is told";
 }
 
 TEST_F(CoreTest, RetriesAFailureWithGrowingWaitsAndCountsThem) {
-  node.stands["engine"] = "broken";
-  begin(Stage::Prepared);
-  EXPECT_EQ(node.last("engine").state, RoomState::Failed);
-  EXPECT_THAT(node.last("engine").words,
+  node.states["engine"] = "broken";
+  connect_and_assign(Stage::Prepared);
+  EXPECT_EQ(node.last("engine").state, ReconcilerState::Failed);
+  EXPECT_THAT(node.last("engine").message,
               HasSubstr("make engine: exit status 1: it broke (try 1, again in 0."));
-  node.pass(10min);
+  node.advance(10min);
   const auto tries = node.count("make engine");
   EXPECT_GT(tries, 20U);
   EXPECT_LT(tries, 60U);
   EXPECT_EQ(node.count("look position"), 0U);
 
-  node.stands["engine"] = "missing";
-  node.pass(30s);
-  EXPECT_EQ(node.last("engine").state, RoomState::Proved);
+  node.states["engine"] = "missing";
+  node.advance(30s);
+  EXPECT_EQ(node.last("engine").state, ReconcilerState::Ready);
 }
 
 TEST_F(CoreTest, DoesNotRetryWhatAPersonMustDecide) {
-  node.stands["engine"] = "refused";
-  begin(Stage::Prepared);
-  EXPECT_EQ(node.last("engine").state, RoomState::Refused);
-  EXPECT_EQ(node.last("engine").words, "it is somebody's data");
+  node.states["engine"] = "refused";
+  connect_and_assign(Stage::Prepared);
+  EXPECT_EQ(node.last("engine").state, ReconcilerState::Refused);
+  EXPECT_EQ(node.last("engine").message, "it is somebody's data");
   EXPECT_EQ(node.last("engine").reason, Reason::DeviceNotEmpty);
   EXPECT_THAT(node.last("engine").explanation.fix, testing::ElementsAre("erase it"));
-  node.pass(1h);
+  node.advance(1h);
   EXPECT_EQ(node.count("look engine"), 1U);
 
-  node.stands["engine"] = "stands";
-  Assign again = node.goal(1, Stage::Prepared);
+  node.states["engine"] = "stands";
+  Assign again = node.make_assign(1, Stage::Prepared);
   node.assign(again);
   EXPECT_EQ(node.count("look engine"), 1U);
-  again.look_now = true;
+  again.reconcile_now = true;
   node.assign(again);
-  EXPECT_EQ(node.last("engine").state, RoomState::Proved);
+  EXPECT_EQ(node.last("engine").state, ReconcilerState::Ready);
   EXPECT_EQ(node.last("engine").reason, Reason::None);
   EXPECT_EQ(node.last("engine").explanation, Explanation{});
 }
 
 TEST_F(CoreTest, TellsWhatTheProofDidNotSee) {
-  node.stands["engine"] = "unproved";
-  begin(Stage::Prepared);
-  EXPECT_EQ(node.last("engine").state, RoomState::Failed);
-  EXPECT_THAT(node.last("engine").words, HasSubstr("not seen from outside"));
+  node.states["engine"] = "unproved";
+  connect_and_assign(Stage::Prepared);
+  EXPECT_EQ(node.last("engine").state, ReconcilerState::Failed);
+  EXPECT_THAT(node.last("engine").message, HasSubstr("not seen from outside"));
 }
 
 TEST_F(CoreTest, LooksAtEverythingAfreshWhenItIsAskedTo) {
-  all_stand();
-  begin(Stage::Serving);
-  node.pass(1s);
-  const auto before = node.looks;
+  make_all_ready();
+  connect_and_assign(Stage::Serving);
+  node.advance(1s);
+  const auto before = node.probes;
   node.sent.clear();
-  Assign again = node.goal(1, Stage::Serving);
-  again.look_now = true;
+  Assign again = node.make_assign(1, Stage::Serving);
+  again.reconcile_now = true;
   node.assign(again);
-  EXPECT_EQ(node.looks - before, 2 * node.rooms.size()) << "a look and a proof each, at once";
+  EXPECT_EQ(node.probes - before, 2 * node.reconcilers.size()) << "a look and a proof each, at once";
   EXPECT_EQ(node.last("galera").age, 0ms);
   EXPECT_EQ(node.count("store goal"), 1U) << "the same goal is not stored twice";
 }
 
 TEST_F(CoreTest, LooksSlowlyAtWhatStandsAndMendsIt) {
-  begin(Stage::Prepared);
-  node.stands["packages"] = "missing";
-  node.pass(4min);
+  connect_and_assign(Stage::Prepared);
+  node.states["packages"] = "missing";
+  node.advance(4min);
   EXPECT_EQ(node.count("make packages"), 1U);
-  node.pass(2min);
+  node.advance(2min);
   EXPECT_EQ(node.count("make packages"), 2U);
 }
 
 TEST_F(CoreTest, LooksAtOnceWhenAnEventNamesARoom) {
-  node.rooms.insert(node.rooms.begin(), {"resolv", Stage::Prepared});
-  begin(Stage::Quorate);
-  node.stands["resolv"] = "missing";
+  node.reconcilers.insert(node.reconcilers.begin(), {"resolv", Stage::Prepared});
+  connect_and_assign(Stage::Quorate);
+  node.states["resolv"] = "missing";
   node.on(FileEvent{"/etc/resolv.conf"});
   EXPECT_EQ(node.count("make resolv"), 2U);
 
-  node.stands["consul"] = "missing";
-  node.on(EngineEvent{"consul", "die"});
+  node.states["consul"] = "missing";
+  node.on(ContainerEvent{"consul", "die"});
   EXPECT_EQ(node.count("make consul"), 2U);
 
-  node.stands["engine"] = "missing";
+  node.states["engine"] = "missing";
   node.on(UnitEvent{"docker.service", "failed"});
   EXPECT_EQ(node.count("make engine"), 2U);
 }
 
 // Seen: an engine was killed while it stopped the member, and a recovery waited for five minutes.
 TEST_F(CoreTest, TakesTheCensusOfAStoppedMemberAgainWhenItsEngineIsBack) {
-  all_stand();
+  make_all_ready();
   node.connect();
-  Assign stopped = node.goal(1, Stage::Serving);
+  Assign stopped = node.make_assign(1, Stage::Serving);
   stopped.spec.galera.stopped = true;
   node.assign(stopped);
-  node.stands["position"] = "missing";
+  node.states["position"] = "missing";
 
   node.on(UnitEvent{"docker.service", "active"});
 
@@ -331,162 +331,162 @@ TEST_F(CoreTest, TakesTheCensusOfAStoppedMemberAgainWhenItsEngineIsBack) {
 }
 
 TEST_F(CoreTest, LooksAtOnceWhenSystemdNamesWhatItKeeps) {
-  node.rooms.insert(node.rooms.begin(), {"mount", Stage::Prepared});
-  node.rooms.insert(node.rooms.begin(), {"time", Stage::Prepared});
-  begin(Stage::Quorate);
-  node.stands["mount"] = "missing";
+  node.reconcilers.insert(node.reconcilers.begin(), {"mount", Stage::Prepared});
+  node.reconcilers.insert(node.reconcilers.begin(), {"time", Stage::Prepared});
+  connect_and_assign(Stage::Quorate);
+  node.states["mount"] = "missing";
   node.on(UnitEvent{"somebody-elses.mount", "inactive"});
   EXPECT_EQ(node.count("make mount"), 1U);
   node.on(UnitEvent{"opt-mysql.mount", "inactive"});
   EXPECT_EQ(node.count("make mount"), 2U);
 
   for (const std::string& unit : watched_units()) {
-    const auto made = node.count("make time");
-    node.stands["time"] = "missing";
+    const auto created = node.count("make time");
+    node.states["time"] = "missing";
     node.on(UnitEvent{unit, "inactive"});
-    EXPECT_EQ(node.count("make time"), made + 1) << unit;
+    EXPECT_EQ(node.count("make time"), created + 1) << unit;
   }
   EXPECT_THAT(watched_units(), testing::Not(testing::Contains("docker.service")))
       << "its socket tells of it, and sooner";
 }
 
 TEST_F(CoreTest, PutsBackAContainerThatDiesAgainAndAgainWithGrowingPauses) {
-  begin(Stage::Quorate);
+  connect_and_assign(Stage::Quorate);
   for (int second = 0; second < 600; ++second) {
-    node.stands["consul"] = "flaps";
-    node.on(EngineEvent{"consul", "die"});
-    node.pass(1s);
+    node.states["consul"] = "flaps";
+    node.on(ContainerEvent{"consul", "die"});
+    node.advance(1s);
   }
   EXPECT_GT(node.count("make consul"), 15U);
   EXPECT_LT(node.count("make consul"), 60U);
-  EXPECT_THAT(node.last("consul").words, HasSubstr("times without coming to stand, again in"));
-  EXPECT_EQ(node.last("consul").state, RoomState::Failed);
+  EXPECT_THAT(node.last("consul").message, HasSubstr("times without coming to stand, again in"));
+  EXPECT_EQ(node.last("consul").state, ReconcilerState::Failed);
 }
 
 TEST_F(CoreTest, BeginsNothingForTheOldGoalOnceANewOneIsBeingStored) {
-  node.stands["engine"] = "waits";
-  begin(Stage::Prepared);
+  node.states["engine"] = "waits";
+  connect_and_assign(Stage::Prepared);
   node.held = "goal";
-  Assign next = node.goal(2, Stage::Prepared);
+  Assign next = node.make_assign(2, Stage::Prepared);
   next.spec.galera.epoch = 1;
   node.assign(next);
-  node.stands["engine"] = "missing";
-  const auto looks = node.looks;
-  node.pass(10s);
-  EXPECT_EQ(node.looks, looks);
+  node.states["engine"] = "missing";
+  const auto probes = node.probes;
+  node.advance(10s);
+  EXPECT_EQ(node.probes, probes);
   node.release();
   EXPECT_EQ(node.count("make engine"), 1U);
 }
 
 TEST_F(CoreTest, LetsARunningToolEndWhenTheGoalChangesBeneathIt) {
   node.held = "engine";
-  begin(Stage::Prepared);
-  Assign next = node.goal(2, Stage::Prepared);
+  connect_and_assign(Stage::Prepared);
+  Assign next = node.make_assign(2, Stage::Prepared);
   next.spec.engine.labels = {"dc=tor01"};
   node.assign(next);
   EXPECT_EQ(node.count("look engine"), 1U);
   node.release();
   EXPECT_EQ(node.count("make engine"), 1U);
-  EXPECT_EQ(node.last("engine").state, RoomState::Proved);
+  EXPECT_EQ(node.last("engine").state, ReconcilerState::Ready);
   EXPECT_EQ(node.contexts.back().spec.engine.labels.size(), 1U);
 }
 
 TEST_F(CoreTest, TakesTheNewestOfTheGoalsThatCameWhileOneWasStored) {
   node.connect();
   node.held = "kept";
-  node.assign(node.goal(1, Stage::Prepared));
-  node.assign(node.goal(2, Stage::Prepared));
-  node.assign(node.goal(3, Stage::Prepared));
+  node.assign(node.make_assign(1, Stage::Prepared));
+  node.assign(node.make_assign(2, Stage::Prepared));
+  node.assign(node.make_assign(3, Stage::Prepared));
   node.release();
-  EXPECT_EQ(node.core().kept().goal, 3U);
+  EXPECT_EQ(node.core().persistent_state().generation, 3U);
   EXPECT_EQ(node.count("store goal"), 2U);
 }
 
 TEST_F(CoreTest, ShowsWhatARunningToolPrintsOnceASecond) {
   node.held = "packages";
-  begin(Stage::Prepared);
-  for (EffectId id = 1; id < 10; ++id) node.on(Progressed{id, "unpacking docker.io"});
-  EXPECT_EQ(node.last("packages").words, "make packages");
-  node.pass(2s);
-  for (EffectId id = 1; id < 10; ++id) node.on(Progressed{id, "unpacking docker.io"});
-  EXPECT_EQ(node.last("packages").words, "make packages: unpacking docker.io");
+  connect_and_assign(Stage::Prepared);
+  for (EffectId id = 1; id < 10; ++id) node.on(EffectProgress{id, "unpacking docker.io"});
+  EXPECT_EQ(node.last("packages").message, "make packages");
+  node.advance(2s);
+  for (EffectId id = 1; id < 10; ++id) node.on(EffectProgress{id, "unpacking docker.io"});
+  EXPECT_EQ(node.last("packages").message, "make packages: unpacking docker.io");
 }
 
 TEST_F(CoreTest, GoesOnWithItsGoalInTheNextLifeWithoutACoordinator) {
-  begin(Stage::Prepared);
-  node.stands["engine"] = "missing";
+  connect_and_assign(Stage::Prepared);
+  node.states["engine"] = "missing";
   node.restart();
-  EXPECT_EQ(node.stands["engine"], "stands");
+  EXPECT_EQ(node.states["engine"], "stands");
   EXPECT_FALSE(node.contexts.back().assigned) << "nothing seeds until the coordinator has spoken";
-  EXPECT_EQ(node.contexts.back().kept.instance, InstanceId("i-1"));
+  EXPECT_EQ(node.contexts.back().persistent_state.instance, InstanceId("i-1"));
 
   node.connect();
-  node.assign(node.goal(1, Stage::Prepared));
-  node.pass(6min);
+  node.assign(node.make_assign(1, Stage::Prepared));
+  node.advance(6min);
   EXPECT_TRUE(node.contexts.back().assigned);
 }
 
 TEST_F(CoreTest, SaysAfterAHelloHowEveryRoomStands) {
-  begin(Stage::Quorate);
+  connect_and_assign(Stage::Quorate);
   node.on(Disconnected{});
   node.sent.clear();
-  node.stands["consul"] = "missing";
-  node.on(EngineEvent{"consul", "destroy"});
+  node.states["consul"] = "missing";
+  node.on(ContainerEvent{"consul", "destroy"});
   EXPECT_THAT(node.sent, IsEmpty());
 
   node.connect();
   EXPECT_TRUE(std::holds_alternative<Hello>(node.sent[0]));
   const auto reports = node.all<Report>();
-  EXPECT_EQ(reports.front().room.value, "consul") << "first what it did alone";
-  EXPECT_EQ(reports.back().room.value, "consul");
+  EXPECT_EQ(reports.front().reconciler.value, "consul") << "first what it did alone";
+  EXPECT_EQ(reports.back().reconciler.value, "consul");
   EXPECT_EQ(reports.size(), 2U + 4U);
 }
 
 TEST_F(CoreTest, TakesLayersOffInReverse) {
-  all_stand();
-  begin(Stage::Serving);
-  Assign down = node.goal(2, Stage::Serving);
+  make_all_ready();
+  connect_and_assign(Stage::Serving);
+  Assign down = node.make_assign(2, Stage::Serving);
   down.spec.down = true;
-  node.stands["galera"] = "missing";
-  node.stands["consul"] = "missing";
-  node.done.clear();
+  node.states["galera"] = "missing";
+  node.states["consul"] = "missing";
+  node.executed.clear();
   node.assign(down);
-  EXPECT_LT(std::find(node.done.begin(), node.done.end(), "make galera"),
-            std::find(node.done.begin(), node.done.end(), "make consul"));
+  EXPECT_LT(std::find(node.executed.begin(), node.executed.end(), "make galera"),
+            std::find(node.executed.begin(), node.executed.end(), "make consul"));
   EXPECT_EQ(node.count("look packages"), 0U);
-  EXPECT_EQ(node.last("consul").state, RoomState::Proved);
+  EXPECT_EQ(node.last("consul").state, ReconcilerState::Ready);
 
-  node.assign(node.goal(3, Stage::Serving));
+  node.assign(node.make_assign(3, Stage::Serving));
   EXPECT_GE(node.count("look packages"), 1U) << "and up again, from the ground";
 }
 
 TEST_F(CoreTest, WhatAPlainDownProvedDoesNotEndOneThatTakesMore) {
-  node.rooms_down.push_back({"engine", Stage::Prepared});
-  all_stand();
-  node.stands["engine"] = "stands";
+  node.teardown_reconcilers.push_back({"engine", Stage::Prepared});
+  make_all_ready();
+  node.states["engine"] = "stands";
   node.connect();
-  Assign down = node.goal(1, Stage::Serving);
+  Assign down = node.make_assign(1, Stage::Serving);
   down.spec.down = true;
   node.assign(down);
-  ASSERT_EQ(node.last("engine").state, RoomState::Proved);
-  ASSERT_EQ(node.last("engine").goal, 1U);
+  ASSERT_EQ(node.last("engine").state, ReconcilerState::Ready);
+  ASSERT_EQ(node.last("engine").generation, 1U);
 
-  down.goal = 2;
+  down.generation = 2;
   down.spec.purge = true;
   node.sent.clear();
   node.assign(down);
-  const auto told = node.all<Report>();
+  const auto reports = node.all<Report>();
   const auto first =
-      std::ranges::find(told, "engine", [](const Report& one) { return one.room.value; });
-  ASSERT_NE(first, told.end());
-  EXPECT_EQ(first->goal, 0U) << "not looked at for this one yet";
-  EXPECT_EQ(node.last("engine").goal, 2U) << "as it was, and told at once";
+      std::ranges::find(reports, "engine", [](const Report& entry) { return entry.reconciler.value; });
+  ASSERT_NE(first, reports.end());
+  EXPECT_EQ(first->generation, 0U) << "not looked at for this one yet";
+  EXPECT_EQ(node.last("engine").generation, 2U) << "as it was, and told at once";
 }
 
 // --- whom it obeys
 
 TEST_F(CoreTest, RefusesALowerTermAndAnotherLedger) {
-  Assign first = node.goal(5, Stage::Prepared);
+  Assign first = node.make_assign(5, Stage::Prepared);
   first.term = 3;
   node.connect();
   node.assign(first);
@@ -508,7 +508,7 @@ TEST_F(CoreTest, RefusesALowerTermAndAnotherLedger) {
   foreign.term = 9;
   EXPECT_EQ(refused(foreign), Reason::WrongCluster);
   Assign older = first;
-  older.goal = 4;
+  older.generation = 4;
   EXPECT_EQ(refused(older), Reason::StaleGeneration);
   Assign stray = first;
   stray.spec.node = NodeId("sw2");
@@ -516,108 +516,108 @@ TEST_F(CoreTest, RefusesALowerTermAndAnotherLedger) {
   Assign peerless = first;
   peerless.spec.peers.clear();
   EXPECT_EQ(refused(peerless), Reason::WrongNode);
-  EXPECT_EQ(node.core().kept().goal, 5U);
+  EXPECT_EQ(node.core().persistent_state().generation, 5U);
 
   Assign higher = first;
   higher.term = 4;
   higher.instance = InstanceId("i-9");
-  higher.goal = 1;
+  higher.generation = 1;
   node.assign(higher);
-  EXPECT_EQ(node.core().kept().instance, InstanceId("i-9"));
+  EXPECT_EQ(node.core().persistent_state().instance, InstanceId("i-9"));
 }
 
 TEST_F(CoreTest, ObeysNobodyWhenItCannotReadWhatItKeeps) {
   node.files["kept"] = "{\"cluster\": \"c1";
   node.restart();
   node.connect();
-  node.assign(node.goal(1, Stage::Prepared));
+  node.assign(node.make_assign(1, Stage::Prepared));
   EXPECT_EQ(node.all<Refusal>().back().reason, Reason::AgentStateUnreadable);
   EXPECT_EQ(node.files["kept"], "{\"cluster\": \"c1") << "what a person may still read stays";
 }
 
 TEST_F(CoreTest, KeepsThePromiseOfAnEpochAndNeverALowerOne) {
   node.connect();
-  Assign assign = node.goal(1, Stage::Prepared);
+  Assign assign = node.make_assign(1, Stage::Prepared);
   assign.spec.galera.epoch = 4;
   node.assign(assign);
   EXPECT_EQ(protocol::decode_state(node.files["kept"])->epoch, 4U);
-  EXPECT_EQ(node.contexts.back().kept.epoch, 4U);
+  EXPECT_EQ(node.contexts.back().persistent_state.epoch, 4U);
 
-  assign.goal = 2;
+  assign.generation = 2;
   assign.spec.galera.epoch = 3;
   node.assign(assign);
-  EXPECT_EQ(node.core().kept().epoch, 4U);
+  EXPECT_EQ(node.core().persistent_state().epoch, 4U);
 }
 
 TEST_F(CoreTest, DriftThatIsOnlyToBeReportedIsLeftAndToldAndTheNodeStands) {
-  auto goal = node.goal(1, Stage::Prepared);
-  goal.spec.report_drift = true;
+  auto assign = node.make_assign(1, Stage::Prepared);
+  assign.spec.report_drift = true;
   node.connect();
-  node.assign(goal);
-  node.pass(1s);
-  const std::string room = node.rooms.front().name;
-  ASSERT_EQ(node.last(room).state, RoomState::Proved);
+  node.assign(assign);
+  node.advance(1s);
+  const std::string reconciler = node.reconcilers.front().name;
+  ASSERT_EQ(node.last(reconciler).state, ReconcilerState::Ready);
 
-  node.stands[room] = "missing";
-  node.done.clear();
-  node.pass(6min);
+  node.states[reconciler] = "missing";
+  node.executed.clear();
+  node.advance(6min);
 
-  EXPECT_EQ(node.count("make " + room), 0U);
-  EXPECT_EQ(node.last(room).state, RoomState::Proved);
+  EXPECT_EQ(node.count("make " + reconciler), 0U);
+  EXPECT_EQ(node.last(reconciler).state, ReconcilerState::Ready);
   EXPECT_THAT(node.all<protocol::Health>().back().drift,
-              testing::ElementsAre(room + ": make " + room));
+              testing::ElementsAre(reconciler + ": make " + reconciler));
 
-  goal.goal = 2;
-  goal.spec.report_drift = false;
-  node.assign(goal);
-  node.pass(1s);
-  EXPECT_EQ(node.count("make " + room), 1U);
+  assign.generation = 2;
+  assign.spec.report_drift = false;
+  node.assign(assign);
+  node.advance(1s);
+  EXPECT_EQ(node.count("make " + reconciler), 1U);
   EXPECT_TRUE(node.all<protocol::Health>().back().drift.empty());
 }
 
 TEST_F(CoreTest, WhatDiedIsStartedAgainAlsoWhereDriftIsOnlyReported) {
-  auto goal = node.goal(1, Stage::Prepared);
-  goal.spec.report_drift = true;
+  auto assign = node.make_assign(1, Stage::Prepared);
+  assign.spec.report_drift = true;
   node.connect();
-  node.assign(goal);
-  node.pass(1s);
-  const std::string room = node.rooms.front().name;
-  node.stands[room] = "died";
-  node.done.clear();
-  node.pass(6min);
-  EXPECT_EQ(node.count("make " + room), 1U);
+  node.assign(assign);
+  node.advance(1s);
+  const std::string reconciler = node.reconcilers.front().name;
+  node.states[reconciler] = "died";
+  node.executed.clear();
+  node.advance(6min);
+  EXPECT_EQ(node.count("make " + reconciler), 1U);
 }
 
 TEST_F(CoreTest, APausedNodeIsLookedAtAndNotTouchedThroughARestartOfItsAgentToo) {
-  auto goal = node.goal(1, Stage::Prepared);
+  auto assign = node.make_assign(1, Stage::Prepared);
   node.connect();
-  node.assign(goal);
-  node.pass(1s);
-  const std::string room = node.rooms.front().name;
-  ASSERT_EQ(node.last(room).state, RoomState::Proved);
+  node.assign(assign);
+  node.advance(1s);
+  const std::string reconciler = node.reconcilers.front().name;
+  ASSERT_EQ(node.last(reconciler).state, ReconcilerState::Ready);
 
-  goal.goal = 2;
-  goal.spec.paused = true;
-  node.assign(goal);
-  node.stands[room] = "missing";
-  node.done.clear();
-  node.pass(12min);
-  EXPECT_EQ(node.count("make " + room), 0U);
-  EXPECT_EQ(node.last(room).state, RoomState::Waiting);
-  EXPECT_EQ(node.last(room).words, "paused; would: make " + room);
-  EXPECT_NE(node.last(room).reason, Reason::PermitRequired);
+  assign.generation = 2;
+  assign.spec.paused = true;
+  node.assign(assign);
+  node.states[reconciler] = "missing";
+  node.executed.clear();
+  node.advance(12min);
+  EXPECT_EQ(node.count("make " + reconciler), 0U);
+  EXPECT_EQ(node.last(reconciler).state, ReconcilerState::Waiting);
+  EXPECT_EQ(node.last(reconciler).message, "paused; would: make " + reconciler);
+  EXPECT_NE(node.last(reconciler).reason, Reason::PermitRequired);
 
   node.restart();
   node.connect();
-  node.pass(12min);
-  EXPECT_EQ(node.count("make " + room), 0U);
+  node.advance(12min);
+  EXPECT_EQ(node.count("make " + reconciler), 0U);
 
-  goal.goal = 3;
-  goal.spec.paused = false;
-  node.assign(goal);
-  node.pass(1s);
-  EXPECT_EQ(node.count("make " + room), 1U);
-  EXPECT_EQ(node.last(room).state, RoomState::Proved);
+  assign.generation = 3;
+  assign.spec.paused = false;
+  node.assign(assign);
+  node.advance(1s);
+  EXPECT_EQ(node.count("make " + reconciler), 1U);
+  EXPECT_EQ(node.last(reconciler).state, ReconcilerState::Ready);
 }
 
 }  // namespace core_test

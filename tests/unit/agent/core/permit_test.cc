@@ -14,29 +14,29 @@ Permit permit(std::uint64_t number) {
 }
 
 TEST(PermitHeldTest, HoldsForItsLifetimeAndIsProlongedByItsNumber) {
-  PermitHeld held;
-  held.heard(permit(1), kNow);
-  EXPECT_EQ(held.until(), kNow + Duration(100));
-  held.heard(permit(1), kNow + Duration(50));
-  EXPECT_EQ(held.until(), kNow + Duration(150));
+  PermitTracker tracker;
+  tracker.update(permit(1), kNow);
+  EXPECT_EQ(tracker.expiry(), kNow + Duration(100));
+  tracker.update(permit(1), kNow + Duration(50));
+  EXPECT_EQ(tracker.expiry(), kNow + Duration(150));
 }
 
 TEST(PermitHeldTest, EndsWithAGoalThatCarriesNone) {
-  PermitHeld held;
-  held.heard(permit(1), kNow);
-  held.heard({}, kNow);
-  EXPECT_EQ(held.until(), Tick{});
+  PermitTracker tracker;
+  tracker.update(permit(1), kNow);
+  tracker.update({}, kNow);
+  EXPECT_EQ(tracker.expiry(), Tick{});
 }
 
 TEST(PermitHeldTest, DoesNotComeBackByAMessageThatIsReplayed) {
-  PermitHeld held;
-  held.heard(permit(2), kNow);
-  held.heard({}, kNow);
-  held.heard(permit(2), kNow);
-  held.heard(permit(1), kNow);
-  EXPECT_EQ(held.until(), Tick{});
-  held.heard(permit(3), kNow);
-  EXPECT_GT(held.until(), kNow);
+  PermitTracker tracker;
+  tracker.update(permit(2), kNow);
+  tracker.update({}, kNow);
+  tracker.update(permit(2), kNow);
+  tracker.update(permit(1), kNow);
+  EXPECT_EQ(tracker.expiry(), Tick{});
+  tracker.update(permit(3), kNow);
+  EXPECT_GT(tracker.expiry(), kNow);
 }
 
 }  // namespace permit_test

@@ -11,9 +11,9 @@ namespace registry_test {
 using testing::HasSubstr;
 
 /// The first thing that this room asks the engine.
-std::string asks(const Rooms& rooms, std::string_view name) {
-  const auto room = std::ranges::find(rooms, name, [](const auto& one) { return one->name(); });
-  return std::get<CallDocker>((*room)->looks().front()).path;
+std::string first_docker_request(const Reconcilers& reconcilers, std::string_view name) {
+  const auto reconciler = std::ranges::find(reconcilers, name, [](const auto& entry) { return entry->name(); });
+  return std::get<CallDocker>((*reconciler)->probes().front()).path;
 }
 
 TEST(CatalogueTest, OnlyTheLastRoomKnowsOfAnImageWhoseTurnHasNotCome) {
@@ -23,19 +23,19 @@ TEST(CatalogueTest, OnlyTheLastRoomKnowsOfAnImageWhoseTurnHasNotCome) {
   context.spec.galera.run = true;
   context.spec.galera.image = "mariadb:1";
   context.spec.engine.images = {"mariadb:1"};
-  context.made = context.spec;
+  context.applied_spec = context.spec;
   context.spec.galera.image = "mariadb:2";
   context.spec.engine.images = {"mariadb:2"};
 
-  const Rooms waits = catalogue(context);
-  EXPECT_THAT(asks(waits, "images"), HasSubstr("mariadb:1"));
-  EXPECT_EQ(waits.back()->name(), "settings");
-  EXPECT_THAT(asks(waits, "settings"), HasSubstr("mariadb:2"));
+  const Reconcilers pending = default_registry(context);
+  EXPECT_THAT(first_docker_request(pending, "images"), HasSubstr("mariadb:1"));
+  EXPECT_EQ(pending.back()->name(), "settings");
+  EXPECT_THAT(first_docker_request(pending, "settings"), HasSubstr("mariadb:2"));
 
-  context.made.reset();
-  const Rooms renews = catalogue(context);
-  EXPECT_THAT(asks(renews, "images"), HasSubstr("mariadb:2"));
-  EXPECT_TRUE(renews.back()->looks().empty());
+  context.applied_spec.reset();
+  const Reconcilers applying = default_registry(context);
+  EXPECT_THAT(first_docker_request(applying, "images"), HasSubstr("mariadb:2"));
+  EXPECT_TRUE(applying.back()->probes().empty());
 }
 
 TEST(CatalogueTest, OnlyADownThatPurgesAsksWhichPackagesCameWithSkep) {
@@ -44,9 +44,9 @@ TEST(CatalogueTest, OnlyADownThatPurgesAsksWhichPackagesCameWithSkep) {
   context.spec.peers = {{.node = NodeId("sw1"), .private_address = "10.77.0.11"}};
   context.spec.down = true;
   const auto first_file = [&context] {
-    const auto last = std::move(catalogue(context).back());
+    const auto last = std::move(default_registry(context).back());
     EXPECT_EQ(last->name(), "engine");
-    return std::get<ReadFile>(last->looks().front()).path;
+    return std::get<ReadFile>(last->probes().front()).path;
   };
   EXPECT_NE(first_file(), "/var/lib/skep/undo/packages");
   context.spec.purge = true;

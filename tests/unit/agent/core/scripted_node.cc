@@ -3,92 +3,92 @@
 #include <algorithm>
 #include <utility>
 
-#include "agent/effects/answers.h"
+#include "agent/effects/results.h"
 
 namespace skep::agent {
 namespace {
 
 using protocol::Stage;
 
-class TableRoom : public Room {
+class ScriptedReconciler : public Reconciler {
  public:
-  explicit TableRoom(ScriptedRoom script) : script_(std::move(script)) {}
+  explicit ScriptedReconciler(ReconcilerScript script) : script_(std::move(script)) {}
   std::string_view name() const override { return script_.name; }
   Stage stage() const override { return script_.stage; }
-  std::vector<Effect> looks() const override { return {ReadFile{.path = "look " + script_.name}}; }
-  std::vector<Effect> proof() const override { return {ReadFile{.path = "prove " + script_.name}}; }
+  std::vector<Effect> probes() const override { return {ReadFile{.path = "look " + script_.name}}; }
+  std::vector<Effect> verification_probes() const override { return {ReadFile{.path = "prove " + script_.name}}; }
 
-  Result<Decision> decide(std::span<const Answer> seen) const override {
-    const auto text = text_of(seen[0]);
+  Result<Decision> decide(std::span<const EffectResult> results) const override {
+    const auto text = file_text(results[0]);
     if (!text) return text.error();
-    const std::string stands = text->value_or("missing");
-    if (stands == "refused") {
+    const std::string state = text->value_or("missing");
+    if (state == "refused") {
       return refusal(Reason::DeviceNotEmpty, "it is somebody's data", {.fix = {"erase it"}});
     }
-    if (stands == "waits")
-      return Decision(Wait{.reason = Reason::AwaitingConsul, .words = "waits for a friend"});
-    if (stands == "stands" || stands == "unproved") return Decision(Satisfied{});
+    if (state == "waits")
+      return Decision(Wait{.reason = Reason::AwaitingConsul, .message = "waits for a friend"});
+    if (state == "stands" || state == "unproved") return Decision(Satisfied{});
     Effect effect = RunTool{.argv = {"make", script_.name}};
     if (!script_.unit.empty()) effect = ChangeUnit{.verb = UnitVerb::Restart, .unit = script_.unit};
     if (!script_.file.empty()) effect = RemoveFile{.path = script_.file};
-    if (script_.pulls) effect = CallDocker{.method = "POST", .path = "/pull", .silence = 5min};
-    Change change{.words = "make " + script_.name,
+    if (script_.pulls) effect = CallDocker{.method = "POST", .path = "/pull", .idle_timeout = 5min};
+    Change change{.description = "make " + script_.name,
                   .effect = std::move(effect),
                   .disruptive = script_.disruptive,
-                  .revives = stands == "died"};
-    if (!stands.starts_with("hopes") && stands != "doubts") return Decision(std::move(change));
+                  .restores_service = state == "died"};
+    if (!state.starts_with("hopes") && state != "doubts") return Decision(std::move(change));
     return Decision(Wait{.reason = Reason::AwaitingDocker,
-                         .words = stands,
-                         .in_vain = InVain{Duration(20'000), std::move(change), stands == "doubts"},
-                         .progress = {stands == "hopes, advanced" ? "1" : "0"}});
+                         .message = state,
+                         .on_timeout = TimeoutAction{Duration(20'000), std::move(change), state == "doubts"},
+                         .progress = {state == "hopes, advanced" ? "1" : "0"}});
   }
-  Result<void> proved(std::span<const Answer> seen) const override {
-    if (text_of(seen[0])->value_or("") == "stands") return {};
+  Result<void> verify(std::span<const EffectResult> results) const override {
+    if (file_text(results[0])->value_or("") == "stands") return {};
     return Error{Code::Corrupt, "not seen from outside"};
   }
-  Findings found(std::span<const Answer> seen) const override {
-    return {.engine = {.version = text_of(seen[0])->value_or("")}};
+  Findings findings(std::span<const EffectResult> results) const override {
+    return {.engine = {.version = file_text(results[0])->value_or("")}};
   }
 
  private:
-  ScriptedRoom script_;
+  ReconcilerScript script_;
 };
 
 }  // namespace
 
 ScriptedNode::ScriptedNode()
-    : rooms{{"packages", Stage::Prepared}, {"engine", Stage::Prepared},
+    : reconcilers{{"packages", Stage::Prepared}, {"engine", Stage::Prepared},
             {"position", Stage::Prepared}, {"consul", Stage::Quorate},
             {"swarm", Stage::Swarmed},     {"network", Stage::Networked},
             {"galera", Stage::Serving}},
-      rooms_down{{"galera", Stage::Serving}, {"consul", Stage::Quorate}} {}
+      teardown_reconcilers{{"galera", Stage::Serving}, {"consul", Stage::Quorate}} {}
 
 void ScriptedNode::start() {
-  ++life_;
-  under_way_.clear();
+  ++starts_;
+  in_flight_.clear();
   core_ = std::make_unique<Core>(
       Settings{.node = NodeId("sw1"),
                .version = "0.1.0",
-               .kept_path = "kept",
-               .goal_path = "goal",
-               .catalogue =
+               .state_path = "kept",
+               .spec_path = "goal",
+               .registry =
                    [this](const Context& context) {
                      contexts.push_back(context);
-                     Rooms made;
-                     for (const auto& each : context.spec.down ? rooms_down : rooms) {
-                       made.push_back(std::make_unique<TableRoom>(each));
+                     Reconcilers created;
+                     for (const auto& entry : context.spec.down ? teardown_reconcilers : reconcilers) {
+                       created.push_back(std::make_unique<ScriptedReconciler>(entry));
                      }
-                     return made;
+                     return created;
                    }},
       random_);
   const auto file = [&](const std::string& name) {
     return files.contains(name) ? std::optional(files[name]) : std::nullopt;
   };
-  on(Started{.boot_id = "boot-" + std::to_string(life_),
+  on(Started{.boot_id = "boot-" + std::to_string(starts_),
              .facts = {.os_id = "debian"},
-             .kept = file("kept"),
-             .goal = file("goal"),
-             .made = file(std::string(kMadePath)),
+             .state_file = file("kept"),
+             .spec_file = file("goal"),
+             .applied_spec_file = file(std::string(kAppliedSpecPath)),
              .certificate_request = "CSR"});
 }
 
@@ -98,18 +98,18 @@ void ScriptedNode::restart() {
 }
 
 void ScriptedNode::on(const Event& event) {
-  for (Act& act : core_->on(event, clock())) {
-    if (auto* effect = std::get_if<CarryOut>(&act)) under_way_.push_back(std::move(*effect));
-    if (std::holds_alternative<EndEarly>(act)) held.clear();
-    if (auto* message = std::get_if<Send>(&act)) sent.push_back(std::move(message->message));
-    if (auto* follow = std::get_if<FollowLog>(&act)) followed.push_back(follow->container);
-    if (auto* ready = std::get_if<Ready>(&act)) status = ready->words;
+  for (Action& action : core_->on(event, clock())) {
+    if (auto* effect = std::get_if<ExecuteEffects>(&action)) in_flight_.push_back(std::move(*effect));
+    if (std::holds_alternative<CancelEffects>(action)) held.clear();
+    if (auto* message = std::get_if<Send>(&action)) sent.push_back(std::move(message->message));
+    if (auto* follow = std::get_if<FollowLog>(&action)) followed.push_back(follow->container);
+    if (auto* ready = std::get_if<NotifyReady>(&action)) status = ready->message;
   }
-  work();
+  run_effects();
 }
 
-void ScriptedNode::work() {
-  for (auto next = under_way_.begin(); next != under_way_.end();) {
+void ScriptedNode::run_effects() {
+  for (auto next = in_flight_.begin(); next != in_flight_.end();) {
     const auto* tool = std::get_if<RunTool>(&next->effects.front());
     const auto* file = std::get_if<ReplaceFile>(&next->effects.front());
     const auto* call = std::get_if<CallDocker>(&next->effects.front());
@@ -120,138 +120,138 @@ void ScriptedNode::work() {
       ++next;
       continue;
     }
-    const CarryOut order = std::move(*next);
-    under_way_.erase(next);
-    std::vector<Answer> answers;
-    for (const Effect& effect : order.effects) answers.push_back(carry_out(effect));
-    on(Answered{order.id, std::move(answers)});
+    const ExecuteEffects batch = std::move(*next);
+    in_flight_.erase(next);
+    std::vector<EffectResult> results;
+    for (const Effect& effect : batch.effects) results.push_back(execute(effect));
+    on(EffectsCompleted{batch.id, std::move(results)});
     return;
   }
 }
 
 void ScriptedNode::release() {
   held.clear();
-  work();
+  run_effects();
 }
 
-void ScriptedNode::pass(Duration duration) {
+void ScriptedNode::advance(Duration duration) {
   const Tick end = now_ + duration;
   for (int ticks = 0; ticks < 100'000; ++ticks) {
     const auto due = core_->due();
     if (!due || *due > end) break;
     now_ = std::max(now_, *due);
-    on(Ticked{});
+    on(TimerFired{});
   }
   now_ = end;
-  on(Ticked{});
+  on(TimerFired{});
 }
 
 void ScriptedNode::assign(const protocol::Assign& assign) {
-  on(Heard{1, assign});
+  on(MessageReceived{1, assign});
 }
 
-protocol::Assign ScriptedNode::goal(GoalNumber number, Stage until) const {
-  protocol::Assign assign{.term = 1, .instance = InstanceId("i-1"), .goal = number};
+protocol::Assign ScriptedNode::make_assign(Generation number, Stage until) const {
+  protocol::Assign assign{.term = 1, .instance = InstanceId("i-1"), .generation = number};
   assign.spec.cluster = ClusterId("c1");
   assign.spec.node = NodeId("sw1");
-  assign.spec.until = until;
+  assign.spec.target_stage = until;
   assign.spec.peers = {{.node = NodeId("sw1"), .private_address = "10.77.0.11"}};
   return assign;
 }
 
-protocol::Report ScriptedNode::last(const std::string& room) const {
+protocol::Report ScriptedNode::last(const std::string& reconciler) const {
   const auto reports = all<protocol::Report>();
   const auto found = std::find_if(reports.rbegin(), reports.rend(),
-                                  [&](const auto& each) { return each.room.value == room; });
+                                  [&](const auto& entry) { return entry.reconciler.value == reconciler; });
   return found == reports.rend() ? protocol::Report{} : *found;
 }
 
 std::size_t ScriptedNode::count(const std::string& effect) const {
-  return static_cast<std::size_t>(std::count(done.begin(), done.end(), effect));
+  return static_cast<std::size_t>(std::count(executed.begin(), executed.end(), effect));
 }
 
-Answer ScriptedNode::carry_out(const Effect& effect) {
+EffectResult ScriptedNode::execute(const Effect& effect) {
   if (const auto* file = std::get_if<ReadFile>(&effect)) return read(file->path);
-  if (std::holds_alternative<ListFolder>(effect)) return Answer(FolderListed{volume});
+  if (std::holds_alternative<ListDirectory>(effect)) return EffectResult(DirectoryListing{volume});
   if (const auto* tool = std::get_if<RunTool>(&effect)) return run(tool->argv);
   if (const auto* file = std::get_if<ReplaceFile>(&effect)) {
-    done.push_back("store " + file->path);
+    executed.push_back("store " + file->path);
     if (disk_full) return Error{Code::Unavailable, "no space left on device"};
     files[file->path] = file->text;
-    return Answer(Done{});
+    return EffectResult(Done{});
   }
   if (const auto* file = std::get_if<RemoveFile>(&effect)) {
-    done.push_back("remove " + file->path);
+    executed.push_back("remove " + file->path);
     files.erase(file->path);
-    for (const ScriptedRoom& each : rooms) {
-      if (each.file == file->path) stands[each.name] = "stands";
+    for (const ReconcilerScript& entry : reconcilers) {
+      if (entry.file == file->path) states[entry.name] = "stands";
     }
-    return Answer(Done{});
+    return EffectResult(Done{});
   }
   if (const auto* change = std::get_if<ChangeUnit>(&effect)) {
-    done.push_back("restart " + change->unit);
-    for (const ScriptedRoom& each : rooms) {
-      if (each.unit == change->unit) stands[each.name] = "stands";
+    executed.push_back("restart " + change->unit);
+    for (const ReconcilerScript& entry : reconcilers) {
+      if (entry.unit == change->unit) states[entry.name] = "stands";
     }
-    return Answer(Done{});
+    return EffectResult(Done{});
   }
   if (std::holds_alternative<RunSql>(effect)) {
-    const std::string& asks = std::get<RunSql>(effect).statements.back();
-    const bool rows = asks.starts_with("SELECT COALESCE");
-    if (rows || asks.starts_with("SELECT 0")) {
-      done.emplace_back(rows ? "read the sentinel" : "read the position");
+    const std::string& statement = std::get<RunSql>(effect).statements.back();
+    const bool rows = statement.starts_with("SELECT COALESCE");
+    if (rows || statement.starts_with("SELECT 0")) {
+      executed.emplace_back(rows ? "read the sentinel" : "read the position");
       if (sentinel.empty()) return sql_error(1146, "no such table");
-      return Answer(Rows{{sentinel}});
+      return EffectResult(Rows{{sentinel}});
     }
-    done.emplace_back("ask the member");
+    executed.emplace_back("ask the member");
     if (member_hangs) return Error{Code::Unavailable, "2013 Lost connection"};
     if (member.empty()) return Error{Code::NotFound, "no socket"};
-    return Answer(Rows{member});
+    return EffectResult(Rows{member});
   }
   if (const auto* call = std::get_if<CallDocker>(&effect)) {
-    done.push_back(call->path);
-    if (engine_gone) return Error{Code::Unavailable, "no engine"};
-    if (engine_hangs) return Error{Code::TimedOut, "no answer in time"};
-    if (call->path.ends_with("/top")) return Answer(HttpEnded{200, programs});
-    if (call->path.ends_with("/start")) return Answer(HttpEnded{500, "no such runtime"});
+    executed.push_back(call->path);
+    if (docker_stopped) return Error{Code::Unavailable, "no engine"};
+    if (docker_hangs) return Error{Code::TimedOut, "no answer in time"};
+    if (call->path.ends_with("/top")) return EffectResult(HttpResult{200, processes});
+    if (call->path.ends_with("/start")) return EffectResult(HttpResult{500, "no such runtime"});
     if (call->path == "/containers/db-sw1/json") {
-      const bool gone = member.empty() && !runs_silently;
-      return Answer(HttpEnded{.status = gone ? 404 : 200, .body = container});
+      const bool gone = member.empty() && !runs_without_sql;
+      return EffectResult(HttpResult{.status = gone ? 404 : 200, .body = container});
     }
     if (call->path == "/info") {
-      return Answer(HttpEnded{
+      return EffectResult(HttpResult{
           200, R"({"Swarm":{"LocalNodeState":"active","ControlAvailable":true,"NodeID":"n"}})"});
     }
     if (call->path == "/nodes/n") {
-      return Answer(HttpEnded{200, R"({"ManagerStatus":{"Leader":true}})"});
+      return EffectResult(HttpResult{200, R"({"ManagerStatus":{"Leader":true}})"});
     }
-    return Answer(
-        HttpEnded{200, std::string("\x01\0\0\0\0\0\0\x04one\n\x02\0\0\0\0\0\0\x04two\n", 24)});
+    return EffectResult(
+        HttpResult{200, std::string("\x01\0\0\0\0\0\0\x04one\n\x02\0\0\0\0\0\0\x04two\n", 24)});
   }
-  done.emplace_back("ask Consul");
-  return Answer(
-      HttpEnded{200, R"({"Servers":[{"Address":"10.77.0.11:8300","Leader":true,"Voter":true}]})"});
+  executed.emplace_back("ask Consul");
+  return EffectResult(
+      HttpResult{200, R"({"Servers":[{"Address":"10.77.0.11:8300","Leader":true,"Voter":true}]})"});
 }
 
-Answer ScriptedNode::read(const std::string& path) {
+EffectResult ScriptedNode::read(const std::string& path) {
   if (path.starts_with('/')) {
-    return Answer(FileRead{files.contains(path) ? std::optional(files[path]) : std::nullopt});
+    return EffectResult(FileContents{files.contains(path) ? std::optional(files[path]) : std::nullopt});
   }
-  const std::string room = path.substr(path.find(' ') + 1);
-  ++looks;
-  if (path.starts_with("look")) done.push_back(path);
-  return Answer(FileRead{stands.contains(room) ? std::optional(stands[room]) : std::nullopt});
+  const std::string reconciler = path.substr(path.find(' ') + 1);
+  ++probes;
+  if (path.starts_with("look")) executed.push_back(path);
+  return EffectResult(FileContents{states.contains(reconciler) ? std::optional(states[reconciler]) : std::nullopt});
 }
 
-Answer ScriptedNode::run(const std::vector<std::string>& argv) {
-  if (argv[0] == "df") return Answer(ToolEnded{.out = disks});
-  if (argv[0] == "pidof") return Answer(ToolEnded{.status = member.empty() && !runs_silently});
-  if (argv[0] == "du") return Answer(ToolEnded{.out = data_folder});
-  done.push_back(argv[0] + " " + argv[1]);
-  if (stands[argv[1]] == "broken") return Answer(ToolEnded{.status = 1, .err = "it broke\n"});
-  if (stands[argv[1]] == "hopes" || stands[argv[1]] == "doubts") return Answer(ToolEnded{});
-  stands[argv[1]] = stands[argv[1]] == "flaps" ? "waits" : "stands";
-  return Answer(ToolEnded{});
+EffectResult ScriptedNode::run(const std::vector<std::string>& argv) {
+  if (argv[0] == "df") return EffectResult(ToolResult{.out = df_output});
+  if (argv[0] == "pidof") return EffectResult(ToolResult{.status = member.empty() && !runs_without_sql});
+  if (argv[0] == "du") return EffectResult(ToolResult{.out = du_output});
+  executed.push_back(argv[0] + " " + argv[1]);
+  if (states[argv[1]] == "broken") return EffectResult(ToolResult{.status = 1, .err = "it broke\n"});
+  if (states[argv[1]] == "hopes" || states[argv[1]] == "doubts") return EffectResult(ToolResult{});
+  states[argv[1]] = states[argv[1]] == "flaps" ? "waits" : "stands";
+  return EffectResult(ToolResult{});
 }
 
 std::vector<std::vector<std::string>> synced_member(const std::string& uuid,

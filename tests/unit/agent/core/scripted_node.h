@@ -25,7 +25,7 @@
 
 namespace skep::agent {
 
-struct ScriptedRoom {
+struct ReconcilerScript {
   std::string name;
   protocol::Stage stage = protocol::Stage::Prepared;
   bool disruptive = false;
@@ -39,30 +39,30 @@ class ScriptedNode {
   ScriptedNode();
 
   // What the world is; to be changed at will.
-  std::vector<ScriptedRoom> rooms;
-  std::vector<ScriptedRoom> rooms_down;
-  std::map<std::string, std::string> stands;
+  std::vector<ReconcilerScript> reconcilers;
+  std::vector<ReconcilerScript> teardown_reconcilers;
+  std::map<std::string, std::string> states;
   std::map<std::string, std::string> files;
   bool disk_full = false;
-  bool engine_gone = false;
-  bool engine_hangs = false;
+  bool docker_stopped = false;
+  bool docker_hangs = false;
   bool member_hangs = false;
   std::vector<std::vector<std::string>> member;  // rows of wsrep status; empty: no member there
-  bool runs_silently = false;                    // its container runs, and no SQL answers
+  bool runs_without_sql = false;                    // its container runs, and no SQL answers
   std::string container = R"({"State":{"Running":true}})";  // as the engine tells it
-  std::string programs;                                     // of the container
-  std::string data_folder;                                  // du's lines
-  std::string disks = "Use%\n 31%\n 12%\n";                 // df's
+  std::string processes;                                     // of the container
+  std::string du_output;                                  // du's lines
+  std::string df_output = "Use%\n 31%\n 12%\n";                 // df's
   std::vector<std::string> volume;                          // Names on the MariaDB volume.
   std::vector<std::string> sentinel;                        // its one row; empty: no such table
   std::string held;  // no answer to effects whose words hold this, until one is ended early
 
   // What came of it.
   std::vector<protocol::Message> sent;
-  std::vector<std::string> done;  // effects that changed something, and looks: "make engine"
+  std::vector<std::string> executed;  // effects that changed something, and looks: "make engine"
   std::vector<std::string> followed;
   std::string status;
-  std::size_t looks = 0;
+  std::size_t probes = 0;
   std::vector<Context> contexts;  // that rooms were made from
 
   void start();
@@ -70,12 +70,12 @@ class ScriptedNode {
   void connect() { on(Connected{}); }
   void on(const Event& event);
   /// Lets time pass, ticking whenever the core wants it.
-  void pass(Duration duration);
+  void advance(Duration duration);
   /// Answers what was held.
   void release();
 
   void assign(const protocol::Assign& assign);
-  protocol::Assign goal(GoalNumber number, protocol::Stage until) const;
+  protocol::Assign make_assign(Generation number, protocol::Stage until) const;
 
   Core& core() { return *core_; }
   Tick now() const { return now_; }
@@ -89,21 +89,21 @@ class ScriptedNode {
     return found;
   }
   /// The last report of a room; one of no room where there is none.
-  protocol::Report last(const std::string& room) const;
+  protocol::Report last(const std::string& reconciler) const;
   std::size_t count(const std::string& effect) const;
 
  private:
-  void work();
-  Answer carry_out(const Effect& effect);
-  Answer read(const std::string& path);
-  Answer run(const std::vector<std::string>& argv);
+  void run_effects();
+  EffectResult execute(const Effect& effect);
+  EffectResult read(const std::string& path);
+  EffectResult run(const std::vector<std::string>& argv);
   Now clock() const { return {now_, Utc(now_.time_since_epoch())}; }
 
   SeededRandom random_{1};
   std::unique_ptr<Core> core_;
   Tick now_{Duration(1'000'000)};
-  std::deque<CarryOut> under_way_;
-  int life_ = 0;
+  std::deque<ExecuteEffects> in_flight_;
+  int starts_ = 0;
 };
 
 /// Rows of a member that serves.

@@ -12,7 +12,7 @@ using fakes::wsrep_status_file;
 
 TEST(ReversalTest, ParsesGalerasMessage) {
   EXPECT_EQ(parse_reversal(wsrep_status_file(reversal_message(86, 25))),
-            (database::Ahead{.own = 86, .group = 25}));
+            (database::Ahead{.own = 86, .cluster = 25}));
   EXPECT_FALSE(parse_reversal(wsrep_status_file(reversal_message(25, 86))));
   EXPECT_FALSE(parse_reversal(wsrep_status_file(reversal_message(86, 25).substr(0, 129))));
   EXPECT_FALSE(parse_reversal(""));

@@ -20,49 +20,49 @@ namespace probes_test {
 using testing::ElementsAre;
 using testing::IsEmpty;
 
-Answer http(int status, std::string body) {
-  return Answer(HttpEnded{status, std::move(body)});
+EffectResult http(int status, std::string body) {
+  return EffectResult(HttpResult{status, std::move(body)});
 }
 
 TEST(Probes, TakeGarbageForNothing) {
-  for (const Answer& answer :
+  for (const EffectResult& result :
        {http(200, "not json"), http(200, "[]"), http(200, "{}"), http(500, "{}"), http(200, "null"),
         http(200, R"({"Servers":[1,null,"x"],"Swarm":3,"State":{"Running":"yes"}})"),
-        Answer(Error{Code::TimedOut, "no answer"}), Answer(Done{})}) {
-    EXPECT_FALSE(read_member(answer).answered);
-    EXPECT_FALSE(read_running(answer).value_or(false));
-    EXPECT_EQ(read_consul_role(answer, "10.77.0.11"), RaftRole{});
-    EXPECT_EQ(read_swarm_role(answer), protocol::SwarmRole::None);
-    EXPECT_FALSE(read_swarm_leader(answer));
-    EXPECT_THAT(read_disks(answer).percent, IsEmpty());
-    EXPECT_THAT(read_disks(answer).volumes, IsEmpty());
-    EXPECT_FALSE(read_data_folder(answer));
-    EXPECT_FALSE(read_transfer_runs(answer));
+        EffectResult(Error{Code::TimedOut, "no answer"}), EffectResult(Done{})}) {
+    EXPECT_FALSE(read_member(result).answered);
+    EXPECT_FALSE(read_running(result).value_or(false));
+    EXPECT_EQ(read_consul_role(result, "10.77.0.11"), RaftRole{});
+    EXPECT_EQ(read_swarm_role(result), protocol::SwarmRole::None);
+    EXPECT_FALSE(read_swarm_leader(result));
+    EXPECT_THAT(read_disks(result).percent, IsEmpty());
+    EXPECT_THAT(read_disks(result).volumes, IsEmpty());
+    EXPECT_FALSE(read_data_directory(result));
+    EXPECT_FALSE(read_transfer_runs(result));
     HealthState state;
-    MemberProbe().on_result(answer, state, Tick{});
-    ContainerProbe().on_result(answer, state, Tick{});
+    MemberProbe().on_result(result, state, Tick{});
+    ContainerProbe().on_result(result, state, Tick{});
     EXPECT_FALSE(state.first_in_view);
     EXPECT_EQ(state.run.fault, "");
-    EXPECT_FALSE(sentinel::read(answer));
+    EXPECT_FALSE(sentinel::read(result));
   }
 }
 
 TEST(Probes, AContainerThatIsNotThereDoesNotRun) {
   EXPECT_EQ(read_running(http(404, "")), false);
-  EXPECT_EQ(read_running(Answer(Error{Code::Unavailable, "no engine"})), std::nullopt);
+  EXPECT_EQ(read_running(EffectResult(Error{Code::Unavailable, "no engine"})), std::nullopt);
 }
 
 TEST(Probes, FindTheRoleByTheWholeAddress) {
-  const Answer answer = http(200, R"({"Servers":[
+  const EffectResult result = http(200, R"({"Servers":[
       {"Address":"10.77.0.11:8300","Leader":true,"Voter":true},
       {"Address":"10.77.0.1:8300","Leader":false,"Voter":false}]})");
-  EXPECT_EQ(read_consul_role(answer, "10.77.0.1"), RaftRole{protocol::ConsulRole::NonVoter});
-  EXPECT_EQ(read_consul_role(answer, "10.77.0.11"), (RaftRole{protocol::ConsulRole::Voter, true}));
-  EXPECT_EQ(read_consul_role(answer, "10.77.0.12"), RaftRole{});
+  EXPECT_EQ(read_consul_role(result, "10.77.0.1"), RaftRole{protocol::ConsulRole::NonVoter});
+  EXPECT_EQ(read_consul_role(result, "10.77.0.11"), (RaftRole{protocol::ConsulRole::Voter, true}));
+  EXPECT_EQ(read_consul_role(result, "10.77.0.12"), RaftRole{});
 }
 
 TEST(Probes, NumbersThatAreNoneLeaveTheDefault) {
-  const auto sample = read_member(Answer(Rows{{{"wsrep_last_committed", "18446744073709551615"},
+  const auto sample = read_member(EffectResult(Rows{{{"wsrep_last_committed", "18446744073709551615"},
                                                {"wsrep_cluster_size", "-3"},
                                                {"wsrep_ready", "OFF"},
                                                {"lonely"}}}));
@@ -73,7 +73,7 @@ TEST(Probes, NumbersThatAreNoneLeaveTheDefault) {
 
 TEST(Probes, TheLoadIsAsTheServerCountsIt) {
   const auto sample =
-      read_member(Answer(Rows{{{"wsrep_flow_control_paused_ns", "7000"},
+      read_member(EffectResult(Rows{{{"wsrep_flow_control_paused_ns", "7000"},
                                {"wsrep_local_cert_failures", "2"},
                                {"wsrep_local_bf_aborts", "3"},
                                {"wsrep_replicated", "10"},
@@ -94,7 +94,7 @@ TEST(Probes, TheLoadIsAsTheServerCountsIt) {
 }
 
 TEST(Probes, TheLoadOfGarbageIsNone) {
-  const auto sample = read_member(Answer(Rows{{{"wsrep_flow_control_paused_ns", "-7"},
+  const auto sample = read_member(EffectResult(Rows{{{"wsrep_flow_control_paused_ns", "-7"},
                                                {"wsrep_replicated", "9223372036854775807"},
                                                {"wsrep_received", "9223372036854775807"},
                                                {"wsrep_local_send_queue", "nan"},
@@ -106,28 +106,28 @@ TEST(Probes, TheLoadOfGarbageIsNone) {
 }
 
 TEST(Probes, ADataFolderIsItsLastLineAndSaysWhetherItIsUnfinished) {
-  const auto found = read_data_folder(
-      Answer(ToolEnded{.status = 1, .out = "0\t/d/sst_in_progress\n77\t/d/ibdata1\n4177\t/d\n"}));
+  const auto found = read_data_directory(
+      EffectResult(ToolResult{.status = 1, .out = "0\t/d/sst_in_progress\n77\t/d/ibdata1\n4177\t/d\n"}));
   ASSERT_TRUE(found);
   EXPECT_EQ(found->bytes, Bytes{4'177});
-  EXPECT_TRUE(found->unfinished);
+  EXPECT_TRUE(found->sst_in_progress);
 }
 
 TEST(Probes, BinaryLogsAreNoneOfTheDataThatACopyTakes) {
-  const auto found = read_data_folder(Answer(
-      ToolEnded{.out = "900\t/d/db-bin.000017\n77\t/d/ibdata1\n5\t/d/db-bin.index\n1077\t/d\n"}));
+  const auto found = read_data_directory(EffectResult(
+      ToolResult{.out = "900\t/d/db-bin.000017\n77\t/d/ibdata1\n5\t/d/db-bin.index\n1077\t/d\n"}));
   ASSERT_TRUE(found);
   EXPECT_EQ(found->bytes, Bytes{177});
 }
 
 TEST(Probes, DisksHaveTheirSizeWhereDfTellsIt) {
   const auto found =
-      read_disks(Answer(ToolEnded{.out = "1B-blocks Used Use%\n 1000  310  31%\n2000 240 12%\n"}));
+      read_disks(EffectResult(ToolResult{.out = "1B-blocks Used Use%\n 1000  310  31%\n2000 240 12%\n"}));
   EXPECT_EQ(found.percent.at("docker"), 31U);
   EXPECT_EQ(found.volumes.at("mysql").size, Bytes{2'000});
   EXPECT_EQ(found.volumes.at("mysql").used, Bytes{240});
   // Where the agent and Consul keep what they know.
-  const auto three = read_disks(Answer(ToolEnded{.out = "Use%\n 1%\n 2%\n 97%\n"}));
+  const auto three = read_disks(EffectResult(ToolResult{.out = "Use%\n 1%\n 2%\n 97%\n"}));
   EXPECT_EQ(three.percent.at("system"), 97U);
 }
 
@@ -142,17 +142,17 @@ TEST(Probes, LogLinesComeWithAndWithoutFrames) {
                                                    "abc",
                                                    11))),
               ElementsAre("abc"));
-  EXPECT_LE(read_log_lines(http(200, std::string(2'000'000, '\n'))).size(), kLogLinesMax);
+  EXPECT_LE(read_log_lines(http(200, std::string(2'000'000, '\n'))).size(), kMaxLogTailLines);
 }
 
 TEST(Lanes, SlowThingsDoNotStandBeforeQuickOnes) {
-  EXPECT_EQ(lane_of(RunTool{.argv = {"apt-get"}, .deadline = 30min}), Lane::Long);
-  EXPECT_EQ(lane_of(RunTool{.argv = {"df"}, .deadline = 10s}), Lane::Quick);
-  EXPECT_EQ(lane_of(CallDocker{.method = "POST", .path = "/images/create", .silence = 5min}),
+  EXPECT_EQ(lane_for(RunTool{.argv = {"apt-get"}, .timeout = 30min}), Lane::Long);
+  EXPECT_EQ(lane_for(RunTool{.argv = {"df"}, .timeout = 10s}), Lane::Quick);
+  EXPECT_EQ(lane_for(CallDocker{.method = "POST", .path = "/images/create", .idle_timeout = 5min}),
             Lane::Long);
-  EXPECT_EQ(lane_of(CallDocker{.method = "GET", .path = "/info"}), Lane::Quick);
-  EXPECT_EQ(lane_of(ChangeUnit{.unit = "docker.service"}), Lane::Long);
-  EXPECT_EQ(lane_of(RunSql{}), Lane::Member) << "an engine that hangs holds up the quick lane";
+  EXPECT_EQ(lane_for(CallDocker{.method = "GET", .path = "/info"}), Lane::Quick);
+  EXPECT_EQ(lane_for(ChangeUnit{.unit = "docker.service"}), Lane::Long);
+  EXPECT_EQ(lane_for(RunSql{}), Lane::Member) << "an engine that hangs holds up the quick lane";
 }
 
 }  // namespace probes_test

@@ -12,28 +12,28 @@
 #include "agent/reconcilers/galera/position/reconciler.h"
 #include "agent/reconcilers/host/connectivity/reconciler.h"
 #include "tests/fakes/cluster_host.h"
-#include "tests/support/cut_everywhere.h"
+#include "tests/support/power_cuts.h"
 
 namespace skep::agent {
 namespace bring_up_test {
 
 using support::FakeCluster;
 
-support::Rooms rooms_of(const Context& context) {
-  support::Rooms rooms;
-  rooms.push_back(std::make_unique<engine::EngineRoom>(context));
-  rooms.push_back(std::make_unique<images::ImagesRoom>(context));
-  rooms.push_back(std::make_unique<census::CensusRoom>(context));
-  rooms.push_back(std::make_unique<reach::ReachRoom>(context));
-  rooms.push_back(std::make_unique<consul::ConsulRoom>(context));
-  rooms.push_back(std::make_unique<swarm::SwarmRoom>(context));
-  rooms.push_back(std::make_unique<network::NetworkRoom>(context));
-  rooms.push_back(std::make_unique<galera::GaleraRoom>(context));
-  return rooms;
+support::Reconcilers make_reconcilers(const Context& context) {
+  support::Reconcilers reconcilers;
+  reconcilers.push_back(std::make_unique<engine::EngineReconciler>(context));
+  reconcilers.push_back(std::make_unique<images::ImagesReconciler>(context));
+  reconcilers.push_back(std::make_unique<position::PositionReconciler>(context));
+  reconcilers.push_back(std::make_unique<connectivity::ConnectivityReconciler>(context));
+  reconcilers.push_back(std::make_unique<consul::ConsulReconciler>(context));
+  reconcilers.push_back(std::make_unique<swarm::SwarmReconciler>(context));
+  reconcilers.push_back(std::make_unique<network::NetworkReconciler>(context));
+  reconcilers.push_back(std::make_unique<galera::GaleraReconciler>(context));
+  return reconcilers;
 }
 
 /// The coordinator's part, as small as can be: gates open when what they wait for is there.
-Context goal(const FakeCluster& cluster, std::size_t index) {
+Context node_context(const FakeCluster& cluster, std::size_t index) {
   Context context = support::context_of(index);
   auto& spec = context.spec;
   spec.swarm.cluster = cluster.swarm.cluster;
@@ -43,25 +43,25 @@ Context goal(const FakeCluster& cluster, std::size_t index) {
   }
   auto& galera = spec.galera;
   galera.epoch = 1;
-  context.kept.epoch = 1;
-  galera.seeder = NodeId("sw1");
-  galera.seed = index == 0 ? protocol::SeedKind::Empty : protocol::SeedKind::None;
+  context.persistent_state.epoch = 1;
+  galera.bootstrap_node = NodeId("sw1");
+  galera.bootstrap_mode = index == 0 ? protocol::BootstrapMode::Empty : protocol::BootstrapMode::None;
   galera.fresh = true;
   // What was seeded once stays pinned, whoever runs.
-  galera.run = index == 0 || cluster.galera.seeds > 0;
-  if (cluster.galera.seeds > 0) galera.state_uuid = cluster.galera.members.at("sw1").uuid;
+  galera.run = index == 0 || cluster.galera.bootstraps > 0;
+  if (cluster.galera.bootstraps > 0) galera.state_uuid = cluster.galera.members.at("sw1").uuid;
   return context;
 }
 
 /// Every node does one pass of its rooms up to the first that waits.  True when all are proved.
-bool round_of(FakeCluster& cluster, std::string& words) {
+bool reconcile_all(FakeCluster& cluster, std::string& message) {
   bool all = true;
   for (std::size_t i = 0; i < 3; ++i) {
-    for (const auto& room : rooms_of(goal(cluster, i))) {
-      const auto end = support::pass(*room, *cluster.hosts[i]);
-      const bool proved = end && std::holds_alternative<Runner::Proved>(*end);
-      if (proved) continue;
-      words = end ? std::get<Wait>(*end).words : end.error().message;
+    for (const auto& reconciler : make_reconcilers(node_context(cluster, i))) {
+      const auto end = support::run_pass(*reconciler, *cluster.hosts[i]);
+      const bool ready = end && std::holds_alternative<Runner::Ready>(*end);
+      if (ready) continue;
+      message = end ? std::get<Wait>(*end).message : end.error().message;
       all = false;
       break;
     }
@@ -70,44 +70,44 @@ bool round_of(FakeCluster& cluster, std::string& words) {
   return all;
 }
 
-testing::AssertionResult stands(FakeCluster& cluster) {
-  std::string words;
+testing::AssertionResult converges(FakeCluster& cluster) {
+  std::string message;
   for (int round = 0; round < 100; ++round) {
-    if (round_of(cluster, words)) return testing::AssertionSuccess();
+    if (reconcile_all(cluster, message)) return testing::AssertionSuccess();
   }
-  return testing::AssertionFailure() << words;
+  return testing::AssertionFailure() << message;
 }
 
 TEST(BringUpTest, ThreeNodesServe) {
   FakeCluster cluster;
-  ASSERT_TRUE(stands(cluster));
+  ASSERT_TRUE(converges(cluster));
   EXPECT_EQ(cluster.galera.primary().size(), 3U);
-  EXPECT_EQ(cluster.galera.seeds, 1);
-  EXPECT_EQ(cluster.swarm.founded, 1);
-  EXPECT_EQ(cluster.swarm.networks_made, 1);
+  EXPECT_EQ(cluster.galera.bootstraps, 1);
+  EXPECT_EQ(cluster.swarm.times_created, 1);
+  EXPECT_EQ(cluster.swarm.networks_created, 1);
 }
 
 TEST(BringUpTest, ANodeThatIsCutComesBackByItself) {
   for (std::size_t cut = 0; cut < 3; ++cut) {
     FakeCluster cluster;
-    ASSERT_TRUE(stands(cluster));
+    ASSERT_TRUE(converges(cluster));
     cluster.hosts[cut]->power_off();
     cluster.galera.commit();
     cluster.hosts[cut]->on = true;  // booted: the engine waits for the agent
-    ASSERT_TRUE(stands(cluster));
+    ASSERT_TRUE(converges(cluster));
     EXPECT_EQ(cluster.galera.primary().size(), 3U);
-    EXPECT_EQ(cluster.galera.seeds, 1);
+    EXPECT_EQ(cluster.galera.bootstraps, 1);
   }
 }
 
 TEST(BringUpTest, APowerCutOfAllMendsItself) {
   FakeCluster cluster;
-  ASSERT_TRUE(stands(cluster));
+  ASSERT_TRUE(converges(cluster));
   for (auto& host : cluster.hosts) host->power_off();
   for (auto& host : cluster.hosts) host->on = true;
-  ASSERT_TRUE(stands(cluster));
-  EXPECT_EQ(cluster.galera.seeds, 1);
-  EXPECT_EQ(cluster.swarm.founded, 1);
+  ASSERT_TRUE(converges(cluster));
+  EXPECT_EQ(cluster.galera.bootstraps, 1);
+  EXPECT_EQ(cluster.swarm.times_created, 1);
 }
 
 }  // namespace bring_up_test

@@ -13,7 +13,7 @@ Claim some_claim() {
   claim.bus = "pci-0000:00:05.0";
   claim.serial = "SK-0001";
   claim.size = gib(8);
-  claim.steps = {{"docker", Progress::Made}, {"mysql", Progress::Begun}};
+  claim.steps = {{"docker", Progress::Done}, {"mysql", Progress::Started}};
   return claim;
 }
 
@@ -21,8 +21,8 @@ TEST(Claim, IsReadAsItWasWritten) {
   auto claim = some_claim();
   claim.layout = protocol::Layout::Plain;
   claim.file_system = protocol::FileSystem::Xfs;
-  claim.given = true;
-  const auto read = read_claim(write_claim(claim));
+  claim.approved = true;
+  const auto read = decode_claim(encode_claim(claim));
   ASSERT_TRUE(read) << read.error().message;
   EXPECT_EQ(*read, claim);
 }
@@ -32,16 +32,16 @@ TEST(Claim, TakesGarbageForWhatItIs) {
        {"", "{", "[]", "null", "{\"format\": 3}", "{\"format\": 2}", "{\"claim\": 1}",
         R"({"format":2,"cluster":3,"node":"a","bus":"","serial":"","size":1})",
         R"({"format":2,"cluster":"c","node":"a","bus":"","serial":"","size":-1})"}) {
-    const auto read = read_claim(text);
+    const auto read = decode_claim(text);
     ASSERT_FALSE(read) << text;
     EXPECT_EQ(read.error().code, Code::Corrupt) << text;
   }
 }
 
 TEST(Claim, RefusesAStepWithAnUnknownProgress) {
-  auto text = write_claim(some_claim());
+  auto text = encode_claim(some_claim());
   text.replace(text.find("started"), 7, "maybe");
-  EXPECT_FALSE(read_claim(text));
+  EXPECT_FALSE(decode_claim(text));
 }
 
 TEST(Claim, KnowsItsDiskBySerialAndSizeWhereverItIsPluggedIn) {
@@ -57,15 +57,15 @@ TEST(Claim, KnowsItsDiskBySerialAndSizeWhereverItIsPluggedIn) {
 TEST(Claim, KnowsADiskThatWasEnlargedOnceSomethingWasMadeOnIt) {
   auto claim = some_claim();
   const Disk disk{.device = "/dev/vdb", .serial = "SK-0001", .bus = claim.bus, .size = gib(9)};
-  claim.steps = {{kPartitionStep, Progress::Begun}};
+  claim.steps = {{kPartitionStep, Progress::Started}};
   EXPECT_FALSE(is_claimed(claim, disk));
-  claim.steps = {{kPartitionStep, Progress::Made}};
+  claim.steps = {{kPartitionStep, Progress::Done}};
   EXPECT_TRUE(is_claimed(claim, disk));
 }
 
 TEST(Claim, TakesNoLargerDiskOfTheSameSerialForTheOneThatIsThere) {
   auto claim = some_claim();
-  claim.steps = {{kPartitionStep, Progress::Made}};
+  claim.steps = {{kPartitionStep, Progress::Done}};
   const Disk larger{.device = "/dev/nvme0n1", .serial = "SK-0001", .size = gib(9)};
   const Disk own{.device = "/dev/nvme0n2", .serial = "SK-0001", .size = gib(8)};
   const std::vector<Disk> both{larger, own};

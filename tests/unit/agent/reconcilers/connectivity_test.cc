@@ -3,40 +3,40 @@
 
 #include "agent/reconcilers/host/connectivity/reconciler.h"
 #include "tests/fakes/cluster_host.h"
-#include "tests/support/cut_everywhere.h"
+#include "tests/support/power_cuts.h"
 #include "tests/support/pass_outcome.h"
 
-namespace skep::agent::reach {
+namespace skep::agent::connectivity {
 namespace connectivity_test {
 
 using support::FailsWith;
 using support::WaitsWith;
 using testing::IsEmpty;
 
-class ReachTest : public testing::Test {
+class ConnectivityTest : public testing::Test {
  protected:
   support::FakeCluster cluster;
   support::ClusterHost& host = *cluster.hosts[0];
 
   std::string run() { return run(support::context_of(0)); }
   std::string run(const Context& context) {
-    auto end = support::pass(ReachRoom(context), host);
-    return support::outcome_of(end);
+    auto outcome = support::run_pass(ConnectivityReconciler(context), host);
+    return support::outcome_of(outcome);
   }
 };
 
-TEST_F(ReachTest, ARefusedConnectionProvesTheWay) {
+TEST_F(ConnectivityTest, ARefusedConnectionProvesTheWay) {
   EXPECT_EQ(run(), "");
 }
 
-TEST_F(ReachTest, NamesWhoIsSilent) {
+TEST_F(ConnectivityTest, NamesWhoIsSilent) {
   cluster.hosts[1]->on = false;
   EXPECT_THAT(
       run(), WaitsWith(Reason::PeerPortsUnreachable,
                        "sw2 10.77.0.12:8300, sw2 10.77.0.12:8301, sw2 10.77.0.12:2377 and 1 more"));
 }
 
-TEST_F(ReachTest, WhoComesIntoAClusterThatStandsNeedsOneWhoAnswers) {
+TEST_F(ConnectivityTest, WhoComesIntoAClusterThatStandsNeedsOneWhoAnswers) {
   cluster.hosts[1]->on = false;
   auto context = support::context_of(0);
   context.spec.galera.state_uuid = "u";
@@ -45,27 +45,27 @@ TEST_F(ReachTest, WhoComesIntoAClusterThatStandsNeedsOneWhoAnswers) {
   EXPECT_NE(run(context), "");
 }
 
-TEST_F(ReachTest, WhoWasLeftOutIsNotWaitedFor) {
+TEST_F(ConnectivityTest, WhoWasLeftOutIsNotWaitedFor) {
   cluster.hosts[1]->on = false;
   auto context = support::context_of(0);
-  context.spec.peers[1].left_out = true;
+  context.spec.peers[1].excluded = true;
   EXPECT_EQ(run(context), "");
 }
 
-TEST_F(ReachTest, APeerThatIsDownLaterHoldsNobodyBack) {
+TEST_F(ConnectivityTest, APeerThatIsDownLaterHoldsNobodyBack) {
   host.files["/var/lib/skep/consul/raft"] = "log";
   cluster.hosts[1]->on = false;
   EXPECT_EQ(run(), "");
 }
 
-TEST_F(ReachTest, NamesTheProgramOnAPortOfOurs) {
+TEST_F(ConnectivityTest, NamesTheProgramOnAPortOfOurs) {
   host.listening =
       "LISTEN 0 128 0.0.0.0:22 0.0.0.0:* users:((\"sshd\",pid=88,fd=3))\n"
       "LISTEN 0 80 *:3306 *:* users:((\"mariadbd\",pid=612,fd=21))\n";
   EXPECT_THAT(run(), FailsWith(Reason::PortInUse, "mariadbd, pid 612"));
 }
 
-TEST_F(ReachTest, OurOwnProgramsAndOtherAddressesAreNotInTheWay) {
+TEST_F(ConnectivityTest, OurOwnProgramsAndOtherAddressesAreNotInTheWay) {
   host.listening =
       "LISTEN 0 128 127.0.0.53%lo:53 0.0.0.0:* users:((\"systemd-resolve\",pid=7,fd=3))\n"
       "LISTEN 0 128 10.77.0.11:53 0.0.0.0:* users:((\"consul\",pid=9,fd=3))\n"
@@ -75,7 +75,7 @@ TEST_F(ReachTest, OurOwnProgramsAndOtherAddressesAreNotInTheWay) {
 }
 
 TEST(ReachFactsTest, TakesGarbageForWhatItIs) {
-  EXPECT_THAT(read_listeners("what\nLISTEN 0 1 here there\nLISTEN 0 1 1.2.3.4:x\n"), IsEmpty());
+  EXPECT_THAT(parse_listeners("what\nLISTEN 0 1 here there\nLISTEN 0 1 1.2.3.4:x\n"), IsEmpty());
 }
 
 }  // namespace connectivity_test

@@ -3,7 +3,7 @@
 
 #include "agent/reconcilers/consul/reconciler.h"
 #include "tests/fakes/cluster_host.h"
-#include "tests/support/cut_everywhere.h"
+#include "tests/support/power_cuts.h"
 #include "tests/support/pass_outcome.h"
 
 namespace skep::agent::consul {
@@ -19,18 +19,18 @@ using testing::Not;
 class ConsulTest : public testing::Test {
  protected:
   ConsulTest() {
-    for (auto& one : cluster.hosts) one->docker.start_engine("");
+    for (auto& machine : cluster.hosts) machine->docker.start_daemon("");
   }
 
   FakeCluster cluster;
   ClusterHost& host = *cluster.hosts[0];
 
   std::string run(std::size_t index, const Context& context) {
-    auto end = support::pass(ConsulRoom(context), *cluster.hosts[index]);
+    auto end = support::run_pass(ConsulReconciler(context), *cluster.hosts[index]);
     return support::outcome_of(end);
   }
   std::string run(std::size_t index) { return run(index, support::context_of(index)); }
-  void stand() {
+  void bring_up() {
     for (int round = 0; round < 5; ++round) {
       for (std::size_t i = 0; i < 3; ++i) run(i);
     }
@@ -40,14 +40,14 @@ class ConsulTest : public testing::Test {
 TEST_F(ConsulTest, WaitsForTheOthersInWords) {
   EXPECT_THAT(run(0), WaitsWith(Reason::AwaitingConsulLeader, "1 of 3"));
   EXPECT_THAT(run(1), WaitsWith(Reason::AwaitingConsulLeader, "2 of 3"));
-  stand();
+  bring_up();
   EXPECT_EQ(run(0), "");
   EXPECT_EQ(cluster.quorum.voters.size(), 3U);
 }
 
 // What disturbs waits for a permit, which may want the very majority that it is part of.
 TEST_F(ConsulTest, AFrozenOneGoesOnBeforeItIsMadeAnew) {
-  stand();
+  bring_up();
   host.docker.containers.at("consul").status = "paused";
   host.docker.changes.clear();
   Context context = support::context_of(0);
@@ -59,22 +59,22 @@ TEST_F(ConsulTest, AFrozenOneGoesOnBeforeItIsMadeAnew) {
 
 // At a boot it would read the new file, and be taken for one that runs by the old.
 TEST_F(ConsulTest, KeepsItsFileUntilItMayBeMadeAnew) {
-  stand();
+  bring_up();
   Context context = support::context_of(0);
   context.spec.consul.recursors = {"10.77.0.53"};
-  const ConsulRoom room(context);
-  Runner runner(room);
-  while (!runner.changing()) runner.answered(host.carry_out(runner.next().value()));
-  EXPECT_TRUE(runner.about_to_disrupt()) << runner.words();
+  const ConsulReconciler reconciler(context);
+  Runner runner(reconciler);
+  while (!runner.is_changing()) runner.on_result(host.execute(runner.next().value()));
+  EXPECT_TRUE(runner.is_disruptive()) << runner.describe();
 }
 
 TEST_F(ConsulTest, SaysThatItIsNeededWhileAFormerServerIsCountedAndOneIsDead) {
-  stand();
-  const ConsulRoom room(support::context_of(0));
+  bring_up();
+  const ConsulReconciler reconciler(support::context_of(0));
   const auto is_needed = [&] {
-    Runner runner(room);
-    while (const auto effect = runner.next()) runner.answered(host.carry_out(*effect));
-    return runner.found().consul.needed_for_quorum;
+    Runner runner(reconciler);
+    while (const auto effect = runner.next()) runner.on_result(host.execute(*effect));
+    return runner.findings().consul.needed_for_quorum;
   };
   EXPECT_FALSE(is_needed());
   cluster.quorum.voters.insert("10.77.0.14");
@@ -85,14 +85,14 @@ TEST_F(ConsulTest, SaysThatItIsNeededWhileAFormerServerIsCountedAndOneIsDead) {
   EXPECT_TRUE(is_needed()) << "also where the dead one is a named one";
   cluster.quorum.up = {"10.77.0.11", "10.77.0.12", "10.77.0.13"};
 
-  cluster.quorum.looks_until_leader = 100;
+  cluster.quorum.polls_until_leader = 100;
   EXPECT_TRUE(is_needed()) << "also while it hears no leader";
   cluster.quorum.voters.erase("10.77.0.14");
   EXPECT_FALSE(is_needed());
 }
 
 TEST_F(ConsulTest, AServerGivesUpItsVoteBeforeItBecomesAClient) {
-  stand();
+  bring_up();
   Context context = support::context_of(2);
   context.spec.consul.recursors = {"10.77.0.53"};
   run(2, context);
@@ -125,59 +125,59 @@ TEST_F(ConsulTest, TheGossipKeyIsInNoContainer) {
 }
 
 TEST_F(ConsulTest, AContainerRemovedByHandIsPutBack) {
-  stand();
-  host.carry_out(docker::remove_container("consul")).value();
+  bring_up();
+  host.execute(docker::remove_container("consul")).value();
   EXPECT_EQ(run(0), "");
   EXPECT_EQ(host.docker.containers.at("consul").status, "running");
 }
 
 /// A power failure in Consul's first half minute.
 TEST(ConsulDecideTest, PutsFilesAsideWhoseIdIsNotOnTheDisk) {
-  Wanted wanted;
-  wanted.consul.image = "skep/consul:1";
-  wanted = complete(std::move(wanted));
+  Desired desired;
+  desired.consul.image = "skep/consul:1";
+  desired = complete(std::move(desired));
   Facts facts;
-  facts.config = wanted.config;
-  facts.data_folder = facts.has_id = true;
-  facts.container = docker::Container{.status = "restarting", .labels = wanted.container.labels};
+  facts.config = desired.config;
+  facts.has_data_directory = facts.has_id = true;
+  facts.container = docker::Container{.status = "restarting", .labels = desired.container.labels};
   facts.log = {"==> failed to setup node ID: NodeID in /consul/data/node-id is invalid: length"};
-  const auto words = [&] {
-    const auto decision = decide(facts, wanted);
+  const auto message = [&] {
+    const auto decision = decide(facts, desired);
     const auto* change = decision ? std::get_if<Change>(&*decision) : nullptr;
-    return change == nullptr ? "" : change->words;
+    return change == nullptr ? "" : change->description;
   };
-  EXPECT_THAT(words(), HasSubstr("put Consul's files aside"));
+  EXPECT_THAT(message(), HasSubstr("put Consul's files aside"));
   facts.has_id = false;
-  EXPECT_EQ(words(), "") << "once";
+  EXPECT_EQ(message(), "") << "once";
   facts.has_id = true;
   facts.log = {"==> listen udp 127.0.0.1:53: bind: address already in use"};
-  EXPECT_EQ(words(), "") << "another trouble";
+  EXPECT_EQ(message(), "") << "another trouble";
 }
 
 TEST_F(ConsulTest, ANewConfigurationRestartsItAndThatIsDisruptive) {
-  stand();
+  bring_up();
   auto context = support::context_of(0);
   context.spec.consul.recursors = {"10.77.0.2"};
-  const ConsulRoom room(context);
-  Runner runner(room);
+  const ConsulReconciler reconciler(context);
+  Runner runner(reconciler);
   bool disrupted = false;
   while (auto effect = runner.next()) {
-    disrupted = disrupted || runner.about_to_disrupt();
-    runner.answered(host.carry_out(*effect));
+    disrupted = disrupted || runner.is_disruptive();
+    runner.on_result(host.execute(*effect));
   }
   EXPECT_TRUE(disrupted);
-  EXPECT_TRUE(*runner.ended());
+  EXPECT_TRUE(*runner.outcome());
 }
 
 TEST_F(ConsulTest, WithoutAMajorityThereIsNoLeader) {
-  stand();
+  bring_up();
   cluster.hosts[1]->power_off();
   cluster.hosts[2]->power_off();
   EXPECT_THAT(run(0), WaitsWith(Reason::AwaitingConsulLeader, "1 of 3"));
 }
 
 TEST_F(ConsulTest, OnceSeededAServerGoesOnWithoutOneThatIsGone) {
-  stand();
+  bring_up();
   cluster.hosts[2]->power_off();
   cluster.quorum.voters.erase("10.77.0.13");
   EXPECT_THAT(run(0), WaitsWith(Reason::AwaitingConsulVoters, "2 of 3"));
@@ -188,20 +188,20 @@ TEST_F(ConsulTest, OnceSeededAServerGoesOnWithoutOneThatIsGone) {
 
 constexpr const char* kMarker = "/var/lib/skep/consul.quorum-recovery";
 
-Context regain(std::size_t index) {
+Context recovery_context(std::size_t index) {
   Context context = support::context_of(index);
   context.spec.galera.state_uuid = "6f1d2c3a-7b1e-11f0-9d55-02420a4e000b";
-  context.spec.consul.regain = {.number = 7};
+  context.spec.consul.quorum_recovery = {.number = 7};
   return context;
 }
 
 class ConsulRegainTest : public ConsulTest {
  protected:
   ConsulRegainTest() {
-    stand();
-    for (auto& one : cluster.hosts) {
-      one->files["/var/lib/skep/consul/node-id"] = "id-" + one->node;
-      one->files["/var/lib/skep/consul/raft/raft.db"] = "log";
+    bring_up();
+    for (auto& machine : cluster.hosts) {
+      machine->files["/var/lib/skep/consul/node-id"] = "id-" + machine->node;
+      machine->files["/var/lib/skep/consul/raft/raft.db"] = "log";
     }
   }
 };
@@ -210,7 +210,7 @@ TEST_F(ConsulRegainTest, GoesOnAloneOnceTheMajorityIsGone) {
   cluster.hosts[1]->power_off();
   cluster.hosts[2]->power_off();
   host.docker.changes.clear();
-  EXPECT_THAT(run(0, regain(0)), WaitsWith(Reason::AwaitingConsulLeader, "1 of 3"));
+  EXPECT_THAT(run(0, recovery_context(0)), WaitsWith(Reason::AwaitingConsulLeader, "1 of 3"));
   // It reads peers.json when it starts.
   EXPECT_THAT(host.docker.changes,
               ElementsAre(HasSubstr("DELETE /containers/consul"), HasSubstr("create"),
@@ -220,14 +220,14 @@ TEST_F(ConsulRegainTest, GoesOnAloneOnceTheMajorityIsGone) {
             "[{\"address\":\"10.77.0.11:8300\",\"id\":\"id-sw1\",\"non_voter\":false}]\n");
   // As Consul does, at the start that follows.
   cluster.quorum.voters = {"10.77.0.11"};
-  EXPECT_EQ(run(0, regain(0)), "");
+  EXPECT_EQ(run(0, recovery_context(0)), "");
   EXPECT_EQ(host.files["/var/lib/skep/consul/raft/raft.db"], "log");
 }
 
 TEST_F(ConsulRegainTest, ALeaderThatIsThereIsNotGivenUp) {
   cluster.hosts[2]->power_off();
   const std::size_t before = host.docker.changes.size();
-  EXPECT_EQ(run(0, regain(0)), "");
+  EXPECT_EQ(run(0, recovery_context(0)), "");
   EXPECT_EQ(host.files[kMarker], "7 leader_present\n");
   EXPECT_EQ(host.docker.changes.size(), before);
 }
@@ -236,12 +236,12 @@ TEST_F(ConsulRegainTest, WithoutAStateItCannotGoOnAlone) {
   cluster.hosts[1]->power_off();
   cluster.hosts[2]->power_off();
   host.files.erase("/var/lib/skep/consul/raft/raft.db");
-  EXPECT_THAT(run(0, regain(0)), HasSubstr("no state to go on from alone: bring a node back"));
+  EXPECT_THAT(run(0, recovery_context(0)), HasSubstr("no state to go on from alone: bring a node back"));
   EXPECT_EQ(host.files[kMarker], "7 no_state\n");
 }
 
 TEST_F(ConsulTest, DownRemovesTheContainerAndKeepsItsData) {
-  stand();
+  bring_up();
   host.files["/var/lib/skep/consul/raft"] = "log";
   auto context = support::context_of(0);
   context.spec.down = true;
@@ -252,18 +252,18 @@ TEST_F(ConsulTest, DownRemovesTheContainerAndKeepsItsData) {
 
 struct ThirdNode : support::OneHost {
   ThirdNode() : OneHost(2) {
-    for (auto& one : cluster.hosts) one->docker.start_engine("");
+    for (auto& machine : cluster.hosts) machine->docker.start_daemon("");
     for (std::size_t i = 0; i < 2; ++i) {
-      (void)support::pass(ConsulRoom(support::context_of(i)), *cluster.hosts[i]);
+      (void)support::run_pass(ConsulReconciler(support::context_of(i)), *cluster.hosts[i]);
     }
   }
 };
 
 TEST(ConsulCutTest, EndsTheSameWhereverThePowerFails) {
-  support::Rooms rooms;
-  rooms.push_back(std::make_unique<ConsulRoom>(support::context_of(2)));
-  const int effects = support::cut_everywhere<ThirdNode>(
-      [] { return std::make_unique<ThirdNode>(); }, rooms,
+  support::Reconcilers reconcilers;
+  reconcilers.push_back(std::make_unique<ConsulReconciler>(support::context_of(2)));
+  const int effects = support::cut_at_every_effect<ThirdNode>(
+      [] { return std::make_unique<ThirdNode>(); }, reconcilers,
       [](ThirdNode& node) {
         return node.host().files["/etc/skep/consul/consul.json"] +
                node.host().docker.containers.at("consul").body + node.cluster.quorum.leader();
@@ -276,7 +276,7 @@ struct LastServer : ThirdNode {
   LastServer() {
     for (int round = 0; round < 5; ++round) {
       for (std::size_t i = 0; i < 3; ++i) {
-        (void)support::pass(ConsulRoom(support::context_of(i)), *cluster.hosts[i]);
+        (void)support::run_pass(ConsulReconciler(support::context_of(i)), *cluster.hosts[i]);
       }
     }
     host().files["/var/lib/skep/consul/node-id"] = "id";
@@ -292,27 +292,27 @@ struct LastServer : ThirdNode {
 };
 
 TEST(ConsulCutTest, GoesOnAloneWhereverThePowerFails) {
-  support::Rooms rooms;
-  rooms.push_back(std::make_unique<ConsulRoom>(regain(2)));
-  support::cut_everywhere<LastServer>(
-      [] { return std::make_unique<LastServer>(); }, rooms,
+  support::Reconcilers reconcilers;
+  reconcilers.push_back(std::make_unique<ConsulReconciler>(recovery_context(2)));
+  support::cut_at_every_effect<LastServer>(
+      [] { return std::make_unique<LastServer>(); }, reconcilers,
       [](LastServer& node) { return node.host().files[kMarker] + node.cluster.quorum.leader(); });
 }
 
 TEST(ConsulFactsTest, TakesGarbageForWhatItIs) {
-  const Answer garbage = HttpEnded{.status = 200, .body = "[{\"Tags\":7},3,{\"Servers\":{}}]"};
-  const std::vector<Answer> seen{FileRead{},
-                                 FolderListed{},
-                                 FileRead{"many forced"},
-                                 HttpEnded{.status = 404, .body = ""},
-                                 HttpEnded{.status = 404, .body = ""},
+  const EffectResult garbage = HttpResult{.status = 200, .body = "[{\"Tags\":7},3,{\"Servers\":{}}]"};
+  const std::vector<EffectResult> results{FileContents{},
+                                 DirectoryListing{},
+                                 FileContents{"many forced"},
+                                 HttpResult{.status = 404, .body = ""},
+                                 HttpResult{.status = 404, .body = ""},
                                  garbage,
                                  garbage,
                                  garbage};
-  const auto facts = read(seen);
+  const auto facts = read(results);
   ASSERT_TRUE(facts);
-  EXPECT_FALSE(facts->answers);
-  EXPECT_EQ(facts->regained.number, 0U);
+  EXPECT_FALSE(facts->responsive);
+  EXPECT_EQ(facts->quorum_recovery.number, 0U);
 }
 
 }  // namespace consul_test

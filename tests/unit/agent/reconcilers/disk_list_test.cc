@@ -14,16 +14,16 @@ TEST(DiskList, SaysOfEachWhetherAPersonMayGiveIt) {
   Disk root = backup;
   root.device = "/dev/vda";
   root.in_use = true;
-  EXPECT_EQ(list_of({backup}),
+  EXPECT_EQ(disks_to_json({backup}),
             R"([{"device":"/dev/vdb","serial":"SK-0007","place":"pci-0000:00:07.0",)"
             R"("size_bytes":8589934592,"may_be_given":true,)"
             R"("words":"/dev/vdb  8.0 GiB  serial SK-0007  ext4 \"backup\" UUID 7d0c"}])");
-  EXPECT_NE(list_of({root}).find(R"("may_be_given":false)"), std::string::npos);
-  EXPECT_EQ(list_of({}), "[]");
+  EXPECT_NE(disks_to_json({root}).find(R"("may_be_given":false)"), std::string::npos);
+  EXPECT_EQ(disks_to_json({}), "[]");
 }
 
 TEST(DiskList, BearsASerialOfAnyBytes) {
-  EXPECT_NE(list_of({{.device = "/dev/vdb", .serial = "\xff\n"}}).find("\\n"), std::string::npos);
+  EXPECT_NE(disks_to_json({{.device = "/dev/vdb", .serial = "\xff\n"}}).find("\\n"), std::string::npos);
 }
 
 }  // namespace disk_list_test

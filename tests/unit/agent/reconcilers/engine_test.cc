@@ -5,7 +5,7 @@
 
 #include "agent/reconcilers/docker/engine/reconciler.h"
 #include "tests/fakes/cluster_host.h"
-#include "tests/support/cut_everywhere.h"
+#include "tests/support/power_cuts.h"
 #include "tests/support/pass_outcome.h"
 
 namespace skep::agent::engine {
@@ -27,16 +27,16 @@ class EngineTest : public testing::Test {
   ClusterHost& host = *cluster.hosts[0];
   Context context = support::context_of(0);
 
-  Result<Runner::End> run() { return support::pass(EngineRoom(context), host); }
-  std::string waits() {
+  Result<Runner::Outcome> run() { return support::run_pass(EngineReconciler(context), host); }
+  std::string outcome() {
     auto end = run();
     return support::outcome_of(end);
   }
 };
 
 TEST_F(EngineTest, StartsWithOurConfigurationAndTakesTheStartFromSystemd) {
-  ASSERT_EQ(waits(), "");
-  EXPECT_TRUE(host.docker.engine_runs());
+  ASSERT_EQ(outcome(), "");
+  EXPECT_TRUE(host.docker.is_running());
   EXPECT_FALSE(host.service.enabled);
   EXPECT_FALSE(host.socket.enabled);
   EXPECT_THAT(host.files[kDropIn], HasSubstr("ConditionPathIsMountPoint=/var/lib/docker"));
@@ -53,8 +53,8 @@ TEST_F(EngineTest, StartsWithOurConfigurationAndTakesTheStartFromSystemd) {
 }
 
 TEST(EngineDecide, KeepsTheFormerConfigurationForRootAlone) {
-  Wanted wanted;
-  wanted.engine.certificate = "ours";
+  Desired desired;
+  desired.engine.certificate = "ours";
   Facts facts;
   facts.request = facts.certificate = "ours";
   facts.ca = "";
@@ -62,7 +62,7 @@ TEST(EngineDecide, KeepsTheFormerConfigurationForRootAlone) {
   facts.program = "/usr/sbin/dockerd";
   facts.file_system = "xfs";
 
-  const auto decision = decide(facts, wanted);
+  const auto decision = decide(facts, desired);
 
   ASSERT_TRUE(decision);
   const auto& file = std::get<ReplaceFile>(std::get<Change>(*decision).effect);
@@ -72,91 +72,91 @@ TEST(EngineDecide, KeepsTheFormerConfigurationForRootAlone) {
 
 TEST_F(EngineTest, InAContainerMachineCgroupsAreTheEnginesOwn) {
   context.host.virtualization = "systemd-nspawn";
-  ASSERT_EQ(waits(), "");
+  ASSERT_EQ(outcome(), "");
   EXPECT_THAT(host.files[kConfig],
               HasSubstr("\"exec-opts\": [\n    \"native.cgroupdriver=cgroupfs\"\n  ]"));
 }
 
 TEST_F(EngineTest, OneThatHangsIsRestarted) {
-  ASSERT_EQ(waits(), "");
+  ASSERT_EQ(outcome(), "");
   const std::string before = host.service.invocation;
   host.docker.hangs = true;
-  EXPECT_THAT(waits(), WaitsWith(Reason::AwaitingDocker));
+  EXPECT_THAT(outcome(), WaitsWith(Reason::AwaitingDocker));
   EXPECT_EQ(host.service.invocation, before);
-  context.engine_hangs = true;
-  ASSERT_EQ(waits(), "");
+  context.docker_hung = true;
+  ASSERT_EQ(outcome(), "");
   EXPECT_NE(host.service.invocation, before);
   // Its first answer is not known to everybody at once.
   const std::string after = host.service.invocation;
-  ASSERT_EQ(waits(), "");
+  ASSERT_EQ(outcome(), "");
   EXPECT_EQ(host.service.invocation, after);
 }
 
 TEST_F(EngineTest, SoIsOneWhoseSwarmHangsWhileItsContainersAreAnsweredFor) {
-  ASSERT_EQ(waits(), "");
+  ASSERT_EQ(outcome(), "");
   const std::string before = host.service.invocation;
   host.docker.swarm_hangs = true;
-  ASSERT_TRUE(host.docker.answer({.method = "GET", .path = "/containers/consul/json"}));
-  context.engine_hangs = true;
-  ASSERT_EQ(waits(), "");
+  ASSERT_TRUE(host.docker.handle({.method = "GET", .path = "/containers/consul/json"}));
+  context.docker_hung = true;
+  ASSERT_EQ(outcome(), "");
   EXPECT_NE(host.service.invocation, before);
 }
 
 TEST_F(EngineTest, OneWhoseStartLastsIsLeftAtItWithWordsForAPerson) {
-  ASSERT_EQ(waits(), "");
+  ASSERT_EQ(outcome(), "");
   const std::string before = host.service.invocation;
   host.service.active = "activating";
   host.docker.hangs = true;
-  EXPECT_THAT(waits(), WaitsWith(Reason::AwaitingDocker));
-  context.engine_hangs = true;
-  EXPECT_THAT(waits(), HasSubstr("journalctl -u docker"));
+  EXPECT_THAT(outcome(), WaitsWith(Reason::AwaitingDocker));
+  context.docker_hung = true;
+  EXPECT_THAT(outcome(), HasSubstr("journalctl -u docker"));
   EXPECT_EQ(host.service.invocation, before);
 }
 
 TEST_F(EngineTest, MakesTheKeyAndWaitsForItsCertificate) {
   context.spec.engine.certificate = "";
-  EXPECT_THAT(waits(), WaitsWith(Reason::AwaitingCertificate));
+  EXPECT_THAT(outcome(), WaitsWith(Reason::AwaitingCertificate));
   EXPECT_TRUE(host.has("/etc/skep/tls/request.pem"));
-  EXPECT_FALSE(host.docker.engine_runs());
+  EXPECT_FALSE(host.docker.is_running());
 }
 
 TEST_F(EngineTest, NeverStartsOnTheBareFolder) {
   host.mounted = "";
-  EXPECT_THAT(waits(), FailsWith(Reason::VolumeNotMounted, "/var/lib/docker"));
-  EXPECT_FALSE(host.docker.engine_runs());
+  EXPECT_THAT(outcome(), FailsWith(Reason::VolumeNotMounted, "/var/lib/docker"));
+  EXPECT_FALSE(host.docker.is_running());
 }
 
 TEST_F(EngineTest, ChangesNothingThatIsRight) {
-  ASSERT_EQ(waits(), "");
-  const EngineRoom room(context);
-  Runner again(room);
-  while (auto effect = again.next()) again.answered(host.carry_out(*effect));
+  ASSERT_EQ(outcome(), "");
+  const EngineReconciler reconciler(context);
+  Runner again(reconciler);
+  while (auto effect = again.next()) again.on_result(host.execute(*effect));
   EXPECT_TRUE(again.changes().empty());
 }
 
 TEST_F(EngineTest, ANewConfigurationRestartsTheEngineAndThatIsDisruptive) {
-  ASSERT_EQ(waits(), "");
+  ASSERT_EQ(outcome(), "");
   context.spec.engine.log_max_size = "20m";
-  const EngineRoom room(context);
-  Runner runner(room);
+  const EngineReconciler reconciler(context);
+  Runner runner(reconciler);
   bool disrupted = false;
   while (auto effect = runner.next()) {
-    disrupted = disrupted || runner.about_to_disrupt();
-    runner.answered(host.carry_out(*effect));
+    disrupted = disrupted || runner.is_disruptive();
+    runner.on_result(host.execute(*effect));
   }
   EXPECT_TRUE(disrupted);
-  ASSERT_TRUE(*runner.ended());
+  ASSERT_TRUE(*runner.outcome());
   EXPECT_THAT(runner.changes().back(), HasSubstr("restart the engine"));
 }
 
 TEST_F(EngineTest, OneThatItsPackageStartedBesideACutPullIsStoppedForItFirst) {
-  const std::string layers = std::string(docker::kStores[1]) + std::string(docker::kLayers);
+  const std::string layers = std::string(docker::kImageStores[1]) + std::string(docker::kLayers);
   host.files[layers + "/1f/cache-id"] = "of a pull that the power ended";
-  host.files[std::string(docker::kPullingPath)] = "";
-  (void)host.carry_out(ChangeUnit{.verb = UnitVerb::Start, .unit = "docker.service"});
-  const EngineRoom room(context);
-  Runner runner(room);
-  while (auto effect = runner.next()) runner.answered(host.carry_out(*effect));
+  host.files[std::string(docker::kPullMarkerPath)] = "";
+  (void)host.execute(ChangeUnit{.verb = UnitVerb::Start, .unit = "docker.service"});
+  const EngineReconciler reconciler(context);
+  Runner runner(reconciler);
+  while (auto effect = runner.next()) runner.on_result(host.execute(*effect));
   EXPECT_THAT(runner.changes(), testing::IsSupersetOf({"stop the engine: a pull had not ended",
                                                        "take off a layer whose pull had not ended",
                                                        "start the engine"}));
@@ -168,31 +168,31 @@ TEST_F(EngineTest, OneThatItsPackageStartedBesideACutPullIsStoppedForItFirst) {
 
 TEST_F(EngineTest, DownPutsBackWhatWasThereAndStopsTheEngine) {
   host.files[kConfig] = "{\"debug\": true}\n";
-  ASSERT_EQ(waits(), "");
+  ASSERT_EQ(outcome(), "");
   EXPECT_THAT(host.files[kConfig], HasSubstr("tlsverify"));
   context.spec.down = true;
-  ASSERT_EQ(waits(), "");
+  ASSERT_EQ(outcome(), "");
   EXPECT_EQ(host.files[kConfig], "{\"debug\": true}\n");
   EXPECT_FALSE(host.has(kDropIn));
-  EXPECT_FALSE(host.docker.engine_runs());
+  EXPECT_FALSE(host.docker.is_running());
   context.spec.down = false;
-  ASSERT_EQ(waits(), "");
-  EXPECT_TRUE(host.docker.engine_runs());
+  ASSERT_EQ(outcome(), "");
+  EXPECT_TRUE(host.docker.is_running());
 }
 
 TEST_F(EngineTest, DownRemovesAConfigurationThatWasNotThereBefore) {
-  ASSERT_EQ(waits(), "");
+  ASSERT_EQ(outcome(), "");
   context.spec.down = true;
-  ASSERT_EQ(waits(), "");
+  ASSERT_EQ(outcome(), "");
   EXPECT_FALSE(host.has(kConfig));
 }
 
 TEST_F(EngineTest, TellsVersionAndStorage) {
-  const EngineRoom room(context);
-  ASSERT_EQ(waits(), "");
-  Runner runner(room);
-  while (auto effect = runner.next()) runner.answered(host.carry_out(*effect));
-  EXPECT_EQ(runner.found(), (Findings{.engine = {true, "20.10.24", "btrfs"}}));
+  const EngineReconciler reconciler(context);
+  ASSERT_EQ(outcome(), "");
+  Runner runner(reconciler);
+  while (auto effect = runner.next()) runner.on_result(host.execute(*effect));
+  EXPECT_EQ(runner.findings(), (Findings{.engine = {true, "20.10.24", "btrfs"}}));
 }
 
 using OneNode = support::OneHost;
@@ -200,20 +200,20 @@ using OneNode = support::OneHost;
 TEST(EngineCutTest, EndsTheSameWhereverThePowerFails) {
   for (const bool down : {false, true}) {
     auto context = support::context_of(0);
-    support::Rooms rooms;
-    rooms.push_back(std::make_unique<EngineRoom>(context));
+    support::Reconcilers reconcilers;
+    reconcilers.push_back(std::make_unique<EngineReconciler>(context));
     context.spec.down = true;
-    if (down) rooms.push_back(std::make_unique<EngineRoom>(context));
-    const int effects = support::cut_everywhere<OneNode>(
+    if (down) reconcilers.push_back(std::make_unique<EngineReconciler>(context));
+    const int effects = support::cut_at_every_effect<OneNode>(
         [] {
           auto node = std::make_unique<OneNode>();
           node->host().engine_at_boot = false;
           node->host().files[kConfig] = "{}\n";
           return node;
         },
-        rooms,
+        reconcilers,
         [](OneNode& node) {
-          std::string state = node.host().docker.engine_runs() ? "runs\n" : "stands still\n";
+          std::string state = node.host().docker.is_running() ? "runs\n" : "stands still\n";
           for (const auto& [path, text] : node.host().files) state += path + "\n" + text + "\n";
           return state;
         });

@@ -1,25 +1,25 @@
 #include "agent/reconcilers/storage/filesystem/reconciler.h"
 #include "agent/reconcilers/storage/lvm/reconciler.h"
 #include "agent/reconcilers/storage/partition/reconciler.h"
-#include "tests/support/host_case.h"
+#include "tests/support/host_fixture.h"
 #include "tests/support/pass_outcome.h"
 
 namespace skep::agent::filesystem {
 namespace filesystem_test {
 
-using lvm::LvmRoom;
-using partition::PartitionRoom;
+using lvm::LvmReconciler;
+using partition::PartitionReconciler;
 using support::RefusesWith;
 using testing::ElementsAre;
 using testing::HasSubstr;
 using testing::IsEmpty;
 
-class FilesystemTest : public support::HostCase {
+class FilesystemTest : public support::HostFixture {
  protected:
   std::size_t before_ = 0;
 
   void volumes() {
-    ASSERT_EQ(words(climb_through<PartitionRoom, LvmRoom>()), "");
+    ASSERT_EQ(error_text(converge_all<PartitionReconciler, LvmReconciler>()), "");
     before_ = host->changes().size();
   }
   std::vector<std::string> changes() const {
@@ -29,17 +29,17 @@ class FilesystemTest : public support::HostCase {
     return planned_uuid(context.spec.cluster, context.spec.node, step);
   }
   Error refused() {
-    const auto end = run<FilesystemRoom>();
-    EXPECT_FALSE(end);
-    if (end) return {};
-    EXPECT_EQ(end.error().code, Code::Refused);
-    return end.error();
+    const auto outcome = run<FilesystemReconciler>();
+    EXPECT_FALSE(outcome);
+    if (outcome) return {};
+    EXPECT_EQ(outcome.error().code, Code::Refused);
+    return outcome.error();
   }
 };
 
 TEST_F(FilesystemTest, MakesOneOnEachVolumeWithTheClaimsUuid) {
   volumes();
-  ASSERT_TRUE(run<FilesystemRoom>());
+  ASSERT_TRUE(run<FilesystemReconciler>());
   const std::string record = "write /var/lib/skep/disk-claim.json";
   EXPECT_THAT(changes(), ElementsAre(record,
                                      "mkfs.btrfs --nodiscard --uuid " + uuid("docker") +
@@ -54,7 +54,7 @@ TEST_F(FilesystemTest, MakesOneXfsOnTheWholeDiskInLayoutPlain) {
   context.host.device_mapper = false;
   context.spec.disk.file_system = protocol::FileSystem::Xfs;
   volumes();
-  ASSERT_TRUE(run<FilesystemRoom>());
+  ASSERT_TRUE(run<FilesystemReconciler>());
   EXPECT_EQ(changes()[1], "mkfs.xfs -K -m uuid=" + uuid("disk") + " -L skep-disk /dev/vdb");
 }
 
@@ -62,25 +62,25 @@ TEST_F(FilesystemTest, MakesAgainAnXfsThatWasNotFinished) {
   context.host.device_mapper = false;
   context.spec.disk.file_system = protocol::FileSystem::Xfs;
   volumes();
-  ASSERT_TRUE(run<FilesystemRoom>());
-  Claim claim = *read_claim(*host->files.text(kClaimPath));
-  claim.steps["disk"] = Progress::Begun;
-  host->files.put(kClaimPath, write_claim(claim));
+  ASSERT_TRUE(run<FilesystemReconciler>());
+  Claim claim = *decode_claim(*host->files.text(kClaimPath));
+  claim.steps["disk"] = Progress::Started;
+  host->files.put(kClaimPath, encode_claim(claim));
   auto& content = host->disks.disks["/dev/vdb"].content;
   content.signatures = {
       {.type = "xfs", .label = "skep-disk", .uuid = uuid("disk"), .unfinished = true}};
   content.first_nonzero = 0;
   before_ = host->changes().size();
-  ASSERT_TRUE(run<FilesystemRoom>());
+  ASSERT_TRUE(run<FilesystemReconciler>());
   EXPECT_THAT(changes(), ElementsAre("wipefs --all /dev/vdb", HasSubstr("mkfs.xfs -f"),
                                      "write /var/lib/skep/disk-claim.json"));
 }
 
 TEST_F(FilesystemTest, ChangesNothingThatIsRight) {
   volumes();
-  ASSERT_TRUE(run<FilesystemRoom>());
+  ASSERT_TRUE(run<FilesystemReconciler>());
   volumes();
-  ASSERT_TRUE(run<FilesystemRoom>());
+  ASSERT_TRUE(run<FilesystemReconciler>());
   EXPECT_THAT(changes(), IsEmpty());
 }
 
@@ -99,7 +99,7 @@ TEST_F(FilesystemTest, RefusesADiskThatWasFilledAfterItsClaim) {
 
 TEST_F(FilesystemTest, RefusesToMakeAgainWhatIsGone) {
   volumes();
-  ASSERT_TRUE(run<FilesystemRoom>());
+  ASSERT_TRUE(run<FilesystemReconciler>());
   host->disks.parts["/dev/skep/mysql"].signatures.clear();
   volumes();
   EXPECT_THAT(support::outcome_of(refused()), RefusesWith(Reason::FileSystemLost));
@@ -108,34 +108,34 @@ TEST_F(FilesystemTest, RefusesToMakeAgainWhatIsGone) {
 
 TEST_F(FilesystemTest, GoesOnOverTheRemainsOfItsOwnMkfs) {
   volumes();
-  auto claim = *read_claim(*host->files.text(kClaimPath));
-  claim.steps["docker"] = Progress::Begun;
-  host->files.put(kClaimPath, write_claim(claim));
+  auto claim = *decode_claim(*host->files.text(kClaimPath));
+  claim.steps["docker"] = Progress::Started;
+  host->files.put(kClaimPath, encode_claim(claim));
   host->disks.parts["/dev/skep/docker"].first_nonzero = 65'536;
-  ASSERT_TRUE(run<FilesystemRoom>());
+  ASSERT_TRUE(run<FilesystemReconciler>());
   EXPECT_THAT(changes()[0], HasSubstr("mkfs.btrfs -f --nodiscard"));
 }
 
 TEST_F(FilesystemTest, RefusesAForeignFileSystemEvenAfterItsOwnBeginning) {
   volumes();
-  auto claim = *read_claim(*host->files.text(kClaimPath));
-  claim.steps["docker"] = Progress::Begun;
-  host->files.put(kClaimPath, write_claim(claim));
+  auto claim = *decode_claim(*host->files.text(kClaimPath));
+  claim.steps["docker"] = Progress::Started;
+  host->files.put(kClaimPath, encode_claim(claim));
   host->disks.parts["/dev/skep/docker"].signatures = {{.type = "ext4", .uuid = "1"}};
   EXPECT_THAT(support::outcome_of(refused()), RefusesWith(Reason::DeviceNotEmpty));
 }
 
 TEST_F(FilesystemTest, EndsTheSameWhereverThePowerFails) {
-  EXPECT_GT((support::cut_rooms<PartitionRoom, LvmRoom, FilesystemRoom>(context)), 80);
+  EXPECT_GT((support::check_power_cuts<PartitionReconciler, LvmReconciler, FilesystemReconciler>(context)), 80);
   context.host.device_mapper = false;
-  EXPECT_GT((support::cut_rooms<PartitionRoom, LvmRoom, FilesystemRoom>(context)), 15);
+  EXPECT_GT((support::check_power_cuts<PartitionReconciler, LvmReconciler, FilesystemReconciler>(context)), 15);
 }
 
 TEST_F(FilesystemTest, EndsTheSameWhereverThePowerFailsOnAGivenDisk) {
-  context.spec.disk.given = "SK-0001";
+  context.spec.disk.approved_disk = "SK-0001";
   for (const bool mapper : {true, false}) {
     context.host.device_mapper = mapper;
-    support::cut_rooms<PartitionRoom, LvmRoom, FilesystemRoom>(context, [](fakes::FakeHost& bare) {
+    support::check_power_cuts<PartitionReconciler, LvmReconciler, FilesystemReconciler>(context, [](fakes::FakeHost& bare) {
       auto& disk = bare.disks.disks["/dev/vdb"];
       disk.content.signatures = {{.type = "ext4", .label = "backup", .uuid = "7d0c"}};
       disk.content.first_nonzero = 1080;
@@ -146,13 +146,13 @@ TEST_F(FilesystemTest, EndsTheSameWhereverThePowerFailsOnAGivenDisk) {
 TEST_F(FilesystemTest, SaysWhatItWasDoingWhenAToolHangs) {
   volumes();
   host->hang("mkfs.btrfs");
-  EXPECT_EQ(words(run<FilesystemRoom>()),
+  EXPECT_EQ(error_text(run<FilesystemReconciler>()),
             "make btrfs \"skep-docker\" on /dev/skep/docker: mkfs.btrfs did not end "
             "in time");
 }
 
 TEST_F(FilesystemTest, WantsAClaim) {
-  EXPECT_EQ(words(run<FilesystemRoom>()), "no disk is claimed yet");
+  EXPECT_EQ(error_text(run<FilesystemReconciler>()), "no disk is claimed yet");
 }
 
 }  // namespace filesystem_test

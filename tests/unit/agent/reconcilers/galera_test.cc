@@ -5,14 +5,14 @@
 #include "agent/reconcilers/galera/member/reconciler.h"
 #include "tests/fakes/cluster_host.h"
 #include "tests/fakes/wsrep_status.h"
-#include "tests/support/cut_everywhere.h"
+#include "tests/support/power_cuts.h"
 #include "tests/support/pass_outcome.h"
 
 namespace skep::agent::galera {
 namespace galera_test {
 
 using database::ServerState;
-using protocol::SeedKind;
+using protocol::BootstrapMode;
 using support::ClusterHost;
 using support::FailsWith;
 using support::FakeCluster;
@@ -37,10 +37,10 @@ struct Networked {
   Networked() {
     cluster.swarm.cluster = "swarm1";
     cluster.swarm.networks["mariadb"] = {.id = "n", .subnet = "10.78.0.0/24", .addresses = {}};
-    cluster.quorum.looks_until_leader = 0;
+    cluster.quorum.polls_until_leader = 0;
     for (std::size_t i = 0; i < 3; ++i) {
       ClusterHost& host = *cluster.hosts[i];
-      host.docker.start_engine("");
+      host.docker.start_daemon("");
       host.docker.swarm_state = "active";
       host.docker.swarm_cluster = "swarm1";
       host.docker.node_id = "node-" + host.node;
@@ -48,14 +48,14 @@ struct Networked {
       host.consul.start("consul", {});
       contexts.push_back(support::context_of(i));
       promise(i, 1);
-      contexts[i].spec.galera.seeder = NodeId("sw1");
-      contexts[i].spec.galera.seed = i == 0 ? SeedKind::Empty : SeedKind::None;
+      contexts[i].spec.galera.bootstrap_node = NodeId("sw1");
+      contexts[i].spec.galera.bootstrap_mode = i == 0 ? BootstrapMode::Empty : BootstrapMode::None;
       contexts[i].spec.galera.fresh = true;
     }
   }
   void promise(std::size_t index, Epoch epoch) {
     contexts[index].spec.galera.epoch = epoch;
-    contexts[index].kept.epoch = epoch;
+    contexts[index].persistent_state.epoch = epoch;
   }
   void pin() {
     for (auto& context : contexts) {
@@ -63,8 +63,8 @@ struct Networked {
     }
   }
   ClusterHost& host(std::size_t index = 0) { return *cluster.hosts[index]; }
-  Answer carry_out(const Effect& effect) { return host().carry_out(effect); }
-  void cut_during(const Effect& effect) { host().cut_during(effect); }
+  EffectResult execute(const Effect& effect) { return host().execute(effect); }
+  void interrupt(const Effect& effect) { host().cut_during(effect); }
   void power_cut() {
     host().power_cut();
     host().consul.start("consul", {});
@@ -85,19 +85,19 @@ class GaleraTest : public testing::Test {
   std::map<std::string, Wait> waits;  // Every wait that pass() has seen, by outcome.
 
   /// One pass: "" when proved, else its words.
-  std::string pass(std::size_t index, const Waited& waited = {}) {
-    const GaleraRoom room(contexts[index]);
-    Runner runner(room, waited);
+  std::string pass(std::size_t index, const WaitHistory& waited = {}) {
+    const GaleraReconciler reconciler(contexts[index]);
+    Runner runner(reconciler, waited);
     while (auto effect = runner.next()) {
       const auto* call = std::get_if<CallDocker>(&*effect);
       if (call != nullptr && call->method == "POST") posted.push_back(call->path);
       const bool hangs = !answers_sql && std::holds_alternative<RunSql>(*effect);
-      runner.answered(hangs ? Answer(Error{Code::TimedOut, "no answer in time"})
-                            : world.host(index).carry_out(*effect));
+      runner.on_result(hangs ? EffectResult(Error{Code::TimedOut, "no answer in time"})
+                            : world.host(index).execute(*effect));
     }
-    found = runner.found().galera;
+    found = runner.findings().galera;
     changes = runner.changes();
-    const auto& end = *runner.ended();
+    const auto& end = *runner.outcome();
     std::string outcome = support::outcome_of(end);
     if (const auto* wait = end ? std::get_if<Wait>(&*end) : nullptr) {
       waits.insert_or_assign(outcome, *wait);
@@ -105,19 +105,19 @@ class GaleraTest : public testing::Test {
     return outcome;
   }
   /// Returns the runner's input after the wait that pass() returned as `outcome` has lasted `time`.
-  Waited after(const std::string& outcome, Duration time) const {
-    return outcome.empty() ? Waited{} : support::waited_for(waits.at(outcome), time);
+  WaitHistory after(const std::string& outcome, Duration time) const {
+    return outcome.empty() ? WaitHistory{} : support::waited_for(waits.at(outcome), time);
   }
   std::string run(std::size_t index) {
-    std::string words;
+    std::string message;
     for (int i = 0; i < 40; ++i) {
-      words = pass(index);
-      if (words.empty()) break;
+      message = pass(index);
+      if (message.empty()) break;
       world.host(index).wait(Duration(1'000));
     }
-    return words;
+    return message;
   }
-  void stand() {
+  void bring_up() {
     ASSERT_EQ(run(0), "");
     world.pin();
     ASSERT_EQ(run(1), "");
@@ -135,7 +135,7 @@ class GaleraTest : public testing::Test {
         fakes::wsrep_status_file(fakes::reversal_message(own, group));
   }
   /// The second member, in its present run.
-  void says(const std::string& line) {
+  void append_log(const std::string& line) {
     auto& log = world.host(1).docker.containers.at("db-sw2").log;
     log.push_back(log.back().substr(0, log.back().find(' ')) + " [Note] WSREP: " + line);
   }
@@ -143,23 +143,23 @@ class GaleraTest : public testing::Test {
 };
 
 TEST_F(GaleraTest, OneSeedsByTokenAndTheOthersJoin) {
-  stand();
+  bring_up();
   EXPECT_THAT(world.host(0).database.tokens, ElementsAre("seed-empty 1"));
   EXPECT_THAT(world.host(1).database.tokens, ElementsAre("join-rsync 1"));
-  EXPECT_EQ(cluster.galera.seeds, 1);
+  EXPECT_EQ(cluster.galera.bootstraps, 1);
   EXPECT_EQ(cluster.galera.primary().size(), 3U);
   EXPECT_FALSE(cluster.galera.two_primaries);
 }
 
 /// The start program of sw1 is held up before it reads anything.
-struct HeldUp : fakes::FakeProgram {
-  Start start(const std::string&, const std::vector<std::string>&) override { return {}; }
-  int end(const std::string&, fakes::Ending) override { return 0; }
+struct StalledProgram : fakes::FakeProgram {
+  RunResult start(const std::string&, const std::vector<std::string>&) override { return {}; }
+  int stop(const std::string&, fakes::StopMode) override { return 0; }
 };
 
 TEST_F(GaleraTest, ASeederThatHasNotTakenItsTokenYetIsLeftToDoSo) {
-  HeldUp held_up;
-  world.host(0).docker.program("db-", held_up);
+  StalledProgram stalled;
+  world.host(0).docker.set_program("db-", stalled);
 
   EXPECT_THAT(pass(0), WaitsWith(Reason::BootstrapStarting));
   EXPECT_TRUE(world.host(0).has(kToken));
@@ -171,7 +171,7 @@ TEST_F(GaleraTest, ASeederThatHasNotTakenItsTokenYetIsLeftToDoSo) {
 }
 
 TEST_F(GaleraTest, AServingMemberIsKnownToConsulAndHandsOnByMariabackup) {
-  stand();
+  bring_up();
   EXPECT_THAT(world.host(1).consul.services.at("mariadb"), HasSubstr("10.77.0.12"));
   EXPECT_EQ(cluster.galera.members.at("sw2").transfer_method, "mariabackup");
 }
@@ -188,22 +188,22 @@ TEST_F(GaleraTest, WithoutTheCoordinatorsWordInThisLifeThereIsNoToken) {
   contexts[0].assigned = false;
   EXPECT_THAT(pass(0), WaitsWith(Reason::AwaitingBootstrapOrder));
   EXPECT_FALSE(world.host(0).has(kToken));
-  EXPECT_EQ(cluster.galera.seeds, 0);
+  EXPECT_EQ(cluster.galera.bootstraps, 0);
 }
 
 TEST_F(GaleraTest, WithoutThePromiseThereIsNoToken) {
-  contexts[0].kept.epoch = 0;
+  contexts[0].persistent_state.epoch = 0;
   EXPECT_THAT(pass(0), WaitsWith(Reason::AwaitingEpochPromise));
   EXPECT_FALSE(world.host(0).has(kToken));
 }
 
 TEST_F(GaleraTest, AStaleTokenIsRemovedBeforeAnyStart) {
-  stand();
+  bring_up();
   world.host(1).docker.crash("db-sw2", 137);
   world.host(1).files[kToken] = "seed-empty 9\n";
   ASSERT_EQ(run(1), "");
   EXPECT_FALSE(world.host(1).has(kToken));
-  EXPECT_EQ(cluster.galera.seeds, 1);
+  EXPECT_EQ(cluster.galera.bootstraps, 1);
   EXPECT_THAT(world.host(1).database.tokens, ElementsAre("join-rsync 1"));
 }
 
@@ -215,16 +215,16 @@ TEST_F(GaleraTest, AStaleTokenIsRemovedWhileTheSeedIsHeldBack) {
 }
 
 TEST_F(GaleraTest, ALowerEpochIsRefused) {
-  stand();
-  contexts[0].kept.epoch = 3;
+  bring_up();
+  contexts[0].persistent_state.epoch = 3;
   EXPECT_THAT(pass(0), RefusesWith(Reason::StaleEpoch, "epoch 3"));
-  contexts[0].kept.epoch = 1;
+  contexts[0].persistent_state.epoch = 1;
   world.host(0).files["/opt/mysql/control/epoch"] = "5\n";
   EXPECT_THAT(pass(0), RefusesWith(Reason::StaleEpoch, "epoch 5"));
 }
 
 TEST_F(GaleraTest, DataOfAnotherHistoryIsRefusedAndNotTouched) {
-  stand();
+  bring_up();
   world.host(1).docker.crash("db-sw2", 137);
   const auto before = world.host(1).files;
   contexts[1].spec.galera.state_uuid = kForeign;
@@ -233,17 +233,17 @@ TEST_F(GaleraTest, DataOfAnotherHistoryIsRefusedAndNotTouched) {
 }
 
 TEST_F(GaleraTest, TheStartProgramOfEachIsToldThePinnedHistory) {
-  stand();
+  bring_up();
   for (std::size_t i = 0; i < contexts.size(); ++i) {
     const auto& spec = contexts[i].spec;
     ASSERT_NE(spec.galera.state_uuid, "");
-    EXPECT_EQ(world.host(i).files.at(database::control_folder(spec) + "/history"),
+    EXPECT_EQ(world.host(i).files.at(database::control_directory(spec) + "/history"),
               spec.galera.state_uuid + "\n");
   }
 }
 
 TEST_F(GaleraTest, AMemberInAWrongStateIsRefused) {
-  stand();
+  bring_up();
   for (auto& member : cluster.galera.members) member.second.uuid = kForeign;
   EXPECT_THAT(pass(1), AllOf(RefusesWith(Reason::MemberUuidMismatch),
                              HasSubstr("skep ssh sw2 -- docker stop db-sw2\n"),
@@ -251,13 +251,13 @@ TEST_F(GaleraTest, AMemberInAWrongStateIsRefused) {
 }
 
 TEST_F(GaleraTest, AMemberBelowTheRecordIsNotTakenForServing) {
-  stand();
-  contexts[1].kept.highest_seqno = 1000;
+  bring_up();
+  contexts[1].persistent_state.highest_seqno = 1000;
   EXPECT_THAT(pass(1), WaitsWith(Reason::MemberBehindHighWaterMark, "1000"));
 }
 
 TEST_F(GaleraTest, AMemberWhoseAppliersHaveEndedIsStartedAgain) {
-  stand();
+  bring_up();
   cluster.galera.members.at("sw2").state = "Joined";
   cluster.galera.members.at("sw2").appliers = 1;
   EXPECT_THAT(pass(1), WaitsWith(Reason::MemberSyncing)) << "wsrep_slave_threads was lowered";
@@ -269,7 +269,7 @@ TEST_F(GaleraTest, AMemberWhoseAppliersHaveEndedIsStartedAgain) {
 }
 
 TEST_F(GaleraTest, AMemberThatHangsInShutdownWithoutAppliersIsStoppedEventually) {
-  stand();
+  bring_up();
   cluster.galera.members.at("sw2").state = "Joined";
   cluster.galera.members.at("sw2").appliers = 0;
   world.host(1).database.notify(ServerState::Stopping);
@@ -278,7 +278,7 @@ TEST_F(GaleraTest, AMemberThatHangsInShutdownWithoutAppliersIsStoppedEventually)
 }
 
 TEST_F(GaleraTest, AJoinerThatLeftItsGroupOverADamagedCacheBeginsAgainWithoutThat) {
-  stand();
+  bring_up();
   world.host(1).files[kCache] = "torn";
   EXPECT_EQ(pass(1), "");
   ASSERT_TRUE(world.host(1).files.contains(kCache)) << "nothing is known against it yet";
@@ -291,9 +291,9 @@ TEST_F(GaleraTest, AJoinerThatLeftItsGroupOverADamagedCacheBeginsAgainWithoutTha
 }
 
 TEST_F(GaleraTest, AMemberThatRefusesTheAgentIsStartedAgainOnceItHasLeft) {
-  stand();
+  bring_up();
   cluster.galera.members.at("sw2").locked_out = true;
-  says("Applier thread exiting ret: 6 thd: 1");
+  append_log("Applier thread exiting ret: 6 thd: 1");
   (void)pass(1);
   EXPECT_THAT(changes, Not(Contains(HasSubstr("stop the member")))) << "it may serve";
 
@@ -303,15 +303,15 @@ TEST_F(GaleraTest, AMemberThatRefusesTheAgentIsStartedAgainOnceItHasLeft) {
 }
 
 TEST_F(GaleraTest, AMemberThatLostAnApplierIsNotStoppedForAnAnswerThatIsLate) {
-  stand();
-  says("Applier thread exiting ret: 6 thd: 1");
+  bring_up();
+  append_log("Applier thread exiting ret: 6 thd: 1");
   answers_sql = false;
   (void)pass(1);
   EXPECT_THAT(changes, Not(Contains(HasSubstr("stop the member"))));
 }
 
 TEST_F(GaleraTest, AMemberThatEndedOverADamagedCacheIsNotStartedWithIt) {
-  stand();
+  bring_up();
   world.host(1).files[kCache] = "torn";
   disconnect_over_damage(1);
   world.host(1).docker.crash("db-sw2", 134);
@@ -320,7 +320,7 @@ TEST_F(GaleraTest, AMemberThatEndedOverADamagedCacheIsNotStartedWithIt) {
 }
 
 TEST_F(GaleraTest, DamageThatADonorSentIsToldWithItsRemedyAndAskedForAgainLater) {
-  stand();
+  bring_up();
   cluster.galera.members.at("sw2").state = "Joining";
   disconnect_over_damage(1);
   const std::string outcome = pass(1);
@@ -331,7 +331,7 @@ TEST_F(GaleraTest, DamageThatADonorSentIsToldWithItsRemedyAndAskedForAgainLater)
 }
 
 TEST_F(GaleraTest, AppliersThatEndWithAShutdownAreNoReasonToCutItShort) {
-  stand();
+  bring_up();
   cluster.galera.members.at("sw2").state = "Joined";
   world.host(1).database.notify(ServerState::Stopping);
   cluster.galera.members.at("sw2").appliers = 0;
@@ -341,7 +341,7 @@ TEST_F(GaleraTest, AppliersThatEndWithAShutdownAreNoReasonToCutItShort) {
 
 // Seen: both others lost their power while it took in their rows.
 TEST_F(GaleraTest, KillsAStalledJoinerOnceItsGroupHasLostQuorum) {
-  stand();
+  bring_up();
   cluster.galera.members.at("sw2").state = "Joining";
   (void)pass(1);
   (void)pass(1, after(pass(1), Duration(600'000)));
@@ -355,7 +355,7 @@ TEST_F(GaleraTest, KillsAStalledJoinerOnceItsGroupHasLostQuorum) {
 }
 
 TEST_F(GaleraTest, StopsAStalledJoinerWithQuorumMuchLater) {
-  stand();
+  bring_up();
   cluster.galera.members.at("sw2").state = "Joining";
   (void)pass(1, after(pass(1), Duration(900'000)));
   EXPECT_THAT(posted, Contains("/containers/db-sw2/stop?t=10"));
@@ -363,7 +363,7 @@ TEST_F(GaleraTest, StopsAStalledJoinerWithQuorumMuchLater) {
 
 // No other member may have those write sets any more.
 TEST_F(GaleraTest, LetsAJoinerWithoutQuorumApplyWhatItHasReceived) {
-  stand();
+  bring_up();
   auto& member = cluster.galera.members.at("sw2");
   member.cut_off = true;
   member.state = "Joined";
@@ -371,20 +371,20 @@ TEST_F(GaleraTest, LetsAJoinerWithoutQuorumApplyWhatItHasReceived) {
   EXPECT_THAT(changes, IsEmpty());
 
   member.state = "Joining";
-  const Waited waited = after(pass(1), Duration(3'600'000));
+  const WaitHistory waited = after(pass(1), Duration(3'600'000));
   ++member.rows_changed;
   (void)pass(1, waited);
   EXPECT_THAT(changes, IsEmpty());
 }
 
 TEST_F(GaleraTest, ForgedLogLinesChangeNothing) {
-  stand();
+  bring_up();
   world.host(1).files[kCache] = "intact";
   for (const char* line : {"State transfer required", "Received NON-PRIMARY.",
                            "Writeset deserialization failed", "Applier thread exiting ret: 6"}) {
-    says(line);
+    append_log(line);
   }
-  says(fakes::reversal_message(26, 25));
+  append_log(fakes::reversal_message(26, 25));
   EXPECT_EQ(pass(1), "");
   EXPECT_THAT(changes, IsEmpty());
 
@@ -400,7 +400,7 @@ TEST_F(GaleraTest, ForgedLogLinesChangeNothing) {
 }
 
 TEST_F(GaleraTest, RemovesTheCacheOfAMemberThatKeepsAborting) {
-  stand();
+  bring_up();
   world.host(1).files[kCache] = "torn";
   for (int aborts = 0; aborts < 3; ++aborts) {
     EXPECT_TRUE(world.host(1).has(kCache));
@@ -414,7 +414,7 @@ TEST_F(GaleraTest, RemovesTheCacheOfAMemberThatKeepsAborting) {
 class InconsistencyTest : public GaleraTest {
  protected:
   void SetUp() override {
-    stand();
+    bring_up();
     host.files[in_place] = "rows";
   }
 
@@ -426,7 +426,7 @@ class InconsistencyTest : public GaleraTest {
 TEST_F(InconsistencyTest, SetsTheDataAsideAndRejoins) {
   host.files[kCache] = "write sets";
   host.database.vote_out();
-  says("Can't find record in 'm', Error_code: 1032");
+  append_log("Can't find record in 'm', Error_code: 1032");
   EXPECT_EQ(run(1), "");
   EXPECT_TRUE(host.has("/opt/mysql/inconsistent.1-m/r/m.ibd"));
   EXPECT_TRUE(host.has("/opt/mysql/inconsistent.1-m/galera.cache"));
@@ -451,7 +451,7 @@ TEST_F(InconsistencyTest, NeedsOnlyTheDataDirectoryAfterAReboot) {
 TEST_F(InconsistencyTest, ResumesAfterACrashRightAfterTheRename) {
   host.database.vote_out();
   host.docker.crash("db-sw2", 137);
-  ASSERT_TRUE(host.carry_out(
+  ASSERT_TRUE(host.execute(
       RunTool{.argv = {"mv", "-T", "/opt/mysql/data", "/opt/mysql/inconsistent.1"}}));
   EXPECT_EQ(run(1), "");
   EXPECT_TRUE(host.has(set_aside));
@@ -488,15 +488,15 @@ TEST_F(InconsistencyTest, AKillSetsNothingAsideEvenDuringDdl) {
 }
 
 TEST_F(GaleraTest, ACrashedMemberIsStartedAgainAndNeverSeeds) {
-  stand();
+  bring_up();
   world.host(0).docker.crash("db-sw1", 139);
   ASSERT_EQ(run(0), "");
   EXPECT_THAT(world.host(0).database.tokens, ElementsAre("seed-empty 1"));
-  EXPECT_EQ(cluster.galera.seeds, 1);
+  EXPECT_EQ(cluster.galera.bootstraps, 1);
 }
 
 TEST_F(GaleraTest, AMemberThatWasAheadOfItsGroupIsNotOverwrittenByACopy) {
-  stand();
+  bring_up();
   world.host(1).docker.crash("db-sw2", 134);
   auto before = world.host(1).files;
   before["/opt/mysql/data/skep-ahead"] = "26 25\n";
@@ -510,7 +510,7 @@ TEST_F(GaleraTest, AMemberThatWasAheadOfItsGroupIsNotOverwrittenByACopy) {
 }
 
 TEST_F(GaleraTest, AJoinerThatWasOnlySentMoreThanItsGroupKeptStartsAgain) {
-  stand();
+  bring_up();
   world.host(1).docker.crash("db-sw2", 137);
   world.host(1).files["/opt/mysql/data/ibtmp1"] = "";
   reverse_history(26, 25);
@@ -518,7 +518,7 @@ TEST_F(GaleraTest, AJoinerThatWasOnlySentMoreThanItsGroupKeptStartsAgain) {
 }
 
 TEST_F(GaleraTest, RefusesAMemberThatHasAppliedMoreThanItsGroupKept) {
-  stand();
+  bring_up();
   world.host(1).docker.crash("db-sw2", 137);
   world.host(1).files["/opt/mysql/data/ibtmp1"] = "";
   reverse_history(26, 0);
@@ -526,7 +526,7 @@ TEST_F(GaleraTest, RefusesAMemberThatHasAppliedMoreThanItsGroupKept) {
 }
 
 TEST_F(GaleraTest, ADatabaseWithoutASavedStateIsNotOverwrittenByACopy) {
-  stand();
+  bring_up();
   world.host(1).docker.crash("db-sw2", 137);
   auto& files = world.host(1).files;
   files.erase("/opt/mysql/data/grastate.dat");
@@ -540,7 +540,7 @@ TEST_F(GaleraTest, ADatabaseWithoutASavedStateIsNotOverwrittenByACopy) {
 }
 
 TEST_F(GaleraTest, NorIsItAfterADown) {
-  stand();
+  bring_up();
   world.host(1).docker.crash("db-sw2", 134);
   reverse_history(26, 25, "/opt/mysql/data/skep-inconsistent");
   world.host(1).files["/opt/mysql/data/grastate.dat"] =
@@ -554,24 +554,24 @@ TEST_F(GaleraTest, NorIsItAfterADown) {
 }
 
 TEST_F(GaleraTest, WhoseDataAreOfAnotherBranchGivesThemUpOnceInAnEpoch) {
-  stand();
+  bring_up();
   world.host(1).docker.crash("db-sw2", 134);
   world.promise(1, 2);
-  contexts[1].spec.galera.seed = SeedKind::None;
-  contexts[1].spec.galera.anew = true;
+  contexts[1].spec.galera.bootstrap_mode = BootstrapMode::None;
+  contexts[1].spec.galera.force_sst = true;
   (void)pass(1);
   EXPECT_THAT(world.host(1).database.tokens, Contains("join-anew 2"));
 }
 
 TEST_F(GaleraTest, ABackupThatCouldNotBePutAsideIsRefusedUntilAPersonMovesIt) {
-  stand();
+  bring_up();
   world.host(1).docker.crash("db-sw2", 66);
   auto& files = world.host(1).files;
   files.erase("/opt/mysql/data/grastate.dat");
   files["/opt/mysql/data/ibdata1"] = "somebody's backup";
   world.promise(1, 2);
-  contexts[1].spec.galera.seed = SeedKind::None;
-  contexts[1].spec.galera.anew = true;
+  contexts[1].spec.galera.bootstrap_mode = BootstrapMode::None;
+  contexts[1].spec.galera.force_sst = true;
   EXPECT_THAT(run(1), RefusesWith(Reason::DataWithoutGaleraState, "/opt/mysql/data"));
   std::erase_if(files, [](const auto& file) { return file.first.starts_with("/opt/mysql/data/"); });
   (void)pass(1);
@@ -579,14 +579,14 @@ TEST_F(GaleraTest, ABackupThatCouldNotBePutAsideIsRefusedUntilAPersonMovesIt) {
 }
 
 TEST_F(GaleraTest, AContainerOfAnOlderAgentIsMadeAnewBeforeItGivesItsDataUp) {
-  stand();
+  bring_up();
   auto& containers = world.host(1).docker.containers;
   const std::string label(database::kVolumeLabel);
   containers.at("db-sw2").labels.erase(label);
   world.host(1).docker.crash("db-sw2", 134);
   world.promise(1, 2);
-  contexts[1].spec.galera.seed = SeedKind::None;
-  contexts[1].spec.galera.anew = true;
+  contexts[1].spec.galera.bootstrap_mode = BootstrapMode::None;
+  contexts[1].spec.galera.force_sst = true;
   (void)pass(1);
   EXPECT_TRUE(containers.at("db-sw2").labels.contains(label));
   EXPECT_THAT(world.host(1).database.tokens, Contains("join-anew 2"));
@@ -599,8 +599,8 @@ std::string saved_view(std::uint64_t number) {
 }
 
 /// The others of the last view have ended; sw1 was last in view 6.
-void leave_behind(Networked& world, const std::string& told) {
-  world.cluster.quorum.kept[std::string(kViewKey)] = told;
+void crash_other_members(Networked& world, const std::string& published) {
+  world.cluster.quorum.kv[std::string(kViewKey)] = published;
   for (const std::size_t other : {1U, 2U}) {
     world.host(other).docker.crash("db-" + world.host(other).node, 137);
   }
@@ -609,8 +609,8 @@ void leave_behind(Networked& world, const std::string& told) {
 }
 
 TEST_F(GaleraTest, AMemberThatTheGroupWentOnWithoutIsEndedBeforeTheOthersComeBack) {
-  stand();
-  leave_behind(world, "1 7 5e11 10.77.0.12:3306 10.77.0.13:3306");
+  bring_up();
+  crash_other_members(world, "1 7 5e11 10.77.0.12:3306 10.77.0.13:3306");
   (void)pass(0);
   EXPECT_THAT(changes, Contains("end the member, which the group went on without"));
   EXPECT_THAT(changes, Contains("forget its last view, after which the group went on"));
@@ -619,8 +619,8 @@ TEST_F(GaleraTest, AMemberThatTheGroupWentOnWithoutIsEndedBeforeTheOthersComeBac
 }
 
 TEST_F(GaleraTest, SoIsOneThatRefusesTheAgentAndIsNonPrimary) {
-  stand();
-  leave_behind(world, "1 7 5e11 10.77.0.12:3306 10.77.0.13:3306");
+  bring_up();
+  crash_other_members(world, "1 7 5e11 10.77.0.12:3306 10.77.0.13:3306");
   cluster.galera.members.at("sw1").locked_out = true;
   world.host(0).database.notify(ServerState::NonPrimary);
   (void)pass(0);
@@ -628,24 +628,24 @@ TEST_F(GaleraTest, SoIsOneThatRefusesTheAgentAndIsNonPrimary) {
 }
 
 TEST_F(GaleraTest, SuchAOneEndsTooWhereItDoesNotHearConsulsLeader) {
-  stand();
-  leave_behind(world, "");
+  bring_up();
+  crash_other_members(world, "");
   cluster.galera.members.at("sw1").locked_out = true;
   world.host(0).database.notify(ServerState::NonPrimary);
   cluster.quorum.up.clear();
-  const std::string words = pass(0);
-  EXPECT_THAT(words, WaitsWith(Reason::AwaitingGaleraQuorum));
-  (void)pass(0, after(words, kAlone));
+  const std::string message = pass(0);
+  EXPECT_THAT(message, WaitsWith(Reason::AwaitingGaleraQuorum));
+  (void)pass(0, after(message, kIsolationTimeout));
   EXPECT_THAT(world.host(0).docker.changes, Contains("POST /containers/db-sw1/kill"));
 }
 
 TEST_F(GaleraTest, AMemberOfTheLastViewIsLeftToWaitForTheOthers) {
-  stand();
+  bring_up();
   // It is in it; nobody told of its own yet, which is later; that one is of another seed.
-  for (const char* told : {"1 7 5e11 10.77.0.11:3306 10.77.0.12:3306", "1 5 5e11 10.77.0.12:3306",
+  for (const char* published : {"1 7 5e11 10.77.0.11:3306 10.77.0.12:3306", "1 5 5e11 10.77.0.12:3306",
                            "1 6 5e11 10.77.0.12:3306", "0 9 5e11 10.77.0.12:3306"}) {
-    SCOPED_TRACE(told);
-    leave_behind(world, told);
+    SCOPED_TRACE(published);
+    crash_other_members(world, published);
     world.host(2).on = false;
     EXPECT_THAT(pass(0), WaitsWith(Reason::AwaitingGaleraQuorum));
     EXPECT_EQ(world.host(0).docker.containers.at("db-sw1").status, "running");
@@ -655,9 +655,9 @@ TEST_F(GaleraTest, AMemberOfTheLastViewIsLeftToWaitForTheOthers) {
 
 // What it saves from then on counts by its number: two may have told Consul of a view before it.
 TEST_F(GaleraTest, WhoJoinsAfterASeedForgetsItsFormerViewAndNotesTheEpoch) {
-  stand();
+  bring_up();
   contexts[1].spec.galera.epoch = 2;
-  cluster.quorum.kept[std::string(kViewKey)] = "2 2 77aa 10.77.0.11:3306 10.77.0.13:3306";
+  cluster.quorum.kv[std::string(kViewKey)] = "2 2 77aa 10.77.0.11:3306 10.77.0.13:3306";
   world.host(1).docker.crash("db-sw2", 137);
   world.host(1).files["/opt/mysql/data/gvwstate.dat"] = saved_view(13);
   (void)run(1);
@@ -671,16 +671,16 @@ TEST_F(GaleraTest, WhoJoinsAfterASeedForgetsItsFormerViewAndNotesTheEpoch) {
 }
 
 TEST_F(GaleraTest, WhileAPrimaryServesNobodyIsEnded) {
-  stand();
-  leave_behind(world, "1 7 5e11 10.77.0.12:3306 10.77.0.13:3306");
+  bring_up();
+  crash_other_members(world, "1 7 5e11 10.77.0.12:3306 10.77.0.13:3306");
   cluster.quorum.serving.insert("10.77.0.13");
   EXPECT_THAT(pass(0), WaitsWith(Reason::AwaitingGaleraQuorum));
   EXPECT_EQ(world.host(0).docker.containers.at("db-sw1").status, "running");
 }
 
 TEST_F(GaleraTest, WhoWasInTheLastViewBeginsAgainOnceThatOneHasEnded) {
-  stand();
-  leave_behind(world, "1 7 5e11 10.77.0.12:3306 10.77.0.13:3306");
+  bring_up();
+  crash_other_members(world, "1 7 5e11 10.77.0.12:3306 10.77.0.13:3306");
   world.host(1).files["/opt/mysql/data/gvwstate.dat"] = saved_view(7);
   EXPECT_THAT(run(1), WaitsWith(Reason::EvictedPeerRunning, "sw1"));
   EXPECT_NE(world.host(1).docker.containers.at("db-sw2").status, "running");
@@ -692,24 +692,24 @@ TEST_F(GaleraTest, WhoWasInTheLastViewBeginsAgainOnceThatOneHasEnded) {
 
 // Parted from the others, it ends by itself meanwhile.
 TEST_F(GaleraTest, ASilentOneIsGivenTheTimeToEnd) {
-  stand();
-  leave_behind(world, "1 7 5e11 10.77.0.12:3306 10.77.0.13:3306");
+  bring_up();
+  crash_other_members(world, "1 7 5e11 10.77.0.12:3306 10.77.0.13:3306");
   world.host(1).files["/opt/mysql/data/gvwstate.dat"] = saved_view(7);
   world.host(0).power_off();
-  const std::string words = run(1);
-  EXPECT_THAT(words, WaitsWith(Reason::EvictedPeerUnreachable));
+  const std::string message = run(1);
+  EXPECT_THAT(message, WaitsWith(Reason::EvictedPeerUnreachable));
   EXPECT_NE(world.host(1).docker.containers.at("db-sw2").status, "running");
-  (void)pass(1, after(words, kEndsWhenAlone));
+  (void)pass(1, after(message, kIsolatedPeerTimeout));
   EXPECT_EQ(world.host(1).docker.containers.at("db-sw2").status, "running");
 }
 
 TEST_F(GaleraTest, AMemberThatHearsNeitherAMajorityNorConsulsLeaderEnds) {
-  stand();
-  leave_behind(world, "");
+  bring_up();
+  crash_other_members(world, "");
   const auto up = std::exchange(cluster.quorum.up, {});
-  const std::string words = pass(0);
-  EXPECT_THAT(words, WaitsWith(Reason::AwaitingGaleraQuorum));
-  (void)pass(0, after(words, kAlone));
+  const std::string message = pass(0);
+  EXPECT_THAT(message, WaitsWith(Reason::AwaitingGaleraQuorum));
+  (void)pass(0, after(message, kIsolationTimeout));
   EXPECT_THAT(changes,
               Contains("end the member, which hears neither a majority nor Consul's leader"));
   // Two of three may have lost their power: the last view comes back only as a whole.
@@ -718,73 +718,73 @@ TEST_F(GaleraTest, AMemberThatHearsNeitherAMajorityNorConsulsLeaderEnds) {
 }
 
 /// The last view was of all three.
-std::string whole_view(std::uint64_t number) {
+std::string full_view(std::uint64_t number) {
   std::string text = saved_view(number);
   return text.insert(text.find("#vwend"), "member: 77aa 0\n");
 }
 
-const std::string kEndsWithItsView =
+const std::string kKillSurvivor =
     "end the member, so that its group begins again from the highest position";
 
 /// sw1 has outlived the others in a view of all.
-void outlive(Networked& world) {
-  leave_behind(world, "1 6 5e11 10.77.0.11:3306 10.77.0.12:3306 10.77.0.13:3306");
+void leave_sole_survivor(Networked& world) {
+  crash_other_members(world, "1 6 5e11 10.77.0.11:3306 10.77.0.12:3306 10.77.0.13:3306");
   for (auto& host : world.cluster.hosts)
-    host->files["/opt/mysql/data/gvwstate.dat"] = whole_view(6);
+    host->files["/opt/mysql/data/gvwstate.dat"] = full_view(6);
 }
 
 TEST_F(GaleraTest, WhoOutlivesItsViewEndsBeforeAnyOfThatBeginsAgain) {
-  stand();
-  outlive(world);
+  bring_up();
+  leave_sole_survivor(world);
   EXPECT_THAT(run(1), WaitsWith(Reason::SavedViewPeersRunning, "sw1"));
 
   (void)pass(0);
-  EXPECT_THAT(changes, Contains(kEndsWithItsView));
+  EXPECT_THAT(changes, Contains(kKillSurvivor));
   EXPECT_TRUE(world.host(0).has("/opt/mysql/data/gvwstate.dat"));
 }
 
 // Another joiner's port is closed for as long as its whole copy lasts.
 TEST_F(GaleraTest, AJoinerThatSaysNonPrimaryHasOutlivedNothing) {
-  stand();
-  outlive(world);
+  bring_up();
+  leave_sole_survivor(world);
   cluster.galera.members.at("sw1").state = "Joining";
   EXPECT_THAT(pass(0), HasSubstr("the member is Joining"));
 }
 
 // Behind a broken link it may have outlived that view; and without it none forms.
 TEST_F(GaleraTest, NobodyEndsOrBeginsWhileOneOfTheViewIsSilent) {
-  stand();
-  outlive(world);
+  bring_up();
+  leave_sole_survivor(world);
   world.host(2).power_off();
   EXPECT_THAT(run(0), WaitsWith(Reason::AwaitingGaleraQuorum));
 
   world.host(0).docker.crash("db-sw1", 137);
-  const std::string words = run(1);
-  EXPECT_THAT(words, WaitsWith(Reason::SavedViewPeersUnreachable, "sw3"));
-  EXPECT_EQ(pass(1, after(words, std::chrono::hours(1))), words);
+  const std::string message = run(1);
+  EXPECT_THAT(message, WaitsWith(Reason::SavedViewPeersUnreachable, "sw3"));
+  EXPECT_EQ(pass(1, after(message, std::chrono::hours(1))), message);
 }
 
 // Clients pile up on a member that serves none of them.
 TEST_F(GaleraTest, SoItEndsWithTooManyConnectionsToSayThatItHasNoMajority) {
-  stand();
-  outlive(world);
+  bring_up();
+  leave_sole_survivor(world);
   cluster.galera.members.at("sw1").full = true;
   (void)pass(0);
   EXPECT_THAT(changes, IsEmpty());
 
   world.host(0).database.notify(ServerState::NonPrimary);
   (void)pass(0);
-  EXPECT_THAT(changes, Contains(kEndsWithItsView));
+  EXPECT_THAT(changes, Contains(kKillSurvivor));
 }
 
 // It would wait for all of its last view then, which is what keeps the others from theirs.
 TEST_F(GaleraTest, NorDoesItBeginAgainBeforeConsulsLeaderTellsWhetherTheGroupWentOn) {
-  stand();
-  leave_behind(world, "");
-  world.host(0).files["/opt/mysql/data/gvwstate.dat"] = whole_view(6);
+  bring_up();
+  crash_other_members(world, "");
+  world.host(0).files["/opt/mysql/data/gvwstate.dat"] = full_view(6);
   const auto up = std::exchange(cluster.quorum.up, {});
-  const std::string words = pass(0);
-  EXPECT_THAT(pass(0, after(words, kAlone)), WaitsWith(Reason::AwaitingConsulLeader));
+  const std::string message = pass(0);
+  EXPECT_THAT(pass(0, after(message, kIsolationTimeout)), WaitsWith(Reason::AwaitingConsulLeader));
   EXPECT_NE(world.host(0).docker.containers.at("db-sw1").status, "running");
 
   cluster.quorum.up = up;
@@ -794,16 +794,16 @@ TEST_F(GaleraTest, NorDoesItBeginAgainBeforeConsulsLeaderTellsWhetherTheGroupWen
 
 // Its recovery took long, and the others lost their power meanwhile: they wait for its end.
 TEST_F(GaleraTest, OneThatWaitsWithoutASocketForAViewOfBeforeEndsToo) {
-  stand();
-  leave_behind(world, "");
-  world.host(0).files["/opt/mysql/data/gvwstate.dat"] = whole_view(6);
+  bring_up();
+  crash_other_members(world, "");
+  world.host(0).files["/opt/mysql/data/gvwstate.dat"] = full_view(6);
   world.host(0).docker.crash("db-sw1", 137);
-  world.host(0).database.deaf = true;
+  world.host(0).database.socket_closed = true;
   (void)run(0);
   ASSERT_EQ(world.host(0).docker.containers.at("db-sw1").status, "running");
 
   const std::string later = "1 7 5e11 10.77.0.12:3306 10.77.0.13:3306";
-  cluster.quorum.kept[std::string(kViewKey)] = later;
+  cluster.quorum.kv[std::string(kViewKey)] = later;
   cluster.quorum.serving.insert("10.77.0.13");
   (void)pass(0);
   EXPECT_EQ(world.host(0).docker.containers.at("db-sw1").status, "running");
@@ -817,23 +817,23 @@ TEST_F(GaleraTest, OneThatWaitsWithoutASocketForAViewOfBeforeEndsToo) {
 
 // Galera forms a view again only where nobody else is heard.
 TEST_F(GaleraTest, WhoIsNotInTheLastViewBeginsOnceThoseWhoAreServe) {
-  stand();
-  leave_behind(world, "1 7 5e11 10.77.0.12:3306 10.77.0.13:3306");
+  bring_up();
+  crash_other_members(world, "1 7 5e11 10.77.0.12:3306 10.77.0.13:3306");
   world.host(0).docker.crash("db-sw1", 137);
-  const std::string words = run(0);
-  EXPECT_THAT(words, WaitsWith(Reason::AwaitingPrimary));
+  const std::string message = run(0);
+  EXPECT_THAT(message, WaitsWith(Reason::AwaitingPrimary));
   EXPECT_FALSE(world.host(0).has("/opt/mysql/data/gvwstate.dat"));
   EXPECT_NE(world.host(0).docker.containers.at("db-sw1").status, "running");
 
   cluster.quorum.serving.insert("10.77.0.13");
-  (void)pass(0, after(words, Duration(0)));
+  (void)pass(0, after(message, Duration(0)));
   EXPECT_EQ(world.host(0).docker.containers.at("db-sw1").status, "running");
 }
 
 // Its node was misspelled in skep.yaml since (simulation, 5051).
 TEST_F(GaleraTest, SoItDoesWhereSkepYamlHasLostItsName) {
-  stand();
-  leave_behind(world, "1 7 5e11 10.77.0.12:3306 10.77.0.13:3306 -10.77.0.11:3306");
+  bring_up();
+  crash_other_members(world, "1 7 5e11 10.77.0.12:3306 10.77.0.13:3306 -10.77.0.11:3306");
   world.host(1).files["/opt/mysql/data/gvwstate.dat"] = saved_view(7);
   contexts[1].spec.peers.erase(contexts[1].spec.peers.begin());
   EXPECT_THAT(run(1), WaitsWith(Reason::EvictedPeerRunning, "10.77.0.11"));
@@ -841,8 +841,8 @@ TEST_F(GaleraTest, SoItDoesWhereSkepYamlHasLostItsName) {
 }
 
 TEST_F(GaleraTest, WhoDoesNotKnowWhomTheGroupWentOnWithoutAsksConsulsLeaderFirst) {
-  stand();
-  leave_behind(world, "1 7 5e11 10.77.0.12:3306 10.77.0.13:3306");
+  bring_up();
+  crash_other_members(world, "1 7 5e11 10.77.0.12:3306 10.77.0.13:3306");
   world.host(0).docker.crash("db-sw1", 137);
   world.host(1).files["/opt/mysql/data/gvwstate.dat"] = saved_view(7);
   const auto up = std::exchange(cluster.quorum.up, {});
@@ -858,7 +858,7 @@ class TellViewTest : public testing::Test {
     facts.status = Status{.state = "Synced", .cluster_status = "Primary", .ready = true};
     facts.status->addresses = {"10.77.0.11:3306", "10.77.0.12:3306"};
     facts.view = {.self = "10.77.0.11:3306", .epoch = 1, .saved = SavedView{7, "5e11", 2}};
-    facts.view.consul_tells = true;
+    facts.view.consul_available = true;
   }
 
   Facts facts;
@@ -866,47 +866,47 @@ class TellViewTest : public testing::Test {
 
 TEST_F(TellViewTest, WaitsForNoPermitAndForNobodyWhoPausedTheNode) {
   ASSERT_FALSE(facts.config);  // which is to be written, too
-  const auto tells = decide(facts, {.spec = support::context_of(0).spec});
-  ASSERT_TRUE(tells && std::holds_alternative<Change>(*tells));
-  EXPECT_TRUE(std::get<Change>(*tells).tells);
-  EXPECT_EQ(std::get<CallConsul>(std::get<Change>(*tells).effect).body,
+  const auto publication = decide(facts, {.spec = support::context_of(0).spec});
+  ASSERT_TRUE(publication && std::holds_alternative<Change>(*publication));
+  EXPECT_TRUE(std::get<Change>(*publication).publish_only);
+  EXPECT_EQ(std::get<CallConsul>(std::get<Change>(*publication).effect).body,
             "1 7 5e11 10.77.0.11:3306 10.77.0.12:3306");
 
   // One view has followed another, and the file is not of it yet.
   facts.view.saved->members = 3;
-  EXPECT_FALSE(tell_view(facts));
+  EXPECT_FALSE(publish_view(facts));
 }
 
 TEST_F(TellViewTest, SaysWhomTheGroupWentOnWithoutUntilTheyAreBack) {
-  facts.view.told = parse_view("1 6 5e11 10.77.0.11:3306 10.77.0.13:3306 -10.77.0.14:3306");
-  EXPECT_EQ(std::get<CallConsul>(tell_view(facts)->effect).body,
+  facts.view.published = parse_view("1 6 5e11 10.77.0.11:3306 10.77.0.13:3306 -10.77.0.14:3306");
+  EXPECT_EQ(std::get<CallConsul>(publish_view(facts)->effect).body,
             "1 7 5e11 10.77.0.11:3306 10.77.0.12:3306 -10.77.0.13:3306 -10.77.0.14:3306");
   facts.status->addresses.emplace_back("10.77.0.13:3306");
   facts.view.saved->members = 3;
-  EXPECT_EQ(std::get<CallConsul>(tell_view(facts)->effect).body,
+  EXPECT_EQ(std::get<CallConsul>(publish_view(facts)->effect).body,
             "1 7 5e11 10.77.0.11:3306 10.77.0.12:3306 10.77.0.13:3306 -10.77.0.14:3306");
 }
 
 TEST_F(TellViewTest, IsNotedWhileConsulHasNoLeaderAndToldLater) {
-  facts.view.consul_tells = false;
-  const auto notes = tell_view(facts);
-  ASSERT_TRUE(notes);
-  facts.view.noted = parse_view(std::get<ReplaceFile>(notes->effect).text);
-  EXPECT_FALSE(tell_view(facts));
+  facts.view.consul_available = false;
+  const auto local_write = publish_view(facts);
+  ASSERT_TRUE(local_write);
+  facts.view.pending = parse_view(std::get<ReplaceFile>(local_write->effect).text);
+  EXPECT_FALSE(publish_view(facts));
 
-  facts.view.consul_tells = true;
+  facts.view.consul_available = true;
   facts.status.reset();
-  const auto tells = tell_view(facts);
-  ASSERT_TRUE(tells);
-  EXPECT_EQ(std::get<CallConsul>(tells->effect).body, to_text(*facts.view.noted));
-  facts.view.told = facts.view.noted;
-  EXPECT_FALSE(tell_view(facts));
+  const auto publication = publish_view(facts);
+  ASSERT_TRUE(publication);
+  EXPECT_EQ(std::get<CallConsul>(publication->effect).body, serialize(*facts.view.pending));
+  facts.view.published = facts.view.pending;
+  EXPECT_FALSE(publish_view(facts));
 }
 
 // The one that stood highest died before another had its rows (simulation, 700466).
 TEST_F(GaleraTest, AGroupInWhichNobodyServedDoesNotFormAgainByItself) {
-  stand();
-  leave_behind(world, "1 6 5e11 10.77.0.11:3306 10.77.0.12:3306 10.77.0.13:3306");
+  bring_up();
+  crash_other_members(world, "1 6 5e11 10.77.0.11:3306 10.77.0.12:3306 10.77.0.13:3306");
   world.host(1).files["/opt/mysql/data/gvwstate.dat"] = saved_view(7);
   EXPECT_THAT(run(1), WaitsWith(Reason::SavedViewNotServed));
   EXPECT_NE(world.host(1).docker.containers.at("db-sw2").status, "running");
@@ -922,8 +922,8 @@ TEST_F(GaleraTest, AGroupInWhichNobodyServedDoesNotFormAgainByItself) {
 }
 
 TEST_F(GaleraTest, NorDoesItWhereSkepYamlLacksWhoIsMissingFromIt) {
-  stand();
-  leave_behind(world, "1 6 5e11 10.77.0.11:3306 10.77.0.12:3306 10.77.0.13:3306 10.77.0.14:3306");
+  bring_up();
+  crash_other_members(world, "1 6 5e11 10.77.0.11:3306 10.77.0.12:3306 10.77.0.13:3306 10.77.0.14:3306");
   world.host(1).files["/opt/mysql/data/gvwstate.dat"] =
       std::string(saved_view(7)).insert(saved_view(7).find("#vwend"), "member: 77aa 0\n");
   EXPECT_THAT(run(1), WaitsWith(Reason::SavedViewNotServed));
@@ -931,29 +931,29 @@ TEST_F(GaleraTest, NorDoesItWhereSkepYamlLacksWhoIsMissingFromIt) {
 }
 
 TEST_F(GaleraTest, WhereNobodyServedAPrimaryIsJoinedOnceItsMembersTell) {
-  stand();
-  leave_behind(world, "1 6 5e11 10.77.0.11:3306 10.77.0.12:3306 10.77.0.13:3306");
+  bring_up();
+  crash_other_members(world, "1 6 5e11 10.77.0.11:3306 10.77.0.12:3306 10.77.0.13:3306");
   world.host(1).files["/opt/mysql/data/gvwstate.dat"] = saved_view(7);
   // One that was left behind may stand there still (simulation, 86).
   cluster.quorum.serving.insert("10.77.0.13");
   EXPECT_THAT(run(1), WaitsWith(Reason::SavedViewNotServed));
-  cluster.quorum.kept[std::string(kViewKey)] = "1 8 5e11 10.77.0.13:3306";
+  cluster.quorum.kv[std::string(kViewKey)] = "1 8 5e11 10.77.0.13:3306";
   (void)run(1);
   EXPECT_EQ(world.host(1).docker.containers.at("db-sw2").status, "running");
 }
 
 TEST(LastViewTest, OneOfBeforeTheLastSeedIsLeftBehindThoughItsNumberIsHigher) {
-  LastView view{.self = "a:1", .epoch = 3, .begun = 1, .saved = SavedView{13, "5e11", 2}};
-  view.told = parse_view("3 2 77aa b:1 c:1");
-  EXPECT_TRUE(view.is_left_behind());
+  LastView view{.self = "a:1", .epoch = 3, .started_epoch = 1, .saved = SavedView{13, "5e11", 2}};
+  view.published = parse_view("3 2 77aa b:1 c:1");
+  EXPECT_TRUE(view.is_evicted());
   // It has served in it since the seed, or begun in this epoch: what was told is old.
-  view.noted = parse_view("3 13 5e11 a:1 b:1");
-  EXPECT_FALSE(view.is_left_behind());
-  view.noted.reset();
-  view.begun = 3;
-  EXPECT_FALSE(view.is_left_behind());
-  view.told = parse_view("3 14 5e11 b:1 c:1");
-  EXPECT_TRUE(view.is_left_behind());
+  view.pending = parse_view("3 13 5e11 a:1 b:1");
+  EXPECT_FALSE(view.is_evicted());
+  view.pending.reset();
+  view.started_epoch = 3;
+  EXPECT_FALSE(view.is_evicted());
+  view.published = parse_view("3 14 5e11 b:1 c:1");
+  EXPECT_TRUE(view.is_evicted());
 }
 
 TEST(LastViewTest, ReadsWhatItWrites) {
@@ -961,8 +961,8 @@ TEST(LastViewTest, ReadsWhatItWrites) {
                   .number = 12,
                   .uuid = "5e11",
                   .addresses = {"10.77.0.11:3306", "10.77.0.12:3306"},
-                  .behind = {"10.77.0.13:3306"}};
-  EXPECT_EQ(parse_view(to_text(view)), view);
+                  .evicted = {"10.77.0.13:3306"}};
+  EXPECT_EQ(parse_view(serialize(view)), view);
   EXPECT_TRUE((View{.epoch = 4, .number = 1}.is_after(view)));
   EXPECT_FALSE(view.is_after(view));
   for (const char* text :
@@ -980,7 +980,7 @@ TEST(LastViewTest, ReadsWhatMariadbdSavedAsAWholeOrNotAtAll) {
 }
 
 TEST_F(GaleraTest, AMemberThatDiesAgainAndAgainRestsInBetween) {
-  stand();
+  bring_up();
   for (int i = 0; i < 3; ++i) {
     world.host(1).docker.crash("db-sw2", 1);
     run(1);
@@ -990,28 +990,28 @@ TEST_F(GaleraTest, AMemberThatDiesAgainAndAgainRestsInBetween) {
 }
 
 TEST_F(GaleraTest, AMemberThatDiedStartsOnceItsGroupMissesIt) {
-  stand();
-  cluster.quorum.kept[std::string(kViewKey)] = "1 3 5e11 10.77.0.11:3306 10.77.0.12:3306";
+  bring_up();
+  cluster.quorum.kv[std::string(kViewKey)] = "1 3 5e11 10.77.0.11:3306 10.77.0.12:3306";
   world.host(1).files["/opt/mysql/data/gvwstate.dat"] = saved_view(3);
   world.host(1).docker.crash("db-sw2", 137);
   EXPECT_THAT(run(1), WaitsWith(Reason::AwaitingEviction));
-  cluster.quorum.kept[std::string(kViewKey)] = "1 4 5e11 10.77.0.11:3306";
+  cluster.quorum.kv[std::string(kViewKey)] = "1 4 5e11 10.77.0.11:3306";
   pass(1);
   EXPECT_THAT(changes, Contains("start db-sw2"));
 }
 
 // Root has a password alone there, say (simulation, 1436).
 TEST_F(GaleraTest, WhereThoseWhoServeTellOfNoViewItGivesUpItsOwnAndJoins) {
-  stand();
-  world.host(1).files["/opt/mysql/data/gvwstate.dat"] = whole_view(3);
+  bring_up();
+  world.host(1).files["/opt/mysql/data/gvwstate.dat"] = full_view(3);
   world.host(1).docker.crash("db-sw2", 137);
-  const std::string words = run(1);
-  (void)pass(1, after(words, kAlone));
+  const std::string message = run(1);
+  (void)pass(1, after(message, kIsolationTimeout));
   EXPECT_THAT(changes, ElementsAre(HasSubstr("forget its last view"), "start db-sw2"));
 }
 
 TEST_F(GaleraTest, AMemberThatDoesNotStartIsQuotedWithItsErrorAndNotWithItsLastLine) {
-  stand();
+  bring_up();
   auto& docker = world.host(1).docker;
   docker.crash("db-sw2", 1);
   ASSERT_EQ(run(1), "");
@@ -1025,7 +1025,7 @@ TEST_F(GaleraTest, AMemberThatDoesNotStartIsQuotedWithItsErrorAndNotWithItsLastL
 }
 
 TEST_F(GaleraTest, ATransferThatEndedItsMemberIsToldAndOneThatWentWellIsNot) {
-  stand();
+  bring_up();
   auto& docker = world.host(1).docker;
   docker.crash("db-sw2", 1);
   ASSERT_EQ(run(1), "");
@@ -1041,7 +1041,7 @@ TEST_F(GaleraTest, ATransferThatEndedItsMemberIsToldAndOneThatWentWellIsNot) {
 }
 
 TEST_F(GaleraTest, AMemberWhoseMachineWasCutStartsAtOnceHoweverOften) {
-  stand();
+  bring_up();
   for (int i = 0; i < 6; ++i) {
     world.host(1).docker.crash("db-sw2", 255);
     ASSERT_EQ(run(1), "");
@@ -1050,23 +1050,23 @@ TEST_F(GaleraTest, AMemberWhoseMachineWasCutStartsAtOnceHoweverOften) {
 }
 
 TEST_F(GaleraTest, AMemberThatWasKilledStartsBesideAFullSystemDisk) {
-  stand();
+  bring_up();
   ClusterHost& host = world.host(1);
   host.docker.crash("db-sw2", 137);
-  const GaleraRoom room(contexts[1]);
-  Runner runner(room);
+  const GaleraReconciler reconciler(contexts[1]);
+  Runner runner(reconciler);
   while (auto effect = runner.next()) {
     const auto* file = std::get_if<ReplaceFile>(&*effect);
     const bool full = file != nullptr && file->path.starts_with("/var/lib/");
-    runner.answered(full ? Answer(Error{Code::Unavailable, "No space left on device"})
-                         : host.carry_out(*effect));
+    runner.on_result(full ? EffectResult(Error{Code::Unavailable, "No space left on device"})
+                         : host.execute(*effect));
   }
   EXPECT_EQ(host.docker.containers.at("db-sw2").status, "running");
   EXPECT_TRUE(host.has("/run/skep/crashes"));
 }
 
 TEST_F(GaleraTest, ADownForgetsHowOftenAMemberEnded) {
-  stand();
+  bring_up();
   world.host(1).docker.crash("db-sw2", 1);
   ASSERT_EQ(run(1), "");
   ASSERT_TRUE(world.host(1).has("/run/skep/crashes"));
@@ -1076,7 +1076,7 @@ TEST_F(GaleraTest, ADownForgetsHowOftenAMemberEnded) {
 }
 
 TEST_F(GaleraTest, AMemberWithTooManyConnectionsIsLeftAsItIs) {
-  stand();
+  bring_up();
   cluster.galera.members.at("sw2").full = true;
   EXPECT_THAT(pass(1), WaitsWith(Reason::SqlTooManyConnections));
   EXPECT_THAT(changes, IsEmpty());
@@ -1089,7 +1089,7 @@ TEST_F(GaleraTest, AMemberWithTooManyConnectionsIsLeftAsItIs) {
 }
 
 TEST_F(GaleraTest, AMemberWhoseRootLostItsLoginBySocketGoesOnServing) {
-  stand();
+  bring_up();
   cluster.galera.members.at("sw2").locked_out = true;
   EXPECT_THAT(pass(1), WaitsWith(Reason::AgentLockedOut,
                                  "ALTER USER root@localhost IDENTIFIED VIA unix_socket"));
@@ -1098,7 +1098,7 @@ TEST_F(GaleraTest, AMemberWhoseRootLostItsLoginBySocketGoesOnServing) {
 }
 
 TEST_F(GaleraTest, AMemberThatSomebodyFrozeIsNamedAndLeftSo) {
-  stand();
+  bring_up();
   world.host(1).docker.containers.at("db-sw2").status = "paused";
   world.host(1).docker.changes.clear();
   answers_sql = false;
@@ -1108,7 +1108,7 @@ TEST_F(GaleraTest, AMemberThatSomebodyFrozeIsNamedAndLeftSo) {
 }
 
 TEST_F(GaleraTest, AMemberThatIsAwayIsNotInConsul) {
-  stand();
+  bring_up();
   world.host(1).docker.crash("db-sw2", 1);
   world.host(1).docker.fail_start("db-sw2", "network mariadb not found", 1);
   EXPECT_THAT(pass(1), FailsWith(Reason::ChangeFailed));
@@ -1116,7 +1116,7 @@ TEST_F(GaleraTest, AMemberThatIsAwayIsNotInConsul) {
 }
 
 TEST_F(GaleraTest, ALostNetworkIsHealedByANewContainerOnTheOldData) {
-  stand();
+  bring_up();
   world.host(1).docker.crash("db-sw2", 137);
   world.host(1).docker.fail_start("db-sw2", "network mariadb not found", 1,
                                   /*leave_endpoint=*/true);
@@ -1128,13 +1128,13 @@ TEST_F(GaleraTest, ALostNetworkIsHealedByANewContainerOnTheOldData) {
 }
 
 TEST_F(GaleraTest, WhereAnotherImageWaitsForItsTurnAMemberIsHealedAsItWas) {
-  stand();
+  bring_up();
   const std::string before = world.host(1).docker.containers.at("db-sw2").body;
   Context& context = contexts[1];
-  context.made = context.spec;
+  context.applied_spec = context.spec;
   context.spec.galera.image = "skep/mariadb:2";
   context.spec.galera.settings = {"max_connections=900"};
-  context.spec = context.standing();
+  context.spec = context.effective_spec();
   world.host(1).docker.crash("db-sw2", 137);
   // Its container has to be made anew all the same.
   world.host(1).docker.fail_start("db-sw2", "network mariadb not found", 1);
@@ -1145,16 +1145,16 @@ TEST_F(GaleraTest, WhereAnotherImageWaitsForItsTurnAMemberIsHealedAsItWas) {
 }
 
 /// Its engine was cut in the middle of the member's start.
-void cut_in_a_start(ClusterHost& host, const std::string& member) {
-  host.docker.cut_start(member);
+void cut_power_during_start(ClusterHost& host, const std::string& member) {
+  host.docker.interrupt_start(member);
   host.power_cut();
   host.consul.start("consul", {});
 }
 
 TEST_F(GaleraTest, AnEngineThatKeepsThePortOfACutStartIsRestarted) {
-  stand();
+  bring_up();
   world.host(1).docker.crash("db-sw2", 137);
-  cut_in_a_start(world.host(1), "db-sw2");
+  cut_power_during_start(world.host(1), "db-sw2");
   const std::string before = world.host(1).service.invocation;
   for (int start = 0; start < 3; ++start) {
     EXPECT_THAT(pass(1), HasSubstr("port is already allocated")) << start;
@@ -1163,19 +1163,19 @@ TEST_F(GaleraTest, AnEngineThatKeepsThePortOfACutStartIsRestarted) {
   ASSERT_EQ(run(1), "");
   EXPECT_NE(world.host(1).service.invocation, before);
   EXPECT_EQ(cluster.galera.primary().size(), 3U);
-  EXPECT_EQ(cluster.galera.seeds, 1);
+  EXPECT_EQ(cluster.galera.bootstraps, 1);
 }
 
 TEST_F(GaleraTest, AnEngineThatAttachesTheMemberToNoNetworkIsRestarted) {
-  stand();
+  bring_up();
   world.host(1).docker.crash("db-sw2", 137);
   const std::string before = world.host(1).service.invocation;
   // It changes its words while it hangs.
-  for (const char* words : {"attaching to network failed, make sure your network options are",
+  for (const char* message : {"attaching to network failed, make sure your network options are",
                             "Could not attach to network mariadb: context deadline exceeded",
                             "Could not attach to network mariadb: context deadline exceeded"}) {
-    world.host(1).docker.fail_start("db-sw2", words, 1);
-    EXPECT_THAT(pass(1), HasSubstr(words));
+    world.host(1).docker.fail_start("db-sw2", message, 1);
+    EXPECT_THAT(pass(1), HasSubstr(message));
     EXPECT_EQ(world.host(1).service.invocation, before);
   }
   ASSERT_EQ(run(1), "");
@@ -1183,9 +1183,9 @@ TEST_F(GaleraTest, AnEngineThatAttachesTheMemberToNoNetworkIsRestarted) {
 }
 
 TEST_F(GaleraTest, WhereSomebodyElseHasThePortTheEngineIsLeftAlone) {
-  stand();
+  bring_up();
   world.host(1).docker.crash("db-sw2", 137);
-  cut_in_a_start(world.host(1), "db-sw2");
+  cut_power_during_start(world.host(1), "db-sw2");
   world.host(1).foreign_port = 3306;
   const std::string before = world.host(1).service.invocation;
   EXPECT_THAT(pass(1), HasSubstr("port is already allocated"));
@@ -1197,32 +1197,32 @@ TEST_F(GaleraTest, WhereSomebodyElseHasThePortTheEngineIsLeftAlone) {
 }
 
 TEST_F(GaleraTest, AMemberAtAnAddressOfTheEnginesChoiceIsMadeAnew) {
-  stand();
+  bring_up();
   world.host(1).docker.crash("db-sw2", 137);
-  world.host(1).docker.misplace("db-sw2");
+  world.host(1).docker.assign_wrong_address("db-sw2");
   ASSERT_EQ(run(1), "");
   EXPECT_EQ(world.host(1).docker.containers.at("db-sw2").address, "10.78.0.12");
   EXPECT_EQ(cluster.galera.primary().size(), 3U);
 }
 
 TEST_F(GaleraTest, OneThatServesThereIsStoppedWithAPermitAndWhatItKeptIsTakenOff) {
-  stand();
+  bring_up();
   world.host(1).docker.containers.at("db-sw2").address = "10.78.0.160";
-  const GaleraRoom room(contexts[1]);
-  Runner runner(room);
+  const GaleraReconciler reconciler(contexts[1]);
+  Runner runner(reconciler);
   while (auto effect = runner.next()) {
-    if (runner.changing()) break;
-    runner.answered(world.host(1).carry_out(*effect));
+    if (runner.is_changing()) break;
+    runner.on_result(world.host(1).execute(*effect));
   }
-  EXPECT_TRUE(runner.about_to_disrupt());
-  EXPECT_THAT(runner.words(), HasSubstr("the engine gave 10.78.0.160 instead of 10.78.0.12"));
+  EXPECT_TRUE(runner.is_disruptive());
+  EXPECT_THAT(runner.describe(), HasSubstr("the engine gave 10.78.0.160 instead of 10.78.0.12"));
   ASSERT_EQ(run(1), "");
   EXPECT_EQ(world.host(1).docker.containers.at("db-sw2").address, "10.78.0.12");
   EXPECT_THAT(world.host(1).docker.changes, Contains(HasSubstr("db-sw2/stop")));
 }
 
 TEST_F(GaleraTest, OneThatAnswersNobodyThereIsStoppedInOrderToo) {
-  stand();
+  bring_up();
   world.host(1).docker.containers.at("db-sw2").address = "10.78.0.160";
   world.host(1).docker.changes.clear();
   answers_sql = false;
@@ -1233,29 +1233,29 @@ TEST_F(GaleraTest, OneThatAnswersNobodyThereIsStoppedInOrderToo) {
 
 // It is on its way, for which nobody gives leave, and never arrives.
 TEST_F(GaleraTest, OneThatHasYetToOpenItsSocketThereIsMadeAnewAtOnce) {
-  stand();
+  bring_up();
   world.host(1).docker.containers.at("db-sw2").address = "10.78.0.160";
-  world.host(1).database.deaf = true;
-  const GaleraRoom room(contexts[1]);
-  Runner runner(room);
+  world.host(1).database.socket_closed = true;
+  const GaleraReconciler reconciler(contexts[1]);
+  Runner runner(reconciler);
   while (auto effect = runner.next()) {
-    if (runner.words().starts_with("remove the member")) break;
-    runner.answered(world.host(1).carry_out(*effect));
+    if (runner.describe().starts_with("remove the member")) break;
+    runner.on_result(world.host(1).execute(*effect));
   }
-  ASSERT_THAT(runner.words(), HasSubstr("the engine gave 10.78.0.160 instead of 10.78.0.12"));
-  EXPECT_FALSE(runner.about_to_disrupt());
+  ASSERT_THAT(runner.describe(), HasSubstr("the engine gave 10.78.0.160 instead of 10.78.0.12"));
+  EXPECT_FALSE(runner.is_disruptive());
 }
 
 TEST_F(GaleraTest, AContainerRemovedByHandIsPutBackOnItsData) {
-  stand();
-  world.host(1).carry_out(docker::remove_container("db-sw2")).value();
+  bring_up();
+  world.host(1).execute(docker::remove_container("db-sw2")).value();
   ASSERT_EQ(run(1), "");
-  EXPECT_EQ(cluster.galera.seeds, 1);
+  EXPECT_EQ(cluster.galera.bootstraps, 1);
   EXPECT_EQ(found.transfer, protocol::TransferKind::Ist);
 }
 
 TEST_F(GaleraTest, APowerCutOfAllMendsItselfWithoutASeed) {
-  stand();
+  bring_up();
   cluster.galera.commit();
   for (auto& host : cluster.hosts) host->power_off();
   for (std::size_t i = 0; i < 3; ++i) {
@@ -1267,28 +1267,28 @@ TEST_F(GaleraTest, APowerCutOfAllMendsItselfWithoutASeed) {
     for (std::size_t i = 0; i < 3; ++i) pass(i);
   }
   EXPECT_EQ(pass(0) + pass(1) + pass(2), "");
-  EXPECT_EQ(cluster.galera.seeds, 1);
+  EXPECT_EQ(cluster.galera.bootstraps, 1);
   EXPECT_EQ(cluster.galera.primary().size(), 3U);
 }
 
 TEST_F(GaleraTest, AFirstSeedThatWasCutWaitsForTheNextEpochAndThenMends) {
-  world.host(0).database.cut_next_seed = true;
+  world.host(0).database.interrupt_next_bootstrap = true;
   EXPECT_THAT(run(0), WaitsWith(Reason::BootstrapInterrupted));
   EXPECT_TRUE(found.bootstrap_interrupted);
   EXPECT_TRUE(found.stateless);
   for (std::size_t i = 0; i < 3; ++i) world.promise(i, 2);
   ASSERT_EQ(run(0), "");
   EXPECT_THAT(world.host(0).database.tokens, ElementsAre("seed-empty 1", "seed-empty 2"));
-  EXPECT_EQ(cluster.galera.seeds, 1);
+  EXPECT_EQ(cluster.galera.bootstraps, 1);
 }
 
 TEST_F(GaleraTest, AMemberThatSeededAndNowLooksForAGroupSaysSo) {
-  stand();
+  bring_up();
   for (std::size_t i = 0; i < 3; ++i) world.promise(i, 2);
-  contexts[0].spec.galera.seed = SeedKind::From;
+  contexts[0].spec.galera.bootstrap_mode = BootstrapMode::FromPosition;
   for (const std::size_t i : {0U, 1U, 2U}) world.host(i).docker.crash(container(i), 137);
   world.host(0).files["/opt/mysql/control/epoch"] = "2\n";
-  world.host(0).database.deaf = true;
+  world.host(0).database.socket_closed = true;
   EXPECT_THAT(run(0), WaitsWith(Reason::MemberStarting, "IST"));
   EXPECT_TRUE(found.bootstrap_interrupted);
   // What starts its storage engine has found its way.
@@ -1306,7 +1306,7 @@ TEST_F(GaleraTest, AMemberThatSeededAndNowLooksForAGroupSaysSo) {
 }
 
 TEST_F(GaleraTest, ASeedRestsForNoFormerEnds) {
-  world.host(0).database.cut_next_seed = true;
+  world.host(0).database.interrupt_next_bootstrap = true;
   world.host(0).files["/run/skep/crashes"] = "6 2026-11-24T10:00:00Z\n";
   pass(0);
   EXPECT_THAT(pass(0), WaitsWith(Reason::BootstrapInterrupted));
@@ -1319,14 +1319,14 @@ TEST_F(GaleraTest, ASeedRestsForNoFormerEnds) {
 
 TEST_F(GaleraTest, ASeedOnAStateIsRefusedAndNotTriedAgain) {
   world.host(0).files["/opt/mysql/data/ibdata1"] = kForeign + ":7";
-  const std::string words = run(0);
-  EXPECT_THAT(words, RefusesWith(Reason::BootstrapRefused, "65"));
-  EXPECT_THAT(words, RefusesWith(Reason::BootstrapRefused, "`skep up`"));
+  const std::string message = run(0);
+  EXPECT_THAT(message, RefusesWith(Reason::BootstrapRefused, "65"));
+  EXPECT_THAT(message, RefusesWith(Reason::BootstrapRefused, "`skep up`"));
   EXPECT_THAT(world.host(0).database.tokens, ElementsAre("seed-empty 1"));
 }
 
 TEST_F(GaleraTest, SeedsFromAPositionAfterAnOrderlyEnd) {
-  stand();
+  bring_up();
   for (std::size_t i : {2U, 1U, 0U}) {
     contexts[i].spec.galera.stopped = true;
     ASSERT_EQ(run(i), "");
@@ -1339,41 +1339,41 @@ TEST_F(GaleraTest, SeedsFromAPositionAfterAnOrderlyEnd) {
     galera.stopped = false;
     galera.fresh = false;
     world.promise(i, 2);
-    galera.seed = i == 0 ? SeedKind::From : SeedKind::None;
-    galera.seed_position = position;
+    galera.bootstrap_mode = i == 0 ? BootstrapMode::FromPosition : BootstrapMode::None;
+    galera.bootstrap_position = position;
   }
   ASSERT_EQ(run(0), "");
   ASSERT_EQ(run(1), "");
   ASSERT_EQ(run(2), "");
   EXPECT_EQ(world.host(0).database.tokens.back(), "seed-from 2 " + to_string(position));
-  EXPECT_EQ(cluster.galera.seeds, 1);
+  EXPECT_EQ(cluster.galera.bootstraps, 1);
   EXPECT_FALSE(cluster.galera.two_primaries);
 }
 
 TEST_F(GaleraTest, TheGateHoldsAMemberBackInItsWords) {
   contexts[1].spec.galera.run = false;
-  contexts[1].spec.waits_for = "the seed on sw1";
+  contexts[1].spec.wait_message = "the seed on sw1";
   EXPECT_THAT(pass(1), WaitsWith(Reason::AwaitingStartTurn, "the seed on sw1"));
   EXPECT_THAT(world.host(1).docker.containers, IsEmpty());
 }
 
 TEST_F(GaleraTest, ANewSettingStopsAServingMemberOnlyAsADisruption) {
-  stand();
+  bring_up();
   contexts[1].spec.galera.settings = {"max_connections=900"};
-  const GaleraRoom room(contexts[1]);
-  Runner runner(room);
+  const GaleraReconciler reconciler(contexts[1]);
+  Runner runner(reconciler);
   bool disrupted = false;
   while (auto effect = runner.next()) {
-    disrupted = disrupted || runner.about_to_disrupt();
-    runner.answered(world.host(1).carry_out(*effect));
+    disrupted = disrupted || runner.is_disruptive();
+    runner.on_result(world.host(1).execute(*effect));
   }
   EXPECT_TRUE(disrupted);
   ASSERT_EQ(run(1), "");
-  EXPECT_EQ(cluster.galera.seeds, 1);
+  EXPECT_EQ(cluster.galera.bootstraps, 1);
 }
 
 TEST_F(GaleraTest, DownRemovesTheContainerAndKeepsTheData) {
-  stand();
+  bring_up();
   contexts[1].spec.down = true;
   ASSERT_EQ(run(1), "");
   EXPECT_THAT(world.host(1).docker.containers, IsEmpty());
@@ -1383,7 +1383,7 @@ TEST_F(GaleraTest, DownRemovesTheContainerAndKeepsTheData) {
 }
 
 TEST_F(GaleraTest, ThePositionOfACensusGoesBeforeAStart) {
-  stand();
+  bring_up();
   world.host(1).docker.crash("db-sw2", 137);
   world.host(1).files["/var/lib/skep/position"] = "0 " + kForeign + ":5\n";
   ASSERT_EQ(run(1), "");
@@ -1393,35 +1393,35 @@ TEST_F(GaleraTest, ThePositionOfACensusGoesBeforeAStart) {
 TEST(GaleraCutTest, TheFirstSeedIsBegunOnceAnEpochWhereverThePowerFails) {
   for (int cut = 0;; ++cut) {
     Networked world;
-    support::Rooms rooms;
-    rooms.push_back(std::make_unique<GaleraRoom>(world.contexts[0]));
-    const bool ended = support::climb_until_cut(rooms, world, cut, support::Cut::During);
-    auto again = support::climb(rooms, world);
+    support::Reconcilers reconcilers;
+    reconcilers.push_back(std::make_unique<GaleraReconciler>(world.contexts[0]));
+    const bool ended = support::converge_until_cut(reconcilers, world, cut, support::Cut::During);
+    auto again = support::converge(reconcilers, world);
     // An engine that was cut in a start fails three more of them.
-    for (int more = 0; !again && more < 4; ++more) again = support::climb(rooms, world);
+    for (int more = 0; !again && more < 4; ++more) again = support::converge(reconcilers, world);
     // What the coordinator does when a seed was cut: the same node, the next epoch.
     if (!again) {
       world.promise(0, 2);
-      rooms.clear();
-      rooms.push_back(std::make_unique<GaleraRoom>(world.contexts[0]));
-      again = support::climb(rooms, world);
+      reconcilers.clear();
+      reconcilers.push_back(std::make_unique<GaleraReconciler>(world.contexts[0]));
+      again = support::converge(reconcilers, world);
     }
     ASSERT_TRUE(again) << "cut at effect " << cut << ": " << again.error().message;
-    EXPECT_EQ(world.cluster.galera.seeds, 1) << "cut at effect " << cut;
-    for (const auto& [epoch, seeds] : world.cluster.galera.seeds_of_epoch) EXPECT_EQ(seeds, 1);
+    EXPECT_EQ(world.cluster.galera.bootstraps, 1) << "cut at effect " << cut;
+    for (const auto& [epoch, bootstraps] : world.cluster.galera.bootstraps_by_epoch) EXPECT_EQ(bootstraps, 1);
     EXPECT_FALSE(world.host().has(kToken));
     if (ended) break;
   }
 }
 
 TEST(GaleraFactsTest, NamesWhatAMemberIsAt) {
-  EXPECT_EQ(phase({}), "finds its position");
-  EXPECT_EQ(phase({"WSREP: gcomm: connecting to group 'vega'", "x: State transfer required: "}),
+  EXPECT_EQ(describe_phase({}), "finds its position");
+  EXPECT_EQ(describe_phase({"WSREP: gcomm: connecting to group 'vega'", "x: State transfer required: "}),
             "asks for what it lacks");
-  EXPECT_EQ(transfer({"Running: 'wsrep_sst_mariabackup --role 'joiner'", "IST received: x"}),
+  EXPECT_EQ(transfer_kind({"Running: 'wsrep_sst_mariabackup --role 'joiner'", "IST received: x"}),
             protocol::TransferKind::Sst);
-  EXPECT_EQ(transfer({"Receiving IST: 3 writesets"}), protocol::TransferKind::Ist);
-  EXPECT_EQ(transfer({"a line of yesterday"}), std::nullopt);
+  EXPECT_EQ(transfer_kind({"Receiving IST: 3 writesets"}), protocol::TransferKind::Ist);
+  EXPECT_EQ(transfer_kind({"a line of yesterday"}), std::nullopt);
 }
 
 Facts running_member() {
@@ -1433,7 +1433,7 @@ Facts running_member() {
 TEST(GaleraFollowTest, AJoinerIsLookedAtSeldomWhileItsLogHasYetToWakeTheRoom) {
   Facts facts = running_member();
   const auto again = [&] {
-    return std::get<Wait>(*follow(facts, {.spec = support::context_of(0).spec})).again;
+    return std::get<Wait>(*supervise(facts, {.spec = support::context_of(0).spec})).recheck_after;
   };
   EXPECT_EQ(again(), 2s);
   facts.log = {"t [Note] WSREP: Synchronized with group, ready for connections"};
@@ -1444,7 +1444,7 @@ TEST(GaleraFollowTest, WhereTheHistoryIsLostItIsSaidHowTheRowsAreKept) {
   Facts facts = running_member();
   facts.status = Status{.state = "Synced", .cluster_status = "Primary", .ready = true};
   facts.status->state_uuid = protocol::kZeroUuid;
-  const auto decision = follow(facts, {.spec = support::context_of(0).spec});
+  const auto decision = supervise(facts, {.spec = support::context_of(0).spec});
   ASSERT_FALSE(decision);
   EXPECT_THAT(support::outcome_of(decision.error()),
               RefusesWith(Reason::PrimaryWithoutState, "dump"));
@@ -1454,12 +1454,12 @@ TEST(GaleraFollowTest, WhereTheHistoryIsLostItIsSaidHowTheRowsAreKept) {
 
 TEST(GaleraFactsTest, AMemberLooksForItsGroupUntilItOpensOrReceivesADatabase) {
   Facts facts = running_member();
-  EXPECT_FALSE(looks_for_group(facts)) << "the start program is still running";
+  EXPECT_FALSE(is_connecting(facts)) << "the start program is still running";
   facts.server_state = ServerState::Connecting;
-  EXPECT_TRUE(looks_for_group(facts));
-  for (bool* progress : {&facts.listens, &facts.transfer_cut, &facts.database_open}) {
+  EXPECT_TRUE(is_connecting(facts));
+  for (bool* progress : {&facts.listens, &facts.sst_in_progress, &facts.database_open}) {
     *progress = true;
-    EXPECT_FALSE(looks_for_group(facts));
+    EXPECT_FALSE(is_connecting(facts));
     *progress = false;
   }
 }
@@ -1467,11 +1467,11 @@ TEST(GaleraFactsTest, AMemberLooksForItsGroupUntilItOpensOrReceivesADatabase) {
 TEST(GaleraFactsTest, AStartingMemberIgnoresSignalsButAStoppingOneDoesNot) {
   Facts facts = running_member();
   facts.server_state = ServerState::Stopping;
-  EXPECT_FALSE(is_deaf(facts)) << "it is flushing its pages";
+  EXPECT_FALSE(ignores_signals(facts)) << "it is flushing its pages";
   facts.server_state = ServerState::Connecting;
-  EXPECT_TRUE(is_deaf(facts)) << "it waits for a donor";
+  EXPECT_TRUE(ignores_signals(facts)) << "it waits for a donor";
   facts.member->status = "exited";
-  EXPECT_FALSE(is_deaf(facts));
+  EXPECT_FALSE(ignores_signals(facts));
 }
 
 TEST(GaleraFactsTest, TakesGarbageForWhatItIs) {

@@ -6,7 +6,7 @@
 #include "agent/reconcilers/docker/images/reconciler.h"
 #include "agent/reconcilers/docker/images/settings.h"
 #include "tests/fakes/cluster_host.h"
-#include "tests/support/cut_everywhere.h"
+#include "tests/support/power_cuts.h"
 
 namespace skep::agent::images {
 namespace images_test {
@@ -18,7 +18,7 @@ using testing::HasSubstr;
 class ImagesTest : public testing::Test {
  protected:
   ImagesTest() {
-    host.docker.start_engine("");
+    host.docker.start_daemon("");
     host.docker.images.clear();
     context.spec.engine.images = {"10.77.0.1:5000/skep/mariadb:10.11", "busybox"};
   }
@@ -27,7 +27,7 @@ class ImagesTest : public testing::Test {
   support::ClusterHost& host = *cluster.hosts[0];
   Context context = support::context_of(0);
 
-  Result<Runner::End> run() { return support::pass(ImagesRoom(context), host); }
+  Result<Runner::Outcome> run() { return support::run_pass(ImagesReconciler(context), host); }
 };
 
 TEST_F(ImagesTest, PullsWhatIsMissing) {
@@ -63,18 +63,18 @@ TEST_F(ImagesTest, BelievesThePullsOwnWordsOverItsStatus) {
 
 TEST_F(ImagesTest, WhatAPowerCutLeftInPiecesIsPulledAgain) {
   const auto starts = [&] {
-    const auto made = host.carry_out(docker::create_container("probe", {.image = "busybox:1"}));
-    return made && std::get<HttpEnded>(*made).status == 201;
+    const auto created = host.execute(docker::create_container("probe", {.image = "busybox:1"}));
+    return created && std::get<HttpResult>(*created).status == 201;
   };
   context.spec.engine.images = {"alpine:3"};
   ASSERT_TRUE(run());
-  EXPECT_FALSE(host.has(std::string(docker::kPullingPath)));
+  EXPECT_FALSE(host.has(std::string(docker::kPullMarkerPath)));
   context.spec.engine.images = {"alpine:3", "busybox:1"};
-  const ImagesRoom room(context);
-  Runner runner(room);
+  const ImagesReconciler reconciler(context);
+  Runner runner(reconciler);
   while (auto effect = runner.next()) {
     if (std::holds_alternative<RemoveFile>(*effect)) break;
-    runner.answered(host.carry_out(*effect));
+    runner.on_result(host.execute(*effect));
   }
   host.engine_at_boot = false;
   host.power_cut();
@@ -84,13 +84,13 @@ TEST_F(ImagesTest, WhatAPowerCutLeftInPiecesIsPulledAgain) {
   EXPECT_FALSE(starts());
 
   host.power_cut();
-  ASSERT_TRUE(support::pass(engine::EngineRoom(context), host));
+  ASSERT_TRUE(support::run_pass(engine::EngineReconciler(context), host));
   EXPECT_THAT(host.docker.images, ElementsAre("alpine:3"));
   ASSERT_TRUE(run());
   EXPECT_TRUE(starts());
   // What is on the disk now is there after the next cut.
   host.power_cut();
-  ASSERT_TRUE(support::pass(engine::EngineRoom(context), host));
+  ASSERT_TRUE(support::run_pass(engine::EngineReconciler(context), host));
   EXPECT_THAT(host.docker.images, ElementsAre("alpine:3", "busybox:1"));
 }
 
@@ -99,91 +99,91 @@ class SettingsTest : public ImagesTest {
   SettingsTest() {
     context = support::context_of(0);
     host.docker.images = {"skep/consul:1", "skep/mariadb:1", "skep/probe:1"};
-    context.made = context.spec;
+    context.applied_spec = context.spec;
     context.spec.galera.image = context.spec.engine.images[1] = "skep/mariadb:2";
     context.spec.consul.recursors = {"10.77.0.2"};
   }
 };
 
 TEST_F(SettingsTest, AreAskedForOnceTheirImagesAreHere) {
-  const SettingsRoom room(context);
-  Runner runner(room);
+  const SettingsReconciler reconciler(context);
+  Runner runner(reconciler);
   while (auto effect = runner.next()) {
-    if (runner.about_to_disrupt()) break;
-    runner.answered(host.carry_out(*effect));
+    if (runner.is_disruptive()) break;
+    runner.on_result(host.execute(*effect));
   }
-  ASSERT_TRUE(runner.about_to_disrupt());
-  EXPECT_EQ(runner.words(), "restart Consul, the database with new settings");
-  EXPECT_EQ(std::get<RemoveFile>(*runner.next()).path, kMadePath);
+  ASSERT_TRUE(runner.is_disruptive());
+  EXPECT_EQ(runner.describe(), "restart Consul, the database with new settings");
+  EXPECT_EQ(std::get<RemoveFile>(*runner.next()).path, kAppliedSpecPath);
   EXPECT_THAT(host.docker.images, Contains("skep/mariadb:2"));
 }
 
 TEST_F(SettingsTest, AnImageThatCannotBePulledLeavesWhatRunsAsItIs) {
   host.docker.unpullable = {"skep/mariadb:2"};
-  const auto done = support::pass(SettingsRoom(context), host);
+  const auto done = support::run_pass(SettingsReconciler(context), host);
   ASSERT_FALSE(done);
   EXPECT_THAT(full_text(done.error()), HasSubstr("pull skep/mariadb:2: "));
   EXPECT_THAT(full_text(done.error()),
               HasSubstr("\nmeans  what runs here goes on as it is.\nnext   "));
-  context.spec = context.standing();
+  context.spec = context.effective_spec();
   EXPECT_TRUE(run());
 }
 
 TEST_F(SettingsTest, OnlyTheLastRoomEndsThePullThatItBegan) {
-  const std::string mark(docker::kPullingPath);
-  host.files[mark] = "";
-  Context standing = context;
-  standing.spec = context.standing();
-  standing.later = true;
-  ASSERT_TRUE(support::pass(ImagesRoom(standing), host));
-  EXPECT_TRUE(host.has(mark));
-  standing.later = false;
-  ASSERT_TRUE(support::pass(ImagesRoom(standing), host));
-  EXPECT_FALSE(host.has(mark));
+  const std::string marker(docker::kPullMarkerPath);
+  host.files[marker] = "";
+  Context applied = context;
+  applied.spec = context.effective_spec();
+  applied.settings_pending = true;
+  ASSERT_TRUE(support::run_pass(ImagesReconciler(applied), host));
+  EXPECT_TRUE(host.has(marker));
+  applied.settings_pending = false;
+  ASSERT_TRUE(support::run_pass(ImagesReconciler(applied), host));
+  EXPECT_FALSE(host.has(marker));
 }
 
 TEST_F(SettingsTest, OfAnImageThatIsGoneNothingIsKept) {
   host.docker.images.erase("skep/mariadb:1");
-  context.spec = context.standing();
-  const ImagesRoom room(context);
-  Runner runner(room);
-  while (!runner.changing()) runner.answered(host.carry_out(*runner.next()));
-  EXPECT_EQ(runner.words(), "keep nothing of what ran here: skep/mariadb:1 is gone");
-  EXPECT_EQ(std::get<RemoveFile>(*runner.next()).path, kMadePath);
+  context.spec = context.effective_spec();
+  const ImagesReconciler reconciler(context);
+  Runner runner(reconciler);
+  while (!runner.is_changing()) runner.on_result(host.execute(*runner.next()));
+  EXPECT_EQ(runner.describe(), "keep nothing of what ran here: skep/mariadb:1 is gone");
+  EXPECT_EQ(std::get<RemoveFile>(*runner.next()).path, kAppliedSpecPath);
 }
 
 TEST_F(SettingsTest, InAnotherRoundAnImageThatIsNotHereIsPulledAndNotMissed) {
   context.spec.swarm.cluster = "another";
-  context.spec = context.standing();
-  const ImagesRoom room(context);
-  Runner runner(room);
-  while (auto effect = runner.next()) runner.answered(host.carry_out(*effect));
+  context.spec = context.effective_spec();
+  const ImagesReconciler reconciler(context);
+  Runner runner(reconciler);
+  while (auto effect = runner.next()) runner.on_result(host.execute(*effect));
   EXPECT_THAT(runner.changes(), Contains("pull skep/mariadb:2"));
   EXPECT_THAT(runner.changes(), testing::Not(Contains(HasSubstr("keep nothing"))));
 }
 
 TEST_F(SettingsTest, WaitForNobodyWhereNoMemberIsToRunAndInAnotherRound) {
   context.spec.galera.run = false;
-  EXPECT_TRUE(SettingsRoom(context).looks().empty());
+  EXPECT_TRUE(SettingsReconciler(context).probes().empty());
   context.spec.galera.run = true;
-  EXPECT_FALSE(SettingsRoom(context).looks().empty());
+  EXPECT_FALSE(SettingsReconciler(context).probes().empty());
   context.spec.swarm.cluster = "another";
-  EXPECT_TRUE(SettingsRoom(context).looks().empty());
+  EXPECT_TRUE(SettingsReconciler(context).probes().empty());
 }
 
 TEST(HollowImageTest, WhatTheEngineKeepsOfItIsTakenOffSoThatItIsPulledAgain) {
   const std::vector<std::string> images{"10.77.0.1:5000/skep/mariadb:10.11"};
   const std::string id(64, 'a');
-  std::vector<Answer> seen{
-      HttpEnded{.status = 500, .body = R"({"message":"layer does not exist"})"}};
-  ASSERT_EQ(further_looks(seen).size(), 2U);
-  seen.insert(seen.end(), {FileRead{}, FolderListed{}, FolderListed{}});
-  seen.emplace_back(FileRead{
+  std::vector<EffectResult> results{
+      HttpResult{.status = 500, .body = R"({"message":"layer does not exist"})"}};
+  ASSERT_EQ(follow_up_probes(results).size(), 2U);
+  results.insert(results.end(), {FileContents{}, DirectoryListing{}, DirectoryListing{}});
+  results.emplace_back(FileContents{
       .text =
           R"({"Repositories":{"10.77.0.1:5000/skep/mariadb":{"10.77.0.1:5000/skep/mariadb:10.11":"sha256:)" +
           id + R"("}}})"});
-  seen.emplace_back(FileRead{});
-  const auto facts = read(seen, images);
+  results.emplace_back(FileContents{});
+  const auto facts = read(results, images);
   ASSERT_TRUE(facts);
   const auto change = decide(*facts, NodeId("sw1"));
   ASSERT_TRUE(change && std::holds_alternative<Change>(*change));
@@ -191,9 +191,9 @@ TEST(HollowImageTest, WhatTheEngineKeepsOfItIsTakenOffSoThatItIsPulledAgain) {
             "/var/lib/docker/image/btrfs/imagedb/content/sha256/" + id);
 
   // Whose name leads out of the folder is no id.
-  seen[4] = FileRead{
+  results[4] = FileContents{
       .text = R"({"Repositories":{"x":{"10.77.0.1:5000/skep/mariadb:10.11":"sha256:../../x"}}})"};
-  EXPECT_TRUE(read(seen, images)->hollow.empty());
+  EXPECT_TRUE(read(results, images)->broken_images.empty());
 }
 
 }  // namespace images_test

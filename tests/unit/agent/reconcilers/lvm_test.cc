@@ -1,41 +1,41 @@
 #include "agent/reconcilers/storage/lvm/reconciler.h"
 #include "agent/reconcilers/storage/partition/reconciler.h"
-#include "tests/support/host_case.h"
+#include "tests/support/host_fixture.h"
 #include "tests/support/pass_outcome.h"
 
 namespace skep::agent::lvm {
 namespace lvm_test {
 
-using partition::PartitionRoom;
+using partition::PartitionReconciler;
 using support::RefusesWith;
 using testing::AllOf;
 using testing::ElementsAre;
 using testing::HasSubstr;
 using testing::Not;
 
-class LvmTest : public support::HostCase {
+class LvmTest : public support::HostFixture {
  protected:
   std::size_t before_ = 0;
 
   void partition() {
-    ASSERT_TRUE(run<PartitionRoom>());
+    ASSERT_TRUE(run<PartitionReconciler>());
     before_ = host->changes().size();
   }
   std::vector<std::string> changes() const {
     return {host->changes().begin() + static_cast<long>(before_), host->changes().end()};
   }
   Error refused() {
-    const auto end = run<LvmRoom>();
-    EXPECT_FALSE(end);
-    if (end) return {};
-    EXPECT_EQ(end.error().code, Code::Refused);
-    return end.error();
+    const auto outcome = run<LvmReconciler>();
+    EXPECT_FALSE(outcome);
+    if (outcome) return {};
+    EXPECT_EQ(outcome.error().code, Code::Refused);
+    return outcome.error();
   }
 };
 
 TEST_F(LvmTest, BuildsWhatIsMissingInOrder) {
   partition();
-  ASSERT_TRUE(run<LvmRoom>());
+  ASSERT_TRUE(run<LvmReconciler>());
   EXPECT_THAT(changes(),
               ElementsAre("write /var/lib/skep/disk-claim.json", "pvcreate /dev/vdb1",
                           "write /var/lib/skep/disk-claim.json",
@@ -45,16 +45,16 @@ TEST_F(LvmTest, BuildsWhatIsMissingInOrder) {
 }
 
 TEST_F(LvmTest, ChangesNothingThatIsRight) {
-  ASSERT_TRUE((climb_through<PartitionRoom, LvmRoom>()));
+  ASSERT_TRUE((converge_all<PartitionReconciler, LvmReconciler>()));
   partition();
-  ASSERT_TRUE(run<LvmRoom>());
+  ASSERT_TRUE(run<LvmReconciler>());
   EXPECT_THAT(changes(), testing::IsEmpty());
 }
 
 TEST_F(LvmTest, MakesTheSizesOfTheGoal) {
   context.spec.disk.mysql = gib(2);
   partition();
-  ASSERT_TRUE(run<LvmRoom>());
+  ASSERT_TRUE(run<LvmReconciler>());
   const auto& volumes = host->disks.groups["skep"].volumes;
   EXPECT_EQ(volumes.at("mysql"), "2147483648b");
   EXPECT_EQ(volumes.at("docker"), "100%FREE");
@@ -64,16 +64,16 @@ TEST_F(LvmTest, IsContentAtOnceInLayoutPlain) {
   context.host.device_mapper = false;
   partition();
   for (const char* tool : {"pvs", "vgs", "lvs"}) host->hang(tool);
-  EXPECT_EQ(words(run<LvmRoom>()), "");
+  EXPECT_EQ(error_text(run<LvmReconciler>()), "");
   EXPECT_THAT(changes(), testing::IsEmpty());
 }
 
 TEST_F(LvmTest, ActivatesAfterAStartThatDidNot) {
-  ASSERT_TRUE((climb_through<PartitionRoom, LvmRoom>()));
+  ASSERT_TRUE((converge_all<PartitionReconciler, LvmReconciler>()));
   host->disks.activates_at_boot = false;
   host->power_cut();
   partition();
-  ASSERT_TRUE(run<LvmRoom>());
+  ASSERT_TRUE(run<LvmReconciler>());
   EXPECT_THAT(changes(), ElementsAre("vgchange --activate y skep"));
 }
 
@@ -101,7 +101,7 @@ TEST_F(LvmTest, APartitionOfAnotherClustersGroupIsNotFreedByARename) {
 }
 
 TEST_F(LvmTest, OurGroupThatSomebodyRenamedIsCalledSoAgainAndNeverEmptied) {
-  ASSERT_TRUE((climb_through<PartitionRoom, LvmRoom>()));
+  ASSERT_TRUE((converge_all<PartitionReconciler, LvmReconciler>()));
   auto& groups = host->disks.groups;
   groups["data"] = groups.at("skep");
   groups.erase("skep");
@@ -137,7 +137,7 @@ TEST_F(LvmTest, RefusesAPartitionThatSomebodyFormatted) {
 }
 
 TEST_F(LvmTest, RefusesToMakeAgainWhatIsGone) {
-  ASSERT_TRUE((climb_through<PartitionRoom, LvmRoom>()));
+  ASSERT_TRUE((converge_all<PartitionReconciler, LvmReconciler>()));
   host->disks.physical.clear();
   host->disks.groups.clear();
   partition();
@@ -146,21 +146,21 @@ TEST_F(LvmTest, RefusesToMakeAgainWhatIsGone) {
 }
 
 TEST_F(LvmTest, EndsTheSameWhereverThePowerFails) {
-  EXPECT_GT((support::cut_rooms<PartitionRoom, LvmRoom>(context)), 60);
+  EXPECT_GT((support::check_power_cuts<PartitionReconciler, LvmReconciler>(context)), 60);
 }
 
 TEST_F(LvmTest, SaysWhatItWasDoingWhenAToolHangs) {
   partition();
   host->hang("vgcreate");
-  EXPECT_EQ(words(run<LvmRoom>()), "create volume group skep: vgcreate did not end in time");
+  EXPECT_EQ(error_text(run<LvmReconciler>()), "create volume group skep: vgcreate did not end in time");
 }
 
 TEST_F(LvmTest, TakesGarbageForWhatItIs) {
   partition();
   host->garble("vgs");
-  const auto end = run<LvmRoom>();
-  ASSERT_FALSE(end);
-  EXPECT_EQ(end.error().code, Code::Corrupt);
+  const auto outcome = run<LvmReconciler>();
+  ASSERT_FALSE(outcome);
+  EXPECT_EQ(outcome.error().code, Code::Corrupt);
   EXPECT_THAT(changes(), testing::IsEmpty());
 }
 

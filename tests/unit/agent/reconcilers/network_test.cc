@@ -4,7 +4,7 @@
 #include "agent/reconcilers/docker/network/decide.h"
 #include "agent/reconcilers/docker/network/reconciler.h"
 #include "tests/fakes/cluster_host.h"
-#include "tests/support/cut_everywhere.h"
+#include "tests/support/power_cuts.h"
 #include "tests/support/pass_outcome.h"
 
 namespace skep::agent::network {
@@ -23,12 +23,12 @@ using testing::HasSubstr;
 struct Swarmed : support::OneHost {
   Swarmed() {
     cluster.swarm.cluster = "swarm1";
-    for (auto& one : cluster.hosts) {
-      one->docker.start_engine("");
-      one->docker.swarm_state = "active";
-      one->docker.swarm_cluster = "swarm1";
-      one->docker.node_id = "node-" + one->node;
-      cluster.swarm.members["node-" + one->node] = {.name = one->node, .address = one->address};
+    for (auto& machine : cluster.hosts) {
+      machine->docker.start_daemon("");
+      machine->docker.swarm_state = "active";
+      machine->docker.swarm_cluster = "swarm1";
+      machine->docker.node_id = "node-" + machine->node;
+      cluster.swarm.members["node-" + machine->node] = {.name = machine->node, .address = machine->address};
     }
   }
 };
@@ -40,7 +40,7 @@ class NetworkTest : public testing::Test {
   ClusterHost& host = swarmed.host();
 
   std::string run(std::size_t index, const Context& context) {
-    auto end = support::pass(NetworkRoom(context), *cluster.hosts[index]);
+    auto end = support::run_pass(NetworkReconciler(context), *cluster.hosts[index]);
     return support::outcome_of(end);
   }
   std::string run(std::size_t index) { return run(index, support::context_of(index)); }
@@ -53,7 +53,7 @@ TEST_F(NetworkTest, IsCreatedOnceAndProvedByAPeersAnswer) {
                     HasSubstr("UDP 4789 and 7946")));
   EXPECT_EQ(run(1), "");
   EXPECT_EQ(run(0), "");
-  EXPECT_EQ(cluster.swarm.networks_made, 1);
+  EXPECT_EQ(cluster.swarm.networks_created, 1);
   EXPECT_EQ(cluster.swarm.networks.at("mariadb").addresses.at("10.78.0.111"), "sw1/skep-probe");
 }
 
@@ -65,7 +65,7 @@ TEST_F(NetworkTest, AWorkerAttachesToWhatItsEngineDoesNotListYet) {
 }
 
 TEST_F(NetworkTest, APeerThatIsSilentOnTheOverlayIsNoProof) {
-  cluster.swarm.silent = {"sw1"};
+  cluster.swarm.overlay_unreachable = {"sw1"};
   run(0);
   run(1);
   EXPECT_THAT(run(0), WaitsWith(Reason::OverlayPeersUnreachable));
@@ -74,43 +74,43 @@ TEST_F(NetworkTest, APeerThatIsSilentOnTheOverlayIsNoProof) {
 class DeafNetworkTest : public NetworkTest {
  protected:
   DeafNetworkTest() {
-    cluster.swarm.silent = {"sw1"};
+    cluster.swarm.overlay_unreachable = {"sw1"};
     run(0);
     run(1);
   }
 
   /// How a pass ends once the silence has lasted so long.
-  bool stands_after(Duration silence, std::uint32_t given_up = 0) {
-    const NetworkRoom room(support::context_of(0));
-    Waited waited = support::waited_for(std::get<Wait>(support::pass(room, host).value()), silence);
-    waited.given_up = given_up;
-    const auto end = support::pass(room, host, waited);
+  bool is_ready_after(Duration elapsed, std::uint32_t timeouts = 0) {
+    const NetworkReconciler reconciler(support::context_of(0));
+    WaitHistory waited = support::waited_for(std::get<Wait>(support::run_pass(reconciler, host).value()), elapsed);
+    waited.timeouts = timeouts;
+    const auto end = support::run_pass(reconciler, host, waited);
     return end && !std::holds_alternative<Wait>(*end);
   }
 };
 
 TEST_F(DeafNetworkTest, AnEngineThatHearsNobodyForLongIsRestarted) {
   cluster.swarm.networks.at("mariadb").addresses["10.78.0.193"] = "sw1/mariadb-endpoint";
-  EXPECT_FALSE(stands_after(kOverlaySilence - Duration(1)));
-  EXPECT_TRUE(stands_after(kOverlaySilence));
+  EXPECT_FALSE(is_ready_after(kOverlayTimeout - Duration(1)));
+  EXPECT_TRUE(is_ready_after(kOverlayTimeout));
   EXPECT_EQ(host.service.invocation, "1");
 }
 
 TEST_F(DeafNetworkTest, WhereThatDidNotHelpItIsGivenTwiceAsLongUpToALimit) {
-  EXPECT_FALSE(stands_after(4 * kOverlaySilence - Duration(1), 2));
-  EXPECT_FALSE(stands_after(32 * kOverlaySilence - Duration(1), 100));
-  EXPECT_TRUE(stands_after(32 * kOverlaySilence, 100));
+  EXPECT_FALSE(is_ready_after(4 * kOverlayTimeout - Duration(1), 2));
+  EXPECT_FALSE(is_ready_after(32 * kOverlayTimeout - Duration(1), 100));
+  EXPECT_TRUE(is_ready_after(32 * kOverlayTimeout, 100));
 }
 
 TEST_F(DeafNetworkTest, NoRestartEndsWhatElseIsOnTheOverlay) {
   cluster.swarm.networks.at("mariadb").addresses["10.78.0.11"] = "sw1/db-sw1";
-  EXPECT_FALSE(stands_after(100 * kOverlaySilence));
+  EXPECT_FALSE(is_ready_after(100 * kOverlayTimeout));
   EXPECT_EQ(host.service.invocation, "");
 }
 
 TEST_F(NetworkTest, WhoWasLeftOutIsWaitedForByNobody) {
   auto context = support::context_of(0);
-  context.spec.peers[1].left_out = context.spec.peers[2].left_out = true;
+  context.spec.peers[1].excluded = context.spec.peers[2].excluded = true;
   EXPECT_EQ(run(0, context), "");
 }
 
@@ -161,7 +161,7 @@ TEST_F(NetworkTest, AWorkersEngineIsGivenLongerBeforeItIsRestarted) {
 }
 
 TEST_F(NetworkTest, AProbeAtAnotherAddressIsMadeAnew) {
-  host.docker.misplace("skep-probe");
+  host.docker.assign_wrong_address("skep-probe");
   EXPECT_THAT(run(0), WaitsWith(Reason::OverlayPeersUnreachable));
   EXPECT_EQ(host.docker.containers.at("skep-probe").address, "10.78.0.111");
 }
@@ -204,18 +204,18 @@ TEST_F(NetworkTest, AClusterOfOneAsksNobody) {
 }
 
 TEST(NetworkCutTest, EndsTheSameWhereverThePowerFails) {
-  support::Rooms rooms;
-  rooms.push_back(std::make_unique<NetworkRoom>(support::context_of(0)));
-  const int effects = support::cut_everywhere<Swarmed>(
+  support::Reconcilers reconcilers;
+  reconcilers.push_back(std::make_unique<NetworkReconciler>(support::context_of(0)));
+  const int effects = support::cut_at_every_effect<Swarmed>(
       [] {
         auto swarmed = std::make_unique<Swarmed>();
         auto context = support::context_of(1);
         swarmed->cluster.swarm.networks["mariadb"] = {
             .id = "net1", .subnet = "10.78.0.0/24", .addresses = {}};
-        (void)support::pass(NetworkRoom(context), *swarmed->cluster.hosts[1]);
+        (void)support::run_pass(NetworkReconciler(context), *swarmed->cluster.hosts[1]);
         return swarmed;
       },
-      rooms,
+      reconcilers,
       [](Swarmed& swarmed) {
         return swarmed.host().docker.containers.at("skep-probe").body +
                swarmed.host().docker.containers.at("skep-probe").status;

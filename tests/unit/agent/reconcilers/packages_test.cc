@@ -1,11 +1,11 @@
 #include "agent/reconcilers/host/packages/reconciler.h"
-#include "tests/support/host_case.h"
+#include "tests/support/host_fixture.h"
 #include "tests/support/pass_outcome.h"
 
 namespace skep::agent::packages {
 namespace packages_test {
 
-using support::cut_rooms;
+using support::check_power_cuts;
 using support::RefusesWith;
 using testing::AllOf;
 using testing::ElementsAre;
@@ -17,7 +17,7 @@ constexpr const char* kOptions =
     "--quiet --assume-yes -o DPkg::Lock::Timeout=240 -o Acquire::Retries=3 -o Dpkg::Use-Pty=0 "
     "-o Dpkg::Options::=--force-confdef -o Dpkg::Options::=--force-confold ";
 
-class PackagesTest : public support::HostCase {
+class PackagesTest : public support::HostFixture {
  protected:
   std::string config() { return *host->files.text("/etc/dnf/dnf.conf"); }
 
@@ -32,7 +32,7 @@ class PackagesTest : public support::HostCase {
 };
 
 TEST_F(PackagesTest, InstallsWhatIsMissingAndHoldsTheEngine) {
-  ASSERT_TRUE(run<PackagesRoom>());
+  ASSERT_TRUE(run<PackagesReconciler>());
   EXPECT_THAT(
       host->changes(),
       ElementsAre("write /var/lib/skep/undo/packages",
@@ -46,62 +46,62 @@ TEST_F(PackagesTest, InstallsWhatIsMissingAndHoldsTheEngine) {
 }
 
 TEST_F(PackagesTest, DoesNotLetTheNewEngineStartBesideItsVolume) {
-  ASSERT_TRUE(run<PackagesRoom>());
+  ASSERT_TRUE(run<PackagesReconciler>());
   EXPECT_EQ(host->units["docker.service"].active, "inactive");
-  EXPECT_FALSE(host->files.is_folder("/var/lib/docker/image"));
+  EXPECT_FALSE(host->files.is_directory("/var/lib/docker/image"));
 }
 
 TEST_F(PackagesTest, ChangesNothingThatIsRight) {
-  ASSERT_TRUE(run<PackagesRoom>());
+  ASSERT_TRUE(run<PackagesReconciler>());
   const auto before = host->changes();
   host->files.remove(kListStampPath);
   host->files.remove(kDropInPath);
-  ASSERT_TRUE(run<PackagesRoom>());
+  ASSERT_TRUE(run<PackagesReconciler>());
   EXPECT_EQ(host->changes(), before);
 }
 
 TEST_F(PackagesTest, InstallsOnlyWhatTheLayoutNeeds) {
   context.host.device_mapper = false;
   context.spec.disk.file_system = protocol::FileSystem::Xfs;
-  ASSERT_TRUE(run<PackagesRoom>());
+  ASSERT_TRUE(run<PackagesReconciler>());
   EXPECT_THAT(host->changes()[3], HasSubstr("install docker.io iptables xfsprogs"));
 }
 
 TEST_F(PackagesTest, ResolvesWhatTheGoalNames) {
   context.spec.packages.install = {"chrony", "engine", "htop"};
   host->packages.install("docker.io");
-  ASSERT_FALSE(run<PackagesRoom>());  // there is no chronyd in the fake package
+  ASSERT_FALSE(run<PackagesReconciler>());  // there is no chronyd in the fake package
   EXPECT_THAT(host->changes()[2], HasSubstr("btrfs-progs chrony htop"));
 }
 
 TEST_F(PackagesTest, WritesDownOnlyWhatWasNotThere) {
   host->packages.install("lvm2");
   host->packages.states["runc"] = "iF ";
-  ASSERT_TRUE(run<PackagesRoom>());
-  EXPECT_EQ(host->files.text(kBroughtPath),
+  ASSERT_TRUE(run<PackagesReconciler>());
+  EXPECT_EQ(host->files.text(kInstallRecordPath),
             "docker.io\niptables\nfdisk\nbtrfs-progs\ncontainerd\n");
 }
 
 TEST_F(PackagesTest, SparesTheInitramfsAndPutsItsSwitchBack) {
   const std::string before = "# comment\nupdate_initramfs=yes\nbackup_initramfs=no\n";
   host->files.put(kInitramfsPath, before);
-  ASSERT_TRUE(run<PackagesRoom>());
-  EXPECT_EQ(host->packages.initramfs_made, 0);
+  ASSERT_TRUE(run<PackagesReconciler>());
+  EXPECT_EQ(host->packages.initramfs_updates, 0);
   EXPECT_EQ(host->files.text(kInitramfsPath), before);
 }
 
 TEST_F(PackagesTest, MendsAnInstallationThatWasCut) {
   host->packages.states["containerd"] = "iF ";
   host->files.put("/var/lib/dpkg/updates/0001", "x");
-  ASSERT_TRUE(run<PackagesRoom>());
+  ASSERT_TRUE(run<PackagesReconciler>());
   EXPECT_EQ(host->changes()[2], "dpkg --force-confdef --force-confold --configure -a");
 }
 
 TEST_F(PackagesTest, LeavesSomebodyElsesBrokenPackageAloneWhenNothingIsMissing) {
-  ASSERT_TRUE(run<PackagesRoom>());
+  ASSERT_TRUE(run<PackagesReconciler>());
   const auto before = host->changes();
   host->packages.states["games"] = "iF ";
-  ASSERT_TRUE(run<PackagesRoom>());
+  ASSERT_TRUE(run<PackagesReconciler>());
   EXPECT_EQ(host->changes(), before);
 }
 
@@ -109,24 +109,24 @@ TEST_F(PackagesTest, LeavesSomebodyElsesBrokenPackageAloneWhenNothingIsMissing) 
 /// installed (seen with tests/e2e/frail_disk).
 TEST_F(PackagesTest, SyncsEveryFile) {
   context.host.virtualization = "systemd-nspawn";
-  ASSERT_TRUE(run<PackagesRoom>());
+  ASSERT_TRUE(run<PackagesReconciler>());
   EXPECT_THAT(host->changes()[3], Not(HasSubstr("unsafe-io")));
 }
 
 TEST_F(PackagesTest, SaysThatTheSourceIsDown) {
-  host->packages.source_is_down = true;
-  EXPECT_EQ(words(run<PackagesRoom>()),
+  host->packages.repository_down = true;
+  EXPECT_EQ(error_text(run<PackagesReconciler>()),
             "fetch the package lists: exit status 100: "
             "E: Failed to fetch: connection refused");
 }
 
 TEST_F(PackagesTest, SaysWhichPackageNobodyHas) {
   host->packages.unknown.insert("lvm2");
-  EXPECT_THAT(words(run<PackagesRoom>()), HasSubstr("Unable to locate package lvm2"));
+  EXPECT_THAT(error_text(run<PackagesReconciler>()), HasSubstr("Unable to locate package lvm2"));
 }
 
 TEST_F(PackagesTest, EndsTheSameWhereverThePowerFails) {
-  EXPECT_GT(cut_rooms<PackagesRoom>(context,
+  EXPECT_GT(check_power_cuts<PackagesReconciler>(context,
                                     [](fakes::FakeHost& bare) {
                                       bare.files.put(kInitramfsPath, "update_initramfs=yes\n");
                                     }),
@@ -135,43 +135,43 @@ TEST_F(PackagesTest, EndsTheSameWhereverThePowerFails) {
 
 TEST_F(PackagesTest, SaysWhatItWasDoingWhenAToolHangs) {
   host->hang("apt-get");
-  EXPECT_EQ(words(run<PackagesRoom>()), "fetch the package lists: apt-get did not end in time");
+  EXPECT_EQ(error_text(run<PackagesReconciler>()), "fetch the package lists: apt-get did not end in time");
 }
 
 TEST_F(PackagesTest, TakesGarbageForWhatItIs) {
   host->garble("dpkg-query");
-  const auto end = run<PackagesRoom>();
-  ASSERT_FALSE(end);
-  EXPECT_EQ(end.error().code, Code::Corrupt);
+  const auto outcome = run<PackagesReconciler>();
+  ASSERT_FALSE(outcome);
+  EXPECT_EQ(outcome.error().code, Code::Corrupt);
   EXPECT_THAT(host->changes(), IsEmpty());
 }
 
 TEST_F(PackagesTest, RefusesADistributionThatItDoesNotKnow) {
   context.host.os_id = "plan9";
-  const auto end = run<PackagesRoom>();
-  ASSERT_FALSE(end);
-  EXPECT_THAT(support::outcome_of(end), RefusesWith(Reason::UnsupportedOs));
+  const auto outcome = run<PackagesReconciler>();
+  ASSERT_FALSE(outcome);
+  EXPECT_THAT(support::outcome_of(outcome), RefusesWith(Reason::UnsupportedOs));
 }
 
 // `apt-get --assume-yes install docker.io` removes docker-ce with all that runs in it.
 TEST_F(PackagesTest, TakesNoEngineOfAnotherMakerOff) {
   host->packages.states["docker-ce"] = "ii ";
   host->packages.states["containerd.io"] = "ii ";
-  const auto end = run<PackagesRoom>();
-  ASSERT_FALSE(end);
-  EXPECT_THAT(support::outcome_of(end), RefusesWith(Reason::ForeignDockerInstalled));
-  EXPECT_THAT(full_text(end.error()),
+  const auto outcome = run<PackagesReconciler>();
+  ASSERT_FALSE(outcome);
+  EXPECT_THAT(support::outcome_of(outcome), RefusesWith(Reason::ForeignDockerInstalled));
+  EXPECT_THAT(full_text(outcome.error()),
               AllOf(HasSubstr("skep ssh sw1 -- apt-get remove docker-ce containerd.io\n"),
                     HasSubstr("empty /var/lib/docker on sw1")));
   EXPECT_THAT(host->changes(), IsEmpty());
   // One that was taken off and left its settings is in nobody's way.
   host->packages.states["docker-ce"] = host->packages.states["containerd.io"] = "rc ";
-  EXPECT_TRUE(run<PackagesRoom>());
+  EXPECT_TRUE(run<PackagesReconciler>());
 }
 
 TEST_F(PackagesTest, UsesDnfAndItsExcludeLineOnEl) {
   use_rpm();
-  ASSERT_TRUE(run<PackagesRoom>());
+  ASSERT_TRUE(run<PackagesReconciler>());
   EXPECT_THAT(host->changes(),
               ElementsAre("write /var/lib/skep/undo/packages",
                           "write /etc/systemd/system/docker.service.d/10-skep.conf",
@@ -182,50 +182,50 @@ TEST_F(PackagesTest, UsesDnfAndItsExcludeLineOnEl) {
                           "write /etc/dnf/dnf.conf"));
   EXPECT_EQ(config(), "[main]\nexclude=docker-ce docker-ce-cli containerd.io\ngpgcheck=1\n");
   const auto before = host->changes();
-  ASSERT_TRUE(run<PackagesRoom>());
+  ASSERT_TRUE(run<PackagesReconciler>());
   EXPECT_EQ(host->changes(), before);
 }
 
 TEST_F(PackagesTest, NamesTheEnginesSourceOnElWhereNobodyDid) {
   use_rpm();
-  ASSERT_TRUE(run<PackagesRoom>());
+  ASSERT_TRUE(run<PackagesReconciler>());
   EXPECT_THAT(*host->files.text("/etc/yum.repos.d/docker-ce.repo"),
               HasSubstr("baseurl=https://download.docker.com/linux/rhel/9/$basearch/stable\n"));
-  EXPECT_THAT(engine_source({.os_id = "centos", .os_version = "7"}), HasSubstr("/centos/7/"));
-  EXPECT_EQ(engine_source({.os_id = "debian", .os_version = "12"}), "");
+  EXPECT_THAT(docker_repository({.os_id = "centos", .os_version = "7"}), HasSubstr("/centos/7/"));
+  EXPECT_EQ(docker_repository({.os_id = "debian", .os_version = "12"}), "");
 }
 
 TEST_F(PackagesTest, LeavesTheEnginesSourceThatIsThere) {
   use_rpm();
-  host->packages.engine_offered = true;
-  ASSERT_TRUE(run<PackagesRoom>());
+  host->packages.docker_available = true;
+  ASSERT_TRUE(run<PackagesReconciler>());
   EXPECT_FALSE(host->files.text("/etc/yum.repos.d/docker-ce.repo"));
 }
 
 TEST_F(PackagesTest, RefusesBtrfsWhereTheEnginesPackagesDoNotKnowIt) {
   use_rpm();
   context.spec.disk.file_system = protocol::FileSystem::Btrfs;
-  const auto end = run<PackagesRoom>();
-  ASSERT_FALSE(end);
-  EXPECT_THAT(support::outcome_of(end), RefusesWith(Reason::BtrfsUnsupported));
-  EXPECT_THAT(full_text(end.error()), HasSubstr("file_system: xfs"));
+  const auto outcome = run<PackagesReconciler>();
+  ASSERT_FALSE(outcome);
+  EXPECT_THAT(support::outcome_of(outcome), RefusesWith(Reason::BtrfsUnsupported));
+  EXPECT_THAT(full_text(outcome.error()), HasSubstr("file_system: xfs"));
   EXPECT_THAT(host->changes(), IsEmpty());
 }
 
 TEST_F(PackagesTest, TakesNothingForMissingWhereRpmCannotOpenItsDatabase) {
   use_rpm();
   host->packages.unreadable = true;
-  EXPECT_THAT(words(run<PackagesRoom>()), HasSubstr("rpm cannot open its database"));
+  EXPECT_THAT(error_text(run<PackagesReconciler>()), HasSubstr("rpm cannot open its database"));
   EXPECT_THAT(host->changes(), IsEmpty());
 }
 
 // The rooms behind this one, which start a member that died, would wait for a person.
 TEST_F(PackagesTest, StandsWhereRpmTellsNothingAndEveryProgramIsThere) {
   use_rpm();
-  ASSERT_TRUE(run<PackagesRoom>());
+  ASSERT_TRUE(run<PackagesReconciler>());
   const auto before = host->changes();
   host->packages.unreadable = true;
-  EXPECT_EQ(words(run<PackagesRoom>()), "");
+  EXPECT_EQ(error_text(run<PackagesReconciler>()), "");
   EXPECT_EQ(host->changes(), before);
 }
 
@@ -234,14 +234,14 @@ TEST_F(PackagesTest, UsesYumOnEl7) {
   context.host.os_id = "centos";
   context.host.os_version = "7";
   host->files.put("/etc/yum.conf", "[main]\nexclude=kernel*\n");
-  ASSERT_TRUE(run<PackagesRoom>());
+  ASSERT_TRUE(run<PackagesReconciler>());
   EXPECT_THAT(host->changes()[3], HasSubstr("yum install --assumeyes"));
   EXPECT_EQ(host->files.text("/etc/yum.conf"),
             "[main]\nexclude=kernel* docker-ce docker-ce-cli containerd.io\n");
 }
 
 TEST(PackagesFacts, ReadsTheThreeLettersOfDpkg) {
-  const auto read = read_dpkg("ii |a\nhi |b\nrc |c\niF |d\niiR|e\nun |f\nit |g\n");
+  const auto read = parse_dpkg("ii |a\nhi |b\nrc |c\niF |d\niiR|e\nun |f\nit |g\n");
   ASSERT_TRUE(read);
   EXPECT_EQ(read->at("a"), (Package{.installed = true}));
   EXPECT_EQ(read->at("b"), (Package{.installed = true, .held = true}));
@@ -252,7 +252,7 @@ TEST(PackagesFacts, ReadsTheThreeLettersOfDpkg) {
 }
 
 TEST(PackagesFacts, ReadsWhatRpmSaysOfMissingOnes) {
-  const auto read = read_rpm("lvm2\npackage docker-ce is not installed\n");
+  const auto read = parse_rpm("lvm2\npackage docker-ce is not installed\n");
   EXPECT_TRUE(read.contains("lvm2"));
   EXPECT_EQ(read.size(), 1U);
 }

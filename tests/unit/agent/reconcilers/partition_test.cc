@@ -1,22 +1,22 @@
 #include "agent/reconcilers/storage/partition/decide.h"
 #include "agent/reconcilers/storage/partition/reconciler.h"
-#include "tests/support/host_case.h"
+#include "tests/support/host_fixture.h"
 #include "tests/support/pass_outcome.h"
 
 namespace skep::agent::partition {
 namespace partition_test {
 
-using support::cut_rooms;
+using support::check_power_cuts;
 using support::RefusesWith;
 using testing::AllOf;
 using testing::ElementsAre;
 using testing::HasSubstr;
 using testing::IsEmpty;
 
-class PartitionTest : public support::HostCase {
+class PartitionTest : public support::HostFixture {
  protected:
   fakes::FakeDisk& disk() { return host->disks.disks["/dev/vdb"]; }
-  Claim claim() { return *read_claim(*host->files.text(kClaimPath)); }
+  Claim claim() { return *decode_claim(*host->files.text(kClaimPath)); }
 
   void write_table(const std::string& line) {
     disk().table = "label: dos\nunit: sectors\n\n" + line + "\n";
@@ -26,34 +26,34 @@ class PartitionTest : public support::HostCase {
   }
 
   Error refused() {
-    const auto end = run<PartitionRoom>();
-    EXPECT_FALSE(end);
-    if (end) return {};
-    EXPECT_EQ(end.error().code, Code::Refused);
-    return end.error();
+    const auto outcome = run<PartitionReconciler>();
+    EXPECT_FALSE(outcome);
+    if (outcome) return {};
+    EXPECT_EQ(outcome.error().code, Code::Refused);
+    return outcome.error();
   }
 };
 
 TEST_F(PartitionTest, ClaimsFirstAndThenWrites) {
-  ASSERT_TRUE(run<PartitionRoom>());
+  ASSERT_TRUE(run<PartitionReconciler>());
   EXPECT_THAT(host->changes(), ElementsAre("write /var/lib/skep/disk-claim.json",
                                            "write /var/lib/skep/disk-claim.json", "sfdisk /dev/vdb",
                                            "write /var/lib/skep/disk-claim.json"));
   EXPECT_EQ(claim().serial, "SK-0001");
-  EXPECT_EQ(claim().step(kPartitionStep), Progress::Made);
+  EXPECT_EQ(claim().step(kPartitionStep), Progress::Done);
   EXPECT_THAT(disk().table, HasSubstr("/dev/vdb1 : start= 2048, size= 16775168, type=8e"));
 }
 
 TEST_F(PartitionTest, ChangesNothingThatIsRight) {
-  ASSERT_TRUE(run<PartitionRoom>());
+  ASSERT_TRUE(run<PartitionReconciler>());
   const auto before = host->changes();
-  ASSERT_TRUE(run<PartitionRoom>());
+  ASSERT_TRUE(run<PartitionReconciler>());
   EXPECT_EQ(host->changes(), before);
 }
 
 TEST_F(PartitionTest, OnlyClaimsInLayoutPlain) {
   context.host.device_mapper = false;
-  ASSERT_TRUE(run<PartitionRoom>());
+  ASSERT_TRUE(run<PartitionReconciler>());
   EXPECT_THAT(host->changes(), ElementsAre("write /var/lib/skep/disk-claim.json"));
   EXPECT_EQ(claim().layout, protocol::Layout::Plain);
   EXPECT_EQ(disk().writes, 0);
@@ -117,7 +117,7 @@ TEST_F(PartitionTest, RefusesToChooseBetweenTwoEmptyDisksAndNamesThem) {
 TEST_F(PartitionTest, TakesTheDiskThatTheGoalNames) {
   host->disks.add("/dev/vdc", gib(8), "SK-0002");
   context.spec.disk.device = "/dev/vdc";
-  ASSERT_TRUE(run<PartitionRoom>());
+  ASSERT_TRUE(run<PartitionReconciler>());
   EXPECT_EQ(claim().serial, "SK-0002");
 }
 
@@ -130,29 +130,29 @@ TEST_F(PartitionTest, TakesAGivenDiskWhateverItHolds) {
   disk().content.signatures = {{.type = "dos", .partition_table = true}};
   disk().content.first_nonzero = 440;
   disk().partitions = {"/dev/vdb1", "/dev/vdb2"};
-  context.spec.disk.given = "SK-0001";
-  ASSERT_TRUE(run<PartitionRoom>());
+  context.spec.disk.approved_disk = "SK-0001";
+  ASSERT_TRUE(run<PartitionReconciler>());
   EXPECT_EQ(host->changes()[1], "wipefs --all --force /dev/vdb1 /dev/vdb2 /dev/vdb");
   EXPECT_EQ(host->changes()[2], "partx --delete --nr 1:255 /dev/vdb");
-  EXPECT_EQ(claim().step(kPartitionStep), Progress::Made);
+  EXPECT_EQ(claim().step(kPartitionStep), Progress::Done);
 }
 
 TEST_F(PartitionTest, WipesAGivenDiskThatCarriesTheVeryTableThatIsPlanned) {
-  ASSERT_TRUE(run<PartitionRoom>());
+  ASSERT_TRUE(run<PartitionReconciler>());
   host->files.remove(kClaimPath);
   host->disks.physical["/dev/vdb1"] = "skep";
   host->disks.groups["skep"] = {.tags = {"skep.cluster=old"}, .device = "/dev/vdb1", .volumes = {}};
-  context.spec.disk.given = "SK-0001";
-  ASSERT_TRUE(run<PartitionRoom>());
+  context.spec.disk.approved_disk = "SK-0001";
+  ASSERT_TRUE(run<PartitionReconciler>());
   EXPECT_TRUE(host->disks.groups.empty());
-  EXPECT_EQ(claim().step(kPartitionStep), Progress::Made);
+  EXPECT_EQ(claim().step(kPartitionStep), Progress::Done);
 }
 
 TEST_F(PartitionTest, RefusesAGivenDiskThatIsInUseOrNotThere) {
-  context.spec.disk.given = "SK-0001";
+  context.spec.disk.approved_disk = "SK-0001";
   disk().in_use = true;
   EXPECT_THAT(support::outcome_of(refused()), RefusesWith(Reason::GivenDiskUnusable, "/dev/vdb"));
-  context.spec.disk.given = "SK-0009";
+  context.spec.disk.approved_disk = "SK-0009";
   EXPECT_THAT(support::outcome_of(refused()), RefusesWith(Reason::GivenDiskNotFound));
 }
 
@@ -160,20 +160,20 @@ TEST_F(PartitionTest, WritesOverNoOtherDiskOfTheSerialThatWasGiven) {
   // Namespaces of one NVMe, say.
   disk().content.signatures = {{.type = "xfs", .uuid = "1234"}};
   host->disks.add("/dev/vdc", gib(8), "SK-0001").content.signatures = {{.type = "ext4"}};
-  context.spec.disk.given = "SK-0001";
+  context.spec.disk.approved_disk = "SK-0001";
   EXPECT_THAT(support::outcome_of(refused()), RefusesWith(Reason::AmbiguousDisk));
   EXPECT_THAT(host->changes(), IsEmpty());
 
   context.spec.disk.device = "/dev/vdc";
-  ASSERT_TRUE(run<PartitionRoom>());
+  ASSERT_TRUE(run<PartitionReconciler>());
   EXPECT_EQ(disk().writes, 0);
   EXPECT_THAT(host->disks.disks["/dev/vdc"].table, HasSubstr("/dev/vdc1"));
 }
 
 TEST_F(PartitionTest, RefusesADiskThatSomebodyWroteToSinceItWasClaimed) {
   context.host.device_mapper = false;
-  ASSERT_TRUE(run<PartitionRoom>());  // claims only
-  auto text = write_claim([&] {
+  ASSERT_TRUE(run<PartitionReconciler>());  // claims only
+  auto text = encode_claim([&] {
     Claim lvm = claim();
     lvm.layout = protocol::Layout::Lvm;
     return lvm;
@@ -185,7 +185,7 @@ TEST_F(PartitionTest, RefusesADiskThatSomebodyWroteToSinceItWasClaimed) {
 }
 
 TEST_F(PartitionTest, RefusesWhenItsPartitionWasReplaced) {
-  ASSERT_TRUE(run<PartitionRoom>());
+  ASSERT_TRUE(run<PartitionReconciler>());
   write_table("/dev/vdb1 : start= 2048, size= 4096, type=83");
   const int writes = disk().writes;
   EXPECT_THAT(support::outcome_of(refused()), RefusesWith(Reason::PartitionLost));
@@ -193,95 +193,95 @@ TEST_F(PartitionTest, RefusesWhenItsPartitionWasReplaced) {
 }
 
 TEST_F(PartitionTest, BeginsAnewOnADiskThatAPersonEmptiedAndGave) {
-  ASSERT_TRUE(run<PartitionRoom>());
+  ASSERT_TRUE(run<PartitionReconciler>());
   host->disks.disks.erase("/dev/vdb");
   host->disks.add("/dev/vdb", gib(8), "SK-0001");
   EXPECT_THAT(support::outcome_of(refused()),
               AllOf(RefusesWith(Reason::PartitionLost), HasSubstr("skep disk give sw1 DISK")));
   EXPECT_EQ(disk().writes, 0);
-  context.spec.disk.given = "SK-0001";
-  ASSERT_TRUE(run<PartitionRoom>());
+  context.spec.disk.approved_disk = "SK-0001";
+  ASSERT_TRUE(run<PartitionReconciler>());
   EXPECT_THAT(disk().table, HasSubstr("/dev/vdb1"));
-  EXPECT_EQ(claim().step(kPartitionStep), Progress::Made);
+  EXPECT_EQ(claim().step(kPartitionStep), Progress::Done);
 }
 
 TEST_F(PartitionTest, RefusesAClaimOfAnotherCluster) {
-  ASSERT_TRUE(run<PartitionRoom>());
+  ASSERT_TRUE(run<PartitionReconciler>());
   context.spec.cluster = ClusterId("another");
   EXPECT_THAT(support::outcome_of(refused()), RefusesWith(Reason::DiskClaimedByOtherCluster));
 }
 
 TEST_F(PartitionTest, SaysThatTheClaimedDiskIsGone) {
-  ASSERT_TRUE(run<PartitionRoom>());
+  ASSERT_TRUE(run<PartitionReconciler>());
   host->disks.disks.erase("/dev/vdb");
-  EXPECT_EQ(words(run<PartitionRoom>()),
+  EXPECT_EQ(error_text(run<PartitionReconciler>()),
             "the claimed disk is not there: 8.0 GiB, serial SK-0001, at "
             "pci-0000:00:b.0; plug it in again, or give another: skep disk give sw1 DISK");
 }
 
 TEST_F(PartitionTest, TakesTheDiskThatWasGivenForOneThatIsGone) {
-  ASSERT_TRUE(run<PartitionRoom>());
+  ASSERT_TRUE(run<PartitionReconciler>());
   host->disks.add("/dev/vdc", gib(16), "SK-0002");
-  context.spec.disk.given = "SK-0002";
-  ASSERT_TRUE(run<PartitionRoom>());
+  context.spec.disk.approved_disk = "SK-0002";
+  ASSERT_TRUE(run<PartitionReconciler>());
   EXPECT_EQ(claim().serial, "SK-0001");
   host->disks.disks.erase("/dev/vdb");
   host->files.put("/proc/mounts", "/dev/mapper/skep-mysql /opt/mysql btrfs rw 0 0\n");
   EXPECT_THAT(support::outcome_of(refused()), RefusesWith(Reason::MissingDiskStillMounted));
   host->files.remove("/proc/mounts");
-  ASSERT_TRUE(run<PartitionRoom>());
+  ASSERT_TRUE(run<PartitionReconciler>());
   EXPECT_EQ(claim().serial, "SK-0002");
-  EXPECT_EQ(claim().step(kPartitionStep), Progress::Made);
+  EXPECT_EQ(claim().step(kPartitionStep), Progress::Done);
 }
 
 TEST_F(PartitionTest, TakesAGivenDiskWithoutASerialByItsPlaceAndOnlyEmpty) {
-  ASSERT_TRUE(run<PartitionRoom>());
+  ASSERT_TRUE(run<PartitionReconciler>());
   host->disks.disks.erase("/dev/vdb");
   fakes::FakeDisk& other = host->disks.add("/dev/vdc", gib(16), "");
   other.content.signatures = {{.type = "ext4"}};
-  context.spec.disk.given = other.bus;
+  context.spec.disk.approved_disk = other.bus;
   EXPECT_THAT(support::outcome_of(refused()),
               AllOf(RefusesWith(Reason::DeviceNotEmpty),
                     HasSubstr("skep ssh sw1 -- blkdiscard --zeroout DISK "
                               "</dev/null\n")));
   EXPECT_EQ(other.writes, 0);
   other.content.signatures.clear();
-  ASSERT_TRUE(run<PartitionRoom>());
+  ASSERT_TRUE(run<PartitionReconciler>());
   EXPECT_EQ(claim().bus, other.bus);
-  EXPECT_FALSE(claim().given) << "the proof is repeated before each write";
-  EXPECT_EQ(claim().step(kPartitionStep), Progress::Made);
+  EXPECT_FALSE(claim().approved) << "the proof is repeated before each write";
+  EXPECT_EQ(claim().step(kPartitionStep), Progress::Done);
 }
 
 TEST_F(PartitionTest, KeepsToADiskThatWasEnlargedAndToItsPartition) {
-  ASSERT_TRUE(run<PartitionRoom>());
+  ASSERT_TRUE(run<PartitionReconciler>());
   const auto before = host->changes();
   disk().content.size = gib(16);
-  EXPECT_EQ(words(run<PartitionRoom>()), "");
+  EXPECT_EQ(error_text(run<PartitionReconciler>()), "");
   write_table("/dev/vdb1 : start= 2048, size= 33552384, type=8e");
-  EXPECT_EQ(words(run<PartitionRoom>()), "");
+  EXPECT_EQ(error_text(run<PartitionReconciler>()), "");
   EXPECT_EQ(host->changes(), before);
   write_table("/dev/vdb1 : start= 4096, size= 33552384, type=8e");
   EXPECT_THAT(support::outcome_of(refused()), RefusesWith(Reason::PartitionLost));
 }
 
 TEST_F(PartitionTest, FollowsTheDiskToAnotherName) {
-  ASSERT_TRUE(run<PartitionRoom>());
+  ASSERT_TRUE(run<PartitionReconciler>());
   auto moved = host->disks.disks.extract("/dev/vdb");
   moved.key() = "/dev/vdc";
   moved.mapped().partitions = {"/dev/vdc1"};
   host->disks.disks.insert(std::move(moved));
-  EXPECT_EQ(words(run<PartitionRoom>()), "");
+  EXPECT_EQ(error_text(run<PartitionReconciler>()), "");
 }
 
 TEST_F(PartitionTest, TellsAKernelThatDoesNotLookByItself) {
   host->disks.parses_partitions = false;
-  ASSERT_TRUE(run<PartitionRoom>());
+  ASSERT_TRUE(run<PartitionReconciler>());
   EXPECT_EQ(host->changes()[3], "partx --add /dev/vdb");
 }
 
 TEST_F(PartitionTest, UsesGptBeyondTwoTebibytes) {
   disk().content.size = gib(3072);
-  ASSERT_TRUE(run<PartitionRoom>());
+  ASSERT_TRUE(run<PartitionReconciler>());
   EXPECT_THAT(disk().table, AllOf(HasSubstr("label: gpt"), HasSubstr("size= 6442446848"),
                                   HasSubstr("E6D6D379-F507-44C2-A23C-238F2A3DF928")));
 }
@@ -298,11 +298,11 @@ TEST_F(PartitionTest, CountsInTheDisksOwnSectors) {
 }
 
 TEST_F(PartitionTest, EndsTheSameWhereverThePowerFails) {
-  EXPECT_GT(cut_rooms<PartitionRoom>(context), 20);
-  EXPECT_GT(cut_rooms<PartitionRoom>(
+  EXPECT_GT(check_power_cuts<PartitionReconciler>(context), 20);
+  EXPECT_GT(check_power_cuts<PartitionReconciler>(
                 context, [](fakes::FakeHost& bare) { bare.disks.parses_partitions = false; }),
             20);
-  EXPECT_GT(cut_rooms<PartitionRoom>(context,
+  EXPECT_GT(check_power_cuts<PartitionReconciler>(context,
                                      [](fakes::FakeHost& bare) {
                                        bare.disks.disks["/dev/vdb"].content.size = gib(3072);
                                      }),
@@ -311,29 +311,29 @@ TEST_F(PartitionTest, EndsTheSameWhereverThePowerFails) {
 
 TEST_F(PartitionTest, SaysWhatItWasDoingWhenAToolHangs) {
   host->hang("sfdisk");
-  EXPECT_THAT(words(run<PartitionRoom>()), HasSubstr("sfdisk did not end in time"));
+  EXPECT_THAT(error_text(run<PartitionReconciler>()), HasSubstr("sfdisk did not end in time"));
   EXPECT_EQ(disk().writes, 0);
 }
 
 TEST_F(PartitionTest, TakesAGarbledClaimForWhatItIs) {
   host->files.put(kClaimPath, "  Please report this bug.");
-  const auto end = run<PartitionRoom>();
-  ASSERT_FALSE(end);
-  EXPECT_EQ(end.error().code, Code::Corrupt);
+  const auto outcome = run<PartitionReconciler>();
+  ASSERT_FALSE(outcome);
+  EXPECT_EQ(outcome.error().code, Code::Corrupt);
   EXPECT_EQ(disk().writes, 0);
 }
 
 TEST(PartitionFacts, ReadsOldAndNewDumpsAlike) {
-  const auto old = read_table(
+  const auto old = parse_table(
       "# partition table of /dev/vdb\nunit: sectors\n\n"
       "/dev/vdb1 : start=     2048, size= 26213376, Id=8e\n"
       "/dev/vdb2 : start=        0, size=        0, Id= 0\n");
-  const auto modern = read_table(
+  const auto modern = parse_table(
       "label: dos\nlabel-id: 0x5fb0d6c9\ndevice: /dev/vdb\nunit: sectors\nsector-size: 512\n\n"
       "/dev/vdb1 : start=        2048, size=    26213376, type=8e\n");
   EXPECT_EQ(old.partitions, modern.partitions);
   EXPECT_EQ(modern.id, "0x5fb0d6c9");
-  EXPECT_THAT(read_table("  Please report this bug.").partitions, IsEmpty());
+  EXPECT_THAT(parse_table("  Please report this bug.").partitions, IsEmpty());
 }
 
 }  // namespace partition_test

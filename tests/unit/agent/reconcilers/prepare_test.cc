@@ -8,20 +8,20 @@
 #include "agent/reconcilers/storage/lvm/reconciler.h"
 #include "agent/reconcilers/storage/mount/reconciler.h"
 #include "agent/reconcilers/storage/partition/reconciler.h"
-#include "tests/support/host_case.h"
+#include "tests/support/host_fixture.h"
 
 namespace skep::agent {
 namespace prepare_test {
 
 template <typename... Each>
 struct List {};
-using HostRooms =
-    List<identity::IdentityRoom, time::TimeRoom, packages::PackagesRoom, partition::PartitionRoom,
-         lvm::LvmRoom, filesystem::FilesystemRoom, mount::MountRoom, resolv::ResolvRoom>;
+using HostReconcilers =
+    List<identity::IdentityReconciler, time::TimeReconciler, packages::PackagesReconciler, partition::PartitionReconciler,
+         lvm::LvmReconciler, filesystem::FilesystemReconciler, mount::MountReconciler, resolv::ResolvReconciler>;
 
 template <typename... Each>
 int cut_all(List<Each...> /*rooms*/, const Context& context) {
-  return support::cut_rooms<Each...>(context, [](fakes::FakeHost& host) {
+  return support::check_power_cuts<Each...>(context, [](fakes::FakeHost& host) {
     host.units["systemd-timesyncd.service"] = {"loaded", "active", true};
     host.timesync = "Offset: +1.2ms\n";
   });
@@ -29,7 +29,7 @@ int cut_all(List<Each...> /*rooms*/, const Context& context) {
 
 TEST(Prepare, EndsTheSameWhereverThePowerFails) {
   auto context = support::host_context();
-  EXPECT_GT(cut_all(HostRooms{}, context), 200);
+  EXPECT_GT(cut_all(HostReconcilers{}, context), 200);
 }
 
 TEST(Prepare, NoRoomDisturbsAHostThatServes) {
@@ -38,16 +38,16 @@ TEST(Prepare, NoRoomDisturbsAHostThatServes) {
   host->units["chrony.service"] = {"loaded", "active", true};
   host->tracking = "0,,0,0,0.0,0,0,0,0,0,0,0,0,Normal\n";
   const auto all = [&]<typename... Each>(List<Each...>) {
-    support::Rooms rooms;
-    (rooms.push_back(std::make_unique<Each>(context)), ...);
-    return rooms;
-  }(HostRooms{});
-  ASSERT_TRUE(support::climb(all, *host));
-  for (const auto& room : all) {
-    Runner runner(*room);
+    support::Reconcilers reconcilers;
+    (reconcilers.push_back(std::make_unique<Each>(context)), ...);
+    return reconcilers;
+  }(HostReconcilers{});
+  ASSERT_TRUE(support::converge(all, *host));
+  for (const auto& reconciler : all) {
+    Runner runner(*reconciler);
     while (auto effect = runner.next()) {
-      EXPECT_FALSE(runner.changing()) << room->name() << ": " << runner.words();
-      runner.answered(host->carry_out(*effect));
+      EXPECT_FALSE(runner.is_changing()) << reconciler->name() << ": " << runner.describe();
+      runner.on_result(host->execute(*effect));
     }
   }
 }

@@ -1,7 +1,7 @@
 #include "agent/reconcilers/host/packages/purge.h"
 
 #include "agent/reconcilers/host/packages/reconciler.h"
-#include "tests/support/host_case.h"
+#include "tests/support/host_fixture.h"
 
 namespace skep::agent::packages {
 namespace purge_test {
@@ -15,42 +15,42 @@ using testing::Key;
 using testing::Not;
 
 /// The engine's room, which has something left to take off or not.
-class EngineIsOff : public Room {
+class FakeDockerTeardown : public Reconciler {
  public:
-  explicit EngineIsOff(bool off) : off_(off) {}
+  explicit FakeDockerTeardown(bool finished) : finished_(finished) {}
   std::string_view name() const override { return "engine"; }
   protocol::Stage stage() const override { return protocol::Stage::Prepared; }
-  std::vector<Effect> looks() const override { return {}; }
-  Result<Decision> decide(std::span<const Answer> /*seen*/) const override {
-    if (off_) return Satisfied{};
-    return Wait{.reason = Reason::AwaitingDocker, .words = "the engine stops"};
+  std::vector<Effect> probes() const override { return {}; }
+  Result<Decision> decide(std::span<const EffectResult> /*seen*/) const override {
+    if (finished_) return Satisfied{};
+    return Wait{.reason = Reason::AwaitingDocker, .message = "the engine stops"};
   }
-  std::vector<Effect> proof() const override { return {}; }
-  Result<void> proved(std::span<const Answer> /*seen*/) const override { return {}; }
+  std::vector<Effect> verification_probes() const override { return {}; }
+  Result<void> verify(std::span<const EffectResult> /*seen*/) const override { return {}; }
 
  private:
-  bool off_;
+  bool finished_;
 };
 
-class PurgeTest : public support::HostCase {
+class PurgeTest : public support::HostFixture {
  protected:
   PurgeTest() { context.spec.purge = true; }
 
-  std::unique_ptr<Room> purge_room(bool engine_is_off = true) const {
-    return std::make_unique<PurgeRoom>(std::make_unique<EngineIsOff>(engine_is_off), context);
+  std::unique_ptr<Reconciler> purge_reconciler(bool docker_torn_down = true) const {
+    return std::make_unique<PurgeReconciler>(std::make_unique<FakeDockerTeardown>(docker_torn_down), context);
   }
 
   /// What changed by it.
-  std::vector<std::string> purge(bool engine_is_off = true) {
+  std::vector<std::string> purge(bool docker_torn_down = true) {
     const std::size_t before = host->changes().size();
-    const auto end = support::pass(*purge_room(engine_is_off), *host);
-    EXPECT_TRUE(end) << words(end);
+    const auto outcome = support::run_pass(*purge_reconciler(docker_torn_down), *host);
+    EXPECT_TRUE(outcome) << error_text(outcome);
     return {host->changes().begin() + static_cast<std::ptrdiff_t>(before), host->changes().end()};
   }
 };
 
 TEST_F(PurgeTest, RemovesWhatCameWithSkepButWhatItsDiskIsReadWith) {
-  ASSERT_TRUE(run<PackagesRoom>());
+  ASSERT_TRUE(run<PackagesReconciler>());
 
   EXPECT_THAT(purge(), ElementsAre("dpkg --remove docker.io", "dpkg --remove iptables",
                                    "dpkg --remove containerd", "dpkg --remove runc",
@@ -58,24 +58,24 @@ TEST_F(PurgeTest, RemovesWhatCameWithSkepButWhatItsDiskIsReadWith) {
                                    "write /var/lib/skep/undo/packages"));
 
   EXPECT_THAT(host->packages.states, AllOf(Contains(Key("lvm2")), Contains(Key("btrfs-progs"))));
-  EXPECT_EQ(host->files.text(kBroughtPath), "lvm2\nfdisk\nbtrfs-progs\n");
+  EXPECT_EQ(host->files.text(kInstallRecordPath), "lvm2\nfdisk\nbtrfs-progs\n");
   EXPECT_THAT(purge(), IsEmpty());
 }
 
 TEST_F(PurgeTest, LeavesWhatWasThereBefore) {
   host->packages.install("docker.io");
-  ASSERT_TRUE(run<PackagesRoom>());
+  ASSERT_TRUE(run<PackagesReconciler>());
   EXPECT_THAT(purge(), ElementsAre("dpkg --remove iptables", "write /var/lib/skep/undo/packages"));
 }
 
 TEST_F(PurgeTest, LeavesAllWhereNothingIsOnRecord) {
-  ASSERT_TRUE(run<PackagesRoom>());
-  host->files.remove(kBroughtPath);
+  ASSERT_TRUE(run<PackagesReconciler>());
+  host->files.remove(kInstallRecordPath);
   EXPECT_THAT(purge(), IsEmpty());
 }
 
 TEST_F(PurgeTest, LeavesWhatAnotherPackageNeeds) {
-  ASSERT_TRUE(run<PackagesRoom>());
+  ASSERT_TRUE(run<PackagesReconciler>());
   host->packages.install("docker-compose");
   EXPECT_THAT(purge(), Not(Contains(HasSubstr("docker.io"))));
   // It is that one's from now on.
@@ -86,8 +86,8 @@ TEST_F(PurgeTest, LeavesWhatAnotherPackageNeeds) {
 // Its source is down for good, say: an engine that somebody installs later would not start.
 TEST_F(PurgeTest, LeavesNothingOfAnInstallationThatNeverCame) {
   host->files.put(kInitramfsPath, "update_initramfs=yes\n");
-  host->packages.source_is_down = true;
-  ASSERT_FALSE(run<PackagesRoom>());
+  host->packages.repository_down = true;
+  ASSERT_FALSE(run<PackagesReconciler>());
   purge();
   EXPECT_EQ(host->files.text(kInitramfsPath), "update_initramfs=yes\n");
   EXPECT_FALSE(host->files.text(kDropInPath));
@@ -97,21 +97,21 @@ TEST_F(PurgeTest, LeavesNothingOfAnInstallationThatNeverCame) {
 TEST_F(PurgeTest, PutsTheInitramfsBackWithoutPurge) {
   context.spec.purge = false;
   host->files.put(kInitramfsPath, "update_initramfs=yes\n");
-  host->packages.source_is_down = true;
-  ASSERT_FALSE(run<PackagesRoom>());
+  host->packages.repository_down = true;
+  ASSERT_FALSE(run<PackagesReconciler>());
   EXPECT_THAT(purge(), ElementsAre(std::string("write ") + kInitramfsPath));
   EXPECT_EQ(host->files.text(kInitramfsPath), "update_initramfs=yes\n");
 }
 
 TEST_F(PurgeTest, RemovesNothingBeforeTheEngineIsOff) {
-  ASSERT_TRUE(run<PackagesRoom>());
+  ASSERT_TRUE(run<PackagesReconciler>());
   EXPECT_THAT(purge(/*engine_is_off=*/false), IsEmpty());
 }
 
 TEST_F(PurgeTest, SaysWhyThePackageSystemGivesNoAnswer) {
-  ASSERT_TRUE(run<PackagesRoom>());
+  ASSERT_TRUE(run<PackagesReconciler>());
   host->hang("dpkg");
-  EXPECT_EQ(words(support::pass(*purge_room(), *host)),
+  EXPECT_EQ(error_text(support::run_pass(*purge_reconciler(), *host)),
             "whether docker.io may go: dpkg did not end in time");
 }
 
@@ -121,7 +121,7 @@ TEST_F(PurgeTest, UsesRpmOnEl) {
   context.spec.disk.file_system = protocol::FileSystem::Xfs;
   host->packages.rpm = true;
   host->packages.states.clear();
-  ASSERT_TRUE(run<PackagesRoom>());
+  ASSERT_TRUE(run<PackagesReconciler>());
   EXPECT_THAT(purge(),
               AllOf(Contains("rpm --erase docker-ce"), Contains("rpm --erase containerd.io"),
                     Not(Contains(HasSubstr("xfsprogs")))));
@@ -133,12 +133,12 @@ TEST_F(PurgeTest, ForgetsNoPackageWhileRpmCannotOpenItsDatabase) {
   context.spec.disk.file_system = protocol::FileSystem::Xfs;
   host->packages.rpm = true;
   host->packages.states.clear();
-  ASSERT_TRUE(run<PackagesRoom>());
-  const auto brought = host->files.text(kBroughtPath);
+  ASSERT_TRUE(run<PackagesReconciler>());
+  const auto record = host->files.text(kInstallRecordPath);
   host->packages.unreadable = true;
-  EXPECT_THAT(words(support::pass(*purge_room(), *host)),
+  EXPECT_THAT(error_text(support::run_pass(*purge_reconciler(), *host)),
               HasSubstr("rpm cannot open its database"));
-  EXPECT_EQ(host->files.text(kBroughtPath), brought);
+  EXPECT_EQ(host->files.text(kInstallRecordPath), record);
 }
 
 TEST_F(PurgeTest, TheModulesOfSeveralKernelsStayAndHoldUpNothing) {
@@ -147,22 +147,22 @@ TEST_F(PurgeTest, TheModulesOfSeveralKernelsStayAndHoldUpNothing) {
   context.spec.disk.file_system = protocol::FileSystem::Xfs;
   host->packages.rpm = true;
   host->packages.states.clear();
-  ASSERT_TRUE(run<PackagesRoom>());
-  host->packages.several = {"kernel-modules-extra"};
+  ASSERT_TRUE(run<PackagesReconciler>());
+  host->packages.multiple_versions = {"kernel-modules-extra"};
   EXPECT_THAT(purge(), AllOf(Contains("rpm --erase docker-ce"),
                              Not(Contains(HasSubstr("kernel-modules-extra")))));
 }
 
 TEST_F(PurgeTest, EndsTheSameWhereverThePowerFails) {
-  support::Rooms rooms;
-  rooms.push_back(purge_room());
+  support::Reconcilers reconcilers;
+  reconcilers.push_back(purge_reconciler());
   const auto with_packages = [this] {
     auto installed = support::bare_host();
-    EXPECT_TRUE(support::pass(PackagesRoom(context), *installed));
+    EXPECT_TRUE(support::run_pass(PackagesReconciler(context), *installed));
     return installed;
   };
-  EXPECT_GT(support::cut_everywhere<fakes::FakeHost>(
-                with_packages, rooms, [](fakes::FakeHost& one) { return one.state(); }),
+  EXPECT_GT(support::cut_at_every_effect<fakes::FakeHost>(
+                with_packages, reconcilers, [](fakes::FakeHost& entry) { return entry.state(); }),
             20);
 }
 

@@ -4,7 +4,7 @@
 #include "agent/reconcilers/docker/swarm/decide.h"
 #include "agent/reconcilers/docker/swarm/reconciler.h"
 #include "tests/fakes/cluster_host.h"
-#include "tests/support/cut_everywhere.h"
+#include "tests/support/power_cuts.h"
 #include "tests/support/pass_outcome.h"
 
 namespace skep::agent::swarm {
@@ -28,14 +28,14 @@ Context joiner(const FakeCluster& cluster, std::size_t index) {
 class SwarmTest : public testing::Test {
  protected:
   SwarmTest() {
-    for (auto& one : cluster.hosts) one->docker.start_engine("");
+    for (auto& machine : cluster.hosts) machine->docker.start_daemon("");
   }
 
   FakeCluster cluster;
   ClusterHost& host = *cluster.hosts[0];
 
   std::string run(std::size_t index, const Context& context) {
-    auto end = support::pass(SwarmRoom(context), *cluster.hosts[index]);
+    auto end = support::run_pass(SwarmReconciler(context), *cluster.hosts[index]);
     return support::outcome_of(end);
   }
 };
@@ -44,17 +44,17 @@ TEST_F(SwarmTest, OneFoundsAndTheOthersJoin) {
   EXPECT_EQ(run(0, support::context_of(0)), "");
   EXPECT_EQ(run(1, joiner(cluster, 1)), "");
   EXPECT_EQ(run(2, joiner(cluster, 2)), "");
-  EXPECT_EQ(cluster.swarm.founded, 1);
+  EXPECT_EQ(cluster.swarm.times_created, 1);
   EXPECT_EQ(cluster.swarm.members.size(), 3U);
   EXPECT_EQ(host.files["/var/lib/skep/swarm"], cluster.swarm.cluster + "\n");
 }
 
 TEST_F(SwarmTest, TellsTheTokenAsASecretAndTheIdAsAFact) {
   ASSERT_EQ(run(0, support::context_of(0)), "");
-  const SwarmRoom room(support::context_of(0));
-  Runner runner(room);
-  while (auto effect = runner.next()) runner.answered(host.carry_out(*effect));
-  EXPECT_EQ(runner.found(), (Findings{.swarm = {.cluster_id = "swarm1", .node_id = "node-sw1"}}));
+  const SwarmReconciler reconciler(support::context_of(0));
+  Runner runner(reconciler);
+  while (auto effect = runner.next()) runner.on_result(host.execute(*effect));
+  EXPECT_EQ(runner.findings(), (Findings{.swarm = {.cluster_id = "swarm1", .node_id = "node-sw1"}}));
   EXPECT_EQ(runner.secrets().manager.reveal(), cluster.swarm.token());
 }
 
@@ -63,14 +63,14 @@ TEST_F(SwarmTest, AManagerInMaintenanceGivesOthersTheirRolesAllTheSame) {
   ASSERT_EQ(run(1, joiner(cluster, 1)), "");
   ASSERT_EQ(run(2, joiner(cluster, 2)), "");
   cluster.swarm.members.at("node-sw3").manager = false;
-  const SwarmRoom room(joiner(cluster, 0));
-  Runner runner(room);
-  while (!runner.changing()) {
+  const SwarmReconciler reconciler(joiner(cluster, 0));
+  Runner runner(reconciler);
+  while (!runner.is_changing()) {
     ASSERT_TRUE(runner.next());
-    runner.answered(host.carry_out(*runner.next()));
+    runner.on_result(host.execute(*runner.next()));
   }
-  EXPECT_EQ(runner.words(), "make 10.77.0.13 a manager of the swarm");
-  EXPECT_FALSE(runner.about_to_touch()) << "the list is the swarm's";
+  EXPECT_EQ(runner.describe(), "make 10.77.0.13 a manager of the swarm");
+  EXPECT_FALSE(runner.modifies_node()) << "the list is the swarm's";
 }
 
 // Seen after the manager that an engine spoke to had died: nothing was attached there any more.
@@ -79,18 +79,18 @@ TEST_F(SwarmTest, AnEngineThatItsManagersHearNothingOfIsRestarted) {
   host.docker.lose_session();
   Context context = support::context_of(0);
   context.spec.swarm.cluster = cluster.swarm.cluster;
-  const auto end = support::pass(SwarmRoom(context), host);
+  const auto end = support::run_pass(SwarmReconciler(context), host);
   ASSERT_THAT(support::outcome_of(end), WaitsWith(Reason::SwarmNodeNotReady, "down"));
 
-  const SwarmRoom room(context);
-  Runner runner(room, support::waited_for(std::get<Wait>(*end), Duration(60'000)));
-  while (!runner.about_to_disrupt()) {
+  const SwarmReconciler reconciler(context);
+  Runner runner(reconciler, support::waited_for(std::get<Wait>(*end), Duration(60'000)));
+  while (!runner.is_disruptive()) {
     ASSERT_TRUE(runner.next());
-    runner.answered(host.carry_out(*runner.next()));
+    runner.on_result(host.execute(*runner.next()));
   }
   EXPECT_EQ(std::get<ChangeUnit>(*runner.next()).verb, UnitVerb::Restart);
-  host.docker.stop_engine();
-  host.docker.start_engine("");
+  host.docker.stop_daemon();
+  host.docker.start_daemon("");
   EXPECT_EQ(run(0, context), "");
 }
 
@@ -98,11 +98,11 @@ TEST_F(SwarmTest, AManagerThatIsPartedFromTheOthersWaitsAndKeepsItsVote) {
   ASSERT_EQ(run(0, support::context_of(0)), "");
   ASSERT_EQ(run(1, joiner(cluster, 1)), "");
   ASSERT_EQ(run(2, joiner(cluster, 2)), "");
-  cluster.swarm.apart = {"sw1"};
+  cluster.swarm.partitioned = {"sw1"};
   EXPECT_THAT(run(0, support::context_of(0)), WaitsWith(Reason::AwaitingSwarmLeader));
   EXPECT_EQ(run(1, joiner(cluster, 1)), "");
   EXPECT_TRUE(cluster.swarm.members.at("node-sw1").manager);
-  cluster.swarm.apart.clear();
+  cluster.swarm.partitioned.clear();
   EXPECT_EQ(run(0, support::context_of(0)), "");
 }
 
@@ -128,7 +128,7 @@ TEST_F(SwarmTest, AWorkerThatIsToFoundTheSwarmDoesNotWaitForManagers) {
   third.spec.swarm.join_token = Secret(cluster.swarm.token(false));
   ASSERT_EQ(run(2, third), "");
   Context founder = support::context_of(2);
-  founder.spec.swarm = {.act = protocol::SwarmAct::Init};
+  founder.spec.swarm = {.action = protocol::SwarmAction::Init};
 
   EXPECT_THAT(run(2, founder), RefusesWith(Reason::SwarmConflict, "`skep down`"));
 }
@@ -136,11 +136,11 @@ TEST_F(SwarmTest, AWorkerThatIsToFoundTheSwarmDoesNotWaitForManagers) {
 TEST_F(SwarmTest, AFounderThatDoesNotManageYetIsWaitedFor) {
   Facts facts{.info = {.swarm_state = "active", .swarm_address = "10.77.0.11"}, .member_of = ""};
   facts.info.swarm_managers = {"10.77.0.11:2377"};
-  const Wanted wanted{.address = "10.77.0.11",
+  const Desired desired{.address = "10.77.0.11",
                       .managers = {{"10.77.0.11", true}},
-                      .swarm = {.act = protocol::SwarmAct::Init}};
+                      .swarm = {.action = protocol::SwarmAction::Init}};
 
-  const auto decision = decide(facts, wanted);
+  const auto decision = decide(facts, desired);
 
   ASSERT_TRUE(decision) << decision.error().message;
   EXPECT_TRUE(std::holds_alternative<Wait>(*decision));
@@ -155,7 +155,7 @@ TEST_F(SwarmTest, ManagersGiveEachNodeItsRole) {
   EXPECT_EQ(run(2, with_two_managers(joiner(cluster, 2))), "");
   // The cluster has grown: it waits for the others, who say so, also where they wait for it.
   EXPECT_THAT(run(2, joiner(cluster, 2)), WaitsWith(Reason::AwaitingSwarmPromotion));
-  cluster.swarm.members.at("node-sw1").lost = true;
+  cluster.swarm.members.at("node-sw1").session_lost = true;
   EXPECT_THAT(run(0, support::context_of(0)), WaitsWith(Reason::SwarmNodeNotReady, "down"));
   EXPECT_EQ(run(2, joiner(cluster, 2)), "");
 }
@@ -177,7 +177,7 @@ TEST_F(SwarmTest, NobodyIsMadeAWorkerWhoseVoteIsNeeded) {
   const auto comes_back = [&](const std::string& name, const std::string& address) {
     cluster.swarm.members.at("node-" + name).up = true;
     auto& back = cluster.hosts.emplace_back(std::make_unique<ClusterHost>(cluster, name, address));
-    back->docker.start_engine("");
+    back->docker.start_daemon("");
     back->docker.swarm_state = "active";
     EXPECT_EQ(run(0, five), "");
   };
@@ -203,7 +203,7 @@ TEST_F(SwarmTest, AManagerWhoseHostWasTakenOutOfTheClusterCountsNoMore) {
   ASSERT_EQ(run(1, joiner(cluster, 1)), "");
   ASSERT_EQ(run(2, joiner(cluster, 2)), "");
   auto& gone = cluster.swarm.members["node-sw9"];
-  gone = {.name = "sw9", .address = "10.77.0.19", .lost = true};
+  gone = {.name = "sw9", .address = "10.77.0.19", .session_lost = true};
   EXPECT_EQ(run(0, support::context_of(0)), "");
   EXPECT_TRUE(gone.manager) << "it still votes";
   gone.up = false;
@@ -245,9 +245,9 @@ TEST_F(SwarmTest, WhoWasTakenOutLosesItsVoteBeforeAnotherGetsOne) {
   ASSERT_EQ(run(2, joiner(cluster, 2)), "");
   cluster.swarm.members.at("node-sw3").manager = false;
   cluster.swarm.members["node-sw9"] = {.name = "sw9", .address = "10.77.0.19", .up = false};
-  const SwarmRoom room(support::context_of(0));
-  Runner runner(room);
-  while (auto effect = runner.next()) runner.answered(host.carry_out(*effect));
+  const SwarmReconciler reconciler(support::context_of(0));
+  Runner runner(reconciler);
+  while (auto effect = runner.next()) runner.on_result(host.execute(*effect));
   EXPECT_THAT(runner.changes(),
               testing::ElementsAre("count no more with the manager that was at 10.77.0.19",
                                    "make 10.77.0.13 a manager of the swarm"));
@@ -266,7 +266,7 @@ TEST_F(SwarmTest, RefusesAWorkerOfOthersManagers) {
 TEST_F(SwarmTest, WaitsUntilThereIsSomebodyToJoin) {
   EXPECT_THAT(run(1, support::context_of(1)), WaitsWith(Reason::AwaitingSwarmInit));
   auto context = support::context_of(1);
-  context.spec.swarm.act = protocol::SwarmAct::Wait;
+  context.spec.swarm.action = protocol::SwarmAction::Wait;
   EXPECT_THAT(run(1, context), WaitsWith(Reason::AwaitingSwarmInit));
 }
 
@@ -301,19 +301,19 @@ TEST_F(SwarmTest, RefusesASwarmThatNobodyOfUsFounded) {
   ASSERT_EQ(run(0, support::context_of(0)), "");
   host.files.clear();
   auto context = support::context_of(0);
-  context.spec.swarm.act = protocol::SwarmAct::Wait;
+  context.spec.swarm.action = protocol::SwarmAction::Wait;
   EXPECT_THAT(run(0, context), RefusesWith(Reason::ForeignSwarm));
 }
 
 TEST_F(SwarmTest, SomebodyElsesIsNeitherTakenForOursNorEnded) {
-  host.docker.found_other_swarm();
+  host.docker.create_foreign_swarm();
   auto context = support::context_of(0);
   EXPECT_THAT(run(0, context), RefusesWith(Reason::ForeignSwarm, "office"));
   context.spec.swarm.cluster = "ours";
   EXPECT_THAT(run(0, context), HasSubstr("skep ssh sw1 -- docker swarm leave --force"));
   context.spec.down = true;
   EXPECT_EQ(run(0, context), "");
-  EXPECT_TRUE(host.docker.is_elsewhere());
+  EXPECT_TRUE(host.docker.is_in_foreign_swarm());
 }
 
 TEST_F(SwarmTest, WaitsForTheMajorityAndNeverLeavesAsAMember) {
@@ -333,24 +333,24 @@ TEST_F(SwarmTest, WaitsForTheMajorityAndNeverLeavesAsAMember) {
 TEST_F(SwarmTest, AnEngineThatStartedOnAFullDiskIsRestartedButNotBesideAMember) {
   const Context context = support::context_of(0);
   ASSERT_EQ(run(0, context), "");
-  host.docker.stop_engine();
-  host.docker.start_engine("", true);
+  host.docker.stop_daemon();
+  host.docker.start_daemon("", true);
   const auto waits = [&] {
-    const SwarmRoom room(context);
-    std::vector<Answer> seen;
-    for (const Effect& look : room.looks()) seen.push_back(host.carry_out(look));
-    for (const Effect& look : room.further_looks(seen)) seen.push_back(host.carry_out(look));
-    return std::get<Wait>(*room.judge(seen).decision);
+    const SwarmReconciler reconciler(context);
+    std::vector<EffectResult> results;
+    for (const Effect& probe : reconciler.probes()) results.push_back(host.execute(probe));
+    for (const Effect& probe : reconciler.follow_up_probes(results)) results.push_back(host.execute(probe));
+    return std::get<Wait>(*reconciler.evaluate(results).decision);
   };
   const Wait wait = waits();
-  EXPECT_THAT(wait.words, HasSubstr("no space left on device"));
-  EXPECT_THAT(wait.words, HasSubstr("restarts the engine after 30 s"));
-  ASSERT_TRUE(wait.in_vain);
-  EXPECT_EQ(std::get<ChangeUnit>(wait.in_vain->change.effect).verb, UnitVerb::Restart);
+  EXPECT_THAT(wait.message, HasSubstr("no space left on device"));
+  EXPECT_THAT(wait.message, HasSubstr("restarts the engine after 30 s"));
+  ASSERT_TRUE(wait.on_timeout);
+  EXPECT_EQ(std::get<ChangeUnit>(wait.on_timeout->change.effect).verb, UnitVerb::Restart);
 
   host.docker.containers["db-sw1"].status = "running";
-  EXPECT_FALSE(waits().in_vain);
-  EXPECT_THAT(waits().words, HasSubstr("The engine tries again"));
+  EXPECT_FALSE(waits().on_timeout);
+  EXPECT_THAT(waits().message, HasSubstr("The engine tries again"));
 }
 
 // Its battery is flat: after a power cut the clock is right a moment after the engine's start.
@@ -361,18 +361,18 @@ TEST(SwarmClockTest, AnEngineThatStartedByAWrongClockIsRestartedOnceThatIsRight)
       "error while loading TLS certificate in /var/lib/docker/swarm/certificates/swarm-node.crt: "
       "certificate (1 - k8rx) not valid before Mon, 02 Nov 2026 01:41:00 UTC, and it is currently "
       "Tue, 01 Sep 2026 00:00:07 UTC: x509: certificate has expired or is not yet valid";
-  const auto words_at = [&](const char* time) {
+  const auto message_at = [&](const char* time) {
     facts.info.system_time = time;
     const auto decision = *decide(facts, {});
     const auto* change = std::get_if<Change>(&decision);
-    return change != nullptr ? change->words : std::get<Wait>(decision).words;
+    return change != nullptr ? change->description : std::get<Wait>(decision).message;
   };
-  EXPECT_THAT(words_at("2026-09-01T00:00:09Z"), HasSubstr("the clock, by which"));
-  EXPECT_THAT(words_at("2026-11-02T03:41:00+01:00"), HasSubstr("restart the engine"));
+  EXPECT_THAT(message_at("2026-09-01T00:00:09Z"), HasSubstr("the clock, by which"));
+  EXPECT_THAT(message_at("2026-11-02T03:41:00+01:00"), HasSubstr("restart the engine"));
   // Off for longer than the 90 days of a certificate; or its clock was ahead.
   facts.info.swarm_error.replace(facts.info.swarm_error.find("before"), 6, "after");
-  EXPECT_THAT(words_at("2026-11-02T01:41:01Z"), HasSubstr("`docker swarm leave --force`"));
-  EXPECT_THAT(words_at("2026-11-01T01:41:01Z"), HasSubstr("restart the engine"));
+  EXPECT_THAT(message_at("2026-11-02T01:41:01Z"), HasSubstr("`docker swarm leave --force`"));
+  EXPECT_THAT(message_at("2026-11-01T01:41:01Z"), HasSubstr("restart the engine"));
 }
 
 constexpr const char* kMarker = "/var/lib/skep/swarm.quorum-recovery";
@@ -391,9 +391,9 @@ class SwarmRegainTest : public SwarmTest {
       ASSERT_EQ(run(i, context), "");
     }
   }
-  Context regain(std::size_t index, bool anew) {
+  Context recovery_context(std::size_t index, bool rejoin) {
     Context context = joiner(cluster, index);
-    context.spec.swarm.regain = {.number = 7, .anew = anew};
+    context.spec.swarm.quorum_recovery = {.number = 7, .rejoin = rejoin};
     return context;
   }
   /// What sw1 does where sw2 came in as a worker, and its former entry votes still.
@@ -412,26 +412,26 @@ TEST_F(SwarmRegainTest, GoesOnAloneOnceTheMajorityIsGone) {
   const std::string before = cluster.swarm.cluster;
   cluster.hosts[1]->power_off();
   cluster.hosts[2]->power_off();
-  EXPECT_EQ(run(0, regain(0, false)), "");
+  EXPECT_EQ(run(0, recovery_context(0, false)), "");
   EXPECT_EQ(host.files[kMarker], "7 forced\n");
   EXPECT_EQ(cluster.swarm.managers(), 1U);
   EXPECT_EQ(cluster.swarm.cluster, before);
-  EXPECT_EQ(cluster.swarm.founded, 1);
+  EXPECT_EQ(cluster.swarm.times_created, 1);
 }
 
 TEST_F(SwarmRegainTest, ARecoveryThatIsBegunAnewHearsThatItWentOnAlone) {
   cluster.hosts[1]->power_off();
   cluster.hosts[2]->power_off();
-  Context context = regain(0, false);
+  Context context = recovery_context(0, false);
   ASSERT_EQ(run(0, context), "");
-  ++context.spec.swarm.regain.number;
+  ++context.spec.swarm.quorum_recovery.number;
   EXPECT_EQ(run(0, context), "");
   EXPECT_EQ(host.files[kMarker], "8 forced\n");
 }
 
 TEST_F(SwarmRegainTest, ManagersThatAnswerAreNotGivenUp) {
   cluster.hosts[2]->power_off();
-  EXPECT_EQ(run(0, regain(0, false)), "");
+  EXPECT_EQ(run(0, recovery_context(0, false)), "");
   EXPECT_EQ(host.files[kMarker], "7 leader_present\n");
   EXPECT_EQ(cluster.swarm.members.size(), 3U);
 }
@@ -439,7 +439,7 @@ TEST_F(SwarmRegainTest, ManagersThatAnswerAreNotGivenUp) {
 // The majority came back after it was noted and before it was given up.
 TEST_F(SwarmRegainTest, AMajorityThatCameBackIsHeld) {
   host.files[kMarker] = "7 started\n";
-  EXPECT_EQ(run(0, regain(0, false)), "");
+  EXPECT_EQ(run(0, recovery_context(0, false)), "");
   EXPECT_EQ(host.files[kMarker], "7 leader_present\n");
   EXPECT_EQ(cluster.swarm.members.size(), 3U);
 }
@@ -447,12 +447,12 @@ TEST_F(SwarmRegainTest, AMajorityThatCameBackIsHeld) {
 TEST_F(SwarmRegainTest, EntersAnewAfterItsMemberIsStopped) {
   cluster.hosts[1]->power_off();
   cluster.hosts[2]->power_off();
-  ASSERT_EQ(run(0, regain(0, false)), "");
+  ASSERT_EQ(run(0, recovery_context(0, false)), "");
   auto& second = *cluster.hosts[1];
   second.power_on();
   second.docker.containers["db-sw2"] = {.id = "c", .status = "running"};
   second.docker.changes.clear();
-  EXPECT_EQ(run(1, regain(1, true)), "");
+  EXPECT_EQ(run(1, recovery_context(1, true)), "");
   EXPECT_EQ(second.files[kMarker], "7 rejoined\n");
   EXPECT_THAT(
       second.docker.changes,
@@ -460,7 +460,7 @@ TEST_F(SwarmRegainTest, EntersAnewAfterItsMemberIsStopped) {
                            "POST /swarm/join", "DELETE /nodes/former-node-sw2?force=true"));
   EXPECT_EQ(cluster.swarm.managers(), 2U);
   // Once.
-  EXPECT_EQ(run(1, regain(1, true)), "");
+  EXPECT_EQ(run(1, recovery_context(1, true)), "");
   EXPECT_EQ(second.docker.changes.size(), 4U);
   // That of sw3, which is not back, stays.
   EXPECT_FALSE(cluster.swarm.members.contains("former-node-sw2"));
@@ -470,9 +470,9 @@ TEST_F(SwarmRegainTest, EntersAnewAfterItsMemberIsStopped) {
 // What the former machine held of the overlay is held for as long as its entry is on the list.
 TEST_F(SwarmRegainTest, AnotherMachineOfTheSameNameTakesItsFormerEntryOff) {
   auto& second = *cluster.hosts[1];
-  second.docker.renew();
+  second.docker.replace_machine();
   second.files.clear();
-  second.docker.start_engine("");
+  second.docker.start_daemon("");
   EXPECT_EQ(run(1, joiner(cluster, 1)), "");
   EXPECT_THAT(second.docker.changes,
               testing::ElementsAre("POST /swarm/join", "POST /nodes/node-sw2/update?version=1",
@@ -513,15 +513,15 @@ TEST_F(SwarmRegainTest, AnyManagerTakesAFormerEntryOff) {
 // A recovery that never came to the swarm, a `down`, and the swarm of the next round.
 TEST_F(SwarmRegainTest, WhatWasTakenDownIsNotGoneOnWith) {
   take_down();
-  Context alone = regain(0, false);
-  alone.spec.swarm.act = protocol::SwarmAct::Join;
+  Context alone = recovery_context(0, false);
+  alone.spec.swarm.action = protocol::SwarmAction::Join;
   alone.spec.swarm.managers.clear();
   EXPECT_THAT(run(0, alone), RefusesWith(Reason::NoSwarmToRecover));
   Context founder = support::context_of(1);
-  founder.spec.swarm.act = protocol::SwarmAct::Init;
+  founder.spec.swarm.action = protocol::SwarmAction::Init;
   ASSERT_EQ(run(1, founder), "");
-  Context back = regain(0, false);
-  back.spec.swarm.act = protocol::SwarmAct::Join;
+  Context back = recovery_context(0, false);
+  back.spec.swarm.action = protocol::SwarmAction::Join;
   back.spec.swarm.cluster = cluster.swarm.cluster;
   back.spec.swarm.managers = {"10.77.0.12:2377"};
   EXPECT_EQ(run(0, back), "");
@@ -531,8 +531,8 @@ TEST_F(SwarmRegainTest, WhatWasTakenDownIsNotGoneOnWith) {
 
 TEST_F(SwarmRegainTest, TheKeeperMayBeWhoMakesTheNextSwarm) {
   take_down();
-  Context founder = regain(0, false);
-  founder.spec.swarm.act = protocol::SwarmAct::Init;
+  Context founder = recovery_context(0, false);
+  founder.spec.swarm.action = protocol::SwarmAction::Init;
   founder.spec.swarm.managers.clear();
   EXPECT_EQ(run(0, founder), "");
   EXPECT_EQ(host.files[kMarker], "7 leader_present\n");
@@ -560,15 +560,15 @@ TEST_F(SwarmTest, DownLeavesAndForgets) {
 }
 
 struct FirstNode : support::OneHost {
-  FirstNode() { host().docker.start_engine(""); }
+  FirstNode() { host().docker.start_daemon(""); }
 };
 
 TEST(SwarmCutTest, IsFoundedOnceWhereverThePowerFails) {
-  support::Rooms rooms;
-  rooms.push_back(std::make_unique<SwarmRoom>(support::context_of(0)));
-  support::cut_everywhere<FirstNode>([] { return std::make_unique<FirstNode>(); }, rooms,
+  support::Reconcilers reconcilers;
+  reconcilers.push_back(std::make_unique<SwarmReconciler>(support::context_of(0)));
+  support::cut_at_every_effect<FirstNode>([] { return std::make_unique<FirstNode>(); }, reconcilers,
                                      [](FirstNode& node) {
-                                       return std::to_string(node.cluster.swarm.founded) +
+                                       return std::to_string(node.cluster.swarm.times_created) +
                                               node.host().files["/var/lib/skep/swarm"];
                                      });
 }
@@ -576,10 +576,10 @@ TEST(SwarmCutTest, IsFoundedOnceWhereverThePowerFails) {
 /// All three are in; sw2 and sw3 are off.
 struct LastManager : support::OneHost {
   LastManager() {
-    for (auto& one : cluster.hosts) one->docker.start_engine("");
-    (void)support::pass(SwarmRoom(support::context_of(0)), *cluster.hosts[0]);
+    for (auto& machine : cluster.hosts) machine->docker.start_daemon("");
+    (void)support::run_pass(SwarmReconciler(support::context_of(0)), *cluster.hosts[0]);
     for (const std::size_t i : {1U, 2U}) {
-      (void)support::pass(SwarmRoom(joiner(cluster, i)), *cluster.hosts[i]);
+      (void)support::run_pass(SwarmReconciler(joiner(cluster, i)), *cluster.hosts[i]);
       cluster.hosts[i]->power_off();
     }
   }
@@ -587,10 +587,10 @@ struct LastManager : support::OneHost {
 
 TEST(SwarmCutTest, GoesOnAloneWhereverThePowerFails) {
   Context context = support::context_of(0);
-  context.spec.swarm.regain = {.number = 7};
-  support::Rooms rooms;
-  rooms.push_back(std::make_unique<SwarmRoom>(context));
-  support::cut_everywhere<LastManager>([] { return std::make_unique<LastManager>(); }, rooms,
+  context.spec.swarm.quorum_recovery = {.number = 7};
+  support::Reconcilers reconcilers;
+  reconcilers.push_back(std::make_unique<SwarmReconciler>(context));
+  support::cut_at_every_effect<LastManager>([] { return std::make_unique<LastManager>(); }, reconcilers,
                                        [](LastManager& node) {
                                          return node.host().files[kMarker] +
                                                 std::to_string(node.cluster.swarm.managers());
@@ -598,11 +598,11 @@ TEST(SwarmCutTest, GoesOnAloneWhereverThePowerFails) {
 }
 
 /// sw2 comes back to a swarm that sw1 went on with alone.
-struct StruckOff : support::OneHost {
-  StruckOff() : OneHost(1) {
-    for (auto& one : cluster.hosts) one->docker.start_engine("");
-    (void)support::pass(SwarmRoom(support::context_of(0)), *cluster.hosts[0]);
-    (void)support::pass(SwarmRoom(joiner(cluster, 1)), *cluster.hosts[1]);
+struct RemovedNode : support::OneHost {
+  RemovedNode() : OneHost(1) {
+    for (auto& machine : cluster.hosts) machine->docker.start_daemon("");
+    (void)support::run_pass(SwarmReconciler(support::context_of(0)), *cluster.hosts[0]);
+    (void)support::run_pass(SwarmReconciler(joiner(cluster, 1)), *cluster.hosts[1]);
     host().docker.containers["db-sw2"] = {.id = "c", .status = "running"};
     cluster.swarm.members.erase("node-sw2");
   }
@@ -612,11 +612,11 @@ TEST(SwarmCutTest, EntersAnewWhereverThePowerFails) {
   FakeCluster names;
   names.swarm.cluster = "swarm1";
   Context context = joiner(names, 1);
-  context.spec.swarm.regain = {.number = 7, .anew = true};
-  support::Rooms rooms;
-  rooms.push_back(std::make_unique<SwarmRoom>(context));
-  support::cut_everywhere<StruckOff>([] { return std::make_unique<StruckOff>(); }, rooms,
-                                     [](StruckOff& node) {
+  context.spec.swarm.quorum_recovery = {.number = 7, .rejoin = true};
+  support::Reconcilers reconcilers;
+  reconcilers.push_back(std::make_unique<SwarmReconciler>(context));
+  support::cut_at_every_effect<RemovedNode>([] { return std::make_unique<RemovedNode>(); }, reconcilers,
+                                     [](RemovedNode& node) {
                                        return node.host().files[kMarker] +
                                               std::to_string(node.cluster.swarm.managers()) +
                                               node.host().docker.swarm_state;

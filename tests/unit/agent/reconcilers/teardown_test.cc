@@ -12,7 +12,7 @@
 #include "agent/reconcilers/host/packages/facts.h"
 #include "agent/reconcilers/shared/disk_claim.h"
 #include "tests/fakes/cluster_host.h"
-#include "tests/support/cut_everywhere.h"
+#include "tests/support/power_cuts.h"
 
 namespace skep::agent {
 namespace teardown_test {
@@ -21,40 +21,40 @@ using support::ClusterHost;
 using support::FakeCluster;
 using testing::IsEmpty;
 
-constexpr LayerRoom::Needs kEngine = LayerRoom::Needs::Engine;
+constexpr TeardownReconciler::Needs kEngine = TeardownReconciler::Needs::Docker;
 
-struct Off {
+struct TeardownOptions {
   bool hangs = false;
   bool wipes = false;
 };
 
-support::Rooms layers(const Off& off = {}) {
+support::Reconcilers teardown(const TeardownOptions& options = {}) {
   auto context = support::context_of(0);
   context.spec.down = true;
-  const Mark mark{engine::Paths{}.drop_in};
-  support::Rooms rooms;
-  const auto put = [&](std::unique_ptr<Room> room, LayerRoom::Needs needs = kEngine) {
-    rooms.push_back(std::make_unique<LayerRoom>(std::move(room), mark, needs, off.hangs));
+  const TeardownMarker marker{engine::Paths{}.drop_in};
+  support::Reconcilers reconcilers;
+  const auto add = [&](std::unique_ptr<Reconciler> reconciler, TeardownReconciler::Needs needs = kEngine) {
+    reconcilers.push_back(std::make_unique<TeardownReconciler>(std::move(reconciler), marker, needs, options.hangs));
   };
-  put(std::make_unique<galera::GaleraRoom>(context));
-  if (off.wipes) {
-    rooms[0] = std::make_unique<galera::WipeRoom>(std::move(rooms[0]), context.spec);
+  add(std::make_unique<galera::GaleraReconciler>(context));
+  if (options.wipes) {
+    reconcilers[0] = std::make_unique<galera::WipeReconciler>(std::move(reconcilers[0]), context.spec);
   }
-  put(std::make_unique<network::NetworkRoom>(context));
-  put(std::make_unique<consul::ConsulRoom>(context));
-  put(std::make_unique<engine::EngineRoom>(context), LayerRoom::Needs::NoMark);
-  return rooms;
+  add(std::make_unique<network::NetworkReconciler>(context));
+  add(std::make_unique<consul::ConsulReconciler>(context));
+  add(std::make_unique<engine::EngineReconciler>(context), TeardownReconciler::Needs::NoMarker);
+  return reconcilers;
 }
 
 /// A node whose engine stands with Consul in it.
-struct Standing : support::OneHost {
-  Standing() {
+struct RunningNode : support::OneHost {
+  RunningNode() {
     const auto context = support::context_of(0);
-    EXPECT_TRUE(support::pass(engine::EngineRoom(context), host()));
+    EXPECT_TRUE(support::run_pass(engine::EngineReconciler(context), host()));
     host().engine_at_boot = false;  // the agent starts it
-    EXPECT_TRUE(support::pass(consul::ConsulRoom(context), host()));
+    EXPECT_TRUE(support::run_pass(consul::ConsulReconciler(context), host()));
     EXPECT_FALSE(host().docker.containers.empty());
-    host().files[kClaimPath] = write_claim({.steps = {{kMountStep, Progress::Made}}});
+    host().files[kClaimPath] = encode_claim({.steps = {{kMountStep, Progress::Done}}});
     host().files["/opt/mysql/data/ibdata1"] = "rows";
     host().files["/opt/mysql/control/epoch"] = "1\n";
   }
@@ -64,15 +64,15 @@ struct Standing : support::OneHost {
 };
 
 /// The power failed when the engine had busybox:1, and the disk only pieces of it.
-std::unique_ptr<Standing> cut_in_a_pull() {
-  auto node = std::make_unique<Standing>();
+std::unique_ptr<RunningNode> cut_power_during_pull() {
+  auto node = std::make_unique<RunningNode>();
   auto context = support::context_of(0);
   context.spec.engine.images = {"busybox:1"};
-  const images::ImagesRoom room(context);
-  Runner runner(room);
+  const images::ImagesReconciler reconciler(context);
+  Runner runner(reconciler);
   while (auto effect = runner.next()) {
     if (std::holds_alternative<RemoveFile>(*effect)) break;
-    runner.answered(node->carry_out(*effect));
+    runner.on_result(node->execute(*effect));
   }
   EXPECT_TRUE(node->host().docker.images.contains("busybox:1"));
   node->host().power_cut();
@@ -80,25 +80,25 @@ std::unique_ptr<Standing> cut_in_a_pull() {
 }
 
 TEST(LayerRoomTest, TakenOffAndAskedAgainNothingChangesAndTheEngineStaysOff) {
-  Standing node;
-  ASSERT_TRUE(support::climb(layers(), node));
+  RunningNode node;
+  ASSERT_TRUE(support::converge(teardown(), node));
   EXPECT_THAT(node.host().docker.containers, IsEmpty());
-  EXPECT_FALSE(node.host().docker.engine_runs());
+  EXPECT_FALSE(node.host().docker.is_running());
 
-  for (const auto& room : layers()) {
-    Runner runner(*room);
-    while (auto effect = runner.next()) runner.answered(node.carry_out(*effect));
-    EXPECT_TRUE(*runner.ended()) << room->name() << ": " << runner.ended()->error().message;
-    EXPECT_THAT(runner.changes(), IsEmpty()) << room->name();
+  for (const auto& reconciler : teardown()) {
+    Runner runner(*reconciler);
+    while (auto effect = runner.next()) runner.on_result(node.execute(*effect));
+    EXPECT_TRUE(*runner.outcome()) << reconciler->name() << ": " << runner.outcome()->error().message;
+    EXPECT_THAT(runner.changes(), IsEmpty()) << reconciler->name();
   }
 }
 
 TEST(LayerRoomTest, AnEngineThatIsNotUpYetIsStartedSinceItsContainersAreThere) {
-  Standing node;
+  RunningNode node;
   node.host().power_cut();
-  ASSERT_FALSE(node.host().docker.engine_runs());
+  ASSERT_FALSE(node.host().docker.is_running());
 
-  ASSERT_TRUE(support::climb(layers(), node));
+  ASSERT_TRUE(support::converge(teardown(), node));
 
   EXPECT_THAT(node.host().docker.containers, IsEmpty());
 }
@@ -106,7 +106,7 @@ TEST(LayerRoomTest, AnEngineThatIsNotUpYetIsStartedSinceItsContainersAreThere) {
 // Else the next `up` would find it in an engine that runs, and take it for whole.
 TEST(LayerRoomTest, AnImageThatAPowerCutLeftInPiecesGoesWhereverThePowerFailsAgain) {
   const int effects =
-      support::cut_everywhere<Standing>(cut_in_a_pull, layers(), [](Standing& node) {
+      support::cut_at_every_effect<RunningNode>(cut_power_during_pull, teardown(), [](RunningNode& node) {
         EXPECT_FALSE(node.host().docker.images.contains("busybox:1"));
         return node.host().docker.containers.empty() ? "off" : "something is left";
       });
@@ -114,11 +114,11 @@ TEST(LayerRoomTest, AnImageThatAPowerCutLeftInPiecesGoesWhereverThePowerFailsAga
 }
 
 TEST(LayerRoomTest, AnEngineThatHangsIsRestartedSinceNothingInItCanBeTakenOff) {
-  Standing node;
+  RunningNode node;
   node.host().docker.hangs = true;
-  ASSERT_FALSE(support::climb(layers(), node));
+  ASSERT_FALSE(support::converge(teardown(), node));
 
-  ASSERT_TRUE(support::climb(layers({.hangs = true}), node));
+  ASSERT_TRUE(support::converge(teardown({.hangs = true}), node));
 
   EXPECT_THAT(node.host().docker.containers, IsEmpty());
 }
@@ -130,32 +130,32 @@ TEST(LayerRoomTest, AnEngineThatWasNeverOursIsLeftWithAllThatRunsInIt) {
   node.host().docker.containers["consul"] = {.id = "c", .status = "running"};
   node.host().docker.swarm_state = "active";
 
-  ASSERT_TRUE(support::climb(layers(), node));
+  ASSERT_TRUE(support::converge(teardown(), node));
 
-  EXPECT_TRUE(node.host().docker.engine_runs());
+  EXPECT_TRUE(node.host().docker.is_running());
   EXPECT_EQ(node.host().docker.containers.size(), 1U);
   EXPECT_EQ(node.host().docker.swarm_state, "active");
 }
 
 TEST(LayerRoomTest, AnEngineIsNotStoppedWhileItIsNotKnownWhoseItIs) {
-  struct Unanswered : support::OneHost {
-    Answer carry_out(const Effect& effect) {
+  struct UnreadableClaim : support::OneHost {
+    EffectResult execute(const Effect& effect) {
       const auto* read = std::get_if<ReadFile>(&effect);
-      if (read == nullptr || read->path != kClaimPath) return host().carry_out(effect);
+      if (read == nullptr || read->path != kClaimPath) return host().execute(effect);
       return Error{Code::TimedOut, "no answer in time"};
     }
   };
-  Unanswered silent;
-  support::OneHost scribbled;
-  scribbled.host().files[kClaimPath] = "scribble";
+  UnreadableClaim unreadable;
+  support::OneHost corrupt;
+  corrupt.host().files[kClaimPath] = "scribble";
   const auto stays = [](auto& node) {
     node.host().power_on();
-    for (const auto& room : layers()) EXPECT_FALSE(support::pass(*room, node)) << room->name();
-    return node.host().docker.engine_runs();
+    for (const auto& reconciler : teardown()) EXPECT_FALSE(support::run_pass(*reconciler, node)) << reconciler->name();
+    return node.host().docker.is_running();
   };
 
-  EXPECT_TRUE(stays(silent));
-  EXPECT_TRUE(stays(scribbled));
+  EXPECT_TRUE(stays(unreadable));
+  EXPECT_TRUE(stays(corrupt));
 }
 
 // The agent does not wait for it at boot.
@@ -164,7 +164,7 @@ TEST(LayerRoomTest, AnEngineThatWasNeverOursIsNotKeptFromStarting) {
   node.host().socket.active = "active";
   node.host().service.active = "activating";
 
-  ASSERT_TRUE(support::climb(layers(), node));
+  ASSERT_TRUE(support::converge(teardown(), node));
 
   EXPECT_EQ(node.host().socket.active, "active");
   EXPECT_EQ(node.host().service.active, "activating");
@@ -174,50 +174,50 @@ TEST(LayerRoomTest, AnEngineThatWasNeverOursIsNotKeptFromStarting) {
 TEST(LayerRoomTest, AnEngineThatCameWithSkepIsStoppedThoughNoVolumeIsOnRecord) {
   support::OneHost node;
   node.host().power_on();
-  node.host().files[packages::kBroughtPath] = "docker.io\niptables\n";
+  node.host().files[packages::kInstallRecordPath] = "docker.io\niptables\n";
 
-  ASSERT_TRUE(support::climb(layers(), node));
+  ASSERT_TRUE(support::converge(teardown(), node));
 
-  EXPECT_FALSE(node.host().docker.engine_runs());
+  EXPECT_FALSE(node.host().docker.is_running());
 }
 
 TEST(LayerRoomTest, OnlyAnExplicitWipeTakesTheDataAndTheEpochStays) {
-  Standing node;
-  ASSERT_TRUE(support::climb(layers(), node));
+  RunningNode node;
+  ASSERT_TRUE(support::converge(teardown(), node));
   EXPECT_TRUE(node.holds_rows());
 
-  ASSERT_TRUE(support::climb(layers({.wipes = true}), node));
+  ASSERT_TRUE(support::converge(teardown({.wipes = true}), node));
 
   EXPECT_FALSE(node.holds_rows());
   EXPECT_TRUE(node.host().has("/opt/mysql/control/epoch"));
-  EXPECT_FALSE(node.host().docker.engine_runs()) << "files alone were to go";
+  EXPECT_FALSE(node.host().docker.is_running()) << "files alone were to go";
 }
 
 TEST(LayerRoomTest, AWipePreservesInconsistentData) {
-  Standing node;
+  RunningNode node;
   node.host().database.vote_out();
 
-  ASSERT_TRUE(support::climb(layers({.wipes = true}), node));
+  ASSERT_TRUE(support::converge(teardown({.wipes = true}), node));
 
   EXPECT_FALSE(node.host().has("/opt/mysql/data/ibdata1"));
   EXPECT_TRUE(node.host().has("/opt/mysql/inconsistent.1/ibdata1"));
 }
 
 TEST(LayerRoomTest, AWipeLeavesWhatIsOnNoVolumeOfOurs) {
-  Standing node;
+  RunningNode node;
   node.host().files.erase(kClaimPath);
 
-  ASSERT_TRUE(support::climb(layers({.wipes = true}), node));
+  ASSERT_TRUE(support::converge(teardown({.wipes = true}), node));
 
   EXPECT_TRUE(node.holds_rows());
 }
 
 TEST(LayerRoomTest, EndsTheSameWhereverThePowerFails) {
-  const int effects = support::cut_everywhere<Standing>(
-      [] { return std::make_unique<Standing>(); }, layers(),
-      [](Standing& node) {
+  const int effects = support::cut_at_every_effect<RunningNode>(
+      [] { return std::make_unique<RunningNode>(); }, teardown(),
+      [](RunningNode& node) {
         const bool bare = node.host().docker.containers.empty() &&
-                          !node.host().docker.engine_runs() &&
+                          !node.host().docker.is_running() &&
                           !node.host().has(engine::Paths{}.drop_in);
         return bare ? "off" : "something is left";
       });
@@ -225,9 +225,9 @@ TEST(LayerRoomTest, EndsTheSameWhereverThePowerFails) {
 }
 
 TEST(LayerRoomTest, AWipeLeavesNothingWhereverThePowerFails) {
-  const int effects = support::cut_everywhere<Standing>(
-      [] { return std::make_unique<Standing>(); }, layers({.wipes = true}),
-      [](Standing& node) { return node.holds_rows() ? "rows are left" : "wiped"; });
+  const int effects = support::cut_at_every_effect<RunningNode>(
+      [] { return std::make_unique<RunningNode>(); }, teardown({.wipes = true}),
+      [](RunningNode& node) { return node.holds_rows() ? "rows are left" : "wiped"; });
   EXPECT_GT(effects, 22);
 }
 

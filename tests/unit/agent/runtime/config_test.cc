@@ -9,18 +9,18 @@ const Config kConfig{NodeId{"sw1"}, ClusterId{"00c0ffee00c0ffee"}, "tcp://10.77.
                      std::string(40, 'k'), "10.77.0.11"};
 
 TEST(ConfigTest, WhatIsWrittenIsRead) {
-  EXPECT_EQ(*read_config(write_config(kConfig)), kConfig);
+  EXPECT_EQ(*parse_config(format_config(kConfig)), kConfig);
 }
 
 TEST(ConfigTest, AValueMayHoldAnEqualsSign) {
   Config config = kConfig;
   config.coordinator_key = "a=b=c#";
 
-  EXPECT_EQ(*read_config(write_config(config)), config);
+  EXPECT_EQ(*parse_config(format_config(config)), config);
 }
 
 TEST(ConfigTest, TellsAllFaultsAtOnce) {
-  const auto config = read_config("node=sw1\ncolor=red\nendpoint\n");
+  const auto config = parse_config("node=sw1\ncolor=red\nendpoint\n");
 
   ASSERT_FALSE(config);
   EXPECT_EQ(config.error().message,

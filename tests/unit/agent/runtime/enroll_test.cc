@@ -9,7 +9,7 @@
 #include "common/files.h"
 #include "common/reason.h"
 #include "protocol/state_file.h"
-#include "tests/support/temp_folder.h"
+#include "tests/support/temp_directory.h"
 
 namespace skep::agent {
 namespace enroll_test {
@@ -18,12 +18,12 @@ using testing::HasSubstr;
 
 class EnrollTest : public testing::Test {
  protected:
-  test::TempFolder folder;
-  Paths paths{folder.path()};
+  test::TempDirectory directory;
+  Paths paths{directory.path()};
   Config config{NodeId{"sw1"}, ClusterId{"00c0ffee00c0ffee"}, "tcp://10.77.0.1:7411",
                 std::string(40, 'k'), "10.77.0.11"};
 
-  nlohmann::json enrolled() {
+  nlohmann::json run_enroll() {
     const auto line = enroll(config, paths, "[Unit]\n");
     EXPECT_TRUE(line) << line.error().message;
     EXPECT_EQ(line->find('\n'), std::string::npos);
@@ -31,68 +31,68 @@ class EnrollTest : public testing::Test {
   }
   std::string text(const std::string& path) { return read_file(path)->value_or(""); }
   unsigned mode(const std::string& path) {
-    struct stat seen {};
-    EXPECT_EQ(::stat(path.c_str(), &seen), 0) << path;
-    return seen.st_mode & 0777U;
+    struct stat info {};
+    EXPECT_EQ(::stat(path.c_str(), &info), 0) << path;
+    return info.st_mode & 0777U;
   }
 };
 
 TEST_F(EnrollTest, SaysWhoItIsAndLeavesWhatTheAgentNeeds) {
-  const auto said = enrolled();
+  const auto output = run_enroll();
 
-  EXPECT_EQ(said["agent_key"].get<std::string>().size(), 40U);
-  EXPECT_THAT(said["request"].get<std::string>(), HasSubstr("BEGIN CERTIFICATE REQUEST"));
-  EXPECT_EQ(said["state"]["cluster"], "");
-  EXPECT_EQ(said["state"]["term"], 0);
-  EXPECT_EQ(*read_config(text(paths.config())), config);
+  EXPECT_EQ(output["agent_key"].get<std::string>().size(), 40U);
+  EXPECT_THAT(output["request"].get<std::string>(), HasSubstr("BEGIN CERTIFICATE REQUEST"));
+  EXPECT_EQ(output["state"]["cluster"], "");
+  EXPECT_EQ(output["state"]["term"], 0);
+  EXPECT_EQ(*parse_config(text(paths.config())), config);
   EXPECT_EQ(text(paths.unit()), "[Unit]\n");
   EXPECT_EQ(mode(paths.secret_key()), 0600U);
   EXPECT_EQ(mode(paths.tls_key()), 0600U);
-  EXPECT_THAT(said.dump(), testing::Not(HasSubstr(text(paths.secret_key()).substr(0, 40))));
+  EXPECT_THAT(output.dump(), testing::Not(HasSubstr(text(paths.secret_key()).substr(0, 40))));
 }
 
 TEST_F(EnrollTest, TheSecondTimeKeepsTheKeysAndTakesTheNewAddress) {
-  const auto first = enrolled();
+  const auto first = run_enroll();
   config.endpoint = "ipc:///run/skep/relay.sock";
 
-  const auto second = enrolled();
+  const auto second = run_enroll();
 
   EXPECT_EQ(second, first);
-  EXPECT_EQ(read_config(text(paths.config()))->endpoint, "ipc:///run/skep/relay.sock");
+  EXPECT_EQ(parse_config(text(paths.config()))->endpoint, "ipc:///run/skep/relay.sock");
 }
 
 TEST_F(EnrollTest, AHalfMadePairIsMadeAgain) {
   ASSERT_TRUE(replace_file(paths.secret_key(), "half", 0600));
 
-  const auto said = enrolled();
+  const auto output = run_enroll();
 
-  EXPECT_EQ(text(paths.public_key()), said["agent_key"].get<std::string>() + "\n");
+  EXPECT_EQ(text(paths.public_key()), output["agent_key"].get<std::string>() + "\n");
   EXPECT_NE(text(paths.secret_key()), "half");
 }
 
 TEST_F(EnrollTest, AHostMadeFromAnotherNodesImageGetsAKeyOfItsOwn) {
-  const auto image = enrolled();
+  const auto image = run_enroll();
   config.node = NodeId{"sw4"};
   config.private_address = "10.77.0.14";
 
-  const auto said = enrolled();
+  const auto output = run_enroll();
 
-  EXPECT_NE(said["agent_key"], image["agent_key"]);
-  EXPECT_EQ(text(paths.public_key()), said["agent_key"].get<std::string>() + "\n");
-  EXPECT_EQ(enrolled(), said);
+  EXPECT_NE(output["agent_key"], image["agent_key"]);
+  EXPECT_EQ(text(paths.public_key()), output["agent_key"].get<std::string>() + "\n");
+  EXPECT_EQ(run_enroll(), output);
 }
 
 TEST_F(EnrollTest, AHostOfAnotherClusterIsLeftAsItIs) {
-  protocol::Kept kept;
-  kept.cluster = ClusterId{"dead000000000000"};
-  kept.term = 3;
-  ASSERT_TRUE(replace_file(paths.kept(), protocol::encode_state(kept)));
+  protocol::PersistentState state;
+  state.cluster = ClusterId{"dead000000000000"};
+  state.term = 3;
+  ASSERT_TRUE(replace_file(paths.state(), protocol::encode_state(state)));
 
-  const auto said = enrolled();
+  const auto output = run_enroll();
 
-  EXPECT_EQ(said["refused"], "this host belongs to cluster dead000000000000");
-  EXPECT_EQ(said["state"]["cluster"], "dead000000000000");
-  EXPECT_EQ(said["state"]["term"], 3);
+  EXPECT_EQ(output["refused"], "this host belongs to cluster dead000000000000");
+  EXPECT_EQ(output["state"]["cluster"], "dead000000000000");
+  EXPECT_EQ(output["state"]["term"], 3);
   EXPECT_EQ(text(paths.config()), "");
   EXPECT_EQ(text(paths.public_key()), "");
 }
@@ -113,7 +113,7 @@ TEST_F(EnrollTest, RefusesAHostWithFilesOfVersion01) {
 TEST(EnrollFlagsTest, TellsAllThatIsWrong) {
   constexpr std::array<std::string_view, 5> kFlags{"--node", "sw1", "--colour", "red", "--cluster"};
 
-  const auto config = enroll_flags(kFlags);
+  const auto config = parse_enroll_flags(kFlags);
 
   ASSERT_FALSE(config);
   EXPECT_EQ(config.error().message,

@@ -18,7 +18,7 @@ class HangupsTest : public testing::Test {
     hangups.watch(ours.get());
   }
 
-  const Hangups hangups;
+  const HangupWatcher hangups;
   Descriptor ours;
   Descriptor theirs;
 };

@@ -18,7 +18,7 @@ TEST(HostFactsTest, ReadsOsRelease) {
 }
 
 TEST(HostFactsTest, EveryHostHasAKernelAndMemory) {
-  const protocol::HostFacts facts = look_at_host();
+  const protocol::HostFacts facts = collect_host_facts();
 
   EXPECT_FALSE(facts.kernel.empty());
   EXPECT_GT(facts.memory.count, 0U);

@@ -4,7 +4,7 @@
 #include <sys/stat.h>
 
 #include "common/files.h"
-#include "tests/support/temp_folder.h"
+#include "tests/support/temp_directory.h"
 
 namespace skep::agent::executor {
 namespace keys_test {
@@ -13,66 +13,66 @@ using testing::HasSubstr;
 
 class KeysTest : public testing::Test {
  protected:
-  test::TempFolder folder;
-  MakeKey wanted{
-      folder / "tls/key.pem", folder / "tls/request.pem", "sw1", {"DNS:sw1", "IP:10.77.0.11"}};
+  test::TempDirectory directory;
+  GenerateKey desired{
+      directory / "tls/key.pem", directory / "tls/request.pem", "sw1", {"DNS:sw1", "IP:10.77.0.11"}};
 
   std::string text(const std::string& path) { return read_file(path)->value_or(""); }
 };
 
 TEST_F(KeysTest, MakesAKeyOnlyRootMayReadAndARequest) {
-  ASSERT_TRUE(make_key(wanted));
+  ASSERT_TRUE(ensure_key(desired));
 
-  EXPECT_THAT(text(wanted.key_path), HasSubstr("BEGIN PRIVATE KEY"));
-  EXPECT_THAT(text(wanted.request_path), HasSubstr("BEGIN CERTIFICATE REQUEST"));
-  struct stat seen {};
-  ASSERT_EQ(::stat(wanted.key_path.c_str(), &seen), 0);
-  EXPECT_EQ(seen.st_mode & 0777U, 0600U);
+  EXPECT_THAT(text(desired.key_path), HasSubstr("BEGIN PRIVATE KEY"));
+  EXPECT_THAT(text(desired.request_path), HasSubstr("BEGIN CERTIFICATE REQUEST"));
+  struct stat info {};
+  ASSERT_EQ(::stat(desired.key_path.c_str(), &info), 0);
+  EXPECT_EQ(info.st_mode & 0777U, 0600U);
 }
 
 TEST_F(KeysTest, KeepsBothTheSecondTime) {
-  ASSERT_TRUE(make_key(wanted));
-  const std::string key = text(wanted.key_path);
-  const std::string request = text(wanted.request_path);
+  ASSERT_TRUE(ensure_key(desired));
+  const std::string key = text(desired.key_path);
+  const std::string request = text(desired.request_path);
 
-  ASSERT_TRUE(make_key(wanted));
+  ASSERT_TRUE(ensure_key(desired));
 
-  EXPECT_EQ(text(wanted.key_path), key);
-  EXPECT_EQ(text(wanted.request_path), request);
+  EXPECT_EQ(text(desired.key_path), key);
+  EXPECT_EQ(text(desired.request_path), request);
 }
 
 TEST_F(KeysTest, OtherNamesGetAnotherRequestOfTheSameKey) {
-  ASSERT_TRUE(make_key(wanted));
-  const std::string key = text(wanted.key_path);
-  const std::string request = text(wanted.request_path);
-  wanted.names = {"DNS:sw1", "IP:10.77.0.12"};
+  ASSERT_TRUE(ensure_key(desired));
+  const std::string key = text(desired.key_path);
+  const std::string request = text(desired.request_path);
+  desired.names = {"DNS:sw1", "IP:10.77.0.12"};
 
-  ASSERT_TRUE(make_key(wanted));
+  ASSERT_TRUE(ensure_key(desired));
 
-  EXPECT_EQ(text(wanted.key_path), key);
-  EXPECT_NE(text(wanted.request_path), request);
+  EXPECT_EQ(text(desired.key_path), key);
+  EXPECT_NE(text(desired.request_path), request);
 }
 
 TEST_F(KeysTest, ARequestThatWasCutIsMadeAgain) {
-  ASSERT_TRUE(make_key(wanted));
-  ASSERT_TRUE(replace_file(wanted.request_path, "-----BEGIN CERT"));
+  ASSERT_TRUE(ensure_key(desired));
+  ASSERT_TRUE(replace_file(desired.request_path, "-----BEGIN CERT"));
 
-  ASSERT_TRUE(make_key(wanted));
+  ASSERT_TRUE(ensure_key(desired));
 
-  EXPECT_THAT(text(wanted.request_path), HasSubstr("END CERTIFICATE REQUEST"));
+  EXPECT_THAT(text(desired.request_path), HasSubstr("END CERTIFICATE REQUEST"));
 }
 
 TEST_F(KeysTest, NeverReplacesAKeyItCannotRead) {
-  ASSERT_TRUE(replace_file(wanted.key_path, "what is this"));
+  ASSERT_TRUE(replace_file(desired.key_path, "what is this"));
 
-  EXPECT_FALSE(make_key(wanted));
-  EXPECT_EQ(text(wanted.key_path), "what is this");
+  EXPECT_FALSE(ensure_key(desired));
+  EXPECT_EQ(text(desired.key_path), "what is this");
 }
 
 TEST_F(KeysTest, ANameThatIsNoneIsAnError) {
-  wanted.names = {"IP:not-an-address"};
+  desired.names = {"IP:not-an-address"};
 
-  EXPECT_FALSE(make_key(wanted));
+  EXPECT_FALSE(ensure_key(desired));
 }
 
 }  // namespace keys_test

@@ -17,9 +17,9 @@ std::string frame(char stream, const std::string& text) {
 
 class LogFramesTest : public testing::Test {
  protected:
-  LogFrames frames;
+  LogFrameParser frames;
   std::vector<std::string> lines;
-  LineCutter::Sink sink = [this](std::string_view line) { lines.emplace_back(line); };
+  LineSplitter::Sink sink = [this](std::string_view line) { lines.emplace_back(line); };
 };
 
 TEST_F(LogFramesTest, GivesLinesOfBothStreams) {
@@ -50,8 +50,8 @@ TEST_F(LogFramesTest, ForeignBytesDoNoHarm) {
   for (int i = 0; i < 2'000; ++i) {
     std::string bytes = frame(1, "some line\n") + frame(2, "another\n");
     bytes[random.below(bytes.size())] = static_cast<char>(random.next());
-    LogFrames fresh;
-    fresh.add(bytes, sink);
+    LogFrameParser created;
+    created.add(bytes, sink);
   }
   EXPECT_FALSE(lines.empty());
 }

@@ -16,7 +16,7 @@ constexpr const char* kMountinfo =
     "92 27 0:50 / /run rw - tmpfs tmpfs rw\n";
 
 TEST(MountedTest, KnowsNumbersAndSources) {
-  const Mounted mounted = mounted_in(kMountinfo);
+  const MountedDevices mounted = parse_mounted_devices(kMountinfo);
 
   EXPECT_TRUE(mounted.numbers.contains("254:1"));
   EXPECT_FALSE(mounted.numbers.contains("254:16"));
@@ -24,13 +24,13 @@ TEST(MountedTest, KnowsNumbersAndSources) {
 }
 
 TEST(MountedTest, IsNotHarmedByHalfALine) {
-  EXPECT_THAT(mounted_in("27 1").numbers, IsEmpty());
-  EXPECT_THAT(mounted_in("27 1 254:1 / / rw -").sources, IsEmpty());
-  EXPECT_THAT(mounted_in("27 1 254:1 / / rw - ext4 /dev/a\\04").sources, ElementsAre("/dev/a\\04"));
+  EXPECT_THAT(parse_mounted_devices("27 1").numbers, IsEmpty());
+  EXPECT_THAT(parse_mounted_devices("27 1 254:1 / / rw -").sources, IsEmpty());
+  EXPECT_THAT(parse_mounted_devices("27 1 254:1 / / rw - ext4 /dev/a\\04").sources, ElementsAre("/dev/a\\04"));
 }
 
 TEST(MountedTest, ReadsSwaps) {
-  EXPECT_THAT(swaps_in("Filename\t\tType\t\tSize\tUsed\tPriority\n"
+  EXPECT_THAT(parse_swaps("Filename\t\tType\t\tSize\tUsed\tPriority\n"
                        "/dev/vdc                 partition\t1048572\t0\t-2\n"
                        "/swap\\040file file 1 0 -3\n"),
               ElementsAre("/dev/vdc", "/swap file"));
@@ -38,10 +38,10 @@ TEST(MountedTest, ReadsSwaps) {
 
 TEST(MountedTest, NamesThatAreNeverADisk) {
   for (const char* name : {"loop0", "ram15", "zram0", "dm-3", "sr0", "fd0", "nbd7", "md127"}) {
-    EXPECT_TRUE(never_a_disk(name)) << name;
+    EXPECT_TRUE(is_ignored_device(name)) << name;
   }
   for (const char* name : {"vdb", "sda", "nvme0n1", "xvdc", "mmcblk0", "fdisk", "md"}) {
-    EXPECT_FALSE(never_a_disk(name)) << name;
+    EXPECT_FALSE(is_ignored_device(name)) << name;
   }
 }
 

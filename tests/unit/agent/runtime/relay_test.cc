@@ -10,7 +10,7 @@
 #include "common/descriptor.h"
 #include "common/files.h"
 #include "common/spawn.h"
-#include "tests/support/temp_folder.h"
+#include "tests/support/temp_directory.h"
 
 namespace skep::agent {
 namespace relay_test {
@@ -32,20 +32,20 @@ class RelayTest : public testing::Test {
 
   static std::string read_from(const Descriptor& from) {
     char buffer[64];
-    const ssize_t got = ::read(from.get(), buffer, sizeof buffer);
-    return {buffer, got > 0 ? static_cast<std::size_t>(got) : 0};
+    const ssize_t bytes_read = ::read(from.get(), buffer, sizeof buffer);
+    return {buffer, bytes_read > 0 ? static_cast<std::size_t>(bytes_read) : 0};
   }
 
-  test::TempFolder folder;
-  std::string path = folder / "run/relay.sock";
+  test::TempDirectory directory;
+  std::string path = directory / "run/relay.sock";
   Pipe to_relay = std::move(*make_pipe());
   Pipe from_relay = std::move(*make_pipe());
 };
 
 TEST_F(RelayTest, HandsBytesBothWaysAndEndsWithTheSession) {
-  Result<void> ended;
+  Result<void> result;
   std::thread relaying(
-      [&] { ended = relay(path, to_relay.read.get(), from_relay.write.get(), Duration{10'000}); });
+      [&] { result = relay(path, to_relay.read.get(), from_relay.write.get(), Duration{10'000}); });
   const Descriptor agent = dial();
 
   ASSERT_EQ(::write(agent.get(), "hello", 5), 5);
@@ -55,42 +55,42 @@ TEST_F(RelayTest, HandsBytesBothWaysAndEndsWithTheSession) {
 
   to_relay.write.close();
   relaying.join();
-  EXPECT_TRUE(ended) << ended.error().message;
+  EXPECT_TRUE(result) << result.error().message;
   EXPECT_EQ(read_from(agent), "");
   EXPECT_NE(::access(path.c_str(), F_OK), 0);
 }
 
 TEST_F(RelayTest, EndsWhenTheAgentGoes) {
-  Result<void> ended;
+  Result<void> result;
   std::thread relaying(
-      [&] { ended = relay(path, to_relay.read.get(), from_relay.write.get(), Duration{10'000}); });
+      [&] { result = relay(path, to_relay.read.get(), from_relay.write.get(), Duration{10'000}); });
   dial().close();
 
   relaying.join();
-  EXPECT_TRUE(ended);
+  EXPECT_TRUE(result);
 }
 
 TEST_F(RelayTest, SaysWhenNoAgentComes) {
-  const auto ended = relay(path, to_relay.read.get(), from_relay.write.get(), Duration{20});
+  const auto result = relay(path, to_relay.read.get(), from_relay.write.get(), Duration{20});
 
-  ASSERT_FALSE(ended);
-  EXPECT_EQ(ended.error().code, Code::TimedOut);
+  ASSERT_FALSE(result);
+  EXPECT_EQ(result.error().code, Code::TimedOut);
   EXPECT_NE(::access(path.c_str(), F_OK), 0);
 }
 
 TEST_F(RelayTest, EndsWhenTheSessionEndsBeforeTheAgentCame) {
   to_relay.write.close();
 
-  const auto ended = relay(path, to_relay.read.get(), from_relay.write.get(), Duration{10'000});
+  const auto result = relay(path, to_relay.read.get(), from_relay.write.get(), Duration{10'000});
 
-  ASSERT_FALSE(ended);
-  EXPECT_EQ(ended.error().code, Code::Unavailable);
+  ASSERT_FALSE(result);
+  EXPECT_EQ(result.error().code, Code::Unavailable);
 }
 
 TEST_F(RelayTest, ALaterRelayKeepsTheNameItTookOver) {
-  Result<void> ended;
+  Result<void> result;
   std::thread first(
-      [&] { ended = relay(path, to_relay.read.get(), from_relay.write.get(), Duration{10'000}); });
+      [&] { result = relay(path, to_relay.read.get(), from_relay.write.get(), Duration{10'000}); });
   while (::access(path.c_str(), F_OK) != 0) std::this_thread::yield();
   ASSERT_EQ(::unlink(path.c_str()), 0);
   ASSERT_TRUE(replace_file(path, "the later one's"));

@@ -7,13 +7,13 @@
 
 #include <cstring>
 
-#include "tests/support/temp_folder.h"
+#include "tests/support/temp_directory.h"
 
 namespace skep::agent::executor {
 namespace sql_test {
 
 /// A socket as a server leaves it that was killed: bound once, and nobody listens.
-void leave_socket(const std::string& path) {
+void create_stale_socket(const std::string& path) {
   const int socket = ::socket(AF_UNIX, SOCK_STREAM, 0);
   sockaddr_un address{.sun_family = AF_UNIX, .sun_path = {}};
   std::strncpy(address.sun_path, path.c_str(), sizeof address.sun_path - 1);
@@ -22,16 +22,16 @@ void leave_socket(const std::string& path) {
 }
 
 TEST(SqlTest, TellsWhetherNobodyListens) {
-  const test::TempFolder folder;
-  const std::string path = folder / "mysqld.sock";
-  const RunSql ask{.socket = path, .statements = {"SELECT 1"}, .deadline = Duration(1'000)};
+  const test::TempDirectory directory;
+  const std::string path = directory / "mysqld.sock";
+  const RunSql query{.socket = path, .statements = {"SELECT 1"}, .timeout = Duration(1'000)};
   Sql sql;
   for (const char* what : {"no file", "a file that was left"}) {
     SCOPED_TRACE(what);
-    const auto rows = sql.run(ask);
+    const auto rows = sql.run(query);
     ASSERT_FALSE(rows);
     EXPECT_EQ(rows.error().code, Code::NotFound) << rows.error().message;
-    if (std::string(what) == "no file") leave_socket(path);
+    if (std::string(what) == "no file") create_stale_socket(path);
   }
 }
 

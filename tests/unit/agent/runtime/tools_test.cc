@@ -10,10 +10,10 @@ TEST(ExecutorTools, AToolLeadsASessionOfItsOwn) {
   const std::atomic<bool> cancel = false;
   const RunTool tool{.argv = {"sh", "-c", "[ $(cut -d' ' -f6 /proc/$$/stat) = $$ ]"}};
 
-  const auto ended = run_tool(tool, cancel, [](std::string_view) {});
+  const auto result = run_tool(tool, cancel, [](std::string_view) {});
 
-  ASSERT_TRUE(ended);
-  EXPECT_EQ(ended->status, 0);
+  ASSERT_TRUE(result);
+  EXPECT_EQ(result->status, 0);
 }
 
 }  // namespace tools_test

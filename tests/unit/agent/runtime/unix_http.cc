@@ -12,16 +12,16 @@
 namespace skep::test {
 namespace {
 
-constexpr int kLookMs = 10;
+constexpr int kPollIntervalMs = 10;
 
 std::size_t body_length(const std::string& head) {
-  const auto at = head.find("Content-Length: ");
-  return at == std::string::npos ? 0 : std::strtoul(head.c_str() + at + 16, nullptr, 10);
+  const auto pos = head.find("Content-Length: ");
+  return pos == std::string::npos ? 0 : std::strtoul(head.c_str() + pos + 16, nullptr, 10);
 }
 
 }  // namespace
 
-UnixHttp::UnixHttp(std::string path, Handler handler) : handler_(std::move(handler)) {
+UnixHttpServer::UnixHttpServer(std::string path, Handler handler) : handler_(std::move(handler)) {
   sockaddr_un name{};
   name.sun_family = AF_UNIX;
   std::strncpy(name.sun_path, path.c_str(), sizeof name.sun_path - 1);
@@ -31,41 +31,41 @@ UnixHttp::UnixHttp(std::string path, Handler handler) : handler_(std::move(handl
   thread_ = std::thread([this] { serve(); });
 }
 
-UnixHttp::~UnixHttp() {
+UnixHttpServer::~UnixHttpServer() {
   stop_ = true;
   thread_.join();
   ::close(listening_);
 }
 
-std::vector<std::string> UnixHttp::requests() const {
+std::vector<std::string> UnixHttpServer::requests() const {
   const std::lock_guard lock(mutex_);
   return requests_;
 }
 
-void UnixHttp::serve() {
+void UnixHttpServer::serve() {
   std::map<int, std::string> open;  // what came on each connection and is no whole request yet
   while (!stop_) {
-    std::vector<pollfd> wanted{{listening_, POLLIN, 0}};
-    for (const auto& [connection, text] : open) wanted.push_back({connection, POLLIN, 0});
-    if (::poll(wanted.data(), wanted.size(), kLookMs) < 1) continue;
-    for (const auto& one : wanted) {
-      if (one.revents == 0) continue;
-      if (one.fd == listening_) {
+    std::vector<pollfd> fds{{listening_, POLLIN, 0}};
+    for (const auto& [connection, text] : open) fds.push_back({connection, POLLIN, 0});
+    if (::poll(fds.data(), fds.size(), kPollIntervalMs) < 1) continue;
+    for (const auto& item : fds) {
+      if (item.revents == 0) continue;
+      if (item.fd == listening_) {
         open[::accept4(listening_, nullptr, nullptr, SOCK_CLOEXEC)];
-      } else if (!answer(one.fd, open[one.fd])) {
-        ::close(one.fd);
-        open.erase(one.fd);
+      } else if (!respond(item.fd, open[item.fd])) {
+        ::close(item.fd);
+        open.erase(item.fd);
       }
     }
   }
   for (const auto& [connection, text] : open) ::close(connection);
 }
 
-bool UnixHttp::answer(int connection, std::string& text) {
+bool UnixHttpServer::respond(int connection, std::string& text) {
   char buffer[4096];
-  const ssize_t got = ::read(connection, buffer, sizeof buffer);
-  if (got <= 0) return false;
-  text.append(buffer, static_cast<std::size_t>(got));
+  const ssize_t bytes_read = ::read(connection, buffer, sizeof buffer);
+  if (bytes_read <= 0) return false;
+  text.append(buffer, static_cast<std::size_t>(bytes_read));
   const auto end = text.find("\r\n\r\n");
   if (end == std::string::npos || text.size() < end + 4 + body_length(text)) return true;
   const std::string request = text.substr(0, text.find(" HTTP/"));
@@ -73,13 +73,13 @@ bool UnixHttp::answer(int connection, std::string& text) {
     const std::lock_guard lock(mutex_);
     requests_.push_back(request);
   }
-  const std::string said = handler_(request, text.substr(end + 4));
+  const std::string response = handler_(request, text.substr(end + 4));
   text.clear();
-  return ::send(connection, said.data(), said.size(), MSG_NOSIGNAL) >= 0 &&
-         said.find("Connection: close") == std::string::npos;
+  return ::send(connection, response.data(), response.size(), MSG_NOSIGNAL) >= 0 &&
+         response.find("Connection: close") == std::string::npos;
 }
 
-std::string http_answer(int status, const std::string& body, const std::string& headers) {
+std::string http_response(int status, const std::string& body, const std::string& headers) {
   return "HTTP/1.1 " + std::to_string(status) + " Said\r\n" + headers +
          "Content-Length: " + std::to_string(body.size()) + "\r\n\r\n" + body;
 }

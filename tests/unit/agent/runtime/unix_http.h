@@ -11,22 +11,22 @@
 
 namespace skep::test {
 
-class UnixHttp {
+class UnixHttpServer {
  public:
   /// Takes "GET /path" and the body, gives the whole answer, headers and all.  An answer that
   /// does not end with its connection keeps it open: see `chunked`.
   using Handler = std::function<std::string(const std::string& request, const std::string& body)>;
 
-  UnixHttp(std::string path, Handler handler);
-  UnixHttp(const UnixHttp&) = delete;
-  UnixHttp& operator=(const UnixHttp&) = delete;
-  ~UnixHttp();
+  UnixHttpServer(std::string path, Handler handler);
+  UnixHttpServer(const UnixHttpServer&) = delete;
+  UnixHttpServer& operator=(const UnixHttpServer&) = delete;
+  ~UnixHttpServer();
 
   std::vector<std::string> requests() const;
 
  private:
   void serve();
-  bool answer(int connection, std::string& text);
+  bool respond(int connection, std::string& text);
 
   Handler handler_;
   int listening_ = -1;
@@ -37,7 +37,7 @@ class UnixHttp {
 };
 
 /// "HTTP/1.1 200 OK" with a length, and further headers ("Api-Version: 1.41\r\n").
-std::string http_answer(int status, const std::string& body, const std::string& headers = "");
+std::string http_response(int status, const std::string& body, const std::string& headers = "");
 
 /// An answer that ends when the connection does.
 std::string http_stream(const std::string& body);

@@ -8,7 +8,7 @@ namespace worker_test {
 
 class FakeExecutor : public Executor {
  public:
-  Answer carry_out(const Effect& effect, const Progress& progress) override {
+  EffectResult execute(const Effect& effect, const ProgressCallback& progress) override {
     if (std::holds_alternative<CallDocker>(effect)) {
       return Error{Code::TimedOut, "the engine is silent"};
     }
@@ -22,97 +22,97 @@ class FakeExecutor : public Executor {
 
 class WorkerTest : public testing::Test {
  protected:
-  Mailbox<CarryOut> orders{8};
-  Mailbox<Answered> answers{8};
-  Mailbox<Progressed> progress{8};
-  Worker worker{std::make_unique<FakeExecutor>(), orders, {answers, progress}};
+  Mailbox<ExecuteEffects> requests{8};
+  Mailbox<EffectsCompleted> results{8};
+  Mailbox<EffectProgress> progress{8};
+  Worker worker{std::make_unique<FakeExecutor>(), requests, {results, progress}};
 };
 
 TEST_F(WorkerTest, AnswersUnderTheOrdersNumber) {
-  orders.put({7, {RemoveFile{"/x"}}});
+  requests.put({7, {RemoveFile{"/x"}}});
 
   EXPECT_TRUE(worker.step());
 
-  const auto answered = answers.try_take();
-  ASSERT_TRUE(answered);
-  EXPECT_EQ(answered->id, 7U);
-  EXPECT_TRUE(answered->answers.at(0));
+  const auto completed = results.try_take();
+  ASSERT_TRUE(completed);
+  EXPECT_EQ(completed->id, 7U);
+  EXPECT_TRUE(completed->results.at(0));
 }
 
 TEST_F(WorkerTest, AnswersForEachEffectAndWaitsOnceForWhoIsSilent) {
-  orders.put({7, {ReadFile{"/x"}, CallDocker{"GET", "/info", ""}, ReadFile{"/y"}}});
+  requests.put({7, {ReadFile{"/x"}, CallDocker{"GET", "/info", ""}, ReadFile{"/y"}}});
 
   EXPECT_TRUE(worker.step());
 
-  const auto answered = answers.try_take();
-  ASSERT_TRUE(answered);
-  ASSERT_EQ(answered->answers.size(), 3U);
-  EXPECT_TRUE(answered->answers[0]);
-  EXPECT_FALSE(answered->answers[1]);
-  EXPECT_FALSE(answered->answers[2]) << "it was not asked: others wait behind this order";
+  const auto completed = results.try_take();
+  ASSERT_TRUE(completed);
+  ASSERT_EQ(completed->results.size(), 3U);
+  EXPECT_TRUE(completed->results[0]);
+  EXPECT_FALSE(completed->results[1]);
+  EXPECT_FALSE(completed->results[2]) << "it was not asked: others wait behind this order";
 }
 
 TEST_F(WorkerTest, TellsAtMostOneLineOfProgressASecond) {
-  orders.put({7, {RunTool{{"apt-get"}}}});
+  requests.put({7, {RunTool{{"apt-get"}}}});
 
   EXPECT_TRUE(worker.step());
 
-  const auto told = progress.try_take();
-  ASSERT_TRUE(told);
-  EXPECT_EQ(told->id, 7U);
-  EXPECT_EQ(told->words, "unpacking");
+  const auto update = progress.try_take();
+  ASSERT_TRUE(update);
+  EXPECT_EQ(update->id, 7U);
+  EXPECT_EQ(update->message, "unpacking");
   EXPECT_FALSE(progress.try_take());
 }
 
 TEST_F(WorkerTest, EndsWhenItsMailboxIsClosed) {
-  orders.close();
+  requests.close();
 
   EXPECT_FALSE(worker.step());
 }
 
 TEST(WorkersTest, BothLanesWorkAndEndWithAToolUnderWay) {
   Workers workers;
-  EXPECT_TRUE(workers.put({1, {RunTool{{"sleep", "1000"}, "", {}, 2000s, 0s}}, Lane::Long}));
-  EXPECT_TRUE(workers.put({2, {RunTool{{"true"}}}, Lane::Quick}));
+  EXPECT_TRUE(workers.submit({1, {RunTool{{"sleep", "1000"}, "", {}, 2000s, 0s}}, Lane::Long}));
+  EXPECT_TRUE(workers.submit({2, {RunTool{{"true"}}}, Lane::Quick}));
 
-  pollfd wanted{workers.answers().descriptor(), POLLIN, 0};
-  ASSERT_EQ(::poll(&wanted, 1, 10'000), 1);
+  pollfd fd{workers.results().descriptor(), POLLIN, 0};
+  ASSERT_EQ(::poll(&fd, 1, 10'000), 1);
 
-  const auto answered = workers.answers().try_take();
-  ASSERT_TRUE(answered);
-  EXPECT_EQ(answered->id, 2U);
+  const auto completed = workers.results().try_take();
+  ASSERT_TRUE(completed);
+  EXPECT_EQ(completed->id, 2U);
 }
 
 // A member that has ended beside an engine that hangs was told as it had been, for 20 s.
 TEST(WorkersTest, WhatHoldsUpTheQuickLaneHoldsUpNoLookAtTheMember) {
   Workers workers;
-  ASSERT_TRUE(workers.put({1, {RunTool{{"sleep", "1000"}, "", {}, 2000s, 0s}}, Lane::Quick}));
-  ASSERT_TRUE(workers.put({2, {RunSql{.socket = "/nowhere", .statements = {}}}, Lane::Member}));
+  ASSERT_TRUE(workers.submit({1, {RunTool{{"sleep", "1000"}, "", {}, 2000s, 0s}}, Lane::Quick}));
+  ASSERT_TRUE(workers.submit({2, {RunSql{.socket = "/nowhere", .statements = {}}}, Lane::Member}));
 
-  pollfd wanted{workers.answers().descriptor(), POLLIN, 0};
-  ASSERT_EQ(::poll(&wanted, 1, 10'000), 1);
+  pollfd fd{workers.results().descriptor(), POLLIN, 0};
+  ASSERT_EQ(::poll(&fd, 1, 10'000), 1);
 
-  const auto answered = workers.answers().try_take();
-  ASSERT_TRUE(answered);
-  EXPECT_EQ(answered->id, 2U);
+  const auto completed = workers.results().try_take();
+  ASSERT_TRUE(completed);
+  EXPECT_EQ(completed->id, 2U);
 }
 
 TEST(WorkersTest, AnOrderThatEndsEarlyTakesNoOtherAlong) {
   Workers workers;
-  const auto answered = [&workers] {
-    pollfd wanted{workers.answers().descriptor(), POLLIN, 0};
-    EXPECT_EQ(::poll(&wanted, 1, 30'000), 1);
-    return workers.answers().try_take().value_or(Answered{});
+  const auto completed = [&workers] {
+    pollfd fd{workers.results().descriptor(), POLLIN, 0};
+    EXPECT_EQ(::poll(&fd, 1, 30'000), 1);
+    return workers.results().try_take().value_or(EffectsCompleted{});
   };
-  ASSERT_TRUE(workers.put({1, {RunTool{{"sleep", "1000"}, "", {}, 2000s, 0s}}, Lane::Long}));
-  workers.end_early(1);
-  EXPECT_EQ(answered().id, 1U);
-  workers.heard(1);
+  ASSERT_TRUE(workers.submit({1, {RunTool{{"sleep", "1000"}, "", {}, 2000s, 0s}}, Lane::Long}));
+  workers.cancel(1);
+  EXPECT_EQ(completed().id, 1U);
+  workers.acknowledge(1);
 
-  ASSERT_TRUE(workers.put({2, {RunTool{{"true"}}}, Lane::Long}));
-  const Answered next = answered();
+  ASSERT_TRUE(workers.submit({2, {RunTool{{"true"}}}, Lane::Long}));
+  const EffectsCompleted next = completed();
   EXPECT_EQ(next.id, 2U);
-  EXPECT_TRUE(next.answers.at(0));
+  EXPECT_TRUE(next.results.at(0));
 }
 
 }  // namespace worker_test

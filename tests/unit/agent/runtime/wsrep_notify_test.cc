@@ -8,7 +8,7 @@
 
 #include "agent/clients/server_state.h"
 #include "common/processes.h"
-#include "tests/support/temp_folder.h"
+#include "tests/support/temp_directory.h"
 
 namespace skep::agent::database {
 namespace wsrep_notify_test {
@@ -21,22 +21,22 @@ class WsrepNotifyTest : public testing::Test {
     put("grastate.dat", "uuid:    00000000-0000-0000-0000-000000000000\n");
   }
   void put(const std::string& name, const std::string& text = "") {
-    std::ofstream(folder / name) << text;
+    std::ofstream(directory / name) << text;
   }
   std::string text_of(std::string_view name) {
-    return (std::ostringstream() << std::ifstream(folder / std::string(name)).rdbuf()).str();
+    return (std::ostringstream() << std::ifstream(directory / std::string(name)).rdbuf()).str();
   }
   ServerState notify(const std::string& status, const std::string& primary) {
     const auto program =
         std::filesystem::read_symlink("/proc/self/exe").replace_filename("wsrep-notify");
-    EXPECT_TRUE(run({.argv = {program, "--to", folder / "socket", "--datadir", folder / ".",
+    EXPECT_TRUE(run({.argv = {program, "--to", directory / "socket", "--datadir", directory / ".",
                               "--status", status, "--primary", primary},
-                     .deadline = Duration(10'000)}));
+                     .timeout = Duration(10'000)}));
     return parse_server_state(text_of(kServerStateName));
   }
-  bool marked() { return std::filesystem::exists(folder / std::string(kInconsistentName)); }
+  bool marked() { return std::filesystem::exists(directory / std::string(kInconsistentName)); }
 
-  test::TempFolder folder;
+  test::TempDirectory directory;
 };
 
 TEST_F(WsrepNotifyTest, MarksAMemberThatWasVotedOut) {
@@ -73,7 +73,7 @@ TEST_F(WsrepNotifyTest, DoesNotMarkAMemberThatKeptItsUuid) {
 }
 
 TEST_F(WsrepNotifyTest, MarksAnUnopenedDatabaseOnlyAfterAReversal) {
-  std::filesystem::remove(folder / "ibtmp1");
+  std::filesystem::remove(directory / "ibtmp1");
   EXPECT_EQ(notify("disconnected", "no"), ServerState::NonPrimary);
   EXPECT_FALSE(marked());
   put(std::string(kStatusFileName), "Reversing history");

@@ -26,22 +26,22 @@ using testing::StartsWith;
 class HttpServerTest : public testing::Test {
  protected:
   HttpServerTest() {
-    auto made = listen_http("127.0.0.1:0");
-    if (made) server = std::move(*made);
+    auto created = listen_http("127.0.0.1:0");
+    if (created) server = std::move(*created);
   }
 
-  std::string ask(const std::string& bytes) {
-    std::string answer;
+  std::string fetch(const std::string& bytes) {
+    std::string response;
     std::atomic<bool> done = false;
     std::jthread client([&] {
-      answer = talk(bytes);
+      response = round_trip(bytes);
       done = true;
     });
     while (!done) {
-      server->pump([](const HttpRequest& one) { return HttpResponse{.body = one.path}; });
+      server->pump([](const HttpRequest& request) { return HttpResponse{.body = request.path}; });
       std::this_thread::yield();
     }
-    return answer;
+    return response;
   }
 
   void restart(const HttpLimits& limits) { server = listen_http("127.0.0.1:0", limits).value(); }
@@ -53,8 +53,8 @@ class HttpServerTest : public testing::Test {
     name.sin_family = AF_INET;
     name.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
     name.sin_port = htons(static_cast<std::uint16_t>(std::stoi(at.substr(at.rfind(':') + 1))));
-    const timeval patience{.tv_sec = 20, .tv_usec = 0};
-    ::setsockopt(socket.get(), SOL_SOCKET, SO_RCVTIMEO, &patience, sizeof patience);
+    const timeval timeout{.tv_sec = 20, .tv_usec = 0};
+    ::setsockopt(socket.get(), SOL_SOCKET, SO_RCVTIMEO, &timeout, sizeof timeout);
     if (::connect(socket.get(), reinterpret_cast<const sockaddr*>(&name), sizeof name) != 0) {
       return {};
     }
@@ -63,13 +63,13 @@ class HttpServerTest : public testing::Test {
     return socket;
   }
 
-  std::string talk(const std::string& bytes) const {
+  std::string round_trip(const std::string& bytes) const {
     const Descriptor socket = connect_and_send(bytes);
     ::shutdown(socket.get(), SHUT_WR);
     std::string text;
     std::array<char, 4096> buffer;
-    for (ssize_t got = 0; (got = ::read(socket.get(), buffer.data(), buffer.size())) > 0;) {
-      text.append(buffer.data(), static_cast<std::size_t>(got));
+    for (ssize_t count = 0; (count = ::read(socket.get(), buffer.data(), buffer.size())) > 0;) {
+      text.append(buffer.data(), static_cast<std::size_t>(count));
     }
     return text;
   }
@@ -80,29 +80,29 @@ class HttpServerTest : public testing::Test {
 TEST_F(HttpServerTest, AnswersOnLoopback) {
   ASSERT_NE(server, nullptr);
   EXPECT_THAT(server->endpoint(), StartsWith("127.0.0.1:"));
-  EXPECT_THAT(ask("GET /metrics HTTP/1.1\r\n\r\n"), HasSubstr("\r\n\r\n/metrics"));
-  EXPECT_THAT(ask("HEAD /metrics HTTP/1.1\r\n\r\n"), Not(HasSubstr("\r\n\r\n/metrics")));
+  EXPECT_THAT(fetch("GET /metrics HTTP/1.1\r\n\r\n"), HasSubstr("\r\n\r\n/metrics"));
+  EXPECT_THAT(fetch("HEAD /metrics HTTP/1.1\r\n\r\n"), Not(HasSubstr("\r\n\r\n/metrics")));
 }
 
 TEST_F(HttpServerTest, ChangesNothingForAnybody) {
   ASSERT_NE(server, nullptr);
-  EXPECT_THAT(ask("POST /down HTTP/1.1\r\n\r\n"), StartsWith("HTTP/1.1 405 "));
-  EXPECT_THAT(ask("money\r\n\r\n"), StartsWith("HTTP/1.1 400 "));
+  EXPECT_THAT(fetch("POST /down HTTP/1.1\r\n\r\n"), StartsWith("HTTP/1.1 405 "));
+  EXPECT_THAT(fetch("money\r\n\r\n"), StartsWith("HTTP/1.1 400 "));
 }
 
 TEST_F(HttpServerTest, ServesOnlyCompleteRequests) {
   const std::string request = "GET /metrics?x=1 HTTP/1.1\r\nHost: a\r\n\r\n";
   for (std::size_t size = 0; size < request.size(); ++size) {
-    EXPECT_THAT(ask(request.substr(0, size)), Not(StartsWith("HTTP/1.1 200 "))) << size;
+    EXPECT_THAT(fetch(request.substr(0, size)), Not(StartsWith("HTTP/1.1 200 "))) << size;
   }
-  EXPECT_THAT(ask(request), testing::EndsWith("\r\n\r\n/metrics"));
+  EXPECT_THAT(fetch(request), testing::EndsWith("\r\n\r\n/metrics"));
 }
 
 TEST_F(HttpServerTest, RejectsMalformedRequests) {
   for (const char* bad : {"GET\r\n\r\n", "GET /\r\n\r\n", "GET metrics HTTP/1.1\r\n\r\n",
                           "GET / HTTP/2\r\n\r\n", " / HTTP/1.1\r\n\r\n",
                           "GET /\x01 HTTP/1.1\r\n\r\n", "\r\n\r\n", "GET /a b HTTP/1.1\r\n\r\n"}) {
-    EXPECT_THAT(ask(bad), StartsWith("HTTP/1.1 400 ")) << bad;
+    EXPECT_THAT(fetch(bad), StartsWith("HTTP/1.1 400 ")) << bad;
   }
 }
 
@@ -110,14 +110,14 @@ TEST_F(HttpServerTest, LimitsTheRequestSize) {
   const std::size_t limit = HttpLimits().request_size.count;
   std::string request = "GET / HTTP/1.1\r\n";
   while (request.size() <= limit) request += "A: b\r\n";
-  EXPECT_THAT(ask(request + "\r\n"), StartsWith("HTTP/1.1 400 "));
-  EXPECT_EQ(ask(std::string(limit + 1, 'x')), "");
+  EXPECT_THAT(fetch(request + "\r\n"), StartsWith("HTTP/1.1 400 "));
+  EXPECT_EQ(fetch(std::string(limit + 1, 'x')), "");
 }
 
 TEST_F(HttpServerTest, IgnoresRanges) {
   std::string request = "GET /metrics HTTP/1.1\r\nRange: bytes=0-";
   while (request.size() < HttpLimits().request_size.count - 8) request += ",-";
-  EXPECT_THAT(ask(request + "\r\n\r\n"), testing::EndsWith("\r\n\r\n/metrics"));
+  EXPECT_THAT(fetch(request + "\r\n\r\n"), testing::EndsWith("\r\n\r\n/metrics"));
 }
 
 TEST_F(HttpServerTest, DropsAClientThatKeepsSendingSlowly) {
@@ -143,7 +143,7 @@ TEST_F(HttpServerTest, QueuesClientsBeyondTheConnectionLimit) {
 TEST_F(HttpServerTest, StopsWithoutWaitingForClients) {
   const Descriptor idle = connect_and_send("GET /");
   const Descriptor waiting = connect_and_send("GET / HTTP/1.1\r\n\r\n");
-  ASSERT_THAT(talk("POST / HTTP/1.1\r\n\r\n"), StartsWith("HTTP/1.1 405 "));
+  ASSERT_THAT(round_trip("POST / HTTP/1.1\r\n\r\n"), StartsWith("HTTP/1.1 405 "));
   const std::string endpoint = server->endpoint();
   const Tick start = SystemClock().now().tick;
   server.reset();
@@ -160,7 +160,7 @@ TEST_F(HttpServerTest, SurvivesCorruptedRequests) {
     for (std::uint64_t n = 1 + random.below(3); n > 0; --n) {
       bytes[random.below(bytes.size())] = static_cast<char>(random.below(256));
     }
-    const std::string response = ask(bytes);
+    const std::string response = fetch(bytes);
     if (!response.starts_with("HTTP/1.1 200 ")) continue;
     const std::string path = response.substr(response.find("\r\n\r\n") + 4);
     EXPECT_THAT(path, StartsWith("/"));
@@ -175,30 +175,30 @@ TEST_F(HttpServerTest, APortThatIsTakenIsSaid) {
 }
 
 TEST(MetricsTest, AreAsTheyAreOnRecord) {
-  const View view = vega::one_short();
-  golden::expect("metrics.txt", metrics_text(view, {.alerts = 1}, view.at + Duration(1'200)));
-  EXPECT_THAT(metrics_text(std::nullopt, {}, {}), HasSubstr("skep_watched{cluster=\"\"} 0"));
-  EXPECT_THAT(metrics_text(view, {.in_vain = true}, view.at),
+  const View view = sample::degraded();
+  golden::expect("metrics.txt", render_metrics(view, {.firing_alerts = 1}, view.at + Duration(1'200)));
+  EXPECT_THAT(render_metrics(std::nullopt, {}, {}), HasSubstr("skep_watched{cluster=\"\"} 0"));
+  EXPECT_THAT(render_metrics(view, {.monitoring_failed = true}, view.at),
               HasSubstr("skep_watched{cluster=\"vega\"} 0"));
 }
 
 // `serve` may run before the first `up`: the rules would wake somebody for it.
 TEST(MetricsTest, OfAClusterThatNeverServedNothingIsExpected) {
-  View view = vega::one_short();
+  View view = sample::degraded();
   view.state_uuid.clear();
-  EXPECT_THAT(metrics_text(view, {}, view.at), HasSubstr("skep_cluster_down{cluster=\"vega\"} 1"));
+  EXPECT_THAT(render_metrics(view, {}, view.at), HasSubstr("skep_cluster_down{cluster=\"vega\"} 1"));
 }
 
 // Rounded, the positions of a member that lags and of the others would be the same.
 TEST(MetricsTest, APositionKeepsEveryDigit) {
-  View view = vega::one_short();
+  View view = sample::degraded();
   view.nodes[0].health->galera.last_committed = 123'456'789'012'345;
-  EXPECT_THAT(metrics_text(view, {}, view.at), HasSubstr("node=\"sw1\"} 123456789012345\n"));
+  EXPECT_THAT(render_metrics(view, {}, view.at), HasSubstr("node=\"sw1\"} 123456789012345\n"));
 }
 
 TEST(MetricsTest, ExportsEachConditionOnce) {
-  const View view = vega::one_short();
-  const std::string text = metrics_text(view, {}, view.at);
+  const View view = sample::degraded();
+  const std::string text = render_metrics(view, {}, view.at);
   const std::string series = R"(node="sw2",reason="AgentSilent",subject="",severity="critical"} 1)";
   EXPECT_THAT(text, HasSubstr(series));
   EXPECT_EQ(text.find(series), text.rfind(series));
@@ -206,9 +206,9 @@ TEST(MetricsTest, ExportsEachConditionOnce) {
 }
 
 TEST(MetricsTest, WhatANodeSaidBeginsNoOtherMetric) {
-  View view = vega::one_short();
+  View view = sample::degraded();
   view.nodes[0].health->disk_percent = {{"a\"} 1\nskep_cluster_serves{x=\"", 7}};
-  const std::string text = metrics_text(view, {}, view.at);
+  const std::string text = render_metrics(view, {}, view.at);
   EXPECT_THAT(text, HasSubstr("disk=\"a\\\"} 1\\nskep_cluster_serves{x=\\\"\"} 7"));
 }
 

@@ -166,8 +166,8 @@ TEST(CommandLineTest, AnEmptyConfirmationDoesNotFallBackToThePrompt) {
 }
 
 TEST(CommandLineTest, ParsesInternalCommands) {
-  EXPECT_EQ(options_of<LocalMachineOptions>({"local-machine", "/a b/sw1"}).folder, "/a b/sw1");
-  EXPECT_EQ(options_of<LocalDepotOptions>({"local-depot", "/a", "10.0.0.1", "8080"}).port, 8080);
+  EXPECT_EQ(options_of<LocalMachineOptions>({"local-machine", "/a b/sw1"}).directory, "/a b/sw1");
+  EXPECT_EQ(options_of<LocalPackageServerOptions>({"local-depot", "/a", "10.0.0.1", "8080"}).port, 8080);
   EXPECT_FALSE(parse_command_line({"local-depot", "/a", "10.0.0.1", "0"}).options);
 }
 

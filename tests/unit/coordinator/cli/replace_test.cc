@@ -18,11 +18,11 @@
 #include "coordinator/cli/state_directory.h"
 #include "coordinator/model/cluster_state.h"
 #include "coordinator/policy/removal.h"
-#include "coordinator/policy/view_of.h"
+#include "coordinator/policy/view_builder.h"
 #include "tests/fakes/coordinator/bring_up.h"
 #include "tests/fakes/softlayer/server.h"
 #include "tests/support/sample_cluster.h"
-#include "tests/support/temp_folder.h"
+#include "tests/support/temp_directory.h"
 
 namespace skep::coordinator {
 namespace replace_test {
@@ -33,122 +33,122 @@ using testing::IsEmpty;
 
 const NodeId kSw2{"sw2"};
 
-std::string why_held(const View& view, const NodeId& node = kSw2, bool apart = false) {
-  const auto held = held_back(view, node, apart);
-  return held ? held->words : "";
+std::string blocking_reason(const View& view, const NodeId& node = kSw2, bool excluded = false) {
+  const auto blocker = check_removal(view, node, excluded);
+  return blocker ? blocker->message : "";
 }
 
 /// As the others see it a few seconds after sw2 was cut.
 View sw2_lost() {
-  View view = vega::one_short();
-  view.running = std::chrono::minutes(1);
+  View view = sample::degraded();
+  view.elapsed = std::chrono::minutes(1);
   for (NodeView& node : view.nodes) node.health->galera.size = 2;
   return view;
 }
 
-void lose(NodeView& node) {
-  node.beside = Beside::Lost;
+void mark_lost(NodeView& node) {
+  node.condition = NodeCondition::Lost;
 }
 
 TEST(SpareTest, ThreeThatServeCanSpareOneAndSoCanTwoThatAreLeft) {
-  EXPECT_EQ(why_held(vega::standing()), "");
-  EXPECT_EQ(why_held(sw2_lost()), "");
+  EXPECT_EQ(blocking_reason(sample::healthy()), "");
+  EXPECT_EQ(blocking_reason(sw2_lost()), "");
   // Their view is three for the moment that it takes them to miss it.
-  EXPECT_EQ(why_held(vega::one_short()), "");
+  EXPECT_EQ(blocking_reason(sample::degraded()), "");
 }
 
 TEST(SpareTest, WhatIsStoppedCanSpareWhoeverWasNotTheLastInIt) {
-  View view = vega::standing();
+  View view = sample::healthy();
   view.down = true;
   for (NodeView& node : view.nodes) {
     node.health = protocol::Health{};
     node.stage = Stage::Prepared;
   }
-  view.nodes[0].stands_at = {
+  view.nodes[0].position = {
       .source = PositionSource::StoppedLast, .uuid = view.state_uuid, .seqno = view.highest_seqno};
-  lose(view.nodes[1]);
-  EXPECT_EQ(why_held(view), "");
-  EXPECT_THAT(why_held(view, NodeId("sw1")), HasSubstr("the newest rows may be on sw1"));
+  mark_lost(view.nodes[1]);
+  EXPECT_EQ(blocking_reason(view), "");
+  EXPECT_THAT(blocking_reason(view, NodeId("sw1")), HasSubstr("the newest rows may be on sw1"));
   // An `up` that waits for it has begun nothing yet.
   view.down = false;
-  EXPECT_EQ(why_held(view), "");
-  --view.nodes[0].stands_at.seqno;
-  EXPECT_THAT(why_held(view), HasSubstr("the newest rows may be on sw2"));
+  EXPECT_EQ(blocking_reason(view), "");
+  --view.nodes[0].position.seqno;
+  EXPECT_THAT(blocking_reason(view), HasSubstr("the newest rows may be on sw2"));
   // The ledger may be older than that.
-  ++view.nodes[0].stands_at.seqno;
+  ++view.nodes[0].position.seqno;
   view.nodes[0].health.reset();
-  EXPECT_THAT(why_held(view), HasSubstr("the newest rows may be on sw2"));
+  EXPECT_THAT(blocking_reason(view), HasSubstr("the newest rows may be on sw2"));
 }
 
 TEST(SpareTest, WhoeverMayHaveTheNewestRowsStays) {
-  View view = vega::outage();
+  View view = sample::outage();
   for (NodeView& node : view.nodes) node.stage = Stage::Networked;
-  EXPECT_THAT(why_held(view), HasSubstr("no other member serves: the newest rows may be on sw2"));
+  EXPECT_THAT(blocking_reason(view), HasSubstr("no other member serves: the newest rows may be on sw2"));
   view = sw2_lost();
   view.highest_seqno = 10483;
-  EXPECT_THAT(why_held(view), HasSubstr("the others stand at 10482, and 10483 was seen committed"));
-  view = vega::standing();
+  EXPECT_THAT(blocking_reason(view), HasSubstr("the others stand at 10482, and 10483 was seen committed"));
+  view = sample::healthy();
   view.down = true;
-  EXPECT_THAT(why_held(view), HasSubstr("the layers are off by `skep down`"));
-  view = vega::standing();
+  EXPECT_THAT(blocking_reason(view), HasSubstr("the layers are off by `skep down`"));
+  view = sample::healthy();
   view.state_uuid.clear();
-  EXPECT_THAT(why_held(view), HasSubstr("nothing was ever seeded"));
+  EXPECT_THAT(blocking_reason(view), HasSubstr("nothing was ever seeded"));
 }
 
 /// It left in order just before the others lost their power, and what they had yet to apply.
 TEST(SpareTest, WhoIsAheadOfItsGroupKeepsItsRowsHoweverFarTheOthersHaveCome) {
   View view = sw2_lost();
-  ASSERT_EQ(why_held(view), "");
+  ASSERT_EQ(blocking_reason(view), "");
   const Config config = three_nodes();
   const Request request{};
-  const Record record{};
+  const ClusterState state{};
   const Now now{};
   Fleet fleet = make_fleet(config, now.tick);
-  protocol::Report census{.room = RoomName("position")};
-  census.found.position = {.data = protocol::DataState::HasState,
+  protocol::Report report{.reconciler = ReconcilerName("position")};
+  report.findings.position = {.data = protocol::DataState::HasState,
                            .position = protocol::Position{view.state_uuid, 86},
                            .ahead_of = 25};
-  hear(fleet.nodes[1], census, now.tick);
-  const View seen = view_of({config, request, record, fleet, now}, {}, now);
-  view.nodes[1].stands_at = seen.nodes[1].stands_at;
-  EXPECT_THAT(why_held(view),
+  update_node(fleet.nodes[1], report, now.tick);
+  const View observed = build_view({config, request, state, fleet, now}, {}, now);
+  view.nodes[1].position = observed.nodes[1].position;
+  EXPECT_THAT(blocking_reason(view),
               HasSubstr("sw2 stands at 86, with rows that its group does not have"));
   // Its disk may be gone for good.
-  EXPECT_THAT(why_held(view), HasSubstr("--lose-after 10482 goes on without it"));
-  EXPECT_FALSE(held_back(view, kSw2, false, 10482));
-  view.nodes[1].beside = Beside::Refused;
-  EXPECT_THAT(held_back(view, kSw2, false, 10482)->words, HasSubstr("take its data folder away"));
+  EXPECT_THAT(blocking_reason(view), HasSubstr("--lose-after 10482 goes on without it"));
+  EXPECT_FALSE(check_removal(view, kSw2, false, 10482));
+  view.nodes[1].condition = NodeCondition::Refused;
+  EXPECT_THAT(check_removal(view, kSw2, false, 10482)->message, HasSubstr("take its data folder away"));
 }
 
 TEST(SpareTest, OneIsTakenOutAtATime) {
   View view = sw2_lost();
-  EXPECT_THAT(why_held(view, NodeId("sw1")), HasSubstr("sw1 takes part, and sw2 does not serve"));
-  view = vega::standing();
+  EXPECT_THAT(blocking_reason(view, NodeId("sw1")), HasSubstr("sw1 takes part, and sw2 does not serve"));
+  view = sample::healthy();
   view.nodes[2].stage = Stage::Networked;
   view.nodes[0].health->galera.size = 1;
-  EXPECT_THAT(why_held(view), HasSubstr("sw2 takes part, and sw3 does not serve"));
+  EXPECT_THAT(blocking_reason(view), HasSubstr("sw2 takes part, and sw3 does not serve"));
 }
 
 TEST(SpareTest, TwoCannotSpareOneOfTheirView) {
-  View view = vega::standing();
+  View view = sample::healthy();
   view.nodes.pop_back();
   for (NodeView& node : view.nodes) node.health->galera.size = 2;
-  EXPECT_THAT(why_held(view), HasSubstr("Galera: without sw2 there would be 1 of 2 members"));
-  EXPECT_THAT(held_back(view, kSw2, false)->next,
+  EXPECT_THAT(blocking_reason(view), HasSubstr("Galera: without sw2 there would be 1 of 2 members"));
+  EXPECT_THAT(check_removal(view, kSw2, false)->fix,
               testing::Contains(HasSubstr("skep recover --missing sw2")));
-  lose(view.nodes[1]);
+  mark_lost(view.nodes[1]);
   view.nodes[0].health->galera.size = 1;
   // Who is left goes on alone first: `skep recover --missing sw2`.
-  EXPECT_THAT(why_held(view), HasSubstr("Consul's servers: without sw2 there would be 1 of 2"));
+  EXPECT_THAT(blocking_reason(view), HasSubstr("Consul's servers: without sw2 there would be 1 of 2"));
   view.nodes[0].health->consul_role = protocol::ConsulRole::Voter;
   view.nodes[0].health->consul_leader = true;
   view.nodes[0].health->swarm_role = protocol::SwarmRole::Manager;
   view.nodes[0].health->swarm_leader = true;
-  EXPECT_EQ(why_held(view, kSw2, true), "");
-  lose(view.nodes[0]);
-  view.nodes[1].beside = Beside::None;
+  EXPECT_EQ(blocking_reason(view, kSw2, true), "");
+  mark_lost(view.nodes[0]);
+  view.nodes[1].condition = NodeCondition::None;
   view.nodes[1].health->galera.size = 1;
-  EXPECT_THAT(why_held(view, NodeId("sw1")), HasSubstr("Consul's servers: without sw1"));
+  EXPECT_THAT(blocking_reason(view, NodeId("sw1")), HasSubstr("Consul's servers: without sw1"));
 }
 
 TEST(SpareTest, VotesCountUnlessItIsOffOrARecoveryWentOnWithoutIt) {
@@ -156,158 +156,158 @@ TEST(SpareTest, VotesCountUnlessItIsOffOrARecoveryWentOnWithoutIt) {
   view.nodes[0].health->galera.size = 1;
   view.nodes[0].health->consul_role = protocol::ConsulRole::Voter;
   view.nodes[0].health->consul_leader = true;
-  lose(view.nodes[2]);
-  EXPECT_THAT(why_held(view), HasSubstr("Consul's servers: without sw2 there would be 1 of 3"));
-  EXPECT_EQ(why_held(view, kSw2, true), "");
+  mark_lost(view.nodes[2]);
+  EXPECT_THAT(blocking_reason(view), HasSubstr("Consul's servers: without sw2 there would be 1 of 3"));
+  EXPECT_EQ(blocking_reason(view, kSw2, true), "");
   view.nodes[0].health->consul_role = protocol::ConsulRole::Voter;
   view.nodes[0].health->consul_leader = false;
-  EXPECT_THAT(why_held(view, kSw2, true), HasSubstr("Consul's servers"));
+  EXPECT_THAT(blocking_reason(view, kSw2, true), HasSubstr("Consul's servers"));
 }
 
 /// The power of a node's machine goes, and another of its name is empty.
-void exchange(BringUp& house, int number) {
-  house.cut(number);
-  house.pass(Duration(10'000));
-  const test::TempFolder folder;
+void swap_machine(BringUp& harness, int number) {
+  harness.power_off(number);
+  harness.advance(Duration(10'000));
+  const test::TempDirectory directory;
   ClusterContext context;
-  context.folder = folder.path();
-  auto facts = forget_machines(context, house.ledger(), std::array{node(number)});
-  ASSERT_TRUE(facts && house.ledger().put(*facts));
-  fakes::FakeAgent* agent = &house.agent(number);
+  context.state_dir = directory.path();
+  auto facts = forget_machines(context, harness.ledger(), std::array{node(number)});
+  ASSERT_TRUE(facts && harness.ledger().put(*facts));
+  fakes::FakeAgent* agent = &harness.agent(number);
   std::destroy_at(agent);
-  std::construct_at(agent, node(number), house.cluster);
+  std::construct_at(agent, node(number), harness.cluster);
 }
 
-void all_serve_one_history(BringUp& house, const std::string& uuid, int swarms = 1) {
-  EXPECT_EQ(house.cluster.histories, 1);
-  EXPECT_EQ(house.cluster.swarms_made, swarms);
+void expect_all_serving(BringUp& harness, const std::string& uuid, int swarms = 1) {
+  EXPECT_EQ(harness.cluster.histories, 1);
+  EXPECT_EQ(harness.cluster.swarms_created, swarms);
   for (const int i : {1, 2, 3}) {
-    EXPECT_TRUE(house.agent(i).database.primary) << i;
-    EXPECT_EQ(house.agent(i).database.uuid, uuid) << i;
+    EXPECT_TRUE(harness.agent(i).database.primary) << i;
+    EXPECT_EQ(harness.agent(i).database.uuid, uuid) << i;
   }
 }
 
 TEST(UpAfterReplaceTest, AnotherMachineJoinsWhatStandsWhereverTheCoordinatorIsKilled) {
   for (std::uint64_t write = 0, writes = 1; write <= writes; ++write) {
-    BringUp house;
-    house.up();
-    const std::string uuid = house.agent(1).database.uuid;
-    exchange(house, 2);
-    house.cut_at(write);
-    const View view = house.up();
-    EXPECT_FALSE(view.failed) << "write " << write << ": " << view.failed->message;
-    all_serve_one_history(house, uuid);
-    if (write == 0) writes = house.writes();
+    BringUp harness;
+    harness.up();
+    const std::string uuid = harness.agent(1).database.uuid;
+    swap_machine(harness, 2);
+    harness.crash_after_write(write);
+    const View view = harness.up();
+    EXPECT_FALSE(view.error) << "write " << write << ": " << view.error->message;
+    expect_all_serving(harness, uuid);
+    if (write == 0) writes = harness.writes();
   }
 }
 
 TEST(UpAfterReplaceTest, AlsoInThePlaceOfTheOneFromWhichConsulAndTheSwarmWentOnAlone) {
-  BringUp house;
-  house.up();
-  const std::string uuid = house.agent(1).database.uuid;
-  house.cluster.uuid = uuid;
-  house.cluster.views_kept = false;
-  for (const int i : {1, 2, 3}) house.cut(i);
-  house.start(1);
-  house.pass(Duration(20'000));
-  ASSERT_FALSE(house.run({.aim = Aim::Recover, .missing = {node(2), node(3)}}).failed);
-  ASSERT_EQ(house.ledger().get(fact::kQuorumRecovery), (QuorumRecoveryRequest{2, NodeId("sw1")}));
+  BringUp harness;
+  harness.up();
+  const std::string uuid = harness.agent(1).database.uuid;
+  harness.cluster.uuid = uuid;
+  harness.cluster.views_saved = false;
+  for (const int i : {1, 2, 3}) harness.power_off(i);
+  harness.start(1);
+  harness.advance(Duration(20'000));
+  ASSERT_FALSE(harness.run({.kind = OperationKind::Recover, .missing = {node(2), node(3)}}).error);
+  ASSERT_EQ(harness.ledger().get(fact::kQuorumRecovery), (QuorumRecoveryRequest{2, NodeId("sw1")}));
   for (const int i : {2, 3, 1}) {
-    exchange(house, i);
+    swap_machine(harness, i);
     // One at a time, as held_back() has it; the other of the first two comes up beside it.
-    const View view = house.up();
-    EXPECT_FALSE(view.failed) << i << ": " << view.failed->message;
+    const View view = harness.up();
+    EXPECT_FALSE(view.error) << i << ": " << view.error->message;
   }
-  all_serve_one_history(house, uuid);
-  EXPECT_FALSE(house.ledger().has(fact::kQuorumRecovery));
-  EXPECT_EQ(house.agent(1).found("swarm").swarm.quorum_recovery,
+  expect_all_serving(harness, uuid);
+  EXPECT_FALSE(harness.ledger().has(fact::kQuorumRecovery));
+  EXPECT_EQ(harness.agent(1).findings("swarm").swarm.quorum_recovery,
             (protocol::QuorumRecovery{2, protocol::QuorumRecoveryState::Rejoined}));
-  EXPECT_EQ(house.agent(1).found("consul").consul.quorum_recovery, protocol::QuorumRecovery{});
+  EXPECT_EQ(harness.agent(1).findings("consul").consul.quorum_recovery, protocol::QuorumRecovery{});
 }
 
 TEST(UpAfterReplaceTest, AMachineThatNeverComesBackAfterADownHoldsNobodyUp) {
-  BringUp house;
-  house.up();
-  const std::string uuid = house.agent(1).database.uuid;
-  house.down();
-  house.cut(2);
-  house.provider.fail(kSw2, 1'000'000);
+  BringUp harness;
+  harness.up();
+  const std::string uuid = harness.agent(1).database.uuid;
+  harness.down();
+  harness.power_off(2);
+  harness.provider.fail(kSw2, 1'000'000);
   // Whether the last one's data are there is seen by an `up`, which waits then.
-  EXPECT_NE(why_held(house.look()), "");
-  ASSERT_TRUE(house.up().failed);
-  EXPECT_EQ(why_held(house.look()), "");
-  EXPECT_NE(why_held(house.look(), NodeId("sw1")), "");
+  EXPECT_NE(blocking_reason(harness.observe()), "");
+  ASSERT_TRUE(harness.up().error);
+  EXPECT_EQ(blocking_reason(harness.observe()), "");
+  EXPECT_NE(blocking_reason(harness.observe(), NodeId("sw1")), "");
 
-  house.provider.fail(kSw2, 0);
-  exchange(house, 2);
-  const View after = house.up();
-  EXPECT_FALSE(after.failed) << after.failed->message;
-  all_serve_one_history(house, uuid, 2);
+  harness.provider.fail(kSw2, 0);
+  swap_machine(harness, 2);
+  const View after = harness.up();
+  EXPECT_FALSE(after.error) << after.error->message;
+  expect_all_serving(harness, uuid, 2);
 }
 
 TEST(UpAfterReplaceTest, AMachineThatDiedBeforeADownHoldsNobodyDown) {
-  BringUp house;
-  house.up();
-  const std::string uuid = house.agent(1).database.uuid;
-  house.cut(3);
-  house.provider.fail(NodeId("sw3"), 1'000'000);
-  house.pass(Duration(10'000));
-  ASSERT_TRUE(house.down().failed);
-  EXPECT_EQ(why_held(house.look(), NodeId("sw3")), "");
-  EXPECT_NE(why_held(house.look(), NodeId("sw1")), "");
+  BringUp harness;
+  harness.up();
+  const std::string uuid = harness.agent(1).database.uuid;
+  harness.power_off(3);
+  harness.provider.fail(NodeId("sw3"), 1'000'000);
+  harness.advance(Duration(10'000));
+  ASSERT_TRUE(harness.down().error);
+  EXPECT_EQ(blocking_reason(harness.observe(), NodeId("sw3")), "");
+  EXPECT_NE(blocking_reason(harness.observe(), NodeId("sw1")), "");
 
-  house.provider.fail(NodeId("sw3"), 0);
-  exchange(house, 3);
-  const View after = house.up();
-  EXPECT_FALSE(after.failed) << after.failed->message;
-  all_serve_one_history(house, uuid, 2);
+  harness.provider.fail(NodeId("sw3"), 0);
+  swap_machine(harness, 3);
+  const View after = harness.up();
+  EXPECT_FALSE(after.error) << after.error->message;
+  expect_all_serving(harness, uuid, 2);
 }
 
 TEST(UpAfterReplaceTest, TheLastInTheDatabaseIsReplacedOnlyWithWhatItAloneHas) {
-  BringUp house;
-  house.up();
-  const std::string uuid = house.agent(1).database.uuid;
-  house.down();
-  const std::int64_t reached = house.agent(1).database.seqno;
-  const std::int64_t left = house.agent(2).database.seqno;
+  BringUp harness;
+  harness.up();
+  const std::string uuid = harness.agent(1).database.uuid;
+  harness.down();
+  const std::int64_t reached = harness.agent(1).database.seqno;
+  const std::int64_t left = harness.agent(2).database.seqno;
   ASSERT_LT(left, reached);
   const NodeId last("sw1");
-  house.cut(1);
-  house.provider.fail(last, 1'000'000);
-  ASSERT_TRUE(house.up().failed);
-  const View view = house.look();
-  EXPECT_THAT(why_held(view, last), HasSubstr("--lose-after " + std::to_string(left)));
-  EXPECT_TRUE(held_back(view, last, false, reached));
-  EXPECT_FALSE(held_back(view, last, false, left));
+  harness.power_off(1);
+  harness.provider.fail(last, 1'000'000);
+  ASSERT_TRUE(harness.up().error);
+  const View view = harness.observe();
+  EXPECT_THAT(blocking_reason(view, last), HasSubstr("--lose-after " + std::to_string(left)));
+  EXPECT_TRUE(check_removal(view, last, false, reached));
+  EXPECT_FALSE(check_removal(view, last, false, left));
 
-  house.provider.fail(last, 0);
-  exchange(house, 1);
-  const View refused = house.up();
-  ASSERT_TRUE(refused.failed);
-  EXPECT_THAT(refused.failed->message, HasSubstr("skep up --lose-after"));
-  const View after = house.run({.aim = Aim::Up, .lose_after = left});
-  EXPECT_FALSE(after.failed) << after.failed->message;
-  all_serve_one_history(house, uuid, 2);
-  EXPECT_TRUE(house.ledger().has(fact::kSeqnoLoweredEpoch));
+  harness.provider.fail(last, 0);
+  swap_machine(harness, 1);
+  const View refused = harness.up();
+  ASSERT_TRUE(refused.error);
+  EXPECT_THAT(refused.error->message, HasSubstr("skep up --lose-after"));
+  const View after = harness.run({.kind = OperationKind::Up, .lose_after = left});
+  EXPECT_FALSE(after.error) << after.error->message;
+  expect_all_serving(harness, uuid, 2);
+  EXPECT_TRUE(harness.ledger().has(fact::kSeqnoLoweredEpoch));
 }
 
 /// A `skep status --watch` of somebody else's: answers with a view, gives way to who changes.
-class Onlooker {
+class FakeReader {
  public:
-  Onlooker(std::string folder, View view)
-      : thread_([folder = std::move(folder), view = std::move(view)](const std::stop_token& stop) {
+  FakeReader(std::string directory, View view)
+      : thread_([directory = std::move(directory), view = std::move(view)](const std::stop_token& stop) {
           while (!stop.stop_requested()) {
-            sit(folder, view, stop);
+            hold_lock(directory, view, stop);
             std::this_thread::sleep_for(Duration(20));
           }
         }) {}
 
  private:
-  static void sit(const std::string& folder, const View& view, const std::stop_token& stop) {
-    auto seat = Seat::to_read(folder);
-    if (seat) seat->show(view);
-    while (seat && !seat->wanted() && !stop.stop_requested()) {
-      seat->pump(SystemClock().now().tick);
+  static void hold_lock(const std::string& directory, const View& view, const std::stop_token& stop) {
+    auto lock = CoordinatorLock::acquire_for_reading(directory);
+    if (lock) lock->publish(view);
+    while (lock && !lock->yield_requested() && !stop.stop_requested()) {
+      lock->pump(SystemClock().now().tick);
       std::this_thread::sleep_for(Duration(2));
     }
   }
@@ -321,15 +321,15 @@ class ReplaceTest : public testing::Test {
   ReplaceTest() : service("skep", "k"), server(service, 0) {
     ::unsetenv("SUDO_USER");  // of `sudo tests/run`: what goes on would be told with sudo
     service.fingerprint = lab::md5_fingerprint;
-    EXPECT_TRUE(replace_file(folder / "cred", "username = skep\napi_key = k\n", 0600));
+    EXPECT_TRUE(replace_file(directory / "cred", "username = skep\napi_key = k\n", 0600));
     context.file = context.config.path = "vega.yaml";
-    context.folder = folder / ".skep";
+    context.state_dir = directory / ".skep";
     Config& config = context.config;
     config.cluster = "vega";
     config.provider = ProviderKind::SoftLayer;
     config.softlayer.domain = "example.com";
     config.softlayer.endpoint = server.base();
-    config.softlayer.credentials.file = folder / "cred";
+    config.softlayer.credentials.file = directory / "cred";
     config.softlayer.shape.datacenter = "tor01";
     for (const char* name : {"sw1", "sw2", "sw3"}) {
       NodeConfig node;
@@ -337,26 +337,26 @@ class ReplaceTest : public testing::Test {
       node.guest = config.softlayer.shape;
       config.nodes.push_back(node);
     }
-    auto opened = open_ledger(context);
-    EXPECT_TRUE(opened);
-    ledger = std::move(*opened);
-    order_what_is_missing();
-    server.pass(Duration{20 * 60'000});
+    auto loaded = open_ledger(context);
+    EXPECT_TRUE(loaded);
+    ledger = std::move(*loaded);
+    order_missing_guests();
+    server.advance(Duration{20 * 60'000});
     EXPECT_TRUE(ledger->put({{fact::kAgentKey.of(NodeId("sw2")), "old"},
                              {fact::kPrivateAddress.of(NodeId("sw2")), "10.0.8.12"},
                              {fact::kQuorumRecovery, QuorumRecoveryRequest{4, NodeId("sw2")}},
                              {fact::kAgentKey.of(NodeId("sw1")), "stays"}}));
-    EXPECT_TRUE(replace_file(context.folder + "/known_hosts.sw2", "old"));
+    EXPECT_TRUE(replace_file(context.state_dir + "/known_hosts.sw2", "old"));
     // An onlooker who gave way is back before the provider has answered, on a busy machine too.
-    server.slow = Duration{100};
+    server.response_delay = Duration{100};
   }
 
-  void order_what_is_missing() {
-    auto asks = make_softlayer(context);
-    ASSERT_TRUE(asks);
-    const auto quotes = (*asks)->prices((*asks)->to_buy());
+  void order_missing_guests() {
+    auto quoter = make_softlayer(context);
+    ASSERT_TRUE(quoter);
+    const auto quotes = (*quoter)->prices((*quoter)->nodes_to_order());
     ASSERT_TRUE(quotes) << quotes.error().message;
-    context.agreed = agreement_on(context.config, *quotes);
+    context.approved_orders = make_approval(context.config, *quotes);
     auto provider = make_softlayer(context);
     ASSERT_TRUE(provider && (*provider)->prepare());
     for (const NodeConfig& node : context.config.nodes) {
@@ -364,43 +364,43 @@ class ReplaceTest : public testing::Test {
     }
   }
   void write_yaml(const std::string& nodes) {
-    ASSERT_TRUE(replace_file(folder / "skep.yaml",
+    ASSERT_TRUE(replace_file(directory / "skep.yaml",
                              "cluster: vega\nprovider: softlayer\nnodes: [" + nodes +
                                  "]\nsoftlayer:\n  credentials: {file: cred}\n"
                                  "  domain: example.com\n  datacenter: tor01\n  endpoint: \"" +
                                  server.base() + "\"\n"));
   }
-  std::string guest_of(const NodeId& node) {
+  std::string guest_id(const NodeId& node) {
     std::string guest;
-    for (const Intent& one : ledger->intents(IntentKind::Purchase)) {
-      if (one.node == node) guest = std::to_string(one.outcome.guest_id);
+    for (const Intent& entry : ledger->intents(IntentKind::Purchase)) {
+      if (entry.node == node) guest = std::to_string(entry.outcome.guest_id);
     }
     return guest;
   }
   void begin() {
-    EXPECT_TRUE(ledger->begin({.node = kSw2, .params = ReplaceIntent{guest_of(kSw2)}}));
+    EXPECT_TRUE(ledger->begin({.node = kSw2, .params = ReplaceIntent{guest_id(kSw2)}}));
   }
-  std::vector<NodeId> to_buy() { return (*make_softlayer(context))->to_buy(); }
-  std::optional<int> go_on() {
+  std::vector<NodeId> to_buy() { return (*make_softlayer(context))->nodes_to_order(); }
+  std::optional<int> resume() {
     testing::internal::CaptureStderr();
-    const auto status = end_replaced(Invocation{.command = "up"}, UpOptions{}, context);
-    told = testing::internal::GetCapturedStderr();
+    const auto status = resume_replacements(Invocation{.command = "up"}, UpOptions{}, context);
+    output = testing::internal::GetCapturedStderr();
     return status;
   }
 
-  test::TempFolder folder;
+  test::TempDirectory directory;
   fakes::FakeSoftLayer service;
   lab::SoftLayerServer server;
   ClusterContext context;
   std::unique_ptr<Ledger> ledger;
-  std::string told;
+  std::string output;
 };
 
 TEST_F(ReplaceTest, ShowsThePriceAndWantsTheSentenceBeforeAnythingIsWritten) {
   write_yaml("sw1, sw2, sw3");
-  const Onlooker onlooker(context.folder, sw2_lost());
+  const FakeReader reader(context.state_dir, sw2_lost());
   Invocation invocation{
-      .command = "replace", .config = folder / "skep.yaml", .retry_arguments = {"sw2"}};
+      .command = "replace", .config = directory / "skep.yaml", .retry_arguments = {"sw2"}};
   ReplaceOptions options{.node = "sw2", .confirm = "yes"};
   const auto refused = [&] {
     testing::internal::CaptureStderr();
@@ -412,29 +412,29 @@ TEST_F(ReplaceTest, ShowsThePriceAndWantsTheSentenceBeforeAnythingIsWritten) {
   EXPECT_THAT(refused(),
               HasSubstr("next: skep plan · skep -c " + invocation.config + " replace sw2 --order"));
   options.order = true;
-  const std::string words = refused();
-  EXPECT_THAT(words, HasSubstr("  ends   guest " + guest_of(kSw2) + " (sw2.example.com"));
-  EXPECT_THAT(words, HasSubstr("USD an hour"));
-  EXPECT_THAT(words, HasSubstr("the sentence \"cancel " + guest_of(kSw2) + " of vega\" typed"));
+  const std::string message = refused();
+  EXPECT_THAT(message, HasSubstr("  ends   guest " + guest_id(kSw2) + " (sw2.example.com"));
+  EXPECT_THAT(message, HasSubstr("USD an hour"));
+  EXPECT_THAT(message, HasSubstr("the sentence \"cancel " + guest_id(kSw2) + " of vega\" typed"));
 }
 
 TEST_F(ReplaceTest, TheOldGuestEndsAndIsForgottenBeforeAnotherMayBeOrdered) {
-  EXPECT_EQ(go_on(), std::nullopt) << "nothing is replaced that nobody asked for";
+  EXPECT_EQ(resume(), std::nullopt) << "nothing is replaced that nobody asked for";
   EXPECT_THAT(to_buy(), IsEmpty());
   begin();
-  const Onlooker onlooker(context.folder, sw2_lost());
-  EXPECT_EQ(go_on(), std::nullopt) << told;
+  const FakeReader reader(context.state_dir, sw2_lost());
+  EXPECT_EQ(resume(), std::nullopt) << output;
   EXPECT_THAT(to_buy(), testing::ElementsAre(kSw2));
   EXPECT_FALSE(ledger->has(fact::kAgentKey.of(NodeId("sw2"))));
   EXPECT_EQ(ledger->get(fact::kPrivateAddress.of(NodeId("sw2"))), "10.0.8.12");
   EXPECT_EQ(ledger->get(fact::kReplaced.of(NodeId("sw2"))), true);
   EXPECT_FALSE(ledger->has(fact::kQuorumRecovery));
   EXPECT_EQ(ledger->get(fact::kAgentKey.of(NodeId("sw1"))), "stays");
-  EXPECT_FALSE(read_file(context.folder + "/known_hosts.sw2")->has_value());
+  EXPECT_FALSE(read_file(context.state_dir + "/known_hosts.sw2")->has_value());
 
-  order_what_is_missing();
+  order_missing_guests();
   EXPECT_EQ(service.orders(), 4U);
-  EXPECT_EQ(go_on(), std::nullopt);
+  EXPECT_EQ(resume(), std::nullopt);
   EXPECT_THAT(to_buy(), IsEmpty()) << "the new one stays";
 }
 
@@ -443,52 +443,52 @@ TEST_F(ReplaceTest, KilledAfterTheGuestWasGoneItForgetsItAndEndsNoOther) {
   {
     auto provider = make_softlayer(context);
     const std::vector<NodeId> nodes{kSw2};
-    const auto doomed = (*provider)->cancellation().of_nodes(nodes);
-    ASSERT_TRUE(doomed && (*provider)->cancellation().end(doomed->front()));
+    const auto targets = (*provider)->canceller().find_guests(nodes);
+    ASSERT_TRUE(targets && (*provider)->canceller().cancel(targets->front()));
   }
   // Nobody is asked whether it may be spared: it is gone.
-  EXPECT_EQ(go_on(), std::nullopt) << told;
+  EXPECT_EQ(resume(), std::nullopt) << output;
   EXPECT_FALSE(ledger->has(fact::kAgentKey.of(NodeId("sw2"))));
   EXPECT_EQ(ledger->intents(IntentKind::Cancel).size(), 1U);
 }
 
 TEST_F(ReplaceTest, IsCalledOffWhereTheOthersCannotSpareItAnyMore) {
   begin();
-  View view = vega::outage();
+  View view = sample::outage();
   for (NodeView& node : view.nodes) node.stage = Stage::Networked;
-  const Onlooker onlooker(context.folder, view);
-  EXPECT_EQ(go_on(), 3);
-  EXPECT_THAT(told, HasSubstr("sw2 keeps its machine, and is not replaced"));
+  const FakeReader reader(context.state_dir, view);
+  EXPECT_EQ(resume(), 3);
+  EXPECT_THAT(output, HasSubstr("sw2 keeps its machine, and is not replaced"));
   EXPECT_THAT(to_buy(), IsEmpty());
   EXPECT_EQ(ledger->get(fact::kAgentKey.of(NodeId("sw2"))), "old");
-  EXPECT_EQ(go_on(), std::nullopt) << "the next `up` goes on with the old one";
+  EXPECT_EQ(resume(), std::nullopt) << "the next `up` goes on with the old one";
 }
 
 /// The `up` that would have seen it serve was cut off, or it died before it did.
 TEST_F(ReplaceTest, TheMachineThatCameInThePlaceOfAnotherIsReplacedInItsTurn) {
   write_yaml("sw1, sw2, sw3, sw4");  // for sw4 an `up` wants a price, too, and ends there
   ASSERT_TRUE(ledger->put({{fact::kReplaced.of(NodeId("sw2")), true}}));
-  const Invocation invocation{.command = "replace", .config = folder / "skep.yaml"};
+  const Invocation invocation{.command = "replace", .config = directory / "skep.yaml"};
   const ReplaceOptions options{.node = "sw2"};
-  const auto said_beside = [&](Beside beside) {
+  const auto run_with = [&](NodeCondition beside) {
     View view = sw2_lost();
-    view.nodes[1].beside = beside;
-    const Onlooker onlooker(context.folder, view);
+    view.nodes[1].condition = beside;
+    const FakeReader reader(context.state_dir, view);
     testing::internal::CaptureStderr();
     EXPECT_EQ(run_command(invocation, options), 3);
     return testing::internal::GetCapturedStderr();
   };
-  const std::string ends = "  ends   guest " + guest_of(kSw2);
-  EXPECT_THAT(said_beside(Beside::None), testing::Not(HasSubstr(ends))) << "it is on its way";
-  EXPECT_THAT(said_beside(Beside::Lost), HasSubstr(ends));
+  const std::string ends = "  ends   guest " + guest_id(kSw2);
+  EXPECT_THAT(run_with(NodeCondition::None), testing::Not(HasSubstr(ends))) << "it is on its way";
+  EXPECT_THAT(run_with(NodeCondition::Lost), HasSubstr(ends));
 }
 
 TEST_F(ReplaceTest, ACancelThatCameToNothingNamesTheSameGuestsAgain) {
   write_yaml("sw1, sw2, sw3");
   server.locked([&] { service.forbidden = {"deleteObject"}; });
   const CommandLine line =
-      parse_command_line({"-c", folder / "skep.yaml", "cancel", "sw2", "--confirm",
-                          "cancel " + guest_of(kSw2) + " of vega"});
+      parse_command_line({"-c", directory / "skep.yaml", "cancel", "sw2", "--confirm",
+                          "cancel " + guest_id(kSw2) + " of vega"});
   testing::internal::CaptureStderr();
   EXPECT_EQ(run_command_line(line), 3);
   EXPECT_THAT(testing::internal::GetCapturedStderr(),
@@ -499,59 +499,59 @@ TEST_F(ReplaceTest, WhatACutCancelHadEndedIsForgottenBeforeAnotherGuestIsOrdered
   {
     auto provider = make_softlayer(context);
     const std::vector<NodeId> nodes{kSw2};
-    const auto doomed = (*provider)->cancellation().of_nodes(nodes);
-    ASSERT_TRUE(doomed && (*provider)->cancellation().end(doomed->front()));
+    const auto targets = (*provider)->canceller().find_guests(nodes);
+    ASSERT_TRUE(targets && (*provider)->canceller().cancel(targets->front()));
   }
-  context.agreed = {};
+  context.approved_orders = {};
   testing::internal::CaptureStderr();
   EXPECT_EQ(bring_up(Invocation{.command = "up"}, UpOptions{}, context), 3);
   EXPECT_THAT(testing::internal::GetCapturedStderr(), HasSubstr("nobody agreed to the price"));
   EXPECT_FALSE(ledger->has(fact::kAgentKey.of(NodeId("sw2"))));
-  EXPECT_FALSE(read_file(context.folder + "/known_hosts.sw2")->has_value());
+  EXPECT_FALSE(read_file(context.state_dir + "/known_hosts.sw2")->has_value());
   EXPECT_EQ(ledger->get(fact::kAgentKey.of(NodeId("sw1"))), "stays");
 }
 
 TEST_F(ReplaceTest, AGuestIsCancelledAloneOnlyWhereTheOthersCanSpareIt) {
   write_yaml("sw1, sw2, sw3");
-  ASSERT_TRUE(ledger->put({{fact::kStateUuid, vega::standing().state_uuid}}));
-  View view = vega::outage();
+  ASSERT_TRUE(ledger->put({{fact::kStateUuid, sample::healthy().state_uuid}}));
+  View view = sample::outage();
   for (NodeView& node : view.nodes) node.stage = Stage::Networked;
-  const auto said_beside = [&](const View& seen, std::vector<std::string> nodes,
-                               const std::string& say) {
-    const Onlooker onlooker(context.folder, seen);
+  const auto run_with = [&](const View& observed, std::vector<std::string> nodes,
+                               const std::string& phrase) {
+    const FakeReader reader(context.state_dir, observed);
     testing::internal::CaptureStderr();
-    EXPECT_EQ(run_command({.command = "cancel", .config = folder / "skep.yaml"},
-                          CancelOptions{.nodes = std::move(nodes), .confirm = say}),
+    EXPECT_EQ(run_command({.command = "cancel", .config = directory / "skep.yaml"},
+                          CancelOptions{.nodes = std::move(nodes), .confirm = phrase}),
               3);
     EXPECT_THAT(ledger->intents(IntentKind::Cancel), IsEmpty());
     return testing::internal::GetCapturedStderr();
   };
-  const std::string sw1 = guest_of(NodeId("sw1"));
-  const std::string sw2 = guest_of(kSw2);
-  EXPECT_THAT(said_beside(view, {"sw2"}, "cancel " + sw2 + " of vega"),
+  const std::string sw1 = guest_id(NodeId("sw1"));
+  const std::string sw2 = guest_id(kSw2);
+  EXPECT_THAT(run_with(view, {"sw2"}, "cancel " + sw2 + " of vega"),
               HasSubstr("the newest rows may be on sw2 alone; nothing was cancelled"));
   EXPECT_THAT(
-      said_beside(vega::standing(), {"sw1", "sw2"}, "cancel " + sw1 + " " + sw2 + " of vega"),
+      run_with(sample::healthy(), {"sw1", "sw2"}, "cancel " + sw1 + " " + sw2 + " of vega"),
       HasSubstr("one node is taken out at a time; nothing was cancelled"));
   // Nobody's agent is known yet where an `adopt` has still to reach it.
-  const std::string sw3 = "cancel " + guest_of(NodeId("sw3")) + " of vega";
-  EXPECT_THAT(said_beside(view, {"sw3"}, "no"), HasSubstr("not confirmed"));
+  const std::string sw3 = "cancel " + guest_id(NodeId("sw3")) + " of vega";
+  EXPECT_THAT(run_with(view, {"sw3"}, "no"), HasSubstr("not confirmed"));
   ASSERT_TRUE(ledger->put({{fact::kAdoptionPending, true}}));
-  EXPECT_THAT(said_beside(view, {"sw3"}, sw3), HasSubstr("the newest rows may be on sw3 alone"));
+  EXPECT_THAT(run_with(view, {"sw3"}, sw3), HasSubstr("the newest rows may be on sw3 alone"));
   // All of them are for the sentence alone.
-  EXPECT_THAT(said_beside(view, {}, "no"), HasSubstr("not confirmed"));
+  EXPECT_THAT(run_with(view, {}, "no"), HasSubstr("not confirmed"));
   write_yaml("sw1, sw3");
-  EXPECT_THAT(said_beside(vega::standing(), {"sw2"}, "cancel " + sw2 + " of vega"),
+  EXPECT_THAT(run_with(sample::healthy(), {"sw2"}, "cancel " + sw2 + " of vega"),
               HasSubstr("next: write sw2 there again · skep -c "));
 }
 
 /// `cancel` sees only whom the YAML names, and refuses the others.
 TEST_F(ReplaceTest, APlanSaysHowAGuestEndsThatTheYamlNamesNoMore) {
   write_yaml("sw1, sw3");
-  const Onlooker onlooker(context.folder, vega::standing());
+  const FakeReader reader(context.state_dir, sample::healthy());
   testing::internal::CaptureStdout();
   EXPECT_EQ(
-      run_command({.command = "plan", .config = folder / "skep.yaml", .json = true}, PlanOptions{}),
+      run_command({.command = "plan", .config = directory / "skep.yaml", .json = true}, PlanOptions{}),
       0);
   EXPECT_THAT(testing::internal::GetCapturedStdout(),
               HasSubstr("does not name it: write it there again, then skep cancel sw2"));
@@ -560,14 +560,14 @@ TEST_F(ReplaceTest, APlanSaysHowAGuestEndsThatTheYamlNamesNoMore) {
 /// With another account's credentials every guest is gone, and each would be bought once more.
 TEST_F(ReplaceTest, WhoTakesPartIsNotForgottenForAnAccountThatDoesNotKnowItsGuest) {
   write_yaml("sw1, sw2, sw3");
-  const std::string guest = guest_of(kSw2);
+  const std::string guest = guest_id(kSw2);
   server.locked([&] {
-    auto* one = service.find(std::stoll(guest));
-    one->cancelled = one->at;
+    auto* entry = service.find(std::stoll(guest));
+    entry->cancelled = entry->at;
   });
-  const auto said_beside = [&](const View& view, const auto& options) {
-    const Invocation invocation{.config = folder / "skep.yaml"};
-    const Onlooker onlooker(context.folder, view);
+  const auto run_with = [&](const View& view, const auto& options) {
+    const Invocation invocation{.config = directory / "skep.yaml"};
+    const FakeReader reader(context.state_dir, view);
     testing::internal::CaptureStderr();
     EXPECT_EQ(run_command(invocation, options), 3);
     EXPECT_EQ(ledger->get(fact::kAgentKey.of(NodeId("sw2"))), "old");
@@ -575,25 +575,25 @@ TEST_F(ReplaceTest, WhoTakesPartIsNotForgottenForAnAccountThatDoesNotKnowItsGues
   };
   const CancelOptions cancel{.nodes = {"sw2"}, .confirm = "no"};
   const ReplaceOptions replace{.node = "sw2", .confirm = "no"};
-  const auto is_another = HasSubstr("this account knows no guest " + guest);
-  EXPECT_THAT(said_beside(vega::standing(), cancel), is_another);
-  EXPECT_THAT(said_beside(vega::standing(), replace), is_another);
-  EXPECT_THAT(said_beside(sw2_lost(), cancel), HasSubstr("not confirmed"));
+  const auto wrong_account = HasSubstr("this account knows no guest " + guest);
+  EXPECT_THAT(run_with(sample::healthy(), cancel), wrong_account);
+  EXPECT_THAT(run_with(sample::healthy(), replace), wrong_account);
+  EXPECT_THAT(run_with(sw2_lost(), cancel), HasSubstr("not confirmed"));
 }
 
 TEST_F(ReplaceTest, ACancelWithNothingToEndSaysOfWhom) {
   write_yaml("sw1, sw2, sw3, sw4");
-  Invocation invocation{.command = "cancel", .config = folder / "skep.yaml"};
+  Invocation invocation{.command = "cancel", .config = directory / "skep.yaml"};
   CancelOptions options{.nodes = {"sw4"}};
-  const auto said = [&] {
+  const auto output = [&] {
     testing::internal::CaptureStdout();
     EXPECT_EQ(run_command(invocation, options), 0);
     return testing::internal::GetCapturedStdout();
   };
-  EXPECT_EQ(said(), "no guest of sw4 is in the ledger\n");
+  EXPECT_EQ(output(), "no guest of sw4 is in the ledger\n");
   options.nodes.clear();
   options.surplus = true;
-  EXPECT_EQ(said(), "no guest of vega is there twice\n");
+  EXPECT_EQ(output(), "no guest of vega is there twice\n");
 }
 
 }  // namespace replace_test

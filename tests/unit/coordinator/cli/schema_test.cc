@@ -14,12 +14,12 @@
 #include "coordinator/cli/render/diagnosis.h"
 #include "coordinator/cli/render/guests.h"
 #include "coordinator/cli/render/lists.h"
-#include "coordinator/cli/render/node_document.h"
+#include "coordinator/cli/render/node_json.h"
 #include "coordinator/cli/render/plan.h"
 #include "coordinator/cli/render/recover.h"
 #include "coordinator/cli/render/status.h"
-#include "coordinator/cli/render/trouble.h"
-#include "coordinator/cli/render/up_end.h"
+#include "coordinator/cli/render/errors.h"
+#include "coordinator/cli/render/summary.h"
 #include "coordinator/cli/render/verify.h"
 #include "coordinator/cli/render/why.h"
 #include "coordinator/runtime/service/alerts.h"
@@ -57,33 +57,33 @@ void expect(const std::string& name, const Json& document) {
   EXPECT_EQ(violations(name, document), "");
 }
 
-const Utc kAt = vega::utc("2026-11-23T02:17:27Z");
+const Utc kAt = sample::utc("2026-11-23T02:17:27Z");
 
 TEST(Schemas, HoldForEveryCommandsDocument) {
-  expect("status", status_document(vega::one_short()));
-  expect("why", why_document(vega::one_short(), vega::one_short().nodes[1]));
-  expect("plan", plan_document(vega::before_it_all()));
-  expect("up", up_document(vega::brought_up(), 0));
-  expect("recover", recover_document(vega::outage(), {NodeId("sw2")}, false, 0));
-  expect("verify", verify_document(vega::verified()));
-  const Alert alert{.concern = concerns_of(vega::one_short()).at(0),
-                    .since = vega::utc("2026-11-23T02:14:07Z")};
+  expect("status", status_json(sample::degraded()));
+  expect("why", why_json(sample::degraded(), sample::degraded().nodes[1]));
+  expect("plan", plan_json(sample::not_created()));
+  expect("up", up_json(sample::brought_up(), 0));
+  expect("recover", recover_json(sample::outage(), {NodeId("sw2")}, false, 0));
+  expect("verify", verify_json(sample::verified()));
+  const Alert alert{.problem = find_problems(sample::degraded()).at(0),
+                    .since = sample::utc("2026-11-23T02:14:07Z")};
   expect("alert", alert_document("vega", alert, kAt));
-  View down = vega::standing();
+  View down = sample::healthy();
   down.down = true;
   expect("down",
-         down_document(down, {.last = "sw3 at 6f1d2c3a-7b1e-11f0-9d55-02420a4e000b:10482"}, 0));
-  expect("events", events_document("vega", kAt,
+         down_json(down, {.last_stopped = "sw3 at 6f1d2c3a-7b1e-11f0-9d55-02420a4e000b:10482"}, 0));
+  expect("events", events_json("vega", kAt,
                                    {{.number = 7,
                                      .at = kAt,
                                      .node = NodeId("sw2"),
-                                     .room = "packages",
+                                     .reconciler = "packages",
                                      .kind = EventKind::ReconcilerReady,
-                                     .words = "23 packages",
-                                     .took = Duration(48'200)}}));
+                                     .message = "23 packages",
+                                     .duration = Duration(48'200)}}));
   expect("local-list",
-         machines_document("vega", kAt,
-                           Ground{.private_subnet = "10.77.0.0/24", .registry = "10.77.0.1:5000"},
+         machines_json("vega", kAt,
+                           ProviderEnvironment{.private_subnet = "10.77.0.0/24", .registry = "10.77.0.1:5000"},
                            {{.node = NodeId("sw1"),
                              .kind = "container",
                              .running = true,
@@ -92,45 +92,45 @@ TEST(Schemas, HoldForEveryCommandsDocument) {
 }
 
 TEST(Schemas, HoldForWhatIsBought) {
-  const std::vector<GuestLine> guests = vega::guests();
-  expect("cancel", guests_document("cancel", "vega", kAt, guests, cancelled_words(guests.size())));
-  expect("settle", guests_document("settle", "vega", kAt, {}, "sw2: written down.  next: skep up"));
-  expect("orphans", orphans_document("vega", kAt, guests, "nothing was changed"));
+  const std::vector<GuestRow> guests = sample::guests();
+  expect("cancel", guests_json("cancel", "vega", kAt, guests, describe_cancelled(guests.size())));
+  expect("settle", guests_json("settle", "vega", kAt, {}, "sw2: written down.  next: skep up"));
+  expect("orphans", orphans_json("vega", kAt, guests, "nothing was changed"));
 }
 
 TEST(Schemas, HoldForErrorsToo) {
-  EXPECT_EQ(violations("up", up_document(vega::refused(), 3)), "");
+  EXPECT_EQ(violations("up", up_json(sample::refused(), 3)), "");
   EXPECT_EQ(
       violations("error",
-                 trouble_document(
-                     "up", "vega", kAt, Exit::Held,
+                 error_json(
+                     "up", "vega", kAt, Exit::Locked,
                      {Code::Unavailable, "held", Reason::ClusterLocked, {.fix = {"skep status"}}})),
       "");
   EXPECT_EQ(violations("error",
-                       faults_document("up", "vega.yaml", {{7, 9, "disks.mysql", "no unit"}}, kAt)),
+                       config_errors_json("up", "vega.yaml", {{7, 9, "disks.mysql", "no unit"}}, kAt)),
             "");
 }
 
 TEST(Schemas, HoldForADiagnosisOfWhichHalfIsMissing) {
-  Diagnosis all{.cluster = "vega", .at = kAt, .version = "1.0.0", .missing = {"status: silence"}};
-  all.agents[NodeId("sw1")] = {"not read: ssh times out"};
-  all.events = {{.number = 7, .at = kAt, .node = NodeId("sw2"), .kind = EventKind::NodeLost}};
-  EXPECT_EQ(violations("diagnose", diagnosis_document(all)), "");
-  all.view = vega::one_short();
-  EXPECT_EQ(violations("diagnose", diagnosis_document(all)), "");
+  Diagnosis result{.cluster = "vega", .at = kAt, .version = "1.0.0", .missing = {"status: silence"}};
+  result.agent_logs[NodeId("sw1")] = {"not read: ssh times out"};
+  result.events = {{.number = 7, .at = kAt, .node = NodeId("sw2"), .kind = EventKind::NodeLost}};
+  EXPECT_EQ(violations("diagnose", diagnosis_json(result)), "");
+  result.view = sample::degraded();
+  EXPECT_EQ(violations("diagnose", diagnosis_json(result)), "");
 }
 
 TEST(DiagnosisTest, HasNoSecretWhereverOneStands) {
   const std::vector<Secret> secrets{Secret("kEy/7+="), Secret("")};
-  EXPECT_EQ(redacted("a kEy/7+=kEy/7+= b", secrets), "a [secret][secret] b");
+  EXPECT_EQ(redact("a kEy/7+=kEy/7+= b", secrets), "a [secret][secret] b");
 }
 
 TEST(DiagnosisTest, HasNoStatementOfAClientThatAMemberSaidLast) {
-  const std::string said =
+  const std::string output =
       "db-sw1 ended; it said: Ignoring error 'x' on query. Default database: ''. Query: ";
-  const Json lines = Json::array({said + "'CREATE USER \"a\" IDENTIFIED BY 'pw''", "sw1 serves"});
-  EXPECT_EQ(redacted(dump_json(lines), {}),
-            dump_json(Json::array({said + "[secret]", "sw1 serves"})));
+  const Json lines = Json::array({output + "'CREATE USER \"a\" IDENTIFIED BY 'pw''", "sw1 serves"});
+  EXPECT_EQ(redact(dump_json(lines), {}),
+            dump_json(Json::array({output + "[secret]", "sw1 serves"})));
 }
 
 TEST(Schemas, AllLoadAndRejectAnEmptyDocument) {
@@ -141,7 +141,7 @@ TEST(Schemas, AllLoadAndRejectAnEmptyDocument) {
 }
 
 TEST(Schemas, RejectInvalidDocuments) {
-  const Json valid = status_document(vega::one_short());
+  const Json valid = status_json(sample::degraded());
   ASSERT_EQ(violations("status", valid), "");
   // The schema of a node is reached through a $ref to common.json.
   for (const char* change : {R"({"op": "remove", "path": "/cluster"})",

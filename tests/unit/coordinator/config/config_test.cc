@@ -5,10 +5,10 @@
 
 #include "common/ipv4.h"
 #include "common/random.h"
-#include "coordinator/cli/render/trouble.h"
+#include "coordinator/cli/render/errors.h"
 #include "coordinator/config/host_name.h"
 #include "coordinator/config/limits.h"
-#include "coordinator/config/nearest.h"
+#include "coordinator/config/spelling.h"
 #include "tests/support/golden.h"
 
 namespace skep::coordinator {
@@ -19,27 +19,27 @@ using testing::HasSubstr;
 using testing::IsEmpty;
 
 /// "LINE:COLUMN KEY" of each fault.
-std::vector<std::string> places(const std::vector<Fault>& faults) {
+std::vector<std::string> locations(const std::vector<Diagnostic>& errors) {
   std::vector<std::string> all;
-  for (const Fault& fault : faults) {
-    all.push_back(std::to_string(fault.line) + ":" + std::to_string(fault.column) + " " +
-                  fault.key);
+  for (const Diagnostic& error : errors) {
+    all.push_back(std::to_string(error.line) + ":" + std::to_string(error.column) + " " +
+                  error.key);
   }
   return all;
 }
 
-std::string only_fault(const std::string& text) {
-  const Parsed parsed = parse_config("vega.yaml", text);
-  return parsed.faults.size() == 1 ? parsed.faults[0].words
-                                   : std::to_string(parsed.faults.size()) + " faults";
+std::string only_error(const std::string& text) {
+  const ParsedConfig parsed = parse_config("vega.yaml", text);
+  return parsed.errors.size() == 1 ? parsed.errors[0].message
+                                   : std::to_string(parsed.errors.size()) + " faults";
 }
 
-constexpr const char* kLeast = "cluster: vega\nnodes: [sw1, sw2, sw3]\n";
+constexpr const char* kMinimal = "cluster: vega\nnodes: [sw1, sw2, sw3]\n";
 
 TEST(ConfigTest, FillsEveryDefault) {
-  const Parsed parsed = parse_config("vega.yaml", kLeast);
-  ASSERT_THAT(parsed.faults, IsEmpty());
-  EXPECT_THAT(parsed.remarks, IsEmpty());
+  const ParsedConfig parsed = parse_config("vega.yaml", kMinimal);
+  ASSERT_THAT(parsed.errors, IsEmpty());
+  EXPECT_THAT(parsed.warnings, IsEmpty());
   const Config& config = parsed.config;
   EXPECT_EQ(config.provider, ProviderKind::Local);
   ASSERT_EQ(config.nodes.size(), 3U);
@@ -53,7 +53,7 @@ TEST(ConfigTest, FillsEveryDefault) {
 }
 
 TEST(ConfigTest, ReadsEveryKey) {
-  const Parsed parsed = parse_config("vega.yaml", R"(cluster: vega
+  const ParsedConfig parsed = parse_config("vega.yaml", R"(cluster: vega
 provider: hosts
 nodes:
   - {name: sw1, address: 169.50.1.1, private_address: 10.0.8.11, user: admin, port: 2222, key: k, disk: /dev/vdb}
@@ -72,7 +72,7 @@ galera:
   gcache: 256MiB
   settings: {max_connections: 400}
 )");
-  ASSERT_THAT(places(parsed.faults), IsEmpty());
+  ASSERT_THAT(locations(parsed.errors), IsEmpty());
   const Config& config = parsed.config;
   EXPECT_EQ(config.nodes[0].user, "admin");
   EXPECT_EQ(config.nodes[0].port, 2222);
@@ -110,37 +110,37 @@ galera:
 network:
   subnet: 172.100.100.0/24
 )";
-  const Parsed parsed = parse_config("vega.yaml", text);
-  EXPECT_THAT(places(parsed.faults),
+  const ParsedConfig parsed = parse_config("vega.yaml", text);
+  EXPECT_THAT(locations(parsed.errors),
               ElementsAre("7:10 disks.mysql", "11:11 nodes[1].name", "13:11 nodes[3].name",
                           "16:3 galera.imgae", "19:11 network.subnet"));
-  golden::expect("faults.txt", faults_text("vega.yaml", parsed.faults));
+  golden::expect("faults.txt", config_errors_text("vega.yaml", parsed.errors));
 }
 
 TEST(ConfigTest, NamesTheLineOfBadSyntax) {
   for (const char* text : {"cluster: vega\nnodes: [sw1, sw2\nprovider: local\n", "a: b: c\n",
                            "cluster: \"vega\n", "\tcluster: vega\n", "- 1\n- {\n"}) {
-    const Parsed parsed = parse_config("vega.yaml", text);
-    ASSERT_FALSE(parsed.faults.empty()) << text;
-    EXPECT_GE(parsed.faults[0].line, 1) << text;
-    EXPECT_GE(parsed.faults[0].column, 1) << text;
+    const ParsedConfig parsed = parse_config("vega.yaml", text);
+    ASSERT_FALSE(parsed.errors.empty()) << text;
+    EXPECT_GE(parsed.errors[0].line, 1) << text;
+    EXPECT_GE(parsed.errors[0].column, 1) << text;
   }
 }
 
 TEST(ConfigTest, RemarksOnCountsThatSurviveLess) {
-  const auto remark = [](const std::string& nodes) {
-    const Parsed parsed = parse_config("vega.yaml", "cluster: vega\nnodes: [" + nodes + "]\n");
-    EXPECT_THAT(parsed.faults, IsEmpty()) << nodes;
-    return parsed.remarks.empty() ? "" : parsed.remarks[0].words;
+  const auto warning = [](const std::string& nodes) {
+    const ParsedConfig parsed = parse_config("vega.yaml", "cluster: vega\nnodes: [" + nodes + "]\n");
+    EXPECT_THAT(parsed.errors, IsEmpty()) << nodes;
+    return parsed.warnings.empty() ? "" : parsed.warnings[0].message;
   };
-  EXPECT_THAT(remark("sw1"), HasSubstr("nothing survives"));
-  EXPECT_THAT(remark("sw1, sw2"), HasSubstr("when either fails the other stops serving too"));
-  EXPECT_EQ(remark("sw1, sw2, sw3"), "");
-  EXPECT_THAT(remark("sw1, sw2, sw3, sw4"), HasSubstr("no more failures than 3"));
+  EXPECT_THAT(warning("sw1"), HasSubstr("nothing survives"));
+  EXPECT_THAT(warning("sw1, sw2"), HasSubstr("when either fails the other stops serving too"));
+  EXPECT_EQ(warning("sw1, sw2, sw3"), "");
+  EXPECT_THAT(warning("sw1, sw2, sw3, sw4"), HasSubstr("no more failures than 3"));
 }
 
 TEST(ConfigTest, RefusesSubnetsThatOverlapOrArePublicOrAreNone) {
-  const auto network = [](const std::string& line) { return only_fault(kLeast + line); };
+  const auto network = [](const std::string& line) { return only_error(kMinimal + line); };
   EXPECT_THAT(network("network: {subnet: 172.100.100.0/24}"), HasSubstr("is public"));
   EXPECT_EQ(network("network: {subnet: 172.100.100.0/24, public_subnet: true}"), "0 faults");
   EXPECT_THAT(network("network: {subnet: 10.78.0.5/24}"), HasSubstr("in the network 10.78.0.0/24"));
@@ -156,7 +156,7 @@ TEST(ConfigTest, RefusesSubnetsThatOverlapOrArePublicOrAreNone) {
 
 TEST(ConfigTest, RefusesAnOverlayWhereTheEngineHasItsOwnNetworks) {
   const auto overlay = [](const std::string& subnet) {
-    return only_fault(kLeast + ("network: {subnet: " + subnet + "}"));
+    return only_error(kMinimal + ("network: {subnet: " + subnet + "}"));
   };
   EXPECT_THAT(overlay("172.18.0.0/16"), HasSubstr("the engine's docker_gwbridge"));
   EXPECT_THAT(overlay("172.18.7.0/24"), HasSubstr("the engine's docker_gwbridge"));
@@ -167,16 +167,16 @@ TEST(ConfigTest, RefusesAnOverlayWhereTheEngineHasItsOwnNetworks) {
 
 TEST(ConfigTest, NamesATabWhereverItStandsBeforeAWord) {
   const auto first = [](const std::string& text) {
-    const Parsed parsed = parse_config("vega.yaml", text);
-    if (parsed.faults.size() != 1) return std::to_string(parsed.faults.size()) + " faults";
-    const Fault& fault = parsed.faults[0];
-    return std::to_string(fault.line) + ":" + std::to_string(fault.column) + " " + fault.words;
+    const ParsedConfig parsed = parse_config("vega.yaml", text);
+    if (parsed.errors.size() != 1) return std::to_string(parsed.errors.size()) + " faults";
+    const Diagnostic& error = parsed.errors[0];
+    return std::to_string(error.line) + ":" + std::to_string(error.column) + " " + error.message;
   };
-  const std::string words = " a tab; YAML is indented with spaces alone";
-  EXPECT_EQ(first("cluster: vega\nnodes:\n\t- sw1\n\t- sw2\n"), "3:1" + words);
-  EXPECT_EQ(first("cluster: vega\nnodes:\n  - sw1\n  \t- sw2\n"), "4:3" + words);
-  EXPECT_EQ(first("cluster: vega\nnodes: [sw1]\nlocal:\n\tcores: 3\n"), "4:1" + words);
-  EXPECT_EQ(first("cluster: vega\nnodes: [sw1]\n\tlocal: x\n"), "3:1" + words);
+  const std::string message = " a tab; YAML is indented with spaces alone";
+  EXPECT_EQ(first("cluster: vega\nnodes:\n\t- sw1\n\t- sw2\n"), "3:1" + message);
+  EXPECT_EQ(first("cluster: vega\nnodes:\n  - sw1\n  \t- sw2\n"), "4:3" + message);
+  EXPECT_EQ(first("cluster: vega\nnodes: [sw1]\nlocal:\n\tcores: 3\n"), "4:1" + message);
+  EXPECT_EQ(first("cluster: vega\nnodes: [sw1]\n\tlocal: x\n"), "3:1" + message);
   EXPECT_THAT(first("cluster: vega\nnodes: [sw1\n\t, sw2]\nlocal: {cores: 1"),
               HasSubstr("not YAML: "));
 }
@@ -187,13 +187,13 @@ TEST(ConfigTest, RefusesWhatIsNoHostName) {
     EXPECT_FALSE(config::is_host_name(name)) << name;
   }
   EXPECT_FALSE(config::is_host_name(std::string(64, 'a')));
-  EXPECT_EQ(config::as_host_name("sw_3"), "sw-3");
-  EXPECT_EQ(config::as_host_name("SW 3"), "sw-3");
-  EXPECT_EQ(config::as_host_name("_"), "");
+  EXPECT_EQ(config::suggest_host_name("sw_3"), "sw-3");
+  EXPECT_EQ(config::suggest_host_name("SW 3"), "sw-3");
+  EXPECT_EQ(config::suggest_host_name("_"), "");
 }
 
 TEST(ConfigTest, RefusesHostsWithoutTheirAddresses) {
-  const Parsed parsed = parse_config("vega.yaml",
+  const ParsedConfig parsed = parse_config("vega.yaml",
                                      "cluster: vega\nprovider: hosts\nnodes:\n"
                                      "  - sw1\n"
                                      "  - {name: sw2}\n"
@@ -201,7 +201,7 @@ TEST(ConfigTest, RefusesHostsWithoutTheirAddresses) {
                                      "  - {name: sw4, address: 10.0.9.14}\n"
                                      "network: {private: 10.0.8.0/24}\n");
   std::string all;
-  for (const Fault& fault : parsed.faults) all += fault.key + ": " + fault.words + "\n";
+  for (const Diagnostic& error : parsed.errors) all += error.key + ": " + error.message + "\n";
   EXPECT_THAT(all, HasSubstr("nodes[0]: a host needs an address"));
   EXPECT_THAT(all, HasSubstr("nodes[1].address: is missing"));
   EXPECT_THAT(all, HasSubstr("nodes.sw4.private_address: is missing"));
@@ -209,11 +209,11 @@ TEST(ConfigTest, RefusesHostsWithoutTheirAddresses) {
 
 TEST(ConfigTest, RefusesTwoNamesForOneMachine) {
   const auto hosts = [](const std::string& nodes) {
-    const Parsed parsed =
+    const ParsedConfig parsed =
         parse_config("vega.yaml", "cluster: vega\nprovider: hosts\nnodes:\n" + nodes +
                                       "network: {private: 10.0.8.0/24}\n");
     std::string all;
-    for (const Fault& fault : parsed.faults) all += fault.key + ": " + fault.words + "\n";
+    for (const Diagnostic& error : parsed.errors) all += error.key + ": " + error.message + "\n";
     return all;
   };
   EXPECT_EQ(hosts("  - {name: sw1, address: 10.0.8.11}\n  - {name: sw2, address: 10.0.8.11}\n"),
@@ -229,13 +229,13 @@ TEST(ConfigTest, RefusesTwoNamesForOneMachine) {
 }
 
 TEST(ConfigTest, LeavesOutNoNodeWithoutAWord) {
-  EXPECT_THAT(only_fault("cluster: vega\nnodes: [{name: sw1}, {name: \"\"}]\n"),
+  EXPECT_THAT(only_error("cluster: vega\nnodes: [{name: sw1}, {name: \"\"}]\n"),
               HasSubstr("is empty"));
 }
 
 TEST(ConfigTest, RefusesAClientPortThatIsTakenOnEveryNode) {
   const auto port = [](const std::string& number) {
-    return only_fault(std::string(kLeast) + "galera: {client: {port: " + number + "}}\n");
+    return only_error(std::string(kMinimal) + "galera: {client: {port: " + number + "}}\n");
   };
   EXPECT_EQ(port("8300"), "8300 is Consul's; write another, say 3306");
   EXPECT_EQ(port("22"), "22 is sshd's; write another, say 3306");
@@ -243,42 +243,42 @@ TEST(ConfigTest, RefusesAClientPortThatIsTakenOnEveryNode) {
 }
 
 TEST(ConfigTest, WritesNothingThatSkepWritesItself) {
-  EXPECT_THAT(only_fault(std::string(kLeast) + "galera: {settings: {wsrep-cluster-address: x}}\n"),
+  EXPECT_THAT(only_error(std::string(kMinimal) + "galera: {settings: {wsrep-cluster-address: x}}\n"),
               HasSubstr("written by Skep itself"));
-  EXPECT_THAT(only_fault(std::string(kLeast) + "galera: {settings: {wsrep_provider_options: x}}\n"),
+  EXPECT_THAT(only_error(std::string(kMinimal) + "galera: {settings: {wsrep_provider_options: x}}\n"),
               HasSubstr("written by Skep itself"));
   EXPECT_THAT(
-      only_fault(std::string(kLeast) + "galera: {settings: {wsrep_node_incoming_address: AUTO}}\n"),
+      only_error(std::string(kMinimal) + "galera: {settings: {wsrep_node_incoming_address: AUTO}}\n"),
       HasSubstr("written by Skep itself"));
-  EXPECT_THAT(only_fault(std::string(kLeast) + "galera: {settings: {loose-log-error: x}}\n"),
+  EXPECT_THAT(only_error(std::string(kMinimal) + "galera: {settings: {loose-log-error: x}}\n"),
               HasSubstr("written by Skep itself"));
-  EXPECT_THAT(only_fault(std::string(kLeast) + "galera: {settings: {\"a\\nb\": x}}\n"),
+  EXPECT_THAT(only_error(std::string(kMinimal) + "galera: {settings: {\"a\\nb\": x}}\n"),
               HasSubstr("not the name"));
   EXPECT_THAT(
-      only_fault(std::string(kLeast) + "galera: {settings: {sql_mode: \"x\\n[mysqld]\"}}\n"),
+      only_error(std::string(kMinimal) + "galera: {settings: {sql_mode: \"x\\n[mysqld]\"}}\n"),
       HasSubstr("control character"));
 }
 
 TEST(ConfigTest, RefusesALabelThatNoEngineStartsWith) {
-  EXPECT_EQ(only_fault(std::string(kLeast) + "engine: {labels: [dc=tor01, tor01]}\n"),
+  EXPECT_EQ(only_error(std::string(kMinimal) + "engine: {labels: [dc=tor01, tor01]}\n"),
             "\"tor01\" is no label; write one like dc=tor01");
 }
 
 TEST(ConfigTest, KeepsToItsLimits) {
-  EXPECT_THAT(only_fault(std::string(kConfigMax.count + 1, '#')), HasSubstr("larger than"));
-  EXPECT_FALSE(parse_config("f", std::string(5'000, '[')).faults.empty());
-  EXPECT_FALSE(parse_config("f", std::string(50'000, '{')).faults.empty());
+  EXPECT_THAT(only_error(std::string(kMaxConfigSize.count + 1, '#')), HasSubstr("larger than"));
+  EXPECT_FALSE(parse_config("f", std::string(5'000, '[')).errors.empty());
+  EXPECT_FALSE(parse_config("f", std::string(50'000, '{')).errors.empty());
   std::string wide = "nodes: [";
   for (int i = 0; i < 20'000; ++i) wide += "a,";
-  EXPECT_FALSE(parse_config("f", wide + "a]").faults.empty());
-  EXPECT_THAT(only_fault("a: &x [1]\nb: *x\n"), HasSubstr("alias"));
+  EXPECT_FALSE(parse_config("f", wide + "a]").errors.empty());
+  EXPECT_THAT(only_error("a: &x [1]\nb: *x\n"), HasSubstr("alias"));
 }
 
 TEST(ConfigTest, EveryStarterIsRight) {
   for (const ProviderKind provider :
        {ProviderKind::Local, ProviderKind::Hosts, ProviderKind::SoftLayer}) {
-    const Parsed parsed = parse_config("skep.yaml", starter(provider, "vega"));
-    EXPECT_THAT(places(parsed.faults), IsEmpty());
+    const ParsedConfig parsed = parse_config("skep.yaml", starter_config(provider, "vega"));
+    EXPECT_THAT(locations(parsed.errors), IsEmpty());
     EXPECT_EQ(parsed.config.provider, provider);
   }
 }
@@ -286,7 +286,7 @@ TEST(ConfigTest, EveryStarterIsRight) {
 class StarterTest : public testing::TestWithParam<ProviderKind> {};
 
 TEST_P(StarterTest, EveryCommentedLineIsRight) {
-  std::string text = starter(GetParam(), "vega");
+  std::string text = starter_config(GetParam(), "vega");
   for (auto at = text.find("\n# "); at != std::string::npos; at = text.find("\n# ", at + 1)) {
     bool prose = false;
     for (const char* begin : {"skep.yaml", "beforehan", "  also: ", "        ", "  - {name"}) {
@@ -294,7 +294,7 @@ TEST_P(StarterTest, EveryCommentedLineIsRight) {
     }
     if (!prose) text.erase(at + 1, 2);
   }
-  EXPECT_THAT(places(parse_config("skep.yaml", text).faults), IsEmpty()) << text;
+  EXPECT_THAT(locations(parse_config("skep.yaml", text).errors), IsEmpty()) << text;
 }
 
 INSTANTIATE_TEST_SUITE_P(Providers, StarterTest,
@@ -329,8 +329,8 @@ softlayer:
 )";
 
 TEST(ConfigTest, ReadsEveryKeyOfAGuest) {
-  const Parsed parsed = parse_config("vega.yaml", kGuests);
-  ASSERT_THAT(places(parsed.faults), IsEmpty());
+  const ParsedConfig parsed = parse_config("vega.yaml", kGuests);
+  ASSERT_THAT(locations(parsed.errors), IsEmpty());
   const Config& config = parsed.config;
   const GuestShape& first = config.nodes[0].guest;
   EXPECT_EQ(first.datacenter, "tor01");
@@ -358,17 +358,17 @@ TEST(ConfigTest, ReadsEveryKeyOfAGuest) {
 // Each node would refuse btrfs there, once its guest is bought.
 TEST(ConfigTest, GuestsOfTheElFamilyGetXfs) {
   using protocol::FileSystem;
-  const std::string starts = starter(ProviderKind::SoftLayer, "vega");
-  EXPECT_EQ(parse_config("f", starts).config.disk.file_system, FileSystem::Xfs);
-  const Parsed btrfs = parse_config("f", starts + "disks: {file_system: btrfs}\n");
-  ASSERT_EQ(btrfs.faults.size(), 1U);
-  EXPECT_EQ(btrfs.faults[0].key, "disks.file_system");
-  EXPECT_THAT(btrfs.faults[0].words, HasSubstr("CENTOS_LATEST; write xfs"));
+  const std::string text = starter_config(ProviderKind::SoftLayer, "vega");
+  EXPECT_EQ(parse_config("f", text).config.disk.file_system, FileSystem::Xfs);
+  const ParsedConfig btrfs = parse_config("f", text + "disks: {file_system: btrfs}\n");
+  ASSERT_EQ(btrfs.errors.size(), 1U);
+  EXPECT_EQ(btrfs.errors[0].key, "disks.file_system");
+  EXPECT_THAT(btrfs.errors[0].message, HasSubstr("CENTOS_LATEST; write xfs"));
   EXPECT_EQ(parse_config("f", kGuests).config.disk.file_system, FileSystem::Btrfs);
 }
 
 TEST(ConfigTest, SaysWhatAGuestCannotBe) {
-  const Parsed parsed = parse_config("vega.yaml", R"(cluster: vega
+  const ParsedConfig parsed = parse_config("vega.yaml", R"(cluster: vega
 provider: softlayer
 nodes: [sw1, {name: sw2, address: 10.0.0.1}, sw3]
 softlayer:
@@ -384,7 +384,7 @@ softlayer:
   tags: [Upper]
   ssh_over: public
 )");
-  EXPECT_THAT(places(parsed.faults),
+  EXPECT_THAT(locations(parsed.errors),
               testing::UnorderedElementsAre(
                   "1:1 softlayer.datacenter", "1:1 softlayer.domain", "3:35 nodes[1].address",
                   "5:1 softlayer.credentials", "5:26 softlayer.credentials.api_key",
@@ -395,7 +395,7 @@ softlayer:
 
 TEST(ConfigTest, SurvivesAnyInput) {
   const std::string good =
-      starter(ProviderKind::Hosts, "vega") + "extra: {a: [1, {b: c}], d: \"x\\ty\", e: 'z'}\n";
+      starter_config(ProviderKind::Hosts, "vega") + "extra: {a: [1, {b: c}], d: \"x\\ty\", e: 'z'}\n";
   constexpr std::uint64_t kSeed = 20261123;
   SCOPED_TRACE("seed " + std::to_string(kSeed));
   SeededRandom random(kSeed);
@@ -405,16 +405,16 @@ TEST(ConfigTest, SurvivesAnyInput) {
     for (std::uint64_t i = random.below(12) + 1; i > 0; --i) {
       const auto at = static_cast<std::size_t>(random.below(text.size()));
       const auto length = static_cast<std::size_t>(random.below(30));
-      const char letter = kLetters[static_cast<std::size_t>(random.below(kLetters.size()))];
+      const char c = kLetters[static_cast<std::size_t>(random.below(kLetters.size()))];
       switch (random.below(4)) {
         case 0:
-          text[at] = letter;
+          text[at] = c;
           break;
         case 1:
           text.erase(at, length);
           break;
         case 2:
-          text.insert(at, std::string(length, letter));
+          text.insert(at, std::string(length, c));
           break;
         default:
           text.insert(at, text.substr(text.size() / 2, length));
@@ -422,17 +422,17 @@ TEST(ConfigTest, SurvivesAnyInput) {
       }
       if (text.empty()) text = "x";
     }
-    const Parsed parsed = parse_config("f", text);
-    for (const Fault& fault : parsed.faults) EXPECT_GE(fault.line, 1);
+    const ParsedConfig parsed = parse_config("f", text);
+    for (const Diagnostic& error : parsed.errors) EXPECT_GE(error.line, 1);
   }
 }
 
 TEST(NearestTest, FindsWhatWasMeant) {
   const std::vector<std::string> known{"image", "settings", "gcache", "client"};
-  EXPECT_EQ(config::distance("imgae", "image"), 1U);
-  EXPECT_EQ(config::nearest("imgae", known), "image");
-  EXPECT_EQ(config::nearest("setings", known), "settings");
-  EXPECT_EQ(config::nearest("replication", known), std::nullopt);
+  EXPECT_EQ(config::edit_distance("imgae", "image"), 1U);
+  EXPECT_EQ(config::closest_match("imgae", known), "image");
+  EXPECT_EQ(config::closest_match("setings", known), "settings");
+  EXPECT_EQ(config::closest_match("replication", known), std::nullopt);
 }
 
 TEST(SubnetTest, KnowsWhatIsPrivate) {

@@ -8,14 +8,14 @@
 #include "coordinator/config/limits.h"
 #include "coordinator/pki/secrets.h"
 #include "coordinator/store/identity.h"
-#include "tests/support/temp_folder.h"
+#include "tests/support/temp_directory.h"
 
 namespace skep::coordinator {
 namespace ca_test {
 
 using testing::HasSubstr;
 
-unsigned mode_of(const std::string& path) {
+unsigned file_mode(const std::string& path) {
   struct stat file {};
   return ::stat(path.c_str(), &file) == 0 ? file.st_mode & 0777U : 0U;
 }
@@ -24,29 +24,29 @@ class CaTest : public testing::Test {
  protected:
   std::string openssl(std::vector<std::string> argv) {
     argv.insert(argv.begin(), "openssl");
-    const auto ended = run({.argv = std::move(argv)});
-    return ended ? ended->out + ended->err : ended.error().message;
+    const auto result = run({.argv = std::move(argv)});
+    return result ? result->out + result->err : result.error().message;
   }
   /// A request with these names, as an agent makes it.
   std::string request(const std::string& names) {
-    const std::string path = folder.path() + "/request.pem";
+    const std::string path = directory.path() + "/request.pem";
     openssl({"req", "-new", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes",
-             "-keyout", folder.path() + "/node.pem", "-subj", "/CN=sw1", "-addext",
+             "-keyout", directory.path() + "/node.pem", "-subj", "/CN=sw1", "-addext",
              "subjectAltName=" + names, "-out", path});
     return read_file(path)->value_or("");
   }
-  std::unique_ptr<Ca> open() { return std::move(*open_ca(folder.path() + "/state", "vega")); }
+  std::unique_ptr<CertificateAuthority> open() { return std::move(*open_ca(directory.path() + "/state", "vega")); }
 
-  test::TempFolder folder;
-  const Subject sw1{.name = "sw1", .address = "10.77.0.11"};
+  test::TempDirectory directory;
+  const CertificateSubject sw1{.name = "sw1", .address = "10.77.0.11"};
 };
 
 TEST_F(CaTest, IsMadeOnceWithAKeyThatNobodyElseReads) {
   const std::string first = open()->certificate();
 
   EXPECT_EQ(open()->certificate(), first);
-  EXPECT_EQ(mode_of(folder.path() + "/state/ca/key.pem"), 0600U);
-  EXPECT_EQ(mode_of(folder.path() + "/state/operator/key.pem"), 0600U);
+  EXPECT_EQ(file_mode(directory.path() + "/state/ca/key.pem"), 0600U);
+  EXPECT_EQ(file_mode(directory.path() + "/state/operator/key.pem"), 0600U);
 }
 
 TEST_F(CaTest, SignsForTheNodesOwnNameAndAddress) {
@@ -54,12 +54,12 @@ TEST_F(CaTest, SignsForTheNodesOwnNameAndAddress) {
   const auto certificate = ca->sign(request("DNS:sw1,IP:10.77.0.11"), sw1);
 
   ASSERT_TRUE(certificate) << certificate.error().message;
-  const auto left = expires(*certificate) - SystemClock().now().utc;
+  const auto left = certificate_expiry(*certificate) - SystemClock().now().utc;
   EXPECT_NEAR(static_cast<double>(left / std::chrono::hours(24)), kCertificateDays, 2);
-  EXPECT_EQ(expires("none"), Utc{});
-  const std::string path = folder.path() + "/cert.pem";
+  EXPECT_EQ(certificate_expiry("none"), Utc{});
+  const std::string path = directory.path() + "/cert.pem";
   ASSERT_TRUE(replace_file(path, *certificate));
-  const std::string state = folder.path() + "/state";
+  const std::string state = directory.path() + "/state";
   EXPECT_THAT(openssl({"verify", "-purpose", "sslserver", "-CAfile", state + "/ca/cert.pem", path}),
               HasSubstr("OK"));
   // With what a node has, nobody enters another's engine; with the operator's one does.
@@ -87,61 +87,61 @@ TEST_F(CaTest, RefusesWhatIsNoRequest) {
 }
 
 TEST_F(CaTest, TheOperatorsCertificateIsMadeAnewBeforeItEnds) {
-  const std::string state = folder.path() + "/state";
+  const std::string state = directory.path() + "/state";
   const std::string path = state + "/operator/cert.pem";
   open();
   const std::string first = read_file(path)->value_or("");
   open();
   EXPECT_EQ(read_file(path)->value_or(""), first);
   openssl({"req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes",
-           "-keyout", folder.path() + "/other.pem", "-subj", "/CN=operator", "-days", "3", "-out",
+           "-keyout", directory.path() + "/other.pem", "-subj", "/CN=operator", "-days", "3", "-out",
            path});
-  ASSERT_LT(expires(read_file(path)->value_or("")) - SystemClock().now().utc, kCertificateWarns);
+  ASSERT_LT(certificate_expiry(read_file(path)->value_or("")) - SystemClock().now().utc, kCertificateExpiryWarning);
 
   open();
 
-  EXPECT_GT(expires(read_file(path)->value_or("")) - SystemClock().now().utc, kCertificateWarns);
+  EXPECT_GT(certificate_expiry(read_file(path)->value_or("")) - SystemClock().now().utc, kCertificateExpiryWarning);
   EXPECT_THAT(openssl({"verify", "-purpose", "sslclient", "-CAfile", state + "/ca/cert.pem", path}),
               HasSubstr("OK"));
 }
 
 TEST_F(CaTest, AKeyThatIsGoneIsNotMadeAnew) {
   open();
-  ASSERT_TRUE(remove_file(folder.path() + "/state/ca/key.pem"));
+  ASSERT_TRUE(remove_file(directory.path() + "/state/ca/key.pem"));
 
-  EXPECT_EQ(open_ca(folder.path() + "/state", "vega").error().code, Code::Corrupt);
+  EXPECT_EQ(open_ca(directory.path() + "/state", "vega").error().code, Code::Corrupt);
 }
 
 TEST(SecretsTest, AreMadeOnceAndReadByTheirOwnerOnly) {
-  const test::TempFolder folder;
+  const test::TempDirectory directory;
   SystemRandom random;
-  EXPECT_FALSE(read_secrets(folder.path())->has_value());
+  EXPECT_FALSE(read_secrets(directory.path())->has_value());
 
-  const auto made = make_secrets(folder.path(), random);
-  ASSERT_TRUE(made) << made.error().message;
-  const auto again = make_secrets(folder.path(), random);
-  const auto known = read_secrets(folder.path());
+  const auto created = load_or_create_secrets(directory.path(), random);
+  ASSERT_TRUE(created) << created.error().message;
+  const auto again = load_or_create_secrets(directory.path(), random);
+  const auto loaded = read_secrets(directory.path());
 
-  EXPECT_EQ(made->gossip_key.reveal().size(), 44U);
-  EXPECT_EQ(made->root_password.reveal().size(), 32U);
-  EXPECT_EQ(again->root_password, made->root_password);
-  EXPECT_EQ((*known)->curve.secret_key, made->curve.secret_key);
+  EXPECT_EQ(created->gossip_key.reveal().size(), 44U);
+  EXPECT_EQ(created->root_password.reveal().size(), 32U);
+  EXPECT_EQ(again->root_password, created->root_password);
+  EXPECT_EQ((*loaded)->curve.secret_key, created->curve.secret_key);
   for (const char* name : {"gossip_key", "root_password", "curve"}) {
-    EXPECT_EQ(mode_of(folder.path() + "/secrets/" + name), 0600U) << name;
+    EXPECT_EQ(file_mode(directory.path() + "/secrets/" + name), 0600U) << name;
   }
 }
 
 TEST(IdentityTest, IsMadeOnceAndAPartOfItIsCorrupt) {
   SystemRandom random;
   const auto ledger = make_memory_ledger();
-  const auto made = identity(*ledger, random);
-  ASSERT_TRUE(made);
-  EXPECT_EQ(made->cluster.value.size(), 16U);
-  EXPECT_EQ(identity(*ledger, random)->instance, made->instance);
+  const auto created = load_or_create_identity(*ledger, random);
+  ASSERT_TRUE(created);
+  EXPECT_EQ(created->cluster.value.size(), 16U);
+  EXPECT_EQ(load_or_create_identity(*ledger, random)->instance, created->instance);
 
   const auto broken = make_memory_ledger();
   ASSERT_TRUE(broken->put({{fact::kClusterId, ClusterId("x")}}));
-  EXPECT_EQ(identity(*broken, random).error().code, Code::Corrupt);
+  EXPECT_EQ(load_or_create_identity(*broken, random).error().code, Code::Corrupt);
 }
 
 }  // namespace ca_test

@@ -14,14 +14,14 @@ const std::string kUuid = "6f1d2c3a-7b1e-11f0-9d55-000000000001";
 class GateJoinTest : public testing::Test {
  protected:
   GateJoinTest() {
-    record.apply(Put{{{fact::kBootstrapGate, 1U}, {fact::kStateUuid, kUuid}}});
-    for (NodeState& one : fleet.nodes) {
-      one.phase = Phase::Speaking;
-      one.health.emplace().volumes["mysql"].size = gib(10);
+    state.apply(Put{{{fact::kBootstrapGate, 1U}, {fact::kStateUuid, kUuid}}});
+    for (NodeState& target : fleet.nodes) {
+      target.phase = Phase::Online;
+      target.health.emplace().volumes["mysql"].size = gib(10);
     }
-    serves(fleet.nodes[0], gib(23));
+    set_serving(fleet.nodes[0], gib(23));
   }
-  static void serves(NodeState& node, Bytes data) {
+  static void set_serving(NodeState& node, Bytes data) {
     protocol::GaleraSample& sample = node.health->galera;
     sample.answered = true;
     sample.state = "Synced";
@@ -32,35 +32,35 @@ class GateJoinTest : public testing::Test {
     node.health->volumes["mysql"].used = gib(100);
   }
   /// It was a member, and its data went.
-  void loses_its_state(int number) {
-    record.apply(Put{{{fact::kMember.of(node(number)), 1U}}});
-    fleet.find(node(number))->rooms["galera"].report.found.galera.stateless = true;
+  void lose_state(int number) {
+    state.apply(Put{{{fact::kMember.of(node(number)), 1U}}});
+    fleet.find(node(number))->reconcilers["galera"].report.findings.galera.stateless = true;
   }
-  Gate gate() const { return gate_join({config, {}, record, fleet, {}}, fleet.nodes[2]); }
+  Gate gate() const { return gate_join({config, {}, state, fleet, {}}, fleet.nodes[2]); }
 
   Config config = three_nodes();
-  Record record;
+  ClusterState state;
   Fleet fleet = make_fleet(config, Tick{});
 };
 
 TEST_F(GateJoinTest, ADiskThatIsSmallerThanTheDataIsRefusedBeforeACopyBegins) {
   EXPECT_TRUE(gate().refused);
-  EXPECT_THAT(gate().words, HasSubstr("the data is 23.0 GiB on sw1, and volume mysql of sw3 has "
+  EXPECT_THAT(gate().message, HasSubstr("the data is 23.0 GiB on sw1, and volume mysql of sw3 has "
                                       "10.0 GiB in all. Enlarge that volume"));
 }
 
 TEST_F(GateJoinTest, AMemberThatNeedsAWholeCopyAgainHasToHaveRoomForItToo) {
-  loses_its_state(3);
-  EXPECT_THAT(gate().words, HasSubstr("its disk is too small"));
+  lose_state(3);
+  EXPECT_THAT(gate().message, HasSubstr("its disk is too small"));
 
   // Who has none keeps nobody from a copy.
-  loses_its_state(2);
+  lose_state(2);
   fleet.nodes[2].health->volumes["mysql"].size = gib(30);
-  EXPECT_TRUE(gate().open) << gate().words;
+  EXPECT_TRUE(gate().open) << gate().message;
 }
 
 TEST_F(GateJoinTest, TheSmallestDataCounts) {
-  serves(fleet.nodes[1], gib(10));
+  set_serving(fleet.nodes[1], gib(10));
   EXPECT_FALSE(gate().refused);
 }
 
@@ -70,7 +70,7 @@ TEST_F(GateJoinTest, FilesWithHolesCountForWhatTheyTake) {
 }
 
 TEST_F(GateJoinTest, WhereNobodyToldOfItsDataNothingIsPredicted) {
-  serves(fleet.nodes[0], Bytes{});
+  set_serving(fleet.nodes[0], Bytes{});
   EXPECT_FALSE(gate().refused);
 }
 

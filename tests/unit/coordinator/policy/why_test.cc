@@ -7,11 +7,11 @@ namespace why_test {
 
 /// Returns the explanation of a node with `reason` that also has an almost full volume.
 Why with_full_volume(Reason reason, Severity severity) {
-  const Remark condition{.severity = severity,
+  const ActiveCondition condition{.severity = severity,
                          .reason = Reason::VolumeAlmostFull,
-                         .words = "volume is full",
-                         .lasts = Duration(90'000)};
-  NodeView node{.verdict = verdict_of({condition}, "", Duration(0)), .why = {.reason = reason}};
+                         .message = "volume is full",
+                         .duration = Duration(90'000)};
+  NodeView node{.verdict = make_verdict({condition}, "", Duration(0)), .why = {.reason = reason}};
   explain_verdict(node);
   return node.why;
 }

@@ -12,15 +12,15 @@ using testing::HasSubstr;
 using testing::IsSupersetOf;
 using testing::Not;
 
-const Container kContainer{.root = "/w/.skep/machines/sw1/root",
+const ContainerOptions kContainer{.root = "/w/.skep/machines/sw1/root",
                            .name = "skep-1a2b3c4d-11",
                            .hostname = "sw1",
                            .loop = "/dev/loop3",
                            .serial = "SK-1a2b-11",
                            .btrfs = true};
 
-Vm vm(bool kvm) {
-  return {.folder = "/w/.skep/machines/sw1",
+VmOptions vm(bool kvm) {
+  return {.directory = "/w/.skep/machines/sw1",
           .kernel = "/c/vmlinuz",
           .initrd = "/c/initrd",
           .name = "skep-1a2b3c4d-11",
@@ -29,13 +29,13 @@ Vm vm(bool kvm) {
           .memory = mib(1536),
           .cores = 2,
           .ssh_port = 21011,
-          .group = "239.192.1.2:21001",
-          .outer_mac = "52:54:00:00:00:0b",
+          .multicast_group = "239.192.1.2:21001",
+          .nat_mac = "52:54:00:00:00:0b",
           .private_mac = "52:54:00:00:01:0b",
           .console = "/run/skep/1a2b3c4d/11.console"};
 }
 
-std::string line_of(const Argv& argv) {
+std::string join_lines(const Argv& argv) {
   std::string line;
   for (const auto& word : argv) line += word + "\n";
   return line;
@@ -49,7 +49,7 @@ TEST(Nspawn, SeesItsSpareDiskUnderBothNames) {
 }
 
 TEST(Nspawn, TakesNoControlNodeThatTheHostHasNot) {
-  Container container = kContainer;
+  ContainerOptions container = kContainer;
   container.btrfs = false;
 
   EXPECT_THAT(nspawn_argv(container), Not(Contains("--bind=/dev/btrfs-control")));
@@ -67,7 +67,7 @@ TEST(Qemu, EmulatedKeepsALimitOnTranslatedCode) {
 }
 
 TEST(Qemu, TheSpareDiskHasItsSerialAndTheSeedIsReadOnly) {
-  const std::string line = line_of(qemu_argv(vm(true)));
+  const std::string line = join_lines(qemu_argv(vm(true)));
 
   EXPECT_THAT(line, HasSubstr("virtio-blk-pci,drive=spare,serial=SK-1a2b-11"));
   EXPECT_THAT(line, HasSubstr("virtio-blk-pci,drive=seed,serial=skep-seed"));
@@ -75,32 +75,32 @@ TEST(Qemu, TheSpareDiskHasItsSerialAndTheSeedIsReadOnly) {
 }
 
 TEST(Qemu, ACommaInAPathIsNotTheEndOfIt) {
-  Vm machine = vm(true);
-  machine.folder = "/w/a,b/sw1";
+  VmOptions machine = vm(true);
+  machine.directory = "/w/a,b/sw1";
 
-  EXPECT_THAT(line_of(qemu_argv(machine)), HasSubstr("file=/w/a,,b/sw1/disk.img"));
+  EXPECT_THAT(join_lines(qemu_argv(machine)), HasSubstr("file=/w/a,,b/sw1/disk.img"));
 }
 
 TEST(WhoIsIt, EachIsKnownByItsOwnFolderAndNoOther) {
-  const std::string folder = "/w/.skep/machines/sw1";
-  const Argv supervisor = supervisor_argv("/b/skep", folder);
+  const std::string directory = "/w/.skep/machines/sw1";
+  const Argv supervisor = supervisor_argv("/b/skep", directory);
 
-  EXPECT_TRUE(is_supervisor_of(supervisor, folder));
+  EXPECT_TRUE(is_supervisor_of(supervisor, directory));
   EXPECT_FALSE(is_supervisor_of(supervisor, "/w/.skep/machines/sw11"));
-  EXPECT_FALSE(is_supervisor_of({"grep", "local-machine", folder, "x"}, folder));
-  EXPECT_TRUE(is_nspawn_of(nspawn_argv(kContainer), folder));
-  EXPECT_FALSE(is_nspawn_of(supervisor, folder));
-  EXPECT_TRUE(is_qemu_of(qemu_argv(vm(true)), folder));
+  EXPECT_FALSE(is_supervisor_of({"grep", "local-machine", directory, "x"}, directory));
+  EXPECT_TRUE(is_nspawn_of(nspawn_argv(kContainer), directory));
+  EXPECT_FALSE(is_nspawn_of(supervisor, directory));
+  EXPECT_TRUE(is_qemu_of(qemu_argv(vm(true)), directory));
   EXPECT_FALSE(is_qemu_of(qemu_argv(vm(true)), "/w/.skep/machines/sw2"));
-  EXPECT_FALSE(is_qemu_of({}, folder)) << "a process that has ended has no arguments";
+  EXPECT_FALSE(is_qemu_of({}, directory)) << "a process that has ended has no arguments";
 }
 
 TEST(WhoIsIt, TheDepotsOfTwoClustersAreNotMistakenForOneAnother) {
-  const Argv one = depot_argv("/b/skep", "/c/repo", "10.77.3.1", 21000);
+  const Argv first = package_server_argv("/b/skep", "/c/repo", "10.77.3.1", 21000);
 
-  EXPECT_TRUE(is_depot(one, "10.77.3.1", 21000));
-  EXPECT_FALSE(is_depot(one, "10.77.4.1", 21000));
-  EXPECT_FALSE(is_depot(one, "10.77.3.1", 21001));
+  EXPECT_TRUE(is_package_server(first, "10.77.3.1", 21000));
+  EXPECT_FALSE(is_package_server(first, "10.77.4.1", 21000));
+  EXPECT_FALSE(is_package_server(first, "10.77.3.1", 21001));
   EXPECT_TRUE(is_registry_of(registry_argv("/w/registry.yml"), "/w/registry.yml"));
   EXPECT_FALSE(is_registry_of(registry_argv("/v/registry.yml"), "/w/registry.yml"));
 }

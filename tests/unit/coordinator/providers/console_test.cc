@@ -8,17 +8,17 @@ namespace skep::coordinator::local {
 namespace console_test {
 
 TEST(Console, SaysItsLastLineWithoutColours) {
-  EXPECT_EQ(last_line_of("[    1.2] Run /init as init process\r\nLoading, please wait...\r\n"),
+  EXPECT_EQ(last_console_line("[    1.2] Run /init as init process\r\nLoading, please wait...\r\n"),
             "Loading, please wait...");
-  EXPECT_EQ(last_line_of("\x1b[0;32m  OK  \x1b[0m Reached target\r\n\x1bM\r\n[***  ]\r\n"),
+  EXPECT_EQ(last_console_line("\x1b[0;32m  OK  \x1b[0m Reached target\r\n\x1bM\r\n[***  ]\r\n"),
             "  OK   Reached target");
 }
 
 TEST(Console, MayEndInTheMiddleOfAnything) {
-  EXPECT_EQ(last_line_of(""), "");
-  EXPECT_EQ(last_line_of("a word\n\x1b["), "a word");
-  EXPECT_EQ(last_line_of("a word\n\x1b"), "a word");
-  EXPECT_EQ(last_line_of("a word\n(initramfs)"), "(initramfs)");
+  EXPECT_EQ(last_console_line(""), "");
+  EXPECT_EQ(last_console_line("a word\n\x1b["), "a word");
+  EXPECT_EQ(last_console_line("a word\n\x1b"), "a word");
+  EXPECT_EQ(last_console_line("a word\n(initramfs)"), "(initramfs)");
 }
 
 }  // namespace console_test

@@ -8,27 +8,27 @@
 #include <filesystem>
 
 #include "common/files.h"
-#include "tests/support/temp_folder.h"
+#include "tests/support/temp_directory.h"
 
 namespace skep::coordinator::local {
 namespace disk_test {
 
 TEST(Disk, OneThatWasLeftWithoutASizeGetsIt) {
-  const test::TempFolder folder;
-  const std::string path = folder / "disk.img";
+  const test::TempDirectory directory;
+  const std::string path = directory / "disk.img";
   ASSERT_TRUE(replace_file(path, ""));
 
-  ASSERT_TRUE(make_disk(path, mib(64)));
+  ASSERT_TRUE(ensure_disk(path, mib(64)));
 
   EXPECT_EQ(std::filesystem::file_size(path), mib(64).count);
 }
 
 TEST(Disk, OneThatMayHoldDataStaysAsItIs) {
-  const test::TempFolder folder;
-  const std::string path = folder / "disk.img";
+  const test::TempDirectory directory;
+  const std::string path = directory / "disk.img";
   ASSERT_TRUE(replace_file(path, "rows"));
 
-  ASSERT_TRUE(make_disk(path, mib(64)));
+  ASSERT_TRUE(ensure_disk(path, mib(64)));
 
   EXPECT_EQ(read_file(path)->value_or(""), "rows");
 }

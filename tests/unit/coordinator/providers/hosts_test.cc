@@ -41,12 +41,12 @@ TEST(Hosts, AreDescribedAsTheYamlNamesThem) {
 TEST(Hosts, AreHeardThroughTheRelay) {
   const Config config = two_hosts();
 
-  const auto ground = HostsProvider(config).prepare();
+  const auto environment = HostsProvider(config).prepare();
 
-  ASSERT_TRUE(ground);
-  EXPECT_EQ(ground->private_subnet, "10.0.8.0/24");
-  EXPECT_TRUE(ground->listen.empty());
-  EXPECT_TRUE(ground->registry.empty());
+  ASSERT_TRUE(environment);
+  EXPECT_EQ(environment->private_subnet, "10.0.8.0/24");
+  EXPECT_TRUE(environment->listen.empty());
+  EXPECT_TRUE(environment->registry.empty());
 }
 
 TEST(Hosts, WhatTheYamlDoesNotNameIsNotFound) {

@@ -12,11 +12,11 @@ namespace names_test {
 const ClusterId kVega("1a2b3c4d5e6f7081");
 
 TEST(Names, AreMadeFromTheClustersId) {
-  const Names names = names_of(kVega);
+  const ResourceNames names = resource_names(kVega);
 
-  EXPECT_EQ(names.network, "skep-1a2b3c4d");
-  EXPECT_EQ(names.host_end, "sk-1a2b3c4d");
-  EXPECT_EQ(names.run, "/run/skep/1a2b3c4d");
+  EXPECT_EQ(names.network_namespace, "skep-1a2b3c4d");
+  EXPECT_EQ(names.host_interface, "sk-1a2b3c4d");
+  EXPECT_EQ(names.socket_directory, "/run/skep/1a2b3c4d");
   EXPECT_EQ(machine_name(kVega, 11), "skep-1a2b3c4d-11");
   EXPECT_EQ(disk_serial(kVega, 11), "SK-1a2b-11");
 }
@@ -24,9 +24,9 @@ TEST(Names, AreMadeFromTheClustersId) {
 TEST(Names, FitWhereTheyAreUsed) {
   for (const char* id :
        {"1a2b3c4d5e6f7081", "0000000000000000", "ffffffffffffffff", "", "not hex"}) {
-    const Names names = names_of(ClusterId(id));
+    const ResourceNames names = resource_names(ClusterId(id));
 
-    EXPECT_LE(names.host_end.size(), 15U) << "IFNAMSIZ";
+    EXPECT_LE(names.host_interface.size(), 15U) << "IFNAMSIZ";
     EXPECT_LE(disk_serial(ClusterId(id), 255).size(), 20U) << "virtio's serial";
     EXPECT_GE(names.first_port, 20'000);
     EXPECT_LT(names.first_port, 30'000);
@@ -34,14 +34,14 @@ TEST(Names, FitWhereTheyAreUsed) {
 }
 
 TEST(Names, TwoClustersShareNone) {
-  const Names one = names_of(kVega);
-  const Names other = names_of(ClusterId("2a2b3c4d5e6f7081"));
+  const ResourceNames first = resource_names(kVega);
+  const ResourceNames other = resource_names(ClusterId("2a2b3c4d5e6f7081"));
 
-  EXPECT_NE(one.network, other.network);
-  EXPECT_NE(one.host_end, other.host_end);
-  EXPECT_NE(one.group, other.group);
-  EXPECT_NE(one.first_port, other.first_port);
-  EXPECT_NE(one.run, other.run);
+  EXPECT_NE(first.network_namespace, other.network_namespace);
+  EXPECT_NE(first.host_interface, other.host_interface);
+  EXPECT_NE(first.multicast_group, other.multicast_group);
+  EXPECT_NE(first.first_port, other.first_port);
+  EXPECT_NE(first.socket_directory, other.socket_directory);
 }
 
 TEST(Names, EveryInterfaceHasAnAddressOfItsOwnThatNoMakerGave) {

@@ -7,7 +7,7 @@
 namespace skep::coordinator::local {
 namespace sntp_test {
 
-std::string question() {
+std::string request() {
   std::string packet(48, '\0');
   packet[0] = 0x23;  // version 4, client
   packet[2] = 6;
@@ -18,27 +18,27 @@ std::string question() {
 TEST(Sntp, AnswersAClientWithItsOwnQuestionsTimeAndTheTimeNow) {
   const Utc now{std::chrono::milliseconds(1'500)};  // 1970-01-01T00:00:01.5Z
 
-  const auto answer = sntp_answer(question(), now);
+  const auto response = sntp_response(request(), now);
 
-  ASSERT_TRUE(answer);
-  ASSERT_EQ(answer->size(), 48U);
-  EXPECT_EQ(answer->at(0), 0x24) << "version 4, server, no leap second";
-  EXPECT_EQ(answer->at(1), 2) << "a stratum that clients take";
-  EXPECT_EQ(answer->substr(24, 8), "abcdefgh");
-  EXPECT_EQ(answer->substr(40, 8), std::string("\x83\xaa\x7e\x81\x80\x00\x00\x00", 8))
+  ASSERT_TRUE(response);
+  ASSERT_EQ(response->size(), 48U);
+  EXPECT_EQ(response->at(0), 0x24) << "version 4, server, no leap second";
+  EXPECT_EQ(response->at(1), 2) << "a stratum that clients take";
+  EXPECT_EQ(response->substr(24, 8), "abcdefgh");
+  EXPECT_EQ(response->substr(40, 8), std::string("\x83\xaa\x7e\x81\x80\x00\x00\x00", 8))
       << "2208988801 s since 1900, and a half";
 }
 
 TEST(Sntp, IsSilentToWhatIsNoQuestion) {
-  std::string server = question();
+  std::string server = request();
   server[0] = 0x24;
-  std::string old = question();
+  std::string old = request();
   old[0] = 0x0b;  // version 1
 
-  EXPECT_FALSE(sntp_answer("", Utc{}));
-  EXPECT_FALSE(sntp_answer(std::string(47, '\x23'), Utc{}));
-  EXPECT_FALSE(sntp_answer(server, Utc{})) << "two servers would answer one another for ever";
-  EXPECT_FALSE(sntp_answer(old, Utc{}));
+  EXPECT_FALSE(sntp_response("", Utc{}));
+  EXPECT_FALSE(sntp_response(std::string(47, '\x23'), Utc{}));
+  EXPECT_FALSE(sntp_response(server, Utc{})) << "two servers would answer one another for ever";
+  EXPECT_FALSE(sntp_response(old, Utc{}));
 }
 
 }  // namespace sntp_test

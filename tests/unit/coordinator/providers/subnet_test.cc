@@ -19,16 +19,16 @@ constexpr const char* kRoutes =
     "broadcast 192.168.1.255 dev eth0 table local proto kernel scope link src 192.168.1.7\n"
     "0.0.0.0/0 via 10.9.9.9 dev tun0\n";
 
-std::vector<std::string> words_of(const std::vector<Subnet>& subnets) {
-  std::vector<std::string> words;
-  for (const Subnet& subnet : subnets) words.push_back(to_string(subnet));
-  return words;
+std::vector<std::string> to_strings(const std::vector<Subnet>& subnets) {
+  std::vector<std::string> texts;
+  for (const Subnet& subnet : subnets) texts.push_back(to_string(subnet));
+  return texts;
 }
 
 const ClusterId kVega("1a2b3c4d5e6f7081");
 
 TEST(Subnet, EveryNetworkOfTheRoutesIsTakenButNotTheDefault) {
-  EXPECT_THAT(words_of(networks_in(kRoutes)),
+  EXPECT_THAT(to_strings(parse_routes(kRoutes)),
               testing::ElementsAre("172.17.0.0/16", "192.168.1.0/24", "10.64.0.0/10", "127.0.0.0/8",
                                    "192.168.1.7/32", "192.168.1.255/32"));
 }
@@ -44,11 +44,11 @@ TEST(Subnet, OfOneClusterIsTheSameEveryTime) {
 }
 
 TEST(Subnet, OfTwoClustersDiffers) {
-  const auto one = choose_subnet(kVega, {});
+  const auto first = choose_subnet(kVega, {});
   const auto other = choose_subnet(ClusterId("2a2b3c4d5e6f7081"), {});
 
-  ASSERT_TRUE(one && other);
-  EXPECT_FALSE(one->overlaps(*other));
+  ASSERT_TRUE(first && other);
+  EXPECT_FALSE(first->overlaps(*other));
 }
 
 TEST(Subnet, GoesOnWhileCandidatesAreTaken) {
@@ -62,7 +62,7 @@ TEST(Subnet, GoesOnWhileCandidatesAreTaken) {
 }
 
 TEST(Subnet, IsRefusedWhereAllOfTenIsRouted) {
-  const auto chosen = choose_subnet(kVega, networks_in("10.0.0.0/8 dev vpn0\n"));
+  const auto chosen = choose_subnet(kVega, parse_routes("10.0.0.0/8 dev vpn0\n"));
 
   ASSERT_FALSE(chosen);
   EXPECT_EQ(chosen.error().code, Code::Unavailable);
@@ -70,7 +70,7 @@ TEST(Subnet, IsRefusedWhereAllOfTenIsRouted) {
 }
 
 TEST(Subnet, OfTheOperatorIsRefusedWhereItIsTaken) {
-  const auto checked = check_subnet("192.168.1.0/24", networks_in(kRoutes));
+  const auto checked = check_subnet("192.168.1.0/24", parse_routes(kRoutes));
 
   ASSERT_FALSE(checked);
   EXPECT_EQ(checked.error().code, Code::Refused);

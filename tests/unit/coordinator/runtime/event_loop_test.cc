@@ -13,7 +13,7 @@
 #include "protocol/transport.h"
 #include "protocol/version.h"
 #include "tests/fakes/coordinator/bring_up.h"
-#include "tests/support/temp_folder.h"
+#include "tests/support/temp_directory.h"
 
 namespace skep::coordinator {
 namespace event_loop_test {
@@ -22,8 +22,8 @@ using namespace std::chrono_literals;
 
 class LoopbackProvider : public fakes::FakeProvider {
  public:
-  Result<Ground> prepare() override {
-    return Ground{.private_subnet = "10.77.0.0/24", .listen = "127.0.0.1", .dial = "127.0.0.1"};
+  Result<ProviderEnvironment> prepare() override {
+    return ProviderEnvironment{.private_subnet = "10.77.0.0/24", .listen = "127.0.0.1", .dial = "127.0.0.1"};
   }
 };
 
@@ -32,44 +32,44 @@ class ThreadInstaller : public Installer {
  public:
   ~ThreadInstaller() override { stop(); }
 
-  Result<void> reachable(const Machine& /*machine*/) override { return {}; }
+  Result<void> check_reachable(const Machine& /*machine*/) override { return {}; }
 
-  Result<Enrolled> install(const Machine& machine, const Home& home) override {
-    keys_ = protocol::make_curve_keys();
-    home_ = home;
+  Result<EnrollmentResult> install(const Machine& machine, const AgentEnrollment& enrollment) override {
+    keys_ = protocol::generate_curve_keys();
+    enrollment_ = enrollment;
     node_ = machine.node;
     start();
-    return Enrolled{.agent_key = keys_.public_key, .host_key = "host key"};
+    return EnrollmentResult{.agent_key = keys_.public_key, .host_key = "host key"};
   }
 
   void start() {
-    ends_ = false;
-    thread_ = std::thread([this] { live(); });
+    stopping_ = false;
+    thread_ = std::thread([this] { run_agent(); });
   }
   void stop() {
-    ends_ = true;
+    stopping_ = true;
     if (thread_.joinable()) thread_.join();
   }
 
  private:
-  void live() {
+  void run_agent() {
     if (!agent_) {
       agent_.emplace(node_, cluster_);
-      for (const char* room : {"packages", "engine", "galera", "consul"}) agent_->slow(room, 100ms);
+      for (const char* reconciler : {"packages", "engine", "galera", "consul"}) agent_->set_duration(reconciler, 100ms);
     }
-    auto dealer = protocol::dial(home_.endpoint, keys_, home_.coordinator_key);
+    auto dealer = protocol::dial(enrollment_.endpoint, keys_, enrollment_.coordinator_key);
     const SystemClock clock;
     agent_->boot(clock.now().tick - 1h);
     std::uint64_t sequence = 0;
-    while (!ends_) {
-      if ((*dealer)->connected_anew()) agent_->connect();
+    while (!stopping_) {
+      if ((*dealer)->take_new_connection()) agent_->connect();
       while (auto bytes = (*dealer)->receive()) {
         const auto envelope = protocol::decode(*bytes);
         const auto* assign = envelope ? std::get_if<protocol::Assign>(&envelope->message) : nullptr;
-        if (assign != nullptr) agent_->hear(*assign, clock.now().tick);
+        if (assign != nullptr) agent_->receive(*assign, clock.now().tick);
       }
       agent_->step(clock.now().tick, {&*agent_});
-      for (auto& message : agent_->take()) {
+      for (auto& message : agent_->take_messages()) {
         // An agent's own request, not a fake's: the CA looks at it.
         if (auto* hello = std::get_if<protocol::Hello>(&message))
           hello->certificate_request.clear();
@@ -84,129 +84,129 @@ class ThreadInstaller : public Installer {
   fakes::FakeCluster cluster_;
   std::optional<fakes::FakeAgent> agent_;
   protocol::CurveKeys keys_;
-  Home home_;
+  AgentEnrollment enrollment_;
   NodeId node_;
-  std::atomic<bool> ends_ = false;
+  std::atomic<bool> stopping_ = false;
   std::thread thread_;
 };
 
 /// Its agent speaks a version that is not spoken here, and refuses all that it hears.
-class StrangeInstaller : public Installer {
+class NewerAgentInstaller : public Installer {
  public:
-  ~StrangeInstaller() override {
-    ends_ = true;
+  ~NewerAgentInstaller() override {
+    stopping_ = true;
     if (thread_.joinable()) thread_.join();
   }
 
-  Result<void> reachable(const Machine& /*machine*/) override { return {}; }
+  Result<void> check_reachable(const Machine& /*machine*/) override { return {}; }
 
-  Result<Enrolled> install(const Machine& /*machine*/, const Home& home) override {
-    if (!thread_.joinable()) thread_ = std::thread([this, home] { live(home); });
-    return Enrolled{.agent_key = keys_.public_key, .host_key = "host key"};
+  Result<EnrollmentResult> install(const Machine& /*machine*/, const AgentEnrollment& enrollment) override {
+    if (!thread_.joinable()) thread_ = std::thread([this, enrollment] { run_agent(enrollment); });
+    return EnrollmentResult{.agent_key = keys_.public_key, .host_key = "host key"};
   }
 
-  int heard() const { return heard_; }
+  int received() const { return received_; }
 
  private:
-  static std::string strange(protocol::Message message) {
+  static std::string encode_as_newer(protocol::Message message) {
     constexpr std::size_t kMinorAt = 3;
     std::string bytes = protocol::encode({1, std::move(message)});
     bytes[kMinorAt] = static_cast<char>(protocol::kVersionMinor + 2);
     return bytes;
   }
-  void live(const Home& home) {
-    auto dealer = protocol::dial(home.endpoint, keys_, home.coordinator_key);
-    while (!ends_) {
-      if ((*dealer)->connected_anew()) {
-        EXPECT_TRUE((*dealer)->send(strange(protocol::Hello{})));
+  void run_agent(const AgentEnrollment& enrollment) {
+    auto dealer = protocol::dial(enrollment.endpoint, keys_, enrollment.coordinator_key);
+    while (!stopping_) {
+      if ((*dealer)->take_new_connection()) {
+        EXPECT_TRUE((*dealer)->send(encode_as_newer(protocol::Hello{})));
       }
       while ((*dealer)->receive()) {
-        ++heard_;
-        const auto sent = (*dealer)->send(strange(protocol::Refusal{}));
+        ++received_;
+        const auto sent = (*dealer)->send(encode_as_newer(protocol::Refusal{}));
         (void)sent;
       }
       std::this_thread::sleep_for(10ms);
     }
   }
 
-  const protocol::CurveKeys keys_ = protocol::make_curve_keys();
-  std::atomic<int> heard_ = 0;
-  std::atomic<bool> ends_ = false;
+  const protocol::CurveKeys keys_ = protocol::generate_curve_keys();
+  std::atomic<int> received_ = 0;
+  std::atomic<bool> stopping_ = false;
   std::thread thread_;
 };
 
 TEST(LoopTest, RefusesAStrangeVersionOnceAndNotItsRefusals) {
-  const test::TempFolder folder;
+  const test::TempDirectory directory;
   LoopbackProvider provider;
-  StrangeInstaller installer;
-  auto ledger = open_sqlite_ledger(folder.path() + "/ledger.db");
+  NewerAgentInstaller installer;
+  auto ledger = open_sqlite_ledger(directory.path() + "/ledger.db");
   ASSERT_TRUE(ledger);
   Config config = three_nodes();
   config.nodes.resize(1);
-  const auto began = std::chrono::steady_clock::now();
+  const auto started = std::chrono::steady_clock::now();
   std::optional<std::chrono::steady_clock::time_point> refused;
-  const Host host{.changed = {}, .stop = [&] {
+  const RunHooks hooks{.on_view = {}, .should_stop = [&] {
                     const auto now = std::chrono::steady_clock::now();
-                    if (!refused && installer.heard() > 0) refused = now;
-                    return now - began > 60s || (refused && now - *refused > 500ms);
+                    if (!refused && installer.received() > 0) refused = now;
+                    return now - started > 60s || (refused && now - *refused > 500ms);
                   }};
 
   const auto view =
-      run(config, {.aim = Aim::Up}, {provider, installer, **ledger, folder.path(), ""}, host);
+      run(config, {.kind = OperationKind::Up}, {provider, installer, **ledger, directory.path(), ""}, hooks);
 
   ASSERT_TRUE(view) << view.error().message;
-  EXPECT_EQ(installer.heard(), 1);
+  EXPECT_EQ(installer.received(), 1);
 }
 
 TEST(LoopTest, BringsUpStandsLooksAndTakesDown) {
-  const test::TempFolder folder;
+  const test::TempDirectory directory;
   Config config = three_nodes();
   config.nodes.resize(1);
   LoopbackProvider provider;
   ThreadInstaller installer;
-  auto ledger = open_sqlite_ledger(folder.path() + "/ledger.db");
+  auto ledger = open_sqlite_ledger(directory.path() + "/ledger.db");
   ASSERT_TRUE(ledger);
-  const auto command = [&](Aim aim) {
-    int shown = 0;
-    const auto began = std::chrono::steady_clock::now();
-    const Host host{.changed = [&](const View&) { ++shown; },
-                    .stop = [&] { return std::chrono::steady_clock::now() - began > 60s; }};
-    auto view = run(config, {.aim = aim}, {provider, installer, **ledger, folder.path(), ""}, host);
+  const auto command = [&](OperationKind kind) {
+    int views = 0;
+    const auto started = std::chrono::steady_clock::now();
+    const RunHooks hooks{.on_view = [&](const View&) { ++views; },
+                    .should_stop = [&] { return std::chrono::steady_clock::now() - started > 60s; }};
+    auto view = run(config, {.kind = kind}, {provider, installer, **ledger, directory.path(), ""}, hooks);
     EXPECT_TRUE(view) << view.error().message;
-    EXPECT_FALSE(view->failed) << view->failed->message;
-    EXPECT_GT(shown, 0);
+    EXPECT_FALSE(view->error) << view->error->message;
+    EXPECT_GT(views, 0);
     return std::move(*view);
   };
 
-  const View up = command(Aim::Up);
+  const View up = command(OperationKind::Up);
   EXPECT_EQ(up.nodes[0].stage, protocol::Stage::Serving);
   EXPECT_GT(up.changes, 0U);
 
-  EXPECT_EQ(command(Aim::Up).changes, 0U) << "nothing is made, installed or changed again";
+  EXPECT_EQ(command(OperationKind::Up).changes, 0U) << "nothing is made, installed or changed again";
 
-  EXPECT_EQ(command(Aim::Look).nodes[0].stage, protocol::Stage::Serving);
-  EXPECT_TRUE(command(Aim::Down).down);
-  EXPECT_EQ(command(Aim::Up).nodes[0].stage, protocol::Stage::Serving);
+  EXPECT_EQ(command(OperationKind::Observe).nodes[0].stage, protocol::Stage::Serving);
+  EXPECT_TRUE(command(OperationKind::Down).down);
+  EXPECT_EQ(command(OperationKind::Up).nodes[0].stage, protocol::Stage::Serving);
 }
 
 TEST(LoopTest, WhatNodesGoByIsNotMadeAnewBesideALedgerThatKnowsThem) {
-  const test::TempFolder folder;
+  const test::TempDirectory directory;
   LoopbackProvider provider;
   ThreadInstaller installer;
-  auto ledger = open_sqlite_ledger(folder.path() + "/ledger.db");
+  auto ledger = open_sqlite_ledger(directory.path() + "/ledger.db");
   ASSERT_TRUE(ledger);
   Config config = three_nodes();
   config.nodes.resize(1);
-  const Host host{.changed = {}, .stop = [] { return true; }};
+  const RunHooks hooks{.on_view = {}, .should_stop = [] { return true; }};
   const auto command = [&] {
-    return run(config, {.aim = Aim::Up}, {provider, installer, **ledger, folder.path(), ""}, host);
+    return run(config, {.kind = OperationKind::Up}, {provider, installer, **ledger, directory.path(), ""}, hooks);
   };
   ASSERT_TRUE(command());
   ASSERT_TRUE((*ledger)->put({{fact::kAgentKey.of(NodeId("sw1")), "k"}}));
   ASSERT_TRUE(command());
 
   for (const char* name : {"/secrets/gossip_key", "/ca/cert.pem", "/ca/key.pem"}) {
-    const std::string path = folder.path() + name;
+    const std::string path = directory.path() + name;
     const std::string text = read_file(path)->value_or("");
     ASSERT_TRUE(remove_file(path));
     const auto view = command();
@@ -219,21 +219,21 @@ TEST(LoopTest, WhatNodesGoByIsNotMadeAnewBesideALedgerThatKnowsThem) {
 }
 
 TEST(LoopTest, AnInterruptEndsItAndSaysSo) {
-  const test::TempFolder folder;
+  const test::TempDirectory directory;
   LoopbackProvider provider;
   ThreadInstaller installer;
-  auto ledger = open_sqlite_ledger(folder.path() + "/ledger.db");
-  const Host host{.changed = {}, .stop = [] { return true; }};
+  auto ledger = open_sqlite_ledger(directory.path() + "/ledger.db");
+  const RunHooks hooks{.on_view = {}, .should_stop = [] { return true; }};
 
   Config config = three_nodes();
   config.nodes.resize(1);
 
   const auto view =
-      run(config, {.aim = Aim::Up}, {provider, installer, **ledger, folder.path(), ""}, host);
+      run(config, {.kind = OperationKind::Up}, {provider, installer, **ledger, directory.path(), ""}, hooks);
 
   ASSERT_TRUE(view);
   EXPECT_TRUE(view->interrupted);
-  EXPECT_TRUE(view->failed);
+  EXPECT_TRUE(view->error);
 }
 
 }  // namespace event_loop_test

@@ -13,13 +13,13 @@ using testing::AnyOf;
 using testing::ContainsRegex;
 using testing::Not;
 
-const Site kHosts{"vega", "/opt/bin/skep", false, "/srv/vega", "skep.yaml"};
-const Site kPlayground{"vega", "/opt/bin/skep", true, "/srv/100%", "vega.yaml"};
+const ServiceLayout kHosts{"vega", "/opt/bin/skep", false, "/srv/vega", "skep.yaml"};
+const ServiceLayout kLocal{"vega", "/opt/bin/skep", true, "/srv/100%", "vega.yaml"};
 
 /// As systemd reads the unit and its drop-in: of each name the last value.
-std::map<std::string, std::string> settings_at(const Site& site) {
+std::map<std::string, std::string> unit_settings(const ServiceLayout& layout) {
   std::map<std::string, std::string> settings;
-  for (const WrittenFile& file : files_for(site)) {
+  for (const ServiceFile& file : service_files(layout)) {
     std::istringstream lines(file.text);
     for (std::string line; std::getline(lines, line);) {
       const auto equals = line.find('=');
@@ -31,7 +31,7 @@ std::map<std::string, std::string> settings_at(const Site& site) {
 }
 
 TEST(InstallationTest, TheServiceOfRealHostsIsNotRoot) {
-  auto settings = settings_at(kHosts);
+  auto settings = unit_settings(kHosts);
 
   EXPECT_EQ(settings["User"], "skep");
   EXPECT_EQ(settings["ExecStart"], "/opt/bin/skep serve -c skep.yaml");
@@ -39,7 +39,7 @@ TEST(InstallationTest, TheServiceOfRealHostsIsNotRoot) {
 }
 
 TEST(InstallationTest, APlaygroundIsServedWhereItLiesWhateverItsFolderIsCalled) {
-  auto settings = settings_at(kPlayground);
+  auto settings = unit_settings(kLocal);
 
   EXPECT_EQ(settings["WorkingDirectory"], "/srv/100%%");
   EXPECT_EQ(settings["ExecStart"], "/opt/bin/skep serve -c vega.yaml");
@@ -48,13 +48,13 @@ TEST(InstallationTest, APlaygroundIsServedWhereItLiesWhateverItsFolderIsCalled) 
 // Its machines are the service's children, and would have its walls and its share.
 TEST(InstallationTest, APlaygroundsMachinesInheritNoWallAndNoShare) {
   const auto inherited = ContainsRegex("^(Protect|Private|Restrict|NoNewPriv|CPUWeight|OOM)");
-  int seen = 0;
-  for (const auto& [name, value] : settings_at(kPlayground)) {
+  int checked = 0;
+  for (const auto& [name, value] : unit_settings(kLocal)) {
     if (!testing::Value(name, inherited)) continue;
     EXPECT_THAT(value, AnyOf("", "no")) << name;
-    seen++;
+    checked++;
   }
-  EXPECT_GT(seen, 0);
+  EXPECT_GT(checked, 0);
 }
 
 }  // namespace installation_test

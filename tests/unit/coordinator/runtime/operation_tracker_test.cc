@@ -10,26 +10,26 @@
 namespace skep::coordinator {
 namespace operation_tracker_test {
 
-const AskChange kUp{{.aim = Aim::Up, .until = protocol::Stage::Prepared},
+const OperationRequest kUp{{.kind = OperationKind::Up, .until = protocol::Stage::Prepared},
                     {{NodeId("sw1"), "5f1d2c3a"}}};
-const AskChange kDown{{.aim = Aim::Down, .wipe_data = true}, {}};
+const OperationRequest kDown{{.kind = OperationKind::Down, .wipe_data = true}, {}};
 
-Holder anna() {
+LockHolder anna() {
   return {.pid = 4121,
           .user = "anna",
           .host = "bastion1",
           .command = "",
-          .since = vega::utc("2026-11-23T02:11:40Z")};
+          .since = sample::utc("2026-11-23T02:11:40Z")};
 }
 
 class DeskTest : public testing::Test {
  protected:
   /// As the service does: synced, then begun.
-  void take(Desk& desk, const AskChange& request) {
-    auto facts = desk.take(request, anna());
+  void start(OperationTracker& tracker, const OperationRequest& request) {
+    auto facts = tracker.prepare(request, anna());
     ASSERT_TRUE(facts);
     put(*facts);
-    desk.taken(true);
+    tracker.commit(true);
   }
   void put(const FactUpdates& updates) { ledger.apply(updates); }
 
@@ -37,96 +37,96 @@ class DeskTest : public testing::Test {
 };
 
 TEST_F(DeskTest, AtFirstThereIsNothingToMake) {
-  Desk desk(ledger);
-  EXPECT_EQ(desk.change(), nullptr);
-  EXPECT_FALSE(progress_from(desk.progress(1)));
+  OperationTracker tracker(ledger);
+  EXPECT_EQ(tracker.current(), nullptr);
+  EXPECT_FALSE(decode_progress(tracker.progress(1)));
 }
 
 TEST_F(DeskTest, OneChangeAtATime) {
-  Desk desk(ledger);
-  take(desk, kUp);
-  ASSERT_NE(desk.change(), nullptr);
-  EXPECT_EQ(desk.change()->asked, kUp);
-  EXPECT_EQ(desk.change()->holder.command, "skep up");
-  const auto second = desk.take(kDown, anna());
+  OperationTracker tracker(ledger);
+  start(tracker, kUp);
+  ASSERT_NE(tracker.current(), nullptr);
+  EXPECT_EQ(tracker.current()->params, kUp);
+  EXPECT_EQ(tracker.current()->holder.command, "skep up");
+  const auto second = tracker.prepare(kDown, anna());
   ASSERT_FALSE(second);
   EXPECT_EQ(second.error().code, Code::Unavailable);
 }
 
 TEST_F(DeskTest, WhatCouldNotBeWrittenNeverWas) {
-  Desk desk(ledger);
-  ASSERT_TRUE(desk.take(kUp, anna()));
-  desk.taken(false);
-  EXPECT_EQ(desk.change(), nullptr);
-  take(desk, kDown);
-  EXPECT_EQ(desk.change()->number, 1U);
+  OperationTracker tracker(ledger);
+  ASSERT_TRUE(tracker.prepare(kUp, anna()));
+  tracker.commit(false);
+  EXPECT_EQ(tracker.current(), nullptr);
+  start(tracker, kDown);
+  EXPECT_EQ(tracker.current()->number, 1U);
 }
 
 TEST_F(DeskTest, AServiceThatWasKilledGoesOnUnderTheSameNumber) {
   {
-    Desk desk(ledger);
-    take(desk, kDown);
+    OperationTracker tracker(ledger);
+    start(tracker, kDown);
   }
-  const Desk desk(ledger);
-  ASSERT_NE(desk.change(), nullptr);
-  EXPECT_EQ(desk.change()->number, 1U);
-  EXPECT_EQ(desk.change()->asked, kDown);
-  EXPECT_EQ(desk.change()->holder.user, "anna");
-  EXPECT_EQ(desk.change()->holder.since, anna().since);
-  EXPECT_TRUE(progress_from(desk.progress(1)));
+  const OperationTracker tracker(ledger);
+  ASSERT_NE(tracker.current(), nullptr);
+  EXPECT_EQ(tracker.current()->number, 1U);
+  EXPECT_EQ(tracker.current()->params, kDown);
+  EXPECT_EQ(tracker.current()->holder.user, "anna");
+  EXPECT_EQ(tracker.current()->holder.since, anna().since);
+  EXPECT_TRUE(decode_progress(tracker.progress(1)));
 }
 
 TEST_F(DeskTest, WhatAStoppedServiceLeftIsDroppedByWhoeverChangesByHand) {
-  const auto kept = make_memory_ledger();
-  EXPECT_EQ(*drop_change(*kept), "");
-  Desk desk(kept->facts());
-  ASSERT_TRUE(kept->put(*desk.take(kDown, anna())));
-  EXPECT_EQ(*drop_change(*kept), "skep down");
-  EXPECT_EQ(Desk(kept->facts()).change(), nullptr);
-  EXPECT_EQ(*drop_change(*kept), "");
+  const auto stored = make_memory_ledger();
+  EXPECT_EQ(*abandon_operation(*stored), "");
+  OperationTracker tracker(stored->facts());
+  ASSERT_TRUE(stored->put(*tracker.prepare(kDown, anna())));
+  EXPECT_EQ(*abandon_operation(*stored), "skep down");
+  EXPECT_EQ(OperationTracker(stored->facts()).current(), nullptr);
+  EXPECT_EQ(*abandon_operation(*stored), "");
 }
 
 TEST_F(DeskTest, AnAgreementEndsWithTheChangeItWasMadeFor) {
   {
-    Desk desk(ledger);
-    take(desk, kUp);
+    OperationTracker tracker(ledger);
+    start(tracker, kUp);
   }
-  Desk again(ledger);
-  ASSERT_NE(again.change(), nullptr);
-  EXPECT_EQ(again.change()->asked.agreed, kUp.agreed);
-  put(again.end({}));
-  EXPECT_EQ(Desk(ledger).change(), nullptr);
-  take(again, {{.aim = Aim::Up}, {}});
-  EXPECT_TRUE(again.change()->asked.agreed.empty());
+  OperationTracker again(ledger);
+  ASSERT_NE(again.current(), nullptr);
+  EXPECT_EQ(again.current()->params.approved_orders, kUp.approved_orders);
+  put(again.finish({}));
+  EXPECT_EQ(OperationTracker(ledger).current(), nullptr);
+  start(again, {{.kind = OperationKind::Up}, {}});
+  EXPECT_TRUE(again.current()->params.approved_orders.empty());
 }
 
 TEST_F(DeskTest, WhatEndedIsToldUntilTheNextBegins) {
-  Desk desk(ledger);
-  take(desk, kDown);
-  desk.show(vega::half_way());
-  auto progress = progress_from(desk.progress(1));
+  OperationTracker tracker(ledger);
+  start(tracker, kDown);
+  tracker.set_view(sample::starting());
+  auto progress = decode_progress(tracker.progress(1));
   ASSERT_TRUE(progress);
-  EXPECT_FALSE(progress->ended);
+  EXPECT_FALSE(progress->finished);
   ASSERT_TRUE(progress->view);
   EXPECT_EQ(progress->view->cluster, "vega");
 
-  put(desk.end({.view = vega::brought_up(), .last = "sw1 at 7"}));
-  progress = progress_from(desk.progress(1));
+  put(tracker.finish({.view = sample::brought_up(), .last_stopped = "sw1 at 7"}));
+  progress = decode_progress(tracker.progress(1));
   ASSERT_TRUE(progress);
-  EXPECT_TRUE(progress->ended);
-  EXPECT_EQ(progress->outcome.last, "sw1 at 7");
-  EXPECT_EQ(Desk(ledger).change(), nullptr);
+  EXPECT_TRUE(progress->finished);
+  EXPECT_EQ(progress->outcome.last_stopped, "sw1 at 7");
+  EXPECT_EQ(OperationTracker(ledger).current(), nullptr);
 
-  take(desk, kUp);
-  EXPECT_EQ(desk.change()->number, 2U);
-  EXPECT_FALSE(progress_from(desk.progress(1)));
+  start(tracker, kUp);
+  EXPECT_EQ(tracker.current()->number, 2U);
+  EXPECT_FALSE(decode_progress(tracker.progress(1)));
 }
 
 TEST_F(DeskTest, AnErrorComesThroughAsItWas) {
-  Desk desk(ledger);
-  take(desk, kUp);
-  desk.end({.error = Error{Code::Refused, "the ledger is an old copy"}});
-  const auto progress = progress_from(desk.progress(1));
+  OperationTracker tracker(ledger);
+  start(tracker, kUp);
+  tracker.finish({.error = Error{Code::Refused, "the ledger is an old copy"}});
+  const auto progress = decode_progress(tracker.progress(1));
   ASSERT_TRUE(progress);
   ASSERT_TRUE(progress->outcome.error);
   EXPECT_EQ(progress->outcome.error->code, Code::Refused);
@@ -134,25 +134,25 @@ TEST_F(DeskTest, AnErrorComesThroughAsItWas) {
 }
 
 TEST_F(DeskTest, OnlyTheChangeThatIsMeantIsInterrupted) {
-  Desk desk(ledger);
-  desk.interrupt(1);
-  take(desk, kUp);
-  desk.interrupt(2);
-  EXPECT_FALSE(desk.interrupted());
-  desk.interrupt(1);
-  EXPECT_TRUE(desk.interrupted());
-  desk.end({});
-  EXPECT_FALSE(desk.interrupted());
+  OperationTracker tracker(ledger);
+  tracker.interrupt(1);
+  start(tracker, kUp);
+  tracker.interrupt(2);
+  EXPECT_FALSE(tracker.interrupted());
+  tracker.interrupt(1);
+  EXPECT_TRUE(tracker.interrupted());
+  tracker.finish({});
+  EXPECT_FALSE(tracker.interrupted());
 }
 
 TEST_F(DeskTest, AnyLedgerIsBorne) {
   for (const char* bad :
        {"", "{", "[]", "{\"aim\":\"look\"}", "{\"aim\":\"up\",\"until\":\"x\"}"}) {
     const Facts facts({{fact::kOperationNumber, 3U}, {fact::kOperationRequest, JsonObject{bad}}});
-    EXPECT_EQ(Desk(facts).change(), nullptr) << bad;
+    EXPECT_EQ(OperationTracker(facts).current(), nullptr) << bad;
   }
-  put({{fact::kOperationRequest, JsonObject{encode_change(kUp)}}});
-  EXPECT_EQ(Desk(ledger).change(), nullptr) << "the operation has no number";
+  put({{fact::kOperationRequest, JsonObject{encode_operation_request(kUp)}}});
+  EXPECT_EQ(OperationTracker(ledger).current(), nullptr) << "the operation has no number";
 }
 
 }  // namespace operation_tracker_test

@@ -7,7 +7,7 @@
 #include <algorithm>
 
 #include "coordinator/cli/render/status.h"
-#include "coordinator/cli/render/up_end.h"
+#include "coordinator/cli/render/summary.h"
 #include "tests/fakes/coordinator/bring_up.h"
 
 namespace skep::coordinator {
@@ -18,69 +18,69 @@ using testing::HasSubstr;
 
 class PauseTest : public testing::Test {
  protected:
-  PauseTest() { house.up(); }
+  PauseTest() { harness.up(); }
 
   View pause(std::vector<NodeId> nodes) {
-    return house.run({.aim = Aim::Pause, .pause = std::move(nodes)});
+    return harness.run({.kind = OperationKind::Pause, .pause = std::move(nodes)});
   }
   View resume(std::vector<NodeId> nodes) {
-    return house.run({.aim = Aim::Up, .resume = std::move(nodes)});
+    return harness.run({.kind = OperationKind::Up, .resume = std::move(nodes)});
   }
   static std::string failure(const View& view) {
-    if (!view.failed) return "";
-    EXPECT_NE(view.failed->reason, Reason::None) << view.failed->message;
-    return view.failed->message;
+    if (!view.error) return "";
+    EXPECT_NE(view.error->reason, Reason::None) << view.error->message;
+    return view.error->message;
   }
   static Severity severity(const View& view, Reason reason) {
-    const auto at = std::ranges::find(view.verdict.remarks, reason, &Remark::reason);
-    return at == view.verdict.remarks.end() ? Severity::Ok : at->severity;
+    const auto at = std::ranges::find(view.verdict.conditions, reason, &ActiveCondition::reason);
+    return at == view.verdict.conditions.end() ? Severity::Ok : at->severity;
   }
   void stop_database(int number) {
-    house.agent(number).database.running = house.agent(number).database.primary = false;
+    harness.agent(number).database.running = harness.agent(number).database.primary = false;
   }
 
-  BringUp house;
+  BringUp harness;
 };
 
 TEST_F(PauseTest, APausedNodeIsNotTouchedUntilItIsResumed) {
   const View paused = pause({node(2)});
   EXPECT_EQ(failure(paused), "");
-  EXPECT_EQ(paused.nodes[1].beside, Beside::Paused);
-  EXPECT_TRUE(as_wanted(paused));
-  EXPECT_EQ(cluster_words(paused), "serves; one node paused");
+  EXPECT_EQ(paused.nodes[1].condition, NodeCondition::Paused);
+  EXPECT_TRUE(is_fully_serving(paused));
+  EXPECT_EQ(describe_cluster(paused), "serves; one node paused");
 
   stop_database(2);
-  const View up = house.up();
+  const View up = harness.up();
   EXPECT_EQ(failure(up), "");
-  EXPECT_TRUE(as_asked(up));
-  EXPECT_FALSE(house.agent(2).database.running);
+  EXPECT_TRUE(has_reached_target(up));
+  EXPECT_FALSE(harness.agent(2).database.running);
 
   const View resumed = resume({node(2)});
   EXPECT_EQ(failure(resumed), "");
-  EXPECT_TRUE(house.agent(2).database.primary);
-  EXPECT_EQ(resumed.nodes[1].beside, Beside::None);
+  EXPECT_TRUE(harness.agent(2).database.primary);
+  EXPECT_EQ(resumed.nodes[1].condition, NodeCondition::None);
 }
 
 TEST_F(PauseTest, NobodyStartsAPausedMachineOrInstallsAnythingThere) {
   pause({node(3)});
-  house.cut(3);
-  house.pass(Duration(20'000));
-  EXPECT_EQ(failure(house.up()), "");
-  EXPECT_FALSE(house.agent(3).on());
+  harness.power_off(3);
+  harness.advance(Duration(20'000));
+  EXPECT_EQ(failure(harness.up()), "");
+  EXPECT_FALSE(harness.agent(3).is_on());
   EXPECT_EQ(failure(resume({node(3)})), "");
-  EXPECT_TRUE(house.agent(3).database.primary);
+  EXPECT_TRUE(harness.agent(3).database.primary);
 }
 
 TEST_F(PauseTest, APausedNodeThatServesKeepsNoPermitFromTheOthers) {
-  house.agent(2).ask_permit("engine");
-  house.run({.aim = Aim::Up}, Duration(10'000));
-  ASSERT_EQ(house.ledger().intents(IntentKind::Permit).size(), 1U);
+  harness.agent(2).request_permit("engine");
+  harness.run({.kind = OperationKind::Up}, Duration(10'000));
+  ASSERT_EQ(harness.ledger().intents(IntentKind::Permit).size(), 1U);
   pause({node(2)});
 
-  house.agent(1).ask_permit("engine");
-  house.run({.aim = Aim::Up}, Duration(20'000));
+  harness.agent(1).request_permit("engine");
+  harness.run({.kind = OperationKind::Up}, Duration(20'000));
 
-  const auto permits = house.ledger().intents(IntentKind::Permit);
+  const auto permits = harness.ledger().intents(IntentKind::Permit);
   ASSERT_EQ(permits.size(), 2U);
   EXPECT_EQ(permits[0].state, IntentState::Done);
   EXPECT_EQ(permits[1].node, node(1));
@@ -88,75 +88,75 @@ TEST_F(PauseTest, APausedNodeThatServesKeepsNoPermitFromTheOthers) {
 
 TEST_F(PauseTest, WhatWouldTouchEveryNodeIsRefusedAndNothingIsChanged) {
   pause({node(1), node(3)});
-  const View down = house.down();
+  const View down = harness.down();
   EXPECT_THAT(failure(down), HasSubstr("sw1 sw3 are paused"));
   EXPECT_THAT(failure(down), HasSubstr("skep resume sw1 sw3"));
-  EXPECT_TRUE(house.agent(2).database.primary);
-  EXPECT_FALSE(house.ledger().has(fact::kDown));
+  EXPECT_TRUE(harness.agent(2).database.primary);
+  EXPECT_FALSE(harness.ledger().has(fact::kDown));
 
   stop_database(1);
   stop_database(2);
   stop_database(3);
-  const View recover = house.run({.aim = Aim::Recover});
+  const View recover = harness.run({.kind = OperationKind::Recover});
   EXPECT_THAT(failure(recover), HasSubstr("are paused"));
-  EXPECT_TRUE(house.ledger().intents(IntentKind::Recovery).empty());
+  EXPECT_TRUE(harness.ledger().intents(IntentKind::Recovery).empty());
 }
 
 // It began while skep.yaml did not name the node.
 TEST_F(PauseTest, ADownThatWasBrokenOffKeepsNobodyFromBeingResumed) {
   pause({node(3)});
-  ASSERT_TRUE(house.ledger().put({{fact::kDown, DownState::InProgress}}));
-  house.cut(3);
+  ASSERT_TRUE(harness.ledger().put({{fact::kDown, DownState::InProgress}}));
+  harness.power_off(3);
   const View view = resume({node(3)});
   EXPECT_EQ(failure(view), "");
-  EXPECT_EQ(view.nodes[2].beside, Beside::None);
-  EXPECT_TRUE(house.agent(3).database.primary);
+  EXPECT_EQ(view.nodes[2].condition, NodeCondition::None);
+  EXPECT_TRUE(harness.agent(3).database.primary);
 }
 
 TEST_F(PauseTest, AnOutageThatWaitsForAPausedNodeSaysWhichAndRecoversNothing) {
   pause({node(2)});
-  house.cluster.views_kept = false;
-  for (const int i : {1, 2, 3}) house.cut(i);
-  for (const int i : {1, 2, 3}) house.start(i);
-  house.pass(Duration(20'000));
-  const View view = house.up();
+  harness.cluster.views_saved = false;
+  for (const int i : {1, 2, 3}) harness.power_off(i);
+  for (const int i : {1, 2, 3}) harness.start(i);
+  harness.advance(Duration(20'000));
+  const View view = harness.up();
   EXPECT_THAT(failure(view), HasSubstr("which is paused: `skep resume sw2`"));
-  EXPECT_TRUE(house.ledger().intents(IntentKind::Recovery).empty());
+  EXPECT_TRUE(harness.ledger().intents(IntentKind::Recovery).empty());
   EXPECT_EQ(failure(resume({node(2)})), "");
-  EXPECT_TRUE(house.agent(2).database.primary);
+  EXPECT_TRUE(harness.agent(2).database.primary);
 }
 
 TEST_F(PauseTest, ItsAlertsAreSilentAndTheMajorityIsGuardedAllTheSame) {
   pause({node(2)});
   stop_database(2);
-  house.pass(Duration(20'000));
-  const View one = house.run({.aim = Aim::Look, .patience = Duration(150'000), .watch = true},
+  harness.advance(Duration(20'000));
+  const View one_down = harness.run({.kind = OperationKind::Observe, .timeout = Duration(150'000), .watch = true},
                              Duration(150'000));
-  EXPECT_LT(one.nodes[1].verdict.severity, Severity::Warning) << one.nodes[1].verdict.words;
-  EXPECT_THAT(one.nodes[1].verdict.words, HasSubstr("paused since"));
-  EXPECT_EQ(severity(one, Reason::MembersMissing), Severity::Ok);
+  EXPECT_LT(one_down.nodes[1].verdict.severity, Severity::Warning) << one_down.nodes[1].verdict.message;
+  EXPECT_THAT(one_down.nodes[1].verdict.message, HasSubstr("paused since"));
+  EXPECT_EQ(severity(one_down, Reason::MembersMissing), Severity::Ok);
 
   stop_database(1);
-  house.agent(1).fail("galera");
-  const View two = house.run({.aim = Aim::Look, .patience = Duration(150'000), .watch = true},
+  harness.agent(1).fail("galera");
+  const View two_down = harness.run({.kind = OperationKind::Observe, .timeout = Duration(150'000), .watch = true},
                              Duration(150'000));
-  EXPECT_EQ(severity(two, Reason::MembersMissing), Severity::Critical);
+  EXPECT_EQ(severity(two_down, Reason::MembersMissing), Severity::Critical);
 }
 
 TEST_F(PauseTest, WhoDoesNotHearOfItIsNamedAndItIsOnRecord) {
-  house.cut(2);
+  harness.power_off(2);
   const View view = pause({node(2)});
   EXPECT_THAT(failure(view), HasSubstr("sw2 did not hear of it yet"));
-  EXPECT_TRUE(house.ledger().has(fact::kPausedSince.of(NodeId("sw2"))));
+  EXPECT_TRUE(harness.ledger().has(fact::kPausedSince.of(NodeId("sw2"))));
 }
 
 TEST_F(PauseTest, AllMayBePausedAndThereIsNothingToPauseOnceTheLayersAreOff) {
   EXPECT_EQ(failure(pause({node(1), node(2), node(3)})), "");
-  const View up = house.up();
+  const View up = harness.up();
   EXPECT_EQ(failure(up), "");
-  EXPECT_THAT(up_end_text(up, Style{}), HasSubstr("every node is paused"));
+  EXPECT_THAT(up_summary_text(up, Style{}), HasSubstr("every node is paused"));
   EXPECT_EQ(failure(resume({node(1), node(2), node(3)})), "");
-  EXPECT_EQ(failure(house.down()), "");
+  EXPECT_EQ(failure(harness.down()), "");
   EXPECT_THAT(failure(pause({node(1)})), HasSubstr("there is nothing to pause"));
 }
 

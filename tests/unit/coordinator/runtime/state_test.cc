@@ -10,7 +10,7 @@
 #include "common/files.h"
 #include "common/random.h"
 #include "common/reason.h"
-#include "coordinator/runtime/state/move.h"
+#include "coordinator/runtime/state/transfer.h"
 #include "coordinator/store/identity.h"
 
 namespace skep::coordinator {
@@ -18,7 +18,7 @@ namespace state_test {
 
 using testing::HasSubstr;
 
-StateFile some_state() {
+StateFile sample_state() {
   StateFile state{.cluster = "vega", .at = Utc(Duration(1'795'595'356'271))};
   state.facts.apply({{fact::kClusterId, ClusterId("00ff")},
                      {fact::kTerm, 3U},
@@ -35,22 +35,22 @@ StateFile some_state() {
   state.events = {{.number = 1,
                    .at = Utc(Duration(1'795'595'350'000)),
                    .node = NodeId("sw1"),
-                   .room = "disk",
+                   .reconciler = "disk",
                    .kind = EventKind::ReconcilerReady,
-                   .words = "\"quoted\", and\nmore",
-                   .took = Duration(1'500)}};
+                   .message = "\"quoted\", and\nmore",
+                   .duration = Duration(1'500)}};
   state.files = {{"secrets/curve", "public\nsecret\n"}, {"ca/key.pem", "key\n"}};
   return state;
 }
 
 TEST(StateFileTest, ComesBackWhole) {
-  const auto again = decode_state(encode(some_state()));
+  const auto again = decode_state(encode(sample_state()));
   ASSERT_TRUE(again) << again.error().message;
-  EXPECT_EQ(*again, some_state());
+  EXPECT_EQ(*again, sample_state());
 }
 
 TEST(StateFileTest, AnyPartOfItIsRefusedWithWords) {
-  const std::string text = encode(some_state());
+  const std::string text = encode(sample_state());
   for (std::size_t size = 0; size < text.size(); ++size) {
     const auto part = decode_state(std::string_view(text).substr(0, size));
     ASSERT_FALSE(part) << size;
@@ -62,7 +62,7 @@ TEST(StateFileTest, AnyPartOfItIsRefusedWithWords) {
 }
 
 TEST(StateFileTest, AnyChangedByteIsRefused) {
-  const std::string text = encode(some_state());
+  const std::string text = encode(sample_state());
   for (std::size_t at = 0; at < text.size(); ++at) {
     std::string changed = text;
     changed[at] = static_cast<char>(changed[at] ^ 1);
@@ -72,7 +72,7 @@ TEST(StateFileTest, AnyChangedByteIsRefused) {
 
 TEST(StateFileTest, RefusesOtherFormatVersions) {
   const auto error_with = [](const char* version) {
-    std::string text = encode(some_state());
+    std::string text = encode(sample_state());
     return decode_state(text.replace(text.find(" 2 "), 3, version)).error();
   };
   EXPECT_EQ(error_with(" 3 ").code, Code::Refused);
@@ -82,7 +82,7 @@ TEST(StateFileTest, RefusesOtherFormatVersions) {
 }
 
 TEST(StateFileTest, RefusesAMalformedValueDespiteAValidChecksum) {
-  StateFile state = some_state();
+  StateFile state = sample_state();
   state.facts.apply({{fact::kLastStoppedPosition, protocol::Position{"not a UUID", 7}}});
   EXPECT_EQ(decode_state(encode(state)).error().reason, Reason::LedgerCorrupt);
 }
@@ -90,13 +90,13 @@ TEST(StateFileTest, RefusesAMalformedValueDespiteAValidChecksum) {
 TEST(StateFileTest, FilesStayBelowTheFolder) {
   for (const char* good : {"secrets/curve", "ca/cert.pem", "known_hosts.sw1", "node-keys/sw-1",
                            "softlayer/ssh_key.pub"}) {
-    EXPECT_TRUE(belongs_to_state(good)) << good;
+    EXPECT_TRUE(is_exportable_path(good)) << good;
   }
   for (const char* bad : {"", "ledger.db", "../skep.yaml", "secrets/../../x", "secrets/", "/etc/x",
                           "secrets/.", "known_hosts.", "known_hosts.a/b", "lock", "secrets/a/b"}) {
-    EXPECT_FALSE(belongs_to_state(bad)) << bad;
+    EXPECT_FALSE(is_exportable_path(bad)) << bad;
   }
-  StateFile state = some_state();
+  StateFile state = sample_state();
   state.files["../authorized_keys"] = "mine";
   EXPECT_THAT(decode_state(encode(state)).error().message, HasSubstr("belongs to no state"));
 }
@@ -105,77 +105,77 @@ class MoveTest : public testing::Test {
  protected:
   MoveTest() {
     std::string pattern = (std::filesystem::temp_directory_path() / "skep-XXXXXX").string();
-    folder = mkdtemp(pattern.data());
+    directory = mkdtemp(pattern.data());
   }
-  ~MoveTest() override { std::filesystem::remove_all(folder); }
+  ~MoveTest() override { std::filesystem::remove_all(directory); }
 
-  std::string folder;
+  std::string directory;
   SeededRandom random{7};
 };
 
 TEST_F(MoveTest, WhatIsPutSomewhereIsThereWithAHigherTermAndAnotherInstance) {
-  const auto term = put_state(folder, some_state(), random);
+  const auto term = import_state(directory, sample_state(), random);
   ASSERT_TRUE(term) << term.error().message;
   EXPECT_EQ(*term, 4U);
 
-  auto ledger = open_sqlite_ledger(folder + "/ledger.db");
+  auto ledger = open_sqlite_ledger(directory + "/ledger.db");
   ASSERT_TRUE(ledger);
-  const auto who = identity(**ledger, random);
-  ASSERT_TRUE(who);
-  EXPECT_EQ(who->cluster.value, "00ff");
-  EXPECT_EQ(who->term, 4U);
-  EXPECT_NE(who->instance.value, "aa");
+  const auto imported = load_or_create_identity(**ledger, random);
+  ASSERT_TRUE(imported);
+  EXPECT_EQ(imported->cluster.value, "00ff");
+  EXPECT_EQ(imported->term, 4U);
+  EXPECT_NE(imported->instance.value, "aa");
 
-  auto again = gather_state(folder, "vega", **ledger, some_state().at);
+  auto again = export_state(directory, "vega", **ledger, sample_state().at);
   ASSERT_TRUE(again);
-  StateFile wanted = some_state();
-  wanted.facts.apply({{fact::kTerm, 4U}, {fact::kInstanceId, who->instance}});
-  EXPECT_EQ(*again, wanted);
+  StateFile expected = sample_state();
+  expected.facts.apply({{fact::kTerm, 4U}, {fact::kInstanceId, imported->instance}});
+  EXPECT_EQ(*again, expected);
   struct stat status {};
-  ASSERT_EQ(::stat((folder + "/secrets/curve").c_str(), &status), 0);
+  ASSERT_EQ(::stat((directory + "/secrets/curve").c_str(), &status), 0);
   EXPECT_EQ(status.st_mode & 0777U, 0600U);
 }
 
 // To the group of a service `plan` could not tell which settings were changed, until the next `up`.
 TEST_F(MoveTest, TheGroupOfAServiceReadsTheYamlThatCameAlong) {
-  StateFile state = some_state();
+  StateFile state = sample_state();
   state.files["applied.yaml"] = "cluster: vega\n";
-  ASSERT_TRUE(put_state(folder, state, random));
+  ASSERT_TRUE(import_state(directory, state, random));
   struct stat status {};
-  ASSERT_EQ(::stat((folder + "/applied.yaml").c_str(), &status), 0);
+  ASSERT_EQ(::stat((directory + "/applied.yaml").c_str(), &status), 0);
   EXPECT_EQ(status.st_mode & 0777U, 0640U);
 }
 
 // Its end was told since; a node that is lost now would be taken for told.
 TEST_F(MoveTest, WhatWasToldWhenItWasWrittenIsNotOnRecord) {
-  StateFile state = some_state();
+  StateFile state = sample_state();
   state.facts.apply({{fact::kActiveAlert.of("sw2/NodeLost/"), JsonObject{"{}"}}});
-  ASSERT_TRUE(put_state(folder, state, random));
-  const auto ledger = open_sqlite_ledger(folder + "/ledger.db");
+  ASSERT_TRUE(import_state(directory, state, random));
+  const auto ledger = open_sqlite_ledger(directory + "/ledger.db");
   ASSERT_TRUE(ledger);
   EXPECT_TRUE((*ledger)->facts().all(fact::kActiveAlert).empty());
   EXPECT_EQ((*ledger)->get(fact::kGeneration), 17U);
 }
 
 TEST_F(MoveTest, ALedgerThatIsThereStays) {
-  ASSERT_TRUE(put_state(folder, some_state(), random));
-  const auto again = put_state(folder, some_state(), random);
+  ASSERT_TRUE(import_state(directory, sample_state(), random));
+  const auto again = import_state(directory, sample_state(), random);
   ASSERT_FALSE(again);
   EXPECT_EQ(again.error().code, Code::Refused);
 }
 
 TEST_F(MoveTest, WhatIsLeftOfALostLedgerDoesNotComeBackInTheNext) {
-  const std::string path = folder + "/ledger.db";
+  const std::string path = directory + "/ledger.db";
   {
     const auto lost = open_sqlite_ledger(path);
     ASSERT_TRUE(lost);
     ASSERT_TRUE((*lost)->put({{fact::kTerm, 1U}}));
-    std::filesystem::copy_file(path + "-wal", folder + "/kept");
+    std::filesystem::copy_file(path + "-wal", directory + "/kept");
   }
   std::filesystem::remove(path);
-  std::filesystem::rename(folder + "/kept", path + "-wal");
+  std::filesystem::rename(directory + "/kept", path + "-wal");
 
-  ASSERT_TRUE(put_state(folder, some_state(), random));
+  ASSERT_TRUE(import_state(directory, sample_state(), random));
 
   const auto ledger = open_sqlite_ledger(path);
   ASSERT_TRUE(ledger);
@@ -183,9 +183,9 @@ TEST_F(MoveTest, WhatIsLeftOfALostLedgerDoesNotComeBackInTheNext) {
 }
 
 TEST_F(MoveTest, WhatWasCutHalfwayIsBegunAnew) {
-  std::ofstream(folder + "/ledger.db.new") << "half of one";
-  EXPECT_TRUE(put_state(folder, some_state(), random));
-  EXPECT_FALSE(std::filesystem::exists(folder + "/ledger.db.new"));
+  std::ofstream(directory + "/ledger.db.new") << "half of one";
+  EXPECT_TRUE(import_state(directory, sample_state(), random));
+  EXPECT_FALSE(std::filesystem::exists(directory + "/ledger.db.new"));
 }
 
 }  // namespace state_test

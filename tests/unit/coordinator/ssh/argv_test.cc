@@ -60,33 +60,33 @@ TEST(SshArgv, APercentSignInAPathIsAPercentSign) {
 }
 
 TEST(KnownHost, StandsUnderTheNodesName) {
-  EXPECT_EQ(known_host(NodeId("sw1"), "ssh-ed25519 AAAA"), "sw1 ssh-ed25519 AAAA\n");
+  EXPECT_EQ(known_hosts_line(NodeId("sw1"), "ssh-ed25519 AAAA"), "sw1 ssh-ed25519 AAAA\n");
 }
 
 TEST(Quoted, AShellReadsBackWhatWasQuoted) {
   for (const std::string text :
        {"", "plain", "two words", "it's", "$(reboot) `x` \\ \"q\"", "a\nb", "*"}) {
-    const auto ended = run({.argv = {"sh", "-c", "printf %s " + quoted(text)}});
-    ASSERT_TRUE(ended);
-    EXPECT_EQ(ended->out, text);
+    const auto result = run({.argv = {"sh", "-c", "printf %s " + shell_quote(text)}});
+    ASSERT_TRUE(result);
+    EXPECT_EQ(result->out, text);
   }
 }
 
 TEST(AsRoot, ArgumentsArriveEachAsItself) {
-  const std::string line = as_root(machine(), "printf '<%s>' \"$@\"", {"a b", "c'd", "$HOME"});
+  const std::string line = root_command(machine(), "printf '<%s>' \"$@\"", {"a b", "c'd", "$HOME"});
 
-  const auto ended = run({.argv = {"sh", "-c", line}});
+  const auto result = run({.argv = {"sh", "-c", line}});
 
-  ASSERT_TRUE(ended);
-  EXPECT_EQ(ended->out, "<a b><c'd><$HOME>");
+  ASSERT_TRUE(result);
+  EXPECT_EQ(result->out, "<a b><c'd><$HOME>");
 }
 
 TEST(AsRoot, GoesThroughSudoWhereTheLoginIsNotRoot) {
   Machine other = machine();
   other.ssh_user = "admin";
 
-  EXPECT_TRUE(as_root(other, "id", {}).starts_with("sudo -n -- sh -c "));
-  EXPECT_THAT(as_root(machine(), "id", {}), Not(testing::HasSubstr("sudo")));
+  EXPECT_TRUE(root_command(other, "id", {}).starts_with("sudo -n -- sh -c "));
+  EXPECT_THAT(root_command(machine(), "id", {}), Not(testing::HasSubstr("sudo")));
 }
 
 }  // namespace argv_test

@@ -79,7 +79,7 @@ TEST(LedgerCodecTest, RoundTripsEveryKindOfIntent) {
       {NetworkCreateIntent{2}, R"(network_create {"incarnation":2})"},
       {BootstrapIntent{12, kPosition}, R"(bootstrap {"epoch":12,"from":)" + kPositionJson + "}"},
       {RecoveryIntent{4, {kNode}}, R"(recovery {"epoch":4,"excluded":["sw1"]})"},
-      {PermitIntent{7, RoomName("engine")}, R"(permit {"number":7,"reconciler":"engine"})"},
+      {PermitIntent{7, ReconcilerName("engine")}, R"(permit {"number":7,"reconciler":"engine"})"},
       {DiskGrantIntent{"SK-7"}, R"(disk_grant {"disk":"SK-7"})"},
       {ReplaceIntent{"17"}, R"(replace {"machine_id":"17"})"},
       {PurchaseIntent{"ab"}, R"(purchase {"nonce":"ab"})"},

@@ -6,8 +6,8 @@
 
 #include "common/files.h"
 #include "common/reason.h"
-#include "coordinator/cli/render/trouble.h"
-#include "tests/support/temp_folder.h"
+#include "coordinator/cli/render/errors.h"
+#include "tests/support/temp_directory.h"
 
 namespace skep::coordinator {
 namespace ledger_test {
@@ -18,14 +18,14 @@ using testing::UnorderedElementsAre;
 
 class LedgerTest : public testing::TestWithParam<bool> {
  protected:
-  std::string path() const { return folder.path() + "/ledger.db"; }
+  std::string path() const { return directory.path() + "/ledger.db"; }
   std::unique_ptr<Ledger> open() {
     if (!GetParam()) return make_memory_ledger();
     auto ledger = open_sqlite_ledger(path());
     EXPECT_TRUE(ledger) << ledger.error().message;
     return std::move(*ledger);
   }
-  test::TempFolder folder;
+  test::TempDirectory directory;
 };
 
 INSTANTIATE_TEST_SUITE_P(Each, LedgerTest, testing::Bool(), [](const auto& kind) {
@@ -72,16 +72,16 @@ TEST_P(LedgerTest, WhatIsWrittenTogetherStandsTogetherOrNotAtAll) {
       return put ? own.end(ends, IntentState::Failed, {}) : put;
     };
   };
-  EXPECT_EQ(ledger->together(writes(99)).error().code, Code::NotFound);
+  EXPECT_EQ(ledger->transact(writes(99)).error().code, Code::NotFound);
   EXPECT_THAT(ledger->intents(), SizeIs(0));
   EXPECT_FALSE(ledger->has(fact::kQuorumRecovery));
 
-  ASSERT_TRUE(ledger->together(writes(1)));
+  ASSERT_TRUE(ledger->transact(writes(1)));
   ASSERT_THAT(ledger->intents(IntentKind::Recovery), SizeIs(1));
   EXPECT_EQ(ledger->intents(IntentKind::Recovery)[0].state, IntentState::Failed);
   EXPECT_EQ(ledger->get(fact::kQuorumRecovery), (QuorumRecoveryRequest{1, NodeId("sw1")}));
   ASSERT_TRUE(ledger->put({{fact::kQuorumRecovery, QuorumRecoveryRequest{2, NodeId("sw2")}}}));
-  EXPECT_FALSE(ledger->together(writes(99)));
+  EXPECT_FALSE(ledger->transact(writes(99)));
   EXPECT_EQ(ledger->get(fact::kQuorumRecovery), (QuorumRecoveryRequest{2, NodeId("sw2")}));
 }
 
@@ -90,19 +90,19 @@ TEST_P(LedgerTest, TheLastEventsComeInTheirOrder) {
   for (int i = 0; i < 5; ++i) {
     ASSERT_TRUE(ledger->record({.node = NodeId(i % 2 == 0 ? "sw1" : "sw2"),
                                 .kind = EventKind::ReconcilerReady,
-                                .words = std::to_string(i),
-                                .took = Duration(i)}));
+                                .message = std::to_string(i),
+                                .duration = Duration(i)}));
   }
   const auto all = ledger->events({}, 2);
   ASSERT_THAT(all, SizeIs(2));
-  EXPECT_EQ(all[0].words, "3");
-  EXPECT_EQ(all[1].words, "4");
+  EXPECT_EQ(all[0].message, "3");
+  EXPECT_EQ(all[1].message, "4");
   EXPECT_THAT(ledger->events(NodeId("sw2"), 10), SizeIs(2));
 }
 
 class SqliteLedgerTest : public testing::Test {
  protected:
-  std::string path() const { return folder.path() + "/ledger.db"; }
+  std::string path() const { return directory.path() + "/ledger.db"; }
   void run(const char* text) {
     sqlite3* database = nullptr;
     ASSERT_EQ(sqlite3_open(path().c_str(), &database), SQLITE_OK);
@@ -120,7 +120,7 @@ class SqliteLedgerTest : public testing::Test {
     sqlite3_close(database);
     return count;
   }
-  test::TempFolder folder;
+  test::TempDirectory directory;
 };
 
 TEST_F(SqliteLedgerTest, IsReadByItsOwnerOnlyAndIsSomebodyAtOnce) {
@@ -240,7 +240,7 @@ TEST_F(SqliteLedgerTest, HalfOfTheFactsIsNeverTakenForAll) {
     (*ledger)->facts();
   };
 
-  EXPECT_EXIT(read_after_damage(), testing::ExitedWithCode(static_cast<int>(Exit::NotDone)),
+  EXPECT_EXIT(read_after_damage(), testing::ExitedWithCode(static_cast<int>(Exit::Failed)),
               "cannot read .*ledger.db: .*integer overflow");
   EXPECT_FALSE(open_sqlite_ledger(path()));
 }

@@ -13,37 +13,37 @@ namespace cancel_test {
 
 /// Guest 7, ordered a moment ago: billed, and to be cancelled, from the third look on.  `hidden`:
 /// looks that do not find it yet.
-class NewGuest : public Door {
+class NewGuestClient : public HttpClient {
  public:
-  explicit NewGuest(int hidden) : hidden_(hidden) {}
+  explicit NewGuestClient(int hidden) : hidden_(hidden) {}
 
-  Reply exchange(const Request& request, const Login&) override {
-    const bool is_known = looks_ > 2;
+  HttpReply send(const Request& request, const Login&) override {
+    const bool is_known = polls_ > 2;
     if (request.path.find("deleteObject") != std::string::npos) {
       if (!is_known) {
-        return says(500, R"({"error": "Cannot find the billing item for this virtual server.",
+        return reply(500, R"({"error": "Cannot find the billing item for this virtual server.",
                              "code": "SoftLayer_Exception_Public"})");
       }
       cancelled = true;
-      return says(200, "true");
+      return reply(200, "true");
     }
-    if (cancelled || ++looks_ <= hidden_) {
-      return says(404, R"({"error": "Unable to find object with id of '7'.",
+    if (cancelled || ++polls_ <= hidden_) {
+      return reply(404, R"({"error": "Unable to find object with id of '7'.",
                            "code": "SoftLayer_Exception_ObjectNotFound"})");
     }
     const std::string name = R"({"id": 7, "hostname": "sw1", "domain": "example.com")";
-    return says(200, name + (looks_ > 2 ? R"(, "billingItem": {"id": 8}})" : "}"));
+    return reply(200, name + (polls_ > 2 ? R"(, "billingItem": {"id": 8}})" : "}"));
   }
 
   bool cancelled = false;
 
  private:
-  static Reply says(int status, std::string body) {
-    return {.reached = Reached::Answered, .status = status, .body = std::move(body)};
+  static HttpReply reply(int status, std::string body) {
+    return {.delivery = Delivery::Answered, .status = status, .body = std::move(body)};
   }
 
   const int hidden_;
-  int looks_ = 0;
+  int polls_ = 0;
 };
 
 /// Ends guest 7, which the book knows since `ordered`.
@@ -52,27 +52,27 @@ void expect_cancelled(int hidden, Utc ordered) {
   config.cluster = "vega";
   config.softlayer.domain = "example.com";
   const auto ledger = make_memory_ledger();
-  Book book(*ledger);
+  OrderJournal journal(*ledger);
   const NodeId node("sw1");
-  ASSERT_TRUE(book.begin(node, Nonce(std::string(32, 'a')), ordered));
-  ASSERT_TRUE(book.bought(*book.standing(node), 7));
-  NewGuest door(hidden);
+  ASSERT_TRUE(journal.begin_purchase(node, Nonce(std::string(32, 'a')), ordered));
+  ASSERT_TRUE(journal.record_bought(*journal.current_purchase(node), 7));
+  NewGuestClient client(hidden);
   const SystemClock clock;
   SeededRandom random(1);
-  const World world{.clock = clock, .random = random, .pause = [](Duration) {}};
-  Service service(door, world, []() -> Result<Credentials> {
+  const Dependencies deps{.clock = clock, .random = random, .sleep = [](Duration) {}};
+  ApiClient service(client, deps, []() -> Result<Credentials> {
     return Credentials{.user = "skep", .key = Secret("key")};
   });
-  Cancel cancel(config, *ledger, service, world);
+  Canceller cancel(config, *ledger, service, deps);
 
-  const auto doomed = cancel.of_nodes(std::array{node});
-  ASSERT_TRUE(doomed);
-  ASSERT_EQ(doomed->size(), 1U);
-  const auto ended = cancel.end(doomed->front());
+  const auto targets = cancel.find_guests(std::array{node});
+  ASSERT_TRUE(targets);
+  ASSERT_EQ(targets->size(), 1U);
+  const auto result = cancel.cancel(targets->front());
 
-  EXPECT_TRUE(ended) << ended.error().message;
-  EXPECT_TRUE(door.cancelled);
-  EXPECT_TRUE(book.cancelled().contains(7));
+  EXPECT_TRUE(result) << result.error().message;
+  EXPECT_TRUE(client.cancelled);
+  EXPECT_TRUE(journal.cancelled().contains(7));
 }
 
 TEST(CancelTest, AGuestTooNewToBeBilledIsNotTakenForACancelledOne) {

@@ -12,19 +12,19 @@ using testing::IsEmpty;
 
 TEST(OrderCrashTest, AtAnyRequestOrWriteItEndsWithThreeGuestsOrWordsWhyNot) {
   std::uint64_t points = 0;
-  const Outcome whole = crash_at(UINT64_MAX, points);
-  ASSERT_THAT(whole.wrong, IsEmpty());
-  EXPECT_EQ(whole.orders, 3U);
+  const Outcome complete = crash_at(UINT64_MAX, points);
+  ASSERT_THAT(complete.violations, IsEmpty());
+  EXPECT_EQ(complete.orders, 3U);
   ASSERT_GT(points, 30U);
   std::uint64_t unknown = 0;
   for (std::uint64_t point = 0; point < points; ++point) {
     std::uint64_t ignored = 0;
-    const Outcome cut = crash_at(point, ignored);
-    EXPECT_THAT(cut.wrong, IsEmpty()) << "point " << point;
-    EXPECT_EQ(cut.crashes, 1U) << "point " << point;
+    const Outcome crashed = crash_at(point, ignored);
+    EXPECT_THAT(crashed.violations, IsEmpty()) << "point " << point;
+    EXPECT_EQ(crashed.crashes, 1U) << "point " << point;
     // Never a fourth guest; three, unless nobody can know.
-    EXPECT_EQ(cut.orders, cut.unknown ? 2U : 3U) << "point " << point;
-    unknown += cut.unknown ? 1 : 0;
+    EXPECT_EQ(crashed.orders, crashed.unknown ? 2U : 3U) << "point " << point;
+    unknown += crashed.unknown ? 1 : 0;
   }
   // Only between the ledger's write and the request: after that write, and before that request.
   EXPECT_EQ(unknown, 6U) << "of " << points << " points";
@@ -32,7 +32,7 @@ TEST(OrderCrashTest, AtAnyRequestOrWriteItEndsWithThreeGuestsOrWordsWhyNot) {
 
 TEST(OrderHistoryTest, HoldsFromManySeeds) {
   for (std::uint64_t seed = 500'000; seed < 500'040; ++seed) {
-    EXPECT_THAT(history(seed, false).wrong, IsEmpty()) << "seed " << seed;
+    EXPECT_THAT(simulate(seed, false).violations, IsEmpty()) << "seed " << seed;
   }
 }
 

@@ -11,7 +11,7 @@ namespace order_test {
 using testing::HasSubstr;
 
 std::string printed(const Decision& decision) {
-  return full_text(decision.words, decision.explanation);
+  return full_text(decision.message, decision.explanation);
 }
 
 const Nonce kNonce(std::string(32, 'a'));
@@ -19,13 +19,13 @@ const Nonce kOther(std::string(32, 'b'));
 constexpr Duration kMinute{60'000};
 
 Guest guest(GuestId id, const Nonce& nonce) {
-  Guest one{
+  Guest item{
       .id = id, .hostname = "sw1", .domain = "example.com", .provisioned = true, .running = true};
-  one.public_address = "169.50.1.2";
-  one.private_address = "10.0.0.2";
-  one.billed = true;
-  one.user_data = *with_mark({.cluster = "vega", .node = NodeId("sw1"), .nonce = nonce}, "");
-  return one;
+  item.public_address = "169.50.1.2";
+  item.private_address = "10.0.0.2";
+  item.billed = true;
+  item.user_data = *add_marker({.cluster = "vega", .node = NodeId("sw1"), .nonce = nonce}, "");
+  return item;
 }
 
 class OrderTest : public testing::Test {
@@ -38,12 +38,12 @@ class OrderTest : public testing::Test {
   }
   void bought(GuestId id) {
     facts.purchase =
-        Purchase{.node = facts.node, .nonce = kNonce, .state = Bought::Stands, .guest = id};
+        Purchase{.node = facts.node, .nonce = kNonce, .state = PurchaseState::Active, .guest = id};
   }
   void unknown(Duration age) {
-    facts.purchase = Purchase{.node = facts.node, .nonce = kNonce, .state = Bought::Unknown};
+    facts.purchase = Purchase{.node = facts.node, .nonce = kNonce, .state = PurchaseState::Unknown};
     facts.age = age;
-    facts.looks = 2;
+    facts.polls = 2;
   }
 
   OrderFacts facts;
@@ -51,49 +51,49 @@ class OrderTest : public testing::Test {
 
 TEST_F(OrderTest, LooksBeforeItOrders) {
   facts.listed = false;
-  EXPECT_EQ(decide(facts).step, Step::Look);
+  EXPECT_EQ(decide(facts).step, OrderStep::Refresh);
   facts.listed = true;
-  EXPECT_EQ(decide(facts).step, Step::Buy);
+  EXPECT_EQ(decide(facts).step, OrderStep::Buy);
 }
 
 TEST_F(OrderTest, AStrangerOfTheSameNameStopsIt) {
-  Guest stranger = guest(5, kOther);
-  stranger.user_data = "";
-  facts.named_so = {stranger};
+  Guest foreign = guest(5, kOther);
+  foreign.user_data = "";
+  facts.candidates = {foreign};
   const Decision decision = decide(facts);
-  EXPECT_EQ(decision.step, Step::Stop);
+  EXPECT_EQ(decision.step, OrderStep::Blocked);
   EXPECT_THAT(printed(decision), HasSubstr("neither taken nor cancelled"));
 }
 
 TEST_F(OrderTest, AGuestWhoseMarkCannotBeReadIsNotCalledAStranger) {
   Guest unread = guest(5, kOther);
   unread.user_data.reset();
-  facts.named_so = {unread};
+  facts.candidates = {unread};
   const Decision decision = decide(facts);
-  EXPECT_EQ(decision.step, Step::Stop);
+  EXPECT_EQ(decision.step, OrderStep::Blocked);
   EXPECT_THAT(printed(decision), HasSubstr("it may be the living cluster's"));
 }
 
 TEST_F(OrderTest, AGuestOfALostLedgerStopsIt) {
-  facts.named_so = {guest(5, kOther)};
+  facts.candidates = {guest(5, kOther)};
   EXPECT_THAT(printed(decide(facts)), HasSubstr("skep adopt"));
-  EXPECT_EQ(decide(facts).step, Step::Stop);
+  EXPECT_EQ(decide(facts).step, OrderStep::Blocked);
 }
 
 TEST_F(OrderTest, WhatWeCancelledIsNoStrangerUnlessItIsBilledOn) {
-  facts.named_so = {guest(5, kOther)};
+  facts.candidates = {guest(5, kOther)};
   facts.cancelled = {5};
-  EXPECT_EQ(decide(facts).step, Step::Stop);
-  facts.named_so[0].billed.reset();
-  EXPECT_EQ(decide(facts).step, Step::Buy);
+  EXPECT_EQ(decide(facts).step, OrderStep::Blocked);
+  facts.candidates[0].billed.reset();
+  EXPECT_EQ(decide(facts).step, OrderStep::Buy);
 }
 
 TEST_F(OrderTest, AnUnknownOrderIsAdoptedByItsNonceOnly) {
   unknown(kMinute);
-  facts.named_so = {guest(5, kOther)};
-  EXPECT_EQ(decide(facts).step, Step::Wait);
-  facts.named_so.push_back(guest(6, kNonce));
-  EXPECT_EQ(decide(facts).step, Step::Adopt);
+  facts.candidates = {guest(5, kOther)};
+  EXPECT_EQ(decide(facts).step, OrderStep::Wait);
+  facts.candidates.push_back(guest(6, kNonce));
+  EXPECT_EQ(decide(facts).step, OrderStep::Adopt);
   EXPECT_EQ(decide(facts).guest.id, 6);
 }
 
@@ -102,9 +102,9 @@ TEST_F(OrderTest, AnUnknownOrderStaysUnknownAndSaysWhatWasSeen) {
   facts.pending_orders = {"order 17 for sw1.example.com waits for approval"};
   Guest unreadable = guest(5, kOther);
   unreadable.user_data.reset();
-  facts.named_so = {unreadable};
+  facts.candidates = {unreadable};
   const Decision decision = decide(facts);
-  EXPECT_EQ(decision.step, Step::Stop);
+  EXPECT_EQ(decision.step, OrderStep::Blocked);
   EXPECT_THAT(printed(decision), HasSubstr("order 17"));
   EXPECT_THAT(printed(decision), HasSubstr("guest 5"));
   EXPECT_THAT(printed(decision), HasSubstr("cannot be read"));
@@ -113,59 +113,59 @@ TEST_F(OrderTest, AnUnknownOrderStaysUnknownAndSaysWhatWasSeen) {
 
 TEST_F(OrderTest, OneLookIsNotEnoughToCallItUnknown) {
   unknown(6 * kMinute);
-  facts.looks = 1;
-  EXPECT_EQ(decide(facts).step, Step::Wait);
+  facts.polls = 1;
+  EXPECT_EQ(decide(facts).step, OrderStep::Wait);
 }
 
 TEST_F(OrderTest, TwoGuestsOfOneNonceAreNamedAndLeftAlone) {
   unknown(kMinute);
-  facts.named_so = {guest(5, kNonce), guest(6, kNonce)};
+  facts.candidates = {guest(5, kNonce), guest(6, kNonce)};
   const Decision decision = decide(facts);
-  EXPECT_EQ(decision.step, Step::Stop);
+  EXPECT_EQ(decision.step, OrderStep::Blocked);
   EXPECT_THAT(printed(decision), HasSubstr("guest 5"));
   EXPECT_THAT(printed(decision), HasSubstr("--surplus"));
   bought(5);
-  ASSERT_EQ(surplus(facts).size(), 1U);
-  EXPECT_EQ(surplus(facts)[0].id, 6);
+  ASSERT_EQ(duplicate_guests(facts).size(), 1U);
+  EXPECT_EQ(duplicate_guests(facts)[0].id, 6);
 }
 
 TEST_F(OrderTest, IsReadyAfterTwoQuietLooksWithAddresses) {
   bought(5);
-  facts.named_so = {guest(5, kNonce)};
-  facts.quiet_looks = 1;
-  EXPECT_EQ(decide(facts).step, Step::Wait);
-  facts.quiet_looks = 2;
-  EXPECT_EQ(decide(facts).step, Step::Ready);
-  facts.named_so[0].public_address.clear();
+  facts.candidates = {guest(5, kNonce)};
+  facts.idle_polls = 1;
+  EXPECT_EQ(decide(facts).step, OrderStep::Wait);
+  facts.idle_polls = 2;
+  EXPECT_EQ(decide(facts).step, OrderStep::Ready);
+  facts.candidates[0].public_address.clear();
   EXPECT_THAT(printed(decide(facts)), HasSubstr("waits for its addresses"));
   facts.private_only = true;
-  EXPECT_EQ(decide(facts).step, Step::Ready);
-  facts.named_so[0].transaction = "SERVICE_SETUP";
+  EXPECT_EQ(decide(facts).step, OrderStep::Ready);
+  facts.candidates[0].transaction = "SERVICE_SETUP";
   EXPECT_THAT(printed(decide(facts)), HasSubstr("SERVICE_SETUP"));
 }
 
 TEST_F(OrderTest, PastTheDeadlineItNamesTheTransaction) {
   bought(5);
-  facts.named_so = {guest(5, kNonce)};
-  facts.named_so[0].transaction = "CLOUD_PROVISION_SETUP";
-  facts.age = kProvisioning + kMinute;
+  facts.candidates = {guest(5, kNonce)};
+  facts.candidates[0].transaction = "CLOUD_PROVISION_SETUP";
+  facts.age = kProvisioningTimeout + kMinute;
   const Decision decision = decide(facts);
-  EXPECT_EQ(decision.step, Step::Stop);
+  EXPECT_EQ(decision.step, OrderStep::Blocked);
   EXPECT_THAT(printed(decision), HasSubstr("CLOUD_PROVISION_SETUP, 1:31:00 after its order"));
 }
 
 TEST_F(OrderTest, OnceReadyARebootIsNoMatter) {
   bought(5);
   facts.purchase->ready = true;
-  facts.named_so = {guest(5, kNonce)};
-  facts.named_so[0].transaction = "REBOOT";
-  EXPECT_EQ(decide(facts).step, Step::Ready);
-  facts.named_so[0].transaction.clear();
-  facts.named_so[0].running = false;
-  facts.named_so[0].halted = true;
-  EXPECT_EQ(decide(facts).step, Step::Start);
-  facts.away = kComesOn + kMinute;
-  EXPECT_EQ(decide(facts).step, Step::Stop);
+  facts.candidates = {guest(5, kNonce)};
+  facts.candidates[0].transaction = "REBOOT";
+  EXPECT_EQ(decide(facts).step, OrderStep::Ready);
+  facts.candidates[0].transaction.clear();
+  facts.candidates[0].running = false;
+  facts.candidates[0].halted = true;
+  EXPECT_EQ(decide(facts).step, OrderStep::PowerOn);
+  facts.downtime = kPowerOnTimeout + kMinute;
+  EXPECT_EQ(decide(facts).step, OrderStep::Blocked);
   EXPECT_THAT(printed(decide(facts)), HasSubstr("guest 5: is switched off, for 16:00"));
 }
 
@@ -176,20 +176,20 @@ TEST_F(OrderTest, OnlyWhatIsHaltedOrGoneIsOff) {
   EXPECT_TRUE(may_run(facts));
   facts.exists = false;
   EXPECT_FALSE(may_run(facts));
-  facts.named_so = {guest(5, kNonce)};
-  facts.named_so[0].running = false;
+  facts.candidates = {guest(5, kNonce)};
+  facts.candidates[0].running = false;
   EXPECT_TRUE(may_run(facts));
-  facts.named_so[0].halted = true;
+  facts.candidates[0].halted = true;
   EXPECT_FALSE(may_run(facts));
 }
 
 TEST_F(OrderTest, AGuestThatIsGoneIsNamedAndNotReplaced) {
   bought(5);
-  EXPECT_EQ(decide(facts).step, Step::Wait);
-  facts.age = kVisible + kMinute;
-  EXPECT_EQ(decide(facts).step, Step::Ask);
+  EXPECT_EQ(decide(facts).step, OrderStep::Wait);
+  facts.age = kListingTimeout + kMinute;
+  EXPECT_EQ(decide(facts).step, OrderStep::FetchGuest);
   facts.exists = false;
-  EXPECT_EQ(decide(facts).step, Step::Stop);
+  EXPECT_EQ(decide(facts).step, OrderStep::Blocked);
   EXPECT_THAT(printed(decide(facts)), HasSubstr("none is ordered in its place"));
   EXPECT_THAT(printed(decide(facts)), HasSubstr("these credentials are of another account"));
 }

@@ -6,7 +6,7 @@
 #include <nlohmann/json.hpp>
 
 #include "common/json.h"
-#include "coordinator/providers/softlayer/budget.h"
+#include "coordinator/providers/softlayer/rate_limiter.h"
 #include "coordinator/providers/softlayer/credentials.h"
 #include "coordinator/providers/softlayer/keys.h"
 #include "coordinator/providers/softlayer/price.h"
@@ -17,19 +17,19 @@ namespace request_test {
 using testing::HasSubstr;
 using testing::Not;
 
-Wanted wanted() {
-  Wanted one{
+GuestOrder sample_order() {
+  GuestOrder item{
       .node = NodeId("sw1"), .shape = {}, .domain = "example.com", .user_data = "#cloud-config\n"};
-  one.shape.datacenter = "tor01";
-  one.shape.disks_gb = {25, 100};
-  one.keys = {17};
-  return one;
+  item.shape.datacenter = "tor01";
+  item.shape.disks_gb = {25, 100};
+  item.keys = {17};
+  return item;
 }
 
 TEST(RequestTest, EncodesMaskAndFilter) {
   const std::vector<NodeId> names{NodeId("sw1"), NodeId("sw2")};
   const Request request = list_guests("example.com", names, 98);
-  const std::string address = address_of("https://x/rest/v3.1/", request);
+  const std::string address = request_url("https://x/rest/v3.1/", request);
   EXPECT_THAT(
       address,
       testing::StartsWith(
@@ -45,11 +45,11 @@ TEST(RequestTest, EncodesMaskAndFilter) {
 }
 
 TEST(RequestTest, AnOrderSaysAllThatTheShapeSays) {
-  Wanted one = wanted();
-  one.shape.public_vlan = 1111111;
-  one.shape.private_vlan = 2222222;
-  one.extra["supplementalCreateObjectOptions.bootMode"] = "\"HVM\"";
-  const Json order = order_template(one);
+  GuestOrder item = sample_order();
+  item.shape.public_vlan = 1111111;
+  item.shape.private_vlan = 2222222;
+  item.extra["supplementalCreateObjectOptions.bootMode"] = "\"HVM\"";
+  const Json order = order_template(item);
   EXPECT_EQ(json_string(order, "hostname"), "sw1");
   EXPECT_EQ(json_int(order, "startCpus"), 1);
   EXPECT_EQ(json_int(order, "maxMemory"), 1024);
@@ -61,27 +61,27 @@ TEST(RequestTest, AnOrderSaysAllThatTheShapeSays) {
   const Json& more = json_at(order, "supplementalCreateObjectOptions");
   EXPECT_TRUE(json_bool(more, "immediateApprovalOnlyFlag"));
   EXPECT_EQ(json_string(more, "bootMode"), "HVM");
-  EXPECT_EQ(create_guest(one).kind, Kind::Order);
-  EXPECT_NE(generate_template(one).kind, Kind::Order);
+  EXPECT_EQ(create_guest(item).kind, RequestKind::Order);
+  EXPECT_NE(generate_template(item).kind, RequestKind::Order);
 }
 
 TEST(RequestTest, AFlavorTakesThePlaceOfItsSize) {
-  Wanted one = wanted();
-  one.shape.flavor = "B1_1X2X25";
-  const Json order = order_template(one);
+  GuestOrder item = sample_order();
+  item.shape.flavor = "B1_1X2X25";
+  const Json order = order_template(item);
   EXPECT_TRUE(json_at(order, "startCpus").is_null());
   EXPECT_EQ(json_array(order, "blockDevices").at(0).at("device"), "2");
   EXPECT_EQ(json_string(order, "supplementalCreateObjectOptions.flavorKeyName"), "B1_1X2X25");
 }
 
 TEST(BudgetTest, LetsABurstThroughAndThenKeepsThePace) {
-  Budget budget;
+  RateLimiter budget;
   const Tick now{Duration{1'000'000}};
-  for (std::uint32_t i = 0; i < kCallsAtOnce; ++i) EXPECT_EQ(budget.take(now), Duration{0}) << i;
-  EXPECT_EQ(budget.take(now), Duration{50});
-  EXPECT_EQ(budget.take(now), Duration{100});
-  budget.refused(now);
-  EXPECT_GE(budget.take(now), kTryFirst);
+  for (std::uint32_t i = 0; i < kMaxBurst; ++i) EXPECT_EQ(budget.reserve(now), Duration{0}) << i;
+  EXPECT_EQ(budget.reserve(now), Duration{50});
+  EXPECT_EQ(budget.reserve(now), Duration{100});
+  budget.on_rate_limited(now);
+  EXPECT_GE(budget.reserve(now), kFirstRetryDelay);
 }
 
 TEST(PriceTest, ReadsMoneyAsTheServiceWritesIt) {
@@ -91,20 +91,20 @@ TEST(PriceTest, ReadsMoneyAsTheServiceWritesIt) {
                                                                               {"\"17.5\"", 175'000},
                                                                               {"3", 30'000},
                                                                               {"\".02\"", 200}}) {
-    const auto read = read_money(*parse_json(text));
+    const auto read = parse_money(*parse_json(text));
     ASSERT_TRUE(read) << text;
     EXPECT_EQ(*read, units) << text;
   }
   for (const char* text :
        {"null", "true", "\"\"", "\"-1\"", "\"1.2.3\"", "\"x\"", "[]", "\"99999999999\""}) {
-    EXPECT_FALSE(read_money(*parse_json(text))) << text;
+    EXPECT_FALSE(parse_money(*parse_json(text))) << text;
   }
-  EXPECT_EQ(text_of(2170), "0.217");
-  EXPECT_EQ(text_of(125'000), "12.50");
+  EXPECT_EQ(format_money(2170), "0.217");
+  EXPECT_EQ(format_money(125'000), "12.50");
 }
 
 TEST(PriceTest, TakesTheTotalsNotTheSumOfTheParts) {
-  const auto quote = read_quote(
+  const auto quote = parse_quote(
       *parse_json(
           R"({"postTaxRecurringHourly": ".25", "postTaxSetup": "1", "currencyShortName": "USD",
                      "prices": [{"hourlyRecurringFee": ".1"}]})"),
@@ -112,8 +112,8 @@ TEST(PriceTest, TakesTheTotalsNotTheSumOfTheParts) {
   ASSERT_TRUE(quote);
   Quote two = *quote;
   two.nodes = {NodeId("sw1"), NodeId("sw2")};
-  EXPECT_EQ(words_of(two), "0.25 USD an hour each, 0.50 together, 1.00 once for each");
-  EXPECT_FALSE(read_quote(*parse_json("{}"), false));
+  EXPECT_EQ(describe(two), "0.25 USD an hour each, 0.50 together, 1.00 once for each");
+  EXPECT_FALSE(parse_quote(*parse_json("{}"), false));
 }
 
 TEST(CredentialsTest, ReadsWhatSlcliKeeps) {
@@ -121,10 +121,10 @@ TEST(CredentialsTest, ReadsWhatSlcliKeeps) {
   ASSERT_TRUE(read);
   EXPECT_EQ(read->user, "SL1_a@b.c");
   EXPECT_EQ(read->key.reveal(), "k=1");
-  EXPECT_FALSE(read->by_token);
+  EXPECT_FALSE(read->uses_iam);
   const auto iam = parse_credentials("iam_api_key = abc", "f");
   ASSERT_TRUE(iam);
-  EXPECT_TRUE(iam->by_token);
+  EXPECT_TRUE(iam->uses_iam);
 }
 
 TEST(CredentialsTest, NeverRepeatsWhatItCouldNotUse) {
@@ -140,24 +140,24 @@ TEST(CredentialsTest, NeverRepeatsWhatItCouldNotUse) {
 
 TEST(CredentialsTest, ReadsATokenOrSaysWhyNot) {
   const Tick now{Duration{1'000}};
-  Reply reply{.reached = Reached::Answered,
+  HttpReply reply{.delivery = Delivery::Answered,
               .status = 200,
               .body = R"({"access_token": "t", "refresh_token": "r", "expires_in": 3600})"};
-  const auto token = read_token(reply, now);
+  const auto token = parse_token(reply, now);
   ASSERT_TRUE(token);
-  EXPECT_EQ(token->until, now + Duration{3'600'000});
+  EXPECT_EQ(token->expires_at, now + Duration{3'600'000});
   reply.status = 400;
-  EXPECT_EQ(read_token(reply, now).error().code, Code::Denied);
+  EXPECT_EQ(parse_token(reply, now).error().code, Code::Denied);
   reply.status = 503;
-  EXPECT_EQ(read_token(reply, now).error().code, Code::Unavailable);
+  EXPECT_EQ(parse_token(reply, now).error().code, Code::Unavailable);
 }
 
 TEST(KeysTest, ReadsTheFingerprint) {
   const auto read =
-      read_fingerprint("256 MD5:5e:a2:5e:37:a8:4f:15:f2:5d:a2:f7:69:e8:f2:ab:5c op (ED25519)\n");
+      parse_fingerprint("256 MD5:5e:a2:5e:37:a8:4f:15:f2:5d:a2:f7:69:e8:f2:ab:5c op (ED25519)\n");
   ASSERT_TRUE(read);
   EXPECT_EQ(*read, "5e:a2:5e:37:a8:4f:15:f2:5d:a2:f7:69:e8:f2:ab:5c");
-  EXPECT_FALSE(read_fingerprint("256 SHA256:abc op"));
+  EXPECT_FALSE(parse_fingerprint("256 SHA256:abc op"));
 }
 
 }  // namespace request_test

@@ -5,17 +5,17 @@
 
 #include "coordinator/cli/render/guests.h"
 #include "coordinator/cli/render/plan.h"
-#include "coordinator/cli/render/trouble.h"
+#include "coordinator/cli/render/errors.h"
 #include "coordinator/providers/softlayer/price.h"
 #include "coordinator/providers/softlayer/provisioner.h"
-#include "coordinator/providers/softlayer/sold.h"
+#include "coordinator/providers/softlayer/catalog.h"
 #include "tests/sim/orders/faulty_transport.h"
 #include "tests/support/golden.h"
 
 namespace skep::coordinator::softlayer {
 namespace screens_test {
 
-constexpr Style kPlain{.colour = false, .width = 100};
+constexpr Style kPlain{.color = false, .width = 100};
 
 constexpr const char* kTwoShapes = R"(cluster: vega
 provider: softlayer
@@ -32,7 +32,7 @@ softlayer:
   private_vlan: 2222222
 )";
 
-constexpr const char* kNotSold = R"(cluster: vega
+constexpr const char* kUnavailable = R"(cluster: vega
 provider: softlayer
 nodes:
   - sw1
@@ -54,34 +54,34 @@ class SoftLayerScreens : public testing::Test {
  protected:
   SoftLayerScreens() { account.bearer = "token"; }
 
-  Config config_of(const std::string& text) {
-    Parsed parsed = parse_config("vega.yaml", text);
-    EXPECT_THAT(parsed.faults, testing::IsEmpty()) << faults_text("vega.yaml", parsed.faults);
+  Config parse_valid(const std::string& text) {
+    ParsedConfig parsed = parse_config("vega.yaml", text);
+    EXPECT_THAT(parsed.errors, testing::IsEmpty()) << config_errors_text("vega.yaml", parsed.errors);
     return std::move(parsed.config);
   }
-  std::vector<Quote> quotes_of(const Config& config) {
+  std::vector<Quote> quote_all(const Config& config) {
     std::vector<NodeId> nodes;
     for (const NodeConfig& node : config.nodes) nodes.push_back(node.name);
-    const auto quotes = ask_prices(service, config, nodes);
+    const auto quotes = fetch_quotes(service, config, nodes);
     EXPECT_TRUE(quotes) << (quotes ? "" : quotes.error().message);
     return quotes ? *quotes : std::vector<Quote>{};
   }
 
   SeededRandom random{1};
   sim::orders::SimClock clock;
-  sim::orders::Fuse fuse;
+  sim::orders::CrashInjector fuse;
   fakes::FakeSoftLayer account{"", ""};
-  sim::orders::Street street{account, clock, fuse};
-  Service service{street,
-                  {.clock = clock, .random = random, .pause = [](Duration) {}},
+  sim::orders::FaultyTransport network{account, clock, fuse};
+  ApiClient service{network,
+                  {.clock = clock, .random = random, .sleep = [](Duration) {}},
                   []() -> Result<Credentials> {
-                    return Credentials{.user = "u", .key = Secret("k"), .by_token = true};
+                    return Credentials{.user = "u", .key = Secret("k"), .uses_iam = true};
                   }};
 };
 
 TEST_F(SoftLayerScreens, PricesStandInThePlanAndAboveTheQuestion) {
-  const Config config = config_of(kTwoShapes);
-  const std::vector<PlanLine> lines = plan_lines("vega.yaml", quotes_of(config));
+  const Config config = parse_valid(kTwoShapes);
+  const std::vector<PlanLine> lines = plan_lines("vega.yaml", quote_all(config));
   View view{.cluster = "vega", .provider = "softlayer"};
   for (const NodeConfig& node : config.nodes) view.nodes.push_back({.name = node.name});
   view.plan = lines;
@@ -90,37 +90,37 @@ TEST_F(SoftLayerScreens, PricesStandInThePlanAndAboveTheQuestion) {
 }
 
 TEST_F(SoftLayerScreens, WhatIsNotSoldIsNamedByItsLine) {
-  const Config config = config_of(kNotSold);
-  const Answer options = service.call(get_options());
-  const Answer vlans = service.call(list_vlans(vlans_of(config)));
-  ASSERT_TRUE(options.well() && vlans.well());
+  const Config config = parse_valid(kUnavailable);
+  const ApiResponse options = service.call(get_options());
+  const ApiResponse vlans = service.call(list_vlans(configured_vlans(config)));
+  ASSERT_TRUE(options.ok() && vlans.ok());
   golden::expect("faults_softlayer.txt",
-                 faults_text("vega.yaml", not_sold(config, options.value, vlans.value)));
+                 config_errors_text("vega.yaml", check_catalog(config, options.value, vlans.value)));
 }
 
 // Whoever is told at once that nothing is found says that it was not bought, and buys another.
 TEST_F(SoftLayerScreens, NobodyIsAskedAfterAnOrderThatTimedOutBeforeItWasLookedForLongEnough) {
-  const Config config = sim::orders::config_of(1);
+  const Config config = sim::orders::make_config(1);
   const NodeId node = config.nodes.front().name;
   const auto ledger = make_memory_ledger();
-  Shop shop(config, *ledger, service, {.clock = clock, .random = random, .pause = {}});
-  shop.outfit({.user_data = "", .keys = {}, .may_order = true});
-  street.takes = [](const Request& request) {
-    return request.kind == Kind::Order ? 2 * kOrderDeadline : Duration{1'000};
+  Provisioner provisioner(config, *ledger, service, {.clock = clock, .random = random, .sleep = {}});
+  provisioner.set_options({.user_data = "", .keys = {}, .may_order = true});
+  network.latency = [](const Request& request) {
+    return request.kind == RequestKind::Order ? 2 * kOrderTimeout : Duration{1'000};
   };
-  account.fate = [](const fakes::Ask& ask) {
-    return ask.target.find("createObject") == std::string::npos ? fakes::Fate::Well
-                                                                : fakes::Fate::LostBefore;
+  account.inject_fault = [](const fakes::ApiRequest& ask) {
+    return ask.target.find("createObject") == std::string::npos ? fakes::ApiFault::None
+                                                                : fakes::ApiFault::LostBefore;
   };
-  ASSERT_TRUE(shop.order(node));
+  ASSERT_TRUE(provisioner.order(node));
   const auto step_after = [&](Duration time) {
-    clock.pass(time);
-    const auto standing = shop.order(node);
-    EXPECT_TRUE(standing) << (standing ? "" : standing.error().message);
-    return standing ? standing->step : Step::Look;
+    clock.advance(time);
+    const auto status = provisioner.order(node);
+    EXPECT_TRUE(status) << (status ? "" : status.error().message);
+    return status ? status->step : OrderStep::Refresh;
   };
-  for (std::uint32_t i = 0; i <= kUnknownLooks; ++i) EXPECT_EQ(step_after(kLookMost), Step::Wait);
-  EXPECT_EQ(step_after(kUnknownLooked), Step::Stop);
+  for (std::uint32_t i = 0; i <= kMinUnknownOrderPolls; ++i) EXPECT_EQ(step_after(kMaxPollInterval), OrderStep::Wait);
+  EXPECT_EQ(step_after(kUnknownOrderTimeout), OrderStep::Blocked);
 }
 
 }  // namespace screens_test

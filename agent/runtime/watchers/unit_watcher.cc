@@ -1,0 +1,121 @@
+#include "agent/runtime/watchers/unit_watcher.h"
+
+#include <sdbus-c++/sdbus-c++.h>
+
+#include <map>
+#include <utility>
+
+#include "agent/effects/unit_name.h"
+#include "agent/runtime/watchers/streams.h"
+#include "common/log.h"
+#include "common/time.h"
+
+namespace skep::agent {
+namespace {
+
+/// A system bus that answers at all answers within milliseconds, and the loop waits for it.
+constexpr Duration kBusTimeout{1'000};
+/// Signals taken in one turn, so that no other source starves.
+constexpr int kMaxSignalsPerIteration = 64;
+
+constexpr const char* kService = "org.freedesktop.systemd1";
+constexpr const char* kManagerPath = "/org/freedesktop/systemd1";
+constexpr const char* kManagerInterface = "org.freedesktop.systemd1.Manager";
+// The first change of a unit that was not loaded before: a mount point that somebody mounts.  A
+// look at a service that is not there loads it, too, and must not wake who looked.
+constexpr const char* kUnitNewMatch =
+    "type='signal',sender='org.freedesktop.systemd1',"
+    "interface='org.freedesktop.systemd1.Manager',member='UnitNew'";
+constexpr const char* kPropertiesChangedMatch =
+    "type='signal',sender='org.freedesktop.systemd1',"
+    "interface='org.freedesktop.DBus.Properties',member='PropertiesChanged',"
+    "path_namespace='/org/freedesktop/systemd1/unit',arg0='org.freedesktop.systemd1.Unit'";
+constexpr const char* kState = "ActiveState";
+constexpr std::string_view kMount = ".mount";
+
+}  // namespace
+
+class UnitWatcher::Bus {
+ public:
+  Bus() : connection_(sdbus::createSystemBusConnection()) {
+    connection_->setMethodCallTimeout(static_cast<std::uint64_t>(kBusTimeout.count()) * 1000);
+    changes_ = connection_->addMatch(kPropertiesChangedMatch, [this](sdbus::Message& signal) { on_properties_changed(signal); });
+    new_units_ = connection_->addMatch(kUnitNewMatch, [this](sdbus::Message& signal) {
+      UnitEvent loaded;
+      signal >> loaded.unit;
+      if (loaded.unit.ends_with(kMount)) events_.push_back(std::move(loaded));
+    });
+    // By reference: the other forms start a thread of their own.
+    sdbus::createProxy(*connection_, kService, kManagerPath)
+        ->callMethod("Subscribe")
+        .onInterface(kManagerInterface)
+        .dontExpectReply();
+  }
+
+  pollfd poll_fd() const {
+    const auto data = connection_->getEventLoopPollData();
+    return {data.fd, data.events, 0};
+  }
+
+  /// Unit and state, in their order.  Throws when the connection broke.
+  std::vector<UnitEvent> take() {
+    for (int i = 0; i < kMaxSignalsPerIteration && connection_->processPendingRequest(); ++i) {
+    }
+    return std::exchange(events_, {});
+  }
+
+ private:
+  void on_properties_changed(sdbus::Message& signal) {
+    std::string interface;
+    std::map<std::string, sdbus::Variant> changed;
+    signal >> interface >> changed;
+    const auto state = changed.find(kState);
+    if (state == changed.end() || !state->second.containsValueOfType<std::string>()) return;
+    events_.push_back({unit_from_object_path(signal.getPath()), state->second.get<std::string>()});
+  }
+
+  std::unique_ptr<sdbus::IConnection> connection_;
+  std::vector<UnitEvent> events_;
+  sdbus::Slot changes_;
+  sdbus::Slot new_units_;
+};
+
+UnitWatcher::UnitWatcher(std::set<std::string> units, Random& random)
+    : units_(std::move(units)), random_(random), backoff_(kInitialReconnectDelay, kMaxReconnectDelay) {}
+UnitWatcher::~UnitWatcher() = default;
+
+void UnitWatcher::connect_if_due(Tick now) {
+  if (bus_ || !reconnect_at_ || now < *reconnect_at_) return;
+  try {
+    bus_ = std::make_unique<Bus>();
+    reconnect_at_.reset();
+    backoff_.reset();
+  } catch (const sdbus::Error& error) {
+    if (backoff_.attempts() == 0) log::warn("units_unheard", {{"why", error.getMessage()}});
+    reconnect_at_ = now + backoff_.next(random_);
+  }
+}
+
+pollfd UnitWatcher::poll_fd() const {
+  return bus_ ? bus_->poll_fd() : pollfd{-1, 0, 0};
+}
+
+void UnitWatcher::take(Tick now, std::vector<Event>& events) {
+  if (!bus_) return;
+  try {
+    const auto received = bus_->take();
+    if (std::exchange(missed_signals_, false)) {
+      for (const std::string& unit : units_) events.emplace_back(UnitEvent{unit, ""});
+    }
+    for (const UnitEvent& entry : received) {
+      if (units_.contains(entry.unit) || entry.unit.ends_with(kMount)) events.emplace_back(entry);
+    }
+  } catch (const sdbus::Error& error) {
+    log::warn("units_unheard", {{"why", error.getMessage()}});
+    bus_.reset();
+    missed_signals_ = true;
+    reconnect_at_ = now + backoff_.next(random_);
+  }
+}
+
+}  // namespace skep::agent

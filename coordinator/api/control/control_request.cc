@@ -1,0 +1,127 @@
+#include "coordinator/api/control/control_request.h"
+
+#include <algorithm>
+#include <array>
+#include <nlohmann/json.hpp>
+#include <optional>
+
+#include "common/json.h"
+#include "common/json_codec.h"
+#include "coordinator/api/control/limits.h"
+#include "coordinator/model/ledger.h"
+#include "protocol/fields.h"
+
+namespace skep::coordinator {
+
+/// The members that a client may set. `aim` is handled separately, because not all are allowed.
+template <protocol::Is<Request> M, typename F>
+void fields(M& m, F&& f) {
+  f("until", m.until);
+  f("purge", m.purge);
+  f("wipe_data", m.wipe_data);
+  f("lose_after", m.lose_after);
+  f("missing", m.missing);
+  f("confirmed_off", m.assume_off);
+  f("pause", m.pause);
+  f("resume", m.resume);
+}
+
+namespace {
+
+struct OperationName {
+  OperationKind kind;
+  std::string_view name;
+};
+/// The aims that others may ask for.
+constexpr std::array kOperationNames{OperationName{OperationKind::Up, "up"}, OperationName{OperationKind::Down, "down"},
+                           OperationName{OperationKind::Recover, "recover"}, OperationName{OperationKind::Pause, "pause"}};
+
+Json operation_to_json(const OperationRequest& operation) {
+  const auto* entry = std::ranges::find(kOperationNames, operation.request.kind, &OperationName::kind);
+  Json document = encode_json(operation.request);
+  document["operation"] = entry == kOperationNames.end() ? std::string_view{} : entry->name;
+  document["approved_orders"] = encode_json(operation.approved_orders);
+  document["config_sha256"] = operation.config_sha256;
+  return document;
+}
+
+Result<OperationRequest> operation_from_json(const Json& document) {
+  const auto* entry = std::ranges::find(kOperationNames, json_string(document, "operation"), &OperationName::name);
+  if (entry == kOperationNames.end() || !document.contains("until")) {
+    return Error{Code::Invalid, "the request must name a known operation and a target stage"};
+  }
+  auto request = decode_json<Request>(document);
+  if (!request) return std::move(request).error();
+  request->kind = entry->kind;
+  // Anything other than a map from node names to order digests approves no order.
+  const auto approved = decode_json<softlayer::OrderApproval>(json_at(document, "approved_orders"));
+  return OperationRequest{.request = std::move(*request),
+                   .approved_orders = approved.value_or(softlayer::OrderApproval{}),
+                   .config_sha256 = json_string(document, "config_sha256")};
+}
+
+Result<std::uint64_t> operation_number(const Json& document) {
+  const std::int64_t number = json_int(document, "number");
+  if (number < 1) return Error{Code::Invalid, "a change has a number from 1 on"};
+  return static_cast<std::uint64_t>(number);
+}
+
+}  // namespace
+
+std::string encode(const ControlRequest& control_request) {
+  struct Encode {
+    Json operator()(const ViewRequest&) const { return {{"method", "view"}}; }
+    Json operator()(const YieldRequest&) const { return {{"method", "yield"}}; }
+    Json operator()(const EventsRequest& request) const {
+      return {{"method", "events"}, {"node", request.node.value}, {"last", request.last}};
+    }
+    Json operator()(const OperationRequest& request) const {
+      return {{"method", "change"}, {"request", operation_to_json(request)}};
+    }
+    Json operator()(const ProgressRequest& request) const {
+      return {{"method", "progress"}, {"number", request.number}};
+    }
+    Json operator()(const InterruptRequest& request) const {
+      return {{"method", "interrupt"}, {"number", request.number}};
+    }
+  };
+  return dump_json(std::visit(Encode{}, control_request));
+}
+
+Result<ControlRequest> decode_control_request(std::string_view line) {
+  if (line.size() > kMaxControlRequestSize.count) return Error{Code::Invalid, "the question is too long"};
+  auto document = parse_json(line);
+  if (!document) return std::move(document).error();
+  const std::string method = json_string(*document, "method");
+  if (method == "view") return ViewRequest{};
+  if (method == "yield") return YieldRequest{};
+  if (method == "events") {
+    const auto last = std::clamp<std::int64_t>(json_int(*document, "last"), 1,
+                                               static_cast<std::int64_t>(kMaxEventsPerResponse));
+    return EventsRequest{NodeId(json_string(*document, "node")), static_cast<std::size_t>(last)};
+  }
+  if (method == "change") {
+    auto operation = operation_from_json(json_at(*document, "request"));
+    if (!operation) return std::move(operation).error();
+    return std::move(*operation);
+  }
+  if (method == "progress" || method == "interrupt") {
+    auto number = operation_number(*document);
+    if (!number) return std::move(number).error();
+    if (method == "progress") return ProgressRequest{*number};
+    return InterruptRequest{*number};
+  }
+  return Error{Code::NotFound, "not known here: " + method};
+}
+
+std::string encode_operation_request(const OperationRequest& operation) {
+  return dump_json(operation_to_json(operation));
+}
+
+Result<OperationRequest> decode_operation_request(std::string_view text) {
+  auto document = parse_json(text);
+  if (!document) return std::move(document).error();
+  return operation_from_json(*document);
+}
+
+}  // namespace skep::coordinator

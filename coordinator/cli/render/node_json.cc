@@ -1,0 +1,146 @@
+#include "coordinator/cli/render/node_json.h"
+
+#include <nlohmann/json.hpp>
+
+#include "common/json.h"
+#include "coordinator/cli/render/health.h"
+#include "coordinator/cli/render/text.h"
+#include "coordinator/model/json_output.h"
+
+namespace skep::coordinator {
+namespace {
+
+std::string_view name(protocol::ReconcilerState state) {
+  switch (state) {
+    case protocol::ReconcilerState::Pending:
+      return "pending";
+    case protocol::ReconcilerState::Working:
+      return "working";
+    case protocol::ReconcilerState::Waiting:
+      return "waiting";
+    case protocol::ReconcilerState::Ready:
+      return "proved";
+    case protocol::ReconcilerState::Failed:
+      return "failed";
+    case protocol::ReconcilerState::Refused:
+      return "refused";
+  }
+  return "";
+}
+
+Json transfer_json(const protocol::GaleraTransfer& transfer) {
+  return {{"under_way", transfer.in_progress},
+          {"bytes", transfer.bytes.count},
+          {"still_s", to_seconds(transfer.stalled)}};
+}
+
+Json sentinel_json(const protocol::Sentinel& sample) {
+  return {{"beat", sample.heartbeat},
+          {"rows", sample.rows},
+          {"digest", sample.digest},
+          {"committed", sample.committed},
+          {"age_s", to_seconds(sample.age)}};
+}
+
+Json health_json(const protocol::Health& health) {
+  const protocol::GaleraSample& sample = health.galera;
+  Json galera = {{"running", sample.container_running},
+                 {"answered", sample.answered},
+                 {"state", sample.state},
+                 {"cluster_status", sample.cluster_status},
+                 {"state_uuid", sample.state_uuid},
+                 {"size", sample.size},
+                 {"last_committed", sample.last_committed},
+                 {"ready", sample.ready},
+                 {"phase", protocol::to_string(sample.phase)},
+                 {"probe_error", sample.probe_error},
+                 {"view", std::to_string(sample.view)},
+                 {"fault", sample.fault},
+                 {"receive_queue", sample.load.receive_queue},
+                 {"transfer", transfer_json(sample.transfer)},
+                 {"sentinel", sample.sentinel ? sentinel_json(*sample.sentinel) : Json()}};
+  Json disks = Json::object();
+  for (const auto& [disk, percent] : health.disk_percent) disks[disk] = percent;
+  Json document = {{"age_s", to_seconds(health.age)},
+                   {"galera", std::move(galera)},
+                   {"consul", protocol::to_string(health.consul_role)},
+                   {"consul_leader", health.consul_leader},
+                   {"swarm", protocol::to_string(health.swarm_role)},
+                   {"swarm_leader", health.swarm_leader},
+                   {"disk_percent", std::move(disks)},
+                   {"clock_offset_s", to_seconds(health.clock_offset)}};
+  Json volumes = Json::object();
+  for (const auto& [name, volume] : health.volumes) {
+    Json one = {{"size_bytes", volume.size.count}, {"used_bytes", volume.used.count}};
+    volumes[name] = std::move(one);
+  }
+  document["volumes"] = std::move(volumes);
+  document["engine_answers"] = health.engine_responsive;
+  document["engine_fault"] = health.engine_fault;
+  document["drift"] = health.drift;
+  return document;
+}
+
+Json reconcilers_json(const std::vector<ReconcilerView>& reconcilers) {
+  Json list = Json::array();
+  for (const ReconcilerView& reconciler : reconcilers) {
+    list.push_back({{"name", reconciler.name},
+                    {"stage", protocol::to_string(reconciler.stage)},
+                    {"state", name(reconciler.state)},
+                    {"reason", to_string(reconciler.reason)},
+                    {"message", reconciler.message},
+                    {"cause", reconciler.explanation.cause},
+                    {"evidence", reconciler.explanation.evidence},
+                    {"fix", reconciler.explanation.fix},
+                    {"changes", reconciler.changes},
+                    {"age_s", to_seconds(reconciler.age)}});
+  }
+  return list;
+}
+
+}  // namespace
+
+Json node_json(const NodeView& node) {
+  return {{"name", node.name.value},
+          {"stage", stage_name(node)},
+          {"proved", protocol::to_string(node.stage)},
+          {"words", node.condition_message},
+          {"doing", node.activity},
+          {"waits", node.gate.has_value()},
+          {"reason", to_string(node.why.reason)},
+          {"since_s", to_seconds(node.since)},
+          {"seen_s", node.last_seen ? Json(to_seconds(*node.last_seen)) : Json()},
+          {"address", node.address},
+          {"machine", node.machine_kind},
+          {"health", node.health ? health_json(*node.health) : Json()},
+          {"verdict", verdict_json(node.verdict)},
+          {"rooms", reconcilers_json(node.reconcilers)}};
+}
+
+Json nodes_json(const View& view) {
+  Json list = Json::array();
+  for (const NodeView& node : view.nodes) list.push_back(node_json(node));
+  return list;
+}
+
+Json failure_json(const View& view, int code) {
+  Error error = view.error.value_or(Error{});
+  std::string_view stage;
+  for (const NodeView& node : view.nodes) {
+    if (node.name.value != view.failed_node) continue;
+    stage = protocol::to_string(node.stage);
+    error.explanation = node.why.explanation;
+  }
+  Json document = {{"code", code},
+                   {"node", view.failed_node},
+                   {"stage", stage},
+                   {"reason", to_string(error.reason)},
+                   {"message", error.message},
+                   {"cause", error.explanation.cause},
+                   {"evidence", error.explanation.evidence},
+                   {"fix", error.explanation.fix}};
+  if (view.lose_after) document["lose_after"] = *view.lose_after;
+  return document;
+}
+
+}  // namespace skep::coordinator

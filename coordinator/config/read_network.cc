@@ -1,0 +1,100 @@
+// Readers of what has to do with networks: the private one, the overlay, the playground's.
+
+#include <algorithm>
+#include <array>
+
+#include "coordinator/config/limits.h"
+#include "coordinator/config/readers.h"
+
+namespace skep::coordinator::config {
+namespace {
+
+struct DockerNetwork {
+  const char* name;
+  Subnet subnet;
+};
+/// What an engine takes first of its default pools, on every node.
+constexpr std::array kDockerNetworks{
+    DockerNetwork{"the engine's own bridge", {.address = 172U << 24U | 17U << 16U, .prefix = 16}},
+    DockerNetwork{"the engine's docker_gwbridge",
+                  {.address = 172U << 24U | 18U << 16U, .prefix = 16}},
+    DockerNetwork{"the swarm's own ingress", {.address = 10U << 24U, .prefix = 24}}};
+constexpr const char* kUsePrivateSubnet = "use a private one, say 10.78.0.0/24";
+
+void read_subnet(Section& section, const std::string& key, bool public_allowed, std::string& out,
+                 std::optional<ConfiguredSubnet>& configured) {
+  const Tree* value = section.find(key);
+  std::string text;
+  if (value == nullptr || !section.read_scalar(*value, section.full_key(key), text)) return;
+  const auto subnet = parse_subnet(text);
+  if (!subnet) {
+    section.add_error(*value, key, subnet.error().message);
+    return;
+  }
+  if (is_unusable(*subnet)) {
+    section.add_error(*value, key, text + " can be nobody's; " + kUsePrivateSubnet);
+    return;
+  }
+  if (!is_private(*subnet) && !public_allowed) {
+    section.add_error(*value, key,
+               text + " is public; " + kUsePrivateSubnet + ", or allow it: public_subnet: true");
+    return;
+  }
+  out = text;
+  configured = ConfiguredSubnet{.location = value->location, .key = section.full_key(key), .subnet = *subnet};
+}
+
+void check_overlap(Diagnostics& errors, const std::optional<ConfiguredSubnet>& first,
+                   const std::optional<ConfiguredSubnet>& second) {
+  if (!first || !second || !first->subnet.overlaps(second->subnet)) return;
+  errors.add(second->location, second->key,
+             to_string(second->subnet) + " overlaps " + first->key + ", " + to_string(first->subnet) +
+                 "; take another");
+}
+
+}  // namespace
+
+void read_local(Section section, Config& config, Subnets& subnets) {
+  LocalConfig& local = config.local;
+  section.read_choice("machines", {"automatic", "vm", "container"},
+              [&](std::size_t n) { local.machines = static_cast<MachineKind>(n); });
+  section.read_bytes("memory", mib(512), local.memory);
+  section.read_number("cores", 1, 256,
+              [&](std::uint64_t n) { local.cores = static_cast<std::uint32_t>(n); });
+  section.read_bytes("disk", gib(2), local.disk);
+  read_subnet(section, "subnet", false, local.subnet, subnets.local);
+  section.report_unknown_keys();
+}
+
+void read_network(Section section, Config& config, Subnets& subnets) {
+  bool public_allowed = false;
+  section.read_bool("public_subnet", public_allowed);
+  read_subnet(section, "private", public_allowed, config.private_subnet, subnets.private_network);
+  read_subnet(section, "subnet", public_allowed, config.overlay_subnet, subnets.overlay);
+  section.read_string("probe_image", config.probe_image);
+  section.report_unknown_keys();
+}
+
+void check_subnets(Diagnostics& errors, const Config& config, const Subnets& subnets) {
+  check_overlap(errors, subnets.private_network, subnets.overlay);
+  check_overlap(errors, subnets.local, subnets.overlay);
+  const auto conflict = std::ranges::find_if(kDockerNetworks, [&](const DockerNetwork& item) {
+    return subnets.overlay && item.subnet.overlaps(subnets.overlay->subnet);
+  });
+  if (conflict != kDockerNetworks.end()) {
+    check_overlap(errors, ConfiguredSubnet{.key = conflict->name, .subnet = conflict->subnet}, subnets.overlay);
+  }
+  const std::uint64_t needed = kFirstOverlayHost + kOverlayProbeOffset + config.nodes.size() + 1;
+  if (subnets.overlay && subnets.overlay->subnet.size() < needed) {
+    errors.add(subnets.overlay->location, subnets.overlay->key,
+               to_string(subnets.overlay->subnet) + " is too small for " +
+                   std::to_string(config.nodes.size()) + " nodes; a /24 does");
+  }
+  if (config.provider == ProviderKind::Hosts && !subnets.private_network) {
+    if (!config.private_subnet.empty()) return;
+    errors.add(Location{}, "network.private",
+               "is missing: the network in which the hosts reach each other, say 10.0.8.0/24");
+  }
+}
+
+}  // namespace skep::coordinator::config

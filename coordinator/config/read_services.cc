@@ -1,0 +1,254 @@
+// Readers of what every node has alike: disks, resolver, engine, Consul, Galera.
+
+#include <algorithm>
+#include <array>
+#include <string_view>
+
+#include "common/strings.h"
+#include "coordinator/config/host_name.h"
+#include "coordinator/config/readers.h"
+
+namespace skep::coordinator::config {
+namespace {
+
+/// These make the cluster what it is: Skep writes them itself, a second line would undo that.
+constexpr std::array<std::string_view, 23> kManagedSettings{
+    "wsrep_on",
+    "wsrep_provider",
+    "wsrep_cluster_address",
+    "wsrep_cluster_name",
+    "wsrep_node_address",
+    "wsrep_node_name",
+    "wsrep_node_incoming_address",  // by which a view's members are told apart
+    "wsrep_sst_method",
+    "wsrep_sst_auth",
+    "wsrep_start_position",
+    "wsrep_new_cluster",
+    "wsrep_provider_options",
+    "wsrep_notify_cmd",
+    "binlog_format",
+    "innodb_autoinc_lock_mode",
+    "datadir",
+    "socket",
+    "pid_file",
+    "user",
+    "port",
+    "bind_address",
+    "skip_networking",
+    "log_error",  // the agent reads in the container's log why a member ended
+};
+
+void read_image(Section& section, std::string& out) {
+  const Tree* value = section.find("image");
+  std::string text;
+  if (value == nullptr || !section.read_scalar(*value, section.full_key("image"), text)) return;
+  const bool valid = !text.empty() && !text.starts_with('-') &&
+                    text.find_first_of(" \t'\"\\$") == std::string::npos;
+  if (!valid) {
+    section.add_error(*value, "image", "\"" + text + "\" is no image; write one like skep/mariadb:10.11");
+    return;
+  }
+  out = text;
+}
+
+/// `otherwise`: what is said of one that does not fit, after its text.
+void read_validated_list(Section& section, const std::string& key, std::vector<std::string>& out,
+                  bool (*is_valid)(const std::string&), const std::string& complaint) {
+  section.read_strings(key, out);
+  const Tree* value = nullptr;
+  std::erase_if(out, [&](const std::string& text) {
+    if (is_valid(text)) return false;
+    if (value == nullptr) value = section.find(key);
+    const auto item =
+        std::ranges::find_if(value->items, [&](const Tree& tree) { return tree.text == text; });
+    section.add_error(item == value->items.end() ? *value : *item, key, "\"" + text + "\" " + complaint);
+    return true;
+  });
+}
+
+void read_addresses(Section& section, const std::string& key, std::vector<std::string>& out) {
+  read_validated_list(
+      section, key, out, [](const std::string& text) { return parse_ipv4(text).has_value(); },
+      "is not an address; write one like 10.0.80.11");
+}
+
+/// An engine does not start with another, and nobody would notice before the next power cut.
+bool is_label(const std::string& text) {
+  const std::size_t equals = text.find('=');
+  return equals != std::string::npos && equals > 0;
+}
+
+void read_docker_share(Section& section, protocol::DiskSpec& disk) {
+  const Tree* value = section.find("docker");
+  std::string text;
+  if (value == nullptr || !section.read_scalar(*value, section.full_key("docker"), text)) return;
+  if (!text.ends_with('%')) {
+    const auto bytes = parse_bytes(text);
+    if (bytes) {
+      disk.docker = *bytes;
+    } else {
+      section.add_error(*value, "docker", bytes.error().message + ", or a share like 60%");
+    }
+    return;
+  }
+  const unsigned percent = parse_integer<unsigned>(text.substr(0, text.size() - 1)).value_or(0);
+  if (percent < 10 || percent > 90) {
+    section.add_error(*value, "docker", "\"" + text + "\" is not a share from 10% to 90%");
+    return;
+  }
+  disk.docker_percent = static_cast<std::uint8_t>(percent);
+}
+
+/// The OS code of a guest of the EL family, whose engine's packages know no btrfs; empty: none is.
+std::string find_enterprise_linux_os(const Config& config) {
+  if (config.provider != ProviderKind::SoftLayer) return "";
+  for (const NodeConfig& node : config.nodes) {
+    for (const char* family : {"CENTOS", "REDHAT", "ROCKY", "ALMA"}) {
+      if (node.guest.os.starts_with(family)) return node.guest.os;
+    }
+  }
+  return "";
+}
+
+/// Where nothing is written, what all guests can have: they cost money before a node could refuse.
+void read_file_system(Section& section, const Config& config, protocol::FileSystem& file_system) {
+  using protocol::FileSystem;
+  const std::string el_os = find_enterprise_linux_os(config);
+  if (!el_os.empty()) file_system = FileSystem::Xfs;
+  section.read_choice("file_system", {"xfs", "btrfs"},
+              [&](std::size_t n) { file_system = static_cast<FileSystem>(n); });
+  if (el_os.empty() || file_system != FileSystem::Btrfs) return;
+  section.add_error(*section.find("file_system"), "file_system",
+             "btrfs is unknown to the engine's packages for " + el_os + "; write xfs");
+}
+
+void read_path(Section& section, const std::string& key, std::string& out) {
+  const Tree* value = section.find(key);
+  std::string text;
+  if (value == nullptr || !section.read_scalar(*value, section.full_key(key), text)) return;
+  const bool valid = text.size() > 1 && text.starts_with('/') && !text.ends_with('/') &&
+                    text.find("..") == std::string::npos &&
+                    text.find_first_of(" \t'\"\\$:") == std::string::npos;
+  if (valid) {
+    out = text;
+  } else {
+    section.add_error(*value, key, "\"" + text + "\" is not an absolute path; write one like /opt/mysql");
+  }
+}
+
+void read_settings(Section& section, std::vector<std::string>& out) {
+  const Tree* value = section.find("settings");
+  if (value == nullptr) return;
+  if (value->kind != Tree::Kind::Map) {
+    section.add_error(*value, "settings", "write name: value lines, as in max_connections: 400");
+    return;
+  }
+  for (const Entry& entry : value->entries) {
+    const std::string key = "settings." + entry.key;
+    std::string normalized = entry.key;
+    std::ranges::replace(normalized, '-', '_');
+    if (normalized.starts_with("loose_")) normalized.erase(0, std::string_view("loose_").size());
+    const bool valid = !normalized.empty() && std::ranges::all_of(normalized, [](char c) {
+      return (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || c == '_' || c == '.';
+    });
+    std::string text;
+    if (!valid) {
+      section.errors().add(entry.location, section.full_key(key), "is not the name of a server setting");
+    } else if (std::ranges::find(kManagedSettings, normalized) != kManagedSettings.end()) {
+      section.errors().add(entry.location, section.full_key(key), "is written by Skep itself; leave it out");
+    } else if (section.read_scalar(entry.value, section.full_key(key), text)) {
+      out.push_back(entry.key + "=" + text);
+    }
+  }
+}
+
+}  // namespace
+
+void read_disks(Section section, Config& config) {
+  protocol::DiskSpec& disk = config.disk;
+  section.read_choice("layout", {"automatic", "lvm", "plain"},
+              [&](std::size_t n) { disk.layout = static_cast<protocol::Layout>(n); });
+  read_file_system(section, config, disk.file_system);
+  read_docker_share(section, disk);
+  section.read_bytes("mysql", mib(512), disk.mysql);
+  read_path(section, "data_path", disk.mysql_path);
+  section.report_unknown_keys();
+}
+
+void read_resolv(Section section, Config& config) {
+  section.read_strings("search", config.resolv.search);
+  read_addresses(section, "upstream", config.resolv.upstream);
+  section.report_unknown_keys();
+}
+
+void read_engine(Section section, Config& config) {
+  protocol::EngineSpec& engine = config.engine;
+  const Tree* size = section.find("log_max_size");
+  std::string text;
+  if (size != nullptr && section.read_scalar(*size, section.full_key("log_max_size"), text)) {
+    const bool digits =
+        text.size() > 1 && std::ranges::all_of(text.substr(0, text.size() - 1),
+                                               [](char c) { return c >= '0' && c <= '9'; });
+    if (digits && std::string_view("kmg").find(text.back()) != std::string_view::npos) {
+      engine.log_max_size = text;
+    } else {
+      section.add_error(*size, "log_max_size", "\"" + text + "\" is not what the engine takes; write 10m");
+    }
+  }
+  section.read_number("log_max_file", 1, 1000,
+              [&](std::uint64_t n) { engine.log_max_file = static_cast<std::uint32_t>(n); });
+  read_validated_list(section, "labels", engine.labels, is_label, "is no label; write one like dc=tor01");
+  section.read_strings("insecure_registries", engine.insecure_registries);
+  section.report_unknown_keys();
+}
+
+void read_consul(Section section, Config& config) {
+  read_image(section, config.consul.image);
+  const Tree* datacenter = section.find("datacenter");
+  if (datacenter != nullptr &&
+      section.read_scalar(*datacenter, section.full_key("datacenter"), config.consul.datacenter) &&
+      !is_host_name(config.consul.datacenter)) {
+    section.add_error(*datacenter, "datacenter",
+               "\"" + config.consul.datacenter + "\" is no name for one (letters, digits, -)");
+  }
+  read_addresses(section, "recursors", config.consul.recursors);
+  section.report_unknown_keys();
+}
+
+/// What listens on a node already, by its own rule; nothing else can have the port there.
+void read_client_port(Section& client, std::uint16_t& port) {
+  // clang-format off
+  constexpr std::pair<std::uint16_t, std::string_view> kReservedPorts[] = {
+      {22,   "sshd's"    }, {53,   "Consul's"}, {2376, "the engine's"}, {2377, "the swarm's"},
+      {7946, "the swarm's"}, {8300, "Consul's"}, {8301, "Consul's"    }, {8500, "Consul's"   },
+  };
+  // clang-format on
+  const Tree* value = client.find("port");
+  client.read_number("port", 1, 65535, [&](std::uint64_t n) { port = static_cast<std::uint16_t>(n); });
+  for (const auto& [number, owner] : kReservedPorts) {
+    if (value == nullptr || port != number) continue;
+    client.add_error(
+        *value, "port",
+        std::to_string(number) + " is " + std::string(owner) + "; write another, say 3306");
+  }
+}
+
+void read_galera(Section section, Config& config) {
+  protocol::GaleraSpec& galera = config.galera;
+  read_image(section, galera.image);
+  const Tree* name = section.find("cluster_name");
+  if (name != nullptr && section.read_scalar(*name, section.full_key("cluster_name"), galera.cluster_name) &&
+      (galera.cluster_name.size() > 32 || suggest_host_name(galera.cluster_name).empty())) {
+    section.add_error(*name, "cluster_name", "must have 32 letters at most, of a to z, 0 to 9 and -");
+  }
+  Section client = section.section("client");
+  read_client_port(client, galera.client_port);
+  client.report_unknown_keys();
+  section.read_bytes("buffer_pool", mib(32), galera.buffer_pool);
+  section.read_bytes("gcache", mib(16), galera.gcache);
+  read_settings(section, galera.settings);
+  section.read_bool("sentinel", galera.sentinel);
+  section.report_unknown_keys();
+}
+
+}  // namespace skep::coordinator::config

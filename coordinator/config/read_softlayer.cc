@@ -1,0 +1,279 @@
+// Readers of what SoftLayer is to sell: the section, and what a node's own map says of its guest.
+
+#include <algorithm>
+#include <string_view>
+#include <tuple>
+
+#include "coordinator/config/host_name.h"
+#include "coordinator/config/readers.h"
+#include "coordinator/config/softlayer.h"
+
+namespace skep::coordinator {
+
+bool GuestShape::same_as(const GuestShape& other) const {
+  const auto tied = [](const GuestShape& item) {
+    return std::tie(item.datacenter, item.flavor, item.cores, item.memory, item.os, item.image,
+                    item.local_disks, item.boot_disk_gb, item.disks_gb, item.nic_mbps, item.hourly,
+                    item.private_only, item.public_vlan, item.private_vlan);
+  };
+  return tied(*this) == tied(other);
+}
+
+namespace config {
+namespace {
+
+/// The service sells disks of 10 to 16,000 GB; what a datacenter has is asked there.
+constexpr std::uint64_t kMaxDiskGb = 16'000;
+/// Devices 2 to 5 of a guest; 0 boots, 1 is its swap.
+constexpr std::size_t kMaxDataDisks = 4;
+constexpr std::uint64_t kMaxId = INT64_MAX;
+constexpr std::uint64_t kMaxNicMbps = 10'000;
+
+/// Remembers where a key stands: a later check against the service names its line.
+void record_line(Section& section, const std::string& key, std::map<std::string, int>& lines) {
+  if (const Tree* value = section.find(key)) lines[key] = value->location.line;
+}
+
+/// "25GB" is what the service calls 25.
+std::uint32_t read_gigabytes(Section& section, const Tree& value, const std::string& key) {
+  std::string text;
+  if (!section.read_scalar(value, section.full_key(key), text)) return 0;
+  const auto bytes = parse_bytes(text);
+  if (!bytes) {
+    section.add_error(value, key, bytes.error().message);
+    return 0;
+  }
+  constexpr std::uint64_t kGb = 1'000'000'000;
+  const std::uint64_t unit = bytes->count % gib(1).count == 0 ? gib(1).count : kGb;
+  const std::uint64_t count = bytes->count / unit;
+  if (bytes->count % unit != 0 || count == 0 || count > kMaxDiskGb) {
+    section.add_error(value, key, text + " is no size that is sold; write whole GB, say 25GB");
+    return 0;
+  }
+  return static_cast<std::uint32_t>(count);
+}
+
+void read_disks(Section& section, GuestShape& shape) {
+  if (const Tree* boot = section.find("boot_disk")) {
+    shape.boot_disk_gb = read_gigabytes(section, *boot, "boot_disk");
+  }
+  const Tree* disks = section.find("disks");
+  if (disks == nullptr) return;
+  if (disks->kind != Tree::Kind::List || disks->items.empty() || disks->items.size() > kMaxDataDisks) {
+    section.add_error(*disks, "disks", "write one to four sizes: [100GB]; Skep prepares one of them");
+    return;
+  }
+  shape.disks_gb.clear();
+  for (const Tree& item : disks->items) shape.disks_gb.push_back(read_gigabytes(section, item, "disks"));
+}
+
+void read_size(Section& section, GuestShape& shape) {
+  const Tree* flavor = section.find("flavor");
+  section.read_string("flavor", shape.flavor);
+  for (const char* key : {"cores", "memory"}) {
+    const Tree* other = section.find(key);
+    if (other == nullptr) continue;
+    if (flavor != nullptr) section.add_error(*other, key, "stands beside flavor, which says it already");
+    if (flavor == nullptr) shape.flavor.clear();
+  }
+  section.read_number("cores", 1, 256,
+              [&](std::uint64_t n) { shape.cores = static_cast<std::uint32_t>(n); });
+  section.read_bytes("memory", gib(1), shape.memory);
+  if (const Tree* memory = section.find("memory");
+      memory != nullptr && shape.memory.count % mib(1).count != 0) {
+    section.add_error(*memory, "memory", "is sold in whole MiB; write it like 4GiB");
+  }
+}
+
+void read_os(Section& section, GuestShape& shape) {
+  const Tree* os = section.find("os");
+  const Tree* image = section.find("image");
+  if (os != nullptr && image != nullptr) {
+    section.add_error(*image, "image", "stands beside os; a guest has one of both");
+  }
+  if (os != nullptr) shape.image.clear();
+  if (image != nullptr) shape.os.clear();
+  section.read_string("os", shape.os);
+  section.read_string("image", shape.image);
+}
+
+void read_vlans(Section& section, GuestShape& shape) {
+  section.read_number("public_vlan", 1, kMaxId, [&](std::uint64_t id) { shape.public_vlan = id; });
+  section.read_number("private_vlan", 1, kMaxId, [&](std::uint64_t id) { shape.private_vlan = id; });
+  if (shape.public_vlan != 0 && shape.private_vlan == 0) {
+    const Tree* value = section.find("public_vlan");
+    if (value != nullptr) {
+      section.add_error(*value, "public_vlan", "wants private_vlan beside it: the service takes both");
+    }
+  }
+  if (shape.public_vlan != 0 && shape.private_only) {
+    const Tree* value = section.find("private_only");
+    if (value != nullptr) section.add_error(*value, "private_only", "leaves no place for public_vlan");
+  }
+}
+
+void read_credentials(Section section, CredentialSource& credentials) {
+  const Tree* file = section.find("file");
+  const Tree* command = section.find("command");
+  const Tree* environment = section.find("environment");
+  section.read_string("file", credentials.file);
+  section.read_strings("command", credentials.command);
+  section.read_bool("environment", credentials.environment);
+  int given = 0;
+  for (const Tree* item : {file, command, environment}) given += item == nullptr ? 0 : 1;
+  const Tree* first = file != nullptr ? file : command != nullptr ? command : environment;
+  if (given > 1) section.add_error(*first, "", "name one of file, command and environment");
+  for (const char* key : {"user", "username", "api_key", "key", "password"}) {
+    if (const Tree* value = section.find(key)) {
+      section.add_error(*value, key, "must not stand in this file; name a file, command or environment");
+    }
+  }
+  section.report_unknown_keys();
+}
+
+/// As JSON writes one: 007 and 5. are text.
+bool is_number(std::string_view text) {
+  const auto digits = [](std::string_view section) {
+    return !section.empty() && section.find_first_not_of("0123456789") == std::string_view::npos;
+  };
+  if (text.starts_with('-')) text.remove_prefix(1);
+  const auto point = text.find('.');
+  const std::string_view integer = text.substr(0, point);
+  if (!digits(integer) || (integer.size() > 1 && integer.front() == '0')) return false;
+  return point == std::string_view::npos || digits(text.substr(point + 1));
+}
+
+/// A plain value as JSON takes it: numbers and flags bare, all else as text.
+std::string to_json_literal(const std::string& text) {
+  if (text == "true" || text == "false" || is_number(text)) return text;
+  std::string quoted = "\"";
+  for (const char c : text) {
+    if (c == '"' || c == '\\') quoted += '\\';
+    quoted += c;
+  }
+  return quoted + '"';
+}
+
+void read_extra(Section& section, SoftLayerConfig& config) {
+  const Tree* extra = section.find("extra");
+  if (extra == nullptr) return;
+  if (extra->kind != Tree::Kind::Map) {
+    section.add_error(*extra, "extra", "is no map; write property: value lines");
+    return;
+  }
+  for (const Entry& entry : extra->entries) {
+    std::string text;
+    if (!section.read_scalar(entry.value, section.full_key("extra." + entry.key), text)) continue;
+    config.extra[entry.key] = to_json_literal(text);
+    config.lines["extra." + entry.key] = entry.location.line;
+  }
+}
+
+void read_endpoint(Section& section, SoftLayerConfig& config) {
+  section.read_string("endpoint", config.endpoint);
+  section.read_string("token_endpoint", config.token_endpoint);
+  for (const char* key : {"endpoint", "token_endpoint"}) {
+    const Tree* value = section.find(key);
+    if (value == nullptr) continue;
+    const std::string& text = value->text;
+    const bool name =
+        std::string_view(key) == "endpoint" && (text == "public" || text == "private");
+    // The key travels with every call: without TLS only to this computer itself.
+    const bool url = text.starts_with("https://") || text.starts_with("http://127.0.0.1:") ||
+                     text.starts_with("http://127.0.0.1/");
+    if (!name && !url) {
+      section.add_error(*value, key,
+                 "\"" + text + "\" is neither public, private nor an https:// address");
+    }
+  }
+}
+
+}  // namespace
+
+void read_guest(Section& section, GuestShape& shape) {
+  for (const char* key :
+       {"datacenter", "flavor", "cores", "memory", "os", "image", "storage", "boot_disk", "disks",
+        "nic_mbps", "billing", "private_only", "public_vlan", "private_vlan"}) {
+    record_line(section, key, shape.lines);
+  }
+  section.read_string("datacenter", shape.datacenter);
+  read_size(section, shape);
+  read_os(section, shape);
+  read_disks(section, shape);
+  section.read_choice("storage", {"san", "local"}, [&](std::size_t n) { shape.local_disks = n == 1; });
+  section.read_number("nic_mbps", 1, kMaxNicMbps,
+              [&](std::uint64_t n) { shape.nic_mbps = static_cast<std::uint32_t>(n); });
+  section.read_choice("billing", {"hourly", "monthly"}, [&](std::size_t n) { shape.hourly = n == 0; });
+  section.read_bool("private_only", shape.private_only);
+  read_vlans(section, shape);
+}
+
+void read_softlayer(Section section, Config& config) {
+  SoftLayerConfig& softlayer = config.softlayer;
+  for (const char* key : {"domain", "credentials", "endpoint", "ssh_key", "user_data",
+                          "post_install", "ssh_over", "tags"}) {
+    record_line(section, key, softlayer.lines);
+  }
+  read_guest(section, softlayer.shape);
+  section.read_string("domain", softlayer.domain);
+  read_credentials(section.section("credentials"), softlayer.credentials);
+  read_endpoint(section, softlayer);
+  section.read_string("proxy", softlayer.proxy);
+  section.read_string("ca", softlayer.ca);
+  section.read_string("ssh_key", softlayer.ssh_key);
+  section.read_string("user_data", softlayer.user_data);
+  section.read_string("post_install", softlayer.post_install);
+  if (const Tree* script = section.find("post_install");
+      script != nullptr && !softlayer.post_install.starts_with("https://")) {
+    section.add_error(*script, "post_install", "is run from https:// addresses only");
+  }
+  section.read_strings("tags", softlayer.tags);
+  section.read_choice("ssh_over", {"private", "public"}, [&](std::size_t n) { softlayer.ssh_over_public = n == 1; });
+  section.read_bool("trust_first_use", softlayer.trust_first_use);
+  read_extra(section, softlayer);
+  section.report_unknown_keys();
+}
+
+void check_softlayer(Diagnostics& errors, const Config& config) {
+  if (config.provider != ProviderKind::SoftLayer) return;
+  const SoftLayerConfig& softlayer = config.softlayer;
+  const auto line = [&](const char* key) {
+    const auto found = softlayer.lines.find(key);
+    return Location{.line = found == softlayer.lines.end() ? 1 : found->second, .column = 1};
+  };
+  const auto add_error = [&](const char* key, const std::string& message) {
+    errors.add(line(key), std::string("softlayer.") + key, message);
+  };
+  if (softlayer.domain.empty()) {
+    add_error("domain", "is missing: the guests' domain, say example.com");
+  } else if (softlayer.domain.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789-.") !=
+             std::string::npos) {
+    add_error("domain", "\"" + softlayer.domain + "\" is no domain; write one like example.com");
+  }
+  const CredentialSource& credentials = softlayer.credentials;
+  if (credentials.file.empty() && credentials.command.empty() && !credentials.environment) {
+    add_error("credentials", "is missing: write {file: ~/.softlayer}, or environment: true");
+  }
+  if (softlayer.ssh_over_public && !softlayer.trust_first_use) {
+    add_error("ssh_over",
+            "public: the host key cannot be pinned before it is first used; use the "
+            "private network, or allow it: trust_first_use: true");
+  }
+  if (softlayer.ssh_over_public && softlayer.shape.private_only) {
+    add_error("ssh_over", "public: the guests have no public address (private_only)");
+  }
+  for (const std::string& tag : softlayer.tags) {
+    const bool valid = !tag.empty() && tag.find_first_not_of(
+                                          "abcdefghijklmnopqrstuvwxyz0123456789"
+                                          "-_.: ") == std::string::npos;
+    if (!valid) add_error("tags", "\"" + tag + "\" is no tag: lower-case letters, digits, - _ . :");
+  }
+  for (const NodeConfig& node : config.nodes) {
+    if (!node.guest.datacenter.empty()) continue;
+    add_error("datacenter", "is missing: where the guests stand, say tor01");
+    break;
+  }
+}
+
+}  // namespace config
+}  // namespace skep::coordinator

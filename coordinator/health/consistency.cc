@@ -1,0 +1,160 @@
+#include "coordinator/health/consistency.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cstddef>
+#include <vector>
+
+#include "common/time.h"
+#include "coordinator/health/limits.h"
+#include "coordinator/model/limits.h"
+#include "coordinator/model/serving.h"
+
+namespace skep::coordinator {
+namespace {
+
+/// Members tell of one view change within two samples.
+constexpr Duration kViewMismatchWarnAfter{10'000};
+constexpr Duration kViewMismatchCriticalAfter{30'000};
+/// Positions kept to hold causal readings against: two minutes of samples from three members.
+constexpr std::size_t kMaxCommits = 256;
+constexpr std::size_t kDigestPrefixLength = 8;
+
+/// Sentinel readings that are young enough to be held against others.
+std::vector<const NodeState*> nodes_with_fresh_sentinel(const Fleet& fleet) {
+  std::vector<const NodeState*> all;
+  for (const NodeState& node : fleet.nodes) {
+    if (node.phase != Phase::Online || !node.health) continue;
+    const auto& sample = node.health->galera;
+    if (sample.sentinel && sample.sentinel->age < kMaxSentinelAge) all.push_back(&node);
+  }
+  return all;
+}
+
+std::string describe_sentinel(const NodeState& node) {
+  const protocol::Sentinel& sentinel = *node.health->galera.sentinel;
+  return fmt::format("{} has {} rows, digest {}", node.name.value, sentinel.rows,
+                     sentinel.digest.substr(0, kDigestPrefixLength));
+}
+
+}  // namespace
+
+void ConsistencyChecker::add_sample(const NodeState& node, Tick at, std::int64_t high_water_mark,
+                     const std::string& state_uuid) {
+  const protocol::GaleraSample& sample = node.health->galera;
+  const bool synced = is_synced(node, state_uuid);
+  Rejoin& rejoin = rejoins_[node.name];
+  const Tick received_at = at + node.health->age;
+  if (synced && !rejoin.synced) rejoin = {.high_water_mark = high_water_mark, .received_at = received_at, .stale = true};
+  if (rejoin.stale) {
+    rejoin.seqno = sample.last_committed;
+    rejoin.stale = rejoin.received_at - at > kLoopInterval && rejoin.seqno < rejoin.high_water_mark;
+  }
+  rejoin.synced = synced;
+  if (!synced) {
+    causal_reads_.erase(node.name);
+    return;
+  }
+  if (sample.sentinel) {
+    causal_reads_[node.name] = {received_at - sample.sentinel->age, sample.sentinel->committed};
+  }
+  const bool advanced = commits_.empty() || commits_.back().seqno < sample.last_committed;
+  if (!advanced || (!commits_.empty() && at < commits_.back().at)) return;
+  commits_.push_back({at, sample.last_committed, node.name});
+  while (commits_.size() > kMaxCommits) commits_.pop_front();
+}
+
+void ConsistencyChecker::evaluate(const Fleet& fleet, const ExpectedMembers& expected, Conditions& conditions) {
+  if (expected.state_uuid.empty()) return;
+  std::map<std::uint64_t, std::string> views;
+  for (const NodeState& node : fleet.nodes) {
+    if (!is_synced(node, expected.state_uuid)) continue;
+    std::string& names = views[node.health->galera.view];
+    names += (names.empty() ? "" : " ") + node.name.value;
+  }
+  if (views.size() > 1) {
+    std::string message = "members are in different views:";
+    for (const auto& [view, names] : views) message += fmt::format(" {} in {},", names, view);
+    message.pop_back();
+    conditions.critical(Reason::ViewMismatch, std::move(message), kViewMismatchCriticalAfter, kViewMismatchWarnAfter);
+  }
+  check_causal_reads(fleet, conditions);
+  check_sentinels(fleet, conditions);
+  check_for_lost_rows(fleet, expected, conditions);
+}
+
+/// After a causal wait a member has all that any other had committed before.
+void ConsistencyChecker::check_causal_reads(const Fleet& fleet, Conditions& conditions) const {
+  for (const NodeState* node : nodes_with_fresh_sentinel(fleet)) {
+    const auto reading = causal_reads_.find(node->name);
+    if (reading == causal_reads_.end()) continue;
+    const auto& [at, committed] = reading->second;
+    const auto ahead = std::ranges::find_if(commits_, [&](const Commit& other) {
+      return other.node != node->name && other.at + kHeartbeatInterval <= at && other.seqno > committed;
+    });
+    if (ahead == commits_.end()) continue;
+    Condition& behind = conditions.critical(
+        Reason::CausalReadBehind,
+        fmt::format("{} is at {} after a causal wait, while {} had committed {} before: "
+                    "they differ",
+                    node->name.value, committed, ahead->node.value, ahead->seqno),
+        kCausalCriticalAfter, Duration{0});
+    behind.subject = node->name.value;
+  }
+}
+
+/// Members that read the same newest row have the same rows.
+void ConsistencyChecker::check_sentinels(const Fleet& fleet, Conditions& conditions) {
+  const auto nodes = nodes_with_fresh_sentinel(fleet);
+  for (std::size_t i = 0; i < nodes.size(); ++i) {
+    for (std::size_t k = i + 1; k < nodes.size(); ++k) {
+      const protocol::Sentinel& a = *nodes[i]->health->galera.sentinel;
+      const protocol::Sentinel& b = *nodes[k]->health->galera.sentinel;
+      if (a.heartbeat != b.heartbeat || (a.rows == b.rows && a.digest == b.digest)) continue;
+      conditions
+          .critical(Reason::DataInconsistent,
+                 "members differ in silence: " + describe_sentinel(*nodes[i]) + "; " + describe_sentinel(*nodes[k]))
+          .latched = true;
+      return;
+    }
+  }
+}
+
+/// A member that comes to Synced has what its group has.  Where all came back with less than was on
+/// record before, committed rows are gone.
+void ConsistencyChecker::check_for_lost_rows(const Fleet& fleet, const ExpectedMembers& expected, Conditions& conditions) {
+  bool all_reporting = true;
+  bool any_up_to_date = false;
+  const NodeState* first = nullptr;
+  std::vector<Rejoin*> behind;
+  for (const NodeState& node : fleet.nodes) {
+    all_reporting = all_reporting && node.phase == Phase::Online && node.samples > 0;
+    if (!is_synced(node, expected.state_uuid)) continue;
+    const auto rejoin = rejoins_.find(node.name);
+    if (rejoin == rejoins_.end() || !rejoin->second.synced || rejoin->second.stale) return;
+    if (rejoin->second.seqno >= rejoin->second.high_water_mark) {
+      any_up_to_date = true;
+      continue;
+    }
+    behind.push_back(&rejoin->second);
+    if (first == nullptr) first = &node;
+  }
+  // Who follows a member that has the rows has them, too, also once that one is away: its first
+  // look was older than the record, which a former watch wrote at its end, say.
+  if (any_up_to_date) {
+    for (Rejoin* lagging : behind) lagging->high_water_mark = lagging->seqno;
+    return;
+  }
+  if (first == nullptr) return;
+  const Rejoin& first_rejoin = rejoins_.at(first->name);
+  // A member that is not heard may be ahead of one that has just come and follows it.
+  Condition& lost = conditions.critical(
+      Reason::CommittedRowsLost,
+      fmt::format("{} came back as Primary at {}, and {} was committed before: rows are lost",
+                  first->name.value, first_rejoin.seqno, first_rejoin.high_water_mark),
+      all_reporting ? Duration{0} : kCausalCriticalAfter, kRecheckDelay);
+  lost.latched = all_reporting;
+}
+
+}  // namespace skep::coordinator

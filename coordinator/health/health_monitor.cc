@@ -1,0 +1,179 @@
+#include "coordinator/health/health_monitor.h"
+
+#include <algorithm>
+
+#include "coordinator/health/host.h"
+#include "coordinator/health/member.h"
+#include "coordinator/model/serving.h"
+#include "coordinator/policy/pause.h"
+#include "coordinator/policy/plan_recover.h"
+#include "coordinator/policy/stop_order.h"
+
+namespace skep::coordinator {
+namespace {
+
+/// It joined in this round, or a recovery is to bring it back, and nobody takes it off.
+bool is_member(const ClusterState& state, const NodeState& node) {
+  const std::uint64_t incarnation = current_incarnation(state);
+  return state.get(fact::kMember.of(node.name)) == incarnation ||
+         state.get(fact::kMemberBeforeRecovery.of(node.name)) == incarnation;
+}
+
+/// Or it is off, or was never on: nothing is expected of it.
+bool is_torn_down(const PolicyInput& input) {
+  return is_down_in_progress(input.state) || is_down_complete(input.state) || is_tearing_down(input);
+}
+
+ExpectedMembers expected_members(const PolicyInput& input) {
+  ExpectedMembers expected{.state_uuid = input.state.get(fact::kStateUuid)};
+  const bool bootstrapped =
+      is_gate_open(input.state, fact::kBootstrapGate) || open_recovery(input.state) != nullptr;
+  if (is_torn_down(input) || !bootstrapped) return expected;
+  for (const NodeState& node : input.fleet.nodes) {
+    if (is_member(input.state, node)) ++expected.members;
+    if (is_paused(input.state, node.name)) expected.paused.insert(node.name);
+  }
+  return expected;
+}
+
+/// Of whom nothing was heard since its agent spoke last nothing is known, least of all that it is
+/// well: what it told before may be of a former boot.
+void check_reporting(const NodeState& node, Conditions& conditions) {
+  if (node.phase == Phase::Lost || node.phase == Phase::Refused) return;
+  if (node.phase != Phase::Online) {
+    conditions.info(Reason::NoHealthSample, "its agent has not spoken yet: " + node.phase_message);
+  } else if (node.samples == 0) {
+    conditions.info(Reason::NoHealthSample, "its member was not looked at since its agent spoke");
+  }
+}
+
+/// A command ends with these words; the service goes on, and has to say why it recovers nothing.
+void check_outage(const PolicyInput& input, Conditions& conditions) {
+  if (input.request.kind != OperationKind::Watch) return;
+  if (auto error = check_outage(input)) conditions.critical(error->reason, std::move(error->message));
+}
+
+Severity severity_after(const Condition& condition, Duration duration) {
+  if (condition.critical_after && duration >= *condition.critical_after) return Severity::Critical;
+  if (condition.warning_after && duration >= *condition.warning_after) return Severity::Warning;
+  return Severity::Info;
+}
+
+}  // namespace
+
+void HealthMonitor::add_sample(const NodeState& node, const ClusterState& state, Now now) {
+  if (!node.health) return;
+  const Tick at = now.tick - node.health->age;
+  trends_[node.name].add_sample(*node.health, at);
+  consistency_.add_sample(node, at, state.get(fact::kHighestSeqno), state.get(fact::kStateUuid));
+  quorum_.add_sample(node, at);
+}
+
+void HealthMonitor::restore_latched(const ClusterState& state, Tick now) {
+  for (const Reason reason : kLatchedReasons) {
+    const std::string& message = state.get(fact::kLatchedCondition.of(to_string(reason)));
+    if (message.empty()) continue;
+    tracked_.try_emplace({NodeId{}, reason, ""},
+                      TrackedCondition{.condition = {.reason = reason, .message = message, .latched = true},
+                           .since = now,
+                           .critical = true});
+  }
+}
+
+std::vector<Condition> HealthMonitor::evaluate(const PolicyInput& input) {
+  const ExpectedMembers expected = expected_members(input);
+  const Membership members = membership(input.fleet, expected.state_uuid);
+  const Tick now = input.now.tick;
+  Conditions conditions;
+  const bool torn_down = is_torn_down(input);
+  for (const NodeState& node : input.fleet.nodes) {
+    conditions.set_node(node.name);
+    const Trend& trend = trends_[node.name];
+    if (torn_down) continue;
+    check_set_aside_data(node, conditions);
+    if (is_paused(input.state, node.name)) {
+      conditions.info(Reason::NodePaused, "paused " + describe_pause(input.state, node.name));
+      continue;
+    }
+    check_host_health(node, trend, input.state, input.now, conditions);
+    if (expected.members == 0 || !is_member(input.state, node)) continue;
+    check_reporting(node, conditions);
+    if (node.phase == Phase::Online) check_member_health(node, trend, members, expected, conditions);
+  }
+  conditions.set_node({});
+  if (!torn_down) {
+    if (expected.members > 0) consistency_.evaluate(input.fleet, expected, conditions);
+    quorum_.evaluate(input.fleet, input.state, expected, now, conditions);
+    check_outage(input, conditions);
+  }
+
+  restore_latched(input.state, now);
+  std::vector<Condition> newly_critical;
+  std::map<Key, TrackedCondition> tracked;
+  for (Condition& condition : conditions.take()) {
+    // A node that was taken out of skep.yaml is not heard, and may lead.
+    const bool no_leader =
+        condition.reason == Reason::ConsulNoLeader || condition.reason == Reason::SwarmNoLeader;
+    if (no_leader && !unlisted_node_names(input).empty()) continue;
+    const Key key{condition.node, condition.reason, condition.subject};
+    const auto before = tracked_.find(key);
+    const bool was_critical = before != tracked_.end() && before->second.critical;
+    if (was_critical && before->second.condition.latched) continue;
+    TrackedCondition current{.condition = std::move(condition),
+                  .since = before == tracked_.end() ? now : before->second.since};
+    const Severity severity = severity_after(current.condition, now - current.since);
+    current.critical = severity == Severity::Critical;
+    if (current.critical && (!was_critical || current.condition.latched)) {
+      newly_critical.push_back(current.condition);
+    }
+    tracked.insert_or_assign(key, std::move(current));
+  }
+  for (auto& [key, before] : tracked_) {
+    if (before.condition.latched && before.critical) tracked.try_emplace(key, std::move(before));
+  }
+  tracked_ = std::move(tracked);
+  return newly_critical;
+}
+
+std::vector<ActiveCondition> HealthMonitor::active_conditions(const NodeId& node, Tick now) const {
+  std::vector<ActiveCondition> all;
+  for (auto entry = tracked_.lower_bound({node, Reason::None, ""});
+       entry != tracked_.end() && entry->second.condition.node == node; ++entry) {
+    const Duration duration = now - entry->second.since;
+    const Condition& condition = entry->second.condition;
+    const bool latched = condition.latched && entry->second.critical;
+    all.push_back({.node = condition.node,
+                   .severity = latched ? Severity::Critical : severity_after(condition, duration),
+                   .reason = condition.reason,
+                   .subject = condition.subject,
+                   .message = condition.message,
+                   .duration = duration});
+  }
+  // Among conditions of equal severity and age, damage to the data becomes the headline.
+  std::ranges::stable_partition(all, [](const ActiveCondition& active) {
+    return std::ranges::find(kLatchedReasons, active.reason) != kLatchedReasons.end();
+  });
+  return all;
+}
+
+Verdict HealthMonitor::node_health(const NodeState& node, Tick now) const {
+  Duration age{0};
+  if (node.health && node.last_seen) age = node.health->age + (now - *node.last_seen);
+  return make_verdict(active_conditions(node.name, now), "well", age);
+}
+
+Verdict HealthMonitor::cluster_health(const Fleet& fleet, Tick now) const {
+  Duration age{0};
+  std::vector<ActiveCondition> all = active_conditions({}, now);
+  for (const NodeState& node : fleet.nodes) {
+    const Verdict health = node_health(node, now);
+    // A silent node's figures are not called current; that it is silent is.
+    if (node.phase == Phase::Online) age = std::max(age, health.age);
+    for (const ActiveCondition& active : health.conditions) {
+      if (active.severity >= Severity::Warning) all.push_back(active);
+    }
+  }
+  return make_verdict(std::move(all), "well", age);
+}
+
+}  // namespace skep::coordinator

@@ -1,0 +1,22 @@
+#include "coordinator/model/policy_input.h"
+
+namespace skep::coordinator {
+
+namespace {
+
+/// What a `down` that is done had not been asked for.
+bool needs_further_teardown(const Request& request, const ClusterState& state) {
+  const bool wipes = request.wipe_data && state.get(fact::kWipedEpoch) != state.get(fact::kEpoch);
+  return wipes || (request.purge && state.get(fact::kPurgedIncarnation) != current_incarnation(state));
+}
+
+}  // namespace
+
+bool is_tearing_down(const PolicyInput& input) {
+  if (input.request.kind == OperationKind::Down) {
+    return !is_down_complete(input.state) || needs_further_teardown(input.request, input.state);
+  }
+  return input.request.brings_up() && is_down_in_progress(input.state);
+}
+
+}  // namespace skep::coordinator

@@ -1,0 +1,90 @@
+#include "coordinator/providers/local/driver.h"
+
+#include <fmt/format.h>
+#include <unistd.h>
+
+#include <utility>
+
+#include "common/check.h"
+#include "common/files.h"
+#include "common/random.h"
+#include "common/strings.h"
+#include "coordinator/providers/local/subnet.h"
+#include "coordinator/providers/local/tool.h"
+
+namespace skep::coordinator::local {
+namespace {
+
+Result<std::string> read_required_file(const std::string& path) {
+  auto text = read_file(path);
+  if (!text) return std::move(text).error();
+  if (!*text) return Error{Code::NotFound, path + ": no such file"};
+  return std::move(**text);
+}
+
+}  // namespace
+
+std::uint32_t host_number(const DriverContext& context, const NodeId& node) {
+  const auto found = context.environment.host_numbers.find(node);
+  CHECK(found != context.environment.host_numbers.end(), "a node without an address");
+  return found->second;
+}
+
+Result<void> ensure_ssh_key(const std::string& path, const std::string& comment) {
+  // The public half is written last: where it is, the pair is whole.
+  if (::access((path + ".pub").c_str(), F_OK) == 0) return {};
+  // ssh-keygen syncs nothing: a pair of its own was empty after a power cut.
+  const std::string temporary = path + ".new";
+  for (const std::string& suffix : {temporary, temporary + ".pub"}) {
+    if (auto cleared = remove_file(suffix); !cleared) return cleared;
+  }
+  auto created = run_tool({"ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-C", comment, "-f", temporary});
+  if (!created) return std::move(created).error();
+  for (const auto& [suffix, mode] : {std::pair{"", 0600U}, std::pair{".pub", 0644U}}) {
+    auto text = read_required_file(temporary + suffix);
+    if (!text) return std::move(text).error();
+    auto saved = replace_file(path + suffix, *text, mode);
+    if (!saved) return saved;
+    if (auto cleared = remove_file(temporary + suffix); !cleared) return cleared;
+  }
+  return {};
+}
+
+Result<MachineIdentity> make_identity(const DriverContext& context, const NodeId& node) {
+  const std::string host_key_path = context.paths.machine(node) + "/host_key";
+  if (auto created = ensure_ssh_key(host_key_path, ""); !created) return std::move(created).error();
+  auto key = read_required_file(host_key_path);
+  if (!key) return std::move(key).error();
+  auto public_key = read_required_file(host_key_path + ".pub");
+  if (!public_key) return std::move(public_key).error();
+  auto authorized = read_required_file(context.paths.ssh_key() + ".pub");
+  if (!authorized) return std::move(authorized).error();
+  auto apt_keyring = read_required_file(context.cache + "/repo/skep.gpg");
+  if (!apt_keyring) return std::move(apt_keyring).error();
+  const auto subnet = parse_subnet(context.environment.subnet);
+  if (!subnet) return Error(subnet.error()).within("ground");
+  SystemRandom random;
+  return MachineIdentity{
+      .node = node,
+      .machine_id = fmt::format("{:016x}{:016x}", random.next(), random.next()),
+      .address = fmt::format("{}/{}", address_in(*subnet, host_number(context, node)), subnet->prefix),
+      .authorized_key = trim_right(*authorized),
+      .host_key = Secret(*std::move(key)),
+      .host_key_public = trim_right(*public_key),
+      .apt_line = apt_line(context.environment),
+      .apt_keyring = *std::move(apt_keyring)};
+}
+
+std::string host_address_for_machines(const EnvironmentRecord& environment) {
+  // QEMU's own name for the host's loopback.
+  if (environment.machine_kind == "vm") return "10.0.2.2";
+  const auto subnet = parse_subnet(environment.subnet);
+  return subnet ? address_in(*subnet, 1) : "";
+}
+
+std::string apt_line(const EnvironmentRecord& environment) {
+  return fmt::format("deb [signed-by=/etc/apt/keyrings/skep.gpg] http://{}:{} ./",
+                     host_address_for_machines(environment), environment.package_server_port);
+}
+
+}  // namespace skep::coordinator::local

@@ -1,0 +1,147 @@
+#include "coordinator/providers/softlayer/api_client.h"
+
+#include <algorithm>
+#include <map>
+#include <set>
+
+#include "common/backoff.h"
+
+namespace skep::coordinator::softlayer {
+
+Duration ApiClient::reserve_call() {
+  const std::lock_guard guard(mutex_);
+  return rate_limiter_.reserve(deps_.clock.now().tick);
+}
+
+Result<void> ApiClient::ensure_token() {
+  const Tick now = deps_.clock.now().tick;
+  if (token_ && now + kTokenRenewalMargin < token_->expires_at) return {};
+  Result<Token> token = Error{Code::Unavailable, "none yet"};
+  if (token_ && !token_->refresh.empty()) {
+    token = parse_token(client_.send(refresh_token(token_->refresh), {}), now);
+  }
+  // A refresh token ends, too; the key does not.
+  if (!token) token = parse_token(client_.send(token_for_key(credentials_->key), {}), now);
+  if (!token) return std::move(token).error();
+  token_ = std::move(*token);
+  return {};
+}
+
+Result<Login> ApiClient::login() {
+  const std::lock_guard guard(mutex_);
+  if (!credentials_) {
+    auto loaded = load_credentials_();
+    if (!loaded) return std::move(loaded).error();
+    credentials_ = std::move(*loaded);
+  }
+  if (!credentials_->uses_iam) return Login{.user = credentials_->user, .key = credentials_->key};
+  if (auto taken = ensure_token(); !taken) return std::move(taken).error();
+  return Login{.bearer = token_->bearer};
+}
+
+/// Once; what is no order twice where the token had ended.
+ApiResponse ApiClient::send(const Request& request) {
+  ApiResponse response;
+  for (int i = 0; i < 2; ++i) {
+    const auto auth = login();
+    if (!auth) {
+      const bool denied = auth.error().code == Code::Denied;
+      return {.status = denied ? ApiStatus::NoCredentials : ApiStatus::NotSent,
+              .message = auth.error().message};
+    }
+    if (const Duration wait = reserve_call(); wait.count() > 0) deps_.sleep(wait);
+    response = parse_response(client_.send(request, *auth));
+    // What an order does not find may be the guest that it has just made.
+    if (request.kind == RequestKind::Order && response.status == ApiStatus::NotFound) {
+      response.status = ApiStatus::Indeterminate;
+    }
+    const bool expired = response.status == ApiStatus::TokenExpired && !auth->bearer.empty();
+    if (!expired) break;
+    const std::lock_guard guard(mutex_);
+    // Another thread may have renewed it by now.
+    if (token_ && token_->bearer == auth->bearer) token_->expires_at = Tick{};
+    if (request.kind == RequestKind::Order) break;
+  }
+  if (response.status == ApiStatus::RateLimited) {
+    const std::lock_guard guard(mutex_);
+    rate_limiter_.on_rate_limited(deps_.clock.now().tick);
+  }
+  return response;
+}
+
+Duration ApiClient::retry_delay(std::uint32_t attempt) {
+  const Duration ceiling = std::min(kFirstRetryDelay * (1U << attempt), kMaxRetryDelay);
+  const std::lock_guard guard(mutex_);
+  return ceiling / 2 + Duration(deps_.random.below(static_cast<std::uint64_t>(ceiling.count() / 2)));
+}
+
+ApiResponse ApiClient::call(const Request& request) {
+  for (std::uint32_t attempt = 0;; ++attempt) {
+    ApiResponse response = send(request);
+    const bool retry = request.kind != RequestKind::Order && is_transient(response.status);
+    if (!retry || attempt + 1 >= kMaxAttempts) return response;
+    deps_.sleep(retry_delay(attempt));
+  }
+}
+
+Result<std::optional<std::vector<Guest>>> ApiClient::read_pages(const std::string& domain,
+                                                              std::span<const NodeId> hostnames) {
+  std::map<GuestId, Guest> found;
+  std::set<GuestId> seen;
+  for (std::size_t page = 0; page < kMaxPages; ++page) {
+    // Each begins with the last guest of the one before.
+    const std::size_t offset = page * (kPageSize - 1);
+    const Request request = list_guests(domain, hostnames, offset);
+    const ApiResponse response = call(request);
+    if (!response.ok()) return to_error(response, request.action);
+    auto read = parse_guests(response.value);
+    if (!read) return std::move(read).error().within(request.action);
+    const std::size_t count = read->size();
+    for (Guest& guest : *read) {
+      seen.insert(guest.id);
+      const bool requested = hostnames.empty() ||
+                          std::ranges::find(hostnames, NodeId(guest.hostname)) != hostnames.end();
+      if (guest.domain == domain && requested) found.insert_or_assign(guest.id, std::move(guest));
+    }
+    // A guest that vanished moved those behind it forward, and one of them onto no page at all.
+    if (seen.size() != offset + count) return std::optional<std::vector<Guest>>{};
+    // A short page is the last one, whatever total was promised; a longer one is of a service that
+    // does not page.
+    if (count != kPageSize) {
+      std::vector<Guest> all;
+      all.reserve(found.size());
+      for (auto& [id, guest] : found) all.push_back(std::move(guest));
+      return std::optional(std::move(all));
+    }
+  }
+  return Error{Code::Unavailable, "look at the guests: more pages than any account has"};
+}
+
+Result<std::vector<Guest>> ApiClient::guests(const std::string& domain,
+                                           std::span<const NodeId> hostnames) {
+  for (std::uint32_t attempt = 0; attempt < kMaxAttempts; ++attempt) {
+    auto all = read_pages(domain, hostnames);
+    if (!all) return std::move(all).error();
+    if (*all) return std::move(**all);
+  }
+  return Error{Code::Unavailable,
+               "look at the guests of " + domain + ": SoftLayer's list changed each of the " +
+                   std::to_string(kMaxAttempts) +
+                   " times that it was read, so one may be missing in it; try again"};
+}
+
+Result<std::optional<Guest>> ApiClient::guest(GuestId id) {
+  const Request request = get_guest(id);
+  const ApiResponse response = call(request);
+  if (response.status == ApiStatus::NotFound) return std::optional<Guest>{};
+  if (!response.ok()) return to_error(response, request.action);
+  auto read = parse_guest(response.value);
+  if (!read) return std::move(read).error().within(request.action);
+  if (read->id != id) {
+    return Error{Code::Corrupt, request.action + ": SoftLayer describes guest " +
+                                    std::to_string(read->id) + " instead"};
+  }
+  return std::optional(std::move(*read));
+}
+
+}  // namespace skep::coordinator::softlayer

@@ -1,0 +1,279 @@
+#include "coordinator/runtime/state/rebuild.h"
+
+#include <algorithm>
+
+#include "common/reason.h"
+#include "common/strings.h"
+#include "coordinator/config/limits.h"
+#include "coordinator/model/cluster_state.h"
+#include "coordinator/policy/gate_bootstrap.h"
+#include "coordinator/policy/node_number.h"
+#include "coordinator/policy/positions.h"
+
+namespace skep::coordinator {
+namespace {
+
+using protocol::NodeSpec;
+using protocol::Stage;
+
+/// All layers are of this one, as after any `up` that was not followed by a `down`.
+constexpr Incarnation kAdoptedIncarnation = 1;
+
+template <typename Value>
+Value highest(const std::vector<NodeSnapshot>& snapshots, Value protocol::PersistentState::*field) {
+  Value result = protocol::PersistentState{}.*field;
+  for (const NodeSnapshot& snapshot : snapshots) result = std::max(result, snapshot.state.*field);
+  return result;
+}
+
+/// Who heard last that it was lowered knows better than who stood higher before.
+std::int64_t highest_seqno(const std::vector<NodeSnapshot>& snapshots) {
+  const auto last = std::ranges::max_element(snapshots, {}, [](const NodeSnapshot& snapshot) {
+    return std::pair(snapshot.state.seqno_reset_epoch, snapshot.state.highest_seqno);
+  });
+  return last == snapshots.end() ? -1 : last->state.highest_seqno;
+}
+
+/// The one value that all tell who tell any; nothing where two differ.
+std::optional<std::string> common_value(const std::vector<std::string>& values) {
+  std::string value;
+  for (const std::string& candidate : values) {
+    if (candidate.empty() || candidate == value) continue;
+    if (!value.empty()) return std::nullopt;
+    value = candidate;
+  }
+  return value;
+}
+
+/// The goal of whoever heard last: goals are numbered through the whole cluster.
+const NodeSpec* newest_spec(const std::vector<NodeSnapshot>& snapshots) {
+  const NodeSnapshot* newest = nullptr;
+  for (const NodeSnapshot& snapshot : snapshots) {
+    if (!snapshot.spec) continue;
+    const bool newer = newest == nullptr || std::pair(snapshot.state.term, snapshot.state.generation) >
+                                                std::pair(newest->state.term, newest->state.generation);
+    if (newer) newest = &snapshot;
+  }
+  return newest == nullptr ? nullptr : &*newest->spec;
+}
+
+Stage furthest_stage(const std::vector<NodeSnapshot>& snapshots) {
+  Stage stage = Stage::Ordered;
+  for (const NodeSnapshot& snapshot : snapshots) {
+    if (snapshot.spec) stage = std::max(stage, snapshot.spec->target_stage);
+  }
+  return stage;
+}
+
+/// "sw1 c1, sw2 c2", and how a person says which is the one.
+std::string describe_conflict(const Config& config, const std::vector<NodeSnapshot>& snapshots,
+                   const std::vector<std::string>& values) {
+  std::string text;
+  for (std::size_t i = 0; i < snapshots.size(); ++i) {
+    if (!values[i].empty()) text += (text.empty() ? "" : ", ") + snapshots[i].node.value + " " + values[i];
+  }
+  return text + ". Take those of the wrong one out of " + config.path + ", then `skep adopt`";
+}
+
+Result<void> check_same_cluster(const Config& config, const std::vector<NodeSnapshot>& snapshots) {
+  std::vector<std::string> ids;
+  std::vector<std::string> uuids;
+  for (const NodeSnapshot& snapshot : snapshots) {
+    ids.push_back(snapshot.state.cluster.value);
+    uuids.push_back(snapshot.state.state_uuid);
+    const std::string& name = snapshot.spec ? snapshot.spec->cluster_name : std::string{};
+    if (!name.empty() && name != config.cluster) {
+      return Error{Code::Refused,
+                   snapshot.node.value + " is of cluster " + name + ", and " + config.path + " of " +
+                       config.cluster,
+                   Reason::WrongCluster};
+    }
+  }
+  const auto id = common_value(ids);
+  if (!id)
+    return Error{Code::Refused,
+                 "the nodes belong to different clusters: " + describe_conflict(config, snapshots, ids),
+                 Reason::WrongCluster};
+  if (id->empty()) return Error{Code::NotFound, "no node belongs to a cluster of skep"};
+  if (!common_value(uuids)) {
+    return Error{
+        Code::Refused,
+        "the nodes keep different state UUIDs, two histories: " + describe_conflict(config, snapshots, uuids),
+        Reason::DataUuidMismatch};
+  }
+  return {};
+}
+
+class StateBuilder {
+ public:
+  StateBuilder(const Config& config, const std::vector<NodeSnapshot>& snapshots, Utc now)
+      : config_(config), snapshots_(snapshots), newest_(*newest_spec(snapshots)) {
+    state_.cluster = config.cluster;
+    state_.at = now;
+  }
+
+  StateFile build() {
+    add_identity();
+    add_nodes();
+    add_infrastructure();
+    add_quorum_recovery();
+    if (newest_.down) add_teardown();
+    add_bootstrap();
+    state_.files["secrets/gossip_key"] = newest_.consul.gossip_key.reveal() + "\n";
+    return std::move(state_);
+  }
+
+ private:
+  template <typename T>
+  void set(Fact<T> key, std::optional<typename Fact<T>::Value> value) {
+    state_.facts.apply({{key, std::move(value)}});
+  }
+
+  void add_completed_intent(const NodeId& node, IntentParams params) {
+    state_.intents.push_back(
+        {.node = node, .params = std::move(params), .state = IntentState::Done, .at = state_.at});
+  }
+
+  void add_identity() {
+    for (const NodeSnapshot& snapshot : snapshots_) {
+      if (!snapshot.state.cluster.empty()) set(fact::kClusterId, snapshot.state.cluster);
+    }
+    set(fact::kClusterName, state_.cluster);
+    set(fact::kTerm, highest(snapshots_, &protocol::PersistentState::term));
+    set(fact::kGeneration, highest(snapshots_, &protocol::PersistentState::generation));
+    set(fact::kEpoch, highest(snapshots_, &protocol::PersistentState::epoch));
+    set(fact::kIncarnation, kAdoptedIncarnation);
+    for (const NodeSnapshot& snapshot : snapshots_) {
+      if (!snapshot.state.state_uuid.empty()) set(fact::kStateUuid, snapshot.state.state_uuid);
+    }
+    // Since a recovery that left a node out the group has another name: "vega.4".
+    const std::string& galera_name = newest_.galera.cluster_name;
+    const std::string& configured_name =
+        config_.galera.cluster_name.empty() ? config_.cluster : config_.galera.cluster_name;
+    const auto dot = galera_name.rfind('.');
+    if (galera_name != configured_name && dot != std::string::npos) {
+      set(fact::kGroupEpoch, parse_integer<Epoch>(galera_name.substr(dot + 1)));
+    }
+    if (!state_.facts.has(fact::kStateUuid)) return;
+    set(fact::kHighestSeqno, highest_seqno(snapshots_));
+    set(fact::kSeqnoLoweredEpoch, highest(snapshots_, &protocol::PersistentState::seqno_reset_epoch));
+  }
+
+  /// Returns the node number of an overlay address, or nullopt if it is in another subnet.
+  std::optional<std::uint64_t> node_number(const std::string& address) const {
+    for (std::uint32_t candidate = 0; candidate < kNodeNumberLimit; ++candidate) {
+      if (overlay_address(newest_.network.subnet, candidate) == address) return candidate;
+    }
+    return {};
+  }
+
+  void add_nodes() {
+    for (const protocol::Peer& peer : newest_.peers) {
+      set(fact::kPrivateAddress.of(peer.node), peer.private_address);
+      set(fact::kNodeNumber.of(peer.node), node_number(peer.overlay_address));
+      // From where the others went on is forgotten: whatever it holds may be rows of its own.
+      const auto uuid = state_.facts.find(fact::kStateUuid);
+      if (peer.excluded && uuid) set(fact::kExcluded.of(peer.node), Exclusion{Position{*uuid, 0}});
+    }
+    // It may serve, and have rows that nobody else has.
+    for (const NodeId& node : unlisted_peers(config_, snapshots_)) set(fact::kNotAdopted.of(node), true);
+    for (const NodeSnapshot& snapshot : snapshots_) {
+      if (snapshot.spec && !snapshot.state.state_uuid.empty()) add_member(snapshot.node, *snapshot.spec);
+    }
+  }
+
+  void add_member(const NodeId& node, const NodeSpec& spec) {
+    const bool excluded = state_.facts.has(fact::kExcluded.of(node));
+    const bool knows_exclusion = std::ranges::any_of(
+        spec.peers, [&](const protocol::Peer& peer) { return peer.node == node && peer.excluded; });
+    // Its goal is of before that: it is asked where it stands first.
+    if (excluded && !knows_exclusion) return;
+    const bool must_join = excluded || spec.galera.force_sst;
+    if (spec.galera.run)
+      set((must_join ? fact::kJoinAllowed : fact::kMember).of(node), kAdoptedIncarnation);
+    if (spec.galera.force_sst) set(fact::kForceSstEpoch.of(node), spec.galera.epoch);
+  }
+
+  void add_infrastructure() {
+    const Stage stage = furthest_stage(snapshots_);
+    const NodeId creator = newest_.peers.front().node;
+    if (stage >= Stage::Quorate) set(fact::kQuorateGate, kAdoptedIncarnation);
+    const std::string& swarm = newest_.swarm.cluster;
+    if (swarm.empty()) return;
+    set(fact::kSwarmId, swarm);
+    add_completed_intent(creator, SwarmInitIntent{kAdoptedIncarnation});
+    if (stage >= Stage::Networked) add_completed_intent(creator, NetworkCreateIntent{kAdoptedIncarnation});
+  }
+
+  /// Who was left out with the majority of the managers holds a swarm of its own, and is to leave
+  /// it; where nobody was told so yet, the keeper says again what came of it.
+  void add_quorum_recovery() {
+    std::uint64_t requested = 0;
+    std::uint64_t forced = 0;
+    for (const NodeSnapshot& snapshot : snapshots_) {
+      if (!snapshot.spec) continue;
+      const protocol::QuorumRecoverySpec& request = snapshot.spec->swarm.quorum_recovery;
+      std::uint64_t& highest = request.rejoin ? forced : requested;
+      if (request.number <= highest) continue;
+      highest = request.number;
+      if (request.rejoin) {
+        set(fact::kSwarmForcedEpoch, highest);
+      } else {
+        set(fact::kQuorumRecovery, QuorumRecoveryRequest{highest, snapshot.node});
+      }
+    }
+  }
+
+  /// The next `up` ends the `down`, and begins the round after it.
+  void add_teardown() {
+    set(fact::kDown, DownState::InProgress);
+    if (newest_.purge) set(fact::kDownPurges, true);
+    if (newest_.wipe_data) set(fact::kDownWipesData, true);
+  }
+
+  void add_bootstrap() {
+    const Epoch epoch = highest(snapshots_, &protocol::PersistentState::epoch);
+    const auto bootstrapper = std::ranges::find_if(
+        snapshots_, [&](const NodeSnapshot& snapshot) { return epoch > 0 && snapshot.state.bootstrap_epoch == epoch; });
+    const auto uuid = state_.facts.find(fact::kStateUuid);
+    if (uuid) set(fact::kBootstrapGate, kAdoptedIncarnation);
+    if (bootstrapper == snapshots_.end()) return;
+    BootstrapIntent bootstrap{.epoch = epoch};
+    if (uuid) bootstrap.from = Position{.uuid = *uuid, .seqno = bootstrapper->state.highest_seqno};
+    add_completed_intent(bootstrapper->node, bootstrap);
+    // Nothing was committed under it yet as far as anybody knows: its node goes on with it.
+    if (!uuid) state_.intents.back().state = IntentState::Open;
+  }
+
+  const Config& config_;
+  const std::vector<NodeSnapshot>& snapshots_;
+  const NodeSpec& newest_;
+  StateFile state_;
+};
+
+}  // namespace
+
+Result<StateFile> rebuild_state(const Config& config, const std::vector<NodeSnapshot>& snapshots, Utc now) {
+  if (auto checked = check_same_cluster(config, snapshots); !checked) return std::move(checked).error();
+  const NodeSpec* newest = newest_spec(snapshots);
+  if (newest == nullptr || newest->peers.empty()) {
+    return Error{Code::Refused,
+                 "no node keeps a goal that can be read: what the cluster was told is lost",
+                 Reason::NoStoredSpec};
+  }
+  return StateBuilder(config, snapshots, now).build();
+}
+
+std::vector<NodeId> unlisted_peers(const Config& config, const std::vector<NodeSnapshot>& snapshots) {
+  std::vector<NodeId> unlisted;
+  const NodeSpec* newest = newest_spec(snapshots);
+  if (newest == nullptr) return unlisted;
+  for (const protocol::Peer& peer : newest->peers) {
+    const bool named =
+        std::ranges::find(config.nodes, peer.node, &NodeConfig::name) != config.nodes.end();
+    if (!named) unlisted.push_back(peer.node);
+  }
+  return unlisted;
+}
+
+}  // namespace skep::coordinator

@@ -1,0 +1,115 @@
+#include "coordinator/runtime/state/transfer.h"
+
+#include <fmt/format.h>
+
+#include <filesystem>
+#include <system_error>
+
+#include "common/files.h"
+#include "common/reason.h"
+#include "coordinator/model/ledger.h"
+#include "coordinator/runtime/state/state_file.h"
+
+namespace skep::coordinator {
+namespace {
+
+namespace fs = std::filesystem;
+
+/// Anything that may come along, wherever it lies: at the top, or one folder deep.
+Result<void> collect_files(const std::string& directory, const std::string& prefix, StateFile& state) {
+  const auto names = list_directory(directory + "/" + prefix);
+  if (!names) return names.error();
+  if (!*names) return {};
+  for (const std::string& name : **names) {
+    const std::string path = prefix + name;
+    std::error_code error;
+    if (prefix.empty() && fs::is_directory(directory + "/" + path, error)) {
+      if (auto result = collect_files(directory, path + "/", state); !result) return result;
+    }
+    if (!is_exportable_path(path)) continue;
+    auto text = read_file(directory + "/" + path, kMaxExportedFileSize);
+    if (!text) return std::move(text).error();
+    if (*text) state.files[path] = std::move(**text);
+  }
+  return {};
+}
+
+Result<void> write_ledger(Ledger& ledger, const StateFile& state) {
+  if (auto put = ledger.put(state.facts.to_updates()); !put) return put;
+  for (const Intent& intent : state.intents) {
+    auto id = ledger.begin(intent);
+    if (!id) return std::move(id).error();
+    if (intent.state == IntentState::Open) continue;
+    if (auto ended = ledger.end(*id, intent.state, intent.outcome); !ended) return ended;
+  }
+  for (const LedgerEvent& event : state.events) {
+    if (auto recorded = ledger.record(event); !recorded) return recorded;
+  }
+  return {};
+}
+
+}  // namespace
+
+Result<StateFile> export_state(const std::string& directory, const std::string& cluster,
+                               const Ledger& ledger, Utc now) {
+  StateFile state{.cluster = cluster,
+                  .at = now,
+                  .facts = ledger.facts(),
+                  .intents = ledger.intents(),
+                  .events = ledger.events({}, kMaxEventsPerResponse)};
+  if (auto collected = collect_files(directory, "", state); !collected) {
+    return std::move(collected).error();
+  }
+  return state;
+}
+
+Result<Term> import_state(const std::string& directory, const StateFile& state, Random& random) {
+  const std::string ledger_path = directory + "/ledger.db";
+  std::error_code error;
+  if (fs::exists(ledger_path, error)) {
+    return Error{Code::Refused,
+                 "there is a ledger in " + directory + " already: nothing was changed. " +
+                     "Where it is not wanted, move " + ledger_path + "* elsewhere",
+                 Reason::LedgerExists};
+  }
+  Term term = state.facts.get(fact::kTerm);
+  if (term == 0) return Error{Code::Invalid, "it does not say in which term it was written"};
+  ++term;
+  for (const auto& [path, text] : state.files) {
+    if (auto created = make_directory(fs::path(directory + "/" + path).parent_path().string(), 0700);
+        !created) {
+      return std::move(created).error();
+    }
+    // The group of a service compares the YAML with this one; all else is secret.
+    const std::uint32_t mode = path == "applied.yaml" ? 0640 : 0600;
+    if (auto put = replace_file(directory + "/" + path, text, mode); !put) {
+      return std::move(put).error();
+    }
+  }
+  const std::string temporary = ledger_path + ".new";
+  for (const char* suffix : {"", "-wal", "-shm"}) fs::remove(temporary + suffix, error);
+  {
+    auto ledger = open_sqlite_ledger(temporary);
+    if (!ledger) return std::move(ledger).error();
+    StateFile imported = state;
+    imported.facts.apply({{fact::kTerm, term},
+                        {fact::kInstanceId, InstanceId(fmt::format("{:016x}", random.next()))}});
+    // What a service was asked to change there it was not asked here.
+    imported.facts.apply({{fact::kOperationRequest, kUnset}, {fact::kOperationHolder, kUnset}});
+    // Of long ago, maybe: what holds now is told anew, rather than taken for told.
+    for (const auto& [key, alert] : state.facts.all(fact::kActiveAlert)) {
+      imported.facts.apply({{fact::kActiveAlert.of(key), kUnset}});
+    }
+    if (auto written = write_ledger(**ledger, imported); !written) return std::move(written).error();
+  }
+  // Of one that is lost: SQLite would read them into this one.
+  for (const char* suffix : {"-wal", "-shm"}) {
+    if (auto removed = remove_file(ledger_path + suffix); !removed) return std::move(removed).error();
+  }
+  // Closed, it is one file again: its log went into it.
+  fs::rename(temporary, ledger_path, error);
+  if (error) return Error{Code::Unavailable, ledger_path + ": " + error.message()};
+  return term;
+}
+
+}  // namespace skep::coordinator

@@ -1,0 +1,65 @@
+#include "coordinator/ssh/banner.h"
+
+#include <arpa/inet.h>
+#include <netinet/in.h>
+#include <poll.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
+#include <array>
+#include <cerrno>
+#include <cstring>
+#include <string_view>
+
+#include "common/descriptor.h"
+
+namespace skep::coordinator::install {
+namespace {
+
+constexpr std::string_view kBannerPrefix = "SSH-";  // RFC 4253, 4.2
+
+bool poll_socket(int socket, short events, Duration timeout) {
+  pollfd entry{socket, events, 0};
+  return ::poll(&entry, 1, static_cast<int>(timeout.count())) > 0;
+}
+
+/// Empty: it greeted.
+std::string try_read_banner(const sockaddr_in& name, Duration timeout) {
+  const Descriptor socket(::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0));
+  const int connected = ::connect(socket.get(), reinterpret_cast<const sockaddr*>(&name), sizeof name);
+  if (connected != 0 && errno != EINPROGRESS) return std::strerror(errno);
+  if (!poll_socket(socket.get(), POLLOUT, timeout)) return "no answer";
+  int error = 0;
+  socklen_t size = sizeof error;
+  ::getsockopt(socket.get(), SOL_SOCKET, SO_ERROR, &error, &size);
+  if (error != 0) return std::strerror(error);
+  // Behind a forwarded port the connection stands before the machine does.
+  if (!poll_socket(socket.get(), POLLIN, timeout)) return "connected, but no greeting";
+  std::array<char, 4> buffer;
+  const ssize_t bytes_read = ::read(socket.get(), buffer.data(), buffer.size());
+  const bool has_banner = bytes_read == 4 && std::string_view(buffer.data(), 4) == kBannerPrefix;
+  return has_banner ? "" : "connected, but no greeting";
+}
+
+}  // namespace
+
+Result<void> wait_for_banner(const std::string& address, std::uint16_t port, Duration timeout, Duration first_attempt_timeout) {
+  sockaddr_in name{};
+  name.sin_family = AF_INET;
+  name.sin_port = htons(port);
+  if (::inet_pton(AF_INET, address.c_str(), &name.sin_addr) != 1) return {};
+  const SystemClock clock;
+  const Tick start = clock.now().tick;
+  std::string last_error;
+  Duration attempt_timeout = first_attempt_timeout;
+  do {
+    last_error = try_read_banner(name, attempt_timeout);
+    if (last_error.empty()) return {};
+    // Not at once long: a connection that was begun before the machine's network came up is dead.
+    if (clock.now().tick - start >= 2 * attempt_timeout) attempt_timeout *= 2;
+    ::poll(nullptr, 0, static_cast<int>(kBannerRetryInterval.count()));
+  } while (clock.now().tick - start < timeout);
+  return Error{Code::Unavailable, address + ":" + std::to_string(port) + ": " + last_error};
+}
+
+}  // namespace skep::coordinator::install

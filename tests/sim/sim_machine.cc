@@ -1,0 +1,628 @@
+#include "tests/sim/sim_machine.h"
+
+#include <algorithm>
+#include <tuple>
+#include <utility>
+
+#include "agent/core/core.h"
+#include "agent/effects/results.h"
+#include "protocol/codec.h"
+#include "tests/sim/random_config.h"
+
+namespace skep::sim {
+
+using namespace agent;
+using namespace std::chrono_literals;
+
+namespace {
+
+constexpr const char* kForeignTable = "/opt/mysql/data/shop.ibd";
+
+const std::set<std::string> kUnpullableImages{kMissingImage, std::string(kRegistry) + "/" + kMissingImage};
+// A member that has begun so lately is still being started, for its engine.
+constexpr Duration kContainerStartTime = 2s;
+// A message that is late, and a slow disk to store it on.
+constexpr Duration kMaxSpecDelay = 60s;
+// By which the agent compares members (agent/health/sentinel.cc).
+constexpr std::string_view kSentinelQuery = "SELECT COALESCE(MAX(beat), 0)";
+
+}  // namespace
+
+void Cluster::partition(std::set<NodeId> isolated) {
+  links.partition(std::move(isolated));
+  consul.links_changed();
+  galera.links_changed();
+  // Engines give one another up after two or three heartbeats of 5 s, and are back at the next try.
+  // What was whole again by then was never parted for them.
+  const Duration delay =
+      links.is_intact() ? env_.rng.between(1s, 8s) : env_.rng.between(10s, 15s);
+  env_.queue.after(delay, [this] { partition_swarm(); });
+}
+
+void Cluster::partition_swarm() {
+  std::set<std::string> isolated;
+  for (const NodeId& node : links.isolated()) isolated.insert(node.value);
+  if (std::exchange(swarm.partitioned, isolated) != isolated && on_swarm_change) on_swarm_change();
+}
+
+/// What runs in this machine's containers.
+class SimMachine::Programs : public fakes::FakeProgram {
+ public:
+  explicit Programs(SimMachine& machine) : machine_(machine) {}
+
+  RunResult start(const std::string& name, const std::vector<std::string>&) override {
+    if (name == "consul") {
+      if (const auto message = machine_.cluster_.consul.startup_error(machine_.node_); !message.empty()) {
+        return {.exit_code = 1, .log = {message}};
+      }
+      machine_.cluster_.consul.start(machine_.node_);
+    } else if (name == database::kRecoverContainer) {
+      exit_codes_.erase(name);
+      machine_.cluster_.galera.recover(machine_.node_);
+      current_ = name;
+    } else {
+      exit_codes_.erase(name);
+      machine_.on_member_start(name);
+      machine_.cluster_.galera.start(machine_.node_);
+      current_ = name;
+    }
+    return {};
+  }
+
+  int stop(const std::string& name, fakes::StopMode ending) override {
+    const bool handles_sigterm = name == "consul" || !machine_.cluster_.galera.ignores_sigterm(machine_.node_);
+    if (name == "consul") {
+      machine_.cluster_.consul.kill(machine_.node_);
+    } else if (ending == fakes::StopMode::Graceful) {
+      machine_.cluster_.galera.stop(machine_.node_);
+    } else {
+      machine_.cluster_.galera.kill(machine_.node_, /*told=*/ending == fakes::StopMode::Immediate);
+    }
+    return ending == fakes::StopMode::Graceful && handles_sigterm ? 0 : 137;
+  }
+
+  void freeze(const std::string& name, bool frozen) override {
+    if (name == "consul") return machine_.cluster_.consul.freeze(machine_.node_, frozen);
+    if (frozen) machine_.cluster_.galera.before_freeze(machine_.node_);
+    machine_.cluster_.links.freeze(frozen ? machine_.node_ : NodeId());
+    machine_.cluster_.galera.links_changed();
+  }
+
+  std::optional<RunResult> poll_exit(const std::string& name) override {
+    const auto found = exit_codes_.find(name);
+    if (found == exit_codes_.end()) return std::nullopt;
+    const RunResult end{.exit_code = found->second, .log = {}};
+    exit_codes_.erase(found);
+    return end;
+  }
+
+  void exited(int code) { exit_codes_[current_] = code; }
+  const std::string& current() const { return current_; }
+
+ private:
+  SimMachine& machine_;
+  std::string current_;  // which of the two programs on the data was started last
+  std::map<std::string, int> exit_codes_;
+};
+
+SimMachine::SimMachine(Environment& env, Cluster& cluster, const Params& params)
+    : env_(env),
+      cluster_(cluster),
+      node_(params.node),
+      address_(params.address),
+      host_(params.node, params.kind, params.spare),
+      docker_(cluster.swarm, node_.value, address_,
+              {.text = [this](const std::string& path) { return host_.files().read(path); },
+               .put = [this](const std::string& path,
+                             const std::string& text) { host_.files().write(path, text); },
+               .remove = [this](const std::string& path) { host_.files().remove(path); }}),
+      programs_(std::make_unique<Programs>(*this)) {
+  for (const char* prefix : {"consul", "db-", "skep-recover"}) docker_.set_program(prefix, *programs_);
+  docker_.unpullable = kUnpullableImages;
+  if (params.quirk != nullptr) {
+    quirk_ = params.quirk;
+    quirk_->apply({host_, docker_});
+    ++env_.stats.quirks[std::string(quirk_->name)];
+  }
+  host_.record_baseline();
+  cluster_.consul.add(node_, address_, host_.files(), params.server);
+  cluster_.galera.add(
+      node_, {.files = &host_.files(),
+              .address = address_ + ":3306",
+              .on_exit = [this](int code) { on_member_exit(code); },
+              .on_log = [this](const std::string& line) { append_log(programs_->current(), line); },
+              .on_view_change =
+                  [this] {
+                    if (listener_) listener_(agent::ViewChanged{});
+                  },
+              .kill =
+                  [this] {
+                    docker_.crash(programs_->current(), 137);
+                    emit_container_events();
+                  },
+              .cut_power = [this] { cut_power_(); },
+              .is_disk_full = [this] { return full_; }});
+}
+
+SimMachine::~SimMachine() = default;
+
+void SimMachine::fix_quirk(Reason reason) {
+  if (!needs_operator()) return;
+  if (std::ranges::count(quirk_->reasons, reason) == 0) return;
+  if (env_.trace.enabled()) {
+    env_.trace.log(node_.value, "somebody clears away " + std::string(quirk_->name));
+  }
+  quirk_->fix({host_, docker_});
+  if (on_) sync_engine_with_unit();
+  if (!quirk_->repeat_fix) quirk_ = quirk_->next;
+}
+
+void SimMachine::power_on() {
+  if (on_) return;
+  on_ = true;
+  ++boot_count_;
+  if (env_.trace.enabled()) env_.trace.log(node_.value, "boots");
+}
+
+void SimMachine::power_off() {
+  if (!on_) return;
+  on_ = false;
+  ++boot_count_;
+  container_states_.clear();
+  sync_clock();
+  cluster_.consul.lose_power(node_);
+  docker_.power_cut();
+  host_.power_cut();
+  if (env_.queue.now() - member_started_at_ < kContainerStartTime) interrupt_start("db-" + node_.value);
+  if (env_.trace.enabled()) env_.trace.log(node_.value, "power is cut");
+}
+
+void SimMachine::replace_hardware() {
+  docker_.leave_addresses_held();
+  power_off();
+  ++machine_number_;
+  installed_ = full_ = slow_ = false;
+  quirk_ = nullptr;
+  has_foreign_database_ = false;
+  docker_.replace_machine();
+  docker_.unpullable = kUnpullableImages;
+  host_.replace_hardware();
+  if (env_.trace.enabled()) env_.trace.log(node_.value, "is another machine");
+}
+
+void SimMachine::shift_clock(Duration offset) {
+  clock_offset_ += offset;
+  sync_clock();
+  docker_.advance(offset);
+  host_.set_clock_offset(clock_offset_);
+}
+
+void SimMachine::edit_by_hand() {
+  if (!on_) return;
+  const std::string db = "db-" + node_.value;
+  if (env_.rng.one_in(4) && unpack_foreign_database()) return;
+  const ChangeUnit stop{.verb = UnitVerb::Stop, .unit = "docker.service"};
+  switch (env_.rng.below(10)) {
+    case 0:
+      host_.release_docker();
+      (void)change_unit(stop);
+      break;
+    case 1:
+      (void)call_docker({.method = "DELETE", .path = "/containers/consul?force=true"});
+      break;
+    case 2:
+      (void)call_docker({.method = "DELETE", .path = "/containers/" + db + "?force=true"});
+      break;
+    case 3:
+      host_.release_docker();
+      (void)change_unit(stop);
+      host_.system().files.unmount("/var/lib/docker");
+      if (env_.trace.enabled()) env_.trace.log(node_.value, "somebody unmounts its engine");
+      break;
+    case 4:
+      host_.release_docker();
+      (void)change_unit(stop);
+      (void)run_tool({.argv = {"dpkg", "--remove", "docker.io"}});
+      if (env_.trace.enabled()) env_.trace.log(node_.value, "somebody removes its engine");
+      break;
+    case 5:
+      (void)call_docker({.method = "POST", .path = "/containers/consul/pause"});
+      break;
+    case 6:
+      (void)call_docker({.method = "POST", .path = "/containers/skep-probe/pause"});
+      break;
+    case 7:
+      apply_runtime_quirk();
+      break;
+    default: {
+      const std::string path = host_.edit_by_hand(env_.rng);
+      if (env_.trace.enabled()) env_.trace.log(node_.value, "somebody edits " + path);
+      static const std::vector<std::string> kWatched = watched_files();
+      if (listener_ && std::ranges::find(kWatched, path) != kWatched.end()) listener_(FileEvent{path});
+    }
+  }
+}
+
+void SimMachine::apply_runtime_quirk() {
+  if (quirk_ != nullptr || !docker_.is_running()) return;
+  quirk_ = &runtime_quirks()[env_.rng.below(runtime_quirks().size())];
+  if (env_.trace.enabled()) env_.trace.log(node_.value, std::string(quirk_->name));
+  quirk_->apply({host_, docker_});
+  emit_container_events();
+  ++env_.stats.quirks[std::string(quirk_->name)];
+}
+
+void SimMachine::fill_disk(bool full) {
+  full_ = full;
+  if (full) maybe_restart_manager();
+}
+
+void SimMachine::slow_disk(bool slow) {
+  slow_ = slow;
+  if (slow) maybe_restart_manager();
+}
+
+/// A manager that cannot write ends, and its engine begins it anew.
+void SimMachine::maybe_restart_manager() {
+  if (env_.rng.percent(30)) docker_.stale_swarm_error = true;
+}
+
+void SimMachine::kill_frozen_member() {
+  if (!cluster_.links.is_frozen(node_)) return;
+  docker_.crash(programs_->current(), 137);
+  emit_container_events();
+}
+
+void SimMachine::shut_member_down() {
+  if (cluster_.links.is_frozen(node_) || !cluster_.galera.is_synced(node_)) return;
+  cluster_.galera.stop(node_);
+  on_member_exit(0);
+}
+
+void SimMachine::on_member_start(const std::string& container) {
+  constexpr std::string_view kPool = "innodb_buffer_pool_size";
+  const std::string config = file(std::string(database::kConfigPath)).value_or("");
+  const std::size_t pool = std::min(config.find(kPool), config.size());
+  member_starts_.settings = docker_.containers.at(container).image + ", " +
+              config.substr(pool, config.find('\n', pool) - pool);
+  ++member_starts_.count;
+  member_started_at_ = env_.queue.now();
+}
+
+/// The power failed in the middle of it.
+void SimMachine::interrupt_start(const std::string& container) {
+  switch (env_.rng.below(3)) {
+    case 0:
+      return docker_.interrupt_start(container);
+    case 1:
+      return docker_.assign_wrong_address(container);
+    default:
+      return docker_.leave_endpoint(container);
+  }
+}
+
+/// The engine sees that by itself, where it is asked.
+void SimMachine::on_member_exit(int code) {
+  programs_->exited(code);
+  (void)call_docker({.method = "GET", .path = "/_ping"});
+}
+
+void SimMachine::hang_engine() {
+  if (!on_ || !docker_.is_running()) return;
+  if (env_.trace.enabled()) env_.trace.log(node_.value, "its engine hangs");
+  switch (env_.rng.below(3)) {
+    case 0:
+      docker_.hangs = true;
+      break;
+    case 1:
+      docker_.swarm_hangs = true;
+      break;
+    default:
+      if (docker_.swarm_state != "inactive") return docker_.lose_session();
+      cluster_.swarm.overlay_unreachable.insert(node_.value);  // in the swarm that it is yet to enter
+  }
+}
+
+bool SimMachine::unpack_foreign_database() {
+  DataDirectory directory = cluster_.galera.data(node_);
+  const bool running = cluster_.galera.is_starting(node_) || cluster_.galera.is_listening(node_);
+  // Nor on a node that is being taken down, or while the data of all are being wiped.
+  const auto spec = protocol::decode_node_spec(file("/var/lib/skep/spec").value_or(""));
+  const bool being_removed = (spec && spec->down) || cluster_.galera.is_wiping() ||
+                    env_.queue.now() < wiped_until_;
+  // What else is mounted there has no such folder.
+  const bool exists = host_.files().list("/opt/mysql/data").has_value();
+  const bool free = host_.is_mounted("/opt/mysql") && exists && !running && !being_removed && !directory.has_data() &&
+                    !directory.is_transfer_in_progress() && !directory.control("seeding");
+  if (!free) return false;
+  const Position position{.uuid = kForeignUuid, .seqno = 4711};
+  // mariabackup's has no grastate.dat, and goes into an empty folder; the moment is chance enough.
+  const bool lacks_grastate = (env_.queue.now() - Tick{}).count() % 4 == 0;
+  lacks_grastate ? directory.clear() : directory.save_state(position, true);
+  directory.commit(position, 0);
+  host_.files().write(kForeignTable, "orders of 2019");
+  has_foreign_database_ = true;
+  if (env_.trace.enabled()) env_.trace.log(node_.value, "somebody unpacks another database");
+  return true;
+}
+
+void SimMachine::allow_wipe() {
+  has_foreign_database_ = false;
+  wiped_until_ = env_.queue.now() + kMaxSpecDelay;
+}
+
+bool SimMachine::lost_foreign_database() const {
+  return has_foreign_database_ && host_.is_mounted("/opt/mysql") && !host_.files().read(kForeignTable);
+}
+
+void SimMachine::set_data_aside() {
+  has_foreign_database_ = false;
+  const std::string to = "/opt/mysql/data.aside-" + std::to_string(++set_aside_count_);
+  (void)host_.execute(agent::RunTool{.argv = {"mv", "/opt/mysql/data", to}});
+  if (env_.trace.enabled()) env_.trace.log(node_.value, "somebody puts its data folder aside");
+}
+
+void SimMachine::install(const std::string& version) {
+  installed_ = true;
+  agent_version_ = version;
+}
+
+std::optional<std::string> SimMachine::file(const std::string& path) const {
+  return host_.files().read(path);
+}
+
+Tick SimMachine::last_ran_engine() const {
+  return docker_.is_running() ? env_.queue.now() : engine_ran_;
+}
+
+Tick SimMachine::last_in_swarm() const {
+  return docker_.is_running() && in_swarm() ? env_.queue.now() : was_in_swarm_;
+}
+
+/// Before anything changes there.
+void SimMachine::sync_clock() {
+  engine_ran_ = last_ran_engine();
+  was_in_swarm_ = last_in_swarm();
+  docker_.advance(env_.queue.now() - docker_time_);
+  docker_time_ = env_.queue.now();
+}
+
+EffectResult SimMachine::execute(const Effect& effect) {
+  if (env_.injected_bug == InjectedBug::None) return dispatch(effect);
+  EffectResult result = dispatch(effect);
+  if (env_.injected_bug == InjectedBug::DiskLooksEmpty && result) {
+    const auto hide_signatures = [](Disk& disk) {
+      if (disk.device == "/dev/vdb") disk.signatures.clear();
+    };
+    if (auto* listed = std::get_if<DiskListing>(&*result)) {
+      for (Disk& disk : listed->disks) hide_signatures(disk);
+    } else if (auto* probed = std::get_if<DiskProbeResult>(&*result)) {
+      hide_signatures(probed->disk);
+      probed->first_nonzero.reset();
+    }
+  }
+  // The census sees nothing of what the member left.
+  if (env_.injected_bug == InjectedBug::DataLooksEmpty && result) {
+    if (const auto* read = std::get_if<ReadFile>(&effect);
+        read != nullptr && read->path == "/opt/mysql/data/grastate.dat") {
+      return FileContents{};
+    }
+    if (const auto* list = std::get_if<ListDirectory>(&effect);
+        list != nullptr && list->path == "/opt/mysql/data") {
+      return DirectoryListing{std::vector<std::string>{}};
+    }
+  }
+  return result;
+}
+
+void SimMachine::execute_partially(const Effect& effect) {
+  if (!on_) return;
+  if (const auto name = fakes::FakeDocker::started_container(effect)) return interrupt_start(*name);
+  if (!docker_.interrupt_removal(effect)) host_.execute_partially(effect);
+}
+
+EffectResult SimMachine::dispatch(const Effect& effect) {
+  if (!on_) return Error{Code::Unavailable, "the machine is off"};
+  const bool writes = std::holds_alternative<ReplaceFile>(effect) ||
+                      std::holds_alternative<MakeDirectory>(effect) ||
+                      std::holds_alternative<GenerateKey>(effect);
+  if (full_ && writes) return Error{Code::Unavailable, "no space left on device"};
+  if (const auto* call = std::get_if<CallDocker>(&effect)) {
+    const bool changes = call->method != "GET" && docker_.is_running();
+    return changes && env_.inject(Fault::EngineKilled) ? kill_engine() : call_docker(*call);
+  }
+  if (const auto* call = std::get_if<CallConsul>(&effect)) {
+    return cluster_.consul.call(node_, *call);
+  }
+  if (const auto* sql = std::get_if<RunSql>(&effect)) return run_sql(*sql);
+  if (const auto* dial = std::get_if<Dial>(&effect)) {
+    return DialResult{.outcome = cluster_.dial(node_, dial->address, dial->port), .message = "refused"};
+  }
+  if (const auto* tool = std::get_if<RunTool>(&effect)) return run_tool(*tool);
+  if (const auto* change = std::get_if<ChangeUnit>(&effect)) return change_unit(*change);
+  if (const auto* file = std::get_if<RemoveFile>(&effect); file && !file->sync_first.empty()) {
+    docker_.flush();
+  }
+  return host_.execute(effect);
+}
+
+EffectResult SimMachine::call_docker(const CallDocker& call) {
+  sync_clock();
+  EffectResult result = docker_.handle(call);
+  emit_container_events();
+  return result;
+}
+
+EffectResult SimMachine::run_tool(const RunTool& tool) {
+  sync_clock();
+  if (auto result = docker_.handle(tool)) return *result;
+  if (tool.argv[0] == "pidof") {
+    const bool running = cluster_.galera.is_starting(node_) || cluster_.galera.is_listening(node_);
+    return ToolResult{.status = running ? 0 : 1};
+  }
+  EffectResult result = host_.execute(tool);
+  sync_engine_with_unit();
+  return result;
+}
+
+EffectResult SimMachine::change_unit(const ChangeUnit& change) {
+  EffectResult result = host_.execute(change);
+  const bool restarts = change.verb == UnitVerb::Restart && change.unit == "docker.service";
+  if (restarts && docker_.is_running()) docker_.stop_daemon();
+  sync_engine_with_unit();
+  return result;
+}
+
+/// The engine runs while its unit does.
+void SimMachine::sync_engine_with_unit() {
+  const bool active = host_.is_active("docker.service");
+  if (active == docker_.is_running()) return;
+  sync_clock();
+  if (active) {
+    docker_.start_daemon(host_.files().read("/etc/docker/daemon.json").value_or(""), full_);
+  } else {
+    docker_.stop_daemon();
+  }
+  emit_container_events();
+  if (listener_) listener_(UnitEvent{"docker.service", active ? "active" : "inactive"});
+}
+
+/// Its unit starts it again.
+EffectResult SimMachine::kill_engine() {
+  if (env_.trace.enabled()) env_.trace.log(node_.value, "its engine is killed");
+  sync_clock();
+  docker_.kill_daemon();
+  const auto listener = std::exchange(listener_, nullptr);
+  emit_container_events();
+  listener_ = listener;
+  if (listener_) listener_(UnitEvent{"docker.service", "inactive"});
+  env_.queue.after(env_.rng.between(2s, 15s), [this, boot = boot_count_] {
+    if (boot == boot_count_) sync_engine_with_unit();
+  });
+  return Error{Code::Unavailable, "docker: empty reply from server"};
+}
+
+void SimMachine::emit_container_events() {
+  const bool same =
+      std::ranges::equal(container_states_, docker_.containers, [](const auto& reported, const auto& now) {
+        const auto& [status, started_at] = std::tie(now.second.status, now.second.started_at);
+        return reported.first == now.first && reported.second.size() == status.size() + started_at.size() &&
+               reported.second.starts_with(status) && reported.second.ends_with(started_at);
+      });
+  if (same) return notify_swarm_change();
+  std::map<std::string, std::string> now;
+  for (const auto& [name, container] : docker_.containers) {
+    now[name] = container.status + container.started_at;
+    const auto before = container_states_.find(name);
+    if (before != container_states_.end() && before->second == now[name]) continue;
+    if (container.status == "created" || !listener_) continue;
+    const bool was_paused = before != container_states_.end() && before->second.starts_with("paused");
+    listener_(ContainerEvent{name, container.status == "paused"    ? "pause"
+                           : container.status != "running" ? "die"
+                           : was_paused                       ? "unpause"
+                                                           : "start"});
+  }
+  for (const auto& [name, status] : container_states_) {
+    if (!now.contains(name) && listener_) listener_(ContainerEvent{name, "destroy"});
+  }
+  container_states_ = std::move(now);
+  notify_swarm_change();
+}
+
+void SimMachine::notify_swarm_change() {
+  const auto up = static_cast<std::size_t>(
+      std::ranges::count_if(cluster_.swarm.members, [](const auto& entry) { return entry.second.up; }));
+  if (std::exchange(cluster_.swarm_nodes_up, up) != up && cluster_.on_swarm_change) cluster_.on_swarm_change();
+}
+
+void SimMachine::emit_swarm_event() {
+  // Whom a partition keeps from the leader has a raft that stands still, and nothing to tell.
+  const bool emits = cluster_.swarm.partitioned.empty() || docker_.has_leader();
+  if (listener_ && docker_.is_running() && docker_.is_manager() && emits) listener_(SwarmEvent{});
+}
+
+void SimMachine::append_log(const std::string& container, const std::string& line) {
+  const auto found = docker_.containers.find(container);
+  if (found == docker_.containers.end()) return;
+  // Readers ask for what was said since the start; a finer time nobody looks at.
+  found->second.log.push_back(found->second.started_at + " " + line);
+  if (is_following(container) && listener_) listener_(LogLine{container, line});
+}
+
+/// A stream ends with the run that it was opened in.
+bool SimMachine::is_following(const std::string& container) const {
+  const auto run = followed_.find(container);
+  return run != followed_.end() && run->second == docker_.containers.at(container).started_at;
+}
+
+void SimMachine::follow_log(const std::string& container) {
+  const auto found = docker_.containers.find(container);
+  if (found == docker_.containers.end() || is_following(container)) return;
+  const std::string& since = followed_[container] = found->second.started_at;
+  for (const std::string& line : found->second.log) {
+    if (line.starts_with(since) && listener_) listener_(LogLine{container, line.substr(line.find(' ') + 1)});
+  }
+}
+
+EffectResult SimMachine::run_sql(const RunSql& sql) {
+  if (!cluster_.galera.is_listening(node_)) return Error{Code::NotFound, "2002 no socket"};
+  if (cluster_.links.is_frozen(node_)) return Error{Code::TimedOut, "no answer in time"};
+  if (host_.agent_is_locked_out) {
+    return agent::sql_error(1698, "Access denied for user 'root'@'localhost'");
+  }
+  Rows rows;
+  const std::string& last = sql.statements.back();
+  if (last.starts_with("SET GLOBAL wsrep_sst_method")) {
+    cluster_.galera.set_sst_method(node_, "mariabackup");
+    return rows;
+  }
+  if (last.starts_with(kSentinelQuery)) {
+    const bool creates = sql.statements.front().starts_with("CREATE");
+    if (creates) cluster_.galera.create_sentinel();
+    if (!cluster_.galera.has_sentinel()) return agent::sql_error(1146, "no such table");
+    rows.rows.push_back(cluster_.galera.sentinel(node_));
+    return rows;
+  }
+  if (last.starts_with("SHOW") || last.starts_with("SELECT")) {
+    auto status = *cluster_.galera.status(node_);
+    rows.rows.reserve(status.size());
+    while (!status.empty()) {
+      auto pair = status.extract(status.begin());
+      auto& row = rows.rows.emplace_back(2);
+      row[0] = std::move(pair.key());
+      row[1] = std::move(pair.mapped());
+    }
+  }
+  return rows;
+}
+
+Duration SimMachine::stop_delay(const Effect& effect) const {
+  const auto* call = std::get_if<CallDocker>(&effect);
+  const std::string stop = "/containers/db-" + node_.value + "/stop?t=";
+  if (call == nullptr || !call->path.starts_with(stop)) return Duration(0);
+  if (!cluster_.galera.ignores_sigterm(node_)) return Duration(0);
+  return std::chrono::seconds(std::stoi(call->path.substr(stop.size())));
+}
+
+std::string SimMachine::describe_leftovers() const {
+  if (!docker_.containers.empty()) {
+    return "the container " + docker_.containers.begin()->first + " is left";
+  }
+  if (docker_.swarm_state != "inactive" && !docker_.is_in_foreign_swarm()) {
+    return "it is still in the swarm";
+  }
+  if (docker_.is_running() && !host_.runs_foreign_docker()) return "the engine runs";
+  return host_.describe_leftovers();
+}
+
+DialOutcome SimMachine::probe_port(std::uint16_t port) const {
+  if (!on_) return DialOutcome::NoResponse;
+  bool open = false;
+  if (port == 2376) open = docker_.is_running();
+  if (port == 2377 || port == 7946) open = docker_.is_running() && docker_.swarm_state == "active";
+  if (port == 8300 || port == 8301) open = cluster_.consul.is_running(node_);
+  if (port == 3306) open = docker_.port_is_taken || cluster_.galera.is_listening(node_);
+  return open ? DialOutcome::Connected : DialOutcome::Refused;
+}
+
+}  // namespace skep::sim

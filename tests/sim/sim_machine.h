@@ -1,0 +1,211 @@
+// Site: one machine whole: host, engine, Consul, member; and its power.
+//
+// The engine is tests/fakes' model, one for each machine over one swarm; what runs in its
+// containers are the cluster's models, which live in simulated time.
+
+#pragma once
+
+#include <functional>
+#include <map>
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "agent/core/event.h"
+#include "tests/fakes/fake_docker.h"
+#include "tests/sim/environment.h"
+#include "tests/sim/files.h"
+#include "tests/sim/links.h"
+#include "tests/sim/machine.h"
+#include "tests/sim/models/consul_model.h"
+#include "tests/sim/models/galera_model.h"
+#include "tests/sim/models/host_model.h"
+#include "tests/sim/quirk.h"
+
+namespace skep::sim {
+
+/// What all machines have in common.
+struct Cluster {
+  Cluster(Environment& env, std::size_t servers)
+      : consul(env, links, servers), galera(env, links), env_(env) {}
+
+  /// Parts these from all others; nobody: the links are whole again.
+  void partition(std::set<NodeId> isolated);
+
+  Links links;
+  fakes::FakeSwarm swarm;
+  ConsulModel consul;
+  GaleraModel galera;
+  /// What a connection from one machine to an address and port gives.
+  std::function<agent::DialOutcome(const NodeId& from, const std::string& address, std::uint16_t port)>
+      dial;
+  /// A node of the swarm turned up or down; every engine of a manager tells so.
+  std::function<void()> on_swarm_change;
+  std::size_t swarm_nodes_up = 0;
+
+ private:
+  void partition_swarm();
+
+  Environment& env_;
+};
+
+class SimMachine : public Machine {
+ public:
+  struct Params {
+    NodeId node;
+    std::string address;
+    bool server = true;
+    HostKind kind = HostKind::Vm;
+    SpareDisk spare = SpareDisk::Empty;
+    const Quirk* quirk = nullptr;
+  };
+
+  SimMachine(Environment& env, Cluster& cluster, const Params& params);
+  ~SimMachine() override;
+
+  /// What the agent's event sources hear; given once, by the world.
+  void set_listener(std::function<void(const agent::Event&)> listener) { listener_ = std::move(listener); }
+  void emit_swarm_event();
+  /// Whom to tell that a fault of the database takes the power.
+  void on_power_failure(std::function<void()> callback) { cut_power_ = std::move(callback); }
+
+  // Faults.
+  void shift_clock(Duration offset);
+  void fill_disk(bool full);
+  void slow_disk(bool slow);
+  void edit_by_hand();
+  /// Somebody does what another one must clear away.
+  void apply_runtime_quirk();
+
+  /// Somebody moves the member's data folder elsewhere.
+  void set_data_aside();
+  /// Somebody unpacks a backup of another database where no data are yet.  False: there are.
+  bool unpack_foreign_database();
+  /// Whoever owns those has said that they may go.
+  void allow_wipe();
+  /// They are gone, and nobody took them away.
+  bool lost_foreign_database() const;
+  /// Somebody ends a member that serves, without its engine.
+  void shut_member_down();
+  void kill_frozen_member();
+
+  /// The operator removes the host's quirk if `reason` points to it.
+  void fix_quirk(Reason reason);
+  /// Something is there still that somebody must clear away.
+  bool needs_operator() const { return quirk_ != nullptr && !quirk_->reasons.empty(); }
+
+  void power_on();
+  void power_off();
+  /// Another machine has its name and address: nothing was ever on it.
+  void replace_hardware();
+  void install(const std::string& version);
+
+  const NodeId& node() const override { return node_; }
+  const std::string& address() const { return address_; }
+  bool is_on() const override { return on_; }
+  std::uint64_t boot_count() const override { return boot_count_; }
+  std::string boot_id() const override { return node_.value + "-" + std::to_string(boot_count_); }
+  protocol::HostFacts facts() const override { return host_.facts(); }
+  Duration clock_offset() const override { return clock_offset_; }
+  bool is_installed() const override { return installed_; }
+  const std::string& agent_version() const override { return agent_version_; }
+  bool is_slow() const override { return slow_; }
+  bool engine_hangs(const agent::CallDocker& call) const override {
+    return docker_.hangs_on(call.path);
+  }
+  void hang_engine();
+  std::string agent_key() const override { return "key of " + machine_name(); }
+  std::string certificate_request() const override { return "request of " + machine_name(); }
+  std::string host_key() const { return "ssh-ed25519 " + machine_name(); }
+  std::optional<std::string> file(const std::string& path) const override;
+  agent::EffectResult execute(const agent::Effect& effect) override;
+  void execute_partially(const agent::Effect& effect) override;
+  void follow_log(const std::string& container) override;
+  void stop_following_logs() override { followed_.clear(); }
+  Duration stop_delay(const agent::Effect& effect) const override;
+
+  /// What `down` should have taken off and did not, in words; empty: nothing.
+  std::string describe_leftovers() const;
+
+  bool has_container(const std::string& name) const { return docker_.containers.contains(name); }
+  /// The cluster's own.
+  bool in_swarm() const { return docker_.swarm_state == "active" && !docker_.is_in_foreign_swarm(); }
+  /// Swarms of somebody else that were ended without him.
+  int foreign_swarms_left() const { return docker_.foreign_swarms_left; }
+  /// Its engine is there, and none of its halves hangs.
+  bool is_docker_responsive() const {
+    return on_ && docker_.is_running() && !docker_.hangs && !docker_.swarm_hangs;
+  }
+  /// Its engine would say that it is a manager.
+  bool is_manager() const {
+    return is_docker_responsive() && docker_.is_manager() && !docker_.is_in_foreign_swarm();
+  }
+  /// How often its member was begun, and by which image and settings the last time.
+  struct MemberStarts {
+    std::uint64_t count = 0;
+    std::string settings;
+  };
+  const MemberStarts& member_starts() const { return member_starts_; }
+  /// When its engine last ran, and it last was in the swarm; now, where it does or is.
+  Tick last_ran_engine() const;
+  Tick last_in_swarm() const;
+  agent::DialOutcome probe_port(std::uint16_t port) const;
+  HostModel& host() { return host_; }
+  const HostModel& host() const { return host_; }
+
+ private:
+  class Programs;
+
+  bool has_foreign_database_ = false;  // database than the cluster's
+
+  std::string machine_name() const { return node_.value + "/" + std::to_string(machine_number_); }
+  agent::EffectResult dispatch(const agent::Effect& effect);
+  agent::EffectResult call_docker(const agent::CallDocker& call);
+  agent::EffectResult run_sql(const agent::RunSql& sql);
+  agent::EffectResult run_tool(const agent::RunTool& tool);
+  agent::EffectResult change_unit(const agent::ChangeUnit& change);
+  void sync_engine_with_unit();
+  agent::EffectResult kill_engine();
+  void on_member_start(const std::string& container);
+  void interrupt_start(const std::string& container);
+  void on_member_exit(int code);
+  void maybe_restart_manager();
+  void emit_container_events();
+  void notify_swarm_change();
+  bool is_following(const std::string& container) const;
+  void append_log(const std::string& container, const std::string& line);
+  void sync_clock();
+
+  Environment& env_;
+  Cluster& cluster_;
+  NodeId node_;
+  std::string address_;
+  bool on_ = false;
+  bool installed_ = false;
+  std::string agent_version_;
+  bool full_ = false;
+  bool slow_ = false;
+  Duration clock_offset_{0};
+  std::uint64_t boot_count_ = 0;
+  int machine_number_ = 1;  // the how manieth
+  int set_aside_count_ = 0;
+  const Quirk* quirk_ = nullptr;
+  HostModel host_;
+  fakes::FakeDocker docker_;
+  std::unique_ptr<Programs> programs_;
+  Tick docker_time_{};
+  Tick engine_ran_{};
+  Tick was_in_swarm_{};
+  MemberStarts member_starts_;
+  Tick member_started_at_{};
+  Tick wiped_until_{};                           // by a goal that is on its way
+  std::map<std::string, std::string> container_states_;     // container -> what its source last told
+  std::map<std::string, std::string> followed_;  // container -> when that run of it began
+  std::function<void(const agent::Event&)> listener_;
+  std::function<void()> cut_power_;
+};
+
+}  // namespace skep::sim

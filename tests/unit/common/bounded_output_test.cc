@@ -1,0 +1,64 @@
+#include "common/bounded_output.h"
+
+#include <gmock/gmock.h>
+
+#include "common/limits.h"
+
+namespace skep {
+namespace kept_output_test {
+
+using testing::ElementsAre;
+
+TEST(KeptOutputTest, KeepsAllThatFits) {
+  BoundedOutput output({10});
+  output.add("01234");
+  output.add("56789");
+
+  EXPECT_EQ(output.text(), "0123456789");
+}
+
+TEST(KeptOutputTest, CutsTheMiddleOutAndSaysHowMuch) {
+  BoundedOutput output({8});
+  output.add("0123456789");
+  output.add("abcdef");
+
+  EXPECT_EQ(output.text(), "0123\n[... 8 bytes cut ...]\ncdef");
+}
+
+TEST(KeptOutputTest, HoldsNoMoreThanItKeepsHoweverMuchComes) {
+  BoundedOutput output({1000});
+  for (int i = 0; i < 10'000; ++i) output.add("0123456789");
+
+  EXPECT_LT(output.text().size(), 1100U);
+  EXPECT_THAT(output.text(), testing::HasSubstr("[... 99000 bytes cut ...]"));
+}
+
+class LineCutterTest : public testing::Test {
+ protected:
+  LineSplitter splitter;
+  std::vector<std::string> lines;
+  LineSplitter::Sink sink = [this](std::string_view line) { lines.emplace_back(line); };
+};
+
+TEST_F(LineCutterTest, PutsLinesTogetherFromPieces) {
+  splitter.add("on", sink);
+  splitter.add("e\r\ntwo\n\nth", sink);
+  EXPECT_THAT(lines, ElementsAre("one", "two", ""));
+  EXPECT_EQ(splitter.last(), "th");
+
+  splitter.finish(sink);
+  EXPECT_THAT(lines, ElementsAre("one", "two", "", "th"));
+  EXPECT_EQ(splitter.last(), "th");
+}
+
+TEST_F(LineCutterTest, HandsALineWithoutEndOnInPieces) {
+  splitter.add(std::string(kMaxLineLength.count + 5, 'x'), sink);
+  splitter.finish(sink);
+
+  ASSERT_EQ(lines.size(), 2U);
+  EXPECT_EQ(lines[0].size(), kMaxLineLength.count);
+  EXPECT_EQ(lines[1].size(), 5U);
+}
+
+}  // namespace kept_output_test
+}  // namespace skep

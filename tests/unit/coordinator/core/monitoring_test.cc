@@ -1,0 +1,179 @@
+// Aim::Watch: what stands is kept, for good; nothing is ordered, installed or seeded.
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <algorithm>
+
+#include "tests/fakes/coordinator/bring_up.h"
+
+namespace skep::coordinator {
+namespace watch_test {
+
+using protocol::Stage;
+
+constexpr Duration kMinute{60'000};
+
+/// The alarm that says what a person has to do; empty: there is none.
+std::string outage_message(const View& view) {
+  const auto& conditions = view.verdict.conditions;
+  const auto found = std::ranges::find_if(conditions, [](const ActiveCondition& condition) {
+    return condition.reason == Reason::RecoveryRequired || condition.reason == Reason::OutageNodePaused ||
+           condition.reason == Reason::OutageNodeNotInConfig ||
+           condition.reason == Reason::OutageNodeUnreachable;
+  });
+  return found != conditions.end() && found->severity == Severity::Critical ? found->message : "";
+}
+
+class ServiceWatchTest : public testing::Test {
+ protected:
+  View monitor(Duration time = kMinute) { return harness.run({.kind = OperationKind::Watch}, time); }
+
+  std::size_t intents(std::optional<IntentKind> kind = {}) {
+    return harness.ledger().intents(kind).size();
+  }
+
+  BringUp harness;
+};
+
+TEST_F(ServiceWatchTest, GoesOnWhateverIsThere) {
+  harness.up();
+  const View view = monitor();
+  EXPECT_FALSE(view.error);
+  EXPECT_EQ(view.elapsed, kMinute);
+  for (const NodeView& item : view.nodes) EXPECT_EQ(item.stage, Stage::Serving) << item.name.value;
+}
+
+TEST_F(ServiceWatchTest, BeforeAnyUpItMakesNothing) {
+  monitor();
+  EXPECT_EQ(harness.provider.created(), 0);
+  EXPECT_EQ(intents(), 0U);
+}
+
+TEST_F(ServiceWatchTest, AClimbThatWasBrokenOffIsNotItsToGoOnWith) {
+  harness.run({.kind = OperationKind::Up, .until = Stage::Prepared});
+  const std::size_t started = intents();
+  monitor();
+  EXPECT_EQ(intents(), started);
+  EXPECT_TRUE(harness.cluster.bootstraps.empty());
+}
+
+TEST_F(ServiceWatchTest, AMachineThatIsOffIsNotStartedAndIsToldAsLost) {
+  harness.up();
+  harness.power_off(2);
+  const View view = monitor();
+  EXPECT_FALSE(harness.provider.is_running(node(2)));
+  EXPECT_EQ(view.nodes[1].condition, NodeCondition::Lost);
+  EXPECT_EQ(view.nodes[0].stage, Stage::Serving);
+}
+
+TEST_F(ServiceWatchTest, AMemberThatComesBackIsToldItsGoalAndServesAgain) {
+  harness.up();
+  harness.power_off(2);
+  harness.on_step = [this](Duration at) {
+    if (at == Duration(20'000)) harness.start(2);
+  };
+  const View view = monitor(2 * kMinute);
+  EXPECT_EQ(view.nodes[1].stage, Stage::Serving);
+  EXPECT_EQ(harness.cluster.bootstraps.size(), 1U);
+}
+
+TEST_F(ServiceWatchTest, AnAgentThatRefusedItsGoalForAMinuteIsNotGivenUp) {
+  harness.up();
+  harness.agent(2).disk_is_full = true;
+  std::string condition_message;
+  harness.on_step = [&](Duration at) {
+    if (at == Duration(30'000)) condition_message = harness.current_view().nodes[1].condition_message;
+    if (at == kMinute) harness.agent(2).disk_is_full = false;
+  };
+  const View view = monitor(2 * kMinute);
+  EXPECT_EQ(condition_message, "its agent refuses: the goal could not be stored");
+  EXPECT_EQ(view.nodes[1].condition_message, "");
+  EXPECT_EQ(view.nodes[1].stage, Stage::Serving);
+}
+
+TEST_F(ServiceWatchTest, WhatIsDownStaysDown) {
+  harness.up();
+  harness.down();
+  const View view = monitor();
+  EXPECT_TRUE(view.down);
+  EXPECT_FALSE(harness.agent(1).database.running);
+  EXPECT_EQ(harness.cluster.bootstraps.size(), 1U);
+}
+
+TEST_F(ServiceWatchTest, ADownThatWasBrokenOffIsNotItsToGoOnWith) {
+  harness.up();
+  harness.run({.kind = OperationKind::Down}, Duration(4'000));
+  const auto before = harness.ledger().facts();
+  monitor();
+  EXPECT_EQ(harness.ledger().get(fact::kDown), before.find(fact::kDown));
+}
+
+TEST_F(ServiceWatchTest, AnOutageOfAllIsMendedByItselfWhereTheYamlAllowsIt) {
+  harness.up();
+  harness.cluster.uuid = harness.agent(1).database.uuid;
+  harness.cluster.views_saved = false;
+  for (const int i : {1, 2, 3}) harness.power_off(i);
+  for (const int i : {1, 2, 3}) harness.start(i);
+  const View view = monitor(10 * kMinute);
+  EXPECT_TRUE(view.serving);
+  for (const NodeView& item : view.nodes) EXPECT_EQ(item.stage, Stage::Serving) << item.name.value;
+  EXPECT_EQ(intents(IntentKind::Recovery), 1U);
+  EXPECT_EQ(harness.cluster.histories, 1);
+}
+
+TEST_F(ServiceWatchTest, ThatRowsAreLostIsOnRecordBeforeItIsToldAndUntilAPersonHasActed) {
+  const auto latched = [&] {
+    return harness.ledger().get(fact::kLatchedCondition.of("CommittedRowsLost"));
+  };
+  const auto is_reported = [](const View& view) {
+    return std::ranges::any_of(view.verdict.conditions, [](const ActiveCondition& item) {
+      return item.reason == Reason::CommittedRowsLost && item.severity == Severity::Critical;
+    });
+  };
+  harness.up();
+  const auto highest = harness.ledger().facts().find(fact::kHighestSeqno);
+  harness.on_step = [&](Duration) { EXPECT_TRUE(!is_reported(harness.current_view()) || !latched().empty()); };
+  ASSERT_TRUE(harness.ledger().put({{fact::kHighestSeqno, 900}}));
+  EXPECT_TRUE(is_reported(monitor()));
+  EXPECT_THAT(latched(), testing::HasSubstr("rows are lost"));
+
+  // What was written since hides it from the next service.
+  ASSERT_TRUE(harness.ledger().put({{fact::kHighestSeqno, highest}}));
+  EXPECT_TRUE(is_reported(monitor()));
+
+  harness.up();
+  EXPECT_EQ(latched(), "");
+  EXPECT_FALSE(is_reported(monitor()));
+}
+
+TEST_F(ServiceWatchTest, OneThatIsAskedForWaitsForThePerson) {
+  Config config = three_nodes();
+  config.recover = RecoveryMode::Manual;
+  BringUp manual(config);
+  manual.up();
+  manual.cluster.uuid = manual.agent(1).database.uuid;
+  manual.cluster.views_saved = false;
+  for (const int i : {1, 2, 3}) manual.power_off(i);
+  for (const int i : {1, 2, 3}) manual.start(i);
+  const View view = manual.run({.kind = OperationKind::Watch}, 10 * kMinute);
+  EXPECT_FALSE(view.serving);
+  EXPECT_TRUE(manual.ledger().intents(IntentKind::Recovery).empty());
+  EXPECT_THAT(outage_message(view), testing::HasSubstr("`skep recover` shows where each stands"));
+}
+
+TEST_F(ServiceWatchTest, SaysWhyItRecoversNothingWithoutANodeThatTheYamlLacks) {
+  harness.up();
+  ASSERT_TRUE(harness.ledger().put({{fact::kAgentKey.of(NodeId("sw9")), "key"},
+                                  {fact::kPrivateAddress.of(NodeId("sw9")), "10.77.0.19"}}));
+  EXPECT_EQ(outage_message(monitor(10 * kMinute)), "");
+  harness.cluster.uuid = harness.agent(1).database.uuid;
+  harness.cluster.views_saved = false;
+  for (const int i : {1, 2, 3}) harness.power_off(i);
+  for (const int i : {1, 2, 3}) harness.start(i);
+  EXPECT_THAT(outage_message(monitor(10 * kMinute)), testing::HasSubstr("may be on sw9"));
+  EXPECT_EQ(intents(IntentKind::Recovery), 0U);
+}
+
+}  // namespace watch_test
+}  // namespace skep::coordinator

@@ -1,0 +1,604 @@
+// Verdicts: samples go in with their times, words come out.
+
+#include "coordinator/health/health_monitor.h"
+
+#include <gmock/gmock.h>
+
+#include <algorithm>
+
+#include "coordinator/health/consistency.h"
+#include "coordinator/health/limits.h"
+#include "coordinator/health/member.h"
+#include "coordinator/health/quorum.h"
+#include "coordinator/health/trend.h"
+#include "coordinator/model/condition.h"
+#include "coordinator/model/limits.h"
+#include "coordinator/policy/plan_recover.h"
+#include "tests/fakes/coordinator/bring_up.h"
+
+namespace skep::coordinator {
+namespace watch_test {
+
+using std::chrono::hours;
+using std::chrono::minutes;
+using std::chrono::seconds;
+using testing::HasSubstr;
+
+constexpr const char* kUuid = "6f1d2c3a-7b1e-11f0-9d55-02420a4e000b";
+
+class WatchTest : public testing::Test {
+ protected:
+  WatchTest() {
+    state.apply(Put{{{fact::kQuorateGate, 1U},
+                      {fact::kBootstrapGate, 1U},
+                      {fact::kIncarnation, 1U},
+                      {fact::kSwarmId, "s"},
+                      {fact::kStateUuid, kUuid},
+                      {fact::kHighestSeqno, 100},
+                      {fact::kMember.of(NodeId("sw1")), 1U},
+                      {fact::kMember.of(NodeId("sw2")), 1U},
+                      {fact::kMember.of(NodeId("sw3")), 1U}}});
+    fleet = make_fleet(config, now.tick);
+    for (NodeState& node : fleet.nodes) {
+      node.phase = Phase::Online;
+      samples[node.name] = healthy_sample(node.name.value);
+    }
+    report_all();
+  }
+
+  static protocol::Health healthy_sample(const std::string& node) {
+    protocol::Health health{.boot_id = "b", .stage = protocol::Stage::Serving};
+    health.galera = {.container_running = true,
+                     .answered = true,
+                     .state = "Synced",
+                     .cluster_status = "Primary",
+                     .state_uuid = kUuid,
+                     .size = 3,
+                     .last_committed = 100,
+                     .ready = true,
+                     .view = 7};
+    health.consul_role = protocol::ConsulRole::Voter;
+    health.consul_leader = node == "sw1";
+    health.swarm_role = protocol::SwarmRole::Manager;
+    health.swarm_leader = node == "sw1";
+    health.good_samples = 2;
+    return health;
+  }
+
+  protocol::GaleraSample& member(int number) { return samples[node(number)].galera; }
+  protocol::Health& health(int number) { return samples[node(number)]; }
+
+  void report(int number) {
+    NodeState& node_state = *fleet.find(node(number));
+    protocol::Health& sample = health(number);
+    ++sample.sequence;
+    update_node(node_state, sample, now.tick);
+    monitor.add_sample(node_state, state, now);
+  }
+  void report_all() {
+    for (int i = 1; i <= 3; ++i) report(i);
+    evaluate();
+  }
+  void evaluate() { monitor.evaluate({config, request, state, fleet, now}); }
+
+  /// Every member is heard every 2 s.
+  void advance(Duration time) {
+    for (const Tick end = now.tick + time; now.tick < end;) {
+      now.tick += kHeartbeatInterval;
+      now.utc += kHeartbeatInterval;
+      report_all();
+    }
+  }
+
+  Verdict node_health(int number) const { return monitor.node_health(*fleet.find(node(number)), now.tick); }
+  Verdict cluster() const { return monitor.cluster_health(fleet, now.tick); }
+
+  Config config = three_nodes();
+  Request request;
+  ClusterState state;
+  Fleet fleet;
+  std::map<NodeId, protocol::Health> samples;
+  Now now{Tick(hours(5)), Utc(hours(24 * 365 * 56))};
+  HealthMonitor monitor;
+};
+
+TEST_F(WatchTest, IsWellWhereAllIs) {
+  advance(minutes(20));
+
+  EXPECT_EQ(cluster().severity, Severity::Ok) << cluster().message;
+  EXPECT_EQ(node_health(1).severity, Severity::Ok);
+  EXPECT_EQ(node_health(1).age, Duration{0});
+}
+
+// What it told before it was away says nothing of it now.
+TEST_F(WatchTest, AMemberIsNotWellBeforeItIsLookedAtAgain) {
+  NodeState& node_state = *fleet.find(node(2));
+  update_node(node_state, protocol::Hello{.node = node(2), .boot_id = "c"}, now.tick);
+  evaluate();
+  EXPECT_EQ(node_health(2).severity, Severity::Info);
+  EXPECT_THAT(node_health(2).message, HasSubstr("was not looked at since its agent spoke"));
+  health(2).boot_id = "c";
+  report_all();
+  EXPECT_EQ(node_health(2).severity, Severity::Ok) << node_health(2).message;
+
+  node_state.phase = Phase::Enrolled;
+  node_state.phase_message = "its agent is installed";
+  evaluate();
+  EXPECT_EQ(node_health(2).severity, Severity::Info);
+  EXPECT_THAT(node_health(2).message, HasSubstr("has not spoken yet: its agent is installed"));
+}
+
+TEST_F(WatchTest, AMemberThatIsGoneWarnsAtOnceAndIsCriticalWhenItStaysAway) {
+  member(2).container_running = false;
+  member(2).answered = false;
+  report_all();
+  EXPECT_EQ(node_health(2).severity, Severity::Warning);
+  EXPECT_EQ(node_health(2).message, "sw2: its database does not run");
+
+  advance(kMemberDownCriticalAfter);
+  EXPECT_EQ(node_health(2).severity, Severity::Critical);
+  EXPECT_EQ(node_health(2).duration, kMemberDownCriticalAfter);
+  EXPECT_EQ(node_health(1).severity, Severity::Ok);
+  EXPECT_EQ(cluster().severity, Severity::Critical);
+}
+
+TEST_F(WatchTest, NonPrimaryIsCriticalAfterOneMoreLook) {
+  member(3).cluster_status = "non-Primary";
+  report_all();
+  EXPECT_LT(node_health(3).severity, Severity::Critical);
+  advance(kRecheckDelay);
+  EXPECT_EQ(node_health(3).severity, Severity::Critical);
+  EXPECT_EQ(node_health(3).message, "sw3: its component is non-Primary");
+}
+
+TEST_F(WatchTest, AJoinerThatSaysNonPrimaryHasTheTimeOfATransfer) {
+  member(3).state = "Joining: receiving State Transfer";
+  member(3).cluster_status = "non-Primary";
+  member(3).ready = false;
+  report_all();
+  advance(2 * kNotReadyCriticalAfter);
+  EXPECT_LT(node_health(3).severity, Severity::Critical);
+  EXPECT_THAT(node_health(3).message, HasSubstr("its member is Joining"));
+  advance(kMaxTransferDuration);
+  EXPECT_EQ(node_health(3).severity, Severity::Critical);
+}
+
+TEST_F(WatchTest, AJoinerMayNameNoHistoryYetAndOneThatIsSyncedMust) {
+  member(3).state = "Joining: receiving State Transfer";
+  member(3).state_uuid = "";
+  report_all();
+  EXPECT_LT(node_health(3).severity, Severity::Warning);
+  member(3).state = "Synced";
+  report_all();
+  EXPECT_EQ(node_health(3).severity, Severity::Critical);
+}
+
+TEST_F(WatchTest, AnotherHistoryIsCriticalAtOnce) {
+  member(3).state_uuid = "00000000-0000-0000-0000-000000000000";
+  report_all();
+  EXPECT_EQ(node_health(3).severity, Severity::Critical);
+  EXPECT_THAT(node_health(3).message, HasSubstr("is not the pinned"));
+}
+
+TEST_F(WatchTest, LosingTheMajorityIsCriticalAfterOneMoreLookAndOneMemberWarnsAfterHalfAMinute) {
+  // Who gives a copy answers clients all the same.
+  member(1).state = "Donor/Desynced";
+  advance(2 * kMembersMissingWarnAfter);
+  EXPECT_LT(cluster().severity, Severity::Warning);
+  // Under way, as its files say.
+  member(1) = {.container_running = true,
+               .phase = protocol::GaleraPhase::Sst,
+               .transfer = {.in_progress = true, .bytes = mib(312), .stalled = seconds(2)}};
+  advance(kMembersMissingWarnAfter);
+  EXPECT_EQ(cluster().severity, Severity::Info);
+  advance(kHeartbeatInterval);
+  EXPECT_EQ(cluster().severity, Severity::Warning);
+  EXPECT_THAT(cluster().message, HasSubstr("2 of 3 members serve"));
+
+  member(2).cluster_status = member(3).cluster_status = "non-Primary";
+  advance(2 * kHeartbeatInterval);
+  EXPECT_EQ(cluster().severity, Severity::Critical);
+}
+
+TEST_F(WatchTest, ATransferLivesAsLongAsItsFilesGrow) {
+  member(2) = {.container_running = true,
+               .phase = protocol::GaleraPhase::Sst,
+               .transfer = {.in_progress = true, .bytes = mib(312), .stalled = seconds(2)}};
+  advance(minutes(40));
+  EXPECT_EQ(node_health(2).severity, Severity::Info);
+  EXPECT_EQ(node_health(2).message, "sw2: receives the data: 312 MiB, which grew 2 s ago");
+
+  member(2).transfer.stalled = kTransferStallTimeout;
+  advance(kHeartbeatInterval);
+  EXPECT_EQ(node_health(2).severity, Severity::Warning);
+  EXPECT_THAT(node_health(2).message, HasSubstr("has stood still at 312 MiB for 300 s"));
+}
+
+TEST_F(WatchTest, SilenceWithoutATransferIsNoLife) {
+  member(2) = {.container_running = true, .phase = protocol::GaleraPhase::Starting};
+  advance(kUnresponsiveWarnAfter);
+  EXPECT_EQ(node_health(2).severity, Severity::Info);
+  advance(kHeartbeatInterval);
+  EXPECT_EQ(node_health(2).severity, Severity::Warning);
+  EXPECT_EQ(node_health(2).message, "sw2: its database runs and does not answer (starts)");
+}
+
+// Its agent's samples go on, with what was seen before its disk hung.
+TEST_F(WatchTest, AMemberThatIsNotLookedAtAnyMoreIsNotCalledWell) {
+  health(2).age = kMaxProbeAge;
+  report_all();
+  EXPECT_EQ(node_health(2).severity, Severity::Ok) << node_health(2).message;
+  health(2).age += kHeartbeatInterval;
+  report_all();
+  EXPECT_EQ(node_health(2).severity, Severity::Warning);
+  EXPECT_THAT(node_health(2).message, HasSubstr("cannot look at its database"));
+  advance(kMaxProbeAge);
+  EXPECT_EQ(node_health(2).severity, Severity::Critical);
+}
+
+// galera.md 10.5: the laggard alone is Primary, ready, with the right UUID, without the rows.
+TEST_F(WatchTest, RowsThatAreGoneAreSeenAtTheFirstLookAfterTheRestartAndNotForgotten) {
+  for (int i = 1; i <= 3; ++i) member(i) = {.container_running = true};
+  report_all();
+  member(3) = healthy_sample("sw3").galera;
+  member(3).size = 1;
+  member(3).last_committed = 91;
+  report_all();
+
+  const Verdict summary = cluster();
+  EXPECT_EQ(summary.severity, Severity::Critical);
+  EXPECT_THAT(summary.message, HasSubstr("sw3 came back as Primary at 91, and 100 was committed"));
+
+  member(3).last_committed = 5'000;
+  state.apply(Put{{{fact::kHighestSeqno, 5000}}});
+  advance(minutes(1));
+  EXPECT_THAT(cluster().message, HasSubstr("rows are lost"));
+}
+
+TEST_F(WatchTest, RowsThatAreGoneWhileOneIsSilentStayAsSoonAsAllAreHeard) {
+  for (int i = 1; i <= 3; ++i) member(i) = {.container_running = true};
+  report_all();
+  fleet.find(node(1))->phase = Phase::Lost;
+  member(3) = healthy_sample("sw3").galera;
+  member(3).last_committed = 91;
+  advance(2 * kCausalCriticalAfter);
+  EXPECT_TRUE(std::ranges::any_of(cluster().conditions, [](const ActiveCondition& condition) {
+    return condition.reason == Reason::CommittedRowsLost && condition.severity == Severity::Critical;
+  }));
+
+  fleet.find(node(1))->phase = Phase::Online;
+  const auto critical = monitor.evaluate({config, request, state, fleet, now});
+  EXPECT_TRUE(std::ranges::any_of(critical, &Condition::latched));
+}
+
+TEST_F(WatchTest, AMemberThatComesBackBehindOneThatStayedHasLostNothing) {
+  member(2) = {.container_running = true};
+  report_all();
+  member(2) = healthy_sample("sw2").galera;
+  member(2).last_committed = 99;  // its apply queue
+  report_all();
+  EXPECT_EQ(cluster().severity, Severity::Ok) << cluster().message;
+}
+
+// The record of a watch that ended under load is younger than the first looks of the next one.
+TEST_F(WatchTest, WhoFollowedAMemberWithAllRowsHasLostNoneWhenThatOneIsAway) {
+  monitor = HealthMonitor{};
+  member(1).last_committed = member(2).last_committed = 97;
+  report_all();
+  member(1).last_committed = member(2).last_committed = 5'000;
+  member(3) = {.container_running = true};
+  advance(minutes(1));
+  EXPECT_TRUE(std::ranges::none_of(cluster().conditions, [](const ActiveCondition& condition) {
+    return condition.reason == Reason::CommittedRowsLost;
+  })) << cluster().message;
+}
+
+TEST_F(WatchTest, LooksThatAreOlderThanTheRecordSayNothingOfRowsAndTheNextOnesDo) {
+  for (const std::int64_t next : {100, 97}) {
+    monitor = HealthMonitor{};
+    for (int i = 1; i <= 3; ++i) {
+      member(i).last_committed = 97;
+      health(i).age = seconds(1);
+    }
+    report_all();
+    EXPECT_EQ(cluster().severity, Severity::Ok) << cluster().message;
+    for (int i = 1; i <= 3; ++i) member(i).last_committed = next;
+    advance(kHeartbeatInterval);
+    EXPECT_EQ(cluster().severity, next < 100 ? Severity::Critical : Severity::Ok);
+  }
+}
+
+// galera.md 10.6: all Synced, Primary, size 3, the right UUID, and other rows on one of them.
+TEST_F(WatchTest, MembersThatDifferInSilenceAreSeenByTheSentinel) {
+  for (int i = 1; i <= 3; ++i) {
+    member(i).sentinel = {.heartbeat = 40, .rows = 40, .digest = "aa", .committed = 100};
+  }
+  advance(minutes(1));
+  EXPECT_EQ(cluster().severity, Severity::Ok) << cluster().message;
+
+  member(3).sentinel->rows = 35;
+  member(3).sentinel->digest = "bb";
+  report_all();
+  EXPECT_EQ(cluster().severity, Severity::Critical);
+  EXPECT_EQ(cluster().message,
+            "members differ in silence: sw1 has 40 rows, digest aa; sw3 has 35 rows, digest bb");
+}
+
+TEST_F(WatchTest, ReadingsOfDifferentRowsAreNotHeldAgainstEachOther) {
+  member(1).sentinel = {.heartbeat = 41, .rows = 41, .digest = "aa", .committed = 100};
+  member(2).sentinel = {.heartbeat = 40, .rows = 40, .digest = "bb", .committed = 100};
+  member(3).sentinel = {.heartbeat = 41, .rows = 41, .digest = "aa", .committed = 100};
+  report_all();
+  EXPECT_EQ(cluster().severity, Severity::Ok) << cluster().message;
+}
+
+TEST_F(WatchTest, ACausalReadingBelowWhatAnotherHadCommittedBeforeIsTold) {
+  member(3).sentinel = {.heartbeat = 1, .rows = 1, .digest = "a", .committed = 96};
+  advance(kCausalCriticalAfter - kHeartbeatInterval);
+  EXPECT_EQ(cluster().severity, Severity::Warning);
+  EXPECT_THAT(cluster().message, HasSubstr("sw3 is at 96 after a causal wait, while"));
+  advance(2 * kHeartbeatInterval);
+  EXPECT_EQ(cluster().severity, Severity::Critical);
+}
+
+TEST_F(WatchTest, ACausalReadingUnderLoadIsNotBehindWhatWasCommittedLater) {
+  for (int round = 0; round < 60; ++round) {
+    for (int i = 1; i <= 3; ++i) {
+      member(i).last_committed += 20'000;
+      member(i).sentinel = {.heartbeat = 1,
+                            .rows = 1,
+                            .digest = "a",
+                            .committed = member(i).last_committed - 60'000,
+                            .age = seconds(7)};
+    }
+    advance(kHeartbeatInterval);
+    EXPECT_LE(cluster().severity, Severity::Info) << cluster().message;
+  }
+}
+
+TEST_F(WatchTest, WhatTheAgentFoundWrongWithAStartIsAFaultInItself) {
+  member(2).fault = "a start position stands in its container's arguments";
+  report_all();
+  EXPECT_EQ(node_health(2).severity, Severity::Critical);
+  EXPECT_THAT(node_health(2).message, HasSubstr("start position"));
+}
+
+TEST_F(WatchTest, FlowControlIsAShareOfTheTimeNotASpike) {
+  advance(minutes(5));
+  member(1).load.paused_ns += 2'000'000'000;  // 2 s once: a view change
+  advance(minutes(1));
+  EXPECT_EQ(node_health(1).severity, Severity::Ok) << node_health(1).message;
+  for (int i = 0; i < 150; ++i) {
+    member(1).load.paused_ns += 100'000'000;  // 5 %
+    advance(kHeartbeatInterval);
+  }
+  EXPECT_EQ(node_health(1).severity, Severity::Warning);
+  EXPECT_THAT(node_health(1).message, HasSubstr("flow control paused it 5."));
+}
+
+TEST_F(WatchTest, CountersThatBeginAnewAreNoNegativeShare) {
+  member(1).load = {.paused_ns = 900'000'000'000, .conflicts = 90, .write_sets = 100'000};
+  advance(minutes(5));
+  member(1).load = {};
+  advance(minutes(2));
+  EXPECT_EQ(node_health(1).severity, Severity::Ok) << node_health(1).message;
+}
+
+TEST_F(WatchTest, ALongQueueCountsOnlyWhileItGrowsOrHolds) {
+  member(1).load.receive_queue = 4'439;  // right after a transfer (galera.md 6.2)
+  advance(minutes(2));
+  EXPECT_EQ(node_health(1).severity, Severity::Info);
+  for (int i = 0; i < 40; ++i) {
+    member(1).load.receive_queue += 10;
+    advance(kHeartbeatInterval);
+  }
+  EXPECT_EQ(node_health(1).severity, Severity::Critical);
+}
+
+TEST_F(WatchTest, ADonorMayFallBehindForMinutesAndThenWarns) {
+  member(1).state = "Donor/Desynced";
+  member(1).load.receive_queue = 4'439;
+  advance(kTrendWindow);
+  EXPECT_EQ(node_health(1).severity, Severity::Info);
+  advance(kHeartbeatInterval);
+  EXPECT_EQ(node_health(1).severity, Severity::Warning);
+  EXPECT_EQ(node_health(1).message, "sw1: 4439 write sets wait to be applied while it is Donor/Desynced");
+}
+
+TEST_F(WatchTest, TellsTheHourInWhichAVolumeWillBeFull) {
+  health(1).volumes["mysql"] = {.size = gib(100), .used = gib(40)};
+  for (int i = 0; i < 600; ++i) {  // 3 GiB in 20 minutes: 20 / 3 hours to go
+    health(1).volumes["mysql"].used.count += gib(3).count / 600;
+    advance(kHeartbeatInterval);
+  }
+  EXPECT_EQ(node_health(1).severity, Severity::Warning);
+  EXPECT_THAT(node_health(1).message, HasSubstr("volume mysql fills up and will be full by "));
+  EXPECT_THAT(node_health(1).message, HasSubstr(format_rfc3339(now.utc + hours(7)).substr(0, 10)));
+
+  health(1).disk_percent["mysql"] = 96;
+  advance(kHeartbeatInterval);
+  EXPECT_EQ(node_health(1).message, "sw1: volume mysql is 96 % full");
+}
+
+TEST_F(WatchTest, AClockThatNobodyKeepsIsTold) {
+  ReconcilerStatus& time = fleet.find(node(1))->reconcilers["time"];
+  time.report.state = protocol::ReconcilerState::Ready;
+  time.report.findings.time.offset = Duration(0);
+  advance(hours(1));
+  EXPECT_EQ(node_health(1).severity, Severity::Ok) << node_health(1).message;
+  time.report.findings.time.offset.reset();
+  advance(hours(1));
+  EXPECT_EQ(node_health(1).severity, Severity::Warning);
+  EXPECT_THAT(node_health(1).message, HasSubstr("no time server answers"));
+}
+
+TEST_F(WatchTest, AVolumeThatDoesNotGrowIsNeverFull) {
+  health(1).volumes["mysql"] = {.size = gib(100), .used = gib(84)};
+  advance(hours(2));
+  EXPECT_EQ(node_health(1).severity, Severity::Ok) << node_health(1).message;
+}
+
+TEST_F(WatchTest, ALostVoterWarnsAndALostMajorityOfConsulIsCritical) {
+  health(3).consul_role = protocol::ConsulRole::None;
+  health(3).consul_leader = false;
+  advance(kRaftWarnAfter + kHeartbeatInterval);
+  EXPECT_EQ(cluster().severity, Severity::Warning);
+  EXPECT_EQ(cluster().message, "Consul voters: 2 of 3, missing sw3");
+  health(1).consul_role = protocol::ConsulRole::None;
+  health(1).consul_leader = false;
+  advance(kRaftCriticalAfter + kHeartbeatInterval);
+  EXPECT_EQ(cluster().severity, Severity::Critical);
+  EXPECT_EQ(cluster().message, "Consul voters: 1 of 3, no majority; missing sw1 sw3");
+}
+
+TEST_F(WatchTest, ConsulWithoutALeaderIsCriticalAndOneThatChangesOftenWarns) {
+  health(1).consul_role = protocol::ConsulRole::Voter;
+  health(1).consul_leader = false;
+  advance(kRaftCriticalAfter + kHeartbeatInterval);
+  EXPECT_EQ(cluster().message, "Consul voters: no leader");
+  EXPECT_EQ(cluster().severity, Severity::Critical);
+  for (const int leader : {2, 3, 1}) {
+    for (int i = 1; i <= 3; ++i) health(i).consul_leader = i == leader;
+    advance(kHeartbeatInterval);
+  }
+  EXPECT_EQ(cluster().severity, Severity::Warning);
+  EXPECT_THAT(cluster().message, HasSubstr("leader changed 3 times"));
+}
+
+// Its agent asks every 10 s: one restart of Consul was told as ten changes.
+TEST_F(WatchTest, AFormerLeaderWhoseRoleIsOldMakesOneChangeOfLeaderNoMore) {
+  health(2).consul_role = protocol::ConsulRole::Voter;
+  health(2).consul_leader = true;
+  advance(seconds(10));
+  health(1).consul_role = protocol::ConsulRole::Voter;
+  health(1).consul_leader = false;
+  advance(seconds(10));
+  EXPECT_EQ(cluster().severity, Severity::Ok) << cluster().message;
+}
+
+TEST_F(WatchTest, ALeaderWhoseAgentAloneIsSilentIsNotCalledMissing) {
+  fleet.find(node(1))->phase = Phase::Lost;
+  advance(2 * kSwarmLeaderTimeout);
+  EXPECT_TRUE(std::ranges::none_of(cluster().conditions, [](const ActiveCondition& condition) {
+    return condition.reason == Reason::ConsulNoLeader || condition.reason == Reason::SwarmNoLeader;
+  })) << cluster().message;
+}
+
+TEST_F(WatchTest, ALeaderMayBeOnANodeThatTheYamlLacks) {
+  health(1).swarm_role = protocol::SwarmRole::Manager;
+  health(1).swarm_leader = false;
+  advance(2 * kSwarmLeaderTimeout);
+  EXPECT_THAT(cluster().message, HasSubstr("no leader"));
+  state.apply(Put{{{fact::kAgentKey.of(NodeId("sw4")), "its key"}}});
+  evaluate();
+  EXPECT_EQ(cluster().severity, Severity::Ok) << cluster().message;
+}
+
+TEST_F(WatchTest, AManagerThatIsLostWarns) {
+  health(2).swarm_role = protocol::SwarmRole::None;
+  health(2).swarm_leader = false;
+  advance(kRaftWarnAfter + kHeartbeatInterval);
+  EXPECT_EQ(cluster().message, "swarm managers: 2 of 3, missing sw2");
+}
+
+TEST_F(WatchTest, AnEngineThatAnswersAndStartsNothingIsCritical) {
+  health(2).engine_fault = "3 starts in a row came to nothing: timed out";
+  report_all();
+  EXPECT_EQ(node_health(2).severity, Severity::Critical);
+  EXPECT_THAT(node_health(2).message, HasSubstr("answers and starts nothing"));
+}
+
+// Half a minute after its restart somebody was woken for an engine that answered again.
+TEST_F(WatchTest, OneLookThatAnEngineMissedIsNoTroubleYet) {
+  health(2).engine_responsive = false;
+  advance(seconds(30));
+  EXPECT_EQ(node_health(2).severity, Severity::Info);
+  advance(seconds(10));
+  EXPECT_EQ(node_health(2).severity, Severity::Warning);
+  advance(seconds(30));
+  EXPECT_EQ(node_health(2).severity, Severity::Critical);
+}
+
+TEST_F(WatchTest, ACertificateWarnsAMonthBeforeItsEndAndIsCriticalAWeekBefore) {
+  const auto expires_at = now.utc + hours(24 * 31);
+  state.apply(Put{{{fact::kCertificateExpiry.of(NodeId("sw1")), expires_at}}});
+  report_all();
+  EXPECT_EQ(node_health(1).severity, Severity::Ok);
+  now.utc += hours(48);
+  report_all();
+  EXPECT_EQ(node_health(1).severity, Severity::Warning);
+  now.utc += hours(24 * 24);
+  report_all();
+  EXPECT_EQ(node_health(1).severity, Severity::Critical);
+  EXPECT_THAT(node_health(1).message, HasSubstr("its certificate expires on " + format_rfc3339(expires_at).substr(0, 10)));
+}
+
+TEST_F(WatchTest, ASilentAgentIsToldAtOnceAndItsOldFiguresAreNotJudged) {
+  member(2).cluster_status = "non-Primary";
+  fleet.find(node(2))->phase = Phase::Lost;
+  evaluate();
+  ASSERT_EQ(node_health(2).conditions.size(), 1U);
+  EXPECT_THAT(node_health(2).message, HasSubstr("its agent is silent"));
+  EXPECT_EQ(node_health(2).severity, Severity::Warning);
+}
+
+TEST_F(WatchTest, AnAgentThatRefusesIsNotCalledWell) {
+  fleet.find(node(2))->phase = Phase::Refused;
+  fleet.find(node(2))->refused =
+      Error{Code::Refused, "its agent refuses: the goal could not be stored: no space left"};
+  evaluate();
+  EXPECT_THAT(node_health(2).message, HasSubstr("no space left"));
+  EXPECT_EQ(node_health(2).severity, Severity::Critical);
+}
+
+TEST_F(WatchTest, ARecoveryThatServesNobodyYetIsNotCalledWell) {
+  const PolicyInput input{config, request, state, fleet, now};
+  request.kind = OperationKind::Recover;
+  for (int i = 1; i <= 3; ++i) member(i) = {};
+  advance(minutes(1));
+  const auto started = begin_recovery(input);
+  ASSERT_TRUE(started);
+  for (const auto& entry : started->entries) state.apply(entry);
+  advance(minutes(1));
+  EXPECT_EQ(cluster().severity, Severity::Critical);
+  EXPECT_EQ(cluster().message, "Galera: no member serves");
+
+  // Until the last of them is back.
+  state.apply(Put{{{fact::kBootstrapGate, 1U},
+                    {fact::kMember.of(NodeId("sw1")), 1U},
+                    {fact::kMemberBeforeRecovery.of(NodeId("sw1")), kUnset}}});
+  member(1) = healthy_sample("sw1").galera;
+  advance(minutes(1));
+  EXPECT_THAT(cluster().message, HasSubstr("1 of 3 members"));
+}
+
+TEST_F(WatchTest, NothingIsExpectedOfAClusterThatIsTakenDown) {
+  state.apply(Put{{{fact::kDown, DownState::Done}}});
+  for (int i = 1; i <= 3; ++i) health(i) = {.boot_id = "b"};
+  advance(minutes(2));
+  EXPECT_EQ(cluster().severity, Severity::Ok) << cluster().message;
+}
+
+TEST_F(WatchTest, ANodesOwnWordsAreCut) {
+  member(2).fault = std::string(60'000, 'x');
+  report_all();
+  EXPECT_LE(node_health(2).message.size(), kMaxConditionMessage + 8);
+}
+
+TEST_F(WatchTest, SetAsideDataIsCriticalUntilTheDirectoryIsGone) {
+  health(2).set_aside = {{.path = "/opt/mysql/inconsistent.1-r.m", .table = "r.m"}};
+  report(2);
+  const auto raised = monitor.evaluate({config, request, state, fleet, now});
+  ASSERT_EQ(raised.size(), 1U);
+  EXPECT_EQ(raised[0].reason, Reason::InconsistentDataSetAside);
+  EXPECT_THAT(raised[0].message, HasSubstr("table r.m"));
+  EXPECT_THAT(raised[0].message, HasSubstr("skep ssh sw2 -- rm -r /opt/mysql/inconsistent.1-r.m`"));
+  advance(minutes(10));
+  EXPECT_EQ(node_health(2).severity, Severity::Critical);
+  health(2).set_aside.clear();
+  advance(minutes(1));
+  EXPECT_EQ(node_health(2).severity, Severity::Ok);
+}
+
+}  // namespace watch_test
+}  // namespace skep::coordinator

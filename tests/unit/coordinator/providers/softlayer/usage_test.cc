@@ -1,0 +1,58 @@
+#include "coordinator/providers/softlayer/usage.h"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <filesystem>
+
+#include "common/files.h"
+#include "common/processes.h"
+#include "tests/support/temp_directory.h"
+
+namespace skep::coordinator::softlayer {
+namespace usage_test {
+
+using testing::Contains;
+using testing::ElementsAre;
+using testing::HasSubstr;
+using testing::IsEmpty;
+using testing::Not;
+using testing::Optional;
+
+TEST(TenantsTest, NobodyIsSaidOnlyByAWholeAnswer) {
+  EXPECT_THAT(parse_usage("looked\n"), Optional(IsEmpty()));
+  for (const char* truncated : {"", "\n", "look", "looked", "a claimed disk\n", "looked\nmore\n"}) {
+    EXPECT_FALSE(parse_usage(truncated)) << truncated;
+  }
+}
+
+TEST(TenantsTest, EachIsNamedOnce) {
+  EXPECT_THAT(parse_usage("an agent\na claimed disk\na claimed disk\nlooked\n"),
+              Optional(ElementsAre("an agent", "a claimed disk")));
+}
+
+TEST(TenantsTest, APlaceIsNeverPartOfTheScript) {
+  EXPECT_THAT(usage_script("/srv/it's"), HasSubstr("mysql='/srv/it'\\''s'\n"));
+}
+
+class TenantsScriptTest : public testing::Test {
+ protected:
+  std::vector<std::string> inspect() {
+    const auto result = run({.argv = {"sh", "-s"}, .input = usage_script(directory.path())});
+    EXPECT_TRUE(result);
+    const auto findings = parse_usage(result->out);
+    EXPECT_TRUE(findings) << result->out;
+    return findings.value_or(std::vector<std::string>{});
+  }
+  test::TempDirectory directory;
+};
+
+TEST_F(TenantsScriptTest, FindsADatabaseWhereTheYamlPutsIt) {
+  EXPECT_THAT(inspect(), Not(Contains("a database")));
+  std::filesystem::create_directory(directory / "data");
+  ASSERT_TRUE(replace_file(directory / "data/grastate.dat", "# GALERA saved state\n"));
+  EXPECT_THAT(inspect(), Contains("a database"));
+}
+
+}  // namespace tenants_test
+}  // namespace skep::coordinator::softlayer

@@ -1,0 +1,277 @@
+#include "coordinator/runtime/state/rebuild.h"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "common/base64.h"
+#include "common/random.h"
+#include "common/reason.h"
+#include "coordinator/cli/render/adopt.h"
+#include "coordinator/model/cluster_state.h"
+#include "coordinator/policy/gate_bootstrap.h"
+#include "coordinator/policy/plan_quorum_recovery.h"
+#include "coordinator/policy/stop_order.h"
+#include "protocol/codec.h"
+#include "tests/fakes/coordinator/bring_up.h"
+
+namespace skep::coordinator {
+namespace inherit_test {
+
+using protocol::Stage;
+using testing::HasSubstr;
+
+constexpr const char* kUuid = "6f1d2c3a-7b1e-11f0-9d55-000000000001";
+
+Config vega_config(int nodes) {
+  Config config;
+  config.path = "vega.yaml";
+  config.cluster = "vega";
+  for (int i = 1; i <= nodes; ++i) config.nodes.push_back({.name = node(i)});
+  return config;
+}
+
+/// As an agent of a cluster that serves.
+NodeSnapshot member(int number, Generation generation = 17) {
+  protocol::NodeSpec spec{.cluster = ClusterId("c1"), .cluster_name = "vega", .node = node(number)};
+  spec.target_stage = Stage::Serving;
+  for (int i = 1; i <= 3; ++i) {
+    spec.peers.push_back({.node = node(i), .private_address = "10.77.0.1" + std::to_string(i)});
+  }
+  spec.consul.gossip_key = Secret("gossip");
+  spec.swarm.action = protocol::SwarmAction::Join;
+  spec.swarm.cluster = "swarm1";
+  spec.galera.cluster_name = "vega";
+  spec.galera.run = true;
+  spec.galera.state_uuid = kUuid;
+  return {.node = node(number),
+          .state = {.cluster = ClusterId("c1"),
+                   .term = 3,
+                   .instance = InstanceId("i1"),
+                   .generation = generation,
+                   .epoch = 2,
+                   .bootstrap_epoch = number == 2 ? Epoch{2} : Epoch{1},
+                   .state_uuid = kUuid,
+                   .highest_seqno = 100 + number},
+          .spec = spec};
+}
+
+class InheritTest : public testing::Test {
+ protected:
+  static ClusterState cluster_state(const StateFile& state) {
+    return {.facts = state.facts, .intents = state.intents};
+  }
+  Result<StateFile> rebuild() const { return rebuild_state(config, nodes, Utc(Duration(5))); }
+
+  Config config = vega_config(3);
+  std::vector<NodeSnapshot> nodes{member(1), member(2), member(3, 19)};
+};
+
+// From where the others went on without it, only the lost ledger knew.
+TEST_F(InheritTest, WhoWasLeftOutIsSoStillWhateverItHolds) {
+  for (NodeSnapshot& snapshot : nodes) snapshot.spec->peers[2].excluded = true;
+  const auto state = rebuild();
+  ASSERT_TRUE(state);
+  EXPECT_EQ(cluster_state(*state).get(fact::kExcluded.of(NodeId("sw3"))), (Exclusion{Position{kUuid, 0}}));
+  EXPECT_FALSE(cluster_state(*state).has(fact::kExcluded.of(NodeId("sw1"))));
+}
+
+// A member it would be stopped for what it may hold, and never asked to join.
+TEST_F(InheritTest, WhoWasLeftOutIsNoMemberBeforeItHasJoined) {
+  nodes[2] = member(3, 16);
+  for (const std::size_t i : {0U, 1U}) nodes[i].spec->peers[2].excluded = true;
+  ClusterState rebuilt = cluster_state(*rebuild());
+  EXPECT_FALSE(rebuilt.has(fact::kMember.of(node(3))));
+  EXPECT_FALSE(rebuilt.has(fact::kJoinAllowed.of(node(3))));
+  EXPECT_EQ(rebuilt.get(fact::kMember.of(NodeId("sw1"))), 1U);
+  // It was let in since.
+  nodes[2].spec->peers[2].excluded = true;
+  rebuilt = cluster_state(*rebuild());
+  EXPECT_FALSE(rebuilt.has(fact::kMember.of(NodeId("sw3"))));
+  EXPECT_EQ(rebuilt.get(fact::kJoinAllowed.of(NodeId("sw3"))), 1U);
+}
+
+TEST_F(InheritTest, WhoIsToJoinByAWholeCopyIsSoStill) {
+  nodes[2].spec->galera.epoch = 2;
+  nodes[2].spec->galera.force_sst = true;
+  const ClusterState rebuilt = cluster_state(*rebuild());
+  EXPECT_TRUE(needs_forced_sst(rebuilt, node(3)));
+  EXPECT_EQ(rebuilt.get(fact::kJoinAllowed.of(NodeId("sw3"))), 1U);
+  EXPECT_FALSE(needs_forced_sst(rebuilt, node(1)));
+}
+
+// Left out with the majority, it would go on in the old swarm beside the one that was forced.
+TEST_F(InheritTest, WhoComesBackToASwarmThatWasForcedEntersItAnewStill) {
+  nodes[0].spec->swarm.quorum_recovery = {.number = 2};
+  ClusterState rebuilt = cluster_state(*rebuild());
+  EXPECT_EQ(quorum_recovery_spec(rebuilt, node(1), protocol::RaftGroup::Swarm),
+            (protocol::QuorumRecoverySpec{.number = 2}));
+  nodes[1].spec->swarm.quorum_recovery = {.number = 2, .rejoin = true};
+  rebuilt = cluster_state(*rebuild());
+  EXPECT_EQ(quorum_recovery_spec(rebuilt, node(1), protocol::RaftGroup::Swarm),
+            (protocol::QuorumRecoverySpec{.number = 2}));
+  EXPECT_EQ(quorum_recovery_spec(rebuilt, node(3), protocol::RaftGroup::Swarm),
+            (protocol::QuorumRecoverySpec{.number = 2, .rejoin = true}));
+}
+
+TEST_F(InheritTest, WhatStandsIsOnRecordAgain) {
+  const auto state = rebuild();
+  ASSERT_TRUE(state) << state.error().message;
+  const ClusterState rebuilt = cluster_state(*state);
+  EXPECT_EQ(rebuilt.get(fact::kClusterId), ClusterId("c1"));
+  EXPECT_EQ(rebuilt.get(fact::kTerm), 3U);
+  EXPECT_EQ(rebuilt.get(fact::kGeneration), 19U);
+  EXPECT_EQ(rebuilt.get(fact::kEpoch), 2U);
+  EXPECT_EQ(rebuilt.get(fact::kStateUuid), kUuid);
+  EXPECT_EQ(rebuilt.get(fact::kHighestSeqno), 103);
+  EXPECT_EQ(rebuilt.get(fact::kPrivateAddress.of(node(2))), "10.77.0.12");
+  EXPECT_TRUE(is_gate_open(rebuilt, fact::kQuorateGate));
+  EXPECT_TRUE(is_gate_open(rebuilt, fact::kBootstrapGate));
+  EXPECT_EQ(rebuilt.get(fact::kSwarmId), "swarm1");
+  for (const auto& params : std::vector<IntentParams>{SwarmInitIntent{1}, NetworkCreateIntent{1}}) {
+    const Intent* intent = rebuilt.intent(params);
+    ASSERT_NE(intent, nullptr);
+    EXPECT_EQ(intent->state, IntentState::Done);
+  }
+  const Intent* bootstrap = bootstrap_intent(rebuilt, 2);
+  ASSERT_NE(bootstrap, nullptr);
+  EXPECT_EQ(bootstrap->node, node(2));
+  EXPECT_EQ(bootstrap->state, IntentState::Done);
+  EXPECT_TRUE(bootstrap->as<BootstrapIntent>().from);
+  EXPECT_EQ(state->files.at("secrets/gossip_key"), "gossip\n");
+}
+
+TEST_F(InheritTest, WhoHeardThatThePositionWasLoweredKnowsBetter) {
+  for (const std::size_t i : {0U, 1U}) nodes[i].state.seqno_reset_epoch = 2;
+  const ClusterState rebuilt = cluster_state(*rebuild());
+  EXPECT_EQ(rebuilt.get(fact::kHighestSeqno), 102);
+  EXPECT_EQ(rebuilt.get(fact::kSeqnoLoweredEpoch), 2U);
+}
+
+TEST_F(InheritTest, ItIsAStateLikeAnyOther) {
+  const auto state = rebuild();
+  ASSERT_TRUE(state);
+  const auto again = decode_state(encode(*state));
+  ASSERT_TRUE(again) << again.error().message;
+  EXPECT_EQ(*again, *state);
+}
+
+TEST_F(InheritTest, ContradictionsAreForAPerson) {
+  nodes[1].state.cluster = ClusterId("c2");
+  EXPECT_THAT(rebuild().error().message, HasSubstr("different clusters"));
+  EXPECT_THAT(rebuild().error().message, HasSubstr("sw2 c2"));
+  EXPECT_THAT(rebuild().error().message, HasSubstr("then `skep adopt`"));
+  nodes[1] = member(2);
+  nodes[1].state.state_uuid = "6f1d2c3a-7b1e-11f0-9d55-000000000002";
+  EXPECT_THAT(rebuild().error().message, HasSubstr("two histories"));
+  nodes[1] = member(2);
+  config.cluster = "lyra";
+  EXPECT_THAT(rebuild().error().message, HasSubstr("of cluster vega"));
+}
+
+TEST_F(InheritTest, NodesOfNoClusterAreNothingToAdopt) {
+  nodes = {{.node = node(1)}, {.node = node(2)}, {.node = node(3)}};
+  EXPECT_EQ(rebuild().error().code, Code::NotFound);
+}
+
+TEST_F(InheritTest, ANodeThatIsNewChangesNothing) {
+  nodes[2] = {.node = node(3)};
+  const auto state = rebuild();
+  ASSERT_TRUE(state);
+  EXPECT_FALSE(state->facts.has(fact::kMember.of(node(3))));
+  EXPECT_TRUE(state->facts.has(fact::kMember.of(node(1))));
+}
+
+TEST_F(InheritTest, WhatTheYamlDoesNotNameIsTold) {
+  config = vega_config(2);
+  nodes.pop_back();
+  EXPECT_EQ(unlisted_peers(config, nodes), std::vector{node(3)});
+  EXPECT_THAT(adopt_text("vega", nodes, unlisted_peers(config, nodes), {}),
+              HasSubstr("sw3 belongs to it"));
+}
+
+// It may serve on alone after a `down` of the others, or hold the newest rows.
+TEST_F(InheritTest, BesideWhomTheYamlDoesNotNameNobodyIsTakenDownOrRecovered) {
+  config = vega_config(2);
+  nodes.pop_back();
+  const ClusterState rebuilt = cluster_state(*rebuild());
+  const Request request{.kind = OperationKind::Up};
+  const Fleet two = make_fleet(config, Tick{});
+  EXPECT_EQ(unlisted_node_names({config, request, rebuilt, two, Now{}}), "sw3");
+  const Fleet three = make_fleet(vega_config(3), Tick{});
+  EXPECT_EQ(unlisted_node_names({config, request, rebuilt, three, Now{}}), "");
+}
+
+TEST_F(InheritTest, AGoalThatCannotBeReadIsRefused) {
+  for (NodeSnapshot& snapshot : nodes) snapshot.spec.reset();
+  EXPECT_EQ(rebuild().error().code, Code::Refused);
+}
+
+TEST_F(InheritTest, ADownThatWasBegunIsToBeEnded) {
+  for (NodeSnapshot& snapshot : nodes) snapshot.spec->down = true;
+  const auto state = rebuild();
+  ASSERT_TRUE(state);
+  EXPECT_TRUE(is_down_in_progress(cluster_state(*state)));
+}
+
+TEST_F(InheritTest, TheNameOfAGroupThatWasRecoveredIsKept) {
+  for (NodeSnapshot& snapshot : nodes) snapshot.spec->galera.cluster_name = "vega.2";
+  EXPECT_EQ(rebuild()->facts.get(fact::kGroupEpoch), 2U);
+}
+
+TEST_F(InheritTest, ASeedWithoutAHistoryYetGoesOn) {
+  for (NodeSnapshot& snapshot : nodes) snapshot.state.state_uuid.clear();
+  const auto state = rebuild();
+  ASSERT_TRUE(state);
+  const ClusterState rebuilt = cluster_state(*state);
+  EXPECT_FALSE(is_gate_open(rebuilt, fact::kBootstrapGate));
+  ASSERT_NE(bootstrap_intent(rebuilt, 2), nullptr);
+  EXPECT_EQ(bootstrap_intent(rebuilt, 2)->state, IntentState::Open);
+}
+
+const char* const kAgentState =
+    R"({"format": 2, "cluster": "c1", "term": 3, "epoch": 2, "state_uuid": "u", "highest_seqno": 7})";
+
+TEST(BequestTest, ReadsWhatAnAgentKeeps) {
+  const std::string output =
+      std::string(kAgentState) + "\n--skep--\n" + encode_base64(protocol::encode(*member(1).spec)) + "\n";
+  const auto read = parse_node_snapshot(node(1), output);
+  ASSERT_TRUE(read) << read.error().message;
+  EXPECT_EQ(read->state.cluster.value, "c1");
+  EXPECT_EQ(read->state.highest_seqno, 7);
+  EXPECT_EQ(read->spec, member(1).spec);
+  EXPECT_FALSE(parse_node_snapshot(node(2), output)) << "the goal of another";
+}
+
+TEST(BequestTest, AHostOfNobodyKeepsNothing) {
+  const auto read = parse_node_snapshot(node(1), "\n--skep--\n");
+  ASSERT_TRUE(read);
+  EXPECT_TRUE(read->state.cluster.empty());
+  EXPECT_FALSE(read->spec);
+}
+
+TEST(BequestTest, RefusesStateOfVersion01) {
+  const auto read = parse_node_snapshot(node(1), "{\"format\": 1}\n--skep--\n");
+  ASSERT_FALSE(read);
+  EXPECT_EQ(read.error().reason, Reason::NodeStateUnsupported);
+}
+
+TEST(BequestTest, SurvivesAnyAnswer) {
+  constexpr std::uint64_t kSeed = 11;
+  SCOPED_TRACE("seed " + std::to_string(kSeed));
+  SeededRandom random(kSeed);
+  const std::string good =
+      std::string(kAgentState) + "\n--skep--\n" + encode_base64(protocol::encode(*member(1).spec)) + "\n";
+  for (int i = 0; i < 2'000; ++i) {
+    std::string bad = good;
+    for (int n = 0; n < 3; ++n)
+      bad[random.below(bad.size())] = static_cast<char>(random.below(256));
+    if (random.below(4) == 0) bad.resize(random.below(bad.size()));
+    const auto read = parse_node_snapshot(node(1), bad);
+    if (!read) {
+      EXPECT_FALSE(read.error().message.empty());
+    }
+  }
+}
+
+}  // namespace inherit_test
+}  // namespace skep::coordinator
