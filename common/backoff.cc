@@ -5,7 +5,7 @@
 namespace skep {
 
 Duration Backoff::next(Random& random) {
-  constexpr std::uint32_t kMaxDoublings = 20;  // far past every `most`, far below overflow
+  constexpr std::uint32_t kMaxDoublings = 20;  // Reaches any maximum without overflowing.
   const Duration ceiling =
       std::min(max_, initial_ * (std::int64_t{1} << std::min(attempts_, kMaxDoublings)));
   ++attempts_;

@@ -1,4 +1,4 @@
-// Backoff: how long to wait before the next attempt.  Pure; draws from the given Random.
+// Exponential backoff with jitter.
 
 #pragma once
 
@@ -15,14 +15,15 @@ class Backoff {
   explicit Backoff(Duration initial = kInitialRetryDelay, Duration max = kMaxRetryDelay)
       : initial_(initial), max_(max) {}
 
-  /// Doubles from `first` to `most`; a draw between half and all of it, so that
-  /// three nodes that failed together do not come again together.
+  /// Counts a failure and returns the delay before the next attempt. The upper bound doubles from
+  /// `initial` to `max`. The delay is a random value between half of the bound and the bound, so
+  /// that nodes that failed together do not retry together.
   Duration next(Random& random);
 
-  /// It worked: the next failure starts from the first wait again.
+  /// Returns to the initial delay. Call this after a success.
   void reset() { attempts_ = 0; }
 
-  /// Failures in a row, as `skep why` shows them.
+  /// Returns the number of failures since the last reset().
   std::uint32_t attempts() const { return attempts_; }
 
  private:

@@ -30,7 +30,8 @@ void LineSplitter::add(std::string_view bytes, const Sink& sink) {
   while (!bytes.empty()) {
     const std::size_t end = bytes.find('\n');
     const std::size_t available = kMaxLineLength.count - line_.size();
-    const std::size_t length = std::min(end == std::string_view::npos ? bytes.size() : end, available);
+    const std::size_t length =
+        std::min(end == std::string_view::npos ? bytes.size() : end, available);
     line_.append(bytes.substr(0, length));
     bytes.remove_prefix(length);
     const bool complete = !bytes.empty() && bytes.front() == '\n';

@@ -1,4 +1,4 @@
-// KeptOutput: head and tail of what a program printed; the middle of long output is cut out.
+// Buffers for processing a program's output in bounded memory.
 
 #pragma once
 
@@ -12,33 +12,34 @@
 
 namespace skep {
 
+/// Keeps the start and the end of a stream, and drops the middle.
 class BoundedOutput {
  public:
-  /// Holds at most `keep` (and the line that tells what was cut).
+  /// Keeps at most `limit` bytes, half from each end.
   explicit BoundedOutput(Bytes limit);
 
   void add(std::string_view bytes);
 
-  /// Head, "[... 4096 bytes cut ...]" on a line of its own where bytes are missing, tail.
+  /// Returns the kept text. A line such as "[... 4096 bytes cut ...]" marks a dropped part.
   std::string text() const;
 
  private:
   std::size_t half_;
   std::string head_;
-  std::string tail_;  // up to twice half_, so that trimming is rare
+  std::string tail_;  // Grows to twice half_, so that trimming is rare.
   std::uint64_t dropped_ = 0;
 };
 
-/// Cuts a stream into lines; one without an end is handed on in pieces of kLineMax.
+/// Splits a stream into lines. A line longer than kMaxLineLength is delivered in pieces.
 class LineSplitter {
  public:
   using Sink = std::function<void(std::string_view line)>;
 
-  /// Calls `sink` for each line that `bytes` ends, without its "\n" or "\r\n".
+  /// Calls `sink` for each line that `bytes` completes, without its "\n" or "\r\n".
   void add(std::string_view bytes, const Sink& sink);
-  /// Hands on what has no end yet.
+  /// Delivers the final line if it has no line break.
   void finish(const Sink& sink);
-  /// The last line that was not empty, ended or not.
+  /// Returns the last non-empty line, even if it is incomplete.
   std::string last() const;
 
  private:

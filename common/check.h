@@ -1,4 +1,5 @@
-// CHECK: our own mistakes end the program, in release too, with the place and the words.
+// CHECK(condition, message) prints the location and message and aborts if the condition is false,
+// in release builds too. Use it for programming errors; use Result for failures at run time.
 
 #pragma once
 
@@ -11,5 +12,6 @@ namespace skep {
 
 }  // namespace skep
 
-#define CHECK(condition, words) \
-  ((condition) ? static_cast<void>(0) : ::skep::check_failed(__FILE__, __LINE__, #condition, words))
+#define CHECK(condition, message)     \
+  ((condition) ? static_cast<void>(0) \
+               : ::skep::check_failed(__FILE__, __LINE__, #condition, message))

@@ -1,4 +1,4 @@
-// Descriptor: an open file, socket or pipe that is closed with its owner.
+// Owns a file descriptor and closes it on destruction. A negative value means none.
 
 #pragma once
 

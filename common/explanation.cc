@@ -15,7 +15,7 @@ struct ExplanationPart {
 
 std::array<ExplanationPart, 3> labelled_parts(const Explanation& explanation) {
   const std::span cause(&explanation.cause, explanation.cause.empty() ? 0U : 1U);
-  return {{{"seen", explanation.evidence}, {"means", cause}, {"next", explanation.fix}}};
+  return {{{"Cause", cause}, {"Evidence", explanation.evidence}, {"Fix", explanation.fix}}};
 }
 
 /// Replaces each line break, together with the indentation after it, by one space.
@@ -42,13 +42,13 @@ bool requires_operator(Reason reason) {
 }
 
 std::string full_text(std::string_view message, const Explanation& explanation) {
-  constexpr std::size_t kLabelWidth = 7;
+  constexpr std::size_t kLabelWidth = 10;
   std::string text(message);
   for (const ExplanationPart& part : labelled_parts(explanation)) {
     std::string label(part.label);
     for (const std::string& line : part.lines) {
       label.resize(kLabelWidth, ' ');
-      text.append("\n").append(label).append(line);
+      text.append("\n  ").append(label).append(line);
       label.clear();
     }
   }
@@ -62,10 +62,11 @@ std::string full_text(const Error& error) {
 std::string one_line(std::string_view message, const Explanation& explanation) {
   std::string text = unwrap_lines(message);
   for (const ExplanationPart& part : labelled_parts(explanation)) {
-    std::string separator = (text.empty() ? "" : "; ") + std::string(part.label) + ": ";
+    std::string separator = text.empty() ? "" : text.ends_with('.') ? " " : ". ";
+    separator.append(part.label).append(": ");
     for (const std::string& line : part.lines) {
       text.append(separator).append(unwrap_lines(line));
-      separator = ", ";
+      separator = text.ends_with('.') || text.ends_with(':') ? " " : ", ";
     }
   }
   return text;

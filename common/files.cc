@@ -30,11 +30,11 @@ std::string parent_directory(const std::string& path) {
   return slash == 0 ? "/" : path.substr(0, slash);
 }
 
-/// A name is on the disk when its folder is.
+/// Makes the creation, renaming or removal of the directory's entries durable.
 Result<void> sync_directory(const std::string& directory) {
   const Descriptor opened(::open(directory.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
   if (!opened.is_open()) return errno_error(directory);
-  // Some file systems (overlay of a read-only lower, FUSE) cannot sync a folder and say EINVAL.
+  // Some file systems (overlayfs, FUSE) cannot sync a directory and return EINVAL.
   if (::fsync(opened.get()) != 0 && errno != EINVAL) return errno_error(directory);
   return {};
 }
@@ -50,7 +50,7 @@ Result<void> write_all(int descriptor, std::string_view text) {
 }
 
 Result<void> write_and_rename(int descriptor, const std::string& temporary, const std::string& path,
-                          std::string_view text, std::uint32_t mode) {
+                              std::string_view text, std::uint32_t mode) {
   if (::fchmod(descriptor, static_cast<mode_t>(mode)) != 0) return errno_error(temporary);
   auto written = write_all(descriptor, text);
   if (!written) return std::move(written).error().within(path);
@@ -62,7 +62,7 @@ Result<void> write_and_rename(int descriptor, const std::string& temporary, cons
 }  // namespace
 
 Result<std::optional<std::string>> read_file(const std::string& path, Bytes max) {
-  // A pipe that nobody writes to would hold even the open.
+  // Without O_NONBLOCK, opening a FIFO that has no writer would block.
   const Descriptor file(::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK));
   if (!file.is_open()) {
     if (errno == ENOENT || errno == ENOTDIR) return std::optional<std::string>{};
@@ -71,7 +71,7 @@ Result<std::optional<std::string>> read_file(const std::string& path, Bytes max)
   struct stat info {};
   if (::fstat(file.get(), &info) != 0) return errno_error(path);
   if (!S_ISREG(info.st_mode) && !S_ISDIR(info.st_mode)) {
-    return Error{Code::Invalid, path + ": is no regular file"};
+    return Error{Code::Invalid, path + ": not a regular file"};
   }
   std::string text;
   std::array<char, 4096> buffer;
@@ -116,19 +116,19 @@ Result<void> make_directory(const std::string& path, std::uint32_t mode) {
   struct stat info {};
   if (::stat(path.c_str(), &info) == 0) {
     if (S_ISDIR(info.st_mode)) return {};
-    return Error{Code::Unavailable, path + ": is there, and no folder"};
+    return Error{Code::Unavailable, path + ": exists but is not a directory"};
   }
   const std::string parent = parent_directory(path);
   if (parent != path) {
     auto created = make_directory(parent);
     if (!created) return std::move(created).error();
   }
-  // Whoever is killed behind it leaves no folder that others cannot read, and nobody mends.
+  // Pass the final mode here too. After a crash before chmod(), nothing would correct it.
   if (::mkdir(path.c_str(), static_cast<mode_t>(mode)) != 0) {
     if (errno == EEXIST) return {};
     return errno_error(path);
   }
-  // The umask has no say.
+  // Override the umask.
   if (::chmod(path.c_str(), static_cast<mode_t>(mode)) != 0) return errno_error(path);
   return sync_directory(parent);
 }
@@ -157,7 +157,7 @@ Result<FileLock> FileLock::try_acquire(const std::string& path) {
   Descriptor file(::open(path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600));
   if (!file.is_open()) return errno_error(path);
   if (::flock(file.get(), LOCK_EX | LOCK_NB) != 0) {
-    if (errno == EWOULDBLOCK) return Error{Code::Unavailable, path + ": held by another process"};
+    if (errno == EWOULDBLOCK) return Error{Code::Unavailable, path + ": locked by another process"};
     return errno_error(path);
   }
   return FileLock(file.release());

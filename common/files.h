@@ -1,4 +1,7 @@
-// Files: whole files in one stroke, and folders.
+// Atomic and durable operations on files and directories.
+//
+// Unless noted otherwise, a system error is Code::NotFound for ENOENT and Code::Unavailable for the
+// rest. The message names the path.
 
 #pragma once
 
@@ -13,31 +16,31 @@
 
 namespace skep {
 
-/// The text; nothing where there is no such file.  Code::Invalid: larger than `max`, or a pipe, a
-/// device or a socket, which might never end.
+/// Returns the content of a file, or nullopt if it does not exist. Fails with Code::Invalid if it
+/// is larger than `max`, or is a pipe or device, which could block forever.
 Result<std::optional<std::string>> read_file(const std::string& path, Bytes max = mib(16));
 
-/// In one stroke and synced, folder too: a reader sees the old text or the new,
-/// and after a power cut one of the two is on the disk.  Missing folders are made.
+/// Creates or replaces a file atomically and syncs it to disk. Readers see either the old or the
+/// new content, also after a power cut. Creates missing parent directories.
 Result<void> replace_file(const std::string& path, std::string_view text,
                           std::uint32_t mode = 0644);
 
-/// A missing file is well.  Synced.
+/// Removes a file and syncs its directory. Succeeds if the file does not exist.
 Result<void> remove_file(const std::string& path);
 
-/// All that was written into the file system of this folder is on its disk.
+/// Flushes all pending writes of the file system that contains `directory`.
 Result<void> sync_file_system(const std::string& directory);
 
-/// With its parents; an existing one is well.
+/// Creates a directory and its parents, ignoring the umask. Leaves an existing one unchanged.
 Result<void> make_directory(const std::string& path, std::uint32_t mode = 0755);
 
-/// Names in it, sorted; nothing where there is no such folder.
+/// Returns the sorted names of the entries, or nullopt if the directory does not exist.
 Result<std::optional<std::vector<std::string>>> list_directory(const std::string& path);
 
-/// An exclusive lock on a file, held until destruction or the end of the process.
+/// An exclusive lock on a file, held until the object is destroyed or the process exits.
 class FileLock {
  public:
-  /// Code::Unavailable when somebody holds it.
+  /// Creates the file if needed and locks it. Fails with Code::Unavailable if it is already locked.
   static Result<FileLock> try_acquire(const std::string& path);
   FileLock(FileLock&& other) noexcept;
   FileLock& operator=(FileLock&& other) noexcept;

@@ -1,4 +1,4 @@
-// Ids: names that must not be mistaken for one another.
+// Identifier and counter types that the agent and the coordinator share.
 
 #pragma once
 
@@ -9,7 +9,7 @@
 
 namespace skep {
 
-/// A name of one kind; two kinds do not mix.
+/// A string identifier. `Kind` is a tag that keeps different kinds of id from being mixed up.
 template <typename Kind>
 struct Id {
   std::string value;
@@ -20,17 +20,21 @@ struct Id {
   auto operator<=>(const Id&) const = default;
 };
 
-using ClusterId = Id<struct ClusterKind>;  // 16 lower-case hex digits, made once by the ledger
-using InstanceId =
-    Id<struct InstanceKind>;  // one life of a ledger; changes when a ledger is imported or adopted
-using NodeId = Id<struct NodeKind>;    // host name of a node: "sw1"
-using ReconcilerName = Id<struct ReconcilerKind>;  // "partition"
+/// 16 lower-case hex digits, generated when the cluster is created.
+using ClusterId = Id<struct ClusterKind>;
+/// Identifies one copy of the ledger, the coordinator's database. Changes on import or adoption.
+using InstanceId = Id<struct InstanceKind>;
+/// The host name of a node, such as "sw1".
+using NodeId = Id<struct NodeKind>;
+/// One of the names in protocol/reconciler_names.h.
+using ReconcilerName = Id<struct ReconcilerKind>;
 
-/// Rises with every start from an imported, restored or adopted ledger.
+/// Increases when a coordinator starts from an imported, restored or adopted ledger. Agents refuse
+/// a coordinator with a lower term.
 using Term = std::uint64_t;
-/// Rises with every NodeSpec that differs from the one before.
+/// The version of a node's spec. Increases whenever the spec changes.
 using Generation = std::uint64_t;
-/// Rises with every attempt to seed; the ledger has it before any node hears of it.
+/// Numbers the attempts to bootstrap Galera. It is stored in the ledger before any node sees it.
 using Epoch = std::uint64_t;
 
 }  // namespace skep

@@ -1,4 +1,4 @@
-// Limits of what every program shares; each with its reason.
+// Limits for child processes and retries.
 
 #pragma once
 
@@ -9,25 +9,23 @@
 
 namespace skep {
 
-/// Between TERM and KILL for a process group past its deadline: dpkg and mkfs
-/// need seconds to leave a clean state, and nobody waits longer for a dead tool.
+/// The time between SIGTERM and SIGKILL. dpkg and mkfs need a few seconds to exit cleanly.
 constexpr Duration kKillGracePeriod{10'000};
 
-/// How often a running tool is looked at for cancellation, silence and an end
-/// that left its pipes open.  Kernels before 5.3 have no descriptor for that.
+/// How often a child is checked for cancellation, timeouts and exit. Kernels before 5.3 have no
+/// pidfd to wait on.
 constexpr Duration kProcessPollInterval{100};
 
-/// A program that ended while a child of its own holds its pipes (a daemon it
-/// started): what is still in them arrives at once, nobody waits for more.
+/// How long to keep reading after a child exits if a daemon that it started holds its pipes open.
 constexpr Duration kPipeDrainTimeout{200};
 
-/// A line longer than this is handed on in pieces.
+/// Longer lines of output are split.
 constexpr Bytes kMaxLineLength = kib(64);
 
-/// One read from a pipe: the size of a Linux pipe.
+/// The bytes to read from one pipe before serving the others. Equals a Linux pipe's capacity.
 constexpr std::size_t kMaxPipeRead = 64U << 10U;
 
-/// The wait before a next try, doubling to the most.
+/// The default bounds of Backoff.
 constexpr Duration kInitialRetryDelay{500};
 constexpr Duration kMaxRetryDelay{30'000};
 

@@ -29,7 +29,7 @@ void append_quoted(std::string& line, std::string_view text) {
 
 void write(spdlog::level::level_enum level, std::string_view event, Fields fields) {
   auto* logger = spdlog::default_logger_raw();
-  // The library's own default logger writes to stdout; nobody chose that.
+  // Ignore spdlog's default logger, which would write to stdout.
   if (logger == nullptr || logger->name() != kName || !logger->should_log(level)) return;
   std::string line(event);
   for (const Field& field : fields) {
@@ -60,7 +60,8 @@ void error(std::string_view event, Fields fields) {
 }
 
 void to_stderr() {
-  install_logger(std::make_shared<spdlog::logger>(kName, std::make_shared<spdlog::sinks::stderr_sink_st>()));
+  install_logger(
+      std::make_shared<spdlog::logger>(kName, std::make_shared<spdlog::sinks::stderr_sink_st>()));
 }
 
 void to_file(const std::string& path) {

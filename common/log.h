@@ -1,6 +1,7 @@
-// Log: an event in the past tense, then its keys; one line of logfmt on stderr or into a file.
+// Structured logging. Each entry is one line: an event name followed by key=value fields (logfmt).
 //
-// Logged once, by whoever decides.  Error means that a person must act.
+// Name events in the past tense ("agent_started"), and log each once, in the code that handles it.
+// Use error() only if the operator must act.
 
 #pragma once
 
@@ -27,7 +28,8 @@ void info(std::string_view event, Fields fields = {});
 void warn(std::string_view event, Fields fields = {});
 void error(std::string_view event, Fields fields = {});
 
-/// Where lines go from now on; until then: nowhere.
+/// Select the destination. Entries are discarded until one of these is called. to_file() falls back
+/// to stderr if it cannot open the file.
 void to_stderr();
 void to_file(const std::string& path);
 

@@ -1,4 +1,4 @@
-// Mailbox: a bounded queue between two threads, with a descriptor that a loop can poll.
+// A bounded, thread-safe queue with a descriptor that an event loop can poll.
 
 #pragma once
 
@@ -17,19 +17,19 @@
 
 namespace skep {
 
-/// The only lock in our programs lives here.
+/// Event loops and their workers communicate through mailboxes instead of sharing state.
 template <typename Item>
 class Mailbox {
  public:
   explicit Mailbox(std::size_t limit)
       : limit_(limit), descriptor_(::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)) {
-    CHECK(descriptor_ >= 0, "no descriptor for a mailbox");
+    CHECK(descriptor_ >= 0, "cannot create an eventfd");
   }
   Mailbox(const Mailbox&) = delete;
   Mailbox& operator=(const Mailbox&) = delete;
   ~Mailbox() { ::close(descriptor_); }
 
-  /// False when it is full or closed; the letter is dropped then.
+  /// Appends `item`. Drops it and returns false if the mailbox is full or closed.
   bool put(Item item) {
     {
       const std::lock_guard lock(mutex_);
@@ -41,14 +41,14 @@ class Mailbox {
     return true;
   }
 
-  /// Waits for a letter; nothing once it is closed and empty.
+  /// Blocks until an item is available. Returns nullopt once the mailbox is closed and empty.
   std::optional<Item> take() {
     std::unique_lock lock(mutex_);
     arrived_.wait(lock, [this] { return closed_ || !items_.empty(); });
     return pop();
   }
 
-  /// Without waiting.  Call until nothing comes after the descriptor became readable.
+  /// Returns nullopt instead of blocking. When descriptor() is readable, call this until it does.
   std::optional<Item> try_take() {
     const std::lock_guard lock(mutex_);
     if (items_.size() <= 1) clear_signal();
@@ -60,7 +60,7 @@ class Mailbox {
     return items_.empty();
   }
 
-  /// Wakes who waits; what lies in it can still be taken.
+  /// Rejects further items and wakes all readers. Queued items can still be taken.
   void close() {
     {
       const std::lock_guard lock(mutex_);
@@ -70,7 +70,7 @@ class Mailbox {
     signal();
   }
 
-  /// Readable while letters may lie in it; only for a reader that uses try_take().
+  /// Readable while there may be items. Only try_take() resets it.
   int descriptor() const { return descriptor_; }
 
  private:

@@ -13,8 +13,8 @@
 #include <ctime>
 #include <optional>
 
-#include "common/check.h"
 #include "common/bounded_output.h"
+#include "common/check.h"
 #include "common/limits.h"
 #include "common/spawn.h"
 
@@ -57,7 +57,7 @@ std::string search_path(const Command& command) {
   return inherited != nullptr ? inherited : kDefaultPath;
 }
 
-/// A child that closes its stdin must not end us.
+/// Blocks SIGPIPE in this thread, so that a child that closes its stdin cannot kill the parent.
 class SigpipeBlocker {
  public:
   SigpipeBlocker() {
@@ -79,7 +79,7 @@ class SigpipeBlocker {
   sigset_t previous_mask_{};
 };
 
-/// One program from its start to its end; step() may be called until it says so.
+/// Supervises one child. Call start(), then step() until it returns false, then finish().
 class ChildProcess {
  public:
   explicit ChildProcess(const Command& command)
@@ -88,7 +88,7 @@ class ChildProcess {
         err_{Descriptor(), BoundedOutput(command.max_output), {}} {}
 
   Result<void> start();
-  bool step();  // false: ended
+  bool step();
   Result<ProcessResult> finish();
 
  private:
@@ -114,12 +114,12 @@ class ChildProcess {
   Tick started_{};
   Tick last_output_{};
   std::optional<Tick> exited_at_;
-  std::optional<Tick> kill_at_;  // TERM was sent
-  std::string termination_cause_;         // why it was ended by us
+  std::optional<Tick> kill_at_;    // Set once SIGTERM has been sent.
+  std::string termination_cause_;  // Empty unless terminate() was called.
 };
 
 Result<void> ChildProcess::start() {
-  CHECK(!command_.argv.empty(), "a command without a program");
+  CHECK(!command_.argv.empty(), "argv is empty");
   auto program = find_program(command_.argv[0], search_path(command_));
   if (!program) return std::move(program).error();
   auto out = make_pipe();
@@ -164,9 +164,10 @@ void ChildProcess::wait_for_pipes() {
   }
   const bool pipes_done = count == 0;
   if (in_.is_open()) fds[count++] = {in_.get(), POLLOUT, 0};
-  // Who closed both pipes is about to end: its end has no descriptor to wait on.
+  // A child that has closed both pipes is about to exit, so check again soon.
   constexpr Duration kExitPollInterval{2};
-  const Duration timeout = pipes_done && !exited_at_ && !in_.is_open() ? kExitPollInterval : kProcessPollInterval;
+  const Duration timeout =
+      pipes_done && !exited_at_ && !in_.is_open() ? kExitPollInterval : kProcessPollInterval;
   ::poll(fds.data(), count, static_cast<int>(timeout.count()));
   if (in_.is_open()) write_input();
   drain(out_);
@@ -194,18 +195,18 @@ void ChildProcess::drain(Stream& stream) {
 
 void ChildProcess::write_input() {
   while (input_written_ < command_.input.size()) {
-    const ssize_t written =
-        ::write(in_.get(), command_.input.data() + input_written_, command_.input.size() - input_written_);
+    const ssize_t written = ::write(in_.get(), command_.input.data() + input_written_,
+                                    command_.input.size() - input_written_);
     if (written < 0 && errno == EINTR) continue;
     if (written < 0 && errno == EAGAIN) return;
-    if (written < 0) break;  // it does not want to read: its status tells whether that is well
+    if (written < 0) break;  // The child closed its stdin. Its exit status decides the outcome.
     input_written_ += static_cast<std::size_t>(written);
   }
   in_.close();
 }
 
 bool ChildProcess::has_exited() const {
-  // Left unreaped until end(): its number, which is the group's, cannot be used again before.
+  // Do not reap the child before finish(), so that its process group id cannot be reused.
   siginfo_t info{};
   const int result = ::waitid(P_PID, static_cast<id_t>(child_), &info, WEXITED | WNOHANG | WNOWAIT);
   return result < 0 || info.si_pid == child_;
@@ -220,7 +221,7 @@ void ChildProcess::enforce_limits(Tick now) {
   if (command_.cancel != nullptr && command_.cancel->load()) {
     terminate("cancelled", now);
   } else if (now - started_ >= command_.timeout) {
-    terminate("no end after " + format_duration(command_.timeout), now);
+    terminate("timed out after " + format_duration(command_.timeout), now);
   } else if (command_.idle_timeout > Duration{0} && now - last_output_ >= command_.idle_timeout) {
     terminate("no output for " + format_duration(command_.idle_timeout), now);
   }
@@ -231,11 +232,11 @@ void ChildProcess::terminate(std::string cause, Tick now) {
   kill_at_ = now + command_.kill_grace_period;
   in_.close();
   ::kill(-child_, SIGTERM);
-  ::kill(-child_, SIGCONT);  // a stopped process hears TERM only when it goes on
+  ::kill(-child_, SIGCONT);  // A stopped process handles SIGTERM only after it resumes.
 }
 
 Result<ProcessResult> ChildProcess::finish() {
-  // Whoever of the group did not hear TERM.
+  // Kill any process in the group that survived SIGTERM.
   if (!termination_cause_.empty()) ::kill(-child_, SIGKILL);
   int status = 0;
   while (::waitpid(child_, &status, 0) < 0 && errno == EINTR) {
@@ -245,7 +246,7 @@ Result<ProcessResult> ChildProcess::finish() {
   if (!termination_cause_.empty()) {
     std::string message = command_.argv[0] + ": " + termination_cause_;
     const std::string last = err_.lines.last().empty() ? out_.lines.last() : err_.lines.last();
-    if (!last.empty()) message += "; its last line: " + last;
+    if (!last.empty()) message += "; last output: " + last;
     return Error{Code::TimedOut, std::move(message)};
   }
   ProcessResult result{0, out_.output.text(), err_.output.text()};
@@ -266,7 +267,7 @@ Result<ProcessResult> run(const Command& command) {
 }
 
 Error exec(const std::vector<std::string>& argv) {
-  CHECK(!argv.empty(), "a command without a program");
+  CHECK(!argv.empty(), "argv is empty");
   std::vector<char*> arguments;
   arguments.reserve(argv.size() + 1);
   for (const auto& argument : argv) arguments.push_back(const_cast<char*>(argument.c_str()));
@@ -283,7 +284,7 @@ Error exec(const std::vector<std::string>& argv) {
 }
 
 Result<int> start_detached(const std::vector<std::string>& argv, const std::string& log_path) {
-  CHECK(!argv.empty(), "a command without a program");
+  CHECK(!argv.empty(), "argv is empty");
   Command command{argv};
   command.inherit_environment = true;
   auto program = find_program(argv[0], search_path(command));

@@ -1,5 +1,4 @@
-// Processes: runs a program with an argument vector, a deadline and a limit on what is kept of its
-// output.
+// Runs child processes with timeouts and bounded output, without a shell.
 
 #pragma once
 
@@ -18,35 +17,40 @@
 namespace skep {
 
 struct Command {
-  std::vector<std::string> argv;  // argv[0] is looked up in PATH
+  std::vector<std::string> argv;  // argv[0] is looked up in PATH.
+  /// The data for the child's stdin.
   std::string input;
-  std::map<std::string, std::string> environment;  // added to PATH and LC_ALL=C alone
+  /// Added to the inherited environment, or else to one with only PATH and LC_ALL=C.
+  std::map<std::string, std::string> environment;
   bool inherit_environment = false;
   Duration timeout{60'000};
-  Duration idle_timeout{0};  // no output for so long ends it; 0: only the deadline does
-  Bytes max_output = mib(1);  // of each stream: head and tail, the middle is cut out
-  std::function<void(std::string_view line)> on_line;  // each line of stdout and stderr as it comes
-  const std::atomic<bool>* cancel = nullptr;           // set: ended like at the deadline
+  Duration idle_timeout{0};   // The longest time without output, or 0 for no limit.
+  Bytes max_output = mib(1);  // For each stream. The middle of longer output is dropped.
+  /// Called for each line of stdout and stderr as it arrives.
+  std::function<void(std::string_view line)> on_line;
+  const std::atomic<bool>* cancel = nullptr;  // Setting this has the effect of a timeout.
   Duration kill_grace_period = kKillGracePeriod;
-  bool new_session = false;  // with anybody's share of the processors, whatever ours is (sched(7))
+  /// Starts a new session, so that the child does not inherit this process's CPU share (see
+  /// autogroups in sched(7)).
+  bool new_session = false;
 };
 
 struct ProcessResult {
-  int status = 0;  // exit status; 128 + signal where a signal ended it
+  int status = 0;  // The exit status, or 128 plus the number of the fatal signal.
   std::string out;
   std::string err;
 };
 
-/// Blocks.  The child leads a process group of its own and is ended as a group:
-/// TERM, then KILL after 10 s.  Code::NotFound: no such program.
-/// Code::TimedOut: deadline or silence, with the last line it printed.
+/// Runs the command in its own process group and waits for it. A nonzero exit status is not an
+/// error. Fails with Code::NotFound if the program does not exist. On a timeout or cancellation,
+/// terminates the whole group and fails with Code::TimedOut, quoting the last line of output.
 Result<ProcessResult> run(const Command& command);
 
-/// Replaces this process; comes back only with an Error.
+/// Replaces the current process. Returns only on failure.
 Error exec(const std::vector<std::string>& argv);
 
-/// Starts a program that outlives this one: own session, no terminal, output to `log_path`.
-/// Gives its process id.
+/// Starts a program in a new session, so that it outlives the caller, and appends its output to
+/// `log_path`. Returns its process id.
 Result<int> start_detached(const std::vector<std::string>& argv, const std::string& log_path);
 
 }  // namespace skep

@@ -5,8 +5,8 @@
 namespace skep {
 
 std::uint64_t Random::below(std::uint64_t limit) {
-  CHECK(limit > 0, "a number below zero");
-  // The high half of a 128-bit product spreads as evenly as 64 bits can.
+  CHECK(limit > 0, "the limit must be positive");
+  // The high half of the 128-bit product is in range and has negligible bias.
   __extension__ using Wide = unsigned __int128;
   return static_cast<std::uint64_t>((static_cast<Wide>(next()) * limit) >> 64U);
 }

@@ -1,4 +1,4 @@
-// Random: where chance comes from; the machine's own, or a seed that replays it.
+// Random numbers behind an interface, so that tests and the simulator can replay them from a seed.
 
 #pragma once
 
@@ -11,19 +11,19 @@ class Random {
   virtual ~Random() = default;
   virtual std::uint64_t next() = 0;
 
-  /// 0 <= x < limit; `limit` is at least 1.
+  /// Returns a number from 0 to limit - 1. `limit` must be positive.
   std::uint64_t below(std::uint64_t limit);
-  /// True once in `n`.
+  /// Returns true with probability 1/n.
   bool one_in(std::uint64_t n) { return below(n) == 0; }
 };
 
-/// The kernel's generator (getrandom): for keys and names, too.
+/// Uses getrandom(2). Suitable for keys and unique ids.
 class SystemRandom : public Random {
  public:
   std::uint64_t next() override;
 };
 
-/// Same seed, same numbers, on every machine (SplitMix64, Steele et al. 2014).
+/// Gives the same sequence for the same seed on every machine (SplitMix64, Steele et al. 2014).
 class SeededRandom : public Random {
  public:
   explicit SeededRandom(std::uint64_t seed) : state_(seed) {}

@@ -1,4 +1,4 @@
-// Secret: text that cannot be printed, formatted or compared by accident.
+// A string, such as a password or key, that cannot be printed or formatted by accident.
 
 #pragma once
 
@@ -12,8 +12,8 @@ class Secret {
   Secret() = default;
   explicit Secret(std::string text) : text_(std::move(text)) {}
 
-  /// The text itself, for the one place that must hand it over (a file of mode
-  /// 0600, a wire under CURVE).  Every call is a place to look at in a review.
+  /// Returns the plain text. Use it only for a protected destination, such as a file with mode 0600
+  /// or an encrypted connection.
   const std::string& reveal() const { return text_; }
   bool empty() const { return text_.empty(); }
   bool operator==(const Secret&) const = default;

@@ -13,7 +13,7 @@ std::string sha256(std::string_view text) {
   std::size_t size = 0;
   const int done =
       EVP_Q_digest(nullptr, "SHA256", nullptr, text.data(), text.size(), digest.data(), &size);
-  CHECK(done == 1, "OpenSSL without SHA-256");
+  CHECK(done == 1, "OpenSSL cannot compute SHA-256");
   constexpr std::string_view kDigits = "0123456789abcdef";
   std::string hex;
   for (std::size_t i = 0; i < size; ++i) {

@@ -1,4 +1,4 @@
-// SHA-256 of a text, in hex.  Pure.
+// SHA-256 hashing.
 
 #pragma once
 
@@ -7,7 +7,7 @@
 
 namespace skep {
 
-/// 64 digits.
+/// Returns the digest of `text` as 64 lower-case hex digits.
 std::string sha256(std::string_view text);
 
 }  // namespace skep

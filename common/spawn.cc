@@ -22,9 +22,9 @@ std::vector<char*> c_strings(const std::vector<std::string>& texts) {
   return out;
 }
 
-// From here to exec only what is safe after fork() in a program with threads.
-[[noreturn]] void exec_child(const SpawnOptions& options, char* const* argv, char* const* environment,
-                         int error_pipe) {
+// Runs between fork() and exec in a threaded program, so it must be async-signal-safe.
+[[noreturn]] void exec_child(const SpawnOptions& options, char* const* argv,
+                             char* const* environment, int error_pipe) {
   if (options.new_session) {
     ::setsid();
   } else {
@@ -72,7 +72,7 @@ Result<pid_t> spawn(const SpawnOptions& options) {
     return Error{Code::Unavailable, std::string("fork: ") + std::strerror(errno)};
   }
   if (child == 0) exec_child(options, argv.data(), environment.data(), error_pipe->write.get());
-  // In the parent too, so that a kill of the group cannot come before the group.
+  // The parent also sets the group, so that it exists before any signal is sent to it.
   if (!options.new_session) ::setpgid(child, child);
   error_pipe->write.close();
 
@@ -84,12 +84,13 @@ Result<pid_t> spawn(const SpawnOptions& options) {
   if (bytes_read != sizeof exec_errno) return child;
   while (::waitpid(child, nullptr, 0) < 0 && errno == EINTR) {
   }
-  const Code code = exec_errno == ENOENT || exec_errno == ENOTDIR ? Code::NotFound : Code::Unavailable;
+  const Code code =
+      exec_errno == ENOENT || exec_errno == ENOTDIR ? Code::NotFound : Code::Unavailable;
   return Error{code, options.program + ": " + std::strerror(exec_errno)};
 }
 
 Result<std::string> find_program(const std::string& program, const std::string& path) {
-  if (program.empty()) return Error{Code::NotFound, "a program without a name"};
+  if (program.empty()) return Error{Code::NotFound, "the program name is empty"};
   if (program.find('/') != std::string::npos) return program;
   for (std::size_t pos = 0; pos <= path.size();) {
     const std::size_t end = std::min(path.find(':', pos), path.size());

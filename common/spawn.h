@@ -1,4 +1,4 @@
-// Spawn: starts a program with its pipes; what run() and start_detached() share.
+// Low-level process creation. Most callers should use common/processes.h.
 
 #pragma once
 
@@ -17,23 +17,26 @@ struct Pipe {
   Descriptor write;
 };
 
-/// Both ends close on exec.
+/// Creates a pipe with close-on-exec set on both ends.
 Result<Pipe> make_pipe();
 
 struct SpawnOptions {
-  std::string program;  // a path, found already
+  std::string program;  // A path. PATH is not searched.
   std::vector<std::string> argv;
   std::vector<std::string> environment;  // "NAME=value"
-  int in = -1;                           // -1: /dev/null
+  /// The child's stdin, stdout and stderr. A value of -1 connects the stream to /dev/null.
+  int in = -1;
   int out = -1;
   int err = -1;
-  bool new_session = false;  // else: leads a process group of its own
+  bool new_session = false;  // If false, the child only gets its own process group.
 };
 
-/// The child's process id, once its exec has succeeded.  Code::NotFound: there is no such program.
+/// Starts the program and returns its process id once exec has succeeded. The caller must reap it.
+/// Fails with Code::NotFound if the program does not exist.
 Result<pid_t> spawn(const SpawnOptions& options);
 
-/// Where `program` is in `path` ("/usr/sbin:/usr/bin"); one with a slash is taken as it is.
+/// Searches the colon-separated `path` for `program`, or fails with Code::NotFound. A name that
+/// contains a slash is returned unchanged.
 Result<std::string> find_program(const std::string& program, const std::string& path);
 
 }  // namespace skep

@@ -34,9 +34,9 @@ void SystemdNotifier::send(const std::string& text) {
   address.sun_family = AF_UNIX;
   const std::size_t size = std::min(socket_.size(), sizeof address.sun_path - 1);
   std::copy_n(socket_.data(), size, address.sun_path);
-  if (address.sun_path[0] == '@') address.sun_path[0] = '\0';  // an abstract name
+  if (address.sun_path[0] == '@') address.sun_path[0] = '\0';  // An abstract socket address.
   const auto length = static_cast<socklen_t>(offsetof(sockaddr_un, sun_path) + size);
-  // Whoever does not listen misses it: the watchdog is told again, the status too.
+  // Errors are ignored: the watchdog ping and the status are sent repeatedly.
   [[maybe_unused]] const ssize_t sent =
       ::sendto(descriptor_.get(), text.data(), text.size(), MSG_NOSIGNAL,
                reinterpret_cast<const sockaddr*>(&address), length);

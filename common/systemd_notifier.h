@@ -1,4 +1,4 @@
-// Notify: tells the service manager how the program is (sd_notify(3), by hand: one datagram).
+// Reports a service's state to systemd. Implements sd_notify(3) without libsystemd.
 
 #pragma once
 
@@ -11,9 +11,11 @@ namespace skep {
 
 class SystemdNotifier {
  public:
-  /// `socket` is $NOTIFY_SOCKET; empty: nobody listens, and nothing is told.
+  /// `socket` is the value of $NOTIFY_SOCKET. If it is empty, nothing is sent.
   explicit SystemdNotifier(const std::string& socket);
 
+  /// Sets the status line of `systemctl status`. The first call also reports that startup is
+  /// complete.
   void ready(std::string_view message);
   void ping_watchdog();
   void stopping();

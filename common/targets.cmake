@@ -1,4 +1,4 @@
-# Functions that define Skep's libraries from source folders.
+# Functions that define Skep's libraries from source directories.
 
 # Files listed here (relative to the project root) are left out of the unity build, so that
 # changing one of them recompiles only that file.
@@ -6,8 +6,8 @@ set(SKEP_STANDALONE_SOURCES "" CACHE STRING "Source files to compile individuall
 
 # skep_sources(TARGET PATTERN... [EXCLUDE FILE...])
 #
-# Adds the source files that match the glob patterns to TARGET. The files of one folder form one
-# unity translation unit, so file-local names must be unique within a folder.
+# Adds the source files that match the glob patterns to TARGET. The files of one directory form one
+# unity translation unit, so file-local names must be unique within a directory.
 function(skep_sources target)
   cmake_parse_arguments(ARG "" "" "EXCLUDE" ${ARGN})
   file(GLOB sources CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} ${ARG_UNPARSED_ARGUMENTS})
@@ -17,8 +17,8 @@ function(skep_sources target)
   foreach(source ${sources})
     file(RELATIVE_PATH path ${PROJECT_SOURCE_DIR} ${CMAKE_CURRENT_SOURCE_DIR}/${source})
     if(NOT path IN_LIST SKEP_STANDALONE_SOURCES)
-      cmake_path(GET path PARENT_PATH folder)
-      string(MAKE_C_IDENTIFIER ${folder} group)
+      cmake_path(GET path PARENT_PATH directory)
+      string(MAKE_C_IDENTIFIER ${directory} group)
       set_source_files_properties(${source} PROPERTIES UNITY_GROUP ${group})
     endif()
   endforeach()

@@ -1,7 +1,7 @@
-// Time: the two clocks a decision may be told of, and how long things take.
+// Time types and clocks, with millisecond resolution.
 //
-// A Tick never jumps and counts sleep (CLOCK_BOOTTIME): every deadline is one.
-// A Utc is for people and for what outlives a reboot; no decision hangs on it.
+// Tick is monotonic and includes suspended time (CLOCK_BOOTTIME). Use it for all deadlines. Utc is
+// wall-clock time and can jump. Use it for display and for times that must survive a reboot.
 
 #pragma once
 
@@ -23,16 +23,16 @@ struct BootClock {
 using Tick = BootClock::time_point;
 using Utc = std::chrono::sys_time<Duration>;
 
-/// The moment, as the loop hands it to a core.
+/// The current time on both clocks. Pure code receives it as an argument.
 struct Now {
   Tick tick;
   Utc utc;
 };
 
-/// "2026-11-23T02:17:27Z" (RFC 3339).
+/// Returns a timestamp such as "2026-11-23T02:17:27Z".
 std::string format_rfc3339(Utc utc);
 
-/// "0:09", "2:51", "1:02:07": minutes and seconds as the screens write them.
+/// Returns M:SS, or H:MM:SS from one hour on: "0:09", "2:51", "1:02:07".
 std::string format_duration(Duration duration);
 
 class Clock {
@@ -41,7 +41,7 @@ class Clock {
   virtual Now now() const = 0;
 };
 
-/// The machine's own clocks.
+/// Reads the operating system's clocks.
 class SystemClock : public Clock {
  public:
   Now now() const override;

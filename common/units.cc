@@ -40,12 +40,12 @@ Result<Bytes> parse_bytes(std::string_view text) {
   for (const Unit& candidate : kUnits) {
     if (candidate.name != unit) continue;
     if (number > UINT64_MAX / candidate.bytes) {
-      return Error{Code::Invalid, fmt::format("\"{}\" is larger than any disk", text)};
+      return Error{Code::Invalid, fmt::format("\"{}\" is too large", text)};
     }
     return Bytes{number * candidate.bytes};
   }
   return Error{Code::Invalid,
-               fmt::format("\"{}\": unknown unit {}; KiB, MiB, GiB and TiB are known", text, unit)};
+               fmt::format("\"{}\": unknown unit {}; use KiB, MiB, GiB or TiB", text, unit)};
 }
 
 std::string format_bytes(Bytes bytes) {

@@ -1,4 +1,4 @@
-// Units: sizes with their unit, as people write them and as machines count.
+// A type for sizes in bytes, with parsing and formatting.
 
 #pragma once
 
@@ -26,11 +26,11 @@ constexpr Bytes gib(std::uint64_t n) {
   return {n << 30U};
 }
 
-/// "80GiB", "512MiB", "10GB".  Code::Invalid says what would be right:
-/// `"80" has no unit; write 80GiB`.
+/// Parses an integer with a unit, such as "80GiB", "512 MiB" or "10GB". Fails with Code::Invalid
+/// and suggests a correction.
 Result<Bytes> parse_bytes(std::string_view text);
 
-/// "8.0 GiB", as the screens write it.
+/// Returns the size in binary units, such as "512 B" or "8.0 GiB".
 std::string format_bytes(Bytes bytes);
 
 }  // namespace skep

@@ -7,8 +7,8 @@
 namespace skep::protocol {
 namespace {
 
-constexpr std::size_t kRequestFrames = 7;  // RFC 27: version, id, domain, address, identity,
-                                           // mechanism, credentials
+// A ZAP request (RFC 27) has version, id, domain, address, identity, mechanism and credentials.
+constexpr std::size_t kRequestFrames = 7;
 constexpr std::size_t kKeyBytes = 32;
 
 std::string z85(const std::string& raw) {
@@ -17,7 +17,7 @@ std::string z85(const std::string& raw) {
   return text.data();
 }
 
-/// RFC 23: name with one byte of length, value with four, big end first.
+/// Encodes a property (RFC 23). The name has a one-byte length, the value a 32-bit big-endian one.
 std::string metadata(std::string_view name, std::string_view value) {
   std::string bytes(1, static_cast<char>(name.size()));
   bytes += name;
@@ -50,7 +50,8 @@ void Authenticator::revoke(const NodeId& node) {
   std::erase_if(by_key_, [&](const auto& pair) { return pair.second == node; });
 }
 
-std::optional<NodeId> Authenticator::identify(const std::string& user, const std::string& key) const {
+std::optional<NodeId> Authenticator::identify(const std::string& user,
+                                              const std::string& key) const {
   const auto found = by_key_.find(key);
   if (found == by_key_.end() || found->second.value != user) return std::nullopt;
   return found->second;
@@ -66,8 +67,8 @@ void Authenticator::handle_requests() {
     }
     const auto found = by_key_.find(key);
     if (found == by_key_.end()) {
-      // 300, not 400: a peer that is told 400 never dials again, and this key may be admitted yet.
-      socket_.send({"1.0", id, "300", "this key is not known here", "", ""});
+      // Use status 300, because a peer never retries after 400 and its key may be admitted later.
+      socket_.send({"1.0", id, "300", "unknown key", "", ""});
     } else {
       socket_.send({"1.0", id, "200", "OK", found->second.value, metadata("X-Key", key)});
     }

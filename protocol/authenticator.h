@@ -1,4 +1,4 @@
-// Door: the ZAP handler (RFC 27): which key is which node, and nobody else comes in.
+// The ZeroMQ authentication (ZAP, RFC 27) handler. It accepts only the public keys of known nodes.
 
 #pragma once
 
@@ -13,18 +13,19 @@ namespace skep::protocol {
 
 class Authenticator {
  public:
-  /// Stands from here on: whoever binds a socket in this context afterwards is guarded.
+  /// Installs the handler in the context. Call this before binding any socket that it must protect.
   static Result<std::unique_ptr<Authenticator>> open(const ZmqContext& zmq);
 
+  /// Accepts `public_key` (Z85) for `node`, in place of any previous key.
   void admit(const NodeId& node, std::string_view public_key);
   void revoke(const NodeId& node);
 
-  /// The node that this user with this key is now; nothing for one that is revoked
-  /// or whose key was replaced since its handshake.
+  /// Returns the node for a message's User-Id and key. Returns nullopt if the key has been revoked
+  /// or replaced since the handshake.
   std::optional<NodeId> identify(const std::string& user, const std::string& key) const;
 
-  /// Answers whoever knocks.  The requests come from ZeroMQ's own thread, by a
-  /// socket that is watched beside the others: no thread of ours.
+  /// Answers all pending authentication requests without blocking. The event loop must call this
+  /// when socket() is readable.
   void handle_requests();
   const Socket& socket() const { return socket_; }
 

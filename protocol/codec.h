@@ -12,7 +12,7 @@
 namespace skep::protocol {
 
 struct Envelope {
-  std::uint64_t sequence = 0;  // rises by one a message on a connection
+  std::uint64_t sequence = 0;  // Increases by one with each message on a connection.
   Message message;
   bool operator==(const Envelope&) const = default;
 };
@@ -20,13 +20,13 @@ struct Envelope {
 std::string encode(const Envelope& envelope);
 std::string encode(std::uint64_t sequence, const Message& message);
 
-/// Code::Invalid: not an envelope of ours, with what and where.  Code::NotFound:
-/// a well-formed envelope of a kind or version that is not known here, to be
-/// answered with a Refusal.  Never throws; obeys limits.h before it allocates.
+/// Decodes untrusted input within the limits of limits.h. Never throws. Fails with Code::Invalid
+/// for malformed input, and with Code::NotFound for an unknown kind or incompatible version, which
+/// the caller should answer with a Refusal.
 Result<Envelope> decode(std::string_view bytes);
 
-/// A Refusal of whatever version, also one that decode() does not take.  It is never answered: two
-/// ends that do not speak one version would refuse one another's refusals for ever.
+/// Returns true for a Refusal of any version, even one that decode() rejects. Never answer one: two
+/// incompatible peers would exchange refusals forever.
 bool is_refusal(std::string_view bytes);
 
 /// The format of a spec file on a node: [kStateFormat, spec]. Decoding fails with Code::Invalid;

@@ -15,7 +15,7 @@ struct ConsulSpec {
   std::string image;
   std::string datacenter = "dc1";
   std::uint32_t bootstrap_expect = 3;
-  Secret gossip_key;  // base64 of 32 bytes
+  Secret gossip_key;  // 32 bytes, in base64.
   std::vector<std::string> recursors;
   QuorumRecoverySpec quorum_recovery;
   bool operator==(const ConsulSpec&) const = default;

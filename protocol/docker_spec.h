@@ -16,10 +16,10 @@ struct EngineSpec {
   std::string log_max_size = "10m";
   std::uint32_t log_max_file = 10;
   std::vector<std::string> labels;               // "dc=tor01"
-  std::vector<std::string> insecure_registries;  // "10.77.0.1:5000": the playground's own
-  std::string ca_certificate;                    // PEM of the cluster CA
-  std::string certificate;          // PEM, signed for this node's request; empty until signed
-  std::vector<std::string> images;  // pulled before they are needed
+  std::vector<std::string> insecure_registries;  // Registries without TLS: "10.77.0.1:5000".
+  std::string ca_certificate;                    // The cluster's CA, in PEM.
+  std::string certificate;          // PEM. Empty until the node's request has been signed.
+  std::vector<std::string> images;  // Images to pull in advance.
   bool operator==(const EngineSpec&) const = default;
 };
 
@@ -30,10 +30,11 @@ constexpr EnumNames<3> enum_names(SwarmAction) {
 }
 
 struct SwarmSpec {
-  SwarmAction action = SwarmAction::Wait;      // Init: exactly one node, in the ledger before it hears of it
-  std::string cluster;                // swarm's own id once known; empty before
-  Secret join_token;                  // for Join
-  std::vector<std::string> managers;  // "10.77.0.11:2377": whom to join
+  /// Exactly one node gets Init, and only after that choice is in the ledger.
+  SwarmAction action = SwarmAction::Wait;
+  std::string cluster;                // The swarm's id, or empty until it is known.
+  Secret join_token;                  // Set for Join.
+  std::vector<std::string> managers;  // The addresses to join: "10.77.0.11:2377".
   QuorumRecoverySpec quorum_recovery;
   bool operator==(const SwarmSpec&) const = default;
 };
@@ -41,7 +42,8 @@ struct SwarmSpec {
 struct NetworkSpec {
   std::string name = "mariadb";
   std::string subnet;   // "10.78.0.0/24"
-  bool create = false;  // exactly one node creates it
+  bool create = false;  // True on exactly one node.
+  /// The image of the container that tests connectivity over the network.
   std::string probe_image;
   bool operator==(const NetworkSpec&) const = default;
 };

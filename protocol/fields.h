@@ -13,7 +13,7 @@
 
 namespace skep::protocol {
 
-/// M is T or const T: the table serves the reader and the writer.
+/// Matches T and const T, so that one table serves both decoding and encoding.
 template <typename M, typename T>
 concept Is = std::same_as<std::remove_const_t<M>, T>;
 

@@ -15,6 +15,7 @@
 
 namespace skep::protocol {
 
+/// Whether a bootstrap creates an empty database or continues from a recovered position.
 enum class BootstrapMode : std::uint8_t { None, Empty, FromPosition };
 
 constexpr EnumNames<3> enum_names(BootstrapMode) {
@@ -24,25 +25,30 @@ constexpr EnumNames<3> enum_names(BootstrapMode) {
 struct GaleraSpec {
   std::string image;
   std::string cluster_name;
-  std::uint16_t client_port = 3306;  // published on the private address
-  Bytes buffer_pool;                 // 0: sized from the node's memory
-  Bytes gcache;                      // 0: sized from the node's disk
+  std::uint16_t client_port = 3306;  // Published on the private address.
+  Bytes buffer_pool;                 // 0 derives the size from the node's memory.
+  Bytes gcache;                      // 0 derives the size from the node's disk.
   Secret root_password;
-  std::vector<std::string> settings;  // further lines of the [mariadb] section, as in the YAML
-  bool sentinel = true;               // a row every 10 s through one member, compared on all
+  std::vector<std::string> settings;  // Extra lines for the [mariadb] section, from skep.yaml.
+  /// Enables the consistency check: one member writes a row every 10 s, and all members read it.
+  bool sentinel = true;
 
-  bool run = false;      // the gate is open: start the member and keep it running
-  bool stopped = false;  // `down`: stop it in order and leave it so
-  bool fresh = false;    // nobody has data: this join may take rsync (galera.md 10.1)
-  bool force_sst = false;     // its data are of another branch: it joins by a whole copy
-  Epoch epoch = 0;       // the highest that the ledger knows
-  NodeId bootstrap_node;         // who seeds in this epoch
+  bool run = false;      // Start the member and keep it running.
+  bool stopped = false;  // Shut the member down cleanly and leave it stopped (`skep down`).
+  bool fresh = false;    // The cluster has no data yet, so SST may use rsync (galera.md 10.1).
+  /// The member's history has diverged. It rejoins by SST, once in this epoch.
+  bool force_sst = false;
+  Epoch epoch = 0;        // The highest bootstrap epoch in the ledger.
+  NodeId bootstrap_node;  // The node that bootstraps in this epoch.
   BootstrapMode bootstrap_mode = BootstrapMode::None;
-  std::optional<Position> bootstrap_position;  // Set for SeedKind::From.
-  std::string state_uuid;                 // pinned; empty before the first seed is Synced
+  std::optional<Position> bootstrap_position;  // Set for BootstrapMode::FromPosition.
+  std::string state_uuid;  // The cluster's pinned UUID. Empty until the first bootstrap is Synced.
+  /// The high-water mark: the highest seqno that was seen committed, or -1.
   std::int64_t highest_seqno = -1;
-  Epoch seqno_reset_epoch = 0;  // since its seed highest_seqno counts as told here, though it was higher
-  std::uint64_t recovery_generation = 0;  // census: find the position again when this rises
+  /// The last epoch in which the operator accepted a loss of transactions. When it increases, the
+  /// agent lowers its own high-water mark to `highest_seqno`.
+  Epoch seqno_reset_epoch = 0;
+  std::uint64_t recovery_generation = 0;  // An increase requests a new position recovery.
   bool operator==(const GaleraSpec&) const = default;
 };
 

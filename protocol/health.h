@@ -16,32 +16,33 @@
 
 namespace skep::protocol {
 
-/// Of the member's load, as its server counts since its start (galera.md 6.2).
+/// Replication load (galera.md 6.2). The first three values are totals since the server started.
 struct GaleraLoad {
-  std::int64_t paused_ns = 0;          // by flow control
-  std::int64_t conflicts = 0;          // failed certifications and aborts by others' write sets
-  std::int64_t write_sets = 0;         // replicated and received
-  std::uint32_t receive_queue = 0;     // now
-  std::uint32_t send_queue_milli = 0;  // now, in thousandths
-  std::uint32_t latency_us = 0;        // the slowest message of the group of late
-  std::int64_t cached_downto = -1;     // oldest write set that it could give by IST
+  std::int64_t paused_ns = 0;          // Time paused by flow control.
+  std::int64_t conflicts = 0;          // Certification failures and brute-force aborts.
+  std::int64_t write_sets = 0;         // Replicated plus received.
+  std::uint32_t receive_queue = 0;     // The current length, in write sets.
+  std::uint32_t send_queue_milli = 0;  // The current length, in thousandths of a write set.
+  std::uint32_t latency_us = 0;        // The highest recent group communication latency.
+  std::int64_t cached_downto = -1;     // The oldest seqno that the member can send by IST.
   bool operator==(const GaleraLoad&) const = default;
 };
 
-/// A state transfer towards this member, told by process and files: no SQL answers meanwhile.
+/// An incoming state transfer. It is observed through files and processes, as SQL is unavailable.
 struct GaleraTransfer {
-  bool in_progress = false;  // sst_in_progress lies there, or a wsrep_sst_ program runs
-  Bytes bytes;             // in the data folder
-  Duration stalled{0};       // since they last grew
+  bool in_progress = false;  // sst_in_progress exists, or a wsrep_sst_* script is running.
+  Bytes bytes;               // The size of the data directory.
+  Duration stalled{0};       // The time since `bytes` last grew.
   bool operator==(const GaleraTransfer&) const = default;
 };
 
-/// The sentinel's rows as this member has them, read after a causal wait.
+/// A summary of the sentinel table, read after a causal wait. The coordinator compares the
+/// summaries of all members to detect inconsistent data.
 struct Sentinel {
-  std::uint64_t heartbeat = 0;  // of the newest row
+  std::uint64_t heartbeat = 0;  // The number of the newest row.
   std::uint32_t rows = 0;
-  std::string digest;           // of all of them
-  std::int64_t committed = -1;  // wsrep_last_committed, read after the same wait
+  std::string digest;           // A checksum of all rows.
+  std::int64_t committed = -1;  // wsrep_last_committed, read after the same wait.
   Duration age{0};
   bool operator==(const Sentinel&) const = default;
 };
@@ -63,9 +64,9 @@ constexpr EnumNames<7> enum_names(GaleraPhase) {
 
 struct GaleraSample {
   bool container_running = false;
-  bool answered = false;  // SQL answered; false during an SST
-  /// It takes connections and answers none: too many of them, an overload, a hang.  Its group had a
-  /// majority when it was last heard of.
+  bool answered = false;  // The SQL probe succeeded. False during SST.
+  /// The server accepts connections but fails the probe (connection limit, overload or hang), and
+  /// was last known to be Primary. It may still be serving clients, so do not treat it as down.
   bool may_serve = false;
   std::string state;  // wsrep_local_state_comment
   std::string cluster_status;
@@ -75,15 +76,15 @@ struct GaleraSample {
   bool ready = false;
   GaleraPhase phase = GaleraPhase::None;
   std::string probe_error;  // For display: why the phase is Unresponsive.
-  std::uint64_t view = 0;   // wsrep_cluster_conf_id: equal on all members of one view
-  std::string fault;        // what the agent found wrong with this start; empty: nothing
+  std::uint64_t view = 0;   // wsrep_cluster_conf_id, which is equal on all members of a view.
+  std::string fault;        // For display: what went wrong with the current start, if anything.
   GaleraLoad load;
   GaleraTransfer transfer;
-  std::optional<Sentinel> sentinel;  // nothing: not read in this life of the member
+  std::optional<Sentinel> sentinel;  // Unset if not read since the server started.
   bool operator==(const GaleraSample&) const = default;
 };
 
-/// A file system of this node.
+/// The usage of one file system.
 struct Volume {
   Bytes size;
   Bytes used;
@@ -111,26 +112,25 @@ struct SetAsideData {
   bool operator==(const SetAsideData&) const = default;
 };
 
-/// Agent -> coordinator: always the whole sample.
+/// Agent to coordinator: a complete health sample, never a delta.
 struct Health {
   std::string boot_id;
   std::uint64_t sequence = 0;
   Duration age{0};
   Generation generation = 0;
-  Stage stage = Stage::Enrolled;  // as the agent's proved rooms say
+  Stage stage = Stage::Enrolled;  // The highest stage whose reconcilers are all ready.
   GaleraSample galera;
   ConsulRole consul_role = ConsulRole::None;
   bool consul_leader = false;
   SwarmRole swarm_role = SwarmRole::None;
   bool swarm_leader = false;
-  std::map<std::string, std::uint32_t> disk_percent;  // "docker" -> 31
+  std::map<std::string, std::uint32_t> disk_percent;  // Usage by volume name.
   Duration clock_offset{0};
-  std::uint32_t good_samples = 0;         // in a row that looked like serving
+  std::uint32_t good_samples = 0;         // Consecutive samples in which the member was serving.
   std::map<std::string, Volume> volumes;  // "docker", "mysql"
-  bool engine_responsive = true;             // false: asked lately, in vain
-  std::string engine_fault;  // "3 starts in a row came to nothing: ..."; empty: it starts what it
-                             // is told to
-  std::vector<std::string> drift;  // what differs from the goal here and was not mended, in words
+  bool engine_responsive = true;          // False if Docker failed to answer a recent probe.
+  std::string engine_fault;  // For display: why Docker cannot start containers. Empty if it can.
+  std::vector<std::string> drift;  // For display: differences from the spec that remain unrepaired.
   std::vector<SetAsideData> set_aside;
   bool operator==(const Health&) const = default;
 };
@@ -142,9 +142,7 @@ enum class RaftGroup : std::uint8_t { Consul, Swarm };
 bool is_voter(const Health& health, RaftGroup group);
 bool is_leader(const Health& health, RaftGroup group);
 
-/// These return text for display, such as "IST" or "voter, leader". The text is empty for None.
+/// Returns text for display, such as "IST". The text is empty for None.
 std::string describe_phase(const GaleraSample& sample);
-std::string describe_consul_role(const Health& health);
-std::string describe_swarm_role(const Health& health);
 
 }  // namespace skep::protocol

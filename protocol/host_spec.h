@@ -13,9 +13,8 @@
 namespace skep::protocol {
 
 struct PackagesSpec {
-  std::vector<std::string>
-      install;  // names of the node's own distribution, resolved by the room's backend
-  std::vector<std::string> hold;  // never upgraded unattended: the engine's
+  std::vector<std::string> install;  // Package names for the node's distribution.
+  std::vector<std::string> hold;     // Packages to exclude from unattended upgrades.
   bool operator==(const PackagesSpec&) const = default;
 };
 
@@ -33,21 +32,23 @@ constexpr EnumNames<2> enum_names(FileSystem) {
 }
 
 struct DiskSpec {
-  std::string device;  // empty: the one empty disk that is there; two are refused
+  std::string device;  // If empty, the host must have exactly one empty disk.
   Layout layout = Layout::Automatic;
   FileSystem file_system = FileSystem::Btrfs;
-  std::uint8_t docker_percent = 60;  // of the disk where docker and mysql name no size
-  Bytes docker;                      // 0: docker_percent
-  Bytes mysql;                       // 0: what remains
+  std::uint8_t docker_percent = 60;  // Docker's share of the disk if no size is given.
+  Bytes docker;                      // 0 uses docker_percent.
+  Bytes mysql;                       // 0 uses the rest of the disk.
   std::string docker_path = "/var/lib/docker";
-  std::string mysql_path = "/opt/mysql";  // the data directory is <mysql_path>/data
-  std::optional<std::string> approved_disk;  // a disk that a person gave: its serial, or else its place
+  std::string mysql_path = "/opt/mysql";  // The data directory is <mysql_path>/data.
+  /// The serial number, or else bus address, of a disk that the operator approved with `skep disk
+  /// give`.
+  std::optional<std::string> approved_disk;
   bool operator==(const DiskSpec&) const = default;
 };
 
 struct ResolvSpec {
   std::vector<std::string> search;
-  std::vector<std::string> upstream;  // empty: those that the host had
+  std::vector<std::string> upstream;  // If empty, the host's original name servers are used.
   bool operator==(const ResolvSpec&) const = default;
 };
 

@@ -1,4 +1,4 @@
-// Messages: what agent and coordinator say to one another.  README.md has the bytes.
+// The messages between agent and coordinator. README.md describes their order and encoding.
 
 #pragma once
 
@@ -18,22 +18,23 @@
 
 namespace skep::protocol {
 
-/// What an agent keeps across restarts, and says at every Hello.
+/// The state that an agent keeps on disk and sends in every Hello.
 struct PersistentState {
-  ClusterId cluster;  // empty: belongs to nobody yet
+  ClusterId cluster;  // Empty until the node accepts its first spec.
   Term term = 0;
   InstanceId instance;
   Generation generation = 0;
-  Epoch epoch = 0;         // highest seed epoch promised
-  Epoch bootstrap_epoch = 0;         // highest that it was told to seed in, by the term that it obeys
-  std::string state_uuid;  // pinned
+  Epoch epoch = 0;  // The highest epoch seen. The node refuses to bootstrap in a lower one.
+  Epoch bootstrap_epoch = 0;  // The highest epoch in which the current term told it to bootstrap.
+  std::string state_uuid;     // The cluster's pinned Galera state UUID.
+  /// The high-water mark: the highest seqno that was seen committed, or -1.
   std::int64_t highest_seqno = -1;
-  Epoch seqno_reset_epoch = 0;  // the last epoch in which that was lowered
+  Epoch seqno_reset_epoch = 0;  // The last epoch in which `highest_seqno` was lowered.
   std::uint64_t recovery_generation = 0;
   bool operator==(const PersistentState&) const = default;
 };
 
-/// What the host is: looked at once a start.
+/// Properties of the host, collected when the agent starts.
 struct HostFacts {
   std::string machine_id;
   std::string os_id;       // os-release ID: "debian"
@@ -46,32 +47,32 @@ struct HostFacts {
   bool operator==(const HostFacts&) const = default;
 };
 
-/// Agent -> coordinator, first on every connection and again when facts change.
+/// Agent to coordinator: sent first on every connection, and repeated in case it was lost.
 struct Hello {
-  NodeId node;  // a claim; identity is the User-Id that ZAP put on the message
+  NodeId node;  // Not trusted. The transport identifies the sender by its key.
   std::string agent_version;
   std::string boot_id;
   HostFacts facts;
   PersistentState persistent_state;
-  std::string certificate_request;  // PEM, for the engine's certificate
+  std::string certificate_request;  // The signing request for Docker's certificate, in PEM.
   bool operator==(const Hello&) const = default;
 };
 
-/// Leave to begin disruptive effects on a serving node.  One a cluster at a time.
+/// Permission to start disruptive changes on a serving node. Only one node holds it at a time.
 struct Permit {
   std::uint64_t number = 0;
   Duration lifetime{0};
   bool operator==(const Permit&) const = default;
 };
 
-/// Coordinator -> agent: be this.
+/// Coordinator to agent: the node's desired state.
 struct Assign {
   Term term = 0;
   InstanceId instance;
   Generation generation = 0;
   NodeSpec spec;
   std::optional<Permit> permit;
-  bool reconcile_now = false;  // `up`: look at everything afresh, though the goal is the same
+  bool reconcile_now = false;  // Run all reconcilers even if the spec is unchanged (`skep up`).
   bool operator==(const Assign&) const = default;
 };
 
@@ -81,25 +82,25 @@ constexpr EnumNames<6> enum_names(ReconcilerState) {
   return {"pending", "working", "waiting", "ready", "failed", "refused"};
 }
 
-/// Agent -> coordinator: one room's state whenever it changes, and all of them after Hello.
+/// Agent to coordinator: the state of one reconciler. Sent when it changes, and after each Hello.
 struct Report {
   Generation generation = 0;
   ReconcilerName reconciler;
-  Stage stage = Stage::Enrolled;  // the stage that the room belongs to
+  Stage stage = Stage::Enrolled;  // The stage that the reconciler belongs to.
   ReconcilerState state = ReconcilerState::Pending;
-  std::string message;  // "unpacking docker.io, 14 of 23"; for Failed and Refused what was seen
-  Reason reason{};    // Set for Waiting, Failed and Refused.
+  std::string message;  // For display: the current activity, or what went wrong.
+  Reason reason{};      // Set for Waiting, Failed and Refused.
   Explanation explanation;
-  std::vector<std::string> changes;  // made in this pass, in order, in words
-  std::uint32_t observations = 0;           // made in this pass
-  Duration elapsed{0};                  // of this pass so far
-  Duration age{0};                   // since the state was looked at
+  std::vector<std::string> changes;  // Descriptions of the changes in this pass, in order.
+  std::uint32_t observations = 0;    // The number of observations in this pass.
+  Duration elapsed{0};               // The duration of this pass so far.
+  Duration age{0};                   // The time since the state was observed.
   Findings findings;
   JoinTokens join_tokens;
   bool operator==(const Report&) const = default;
 };
 
-/// Agent -> coordinator: lines of a container that somebody follows.
+/// Agent to coordinator: the reply to a LogRequest.
 struct LogLines {
   std::string container;
   std::vector<std::string> lines;
@@ -107,16 +108,16 @@ struct LogLines {
   bool operator==(const LogLines&) const = default;
 };
 
-/// Coordinator -> agent: send the last `lines` of this container's log once.
+/// Coordinator to agent: requests the last `lines` lines of a container's log.
 struct LogRequest {
   std::string container;
   std::uint32_t lines = 0;
   bool operator==(const LogRequest&) const = default;
 };
 
-/// Either way: what was not understood, or is refused, and why.
+/// Either direction: rejects a message that is malformed or not acceptable.
 struct Refusal {
-  std::uint64_t sequence = 0;  // of the message refused
+  std::uint64_t sequence = 0;  // The sequence of the refused message.
   std::string message;
   Reason reason{};
   bool operator==(const Refusal&) const = default;

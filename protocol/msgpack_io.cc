@@ -55,7 +55,8 @@ class LimitChecker : public msgpack::null_visitor {
     return size <= kMaxStringSize.count || fail("string too long: " + std::to_string(size));
   }
   bool open(std::uint32_t elements) {
-    if (++depth_ > kMaxNestingDepth) return fail("nested deeper than " + std::to_string(kMaxNestingDepth));
+    if (++depth_ > kMaxNestingDepth)
+      return fail("nested deeper than " + std::to_string(kMaxNestingDepth));
     if (elements > kMaxElements) return fail("too many elements: " + std::to_string(elements));
     return count();
   }
@@ -134,8 +135,8 @@ Result<msgpack::object_handle> unpack(std::string_view bytes) {
   if (bytes.size() > kMaxValues) {
     if (auto checked = check_limits(bytes); !checked) return std::move(checked).error();
   }
-  const msgpack::unpack_limit limit(kMaxElements, kMaxElements, kMaxStringSize.count, kMaxStringSize.count,
-                                    0, kMaxNestingDepth);
+  const msgpack::unpack_limit limit(kMaxElements, kMaxElements, kMaxStringSize.count,
+                                    kMaxStringSize.count, 0, kMaxNestingDepth);
   try {
     std::size_t offset = 0;
     auto value = msgpack::unpack(

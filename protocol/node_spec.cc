@@ -9,7 +9,7 @@ namespace skep::protocol {
 const Peer& NodeSpec::self() const {
   const auto found =
       std::find_if(peers.begin(), peers.end(), [&](const Peer& peer) { return peer.node == node; });
-  CHECK(found != peers.end(), "a NodeSpec without its own node");
+  CHECK(found != peers.end(), "the spec does not list its own node among the peers");
   return *found;
 }
 

@@ -18,14 +18,16 @@
 
 namespace skep::protocol {
 
-/// One node as its peers must know it.
+/// The addresses and roles of one node in the cluster.
 struct Peer {
   NodeId node;
-  std::string private_address;  // "10.77.0.11": Consul, engine, swarm, published ports
-  std::string overlay_address;  // "10.78.0.11": gcomm, SST and IST
+  std::string private_address;  // For Consul, Docker, swarm and published ports.
+  std::string overlay_address;  // For Galera replication, SST and IST.
   bool consul_server = true;
   bool swarm_manager = true;
-  bool excluded = false;  // by a recovery, and it has not joined since: nobody waits for its answer
+  /// A recovery went ahead without this node, and it has not rejoined. Other nodes do not wait for
+  /// it.
+  bool excluded = false;
   bool operator==(const Peer&) const = default;
 };
 
@@ -33,13 +35,13 @@ struct NodeSpec {
   ClusterId cluster;
   std::string cluster_name;
   NodeId node;
-  Stage target_stage = Stage::Enrolled;  // climb to here, then wait at the gate
-  std::string wait_message;          // the gate's words, for `why` and the screens
-  Reason wait_reason{};           // The gate's reason. Informational, like its message.
-  bool down = false;              // layers off, in the order of `skep down`
+  Stage target_stage = Stage::Enrolled;  // The agent reconciles up to this stage and waits.
+  std::string wait_message;  // For display: why the node may not go beyond `target_stage`.
+  Reason wait_reason{};      // The reason code for `wait_message`.
+  bool down = false;         // Tear the node down (`skep down`).
   bool purge = false;
   bool wipe_data = false;
-  std::vector<Peer> peers;  // every node, this one among them, in the order of the YAML
+  std::vector<Peer> peers;  // All nodes, including this one, in the order of skep.yaml.
   std::string private_subnet;
   PackagesSpec packages;
   DiskSpec disk;
@@ -49,10 +51,10 @@ struct NodeSpec {
   SwarmSpec swarm;
   NetworkSpec network;
   GaleraSpec galera;
-  bool report_drift = false;  // what was changed by hand is said and not mended
-  bool paused = false;        // a person works here: what would change is said and not done
+  bool report_drift = false;  // Report manual changes instead of repairing them.
+  bool paused = false;        // Maintenance mode: observe and report, but change nothing.
 
-  /// This node among the peers.  CHECKed: a NodeSpec without its own node is our mistake.
+  /// Returns this node's entry in `peers`, which must exist.
   const Peer& self() const;
   bool operator==(const NodeSpec&) const = default;
 };

@@ -19,7 +19,7 @@ Error zmq_error(const std::string& what) {
   return {Code::Unavailable, what + ": " + zmq_strerror(zmq_errno())};
 }
 
-/// A property of the connection that a message came by; empty where there is none.
+/// Returns a property of the connection that `message` arrived on, or "".
 std::string property(zmq_msg_t* message, const char* name) {
   const char* value = zmq_msg_gets(message, name);
   return value == nullptr ? "" : value;
@@ -40,18 +40,18 @@ class ZmqMessage {
 }  // namespace
 
 ZmqContext::ZmqContext() : context_(zmq_ctx_new()) {
-  CHECK(context_ != nullptr, "no ZeroMQ context");
+  CHECK(context_ != nullptr, "cannot create a ZeroMQ context");
 }
 ZmqContext::~ZmqContext() {
   zmq_ctx_term(context_);
 }
 
 Socket::Socket(const ZmqContext& zmq, int type) : socket_(zmq_socket(zmq.get(), type)) {
-  CHECK(socket_ != nullptr, "no ZeroMQ socket");
+  CHECK(socket_ != nullptr, "cannot create a ZeroMQ socket");
 }
 Socket::~Socket() {
-  // The monitor ends before its reader.  With an event that finds no reader libzmq waits until its
-  // context ends, and then does not free it.
+  // Stop the monitor before closing its reader. Otherwise libzmq blocks on an undeliverable event
+  // until the context terminates, and then leaks it.
   if (events_) zmq_socket_monitor(socket_, nullptr, 0);
   zmq_close(socket_);
 }
@@ -87,14 +87,14 @@ Result<void> Socket::bind(const std::string& endpoint) {
 
 Result<void> Socket::connect(const std::string& endpoint) {
   if (zmq_connect(socket_, endpoint.c_str()) == 0) return {};
-  return zmq_error("dial " + endpoint);
+  return zmq_error("connect to " + endpoint);
 }
 
 Result<void> Socket::monitor(const ZmqContext& zmq, int mask) {
   constexpr const char* kAddress = "inproc://events";
   if (zmq_socket_monitor(socket_, kAddress, mask) != 0) return zmq_error("monitor");
   events_ = std::make_unique<Socket>(zmq, ZMQ_PAIR);
-  // A full queue of events would hold up the thread that moves all bytes.
+  // Unlimited, because a full event queue would block ZeroMQ's I/O thread.
   if (auto set = events_->set(ZMQ_RCVHWM, 0); !set) return set;
   if (auto set = events_->set(ZMQ_LINGER, 0); !set) return set;
   return events_->connect(kAddress);
@@ -133,7 +133,7 @@ bool Socket::readable() const {
 
 int Socket::descriptor() const {
   const auto found = get_int(ZMQ_FD);
-  CHECK(found.has_value(), "a socket without a descriptor");
+  CHECK(found.has_value(), "cannot read ZMQ_FD");
   return *found;
 }
 
@@ -144,7 +144,7 @@ std::optional<MonitorEvent> next_event(Socket& monitor) {
   std::uint16_t event = 0;
   std::int32_t value = 0;
   const std::string& head = frames->front().bytes;
-  CHECK(head.size() >= sizeof event + sizeof value, "a monitor's event");
+  CHECK(head.size() >= sizeof event + sizeof value, "truncated monitor event");
   std::memcpy(&event, head.data(), sizeof event);
   std::memcpy(&value, head.data() + sizeof event, sizeof value);
   return MonitorEvent{.event = event, .descriptor = value};
@@ -167,7 +167,7 @@ Result<void> set_common_options(Socket& socket) {
   for (const Setting& setting : settings) {
     if (auto set = socket.set(setting.option, static_cast<int>(setting.value)); !set) return set;
   }
-  // The one option of these that takes 64 bits.
+  // This option takes a 64-bit value.
   const auto max_size = static_cast<std::int64_t>(kMaxMessageSize.count + kCurveOverhead.count);
   return socket.set(ZMQ_MAXMSGSIZE,
                     std::string_view(reinterpret_cast<const char*>(&max_size), sizeof max_size));
@@ -185,7 +185,7 @@ Result<SocketPoller> SocketPoller::create(const std::vector<const Socket*>& sock
       return Error{Code::Unavailable, std::string("epoll: ") + std::strerror(errno)};
     }
   }
-  // What arrived before anybody watched has given its sign already.
+  // Messages that arrived before now will not trigger another edge.
   poller.mark_pending();
   return poller;
 }

@@ -1,5 +1,4 @@
-// Socket: one ZeroMQ socket, its frames, and the descriptor that shows several of them.
-// For the two ends of the transport only.
+// Wrappers for ZeroMQ contexts and sockets. Internal to the transport.
 
 #pragma once
 
@@ -17,7 +16,7 @@
 
 namespace skep::protocol {
 
-/// A ZeroMQ context of our own: the ZAP handler's address is one a context.
+/// Owns a ZeroMQ context. Each endpoint has its own, because a context has only one ZAP handler.
 class ZmqContext {
  public:
   ZmqContext();
@@ -30,11 +29,11 @@ class ZmqContext {
   void* context_;
 };
 
-/// One frame; the last of a message has what the connection under it says of its sender.
+/// One frame of a message. The sender's details are set only on the last frame.
 struct Frame {
   std::string bytes;
-  std::string user;     // User-Id, as our ZAP handler gave it; empty: none
-  std::string key;      // the public key that it was given for
+  std::string user;     // The User-Id from the ZAP handler, or empty.
+  std::string key;      // The public key that the sender authenticated with.
   int descriptor = -1;  // ZMQ_SRCFD
 };
 
@@ -42,7 +41,7 @@ enum class SendStatus : std::uint8_t { Sent, NoPeer, QueueFull, Failed };
 
 class Socket {
  public:
-  /// `zmq` outlives the socket; `type` is ZMQ_ROUTER and so on.
+  /// `zmq` must outlive the socket. `type` is a socket type such as ZMQ_ROUTER.
   Socket(const ZmqContext& zmq, int type);
   Socket(const Socket&) = delete;
   Socket& operator=(const Socket&) = delete;
@@ -54,13 +53,13 @@ class Socket {
   Result<std::string> get_string(int option) const;
   Result<void> bind(const std::string& endpoint);
   Result<void> connect(const std::string& endpoint);
-  /// Once: from now on the events of that mask can be read from events().
+  /// Makes the events in `mask` readable from events(). Call this at most once.
   Result<void> monitor(const ZmqContext& zmq, int mask);
   Socket& events() { return *events_; }
 
-  /// A whole message without waiting; nothing where none is there.
+  /// Returns the next message, or nullopt if there is none. Does not block.
   std::optional<std::vector<Frame>> receive();
-  /// Without waiting; all frames or none.
+  /// Sends all frames or none. Does not block.
   SendStatus send(const std::vector<std::string_view>& frames);
 
   bool readable() const;
@@ -73,29 +72,29 @@ class Socket {
 
 struct MonitorEvent {
   int event = 0;       // ZMQ_EVENT_...
-  int descriptor = 0;  // whose
+  int descriptor = 0;  // The connection that the event concerns.
 };
 
-/// The next event of a monitor; nothing where none is there.
+/// Returns the next event of a monitor socket, or nullopt if there is none.
 std::optional<MonitorEvent> next_event(Socket& monitor);
 
-/// What both ends of the transport set alike: sizes, queues, redial.
+/// Sets the size limits, queue lengths and timeouts that both endpoints use.
 Result<void> set_common_options(Socket& socket);
 
-/// Several sockets behind one descriptor.  A ZeroMQ descriptor shows an arrival
-/// once, and any call on the socket may eat the sign; so who leaves something
-/// behind calls again(), and the descriptor stays readable until it was read.
+/// Combines several sockets into one pollable descriptor.
+///
+/// ZeroMQ's descriptors are edge-triggered, and any call on a socket can consume the edge. Code
+/// that may leave messages unread must therefore call mark_pending().
 class SocketPoller {
  public:
   static Result<SocketPoller> create(const std::vector<const Socket*>& sockets);
 
   int descriptor() const { return epoll_.get(); }
-  /// Another socket than this one shows an arrival, or again() was called.  One system call, where
-  /// ZeroMQ makes two for each socket that it finds empty.
+  /// Returns true if another socket has an event or mark_pending() was called. This takes one
+  /// system call, whereas ZeroMQ needs two for each empty socket.
   bool has_events_other_than(const Socket& socket) const;
-  /// There is, or may be, more to read.
+  /// Keeps descriptor() readable until clear_pending() is called.
   void mark_pending();
-  /// Takes again() back: nothing is left, or it is read now.
   void clear_pending();
 
  private:

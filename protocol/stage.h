@@ -9,15 +9,15 @@
 namespace skep::protocol {
 
 enum class Stage : std::uint8_t {
-  Ordered,
-  Reachable,
-  Enrolled,
-  Prepared,
-  Quorate,
-  Swarmed,
-  Networked,
-  Bootstrapped,
-  Serving,
+  Ordered,       // The machine has been requested from the provider.
+  Reachable,     // It accepts SSH connections.
+  Enrolled,      // Its agent is installed and connected.
+  Prepared,      // Packages, storage and Docker are set up.
+  Quorate,       // Consul has a quorum.
+  Swarmed,       // The node is in the Docker swarm.
+  Networked,     // The overlay network works.
+  Bootstrapped,  // MariaDB has bootstrapped or joined the cluster, and is Synced.
+  Serving,       // The member has passed its health checks and accepts clients.
 };
 
 constexpr EnumNames<9> enum_names(Stage) {

@@ -1,7 +1,7 @@
-// Transport: one ROUTER on the coordinator, one DEALER on each agent, under CURVE.
+// The encrypted ZeroMQ transport: a ROUTER socket on the coordinator and a DEALER on each agent.
 //
-// Who a peer is, is the User-Id that the ZAP handler put on the message, never
-// what the peer claims (README.md, "Who may speak").  Used by one thread: the loop's.
+// Peers are identified by their CURVE keys, never by the content of a message (README.md,
+// "Authentication"). Sending and receiving do not block, and nothing here is thread-safe.
 
 #pragma once
 
@@ -31,45 +31,47 @@ struct Received {
   std::string bytes;
 };
 
-/// The coordinator's end.
+/// The coordinator's endpoint.
 class Router {
  public:
   virtual ~Router() = default;
 
-  /// Readable when something may have arrived; poll it, then call receive() until nothing.
+  /// Readable when a message may have arrived. Then call receive() until it returns nullopt.
   virtual int descriptor() const = 0;
   virtual std::optional<Received> receive() = 0;
 
-  /// Code::Unavailable when that node is not connected: nothing is queued for it.
+  /// Fails with Code::Unavailable if the node is not connected, has not sent a message yet, or has
+  /// a full queue. Fails with Code::Invalid if the message is too large.
   virtual Result<void> send(const NodeId& to, std::string_view bytes) = 0;
 
-  /// From now on this key is that node.  Replaces the node's former key.
+  /// Accepts `public_key` as the identity of `node`, and revokes its previous key.
   virtual void admit(const NodeId& node, std::string_view public_key) = 0;
-  /// Nothing of this node is heard any more, and its connections are shut down.
+  /// Closes the node's connections and drops its messages, including those already queued.
   virtual void revoke(const NodeId& node) = 0;
 
-  /// "tcp://10.77.0.1:7411": where it listens, with the port that was found.
+  /// Returns the bound address with its actual port, such as "tcp://10.77.0.1:7411".
   virtual std::string endpoint() const = 0;
 };
 
-/// `endpoint` as ZeroMQ writes it, "tcp://10.77.0.1:*" finds a port.  The ZAP
-/// handler stands before the socket is bound.
+/// Listens on a ZeroMQ endpoint; "tcp://10.77.0.1:*" picks a free port. No peer is accepted until
+/// its key is admitted. Fails with Code::Unavailable if the address cannot be bound.
 Result<std::unique_ptr<Router>> bind_router(const std::string& endpoint, const CurveKeys& keys);
 
-/// The agent's end.
+/// The agent's endpoint. Poll and read it like a Router.
 class Dealer {
  public:
   virtual ~Dealer() = default;
   virtual int descriptor() const = 0;
   virtual std::optional<std::string> receive() = 0;
-  /// Code::Unavailable while not connected or when its queue is full.
+  /// Fails with Code::Unavailable while disconnected or if the queue is full.
   virtual Result<void> send(std::string_view bytes) = 0;
-  /// True once after each (re)connection: the caller says Hello.
+  /// Returns true once after each new connection. The caller must then send a Hello.
   virtual bool take_new_connection() = 0;
   virtual bool connected() const = 0;
 };
 
-/// Dials `endpoint` ("tcp://..." or "ipc://...") for ever; knows the coordinator by its public key.
+/// Connects to `endpoint` ("tcp://..." or "ipc://...") in the background, and reconnects forever.
+/// The server must prove that it owns `coordinator_key`.
 Result<std::unique_ptr<Dealer>> dial(const std::string& endpoint, const CurveKeys& keys,
                                      const std::string& coordinator_key);
 

@@ -43,7 +43,7 @@ Result<std::unique_ptr<Dealer>> ZmqDealer::dial(const std::string& endpoint, con
 
 Result<void> ZmqDealer::set_up(const CurveKeys& keys, const std::string& coordinator_key) {
   if (auto set = set_common_options(socket_); !set) return set;
-  // No ZMQ_HEARTBEAT_TTL: the other end would keep a timer for it (transport_router.cc).
+  // ZMQ_HEARTBEAT_TTL would make the router keep a timer for each peer (see transport_router.cc).
   const std::array<std::pair<int, Duration>, 4> timeouts{{
       {ZMQ_HEARTBEAT_IVL, kPeerHeartbeatInterval},
       {ZMQ_HEARTBEAT_TIMEOUT, kPeerTimeout},
@@ -76,12 +76,12 @@ std::optional<std::string> ZmqDealer::receive() {
 
 Result<void> ZmqDealer::send(std::string_view bytes) {
   if (bytes.size() > kMaxMessageSize.count) {
-    return Error{Code::Invalid, "a message of " + std::to_string(bytes.size()) + " bytes"};
+    return Error{Code::Invalid, "message too large: " + std::to_string(bytes.size()) + " bytes"};
   }
   const SendStatus sent = socket_.send({bytes});
   poller_.mark_pending();
   if (sent == SendStatus::Sent) return {};
-  return Error{Code::Unavailable, "the coordinator is not connected, or does not take more now"};
+  return Error{Code::Unavailable, "the coordinator is not connected, or the send queue is full"};
 }
 
 bool ZmqDealer::take_new_connection() {

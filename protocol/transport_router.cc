@@ -14,7 +14,7 @@
 namespace skep::protocol {
 namespace {
 
-/// Hidden behind the draft macro in zmq.h; in 4.3.4 it is there and works.
+/// ZMQ_ZAP_ENFORCE_DOMAIN. zmq.h lists it as a draft option, but libzmq 4.3.4 supports it.
 constexpr int kZapEnforceDomain = 93;
 
 class ZmqRouter : public Router {
@@ -35,7 +35,9 @@ class ZmqRouter : public Router {
   };
 
   explicit ZmqRouter(std::unique_ptr<Authenticator> authenticator, std::unique_ptr<ZmqContext> zmq)
-      : zmq_(std::move(zmq)), authenticator_(std::move(authenticator)), socket_(*zmq_, ZMQ_ROUTER) {}
+      : zmq_(std::move(zmq)),
+        authenticator_(std::move(authenticator)),
+        socket_(*zmq_, ZMQ_ROUTER) {}
 
   Result<void> set_up(const CurveKeys& keys);
   void forget_disconnected();
@@ -47,8 +49,10 @@ class ZmqRouter : public Router {
   Socket socket_;
   SocketPoller poller_;
   std::string endpoint_;
-  std::unordered_map<int, Connection> connections_;            // by descriptor, those that have spoken
-  std::unordered_map<std::string, int> active_;  // by node, the line that spoke last
+  // The connections that have sent a message, by descriptor.
+  std::unordered_map<int, Connection> connections_;
+  // For each node, the descriptor on which its latest message arrived.
+  std::unordered_map<std::string, int> active_;
 };
 
 Result<std::unique_ptr<Router>> ZmqRouter::bind(const std::string& endpoint,
@@ -67,8 +71,8 @@ Result<std::unique_ptr<Router>> ZmqRouter::bind(const std::string& endpoint,
 
 Result<void> ZmqRouter::set_up(const CurveKeys& keys) {
   if (auto set = set_common_options(socket_); !set) return set;
-  // The kernel minds the peers.  ZeroMQ's own heartbeats keep a timer a peer, and each message goes
-  // through all of them: with 3,000 agents that took more than all else.
+  // Use TCP keepalive to detect dead peers. ZeroMQ's heartbeats keep a timer for each peer and scan
+  // all of them for every message, which dominated the CPU time with 3,000 agents.
   constexpr auto kIntervalSeconds = static_cast<int>(kPeerHeartbeatInterval.count() / 1'000);
   constexpr auto kTimeoutMs = static_cast<int>(kPeerTimeout.count());
   const std::array<std::pair<int, int>, 8> options{{
@@ -89,7 +93,7 @@ Result<void> ZmqRouter::set_up(const CurveKeys& keys) {
   if (auto set = socket_.set(kZapEnforceDomain, 1); !set) return set;
   const auto enforced = socket_.get_int(kZapEnforceDomain);
   if (!enforced || *enforced != 1) {
-    return Error{Code::Refused, "this ZeroMQ does not enforce the ZAP domain: any key would do"};
+    return Error{Code::Refused, "libzmq does not enforce the ZAP domain and could accept any key"};
   }
   if (auto result = socket_.monitor(*zmq_, ZMQ_EVENT_DISCONNECTED); !result) return result;
   auto poller = SocketPoller::create({&authenticator_->socket(), &socket_, &socket_.events()});
@@ -99,7 +103,8 @@ Result<void> ZmqRouter::set_up(const CurveKeys& keys) {
 }
 
 std::optional<Received> ZmqRouter::receive() {
-  // Door and monitor are read to their end, or again() is called: without a sign they are empty.
+  // The authenticator and the monitor are always drained or marked pending, so they are empty
+  // unless the poller reports an event.
   if (poller_.has_events_other_than(socket_)) {
     poller_.clear_pending();
     authenticator_->handle_requests();
@@ -111,7 +116,7 @@ std::optional<Received> ZmqRouter::receive() {
     Frame& last = frames->back();
     const auto node = authenticator_->identify(last.user, last.key);
     const std::string& routing_id = frames->front().bytes;
-    // One that ZeroMQ made begins with a zero byte and cannot be claimed.
+    // Routing ids that ZeroMQ generates start with a zero byte, which a peer cannot choose.
     const bool generated_id = !routing_id.empty() && routing_id.front() == '\0';
     if (!node || !generated_id || frames->size() != 2) {
       drop(last);
@@ -127,7 +132,7 @@ std::optional<Received> ZmqRouter::receive() {
 
 Result<void> ZmqRouter::send(const NodeId& to, std::string_view bytes) {
   if (bytes.size() > kMaxMessageSize.count) {
-    return Error{Code::Invalid, "a message of " + std::to_string(bytes.size()) + " bytes"};
+    return Error{Code::Invalid, "message too large: " + std::to_string(bytes.size()) + " bytes"};
   }
   forget_disconnected();
   const auto active = active_.find(to.value);
@@ -137,8 +142,9 @@ Result<void> ZmqRouter::send(const NodeId& to, std::string_view bytes) {
   if (sent == SendStatus::NoPeer) forget_connection(descriptor);
   poller_.mark_pending();
   if (sent == SendStatus::Sent) return {};
-  if (sent == SendStatus::QueueFull) return Error{Code::Unavailable, to.value + " does not take more now"};
-  return Error{Code::Unavailable, to.value + " is not connected any more"};
+  if (sent == SendStatus::QueueFull)
+    return Error{Code::Unavailable, to.value + " has a full send queue"};
+  return Error{Code::Unavailable, to.value + " has disconnected"};
 }
 
 void ZmqRouter::admit(const NodeId& node, std::string_view public_key) {
@@ -162,7 +168,7 @@ void ZmqRouter::revoke(const NodeId& node) {
   poller_.mark_pending();
 }
 
-/// Descriptors are used again: one is forgotten before its number can mean somebody else.
+/// Call this before using a stored descriptor, whose number may otherwise have been reused.
 void ZmqRouter::forget_disconnected() {
   for (int handled = 0; handled < kMaxMonitorEventsPerCall; ++handled) {
     const auto event = next_event(socket_.events());

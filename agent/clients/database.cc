@@ -11,26 +11,26 @@ namespace {
 using protocol::HostFacts;
 using protocol::NodeSpec;
 
-// Half of a machine that serves one member: the rest is for connections, the
-// engine, Consul and the page cache a state transfer goes through.
+// The buffer pool gets half of the memory. The rest is for connections, Docker, Consul, and the
+// page cache during a state transfer.
 constexpr std::uint64_t kBufferPoolDivisor = 2;
-// Machines that are containers share one memory; theirs is a playground.
+// Machines that are containers share their host's memory and are meant for evaluation.
 constexpr std::uint64_t kBufferPoolDivisorInContainer = 16;
-// galera.md 10.3: 64 MiB do for an idle member in 130 MB of memory.
+// Enough for an idle member, which then uses 130 MB in total (galera.md 10.3).
 constexpr Bytes kMinBufferPool = mib(64);
 constexpr Bytes kMaxBufferPool = gib(256);
-// Galera's own default; galera.cache is allocated in full at the first start.
+// Galera's default. galera.cache is allocated in full at the first start.
 constexpr Bytes kMinGcache = mib(128);
 constexpr Bytes kMaxGcache = gib(8);
 constexpr std::uint64_t kGcacheDivisor = 20;
-// Redo a quarter of the pool: checkpoints stay rare, recovery short.
+// The redo log is a quarter of the buffer pool, which keeps checkpoints rare and recovery short.
 constexpr Bytes kMinRedoLog = mib(48);
 constexpr Bytes kMaxRedoLog = gib(4);
 constexpr std::uint32_t kMaxConnections = 500;
-// galera.md 7.2: minutes where many pages are dirty.
+// A shutdown can take minutes if many pages are dirty (galera.md 7.2).
 constexpr std::uint32_t kStopSeconds = 600;
-// A donor gives to nobody else until its stream ends.  To a joiner that is gone with its machine
-// that is when TCP gives up: after 15 min by default (15 tries), after 50 s so.
+// If a joiner's machine dies, its donor stays busy until TCP gives up. That takes 15 minutes with
+// the default of 15 retries, and 50 s with 7.
 constexpr std::string_view kTcpRetries = "7";
 
 std::uint64_t to_mib(Bytes bytes) {
@@ -47,7 +47,8 @@ bool is_container(const HostFacts& host) {
 
 Bytes buffer_pool_size(const NodeSpec& spec, const HostFacts& host) {
   if (spec.galera.buffer_pool.count > 0) return spec.galera.buffer_pool;
-  const std::uint64_t divisor = is_container(host) ? kBufferPoolDivisorInContainer : kBufferPoolDivisor;
+  const std::uint64_t divisor =
+      is_container(host) ? kBufferPoolDivisorInContainer : kBufferPoolDivisor;
   const Bytes max = is_container(host) ? mib(256) : kMaxBufferPool;
   return clamp_size(kMinBufferPool, mib(to_mib(host.memory) / divisor / 16 * 16), max);
 }
@@ -71,7 +72,7 @@ std::string settings(const NodeSpec& spec, const HostFacts& host) {
   const auto& self = spec.self();
   const Bytes pool_size = buffer_pool_size(spec, host);
   const Bytes redo = clamp_size(kMinRedoLog, mib(to_mib(pool_size) / 4), kMaxRedoLog);
-  // A thread a core applies what others wrote; two keep one slow event from holding all.
+  // One applier per core, and at least two so that one slow write set does not block the rest.
   const std::uint32_t appliers = std::clamp(host.cores, 2U, 16U);
   std::string text = "[mariadb]\n";
   text.reserve(kib(2).count);
@@ -101,15 +102,15 @@ std::string settings(const NodeSpec& spec, const HostFacts& host) {
        self.private_address + ":" + std::to_string(spec.galera.client_port));
   line("wsrep_slave_threads", std::to_string(appliers));
   line("wsrep_sst_method", "mariabackup");
-  // Logs in by unix_socket: no password anywhere (galera.md 5).
+  // The SST user authenticates by unix_socket and needs no password (galera.md 5).
   line("wsrep_sst_auth", "mysql:");
   line("wsrep_notify_cmd", "/skep/notify");
   // "loose", because MariaDB before 10.9 lacks the option.
   line("loose_wsrep_status_file", "/run/mysqld/" + std::string(kStatusFileName));
-  line("wsrep_provider_options",
-       "\"gcache.size=" + size_option(gcache_size(spec)) + ";gcache.recover=yes;pc.recovery=true\"");
+  line("wsrep_provider_options", "\"gcache.size=" + size_option(gcache_size(spec)) +
+                                     ";gcache.recover=yes;pc.recovery=true\"");
   for (const std::string& setting : spec.galera.settings) text += setting + "\n";
-  // Else the cause of a failed transfer goes to a syslog that a container lacks.
+  // By default the SST script reports errors to syslog, which the container does not have.
   return text + "\n[sst]\nsst-syslog=-1\n";
 }
 
@@ -132,7 +133,7 @@ std::string find_value(std::string_view text, std::string_view key) {
   return "";
 }
 
-/// What follows these words in a line that has them.
+/// Returns the rest of `line` after `marker`, or nullopt if the marker is absent.
 std::optional<std::string_view> text_after(std::string_view line, std::string_view marker) {
   const std::size_t at = line.find(marker);
   if (at == std::string_view::npos) return std::nullopt;
@@ -168,10 +169,12 @@ ReplaceFile restore_sst_marker(const protocol::NodeSpec& spec) {
   return {.path = data_directory(spec) + "/sst_in_progress", .text = ""};
 }
 
-bool has_interrupted_ddl(const std::vector<std::string>& names, const std::optional<SavedState>& saved) {
+bool has_interrupted_ddl(const std::vector<std::string>& names,
+                         const std::optional<SavedState>& saved) {
   if (!saved || saved->position.uuid != protocol::kZeroUuid) return false;
   const auto has = [&](std::string_view name) { return std::ranges::count(names, name) > 0; };
-  const bool marked = has(kTempTablespaceName) || has(kInterruptedDdlName) || has(kInconsistentName);
+  const bool marked =
+      has(kTempTablespaceName) || has(kInterruptedDdlName) || has(kInconsistentName);
   return marked && !has("sst_in_progress") && !has(kAheadName);
 }
 
@@ -199,7 +202,7 @@ std::string config_text(const NodeSpec& spec, const HostFacts& host) {
   const std::string after = "wsrep_cluster_name=" + spec.galera.cluster_name + "\n";
   text.insert(text.find(after) + after.size(),
               "wsrep_cluster_address=gcomm://" + peer_addresses(spec) + "\n");
-  return "# Written by Skep; changes made here are lost.\n" + text;
+  return "# Written by Skep. Manual changes will be overwritten.\n" + text;
 }
 
 std::string config_fingerprint(const NodeSpec& spec, const HostFacts& host) {

@@ -1,5 +1,5 @@
-// Database: what a member is made of (files, configuration, containers), shared by
-// the rooms that look at its data and the one that runs it.  Pure.
+// The files, configuration and containers of a Galera member. Shared by the position and member
+// reconcilers and the health probes. Pure.
 
 #pragma once
 
@@ -21,92 +21,98 @@ constexpr std::string_view kPasswordPath = "/etc/skep/galera/root_password";
 constexpr std::string_view kStartProgram = "/opt/skep/share/database-start";
 /// The start program inside the container.
 constexpr std::string_view kEntrypoint = "/skep/start";
-/// Called by the server at each change of its view; in the container /skep/notify.
+/// MariaDB runs this program at each view change. It is mounted at /skep/notify.
 constexpr std::string_view kNotifyProgram = "/opt/skep/share/wsrep-notify";
-/// Where that tells the agent; in the container beside the server's socket.
+/// The datagram socket on which wsrep-notify wakes the agent.
 constexpr std::string_view kNotifySocket = "/run/skep/mysqld/skep-notify.sock";
 constexpr std::string_view kSocketDirectory = "/run/skep/mysqld";
 constexpr std::string_view kSocket = "/run/skep/mysqld/mysqld.sock";
-/// The position found for a census; gone before the member may start.
+/// Caches the result of position recovery. It is removed before the member starts.
 constexpr std::string_view kPositionPath = "/var/lib/skep/position";
 constexpr std::string_view kRecoverContainer = "skep-recover";
-/// mysql in our image as in the official one.
+/// The UID of `mysql`, in both Skep's image and the official one.
 constexpr std::uint32_t kMysqlUser = 999;
 
 std::string container_name(const protocol::NodeSpec& spec);  // "db-sw1"
 std::string data_directory(const protocol::NodeSpec& spec);
+/// Returns the directory of the start program's token, epoch and pinned UUID.
 std::string control_directory(const protocol::NodeSpec& spec);
 
-/// "UUID:SEQNO".
 using protocol::parse_position;
 using protocol::Position;
 
-/// grastate.dat, as the provider writes it (galera.md 2.1).
+/// The contents of grastate.dat (galera.md 2.1).
 struct SavedState {
   Position position;
   bool safe_to_bootstrap = false;
 };
 
+/// Returns nullopt unless the text has a valid UUID and seqno.
 std::optional<SavedState> parse_grastate(std::string_view text);
 
-/// It stood further than the group that it met.  Galera goes back to where that group stands, ends
-/// the member and makes it disown its state (seen after a partition, when those who had gone on
-/// without the rest came back with it; tests/e2e/walks/loss/43-reversal).  The agent keeps it
-/// beside the data, which are whole: from there on the position is found like any other.
+/// The seqnos of a member that was ahead of the cluster that it met, for example after a partition.
+/// Galera stops such a member and zeroes its UUID ("Reversing history"), although its data is
+/// intact. The agent saves this record in the data directory so that the position can still be
+/// recovered.
 struct Ahead {
+  /// The member's seqno.
   std::int64_t own = -1;
-  std::int64_t cluster = -1;  // up to here both histories are one
+  std::int64_t cluster = -1;  // The cluster's seqno, which is the last that both histories share.
   bool operator==(const Ahead&) const = default;
 };
 constexpr std::string_view kAheadName = "skep-ahead";
-/// "OWN GROUP\n", strict.
+/// Parses "OWN CLUSTER\n". Returns nullopt for any other format, or unless OWN > CLUSTER.
 std::optional<Ahead> parse_ahead(std::string_view text);
 std::string serialize(const Ahead& ahead);
 /// Writes skep-ahead. The start program removes it again if the member had only received the
 /// surplus write sets and not applied them (galera.md 2.9).
 ReplaceFile write_ahead_marker(const protocol::NodeSpec& spec, const Ahead& ahead);
 
-/// The latest write sets, kept for whoever missed them.  No row is in it alone.
+/// Galera's cache of recent write sets for IST. Deleting it loses no rows.
 constexpr std::string_view kGcacheName = "galera.cache";
 
-/// The container has the whole volume, so that data can be put aside there by renaming them.
+/// Labels a container that mounts the entire volume and can thus set data aside by renaming it.
 constexpr std::string_view kVolumeLabel = "skep.volume";
 
-/// Beside the data of a member that started with a state: a transfer that it has asked for and that
-/// never began has cost it nothing.  Gone as soon as one begins (packaging/database/README.md).
+/// Marks data that was intact when the member started. A starting SST deletes the file, so its
+/// presence shows that a requested SST never began (packaging/database/README.md).
 constexpr std::string_view kIntactName = "skep-whole";
-/// What the start program wants to see before it gives the state back.  A transfer's script that
-/// waited too long for a donor ends in order, and takes this away with it.
+/// Recreates sst_in_progress, which the SST script deletes if it times out waiting for a donor. The
+/// start program restores the member's UUID only if that marker exists.
 ReplaceFile restore_sst_marker(const protocol::NodeSpec& spec);
 
-/// A member that ends in a schema change has disowned its state, and has every row up to its
-/// position; whether it has that change, too, nobody knows (galera.md 2.7).  So it may seed, and
-/// joins by a whole copy only.  The start program keeps that beside the data.
+/// The start program's marker for a member that died during DDL. The member has every row up to its
+/// position, but may or may not have the schema change (galera.md 2.7). It may bootstrap, but can
+/// join only by SST.
 constexpr std::string_view kInterruptedDdlName = "skep-unsure";
-/// InnoDB makes it once it has opened a database, and removes it at an orderly end.
+/// InnoDB creates this file when it opens a database and deletes it on a clean shutdown.
 constexpr std::string_view kTempTablespaceName = "ibtmp1";
-/// By the names in the data folder of a member that does not run.
+/// Returns whether a stopped member died during DDL. `names` lists its data directory.
 /// Also true for inconsistent data, which likewise has a position but is unfit for IST.
-bool has_interrupted_ddl(const std::vector<std::string>& names, const std::optional<SavedState>& saved);
+bool has_interrupted_ddl(const std::vector<std::string>& names,
+                         const std::optional<SavedState>& saved);
 
-/// By the names in the data folder: a database that no member and no transfer left there, as a
-/// backup is.  Only a first seed that was cut leaves the like (packaging/database/README.md).
+/// Returns whether `names` lists a database without Galera state or an SST marker, such as a
+/// restored backup. An interrupted first bootstrap looks the same; the caller must rule that out.
 bool is_non_galera_database(const std::vector<std::string>& names);
 
-/// The whole configuration file; the same settings serve for a recovery.
+/// Returns MariaDB's configuration file. Position recovery uses the same file.
 std::string config_text(const protocol::NodeSpec& spec, const protocol::HostFacts& host);
 
-/// Of what a running member would have to be restarted for: the file without the
-/// addresses of the others, which it learns from the group, image and port.
+/// Returns a hash of everything whose change requires a restart: settings, image, volume and
+/// network. Peer addresses are excluded, because a running member learns them from the cluster.
 std::string config_fingerprint(const protocol::NodeSpec& spec, const protocol::HostFacts& host);
 
-docker::ContainerSpec member_container(const protocol::NodeSpec& spec, const protocol::HostFacts& host);
+/// Returns the MariaDB container. Its definition never bootstraps or sets a start position.
+docker::ContainerSpec member_container(const protocol::NodeSpec& spec,
+                                       const protocol::HostFacts& host);
 
-/// Prints `recovered UUID:SEQNO` and ends.  `round` is told by its label.
+/// Returns a container that prints `recovered UUID:SEQNO` and exits. It is labeled with
+/// `generation`, the number of the coordinator's recovery request.
 docker::ContainerSpec recovery_container(const protocol::NodeSpec& spec, std::uint64_t generation);
 constexpr std::string_view kGenerationLabel = "skep.recovery-generation";
 
-/// The position that a recovery's log ends with.
+/// Returns the position in the last `recovered` line of that container's log, if any.
 std::optional<Position> recovered_position(const std::vector<std::string>& log);
 
 /// Returns whether a log line announces Synced (galera.md 1.4). Clients can forge the line: use it

@@ -10,10 +10,10 @@
 namespace skep::agent::docker {
 namespace {
 
-// A start is given more time than the engine's own 20 s for an overlay.
+// Longer than Docker's own 20 s timeout for attaching to an overlay network.
 constexpr Duration kStartTimeout{45'000};
 constexpr Duration kRemoveTimeout{30'000};
-// The engine needs a moment beyond the grace itself to kill and to answer.
+// After the grace period, Docker needs time to kill the container and respond.
 constexpr Duration kStopMargin{15'000};
 constexpr std::size_t kDateTimeLength = 19;  // "2026-11-24T02:23:21"
 
@@ -27,8 +27,8 @@ nlohmann::json host_config(const ContainerSpec& spec) {
   }
   nlohmann::json ports = nlohmann::json::object();
   for (const PublishedPort& entry : spec.published) {
-    ports[std::to_string(entry.container_port) + "/tcp"] =
-        nlohmann::json::array({{{"HostIp", entry.address}, {"HostPort", std::to_string(entry.port)}}});
+    ports[std::to_string(entry.container_port) + "/tcp"] = nlohmann::json::array(
+        {{{"HostIp", entry.address}, {"HostPort", std::to_string(entry.port)}}});
   }
   nlohmann::json config{{"NetworkMode", spec.network},
                         {"RestartPolicy", {{"Name", spec.restart_always ? "always" : "no"}}},
@@ -38,8 +38,7 @@ nlohmann::json host_config(const ContainerSpec& spec) {
   return config;
 }
 
-/// What its zone is ahead of UTC: the engine tells its own time in that of its host ("+02:00"), and
-/// when containers ended in UTC ("Z").
+/// Docker reports its system time in the host's zone ("+02:00"), but container times in UTC.
 std::int64_t utc_offset_seconds(std::string_view time) {
   const std::size_t at = time.find_first_of("+-", kDateTimeLength);
   int hours = 0;
@@ -72,12 +71,14 @@ std::optional<std::int64_t> parse_timestamp(std::string_view time) {
 }  // namespace
 
 bool Container::failed() const {
-  // What the engine notes of a container that ran when the engine itself was cut off.
+  // Docker records this code for a container that was running when the daemon or host died.
   constexpr int kDaemonDiedExitCode = 255;
-  return status == "exited" && exit_code != 0 && exit_code != kDaemonDiedExitCode && !finished_at.empty();
+  return status == "exited" && exit_code != 0 && exit_code != kDaemonDiedExitCode &&
+         !finished_at.empty();
 }
 
-std::string Container::unexpected_address(const std::string& network, const std::string& address) const {
+std::string Container::unexpected_address(const std::string& network,
+                                          const std::string& address) const {
   const auto found = addresses.find(network);
   return found == addresses.end() || found->second == address ? "" : found->second;
 }

@@ -1,6 +1,6 @@
-// Docker: the engine's API as effects, and its JSON as small structs.  Pure.
+// Builds Docker Engine API requests and parses their responses. Pure.
 //
-// Written for API 1.41 (engine 20.10); fields of later engines are passed over.
+// Targets API 1.41 (Docker 20.10). Fields added by later versions are ignored.
 
 #pragma once
 
@@ -19,19 +19,18 @@
 namespace skep::agent::docker {
 
 struct Mount {
-  std::string source;  // on the host; must exist when the container starts
+  std::string source;  // A host path, which must exist when the container starts.
   std::string target;
   bool read_only = false;
 };
 
 struct PublishedPort {
   std::uint16_t container_port = 0;
-  std::string address;  // on the host
+  std::string address;  // The host address to bind.
   std::uint16_t port = 0;
 };
 
-/// What a container of ours is made from.  There is no field for a secret:
-/// those are files, mounted.
+/// The definition of a container. It must hold no secrets: those are mounted as files.
 struct ContainerSpec {
   std::string image;
   std::vector<std::string> entrypoint;
@@ -39,122 +38,123 @@ struct ContainerSpec {
   std::vector<std::string> environment;  // "NAME=value"
   std::vector<Mount> mounts;
   std::string network = "none";  // "host", "none" or a network's name
-  std::string address;           // fixed, on a named network
+  std::string address;           // A fixed IP address on a named network.
   std::vector<PublishedPort> published;
   bool restart_always = false;
-  std::uint32_t stop_seconds = 10;             // of grace before the engine kills it
-  std::string stop_signal;                     // empty: the image's
-  std::map<std::string, std::string> sysctls;  // of its own network
+  std::uint32_t stop_seconds = 10;             // Grace period before Docker kills it.
+  std::string stop_signal;                     // Empty for the image's default.
+  std::map<std::string, std::string> sysctls;  // For its network namespace.
   std::map<std::string, std::string> labels;
 };
 
-/// The label that says what a container was made from.
+/// The label that holds the fingerprint of a container's configuration.
 constexpr std::string_view kConfigLabel = "skep.config";
 
-/// A container as the engine shows it.
+/// The result of inspecting a container.
 struct Container {
   std::string id;
-  std::string image;   // as it was asked for
+  std::string image;   // The name given at creation.
   std::string status;  // "created", "running", "restarting", "exited", "dead", "removing", "paused"
   int exit_code = 0;
-  std::string error;       // of the last start, "" when that went well
-  std::string started_at;  // RFC 3339; empty: never
+  std::string error;       // Why the last start failed, or empty.
+  std::string started_at;  // RFC 3339, or empty if it never started.
   std::string finished_at;
   std::map<std::string, std::string> labels;
-  std::map<std::string, std::string> addresses;  // by network: had, or asked for while it is not on
+  /// The IP address on each network: the assigned one or, while detached, the requested one.
+  std::map<std::string, std::string> addresses;
 
   bool running() const { return status == "running" || status == "paused"; }
-  /// The power failed in its removal, say: it has no log, and never starts again.
+  /// Returns whether its removal is incomplete. Such a container has no log and cannot start.
   bool is_partly_removed() const { return status == "dead" || status == "removing"; }
-  /// It ended by itself, and not well.
+  /// Returns whether it exited with an error, other than through the death of Docker or the host.
   bool failed() const;
-  std::string config() const;  // value of kConfigLabel
-  /// The engine gave it an address other than this one: seen after a power cut in a start, and kept
-  /// for good.  Empty: not so, or not known.
+  std::string config() const;  // The value of kConfigLabel, or empty.
+  /// Returns its address on `network` if that is known and differs from `address`, else an empty
+  /// string. After a power cut during a start, Docker can permanently assign a wrong address.
   std::string unexpected_address(const std::string& network, const std::string& address) const;
 };
 
-/// What GET /info says.
+/// The response to GET /info.
 struct Info {
   std::string version;
   std::string storage;  // "overlay2"
   std::string root;     // "/var/lib/docker"
   std::vector<std::string> labels;
-  std::string system_time;  // RFC 3339, the engine's own clock
+  std::string system_time;  // RFC 3339.
   std::string swarm_state;  // "inactive", "pending", "active", "error", "locked"
   std::string swarm_error;
-  std::string swarm_node;     // id of this node
-  std::string swarm_address;  // that it advertises
-  std::string swarm_cluster;  // managers only
+  std::string swarm_node;     // This node's ID.
+  std::string swarm_address;  // The advertised address.
+  std::string swarm_cluster;  // The swarm's ID, on managers only.
   bool swarm_manager = false;
-  std::vector<std::string> swarm_managers;  // whom this node takes its orders from: "10.0.0.1:2377"
+  std::vector<std::string> swarm_managers;  // The managers that this node knows: "10.0.0.1:2377".
 };
 
 struct Network {
   std::string id;
   std::string name;
   std::string driver;
-  std::string subnet;  // the first
+  std::string subnet;  // The first, if there are several.
   bool attachable = false;
-  std::vector<std::string> endpoints;  // names of what is attached on this engine
+  std::vector<std::string> endpoints;  // Names of the endpoints on this host.
 };
 
+/// Returns the JSON body for POST /containers/create.
 std::string create_body(const ContainerSpec& spec);
 
 CallDocker inspect_container(const std::string& name);
 CallDocker get_info();
 CallDocker inspect_network(const std::string& name);
-/// The last lines of stdout and stderr, with their times.
+/// Requests the last `lines` lines of stdout and stderr, with timestamps.
 CallDocker get_logs(const std::string& name, std::uint32_t lines);
 
 CallDocker create_container(const std::string& name, const ContainerSpec& spec);
-/// The engine gives an attachment to an overlay 20 s; ours is longer.
 CallDocker start_container(const std::string& name);
 CallDocker stop_container(const std::string& name, std::uint32_t grace_seconds);
-/// Without a word before: a member that hears one forgets its last view, even where it is killed a
-/// moment later (seen).
+/// Sends SIGKILL without a preceding SIGTERM. On SIGTERM a Galera member deletes its saved view,
+/// even if it is killed a moment later.
 CallDocker kill_container(const std::string& name);
-/// By force: what runs is killed.  Volumes are never touched: all of ours are mounts.
+/// Removes the container, killing it if necessary. Data in bind mounts is not affected.
 CallDocker remove_container(const std::string& name);
-/// Takes an endpoint off a network that its container left behind.
+/// Removes an endpoint that a deleted container left on a network.
 CallDocker disconnect_endpoint(const std::string& network, const std::string& name);
 
-/// Nothing where there is no such container.  Code::Corrupt: not what the engine should say.
+/// These parsers pass on the error of a failed request and return Code::Corrupt for a malformed
+/// response. An empty optional means that the object does not exist.
 Result<std::optional<Container>> read_container(const EffectResult& result);
 Result<Info> read_info(const EffectResult& result);
 Result<std::optional<Network>> read_network(const EffectResult& result);
 Result<std::vector<Network>> read_networks(const EffectResult& result);
-/// The lines of a container's log without their times, of those written at `since`
-/// (a container's started_at) or later, whatever the clock was set to after that; none where there
-/// is no such container.
+/// Returns the log lines from `since` (a container's started_at) onward, without timestamps.
+/// Handles a clock that was set back after the start. A missing container has an empty log.
 Result<std::vector<std::string>> read_log(const EffectResult& result, std::string_view since = "");
 
-/// Stands from before a pull until all that was pulled is on the disk, and names the layers that
-/// the engine had before, a line each.  Those of a pull that a power cut ended are in pieces, and
-/// the engine takes them for whole (seen: a layer's subvolume was gone, and nothing started from
-/// it).
+/// This file exists from before a pull until the pulled data is flushed. It lists the layers that
+/// existed before, one per line. After a power cut, any other layer may be incomplete even though
+/// Docker considers it valid.
 constexpr std::string_view kPullMarkerPath = "/var/lib/skep/pulling";
-constexpr Bytes kMaxPullMarkerSize = mib(8);  // 65 bytes a layer
+constexpr Bytes kMaxPullMarkerSize = mib(8);  // Each layer takes 65 bytes.
 
-/// What the engine knows of its images, by the storage drivers that a disk gets.
+/// Docker's image metadata directories, for each storage driver that Skep uses.
 constexpr std::array<std::string_view, 2> kImageStores{"/var/lib/docker/image/btrfs",
-                                                  "/var/lib/docker/image/overlay2"};
-/// Under a store: a folder for each layer that it counts as whole.
+                                                       "/var/lib/docker/image/overlay2"};
+/// Relative to an image store. It has a subdirectory for each registered layer.
 constexpr std::string_view kLayers = "/layerdb/sha256";
 
-/// A start that failed for the network's sake: the container must be made anew.
+/// Returns whether the last start failed with a network error. The container must be recreated.
 bool has_network_error(const Container& container);
 
-/// Seconds between two times as the engine writes them; nothing where one is none.
+/// Returns `later - earlier` for two RFC 3339 timestamps, or nullopt if either is invalid.
 std::optional<std::int64_t> seconds_between(std::string_view earlier, std::string_view later);
 
-/// 16 hex digits that change when the text does (FNV-1a).  Not for secrets.
+/// Returns the FNV-1a hash of `text` as 16 hex digits. It is not safe for secrets.
 std::string fingerprint(std::string_view text);
 
-/// For a place in a query: "a/b:1" -> "a%2Fb%3A1".
+/// Encodes a query parameter: "a/b:1" -> "a%2Fb%3A1".
 std::string url_encode(std::string_view text);
 
-/// "10.77.0.1:5000/skep/mariadb:10.11" -> name and tag; a digest stays with the name.
+/// Splits an image reference. The tag defaults to "latest". A reference with a digest is returned
+/// unsplit, with an empty tag.
 std::pair<std::string, std::string> name_and_tag(const std::string& image);
 
 }  // namespace skep::agent::docker

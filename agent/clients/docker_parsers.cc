@@ -1,4 +1,4 @@
-// What the engine answers, as the small structs of docker.h.
+// The response parsers declared in docker.h.
 
 #include <utility>
 
@@ -9,12 +9,12 @@
 namespace skep::agent::docker {
 namespace {
 
-// "2026-11-24T02:23:21Z": no time is written in less.
+// The length of "2026-11-24T02:23:21Z".
 constexpr std::size_t kMinTimestampLength = 20;
 constexpr std::string_view kNever = "0001-01-01T00:00:00Z";
 
 Error not_json(std::string_view what) {
-  return {Code::Corrupt, std::string(what) + ": not JSON"};
+  return {Code::Corrupt, std::string(what) + ": the response is not valid JSON"};
 }
 
 std::string timestamp_or_empty(const Json& json) {
@@ -35,18 +35,17 @@ Network parse_network(const Json& json) {
   return network;
 }
 
-/// As it is meant: once its swarm failed and the engine began it anew by itself, the engine calls
-/// the node "error" for as long as it runs, though it is in as before and every manager calls it
-/// ready: then it names no error (20.10.24, seen after a full disk).
+/// After swarm has failed and recovered by itself, Docker keeps reporting "error" with an empty
+/// message although the node works (20.10.24, after a full disk). That counts as "active".
 std::string effective_swarm_state(const Json& swarm) {
   std::string state = swarm["LocalNodeState"].text();
   const bool stale_error = state == "error" && swarm["Error"].text().empty() &&
-                         !swarm["NodeID"].text().empty() && !swarm["NodeAddr"].text().empty();
+                           !swarm["NodeID"].text().empty() && !swarm["NodeAddr"].text().empty();
   return stale_error ? "active" : state;
 }
 
-/// Ends the frame headers of a stream without a terminal: 8 bytes, of which the
-/// last four are the length of what follows (API, "Stream format").
+/// Without a TTY, each frame has an 8-byte header whose last four bytes are the payload's length
+/// (Docker API, "Stream format").
 std::string strip_frame_headers(std::string_view body) {
   std::string plain;
   plain.reserve(body.size());
@@ -67,10 +66,10 @@ std::string strip_frame_headers(std::string_view body) {
 
 Result<std::optional<Container>> read_container(const EffectResult& result) {
   const auto body = http_body(result);
-  if (!body) return Error(body.error()).within("container");
+  if (!body) return Error(body.error()).within("inspect container");
   if (!*body) return std::optional<Container>{};
   const JsonDocument document(**body);
-  if (!document.is_json()) return not_json("container");
+  if (!document.is_json()) return not_json("inspect container");
   const Json json = document.root();
   const Json state = json["State"];
   const Json config = json["Config"];
@@ -81,7 +80,8 @@ Result<std::optional<Container>> read_container(const EffectResult& result) {
                       .error = state["Error"].text(),
                       .started_at = timestamp_or_empty(state["StartedAt"]),
                       .finished_at = timestamp_or_empty(state["FinishedAt"])};
-  if (container.status.empty()) return Error{Code::Corrupt, "container: no State.Status"};
+  if (container.status.empty())
+    return Error{Code::Corrupt, "inspect container: the response has no State.Status"};
   for (const auto& [key, label] : config["Labels"].members()) {
     if (label.is_text()) container.labels.emplace(key, label.text());
   }
@@ -95,9 +95,9 @@ Result<std::optional<Container>> read_container(const EffectResult& result) {
 
 Result<Info> read_info(const EffectResult& result) {
   const auto body = http_body(result);
-  if (!body) return Error(body.error()).within("engine");
+  if (!body) return Error(body.error()).within("docker info");
   const JsonDocument document(body->value_or(""));
-  if (!document.is_json()) return not_json("engine");
+  if (!document.is_json()) return not_json("docker info");
   const Json json = document.root();
   const Json swarm = json["Swarm"];
   Info info{.version = json["ServerVersion"].text(),
@@ -121,33 +121,34 @@ Result<Info> read_info(const EffectResult& result) {
 
 Result<std::optional<Network>> read_network(const EffectResult& result) {
   const auto body = http_body(result);
-  if (!body) return Error(body.error()).within("network");
+  if (!body) return Error(body.error()).within("inspect network");
   if (!*body) return std::optional<Network>{};
   const JsonDocument document(**body);
-  if (!document.is_json()) return not_json("network");
+  if (!document.is_json()) return not_json("inspect network");
   return std::optional(parse_network(document.root()));
 }
 
 Result<std::vector<Network>> read_networks(const EffectResult& result) {
   const auto body = http_body(result);
-  if (!body) return Error(body.error()).within("networks");
+  if (!body) return Error(body.error()).within("list networks");
   const JsonDocument document(body->value_or(""));
-  if (!document.root().is_array()) return Error{Code::Corrupt, "networks: not a list"};
+  if (!document.root().is_array())
+    return Error{Code::Corrupt, "list networks: the response is not a JSON array"};
   std::vector<Network> networks;
   for (const Json& entry : document.root().elements()) networks.push_back(parse_network(entry));
   return networks;
 }
 
 Result<std::vector<std::string>> read_log(const EffectResult& result, std::string_view since) {
-  // Of a container that is half removed.
+  // Docker responds with 409 for a partly removed container.
   const auto* http = result ? std::get_if<HttpResult>(&*result) : nullptr;
   if (http != nullptr && http->status == 409) return std::vector<std::string>{};
   auto body = http_body(result);
-  if (!body) return std::move(body).error().within("log");
+  if (!body) return std::move(body).error().within("read container log");
   const std::string plain = strip_frame_headers(body->value_or(""));
   if (since.ends_with('Z')) since.remove_suffix(1);
   std::vector<std::string> lines;
-  std::string_view first;  // when the first of them was written
+  std::string_view first;  // The timestamp of lines[0].
   bool older = false;
   for (std::size_t at = 0; at < plain.size();) {
     const std::size_t end = std::min(plain.find('\n', at), plain.size());
@@ -155,11 +156,11 @@ Result<std::vector<std::string>> read_log(const EffectResult& result, std::strin
     at = end + 1;
     const std::size_t space = line.find(' ');
     if (line.size() > kMinTimestampLength && line[10] == 'T' && space != std::string_view::npos) {
-      // Both have the same shape, and a shorter fraction sorts before its continuation.
+      // Timestamps compare as text: without its "Z", a shorter fraction sorts first.
       const std::string_view time = line.substr(0, space);
       const bool was_older = std::exchange(older, time < since);
-      // Where the clock was set back since, what follows is of this start all the same, also once
-      // the clock has come to the time of the start again.
+      // If the clock was set back during this run, lines with older timestamps still belong to it.
+      // If it was set back before this run, the lines collected so far do not.
       if (older && lines.empty()) continue;
       if (was_older && !older && time < first) lines.clear();
       if (lines.empty()) first = time;

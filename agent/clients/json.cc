@@ -11,9 +11,9 @@ namespace {
 
 namespace dom = simdjson::dom;
 
-// What the engine, Consul and our own files write is nested six deep at most.
+// Real documents are nested at most six levels deep.
 constexpr std::size_t kMaxDepth = 64;
-// The library reads no less at once.
+// simdjson's minimum document capacity.
 constexpr std::size_t kMinCapacity = 32;
 
 using Handle = std::array<std::size_t, 2>;
@@ -57,7 +57,8 @@ Json Json::operator[](std::string_view key) const {
 std::vector<Json> Json::elements() const {
   std::vector<Json> all;
   if (const auto array = as<dom::array>()) {
-    for (const dom::element element : *array) all.emplace_back().handle_ = std::bit_cast<Handle>(element);
+    for (const dom::element element : *array)
+      all.emplace_back().handle_ = std::bit_cast<Handle>(element);
   }
   return all;
 }

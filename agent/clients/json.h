@@ -1,5 +1,5 @@
-// Json: what somebody answered, to be read.  Whatever is missing or of another kind reads as empty,
-// so that a reader says what it wants and nothing of what may be wrong.
+// A lenient, read-only view of JSON. A value that is missing or has the wrong type reads as empty,
+// so lookups can be chained without checks: `root["State"]["Status"].text()`.
 
 #pragma once
 
@@ -15,18 +15,18 @@
 
 namespace skep::agent {
 
-/// A place in a document, which outlives it.
+/// Refers to a value in a JsonDocument. The document must outlive it.
 class Json {
  public:
-  /// Of an object: the value of a key.
+  /// Looks up a key in an object.
   Json operator[](std::string_view key) const;
-  /// Of an array, in order.
+  /// Returns an array's elements in order.
   std::vector<Json> elements() const;
-  /// Of an object, as it was written.
+  /// Returns an object's members in document order.
   std::vector<std::pair<std::string_view, Json>> members() const;
 
+  /// These return "" or nullopt if the value is missing or has another type.
   std::string text() const;
-  /// Nothing: it is of another kind, or missing.
   std::optional<bool> flag() const;
   std::optional<std::int64_t> number() const;
 
@@ -40,10 +40,10 @@ class Json {
   template <typename T>
   std::optional<T> as() const;
 
-  std::array<std::size_t, 2> handle_{};  // as the library remembers it; 0: there is nothing here
+  std::array<std::size_t, 2> handle_{};  // An opaque simdjson element. Zero for a missing value.
 };
 
-/// Of what is not JSON as a whole, or nested deeper than anybody nests it, the root is empty.
+/// Owns a parsed document. The root is empty if the text is invalid or nested over 64 levels deep.
 class JsonDocument {
  public:
   explicit JsonDocument(std::string_view text);

@@ -12,12 +12,12 @@ namespace skep::agent::database {
 
 enum class ServerState : std::uint8_t {
   Unknown,       // The start program is still running, or the server is bootstrapping.
-  Connecting,    // The start program has launched a server that has to find its group.
+  Connecting,    // The start program has launched a server that has to find the cluster.
   Joining,       // In a Primary Component, but not Synced yet.
   Synced,        // Includes donors.
   NonPrimary,    // Not in a Primary Component.
-  Disconnected,  // It had opened its database, and left its group without being told to.
-  Stopping,      // It was told to shut down.
+  Disconnected,  // It had opened its database, and left the cluster without a shutdown request.
+  Stopping,      // It was asked to shut down.
 };
 
 /// The state of the container's latest run. The file is in the socket directory.

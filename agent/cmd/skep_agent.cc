@@ -1,4 +1,4 @@
-// skep-agent: does the local work of one node, keeps it true, reports.
+// skep-agent: configures and monitors one node. See skep-agent(8).
 
 #include <malloc.h>
 #include <sys/signalfd.h>
@@ -31,13 +31,12 @@
 namespace skep::agent {
 namespace {
 
-/// How long `skep-agent relay` waits for the agent, which dials every second.
+/// How long `skep-agent relay` waits for the agent, which retries its connection every second.
 constexpr Duration kRelayTimeout{15'000};
 
 constexpr const char* kVersion = SKEP_VERSION;
 
-/// The bundle's share folder, beside the program's own; where /proc is not mounted, the installed
-/// one.
+/// Returns the bundle's share directory, or its default location if /proc is not mounted.
 std::string share_directory() {
   char path[PATH_MAX];
   const ssize_t size = ::readlink("/proc/self/exe", path, sizeof path - 1);
@@ -46,8 +45,8 @@ std::string share_directory() {
   return program.substr(0, program.rfind('/')) + "/../share";
 }
 
-/// "0.1.0+4b549beaae1b": the version and what the bundle was made from.  The coordinator makes the
-/// same word of the bundle that it would install.
+/// Returns the version and build id, such as "0.1.0+4b549beaae1b". The coordinator compares this
+/// with its own bundle to decide whether to reinstall the agent.
 std::string version_string() {
   auto id = read_file(share_directory() + "/../build-id");
   if (!id || !*id || (*id)->size() < protocol::kBuildIdDigits) return kVersion;
@@ -55,19 +54,24 @@ std::string version_string() {
 }
 
 constexpr const char* kUsage =
-    "usage: skep-agent            run as the service, by /etc/skep/agent.conf\n"
-    "       skep-agent enroll --node N --cluster C --endpoint E --coordinator-key K"
-    " --private-address A\n"
-    "       skep-agent relay      join the agent's socket to stdin and stdout\n"
-    "       skep-agent disks      what `skep disk give` must know of this host's disks\n"
-    "       skep-agent --version\n";
+    "Usage: skep-agent [COMMAND]\n"
+    "\n"
+    "Without a command, runs the agent service as configured in /etc/skep/agent.conf.\n"
+    "\n"
+    "Commands (the coordinator runs these over SSH):\n"
+    "  enroll     Write the agent's configuration, keys and systemd unit. Requires\n"
+    "             --node NAME --cluster ID --endpoint URL --coordinator-key KEY\n"
+    "             --private-address ADDRESS\n"
+    "  relay      Connect the agent's socket to stdin and stdout\n"
+    "  disks      List this host's disks for `skep disk give`\n"
+    "  --version  Print the version and build id\n";
 
 int report_failure(const Error& error) {
   std::fprintf(stderr, "skep-agent: %s\n", error.message.c_str());
   return 1;
 }
 
-/// Text of a file that must be there.
+/// Returns the content of a file without trailing newlines. A missing file is an error.
 Result<std::string> read_required_file(const std::string& path) {
   auto text = read_file(path);
   if (!text) return std::move(text).error();
@@ -85,7 +89,7 @@ Result<Started> load_startup_event(const Paths& paths) {
   if (!applied_spec) return std::move(applied_spec).error();
   auto request = read_file(paths.tls_request());
   if (!request) return std::move(request).error();
-  return Started{boot_id(),        collect_host_facts(),   std::move(*state),
+  return Started{boot_id(),        collect_host_facts(),     std::move(*state),
                  std::move(*spec), std::move(*applied_spec), request->value_or("")};
 }
 
@@ -106,19 +110,19 @@ Result<Enrollment> load_enrollment(const Paths& paths) {
   return Enrollment{std::move(*config), {std::move(*public_key), Secret(std::move(*secret_key))}};
 }
 
-/// Readable at SIGTERM and SIGINT, which end nothing by themselves from now on.
+/// Blocks SIGTERM and SIGINT, and returns a descriptor that becomes readable when one arrives.
 Descriptor open_stop_signals() {
   sigset_t signals;
   sigemptyset(&signals);
   sigaddset(&signals, SIGTERM);
   sigaddset(&signals, SIGINT);
-  // Before any thread is made: all inherit it.
+  // This must happen before any thread starts, so that all threads inherit the mask.
   ::sigprocmask(SIG_BLOCK, &signals, nullptr);
   ::signal(SIGPIPE, SIG_IGN);
   return Descriptor(::signalfd(-1, &signals, SFD_CLOEXEC | SFD_NONBLOCK));
 }
 
-/// At rest the agent is to stay below 6 MB of its own (tests/bench).
+/// Keeps the private memory of an idle agent below 6 MB (measured by tests/bench).
 void tune_allocator() {
   constexpr int kArenas = 2;
   constexpr int kTrimThreshold = 128 << 10;
@@ -157,8 +161,8 @@ int serve() {
   settings.version = version_string();
   settings.registry = default_registry;
   Core core(std::move(settings), random);
-  EventLoop loop(core, {clock, **dealer, workers, streams, docker_events, log_follower, file_watcher,
-                   unit_watcher, view_watcher, systemd});
+  EventLoop loop(core, {clock, **dealer, workers, streams, docker_events, log_follower,
+                        file_watcher, unit_watcher, view_watcher, systemd});
   log::info("agent_started", {{"node", config.node.value}, {"version", version_string()}});
   loop.run(std::move(*startup), stop.get());
   log::info("agent_stopped");
@@ -170,7 +174,9 @@ int run_enroll(std::span<const std::string_view> arguments) {
   if (!config) return report_failure(config.error());
   auto unit = read_file(share_directory() + "/skep-agent.service");
   if (!unit) return report_failure(unit.error());
-  if (!*unit) return report_failure(Error{Code::NotFound, share_directory() + "/skep-agent.service: no such file"});
+  if (!*unit)
+    return report_failure(
+        Error{Code::NotFound, share_directory() + "/skep-agent.service: no such file"});
   auto line = enroll(*config, Paths{}, **unit);
   if (!line) return report_failure(line.error());
   std::printf("%s\n", line->c_str());

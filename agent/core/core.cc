@@ -21,7 +21,7 @@ using protocol::Assign;
 using protocol::PersistentState;
 using protocol::Refusal;
 
-// Which room looks again when something happens to a subject.
+// The reconcilers to run when a file, unit or container changes.
 // clang-format off
 constexpr std::array kFileTriggers{
     Trigger{"/etc/resolv.conf",        protocol::reconciler::kResolv  },
@@ -47,7 +47,7 @@ constexpr std::array kContainerTriggers{
 };
 // clang-format on
 
-/// Of Docker's many actions those after which a container is another than before.
+/// Returns whether a Docker event with this action means that the container changed state.
 bool changes_container_state(const std::string& action) {
   return action == "start" || action == "die" || action == "destroy" || action == "oom" ||
          action == "pause" || action == "unpause";
@@ -85,7 +85,8 @@ Core::Core(Core&&) noexcept = default;
 Core::~Core() = default;
 
 std::vector<Action> Core::on(Event event, Now now) {
-  CHECK(state_->started || std::holds_alternative<Started>(event), "an event before Started");
+  CHECK(state_->started || std::holds_alternative<Started>(event),
+        "the first event must be Started");
   state_->status_dirty = true;
   std::visit([&](auto& kind) { state_->on(kind, now); }, event);
   state_->advance(now);
@@ -98,8 +99,9 @@ std::optional<Tick> Core::due() const {
   if (!s.pending_assign) due = earliest(due, s.loop.due());
   if (s.connected) due = earliest(due, s.health_due);
   if (s.connected && s.hello_retry_pending) due = earliest(due, s.hello_retry_due);
-  // As in settle_position(): while a goal is being stored the position waits.
-  if (!s.pending_assign && !s.position_store_in_flight && s.monitor.position() > s.persistent_state.highest_seqno) {
+  // As in store_high_water_mark(), the position is not written while a spec is being stored.
+  if (!s.pending_assign && !s.position_store_in_flight &&
+      s.monitor.position() > s.persistent_state.highest_seqno) {
     due = earliest(due, s.position_store_due);
   }
   return due;
@@ -109,7 +111,7 @@ const PersistentState& Core::persistent_state() const {
   return state_->persistent_state;
 }
 
-// --- events
+// Event handlers.
 
 void Core::State::on(const Started& event, Now now) {
   started = true;
@@ -122,15 +124,18 @@ void Core::State::on(const Started& event, Now now) {
     auto decoded = protocol::decode_state(*event.state_file);
     if (!decoded) {
       state_error = std::move(decoded).error().within(settings.state_path);
-      log::error("kept_unreadable", {{"words", state_error->message}});
+      log::error("state_unreadable", {{"message", state_error->message}});
       return;
     }
     persistent_state = *std::move(decoded);
   }
   if (!event.spec_file || persistent_state.cluster.empty()) return;
   auto decoded = protocol::decode_node_spec(*event.spec_file);
-  if (!decoded || !check_addressee(settings.node, *decoded) || decoded->cluster != persistent_state.cluster) {
-    log::warn("goal_left", {{"words", decoded ? "it is not for this node" : decoded.error().message}});
+  if (!decoded || !check_addressee(settings.node, *decoded) ||
+      decoded->cluster != persistent_state.cluster) {
+    log::warn("stored_spec_ignored",
+              {{"message",
+                decoded ? "the spec is for another node or cluster" : decoded.error().message}});
     return;
   }
   spec = *std::move(decoded);
@@ -165,16 +170,15 @@ void Core::State::on(const MessageReceived& event, Now now) {
   } else if (const auto* request = std::get_if<protocol::LogRequest>(&event.message)) {
     read_log(event.sequence, *request);
   } else if (const auto* refusal = std::get_if<Refusal>(&event.message)) {
-    log::warn("refused_by_coordinator", {{"words", refusal->message}});
+    log::warn("refused_by_coordinator", {{"message", refusal->message}});
   } else {
-    refuse(event.sequence, Reason::UnexpectedMessage,
-           "an agent does not take this kind of message");
+    refuse(event.sequence, Reason::UnexpectedMessage, "agents do not accept this message type");
   }
 }
 
 void Core::State::on(EffectsCompleted& event, Now now) {
   const auto found = in_flight.find(event.id);
-  CHECK(found != in_flight.end(), "an answer to nothing");
+  CHECK(found != in_flight.end(), "result for an unknown effect");
   const InFlight& done = found->second;
   const EffectResult& result = event.results.front();
   for (std::size_t i = 0; i < done.is_info_request.size(); ++i) {
@@ -183,7 +187,7 @@ void Core::State::on(EffectsCompleted& event, Now now) {
   const Purpose purpose = std::move(found->second.purpose);
   in_flight.erase(found);
   if (const auto* reconciler = std::get_if<ForReconciler>(&purpose)) {
-    // Most answers are one of several looks; what a pass comes to is reported.
+    // Most results are only one step of a pass. The outcome of the pass arrives as a report.
     status_dirty = reconciler->starts_container;
     if (reconciler->starts_container) monitor.on_start_result(result);
     if (reconciler->removes_applied_spec && result) discard_applied_spec(now);
@@ -199,7 +203,8 @@ void Core::State::on(EffectsCompleted& event, Now now) {
 
 void Core::State::on(const EffectProgress& event, Now now) {
   const auto found = in_flight.find(event.id);
-  if (found == in_flight.end() || !std::holds_alternative<ForReconciler>(found->second.purpose)) return;
+  if (found == in_flight.end() || !std::holds_alternative<ForReconciler>(found->second.purpose))
+    return;
   loop.on_progress(event.message, now.tick);
 }
 
@@ -218,8 +223,7 @@ void Core::State::on(const ContainerEvent& event, Now now) {
   apply_triggers(kContainerTriggers, event.container, now);
 }
 
-/// A machine that came in again under another entry waits for the managers to take its former one
-/// off.
+/// A machine that rejoined under a new node ID is waiting for the managers to remove its old entry.
 void Core::State::on(const SwarmEvent& /*event*/, Now now) {
   loop.trigger(protocol::reconciler::kSwarm, now.tick);
 }
@@ -228,7 +232,7 @@ void Core::State::on(const UnitEvent& event, Now now) {
   apply_triggers(kDockerTriggers, event.unit, now);
   apply_triggers(kUnitTriggers, event.unit, now);
   if (!spec) return;
-  // What ended while the engine's events did not come is told by nobody.
+  // Container events are lost while Docker's event stream is down.
   if (event.unit == "docker.service") trigger_member_pass(now.tick);
   if (!event.unit.ends_with(".mount")) return;
   for (const std::string& path : {spec->disk.docker_path, spec->disk.mysql_path}) {
@@ -247,11 +251,12 @@ void Core::State::on(const ViewChanged& /*event*/, Now now) {
 
 void Core::State::trigger_member_pass(Tick now) {
   loop.trigger(protocol::reconciler::kGalera, now);
-  // Nobody starts it again, and a whole cluster may wait to hear where it stands.
+  // The member will not be restarted, and a cluster recovery may be waiting for its position.
   if (!monitor.member_expected()) loop.trigger(protocol::reconciler::kPosition, now);
 }
 
-void Core::State::apply_triggers(std::span<const Trigger> triggers, std::string_view subject, Now now) {
+void Core::State::apply_triggers(std::span<const Trigger> triggers, std::string_view subject,
+                                 Now now) {
   for (const Trigger& entry : triggers) {
     if (entry.subject == subject) loop.trigger(entry.reconciler, now.tick);
   }
@@ -261,14 +266,14 @@ void Core::State::read_log(std::uint64_t sequence, const protocol::LogRequest& r
   const bool busy = std::any_of(in_flight.begin(), in_flight.end(), [](const auto& entry) {
     return std::holds_alternative<ForLog>(entry.second.purpose);
   });
-  if (busy) return refuse(sequence, Reason::LogRequestBusy, "a log is being read already");
+  if (busy) return refuse(sequence, Reason::LogRequestBusy, "another log request is in progress");
   if (!is_container_name(request.container))
-    return refuse(sequence, Reason::MalformedMessage, "not the name of a container");
+    return refuse(sequence, Reason::MalformedMessage, "invalid container name");
   const std::string lines = std::to_string(std::min(request.lines, kMaxLogTailLines));
   execute(CallDocker{.method = "GET",
-                       .path = "/containers/" + request.container +
-                               "/logs?stdout=1&stderr=1&tail=" + lines},
-            ForLog{request.container});
+                     .path = "/containers/" + request.container +
+                             "/logs?stdout=1&stderr=1&tail=" + lines},
+          ForLog{request.container});
 }
 
 void Core::State::send_log(const std::string& container, const EffectResult& result) {

@@ -1,7 +1,7 @@
-// Core: the agent's heart.  Events go in, acts come out; it owns all state and touches nothing.
+// The agent's state machine: events go in, actions come out. It owns all state and does no I/O.
 //
-// It obeys whom it may, keeps what must outlive it, climbs room by room towards
-// its goal, watches the member's health, and tells the coordinator.
+// The core accepts and persists specs, runs the reconcile loop and the health monitor, and reports
+// to the coordinator.
 
 #pragma once
 
@@ -23,31 +23,33 @@ namespace skep::agent {
 
 struct Settings {
   NodeId node;
-  std::string version;  // of this agent, for Hello
+  std::string version;  // The agent's version, sent in Hello.
   std::string state_path = protocol::kStatePath;
   std::string spec_path = protocol::kSpecPath;
-  std::string socket = "/run/skep/mysqld/mysqld.sock";  // the member's
+  std::string socket = "/run/skep/mysqld/mysqld.sock";  // MariaDB's unix socket.
   Registry registry;
 };
 
-/// Whose change is to be fed as a FileEvent, and as a UnitEvent.  With the units all mount units;
-/// not the engine's, which its socket tells.
+/// Return the files and units for which the runtime must deliver a FileEvent or UnitEvent. It must
+/// also watch all mount units. docker.service is not listed: its socket shows changes sooner.
 std::vector<std::string> watched_files();
 std::set<std::string> watched_units();
 
 class Core {
  public:
-  /// `random` outlives the core; it draws the jitter of retries.
+  /// `random` provides the jitter for retries and must outlive the core.
   Core(Settings settings, Random& random);
   Core(Core&&) noexcept;
   ~Core();
 
-  /// The acts are to be begun in order.  Same events and times, same acts.
+  /// Handles one event and returns the actions to start, in order. The first event must be Started.
+  /// The same events, times and random numbers always produce the same actions.
   std::vector<Action> on(Event event, Now now);
 
-  /// When it wants a Ticked; nothing: not before another event.
+  /// Returns when to deliver the next TimerFired, or nullopt if no timer is needed.
   std::optional<Tick> due() const;
 
+  /// Returns the state that the agent keeps across restarts.
   const protocol::PersistentState& persistent_state() const;
 
  private:

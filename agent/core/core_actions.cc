@@ -13,11 +13,11 @@
 namespace skep::agent {
 namespace {
 
-/// A second sample right after Hello: the router may have dropped the first.
+/// Hello and the first health sample are repeated soon, because the router may have dropped them.
 constexpr Duration kFirstHelloRetryDelay{500};
-/// Samples while a member is on its way: each tells the gate for the next joiner.
+/// A joining member reports often, because the next joiner is waiting for it to finish.
 constexpr Duration kJoiningHealthInterval{200};
-/// The highest position is written so often at most: one fsync.
+/// Limits the writes of the high-water mark, each of which costs an fsync.
 constexpr Duration kPositionStoreInterval{10'000};
 
 }  // namespace
@@ -25,9 +25,10 @@ constexpr Duration kPositionStoreInterval{10'000};
 bool HealthDigest::is_equivalent(const HealthDigest& other) const {
   const auto key = [](const HealthDigest& digest) {
     const protocol::GaleraSample& sample = digest.member;
-    return std::tie(sample.container_running, sample.answered, sample.ready, sample.size, sample.state,
-                    sample.cluster_status, sample.state_uuid, sample.fault, sample.phase, digest.engine_fault,
-                    digest.drift_count, digest.has_two_good_samples);
+    return std::tie(sample.container_running, sample.answered, sample.ready, sample.size,
+                    sample.state, sample.cluster_status, sample.state_uuid, sample.fault,
+                    sample.phase, digest.engine_fault, digest.drift_count,
+                    digest.has_two_good_samples);
   };
   return key(*this) == key(other);
 }
@@ -59,23 +60,27 @@ void Core::State::advance(Now now) {
   actions.emplace_back(NotifyReady{service_status});
 }
 
-/// A room begins nothing for the old goal once a new one is on its way to the
-/// disk: a seed of an old epoch could begin after the promise of a new one.
+/// Must not be called while a new spec is being stored. A bootstrap of the old epoch could
+/// otherwise start after the node has promised a newer one.
 void Core::State::run_reconcile_loop(Now now) {
   auto effects = loop.next(now.tick);
   if (effects.empty()) return;
   const auto* call = std::get_if<CallDocker>(&effects.front());
-  const bool starts_container = call != nullptr && call->method == "POST" && call->path.ends_with("/start");
+  const bool starts_container =
+      call != nullptr && call->method == "POST" && call->path.ends_with("/start");
   const auto* removed = std::get_if<RemoveFile>(&effects.front());
   const bool removes_applied_spec = removed != nullptr && removed->path == kAppliedSpecPath;
   const bool pulls_image = call != nullptr && call->idle_timeout > Duration(0);
-  execute(std::move(effects), ForReconciler{.starts_container = starts_container, .removes_applied_spec = removes_applied_spec, .pulls_image = pulls_image});
+  execute(std::move(effects), ForReconciler{.starts_container = starts_container,
+                                            .removes_applied_spec = removes_applied_spec,
+                                            .pulls_image = pulls_image});
 }
 
 void Core::State::cancel_blocking_pull(Tick now) {
   for (auto& [id, entry] : in_flight) {
     auto* reconciler = std::get_if<ForReconciler>(&entry.purpose);
-    if (reconciler == nullptr || !reconciler->pulls_image || !loop.abandon_pull_if_blocking(now)) continue;
+    if (reconciler == nullptr || !reconciler->pulls_image || !loop.abandon_pull_if_blocking(now))
+      continue;
     reconciler->pulls_image = false;
     actions.emplace_back(CancelEffects{id});
   }
@@ -85,8 +90,8 @@ void Core::State::remove_applied_spec() {
   execute(RemoveFile{.path = std::string(kAppliedSpecPath)}, ForStore{StoreKind::AppliedSpec});
 }
 
-/// Once all stands it was made from this goal, which is kept for when there is another.  Where that
-/// cannot be written the next life does it.
+/// Saves the current spec as the applied spec once the node has converged. If the write fails, it
+/// is repeated after the next agent restart.
 void Core::State::store_applied_spec(Tick now) {
   if (removal_retry_due && now >= *removal_retry_due) {
     removal_retry_due.reset();
@@ -96,7 +101,8 @@ void Core::State::store_applied_spec(Tick now) {
   if (known || pending_assign || !loop.is_converged(now)) return;
   applied_spec = spec;
   execute(
-      ReplaceFile{.path = std::string(kAppliedSpecPath), .text = protocol::encode(*spec), .mode = 0600},
+      ReplaceFile{
+          .path = std::string(kAppliedSpecPath), .text = protocol::encode(*spec), .mode = 0600},
       ForStore{StoreKind::AppliedSpec});
 }
 
@@ -107,19 +113,21 @@ void Core::State::store_high_water_mark(Now now) {
   loop.set_persistent_state(persistent_state);
   position_store_due = now.tick + kPositionStoreInterval;
   position_store_in_flight = true;
-  execute(
-      ReplaceFile{.path = settings.state_path, .text = protocol::encode_state(persistent_state), .mode = 0600},
-      ForStore{StoreKind::HighWaterMark});
+  execute(ReplaceFile{.path = settings.state_path,
+                      .text = protocol::encode_state(persistent_state),
+                      .mode = 0600},
+          ForStore{StoreKind::HighWaterMark});
 }
 
 void Core::State::send_health(Now now) {
   const bool retry_due = hello_retry_pending && now.tick >= hello_retry_due;
   if (!status_dirty && now.tick < health_due && !retry_due) return;
   HealthDigest digest{.member = monitor.member(now.tick),
-                .engine_fault = monitor.engine_fault(),
-                .drift_count = loop.drift().size(),
-                .has_two_good_samples = monitor.good_samples() > 1};
-  if (now.tick < health_due && !retry_due && last_digest && digest.is_equivalent(*last_digest)) return;
+                      .engine_fault = monitor.engine_fault(),
+                      .drift_count = loop.drift().size(),
+                      .has_two_good_samples = monitor.good_samples() > 1};
+  if (now.tick < health_due && !retry_due && last_digest && digest.is_equivalent(*last_digest))
+    return;
   last_digest = std::move(digest);
   protocol::Health health = monitor.sample(now.tick);
   health.drift = loop.drift();
@@ -129,7 +137,7 @@ void Core::State::send_health(Now now) {
   }
   health_due = now.tick + (monitor.joining() ? kJoiningHealthInterval : kHeartbeatInterval);
   health.boot_id = hello.boot_id;
-  // An agent that starts again in the same boot goes on above what the former one said.
+  // Using the uptime keeps sequence numbers increasing when the agent restarts within one boot.
   const auto since_boot = static_cast<std::uint64_t>(now.tick.time_since_epoch().count());
   health.sequence = health_sequence = std::max(health_sequence + 1, since_boot);
   health.generation = generation;
@@ -150,7 +158,7 @@ void Core::State::flush_reports(Tick now) {
 
 void Core::State::send_all_reports(Tick now) {
   auto reports = loop.all_reports(now);
-  actions.reserve(actions.size() + reports.size() + 2);  // a sample and an effect mostly follow
+  actions.reserve(actions.size() + reports.size() + 2);  // A sample and an effect usually follow.
   for (auto& report : reports) send(std::move(report));
 }
 
@@ -162,7 +170,11 @@ void Core::State::send_hello(Tick now) {
 }
 
 Context Core::State::context() const {
-  return {.spec = *spec, .host = hello.facts, .persistent_state = persistent_state, .applied_spec = applied_spec, .assigned = assigned};
+  return {.spec = *spec,
+          .host = hello.facts,
+          .persistent_state = persistent_state,
+          .applied_spec = applied_spec,
+          .assigned = assigned};
 }
 
 void Core::State::execute(Effect effect, Purpose purpose) {
@@ -182,16 +194,17 @@ void Core::State::execute(std::vector<Effect> effects, Purpose purpose) {
     if (call != nullptr) is_info_request.push_back(call->path == "/info");
   }
   in_flight.emplace(id, InFlight{std::move(purpose), std::move(is_info_request)});
-  const bool slow =
-      std::ranges::any_of(effects, [](const Effect& entry) { return lane_for(entry) == Lane::Long; });
+  const bool slow = std::ranges::any_of(
+      effects, [](const Effect& entry) { return lane_for(entry) == Lane::Long; });
   const Lane lane = slow ? Lane::Long : lane_for(effects.front());
   actions.emplace_back(ExecuteEffects{.id = id, .effects = std::move(effects), .lane = lane});
 }
 
 void Core::State::refuse(std::uint64_t sequence, Reason reason, const std::string& message) {
   log::warn("message_refused",
-            {{"sequence", sequence}, {"reason", to_string(reason)}, {"words", message}});
-  if (connected) send(protocol::Refusal{.sequence = sequence, .message = message, .reason = reason});
+            {{"sequence", sequence}, {"reason", to_string(reason)}, {"message", message}});
+  if (connected)
+    send(protocol::Refusal{.sequence = sequence, .message = message, .reason = reason});
 }
 
 }  // namespace skep::agent

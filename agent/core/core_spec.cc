@@ -13,26 +13,29 @@ namespace skep::agent {
 using protocol::Assign;
 
 void Core::State::on_assign(const MessageReceived& received, const Assign& assign, Now now) {
-  if (state_error) return refuse(received.sequence, Reason::AgentStateUnreadable, state_error->message);
+  if (state_error)
+    return refuse(received.sequence, Reason::AgentStateUnreadable, state_error->message);
   auto next = accept_assign(persistent_state, settings.node, assign);
   if (!next) return refuse(received.sequence, next.error().reason, next.error().message);
-  // Another ledger's word does not say that ours has heard this node.
+  // Only an accepted spec stops the Hellos. A refused one may come from another coordinator.
   hellos_sent = kMaxHellos;
-  // Leave ends at once, whether the goal can be stored or not.
+  // Revoking a permit takes effect at once, even if the spec cannot be stored.
   if (!assign.permit) permit.update(std::nullopt, now.tick);
   const bool known = spec && *spec == assign.spec && *next == persistent_state;
-  pending_assign = PendingAssign{.assign = assign, .sequence = received.sequence, .persistent_state = *std::move(next)};
+  pending_assign = PendingAssign{
+      .assign = assign, .sequence = received.sequence, .persistent_state = *std::move(next)};
   if (known) return activate_spec(now);
-  // Kept first: after a crash between the two the promise stands, and the old goal seeds nothing.
-  execute(
-      ReplaceFile{
-          .path = settings.state_path, .text = protocol::encode_state(pending_assign->persistent_state), .mode = 0600},
-      ForStore{StoreKind::State});
+  // Write the state before the spec. After a crash between the two, the promised epoch prevents a
+  // bootstrap from the old spec.
+  execute(ReplaceFile{.path = settings.state_path,
+                      .text = protocol::encode_state(pending_assign->persistent_state),
+                      .mode = 0600},
+          ForStore{StoreKind::State});
 }
 
 void Core::State::on_stored(StoreKind kind, const EffectResult& result, Now now) {
   if (kind == StoreKind::AppliedSpec) {
-    // Left there, the next life would go back to it.
+    // Retry a failed removal, or the agent would return to the old settings after a restart.
     if (!result && !applied_spec) removal_retry_due = now.tick + kHeartbeatInterval;
     return;
   }
@@ -42,21 +45,22 @@ void Core::State::on_stored(StoreKind kind, const EffectResult& result, Now now)
   }
   if (!result) {
     refuse(pending_assign->sequence, Reason::SpecNotStored,
-           "the goal could not be stored: " + result.error().message);
+           "cannot store the spec: " + result.error().message);
     pending_assign.reset();
   } else if (kind == StoreKind::State) {
-    // The promise lies on the disk from here on, whatever becomes of the goal.
-    // A position that was seen meanwhile counts, unless the goal begins another history, or this
-    // one anew from further back.
-    if (pending_assign->persistent_state.state_uuid == persistent_state.state_uuid && pending_assign->persistent_state.seqno_reset_epoch == persistent_state.seqno_reset_epoch) {
-      pending_assign->persistent_state.highest_seqno = std::max(pending_assign->persistent_state.highest_seqno, persistent_state.highest_seqno);
+    // The promise is now durable, even if storing the spec fails. Keep a seqno that was observed
+    // during the write, unless the spec changes the cluster UUID or resets the high-water mark.
+    if (pending_assign->persistent_state.state_uuid == persistent_state.state_uuid &&
+        pending_assign->persistent_state.seqno_reset_epoch == persistent_state.seqno_reset_epoch) {
+      pending_assign->persistent_state.highest_seqno =
+          std::max(pending_assign->persistent_state.highest_seqno, persistent_state.highest_seqno);
     }
     persistent_state = pending_assign->persistent_state;
     loop.set_persistent_state(persistent_state);
     execute(ReplaceFile{.path = settings.spec_path,
-                          .text = protocol::encode(pending_assign->assign.spec),
-                          .mode = 0600},
-              ForStore{StoreKind::Spec});
+                        .text = protocol::encode(pending_assign->assign.spec),
+                        .mode = 0600},
+            ForStore{StoreKind::Spec});
     return;
   } else {
     activate_spec(now);
@@ -75,24 +79,27 @@ void Core::State::activate_spec(Now now) {
   permit.update(assign.permit, now.tick);
   std::optional<std::set<std::string>> reconcilers;
   if (spec) reconcilers = affected_reconcilers(*spec, assign.spec);
-  // A first word from the coordinator is what a seed waits for.
+  // A bootstrap waits for the first spec since the agent started.
   if (first && reconcilers)
     reconcilers->insert({protocol::reconciler::kPosition, protocol::reconciler::kGalera});
-  const bool changed = first || !spec || !reconcilers || !reconcilers->empty() || *spec != assign.spec;
+  const bool changed =
+      first || !spec || !reconcilers || !reconcilers->empty() || *spec != assign.spec;
   spec = std::move(assign.spec);
-  // What waits for its turn looks whether that is so still.
-  const bool settings_pending = applied_spec && with_applied_settings(*spec, *applied_spec) != *spec;
+  // Pending settings are checked again with every spec.
+  const bool settings_pending =
+      applied_spec && with_applied_settings(*spec, *applied_spec) != *spec;
   if (reconcilers && settings_pending) reconcilers->insert(protocol::reconciler::kSettings);
   if (changed) update_context(reconcilers, now);
-  // What comes to nothing as it was made has no turn to wait for: a person may have mended it by
-  // what is wanted now, and the last room is never come to.
+  // If the containers keep failing with the applied settings, the settings reconciler is never
+  // reached. The new settings may be the operator's fix, so apply them without a permit.
   if (assign.reconcile_now && settings_pending && loop.is_stuck()) {
     remove_applied_spec();
     discard_applied_spec(now);
   }
   if (assign.reconcile_now) loop.trigger_all(now.tick);
   if (changed) {
-    log::info("goal_taken", {{"goal", persistent_state.generation}, {"until", protocol::to_string(spec->target_stage)}});
+    log::info("spec_accepted", {{"generation", persistent_state.generation},
+                                {"target_stage", protocol::to_string(spec->target_stage)}});
   }
   if (!connected) return;
   flush_reports(now.tick);
@@ -105,10 +112,11 @@ void Core::State::update_context(const std::optional<std::set<std::string>>& aff
   monitor.set_context(std::move(current));
 }
 
-/// What runs here is the present goal's from now on: there is leave, or nothing left to keep.
+/// Switches all reconcilers to the images and settings of the current spec.
 void Core::State::discard_applied_spec(Now now) {
   auto reconcilers = affected_reconcilers(context().effective_spec(), *spec);
-  if (reconcilers) reconcilers->insert({protocol::reconciler::kImages, protocol::reconciler::kSettings});
+  if (reconcilers)
+    reconcilers->insert({protocol::reconciler::kImages, protocol::reconciler::kSettings});
   applied_spec.reset();
   update_context(reconcilers, now);
 }

@@ -1,5 +1,5 @@
-// Core::State: all that the core owns.  For the core's own files only:
-// core.cc takes events, core_goal.cc takes goals, core_settle.cc says what is to be done.
+// The private state of Core, shared by its source files: core.cc handles events, core_spec.cc
+// accepts specs, and core_actions.cc decides what to do after each event.
 
 #pragma once
 
@@ -23,14 +23,15 @@
 
 namespace skep::agent {
 
-/// And Hello itself, without which nobody is told anything; who only watches never answers it.
+/// Hello is repeated until it is answered, because the coordinator sends no spec without it. The
+/// limit is for a coordinator that only observes and never answers.
 inline constexpr std::uint32_t kMaxHellos = 5;
 
-/// What an effect was for.
+/// The For* types record who requested an effect and receives its result.
 struct ForReconciler {
-  bool starts_container = false;  // it tells the engine to start a container
-  bool removes_applied_spec = false;  // what runs here is to be made anew from here on
-  bool pulls_image = false;   // an image: it may take half an hour, and is ended early where others wait
+  bool starts_container = false;
+  bool removes_applied_spec = false;
+  bool pulls_image = false;  // A pull can take half an hour, so it may have to be canceled.
 };
 struct ForProbe {
   ProbeId id;
@@ -45,37 +46,39 @@ struct ForLog {
 using Purpose = std::variant<ForReconciler, ForProbe, ForStore, ForLog>;
 struct InFlight {
   Purpose purpose;
-  /// Of each call of the engine, whether it tells of itself as a whole; empty: another is asked.
+  /// For each Docker request in the batch, whether it is /info. Empty for other effects.
   std::vector<bool> is_info_request;
 };
 
-/// An Assign that is obeyed once it lies on the disk.
+/// An accepted Assign that takes effect once it has been written to disk.
 struct PendingAssign {
   protocol::Assign assign;
   std::uint64_t sequence = 0;
   protocol::PersistentState persistent_state;
 };
 
-/// A room that looks again when something happens to a subject.
+/// Runs a reconciler when `subject`, a file, unit or container, changes.
 struct Trigger {
   std::string_view subject;
   std::string_view reconciler;
 };
 
-/// What of a sample is told at once when it changes.
+/// The parts of a health sample whose changes are sent without waiting for the next heartbeat.
 struct HealthDigest {
   protocol::GaleraSample member;
   std::string engine_fault;
   std::size_t drift_count = 0;
   bool has_two_good_samples = false;
 
-  /// But for positions and loads, which rise all the time.
+  /// Ignores seqnos and load counters, which change all the time.
   bool is_equivalent(const HealthDigest& other) const;
 };
 
 struct Core::State {
   State(Settings initial_settings, Random& random)
-      : settings(std::move(initial_settings)), loop(settings.registry, random), monitor(settings.socket) {}
+      : settings(std::move(initial_settings)),
+        loop(settings.registry, random),
+        monitor(settings.socket) {}
 
   Settings settings;
   ReconcileLoop loop;
@@ -84,32 +87,33 @@ struct Core::State {
 
   bool started = false;
   bool connected = false;
-  std::optional<Error> state_error;  // what is kept cannot be read: nobody is obeyed
-  protocol::Hello hello;        // all but `kept`
+  /// Set if the state file is unreadable. All specs are then refused.
+  std::optional<Error> state_error;
+  protocol::Hello hello;  // Its persistent state is filled in when it is sent.
   protocol::PersistentState persistent_state;
   std::optional<protocol::NodeSpec> spec;
-  std::optional<protocol::NodeSpec> applied_spec;  // Context::made
+  std::optional<protocol::NodeSpec> applied_spec;  // See Context::applied_spec.
   bool assigned = false;
-  Generation generation = 0;  // of `spec`, as it was said in this life; 0: it was not
+  Generation generation = 0;  // Of `spec`. Zero until a spec has arrived since the agent started.
   PermitTracker permit;
 
-  std::optional<PendingAssign> pending_assign;     // on its way to the disk
-  std::optional<MessageReceived> queued_assign;  // the newest Assign that came meanwhile
+  std::optional<PendingAssign> pending_assign;   // Being written to disk.
+  std::optional<MessageReceived> queued_assign;  // The newest Assign that arrived meanwhile.
 
-  std::optional<Tick> removal_retry_due;  // the file of what was made could not be removed
+  std::optional<Tick> removal_retry_due;  // Set if the applied spec could not be removed.
 
   EffectId last_effect = 0;
   std::map<EffectId, InFlight> in_flight;
   DockerHangDetector hang_detector;
   std::uint64_t health_sequence = 0;
   Tick health_due{};
-  std::optional<HealthDigest> last_digest;  // of the last sample
+  std::optional<HealthDigest> last_digest;  // Of the last sample sent.
   Tick hello_retry_due{};
   bool hello_retry_pending = false;
-  std::uint32_t hellos_sent = 0;  // said on this connection, on which nothing was heard yet
+  std::uint32_t hellos_sent = 0;  // On this connection. Set to kMaxHellos once one is answered.
   bool position_store_in_flight = false;
   Tick position_store_due{};
-  bool status_dirty = true;  // by the event at hand: stage, words and samples may be others than before
+  bool status_dirty = true;  // The current event may have changed the stage, status or health.
   std::string service_status;
   std::vector<Action> actions;
 
@@ -117,7 +121,7 @@ struct Core::State {
   void on(const Connected& event, Now now);
   void on(const Disconnected& event, Now now);
   void on(const MessageReceived& event, Now now);
-  void on(EffectsCompleted& event, Now now);  // whose answers are moved on
+  void on(EffectsCompleted& event, Now now);  // Moves the results out of `event`.
   void on(const EffectProgress& event, Now now);
   void on(const LogLine& event, Now now);
   void on(const ContainerEvent& event, Now now);
@@ -137,6 +141,7 @@ struct Core::State {
   void read_log(std::uint64_t sequence, const protocol::LogRequest& request);
   void send_log(const std::string& container, const EffectResult& result);
 
+  /// Runs after every event: starts the work that is due and sends pending reports.
   void advance(Now now);
   void run_reconcile_loop(Now now);
   void cancel_blocking_pull(Tick now);

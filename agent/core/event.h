@@ -1,4 +1,4 @@
-// Event: what reaches the agent's core; Act: what the core wants done about it.
+// The inputs (Event) and outputs (Action) of the agent's core.
 
 #pragma once
 
@@ -16,111 +16,115 @@ namespace skep::agent {
 
 using EffectId = std::uint64_t;
 
-/// First event of a life.  The texts are the files as they lie on the disk.
+/// The first event after the agent starts. Each `*_file` is a file's contents, or nullopt if the
+/// file does not exist.
 struct Started {
   std::string boot_id;
   protocol::HostFacts facts;
-  std::optional<std::string> state_file;  // /var/lib/skep/state.json; nothing: no such file
-  std::optional<std::string> spec_file;  // /var/lib/skep/spec
-  std::optional<std::string> applied_spec_file;  // kMadePath
-  std::string certificate_request;  // PEM
+  std::optional<std::string> state_file;         // protocol::kStatePath
+  std::optional<std::string> spec_file;          // protocol::kSpecPath
+  std::optional<std::string> applied_spec_file;  // kAppliedSpecPath
+  std::string certificate_request;               // PEM
 };
 
-/// The dealer's handshake is through: the core says Hello.
+/// The handshake with the coordinator has completed. The core responds with Hello.
 struct Connected {};
 struct Disconnected {};
 
-/// A message that decoded.  What does not decode, the loop refuses by itself.
+/// A decoded message from the coordinator. The event loop itself refuses malformed messages.
 struct MessageReceived {
   std::uint64_t sequence = 0;
   protocol::Message message;
 };
 
-/// What came of a CarryOut, for each of its effects.  Every CarryOut is answered once.
+/// The results of an ExecuteEffects, one for each effect. Delivered exactly once.
 struct EffectsCompleted {
   EffectId id = 0;
   std::vector<EffectResult> results;
 };
 
-/// The last line that the tool behind a CarryOut printed; may be left out at will.
+/// The latest output line of a running effect. The runtime may drop these events.
 struct EffectProgress {
   EffectId id = 0;
   std::string message;
 };
 
-/// A line of a container that is followed, written since that container's last start.
+/// A line that a followed container has logged since its last start.
 struct LogLine {
   std::string container;
   std::string line;
 };
 
-/// From Docker's event stream: "start", "die", "destroy", "oom"...
+/// A Docker event for a container, with an action such as "start", "die", "destroy" or "oom".
 struct ContainerEvent {
-  std::string container;  // its name
+  std::string container;  // The name, not the ID.
   std::string action;
 };
 
-/// From the same stream, on a manager: a node of the swarm is there that was not, or is not any
-/// more.
+/// A node was added to the swarm or removed from it. Only managers receive this event.
 struct SwarmEvent {};
 
-/// A unit's ActiveState has changed: "docker.service", "active"; or may have, where it is empty.
+/// A systemd unit's ActiveState changed to `active`. If `active` is empty, it may have changed.
 struct UnitEvent {
   std::string unit;
   std::string active;
 };
 
-/// A watched file was changed or replaced: "/etc/resolv.conf".
+/// One of watched_files() was modified or replaced.
 struct FileEvent {
   std::string path;
 };
 
-/// The member tells of another view; what it is, a look says.
+/// Galera reported a membership change. The core probes the member to learn the new view.
 struct ViewChanged {};
 
-/// Core::due() has come.  One too many does no harm.
+/// The time returned by Core::due() has come. Spurious events are harmless.
 struct TimerFired {};
 
-using Event = std::variant<Started, Connected, Disconnected, MessageReceived, EffectsCompleted, EffectProgress, LogLine,
-                           ContainerEvent, SwarmEvent, UnitEvent, FileEvent, ViewChanged, TimerFired>;
+using Event = std::variant<Started, Connected, Disconnected, MessageReceived, EffectsCompleted,
+                           EffectProgress, LogLine, ContainerEvent, SwarmEvent, UnitEvent,
+                           FileEvent, ViewChanged, TimerFired>;
 
-/// Quick: looks that end within 10 s.  Long: tools, pulls, units, disks: they may take minutes.
-/// Member: its quick statements, which an engine that answers nothing does not hold up.
+/// The worker thread that executes an effect. Quick is for effects that finish within 10 s, and
+/// Long for those that can take minutes. Member is for quick SQL, so that a hung Docker cannot
+/// delay it.
 enum class Lane : std::uint8_t { Quick, Long, Member };
 constexpr std::size_t kLaneCount = 3;
 
-/// One after another, and answered together: several only where they are looks at one source.
+/// Executes effects in order and delivers one EffectsCompleted. There are several only if they are
+/// probes of the same source.
 struct ExecuteEffects {
   EffectId id = 0;
   std::vector<Effect> effects;
   Lane lane = Lane::Quick;
 };
 
-/// Nobody waits for this order any more: its call of the engine ends soon, answered as one that
-/// failed.  Where it has ended, nothing.
+/// Aborts the Docker request of an ExecuteEffects, which then completes with an error. Does nothing
+/// if the request has already finished.
 struct CancelEffects {
   EffectId id = 0;
 };
 
-/// To the coordinator; the loop numbers it.  Given only between Connected and Disconnected.
+/// Sends a message to the coordinator. The event loop assigns the sequence number. Emitted only
+/// between Connected and Disconnected.
 struct Send {
   protocol::Message message;
 };
 
-/// Hand on this container's lines from its last start on, until it ends.
-/// Asked again for one that is followed: nothing to do.
+/// Delivers a container's log as LogLine events, from its last start until it exits. Does nothing
+/// if the container is already being followed.
 struct FollowLog {
   std::string container;
 };
 
-/// For the service manager: READY=1 once, and STATUS=words.
+/// Notifies systemd with STATUS=`message` and, the first time, READY=1.
 struct NotifyReady {
   std::string message;
 };
 
 using Action = std::variant<ExecuteEffects, CancelEffects, Send, FollowLog, NotifyReady>;
 
-/// The lane for an effect, by its kind and deadline.
+/// Chooses the lane for an effect from its type and timeout.
 Lane lane_for(const Effect& effect);
 
 }  // namespace skep::agent

@@ -10,12 +10,12 @@ namespace {
 
 using protocol::Assign;
 using protocol::GaleraSpec;
-using protocol::PersistentState;
 using protocol::NodeSpec;
+using protocol::PersistentState;
 
 Result<void> check_authority(const PersistentState& state, const Assign& assign) {
   if (assign.spec.cluster.empty() || assign.instance.empty()) {
-    return refusal(Reason::MalformedMessage, "a goal without a cluster or an instance");
+    return refusal(Reason::MalformedMessage, "the spec has no cluster ID or no ledger instance");
   }
   if (state.cluster.empty()) return {};
   if (assign.spec.cluster != state.cluster) {
@@ -23,7 +23,8 @@ Result<void> check_authority(const PersistentState& state, const Assign& assign)
   }
   if (assign.term < state.term) {
     return refusal(Reason::StaleTerm, "term " + std::to_string(assign.term) +
-                                          " is over, this node knows " + std::to_string(state.term));
+                                          " is outdated; this node has seen term " +
+                                          std::to_string(state.term));
   }
   if (assign.term > state.term) return {};
   if (assign.instance != state.instance) {
@@ -31,13 +32,14 @@ Result<void> check_authority(const PersistentState& state, const Assign& assign)
                    "term " + std::to_string(state.term) + " belongs to another ledger instance");
   }
   if (assign.generation < state.generation) {
-    return refusal(Reason::StaleGeneration, "goal " + std::to_string(assign.generation) +
-                                                " is older than " + std::to_string(state.generation));
+    return refusal(Reason::StaleGeneration, "spec generation " + std::to_string(assign.generation) +
+                                                " is older than " +
+                                                std::to_string(state.generation));
   }
   return {};
 }
 
-/// What the census room looks at: the promise, and whether to find the position again.
+/// The fields of the spec that the position reconciler depends on.
 auto position_inputs(const GaleraSpec& galera) {
   return std::tie(galera.epoch, galera.recovery_generation, galera.stopped, galera.image);
 }
@@ -46,27 +48,32 @@ auto position_inputs(const GaleraSpec& galera) {
 
 Result<void> check_addressee(const NodeId& self, const NodeSpec& spec) {
   if (spec.node != self)
-    return refusal(Reason::WrongNode, "this is " + self.value + ", not " + spec.node.value);
+    return refusal(Reason::WrongNode, "this node is " + self.value + ", not " + spec.node.value);
   const bool is_peer = std::any_of(spec.peers.begin(), spec.peers.end(),
-                                 [&](const protocol::Peer& peer) { return peer.node == self; });
-  if (!is_peer) return refusal(Reason::WrongNode, "a goal whose peers do not name " + self.value);
+                                   [&](const protocol::Peer& peer) { return peer.node == self; });
+  if (!is_peer)
+    return refusal(Reason::WrongNode, "the spec's peer list does not include " + self.value);
   return {};
 }
 
-Result<PersistentState> accept_assign(const PersistentState& state, const NodeId& self, const Assign& assign) {
-  if (auto addressed = check_addressee(self, assign.spec); !addressed) return std::move(addressed).error();
-  if (auto authorized = check_authority(state, assign); !authorized) return std::move(authorized).error();
+Result<PersistentState> accept_assign(const PersistentState& state, const NodeId& self,
+                                      const Assign& assign) {
+  if (auto addressed = check_addressee(self, assign.spec); !addressed)
+    return std::move(addressed).error();
+  if (auto authorized = check_authority(state, assign); !authorized)
+    return std::move(authorized).error();
   PersistentState next = state;
   next.cluster = assign.spec.cluster;
   next.term = assign.term;
   next.instance = assign.instance;
   next.generation = assign.generation;
-  // Generations only rise: a goal of a lower epoch is obeyed, but nothing seeds for it.
+  // The promised epoch never decreases. A spec with a lower epoch is accepted but cannot bootstrap.
   const GaleraSpec& galera = assign.spec.galera;
   next.epoch = std::max(state.epoch, galera.epoch);
-  // A new term's ledger need not know of the seeds before it.
+  // The ledger of a new term may not know about earlier bootstraps.
   if (assign.term > state.term) next.bootstrap_epoch = 0;
-  if (galera.bootstrap_node == self) next.bootstrap_epoch = std::max(next.bootstrap_epoch, galera.epoch);
+  if (galera.bootstrap_node == self)
+    next.bootstrap_epoch = std::max(next.bootstrap_epoch, galera.epoch);
   next.recovery_generation = std::max(state.recovery_generation, galera.recovery_generation);
   if (galera.state_uuid.empty()) return next;
   const bool lowered = galera.seqno_reset_epoch > state.seqno_reset_epoch;
@@ -78,7 +85,8 @@ Result<PersistentState> accept_assign(const PersistentState& state, const NodeId
   return next;
 }
 
-std::optional<std::set<std::string>> affected_reconcilers(const NodeSpec& before, const NodeSpec& after) {
+std::optional<std::set<std::string>> affected_reconcilers(const NodeSpec& before,
+                                                          const NodeSpec& after) {
   NodeSpec rest = after;
   rest.target_stage = before.target_stage;
   rest.wait_message = before.wait_message;

@@ -1,4 +1,4 @@
-// Obey: whose goal is taken, what must be kept before it is acted on, and which rooms it touches.
+// Decides whether to accept a spec from a coordinator, and which reconcilers a new spec affects.
 
 #pragma once
 
@@ -11,19 +11,20 @@
 
 namespace skep::agent {
 
-/// What to keep when this Assign is taken.  Code::Refused: it is not to be
-/// obeyed, with the words for the coordinator (protocol/README.md):
-/// another node's or cluster's, a lower term, an equal term of an instance that
-/// is not known, a goal older than the one at work.
-Result<protocol::PersistentState> accept_assign(const protocol::PersistentState& state, const NodeId& self,
-                            const protocol::Assign& assign);
+/// Returns the state that must be persisted before the agent acts on `assign`.
+///
+/// Fails with Code::Refused and one of the reasons MalformedMessage, WrongNode, WrongCluster,
+/// StaleTerm, TermConflict (the same term from another ledger instance) or StaleGeneration. See
+/// protocol/README.md.
+Result<protocol::PersistentState> accept_assign(const protocol::PersistentState& state,
+                                                const NodeId& self, const protocol::Assign& assign);
 
-/// A goal that can be acted on: for this node, which stands among its peers.
+/// Fails with Reason::WrongNode unless `spec` is addressed to `self` and lists it as a peer.
 Result<void> check_addressee(const NodeId& self, const protocol::NodeSpec& spec);
 
-/// Names of the rooms whose wishes differ between two goals; nothing: all may.
-/// A gate that opens touches no room: those behind it were not proved yet.
+/// Returns the names of the reconcilers whose input differs between two specs, or nullopt if all
+/// may be affected. Raising the target stage affects none: those of the new stages are due anyway.
 std::optional<std::set<std::string>> affected_reconcilers(const protocol::NodeSpec& before,
-                                             const protocol::NodeSpec& after);
+                                                          const protocol::NodeSpec& after);
 
 }  // namespace skep::agent

@@ -1,4 +1,4 @@
-// PermitHeld: until when disruptive changes may begin, by the coordinator's numbered leave.  Pure.
+// Tracks the coordinator's permit, which allows this node to start disruptive changes.
 
 #pragma once
 
@@ -12,16 +12,16 @@ namespace skep::agent {
 
 class PermitTracker {
  public:
-  /// What an Assign says of it.  The same number prolongs; without a permit it is
-  /// over, and no message that comes late or again brings back that number or a lower one.
+  /// Applies the permit of an Assign. The same number extends the current permit, and nullopt
+  /// revokes it. A delayed or repeated message cannot restore a revoked number or a lower one.
   void update(const std::optional<protocol::Permit>& permit, Tick now);
 
-  /// A change may begin before this moment, on the clock that counts sleep.
+  /// Returns the time before which a disruptive change may start. The clock counts suspended time.
   Tick expiry() const { return expiry_; }
 
  private:
-  std::uint64_t revoked_ = 0;    // this number and those below
-  std::uint64_t number_ = 0;  // held, or held last
+  std::uint64_t revoked_ = 0;  // All numbers up to this one are invalid.
+  std::uint64_t number_ = 0;   // The current or most recent permit.
   Tick expiry_{};
 };
 

@@ -10,9 +10,10 @@ void ReportQueue::put(protocol::Report report, Tick now) {
   reports_.push_back({std::move(report), now});
   if (reports_.size() <= kMaxQueuedReports) return;
   for (auto old = reports_.begin(); old != reports_.end(); ++old) {
-    const bool superseded = std::any_of(std::next(old), reports_.end(), [&](const QueuedReport& newer) {
-      return newer.report.reconciler == old->report.reconciler;
-    });
+    const bool superseded =
+        std::any_of(std::next(old), reports_.end(), [&](const QueuedReport& newer) {
+          return newer.report.reconciler == old->report.reconciler;
+        });
     if (!superseded) continue;
     reports_.erase(old);
     return;

@@ -1,4 +1,4 @@
-// Reports: those that wait while nobody listens, within a bound.
+// A bounded queue for reports that arise while no coordinator is connected.
 
 #pragma once
 
@@ -11,15 +11,15 @@
 
 namespace skep::agent {
 
-/// Reports waiting without a coordinator.
 inline constexpr std::size_t kMaxQueuedReports = 1'024;
 
 class ReportQueue {
  public:
-  /// Over kReportsMax the oldest goes that is not the newest of its room.
+  /// Adds a report. If the queue is full, drops the oldest report for whose reconciler there is a
+  /// newer one, or else the oldest of all.
   void put(protocol::Report report, Tick now);
 
-  /// All, oldest first, each older by what it waited; empty afterwards.
+  /// Removes and returns all reports, oldest first. Adds the time spent in the queue to their age.
   std::vector<protocol::Report> take(Tick now);
 
   std::size_t size() const { return reports_.size(); }

@@ -61,8 +61,8 @@ std::array<ReadFile, 2> reversal_sources(const protocol::NodeSpec& spec) {
                            std::string(database::kInconsistentName)}};
 }
 
-std::optional<Reversal> read_reversal(const protocol::NodeSpec& spec, const EffectResult& status_file,
-                                      const EffectResult& copy) {
+std::optional<Reversal> read_reversal(const protocol::NodeSpec& spec,
+                                      const EffectResult& status_file, const EffectResult& copy) {
   const std::array results{&status_file, &copy};
   for (std::size_t i = 0; i < results.size(); ++i) {
     const auto text = file_text(*results[i]);

@@ -1,4 +1,4 @@
-// Detects that Galera stopped a member because it was ahead of its group ("Reversing history").
+// Detects that Galera stopped a member because it was ahead of the cluster ("Reversing history").
 
 #pragma once
 
@@ -24,9 +24,9 @@ std::optional<database::Ahead> parse_reversal(std::string_view status_file);
 /// Returns two reads: the status file, and its copy in the data directory, which survives a reboot.
 std::array<ReadFile, 2> reversal_sources(const protocol::NodeSpec& spec);
 
-/// Evaluates the answers to reversal_sources(). A file that cannot be read reports nothing.
-std::optional<Reversal> read_reversal(const protocol::NodeSpec& spec, const EffectResult& status_file,
-                                      const EffectResult& copy);
+/// Evaluates the results of reversal_sources(). A file that cannot be read reports nothing.
+std::optional<Reversal> read_reversal(const protocol::NodeSpec& spec,
+                                      const EffectResult& status_file, const EffectResult& copy);
 
 /// Returns the next step in recording the reversal of a stopped member: write skep-ahead or, if
 /// that is `recorded` already, remove the source so that it is not recorded a second time.

@@ -1,7 +1,7 @@
-// Effect: one thing done to the machine, as a value; Answer: what came of it.
+// Operations on the machine (Effect) and their results (EffectResult), as plain values.
 //
-// Rooms only make effects; the executor alone carries them out, in the agent on
-// the real machine, in a test on a fake one, in the simulation in its own time.
+// Reconcilers and probes only create effects. An executor performs them: on the real machine in the
+// agent, and on a fake one in tests and in the simulator.
 
 #pragma once
 
@@ -22,67 +22,69 @@ namespace skep::agent {
 
 using namespace std::chrono_literals;
 
-/// Run a program with these arguments, never through a shell.  It is killed as
-/// a group at the deadline, or when it prints nothing for `silence`.
+/// Runs a program without a shell and returns ToolResult. The process group is killed after
+/// `timeout`, or when the program prints nothing for `idle_timeout`.
 struct RunTool {
   std::vector<std::string> argv;
   std::string input;
-  std::map<std::string, std::string> environment;  // added to a clean one (PATH, LC_ALL=C)
+  std::map<std::string, std::string> environment;  // Added to a clean one (PATH, LC_ALL=C).
   Duration timeout = 60s;
   Duration idle_timeout = 60s;
 };
 
-/// A missing file is an answer, not an error.  `max` guards the reader.
+/// Reads a file of at most `max_size` and returns FileContents. A missing file is not an error.
 struct ReadFile {
   std::string path;
   Bytes max_size = kib(256);
 };
 
-/// Replace the file in one stroke: a reader sees the old text or the new, and
-/// after a crash one of the two is on the disk.  Missing folders are made.
-/// Whoever could not read the old text cannot read the new: a password may stand in both.
+/// Replaces a file atomically and durably, creating missing parent directories. Users who could not
+/// read the old file cannot read the new one, because both may contain a password.
 struct ReplaceFile {
   std::string path;
   std::string text;
   std::uint32_t mode = 0644;
 };
 
+/// Removes a file. A missing file is not an error.
 struct RemoveFile {
-  std::string path;  // a missing one is well
-  /// What was written into the file system of this folder is on its disk before.  Empty: no matter.
+  std::string path;
+  /// If not empty, the file system that contains this directory is synced before the removal.
   std::string sync_first{};
 };
 
-/// With its parents; an existing one is well and gets the mode and owner.
+/// Creates a directory and its parents. An existing directory gets the mode and owner.
 struct MakeDirectory {
   std::string path;
   std::uint32_t mode = 0755;
-  std::optional<std::uint32_t> owner;  // uid and gid alike
+  std::optional<std::uint32_t> owner;  // Used as both uid and gid.
 };
 
-/// What stands in a folder (names), or that there is none.
+/// Returns DirectoryListing. A missing directory is not an error.
 struct ListDirectory {
   std::string path;
 };
 
-/// Every whole disk of this machine with what is on it; read-only.
+/// Returns a DiskListing of all whole disks of the machine.
 struct ListDisks {};
 
-/// Read the places that prove a disk empty (agent/reconcilers/storage/partition/README.md).
+/// Samples a block device for data and returns DiskProbeResult. See "Choosing the disk" in
+/// agent/reconcilers/storage/README.md.
 struct ProbeDisk {
   std::string device;
 };
 
-/// One call of the Docker API over its unix socket.  `path` without a version: it is negotiated.
+/// Calls the Docker API on its unix socket and returns HttpResult. `path` has no version prefix,
+/// because the executor negotiates the version.
 struct CallDocker {
   std::string method;  // "GET", "POST", "DELETE"
   std::string path;    // "/containers/consul/json"
   std::string body;    // JSON
   Duration timeout = 10s;
-  Duration idle_timeout = 0s;  // for streams (an image pull): no progress for so long ends it; 0: none
+  Duration idle_timeout = 0s;  // For streams such as an image pull. Zero disables it.
 };
 
-/// One call of the node's own Consul at 127.0.0.1:8500.
+/// Calls the local Consul at 127.0.0.1:8500 and returns HttpResult.
 struct CallConsul {
   std::string method;
   std::string path;  // "/v1/status/leader"
@@ -92,34 +94,35 @@ struct CallConsul {
 
 enum class UnitVerb : std::uint8_t { Start, Stop, Restart, Enable, Disable, Reload };
 
-/// systemd over D-Bus; answered when the job itself has ended.
+/// Changes a systemd unit over D-Bus. Completes when systemd's job has finished.
 struct ChangeUnit {
   UnitVerb verb = UnitVerb::Start;
-  std::string unit;  // "docker.service"; Reload with no unit: the manager's daemon-reload
+  std::string unit;  // Such as "docker.service". Reload with an empty unit is daemon-reload.
   Duration timeout = 90s;
-  /// Its main process hears nothing: killed first, so that a restart does not wait for its end.
+  /// Kills the main process first, so that a restart does not wait for a hung process to exit.
   bool kill_first = false;
 };
 
+/// Returns the UnitStatus of a systemd unit.
 struct InspectUnit {
   std::string unit;
 };
 
-/// Can that port be reached?  Connected and refused both prove the way; silence does not.
+/// Attempts a TCP connection and returns DialResult.
 struct Dial {
   std::string address;
   std::uint16_t port = 0;
   Duration timeout = 2s;
 };
 
-/// Statements on the member's unix socket, on the connection that is kept open.
+/// Runs statements over the persistent connection to MariaDB and returns the last one's Rows.
 struct RunSql {
-  std::string socket;                   // "/run/skep/mysqld/mysqld.sock"
-  std::vector<std::string> statements;  // the rows of the last one are the answer
+  std::string socket;  // "/run/skep/mysqld/mysqld.sock"
+  std::vector<std::string> statements;
   Duration timeout = 10s;
 };
 
-/// A key pair of mode 0600 and a request for a certificate, both made once and kept.
+/// Creates a private key (mode 0600) and a certificate request, unless they already exist.
 struct GenerateKey {
   std::string key_path;      // PEM, P-256
   std::string request_path;  // PEM
@@ -127,11 +130,11 @@ struct GenerateKey {
   std::vector<std::string> names;  // SANs: "DNS:sw1", "IP:10.77.0.11"
 };
 
-using Effect =
-    std::variant<RunTool, ReadFile, ReplaceFile, RemoveFile, MakeDirectory, ListDirectory, ListDisks,
-                 ProbeDisk, CallDocker, CallConsul, ChangeUnit, InspectUnit, Dial, RunSql, GenerateKey>;
+using Effect = std::variant<RunTool, ReadFile, ReplaceFile, RemoveFile, MakeDirectory,
+                            ListDirectory, ListDisks, ProbeDisk, CallDocker, CallConsul, ChangeUnit,
+                            InspectUnit, Dial, RunSql, GenerateKey>;
 
-/// A program that ran to its end.  Of longer output head and tail are kept.
+/// The result of a program that exited. Long output is reduced to its beginning and end.
 struct ToolResult {
   int status = 0;
   std::string out;
@@ -139,25 +142,26 @@ struct ToolResult {
 };
 
 struct FileContents {
-  std::optional<std::string> text;  // nothing: no such file
+  std::optional<std::string> text;  // Nullopt if the file does not exist.
 };
 
+/// The result of an effect that returns no data.
 struct Done {};
 
 struct DirectoryListing {
-  std::optional<std::vector<std::string>> names;  // sorted; nothing: no such folder
+  std::optional<std::vector<std::string>> names;  // Sorted. Nullopt if the directory is missing.
 };
 
 struct Disk {
   std::string device;  // "/dev/vdb"
-  std::string serial;  // empty where the machine gives none
-  std::string bus;     // by-path name or sysfs path: what identifies it beside the serial
+  std::string serial;  // Empty if the disk reports none.
+  std::string bus;     // The by-path name or sysfs path, which shows where the disk is attached.
   Bytes size;
-  Bytes sector{512};  // its logical one, in which partition tables count
+  Bytes sector{512};  // The logical sector size, the unit of partition tables.
   bool read_only = false;
-  bool in_use = false;  // mounted, swap, a holder, or carries / or /boot
+  bool in_use = false;  // Mounted, used as swap, held by another device, or holds / or /boot.
   std::vector<Signature> signatures;
-  std::vector<std::string> partitions;  // device nodes: "/dev/vdb1"
+  std::vector<std::string> partitions;  // Device nodes, such as "/dev/vdb1".
 };
 
 struct DiskListing {
@@ -166,7 +170,7 @@ struct DiskListing {
 
 struct DiskProbeResult {
   Disk disk;
-  std::optional<std::uint64_t> first_nonzero;  // offset in bytes of the first byte that is not zero
+  std::optional<std::uint64_t> first_nonzero;  // Offset of the first nonzero byte found.
 };
 
 struct HttpResult {
@@ -178,9 +182,10 @@ struct UnitStatus {
   std::string load;    // "loaded", "not-found"
   std::string active;  // "active", "inactive", "failed", "activating"
   bool enabled = false;
-  std::string invocation;  // when its present run began: another after each start
+  std::string invocation;  // An opaque value that changes whenever the unit starts.
 };
 
+/// Both Connected and Refused show that the network path works.
 enum class DialOutcome : std::uint8_t { Connected, Refused, NoResponse };
 
 struct DialResult {
@@ -192,12 +197,13 @@ struct Rows {
   std::vector<std::vector<std::string>> rows;
 };
 
-/// The error is for what could not be tried or did not end (no such program,
-/// deadline, no socket); a program that says no is a ToolEnded with its status.
-using EffectResult = Result<std::variant<ToolResult, FileContents, Done, DirectoryListing, DiskListing, DiskProbeResult,
-                                   HttpResult, UnitStatus, DialResult, Rows>>;
+/// An error means that the effect could not be started or did not finish, for example after a
+/// timeout. A nonzero exit status or an HTTP error status is a regular result.
+using EffectResult =
+    Result<std::variant<ToolResult, FileContents, Done, DirectoryListing, DiskListing,
+                        DiskProbeResult, HttpResult, UnitStatus, DialResult, Rows>>;
 
-/// What it does, short, for a log line: "run mkfs.btrfs", "read /etc/fstab".
+/// Returns a short description for logs, such as "run mkfs.btrfs" or "read /etc/fstab".
 std::string describe(const Effect& effect);
 
 }  // namespace skep::agent

@@ -8,11 +8,11 @@
 
 namespace skep::agent {
 
-/// A quick look ends within this; what may take longer goes to the long lane.
+/// Effects with a longer timeout run on the long lane.
 inline constexpr Duration kQuickLaneTimeout{10'000};
-/// One report a room and second of what a running tool prints.
+/// The minimum time between two progress reports of a running effect.
 inline constexpr Duration kProgressInterval{1'000};
-/// Words and tool lines in a report: a screen's width and its second line.
+/// Longer messages and output lines are truncated in reports.
 inline constexpr std::size_t kMaxReportTextBytes = 1'000;
 
 }  // namespace skep::agent

@@ -1,4 +1,4 @@
-// Answers: takes one kind of answer out of an Answer, or says what was seen instead.
+// Helpers that extract typed values from an EffectResult and turn failures into errors.
 
 #pragma once
 
@@ -9,30 +9,31 @@
 
 namespace skep::agent {
 
-/// The answer as a T.  A CHECK guards against a room that mixes up its own looks.
+/// Returns the result as a T, or the effect's error. Fails with Code::Internal if the result has
+/// another type, which means that the caller has mixed up its probes.
 template <typename T>
 Result<T> as(const EffectResult& result) {
   if (!result) return result.error();
   if (const T* found = std::get_if<T>(&*result)) return *found;
-  return Error{Code::Internal, "an answer of another kind than was asked for"};
+  return Error{Code::Internal, "unexpected result type"};
 }
 
-/// What a tool printed, when it ended with status 0; else an Error with status and the end of
-/// stderr.
+/// Returns the stdout of a RunTool. A nonzero exit status gives Code::Unavailable, with the status
+/// and the end of the output in the message.
 Result<std::string> tool_output(const EffectResult& result);
 
-/// The text of a file; nothing where there is none.
+/// Returns the contents read by a ReadFile, or nullopt if the file does not exist.
 Result<std::optional<std::string>> file_text(const EffectResult& result);
 
-/// The end of what an engine said: of {"message":"..."} the message alone.
+/// Returns the last 400 bytes of a Docker error body, without any {"message":"..."} wrapper.
 std::string docker_error_message(std::string_view body);
 
-/// Body of a 2xx answer, which it is a part of; nothing on 404; else an Error with status and
-/// message.
+/// Returns the body of a 2xx response as a view into `result`, or nullopt for 404. Any other status
+/// gives Code::Unavailable.
 Result<std::optional<std::string_view>> http_body(const EffectResult& result);
 Result<std::optional<std::string_view>> http_body(EffectResult&& result) = delete;
 
-/// Returns whether `answer` is an HTTP error other than 404 whose body contains `text`. The Docker
+/// Returns whether `result` is an HTTP error other than 404 whose body contains `text`. The Docker
 /// API has no error codes, so some errors can only be recognized by Docker's own message.
 bool http_error_contains(const EffectResult& result, std::string_view text);
 
@@ -41,9 +42,10 @@ bool http_error_contains(const EffectResult& result, std::string_view text);
 Error sql_error(unsigned number, std::string_view text);
 
 constexpr std::string_view kConsulDataPath = "/var/lib/skep/consul";
+/// Returns the probe for has_joined_quorum().
 Effect probe_consul_data();
-/// A quorum was formed on this node before: Consul keeps its data then.  What had to be proved
-/// once, before anything was built on it, holds up nothing that stood.
+/// Returns whether Consul has data on this node, which shows that the node has been part of a
+/// quorum. Checks that protect the first bring-up must not keep such a node from coming back.
 bool has_joined_quorum(const EffectResult& consul_data);
 
 }  // namespace skep::agent

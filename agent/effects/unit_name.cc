@@ -25,7 +25,8 @@ std::string mount_unit(std::string_view path) {
     const char letter = path[i];
     if (letter == '/') {
       unit += '-';
-    } else if (is_alphanumeric(letter) || letter == ':' || letter == '_' || (letter == '.' && i > 0)) {
+    } else if (is_alphanumeric(letter) || letter == ':' || letter == '_' ||
+               (letter == '.' && i > 0)) {
       unit += letter;
     } else {
       unit += fmt::format("\\x{:02x}", static_cast<unsigned char>(letter));

@@ -1,4 +1,4 @@
-// Names of systemd's units: of a mount point, and out of a D-Bus object path.  Pure.
+// Derives systemd unit names from mount points and D-Bus object paths.
 
 #pragma once
 
@@ -7,11 +7,12 @@
 
 namespace skep::agent {
 
-/// "/opt/mysql" -> "opt-mysql.mount" (systemd.unit(5), "String Escaping for Inclusion in Unit
-/// Names").
+/// Returns the mount unit for a path: "/opt/mysql" gives "opt-mysql.mount". Source:
+/// systemd.unit(5), "String Escaping for Inclusion in Unit Names".
 std::string mount_unit(std::string_view path);
 
-/// ".../unit/opt_2dmysql_2emount" -> "opt-mysql.mount"; empty where it is no unit's path.
+/// Returns the unit for an object path: ".../unit/opt_2dmysql_2emount" gives "opt-mysql.mount".
+/// Returns an empty string if the path does not name a unit.
 std::string unit_from_object_path(std::string_view object_path);
 
 }  // namespace skep::agent

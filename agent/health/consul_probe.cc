@@ -31,7 +31,8 @@ Effect ConsulProbe::request(const HealthState& /*state*/) const {
   return CallConsul{.method = "GET", .path = "/v1/operator/raft/configuration?stale"};
 }
 
-Duration ConsulProbe::on_result(const EffectResult& result, HealthState& state, Tick /*now*/) const {
+Duration ConsulProbe::on_result(const EffectResult& result, HealthState& state,
+                                Tick /*now*/) const {
   const RaftRole raft = read_consul_role(result, state.context.spec.self().private_address);
   state.consul_role = raft.role;
   state.consul_leader = raft.leader;

@@ -7,8 +7,8 @@
 #include "agent/clients/database.h"
 #include "agent/clients/docker.h"
 #include "agent/clients/json.h"
-#include "agent/effects/results.h"
 #include "agent/effects/limits.h"
+#include "agent/effects/results.h"
 #include "agent/health/limits.h"
 #include "common/strings.h"
 
@@ -30,9 +30,9 @@ std::string start_fault(const Json& container) {
   for (const Json& list : {config["Entrypoint"], config["Cmd"], config["Env"], container["Args"]}) {
     for (const Json& setting : list.elements()) {
       if (!overrides_start(setting.text())) continue;
-      return "\"" + setting.text().substr(0, kMaxReportTextBytes / 4) +
-             "\" stands in its container's specification: the next start goes from there, "
-             "whatever was written since";
+      return "the MariaDB container is configured with \"" +
+             setting.text().substr(0, kMaxReportTextBytes / 4) +
+             "\", which overrides position recovery and can lose data at the next start";
     }
   }
   const std::string program = container["Path"].text();
@@ -71,7 +71,8 @@ Duration ContainerProbe::on_result(const EffectResult& result, HealthState& stat
   if (running.value_or(false)) state.run.fault = start_fault(document.root());
   // Without Docker, only the process list tells a stopped server from a starting or hung one.
   state.check_process = !running.has_value() && (state.socket_closed || state.run.sql_error);
-  return running.has_value() && !state.member_expected() ? kDockerProbeInterval : kHeartbeatInterval;
+  return running.has_value() && !state.member_expected() ? kDockerProbeInterval
+                                                         : kHeartbeatInterval;
 }
 
 }  // namespace skep::agent

@@ -6,8 +6,8 @@
 #include <string_view>
 
 #include "agent/clients/database.h"
-#include "agent/effects/results.h"
 #include "agent/effects/limits.h"
+#include "agent/effects/results.h"
 #include "common/strings.h"
 
 namespace skep::agent {
@@ -52,11 +52,13 @@ bool DataDirectoryProbe::enabled(const HealthState& state) const {
 }
 
 Effect DataDirectoryProbe::request(const HealthState& state) const {
-  return RunTool{.argv = {"du", "-a", "-b", "-d", "1", database::data_directory(state.context.spec)},
-                 .timeout = kQuickLaneTimeout};
+  return RunTool{
+      .argv = {"du", "-a", "-b", "-d", "1", database::data_directory(state.context.spec)},
+      .timeout = kQuickLaneTimeout};
 }
 
-Duration DataDirectoryProbe::on_result(const EffectResult& result, HealthState& state, Tick now) const {
+Duration DataDirectoryProbe::on_result(const EffectResult& result, HealthState& state,
+                                       Tick now) const {
   if (const auto found = read_data_directory(result)) {
     MemberRun& run = state.run;
     run.sst_marker = found->sst_in_progress;

@@ -16,7 +16,7 @@ class DataDirectoryProbe final : public Probe {
 };
 
 struct DataDirectoryUsage {
-  Bytes bytes;              // Without binary logs, which an SST does not copy.
+  Bytes bytes;                   // Without binary logs, which an SST does not copy.
   bool sst_in_progress = false;  // sst_in_progress exists.
 };
 

@@ -6,8 +6,8 @@
 #include <utility>
 #include <vector>
 
-#include "agent/effects/results.h"
 #include "agent/effects/limits.h"
+#include "agent/effects/results.h"
 #include "common/strings.h"
 
 namespace skep::agent {
@@ -22,7 +22,7 @@ Disks read_disks(const EffectResult& result) {
   if (!tool || tool->status != 0) return {};
   Disks found;
   std::string_view rest = tool->out;
-  rest.remove_prefix(std::min(rest.size(), rest.find('\n') + 1));  // the heading
+  rest.remove_prefix(std::min(rest.size(), rest.find('\n') + 1));  // Skip the heading.
   for (const char* name : {"docker", "mysql", "system"}) {
     std::string_view line = rest.substr(0, rest.find('\n'));
     rest.remove_prefix(std::min(rest.size(), line.size() + 1));

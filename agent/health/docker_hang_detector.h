@@ -1,9 +1,8 @@
-// EngineSilence: whether the engine says nothing of itself any more.  Pure.
+// Detects a deadlocked Docker daemon from request timeouts. Pure.
 //
-// A dockerd that hangs on its own locks does so for as long as it runs (seen after its disk was
-// full: 12 minutes).  All of it, or its swarm's half alone: then containers are answered for, and
-// only what asks for the whole, GET /info, ends at its deadline.  A swarm without a leader is no
-// such case: once it knows that, it answers at once.
+// Docker can deadlock until it is restarted, for example after its disk was full. Sometimes only
+// swarm hangs: container requests succeed, but GET /info times out. A swarm that merely has no
+// leader responds promptly, and is not mistaken for a hang.
 
 #pragma once
 
@@ -14,25 +13,27 @@
 
 namespace skep::agent {
 
-/// An engine that answers nothing for so long hangs: it does so until it is restarted.
+/// Docker is considered hung once requests have timed out for this long.
 inline constexpr Duration kDockerHangTimeout{60'000};
 
 class DockerHangDetector {
  public:
-  /// Of any call, or of one that asks for the whole.  One that was refused, or could not be made,
-  /// was answered: nothing hangs there.
+  /// Records the result of a Docker request. `is_info_request` is true for GET /info. Any result
+  /// other than a timeout, even a refused connection, shows that Docker is not hung.
   void on_result(const EffectResult& result, bool is_info_request, Tick now) {
     const bool timed_out = !result && result.error().code == Code::TimedOut;
     update(any_request_, timed_out, now);
     if (is_info_request) update(info_request_, timed_out, now);
   }
-  /// It is started, stopped or restarted: what was before says nothing about it.
+  /// Call this when Docker is started, stopped or restarted.
   void reset() { any_request_ = info_request_ = std::nullopt; }
 
-  bool is_hung(Tick now) const { return has_expired(any_request_, now) || has_expired(info_request_, now); }
+  bool is_hung(Tick now) const {
+    return has_expired(any_request_, now) || has_expired(info_request_, now);
+  }
 
  private:
-  /// The first call that was not answered, where none was after it.
+  /// When the current run of consecutive timeouts began.
   using Since = std::optional<Tick>;
 
   static void update(Since& since, bool timed_out, Tick now) {

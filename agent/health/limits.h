@@ -9,16 +9,16 @@
 
 namespace skep::agent {
 
-/// A health sample is sent so often; silent for twice that is suspect, three times is lost.
+/// The time between health samples. A node is suspect after two intervals without one, and lost
+/// after three.
 inline constexpr Duration kHeartbeatInterval{2'000};
-/// Roles change with elections, which take seconds themselves.
+/// Roles change only through elections, which take seconds anyway.
 inline constexpr Duration kConsulProbeInterval{10'000};
 inline constexpr Duration kDockerProbeInterval{30'000};
-/// Lines answered to one LogWanted, and the bytes they may have: a message is
-/// 1 MiB at most (protocol/limits.h), and a line may need an escape or two.
+/// Limits on the response to one log request. It has to fit in a 1 MiB message after escaping.
 inline constexpr std::uint32_t kMaxLogTailLines = 1'000;
 inline constexpr Bytes kMaxLogTailBytes = kib(512);
-/// One of them; the rest of a longer line is left out.
+/// Longer lines are truncated.
 inline constexpr Bytes kMaxLogTailLineBytes = kib(4);
 
 }  // namespace skep::agent

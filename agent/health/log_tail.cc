@@ -11,14 +11,15 @@
 namespace skep::agent {
 namespace {
 
-/// Docker frames each piece of a container's output without a terminal:
-/// stream, 0, 0, 0, size in four bytes, big end first.
+/// Removes Docker's frame headers: a stream ID, three zero bytes and a 32-bit big-endian size.
 std::string strip_frames(std::string_view body) {
   constexpr std::size_t kHeaderSize = 8;
   std::string text;
-  while (body.size() >= kHeaderSize && body[0] >= 0 && body[0] <= 2 && body[1] == 0 && body[2] == 0) {
+  while (body.size() >= kHeaderSize && body[0] >= 0 && body[0] <= 2 && body[1] == 0 &&
+         body[2] == 0) {
     std::size_t size = 0;
-    for (std::size_t i = 4; i < kHeaderSize; ++i) size = size << 8U | static_cast<unsigned char>(body[i]);
+    for (std::size_t i = 4; i < kHeaderSize; ++i)
+      size = size << 8U | static_cast<unsigned char>(body[i]);
     text += body.substr(kHeaderSize, size);
     body.remove_prefix(std::min(body.size(), kHeaderSize + size));
   }

@@ -11,7 +11,7 @@
 namespace skep::agent {
 
 /// Parses GET /containers/NAME/logs, with or without Docker's stream framing. Returns at most
-/// kLogLinesMax lines, and none if the request failed.
+/// kMaxLogTailLines lines, and none if the request failed.
 std::vector<std::string> read_log_lines(const EffectResult& result);
 
 }  // namespace skep::agent

@@ -15,7 +15,7 @@ namespace {
 
 /// Cheap next to a state transfer, and it lets the next joiner start that much sooner.
 constexpr Duration kJoinProbeInterval{200};
-/// The interval once a join has taken longer than kJoinLong.
+/// The interval once a join has taken longer than kLongJoin.
 constexpr Duration kLongJoinProbeInterval{1'000};
 constexpr Duration kLongJoin{120'000};
 /// How long a view change takes; a graceful leave needs one second (galera.md 0.10).
@@ -25,7 +25,7 @@ constexpr Duration kSqlProbeTimeout{3'000};
 /// Two counters can be added without overflow.
 constexpr std::int64_t kMaxCounter = std::numeric_limits<std::int64_t>::max() / 2;
 
-/// A decimal of the server's in thousandths of it: "0.0205" is 20.
+/// Parses a decimal and multiplies it by `factor`. Returns 0 if it is invalid or out of range.
 std::uint32_t parse_scaled(std::string_view text, double factor) {
   double value = 0;
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
@@ -55,14 +55,14 @@ void read_load(std::string_view name, const std::string& value, protocol::Galera
   }
   if (name == "wsrep_local_recv_queue")
     load.receive_queue = parse_integer<std::uint32_t>(value).value_or(0);
-  // Not its average, which is that since the server's start.
+  // The current length. The average covers the server's entire uptime.
   if (name == "wsrep_local_send_queue") load.send_queue_milli = parse_scaled(value, 1e3);
   if (name == "wsrep_evs_repl_latency") load.latency_us = parse_scaled(max_latency(value), 1e6);
   if (name == "wsrep_local_cached_downto")
     load.cached_downto = parse_integer<std::int64_t>(value).value_or(-1);
 }
 
-/// Where they lie: there are hundreds of them in each sample.
+/// Returns the rows, or null on failure. Avoids copying hundreds of rows for each sample.
 const Rows* result_rows(const EffectResult& result) {
   return result ? std::get_if<Rows>(&*result) : nullptr;
 }
@@ -102,7 +102,8 @@ void record_status(const EffectResult& result, HealthState& state, Tick now) {
 }
 
 Duration member_interval(const HealthState& state, Tick now) {
-  if (state.view_changed_at && now - *state.view_changed_at < kViewChangeDuration) return kJoinProbeInterval;
+  if (state.view_changed_at && now - *state.view_changed_at < kViewChangeDuration)
+    return kJoinProbeInterval;
   if (!state.running() || state.member.state == "Synced") return kHeartbeatInterval;
   return now - state.run.started_at < kLongJoin ? kJoinProbeInterval : kLongJoinProbeInterval;
 }

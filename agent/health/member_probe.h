@@ -13,7 +13,7 @@ class MemberProbe final : public Probe {
   Duration on_result(const EffectResult& result, HealthState& state, Tick now) const override;
 };
 
-/// Parses the wsrep status variables. `answered` is false if the query failed.
+/// Parses the wsrep status variables. Returns an empty sample if the query failed.
 protocol::GaleraSample read_member(const EffectResult& result);
 
 }  // namespace skep::agent

@@ -137,7 +137,7 @@ void HealthMonitor::on_container_event(const std::string& action, Tick now) {
     state_.set_running(false, now);
   } else if (action == "pause") {
     // The SQL probe would notice only at its deadline. Until then another node could get a permit.
-    MemberProbe().on_result(Error{Code::TimedOut, "its container is frozen"}, state_, now);
+    MemberProbe().on_result(Error{Code::TimedOut, "the container is paused"}, state_, now);
   }
 }
 
@@ -182,7 +182,7 @@ protocol::GaleraSample HealthMonitor::member(Tick now) const {
 
 std::string HealthMonitor::engine_fault() const {
   if (!state_.docker_responds || failed_starts_ < kFailedStartsForFault) return {};
-  return std::to_string(failed_starts_) + " starts in a row came to nothing: " + start_error_;
+  return std::to_string(failed_starts_) + " container starts in a row failed: " + start_error_;
 }
 
 protocol::Health HealthMonitor::sample(Tick now) const {

@@ -3,8 +3,8 @@
 #pragma once
 
 #include "agent/clients/json.h"
-#include "agent/effects/results.h"
 #include "agent/effects/effect.h"
+#include "agent/effects/results.h"
 #include "agent/health/state.h"
 
 namespace skep::agent {
@@ -17,7 +17,7 @@ class Probe {
   /// Returns whether the probe should run in this state.
   virtual bool enabled(const HealthState& state) const = 0;
   virtual Effect request(const HealthState& state) const = 0;
-  /// Records the answer to request(), and returns the time until the next run.
+  /// Records the result of request(), and returns the time until the next run.
   virtual Duration on_result(const EffectResult& result, HealthState& state, Tick now) const = 0;
 };
 

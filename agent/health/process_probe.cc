@@ -1,7 +1,7 @@
 #include "agent/health/process_probe.h"
 
-#include "agent/effects/results.h"
 #include "agent/effects/limits.h"
+#include "agent/effects/results.h"
 #include "agent/health/limits.h"
 
 namespace skep::agent {

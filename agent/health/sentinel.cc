@@ -12,13 +12,14 @@ namespace skep::agent::sentinel {
 namespace {
 
 constexpr Duration kSentinelTimeout{20'000};
-/// Rows kept, in numbers that rise by the cluster's size with each: 1,000 rows of three members.
+/// The range of IDs to keep. IDs step by the cluster size, so three members keep 1,000 rows.
 constexpr std::uint64_t kRetainedBeats = 3'000;
 constexpr std::size_t kMaxDigestLength = 32;
 
 }  // namespace
 
-RunSql checksum_query(const std::string& socket, const std::string& node, bool writes, bool creates_table) {
+RunSql checksum_query(const std::string& socket, const std::string& node, bool writes,
+                      bool creates_table) {
   RunSql sql{.socket = socket, .statements = {}, .timeout = kSentinelTimeout};
   const auto add = [&sql](std::string statement) {
     sql.statements.push_back(std::move(statement));
@@ -31,7 +32,7 @@ RunSql checksum_query(const std::string& socket, const std::string& node, bool w
   if (writes) {
     add("INSERT INTO skep.sentinel (writer, at_ms) VALUES ('" + node +
         "', ROUND(UNIX_TIMESTAMP(NOW(3)) * 1000))");
-    // By the number, which rises by the size of the cluster: the same rows go on every member.
+    // Prune by ID, so that the same rows remain on every member.
     add("DELETE FROM skep.sentinel WHERE beat + " + std::to_string(kRetainedBeats) +
         " < (SELECT newest FROM (SELECT MAX(beat) AS newest FROM skep.sentinel) AS rows_now)");
   }
@@ -40,14 +41,14 @@ RunSql checksum_query(const std::string& socket, const std::string& node, bool w
       " HEX(COALESCE(BIT_XOR(CRC32(CONCAT_WS(':', beat, writer, at_ms))), 0)),"
       " (SELECT VARIABLE_VALUE FROM information_schema.GLOBAL_STATUS"
       " WHERE VARIABLE_NAME = 'WSREP_LAST_COMMITTED') FROM skep.sentinel"
-      // Whether it falls before a beat's DELETE or after it.
+      // Gives the same checksum before and after the writer's DELETE.
       " WHERE beat + " +
       std::to_string(kRetainedBeats) + " >= (SELECT MAX(beat) FROM skep.sentinel)");
   return sql;
 }
 
 RunSql seqno_query(const std::string& socket) {
-  // As of a table without rows.
+  // The same columns as checksum_query() returns for an empty table.
   return {.socket = socket,
           .statements = {"SET SESSION wsrep_sync_wait = 1",
                          "SELECT 0, 0, '0', VARIABLE_VALUE FROM information_schema.GLOBAL_STATUS"

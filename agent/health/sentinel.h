@@ -1,5 +1,5 @@
-// Sentinel: a row every so often through one member of a view, read on all after a causal wait: the
-// content is compared, not words (galera.md 10.6).  Pure.
+// Queries for the sentinel table. One member periodically inserts a row, and all members checksum
+// the table with a causal read. This finds divergence that wsrep status misses (galera.md 10.6).
 
 #pragma once
 
@@ -12,17 +12,18 @@
 
 namespace skep::agent::sentinel {
 
-/// To read the rows; as the writer, to write one first; and where the table was missing, to make
-/// it.
-RunSql checksum_query(const std::string& socket, const std::string& node, bool writes, bool creates_table);
+/// Returns the query that checksums the table. With `writes`, it first inserts a row and prunes old
+/// ones. If `creates_table` is set too, it creates the table before that.
+RunSql checksum_query(const std::string& socket, const std::string& node, bool writes,
+                      bool creates_table);
 
-/// Where no row is wanted: what is committed here, after the same wait.
+/// Returns a causal read of the seqno alone, for clusters that disable the sentinel table.
 RunSql seqno_query(const std::string& socket);
 
-/// The table, or the schema it lies in, is not there: a busy group is no reason to make it again.
+/// Returns whether the table or its schema is missing. Other failures must not trigger DDL.
 bool is_table_missing(const EffectResult& result);
 
-/// Nothing where it could not be read.
+/// Parses the result of either query. Returns nullopt if it failed or is malformed.
 std::optional<protocol::Sentinel> read(const EffectResult& result);
 
 }  // namespace skep::agent::sentinel

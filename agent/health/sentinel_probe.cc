@@ -19,7 +19,7 @@ Effect SentinelProbe::request(const HealthState& state) const {
   const auto& spec = state.context.spec;
   if (!spec.galera.sentinel) return sentinel::seqno_query(state.socket);
   return sentinel::checksum_query(state.socket, spec.node.value, state.first_in_view,
-                          state.sentinel_missing);
+                                  state.sentinel_missing);
 }
 
 Duration SentinelProbe::on_result(const EffectResult& result, HealthState& state, Tick now) const {

@@ -15,7 +15,8 @@ Effect ServerStateProbe::request(const HealthState& /*state*/) const {
   return ReadFile{.path = std::string(database::kServerStatePath)};
 }
 
-Duration ServerStateProbe::on_result(const EffectResult& result, HealthState& state, Tick /*now*/) const {
+Duration ServerStateProbe::on_result(const EffectResult& result, HealthState& state,
+                                     Tick /*now*/) const {
   if (const auto text = file_text(result)) {
     state.run.server_state = database::parse_server_state(text->value_or(""));
     if (state.run.server_state == database::ServerState::Synced) state.run.may_have_served = true;

@@ -21,7 +21,8 @@ Effect SetAsideProbe::request(const HealthState& state) const {
   return ListDirectory{.path = state.context.spec.disk.mysql_path};
 }
 
-Duration SetAsideProbe::on_result(const EffectResult& result, HealthState& state, Tick /*now*/) const {
+Duration SetAsideProbe::on_result(const EffectResult& result, HealthState& state,
+                                  Tick /*now*/) const {
   // A failed listing is no acknowledgement.
   if (const auto volume = as<DirectoryListing>(result); volume && volume->names) {
     state.set_aside = datadir::find_set_aside(state.context.spec, *volume->names);

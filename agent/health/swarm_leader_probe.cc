@@ -16,7 +16,8 @@ Effect SwarmLeaderProbe::request(const HealthState& state) const {
   return CallDocker{.method = "GET", .path = "/nodes/" + state.swarm_node};
 }
 
-Duration SwarmLeaderProbe::on_result(const EffectResult& result, HealthState& state, Tick /*now*/) const {
+Duration SwarmLeaderProbe::on_result(const EffectResult& result, HealthState& state,
+                                     Tick /*now*/) const {
   state.swarm_leader = read_swarm_leader(result);
   return kDockerProbeInterval;
 }

@@ -27,7 +27,8 @@ Effect TransferProbe::request(const HealthState& state) const {
   return CallDocker{.method = "GET", .path = "/containers/" + name + "/top"};
 }
 
-Duration TransferProbe::on_result(const EffectResult& result, HealthState& state, Tick /*now*/) const {
+Duration TransferProbe::on_result(const EffectResult& result, HealthState& state,
+                                  Tick /*now*/) const {
   state.run.sst_process = read_transfer_runs(result);
   return kSstProcessInterval;
 }

@@ -2,7 +2,8 @@
 
 namespace skep::agent {
 
-protocol::NodeSpec with_applied_settings(protocol::NodeSpec desired, const protocol::NodeSpec& applied) {
+protocol::NodeSpec with_applied_settings(protocol::NodeSpec desired,
+                                         const protocol::NodeSpec& applied) {
   if (applied.swarm.cluster != desired.swarm.cluster) return desired;
   desired.engine.images = applied.engine.images;
   desired.consul.image = applied.consul.image;

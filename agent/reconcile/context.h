@@ -1,4 +1,4 @@
-// Context: what rooms are made from: the NodeSpec, what the host is, and what the agent keeps.
+// The input from which reconcilers are constructed: the spec, host facts and the agent's state.
 
 #pragma once
 
@@ -11,27 +11,32 @@
 
 namespace skep::agent {
 
-/// Here lies the goal that what runs on this node was made from, for as long as all of it stands.
+/// Stores the spec that the node last converged to. See "Changing images and settings" in
+/// agent/README.md.
 constexpr std::string_view kAppliedSpecPath = "/var/lib/skep/applied-spec";
 
-/// `wanted`, by the images and settings of `made`: those that a container must be made anew for.
-/// In another round of the cluster nothing of them runs any more, and they are `wanted`'s own.
-protocol::NodeSpec with_applied_settings(protocol::NodeSpec desired, const protocol::NodeSpec& applied);
+/// Returns `desired` with the values of `applied` for all images and settings whose change would
+/// recreate a container. If the swarm ID differs, the old containers belong to an earlier
+/// incarnation of the cluster and are gone, so `desired` is returned unchanged.
+protocol::NodeSpec with_applied_settings(protocol::NodeSpec desired,
+                                         const protocol::NodeSpec& applied);
 
 struct Context {
   protocol::NodeSpec spec;
   protocol::HostFacts host;
   protocol::PersistentState persistent_state;
-  /// What lies at kMadePath; nothing: it is being made.
+  /// The contents of kAppliedSpecPath. Nullopt while the node is converging to new settings.
   std::optional<protocol::NodeSpec> applied_spec{};
 
-  bool permitted = false;     // a permit is held now
-  bool docker_hung = false;  // it takes questions and has answered none for long
-  bool assigned = false;      // the coordinator has said this goal in this life of the agent
-  bool settings_pending = false;  // other settings wait for their turn, and their images may be on the way
+  bool permitted = false;         // The node holds a valid permit.
+  bool docker_hung = false;       // Docker accepts requests but has answered none for a long time.
+  bool assigned = false;          // The coordinator has sent this spec since the agent started.
+  bool settings_pending = false;  // New settings await a permit; their images may be downloading.
 
-  /// The goal as far as this node may follow it now: what runs is kept and mended as it was made.
-  protocol::NodeSpec effective_spec() const { return applied_spec ? with_applied_settings(spec, *applied_spec) : spec; }
+  /// Returns the spec to enforce now. Containers are repaired with the settings that they had.
+  protocol::NodeSpec effective_spec() const {
+    return applied_spec ? with_applied_settings(spec, *applied_spec) : spec;
+  }
 };
 
 }  // namespace skep::agent

@@ -15,23 +15,22 @@
 namespace skep::agent {
 namespace {
 
-/// A room that waits is not looked at more often than this, whatever it asks for.
+/// The lower bound for Wait::recheck_after.
 constexpr Duration kMinRecheckInterval{100};
-/// Passes that changed something without an end in proof, before a room waits
-/// longer from one to the next: a container that dies right after its start
-/// would otherwise be started without a pause.
+/// The number of passes that may make changes without becoming ready before backoff applies.
+/// Without it, a container that exits right after its start would be restarted in a tight loop.
 constexpr std::uint32_t kMaxImmediateRetries = 3;
-/// A state and words that stay the same are said again so often, with their new age.
+/// An unchanged report is repeated at this interval to refresh its age.
 constexpr Duration kReportRepeatInterval{10'000};
 
 using protocol::ReconcilerState;
 using protocol::Stage;
 
-/// How soon a room whose change was withheld asks again; a permit that comes wakes it at once.
+/// The retry interval for a withheld change. An arriving permit triggers a pass at once.
 constexpr Duration kPermitRecheckInterval{5'000};
-/// The member's first look is at most one SQL deadline away.
+/// The first probe of the member takes at most one SQL timeout.
 constexpr Duration kFirstProbeRecheckInterval{500};
-/// Whose containers are made from images and settings (as_made).
+/// The reconcilers whose containers depend on with_applied_settings().
 constexpr std::array<std::string_view, 3> kContainerReconcilers{
     protocol::reconciler::kConsul, protocol::reconciler::kNetwork, protocol::reconciler::kGalera};
 /// Lines of evidence or of a fix in one report. A host with many disks has a line for each.
@@ -50,7 +49,8 @@ std::string format_seconds(Duration duration) {
 
 }  // namespace
 
-void ReconcileLoop::Slot::set_status(Reason new_reason, std::string_view text, Explanation details) {
+void ReconcileLoop::Slot::set_status(Reason new_reason, std::string_view text,
+                                     Explanation details) {
   reason = new_reason;
   message = truncated(text, kMaxReportTextBytes);
   explanation = {.cause = truncated(details.cause, kMaxReportTextBytes),
@@ -61,13 +61,14 @@ void ReconcileLoop::Slot::set_status(Reason new_reason, std::string_view text, E
 ReconcileLoop::ReconcileLoop(Registry registry, Random& random)
     : registry_(std::move(registry)), random_(random) {}
 
-void ReconcileLoop::set_context(const Context& context, const std::optional<std::set<std::string>>& affected,
-                Tick now) {
+void ReconcileLoop::set_context(const Context& context,
+                                const std::optional<std::set<std::string>>& affected, Tick now) {
   const bool direction_changed = has_context_ && context.spec.down != context_.spec.down;
   context_ = context;
   stale_ = true;
   has_context_ = true;
-  if (runner_ && !abandon_ && (direction_changed || !affected || affected->contains(slots_[active_index_].name))) {
+  if (runner_ && !abandon_ &&
+      (direction_changed || !affected || affected->contains(slots_[active_index_].name))) {
     abandon_ = true;
     if (!in_flight_) runner_.reset();
   }
@@ -78,7 +79,7 @@ void ReconcileLoop::set_context(const Context& context, const std::optional<std:
     if (!needs_pass) continue;
     slot.due = now;
     slot.was_ready = false;
-    slot.reported_at.reset();  // what comes of it is told also where it is as it was
+    slot.reported_at.reset();  // Report the next result even if it is unchanged.
   }
 }
 
@@ -91,13 +92,13 @@ void ReconcileLoop::set_docker_hung(bool hung, Tick now) {
   if (context_.docker_hung == hung) return;
   context_.docker_hung = hung;
   stale_ = true;
-  // It may have stood for long, and be looked at in minutes only.
+  // The Docker reconciler may be ready and not due for several minutes.
   if (hung) trigger(protocol::reconciler::kEngine, now);
 }
 
 void ReconcileLoop::set_permit(Tick permit_until, Serving serving, Tick now) {
   const bool unblocked = (permit_until > now && permit_until_ <= now) ||
-                      (serving == Serving::No && serving_ != Serving::No);
+                         (serving == Serving::No && serving_ != Serving::No);
   permit_until_ = permit_until;
   serving_ = serving;
   if (context_.permitted != (permit_until > now)) {
@@ -113,7 +114,8 @@ void ReconcileLoop::set_permit(Tick permit_until, Serving serving, Tick now) {
 void ReconcileLoop::trigger(std::string_view reconciler, Tick now) {
   Slot* slot = find(reconciler);
   if (slot == nullptr || !slot->due) return;
-  if (slot->backoff.attempts() > kMaxImmediateRetries || slot->unsettled_passes > kMaxImmediateRetries) {
+  if (slot->backoff.attempts() > kMaxImmediateRetries ||
+      slot->unsettled_passes > kMaxImmediateRetries) {
     return;
   }
   slot->triggered = true;
@@ -134,7 +136,7 @@ std::vector<Effect> ReconcileLoop::next(Tick now) {
   if (!has_context_ || in_flight_) return {};
   while (true) {
     if (!runner_) {
-      // Rooms are made for a pass alone: what the agent keeps changes far more often.
+      // Rebuild the reconcilers only when a pass is due. The context changes far more often.
       if (next_due(now) == nullptr) return {};
       if (stale_) build_reconcilers(now);
       Slot* slot = next_due(now);
@@ -152,7 +154,7 @@ std::vector<Effect> ReconcileLoop::next(Tick now) {
 }
 
 void ReconcileLoop::on_results(std::vector<EffectResult> results, Tick now) {
-  CHECK(in_flight_, "an answer without an effect");
+  CHECK(in_flight_, "result without an effect in flight");
   in_flight_ = false;
   change_reported_ = false;
   if (abandon_) {
@@ -175,13 +177,13 @@ void ReconcileLoop::on_progress(const std::string& line, Tick now) {
 }
 
 bool ReconcileLoop::abandon_pull_if_blocking(Tick now) {
-  // The last room pulls for later; what runs here was made from other images, and comes first: a
-  // member that died, one that is parted from its group and has to end soon, or one that has a new
-  // view to tell, without which that would not form again.
-  const bool prefetching =
-      active_index_ < slots_.size() && slots_[active_index_].name == protocol::reconciler::kSettings;
+  // The settings reconciler pulls images for later, so the current member takes priority. It may
+  // have died, be isolated and have to stop soon, or have a new view to report. A view that was
+  // never reported cannot be restored after an outage.
+  const bool prefetching = active_index_ < slots_.size() &&
+                           slots_[active_index_].name == protocol::reconciler::kSettings;
   const bool serves = serving_ == Serving::Yes && !context_.spec.galera.stopped;
-  // Else that pull would be next again, and be dropped again.
+  // Unless the Galera reconciler is due, the pull would only be restarted and canceled again.
   const Slot* member = find(protocol::reconciler::kGalera);
   const bool member_due = member != nullptr && member->due && *member->due <= now;
   const bool member_blocked = member_due && (!serves || member->triggered);
@@ -244,12 +246,13 @@ bool ReconcileLoop::is_converged(Tick now) const {
 
 bool ReconcileLoop::is_stuck() const {
   return std::ranges::any_of(slots_, [](const Slot& entry) {
-    return entry.stuck && std::ranges::find(kContainerReconcilers, entry.name) != kContainerReconcilers.end();
+    return entry.stuck &&
+           std::ranges::find(kContainerReconcilers, entry.name) != kContainerReconcilers.end();
   });
 }
 
 std::string ReconcileLoop::describe() const {
-  if (!has_context_) return "waits for a goal";
+  if (!has_context_) return "waiting for a spec";
   constexpr std::size_t kTypicalLength = 128;
   std::string all;
   all.reserve(kTypicalLength);
@@ -285,8 +288,8 @@ bool ReconcileLoop::is_behind_gate(const Slot& slot) const {
 
 bool ReconcileLoop::is_blocked(const Slot& slot, const Slot* blocker) const {
   if (blocker == nullptr) return false;
-  // What parts a member from its group parts Consul and the swarm, too: it has to end by itself
-  // while these wait (rooms/galera/last_view.h).
+  // A partition that isolates the member also makes Consul and the swarm wait. The member must be
+  // stopped regardless (agent/reconcilers/galera/member/last_view.h).
   const bool starting = serving_ == Serving::Starting || serving_ == Serving::Frozen;
   const bool exempt = starting && slot.name == protocol::reconciler::kGalera;
   return !exempt || blocker->stage < Stage::Quorate || context_.spec.down;
@@ -314,10 +317,12 @@ ReconcileLoop::Slot* ReconcileLoop::next_due(Tick now) {
 }
 
 void ReconcileLoop::build_reconcilers(Tick now) {
-  CHECK(!runner_, "rooms are made between two passes");
+  CHECK(!runner_, "cannot rebuild the reconcilers during a pass");
   stale_ = false;
   reconcilers_ = registry_(context_);
-  const auto same_name = [](const Slot& entry, const auto& reconciler) { return entry.name == reconciler->name(); };
+  const auto same_name = [](const Slot& entry, const auto& reconciler) {
+    return entry.name == reconciler->name();
+  };
   if (std::ranges::equal(slots_, reconcilers_, same_name)) return;
   std::vector<Slot> fresh;
   fresh.reserve(reconcilers_.size());
@@ -339,63 +344,69 @@ void ReconcileLoop::start_pass(Slot& slot, Tick now) {
   drift_.clear();
   slot.triggered = false;
   runner_.emplace(*reconcilers_[active_index_], WaitHistory{.reason = slot.wait_reason,
-                                       .progress = slot.wait_progress,
-                                       .elapsed = now - slot.waiting_since,
-                                       .timeouts = slot.timeouts});
+                                                            .progress = slot.wait_progress,
+                                                            .elapsed = now - slot.waiting_since,
+                                                            .timeouts = slot.timeouts});
   if (slot.state != ReconcilerState::Pending && slot.state != ReconcilerState::Failed) return;
   slot.state = ReconcilerState::Working;
-  slot.set_status(Reason::None, "look");
+  slot.set_status(Reason::None, "checking");
   slot.changes.clear();
   slot.observations = 0;
   slot.elapsed = Duration(0);
   queue_report(slot, now);
 }
 
-/// True when the pass has just been ended because its next change wants a permit.
+/// Ends the pass and returns true if its next change is disruptive and not allowed now.
 bool ReconcileLoop::withhold_for_permit(Tick now) {
   if (!runner_->is_disruptive()) return false;
-  // `down` stops one node after another: its order is the leave.
+  // The coordinator stops nodes one at a time, so an order to stop implies a permit.
   if (context_.spec.down || context_.spec.galera.stopped) return false;
   if (serving_ == Serving::No || now < permit_until_) return false;
   if (serving_ == Serving::Unknown) {
     runner_->withhold(Reason::AwaitingFirstProbe,
-                      "waits for the first look at the member, before: " + runner_->describe(),
+                      "waiting for the first MariaDB probe; pending change: " + runner_->describe(),
                       kFirstProbeRecheckInterval);
   } else if (serving_ == Serving::Starting) {
-    runner_->withhold(Reason::HeldForStartingMember,
-                      "waits for the member, which is on its way, before: " + runner_->describe(),
-                      kPermitRecheckInterval);
+    runner_->withhold(
+        Reason::HeldForStartingMember,
+        "waiting for MariaDB to finish joining; pending change: " + runner_->describe(),
+        kPermitRecheckInterval);
   } else if (serving_ == Serving::Frozen) {
-    // Its own room, which would say so, waits for this one.
+    // The Galera reconciler would report this, but it is blocked behind the current one.
     runner_->withhold(Reason::HeldForFrozenMember,
-                      "waits for the member, which is frozen (`docker unpause " +
+                      "the MariaDB container is paused (run `docker unpause " +
                           database::container_name(context_.spec) +
-                          "` there), before: " + runner_->describe(),
+                          "` on the node); pending change: " + runner_->describe(),
                       kPermitRecheckInterval);
   } else {
-    // What died or hangs nobody changed by hand.
-    if (slots_[active_index_].was_ready && !runner_->restores_service()) drift_ = runner_->describe();
-    runner_->withhold(Reason::PermitRequired, "needs a permit: " + runner_->describe(), kPermitRecheckInterval);
+    // A crash or hang is not drift.
+    if (slots_[active_index_].was_ready && !runner_->restores_service())
+      drift_ = runner_->describe();
+    runner_->withhold(Reason::PermitRequired, "waiting for a permit to " + runner_->describe(),
+                      kPermitRecheckInterval);
   }
   return true;
 }
 
-/// True when the pass has just been ended because a person works on this node.
+/// Ends the pass and returns true if it would change a node that the operator has paused.
 bool ReconcileLoop::withhold_for_pause() {
   if (!context_.spec.paused || context_.spec.down || !runner_->modifies_node()) return false;
-  runner_->withhold(Reason::HeldForPausedNode, "paused; would: " + runner_->describe(), kResyncInterval);
+  runner_->withhold(Reason::HeldForPausedNode,
+                    "the node is paused; pending change: " + runner_->describe(), kResyncInterval);
   return true;
 }
 
-/// True when the pass has just been ended because what it would change was changed by hand, and
-/// that is only to be reported.  What died is started again all the same: nobody asked for that.
+/// Ends the pass and returns true if it would undo a manual change under `drift: report`. Whatever
+/// crashed is still restarted.
 bool ReconcileLoop::withhold_for_drift() {
   const Slot& slot = slots_[active_index_];
   if (!context_.spec.report_drift || context_.spec.down || !slot.was_ready) return false;
   if (!runner_->is_changing() || runner_->restores_service()) return false;
   if (slot.stage > Stage::Prepared && !runner_->is_disruptive()) return false;
   drift_ = runner_->describe();
-  runner_->withhold(Reason::DriftNotRepaired, "changed by hand, and left so: " + drift_, kResyncInterval);
+  runner_->withhold(Reason::DriftNotRepaired,
+                    "manual change not repaired (drift: report); pending change: " + drift_,
+                    kResyncInterval);
   return true;
 }
 
@@ -409,7 +420,7 @@ void ReconcileLoop::report_change(Tick now) {
   slot.observations = runner_->observations();
   slot.elapsed = now - pass_started_;
   queue_report(slot, now);
-  log::info("change_begun", {{"room", slot.name}, {"change", slot.message}});
+  log::info("change_started", {{"reconciler", slot.name}, {"change", slot.message}});
 }
 
 void ReconcileLoop::finish_pass(Tick now) {
@@ -434,11 +445,10 @@ void ReconcileLoop::finish_pass(Tick now) {
     record_wait(slot, *waiting, now);
   } else {
     if (!slot.ready || !slot.changes.empty()) {
-      log::info("room_proved", {{"room", slot.name}, {"ms", slot.elapsed.count()}});
+      log::info("reconciler_ready", {{"reconciler", slot.name}, {"ms", slot.elapsed.count()}});
     }
     slot.state = ReconcilerState::Ready;
-    slot.set_status(Reason::None,
-                      slot.changes.empty() ? "as wanted" : slot.changes.back());
+    slot.set_status(Reason::None, slot.changes.empty() ? "up to date" : slot.changes.back());
     slot.ready = true;
     slot.was_ready = true;
     slot.backoff.reset();
@@ -446,15 +456,16 @@ void ReconcileLoop::finish_pass(Tick now) {
     slot.timeouts = 0;
     slot.due = now + (slot.triggered ? Duration(0) : kResyncInterval);
   }
-  // A member that is to be stopped proves nothing of how it starts.
+  // Stopping the member successfully does not show that it can start.
   const bool succeeded = slot.state == ReconcilerState::Ready && !context_.spec.galera.stopped;
   const bool exhausted = slot.unsettled_passes > kMaxImmediateRetries ||
-                     slot.backoff.attempts() > kMaxImmediateRetries ||
-                     slot.state == ReconcilerState::Refused;
+                         slot.backoff.attempts() > kMaxImmediateRetries ||
+                         slot.state == ReconcilerState::Refused;
   slot.stuck = !succeeded && (slot.stuck || exhausted);
-  const bool same = before == std::tie(slot.state, slot.reason, slot.message,
-                                       slot.explanation, slot.findings);
-  if (same && slot.changes.empty() && slot.reported_at && now - *slot.reported_at < kReportRepeatInterval)
+  const bool same =
+      before == std::tie(slot.state, slot.reason, slot.message, slot.explanation, slot.findings);
+  if (same && slot.changes.empty() && slot.reported_at &&
+      now - *slot.reported_at < kReportRepeatInterval)
     return;
   queue_report(slot, now);
 }
@@ -465,18 +476,18 @@ void ReconcileLoop::record_failure(Slot& slot, const Error& error, Tick now) {
   if (error.code == Code::Refused) {
     slot.state = ReconcilerState::Refused;
     slot.due.reset();
-    log::error(
-        "room_refused",
-        {{"room", slot.name}, {"reason", to_string(error.reason)}, {"words", one_line(error)}});
+    log::error("reconciler_refused", {{"reconciler", slot.name},
+                                      {"reason", to_string(error.reason)},
+                                      {"message", one_line(error)}});
   } else {
     slot.state = ReconcilerState::Failed;
     const Duration pause = slot.backoff.next(random_);
     slot.due = now + pause;
-    message += " (try " + std::to_string(slot.backoff.attempts()) + ", again in " +
+    message += " (attempt " + std::to_string(slot.backoff.attempts()) + ", retrying in " +
                format_seconds(pause) + ")";
-    log::warn("room_failed", {{"room", slot.name},
-                              {"reason", to_string(error.reason)},
-                              {"words", one_line(message, error.explanation)}});
+    log::warn("reconciler_failed", {{"reconciler", slot.name},
+                                    {"reason", to_string(error.reason)},
+                                    {"message", one_line(message, error.explanation)}});
   }
   slot.set_status(error.reason, message, error.explanation);
 }
@@ -485,16 +496,16 @@ void ReconcileLoop::record_wait(Slot& slot, const Wait& wait, Tick now) {
   slot.state = ReconcilerState::Waiting;
   slot.set_status(wait.reason, wait.message, wait.explanation);
   if (withheld_ && !slot.drift.empty() && context_.spec.report_drift) {
-    // It stands as it was proved, but for what a person changed and knows of.
+    // The reconciler stays ready: the only difference is drift that the operator tolerates.
     slot.state = ReconcilerState::Ready;
-    slot.ready = true;  // a look between the two may have failed
+    slot.ready = true;  // An observation may have failed since it was last ready.
     slot.due = now + (slot.triggered ? Duration(0) : kResyncInterval);
     return;
   }
-  // A change that waits for leave is drift in what was proved; the node stands as it stood.
+  // A withheld change does not lower the node's stage.
   if (withheld_) {
-    // What a member serves on stands, also where this agent has not seen it so yet.  On an engine
-    // that hangs nothing else can be looked at, and its room is the one to name.
+    // If the member is serving, its prerequisites work, even if this agent process has not verified
+    // them yet. A hung Docker is the exception: nothing else can be observed, so report that.
     const bool hung = context_.docker_hung && slot.name == protocol::reconciler::kEngine;
     slot.ready = !hung && (slot.ready || serving_ == Serving::Yes);
   } else {
@@ -511,8 +522,8 @@ void ReconcileLoop::record_wait(Slot& slot, const Wait& wait, Tick now) {
   if (!slot.changes.empty() && slot.unsettled_passes > kMaxImmediateRetries) {
     pause = std::max(pause, slot.backoff.next(random_));
     slot.state = ReconcilerState::Failed;
-    slot.message += " (changed " + std::to_string(slot.unsettled_passes) +
-                      " times without coming to stand, again in " + format_seconds(pause) + ")";
+    slot.message += " (still not ready after " + std::to_string(slot.unsettled_passes) +
+                    " attempts, retrying in " + format_seconds(pause) + ")";
   }
   slot.due = now + pause;
 }
@@ -523,8 +534,8 @@ void ReconcileLoop::queue_report(Slot& slot, Tick now) {
 }
 
 protocol::Report ReconcileLoop::make_report(const Slot& slot, Tick now) const {
-  // The last room ends a `down`: what it proved for a former one says nothing of data or packages
-  // that are to go now.
+  // The Docker reconciler's report completes a teardown. Its result for an earlier teardown must
+  // not count for one that also removes data or packages.
   const protocol::NodeSpec& spec = context_.spec;
   const bool removes_more =
       spec.down && (spec.wipe_data || spec.purge) && slot.name == protocol::reconciler::kEngine;

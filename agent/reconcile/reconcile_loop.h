@@ -1,7 +1,8 @@
-// Climb: which room is looked at next, how far the node has come, and what is said of it.  Pure.
+// Schedules reconciler passes, tracks the node's stage and produces reports. Does no I/O.
 //
-// Rooms stand in the catalogue's order.  One that is not proved holds up those
-// behind it; those before it are looked at again slowly, or at an event.
+// Reconcilers run in registry order, one at a time. One that is not ready blocks those after it.
+// Ready ones run again periodically or when an event triggers them. Reconcilers beyond the spec's
+// target stage (the gate) do not run.
 
 #pragma once
 
@@ -22,70 +23,72 @@
 
 namespace skep::agent {
 
-/// Rooms that stand are looked at again so often: for drift that no event tells of.
+/// Ready reconcilers run again at this interval, to find drift that causes no event.
 inline constexpr Duration kResyncInterval{300'000};
 
 class ReconcileLoop {
  public:
-  /// `random` outlives it.
+  /// `random` provides the jitter for retries and must outlive the loop.
   ReconcileLoop(Registry registry, Random& random);
 
-  /// A goal: at the start, or a new one.  Rooms in `touched` are looked at again
-  /// at once; nothing: all are.  A pass under way in one of them ends after its effect.
-  void set_context(const Context& context, const std::optional<std::set<std::string>>& affected, Tick now);
+  /// Sets the first spec or a new one. Refused reconcilers and those in `affected` (all if nullopt)
+  /// become due at once. A running pass of an affected reconciler ends after its current effect.
+  void set_context(const Context& context, const std::optional<std::set<std::string>>& affected,
+                   Tick now);
 
-  /// What the agent keeps has changed under the same goal; rooms see it at their next pass.
+  /// Updates the persistent state. Reconcilers see it in their next pass.
   void set_persistent_state(const protocol::PersistentState& state);
 
-  /// The goal's number, under which rooms are reported; 0 until it was said in this life.
+  /// Sets the generation for reports. It is zero until the coordinator has sent a spec.
   void set_generation(Generation generation) { generation_ = generation; }
 
-  /// Leave for disruptive changes: until when a permit holds, and whether one is wanted at all.
+  /// Sets when the permit expires, and the member's state, which decides whether one is needed.
   void set_permit(Tick permit_until, Serving serving, Tick now);
-  /// What the engine's room is told of it (EngineSilence).
+  /// Updates Context::docker_hung, and triggers the Docker reconciler when a hang begins.
   void set_docker_hung(bool hung, Tick now);
 
-  /// An event says that this room may have changed.  One that is refused, or has
-  /// failed several times, keeps to its own time.
+  /// Makes a reconciler due now, unless it is refused or backing off after repeated failures.
   void trigger(std::string_view reconciler, Tick now);
-  /// Everything afresh, refused and failed rooms too.
+  /// Makes all reconcilers due now, including refused and failed ones, and resets their backoff.
   void trigger_all(Tick now);
 
-  /// The next effect of a room, or a few looks (Runner::next_few); nothing while some are under way
-  /// or nothing is due.  Answered together, one by one.
+  /// Returns the next change or batch of probes. Returns nothing if effects are in flight or no
+  /// reconciler is due.
   std::vector<Effect> next(Tick now);
+  /// Delivers one result for each effect returned by next(), in the same order.
   void on_results(std::vector<EffectResult> results, Tick now);
+  /// Reports an output line of the running change, at most once per kProgressInterval.
   void on_progress(const std::string& line, Tick now);
-  /// Whether somebody waits for the end of the pull under way who should not.  Its pass is over
-  /// then, whatever comes of it.
+  /// Call while an image pull is in flight. Returns true if it delays a teardown or the Galera
+  /// reconciler. The pass is then abandoned, and the caller should cancel the pull.
   bool abandon_pull_if_blocking(Tick now);
 
-  /// When next() will have something; nothing while an effect is under way.
+  /// Returns when to call next(), or nullopt if effects are in flight or nothing is scheduled.
   std::optional<Tick> due() const;
 
-  /// A report came up since the last call: of a room that turned, or is at work.
   bool has_reports() const { return !reports_.empty(); }
-  /// Reports that came up since the last call, oldest first.
+  /// Removes and returns the reports queued since the last call, oldest first.
   std::vector<protocol::Report> take_reports();
-  /// Every room up to the gate, as it stands.
+  /// Returns a current report for every reconciler up to the gate.
   std::vector<protocol::Report> all_reports(Tick now) const;
 
-  /// The highest stage whose rooms, and all before them, are proved.
+  /// Returns the highest stage up to which all reconcilers are ready.
   protocol::Stage stage() const;
-  /// The node serves, and no room is due or has anything left to do for its goal.
+  /// Returns whether the node is serving, all reconcilers are ready and none is due.
   bool is_converged(Tick now) const;
-  /// A room whose containers are made from images and settings is refused, or was tried time and
-  /// again, since it last stood.
+  /// Returns whether the Consul, network or Galera reconciler has been refused or has failed
+  /// repeatedly since it was last ready.
   bool is_stuck() const;
-  /// Words for the service manager: stage, and the first room that is not proved.
+  /// Returns a status line for systemd: the stage and the first reconciler that is not ready.
   std::string describe() const;
-  /// What differs from the goal in rooms that stood, and is left so: for want of a permit, or since
-  /// drift is only to be reported.  "resolv: write /etc/resolv.conf".
+  /// Returns the repairs withheld for lack of a permit or under `drift: report`, each in the form
+  /// "reconciler: change".
   std::vector<std::string> drift() const;
   /// Returns the clock offset that the time reconciler last measured, or zero if there is none.
   Duration clock_offset() const;
 
  private:
+  /// The status and schedule of one reconciler. It survives when the reconcilers are rebuilt.
   struct Slot {
     std::string name;
     protocol::Stage stage = protocol::Stage::Enrolled;
@@ -99,18 +102,18 @@ class ReconcileLoop {
     Tick observed_at{};
     Findings findings;
     protocol::JoinTokens secrets;
-    bool ready = false;  // at the end of its last whole pass
-    bool was_ready = false;   // proved since the goal last changed its part: what differs now is drift
-    std::string drift;    // what differs and is left so, in words
-    std::optional<Tick> due;  // of its next pass; nothing: a person must act first
-    bool triggered = false;   // an event came since its last pass began
+    bool ready = false;       // As of the last completed pass.
+    bool was_ready = false;   // Since its spec last changed. Any difference is then drift.
+    std::string drift;        // The withheld repair, if any.
+    std::optional<Tick> due;  // The next pass. Nullopt after a refusal.
+    bool triggered = false;   // An event has arrived since the last pass started.
     Backoff backoff{};
     Reason wait_reason = Reason::None;       // Of the reconciler's last wait.
     std::vector<std::string> wait_progress;  // Of the same wait.
-    Tick waiting_since{};          // When either of these last differed, or a change was last made.
-    std::uint32_t timeouts = 0;  // waits, since it last stood
-    std::uint32_t unsettled_passes = 0;  // passes in a row that changed something and proved nothing
-    bool stuck = false;        // refused, or tried time and again, since it last stood
+    Tick waiting_since{};        // When either of these last differed, or a change was last made.
+    std::uint32_t timeouts = 0;  // Timeout actions taken since it was last ready.
+    std::uint32_t unsettled_passes = 0;  // Passes that made changes without becoming ready.
+    bool stuck = false;                  // See is_stuck().
     std::optional<Tick> reported_at;
 
     /// Sets the reported reason and texts. The texts are truncated to fit in a report.
@@ -118,7 +121,7 @@ class ReconcileLoop {
   };
 
   bool is_behind_gate(const Slot& slot) const;
-  /// By `first`, the first room that does not stand; null: all before it do.
+  /// `blocker` is the first earlier reconciler that is not ready, or null if there is none.
   bool is_blocked(const Slot& slot, const Slot* blocker) const;
   Slot* find(std::string_view name);
   Slot* active_slot();
@@ -140,16 +143,16 @@ class ReconcileLoop {
   Context context_;
   Generation generation_ = 0;
   bool has_context_ = false;
-  bool stale_ = false;  // the rooms were made for another context
+  bool stale_ = false;  // The context has changed since the reconcilers were built.
   Reconcilers reconcilers_;
-  std::vector<Slot> slots_;  // one a room, in their order
-  std::size_t active_index_ = 0;               // whose pass is under way
+  std::vector<Slot> slots_;       // Parallel to reconcilers_.
+  std::size_t active_index_ = 0;  // The slot that runner_ belongs to.
   std::optional<Runner> runner_;
   bool in_flight_ = false;
-  bool change_reported_ = false;     // the change under way has been reported
-  bool abandon_ = false;  // this pass ends with its effect: the goal has changed
+  bool change_reported_ = false;
+  bool abandon_ = false;  // Discard the current pass when its effect completes.
   bool withheld_ = false;
-  std::string drift_;  // what this pass leaves undone
+  std::string drift_;  // The repair withheld in the current pass.
   Tick pass_started_{};
   Tick permit_until_{};
   Serving serving_ = Serving::Unknown;

@@ -1,10 +1,11 @@
-// Room: one piece of node work.  Pure: it is given answers and gives effects.
+// The interface for bringing one part of the node in line with the spec.
 //
-//   looks    what it must see before it can say anything; changes nothing
-//   decide   the one next change, that nothing is missing, what it waits for, or why a person must
-//   act proof    how to see from outside, by another road, that it is so
+// A reconciler is pure: it returns effects and is given their results. The Runner executes its
+// probes (read-only effects), asks it for the next change, makes that change and probes again. When
+// nothing is left to change, the reconciler verifies the outcome by an independent method.
 //
-// A room keeps no memory.  After a crash anywhere it looks afresh, and ends the same.
+// A reconciler keeps no state between calls, so it reaches the same result after a crash at any
+// point.
 
 #pragma once
 
@@ -24,32 +25,33 @@
 
 namespace skep::agent {
 
+/// One step toward the desired state.
 struct Change {
-  std::string description;  // "create volume group skep", as the operator reads it
+  std::string description;  // Imperative, for the operator: "create volume group skep".
   Effect effect;
-  bool disruptive = false;  // wants a permit where the node serves
-  bool publish_only = false;       // nothing on this node changes by it: a paused one does it, too
-  bool restores_service = false;  // what died, hangs or is gone: nobody wants that left so (`drift: report`)
-  /// An answer that the effect may give and that is no failure although it is not
-  /// success ("already in a swarm" is looked at again, not believed).  Twice in a
-  /// row it is a failure.
+  bool disruptive = false;    // Needs a permit while the member is serving.
+  bool publish_only = false;  // Changes nothing on this node, so it is allowed on a paused one.
+  /// Repairs a crash, hang or loss, so it is allowed under `drift: report`.
+  bool restores_service = false;
+  /// If the effect fails, probe again instead of failing the pass. This is for errors that may be
+  /// harmless, such as "already part of a swarm". A second failure in a row fails the pass.
   bool reprobe_on_failure = false;
-  /// With look_again_on_failure: distinguishes this change from others of the same reconciler, so
+  /// With reprobe_on_failure: distinguishes this change from others of the same reconciler, so
   /// that failures of two different changes do not count as a repeated failure.
   std::string retry_key;
-  /// An HTTP body that holds this is a failure whatever its status: the engine
-  /// tells what went wrong in the middle of a pull in its stream.
+  /// An HTTP body that contains this text is a failure regardless of the status. Docker reports
+  /// errors during a pull inside a 200 response.
   std::string failure_marker;
   /// Reported if the change fails, unless the effect's error has a reason of its own.
   Reason failure_reason = Reason::ChangeFailed;
   Explanation failure_explanation;
 };
 
-/// The change to make once a wait has lasted for `limit` with the same reason and progress.
+/// The change to make once a wait has lasted for `timeout` with the same reason and progress.
 struct TimeoutAction {
   Duration timeout;
   Change change;
-  /// The cause may lie elsewhere: each time that it did not help, the limit is twice as long.
+  /// Doubles the timeout each time the change does not help, since the cause may be elsewhere.
   bool exponential = false;
 };
 
@@ -63,18 +65,19 @@ class RequiredReason {
   Reason reason_;
 };
 
-/// Nothing to do now but to look again: somebody else must do his part first.
+/// The reconciler can do nothing until another process or node makes progress.
 struct Wait {
   RequiredReason reason;
-  std::string message;  // "Consul's first leader: 2 of 3 servers there"
+  std::string message;  // Such as "waiting for Consul to elect a leader".
   Explanation explanation{};
-  Duration recheck_after{1000};  // look again after so long, or at an event before that
+  Duration recheck_after{1000};  // An event can trigger the next pass earlier.
   std::optional<TimeoutAction> on_timeout{};
-  /// Observed values, such as a seqno, whose change restarts the timeout of `in_vain`. They are
+  /// Observed values, such as a seqno, whose change restarts the timer of `on_timeout`. They are
   /// only compared, never shown.
   std::vector<std::string> progress{};
 };
 
+/// The observed state matches the spec.
 struct Satisfied {};
 
 using Decision = std::variant<Satisfied, Change, Wait>;
@@ -87,30 +90,39 @@ class Reconciler {
 
   virtual std::string_view name() const = 0;
   virtual protocol::Stage stage() const = 0;
+  /// Returns the read-only effects whose results decide() needs.
   virtual std::vector<Effect> probes() const = 0;
 
-  /// What only the answers of looks() make it possible to ask, say about the device
-  /// that a file names.  Asked after those; whoever is given `seen` sees both, in order.
-  virtual std::vector<Effect> follow_up_probes(std::span<const EffectResult> /*seen*/) const { return {}; }
+  /// Returns probes that depend on the results of probes(), such as one for a device that is named
+  /// in a file.
+  virtual std::vector<Effect> follow_up_probes(std::span<const EffectResult> /*results*/) const {
+    return {};
+  }
 
-  /// `seen` answers looks() and further_looks(), in order. Returns a refusal() if the operator must
-  /// act; any other error is retried.
+  /// Returns the next step. `results` holds those of probes() and then of follow_up_probes().
+  /// Returns a refusal() if the operator must act; any other error is retried.
   virtual Result<Decision> decide(std::span<const EffectResult> results) const = 0;
 
-  /// May be empty only where a look of decide() was itself from outside.
+  /// Returns the probes for verify(). May be empty only if decide() already observes the outcome
+  /// independently of the tool that made the change.
   virtual std::vector<Effect> verification_probes() const = 0;
+  /// Checks the results of verification_probes(). An error fails the pass, which is retried.
   virtual Result<void> verify(std::span<const EffectResult> results) const = 0;
 
   struct Evaluation {
     Result<Decision> decision;
-    std::optional<Findings> findings{};  // nothing: found() is asked
+    std::optional<Findings> findings{};  // If nullopt, the runner calls findings().
   };
-  /// decide() and found() by one reading of the answers, where that is dear.
-  virtual Evaluation evaluate(std::span<const EffectResult> results) const { return {decide(results)}; }
+  /// Combines decide() and findings(). Override it if parsing the results twice is expensive.
+  virtual Evaluation evaluate(std::span<const EffectResult> results) const {
+    return {decide(results)};
+  }
 
-  /// Called with the answers of the last look.
-  virtual Findings findings(std::span<const EffectResult> /*seen*/) const { return {}; }
-  virtual protocol::JoinTokens secrets(std::span<const EffectResult> /*seen*/) const { return {}; }
+  /// Return what to report to the coordinator. `results` is the same as for the last decide().
+  virtual Findings findings(std::span<const EffectResult> /*results*/) const { return {}; }
+  virtual protocol::JoinTokens secrets(std::span<const EffectResult> /*results*/) const {
+    return {};
+  }
 };
 
 }  // namespace skep::agent

@@ -34,27 +34,27 @@ Reconcilers make_reconcilers(const Context& context) {
   return reconcilers;
 }
 
-/// The way up.  Only the last room knows of images and settings that wait for their turn.
+/// Only the last reconciler sees images and settings that are waiting for a permit.
 Reconcilers bring_up_reconcilers(const Context& context) {
   Context effective = context;
   if (context.applied_spec) effective.spec = context.effective_spec();
   effective.settings_pending = context.applied_spec && effective.spec != context.spec;
-  Reconcilers reconcilers = make_reconcilers<identity::IdentityReconciler,      //
-                     time::TimeReconciler,              //
-                     packages::PackagesReconciler,      //
-                     partition::PartitionReconciler,    //
-                     lvm::LvmReconciler,                //
-                     filesystem::FilesystemReconciler,  //
-                     mount::MountReconciler,            //
-                     resolv::ResolvReconciler,          //
-                     engine::EngineReconciler,          //
-                     images::ImagesReconciler,          //
-                     position::PositionReconciler,          //
-                     connectivity::ConnectivityReconciler,            //
-                     consul::ConsulReconciler,          //
-                     swarm::SwarmReconciler,            //
-                     network::NetworkReconciler,        //
-                     galera::GaleraReconciler>(effective);
+  Reconcilers reconcilers = make_reconcilers<identity::IdentityReconciler,          //
+                                             time::TimeReconciler,                  //
+                                             packages::PackagesReconciler,          //
+                                             partition::PartitionReconciler,        //
+                                             lvm::LvmReconciler,                    //
+                                             filesystem::FilesystemReconciler,      //
+                                             mount::MountReconciler,                //
+                                             resolv::ResolvReconciler,              //
+                                             engine::EngineReconciler,              //
+                                             images::ImagesReconciler,              //
+                                             position::PositionReconciler,          //
+                                             connectivity::ConnectivityReconciler,  //
+                                             consul::ConsulReconciler,              //
+                                             swarm::SwarmReconciler,                //
+                                             network::NetworkReconciler,            //
+                                             galera::GaleraReconciler>(effective);
   reconcilers.push_back(std::make_unique<images::SettingsReconciler>(context));
   return reconcilers;
 }
@@ -64,32 +64,39 @@ bool was_mounted(const std::string& text) {
   return claim && claim->step(kMountStep) == Progress::Done;
 }
 
-/// `down`: those that have something to take off, in reverse.  Before them comes what the engine
-/// cannot start without, since what runs in it could not be taken off else: its package, which
-/// somebody may have removed, and after a boot the mount.  Data that are to go may have outlived
-/// the layers, by a `down` that kept them.
+/// Returns the reconcilers that have something to remove, in reverse order.
+///
+/// Removing containers needs a running Docker, so its prerequisites come first: the package, which
+/// may have been uninstalled, and the mounts, which may be missing after a reboot. Wiping the data
+/// needs the mounts even if an earlier teardown has removed everything else.
 Reconcilers teardown_reconcilers(const Context& context) {
   const TeardownMarker docker_config{engine::Paths{}.drop_in};
   const TeardownMarker volumes{kClaimPath, was_mounted};
   const bool wipes = context.spec.wipe_data;
-  const auto guarded = [&](std::unique_ptr<Reconciler> reconciler, const TeardownMarker& marker, TeardownReconciler::Needs needs) {
-    return std::make_unique<TeardownReconciler>(std::move(reconciler), marker, needs, context.docker_hung);
+  const auto guarded = [&](std::unique_ptr<Reconciler> reconciler, const TeardownMarker& marker,
+                           TeardownReconciler::Needs needs) {
+    return std::make_unique<TeardownReconciler>(std::move(reconciler), marker, needs,
+                                                context.docker_hung);
   };
   Reconcilers reconcilers;
-  reconcilers.push_back(
-      guarded(std::make_unique<packages::PackagesReconciler>(context), docker_config, TeardownReconciler::Needs::Nothing));
-  reconcilers.push_back(guarded(std::make_unique<mount::MountReconciler>(context), wipes ? volumes : docker_config,
-                         TeardownReconciler::Needs::Nothing));
-  std::unique_ptr<Reconciler> member =
-      guarded(std::make_unique<galera::GaleraReconciler>(context), docker_config, TeardownReconciler::Needs::Docker);
+  reconcilers.push_back(guarded(std::make_unique<packages::PackagesReconciler>(context),
+                                docker_config, TeardownReconciler::Needs::Nothing));
+  reconcilers.push_back(guarded(std::make_unique<mount::MountReconciler>(context),
+                                wipes ? volumes : docker_config,
+                                TeardownReconciler::Needs::Nothing));
+  std::unique_ptr<Reconciler> member = guarded(std::make_unique<galera::GaleraReconciler>(context),
+                                               docker_config, TeardownReconciler::Needs::Docker);
   if (wipes) member = std::make_unique<galera::WipeReconciler>(std::move(member), context.spec);
   reconcilers.push_back(std::move(member));
-  for (auto& reconciler : make_reconcilers<network::NetworkReconciler, swarm::SwarmReconciler, consul::ConsulReconciler>(context)) {
-    reconcilers.push_back(guarded(std::move(reconciler), docker_config, TeardownReconciler::Needs::Docker));
+  for (auto& reconciler : make_reconcilers<network::NetworkReconciler, swarm::SwarmReconciler,
+                                           consul::ConsulReconciler>(context)) {
+    reconcilers.push_back(
+        guarded(std::move(reconciler), docker_config, TeardownReconciler::Needs::Docker));
   }
   reconcilers.push_back(std::make_unique<resolv::ResolvReconciler>(context));
   reconcilers.push_back(std::make_unique<packages::PurgeReconciler>(
-      guarded(std::make_unique<engine::EngineReconciler>(context), docker_config, TeardownReconciler::Needs::NoMarker),
+      guarded(std::make_unique<engine::EngineReconciler>(context), docker_config,
+              TeardownReconciler::Needs::NoMarker),
       context));
   return reconcilers;
 }

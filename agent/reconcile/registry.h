@@ -1,4 +1,4 @@
-// Catalogue: every room there is, in the order in which a node climbs.
+// The list of all reconcilers, in the order in which they run.
 
 #pragma once
 
@@ -13,11 +13,10 @@ namespace skep::agent {
 
 using Reconcilers = std::vector<std::unique_ptr<Reconciler>>;
 
-/// Makes the rooms for a goal.  The core is given one; tests and the simulation give theirs.
+/// Builds the reconcilers for a context. Tests and the simulator can give the core their own.
 using Registry = std::function<Reconcilers(const Context&)>;
 
-/// The real rooms; when the goal says `down`, those that have something to take
-/// off, in reverse.
+/// Returns the production reconcilers: for teardown if the spec has `down`, else for bring-up.
 Reconcilers default_registry(const Context& context);
 
 }  // namespace skep::agent

@@ -12,7 +12,7 @@
 namespace skep::agent {
 namespace {
 
-/// Of the limit of a wait (InVain): two minutes become an hour.
+/// Caps TimeoutAction::exponential. A timeout of two minutes grows to about an hour.
 constexpr std::uint32_t kMaxTimeoutDoublings = 5;
 
 using Source = Runner::Source;
@@ -27,8 +27,8 @@ Source probe_source(const Effect& effect) {
     return call->method == "GET" ? Source::Consul : Source::Other;
   }
   const bool local = std::holds_alternative<ReadFile>(effect) ||
-                    std::holds_alternative<ListDirectory>(effect) ||
-                    std::holds_alternative<InspectUnit>(effect);
+                     std::holds_alternative<ListDirectory>(effect) ||
+                     std::holds_alternative<InspectUnit>(effect);
   return local ? Source::Local : Source::Other;
 }
 
@@ -37,22 +37,22 @@ std::string error_tail(const std::string& text) {
   return last_bytes(trim_right(text), kMaxBytes);
 }
 
-/// What an answer to a change says: an exit code that is not 0, a status that is
-/// no success, or a body that holds what the room knows for a failure.
+/// Fails on a nonzero exit status, an HTTP error status, or a body that contains `failure_marker`.
 Result<void> check_change_result(const EffectResult& result, const std::string& failure_marker) {
   if (!result) return result.error();
   if (const auto* tool = std::get_if<ToolResult>(&*result); tool != nullptr && tool->status != 0) {
     return Error{Code::Unavailable, "exit status " + std::to_string(tool->status) + ": " +
                                         error_tail(tool->err.empty() ? tool->out : tool->err)};
   }
-  // 304: it is so already.
+  // Docker returns 304 if the container is already in the requested state.
   if (const auto* http = std::get_if<HttpResult>(&*result);
       http != nullptr && (http->status < 200 || http->status >= 300) && http->status != 304) {
-    return Error{Code::Unavailable,
-                 "status " + std::to_string(http->status) + ": " + docker_error_message(http->body)};
+    return Error{Code::Unavailable, "status " + std::to_string(http->status) + ": " +
+                                        docker_error_message(http->body)};
   }
   if (const auto* http = std::get_if<HttpResult>(&*result);
-      http != nullptr && !failure_marker.empty() && http->body.find(failure_marker) != std::string::npos) {
+      http != nullptr && !failure_marker.empty() &&
+      http->body.find(failure_marker) != std::string::npos) {
     return Error{Code::Unavailable, error_tail(http->body)};
   }
   return {};
@@ -61,13 +61,15 @@ Result<void> check_change_result(const EffectResult& result, const std::string& 
 bool has_timed_out(const Wait& wait, const WaitHistory& history) {
   const bool same_wait = wait.reason == history.reason && wait.progress == history.progress;
   if (!wait.on_timeout || !same_wait) return false;
-  const auto doublings = wait.on_timeout->exponential ? std::min(history.timeouts, kMaxTimeoutDoublings) : 0;
+  const auto doublings =
+      wait.on_timeout->exponential ? std::min(history.timeouts, kMaxTimeoutDoublings) : 0;
   return history.elapsed >= wait.on_timeout->timeout * (1 << doublings);
 }
 
 }  // namespace
 
-Runner::Runner(const Reconciler& reconciler, WaitHistory history) : reconciler_(reconciler), wait_history_(std::move(history)) {
+Runner::Runner(const Reconciler& reconciler, WaitHistory history)
+    : reconciler_(reconciler), wait_history_(std::move(history)) {
   observe();
 }
 
@@ -123,11 +125,11 @@ void Runner::withhold(Reason reason, const std::string& message, Duration rechec
 std::string Runner::describe() const {
   switch (phase_) {
     case Phase::Observing:
-      return "look";
+      return "checking";
     case Phase::Changing:
       return change_->description;
     case Phase::Verifying:
-      return "prove";
+      return "verifying";
   }
   return {};
 }
@@ -172,7 +174,8 @@ void Runner::add_probes(std::vector<Effect> effects) {
     std::ranges::move(effects, std::back_inserter(probes_));
   }
   order_.reserve(probes_.size());
-  for (std::size_t i = first; i < probes_.size(); ++i) order_.push_back({probe_source(probes_[i]), i});
+  for (std::size_t i = first; i < probes_.size(); ++i)
+    order_.push_back({probe_source(probes_[i]), i});
   std::ranges::sort(std::span(order_).subspan(first));
   results_.reserve(first == 0 ? probes_.size() + kTypicalFollowUpProbes : probes_.size());
   while (results_.size() < probes_.size()) results_.emplace_back(Done{});
@@ -187,16 +190,17 @@ void Runner::decide() {
   if (!decision) return fail(std::move(decision).error(), Reason::ObservationFailed);
   if (std::holds_alternative<Satisfied>(*decision)) return verify();
   if (auto* wait = std::get_if<Wait>(&*decision)) {
-    if (!changes_.empty() || !has_timed_out(*wait, wait_history_)) return finish(Outcome(std::move(*wait)));
+    if (!changes_.empty() || !has_timed_out(*wait, wait_history_))
+      return finish(Outcome(std::move(*wait)));
     timed_out_ = true;
     decision = Change(std::move(wait->on_timeout->change));
   }
   auto& change = std::get<Change>(*decision);
   if (changes_.size() == kMaxChanges) {
-    return finish(Error{
-        Code::Internal,
-        "still wants to " + change.description + " after " + std::to_string(kMaxChanges) + " changes",
-        Reason::TooManyChanges});
+    return finish(Error{Code::Internal,
+                        "not converging: still needs to " + change.description + " after " +
+                            std::to_string(kMaxChanges) + " changes",
+                        Reason::TooManyChanges});
   }
   change_ = std::move(change);
   phase_ = Phase::Changing;
@@ -210,7 +214,7 @@ void Runner::verify() {
 
 void Runner::on_change_result(const EffectResult& result) {
   auto done = check_change_result(result, change_->failure_marker);
-  // Looked at again and still wanted, it was a failure: its words tell why.
+  // If the same change fails again after a new observation, the failure is real.
   const bool reprobe = change_->reprobe_on_failure && failed_key_ != change_->retry_key;
   if (!done && !reprobe) {
     Error error = std::move(done).error().within(change_->description);
@@ -218,8 +222,9 @@ void Runner::on_change_result(const EffectResult& result) {
     return fail(std::move(error), change_->failure_reason);
   }
   failed_key_ = done ? std::nullopt : std::optional(change_->retry_key);
-  // A change that was tried counts, whatever came of it: the limit holds for these, too.
-  changes_.push_back(done ? change_->description : change_->description + " (" + done.error().message + ")");
+  // Failed attempts also count toward kMaxChanges.
+  changes_.push_back(done ? change_->description
+                          : change_->description + " (" + done.error().message + ")");
   observe();
 }
 

@@ -1,6 +1,7 @@
-// Runner: takes one room through one pass: look, decide, change one thing, look again, prove.
+// Runs one pass of one reconciler: observe, decide, make one change, observe again, and verify.
 //
-// Pure: next() says what to carry out, answered() takes what came of it.
+// The runner does no I/O. The caller executes what next() returns and passes the result to
+// on_result() until outcome() is set.
 
 #pragma once
 
@@ -15,58 +16,57 @@
 
 namespace skep::agent {
 
-/// What a room's last passes ended with, and for how long by now.
+/// The wait with which a reconciler's recent passes ended, and how long it has lasted.
 struct WaitHistory {
   Reason reason = Reason::None;       // None if the last pass did not end with a wait.
   std::vector<std::string> progress;  // See Wait::progress.
   Duration elapsed{0};
-  std::uint32_t timeouts = 0;  // waits that were in vain, since the room last stood
+  std::uint32_t timeouts = 0;  // Timeout actions taken since the reconciler was last ready.
 };
 
 class Runner {
  public:
-  /// A room that wants more changes than this in one pass is not getting anywhere.
+  /// A pass that needs more changes fails with Reason::TooManyChanges.
   static constexpr std::size_t kMaxChanges = 32;
 
-  /// Whom a look asks, in this order.  What lies on the disk comes last: who was seen to have ended
-  /// changes it no more.
+  /// What a probe queries. Probes run in this order. Local files come last, so that they are final
+  /// if an earlier probe saw that their writer had exited.
   enum class Source : std::uint8_t { Other, Docker, Consul, Local };
 
   struct Ready {};
   using Outcome = std::variant<Ready, Wait>;
 
-  /// The room outlives the runner.
+  /// `reconciler` must outlive the runner.
   explicit Runner(const Reconciler& reconciler, WaitHistory history = {});
 
-  /// What to carry out now; nothing when the pass has ended.
+  /// Returns the effect to execute now, or nullopt if the pass has finished.
   std::optional<Effect> next() const;
-  /// The same, with all looks that ask the same: the engine, Consul, or what lies on this machine.
-  /// They are given away, and to be answered before it is asked again.
+  /// Like next(), but returns all pending probes of Docker, Consul or local state together. The
+  /// effects are moved out: call on_result() for each, in order, before asking for more.
   std::vector<Effect> next_batch();
   void on_result(EffectResult result);
 
-  /// The change that next() is about to begin is a disruptive one.
+  /// These three describe the change that next() would return. They are false if there is none.
   bool is_disruptive() const;
-  /// It changes something on this node.
   bool modifies_node() const;
   bool restores_service() const;
-  /// Ends the pass as a Wait instead of beginning that change.
+  /// Ends the pass with a Wait instead of making the pending change.
   void withhold(Reason reason, const std::string& message, Duration recheck_after);
 
   /// Returns the result of the pass, or nullopt while it is running. An error always has a reason.
   const std::optional<Result<Outcome>>& outcome() const { return outcome_; }
 
-  /// What it is at, in words: the change under way, "look" or "prove".
+  /// Returns the description of the current change, or "checking" or "verifying".
   std::string describe() const;
   bool is_changing() const { return phase_ == Phase::Changing && !outcome_; }
 
-  /// What was changed so far, in words and in order.
+  /// Returns the descriptions of the changes made so far, in order.
   const std::vector<std::string>& changes() const { return changes_; }
   std::uint32_t observations() const { return observations_; }
-  /// It gave up a wait, and made the change that comes with that.
+  /// Returns whether a wait timed out in this pass and its TimeoutAction was taken.
   bool timed_out() const { return timed_out_ && !changes_.empty(); }
 
-  /// The room's own words to the coordinator, from the last whole look; empty before one.
+  /// Return the reconciler's report of the last complete observation. Empty before the first.
   Findings findings() const;
   protocol::JoinTokens secrets() const;
 
@@ -91,14 +91,14 @@ class Runner {
   const Reconciler& reconciler_;
   WaitHistory wait_history_;
   Phase phase_ = Phase::Observing;
-  std::vector<Effect> probes_;  // of this look or proof, as the room wants them answered
-  std::vector<ProbeOrder> order_;    // in which they are asked
+  std::vector<Effect> probes_;     // In the order in which the reconciler listed them.
+  std::vector<ProbeOrder> order_;  // In execution order.
   std::size_t completed_ = 0;
-  bool follow_ups_added_ = false;        // the further looks are among them
-  std::vector<EffectResult> results_;    // each in its place
-  std::vector<EffectResult> observation_;  // the last whole look
+  bool follow_ups_added_ = false;
+  std::vector<EffectResult> results_;      // Parallel to probes_.
+  std::vector<EffectResult> observation_;  // The results of the last complete observation.
   bool has_observation_ = false;
-  std::optional<Findings> findings_;  // in that one, where the room told it at once
+  std::optional<Findings> findings_;  // Set if evaluate() returned findings.
   std::optional<Change> change_;
   std::vector<std::string> changes_;
   std::optional<std::string> failed_key_;  // The retry_key of the last change, if that failed.

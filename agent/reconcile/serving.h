@@ -11,9 +11,9 @@ enum class Serving : std::uint8_t {
   Unknown,  // The member has not been probed yet. Disruptive changes wait for the first probe.
   No,       // Disruptive changes need no permit.
   /// The member is starting or joining and must not be disturbed. A clean stop deletes its saved
-  /// view, and a group that waits for all members of that view would then wait forever.
+  /// view, and a cluster that waits for all members of that view would then wait forever.
   Starting,
-  Frozen,  // Like OnItsWay, but the operator has paused the container.
+  Frozen,  // Like Starting, but the operator has paused the container.
   Yes,     // Disruptive changes need a permit.
 };
 

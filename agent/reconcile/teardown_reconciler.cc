@@ -14,24 +14,26 @@ namespace {
 
 constexpr const char* kDockerUnit = "docker.service";
 
-/// They are asked before what the room itself asks.
+/// The number of probes that precede those of the inner reconciler.
 constexpr std::size_t kOwnProbeCount = 5;
 
 struct TeardownFacts {
-  bool marker_set = false;  // there is something to take off
+  bool marker_set = false;  // Something is left to remove.
   bool docker_running = false;
-  bool docker_stopped = false;  // nor is it starting or ending
-  bool managed = false;    // this host was, once, or its engine came with Skep
+  bool docker_stopped = false;  // Neither running, starting nor stopping.
+  bool managed = false;         // Skep has set up this host or installed its Docker.
 };
 
-/// Its package starts it where a volume is mounted already, whose step is not on record yet.
+/// The package starts Docker if the volume is already mounted, which can happen before the mount
+/// step is recorded in the claim.
 bool skep_installed_docker(const std::string& packages) {
   const std::string lines = "\n" + packages;
   const auto has = [&](const char* line) { return lines.find(line) != std::string::npos; };
   return has("\ndocker.io\n") || has("\ndocker-ce\n");
 }
 
-Result<TeardownFacts> read_teardown_facts(std::span<const EffectResult> results, const TeardownMarker& marker) {
+Result<TeardownFacts> read_teardown_facts(std::span<const EffectResult> results,
+                                          const TeardownMarker& marker) {
   auto text = file_text(results[0]);
   if (!text) return std::move(text).error();
   auto unit = as<UnitStatus>(results[1]);
@@ -40,31 +42,34 @@ Result<TeardownFacts> read_teardown_facts(std::span<const EffectResult> results,
   if (!claimed) return std::move(claimed).error();
   auto packages = file_text(results[4]);
   if (!packages) return std::move(packages).error();
-  TeardownFacts facts{.marker_set = *text && marker.is_set(**text), .docker_running = unit->active == "active"};
+  TeardownFacts facts{.marker_set = *text && marker.is_set(**text),
+                      .docker_running = unit->active == "active"};
   facts.docker_stopped = unit->active == "inactive" || unit->active == "failed";
   facts.managed = facts.marker_set || skep_installed_docker(packages->value_or(""));
   if (facts.managed) return facts;
   auto claim = claim_from_result(results[3]);
-  // One that is not understood does not say whose engine runs here.
+  // With an unreadable claim, it is unknown who owns the running Docker.
   if (!claim && facts.docker_running) return std::move(claim).error();
   facts.managed = !claim || (*claim && (*claim)->step(kMountStep) == Progress::Done);
   return facts;
 }
 
-/// Nothing is left to take off.
 bool is_torn_down(const TeardownFacts& facts, TeardownReconciler::Needs needs) {
   if (facts.marker_set) return false;
   if (!facts.managed) return true;
-  return needs == TeardownReconciler::Needs::Nothing || (needs == TeardownReconciler::Needs::Docker && !facts.docker_running);
+  return needs == TeardownReconciler::Needs::Nothing ||
+         (needs == TeardownReconciler::Needs::Docker && !facts.docker_running);
 }
 
-/// The room's own looks have been answered by what they need.
+/// Returns whether the inner reconciler has work left and its probes could reach what they query.
 bool has_usable_results(const Result<TeardownFacts>& facts, TeardownReconciler::Needs needs) {
-  return facts && !is_torn_down(*facts, needs) && (facts->docker_running || needs != TeardownReconciler::Needs::Docker);
+  return facts && !is_torn_down(*facts, needs) &&
+         (facts->docker_running || needs != TeardownReconciler::Needs::Docker);
 }
 
 bool needs_docker_start(const Result<TeardownFacts>& facts, TeardownReconciler::Needs needs) {
-  return facts && !is_torn_down(*facts, needs) && facts->docker_stopped && needs == TeardownReconciler::Needs::Docker;
+  return facts && !is_torn_down(*facts, needs) && facts->docker_stopped &&
+         needs == TeardownReconciler::Needs::Docker;
 }
 
 std::vector<Effect> with_own_probes(const std::string& marker, std::vector<Effect> inner_probes) {
@@ -77,17 +82,24 @@ std::vector<Effect> with_own_probes(const std::string& marker, std::vector<Effec
 
 }  // namespace
 
-TeardownReconciler::TeardownReconciler(std::unique_ptr<Reconciler> inner, TeardownMarker marker, Needs needs, bool docker_hung)
-    : inner_(std::move(inner)), marker_(std::move(marker)), needs_(needs), docker_hung_(docker_hung) {}
+TeardownReconciler::TeardownReconciler(std::unique_ptr<Reconciler> inner, TeardownMarker marker,
+                                       Needs needs, bool docker_hung)
+    : inner_(std::move(inner)),
+      marker_(std::move(marker)),
+      needs_(needs),
+      docker_hung_(docker_hung) {}
 
 std::vector<Effect> TeardownReconciler::probes() const {
   return with_own_probes(marker_.path, inner_->probes());
 }
 
-std::vector<Effect> TeardownReconciler::follow_up_probes(std::span<const EffectResult> results) const {
+std::vector<Effect> TeardownReconciler::follow_up_probes(
+    std::span<const EffectResult> results) const {
   const auto facts = read_teardown_facts(results, marker_);
   if (needs_docker_start(facts, needs_)) return docker::suspect_layer_probes();
-  return has_usable_results(facts, needs_) ? inner_->follow_up_probes(results.subspan(kOwnProbeCount)) : std::vector<Effect>{};
+  return has_usable_results(facts, needs_)
+             ? inner_->follow_up_probes(results.subspan(kOwnProbeCount))
+             : std::vector<Effect>{};
 }
 
 Result<Decision> TeardownReconciler::decide(std::span<const EffectResult> results) const {
@@ -100,12 +112,13 @@ Result<Decision> TeardownReconciler::decide(std::span<const EffectResult> result
     if (!suspect->empty()) return docker::discard_layer(suspect->front());
   }
   if (needs_ == Needs::Docker && !facts->docker_running) {
-    return Change{.description = "start the engine, to take off what runs in it",
+    return Change{.description = "start Docker to remove its containers",
                   .effect = ChangeUnit{.verb = UnitVerb::Start, .unit = kDockerUnit}};
   }
   if (needs_ == Needs::Docker && docker_hung_ && !docker::read_info(results[2])) {
-    return Change{.description = "restart the engine, which hangs, to take off what runs in it",
-                  .effect = ChangeUnit{.verb = UnitVerb::Restart, .unit = kDockerUnit, .kill_first = true}};
+    return Change{
+        .description = "restart the hung Docker daemon to remove its containers",
+        .effect = ChangeUnit{.verb = UnitVerb::Restart, .unit = kDockerUnit, .kill_first = true}};
   }
   return inner_->decide(results.subspan(kOwnProbeCount));
 }
@@ -122,7 +135,9 @@ Result<void> TeardownReconciler::verify(std::span<const EffectResult> results) c
 }
 
 Findings TeardownReconciler::findings(std::span<const EffectResult> results) const {
-  return has_usable_results(read_teardown_facts(results, marker_), needs_) ? inner_->findings(results.subspan(kOwnProbeCount)) : Findings{};
+  return has_usable_results(read_teardown_facts(results, marker_), needs_)
+             ? inner_->findings(results.subspan(kOwnProbeCount))
+             : Findings{};
 }
 
 }  // namespace skep::agent

@@ -1,14 +1,12 @@
-// LayerRoom: a room of `down` whose work needs the engine, made safe to ask after the engine is
-// off.
+// Wraps a reconciler so that it is safe to run at any point of `skep down`.
 //
-// `down` takes the engine's own layer off last.  From then on no other room has anything to take
-// off, and none may ask a stopped engine or start it; before that an engine that does not run (the
-// machine has just booted) is started once more, since its containers and its place in the swarm
-// are still there; and one that hangs is restarted.
+// Teardown removes Skep's Docker configuration last. Until then, the wrapper starts a stopped
+// Docker (after a reboot, for example) and restarts a hung one, because the containers and the
+// swarm membership still exist. Afterward, no reconciler may query the stopped daemon or start it.
 //
-// An engine without that layer, on a host whose volumes were never mounted, and whose package did
-// not come with Skep, is somebody's own: `up` was refused there.  It is left as it is, with its
-// containers and its swarm, also while it starts; and so it is while nobody can tell whose it is.
+// If Skep has not configured Docker, installed it or ever mounted the volumes, the daemon belongs
+// to someone else and `skep up` was refused on this host. Such a daemon, or one whose owner is
+// unknown, is left alone together with its containers and its swarm.
 
 #pragma once
 
@@ -19,20 +17,22 @@
 
 namespace skep::agent {
 
-/// A file that stands for as long as there is something to take off.
+/// A file that exists as long as something is left to remove.
 struct TeardownMarker {
   std::string path;
-  /// What it says counts, too.
+  /// An optional further condition on the file's contents.
   bool (*is_set)(const std::string& text) = [](const std::string& /*text*/) { return true; };
 };
 
 class TeardownReconciler : public Reconciler {
  public:
-  /// The engine's own room has more to take off than the mark tells.
+  /// What the inner reconciler needs. With Nothing, it runs only while the marker is set. With
+  /// Docker, it needs a running daemon. With NoMarker, it still has work after the marker is gone.
   enum class Needs : std::uint8_t { Nothing, Docker, NoMarker };
 
-  /// `hangs`: EngineSilence.
-  TeardownReconciler(std::unique_ptr<Reconciler> inner, TeardownMarker marker, Needs needs, bool docker_hung);
+  /// `docker_hung` is Context::docker_hung.
+  TeardownReconciler(std::unique_ptr<Reconciler> inner, TeardownMarker marker, Needs needs,
+                     bool docker_hung);
 
   std::string_view name() const override { return inner_->name(); }
   protocol::Stage stage() const override { return inner_->stage(); }

@@ -20,6 +20,7 @@ std::array<Entry, 5> entries(Config& config) {
           Entry{"private_address", config.private_address}};
 }
 
+// Stores one `key=value` line in `config`. Returns an error message, or "" on success.
 std::string parse_line(Config& config, std::string_view line) {
   const auto equals = line.find('=');
   const std::string_view key = line.substr(0, equals);
@@ -29,14 +30,14 @@ std::string parse_line(Config& config, std::string_view line) {
     entry.value = line.substr(equals + 1);
     return "";
   }
-  return std::string(key) + ": no such key";
+  return std::string(key) + ": unknown key";
 }
 
 }  // namespace
 
 std::string format_config(const Config& config) {
   Config copy = config;
-  std::string text = "# Written by the installer of Skep; read by skep-agent at its start.\n";
+  std::string text = "# Written by `skep-agent enroll`. The agent reads this file at startup.\n";
   for (const auto& entry : entries(copy)) {
     text += std::string(entry.key) + "=" + entry.value + "\n";
   }

@@ -1,4 +1,4 @@
-// Config: /etc/skep/agent.conf, and where everything of the agent lies on a node.
+// The agent's configuration file, /etc/skep/agent.conf, and the paths of its other files.
 
 #pragma once
 
@@ -12,7 +12,7 @@
 
 namespace skep::agent {
 
-/// What an agent must know to dial home.  One `key=value` a line.
+/// The node's identity, and how it reaches the coordinator.
 struct Config {
   NodeId node;
   ClusterId cluster;
@@ -22,12 +22,13 @@ struct Config {
   bool operator==(const Config&) const = default;
 };
 
+/// Returns the text of agent.conf, with one `key=value` per line.
 std::string format_config(const Config& config);
 
-/// All faults at once: "agent.conf:3: color: no such key".
+/// The inverse of format_config(). Fails with Code::Invalid and a message that lists every error.
 Result<Config> parse_config(std::string_view text);
 
-/// Paths on a node.  `root` is empty but in tests.
+/// The agent's files. `root` is a path prefix that only tests set.
 struct Paths {
   std::string root;
   std::string config() const { return root + "/etc/skep/agent.conf"; }

@@ -17,7 +17,7 @@ Result<std::string> ensure_curve_keys(const Paths& paths) {
   if (!existing) return std::move(existing).error();
   auto secret = read_file(paths.secret_key());
   if (!secret) return std::move(secret).error();
-  // The public one is written last: where it is, the pair is whole.
+  // The public key is written last, so the pair is complete if that file exists.
   if (*existing && *secret) return trim_right(**existing);
   const protocol::CurveKeys created = protocol::generate_curve_keys();
   auto stored = replace_file(paths.secret_key(), created.secret_key.reveal() + "\n", 0600);
@@ -27,8 +27,8 @@ Result<std::string> ensure_curve_keys(const Paths& paths) {
   return created.public_key;
 }
 
-/// The disk image of another node brings that one's key along: with the same one the coordinator
-/// would take each for the other.
+/// A host that was cloned from another node's disk image has that node's key. It needs a new one,
+/// because the coordinator identifies nodes by key.
 Result<void> discard_cloned_key(const Config& config, const Paths& paths) {
   auto text = read_file(paths.config());
   if (!text) return std::move(text).error();
@@ -60,7 +60,6 @@ Result<protocol::PersistentState> load_state(const Paths& paths) {
   return state;
 }
 
-/// Replaced only where it differs: a second run changes nothing.
 Result<void> write_if_changed(const std::string& path, std::string_view text, std::uint32_t mode) {
   auto existing = read_file(path);
   if (existing && *existing && **existing == text) return {};
@@ -98,11 +97,11 @@ Result<Config> parse_enroll_flags(std::span<const std::string_view> arguments) {
       known = true;
       if (i + 1 < arguments.size()) flag.value = arguments[i + 1];
     }
-    if (!known) add_error(arguments[i], "no such flag");
+    if (!known) add_error(arguments[i], "unknown option");
   }
   for (const auto& flag : flags) {
     if (flag.value.empty()) add_error(flag.name, "missing");
-    if (flag.value.find('\n') != std::string::npos) add_error(flag.name, "more than one line");
+    if (flag.value.find('\n') != std::string::npos) add_error(flag.name, "must be a single line");
   }
   if (!errors.empty()) return Error{Code::Invalid, errors};
   return config;

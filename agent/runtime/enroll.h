@@ -1,5 +1,4 @@
-// Enroll: `skep-agent enroll` makes the node's keys, writes its config and unit, and says who it
-// is.
+// `skep-agent enroll`: creates the node's keys, configuration file and systemd unit.
 
 #pragma once
 
@@ -12,14 +11,16 @@
 
 namespace skep::agent {
 
-/// From `--node sw1 --cluster ID --endpoint E --coordinator-key K --private-address A`.
-/// Code::Invalid: all that is wrong with them.
+/// Parses `--node sw1 --cluster ID --endpoint E --coordinator-key K --private-address A`. Fails
+/// with Code::Invalid and a message that lists every error.
 Result<Config> parse_enroll_flags(std::span<const std::string_view> arguments);
 
-/// Repeatable: keys are made once and kept, but for one that came with another node's disk image.
-/// `unit` is the unit file's text.
-/// Gives one line of JSON: {"agent_key", "request", "state": {...}}, with "refused" in
-/// words where the host belongs to another cluster; nothing is changed then.
+/// Enrolls the host. `unit` is the text of the systemd unit. Existing keys are reused, except for a
+/// CURVE key that was cloned from another node.
+///
+/// Returns one line of JSON with "agent_key", "request" (the certificate request) and "state". If
+/// the host belongs to another cluster, changes nothing and returns "refused" (a message) and
+/// "state". Fails if the state is unreadable or a file cannot be written.
 Result<std::string> enroll(const Config& config, const Paths& paths, std::string_view unit);
 
 }  // namespace skep::agent

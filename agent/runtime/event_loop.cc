@@ -10,9 +10,9 @@
 namespace skep::agent {
 namespace {
 
-/// Messages taken from the coordinator in one turn, so that no other source starves.
+/// Keeps a burst of messages from starving the other event sources.
 constexpr int kMaxMessagesPerIteration = 64;
-/// The loop turns at least this often: connections are seen to come and go by asking.
+/// The loop checks the state of the coordinator connection at least this often.
 constexpr Duration kMaxPollTimeout{1'000};
 /// A third of WatchdogSec in packaging/systemd/skep-agent.service.
 constexpr Duration kWatchdogInterval{10'000};
@@ -45,8 +45,9 @@ void EventLoop::run_once(int stop) {
   ::poll(polled.data(), polled.size(), wait_ms);
 
   const Tick now = deps_.clock.now().tick;
-  stopped_ = std::any_of(polled.begin(), polled.end(),
-                         [stop](const pollfd& item) { return item.fd == stop && item.revents != 0; });
+  stopped_ = std::any_of(polled.begin(), polled.end(), [stop](const pollfd& item) {
+    return item.fd == stop && item.revents != 0;
+  });
   read_coordinator();
   read_workers();
   read_watchers(polled);
@@ -68,7 +69,7 @@ int EventLoop::poll_timeout_ms() const {
 }
 
 void EventLoop::read_coordinator() {
-  // What a lost connection still had to say comes before the word that it is lost.
+  // Deliver the remaining messages of a closed connection before the Disconnected event.
   for (int i = 0; i < kMaxMessagesPerIteration; ++i) {
     const auto bytes = deps_.dealer.receive();
     if (!bytes) break;
@@ -93,7 +94,7 @@ void EventLoop::handle_message(std::string_view bytes) {
     dispatch(MessageReceived{envelope->sequence, std::move(envelope->message)});
     return;
   }
-  log::warn("message_refused", {{"why", envelope.error().message}});
+  log::warn("message_refused", {{"error", envelope.error().message}});
   if (!protocol::is_refusal(bytes))
     send(protocol::Refusal{0, envelope.error().message, Reason::MalformedMessage});
 }
@@ -104,7 +105,7 @@ void EventLoop::read_workers() {
     deps_.workers.acknowledge(completed->id);
     dispatch(std::move(*completed));
   }
-  // Its end is the last change of its view, and the one that it cannot tell.
+  // A killed member cannot run wsrep-notify, so treat its closed connection as a view change.
   if (deps_.workers.member_hangups().take()) dispatch(ViewChanged{});
 }
 
@@ -130,27 +131,28 @@ void EventLoop::dispatch(Event event) {
 
 void EventLoop::perform(Action action) {
   std::visit(Overloaded{[this](ExecuteEffects& request) {
-                     const EffectId id = request.id;
-                     const EffectResult overloaded = Error{Code::Unavailable, "too much waits to be done"};
-                     std::vector<EffectResult> results(request.effects.size(), overloaded);
-                     if (deps_.workers.submit(std::move(request))) return;
-                     dispatch(EffectsCompleted{id, std::move(results)});
-                   },
-                   [this](CancelEffects& request) { deps_.workers.cancel(request.id); },
-                   [this](Send& message) { send(std::move(message.message)); },
-                   [this](FollowLog& follow) {
-                     deps_.log_follower.follow(follow.container);
-                     deps_.view_watcher.listen();
-                   },
-                   [this](NotifyReady& ready) { deps_.systemd.ready(ready.message); }},
+                          const EffectId id = request.id;
+                          const EffectResult overloaded =
+                              Error{Code::Unavailable, "the agent's work queue is full"};
+                          std::vector<EffectResult> results(request.effects.size(), overloaded);
+                          if (deps_.workers.submit(std::move(request))) return;
+                          dispatch(EffectsCompleted{id, std::move(results)});
+                        },
+                        [this](CancelEffects& request) { deps_.workers.cancel(request.id); },
+                        [this](Send& message) { send(std::move(message.message)); },
+                        [this](FollowLog& follow) {
+                          deps_.log_follower.follow(follow.container);
+                          deps_.view_watcher.listen();
+                        },
+                        [this](NotifyReady& ready) { deps_.systemd.ready(ready.message); }},
              action);
 }
 
 void EventLoop::send(protocol::Message message) {
   const std::string bytes = protocol::encode({++sequence_, std::move(message)});
   const auto sent = deps_.dealer.send(bytes);
-  // The core says again what was not answered; here it is only told why.
-  if (!sent) log::warn("message_not_sent", {{"why", sent.error().message}});
+  // No retry is needed here: the core resends its state.
+  if (!sent) log::warn("message_not_sent", {{"error", sent.error().message}});
 }
 
 }  // namespace skep::agent

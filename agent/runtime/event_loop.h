@@ -1,4 +1,5 @@
-// Loop: the one thread that owns all state.  Feeds the core with events and begins its acts.
+// The agent's event loop. It passes events to the pure core and performs the resulting actions. Its
+// thread owns all state; blocking work goes to the workers.
 
 #pragma once
 
@@ -23,7 +24,7 @@
 
 namespace skep::agent {
 
-/// What the loop reads and where it acts; all outlive it.
+/// The loop's event sources and outputs. All of them must outlive the loop.
 struct EventLoopDependencies {
   const Clock& clock;
   protocol::Dealer& dealer;
@@ -41,7 +42,7 @@ class EventLoop {
  public:
   EventLoop(Core& core, EventLoopDependencies dependencies) : core_(core), deps_(dependencies) {}
 
-  /// Until `stop` (a descriptor) is readable.
+  /// Passes `started` to the core, then runs until the descriptor `stop` becomes readable.
   void run(Started started, int stop);
 
  private:
@@ -60,7 +61,7 @@ class EventLoop {
   bool stopped_ = false;
   bool connected_ = false;
   std::uint64_t sequence_ = 0;
-  Tick last_watchdog_ping_{};  // when the service manager was last told
+  Tick last_watchdog_ping_{};
 };
 
 }  // namespace skep::agent

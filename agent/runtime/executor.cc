@@ -39,25 +39,41 @@ class HostExecutor : public Executor {
   }
 
  private:
-  EffectResult perform(const RunTool& tool) { return to_effect_result(executor::run_tool(tool, cancel_, {})); }
+  EffectResult perform(const RunTool& tool) {
+    return to_effect_result(executor::run_tool(tool, cancel_, {}));
+  }
   EffectResult perform(const ReadFile& file) { return to_effect_result(executor::read(file)); }
-  EffectResult perform(const ReplaceFile& file) { return to_effect_result(executor::replace(file)); }
+  EffectResult perform(const ReplaceFile& file) {
+    return to_effect_result(executor::replace(file));
+  }
   EffectResult perform(const RemoveFile& file) { return to_effect_result(executor::remove(file)); }
-  EffectResult perform(const MakeDirectory& directory) { return to_effect_result(executor::make(directory)); }
-  EffectResult perform(const ListDirectory& directory) { return to_effect_result(executor::list(directory)); }
+  EffectResult perform(const MakeDirectory& directory) {
+    return to_effect_result(executor::make(directory));
+  }
+  EffectResult perform(const ListDirectory& directory) {
+    return to_effect_result(executor::list(directory));
+  }
   EffectResult perform(const ListDisks&) { return to_effect_result(executor::list_disks()); }
-  EffectResult perform(const ProbeDisk& probe) { return to_effect_result(executor::probe_disk(probe.device)); }
+  EffectResult perform(const ProbeDisk& probe) {
+    return to_effect_result(executor::probe_disk(probe.device));
+  }
   EffectResult perform(const CallDocker& call) { return to_effect_result(docker_.call(call)); }
   EffectResult perform(const CallConsul& call) {
     executor::HttpCall http{call.method, std::string(kConsulUrl) + call.path, "", call.body};
     http.timeout = call.timeout;
     return to_effect_result(http_.call(http));
   }
-  EffectResult perform(const ChangeUnit& change) { return to_effect_result(executor::change_unit(change, cancel_)); }
-  EffectResult perform(const InspectUnit& probe) { return to_effect_result(executor::inspect_unit(probe.unit)); }
+  EffectResult perform(const ChangeUnit& change) {
+    return to_effect_result(executor::change_unit(change, cancel_));
+  }
+  EffectResult perform(const InspectUnit& probe) {
+    return to_effect_result(executor::inspect_unit(probe.unit));
+  }
   EffectResult perform(const Dial& dial) { return to_effect_result(executor::dial(dial)); }
   EffectResult perform(const RunSql& sql) { return to_effect_result(sql_.run(sql)); }
-  EffectResult perform(const GenerateKey& key) { return to_effect_result(executor::ensure_key(key)); }
+  EffectResult perform(const GenerateKey& key) {
+    return to_effect_result(executor::ensure_key(key));
+  }
 
   const std::atomic<bool>& cancel_;
   executor::Http http_{cancel_};

@@ -1,4 +1,4 @@
-// Executor: carries one effect out and answers; the only way from a decision to the machine.
+// Performs the effects that the agent's pure core requests. See executor/README.md.
 
 #pragma once
 
@@ -12,19 +12,19 @@
 
 namespace skep::agent {
 
-/// Hears each line that a tool prints, while it runs.
+/// Receives each line of output from a running program.
 using ProgressCallback = std::function<void(std::string_view line)>;
 
 class Executor {
  public:
   virtual ~Executor() = default;
-  /// Blocks until the effect has ended, at its deadline at the latest.
+  /// Performs `effect`. Blocks until it completes or its timeout expires.
   virtual EffectResult execute(const Effect& effect, const ProgressCallback& progress) = 0;
 };
 
-/// The real machine.  Keeps its connections (engine, database, D-Bus) open; for one
-/// thread.  `cancel` set: a tool that runs is ended as at its deadline.  `hangups`: hears when
-/// the database closes its connection.
+/// Returns an executor for the real host. It keeps connections open and is not thread-safe. Setting
+/// `cancel` aborts a running program, HTTP request or wait for a systemd job. If `hangups` is
+/// given, it watches the executor's MariaDB connections. Both must outlive the executor.
 std::unique_ptr<Executor> make_executor(const std::atomic<bool>& cancel,
                                         const executor::HangupWatcher* hangups = nullptr);
 

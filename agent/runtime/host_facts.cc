@@ -21,7 +21,7 @@ std::string read_or_empty(const std::string& path) {
 }
 
 std::string detect_virtualization() {
-  // systemd writes it at the start of a container; systemd-detect-virt reads the same.
+  // In a container, this file gives the same answer as systemd-detect-virt.
   std::string container = read_or_empty("/run/systemd/container");
   if (!container.empty()) return container;
   Command detect{{"systemd-detect-virt"}};
@@ -36,9 +36,9 @@ bool has_device_mapper() {
   return (read_or_empty("/proc/devices") + "\n").find(kName) != std::string::npos;
 }
 
-/// Start of the first process, in clock ticks since boot: field 22 of proc(5)'s stat.
+/// Returns the start time of process 1 in clock ticks since boot (field 22 of stat in proc(5)).
 std::string init_start_time() {
-  constexpr int kFieldsBefore = 20;  // those between the name, in parentheses, and it
+  constexpr int kFieldsBefore = 20;  // Counted from the parenthesized name.
   const std::string stat = read_or_empty("/proc/1/stat");
   std::size_t pos = stat.rfind(')');
   for (int i = 0; i < kFieldsBefore && pos != std::string::npos; ++i) pos = stat.find(' ', pos + 1);

@@ -1,4 +1,4 @@
-// HostFacts: what this host is, looked at once a start.
+// Collects facts about the host when the agent starts.
 
 #pragma once
 
@@ -9,14 +9,14 @@
 
 namespace skep::agent {
 
-/// What cannot be seen is left empty: a room that needs it says so.
+/// Never fails. An unavailable fact stays empty, and a reconciler that needs it reports that.
 protocol::HostFacts collect_host_facts();
 
-/// /proc/sys/kernel/random/boot_id: another after every boot.  A container's is
-/// its host's, so the start of its first process stands behind it.
+/// Returns an id that changes at every boot. A container shares the kernel's boot id with its host,
+/// so there the start time of process 1 is appended.
 std::string boot_id();
 
-/// The value of a key in os-release(5), without quotes; empty where there is none.
+/// Returns the unquoted value of `key` in os-release(5) text, or "" if it is absent.
 std::string os_release_value(std::string_view text, std::string_view key);
 
 }  // namespace skep::agent

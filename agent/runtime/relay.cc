@@ -23,8 +23,7 @@ Error errno_error(const std::string& what) {
   return Error{Code::Unavailable, what + ": " + std::strerror(errno)};
 }
 
-/// The name in the file system, as long as we listen on it.  A later relay that took
-/// the name over keeps it.
+/// Removes the socket file on destruction, unless a newer relay has replaced it.
 class SocketFileGuard {
  public:
   explicit SocketFileGuard(std::string path) : path_(std::move(path)), file_(file_id(path_)) {}
@@ -48,14 +47,16 @@ class SocketFileGuard {
 Result<Descriptor> listen_on(const std::string& path) {
   sockaddr_un address{};
   address.sun_family = AF_UNIX;
-  if (path.size() >= sizeof address.sun_path) return Error{Code::Invalid, path + ": too long"};
+  if (path.size() >= sizeof address.sun_path)
+    return Error{Code::Invalid, path + ": socket path is too long"};
   std::memcpy(address.sun_path, path.c_str(), path.size());
   Descriptor listening(::socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0));
   if (!listening.is_open()) return errno_error("socket");
   ::unlink(path.c_str());
-  // 0600 from its first moment; nothing else runs in this process.
+  // Create the socket with mode 0600. Changing the umask is safe, as there is no other thread.
   const mode_t before = ::umask(0177);
-  const int bound = ::bind(listening.get(), reinterpret_cast<const sockaddr*>(&address), sizeof address);
+  const int bound =
+      ::bind(listening.get(), reinterpret_cast<const sockaddr*>(&address), sizeof address);
   ::umask(before);
   if (bound != 0 || ::listen(listening.get(), 1) != 0) return errno_error(path);
   return listening;
@@ -71,7 +72,7 @@ bool write_all(int descriptor, std::string_view bytes) {
   return true;
 }
 
-/// Hands on what is there.  False: one of both has ended.
+/// Copies the available bytes. Returns false if either side has closed.
 bool forward_bytes(int from, int to) {
   std::array<char, 16384> buffer;
   const ssize_t bytes_read = ::read(from, buffer.data(), buffer.size());
@@ -96,12 +97,13 @@ Result<void> relay(const std::string& path, int in, int out, Duration timeout) {
   auto listening = listen_on(path);
   if (!listening) return std::move(listening).error();
   const SocketFileGuard guard(path);
-  // stdin ends when the ssh session does: then nobody needs the agent any more.
+  // Also watch `in`, which hangs up when the SSH session closes.
   std::array<pollfd, 2> fds{pollfd{listening->get(), POLLIN, 0}, pollfd{in, 0, 0}};
   const int ready = ::poll(fds.data(), fds.size(), static_cast<int>(timeout.count()));
-  if (ready == 0) return Error{Code::TimedOut, "no agent dialled " + path};
+  if (ready == 0) return Error{Code::TimedOut, "the agent did not connect to " + path};
   if (ready < 0) return errno_error(path);
-  if (fds[0].revents == 0) return Error{Code::Unavailable, "stdin ended before the agent came"};
+  if (fds[0].revents == 0)
+    return Error{Code::Unavailable, "stdin was closed before the agent connected"};
   const Descriptor agent(::accept4(listening->get(), nullptr, nullptr, SOCK_CLOEXEC));
   if (!agent.is_open()) return errno_error(path);
   listening->close();

@@ -1,7 +1,7 @@
-// Relay: `skep-agent relay` joins the socket that the agent dials to stdin and stdout.
+// `skep-agent relay`: tunnels the agent's connection through stdin and stdout.
 //
-// For a coordinator that the node cannot dial: it runs this over ssh.  Nothing
-// listens on the network, and the socket's name is gone when it ends.
+// The coordinator runs this over SSH on a node that cannot connect to it directly. The relay opens
+// no network port, and removes its socket when it exits.
 
 #pragma once
 
@@ -12,8 +12,9 @@
 
 namespace skep::agent {
 
-/// Waits for the agent on the unix socket `path`, then hands bytes both ways until
-/// one side ends.  Code::TimedOut: no agent in `wait`.
+/// Waits for the agent to connect to the Unix socket `path`, then copies bytes from `in` to the
+/// agent and from the agent to `out` until either side closes. Fails with Code::TimedOut if the
+/// agent does not connect within `timeout`.
 Result<void> relay(const std::string& path, int in, int out, Duration timeout);
 
 }  // namespace skep::agent

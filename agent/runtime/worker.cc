@@ -7,16 +7,17 @@
 namespace skep::agent {
 namespace {
 
-/// Effects that wait for one worker: a room's looks are at most a dozen.
+/// For each worker. A reconciler requests at most a dozen probes at a time.
 constexpr std::size_t kMaxQueuedRequests = 256;
-/// What may wait for the loop: an answer for every order of the three workers.
+/// Enough for every queued and running request of the three workers.
 constexpr std::size_t kMaxQueuedResults = 3 * (kMaxQueuedRequests + 1);
-/// Lines of progress that wait for the loop; more are dropped, the newest first.
+/// Further progress lines are dropped until the event loop catches up.
 constexpr std::size_t kMaxQueuedProgress = 64;
 
 }  // namespace
 
-Worker::Worker(std::unique_ptr<Executor> executor, Mailbox<ExecuteEffects>& requests, WorkerOutputs outputs)
+Worker::Worker(std::unique_ptr<Executor> executor, Mailbox<ExecuteEffects>& requests,
+               WorkerOutputs outputs)
     : executor_(std::move(executor)), requests_(requests), outputs_(outputs) {}
 
 bool Worker::step() {
@@ -25,14 +26,16 @@ bool Worker::step() {
   const EffectId id = request->id;
   std::vector<EffectResult> results;
   for (const Effect& effect : request->effects) {
-    // Whoever was silent once is not waited for again: others wait behind this.
+    // After one timeout, fail the rest of the batch at once, so that other requests are not
+    // delayed.
     const bool timed_out =
         !results.empty() && !results.back() && results.back().error().code == Code::TimedOut;
     results.push_back(timed_out ? results.back()
-                             : executor_->execute(
-                                   effect, [this, id](std::string_view line) { report_progress(id, line); }));
+                                : executor_->execute(effect, [this, id](std::string_view line) {
+                                    report_progress(id, line);
+                                  }));
   }
-  CHECK(outputs_.results.put({id, std::move(results)}), "an answer found no room");
+  CHECK(outputs_.results.put({id, std::move(results)}), "the result queue is full");
   return true;
 }
 
@@ -67,7 +70,7 @@ Workers::Workers()
 
 Workers::~Workers() {
   cancel_ = cancel_long_ = true;
-  // Orders that were not begun are not begun any more.
+  // Discard the requests that have not started.
   while (quick_.try_take()) {
   }
   while (long_.try_take()) {

@@ -1,4 +1,4 @@
-// Worker: does what blocks, one order after another, and answers through a mailbox.
+// Worker threads, which perform blocking effects for the event loop.
 
 #pragma once
 
@@ -12,17 +12,19 @@
 
 namespace skep::agent {
 
-/// Where workers answer to.  Answers always find room; progress is dropped when it does not.
+/// `results` must be large enough for every request. Progress is dropped if its mailbox is full.
 struct WorkerOutputs {
   Mailbox<EffectsCompleted>& results;
   Mailbox<EffectProgress>& progress;
 };
 
+/// Executes the requests of one mailbox in order.
 class Worker {
  public:
-  Worker(std::unique_ptr<Executor> executor, Mailbox<ExecuteEffects>& requests, WorkerOutputs outputs);
+  Worker(std::unique_ptr<Executor> executor, Mailbox<ExecuteEffects>& requests,
+         WorkerOutputs outputs);
 
-  /// Waits for one order and carries it out.  False: the mailbox was closed.
+  /// Waits for one request and executes it. Returns false if the mailbox is closed and empty.
   bool step();
 
  private:
@@ -32,11 +34,11 @@ class Worker {
   Mailbox<ExecuteEffects>& requests_;
   WorkerOutputs outputs_;
   SystemClock clock_;
-  Tick last_progress_{};  // the last line of progress
+  Tick last_progress_{};
 };
 
-/// Every lane with a thread of its own.  Ends with the orders under way: tools, calls of the
-/// engine and waits for a unit are cancelled, the rest is short.
+/// Runs one worker thread for each Lane. The destructor cancels running programs, HTTP requests and
+/// waits for systemd, and waits for other running effects, which are short.
 class Workers {
  public:
   Workers();
@@ -44,16 +46,17 @@ class Workers {
   Workers& operator=(const Workers&) = delete;
   ~Workers();
 
-  /// False: too many wait on that lane.
+  /// Queues a request on its lane. Returns false if that queue is full.
   bool submit(ExecuteEffects request);
-  /// Ends the call of the engine that this order of the long lane is, until heard() of it.  What
-  /// may follow meanwhile are statements, which nothing ends.
+  /// Aborts request `id` on the long lane. The whole lane stays cancelled until acknowledge(id), so
+  /// only SQL statements, which ignore cancellation, may be submitted to it in the meantime.
   void cancel(EffectId id);
+  /// Call this for each result that is taken from results().
   void acknowledge(EffectId id);
-  /// For the loop: poll the descriptors, then take until nothing comes.
+  /// The event loop polls these mailboxes and drains them with try_take().
   Mailbox<EffectsCompleted>& results() { return results_; }
   Mailbox<EffectProgress>& progress() { return progress_; }
-  /// A member that is killed is gone from here well before its engine tells of it.
+  /// Detects a killed MariaDB server much sooner than Docker reports it.
   const executor::HangupWatcher& member_hangups() const { return member_hangups_; }
 
  private:

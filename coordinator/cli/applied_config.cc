@@ -11,6 +11,7 @@
 #include "coordinator/cli/state_directory.h"
 #include "coordinator/config/limits.h"
 #include "coordinator/model/cluster_state.h"
+#include "coordinator/policy/setting_changes.h"
 
 namespace skep::coordinator {
 namespace {
@@ -19,17 +20,6 @@ namespace fs = std::filesystem;
 
 /// Readable by the group skep, whose members compare it with skep.yaml in `skep plan`.
 constexpr std::uint32_t kAppliedConfigMode = 0640;
-
-/// "r:5000/skep/mariadb:10.11-2" -> "10.11"; empty: its tag names none.
-std::string release_series(const std::string& image) {
-  constexpr std::string_view kDigits = "0123456789";
-  const std::size_t colon = image.find(':', image.rfind('/') + 1);
-  if (colon == std::string::npos) return "";
-  const std::string tag = image.substr(colon + 1);
-  const std::size_t dot = tag.find('.');
-  if (dot == 0 || dot == std::string::npos || tag.find_first_not_of(kDigits) != dot) return "";
-  return tag.substr(0, tag.find_first_not_of(kDigits, dot + 1));
-}
 
 }  // namespace
 
@@ -44,8 +34,8 @@ std::variant<std::unique_ptr<ClusterContext>, int> load_applied_context(
   const auto text = read_file(applied_config_path(*context), Bytes{kMaxConfigSize.count + 1});
   if (found.empty() || !text || !*text) return load_context(invocation);
   ParsedConfig parsed = parse_config(context->file, **text);
-  if (!parsed.errors.empty())
-    return load_context(invocation);  // written by a build that knew other keys
+  // Another version of Skep may have accepted keys that this one rejects.
+  if (!parsed.errors.empty()) return load_context(invocation);
   context->config = std::move(parsed.config);
   context->text = **text;
   resolve_paths(context->config, directory);
@@ -69,31 +59,32 @@ Config applied_config(const ClusterContext& context) {
   const auto text = read_file(applied_config_path(context), Bytes{kMaxConfigSize.count + 1});
   if (!text || !*text) return context.config;
   ParsedConfig parsed = parse_config(context.file, **text);
-  // Written by a build that knew other keys: what the operator has now is the best there is.
+  // Another version of Skep may have accepted keys that this one rejects.
   if (!parsed.errors.empty()) return context.config;
   resolve_paths(parsed.config, fs::path(context.state_dir).parent_path());
   return std::move(parsed.config);
 }
 
 Result<void> check_config_change(const ClusterContext& context, const Ledger& ledger) {
-  // A service has had its ledger open since before the YAML was edited.
+  // open_ledger() checks this too, but the service opened its ledger before the file was edited.
   if (auto same = check_cluster_name(ledger, context.config.cluster); !same) return same;
   const Config before = applied_config(context);
   const Config& after = context.config;
-  // Data outlive a `down`; the history ends with them.
+  // The state UUID survives `down`, and is cleared only when the data is deleted.
   const bool has_data = ledger.has(fact::kStateUuid);
-  const std::string data_series = release_series(before.galera.image);
-  const std::string image_series = release_series(after.galera.image);
+  const std::string data_series = mariadb_series(before.galera.image);
+  const std::string image_series = mariadb_series(after.galera.image);
   if (has_data && !data_series.empty() && !image_series.empty() && data_series != image_series) {
-    return Error{Code::Refused,
-                 context.file + ": galera.image is of MariaDB " + image_series +
-                     ", and the data are of " + data_series +
-                     "; nothing was changed. Skep does not run mariadb-upgrade: dump, a new "
-                     "cluster, restore",
-                 Reason::UpgradeNotSupported};
+    return Error{
+        Code::Refused,
+        context.file + ": cannot change galera.image from MariaDB " + data_series + " to " +
+            image_series,
+        Reason::UpgradeNotSupported,
+        {.cause = "Skep does not run mariadb-upgrade. Nothing was changed.",
+         .fix = {"Restore the old image, or dump the data and load it into a new cluster."}}};
   }
   if (ledger.get(fact::kDown) == DownState::Done) return {};
-  // Each from the fact on by which it stands: a subnet that hosts refuse can still be another.
+  // A setting is fixed only once it is in use, so a subnet that Docker rejected can be corrected.
   struct FixedSetting {
     bool in_use;
     std::string key, old_value, new_value;
@@ -107,10 +98,10 @@ Result<void> check_config_change(const ClusterContext& context, const Ledger& le
   for (const auto& [in_use, key, old_value, new_value] : fixed) {
     if (old_value == new_value || !in_use) continue;
     return Error{Code::Refused,
-                 context.file + ": " + key + " is " + old_value +
-                     " for as long as the cluster stands, and not " + new_value +
-                     "; nothing was changed. Write that again, or `skep down` first",
-                 Reason::ImmutableSetting};
+                 context.file + ": cannot change " + key + " from " + old_value + " to " +
+                     new_value + " while the cluster is up",
+                 Reason::ImmutableSetting,
+                 {.fix = {"Restore the old value, or run `skep down` first."}}};
   }
   return {};
 }

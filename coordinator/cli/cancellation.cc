@@ -21,20 +21,20 @@ using softlayer::CancelTarget;
 namespace {
 
 std::vector<GuestRow> to_guest_rows(const std::vector<CancelTarget>& targets) {
-  std::vector<GuestRow> lines;
-  lines.reserve(targets.size());
-  for (const CancelTarget& target : targets) lines.push_back(to_guest_row(target));
-  return lines;
+  std::vector<GuestRow> rows;
+  rows.reserve(targets.size());
+  for (const CancelTarget& target : targets) rows.push_back(to_guest_row(target));
+  return rows;
 }
 
-/// Of the YAML or not: whom the ledger knows or wants, and who has no guest.
+/// Returns the nodes in the ledger or in skep.yaml that have no guest.
 std::vector<NodeId> nodes_without_guest(const Ledger& ledger, SoftLayerProvider& provider) {
   const std::vector<NodeId> purchased = provider.purchased_nodes();
   const std::vector<NodeId> to_order = provider.nodes_to_order();
   std::set<NodeId> nodes(to_order.begin(), to_order.end());
   for (const NodeId& node : ledger.facts().nodes()) nodes.insert(node);
   for (const NodeId& node : purchased) nodes.erase(node);
-  // Its guest was not taken over with the others, and may serve beside them (state/inherit.cc).
+  // A node that `adopt` skipped may still have a running guest that the ledger does not list.
   std::erase_if(nodes, [&](const NodeId& node) {
     const bool not_adopted = ledger.has(fact::kNotAdopted.of(node));
     return not_adopted && !purchased.empty() && std::ranges::find(to_order, node) == to_order.end();
@@ -42,7 +42,7 @@ std::vector<NodeId> nodes_without_guest(const Ledger& ledger, SoftLayerProvider&
   return {nodes.begin(), nodes.end()};
 }
 
-/// A new guest of that name would be refused by the host key of the old one, and billed.
+/// Stale keys would lock Skep out of a new guest for `node`, which would still be billed.
 bool has_stale_keys(const ClusterContext& context, const Ledger& ledger, const NodeId& node) {
   std::error_code ec;
   return ledger.has(fact::kAgentKey.of(node)) ||
@@ -60,14 +60,14 @@ Result<void> forget_cancelled_machines(const ClusterContext& context, SoftLayerP
   if (!updates) return std::move(updates).error();
   const bool none_left = provider.purchased_nodes().empty();
   if (none_left) {
-    // The last of the data went with them: the next `up` begins a new history.
+    // No copy of the data is left, so the next `up` bootstraps a new cluster.
     updates->append({{fact::kStateUuid, kUnset},
-                  {fact::kHighestSeqno, kUnset},
-                  {fact::kLastStoppedNode, kUnset},
-                  {fact::kLastStoppedPosition, kUnset},
-                  {fact::kLastMember, kUnset},
-                  {fact::kDownWipesData, kUnset},
-                  {fact::kDownPurges, kUnset}});
+                     {fact::kHighestSeqno, kUnset},
+                     {fact::kLastStoppedNode, kUnset},
+                     {fact::kLastStoppedPosition, kUnset},
+                     {fact::kLastMember, kUnset},
+                     {fact::kDownWipesData, kUnset},
+                     {fact::kDownPurges, kUnset}});
     updates->set(fact::kWipedEpoch, (*ledger)->get(fact::kEpoch));
     updates->set(fact::kDown, DownState::Done);
   }
@@ -75,10 +75,11 @@ Result<void> forget_cancelled_machines(const ClusterContext& context, SoftLayerP
   return none_left ? provider.remove_key() : Result<void>{};
 }
 
-std::optional<int> resume_cancellation(const Invocation& invocation, const ClusterContext& context) {
+std::optional<int> resume_cancellation(const Invocation& invocation,
+                                       const ClusterContext& context) {
   if (context.config.provider != ProviderKind::SoftLayer) return std::nullopt;
   const auto ledger = open_ledger_or_empty(context);
-  // Whoever may only ask the service reads no ledger; and nothing is cancelled beside a service.
+  // A user who cannot read the ledger goes through the service, which never cancels guests.
   if (!ledger) return std::nullopt;
   const std::string& cluster = context.config.cluster;
   auto provider = make_softlayer(context);
@@ -86,7 +87,8 @@ std::optional<int> resume_cancellation(const Invocation& invocation, const Clust
   const std::vector<NodeId> purchased = (*provider)->purchased_nodes();
   const std::vector<Intent> cancels = (*ledger)->intents(IntentKind::Cancel);
   const bool was_interrupted = std::ranges::any_of(cancels, [&](const Intent& intent) {
-    return intent.state == IntentState::Done && std::ranges::find(purchased, intent.node) == purchased.end() &&
+    return intent.state == IntentState::Done &&
+           std::ranges::find(purchased, intent.node) == purchased.end() &&
            has_stale_keys(context, **ledger, intent.node);
   });
   if (!was_interrupted) return std::nullopt;
@@ -106,41 +108,44 @@ GuestRow to_guest_row(const CancelTarget& target) {
           .inspection_error = ""};
 }
 
-std::optional<RemovalRefusal> check_account(const View& view, const std::vector<CancelTarget>& targets) {
+std::optional<RemovalRefusal> check_account(const View& view,
+                                            const std::vector<CancelTarget>& targets) {
   for (const CancelTarget& target : targets) {
     const auto node = std::ranges::find(view.nodes, target.node, &NodeView::name);
     if (!target.gone || node == view.nodes.end() || !is_in_primary(*node)) continue;
     return RemovalRefusal{Reason::WrongAccount,
-                target.node.value + " takes part in the cluster, and this account knows no guest " +
-                    std::to_string(target.id) + ": the credentials are another account's",
-                {"write those of the account that bought it"}};
+                          target.node.value +
+                              " is running, but this SoftLayer account has no guest " +
+                              std::to_string(target.id),
+                          {"Use the credentials of the account that ordered it."}};
   }
   return std::nullopt;
 }
 
-std::optional<int> confirm_cancellation(const Invocation& invocation, const Confirmation& confirmation,
-                               const std::string& cluster, const std::vector<CancelTarget>& targets) {
-  const std::vector<GuestRow> lines = to_guest_rows(targets);
-  const std::string phrase = cancel_phrase(cluster, lines);
-  if (confirm_phrase(confirmation, cancel_question(lines), phrase)) return std::nullopt;
-  return refuse(invocation, cluster, Reason::ConfirmationRequired,
-                "not confirmed: it wants the sentence \"" + phrase +
-                    "\" typed, or --confirm; nothing was cancelled");
+std::optional<int> confirm_cancellation(const Invocation& invocation,
+                                        const Confirmation& confirmation,
+                                        const std::string& cluster,
+                                        const std::vector<CancelTarget>& targets) {
+  const std::vector<GuestRow> rows = to_guest_rows(targets);
+  const std::string phrase = cancel_phrase(cluster, rows);
+  if (confirm_phrase(confirmation, cancel_question(rows), phrase)) return std::nullopt;
+  return refuse_unconfirmed(invocation, cluster, "--confirm \"" + phrase + "\"");
 }
 
 Result<void> cancel_guests(SoftLayerProvider& provider, const std::vector<CancelTarget>& targets) {
   for (const CancelTarget& target : targets) {
-    print_stderr("cancels guest " + std::to_string(target.id) + " of " + target.node.value + "\n");
+    print_stderr("Cancelling guest " + std::to_string(target.id) + " (" + target.node.value +
+                 ")\n");
     if (auto result = provider.canceller().cancel(target); !result) return result;
   }
   return {};
 }
 
 int print_guests_result(const Invocation& invocation, const std::string& cluster,
-                const std::vector<CancelTarget>& cancelled, const std::string& message) {
+                        const std::vector<CancelTarget>& cancelled, const std::string& message) {
   if (invocation.json) {
     print_json(guests_json(invocation.command, cluster, SystemClock().now().utc,
-                                   to_guest_rows(cancelled), message));
+                           to_guest_rows(cancelled), message));
   } else {
     print(message + "\n");
   }

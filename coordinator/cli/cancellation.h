@@ -1,4 +1,7 @@
-// Guests: what `cancel` and `orphans` share: lines for the screen, and the end of each in turn.
+// Cancels SoftLayer guests (virtual servers) for `cancel`, `orphans` and `replace`.
+//
+// A function that returns std::optional<int> returns nullopt on success. On failure it prints the
+// error and returns the exit status.
 
 #pragma once
 
@@ -19,28 +22,30 @@ namespace skep::coordinator {
 
 GuestRow to_guest_row(const softlayer::CancelTarget& target);
 
-/// Whose guest is gone by the account's word, and takes part by its agent's: the account is another
-/// one, where it lives on and is billed.
+/// Refuses with Reason::WrongAccount if SoftLayer does not know a guest whose node is still in the
+/// cluster. The guest then belongs to another account, which would keep paying for it.
 std::optional<RemovalRefusal> check_account(const View& view,
-                                       const std::vector<softlayer::CancelTarget>& targets);
+                                            const std::vector<softlayer::CancelTarget>& targets);
 
-/// A person says which guests end; the exit status where nobody did, told.
-std::optional<int> confirm_cancellation(const Invocation& invocation, const Confirmation& confirmation,
-                               const std::string& cluster,
-                               const std::vector<softlayer::CancelTarget>& targets);
+/// Requires a confirmation phrase that lists the IDs of `targets`.
+std::optional<int> confirm_cancellation(const Invocation& invocation,
+                                        const Confirmation& confirmation,
+                                        const std::string& cluster,
+                                        const std::vector<softlayer::CancelTarget>& targets);
 
-/// What was ended until one could not be is ended.
-Result<void> cancel_guests(SoftLayerProvider& provider, const std::vector<softlayer::CancelTarget>& targets);
+/// Cancels `targets` in order and stops at the first error. Earlier cancellations are final.
+Result<void> cancel_guests(SoftLayerProvider& provider,
+                           const std::vector<softlayer::CancelTarget>& targets);
 
 /// Removes machines that no longer exist from the ledger, but keeps their orders. Idempotent.
 Result<void> forget_cancelled_machines(const ClusterContext& context, SoftLayerProvider& provider);
 
-/// For an `up`: machines that a `cancel` had ended before it was cut are forgotten before others
-/// are ordered.  The exit status where it ends here, told.
+/// Forgets the machines that an interrupted `cancel` destroyed. Call it before ordering new ones.
 std::optional<int> resume_cancellation(const Invocation& invocation, const ClusterContext& context);
 
-/// As words, or as a document; the exit status.
+/// Prints `message`, or a JSON document that also lists the guests. Returns exit status 0.
 int print_guests_result(const Invocation& invocation, const std::string& cluster,
-                const std::vector<softlayer::CancelTarget>& cancelled, const std::string& message);
+                        const std::vector<softlayer::CancelTarget>& cancelled,
+                        const std::string& message);
 
 }  // namespace skep::coordinator

@@ -16,15 +16,16 @@
 namespace skep::coordinator {
 namespace {
 
-/// Nobody waits for the end of this command any more, and whoever runs it again is not to find the
-/// cluster held.  Ends at once, as a kill would: what was begun is in the ledger.
+/// Exits immediately, so that an abandoned command does not hold the lock when the operator
+/// retries. This is as safe as a crash: all progress is in the ledger.
 [[noreturn]] void exit_without_parent(const Invocation& invocation) {
-  print_stderr("skep: whoever started this command is gone, so it ends here; `" +
-       retry_command(invocation) + "` goes on with it (nohup keeps one running)\n");
+  print_stderr("skep: stopping because the parent process exited (nohup prevents this). Run `" +
+               retry_command(invocation) + "` to resume.\n");
   std::_Exit(static_cast<int>(Exit::Interrupted));
 }
 
-int report_locked(const Invocation& invocation, const std::string& cluster, const LockHolder& holder) {
+int report_locked(const Invocation& invocation, const std::string& cluster,
+                  const LockHolder& holder) {
   if (invocation.json) {
     print_json(locked_json(invocation.command, cluster, SystemClock().now().utc, holder));
   } else {
@@ -36,7 +37,7 @@ int report_locked(const Invocation& invocation, const std::string& cluster, cons
 }  // namespace
 
 Result<void> save_config_if_recovering(const ClusterContext& context, const View& view) {
-  // One that was refused has changed nothing: what was written since waits for the next `up`.
+  // A refused recovery changes nothing, so edits to skep.yaml still wait for the next `up`.
   return view.recovering && !is_applied(context) ? save_applied_config(context) : Result<void>{};
 }
 
@@ -47,34 +48,40 @@ std::string describe_last_stopped(const Ledger& ledger) {
   return node.value + (position ? " at " + to_string(*position) : "");
 }
 
-std::variant<CoordinatorLock, int> acquire_lock(const Invocation& invocation, const ClusterContext& context) {
+std::variant<CoordinatorLock, int> acquire_lock(const Invocation& invocation,
+                                                const ClusterContext& context) {
   const std::string& cluster = context.config.cluster;
   if (auto created = create_state_directory(context); !created)
     return fail(invocation, cluster, created.error());
-  if (auto allowed = check_state_access(context); !allowed) return fail(invocation, cluster, allowed.error());
-  auto lock = CoordinatorLock::acquire_for_change(context.state_dir,
-                              current_process_holder("skep " + invocation.command, SystemClock().now().utc));
+  if (auto allowed = check_state_access(context); !allowed)
+    return fail(invocation, cluster, allowed.error());
+  auto lock = CoordinatorLock::acquire_for_change(
+      context.state_dir,
+      current_process_holder("skep " + invocation.command, SystemClock().now().utc));
   if (lock) return std::move(*lock);
   if (lock.error().code != Code::Unavailable) return fail(invocation, cluster, lock.error());
-  const LockHolder holder = read_holder(context.state_dir).value_or(LockHolder{.command = "another command"});
+  const LockHolder holder =
+      read_holder(context.state_dir).value_or(LockHolder{.command = "another command"});
   return report_locked(invocation, cluster, holder);
 }
 
-std::optional<int> discard_pending_operation(const Invocation& invocation, const ClusterContext& context) {
+std::optional<int> discard_pending_operation(const Invocation& invocation,
+                                             const ClusterContext& context) {
   if (!has_ledger(context)) return std::nullopt;
   auto ledger = open_ledger(context);
   if (!ledger) return fail(invocation, context.config.cluster, ledger.error());
   auto dropped = abandon_operation(**ledger);
   if (!dropped) return fail(invocation, context.config.cluster, dropped.error());
   if (!dropped->empty()) {
-    print_stderr("skep: the service was stopped in the middle of a `" + *dropped +
-         "`, and will not go on with it after this `skep " + invocation.command + "`\n");
+    print_stderr("skep: the service was stopped during `" + *dropped +
+                 "`. It will not resume that operation after this `skep " + invocation.command +
+                 "`.\n");
   }
   return std::nullopt;
 }
 
 std::variant<CoordinatorLock, int> acquire_lock_for_change(const Invocation& invocation,
-                                            const ClusterContext& context) {
+                                                           const ClusterContext& context) {
   auto acquired = acquire_lock(invocation, context);
   if (std::holds_alternative<int>(acquired)) return acquired;
   if (const auto status = discard_pending_operation(invocation, context)) return *status;
@@ -83,46 +90,53 @@ std::variant<CoordinatorLock, int> acquire_lock_for_change(const Invocation& inv
 
 namespace {
 
-Result<ChangeResult> run_change_in_process(const Invocation& invocation, const ClusterContext& context, CoordinatorLock& lock,
-                            const Request& request) {
+Result<ChangeResult> run_change_in_process(const Invocation& invocation,
+                                           const ClusterContext& context, CoordinatorLock& lock,
+                                           const Request& request) {
   auto ledger = open_ledger(context);
   if (!ledger) return std::move(ledger).error();
   if (request.kind == OperationKind::Up || request.kind == OperationKind::Recover) {
-    if (auto allowed = check_config_change(context, **ledger); !allowed) return std::move(allowed).error();
+    if (auto allowed = check_config_change(context, **ledger); !allowed)
+      return std::move(allowed).error();
   }
   if (request.kind == OperationKind::Up) {
     if (auto saved = save_applied_config(context); !saved) return std::move(saved).error();
   }
   lock.publish(**ledger);
   catch_interrupts();
-  ProgressDisplay progress(invocation);
+  ProgressDisplay progress(invocation, request.kind);
   ParentMonitor parent;
   const RunHooks hooks{.on_view =
-                      [&](const View& view) {
-                        // Now, since it may be killed; what fails is tried and told at its end.
-                        [[maybe_unused]] const auto saved = save_config_if_recovering(context, view);
-                        lock.publish(view);
-                        progress.show(sanitize_view(view));
-                      },
-                  .should_stop =
-                      [&] {
-                        const Tick now = SystemClock().now().tick;
-                        lock.pump(now);
-                        if (parent.has_exited(now)) exit_without_parent(invocation);
-                        return interrupted();
-                      },
-                  .wake_fd = lock.descriptor()};
+                           [&](const View& view) {
+                             // Save early, in case of a crash. A failure is retried and reported
+                             // below.
+                             [[maybe_unused]] const auto saved =
+                                 save_config_if_recovering(context, view);
+                             lock.publish(view);
+                             progress.show(sanitize_view(view));
+                           },
+                       .should_stop =
+                           [&] {
+                             const Tick now = SystemClock().now().tick;
+                             lock.pump(now);
+                             if (parent.has_exited(now)) exit_without_parent(invocation);
+                             return interrupted();
+                           },
+                       .wake_fd = lock.descriptor()};
   auto view = run_coordinator(context, **ledger, request, hooks);
+  if (view) progress.show(sanitize_view(*view));
   progress.clear();
   if (!view) return std::move(view).error();
-  if (auto saved = save_config_if_recovering(context, *view); !saved) return std::move(saved).error();
-  return ChangeResult{.view = sanitize_view(std::move(*view)), .last_stopped = sanitize(describe_last_stopped(**ledger))};
+  if (auto saved = save_config_if_recovering(context, *view); !saved)
+    return std::move(saved).error();
+  return ChangeResult{.view = sanitize_view(std::move(*view)),
+                      .last_stopped = sanitize(describe_last_stopped(**ledger))};
 }
 
 }  // namespace
 
-std::variant<ChangeResult, int> run_change(const Invocation& invocation, const ClusterContext& context,
-                                  const Request& request) {
+std::variant<ChangeResult, int> run_change(const Invocation& invocation,
+                                           const ClusterContext& context, const Request& request) {
   const std::string& cluster = context.config.cluster;
   const std::vector<std::string> fix{retry_command(invocation)};
   auto submission = submit_to_service(context, request);
@@ -131,13 +145,14 @@ std::variant<ChangeResult, int> run_change(const Invocation& invocation, const C
   if (!submission) return fail(invocation, cluster, submission.error(), fix);
   if (submission->holder) return report_locked(invocation, cluster, *submission->holder);
   if (submission->operation_id != 0) {
-    auto followed = follow_operation(invocation, context, submission->operation_id);
+    auto followed = follow_operation(invocation, context, submission->operation_id, request.kind);
     if (!followed) return fail(invocation, cluster, followed.error(), fix);
     return std::move(*followed);
   }
   auto acquired = acquire_lock_for_change(invocation, context);
   if (const int* status = std::get_if<int>(&acquired)) return *status;
-  auto changed = run_change_in_process(invocation, context, std::get<CoordinatorLock>(acquired), request);
+  auto changed =
+      run_change_in_process(invocation, context, std::get<CoordinatorLock>(acquired), request);
   if (!changed) return fail(invocation, cluster, changed.error(), fix);
   return std::move(*changed);
 }
@@ -154,7 +169,7 @@ int print_up_result(const Invocation& invocation, const ChangeResult& changed) {
     print_json(up_json(changed.view, exit_code));
   } else {
     print(up_summary_text(changed.view, result_style(invocation), retry_command(invocation),
-                      changed.via_service));
+                          changed.via_service));
   }
   return exit_code;
 }

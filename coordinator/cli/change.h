@@ -1,5 +1,7 @@
-// Change: what `up` and `down` share: through the service where one runs, else the lock, the seat
-// and the coordinator of our own; and what is shown meanwhile.
+// Runs an operation that changes the cluster: through the service if it is running, and otherwise
+// in this process under the coordinator lock.
+//
+// Where a result can hold an int, that is the exit status after an error has been printed.
 
 #pragma once
 
@@ -8,44 +10,50 @@
 #include <variant>
 
 #include "common/result.h"
-#include "coordinator/api/control/coordinator_lock.h"
 #include "coordinator/api/control/change_lock.h"
+#include "coordinator/api/control/coordinator_lock.h"
 #include "coordinator/cli/cluster_context.h"
 #include "coordinator/runtime/coordinator.h"
 
 namespace skep::coordinator {
 
-/// The seat, or the exit status after who holds the cluster has been told.
-std::variant<CoordinatorLock, int> acquire_lock(const Invocation& invocation, const ClusterContext& context);
-/// What the service had begun when it was stopped, and would go on with days later, over what was
-/// changed by hand meanwhile.  The exit status where that is not possible.
-std::optional<int> discard_pending_operation(const Invocation& invocation, const ClusterContext& context);
-/// Both, for a command that changes the cluster by itself.
+/// Takes the coordinator lock. If another process has it, names that process and gives
+/// Exit::Locked.
+std::variant<CoordinatorLock, int> acquire_lock(const Invocation& invocation,
+                                                const ClusterContext& context);
+
+/// Discards the operation that a stopped service left unfinished. Otherwise the service could
+/// resume it days later and undo the changes made in the meantime.
+std::optional<int> discard_pending_operation(const Invocation& invocation,
+                                             const ClusterContext& context);
+
+/// Calls acquire_lock(), then discard_pending_operation().
 std::variant<CoordinatorLock, int> acquire_lock_for_change(const Invocation& invocation,
-                                            const ClusterContext& context);
+                                                           const ClusterContext& context);
 
 struct ChangeResult {
   View view;
-  bool via_service = false;  // a service made it
-  std::string last_stopped;     // which member was stopped last, and where it stood; for `down`
+  bool via_service = false;
+  std::string last_stopped;  // See describe_last_stopped().
 };
 
-/// With progress on stderr; or the exit status after it has been told why it came to nothing.
-std::variant<ChangeResult, int> run_change(const Invocation& invocation, const ClusterContext& context,
-                                  const Request& request);
+/// Runs `request`, with progress on stderr. If it starts and then fails, the view has the error.
+std::variant<ChangeResult, int> run_change(const Invocation& invocation,
+                                           const ClusterContext& context, const Request& request);
 
-/// Whom a recovery has brought back, if only one of them, runs by the YAML that it was given: a
-/// watch by the one before would restart each member once more, back to that.  For each view: it is
-/// written once, as soon as the recovery has begun.
+/// Saves skep.yaml as the applied configuration once a recovery has started. Call it for each view.
+///
+/// Recovered members run with the current skep.yaml. If the service kept using the previous one, it
+/// would restart them all to revert their settings.
 Result<void> save_config_if_recovering(const ClusterContext& context, const View& view);
 
-/// Which member was stopped last, and where it stood; empty: none was.
+/// Returns the member that was stopped last and its position ("sw3 at UUID:10482"), or "".
 std::string describe_last_stopped(const Ledger& ledger);
 
-/// The exit status that a view says.
+/// Returns the exit status for a final view. An interrupt or error in it overrides `succeeded`.
 int exit_status(const View& view, bool succeeded);
 
-/// How an `up`, or a `resume`, ended, on stdout; its exit status.
+/// Prints the result of `up` or `resume` and returns the exit status.
 int print_up_result(const Invocation& invocation, const ChangeResult& changed);
 
 }  // namespace skep::coordinator

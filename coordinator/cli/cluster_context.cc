@@ -22,7 +22,7 @@ namespace {
 
 namespace fs = std::filesystem;
 
-/// "~/.ssh/id" and paths relative to the YAML, as people write them there.
+/// Expands a leading "~/", and resolves a relative path against `directory`.
 std::string resolve_path(const std::string& path, const fs::path& directory) {
   if (path.empty()) return path;
   const char* home = std::getenv("HOME");
@@ -38,9 +38,9 @@ Result<NodeConfig> ClusterContext::node(const std::string& name) const {
   std::vector<std::string> names;
   for (const NodeConfig& entry : config.nodes) names.push_back(entry.name.value);
   const auto suggestion = config::closest_match(name, names);
-  return Error{Code::Invalid,
-               file + " names no node " + name +
-                   (suggestion ? "; did you mean " + *suggestion + "?" : "; it has " + join(names, " "))};
+  return Error{Code::Invalid, file + " has no node named " + name +
+                                  (suggestion ? "; did you mean " + *suggestion + "?"
+                                              : "; its nodes are " + join(names, ", "))};
 }
 
 Result<std::vector<NodeId>> select_nodes(const Invocation& invocation,
@@ -48,7 +48,8 @@ Result<std::vector<NodeId>> select_nodes(const Invocation& invocation,
                                          const NodeSelection& selection) {
   std::vector<NodeId> nodes;
   if (selection.all == !selection.names.empty()) {
-    return Error{Code::Invalid, "`" + invocation.command + "` wants the names of nodes, or --all"};
+    return Error{Code::Invalid,
+                 "`skep " + invocation.command + "` requires either node names or --all"};
   }
   for (const std::string& name : selection.names) {
     const auto node = context.node(name);
@@ -78,17 +79,18 @@ std::variant<std::unique_ptr<ClusterContext>, int> load_context(const Invocation
                                                                 ConfigWarnings warnings) {
   const std::string found = invocation.config.empty() ? find_config(".") : invocation.config;
   if (found.empty()) {
-    return fail(invocation, "", Exit::Usage, "no skep.yaml here or in a folder above",
-                {"skep init", "-c FILE"});
+    return fail(invocation, "", Exit::Usage, "no skep.yaml in this directory or its parents",
+                {"Create one with `skep init`, or give its path with -c FILE."});
   }
   std::error_code ec;
   const fs::path path = fs::absolute(found, ec);
   auto text = read_file(path.string(), Bytes{kMaxConfigSize.count + 1});
   if (!text && ::access(path.c_str(), R_OK) != 0 && errno == EACCES) {
-    return refuse(invocation, "", Reason::RootRequired,
-                  path.lexically_normal().string() +
-                      " is another user's, a service's say, which answers root, and who was in the "
-                      "group skep when they logged in: run this command with sudo");
+    return refuse(
+        invocation, "", Reason::RootRequired,
+        "cannot read " + path.lexically_normal().string() + ": permission denied",
+        {"Run this command with sudo.",
+         "If the service owns the file, you can instead join the group skep and log in again."});
   }
   if (!text) return fail(invocation, "", Exit::Usage, text.error().message);
   if (!*text) return fail(invocation, "", Exit::Usage, found + ": no such file", {"skep init"});
@@ -100,13 +102,14 @@ std::variant<std::unique_ptr<ClusterContext>, int> load_context(const Invocation
   if (!parsed.errors.empty()) {
     if (invocation.json) {
       print_json(config_errors_json(invocation.command, context->file, parsed.errors,
-                                     SystemClock().now().utc));
+                                    SystemClock().now().utc));
     } else {
       print_stderr(config_errors_text(context->file, parsed.errors));
     }
     return static_cast<int>(Exit::Usage);
   }
-  if (warnings == ConfigWarnings::Show) print_stderr(config_warnings_text(context->file, parsed.warnings));
+  if (warnings == ConfigWarnings::Show)
+    print_stderr(config_warnings_text(context->file, parsed.warnings));
   context->config = std::move(parsed.config);
   context->text = std::move(**text);
   const fs::path directory = path.lexically_normal().parent_path();
@@ -131,10 +134,10 @@ Result<void> check_key_paths_under_sudo(const ClusterContext& context) {
   for (const NodeConfig& node : parse_config(context.file, context.text).config.nodes) {
     if (!node.key.starts_with("~/")) continue;
     return Error{Code::Refused,
-                 context.file + ":" + std::to_string(node.line) + ": the key of " +
-                     node.name.value + " is " + node.key +
-                     ", and under sudo ~ is root's home; write its whole path",
-                 Reason::SshKeyPathAmbiguous};
+                 context.file + ":" + std::to_string(node.line) + ": the SSH key of " +
+                     node.name.value + " is " + node.key + ", but under sudo ~ is root's home",
+                 Reason::SshKeyPathAmbiguous,
+                 {.fix = {"Use the key's absolute path."}}};
   }
   return {};
 }

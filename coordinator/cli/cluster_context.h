@@ -18,10 +18,11 @@ namespace skep::coordinator {
 
 struct ClusterContext {
   Config config;
-  std::string file;             // Path of skep.yaml, as shown in messages.
-  std::string text;             // Contents of that file.
-  std::string state_dir;           // Absolute path of the state directory, which may not exist yet.
-  softlayer::OrderApproval approved_orders;  // The paid orders that the operator approved. No other is placed.
+  std::string file;       // Path of skep.yaml, as shown in messages.
+  std::string text;       // Contents of that file.
+  std::string state_dir;  // Absolute path of the state directory, which may not exist yet.
+  softlayer::OrderApproval
+      approved_orders;  // The paid orders that the operator approved. No other is placed.
 
   /// Fails with Code::Invalid, suggesting a similar name, if skep.yaml has no such node.
   Result<NodeConfig> node(const std::string& name) const;
@@ -39,7 +40,7 @@ Result<std::vector<NodeId>> select_nodes(const Invocation& invocation,
                                          const ClusterContext& context,
                                          const NodeSelection& selection);
 
-/// Expands "~/" in the file paths of `config` and resolves relative ones against `folder`, the
+/// Expands "~/" in the file paths of `config` and resolves relative ones against `directory`, the
 /// directory of skep.yaml. A copy of a node's SSH key in the state directory takes precedence.
 void resolve_paths(Config& config, const std::filesystem::path& directory);
 

@@ -22,37 +22,39 @@
 namespace skep::coordinator {
 namespace {
 
-/// A reader that gave way does not come back sooner: ten looks of the one it gave way to.  And it
-/// tries for 20 s: a command that starts or ends answers nobody for a moment.
+/// Long enough for a waiting command to take the lock that this reader has released.
 constexpr Duration kLockRetryInterval{10 * kLockPollInterval};
+/// About 20 s in total. A coordinator does not respond while it is starting or stopping.
 constexpr int kMaxLockAttempts = 100;
 
 Tick current_tick() {
   return SystemClock().now().tick;
 }
 
-/// Nothing: a changing command wanted the seat.
-Result<std::optional<View>> read_view_in_process(const ClusterContext& context, CoordinatorLock& lock,
-                                        const Request& request, const ViewCallback& on_view) {
+/// Returns nullopt if another command asked for the lock.
+Result<std::optional<View>> read_view_in_process(const ClusterContext& context,
+                                                 CoordinatorLock& lock, const Request& request,
+                                                 const ViewCallback& on_view) {
   auto ledger = open_ledger_or_empty(context);
   if (!ledger) return std::move(ledger).error();
   lock.publish(**ledger);
   bool done = false;
   Tick last_update{};
-  const RunHooks hooks{.on_view =
-                      [&](const View& view) {
-                        lock.publish(view);
-                        if (!on_view || !is_view_settled(view) || current_tick() - last_update < kWatchInterval)
-                          return;
-                        last_update = current_tick();
-                        done = !on_view(view);
-                      },
-                  .should_stop =
-                      [&] {
-                        lock.pump(current_tick());
-                        return done || interrupted() || lock.yield_requested();
-                      },
-                  .wake_fd = lock.descriptor()};
+  const RunHooks hooks{
+      .on_view =
+          [&](const View& view) {
+            lock.publish(view);
+            if (!on_view || !is_view_settled(view) || current_tick() - last_update < kWatchInterval)
+              return;
+            last_update = current_tick();
+            done = !on_view(view);
+          },
+      .should_stop =
+          [&] {
+            lock.pump(current_tick());
+            return done || interrupted() || lock.yield_requested();
+          },
+      .wake_fd = lock.descriptor()};
   auto view = run_coordinator(context, **ledger, request, hooks);
   if (!view) return std::move(view).error();
   if (lock.yield_requested()) return std::optional<View>{};
@@ -67,9 +69,9 @@ Result<View> request_view(const ClusterContext& context) {
   return decode_view(json_at(*response, "view"));
 }
 
-/// Nothing: the seat changes hands just now.
+/// Returns nullopt if the lock is passing to another process. The caller should retry.
 Result<std::optional<View>> try_read_view(const ClusterContext& context, const Request& request,
-                                      const ViewCallback& on_view) {
+                                          const ViewCallback& on_view) {
   auto lock = CoordinatorLock::acquire_for_reading(context.state_dir);
   if (lock) return read_view_in_process(context, *lock, request, on_view);
   if (lock.error().code != Code::Unavailable) return std::move(lock).error();
@@ -79,9 +81,9 @@ Result<std::optional<View>> try_read_view(const ClusterContext& context, const R
   return std::optional<View>{};
 }
 
-/// One view, of whoever has it; with `shown` and a request to watch, many until it says false.
+/// If this process runs the coordinator, `on_view` also receives the intermediate views.
 Result<View> read_view_with_retries(const ClusterContext& context, const Request& request,
-                       const ViewCallback& on_view = {}) {
+                                    const ViewCallback& on_view = {}) {
   if (auto created = create_state_directory(context); !created) return std::move(created).error();
   for (int tries = 0; tries < kMaxLockAttempts && !interrupted(); ++tries) {
     auto view = try_read_view(context, request, on_view);
@@ -89,7 +91,7 @@ Result<View> read_view_with_retries(const ClusterContext& context, const Request
     if (*view) return std::move(**view);
     std::this_thread::sleep_for(kLockRetryInterval);
   }
-  // Its service is stopped, say, and no other command here could take its place.
+  // Prefer the more useful error: the service may be stopped, and this user cannot take its lock.
   if (auto allowed = check_state_access(context); !allowed) return std::move(allowed).error();
   return coordinator_timeout_error();
 }
@@ -97,13 +99,14 @@ Result<View> read_view_with_retries(const ClusterContext& context, const Request
 }  // namespace
 
 Result<View> read_view(const ClusterContext& context) {
-  return read_view_with_retries(context, Request{.kind = OperationKind::Observe, .timeout = kObserveTimeout});
+  return read_view_with_retries(
+      context, Request{.kind = OperationKind::Observe, .timeout = kObserveTimeout});
 }
 
 Result<void> watch_view(const ClusterContext& context, const ViewCallback& on_view) {
   const Request request{.kind = OperationKind::Observe, .timeout = kObserveTimeout, .watch = true};
   while (!interrupted()) {
-    // Comes back after one view where we are attached, and after the last where we hosted.
+    // Returns after one view if another process runs the coordinator, else when watching ends.
     auto view = read_view_with_retries(context, request, on_view);
     if (!view) return std::move(view).error();
     if (interrupted() || !on_view(*view)) return {};
@@ -115,7 +118,7 @@ Result<void> watch_view(const ClusterContext& context, const ViewCallback& on_vi
 }
 
 Result<std::vector<LedgerEvent>> read_events(const ClusterContext& context, const NodeId& node,
-                                                std::size_t limit) {
+                                             std::size_t limit) {
   if (!has_ledger(context)) return std::vector<LedgerEvent>{};
   const Tick deadline = current_tick() + kControlTimeout;
   for (;;) {
@@ -125,7 +128,8 @@ Result<std::vector<LedgerEvent>> read_events(const ClusterContext& context, cons
       if (!ledger) return std::move(ledger).error();
       return (*ledger)->events(node, limit);
     }
-    auto response = call_coordinator(context.state_dir, EventsRequest{node, limit}, kControlTimeout);
+    auto response =
+        call_coordinator(context.state_dir, EventsRequest{node, limit}, kControlTimeout);
     if (response) return decode_events(json_at(*response, "events"));
     if (response.error().code != Code::Unavailable) return std::move(response).error();
     if (current_tick() > deadline) {

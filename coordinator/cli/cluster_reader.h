@@ -1,5 +1,4 @@
-// Look: the view of the cluster for a reading command: of whoever hosts a coordinator, else of our
-// own.
+// Reads the cluster's status and events without changing anything.
 
 #pragma once
 
@@ -14,17 +13,18 @@
 
 namespace skep::coordinator {
 
-/// Attaches, or hosts a coordinator that only reads and gives way to a changing command.
+/// Gets the status from the running coordinator. If there is none, runs a read-only one, which
+/// yields to any command that changes the cluster. Fails if the lock's owner does not respond.
 Result<View> read_view(const ClusterContext& context);
 
-/// False: enough.
+/// Returns false to stop watching.
 using ViewCallback = std::function<bool(const View&)>;
 
-/// Goes on until `shown` says so or Ctrl-C; called with a new view at most every kWatchEvery.
+/// Calls `on_view` about once per kWatchInterval, until it returns false or Ctrl-C is pressed.
 Result<void> watch_view(const ClusterContext& context, const ViewCallback& on_view);
 
-/// Node's events, oldest first; empty `node`: all.
+/// Returns the last `limit` events of `node`, oldest first. An empty `node` selects all events.
 Result<std::vector<LedgerEvent>> read_events(const ClusterContext& context, const NodeId& node,
-                                                std::size_t limit);
+                                             std::size_t limit);
 
 }  // namespace skep::coordinator

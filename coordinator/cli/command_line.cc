@@ -33,7 +33,8 @@ std::optional<std::string> unknown_command_error(const CLI::App& app) {
   // An abbreviation is more likely than a typo.
   const auto completed = std::ranges::find_if(
       names, [&](const std::string& name) { return given.size() > 1 && name.starts_with(given); });
-  const auto suggestion = completed != names.end() ? *completed : config::closest_match(given, names);
+  const auto suggestion =
+      completed != names.end() ? *completed : config::closest_match(given, names);
   const auto quote = [&](const std::string& name) {
     return "`" + trim(command_path(parent) + " " + name) + "`";
   };

@@ -422,8 +422,8 @@ void add_softlayer_commands(const Section& section) {
 
 void add_internal_commands(const Section& section) {
   auto server = section.add<LocalPackageServerOptions>(
-      {.name = "local-depot", .summary = "Serve packages to local machines (internal)"});
-  server.app.add_option("FOLDER", server.options.directory, "Package repository")->required();
+      {.name = "local-package-server", .summary = "Serve packages to local machines (internal)"});
+  server.app.add_option("DIRECTORY", server.options.directory, "Package repository")->required();
   server.app.add_option("ADDRESS", server.options.address, "Address to listen on")->required();
   server.app.add_option("PORT", server.options.port, "Port to listen on")
       ->required()
@@ -431,7 +431,8 @@ void add_internal_commands(const Section& section) {
 
   auto machine = section.add<LocalMachineOptions>(
       {.name = "local-machine", .summary = "Supervise a local machine (internal)"});
-  machine.app.add_option("FOLDER", machine.options.directory, "The machine's directory")->required();
+  machine.app.add_option("DIRECTORY", machine.options.directory, "The machine's directory")
+      ->required();
 }
 
 }  // namespace
@@ -462,6 +463,8 @@ void define_commands(CLI::App& app, Invocation& invocation,
   app.add_flag("--yes", invocation.yes,
                "Skip the confirmation of up, down, recover and local destroy. Does not approve "
                "purchases or --wipe-data");
+  app.add_flag("-v,--verbose", invocation.verbose,
+               "Show the detailed activity of each node in the progress output");
   app.add_flag("--no-color", invocation.no_color, "Disable colored output");
   app.set_version_flag("--version", std::string("skep ") + kVersion, "Print the version");
   app.set_help_flag("-h,--help", "Show help");

@@ -17,7 +17,7 @@ std::string bundle_path() {
   const fs::path bin = fs::read_symlink("/proc/self/exe", ec).parent_path();
   const fs::path in_build_tree = bin.parent_path() / "opt-skep.tar";
   return fs::exists(in_build_tree, ec) ? in_build_tree.string()
-                                     : (bin.parent_path() / "lib/skep/opt-skep.tar").string();
+                                       : (bin.parent_path() / "lib/skep/opt-skep.tar").string();
 }
 
 std::string agent_version() {
@@ -32,13 +32,14 @@ Result<View> run_coordinator(const ClusterContext& context, Ledger& ledger, cons
   const auto provider = make_provider(context, ledger.get(fact::kClusterId));
   SshInstaller installer(context.state_dir, bundle_path());
   // A read-only run installs nothing, so it accepts agents of any version.
-  return run(context.config, request,
-             Dependencies{.provider = *provider,
+  return run(
+      context.config, request,
+      Dependencies{.provider = *provider,
                    .installer = installer,
                    .ledger = ledger,
                    .directory = context.state_dir,
                    .agent_version = request.kind == OperationKind::Observe ? "" : agent_version()},
-             hooks);
+      hooks);
 }
 
 }  // namespace skep::coordinator

@@ -15,6 +15,7 @@ struct Invocation {
   bool json = false;      // -o json
   bool yes = false;       // --yes
   bool no_color = false;  // --no-color
+  bool verbose = false;   // --verbose
   std::vector<std::string> retry_arguments;  // The arguments that retry_command() repeats.
 };
 

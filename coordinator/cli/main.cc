@@ -1,5 +1,4 @@
-// skep: the operator's command line, always a client of a coordinator, which it hosts itself where
-// none runs.
+// The entry point of `skep`.
 
 #include <unistd.h>
 
@@ -13,11 +12,11 @@
 
 namespace {
 
-/// A CHECK that failed has said where.  Only what a signal's handler may do.
+/// Runs after a failed CHECK has printed its location. Must be async-signal-safe.
 void on_abort(int) {
   constexpr std::string_view kMessage =
-      "skep: this is its own mistake. What was begun is in the ledger: run the command again.\n"
-      "next: report the lines above, with what `skep diagnose > FILE` writes\n";
+      "skep: internal error. Progress is saved, so it is safe to run the command again.\n"
+      "Please report the lines above, with the output of `skep diagnose`.\n";
   [[maybe_unused]] const ssize_t written = ::write(STDERR_FILENO, kMessage.data(), kMessage.size());
   ::_exit(static_cast<int>(skep::coordinator::Exit::InternalError));
 }

@@ -1,5 +1,4 @@
-// Progress: what a changing command shows on stderr while it runs: on a terminal the screen in
-// place, else a line a change.
+// Shows the progress of an operation on stderr.
 
 #pragma once
 
@@ -11,25 +10,32 @@
 
 namespace skep::coordinator {
 
+/// Redraws a table in place on a terminal. Without one, or with --verbose, prints log lines.
 class ProgressDisplay {
  public:
-  explicit ProgressDisplay(const Invocation& invocation)
-      : style_(progress_style(invocation)), redraw_(stderr_is_terminal()) {}
+  ProgressDisplay(const Invocation& invocation, OperationKind kind)
+      : style_(progress_style(invocation)),
+        redraw_(stderr_is_terminal() && !invocation.verbose),
+        progress_(kind, invocation.verbose) {}
 
+  /// `view` must be sanitized.
   void show(const View& view) {
+    const std::vector<std::string> lines = progress_.update(view);
     if (redraw_) {
-      canvas_.draw(progress_screen(view, style_));
+      canvas_.draw(progress_.screen(view, style_));
       return;
     }
-    for (const std::string& line : lines_.update(view)) print_stderr(line + "\n");
+    for (const std::string& line : lines) print_stderr(line + "\n");
   }
+
+  /// Erases the table, so that the result can be printed in its place.
   void clear() { canvas_.clear(); }
 
  private:
   Style style_;
   bool redraw_;
   Canvas canvas_;
-  ProgressLog lines_;
+  ProgressTracker progress_;
 };
 
 }  // namespace skep::coordinator

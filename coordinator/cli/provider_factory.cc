@@ -8,7 +8,7 @@
 namespace skep::coordinator {
 namespace {
 
-/// Stands where a provider could not be made: it says why.
+/// Returns the error from constructing the real provider on every call.
 class FailedProvider : public Provider {
  public:
   explicit FailedProvider(Error error) : error_(std::move(error)) {}
@@ -25,25 +25,27 @@ class FailedProvider : public Provider {
 std::unique_ptr<LocalProvider> make_local(const ClusterContext& context, const ClusterId& cluster) {
   return std::make_unique<LocalProvider>(
       context.config, cluster,
-      LocalProvider::Options{.state_directory = context.state_dir, .cache_directory = local_cache_directory(), .program = ""});
+      LocalProvider::Options{.state_directory = context.state_dir,
+                             .cache_directory = local_cache_directory(),
+                             .program = ""});
 }
 
 Result<std::unique_ptr<SoftLayerProvider>> make_softlayer(const ClusterContext& context) {
   if (context.config.provider != ProviderKind::SoftLayer) {
     const bool local = context.config.provider == ProviderKind::Local;
     return Error{Code::Invalid,
-                 context.file + " has provider " + to_string(context.config.provider) +
-                     ": only guests of softlayer are bought and cancelled. " +
-                     (local ? "`skep local destroy` ends all machines"
-                            : "A host that is switched off is forgotten by `skep replace NODE`")};
+                 "this command requires the softlayer provider, but " + context.file + " uses " +
+                     to_string(context.config.provider) +
+                     (local ? "; to delete the machines, run `skep local destroy`"
+                            : "; to remove a host, power it off and run `skep replace NODE`")};
   }
-  // Where it is lost the account is asked all the same: by `adopt` and `orphans`.
   Result<std::unique_ptr<Ledger>> ledger = make_memory_ledger();
   if (has_ledger(context)) ledger = open_ledger(context);
   if (!ledger) return std::move(ledger).error();
   return std::make_unique<SoftLayerProvider>(
       context.config, std::move(*ledger),
-      SoftLayerProvider::Options{.state_directory = context.state_dir, .approved = context.approved_orders});
+      SoftLayerProvider::Options{.state_directory = context.state_dir,
+                                 .approved = context.approved_orders});
 }
 
 std::unique_ptr<Provider> make_provider(const ClusterContext& context, const ClusterId& cluster) {

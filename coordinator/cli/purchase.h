@@ -1,4 +1,4 @@
-// Purchase: what `plan` and `up` say of guests that cost money, and how an operator agrees.
+// Shows the price of SoftLayer guests and asks the operator to approve it.
 
 #pragma once
 
@@ -12,17 +12,18 @@
 
 namespace skep::coordinator {
 
-/// "order" and "price" in the place of "make"; nothing changes where nothing is to be bought, or
-/// the provider sells nothing.  The exit status where it ends here, told.
+/// For SoftLayer, replaces the plan's Create lines with orders and their prices, and lists guests
+/// that are no longer in skep.yaml. On failure, prints the error and returns the exit status.
 std::optional<int> add_prices_to_plan(const Invocation& invocation, const ClusterContext& context,
-                              View& view);
+                                      View& view);
 
-/// To which guests somebody agreed, by --order or by typing ORDER below their price; to none where
-/// none are to be bought.  `replaced` has a guest, and is to have another.  Or the exit status
-/// where nobody did, told.
-std::variant<softlayer::OrderApproval, int> approve_orders(const Invocation& invocation,
-                                                       const ClusterContext& context,
-                                                       bool preapproved,
-                                                       const std::optional<NodeId>& replaced = {});
+/// Shows the price of the missing guests and prompts for "ORDER", unless `preapproved`. `replaced`
+/// is a node that needs a new guest although it has one.
+///
+/// Returns the approved orders, which may be none. If the operator declines or SoftLayer fails,
+/// prints the error and returns the exit status.
+std::variant<softlayer::OrderApproval, int> approve_orders(
+    const Invocation& invocation, const ClusterContext& context, bool preapproved,
+    const std::optional<NodeId>& replaced = {});
 
 }  // namespace skep::coordinator

@@ -8,33 +8,31 @@
 #include "coordinator/cli/provider_factory.h"
 #include "coordinator/cli/state_directory.h"
 #include "coordinator/cli/terminal.h"
-#include "coordinator/ssh/host_output.h"
 #include "coordinator/ssh/argv.h"
+#include "coordinator/ssh/host_output.h"
 #include "coordinator/ssh/ssh_installer.h"
 
 namespace skep::coordinator {
 namespace {
 
-// In one session with what it guards: another would cost its ssh.
+// Runs in the same SSH session as the command that it guards, to save a connection.
 constexpr const char* kContainerScript = R"(
-node=$1 container=$2 wants=$3 not_done=$4
+node=$1 container=$2 check=$3 failure_status=$4
 shift 4
-stop() {
-  printf 'skep: %s: %s; %s\nnext: %s\n' "$node" "$1" "$2" "$3" >&2
-  exit "$not_done"
+fail() {
+  printf 'skep: %s: %s\n  Fix       %s\n' "$node" "$1" "$2" >&2
+  exit "$failure_status"
 }
-seen=$(docker container inspect --format '{{.State.Status}}' "$container" 2>&1 </dev/null)
-ended=$?
-last=${seen##*
+output=$(docker container inspect --format '{{.State.Status}}' "$container" 2>&1 </dev/null)
+status=$?
+last=${output##*
 }
-case $ended.$last in
+case $status.$last in
   0.running) ;;
-  0.*) [ "$wants" = container ] || stop "$container is $last" "nothing answers in it" \
-         "skep why $node · skep logs $node" ;;
-  127.*) stop "it has no docker" "its engine is not installed yet" "skep why $node · skep up" ;;
-  *"o such container"*) stop "its engine has no container $container" \
-      'it was not started yet, or `skep down` took it off' "skep why $node · skep up" ;;
-  *) stop "$last" "its engine does not answer" "skep why $node · skep up" ;;
+  0.*) [ "$check" = exists ] || fail "container $container is not running: $last" "skep why $node" ;;
+  127.*) fail "Docker is not installed" "skep up" ;;
+  *"o such container"*) fail "container $container does not exist" "skep up" ;;
+  *) fail "Docker is not responding: $last" "skep why $node" ;;
 esac
 exec "$@"
 )";
@@ -52,14 +50,15 @@ std::string root_shell(const Machine& machine) {
 }
 
 std::vector<std::string> with_container_check(const std::string& node, const std::string& container,
-                                      ContainerCheck check, const std::vector<std::string>& argv) {
+                                              ContainerCheck check,
+                                              const std::vector<std::string>& argv) {
   std::vector<std::string> all{"sh",
                                "-c",
                                kContainerScript,
                                "skep",
                                node,
                                container,
-                               check == ContainerCheck::Running ? "running" : "container",
+                               check == ContainerCheck::Running ? "running" : "exists",
                                std::to_string(static_cast<int>(Exit::Failed))};
   all.insert(all.end(), argv.begin(), argv.end());
   return all;
@@ -93,19 +92,20 @@ Result<Machine> find_machine(const ClusterContext& context, const std::string& n
   if (!machines) return std::move(machines).error();
   const auto found = std::ranges::find(*machines, NodeId(node), &Machine::node);
   if (found == machines->end()) {
-    return Error{Code::Unavailable, node + " does not exist yet: skep up makes it"};
+    return Error{Code::Unavailable, node + " has no machine yet; run `skep up` to create it"};
   }
   if (!found->running) {
-    return Error{
-        Code::Unavailable,
-        node + " is off" +
-            (context.config.provider == ProviderKind::Local ? ": skep local start " + node : "")};
+    return Error{Code::Unavailable, node + " is powered off" +
+                                        (context.config.provider == ProviderKind::Local
+                                             ? "; run `skep local start " + node + "`"
+                                             : "")};
   }
   return *found;
 }
 
-Result<std::vector<std::string>> ssh_arguments(const ClusterContext& context, const Machine& machine,
-                                        bool terminal, const std::string& line) {
+Result<std::vector<std::string>> ssh_arguments(const ClusterContext& context,
+                                               const Machine& machine, bool terminal,
+                                               const std::string& line) {
   if (auto created = create_state_directory(context); !created) return std::move(created).error();
   auto argv = install::pinned_ssh_argv(context.state_dir, machine);
   if (!argv) return std::move(argv).error();
@@ -115,33 +115,36 @@ Result<std::vector<std::string>> ssh_arguments(const ClusterContext& context, co
 }
 
 int exec_ssh(const Invocation& invocation, const ClusterContext& context, const Machine& machine,
-               bool terminal, const std::string& line) {
+             bool terminal, const std::string& line) {
   auto argv = ssh_arguments(context, machine, terminal, line);
   if (!argv) return fail(invocation, context.config.cluster, argv.error());
   return fail(invocation, context.config.cluster, exec(*argv));
 }
 
 Result<ProcessResult> run_script(const ClusterContext& context, const Machine& machine,
-                         const std::string& script,
-                         const std::function<void(std::string_view)>& on_line, Duration timeout) {
-  // The script goes through stdin: its length has no limit there, and nothing needs quotes.
+                                 const std::string& script,
+                                 const std::function<void(std::string_view)>& on_line,
+                                 Duration timeout) {
+  // On stdin the script needs no quoting and has no length limit.
   auto argv = ssh_arguments(context, machine, false, root_command(machine, {"sh", "-s"}));
   if (!argv) return std::move(argv).error();
   auto result = skep::run({.argv = std::move(*argv),
-                          .input = script,
-                          .inherit_environment = true,
-                          .timeout = timeout,
-                          .on_line = on_line});
+                           .input = script,
+                           .inherit_environment = true,
+                           .timeout = timeout,
+                           .on_line = on_line});
   if (!result) return std::move(result).error().within(machine.node.value);
   constexpr int kSshFailureStatus = 255;  // ssh(1)
-  if (result->status == kSshFailureStatus) return install::ssh_error(machine, kSshFailureStatus, result->err);
+  if (result->status == kSshFailureStatus)
+    return install::ssh_error(machine, kSshFailureStatus, result->err);
   return result;
 }
 
 std::vector<std::string> output_or_error_lines(const Result<ProcessResult>& result) {
-  constexpr const char* kErrorPrefix = "not read: ";
+  constexpr const char* kErrorPrefix = "error: ";
   if (!result) return split_crlf_lines(kErrorPrefix + one_line(result.error()));
-  return split_crlf_lines(result->status == 0 ? result->out : result->out + kErrorPrefix + result->err);
+  return split_crlf_lines(result->status == 0 ? result->out
+                                              : result->out + kErrorPrefix + result->err);
 }
 
 }  // namespace skep::coordinator

@@ -1,4 +1,4 @@
-// Remote: how a command gets onto a node: over ssh with the node's own key, as root, word for word.
+// Runs commands as root on a node, over SSH with its pinned host key.
 
 #pragma once
 
@@ -14,48 +14,51 @@
 
 namespace skep::coordinator {
 
-/// One round of looks of `verify` on a node.
+/// Long enough for one round of `skep verify` on a node.
 inline constexpr Duration kRemoteScriptTimeout{30'000};
 
-/// A command line for the shell at the other end that hands each argument over exactly, as root:
-/// through sudo where the login is not.
+/// Quotes `argv` for the remote shell. Adds sudo unless the SSH user is root.
 std::string root_command(const Machine& machine, const std::vector<std::string>& argv);
 
-/// A login shell as root; empty: the one that ssh opens by itself.
+/// Returns the command for a root login shell, or "" if ssh opens one by default.
 std::string root_shell(const Machine& machine);
 
 enum class ContainerCheck : std::uint8_t { Exists, Running };
 
-/// `argv`, once its container is there: where the node has no engine, or that has no such container
-/// (or it does not run, and is wanted to), says what was seen, what it means and what to do next,
-/// and ends with Exit::NotDone.
+/// Wraps `argv` so that it runs only if `container` passes `check`. Otherwise the wrapper prints an
+/// error with a fix and exits with Exit::Failed.
 std::vector<std::string> with_container_check(const std::string& node, const std::string& container,
-                                      ContainerCheck check, const std::vector<std::string>& argv);
+                                              ContainerCheck check,
+                                              const std::vector<std::string>& argv);
 
-/// The client inside NODE's member.  Its words are UTF-8, whatever the container's locale: as
-/// latin1, the client's default, what is written would be encoded twice.
+/// Returns the command that runs the MariaDB client in the container of `node`. It forces UTF-8,
+/// because with the client's default of latin1 the input would be encoded twice.
 std::vector<std::string> sql_argv(const std::string& node, bool prompt);
 
-/// All machines of the YAML's nodes, in one look; no coordinator, no lock.
+/// Asks the provider for the machines of the nodes in skep.yaml. Needs no lock.
 Result<std::vector<Machine>> find_machines(const ClusterContext& context);
-/// Code::Invalid: the YAML names none such.  Code::Unavailable: it is off, or not made yet.
+
+/// Fails with Code::Invalid for an unknown node, and Code::Unavailable if it has no running
+/// machine.
 Result<Machine> find_machine(const ClusterContext& context, const std::string& node);
 
-/// "ssh ... HOST", then LINE where it is not empty.  `terminal`: with one on the node.
-Result<std::vector<std::string>> ssh_arguments(const ClusterContext& context, const Machine& machine,
-                                        bool terminal, const std::string& line);
+/// Returns the ssh command that runs `line`, or a shell if it is empty. `terminal` allocates a TTY.
+Result<std::vector<std::string>> ssh_arguments(const ClusterContext& context,
+                                               const Machine& machine, bool terminal,
+                                               const std::string& line);
 
-/// Becomes that ssh: stdin, stdout and the exit status are the command's own.
+/// Replaces this process with ssh. Returns an exit status only if that fails.
 int exec_ssh(const Invocation& invocation, const ClusterContext& context, const Machine& machine,
-               bool terminal, const std::string& line);
+             bool terminal, const std::string& line);
 
-/// Runs a shell script as root over there.  Of a host that ssh does not get into, why it does not.
+/// Runs a shell script as root, and calls `on_line` for each line of output. Fails if SSH fails or
+/// `timeout` expires. A non-zero exit status of the script is not an error.
 Result<ProcessResult> run_script(const ClusterContext& context, const Machine& machine,
-                         const std::string& script,
-                         const std::function<void(std::string_view)>& on_line = {},
-                         Duration timeout = kRemoteScriptTimeout);
+                                 const std::string& script,
+                                 const std::function<void(std::string_view)>& on_line = {},
+                                 Duration timeout = kRemoteScriptTimeout);
 
-/// What its script printed; where that did not end well also why, at the end.
+/// Returns a script's output, followed by the error if it failed.
 std::vector<std::string> output_or_error_lines(const Result<ProcessResult>& result);
 
 }  // namespace skep::coordinator

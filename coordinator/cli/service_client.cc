@@ -16,15 +16,17 @@
 namespace skep::coordinator {
 namespace {
 
-/// A service between two runs waits for calls under way, ssh's 120 s at most; then it is gone.
+/// Between two runs the service does not respond until its SSH calls end, which can take 120 s.
 constexpr Duration kServiceTimeout{180'000};
 
 Tick tick() {
   return SystemClock().now().tick;
 }
 
-Result<OperationProgress> request_progress(const ClusterContext& context, std::uint64_t operation_id) {
-  auto response = call_coordinator(context.state_dir, ProgressRequest{operation_id}, kControlTimeout);
+Result<OperationProgress> request_progress(const ClusterContext& context,
+                                           std::uint64_t operation_id) {
+  auto response =
+      call_coordinator(context.state_dir, ProgressRequest{operation_id}, kControlTimeout);
   if (!response) return std::move(response).error();
   return decode_progress(*response);
 }
@@ -38,13 +40,15 @@ bool is_transient(const Error& error) {
 
 Result<Submission> submit_to_service(const ClusterContext& context, const Request& request) {
   OperationRequest change{.request = request, .approved_orders = context.approved_orders};
-  if (request.kind == OperationKind::Up && request.resume.empty()) change.config_sha256 = sha256(context.text);
+  if (request.kind == OperationKind::Up && request.resume.empty())
+    change.config_sha256 = sha256(context.text);
   auto response = call_coordinator(context.state_dir, change, kControlTimeout);
-  // Nobody is there, or somebody who takes no changes: the locks say which.
+  // No service is listening. The caller finds out from the lock whether another command is running.
   if (!response && response.error().code == Code::Unavailable) return Submission{};
   if (!response) return std::move(response).error();
   Submission submission{.operation_id = static_cast<std::uint64_t>(json_int(*response, "number"))};
-  if (!json_at(*response, "held").is_null()) submission.holder = decode_holder(json_at(*response, "held"));
+  if (!json_at(*response, "held").is_null())
+    submission.holder = decode_holder(json_at(*response, "held"));
   if (!json_at(*response, "failed").is_null())
     return Error{Code::Unavailable, json_string(*response, "failed")};
   if (!json_at(*response, "refused").is_null())
@@ -53,36 +57,37 @@ Result<Submission> submit_to_service(const ClusterContext& context, const Reques
 }
 
 Result<ChangeResult> follow_operation(const Invocation& invocation, const ClusterContext& context,
-                       std::uint64_t operation_id) {
+                                      std::uint64_t operation_id, OperationKind kind) {
   catch_interrupts();
-  ProgressDisplay display(invocation);
+  ProgressDisplay display(invocation, kind);
   bool interrupt_sent = false;
   Tick last_response = tick();
   for (;;) {
     if (interrupted() && !interrupt_sent) {
       display.clear();
-      print_stderr("skep: the service ends this `skep " + invocation.command +
-           "` here and goes on watching; what a node has begun it finishes\n");
-      // Whether it heard shows in the next answer.
-      interrupt_sent = call_coordinator(context.state_dir, InterruptRequest{operation_id}, kControlTimeout).has_value();
+      print_stderr("skep: cancelling `skep " + invocation.command +
+                   "`. Each node finishes its current step, and the service keeps monitoring.\n");
+      interrupt_sent =
+          call_coordinator(context.state_dir, InterruptRequest{operation_id}, kControlTimeout)
+              .has_value();
     }
     auto progress = request_progress(context, operation_id);
     if (!progress && !is_transient(progress.error())) return std::move(progress).error();
     if (!progress && tick() - last_response > kServiceTimeout) {
-      return Error{Code::Unavailable, "the service went away; this `skep " + invocation.command +
-                                          "` is on record, and goes on when it is started again"};
+      return Error{Code::Unavailable, "the service stopped responding; it will resume `skep " +
+                                          invocation.command + "` when it is restarted"};
     }
     if (progress) {
       last_response = tick();
+      if (progress->view) display.show(sanitize_view(*progress->view));
       if (progress->finished) {
         display.clear();
         if (progress->outcome.error) return std::move(*progress->outcome.error);
-        if (!progress->view) return Error{Code::Internal, "the service told of no view"};
+        if (!progress->view) return Error{Code::Internal, "the service returned no status"};
         return ChangeResult{.view = sanitize_view(std::move(*progress->view)),
-                       .via_service = true,
-                       .last_stopped = sanitize(progress->outcome.last_stopped)};
+                            .via_service = true,
+                            .last_stopped = sanitize(progress->outcome.last_stopped)};
       }
-      if (progress->view) display.show(sanitize_view(*progress->view));
     }
     std::this_thread::sleep_for(kLoopInterval);
   }

@@ -1,4 +1,4 @@
-// Follow: a change that the service makes for us: asked for, watched, interrupted.
+// Submits an operation to a running `skep serve` and follows its progress.
 
 #pragma once
 
@@ -11,15 +11,17 @@
 namespace skep::coordinator {
 
 struct Submission {
-  std::uint64_t operation_id = 0;      // 0: no service runs here, the change is ours to make
-  std::optional<LockHolder> holder;  // it makes another's just now
+  std::uint64_t operation_id = 0;    // 0 if the service is busy or not running.
+  std::optional<LockHolder> holder;  // Set if the service is busy with another operation.
 };
-/// With what was agreed to in `place`.
+
+/// Submits `request` with the approved orders in `context`. Fails with Reason::ServiceConfigDiffers
+/// if the service would apply a different skep.yaml.
 Result<Submission> submit_to_service(const ClusterContext& context, const Request& request);
 
-/// Until it has ended.  Ctrl-C asks the service to end it; what becomes of it then is said.
-/// Code::Unavailable: the service went away for long.
+/// Shows progress until the operation ends. Ctrl-C asks the service to cancel it. Fails with
+/// Code::Unavailable if the service does not respond for three minutes.
 Result<ChangeResult> follow_operation(const Invocation& invocation, const ClusterContext& context,
-                       std::uint64_t operation_id);
+                                      std::uint64_t operation_id, OperationKind kind);
 
 }  // namespace skep::coordinator

@@ -21,8 +21,8 @@ std::string ledger_path(const ClusterContext& context) {
   return context.state_dir + "/ledger.db";
 }
 
-/// An `up` keeps its YAML only beside a ledger that is open.  An `adopt` that failed has set it
-/// aside.
+/// applied.yaml is written only while a ledger is open, so it shows that one existed. An `adopt`
+/// that failed leaves it as applied.yaml.before.
 bool has_lost_ledger(const ClusterContext& context) {
   std::error_code ec;
   const std::string applied = applied_config_path(context);
@@ -47,7 +47,7 @@ std::string copied_key_path(const std::string& directory, const NodeId& node) {
 
 bool is_half_moved(const ClusterContext& context) {
   std::error_code ec;
-  // One that may not be looked into is there.
+  // A permission error does not count as "not found".
   return fs::status(context.state_dir, ec).type() == fs::file_type::not_found &&
          fs::exists(context.state_dir + ".moved/ledger.db", ec);
 }
@@ -55,10 +55,9 @@ bool is_half_moved(const ClusterContext& context) {
 Result<void> create_state_directory(const ClusterContext& context) {
   if (is_half_moved(context)) {
     return Error{Code::Refused,
-                 context.state_dir +
-                     " is half moved, by a `skep serve --install` that was cut; "
-                     "nothing was changed. `sudo skep serve --install` goes on",
-                 Reason::InstallInterrupted};
+                 "`skep serve --install` was interrupted while moving " + context.state_dir,
+                 Reason::InstallInterrupted,
+                 {.fix = {"sudo skep serve --install"}}};
   }
   return make_directory(context.state_dir, kOwnerOnly);
 }
@@ -66,37 +65,37 @@ Result<void> create_state_directory(const ClusterContext& context) {
 Result<void> check_state_access(const ClusterContext& context) {
   if (::access(context.state_dir.c_str(), R_OK) == 0 || errno != EACCES) return {};
   return Error{Code::Refused,
-               context.state_dir +
-                   " is another user's, with the ledger and the keys to the nodes: "
-                   "run this command with sudo",
-               Reason::RootRequired};
+               "cannot read " + context.state_dir + ": permission denied",
+               Reason::RootRequired,
+               {.fix = {"Run this command with sudo."}}};
 }
 
 bool has_ledger(const ClusterContext& context) {
   std::error_code ec;
-  // One that may not be looked for is there: `open_ledger` says that it wants sudo.
+  // After a permission error, assume that it exists: open_ledger() then asks for sudo.
   return fs::status(ledger_path(context), ec).type() != fs::file_type::not_found;
 }
 
 Result<void> check_cluster_name(const Ledger& ledger, const std::string& name) {
   const std::string known = ledger.facts().find(fact::kClusterName).value_or(name);
   if (known == name) return {};
-  return Error{Code::Refused,
-               "the ledger here is that of cluster " + known + ", not " + name +
-                   "; give each cluster a folder of its own",
-               Reason::ClusterMismatch};
+  return Error{
+      Code::Refused,
+      "the ledger in this directory belongs to cluster " + known + ", not " + name,
+      Reason::ClusterMismatch,
+      {.fix = {"Restore the name in skep.yaml, or use a separate directory for each cluster."}}};
 }
 
 Result<std::unique_ptr<Ledger>> open_ledger(const ClusterContext& context) {
   if (auto created = create_state_directory(context); !created) return std::move(created).error();
   if (auto allowed = check_state_access(context); !allowed) return std::move(allowed).error();
   if (has_lost_ledger(context)) {
-    return Error{Code::Refused,
-                 ledger_path(context) +
-                     ": is gone or empty since the last `up`, and none is made in "
-                     "its place; take away what is left of it, then `skep state "
-                     "import FILE`, or `skep adopt`",
-                 Reason::LedgerLost};
+    return Error{
+        Code::Refused,
+        ledger_path(context) + " is missing or empty, but this directory has managed a cluster",
+        Reason::LedgerLost,
+        {.fix = {"Move any remaining ledger.db* files away.",
+                 "skep state import FILE  # if you have an export", "skep adopt  # otherwise"}}};
   }
   auto ledger = open_sqlite_ledger(ledger_path(context));
   if (!ledger) return std::move(ledger).error().within(ledger_path(context));
@@ -113,7 +112,7 @@ Result<std::unique_ptr<Ledger>> open_ledger_or_empty(const ClusterContext& conte
 
 Result<FactUpdates> forget_machines(const ClusterContext& context, const Ledger& ledger,
                                     std::span<const NodeId> nodes) {
-  // Another machine has another host key.
+  // A new machine will have a different host key.
   for (const NodeId& node : nodes) {
     auto removed = remove_file(install::known_hosts_path(context.state_dir, node));
     if (!removed) return std::move(removed).error();

@@ -17,7 +17,7 @@ namespace skep::coordinator {
 std::string applied_config_path(const ClusterContext& context);
 
 /// Returns where `skep serve --install` copies the SSH key of `node` inside the state directory
-/// `folder`. The service runs as its own user and cannot read the original.
+/// `directory`. The service runs as its own user and cannot read the original.
 std::string copied_key_path(const std::string& directory, const NodeId& node);
 
 /// Returns true if `skep serve --install` was interrupted after it renamed the directory and before

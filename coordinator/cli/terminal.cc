@@ -20,11 +20,11 @@
 namespace skep::coordinator {
 namespace {
 
-/// A command that is put into the background this way or that has its lasting parent by then.
+/// A command that was started in the background has been reparented by this time.
 constexpr Duration kParentSettleTime{500};
 
 constexpr std::size_t kWidthWithoutTerminal = 100;
-constexpr std::size_t kMaxWidth = 160;  // longer lines are not read faster
+constexpr std::size_t kMaxWidth = 160;  // Longer lines are hard to read.
 
 volatile std::sig_atomic_t interrupts = 0;
 
@@ -45,7 +45,6 @@ Style terminal_style(const Invocation& invocation, int descriptor) {
   return {.color = ::isatty(descriptor) == 1 && !disabled, .width = terminal_width(descriptor)};
 }
 
-/// False: nobody reads any more.
 bool write_all(int descriptor, std::string_view text) {
   while (!text.empty()) {
     const ssize_t written = ::write(descriptor, text.data(), text.size());
@@ -58,19 +57,11 @@ bool write_all(int descriptor, std::string_view text) {
 
 int report_error(const Invocation& invocation, const std::string& cluster, Exit exit, Error error,
                  const std::vector<std::string>& fix) {
+  error.explanation.fix.insert(error.explanation.fix.end(), fix.begin(), fix.end());
   if (invocation.json) {
-    error.explanation.fix.insert(error.explanation.fix.end(), fix.begin(), fix.end());
-    print_json(
-        error_json(invocation.command, cluster, SystemClock().now().utc, exit, error));
+    print_json(error_json(invocation.command, cluster, SystemClock().now().utc, exit, error));
   } else {
-    // Each part is cleaned separately, because clean() also removes line breaks.
-    Explanation& details = error.explanation;
-    details.cause = sanitize(details.cause);
-    for (std::string& line : details.evidence) line = sanitize(line);
-    for (std::string& line : details.fix) line = sanitize(line);
-    std::string text = "skep: " + full_text(sanitize(error.message), details) + "\n";
-    if (!fix.empty()) text += "next: " + join(fix, " · ") + "\n";
-    print_stderr(text);
+    print_stderr(error_text(error, progress_style(invocation)));
   }
   return static_cast<int>(exit);
 }
@@ -86,7 +77,7 @@ void print_json(const Json& document) {
 int print_or_fail(std::string_view text) {
   errno = 0;
   if (print(text)) return 0;
-  print_stderr("skep: not all of it was written: " + std::string(std::strerror(errno)) + "\n");
+  print_stderr("skep: the output is incomplete: " + std::string(std::strerror(errno)) + "\n");
   return static_cast<int>(Exit::Failed);
 }
 void print_stderr(std::string_view text) {
@@ -112,7 +103,7 @@ bool stderr_is_terminal() {
 
 bool prompt_for_phrase(const std::string& question, const std::string& phrase) {
   if (!stdin_is_terminal()) return false;
-  print_stderr(question + " Type \"" + phrase + "\" to go on: ");
+  print_stderr(question + "\nType \"" + phrase + "\" to continue: ");
   std::string line;
   return static_cast<bool>(std::getline(std::cin, line)) && line == phrase;
 }
@@ -144,6 +135,12 @@ int refuse(const Invocation& invocation, const std::string& cluster, Reason reas
   return fail(invocation, cluster, refusal(reason, message), fix);
 }
 
+int refuse_unconfirmed(const Invocation& invocation, const std::string& cluster,
+                       const std::string& option) {
+  return refuse(invocation, cluster, Reason::ConfirmationRequired,
+                "not confirmed; nothing was changed", {"Confirm at the prompt, or pass " + option});
+}
+
 void catch_interrupts() {
   std::signal(SIGINT, on_interrupt);
   std::signal(SIGTERM, on_interrupt);
@@ -156,7 +153,7 @@ bool interrupted() {
 
 bool ParentMonitor::has_exited(Tick now) {
   if (!first_check_) first_check_ = now;
-  // `(skep up &)` has a caller for a moment only: whom it is left to is its caller.
+  // With `(skep up &)` the first parent exits immediately. Monitor the one that inherits us.
   if (now - *first_check_ < kParentSettleTime) return false;
   if (parent_pid_ == 0) parent_pid_ = ::getppid();
   if (parent_pid_ == ::getppid()) return false;
@@ -166,9 +163,10 @@ bool ParentMonitor::has_exited(Tick now) {
 
 void Canvas::draw(std::vector<std::string> lines) {
   winsize size{};
-  // What scrolled away could not be drawn over.
-  if (::ioctl(STDERR_FILENO, TIOCGWINSZ, &size) == 0) lines = fit_to_height(std::move(lines), size.ws_row);
-  // Each line is one on the screen, however narrow: what does not fit is cut off, not wrapped.
+  // Lines that scroll off the screen cannot be redrawn.
+  if (::ioctl(STDERR_FILENO, TIOCGWINSZ, &size) == 0)
+    lines = fit_to_height(std::move(lines), size.ws_row);
+  // Turn off line wrapping, so that each line takes exactly one row.
   std::string text = "\x1b[?7l";
   if (line_count_ > 0) text += "\x1b[" + std::to_string(line_count_) + "A";
   text += "\r";

@@ -1,4 +1,4 @@
-// Terminal: where results and progress go, and how questions are asked.
+// Output, prompts and interrupts. Results go to stdout; progress and errors go to stderr.
 
 #pragma once
 
@@ -11,20 +11,19 @@
 #include "common/result.h"
 #include "common/time.h"
 #include "coordinator/cli/invocation.h"
-#include "coordinator/cli/render/text.h"
 #include "coordinator/cli/render/errors.h"
+#include "coordinator/cli/render/text.h"
 
 namespace skep::coordinator {
 
-/// Results to stdout, progress and trouble to stderr.
-/// False: nobody reads any more.
+/// Writes to stdout. Returns false on failure, for example if the pipe is closed.
 bool print(std::string_view text);
 void print_json(const Json& document);
-/// Of what is there to be kept in a file: the exit status, told where the disk was full.
+/// Like print(), but reports a failure such as a full disk. Returns the exit status.
 int print_or_fail(std::string_view text);
 void print_stderr(std::string_view text);
 
-/// Width, and colour where it is a terminal and nobody forbade it.
+/// Return the style for stdout and stderr. Color needs a terminal, and no --no-color or NO_COLOR.
 Style result_style(const Invocation& invocation);
 Style progress_style(const Invocation& invocation);
 
@@ -32,17 +31,17 @@ bool stdin_is_terminal();
 bool stdout_is_terminal();
 bool stderr_is_terminal();
 
-/// Asks on the terminal; false where there is none, or the answer is another.
+/// Returns true if the operator types exactly `phrase`. Returns false without a terminal.
 bool prompt_for_phrase(const std::string& question, const std::string& phrase);
 
 /// Returns true if --confirm gave exactly `phrase`. Without --confirm, prompts for it.
 bool confirm_phrase(const Confirmation& confirmation, const std::string& question,
                     const std::string& phrase);
 
-/// One line typed on the terminal; empty where there is none.
+/// Prompts for one line. Returns "" without a terminal.
 std::string prompt_line(const std::string& question);
 
-/// Tells an error, as words or as a document; gives the exit status for it.
+/// Prints an error as text or JSON, with `fix` added to its fixes. Returns the exit status.
 int fail(const Invocation& invocation, const std::string& cluster, const Error& error,
          const std::vector<std::string>& fix = {});
 int fail(const Invocation& invocation, const std::string& cluster, Exit exit,
@@ -52,22 +51,26 @@ int fail(const Invocation& invocation, const std::string& cluster, Exit exit,
 int refuse(const Invocation& invocation, const std::string& cluster, Reason reason,
            const std::string& message, const std::vector<std::string>& fix = {});
 
-/// From then on Ctrl-C and TERM only raise a flag; the second time they end the program.
+/// Refuses with Reason::ConfirmationRequired. `option` is the argument that replaces the prompt.
+int refuse_unconfirmed(const Invocation& invocation, const std::string& cluster,
+                       const std::string& option);
+
+/// Makes the first SIGINT or SIGTERM only set interrupted(). Repeating the signal ends the process.
 void catch_interrupts();
 bool interrupted();
 
-/// Whoever started this process a while ago is gone, and nobody asked for that (nohup): like a
-/// hangup, but seen also where the caller was killed without a word.
+/// Detects that the parent process has exited, even if it was killed without sending SIGHUP.
 class ParentMonitor {
  public:
+  /// Call this regularly. Always returns false under nohup.
   bool has_exited(Tick now);
 
  private:
   std::optional<Tick> first_check_;
-  int parent_pid_ = 0;  // 0: not known yet
+  int parent_pid_ = 0;  // 0 until the parent is known.
 };
 
-/// Draws in place on a terminal: each drawing replaces the one before.
+/// Draws lines on stderr, which must be a terminal. Each call replaces the previous lines.
 class Canvas {
  public:
   void draw(std::vector<std::string> lines);

@@ -16,21 +16,24 @@ using config::Section;
 using config::Subnets;
 using config::Tree;
 
-/// Longer ones do not fit into the labels and volume groups that carry it.
+/// The name has to fit into disk labels and volume group metadata.
 constexpr std::size_t kMaxClusterNameLength = 32;
 
 void read_cluster(Diagnostics& errors, Section& top, Config& config) {
   const Tree* cluster = top.find("cluster");
   if (cluster == nullptr) {
-    errors.add(Location{}, "cluster", "is missing; name it, say cluster: vega");
+    errors.add(Location{}, "cluster", "missing; give the cluster a name, as in `cluster: vega`");
     return;
   }
   if (!top.read_scalar(*cluster, "cluster", config.cluster)) return;
-  if (config::is_host_name(config.cluster) && config.cluster.size() <= kMaxClusterNameLength) return;
-  const std::string suggestion = config::suggest_host_name(config.cluster.substr(0, kMaxClusterNameLength));
+  if (config::is_host_name(config.cluster) && config.cluster.size() <= kMaxClusterNameLength)
+    return;
+  const std::string suggestion =
+      config::suggest_host_name(config.cluster.substr(0, kMaxClusterNameLength));
   errors.add(cluster->location, "cluster",
-             "\"" + config.cluster + "\" is no name for one (32 letters, digits, - at most)" +
-                 (suggestion.empty() ? "" : "; " + suggestion + " would be"));
+             "\"" + config.cluster +
+                 "\" is not a valid name (up to 32 lower-case letters, digits and hyphens)" +
+                 (suggestion.empty() ? "" : "; try " + suggestion));
 }
 
 void fill_defaults(Config& config) {
@@ -43,14 +46,15 @@ void fill_defaults(Config& config) {
   }
 }
 
-/// Machines on this computer have a registry of their own.
+/// Warns about default images, which only the local provider's registry serves.
 void check_images(Diagnostics& warnings, const Tree& nodes, const Config& config) {
   if (config.provider == ProviderKind::Local) return;
   for (const std::string& image : {config.galera.image, config.consul.image, config.probe_image}) {
     if (!image.starts_with("skep/")) continue;
-    warnings.add(nodes.location, "nodes",
-                image + " names no registry, and no public one has it: packaging/images/serve " +
-                    "hands it out to the hosts, and prints the lines to write here");
+    warnings.add(
+        nodes.location, "nodes",
+        "the nodes cannot pull " + image +
+            " from a public registry; run packaging/images/serve and add the lines it prints");
     return;
   }
 }
@@ -64,8 +68,9 @@ ParsedConfig parse_config(const std::string& path, const std::string& text) {
   Diagnostics errors;
   Diagnostics warnings;
   const config::ParsedTree yaml = config::parse_tree(text);
-  for (const config::SyntaxError& error : yaml.errors) errors.add(error.location, "", error.message);
-  if (!yaml.errors.empty()) {  // what could not be read must not be called missing
+  for (const config::SyntaxError& error : yaml.errors)
+    errors.add(error.location, "", error.message);
+  if (!yaml.errors.empty()) {  // Stop here, or every unparsed key would be reported as missing.
     parsed.errors = errors.sorted();
     return parsed;
   }
@@ -74,11 +79,12 @@ ParsedConfig parse_config(const std::string& path, const std::string& text) {
   Section top(errors, yaml.tree, "");
   read_cluster(errors, top, config);
   top.read_choice("provider", {"local", "hosts", "softlayer"},
-             [&](std::size_t n) { config.provider = static_cast<ProviderKind>(n); });
+                  [&](std::size_t n) { config.provider = static_cast<ProviderKind>(n); });
   top.read_choice("recover", {"auto", "ask"},
-             [&](std::size_t n) { config.recover = static_cast<RecoveryMode>(n); });
+                  [&](std::size_t n) { config.recover = static_cast<RecoveryMode>(n); });
   config::read_softlayer(top.section("softlayer"), config);
-  top.read_choice("drift", {"mend", "report"}, [&](std::size_t n) { config.report_drift = n == 1; });
+  top.read_choice("drift", {"repair", "report"},
+                  [&](std::size_t n) { config.report_drift = n == 1; });
   const Tree* nodes = top.find("nodes");
   config::read_nodes(errors, nodes, config);
   config::read_local(top.section("local"), config, subnets);
@@ -95,7 +101,7 @@ ParsedConfig parse_config(const std::string& path, const std::string& text) {
   config::check_subnets(errors, config, subnets);
 
   if (config.provider == ProviderKind::SoftLayer) {
-    // Private addresses there are of 10/8 as a whole: the overlay is better not.
+    // SoftLayer's private network is all of 10.0.0.0/8, so keep the overlay outside it.
     if (!subnets.private_network) config.private_subnet = "10.0.0.0/8";
     if (!subnets.overlay) config.overlay_subnet = "172.30.0.0/24";
   }

@@ -1,4 +1,4 @@
-// Config: what the operator wants, as written in skep.yaml, with every default filled in.
+// The contents of skep.yaml with all defaults filled in. See skep.yaml(5) for each setting.
 
 #pragma once
 
@@ -15,42 +15,42 @@
 namespace skep::coordinator {
 
 enum class ProviderKind : std::uint8_t { Local, Hosts, SoftLayer };
-/// Whether a cluster of which no member is Primary is recovered without being asked for.
+/// Whether a cluster without a Primary Component recovers by itself or waits for `skep recover`.
 enum class RecoveryMode : std::uint8_t { Automatic, Manual };
 enum class MachineKind : std::uint8_t { Automatic, Vm, Container };
 
+/// One entry of `nodes`. The addresses and SSH settings apply only to the hosts provider.
 struct NodeConfig {
   NodeId name;
-  std::string address;          // provider hosts: where ssh finds it
-  std::string private_address;  // provider hosts: its address in network.private; local: given by
-                                // the provider
+  std::string address;          // The IP address or DNS name for SSH.
+  std::string private_address;  // The address in network.private.
   std::string user = "root";
   std::uint16_t port = 22;
-  std::string key;   // path of the private key; local: made by the provider
-  std::string disk;  // "/dev/vdb"; empty: the one empty disk
-  int line = 0;      // where it stands in the file, for words like "skep.yaml:15"
-  GuestShape guest;  // provider softlayer
+  std::string key;   // The path of the SSH private key.
+  std::string disk;  // Such as "/dev/vdb". If empty, the only empty disk is used.
+  int line = 0;      // The node's line in skep.yaml, for messages.
+  GuestShape guest;  // SoftLayer only.
 };
 
 struct LocalConfig {
   MachineKind machines = MachineKind::Automatic;
-  Bytes memory = mib(1536);  // of a vm
-  std::uint32_t cores = 2;   // of a vm
-  Bytes disk = gib(8);       // the spare one
-  std::string subnet;        // empty: from the cluster's id, found free
+  Bytes memory = mib(1536);  // VMs only.
+  std::uint32_t cores = 2;   // VMs only.
+  Bytes disk = gib(8);       // The size of the data disk.
+  std::string subnet;        // If empty, a free subnet is chosen.
 };
 
-/// What a coordinator that stays tells others.
+/// Alerts and metrics of `skep serve`. An empty value disables that output.
 struct WatchConfig {
-  std::string webhook;                     // empty: none
-  std::vector<std::string> command;        // empty: none
-  std::string metrics = "127.0.0.1:9641";  // empty: nowhere
+  std::string webhook;
+  std::vector<std::string> command;
+  std::string metrics = "127.0.0.1:9641";
 
   bool operator==(const WatchConfig&) const = default;
 };
 
 struct Config {
-  std::string path;  // of the file itself
+  std::string path;  // The path of skep.yaml.
   std::string cluster;
   ProviderKind provider = ProviderKind::Local;
   LocalConfig local;
@@ -58,19 +58,19 @@ struct Config {
   std::vector<NodeConfig> nodes;
   WatchConfig watch;
 
-  std::string private_subnet;  // provider hosts: where private addresses lie
+  std::string private_subnet;  // network.private
   std::string overlay_subnet = "10.78.0.0/24";
   protocol::DiskSpec disk;
   protocol::ResolvSpec resolv;
   protocol::EngineSpec engine;
   protocol::ConsulSpec consul;
   protocol::GaleraSpec galera;
-  bool report_drift = false;  // what was changed by hand is told and not mended
+  bool report_drift = false;  // Report drift instead of repairing it.
   std::string probe_image;
   RecoveryMode recover = RecoveryMode::Automatic;
 };
 
-/// One mistake, as the operator reads it: "vega.yaml:7:9: disks.mysql: ...".
+/// An error or warning about skep.yaml, printed as "FILE:LINE:COLUMN: KEY: MESSAGE".
 struct Diagnostic {
   int line = 0;
   int column = 0;
@@ -80,23 +80,23 @@ struct Diagnostic {
 
 struct ParsedConfig {
   Config config;
-  std::vector<Diagnostic> errors;   // in the order of the lines; empty: the config may be used
-  std::vector<Diagnostic> warnings;  // allowed, but said: an even number of nodes, a single one
+  std::vector<Diagnostic> errors;    // In file order. `config` is usable only if this is empty.
+  std::vector<Diagnostic> warnings;  // Allowed but risky, such as an even number of nodes.
 };
 
-/// Never fails: what is wrong is in `faults`.  `path` is only for words.
+/// Parses and validates `text`, collecting all errors. `path` is stored in the result but not read.
 ParsedConfig parse_config(const std::string& path, const std::string& text);
 
-/// skep.yaml in `folder` or above, as git finds its repository; empty where there is none.
+/// Returns the path of skep.yaml in `directory` or its nearest ancestor, or "" if there is none.
 std::string find_config(const std::string& directory);
 
-/// As the YAML writes it: "local", "hosts", "softlayer".
+/// Returns the provider's name as written in skep.yaml.
 constexpr const char* to_string(ProviderKind provider) {
   constexpr std::array kNames{"local", "hosts", "softlayer"};
   return kNames[static_cast<std::size_t>(provider)];
 }
 
-/// The commented starter of `skep init`.
+/// Returns the commented skep.yaml that `skep init` writes.
 std::string starter_config(ProviderKind provider, const std::string& cluster);
 
 }  // namespace skep::coordinator

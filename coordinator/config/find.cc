@@ -1,4 +1,4 @@
-// Finds skep.yaml as git finds its repository: here, or in a folder above.
+// Finds skep.yaml in a directory or its ancestors.
 
 #include <filesystem>
 #include <system_error>
@@ -14,8 +14,8 @@ std::string find_config(const std::string& directory) {
   if (error) return "";
   for (;;) {
     const fs::path file = current / "skep.yaml";
-    // A service leaves links, and lets few people through them: another cluster's file further up
-    // is not meant then.
+    // Do not follow symlinks. An installed service leaves a link whose target most users cannot
+    // read, and skipping it could select another cluster's file further up.
     if (fs::exists(fs::symlink_status(file, error))) return file.string();
     if (!current.has_parent_path() || current.parent_path() == current) return "";
     current = current.parent_path();

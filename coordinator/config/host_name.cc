@@ -19,7 +19,7 @@ bool is_digit(char c) {
 bool is_host_name(std::string_view text) {
   if (text.empty() || text.size() > kMaxLabelLength) return false;
   if (text.front() == '-' || text.back() == '-') return false;
-  if (std::ranges::none_of(text, is_letter)) return false;  // else it could be read as an address
+  if (std::ranges::none_of(text, is_letter)) return false;  // It could be taken for an address.
   return std::ranges::all_of(text, [](char c) { return is_letter(c) || is_digit(c) || c == '-'; });
 }
 

@@ -1,4 +1,4 @@
-// HostName: what may name a machine, and the nearest thing that could.  Pure.
+// Host name validation.
 
 #pragma once
 
@@ -7,10 +7,11 @@
 
 namespace skep::coordinator::config {
 
-/// Lower-case letters, digits and '-', not at the ends, one letter at least, 63 at most (RFC 1123).
+/// Returns whether `text` is an RFC 1123 label: up to 63 lower-case letters, digits and inner
+/// hyphens, with at least one letter.
 bool is_host_name(std::string_view text);
 
-/// "sw_3" becomes "sw-3"; empty where nothing can be made of it.
+/// Returns a similar valid host name ("sw_3" becomes "sw-3"), or "" if there is none.
 std::string suggest_host_name(std::string_view text);
 
 }  // namespace skep::coordinator::config

@@ -10,17 +10,15 @@
 
 namespace skep::coordinator {
 
-/// Of the first member in the overlay: 10.78.0.11.  The addresses below are the network's own.
+/// The first member's host number in the overlay (10.78.0.11). Lower ones are left to Docker.
 inline constexpr std::uint32_t kFirstOverlayHost = 11;
-/// So far above a member's address its node's probe has its own (agent/reconcilers/docker/network).
+/// The distance from a member's overlay address to that of its node's network probe.
 inline constexpr std::uint32_t kOverlayProbeOffset = 100;
-/// Numbers of nodes are below this, whoever is on record; above the probes the engine draws
-/// addresses of its own choice.
+/// Node numbers stay below this, because Docker assigns the addresses above the probes' range.
 inline constexpr std::uint32_t kNodeNumberLimit = 80;
-/// skep.yaml: 64 nodes with every key written out are 20 KiB and 1,500 values.
+/// A skep.yaml with 64 nodes and every key has about 20 KiB and 1,500 values.
 inline constexpr Bytes kMaxConfigSize = kib(256);
-/// The wire carries 4,096 elements a container, the overlay's /24 some 240 members; nobody has
-/// measured Galera beyond a few dozen.
+/// The protocol and the overlay's /24 allow more, but Galera is untested beyond a few dozen nodes.
 inline constexpr std::size_t kMaxNodes = 64;
 /// A certificate that expires within this time is due for renewal and raises a warning.
 inline constexpr Duration kCertificateExpiryWarning{std::chrono::hours(24 * 30)};

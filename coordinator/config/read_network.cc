@@ -1,4 +1,4 @@
-// Readers of what has to do with networks: the private one, the overlay, the playground's.
+// Reads the `local` and `network` sections and checks their subnets against each other.
 
 #include <algorithm>
 #include <array>
@@ -13,13 +13,12 @@ struct DockerNetwork {
   const char* name;
   Subnet subnet;
 };
-/// What an engine takes first of its default pools, on every node.
+/// The subnets that Docker allocates from its default pools on every node.
 constexpr std::array kDockerNetworks{
-    DockerNetwork{"the engine's own bridge", {.address = 172U << 24U | 17U << 16U, .prefix = 16}},
-    DockerNetwork{"the engine's docker_gwbridge",
-                  {.address = 172U << 24U | 18U << 16U, .prefix = 16}},
-    DockerNetwork{"the swarm's own ingress", {.address = 10U << 24U, .prefix = 24}}};
-constexpr const char* kUsePrivateSubnet = "use a private one, say 10.78.0.0/24";
+    DockerNetwork{"Docker's default bridge", {.address = 172U << 24U | 17U << 16U, .prefix = 16}},
+    DockerNetwork{"Docker's docker_gwbridge", {.address = 172U << 24U | 18U << 16U, .prefix = 16}},
+    DockerNetwork{"Docker's ingress network", {.address = 10U << 24U, .prefix = 24}}};
+constexpr const char* kUsePrivateSubnet = "use a private range such as 10.78.0.0/24";
 
 void read_subnet(Section& section, const std::string& key, bool public_allowed, std::string& out,
                  std::optional<ConfiguredSubnet>& configured) {
@@ -32,24 +31,27 @@ void read_subnet(Section& section, const std::string& key, bool public_allowed, 
     return;
   }
   if (is_unusable(*subnet)) {
-    section.add_error(*value, key, text + " can be nobody's; " + kUsePrivateSubnet);
+    section.add_error(*value, key, text + " is a reserved range; " + kUsePrivateSubnet);
     return;
   }
   if (!is_private(*subnet) && !public_allowed) {
-    section.add_error(*value, key,
-               text + " is public; " + kUsePrivateSubnet + ", or allow it: public_subnet: true");
+    section.add_error(
+        *value, key,
+        text + " is a public range; " + kUsePrivateSubnet +
+            (section.full_key("") == "network" ? ", or set `public_subnet: true`" : ""));
     return;
   }
   out = text;
-  configured = ConfiguredSubnet{.location = value->location, .key = section.full_key(key), .subnet = *subnet};
+  configured = ConfiguredSubnet{
+      .location = value->location, .key = section.full_key(key), .subnet = *subnet};
 }
 
 void check_overlap(Diagnostics& errors, const std::optional<ConfiguredSubnet>& first,
                    const std::optional<ConfiguredSubnet>& second) {
   if (!first || !second || !first->subnet.overlaps(second->subnet)) return;
   errors.add(second->location, second->key,
-             to_string(second->subnet) + " overlaps " + first->key + ", " + to_string(first->subnet) +
-                 "; take another");
+             to_string(second->subnet) + " overlaps " + first->key + " (" +
+                 to_string(first->subnet) + "); choose a different subnet");
 }
 
 }  // namespace
@@ -57,10 +59,10 @@ void check_overlap(Diagnostics& errors, const std::optional<ConfiguredSubnet>& f
 void read_local(Section section, Config& config, Subnets& subnets) {
   LocalConfig& local = config.local;
   section.read_choice("machines", {"automatic", "vm", "container"},
-              [&](std::size_t n) { local.machines = static_cast<MachineKind>(n); });
+                      [&](std::size_t n) { local.machines = static_cast<MachineKind>(n); });
   section.read_bytes("memory", mib(512), local.memory);
   section.read_number("cores", 1, 256,
-              [&](std::uint64_t n) { local.cores = static_cast<std::uint32_t>(n); });
+                      [&](std::uint64_t n) { local.cores = static_cast<std::uint32_t>(n); });
   section.read_bytes("disk", gib(2), local.disk);
   read_subnet(section, "subnet", false, local.subnet, subnets.local);
   section.report_unknown_keys();
@@ -82,18 +84,19 @@ void check_subnets(Diagnostics& errors, const Config& config, const Subnets& sub
     return subnets.overlay && item.subnet.overlaps(subnets.overlay->subnet);
   });
   if (conflict != kDockerNetworks.end()) {
-    check_overlap(errors, ConfiguredSubnet{.key = conflict->name, .subnet = conflict->subnet}, subnets.overlay);
+    check_overlap(errors, ConfiguredSubnet{.key = conflict->name, .subnet = conflict->subnet},
+                  subnets.overlay);
   }
   const std::uint64_t needed = kFirstOverlayHost + kOverlayProbeOffset + config.nodes.size() + 1;
   if (subnets.overlay && subnets.overlay->subnet.size() < needed) {
     errors.add(subnets.overlay->location, subnets.overlay->key,
                to_string(subnets.overlay->subnet) + " is too small for " +
-                   std::to_string(config.nodes.size()) + " nodes; a /24 does");
+                   std::to_string(config.nodes.size()) + " nodes; use a /24");
   }
   if (config.provider == ProviderKind::Hosts && !subnets.private_network) {
     if (!config.private_subnet.empty()) return;
     errors.add(Location{}, "network.private",
-               "is missing: the network in which the hosts reach each other, say 10.0.8.0/24");
+               "missing; set the subnet in which the hosts reach each other, such as 10.0.8.0/24");
   }
 }
 

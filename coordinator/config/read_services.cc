@@ -1,4 +1,4 @@
-// Readers of what every node has alike: disks, resolver, engine, Consul, Galera.
+// Reads the sections that apply to every node: disks, resolv, engine, consul and galera.
 
 #include <algorithm>
 #include <array>
@@ -11,7 +11,7 @@
 namespace skep::coordinator::config {
 namespace {
 
-/// These make the cluster what it is: Skep writes them itself, a second line would undo that.
+/// MariaDB options that Skep sets. Overriding any of them would break the cluster.
 constexpr std::array<std::string_view, 23> kManagedSettings{
     "wsrep_on",
     "wsrep_provider",
@@ -19,7 +19,7 @@ constexpr std::array<std::string_view, 23> kManagedSettings{
     "wsrep_cluster_name",
     "wsrep_node_address",
     "wsrep_node_name",
-    "wsrep_node_incoming_address",  // by which a view's members are told apart
+    "wsrep_node_incoming_address",  // Identifies the members of a Galera view.
     "wsrep_sst_method",
     "wsrep_sst_auth",
     "wsrep_start_position",
@@ -35,7 +35,7 @@ constexpr std::array<std::string_view, 23> kManagedSettings{
     "port",
     "bind_address",
     "skip_networking",
-    "log_error",  // the agent reads in the container's log why a member ended
+    "log_error",  // The agent reads the container's log to explain why MariaDB exited.
 };
 
 void read_image(Section& section, std::string& out) {
@@ -43,17 +43,18 @@ void read_image(Section& section, std::string& out) {
   std::string text;
   if (value == nullptr || !section.read_scalar(*value, section.full_key("image"), text)) return;
   const bool valid = !text.empty() && !text.starts_with('-') &&
-                    text.find_first_of(" \t'\"\\$") == std::string::npos;
+                     text.find_first_of(" \t'\"\\$") == std::string::npos;
   if (!valid) {
-    section.add_error(*value, "image", "\"" + text + "\" is no image; write one like skep/mariadb:10.11");
+    section.add_error(*value, "image",
+                      "\"" + text + "\" is not an image name such as skep/mariadb:10.11");
     return;
   }
   out = text;
 }
 
-/// `otherwise`: what is said of one that does not fit, after its text.
+/// Reads a list of strings. Each invalid item is dropped and reported, followed by `complaint`.
 void read_validated_list(Section& section, const std::string& key, std::vector<std::string>& out,
-                  bool (*is_valid)(const std::string&), const std::string& complaint) {
+                         bool (*is_valid)(const std::string&), const std::string& complaint) {
   section.read_strings(key, out);
   const Tree* value = nullptr;
   std::erase_if(out, [&](const std::string& text) {
@@ -61,7 +62,8 @@ void read_validated_list(Section& section, const std::string& key, std::vector<s
     if (value == nullptr) value = section.find(key);
     const auto item =
         std::ranges::find_if(value->items, [&](const Tree& tree) { return tree.text == text; });
-    section.add_error(item == value->items.end() ? *value : *item, key, "\"" + text + "\" " + complaint);
+    section.add_error(item == value->items.end() ? *value : *item, key,
+                      "\"" + text + "\" " + complaint);
     return true;
   });
 }
@@ -69,10 +71,10 @@ void read_validated_list(Section& section, const std::string& key, std::vector<s
 void read_addresses(Section& section, const std::string& key, std::vector<std::string>& out) {
   read_validated_list(
       section, key, out, [](const std::string& text) { return parse_ipv4(text).has_value(); },
-      "is not an address; write one like 10.0.80.11");
+      "is not an IPv4 address such as 10.0.80.11");
 }
 
-/// An engine does not start with another, and nobody would notice before the next power cut.
+/// Docker refuses to start with a malformed label, which might go unnoticed until the next reboot.
 bool is_label(const std::string& text) {
   const std::size_t equals = text.find('=');
   return equals != std::string::npos && equals > 0;
@@ -87,19 +89,20 @@ void read_docker_share(Section& section, protocol::DiskSpec& disk) {
     if (bytes) {
       disk.docker = *bytes;
     } else {
-      section.add_error(*value, "docker", bytes.error().message + ", or a share like 60%");
+      section.add_error(*value, "docker",
+                        bytes.error().message + " (a percentage such as 60% also works)");
     }
     return;
   }
   const unsigned percent = parse_integer<unsigned>(text.substr(0, text.size() - 1)).value_or(0);
   if (percent < 10 || percent > 90) {
-    section.add_error(*value, "docker", "\"" + text + "\" is not a share from 10% to 90%");
+    section.add_error(*value, "docker", "\"" + text + "\" is not a percentage between 10% and 90%");
     return;
   }
   disk.docker_percent = static_cast<std::uint8_t>(percent);
 }
 
-/// The OS code of a guest of the EL family, whose engine's packages know no btrfs; empty: none is.
+/// Returns the OS code of the first guest that runs Enterprise Linux, or "" if none does.
 std::string find_enterprise_linux_os(const Config& config) {
   if (config.provider != ProviderKind::SoftLayer) return "";
   for (const NodeConfig& node : config.nodes) {
@@ -110,16 +113,17 @@ std::string find_enterprise_linux_os(const Config& config) {
   return "";
 }
 
-/// Where nothing is written, what all guests can have: they cost money before a node could refuse.
+/// Docker's Enterprise Linux packages lack btrfs support. The agent would detect that too, but only
+/// after the guests were paid for.
 void read_file_system(Section& section, const Config& config, protocol::FileSystem& file_system) {
   using protocol::FileSystem;
   const std::string el_os = find_enterprise_linux_os(config);
   if (!el_os.empty()) file_system = FileSystem::Xfs;
   section.read_choice("file_system", {"xfs", "btrfs"},
-              [&](std::size_t n) { file_system = static_cast<FileSystem>(n); });
+                      [&](std::size_t n) { file_system = static_cast<FileSystem>(n); });
   if (el_os.empty() || file_system != FileSystem::Btrfs) return;
   section.add_error(*section.find("file_system"), "file_system",
-             "btrfs is unknown to the engine's packages for " + el_os + "; write xfs");
+                    "Docker does not support btrfs on " + el_os + "; use xfs");
 }
 
 void read_path(Section& section, const std::string& key, std::string& out) {
@@ -127,12 +131,13 @@ void read_path(Section& section, const std::string& key, std::string& out) {
   std::string text;
   if (value == nullptr || !section.read_scalar(*value, section.full_key(key), text)) return;
   const bool valid = text.size() > 1 && text.starts_with('/') && !text.ends_with('/') &&
-                    text.find("..") == std::string::npos &&
-                    text.find_first_of(" \t'\"\\$:") == std::string::npos;
+                     text.find("..") == std::string::npos &&
+                     text.find_first_of(" \t'\"\\$:") == std::string::npos;
   if (valid) {
     out = text;
   } else {
-    section.add_error(*value, key, "\"" + text + "\" is not an absolute path; write one like /opt/mysql");
+    section.add_error(*value, key,
+                      "\"" + text + "\" is not a plain absolute path such as /opt/mysql");
   }
 }
 
@@ -140,7 +145,8 @@ void read_settings(Section& section, std::vector<std::string>& out) {
   const Tree* value = section.find("settings");
   if (value == nullptr) return;
   if (value->kind != Tree::Kind::Map) {
-    section.add_error(*value, "settings", "write name: value lines, as in max_connections: 400");
+    section.add_error(*value, "settings",
+                      "expected a map of MariaDB options, such as {max_connections: 400}");
     return;
   }
   for (const Entry& entry : value->entries) {
@@ -153,9 +159,11 @@ void read_settings(Section& section, std::vector<std::string>& out) {
     });
     std::string text;
     if (!valid) {
-      section.errors().add(entry.location, section.full_key(key), "is not the name of a server setting");
+      section.errors().add(entry.location, section.full_key(key),
+                           "not a valid MariaDB option name");
     } else if (std::ranges::find(kManagedSettings, normalized) != kManagedSettings.end()) {
-      section.errors().add(entry.location, section.full_key(key), "is written by Skep itself; leave it out");
+      section.errors().add(entry.location, section.full_key(key),
+                           "Skep manages this option; remove it");
     } else if (section.read_scalar(entry.value, section.full_key(key), text)) {
       out.push_back(entry.key + "=" + text);
     }
@@ -167,7 +175,7 @@ void read_settings(Section& section, std::vector<std::string>& out) {
 void read_disks(Section section, Config& config) {
   protocol::DiskSpec& disk = config.disk;
   section.read_choice("layout", {"automatic", "lvm", "plain"},
-              [&](std::size_t n) { disk.layout = static_cast<protocol::Layout>(n); });
+                      [&](std::size_t n) { disk.layout = static_cast<protocol::Layout>(n); });
   read_file_system(section, config, disk.file_system);
   read_docker_share(section, disk);
   section.read_bytes("mysql", mib(512), disk.mysql);
@@ -192,12 +200,16 @@ void read_engine(Section section, Config& config) {
     if (digits && std::string_view("kmg").find(text.back()) != std::string_view::npos) {
       engine.log_max_size = text;
     } else {
-      section.add_error(*size, "log_max_size", "\"" + text + "\" is not what the engine takes; write 10m");
+      section.add_error(
+          *size, "log_max_size",
+          "\"" + text + "\" is not a Docker log size; use a number with k, m or g, such as 10m");
     }
   }
-  section.read_number("log_max_file", 1, 1000,
-              [&](std::uint64_t n) { engine.log_max_file = static_cast<std::uint32_t>(n); });
-  read_validated_list(section, "labels", engine.labels, is_label, "is no label; write one like dc=tor01");
+  section.read_number("log_max_file", 1, 1000, [&](std::uint64_t n) {
+    engine.log_max_file = static_cast<std::uint32_t>(n);
+  });
+  read_validated_list(section, "labels", engine.labels, is_label,
+                      "is not a key=value label such as dc=tor01");
   section.read_strings("insecure_registries", engine.insecure_registries);
   section.report_unknown_keys();
 }
@@ -209,27 +221,33 @@ void read_consul(Section section, Config& config) {
       section.read_scalar(*datacenter, section.full_key("datacenter"), config.consul.datacenter) &&
       !is_host_name(config.consul.datacenter)) {
     section.add_error(*datacenter, "datacenter",
-               "\"" + config.consul.datacenter + "\" is no name for one (letters, digits, -)");
+                      "\"" + config.consul.datacenter +
+                          "\" is not a valid name (lower-case letters, digits and hyphens)");
   }
   read_addresses(section, "recursors", config.consul.recursors);
   section.report_unknown_keys();
 }
 
-/// What listens on a node already, by its own rule; nothing else can have the port there.
+/// Reads the client port and rejects ports that other services use on every node.
 void read_client_port(Section& client, std::uint16_t& port) {
-  // clang-format off
   constexpr std::pair<std::uint16_t, std::string_view> kReservedPorts[] = {
-      {22,   "sshd's"    }, {53,   "Consul's"}, {2376, "the engine's"}, {2377, "the swarm's"},
-      {7946, "the swarm's"}, {8300, "Consul's"}, {8301, "Consul's"    }, {8500, "Consul's"   },
+      {22, "SSH"},
+      {53, "Consul"},
+      {2376, "Docker"},
+      {2377, "Docker Swarm"},
+      {7946, "Docker Swarm"},
+      {8300, "Consul"},
+      {8301, "Consul"},
+      {8500, "Consul"},
   };
-  // clang-format on
   const Tree* value = client.find("port");
-  client.read_number("port", 1, 65535, [&](std::uint64_t n) { port = static_cast<std::uint16_t>(n); });
+  client.read_number("port", 1, 65535,
+                     [&](std::uint64_t n) { port = static_cast<std::uint16_t>(n); });
   for (const auto& [number, owner] : kReservedPorts) {
     if (value == nullptr || port != number) continue;
-    client.add_error(
-        *value, "port",
-        std::to_string(number) + " is " + std::string(owner) + "; write another, say 3306");
+    client.add_error(*value, "port",
+                     std::to_string(number) + " is used by " + std::string(owner) +
+                         "; choose a different port, such as 3306");
   }
 }
 
@@ -237,9 +255,11 @@ void read_galera(Section section, Config& config) {
   protocol::GaleraSpec& galera = config.galera;
   read_image(section, galera.image);
   const Tree* name = section.find("cluster_name");
-  if (name != nullptr && section.read_scalar(*name, section.full_key("cluster_name"), galera.cluster_name) &&
+  if (name != nullptr &&
+      section.read_scalar(*name, section.full_key("cluster_name"), galera.cluster_name) &&
       (galera.cluster_name.size() > 32 || suggest_host_name(galera.cluster_name).empty())) {
-    section.add_error(*name, "cluster_name", "must have 32 letters at most, of a to z, 0 to 9 and -");
+    section.add_error(*name, "cluster_name",
+                      "not a valid name (up to 32 letters, digits and hyphens)");
   }
   Section client = section.section("client");
   read_client_port(client, galera.client_port);

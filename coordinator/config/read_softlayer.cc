@@ -1,4 +1,4 @@
-// Readers of what SoftLayer is to sell: the section, and what a node's own map says of its guest.
+// Reads the `softlayer` section and each node's overrides of it.
 
 #include <algorithm>
 #include <string_view>
@@ -22,19 +22,19 @@ bool GuestShape::same_as(const GuestShape& other) const {
 namespace config {
 namespace {
 
-/// The service sells disks of 10 to 16,000 GB; what a datacenter has is asked there.
+/// SoftLayer's largest disk. The provider checks the exact sizes against the catalog.
 constexpr std::uint64_t kMaxDiskGb = 16'000;
-/// Devices 2 to 5 of a guest; 0 boots, 1 is its swap.
+/// Devices 2 to 5. Device 0 is the boot disk and device 1 is swap.
 constexpr std::size_t kMaxDataDisks = 4;
 constexpr std::uint64_t kMaxId = INT64_MAX;
 constexpr std::uint64_t kMaxNicMbps = 10'000;
 
-/// Remembers where a key stands: a later check against the service names its line.
+/// Records the line of `key`, so that the later catalog check can point to it.
 void record_line(Section& section, const std::string& key, std::map<std::string, int>& lines) {
   if (const Tree* value = section.find(key)) lines[key] = value->location.line;
 }
 
-/// "25GB" is what the service calls 25.
+/// Returns 25 for both "25GB" and "25GiB". Reports an error and returns 0 for an invalid size.
 std::uint32_t read_gigabytes(Section& section, const Tree& value, const std::string& key) {
   std::string text;
   if (!section.read_scalar(value, section.full_key(key), text)) return 0;
@@ -47,7 +47,8 @@ std::uint32_t read_gigabytes(Section& section, const Tree& value, const std::str
   const std::uint64_t unit = bytes->count % gib(1).count == 0 ? gib(1).count : kGb;
   const std::uint64_t count = bytes->count / unit;
   if (bytes->count % unit != 0 || count == 0 || count > kMaxDiskGb) {
-    section.add_error(value, key, text + " is no size that is sold; write whole GB, say 25GB");
+    section.add_error(value, key,
+                      text + " is not a valid disk size; use whole gigabytes up to 16000GB");
     return 0;
   }
   return static_cast<std::uint32_t>(count);
@@ -59,12 +60,14 @@ void read_disks(Section& section, GuestShape& shape) {
   }
   const Tree* disks = section.find("disks");
   if (disks == nullptr) return;
-  if (disks->kind != Tree::Kind::List || disks->items.empty() || disks->items.size() > kMaxDataDisks) {
-    section.add_error(*disks, "disks", "write one to four sizes: [100GB]; Skep prepares one of them");
+  if (disks->kind != Tree::Kind::List || disks->items.empty() ||
+      disks->items.size() > kMaxDataDisks) {
+    section.add_error(*disks, "disks", "expected a list of one to four sizes, such as [100GB]");
     return;
   }
   shape.disks_gb.clear();
-  for (const Tree& item : disks->items) shape.disks_gb.push_back(read_gigabytes(section, item, "disks"));
+  for (const Tree& item : disks->items)
+    shape.disks_gb.push_back(read_gigabytes(section, item, "disks"));
 }
 
 void read_size(Section& section, GuestShape& shape) {
@@ -73,15 +76,17 @@ void read_size(Section& section, GuestShape& shape) {
   for (const char* key : {"cores", "memory"}) {
     const Tree* other = section.find(key);
     if (other == nullptr) continue;
-    if (flavor != nullptr) section.add_error(*other, key, "stands beside flavor, which says it already");
+    if (flavor != nullptr)
+      section.add_error(*other, key,
+                        "cannot be combined with `flavor`, which sets cores and memory");
     if (flavor == nullptr) shape.flavor.clear();
   }
   section.read_number("cores", 1, 256,
-              [&](std::uint64_t n) { shape.cores = static_cast<std::uint32_t>(n); });
+                      [&](std::uint64_t n) { shape.cores = static_cast<std::uint32_t>(n); });
   section.read_bytes("memory", gib(1), shape.memory);
   if (const Tree* memory = section.find("memory");
       memory != nullptr && shape.memory.count % mib(1).count != 0) {
-    section.add_error(*memory, "memory", "is sold in whole MiB; write it like 4GiB");
+    section.add_error(*memory, "memory", "must be a whole number of MiB or GiB, such as 4GiB");
   }
 }
 
@@ -89,7 +94,7 @@ void read_os(Section& section, GuestShape& shape) {
   const Tree* os = section.find("os");
   const Tree* image = section.find("image");
   if (os != nullptr && image != nullptr) {
-    section.add_error(*image, "image", "stands beside os; a guest has one of both");
+    section.add_error(*image, "image", "cannot be combined with `os`; remove one of them");
   }
   if (os != nullptr) shape.image.clear();
   if (image != nullptr) shape.os.clear();
@@ -99,16 +104,18 @@ void read_os(Section& section, GuestShape& shape) {
 
 void read_vlans(Section& section, GuestShape& shape) {
   section.read_number("public_vlan", 1, kMaxId, [&](std::uint64_t id) { shape.public_vlan = id; });
-  section.read_number("private_vlan", 1, kMaxId, [&](std::uint64_t id) { shape.private_vlan = id; });
+  section.read_number("private_vlan", 1, kMaxId,
+                      [&](std::uint64_t id) { shape.private_vlan = id; });
   if (shape.public_vlan != 0 && shape.private_vlan == 0) {
     const Tree* value = section.find("public_vlan");
     if (value != nullptr) {
-      section.add_error(*value, "public_vlan", "wants private_vlan beside it: the service takes both");
+      section.add_error(*value, "public_vlan", "requires `private_vlan` to be set too");
     }
   }
   if (shape.public_vlan != 0 && shape.private_only) {
     const Tree* value = section.find("private_only");
-    if (value != nullptr) section.add_error(*value, "private_only", "leaves no place for public_vlan");
+    if (value != nullptr)
+      section.add_error(*value, "private_only", "cannot be combined with `public_vlan`");
   }
 }
 
@@ -122,16 +129,19 @@ void read_credentials(Section section, CredentialSource& credentials) {
   int given = 0;
   for (const Tree* item : {file, command, environment}) given += item == nullptr ? 0 : 1;
   const Tree* first = file != nullptr ? file : command != nullptr ? command : environment;
-  if (given > 1) section.add_error(*first, "", "name one of file, command and environment");
+  if (given > 1)
+    section.add_error(*first, "", "set only one of `file`, `command` and `environment`");
   for (const char* key : {"user", "username", "api_key", "key", "password"}) {
     if (const Tree* value = section.find(key)) {
-      section.add_error(*value, key, "must not stand in this file; name a file, command or environment");
+      section.add_error(
+          *value, key,
+          "credentials do not belong in this file; use `file`, `command` or `environment`");
     }
   }
   section.report_unknown_keys();
 }
 
-/// As JSON writes one: 007 and 5. are text.
+/// Returns whether `text` is a decimal number in JSON syntax, which "007" and "5." are not.
 bool is_number(std::string_view text) {
   const auto digits = [](std::string_view section) {
     return !section.empty() && section.find_first_not_of("0123456789") == std::string_view::npos;
@@ -143,7 +153,7 @@ bool is_number(std::string_view text) {
   return point == std::string_view::npos || digits(text.substr(point + 1));
 }
 
-/// A plain value as JSON takes it: numbers and flags bare, all else as text.
+/// Converts a YAML scalar to JSON: numbers and booleans stay as they are, the rest is quoted.
 std::string to_json_literal(const std::string& text) {
   if (text == "true" || text == "false" || is_number(text)) return text;
   std::string quoted = "\"";
@@ -158,7 +168,8 @@ void read_extra(Section& section, SoftLayerConfig& config) {
   const Tree* extra = section.find("extra");
   if (extra == nullptr) return;
   if (extra->kind != Tree::Kind::Map) {
-    section.add_error(*extra, "extra", "is no map; write property: value lines");
+    section.add_error(*extra, "extra",
+                      "expected a map of order properties, such as {placementGroupId: 1234}");
     return;
   }
   for (const Entry& entry : extra->entries) {
@@ -178,12 +189,13 @@ void read_endpoint(Section& section, SoftLayerConfig& config) {
     const std::string& text = value->text;
     const bool name =
         std::string_view(key) == "endpoint" && (text == "public" || text == "private");
-    // The key travels with every call: without TLS only to this computer itself.
+    // Every call carries the API key, so plain HTTP is allowed only to this computer.
     const bool url = text.starts_with("https://") || text.starts_with("http://127.0.0.1:") ||
                      text.starts_with("http://127.0.0.1/");
     if (!name && !url) {
       section.add_error(*value, key,
-                 "\"" + text + "\" is neither public, private nor an https:// address");
+                        "\"" + text + "\" is not an https:// URL" +
+                            (std::string_view(key) == "endpoint" ? ", `public` or `private`" : ""));
     }
   }
 }
@@ -200,10 +212,12 @@ void read_guest(Section& section, GuestShape& shape) {
   read_size(section, shape);
   read_os(section, shape);
   read_disks(section, shape);
-  section.read_choice("storage", {"san", "local"}, [&](std::size_t n) { shape.local_disks = n == 1; });
+  section.read_choice("storage", {"san", "local"},
+                      [&](std::size_t n) { shape.local_disks = n == 1; });
   section.read_number("nic_mbps", 1, kMaxNicMbps,
-              [&](std::uint64_t n) { shape.nic_mbps = static_cast<std::uint32_t>(n); });
-  section.read_choice("billing", {"hourly", "monthly"}, [&](std::size_t n) { shape.hourly = n == 0; });
+                      [&](std::uint64_t n) { shape.nic_mbps = static_cast<std::uint32_t>(n); });
+  section.read_choice("billing", {"hourly", "monthly"},
+                      [&](std::size_t n) { shape.hourly = n == 0; });
   section.read_bool("private_only", shape.private_only);
   read_vlans(section, shape);
 }
@@ -225,10 +239,11 @@ void read_softlayer(Section section, Config& config) {
   section.read_string("post_install", softlayer.post_install);
   if (const Tree* script = section.find("post_install");
       script != nullptr && !softlayer.post_install.starts_with("https://")) {
-    section.add_error(*script, "post_install", "is run from https:// addresses only");
+    section.add_error(*script, "post_install", "must be an https:// URL");
   }
   section.read_strings("tags", softlayer.tags);
-  section.read_choice("ssh_over", {"private", "public"}, [&](std::size_t n) { softlayer.ssh_over_public = n == 1; });
+  section.read_choice("ssh_over", {"private", "public"},
+                      [&](std::size_t n) { softlayer.ssh_over_public = n == 1; });
   section.read_bool("trust_first_use", softlayer.trust_first_use);
   read_extra(section, softlayer);
   section.report_unknown_keys();
@@ -245,32 +260,35 @@ void check_softlayer(Diagnostics& errors, const Config& config) {
     errors.add(line(key), std::string("softlayer.") + key, message);
   };
   if (softlayer.domain.empty()) {
-    add_error("domain", "is missing: the guests' domain, say example.com");
+    add_error("domain", "missing; set the guests' DNS domain, such as example.com");
   } else if (softlayer.domain.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789-.") !=
              std::string::npos) {
-    add_error("domain", "\"" + softlayer.domain + "\" is no domain; write one like example.com");
+    add_error("domain",
+              "\"" + softlayer.domain + "\" is not a lower-case domain name such as example.com");
   }
   const CredentialSource& credentials = softlayer.credentials;
   if (credentials.file.empty() && credentials.command.empty() && !credentials.environment) {
-    add_error("credentials", "is missing: write {file: ~/.softlayer}, or environment: true");
+    add_error("credentials", "missing; use {file: ~/.softlayer} or {environment: true}");
   }
   if (softlayer.ssh_over_public && !softlayer.trust_first_use) {
     add_error("ssh_over",
-            "public: the host key cannot be pinned before it is first used; use the "
-            "private network, or allow it: trust_first_use: true");
+              "a new guest's host key cannot be verified over the public network; "
+              "use `private`, or accept the risk with `trust_first_use: true`");
   }
   if (softlayer.ssh_over_public && softlayer.shape.private_only) {
-    add_error("ssh_over", "public: the guests have no public address (private_only)");
+    add_error("ssh_over", "cannot be `public`: with `private_only`, guests have no public address");
   }
   for (const std::string& tag : softlayer.tags) {
     const bool valid = !tag.empty() && tag.find_first_not_of(
-                                          "abcdefghijklmnopqrstuvwxyz0123456789"
-                                          "-_.: ") == std::string::npos;
-    if (!valid) add_error("tags", "\"" + tag + "\" is no tag: lower-case letters, digits, - _ . :");
+                                           "abcdefghijklmnopqrstuvwxyz0123456789"
+                                           "-_.: ") == std::string::npos;
+    if (!valid)
+      add_error("tags",
+                "\"" + tag + "\" is not a valid tag (lower-case letters, digits, spaces and -_.:)");
   }
   for (const NodeConfig& node : config.nodes) {
     if (!node.guest.datacenter.empty()) continue;
-    add_error("datacenter", "is missing: where the guests stand, say tor01");
+    add_error("datacenter", "missing; set the datacenter to order in, such as tor01");
     break;
   }
 }

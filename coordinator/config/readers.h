@@ -1,4 +1,7 @@
-// Parts: one reader for each section of skep.yaml, and what holds between sections.
+// The readers of skep.yaml's sections, and the checks that span sections.
+//
+// Each read_* function stores valid values in `config` and reports the others as errors. The
+// check_* functions run after all sections have been read.
 
 #pragma once
 
@@ -10,7 +13,7 @@
 
 namespace skep::coordinator::config {
 
-/// Where a subnet was written, so that an overlap can be told at its place.
+/// A subnet and its place in the file, for reporting overlaps.
 struct ConfiguredSubnet {
   Location location;
   std::string key;
@@ -20,14 +23,15 @@ struct ConfiguredSubnet {
 struct Subnets {
   std::optional<ConfiguredSubnet> local;
   std::optional<ConfiguredSubnet> private_network;  // network.private
-  std::optional<ConfiguredSubnet> overlay;      // network.subnet
+  std::optional<ConfiguredSubnet> overlay;          // network.subnet
 };
 
 void read_local(Section section, Config& config, Subnets& subnets);
-/// The section; then what a node's own map says of its guest, on top of the section's.
+/// Call this before read_nodes(): each node's guest starts as a copy of the section's.
 void read_softlayer(Section section, Config& config);
+/// Reads the guest keys of the `softlayer` section or of one node on top of `shape`.
 void read_guest(Section& section, GuestShape& shape);
-/// What must be there and what excludes one another, once all is read.
+/// Reports missing and conflicting SoftLayer settings.
 void check_softlayer(Diagnostics& errors, const Config& config);
 void read_network(Section section, Config& config, Subnets& subnets);
 void read_disks(Section section, Config& config);
@@ -37,12 +41,13 @@ void read_consul(Section section, Config& config);
 void read_galera(Section section, Config& config);
 void read_watch(Section section, Config& config);
 
-/// `nodes` is the list itself; null where there is none.
+/// `nodes` is the value of the key, or null if it is missing.
 void read_nodes(Diagnostics& errors, const Tree* nodes, Config& config);
 
-/// The count of nodes and their addresses against the networks.
-void check_nodes(Diagnostics& errors, Diagnostics& warnings, const Tree* nodes, const Config& config,
-                 const Subnets& subnets);
+/// Checks the number of nodes, and that their addresses are unique and in the private network.
+void check_nodes(Diagnostics& errors, Diagnostics& warnings, const Tree* nodes,
+                 const Config& config, const Subnets& subnets);
+/// Reports subnets that overlap, are too small or are missing.
 void check_subnets(Diagnostics& errors, const Config& config, const Subnets& subnets);
 
 }  // namespace skep::coordinator::config

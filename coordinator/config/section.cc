@@ -13,9 +13,9 @@ const Tree kEmptyTree;
 const char* describe_kind(Tree::Kind kind) {
   switch (kind) {
     case Tree::Kind::Null:
-      return "nothing";
+      return "an empty value";
     case Tree::Kind::Scalar:
-      return "one value";
+      return "a single value";
     case Tree::Kind::List:
       return "a list";
     case Tree::Kind::Map:
@@ -47,7 +47,7 @@ Section::Section(Diagnostics& errors, const Tree& tree, std::string path)
     : errors_(errors), tree_(tree), path_(std::move(path)) {
   if (tree_.kind == Tree::Kind::Null || tree_.kind == Tree::Kind::Map) return;
   errors_.add(tree_.location, path_.empty() ? "the file" : path_,
-              std::string("is ") + describe_kind(tree_.kind) + "; write key: value lines");
+              std::string("expected `key: value` lines but found ") + describe_kind(tree_.kind));
 }
 
 std::string Section::full_key(const std::string& key) const {
@@ -63,8 +63,9 @@ const Tree* Section::find(const std::string& key) {
     if (entry.key != key) continue;
     if (first != nullptr) {
       if (already_known) continue;
-      errors_.add(entry.location, full_key(key),
-                  "stands twice, first at line " + std::to_string(first->location.line));
+      errors_.add(
+          entry.location, full_key(key),
+          "duplicate key; it is already set on line " + std::to_string(first->location.line));
       continue;
     }
     first = &entry;
@@ -79,12 +80,13 @@ Section Section::section(const std::string& key) {
 
 bool Section::read_scalar(const Tree& value, const std::string& key, std::string& out) {
   if (value.kind != Tree::Kind::Scalar) {
-    errors_.add(value.location, key, std::string("is ") + describe_kind(value.kind) + "; write one value");
+    errors_.add(value.location, key,
+                std::string("expected a single value but found ") + describe_kind(value.kind));
     return false;
   }
   const auto unprintable = [](char c) { return static_cast<unsigned char>(c) < 0x20 || c == 0x7f; };
   if (std::ranges::any_of(value.text, unprintable)) {
-    errors_.add(value.location, key, "holds a line end or control character; write one line");
+    errors_.add(value.location, key, "must not contain a line break or control character");
     return false;
   }
   out = value.text;
@@ -102,20 +104,20 @@ void Section::read_bool(const std::string& key, bool& out) {
   if (text == "true" || text == "false") {
     out = text == "true";
   } else {
-    add_error(*value, key, "\"" + text + "\" is neither; write true or false");
+    add_error(*value, key, "\"" + text + "\" is not valid; use true or false");
   }
 }
 
 void Section::read_number(const std::string& key, std::uint64_t min, std::uint64_t max,
-                     const std::function<void(std::uint64_t)>& set) {
+                          const std::function<void(std::uint64_t)>& set) {
   const Tree* value = find(key);
   std::string text;
   if (value == nullptr || !read_scalar(*value, full_key(key), text)) return;
   std::uint64_t parsed = 0;
   if (!parse_integer_into(text, parsed) || parsed < min || parsed > max) {
     add_error(*value, key,
-          "\"" + text + "\" is not a number from " + std::to_string(min) + " to " +
-              std::to_string(max));
+              "\"" + text + "\" is not a whole number between " + std::to_string(min) + " and " +
+                  std::to_string(max));
     return;
   }
   set(parsed);
@@ -129,7 +131,7 @@ void Section::read_bytes(const std::string& key, Bytes min, Bytes& out) {
   if (!parsed) {
     add_error(*value, key, parsed.error().message);
   } else if (*parsed < min) {
-    add_error(*value, key, text + " is too small; " + format_bytes(min) + " at least");
+    add_error(*value, key, text + " is too small; the minimum is " + format_bytes(min));
   } else {
     out = *parsed;
   }
@@ -139,7 +141,9 @@ void Section::read_strings(const std::string& key, std::vector<std::string>& out
   const Tree* value = find(key);
   if (value == nullptr) return;
   if (value->kind != Tree::Kind::List) {
-    add_error(*value, key, std::string("is ") + describe_kind(value->kind) + "; write a list: [one, two]");
+    add_error(
+        *value, key,
+        std::string("expected a list such as [a, b] but found ") + describe_kind(value->kind));
     return;
   }
   std::vector<std::string> all;
@@ -153,7 +157,7 @@ void Section::read_strings(const std::string& key, std::vector<std::string>& out
 }
 
 void Section::read_choice(const std::string& key, const std::vector<std::string>& choices,
-                     const std::function<void(std::size_t)>& set) {
+                          const std::function<void(std::size_t)>& set) {
   const Tree* value = find(key);
   std::string text;
   if (value == nullptr || !read_scalar(*value, full_key(key), text)) return;
@@ -163,9 +167,10 @@ void Section::read_choice(const std::string& key, const std::vector<std::string>
     return;
   }
   const auto suggestion = closest_match(text, choices);
-  add_error(*value, key,
-        "\"" + text + "\" is not known; " +
-            (suggestion ? "did you mean " + *suggestion + "?" : "write " + join_alternatives(choices)));
+  add_error(
+      *value, key,
+      "\"" + text + "\" is not valid; " +
+          (suggestion ? "did you mean " + *suggestion + "?" : "use " + join_alternatives(choices)));
 }
 
 void Section::report_unknown_keys() {
@@ -176,7 +181,7 @@ void Section::report_unknown_keys() {
     std::ranges::sort(all);
     errors_.add(entry.location, full_key(entry.key),
                 suggestion ? "unknown key; did you mean " + *suggestion + "?"
-                      : "unknown key; known here: " + join_alternatives(all));
+                           : "unknown key; expected " + join_alternatives(all));
   }
 }
 

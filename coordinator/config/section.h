@@ -1,5 +1,4 @@
-// Section: one map of the YAML, read key by key into a struct; what is wrong is collected, never
-// thrown.
+// Typed access to one YAML map, with errors collected instead of thrown.
 
 #pragma once
 
@@ -16,48 +15,52 @@
 
 namespace skep::coordinator::config {
 
-/// All that was found wrong so far.
+/// Collects errors or warnings.
 class Diagnostics {
  public:
   void add(Location location, std::string key, std::string message) {
     list_.push_back({location.line, location.column, std::move(key), std::move(message)});
   }
-  /// In the order of the file.
+  /// Returns the diagnostics in file order.
   std::vector<Diagnostic> sorted() const;
 
  private:
   std::vector<Diagnostic> list_;
 };
 
-/// Each reader leaves its target as it was where the key is missing or wrong.
+/// One YAML map. Each read_* method leaves its output unchanged if the key is missing, and also
+/// reports an error if the value is invalid.
 class Section {
  public:
-  /// `tree` may be empty: then nothing is there.  Anything but a map is a fault.
+  /// `path` is the dotted key of this map, or "" for the root. Reports an error unless `tree` is a
+  /// map or null. `errors` and `tree` must outlive the section.
   Section(Diagnostics& errors, const Tree& tree, std::string path);
 
-  /// The value of a key; null where it is not there.  From then on the key is known.
+  /// Returns the value of `key`, or null if it is missing or empty. Marks the key as known.
   const Tree* find(const std::string& key);
   Section section(const std::string& key);
 
   void read_string(const std::string& key, std::string& out);
   void read_bool(const std::string& key, bool& out);
   void read_number(const std::string& key, std::uint64_t min, std::uint64_t max,
-              const std::function<void(std::uint64_t)>& set);
+                   const std::function<void(std::uint64_t)>& set);
   void read_bytes(const std::string& key, Bytes min, Bytes& out);
   void read_strings(const std::string& key, std::vector<std::string>& out);
-  /// One of `words`; gives its number.
+  /// Calls `set` with the index of the value in `choices`.
   void read_choice(const std::string& key, const std::vector<std::string>& choices,
-              const std::function<void(std::size_t)>& set);
+                   const std::function<void(std::size_t)>& set);
 
-  /// A plain value as text; a list or a map is a fault.  `key` is its whole path.
+  /// Copies a single-line scalar to `out`. For any other value, reports an error under `key`, which
+  /// must be a full_key(), and returns false.
   bool read_scalar(const Tree& value, const std::string& key, std::string& out);
   void add_error(const Tree& value, const std::string& key, std::string message) {
     errors_.add(value.location, full_key(key), std::move(message));
   }
   Diagnostics& errors() { return errors_; }
+  /// Returns `key` prefixed with the section's path, such as "galera.image".
   std::string full_key(const std::string& key) const;
 
-  /// What was not asked for is unknown: call it last.
+  /// Reports every key that was never looked up. Call this last.
   void report_unknown_keys();
 
  private:

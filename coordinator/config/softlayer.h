@@ -1,4 +1,4 @@
-// SoftLayerConfig: what the operator says of machines that SoftLayer (IBM Cloud classic) sells.
+// The `softlayer` section of skep.yaml. SoftLayer calls a virtual server a guest.
 
 #pragma once
 
@@ -11,50 +11,51 @@
 
 namespace skep::coordinator {
 
-/// What one guest is ordered with.  A node takes the section's and may differ from it.
+/// The specification of one guest. A node inherits the section's values and can override them.
 struct GuestShape {
   std::string datacenter;
-  std::string flavor;  // "B1_1X2X25"; empty: cores and memory
+  std::string flavor;  // Such as "B1_1X2X25". If set, it replaces `cores` and `memory`.
   std::uint32_t cores = 1;
   Bytes memory = gib(1);
   std::string os = "CENTOS_LATEST";
-  std::string image;  // global identifier of a template, instead of an OS code
+  std::string image;  // The global identifier of an image template. If set, it replaces `os`.
   bool local_disks = false;
   std::uint32_t boot_disk_gb = 25;
-  std::vector<std::uint32_t> disks_gb{25};  // devices 2, 3, ...
+  std::vector<std::uint32_t> disks_gb{25};  // Additional disks, starting at device 2.
   std::uint32_t nic_mbps = 100;
   bool hourly = true;
   bool private_only = false;
-  std::uint64_t public_vlan = 0;  // the id, not the VLAN's number; 0: the service chooses
+  std::uint64_t public_vlan = 0;  // The VLAN's ID, not its number. 0 lets SoftLayer choose.
   std::uint64_t private_vlan = 0;
-  std::map<std::string, int> lines;  // in which line of the file a key stands
+  std::map<std::string, int> lines;  // The line of each key in skep.yaml.
 
-  /// Same guest, same price: the lines do not count.
+  /// Compares everything except `lines`. Equal shapes have the same price.
   bool same_as(const GuestShape& other) const;
 };
 
-/// Where user name and key come from; exactly one of them.
+/// Where to get the API credentials. Exactly one member is set.
 struct CredentialSource {
-  std::string file;                  // of lines like slcli's: username = ..., api_key = ...
-  std::vector<std::string> command;  // prints such lines
-  bool environment = false;          // SL_USERNAME and SL_API_KEY
+  std::string file;                  // A file in slcli's format.
+  std::vector<std::string> command;  // A command that prints that format.
+  bool environment = false;          // Read SL_USERNAME and SL_API_KEY.
 };
 
 struct SoftLayerConfig {
   GuestShape shape;
   std::string domain;
   CredentialSource credentials;
-  std::string endpoint = "public";  // "private", or a URL that ends in /rest/v3.1/
-  std::string token_endpoint;       // of IAM; empty: the public one
+  std::string endpoint = "public";  // Or "private", or a URL that ends in /rest/v3.1/.
+  std::string token_endpoint;       // The IAM URL. If empty, the public one is used.
   std::string proxy;
-  std::string ca;         // a file of certificates; empty: the system's
-  std::string ssh_key;    // path of the public half; empty: Skep makes a pair
-  std::string user_data;  // path of a file
+  std::string ca;         // The path of a CA bundle. If empty, the system's is used.
+  std::string ssh_key;    // The path of a public key. If empty, Skep generates a key pair.
+  std::string user_data;  // The path of a cloud-init file.
   std::string post_install;
   std::vector<std::string> tags;
-  bool ssh_over_public = false;                  // ssh goes over the public address
-  bool trust_first_use = false;              // there, too
-  std::map<std::string, std::string> extra;  // further properties of the order, as JSON values
+  bool ssh_over_public = false;
+  bool trust_first_use = false;              // Accept an unverified host key on the public network.
+  std::map<std::string, std::string> extra;  // Additional order properties, as JSON text.
+  /// The line of each key in skep.yaml.
   std::map<std::string, int> lines;
 };
 

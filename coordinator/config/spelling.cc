@@ -26,8 +26,9 @@ std::size_t edit_distance(std::string_view a, std::string_view b) {
   return last[b.size()];
 }
 
-std::optional<std::string> closest_match(std::string_view word, std::span<const std::string> known) {
-  constexpr std::size_t kMaxWordLength = 64;  // longer ones are no typing mistake
+std::optional<std::string> closest_match(std::string_view word,
+                                         std::span<const std::string> known) {
+  constexpr std::size_t kMaxWordLength = 64;  // Anything longer is not a typo.
   if (word.size() > kMaxWordLength) return std::nullopt;
   std::optional<std::string> best;
   std::size_t best_distance = std::max<std::size_t>(2, word.size() / 3) + 1;

@@ -1,4 +1,4 @@
-// Nearest: the known word that a mistyped one most likely means.  Pure.
+// Finds "did you mean" suggestions for misspelled words.
 
 #pragma once
 
@@ -9,10 +9,10 @@
 
 namespace skep::coordinator::config {
 
-/// Insertions, deletions, replacements and swaps of neighbours that make one of the other.
+/// Counts the insertions, deletions, substitutions and adjacent swaps that turn `a` into `b`.
 std::size_t edit_distance(std::string_view a, std::string_view b);
 
-/// Nothing where every known word is further away than a third of the letters (at least two).
+/// Returns the entry of `known` closest to `word`, if one is within max(2, length / 3) edits.
 std::optional<std::string> closest_match(std::string_view word, std::span<const std::string> known);
 
 }  // namespace skep::coordinator::config

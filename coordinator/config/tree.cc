@@ -22,7 +22,7 @@ Location to_location(const YAML::Mark& mark) {
   return mark.is_null() ? Location{} : Location{.line = mark.line + 1, .column = mark.column + 1};
 }
 
-/// Before the first word of that line; nothing where there is none.
+/// Returns the location of the first tab in the indentation of `line`, if there is one.
 std::optional<Location> tab_in_indentation(std::string_view text, int line) {
   for (int passed = 1; passed < line && !text.empty(); ++passed) {
     text.remove_prefix(std::min(text.find('\n'), text.size() - 1) + 1);
@@ -32,7 +32,7 @@ std::optional<Location> tab_in_indentation(std::string_view text, int line) {
   return Location{.line = line, .column = static_cast<int>(tab) + 1};
 }
 
-/// Ends the parse from inside; caught where it was begun.
+/// Thrown by TreeBuilder to stop the parser, and caught in parse_tree().
 struct ParseAborted : std::exception {};
 
 /// Builds the tree from the parser's events.
@@ -42,7 +42,9 @@ class TreeBuilder : public YAML::EventHandler {
 
   void OnDocumentStart(const YAML::Mark&) override {}
   void OnDocumentEnd() override {}
-  void OnNull(const YAML::Mark& mark, YAML::anchor_t) override { add_leaf(mark, Tree::Kind::Null, ""); }
+  void OnNull(const YAML::Mark& mark, YAML::anchor_t) override {
+    add_leaf(mark, Tree::Kind::Null, "");
+  }
   void OnScalar(const YAML::Mark& mark, const std::string& tag, YAML::anchor_t,
                 const std::string& value) override {
     const bool plain = tag != "!";
@@ -50,7 +52,8 @@ class TreeBuilder : public YAML::EventHandler {
     add_leaf(mark, is_null ? Tree::Kind::Null : Tree::Kind::Scalar, value);
   }
   void OnAlias(const YAML::Mark& mark, YAML::anchor_t) override {
-    parsed_.errors.push_back({to_location(mark), "an alias (*name) is not read here; write the value out"});
+    parsed_.errors.push_back(
+        {to_location(mark), "YAML aliases (*name) are not supported; repeat the value instead"});
     add_leaf(mark, Tree::Kind::Null, "");
   }
   void OnSequenceStart(const YAML::Mark& mark, const std::string&, YAML::anchor_t,
@@ -68,7 +71,7 @@ class TreeBuilder : public YAML::EventHandler {
   struct OpenCollection {
     Tree tree;
     bool has_key = false;
-    Entry entry;  // whose key was read
+    Entry entry;  // Its key has been read if `has_key` is set.
   };
 
   [[noreturn]] void abort_parse(Location location, std::string message) {
@@ -79,7 +82,8 @@ class TreeBuilder : public YAML::EventHandler {
     add(Tree{.kind = kind, .location = to_location(mark), .text = text});
   }
   void open(const YAML::Mark& mark, Tree::Kind kind) {
-    if (open_.size() >= kMaxDepth) abort_parse(to_location(mark), "nested too deep");
+    if (open_.size() >= kMaxDepth)
+      abort_parse(to_location(mark), "lists and maps are nested too deeply");
     open_.push_back(OpenCollection{.tree = Tree{.kind = kind, .location = to_location(mark)}});
   }
   void close() {
@@ -88,7 +92,8 @@ class TreeBuilder : public YAML::EventHandler {
     add(std::move(finished));
   }
   void add(Tree value) {
-    if (++value_count_ > kMaxValues) abort_parse(value.location, "the file holds too many values");
+    if (++value_count_ > kMaxValues)
+      abort_parse(value.location, "the file contains too many values");
     if (open_.empty()) {
       parsed_.tree = std::move(value);
       return;
@@ -98,7 +103,7 @@ class TreeBuilder : public YAML::EventHandler {
       top.tree.items.push_back(std::move(value));
     } else if (!top.has_key) {
       if (value.kind == Tree::Kind::List || value.kind == Tree::Kind::Map) {
-        parsed_.errors.push_back({value.location, "a key must be a word"});
+        parsed_.errors.push_back({value.location, "a key cannot be a list or a map"});
       }
       top.entry = Entry{.location = value.location, .key = std::move(value.text)};
       top.has_key = true;
@@ -119,11 +124,12 @@ class TreeBuilder : public YAML::EventHandler {
 ParsedTree parse_tree(std::string_view text) {
   ParsedTree parsed;
   if (text.size() > kMaxConfigSize.count) {
-    parsed.errors.push_back({Location{}, "the file is larger than " + format_bytes(kMaxConfigSize)});
+    parsed.errors.push_back(
+        {Location{}, "the file is larger than " + format_bytes(kMaxConfigSize)});
     return parsed;
   }
   if (text.find('\0') != std::string_view::npos) {
-    parsed.errors.push_back({Location{}, "the file holds a zero byte; it is no text"});
+    parsed.errors.push_back({Location{}, "not a text file (it contains a NUL byte)"});
     return parsed;
   }
   try {
@@ -134,17 +140,19 @@ ParsedTree parse_tree(std::string_view text) {
     ParsedTree second;
     TreeBuilder rest(second);
     if (parser.HandleNextDocument(rest) && !second.tree.empty()) {
-      parsed.errors.push_back({second.tree.location, "a second document; one file is one cluster"});
+      parsed.errors.push_back(
+          {second.tree.location, "found a second YAML document; use one file for each cluster"});
     }
-  } catch (const ParseAborted&) {  // told already
+  } catch (const ParseAborted&) {  // The error is already recorded.
   } catch (const YAML::Exception& error) {
-    // The parser gives it a different name in each place.
+    // yaml-cpp's message for a tab depends on the context, so detect that common mistake here.
     const Location location = to_location(error.mark);
     const auto tab = tab_in_indentation(text, location.line);
-    if (tab) parsed.errors.push_back({*tab, "a tab; YAML is indented with spaces alone"});
-    if (!tab) parsed.errors.push_back({location, "not YAML: " + error.msg});
+    if (tab)
+      parsed.errors.push_back({*tab, "YAML does not allow tabs for indentation; use spaces"});
+    if (!tab) parsed.errors.push_back({location, "invalid YAML: " + error.msg});
   } catch (const std::exception& error) {
-    parsed.errors.push_back({Location{}, std::string("not YAML: ") + error.what()});
+    parsed.errors.push_back({Location{}, std::string("invalid YAML: ") + error.what()});
   }
   return parsed;
 }

@@ -1,4 +1,4 @@
-// Tree: a YAML document as it stands in the file, every piece with its line and column.
+// A parsed YAML document in which every key and value has its source location.
 
 #pragma once
 
@@ -9,6 +9,7 @@
 
 namespace skep::coordinator::config {
 
+/// Lines and columns start at 1.
 struct Location {
   int line = 1;
   int column = 1;
@@ -20,15 +21,15 @@ struct Tree {
   enum class Kind : std::uint8_t { Null, Scalar, List, Map };
   Kind kind = Kind::Null;
   Location location;
-  std::string text;            // of a Scalar
-  std::vector<Tree> items;     // of a List
-  std::vector<Entry> entries;  // of a Map, in the order of the file; a key may stand twice
+  std::string text;            // For a Scalar.
+  std::vector<Tree> items;     // For a List.
+  std::vector<Entry> entries;  // For a Map: in file order, including duplicate keys.
 
   bool empty() const { return kind == Kind::Null; }
 };
 
 struct Entry {
-  Location location;  // of the key
+  Location location;  // The location of the key.
   std::string key;
   Tree value;
 };
@@ -40,10 +41,11 @@ struct SyntaxError {
 
 struct ParsedTree {
   Tree tree;
-  std::vector<SyntaxError> errors;  // of the syntax; the tree is what was read before
+  std::vector<SyntaxError> errors;  // If there are any, `tree` is incomplete.
 };
 
-/// Never fails and never throws; keeps to kConfigMax, kConfigDepth and kConfigPieces.
+/// Parses one YAML document without throwing. Bad syntax, aliases, and input that is too large or
+/// too deeply nested are reported in `errors`.
 ParsedTree parse_tree(std::string_view text);
 
 }  // namespace skep::coordinator::config

@@ -19,12 +19,11 @@
 namespace skep::coordinator {
 namespace {
 
-/// An agent whose key is known dials within 1 s of our binding; four times that before ssh is
-/// tried.
+/// An enrolled agent normally connects within 1 s. After this timeout, SSH is tried instead.
 constexpr Duration kAgentConnectTimeout{4'000};
-/// An agent that refuses one goal so often means it: ten seconds of a full disk are over by then.
+/// Five refusals of a spec take 10 s, which is enough to ride out a briefly full disk.
 constexpr std::uint32_t kMaxSpecRefusals = 5;
-/// Silent nodes are looked for so often at most: in a large fleet somebody speaks all the time.
+/// Limits scans of the fleet, because messages arrive constantly in a large cluster.
 constexpr Duration kSilenceCheckInterval{50};
 
 using protocol::ReconcilerState;
@@ -47,8 +46,8 @@ EventKind event_for_state(ReconcilerState state) {
   return EventKind::ReconcilerPending;
 }
 
-/// A member has turned: gates and people wait for that.  Its rows, loads and transfers go on all
-/// the time.
+/// Compares the fields that gates and operators wait for. Seqno, load and transfer progress change
+/// all the time and are ignored.
 bool member_state_changed(const protocol::GaleraSample& before, const protocol::GaleraSample& now) {
   const auto significant = [](const protocol::GaleraSample& sample) {
     return std::tie(sample.container_running, sample.answered, sample.may_serve, sample.ready,
@@ -58,85 +57,88 @@ bool member_state_changed(const protocol::GaleraSample& before, const protocol::
   return significant(before) != significant(now);
 }
 
-/// One more sample of a member that goes on as it did.
+/// Returns true if `health` adds nothing that a decision depends on.
 bool is_unchanged_sample(const NodeState& node, const protocol::Health& health) {
   return node.health && node.samples >= 2 && node.health->boot_id == health.boot_id &&
-         !member_state_changed(node.health->galera, health.galera) && node.health->generation == health.generation &&
-         node.health->stage == health.stage &&
+         !member_state_changed(node.health->galera, health.galera) &&
+         node.health->generation == health.generation && node.health->stage == health.stage &&
          std::min(node.health->good_samples, kMinGoodSamples) ==
              std::min(health.good_samples, kMinGoodSamples);
 }
 
-/// What a room is at, and that it waits on for the same, opens no gate and closes none.  What it
-/// found does, and that this was looked for lately enough; so does that it comes to nothing.  How
-/// far the node has come by it is the caller's to see.
-bool affects_decisions(const NodeState& node, const ReconcilerStatus& before, const protocol::Report& report,
-             Tick now) {
+/// Returns true if `report` can open or close a gate: it has new findings, makes findings fresh
+/// enough to use, or starts or ends a failure or a permit request. Mere progress cannot. The caller
+/// checks separately whether the node's stage changed.
+bool affects_decisions(const NodeState& node, const ReconcilerStatus& before,
+                       const protocol::Report& report, Tick now) {
   if (report.state == ReconcilerState::Working) return false;
   const auto is_failure = [](ReconcilerState state) {
     return state == ReconcilerState::Failed || state == ReconcilerState::Refused;
   };
   const Tick observed_at = now - report.age;
-  const bool same_freshness = (before.observed_at >= node.generation_sent_at) == (observed_at >= node.generation_sent_at) &&
-                             (before.observed_at >= node.first_sent_at) == (observed_at >= node.first_sent_at);
+  const bool same_freshness =
+      (before.observed_at >= node.generation_sent_at) == (observed_at >= node.generation_sent_at) &&
+      (before.observed_at >= node.first_sent_at) == (observed_at >= node.first_sent_at);
   const bool state_changed = before.report.state != report.state;
   return (state_changed && (is_failure(report.state) || is_failure(before.report.state))) ||
-         (!same_freshness && (report.findings != protocol::Findings{} || waits_for_permit(report))) ||
+         (!same_freshness &&
+          (report.findings != protocol::Findings{} || waits_for_permit(report))) ||
          waits_for_permit(before.report) != waits_for_permit(report) ||
-         before.report.findings != report.findings || before.report.join_tokens != report.join_tokens;
+         before.report.findings != report.findings ||
+         before.report.join_tokens != report.join_tokens;
 }
 
-/// The nodes know more than this ledger.
 constexpr const char* kOutdatedLedgerAdvice =
-    "the ledger is an old copy. Use the newest; where that is lost, move "
-    ".skep/ledger.db* elsewhere, then `skep adopt`";
+    "this ledger is an old copy. Use the newest copy. If that is lost, move .skep/ledger.db* "
+    "elsewhere and run `skep adopt`";
 
-/// What an agent keeps contradicts the ledger; empty: it does not.
-std::optional<Error> check_agent_state(const ClusterState& state, const protocol::PersistentState& agent) {
+/// Returns an error if the agent's persistent state contradicts the ledger.
+std::optional<Error> check_agent_state(const ClusterState& state,
+                                       const protocol::PersistentState& agent) {
   if (agent.cluster.empty()) return std::nullopt;
   if (agent.cluster != state.get(fact::kClusterId)) {
     return refusal(Reason::WrongCluster,
-                   "its agent belongs to another ledger, cluster " + agent.cluster.value +
-                       ": not touched. Run skep in the folder that holds that one");
+                   "the agent belongs to another cluster (ID " + agent.cluster.value +
+                       "), so the node was not changed. Run skep in that cluster's directory");
   }
   const Term term = state.get(fact::kTerm);
   if (agent.term > term) {
-    return refusal(Reason::LedgerOutdated, "its agent obeys term " + std::to_string(agent.term) +
-                                               ", and this ledger is of term " +
+    return refusal(Reason::LedgerOutdated, "the agent is at term " + std::to_string(agent.term) +
+                                               " but the ledger is at term " +
                                                std::to_string(term) + ": " + kOutdatedLedgerAdvice);
   }
   if (agent.term == term && !agent.instance.empty() &&
       agent.instance != state.get(fact::kInstanceId)) {
-    return refusal(
-        Reason::TermConflict,
-        "its agent obeys another copy of this ledger in the same term. Go on with that one; "
-        "where it is lost, move .skep/ledger.db* elsewhere, then `skep adopt`");
+    return refusal(Reason::TermConflict,
+                   "another copy of this ledger controls the agent in the same term. Use that "
+                   "copy. If it is lost, move .skep/ledger.db* elsewhere and run `skep adopt`");
   }
   if (agent.epoch > state.get(fact::kEpoch)) {
-    return refusal(Reason::LedgerOutdated, "its agent promised epoch " +
-                                               std::to_string(agent.epoch) +
-                                               ", which this ledger does not know: " + kOutdatedLedgerAdvice);
-  }
-  // An intent is in the ledger before anybody is told to seed.  A copy may have gone on to later
-  // epochs before it hears of this one.
-  if (agent.term == term && agent.bootstrap_epoch > 0 && bootstrap_intent(state, agent.bootstrap_epoch) == nullptr) {
     return refusal(Reason::LedgerOutdated,
-                   "its agent was told to seed in epoch " + std::to_string(agent.bootstrap_epoch) +
-                       ", and this ledger knows of no seed there: " + kOutdatedLedgerAdvice);
+                   "the agent is at epoch " + std::to_string(agent.epoch) +
+                       ", which is ahead of the ledger: " + kOutdatedLedgerAdvice);
+  }
+  // Every bootstrap is recorded before it is sent. Comparing epochs is not enough, because an old
+  // copy may have started later epochs of its own.
+  if (agent.term == term && agent.bootstrap_epoch > 0 &&
+      bootstrap_intent(state, agent.bootstrap_epoch) == nullptr) {
+    return refusal(Reason::LedgerOutdated,
+                   "the agent was asked to bootstrap in epoch " +
+                       std::to_string(agent.bootstrap_epoch) +
+                       ", but that bootstrap is not recorded: " + kOutdatedLedgerAdvice);
   }
   return std::nullopt;
 }
 
-/// What one of them says would be believed of the other, and a seed could go to both.
+/// Two machines with one key cannot be distinguished, and a bootstrap order could reach both.
 Error duplicate_node_error(const NodeId& node) {
   const std::string& name = node.value;
-  // Consul and the member run on without their agent, and Consul comes back at a boot.
+  // Stopping the agent is not enough: Consul and MariaDB keep running, and Consul starts at boot.
   return {Code::Refused,
-          "two machines speak as " + name +
-              ", with one key: one was made from the other's disk or backup. " +
-              "Neither is told anything. Switch off the one that is not to be " + name +
-              ", or there `systemctl disable --now skep-agent docker.socket " +
-              "docker`; then `skep up`",
+          "two machines are connected as " + name +
+              " with the same key, so neither is being managed. One is a clone or a restored "
+              "backup. Power off the wrong one, or run `systemctl disable --now skep-agent "
+              "docker.socket docker` on it. Then run `skep up`",
           Reason::DuplicateNode};
 }
 
@@ -144,7 +146,7 @@ Error duplicate_node_error(const NodeId& node) {
 
 bool AgentSessions::on_message(const MessageReceived& event) {
   NodeState* node = run_.fleet().find(event.node);
-  // A key that is not of this YAML's nodes is nobody to us.
+  // Ignore agents that skep.yaml does not list.
   if (node == nullptr) return false;
   if (const auto* hello = std::get_if<protocol::Hello>(&event.message)) {
     on_hello(*node, *hello);
@@ -152,28 +154,30 @@ bool AgentSessions::on_message(const MessageReceived& event) {
     return on_report(*node, *report);
   } else if (const auto* health = std::get_if<protocol::Health>(&event.message)) {
     const bool unchanged = node->phase == Phase::Online && is_unchanged_sample(*node, *health);
-    const bool state_changed = !node->health || member_state_changed(node->health->galera, health->galera);
+    const bool state_changed =
+        !node->health || member_state_changed(node->health->galera, health->galera);
     update_node(*node, *health, run_.now().tick);
     if (node->cloned && node->phase != Phase::Refused)
       run_.refuse(*node, duplicate_node_error(node->name));
     if (node->health == *health) monitor_.add_sample(*node, run_.state(), run_.now());
     if (state_changed) run_.invalidate_health();
-    // Samples without a Hello: its words were lost for less than the connection's patience,
-    // whatever was thought of it meanwhile.
+    // After a short outage the connection survives and no new Hello arrives, so a sample also
+    // brings the node back online.
     if (node->hello) run_.transition(*node, PhaseEvent::Hello);
     return !unchanged;
   } else if (const auto* log = std::get_if<protocol::LogLines>(&event.message)) {
     on_donor_log(*node, *log);
   } else if (const auto* refusal = std::get_if<protocol::Refusal>(&event.message)) {
-    // Told already.
+    // Already reported.
     if (node->refused) return false;
     run_.log_event(node->name, "", EventKind::AgentRefused, refusal->message);
-    // Only of a goal: a log that is being read already is nothing to stop for.  The goal goes out
-    // again; a disk that was full for a moment is no reason to stop either.
+    // Only the refusal of a spec counts, not that of a log request. The spec is resent a few times
+    // first, because the cause may be temporary.
     if (!node->sent || node->acked_generation >= node->assign.generation) return true;
     if (++node->refusals < kMaxSpecRefusals) return true;
-    // It speaks on, and may take the goal later.
-    node->refused = Error{Code::Refused, "its agent refuses: " + refusal->message, refusal->reason};
+    // The node stays online, because the agent may still accept the spec later.
+    node->refused =
+        Error{Code::Refused, "the agent rejected its spec: " + refusal->message, refusal->reason};
     run_.invalidate_health();
     run_.log_event(node->name, "", EventKind::NodeRefused, one_line(node->refused->message));
   }
@@ -182,7 +186,7 @@ bool AgentSessions::on_message(const MessageReceived& event) {
 
 void AgentSessions::on_hello(NodeState& node, const protocol::Hello& hello) {
   const bool newly_connected = node.phase != Phase::Online;
-  // What was said of its silence is over.
+  // Clear the AgentSilent condition without delay.
   if (newly_connected) run_.invalidate_health();
   update_node(node, hello, run_.now().tick);
   node.agent_outdated = !agent_version_.empty() && hello.agent_version != agent_version_;
@@ -204,24 +208,27 @@ void AgentSessions::sign_due_certificates() {
   }
 }
 
-/// Its first one, or another before the old one ends, or where the node has moved; that is tried
-/// once, until it has one that lasts.
+/// Requests the node's first certificate, or a renewal if it is about to expire or the address has
+/// changed. A renewal is not repeated in this run unless it produced a long-lived certificate.
 void AgentSessions::sign_certificate_if_due(NodeState& node) {
   const std::string& request = node.hello->certificate_request;
   if (request.empty() || node.signing) return;
-  const bool has_certificate = run_.state().get(fact::kCertificateRequest.of(node.name)) == request &&
-                     run_.state().has(fact::kCertificate.of(node.name));
+  const bool has_certificate =
+      run_.state().get(fact::kCertificateRequest.of(node.name)) == request &&
+      run_.state().has(fact::kCertificate.of(node.name));
   const auto expires_at = run_.state().find(fact::kCertificateExpiry.of(node.name));
   const bool expiring = expires_at && *expires_at - run_.now().utc < kCertificateExpiryWarning;
   const std::string& address = run_.state().get(fact::kPrivateAddress.of(node.name));
   const std::string& certified_address = run_.state().get(fact::kCertificateAddress.of(node.name));
   const bool moved = !certified_address.empty() && certified_address != address;
-  // The engine is restarted for it: not on the way down, nor while nobody serves.
+  // A new certificate restarts Docker, which must not happen during teardown or an outage.
   const auto may_restart_docker = [&] {
     return run_.request().kind != OperationKind::Down && !is_tearing_down(run_.policy_input()) &&
-           open_recovery(run_.state()) == nullptr && is_gate_open(run_.state(), fact::kBootstrapGate);
+           open_recovery(run_.state()) == nullptr &&
+           is_gate_open(run_.state(), fact::kBootstrapGate);
   };
-  const bool renews = has_certificate && (expiring || moved) && may_restart_docker() && !node.renewed_certificate;
+  const bool renews =
+      has_certificate && (expiring || moved) && may_restart_docker() && !node.renewed_certificate;
   if (has_certificate && !renews) return;
   node.signing = true;
   node.renewed_certificate = renews;
@@ -244,27 +251,31 @@ void AgentSessions::on_signed(const CertificateSigned& event) {
     return run_.refuse(*node, error);
   }
   const auto expires_at = event.expires_at > Utc{} ? std::optional(event.expires_at) : kUnset;
-  if (event.expires_at - run_.now().utc > kCertificateExpiryWarning) node->renewed_certificate = false;
+  if (event.expires_at - run_.now().utc > kCertificateExpiryWarning)
+    node->renewed_certificate = false;
   run_.save(Put{{{fact::kCertificate.of(node->name), *event.certificate},
                  {fact::kCertificateExpiry.of(node->name), expires_at},
                  {fact::kCertificateAddress.of(node->name),
                   run_.state().get(fact::kPrivateAddress.of(node->name))},
                  {fact::kCertificateRequest.of(node->name), event.request}}});
   run_.log_event(node->name, "", EventKind::CertificateSigned,
-                 "for the node's name and private address");
+                 "issued a certificate for the node's name and private address");
 }
 
 bool AgentSessions::on_report(NodeState& node, const protocol::Report& report) {
   const ReconcilerStatus* before = node.reconciler(report.reconciler.value);
-  const bool changed =
-      before == nullptr ? report.state != ReconcilerState::Pending : before->report.state != report.state;
-  const bool from_this_run = node.first_generation != 0 && report.generation >= node.first_generation;
-  // On the way down every room is a step.
-  const bool significant =
-      before == nullptr || node.teardown_generation > 0 || affects_decisions(node, *before, report, run_.now().tick);
-  const auto previous_stage = significant ? std::nullopt : std::optional(verified_stage(node, true));
+  const bool changed = before == nullptr ? report.state != ReconcilerState::Pending
+                                         : before->report.state != report.state;
+  const bool from_this_run =
+      node.first_generation != 0 && report.generation >= node.first_generation;
+  // During teardown, any report can complete a step.
+  const bool significant = before == nullptr || node.teardown_generation > 0 ||
+                           affects_decisions(node, *before, report, run_.now().tick);
+  const auto previous_stage =
+      significant ? std::nullopt : std::optional(verified_stage(node, true));
   if (run_.may_write() && has_new_transfer_failure(before, report)) request_donor_log(node);
-  if (report.state == ReconcilerState::Ready && report.reconciler.value == protocol::reconciler::kGalera)
+  if (report.state == ReconcilerState::Ready &&
+      report.reconciler.value == protocol::reconciler::kGalera)
     node.donor_log.clear();
   update_node(node, report, run_.now().tick);
   if (changed && from_this_run) {
@@ -281,7 +292,7 @@ void AgentSessions::request_donor_log(const NodeState& joiner) {
   run_.emit(Send{donor->name, donor_log_request(donor->name)});
 }
 
-/// Nothing is decided by it; what nobody asked for is left alone.
+/// The log is only shown as evidence; no decision uses it. Unrequested logs are ignored.
 void AgentSessions::on_donor_log(NodeState& donor, const protocol::LogLines& log) {
   NodeState* joiner = run_.fleet().find(std::exchange(donor.log_requested_for, {}));
   if (joiner == nullptr) return;
@@ -291,16 +302,19 @@ void AgentSessions::on_donor_log(NodeState& donor, const protocol::LogLines& log
 }
 
 bool AgentSessions::detect_silent_agents() {
-  if (silence_checked_at_ && run_.now().tick - *silence_checked_at_ < kSilenceCheckInterval) return false;
+  if (silence_checked_at_ && run_.now().tick - *silence_checked_at_ < kSilenceCheckInterval)
+    return false;
   silence_checked_at_ = run_.now().tick;
   bool phase_changed = false;
   for (NodeState& node : run_.fleet().nodes) {
     const Phase before = node.phase;
-    if (node.phase == Phase::Online && node.last_seen && run_.now().tick - *node.last_seen > kAgentSilenceTimeout) {
+    if (node.phase == Phase::Online && node.last_seen &&
+        run_.now().tick - *node.last_seen > kAgentSilenceTimeout) {
       if (run_.may_write()) {
         const auto last_seen = run_.now().utc - (run_.now().tick - *node.last_seen);
-        run_.save(Put{{{fact::kLastSeen.of(node.name), last_seen},
-                       {fact::kLastStage.of(node.name), displayed_stage(run_.policy_input(), node)}}});
+        run_.save(
+            Put{{{fact::kLastSeen.of(node.name), last_seen},
+                 {fact::kLastStage.of(node.name), displayed_stage(run_.policy_input(), node)}}});
       }
       run_.transition(node, PhaseEvent::Silence);
     }
@@ -311,11 +325,12 @@ bool AgentSessions::detect_silent_agents() {
     }
     phase_changed = phase_changed || node.phase != before;
   }
-  if (run_.request().kind == OperationKind::Watch && run_.uses_relay() && run_.listening()) reconnect_relays();
+  if (run_.request().kind == OperationKind::Watch && run_.uses_relay() && run_.listening())
+    reconnect_relays();
   return phase_changed;
 }
 
-/// Whom an agent cannot dial by itself it waits for, however long that takes.
+/// A relayed agent cannot reconnect by itself, so the service keeps reopening its relay.
 void AgentSessions::reconnect_relays() {
   for (NodeState& node : run_.fleet().nodes) {
     const bool silent = node.phase != Phase::Online && node.phase != Phase::Refused;

@@ -14,8 +14,8 @@ namespace skep::coordinator {
 
 class AgentSessions {
  public:
-  /// `run` and `watch` must outlive this object; `watch` receives every new health sample. Agents
-  /// whose version is not `agent_version` are marked for reinstallation, unless it is empty.
+  /// `run` and `monitor` must outlive this object; `monitor` receives every new health sample.
+  /// Agents whose version is not `agent_version` are marked for reinstallation, unless it is empty.
   AgentSessions(RunState& run, HealthMonitor& monitor, std::string agent_version)
       : run_(run), monitor_(monitor), agent_version_(std::move(agent_version)) {}
 
@@ -24,9 +24,9 @@ class AgentSessions {
   /// Records a new certificate. If signing failed and the node has none, the node is refused.
   void on_signed(const CertificateSigned& event);
 
-  /// Times out silent agents, at most once per kSilenceEvery. Returns true if a phase changed.
+  /// Times out silent agents, at most every 50 ms. Returns true if a phase changed.
   bool detect_silent_agents();
-  /// Emits Sign for each connected node whose certificate is missing, expiring or outdated.
+  /// Emits SignCertificate for each online node whose certificate is missing, expiring or outdated.
   void sign_due_certificates();
 
  private:

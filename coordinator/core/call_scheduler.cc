@@ -9,8 +9,7 @@
 namespace skep::coordinator {
 namespace {
 
-/// Who watches for good asks the provider about a silent node no more often: it may stay silent for
-/// days, and a provider counts calls.
+/// A node may stay unreachable for days, and providers limit the rate of API calls.
 constexpr Duration kMonitorDescribeInterval{30'000};
 
 std::optional<CallKind> call_for(Phase phase) {
@@ -47,10 +46,10 @@ bool is_describe_due(const Fleet& fleet, bool in_flight, std::optional<Tick> las
                      bool monitoring) {
   if (in_flight) return false;
   const bool needed = std::ranges::any_of(fleet.nodes, [&](const NodeState& node) {
-    // Where ssh does not answer, the machine may have gone off again.
+    // If SSH fails, the machine may have been powered off again.
     const bool ssh_failing =
         (node.phase == Phase::Booting || node.phase == Phase::Reachable) && node.calls.failures > 0;
-    // Nobody orders it while it is only watched: others may have switched it on.
+    // Monitoring never starts a machine, but an operator may have.
     const bool off = monitoring && (node.phase == Phase::Absent || node.phase == Phase::Booting);
     return node.phase == Phase::Unknown || node.phase == Phase::Lost || ssh_failing || off;
   });
@@ -72,7 +71,8 @@ void mark_call_pending(CallState& calls, Tick now) {
   calls = CallState{.provisioning = true, .retry_at = now + kMachinePollInterval};
 }
 
-void mark_call_failed(CallState& calls, std::string_view node, const std::string& message, Tick now) {
+void mark_call_failed(CallState& calls, std::string_view node, const std::string& message,
+                      Tick now) {
   ++calls.failures;
   calls.provisioning = false;
   calls.message = message;

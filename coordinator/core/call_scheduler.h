@@ -1,7 +1,5 @@
-// Scheduler: which calls to provider and installer are due now, and when a failed one is tried
-// again.
-//
-// Pure.  One call at a time for a node; nodes do not wait for one another.
+// Decides which provider and installer calls are due, and when to retry a failed one. Each node has
+// at most one call in flight, independently of the other nodes.
 
 #pragma once
 
@@ -16,7 +14,7 @@
 
 namespace skep::coordinator {
 
-/// A machine that is being made: the provider answers from what it saw last.
+/// How often a machine that is still provisioning is polled. Providers answer from a cache.
 inline constexpr Duration kMachinePollInterval{5'000};
 
 enum class CallKind : std::uint8_t { Order, CheckSsh, Install };
@@ -26,23 +24,26 @@ struct DueCall {
   NodeId node;
 };
 
-/// Of one node now; nothing while it is busy, waits to be tried again, or needs none.
+/// Returns the next call for each node that needs one and is neither busy nor waiting to retry.
 std::vector<DueCall> due_calls(const Fleet& fleet, Tick now);
 
-/// All machines are described in one call: at first, and while a node is lost.  `watches`: for
-/// good, so less often, and those that are off are looked at, too.
+/// Returns true if the provider should list all machines: at the start of a run, and while a node
+/// is lost or SSH fails. `last` is when the previous call completed. With `monitoring`, the
+/// interval is longer, and machines that are off are polled too.
 bool is_describe_due(const Fleet& fleet, bool in_flight, std::optional<Tick> last, Tick now,
                      bool monitoring = false);
 
-/// After so many failures in a row: kRetryFirst doubling to kRetryMost, and up to
-/// a quarter more, which differs by name, so that nodes do not try in step.
+/// Returns the delay after `failures` consecutive failures: exponential backoff, plus up to 25% of
+/// jitter derived from `node` so that nodes do not retry together.
 Duration retry_delay(std::uint32_t failures, std::string_view node);
 
-/// Nothing failed, it is not there yet: asked after again at kAskMachineEvery.
+/// Records that the machine is still provisioning, and schedules the next poll.
 void mark_call_pending(CallState& calls, Tick now);
 
-/// A call failed; or succeeded, and the count begins anew.
-void mark_call_failed(CallState& calls, std::string_view node, const std::string& message, Tick now);
+/// Counts a failure and schedules a retry after retry_delay().
+void mark_call_failed(CallState& calls, std::string_view node, const std::string& message,
+                      Tick now);
+/// Resets the failure count.
 void mark_call_succeeded(CallState& calls);
 
 }  // namespace skep::coordinator

@@ -21,18 +21,18 @@
 namespace skep::coordinator {
 namespace {
 
-/// A recovery that was asked for waits so long for nodes that were not named as missing.
+/// How long `skep recover` waits for nodes that were not listed as missing.
 constexpr Duration kRecoverConnectTimeout{30'000};
-/// A pause is told to agents that speak; they dial within a few seconds.
+/// How long `skep pause` waits for acknowledgments. Agents connect within a few seconds.
 constexpr Duration kPauseAckTimeout{15'000};
-/// Seeds of one run that came to nothing, before a person looks.
+/// The run gives up after this many failed bootstraps.
 constexpr std::size_t kMaxBootstrapAttempts = 3;
 
 RunOutcome failed_run(Error error, NodeId node = {}) {
   return {.error = std::move(error), .node = std::move(node)};
 }
 
-/// Of those that were begun after the first so many intents.
+/// Returns the failed bootstraps among the intents from `first_index` on.
 std::vector<Intent> failed_bootstraps(const ClusterState& state, std::size_t first_index) {
   std::vector<Intent> failed;
   for (const Intent& intent : std::span(state.intents).subspan(first_index)) {
@@ -42,7 +42,7 @@ std::vector<Intent> failed_bootstraps(const ClusterState& state, std::size_t fir
   return failed;
 }
 
-/// A reader has nothing more to wait for here.
+/// Returns true if a read-only run has all the information that it can get about `node`.
 bool is_observed(const ClusterState& state, const NodeState& node) {
   if (node.phase == Phase::Absent || node.phase == Phase::Refused) return true;
   if (!state.has(fact::kAgentKey.of(node.name))) return node.phase != Phase::Unknown;
@@ -50,8 +50,8 @@ bool is_observed(const ClusterState& state, const NodeState& node) {
   return node.samples >= 2 || node.health->good_samples >= kMinGoodSamples;
 }
 
-/// A `down` that was broken off goes on first, and only those keep it from its end whom a recovery
-/// leaves out.
+/// An interrupted teardown must finish before a recovery. Returns true if it waits only for nodes
+/// that the recovery lists as missing, and so can never finish.
 bool teardown_blocked_by_excluded(const PolicyInput& input) {
   if (!is_tearing_down(input)) return false;
   const std::vector<NodeId>& missing = input.request.missing;
@@ -103,7 +103,7 @@ std::optional<RunOutcome> CompletionChecker::check_up() const {
   const auto failures = failed_bootstraps(run_.state(), intents_before_);
   if (failures.size() >= kMaxBootstrapAttempts) {
     return failed_run({Code::TimedOut,
-                       "the seed came to nothing " + std::to_string(failures.size()) +
+                       "bootstrapping the cluster failed " + std::to_string(failures.size()) +
                            " times: " + failures.back().outcome.message,
                        Reason::BootstrapFailed},
                       failures.back().node);
@@ -114,14 +114,14 @@ std::optional<RunOutcome> CompletionChecker::check_up() const {
 
 std::optional<RunOutcome> CompletionChecker::check_nodes() const {
   bool all_done = true;
-  // Of several reasons the one that a person must act on is the one to tell; then that of a node
-  // itself, before those who wait for it.
+  // Prefer an error that needs the operator, then a node's own error over that of a node that is
+  // merely waiting for it.
   const auto rank = [](const NodeProgress& progress) {
     return std::pair(progress.error.code != Code::Refused, progress.gated_at != Tick{});
   };
   std::optional<NodeProgress> worst;
   NodeId culprit;
-  // Whoever waits for nodes that are left out or rest here waits for nothing that moves.
+  // Nodes that wait for an excluded or paused node would wait forever, so gates time out too.
   bool stalled = true;
   std::optional<Error> gated;
   NodeId gated_node;
@@ -131,19 +131,20 @@ std::optional<RunOutcome> CompletionChecker::check_nodes() const {
     const bool resumed =
         std::ranges::find(run_.request().resume, node.name) != run_.request().resume.end();
     if (is_paused(run_.state(), node.name) && !resumed) continue;
-    // A `down` that was broken off waits for others.
+    // This node has finished an interrupted teardown, but others have not.
     if (is_tearing_down(run_.policy_input()) && is_torn_down(node)) {
       all_done = false;
       continue;
     }
     const NodeProgress progress = node_progress(run_.policy_input(), node);
     if (progress.state == ProgressState::Progressing) return std::nullopt;
-    // It would hold its permit for minutes after this command.
-    if (progress.state == ProgressState::Done && is_permit_revoked(run_.state(), node.name)) return std::nullopt;
+    // Wait until the node acknowledges the revocation, or it would keep its permit for minutes.
+    if (progress.state == ProgressState::Done && is_permit_revoked(run_.state(), node.name))
+      return std::nullopt;
     all_done = all_done && progress.state == ProgressState::Done;
     if (progress.state == ProgressState::Stuck && (!worst || rank(progress) < rank(*worst))) {
       worst = progress;
-      // Every node is held by what lies on one of them: nobody is to clear the wrong one.
+      // Name the node that causes the problem, so that the operator does not wipe the wrong one.
       culprit = progress.culprit.empty() ? node.name : progress.culprit;
     }
     if (progress.state != ProgressState::Gated) continue;
@@ -161,7 +162,7 @@ std::optional<RunOutcome> CompletionChecker::check_nodes() const {
   if (!error) return std::nullopt;
   const std::string paused_nodes = paused_node_names(run_.policy_input());
   if (error->code == Code::TimedOut && !paused_nodes.empty()) {
-    error->message += "; it may wait for who is paused: `skep resume " + paused_nodes + "`";
+    error->message += ". A paused node may be the cause; run `skep resume " + paused_nodes + "`";
   }
   return RunOutcome{std::move(error), culprit, worst ? worst->lose_after : std::nullopt};
 }
@@ -169,7 +170,8 @@ std::optional<RunOutcome> CompletionChecker::check_nodes() const {
 std::optional<RunOutcome> CompletionChecker::check_recover() {
   const Intent* open = open_recovery(run_.state());
   const bool matches_request = open != nullptr && excluded_nodes(*open) == run_.request().missing;
-  recovery_started_ = recovery_started_ || matches_request || is_recovery_complete(run_.policy_input());
+  recovery_started_ =
+      recovery_started_ || matches_request || is_recovery_complete(run_.policy_input());
   if (teardown_blocked_by_excluded(run_.policy_input()) &&
       run_.now().tick - run_.started_at().tick >= kRecoverConnectTimeout) {
     const Gate gate = gate_recovery(run_.policy_input());
@@ -177,37 +179,38 @@ std::optional<RunOutcome> CompletionChecker::check_recover() {
   }
   if (recovery_started_) return check_up();
   const Gate gate = gate_recovery(run_.policy_input());
-  // A machine on its way gets the time that it would get from `up`.
+  // A booting machine gets as much time as in `skep up`.
   const bool any_booting = std::ranges::any_of(run_.fleet().nodes, [&](const NodeState& node) {
     const bool booting = node.phase == Phase::Booting || node.phase == Phase::Reachable;
     const bool named =
         std::ranges::find(run_.request().missing, node.name) != run_.request().missing.end();
     return !named && booting && !stuck_error(node, run_.now().tick);
   });
-  const bool keep_waiting = any_booting || run_.now().tick - run_.started_at().tick < kRecoverConnectTimeout;
+  const bool keep_waiting =
+      any_booting || run_.now().tick - run_.started_at().tick < kRecoverConnectTimeout;
   if (gate.open || (!gate.refused && keep_waiting)) return std::nullopt;
   Error error = gate.error();
   if (!gate.refused) {
-    error.message += "; nothing was changed.  What is gone for good can be left out: `" +
-                     recover_command(run_.config().provider, "NODE") + "`";
+    error.message +=
+        ". Nothing was changed. To recover without a node that is permanently lost, run `" +
+        recover_command(run_.config().provider, "NODE") + "`";
   }
   return failed_run(std::move(error));
 }
 
-/// Nothing is taken off under a YAML that lacks a node of the ledger.
+/// Refuses a teardown if skep.yaml omits a node that the ledger has.
 std::optional<RunOutcome> CompletionChecker::check_unlisted_nodes() const {
   if (!is_tearing_down(run_.policy_input())) return std::nullopt;
   const std::string names = unlisted_node_names(run_.policy_input());
   if (names.empty()) return std::nullopt;
   return failed_run({Code::Refused,
-                     "the ledger knows " + names + ", which " + run_.config().path +
-                         " does not name: its layers would stay. Nothing was changed. Is a name "
-                         "there misspelled? A node that was taken "
-                         "out of it on purpose must stand there once more for this `down`",
+                     run_.config().path + " does not list " + names +
+                         ", which `skep down` would leave running. Nothing was changed. Correct "
+                         "the name or add the node back, then retry",
                      Reason::NodeNotInConfig});
 }
 
-/// Each of the named ones has said that it rests.
+/// A pause is complete when every requested node has acknowledged it.
 std::optional<RunOutcome> CompletionChecker::check_pause() const {
   if (std::string message = describe_pause_refusal(run_.policy_input()); !message.empty()) {
     return failed_run(refusal(Reason::ClusterStopped, std::move(message)));
@@ -216,30 +219,31 @@ std::optional<RunOutcome> CompletionChecker::check_pause() const {
   for (const NodeState& node : run_.fleet().nodes) {
     const bool named =
         std::ranges::find(run_.request().pause, node.name) != run_.request().pause.end();
-    const bool acknowledged = node.sent && node.sent->paused && node.acked_generation >= node.assign.generation;
+    const bool acknowledged =
+        node.sent && node.sent->paused && node.acked_generation >= node.assign.generation;
     if (named && !acknowledged) silent += (silent.empty() ? "" : ", ") + node.name.value;
   }
   if (silent.empty()) return RunOutcome{};
   if (run_.now().tick - run_.started_at().tick < kPauseAckTimeout) return std::nullopt;
-  return failed_run(
-      {Code::Unavailable,
-       silent + " did not hear of it yet. It is in the ledger: `skep pause` again, `skep up` or "
-                "the service tells it as soon as its agent speaks",
-       Reason::NodeUnreachable});
+  return failed_run({Code::Unavailable,
+                     silent + " did not acknowledge the pause. It is recorded, and the service, "
+                              "`skep up` or `skep pause` will apply it once the agent reconnects",
+                     Reason::NodeUnreachable});
 }
 
 std::optional<RunOutcome> CompletionChecker::check_down() {
   if (auto outcome = check_unlisted_nodes()) return outcome;
-  if (std::string message = describe_blocking_pause(run_.policy_input(), "a `down`");
+  if (std::string message = describe_blocking_pause(run_.policy_input(), "`skep down`");
       !message.empty() && !is_down_in_progress(run_.state())) {
     return failed_run(refusal(Reason::NodePaused, std::move(message)));
   }
   const bool ever_up = std::ranges::any_of(run_.fleet().nodes, [&](const NodeState& node) {
     return !is_unenrolled(run_.state(), node.name);
   });
-  // Where no agent was ever installed there is nothing to take off, and nobody to listen for.
+  // Without any installed agent there is nothing to tear down.
   if (!run_.listening() && !ever_up) {
     if (!is_down_complete(run_.state())) run_.save(Put{{{fact::kDown, DownState::Done}}});
+    return RunOutcome{};
   }
   if (!is_tearing_down(run_.policy_input())) return RunOutcome{};
   if (stop_order(run_.policy_input(), run_.started_at().tick).step == StopStep::AwaitReports)
@@ -250,8 +254,9 @@ std::optional<RunOutcome> CompletionChecker::check_down() {
   for (const NodeState& node : run_.fleet().nodes) {
     if (is_unenrolled(run_.state(), node.name) || is_torn_down(node)) continue;
     const bool connected = node.phase == Phase::Online;
-    const NodeProgress progress = connected ? node_progress(run_.policy_input(), node) : NodeProgress{};
-    // What stands in the way on one node may have gone by the time when all others are through.
+    const NodeProgress progress =
+        connected ? node_progress(run_.policy_input(), node) : NodeProgress{};
+    // Report a stuck node only after all others have finished, which may unblock it.
     if (connected && progress.state != ProgressState::Stuck) return std::nullopt;
     if (!error) culprit = node.name;
     if (!connected && !node.refused) {
@@ -261,12 +266,13 @@ std::optional<RunOutcome> CompletionChecker::check_down() {
     }
   }
   if (!silent.empty() && !error) {
-    error = {Code::Unavailable,
-             silent + " did not hear of it: " +
-                 "the layers there stay as they are until the same command reaches them",
-             Reason::NodeUnreachable};
+    error = {
+        Code::Unavailable,
+        "cannot reach " + silent +
+            ", so the teardown is incomplete. Run the same command again when every node is online",
+        Reason::NodeUnreachable};
   }
-  // Otherwise all is off, and the next event writes that down.
+  // The teardown is complete, and the next evaluation will record that.
   if (!error) return std::nullopt;
   return failed_run(std::move(*error), culprit);
 }

@@ -11,17 +11,15 @@
 namespace skep::coordinator {
 namespace {
 
-/// What time alone changes of plans, goals and ends has limits of many seconds: it is weighed so
-/// often.  Calls that are due are looked for at every turn.
+/// How often policy is evaluated without new input. All its timeouts are many seconds long.
 constexpr Duration kEvaluationInterval{1'000};
-/// Verdicts are made anew so often, and at once when a member or a node turns: durations here are
-/// of seconds, and a fleet is large.
+/// How often health is evaluated, unless the state of a node or member changes earlier.
 constexpr Duration kHealthInterval{1'000};
 
 }  // namespace
 
-Core::Core(Config config, Request request, ClusterState state, ClusterKeys keys, std::string agent_version,
-           Now now)
+Core::Core(Config config, Request request, ClusterState state, ClusterKeys keys,
+           std::string agent_version, Now now)
     : run_(std::move(config), std::move(request), std::move(state), now),
       machines_(run_, std::move(keys.coordinator_key)),
       sessions_(run_, monitor_, std::move(agent_version)),
@@ -49,9 +47,13 @@ bool Core::dispatch(const Event& event) {
     Core& core;
     MachineManager& machines;
     void operator()(const Started&) const { core.finish_on_error(machines.on_started()); }
-    void operator()(const EnvironmentPrepared& e) const { core.finish_on_error(machines.on_prepared(e)); }
+    void operator()(const EnvironmentPrepared& e) const {
+      core.finish_on_error(machines.on_prepared(e));
+    }
     void operator()(const Listening& e) const { core.finish_on_error(machines.on_listening(e)); }
-    void operator()(const MachinesDescribed& e) const { core.finish_on_error(machines.on_described(e)); }
+    void operator()(const MachinesDescribed& e) const {
+      core.finish_on_error(machines.on_described(e));
+    }
     void operator()(const MachineOrdered& e) const { machines.on_ordered(e); }
     void operator()(const SshChecked& e) const { machines.on_ssh_checked(e); }
     void operator()(const AgentInstalled& e) const { machines.on_installed(e); }
@@ -60,14 +62,14 @@ bool Core::dispatch(const Event& event) {
     void operator()(const TimerTick&) const {}
     void operator()(const Interrupted&) const {
       core.interrupted_ = true;
-      core.finish_on_error(
-          Error{Code::Unavailable,
-                "interrupted; everything begun is in the ledger, the same command resumes",
-                Reason::Interrupted});
+      core.finish_on_error(Error{
+          Code::Unavailable, "interrupted. Progress is saved; run the same command again to resume",
+          Reason::Interrupted});
     }
   };
   if (std::holds_alternative<TimerTick>(event)) return false;
-  if (const auto* message = std::get_if<MessageReceived>(&event)) return sessions_.on_message(*message);
+  if (const auto* message = std::get_if<MessageReceived>(&event))
+    return sessions_.on_message(*message);
   std::visit(Handler{*this, machines_}, event);
   return true;
 }
@@ -102,8 +104,10 @@ void Core::log_stage_changes() {
     const auto [entry, inserted] = stages_.try_emplace(node.name, stage);
     if (!inserted && entry->second == stage) continue;
     entry->second = stage;
-    // Who watches finds things as they were.
-    if (inserted && (stage == protocol::Stage::Ordered || run_.request().kind == OperationKind::Watch)) continue;
+    // The initial stage is not a change.
+    if (inserted &&
+        (stage == protocol::Stage::Ordered || run_.request().kind == OperationKind::Watch))
+      continue;
     run_.log_event(node.name, "", EventKind::StageReached, std::string(protocol::to_string(stage)));
   }
 }
@@ -127,23 +131,24 @@ void Core::record_run_summary(bool succeeded) {
     put.facts.set(fact::kLastSeen.of(node.name), last_seen);
     put.facts.set(fact::kLastStage.of(node.name), displayed_stage(run_.policy_input(), node));
   }
-  // A person has acted; what differs still is found again.
+  // A successful command acknowledges latched conditions. Any that still apply are raised again.
   if ((run_.request().brings_up() || run_.request().kind == OperationKind::Down) && succeeded) {
     for (const Reason reason : kLatchedReasons) {
       const auto key = fact::kLatchedCondition.of(to_string(reason));
       if (run_.state().has(key)) put.facts.unset(key);
     }
   }
-  // What a whole bring-up took tells the next one how long it has to go.
+  // The next bring-up estimates its remaining time from these durations.
   if (run_.request().kind == OperationKind::Up && succeeded && changes() > 0) {
     const Utc finished_at = run_.started_at().utc + (run_.now().tick - run_.started_at().tick);
-    for (const auto& [step, duration] : longest_durations(build_spans(run_.events(), run_.started_at().utc, finished_at))) {
+    for (const auto& [step, duration] :
+         longest_durations(build_spans(run_.events(), run_.started_at().utc, finished_at))) {
       put.facts.set(fact::kStepDuration.of(step), duration);
     }
   }
   if (!run_.listening() && put.facts.empty()) return;
-  if (auto planned = plan_high_water_mark(run_.policy_input())) {
-    run_.save(std::move(planned->entries));
+  if (auto decision = plan_high_water_mark(run_.policy_input())) {
+    run_.save(std::move(decision->entries));
   }
   if (!put.facts.empty()) run_.save(std::move(put));
 }

@@ -24,26 +24,28 @@
 
 namespace skep::coordinator {
 
-/// What is made once and kept in files, beside the ledger.
+/// The credentials that are stored in files next to the ledger.
 struct ClusterKeys {
   std::string ca_certificate;
   Secret gossip_key;
   Secret root_password;
-  std::string coordinator_key;  // Z85, public
+  std::string coordinator_key;  // The public CURVE key, in Z85.
 };
 
 class Core {
  public:
-  /// `record` is the ledger as read at `now`. The core applies its own Save effects to this copy.
-  Core(Config config, Request request, ClusterState state, ClusterKeys keys, std::string agent_version,
-       Now now);
+  /// `state` is the ledger as read at `now`. The core applies its own Save effects to this copy.
+  Core(Config config, Request request, ClusterState state, ClusterKeys keys,
+       std::string agent_version, Now now);
   Core(const Core&) = delete;
   Core& operator=(const Core&) = delete;
 
   /// Handles `events` and returns the effects to execute, in order. Policy is evaluated once per
   /// call, so pass events that arrived together in one call. Returns nothing once finished().
   std::vector<Action> handle(std::span<const Event> events, Now now);
-  std::vector<Action> handle(const Event& event, Now now) { return handle(std::span(&event, 1), now); }
+  std::vector<Action> handle(const Event& event, Now now) {
+    return handle(std::span(&event, 1), now);
+  }
   View view(Now now) const;
   bool finished() const { return outcome_.has_value(); }
 

@@ -15,13 +15,13 @@
 
 namespace skep::coordinator {
 
-// What the core is told.
+// Events. Most carry the result of the effect with the similar name.
 struct Started {};
 struct EnvironmentPrepared {
   Result<ProviderEnvironment> environment;
 };
 struct Listening {
-  Result<std::string> endpoint;  // "tcp://10.77.0.1:7411", with the port that was found
+  Result<std::string> endpoint;  // With the bound port, such as "tcp://10.77.0.1:7411".
 };
 struct MachinesDescribed {
   Result<std::vector<Machine>> machines;
@@ -39,26 +39,28 @@ struct AgentInstalled {
   Result<EnrollmentResult> result;
 };
 struct MessageReceived {
-  NodeId node;  // as the transport knows it
+  NodeId node;  // The sender, as authenticated by the transport.
   protocol::Message message;
 };
 struct CertificateSigned {
   NodeId node;
   std::string request;
   Result<std::string> certificate;
-  Utc expires_at;  // it expires then
+  Utc expires_at;
 };
-struct TimerTick {};     // time passes: at least every kLoopWait
-struct Interrupted {};  // the operator's Ctrl-C
+struct TimerTick {};    // Sent at least once per kLoopInterval.
+struct Interrupted {};  // The operator asked to stop, for example with Ctrl-C.
 
-using Event = std::variant<Started, EnvironmentPrepared, Listening, MachinesDescribed, MachineOrdered, SshChecked, AgentInstalled,
-                           MessageReceived, CertificateSigned, TimerTick, Interrupted>;
+using Event = std::variant<Started, EnvironmentPrepared, Listening, MachinesDescribed,
+                           MachineOrdered, SshChecked, AgentInstalled, MessageReceived,
+                           CertificateSigned, TimerTick, Interrupted>;
 
-// What the core wants done.
+// Effects.
 struct PrepareEnvironment {};
+/// Binds the socket that agents connect to.
 struct Listen {
-  std::string address;     // of the ground
-  std::uint16_t port = 0;  // 0: find one
+  std::string address;
+  std::uint16_t port = 0;  // 0 selects a free port.
 };
 struct DescribeMachines {};
 struct OrderMachine {
@@ -71,11 +73,12 @@ struct InstallAgent {
   Machine machine;
   AgentEnrollment enrollment;
 };
+/// Accepts connections with the public CURVE key `key` as coming from `node`.
 struct AuthorizeAgent {
   NodeId node;
   std::string key;
 };
-/// Its agent cannot dial us: `ssh NODE skep-agent relay` joins it to our own socket.
+/// Connects an agent that cannot dial the coordinator, through `ssh NODE skep-agent relay`.
 struct OpenRelay {
   Machine machine;
 };
@@ -89,14 +92,15 @@ struct Send {
   protocol::Message message;
 };
 struct Save {
-  std::vector<Entry> entries;  // all or none
+  std::vector<Entry> entries;  // Written to the ledger in one transaction.
 };
 struct LogEvent {
   LedgerEvent event;
 };
-struct Finish {};  // view() is the result
+struct Finish {};  // Core::view() has the result of the run.
 
-using Action = std::variant<PrepareEnvironment, Listen, DescribeMachines, OrderMachine, CheckSsh, InstallAgent, AuthorizeAgent, OpenRelay, SignCertificate,
-                         Send, Save, LogEvent, Finish>;
+using Action =
+    std::variant<PrepareEnvironment, Listen, DescribeMachines, OrderMachine, CheckSsh, InstallAgent,
+                 AuthorizeAgent, OpenRelay, SignCertificate, Send, Save, LogEvent, Finish>;
 
 }  // namespace skep::coordinator

@@ -1,4 +1,4 @@
-// Limits shared by several files of this folder.
+// Limits shared by several parts of the core.
 
 #pragma once
 
@@ -6,8 +6,8 @@
 
 namespace skep::coordinator {
 
-/// Nothing at all changed on a node that should climb: longer than any single limit of the agent
-/// that shows no progress (a package transaction's 5 min of silence).
+/// A node that makes no progress for this long is stuck. This must exceed the agent's longest
+/// silent step, a package transaction of 5 minutes.
 inline constexpr Duration kStallTimeout{360'000};
 
 }  // namespace skep::coordinator

@@ -12,22 +12,21 @@
 namespace skep::coordinator {
 namespace {
 
-/// An agent of another build goes on as it is where so many tries to renew it fail in one run: with
-/// the waits between them a line that drops is back by then.
+/// After this many failures in one run, the old agent is left running. With backoff, the attempts
+/// outlast a short network outage.
 constexpr std::uint32_t kMaxUpgradeAttempts = 5;
 
-/// Where agents cannot dial us they dial a socket of their own host, and ssh brings that here.
+/// An agent that cannot reach the coordinator dials this local socket, which SSH forwards.
 constexpr const char* kRelayEndpoint = "ipc:///run/skep/relay.sock";
 constexpr const char* kRelayedAddress = "127.0.0.1";
 
-/// Under another name its agent would leave the member that runs there to itself.
+/// Under a new name, the agent would no longer manage the member that already runs on the host.
 Error host_renamed_error(const NodeState& node, const NodeId& old_name, const std::string& file) {
   return {Code::Refused,
-          node.machine->private_address + " is " + old_name.value + ", which " + file +
-              " does not name: a host keeps its name, and nothing was changed on "
-              "it. Write " +
-              old_name.value + " there again. One that is to go is switched off, and " +
-              "forgotten by `skep replace " + old_name.value + "`, before it is taken out",
+          node.machine->private_address + " is already enrolled as " + old_name.value +
+              ", and a host cannot be renamed. Restore that name in " + file +
+              ". To remove the node, power it off and run `skep replace " + old_name.value +
+              "` before deleting its entry",
           Reason::HostRenamed};
 }
 
@@ -41,15 +40,16 @@ Result<void> MachineManager::on_started() {
   // Other runs must not create anything at the provider, so they use the recorded environment.
   const ClusterState& state = run_.state();
   if (!state.has(fact::kEnvironmentKnown)) return {};
-  return on_prepared({.environment = ProviderEnvironment{.private_subnet = state.get(fact::kPrivateSubnet),
-                                       .listen = state.get(fact::kListenAddress),
-                                       .dial = state.get(fact::kDialAddress),
-                                       .registry = state.get(fact::kRegistry)}});
+  return on_prepared(
+      {.environment = ProviderEnvironment{.private_subnet = state.get(fact::kPrivateSubnet),
+                                          .listen = state.get(fact::kListenAddress),
+                                          .dial = state.get(fact::kDialAddress),
+                                          .registry = state.get(fact::kRegistry)}});
 }
 
 Result<void> MachineManager::on_prepared(const EnvironmentPrepared& event) {
   if (!event.environment) {
-    return Error(event.environment.error()).within("prepare the provider's ground");
+    return Error(event.environment.error()).within("cannot prepare the provider's environment");
   }
   run_.set_environment(*event.environment);
   const ProviderEnvironment& environment = run_.environment();
@@ -72,9 +72,9 @@ Result<void> MachineManager::on_prepared(const EnvironmentPrepared& event) {
 
 Result<void> MachineManager::on_listening(const Listening& event) {
   if (!event.endpoint) {
-    // A reader shows what it knows without its agents.
+    // A read-only command can still show what the ledger and the provider know.
     if (!run_.may_write()) return {};
-    return Error(event.endpoint.error()).within("listen for agents");
+    return Error(event.endpoint.error()).within("cannot listen for agents");
   }
   run_.set_listening();
   const auto port =
@@ -96,13 +96,13 @@ Result<void> MachineManager::on_described(const MachinesDescribed& event) {
       if (node.phase == Phase::Unknown) node.phase_message = one_line(event.machines.error());
     }
     if (event.machines.error().code == Code::Refused) {
-      return Error(event.machines.error()).within("describe the machines");
+      return Error(event.machines.error()).within("cannot list the machines");
     }
     return {};
   }
   for (NodeState& node : run_.fleet().nodes) {
     const auto machine = std::ranges::find(*event.machines, node.name, &Machine::node);
-    // A call under way knows better than a description that was begun before it.
+    // The call in flight will return newer information than this listing.
     if (node.calls.busy) continue;
     if (machine == event.machines->end() || !machine->running) {
       if (machine != event.machines->end()) {
@@ -134,11 +134,12 @@ void MachineManager::on_ordered(const MachineOrdered& event) {
     const Error& error = event.machine.error();
     if (error.code == Code::Refused) return run_.refuse(*node, error);
     run_.log_event(node->name, "", EventKind::OrderFailed, one_line(error));
-    return mark_call_failed(node->calls, node->name.value, "order: " + one_line(error), run_.now().tick);
+    return mark_call_failed(node->calls, node->name.value,
+                            "cannot order the machine: " + one_line(error), run_.now().tick);
   }
   node->machine = *event.machine;
   if (!event.machine->running) {
-    // It comes by itself; the provider says when that takes too long.
+    // The machine is still provisioning. The provider enforces the timeout for that.
     mark_call_pending(node->calls, run_.now().tick);
     node->last_progress = run_.now().tick;
     return;
@@ -149,7 +150,7 @@ void MachineManager::on_ordered(const MachineOrdered& event) {
     run_.save({Put{{{fact::kPrivateAddress.of(node->name), address}}}, End::done(*open, address)});
   }
   ++changes_;
-  run_.log_event(node->name, "", EventKind::MachineRunning, event.machine->kind + " runs");
+  run_.log_event(node->name, "", EventKind::MachineRunning, event.machine->kind + " is running");
   const bool enrolled = run_.state().has(fact::kAgentKey.of(node->name));
   run_.transition(*node, enrolled ? PhaseEvent::EnrolledMachineOn : PhaseEvent::MachineOn);
 }
@@ -162,13 +163,14 @@ void MachineManager::on_ssh_checked(const SshChecked& event) {
     const Error& error = event.result.error();
     if (error.code == Code::Refused) return run_.refuse(*node, error);
     std::string message = "ssh: " + one_line(error);
-    // It is tried every few seconds: told where it says something new.
-    if (node->calls.message != message) run_.log_event(node->name, "", EventKind::SshFailed, message);
+    // SSH is retried every few seconds, so log only a new error.
+    if (node->calls.message != message)
+      run_.log_event(node->name, "", EventKind::SshFailed, message);
     return mark_call_failed(node->calls, node->name.value, message, run_.now().tick);
   }
   mark_call_succeeded(node->calls);
   if (node->phase != Phase::Booting) return;
-  run_.log_event(node->name, "", EventKind::SshConnected, "ssh answers");
+  run_.log_event(node->name, "", EventKind::SshConnected, "connected over SSH");
   run_.transition(*node, PhaseEvent::SshConnected);
 }
 
@@ -180,19 +182,20 @@ void MachineManager::on_installed(const AgentInstalled& event) {
     const Error& error = event.result.error();
     if (error.code == Code::Refused) return run_.refuse(*node, error);
     run_.log_event(node->name, "", EventKind::InstallFailed, one_line(error));
-    // Its old agent speaks on, and by that asks for no call.
+    // The old agent stays online, so only upgrade_agents() can schedule another attempt.
     node->agent_upgraded = ++node->failed_installs >= kMaxUpgradeAttempts;
-    return mark_call_failed(node->calls, node->name.value, "install: " + one_line(error), run_.now().tick);
+    return mark_call_failed(node->calls, node->name.value,
+                            "cannot install the agent: " + one_line(error), run_.now().tick);
   }
   const EnrollmentResult& enrolled = *event.result;
   const ClusterId& cluster = enrolled.state.cluster;
   if (!cluster.empty() && cluster != run_.state().get(fact::kClusterId)) {
-    return run_.refuse(*node, {Code::Refused,
-                               "the host belongs to another ledger, cluster " + cluster.value +
-                                   ": not touched. Work with that one; where it is "
-                                   "lost, and the one here is new, move .skep/ledger.db* "
-                                   "elsewhere, and `skep adopt` takes its cluster over",
-                               Reason::WrongCluster});
+    return run_.refuse(
+        *node, {Code::Refused,
+                "the host belongs to another cluster (ID " + cluster.value +
+                    ") and was not changed. Use that cluster's ledger. If it is lost and the "
+                    "ledger here is new, move .skep/ledger.db* elsewhere and run `skep adopt`",
+                Reason::WrongCluster});
   }
   mark_call_succeeded(node->calls);
   std::vector<Entry> entries{Put{{{fact::kAgentKey.of(node->name), enrolled.agent_key},
@@ -203,7 +206,8 @@ void MachineManager::on_installed(const AgentInstalled& event) {
   run_.save(std::move(entries));
   ++changes_;
   run_.emit(AuthorizeAgent{node->name, enrolled.agent_key});
-  run_.log_event(node->name, "", EventKind::AgentInstalled, "key pinned");
+  run_.log_event(node->name, "", EventKind::AgentInstalled,
+                 "installed the agent and pinned its key");
   run_.transition(*node, PhaseEvent::Installed);
 }
 
@@ -217,19 +221,19 @@ void MachineManager::start_due_calls() {
   if (!run_.request().brings_up() || !run_.listening()) return;
   upgrade_agents();
   for (const DueCall& call : due_calls(run_.fleet(), run_.now().tick)) {
-    // What is gone for good is not started behind a recovery's back.
+    // A node that a recovery excludes must stay off.
     const bool missing =
         std::ranges::find(run_.request().missing, call.node) != run_.request().missing.end();
     if (!missing && !is_paused(run_.state(), call.node)) start_call(call);
   }
 }
 
-/// Agents follow the program that commands them: each is installed again once in a run at most, and
-/// a few times tried to.
+/// Reinstalls agents whose build differs from this program's, at most once per run.
 void MachineManager::upgrade_agents() {
   for (NodeState& node : run_.fleet().nodes) {
     const bool due = node.phase == Phase::Online && node.agent_outdated && node.machine;
-    if (!due || node.agent_upgraded || node.calls.busy || is_paused(run_.state(), node.name)) continue;
+    if (!due || node.agent_upgraded || node.calls.busy || is_paused(run_.state(), node.name))
+      continue;
     if (run_.now().tick < node.calls.retry_at) continue;
     node.agent_upgraded = true;
     run_.transition(node, PhaseEvent::AgentOutdated);
@@ -238,7 +242,7 @@ void MachineManager::upgrade_agents() {
 
 void MachineManager::start_call(const DueCall& call) {
   NodeState& node = *run_.fleet().find(call.node);
-  // One that is known by its own name is only renewed, whoever else was at its address once.
+  // An enrolled node may be upgraded even if another node once had its address.
   const bool known = run_.state().has(fact::kAgentKey.of(node.name));
   if (call.kind == CallKind::Install && run_.config().provider == ProviderKind::Hosts && !known) {
     for (const NodeId& other : enrolled_nodes_at(run_.state(), node.machine->private_address)) {
@@ -253,7 +257,7 @@ void MachineManager::start_call(const DueCall& call) {
     }
     if (!node.calls.provisioning) {
       run_.log_event(node.name, "", EventKind::MachineOrdered,
-                     "in " + run_.config().path + ", and not running");
+                     "listed in " + run_.config().path + " but not running");
     }
     return run_.emit(OrderMachine{node.name});
   }
@@ -264,13 +268,13 @@ void MachineManager::start_call(const DueCall& call) {
     run_.save(Begin{{.node = node.name, .params = InstallIntent{}, .at = run_.now().utc}});
   }
   run_.log_event(node.name, "", EventKind::InstallStarted, "");
-  AgentEnrollment enrollment{.cluster = run_.state().get(fact::kClusterId),
-            .endpoint = run_.uses_relay()
-                            ? kRelayEndpoint
-                            : "tcp://" + run_.environment().dial + ":" +
-                                  std::to_string(run_.state().get(fact::kListenPort)),
-            .coordinator_key = coordinator_key_,
-            .private_address = machine.private_address};
+  AgentEnrollment enrollment{
+      .cluster = run_.state().get(fact::kClusterId),
+      .endpoint = run_.uses_relay() ? kRelayEndpoint
+                                    : "tcp://" + run_.environment().dial + ":" +
+                                          std::to_string(run_.state().get(fact::kListenPort)),
+      .coordinator_key = coordinator_key_,
+      .private_address = machine.private_address};
   if (enrollment.private_address.empty()) {
     enrollment.private_address = run_.state().get(fact::kPrivateAddress.of(node.name));
   }

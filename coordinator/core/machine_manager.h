@@ -44,7 +44,7 @@ class MachineManager {
 
   RunState& run_;
   std::string coordinator_key_;
-  bool describing_ = false;           // A Describe effect is in flight.
+  bool describing_ = false;           // A DescribeMachines effect is in flight.
   std::optional<Tick> described_at_;  // When the last one completed.
   std::uint32_t changes_ = 0;
 };

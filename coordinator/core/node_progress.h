@@ -10,17 +10,17 @@
 namespace skep::coordinator {
 
 enum class ProgressState : std::uint8_t {
-  Done,   // The node has reached the requested stage.
+  Done,         // The node has reached the requested stage.
   Progressing,  // The node is making progress.
-  Gated,  // The node is waiting for other nodes.
-  Stuck,  // The node will not get further without an operator.
+  Gated,        // The node is waiting for other nodes.
+  Stuck,        // The node will not get further without an operator.
 };
 
 struct NodeProgress {
   ProgressState state = ProgressState::Progressing;
-  Error error;    // Stuck or Gated: the error to report if the run ends because of this node.
-  Tick gated_at;  // When the node began to wait for others; zero if the problem is its own.
-  NodeId culprit;   // The node that needs the operator, if a gate names one.
+  Error error;     // Stuck or Gated: the error to report if the run ends because of this node.
+  Tick gated_at;   // When the node began to wait for others; zero if the problem is its own.
+  NodeId culprit;  // The node that needs the operator, if a gate names one.
   std::optional<std::int64_t> lose_after;  // See Gate::lose_after.
 };
 

@@ -30,7 +30,7 @@ EventKind event_for_phase(Phase phase) {
   return EventKind::NodeUnknown;
 }
 
-/// Events of this run that bars and critical path are made from: 64 nodes, 16 rooms, 8 each.
+/// Events kept for the timeline and the critical path: 64 nodes x 16 reconcilers x 8 events.
 constexpr std::size_t kMaxRunEvents = 8'192;
 
 }  // namespace
@@ -60,10 +60,14 @@ void RunState::save(std::vector<Entry> entries) {
 
 void RunState::log_event(const NodeId& node, const std::string& reconciler, EventKind kind,
                          const std::string& message, Duration duration) {
-  LedgerEvent event{
-      .at = now_.utc, .node = node, .reconciler = reconciler, .kind = kind, .message = message, .duration = duration};
+  LedgerEvent event{.at = now_.utc,
+                    .node = node,
+                    .reconciler = reconciler,
+                    .kind = kind,
+                    .message = message,
+                    .duration = duration};
   if (may_write()) emit(LogEvent{event});
-  // Bars are of a run that ends, and as long as things took: clocks jump.
+  // Monitoring has no timeline. Other runs use the monotonic clock, as the wall clock may jump.
   if (events_.size() >= kMaxRunEvents || request_.kind == OperationKind::Watch) return;
   event.at = started_at_.utc + (now_.tick - started_at_.tick);
   events_.push_back(std::move(event));
@@ -74,9 +78,9 @@ void RunState::transition(NodeState& node, PhaseEvent trigger) {
   advance_phase(node, trigger, now_.tick);
   if (node.phase != before) {
     invalidate_health();
-    log_event(
-        node.name, "", event_for_phase(node.phase),
-        node.phase == Phase::Refused && node.refused ? one_line(*node.refused) : node.phase_message);
+    log_event(node.name, "", event_for_phase(node.phase),
+              node.phase == Phase::Refused && node.refused ? one_line(*node.refused)
+                                                           : node.phase_message);
     const bool awaiting_agent = node.phase == Phase::Enrolled && node.machine;
     if (awaiting_agent && uses_relay() && listening()) emit(OpenRelay{*node.machine});
   }

@@ -15,7 +15,7 @@ namespace skep::coordinator {
 
 class RunState {
  public:
-  /// `record` is the content of the ledger when the run starts at `now`.
+  /// `state` is the content of the ledger when the run starts at `now`.
   RunState(Config config, Request request, ClusterState state, Now now);
 
   const Config& config() const { return config_; }
@@ -42,13 +42,13 @@ class RunState {
   /// Returns true once the socket for agents is bound.
   bool listening() const { return listening_; }
   void set_listening() { listening_ = true; }
-  /// Returns a counter that increases whenever record() or environment() changes.
+  /// Returns a counter that increases whenever state() or environment() changes.
   std::uint64_t revision() const { return revision_; }
 
   /// Queues an effect. Effects are executed in the order in which they were queued.
   void emit(Action effect) { effects_.push_back(std::move(effect)); }
   std::vector<Action> take_effects() { return std::exchange(effects_, {}); }
-  /// Applies `entries` to record() and queues one atomic ledger write for them.
+  /// Applies `entries` to state() and queues one atomic ledger write for them.
   void save(std::vector<Entry> entries);
   void save(Entry entry) { save(std::vector{std::move(entry)}); }
   /// Adds an entry to the event log. An empty `node` means the whole cluster.

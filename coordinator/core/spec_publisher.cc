@@ -14,27 +14,28 @@
 namespace skep::coordinator {
 namespace {
 
-/// A goal is sent again until a report or a sample names it.
+/// A spec is resent until a report or a health sample acknowledges its generation.
 constexpr Duration kResendInterval{2'000};
-/// One that its agent refused so often that a person was told goes out again at this pace.
+/// The slower interval that applies once the agent's refusal has been reported.
 constexpr Duration kRefusedResendInterval{30'000};
-/// A node that has still to climb and of which nothing new came for so long is asked for all its
-/// rooms: a router drops silently at its high-water mark.
+/// The interval for an unfinished node that reports nothing new. ZeroMQ drops messages silently
+/// when its queue is full.
 constexpr Duration kIdleResendInterval{5'000};
-/// The highest position on record costs a synced write: at most so often while rows are written.
+/// Recording the high-water mark costs an fsync, so it is not done on every commit.
 constexpr Duration kHighWaterMarkInterval{10'000};
-/// Rounds of planning on one event: each adds an entry to the ledger or ends it.
+/// The maximum number of decisions in one evaluation.
 constexpr int kMaxPlanSteps = 32;
 
-/// The same goal once more: after a Hello, where it was not named yet, and where an agent that has
-/// still to climb is quiet: it answers with all its rooms, whatever got lost before.
+/// Returns true after a Hello, while the spec is unacknowledged, or if an unfinished node is idle.
+/// The agent responds with reports from all reconcilers, which replaces any that were lost.
 bool needs_resend(const NodeState& node, Tick now) {
   if (!node.sent_at) return true;
   if (node.acked_generation < node.assign.generation) {
     return now - *node.sent_at > (node.refused ? kRefusedResendInterval : kResendInterval);
   }
   if (now - std::max(*node.sent_at, node.last_progress) <= kIdleResendInterval) return false;
-  return node.sent->down ? !is_torn_down(node) : verified_stage(node, true) != protocol::Stage::Serving;
+  return node.sent->down ? !is_torn_down(node)
+                         : verified_stage(node, true) != protocol::Stage::Serving;
 }
 
 }  // namespace
@@ -45,16 +46,17 @@ void SpecPublisher::publish() {
   send_specs();
 }
 
-/// Who watches keeps what stands; a climb or a `down` that was broken off is for a person to go on
-/// with.
+/// Monitoring maintains a bootstrapped cluster. It leaves an interrupted bring-up or teardown to
+/// the operator.
 bool SpecPublisher::may_publish() const {
   if (run_.request().kind == OperationKind::Watch) {
     const bool bootstrapped =
         is_gate_open(run_.state(), fact::kBootstrapGate) || open_recovery(run_.state()) != nullptr;
     return bootstrapped && !is_down_in_progress(run_.state()) && !is_down_complete(run_.state());
   }
-  // Refused before anything of it is written or told, wherever the agents are in the line already.
-  const bool starts_teardown = run_.request().kind == OperationKind::Down && !is_down_in_progress(run_.state());
+  // This teardown will be refused, so nothing of it may be recorded or sent.
+  const bool starts_teardown =
+      run_.request().kind == OperationKind::Down && !is_down_in_progress(run_.state());
   if (starts_teardown && !paused_node_names(run_.policy_input()).empty()) return false;
   return run_.may_write();
 }
@@ -64,20 +66,21 @@ void SpecPublisher::record_decisions() {
     const PolicyInput input = run_.policy_input();
     const bool tearing_down = is_tearing_down(input);
     if (run_.request().kind == OperationKind::Down && !tearing_down) break;
-    auto planned = run_.request().kind == OperationKind::Pause ? plan_pause(input)
-                   : tearing_down                      ? plan_down(input, run_.started_at().tick)
-                                                    : next_decision(input);
-    if (!planned) break;
-    run_.save(std::move(planned->entries));
-    run_.log_event(planned->node, "", planned->event, planned->message);
+    auto decision = run_.request().kind == OperationKind::Pause ? plan_pause(input)
+                    : tearing_down ? plan_down(input, run_.started_at().tick)
+                                   : next_decision(input);
+    if (!decision) break;
+    run_.save(std::move(decision->entries));
+    run_.log_event(decision->node, "", decision->event, decision->message);
     if (tearing_down && run_.request().brings_up() && !is_tearing_down(run_.policy_input())) {
       for (NodeState& node : run_.fleet().nodes) node.reset_progress();
     }
   }
-  if (!high_water_checked_at_ || run_.now().tick - *high_water_checked_at_ >= kHighWaterMarkInterval) {
+  if (!high_water_checked_at_ ||
+      run_.now().tick - *high_water_checked_at_ >= kHighWaterMarkInterval) {
     high_water_checked_at_ = run_.now().tick;
-    if (auto planned = plan_high_water_mark(run_.policy_input())) {
-      run_.save(std::move(planned->entries));
+    if (auto decision = plan_high_water_mark(run_.policy_input())) {
+      run_.save(std::move(decision->entries));
     }
   }
 }
@@ -99,15 +102,17 @@ void SpecPublisher::send_specs() {
   std::vector<PendingSpec> due;
   const bool down = is_tearing_down(run_.policy_input());
   const bool teardown_finished = run_.request().kind == OperationKind::Down && !down;
-  // Before it is known whose member runs, nobody is told to stop.
-  if (down && stop_order(run_.policy_input(), run_.started_at().tick).step == StopStep::AwaitReports) return;
+  // The stop order depends on which members are running, so wait for their reports.
+  if (down &&
+      stop_order(run_.policy_input(), run_.started_at().tick).step == StopStep::AwaitReports)
+    return;
   for (NodeState& node : run_.fleet().nodes) {
     if (node.phase != Phase::Online || !node.hello || node.signing || teardown_finished) continue;
-    // A seed could go to both.
+    // A bootstrap order could reach both machines.
     if (may_be_cloned(node, run_.now().tick)) continue;
     if (node.refused && node.sent && node.acked_generation >= node.assign.generation) {
       node.refused.reset();
-      run_.log_event(node.name, "", EventKind::NodeOnline, "its agent takes its goal after all");
+      run_.log_event(node.name, "", EventKind::NodeOnline, "the agent has now accepted its spec");
     }
     const bool named =
         std::ranges::find(run_.request().pause, node.name) != run_.request().pause.end();
@@ -117,7 +122,8 @@ void SpecPublisher::send_specs() {
       continue;
     }
     const auto desired = [&] {
-      return down ? coordinator::build_teardown_spec(run_.policy_input(), common_spec(), node, run_.started_at().tick)
+      return down ? coordinator::build_teardown_spec(run_.policy_input(), common_spec(), node,
+                                                     run_.started_at().tick)
                   : build_spec(run_.policy_input(), common_spec(), node);
     };
     const bool permit_differs =
@@ -125,16 +131,18 @@ void SpecPublisher::send_specs() {
     if (!node.sent || permit_differs || !is_equivalent_spec(*node.sent, desired())) {
       due.push_back({&node, desired()});
     } else if (needs_resend(node, run_.now().tick)) {
-      // Who has named this goal has looked for it, or does.
-      node.assign.reconcile_now = node.assign.reconcile_now && node.acked_generation < node.assign.generation;
+      // An agent that acknowledged this spec has already started its probes.
+      node.assign.reconcile_now =
+          node.assign.reconcile_now && node.acked_generation < node.assign.generation;
       node.sent_at = run_.now().tick;
       run_.emit(Send{node.name, node.assign});
     }
   }
   if (due.empty()) return;
-  // One number for all that go out now: it is written before any of them is sent.
+  // All specs of this batch share one generation, which is recorded before any is sent.
   Generation generation = run_.state().get(fact::kGeneration);
-  for (const PendingSpec& pending : due) generation = std::max(generation, pending.node->hello->persistent_state.generation);
+  for (const PendingSpec& pending : due)
+    generation = std::max(generation, pending.node->hello->persistent_state.generation);
   run_.save(Put{{{fact::kGeneration, ++generation}}});
   for (PendingSpec& pending : due) {
     pending.node->assign.generation = generation;

@@ -14,7 +14,7 @@ namespace skep::coordinator {
 
 class SpecPublisher {
  public:
-  /// `run` must outlive this object. `means` holds the credentials that go into every spec; its
+  /// `run` must outlive this object. `inputs` holds the credentials that go into every spec; its
   /// environment is taken from `run`.
   SpecPublisher(RunState& run, SpecEnvironment inputs) : run_(run), inputs_(std::move(inputs)) {}
 
@@ -33,7 +33,7 @@ class SpecPublisher {
   SpecEnvironment inputs_;
   protocol::NodeSpec common_;                     // Cached part that is the same for all nodes.
   std::optional<std::uint64_t> common_revision_;  // The RunState::revision() it was built from.
-  std::optional<Tick> high_water_checked_at_;               // When the high-water mark was last checked.
+  std::optional<Tick> high_water_checked_at_;     // When the high-water mark was last checked.
 };
 
 }  // namespace skep::coordinator

@@ -14,14 +14,13 @@
 namespace skep::coordinator {
 namespace {
 
-/// Members tell of one view change within two samples.
+/// All members normally report a view change within two samples.
 constexpr Duration kViewMismatchWarnAfter{10'000};
 constexpr Duration kViewMismatchCriticalAfter{30'000};
-/// Positions kept to hold causal readings against: two minutes of samples from three members.
+/// About two minutes of samples from three members.
 constexpr std::size_t kMaxCommits = 256;
 constexpr std::size_t kDigestPrefixLength = 8;
 
-/// Sentinel readings that are young enough to be held against others.
 std::vector<const NodeState*> nodes_with_fresh_sentinel(const Fleet& fleet) {
   std::vector<const NodeState*> all;
   for (const NodeState& node : fleet.nodes) {
@@ -41,12 +40,13 @@ std::string describe_sentinel(const NodeState& node) {
 }  // namespace
 
 void ConsistencyChecker::add_sample(const NodeState& node, Tick at, std::int64_t high_water_mark,
-                     const std::string& state_uuid) {
+                                    const std::string& state_uuid) {
   const protocol::GaleraSample& sample = node.health->galera;
   const bool synced = is_synced(node, state_uuid);
   Rejoin& rejoin = rejoins_[node.name];
   const Tick received_at = at + node.health->age;
-  if (synced && !rejoin.synced) rejoin = {.high_water_mark = high_water_mark, .received_at = received_at, .stale = true};
+  if (synced && !rejoin.synced)
+    rejoin = {.high_water_mark = high_water_mark, .received_at = received_at, .stale = true};
   if (rejoin.stale) {
     rejoin.seqno = sample.last_committed;
     rejoin.stale = rejoin.received_at - at > kLoopInterval && rejoin.seqno < rejoin.high_water_mark;
@@ -65,7 +65,8 @@ void ConsistencyChecker::add_sample(const NodeState& node, Tick at, std::int64_t
   while (commits_.size() > kMaxCommits) commits_.pop_front();
 }
 
-void ConsistencyChecker::evaluate(const Fleet& fleet, const ExpectedMembers& expected, Conditions& conditions) {
+void ConsistencyChecker::evaluate(const Fleet& fleet, const ExpectedMembers& expected,
+                                  Conditions& conditions) {
   if (expected.state_uuid.empty()) return;
   std::map<std::uint64_t, std::string> views;
   for (const NodeState& node : fleet.nodes) {
@@ -74,37 +75,38 @@ void ConsistencyChecker::evaluate(const Fleet& fleet, const ExpectedMembers& exp
     names += (names.empty() ? "" : " ") + node.name.value;
   }
   if (views.size() > 1) {
-    std::string message = "members are in different views:";
-    for (const auto& [view, names] : views) message += fmt::format(" {} in {},", names, view);
+    std::string message = "members report different Galera views:";
+    for (const auto& [view, names] : views) message += fmt::format(" {} in view {},", names, view);
     message.pop_back();
-    conditions.critical(Reason::ViewMismatch, std::move(message), kViewMismatchCriticalAfter, kViewMismatchWarnAfter);
+    conditions.critical(Reason::ViewMismatch, std::move(message), kViewMismatchCriticalAfter,
+                        kViewMismatchWarnAfter);
   }
   check_causal_reads(fleet, conditions);
   check_sentinels(fleet, conditions);
   check_for_lost_rows(fleet, expected, conditions);
 }
 
-/// After a causal wait a member has all that any other had committed before.
+/// After a causal wait, a member must have everything that any other member committed earlier.
 void ConsistencyChecker::check_causal_reads(const Fleet& fleet, Conditions& conditions) const {
   for (const NodeState* node : nodes_with_fresh_sentinel(fleet)) {
     const auto reading = causal_reads_.find(node->name);
     if (reading == causal_reads_.end()) continue;
     const auto& [at, committed] = reading->second;
     const auto ahead = std::ranges::find_if(commits_, [&](const Commit& other) {
-      return other.node != node->name && other.at + kHeartbeatInterval <= at && other.seqno > committed;
+      return other.node != node->name && other.at + kHeartbeatInterval <= at &&
+             other.seqno > committed;
     });
     if (ahead == commits_.end()) continue;
     Condition& behind = conditions.critical(
         Reason::CausalReadBehind,
-        fmt::format("{} is at {} after a causal wait, while {} had committed {} before: "
-                    "they differ",
+        fmt::format("{} is at seqno {} after a causal wait, although {} had already committed {}",
                     node->name.value, committed, ahead->node.value, ahead->seqno),
         kCausalCriticalAfter, Duration{0});
     behind.subject = node->name.value;
   }
 }
 
-/// Members that read the same newest row have the same rows.
+/// Members that see the same newest sentinel row must have identical tables.
 void ConsistencyChecker::check_sentinels(const Fleet& fleet, Conditions& conditions) {
   const auto nodes = nodes_with_fresh_sentinel(fleet);
   for (std::size_t i = 0; i < nodes.size(); ++i) {
@@ -114,16 +116,18 @@ void ConsistencyChecker::check_sentinels(const Fleet& fleet, Conditions& conditi
       if (a.heartbeat != b.heartbeat || (a.rows == b.rows && a.digest == b.digest)) continue;
       conditions
           .critical(Reason::DataInconsistent,
-                 "members differ in silence: " + describe_sentinel(*nodes[i]) + "; " + describe_sentinel(*nodes[k]))
+                    "members have different data in the sentinel table: " +
+                        describe_sentinel(*nodes[i]) + "; " + describe_sentinel(*nodes[k]))
           .latched = true;
       return;
     }
   }
 }
 
-/// A member that comes to Synced has what its group has.  Where all came back with less than was on
-/// record before, committed rows are gone.
-void ConsistencyChecker::check_for_lost_rows(const Fleet& fleet, const ExpectedMembers& expected, Conditions& conditions) {
+/// A member that becomes Synced has all the data of its Primary Component. If every member came
+/// back below the high-water mark, committed rows are gone.
+void ConsistencyChecker::check_for_lost_rows(const Fleet& fleet, const ExpectedMembers& expected,
+                                             Conditions& conditions) {
   bool all_reporting = true;
   bool any_up_to_date = false;
   const NodeState* first = nullptr;
@@ -140,19 +144,20 @@ void ConsistencyChecker::check_for_lost_rows(const Fleet& fleet, const ExpectedM
     behind.push_back(&rejoin->second);
     if (first == nullptr) first = &node;
   }
-  // Who follows a member that has the rows has them, too, also once that one is away: its first
-  // look was older than the record, which a former watch wrote at its end, say.
+  // Members in the same component as an up-to-date member have lost nothing; their first samples
+  // merely predate the mark. Remember that, in case the up-to-date member leaves later.
   if (any_up_to_date) {
     for (Rejoin* lagging : behind) lagging->high_water_mark = lagging->seqno;
     return;
   }
   if (first == nullptr) return;
   const Rejoin& first_rejoin = rejoins_.at(first->name);
-  // A member that is not heard may be ahead of one that has just come and follows it.
+  // A member that is not reporting may be ahead, so latch only once all are reporting.
   Condition& lost = conditions.critical(
       Reason::CommittedRowsLost,
-      fmt::format("{} came back as Primary at {}, and {} was committed before: rows are lost",
-                  first->name.value, first_rejoin.seqno, first_rejoin.high_water_mark),
+      fmt::format(
+          "committed rows are lost: {} became Primary at seqno {}, but the cluster had reached {}",
+          first->name.value, first_rejoin.seqno, first_rejoin.high_water_mark),
       all_reporting ? Duration{0} : kCausalCriticalAfter, kRecheckDelay);
   lost.latched = all_reporting;
 }

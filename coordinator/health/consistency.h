@@ -1,8 +1,8 @@
-// Agreement: what the members say of one history, held against one another and the record.  Pure.
+// Compares the members' data with each other and with the ledger's high-water mark.
 //
-// The usual words (Primary, Synced, size 3, the right UUID) can all be said by members that differ
-// in silence (galera.md 10.6), or by one that came back without committed rows (10.5).  So
-// positions are compared after a causal wait, and the sentinel's rows by their digest.
+// Members can report Primary, Synced and the right UUID although their data differs (galera.md
+// 10.6) or committed rows are gone (galera.md 10.5). These checks therefore compare seqnos after a
+// causal wait, and digests of the sentinel table.
 
 #pragma once
 
@@ -17,22 +17,23 @@
 
 namespace skep::coordinator {
 
-/// The sentinel is read every 10 s: older readings are not compared, and what two of them say
-/// holds.
+/// Agents read the sentinel table every 10 s. Older readings than this are ignored.
 inline constexpr Duration kMaxSentinelAge{25'000};
+/// Long enough for a second reading to confirm the first.
 inline constexpr Duration kCausalCriticalAfter{12'000};
 
 class ConsistencyChecker {
  public:
-  /// `at`: when it was looked at, by our clock.  Samples come in the order in which they were
-  /// heard. `record`: the highest position of the pinned history on record before this sample.
-  void add_sample(const NodeState& node, Tick at, std::int64_t high_water_mark, const std::string& state_uuid);
+  /// Records `node.health`, which was observed at `at` on the coordinator's clock. Call in order of
+  /// arrival. `high_water_mark` is the ledger's value for `state_uuid` before this sample.
+  void add_sample(const NodeState& node, Tick at, std::int64_t high_water_mark,
+                  const std::string& state_uuid);
 
-  /// Conditions of the cluster.
+  /// Adds the cluster-wide conditions that currently apply.
   void evaluate(const Fleet& fleet, const ExpectedMembers& expected, Conditions& conditions);
 
  private:
-  /// What a member had after a causal wait, and when that was.
+  /// A member's seqno after a causal wait.
   struct CausalRead {
     Tick at;
     std::int64_t committed = -1;
@@ -42,20 +43,21 @@ class ConsistencyChecker {
     std::int64_t seqno = -1;
     NodeId node;
   };
-  /// A member's first Synced look after it was seen otherwise: with what it came back.
+  /// A member's position when it last became Synced.
   struct Rejoin {
-    bool synced = false;  // as of its last sample
+    bool synced = false;  // In the latest sample.
     std::int64_t seqno = -1;
-    std::int64_t high_water_mark = -1;  // at that moment
-    Tick received_at{};              // then
-    bool stale = false;  // that look was before, and the record may be of rows that came since
+    std::int64_t high_water_mark = -1;  // When the first Synced sample arrived.
+    Tick received_at{};
+    bool stale = false;  // The sample may predate commits that the mark includes.
   };
 
   void check_causal_reads(const Fleet& fleet, Conditions& conditions) const;
   static void check_sentinels(const Fleet& fleet, Conditions& conditions);
-  void check_for_lost_rows(const Fleet& fleet, const ExpectedMembers& expected, Conditions& conditions);
+  void check_for_lost_rows(const Fleet& fleet, const ExpectedMembers& expected,
+                           Conditions& conditions);
 
-  std::deque<Commit> commits_;  // rising in time and position
+  std::deque<Commit> commits_;  // Ascending in both time and seqno.
   std::map<NodeId, CausalRead> causal_reads_;
   std::map<NodeId, Rejoin> rejoins_;
 };

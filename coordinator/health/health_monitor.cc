@@ -12,16 +12,17 @@
 namespace skep::coordinator {
 namespace {
 
-/// It joined in this round, or a recovery is to bring it back, and nobody takes it off.
+/// Returns true if the node joined in this incarnation, or is expected back after a recovery.
 bool is_member(const ClusterState& state, const NodeState& node) {
   const std::uint64_t incarnation = current_incarnation(state);
   return state.get(fact::kMember.of(node.name)) == incarnation ||
          state.get(fact::kMemberBeforeRecovery.of(node.name)) == incarnation;
 }
 
-/// Or it is off, or was never on: nothing is expected of it.
+/// No checks apply during or after a teardown.
 bool is_torn_down(const PolicyInput& input) {
-  return is_down_in_progress(input.state) || is_down_complete(input.state) || is_tearing_down(input);
+  return is_down_in_progress(input.state) || is_down_complete(input.state) ||
+         is_tearing_down(input);
 }
 
 ExpectedMembers expected_members(const PolicyInput& input) {
@@ -36,21 +37,23 @@ ExpectedMembers expected_members(const PolicyInput& input) {
   return expected;
 }
 
-/// Of whom nothing was heard since its agent spoke last nothing is known, least of all that it is
-/// well: what it told before may be of a former boot.
+/// A node is not healthy until it has sent a sample since connecting, because earlier samples may
+/// be from a previous boot.
 void check_reporting(const NodeState& node, Conditions& conditions) {
   if (node.phase == Phase::Lost || node.phase == Phase::Refused) return;
   if (node.phase != Phase::Online) {
-    conditions.info(Reason::NoHealthSample, "its agent has not spoken yet: " + node.phase_message);
+    conditions.info(Reason::NoHealthSample,
+                    "the agent has not connected yet: " + node.phase_message);
   } else if (node.samples == 0) {
-    conditions.info(Reason::NoHealthSample, "its member was not looked at since its agent spoke");
+    conditions.info(Reason::NoHealthSample, "waiting for the agent's first health sample");
   }
 }
 
-/// A command ends with these words; the service goes on, and has to say why it recovers nothing.
+/// A command would fail with this error. The service keeps running and raises it as a condition.
 void check_outage(const PolicyInput& input, Conditions& conditions) {
   if (input.request.kind != OperationKind::Watch) return;
-  if (auto error = check_outage(input)) conditions.critical(error->reason, std::move(error->message));
+  if (auto error = check_outage(input))
+    conditions.critical(error->reason, std::move(error->message));
 }
 
 Severity severity_after(const Condition& condition, Duration duration) {
@@ -73,10 +76,11 @@ void HealthMonitor::restore_latched(const ClusterState& state, Tick now) {
   for (const Reason reason : kLatchedReasons) {
     const std::string& message = state.get(fact::kLatchedCondition.of(to_string(reason)));
     if (message.empty()) continue;
-    tracked_.try_emplace({NodeId{}, reason, ""},
-                      TrackedCondition{.condition = {.reason = reason, .message = message, .latched = true},
-                           .since = now,
-                           .critical = true});
+    tracked_.try_emplace(
+        {NodeId{}, reason, ""},
+        TrackedCondition{.condition = {.reason = reason, .message = message, .latched = true},
+                         .since = now,
+                         .critical = true});
   }
 }
 
@@ -98,7 +102,8 @@ std::vector<Condition> HealthMonitor::evaluate(const PolicyInput& input) {
     check_host_health(node, trend, input.state, input.now, conditions);
     if (expected.members == 0 || !is_member(input.state, node)) continue;
     check_reporting(node, conditions);
-    if (node.phase == Phase::Online) check_member_health(node, trend, members, expected, conditions);
+    if (node.phase == Phase::Online)
+      check_member_health(node, trend, members, expected, conditions);
   }
   conditions.set_node({});
   if (!torn_down) {
@@ -111,7 +116,7 @@ std::vector<Condition> HealthMonitor::evaluate(const PolicyInput& input) {
   std::vector<Condition> newly_critical;
   std::map<Key, TrackedCondition> tracked;
   for (Condition& condition : conditions.take()) {
-    // A node that was taken out of skep.yaml is not heard, and may lead.
+    // A node that was removed from skep.yaml sends no samples, but may be the leader.
     const bool no_leader =
         condition.reason == Reason::ConsulNoLeader || condition.reason == Reason::SwarmNoLeader;
     if (no_leader && !unlisted_node_names(input).empty()) continue;
@@ -120,7 +125,7 @@ std::vector<Condition> HealthMonitor::evaluate(const PolicyInput& input) {
     const bool was_critical = before != tracked_.end() && before->second.critical;
     if (was_critical && before->second.condition.latched) continue;
     TrackedCondition current{.condition = std::move(condition),
-                  .since = before == tracked_.end() ? now : before->second.since};
+                             .since = before == tracked_.end() ? now : before->second.since};
     const Severity severity = severity_after(current.condition, now - current.since);
     current.critical = severity == Severity::Critical;
     if (current.critical && (!was_critical || current.condition.latched)) {
@@ -159,7 +164,7 @@ std::vector<ActiveCondition> HealthMonitor::active_conditions(const NodeId& node
 Verdict HealthMonitor::node_health(const NodeState& node, Tick now) const {
   Duration age{0};
   if (node.health && node.last_seen) age = node.health->age + (now - *node.last_seen);
-  return make_verdict(active_conditions(node.name, now), "well", age);
+  return make_verdict(active_conditions(node.name, now), "healthy", age);
 }
 
 Verdict HealthMonitor::cluster_health(const Fleet& fleet, Tick now) const {
@@ -167,13 +172,13 @@ Verdict HealthMonitor::cluster_health(const Fleet& fleet, Tick now) const {
   std::vector<ActiveCondition> all = active_conditions({}, now);
   for (const NodeState& node : fleet.nodes) {
     const Verdict health = node_health(node, now);
-    // A silent node's figures are not called current; that it is silent is.
+    // An offline node has its own condition, so its old sample does not age the whole result.
     if (node.phase == Phase::Online) age = std::max(age, health.age);
     for (const ActiveCondition& active : health.conditions) {
       if (active.severity >= Severity::Warning) all.push_back(active);
     }
   }
-  return make_verdict(std::move(all), "well", age);
+  return make_verdict(std::move(all), "healthy", age);
 }
 
 }  // namespace skep::coordinator

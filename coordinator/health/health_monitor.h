@@ -1,5 +1,4 @@
-// Watch: the health of the cluster over time: takes every sample, keeps since when what holds,
-// gives verdicts.  Pure: it is given the time.
+// Runs all health checks, and derives each condition's severity from how long it has lasted.
 
 #pragma once
 
@@ -20,27 +19,30 @@
 
 namespace skep::coordinator {
 
-/// The conditions that latch (Condition::stays). They are stored in the ledger until a command that
-/// changes the cluster succeeds, because a later observer may no longer see any sign of them.
+/// The conditions that latch (Condition::latched). They are stored in the ledger until a command
+/// that changes the cluster succeeds, because a later observer may no longer see any sign of them.
 inline constexpr std::array kLatchedReasons{Reason::DataInconsistent, Reason::CommittedRowsLost};
 
 class HealthMonitor {
  public:
-  /// A sample of this node was heard and is in the fleet.
+  /// Records `node.health`. Call once for each sample, after updating the node.
   void add_sample(const NodeState& node, const ClusterState& state, Now now);
 
-  /// What holds now; gives what has turned critical, or stays from now on.  To be called every
-  /// kJudgeEvery and when something turned: a condition that is not seen then has ended.
+  /// Runs the checks and returns the conditions that have just become critical or latched. A
+  /// condition that is no longer found is cleared, unless it is latched. Call about once a second,
+  /// and whenever a node changes state.
   std::vector<Condition> evaluate(const PolicyInput& input);
 
+  /// Returns the node's conditions as of the last evaluate().
   Verdict node_health(const NodeState& node, Tick now) const;
+  /// Returns the cluster-wide conditions, and the nodes' warnings and critical conditions.
   Verdict cluster_health(const Fleet& fleet, Tick now) const;
 
  private:
   struct TrackedCondition {
     Condition condition;
     Tick since;
-    bool critical = false;  // it was once; counts where it stays
+    bool critical = false;  // As of the last evaluation. Stays set if the condition is latched.
   };
   using Key = std::tuple<NodeId, Reason, std::string>;  // Node, reason, subject.
 

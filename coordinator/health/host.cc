@@ -17,29 +17,28 @@ constexpr Duration kAgentSilentCriticalAfter{30'000};
 
 constexpr Duration kTimeToFullWarning{std::chrono::hours(24)};
 constexpr Duration kTimeToFullCritical{std::chrono::hours(4)};
-/// galera.md 4.2, I2: beyond 85 % nothing else is taken out.
+/// The threshold is from galera.md 4.2, I2.
 constexpr std::uint32_t kVolumeWarningPercent = 85;
 constexpr std::uint32_t kVolumeCriticalPercent = 95;
-/// Raft and leases bear seconds, certificates minutes.
+/// Raft and leases tolerate a few seconds.
 constexpr Duration kCriticalClockOffset{5'000};
 constexpr Duration kClockSkewGrace{30'000};
-/// The agent looks at that every few minutes, and after a boot the first answer takes some.
+/// The agent checks only every few minutes, and the first sync after a boot takes minutes too.
 constexpr Duration kUnsynchronizedWarnAfter{15 * 60'000};
 constexpr Duration kCertificateCritical{std::chrono::hours(24 * 7)};
-/// An engine is asked every 30 s: one that was being restarted then answers the next look.
+/// Docker is probed every 30 s. One missed probe may be just a restart.
 constexpr Duration kDockerWarnAfter{35'000};
 constexpr Duration kDockerCriticalAfter{65'000};
-/// Words of drift shown of one node.
 constexpr std::size_t kMaxDriftConditions = 8;
 
-/// "14:00 UTC on 2026-11-25": the hour in which it will be full.
+/// Rounds down to the hour, as in "14:00 UTC on 2026-11-25".
 std::string format_hour(Utc at) {
   const std::string text = format_rfc3339(at);
   return text.substr(11, 2) + ":00 UTC on " + text.substr(0, 10);
 }
 
 void check_volumes(const protocol::Health& health, const Trend& trend, Now now,
-                     Conditions& conditions) {
+                   Conditions& conditions) {
   for (const auto& [name, percent] : health.disk_percent) {
     if (percent < kVolumeWarningPercent) continue;
     const std::string message = fmt::format("volume {} is {} % full", name, percent);
@@ -52,8 +51,8 @@ void check_volumes(const protocol::Health& health, const Trend& trend, Now now,
   for (const auto& [name, volume] : health.volumes) {
     const auto left = trend.time_until_full(name);
     if (!left || *left > kTimeToFullWarning) continue;
-    const std::string message = fmt::format("volume {} fills up and will be full by {}", name,
-                                          format_hour(now.utc + *left + std::chrono::hours(1)));
+    const std::string message = fmt::format("volume {} is filling up and will be full by {}", name,
+                                            format_hour(now.utc + *left + std::chrono::hours(1)));
     if (*left <= kTimeToFullCritical) {
       conditions.critical(Reason::VolumeFillingUp, message).subject = name;
     } else {
@@ -65,7 +64,7 @@ void check_volumes(const protocol::Health& health, const Trend& trend, Now now,
 void check_clock_offset(const protocol::Health& health, Conditions& conditions) {
   const Duration offset = std::chrono::abs(health.clock_offset);
   if (offset <= kMaxClockOffset) return;
-  const std::string message = fmt::format("its clock is {} ms off", health.clock_offset.count());
+  const std::string message = fmt::format("the clock is off by {} ms", health.clock_offset.count());
   if (offset > kCriticalClockOffset) {
     conditions.critical(Reason::ClockSkew, message, kClockSkewGrace, Duration{0});
   } else {
@@ -73,24 +72,26 @@ void check_clock_offset(const protocol::Health& health, Conditions& conditions) 
   }
 }
 
-/// In a virtual machine without a time server nothing else would tell that it drifts.
+/// Without a time server, nothing else would reveal that the clock drifts.
 void check_time_sync(const NodeState& node, Conditions& conditions) {
   const ReconcilerStatus* time = node.reconciler(protocol::reconciler::kTime);
   const bool verified = time != nullptr && time->report.state == protocol::ReconcilerState::Ready;
   if (!verified || time->report.findings.time.offset) return;
   conditions.warn(Reason::ClockUnsynchronized,
-             "no time server answers: how far its clock is off is not known", kUnsynchronizedWarnAfter);
+                  "no time server is reachable, so the clock may be wrong",
+                  kUnsynchronizedWarnAfter);
 }
 
-void check_certificate(const NodeState& node, const ClusterState& state, Now now, Conditions& conditions) {
+void check_certificate(const NodeState& node, const ClusterState& state, Now now,
+                       Conditions& conditions) {
   const auto expires_at = state.find(fact::kCertificateExpiry.of(node.name));
   if (!expires_at) return;
   const Duration left = *expires_at - now.utc;
   if (left > kCertificateExpiryWarning) return;
   const std::string date = format_rfc3339(*expires_at).substr(0, 10);
-  const std::string message =
-      (left <= Duration{0} ? "its certificate expired on " : "its certificate expires on ") + date +
-      "; `skep up` gives it another";
+  const std::string message = (left <= Duration{0} ? "the node's certificate expired on "
+                                                   : "the node's certificate expires on ") +
+                              date + ". Run `skep up` to renew it";
   if (left <= kCertificateCritical) {
     conditions.critical(Reason::CertificateExpiring, message);
   } else {
@@ -100,33 +101,33 @@ void check_certificate(const NodeState& node, const ClusterState& state, Now now
 
 }  // namespace
 
-void check_host_health(const NodeState& node, const Trend& trend, const ClusterState& state, Now now,
-                    Conditions& conditions) {
+void check_host_health(const NodeState& node, const Trend& trend, const ClusterState& state,
+                       Now now, Conditions& conditions) {
   check_certificate(node, state, now, conditions);
   if (node.refused) conditions.critical(Reason::OperatorRequired, node.refused->message);
-  // Lost, or what the provider has said of its machine since.
+  // The phase may have moved on from Lost, if the provider has since reported on the machine.
   const bool silent = node.last_seen && now.tick - *node.last_seen > kAgentSilenceTimeout;
   if (node.phase == Phase::Lost || silent) {
     conditions.critical(Reason::AgentSilent,
-                "its agent is silent: the host, its network or the agent is down", kAgentSilentCriticalAfter,
-                Duration{0});
+                        "the agent is not responding; the host, its network or the agent is down",
+                        kAgentSilentCriticalAfter, Duration{0});
     return;
   }
   if (!node.health) return;
   const protocol::Health& health = *node.health;
   if (!health.engine_fault.empty()) {
     conditions.critical(Reason::DockerCannotStartContainers,
-                "its engine answers and starts nothing: " + health.engine_fault);
+                        "Docker responds but cannot start containers: " + health.engine_fault);
   } else if (!health.engine_responsive) {
-    conditions.critical(Reason::DockerUnresponsive, "its engine does not answer", kDockerCriticalAfter,
-                kDockerWarnAfter);
+    conditions.critical(Reason::DockerUnresponsive, "Docker is not responding",
+                        kDockerCriticalAfter, kDockerWarnAfter);
   }
   check_volumes(health, trend, now, conditions);
   check_clock_offset(health, conditions);
   check_time_sync(node, conditions);
   for (std::size_t i = 0; i < std::min(health.drift.size(), kMaxDriftConditions); ++i) {
     const std::string& drift = health.drift[i];
-    conditions.warn(Reason::DriftDetected, "changed by hand: " + drift).subject = drift;
+    conditions.warn(Reason::DriftDetected, "changed outside of Skep: " + drift).subject = drift;
   }
 }
 

@@ -1,5 +1,5 @@
-// Ground: what holds of one node below its database: agent, engine, volumes, time, certificate,
-// drift.  Pure.
+// Health checks for everything on a node except the database: agent, Docker, volumes, clock,
+// certificate and drift.
 
 #pragma once
 
@@ -11,11 +11,12 @@
 
 namespace skep::coordinator {
 
-/// `verify`: clocks further apart than this do not pass.  Certificates and Consul bear seconds; a
-/// synchronised clock is within milliseconds.
+/// A larger offset raises a warning and fails `skep verify`. A synchronized clock is within
+/// milliseconds, and Consul and certificates tolerate seconds.
 inline constexpr Duration kMaxClockOffset{500};
 
-void check_host_health(const NodeState& node, const Trend& trend, const ClusterState& state, Now now,
-                    Conditions& conditions);
+/// Adds the conditions that currently apply to `node`. Ignores the samples of a silent agent.
+void check_host_health(const NodeState& node, const Trend& trend, const ClusterState& state,
+                       Now now, Conditions& conditions);
 
 }  // namespace skep::coordinator

@@ -7,7 +7,7 @@
 
 namespace skep::coordinator {
 
-/// A second look, before a state that a view change passes through is called one.
+/// Long enough for one more sample, so that a transient state during a view change is ignored.
 inline constexpr Duration kRecheckDelay{kHeartbeatInterval + kHeartbeatInterval / 4};
 
 }  // namespace skep::coordinator

@@ -1,4 +1,4 @@
-// Member: what holds of one node's database, as its samples say (galera.md 6.2).  Pure.
+// Health checks for one MariaDB member, based on its agent's samples (galera.md 6.2).
 
 #pragma once
 
@@ -15,28 +15,28 @@
 namespace skep::coordinator {
 
 inline constexpr Duration kNotReadyCriticalAfter{30'000};
-/// A killed member is started again by its agent and joins by IST within 4 s (galera.md 2.3).
+/// A killed member is normally restarted and rejoins by IST within 4 s (galera.md 2.3).
 inline constexpr Duration kMemberDownCriticalAfter{30'000};
-/// Crash recovery of a large redo log takes minutes, in which nothing answers.
+/// MariaDB does not respond during crash recovery, which takes minutes with a large redo log.
 inline constexpr Duration kUnresponsiveWarnAfter{30'000};
 inline constexpr Duration kUnresponsiveCriticalAfter{600'000};
-/// A look at the member ends within seconds, whatever its engine does; on a disk that hangs, never.
+/// A probe finishes within seconds even if Docker hangs, but never if the disk hangs.
 inline constexpr Duration kMaxProbeAge{60'000};
-/// A state transfer without progress for so long gets words.
+/// A state transfer that makes no progress for this long raises a warning.
 inline constexpr Duration kTransferStallTimeout{300'000};
-/// A donor, or a member that is desynced by hand, for longer than a large transfer takes.
+/// A member may be in a state other than Synced for as long as a large state transfer takes.
 inline constexpr Duration kMaxTransferDuration{3'600'000};
 
-/// What is asked of the members now, beside what they say.
+/// What the ledger says that the cluster should look like.
 struct ExpectedMembers {
-  std::string state_uuid;     // pinned; empty: never seeded
-  std::uint32_t members = 0;  // that joined in this round and are not taken out
-  std::set<NodeId> paused;  // whose absence is a person's doing: a majority is wanted all the same
+  std::string state_uuid;     // The pinned UUID; empty before the first bootstrap.
+  std::uint32_t members = 0;  // How many nodes have joined in this incarnation.
+  std::set<NodeId> paused;    // These may be down, as long as a majority remains.
 };
 
-/// `node` is one of those members.
+/// Adds the conditions that currently apply to `node`, which must be an expected member.
 void check_member_health(const NodeState& node, const Trend& trend, const Membership& members,
-                    const ExpectedMembers& expected, Conditions& conditions);
+                         const ExpectedMembers& expected, Conditions& conditions);
 
 /// Raises Reason::InconsistentDataSetAside for as long as the node's last sample lists such a
 /// directory. The operator acknowledges it by moving or deleting the directory.

@@ -1,4 +1,4 @@
-// Quorum: the majorities of Galera, Consul and the swarm, and how often their leaders change. Pure.
+// Health checks for the majorities of Galera, Consul and the swarm, and for their leaders.
 
 #pragma once
 
@@ -15,25 +15,27 @@
 namespace skep::coordinator {
 
 inline constexpr Duration kMembersMissingWarnAfter{30'000};
-/// Roles are looked at every 10 and 30 s: one old look is no loss of a voter or manager.
+/// Agents probe their Consul role every 10 s and their swarm role every 30 s. These delays keep a
+/// single outdated result from raising an alert.
 inline constexpr Duration kRaftWarnAfter{10'000};
 inline constexpr Duration kRaftCriticalAfter{15'000};
 inline constexpr Duration kSwarmLeaderTimeout{75'000};
 
 class QuorumChecker {
  public:
-  /// With every sample: whom it calls Consul's leader.
+  /// Tracks changes of the Consul leader. `at` is when `node.health` was observed.
   void add_sample(const NodeState& node, Tick at);
 
-  void evaluate(const Fleet& fleet, const ClusterState& state, const ExpectedMembers& expected, Tick now,
-            Conditions& conditions) const;
+  /// Adds the cluster-wide conditions that currently apply.
+  void evaluate(const Fleet& fleet, const ClusterState& state, const ExpectedMembers& expected,
+                Tick now, Conditions& conditions) const;
 
  private:
   void check_consul(const Fleet& fleet, const ExpectedMembers& expected, Tick now,
-                      Conditions& conditions) const;
+                    Conditions& conditions) const;
 
-  std::set<NodeId> claiming_leadership_;  // by their own words
-  std::string leader_;        // who said so last
+  std::set<NodeId> claiming_leadership_;
+  std::string leader_;  // The node that most recently began to claim leadership.
   std::deque<Tick> leader_changes_;
 };
 

@@ -7,19 +7,18 @@
 namespace skep::coordinator {
 namespace {
 
-/// A share of fewer write sets than these says nothing.
+/// A conflict rate over fewer write sets is not meaningful.
 constexpr double kMinWriteSets = 1'000;
 
 constexpr std::size_t kGrowthSamples = 3;
-/// An agent's next look at its volumes after a state transfer.
+/// The time until the agent has measured its volumes again after a state transfer.
 constexpr Duration kTransferSettleTime{90'000};
-/// A volume's pace is that of the last hour, once ten minutes were seen.
 constexpr Duration kUsageWindow{3'600'000};
 constexpr Duration kUsageInterval{60'000};
 constexpr Duration kMinUsageWindow{600'000};
-/// Fuller later than this is not told: no pace holds for so long.
+/// Forecasts beyond this are too unreliable to report.
 constexpr Duration kForecastHorizon{std::chrono::hours(24 * 30)};
-/// Two are ours; what a node names beyond is not kept.
+/// Bounds the memory that a faulty agent can consume.
 constexpr std::size_t kMaxVolumes = 8;
 
 double to_seconds(Duration duration) {
@@ -27,13 +26,14 @@ double to_seconds(Duration duration) {
 }
 
 template <typename Point>
-void append_point(std::deque<Point>& points, const Point& point, Duration interval, Duration window) {
+void append_point(std::deque<Point>& points, const Point& point, Duration interval,
+                  Duration window) {
   if (!points.empty() && point.at - points.back().at < interval) return;
   points.push_back(point);
   while (point.at - points.front().at > window) points.pop_front();
 }
 
-/// In doubles: what a node says may be any number.
+/// Uses doubles, because arbitrary values from an agent could overflow an integer subtraction.
 template <typename Points>
 double counter_delta(const Points& points, std::int64_t protocol::GaleraLoad::*counter) {
   return static_cast<double>(points.back().load.*counter) -
@@ -50,14 +50,14 @@ void Trend::add_volumes(const std::map<std::string, protocol::Volume>& volumes, 
       entry = usage_.try_emplace(name).first;
     }
     auto& points = entry->second;
-    // Another disk, or a file system made anew, has no past.
+    // A different size means a new disk or file system, so the history no longer applies.
     if (!points.empty() && points.back().volume.size != volume.size) points.clear();
     append_point(points, {at, volume}, kUsageInterval, kUsageWindow);
   }
 }
 
 void Trend::add_sample(const protocol::Health& health, Tick at) {
-  // A whole copy empties the folder and fills it again: that is no pace.
+  // An SST empties and refills the data directory, which is not real growth.
   if (health.galera.transfer.in_progress) ignore_volumes_until_ = at + kTransferSettleTime;
   if (at < ignore_volumes_until_) {
     usage_.clear();
@@ -71,7 +71,7 @@ void Trend::add_sample(const protocol::Health& health, Tick at) {
   }
   const protocol::GaleraLoad& load = health.galera.load;
   const bool counters_reset = !loads_.empty() && (load.paused_ns < loads_.back().load.paused_ns ||
-                                        load.write_sets < loads_.back().load.write_sets);
+                                                  load.write_sets < loads_.back().load.write_sets);
   if (counters_reset) loads_.clear();
   append_point(loads_, {at, load}, kTrendInterval, kTrendWindow);
   queues_.push_back(load.receive_queue);

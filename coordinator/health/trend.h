@@ -1,5 +1,4 @@
-// Trend: how a node's counters and volumes went in the last minutes.  Pure; takes every sample,
-// keeps few.
+// Derives rates and forecasts from a bounded history of one node's health samples.
 
 #pragma once
 
@@ -14,28 +13,28 @@
 
 namespace skep::coordinator {
 
-/// Counters are compared over this window, kept so often, and not before so much was seen.
+/// Rates cover up to kTrendWindow, with one stored point per kTrendInterval.
 inline constexpr Duration kTrendWindow{300'000};
 inline constexpr Duration kTrendInterval{10'000};
 inline constexpr Duration kMinTrendWindow{60'000};
 
 class Trend {
  public:
-  /// `at`: when the sample was looked at, by our clock.
+  /// `at` is when the sample was observed, on the coordinator's clock.
   void add_sample(const protocol::Health& health, Tick at);
 
-  /// Share of the time for which flow control paused it; nothing before a minute was seen.
+  /// Returns the fraction of time (0 to 1) spent in flow control, or nullopt with less than
+  /// kMinTrendWindow of history.
   std::optional<double> flow_control_fraction() const;
-  /// Failed certifications and aborts, as a share of the write sets; nothing where few were
-  /// written.
+  /// Returns certification failures and aborts per write set, or nullopt below 1,000 write sets.
   std::optional<double> conflict_rate() const;
-  /// Write sets a second; nothing before a minute was seen.
+  /// Returns nullopt with less than kMinTrendWindow of history.
   std::optional<double> write_sets_per_second() const;
-  /// The receive queue was longer at each of the last three looks.
+  /// Returns true if the receive queue grew in each of the last three samples.
   bool is_queue_growing() const;
 
-  /// Until it is full at the pace of the last hour; nothing: it does not fill, or too little was
-  /// seen.
+  /// Extrapolates the last hour of growth. Returns nullopt with less than ten minutes of history,
+  /// or if `volume` will not be full within 30 days.
   std::optional<Duration> time_until_full(const std::string& volume) const;
 
  private:
@@ -50,7 +49,7 @@ class Trend {
 
   void add_volumes(const std::map<std::string, protocol::Volume>& volumes, Tick at);
 
-  Tick ignore_volumes_until_{};  // by a state transfer, and until a look at the volumes after it
+  Tick ignore_volumes_until_{};  // Shortly after the last state transfer.
   std::deque<LoadPoint> loads_;
   std::deque<std::uint32_t> queues_;
   std::map<std::string, std::deque<UsagePoint>> usage_;

@@ -21,8 +21,8 @@ Result<void> write_entry(Ledger& ledger, const Entry& entry) {
   }
   const End& end = std::get<End>(entry);
   const std::vector<Intent> all = ledger.intents(Intent{.params = end.params}.kind());
-  const auto open =
-      std::find_if(all.rbegin(), all.rend(), [&](const Intent& candidate) { return closes(end, candidate); });
+  const auto open = std::find_if(all.rbegin(), all.rend(),
+                                 [&](const Intent& candidate) { return closes(end, candidate); });
   if (open == all.rend()) return Error{Code::Internal, "ledger: no open intent to close"};
   return ledger.end(open->id, end.state, end.outcome);
 }
@@ -46,7 +46,8 @@ const Intent* ClusterState::intent(const IntentParams& params) const {
 
 const Intent* ClusterState::open(IntentKind kind, const NodeId& node) const {
   const auto found = std::find_if(intents.rbegin(), intents.rend(), [&](const Intent& candidate) {
-    return candidate.state == IntentState::Open && candidate.kind() == kind && candidate.node == node;
+    return candidate.state == IntentState::Open && candidate.kind() == kind &&
+           candidate.node == node;
   });
   return found == intents.rend() ? nullptr : &*found;
 }
@@ -57,9 +58,10 @@ void ClusterState::apply(const Entry& entry) {
   } else if (const auto* begin = std::get_if<Begin>(&entry)) {
     intents.push_back(begin->intent);
   } else if (const auto* end = std::get_if<End>(&entry)) {
-    const auto found = std::find_if(intents.rbegin(), intents.rend(),
-                                    [&](const Intent& candidate) { return closes(*end, candidate); });
-    CHECK(found != intents.rend(), "an end without its beginning");
+    const auto found = std::find_if(intents.rbegin(), intents.rend(), [&](const Intent& candidate) {
+      return closes(*end, candidate);
+    });
+    CHECK(found != intents.rend(), "no open intent to close");
     found->state = end->state;
     found->outcome = end->outcome;
   }
@@ -100,7 +102,7 @@ ClusterState read_cluster_state(const Ledger& ledger) {
 }
 
 Result<void> write(Ledger& ledger, const std::vector<Entry>& entries) {
-  // By value: a ledger may keep what failed, to try it on another.
+  // Capture by value: a failed transaction may be retried later on a reopened ledger.
   return ledger.transact([entries](Ledger& open) -> Result<void> {
     for (const Entry& entry : entries) {
       if (auto done = write_entry(open, entry); !done) return done;

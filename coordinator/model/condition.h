@@ -1,4 +1,4 @@
-// Condition: something that holds at this moment, and how long it may before it is grave.  A value.
+// Health conditions: what a check finds now, and how long that may last before it raises an alert.
 
 #pragma once
 
@@ -15,28 +15,29 @@
 
 namespace skep::coordinator {
 
-/// Of one condition, in bytes: two lines of a wide screen, and a node's own words among them.
+/// In bytes: two lines of a wide terminal.
 inline constexpr std::size_t kMaxConditionMessage = 400;
 
 struct Condition {
-  NodeId node;  // empty: of the cluster as a whole
+  NodeId node;  // Empty if the condition is about the whole cluster.
   Reason reason = Reason::None;
   std::string subject;  // Tells apart conditions with the same node and reason; usually empty.
   std::string message;
-  std::optional<Duration> warning_after;     // after it has held for so long; nothing: never
-  std::optional<Duration> critical_after;  // likewise
-  bool latched = false;  // once critical it stays so until a person has acted: what it tells of does
-                       // not come back by itself
+  /// How long the condition must last to reach each severity. nullopt means never.
+  std::optional<Duration> warning_after;
+  std::optional<Duration> critical_after;
+  /// Once critical, it stays critical until the operator acts, because the damage is permanent.
+  bool latched = false;
 };
 
-/// What is gathered at one moment.
+/// Collects the conditions of one health evaluation.
 class Conditions {
  public:
-  /// For those that follow: of this node, or of the cluster.
+  /// Sets the node of the conditions that are added next. An empty ID means the cluster.
   void set_node(NodeId node) { node_ = std::move(node); }
 
   void info(Reason reason, std::string message) {
-    // A node's own words may stand in them.
+    // The message may quote untrusted text from a node.
     message.resize(std::min(message.size(), kMaxConditionMessage));
     conditions_.push_back({.node = node_, .reason = reason, .message = std::move(message)});
   }
@@ -45,9 +46,9 @@ class Conditions {
     conditions_.back().warning_after = after;
     return conditions_.back();
   }
-  /// `warns` is where a warning comes before it.
+  /// Adds a condition that is critical once it has lasted `after`, and optionally a warning first.
   Condition& critical(Reason reason, std::string message, Duration after = Duration{0},
-                   std::optional<Duration> warning_after = std::nullopt) {
+                      std::optional<Duration> warning_after = std::nullopt) {
     info(reason, std::move(message));
     conditions_.back().warning_after = warning_after;
     conditions_.back().critical_after = after;

@@ -12,7 +12,7 @@
 namespace skep::coordinator {
 namespace {
 
-/// Shorter waits are the agent's own turn-around, not a gate.
+/// A shorter gap is the agent's own latency, not a wait at a gate.
 constexpr Duration kMinGateWait{500};
 
 struct ReconcilerActivity {
@@ -42,21 +42,22 @@ constexpr std::array kReconcilerActivities{
 
 /// What every node does, in order, before it bootstraps or joins.
 constexpr std::array kPreparationOrder{Activity::Boot,     Activity::Install,  Activity::Identity,
-                            Activity::Packages, Activity::Disk,     Activity::Docker,
-                            Activity::Images,   Activity::Position, Activity::Consul,
-                            Activity::Swarm,    Activity::Network};
+                                       Activity::Packages, Activity::Disk,     Activity::Docker,
+                                       Activity::Images,   Activity::Position, Activity::Consul,
+                                       Activity::Swarm,    Activity::Network};
 
 Activity activity_for(std::string_view reconciler, bool bootstraps) {
-  const auto found = std::ranges::find(kReconcilerActivities, reconciler, &ReconcilerActivity::reconciler);
+  const auto found =
+      std::ranges::find(kReconcilerActivities, reconciler, &ReconcilerActivity::reconciler);
   if (found == kReconcilerActivities.end()) return Activity::Other;
   return found->activity == Activity::Join && bootstraps ? Activity::Bootstrap : found->activity;
 }
 
-/// One node's work, gathered from its events in order; they outlive it.
+/// Collects one node's spans. The events must be in order and must outlive the collector.
 struct SpanCollector {
   std::vector<Span> done;
-  std::map<Activity, Duration> open;  // what -> since
-  /// Rooms that were proved once: later looks are no climb.
+  std::map<Activity, Duration> open;  // The start time of each unfinished activity.
+  /// Reconcilers that have been ready once. Their later passes are not part of the bring-up.
   std::set<std::string_view, std::less<>> finished;
   bool connected = false;
 
@@ -70,13 +71,14 @@ struct SpanCollector {
   }
 };
 
-void collect_event(SpanCollector& node, const LedgerEvent& event, Duration at, const NodeId& bootstrap_node) {
+void collect_event(SpanCollector& node, const LedgerEvent& event, Duration at,
+                   const NodeId& bootstrap_node) {
   const EventKind kind = event.kind;
   if (event.reconciler.empty()) {
     if (kind == EventKind::MachineOrdered) node.begin(Activity::Boot, at);
     if (kind == EventKind::SshConnected) node.end(Activity::Boot, at);
     if (kind == EventKind::InstallStarted) node.begin(Activity::Install, at);
-    // An agent of another build is replaced while it speaks, and is not greeted again.
+    // No AgentConnected event follows the upgrade of an agent that was already connected.
     if (kind == EventKind::AgentInstalled && node.connected) node.end(Activity::Install, at);
     if (kind == EventKind::AgentConnected) {
       node.connected = true;
@@ -87,19 +89,21 @@ void collect_event(SpanCollector& node, const LedgerEvent& event, Duration at, c
   }
   if (node.finished.contains(event.reconciler)) return;
   const Activity activity = activity_for(event.reconciler, event.node == bootstrap_node);
-  const Duration started = event.duration.count() > 0 && event.duration < at ? at - event.duration : at;
+  const Duration started =
+      event.duration.count() > 0 && event.duration < at ? at - event.duration : at;
   node.begin(activity, kind == EventKind::ReconcilerStarted ? at : started);
   if (kind != EventKind::ReconcilerReady) return;
   node.end(activity, at);
   node.finished.insert(event.reconciler);
 }
 
-/// In the order of time; pieces of one kind that touch become one, and gaps are waits.
+/// Sorts spans by time, merges adjacent ones of the same activity, and fills gaps with waits.
 std::vector<Span> merge_spans(std::vector<Span> pieces) {
   std::ranges::stable_sort(pieces, {}, &Span::from);
   std::vector<Span> timeline;
   for (Span& piece : pieces) {
-    if (!timeline.empty() && timeline.back().activity == piece.activity && piece.from - timeline.back().to < kMinGateWait) {
+    if (!timeline.empty() && timeline.back().activity == piece.activity &&
+        piece.from - timeline.back().to < kMinGateWait) {
       timeline.back().to = std::max(timeline.back().to, piece.to);
       continue;
     }
@@ -111,15 +115,17 @@ std::vector<Span> merge_spans(std::vector<Span> pieces) {
   return timeline;
 }
 
-/// The work on another node that ended last at or before `at`.
-std::optional<std::pair<NodeId, std::size_t>> find_unblocking_span(const NodeSpans& nodes, const NodeId& waiting_node,
-                                                     Duration at) {
+/// Returns the node and index of the last work that finished on another node by `at`.
+std::optional<std::pair<NodeId, std::size_t>> find_unblocking_span(const NodeSpans& nodes,
+                                                                   const NodeId& waiting_node,
+                                                                   Duration at) {
   std::optional<std::pair<NodeId, std::size_t>> best;
   Duration latest{-1};
   for (const auto& [node, timeline] : nodes) {
     if (node == waiting_node) continue;
     for (std::size_t i = 0; i < timeline.size(); ++i) {
-      if (timeline[i].activity == Activity::Waiting || timeline[i].to > at + kMinGateWait || timeline[i].to <= latest)
+      if (timeline[i].activity == Activity::Waiting || timeline[i].to > at + kMinGateWait ||
+          timeline[i].to <= latest)
         continue;
       latest = timeline[i].to;
       best = {node, i};
@@ -146,7 +152,8 @@ NodeSpans build_spans(const std::vector<LedgerEvent>& events, Utc started, Utc n
     for (const auto& [activity, since] : node.open) {
       node.done.push_back({activity, since, now - started});
     }
-    if (auto timeline = merge_spans(std::move(node.done)); !timeline.empty()) all[name] = std::move(timeline);
+    if (auto timeline = merge_spans(std::move(node.done)); !timeline.empty())
+      all[name] = std::move(timeline);
   }
   return all;
 }
@@ -169,7 +176,7 @@ std::vector<Span> critical_path(const NodeSpans& nodes) {
       continue;
     }
     auto next = find_unblocking_span(nodes, node, span.to);
-    // Never forward in time: a wait that nobody's work ended is passed over on the same node.
+    // If no other node's work ended during this wait, continue on the same node.
     const bool back = next && nodes.at(next->first)[next->second].from < span.to &&
                       nodes.at(next->first)[next->second].to > span.from;
     at = back ? next : (index == 0 ? std::nullopt : std::optional(std::pair(node, index - 1)));
@@ -194,8 +201,8 @@ std::map<std::string, Duration> longest_durations(const NodeSpans& nodes) {
 }
 
 std::optional<Duration> estimate_remaining(const NodeSpans& nodes, const std::vector<NodeId>& names,
-                                    const std::map<std::string, Duration>& previous,
-                                    Duration elapsed) {
+                                           const std::map<std::string, Duration>& previous,
+                                           Duration elapsed) {
   if (previous.empty()) return std::nullopt;
   const auto took = [&](Activity activity) {
     const auto found = previous.find(std::string(to_string(activity)));
@@ -211,8 +218,9 @@ std::optional<Duration> estimate_remaining(const NodeSpans& nodes, const std::ve
     if (timeline != nodes.end()) {
       for (const Span& span : timeline->second) {
         own[span.activity] += span.to - span.from;
-        member = member || ((span.activity == Activity::Bootstrap || span.activity == Activity::Join) &&
-                            span.to < elapsed);
+        member =
+            member || ((span.activity == Activity::Bootstrap || span.activity == Activity::Join) &&
+                       span.to < elapsed);
         bootstrapped = bootstrapped || (span.activity == Activity::Bootstrap && span.to < elapsed);
       }
     }
@@ -221,8 +229,8 @@ std::optional<Duration> estimate_remaining(const NodeSpans& nodes, const std::ve
     Duration left{0};
     for (std::size_t i = 0; i < kPreparationOrder.size(); ++i) {
       const bool passed =
-          std::any_of(kPreparationOrder.begin() + static_cast<std::ptrdiff_t>(i) + 1, kPreparationOrder.end(),
-                      [&](Activity later) { return own.contains(later); });
+          std::any_of(kPreparationOrder.begin() + static_cast<std::ptrdiff_t>(i) + 1,
+                      kPreparationOrder.end(), [&](Activity later) { return own.contains(later); });
       if (passed) continue;
       left += std::max(took(kPreparationOrder[i]) - own[kPreparationOrder[i]], Duration{0});
     }

@@ -1,5 +1,4 @@
-// Critical path: bars per node, and the chain of them that the run was as long as.  Pure: from
-// events alone.
+// Derives each node's timeline, the critical path and the time left from the events of a run.
 
 #pragma once
 
@@ -18,20 +17,20 @@ namespace skep::coordinator {
 
 using NodeSpans = std::map<NodeId, std::vector<Span>>;
 
-/// What each node did from when to when, counted from `began`.
-/// What is still under way ends at `now`.
+/// Returns each node's activities, timed from `started`. Unfinished ones end at `now`.
 NodeSpans build_spans(const std::vector<LedgerEvent>& events, Utc started, Utc now);
 
-/// Back from the last end: through a node's own work, and where it waited, through
-/// the work elsewhere that ended its wait.
+/// Returns the chain of spans that determined the length of the run, oldest first. Where a node
+/// waited, the chain follows the work on another node that it waited for.
 std::vector<Span> critical_path(const NodeSpans& nodes);
 
-/// The longest that each kind of work took on any node, keyed by to_string(Activity).
+/// Returns the longest time that each activity took on any node, keyed by to_string(Activity).
 std::map<std::string, Duration> longest_durations(const NodeSpans& nodes);
 
-/// What is still to go, from what earlier runs took; nothing where they do not tell.
+/// Estimates the time until all of `names` are members. `previous` is longest_durations() of an
+/// earlier run. Returns nullopt if it is empty.
 std::optional<Duration> estimate_remaining(const NodeSpans& nodes, const std::vector<NodeId>& names,
-                                    const std::map<std::string, Duration>& previous,
-                                    Duration elapsed);
+                                           const std::map<std::string, Duration>& previous,
+                                           Duration elapsed);
 
 }  // namespace skep::coordinator

@@ -9,7 +9,7 @@ namespace skep::coordinator {
 namespace {
 
 bool is_transfer_log_line(const std::string& line) {
-  // A client's statement that failed there is no part of it, and may hold a password.
+  // These lines quote a client's statement, which is unrelated and may contain a password.
   if (line.find("Slave SQL: ") != std::string::npos) return false;
   constexpr std::array<std::string_view, 4> kMarks{"[ERROR]", "WSREP_SST", "State transfer to",
                                                    "Access denied"};
@@ -42,7 +42,7 @@ std::vector<std::string> donor_evidence(const NodeId& donor, const std::vector<s
   std::vector<std::string> lines;
   for (const std::string& line : log) {
     if (!is_transfer_log_line(line)) continue;
-    lines.push_back("its donor " + donor.value + ": " + one_line(line).substr(0, kMaxDonorLineLength));
+    lines.push_back("donor " + donor.value + ": " + one_line(line).substr(0, kMaxDonorLineLength));
   }
   if (lines.size() > kMaxDonorEvidenceLines) {
     lines.erase(lines.begin(), lines.end() - static_cast<std::ptrdiff_t>(kMaxDonorEvidenceLines));

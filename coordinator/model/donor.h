@@ -1,5 +1,5 @@
-// Donor: a joiner whose state transfer failed knows that it failed; why is in its donor's log.
-// Pure.
+// Finds the cause of a failed state transfer. The joiner only knows that it failed; the cause is in
+// the donor's log.
 
 #pragma once
 
@@ -13,23 +13,23 @@
 
 namespace skep::coordinator {
 
-/// A transfer that fails is noticed by its donor first, which is Synced again at once.
+/// How long a former donor is remembered. It is Synced again before the joiner reports the failure.
 inline constexpr Duration kMaxDonorAge{60'000};
-/// Lines of a donor's log that are asked for, and how many of them, how long, are shown.
+/// How many log lines are requested, how many are shown, and the maximum bytes of each.
 inline constexpr std::uint32_t kDonorLogLines = 200;
 inline constexpr std::size_t kMaxDonorEvidenceLines = 4;
 inline constexpr std::size_t kMaxDonorLineLength = 240;
 
-/// The report tells of a transfer that was cut short since `before`; null: nothing was known yet.
+/// Returns whether `report` has a transfer failure that `before` lacks. False if `before` is null.
 bool has_new_transfer_failure(const ReconcilerStatus* before, const protocol::Report& report);
 
-/// Who was last seen to give, and not long ago; null where nobody speaks who was.
+/// Returns the online node that was most recently a donor, within kMaxDonorAge, or null.
 NodeState* find_recent_donor(Fleet& fleet, const NodeId& joiner, Tick now);
 
-/// What an operator asks for: the last `kDonorLog` lines of its member.
+/// Returns a request for the end of the donor's MariaDB log.
 protocol::LogRequest donor_log_request(const NodeId& donor);
 
-/// The lines of it that tell of a transfer, the newest last: "its donor sw1: ...".
+/// Returns the last lines of `log` that concern a transfer, each as "donor sw1: LINE".
 std::vector<std::string> donor_evidence(const NodeId& donor, const std::vector<std::string>& log);
 
 }  // namespace skep::coordinator

@@ -9,18 +9,18 @@
 
 namespace skep::coordinator {
 
-/// What an agent must know to dial home.
+/// What an agent needs in order to connect to the coordinator.
 struct AgentEnrollment {
   ClusterId cluster;
   std::string endpoint;         // "tcp://10.77.0.1:7411", or "ipc:///run/skep/relay.sock"
-  std::string coordinator_key;  // Z85
-  std::string private_address;  // of this node, for its certificate
+  std::string coordinator_key;  // The CURVE public key, in Z85.
+  std::string private_address;  // The node's address, for its certificate.
 };
 
 struct EnrollmentResult {
-  std::string agent_key;  // Z85, pinned from here on
-  protocol::PersistentState state;    // to whom the host belonged before
-  std::string host_key;   // pinned at the first use, or as it was
+  std::string agent_key;            // The CURVE public key to pin, in Z85.
+  protocol::PersistentState state;  // Shows whether the host already belongs to a cluster.
+  std::string host_key;             // The SSH host key to pin.
 };
 
 }  // namespace skep::coordinator

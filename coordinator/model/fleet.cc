@@ -12,21 +12,20 @@
 namespace skep::coordinator {
 namespace {
 
-/// A host that exists does not boot for us: ssh has failed on it for so long, three times its limit
-/// to connect, and the others go on without it.
+/// How long SSH may fail on an existing host, which needs no time to boot: three connect timeouts.
 constexpr Duration kExistingHostTimeout{30'000};
-/// A wait so long after a failure is no part of it: a member that finds no group gives up after
-/// 34 s and is started again (galera.md 1.3).
+/// A wait this long ends a series of failures. It exceeds the 34 s after which a member that finds
+/// no cluster exits and is restarted (galera.md 1.3).
 constexpr Duration kFailureResetWait{40'000};
-/// No room of a node came to stand for so long, and no member runs there: it goes in circles.
-/// Longer than the longest single room: a package transaction's 30 min in all.
+/// A node without a running member is stuck if no reconciler becomes ready for this long. The
+/// slowest legitimate step, a package transaction, may take 30 minutes.
 constexpr Duration kReconcileProgressTimeout{2'100'000};
 
 using namespace std::string_view_literals;
 using protocol::ReconcilerState;
 using protocol::Stage;
 
-/// The last room of each stage: what is proved when the stage is.
+/// A stage cannot be complete before its last reconciler has reported.
 constexpr std::array<std::pair<Stage, std::string_view>, 5> kLastReconcilerOfStage{{
     {Stage::Prepared, protocol::reconciler::kPosition},
     {Stage::Quorate, protocol::reconciler::kConsul},
@@ -38,23 +37,24 @@ constexpr std::array<std::pair<Stage, std::string_view>, 5> kLastReconcilerOfSta
 bool is_verified(const NodeState& node, const ReconcilerStatus& reconciler, bool this_run_only) {
   if (reconciler.ready_generation == 0) return false;
   if (!this_run_only) return true;
-  return reconciler.ready_generation >= node.first_generation && node.observed_in_this_run(reconciler);
+  return reconciler.ready_generation >= node.first_generation &&
+         node.observed_in_this_run(reconciler);
 }
 
-/// A wait that holds is no failure any more; a short one between two failures is a part of them.
 bool has_waited_long(const ReconcilerStatus& reconciler, Tick now) {
-  return reconciler.report.state == ReconcilerState::Waiting && now - reconciler.state_since >= kFailureResetWait;
+  return reconciler.report.state == ReconcilerState::Waiting &&
+         now - reconciler.state_since >= kFailureResetWait;
 }
 
-/// Few failures in a long time are tries that take long: an engine is restarted between them.
 bool has_failed_persistently(const ReconcilerStatus& reconciler, Tick now) {
   if (!reconciler.failing_since || has_waited_long(reconciler, now)) return false;
   const Duration failing_for = now - *reconciler.failing_since;
   return failing_for > (reconciler.failures < kMinFailures ? kSlowFailureTimeout : kFailureTimeout);
 }
 
-/// Of two tellings of one pass, the longer holds the shorter; another pass begins anew.
-std::uint32_t count_new_changes(const std::vector<std::string>& before, const std::vector<std::string>& now) {
+/// Reports within one pass extend the same list of changes. A new pass starts a new list.
+std::uint32_t count_new_changes(const std::vector<std::string>& before,
+                                const std::vector<std::string>& now) {
   const bool same_pass =
       now.size() >= before.size() && std::equal(before.begin(), before.end(), now.begin());
   return static_cast<std::uint32_t>(same_pass ? now.size() - before.size() : now.size());
@@ -65,7 +65,7 @@ const protocol::Findings& findings_of(const ReconcilerStatus* reconciler) {
   return reconciler == nullptr ? kNone : reconciler->report.findings;
 }
 
-/// A boot that ended does not come back; that of a machine made from this one's disk does.
+/// An old boot ID never returns after a reboot, but it does if the machine was cloned.
 void on_boot_id_changed(NodeState& node, const std::string& boot, Tick now) {
   if (boot != node.previous_boot_id) {
     node.alternating_since.reset();
@@ -80,7 +80,8 @@ void on_boot_id_changed(NodeState& node, const std::string& boot, Tick now) {
 }  // namespace
 
 bool may_be_cloned(const NodeState& node, Tick now) {
-  return node.alternating_since && now - *node.alternating_since <= kCloneDetectionWindow + kHeartbeatInterval;
+  return node.alternating_since &&
+         now - *node.alternating_since <= kCloneDetectionWindow + kHeartbeatInterval;
 }
 
 const protocol::Report& ReconcilerStatus::problem() const {
@@ -135,7 +136,7 @@ NodeState* Fleet::find(const NodeId& node) {
 }
 
 const NodeState* Fleet::find(const NodeId& node) const {
-  return const_cast<Fleet*>(this)->find(node);  // NOLINT: the same search, nothing is changed
+  return const_cast<Fleet*>(this)->find(node);  // NOLINT: find() modifies nothing.
 }
 
 Fleet make_fleet(const Config& config, Tick now) {
@@ -165,10 +166,11 @@ void advance_phase(NodeState& node, PhaseEvent event, Tick now) {
 }
 
 void update_node(NodeState& node, const protocol::Hello& hello, Tick now) {
-  // Another boot: nothing that was proved before it is known to hold.
+  // A reboot invalidates every earlier report.
   const bool same_boot = node.hello && node.hello->boot_id == hello.boot_id;
   if (node.hello && !same_boot) node.reconcilers.clear();
-  // Said again until somebody answers, and nobody has: two samples in a row would never come.
+  // An agent repeats its Hello until it gets a spec. Resetting the count each time would keep it
+  // from ever reaching two samples.
   const bool repeated = same_boot && !node.sent && node.phase == Phase::Online;
   if (!repeated) node.samples = 0;
   node.hello = hello;
@@ -197,7 +199,7 @@ void update_node(NodeState& node, const protocol::Report& report, Tick now) {
     node.view_since = now;
   }
   status.observed_at = now - report.age;
-  // An agent tells all rooms anew under each goal: what it did before this run is not of this run.
+  // An agent repeats its reports for each new spec. Do not count work from before this run.
   const bool in_this_run = node.first_generation != 0 && report.generation >= node.first_generation;
   if (in_this_run && (working || status.observed_at >= node.first_sent_at)) {
     status.changes += count_new_changes(status.counted_changes, report.changes);
@@ -216,7 +218,7 @@ void update_node(NodeState& node, const protocol::Report& report, Tick now) {
     status.ready_generation = std::max<Generation>(report.generation, 1);
     return;
   }
-  // While it looks again it still stands as it was last proved.
+  // A reconciler stays verified while it rechecks.
   if (!working) status.ready_generation = 0;
   if (report.state == ReconcilerState::Waiting && !status.waiting_since) status.waiting_since = now;
   if (report.state != ReconcilerState::Failed) return;
@@ -229,9 +231,9 @@ void update_node(NodeState& node, const protocol::Health& health, Tick now) {
   node.last_seen = now;
   const bool same_boot = node.health && node.health->boot_id == health.boot_id;
   if (node.health && !same_boot) on_boot_id_changed(node, health.boot_id, now);
-  // A peer that connects again replays what it could not send before.
+  // After reconnecting, an agent delivers old samples that were still queued.
   if (same_boot && health.sequence <= node.health->sequence) return;
-  // What clients write moves a member that catches up, and nobody else.
+  // A rising seqno is progress only for a member that is catching up.
   const bool catching_up = health.galera.state != "Synced";
   if (!node.health || node.health->galera.phase != health.galera.phase ||
       node.health->galera.probe_error != health.galera.probe_error ||
@@ -245,7 +247,7 @@ void update_node(NodeState& node, const protocol::Health& health, Tick now) {
   if (maybe_primary) node.non_primary_since.reset();
   if (!maybe_primary && !node.non_primary_since) node.non_primary_since = now;
   if (health.galera.state.starts_with("Donor")) node.last_donor_at = now;
-  // Its last word on it: an agent that started again knows of no goal, even if its Hello got lost.
+  // This may decrease: a restarted agent reports generation 0, and its Hello may have been lost.
   node.acked_generation = health.generation;
   node.health = health;
 }
@@ -258,7 +260,7 @@ Stage last_stage(const NodeState& node, const IsReady& ready) {
     if (node.phase == Phase::Enrolled) return Stage::Enrolled;
     return node.phase == Phase::Reachable ? Stage::Reachable : Stage::Ordered;
   }
-  std::optional<Stage> broken;  // the first with a room that does not stand
+  std::optional<Stage> broken;  // The first stage with a reconciler that is not ready.
   for (const auto& [name, reconciler] : node.reconcilers) {
     if ((broken && reconciler.report.stage >= *broken) || ready(reconciler)) continue;
     broken = reconciler.report.stage;
@@ -275,40 +277,43 @@ Stage last_stage(const NodeState& node, const IsReady& ready) {
 }  // namespace
 
 protocol::Stage verified_stage(const NodeState& node, bool this_run_only) {
-  return last_stage(node,
-                    [&](const ReconcilerStatus& reconciler) { return is_verified(node, reconciler, this_run_only); });
+  return last_stage(node, [&](const ReconcilerStatus& reconciler) {
+    return is_verified(node, reconciler, this_run_only);
+  });
 }
 
 protocol::Stage verified_stage_since(const NodeState& node, Generation since) {
-  // An agent that has just started names no goal until it is told one.  What it works on is what it
-  // kept last, or, cut between its two writes, the one before: near enough for a table, and for no
-  // decision.
+  // A restarted agent reports generation 0 until it is sent a spec. It works on its persisted
+  // generation, or on the previous one if it crashed while saving. That is close enough to display.
   const Generation persisted = node.hello ? node.hello->persistent_state.generation : 0;
   return last_stage(node, [&](const ReconcilerStatus& reconciler) {
-    // What runs by former settings serves all the same.
-    return reconciler.ready_generation > since || reconciler.report.reconciler.value == protocol::reconciler::kSettings ||
-           (reconciler.ready_generation > 0 && reconciler.report.generation == 0 && persisted > since);
+    // A member that still has its old settings is serving nevertheless.
+    return reconciler.ready_generation > since ||
+           reconciler.report.reconciler.value == protocol::reconciler::kSettings ||
+           (reconciler.ready_generation > 0 && reconciler.report.generation == 0 &&
+            persisted > since);
   });
 }
 
 const ReconcilerStatus* blocking_reconciler(const NodeState& node) {
   const ReconcilerStatus* worst = nullptr;
-  // The first in the climb: what a later room said lately may be old, as it is not come to; that of
-  // an earlier run is.
+  // Prefer reports from this run, then the worst state, then the earliest stage. Later reconcilers
+  // are not reached, so their reports may be out of date.
   const auto rank = [&node](const ReconcilerStatus& reconciler) {
     const ReconcilerState state = reconciler.report.state;
     int order = 3;
     if (state == ReconcilerState::Waiting) order = 2;
     if (state == ReconcilerState::Failed || reconciler.failing_since) order = 1;
     if (state == ReconcilerState::Refused) order = 0;
-    return std::tuple(order == 3, !node.observed_in_this_run(reconciler), order, reconciler.report.stage);
+    return std::tuple(order == 3, !node.observed_in_this_run(reconciler), order,
+                      reconciler.report.stage);
   };
   for (const auto& [name, reconciler] : node.reconcilers) {
     if (std::get<0>(rank(reconciler))) continue;
     if (worst == nullptr || rank(reconciler) < rank(*worst)) worst = &reconciler;
   }
   if (worst == nullptr || !waits_for_permit(worst->report)) return worst;
-  // That holds up no later room, and may never come before a person has acted there.
+  // Waiting for a permit blocks no later reconciler, and may last until the operator has fixed one.
   for (const auto& [name, reconciler] : node.reconcilers) {
     if (waits_for_operator(reconciler.report)) return &reconciler;
   }
@@ -340,23 +345,25 @@ Reason connection_reason(const NodeState& node) {
 std::optional<Error> stuck_error(const NodeState& node, Tick now) {
   if (node.refused) return node.refused;
   for (const auto& [name, reconciler] : node.reconcilers) {
-    // `down` has rooms of its own; what another goal was refused is nothing to it.
+    // Problems with an earlier spec do not affect a teardown.
     if (reconciler.report.generation < node.teardown_generation) continue;
-    // What was wrong in an earlier run is looked at once more first; by now it may wait behind
-    // another room, which is the one to name.
+    // A problem from an earlier run counts only once it has been observed again.
     if (!node.observed_in_this_run(reconciler)) continue;
     const bool refused = reconciler.report.state == ReconcilerState::Refused;
-    // Behind a gate that has closed since it is not tried, and that gate opens for nobody who is
-    // stuck.
-    const bool tried = !node.sent || node.sent->down || reconciler.report.stage <= node.sent->target_stage;
-    if (refused || (tried && has_failed_persistently(reconciler, now))) return timeout_error(reconciler.problem());
+    // Behind a closed gate a reconciler is not retried. Counting its old failure would deadlock,
+    // because the gate does not open for a stuck node.
+    const bool tried =
+        !node.sent || node.sent->down || reconciler.report.stage <= node.sent->target_stage;
+    if (refused || (tried && has_failed_persistently(reconciler, now)))
+      return timeout_error(reconciler.problem());
   }
   const bool running = node.health && node.health->galera.container_running;
-  if (node.phase == Phase::Online && node.sent && !running && now - node.last_ready_at > kReconcileProgressTimeout &&
+  if (node.phase == Phase::Online && node.sent && !running &&
+      now - node.last_ready_at > kReconcileProgressTimeout &&
       verified_stage(node, true) < node.sent->target_stage) {
     const ReconcilerStatus* reconciler = blocking_reconciler(node);
     if (reconciler != nullptr) return timeout_error(reconciler->problem());
-    return Error{Code::TimedOut, "no room has come to stand", Reason::NoProgress};
+    return Error{Code::TimedOut, "setup is making no progress", Reason::NoProgress};
   }
   const bool existing_host = node.machine && node.machine->kind == kHostKind && !node.hello;
   const Duration timeout = existing_host ? kExistingHostTimeout : kEnrollTimeout;
@@ -378,26 +385,27 @@ std::string describe_node(const NodeState& node) {
     case Phase::Absent:
       return name + " has no running machine yet";
     case Phase::Booting:
-      return name + " boots";
+      return name + " is booting";
     case Phase::Reachable:
-      return name + " gets its agent";
+      return name + " is being enrolled";
     case Phase::Enrolled:
-      return name + " has yet to dial";
+      return name + " has not connected yet";
     case Phase::Lost:
-      return name + " is lost";
+      return name + " is unreachable";
     case Phase::Refused:
-      return name + " is refused";
+      return name + " needs operator action";
     case Phase::Online:
       break;
   }
   const ReconcilerStatus* reconciler = blocking_reconciler(node);
   if (reconciler != nullptr && reconciler->report.state == ReconcilerState::Refused) {
-    return name + " is refused at " + reconciler->report.reconciler.value;
+    return name + " needs operator action in step " + reconciler->report.reconciler.value;
   }
-  if (reconciler != nullptr && reconciler->failing_since) return name + " fails at " + reconciler->report.reconciler.value;
+  if (reconciler != nullptr && reconciler->failing_since)
+    return name + " is failing in step " + reconciler->report.reconciler.value;
   const Stage stage = verified_stage(node, true);
-  return stage < Stage::Prepared ? name + " still prepares"
-                                 : name + " is " + std::string(protocol::to_string(stage));
+  return stage < Stage::Prepared ? name + " is still being prepared"
+                                 : name + " is at stage " + std::string(protocol::to_string(stage));
 }
 
 }  // namespace skep::coordinator

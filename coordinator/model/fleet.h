@@ -1,4 +1,4 @@
-// Fleet: what is known of each node now: its machine, what its agent said, what it was told.
+// The in-memory state of each node: its machine, its agent's reports, and the spec it was sent.
 
 #pragma once
 
@@ -24,89 +24,90 @@
 
 namespace skep::coordinator {
 
-/// Samples of two boots that come by turns for so long are of two machines: what a boot that ended
-/// left in a queue is through within a second.
+/// If two boot IDs alternate for this long, two machines share the node's key. After an ordinary
+/// reboot, queued samples with the old ID drain within a second.
 inline constexpr Duration kCloneDetectionWindow{5 * kHeartbeatInterval};
-/// From the machine's start to an agent that speaks: 5 min local, 10 emulated.
+/// The time allowed from power-on until the agent connects. Emulated VMs may need all of it.
 inline constexpr Duration kEnrollTimeout{600'000};
-/// That is eight tries.  One that failed less often works on between them, on a loaded machine a
-/// minute at an engine's restart alone: it gets twice as long and more.
+/// A reconciler with fewer than kMinFailures failures gets kSlowFailureTimeout instead of
+/// kFailureTimeout. Its attempts are slow: restarting Docker under load can take a minute.
 inline constexpr std::uint32_t kMinFailures = 6;
 inline constexpr Duration kSlowFailureTimeout{180'000};
-/// Room reports kept of one node: the catalogue has 16; what a node invents beyond is dropped.
+/// Bounds the memory that a faulty agent can use. Reports of further reconcilers are dropped.
 inline constexpr std::size_t kMaxReconcilersPerNode = 64;
 
-/// One room as its agent last told it.
+/// The latest report of one reconciler, and its recent history. Times are on our clock.
 struct ReconcilerStatus {
   protocol::Report report;
-  Tick received_at;                     // when it was told
-  Tick state_since;            // when this state began
-  Tick observed_at;                 // when the agent last ended a pass there, by our clock
-  Generation ready_generation = 0;  // the goal for which it was last proved; 0: it does not stand now
-  std::optional<Tick> waiting_since;  // since its first wait after its last proof
-  std::optional<Tick> failing_since;  // since then without a proof
-  std::uint32_t failures = 0;         // since then
-  protocol::Report last_failure;           // The most recent of those failures.
-  std::uint32_t changes = 0;          // made by this room in this run
-  std::uint32_t probes = 0;            // made by this room in this run
-  std::vector<std::string> counted_changes;   // the changes that are in `changes` already, of the last pass
+  Tick received_at;
+  Tick state_since;
+  Tick observed_at;                          // When the agent last finished a pass.
+  Generation ready_generation = 0;           // The generation it is verified for, or 0.
+  std::optional<Tick> waiting_since;         // The first wait since it was last ready.
+  std::optional<Tick> failing_since;         // The start of the current series of failures.
+  std::uint32_t failures = 0;                // The length of that series.
+  protocol::Report last_failure;             // The most recent of those failures.
+  std::uint32_t changes = 0;                 // Changes made in this run.
+  std::uint32_t probes = 0;                  // Probes made in this run.
+  std::vector<std::string> counted_changes;  // The part of the last pass that is in `changes`.
 
   /// Returns the report that describes the reconciler's problem. During a retry this is the last
   /// failure, because the current report only says that it is working.
   const protocol::Report& problem() const;
 };
 
-/// A call to provider or installer: one at a time for a node.
+/// Tracks a node's calls to the provider and the installer. At most one is in flight.
 struct CallState {
   bool busy = false;
-  bool provisioning = false;          // its machine is being made, and the provider said with which words
-  std::uint32_t failures = 0;  // in a row
-  Tick retry_at;                  // not before
-  std::optional<Tick> failing_since;   // of the first failure in a row
-  std::string message;           // of the last failure
+  bool provisioning = false;   // The provider is still creating the machine.
+  std::uint32_t failures = 0;  // Consecutive failures.
+  Tick retry_at;               // The earliest time for the next call.
+  std::optional<Tick> failing_since;
+  std::string message;  // The last error.
 };
 
 struct NodeState {
   NodeId name;
   Phase phase = Phase::Unknown;
-  Tick phase_since;          // of the phase
-  Tick silent_since;  // its machine runs, or ran, and its agent has not spoken since
-  std::string phase_message = "the provider was not asked yet";
+  Tick phase_since;
+  Tick silent_since;  // When the machine started or the agent went offline.
+  std::string phase_message = "waiting for the provider";
   std::optional<Machine> machine;
-  bool agent_outdated = false;           // its agent is not of the build that this run would install
-  bool agent_upgraded = false;               // and was installed again in this run, or often tried to
-  std::uint32_t failed_installs = 0;  // of this run
+  bool agent_outdated = false;        // The agent's build differs from the one we would install.
+  bool agent_upgraded = false;        // This run has upgraded it, or has given up trying.
+  std::uint32_t failed_installs = 0;  // In this run.
   CallState calls;
-  std::optional<Error> refused;  // why a person must act; one that speaks refuses its goal
+  std::optional<Error> refused;  // Needs the operator. If online, the agent rejected its spec.
 
   std::optional<protocol::Hello> hello;
   std::optional<protocol::Health> health;
-  std::string previous_boot_id;              // of the samples before those of the present boot
-  std::optional<Tick> alternating_since;         // since then samples of both come
-  bool cloned = false;                 // two machines speak with its key
-  std::uint32_t samples = 0;            // since the last Hello
-  std::optional<Tick> non_primary_since;      // since then every sample said that it is in no Primary
-  Tick view_since;                      // since then it tells of the same last view, or of none
-  std::optional<Tick> last_seen;            // its last word
-  std::optional<Tick> last_donor_at;             // last seen as a donor
-  NodeId log_requested_for;                       // whose failed transfer its log is asked about
-  std::vector<std::string> donor_log;  // of its last transfer, which failed: "its donor sw1: ..."
-  Tick last_progress;                           // when anything of it last changed
-  Tick last_ready_at;                         // when a room of it last came to stand
+  std::string previous_boot_id;
+  std::optional<Tick> alternating_since;  // Since when two boot IDs have alternated.
+  bool cloned = false;                    // Two machines are using this node's key.
+  std::uint32_t samples = 0;              // Health samples since the last Hello.
+  std::optional<Tick> non_primary_since;  // No sample since then could have been Primary.
+  Tick view_since;                        // When its restorable Galera view last changed.
+  std::optional<Tick> last_seen;          // The agent's last message.
+  std::optional<Tick> last_donor_at;
+  NodeId log_requested_for;            // The joiner for which we asked for this donor's log.
+  std::vector<std::string> donor_log;  // donor_evidence() for this node's failed transfer.
+  Tick last_progress;
+  Tick last_ready_at;  // When a reconciler last became ready.
   std::map<std::string, ReconcilerStatus, std::less<>> reconcilers;
 
   std::optional<protocol::NodeSpec> sent;
-  protocol::Assign assign;      // the last one
-  std::optional<Tick> sent_at;  // when it last went out; nothing: it is to go out again
-  Tick generation_sent_at;                 // when this goal first went out
-  Generation first_generation = 0;    // of this run; what was reported for an older one is old
-  Tick first_sent_at;              // of that goal; what was looked at before is old, too
-  Generation acked_generation = 0;    // that it obeys, as it last said
-  Generation teardown_generation = 0;     // the first that takes the layers off
-  std::uint32_t refusals = 0;   // of the present goal
-  bool signing = false;
-  bool renewed_certificate = false;  // or tried to
+  protocol::Assign assign;             // The last one that was sent.
+  std::optional<Tick> sent_at;         // When `assign` was last sent. Reset it to resend.
+  Tick generation_sent_at;             // When `assign` was first sent.
+  Generation first_generation = 0;     // The first of this run. Older reports are stale.
+  Tick first_sent_at;                  // When that was sent. Older observations are stale.
+  Generation acked_generation = 0;     // The generation that the agent last reported.
+  Generation teardown_generation = 0;  // The first that requests a teardown, or 0.
+  std::uint32_t refusals = 0;          // How often the agent rejected the current spec.
+  bool signing = false;                // A certificate is being signed.
+  bool renewed_certificate = false;    // A renewal was attempted.
 
+  /// Returns the reconciler's status, or null if it has not reported.
   const ReconcilerStatus* reconciler(std::string_view reconciler_name) const;
   /// The latest findings of each reconciler. They have default values until it has reported.
   const protocol::PartitionFindings& partition_findings() const;
@@ -115,48 +116,51 @@ struct NodeState {
   const protocol::SwarmFindings& swarm_findings() const;
   const protocol::NetworkFindings& network_findings() const;
   const protocol::GaleraFindings& galera_findings() const;
-  /// The room stands, proved for a goal of this run by a look of this run.
+  /// Returns whether the reconciler was verified in this run.
   bool is_ready(std::string_view reconciler_name) const;
 
-  /// The agent has looked there since its present goal went out, or since the first one of this run
-  /// did: right after it takes a goal it repeats what it knew before.
-  bool observed_for_current_spec(const ReconcilerStatus& status) const { return status.observed_at >= generation_sent_at; }
+  /// Return whether the reconciler observed the host after the current spec, or this run's first
+  /// spec, was sent. The generation cannot show that: an agent repeats old reports for a new spec.
+  bool observed_for_current_spec(const ReconcilerStatus& status) const {
+    return status.observed_at >= generation_sent_at;
+  }
   bool observed_in_this_run(const ReconcilerStatus& status) const {
     return first_generation != 0 && status.observed_at >= first_sent_at;
   }
 
-  /// It is about to be told the contrary: nothing that it said so far counts.
+  /// Forgets all reports and specs. Call this when switching between teardown and bring-up.
   void reset_progress();
 };
 
 struct Fleet {
-  std::vector<NodeState> nodes;                         // in the order of the YAML
-  std::unordered_map<std::string, std::size_t> index_by_name;  // of their names in it
+  std::vector<NodeState> nodes;  // In the order of Config::nodes.
+  std::unordered_map<std::string, std::size_t> index_by_name;
 
+  /// Returns null if the node is not in skep.yaml.
   NodeState* find(const NodeId& node);
   const NodeState* find(const NodeId& node) const;
 };
 
 Fleet make_fleet(const Config& config, Tick now);
 
-/// Follows the table; nothing where it has no row.
+/// Applies the transition for `event`, if the node's phase has one.
 void advance_phase(NodeState& node, PhaseEvent event, Tick now);
 
-/// A word of its agent.  What comes from a node is data: sized here, believed only about itself.
+/// Applies a message from the node's agent. It is untrusted, and affects only this node's state.
 void update_node(NodeState& node, const protocol::Hello& hello, Tick now);
 void update_node(NodeState& node, const protocol::Report& report, Tick now);
 void update_node(NodeState& node, const protocol::Health& health, Tick now);
 
-/// Samples of two boots have begun to come by turns: whether they are of two machines shows soon.
+/// Returns whether boot IDs have started to alternate, but it is too early to set `cloned`.
 bool may_be_cloned(const NodeState& node, Tick now);
 
-/// The last stage that is proved.  `of_this_run`: only proofs of this run's goals count.
+/// Returns the highest stage up to which all reconcilers are ready.
 protocol::Stage verified_stage(const NodeState& node, bool this_run_only);
 
-/// The last stage that is proved for a goal above `since`, in whatever run.
+/// Like verified_stage(), but counts generations above `since` from any run. For display only.
 protocol::Stage verified_stage_since(const NodeState& node, Generation since);
 
-/// The room that keeps it from climbing: refused, failed or waiting; null where none does.
+/// Returns the most relevant reconciler that has refused, is failing or is waiting, or null.
 const ReconcilerStatus* blocking_reconciler(const NodeState& node);
 
 /// Returns why the node's agent is not connected. Call only if it is not, or if a call has failed.
@@ -165,7 +169,7 @@ Reason connection_reason(const NodeState& node);
 /// Returns why the node cannot proceed without the operator or a new run, or nullopt if it can.
 std::optional<Error> stuck_error(const NodeState& node, Tick now);
 
-/// "sw3 still prepares", "sw3 is lost": for the words of gates.
+/// Returns a clause for gate messages, such as "sw3 is unreachable".
 std::string describe_node(const NodeState& node);
 
 }  // namespace skep::coordinator

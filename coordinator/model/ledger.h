@@ -26,7 +26,7 @@ namespace skep::coordinator {
 
 /// The number of events that the ledger keeps. Older ones are deleted.
 inline constexpr std::int64_t kMaxEvents = 100'000;
-/// The most events in one response. 10,000 events of 300 bytes stay well below kAnswerMax.
+/// The most events in one response. 10,000 events of 300 bytes fit in a control message.
 inline constexpr std::size_t kMaxEventsPerResponse = 10'000;
 
 class Ledger {
@@ -59,7 +59,7 @@ class Ledger {
   virtual std::vector<Intent> intents(std::optional<IntentKind> kind = std::nullopt) const = 0;
 
   /// Runs `writes` as one synced transaction. It may call put(), begin() and end() on the ledger
-  /// that it is given, but not together() or record(). It may be run again on another ledger.
+  /// that it is given, but not transact() or record(). It may be run again on another ledger.
   using Writes = std::function<Result<void>(Ledger&)>;
   virtual Result<void> transact(const Writes& writes) = 0;
 

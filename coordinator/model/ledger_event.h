@@ -30,8 +30,9 @@ constexpr auto enum_names(EventKind) {
 struct LedgerEvent {
   std::int64_t number = 0;  // Assigned by the ledger, in increasing order.
   Utc at;
-  NodeId node;       // Empty if the event is about the whole cluster.
-  std::string reconciler;  // The reconciler. Empty if the event is about a whole node or the cluster.
+  NodeId node;  // Empty if the event is about the whole cluster.
+  std::string
+      reconciler;  // The reconciler. Empty if the event is about a whole node or the cluster.
   EventKind kind{};
   std::string message;  // The message, for people.
   Duration duration{0};

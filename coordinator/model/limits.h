@@ -8,21 +8,20 @@
 
 namespace skep::coordinator {
 
-/// An agent's word comes every 2 s; three missed are silence.  A host that died right after one is
-/// to be on the screens by then, which takes two turns of the loop.
+/// How often an agent sends a health sample.
 inline constexpr Duration kHeartbeatInterval{2'000};
+/// Three missed heartbeats, less the time that the event loop needs to publish the loss.
 inline constexpr Duration kAgentSilenceTimeout{3 * kHeartbeatInterval - Duration(300)};
-/// A reading command gives what it has after so long.
+/// How long a read-only command waits for agents before it prints what it has.
 inline constexpr Duration kObserveTimeout{3'000};
-/// A room that failed for so long without being proved is what its node stops at; the agent has
-/// tried at 0.5, 1, 2, 4, 8, 16, 30 s by then.
+/// A node is stuck once a reconciler has failed for this long. By then the agent has retried after
+/// 0.5, 1, 2, 4, 8, 16 and 30 s.
 inline constexpr Duration kFailureTimeout{75'000};
-/// "Close to the best": a member that is so many write sets behind does not serve yet.  At 20,000
-/// a second it is 50 ms.
+/// How many write sets a serving member may lag behind: 50 ms at 20,000 a second.
 inline constexpr std::int64_t kMaxServingLag = 1'000;
-/// Good samples in a row before a member serves (galera.md 0.7).
+/// Consecutive healthy samples before a member counts as serving (galera.md 0.7).
 inline constexpr std::uint32_t kMinGoodSamples = 2;
-/// Looks at the clock, the mailbox and `stop` at least so often; views go out no more often.
+/// The event loop wakes at least this often, and publishes a view at most this often.
 inline constexpr Duration kLoopInterval{100};
 
 }  // namespace skep::coordinator

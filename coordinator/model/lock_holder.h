@@ -8,14 +8,14 @@
 
 namespace skep::coordinator {
 
-/// Who changes the cluster, as it wrote beside its lock.
+/// The holder stores this next to the lock, so that other commands can say what blocks them.
 struct LockHolder {
   int pid = 0;
   std::string user;
   std::string host;
   std::string command;  // "skep up"
   Utc since;
-  std::string activity;        // "sw3, packages"
+  std::string activity;     // "sw3, packages"
   bool is_service = false;  // The holder is `skep serve`, which keeps the lock until it stops.
 };
 

@@ -10,34 +10,37 @@
 
 namespace skep::coordinator {
 
-/// Of a machine that nobody here makes or starts: whether it runs is what ssh says.
+/// The Machine::kind of an existing host. Skep cannot query or control its power.
 inline constexpr const char* kHostKind = "host";
 
-/// How to get into a machine, and how it knows its peers.
+/// A node's machine and how to reach it.
 struct Machine {
   NodeId node;
   std::string kind;  // "container", "vm", "host"
   bool running = false;
-  bool may_run = false;  // it is not seen to run, and not known to be off: it is paused, say
+  bool may_run = false;  // Neither running nor known to be off; for example, suspended.
   std::string ssh_address;
   std::uint16_t ssh_port = 22;
   std::string ssh_user = "root";
-  std::string ssh_key;   // path of the private key
-  std::string host_key;  // "ssh-ed25519 AAAA…", pinned; empty: pinned at the first use
+  std::string ssh_key;   // The path of the private key.
+  std::string host_key;  // "ssh-ed25519 AAAA...". If empty, it is pinned on first use.
   std::string private_address;
-  std::string message;    // what is being done to it now, or what is wrong
-  std::string console;  // the last line that it printed there; empty where nobody reads it
+  std::string message;  // The provider's current activity or error.
+  std::string console;  // The last line on its console, if the provider can read it.
 };
 
-/// What all machines of this cluster share; known before the first of them exists.
+/// What all machines of a cluster share. It is known before any of them exists.
 struct ProviderEnvironment {
+  /// The nodes' private network, in CIDR notation.
   std::string private_subnet;
-  std::string
-      listen;  // where the coordinator binds for agents: "10.77.0.1"; empty: relay through ssh
-  std::string dial;  // what agents dial to reach that, which is not the same for a vm: "10.0.2.2"
-  std::vector<std::string>
-      apt_lines;         // of the depot: lines of sources.list; empty: the node's own sources
-  std::string registry;  // "10.77.0.1:5000"; empty: images are named as in the YAML
+  /// The address that the coordinator binds. If empty, agents are relayed over SSH.
+  std::string listen;
+  /// The address that agents connect to. It differs from `listen` for VMs behind NAT.
+  std::string dial;
+  /// sources.list lines for the provider's package mirror. If empty, nodes use their own sources.
+  std::vector<std::string> apt_lines;
+  /// HOST:PORT of the provider's image registry. If empty, image names are used as configured.
+  std::string registry;
 };
 
 }  // namespace skep::coordinator

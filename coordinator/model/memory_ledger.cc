@@ -76,7 +76,7 @@ class MemoryLedger : public Ledger {
 
  private:
   Facts facts_;
-  std::optional<FactUpdates> undo_;  // Set during together(): rolls back its changes to facts.
+  std::optional<FactUpdates> undo_;  // Set during transact(): rolls back its changes to facts.
   std::vector<Intent> intents_;
   std::vector<LedgerEvent> events_;
   std::int64_t number_ = 0;

@@ -1,4 +1,4 @@
-// Phase: how far the coordinator has come with one node before its agent speaks, as a table.
+// The state machine for the connection to a node, from no machine to an online agent.
 
 #pragma once
 
@@ -12,26 +12,26 @@
 namespace skep::coordinator {
 
 enum class Phase : std::uint8_t {
-  Unknown,    // the provider has not been asked yet
-  Absent,     // no machine, or it is off
-  Booting,    // it runs; ssh is tried
-  Reachable,  // ssh answers with the pinned host key
-  Enrolled,   // its agent's key is pinned; it should dial
-  Online,   // it is connected and heard
-  Lost,       // it was heard, and is silent
-  Refused,    // a person must act
+  Unknown,    // The provider has not been asked yet.
+  Absent,     // The machine does not exist or is off.
+  Booting,    // The machine is running, but SSH does not work yet.
+  Reachable,  // SSH works, with the pinned host key.
+  Enrolled,   // The agent's key is pinned, but it has not connected.
+  Online,     // The agent is connected.
+  Lost,       // The agent has stopped reporting.
+  Refused,    // The operator must act.
 };
 
 enum class PhaseEvent : std::uint8_t {
-  MachineOff,  // the provider has none of this name, or it is off
-  MachineOn,   // it runs, and no agent of ours is known on it
-  EnrolledMachineOn,    // it runs, and the ledger knows its agent's key
-  SshConnected,     // an ssh handshake succeeded
-  Installed,   // the agent was installed and its key pinned
-  Hello,       // its agent said Hello
-  Silence,     // no word in time
-  AgentOutdated,  // its agent is not of the build that would be installed
-  Refusal,     // a call or the agent says that a person must act
+  MachineOff,         // The machine does not exist or is off.
+  MachineOn,          // It is running, and the ledger has no agent key for it.
+  EnrolledMachineOn,  // It is running, and the ledger has its agent key.
+  SshConnected,       // An SSH handshake succeeded.
+  Installed,          // The agent was installed and its key pinned.
+  Hello,              // The agent sent a Hello.
+  Silence,            // The agent sent nothing within the timeout.
+  AgentOutdated,      // The agent's build differs from the one we would install.
+  Refusal,            // A call or the agent reported a problem that needs the operator.
 };
 
 struct PhaseTransition {
@@ -48,34 +48,34 @@ using enum PhaseEvent;
 
 // clang-format off
 inline constexpr std::array kRows{
-    PhaseTransition{Unknown,   MachineOff, Absent,    "no machine runs"                       },
-    PhaseTransition{Unknown,   MachineOn,  Booting,   "ssh is tried"                          },
-    PhaseTransition{Unknown,   EnrolledMachineOn,   Enrolled,  "its agent is known, and is to dial"    },
-    PhaseTransition{Unknown,   Hello,      Online,  "its agent speaks"                      },
-    PhaseTransition{Unknown,   Refusal,    Refused,   "a person must act"                     },
-    PhaseTransition{Absent,    MachineOn,  Booting,   "the machine was started"               },
-    PhaseTransition{Absent,    EnrolledMachineOn,   Booting,   "the machine was started again"         },
-    PhaseTransition{Absent,    Hello,      Online,  "its agent speaks"                      },
-    PhaseTransition{Absent,    Refusal,    Refused,   "a person must act"                     },
-    PhaseTransition{Booting,   MachineOff, Absent,    "the machine went off"                  },
-    PhaseTransition{Booting,   SshConnected,    Reachable, "ssh answers"                           },
-    PhaseTransition{Booting,   Hello,      Online,  "its agent speaks"                      },
-    PhaseTransition{Booting,   Refusal,    Refused,   "a person must act"                     },
-    PhaseTransition{Reachable, MachineOff, Absent,    "the machine went off"                  },
-    PhaseTransition{Reachable, Installed,  Enrolled,  "its agent is installed"                },
-    PhaseTransition{Reachable, Hello,      Online,  "its agent speaks"                      },
-    PhaseTransition{Reachable, Refusal,    Refused,   "a person must act"                     },
-    PhaseTransition{Enrolled,  MachineOff, Absent,    "the machine went off"                  },
-    PhaseTransition{Enrolled,  Silence,    Booting,   "its agent does not dial"               },
-    PhaseTransition{Enrolled,  Hello,      Online,  "its agent speaks"                      },
-    PhaseTransition{Enrolled,  Refusal,    Refused,   "a person must act"                     },
-    PhaseTransition{Online,  AgentOutdated, Reachable, "its agent is of another build"         },
-    PhaseTransition{Online,  Silence,    Lost,      "its agent is silent"                   },
-    PhaseTransition{Online,  Refusal,    Refused,   "a person must act"                     },
-    PhaseTransition{Lost,      MachineOff, Absent,    "the machine went off"                  },
-    PhaseTransition{Lost,      EnrolledMachineOn,   Enrolled,  "its agent is known, and is to dial"    },
-    PhaseTransition{Lost,      Hello,      Online,  "came back, proves itself again"        },
-    PhaseTransition{Lost,      Refusal,    Refused,   "a person must act"                     },
+    PhaseTransition{Unknown,   MachineOff,        Absent,    "the machine is not running"},
+    PhaseTransition{Unknown,   MachineOn,         Booting,   "waiting for SSH"},
+    PhaseTransition{Unknown,   EnrolledMachineOn, Enrolled,  "waiting for the agent to connect"},
+    PhaseTransition{Unknown,   Hello,             Online,    "the agent is online"},
+    PhaseTransition{Unknown,   Refusal,           Refused,   "operator action is required"},
+    PhaseTransition{Absent,    MachineOn,         Booting,   "the machine was started"},
+    PhaseTransition{Absent,    EnrolledMachineOn, Booting,   "the machine was restarted"},
+    PhaseTransition{Absent,    Hello,             Online,    "the agent is online"},
+    PhaseTransition{Absent,    Refusal,           Refused,   "operator action is required"},
+    PhaseTransition{Booting,   MachineOff,        Absent,    "the machine was powered off"},
+    PhaseTransition{Booting,   SshConnected,      Reachable, "SSH is available"},
+    PhaseTransition{Booting,   Hello,             Online,    "the agent is online"},
+    PhaseTransition{Booting,   Refusal,           Refused,   "operator action is required"},
+    PhaseTransition{Reachable, MachineOff,        Absent,    "the machine was powered off"},
+    PhaseTransition{Reachable, Installed,         Enrolled,  "the agent is installed"},
+    PhaseTransition{Reachable, Hello,             Online,    "the agent is online"},
+    PhaseTransition{Reachable, Refusal,           Refused,   "operator action is required"},
+    PhaseTransition{Enrolled,  MachineOff,        Absent,    "the machine was powered off"},
+    PhaseTransition{Enrolled,  Silence,           Booting,   "the agent has not connected"},
+    PhaseTransition{Enrolled,  Hello,             Online,    "the agent is online"},
+    PhaseTransition{Enrolled,  Refusal,           Refused,   "operator action is required"},
+    PhaseTransition{Online,    AgentOutdated,     Reachable, "the agent needs an upgrade"},
+    PhaseTransition{Online,    Silence,           Lost,      "the agent is not responding"},
+    PhaseTransition{Online,    Refusal,           Refused,   "operator action is required"},
+    PhaseTransition{Lost,      MachineOff,        Absent,    "the machine was powered off"},
+    PhaseTransition{Lost,      EnrolledMachineOn, Enrolled,  "waiting for the agent to connect"},
+    PhaseTransition{Lost,      Hello,             Online,    "the agent is back online"},
+    PhaseTransition{Lost,      Refusal,           Refused,   "operator action is required"},
 };
 // clang-format on
 
@@ -83,7 +83,7 @@ inline constexpr std::array kRows{
 
 inline constexpr const auto& kPhaseTransitions = phase_table::kRows;
 
-/// The one row that holds; null where nothing changes.
+/// Returns the transition, or null if the event does not change this phase.
 constexpr const PhaseTransition* find_transition(Phase from, PhaseEvent event) {
   for (const PhaseTransition& row : kPhaseTransitions) {
     if (row.from == from && row.event == event) return &row;
@@ -91,7 +91,7 @@ constexpr const PhaseTransition* find_transition(Phase from, PhaseEvent event) {
   return nullptr;
 }
 
-// These compare no addresses: GCC 12 with a sanitizer calls that no constant.
+// Avoids find_transition(): with sanitizers, GCC 12 cannot compare pointers at compile time.
 constexpr std::size_t count_transitions(Phase from, PhaseEvent event) {
   std::size_t count = 0;
   for (const PhaseTransition& row : kPhaseTransitions) {
@@ -107,11 +107,11 @@ constexpr bool has_unique_transitions() {
   return true;
 }
 
-/// An agent that speaks is heard whatever was thought of its machine, except where a person must
-/// act.
+/// A Hello or a refusal must take effect whatever we believed about the machine, unless Refused.
 constexpr bool always_handles_hello_and_refusal() {
   for (const PhaseTransition& row : kPhaseTransitions) {
-    if (row.from != Phase::Online && count_transitions(row.from, PhaseEvent::Hello) == 0) return false;
+    if (row.from != Phase::Online && count_transitions(row.from, PhaseEvent::Hello) == 0)
+      return false;
     if (count_transitions(row.from, PhaseEvent::Refusal) == 0) return false;
   }
   return true;
@@ -123,7 +123,7 @@ static_assert(always_handles_hello_and_refusal());
 std::string_view to_string(Phase phase);
 std::string_view to_string(PhaseEvent event);
 
-/// The table as text, for the golden print-out.
+/// Returns the transitions as text, one a line, for the golden test.
 std::string format_phase_table();
 
 }  // namespace skep::coordinator

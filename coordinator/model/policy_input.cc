@@ -4,10 +4,11 @@ namespace skep::coordinator {
 
 namespace {
 
-/// What a `down` that is done had not been asked for.
+/// Returns whether the request wipes or purges, and the completed `skep down` did not.
 bool needs_further_teardown(const Request& request, const ClusterState& state) {
   const bool wipes = request.wipe_data && state.get(fact::kWipedEpoch) != state.get(fact::kEpoch);
-  return wipes || (request.purge && state.get(fact::kPurgedIncarnation) != current_incarnation(state));
+  return wipes ||
+         (request.purge && state.get(fact::kPurgedIncarnation) != current_incarnation(state));
 }
 
 }  // namespace

@@ -1,4 +1,4 @@
-// Situation: all that a decision may look at; and a gate's answer.
+// The input of every policy, and the result of a gate.
 
 #pragma once
 
@@ -16,6 +16,7 @@
 
 namespace skep::coordinator {
 
+/// Everything that a decision may depend on.
 struct PolicyInput {
   const Config& config;
   const Request& request;
@@ -24,13 +25,13 @@ struct PolicyInput {
   Now now;
 };
 
-/// Open, or what it waits for in the operator's words, or why a person must act.
+/// Whether a step may proceed. A closed gate is either waiting, or refused until the operator acts.
 struct Gate {
   bool open = false;
   bool refused = false;
   Reason reason = Reason::None;  // Set whenever the gate is closed.
-  std::string message;
-  NodeId node;  // where a person must act, if the words name one node; else empty
+  std::string message;           // May be printed after "NODE: ".
+  NodeId node;                   // The node that needs the operator, if there is exactly one.
   /// With Reason::BelowHighWaterMark: the value of --lose-after that would open the gate.
   std::optional<std::int64_t> lose_after;
 
@@ -47,7 +48,7 @@ struct Gate {
   Error error() const { return {refused ? Code::Refused : Code::TimedOut, message, reason}; }
 };
 
-/// The layers are being taken off: asked for, or begun by a run that did not end.
+/// Returns whether a teardown was requested, or an interrupted one must be finished first.
 bool is_tearing_down(const PolicyInput& input);
 
 }  // namespace skep::coordinator

@@ -17,7 +17,8 @@ Error timeout_error(const protocol::Report& report) {
 }
 
 bool waits_for_permit(const protocol::Report& report) {
-  return report.state == protocol::ReconcilerState::Waiting && report.reason == Reason::PermitRequired;
+  return report.state == protocol::ReconcilerState::Waiting &&
+         report.reason == Reason::PermitRequired;
 }
 
 bool waits_for_operator(const protocol::Report& report) {

@@ -12,28 +12,25 @@
 
 namespace skep::coordinator {
 
-/// Watch: what stands is kept as it is, for good; nothing is ordered or installed.  An outage of
-/// all is recovered where the YAML allows it.
+/// coordinator/README.md describes each kind.
 enum class OperationKind : std::uint8_t { Observe, Up, Down, Recover, Pause, Watch };
 
 struct Request {
   OperationKind kind = OperationKind::Observe;
-  bool purge = false;
-  bool wipe_data = false;
-  Duration timeout{0};  // Look: how long to wait for agents to speak before the view is given
-  bool watch = false;    // Look: goes on until `stop`, as Aim::Watch always does
-  /// Up: nodes go no further.  A cluster that was seeded is not held back by it.
+  bool purge = false;      // Down: also remove the packages that Skep installed.
+  bool wipe_data = false;  // Down: also delete the databases.
+  Duration timeout{0};     // Observe: how long to wait for agents.
+  bool watch = false;      // Observe: continue until stopped.
+  /// Up: the stage at which nodes stop. Ignored once the cluster is bootstrapped.
   protocol::Stage until = protocol::Stage::Serving;
-  /// Up, Recover: what was committed after this seqno is given up, where no member holds it any
-  /// more.
+  /// Up, Recover: accept losing the transactions after this seqno, if no member has them.
   std::optional<std::int64_t> lose_after = {};
-  /// Recover: goes on without these; and a person vouches that these are off.
-  std::vector<NodeId> missing;
-  std::vector<NodeId> assume_off;
-  std::vector<NodeId> pause;   // Pause: these are not touched from here on
-  std::vector<NodeId> resume;  // Up: these are taken up again
+  std::vector<NodeId> missing;     // Recover: the nodes to exclude.
+  std::vector<NodeId> assume_off;  // Recover: nodes that the operator confirms are off.
+  std::vector<NodeId> pause;       // Pause: the nodes to pause.
+  std::vector<NodeId> resume;      // Up: the nodes to resume.
 
-  /// Nodes climb; a recovery ends as `up` does.
+  /// Returns whether the run provisions nodes and waits for them to come up.
   bool brings_up() const { return kind == OperationKind::Up || kind == OperationKind::Recover; }
 
   bool operator==(const Request&) const = default;

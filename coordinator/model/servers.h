@@ -1,5 +1,4 @@
-// Servers: which of the nodes are Consul servers and swarm managers, and who of them goes on alone
-// where the majority is left out.  Pure.
+// Determines which nodes are servers: the voters of Consul and the managers of the swarm.
 
 #pragma once
 
@@ -12,11 +11,10 @@
 
 namespace skep::coordinator {
 
-/// Consul servers and swarm managers: an odd number, five at most.
 inline constexpr std::size_t kMaxServers = 5;
 
-/// How many, from the first on: an odd number of them, five at most.  Of two both: where there were
-/// three, one who loses its role would take the majority along.
+/// Returns how many of the first nodes are servers: an odd number up to kMaxServers. Of two nodes
+/// both are, because demoting one while shrinking from three would break the quorum.
 constexpr std::size_t server_count(std::size_t nodes) {
   if (nodes <= 2) return nodes;
   const std::size_t odd = nodes % 2 == 1 ? nodes : nodes - 1;
@@ -24,15 +22,15 @@ constexpr std::size_t server_count(std::size_t nodes) {
 }
 
 struct Survivors {
-  std::size_t total = 0;       // servers, before
-  std::vector<NodeId> remaining;  // of them, in the order of the YAML
+  std::size_t total = 0;          // All servers, including the missing ones.
+  std::vector<NodeId> remaining;  // In node order.
 
   bool has_quorum() const { return 2 * remaining.size() > total; }
-  /// The first goes on alone.
+  /// If true, the first remaining server must restart Consul and the swarm alone.
   bool needs_quorum_recovery() const { return !has_quorum() && !remaining.empty(); }
 };
 
-/// `nodes`: things with a `name`, in the order of the YAML.
+/// Returns the servers that are not `missing`. `nodes` is in node order; its items have a `name`.
 template <typename Nodes>
 Survivors surviving_servers(const Nodes& nodes, std::span<const NodeId> missing) {
   Survivors found{.total = server_count(nodes.size()), .remaining = {}};

@@ -32,7 +32,7 @@ Membership membership(const Fleet& fleet, const std::string& state_uuid) {
   Membership members;
   for (const NodeState& node : fleet.nodes) {
     if (node.phase != Phase::Online || !node.health) continue;
-    // One that recovers its position, or is apart from the others, makes their view no smaller.
+    // A member that is starting or partitioned is not expected in the others' view.
     const protocol::GaleraSample& sample = node.health->galera;
     if (sample.answered && sample.cluster_status == "Primary") ++members.primary_count;
     if (is_synced(node, state_uuid)) {
@@ -43,28 +43,29 @@ Membership membership(const Fleet& fleet, const std::string& state_uuid) {
 }
 
 std::string describe_not_serving(const NodeState& node, const Membership& members,
-                        const std::string& state_uuid) {
-  if (node.phase != Phase::Online || !node.health) return "its agent is not heard";
+                                 const std::string& state_uuid) {
+  if (node.phase != Phase::Online || !node.health) return "the agent is not reporting";
   const protocol::GaleraSample& sample = node.health->galera;
-  if (!sample.container_running) return "its database does not run";
+  if (!sample.container_running) return "MariaDB is not running";
   if (!sample.answered)
-    return sample.phase == protocol::GaleraPhase::None ? "its database does not answer"
+    return sample.phase == protocol::GaleraPhase::None ? "MariaDB is not responding"
                                                        : describe_phase(sample);
-  if (sample.cluster_status != "Primary") return "its component is " + sample.cluster_status;
-  if (sample.state != "Synced") return "its member is " + sample.state;
+  if (sample.cluster_status != "Primary") return "wsrep_cluster_status is " + sample.cluster_status;
+  if (sample.state != "Synced") return "the Galera state is " + sample.state;
   if (state_uuid.empty()) return "no state UUID is pinned yet";
   if (sample.state_uuid != state_uuid) {
-    return "state UUID " + sample.state_uuid + " is not the pinned " + state_uuid;
+    return "state UUID " + sample.state_uuid + " differs from the cluster's " + state_uuid;
   }
   if (!sample.ready) return "wsrep_ready is OFF";
-  // Members that are not heard may well be in the view: more than counted is no fault.
+  // A larger view is fine: it may include members whose agents are offline.
   if (sample.size < members.primary_count) {
-    return "size " + std::to_string(sample.size) + " of " + std::to_string(members.primary_count);
+    return "the member sees only " + std::to_string(sample.size) + " of " +
+           std::to_string(members.primary_count) + " members";
   }
   if (members.highest_seqno - sample.last_committed > kMaxServingLag) {
     return std::to_string(members.highest_seqno - sample.last_committed) + " write sets behind";
   }
-  if (node.health->good_samples < kMinGoodSamples) return "seen well once, looks again";
+  if (node.health->good_samples < kMinGoodSamples) return "waiting for a second healthy sample";
   return {};
 }
 

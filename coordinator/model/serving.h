@@ -1,4 +1,7 @@
-// Serving: when a member may be called so (galera.md 0.7).  Pure.
+// Decides whether a member is serving (galera.md 0.7).
+//
+// `state_uuid` is the pinned state UUID. The predicates use the latest sample, and are false if the
+// agent is offline or the member has another UUID.
 
 #pragma once
 
@@ -9,25 +12,25 @@
 
 namespace skep::coordinator {
 
-/// What the members of one view have in common now.
+/// A summary of all members whose agents are online.
 struct Membership {
-  std::uint32_t primary_count = 0;  // members whose container runs, of nodes that are not lost
-  std::int64_t highest_seqno = -1;     // highest last_committed of a Primary with the pinned UUID
+  std::uint32_t primary_count = 0;  // Members in a Primary Component.
+  std::int64_t highest_seqno = -1;  // The highest seqno of a Synced member, or -1 if there is none.
 };
 
 Membership membership(const Fleet& fleet, const std::string& state_uuid);
 
-/// Synced, Primary and of the pinned history, at this one look.
+/// Returns whether the member is Synced in the Primary Component.
 bool is_synced(const NodeState& node, const std::string& state_uuid);
 
-/// It answers from within a Primary of the pinned history, Synced or a donor: the data is here.
+/// Returns whether the member responds from within the Primary Component, in any state.
 bool holds_data(const NodeState& node, const std::string& state_uuid);
 
-/// In the Primary of the pinned history and ready for statements: a donor is, a joiner is not yet.
+/// Like holds_data(), but also requires wsrep_ready. That includes donors and excludes joiners.
 bool accepts_queries(const NodeState& node, const std::string& state_uuid);
 
-/// Empty: it serves.  Otherwise what is missing: "size 2 of 3", "47 write sets behind".
+/// Returns why the member is not serving ("MariaDB is not running"), or "" if it is serving.
 std::string describe_not_serving(const NodeState& node, const Membership& members,
-                        const std::string& state_uuid);
+                                 const std::string& state_uuid);
 
 }  // namespace skep::coordinator

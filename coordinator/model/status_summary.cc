@@ -1,12 +1,13 @@
 #include "coordinator/model/status_summary.h"
 
 #include <algorithm>
-#include <array>
+
+#include "common/strings.h"
 
 namespace skep::coordinator {
 namespace {
 
-/// It answers its clients, whatever is still to be proved of it.
+/// Returns whether MariaDB accepts queries, even if the node is not fully verified.
 bool accepts_clients(const NodeView& node) {
   if (node.condition != NodeCondition::None || !node.health) return false;
   const protocol::GaleraSample& sample = node.health->galera;
@@ -17,7 +18,8 @@ bool accepts_clients(const NodeView& node) {
 
 bool serves_clients(const NodeView& node) {
   const bool is_donor = accepts_clients(node) && node.health->galera.state.starts_with("Donor");
-  return is_donor || (node.condition == NodeCondition::None && node.stage == protocol::Stage::Serving);
+  return is_donor ||
+         (node.condition == NodeCondition::None && node.stage == protocol::Stage::Serving);
 }
 
 std::size_t serving_count(const View& view) {
@@ -45,24 +47,17 @@ bool has_reached_target(const View& view) {
 
 std::string describe_cluster(const View& view) {
   if (view.down) {
-    return view.state_uuid.empty() ? "is down; it holds no data" : "is down; the data is kept";
+    return view.state_uuid.empty() ? "is stopped and has no data" : "is stopped; its data is kept";
   }
   const auto members = static_cast<std::size_t>(std::ranges::count_if(view.nodes, accepts_clients));
-  if (!view.serving) return "does not serve";
+  if (!view.serving) return "is not serving";
   if (is_fully_serving(view)) {
     const std::size_t paused = paused_count(view);
-    return paused == 0 ? "serves"
-                     : "serves; " + spell_number(paused) + (paused == 1 ? " node" : " nodes") + " paused";
+    return paused == 0 ? "is serving" : "is serving, " + plural(paused, "node") + " paused";
   }
-  const std::size_t missing = view.nodes.size() - members;
-  if (missing == 0) return "serves; looks again at members that came a moment ago";
-  return "serves, " + spell_number(missing) + (missing == 1 ? " node short" : " nodes short");
-}
-
-std::string spell_number(std::size_t number) {
-  constexpr std::array<std::string_view, 10> kNames{"no",   "one", "two",   "three", "four",
-                                                    "five", "six", "seven", "eight", "nine"};
-  return number < kNames.size() ? std::string(kNames[number]) : std::to_string(number);
+  if (members == view.nodes.size()) return "is serving; some members are still being verified";
+  return "is degraded, " + std::to_string(members) + " of " + plural(view.nodes.size(), "member") +
+         " serving";
 }
 
 }  // namespace skep::coordinator

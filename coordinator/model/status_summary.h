@@ -9,18 +9,15 @@
 
 namespace skep::coordinator {
 
-/// "serves", "serves, one node short", "does not serve", "is down".
+/// Returns the text to follow the cluster's name, such as "is degraded, 2 of 3 members serving".
 std::string describe_cluster(const View& view);
-/// It gives a copy, or was desynced for a backup, and answers all the same; or it serves.
+/// Returns whether the node is serving, or is a donor or desynced but still accepts queries.
 bool serves_clients(const NodeView& node);
 std::size_t serving_count(const View& view);
 std::size_t paused_count(const View& view);
-/// All that should serve do, whatever is paused: what `status --exit-code` asks.
+/// Returns whether all unpaused nodes, and at least one, are serving (`skep status --exit-code`).
 bool is_fully_serving(const View& view);
-/// Every node stands where `up` was asked to bring it.
+/// Returns whether all unpaused nodes have reached View::target_stage.
 bool has_reached_target(const View& view);
-
-/// Spells out 1 to 9 ("one" to "nine"). Larger numbers are written in digits.
-std::string spell_number(std::size_t number);
 
 }  // namespace skep::coordinator

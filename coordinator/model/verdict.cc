@@ -19,11 +19,13 @@ std::string_view to_string(Severity severity) {
   return "";
 }
 
-Verdict make_verdict(std::vector<ActiveCondition> conditions, std::string healthy_message, Duration age) {
+Verdict make_verdict(std::vector<ActiveCondition> conditions, std::string healthy_message,
+                     Duration age) {
   std::ranges::stable_sort(conditions, [](const ActiveCondition& a, const ActiveCondition& b) {
     return std::pair(b.severity, b.duration) < std::pair(a.severity, a.duration);
   });
-  Verdict verdict{.message = std::move(healthy_message), .age = age, .conditions = std::move(conditions)};
+  Verdict verdict{
+      .message = std::move(healthy_message), .age = age, .conditions = std::move(conditions)};
   if (verdict.conditions.empty()) return verdict;
   const ActiveCondition& first = verdict.conditions.front();
   verdict.severity = first.severity;

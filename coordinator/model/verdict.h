@@ -1,5 +1,4 @@
-// Verdict: what is to be said of a member, or of the cluster, now: how grave, in words, since when,
-// and how old the look is that it rests on.  Values.
+// The health of a node or of the cluster: its active conditions and the most severe one.
 
 #pragma once
 
@@ -20,26 +19,28 @@ enum class Severity : std::uint8_t { Ok, Info, Warning, Critical };
 /// Returns "ok", "info", "warning" or "critical".
 std::string_view to_string(Severity severity);
 
-/// One thing that holds now.
+/// A Condition with the severity that it has reached.
 struct ActiveCondition {
-  NodeId node;  // empty: of the cluster as a whole
+  NodeId node;  // Empty if the condition is about the whole cluster.
   Severity severity = Severity::Info;
   Reason reason = Reason::None;
   std::string subject;  // See Condition::subject.
   std::string message;
-  Duration duration{0};  // since it was first seen, without a break
+  Duration duration{0};  // How long it has lasted without interruption.
 };
 
+/// The first four members describe the most severe condition, if there is one.
 struct Verdict {
-  Severity severity = Severity::Ok;  // of the gravest remark
-  Reason reason = Reason::None;      // Of that remark; None if there are no remarks.
-  std::string message;                 // of that one; of a verdict that is well, that it is
-  Duration duration{0};                 // of that one
-  Duration age{0};                   // of the oldest look that counts here
-  std::vector<ActiveCondition> conditions;       // gravest first, of those the oldest
+  Severity severity = Severity::Ok;
+  Reason reason = Reason::None;
+  std::string message;
+  Duration duration{0};
+  Duration age{0};                          // The age of the oldest observation used.
+  std::vector<ActiveCondition> conditions;  // Most severe first, then oldest first.
 };
 
-/// Puts the remarks in order and takes the headline from the first.
-Verdict make_verdict(std::vector<ActiveCondition> conditions, std::string healthy_message, Duration age);
+/// Sorts and summarizes the conditions. If there are none, the message is `healthy_message`.
+Verdict make_verdict(std::vector<ActiveCondition> conditions, std::string healthy_message,
+                     Duration age);
 
 }  // namespace skep::coordinator

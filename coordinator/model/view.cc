@@ -86,6 +86,12 @@ std::string_view to_string(PlanAction action) {
       return "prepare";
     case PlanAction::Bootstrap:
       return "bootstrap";
+    case PlanAction::AddSetting:
+      return "add_setting";
+    case PlanAction::ChangeSetting:
+      return "change_setting";
+    case PlanAction::RemoveSetting:
+      return "remove_setting";
     case PlanAction::Restart:
       return "restart";
   }

@@ -1,4 +1,4 @@
-// View: the cluster as the coordinator sees it now; all that screens and JSON are made from.
+// A snapshot of the cluster's status. Terminal output, JSON, alerts and metrics are built from it.
 
 #pragma once
 
@@ -19,6 +19,7 @@
 
 namespace skep::coordinator {
 
+/// An exceptional state that is displayed instead of the node's stage.
 enum class NodeCondition : std::uint8_t { None, Lost, Stopped, Paused, Refused };
 
 struct ReconcilerView {
@@ -51,7 +52,7 @@ enum class Activity : std::uint8_t {
   Other,
 };
 
-/// One piece of a node's bar: what it did from when to when, counted from the start of the run.
+/// One activity in a node's timeline. Times count from the start of the run.
 struct Span {
   Activity activity = Activity::Waiting;
   Duration from{0};
@@ -74,7 +75,7 @@ enum class PositionSource : std::uint8_t {
   InSchemaChange,     // Recovered, but the next schema change may or may not have been applied.
 };
 
-/// Where a node's database stands, as far as it is known without touching it.
+/// A node's Galera position, as far as it is already known.
 struct PositionView {
   PositionSource source = PositionSource::Unknown;
   std::string uuid;
@@ -95,12 +96,12 @@ struct NodeView {
   protocol::Stage stage = protocol::Stage::Ordered;
   NodeCondition condition = NodeCondition::None;
   std::string condition_message;
-  std::string activity;             // "packages: unpacking docker.io, 14 of 23", or "waits for ..."
-  std::optional<Reason> gate;    // Set if `doing` describes a closed gate.
-  std::string reconciler;        // Set if `doing` describes the work of this reconciler.
-  Duration since{0};             // in this state
-  std::optional<Duration> last_seen;  // last word of its agent, ago; nothing: never
-  std::string address;           // private
+  std::string activity;               // What the node is doing or waiting for.
+  std::optional<Reason> gate;         // Set if `activity` describes a closed gate.
+  std::string reconciler;             // Set if `activity` describes this reconciler's work.
+  Duration since{0};                  // How long the activity has lasted.
+  std::optional<Duration> last_seen;  // Time since the agent's last message, if any.
+  std::string address;                // On the private network.
   std::string machine_kind;
   std::optional<protocol::Health> health;
   PositionView position;
@@ -111,50 +112,54 @@ struct NodeView {
 };
 
 enum class PlanAction : std::uint8_t {
-  Keep,       // No change.
-  Skip,       // The node is paused.
-  Create,     // Create a machine.
-  Order,      // Order a machine that costs money.
-  Price,      // The cost of the preceding order.
-  Start,      // Power a machine on.
-  Install,    // Install the agent.
-  Prepare,    // Reconcile the node until it is serving.
-  Bootstrap,  // Start a new Primary Component.
-  Restart,    // Apply a disruptive change.
+  Keep,           // No change.
+  Skip,           // The node is paused.
+  Create,         // Create a machine.
+  Order,          // Order a machine that costs money.
+  Price,          // The cost of the preceding order.
+  Start,          // Power a machine on.
+  Install,        // Install the agent.
+  Prepare,        // Reconcile the node until it is serving.
+  Bootstrap,      // Start a new Primary Component.
+  AddSetting,     // A key was added to skep.yaml.
+  ChangeSetting,  // A key has another value.
+  RemoveSetting,  // A key was removed.
+  Restart,        // Apply a disruptive change.
 };
 
-/// One thing that `up` would do or has begun to do, with its reason.
+/// One line of `skep plan`.
 struct PlanLine {
   PlanAction action = PlanAction::Keep;
-  std::string target;
-  std::string detail;
-  bool disruptive = false;
+  std::string target;         // Node names separated by spaces, or a skep.yaml key.
+  std::string detail;         // The change: "create the machine", "500 -> 400".
+  bool disruptive = false;    // It restarts something on a serving node.
+  std::string consequence{};  // "rolling restart of MariaDB: sw1, sw2". May be empty.
 };
 
 struct View {
   std::string cluster;
   std::string provider;
   Utc at;
-  protocol::Stage target_stage = protocol::Stage::Serving;  // nodes were asked to go no further
-  bool serving = false;  // a member answers clients; `up` ends well only when all serve
+  protocol::Stage target_stage = protocol::Stage::Serving;  // See Request::until.
+  bool serving = false;                                     // At least one member accepts queries.
   std::string state_uuid;
-  std::int64_t highest_seqno = -1;  // ever seen committed
-  Verdict verdict;                  // of the cluster; its nodes' warnings among the remarks
-  Duration elapsed{0};              // since the command began
-  std::optional<Duration> remaining;     // critical path still to go, where earlier runs tell
+  std::int64_t highest_seqno = -1;    // The high-water mark.
+  Verdict verdict;                    // Includes the warnings of all nodes.
+  Duration elapsed{0};                // Since the run started.
+  std::optional<Duration> remaining;  // Estimated from earlier runs.
   std::vector<NodeView> nodes;
   std::vector<PlanLine> plan;
   std::uint32_t observations = 0;
   Duration oldest_observation{0};
-  std::uint32_t changes = 0;  // made in this run
+  std::uint32_t changes = 0;  // Changes made in this run.
   std::vector<Span> critical_path;
-  std::optional<Error> error;  // the first error that ends the command, once nothing can go on
+  std::optional<Error> error;  // Set if the run has failed.
   std::string failed_node;
-  /// If `failed` has Reason::BelowHighWaterMark: the --lose-after value that accepts the loss.
+  /// If `error` has Reason::BelowHighWaterMark: the --lose-after value that accepts the loss.
   std::optional<std::int64_t> lose_after;
-  bool interrupted = false;  // `stop` ended it: everything begun is in the ledger
-  bool down = false;         // the ledger says that the layers are off
-  bool recovering = false;     // asked for, and begun: in this run or an earlier one
+  bool interrupted = false;  // The run was stopped. Its progress is in the ledger.
+  bool down = false;         // `skep down` has completed.
+  bool recovering = false;   // The requested recovery has started, in this run or an earlier one.
 };
 
 /// Each returns the stable snake_case name that JSON output uses.

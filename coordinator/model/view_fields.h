@@ -107,7 +107,8 @@ template <protocol::Is<PlanLine> M, typename F>
 void fields(M& m, F&& f) {
   f("action", m.action);
   f("target", m.target);
-  f("cause", m.detail);
+  f("detail", m.detail);
+  f("consequence", m.consequence);
   f("disruptive", m.disruptive);
 }
 

@@ -22,7 +22,7 @@
 namespace skep::coordinator {
 namespace {
 
-/// A certificate request on the wire; a P-256 one has 600 bytes.
+/// In bytes. A P-256 request has about 600.
 constexpr std::size_t kMaxRequestSize = 8'192;
 
 template <auto Free>
@@ -47,7 +47,7 @@ struct Extension {
 };
 
 Error openssl_error(const std::string& what) {
-  char text[256] = "no reason given";
+  char text[256] = "unknown OpenSSL error";
   if (const auto code = ERR_get_error(); code != 0) ERR_error_string_n(code, text, sizeof text);
   ERR_clear_error();
   return {Code::Internal, what + ": " + text};
@@ -87,7 +87,7 @@ bool set_serial(X509* certificate) {
          BN_to_ASN1_INTEGER(number.get(), X509_get_serialNumber(certificate)) != nullptr;
 }
 
-/// One certificate, signed; `issuer` null: by itself.
+/// Creates a certificate. It is self-signed if `issuer` is null.
 Result<Certificate> issue(EVP_PKEY* subject_key, const std::string& name, X509* issuer,
                           EVP_PKEY* issuer_key, int days,
                           const std::vector<Extension>& extensions) {
@@ -95,7 +95,7 @@ Result<Certificate> issue(EVP_PKEY* subject_key, const std::string& name, X509* 
   X509* const certificate = created.get();
   X509* const signer = issuer == nullptr ? certificate : issuer;
   bool ok = X509_set_version(certificate, X509_VERSION_3) == 1 && set_serial(certificate);
-  // Clocks of nodes may be a little behind ours.
+  // Backdated, because a node's clock may be behind.
   ok = ok && X509_gmtime_adj(X509_getm_notBefore(certificate), -kDaySeconds) != nullptr;
   ok = ok && X509_gmtime_adj(X509_getm_notAfter(certificate), kDaySeconds * days) != nullptr;
   ok = ok && set_name(X509_get_subject_name(certificate), "CN", name);
@@ -109,16 +109,16 @@ Result<Certificate> issue(EVP_PKEY* subject_key, const std::string& name, X509* 
     ok = ok && extension && X509_add_ext(certificate, extension.get(), -1) == 1;
   }
   if (!ok || X509_sign(certificate, issuer_key, EVP_sha256()) == 0) {
-    return openssl_error("make a certificate for " + name);
+    return openssl_error("cannot create a certificate for " + name);
   }
   return created;
 }
 
-/// Empty: the request asks for nothing but this name and address.
+/// Describes the first alternative name in `request` that is not `subject`'s, or returns "".
 std::string find_foreign_name(X509_REQ* request, const CertificateSubject& subject) {
   STACK_OF(X509_EXTENSION)* extensions = X509_REQ_get_extensions(request);
-  const Names names(
-      static_cast<GENERAL_NAMES*>(X509V3_get_d2i(extensions, NID_subject_alt_name, nullptr, nullptr)));
+  const Names names(static_cast<GENERAL_NAMES*>(
+      X509V3_get_d2i(extensions, NID_subject_alt_name, nullptr, nullptr)));
   sk_X509_EXTENSION_pop_free(extensions, X509_EXTENSION_free);
   if (!names) return {};
   for (int i = 0; i < sk_GENERAL_NAME_num(names.get()); ++i) {
@@ -126,7 +126,7 @@ std::string find_foreign_name(X509_REQ* request, const CertificateSubject& subje
     int type = 0;
     const auto* value = static_cast<ASN1_STRING*>(GENERAL_NAME_get0_value(name, &type));
     const bool textual = type == GEN_DNS || type == GEN_EMAIL || type == GEN_URI;
-    if (type != GEN_IPADD && !textual) return "a name of another kind";
+    if (type != GEN_IPADD && !textual) return "an unsupported type of name";
     std::string text(reinterpret_cast<const char*>(ASN1_STRING_get0_data(value)),
                      static_cast<std::size_t>(ASN1_STRING_length(value)));
     if (type == GEN_IPADD) {
@@ -144,48 +144,52 @@ std::string find_foreign_name(X509_REQ* request, const CertificateSubject& subje
 class FileCa : public CertificateAuthority {
  public:
   FileCa(Key key, Certificate certificate)
-      : key_(std::move(key)), certificate_(std::move(certificate)), pem_(to_pem(certificate_.get())) {}
+      : key_(std::move(key)),
+        certificate_(std::move(certificate)),
+        pem_(to_pem(certificate_.get())) {}
 
   const std::string& certificate() const override { return pem_; }
 
   Result<std::string> sign(const std::string& request, const CertificateSubject& subject) override {
-    if (request.size() > kMaxRequestSize) return Error{Code::Invalid, "a request of too many bytes"};
+    if (request.size() > kMaxRequestSize)
+      return Error{Code::Invalid, "the certificate request is too large"};
     const Bio bio = memory_bio(request);
     const Request parsed(PEM_read_bio_X509_REQ(bio.get(), nullptr, nullptr, nullptr));
     ERR_clear_error();
-    if (!parsed) return Error{Code::Invalid, "what " + subject.name + " sent is no request"};
+    if (!parsed)
+      return Error{Code::Invalid, subject.name + " sent a malformed certificate request"};
     EVP_PKEY* const key = X509_REQ_get0_pubkey(parsed.get());
     if (key == nullptr || X509_REQ_verify(parsed.get(), key) != 1) {
       ERR_clear_error();
       return Error{Code::Refused,
-                   "the request of " + subject.name + " is not signed by its own key",
+                   subject.name + " sent a certificate request with an invalid signature",
                    Reason::CertificateRequestInvalid};
     }
     if (const std::string foreign = find_foreign_name(parsed.get(), subject); !foreign.empty()) {
       return Error{Code::Refused,
-                   subject.name + " asks for a certificate of " + foreign + ", and it is " +
-                       subject.name + ", " + subject.address,
+                   subject.name + " requested a certificate for " + foreign +
+                       ", but may only use " + subject.name + " and " + subject.address,
                    Reason::CertificateRequestInvalid};
     }
     const std::string names =
         "DNS:" + subject.name + (subject.address.empty() ? "" : ",IP:" + subject.address);
     return issue_pem(key, subject.name,
-                   {{NID_basic_constraints, "critical,CA:FALSE"},
-                    {NID_key_usage, "critical,digitalSignature"},
-                    {NID_ext_key_usage, "serverAuth"},
-                    {NID_subject_alt_name, names}});
+                     {{NID_basic_constraints, "critical,CA:FALSE"},
+                      {NID_key_usage, "critical,digitalSignature"},
+                      {NID_ext_key_usage, "serverAuth"},
+                      {NID_subject_alt_name, names}});
   }
 
   Result<std::string> operator_certificate(EVP_PKEY* key) {
     return issue_pem(key, "operator",
-                   {{NID_basic_constraints, "critical,CA:FALSE"},
-                    {NID_key_usage, "critical,digitalSignature"},
-                    {NID_ext_key_usage, "clientAuth"}});
+                     {{NID_basic_constraints, "critical,CA:FALSE"},
+                      {NID_key_usage, "critical,digitalSignature"},
+                      {NID_ext_key_usage, "clientAuth"}});
   }
 
  private:
   Result<std::string> issue_pem(EVP_PKEY* key, const std::string& name,
-                              std::vector<Extension> extensions) {
+                                std::vector<Extension> extensions) {
     extensions.push_back({NID_authority_key_identifier, "keyid"});
     auto created = issue(key, name, certificate_.get(), key_.get(), kCertificateDays, extensions);
     if (!created) return std::move(created).error();
@@ -199,14 +203,15 @@ class FileCa : public CertificateAuthority {
 
 Result<void> create_authority(const std::string& directory, const std::string& cluster) {
   const Key key(EVP_EC_gen("P-256"));
-  if (!key) return openssl_error("make a key");
+  if (!key) return openssl_error("cannot generate a key");
   auto created = issue(key.get(), "skep " + cluster, nullptr, key.get(), kAuthorityDays,
-                    {{NID_basic_constraints, "critical,CA:TRUE,pathlen:0"},
-                     {NID_key_usage, "critical,keyCertSign,cRLSign"},
-                     {NID_subject_key_identifier, "hash"}});
+                       {{NID_basic_constraints, "critical,CA:TRUE,pathlen:0"},
+                        {NID_key_usage, "critical,keyCertSign,cRLSign"},
+                        {NID_subject_key_identifier, "hash"}});
   if (!created) return std::move(created).error();
-  // The certificate comes last: where it is, the key is.
-  if (auto result = replace_file(directory + "/key.pem", to_pem(key.get()), 0600); !result) return result;
+  // Write the certificate last, so that a crash cannot leave it without its key.
+  if (auto result = replace_file(directory + "/key.pem", to_pem(key.get()), 0600); !result)
+    return result;
   return replace_file(directory + "/cert.pem", to_pem(created->get()), 0644);
 }
 
@@ -220,13 +225,14 @@ Result<std::unique_ptr<FileCa>> read_authority(const std::string& key_pem,
   ERR_clear_error();
   if (!key || !certificate || X509_check_private_key(certificate.get(), key.get()) != 1) {
     ERR_clear_error();
-    return Error{Code::Corrupt, directory + ": key.pem and cert.pem do not fit one another"};
+    return Error{Code::Corrupt,
+                 directory + ": key.pem does not match cert.pem. Restore both from a backup"};
   }
   return std::make_unique<FileCa>(std::move(key), std::move(certificate));
 }
 
-/// Else it is made anew, like a node's before it ends; also where a wrong clock put it into a time
-/// that has yet to come.
+/// Returns false if the certificate expires soon, or is not valid yet because it was issued with a
+/// wrong clock.
 bool is_valid_for_long(const std::string& pem) {
   const Bio bio = memory_bio(pem);
   const Certificate parsed(PEM_read_bio_X509(bio.get(), nullptr, nullptr, nullptr));
@@ -241,11 +247,13 @@ Result<void> ensure_operator_certificate(FileCa& ca, const std::string& director
   if (*existing && is_valid_for_long(**existing)) return {};
   if (auto created = make_directory(directory, 0700); !created) return created;
   const Key key(EVP_EC_gen("P-256"));
-  if (!key) return openssl_error("make a key");
+  if (!key) return openssl_error("cannot generate a key");
   auto certificate = ca.operator_certificate(key.get());
   if (!certificate) return std::move(certificate).error();
-  if (auto result = replace_file(directory + "/ca.pem", ca.certificate(), 0644); !result) return result;
-  if (auto result = replace_file(directory + "/key.pem", to_pem(key.get()), 0600); !result) return result;
+  if (auto result = replace_file(directory + "/ca.pem", ca.certificate(), 0644); !result)
+    return result;
+  if (auto result = replace_file(directory + "/key.pem", to_pem(key.get()), 0600); !result)
+    return result;
   return replace_file(directory + "/cert.pem", *certificate, 0644);
 }
 
@@ -262,14 +270,16 @@ Utc certificate_expiry(const std::string& certificate) {
   return Utc(std::chrono::seconds(::timegm(&end)));
 }
 
-Result<std::unique_ptr<CertificateAuthority>> open_ca(const std::string& directory, const std::string& cluster) {
+Result<std::unique_ptr<CertificateAuthority>> open_ca(const std::string& directory,
+                                                      const std::string& cluster) {
   const std::string ca_directory = directory + "/ca";
-  if (auto created = make_directory(ca_directory, 0700); !created) return std::move(created).error();
+  if (auto created = make_directory(ca_directory, 0700); !created)
+    return std::move(created).error();
   auto certificate = read_file(ca_directory + "/cert.pem", kib(64));
   if (!certificate) return std::move(certificate).error();
   if (!*certificate) {
     if (auto created = create_authority(ca_directory, cluster); !created) {
-      return std::move(created).error().within("make the cluster's CA");
+      return std::move(created).error().within("cannot create the cluster's CA");
     }
     certificate = read_file(ca_directory + "/cert.pem", kib(64));
     if (!certificate) return std::move(certificate).error();
@@ -277,12 +287,12 @@ Result<std::unique_ptr<CertificateAuthority>> open_ca(const std::string& directo
   auto key = read_file(ca_directory + "/key.pem", kib(64));
   if (!key) return std::move(key).error();
   if (!*key || !*certificate) {
-    return Error{Code::Corrupt, ca_directory + ": cert.pem is there and key.pem is not; restore it"};
+    return Error{Code::Corrupt, ca_directory + "/key.pem is missing. Restore it from a backup"};
   }
   auto ca = read_authority(**key, **certificate, ca_directory);
   if (!ca) return std::move(ca).error();
   if (auto created = ensure_operator_certificate(**ca, directory + "/operator"); !created) {
-    return std::move(created).error().within("make the operator's certificate");
+    return std::move(created).error().within("cannot create the operator's certificate");
   }
   return std::unique_ptr<CertificateAuthority>(std::move(*ca));
 }

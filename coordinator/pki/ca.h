@@ -1,7 +1,7 @@
-// Ca: the cluster's own authority (P-256).  It signs what a node asks for, after looking who asks.
+// The cluster's certificate authority (P-256), which secures the nodes' Docker API.
 //
-// A node's certificate is good for serving only: with it a node cannot enter
-// another's engine.  The operator's is good for entering only.
+// Node certificates allow only server authentication, so one node cannot control another's Docker
+// daemon. The operator's certificate allows only client authentication.
 
 #pragma once
 
@@ -13,36 +13,37 @@
 
 namespace skep::coordinator {
 
-/// A node's certificate, and the CA's.  Renewal is one node at a time, long before.
+/// The validity of node and operator certificates, and of the CA itself.
 inline constexpr int kCertificateDays = 825;
 inline constexpr int kAuthorityDays = 3'650;
 
-/// Of whom a request must be.
+/// The identity that a certificate request must match.
 struct CertificateSubject {
-  std::string name;     // "sw1"
-  std::string address;  // private: "10.77.0.11"
+  std::string name;     // The node name, such as "sw1".
+  std::string address;  // The private IP address, such as "10.77.0.11".
 };
 
 class CertificateAuthority {
  public:
   virtual ~CertificateAuthority() = default;
 
-  /// PEM.
+  /// Returns the CA certificate in PEM format.
   virtual const std::string& certificate() const = 0;
 
-  /// The certificate for a PEM request, for exactly this name and address.  Code::Refused: the
-  /// request names anything else, or is not signed by the key it holds.  Code::Invalid: it is no
-  /// request.
-  virtual Result<std::string> sign(const std::string& request, const CertificateSubject& subject) = 0;
+  /// Signs the PEM `request` and returns a PEM certificate for exactly `subject`. Fails with
+  /// Code::Invalid if the request is malformed, and with Code::Refused if its signature is wrong or
+  /// it asks for another name or address.
+  virtual Result<std::string> sign(const std::string& request,
+                                   const CertificateSubject& subject) = 0;
 };
 
-/// Reads `folder`/ca/{cert.pem,key.pem}; makes them, key 0600, where neither is.
-/// And `folder`/operator/{ca.pem,cert.pem,key.pem} beside them, as DOCKER_CERT_PATH wants them;
-/// anew within kCertificateWarns of their end. Code::Corrupt: one is there without the other, or
-/// they do not fit.
-Result<std::unique_ptr<CertificateAuthority>> open_ca(const std::string& directory, const std::string& cluster);
+/// Loads the CA from `directory`/ca, creating it if it has no certificate. Also creates or renews
+/// the operator's client certificate in `directory`/operator, laid out for DOCKER_CERT_PATH. Keys
+/// get mode 0600. Fails with Code::Corrupt if the CA's key is missing or does not match.
+Result<std::unique_ptr<CertificateAuthority>> open_ca(const std::string& directory,
+                                                      const std::string& cluster);
 
-/// When a PEM certificate ends; the epoch where it is none.
+/// Returns when the PEM `certificate` expires, or Utc{} if it cannot be parsed.
 Utc certificate_expiry(const std::string& certificate);
 
 }  // namespace skep::coordinator

@@ -1,5 +1,5 @@
-// Secrets of a cluster: made once, kept in files of mode 0600 in the state folder, never in the
-// ledger.
+// The cluster's secrets. They are generated once and stored in the state directory with mode 0600,
+// never in the ledger.
 
 #pragma once
 
@@ -15,21 +15,22 @@
 
 namespace skep::coordinator {
 
-/// What nodes go by, below the state folder: there before the first of them is enrolled.
+/// The files that enrolled nodes depend on, relative to the state directory.
 inline constexpr std::array<std::string_view, 5> kClusterKeyFiles{
     "/secrets/gossip_key", "/secrets/root_password", "/secrets/curve", "/ca/cert.pem",
     "/ca/key.pem"};
 
 struct Secrets {
-  Secret gossip_key;     // Consul's: base64 of 32 bytes
-  Secret root_password;  // the database's, 32 letters and digits
+  Secret gossip_key;     // For Consul: 32 bytes in base64.
+  Secret root_password;  // For MariaDB: 32 letters and digits.
   protocol::CurveKeys curve;
 };
 
-/// Nothing where none were made yet.  Code::Corrupt: some are there and some are not.
+/// Returns nullopt if no secrets exist yet. Fails with Code::Corrupt if only some exist.
 Result<std::optional<Secrets>> read_secrets(const std::string& directory);
 
-/// Reads them, and makes each that is not there.
+/// Reads the secrets, generating any that are missing. Fails with Code::Corrupt if the stored CURVE
+/// key pair is malformed.
 Result<Secrets> load_or_create_secrets(const std::string& directory, Random& random);
 
 }  // namespace skep::coordinator

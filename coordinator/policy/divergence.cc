@@ -1,26 +1,30 @@
 #include "coordinator/policy/divergence.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 
 namespace skep::coordinator {
 namespace {
 
-Divergence find_rollback_divergence(const RecoveredPosition& bootstrap_node, std::span<const RecoveredPosition> nodes) {
+Divergence find_rollback_divergence(const RecoveredPosition& bootstrap_node,
+                                    std::span<const RecoveredPosition> nodes) {
   Divergence diverged;
   if (!bootstrap_node.ahead_of) return diverged;
   diverged.last_common = *bootstrap_node.ahead_of;
   for (const RecoveredPosition& node : nodes) {
-    if (node.node == bootstrap_node.node || node.data != DataState::HasState || node.excluded) continue;
+    if (node.node == bootstrap_node.node || node.data != DataState::HasState || node.excluded)
+      continue;
     const bool same_branch = node.ahead_of == bootstrap_node.ahead_of;
-    // The group's own next number is its new view, which holds no rows.
+    // The first seqno after the divergence is the new view, not a client's write.
     const std::int64_t rows = node.position.seqno - diverged.last_common - 1;
     if (!same_branch && (node.ahead_of || rows > 0)) {
-      diverged.conflict = bootstrap_node.node.value + " stands at " + std::to_string(bootstrap_node.position.seqno) +
-                    " and " + node.node.value + " at " + std::to_string(node.position.seqno) +
-                    ", and only up to " + std::to_string(diverged.last_common) +
-                    " do they hold the same: Galera let the group go on without what " +
-                    bootstrap_node.node.value + " had committed. A person must say which is right: save " +
-                    "what is wanted of the other, and take its data folder away";
+      diverged.conflict = fmt::format(
+          "cannot bootstrap: {} (seqno {}) and {} (seqno {}) have different transactions after "
+          "seqno {}. Choose the node to keep. On the other, save the rows you need and move the "
+          "data directory away",
+          bootstrap_node.node.value, bootstrap_node.position.seqno, node.node.value,
+          node.position.seqno, diverged.last_common);
       return diverged;
     }
     if (node.ahead_of || rows == 0) diverged.force_sst.push_back(node.node);
@@ -30,9 +34,10 @@ Divergence find_rollback_divergence(const RecoveredPosition& bootstrap_node, std
 
 }  // namespace
 
-Divergence find_divergence(const RecoveredPosition& bootstrap_node, std::span<const RecoveredPosition> nodes) {
+Divergence find_divergence(const RecoveredPosition& bootstrap_node,
+                           std::span<const RecoveredPosition> nodes) {
   Divergence diverged = find_rollback_divergence(bootstrap_node, nodes);
-  // Where the seeder itself was to join anew, those who were not are of the other branch.
+  // If the bootstrap node is on a branch of its own, every other node may differ from it.
   diverged.force_sst_on_excluded = bootstrap_node.interrupted_ddl || bootstrap_node.force_sst;
   for (const RecoveredPosition& node : nodes) {
     if (node.node == bootstrap_node.node || node.data != DataState::HasState) continue;

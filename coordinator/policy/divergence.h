@@ -1,12 +1,11 @@
-// Parting: two branches of one history.
+// Detects members that have the same state UUID but different data under the same seqno. An
+// incremental transfer between them would leave them silently inconsistent. There are two causes:
 //
-// Galera may go back to members that had not seen all: when those who went on without the rest were
-// all started again before the group found itself.  Whoever stood further is ended, and only it
-// still has what clients were told (agent/clients/database.h, Ahead).  A seed from there is right;
-// and whoever followed the group has, under the next numbers, something else than the seeder.
-//
-// A member that ended in a schema change is a branch of its own: it may have that change, and no
-// number says so (galera.md 2.7).
+// - Galera can restore a Primary Component from a member that lags, if the members that continued
+//   without it have all restarted. Those that are ahead then abort, although only they have all
+//   acknowledged writes. We bootstrap from one of them, so the other branch must rejoin by SST.
+// - A member that crashed during a schema change may or may not have applied it, and its seqno does
+//   not show which (galera.md 2.7).
 
 #pragma once
 
@@ -20,17 +19,17 @@
 namespace skep::coordinator {
 
 struct Divergence {
-  std::vector<NodeId> force_sst;       // they join by a whole copy
-  bool force_sst_on_excluded = false;      // and so do those without whom a recovery goes on
-  std::int64_t last_common = -1;  // the last number that means the same everywhere; -1: no parting
-  std::string conflict;               // both branches have rows of clients, in words; empty: go on
+  std::vector<NodeId> force_sst;       // These nodes must rejoin by SST.
+  bool force_sst_on_excluded = false;  // So must the nodes that the recovery excludes.
+  std::int64_t last_common = -1;       // The last seqno that the branches share, or -1.
+  std::string conflict;                // A refusal message if both branches have client writes.
 };
 
-/// What a seed from `seeder` means for the others, whose positions are known.
-Divergence find_divergence(const RecoveredPosition& bootstrap_node, std::span<const RecoveredPosition> nodes);
+/// Returns how `nodes` diverge from the node that is about to bootstrap.
+Divergence find_divergence(const RecoveredPosition& bootstrap_node,
+                           std::span<const RecoveredPosition> nodes);
 
-/// An earlier seed left it to join by a whole copy, and it has not joined since: what it has is of
-/// the other branch, however many epochs that takes.
+/// Returns whether the node was found to have diverged, in any epoch, and has not rejoined since.
 bool needs_forced_sst(const ClusterState& state, const NodeId& node);
 
 }  // namespace skep::coordinator

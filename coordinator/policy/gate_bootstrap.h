@@ -1,8 +1,7 @@
-// Gate before `seeded`: who seeds, from what, after a census of every node; or why nobody may.
+// Chooses the node and the position from which Galera is bootstrapped (galera.md 2.5).
 //
-// The rules are those of galera.md 2.5.  Seeding beside data, beside a running
-// Primary or behind what was committed loses rows, so whatever is not understood
-// holds the seed back, and what contradicts the ledger needs a person.
+// A bootstrap loses transactions if another node has newer data or is already Primary. Missing
+// information therefore defers it, and anything that contradicts the ledger needs the operator.
 
 #pragma once
 
@@ -17,46 +16,56 @@
 
 namespace skep::coordinator {
 
-/// What the ledger knows of the history.
+/// What the ledger and the request contribute to the choice.
 struct BootstrapHistory {
   Epoch epoch = 0;
-  std::string state_uuid;  // pinned; empty: never seeded
-  std::int64_t highest_seqno = -1;
-  std::optional<std::int64_t> lose_after = {};  // Request's
-  std::string unlisted_nodes;                          // nodes that skep.yaml lacks
-  std::string command = "skep up";              // that goes on with this
-  NodeId last_stopped;                          // of the last `down`
-  NodeId last_bootstrap_node;                           // of an epoch before this one
+  std::string state_uuid;                       // Empty before the first bootstrap.
+  std::int64_t highest_seqno = -1;              // The high-water mark.
+  std::optional<std::int64_t> lose_after = {};  // See Request::lose_after.
+  std::string unlisted_nodes;                   // See unlisted_node_names().
+  std::string command = "skep up";              // The command to suggest in messages.
+  NodeId last_stopped;                          // The member that `skep down` stopped last.
+  NodeId last_bootstrap_node;                   // The node of the latest attempt, if any.
 };
 
 struct BootstrapSource {
   NodeId node;
-  std::optional<Position> from;  // nothing: an empty directory
+  std::optional<Position> from;  // nullopt: from an empty data directory.
 };
 
 struct BootstrapDecision {
-  Gate gate;  // open: seed as said, or nothing to seed
+  Gate gate;  // If open, either `source` or `primary` is set.
   std::optional<BootstrapSource> source;
-  std::optional<NodeId> primary;  // runs already: nobody seeds, everybody joins it
-  std::string message;
+  std::optional<NodeId> primary;  // Already Primary: the others join it without a bootstrap.
+  std::string message;            // Explains the choice, for the event log.
   Divergence divergence;
 };
 
-BootstrapDecision choose_bootstrap_node(const BootstrapHistory& history, std::span<const RecoveredPosition> nodes);
+/// Chooses the highest seqno with the pinned UUID, or the first node of a new cluster.
+///
+/// Waits until all `nodes` (at least one) have reported and no member is running. Refuses if a node
+/// has unknown data or another UUID, if none has usable data, if the best seqno is below the
+/// high-water mark, or if diverged nodes both have client writes.
+BootstrapDecision choose_bootstrap_node(const BootstrapHistory& history,
+                                        std::span<const RecoveredPosition> nodes);
 
-/// Where no state UUID was ever pinned, only the node that began to seed may hold anything: a
-/// ledger that was put back from before the cluster's first seed ended, or data brought by hand.
-std::optional<Gate> check_unknown_data(const BootstrapHistory& history, std::span<const RecoveredPosition> nodes);
+/// Returns a refusal if no UUID is pinned, but a node has data that our own bootstrap did not
+/// create. Either the ledger is an old copy, or the data was put there by hand.
+std::optional<Gate> check_unknown_data(const BootstrapHistory& history,
+                                       std::span<const RecoveredPosition> nodes);
 
-/// What a person may do about a node that is Primary in another history than the pinned one.
-std::string describe_uuid_mismatch_fix(const NodeId& node);
+/// Return the messages for Reason::UnknownPrimary and Reason::MemberUuidMismatch, with the fix.
+std::string describe_unknown_primary(const NodeId& node, const std::string& uuid);
+std::string describe_uuid_mismatch(const NodeId& node, const std::string& uuid,
+                                   const std::string& pinned);
 
+/// Returns a history with the members that come from the ledger filled in.
 BootstrapHistory bootstrap_history(const ClusterState& state);
 
 /// Returns the epoch of a bootstrap or recovery intent.
 Epoch intent_epoch(const Intent& intent);
 
-/// The seed of this epoch, open or ended; null: none was begun.
+/// Returns the epoch's bootstrap intent, in any state, or null.
 const Intent* bootstrap_intent(const ClusterState& state, Epoch epoch);
 
 }  // namespace skep::coordinator

@@ -1,5 +1,7 @@
 #include "coordinator/policy/gate_join.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <utility>
 
@@ -13,38 +15,36 @@
 namespace skep::coordinator {
 namespace {
 
-/// Files with holes (page compression) count for more than they take: never above the volume's use.
+/// Capped at the volume's usage, because page compression creates sparse files that look larger.
 Bytes data_size(const NodeState& node) {
   const auto volume = node.health->volumes.find("mysql");
   const Bytes bytes = node.health->galera.transfer.bytes;
   return volume == node.health->volumes.end() ? bytes : std::min(bytes, volume->second.used);
 }
 
-/// The smallest data of those who could hand it on; null: nobody has told of it.
+/// Returns the Synced member with the least data, or null if none has reported a size.
 const NodeState* smallest_donor(const PolicyInput& input) {
   const NodeState* smallest = nullptr;
   for (const NodeState& node : input.fleet.nodes) {
-    if (!is_synced(node, input.state.get(fact::kStateUuid)) || data_size(node).count == 0)
-      continue;
+    if (!is_synced(node, input.state.get(fact::kStateUuid)) || data_size(node).count == 0) continue;
     if (smallest == nullptr || data_size(node) < data_size(*smallest)) smallest = &node;
   }
   return smallest;
 }
 
-/// Closed where a copy of the data would fill its volume before it is whole.
+/// Refuses if an SST would not fit on the node's volume.
 Gate gate_disk_space(const PolicyInput& input, const NodeState& node) {
   const NodeState* donor = node.health ? smallest_donor(input) : nullptr;
   if (donor == nullptr || !node.health->volumes.contains("mysql")) return Gate::pass();
   const Bytes size = node.health->volumes.at("mysql").size;
   const Bytes data = data_size(*donor);
   if (size.count == 0 || data <= size) return Gate::pass();
-  const std::string& name = node.name.value;
-  return Gate::refuse(Reason::DiskTooSmall,
-                      "its disk is too small: the data is " + format_bytes(data) + " on " +
-                          donor->name.value + ", and volume mysql of " + name + " has " +
-                          format_bytes(size) +
-                          " in all. Enlarge that volume (skep.yaml(5), disks), or exchange the " +
-                          "machine for one with a larger disk: `skep replace " + name + "`");
+  return Gate::refuse(
+      Reason::DiskTooSmall,
+      fmt::format("the disk is too small: {} has {} of data, but the mysql volume holds only {}. "
+                  "Enlarge it (see `disks` in `man skep.yaml`), or move to a larger disk with "
+                  "`skep replace {}`",
+                  donor->name.value, format_bytes(data), format_bytes(size), node.name.value));
 }
 
 bool may_join(const PolicyInput& input, const NodeState& node) {
@@ -54,13 +54,12 @@ bool may_join(const PolicyInput& input, const NodeState& node) {
          gate_disk_space(input, node).open;
 }
 
-/// It was told to join and is no member yet; its agent starts its member whenever that ends.
+/// True even while MariaDB is not running, because the agent keeps restarting it.
 bool is_joining(const PolicyInput& input, const NodeState& node) {
   return !is_member(input.state, node.name) && is_join_allowed(input.state, node.name);
 }
 
-/// A member that runs and has yet to be brought up to the others: it may turn out to need a whole
-/// copy, and is then worth no more in a view than one that joins for the first time.
+/// A restarted member may turn out to need an SST, so it counts as a joiner until it has caught up.
 bool is_catching_up(const PolicyInput& input, const NodeState& node) {
   const bool running =
       node.phase == Phase::Online && node.health && node.health->galera.container_running;
@@ -76,7 +75,7 @@ std::vector<NodeId> joiners(const PolicyInput& input) {
   return all;
 }
 
-/// A member whose state went in a transfer or a schema change, and which does not run now.
+/// Returns whether the member is stopped, and lost its state in an SST or a schema change.
 bool has_lost_state(const PolicyInput& input, const NodeState& node) {
   const bool stopped =
       node.phase == Phase::Online && node.health && !node.health->galera.container_running;
@@ -84,7 +83,7 @@ bool has_lost_state(const PolicyInput& input, const NodeState& node) {
          node.galera_findings().stateless;
 }
 
-/// Of several that lost their state one takes its copy, the first of the YAML that can.
+/// Members that lost their state take their SSTs one at a time, in node order.
 bool is_queued_for_sst(const PolicyInput& input, const NodeState& node) {
   for (const NodeState& other : input.fleet.nodes) {
     if (&other == &node) return false;
@@ -102,15 +101,15 @@ Gate gate_before_bootstrap(const PolicyInput& input, const NodeState& node) {
     if (unknown) return *unknown;
     if (bootstrap->node == node.name) return Gate::pass();
     const NodeState* bootstrap_node = input.fleet.find(bootstrap->node);
-    std::string message =
-        "waits for " + bootstrap->node.value + ", which seeds epoch " + std::to_string(epoch);
+    std::string message = fmt::format("waiting for {} to bootstrap the cluster (epoch {})",
+                                      bootstrap->node.value, epoch);
     const bool online = bootstrap_node != nullptr && bootstrap_node->phase == Phase::Online;
     return online ? Gate::wait(Reason::BootstrapInProgress, std::move(message))
                   : wait_for_node(input, Reason::BootstrapInProgress, message, bootstrap->node);
   }
   const BootstrapDecision choice = decide_bootstrap(input);
   return choice.gate.open
-             ? Gate::wait(Reason::AwaitingBootstrap, "waits for the seed, which is about to begin")
+             ? Gate::wait(Reason::AwaitingBootstrap, "waiting for the bootstrap to start")
              : choice.gate;
 }
 
@@ -147,33 +146,32 @@ Gate gate_join(const PolicyInput& input, const NodeState& node) {
   const ClusterState& state = input.state;
   const std::string& uuid = input.state.get(fact::kStateUuid);
   if (is_member(state, node.name) || is_join_allowed(state, node.name)) {
-    // Without a Primary the last view must come back, and that only as a whole.
+    // Without a Primary, Galera needs every member of the last view in order to restore it.
     const bool primary = membership(input.fleet, uuid).highest_seqno >= 0;
     if (!primary || !has_lost_state(input, node)) return Gate::pass();
     if (Gate gate = gate_disk_space(input, node); !gate.open) return gate;
     if (!would_joiners_outvote(input) && !is_queued_for_sst(input, node)) return Gate::pass();
-    return Gate::wait(
-        Reason::AwaitingJoinTurn,
-        "waits for another copy to end: it lost its state in a transfer or a schema change");
+    return Gate::wait(Reason::AwaitingJoinTurn,
+                      "waiting for another state transfer to finish; this member needs an SST");
   }
   if (Gate gate = gate_excluded(input, node); !gate.open) return gate;
   if (membership(input.fleet, uuid).highest_seqno < 0) {
-    return Gate::wait(Reason::AwaitingDonor, "waits for a Synced donor: no member is one now");
+    return Gate::wait(Reason::AwaitingDonor, "waiting for a Synced member to act as donor");
   }
   if (Gate gate = gate_disk_space(input, node); !gate.open) return gate;
   const NodeState* joiner = next_joiner(input);
   if (joiner == nullptr && would_joiners_outvote(input)) {
-    return Gate::wait(Reason::TooManyJoiners,
-                      "waits for a joiner to end (" + join_names(joiners(input)) +
-                          "): with one more they would outvote the members that hold the data");
+    return Gate::wait(
+        Reason::TooManyJoiners,
+        "waiting for " + join_names(joiners(input)) +
+            " to finish joining; more joiners would outvote the members that have the data");
   }
-  // Its turn is in the ledger before it hears of it; that wants the node networked in this run.
+  // The gate opens once the join is in the ledger, which requires the node to be networked.
   if (joiner == nullptr || joiner->name == node.name) {
-    return Gate::wait(Reason::AwaitingJoinTurn,
-                      "waits for its turn, which comes once it is networked");
+    return Gate::wait(Reason::AwaitingJoinTurn, "waiting for the overlay network before joining");
   }
-  return Gate::wait(Reason::AwaitingJoinTurn, "waits for its turn: " + joiner->name.value +
-                                                  " joins first, one state transfer at a time");
+  return Gate::wait(Reason::AwaitingJoinTurn, "waiting for " + joiner->name.value +
+                                                  " to join first (one state transfer at a time)");
 }
 
 }  // namespace skep::coordinator

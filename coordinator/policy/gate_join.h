@@ -1,4 +1,4 @@
-// Gate before `serving`: who may start its member now.  Joiners come one at a time (galera.md 1.3).
+// Decides which nodes may start MariaDB. New members join one at a time (galera.md 1.3).
 
 #pragma once
 
@@ -6,22 +6,22 @@
 
 namespace skep::coordinator {
 
-/// It has been a member in this round: it starts its member whenever it can.
+/// Returns whether the node has been Synced since the last bootstrap. It may then restart freely.
 bool is_member(const ClusterState& state, const NodeId& node);
 
-/// It was told to join in this round.  It may stand in the group's last view from then on, which
-/// comes back only as a whole: it starts its member whether a donor is seen or not.
+/// Returns whether the node was allowed to join. From then on it starts even without a donor,
+/// because it may be part of the last view, which Galera restores only with all of its members.
 bool is_join_allowed(const ClusterState& state, const NodeId& node);
 
-/// One more joiner, and those without data are more than those with it: first joiners, and members
-/// that take a copy or may have to.  A view's majority goes on
-/// by itself: joiners alone would form a Primary of no history, and a member that came back would
-/// take its copy from them (galera.md 2.4).
+/// Returns whether, with one more joiner, the joiners would outnumber the Synced members. They
+/// could then form a Primary Component without data, and a returning member would overwrite its
+/// own data with an SST from them (galera.md 2.4).
 bool would_joiners_outvote(const PolicyInput& input);
 
-/// The one that joins now, or is next; null: nobody.
+/// Returns the node that is joining or should join next, or null.
 const NodeState* next_joiner(const PolicyInput& input);
 
+/// The gate before the `serving` stage. During a bootstrap it is open only for the chosen node.
 Gate gate_join(const PolicyInput& input, const NodeState& node);
 
 }  // namespace skep::coordinator

@@ -8,7 +8,8 @@ namespace skep::coordinator {
 const NodeState* choose_network_creator(const PolicyInput& input) {
   const auto& nodes = input.fleet.nodes;
   for (std::size_t i = 0; i < server_count(nodes.size()); ++i) {
-    if (nodes[i].phase == Phase::Online && verified_stage(nodes[i], true) >= protocol::Stage::Swarmed) {
+    if (nodes[i].phase == Phase::Online &&
+        verified_stage(nodes[i], true) >= protocol::Stage::Swarmed) {
       return &nodes[i];
     }
   }
@@ -20,10 +21,10 @@ Gate gate_network(const PolicyInput& input, const NodeState& node) {
   const Intent* creation = state.intent(NetworkCreateIntent{current_incarnation(state)});
   if (creation == nullptr)
     return Gate::wait(Reason::AwaitingOverlayNetwork,
-                      "waits for the overlay: no node is swarmed yet");
+                      "waiting for a swarm manager to create the overlay network");
   if (creation->state == IntentState::Done || creation->node == node.name) return Gate::pass();
   return wait_for_node(input, Reason::AwaitingOverlayNetwork,
-                 "waits for the overlay, which " + creation->node.value + " creates", creation->node);
+                       "waiting for the overlay network to be created", creation->node);
 }
 
 }  // namespace skep::coordinator

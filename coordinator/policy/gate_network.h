@@ -1,4 +1,4 @@
-// Gate before `networked`: the overlay is created once, by one node.
+// Ensures that exactly one node creates the overlay network.
 
 #pragma once
 
@@ -6,9 +6,10 @@
 
 namespace skep::coordinator {
 
-/// Who creates the overlay: the first manager that is swarmed.  Null: none is yet.
+/// Returns the first online manager that has joined the swarm, or null.
 const NodeState* choose_network_creator(const PolicyInput& input);
 
+/// The gate before the `networked` stage. Open for the creator, and for all once it has finished.
 Gate gate_network(const PolicyInput& input, const NodeState& node);
 
 }  // namespace skep::coordinator

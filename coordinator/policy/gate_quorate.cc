@@ -7,7 +7,7 @@
 namespace skep::coordinator {
 
 Gate gate_quorate(const PolicyInput& input) {
-  // Once the servers have found one another, each comes back by itself.
+  // Once Consul has formed, each server can rejoin on its own.
   if (is_gate_open(input.state, fact::kQuorateGate)) return Gate::pass();
   const auto& nodes = input.fleet.nodes;
   const std::size_t required = server_count(nodes.size());
@@ -22,7 +22,7 @@ Gate gate_quorate(const PolicyInput& input) {
   }
   if (available == required) return Gate::pass();
   return Gate::wait(Reason::AwaitingConsulServers,
-                    fmt::format("waits for Consul's first leader: {} of {} servers there{}", available,
+                    fmt::format("waiting for the Consul servers: {} of {} ready{}", available,
                                 required, missing));
 }
 

@@ -1,4 +1,4 @@
-// Gate before `quorate`: all first Consul servers are prepared.
+// Delays the start of Consul until enough servers exist to elect its first leader.
 
 #pragma once
 
@@ -6,6 +6,7 @@
 
 namespace skep::coordinator {
 
+/// The gate before the `quorate` stage. Opens when all servers are prepared, and then stays open.
 Gate gate_quorate(const PolicyInput& input);
 
 }  // namespace skep::coordinator

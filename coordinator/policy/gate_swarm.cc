@@ -11,7 +11,8 @@ namespace skep::coordinator {
 const NodeState* choose_swarm_initializer(const PolicyInput& input) {
   const auto& nodes = input.fleet.nodes;
   for (std::size_t i = 0; i < server_count(nodes.size()); ++i) {
-    if (nodes[i].phase == Phase::Online && verified_stage(nodes[i], true) >= protocol::Stage::Quorate) {
+    if (nodes[i].phase == Phase::Online &&
+        verified_stage(nodes[i], true) >= protocol::Stage::Quorate) {
       return &nodes[i];
     }
   }
@@ -39,10 +40,10 @@ Gate gate_swarm(const PolicyInput& input, const NodeState& node) {
   const Intent* creation = state.intent(SwarmInitIntent{current_incarnation(state)});
   if (creation == nullptr)
     return Gate::wait(Reason::AwaitingSwarmInit,
-                      "waits for the first swarm manager: no node is quorate yet");
+                      "waiting for Consul before initializing the swarm");
   if (creation->state == IntentState::Done || creation->node == node.name) return Gate::pass();
-  return wait_for_node(input, Reason::AwaitingSwarmInit, "waits for the first swarm manager",
-                 creation->node);
+  return wait_for_node(input, Reason::AwaitingSwarmInit, "waiting for the swarm to be initialized",
+                       creation->node);
 }
 
 }  // namespace skep::coordinator

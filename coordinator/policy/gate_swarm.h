@@ -1,4 +1,4 @@
-// Gate before `swarmed`: the first manager is up; and who that is.
+// Ensures that exactly one node initializes the swarm.
 
 #pragma once
 
@@ -6,13 +6,13 @@
 
 namespace skep::coordinator {
 
-/// Who makes the swarm: the first manager that is quorate.  Null: none is yet.
+/// Returns the first online manager that has reached the `quorate` stage, or null.
 const NodeState* choose_swarm_initializer(const PolicyInput& input);
 
-/// The swarm of this round was made, every manager says that its engine is in none, and no member
-/// runs anywhere.
+/// Returns whether every manager has left this incarnation's swarm and no member is running.
 bool is_swarm_gone(const PolicyInput& input);
 
+/// The gate before the `swarmed` stage. Open for the initializer, and for all once it has finished.
 Gate gate_swarm(const PolicyInput& input, const NodeState& node);
 
 }  // namespace skep::coordinator

@@ -12,7 +12,7 @@
 namespace skep::coordinator {
 namespace {
 
-/// Of it, or of a machine that was there before it: an intent outlives what is known of a machine.
+/// Also true while the machine is being replaced: its key is gone, but the intent remains.
 bool was_installed(const ClusterState& state, const NodeId& node) {
   return state.has(fact::kAgentKey.of(node)) ||
          std::ranges::any_of(state.intents, [&](const Intent& entry) {
@@ -20,18 +20,18 @@ bool was_installed(const ClusterState& state, const NodeId& node) {
          });
 }
 
-/// Members and probes have their addresses in the overlay by them.
+/// Returns how many nodes fit in the overlay subnet. Each needs a member and a probe address.
 std::uint32_t node_number_limit(const Config& config) {
   constexpr std::uint32_t kReserved = kFirstOverlayHost + kOverlayProbeOffset + 1;
   const std::string& subnet = config.overlay_subnet;
   const auto prefix = parse_integer<std::uint32_t>(subnet.substr(subnet.find('/') + 1)).value_or(0);
-  // The config has proved that the nodes fit; a /24 holds all there may be.
+  // Parsing has checked that the configured nodes fit, and a /24 fits the maximum.
   if (prefix <= 24 || prefix > 32) return kNodeNumberLimit;
   const std::uint32_t size = 1U << (32 - prefix);
   return size <= kReserved ? kNodeNumberLimit : std::min(kNodeNumberLimit, size - kReserved);
 }
 
-/// Whoever has none comes last; a number that was given up is given again only where they run out.
+/// Takes the number after the highest. Freed numbers are reused only when `maximum` is reached.
 std::uint32_t next_number(std::set<std::uint32_t>& taken, std::uint32_t maximum) {
   std::uint32_t number = taken.empty() ? 0 : *taken.rbegin() + 1;
   if (number >= maximum) number = 0;
@@ -39,7 +39,7 @@ std::uint32_t next_number(std::set<std::uint32_t>& taken, std::uint32_t maximum)
   return number;
 }
 
-/// Of the YAML, or with an agent that runs somewhere.
+/// Returns the numbers of nodes that are in skep.yaml or may still be running.
 std::set<std::uint32_t> taken_numbers(const Config& config, const ClusterState& state) {
   std::set<std::uint32_t> taken;
   for (const NodeId& node : state.facts.nodes_with(fact::kNodeNumber)) {
@@ -55,10 +55,9 @@ std::set<std::uint32_t> taken_numbers(const Config& config, const ClusterState& 
 std::map<NodeId, std::uint32_t> compute_numbers(const Config& config, const ClusterState& state) {
   std::set<std::uint32_t> taken = taken_numbers(config, state);
   std::map<NodeId, std::uint32_t> all;
-  // A name that was misspelled for a while, before anything was installed, may find another with
-  // its number.
+  // Two names can have the same number if one was briefly misspelled before it was installed.
   std::set<std::uint32_t> given;
-  // A ledger of before numbers: who was installed has the address of its place among those.
+  // Installed nodes go first, so that they keep their addresses.
   for (const bool installed : {true, false}) {
     for (const NodeConfig& node : config.nodes) {
       if (installed != was_installed(state, node.name)) continue;

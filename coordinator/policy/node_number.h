@@ -1,5 +1,5 @@
-// Number: what a node is told apart by for as long as the ledger knows it, wherever the YAML names
-// it.  Its address in the overlay follows from it, and who are servers and managers.  Pure.
+// Gives each node a stable number, so that reordering skep.yaml changes nothing. The number
+// determines the node's overlay address and whether it is a Consul server and swarm manager.
 
 #pragma once
 
@@ -11,16 +11,16 @@
 
 namespace skep::coordinator {
 
-/// From 0 on; nothing on record: the node's place in order.
+/// Returns the node's number, counted from 0, or `fallback` if the ledger has none.
 std::uint32_t node_number(const ClusterState& state, const NodeId& node, std::size_t fallback);
 
-/// The nodes by their numbers, wherever the YAML names them.
+/// Returns `config` with its nodes sorted by number. This is the "node order" that policies use.
 Config sort_by_node_number(Config config, const ClusterState& state);
 
-/// The facts that number whoever has none, never by another's number.
+/// Returns the updates that give every configured node a unique number.
 FactUpdates assign_node_numbers(const Config& config, const ClusterState& state);
 
-/// "10.78.0.11", of number 0 in 10.78.0.0/24.
+/// Returns "10.78.0.11" for number 0 in 10.78.0.0/24, or "" if `subnet` is malformed.
 std::string overlay_address(const std::string& subnet, std::uint32_t number);
 
 }  // namespace skep::coordinator

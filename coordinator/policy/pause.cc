@@ -6,9 +6,9 @@
 namespace skep::coordinator {
 namespace {
 
-/// Those of `named` that are paused, or are not, each with `value` from here on.
+/// Sets kPausedSince to `value` for the named nodes whose state equals `are_paused`. Returns them.
 std::vector<NodeId> update_paused(const PolicyInput& input, const std::vector<NodeId>& named,
-                           bool are_paused, std::optional<Utc> value, Put& put) {
+                                  bool are_paused, std::optional<Utc> value, Put& put) {
   std::vector<NodeId> changed;
   for (const NodeId& node : named) {
     if (is_paused(input.state, node) != are_paused) continue;
@@ -39,17 +39,16 @@ std::string paused_node_names(const PolicyInput& input) {
 std::string describe_pause_refusal(const PolicyInput& input) {
   const ClusterState& state = input.state;
   if (!is_down_in_progress(state) && !is_down_complete(state)) return {};
-  return "the layers are off, or on their way: there is nothing to pause before `skep up`";
+  return "there is nothing to pause: the cluster is stopped or stopping. Start it with `skep up`";
 }
 
 std::string describe_blocking_pause(const PolicyInput& input, const std::string& operation) {
   const std::string names = paused_node_names(input);
   if (names.empty()) return {};
-  const auto count = std::ranges::count_if(input.fleet.nodes, [&](const NodeState& node) {
-    return is_paused(input.state, node.name);
-  });
-  return names + (count == 1 ? " is" : " are") + " paused, and " + operation +
-         " would touch every node: `skep resume " + names + "` first. Nothing was changed";
+  const auto count = std::ranges::count_if(
+      input.fleet.nodes, [&](const NodeState& node) { return is_paused(input.state, node.name); });
+  return names + (count == 1 ? " is" : " are") + " paused, but " + operation +
+         " affects every node. Run `skep resume " + names + "` first. Nothing was changed";
 }
 
 std::optional<Decision> plan_pause(const PolicyInput& input) {
@@ -58,9 +57,9 @@ std::optional<Decision> plan_pause(const PolicyInput& input) {
   const auto paused = update_paused(input, input.request.pause, false, input.now.utc, put);
   if (paused.empty()) return std::nullopt;
   return Decision{.entries = {put},
-                 .node = paused.front(),
-                 .event = EventKind::NodePaused,
-                 .message = join_names(paused) + ": watched and not touched until `skep resume`"};
+                  .node = paused.front(),
+                  .event = EventKind::NodePaused,
+                  .message = "paused " + join_names(paused) + " until `skep resume`"};
 }
 
 std::optional<Decision> plan_resume(const PolicyInput& input) {
@@ -68,9 +67,9 @@ std::optional<Decision> plan_resume(const PolicyInput& input) {
   const auto resumed = update_paused(input, input.request.resume, true, kUnset, put);
   if (resumed.empty()) return std::nullopt;
   return Decision{.entries = {put},
-                 .node = resumed.front(),
-                 .event = EventKind::NodeResumed,
-                 .message = join_names(resumed) + ": kept as it should be again"};
+                  .node = resumed.front(),
+                  .event = EventKind::NodeResumed,
+                  .message = "resumed " + join_names(resumed)};
 }
 
 }  // namespace skep::coordinator

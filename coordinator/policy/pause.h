@@ -1,5 +1,5 @@
-// Pause: nodes that a person works on.  They are watched and not touched, by their agents either;
-// the rest is guarded as if they could be gone at any moment.  Pure.
+// Pausing nodes for maintenance. A paused node is monitored, but neither the coordinator nor its
+// agent changes it.
 
 #pragma once
 
@@ -12,19 +12,20 @@ namespace skep::coordinator {
 
 bool is_paused(const ClusterState& state, const NodeId& node);
 
-/// "since 2026-08-14T02:10:07Z".
+/// Returns, for example, "since 2026-08-14T02:10:07Z". The node must be paused.
 std::string describe_pause(const ClusterState& state, const NodeId& node);
 
-/// Of the YAML's nodes, "sw1 sw2"; empty: none is.
+/// Returns the paused nodes of skep.yaml, separated by spaces.
 std::string paused_node_names(const PolicyInput& input);
 
-/// What stands in the way of a pause, a `down` or a recovery; empty: nothing.
+/// Returns why nodes cannot be paused now, or "" if they can.
 std::string describe_pause_refusal(const PolicyInput& input);
+/// Returns the message that refuses `operation` ("a recovery"), or "" if no node is paused.
 std::string describe_blocking_pause(const PolicyInput& input, const std::string& operation);
 
-/// Of Aim::Pause: the nodes named are paused from here on.
+/// Pauses the nodes in Request::pause. Returns nullopt if there is nothing to change.
 std::optional<Decision> plan_pause(const PolicyInput& input);
-/// Of an `up` that names nodes to be taken up again.
+/// Resumes the nodes in Request::resume. Returns nullopt if there is nothing to change.
 std::optional<Decision> plan_resume(const PolicyInput& input);
 
 }  // namespace skep::coordinator

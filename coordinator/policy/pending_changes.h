@@ -1,4 +1,4 @@
-// Lines of `skep plan`: what `up` would do, with its reason.  Pure.
+// The part of `skep plan` that follows from the state of the nodes. See also setting_changes.h.
 
 #pragma once
 
@@ -9,10 +9,8 @@
 
 namespace skep::coordinator {
 
+/// Returns what `skep up` would do, in order. Nodes that need the same action share a line. Those
+/// that are already serving are listed in one PlanAction::Keep line, which has no detail.
 std::vector<PlanLine> pending_changes(const PolicyInput& input);
-
-/// Of nodes that are kept as they are: they are restarted where `wanted` has settings that the last
-/// `up` did not have.
-void add_setting_changes(const Config& applied, const Config& desired, std::vector<PlanLine>& lines);
 
 }  // namespace skep::coordinator

@@ -12,9 +12,9 @@
 namespace skep::coordinator {
 namespace {
 
-/// A permit looks only at words so young: one sample may be on its way.
+/// One heartbeat, plus time for the next sample to arrive.
 constexpr Duration kMaxSampleAge{kHeartbeatInterval + kHeartbeatInterval / 4};
-/// Leave to begin disruptive effects.
+/// How long the holder may start disruptive changes.
 constexpr Duration kPermitLifetime{600'000};
 
 bool is_serving(const PolicyInput& input, const NodeState& node) {
@@ -22,15 +22,16 @@ bool is_serving(const PolicyInput& input, const NodeState& node) {
   return describe_not_serving(node, membership(input.fleet, uuid), uuid).empty();
 }
 
-/// Paused: what it had begun is done, and it begins nothing until it is resumed.
+/// Returns whether the holder has acknowledged a pause and finished the work it had started.
 bool is_paused_and_idle(const NodeState& holder) {
-  const bool acked = holder.sent && holder.sent->paused && holder.acked_generation >= holder.assign.generation;
+  const bool acked =
+      holder.sent && holder.sent->paused && holder.acked_generation >= holder.assign.generation;
   return acked && std::ranges::none_of(holder.reconcilers, [](const auto& entry) {
            return entry.second.report.state == protocol::ReconcilerState::Working;
          });
 }
 
-/// Nobody waits for an image that cannot be pulled: all else that it runs stands.
+/// Returns whether the holder has no work left. A failing image pull must not block other nodes.
 bool is_settled(const NodeState& holder) {
   if (is_paused_and_idle(holder)) return true;
   const ReconcilerStatus* settings = holder.reconciler(protocol::reconciler::kSettings);
@@ -43,8 +44,8 @@ bool is_settled(const NodeState& holder) {
          });
 }
 
-/// A node that was cut serves in its last sample; it is called lost only after three missed ones.
-/// One that greets again, perhaps after a boot, still does, until its first new sample has come.
+/// A node that has just lost power or rebooted still looks healthy in its last sample. Require a
+/// recent message, and a sample since the last Hello.
 bool has_fresh_sample(const PolicyInput& input, const NodeState& node) {
   return node.samples > 0 && node.last_seen && input.now.tick - *node.last_seen <= kMaxSampleAge;
 }
@@ -61,11 +62,11 @@ struct Raft {
 constexpr Raft kConsul{protocol::RaftGroup::Consul, protocol::Stage::Quorate};
 constexpr Raft kSwarm{protocol::RaftGroup::Swarm, protocol::Stage::Swarmed};
 
-/// The raft has a majority without this node; of two none can be spared, and each must be at some
-/// time.
+/// Returns whether the Raft group tolerates a restart of `node`, which must be requesting a permit.
+/// A group of two never keeps its quorum, but must be allowed to restart anyway.
 bool keeps_quorum_without(const Fleet& fleet, const NodeState& node, const Raft& raft) {
   const ReconcilerStatus& requester = *permit_requester(node);
-  // A manager whose engine hangs has no vote to lose, and gets it back by just that restart.
+  // A manager with a hung Docker daemon has no vote to lose, and the restart restores it.
   const bool restores_vote = raft.group == kSwarm.group && is_for_hung_docker(requester);
   const std::size_t total = server_count(fleet.nodes.size());
   std::size_t available = 0;
@@ -76,10 +77,10 @@ bool keeps_quorum_without(const Fleet& fleet, const NodeState& node, const Raft&
     if (&entry == &node ? restores_vote : votes) ++available;
   }
   const bool needed = raft.group == kConsul.group && node.consul_findings().needed_for_quorum;
-  // A third that skep.yaml names no more may vote still: then the second is waited for.
+  // A third voter that was removed from skep.yaml may still count. Then wait for the second.
   if (total <= 2) return available + 1 >= total || !needed || !any_voter;
   if (needed) return false;
-  // Where nobody tells a role it is down, and only what may bring it back does not wait for it.
+  // If the group has no voters at all, permit only the changes that could bring it back.
   return 2 * available > total || (!any_voter && requester.report.stage <= raft.stage);
 }
 
@@ -96,25 +97,25 @@ const ReconcilerStatus* permit_requester(const NodeState& node) {
 
 std::vector<std::string> manual_stop_commands(const NodeState& node, Tick now) {
   const ReconcilerStatus* requester = permit_requester(node);
-  if (requester == nullptr || !is_for_hung_docker(*requester) || now - requester->state_since <= kFailureTimeout)
+  if (requester == nullptr || !is_for_hung_docker(*requester) ||
+      now - requester->state_since <= kFailureTimeout)
     return {};
   const std::string pkill = "skep ssh " + node.name.value + " -- pkill ";
-  return {pkill + "-TERM -x mariadbd  # its member leaves in order, and the engine is restarted",
-          pkill + "-KILL -x mariadbd  # only if somebody froze it: then it hears nothing else"};
+  return {pkill + "-TERM -x mariadbd  # stop MariaDB cleanly, so that Skep can restart Docker",
+          pkill + "-KILL -x mariadbd  # only if MariaDB is frozen and ignores SIGTERM"};
 }
 
 std::string describe_permit_obstacle(const PolicyInput& input, const NodeState& node) {
   for (const Intent& intent : input.state.intents) {
     if (intent.kind() != IntentKind::Permit || intent.state != IntentState::Open) continue;
-    return "the end of the one that " + intent.node.value + " has";
+    return intent.node.value + " holds the permit";
   }
   for (const NodeState& other : input.fleet.nodes) {
     if (&other == &node || (is_serving(input, other) && has_fresh_sample(input, other))) continue;
-    return other.name.value + " to serve";
+    return other.name.value + " is not known to be serving";
   }
-  if (!keeps_quorum_without(input.fleet, node, kConsul)) return "a majority of Consul's voters without it";
-  if (!keeps_quorum_without(input.fleet, node, kSwarm))
-    return "a majority of the swarm's managers without it";
+  if (!keeps_quorum_without(input.fleet, node, kConsul)) return "Consul would lose its quorum";
+  if (!keeps_quorum_without(input.fleet, node, kSwarm)) return "the swarm would lose its quorum";
   return "";
 }
 
@@ -127,15 +128,16 @@ const NodeState* next_permit_holder(const PolicyInput& input) {
 }
 
 bool has_finished_with_permit(const PolicyInput& input, const NodeState& holder) {
-  return holder.phase == Phase::Online && permit_requester(holder) == nullptr && is_settled(holder) &&
-         is_serving(input, holder);
+  return holder.phase == Phase::Online && permit_requester(holder) == nullptr &&
+         is_settled(holder) && is_serving(input, holder);
 }
 
 bool is_permit_stale(const PolicyInput& input, const NodeState& holder) {
-  const bool older =
-      holder.hello && holder.hello->persistent_state.generation >= input.state.get(fact::kLastPermit);
+  const bool older = holder.hello && holder.hello->persistent_state.generation >=
+                                         input.state.get(fact::kLastPermit);
   return older && holder.phase == Phase::Online && holder.sent &&
-         permit_requester(holder) != nullptr && input.now.tick - holder.generation_sent_at >= kUnusedPermitTimeout;
+         permit_requester(holder) != nullptr &&
+         input.now.tick - holder.generation_sent_at >= kUnusedPermitTimeout;
 }
 
 bool is_permit_revoked(const ClusterState& state, const NodeId& holder) {

@@ -1,4 +1,7 @@
-// Permit: leave to begin disruptive effects on a serving node; one a cluster at a time.
+// The permit allows one node at a time to make a disruptive change, such as restarting MariaDB.
+//
+// It is granted, then revoked when the holder is serving again, and then released when the holder
+// acknowledges the revocation. Only a release frees it for another node; expiry does not.
 
 #pragma once
 
@@ -11,31 +14,32 @@
 
 namespace skep::coordinator {
 
-/// Who asks for so long after it heard of its permit does not take it.
+/// A holder that still requests a permit this long after receiving one has rejected it.
 inline constexpr Duration kUnusedPermitTimeout{30'000};
 
-/// It waits for one, and says in which room.
+/// Returns the node's earliest reconciler that is waiting for a permit, or null.
 const ReconcilerStatus* permit_requester(const NodeState& node);
 
-/// Its engine hangs beside a member that serves, and no permit has come for long: the steps after
-/// which it needs none, each as "command|why".  Empty: it is not so.
+/// If the restart of a hung Docker daemon has waited longer than kFailureTimeout for a permit,
+/// returns the commands that stop MariaDB by hand, after which none is needed. Otherwise empty.
 std::vector<std::string> manual_stop_commands(const NodeState& node, Tick now);
 
-/// Of a node that asks for one: "sw2 to serve".  Empty: for nothing.
+/// Returns why the node cannot get the permit, or "" if it can. The node must be requesting it.
 std::string describe_permit_obstacle(const PolicyInput& input, const NodeState& node);
-/// The node that may have one now; null: nobody.  All others must serve.
+/// Returns the first node that can get the permit now, or null. All others must be serving.
 const NodeState* next_permit_holder(const PolicyInput& input);
 
-/// The holder serves, and asks for nothing: its permit is taken back.
+/// Returns whether the holder is serving again and needs no further disruption.
 bool has_finished_with_permit(const PolicyInput& input, const NodeState& holder);
-/// An older copy of the ledger gave its number before: the holder takes none twice, and asks on.
+/// Returns whether the holder rejects the permit because it has already used that number. This
+/// happens after an old copy of the ledger was restored.
 bool is_permit_stale(const PolicyInput& input, const NodeState& holder);
-/// That is written; whether the holder has heard of it is another matter.
+/// Returns whether the ledger has revoked the holder's permit. The holder may not know yet.
 bool is_permit_revoked(const ClusterState& state, const NodeId& holder);
-/// Only then may another have one, whatever its lifetime said.
+/// Returns whether the holder has accepted an Assign without the permit.
 bool has_acked_revocation(const NodeState& holder);
 
-/// What this node's next Assign carries.
+/// Returns the permit to include in the node's next Assign, if any.
 std::optional<protocol::Permit> permit_for(const ClusterState& state, const NodeId& node);
 
 }  // namespace skep::coordinator

@@ -1,5 +1,7 @@
 #include "coordinator/policy/plan.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <array>
 #include <span>
@@ -25,9 +27,10 @@
 namespace skep::coordinator {
 namespace {
 
-/// Of this round; also where whoever had begun is gone before it was done.
+/// Returns whether the creation has not started, or its node was removed before it finished.
 bool needs_new_intent(const PolicyInput& input, const Intent* creation) {
-  return creation == nullptr || (creation->state == IntentState::Open && is_gone(input, creation->node));
+  return creation == nullptr ||
+         (creation->state == IntentState::Open && is_gone(input, creation->node));
 }
 
 Decision begin_creation(const PolicyInput& input, const IntentParams& params, EventKind event,
@@ -35,7 +38,7 @@ Decision begin_creation(const PolicyInput& input, const IntentParams& params, Ev
   const Intent intent{.node = node.name, .params = params, .at = input.now.utc};
   std::vector<Entry> entries;
   if (const Intent* before = input.state.intent(params)) {
-    entries.push_back(End::failed(*before, "begun by " + node.name.value));
+    entries.push_back(End::failed(*before, "taken over by " + node.name.value));
   }
   entries.push_back(Begin{intent});
   return {.entries = std::move(entries),
@@ -44,9 +47,8 @@ Decision begin_creation(const PolicyInput& input, const IntentParams& params, Ev
           .message = std::move(message)};
 }
 
-/// After a `down` everything above the engine is made anew, and the database asks for a new census.
-/// So it is where every manager has left the swarm: by hand, or in a `down` that this copy of the
-/// ledger is too old to know of.
+/// Starts a new incarnation after `skep down`. Also does so if every manager has left the swarm,
+/// either by hand or in a `skep down` that this copy of the ledger is too old to know about.
 std::optional<Decision> begin_incarnation(const PolicyInput& input) {
   const ClusterState& state = input.state;
   const bool gone = input.request.brings_up() && is_swarm_gone(input);
@@ -61,25 +63,23 @@ std::optional<Decision> begin_incarnation(const PolicyInput& input) {
   for (const NodeState& node : input.fleet.nodes) {
     if (is_readmitted(state, node.name)) put.facts.unset(fact::kExcluded.of(node.name));
   }
-  // Consul was not taken off with the swarm: its servers have found one another.
+  // If only the swarm is gone, Consul still has its quorum.
   if (gone && choose_swarm_initializer(input) != nullptr) {
     put.facts.set(fact::kQuorateGate, incarnation);
   }
   return Decision{.entries = {std::move(put)},
-                 .event = EventKind::IncarnationStarted,
-                 .message = gone
-                                ? "no manager is in the swarm any more; the layers are put on again"
-                                : "the layers were taken off; they are put on again"};
+                  .event = EventKind::IncarnationStarted,
+                  .message = gone ? "every manager has left the swarm; creating a new one"
+                                  : "starting the cluster after `skep down`"};
 }
 
 std::optional<Decision> open_quorate_gate(const PolicyInput& input) {
   if (is_gate_open(input.state, fact::kQuorateGate) || !gate_quorate(input).open)
     return std::nullopt;
   return Decision{.entries = {Put{{{fact::kQuorateGate, current_incarnation(input.state)}}}},
-                 .event = EventKind::GateOpened,
-                 .message = "quorate: all " +
-                            std::to_string(server_count(input.fleet.nodes.size())) +
-                            " first Consul servers are prepared"};
+                  .event = EventKind::GateOpened,
+                  .message = "all " + std::to_string(server_count(input.fleet.nodes.size())) +
+                             " Consul servers are ready to start"};
 }
 
 std::optional<Decision> plan_swarm(const PolicyInput& input) {
@@ -89,8 +89,7 @@ std::optional<Decision> plan_swarm(const PolicyInput& input) {
     const NodeState* creator = choose_swarm_initializer(input);
     if (creator == nullptr) return std::nullopt;
     return begin_creation(input, SwarmInitIntent{current_incarnation(state)},
-                           EventKind::SwarmInitStarted, *creator,
-                           "the first manager that is quorate");
+                          EventKind::SwarmInitStarted, *creator, "initializing the swarm");
   }
   if (creation->state != IntentState::Open) return std::nullopt;
   const NodeState* creator = input.fleet.find(creation->node);
@@ -98,12 +97,12 @@ std::optional<Decision> plan_swarm(const PolicyInput& input) {
   const std::string id = creator->swarm_findings().cluster_id;
   if (id.empty()) return std::nullopt;
   return Decision{.entries = {Put{{{fact::kSwarmId, id}}}, End::done(*creation, id)},
-                 .node = creation->node,
-                 .event = EventKind::GateOpened,
-                 .message = "swarmed: " + creation->node.value + " made the swarm " + id};
+                  .node = creation->node,
+                  .event = EventKind::GateOpened,
+                  .message = "initialized swarm " + id};
 }
 
-/// It has begun to create the overlay, which only managers can, and skep.yaml names others by now.
+/// Returns whether an edit of skep.yaml made the creator a worker, which cannot create networks.
 bool was_demoted(const PolicyInput& input, const Intent* creation) {
   if (creation == nullptr || creation->state != IntentState::Open) return false;
   const auto& nodes = input.fleet.nodes;
@@ -120,8 +119,8 @@ std::optional<Decision> plan_network(const PolicyInput& input) {
     const NodeState* creator = choose_network_creator(input);
     if (creator == nullptr) return std::nullopt;
     return begin_creation(input, NetworkCreateIntent{current_incarnation(state)},
-                           EventKind::NetworkCreateStarted, *creator,
-                           "the first manager that is swarmed");
+                          EventKind::NetworkCreateStarted, *creator,
+                          "creating the overlay network");
   }
   if (creation->state != IntentState::Open) return std::nullopt;
   const NodeState* creator = input.fleet.find(creation->node);
@@ -130,9 +129,9 @@ std::optional<Decision> plan_network(const PolicyInput& input) {
   const ReconcilerStatus* reconciler = creator->reconciler(protocol::reconciler::kNetwork);
   if (id.empty() || !creator->observed_in_this_run(*reconciler)) return std::nullopt;
   return Decision{.entries = {Put{{{fact::kNetworkId, id}}}, End::done(*creation, id)},
-                 .node = creation->node,
-                 .event = EventKind::GateOpened,
-                 .message = "networked: " + creation->node.value + " created the overlay"};
+                  .node = creation->node,
+                  .event = EventKind::GateOpened,
+                  .message = "created the overlay network"};
 }
 
 std::optional<Decision> begin_quorum_recovery(const PolicyInput& input) {
@@ -141,8 +140,8 @@ std::optional<Decision> begin_quorum_recovery(const PolicyInput& input) {
   return plan_late_quorum_recovery(input, excluded_nodes(*open), intent_epoch(*open));
 }
 
-/// Left out with others, it may have formed their own last view again, as nobody told it otherwise:
-/// a Primary of the same history beside the one that goes on.
+/// Excluded nodes that return together can restore their own last view. That forms a second
+/// Primary Component with the same state UUID, which must not count as the cluster.
 bool is_in_separate_primary(const PolicyInput& input, const NodeState& node) {
   const ClusterState& state = input.state;
   if (!is_excluded(state, node.name) || is_join_allowed(state, node.name)) return false;
@@ -159,7 +158,8 @@ std::optional<Decision> record_members(const PolicyInput& input) {
   Put put;
   std::string names;
   for (const NodeState& node : input.fleet.nodes) {
-    if (node.first_generation == 0 || !is_synced(node, uuid) || is_in_separate_primary(input, node)) continue;
+    if (node.first_generation == 0 || !is_synced(node, uuid) || is_in_separate_primary(input, node))
+      continue;
     if (is_member(input.state, node.name)) continue;
     put.facts.set(fact::kMember.of(node.name), current_incarnation(input.state));
     put.facts.unset(fact::kExcluded.of(node.name));
@@ -167,7 +167,8 @@ std::optional<Decision> record_members(const PolicyInput& input) {
     names += (names.empty() ? "" : ", ") + node.name.value;
   }
   if (put.facts.empty()) return std::nullopt;
-  return Decision{.entries = {put}, .event = EventKind::MemberJoined, .message = names + " is Synced"};
+  return Decision{
+      .entries = {put}, .event = EventKind::MemberJoined, .message = names + " joined the cluster"};
 }
 
 std::optional<Decision> begin_join(const PolicyInput& input) {
@@ -178,9 +179,9 @@ std::optional<Decision> begin_join(const PolicyInput& input) {
   if (next == nullptr || is_join_allowed(input.state, next->name)) return std::nullopt;
   const Incarnation incarnation = current_incarnation(input.state);
   return Decision{.entries = {Put{{{fact::kJoinAllowed.of(next->name), incarnation}}}},
-                 .node = next->name,
-                 .event = EventKind::JoinStarted,
-                 .message = "a donor is Synced, and nobody else joins"};
+                  .node = next->name,
+                  .event = EventKind::JoinStarted,
+                  .message = "joining the cluster"};
 }
 
 std::optional<Decision> plan_permits(const PolicyInput& input) {
@@ -188,10 +189,10 @@ std::optional<Decision> plan_permits(const PolicyInput& input) {
     if (intent.kind() != IntentKind::Permit || intent.state != IntentState::Open) continue;
     const NodeState* holder = input.fleet.find(intent.node);
     if (holder == nullptr && is_unenrolled(input.state, intent.node)) {
-      return Decision{.entries = {End::failed(intent, "gone")},
-                     .node = intent.node,
-                     .event = EventKind::PermitReleased,
-                     .message = intent.node.value + " is in the YAML no more, and has no machine"};
+      return Decision{.entries = {End::failed(intent, "the node was removed")},
+                      .node = intent.node,
+                      .event = EventKind::PermitReleased,
+                      .message = "the holder was removed from the cluster"};
     }
     if (holder == nullptr) continue;
     const bool revoked = is_permit_revoked(input.state, intent.node);
@@ -201,46 +202,41 @@ std::optional<Decision> plan_permits(const PolicyInput& input) {
           .entries = {Put{{{fact::kRevokedPermit, input.state.get(fact::kLastPermit)}}}},
           .node = intent.node,
           .event = EventKind::PermitRevoked,
-          .message = intent.node.value +
-                     (finished ? " serves again" : " had that number before, and asks on")};
+          .message = finished ? "the node is serving again"
+                              : "the node had already used this permit number"};
     }
     if (!revoked || !has_acked_revocation(*holder)) continue;
-    return Decision{.entries = {End::done(intent, "given back")},
-                   .node = intent.node,
-                   .event = EventKind::PermitReleased,
-                   .message = intent.node.value + " knows that it is over"};
+    return Decision{.entries = {End::done(intent, "released")},
+                    .node = intent.node,
+                    .event = EventKind::PermitReleased,
+                    .message = "the node acknowledged the revocation"};
   }
   const NodeState* next = next_permit_holder(input);
   if (next == nullptr) return std::nullopt;
-  // An agent takes no number twice, and a ledger from a backup may have given this one before; the
-  // number of goals is raised above all that agents have heard.
+  // An agent accepts each number once, and a restored ledger may not know the last one. The
+  // generation is a safe lower bound, because it is raised above any that an agent has seen.
   const std::uint64_t number =
-      std::max(input.state.get(fact::kLastPermit), input.state.get(fact::kGeneration)) +
-      1;
+      std::max(input.state.get(fact::kLastPermit), input.state.get(fact::kGeneration)) + 1;
   const ReconcilerStatus* reconciler = permit_requester(*next);
   const Intent intent{.node = next->name,
                       .params = PermitIntent{number, reconciler->report.reconciler},
                       .at = input.now.utc};
-  return Decision{.entries = {Put{{{fact::kLastPermit, number}}}, Begin{intent}},
-                 .node = next->name,
-                 .event = EventKind::PermitGranted,
-                 .message = reconciler->report.reconciler.value + ": " + reconciler->report.message};
+  return Decision{
+      .entries = {Put{{{fact::kLastPermit, number}}}, Begin{intent}},
+      .node = next->name,
+      .event = EventKind::PermitGranted,
+      .message = reconciler->report.reconciler.value + ": " + reconciler->report.message};
 }
 
-/// Where nothing is pinned yet nobody serves but whom this ledger told to seed.  Its engine may
-/// wait for a permit, so that no census ever says so.
+/// Until a UUID is pinned, only the bootstrap node may be Primary. This check uses health samples:
+/// a node that waits for a permit to restart Docker may never report its position.
 std::optional<Error> check_unknown_primary(const PolicyInput& input) {
   const NodeId bootstrap_node = bootstrap_history(input.state).last_bootstrap_node;
   for (const NodeState& node : input.fleet.nodes) {
     if (node.phase != Phase::Online || !node.health || node.name == bootstrap_node) continue;
     const protocol::GaleraSample& sample = node.health->galera;
     if (sample.state != "Synced" || sample.cluster_status != "Primary") continue;
-    return refusal(
-        Reason::UnknownPrimary,
-        node.name.value + " serves state UUID " + sample.state_uuid +
-            ", which this ledger does not know: it is an older copy, or another cluster's. Nothing "
-            "was changed; use the newer one; where that is lost, move .skep/ledger.db* elsewhere, "
-            "then `skep adopt`");
+    return refusal(Reason::UnknownPrimary, describe_unknown_primary(node.name, sample.state_uuid));
   }
   return std::nullopt;
 }
@@ -248,11 +244,24 @@ std::optional<Error> check_unknown_primary(const PolicyInput& input) {
 }  // namespace
 
 std::optional<Decision> next_decision(const PolicyInput& input) {
-  // In the order of the climb; each looks only at what the ledger and the nodes say.
-  static constexpr std::array kSteps{
-      plan_resume,      begin_incarnation,  end_disk_grant,     open_quorate_gate, plan_swarm,       plan_network,
-      begin_recovery, readmit_returned_nodes,    begin_quorum_recovery, end_quorum_recovery,   raise_epoch, begin_bootstrap,
-      end_bootstrap,       end_recovery, record_members,      begin_join,   plan_permits};
+  // In bring-up order. The first step that has something to record wins.
+  static constexpr std::array kSteps{plan_resume,
+                                     begin_incarnation,
+                                     end_disk_grant,
+                                     open_quorate_gate,
+                                     plan_swarm,
+                                     plan_network,
+                                     begin_recovery,
+                                     readmit_returned_nodes,
+                                     begin_quorum_recovery,
+                                     end_quorum_recovery,
+                                     raise_epoch,
+                                     begin_bootstrap,
+                                     end_bootstrap,
+                                     end_recovery,
+                                     record_members,
+                                     begin_join,
+                                     plan_permits};
   for (const auto& step : kSteps) {
     if (auto decision = step(input)) return decision;
   }
@@ -276,14 +285,11 @@ std::optional<Error> check_history(const PolicyInput& input) {
   for (const NodeState& node : input.fleet.nodes) {
     if (node.phase != Phase::Online || !node.health) continue;
     const protocol::GaleraSample& sample = node.health->galera;
-    // A joiner calls itself Primary a moment before it names its history (galera.md 1.5).
+    // A joiner reports Primary shortly before it has a state UUID (galera.md 1.5).
     if (sample.state_uuid.empty()) continue;
     if (sample.answered && sample.cluster_status == "Primary" && sample.state_uuid != uuid) {
       return refusal(Reason::MemberUuidMismatch,
-                     node.name.value + " is Primary with state UUID " + sample.state_uuid +
-                         ", and the pinned one is " + uuid +
-                         ": another history, or a split; nothing is healed over it. " +
-                         describe_uuid_mismatch_fix(node.name));
+                     describe_uuid_mismatch(node.name, sample.state_uuid, uuid));
     }
   }
   const std::int64_t best = membership(input.fleet, uuid).highest_seqno;
@@ -291,9 +297,9 @@ std::optional<Error> check_history(const PolicyInput& input) {
   if (best >= 0 && best + kMaxServingLag < highest) {
     return refusal(
         Reason::CommittedRowsLost,
-        "the Primary component stands at " + std::to_string(best) + ", and " +
-            std::to_string(highest) +
-            " was seen committed: rows are missing; stop writing and look before anything else");
+        fmt::format("committed transactions are missing: the cluster is at seqno {}, but {} was "
+                    "committed. Stop all writes and investigate before changing anything",
+                    best, highest));
   }
   return std::nullopt;
 }

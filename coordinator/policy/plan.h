@@ -1,9 +1,8 @@
-// Plan: the next entry that the ledger needs before anything may be done, with its reason.
+// Decides what to record in the ledger next.
 //
-// Pure.  The core writes what is planned, and asks again until nothing is; what
-// the nodes are told (goal.h) follows from the ledger alone, so an intent is
-// always on the disk before a node hears of it, and a new coordinator that reads
-// the ledger tells them the same.
+// The core applies each decision and asks again until there is none. Specs (spec_builder.h) are
+// derived from the ledger, so a decision is on disk before any node learns of it, and a restarted
+// coordinator sends the same specs.
 
 #pragma once
 
@@ -15,23 +14,24 @@
 
 namespace skep::coordinator {
 
+/// Entries to write in one transaction, and the event to log for them.
 struct Decision {
   std::vector<Entry> entries;
-  NodeId node;  // whom it is about; empty: the cluster
+  NodeId node;  // Empty if the event is about the whole cluster.
   EventKind event{};
-  std::string message;  // in the operator's words
+  std::string message;
 };
 
-/// Nothing: the ledger says all that may be said now.
+/// Returns the next step in bringing up or maintaining the cluster, or nullopt if there is none.
 std::optional<Decision> next_decision(const PolicyInput& input);
 
-/// The highest position seen, where it is above the one on record.
+/// Raises the high-water mark if a Synced member has passed it. The decision has no event.
 std::optional<Decision> plan_high_water_mark(const PolicyInput& input);
 
 /// Returns a refusal if a running member contradicts the ledger, or nullopt if none does.
 std::optional<Error> check_history(const PolicyInput& input);
 
-/// While the layers are taken off.  `began`: when the run did.
+/// Replaces next_decision() during a teardown. `started` is the start of the run.
 std::optional<Decision> plan_down(const PolicyInput& input, Tick started);
 
 }  // namespace skep::coordinator

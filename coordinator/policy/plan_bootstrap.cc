@@ -1,5 +1,7 @@
 #include "coordinator/policy/plan_bootstrap.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <iterator>
 #include <utility>
@@ -17,7 +19,8 @@ namespace {
 using protocol::ReconcilerState;
 using protocol::Stage;
 
-/// Where the others parted from who is left out: a seed that was cut has given numbers of its own.
+/// Returns the lowest position that this recovery has bootstrapped from. Even an interrupted
+/// attempt has assigned seqnos that mean something else on the excluded nodes.
 Position divergence_point(const ClusterState& state, const Intent& open, Position from) {
   for (const Intent& entry : state.intents) {
     const auto* bootstrap = std::get_if<BootstrapIntent>(&entry.params);
@@ -27,9 +30,9 @@ Position divergence_point(const ClusterState& state, const Intent& open, Positio
   return from;
 }
 
-/// Everything that makes the cluster a seeded one, in one stroke.
+/// Returns the facts that mark the cluster as bootstrapped, with `first` as its only member.
 Put bootstrapped_facts(const PolicyInput& input, const NodeId& first, const std::string& uuid,
-           const std::optional<Position>& from = {}) {
+                       const std::optional<Position>& from = {}) {
   const Incarnation incarnation = current_incarnation(input.state);
   Put put{{{fact::kStateUuid, uuid},
            {fact::kBootstrapGate, incarnation},
@@ -69,7 +72,7 @@ std::string synced_uuid(const NodeState& node) {
   return synced && real ? sample.state_uuid : std::string{};
 }
 
-/// Numbers above `common` are given anew: who was left out further on holds other rows under them.
+/// The seqnos above `common` are about to be reused, so excluded nodes now diverge there at latest.
 void lower_divergence_points(const ClusterState& state, const Position& common, Put& put) {
   for (const NodeId& node : state.facts.nodes_with(fact::kExcluded)) {
     const auto excluded = fact::kExcluded.of(node);
@@ -78,10 +81,11 @@ void lower_divergence_points(const ClusterState& state, const Position& common, 
   }
 }
 
-/// A group that goes on without some gets another name: they are not to find it by their last view.
-/// Not before its members are stopped, since one that is Primary by itself keeps the name it has.
+/// Returns the entries that start a bootstrap. If nodes are excluded, the Galera cluster is renamed
+/// so that they cannot rejoin on their own. That must not happen earlier, because a Primary
+/// Component that restores itself keeps the old name.
 std::vector<Entry> bootstrap_entries(const PolicyInput& input, Intent bootstrap,
-                                 const BootstrapDecision& choice) {
+                                     const BootstrapDecision& choice) {
   const Epoch epoch = input.state.get(fact::kEpoch);
   Put put;
   const Intent* open = open_recovery(input.state);
@@ -93,18 +97,19 @@ std::vector<Entry> bootstrap_entries(const PolicyInput& input, Intent bootstrap,
   }
   for (const NodeId& node : force_sst) {
     put.facts.set(fact::kForceSstEpoch.of(node), epoch);
-    put.facts.unset(fact::kMember.of(node));  // of an earlier round
+    put.facts.unset(fact::kMember.of(node));  // It may be left from an earlier incarnation.
   }
-  // Of a seed that was cut it holds on: only until then does anybody know of the parting.
+  // Persist this now. If the bootstrap is interrupted, the node no longer reports the divergence.
   const std::int64_t common = choice.divergence.last_common;
   if (common >= 0)
     put.facts.set(fact::kLastCommonPosition, Position{choice.source->from->uuid, common});
-  // Until then nobody but the last one itself has run since.
+  // Once another node has run, the last member to stop may no longer have every row.
   const NodeId& last = input.state.get(fact::kLastMember);
   if (!last.empty() && last != bootstrap.node) put.facts.unset(fact::kLastMember);
   const auto& from = choice.source->from;
-  if (from) lower_divergence_points(input.state, {from->uuid, common >= 0 ? common : from->seqno}, put);
-  // A person settled for less, or for what the others have, and so do the agents from here on.
+  if (from)
+    lower_divergence_points(input.state, {from->uuid, common >= 0 ? common : from->seqno}, put);
+  // If the operator accepted a loss or excluded nodes, agents must lower their marks too.
   const bool accepts_loss = from && from->seqno < input.state.get(fact::kHighestSeqno);
   if (accepts_loss) put.facts.set(fact::kHighestSeqno, from->seqno);
   if (accepts_loss || excludes_nodes) put.facts.set(fact::kSeqnoLoweredEpoch, epoch);
@@ -112,8 +117,8 @@ std::vector<Entry> bootstrap_entries(const PolicyInput& input, Intent bootstrap,
   return {std::move(put), Begin{std::move(bootstrap)}};
 }
 
-/// Agents have seen more than this ledger has, where it is an older copy.  Who is left out does not
-/// count, nor who has yet to hear that a seed settled for less.
+/// Adopts a higher high-water mark from an agent, in case the ledger is an old copy. Ignores
+/// excluded nodes, and agents that do not yet know that the mark was lowered.
 std::optional<Decision> learn_high_water_mark(const PolicyInput& input) {
   const ClusterState& state = input.state;
   std::int64_t highest = state.get(fact::kHighestSeqno);
@@ -129,42 +134,47 @@ std::optional<Decision> learn_high_water_mark(const PolicyInput& input) {
   }
   if (witness.empty()) return std::nullopt;
   return Decision{.entries = {Put{{{fact::kHighestSeqno, highest}}}},
-                 .node = witness,
-                 .event = EventKind::HighestSeqnoRaised,
-                 .message = witness.value + " has seen " + std::to_string(highest) + " committed"};
+                  .node = witness,
+                  .event = EventKind::HighestSeqnoRaised,
+                  .message = fmt::format("the agent saw seqno {} committed", highest)};
 }
 
 /// Returns why the bootstrap has failed, or nullopt while it may still succeed.
 std::optional<IntentOutcome> bootstrap_failure(const PolicyInput& input,
                                                const NodeState& bootstrap_node) {
   const ReconcilerStatus* reconciler = bootstrap_node.reconciler(protocol::reconciler::kGalera);
-  const bool reported = bootstrap_node.phase == Phase::Online && bootstrap_node.health && bootstrap_node.sent &&
-                       bootstrap_node.sent->galera.bootstrap_node == bootstrap_node.name && reconciler != nullptr &&
-                       reconciler->report.generation >= bootstrap_node.assign.generation && bootstrap_node.observed_for_current_spec(*reconciler);
+  const bool reported =
+      bootstrap_node.phase == Phase::Online && bootstrap_node.health && bootstrap_node.sent &&
+      bootstrap_node.sent->galera.bootstrap_node == bootstrap_node.name && reconciler != nullptr &&
+      reconciler->report.generation >= bootstrap_node.assign.generation &&
+      bootstrap_node.observed_for_current_spec(*reconciler);
   if (!reported) return {};
   const bool running = bootstrap_node.health->galera.container_running;
   const bool interrupted = bootstrap_node.galera_findings().bootstrap_interrupted;
-  if (interrupted && !running) return IntentOutcome{"it was cut off before anything was committed"};
-  // A command ends for that before any patience would.
+  if (interrupted && !running)
+    return IntentOutcome{"the bootstrap was interrupted before anything was committed"};
+  // Record a refusal at once, because it ends the command before the timeouts below expire.
   const bool refused = bootstrap_node.galera_findings().bootstrap_refused;
   if (refused && !running) {
-    return IntentOutcome{.message = "it was refused: " + headline(reconciler->report), .refused = true};
+    return IntentOutcome{.message = "the bootstrap was refused: " + headline(reconciler->report),
+                         .refused = true};
   }
-  // A member that died after its seed is started again from its own position; it gets the time.
+  // Give a member that crashed after bootstrapping time to restart from its own position.
   const ReconcilerState state = reconciler->report.state;
-  const bool idle =
-      state == ReconcilerState::Waiting || state == ReconcilerState::Failed || state == ReconcilerState::Refused;
+  const bool idle = state == ReconcilerState::Waiting || state == ReconcilerState::Failed ||
+                    state == ReconcilerState::Refused;
   const Tick now = input.now.tick;
   if (!idle || now - bootstrap_node.generation_sent_at < kBootstrapStartTimeout) return {};
   if (now - reconciler->state_since < kBootstrapIdleTimeout) return {};
   if (interrupted)
-    return IntentOutcome{"it was cut off, and its member looks for a group that nobody forms"};
+    return IntentOutcome{"the bootstrap was interrupted, and MariaDB has no cluster to join"};
   if (running) return std::nullopt;
-  return IntentOutcome{"its member does not run: " + reconciler->report.message};
+  return IntentOutcome{"MariaDB is not running: " + reconciler->report.message};
 }
 
-/// A group that formed again just as a recovery began.  It ends that, whatever others have yet to
-/// say: an engine that hangs says nothing, and is restarted only once others serve.
+/// Returns a member whose Primary Component restored itself as the recovery started, or null. Do
+/// not wait for the other positions then: a node with a hung Docker daemon cannot report one, and
+/// the daemon is restarted only once the others are serving.
 const NodeState* find_restored_primary(const PolicyInput& input) {
   const ClusterState& state = input.state;
   const std::string& uuid = state.get(fact::kStateUuid);
@@ -185,9 +195,8 @@ std::optional<Decision> raise_epoch(const PolicyInput& input) {
   const bool used = epoch == 0 || (bootstrap != nullptr && bootstrap->state != IntentState::Open);
   if (!used) return std::nullopt;
   return Decision{.entries = {Put{{{fact::kEpoch, epoch + 1}}}},
-                 .event = EventKind::EpochRaised,
-                 .message = epoch == 0 ? "the first seed needs every node's promise"
-                                       : "epoch " + std::to_string(epoch) + " has had its seed"};
+                  .event = EventKind::EpochRaised,
+                  .message = fmt::format("starting epoch {} for the next bootstrap", epoch + 1)};
 }
 
 std::vector<RecoveredPosition> recovered_positions(const PolicyInput& input) {
@@ -204,25 +213,28 @@ BootstrapDecision decide_bootstrap(const PolicyInput& input) {
   const ClusterState& state = input.state;
   const std::string unlisted = open_recovery(state) == nullptr ? "" : unlisted_node_names(input);
   if (!unlisted.empty()) {
-    return {.gate = Gate::refuse(
-                Reason::NodeNotInConfig,
-                "nobody seeds: " + unlisted + " may hold the newest rows, and " +
-                    input.config.path + " does not name it. Name it there again; then `" +
-                    recover_command(input.config.provider, unlisted) + "` goes on without")};
+    return {
+        .gate = Gate::refuse(
+            Reason::NodeNotInConfig,
+            fmt::format("cannot bootstrap: {} may have the newest data but is not in {}. Add it "
+                        "back. To continue without it, then run `{}`",
+                        unlisted, input.config.path,
+                        recover_command(input.config.provider, unlisted)))};
   }
   if (const NodeState* primary = find_restored_primary(input)) {
     return {.gate = Gate::pass(),
             .primary = primary->name,
-            .message = primary->name.value + " is Primary again; nothing is seeded"};
+            .message = primary->name.value + " is Primary again, so no bootstrap is needed"};
   }
   BootstrapHistory history = bootstrap_history(state);
-  // What came of a first seed only its node knows, which the others' empty folders say nothing of.
+  // The others' empty data directories do not prove that an earlier first bootstrap failed.
   const NodeId& bootstrap_node = history.last_bootstrap_node;
-  const bool is_unlisted = input.fleet.find(bootstrap_node) == nullptr && !is_unenrolled(state, bootstrap_node);
+  const bool is_unlisted =
+      input.fleet.find(bootstrap_node) == nullptr && !is_unenrolled(state, bootstrap_node);
   if (history.state_uuid.empty() && is_unlisted) {
     return {.gate = Gate::refuse(Reason::NodeNotInConfig,
-                                 "nobody seeds: " + bootstrap_node.value +
-                                     " had begun to, and may hold rows since. " +
+                                 "cannot bootstrap: " + bootstrap_node.value +
+                                     " may have data from an earlier attempt. " +
                                      describe_awaited_node(input, bootstrap_node))};
   }
   history.lose_after = input.request.lose_after;
@@ -232,23 +244,25 @@ BootstrapDecision decide_bootstrap(const PolicyInput& input) {
     for (const NodeId& node : excluded_nodes(*open)) history.command += " --missing " + node.value;
   }
   BootstrapDecision choice = choose_bootstrap_node(history, recovered_positions(input));
-  // What was seen committed is all only where the group ended in order, on a node that is heard.
+  // An unlisted node cannot be ahead if a listed one was the last to shut down cleanly.
   const bool has_last_member = input.fleet.find(state.get(fact::kLastMember)) != nullptr;
-  // Another copy of the ledger may have had a first seed made, and that by the first in line.
-  const bool harmless = history.state_uuid.empty() ? !is_first_node_unlisted(input) : has_last_member;
+  // Another copy of the ledger may have bootstrapped a new cluster, but only on the first node.
+  const bool harmless =
+      history.state_uuid.empty() ? !is_first_node_unlisted(input) : has_last_member;
   if (!choice.source || history.unlisted_nodes.empty() || harmless) return choice;
-  return {.gate =
-              Gate::refuse(Reason::NodeNotInConfig,
-                           "nobody seeds: " + history.unlisted_nodes + " may hold the newest rows, and " +
-                               input.config.path +
-                               " does not name it. Name it there again, then `skep up`; where its "
-                               "machine is gone for good, `skep replace NODE` before that")};
+  return {.gate = Gate::refuse(
+              Reason::NodeNotInConfig,
+              fmt::format("cannot bootstrap: {} may have the newest data but is not in {}. Add it "
+                          "back and run `skep up`. If its machine is permanently lost, run "
+                          "`skep replace NODE` before `skep up`",
+                          history.unlisted_nodes, input.config.path))};
 }
 
 std::optional<Decision> begin_bootstrap(const PolicyInput& input) {
   const ClusterState& state = input.state;
   const Epoch epoch = state.get(fact::kEpoch);
-  if (is_gate_open(state, fact::kBootstrapGate) || epoch == 0 || bootstrap_intent(state, epoch) != nullptr) {
+  if (is_gate_open(state, fact::kBootstrapGate) || epoch == 0 ||
+      bootstrap_intent(state, epoch) != nullptr) {
     return std::nullopt;
   }
   if (auto learned = learn_high_water_mark(input)) return learned;
@@ -262,9 +276,9 @@ std::optional<Decision> begin_bootstrap(const PolicyInput& input) {
   if (choice.primary) {
     const NodeState* primary = input.fleet.find(*choice.primary);
     return Decision{.entries = {bootstrapped_facts(input, *choice.primary, synced_uuid(*primary))},
-                   .node = *choice.primary,
-                   .event = EventKind::GateOpened,
-                   .message = "seeded: " + choice.message};
+                    .node = *choice.primary,
+                    .event = EventKind::GateOpened,
+                    .message = choice.message};
   }
   const NodeState* bootstrap_node = input.fleet.find(choice.source->node);
   if (verified_stage(*bootstrap_node, true) < Stage::Networked) return std::nullopt;
@@ -276,7 +290,7 @@ std::optional<Decision> begin_bootstrap(const PolicyInput& input) {
       .entries = bootstrap_entries(input, intent, choice),
       .node = bootstrap_node->name,
       .event = EventKind::BootstrapStarted,
-      .message = "epoch " + std::to_string(epoch) + " from " + source + ": " + choice.message};
+      .message = fmt::format("bootstrapping epoch {} from {}: {}", epoch, source, choice.message)};
 }
 
 std::optional<Decision> end_bootstrap(const PolicyInput& input) {
@@ -285,28 +299,29 @@ std::optional<Decision> end_bootstrap(const PolicyInput& input) {
   const NodeState* bootstrap_node = input.fleet.find(bootstrap->node);
   if (bootstrap_node == nullptr) {
     if (!is_gone(input, bootstrap->node)) return std::nullopt;
-    const std::string gone = bootstrap->node.value + " is in the YAML no more, and has no machine";
+    const std::string gone = "the bootstrap node was removed from the cluster";
     return Decision{.entries = {End::failed(*bootstrap, gone)},
-                   .node = bootstrap->node,
-                   .event = EventKind::BootstrapFailed,
-                   .message = gone};
+                    .node = bootstrap->node,
+                    .event = EventKind::BootstrapFailed,
+                    .message = gone};
   }
   const std::string& pinned = input.state.get(fact::kStateUuid);
   const std::string uuid = synced_uuid(*bootstrap_node);
   if (!uuid.empty() && (pinned.empty() || pinned == uuid)) {
-    return Decision{
-        .entries = {bootstrapped_facts(input, bootstrap_node->name, uuid, bootstrap->as<BootstrapIntent>().from),
-                    End::done(*bootstrap, uuid)},
-        .node = bootstrap_node->name,
-        .event = EventKind::GateOpened,
-        .message = "seeded: " + bootstrap_node->name.value + " is Synced, state UUID " + uuid};
+    return Decision{.entries = {bootstrapped_facts(input, bootstrap_node->name, uuid,
+                                                   bootstrap->as<BootstrapIntent>().from),
+                                End::done(*bootstrap, uuid)},
+                    .node = bootstrap_node->name,
+                    .event = EventKind::GateOpened,
+                    .message = "bootstrapped the cluster with state UUID " + uuid};
   }
   const auto failure = bootstrap_failure(input, *bootstrap_node);
   if (!failure) return std::nullopt;
-  return Decision{.entries = {End{bootstrap->node, bootstrap->params, IntentState::Failed, *failure}},
-                 .node = bootstrap_node->name,
-                 .event = EventKind::BootstrapFailed,
-                 .message = failure->message};
+  return Decision{
+      .entries = {End{bootstrap->node, bootstrap->params, IntentState::Failed, *failure}},
+      .node = bootstrap_node->name,
+      .event = EventKind::BootstrapFailed,
+      .message = failure->message};
 }
 
 }  // namespace skep::coordinator

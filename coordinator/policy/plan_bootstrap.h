@@ -1,4 +1,4 @@
-// The planned entries around a seed: the epoch, its one seed, and what came of it.
+// The ledger entries of a bootstrap: a new epoch, its single attempt, and the result.
 
 #pragma once
 
@@ -11,26 +11,26 @@
 
 namespace skep::coordinator {
 
-/// A seeder whose member does not run so long after it was told to seed is not seeding: the agent
-/// starts a member within seconds.
+/// How long the bootstrap node has to start MariaDB. It normally takes seconds.
 inline constexpr Duration kBootstrapStartTimeout{20'000};
-/// And rests, as after the fifth failure in a row: an epoch is not given up for one failure after
-/// an engine's long restart, nor before a sample tells of the member that has just been started.
+/// How long its reconciler must also have been idle before the attempt fails. This tolerates a few
+/// quick retries, and leaves time for a sample from a member that has just started.
 inline constexpr Duration kBootstrapIdleTimeout{2 * kHeartbeatInterval + kHeartbeatInterval / 2};
 
-/// Of all whom a recovery does not leave out.
+/// Returns the positions of all nodes, except those that the open recovery excludes.
 std::vector<RecoveredPosition> recovered_positions(const PolicyInput& input);
 
-/// By these and the ledger; refused in a recovery while skep.yaml lacks a node.
+/// Applies choose_bootstrap_node() to the fleet. Also refuses, with Reason::NodeNotInConfig, if a
+/// node that may have newer data is missing from skep.yaml.
 BootstrapDecision decide_bootstrap(const PolicyInput& input);
 
-/// A new epoch, where this one has had its seed and the cluster is not seeded in this round.
+/// Starts a new epoch if a bootstrap is needed and the current epoch has used its attempt.
 std::optional<Decision> raise_epoch(const PolicyInput& input);
 
-/// The epoch's one seed, after the census; or the discovery that a Primary runs already.
+/// Opens the epoch's bootstrap intent, or opens the gate if a Primary Component already exists.
 std::optional<Decision> begin_bootstrap(const PolicyInput& input);
 
-/// The seeder is Synced: the UUID is pinned.  Or the attempt is over, and may never be repeated.
+/// Closes the intent. On success this pins the state UUID. A failed attempt is never repeated.
 std::optional<Decision> end_bootstrap(const PolicyInput& input);
 
 }  // namespace skep::coordinator

@@ -21,21 +21,21 @@ std::optional<Decision> end_disk_grant(const PolicyInput& input) {
   for (const NodeState& node : input.fleet.nodes) {
     const Intent* grant = input.state.open(IntentKind::DiskGrant, node.name);
     if (grant == nullptr) continue;
-    // Given on a machine that had an agent, which told its disks: another one is to come.
+    // The grant must not carry over to a replacement machine.
     if (!input.state.has(fact::kAgentKey.of(node.name))) {
       return Decision{.entries = {End::failed(*grant, "the machine no longer exists")},
-                     .node = node.name,
-                     .event = EventKind::DiskNotClaimed,
-                     .message = "the machine is gone on which it was given"};
+                      .node = node.name,
+                      .event = EventKind::DiskNotClaimed,
+                      .message = "the machine no longer exists"};
     }
     if (!node.is_ready(protocol::reconciler::kPartition)) continue;
     const std::string claimed = node.partition_findings().serial;
     const bool taken = claimed == grant->as<DiskGrantIntent>().disk;
     const std::string message = "the node claimed disk " + claimed;
     return Decision{.entries = {taken ? End::done(*grant, message) : End::failed(*grant, message)},
-                   .node = node.name,
-                   .event = taken ? EventKind::DiskClaimed : EventKind::DiskNotClaimed,
-                   .message = "its claim is on disk " + claimed};
+                    .node = node.name,
+                    .event = taken ? EventKind::DiskClaimed : EventKind::DiskNotClaimed,
+                    .message = message};
   }
   return std::nullopt;
 }

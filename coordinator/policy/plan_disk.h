@@ -1,5 +1,4 @@
-// Disks that a person gave (`skep disk give`): told to the node until its claim stands, and used
-// once.
+// Disk grants (`skep disk give`): the operator's single-use permission to erase and use a disk.
 
 #pragma once
 
@@ -10,15 +9,13 @@
 
 namespace skep::coordinator {
 
-/// A person gives a disk of this node, by its serial or place; what was given there before is not
-/// any more.
+/// Records a grant, replacing the node's previous one. `disk` is as in DiskGrantIntent.
 Result<void> grant_disk(Ledger& ledger, const NodeId& node, const std::string& disk, Utc now);
 
-/// The disk that was given on this node and is not taken yet, by its serial or place.
+/// Returns the disk of the node's open grant, if it has one.
 std::optional<std::string> granted_disk(const ClusterState& state, const NodeId& node);
 
-/// Ends it when the node's partition room stands: the disk was taken, or another one is claimed;
-/// and when its machine is gone.
+/// Closes a grant once its node has claimed any disk, or its machine no longer exists.
 std::optional<Decision> end_disk_grant(const PolicyInput& input);
 
 }  // namespace skep::coordinator

@@ -1,4 +1,4 @@
-// The planned entries of `down`: its beginning, where each member stood, its end.
+// The ledger entries of `skep down`: its start, each member's final position, and its completion.
 
 #include <algorithm>
 
@@ -11,14 +11,14 @@
 namespace skep::coordinator {
 namespace {
 
-/// One that was cut is gone on with for what is asked now: whoever does not say it himself neither
-/// wipes nor purges.
+/// An interrupted `skep down` continues with the options of the current command, so that data is
+/// never wiped by a command that did not ask for it.
 std::optional<Decision> begin_down(const PolicyInput& input) {
   const ClusterState& state = input.state;
   Put put;
   if (!is_down_in_progress(state)) {
     put.facts.set(fact::kDown, DownState::InProgress);
-    // Where no member was started since the last one, it still holds what that found.
+    // Keep the positions of the previous `skep down` if no member has started since.
     if (is_gate_open(state, fact::kBootstrapGate) && !is_down_complete(state)) {
       put.facts.unset(fact::kLastStoppedNode);
       put.facts.unset(fact::kLastStoppedPosition);
@@ -34,28 +34,29 @@ std::optional<Decision> begin_down(const PolicyInput& input) {
   set_option(input.request.wipe_data, fact::kDownWipesData);
   set_option(input.request.purge, fact::kDownPurges);
   if (put.facts.empty()) return std::nullopt;
-  return Decision{.entries = {put}, .event = EventKind::DownStarted, .message = "asked for"};
+  return Decision{
+      .entries = {put}, .event = EventKind::DownStarted, .message = "stopping the cluster"};
 }
 
-/// Where a member stood when it stopped; the last one to be written is the last that was stopped.
+/// Records the position of a member that has stopped.
 std::optional<Decision> record_stop(const PolicyInput& input) {
   const ClusterState& state = input.state;
   for (const NodeState& node : input.fleet.nodes) {
     const ReconcilerStatus* reconciler = node.reconciler(protocol::reconciler::kGalera);
     const bool stopped = reconciler != nullptr && node.sent && node.sent->galera.stopped &&
-                      node.observed_in_this_run(*reconciler) && node.galera_findings().stopped;
+                         node.observed_in_this_run(*reconciler) && node.galera_findings().stopped;
     if (!stopped) continue;
     const auto& position = node.galera_findings().position;
     if (!position || !position->usable()) continue;
     if (state.get(fact::kStoppedPosition.of(node.name)) == *position) continue;
     Put put{{{fact::kStoppedPosition.of(node.name), *position}}};
-    // A recovery went on without it, and it was not let in since: its number means other rows.
+    // The seqno of an excluded node is not comparable until it has been readmitted.
     const bool diverged =
         state.get(fact::kExcluded.of(node.name)).diverged_at && !is_join_allowed(state, node.name);
     if (position->uuid == state.get(fact::kStateUuid) && !diverged) {
       const std::int64_t highest = state.get(fact::kHighestSeqno);
       put.facts.set(fact::kHighestSeqno, std::max(highest, position->seqno));
-      // Galera's own word that nobody was left; one that has not joined since may say so of old.
+      // safe_to_bootstrap may be stale on a node that has not joined in this incarnation.
       const bool last_member =
           node.galera_findings().safe_to_bootstrap && is_member(state, node.name);
       if (last_member) put.facts.set(fact::kLastMember, node.name);
@@ -66,9 +67,9 @@ std::optional<Decision> record_stop(const PolicyInput& input) {
       }
     }
     return Decision{.entries = {put},
-                   .node = node.name,
-                   .event = EventKind::MemberStopped,
-                   .message = "stopped in order at " + to_string(*position)};
+                    .node = node.name,
+                    .event = EventKind::MemberStopped,
+                    .message = "stopped cleanly at " + to_string(*position)};
   }
   return std::nullopt;
 }
@@ -100,13 +101,13 @@ std::optional<Decision> end_down(const PolicyInput& input, Tick started) {
     }
   }
   return Decision{
-      .entries = {put}, .event = EventKind::DownCompleted, .message = "every node proved it"};
+      .entries = {put}, .event = EventKind::DownCompleted, .message = "all nodes are stopped"};
 }
 
 }  // namespace
 
 std::optional<Decision> plan_down(const PolicyInput& input, Tick started) {
-  // Nothing is done on a paused node, and a `skep resume` that finds a `down` begun waits for it.
+  // Resume first: a paused node does not tear down, and `skep resume` waits for the teardown.
   if (auto decision = plan_resume(input)) return decision;
   if (auto decision = begin_down(input)) return decision;
   if (auto decision = record_stop(input)) return decision;

@@ -24,7 +24,8 @@ std::vector<QuorumRecoveryRequest> unconfirmed_requests(const ClusterState& stat
 
 /// Records a new request. The previous one is kept if its survivor has not reported a result,
 /// because that survivor may have carried it out.
-FactUpdates request_quorum_recovery(const ClusterState& state, const QuorumRecoveryRequest& request) {
+FactUpdates request_quorum_recovery(const ClusterState& state,
+                                    const QuorumRecoveryRequest& request) {
   FactUpdates updates{{fact::kQuorumRecovery, request}};
   const QuorumRecoveryRequest& previous = state.get(fact::kQuorumRecovery);
   const bool confirmed = state.get(fact::kSwarmRecoveryResult).number == previous.epoch;
@@ -35,21 +36,21 @@ FactUpdates request_quorum_recovery(const ClusterState& state, const QuorumRecov
   return updates;
 }
 
-/// Whom it struck off waits for a leader for ever, unless it is told to enter anew.
+/// If a superseded request did force a new swarm, the other nodes must still be told to rejoin.
 std::optional<Decision> confirm_superseded_request(const PolicyInput& input) {
   for (const auto& [epoch, name] : unconfirmed_requests(input.state)) {
     const NodeState* survivor = input.fleet.find(name);
     const QuorumRecovery forced{epoch, QuorumRecoveryState::Forced};
     if (survivor == nullptr || survivor->swarm_findings().quorum_recovery != forced) continue;
     return Decision{.entries = {Put{{{fact::kSwarmForcedEpoch, epoch}}}},
-                   .node = name,
-                   .event = EventKind::SwarmQuorumRecovered,
-                   .message = "the swarm went on from " + name.value + " alone"};
+                    .node = name,
+                    .event = EventKind::SwarmQuorumRecovered,
+                    .message = "the swarm was restarted from " + name.value + " alone"};
   }
   return std::nullopt;
 }
 
-/// An engine that has just started may pass for a worker, and an election takes its time.
+/// Allows time for an election. A Docker daemon that has just started may also look like a worker.
 bool has_swarm_wait_expired(const NodeState& node, Tick now) {
   const ReconcilerStatus* reconciler = node.reconciler(protocol::reconciler::kSwarm);
   return node.phase == Phase::Online && reconciler != nullptr && reconciler->waiting_since &&
@@ -59,19 +60,19 @@ bool has_swarm_wait_expired(const NodeState& node, Tick now) {
 }  // namespace
 
 FactUpdates quorum_recovery_facts(const PolicyInput& input, const std::vector<NodeId>& missing,
-                         Epoch epoch) {
+                                  Epoch epoch) {
   const Survivors servers = surviving_servers(input.fleet.nodes, missing);
   if (!servers.needs_quorum_recovery()) return {};
   return request_quorum_recovery(input.state, {epoch, servers.remaining.front()});
 }
 
 std::optional<Decision> plan_late_quorum_recovery(const PolicyInput& input,
-                                        const std::vector<NodeId>& missing, Epoch epoch) {
+                                                  const std::vector<NodeId>& missing, Epoch epoch) {
   const ClusterState& state = input.state;
   const Epoch requested = state.get(fact::kQuorumRecovery).epoch;
   if (std::max(requested, state.get(fact::kSwarmForcedEpoch)) >= epoch) return std::nullopt;
   const Survivors named = surviving_servers(input.fleet.nodes, missing);
-  // Nobody can ask those who are left out: each is taken to have had its vote.
+  // Excluded servers cannot be asked, so assume that each of them was a manager.
   Survivors managers{.total = named.total - named.remaining.size(), .remaining = {}};
   for (const NodeState& node : input.fleet.nodes) {
     const bool is_named = std::ranges::find(named.remaining, node.name) != named.remaining.end();
@@ -86,23 +87,25 @@ std::optional<Decision> plan_late_quorum_recovery(const PolicyInput& input,
   if (!managers.needs_quorum_recovery()) return std::nullopt;
   const NodeId& survivor = managers.remaining.front();
   return Decision{.entries = {Put{request_quorum_recovery(state, {epoch, survivor})}},
-                 .node = survivor,
-                 .event = EventKind::QuorumRecoveryStarted,
-                 .message = "of the swarm's " + std::to_string(managers.total) + " managers only " +
-                            join_names(managers.remaining) + " are left, fewer than skep.yaml names: " +
-                            survivor.value + " is to go on alone"};
+                  .node = survivor,
+                  .event = EventKind::QuorumRecoveryStarted,
+                  .message = "only " + std::to_string(managers.remaining.size()) + " of " +
+                             std::to_string(managers.total) +
+                             " swarm managers remain; restarting the swarm from " + survivor.value};
 }
 
-std::string describe_quorum_recovery_refusal(const PolicyInput& input, const std::vector<NodeId>& missing) {
+std::string describe_quorum_recovery_refusal(const PolicyInput& input,
+                                             const std::vector<NodeId>& missing) {
   if (!surviving_servers(input.fleet.nodes, missing).remaining.empty()) return "";
-  return "every server of Consul and every manager of the swarm is named as missing: nobody is "
-         "left who could go on alone. Bring one of them back";
+  return "cannot recover: all Consul servers and swarm managers are listed as missing. Bring one "
+         "of them back";
 }
 
-protocol::QuorumRecoverySpec quorum_recovery_spec(const ClusterState& state, const NodeId& node, RaftGroup group) {
+protocol::QuorumRecoverySpec quorum_recovery_spec(const ClusterState& state, const NodeId& node,
+                                                  RaftGroup group) {
   const QuorumRecoveryRequest& request = state.get(fact::kQuorumRecovery);
   if (request.epoch > 0 && node == request.survivor) return {.number = request.epoch};
-  // Who comes back to a Consul is taken in by its leader, state and all.
+  // Consul's leader readmits returning servers with their state, so they need not rejoin.
   const Epoch forced = group == RaftGroup::Swarm ? state.get(fact::kSwarmForcedEpoch) : 0;
   return {.number = forced, .rejoin = forced > 0};
 }
@@ -119,18 +122,17 @@ std::optional<Decision> end_quorum_recovery(const PolicyInput& input) {
                                            : survivor->consul_findings().quorum_recovery;
     const bool forced = result.state == QuorumRecoveryState::Forced;
     const bool finished = forced || result.state == QuorumRecoveryState::LeaderPresent;
-    if (result.number != request.epoch || !finished || input.state.get(key) == result)
-      continue;
+    if (result.number != request.epoch || !finished || input.state.get(key) == result) continue;
     const std::string name = is_swarm ? "the swarm" : "Consul";
     Put put{{{key, result}}};
-    // A later recovery that finds a leader changes nothing for who has yet to enter anew.
+    // Otherwise keep the old epoch: some nodes may still have to rejoin after that recovery.
     if (forced && is_swarm) put.facts.set(fact::kSwarmForcedEpoch, request.epoch);
     return Decision{
         .entries = {put},
         .node = survivor->name,
         .event = is_swarm ? EventKind::SwarmQuorumRecovered : EventKind::ConsulQuorumRecovered,
-        .message = name + (forced ? " goes on from " + survivor->name.value + " alone"
-                                  : std::string(" has its majority after all"))};
+        .message = name + (forced ? " was restarted from " + survivor->name.value + " alone"
+                                  : std::string(" still has its quorum"))};
   }
   return std::nullopt;
 }

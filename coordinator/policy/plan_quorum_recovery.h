@@ -1,7 +1,7 @@
-// Regaining: a recovery that leaves out the majority of Consul's servers or of the swarm's managers
-// has no leader to climb by.  Both rafts go on from one survivor then, the keeper, with what it
-// has. Consul's leader takes in whoever comes back; the swarm has struck the others off its list,
-// and they enter it anew.
+// Restores the quorum of Consul and the swarm when a recovery excludes most of their voters.
+//
+// Both Raft groups restart from the state of one survivor. Consul's leader readmits servers that
+// return. The swarm has dropped the other managers, so they must leave and rejoin, however late.
 //
 // The request (fact::kQuorumRecovery) is committed with the recovery's intent and is covered by the
 // same confirmation. The survivor reports a result for each Raft group. No node leaves and rejoins
@@ -17,24 +17,24 @@
 
 namespace skep::coordinator {
 
-/// What goes into the ledger with a recovery of this epoch; empty: the majority is there.
+/// Returns the request to commit with a recovery in `epoch`. Empty if a quorum remains.
 FactUpdates quorum_recovery_facts(const PolicyInput& input, const std::vector<NodeId>& missing,
-                         Epoch epoch);
+                                  Epoch epoch);
 
-/// The same later, of the open recovery, where skep.yaml promised a majority that the swarm does
-/// not have: a node that it names as a manager is a worker still, and only a majority could make it
-/// one.
+/// Requests a quorum recovery during an open recovery, if the swarm turns out to have no quorum. A
+/// node that should be a manager may still be a worker, and promoting it requires a quorum.
 std::optional<Decision> plan_late_quorum_recovery(const PolicyInput& input,
-                                        const std::vector<NodeId>& missing, Epoch epoch);
+                                                  const std::vector<NodeId>& missing, Epoch epoch);
 
-/// Why no survivor can go on alone; empty: one can, or none has to.
-std::string describe_quorum_recovery_refusal(const PolicyInput& input, const std::vector<NodeId>& missing);
+/// Returns a refusal message if every server is missing, or "" if one remains.
+std::string describe_quorum_recovery_refusal(const PolicyInput& input,
+                                             const std::vector<NodeId>& missing);
 
 /// Returns the quorum recovery part of the node's spec for one Raft group.
 protocol::QuorumRecoverySpec quorum_recovery_spec(const ClusterState& state, const NodeId& node,
-                                 protocol::RaftGroup group);
+                                                  protocol::RaftGroup group);
 
-/// The keeper has said what came of a layer.
+/// Records the result that the survivor reported for one Raft group.
 std::optional<Decision> end_quorum_recovery(const PolicyInput& input);
 
 }  // namespace skep::coordinator

@@ -1,15 +1,13 @@
-// Recovery: after an outage of all members the cluster is seeded once more, in a new epoch, from
-// the highest position that is found (galera.md 2.5).
+// Recovery from a full outage: bootstraps again, in a new epoch, from the highest position
+// (galera.md 2.5). It deletes no data.
 //
-// A RecoveryIntent records it in the ledger.  In the same transaction the bootstrap gate is
-// closed and nobody is a member any more.  Each member that runs without a Primary is stopped in
-// order first, so that nothing moves on while positions are found; from there on the rules of every
-// seed hold.  Nothing is removed anywhere.
+// One transaction opens a RecoveryIntent, closes the bootstrap gate and clears all memberships.
+// Non-Primary members are then stopped, so that their positions cannot change, and the usual
+// bootstrap rules apply.
 //
-// A node that is left out may come back with rows that nobody else has, find the others by itself
-// and take what it lacks from a position that means something else by now: all would be Synced and
-// different.  So a recovery without a node gives the group another name, which that one does not
-// know, and it joins only after it has been told that, if it is not ahead.
+// An excluded node may return with transactions that no other node has. If it rejoined by IST, all
+// members would be Synced but have different data. A recovery that excludes a node therefore
+// renames the Galera cluster, and lets the node start with the new name only if it is not ahead.
 
 #pragma once
 
@@ -22,56 +20,54 @@
 
 namespace skep::coordinator {
 
-/// Every node is there and nobody is Primary for so long: no group forms by itself any more.  A
-/// member that finds none gives up after 34 s and is started again (galera.md 1.3); twice that.
+/// How long Galera gets to restore its Primary Component: two attempts, each of which times out
+/// after 34 s (galera.md 1.3).
 inline constexpr Duration kPrimaryRestoreTimeout{70'000};
-/// Where no last view is held by all of its members any more none comes back; some samples of it.
+/// The shorter timeout if no saved view can be restored. It covers a few samples.
 inline constexpr Duration kUnrestorableViewTimeout{10'000};
 
-/// The open one; null: none is under way.
+/// Returns the intent of the recovery in progress, or null.
 const Intent* open_recovery(const ClusterState& state);
 
-/// Whom it leaves out, in the YAML of today or not.
+/// Returns the nodes that the recovery excludes, even those that are no longer in skep.yaml.
 const std::vector<NodeId>& excluded_nodes(const Intent& recovery);
 
-/// The recovery under way goes on without this node.
 bool is_excluded_by_open_recovery(const ClusterState& state, const NodeId& node);
 
-/// It was left out by a recovery and has not joined since: its data may be of another branch of the
-/// same history, and is no candidate for any seed.
+/// Returns whether any recovery excluded the node and it has not rejoined. Its data may have
+/// diverged, so it is never chosen for a bootstrap.
 bool is_excluded(const ClusterState& state, const NodeId& node);
 
-/// It was left out, was not ahead, and has been told to join: it may have done so while no
-/// coordinator ran.  With the end of this `join` it is left out no more, as all it has is the
-/// group's.
+/// Returns whether an excluded node was allowed to join, because it was not ahead. It may have done
+/// so while no coordinator was running, so its exclusion ends when that permission does.
 bool is_readmitted(const ClusterState& state, const NodeId& node);
 
-/// This member is to stop: it serves nobody, and where it stands must be known first.
+/// Returns whether the member must stop so that its position can be recovered. False if Primary.
 bool is_fenced(const PolicyInput& input, const NodeState& node);
 
-/// The present epoch is that of a recovery which has its Primary: what is left is to join.
+/// Returns whether a recovery has finished in this epoch and a member is Primary.
 bool is_recovery_complete(const PolicyInput& input);
 
-/// Whether one may begin now, as the request asks for it; what it waits for, or why it must not.
+/// Opens if the requested recovery is safe: no member may be serving, every missing node is known
+/// to be off, and all others are online, unpaused and in skep.yaml.
 Gate gate_recovery(const PolicyInput& input);
 
-/// "skep recover --missing sw3", for `nodes` like "sw3 sw4".  Of a host of a person's own it has to
-/// be said that it is off, too.
+/// Returns the `skep recover` command that excludes `nodes`, which are separated by spaces.
 std::string recover_command(ProviderKind provider, const std::string& nodes);
 
-/// Why `up` gets no further though nothing moves: an outage of all that it may not mend by itself.
+/// Returns a refusal if the cluster is in a full outage that only the operator can end.
 std::optional<Error> check_outage(const PolicyInput& input);
 
-/// Asked for; or by itself, where the YAML allows that, nobody is left out and nothing else helps.
+/// Starts the requested recovery. With `recover: auto`, also starts one when all nodes are online
+/// and Galera has failed to restore the Primary Component.
 std::optional<Decision> begin_recovery(const PolicyInput& input);
-/// Who was left out speaks before anybody has seeded: it is asked where it stands like the others,
-/// in a new epoch.
+/// Restarts the recovery with any excluded nodes that came online before the bootstrap.
 std::optional<Decision> readmit_returned_nodes(const PolicyInput& input);
-/// The gate `seeded` has opened again.
+/// Closes the intent once the bootstrap gate is open again.
 std::optional<Decision> end_recovery(const PolicyInput& input);
 
-/// For a node that was left out: it is stopped and says where it stands before it may join; who
-/// holds what the cluster went on without never does by itself.
+/// Keeps an excluded node from joining until its position is known. Refuses with
+/// Reason::ExcludedNodeAhead if it has transactions that the cluster lacks.
 Gate gate_excluded(const PolicyInput& input, const NodeState& node);
 
 }  // namespace skep::coordinator

@@ -12,7 +12,7 @@ RecoveredPosition recovered_position(const NodeState& node) {
     return recovered;
   }
   if (!node.is_ready(protocol::reconciler::kPosition) || found.data == DataState::Unknown) {
-    recovered.unavailable = node.name.value + " has yet to look at its data";
+    recovered.unavailable = node.name.value + " has not inspected its data directory yet";
     return recovered;
   }
   recovered.data = found.data;

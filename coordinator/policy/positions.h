@@ -1,4 +1,4 @@
-// Census: what one node's data directory holds, as its agent told it for the epoch it promised.
+// The contents of a node's data directory, as input for the choice of a bootstrap node.
 
 #pragma once
 
@@ -20,21 +20,22 @@ using protocol::Position;
 
 struct RecoveredPosition {
   NodeId node;
-  std::string unavailable;  // why it is not known: "sw3 is lost"; empty: it is
+  std::string unavailable;  // Why nothing is known ("sw3 is unreachable"), or empty.
   DataState data = DataState::Unknown;
-  bool foreign = false;  // of a state that no seed of this cluster began
-  Position position;     // where data is HasState and it does not run
-  /// It disowned its state for a group that had not seen all of it, and stood here (parting.h).
+  bool foreign = false;  // The data does not come from a bootstrap of this cluster.
+  Position position;     // Valid if `data` is HasState and MariaDB is not running.
+  /// If the member aborted because it was ahead of its cluster: the cluster's seqno (divergence.h).
   std::optional<std::int64_t> ahead_of;
-  Epoch promised_epoch = 0;
-  bool running = false;   // its container runs
-  bool primary = false;   // and is Synced in a Primary component
-  std::string uuid;       // of that component
-  bool excluded = false;  // by a recovery: its data is no candidate (plan_recover.h)
-  bool interrupted_ddl = false;    // it ended in a schema change, which it may have or not (parting.h)
-  bool force_sst = false;      // it is to join by a whole copy (parting.h)
+  Epoch promised_epoch = 0;      // The agent will not bootstrap for an earlier epoch.
+  bool running = false;          // The MariaDB container is running.
+  bool primary = false;          // The member is Synced in a Primary Component.
+  std::string uuid;              // The state UUID of the running member.
+  bool excluded = false;         // See is_excluded().
+  bool interrupted_ddl = false;  // MariaDB stopped during a schema change.
+  bool force_sst = false;        // See needs_forced_sst().
 };
 
+/// Returns what the agent reported. The second form also sets `excluded` and `force_sst`.
 RecoveredPosition recovered_position(const NodeState& node);
 RecoveredPosition recovered_position(const ClusterState& state, const NodeState& node);
 

@@ -10,16 +10,17 @@
 namespace skep::coordinator {
 namespace {
 
-/// By this look: what is known of a lost node is old.
 bool has_current_health(const NodeView& node) {
-  return node.health && node.condition != NodeCondition::Lost && node.condition != NodeCondition::Stopped;
+  return node.health && node.condition != NodeCondition::Lost &&
+         node.condition != NodeCondition::Stopped;
 }
 
 bool is_serving(const NodeView& node) {
-  return has_current_health(node) && node.condition != NodeCondition::Refused && node.stage == protocol::Stage::Serving;
+  return has_current_health(node) && node.condition != NodeCondition::Refused &&
+         node.stage == protocol::Stage::Serving;
 }
 
-/// The highest of the others, where the database rests on each of them and `node` is silent.
+/// Returns the others' highest seqno, if they are all online and stopped and `node` is offline.
 std::optional<std::int64_t> highest_stopped_seqno(const View& view, const NodeId& node) {
   std::int64_t best = -1;
   for (const NodeView& other : view.nodes) {
@@ -34,25 +35,25 @@ std::optional<std::int64_t> highest_stopped_seqno(const View& view, const NodeId
   return best < 0 ? std::nullopt : std::optional(best);
 }
 
-/// A `down` would not do: Consul keeps asking for the vote of the other.
+/// Does not suggest `skep down`, because Consul would still need the removed node's vote.
 std::vector<std::string> quorum_fix(std::uint32_t size, const View& view, const NodeId& node) {
-  std::vector<std::string> fix{"one more node in skep.yaml, then skep up"};
+  std::vector<std::string> fix{"Add another node to skep.yaml and run `skep up`."};
   if (size != 2) return fix;
   const std::string& name = node.value;
-  // A host that is switched on for another use starts no member then.
+  // Disable the agent, so that the member does not start if the host is reused.
   const bool hosts = view.provider == "hosts";
-  fix.push_back("or, to go on with one, cut its power: skep ssh " + name + " -- " +
-                 (hosts ? "sh -c 'systemctl disable skep-agent; poweroff -f'" : "poweroff -f"));
-  fix.push_back("skep recover --missing " + name + (hosts ? " --assume-off " + name : "") +
-                 ", and then this once more");
+  fix.emplace_back("Or, to continue with a single node, run these commands and retry:");
+  fix.push_back("skep ssh " + name + " -- " +
+                (hosts ? "sh -c 'systemctl disable skep-agent; poweroff -f'" : "poweroff -f"));
+  fix.push_back("skep recover --missing " + name + (hosts ? " --assume-off " + name : ""));
   return fix;
 }
 
 std::optional<RemovalRefusal> check_galera_removal(const View& view, const NodeView& node,
-                                 std::optional<std::int64_t> lose_after) {
+                                                   std::optional<std::int64_t> lose_after) {
   const std::string& name = node.name.value;
   std::uint32_t available = 0;
-  std::uint32_t size = 0;  // of their view, which may have members that are not heard here
+  std::uint32_t size = 0;  // The Galera view, which may include members with offline agents.
   std::int64_t best = -1;
   const NodeView* idle = nullptr;
   for (const NodeView& other : view.nodes) {
@@ -66,57 +67,61 @@ std::optional<RemovalRefusal> check_galera_removal(const View& view, const NodeV
     best = std::max(best, other.health->galera.last_committed);
   }
   if (const auto at = highest_stopped_seqno(view, node.name); at && *at < view.highest_seqno) {
-    return RemovalRefusal{Reason::RemovalLosesData,
-                fmt::format("the others stand at {}, and {} was seen committed: what came after "
-                            "that is on {} alone. Bring it back; where its disk is gone for good, "
-                            "--lose-after {} goes on without it",
-                            *at, view.highest_seqno, name, *at),
-                {"skep up", fmt::format("skep replace {} --lose-after {}", name, *at)},
-                *at};
+    return RemovalRefusal{
+        Reason::RemovalLosesData,
+        fmt::format("the other members are at seqno {}, but {} was committed, so only {} "
+                    "has the rest. Bring it back, or accept the loss with --lose-after {}",
+                    *at, view.highest_seqno, name, *at),
+        {"skep up", fmt::format("skep replace {} --lose-after {}", name, *at)},
+        *at};
   }
   if (available == 0) {
-    return RemovalRefusal{Reason::RemovalMayLoseData,
-                "no other member serves: the newest rows may be on " + name + " alone",
-                {"skep status", "skep recover --dry-run"}};
+    return RemovalRefusal{
+        Reason::RemovalMayLoseData,
+        "no other member is serving, so " + name + " may have the only copy of the newest data",
+        {"skep status", "skep recover --dry-run"}};
   }
   if (is_in_primary(node) && idle != nullptr) {
     return RemovalRefusal{Reason::OneRemovalAtATime,
-                name + " takes part, and " + idle->name.value +
-                    " does not serve: one node is taken out at a time",
-                {"skep why " + idle->name.value}};
+                          name + " is an active member, and " + idle->name.value +
+                              " is not serving. Only one node may be out of service at a time",
+                          {"skep why " + idle->name.value}};
   }
   if (2 * available <= size) {
-    return RemovalRefusal{Reason::RemovalBreaksQuorum,
-                fmt::format("Galera: without {} there would be {} of {} members, no majority, and "
-                            "the database would stop",
-                            name, available, size),
-                quorum_fix(size, view, node.name)};
+    return RemovalRefusal{
+        Reason::RemovalBreaksQuorum,
+        fmt::format(
+            "Galera would lose its quorum and stop: without {}, only {} of {} members remain", name,
+            available, size),
+        quorum_fix(size, view, node.name)};
   }
-  // The others may have passed its number since, with other rows.
+  // A node that was ahead keeps its unique rows even after the others have passed its seqno.
   const bool lost = node.condition == NodeCondition::Lost;
   const bool named = lost && lose_after && *lose_after <= best;
   if (node.position.source == PositionSource::AheadOfCluster && lost && !named) {
-    return RemovalRefusal{Reason::RemovalLosesData,
-                fmt::format("{} stands at {}, with rows that its group does not have. Bring it "
-                            "back; where its disk is gone for good, --lose-after {} goes on "
-                            "without it",
-                            name, node.position.seqno, best),
-                {fmt::format("skep replace {} --lose-after {}", name, best)},
-                best};
+    return RemovalRefusal{
+        Reason::RemovalLosesData,
+        fmt::format("{} (seqno {}) has transactions that the cluster lacks. Bring it "
+                    "back, or accept the loss with --lose-after {}",
+                    name, node.position.seqno, best),
+        {fmt::format("skep replace {} --lose-after {}", name, best)},
+        best};
   }
   if (node.position.source == PositionSource::AheadOfCluster && !named) {
-    return RemovalRefusal{Reason::DataAheadOfCluster,
-                fmt::format("{} stands at {}, with rows that its group does not have. Save what is "
-                            "wanted, then take its data folder away",
-                            name, node.position.seqno),
-                {"skep why " + name}};
+    return RemovalRefusal{
+        Reason::DataAheadOfCluster,
+        fmt::format("{} (seqno {}) has transactions that the cluster lacks. Save the rows "
+                    "you need, then move its data directory away",
+                    name, node.position.seqno),
+        {"skep why " + name}};
   }
   if (!is_in_primary(node) && best < view.highest_seqno) {
-    return RemovalRefusal{Reason::RemovalMayLoseData,
-                fmt::format("the others stand at {}, and {} was seen committed: the rows between "
-                            "may be on {} alone",
-                            best, view.highest_seqno, name),
-                {"skep status"}};
+    return RemovalRefusal{
+        Reason::RemovalMayLoseData,
+        fmt::format("the other members are at seqno {}, but {} was committed, so {} may "
+                    "have the only copy of the rest",
+                    best, view.highest_seqno, name),
+        {"skep status"}};
   }
   return std::nullopt;
 }
@@ -130,8 +135,8 @@ bool leads_group(const NodeView& node, const VoterGroup& voters) {
   return has_current_health(node) && is_leader(*node.health, voters.group);
 }
 
-std::optional<RemovalRefusal> check_raft_removal(const View& view, const NodeId& node, bool isolated,
-                                  const VoterGroup& voters) {
+std::optional<RemovalRefusal> check_raft_removal(const View& view, const NodeId& node,
+                                                 bool isolated, const VoterGroup& voters) {
   const std::size_t all = server_count(view.nodes.size());
   std::size_t available = 0;
   bool has_leader = false;
@@ -145,22 +150,24 @@ std::optional<RemovalRefusal> check_raft_removal(const View& view, const NodeId&
       has_leader = has_leader || leads_group(other, voters);
     }
   }
-  // Where they have a leader without one that is off, they need none of it: a recovery may have
-  // left others out, too.
+  // If the others have a leader without this node, they do not need its vote. A recovery may have
+  // left the group with fewer voters than skep.yaml implies.
   if (!votes || 2 * available > all || (isolated && has_leader)) return std::nullopt;
-  return RemovalRefusal{Reason::RemovalBreaksQuorum,
-              fmt::format("{}: without {} there would be {} of {}, no majority", voters.label,
-                          node.value, available, all),
-              {"skep status", "skep up"}};
+  return RemovalRefusal{
+      Reason::RemovalBreaksQuorum,
+      fmt::format("{} would lose its quorum: without {}, only {} of {} voters remain", voters.label,
+                  node.value, available, all),
+      {"skep status", "skep up"}};
 }
 
-/// The database is stopped, and whoever was last in it is another one: that one has every row.  Its
-/// agent speaks, and does not contradict the ledger, which may be an old copy.
+/// Returns whether another node was the last to shut down cleanly, and so has every row. Its agent
+/// must be online and agree with the ledger, which could be an old copy.
 bool has_other_last_member(const View& view, const NodeId& node) {
   return std::ranges::any_of(view.nodes, [&](const NodeView& other) {
-    return other.name != node && other.position.source == PositionSource::StoppedLast && other.health &&
-           other.condition != NodeCondition::Lost && other.condition != NodeCondition::Refused &&
-           other.position.uuid == view.state_uuid && other.position.seqno >= view.highest_seqno;
+    return other.name != node && other.position.source == PositionSource::StoppedLast &&
+           other.health && other.condition != NodeCondition::Lost &&
+           other.condition != NodeCondition::Refused && other.position.uuid == view.state_uuid &&
+           other.position.seqno >= view.highest_seqno;
   });
 }
 
@@ -172,33 +179,33 @@ bool is_in_primary(const NodeView& node) {
 }
 
 std::optional<RemovalRefusal> check_removal(const View& view, const NodeId& node, bool isolated,
-                              std::optional<std::int64_t> lose_after) {
+                                            std::optional<std::int64_t> lose_after) {
   const auto found = std::ranges::find(view.nodes, node, &NodeView::name);
   if (found == view.nodes.end()) {
-    return RemovalRefusal{Reason::UnknownNode,
-                node.value + " is not in the cluster that the running command sees",
-                {"skep up"}};
+    return RemovalRefusal{
+        Reason::UnknownNode, node.value + " is not known to the running coordinator", {"skep up"}};
   }
   const bool loss_accepted = lose_after && highest_stopped_seqno(view, node) == lose_after;
   const bool safely_stopped = loss_accepted || has_other_last_member(view, node);
   if (view.down && !safely_stopped) {
     return RemovalRefusal{Reason::RemovalMayLoseData,
-                "the layers are off by `skep down`, and the newest rows may be on " + node.value,
-                {"skep up"}};
+                          "the cluster is stopped, and the newest data may be on " + node.value,
+                          {"skep up"}};
   }
   if (view.state_uuid.empty()) {
-    return RemovalRefusal{Reason::ClusterNotCreated,
-                "nothing was ever seeded here: there are no rows that another machine could copy",
-                view.provider == "local"
-                    ? std::vector<std::string>{"skep local destroy", "skep up"}
-                    : std::vector<std::string>{"skep cancel " + node.value, "skep up"}};
+    return RemovalRefusal{
+        Reason::ClusterNotCreated,
+        "the cluster was never bootstrapped, so a new machine has no data to copy",
+        view.provider == "local"
+            ? std::vector<std::string>{"skep local destroy", "skep up"}
+            : std::vector<std::string>{"skep cancel " + node.value, "skep up"}};
   }
   if (!safely_stopped) {
     if (auto refused = check_galera_removal(view, *found, lose_after)) return refused;
   }
-  for (const VoterGroup& voters : {VoterGroup{protocol::RaftGroup::Consul, "Consul's servers"},
-                             VoterGroup{protocol::RaftGroup::Swarm, "the swarm's managers"}}) {
-    // Before its first leader it has no majority to lose.
+  for (const VoterGroup& voters : {VoterGroup{protocol::RaftGroup::Consul, "Consul"},
+                                   VoterGroup{protocol::RaftGroup::Swarm, "the swarm"}}) {
+    // A stopped group has no quorum to lose.
     const auto has_leader = [&](const NodeView& other) { return leads_group(other, voters); };
     if (safely_stopped && std::ranges::none_of(view.nodes, has_leader)) continue;
     if (auto refused = check_raft_removal(view, node, isolated, voters)) return refused;

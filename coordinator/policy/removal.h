@@ -1,4 +1,4 @@
-// Spare: whether a cluster goes on without the machine of a node, and without its rows.  Pure.
+// Decides whether a node's machine can be destroyed without losing data or a quorum.
 
 #pragma once
 
@@ -18,14 +18,16 @@ struct RemovalRefusal {
   std::optional<std::int64_t> lose_after = {};  // The --lose-after that would lift the refusal.
 };
 
-/// Its member answers from within the Primary, as far as its agent was heard now.
+/// Returns whether the node's agent currently reports it as part of a Primary Component.
 bool is_in_primary(const NodeView& node);
 
-/// Why the machine of this node may not end now; nothing: the others hold every row, and every
-/// majority without it.  `apart`: it has a part in none, by the provider's word that it is off or
-/// since a recovery went on without it.  `lose_after`: Request's; where the database rests, and the
-/// others stand just there, or where this node is lost and was ahead of its group.
+/// Returns a refusal, or nullopt if the other nodes have every committed row and keep the quorums
+/// of Galera, Consul and the swarm.
+///
+/// `isolated` means that the node cannot be voting: it is powered off, or a recovery excluded it.
+/// `lose_after` accepts data loss in two cases: the others are stopped at exactly that seqno, or
+/// the node is unreachable and was ahead of the cluster.
 std::optional<RemovalRefusal> check_removal(const View& view, const NodeId& node, bool isolated,
-                              std::optional<std::int64_t> lose_after = {});
+                                            std::optional<std::int64_t> lose_after = {});
 
 }  // namespace skep::coordinator

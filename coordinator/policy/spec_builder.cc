@@ -20,11 +20,11 @@
 namespace skep::coordinator {
 namespace {
 
-/// Galera's own limit of wsrep_cluster_name.
+/// Galera's limit for wsrep_cluster_name, in bytes.
 constexpr std::size_t kMaxGaleraClusterName = 32;
 
-using protocol::NodeSpec;
 using protocol::BootstrapMode;
+using protocol::NodeSpec;
 using protocol::Stage;
 using protocol::SwarmAction;
 
@@ -40,21 +40,20 @@ std::vector<protocol::Peer> peers(const PolicyInput& input) {
   const std::size_t first = server_count(nodes.size());
   for (std::size_t i = 0; i < nodes.size(); ++i) {
     const std::string address = private_address(input, i);
-    // A machine that is not made yet has no address; nobody waits for it here.
+    // Skip machines that do not exist yet, so that they do not delay the others.
     if (address.empty()) continue;
-    all.push_back(
-        {.node = nodes[i].name,
-         .private_address = address,
-         .overlay_address = overlay_address(input.config.overlay_subnet,
-                                            node_number(input.state, nodes[i].name, i)),
-         .consul_server = i < first,
-         .swarm_manager = i < first,
-         .excluded = is_excluded(input.state, nodes[i].name)});
+    all.push_back({.node = nodes[i].name,
+                   .private_address = address,
+                   .overlay_address = overlay_address(input.config.overlay_subnet,
+                                                      node_number(input.state, nodes[i].name, i)),
+                   .consul_server = i < first,
+                   .swarm_manager = i < first,
+                   .excluded = is_excluded(input.state, nodes[i].name)});
   }
   return all;
 }
 
-/// Another one since a recovery that left a node out (plan_recover.h); within what Galera takes.
+/// Returns the configured name, plus ".EPOCH" after a recovery excluded a node (plan_recover.h).
 std::string galera_cluster_name(const PolicyInput& input) {
   const std::string& own = input.config.galera.cluster_name;
   const std::string& name = own.empty() ? input.config.cluster : own;
@@ -64,7 +63,6 @@ std::string galera_cluster_name(const PolicyInput& input) {
   return name.substr(0, kMaxGaleraClusterName - end.size()) + end;
 }
 
-/// What is a node's own of what the YAML and the ground say.
 void add_node_settings(const PolicyInput& input, const NodeState& node, NodeSpec& spec) {
   const auto& nodes = input.config.nodes;
   const auto own = std::find_if(nodes.begin(), nodes.end(),
@@ -80,7 +78,8 @@ Secret join_token(const Fleet& fleet, bool manager) {
   for (const NodeState& node : fleet.nodes) {
     const ReconcilerStatus* reconciler = node.reconciler(protocol::reconciler::kSwarm);
     if (reconciler == nullptr) continue;
-    const Secret& token = manager ? reconciler->report.join_tokens.manager : reconciler->report.join_tokens.worker;
+    const Secret& token =
+        manager ? reconciler->report.join_tokens.manager : reconciler->report.join_tokens.worker;
     if (!token.empty()) return token;
   }
   return {};
@@ -102,8 +101,8 @@ protocol::SwarmSpec build_swarm_spec(const PolicyInput& input, const NodeSpec& s
   const bool manager = std::ranges::any_of(spec.peers, [&](const protocol::Peer& peer) {
     return peer.node == spec.node && peer.swarm_manager;
   });
-  // Into a swarm that stands nobody comes with a vote: were the machine lost again before the entry
-  // of the one that it replaces is struck off, half of them would be dead.  The managers give it.
+  // A node joins a running cluster as a worker, and is promoted later. If a replacement joined as a
+  // manager and failed before its predecessor was removed, half of the managers would be dead.
   const bool votes = manager && !is_gate_open(state, fact::kBootstrapGate);
   swarm.join_token = join_token(input.fleet, votes);
   for (const protocol::Peer& peer : spec.peers) {
@@ -147,8 +146,9 @@ NodeSpec build_common_spec(const PolicyInput& input, const SpecEnvironment& envi
   NodeSpec spec{.cluster = input.state.get(fact::kClusterId),
                 .cluster_name = config.cluster,
                 .peers = peers(input),
-                .private_subnet = environment.provider.private_subnet.empty() ? config.private_subnet
-                                                                      : environment.provider.private_subnet,
+                .private_subnet = environment.provider.private_subnet.empty()
+                                      ? config.private_subnet
+                                      : environment.provider.private_subnet,
                 .disk = config.disk,
                 .resolv = config.resolv,
                 .engine = config.engine,
@@ -183,10 +183,8 @@ namespace {
 StageLimit limit_by_gates(const PolicyInput& input, const NodeState& node) {
   if (Gate gate = gate_quorate(input); !gate.open) return {Stage::Prepared, std::move(gate)};
   if (Gate gate = gate_swarm(input, node); !gate.open) return {Stage::Quorate, std::move(gate)};
-  if (Gate gate = gate_network(input, node); !gate.open)
-    return {Stage::Swarmed, std::move(gate)};
-  if (Gate gate = gate_join(input, node); !gate.open)
-    return {Stage::Networked, std::move(gate)};
+  if (Gate gate = gate_network(input, node); !gate.open) return {Stage::Swarmed, std::move(gate)};
+  if (Gate gate = gate_join(input, node); !gate.open) return {Stage::Networked, std::move(gate)};
   return {Stage::Serving, Gate::pass()};
 }
 
@@ -196,9 +194,9 @@ StageLimit stage_limit(const PolicyInput& input, const NodeState& node) {
   StageLimit limit = limit_by_gates(input, node);
   const Stage maximum = target_stage(input);
   if (limit.until <= maximum) return limit;
-  return {maximum, Gate::wait(Reason::TargetStageReached, "goes no further than " +
-                                                           std::string(protocol::to_string(maximum)) +
-                                                           ", as asked")};
+  return {maximum,
+          Gate::wait(Reason::TargetStageReached, "stopping at the requested stage, " +
+                                                     std::string(protocol::to_string(maximum)))};
 }
 
 Stage target_stage(const PolicyInput& input) {
@@ -213,8 +211,10 @@ NodeSpec build_spec(const PolicyInput& input, const NodeSpec& common, const Node
   spec.wait_message = limit.gate.message;
   spec.wait_reason = limit.gate.reason;
   spec.swarm = build_swarm_spec(input, spec);
-  spec.swarm.quorum_recovery = quorum_recovery_spec(input.state, node.name, protocol::RaftGroup::Swarm);
-  spec.consul.quorum_recovery = quorum_recovery_spec(input.state, node.name, protocol::RaftGroup::Consul);
+  spec.swarm.quorum_recovery =
+      quorum_recovery_spec(input.state, node.name, protocol::RaftGroup::Swarm);
+  spec.consul.quorum_recovery =
+      quorum_recovery_spec(input.state, node.name, protocol::RaftGroup::Consul);
   const Intent* network = input.state.intent(NetworkCreateIntent{current_incarnation(input.state)});
   spec.network.create =
       network != nullptr && network->state == IntentState::Open && network->node == node.name;
@@ -224,14 +224,14 @@ NodeSpec build_spec(const PolicyInput& input, const NodeSpec& common, const Node
     spec.target_stage = Stage::Serving;
     spec.galera.run = false;
     spec.galera.stopped = true;
-    spec.wait_message = "waits for every member to stop: then it is found where each stands";
+    spec.wait_message = "waiting for all members to stop for position recovery";
     spec.wait_reason = Reason::StoppingForRecovery;
   }
   return spec;
 }
 
-NodeSpec build_teardown_spec(const PolicyInput& input, const NodeSpec& common, const NodeState& node,
-                   Tick started) {
+NodeSpec build_teardown_spec(const PolicyInput& input, const NodeSpec& common,
+                             const NodeState& node, Tick started) {
   NodeSpec spec = common;
   add_node_settings(input, node, spec);
   const StopOrder order = stop_order(input, started);
@@ -246,7 +246,7 @@ NodeSpec build_teardown_spec(const PolicyInput& input, const NodeSpec& common, c
   spec.galera.stopped = order.step == StopStep::Teardown || its_turn || stop_sent || !running;
   spec.galera.run = !spec.galera.stopped;
   spec.down = order.step == StopStep::Teardown || (node.sent && node.sent->down);
-  // A node without a member rests while the others' stop: nothing is mended that will go.
+  // A node without a running member idles, rather than repair what is about to be torn down.
   spec.target_stage = spec.down || running || stop_sent ? Stage::Serving : Stage::Enrolled;
   spec.purge = input.state.get(fact::kDownPurges);
   spec.wipe_data = input.state.get(fact::kDownWipesData);
@@ -258,9 +258,9 @@ NodeSpec build_teardown_spec(const PolicyInput& input, const NodeSpec& common, c
 bool is_equivalent_spec(const NodeSpec& sent, NodeSpec desired) {
   desired.wait_message = sent.wait_message;
   desired.wait_reason = sent.wait_reason;
-  // Rises with every row that is written; it goes out with the next goal that differs in more.
+  // This rises with every write, so it is only sent along with other changes.
   desired.galera.highest_seqno = sent.galera.highest_seqno;
-  // Whom to ask matters only together with a token.
+  // The managers' addresses matter only together with a new token.
   desired.swarm.managers = sent.swarm.managers;
   if (desired.swarm.join_token.empty()) desired.swarm.join_token = sent.swarm.join_token;
   return sent == desired;

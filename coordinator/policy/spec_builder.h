@@ -1,4 +1,4 @@
-// Goal: what a node should be now: its NodeSpec, from the YAML, the ledger and the gates.  Pure.
+// Builds each node's spec from the configuration, the ledger and the gates.
 
 #pragma once
 
@@ -10,7 +10,7 @@
 
 namespace skep::coordinator {
 
-/// What goals are made from beside YAML and ledger.
+/// The inputs of a spec that are in neither skep.yaml nor the ledger.
 struct SpecEnvironment {
   ProviderEnvironment provider;
   std::string ca_certificate;  // PEM
@@ -18,31 +18,33 @@ struct SpecEnvironment {
   Secret root_password;
 };
 
-/// How far this node may climb now, and the words of the gate that holds it.
+/// The highest stage that a node may reach now.
 struct StageLimit {
   protocol::Stage until = protocol::Stage::Prepared;
-  Gate gate;  // of the gate after `until`; open: nothing holds it
+  Gate gate;  // The gate after `until`. Open if nothing limits the node.
 };
 
-/// The last stage of this run: Serving unless less was asked for and nothing was seeded yet.
+/// Returns Request::until, or Stage::Serving once the cluster is bootstrapped.
 protocol::Stage target_stage(const PolicyInput& input);
 
+/// Returns the limit set by the node's first closed gate or by target_stage().
 StageLimit stage_limit(const PolicyInput& input, const NodeState& node);
 
-/// What YAML and ground say to all nodes: everything but gates, generations and a node's own.
+/// Returns the part of the spec that is the same for all nodes.
 protocol::NodeSpec build_common_spec(const PolicyInput& input, const SpecEnvironment& environment);
 
+/// Completes `common`, the result of build_common_spec(), for one node.
 protocol::NodeSpec build_spec(const PolicyInput& input, const protocol::NodeSpec& common,
-                        const NodeState& node);
+                              const NodeState& node);
 
-/// The same under `down`: one member after another stops, then all layers go.
+/// Replaces build_spec() during a teardown; see stop_order(). `started` is the start of the run.
 protocol::NodeSpec build_teardown_spec(const PolicyInput& input, const protocol::NodeSpec& common,
-                             const NodeState& node, Tick started);
+                                       const NodeState& node, Tick started);
 
-/// Nothing that a room acts on differs: the words of a gate may, and a token that was used.
+/// Returns whether the specs differ only in ways that need no new generation, such as a message.
 bool is_equivalent_spec(const protocol::NodeSpec& sent, protocol::NodeSpec desired);
 
-/// "consul:1.15" -> "10.77.0.1:5000/consul:1.15" where the ground has a registry and the name none.
+/// Prefixes `image` with `registry`, unless that is empty or the image already names a registry.
 std::string image_name(const std::string& registry, const std::string& image);
 
 }  // namespace skep::coordinator

@@ -12,23 +12,26 @@
 namespace skep::coordinator {
 namespace {
 
-/// `down` goes on without a node that has not spoken after so long.
+/// How long `skep down` waits for all nodes to report before it starts without some.
 constexpr Duration kDownConnectTimeout{10'000};
 
 bool is_member_running(const NodeState& node) {
   const ReconcilerStatus* reconciler = node.reconciler(protocol::reconciler::kGalera);
-  // The room's own word comes first; the next sample may be two seconds away.
+  // Prefer the reconciler's report, because the next health sample may be two seconds away.
   const bool stopped = reconciler != nullptr && node.sent && node.sent->galera.stopped &&
-                    node.observed_for_current_spec(*reconciler) && node.galera_findings().stopped;
+                       node.observed_for_current_spec(*reconciler) &&
+                       node.galera_findings().stopped;
   return !stopped && node.health && node.health->galera.container_running;
 }
 
-/// It was told to stop and does not get there: an earlier room is in the way, or time is up.
+/// Returns whether a requested stop has timed out or is blocked by an earlier reconciler.
 bool is_stop_stalled(const NodeState& node, Tick now) {
   if (!node.sent || !node.sent->galera.stopped) return false;
   const ReconcilerStatus* reconciler = blocking_reconciler(node);
-  const bool blocked = reconciler != nullptr && reconciler->report.reconciler.value != protocol::reconciler::kGalera &&
-                      node.observed_for_current_spec(*reconciler) && now - node.generation_sent_at > kAgentSilenceTimeout;
+  const bool blocked = reconciler != nullptr &&
+                       reconciler->report.reconciler.value != protocol::reconciler::kGalera &&
+                       node.observed_for_current_spec(*reconciler) &&
+                       now - node.generation_sent_at > kAgentSilenceTimeout;
   return blocked || now - node.generation_sent_at > kMemberStopTimeout;
 }
 
@@ -61,19 +64,19 @@ bool is_first_node_unlisted(const PolicyInput& input) {
 std::string describe_awaited_node(const PolicyInput& input, const NodeId& node) {
   if (const NodeState* found = input.fleet.find(node)) return describe_node(*found);
   const bool hosts = input.config.provider == ProviderKind::Hosts;
-  return node.value + " is not in " + input.config.path +
-         " any more. Name it there again, then `skep up`" +
-         (hosts ? "; where its host is gone for good, `skep replace " + node.value + "` before that"
+  return node.value + " is no longer in " + input.config.path + ". Add it back and run `skep up`" +
+         (hosts ? ". If its host is permanently lost, run `skep replace " + node.value +
+                      "` before `skep up`"
                 : "");
 }
 
 Gate wait_for_node(const PolicyInput& input, Reason reason, const std::string& message,
-             const NodeId& node) {
+                   const NodeId& node) {
   std::string text = message + ": " + describe_awaited_node(input, node);
-  // In the place of one that is gone another begins.
+  // If the node was removed, another one takes over its task.
   const bool can_progress = input.fleet.find(node) != nullptr || is_gone(input, node);
   return can_progress ? Gate::wait(reason, std::move(text))
-               : Gate::refuse(Reason::NodeNotInConfig, std::move(text));
+                      : Gate::refuse(Reason::NodeNotInConfig, std::move(text));
 }
 
 bool is_unenrolled(const ClusterState& state, const NodeId& node) {
@@ -82,7 +85,7 @@ bool is_unenrolled(const ClusterState& state, const NodeId& node) {
 
 bool is_gone(const PolicyInput& input, const NodeId& node) {
   const ClusterState& state = input.state;
-  // One that an `adopt` did not take over has no key here, and may run.
+  // A node that `skep adopt` skipped has no key in the ledger, but may still be running.
   return input.fleet.find(node) == nullptr && is_unenrolled(state, node) &&
          !state.has(fact::kNotAdopted.of(node));
 }
@@ -92,21 +95,23 @@ StopOrder stop_order(const PolicyInput& input, Tick started) {
   const Tick now = input.now.tick;
   for (const NodeState& node : nodes) {
     if (is_unenrolled(input.state, node.name) || now - started > kDownConnectTimeout) continue;
-    // An agent that has just been started does not know of its member at its first sample.
+    // The first sample of a restarted agent does not yet show whether MariaDB is running.
     const bool known =
         node.phase == Phase::Online ? node.samples >= 2 : node.phase == Phase::Refused;
     if (!known)
-      return {.message = "waits to hear " + node.name.value, .reason = Reason::NodeUnreachable};
+      return {.message = "waiting for " + node.name.value + " to report",
+              .reason = Reason::NodeUnreachable};
   }
   const NodeState* next = nullptr;
   for (auto at = nodes.rbegin(); at != nodes.rend(); ++at) {
     const NodeState& node = *at;
-    // Who takes its layers off has no turn any more; its last sample may still say that it runs.
+    // Skip a node that is already tearing down, even if its last sample shows a running member.
     const bool tearing_down = node.sent && node.sent->down;
-    if (node.phase != Phase::Online || node.refused || tearing_down || !is_member_running(node)) continue;
-    // What stands in its own turn is stopped with the layers, by the same room.
+    if (node.phase != Phase::Online || node.refused || tearing_down || !is_member_running(node))
+      continue;
+    // A member whose stop has stalled is stopped by the teardown instead.
     if (is_stop_stalled(node, now)) continue;
-    // Without their donors joiners would be a group of no history.
+    // Stop joiners first. Without their donors they would form a cluster with no data.
     const bool has_data = holds_data(node, input.state.get(fact::kStateUuid));
     if (next == nullptr || !has_data) next = &node;
     if (!has_data) break;
@@ -114,7 +119,7 @@ StopOrder stop_order(const PolicyInput& input, Tick started) {
   if (next == nullptr) return {.step = StopStep::Teardown};
   return {.step = StopStep::StopMembers,
           .stopping = next,
-          .message = "waits for " + next->name.value + "'s member to stop",
+          .message = "waiting for MariaDB on " + next->name.value + " to stop",
           .reason = Reason::AwaitingStopTurn};
 }
 
@@ -126,7 +131,7 @@ bool is_torn_down(const NodeState& node) {
   return std::ranges::all_of(node.reconcilers, [&](const auto& entry) {
     const ReconcilerStatus& reconciler = entry.second;
     if (reconciler.report.generation < node.teardown_generation) return true;
-    // One that works again has found something to take off, such as data that are to be wiped now.
+    // A reconciler that is working again has found more to remove, such as data to wipe.
     const bool ready = reconciler.report.state == protocol::ReconcilerState::Ready;
     return ready && reconciler.ready_generation >= node.teardown_generation;
   });

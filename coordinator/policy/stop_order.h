@@ -1,5 +1,4 @@
-// Order of stop: `down` takes the members out one after another: first those that still take a
-// copy, then the last of the YAML first.
+// The order in which `skep down` stops members, and queries about nodes missing from skep.yaml.
 
 #pragma once
 
@@ -8,49 +7,49 @@
 
 namespace skep::coordinator {
 
-/// A database's stop has 300 s of grace; then a bit for the agent to say so.
+/// MariaDB's shutdown grace period of 300 s, plus time for the agent to report.
 inline constexpr Duration kMemberStopTimeout{330'000};
 
 enum class StopStep : std::uint8_t {
-  AwaitReports,   // who runs is not known yet
-  StopMembers,  // one member is being stopped
-  Teardown,   // no member runs: all layers off, on every node at once
+  AwaitReports,  // It is not yet known which members are running.
+  StopMembers,   // One member is being stopped.
+  Teardown,      // All nodes remove their services in parallel.
 };
 
 struct StopOrder {
   StopStep step = StopStep::AwaitReports;
-  const NodeState* stopping = nullptr;  // of Members
+  const NodeState* stopping = nullptr;  // Set for StopMembers.
   std::string message;
   Reason reason = Reason::None;
 };
 
-/// Counted from `began`, when the run did.
+/// Returns the current step. Members stop one at a time: joiners first, then in reverse node order.
+/// `started` is the start of the run.
 StopOrder stop_order(const PolicyInput& input, Tick started);
 
-/// It was told to take its layers off, and has proved it.
+/// Returns whether the node has verified its teardown in this run.
 bool is_torn_down(const NodeState& node);
 
-/// Enrolled, or of the cluster when it was adopted, and not in the YAML, as when that misspells it:
-/// nobody would take its layers off.
-/// "sw1 sw2"; empty: there is none.
+/// Returns the nodes that belong to the cluster but are not in skep.yaml, separated by spaces. The
+/// cause may be a typo. They may be running, and the coordinator cannot see or stop them.
 std::string unlisted_node_names(const PolicyInput& input);
 
-/// One of those comes before all that the YAML names, by its number (number.h).
+/// Returns whether an unlisted node has a lower number than every listed node.
 bool is_first_node_unlisted(const PolicyInput& input);
 
-/// How the node stands for which the others wait; one that is not in the YAML: how that ends.
+/// Returns describe_node(), or advice on what to do if the node is not in skep.yaml.
 std::string describe_awaited_node(const PolicyInput& input, const NodeId& node);
 
-/// Closed until that node has done its part: `words`, then how it stands.  Refused where the YAML
-/// lacks it and it may be there: this command never hears of it, and a person must name it again.
+/// Returns a gate that waits for `node`, with its state appended to `message`. Refuses with
+/// Reason::NodeNotInConfig if the node is unlisted, because that wait would never end.
 Gate wait_for_node(const PolicyInput& input, Reason reason, const std::string& message,
-             const NodeId& node);
+                   const NodeId& node);
 
-/// Never enrolled: there is nothing of ours on it.
+/// Returns whether the ledger has no agent key for the node.
 bool is_unenrolled(const ClusterState& state, const NodeId& node);
 
-/// It is not in the YAML any more, and its machine was given up for good (`replace`, `cancel`):
-/// nothing comes of what it had begun.
+/// Returns whether the node is not in skep.yaml and `skep replace` or `skep cancel` has removed its
+/// machine. Whatever it had started will never finish.
 bool is_gone(const PolicyInput& input, const NodeId& node);
 
 }  // namespace skep::coordinator

@@ -7,8 +7,8 @@
 #include "coordinator/model/report.h"
 #include "coordinator/model/serving.h"
 #include "coordinator/policy/gate_join.h"
-#include "coordinator/policy/pending_changes.h"
 #include "coordinator/policy/pause.h"
+#include "coordinator/policy/pending_changes.h"
 #include "coordinator/policy/plan_recover.h"
 #include "coordinator/policy/positions.h"
 #include "coordinator/policy/spec_builder.h"
@@ -21,7 +21,7 @@ namespace {
 using protocol::ReconcilerState;
 using protocol::Stage;
 
-/// The ledger knows an agent there, and it is not heard.
+/// Returns whether an enrolled agent is offline. During a bring-up, it must have been online first.
 bool is_lost(const PolicyInput& input, const NodeState& node) {
   if (node.phase == Phase::Lost) return true;
   if (input.request.brings_up() || node.phase == Phase::Online) return false;
@@ -37,36 +37,40 @@ std::optional<Duration> last_seen(const PolicyInput& input, const NodeState& nod
 
 void set_condition(const PolicyInput& input, const NodeState& node, NodeView& view) {
   const ReconcilerStatus* reconciler = blocking_reconciler(node);
-  const bool reconciler_refused = reconciler != nullptr && reconciler->report.state == ReconcilerState::Refused;
+  const bool reconciler_refused =
+      reconciler != nullptr && reconciler->report.state == ReconcilerState::Refused;
   if (node.refused || reconciler_refused) {
     view.condition = NodeCondition::Refused;
-    view.condition_message = node.refused ? one_line(node.refused->message) : headline(reconciler->report);
+    view.condition_message =
+        node.refused ? one_line(node.refused->message) : headline(reconciler->report);
   } else if (is_down_complete(input.state) && !input.request.brings_up()) {
     view.condition = NodeCondition::Stopped;
-    view.condition_message = "its layers are off by `skep down`";
+    view.condition_message = "shut down by `skep down`";
   } else if (is_paused(input.state, node.name)) {
     view.condition = NodeCondition::Paused;
     view.condition_message = describe_pause(input.state, node.name);
   } else if (is_lost(input, node)) {
     view.condition = NodeCondition::Lost;
-    view.condition_message = node.phase == Phase::Absent ? "its machine is off" : "its agent is silent";
+    view.condition_message =
+        node.phase == Phase::Absent ? "the machine is off" : "the agent is not responding";
   }
 }
 
 Stage incarnation_stage(const PolicyInput& input, const NodeState& node) {
-  // Rooms that were proved for a `down` hold nothing any more, whoever tells of them since.
+  // Ignore teardown generations, for which "ready" means that everything has been removed.
   const ClusterState& state = input.state;
   return verified_stage_since(
-      node, state.get(is_down_complete(state) ? fact::kGeneration : fact::kIncarnationBaseGeneration));
+      node,
+      state.get(is_down_complete(state) ? fact::kGeneration : fact::kIncarnationBaseGeneration));
 }
 
-/// Of a lost node: where it stood when it was last heard, which may be before this command began.
+/// Returns the stage of a lost node when it was last seen, possibly by an earlier command.
 Stage last_known_stage(const PolicyInput& input, const NodeState& node) {
   if (node.hello) return incarnation_stage(input, node);
   return input.state.find(fact::kLastStage.of(node.name)).value_or(Stage::Enrolled);
 }
 
-/// The room it is at: what it works on, or what hinders it.
+/// Returns the reconciler that is working, or else the one that blocks the node, or null.
 const ReconcilerStatus* current_reconciler(const NodeState& node) {
   for (const auto& [name, reconciler] : node.reconcilers) {
     if (reconciler.report.state == ReconcilerState::Working) return &reconciler;
@@ -91,10 +95,11 @@ void set_activity(const PolicyInput& input, const NodeState& node, NodeView& vie
       view.gate = limit.gate.reason;
     }
   }
-  if (const ReconcilerStatus* reconciler = current_reconciler(node); reconciler != nullptr && !view.gate) {
+  if (const ReconcilerStatus* reconciler = current_reconciler(node);
+      reconciler != nullptr && !view.gate) {
     view.activity = headline(reconciler->report);
     view.reconciler = reconciler->report.reconciler.value;
-    // Between two tries it fails all the same.
+    // A retry does not reset the duration of a failure.
     view.since = input.now.tick - reconciler->failing_since.value_or(reconciler->state_since);
   } else if (view.activity.empty() && verified_stage(node, false) == Stage::Serving) {
     view.activity = describe_not_serving(node, membership(input.fleet, uuid), uuid);
@@ -107,18 +112,20 @@ void set_activity(const PolicyInput& input, const NodeState& node, NodeView& vie
 void set_reconcilers(const PolicyInput& input, const NodeState& node, NodeView& view) {
   std::vector<const decltype(node.reconcilers)::value_type*> sorted;
   for (const auto& entry : node.reconcilers) sorted.push_back(&entry);
-  std::ranges::stable_sort(sorted, {}, [](const auto* entry) { return entry->second.report.stage; });
+  std::ranges::stable_sort(sorted, {},
+                           [](const auto* entry) { return entry->second.report.stage; });
   view.reconcilers.reserve(sorted.size());
   for (const auto* entry : sorted) {
     const auto& [name, reconciler] = *entry;
-    view.reconcilers.push_back({.name = name,
-                          .stage = reconciler.report.stage,
-                          .state = reconciler.report.state,
-                          .message = one_line(reconciler.report.message),
-                          .reason = reconciler.problem().reason,
-                          .explanation = reconciler.problem().explanation,
-                          .changes = reconciler.report.changes,
-                          .age = reconciler.report.age + (input.now.tick - reconciler.received_at)});
+    view.reconcilers.push_back(
+        {.name = name,
+         .stage = reconciler.report.stage,
+         .state = reconciler.report.state,
+         .message = one_line(reconciler.report.message),
+         .reason = reconciler.problem().reason,
+         .explanation = reconciler.problem().explanation,
+         .changes = reconciler.report.changes,
+         .age = reconciler.report.age + (input.now.tick - reconciler.received_at)});
   }
 }
 
@@ -126,18 +133,18 @@ PositionView position_view(const ClusterState& state, const NodeState& node) {
   if (node.health && node.health->galera.answered) {
     const protocol::GaleraSample& sample = node.health->galera;
     const bool online = node.phase == Phase::Online;
-    return {.source = !online                               ? PositionSource::LastKnown
+    return {.source = !online                              ? PositionSource::LastKnown
                       : sample.cluster_status == "Primary" ? PositionSource::RunningPrimary
                                                            : PositionSource::RunningNonPrimary,
             .uuid = sample.state_uuid,
             .seqno = sample.last_committed};
   }
   if (is_excluded(state, node.name)) return {.source = PositionSource::Excluded};
-  // A `down` that waits for somebody asks for no census: it wrote down where each stood.
+  // Positions are not recovered during a teardown. Use those recorded when the members stopped.
   const auto stopped_at = state.find(fact::kStoppedPosition.of(node.name));
   const bool tearing_down = is_down_in_progress(state);
   const DataState data = tearing_down ? DataState::HasState : node.position_findings().data;
-  // Before it joined, it was.
+  // This finding predates the join.
   if (data == DataState::Empty && is_member(state, node.name)) return {};
   if (data == DataState::Empty) return {.source = PositionSource::Empty};
   if (data == DataState::InterruptedSst || data == DataState::Partial)
@@ -145,9 +152,11 @@ PositionView position_view(const ClusterState& state, const NodeState& node) {
   const auto position = tearing_down ? stopped_at : node.position_findings().position;
   const bool running = node.health && node.health->galera.container_running;
   if (data != DataState::HasState || running || !position || !position->usable()) return {};
-  // As it was left, and found so again; an older copy of the ledger does not know who ran since.
-  const bool ledger_current = !node.hello || node.hello->persistent_state.epoch <= state.get(fact::kEpoch);
-  const bool last = ledger_current && state.get(fact::kLastMember) == node.name && stopped_at == position;
+  // An old copy of the ledger does not know which members have run since.
+  const bool ledger_current =
+      !node.hello || node.hello->persistent_state.epoch <= state.get(fact::kEpoch);
+  const bool last =
+      ledger_current && state.get(fact::kLastMember) == node.name && stopped_at == position;
   const bool ahead = node.position_findings().ahead_of.has_value();
   const PositionSource found = !node.position_findings().interrupted_ddl
                                    ? PositionSource::Recovered
@@ -182,7 +191,7 @@ NodeView node_view(const PolicyInput& input, const NodeState& node) {
 
 Stage displayed_stage(const PolicyInput& input, const NodeState& node) {
   const Stage stage = incarnation_stage(input, node);
-  // `down` has its rooms proved, too: that they hold nothing any more.
+  // During a teardown, ready reconcilers do not mean that a stage was reached.
   const bool running = node.health && node.health->galera.container_running;
   if (node.teardown_generation != 0 && !running) return std::min(stage, Stage::Enrolled);
   if (stage < Stage::Networked) return stage;
@@ -193,7 +202,8 @@ Stage displayed_stage(const PolicyInput& input, const NodeState& node) {
   return is_synced(node, uuid) ? Stage::Bootstrapped : Stage::Networked;
 }
 
-View build_view(const PolicyInput& input, const std::vector<LedgerEvent>& events, const Now& started) {
+View build_view(const PolicyInput& input, const std::vector<LedgerEvent>& events,
+                const Now& started) {
   View view{.cluster = input.config.cluster,
             .provider = to_string(input.config.provider),
             .at = input.now.utc,
@@ -207,20 +217,23 @@ View build_view(const PolicyInput& input, const std::vector<LedgerEvent>& events
   for (const NodeState& node : input.fleet.nodes) {
     NodeView entry = node_view(input, node);
     names.push_back(node.name);
-    if (const auto timeline = timelines.find(node.name); timeline != timelines.end()) entry.spans = timeline->second;
+    if (const auto timeline = timelines.find(node.name); timeline != timelines.end())
+      entry.spans = timeline->second;
     view.serving =
         view.serving || is_synced(node, view.state_uuid) || accepts_queries(node, view.state_uuid);
-    for (const ReconcilerView& reconciler : entry.reconcilers) view.oldest_observation = std::max(view.oldest_observation, reconciler.age);
+    for (const ReconcilerView& reconciler : entry.reconcilers)
+      view.oldest_observation = std::max(view.oldest_observation, reconciler.age);
     for (const auto& [name, reconciler] : node.reconcilers) {
-      view.observations += reconciler.probes > 0 ? reconciler.probes : reconciler.report.observations;
+      view.observations +=
+          reconciler.probes > 0 ? reconciler.probes : reconciler.report.observations;
     }
     view.nodes.push_back(std::move(entry));
   }
   view.plan = pending_changes(input);
   if (input.request.brings_up()) {
     view.critical_path = critical_path(timelines);
-    view.remaining =
-        estimate_remaining(timelines, names, input.state.facts.all(fact::kStepDuration), view.elapsed);
+    view.remaining = estimate_remaining(timelines, names,
+                                        input.state.facts.all(fact::kStepDuration), view.elapsed);
   }
   return view;
 }

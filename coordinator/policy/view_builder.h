@@ -1,4 +1,4 @@
-// The view of a situation: what screens and JSON are made from.  Pure.
+// Builds the View, from which all status output is derived.
 
 #pragma once
 
@@ -9,11 +9,12 @@
 
 namespace skep::coordinator {
 
-/// The stage as it is told: serving only while the member's health says so, too.
+/// Returns the stage to display. It is `serving` only while the health samples confirm that.
 protocol::Stage displayed_stage(const PolicyInput& input, const NodeState& node);
 
-/// `events` of this run since `began`, timed by ticks.  What only the core knows (failed,
-/// interrupted) is left to it.
-View build_view(const PolicyInput& input, const std::vector<LedgerEvent>& events, const Now& started);
+/// `events` are those of this run, timed by the monotonic clock from `started`. The core adds the
+/// verdicts and the outcome of the run.
+View build_view(const PolicyInput& input, const std::vector<LedgerEvent>& events,
+                const Now& started);
 
 }  // namespace skep::coordinator

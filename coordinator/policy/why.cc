@@ -4,6 +4,8 @@
 
 #include <algorithm>
 
+#include "common/explanation.h"
+#include "common/strings.h"
 #include "coordinator/model/report.h"
 #include "coordinator/model/serving.h"
 #include "coordinator/policy/gate_join.h"
@@ -16,7 +18,7 @@ namespace {
 using protocol::ReconcilerState;
 using protocol::Stage;
 
-std::string ago(Duration age) {
+std::string describe_age(Duration age) {
   const auto seconds = std::chrono::duration_cast<std::chrono::seconds>(age).count();
   if (seconds < 100) return fmt::format("{} s ago", seconds);
   return fmt::format("{} min {} s ago", seconds / 60, seconds % 60);
@@ -30,8 +32,14 @@ void append_lines(std::vector<std::string>& lines, const std::vector<std::string
   lines.insert(lines.end(), more.begin(), more.end());
 }
 
-/// Sets the reason, summary and duration of `view.why`.
-void summarize(const NodeState& node, NodeView& view, Tick now) {
+/// Returns the report's message without the name of the reconciler, unless it has no message.
+std::string describe_report(const protocol::Report& report) {
+  return report.message.empty() ? headline(report) : one_line(report.message);
+}
+
+/// Sets the reason, summary and duration of `view.why`. Returns the reconciler that they come from,
+/// or null if they have another source.
+const ReconcilerStatus* summarize(const NodeState& node, NodeView& view, Tick now) {
   Why& why = view.why;
   why.summary = view.condition == NodeCondition::None ? view.activity : view.condition_message;
   why.duration = view.since;
@@ -42,6 +50,7 @@ void summarize(const NodeState& node, NodeView& view, Tick now) {
     why.reason = Reason::ClusterStopped;
   } else if (view.condition == NodeCondition::Paused) {
     why.reason = Reason::NodePaused;
+    why.summary = "in maintenance " + view.condition_message;
   } else if (view.condition == NodeCondition::Lost) {
     why.reason = node.phase == Phase::Absent ? Reason::MachineOff : Reason::AgentSilent;
     why.duration = view.last_seen.value_or(view.since);
@@ -54,161 +63,172 @@ void summarize(const NodeState& node, NodeView& view, Tick now) {
     // A reconciler that failed earlier and is now pending reports no reason.
     const Reason reason = blocked->problem().reason;
     why.reason = reason == Reason::None ? Reason::Reconciling : reason;
-    why.summary = headline(blocked->problem());
+    why.summary = describe_report(blocked->problem());
     why.duration = now - blocked->failing_since.value_or(blocked->state_since);
+    return blocked;
   } else if (view.stage != Stage::Serving) {
     const bool applied = verified_stage(node, false) == Stage::Serving;
     why.reason = applied ? Reason::MemberNotReady : Reason::Reconciling;
-    if (why.summary.empty()) why.summary = describe_node(node);
+    if (why.summary.empty()) why.summary = "setup is in progress";
   } else {
     why = {};
   }
+  return nullptr;
 }
 
-std::vector<std::string> collect_evidence(const PolicyInput& input, const NodeState& node,
-                                          const NodeView& view) {
-  std::vector<std::string> evidence;
-  if (view.last_seen) {
-    evidence.push_back((node.last_seen ? "its agent spoke " : "a command last heard its agent ") +
-                       ago(*view.last_seen));
-  } else {
-    evidence.emplace_back("its agent was never heard");
-  }
+/// Returns what is known about the agent's connection and the machine.
+std::vector<std::string> connection_evidence(const NodeState& node, const NodeView& view) {
+  std::vector<std::string> evidence{
+      view.last_seen ? "agent: last seen " + describe_age(*view.last_seen) : "agent: never seen"};
   if (node.machine && node.machine->kind == kHostKind) {
-    if (!node.hello) evidence.emplace_back("nobody but ssh says whether this host runs");
+    if (!node.hello) evidence.emplace_back("provider: the host's power state is unknown");
   } else if (node.machine) {
-    evidence.push_back(std::string("the provider says ") +
+    evidence.push_back(std::string("provider: the machine is ") +
                        (node.machine->running ? "running" : "off") +
-                       (node.machine->message.empty() ? "" : ": " + node.machine->message));
+                       (node.machine->message.empty() ? "" : " (" + node.machine->message + ")"));
     if (is_booting(node) && !node.machine->console.empty()) {
-      evidence.push_back("its console says last: " + node.machine->console);
+      evidence.push_back("console: " + node.machine->console);
     }
   } else if (node.phase == Phase::Absent) {
-    evidence.emplace_back("the provider knows no machine of this name");
+    evidence.emplace_back("provider: the machine does not exist");
   }
+  return evidence;
+}
+
+/// `summarized` is the result of summarize(). Its message is not repeated.
+std::vector<std::string> collect_evidence(const PolicyInput& input, const NodeState& node,
+                                          const NodeView& view,
+                                          const ReconcilerStatus* summarized) {
+  std::vector<std::string> evidence;
+  if (node.phase != Phase::Online) evidence = connection_evidence(node, view);
   if (node.calls.failures > 0) {
-    evidence.push_back(fmt::format("{} ({} tries)", node.calls.message, node.calls.failures));
+    evidence.push_back(node.calls.message + " (" + plural(node.calls.failures, "attempt") + ")");
   }
-  if (node.refused) {
-    evidence.push_back(node.refused->message);
-    append_lines(evidence, node.refused->explanation.evidence);
-  }
-  const ReconcilerStatus* refusing =
-      view.condition == NodeCondition::Refused && !node.refused ? blocking_reconciler(node) : nullptr;
+  if (node.refused) append_lines(evidence, node.refused->explanation.evidence);
   for (const auto& [name, reconciler] : node.reconcilers) {
     const ReconcilerState state = reconciler.report.state;
-    if (state == ReconcilerState::Failed || state == ReconcilerState::Refused || state == ReconcilerState::Waiting ||
-        reconciler.failing_since) {
-      const protocol::Report& report = reconciler.problem();
-      // The message of a refusal is already the summary.
-      if (&reconciler != refusing || report.explanation.evidence.empty()) {
-        evidence.push_back(headline(report));
-      }
-      append_lines(evidence, report.explanation.evidence);
+    if (state == ReconcilerState::Failed || state == ReconcilerState::Refused ||
+        state == ReconcilerState::Waiting || reconciler.failing_since) {
+      if (&reconciler != summarized) evidence.push_back(headline(reconciler.problem()));
+      append_lines(evidence, reconciler.problem().explanation.evidence);
     }
   }
   append_lines(evidence, node.donor_log);
   if (permit_requester(node) != nullptr && !permit_for(input.state, node.name)) {
     const std::string obstacle = describe_permit_obstacle(input, node);
-    if (!obstacle.empty()) evidence.push_back("its permit waits for " + obstacle);
+    if (!obstacle.empty()) evidence.push_back("restart not permitted yet: " + obstacle);
   }
-  return evidence;
+  return evidence.empty() ? connection_evidence(node, view) : evidence;
 }
 
-/// What the database's clients find, whatever has still to be proved of the node around it.
-std::size_t count_serving(const PolicyInput& input) {
-  const std::string& uuid = input.state.get(fact::kStateUuid);
-  return static_cast<std::size_t>(std::ranges::count_if(
-      input.fleet.nodes, [&](const NodeState& node) { return accepts_queries(node, uuid); }));
-}
-
-std::string describe_cause(const PolicyInput& input, const NodeState& node,
-                           const NodeView& view) {
+/// Returns "" if nothing is known beyond the summary.
+std::string describe_cause(const PolicyInput& input, const NodeState& node, const NodeView& view) {
   if (node.refused && !node.refused->explanation.cause.empty()) {
     return node.refused->explanation.cause;
   }
-  const bool inactive = view.condition == NodeCondition::Stopped || view.condition == NodeCondition::Paused;
-  if (const ReconcilerStatus* reconciler = blocking_reconciler(node); reconciler != nullptr && !inactive) {
-    const std::string& cause = reconciler->problem().explanation.cause;
-    if (!cause.empty()) return cause;
-  }
   switch (view.condition) {
     case NodeCondition::Lost:
-      return "the host, its network or its agent is down";
+      return node.phase == Phase::Absent ? "The machine was shut down, lost power or was deleted."
+                                         : "The host, its network or its agent is down.";
     case NodeCondition::Stopped:
-      return !input.state.has(fact::kStateUuid)
-                 ? "the layers are off by `skep down`; there is no data"
-                 : "the layers are off by `skep down`; the data is kept";
-    case NodeCondition::Refused:
-      return "a person must act; nothing was changed there";
+      return input.state.has(fact::kStateUuid)
+                 ? "An operator stopped the cluster. Its data is kept."
+                 : "An operator stopped the cluster. It has no data.";
     case NodeCondition::Paused:
-      return "it is watched and not touched, and tells no alert";
+      return "An operator paused the node. Skep monitors it, but makes no changes and sends no "
+             "alerts.";
+    case NodeCondition::Refused:
     case NodeCondition::None:
       break;
   }
-  if (view.stage == Stage::Serving) return "it serves";
-  if (node.phase == Phase::Absent) return "there is nothing to look at until it runs";
-  // At a gate a later room's last words are old.
-  if (const ReconcilerStatus* reconciler = blocking_reconciler(node); reconciler != nullptr && !view.gate) {
-    return "it does not climb beyond " + reconciler->report.reconciler.value + " until that is proved";
-  }
-  return view.activity;
+  const ReconcilerStatus* blocked = blocking_reconciler(node);
+  return blocked == nullptr ? "" : blocked->problem().explanation.cause;
 }
 
-/// Returns the operator's next steps: first those for this problem, then general diagnostics.
-std::vector<std::string> suggest_fix(const PolicyInput& input, const NodeState& node,
-                                     const NodeView& view) {
+/// Describes what clients experience, whether or not the serving nodes are fully verified.
+std::string describe_impact(const PolicyInput& input) {
+  std::vector<std::string> serving;
+  std::uint32_t view_size = 0;
+  bool all_known = true;
+  for (const NodeState& node : input.fleet.nodes) {
+    all_known = all_known && (node.phase == Phase::Online || node.phase == Phase::Absent);
+    if (!accepts_queries(node, input.state.get(fact::kStateUuid))) continue;
+    serving.push_back(node.name.value);
+    view_size = std::max(view_size, node.health->galera.size);
+  }
+  if (serving.empty())
+    return all_known ? "No member is serving." : "No reachable member is serving.";
+  if (serving.size() == input.fleet.nodes.size()) return "All members are serving.";
+  const std::string last = serving.back();
+  serving.pop_back();
+  const std::string subject =
+      serving.empty() ? last + " is" : join(serving, ", ") + " and " + last + " are";
+  // Galera's quorum is a majority of the current view, which includes members with offline agents.
+  return subject + " serving. " +
+         (view_size <= 2 ? "One more failure would stop the cluster."
+                         : "Rolling restarts wait until all members are.");
+}
+
+/// Returns the steps that fix this particular problem, if any are known.
+std::vector<std::string> specific_fix(const PolicyInput& input, const NodeState& node) {
   const std::string& name = node.name.value;
-  const bool paused = view.condition == NodeCondition::Paused;
   std::vector<std::string> fix;
   if (node.refused) fix = node.refused->explanation.fix;
   if (const ReconcilerStatus* blocked = blocking_reconciler(node)) {
     append_lines(fix, blocked->problem().explanation.fix);
   }
-  // It served here, so that its engine answered once; after a full disk one may answer nobody for
-  // as long as it runs.  A member that still serves beside it would end with it.
-  const bool docker_hung = node.phase == Phase::Online && node.health && !node.health->engine_responsive;
+  // Docker can hang permanently after a full disk. Suggest a restart only if it has worked on this
+  // node before, and if that would not stop a serving member.
+  const bool docker_hung =
+      node.phase == Phase::Online && node.health && !node.health->engine_responsive;
   const bool serving = accepts_queries(node, input.state.get(fact::kStateUuid));
   if (docker_hung && !serving && is_member(input.state, node.name)) {
     fix.push_back("skep ssh " + name + " -- systemctl restart docker");
   }
   if (serving) append_lines(fix, manual_stop_commands(node, input.now.tick));
-  // Its own console tells why a machine does not boot, which nobody learns over the network.
   if (is_booting(node) && !node.machine->console.empty()) {
-    fix.push_back("skep local console " + name + "  # what its boot printed");
-    fix.push_back("skep local cut " + name +
-                  "  # where that stands still; `skep up` starts it again");
+    fix.push_back("skep local console " + name + "  # show the boot messages");
+    fix.push_back("skep local cut " + name + "  # if the boot hangs; then run `skep up`");
   }
-  if (paused) fix.push_back("skep resume " + name);
-  fix.push_back("skep events " + name);
+  return fix;
+}
+
+/// Falls back to general diagnostics if there is no specific fix.
+std::vector<std::string> suggest_fix(const PolicyInput& input, const NodeState& node,
+                                     const NodeView& view) {
+  const std::string& name = node.name.value;
+  if (view.condition == NodeCondition::Stopped) return {"skep up  # start the cluster"};
+  std::vector<std::string> fix = specific_fix(input, node);
+  if (view.condition == NodeCondition::Paused) fix.push_back("skep resume " + name);
+  if (view.condition == NodeCondition::Lost) {
+    fix.emplace_back("skep up  # bring the node back");
+    fix.push_back("skep replace " + name + "  # only if the machine is permanently lost");
+  }
+  if (!fix.empty()) return fix;
+  fix.push_back("skep events " + name + "  # show what happened");
   if (node.phase == Phase::Online || node.phase == Phase::Enrolled) {
-    fix.push_back("skep logs " + name);
+    fix.push_back("skep logs " + name + "  # show the agent's log");
   }
-  if (!paused) fix.emplace_back("skep up");
+  fix.emplace_back("skep up  # retry and follow the progress");
   return fix;
 }
 
 }  // namespace
 
 void explain(const PolicyInput& input, const NodeState& node, NodeView& view) {
-  summarize(node, view, input.now.tick);
+  const ReconcilerStatus* summarized = summarize(node, view, input.now.tick);
   Why& why = view.why;
   const std::string& uuid = input.state.get(fact::kStateUuid);
   if (accepts_queries(node, uuid) && !manual_stop_commands(node, input.now.tick).empty() &&
       view.condition == NodeCondition::None) {
+    summarized = permit_requester(node);
     why.reason = Reason::MemberBlocksDockerRestart;
-    why.summary = headline(permit_requester(node)->report);
+    why.summary = describe_report(summarized->report);
   }
-  why.explanation.evidence = collect_evidence(input, node, view);
+  why.explanation.evidence = collect_evidence(input, node, view, summarized);
   why.explanation.cause = describe_cause(input, node, view);
-  const std::size_t total = input.fleet.nodes.size();
-  const std::size_t serving = count_serving(input);
-  if (why.reason == Reason::None && serving == total) return;
-  why.impact = fmt::format("{} serves on {} of {} nodes", input.config.cluster, serving, total);
-  if (serving > 0 && serving < total) {
-    why.impact += "; no other node may be taken out until it is back";
-  }
-  why.explanation.fix = suggest_fix(input, node, view);
+  why.impact = describe_impact(input);
+  if (why.reason != Reason::None) why.explanation.fix = suggest_fix(input, node, view);
 }
 
 void explain_verdict(NodeView& view) {
@@ -218,7 +238,7 @@ void explain_verdict(NodeView& view) {
   if (!generic || view.verdict.severity < Severity::Warning) return;
   const ActiveCondition& worst = view.verdict.conditions.front();
   why.reason = worst.reason;
-  why.summary = why.explanation.cause = worst.message;
+  why.summary = worst.message;
   why.duration = worst.duration;
 }
 

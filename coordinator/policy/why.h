@@ -1,4 +1,4 @@
-// Why: for one node, what was seen, what it means, what it holds back, what to do next.  Pure.
+// Explains a node's state for `skep why` and alerts: summary, cause, evidence, impact and fix.
 
 #pragma once
 

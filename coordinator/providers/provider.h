@@ -1,5 +1,4 @@
-// Provider: where machines come from.  Blocking; called by the coordinator's worker, never by its
-// loop.
+// The interface to whatever supplies a cluster's machines.
 
 #pragma once
 
@@ -15,20 +14,20 @@
 
 namespace skep::coordinator {
 
+/// All methods block, so the coordinator calls them on worker threads, never on its event loop.
 class Provider {
  public:
-  using Progress = std::function<void(const NodeId&, const std::string& message)>;
-
   virtual ~Provider() = default;
 
-  /// Network, package depot, registry, keys: idempotent, quick when it stands.
+  /// Sets up what all machines share, such as the network, registry and SSH keys. Idempotent.
   virtual Result<ProviderEnvironment> prepare() = 0;
 
-  /// Makes the machine where it is not, starts it where it is off.  Idempotent: the node's name is
-  /// the key.  One that does not run yet comes by itself, and is asked after again.
+  /// Creates the node's machine if it does not exist, and starts it if it is off. Idempotent for
+  /// each node. If the result is not `running`, the machine is still being provisioned: call again
+  /// later.
   virtual Result<Machine> order(const NodeId& node) = 0;
 
-  /// All machines of this cluster in one call.
+  /// Returns all machines of this cluster, without changing any.
   virtual Result<std::vector<Machine>> describe() = 0;
 };
 

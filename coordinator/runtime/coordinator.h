@@ -1,8 +1,7 @@
-// Coordinator: the whole of it, hosted by whichever program: the CLI for one command, the service
-// for good.
+// The entry point for running the coordinator, used by both commands and the service.
 //
-// One loop thread owns ledger, fleet and sockets; a bounded worker pool talks to
-// the provider and installs.  Its decisions are plan/'s and core's.
+// The calling thread owns the ledger, the sockets and the pure core. Provider and SSH calls run on
+// a bounded pool of workers.
 
 #pragma once
 
@@ -24,20 +23,23 @@ struct Dependencies {
   Provider& provider;
   Installer& installer;
   Ledger& ledger;
-  std::string directory;  // of the cluster's state: CA, keys and secrets, made there once, mode 0600
-  std::string agent_version;  // what agents of this build say in Hello; others are installed again;
-                              // empty: any
+  std::string directory;      // The state directory, which holds the CA and the secrets.
+  std::string agent_version;  // Agents of other versions are reinstalled. Empty accepts any.
 };
 
-/// Runs until the aim is reached, cannot be reached without a person, or `stop` says so.
-/// `changed` is called on the loop thread with each new View, at most ten times a second and
-/// whenever `wakes` is readable; `stop` is asked at every turn.
+/// Optional callbacks, invoked on the thread that called run().
 struct RunHooks {
+  /// Receives the current view up to ten times a second, and whenever `wake_fd` is readable.
   std::function<void(const View&)> on_view;
+  /// Called on every loop iteration. Returning true interrupts the run.
   std::function<bool()> should_stop;
-  int wake_fd = -1;  // readable when `stop` has something to do: it is asked at once then
+  int wake_fd = -1;  // When this is readable, both callbacks are invoked without delay.
 };
 
-Result<View> run(const Config& config, const Request& request, Dependencies dependencies, const RunHooks& hooks);
+/// Runs until `request` is fulfilled, cannot proceed without an operator, or is interrupted.
+/// Returns the final view, with View::error set in the last two cases. Fails only if the ledger or
+/// the key files cannot be used.
+Result<View> run(const Config& config, const Request& request, Dependencies dependencies,
+                 const RunHooks& hooks);
 
 }  // namespace skep::coordinator

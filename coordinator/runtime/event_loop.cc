@@ -21,15 +21,14 @@
 namespace skep::coordinator {
 namespace {
 
-/// Messages taken from the router in one go, so that a storm does not starve the rest.
+/// Keeps a flood of messages from starving the rest of the loop.
 constexpr std::size_t kMaxMessagesPerBatch = 256;
-/// The port of a former command may be held for the moment in which that ends.
 constexpr Duration kBindTimeout{5'000};
 
 }  // namespace
 
-EventLoop::EventLoop(Core& core, Dependencies dependencies, const RunHooks& hooks, Clock& clock, CertificateAuthority* ca,
-           std::optional<protocol::CurveKeys> curve)
+EventLoop::EventLoop(Core& core, Dependencies dependencies, const RunHooks& hooks, Clock& clock,
+                     CertificateAuthority* ca, std::optional<protocol::CurveKeys> curve)
     : core_(core),
       dependencies_(std::move(dependencies)),
       hooks_(hooks),
@@ -45,7 +44,7 @@ Result<View> EventLoop::run() {
     if (pending_listen_) listen();
     if (auto result = receive_messages(); !result) return std::move(result).error();
     if (auto result = collect_results(); !result) return std::move(result).error();
-    // Whoever asks is told how things stand now.
+    // A waiting client should get a current view.
     if (woken) publish_view(true);
     const bool stopped = hooks_.should_stop && hooks_.should_stop();
     if (auto result = dispatch(stopped ? Event{Interrupted{}} : Event{TimerTick{}}); !result) {
@@ -63,7 +62,7 @@ Result<void> EventLoop::dispatch(std::span<const Event> events) {
   auto actions = core_.handle(events, clock_.now());
   while (true) {
     for (const Action& action : actions) {
-      // Whatever follows a failed write must not happen.
+      // If a ledger write fails, the effects that depend on it must not run.
       if (auto result = execute(action); !result) return result;
     }
     if (local_events_.empty()) return {};
@@ -78,7 +77,8 @@ Result<void> EventLoop::execute(const Action& action) {
     EventLoop& loop;
     Result<void> operator()(const PrepareEnvironment&) const {
       Provider& provider = loop.dependencies_.provider;
-      loop.workers_.submit([&provider]() -> Event { return EnvironmentPrepared{provider.prepare()}; });
+      loop.workers_.submit(
+          [&provider]() -> Event { return EnvironmentPrepared{provider.prepare()}; });
       return {};
     }
     Result<void> operator()(const Listen& effect) const {
@@ -89,7 +89,8 @@ Result<void> EventLoop::execute(const Action& action) {
     }
     Result<void> operator()(const DescribeMachines&) const {
       Provider& provider = loop.dependencies_.provider;
-      loop.workers_.submit([&provider]() -> Event { return MachinesDescribed{provider.describe()}; });
+      loop.workers_.submit(
+          [&provider]() -> Event { return MachinesDescribed{provider.describe()}; });
       return {};
     }
     Result<void> operator()(const OrderMachine& effect) const {
@@ -109,7 +110,8 @@ Result<void> EventLoop::execute(const Action& action) {
     Result<void> operator()(const InstallAgent& effect) const {
       Installer& installer = loop.dependencies_.installer;
       loop.workers_.submit([&installer, install = effect]() -> Event {
-        return AgentInstalled{install.machine.node, installer.install(install.machine, install.enrollment)};
+        return AgentInstalled{install.machine.node,
+                              installer.install(install.machine, install.enrollment)};
       });
       return {};
     }
@@ -124,10 +126,12 @@ Result<void> EventLoop::execute(const Action& action) {
     }
     Result<void> operator()(const SignCertificate& effect) const {
       Result<std::string> certificate =
-          loop.ca_ == nullptr ? Result<std::string>(Error{Code::Internal, "a reader signs nothing"})
+          loop.ca_ == nullptr ? Result<std::string>(Error{
+                                    Code::Internal, "a read-only run cannot sign certificates"})
                               : loop.ca_->sign(effect.request, {effect.node.value, effect.address});
       const Utc expires_at = certificate ? certificate_expiry(*certificate) : Utc{};
-      loop.local_events_.push_back(CertificateSigned{effect.node, effect.request, std::move(certificate), expires_at});
+      loop.local_events_.push_back(
+          CertificateSigned{effect.node, effect.request, std::move(certificate), expires_at});
       return {};
     }
     Result<void> operator()(const Send& effect) const {
@@ -137,20 +141,21 @@ Result<void> EventLoop::execute(const Action& action) {
     Result<void> operator()(const Save& effect) const {
       return write(loop.dependencies_.ledger, effect.entries);
     }
-    Result<void> operator()(const LogEvent& effect) const { return loop.dependencies_.ledger.record(effect.event); }
+    Result<void> operator()(const LogEvent& effect) const {
+      return loop.dependencies_.ledger.record(effect.event);
+    }
     Result<void> operator()(const Finish&) const { return {}; }
   };
   return std::visit(Executor{*this}, action);
 }
 
 void EventLoop::listen() {
-  const std::string port =
-      pending_listen_->port == 0 ? "*" : std::to_string(pending_listen_->port);
+  const std::string port = pending_listen_->port == 0 ? "*" : std::to_string(pending_listen_->port);
   auto router =
       curve_ ? protocol::bind_router("tcp://" + pending_listen_->address + ":" + port, *curve_)
              : Result<std::unique_ptr<protocol::Router>>(
-                   Error{Code::NotFound, "there are no keys yet: nothing was brought up"});
-  // A former command's socket may still be closing.
+                   Error{Code::NotFound, "the cluster has no keys yet. Run `skep up` first"});
+  // The previous command may still be closing its socket.
   const bool retry = !router && router.error().code == Code::Unavailable &&
                      clock_.now().tick - listen_requested_at_ < kBindTimeout;
   if (retry) return;
@@ -169,8 +174,8 @@ void EventLoop::open_relay(const Machine& machine) {
   if (known != relays_.end() && known->second.is_running()) return;
   auto relay = Relay::open(dependencies_.directory, machine, router_->endpoint());
   if (!relay) {
-    // The core finds its agent silent, and asks again after it has knocked by ssh.
-    log::warn("relay_failed", {{"node", machine.node.value}, {"why", relay.error().message}});
+    // The core will find the agent silent, check SSH and request the relay again.
+    log::warn("relay_failed", {{"node", machine.node.value}, {"error", relay.error().message}});
     return;
   }
   relays_.insert_or_assign(machine.node, std::move(*relay));
@@ -179,8 +184,8 @@ void EventLoop::open_relay(const Machine& machine) {
 void EventLoop::send(const NodeId& node, const protocol::Message& message) {
   if (!router_) return;
   const auto sent = router_->send(node, protocol::encode(++sequence_, message));
-  // Not connected now: the goal goes out again with its Hello, or when it is not reported.
-  if (!sent) log::info("message_not_sent", {{"node", node.value}, {"why", sent.error().message}});
+  // The agent is disconnected. The core resends a spec until it is acknowledged.
+  if (!sent) log::info("message_not_sent", {{"node", node.value}, {"error", sent.error().message}});
 }
 
 Result<void> EventLoop::receive_messages() {
@@ -192,8 +197,8 @@ Result<void> EventLoop::receive_messages() {
     if (!received) break;
     auto envelope = protocol::decode(received->bytes);
     if (!envelope) {
-      log::warn("message_not_understood",
-                {{"node", received->from.value}, {"why", envelope.error().message}});
+      log::warn("message_decode_failed",
+                {{"node", received->from.value}, {"error", envelope.error().message}});
       if (envelope.error().code == Code::NotFound && !protocol::is_refusal(received->bytes)) {
         send(received->from, protocol::Refusal{.message = envelope.error().message,
                                                .reason = Reason::MalformedMessage});
@@ -218,7 +223,7 @@ bool EventLoop::wait() {
       pollfd{.fd = workers_.results().descriptor(), .events = POLLIN, .revents = 0},
       pollfd{.fd = router_ ? router_->descriptor() : -1, .events = POLLIN, .revents = 0},
       pollfd{.fd = hooks_.wake_fd, .events = POLLIN, .revents = 0}};
-  // Whatever it says, all is looked at: ZeroMQ's descriptor tells edges only.
+  // The caller checks all sources regardless, because ZeroMQ's descriptor is edge-triggered.
   const int wait_ms = unread_ ? 0 : static_cast<int>(kLoopInterval.count());
   [[maybe_unused]] const int ready = ::poll(descriptors.data(), descriptors.size(), wait_ms);
   return descriptors.back().revents != 0;
@@ -228,7 +233,7 @@ void EventLoop::publish_view(bool force) {
   if (!hooks_.on_view) return;
   const Now now = clock_.now();
   const Duration since = published_at_ ? now.tick - *published_at_ : kHeartbeatInterval;
-  // Ages and waits go on though nothing happens: once a second is enough for those.
+  // Displayed ages keep advancing even without events.
   constexpr Duration kIdleViewInterval{1'000};
   const bool due = dirty_ ? since >= kLoopInterval : since >= kIdleViewInterval;
   if (!force && !due) return;
@@ -244,8 +249,8 @@ struct KeyMaterial {
   std::optional<Secrets> secrets;
 };
 
-/// Nodes go by what was made before the first of them was enrolled.  With another gossip key a new
-/// one finds no Consul, and for another CA every engine would be restarted.
+/// Keys must not be regenerated once a node is enrolled. With a new gossip key, new nodes could not
+/// join Consul, and a new CA would restart Docker on every node.
 Result<void> check_key_files(const Dependencies& dependencies) {
   if (dependencies.ledger.facts().nodes_with(fact::kAgentKey).empty()) return {};
   for (const std::string_view name : kClusterKeyFiles) {
@@ -255,16 +260,18 @@ Result<void> check_key_files(const Dependencies& dependencies) {
     if (*text && !(*text)->empty()) continue;
     return Error{Code::Refused,
                  path +
-                     " is gone or empty, and the nodes go by it: none is made in its place. Put " +
-                     "it back from a copy; where there is none, move " + dependencies.directory +
-                     "/ledger.db* elsewhere, then `skep state import FILE`, or `skep adopt`",
+                     " is missing or empty. The nodes depend on it, so it cannot be regenerated. "
+                     "Restore it from a backup, or move " +
+                     dependencies.directory +
+                     "/ledger.db* elsewhere and run `skep state import FILE` or `skep adopt`",
                  Reason::ClusterKeysMissing};
   }
   return {};
 }
 
-/// A reader makes nothing: what is not there it goes without.
-Result<KeyMaterial> load_key_material(const Config& config, const Request& request, const Dependencies& dependencies) {
+/// Loads or creates the keys. A read-only run creates nothing and tolerates missing keys.
+Result<KeyMaterial> load_key_material(const Config& config, const Request& request,
+                                      const Dependencies& dependencies) {
   KeyMaterial material;
   if (request.kind == OperationKind::Observe) {
     auto known = read_secrets(dependencies.directory);
@@ -272,7 +279,8 @@ Result<KeyMaterial> load_key_material(const Config& config, const Request& reque
     return material;
   }
   SystemRandom random;
-  if (auto identified = load_or_create_identity(dependencies.ledger, random); !identified) return std::move(identified).error();
+  if (auto identified = load_or_create_identity(dependencies.ledger, random); !identified)
+    return std::move(identified).error();
   if (auto present = check_key_files(dependencies); !present) return std::move(present).error();
   auto secrets = load_or_create_secrets(dependencies.directory, random);
   if (!secrets) return std::move(secrets).error();
@@ -285,8 +293,9 @@ Result<KeyMaterial> load_key_material(const Config& config, const Request& reque
 
 }  // namespace
 
-Result<View> run(const Config& config, const Request& request, Dependencies dependencies, const RunHooks& hooks) {
-  if (dependencies.directory.empty()) return Error{Code::Internal, "no state folder was given"};
+Result<View> run(const Config& config, const Request& request, Dependencies dependencies,
+                 const RunHooks& hooks) {
+  if (dependencies.directory.empty()) return Error{Code::Internal, "no state directory was given"};
   auto material = load_key_material(config, request, dependencies);
   if (!material) return std::move(material).error();
   ClusterKeys keys;
@@ -299,8 +308,8 @@ Result<View> run(const Config& config, const Request& request, Dependencies depe
     curve = material->secrets->curve;
   }
   SystemClock clock;
-  Core core(config, request, read_cluster_state(dependencies.ledger), std::move(keys), dependencies.agent_version,
-            clock.now());
+  Core core(config, request, read_cluster_state(dependencies.ledger), std::move(keys),
+            dependencies.agent_version, clock.now());
   EventLoop loop(core, std::move(dependencies), hooks, clock, material->ca.get(), std::move(curve));
   return loop.run();
 }

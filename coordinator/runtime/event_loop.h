@@ -1,4 +1,4 @@
-// Loop: one thread that owns core, ledger and router, and carries out what the core wants.
+// Feeds events to the pure core and executes its effects, on a single thread.
 
 #pragma once
 
@@ -22,14 +22,14 @@ namespace skep::coordinator {
 
 class EventLoop {
  public:
-  /// What is referred to outlives the loop.  `ca` may be null where nothing is signed: a reader.
-  EventLoop(Core& core, Dependencies dependencies, const RunHooks& hooks, Clock& clock, CertificateAuthority* ca,
-       std::optional<protocol::CurveKeys> curve);
+  /// All references must outlive the loop. `ca` may be null in a read-only run.
+  EventLoop(Core& core, Dependencies dependencies, const RunHooks& hooks, Clock& clock,
+            CertificateAuthority* ca, std::optional<protocol::CurveKeys> curve);
   EventLoop(const EventLoop&) = delete;
   EventLoop& operator=(const EventLoop&) = delete;
   ~EventLoop() { dependencies_.installer.cancel(); }
 
-  /// Until the core finishes.  Fails only where the ledger does.
+  /// Runs until the core finishes, and returns its view. Fails only if a ledger write fails.
   Result<View> run();
 
  private:
@@ -41,7 +41,7 @@ class EventLoop {
   void send(const NodeId& node, const protocol::Message& message);
   Result<void> receive_messages();
   Result<void> collect_results();
-  /// True: the host has something to do (Host::wakes).
+  /// Waits for input, for at most kLoopInterval. Returns true if RunHooks::wake_fd is readable.
   bool wait();
   void publish_view(bool force);
 
@@ -51,17 +51,17 @@ class EventLoop {
   Clock& clock_;
   CertificateAuthority* ca_;
   std::optional<protocol::CurveKeys> curve_;
-  std::deque<Event> local_events_;                   // answers to acts that are carried out here
-  std::map<NodeId, std::string> agent_keys_;  // keys, also before the router stands
+  std::deque<Event> local_events_;            // Results of effects that ran on this thread.
+  std::map<NodeId, std::string> agent_keys_;  // Includes keys from before `router_` exists.
   std::unique_ptr<protocol::Router> router_;
-  std::map<NodeId, Relay> relays_;  // to agents that cannot dial us
+  std::map<NodeId, Relay> relays_;
   std::optional<Listen> pending_listen_;
   Tick listen_requested_at_;
   std::uint64_t sequence_ = 0;
-  bool unread_ = false;  // the router was not read to its end, and gives no sign of the rest
-  bool dirty_ = true;    // something happened since the last view went out
+  bool unread_ = false;  // The router may have more messages, which poll() would not signal.
+  bool dirty_ = true;    // An event has arrived since the last published view.
   std::optional<Tick> published_at_;
-  WorkerPool workers_;  // last: its threads end before what they use
+  WorkerPool workers_;  // Last, so that its threads are joined first.
 };
 
 }  // namespace skep::coordinator

@@ -14,13 +14,13 @@ WorkerPool::~WorkerPool() {
 
 void WorkerPool::submit(Job job) {
   const bool queued = jobs_.put(std::move(job));
-  CHECK(queued, "more calls than nodes");
+  CHECK(queued, "the job queue is full");
   if (threads_.size() == kMaxWorkers) return;
   threads_.emplace_back([this] {
     while (auto next = jobs_.take()) {
       if (stopping_) return;
       const bool delivered = results_.put((*next)());
-      CHECK(delivered, "the loop does not take its answers");
+      CHECK(delivered, "the result queue is full");
     }
   });
 }

@@ -1,4 +1,4 @@
-// Worker: threads that make the blocking calls; each answer comes back to the loop as an event.
+// Runs blocking calls on worker threads, and returns each result to the event loop as an event.
 
 #pragma once
 
@@ -13,9 +13,9 @@
 
 namespace skep::coordinator {
 
-/// Calls to provider and installer at once: the installer's ssh sessions.
+/// Limits concurrent provider calls and SSH sessions.
 inline constexpr std::size_t kMaxWorkers = 16;
-/// Answers of workers that the loop has not taken yet; one a call, so kWorkers would do.
+/// The capacity of the job and result queues. Each node has at most one call in flight.
 inline constexpr std::size_t kMaxQueuedJobs = 256;
 
 class WorkerPool {
@@ -25,20 +25,20 @@ class WorkerPool {
   WorkerPool() : jobs_(kMaxQueuedJobs), results_(kMaxQueuedJobs) {}
   WorkerPool(const WorkerPool&) = delete;
   WorkerPool& operator=(const WorkerPool&) = delete;
-  /// Waits for the calls under way; what was not begun is dropped.
+  /// Waits for running jobs and discards queued ones.
   ~WorkerPool();
 
-  /// CHECKed: never more at once than a mailbox holds, since a node has one call at a time.
+  /// Queues `job`. Aborts if kMaxQueuedJobs are already waiting.
   void submit(Job job);
 
-  /// Polled and emptied by the loop.
+  /// Returns the queue of results, which the event loop must drain.
   Mailbox<Event>& results() { return results_; }
 
  private:
   Mailbox<Job> jobs_;
   Mailbox<Event> results_;
   std::atomic<bool> stopping_ = false;
-  std::vector<std::thread> threads_;  // made as they are needed, kWorkers at most
+  std::vector<std::thread> threads_;  // Started on demand, up to kMaxWorkers.
 };
 
 }  // namespace skep::coordinator

@@ -3,14 +3,14 @@
 namespace skep::coordinator::install {
 namespace {
 
-/// As a value of -o: ssh parts words at spaces and expands what follows a percent sign.
+/// Formats a path for -o, where ssh splits at spaces and expands percent signs.
 std::string path_option(const std::string& name, const std::string& path) {
   std::string value;
   for (const char c : path) value += c == '%' ? "%%" : std::string(1, c);
   return name + "=\"" + value + "\"";
 }
 
-/// Ask for the kind of key that is known: a host may have several.
+/// A host may have several keys, so request the type that is pinned.
 std::string host_key_algorithms(const std::string& host_key) {
   const std::string kind = host_key.substr(0, host_key.find(' '));
   return kind == "ssh-rsa" ? "rsa-sha2-512,rsa-sha2-256" : kind;
@@ -31,9 +31,10 @@ std::vector<std::string> ssh_argv(const Machine& machine, const std::string& kno
   option("GlobalKnownHostsFile=/dev/null");
   option("HashKnownHosts=no");
   option("UpdateHostKeys=no");
-  // The key belongs to the node, whatever address or port leads to it today.
+  // Pin by node name, because the address or port may change.
   option("HostKeyAlias=" + machine.node.value);
-  if (!machine.host_key.empty()) option("HostKeyAlgorithms=" + host_key_algorithms(machine.host_key));
+  if (!machine.host_key.empty())
+    option("HostKeyAlgorithms=" + host_key_algorithms(machine.host_key));
   option("ConnectTimeout=" + std::to_string(kSshConnectTimeout.count() / 1000));
   option("ServerAliveInterval=5");
   option("ServerAliveCountMax=3");
@@ -58,7 +59,7 @@ std::string shell_quote(const std::string& argument) {
 }
 
 std::string root_command(const Machine& machine, const std::string& script,
-                    const std::vector<std::string>& arguments) {
+                         const std::vector<std::string>& arguments) {
   std::string line = machine.ssh_user == "root" ? "" : "sudo -n -- ";
   line += "sh -c " + shell_quote(script) + " skep";
   for (const std::string& argument : arguments) line += " " + shell_quote(argument);

@@ -1,4 +1,4 @@
-// Argument vectors of ssh, and how a command is handed to the shell at its other end.  Pure.
+// Builds ssh command lines and quotes commands for the remote shell. Pure.
 
 #pragma once
 
@@ -10,23 +10,25 @@
 
 namespace skep::coordinator::install {
 
-/// ssh of installer and relay: to connect, and one command.
+/// Time limits for establishing a connection and for running one installer command.
 inline constexpr Duration kSshConnectTimeout{10'000};
 inline constexpr Duration kSshCommandTimeout{120'000};
 
-/// Everything but the command.  `known_hosts`: the file that holds this node's key, under its name;
-/// `pinned`: it is there already, and no other is taken.
+/// Returns the ssh invocation up to the remote command. `known_hosts` is the node's own file. If
+/// `pinned`, only the key in that file is accepted; otherwise the first key offered is stored
+/// there.
 std::vector<std::string> ssh_argv(const Machine& machine, const std::string& known_hosts,
                                   bool pinned);
 
-/// The line of that file.
+/// Returns a known_hosts entry under the node's name, with a trailing newline.
 std::string known_hosts_line(const NodeId& node, const std::string& host_key);
 
-/// One argument as a shell reads it back, whatever is in it.
+/// Quotes any string as a single POSIX shell word.
 std::string shell_quote(const std::string& argument);
 
-/// What ssh is given: `script`, as root, with its arguments in $1, $2, ...
+/// Returns a remote command that runs `script` as root, using sudo if necessary. The script gets
+/// `arguments` as $1, $2 and so on.
 std::string root_command(const Machine& machine, const std::string& script,
-                    const std::vector<std::string>& arguments);
+                         const std::vector<std::string>& arguments);
 
 }  // namespace skep::coordinator::install

@@ -23,27 +23,29 @@ bool poll_socket(int socket, short events, Duration timeout) {
   return ::poll(&entry, 1, static_cast<int>(timeout.count())) > 0;
 }
 
-/// Empty: it greeted.
+/// Returns an error message, or "" if the banner arrived.
 std::string try_read_banner(const sockaddr_in& name, Duration timeout) {
   const Descriptor socket(::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0));
-  const int connected = ::connect(socket.get(), reinterpret_cast<const sockaddr*>(&name), sizeof name);
+  const int connected =
+      ::connect(socket.get(), reinterpret_cast<const sockaddr*>(&name), sizeof name);
   if (connected != 0 && errno != EINPROGRESS) return std::strerror(errno);
-  if (!poll_socket(socket.get(), POLLOUT, timeout)) return "no answer";
+  if (!poll_socket(socket.get(), POLLOUT, timeout)) return "connection timed out";
   int error = 0;
   socklen_t size = sizeof error;
   ::getsockopt(socket.get(), SOL_SOCKET, SO_ERROR, &error, &size);
   if (error != 0) return std::strerror(error);
-  // Behind a forwarded port the connection stands before the machine does.
-  if (!poll_socket(socket.get(), POLLIN, timeout)) return "connected, but no greeting";
+  // A forwarded port accepts connections before the machine behind it is up.
+  if (!poll_socket(socket.get(), POLLIN, timeout)) return "connected, but received no SSH banner";
   std::array<char, 4> buffer;
   const ssize_t bytes_read = ::read(socket.get(), buffer.data(), buffer.size());
   const bool has_banner = bytes_read == 4 && std::string_view(buffer.data(), 4) == kBannerPrefix;
-  return has_banner ? "" : "connected, but no greeting";
+  return has_banner ? "" : "connected, but received no SSH banner";
 }
 
 }  // namespace
 
-Result<void> wait_for_banner(const std::string& address, std::uint16_t port, Duration timeout, Duration first_attempt_timeout) {
+Result<void> wait_for_banner(const std::string& address, std::uint16_t port, Duration timeout,
+                             Duration first_attempt_timeout) {
   sockaddr_in name{};
   name.sin_family = AF_INET;
   name.sin_port = htons(port);
@@ -55,7 +57,7 @@ Result<void> wait_for_banner(const std::string& address, std::uint16_t port, Dur
   do {
     last_error = try_read_banner(name, attempt_timeout);
     if (last_error.empty()) return {};
-    // Not at once long: a connection that was begun before the machine's network came up is dead.
+    // Start with short attempts: a connection opened before the machine's network is up just hangs.
     if (clock.now().tick - start >= 2 * attempt_timeout) attempt_timeout *= 2;
     ::poll(nullptr, 0, static_cast<int>(kBannerRetryInterval.count()));
   } while (clock.now().tick - start < timeout);

@@ -1,4 +1,4 @@
-// Knock: waits for the greeting of an SSH server.
+// Waits for an SSH server to send its banner, which is much cheaper than running ssh repeatedly.
 
 #pragma once
 
@@ -10,16 +10,16 @@
 
 namespace skep::coordinator::install {
 
-/// One call that asks whether a machine is reachable waits so long for sshd's greeting, trying
-/// again every kKnockEvery: a container boots in 1.4 s.  The first tries have kKnockOnce each,
-/// later ones more: an emulated machine that still boots takes seconds to greet.
+/// Limits for a booting machine. Retries are frequent because a container boots in 1.4 s. The
+/// attempt timeout grows because an emulated VM can take seconds to send the banner.
 inline constexpr Duration kBannerTimeout{15'000};
 inline constexpr Duration kBannerAttemptTimeout{1'000};
 inline constexpr Duration kBannerRetryInterval{50};
 
-/// Code::Unavailable: none within `limit`, with what was seen last; the first try, which there
-/// always is, has `first`.  A name that is not an IPv4 address is not knocked at: ssh itself will
-/// tell.
-Result<void> wait_for_banner(const std::string& address, std::uint16_t port, Duration timeout, Duration first_attempt_timeout);
+/// Connects at least once, and retries until a banner arrives. After `timeout`, fails with
+/// Code::Unavailable and the last error. Succeeds immediately unless `address` is an IPv4 address,
+/// leaving DNS names to ssh.
+Result<void> wait_for_banner(const std::string& address, std::uint16_t port, Duration timeout,
+                             Duration first_attempt_timeout);
 
 }  // namespace skep::coordinator::install

@@ -13,7 +13,7 @@ namespace {
 
 constexpr std::size_t kBlockSize = 512;
 constexpr std::size_t kMaxBuildIdSize = 256;
-// The folder has some 60 files.
+// A bundle has about 60 files.
 constexpr int kMaxEntries = 10'000;
 
 std::string field(const std::string& header, std::size_t at, std::size_t size) {
@@ -41,13 +41,13 @@ Result<std::string> find_build_id(const ReadAt& read) {
     }
     offset += kBlockSize + (size + kBlockSize - 1) / kBlockSize * kBlockSize;
   }
-  return Error{Code::Corrupt, "not an archive with a build-id in it"};
+  return Error{Code::Corrupt, "not an agent bundle (no build-id found); run packaging/bundle"};
 }
 
 Result<std::string> read_build_id(const std::string& path) {
   const Descriptor file(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
   if (!file.is_open()) {
-    return Error{Code::Refused, path + " is missing; packaging/bundle makes it",
+    return Error{Code::Refused, path + " is missing; run packaging/bundle",
                  Reason::AgentBundleMissing};
   }
   auto id = find_build_id([&file](std::uint64_t offset, std::size_t size) {

@@ -1,4 +1,4 @@
-// Bundle: the archive that becomes /opt/skep on a node.
+// Reads the build ID of the agent bundle, the tar archive that becomes /opt/skep on a node.
 
 #pragma once
 
@@ -10,14 +10,14 @@
 
 namespace skep::coordinator::install {
 
-/// Gives `size` bytes at `offset`; fewer at the end.
+/// Returns `size` bytes at `offset`, or fewer at the end of the file.
 using ReadAt = std::function<std::string(std::uint64_t offset, std::size_t size)>;
 
-/// The text of the file `build-id` in a tar archive (POSIX ustar).  Pure but for `read`.
-/// Code::Corrupt: not such an archive, or without one.
+/// Returns the first line of the file `build-id` in a ustar archive. Fails with Code::Corrupt if
+/// the archive is malformed or has no such file.
 Result<std::string> find_build_id(const ReadAt& read);
 
-/// Of the archive at `path`.  Code::NotFound: not built, with what builds it.
+/// Like find_build_id(). Fails with Reason::AgentBundleMissing if `path` cannot be opened.
 Result<std::string> read_build_id(const std::string& path);
 
 }  // namespace skep::coordinator::install

@@ -1,4 +1,4 @@
-// Answers: what a host said to the installer, as values.  Pure.
+// Parses the untrusted output of commands that the coordinator runs over SSH. Pure.
 
 #pragma once
 
@@ -12,46 +12,51 @@
 
 namespace skep::coordinator::install {
 
-/// What stands on a host before anything is done to it.
+/// What is already installed on a host.
 struct InstallState {
-  std::string build;  // /opt/skep/build-id; empty: nothing installed
+  std::string build;  // The content of /opt/skep/build-id, or "" if nothing is installed.
   protocol::PersistentState agent_state;
-  std::string config;  // text of /etc/skep/agent.conf
+  std::string config;  // The content of /etc/skep/agent.conf.
   bool active = false;
   bool enabled = false;
-  bool needs_restart = false;  // an install was cut: what runs may be older than what lies there
+  /// An installation was interrupted, so the running agent may be older than the files.
+  bool needs_restart = false;
 };
 
-/// Between the parts of kLookScript's answer, on a line of its own.
+/// The line that separates the sections of the inspection script's output.
 inline constexpr std::string_view kSectionSeparator = "--skep--";
 
-/// Code::Corrupt: parts are missing, or what the agent kept cannot be read.
+/// Fails with Code::Corrupt if a section is missing or the agent's state is malformed, and with
+/// Reason::NodeStateUnsupported if that state has another format version.
 Result<InstallState> parse_install_state(std::string_view text);
 
-/// The line that `skep-agent enroll` prints.  Code::Refused: it says no, in its words.
+/// Parses the output of `skep-agent enroll`. Fails with Reason::EnrollmentRefused if the agent
+/// refused, and with Code::Corrupt if the output has no valid key.
 Result<EnrollmentResult> parse_enroll_output(std::string_view text);
 
-/// agent.conf already says all this.
+/// Returns whether `config`, the text of agent.conf, has exactly these settings.
 bool config_matches(std::string_view config, const NodeId& node, const AgentEnrollment& enrollment);
 
-/// Of a host that obeys another ledger.
-Error wrong_cluster_error(const NodeId& node, const protocol::PersistentState& state, const ClusterId& our_cluster);
+/// Returns the refusal for a host that is enrolled in another cluster.
+Error wrong_cluster_error(const NodeId& node, const protocol::PersistentState& state,
+                          const ClusterId& our_cluster);
 
-/// A disk as `skep-agent disks` tells it.
+/// A disk as listed by `skep-agent disks`.
 struct HostDisk {
-  std::string device;  // "/dev/vdb"
-  std::string serial;  // empty where the machine gives none
-  std::string bus_path;   // where it is plugged in
+  std::string device;    // Such as "/dev/vdb".
+  std::string serial;    // Empty if the disk has none.
+  std::string bus_path;  // Such as "pci-0000:00:07.0".
   Bytes size;
-  bool eligible = false;
-  std::string description;  // all of it for a person
+  bool eligible = false;    // Whether the operator may give this disk to Skep.
+  std::string description;  // A summary for display.
 };
 
-/// Code::Corrupt: not such a list, or of more than kHostDisksMost.
+/// Fails with Code::Corrupt unless `text` is a JSON list of at most 256 disks.
 Result<std::vector<HostDisk>> parse_host_disks(std::string_view text);
 
-/// Why ssh ended with `status` and these last words.  Code::Refused: wrong host key, or ours is not
-/// accepted; Code::Unavailable: not reached; Code::Internal: the command itself failed.
+/// Classifies a failed ssh run by its exit status and stderr: Code::Refused for a wrong host key or
+/// a rejected login, Code::Unavailable for a connection failure, and Code::Internal if the remote
+/// command failed.
 Error ssh_error(const Machine& machine, int status, std::string_view output);
 
 }  // namespace skep::coordinator::install

@@ -1,4 +1,4 @@
-// Installer: brings /opt/skep onto a reachable machine over the system's ssh and starts the agent.
+// The interface for installing and starting the agent on a machine. Its methods block.
 
 #pragma once
 
@@ -12,14 +12,16 @@ class Installer {
  public:
   virtual ~Installer() = default;
 
-  /// True once an SSH handshake with the pinned host key succeeds.  Code::Refused: wrong host key.
+  /// Succeeds if a command can be run as root over SSH. Fails with Code::Refused for a wrong host
+  /// key or a rejected login, and with Code::Unavailable if the machine does not respond.
   virtual Result<void> check_reachable(const Machine& machine) = 0;
 
-  /// Idempotent, and quick where the same build already runs.  Code::Refused:
-  /// the host belongs to another ledger.  At most 120 s a command.
-  virtual Result<EnrollmentResult> install(const Machine& machine, const AgentEnrollment& enrollment) = 0;
+  /// Installs /opt/skep, enrolls the agent and starts it. Idempotent, and fast if the same build is
+  /// already running. Fails with Reason::WrongCluster if the host belongs to another cluster.
+  virtual Result<EnrollmentResult> install(const Machine& machine,
+                                           const AgentEnrollment& enrollment) = 0;
 
-  /// Nobody waits any more: an upload under way is given up.
+  /// Aborts uploads in progress. May be called from another thread.
   virtual void cancel() {}
 };
 

@@ -31,7 +31,8 @@ Result<Descriptor> connect_unix(const std::string& endpoint) {
   sockaddr_un name{};
   name.sun_family = AF_UNIX;
   const std::string path = endpoint.substr(std::strlen("ipc://"));
-  if (path.size() >= sizeof name.sun_path) return Error{Code::Invalid, endpoint + ": too long"};
+  if (path.size() >= sizeof name.sun_path)
+    return Error{Code::Invalid, endpoint + ": the socket path is too long"};
   std::memcpy(name.sun_path, path.c_str(), path.size());
   Descriptor router(::socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0));
   if (::connect(router.get(), reinterpret_cast<const sockaddr*>(&name), sizeof name) != 0) {
@@ -49,7 +50,7 @@ Result<Descriptor> connect_tcp(const std::string& endpoint) {
   name.sin_family = AF_INET;
   name.sin_port = htons(port);
   if (port == 0 || ::inet_pton(AF_INET, rest.substr(0, colon).c_str(), &name.sin_addr) != 1) {
-    return Error{Code::Invalid, endpoint + ": not an address and a port"};
+    return Error{Code::Invalid, endpoint + ": expected an IPv4 address and a port"};
   }
   Descriptor router(::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0));
   if (::connect(router.get(), reinterpret_cast<const sockaddr*>(&name), sizeof name) != 0) {
@@ -87,7 +88,7 @@ bool Relay::is_running() {
 
 Relay::~Relay() {
   if (!is_running()) return;
-  // ssh ends at once at KILL, and the session with it: sshd ends the relay when its pipes close.
+  // SIGKILL keeps the wait short. The remote relay exits when sshd closes its pipes.
   ::kill(process_, SIGKILL);
   ::waitpid(process_, nullptr, 0);
 }

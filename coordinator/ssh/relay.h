@@ -1,8 +1,8 @@
-// Relay: the way home for an agent that cannot dial the coordinator.
+// An SSH tunnel for an agent that cannot dial the coordinator.
 //
-// `ssh NODE skep-agent relay` joins its stdin and stdout to the unix socket that
-// the agent dials; here they are a connection to our own router.  ssh is given
-// that connection itself, so nothing of ours copies bytes.
+// On the node, `skep-agent relay` connects its stdin and stdout to the Unix socket that the agent
+// dials. On this side, ssh's stdin and stdout are a socket connected to the router, so the
+// coordinator copies no data itself.
 
 #pragma once
 
@@ -17,8 +17,8 @@ namespace skep::coordinator {
 
 class Relay {
  public:
-  /// `endpoint`: the router's, "tcp://127.0.0.1:7411" or "ipc:///run/skep/router.sock".
-  /// `state`: where the host's key is pinned.
+  /// Connects to the router at `endpoint` ("tcp://ADDRESS:PORT" or "ipc://PATH") and starts ssh
+  /// without waiting for the login. `state` is the directory with the pinned host keys.
   static Result<Relay> open(const std::string& state, const Machine& machine,
                             const std::string& endpoint);
 
@@ -29,10 +29,10 @@ class Relay {
   }
   Relay(const Relay&) = delete;
   Relay& operator=(const Relay&) = delete;
-  /// Ends ssh; the agent's end goes with it.
+  /// Kills ssh, which also stops the relay on the node.
   ~Relay();
 
-  /// False once the agent or the host went away: open it anew, with a wait that grows.
+  /// Returns false once ssh has exited. The owner should then open a new relay, with backoff.
   bool is_running();
 
  private:

@@ -6,20 +6,19 @@
 #include "common/time.h"
 #include "common/units.h"
 #include "coordinator/ssh/argv.h"
-#include "coordinator/ssh/bundle.h"
 #include "coordinator/ssh/banner.h"
+#include "coordinator/ssh/bundle.h"
 #include "protocol/state_file.h"
 
 namespace skep::coordinator {
 namespace {
 
-/// Of 30 MB to many nodes at once, over a slow line; ssh itself ends a dead one (install/argv.cc).
+/// Allows for 30 MB to many nodes at once over a slow link. SSH keepalives detect a dead link.
 constexpr Duration kUploadTimeout{1'800'000};
-/// Archive of /opt/skep: 27 MB with libraries (measured); twice that has something in it that
-/// should not be.
+/// A normal bundle has 27 MB, including libraries.
 constexpr Bytes kMaxBundleSize = mib(64);
 
-/// Returns the script whose output install::read_standing() parses.
+/// Returns the script whose output install::parse_install_state() parses.
 std::string inspect_script() {
   return R"(
 cat /opt/skep/build-id 2>/dev/null
@@ -35,7 +34,7 @@ systemctl is-enabled skep-agent.service 2>/dev/null || :
 )";
 }
 
-// Synced before it gets its name: a build-id on the disk promises the files beside it.
+// Syncs before renaming, so that a build-id on disk implies a complete set of files.
 constexpr const char* kUploadScript = R"(
 set -e
 rm -rf /opt/skep.new /opt/skep.old
@@ -49,8 +48,8 @@ mv /opt/skep.new /opt/skep
 rm -rf /opt/skep.old
 )";
 
-// /opt/skep/restart stands from the first change until the agent runs with it: whoever is cut in
-// between leaves it to the next.
+// /opt/skep/restart exists from the first change until the agent has restarted, so that the next
+// installation completes an interrupted one.
 constexpr const char* kEnrollScript = R"(
 set -e
 verb=$1
@@ -97,13 +96,13 @@ Result<std::vector<std::string>> pinned_ssh_argv(const std::string& state, const
 }  // namespace install
 
 Result<std::string> SshInstaller::run_as_root(const Machine& machine, const std::string& script,
-                                          const std::vector<std::string>& arguments) const {
+                                              const std::vector<std::string>& arguments) const {
   return run_ssh(machine, install::root_command(machine, script, arguments),
-                  Command{.timeout = install::kSshCommandTimeout});
+                 Command{.timeout = install::kSshCommandTimeout});
 }
 
 Result<std::string> SshInstaller::run_ssh(const Machine& machine, const std::string& line,
-                                           Command command) const {
+                                          Command command) const {
   auto argv = install::pinned_ssh_argv(state_directory_, machine);
   if (!argv) return std::move(argv).error();
   command.argv = std::move(*argv);
@@ -115,12 +114,12 @@ Result<std::string> SshInstaller::run_ssh(const Machine& machine, const std::str
 }
 
 Result<void> SshInstaller::check_reachable(const Machine& machine) {
-  // A machine that boots is heard of within moments of its sshd, not at the next try; of a host
-  // that exists whatever is wrong is told at once.
+  // Wait for a machine that may be booting, to notice its sshd immediately. For an existing host,
+  // report any problem without delay.
   const bool may_be_booting = machine.kind != kHostKind;
-  auto banner =
-      install::wait_for_banner(machine.ssh_address, machine.ssh_port, may_be_booting ? install::kBannerTimeout : Duration{0},
-                     may_be_booting ? install::kBannerAttemptTimeout : install::kSshConnectTimeout);
+  auto banner = install::wait_for_banner(
+      machine.ssh_address, machine.ssh_port, may_be_booting ? install::kBannerTimeout : Duration{0},
+      may_be_booting ? install::kBannerAttemptTimeout : install::kSshConnectTimeout);
   if (!banner) return banner;
   auto output = run_as_root(machine, "exit 0", {});
   if (!output) return std::move(output).error();
@@ -131,23 +130,25 @@ Result<void> SshInstaller::upload(const Machine& machine) const {
   auto archive = read_file(bundle_, kMaxBundleSize);
   if (!archive) return std::move(archive).error();
   if (!*archive)
-    return Error{Code::Refused, bundle_ + " is missing; packaging/bundle makes it",
+    return Error{Code::Refused, bundle_ + " is missing; run packaging/bundle",
                  Reason::AgentBundleMissing};
-  auto output =
-      run_ssh(machine, install::root_command(machine, kUploadScript, {}),
-               Command{.input = std::move(**archive), .timeout = kUploadTimeout, .cancel = &cancelled_});
-  if (!output) return std::move(output).error().within("upload of /opt/skep");
+  auto output = run_ssh(
+      machine, install::root_command(machine, kUploadScript, {}),
+      Command{.input = std::move(**archive), .timeout = kUploadTimeout, .cancel = &cancelled_});
+  if (!output) return std::move(output).error().within("cannot upload the agent");
   return {};
 }
 
-Result<EnrollmentResult> SshInstaller::install(const Machine& machine, const AgentEnrollment& enrollment) {
+Result<EnrollmentResult> SshInstaller::install(const Machine& machine,
+                                               const AgentEnrollment& enrollment) {
   auto build = install::read_build_id(bundle_);
   if (!build) return std::move(build).error();
   auto inspection = run_as_root(machine, inspect_script(), {});
   if (!inspection) return std::move(inspection).error();
   auto installed = install::parse_install_state(*inspection);
   if (!installed) return std::move(installed).error().within(machine.node.value);
-  if (!installed->agent_state.cluster.empty() && installed->agent_state.cluster != enrollment.cluster) {
+  if (!installed->agent_state.cluster.empty() &&
+      installed->agent_state.cluster != enrollment.cluster) {
     return install::wrong_cluster_error(machine.node, installed->agent_state, enrollment.cluster);
   }
   const bool same_build = installed->build == *build;
@@ -156,12 +157,13 @@ Result<EnrollmentResult> SshInstaller::install(const Machine& machine, const Age
     if (!uploaded) return std::move(uploaded).error();
   }
   const bool up_to_date = same_build && installed->enabled && !installed->needs_restart &&
-                      install::config_matches(installed->config, machine.node, enrollment);
-  auto output = run_as_root(machine, kEnrollScript,
-                        {up_to_date ? "start" : "restart", "--node", machine.node.value, "--cluster",
-                         enrollment.cluster.value, "--endpoint", enrollment.endpoint, "--coordinator-key",
-                         enrollment.coordinator_key, "--private-address", enrollment.private_address});
-  if (!output) return std::move(output).error().within("enrol");
+                          install::config_matches(installed->config, machine.node, enrollment);
+  auto output =
+      run_as_root(machine, kEnrollScript,
+                  {up_to_date ? "start" : "restart", "--node", machine.node.value, "--cluster",
+                   enrollment.cluster.value, "--endpoint", enrollment.endpoint, "--coordinator-key",
+                   enrollment.coordinator_key, "--private-address", enrollment.private_address});
+  if (!output) return std::move(output).error().within("cannot enroll the agent");
   auto enrolled = install::parse_enroll_output(*output);
   if (!enrolled) return std::move(enrolled).error().within(machine.node.value);
   enrolled->host_key = machine.host_key;

@@ -1,4 +1,4 @@
-// SshInstaller: the installer over the system's own ssh.
+// The Installer that uses the system's ssh. See README.md for its steps.
 
 #pragma once
 
@@ -15,19 +15,21 @@ namespace skep::coordinator {
 
 class SshInstaller : public Installer {
  public:
-  /// `state`: holds a known_hosts file for each node.  `bundle`: archive of /opt/skep.
+  /// `state` is the directory with the known_hosts files, and `bundle` the path of the agent
+  /// bundle.
   SshInstaller(std::string state, std::string bundle)
       : state_directory_(std::move(state)), bundle_(std::move(bundle)) {}
 
   Result<void> check_reachable(const Machine& machine) override;
-  Result<EnrollmentResult> install(const Machine& machine, const AgentEnrollment& enrollment) override;
+  Result<EnrollmentResult> install(const Machine& machine,
+                                   const AgentEnrollment& enrollment) override;
   void cancel() override { cancelled_ = true; }
 
  private:
-  Result<std::vector<std::string>> ssh(const Machine& machine) const;
   Result<std::string> run_as_root(const Machine& machine, const std::string& script,
-                              const std::vector<std::string>& arguments) const;
-  Result<std::string> run_ssh(const Machine& machine, const std::string& line, Command command) const;
+                                  const std::vector<std::string>& arguments) const;
+  Result<std::string> run_ssh(const Machine& machine, const std::string& line,
+                              Command command) const;
   Result<void> upload(const Machine& machine) const;
 
   const std::string state_directory_;
@@ -37,11 +39,11 @@ class SshInstaller : public Installer {
 
 namespace install {
 
-/// Where the key of a node is pinned: "STATE/known_hosts.sw1".
+/// Returns the file in which the node's host key is pinned: STATE/known_hosts.NODE.
 std::string known_hosts_path(const std::string& state, const NodeId& node);
 
-/// Pins machine.host_key where it has one; ssh's arguments up to the command.  For all who enter a
-/// machine: installer, relay, `skep ssh`.
+/// Pins `machine.host_key` if it is set, and returns the ssh invocation up to the remote command.
+/// Every SSH connection to a node must use this.
 Result<std::vector<std::string>> pinned_ssh_argv(const std::string& state, const Machine& machine);
 
 }  // namespace install

@@ -11,8 +11,8 @@ Result<Identity> load_or_create_identity(Ledger& ledger, Random& random) {
   const auto instance = facts.find(fact::kInstanceId);
   if (!cluster && !term && !instance) {
     const Identity created{.cluster = ClusterId(fmt::format("{:016x}", random.next())),
-                        .term = 1,
-                        .instance = InstanceId(fmt::format("{:016x}", random.next()))};
+                           .term = 1,
+                           .instance = InstanceId(fmt::format("{:016x}", random.next()))};
     if (auto done = ledger.put({{fact::kClusterId, created.cluster},
                                 {fact::kTerm, created.term},
                                 {fact::kInstanceId, created.instance}});
@@ -23,8 +23,7 @@ Result<Identity> load_or_create_identity(Ledger& ledger, Random& random) {
   }
   if (!cluster || !term || !instance) {
     return Error{Code::Corrupt,
-                 "the ledger does not say whose it is: cluster, term or instance is "
-                 "missing; restore it from a copy"};
+                 "the ledger has no cluster ID, term or instance ID; restore it from a copy"};
   }
   return Identity{.cluster = *cluster, .term = *term, .instance = *instance};
 }

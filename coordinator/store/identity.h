@@ -1,4 +1,4 @@
-// Identity: who this ledger is: cluster, term and instance, made once.
+// The identity that a coordinator presents to agents.
 
 #pragma once
 
@@ -15,8 +15,8 @@ struct Identity {
   InstanceId instance;  // 16 hex digits
 };
 
-/// As the ledger has it; made and written, synced, where it has none (one in memory).
-/// Code::Corrupt: it has a part of it.
+/// Returns the ledger's identity, creating it first if there is none (as in a memory ledger).
+/// Fails with Code::Corrupt if it is incomplete.
 Result<Identity> load_or_create_identity(Ledger& ledger, Random& random);
 
 }  // namespace skep::coordinator

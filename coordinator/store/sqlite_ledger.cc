@@ -24,9 +24,9 @@
 namespace skep::coordinator {
 namespace {
 
-/// Another process reads or writes the ledger for so long at most.
+/// How long to wait while another process has the file locked.
 constexpr int kBusyTimeoutMs = 5'000;
-/// The oldest events are taken away every so many, not at each.
+/// Old events are deleted in batches of this size.
 constexpr std::int64_t kEventsPerTrim = 1'000;
 
 constexpr const char* kTables =
@@ -84,7 +84,7 @@ T value_or_exit(sqlite3* database, Result<T> read) {
   std::_Exit(kNotDone);
 }
 
-/// One statement: bound in order, stepped by its owner.  After run() it may be bound and run again.
+/// A prepared statement. Parameters are bound in order. It can be reused after run().
 class Statement {
  public:
   Statement(sqlite3* database, const char* text) : database_(database) {
@@ -105,7 +105,7 @@ class Statement {
     return *this;
   }
 
-  /// True: a row is there.
+  /// Returns true if a row is available, and false at the end.
   Result<bool> step() {
     if (status_ != SQLITE_OK) return to_error(database_, status_);
     const int status = sqlite3_step(statement_.get());
@@ -158,7 +158,7 @@ Result<void> execute(sqlite3* database, const char* text) {
   return {};
 }
 
-/// All or nothing: rolled back unless committed.
+/// Rolls back on destruction unless it was committed.
 class Transaction {
  public:
   explicit Transaction(sqlite3* database) : database_(database) {}
@@ -317,7 +317,7 @@ class SqliteLedger : public Ledger {
     return put_.bind(row.name).bind(row.subject).bind(row.value).run();
   }
 
-  /// Facts and intents: on the disk before it returns, all of it or nothing.
+  /// Runs `work` in a synced transaction, or in the open one during transact().
   template <typename Work>
   Result<void> write_synced(const Work& work) {
     if (in_transaction_) return run_counting_changes(work);
@@ -350,8 +350,8 @@ class SqliteLedger : public Ledger {
   Statement record_;
   mutable Facts facts_;  // The result of the last facts().
   const char* sync_mode_ = "";
-  bool in_transaction_ = false;  // a transaction is open for all of them
-  int changed_rows_ = 0;          // rows that the last synced work changed
+  bool in_transaction_ = false;  // Set during transact().
+  int changed_rows_ = 0;         // By the last write_synced().
 };
 
 Result<int> read_format_version(sqlite3* database) {
@@ -360,8 +360,7 @@ Result<int> read_format_version(sqlite3* database) {
   return static_cast<int>(row.number(0));
 }
 
-/// A ledger is somebody from its first moment: whose machines these are must be known before any is
-/// made.
+/// The identity is created with the tables, because machines are labeled with the cluster ID.
 Result<void> create_identity(sqlite3* database, Random& random) {
   const FactUpdates updates{{fact::kClusterId, ClusterId(fmt::format("{:016x}", random.next()))},
                             {fact::kTerm, 1U},
@@ -384,9 +383,9 @@ Result<void> create_tables(sqlite3* database, Random& random) {
   return transaction.commit();
 }
 
-/// What a killed process wrote and never synced is read as if it had been: a synced commit brings
-/// it to the disk before anybody acts on it.  It also makes the WAL's name one of today: a former
-/// one, whose removal was not synced, would bring back with it what had failed.
+/// Writes that a killed process never synced are still readable. A synced commit makes them durable
+/// before a decision depends on them. It also syncs the WAL's directory entry. Otherwise a power
+/// cut could bring back an older WAL, with transactions that had failed.
 Result<void> sync_recovered_state(sqlite3* database) {
   Transaction transaction(database);
   if (auto done = transaction.begin(); !done) return done;
@@ -416,9 +415,9 @@ Result<void> check_values(sqlite3* database) {
 
 Result<std::unique_ptr<Ledger>> open_sqlite_ledger(const std::string& path) {
   {
-    // Made by us, so that nobody else may read it from its first moment; its WAL takes its mode.
-    // Never one that is there: whoever closes a file gives up every lock that this process holds on
-    // it, also those of a connection that is open (POSIX; sqlite.org/howtocorrupt.html, 2.2).
+    // Create the file here, so that it and its WAL are never readable by others. Do not open an
+    // existing file: closing it would release the POSIX locks of this process's other connections
+    // (sqlite.org/howtocorrupt.html, 2.2).
     const Descriptor file(::open(path.c_str(), O_CREAT | O_EXCL | O_RDWR | O_CLOEXEC, 0600));
     if (!file.is_open() && errno != EEXIST) {
       return Error{Code::Unavailable, "ledger: open " + path + ": " + std::strerror(errno)};
@@ -451,7 +450,8 @@ Result<std::unique_ptr<Ledger>> open_sqlite_ledger(const std::string& path, cons
     return std::move(done).error().within(path);
   }
   if (is_new) {
-    if (auto done = create_tables(handle, random); !done) return std::move(done).error().within(path);
+    if (auto done = create_tables(handle, random); !done)
+      return std::move(done).error().within(path);
   }
   if (auto done = check_integrity(handle); !done) return std::move(done).error().within(path);
   if (auto done = check_values(handle); !done) return std::move(done).error().within(path);

@@ -1,12 +1,12 @@
-# Completion of skep for bash: commands, options, and the nodes that skep.yaml names.
+# Bash completion for skep: commands, options and the node names in skep.yaml.
 
 _skep_nodes() {
-  # Fast and without a lock: the names as they stand in the file.
-  local folder=$PWD
-  while [ -n "$folder" ] && [ ! -e "$folder/skep.yaml" ]; do folder=${folder%/*}; done
-  [ -e "$folder/skep.yaml" ] || return
+  # Read the file directly, which is fast and needs no lock.
+  local directory=$PWD
+  while [ -n "$directory" ] && [ ! -e "$directory/skep.yaml" ]; do directory=${directory%/*}; done
+  [ -e "$directory/skep.yaml" ] || return
   sed -n -e 's/^nodes: *\[\(.*\)\].*/\1/p' -e 's/^ *- *{\{0,1\} *name: *\([^,} ]*\).*/\1/p' \
-    -e 's/^ *- *\([a-z0-9-]*\) *$/\1/p' "$folder/skep.yaml" | tr ',"' '  '
+    -e 's/^ *- *\([a-z0-9-]*\) *$/\1/p' "$directory/skep.yaml" | tr ',"' '  '
 }
 
 _skep() {
@@ -22,7 +22,7 @@ _skep() {
       *) command=$word; break ;;
     esac
   done
-  local global='-c -o --yes --no-color --help'
+  local global='-c -o --yes --verbose --no-color --help'
   case $previous in
     -c|export|import) mapfile -t COMPREPLY < <(compgen -f -- "$current"); return ;;
     -o) mapfile -t COMPREPLY < <(compgen -W 'table json' -- "$current"); return ;;
@@ -31,34 +31,34 @@ _skep() {
     --until) mapfile -t COMPREPLY < <(compgen -W 'prepared quorate swarmed networked' -- "$current"); return ;;
     --provider) mapfile -t COMPREPLY < <(compgen -W 'local hosts softlayer' -- "$current"); return ;;
   esac
-  local words
+  local choices
   case $command in
-    '') words="init check plan up status why verify events logs diagnose env recover replace pause resume down cancel settle orphans serve state adopt ssh sql disk local --version $global" ;;
-    init) words="--provider --cluster $global" ;;
-    plan) words="--exit-code $global" ;;
-    status) words="--watch --exit-code $global" ;;
-    why|env) words="$(_skep_nodes) $global" ;;
-    events) words="$(_skep_nodes) -n $global" ;;
-    logs) words="$(_skep_nodes) --container -n -f $global" ;;
-    ssh) words="$(_skep_nodes) -- $global" ;;
-    sql) words="$(_skep_nodes) -e $global" ;;
-    up) words="--until --order --lose-after $global" ;;
-    recover) words="--missing --assume-off --lose-after --dry-run $global" ;;
-    pause|resume) words="$(_skep_nodes) --all $global" ;;
-    serve) words="--install $global" ;;
-    state) words='export import' ;;
-    adopt) words="--confirm $global" ;;
-    cancel) words="$(_skep_nodes) --surplus --confirm $global" ;;
-    replace) words="$(_skep_nodes) --order --lose-after --confirm $global" ;;
-    settle) words="$(_skep_nodes) --confirm $global" ;;
-    orphans) words="--cancel --confirm $global" ;;
-    down) words="--purge --wipe-data $global" ;;
-    disk) words='give' ;;
-    'disk give') words="$(_skep_nodes) --serial $global" ;;
-    local) words='list console cut start destroy' ;;
-    'local console'|'local cut'|'local start') words=$(_skep_nodes) ;;
-    *) words=$global ;;
+    '') choices="init check plan up status why verify events logs diagnose env recover replace pause resume down cancel settle orphans serve state adopt ssh sql disk local --version $global" ;;
+    init) choices="--provider --cluster $global" ;;
+    plan) choices="--exit-code $global" ;;
+    status) choices="--watch --exit-code $global" ;;
+    why|env) choices="$(_skep_nodes) $global" ;;
+    events) choices="$(_skep_nodes) -n $global" ;;
+    logs) choices="$(_skep_nodes) --container -n -f $global" ;;
+    ssh) choices="$(_skep_nodes) -- $global" ;;
+    sql) choices="$(_skep_nodes) -e $global" ;;
+    up) choices="--until --order --lose-after $global" ;;
+    recover) choices="--missing --assume-off --lose-after --dry-run $global" ;;
+    pause|resume) choices="$(_skep_nodes) --all $global" ;;
+    serve) choices="--install $global" ;;
+    state) choices='export import' ;;
+    adopt) choices="--confirm $global" ;;
+    cancel) choices="$(_skep_nodes) --surplus --confirm $global" ;;
+    replace) choices="$(_skep_nodes) --order --lose-after --confirm $global" ;;
+    settle) choices="$(_skep_nodes) --confirm $global" ;;
+    orphans) choices="--cancel --confirm $global" ;;
+    down) choices="--purge --wipe-data $global" ;;
+    disk) choices='give' ;;
+    'disk give') choices="$(_skep_nodes) --serial $global" ;;
+    local) choices='list console cut start destroy' ;;
+    'local console'|'local cut'|'local start') choices=$(_skep_nodes) ;;
+    *) choices=$global ;;
   esac
-  mapfile -t COMPREPLY < <(compgen -W "$words" -- "$current")
+  mapfile -t COMPREPLY < <(compgen -W "$choices" -- "$current")
 }
 complete -F _skep skep

@@ -1,4 +1,4 @@
-# What to add to prometheus.yml.  The coordinator listens on loopback unless watch.metrics in skep.yaml says otherwise.
+# Add this to prometheus.yml. Set watch.metrics in skep.yaml to listen on another address.
 scrape_configs:
   - job_name: skep
     static_configs:

@@ -1,50 +1,54 @@
-# For `promtool test rules`.
+# Run with `promtool test rules skep.rules.test.yml`.
 rule_files: [skep.rules.yml]
 evaluation_interval: 15s
 tests:
   - interval: 15s
     input_series:
-      - series: 'skep_cluster_serves{cluster="vega"}'
+      - series: 'skep_cluster_serving{cluster="vega"}'
         values: '1x4 0x20'
       - series: 'skep_cluster_down{cluster="vega"}'
         values: '0x24'
-      - series: 'skep_change_under_way{cluster="vega"}'
+      - series: 'skep_operation_in_progress{cluster="vega"}'
         values: '0x24'
     alert_rule_test:
-      - {eval_time: 1m, alertname: SkepClusterDoesNotServe, exp_alerts: []}
+      - {eval_time: 1m, alertname: SkepClusterNotServing, exp_alerts: []}
       - eval_time: 2m
-        alertname: SkepClusterDoesNotServe
+        alertname: SkepClusterNotServing
         exp_alerts:
           - exp_labels: {severity: critical, cluster: vega}
-            exp_annotations: {summary: "vega does not serve", next: "skep status; skep recover --dry-run"}
+            exp_annotations:
+              summary: "vega is not serving"
+              fix: "skep status; skep recover --dry-run"
   - interval: 15s
     input_series:
-      - series: 'skep_cluster_serves{cluster="vega"}'
+      - series: 'skep_cluster_serving{cluster="vega"}'
         values: '0x24'
       - series: 'skep_cluster_down{cluster="vega"}'
         values: '1x24'
-      - series: 'skep_change_under_way{cluster="vega"}'
+      - series: 'skep_operation_in_progress{cluster="vega"}'
         values: '0x24'
     alert_rule_test:
-      - {eval_time: 5m, alertname: SkepClusterDoesNotServe, exp_alerts: []}
+      - {eval_time: 5m, alertname: SkepClusterNotServing, exp_alerts: []}
   - interval: 15s
     input_series:
-      - series: 'skep_cluster_serves{cluster="vega"}'
+      - series: 'skep_cluster_serving{cluster="vega"}'
         values: '0x60'
       - series: 'skep_cluster_down{cluster="vega"}'
         values: '0x60'
-      - series: 'skep_change_under_way{cluster="vega"}'
+      - series: 'skep_operation_in_progress{cluster="vega"}'
         values: '1x60'
     alert_rule_test:
-      - {eval_time: 9m, alertname: SkepClusterStaysAway, exp_alerts: []}
+      - {eval_time: 9m, alertname: SkepClusterProlongedOutage, exp_alerts: []}
       - eval_time: 11m
-        alertname: SkepClusterStaysAway
+        alertname: SkepClusterProlongedOutage
         exp_alerts:
           - exp_labels: {severity: critical, cluster: vega}
-            exp_annotations: {summary: "vega has not served for 10 minutes", next: "skep status; skep recover --dry-run"}
+            exp_annotations:
+              summary: "vega has not been serving for 10 minutes"
+              fix: "skep status; skep recover --dry-run"
   - interval: 15s
     input_series:
-      - series: 'skep_node_beside{cluster="vega",node="sw2",state="lost"}'
+      - series: 'skep_node_state{cluster="vega",node="sw2",state="lost"}'
         values: '1x24'
       - series: 'skep_cluster_down{cluster="vega"}'
         values: '0x24'
@@ -53,23 +57,25 @@ tests:
         alertname: SkepNodeLost
         exp_alerts:
           - exp_labels: {severity: warning, cluster: vega, node: sw2, state: lost}
-            exp_annotations: {summary: "sw2 of vega is lost", next: "skep why sw2"}
+            exp_annotations:
+              summary: "sw2 of vega is lost"
+              fix: "skep why sw2"
   - interval: 15s
     input_series:
-      - series: 'skep_cluster_serves{cluster="vega"}'
+      - series: 'skep_cluster_serving{cluster="vega"}'
         values: '0x24'
       - series: 'skep_cluster_down{cluster="vega"}'
         values: '0x24'
-      - series: 'skep_change_under_way{cluster="vega"}'
+      - series: 'skep_operation_in_progress{cluster="vega"}'
         values: '0x24'
-      - series: 'skep_node_beside{cluster="vega",node="sw1",state="paused"}'
+      - series: 'skep_node_state{cluster="vega",node="sw1",state="paused"}'
         values: '1x24'
       - series: 'skep_condition{cluster="vega",reason="DataInconsistent",severity="critical"}'
         values: '1x24'
-      - series: 'skep_cluster_as_wanted{cluster="vega"}'
+      - series: 'skep_cluster_converged{cluster="vega"}'
         values: '0x8 1x16'
     alert_rule_test:
-      - {eval_time: 5m, alertname: SkepClusterDoesNotServe, exp_alerts: []}
+      - {eval_time: 5m, alertname: SkepClusterNotServing, exp_alerts: []}
       - {eval_time: 2m, alertname: SkepHealthCritical, exp_alerts: []}
       - eval_time: 5m
         alertname: SkepHealthCritical
@@ -77,20 +83,20 @@ tests:
           - exp_labels: {severity: critical, cluster: vega, reason: DataInconsistent}
             exp_annotations:
               summary: "vega is serving but has a critical condition: DataInconsistent"
-              next: "skep status"
-  # The service runs, and no watch of it can go on.
+              fix: "skep status"
+  # The service is running, but monitoring has failed.
   - interval: 15s
     input_series:
-      - series: 'skep_watched{cluster="vega",instance="127.0.0.1:9641"}'
+      - series: 'skep_monitoring_active{cluster="vega",instance="127.0.0.1:9641"}'
         values: '0x24'
       - series: 'skep_view_age_seconds{cluster="vega",instance="127.0.0.1:9641"}'
         values: '0+15x24'
     alert_rule_test:
-      - {eval_time: 5m, alertname: SkepViewOld, exp_alerts: []}
+      - {eval_time: 5m, alertname: SkepStatusStale, exp_alerts: []}
       - eval_time: 2m
-        alertname: SkepNotWatched
+        alertname: SkepNotMonitored
         exp_alerts:
           - exp_labels: {severity: warning, cluster: vega, instance: "127.0.0.1:9641"}
             exp_annotations:
-              summary: "nobody watches: the coordinator at 127.0.0.1:9641 runs, and cannot go on"
-              next: "skep status; journalctl -u 'skep-coordinator@*'"
+              summary: "The coordinator at 127.0.0.1:9641 cannot monitor its cluster"
+              fix: "skep status; journalctl -u 'skep-coordinator@*'"

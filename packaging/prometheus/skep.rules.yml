@@ -1,92 +1,99 @@
-# Alert rules for Prometheus over what `skep serve` tells at /metrics.  The coordinator's own alerts say why; these
-# say it where people already look, and that the coordinator itself is gone.
+# Prometheus alert rules for the metrics of `skep serve`. Skep's own alerts give more detail, but
+# these fit into existing monitoring and also fire when the coordinator itself is down.
 groups:
   - name: skep
     rules:
-      - alert: SkepCoordinatorGone
+      - alert: SkepCoordinatorDown
         expr: up{job="skep"} == 0
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: "nobody watches: the coordinator at {{ $labels.instance }} does not answer"
-          next: "systemctl status 'skep-coordinator@*'; the nodes go on by themselves meanwhile"
-      - alert: SkepNotWatched
-        expr: skep_watched == 0
+          summary: "The coordinator at {{ $labels.instance }} is not responding"
+          fix: "systemctl status 'skep-coordinator@*'  # The nodes keep running meanwhile."
+      - alert: SkepNotMonitored
+        expr: skep_monitoring_active == 0
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: "nobody watches: the coordinator at {{ $labels.instance }} runs, and cannot go on"
-          next: "skep status; journalctl -u 'skep-coordinator@*'"
-      - alert: SkepViewOld
-        expr: skep_view_age_seconds > 60 and on (cluster) skep_watched == 1
+          summary: "The coordinator at {{ $labels.instance }} cannot monitor its cluster"
+          fix: "skep status; journalctl -u 'skep-coordinator@*'"
+      - alert: SkepStatusStale
+        expr: skep_view_age_seconds > 60 and on (cluster) skep_monitoring_active == 1
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: "what is told of {{ $labels.cluster }} is {{ $value | humanizeDuration }} old"
-          next: "journalctl -u skep-coordinator@{{ $labels.cluster }}"
-      - alert: SkepClusterDoesNotServe
+          summary: "The status of {{ $labels.cluster }} is {{ $value | humanizeDuration }} old"
+          fix: "journalctl -u skep-coordinator@{{ $labels.cluster }}"
+      - alert: SkepClusterNotServing
         expr: >-
-          skep_cluster_serves == 0 and on (cluster) skep_cluster_down == 0 and on (cluster) skep_change_under_way == 0
-          unless on (cluster) min by (cluster) (skep_node_beside{state="paused"}) == 1
+          skep_cluster_serving == 0 and on (cluster) skep_cluster_down == 0
+          and on (cluster) skep_operation_in_progress == 0
+          unless on (cluster) min by (cluster) (skep_node_state{state="paused"}) == 1
         for: 15s
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.cluster }} does not serve"
-          next: "skep status; skep recover --dry-run"
-      # Also while a change goes on, whose asker may have left: none takes so long but `down`.
-      - alert: SkepClusterStaysAway
+          summary: "{{ $labels.cluster }} is not serving"
+          fix: "skep status; skep recover --dry-run"
+      # Also fires during an operation, which may be unattended. Only `down` should take this long.
+      - alert: SkepClusterProlongedOutage
         expr: >-
-          skep_cluster_serves == 0 and on (cluster) skep_cluster_down == 0
-          unless on (cluster) min by (cluster) (skep_node_beside{state="paused"}) == 1
+          skep_cluster_serving == 0 and on (cluster) skep_cluster_down == 0
+          unless on (cluster) min by (cluster) (skep_node_state{state="paused"}) == 1
         for: 10m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.cluster }} has not served for 10 minutes"
-          next: "skep status; skep recover --dry-run"
+          summary: "{{ $labels.cluster }} has not been serving for 10 minutes"
+          fix: "skep status; skep recover --dry-run"
       - alert: SkepHealthCritical
         expr: >-
           skep_condition{severity="critical"} == 1
-          and on (cluster) skep_cluster_as_wanted == 1 and on (cluster) skep_change_under_way == 0
+          and on (cluster) skep_cluster_converged == 1
+          and on (cluster) skep_operation_in_progress == 0
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.cluster }} is serving but has a critical condition: {{ $labels.reason }}"
-          next: "skep status"
+          summary: >-
+            {{ $labels.cluster }} is serving but has a critical condition: {{ $labels.reason }}
+          fix: "skep status"
       - alert: SkepNodeLost
-        expr: skep_node_beside{state="lost"} == 1 and on (cluster) skep_cluster_down == 0
+        expr: skep_node_state{state="lost"} == 1 and on (cluster) skep_cluster_down == 0
         for: 30s
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.node }} of {{ $labels.cluster }} is lost"
-          next: "skep why {{ $labels.node }}"
+          fix: "skep why {{ $labels.node }}"
       - alert: SkepNodeRefused
-        expr: skep_node_beside{state="refused"} == 1
+        expr: skep_node_state{state="refused"} == 1
         for: 30s
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.node }} of {{ $labels.cluster }} waits for a person"
-          next: "skep why {{ $labels.node }}"
-      - alert: SkepNodeDoesNotServe
+          summary: "{{ $labels.node }} of {{ $labels.cluster }} needs operator action"
+          fix: "skep why {{ $labels.node }}"
+      - alert: SkepNodeNotServing
         expr: >-
-          skep_node_serves == 0
-          and on (cluster, node) skep_node_beside{state="paused"} == 0
-          and on (cluster) skep_cluster_down == 0 and on (cluster) skep_change_under_way == 0
+          skep_node_serving == 0
+          and on (cluster, node) skep_node_state{state="paused"} == 0
+          and on (cluster) skep_cluster_down == 0
+          and on (cluster) skep_operation_in_progress == 0
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.node }} of {{ $labels.cluster }} has not served for 5 minutes"
-          next: "skep why {{ $labels.node }}"
-      - alert: SkepDiskFills
+          summary: "{{ $labels.node }} of {{ $labels.cluster }} has not been serving for 5 minutes"
+          fix: "skep why {{ $labels.node }}"
+      - alert: SkepVolumeAlmostFull
         expr: skep_node_disk_used_percent > 85
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.disk }} on {{ $labels.node }} of {{ $labels.cluster }} is {{ $value }} % full"
-          next: "a full volume stops the database: make room, or a larger disk"
-      - alert: SkepClockApart
+          summary: >-
+            {{ $labels.disk }} on {{ $labels.node }} of {{ $labels.cluster }} is {{ $value }} % full
+          fix: "Free up space or enlarge the disk. A full volume stops the database."
+      - alert: SkepClockSkew
         expr: abs(skep_node_clock_offset_seconds) > 0.5
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "the clock of {{ $labels.node }} of {{ $labels.cluster }} is {{ $value | humanizeDuration }} apart"
-          next: "skep ssh {{ $labels.node }} -- timedatectl"
+          summary: >-
+            The clock of {{ $labels.node }} of {{ $labels.cluster }} is off by
+            {{ $value | humanizeDuration }}
+          fix: "skep ssh {{ $labels.node }} -- timedatectl"

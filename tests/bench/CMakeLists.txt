@@ -7,6 +7,3 @@ target_link_libraries(bench_orders PRIVATE skep_sim_orders)
 
 add_executable(bench_agents agents/main.cc)
 target_link_libraries(bench_agents PRIVATE skep_coordinator_core skep_protocol cppzmq)
-
-add_executable(bench_line line/main.cc ../support/chroot_agent.cc)
-target_link_libraries(bench_line PRIVATE skep_agent_runtime)

@@ -1,5 +1,4 @@
-// bare: a program that loads the agent's required libraries, uses each once, and rests.  What our
-// agent is held against.
+// The baseline for the `agent` benchmark: initializes the agent's libraries, then sleeps.
 
 #include <curl/curl.h>
 #include <sdbus-c++/sdbus-c++.h>
@@ -24,10 +23,10 @@ int main(int argc, char** argv) {
   CURL* handle = curl_easy_init();
   try {
     const auto connection = sdbus::createSystemBusConnection();
-    spdlog::info("rests");
+    spdlog::info("idle");
     std::this_thread::sleep_for(std::chrono::seconds(argc > 1 ? std::atoi(argv[1]) : 20));
   } catch (const sdbus::Error&) {
-    spdlog::info("rests, without a bus");
+    spdlog::info("idle, without D-Bus");
     std::this_thread::sleep_for(std::chrono::seconds(argc > 1 ? std::atoi(argv[1]) : 20));
   }
   curl_easy_cleanup(handle);

@@ -1,10 +1,10 @@
-// bank: clients that move money between accounts through all members of a cluster, and write down
-// every commit that was acknowledged, outside of it.
+// A workload whose clients transfer money between accounts through all members of a cluster.
 //
 //   bank SECONDS CLIENTS SEED PASSWORD_FILE ACKNOWLEDGED HOST...
 //
-// A commit whose answer is lost is not written down: it may be there or not.  Prints
-// "N acknowledged, M refused".  The tables are bank.account(id, amount) and bank.move(id).
+// Appends the ID of every acknowledged commit to the file ACKNOWLEDGED. A commit whose reply is
+// lost may or may not exist, and is not listed. Uses the tables bank.account(id, amount) and
+// bank.move(id), and prints "N acknowledged, M refused".
 
 #include <mysql.h>
 
@@ -22,7 +22,7 @@
 namespace {
 
 constexpr int kAccounts = 64;
-constexpr unsigned kTimeoutSeconds = 8;  // s; a member that is cut answers nobody
+constexpr unsigned kTimeoutSeconds = 8;  // A member that lost power never responds.
 
 struct Close {
   void operator()(MYSQL* mysql) const { mysql_close(mysql); }
@@ -51,8 +51,9 @@ Connection connect_to(const Bank& bank, const std::string& host) {
   mysql_options(connection.get(), MYSQL_OPT_CONNECT_TIMEOUT, &kTimeoutSeconds);
   mysql_options(connection.get(), MYSQL_OPT_READ_TIMEOUT, &kTimeoutSeconds);
   mysql_options(connection.get(), MYSQL_OPT_WRITE_TIMEOUT, &kTimeoutSeconds);
-  const bool connected = mysql_real_connect(connection.get(), host.c_str(), "bank", bank.password.c_str(),
-                                     "bank", 3306, nullptr, 0) != nullptr;
+  const bool connected =
+      mysql_real_connect(connection.get(), host.c_str(), "bank", bank.password.c_str(), "bank",
+                         3306, nullptr, 0) != nullptr;
   return connected ? std::move(connection) : nullptr;
 }
 
@@ -64,10 +65,11 @@ bool transfer(MYSQL* connection, const std::string& id, int from, int to, int am
   const std::string amount_text = std::to_string(amount);
   return execute(connection, "START TRANSACTION") &&
          execute(connection, "UPDATE account SET amount = amount - " + amount_text +
-                         " WHERE id = " + std::to_string(from)) &&
+                                 " WHERE id = " + std::to_string(from)) &&
          execute(connection, "UPDATE account SET amount = amount + " + amount_text +
-                         " WHERE id = " + std::to_string(to)) &&
-         execute(connection, "INSERT INTO move VALUES ('" + id + "')") && execute(connection, "COMMIT");
+                                 " WHERE id = " + std::to_string(to)) &&
+         execute(connection, "INSERT INTO move VALUES ('" + id + "')") &&
+         execute(connection, "COMMIT");
 }
 
 void run_client(Bank& bank, int number, unsigned seed) {
@@ -88,9 +90,9 @@ void run_client(Bank& bank, int number, unsigned seed) {
       bank.record_commit(id);
     } else {
       ++bank.refused;
-      connection.reset();  // whatever was begun there is given up with the connection
+      connection.reset();  // Closing the connection rolls the transaction back.
     }
-    // Now and then another member, though this one answers.
+    // Switch members from time to time, even without a failure.
     if (n % 50 == number) connection.reset();
   }
 }
@@ -99,7 +101,7 @@ void run_client(Bank& bank, int number, unsigned seed) {
 
 int main(int argc, char** argv) {
   if (argc < 7) {
-    std::fputs("bank SECONDS CLIENTS SEED PASSWORD_FILE ACKNOWLEDGED HOST...\n", stderr);
+    std::fputs("usage: bank SECONDS CLIENTS SEED PASSWORD_FILE ACKNOWLEDGED HOST...\n", stderr);
     return 2;
   }
   Bank bank;

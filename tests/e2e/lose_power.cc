@@ -1,12 +1,10 @@
-// lose_power: a disk as it is found after its power failed, made from the log that QEMU's
-// blklogwrites keeps of it.
+// Builds a disk image as it could be after a power cut, from a QEMU blklogwrites log.
 //
 //   lose_power LOG DISK ENTRIES SEED
 //
-// Of the first ENTRIES entries of LOG all up to the last flush is on DISK.  Of what was written
-// after that each physical sector is there or is not, as SEED will have it: unsynced writes are
-// lost, torn, and overtake one another.  Entries may be more than the log has; DISK is made anew.
-// Prints "N writes, M of them after the last flush".
+// Replays at most ENTRIES entries onto a new image DISK. Writes before the last flush always
+// survive. After it, each physical sector survives at random, so writes are lost, torn and
+// reordered. Prints "N writes, M of them after the last flush".
 
 #include <fcntl.h>
 #include <sys/stat.h>
@@ -23,14 +21,13 @@
 
 namespace {
 
-// The form is dm-log-writes': Documentation/admin-guide/device-mapper/log-writes.rst of Linux.
+// The format is described in Linux's Documentation/admin-guide/device-mapper/log-writes.rst.
 constexpr std::uint64_t kMagic = 0x6a736677736872ULL;
 constexpr std::uint64_t kFlush = 1;
-constexpr std::uint64_t kForceUnitAccess = 2;  // on the disk when it is answered
+constexpr std::uint64_t kForceUnitAccess = 2;  // The write is durable once acknowledged.
 constexpr std::uint64_t kDiscard = 4;
 constexpr std::uint64_t kSector = 512;
-// 4 KiB, written whole or not at all.  btrfs counts on that: its superblock is as large, is written
-// in place, and torn it does not mount.
+// A 4 KiB sector is written atomically. Btrfs relies on that when it overwrites its superblock.
 constexpr std::uint64_t kSectorsPerPhysical = 8;
 
 struct Header {
@@ -56,20 +53,20 @@ template <typename T>
 T read_at(int log, std::uint64_t sector) {
   T value{};
   if (pread(log, &value, sizeof value, static_cast<off_t>(sector * kSector)) != sizeof value) {
-    fail("the log ends in the middle");
+    fail("the log is truncated");
   }
   return value;
 }
 
 struct LocatedEntry {
   Entry entry;
-  std::uint64_t data;  // its first sector in the log
+  std::uint64_t data;  // The log sector where the entry's data starts.
 };
 
 std::vector<LocatedEntry> read_entries(int log, std::uint64_t limit) {
   const Header header = read_at<Header>(log, 0);
   if (header.magic != kMagic || header.version != 1 || header.sector_size != kSector) {
-    fail("not a log of blklogwrites with sectors of 512 bytes");
+    fail("not a blklogwrites log with 512-byte sectors");
   }
   std::vector<LocatedEntry> entries;
   std::uint64_t at = 1;
@@ -95,7 +92,8 @@ class Disk {
     if (has_data && pread(log_, bytes_.data(), bytes_.size(), source) < 0)
       fail("cannot read the log");
     const auto target = static_cast<off_t>((located.entry.sector + from) * kSector);
-    if (pwrite(disk_, bytes_.data(), bytes_.size(), target) != static_cast<ssize_t>(bytes_.size())) {
+    if (pwrite(disk_, bytes_.data(), bytes_.size(), target) !=
+        static_cast<ssize_t>(bytes_.size())) {
       fail(std::string("cannot write: ") + std::strerror(errno));
     }
   }
@@ -109,7 +107,7 @@ class Disk {
 }  // namespace
 
 int main(int argc, char** argv) {
-  if (argc != 5) fail("LOG DISK ENTRIES SEED");
+  if (argc != 5) fail("expected the arguments LOG DISK ENTRIES SEED");
   const int log = open(argv[1], O_RDONLY | O_CLOEXEC);
   if (log < 0) fail(std::string(argv[1]) + ": " + std::strerror(errno));
   const auto entries = read_entries(log, std::strtoull(argv[3], nullptr, 10));

@@ -90,13 +90,14 @@ EffectResult ClusterHost::run(const RunTool& tool) {
   if (argv[0] == "systemctl") {
     const bool reload = at(files, kDropIn) != loaded_drop_in_;
     return ToolResult{.status = 0,
-                     .out =
-                         "ExecStart={ path=/usr/sbin/dockerd ; argv[]=/usr/sbin/dockerd ; }\n"
-                         "NeedDaemonReload=" +
-                         std::string(reload ? "yes" : "no") + "\n"};
+                      .out =
+                          "ExecStart={ path=/usr/sbin/dockerd ; argv[]=/usr/sbin/dockerd ; }\n"
+                          "NeedDaemonReload=" +
+                          std::string(reload ? "yes" : "no") + "\n"};
   }
   if (argv[0] == "findmnt") {
-    return mounted.empty() ? ToolResult{.status = 1} : ToolResult{.status = 0, .out = mounted + "\n"};
+    return mounted.empty() ? ToolResult{.status = 1}
+                           : ToolResult{.status = 0, .out = mounted + "\n"};
   }
   if (argv[0] == "du") return ToolResult{.out = "3000\t" + argv.back() + "\n"};
   if (argv[0] == "df") {
@@ -160,7 +161,8 @@ EffectResult ClusterHost::change(const ChangeUnit& unit) {
 }
 
 void ClusterHost::cut_during(const Effect& effect) {
-  if (const auto name = fakes::FakeDocker::started_container(effect)) return docker.interrupt_start(*name);
+  if (const auto name = fakes::FakeDocker::started_container(effect))
+    return docker.interrupt_start(*name);
   if (!docker.interrupt_removal(effect)) (void)execute(effect);
 }
 

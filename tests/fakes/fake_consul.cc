@@ -28,13 +28,13 @@ std::string FakeQuorum::leader() const {
 }
 
 FakeProgram::RunResult FakeConsul::start(const std::string& /*name*/,
-                                     const std::vector<std::string>& /*command*/) {
+                                         const std::vector<std::string>& /*command*/) {
   quorum_.up.insert(address_);
   if (quorum_.voters.empty() && quorum_.up.size() >= quorum_.expected) quorum_.voters = quorum_.up;
   return {.exit_code = std::nullopt, .log = {"==> Starting Consul agent..."}};
 }
 
-int FakeConsul::stop(const std::string& /*name*/, StopMode /*ending*/) {
+int FakeConsul::stop(const std::string& /*name*/, StopMode /*mode*/) {
   quorum_.up.erase(address_);
   return 0;
 }

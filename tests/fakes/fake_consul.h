@@ -1,10 +1,10 @@
-// FakeConsul: one node's Consul, for the container `consul` of a FakeDocker.
+// A fake Consul server that runs in the `consul` container of a FakeDocker.
 //
-// Servers that share a FakeQuorum elect a leader: the first time when as many
-// are up as expected, later whenever a majority of the voters is.
+// Servers that share a FakeQuorum elect a leader. The first election needs the expected number of
+// servers, and later ones a majority of the voters.
 //
-// Faults: power cut and stop come through the container; `silent` makes the
-// HTTP port answer nothing although the container runs.
+// Faults: stops and power cuts arrive through the container. `unresponsive` makes HTTP requests
+// fail while the container keeps running.
 
 #pragma once
 
@@ -20,13 +20,14 @@ namespace skep::fakes {
 
 struct FakeQuorum {
   std::size_t expected = 3;
-  std::set<std::string> up;      // addresses of servers that run
-  std::set<std::string> voters;  // empty until the first election
-  /// Looks at the leader before an election is over.
+  std::set<std::string> up;      // The addresses of running servers.
+  std::set<std::string> voters;  // Empty until the first election.
+  /// The number of leader queries that an election takes.
   int polls_until_leader = 2;
-  std::map<std::string, std::string> kv;  // by path: "/v1/kv/..."
-  std::set<std::string> serving;            // addresses of nodes with a service
+  std::map<std::string, std::string> kv;  // Values by request path, "/v1/kv/...".
+  std::set<std::string> serving;          // The addresses of nodes with a registered service.
 
+  /// Returns "address:8300", or an empty string if there is no leader.
   std::string leader() const;
 };
 
@@ -41,7 +42,7 @@ class FakeConsul : public FakeProgram {
   agent::EffectResult handle(const agent::CallConsul& call);
 
   bool unresponsive = false;
-  std::map<std::string, std::string> services;  // id -> the body it was registered with
+  std::map<std::string, std::string> services;  // Registration bodies by service ID.
 
  private:
   FakeQuorum& quorum_;

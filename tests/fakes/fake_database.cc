@@ -47,7 +47,7 @@ std::set<std::string> FakeGalera::primary() const {
 void FakeGalera::settle() {
   std::set<std::string> present = primary();
   if (present.empty()) {
-    // The last view comes back when all of it is there (pc.recovery).
+    // The last view is restored once all of its members are running (pc.recovery).
     for (const auto& [node, member] : members) {
       if (!member.running || member.view.empty()) continue;
       const bool complete =
@@ -133,7 +133,7 @@ void FakeDatabase::write_state(bool running) {
 }
 
 FakeProgram::RunResult FakeDatabase::start(const std::string& name,
-                                       const std::vector<std::string>& command) {
+                                           const std::vector<std::string>& command) {
   if (name == "skep-recover" || (!command.empty() && command[0] == "recover")) return recover();
   volume_.remove(std::string(agent::database::kServerStatePath));
   volume_.remove(std::string(agent::database::kStatusFilePath));
@@ -161,7 +161,7 @@ FakeProgram::RunResult FakeDatabase::start(const std::string& name,
   return join("rsync");
 }
 
-/// As packaging/database/start does; here the data's position is their fingerprint.
+/// Mirrors packaging/database/start, with the position serving as the fingerprint of the data.
 void FakeDatabase::cancel_sst_request() {
   if (!has(data_ + "sst_in_progress") || !has(data_ + "skep-whole")) return;
   if (text(data_ + "skep-whole") == true_position()) {
@@ -203,7 +203,7 @@ FakeProgram::RunResult FakeDatabase::recover() {
 
 FakeProgram::RunResult FakeDatabase::bootstrap_empty(std::uint64_t epoch) {
   const bool has_data = has(data_ + "ibdata1");
-  if (has_data && !has(control_ + "seeding")) return refuse(65, data_ + " holds a state");
+  if (has_data && !has(control_ + "seeding")) return refuse(65, data_ + " already holds a database");
   volume_.put(control_ + "seeding", "epoch " + std::to_string(epoch) + "\n");
   for (const char* name : {"grastate.dat", "gvwstate.dat", "ibdata1", "ibtmp1"}) {
     volume_.remove(data_ + name);
@@ -218,10 +218,12 @@ FakeProgram::RunResult FakeDatabase::bootstrap_empty(std::uint64_t epoch) {
   return run_server({"skep-db-start: begins: seed-empty " + std::to_string(epoch)});
 }
 
-FakeProgram::RunResult FakeDatabase::bootstrap_from(std::uint64_t epoch, const std::string& position) {
-  if (!has_state()) return refuse(66, data_ + " holds no state to seed from");
+FakeProgram::RunResult FakeDatabase::bootstrap_from(std::uint64_t epoch,
+                                                    const std::string& position) {
+  if (!has_state()) return refuse(66, data_ + " has no Galera state to bootstrap from");
   const std::string recovered = true_position();
-  if (recovered != position) return refuse(66, "recovered " + recovered + ", asked to seed from " + position);
+  if (recovered != position)
+    return refuse(66, "recovered " + recovered + ", but was asked to bootstrap from " + position);
   form_primary(epoch, recovered.substr(0, 36), std::stoll(recovered.substr(37)));
   return run_server({"skep-db-start: begins: seed-from " + std::to_string(epoch)});
 }
@@ -238,7 +240,7 @@ void FakeDatabase::form_primary(std::uint64_t epoch, const std::string& uuid, st
 }
 
 FakeProgram::RunResult FakeDatabase::join(const std::string& method) {
-  if (has(data_ + "skep-ahead")) return refuse(66, data_ + " is ahead of its group");
+  if (has(data_ + "skep-ahead")) return refuse(66, data_ + " is ahead of the cluster");
   if (has(data_ + "skep-inconsistent") && !has_state()) return refuse(66, "inconsistent data");
   notify(agent::database::ServerState::Connecting);
   auto& member = galera_.members.at(node_);
@@ -248,9 +250,11 @@ FakeProgram::RunResult FakeDatabase::join(const std::string& method) {
   member.uuid = has_state() ? true_position().substr(0, 36) : kZeroUuid;
   member.seqno = has_state() ? std::stoll(true_position().substr(37)) : -1;
   if (!has(data_ + "gvwstate.dat")) member.view.clear();
-  const std::string transfer_line = has_state() ? "Receiving IST: 3 writesets"
-                                      : "Running: 'wsrep_sst_" + method + " --role 'joiner'";
-  return run_server({"skep-db-start: starts mariadbd", "gcomm: connecting to group", transfer_line});
+  const std::string transfer_line = has_state()
+                                        ? "Receiving IST: 3 writesets"
+                                        : "Running: 'wsrep_sst_" + method + " --role 'joiner'";
+  return run_server(
+      {"skep-db-start: starts mariadbd", "gcomm: connecting to group", transfer_line});
 }
 
 FakeProgram::RunResult FakeDatabase::run_server(const std::vector<std::string>& log) {
@@ -317,16 +321,17 @@ agent::EffectResult FakeDatabase::handle(const agent::RunSql& sql) {
   const char* other_status = member.disconnected ? "Disconnected" : "non-Primary";
   const std::string state = in_primary || member.state == "Joining" ? member.state : "Initialized";
   const std::size_t weight = in_primary && !member.cut_off ? galera_.primary().size() : 0;
-  return agent::Rows{{{"WSREP_LOCAL_STATE_COMMENT", member.inconsistent ? "Inconsistent" : state},
-                      {"WSREP_CLUSTER_WEIGHT", std::to_string(weight)},
-                      {"WSREP_APPLIER_THREAD_COUNT", std::to_string(member.appliers)},
-                      {"HANDLER_UPDATE", std::to_string(member.rows_changed)},
-                      {"WSREP_CLUSTER_STATUS", in_primary ? "Primary" : other_status},
-                      {"WSREP_CLUSTER_STATE_UUID", member.uuid},
-                      {"WSREP_CLUSTER_SIZE", std::to_string(in_primary ? galera_.primary().size() : 1)},
-                      {"WSREP_LAST_COMMITTED", std::to_string(member.seqno)},
-                      {"WSREP_READY", in_primary ? "ON" : "OFF"},
-                      {"WSREP_SST_METHOD", member.transfer_method}}};
+  return agent::Rows{
+      {{"WSREP_LOCAL_STATE_COMMENT", member.inconsistent ? "Inconsistent" : state},
+       {"WSREP_CLUSTER_WEIGHT", std::to_string(weight)},
+       {"WSREP_APPLIER_THREAD_COUNT", std::to_string(member.appliers)},
+       {"HANDLER_UPDATE", std::to_string(member.rows_changed)},
+       {"WSREP_CLUSTER_STATUS", in_primary ? "Primary" : other_status},
+       {"WSREP_CLUSTER_STATE_UUID", member.uuid},
+       {"WSREP_CLUSTER_SIZE", std::to_string(in_primary ? galera_.primary().size() : 1)},
+       {"WSREP_LAST_COMMITTED", std::to_string(member.seqno)},
+       {"WSREP_READY", in_primary ? "ON" : "OFF"},
+       {"WSREP_SST_METHOD", member.transfer_method}}};
 }
 
 }  // namespace skep::fakes

@@ -1,15 +1,13 @@
-// FakeDatabase: one node's member behind its start program, for the containers
-// `db-<node>` and `skep-recover` of a FakeDocker.
+// A fake MariaDB member and its start program, for the `db-<node>` and `skep-recover` containers of
+// a FakeDocker.
 //
-// Members that share a FakeGalera form one group.  The start program's rules are
-// packaging/database/README.md's: tokens used up before anything is done, epochs
-// that only rise, refusals with their exit codes.  Data stands in the host's
-// files: grastate.dat, gvwstate.dat after an unclean end, and the true position
-// in ibdata1, which a recovery reads.
+// Members that share a FakeGalera form one cluster. The start program follows
+// packaging/database/README.md: it consumes a token before acting, rejects old epochs, and uses the
+// same exit codes. The state is kept in the host's files: grastate.dat, gvwstate.dat after an
+// unclean stop, and ibdata1, which holds the position that recovery finds.
 //
-// Faults: cut_next_seed ends the next seed-empty after its record and before its
-// database; unclean ends (power cut, kill, crash) leave seqno -1 in grastate.dat;
-// a member without a majority answers non-Primary, one without a peer ends with 1.
+// Faults: an unclean stop leaves seqno -1 in grastate.dat. A member without a majority reports
+// non-Primary, and one that finds no peer exits with status 1.
 
 #pragma once
 
@@ -28,44 +26,44 @@
 
 namespace skep::fakes {
 
-/// What the members of a cluster share.
+/// The state shared by the members of a cluster.
 struct FakeGalera {
   struct Member {
     bool running = false;
     bool primary = false;
-    std::string state = "Synced";  // while it is Primary
+    std::string state = "Synced";  // Reported while the member is Primary.
     std::string uuid;
     std::int64_t seqno = -1;
-    std::set<std::string> view;  // members of the last Primary it was in
+    std::set<std::string> view;  // The members of its last Primary Component.
     std::string transfer_method = "mariabackup";
-    bool lost_quorum = false;      // its group's majority, in this life
-    bool disconnected = false;  // it has left its group by itself, in this life
-    bool full = false;          // too many connections
-    bool locked_out = false;    // root has a password alone
+    bool lost_quorum = false;   // During this run.
+    bool disconnected = false;  // Left the cluster by itself during this run.
+    bool full = false;          // Rejects clients with "Too many connections".
+    bool locked_out = false;    // root cannot log in without a password.
     bool inconsistent = false;  // Voted out during this run.
-    bool cut_off = false;       // Its group has lost quorum, but it has not applied that view.
+    bool cut_off = false;       // Quorum is lost, but the member has not applied that view.
     int appliers = 2;
     int rows_changed = 0;
     int polls_until_synced = 0;
     int polls_until_timeout = 0;
   };
 
-  std::map<std::string, Member> members;  // by node
-  int bootstraps = 0;                          // histories begun
+  std::map<std::string, Member> members;  // By node name.
+  int bootstraps = 0;                     // The number of cluster UUIDs created.
   std::map<std::uint64_t, int> bootstraps_by_epoch;
-  bool two_primaries = false;  // ever: what must never be
+  bool two_primaries = false;  // Set if a split brain ever occurred.
 
-  /// A write through a Primary: every member of it has it.
+  /// Commits one write on all Primary members. Returns false if there are none.
   bool commit();
   std::set<std::string> primary() const;
-  /// Members that wait may form or join a Primary.
+  /// Lets waiting members restore or join a Primary Component.
   void settle();
   void leave(const std::string& node, bool graceful);
 };
 
 class FakeDatabase : public FakeProgram {
  public:
-  /// `path` is where the volume is on the host.
+  /// `path` is the volume's mount point on the host.
   FakeDatabase(FakeGalera& galera, std::string node, FakeVolume volume,
                std::string path = "/opt/mysql");
 
@@ -80,9 +78,10 @@ class FakeDatabase : public FakeProgram {
   /// Writes the state file as wsrep-notify does.
   void notify(agent::database::ServerState state);
 
+  /// Kills the next bootstrap of an empty cluster after its marker is written, before it has data.
   bool interrupt_next_bootstrap = false;
-  bool socket_closed = false;                // runs and has yet to open its socket
-  std::vector<std::string> tokens;  // taken, in order
+  bool socket_closed = false;       // The server is running but has not opened its socket yet.
+  std::vector<std::string> tokens;  // The tokens consumed, in order.
 
  private:
   void cancel_sst_request();

@@ -16,7 +16,7 @@ ToolResult tool_failure(const std::string& message, int status = 1) {
   return {.status = status, .err = message + "\n"};
 }
 
-/// The word after `option`.
+/// Returns the argument after `option`, or an empty string.
 std::string option_value(const std::vector<std::string>& argv, const std::string& option) {
   const auto found = std::find(argv.begin(), argv.end(), option);
   return found == argv.end() || found + 1 == argv.end() ? "" : found[1];
@@ -26,7 +26,7 @@ bool is_table(const agent::Signature& signature) {
   return signature.partition_table;
 }
 
-/// As the table of mounts names it: "/dev/skep/mysql" is "/dev/mapper/skep-mysql".
+/// Returns the name shown in mountinfo: "/dev/skep/mysql" gives "/dev/mapper/skep-mysql".
 std::string mount_source(const std::string& device) {
   const auto slash = device.find('/', 5);
   if (slash == std::string::npos) return device;
@@ -44,7 +44,8 @@ FakeDisk& FakeDisks::add(const std::string& device, Bytes size, const std::strin
 }
 
 bool FakeDisks::is_mutating(const RunTool& tool) {
-  static const std::set<std::string> kReadOnlyTools{"pvs", "vgs", "lvs", "lsblk", "mountpoint", "udevadm"};
+  static const std::set<std::string> kReadOnlyTools{"pvs",   "vgs",        "lvs",
+                                                    "lsblk", "mountpoint", "udevadm"};
   return !kReadOnlyTools.contains(tool.argv[0]) && !contains(tool.argv, "--dump");
 }
 
@@ -94,7 +95,8 @@ bool FakeDisks::is_busy(const std::string& device) const {
   if (disk != disks.end()) {
     const auto& nodes = disk->second.partitions;
     if (disk->second.in_use) return true;
-    if (std::any_of(nodes.begin(), nodes.end(), [&](const auto& entry) { return is_busy(entry); })) {
+    if (std::any_of(nodes.begin(), nodes.end(),
+                    [&](const auto& entry) { return is_busy(entry); })) {
       return true;
     }
   }
@@ -132,7 +134,8 @@ ToolResult FakeDisks::partition(const RunTool& tool, bool interrupted) {
     return {};
   }
   if (tool.argv[0] == "partx") {
-    if (!disk.partitions.empty()) return tool_failure("partx: " + device + ": error adding partition 1");
+    if (!disk.partitions.empty())
+      return tool_failure("partx: " + device + ": error adding partition 1");
     show_partitions(device);
     return {};
   }
@@ -152,7 +155,7 @@ ToolResult FakeDisks::partition(const RunTool& tool, bool interrupted) {
   if (interrupted) return {};
   disk.table.clear();
   for (std::string line : split_lines(tool.input)) {
-    // As a new sfdisk prints what an old form asked for.
+    // Current sfdisk accepts "Id=" but prints "type=".
     if (const auto id = line.find("Id="); id != std::string::npos) line.replace(id, 2, "type");
     disk.table += line + "\n";
   }
@@ -171,10 +174,10 @@ ToolResult FakeDisks::wipe(const std::vector<std::string>& argv) {
     data->signatures.clear();
     data->type.clear();
     remove_physical_volume(device);
-    // What stands in the partitions stays, and is there again in one at the same place.
+    // The partitions' data remains, and reappears in a new partition at the same offset.
     if (const auto disk = disks.find(device); disk != disks.end()) {
       disk->second.table.clear();
-      // Forced, it does not have the kernel read the table again.
+      // With --force, wipefs does not make the kernel reread the table.
       if (!contains(argv, "--force")) disk->second.partitions.clear();
     }
   }
@@ -184,7 +187,8 @@ ToolResult FakeDisks::wipe(const std::vector<std::string>& argv) {
 ToolResult FakeDisks::discard(const std::string& device) {
   FakeContent* data = content(device);
   if (data == nullptr) return tool_failure("blkdiscard: cannot open " + device);
-  if (is_busy(device)) return tool_failure("blkdiscard: " + device + " contains existing file system or data");
+  if (is_busy(device))
+    return tool_failure("blkdiscard: " + device + " contains existing file system or data");
   count_write(device);
   for (const auto& [name, group] : groups) {
     if (!group.device.starts_with(device)) continue;
@@ -195,7 +199,7 @@ ToolResult FakeDisks::discard(const std::string& device) {
   remove_physical_volume(device);
   if (const auto disk = disks.find(device); disk != disks.end()) {
     disk->second.table.clear();
-    // The kernel reads the table anew once nobody writes any more.
+    // The kernel rereads the table when the last writer closes the device.
     for (const std::string& node : std::exchange(disk->second.partitions, {})) {
       remove_physical_volume(node);
       erase(node);
@@ -247,7 +251,8 @@ ToolResult FakeDisks::lvm(const std::vector<std::string>& argv, bool interrupted
   const std::string& group = argv[argv.size() - 2];
   if (groups.contains(group)) return tool_failure("volume group " + group + " already exists", 5);
   if (!physical.contains(device)) return tool_failure("not a PV", 5);
-  if (!physical[device].empty()) return tool_failure(device + " is already in " + physical[device], 5);
+  if (!physical[device].empty())
+    return tool_failure(device + " is already in " + physical[device], 5);
   std::set<std::string> tags;
   if (contains(argv, "--addtag")) tags.insert(option_value(argv, "--addtag"));
   groups[group] = {tags, device, {}};
@@ -262,7 +267,8 @@ ToolResult FakeDisks::make_physical(const std::vector<std::string>& argv, bool i
   const auto disk = disks.find(device);
   const bool partitioned = disk != disks.end() && !disk->second.table.empty();
   if (partitioned) return tool_failure("Cannot use " + device + ": device is partitioned", 5);
-  if (!data.signatures.empty() && !contains(argv, "--force")) return tool_failure("signature detected", 5);
+  if (!data.signatures.empty() && !contains(argv, "--force"))
+    return tool_failure("signature detected", 5);
   if (physical.contains(device) && !physical[device].empty()) {
     return tool_failure("cannot initialize physical volume of " + physical[device], 5);
   }
@@ -296,7 +302,7 @@ ToolResult FakeDisks::make_volume(const std::vector<std::string>& argv) {
                                 [](const auto& volume) { return volume.second == "100%FREE"; });
   if (volumes.contains(name)) return tool_failure("already exists", 5);
   if (full) return tool_failure("insufficient free space", 5);
-  // What stood there before shows through.
+  // Old data at this location appears in the new volume.
   FakeContent& data = parts["/dev/" + group->first + "/" + name];
   data.size = gib(2);
   if (contains(argv, "--wipesignatures")) data.signatures.clear();
@@ -340,7 +346,7 @@ ToolResult FakeDisks::format(const std::vector<std::string>& argv, bool interrup
   data->signatures.clear();
   std::string uuid = option_value(argv, "--uuid");
   if (argv[0] == "mkfs.xfs") uuid = option_value(argv, "-m").substr(std::string("uuid=").size());
-  // Ours are the same whenever they are made, and would bring back what stood there.
+  // Skep reuses its UUIDs, and files are stored by UUID, so the old files must be erased here.
   if (!uuid.empty() && files_.erase_file_system(uuid)) ++destructive_formats;
   if (interrupted) return {};
   data->type = argv[0].substr(std::string("mkfs.").size());
@@ -353,12 +359,14 @@ ToolResult FakeDisks::format(const std::vector<std::string>& argv, bool interrup
 ToolResult FakeDisks::mount(const std::vector<std::string>& argv) {
   const std::string& target = argv.back();
   const std::string& device = argv[argv.size() - 2];
-  if (!files_.is_directory(target)) return tool_failure("mount: " + target + ": no mount point", 32);
+  if (!files_.is_directory(target))
+    return tool_failure("mount: " + target + ": no mount point", 32);
   if (files_.mounted_at(target) != nullptr) return tool_failure("mount: already mounted", 32);
   const std::string options = option_value(argv, "--options");
   if (options == "bind") {
     const FakeFiles::Mount* under = files_.containing_mount(device);
-    if (!files_.is_directory(device) || under == nullptr) return tool_failure("mount: no " + device, 32);
+    if (!files_.is_directory(device) || under == nullptr)
+      return tool_failure("mount: no " + device, 32);
     FakeFiles::Mount bound = *under;
     bound.target = target;
     bound.root = device.substr(under->target.size());
@@ -385,7 +393,8 @@ ToolResult FakeDisks::mount(const std::vector<std::string>& argv) {
 ToolResult FakeDisks::subvolume(const std::vector<std::string>& argv) {
   const std::string& path = argv.back();
   const auto* under = files_.containing_mount(path);
-  if (under == nullptr || under->type != "btrfs") return tool_failure("ERROR: not a btrfs filesystem");
+  if (under == nullptr || under->type != "btrfs")
+    return tool_failure("ERROR: not a btrfs filesystem");
   if (files_.is_directory(path)) return tool_failure("ERROR: target path already exists: " + path);
   files_.make_directory(path);
   return {};
@@ -421,7 +430,8 @@ agent::DiskListing FakeDisks::list() const {
 
 agent::EffectResult FakeDisks::probe(const std::string& device) const {
   if (const auto disk = disks.find(device); disk != disks.end()) {
-    return agent::DiskProbeResult{to_disk(device, disk->second), disk->second.content.first_nonzero};
+    return agent::DiskProbeResult{to_disk(device, disk->second),
+                                  disk->second.content.first_nonzero};
   }
   const auto part = parts.find(device);
   if (part == parts.end() || is_hidden(device)) {
@@ -445,7 +455,7 @@ std::vector<std::string> FakeDisks::nodes() const {
 }
 
 void FakeDisks::power_cut() {
-  // The kernel reads the tables anew when it starts.
+  // The kernel rereads all partition tables at boot.
   for (auto& [device, disk] : disks) {
     const bool has_partition = disk.table.find("start=") != std::string::npos;
     if (has_partition) show_partitions(device);

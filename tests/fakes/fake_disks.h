@@ -1,8 +1,8 @@
-// FakeDisks: disks, partitions and LVM of a fake host, and the tools that change them.
+// The disks, partitions and LVM state of a FakeHost, and the tools that change them.
 //
-// Faults: a tool that is cut leaves half its work (bytes without a signature, a
-// table without partitions); parses_partitions = false makes the kernel wait for partx,
-// names_late makes /dev wait for udevadm.
+// Faults: an interrupted tool leaves data without a signature, or a table without partitions.
+// Without `parses_partitions`, the kernel needs partx to see a new partition. With
+// `delays_device_nodes`, /dev shows it only after `udevadm settle`.
 
 #pragma once
 
@@ -18,12 +18,12 @@
 
 namespace skep::fakes {
 
-/// What lies on a device.
+/// The contents of a block device.
 struct FakeContent {
   Bytes size;
   std::vector<agent::Signature> signatures;
   std::optional<std::uint64_t> first_nonzero;
-  std::string type;  // of a file system
+  std::string type;  // The file system type, if any.
   std::string uuid;
 };
 
@@ -33,9 +33,9 @@ struct FakeDisk {
   FakeContent content;
   bool in_use = false;
   bool read_only = false;
-  std::string table;                    // as `sfdisk --dump` prints it; empty: none
-  std::vector<std::string> partitions;  // that the kernel shows
-  int writes = 0;                       // by any tool
+  std::string table;  // The output of `sfdisk --dump`. Empty if there is no table.
+  std::vector<std::string> partitions;  // Those known to the kernel.
+  int writes = 0;                       // The number of tool runs that wrote to the disk.
 };
 
 class FakeDisks {
@@ -43,38 +43,40 @@ class FakeDisks {
   struct Group {
     std::set<std::string> tags;
     std::string device;
-    std::map<std::string, std::string> volumes;  // name -> size as it was asked for
+    std::map<std::string, std::string> volumes;  // The requested size by volume name.
   };
 
   explicit FakeDisks(FakeFiles& files) : files_(files) {}
 
   FakeDisk& add(const std::string& device, Bytes size, const std::string& serial);
 
-  /// Nothing: not one of its tools.  `half`: the power fails while it runs.
+  /// Runs a disk tool, or returns nullopt for any other program. With `interrupted`, the power
+  /// fails while the tool is running.
   std::optional<agent::ToolResult> run(const agent::RunTool& tool, bool interrupted);
   static bool is_mutating(const agent::RunTool& tool);
 
   agent::DiskListing list() const;
   agent::EffectResult probe(const std::string& device) const;
-  std::vector<std::string> nodes() const;  // names in /dev
+  std::vector<std::string> nodes() const;  // The entries of /dev.
 
-  /// By hand: `blkdiscard` after `vgchange --activate n`; false: something is mounted from it.
+  /// Simulates an operator's `vgchange --activate n` and `blkdiscard`. Returns false if the disk is
+  /// still in use.
   bool erase_disk(const std::string& device);
-  /// By hand: `vgrename`.
+  /// Simulates an operator's `vgrename`.
   void rename_group(const std::string& from, const std::string& to);
 
   void power_cut();
   std::string durable_state() const;
 
-  std::map<std::string, FakeDisk> disks;        // by device
-  std::map<std::string, FakeContent> parts;     // partitions and logical volumes, by device
-  std::map<std::string, std::string> physical;  // device -> group
+  std::map<std::string, FakeDisk> disks;        // By device.
+  std::map<std::string, FakeContent> parts;     // Partitions and logical volumes, by device.
+  std::map<std::string, std::string> physical;  // The volume group of each device.
   std::map<std::string, Group> groups;
-  std::set<std::string> active;  // groups
+  std::set<std::string> active;  // Active volume groups.
   bool parses_partitions = true;
   bool delays_device_nodes = false;
   bool activates_at_boot = true;
-  int destructive_formats = 0;  // how often a file system was, and they are gone
+  int destructive_formats = 0;  // How often mkfs destroyed existing files.
 
  private:
   agent::ToolResult partition(const agent::RunTool& tool, bool interrupted);
@@ -91,18 +93,18 @@ class FakeDisks {
   agent::ToolResult lsblk_type(const std::string& device) const;
   agent::Disk to_disk(const std::string& device, const FakeDisk& disk) const;
   FakeContent* content(const std::string& device);
-  /// It stands on a disk, and the kernel shows no node of it.
+  /// Returns whether a partition or volume exists on disk but has no device in the kernel.
   bool is_hidden(const std::string& device) const;
-  /// The kernel refuses an exclusive open: mounted, or volumes on it are active.
+  /// Returns whether the device is mounted or has active volumes, so an exclusive open would fail.
   bool is_busy(const std::string& device) const;
-  /// With all files on it.
+  /// Removes a partition or volume together with its files.
   void erase(const std::string& part);
   void remove_physical_volume(const std::string& device);
   void count_write(const std::string& device);
   void show_partitions(const std::string& device);
 
   FakeFiles& files_;
-  std::set<std::string> pending_nodes_;  // partitions that /dev does not show yet
+  std::set<std::string> pending_nodes_;  // Partitions that /dev does not show yet.
 };
 
 }  // namespace skep::fakes

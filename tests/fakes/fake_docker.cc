@@ -17,12 +17,12 @@ namespace {
 using agent::HttpResult;
 using Json = nlohmann::json;
 
-// What the engine notes of a container that ran when it was cut off itself.
+// The exit code that Docker records for a container that was running when the daemon died.
 constexpr int kDaemonDiedExitCode = 255;
 constexpr std::string_view kRaftNoSpaceError =
     "manager stopped: can't initialize raft node: irreparable WAL error: no space left on device";
 
-/// As the engine lists an image of Docker's own registry.
+/// Docker lists Docker Hub images without the registry prefix.
 std::string familiar_name(const std::string& image) {
   constexpr std::string_view kHub = "docker.io/";
   return image.starts_with(kHub) ? image.substr(kHub.size()) : image;
@@ -67,7 +67,7 @@ bool FakeSwarm::has_leader(const std::string& node) const {
   return static_cast<std::size_t>(reachable) * 2 > managers();
 }
 
-/// They stay on the list, and what comes back enters under another id.
+/// The other managers stay in the node list as workers that are down. They rejoin under new IDs.
 void FakeDocker::force_new_cluster() {
   std::map<std::string, FakeSwarm::Member> members;
   for (auto& [id, member] : swarm_->members) {
@@ -80,26 +80,26 @@ void FakeDocker::force_new_cluster() {
       if (!members.contains(id)) id.insert(0, "former-");
     }
   }
-  // One that others went on without before goes on from what it knows.
+  // A manager that the others had removed continues from its own copy of the state.
   members[node_id] = {.name = node_, .address = address_};
   swarm_->members = std::move(members);
 }
 
 bool FakeDocker::is_manager() const {
   const auto self = swarm_->members.find(node_id);
-  // One that others went on without does not know that it is none any more.
+  // A manager that was dropped by --force-new-cluster still believes that it is one.
   return swarm_state == "active" && (self == swarm_->members.end() || self->second.manager);
 }
 
-/// A worker knows an overlay from when something of its own is attached until it is not; an
-/// endpoint that was left behind keeps it there.
+/// A worker knows an overlay only while it has an attached container or a stale endpoint.
 bool FakeDocker::knows_network(const std::string& network) const {
-  return is_manager() || !stale_endpoints_.empty() || std::ranges::any_of(containers, [&](const auto& entry) {
+  return is_manager() || !stale_endpoints_.empty() ||
+         std::ranges::any_of(containers, [&](const auto& entry) {
            return entry.second.network == network && entry.second.is_running();
          });
 }
 
-/// Whom a manager went on without has no leader any more.
+/// A node that was dropped by --force-new-cluster has no leader.
 bool FakeDocker::has_leader() const {
   return swarm_->members.contains(node_id) && swarm_->has_leader(node_);
 }
@@ -114,12 +114,12 @@ FakeDocker::FakeDocker(FakeSwarm& swarm, std::string node, std::string address, 
 bool FakeDocker::hangs_on(const std::string& path) const {
   if (!running_ || hangs || !swarm_hangs) return running_ && hangs;
   const auto has_prefix = [&path](const char* prefix) { return path.starts_with(prefix); };
-  return has_prefix("/info") || has_prefix("/nodes") || has_prefix("/swarm") || has_prefix("/networks") ||
-         path.ends_with("/start");
+  return has_prefix("/info") || has_prefix("/nodes") || has_prefix("/swarm") ||
+         has_prefix("/networks") || path.ends_with("/start");
 }
 
 agent::EffectResult FakeDocker::handle(const agent::CallDocker& request) {
-  if (hangs_on(request.path)) return Error{Code::TimedOut, "no answer in time"};
+  if (hangs_on(request.path)) return Error{Code::TimedOut, "request timed out"};
   if (!running_) return Error{Code::Unavailable, "docker: no such socket"};
   now_ += Duration(1);
   apply_restart_policy();
@@ -161,7 +161,7 @@ HttpResult FakeDocker::get(const Call& call) {
   if (!has_leader()) return error_response(503, "rpc error: The swarm does not have a leader.");
   if (resource == "nodes" && call.path.size() == 1) return {.status = 200, .body = nodes()};
   if (resource == "nodes") {
-    // Of a majority the first one leads.
+    // The first reachable manager is the leader.
     const auto leader = std::ranges::find_if(swarm_->members, [this](const auto& entry) {
       return entry.second.up && entry.second.manager && swarm_->can_reach(node_, entry.second.name);
     });
@@ -194,7 +194,8 @@ HttpResult FakeDocker::handle_node(const Call& call) {
   if (found == swarm_->members.end()) return error_response(404, "no such node");
   FakeSwarm::Member& member = found->second;
   if (call.method == "DELETE") {
-    if (member.manager) return error_response(400, "rpc error: it must be demoted to worker before removal");
+    if (member.manager)
+      return error_response(400, "rpc error: it must be demoted to worker before removal");
     swarm_->remove_node(found->first);
     return {.status = 200, .body = ""};
   }
@@ -215,7 +216,8 @@ HttpResult FakeDocker::image(const std::string& name) const {
 HttpResult FakeDocker::pull(const Call& call) {
   std::string name = call.query.at("fromImage");
   if (call.query.contains("tag")) name += ":" + call.query.at("tag");
-  if (unpullable.contains(name)) return error_response(500, "Get \"" + name + "\": connection refused");
+  if (unpullable.contains(name))
+    return error_response(500, "Get \"" + name + "\": connection refused");
   if (broken_halfway.contains(name)) {
     return {.status = 200,
             .body =
@@ -224,8 +226,9 @@ HttpResult FakeDocker::pull(const Call& call) {
   }
   images.insert(name);
   if (volume_.put && !layers_.contains(name)) {
-    layers_[name] = std::string(agent::docker::kImageStores[1]) + std::string(agent::docker::kLayers) +
-                    "/" + agent::docker::fingerprint(name) + "/cache-id";
+    layers_[name] = std::string(agent::docker::kImageStores[1]) +
+                    std::string(agent::docker::kLayers) + "/" + agent::docker::fingerprint(name) +
+                    "/cache-id";
     volume_.put(layers_[name], name);
     unflushed_.insert(name);
   }
@@ -252,7 +255,8 @@ HttpResult FakeDocker::handle_container(const Call& call) {
   }
   if (resource == "pause" || resource == "unpause") return freeze(name, resource == "pause");
   if (resource == "kill") {
-    if (!container.is_running()) return error_response(409, "Container " + name + " is not running");
+    if (!container.is_running())
+      return error_response(409, "Container " + name + " is not running");
     return stop(name, StopMode::Killed);
   }
   return error_response(404, "page not found");
@@ -268,9 +272,11 @@ HttpResult FakeDocker::create(const Call& call) {
                       .image = body.at("Image"),
                       .labels = body.value("Labels", std::map<std::string, std::string>{}),
                       .body = call.body};
-  if (!images.contains(container.image)) return error_response(404, "No such image: " + container.image);
+  if (!images.contains(container.image))
+    return error_response(404, "No such image: " + container.image);
   if (corrupt_images_.contains(container.image)) {
-    return error_response(500, "stat /var/lib/docker/btrfs/subvolumes/1f: no such file or directory");
+    return error_response(500,
+                          "stat /var/lib/docker/btrfs/subvolumes/1f: no such file or directory");
   }
   if (body.contains("Cmd")) container.command = body["Cmd"].get<std::vector<std::string>>();
   const Json& host = body.at("HostConfig");
@@ -324,7 +330,7 @@ HttpResult FakeDocker::start(const std::string& name) {
       const std::string subnet = container.address.substr(0, container.address.rfind('.') + 1);
       container.address = subnet + std::to_string(150 + ++next_id_ % 100);
     }
-    // As the engine tells it; its managers' log knows better.
+    // Docker reports only a timeout. The address conflict appears in the managers' log.
     if (network->second.held.contains(container.address)) {
       return fail(
           "attaching to network failed, make sure your network options are correct and check "
@@ -378,7 +384,7 @@ HttpResult FakeDocker::freeze(const std::string& name, bool frozen) {
   return {.status = 204, .body = ""};
 }
 
-/// What is ended goes on first.
+/// Docker unpauses a container before stopping it.
 void FakeDocker::thaw(const std::string& name) {
   if (containers.at(name).status == "paused") (void)freeze(name, false);
 }
@@ -402,7 +408,9 @@ HttpResult FakeDocker::handle_swarm(const Call& call) {
       return {.status = 200, .body = ""};
     }
     swarm_->members.erase(node_id);
-    if (swarm_->is_abandoned()) *swarm_ = FakeSwarm{.times_created = swarm_->times_created, .partitioned = swarm_->partitioned};
+    if (swarm_->is_abandoned())
+      *swarm_ =
+          FakeSwarm{.times_created = swarm_->times_created, .partitioned = swarm_->partitioned};
     swarm_state = "inactive";
     autolock_ = stale_swarm_error = false;
     swarm_cluster.clear();
@@ -413,7 +421,8 @@ HttpResult FakeDocker::handle_swarm(const Call& call) {
   const Json body = Json::parse(call.body);
   if (swarm_state != "inactive") {
     if (!body.value("ForceNewCluster", false)) {
-      return error_response(503, "This node is already part of a swarm. Use \"docker swarm leave\"");
+      return error_response(503,
+                            "This node is already part of a swarm. Use \"docker swarm leave\"");
     }
     if (swarm_state == "error") start_swarm(false);
     force_new_cluster();
@@ -461,15 +470,19 @@ HttpResult FakeDocker::handle_network(const Call& call) {
     const Json body = Json::parse(call.body);
     if (!is_manager() || !has_leader()) return error_response(503, "not a swarm manager");
     const std::string name = body.at("Name");
-    if (swarm_->networks.contains(name)) return error_response(409, "network " + name + " already exists");
+    if (swarm_->networks.contains(name))
+      return error_response(409, "network " + name + " already exists");
     ++swarm_->networks_created;
     swarm_->networks[name] = {.id = "net" + std::to_string(swarm_->networks_created),
                               .subnet = body.at("IPAM").at("Config").at(0).at("Subnet")};
     return {.status = 201, .body = "{}"};
   }
-  const bool known = swarm_state == "active" && swarm_->networks.contains(resource) && knows_network(resource);
+  const bool known =
+      swarm_state == "active" && swarm_->networks.contains(resource) && knows_network(resource);
   if (bridges.contains(resource)) {
-    if (known) return error_response(400, "2 matches found based on name: network " + resource + " is ambiguous");
+    if (known)
+      return error_response(400,
+                            "2 matches found based on name: network " + resource + " is ambiguous");
     return {.status = 200, .body = bridge(resource).dump()};
   }
   if (!known) return error_response(404, "network " + resource + " not found");
@@ -489,7 +502,7 @@ std::optional<agent::EffectResult> FakeDocker::handle(const agent::RunTool& tool
   if (!running_ || own == containers.end() || own->second.status != "running") {
     return agent::ToolResult{.status = 1, .err = "Error: No such container: " + tool.argv[2]};
   }
-  // sh -c "for url in http://10.78.0.112:7000/ ...; do ...": each that answers prints its name.
+  // The command is sh -c "for url in http://...; do ...". Each reachable node prints its name.
   std::string names;
   std::istringstream message(tool.argv.back());
   for (std::string url; message >> url;) {
@@ -499,7 +512,8 @@ std::optional<agent::EffectResult> FakeDocker::handle(const agent::RunTool& tool
       const auto present = network.addresses.find(target);
       if (name != own->second.network || present == network.addresses.end()) continue;
       const std::string node = present->second.substr(0, present->second.find('/'));
-      const bool overlay_unreachable = swarm_->overlay_unreachable.contains(node) || swarm_->overlay_unreachable.contains(node_);
+      const bool overlay_unreachable =
+          swarm_->overlay_unreachable.contains(node) || swarm_->overlay_unreachable.contains(node_);
       if (!overlay_unreachable && swarm_->can_reach(node, node_)) names += node + "\n";
     }
   }
@@ -511,14 +525,14 @@ void FakeDocker::start_daemon(const std::string& config, bool disk_is_full) {
   storage_ = json.value("storage-driver", "overlay2");
   root_ = json.value("data-root", "/var/lib/docker");
   labels_ = json.value("labels", std::vector<std::string>{});
-  // One that ran goes on with what it holds.
+  // Only a real restart clears these faults.
   if (!running_) {
     blocked_ports_ = std::exchange(leaked_ports_, {});
     hangs = swarm_hangs = false;
     swarm_->overlay_unreachable.erase(node_);
     stale_swarm_error = false;
     if (swarm_->members.contains(node_id)) swarm_->members[node_id].session_lost = false;
-    // It knows an image by its layers.
+    // An image whose layer was removed disappears.
     std::erase_if(layers_, [this](const auto& entry) {
       if (volume_.text(entry.second)) return false;
       unflushed_.erase(entry.first);
@@ -590,7 +604,8 @@ void FakeDocker::replace_machine() {
   leave_addresses_held();
   power_cut();
   if (swarm_->members.contains(node_id)) swarm_->members[node_id].gone = true;
-  if (swarm_->is_abandoned()) *swarm_ = FakeSwarm{.times_created = swarm_->times_created, .partitioned = swarm_->partitioned};
+  if (swarm_->is_abandoned())
+    *swarm_ = FakeSwarm{.times_created = swarm_->times_created, .partitioned = swarm_->partitioned};
   FakeDocker fresh(*cluster_swarm_, node_, address_, volume_);
   fresh.programs_ = programs_;
   fresh.machine_ = machine_ + 1;
@@ -687,7 +702,7 @@ void FakeDocker::finish(Container& container, int exit_code) {
   container.finished_at = time();
 }
 
-/// In a swarm's network only once it can be attached there.
+/// Retries until the start succeeds, which on an overlay requires a working swarm.
 void FakeDocker::apply_restart_policy() {
   for (auto& [name, container] : containers) {
     if (!std::exchange(container.restart_pending, false)) continue;

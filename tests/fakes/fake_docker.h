@@ -1,19 +1,12 @@
-// FakeDocker: one node's engine, a working model of the API as far as rooms call it.
+// A working model of one node's Docker daemon, covering the API calls that the agent makes.
 //
-// Engines that share a FakeSwarm form one swarm with its overlay networks; one may be in a swarm of
-// its own, which is somebody else's.
-// What runs in a container is a FakeProgram, found by the container's name.  Once it has ended by
-// itself the engine starts it again where its restart policy says "always", and so it does when it
-// starts itself.
+// Daemons that share a FakeSwarm form one swarm with its overlay networks. In a partitioned swarm,
+// only the side with a majority of the managers has a leader.
 //
-// Faults: unpullable images; fail_start() makes the next starts of a container
-// fail with the engine's words, and may leave its endpoint behind; a `silent`
-// node is deaf on the overlay; power_cut() kills everything at once, leaves endpoints of
-// the dead, and in pieces what was pulled since the last flush(); cut_start() is power that fails
-// in the middle of a start: the next run of the engine keeps that container's ports from everybody;
-// crash() ends one container with an exit code; renew() is another machine with the same name,
-// whose former entry the swarm keeps, with the overlay addresses of what ran.  A swarm whose nodes
-// are parted has a leader where a majority of its managers hears one another.
+// Each container runs a FakeProgram, chosen by the container's name. A container with the restart
+// policy "always" is started again after it exits and when the daemon starts.
+//
+// Tests inject faults through the public methods and fields of FakeDocker and FakeSwarm.
 
 #pragma once
 
@@ -31,14 +24,14 @@
 
 namespace skep::fakes {
 
-/// How what runs in a container is ended: told to end and waited for, told and killed a moment
-/// later, or killed without a word.
+/// Graceful sends SIGTERM and waits. Immediate sends SIGKILL right after SIGTERM. Killed sends only
+/// SIGKILL.
 enum class StopMode { Graceful, Immediate, Killed };
 
-/// What runs in a container.
+/// The process inside a container.
 class FakeProgram {
  public:
-  /// How a start went: nothing while it runs on, else its exit code.
+  /// The lines logged, and the exit code, which is nullopt while the program keeps running.
   struct RunResult {
     std::optional<int> exit_code;
     std::vector<std::string> log;
@@ -46,51 +39,53 @@ class FakeProgram {
 
   virtual ~FakeProgram() = default;
   virtual RunResult start(const std::string& name, const std::vector<std::string>& command) = 0;
-  /// Gives its exit code.
+  /// Returns the exit code.
   virtual int stop(const std::string& name, StopMode mode) = 0;
-  /// Frozen, or going on.
+  /// Called for `docker pause` and `docker unpause`.
   virtual void freeze(const std::string& /*name*/, bool /*frozen*/) {}
-  /// Ended by itself since it was last asked.
+  /// Returns a result if the program has exited by itself since the last call.
   virtual std::optional<RunResult> poll_exit(const std::string& /*name*/) { return std::nullopt; }
 };
 
-/// What all engines of a cluster share.
+/// The state shared by all daemons of a swarm.
 struct FakeSwarm {
   struct Member {
     std::string name;
     std::string address;
     bool up = true;
-    bool manager = true;  // not any more: struck off by one that went on alone, and down for good
-    bool gone = false;    // its machine is: it votes, and never comes back
-    bool session_lost = false;    // its session with the managers is, for as long as its engine runs
-    bool listed = false;  // with the managers still, though it is none any more
+    bool manager = true;        // False for a worker, or after another's --force-new-cluster.
+    bool gone = false;          // The machine is destroyed but still counts toward the quorum size.
+    bool session_lost = false;  // Cut off from the managers until its daemon restarts.
+    bool listed = false;        // Still has a ManagerStatus although it was demoted.
     std::uint64_t version = 1;
   };
   struct Network {
     std::string id;
     std::string subnet;
-    std::map<std::string, std::string> addresses;  // address -> "node/container" that runs there
-    std::map<std::string, std::string> held;       // address -> entry whose machine is gone
+    std::map<std::string, std::string> addresses;  // "node/container" by address.
+    /// Node ID by address, for the addresses that destroyed machines still hold.
+    std::map<std::string, std::string> held;
   };
 
-  std::string cluster;                      // empty: no swarm
-  int times_created = 0;                          // how often: twice is somebody's mistake
-  std::map<std::string, Member> members;    // by node id
-  std::map<std::string, Network> networks;  // overlays by name
+  std::string cluster;                      // The swarm ID. Empty if there is no swarm.
+  int times_created = 0;                    // Lets tests detect a second `swarm init`.
+  std::map<std::string, Member> members;    // By node ID.
+  std::map<std::string, Network> networks;  // Overlays by name.
   int networks_created = 0;
-  std::set<std::string> overlay_unreachable;  // nodes that are deaf on the overlay, while their engine runs
-  std::set<std::string> partitioned;   // nodes that hear one another, and none of the others
-  int quorum_losses_by_demotion = 0;      // how often the managers lost their majority by one
+  /// Nodes without overlay traffic until their daemon restarts.
+  std::set<std::string> overlay_unreachable;
+  std::set<std::string> partitioned;  // Nodes that reach each other but none of the rest.
+  int quorum_losses_by_demotion = 0;
 
   std::size_t managers() const;
-  /// It is off the list, with what it held.
+  /// Removes a node and releases its addresses. Returns false if the ID is unknown.
   bool remove_node(const std::string& id);
-  /// Nobody is left who could go on with it.
+  /// Returns whether no manager's machine exists any more.
   bool is_abandoned() const;
   bool can_reach(const std::string& node, const std::string& other) const {
     return partitioned.contains(node) == partitioned.contains(other);
   }
-  /// Whom this node hears.
+  /// Returns whether `node` can reach a majority of the managers.
   bool has_leader(const std::string& node) const;
   std::string token(bool manager = true) const {
     return "SWMTKN-1-" + cluster + (manager ? "-manager" : "-worker");
@@ -107,94 +102,100 @@ class FakeDocker {
     std::string network;
     std::string address;
     bool restart_always = false;
-    bool restart_pending = false;  // by that, a moment after its end
+    bool restart_pending = false;  // The restart policy applies at the next API call.
     std::string status = "created";
     int exit_code = 0;
     std::string error;
     std::string started_at = "0001-01-01T00:00:00Z";
     std::string finished_at = "0001-01-01T00:00:00Z";
-    std::vector<std::string> log;  // with times
-    std::string body;              // as it was created
+    std::vector<std::string> log;  // Each line starts with a timestamp.
+    std::string body;              // The body of the create request.
 
     bool is_running() const { return status == "running" || status == "paused"; }
   };
 
-  /// Layers of what is pulled stand in `volume`.
+  /// The layers of pulled images are stored in `volume`.
   FakeDocker(FakeSwarm& swarm, std::string node, std::string address, FakeVolume volume = {});
 
-  /// The container that this effect starts.
+  /// Returns the name of the container that `effect` starts, if any.
   static std::optional<std::string> started_container(const agent::Effect& effect);
 
   agent::EffectResult handle(const agent::CallDocker& call);
-  /// `docker exec`; nothing where it is not a docker command.
+  /// Handles `docker exec`. Returns nullopt for any other command.
   std::optional<agent::EffectResult> handle(const agent::RunTool& tool);
 
-  /// The engine's own start, from the text of daemon.json.  On a full disk a manager's swarm does
-  /// not begin, until the next start.
+  /// Starts the daemon with `config` as its daemon.json. If the disk is full, a manager's swarm
+  /// stays in the error state until the next start.
   void start_daemon(const std::string& config, bool disk_is_full = false);
   void stop_daemon();
-  void kill_daemon();  // with all that it runs
+  void kill_daemon();  // Also kills all containers.
+  /// Kills the daemon and corrupts the images pulled since the last flush().
   void power_cut();
   void flush() { unflushed_.clear(); }
+  /// Swaps in a new machine of the same name. The swarm keeps the old entry and its addresses.
   void replace_machine();
-  /// That part of it which must come before the machine's power is cut: a cut frees its addresses.
+  /// The part of replace_machine() to call before a power cut, which would release the addresses.
   void leave_addresses_held();
+  /// Simulates a power cut during a start. The daemon's next run keeps the container's ports bound.
   void interrupt_start(const std::string& name);
-  /// The power fails in the middle of it: the container stays "dead", without a log and good for
-  /// nothing but another removal (seen with 20.10.24).  False: the effect removes none.
+  /// Simulates a power cut during a removal. The container stays "dead": it has no log and can only
+  /// be removed (seen with Docker 20.10.24). Returns false if `effect` removes no container.
   bool interrupt_removal(const agent::Effect& effect);
-  /// Its next start gets an address of the engine's own choice, as seen after a cut start.
+  /// Makes the next start ignore the requested address, as seen after an interrupted start.
   void assign_wrong_address(const std::string& name) { wrong_address_.insert(name); }
-  /// Its endpoint outlives it, on an overlay: off its own networks the engine takes those at its
-  /// next start (libnetwork, cleanupLocalEndpoints).
+  /// Leaves a stale endpoint if the container is on an overlay. On local networks, Docker removes
+  /// those at startup (cleanupLocalEndpoints in libnetwork).
   void leave_endpoint(const std::string& name);
 
-  /// Somebody has made a swarm there, which is not the cluster's; he ends it by hand.
+  /// Simulate an operator who creates and removes a swarm that is not the cluster's.
   void create_foreign_swarm();
   void remove_foreign_swarm();
   bool is_in_foreign_swarm() const { return swarm_ == foreign_swarm_.get(); }
-  /// How often such a one was ended by a call.
+  /// How often an API call made the daemon leave a foreign swarm.
   int foreign_swarms_left = 0;
-  /// Somebody has its swarm ask for a key: from its next start on it takes no part without.
+  /// Enables autolock. After its next start, the daemon stays out of the swarm until unlocked.
   void lock_swarm() { autolock_ = true; }
   void unlock_swarm();
 
   bool is_manager() const;
-  /// By a leader that it hears, and that counts it in.
+  /// Returns whether this node is in the node list and can reach a leader.
   bool has_leader() const;
   bool is_running() const { return running_; }
 
-  /// The program of containers whose name begins so.  It outlives the engine.
-  void set_program(const std::string& prefix, FakeProgram& program) { programs_[prefix] = &program; }
+  /// Sets the program for containers whose name starts with `prefix`. It must outlive this object.
+  void set_program(const std::string& prefix, FakeProgram& program) {
+    programs_[prefix] = &program;
+  }
 
+  /// Makes the next `times` starts of a container fail with `message`.
   void fail_start(const std::string& name, const std::string& message, int times,
                   bool leave_endpoint = false);
   void crash(const std::string& name, int exit_code);
   void advance(Duration time) { now_ += time; }
-  /// Its swarm calls it "down" from now on, and it attaches nothing; all else it does, its vote
-  /// included, until it is restarted (seen after the manager that it spoke to had died).
+  /// Until the daemon restarts, the swarm lists it as "down" and it attaches no containers. All
+  /// else works, including its vote. This was seen after the daemon's manager had died.
   void lose_session();
 
-  /// This call is taken and never answered.
+  /// Returns whether a request for `path` would time out.
   bool hangs_on(const std::string& path) const;
 
-  // For as long as it runs it takes calls and answers none; or none that its swarm's half has a
-  // word in, where raft holds its own lock (seen after a full disk).
+  // Until the daemon restarts, all requests time out, or only those that involve the swarm. The
+  // latter is a Raft deadlock that was seen after a full disk.
   bool hangs = false;
   bool swarm_hangs = false;
-  // Its swarm failed and it began it anew: it calls itself "error", of no error, for as long as it
-  // runs (seen after a full disk).
+  // The swarm has recovered from a failure but reports the state "error", without a message, until
+  // the daemon restarts. This was seen after a full disk.
   bool stale_swarm_error = false;
-  // A program on the host has the port that containers are to publish, where none does.
+  // A program on the host is using the port that containers publish.
   bool port_is_taken = false;
   std::map<std::string, Container> containers;
   std::set<std::string> images;
   std::set<std::string> unpullable;
-  std::set<std::string> broken_halfway;        // pulls that fail in their stream
-  std::map<std::string, std::string> bridges;  // other networks: name -> subnet
-  std::vector<std::string> changes;            // every call that was no GET, in order
+  std::set<std::string> broken_halfway;        // Images whose pull fails in mid-stream.
+  std::map<std::string, std::string> bridges;  // The subnets of bridge networks, by name.
+  std::vector<std::string> changes;            // All requests other than GET, in order.
   std::string swarm_state = "inactive";
-  std::string swarm_cluster;  // the swarm it is in
+  std::string swarm_cluster;  // The ID of the daemon's swarm.
   std::string swarm_error;
   std::string node_id;
 
@@ -233,7 +234,7 @@ class FakeDocker {
   std::string nodes() const;
   std::string inspect(const Container& container) const;
   std::string network_json(const std::string& name) const;
-  /// The newest of them.
+  /// Returns the last `lines` lines in Docker's framed log format.
   std::string log_tail(const Container& container, std::size_t lines) const;
   std::string owner(const std::string& name) const { return node_ + "/" + name; }
   FakeProgram* find_program(const std::string& name) const;
@@ -248,27 +249,27 @@ class FakeDocker {
 
   FakeSwarm* cluster_swarm_;
   std::unique_ptr<FakeSwarm> foreign_swarm_;
-  FakeSwarm* swarm_;  // one of these
+  FakeSwarm* swarm_;  // One of the two above.
   bool autolock_ = false;
   std::string node_;
   std::string address_;
   FakeVolume volume_;
-  std::map<std::string, std::string> layers_;  // of what was pulled: image -> file in the volume
-  std::set<std::string> unflushed_;            // pulled, and not on the disk yet
-  std::set<std::string> corrupt_images_;            // the engine takes them for whole
+  std::map<std::string, std::string> layers_;  // The layer file of each pulled image.
+  std::set<std::string> unflushed_;            // Images that are not yet synced to disk.
+  std::set<std::string> corrupt_images_;       // The daemon believes that they are intact.
   bool running_ = false;
   std::string storage_ = "overlay2";
   std::string root_ = "/var/lib/docker";
   std::vector<std::string> labels_;
   std::map<std::string, FakeProgram*> programs_;
   std::map<std::string, Failure> failures_;
-  std::set<std::string> stale_endpoints_;      // endpoints left behind on this engine
-  std::set<std::string> leaked_ports_;     // containers with ports whose start was cut
-  std::set<std::string> wrong_address_;  // get another address at their next start
-  std::set<std::string> blocked_ports_;       // by their ports, for as long as the engine runs
+  std::set<std::string> stale_endpoints_;
+  std::set<std::string> leaked_ports_;   // See interrupt_start().
+  std::set<std::string> wrong_address_;  // See assign_wrong_address().
+  std::set<std::string> blocked_ports_;  // Containers whose ports stay bound during this run.
   Duration now_{1'700'000'000'000};
   int next_id_ = 0;
-  int machine_ = 1;  // that bears this name: the second, ...
+  int machine_ = 1;  // Counts the machines that have had this node name.
 };
 
 }  // namespace skep::fakes

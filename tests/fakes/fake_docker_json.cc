@@ -1,4 +1,4 @@
-// What a FakeDocker says of itself, as the engine writes it.
+// The response bodies of FakeDocker, in the formats of the Docker API.
 
 #include <algorithm>
 #include <span>
@@ -12,7 +12,7 @@
 namespace skep::fakes {
 namespace {
 
-/// As the engine frames a log: stream, three zeros, length.
+/// Appends a log frame: the stream number, three zero bytes, the length and the line.
 void frame(const std::string& line, std::string& out) {
   const std::size_t size = line.size() + 1;
   const auto byte = [size](int shift) { return static_cast<char>(size >> shift & 0xFFU); };

@@ -92,7 +92,7 @@ bool FakeFiles::rename(const std::string& from, const std::string& to) {
   for (const std::string& path : directories_) {
     if (is_under(path, old)) directories.insert(fresh + path.substr(old.size()));
   }
-  remove_tree(from, /*half=*/false);
+  remove_tree(from, /*interrupted=*/false);
   texts_.merge(texts);
   const bool any = !directories.empty() || texts_.contains(fresh);
   directories_.merge(directories);
@@ -105,7 +105,8 @@ void FakeFiles::remove_tree(const std::string& path, bool interrupted) {
   std::erase_if(texts_, [&](const auto& entry) {
     return is_under(entry.first, root) && (!interrupted || files++ % 2 == 0);
   });
-  if (!interrupted) std::erase_if(directories_, [&](const auto& entry) { return is_under(entry, root); });
+  if (!interrupted)
+    std::erase_if(directories_, [&](const auto& entry) { return is_under(entry, root); });
 }
 
 bool FakeFiles::is_directory(const std::string& path) const {
@@ -132,7 +133,7 @@ std::optional<std::vector<std::string>> FakeFiles::list(const std::string& path)
     if (!entry.empty()) names.push_back(entry.substr(0, entry.find('/')));
     return true;
   };
-  // What lies below a folder stands together.
+  // The entries under one directory are adjacent in sorted order.
   for (auto at = texts_.lower_bound(head); at != texts_.end() && add(at->first);) ++at;
   for (auto at = directories_.lower_bound(head); at != directories_.end() && add(*at);) ++at;
   std::ranges::sort(names);

@@ -14,8 +14,10 @@ using agent::ToolResult;
 using agent::UnitVerb;
 
 template <typename Call>
-EffectResult forward_to(const std::function<EffectResult(const Call&)>& handler, const Call& call, const char* name) {
-  return handler ? handler(call) : EffectResult(Error{Code::Unavailable, std::string(name) + " is not there"});
+EffectResult forward_to(const std::function<EffectResult(const Call&)>& handler, const Call& call,
+                        const char* name) {
+  return handler ? handler(call)
+                 : EffectResult(Error{Code::Unavailable, std::string(name) + " is unavailable"});
 }
 
 bool changes_the_machine(const RunTool& tool) {
@@ -57,7 +59,7 @@ EffectResult FakeHost::execute(const agent::Effect& effect) {
   return std::visit(
       [this](const auto& request) -> EffectResult {
         using Kind = std::decay_t<decltype(request)>;
-        if constexpr (std::is_same_v<Kind, RunTool>) return run(request, /*half=*/false);
+        if constexpr (std::is_same_v<Kind, RunTool>) return run(request, /*interrupted=*/false);
         if constexpr (std::is_same_v<Kind, agent::ReadFile>) return read(request.path);
         if constexpr (std::is_same_v<Kind, agent::ReplaceFile>) {
           changes_.push_back("write " + request.path);
@@ -78,13 +80,15 @@ EffectResult FakeHost::execute(const agent::Effect& effect) {
         if constexpr (std::is_same_v<Kind, agent::ListDisks>) return disks.list();
         if constexpr (std::is_same_v<Kind, agent::ProbeDisk>) return disks.probe(request.device);
         if constexpr (std::is_same_v<Kind, agent::CallDocker>) {
-          return forward_to(docker, request, "the engine");
+          return forward_to(docker, request, "Docker");
         }
         if constexpr (std::is_same_v<Kind, agent::CallConsul>) {
           return forward_to(consul, request, "Consul");
         }
-        if constexpr (std::is_same_v<Kind, agent::RunSql>) return forward_to(sql, request, "the database");
-        if constexpr (std::is_same_v<Kind, agent::Dial>) return forward_to(dial, request, "the network");
+        if constexpr (std::is_same_v<Kind, agent::RunSql>)
+          return forward_to(sql, request, "the database");
+        if constexpr (std::is_same_v<Kind, agent::Dial>)
+          return forward_to(dial, request, "the network");
         if constexpr (std::is_same_v<Kind, agent::ChangeUnit>) return change(request);
         if constexpr (std::is_same_v<Kind, agent::InspectUnit>) {
           const auto found = units.find(request.unit);
@@ -92,14 +96,14 @@ EffectResult FakeHost::execute(const agent::Effect& effect) {
           return agent::UnitStatus{.load = "not-found", .active = "inactive"};
         }
         if constexpr (std::is_same_v<Kind, agent::GenerateKey>) return make_key(request);
-        return Error{Code::Internal, "an effect that the fake host does not know"};
+        return Error{Code::Internal, "FakeHost does not support this effect"};
       },
       effect);
 }
 
 void FakeHost::interrupt(const agent::Effect& effect) {
-  // Files are replaced whole or not at all; half a tool is what needs a model.
-  if (const auto* tool = std::get_if<RunTool>(&effect)) (void)run(*tool, /*half=*/true);
+  // File effects are atomic, so only tools can leave partial work.
+  if (const auto* tool = std::get_if<RunTool>(&effect)) (void)run(*tool, /*interrupted=*/true);
 }
 
 void FakeHost::power_cut() {
@@ -117,7 +121,7 @@ void FakeHost::power_cut() {
 
 EffectResult FakeHost::run(const RunTool& tool, bool interrupted) {
   const std::string& name = tool.argv[0];
-  if (hanging_.contains(name)) return Error{Code::TimedOut, name + " did not end in time"};
+  if (hanging_.contains(name)) return Error{Code::TimedOut, name + " timed out"};
   if (garbled_.contains(name)) return ToolResult{.out = "  Please report this bug.\n"};
   if (more_tools && !interrupted) {
     if (auto result = more_tools(tool)) return *result;

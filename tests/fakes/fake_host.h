@@ -1,11 +1,10 @@
-// FakeHost: one machine as an agent meets it: a working model that carries every effect out.
+// A working model of one machine that can execute every agent effect.
 //
-// Files, disks and packages are parts of their own; engine, Consul, database and
-// network are doors that a test or a simulation plugs its models into.  A door
-// that nobody plugged is closed: the answer is an error, as on a bare machine.
+// Files, disks and packages are built in. Docker, Consul, MariaDB and the network are handlers that
+// a test or the simulator provides. An effect without a handler fails, as on a bare machine.
 //
-// Faults: hang(tool) runs into its deadline, garble(tool) prints garbage;
-// cut_during() leaves half of an effect; power_cut() takes what is not on disk.
+// Faults: hang() makes a tool time out, and garble() makes it print garbage. interrupt() executes
+// part of an effect, and power_cut() discards everything that is not on disk.
 
 #pragma once
 
@@ -25,7 +24,7 @@ namespace skep::fakes {
 
 class FakeHost {
  public:
-  /// A bare Debian with its own disk, /dev/vda, in use.
+  /// Creates a minimal Debian host whose only disk is the system disk, /dev/vda.
   FakeHost();
   FakeHost(const FakeHost&) = delete;
   FakeHost& operator=(const FakeHost&) = delete;
@@ -39,13 +38,13 @@ class FakeHost {
   void garble(const std::string& tool) { garbled_.insert(tool); }
   void clear_faults();
 
-  /// Everything that changed the machine, in order: "pvcreate /dev/vdb1", "write /etc/hosts".
+  /// Returns the changes made so far, in order, such as "pvcreate /dev/vdb1" or "write /etc/hosts".
   const std::vector<std::string>& changes() const { return changes_; }
   std::size_t effects() const { return effects_; }
 
-  /// All that outlives a power cut, as text to compare.
+  /// Returns everything that survives a power cut, as text for comparison.
   std::string durable_state() const;
-  /// Besides, what runs: mounts, units, the name.
+  /// Returns durable_state() plus the mounts, unit states and running host name.
   std::string state() const;
 
   FakeFiles files;
@@ -53,17 +52,17 @@ class FakeHost {
   FakePackages packages{files};
   std::map<std::string, agent::UnitStatus> units;
   std::string running_name = "localhost";
-  std::string manager_mode = "default";  // NetworkManager's
-  std::string tracking;                  // what `chronyc -c tracking` prints
-  std::string timesync;                  // what `timedatectl timesync-status` prints
+  std::string manager_mode = "default";  // NetworkManager's DNS mode.
+  std::string tracking;                  // The output of `chronyc -c tracking`.
+  std::string timesync;                  // The output of `timedatectl timesync-status`.
 
   std::function<agent::EffectResult(const agent::CallDocker&)> docker;
   std::function<agent::EffectResult(const agent::CallConsul&)> consul;
   std::function<agent::EffectResult(const agent::RunSql&)> sql;
   std::function<agent::EffectResult(const agent::Dial&)> dial;
-  /// Tools beyond those of a bare machine; nothing: not one of them.
+  /// Handles additional tools. Returns nullopt to fall back to the built-in ones.
   std::function<std::optional<agent::EffectResult>(const agent::RunTool&)> more_tools;
-  /// Told of each unit's change, after it.
+  /// Called after each ChangeUnit.
   std::function<void(const agent::ChangeUnit&)> unit_changed;
 
  private:
@@ -78,7 +77,7 @@ class FakeHost {
   void package_installed(const std::string& name);
   bool may_start(const std::string& unit) const;
 
-  int invocations_ = 0;  // of units
+  int invocations_ = 0;  // The source of UnitStatus::invocation.
   std::set<std::string> hanging_;
   std::set<std::string> garbled_;
   std::vector<std::string> changes_;

@@ -12,7 +12,6 @@ constexpr const char* kJournal = "/var/lib/dpkg/updates/0001";
 constexpr const char* kHalfRemoved = "rH ";
 constexpr const char* kStamp = "/var/lib/skep/package-list";
 
-/// What a package brings along, and the programs that make it worth having.
 struct PackageInfo {
   std::vector<std::string> dependencies;
   std::vector<std::string> programs;
@@ -115,7 +114,8 @@ ToolResult FakePackages::apt_get(const RunTool& tool, bool interrupted) {
     return {};
   }
   const auto initramfs = files_.text("/etc/initramfs-tools/update-initramfs.conf");
-  if (initramfs && initramfs->find("update_initramfs=yes") != std::string::npos) ++initramfs_updates;
+  if (initramfs && initramfs->find("update_initramfs=yes") != std::string::npos)
+    ++initramfs_updates;
   for (const auto& name : names) install(name);
   return {};
 }
@@ -161,8 +161,8 @@ std::optional<ToolResult> FakePackages::run(const RunTool& tool, bool interrupte
   const auto& argv = tool.argv;
   if (unreadable && argv[0] == "rpm") {
     return ToolResult{.status = 1,
-                     .out = "package " + argv.back() + " is not installed\n",
-                     .err = "error: cannot open Packages database in /var/lib/rpm\n"};
+                      .out = "package " + argv.back() + " is not installed\n",
+                      .err = "error: cannot open Packages database in /var/lib/rpm\n"};
   }
   if (argv[0] == (rpm ? "rpm" : "dpkg") && has_argument(argv, rpm ? "--erase" : "--remove")) {
     return remove(argv, interrupted);

@@ -1,7 +1,8 @@
-// FakePackages: apt and dpkg, or rpm with dnf and yum, of a fake host.
+// The package manager of a FakeHost: apt and dpkg, or rpm with dnf and yum.
 //
-// Faults: an installation that is cut leaves packages unpacked and dpkg's journal, a removal one
-// that is half there; source_is_down makes fetching fail; unknown lists names that no source has.
+// Faults: an interrupted installation leaves an unpacked package and dpkg's journal, and an
+// interrupted removal leaves a half-installed package. `repository_down` makes downloads fail.
+// `unknown` lists packages that no repository has.
 
 #pragma once
 
@@ -21,23 +22,23 @@ class FakePackages {
  public:
   explicit FakePackages(FakeFiles& files);
 
-  /// Nothing: not one of its tools.
+  /// Runs a package tool, or returns nullopt for any other program.
   std::optional<agent::ToolResult> run(const agent::RunTool& tool, bool interrupted);
   static bool is_mutating(const agent::RunTool& tool);
 
   void install(const std::string& name);
   std::string durable_state() const;
 
-  std::map<std::string, std::string> states;  // dpkg's three letters, by package
+  std::map<std::string, std::string> states;  // dpkg's three status letters, by package.
   std::set<std::string> unknown;
-  std::set<std::string> multiple_versions;  // rpm: there in more than one version, as a kernel's modules are
+  std::set<std::string> multiple_versions;  // Installed more than once, like kernel modules on EL.
   bool repository_down = false;
   bool has_lists = false;
   bool rpm = false;
-  bool unreadable = false;      // rpm cannot open its database
-  bool docker_available = false;  // by a source of the host's own
+  bool unreadable = false;        // rpm cannot open its database.
+  bool docker_available = false;  // An existing repository offers Docker.
   int initramfs_updates = 0;
-  std::function<void(const std::string&)> installed;  // told of each package
+  std::function<void(const std::string&)> installed;  // Called for each installed package.
   std::function<void(const std::string&)> removed;
 
  private:

@@ -1,5 +1,5 @@
-// FakeVolume: the host's files, as far as a program on them needs them.  A power cut ends the
-// program before it takes the mount from under it.
+// Gives a fake program access to its host's files. In a power cut, the program must be stopped
+// before its volume is unmounted.
 
 #pragma once
 

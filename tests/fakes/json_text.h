@@ -1,5 +1,5 @@
-// JsonText: what a fake answers, written from left to right.  A simulated cluster asks thousands of
-// times, so there is no tree in between.
+// A streaming JSON writer for the fakes' responses. It builds no document tree, because a
+// simulation run makes thousands of requests.
 
 #pragma once
 
@@ -11,12 +11,12 @@
 
 namespace skep::fakes {
 
-/// Each value takes its key, which needs no escape; in a list, and at the root, an empty one.
+/// Each method takes the value's key, which is not escaped. It is empty in a list and at the root.
 class JsonText {
  public:
   JsonText& object(std::string_view key = {}) { return open(key, '{', '}'); }
   JsonText& list(std::string_view key = {}) { return open(key, '[', ']'); }
-  /// Of the object or list that was begun last.
+  /// Closes the innermost object or list.
   JsonText& end() {
     *extend(1) = closers_.back();
     closers_.pop_back();
@@ -47,7 +47,7 @@ class JsonText {
     return *this;
   }
 
-  /// Ends all that is open.
+  /// Closes all open objects and lists and returns the text.
   std::string done() {
     while (!closers_.empty()) end();
     out_.resize(used_);

@@ -1,4 +1,4 @@
-// Messages of ours, mutated from a seed: the codec says no, or takes them and gives them back.
+// Feeds randomly mutated messages to the codec. Each must be rejected or survive a round trip.
 
 #include <gtest/gtest.h>
 
@@ -23,7 +23,7 @@ char random_byte(Random& random) {
   return static_cast<char>(random.below(256));
 }
 
-/// One small damage: a byte changed, put in, taken out, a piece doubled, the end cut off.
+/// Changes, inserts, removes or duplicates a few bytes, or truncates the input.
 void mutate(std::string& bytes, Random& random) {
   if (bytes.empty()) bytes += random_byte(random);
   const std::size_t pos = random.below(bytes.size());
@@ -49,7 +49,7 @@ void mutate(std::string& bytes, Random& random) {
   }
 }
 
-TEST(CodecMutation, SaysNoOrGivesBackWhatItTook) {
+TEST(CodecMutation, RejectsOrRoundTripsMutatedMessages) {
   std::cout << "seed " << seed() << '\n';
   SeededRandom random(seed());
   const auto messages = messages_of_all_kinds();
@@ -70,7 +70,7 @@ TEST(CodecMutation, SaysNoOrGivesBackWhatItTook) {
   EXPECT_GT(accepted, 0);
 }
 
-TEST(CodecMutation, SaysNoToNoise) {
+TEST(CodecMutation, RejectsRandomBytes) {
   std::cout << "seed " << seed() << '\n';
   SeededRandom random(seed());
   for (int i = 0; i < kInputs; ++i) {
@@ -80,11 +80,11 @@ TEST(CodecMutation, SaysNoToNoise) {
   }
 }
 
-TEST(CodecMutation, GoalsOnDiskAreTakenOrNot) {
+TEST(CodecMutation, RejectsOrRoundTripsMutatedSpecFiles) {
   SeededRandom random(seed());
-  const std::string original = encode(messages_of_all_kinds().size() > 1
-                                       ? std::get<Assign>(messages_of_all_kinds()[1].message).spec
-                                       : NodeSpec{});
+  const std::string original = encode(
+      messages_of_all_kinds().size() > 1 ? std::get<Assign>(messages_of_all_kinds()[1].message).spec
+                                         : NodeSpec{});
   for (int i = 0; i < kInputs / 4; ++i) {
     std::string bytes = original;
     mutate(bytes, random);

@@ -1,5 +1,5 @@
-// Answers of the service, mutated from a seed: whatever comes is read or refused, never more than
-// that; and no damage makes another guest into one of ours.
+// Mutates SoftLayer responses, ownership markers and credentials at random. The parsers must return
+// either a valid value or an error.
 
 #include <gtest/gtest.h>
 
@@ -7,11 +7,11 @@
 #include <iostream>
 
 #include "common/random.h"
-#include "coordinator/providers/softlayer/response.h"
+#include "coordinator/providers/softlayer/catalog.h"
 #include "coordinator/providers/softlayer/credentials.h"
 #include "coordinator/providers/softlayer/guest.h"
 #include "coordinator/providers/softlayer/price.h"
-#include "coordinator/providers/softlayer/catalog.h"
+#include "coordinator/providers/softlayer/response.h"
 
 namespace skep::coordinator::softlayer {
 namespace softlayer_mutation_test {
@@ -68,7 +68,7 @@ std::vector<std::string> sample_responses() {
           "<html>x"};
 }
 
-TEST(SoftLayerMutation, WhateverComesIsReadOrRefused) {
+TEST(SoftLayerMutation, ParsesOrRejectsMutatedResponses) {
   std::cout << "seed " << seed() << '\n';
   SeededRandom random(seed());
   const auto all = sample_responses();
@@ -102,7 +102,7 @@ TEST(SoftLayerMutation, WhateverComesIsReadOrRefused) {
   EXPECT_GT(succeeded, 0);
 }
 
-TEST(SoftLayerMutation, ADamagedMarkIsNobodys) {
+TEST(SoftLayerMutation, NeverReturnsAnIncompleteOwnershipMarker) {
   SeededRandom random(seed());
   const std::string original = "#cloud-config\n# skep vega sw1 " + kNonce + "\npackages: []\n";
   int read = 0;
@@ -118,7 +118,7 @@ TEST(SoftLayerMutation, ADamagedMarkIsNobodys) {
   EXPECT_GT(read, 0);
 }
 
-TEST(SoftLayerMutation, CredentialsAreReadOrRefusedWithoutTheirText) {
+TEST(SoftLayerMutation, CredentialErrorsDoNotRevealTheKey) {
   SeededRandom random(seed());
   for (int i = 0; i < kInputs / 4; ++i) {
     std::string text = "[softlayer]\nusername = u\napi_key = ZZZZZZZZ\n";

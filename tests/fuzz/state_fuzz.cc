@@ -1,4 +1,4 @@
-// libFuzzer's way to an exported state: any bytes.
+// libFuzzer target for state exports. Any input that decodes must survive a round trip.
 
 #include <cstddef>
 #include <cstdint>
@@ -12,7 +12,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   const std::string_view bytes(reinterpret_cast<const char*>(data), size);
   if (const auto once = decode_state(bytes)) {
     const auto twice = decode_state(encode(*once));
-    CHECK(twice && twice->facts == once->facts, "a state does not come back as it was taken");
+    CHECK(twice && twice->facts == once->facts, "the state changed in a round trip");
   }
   return 0;
 }

@@ -1,4 +1,4 @@
-// The agent whole, in a root of its own; the test is its coordinator and its service manager.
+// Runs the real agent in a chroot. The test acts as its coordinator and as systemd.
 
 #include <gmock/gmock.h>
 
@@ -28,7 +28,7 @@ class AgentTest : public testing::Test {
   std::optional<protocol::Hello> hello;
 };
 
-TEST_F(AgentTest, SaysHelloIsReadyAndEndsInOrder) {
+TEST_F(AgentTest, SendsHelloReportsReadyAndStopsCleanly) {
   EXPECT_EQ(hello->node.value, "sw1");
   EXPECT_TRUE(hello->persistent_state.cluster.empty());
   EXPECT_THAT(hello->certificate_request, HasSubstr("BEGIN CERTIFICATE REQUEST"));
@@ -38,7 +38,7 @@ TEST_F(AgentTest, SaysHelloIsReadyAndEndsInOrder) {
   EXPECT_THAT(agent->notifications_until("STOPPING=1"), HasSubstr("STOPPING=1"));
 }
 
-TEST_F(AgentTest, KeepsWhomItObeysThroughAKill) {
+TEST_F(AgentTest, PersistentStateSurvivesSigkill) {
   agent->assign(3);
   ASSERT_TRUE(agent->receive<protocol::Health>());
   while (!std::filesystem::exists(agent->paths().spec())) {
@@ -55,11 +55,11 @@ TEST_F(AgentTest, KeepsWhomItObeysThroughAKill) {
   EXPECT_EQ(hello->persistent_state.generation, 1U);
 }
 
-TEST_F(AgentTest, RestsQuietly) {
+TEST_F(AgentTest, IdleAgentUsesFewThreads) {
   agent->assign(1);
   for (int i = 0; i < 5; ++i) ASSERT_TRUE(agent->receive<protocol::Health>());
 
-  // Told, not judged: figures belong to tests/bench.
+  // For information only. tests/bench checks the resource usage.
   const std::string process = "/proc/" + std::to_string(agent->process());
   std::printf("%s\n", read_file(process + "/smaps_rollup")->value_or("").c_str());
   std::printf("%s\n", read_file(process + "/stat")->value_or("").c_str());

@@ -97,12 +97,12 @@ has_all_aside() {
         [ "$(cd "$SKEP_VOLUME/aside.7" && echo * d/*)" = "d grastate.dat gvwstate.dat ibdata1 mysql d/t.ibd" ]
 }
 keeps_its_state_files() {
-    claims_no_position && [ "$(cd "$SKEP_CONTROL" && echo ./*.anew)" = "./grastate.dat.anew ./gvwstate.dat.anew" ]
+    claims_no_position && [ "$(cd "$SKEP_CONTROL" && echo ./*.replaced)" = "./grastate.dat.replaced ./gvwstate.dat.replaced" ]
 }
 
 cut_everywhere nothing "seed-empty 7" 1 marks_what_it_made
 cut_everywhere a_member "seed-from 7 $uuid:42" 1 keeps_its_position
-cut_everywhere a_member "join-anew 7" 100000000 has_all_aside
-cut_everywhere a_member "join-anew 7" 1 keeps_its_state_files
+cut_everywhere a_member "join-sst 7" 100000000 has_all_aside
+cut_everywhere a_member "join-sst 7" 1 keeps_its_state_files
 echo "-- $failures failed"
 exit $((failures > 0))

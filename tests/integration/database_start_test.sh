@@ -100,18 +100,18 @@ for n in 1 2 3; do member $n; done
 data=$work/1/root/var/lib/mysql control=$work/1/root/skep/control
 whole="Waiting for SST streaming to complete"
 
-echo "-- a census of an empty directory changes nothing"
+echo "-- position recovery on an empty directory changes nothing"
 expect "no position" 00000000-0000-0000-0000-000000000000:-1 "$(position 1)"
 expect "nothing made" "" "$(ls -A "$data")"
 
 echo "-- what is no token is refused, once"
 token 1 seed-everything 1
-refused 1 64 "no token"
+refused 1 64 "not a valid token"
 token 1 seed-from 2 00000000-0000-0000-0000-000000000000:-1
-refused 1 64 "nothing can be seeded"
+refused 1 64 "cannot bootstrap from"
 token 1 seed-empty x
-refused 1 64 "no epoch"
-refused 1 64 "may not stand" --wsrep-new-cluster
+refused 1 64 "not a valid epoch"
+refused 1 64 "is not allowed" --wsrep-new-cluster
 expect "no epoch begun" "" "$(cat "$control/epoch" 2>/dev/null || true)"
 
 echo "-- a first seed that is cut as it uses up its epoch"
@@ -159,7 +159,7 @@ found=$(position 1)
 if [[ $found =~ ^$state:[0-9]+$ ]]; then passed "recovers $found"; else failed "recovers '$found'"; fi
 rm "$control/seeding"
 token 1 seed-empty 4
-refused 1 65 "holds a state"
+refused 1 65 "already holds a database"
 echo "epoch 3" >"$control/seeding"
 token 1 seed-empty 5
 cp -a "$data" "$work/1/saved"
@@ -175,7 +175,7 @@ cp -a "$work/1/saved/." "$data"
 echo "-- seeding from a position"
 seqno=${found##*:}
 token 1 seed-from 6 "$state:$((seqno + 1))"
-refused 1 66 "asked to seed from"
+refused 1 66 "asked to bootstrap from"
 token 1 seed-from 7 "$found"
 start 1
 synced 1
@@ -234,7 +234,7 @@ echo 0dae1307-1606-11e4-aa94-5255b1455aa0 >"$work/3/root/skep/control/history"
 chown 0:0 "$work/3/root/var/lib/mysql/ibdata1" # as whoever unpacked it left it
 files() { find "$work/3/root/var/lib/mysql" -printf '%P %i %s %T@ %U:%G %m\n' | sort; }
 before=$(files)
-refused 3 66 "is of state $state, the cluster's is 0dae1307"
+refused 3 66 "has state UUID $state, but the cluster has 0dae1307"
 expect "nothing was touched" "" "$(diff <(echo "$before") <(files))"
 echo "$state" >"$work/3/root/skep/control/history" # for all starts that follow
 
@@ -243,7 +243,7 @@ rm -f "$work/3/root/var/lib/mysql"/{grastate.dat,skep-whole}
 before=$(files)
 refused 3 66 "holds a database without grastate.dat"
 expect "nothing was touched" "" "$(diff <(echo "$before") <(files))"
-token 3 join-anew 7
+token 3 join-sst 7
 refused 3 66 "holds a database without grastate.dat" # a file that it makes shows that nothing can be put aside
 expect "nothing in the folder was touched" "" "$(diff <(echo "$before" | grep -v '^ ') <(files | grep -v '^ '))"
 rm "$work/3/root/skep/control/token"
@@ -299,7 +299,7 @@ sed -i "s/^uuid:.*/uuid:    00000000-0000-0000-0000-000000000000/; s/^seqno:.*/s
 expect "no position by itself" 00000000-0000-0000-0000-000000000000:-1 "$(position 1)"
 echo "${found##*:} 2" >"$data/skep-ahead"
 expect "its position is found" "$found" "$(position 1)"
-refused 1 66 "transactions that its group does not have"
+refused 1 66 "transactions that the cluster does not have"
 token 1 seed-from 8 "$found"
 start 1
 synced 1
@@ -308,14 +308,14 @@ expect "same history on member 1" "$state" "$(sql 1 "SHOW STATUS LIKE 'wsrep_clu
 expect "that is over" "" "$(ls "$data/skep-ahead" 2>/dev/null || true)"
 
 echo "-- what is of another branch joins by a whole copy, once"
-token 3 join-anew 8
+token 3 join-sst 8
 start 3
 synced 3
 grep -q "$whole" "$work/3/log" && passed "took a whole transfer" || failed "took no whole transfer"
 grep -q "what it had is overwritten by the copy: " "$work/3/log" && passed "says what became of its data" ||
     failed "does not say what became of its data"
 stop 3
-token 3 join-anew 8
+token 3 join-sst 8
 refused 3 64 "epoch 8 is not above 8"
 start 3
 synced 3
@@ -326,7 +326,7 @@ echo "-- cut once it has given up its state and used up its token: the next star
 mkdir -p "$work/3/root/usr/local/sbin"
 printf '#!/bin/sh\nexit 9\n' >"$work/3/root/usr/local/sbin/mariadbd"
 chmod 755 "$work/3/root/usr/local/sbin/mariadbd"
-token 3 join-anew 9
+token 3 join-sst 9
 refused 3 9 "joins without a state"
 rm "$work/3/root/usr/local/sbin/mariadbd"
 start 3
@@ -334,7 +334,7 @@ synced 3
 expect "rows on member 3" 4 "$(sql 3 'SELECT count(*) FROM d.t')"
 stop 3
 
-echo "-- what it had stays on its volume, where that has room for both"
+echo "-- what it had stays on its volume, where that has space for both"
 volume=$work/3/volume
 mkdir -p "$volume" "$work/3/root/skep/volume"
 cp -a "$work/3/root/var/lib/mysql" "$volume/data"
@@ -346,7 +346,7 @@ free() { # KIB: what df tells on member 3
     chmod 755 "$work/3/root/usr/local/sbin/df"
 }
 free 100000000
-token 3 join-anew 10
+token 3 join-sst 10
 start 3
 synced 3
 grep -q "$whole" "$work/3/log" && passed "took a whole transfer" || failed "took no whole transfer"
@@ -355,11 +355,11 @@ expect "with its rows" "$volume/aside.10/d/t.ibd" "$(ls "$volume/aside.10/d/t.ib
 expect "rows on member 3" 4 "$(sql 3 'SELECT count(*) FROM d.t')"
 stop 3
 free 1
-token 3 join-anew 11
+token 3 join-sst 11
 start 3
 synced 3
 expect "nothing more is put aside" "$volume/aside.10" "$(ls -d "$volume"/aside.*)"
-grep -q "by the copy: its volume has no room for both" "$work/3/log" && passed "says why" || failed "does not say why"
+grep -q "by the copy: its volume has no space for both" "$work/3/log" && passed "says why" || failed "does not say why"
 
 echo "-- two are cut in a schema change: their rows count, and only a whole copy hands them on"
 . "$here/../support/slow_change"
@@ -402,13 +402,13 @@ echo "-- a member that has applied more does not join"
 echo "999999 $((${found##*:} - 1))" >"$data/skep-ahead"
 touch "$data/ibtmp1"
 ln -s /skep/control/victim "$data/grastate.dat.new"
-refused 1 66 "its group does not have"
+refused 1 66 "the cluster does not have"
 expect "root wrote through no link" "" "$(find "$control" -name victim)"
 
 echo "-- inconsistent data is never overwritten"
 mv "$data/skep-ahead" "$data/skep-inconsistent"
 refused 1 66 inconsistent
-token 1 join-anew 13
+token 1 join-sst 13
 refused 1 66 inconsistent
 expect "its position is still recovered" "$found" "$(position 1)"
 echo "-- $failures failed"

@@ -1,4 +1,4 @@
-// Ports of this machine's own loopback.
+// Tests the TCP reachability probe on the loopback interface.
 
 #include "agent/runtime/executor/dial.h"
 
@@ -27,7 +27,6 @@ class DialTest : public testing::Test {
     port = ntohs(name.sin_port);
   }
 
-  /// Calls that stay open.
   std::vector<Descriptor> open_connections(int count) {
     sockaddr_in name{};
     name.sin_family = AF_INET;
@@ -45,21 +44,21 @@ class DialTest : public testing::Test {
   std::uint16_t port = 0;
 };
 
-TEST_F(DialTest, ConnectedAndRefusedBothProveTheWay) {
+TEST_F(DialTest, DistinguishesConnectedFromRefused) {
   EXPECT_EQ(dial({"127.0.0.1", port})->outcome, DialOutcome::Refused);
   ASSERT_EQ(::listen(listening.get(), 1), 0);
   EXPECT_EQ(dial({"127.0.0.1", port})->outcome, DialOutcome::Connected);
 }
 
-TEST_F(DialTest, SilenceProvesNothing) {
-  // Its queue is full: further calls are neither taken nor refused.
+TEST_F(DialTest, ReportsAPortThatDoesNotRespond) {
+  // With a full backlog, the kernel neither accepts nor refuses further connections.
   ASSERT_EQ(::listen(listening.get(), 0), 0);
   const std::vector<Descriptor> connections = open_connections(4);
 
   EXPECT_EQ(dial({"127.0.0.1", port, Duration{100}})->outcome, DialOutcome::NoResponse);
 }
 
-TEST_F(DialTest, ANameIsNoAddress) {
+TEST_F(DialTest, RejectsHostNames) {
   EXPECT_EQ(dial({"localhost", 80}).error().code, Code::Invalid);
 }
 

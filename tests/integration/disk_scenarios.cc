@@ -1,7 +1,7 @@
-// disk_scenarios: plays scenarios of the world "disks" with the agent's own executor, on this very
-// machine.  Whatever /dev/vdb holds is lost: tests/integration/vm runs it in a machine of its own.
+// Runs the disk conformance scenarios on this machine with the agent's real executor. This destroys
+// all data on /dev/vdb, so tests/e2e/scenarios/vm-storage runs it in a virtual machine.
 //
-//   disk_scenarios --empties /dev/vdb FILE...      ends with "N passed, N failed"
+//   disk_scenarios --empties /dev/vdb FILE...
 
 #include <atomic>
 #include <cstdio>
@@ -35,7 +35,7 @@ class LocalMachine : public sim::DisksMachine {
   std::unique_ptr<agent::Executor> executor_ = agent::make_executor(cancel_);
 };
 
-/// Whatever stood on the disk before, mounted or in LVM, and the claim of it.
+/// Removes the mounts, LVM volumes, data and disk claim of the previous scenario.
 void wipe_disk() {
   const std::vector<std::vector<std::string>> tools{
       {"umount", "/run/skep-disks/docker", "/run/skep-disks/mysql"},
@@ -47,7 +47,7 @@ void wipe_disk() {
       {"partx", "--delete", "/dev/vdb"},
       {"rm", "--force", "/var/lib/skep/disk-claim.json"}};
   LocalMachine machine;
-  // One that finds nothing to do says no.
+  // Ignore failures: a tool also fails when there is nothing to remove.
   for (const auto& argv : tools) (void)machine.execute(agent::RunTool{.argv = argv});
 }
 
@@ -61,7 +61,8 @@ std::string run_file(const std::string& file) {
   const auto drivers = sim::make_disks_driver(std::make_unique<LocalMachine>());
   std::string message = sim::run_scenario(*scenario, *drivers, clock);
   if (message.empty()) {
-    std::printf("ok    %s (%s)\n", scenario->title.c_str(), format_duration(clock.now() - start).c_str());
+    std::printf("ok    %s (%s)\n", scenario->title.c_str(),
+                format_duration(clock.now() - start).c_str());
   }
   return message;
 }
@@ -74,7 +75,7 @@ int main(int argc, char** argv) {
     std::fputs("usage: disk_scenarios --empties /dev/vdb FILE...\n", stderr);
     return 2;
   }
-  std::setvbuf(stdout, nullptr, _IOLBF, 0);  // each line when it is known, through a pipe too
+  std::setvbuf(stdout, nullptr, _IOLBF, 0);  // Show progress even through a pipe.
   int failed = 0;
   for (int i = 3; i < argc; ++i) {
     const std::string message = run_file(argv[i]);

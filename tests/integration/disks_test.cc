@@ -1,5 +1,4 @@
-// Disks as the kernel shows them: loop devices of files, under names like those of a container's
-// disk.
+// Tests disk inspection on a real loop device that has a second name, like a container's disk.
 
 #include "agent/runtime/executor/disks.h"
 
@@ -41,7 +40,7 @@ class DisksTest : public testing::Test {
  protected:
   void SetUp() override {
     if (::geteuid() != 0) GTEST_SKIP() << "needs root";
-    // Mounts of ours are seen by nobody else, and end with us.
+    // A private mount namespace hides the test's mounts and removes them on exit.
     ASSERT_EQ(::unshare(CLONE_NEWNS), 0);
     ASSERT_EQ(::mount("none", "/", nullptr, MS_REC | MS_PRIVATE, nullptr), 0);
     const Descriptor file(::open((directory / "disk").c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600));
@@ -63,7 +62,7 @@ class DisksTest : public testing::Test {
     const auto disks = list_disks();
     EXPECT_TRUE(disks) << disks.error().message;
     const auto pos = std::find_if(disks->disks.begin(), disks->disks.end(),
-                                 [this](const Disk& disk) { return disk.device == device; });
+                                  [this](const Disk& disk) { return disk.device == device; });
     EXPECT_NE(pos, disks->disks.end());
     return pos == disks->disks.end() ? Disk{} : *pos;
   }
@@ -81,7 +80,7 @@ class DisksTest : public testing::Test {
   dev_t number = 0;
 };
 
-TEST_F(DisksTest, AnEmptyDiskIsSeenAsOne) {
+TEST_F(DisksTest, ReportsAnEmptyDisk) {
   const Disk disk = observe();
 
   EXPECT_EQ(disk.size.count, static_cast<std::uint64_t>(kSize));
@@ -93,7 +92,7 @@ TEST_F(DisksTest, AnEmptyDiskIsSeenAsOne) {
   EXPECT_EQ(probe_disk(device)->first_nonzero, std::nullopt);
 }
 
-TEST_F(DisksTest, LoopDevicesByTheirOwnNameAreNoDisks) {
+TEST_F(DisksTest, IgnoresDevicesNamedLoop) {
   const auto disks = list_disks();
   ASSERT_TRUE(disks);
   for (const auto& disk : disks->disks) {
@@ -101,7 +100,7 @@ TEST_F(DisksTest, LoopDevicesByTheirOwnNameAreNoDisks) {
   }
 }
 
-TEST_F(DisksTest, ASerialIsFoundBesideTheNode) {
+TEST_F(DisksTest, FindsTheSerialNumberInDevDiskById) {
   ASSERT_TRUE(make_directory("/dev/disk/by-id"));
   ASSERT_EQ(::mount("none", "/dev/disk/by-id", "tmpfs", 0, nullptr), 0);
   ASSERT_EQ(::mknod("/dev/disk/by-id/virtio-skep0042", S_IFBLK | 0600, number), 0);
@@ -110,7 +109,7 @@ TEST_F(DisksTest, ASerialIsFoundBesideTheNode) {
   ::umount2("/dev/disk/by-id", MNT_DETACH);
 }
 
-TEST_F(DisksTest, AFileSystemIsNamedAndInUseWhenMounted) {
+TEST_F(DisksTest, ReportsAFileSystemAndWhetherItIsMounted) {
   tool({"mkfs.ext4", "-q", "-L", "backup", device});
 
   EXPECT_THAT(observe().signatures,
@@ -122,10 +121,10 @@ TEST_F(DisksTest, AFileSystemIsNamedAndInUseWhenMounted) {
   EXPECT_TRUE(observe().in_use);
 }
 
-TEST_F(DisksTest, EverySignatureIsNamed) {
+TEST_F(DisksTest, ReportsEverySignature) {
   tool({"mkswap", "-q", device});
   write_at(510, "\x55\xaa");
-  // A partition of the first MiB on: a table as fdisk writes it.
+  // An MBR entry for a partition that starts at 1 MiB, as fdisk writes it.
   write_at(446, std::string("\0\0\2\0\x83\xff\xff\xff\0\x08\0\0\0\x08\0\0", 16));
 
   const auto signatures = observe().signatures;
@@ -136,7 +135,7 @@ TEST_F(DisksTest, EverySignatureIsNamed) {
   EXPECT_THAT(signatures, testing::Contains(Signature{.type = "dos", .partition_table = true}));
 }
 
-TEST_F(DisksTest, AByteAnywhereInTheProvedPlacesIsFound) {
+TEST_F(DisksTest, FindsANonzeroByteInTheScannedRanges) {
   constexpr std::uint64_t kLast = static_cast<std::uint64_t>(kSize) - 1;
   write_at(static_cast<off_t>(kLast), "x");
   EXPECT_EQ(probe_disk(device)->first_nonzero, kLast);
@@ -147,8 +146,8 @@ TEST_F(DisksTest, AByteAnywhereInTheProvedPlacesIsFound) {
   EXPECT_EQ(probe_disk(device)->first_nonzero, 500 * kStep + 7);
 }
 
-/// Of bare metal: NVMe disks whose sectors are no longer 512 bytes.
-TEST_F(DisksTest, LargeSectorsTakeThePlannedTable) {
+/// NVMe disks in bare-metal servers often have 4 KiB sectors.
+TEST_F(DisksTest, PartitionPlanWorksWithLargeSectors) {
   tool({"losetup", "--sector-size", "4096", loop});
   const Disk disk = observe();
   EXPECT_EQ(disk.sector, kib(4));
@@ -156,7 +155,8 @@ TEST_F(DisksTest, LargeSectorsTakeThePlannedTable) {
   claim.size = disk.size;
   const partition::Plan plan = partition::plan_for(claim, disk.sector);
 
-  const auto created = run({.argv = {"sfdisk", "--no-reread", loop}, .input = script_for(plan, loop)});
+  const auto created =
+      run({.argv = {"sfdisk", "--no-reread", loop}, .input = script_for(plan, loop)});
 
   EXPECT_EQ(created->status, 0) << created->err;
   const auto dump = run({.argv = {"sfdisk", "--dump", loop}});
@@ -164,7 +164,7 @@ TEST_F(DisksTest, LargeSectorsTakeThePlannedTable) {
       << dump->out;
 }
 
-TEST_F(DisksTest, NoSuchDiskIsSaid) {
+TEST_F(DisksTest, ReportsAMissingDisk) {
   EXPECT_EQ(probe_disk("/dev/skepnone").error().code, Code::NotFound);
   EXPECT_EQ(probe_disk("/dev/null").error().code, Code::NotFound);
 }

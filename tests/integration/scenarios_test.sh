@@ -1,12 +1,13 @@
 #!/bin/bash
 # Soak only: it takes minutes.
-# The scenarios of tests/sim/conformance/scenarios with real processes: mariadbd with Galera, started by the project's own start
-# program, and Consul.  The models are held against this.
+# Runs tests/sim/conformance/scenarios against real MariaDB Galera and Consul processes. The
+# simulator's models must pass the same scenarios.
 #
-#   scenarios_test.sh [NAME...]      these; without: all, those marked `soak` only with SKEP_SOAK=1
+#   scenarios_test.sh [NAME...]
 #
-# Needs root and the container images in the cache (packaging/images/build).  Each member has a network namespace of its
-# own on one bridge, inside network, mount and process namespaces that end with this: nothing is left running.
+# Without names, runs all scenarios; those marked `soak` need SKEP_SOAK=1. Requires root and the
+# images from packaging/images/build. Each member has its own network namespace on one bridge. The
+# test runs in private namespaces, so it leaves nothing behind.
 set -uo pipefail
 here=$(cd "$(dirname "$0")" && pwd)
 cache=${SKEP_CACHE:-${XDG_CACHE_HOME:-$HOME/.cache}/skep}
@@ -25,7 +26,7 @@ trap 'umount --lazy "$work" && rmdir "$work"' EXIT
 mount -t tmpfs none "$work"
 mount -t tmpfs none /run
 
-# -- what both worlds stand on
+# Helpers for both worlds.
 
 network() {
     local n
@@ -42,20 +43,20 @@ network() {
 
 declare -A pid end
 log() { echo "$work/log.$1"; }
-begin() { # MEMBER COMMAND...
+launch() { # MEMBER COMMAND...
     local n=$1
     shift
     ip netns exec "m$n" "$@" >"$(log "$n")" 2>&1 &
     pid[$n]=$! end[$n]=
 }
-runs() { # notes how it ended
+runs() { # MEMBER; records the exit status if the member has exited
     [ -n "${pid[$1]:-}" ] || return 1
     kill -0 "${pid[$1]}" 2>/dev/null && return 0
     wait "${pid[$1]}"
     end[$1]="ended $?" pid[$1]=
     return 1
 }
-kill_all() { # MEMBERS: with all that they started, at once
+kill_all() { # MEMBER...; kills them and their children simultaneously
     local n found
     mapfile -t found < <(processes_in "$@")
     for n in "$@"; do [ -n "${pid[$n]:-}" ] && found+=("${pid[$n]}"); done
@@ -66,11 +67,11 @@ kill_all() { # MEMBERS: with all that they started, at once
     done
 }
 
-# -- the world "galera"
+# The "galera" world.
 
 member() { # N
     make_root "$1"
-    # agent/clients/database.cc, with less memory.
+    # The settings of agent/clients/database.cc, with less memory.
     cat >"$work/$1/root/etc/mysql/conf.d/skep.cnf" <<END
 [mysqld]
 bind-address=10.99.0.$1
@@ -99,8 +100,8 @@ sql() { timeout 10 chroot "$work/$1/root" mariadb -NBe "$2" 2>/dev/null; }
 status() { sql "$1" "SHOW STATUS LIKE '$2'" | cut -f2; }
 position() { chroot "$work/$1/root" /usr/local/bin/skep-db-start recover 2>/dev/null | sed 's/^recovered //'; }
 
-galera_begins() { unpack_database; }
-galera_anew() {
+galera_setup() { unpack_database; }
+galera_reset() {
     local n
     for n in 1 2 3; do
         if [ -d "$work/$n/root/proc/1" ]; then
@@ -109,13 +110,13 @@ galera_anew() {
         fi
         member "$n" || exit 1
     done
-    first= made= killed=
+    first= table_created= killed=
 }
-galera_start() { local n; for n in "$@"; do begin "$n" chroot "$work/$n/root" /usr/local/bin/skep-db-start; done; }
+galera_start() { local n; for n in "$@"; do launch "$n" chroot "$work/$n/root" /usr/local/bin/skep-db-start; done; }
 galera_start_with_noted() {
     local n
     for n in "$@"; do
-        begin "$n" chroot --userspec=mysql:mysql "$work/$n/root" mariadbd --wsrep_start_position="${noted[$n]}"
+        launch "$n" chroot --userspec=mysql:mysql "$work/$n/root" mariadbd --wsrep_start_position="${noted[$n]}"
     done
 }
 declare -A noted
@@ -128,19 +129,19 @@ galera_kill() { killed=$*; kill_all "$@"; }
 galera_wipe() { find "$(data "$1")" -mindepth 1 -delete; }
 galera_forget() { rm -f "$(control "$1")/$2"; }
 galera_token() {
-    local n=$1 here words
+    local n=$1 here token
     shift
-    words=$*
-    if [[ $words = *here* ]]; then
+    token=$*
+    if [[ $token = *here* ]]; then
         here=$(position "$n")
-        words=${words/here+1/${here%:*}:$((${here##*:} + 1))}
-        words=${words/here/$here}
+        token=${token/here+1/${here%:*}:$((${here##*:} + 1))}
+        token=${token/here/$here}
     fi
-    echo "$words" >"$(control "$n")/token"
+    echo "$token" >"$(control "$n")/token"
 }
 galera_insert() {
     local i text=
-    [ -n "$made" ] || { sql "$1" "CREATE DATABASE d; CREATE TABLE d.t (i INT PRIMARY KEY AUTO_INCREMENT)"; made=yes; }
+    [ -n "$table_created" ] || { sql "$1" "CREATE DATABASE d; CREATE TABLE d.t (i INT PRIMARY KEY AUTO_INCREMENT)"; table_created=yes; }
     [ -n "$first" ] || first=$(status "$1" wsrep_cluster_state_uuid)
     for ((i = 0; i < $2; i++)); do text+="INSERT INTO d.t VALUES (NULL);"; done
     sql "$1" "$text"
@@ -158,12 +159,13 @@ galera_alter() {
     local n
     sql "$1" "USE d; $slow_table"
     chroot "$work/$1/root" mariadb d -e "$slow_change" >/dev/null 2>&1 &
-    for n in "$@"; do comes 1 alters "$n" || return; done
+    for n in "$@"; do await_value 1 alters "$n" || return; done
 }
 galera_alters() { sql "$1" "$slow_change_runs"; }
 galera_part() { local n; for n in "$@"; do ip link set "p$n" down; done; }
 galera_heal() { local n; for n in 1 2 3; do ip link set "p$n" up; done; }
-# Seeded and joined once; later ones begin from a copy, as it lay there when the power of all failed.
+# Starts a cluster of N members. It is bootstrapped only once; later scenarios start from a copy of
+# the data directories that was taken after killing all members.
 galera_given() {
     local n members=()
     for ((n = 1; n <= $1; n++)); do members+=("$n"); done
@@ -173,27 +175,27 @@ galera_given() {
             cp -a "$work/saved.$1/$n/control/." "$(control "$n")"
         done
         galera_start "${members[@]}"
-        for n in "${members[@]}"; do comes "Synced of $1" see "$n" || return; done
-        made=yes first=$(status 1 wsrep_cluster_state_uuid)
+        for n in "${members[@]}"; do await_value "Synced of $1" see "$n" || return; done
+        table_created=yes first=$(status 1 wsrep_cluster_state_uuid)
         return
     fi
     galera_token 1 seed-empty 1
     galera_start 1
-    comes "Synced of 1" see 1 || return
+    await_value "Synced of 1" see 1 || return
     for n in "${members[@]:1}"; do
         galera_token "$n" join-rsync 1
         galera_start "$n"
-        comes "Synced of $n" see "$n" || return
+        await_value "Synced of $n" see "$n" || return
     done
     galera_insert 1 1
-    for n in "${members[@]}"; do comes 1 rows "$n" || return; done
+    for n in "${members[@]}"; do await_value 1 rows "$n" || return; done
     kill_all "${members[@]}"
     for n in "${members[@]}"; do
         mkdir -p "$work/saved.$1/$n"
         cp -a "$(data "$n")" "$work/saved.$1/$n/data"
         cp -a "$(control "$n")" "$work/saved.$1/$n/control"
     done
-    galera_anew
+    galera_reset
     galera_given "$1"
 }
 
@@ -218,7 +220,7 @@ galera_history() {
     *) echo other ;;
     esac
 }
-# The script of a whole transfer runs either way; what tells them apart is that it waits for data.
+# The SST script also runs for IST, but only during a real SST does it wait for a stream.
 galera_took() { if grep -q "Waiting for SST streaming to complete" "$(log "$1")"; then echo all; else echo missed; fi; }
 galera_says() { if grep -qF -- "$wanted" "$(log "$1")"; then echo "$wanted"; else tail -n 1 "$(log "$1")"; fi; }
 galera_control() { cat "$(control "$1")/$2" 2>/dev/null || echo none; }
@@ -239,10 +241,10 @@ galera_recovers() {
 }
 galera_ahead() { if [ "$(position "$1" | cut -d: -f2)" -gt "$(position "$wanted" | cut -d: -f2)" ]; then echo "$wanted"; else echo "not ahead"; fi; }
 galera_level() { if [ "$(position "$1")" = "$(position "$wanted")" ]; then echo "$wanted"; else echo "not level"; fi; }
-galera_those() {
+galera_resolve() {
     local n limit=$((SECONDS + 10))
     case $1 in
-    donor) # a joiner asks a moment before somebody is one
+    donor) # a donor is selected shortly after the joiner's request
         while [ $SECONDS -lt $limit ]; do
             for n in 1 2 3; do [[ $(galera_see "$n") = Donor* ]] && { echo "$n"; return; }; done
             sleep 0.1
@@ -253,44 +255,44 @@ galera_those() {
     esac
 }
 
-# -- the world "consul"
+# The "consul" world.
 
-consul_begins() { unpack skep/consul '*' "$work/consul"; consul=$(find "$work/consul" -type f -name consul -perm -u+x | head -n 1); }
-consul_anew() { killed=; rm -rf --one-file-system "${work:?}/data"; mkdir -p "$work"/data/{1,2,3}; }
+consul_setup() { unpack skep/consul '*' "$work/consul"; consul=$(find "$work/consul" -type f -name consul -perm -u+x | head -n 1); }
+consul_reset() { killed=; rm -rf --one-file-system "${work:?}/data"; mkdir -p "$work"/data/{1,2,3}; }
 consul_start() {
     local n
     for n in "$@"; do
-        begin "$n" "$consul" agent -server -bootstrap-expect=3 -node="m$n" -bind="10.99.0.$n" -data-dir="$work/data/$n" \
+        launch "$n" "$consul" agent -server -bootstrap-expect=3 -node="m$n" -bind="10.99.0.$n" -data-dir="$work/data/$n" \
             -retry-join=10.99.0.1 -retry-join=10.99.0.2 -retry-join=10.99.0.3 -retry-interval=1s -log-level=warn
     done
 }
 consul_kill() { killed=$*; kill_all "$@"; }
-consul_ask() { ip netns exec "m$1" curl -sf --max-time 3 "http://127.0.0.1:8500/v1/$2"; }
+consul_api() { ip netns exec "m$1" curl -sf --max-time 3 "http://127.0.0.1:8500/v1/$2"; }
 consul_see() {
     runs "$1" || { echo down; return; }
-    case $(consul_ask "$1" status/leader) in
+    case $(consul_api "$1" status/leader) in
     '""') echo "no leader" ;;
     '') echo down ;;
     *) echo leader ;;
     esac
 }
-consul_voters() { consul_ask "$1" operator/raft/configuration | jq '.Servers | length'; }
+consul_voters() { consul_api "$1" operator/raft/configuration | jq '.Servers | length'; }
 consul_put() { ip netns exec "m$1" curl -sf --max-time 3 -X PUT -d "$2" http://127.0.0.1:8500/v1/kv/trial >/dev/null; }
 consul_resign() {
     local n
-    n=$(consul_those "$1")
+    n=$(consul_resolve "$1")
     ip netns exec "m$n" curl -sf --max-time 10 -X DELETE "http://127.0.0.1:8500/v1/operator/raft/peer?address=10.99.0.$n:8300" && consul_kill "$n"
 }
-consul_kept() { consul_ask "$1" 'kv/trial?raw'; }
+consul_kept() { consul_api "$1" 'kv/trial?raw'; }
 consul_alone() {
     printf '[{"id": "%s", "address": "10.99.0.%s:8300", "non_voter": false}]' "$(cat "$work/data/$1/node-id")" "$1" >"$work/data/$1/raft/peers.json"
 }
-consul_those() {
+consul_resolve() {
     local n leader
     case $1 in
     leader)
         for n in 1 2 3; do
-            leader=$(consul_ask "$n" status/leader | sed -n 's/^"10\.99\.0\.\([123]\):.*/\1/p')
+            leader=$(consul_api "$n" status/leader | sed -n 's/^"10\.99\.0\.\([123]\):.*/\1/p')
             [ -n "$leader" ] && { echo "$leader"; return; }
         done ;;
     others) for n in 1 2 3; do [[ " $killed " = *" $n "* ]] || echo "$n"; done ;;
@@ -301,21 +303,21 @@ consul_those() {
 
 network
 passed=0 failed=0
-declare -A begun
+declare -A initialized
 for file in "$here"/../sim/conformance/scenarios/*.txt; do
     name=$(basename "$file" .txt)
     [ $# = 0 ] || [[ " $* " = *" $name "* ]] || continue
     world=$(sed -n 's/^world //p' "$file")
-    declare -F "${world}_begins" >/dev/null || continue
+    declare -F "${world}_setup" >/dev/null || continue
     [ $# = 0 ] && [ "${SKEP_SOAK:-0}" != 1 ] && grep -qx soak "$file" && continue
-    [ -n "${begun[$world]:-}" ] || { "${world}_begins"; begun[$world]=yes; }
+    [ -n "${initialized[$world]:-}" ] || { "${world}_setup"; initialized[$world]=yes; }
     kill_all 1 2 3
-    "${world}_anew"
-    began=$SECONDS
+    "${world}_reset"
+    started_at=$SECONDS
     play "$file" && status=0 || status=1
     galera_heal
     if [ $status = 0 ]; then
-        passed=$((passed + 1)); echo "ok    $name ($((SECONDS - began)) s)"
+        passed=$((passed + 1)); echo "ok    $name ($((SECONDS - started_at)) s)"
     else
         failed=$((failed + 1)); echo "FAIL  $name: $why"
         for n in 1 2 3; do [ -e "$(log $n)" ] && { echo "--- $n"; tail -n "${LINES_OF_LOG:-8}" "$(log $n)"; }; done

@@ -1,4 +1,4 @@
-// systemd over D-Bus, the real one: runs inside a machine (units_test.sh boots one for it).
+// Tests against a real systemd. units_test.sh boots a container and runs this program in it.
 
 #include "agent/runtime/executor/units.h"
 
@@ -58,8 +58,9 @@ TEST_F(UnitsTest, StartsAndStopsAndAwaitsTheJob) {
   EXPECT_EQ(active(), "inactive");
 }
 
-TEST_F(UnitsTest, ARestartDoesNotWaitForOneThatHangs) {
-  install_unit("ExecStart=/bin/sh -c 'trap \"\" TERM; while :; do sleep 1; done'\nTimeoutStopSec=600");
+TEST_F(UnitsTest, RestartKillsAHungService) {
+  install_unit(
+      "ExecStart=/bin/sh -c 'trap \"\" TERM; while :; do sleep 1; done'\nTimeoutStopSec=600");
   ASSERT_TRUE(change({UnitVerb::Start, kUnit}));
   const std::string before = inspect_unit(kUnit)->invocation;
 
@@ -68,23 +69,24 @@ TEST_F(UnitsTest, ARestartDoesNotWaitForOneThatHangs) {
   ASSERT_TRUE(restarted) << restarted.error().message;
   EXPECT_EQ(active(), "active");
   EXPECT_NE(inspect_unit(kUnit)->invocation, before);
-  // So that its end is not waited for either.
+  // Replace the service, so that TearDown() does not wait for it either.
   install_unit("ExecStart=/bin/sleep 1000");
   EXPECT_TRUE(change({UnitVerb::Restart, kUnit, Duration{60'000}, /*hangs=*/true}));
 }
 
-TEST_F(UnitsTest, AJobThatFailsIsSaid) {
+TEST_F(UnitsTest, ReportsAFailedJob) {
   install_unit("Type=oneshot\nExecStart=/bin/false");
 
   const auto started = change({UnitVerb::Start, kUnit});
 
   ASSERT_FALSE(started);
   EXPECT_EQ(started.error().code, Code::Unavailable);
-  EXPECT_EQ(started.error().message, "skep-test.service: the job ended with \"failed\"");
+  EXPECT_EQ(started.error().message,
+            "skep-test.service: the systemd job finished with result \"failed\"");
   EXPECT_EQ(active(), "failed");
 }
 
-TEST_F(UnitsTest, GivesUpAtTheDeadline) {
+TEST_F(UnitsTest, TimesOutOnASlowJob) {
   install_unit("Type=oneshot\nExecStart=/bin/sleep 1000");
 
   const auto started = change({UnitVerb::Start, kUnit, Duration{300}});
@@ -105,7 +107,7 @@ TEST_F(UnitsTest, EnablesAndDisables) {
   EXPECT_FALSE(inspect_unit(kUnit)->enabled);
 }
 
-TEST_F(UnitsTest, NoSuchUnitIsSaid) {
+TEST_F(UnitsTest, ReportsAnUnknownUnit) {
   install_unit("ExecStart=/bin/sleep 1000");
 
   EXPECT_EQ(inspect_unit("skep-none.service")->load, "not-found");
@@ -113,9 +115,9 @@ TEST_F(UnitsTest, NoSuchUnitIsSaid) {
   EXPECT_EQ(change({UnitVerb::Enable, "skep-none.service"}).error().code, Code::NotFound);
 }
 
-class UnitSignalsTest : public UnitsTest {
+class UnitWatcherTest : public UnitsTest {
  protected:
-  /// Whether this unit is told to be in that state; other words before it are passed over.
+  /// Waits for an event with this unit and state, skipping all others.
   bool receives(const std::string& name, const std::string& state, Duration timeout = 10s) {
     const Tick deadline = clock.now().tick + timeout;
     while (clock.now().tick < deadline) {
@@ -137,7 +139,7 @@ class UnitSignalsTest : public UnitsTest {
   UnitWatcher watcher{{kUnit}, random};
 };
 
-TEST_F(UnitSignalsTest, TellsThatAUnitRunsAndThatItIsStopped) {
+TEST_F(UnitWatcherTest, ReportsStartAndStop) {
   install_unit("ExecStart=/bin/sleep 1000");
   watcher.connect_if_due(clock.now().tick);
 
@@ -147,7 +149,7 @@ TEST_F(UnitSignalsTest, TellsThatAUnitRunsAndThatItIsStopped) {
   EXPECT_TRUE(receives(kUnit, "inactive"));
 }
 
-TEST_F(UnitSignalsTest, TellsThatSomebodyUnmounts) {
+TEST_F(UnitWatcherTest, ReportsMountAndUnmount) {
   install_unit("ExecStart=/bin/sleep 1000");
   const char* path = "/run/skep-test";
   watcher.connect_if_due(clock.now().tick);
@@ -160,8 +162,8 @@ TEST_F(UnitSignalsTest, TellsThatSomebodyUnmounts) {
   ::rmdir(path);
 }
 
-// The rooms look at units that are not there, again and again.
-TEST_F(UnitSignalsTest, ALookIsNoChange) {
+// Reconcilers repeatedly probe units that are not loaded.
+TEST_F(UnitWatcherTest, ProbingAUnitCausesNoEvent) {
   install_unit("ExecStart=/bin/sleep 1000");
   watcher.connect_if_due(clock.now().tick);
 
@@ -169,7 +171,7 @@ TEST_F(UnitSignalsTest, ALookIsNoChange) {
   EXPECT_FALSE(receives(kUnit, "", 2s));
 }
 
-TEST_F(UnitSignalsTest, AfterABrokenBusEachUnitIsTold) {
+TEST_F(UnitWatcherTest, ReportsEveryUnitAfterReconnecting) {
   install_unit("ExecStart=/bin/sleep 1000");
   watcher.connect_if_due(clock.now().tick);
 

@@ -1,13 +1,14 @@
 #!/bin/sh
-# systemd and D-Bus, the real ones: boots a node's image as a container, runs units_real_test in it, and the agent as its service.
+# Boots the node image as a container with a real systemd. Runs units_real_test in it, and then the
+# agent as a service.
 set -eu
 cd "$(dirname "$0")/../.."
 build=$(realpath "${BUILD:-build}")
 rootfs=${ROOTFS:-${XDG_CACHE_HOME:-$HOME/.cache}/skep/node/rootfs}
 [ "$(id -u)" = 0 ] || { echo "needs root" >&2; exit 1; }
-[ -d "$rootfs" ] || { echo "no node image: packaging/images/build" >&2; exit 1; }
+[ -d "$rootfs" ] || { echo "no node image; run packaging/images/build" >&2; exit 1; }
 
-# All that is mounted here is seen by nobody else, and ends with us.
+# A private mount namespace hides the test's mounts and removes them on exit.
 if [ "${1:-}" != inside ]; then
   work=$(mktemp -d)
   status=0
@@ -25,7 +26,7 @@ mkdir -p "$root/opt/skep"
 cp -a "$build/opt-skep/." "$root/opt/skep/"
 cp "$build/bin/units_real_test" "$root/opt/skep/bin/"
 
-# A cgroup tree of version 2, whatever the host's own is (reference: README of the provider `local`).
+# Use cgroup v2, whichever version the host has.
 mount -t cgroup2 none "$work/cgroup"
 mount --bind "$work/cgroup" /sys/fs/cgroup
 group=/sys/fs/cgroup/skep-units-$$
@@ -46,7 +47,7 @@ in_machine() { nsenter --target "$leader" --all "$@"; }
 tries=0
 until [ -n "$leader" ] && in_machine systemctl is-system-running 2>/dev/null | grep -Eq 'running|degraded'; do
   tries=$((tries + 1))
-  [ "$tries" -lt 300 ] || { tail -n 20 "$work/console" >&2; echo "no boot" >&2; exit 1; }
+  [ "$tries" -lt 300 ] || { tail -n 20 "$work/console" >&2; echo "the container did not boot" >&2; exit 1; }
   sleep 0.2
   leader=$(pgrep -P "$nspawn" | head -n 1 || true)
 done
@@ -54,7 +55,7 @@ done
 in_machine /opt/skep/lib/ld-linux-x86-64.so.2 --library-path /opt/skep/lib \
   /opt/skep/bin/units_real_test
 
-# The agent as a service: ready without a coordinator, and back after a kill.
+# The service must become ready without a coordinator, and restart after being killed.
 in_machine /opt/skep/bin/skep-agent enroll --node sw1 --cluster 00c0ffee00c0ffee \
   --endpoint ipc:///run/skep/relay.sock --private-address 10.77.0.11 \
   --coordinator-key 'rq:rM>}U?@Lns47E1%kR.o@n%FcmmsL/@{H8]yf7' > "$work/enrolled"

@@ -1,4 +1,4 @@
-// Everything that deny.txt forbids, once: compiled and looked at, never run.
+// Uses every symbol that deny.txt forbids, to test the purity check. This code is never run.
 
 #include <dirent.h>
 #include <fcntl.h>

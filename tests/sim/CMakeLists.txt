@@ -11,6 +11,10 @@ skep_library(skep_sim *.cc invariants/*.cc ../../coordinator/providers/hosts/*.c
 target_link_libraries(skep_sim PUBLIC skep_sim_models skep_sim_storage)
 add_executable(sim main.cc)
 target_link_libraries(sim PRIVATE skep_sim)
+# The simulator spends much of its time allocating strings. Sanitizers have their own allocator.
+if(NOT SKEP_SANITIZE)
+  target_link_libraries(sim PRIVATE mimalloc)
+endif()
 
 foreach(bug disk-looks-empty data-looks-empty position-is-stale intent-is-dropped)
   add_test(NAME simulation_finds_${bug} COMMAND sim --inject-bug ${bug} --seed 1 --runs 2000)
@@ -36,7 +40,7 @@ endforeach()
 add_test(NAME wrong_scenario_is_reported
   COMMAND scenarios ${CMAKE_CURRENT_SOURCE_DIR}/conformance/wrong_scenario.txt)
 set_tests_properties(wrong_scenario_is_reported PROPERTIES
-  PASS_REGULAR_EXPRESSION "line 5, see: 1: wanted Synced of 1, saw non-Primary")
+  PASS_REGULAR_EXPRESSION "line 5, see: 1: expected Synced of 1, got non-Primary")
 
 # The SoftLayer ordering simulator: API faults, and a process that can crash at any point.
 skep_library(skep_sim_orders orders/*.cc EXCLUDE orders/main.cc)

@@ -21,67 +21,70 @@ constexpr const char* kSpecFile = "/var/lib/skep/spec";
 using namespace std::chrono_literals;
 using namespace agent;
 
-/// Docker and systemd go on with what they were asked, whoever asked it; tools die with the agent.
+/// Docker and systemd finish a request even if the agent dies. Child processes die with it.
 bool outlives_the_agent(const Effect& effect) {
   return std::holds_alternative<CallDocker>(effect) || std::holds_alternative<ChangeUnit>(effect);
 }
 
-/// A tool that only tells what is there.
 bool is_read_only(const RunTool& tool) {
   static constexpr std::string_view kReadOnlyTools[]{
       "busctl",   "chronyc", "df",        "docker",      "du",         "dpkg-query", "find",
       "findmnt",  "getent",  "lsblk",     "lvs",         "mountpoint", "pidof",      "pvs",
       "readlink", "ss",      "systemctl", "timedatectl", "uname",      "vgs"};
   const std::string& first = tool.argv.size() > 1 ? tool.argv[1] : tool.argv[0];
-  static constexpr std::string_view kReadOnlyArguments[]{"--dump", "--query", "--simulate", "--test",
-                                                    "list"};
-  return std::ranges::count(kReadOnlyTools, tool.argv[0]) + std::ranges::count(kReadOnlyArguments, first) > 0;
+  static constexpr std::string_view kReadOnlyArguments[]{"--dump", "--query", "--simulate",
+                                                         "--test", "list"};
+  return std::ranges::count(kReadOnlyTools, tool.argv[0]) +
+             std::ranges::count(kReadOnlyArguments, first) >
+         0;
 }
 
 bool is_mutating(const Effect& effect) {
   if (const auto* tool = std::get_if<RunTool>(&effect)) return !is_read_only(*tool);
   if (const auto* call = std::get_if<CallDocker>(&effect)) return call->method != "GET";
   return std::holds_alternative<ReplaceFile>(effect) ||
-         std::holds_alternative<RemoveFile>(effect) || std::holds_alternative<MakeDirectory>(effect) ||
+         std::holds_alternative<RemoveFile>(effect) ||
+         std::holds_alternative<MakeDirectory>(effect) ||
          std::holds_alternative<ChangeUnit>(effect) || std::holds_alternative<GenerateKey>(effect);
 }
 
-/// What a node that is paused has to be spared.
+/// Whether the effect is forbidden on a paused node.
 bool violates_pause(const Effect& effect) {
   const auto* written = std::get_if<ReplaceFile>(&effect);
   const auto* removed = std::get_if<RemoveFile>(&effect);
   const std::string path = written ? written->path : removed ? removed->path : "";
   const bool is_agent_state = path.starts_with("/var/lib/skep/");
-  // The managers' list of nodes is the swarm's.
+  // Node entries belong to the swarm, not to this host.
   const auto* call = std::get_if<CallDocker>(&effect);
   const bool is_swarm_state = call != nullptr && call->path.starts_with("/nodes/");
   return !is_agent_state && !is_swarm_state && is_mutating(effect);
 }
 
-/// As what it asks says it, where it says anything.
+/// Returns a failure in the form that the effect's target would report it.
 EffectResult simulated_failure(const Effect& effect) {
   if (std::holds_alternative<RunTool>(effect)) {
     return ToolResult{.status = 1, .err = "input/output error\n"};
   }
   const auto* call = std::get_if<CallDocker>(&effect);
   if (call == nullptr) return Error{Code::Unavailable, "input/output error"};
-  // A stream has begun well by then.
+  // A streaming call has already sent status 200.
   if (call->idle_timeout > 0s) {
     return HttpResult{200, R"({"errorDetail":{"message":"unexpected EOF"}})"};
   }
   return HttpResult{500, R"({"message":"input/output error"})"};
 }
 
-/// Where an effect shows itself to others on its host.
+/// Scans the parts of an effect that other users of the host can see.
 void scan_effect_for_secrets(Recorder& recorder, const NodeId& node, const Effect& effect) {
   constexpr std::uint32_t kWorldPermissions = 07;
   if (const auto* tool = std::get_if<RunTool>(&effect)) {
-    for (const std::string& argument : tool->argv) recorder.scan_for_secrets(node, "an argument", argument);
+    for (const std::string& argument : tool->argv)
+      recorder.scan_for_secrets(node, "an argument", argument);
     for (const auto& [name, value] : tool->environment) {
       recorder.scan_for_secrets(node, "the environment", value);
     }
   } else if (const auto* call = std::get_if<CallDocker>(&effect)) {
-    recorder.scan_for_secrets(node, "a call's path", call->path);
+    recorder.scan_for_secrets(node, "a Docker request path", call->path);
     const bool creates = call->path.starts_with("/containers/create");
     if (creates) recorder.scan_for_secrets(node, "a container's specification", call->body);
   } else if (const auto* file = std::get_if<ReplaceFile>(&effect);
@@ -93,11 +96,8 @@ void scan_effect_for_secrets(Recorder& recorder, const NodeId& node, const Effec
 }  // namespace
 
 AgentProcess::AgentProcess(Environment& env, Network& network, Machine& machine,
-                     std::function<void()> cut_power)
-    : env_(env),
-      network_(network),
-      machine_(machine),
-      cut_power_(std::move(cut_power)) {}
+                           std::function<void()> cut_power)
+    : env_(env), network_(network), machine_(machine), cut_power_(std::move(cut_power)) {}
 
 void AgentProcess::start() {
   if (is_running() || !machine_.is_on() || !machine_.is_installed()) return;
@@ -108,15 +108,15 @@ void AgentProcess::start() {
   paused_ = reported_running_ = false;
   build_ = machine_.agent_version();
   const NodeId& node = machine_.node();
-  core_ = std::make_unique<Core>(Settings{.node = node, .version = build_, .registry = default_registry},
-                                 env_.rng);
+  core_ = std::make_unique<Core>(
+      Settings{.node = node, .version = build_, .registry = default_registry}, env_.rng);
   if (env_.trace.enabled()) env_.trace.log(node.value, "agent starts");
   dispatch(Started{.boot_id = machine_.boot_id(),
-               .facts = machine_.facts(),
-               .state_file = machine_.file("/var/lib/skep/state.json"),
-               .spec_file = machine_.file(kSpecFile),
-               .applied_spec_file = machine_.file(std::string(kAppliedSpecPath)),
-               .certificate_request = machine_.certificate_request()});
+                   .facts = machine_.facts(),
+                   .state_file = machine_.file("/var/lib/skep/state.json"),
+                   .spec_file = machine_.file(kSpecFile),
+                   .applied_spec_file = machine_.file(std::string(kAppliedSpecPath)),
+                   .certificate_request = machine_.certificate_request()});
   if (!is_running()) return;
   const auto run_id = run_id_;
   network_.dial(
@@ -169,7 +169,7 @@ void AgentProcess::on_assign(const protocol::Assign& assign) {
 }
 
 void AgentProcess::receive_foreign_spec(const protocol::Assign& assign) {
-  // Who keeps nothing yet, say on a full disk, knows nobody: to him the first is the right one.
+  // An agent without stored state, for example on a full disk, rightly trusts the first sender.
   if (!is_running() || persistent_state() == nullptr || persistent_state()->cluster.empty()) return;
   ++foreign_spec_count_;
   dispatch(MessageReceived{0, assign});
@@ -186,10 +186,11 @@ void AgentProcess::record(const protocol::Message& message) {
   using enum protocol::ReconcilerState;
   const NodeId& node = machine_.node();
   Recorder& recorder = env_.recorder;
-  recorder.scan_for_secrets(node, "a report's words", report->message);
+  recorder.scan_for_secrets(node, "a report's message", report->message);
   const auto check_explanation = [&](const std::string& line) {
     recorder.scan_for_secrets(node, "a report's explanation", line);
-    recorder.check_size(node, "bytes in a line of an explanation", line.size(), kMaxReportTextBytes);
+    recorder.check_size(node, "bytes in a line of an explanation", line.size(),
+                        kMaxReportTextBytes);
   };
   check_explanation(report->explanation.cause);
   std::ranges::for_each(report->explanation.evidence, check_explanation);
@@ -201,27 +202,33 @@ void AgentProcess::record(const protocol::Message& message) {
     const std::string encoded = protocol::encode(0, protocol::Report{.findings = report->findings});
     recorder.scan_for_secrets(node, "a report's findings", encoded);
   }
-  recorder.check_size(node, "letters in a report", report->message.size(), kMaxReportTextBytes);
+  recorder.check_size(node, "bytes in a report's message", report->message.size(),
+                      kMaxReportTextBytes);
   recorder.check_size(node, "changes in a report", report->changes.size(), Runner::kMaxChanges);
-  const bool blocked = report->state == Waiting || report->state == Failed || report->state == Refused;
+  const bool blocked =
+      report->state == Waiting || report->state == Failed || report->state == Refused;
   if (blocked)
-    recorder.waits.push_back({node, report->reconciler.value + " waits", report->message, report->reason});
+    recorder.waits.push_back(
+        {node, report->reconciler.value + " is blocked", report->message, report->reason});
   const bool fresh = report->state == Ready && report->age == 0ms;
   const bool is_current = assigned_ && report->generation == assigned_->generation;
-  // Two ledgers may count alike: whose goal it was is on the disk.
+  // Two ledgers may use the same generation, so compare the stored spec as well.
   paused_ = paused_ || (is_current && assigned_->spec.paused &&
-                      machine_.file(kSpecFile) == protocol::encode(assigned_->spec));
+                        machine_.file(kSpecFile) == protocol::encode(assigned_->spec));
   const bool up = is_current && !assigned_->spec.down && !assigned_->spec.galera.stopped;
-  if (fresh && up) recorder.ready_reports.push_back({node, report->reconciler.value, env_.queue.now()});
+  if (fresh && up)
+    recorder.ready_reports.push_back({node, report->reconciler.value, env_.queue.now()});
   if (blocked || (fresh && up)) ++recorder.changes;
 }
 
-/// Of a node that is to tell where its data stand, and has nothing else to do first.
+/// Detects a position report that still says "running" long after the member has exited, on a node
+/// whose position the coordinator is waiting for.
 void AgentProcess::record(const protocol::Health& health) {
   const bool needs_position = assigned_ && health.generation == assigned_->generation &&
-                     (assigned_->spec.galera.stopped || !assigned_->spec.galera.run);
-  const bool is_stale = needs_position && health.stage >= protocol::Stage::Networked && reported_running_ &&
-                    !health.galera.container_running && health.engine_responsive;
+                              (assigned_->spec.galera.stopped || !assigned_->spec.galera.run);
+  const bool is_stale = needs_position && health.stage >= protocol::Stage::Networked &&
+                        reported_running_ && !health.galera.container_running &&
+                        health.engine_responsive;
   if (!is_stale) position_current_at_ = env_.queue.now();
   if (env_.queue.now() - position_current_at_ < kResyncInterval / 2) return;
   env_.recorder.stale_positions.push_back(machine_.node());
@@ -245,7 +252,7 @@ void AgentProcess::record(const Effect& effect) {
 
 void AgentProcess::record_while_paused(std::span<const Effect> effects) {
   if (!paused_) return;
-  // Until it has stored another: one that it heard and could not store changes nothing.
+  // The pause lasts until the agent has stored a new spec. Receiving one is not enough.
   const auto spec = protocol::decode_node_spec(machine_.file(kSpecFile).value_or(""));
   if (spec && (!spec->paused || spec->down)) {
     paused_ = spec->paused;
@@ -254,12 +261,12 @@ void AgentProcess::record_while_paused(std::span<const Effect> effects) {
   env_.recorder.paused_effects += effects.size();
   ++env_.recorder.changes;
   for (const Effect& effect : effects) {
-    if (violates_pause(effect)) env_.recorder.paused_changes.push_back({machine_.node(), describe_effect(effect)});
+    if (violates_pause(effect))
+      env_.recorder.paused_changes.push_back({machine_.node(), describe_effect(effect)});
   }
 }
 
 void AgentProcess::post(const Event& event) {
-  // Sources hand on what happened at the loop's next turn.
   env_.queue.after(0ms, [this, event = Event(event), run_id = run_id_]() mutable {
     if (run_id == run_id_ && is_running()) dispatch(std::move(event));
   });
@@ -270,8 +277,9 @@ void AgentProcess::dispatch(Event&& event) {
   Now now = env_.queue.clocks();
   now.utc += machine_.clock_offset();
   auto actions = core_->on(std::move(event), now);
-  // All reports that waited for a connection, all rooms again, and what is begun.
-  env_.recorder.check_size(machine_.node(), "acts at once", actions.size(), 2 * kMaxQueuedReports);
+  // Allows for a full report queue, a new report from each reconciler, and new effects.
+  env_.recorder.check_size(machine_.node(), "actions in one step", actions.size(),
+                           2 * kMaxQueuedReports);
   for (Action& action : actions) {
     perform(action);
     if (run_id != run_id_) return;
@@ -296,7 +304,7 @@ void AgentProcess::perform(Action& action) {
 void AgentProcess::schedule_tick() {
   const auto due = core_->due();
   if (!due || (next_tick_ && *next_tick_ <= *due)) return;
-  // The loop's own clock has milliseconds: a core that is always due turns that often.
+  // The real loop has millisecond resolution, so an overdue core ticks once per millisecond.
   next_tick_ = std::max(*due, env_.queue.now() + 1ms);
   env_.queue.at(*next_tick_, [this, when = *next_tick_, run_id = run_id_] {
     if (run_id != run_id_ || next_tick_ != when) return;
@@ -324,7 +332,7 @@ Duration AgentProcess::draw_duration(const Effect& effect) {
   return rng.between(0ms, 4ms);
 }
 
-/// Each sees what is there when it is answered; now and then the world changes between two.
+/// Executes a batch of probes. Some batches are split, so that the host can change between probes.
 void AgentProcess::execute_probes(ExecuteEffects request, std::vector<EffectResult> results) {
   Rng& rng = env_.rng;
   const std::size_t all = request.effects.size();
@@ -333,7 +341,7 @@ void AgentProcess::execute_probes(ExecuteEffects request, std::vector<EffectResu
   Tick& free_at = lane_free_[static_cast<std::size_t>(request.lane)];
   free_at = std::max(free_at, env_.queue.now()) + draw_duration(request.effects.front());
   env_.queue.at(free_at, [this, request = std::move(request), results = std::move(results), until,
-                           run_id = run_id_]() mutable {
+                          run_id = run_id_]() mutable {
     if (run_id != run_id_) return;
     results.reserve(request.effects.size());
     while (results.size() < until) {
@@ -343,10 +351,11 @@ void AgentProcess::execute_probes(ExecuteEffects request, std::vector<EffectResu
         return hang(request, call->timeout, run_id, std::move(results));
       }
       results.push_back(env_.inject(Fault::EffectFails)
-                         ? EffectResult(Error{Code::TimedOut, "no answer in time"})
-                         : machine_.execute(effect));
+                            ? EffectResult(Error{Code::TimedOut, "timed out"})
+                            : machine_.execute(effect));
     }
-    if (until < request.effects.size()) return execute_probes(std::move(request), std::move(results));
+    if (until < request.effects.size())
+      return execute_probes(std::move(request), std::move(results));
     dispatch(EffectsCompleted{request.id, std::move(results)});
   });
 }
@@ -362,11 +371,11 @@ void AgentProcess::execute(ExecuteEffects request) {
   const Duration duration = draw_duration(requested);
   free_at = start_time + duration;
   const bool orphan = outlives_the_agent(requested) && env_.rng.percent(50);
-  // A look sees what is there when it is answered.
+  // A change happens at a random point of its duration. A probe sees the state at the end.
   const bool changes = is_mutating(requested);
   const Tick effect_time = changes ? start_time + env_.rng.between(0ms, duration) : free_at;
-  env_.queue.at(effect_time, [this, request = std::move(request), changes, orphan, end_time = free_at,
-                              run_id = run_id_, boot = machine_.boot_count()] {
+  env_.queue.at(effect_time, [this, request = std::move(request), changes, orphan,
+                              end_time = free_at, run_id = run_id_, boot = machine_.boot_count()] {
     if (boot != machine_.boot_count()) return;
     if (run_id != run_id_ && !orphan) return;
     const Effect& effect = request.effects.front();
@@ -386,7 +395,7 @@ void AgentProcess::execute(ExecuteEffects request) {
     }
     const auto* call = std::get_if<CallDocker>(&effect);
     const bool prints = tool != nullptr || (call != nullptr && call->idle_timeout > 0s);
-    if (prints && changes && run_id == run_id_) dispatch(EffectProgress{request.id, "half of it is done"});
+    if (prints && changes && run_id == run_id_) dispatch(EffectProgress{request.id, "50% done"});
     if (call != nullptr && machine_.engine_hangs(*call)) {
       const Duration silence = call->idle_timeout > 0s ? call->idle_timeout : call->timeout;
       return hang(request, std::min(silence, call->timeout), run_id);
@@ -394,14 +403,15 @@ void AgentProcess::execute(ExecuteEffects request) {
     const bool effect_fails = env_.inject(Fault::EffectFails);
     const bool result_lost = effect_fails && env_.rng.percent(50);
     const bool reports_failure = effect_fails && changes && env_.rng.percent(50);
-    agent::EffectResult result = effect_fails && !result_lost
-                               ? agent::EffectResult(Error{Code::TimedOut, "killed at its deadline"})
-                               : machine_.execute(effect);
-    if (result_lost) result = Error{Code::TimedOut, "no answer in time"};
+    agent::EffectResult result =
+        effect_fails && !result_lost
+            ? agent::EffectResult(Error{Code::TimedOut, "killed at its deadline"})
+            : machine_.execute(effect);
+    if (result_lost) result = Error{Code::TimedOut, "timed out"};
     if (reports_failure) result = simulated_failure(effect);
     if (env_.trace.enabled() && changes) {
       env_.trace.log(machine_.node().value,
-                         describe_effect(effect) + (result ? "" : ": " + result.error().message));
+                     describe_effect(effect) + (result ? "" : ": " + result.error().message));
     }
     if (run_id != run_id_) return;
     std::vector<agent::EffectResult> completed;
@@ -413,17 +423,18 @@ void AgentProcess::execute(ExecuteEffects request) {
   });
 }
 
-/// Nothing more is heard of it until its silence or its deadline ends it.
+/// Blocks the request's lane for `limit`, and then reports a timeout.
 void AgentProcess::hang(const ExecuteEffects& request, Duration limit, std::uint64_t run_id,
-                     std::vector<EffectResult> results) {
+                        std::vector<EffectResult> results) {
   const Tick end_time = env_.queue.now() + limit;
   Tick& free_at = lane_free_[static_cast<std::size_t>(request.lane)];
   free_at = std::max(free_at, end_time);
-  // Nor is it asked for the rest.
-  results.resize(request.effects.size(), Error{Code::TimedOut, "nothing was heard of it"});
-  env_.queue.at(end_time, [this, id = request.id, run_id, completed = std::move(results)]() mutable {
-    if (run_id == run_id_) dispatch(EffectsCompleted{id, std::move(completed)});
-  });
+  // The remaining effects of the batch time out too.
+  results.resize(request.effects.size(), Error{Code::TimedOut, "no response"});
+  env_.queue.at(end_time,
+                [this, id = request.id, run_id, completed = std::move(results)]() mutable {
+                  if (run_id == run_id_) dispatch(EffectsCompleted{id, std::move(completed)});
+                });
 }
 
 }  // namespace skep::sim

@@ -1,7 +1,8 @@
-// AgentLife: the agent's process on one machine: the real core, fed as its loop would feed it.
+// Simulates the agent process on one machine, by driving the real agent core as its event loop
+// does.
 //
-// Each CarryOut takes a drawn time in its lane; the effect strikes the host at a
-// drawn moment in between.  A crash may come before, in the middle or after.
+// Each effect occupies its lane for a random time and changes the host at a random point within it.
+// A crash can occur before, during or after the change.
 
 #pragma once
 
@@ -22,36 +23,36 @@ namespace skep::sim {
 
 class AgentProcess {
  public:
-  /// `power_fails` is called where a crash at an effect takes the whole machine with it.
+  /// `cut_power` is called to inject a power failure during an effect.
   AgentProcess(Environment& env, Network& network, Machine& machine,
-            std::function<void()> cut_power);
+               std::function<void()> cut_power);
 
-  /// The unit starts: at boot, after a crash.  Nothing where it runs, is not installed, or the
-  /// machine is off.
+  /// Does nothing if the agent is already running or not installed, or if the machine is off.
   void start();
-  /// The installer starts it, or starts it again where the build is another.
+  /// Starts the agent after an installation, or restarts it if the version has changed.
   void on_installed();
-  /// SIGKILL; the service manager starts it again soon.
+  /// Sends SIGKILL. systemd restarts the agent within seconds.
   void kill();
-  /// The machine is off: nothing of it remains.
+  /// Stops the agent without a restart.
   void power_off();
 
-  /// Somebody else's goal, of a lower term or of another copy of the ledger.
+  /// Delivers a spec from a coordinator with a lower term or another copy of the ledger.
   void receive_foreign_spec(const protocol::Assign& assign);
 
   bool is_running() const { return core_ != nullptr; }
-  /// Null: it does not run.
-  const protocol::PersistentState* persistent_state() const { return core_ ? &core_->persistent_state() : nullptr; }
+  /// Returns null if the agent is not running.
+  const protocol::PersistentState* persistent_state() const {
+    return core_ ? &core_->persistent_state() : nullptr;
+  }
   const std::optional<protocol::Assign>& last_assigned() const { return assigned_; }
-  bool paused_ = false;  // it has said so of a goal that is paused, in this life
   std::uint64_t foreign_spec_count() const { return foreign_spec_count_; }
-  /// What the host's event sources have to say.
+  /// Delivers an event from the host on the loop's next turn.
   void post(const agent::Event& event);
 
  private:
   void terminate();
   void dispatch(agent::Event&& event);
-  void perform(agent::Action& action);  // which is used up
+  void perform(agent::Action& action);  ///< Moves from `action`.
   void execute(agent::ExecuteEffects request);
   void execute_probes(agent::ExecuteEffects request, std::vector<agent::EffectResult> results);
   void hang(const agent::ExecuteEffects& request, Duration limit, std::uint64_t run_id,
@@ -69,14 +70,16 @@ class AgentProcess {
   Machine& machine_;
   std::function<void()> cut_power_;
   std::unique_ptr<agent::Core> core_;
-  std::string build_;  // that runs
+  std::string build_;  ///< The running version.
+  /// Incremented on start and exit, to cancel pending callbacks.
   std::uint64_t run_id_ = 0;
   std::array<Tick, agent::kLaneCount> lane_free_{};
   std::optional<Tick> next_tick_;
-  std::optional<protocol::Assign> assigned_;  // the last goal that this life heard
+  std::optional<protocol::Assign> assigned_;  ///< The newest spec that this process received.
   Tick permit_until_{};
-  bool reported_running_ = false;  // the member, by the last census
-  Tick position_current_at_{};             // with a sample, when last
+  bool paused_ = false;            ///< Whether this process has acknowledged a paused spec.
+  bool reported_running_ = false;  ///< Whether the last position report said "running".
+  Tick position_current_at_{};     ///< When that report last agreed with a health sample.
   std::uint64_t foreign_spec_count_ = 0;
 };
 

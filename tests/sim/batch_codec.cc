@@ -12,9 +12,12 @@ struct Part {
   const char* name;
   Counts Statistics::*counts;
 };
-constexpr Part kParts[] = {{"faults", &Statistics::faults}, {"found", &Statistics::quirks},
-                           {"gates", &Statistics::ledger_events},   {"held", &Statistics::closed_gates},
-                           {"ends", &Statistics::outcomes},     {"looked_at", &Statistics::checks}};
+constexpr Part kParts[] = {{"faults", &Statistics::faults},
+                           {"quirks", &Statistics::quirks},
+                           {"ledger_events", &Statistics::ledger_events},
+                           {"closed_gates", &Statistics::closed_gates},
+                           {"outcomes", &Statistics::outcomes},
+                           {"checks", &Statistics::checks}};
 
 std::string escape_newlines(std::string text) {
   std::ranges::replace(text, '\n', '\v');
@@ -27,8 +30,8 @@ std::string encode_batch_result(const BatchResult& result) {
   std::ostringstream out;
   const Statistics& stats = result.stats;
   out << "sum " << stats.runs << ' ' << stats.event_count << ' ' << stats.messages << ' '
-      << stats.effects << ' ' << stats.simulated.count() << ' ' << stats.max_convergence_time.count()
-      << '\n';
+      << stats.effects << ' ' << stats.simulated.count() << ' '
+      << stats.max_convergence_time.count() << '\n';
   for (const Part& part : kParts) {
     for (const auto& [name, count] : stats.*part.counts) {
       out << part.name << ' ' << count << ' ' << name << '\n';

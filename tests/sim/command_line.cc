@@ -120,7 +120,8 @@ std::string to_arguments(const Options& options) {
                      std::to_string(options.min_nodes) + "-" + std::to_string(options.max_nodes);
   if (!profile.boosted.empty()) text += " --boost " + join(profile.boosted, ",");
   if (!profile.disabled.empty()) text += " --disable " + join(profile.disabled, ",");
-  if (profile.fault_minutes > 0) text += " --fault-minutes " + std::to_string(profile.fault_minutes);
+  if (profile.fault_minutes > 0)
+    text += " --fault-minutes " + std::to_string(profile.fault_minutes);
   if (profile.bring_up) text += " --bring-up";
   if (options.no_checks) text += " --no-checks";
   for (const auto& [name, bug] : kInjectableBugs) {

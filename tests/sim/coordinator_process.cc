@@ -9,8 +9,8 @@
 #include "agent/reconcilers/shared/disk_claim.h"
 #include "common/check.h"
 #include "coordinator/model/limits.h"
-#include "coordinator/policy/pending_changes.h"
 #include "coordinator/policy/plan_disk.h"
+#include "coordinator/policy/setting_changes.h"
 #include "coordinator/store/ledger_codec.h"
 
 namespace skep::sim {
@@ -21,7 +21,7 @@ using namespace coordinator;
 
 constexpr const char* kTraceSource = "skep";
 constexpr const char* kMisspelledName = "sw99";
-// A goal, a call and a few entries and events for each of nine nodes.
+// Allows for a spec, a provider call, and a few ledger writes for each of nine nodes.
 constexpr std::size_t kMaxActionsPerStep = 256;
 
 std::string_view command_name(OperationKind operation) {
@@ -32,28 +32,29 @@ std::string_view command_name(OperationKind operation) {
   return operation == OperationKind::Up ? "up" : "down";
 }
 
-void initialize_ledger(LedgerStorage& storage, const std::string& cluster, const std::string& instance) {
+void initialize_ledger(LedgerStorage& storage, const std::string& cluster,
+                       const std::string& instance) {
   const auto ledger = storage.open();
   CHECK(ledger && (*ledger)->put({{fact::kClusterId, ClusterId(cluster)},
                                   {fact::kTerm, 2U},
                                   {fact::kInstanceId, InstanceId(instance)}}),
-        "nothing strikes before a ledger is begun");
+        "cannot initialize the ledger");
 }
 
 std::unique_ptr<LedgerStorage> copy_ledger(const Ledger& ledger, Random& random) {
   auto storage = make_memory_storage(random);
   const auto copy = storage->open();
-  CHECK(copy && (*copy)->put(ledger.facts().to_updates()), "nothing strikes a copy");
+  CHECK(copy && (*copy)->put(ledger.facts().to_updates()), "cannot copy the ledger");
   for (const Intent& intent : ledger.intents()) {
     const auto id = (*copy)->begin(intent);
-    CHECK(id.has_value(), "nothing strikes a copy");
+    CHECK(id.has_value(), "cannot copy the ledger");
     if (intent.state == IntentState::Open) continue;
-    CHECK((*copy)->end(*id, intent.state, intent.outcome).has_value(), "nothing strikes a copy");
+    CHECK((*copy)->end(*id, intent.state, intent.outcome).has_value(), "cannot copy the ledger");
   }
   return storage;
 }
 
-/// A recovery is under way that goes on without somebody.
+/// Whether a recovery that excludes nodes is in progress.
 bool recovery_excludes_nodes(const Ledger& ledger) {
   return std::ranges::any_of(ledger.intents(IntentKind::Recovery), [](const Intent& item) {
     return item.state == IntentState::Open && !item.as<RecoveryIntent>().excluded.empty();
@@ -82,15 +83,14 @@ bool suggests_wrong_ledger(const View& view) {
 }  // namespace
 
 CoordinatorProcess::CoordinatorProcess(Environment& env, Network& network, ProviderApi& provider,
-                                 Config config)
+                                       Config config)
     : env_(env),
       network_(network),
       provider_(provider),
       config_(std::move(config)),
       loaded_config_(config_),
       applied_config_(config_),
-      storage_(env.rng.percent(10) ? make_sqlite_storage(env.rng)
-                                       : make_memory_storage(env.rng)) {
+      storage_(env.rng.percent(10) ? make_sqlite_storage(env.rng) : make_memory_storage(env.rng)) {
   initialize_ledger(*storage_, "00000000000c1a57", "0000000000000001");
 }
 
@@ -105,11 +105,12 @@ void CoordinatorProcess::run(const Request& request) {
   lose_after_ = request.lose_after;
   started_at_ = env_.queue.now();
   if (env_.trace.enabled()) {
-    env_.trace.log(kTraceSource, std::string(command_name(operation)) + " starts, run " + std::to_string(++command_count_));
+    env_.trace.log(kTraceSource, std::string(command_name(operation)) + " starts, run " +
+                                     std::to_string(++command_count_));
   }
   auto opened = storage_->open();
   if (!opened) {
-    if (env_.trace.enabled()) env_.trace.log(kTraceSource, "ends: " + opened.error().message);
+    if (env_.trace.enabled()) env_.trace.log(kTraceSource, "failed: " + opened.error().message);
     return;
   }
   ledger_ = std::move(*opened);
@@ -119,9 +120,9 @@ void CoordinatorProcess::run(const Request& request) {
   core_ = std::make_unique<coordinator::Core>(
       loaded_config_, request, read_cluster_state(*ledger_),
       ClusterKeys{.ca_certificate = "CA",
-           .gossip_key = Secret("gossip-" + std::string(kSecretMark)),
-           .root_password = Secret("root-" + std::string(kSecretMark)),
-           .coordinator_key = "coordinator"},
+                  .gossip_key = Secret("gossip-" + std::string(kSecretMark)),
+                  .root_password = Secret("root-" + std::string(kSecretMark)),
+                  .coordinator_key = "coordinator"},
       build_, now());
   dispatch(coordinator::Started{});
   if (is_running()) schedule_tick();
@@ -144,7 +145,7 @@ void CoordinatorProcess::change_settings() {
       config_.engine.insecure_registries = {"10.77.0.1:" + std::to_string(5000 + other)};
       break;
     default:
-      // A typing mistake, until it is seen.
+      // A typo, which the operator corrects later.
       config_.galera.image = kMissingImage;
       env_.queue.after(env_.rng.between(5s, 120s), [this, image] {
         if (config_.galera.image == kMissingImage) config_.galera.image = image;
@@ -160,7 +161,7 @@ void CoordinatorProcess::misspell_node(const NodeId& node) {
   for (NodeConfig& item : config_.nodes) {
     if (item.name == node) item.name = NodeId(kMisspelledName);
   }
-  // Seen and mended once a command, or a look at it, has gone wrong.
+  // The operator notices the typo, aborts the command and corrects the name.
   env_.queue.after(env_.rng.between(5s, 60s), [this, node] {
     kill();
     for (NodeConfig& item : config_.nodes) {
@@ -170,15 +171,16 @@ void CoordinatorProcess::misspell_node(const NodeId& node) {
 }
 
 void CoordinatorProcess::remove_from_config(const NodeId& node) {
-  // A wrong name that is out of the file when it is mended would come back wrong, and stay so.
+  // A misspelled node would miss its correction while removed, and stay misspelled forever.
   if (node.value == kMisspelledName) return;
   const auto found = std::ranges::find(config_.nodes, node, &NodeConfig::name);
   if (removed_node_ || config_.nodes.size() < 3 || found == config_.nodes.end()) return;
-  if (env_.trace.enabled()) env_.trace.log(kTraceSource, node.value + " is taken out of skep.yaml");
+  if (env_.trace.enabled()) env_.trace.log(kTraceSource, node.value + " removed from skep.yaml");
   removed_node_ = *found;
   config_.nodes.erase(found);
   env_.queue.after(env_.rng.between(20s, 150s), [this] {
-    if (env_.trace.enabled()) env_.trace.log(kTraceSource, removed_node_->name.value + " is named again");
+    if (env_.trace.enabled())
+      env_.trace.log(kTraceSource, removed_node_->name.value + " added back to skep.yaml");
     config_.nodes.push_back(*std::exchange(removed_node_, std::nullopt));
   });
 }
@@ -198,7 +200,7 @@ bool CoordinatorProcess::forget_machine(const NodeId& node) {
   const auto ledger = storage_->open();
   if (!ledger) return false;
   auto gone = coordinator::machine_removal_updates(**ledger, std::array{node});
-  // The others are told where it is once, not twice.
+  // The replacement has the same address. Keeping it avoids updating the other nodes twice.
   if (!uses_hosts_provider()) gone.keep(fact::kPrivateAddress.of(node));
   return (*ledger)->put(gone).has_value();
 }
@@ -211,28 +213,32 @@ bool CoordinatorProcess::give_disk(const NodeId& node, const agent::Disk& disk) 
   const std::string& known = agent::disk_identifier(disk);
   const Utc at = now().utc;
   const bool written =
-      write_ledger([&] { return coordinator::grant_disk(*ledger_, node, known, at); }) && write_ledger([&] {
-        return ledger_->record(
-            {.at = at, .node = node, .kind = EventKind::DiskGranted, .message = agent::describe(disk)});
+      write_ledger([&] { return coordinator::grant_disk(*ledger_, node, known, at); }) &&
+      write_ledger([&] {
+        return ledger_->record({.at = at,
+                                .node = node,
+                                .kind = EventKind::DiskGranted,
+                                .message = agent::describe(disk)});
       });
   ledger_.reset();
   return written;
 }
 
 void CoordinatorProcess::configure_disk(const NodeId& node, const std::string& device) {
-  // In its lines, also where they are taken out or misspelled for now.
+  // The node's entry may currently be removed or misspelled.
   if (removed_node_ && removed_node_->name == node) {
     removed_node_->disk = device;
     return;
   }
   auto& nodes = config_.nodes;
   auto own = std::ranges::find(nodes, node, &NodeConfig::name);
-  if (own == nodes.end()) own = std::ranges::find(nodes, NodeId(kMisspelledName), &NodeConfig::name);
+  if (own == nodes.end())
+    own = std::ranges::find(nodes, NodeId(kMisspelledName), &NodeConfig::name);
   if (own != nodes.end()) own->disk = device;
 }
 
 void CoordinatorProcess::lose_ledger() {
-  // Before anybody was seeded there is nothing to lose.
+  // Before the first bootstrap, the ledger holds nothing worth losing.
   const bool seeded = storage_->acknowledged().has(fact::kBootstrapGate);
   if (is_running() || other_storage_ != nullptr || !seeded) return;
   auto other = make_memory_storage(env_.rng);
@@ -241,14 +247,13 @@ void CoordinatorProcess::lose_ledger() {
 }
 
 void CoordinatorProcess::switch_ledger(std::unique_ptr<LedgerStorage> other) {
-  if (env_.trace.enabled()) env_.trace.log(kTraceSource, "works with another ledger");
+  if (env_.trace.enabled()) env_.trace.log(kTraceSource, "switched to another ledger");
   other_storage_ = std::exchange(storage_, std::move(other));
   ledger_switched_ = true;
 }
 
-/// A command that is refused for the ledger's sake has its operator try the other copy; an `up`
-/// that ended well makes it the one, where it went the whole way and looked at every node.  `down`
-/// ends well by a new one, too, which knows of nothing to take off.
+/// Switches to the other ledger if a command has rejected this one. Only a complete `up` of all
+/// nodes confirms a ledger.
 void CoordinatorProcess::choose_ledger() {
   if (final_view_->interrupted) return;
   if (final_view_->error) {
@@ -257,11 +262,14 @@ void CoordinatorProcess::choose_ledger() {
     if (!env_.faults_active()) ++swaps_;
     return;
   }
-  // `down` ends well by either: each takes off what it knows.
+  // A successful `down` proves nothing, because it removes only what its ledger knows.
   if (operation_ == OperationKind::Up) swaps_ = 0;
-  const bool covers_all_nodes = !removed_node_ && loaded_config_.nodes.size() == config_.nodes.size();
-  if (operation_ == OperationKind::Up && covers_all_nodes && final_view_->target_stage == protocol::Stage::Serving &&
-      std::ranges::find(final_view_->nodes, NodeCondition::Paused, &NodeView::condition) == final_view_->nodes.end()) {
+  const bool covers_all_nodes =
+      !removed_node_ && loaded_config_.nodes.size() == config_.nodes.size();
+  if (operation_ == OperationKind::Up && covers_all_nodes &&
+      final_view_->target_stage == protocol::Stage::Serving &&
+      std::ranges::find(final_view_->nodes, NodeCondition::Paused, &NodeView::condition) ==
+          final_view_->nodes.end()) {
     other_storage_.reset();
     ledger_switched_ = false;
   }
@@ -279,7 +287,7 @@ void CoordinatorProcess::kill() {
 }
 
 void CoordinatorProcess::cut_power() {
-  if (env_.trace.enabled()) env_.trace.log(kTraceSource, "its machine lost its power");
+  if (env_.trace.enabled()) env_.trace.log(kTraceSource, "lost power");
   storage_->lose_power();
   terminate();
 }
@@ -292,7 +300,7 @@ void CoordinatorProcess::terminate() {
 }
 
 View CoordinatorProcess::view() const {
-  CHECK(is_running(), "nobody to ask");
+  CHECK(is_running(), "the coordinator is not running");
   return core_->view(now());
 }
 
@@ -313,7 +321,7 @@ void CoordinatorProcess::schedule_tick() {
 void CoordinatorProcess::enqueue(coordinator::MessageReceived&& received) {
   inbox_.emplace_back(std::move(received));
   if (inbox_.size() > 1) return;
-  // A turn of its loop, most with a write that is synced.
+  // One loop iteration, which usually includes an fsync.
   env_.queue.after(env_.rng.between(0ms, 8ms), [this, run_id = run_id_] {
     if (run_id != run_id_) return;
     dispatch(inbox_);
@@ -324,7 +332,7 @@ void CoordinatorProcess::enqueue(coordinator::MessageReceived&& received) {
 void CoordinatorProcess::dispatch(std::span<const coordinator::Event> events) {
   const auto run_id = run_id_;
   const auto actions = core_->handle(events, now());
-  env_.recorder.check_size({}, "acts at once", actions.size(), kMaxActionsPerStep);
+  env_.recorder.check_size({}, "actions in one step", actions.size(), kMaxActionsPerStep);
   for (const coordinator::Action& action : actions) {
     const bool dies = env_.inject(Fault::CoordinatorDiesAtAction);
     const bool after = dies && env_.rng.percent(50);
@@ -336,36 +344,39 @@ void CoordinatorProcess::dispatch(std::span<const coordinator::Event> events) {
 }
 
 void CoordinatorProcess::run_async(Duration min, Duration max,
-                             std::function<coordinator::Event()> work) {
-  // The work strikes somewhere on the way; who asked may be dead by then, or when it ends.
+                                   std::function<coordinator::Event()> work) {
+  // The work takes effect partway through. The coordinator may die before that, or before the
+  // result.
   const Duration duration = env_.rng.between(min, max);
   const Duration effect_delay = env_.rng.between(0ms, duration);
-  env_.queue.after(effect_delay,
-                       [this, work = std::move(work), remaining = duration - effect_delay, run_id = run_id_] {
-                         if (run_id != run_id_) return;
-                         env_.queue.after(remaining, [this, event = work(), run_id] {
-                           if (run_id == run_id_) dispatch(event);
-                         });
-                       });
+  env_.queue.after(effect_delay, [this, work = std::move(work), remaining = duration - effect_delay,
+                                  run_id = run_id_] {
+    if (run_id != run_id_) return;
+    env_.queue.after(remaining, [this, event = work(), run_id] {
+      if (run_id == run_id_) dispatch(event);
+    });
+  });
 }
 
 bool CoordinatorProcess::perform(const coordinator::Action& action) {
   struct Visitor {
     CoordinatorProcess& process;
     bool operator()(const PrepareEnvironment&) const {
-      process.run_async(20ms, 2s,
-                  [&s = process.provider_]() -> coordinator::Event { return EnvironmentPrepared{s.prepare()}; });
+      process.run_async(20ms, 2s, [&s = process.provider_]() -> coordinator::Event {
+        return EnvironmentPrepared{s.prepare()};
+      });
       return true;
     }
     bool operator()(const Listen&) const {
       const auto number = process.run_id_;
-      process.network_.listen({.build = process.build_,
-                            .on_message = [&item = process, number](const NodeId& from, std::uint64_t,
-                                                           protocol::Message&& message) {
-                              if (number == item.run_id_) item.enqueue({from, std::move(message)});
-                            }});
+      process.network_.listen(
+          {.build = process.build_,
+           .on_message = [&item = process, number](const NodeId& from, std::uint64_t,
+                                                   protocol::Message&& message) {
+             if (number == item.run_id_) item.enqueue({from, std::move(message)});
+           }});
       process.run_async(0ms, 0ms,
-                  []() -> coordinator::Event { return Listening{"tcp://10.77.0.1:7411"}; });
+                        []() -> coordinator::Event { return Listening{"tcp://10.77.0.1:7411"}; });
       return true;
     }
     bool operator()(const DescribeMachines&) const {
@@ -375,30 +386,32 @@ bool CoordinatorProcess::perform(const coordinator::Action& action) {
       return true;
     }
     bool operator()(const OrderMachine& item) const {
-      process.run_async(500ms, 4s, [&s = process.provider_, node = item.node]() -> coordinator::Event {
-        return MachineOrdered{node, s.order(node)};
-      });
+      process.run_async(500ms, 4s,
+                        [&s = process.provider_, node = item.node]() -> coordinator::Event {
+                          return MachineOrdered{node, s.order(node)};
+                        });
       return true;
     }
     bool operator()(const CheckSsh& item) const {
-      process.run_async(50ms, 1s, [&s = process.provider_, node = item.machine.node]() -> coordinator::Event {
-        return SshChecked{node, s.reachable(node)};
-      });
+      process.run_async(50ms, 1s,
+                        [&s = process.provider_, node = item.machine.node]() -> coordinator::Event {
+                          return SshChecked{node, s.reachable(node)};
+                        });
       return true;
     }
     bool operator()(const InstallAgent& item) const {
-      process.run_async(
-          1s, 5s,
-          [&s = process.provider_, node = item.machine.node, storage = item.enrollment]() -> coordinator::Event {
-            return AgentInstalled{node, s.install(node, storage)};
-          });
+      process.run_async(1s, 5s,
+                        [&s = process.provider_, node = item.machine.node,
+                         storage = item.enrollment]() -> coordinator::Event {
+                          return AgentInstalled{node, s.install(node, storage)};
+                        });
       return true;
     }
     bool operator()(const AuthorizeAgent& item) const {
       process.network_.admit(item.node, item.key);
       return true;
     }
-    // Agents of the simulation can always dial.
+    // Simulated agents never need an SSH tunnel.
     bool operator()(const OpenRelay&) const { return true; }
     bool operator()(const SignCertificate& item) const {
       process.run_async(0ms, 5ms, [item]() -> coordinator::Event {
@@ -417,21 +430,24 @@ bool CoordinatorProcess::perform(const coordinator::Action& action) {
     bool operator()(const LogEvent& item) const {
       const std::string kind(protocol::to_string(item.event.kind));
       ++process.env_.stats.ledger_events[kind];
-      if (item.event.kind == EventKind::RecoveryStarted) process.applied_config_ = process.loaded_config_;
+      if (item.event.kind == EventKind::RecoveryStarted)
+        process.applied_config_ = process.loaded_config_;
       process.env_.recorder.scan_for_secrets({}, "an event", item.event.message);
       if (process.env_.trace.enabled()) {
-        process.env_.trace.log(
-            kTraceSource, kind + " " + item.event.node.value + " " + item.event.reconciler + " " + item.event.message);
+        process.env_.trace.log(kTraceSource, kind + " " + item.event.node.value + " " +
+                                                 item.event.reconciler + " " + item.event.message);
       }
       return process.write_ledger([&] { return process.ledger_->record(item.event); });
     }
     bool operator()(const Finish&) const {
       process.final_view_ = process.view();
-      // `skep plan` adds what was changed in skep.yaml.
-      if (process.operation_ == OperationKind::Observe) add_setting_changes(process.applied_config_, process.loaded_config_, process.final_view_->plan);
+      // Like `skep plan`, include the changes to skep.yaml.
+      if (process.operation_ == OperationKind::Observe)
+        add_setting_changes(process.applied_config_, process.loaded_config_,
+                            process.final_view_->plan);
       if (process.env_.trace.enabled()) {
         const auto& failed = process.final_view_->error;
-        process.env_.trace.log(kTraceSource, failed ? "ends: " + failed->message : "ends well");
+        process.env_.trace.log(kTraceSource, failed ? "failed: " + failed->message : "succeeded");
       }
       process.terminate();
       process.choose_ledger();
@@ -441,24 +457,25 @@ bool CoordinatorProcess::perform(const coordinator::Action& action) {
   return std::visit(Visitor{*this}, action);
 }
 
-/// Which gate holds a goal back, in its own words.
+/// Records wipe requests, and the gates that hold nodes back.
 void CoordinatorProcess::record(const protocol::Message& message) {
   const auto* assign = std::get_if<protocol::Assign>(&message);
-  // An older copy of the ledger may know of the wish already, and is not told it again.
+  // A restored ledger may already contain the wipe request, so no ledger write announces it.
   if (assign != nullptr && assign->spec.wipe_data && wipes_data_) on_wipe(true);
   if (assign == nullptr || assign->spec.down) return;
-  // A member that is to stop is held back, too, however far its node may go.
-  const bool open = assign->spec.target_stage == protocol::Stage::Serving && !assign->spec.galera.stopped;
+  // A member that must stay stopped is held back too, whatever its target stage.
+  const bool open =
+      assign->spec.target_stage == protocol::Stage::Serving && !assign->spec.galera.stopped;
   if (open) return;
   const std::string& words = assign->spec.wait_message;
   const Reason reason = assign->spec.wait_reason;
   ++env_.stats.closed_gates[std::string(to_string(reason))];
-  env_.recorder.waits.push_back({assign->spec.node, "a goal is held back", words, reason});
+  env_.recorder.waits.push_back({assign->spec.node, "a gate is closed", words, reason});
   ++env_.recorder.changes;
 }
 
-/// False: the power failed, or the command ends, as whatever follows a failed write must not
-/// happen.
+/// Returns false if the write or the power failed. The command has then exited, because no action
+/// may follow a failed write.
 bool CoordinatorProcess::write_ledger(const std::function<Result<void>()>& write) {
   if (env_.inject(Fault::LedgerWriteFault)) {
     using Strike = LedgerStorage::Fault;
@@ -471,7 +488,7 @@ bool CoordinatorProcess::write_ledger(const std::function<Result<void>()>& write
     return false;
   }
   if (done) return true;
-  if (env_.trace.enabled()) env_.trace.log(kTraceSource, "ends: " + done.error().message);
+  if (env_.trace.enabled()) env_.trace.log(kTraceSource, "failed: " + done.error().message);
   terminate();
   return false;
 }
@@ -505,7 +522,8 @@ void CoordinatorProcess::record(const Entry& entry) {
       env_.recorder.permits.push_back(begin->intent.node);
       ++env_.recorder.changes;
     }
-    // Who comes back before that is asked where it stands, and nothing that it has is given up.
+    // The loss is accepted only now. A node that returns earlier must still have its rows
+    // preserved.
     if (begin->intent.kind() == IntentKind::Bootstrap && recovery_excludes_nodes(ledger())) {
       on_loss_accepted(ledger_->facts().find(fact::kHighestSeqno).value_or(0));
     }

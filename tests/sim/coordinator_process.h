@@ -1,8 +1,7 @@
-// CoordinatorLife: the operator's `skep up` and `skep down`, run again and again: the real core,
-// its ledger, its worker.
+// Simulates successive `skep` commands, by driving the real coordinator core. It also owns what
+// outlives a command: skep.yaml and the ledger.
 //
-// What of the ledger outlives a crash, a power cut, a full disk: ledger_storage.h.  In one history
-// of ten it is the real SQLite one.
+// One run in ten uses the real SQLite ledger. See storage/ledger_storage.h for its crash behavior.
 
 #pragma once
 
@@ -25,8 +24,7 @@
 
 namespace skep::sim {
 
-/// Where machines come from and how an agent gets onto one; answers at once, the life draws how
-/// long it took.
+/// Creates machines and installs agents. Calls return at once; CoordinatorProcess adds the delay.
 class ProviderApi {
  public:
   virtual ~ProviderApi() = default;
@@ -34,80 +32,80 @@ class ProviderApi {
   virtual Result<std::vector<coordinator::Machine>> describe() = 0;
   virtual Result<coordinator::Machine> order(const NodeId& node) = 0;
   virtual Result<void> reachable(const NodeId& node) = 0;
-  virtual Result<coordinator::EnrollmentResult> install(const NodeId& node,
-                                                const coordinator::AgentEnrollment& home) = 0;
+  virtual Result<coordinator::EnrollmentResult> install(
+      const NodeId& node, const coordinator::AgentEnrollment& home) = 0;
 };
 
 class CoordinatorProcess {
  public:
   CoordinatorProcess(Environment& env, Network& network, ProviderApi& provider,
-                  coordinator::Config config);
+                     coordinator::Config config);
 
-  /// One command, or the service; nothing where one runs.
+  /// Starts a command or the service. Does nothing if one is already running.
   void run(const coordinator::Request& request);
-  /// The operator writes another skep.yaml; the next command reads it.
+  /// Changes a random setting in skep.yaml, for the next command to read.
   void change_settings();
   void use_xfs() { config_.disk.file_system = protocol::FileSystem::Xfs; }
-  /// A typing mistake in skep.yaml: this node is called otherwise, for the length of one command.
+  /// Misspells the node's name in skep.yaml for up to a minute.
   void misspell_node(const NodeId& node);
-  /// A node is taken out of skep.yaml, and written there again some time later.
+  /// Removes the node from skep.yaml and adds it back later.
   void remove_from_config(const NodeId& node);
-  /// Another operator ends the command that runs, and wants the contrary.
+  /// Interrupts the current command. Then runs `down` if it was `up`, and otherwise `up`.
   void run_opposite_command();
-  /// The state folder comes back from a backup, or is gone: a new one is begun.  Who is told by a
-  /// command that it is not the ledger tries the other.
+  /// Takes a backup of the ledger and switches to the previous backup, if there is one.
   void restore_backup();
+  /// Switches to a new, empty ledger.
   void lose_ledger();
-  /// The machine of a node is to end: the ledger knows nothing of it any more.  False: it cannot be
-  /// written.
+  /// Removes the node's machine from the ledger. Returns false if the write fails.
   bool forget_machine(const NodeId& node);
-  /// `skep disk give`, between two commands.  False: the ledger does not have it.
+  /// Runs `skep disk give`. Returns false if a command is running or the write fails.
   bool give_disk(const NodeId& node, const agent::Disk& disk);
-  /// Somebody writes into skep.yaml which disk that is.
+  /// Sets the node's disk in skep.yaml.
   void configure_disk(const NodeId& node, const std::string& device);
   /// Ctrl-C.
   void interrupt();
   /// SIGKILL.
   void kill();
-  /// The power of its host fails; it is back before the next command.
+  /// Cuts the power of the coordinator's host. It is back for the next command.
   void cut_power();
-  /// Somebody sets the computer's clock, or a time server does; deadlines know nothing of it.
+  /// Shifts UTC time. Monotonic time is unaffected.
   void shift_clock(Duration offset) { clock_offset_ += offset; }
-  /// Of the computer, whichever ledger lies there.
+  /// Applies to both ledgers, which share a disk.
   void fill_disk(bool full) {
     storage_->set_full(full);
     if (other_storage_ != nullptr) other_storage_->set_full(full);
   }
   bool is_running() const { return core_ != nullptr; }
 
-  /// How the last one ended by itself; nothing: none has, or another runs.
+  /// The result of the last command. Empty if it crashed or is still running.
   const std::optional<coordinator::View>& final_view() const { return final_view_; }
+  /// Requires is_running().
   coordinator::View view() const;
-  /// What the last one was to do.
+  /// The kind of the current or last command.
   coordinator::OperationKind operation() const { return operation_; }
   bool wipes_data() const { return wipes_data_; }
   Tick started_at() const { return started_at_; }
-  /// What the last process knew to be written.
+  /// The ledger's acknowledged contents.
   const coordinator::Ledger& ledger() const { return storage_->acknowledged(); }
   const coordinator::Config& config() const { return config_; }
-  /// By the last command, or the one that runs.
+  /// skep.yaml as the current or last command read it.
   const coordinator::Config& loaded_config() const { return loaded_config_; }
-  /// No provider but a person.
   bool uses_hosts_provider() const { return config_.provider == coordinator::ProviderKind::Hosts; }
   const LedgerStorage& storage() const { return *storage_; }
-  /// No other ledger is in its place, nor was one since the last command that ended well.
+  /// False from the loss or restore of a ledger until the next complete `up`.
   bool has_current_ledger() const { return !ledger_switched_; }
-  /// Each of the two was tried several times, and each says that it is not the one: `skep adopt`.
+  /// Whether both ledgers were rejected repeatedly. Only `skep adopt` could fix that.
   bool are_both_ledgers_stale() const { return swaps_ >= kMaxLedgerSwaps; }
-  /// What it was told to wipe is being wiped: rows are given up from here to the end of the `down`.
+  /// Called with true when a requested wipe starts, and with false when a `down` finishes.
   std::function<void(bool wiping)> on_wipe = [](bool) {};
-  /// A recovery seeds without a member, or a person names a loss: what stands above is given up.
+  /// Called when --lose-after, or a recovery that excludes nodes, gives up the commits above
+  /// `seqno`.
   std::function<void(std::int64_t seqno)> on_loss_accepted = [](std::int64_t) {};
 
  private:
   void dispatch(std::span<const coordinator::Event> events);
   void dispatch(const coordinator::Event& event) { dispatch(std::span(&event, 1)); }
-  /// As the loop does: what has come by its next turn is handed on together.
+  /// Batches the messages that arrive before the loop's next turn.
   void enqueue(coordinator::MessageReceived&& received);
   bool perform(const coordinator::Action& action);
   Result<void> save(std::vector<coordinator::Entry> entries);
@@ -118,34 +116,34 @@ class CoordinatorProcess {
   void run_async(Duration min, Duration max, std::function<coordinator::Event()> work);
   void schedule_tick();
   Now now() const;
+  void choose_ledger();
+  void switch_ledger(std::unique_ptr<LedgerStorage> other);
 
   Environment& env_;
   Network& network_;
   ProviderApi& provider_;
-  void choose_ledger();
-  void switch_ledger(std::unique_ptr<LedgerStorage> other);
-
   coordinator::Config config_;
   coordinator::Config loaded_config_;
-  coordinator::Config applied_config_;  // by the last `up` or recovery: the service goes by it
+  coordinator::Config applied_config_;  ///< From the last `up` or recovery. The service uses it.
   std::optional<coordinator::NodeConfig> removed_node_;
   std::unique_ptr<LedgerStorage> storage_;
-  std::unique_ptr<coordinator::Ledger> ledger_;  // while a command runs
-  std::unique_ptr<LedgerStorage> backup_;           // as it was some time ago
-  std::unique_ptr<LedgerStorage> other_storage_;            // the other, while it is not known which is right
+  std::unique_ptr<coordinator::Ledger> ledger_;  ///< Open only while a command runs.
+  std::unique_ptr<LedgerStorage> backup_;
+  std::unique_ptr<LedgerStorage> other_storage_;  ///< Kept until one ledger is confirmed.
   static constexpr int kMaxLedgerSwaps = 12;
   bool ledger_switched_ = false;
-  int swaps_ = 0;  // since an `up` ended well
+  int swaps_ = 0;  ///< Since the last successful `up`.
   std::unique_ptr<coordinator::Core> core_;
-  std::string build_;  // of the program that runs it
+  std::string build_;  ///< The running version.
   std::optional<coordinator::View> final_view_;
   coordinator::OperationKind operation_ = coordinator::OperationKind::Up;
   bool wipes_data_ = false;
   std::optional<std::int64_t> lose_after_;
   std::vector<coordinator::Event> inbox_;
+  /// Incremented on start and exit, to cancel pending callbacks.
   std::uint64_t run_id_ = 0;
   std::uint64_t command_count_ = 0;
-  Tick started_at_{};  // the last one
+  Tick started_at_{};
   Duration clock_offset_{0};
 };
 

@@ -14,9 +14,9 @@ std::string describe_effect(const Effect& effect) {
     std::string operator()(const ReadFile& e) const { return "read " + e.path; }
     std::string operator()(const ReplaceFile& e) const { return "write " + e.path; }
     std::string operator()(const RemoveFile& e) const { return "remove " + e.path; }
-    std::string operator()(const MakeDirectory& e) const { return "make " + e.path; }
+    std::string operator()(const MakeDirectory& e) const { return "mkdir " + e.path; }
     std::string operator()(const ListDirectory& e) const { return "list " + e.path; }
-    std::string operator()(const ListDisks&) const { return "look at the disks"; }
+    std::string operator()(const ListDisks&) const { return "list disks"; }
     std::string operator()(const ProbeDisk& e) const { return "probe " + e.device; }
     std::string operator()(const CallDocker& e) const { return e.method + " " + e.path; }
     std::string operator()(const CallConsul& e) const { return e.method + " " + e.path; }
@@ -24,10 +24,10 @@ std::string describe_effect(const Effect& effect) {
       constexpr const char* kVerbs[] = {"start", "stop", "restart", "enable", "disable", "reload"};
       return kVerbs[static_cast<std::size_t>(e.verb)] + (" " + e.unit);
     }
-    std::string operator()(const InspectUnit& e) const { return "look at " + e.unit; }
+    std::string operator()(const InspectUnit& e) const { return "inspect " + e.unit; }
     std::string operator()(const Dial& e) const { return "dial " + e.address; }
     std::string operator()(const RunSql& e) const { return e.statements.back(); }
-    std::string operator()(const GenerateKey& e) const { return "make key " + e.key_path; }
+    std::string operator()(const GenerateKey& e) const { return "generate key " + e.key_path; }
   };
   return std::visit(Visitor{}, effect);
 }

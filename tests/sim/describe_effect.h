@@ -1,4 +1,4 @@
-// What an effect does, in a few words for the trace.
+// Formats an effect as one line, for traces and violation messages.
 
 #pragma once
 

@@ -1,5 +1,4 @@
-// Setting: what everything in one history shares: time, chance, weather, and who writes down what
-// happens.
+// The state that all parts of one simulation run share: time, randomness, faults and recording.
 
 #pragma once
 
@@ -17,15 +16,18 @@
 
 namespace skep::sim {
 
-/// An image that skep.yaml may name, and that no registry has.
-inline constexpr const char* kMissingImage = "skep/mariadb:nobody";
+/// An image that no registry has.
+inline constexpr const char* kMissingImage = "skep/mariadb:absent";
 
-/// Protections that a planted bug turns off, to prove that the checkers would see it.
+/// Deliberate bugs in the models, which show that the invariant checkers can fail.
 enum class InjectedBug { None, IntentIsDropped, DiskLooksEmpty, DataLooksEmpty, PositionIsStale };
 
 struct Environment {
   Environment(std::uint64_t seed, Tracing tracing, InjectedBug bug, const FaultOptions& faults)
-      : rng(seed), trace(tracing, queue), profile(random_fault_profile(rng, faults)), injected_bug(bug) {}
+      : rng(seed),
+        trace(tracing, queue),
+        profile(random_fault_profile(rng, faults)),
+        injected_bug(bug) {}
   Environment(const Environment&) = delete;
   Environment& operator=(const Environment&) = delete;
 
@@ -36,13 +38,13 @@ struct Environment {
   FaultProfile profile;
   Recorder recorder;
   InjectedBug injected_bug;
-  std::set<NodeId> unavailable;          // machines that nobody can switch on
-  std::set<NodeId> confirmed_off;       // hosts that a person has said are off, and keeps so
-  std::string version = "0.1.0";  // of the operator's skep, and of the agents that it brings
+  std::set<NodeId> unavailable;    ///< Machines that cannot be powered on.
+  std::set<NodeId> confirmed_off;  ///< Hosts that the operator has promised to keep off.
+  std::string version = "0.1.0";   ///< Of `skep` and the agents that it installs.
 
   bool faults_active() const { return profile.faults_active(queue.now()); }
   bool is_before_faults() const { return queue.now() < profile.faults_start; }
-  /// A fault that comes once in so many times strikes here and now.
+  /// Decides whether a one-in-N fault occurs now, and counts it if so.
   bool inject(Fault fault) {
     const std::uint64_t one_in = profile.rate(fault);
     if (one_in == 0 || !faults_active() || is_before_faults() || !rng.one_in(one_in)) return false;

@@ -9,7 +9,7 @@ using namespace std::chrono_literals;
 
 void FaultInjector::start() {
   const auto block_link = [this](Network::Direction direction) {
-    // Not both among the arguments: compilers differ in which they draw first.
+    // Draw this first: the evaluation order of arguments differs between compilers.
     const Duration duration = env_.rng.between(1s, 30s);
     targets_.network.block(random_node(), direction, duration);
   };
@@ -18,8 +18,7 @@ void FaultInjector::start() {
   schedule(Fault::CoordinatorPowerCut, [this] { targets_.coordinator.cut_power(); });
   schedule(Fault::LedgerDiskFull, [this] {
     targets_.coordinator.fill_disk(true);
-    env_.queue.after(env_.rng.between(1s, 30s),
-                         [this] { targets_.coordinator.fill_disk(false); });
+    env_.queue.after(env_.rng.between(1s, 30s), [this] { targets_.coordinator.fill_disk(false); });
   });
   schedule(Fault::CommandInterrupted, [this] { targets_.coordinator.interrupt(); });
   schedule(Fault::PowerCut, [this] { targets_.cut_power(random_node()); });
@@ -41,7 +40,7 @@ void FaultInjector::start() {
   schedule(Fault::WrongNodeNamed, [this] { targets_.coordinator.misspell_node(random_node()); });
   schedule(Fault::NodeTakenOut, [this] { targets_.coordinator.remove_from_config(random_node()); });
   schedule(Fault::SkepUpgraded,
-         [this] { env_.version = env_.version == "0.1.0" ? "0.1.1" : "0.1.0"; });
+           [this] { env_.version = env_.version == "0.1.0" ? "0.1.1" : "0.1.0"; });
   schedule(Fault::SecondOperator, [this] { targets_.coordinator.run_opposite_command(); });
   schedule(Fault::LedgerRestored, [this] { targets_.coordinator.restore_backup(); });
   schedule(Fault::LedgerLost, [this] { targets_.coordinator.lose_ledger(); });
@@ -52,13 +51,13 @@ void FaultInjector::schedule(Fault fault, std::function<void()> callback) {
   const Duration mean(static_cast<Duration::rep>(env_.profile.rate(fault)));
   if (mean.count() == 0) return;
   env_.queue.after(env_.rng.between(mean / 4, 2 * mean),
-                       [this, fault, callback = std::move(callback)] {
-                         if (!env_.faults_active()) return;
-                         if (env_.is_before_faults()) return schedule(fault, callback);
-                         ++env_.stats.faults[std::string(fault_name(fault))];
-                         callback();
-                         schedule(fault, callback);
-                       });
+                   [this, fault, callback = std::move(callback)] {
+                     if (!env_.faults_active()) return;
+                     if (env_.is_before_faults()) return schedule(fault, callback);
+                     ++env_.stats.faults[std::string(fault_name(fault))];
+                     callback();
+                     schedule(fault, callback);
+                   });
 }
 
 NodeId FaultInjector::random_node() {
@@ -71,11 +70,11 @@ void FaultInjector::partition_members() {
   std::set<NodeId> isolated{random_node()};
   if (env_.rng.percent(30)) isolated.insert(random_node());
   if (env_.trace.enabled()) {
-    for (const NodeId& node : isolated) env_.trace.log(node.value, "is parted from the others");
+    for (const NodeId& node : isolated) env_.trace.log(node.value, "partitioned");
   }
   targets_.cluster.partition(std::move(isolated));
   env_.queue.after(env_.rng.between(1s, 40s), [this] {
-    if (env_.trace.enabled()) env_.trace.log("links", "are whole again");
+    if (env_.trace.enabled()) env_.trace.log("links", "partition healed");
     targets_.cluster.partition({});
   });
 }
@@ -83,10 +82,10 @@ void FaultInjector::partition_members() {
 void FaultInjector::leave_behind() {
   if (!targets_.cluster.links.is_intact()) return;
   const NodeId left = random_node();
-  if (env_.trace.enabled()) env_.trace.log(left.value, "is parted, to be left behind");
+  if (env_.trace.enabled()) env_.trace.log(left.value, "partitioned until evicted");
   targets_.cluster.partition({left});
   env_.queue.after(env_.rng.between(8s, 20s), [this, left] {
-    if (env_.trace.enabled()) env_.trace.log(left.value, "is back, and the others end");
+    if (env_.trace.enabled()) env_.trace.log(left.value, "reconnected as the others crash");
     for (const auto& [node, machine] : targets_.machines) {
       if (node != left) targets_.cluster.galera.crash(node);
     }
@@ -94,7 +93,7 @@ void FaultInjector::leave_behind() {
   });
 }
 
-/// Somebody must decide whether the others go on without them.
+/// Takes machines away for so long that the operator must decide whether to recover without them.
 void FaultInjector::lose_machines() {
   if (!env_.unavailable.empty() || targets_.cluster.galera.acknowledged().empty()) return;
   const std::size_t count = 1 + env_.rng.below(targets_.machines.size() - 1);
@@ -105,7 +104,7 @@ void FaultInjector::lose_machines() {
     if (!others_stay_up || env_.unavailable.contains(node)) targets_.cut_power(node);
   }
   for (const NodeId& node : env_.unavailable) {
-    if (env_.trace.enabled()) env_.trace.log(node.value, "does not come back");
+    if (env_.trace.enabled()) env_.trace.log(node.value, "stays off");
     env_.queue.after(env_.rng.between(60s, 400s), [this, node] {
       env_.unavailable.erase(node);
       targets_.switch_on(node);
@@ -113,7 +112,7 @@ void FaultInjector::lose_machines() {
   }
 }
 
-/// They run on, and may serve among themselves.
+/// Isolates machines that keep running, and that may still form a Primary Component.
 void FaultInjector::cut_machines_off(std::size_t count) {
   if (!cut_off_.empty() || !targets_.cluster.links.is_intact()) return;
   while (cut_off_.size() < count) cut_off_.insert(random_node());
@@ -124,7 +123,7 @@ void FaultInjector::cut_machines_off(std::size_t count) {
       targets_.cut_power(node);
       continue;
     }
-    if (env_.trace.enabled()) env_.trace.log(node.value, "is cut off from everybody");
+    if (env_.trace.enabled()) env_.trace.log(node.value, "isolated from peers and coordinator");
     targets_.network.block(node, Network::Direction::ToAgent, duration);
     targets_.network.block(node, Network::Direction::ToCoordinator, duration);
   }
@@ -137,9 +136,11 @@ void FaultInjector::cut_machines_off(std::size_t count) {
   });
 }
 
-/// Of a node, or of the computer on which commands run.
+/// Temporarily shifts the clock of a node or of the coordinator.
 void FaultInjector::jump_clock() {
-  std::function<void(Duration)> shift = [this](Duration offset) { targets_.coordinator.shift_clock(offset); };
+  std::function<void(Duration)> shift = [this](Duration offset) {
+    targets_.coordinator.shift_clock(offset);
+  };
   if (env_.rng.percent(70)) {
     shift = [&machine = random_machine()](Duration offset) { machine.shift_clock(offset); };
   }
@@ -158,12 +159,13 @@ void FaultInjector::slow_disk(SimMachine& machine) {
   env_.queue.after(env_.rng.between(1s, 40s), [&machine] { machine.slow_disk(false); });
 }
 
-/// Another copy of the ledger, or an older one, wants the node's layers off and its data gone.
+/// Sends a teardown and wipe request from another coordinator. The agent must reject it.
 void FaultInjector::send_foreign_spec(const NodeId& node) {
   AgentProcess& agent = *targets_.agents.at(node);
   const auto& last = agent.last_assigned();
-  // A node that belongs to nobody yet obeys whoever its installer let in.
-  if (!last || agent.persistent_state() == nullptr || agent.persistent_state()->cluster.empty()) return;
+  // A node that has no cluster yet rightly accepts any authenticated coordinator.
+  if (!last || agent.persistent_state() == nullptr || agent.persistent_state()->cluster.empty())
+    return;
   protocol::Assign assign = *last;
   if (env_.rng.percent(50)) --assign.term;
   assign.instance = InstanceId("00000000000000ff");

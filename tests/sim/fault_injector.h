@@ -1,4 +1,4 @@
-// Faults: what strikes by time; what strikes at a place is in the models themselves.
+// Injects the timed faults. The models inject those that are tied to a particular operation.
 
 #pragma once
 
@@ -15,7 +15,7 @@ namespace skep::sim {
 
 class FaultInjector {
  public:
-  /// Everything outlives it.
+  /// All targets must outlive the injector.
   struct Targets {
     Network& network;
     Cluster& cluster;
@@ -28,8 +28,9 @@ class FaultInjector {
 
   FaultInjector(Environment& env, Targets targets) : env_(env), targets_(std::move(targets)) {}
 
+  /// Schedules every enabled fault. Each repeats until the profile's faults end.
   void start();
-  /// Machines that run, and that nobody hears for a long time.
+  /// Returns the machines that are running but unreachable for a long time.
   const std::set<NodeId>& cut_off() const { return cut_off_; }
 
  private:

@@ -1,4 +1,4 @@
-// Files: what a model of a program reads and writes on its machine's disks.
+// The file system interface for the models of programs.
 
 #pragma once
 
@@ -11,12 +11,12 @@ namespace skep::sim {
 class Files {
  public:
   virtual ~Files() = default;
-  /// Nothing: no such file.
+  /// Returns nullopt if the file does not exist.
   virtual std::optional<std::string> read(const std::string& path) const = 0;
-  /// Synced: it survives a power cut.  Missing folders are made.
+  /// Writes durably, creating parent directories as needed.
   virtual void write(const std::string& path, const std::string& text) = 0;
-  virtual void remove(const std::string& path) = 0;  // with everything below it
-  /// Names in the folder; nothing: no such folder.
+  virtual void remove(const std::string& path) = 0;  ///< Recursive.
+  /// Returns the entry names, or nullopt if the directory does not exist.
   virtual std::optional<std::vector<std::string>> list(const std::string& directory) const = 0;
 };
 

@@ -1,7 +1,7 @@
-// Links: which machines hear one another now, beside the coordinator's own ways to them.
+// Tracks which machines can reach each other. See network.h for their links to the coordinator.
 //
-// One partition at a time; it parts the machines in two.  A one-way loss is the same to a group
-// that wants every word acknowledged.
+// There is at most one partition, with two sides. One-way loss is not modeled, because it has the
+// same effect on protocols that acknowledge every message.
 
 #pragma once
 
@@ -17,16 +17,15 @@ class Links {
   bool connected(const NodeId& a, const NodeId& b) const {
     return isolated_.contains(a) == isolated_.contains(b);
   }
-  /// Parts these from all others; nobody: the links are whole again.
+  /// Separates these machines from all others. An empty set heals the partition.
   void partition(std::set<NodeId> isolated) { isolated_ = std::move(isolated); }
   bool is_intact() const { return isolated_.empty() && frozen_.empty(); }
   const std::set<NodeId>& isolated() const { return isolated_; }
 
-  /// Whose member somebody has frozen: it hears none of the others, and they not it.  Nobody: it
-  /// goes on.
+  /// Marks the node's database member as frozen (`docker pause`). An empty ID unfreezes it.
   void freeze(const NodeId& node) { frozen_ = node; }
   bool is_frozen(const NodeId& node) const { return !frozen_.empty() && node == frozen_; }
-  /// Of members.
+  /// Like connected(), but a frozen member cannot communicate.
   bool members_connected(const NodeId& a, const NodeId& b) const {
     return connected(a, b) && (a == b || (!is_frozen(a) && !is_frozen(b)));
   }

@@ -1,5 +1,4 @@
-// Machine: what an agent's process and the coordinator's installer find: a host that can be cut
-// from its power.
+// The interface through which a simulated agent uses its machine.
 
 #pragma once
 
@@ -19,31 +18,32 @@ class Machine {
 
   virtual const NodeId& node() const = 0;
   virtual bool is_on() const = 0;
-  /// Counts boots: what was begun in a former one never ends.
+  /// Increases on every power change, so that work from an earlier boot can be cancelled.
   virtual std::uint64_t boot_count() const = 0;
   virtual std::string boot_id() const = 0;
   virtual protocol::HostFacts facts() const = 0;
-  /// How far the host's clock is from the world's.
+  /// The host's clock minus the true time.
   virtual Duration clock_offset() const = 0;
 
-  /// The agent was installed, and its key pair made.
+  /// Whether the agent is installed and has its key pair.
   virtual bool is_installed() const = 0;
   virtual const std::string& agent_version() const = 0;
   virtual std::string agent_key() const = 0;
   virtual std::string certificate_request() const = 0;
 
-  /// Its disk takes its time.
+  /// Whether disk writes are currently slow.
   virtual bool is_slow() const = 0;
   virtual bool engine_hangs(const agent::CallDocker& call) const = 0;
   virtual std::optional<std::string> file(const std::string& path) const = 0;
   virtual agent::EffectResult execute(const agent::Effect& effect) = 0;
-  /// As far as the power lasted.
+  /// Executes an effect that is interrupted by a power failure.
   virtual void execute_partially(const agent::Effect& effect) = 0;
-  /// As agent/runtime/watchers/log_follower.h: from its last start on, also what it has said already.
+  /// Streams the container's log from its last start, including the lines already written.
   virtual void follow_log(const std::string& container) = 0;
-  /// The agent has ended, and its streams with it.
+  /// Called when the agent exits.
   virtual void stop_following_logs() = 0;
-  /// A program that hears no signal uses up all the grace that its stop was given.
+  /// Returns the grace period if `effect` stops a container that ignores SIGTERM, and otherwise
+  /// zero.
   virtual Duration stop_delay(const agent::Effect& effect) const = 0;
 };
 

@@ -39,7 +39,8 @@ int replay(const CommandLine& command) {
 
 void print_failure(const Options& options, const Violation& violation, bool may_shrink) {
   // Shrinking repeats the run dozens of times, which is too slow with --fault-minutes.
-  Options shown = may_shrink && options.faults.fault_minutes == 0 ? shrink(options, violation) : options;
+  Options shown =
+      may_shrink && options.faults.fault_minutes == 0 ? shrink(options, violation) : options;
   shown.tracing = Tracing::Tail;
   const RunResult result = World(shown).run();
   for (const std::string& line : result.trace_tail) std::puts(line.c_str());
@@ -90,8 +91,7 @@ int simulate(CommandLine command) {
     print_failure(batch->runs[run.index], run.violation, &run == result.failures.data());
   }
   print(result.stats);
-  std::printf("%.1f runs per second\n",
-              static_cast<double>(result.stats.runs) / elapsed.count());
+  std::printf("%.1f runs per second\n", static_cast<double>(result.stats.runs) / elapsed.count());
   std::vector<std::string> problems = coverage_gaps(result.stats, command);
   if (result.worker_crashed) problems.emplace_back("a worker crashed");
   for (const std::string& problem : problems) std::printf("FAILED %s\n", problem.c_str());

@@ -14,25 +14,25 @@ using namespace std::chrono_literals;
 
 namespace {
 
-// A NodeSpec of fifty nodes has about 20 KiB (protocol/limits.h); all else is less.
+// The largest message is a NodeSpec, which is about 20 KiB for fifty nodes.
 constexpr std::size_t kMaxMessageSize = 32 * 1024;
 
 // Peers of different builds are simulated as the current minor version and the next one.
 static_assert(protocol::kVersionMinor == 0,
               "there is now an older minor version: simulate a peer that lacks the new fields");
 
-// An envelope begins with its size, and its version in three bytes (protocol/README.md).
+// An envelope starts with its size and three version bytes (protocol/README.md).
 constexpr std::size_t kMinorOffset = 3;
 constexpr std::size_t kKindOffset = 4;
 
-/// One field more, at the end of the body, which is last: a build of the next minor has it.
+/// Appends a field to the message body, as a peer of the next minor version would.
 void add_unknown_field(std::string& bytes, std::uint64_t sequence) {
   const std::size_t sequence_size = sequence < 0x80      ? 1
-                             : sequence < 0x100   ? 2
-                             : sequence < 0x10000 ? 3
-                                                  : 5;
+                                    : sequence < 0x100   ? 2
+                                    : sequence < 0x10000 ? 3
+                                                         : 5;
   const std::size_t body = kKindOffset + 1 + sequence_size;
-  // A map of up to 15 fields has its size in its first byte, a larger one in the two behind it.
+  // MessagePack stores a map's size in the first byte up to 15, and otherwise in the next two.
   const auto first = static_cast<unsigned char>(bytes[body]);
   const bool small = first < 0x90;
   const int fields = small ? first - 0x80 : static_cast<unsigned char>(bytes[body + 2]);
@@ -87,7 +87,7 @@ void Network::disconnect(Connection& connection) {
   if (!connection.up) return;
   ++connection.session;
   connection.up = false;
-  // Heartbeats tell the agent some time later.
+  // The agent notices after a delay, through missed heartbeats.
   env_.queue.after(env_.rng.between(1ms, 800ms), [&connection, session = connection.session] {
     if (connection.session == session && connection.dialing) connection.agent.on_disconnected();
   });
@@ -96,7 +96,7 @@ void Network::disconnect(Connection& connection) {
 void Network::try_to_connect(const NodeId& node) {
   Connection& connection = connections_[node];
   if (connection.up || !connection.dialing || !listening_) return;
-  // Reconnect interval: at most 1 s.  Later than the word of the break.
+  // The agent retries within 1 s. The lower bound keeps this after its disconnect notification.
   env_.queue.after(env_.rng.between(801ms, 1800ms), [this, node, session = connection.session] {
     Connection& current = connections_[node];
     const auto key = admitted_.find(node);
@@ -122,7 +122,8 @@ void Network::block(const NodeId& node, Direction direction, Duration time) {
   });
 }
 
-std::string Network::serialize(const Connection& connection, Direction direction, const protocol::Message& message) {
+std::string Network::serialize(const Connection& connection, Direction direction,
+                               const protocol::Message& message) {
   const std::uint64_t sequence = ++sequence_;
   const bool to_agent = direction == Direction::ToAgent;
   const std::string& from = to_agent ? coordinator_.build : connection.agent.build;
@@ -145,13 +146,14 @@ void Network::transmit(const NodeId& node, Direction direction, const protocol::
   if (env_.queue.now() < connection.blocked_until[index]) return;
   if (env_.inject(Fault::MessageLost)) return;
   const bool late = env_.inject(Fault::MessageLate);
-  // What is said in one breath travels as one piece.
+  // Messages sent at the same instant arrive together.
   const bool same_batch = connection.last_sent[index] == env_.queue.now();
   connection.last_sent[index] = env_.queue.now();
-  const Tick arrival = late          ? env_.queue.now() + env_.rng.between(100ms, 4s)
-                    : same_batch ? connection.last_arrival[index]
-                                  : env_.queue.now() + env_.rng.between(0ms, 5ms);
-  EventQueue::Callback deliver = [this, &entry, direction, session = connection.session, bytes = std::move(bytes)] {
+  const Tick arrival = late         ? env_.queue.now() + env_.rng.between(100ms, 4s)
+                       : same_batch ? connection.last_arrival[index]
+                                    : env_.queue.now() + env_.rng.between(0ms, 5ms);
+  EventQueue::Callback deliver = [this, &entry, direction, session = connection.session,
+                                  bytes = std::move(bytes)] {
     if (entry.second.session == session) arrive(entry, direction, bytes);
   };
   if (env_.inject(Fault::MessageTwice)) {
@@ -166,7 +168,7 @@ void Network::transmit(const NodeId& node, Direction direction, const protocol::
 
 void Network::arrive(Connections::value_type& node, Direction direction, const std::string& bytes) {
   auto envelope = protocol::decode(bytes);
-  CHECK(envelope.has_value(), "one end cannot read what the other wrote");
+  CHECK(envelope.has_value(), "a peer cannot decode a message");
   const bool to_agent = direction == Direction::ToAgent;
   if (to_agent ? !node.second.dialing : !listening_) return;
   const Peer& peer = to_agent ? node.second.agent : coordinator_;

@@ -1,10 +1,9 @@
-// Network: the way between agents and the coordinator, with the real codec at both ends.
+// Simulates the connections between agents and the coordinator, using the real codec.
 //
-// Faults: a message is late, lost, said twice or overtaken, a connection breaks, a way is cut in
-// one direction, an end dies.  A message of a connection that broke is gone.
+// Messages can be delayed, lost, duplicated or reordered. A connection can be blocked in one
+// direction, or break and lose the messages in flight.
 //
-// Ends of different builds are a minor version apart: the younger one says more than the older one
-// knows, and hears nothing of what is new.
+// Peers of different builds are one minor version apart: the newer one sends an unknown field.
 
 #pragma once
 
@@ -21,11 +20,11 @@
 
 namespace skep::sim {
 
-/// One end of a connection; given by whoever lives there now.
+/// One end of a connection.
 struct Peer {
-  std::string build;                   // "0.1.0"
-  std::function<void()> on_connected;     // agents only
-  std::function<void()> on_disconnected;  // agents only
+  std::string build;                      ///< For example "0.1.0".
+  std::function<void()> on_connected;     ///< Agents only.
+  std::function<void()> on_disconnected;  ///< Agents only.
   std::function<void(const NodeId& from, std::uint64_t sequence, protocol::Message&&)> on_message;
 };
 
@@ -35,22 +34,23 @@ class Network {
 
   explicit Network(Environment& env) : env_(env) {}
 
-  /// The coordinator listens, to whom it admitted before, too; all is gone with
-  /// forget_coordinator().
+  /// Accepts connections from admitted agents, including those admitted earlier.
   void listen(Peer peer);
   void admit(const NodeId& node, const std::string& key);
+  /// Drops all connections and admitted keys.
   void stop_listening();
 
-  /// An agent dials with its key until it hangs up.
+  /// Connects an agent, and keeps reconnecting until hang_up().
   void dial(const NodeId& node, const std::string& key, Peer peer);
   void hang_up(const NodeId& node);
 
   void to_agent(const NodeId& node, const protocol::Message& message);
   void to_coordinator(const NodeId& node, const protocol::Message& message);
 
-  /// Nothing passes this way for so long; heartbeats break the connection meanwhile.
+  /// Drops all traffic in one direction for `time`. After a few seconds, this breaks the
+  /// connection.
   void block(const NodeId& node, Direction direction, Duration time);
-  /// The connection breaks; the agent dials again.
+  /// Breaks the connection. The agent reconnects.
   void cut(const NodeId& node);
 
  private:
@@ -59,17 +59,18 @@ class Network {
     std::string key;
     bool dialing = false;
     bool up = false;
-    std::uint64_t session = 0;         // of this connection; what is under way in a former one is gone
-    std::array<Tick, 2> last_sent{};     // when the last message of a way was sent
-    std::array<Tick, 2> last_arrival{};     // and when it arrives
-    std::array<Tick, 2> blocked_until{};  // until then
+    std::uint64_t session = 0;        ///< Messages from an earlier session are dropped.
+    std::array<Tick, 2> last_sent{};  ///< The arrays are indexed by Direction.
+    std::array<Tick, 2> last_arrival{};
+    std::array<Tick, 2> blocked_until{};
   };
 
   void try_to_connect(const NodeId& node);
   void disconnect(Connection& connection);
   bool is_blocked(const Connection& connection) const;
   using Connections = std::map<NodeId, Connection>;
-  std::string serialize(const Connection& connection, Direction direction, const protocol::Message& message);
+  std::string serialize(const Connection& connection, Direction direction,
+                        const protocol::Message& message);
   void transmit(const NodeId& node, Direction direction, const protocol::Message& message);
   void arrive(Connections::value_type& node, Direction direction, const std::string& bytes);
 

@@ -16,13 +16,10 @@ using protocol::Stage;
 
 namespace {
 
-// Of a hundred downs.
 constexpr std::uint64_t kPurgePercent = 20;
-// Who has nothing else to do reads one time in so many; and takes an `up` no further than
-// somewhere.
+// How often an idle operator runs `status`, stops `up` at an earlier stage, and resumes a node.
 constexpr std::uint64_t kStatusOneIn = 10;
 constexpr std::uint64_t kPartialUpOneIn = 10;
-// A pause ends at one look in so many.
 constexpr std::uint64_t kResumeOneIn = 4;
 
 /// Returns the suggested value of --lose-after, occasionally mistyped.
@@ -41,8 +38,8 @@ void Operator::start() {
 bool Operator::is_done() const {
   const FaultProfile& profile = env_.profile;
   return !env_.faults_active() && !wants_down_ && downs_done_ >= profile.final_down_cycles &&
-         !coordinator_.is_running() && coordinator_.final_view() && coordinator_.operation() == OperationKind::Up &&
-         started_at_ >= profile.faults_end;
+         !coordinator_.is_running() && coordinator_.final_view() &&
+         coordinator_.operation() == OperationKind::Up && started_at_ >= profile.faults_end;
 }
 
 void Operator::schedule_turn() {
@@ -50,7 +47,7 @@ void Operator::schedule_turn() {
     if (hooks_.has_quirks()) fix_reported_quirks();
     if (hooks_.has_quirks() && !coordinator_.is_running()) hooks_.give_disks();
     if (unattended_.poll(hooks_.has_quirks())) {
-      // The service starts no machine: the power is back some time.
+      // The service does not start machines, so assume that the power eventually returns.
       if (!env_.faults_active()) hooks_.switch_on();
     } else if (!coordinator_.is_running()) {
       take_turn();
@@ -61,22 +58,24 @@ void Operator::schedule_turn() {
 
 void Operator::fix_reported_quirks() {
   if (!coordinator_.is_running() && !coordinator_.final_view()) return;
-  const coordinator::View view = coordinator_.is_running() ? coordinator_.view() : *coordinator_.final_view();
+  const coordinator::View view =
+      coordinator_.is_running() ? coordinator_.view() : *coordinator_.final_view();
   if (view.error) hooks_.fix_quirk(NodeId(view.failed_node), view.error->reason);
   for (const coordinator::NodeView& node : view.nodes) {
     hooks_.fix_quirk(node.name, node.why.reason);
   }
 }
 
+/// Chooses and starts the next command.
 void Operator::take_turn() {
   const FaultProfile& profile = env_.profile;
-  // What was said to be off may be switched on again.
+  // The recovery is over, so the hosts that were confirmed off may start again.
   if (!env_.confirmed_off.empty()) {
     env_.confirmed_off.clear();
     hooks_.switch_on();
   }
   if (replacing_ || destroyed_) return finish_replace();
-  // Maintenance ends some time; nothing else goes on before that.
+  // Paused nodes are resumed at the latest when the faults end.
   const bool resumes = !env_.faults_active() || env_.rng.one_in(kResumeOneIn);
   if (auto nodes = paused_nodes(); !nodes.empty() && resumes) {
     started_at_ = env_.queue.now();
@@ -84,28 +83,28 @@ void Operator::take_turn() {
   }
   if (wants_down_ && coordinator_.final_view() && !last_succeeded()) hooks_.switch_on();
   if (wants_down_ && last_succeeded()) {
-    // Some make up their minds about the data only then.
+    // Sometimes the data is deleted only after the `down`.
     if (!coordinator_.wipes_data() && env_.inject(Fault::DataWiped)) {
       if (env_.rng.percent(50)) return run(OperationKind::Down, true);
       lose_newest_rows();
     }
     wants_down_ = false;
-    if (down_is_repair_) recovery_method_ = "by down and up";
+    if (down_is_repair_) recovery_method_ = "down and up";
     if (started_at_ >= profile.faults_end && !std::exchange(down_is_repair_, false)) ++downs_done_;
-    // A machine may end while all of it rests.
+    // Sometimes a machine is replaced while the cluster is down.
     const bool can_replace = env_.faults_active() && profile.rate(Fault::MachineReplaced) > 0;
     return can_replace && env_.rng.percent(50) ? replace() : run(OperationKind::Up);
   }
-  // Machines that are gone, and nobody serves: most go on without them.
+  // In an outage with unavailable machines, usually recover without them.
   if (!env_.unavailable.empty() && !hooks_.has_primary() && env_.rng.percent(70)) return recover();
-  // Nor does a command see anybody serve where only those do that are cut off.
+  // It also looks like an outage if only unreachable members are serving.
   const bool appears_down = coordinator_.final_view() && !coordinator_.final_view()->serving;
   if (!hooks_.cut_off().empty() && appears_down && env_.rng.percent(50)) return recover();
   if (env_.faults_active()) {
     if (env_.is_before_faults() && last_succeeded()) return;
     if (coordinator_.operation() != OperationKind::Watch && env_.inject(Fault::Unattended))
       return unattended_.start();
-    // Some change their minds in the middle.
+    // Sometimes abandon an unfinished `down`.
     if (wants_down_ && env_.rng.one_in(4)) wants_down_ = false;
     const std::uint64_t replaced = profile.rate(Fault::MachineReplaced);
     const bool may_replace = hooks_.has_primary() || env_.rng.one_in(4);
@@ -126,13 +125,13 @@ void Operator::take_turn() {
                        coordinator_.final_view()->error->code == Code::Refused;
   if (refused) apply_suggested_fix(*coordinator_.final_view());
   if (std::exchange(wants_recover_, false) && !wants_down_) return recover();
-  // What `up` cannot mend by itself: the words say that nothing moves, and a person looks.
+  // `up` has failed and Galera cannot restore itself, so force a new bootstrap.
   if (!wants_down_ && coordinator_.final_view() && !last_succeeded() && hooks_.needs_bootstrap()) {
     if (env_.rng.percent(50)) return recover();
     wants_down_ = true;
     down_is_repair_ = true;
   }
-  // A machine whose agent the ledger does not know gets it by `up`, and hears of the `down` then.
+  // `down` cannot reach an agent that the ledger does not know. `up` enrolls it.
   const bool down_failed = wants_down_ && coordinator_.final_view() && !last_succeeded();
   if (down_failed && env_.rng.one_in(4)) return run(OperationKind::Up);
   if (!wants_down_ && (last_succeeded() || refused) && started_at_ >= profile.faults_end) {
@@ -189,9 +188,10 @@ void Operator::apply_suggested_fix(const coordinator::View& view) {
 void Operator::run(OperationKind operation, bool wipe_data) {
   started_at_ = env_.queue.now();
   has_wiped_ = has_wiped_ || wipe_data;
-  coordinator::Request request{.kind = operation,
-                               .purge = operation == OperationKind::Down && env_.rng.percent(kPurgePercent),
-                               .wipe_data = wipe_data};
+  coordinator::Request request{
+      .kind = operation,
+      .purge = operation == OperationKind::Down && env_.rng.percent(kPurgePercent),
+      .wipe_data = wipe_data};
   if (operation == OperationKind::Up) request.lose_after = std::exchange(lose_after_, std::nullopt);
   if (operation == OperationKind::Up && env_.faults_active() && env_.rng.one_in(kPartialUpOneIn)) {
     constexpr std::array kStages{Stage::Prepared, Stage::Quorate, Stage::Swarmed, Stage::Networked};
@@ -200,7 +200,7 @@ void Operator::run(OperationKind operation, bool wipe_data) {
   coordinator_.run(request);
 }
 
-/// The data folder of who was stopped last is taken away: that loss has to be named.
+/// Removes the data directory of the member that stopped last, which forces a --lose-after.
 void Operator::lose_newest_rows() {
   const NodeId last(coordinator_.ledger().get(coordinator::fact::kLastMember));
   if (last.empty() || !coordinator_.has_current_ledger()) return;
@@ -215,8 +215,8 @@ void Operator::pause() {
   coordinator_.run({.kind = OperationKind::Pause, .pause = {node}});
 }
 
-/// Some leave out what has no power, and say that it has none; some name what runs, and what is
-/// only silent.  Where a provider knows better anybody may vouch for it.
+/// Runs `skep recover`, possibly excluding nodes that are off, silent or even healthy. A false
+/// claim that a machine is off is made only if the provider can check it.
 void Operator::recover() {
   started_at_ = env_.queue.now();
   coordinator::Request request{.kind = OperationKind::Recover};
@@ -238,11 +238,11 @@ void Operator::recover() {
   if (coordinator_.final_view() && !last_succeeded()) {
     request.lose_after = loss_as_typed(coordinator_.final_view()->lose_after, env_.rng);
   }
-  if (hooks_.needs_bootstrap()) recovery_method_ = "by recover";
+  if (hooks_.needs_bootstrap()) recovery_method_ = "recover";
   coordinator_.run(request);
 }
 
-/// As the last command saw them.
+/// Appends the nodes that the last command could not reach.
 void Operator::add_silent(std::vector<NodeId>& nodes) const {
   if (!coordinator_.final_view()) return;
   for (const coordinator::NodeView& node : coordinator_.final_view()->nodes) {
@@ -251,13 +251,13 @@ void Operator::add_silent(std::vector<NodeId>& nodes) const {
   }
 }
 
-/// Most are exchanged because they are broken.
+/// Prefers a machine that is off, since most replacements are due to a failure.
 void Operator::replace() {
   const auto& nodes = coordinator_.config().nodes;
   const auto powered_off = hooks_.powered_off();
   replacing_ = !powered_off.empty() && env_.rng.percent(60)
-                  ? powered_off[env_.rng.below(powered_off.size())]
-                  : nodes[env_.rng.below(nodes.size())].name;
+                   ? powered_off[env_.rng.below(powered_off.size())]
+                   : nodes[env_.rng.below(nodes.size())].name;
   coordinator_.run({.kind = OperationKind::Observe});
 }
 
@@ -267,15 +267,14 @@ void Operator::finish_replace() {
     const auto& view = coordinator_.final_view();
     const auto powered_off = hooks_.powered_off();
     const bool is_off = std::ranges::find(powered_off, node) != powered_off.end();
-    // By the ledger that is there now, too: the command looks and ends under one lock.
-    const bool has_status =
-        coordinator_.operation() == OperationKind::Observe && view && !view->error && coordinator_.has_current_ledger();
-    // Whoever took part leaves in order first, and where it cannot any more the command looks
-    // again.
+    // The real command checks and destroys under one lock, so the ledger cannot change in between.
+    const bool has_status = coordinator_.operation() == OperationKind::Observe && view &&
+                            !view->error && coordinator_.has_current_ledger();
+    // An active node must leave gracefully first. If it has lost power since, the status is stale.
     const bool is_active = has_status && std::ranges::any_of(view->nodes, [&](const auto& entry) {
-                              return entry.name == node && coordinator::is_in_primary(entry);
-                            });
-    // Nobody here ends a host of a person's own.
+                             return entry.name == node && coordinator::is_in_primary(entry);
+                           });
+    // The hosts provider cannot power off a machine.
     const bool can_destroy = is_off || !coordinator_.uses_hosts_provider();
     if (has_status && can_destroy && !(is_active && is_off) && may_destroy(*view, node, is_off) &&
         hooks_.is_replicated(node)) {
@@ -284,16 +283,16 @@ void Operator::finish_replace() {
       destroyed_ = node;
     }
   }
-  // No command goes on before that is written.
+  // Run no other command until the ledger has forgotten the machine.
   if (destroyed_ && !coordinator_.forget_machine(*destroyed_)) return;
-  // Some want one node less for a while.
+  // Sometimes continue with one node fewer for a while.
   const bool shrinks = env_.profile.rate(Fault::NodeTakenOut) > 0 && env_.rng.percent(50);
   if (shrinks && destroyed_) coordinator_.remove_from_config(*destroyed_);
   destroyed_.reset();
   run(OperationKind::Up);
 }
 
-/// Where its disk is gone, what was on it alone may be given up, as the words say.
+/// If the machine is already off, accepts the loss of the commits that only it had.
 bool Operator::may_destroy(const coordinator::View& view, const NodeId& node, bool is_off) {
   const auto refusal = coordinator::check_removal(view, node, is_off);
   if (!refusal || !is_off) return !refusal;

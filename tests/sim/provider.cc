@@ -27,9 +27,9 @@ SimMachine* SimProvider::find_machine(const NodeId& node) const {
 Result<coordinator::ProviderEnvironment> SimProvider::prepare() {
   if (uses_hosts_provider()) return coordinator::HostsProvider(hooks_.config()).prepare();
   return coordinator::ProviderEnvironment{.private_subnet = "10.77.0.0/24",
-                             .listen = "10.77.0.1",
-                             .dial = "10.77.0.1",
-                             .registry = has_registry_ ? kRegistry : ""};
+                                          .listen = "10.77.0.1",
+                                          .dial = "10.77.0.1",
+                                          .registry = has_registry_ ? kRegistry : ""};
 }
 
 MachineDescription SimProvider::describe(const SimMachine& machine) const {
@@ -53,9 +53,10 @@ Result<std::vector<MachineDescription>> SimProvider::describe() {
 
 Result<MachineDescription> SimProvider::order(const NodeId& node) {
   if (fails()) return Error{Code::Unavailable, "the provider does not answer"};
-  // A name that is wrong costs nothing here: there is no such place to put a machine.
+  // The set of machines is fixed, so an order for a misspelled name fails.
   if (!machines_.contains(node)) return Error{Code::Unavailable, "no quota for " + node.value};
-  if (env_.unavailable.contains(node)) return Error{Code::Unavailable, "it does not start"};
+  if (env_.unavailable.contains(node))
+    return Error{Code::Unavailable, "the machine failed to start"};
   hooks_.switch_on(node);
   return describe(*machines_.at(node));
 }
@@ -68,8 +69,9 @@ Result<void> SimProvider::reachable(const NodeId& node) {
   return {};
 }
 
-Result<coordinator::EnrollmentResult> SimProvider::install(const NodeId& node, const coordinator::AgentEnrollment&) {
-  // A host keeps its name: under another one nobody gets this far.
+Result<coordinator::EnrollmentResult> SimProvider::install(const NodeId& node,
+                                                           const coordinator::AgentEnrollment&) {
+  // Installing a host under a different name is not simulated.
   if (!machines_.contains(node)) return Error{Code::Unavailable, "connection refused"};
   SimMachine& machine = *machines_.at(node);
   if (!machine.is_on() || fails()) {

@@ -1,4 +1,5 @@
-// Provider and installer over the world's machines: of the playground, or a person's own hosts.
+// The provider and installer for simulated machines. Acts as the playground or the hosts provider,
+// depending on skep.yaml.
 
 #pragma once
 
@@ -13,15 +14,16 @@ namespace skep::sim {
 
 class SimProvider : public ProviderApi {
  public:
-  /// `switched_on` and `installed` let the world start what starts by itself.
+  /// Callbacks into the World, which boots machines and starts agents.
   struct Hooks {
     std::function<void(const NodeId&)> switch_on;
     std::function<void(const NodeId&)> on_installed;
-    /// As the command that runs has read it.
+    /// Returns skep.yaml as the running command read it.
     std::function<const coordinator::Config&()> config;
   };
 
-  SimProvider(Environment& env, std::map<NodeId, std::unique_ptr<SimMachine>>& machines, Hooks hooks)
+  SimProvider(Environment& env, std::map<NodeId, std::unique_ptr<SimMachine>>& machines,
+              Hooks hooks)
       : env_(env),
         machines_(machines),
         hooks_(std::move(hooks)),
@@ -31,12 +33,13 @@ class SimProvider : public ProviderApi {
   Result<std::vector<coordinator::Machine>> describe() override;
   Result<coordinator::Machine> order(const NodeId& node) override;
   Result<void> reachable(const NodeId& node) override;
-  Result<coordinator::EnrollmentResult> install(const NodeId& node, const coordinator::AgentEnrollment& home) override;
+  Result<coordinator::EnrollmentResult> install(const NodeId& node,
+                                                const coordinator::AgentEnrollment& home) override;
 
  private:
   coordinator::Machine describe(const SimMachine& machine) const;
   bool uses_hosts_provider() const;
-  /// Null: nothing is at that address.
+  /// Looks up by name, then by configured address. Returns null if neither matches.
   SimMachine* find_machine(const NodeId& node) const;
   bool fails() { return env_.inject(Fault::ProviderFails); }
 
@@ -44,7 +47,7 @@ class SimProvider : public ProviderApi {
   std::map<NodeId, std::unique_ptr<SimMachine>>& machines_;
   Hooks hooks_;
   bool has_registry_;
-  std::vector<coordinator::Machine> last_;  // as described last
+  std::vector<coordinator::Machine> last_;  ///< Repeated by Fault::ProviderIsStale.
 };
 
 }  // namespace skep::sim

@@ -1,7 +1,7 @@
-// Legacy: what a host brings along from before it was given to Skep, and how it goes.
+// Quirks are unusual host states, such as an occupied port or a disk with old data.
 //
-// Some of it Skep copes with by itself.  The rest it must refuse, or wait for, with words by which
-// a person clears it away; here one does so as soon as a command, or its screen, says them.
+// Skep must either cope with a quirk or report a reason code that identifies it. The simulated
+// operator applies the fix only after seeing that code, so a wrong diagnosis fails the run.
 
 #pragma once
 
@@ -23,27 +23,24 @@ struct QuirkTarget {
 struct Quirk {
   std::string_view name;
   void (*apply)(const QuirkTarget&);
-  /// The operator calls `clear` once Skep reports one of these. Empty if Skep must cope by itself.
+  /// The operator calls `fix` once Skep reports one of these. Empty if Skep must cope by itself.
   std::vector<Reason> reasons;
   void (*fix)(const QuirkTarget&);
-  /// He does it as often as it is said: a ledger may have been lost that knew of it.
+  /// Whether to repeat the fix on every report, because the ledger that recorded it may be lost.
   bool repeat_fix = false;
-  /// What stands behind it, and is said only then; it was laid with it.
+  /// A second quirk that `apply` also sets up, and that shows only after this one is fixed.
   const Quirk* next = nullptr;
 };
 
-/// Of its own system and programs.
 std::span<const Quirk> host_quirks();
-/// Of the engine, and what runs in it.
 std::span<const Quirk> docker_quirks();
 
-/// Of its disks.
 std::span<const Quirk> disk_quirks();
 
-/// All kinds.
+/// All of the above. A machine may start with one of these.
 const std::vector<Quirk>& initial_quirks();
 
-/// What somebody does on a host that runs; cleared away in the same way.
+/// Quirks that appear while the cluster is running.
 std::span<const Quirk> runtime_quirks();
 
 }  // namespace skep::sim

@@ -1,4 +1,4 @@
-// What stands on a host's disks from before, and what somebody does to them behind Skep's back.
+// Disk quirks: existing contents, and changes made while Skep is setting up the disk.
 
 #include <array>
 
@@ -12,7 +12,7 @@ using agent::Claim;
 using agent::Progress;
 
 constexpr const char* kSecondDevice = "/dev/vdc";
-constexpr const char* kOwnClusterTag = "skep.cluster=00000000000c1a57";  // of the cluster that is brought up
+constexpr const char* kOwnClusterTag = "skep.cluster=00000000000c1a57";
 
 fakes::FakeDisk& spare_disk(const QuirkTarget& target) {
   return target.host.disks().disks.at(kSpareDevice);
@@ -24,7 +24,7 @@ void put_backup(const QuirkTarget& target) {
   target.host.protect_disk(kSpareDevice);
 }
 
-/// One partition over the whole of it, as Skep itself makes it.
+/// Returns a table with one partition that spans the disk, as Skep creates it.
 std::string partition_table(const std::string& device, Bytes size) {
   Claim claim;
   claim.size = size;
@@ -34,8 +34,9 @@ std::string partition_table(const std::string& device, Bytes size) {
          ", size= " + std::to_string(plan.partition.size) + ", type=" + plan.partition.type + "\n";
 }
 
-/// As a cluster left it whose machine this disk was in.
-void put_volume_group(const QuirkTarget& target, const std::string& device, const std::string& tag) {
+/// Sets up the disk as an earlier Skep cluster would have left it.
+void put_volume_group(const QuirkTarget& target, const std::string& device,
+                      const std::string& tag) {
   fakes::FakeDisks& disks = target.host.disks();
   fakes::FakeDisk& disk = disks.disks.at(device);
   const std::string partition = agent::first_partition(device);
@@ -73,7 +74,7 @@ void put_foreign_claim(const QuirkTarget& target) {
 }
 
 void deactivate_and_give(const QuirkTarget& target) {
-  // `vgchange --activate n`, which leaves alone what is mounted.
+  // Simulates `vgchange --activate n`.
   for (const auto& [name, group] : target.host.disks().groups) {
     if (group.device.starts_with(kSpareDevice)) target.host.disks().active.erase(name);
   }
@@ -97,12 +98,15 @@ const std::vector kDiskMustBeGiven{Reason::NoUsableDisk,       Reason::GivenDisk
                                    Reason::PartitionLost,      Reason::PhysicalVolumeLost,
                                    Reason::ForeignVolumeGroup, Reason::FileSystemLost};
 
-const Quirk kFormerDisk{
-    .name = "a disk of a former cluster",
-    .apply = [](const QuirkTarget& target) { put_volume_group(target, kSpareDevice, "skep.cluster=00000000000bee5"); },
-    .reasons = kDiskMustBeGiven,
-    .fix = deactivate_and_give,
-    .repeat_fix = true};
+const Quirk kFormerDisk{.name = "a disk of a former cluster",
+                        .apply =
+                            [](const QuirkTarget& target) {
+                              put_volume_group(target, kSpareDevice,
+                                               "skep.cluster=00000000000bee5");
+                            },
+                        .reasons = kDiskMustBeGiven,
+                        .fix = deactivate_and_give,
+                        .repeat_fix = true};
 
 // clang-format off
 const std::array kDiskQuirks{
@@ -112,20 +116,20 @@ const std::array kDiskQuirks{
            .reasons = {Reason::DiskClaimedByOtherCluster},
            .fix = [](const QuirkTarget& target) { target.host.files().remove(agent::kClaimPath); },
            .next = &kFormerDisk},
-    Quirk{.name = "a backup that may go",
+    Quirk{.name = "an expendable backup",
            .apply = put_backup,
            .reasons = kDiskMustBeGiven,
            .fix = [](const QuirkTarget& target) { target.host.offer_disk(kSpareDevice); },
            .repeat_fix = true},
-    Quirk{.name = "a backup that may go, on a disk without a serial",
+    Quirk{.name = "an expendable backup on a disk without a serial",
            .apply = [](const QuirkTarget& target) { spare_disk(target).serial.clear(); put_backup(target); },
            .reasons = kDiskMustBeGiven,
            .fix = [](const QuirkTarget& target) { target.host.empty_disk(kSpareDevice); }},
-    Quirk{.name = "two empty disks, of which one is named",
+    Quirk{.name = "two empty disks, resolved in skep.yaml",
            .apply = [](const QuirkTarget& target) { target.host.disks().add(kSecondDevice, gib(8), "SK-2"); },
            .reasons = {Reason::AmbiguousDisk},
            .fix = [](const QuirkTarget& target) { target.host.configured_disk = kSecondDevice; }},
-    Quirk{.name = "two empty disks, of which one is given",
+    Quirk{.name = "two empty disks, resolved by skep disk give",
            .apply = [](const QuirkTarget& target) { target.host.disks().add(kSecondDevice, gib(8), "SK-2"); },
            .reasons = {Reason::AmbiguousDisk},
            .fix = [](const QuirkTarget& target) { target.host.offer_disk(kSecondDevice); },
@@ -137,7 +141,7 @@ const std::array kDiskQuirks{
            },
            .reasons = {Reason::VolumeGroupNameConflict},
            .fix = rename_volume_group},
-    Quirk{.name = "its own former volume group on another disk",
+    Quirk{.name = "this cluster's old volume group on another disk",
            .apply = [](const QuirkTarget& target) {
              target.host.disks().add(kSecondDevice, gib(8), "SK-2");
              put_volume_group(target, kSecondDevice, kOwnClusterTag);
@@ -148,11 +152,11 @@ const std::array kDiskQuirks{
            .apply = [](const QuirkTarget& target) { spare_disk(target).serial.clear(); }},
     Quirk{.name = "a disk of 3 TiB",
            .apply = [](const QuirkTarget& target) { spare_disk(target).content.size = gib(3072); }},
-    Quirk{.name = "a kernel that must be told of partitions",
+    Quirk{.name = "a kernel that does not scan partition tables",
            .apply = [](const QuirkTarget& target) { target.host.disks().parses_partitions = false; }},
     Quirk{.name = "a slow udev",
            .apply = [](const QuirkTarget& target) { target.host.disks().delays_device_nodes = true; }},
-    Quirk{.name = "somebody who mounts the disk once it is claimed",
+    Quirk{.name = "disk mounted during setup",
            .apply = [](const QuirkTarget& target) {
              target.host.on_claim = [](HostModel& host, const Claim&) {
                return host.disks().disks.at(kSpareDevice).in_use = true;
@@ -160,7 +164,7 @@ const std::array kDiskQuirks{
            },
            .reasons = {Reason::DeviceInUse, Reason::NoUsableDisk},
            .fix = [](const QuirkTarget& target) { spare_disk(target).in_use = false; }},
-    Quirk{.name = "somebody who removes the partition",
+    Quirk{.name = "partition removed during setup",
            .apply = [](const QuirkTarget& target) {
              target.host.on_claim = [](HostModel& host, const Claim& claim) {
                if (claim.step(agent::kPartitionStep) != Progress::Done) return false;
@@ -174,11 +178,11 @@ const std::array kDiskQuirks{
            .reasons = kDiskMustBeGiven,
            .fix = empty_and_give,
            .repeat_fix = true},
-    Quirk{.name = "somebody who puts another disk in its place",
+    Quirk{.name = "disk swapped during setup",
            .apply = [](const QuirkTarget& target) {
              target.host.on_claim = [](HostModel& host, const Claim& claim) {
                if (!claim.has_completed_step()) return false;
-               // What it held is gone with it.
+               // The old disk's contents disappear with it.
                host.protect_disk(kSpareDevice);
                host.empty_disk(kSpareDevice);
                host.disks().disks.erase(kSpareDevice);
@@ -192,7 +196,7 @@ const std::array kDiskQuirks{
            .reasons = kDiskMustBeGiven,
            .fix = [](const QuirkTarget& target) { target.host.offer_disk(kSpareDevice); },
            .repeat_fix = true},
-    Quirk{.name = "somebody who writes over the physical volume",
+    Quirk{.name = "physical volume overwritten during setup",
            .apply = [](const QuirkTarget& target) {
              target.host.on_claim = [](HostModel& host, const Claim& claim) {
                if (claim.step(agent::kPhysicalStep) != Progress::Done) return false;
@@ -206,7 +210,7 @@ const std::array kDiskQuirks{
            .reasons = kDiskMustBeGiven,
            .fix = empty_and_give,
            .repeat_fix = true},
-    Quirk{.name = "somebody who takes the physical volume for a group of his",
+    Quirk{.name = "physical volume added to a foreign volume group",
            .apply = [](const QuirkTarget& target) {
              target.host.on_claim = [](HostModel& host, const Claim& claim) {
                if (claim.step(agent::kPhysicalStep) != Progress::Done) return false;
@@ -221,7 +225,7 @@ const std::array kDiskQuirks{
            .reasons = kDiskMustBeGiven,
            .fix = empty_and_give,
            .repeat_fix = true},
-    Quirk{.name = "somebody who writes over the first file system",
+    Quirk{.name = "first file system overwritten during setup",
            .apply = [](const QuirkTarget& target) {
              target.host.on_claim = [](HostModel& host, const Claim& claim) {
                const auto volume = agent::planned_volumes(claim, kSpareDevice).front();
@@ -238,7 +242,7 @@ const std::array kDiskQuirks{
            .reasons = kDiskMustBeGiven,
            .fix = empty_and_give,
            .repeat_fix = true},
-    Quirk{.name = "somebody who calls the volume group otherwise",
+    Quirk{.name = "volume group renamed during setup",
            .apply = [](const QuirkTarget& target) {
              target.host.on_claim = [](HostModel& host, const Claim& claim) {
                if (claim.step("docker") != Progress::Done) return false;
@@ -250,7 +254,7 @@ const std::array kDiskQuirks{
            .fix = [](const QuirkTarget& target) {
              target.host.disks().rename_group("vg0", agent::kVolumeGroup);
            }},
-    Quirk{.name = "somebody who enlarges the disk",
+    Quirk{.name = "disk enlarged after setup",
            .apply = [](const QuirkTarget& target) {
              target.host.on_claim = [](HostModel& host, const Claim& claim) {
                if (claim.step(agent::kMountStep) != Progress::Done) return false;

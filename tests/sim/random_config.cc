@@ -11,7 +11,7 @@ constexpr std::uint64_t kNarrowOverlayPercent = 10;
 constexpr std::uint64_t kManualRecoveryPercent = 15;
 constexpr std::uint64_t kReportDriftPercent = 10;
 
-/// Most write nothing under disks: in skep.yaml.
+/// Most runs use the default disk settings.
 protocol::DiskSpec random_disk_spec(Rng& rng) {
   protocol::DiskSpec disk;
   if (rng.percent(60)) return disk;

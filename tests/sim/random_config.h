@@ -1,4 +1,4 @@
-// DrawnConfig: the skep.yaml of one history, as one person or another writes it.
+// Generates the skep.yaml of one simulation run.
 
 #pragma once
 
@@ -10,10 +10,10 @@
 
 namespace skep::sim {
 
-/// Of the playground, where it has one.
+/// The playground's image registry, in the runs that have one.
 inline constexpr const char* kRegistry = "10.77.0.1:5000";
 
-/// Of another database, which a person knows again by it.
+/// The state UUID of every foreign database.
 inline constexpr const char* kForeignUuid = "5a0b0000-0000-4000-8000-00000000beef";
 
 std::string machine_address(std::size_t index);

@@ -9,7 +9,7 @@ using namespace std::chrono_literals;
 
 namespace {
 
-// The longest that the product gives anything: a package transaction.
+// The product's longest deadline, which is for package transactions.
 constexpr Duration kMaxEffectDeadline = 30min;
 
 std::optional<Duration> effect_deadline(const Effect& effect) {
@@ -23,11 +23,10 @@ std::optional<Duration> effect_deadline(const Effect& effect) {
 
 }  // namespace
 
-void Recorder::scan_for_secrets(const NodeId& node, std::string_view where,
-                                 std::string_view text) {
+void Recorder::scan_for_secrets(const NodeId& node, std::string_view where, std::string_view text) {
   ++texts_scanned;
   const bool leaked = text.find(kSecretMark) != std::string_view::npos ||
-                     text.find(kTokenMark) != std::string_view::npos;
+                      text.find(kTokenMark) != std::string_view::npos;
   if (!leaked) return;
   leaks.push_back({node, std::string(where)});
   ++changes;
@@ -35,7 +34,7 @@ void Recorder::scan_for_secrets(const NodeId& node, std::string_view where,
 
 void Recorder::check_deadline(const NodeId& node, const Effect& effect) {
   const auto deadline = effect_deadline(effect);
-  if (!deadline) return;  // the machine's own files: a disk that hangs takes the agent with it
+  if (!deadline) return;  // Local file operations have none: a hung disk hangs the agent too.
   ++deadlines_checked;
   if (*deadline > 0ms && *deadline <= kMaxEffectDeadline) return;
   unbounded_effects.push_back({node, describe_effect(effect)});
@@ -43,7 +42,7 @@ void Recorder::check_deadline(const NodeId& node, const Effect& effect) {
 }
 
 void Recorder::check_size(const NodeId& node, std::string_view what, std::size_t size,
-                             std::size_t max) {
+                          std::size_t max) {
   ++sizes_checked;
   if (size <= max) return;
   oversized.push_back({node, std::string(what) + ": " + std::to_string(size) + ", and at most " +

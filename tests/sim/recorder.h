@@ -1,5 +1,4 @@
-// Witness: what agents and coordinator were seen to say and to begin, for checkers to hold against
-// the models.
+// Records what the agents and the coordinator report and do, for the invariant checkers.
 
 #pragma once
 
@@ -16,21 +15,21 @@
 namespace skep::sim {
 
 struct Recorder {
-  /// A room of a node that was reported as proved.
+  /// A report that a reconciler is ready.
   struct ReadyReport {
     NodeId node;
     std::string reconciler;
     Tick at;
   };
-  /// An effect that takes engine, Consul, swarm or member of a node away, begun by its agent.
+  /// An effect for which is_disruptive() is true.
   struct Disruption {
     NodeId node;
     std::string message;
-    bool requested = false;                    // by `down`, or by a goal that says stopped
-    std::optional<std::uint64_t> permit;  // number of the permit held
+    bool requested = false;               ///< The spec asked for a teardown or a stopped member.
+    std::optional<std::uint64_t> permit;  ///< The number of the agent's valid permit.
     Tick at;
   };
-  /// A wait, failure or refusal that was told, in whose words.
+  /// A reported wait, failure or refusal.
   struct Wait {
     NodeId node;
     std::string what;
@@ -38,52 +37,51 @@ struct Recorder {
     Reason reason = Reason::None;
   };
 
-  /// A secret that stood where anybody may read it.
+  /// A secret in a place where other users can read it.
   struct Leak {
-    NodeId node;  // empty: the coordinator
+    NodeId node;  ///< Empty for the coordinator.
     std::string where;
   };
-  /// An effect that might never end, or something that grew beyond its bound.
+  /// An effect without a reasonable deadline, or an exceeded size limit.
   struct LimitViolation {
     NodeId node;
     std::string message;
   };
 
-  /// A change begun by an agent that had said that it rests.
+  /// A change that an agent started after acknowledging a pause.
   struct PausedChange {
     NodeId node;
     std::string message;
   };
 
+  /// Each of these counts the check, and records a violation if it fails.
   void scan_for_secrets(const NodeId& node, std::string_view where, std::string_view text);
   void check_deadline(const NodeId& node, const agent::Effect& effect);
-  void check_size(const NodeId& node, std::string_view what, std::size_t size,
-                      std::size_t max);
+  void check_size(const NodeId& node, std::string_view what, std::size_t size, std::size_t max);
 
   std::vector<ReadyReport> ready_reports;
-  /// Whose census says that the member runs, and whose samples have long said otherwise.
+  /// Nodes whose position report still says "running" long after the member has exited.
   std::vector<NodeId> stale_positions;
   std::vector<Disruption> disruptions;
-  std::vector<NodeId> permits;  // who was given one, in this order
+  std::vector<NodeId> permits;  ///< Permit holders, in the order of issue.
   std::vector<Wait> waits;
   std::vector<Leak> leaks;
   std::vector<LimitViolation> unbounded_effects;
   std::vector<LimitViolation> oversized;
   std::vector<PausedChange> paused_changes;
-  std::uint64_t paused_effects = 0;  // effects of agents that rest
-  std::uint64_t texts_scanned = 0;  // that were looked through for secrets
-  std::uint64_t deadlines_checked = 0;   // effects whose deadline was looked at
-  std::uint64_t sizes_checked = 0;  // that were held against their bound
-  std::uint64_t changes = 0;   // rises with each of them that a checker must look at
+  std::uint64_t paused_effects = 0;  ///< All effects on paused nodes, including probes.
+  std::uint64_t texts_scanned = 0;
+  std::uint64_t deadlines_checked = 0;
+  std::uint64_t sizes_checked = 0;
+  std::uint64_t changes = 0;  ///< Increases whenever the checkers have something new to check.
 };
 
-/// All secrets of a history hold this, so that one is known wherever it stands.  It begins with a
-/// letter that few texts have: all are looked through.
+/// Every simulated secret contains this marker. Its first letter is rare, which speeds up the scan.
 inline constexpr std::string_view kSecretMark = "Not-to-be-seen";
-/// And a swarm's token begins so.
+/// The prefix of swarm join tokens.
 inline constexpr std::string_view kTokenMark = "SWMTKN-";
 
-/// It restarts or stops the engine, ends Consul or the member, or leaves the swarm.
+/// Whether the effect stops or restarts Docker, Consul or the member, or leaves the swarm.
 bool is_disruptive(const agent::Effect& effect, const NodeId& node);
 
 }  // namespace skep::sim

@@ -1,4 +1,5 @@
-// Chance: every draw of a history, from its one seed.
+// The source of all randomness in a run. Adding or reordering draws changes the run that a seed
+// produces, including those of seeds.txt.
 
 #pragma once
 
@@ -12,7 +13,7 @@ class Rng : public Random {
   explicit Rng(std::uint64_t seed) : random_(seed) {}
   std::uint64_t next() override { return random_.next(); }
 
-  /// least <= x <= most.
+  /// Returns a uniformly distributed duration. Both bounds are inclusive.
   Duration between(Duration min, Duration max) {
     const auto width = static_cast<std::uint64_t>((max - min).count()) + 1;
     return min + Duration(static_cast<Duration::rep>(below(width)));

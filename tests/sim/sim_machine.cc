@@ -18,12 +18,13 @@ namespace {
 
 constexpr const char* kForeignTable = "/opt/mysql/data/shop.ibd";
 
-const std::set<std::string> kUnpullableImages{kMissingImage, std::string(kRegistry) + "/" + kMissingImage};
-// A member that has begun so lately is still being started, for its engine.
+const std::set<std::string> kUnpullableImages{kMissingImage,
+                                              std::string(kRegistry) + "/" + kMissingImage};
+// Docker is still setting up a container for this long after its process has started.
 constexpr Duration kContainerStartTime = 2s;
-// A message that is late, and a slow disk to store it on.
+// Allows for a delayed message and a slow disk.
 constexpr Duration kMaxSpecDelay = 60s;
-// By which the agent compares members (agent/health/sentinel.cc).
+// The query with which the agent compares members (agent/health/sentinel.cc).
 constexpr std::string_view kSentinelQuery = "SELECT COALESCE(MAX(beat), 0)";
 
 }  // namespace
@@ -32,10 +33,9 @@ void Cluster::partition(std::set<NodeId> isolated) {
   links.partition(std::move(isolated));
   consul.links_changed();
   galera.links_changed();
-  // Engines give one another up after two or three heartbeats of 5 s, and are back at the next try.
-  // What was whole again by then was never parted for them.
-  const Duration delay =
-      links.is_intact() ? env_.rng.between(1s, 8s) : env_.rng.between(10s, 15s);
+  // Docker detects a partition after two or three 5 s heartbeats, so it misses shorter ones. It
+  // reconnects on its next attempt.
+  const Duration delay = links.is_intact() ? env_.rng.between(1s, 8s) : env_.rng.between(10s, 15s);
   env_.queue.after(delay, [this] { partition_swarm(); });
 }
 
@@ -45,14 +45,15 @@ void Cluster::partition_swarm() {
   if (std::exchange(swarm.partitioned, isolated) != isolated && on_swarm_change) on_swarm_change();
 }
 
-/// What runs in this machine's containers.
+/// Connects this machine's containers to the Consul and Galera models.
 class SimMachine::Programs : public fakes::FakeProgram {
  public:
   explicit Programs(SimMachine& machine) : machine_(machine) {}
 
   RunResult start(const std::string& name, const std::vector<std::string>&) override {
     if (name == "consul") {
-      if (const auto message = machine_.cluster_.consul.startup_error(machine_.node_); !message.empty()) {
+      if (const auto message = machine_.cluster_.consul.startup_error(machine_.node_);
+          !message.empty()) {
         return {.exit_code = 1, .log = {message}};
       }
       machine_.cluster_.consul.start(machine_.node_);
@@ -70,7 +71,8 @@ class SimMachine::Programs : public fakes::FakeProgram {
   }
 
   int stop(const std::string& name, fakes::StopMode ending) override {
-    const bool handles_sigterm = name == "consul" || !machine_.cluster_.galera.ignores_sigterm(machine_.node_);
+    const bool handles_sigterm =
+        name == "consul" || !machine_.cluster_.galera.ignores_sigterm(machine_.node_);
     if (name == "consul") {
       machine_.cluster_.consul.kill(machine_.node_);
     } else if (ending == fakes::StopMode::Graceful) {
@@ -101,7 +103,7 @@ class SimMachine::Programs : public fakes::FakeProgram {
 
  private:
   SimMachine& machine_;
-  std::string current_;  // which of the two programs on the data was started last
+  std::string current_;  // The member or recovery container, whichever started last.
   std::map<std::string, int> exit_codes_;
 };
 
@@ -117,7 +119,8 @@ SimMachine::SimMachine(Environment& env, Cluster& cluster, const Params& params)
                              const std::string& text) { host_.files().write(path, text); },
                .remove = [this](const std::string& path) { host_.files().remove(path); }}),
       programs_(std::make_unique<Programs>(*this)) {
-  for (const char* prefix : {"consul", "db-", "skep-recover"}) docker_.set_program(prefix, *programs_);
+  for (const char* prefix : {"consul", "db-", "skep-recover"})
+    docker_.set_program(prefix, *programs_);
   docker_.unpullable = kUnpullableImages;
   if (params.quirk != nullptr) {
     quirk_ = params.quirk;
@@ -150,7 +153,7 @@ void SimMachine::fix_quirk(Reason reason) {
   if (!needs_operator()) return;
   if (std::ranges::count(quirk_->reasons, reason) == 0) return;
   if (env_.trace.enabled()) {
-    env_.trace.log(node_.value, "somebody clears away " + std::string(quirk_->name));
+    env_.trace.log(node_.value, "operator fixes: " + std::string(quirk_->name));
   }
   quirk_->fix({host_, docker_});
   if (on_) sync_engine_with_unit();
@@ -173,7 +176,8 @@ void SimMachine::power_off() {
   cluster_.consul.lose_power(node_);
   docker_.power_cut();
   host_.power_cut();
-  if (env_.queue.now() - member_started_at_ < kContainerStartTime) interrupt_start("db-" + node_.value);
+  if (env_.queue.now() - member_started_at_ < kContainerStartTime)
+    interrupt_start("db-" + node_.value);
   if (env_.trace.enabled()) env_.trace.log(node_.value, "power is cut");
 }
 
@@ -187,7 +191,7 @@ void SimMachine::replace_hardware() {
   docker_.replace_machine();
   docker_.unpullable = kUnpullableImages;
   host_.replace_hardware();
-  if (env_.trace.enabled()) env_.trace.log(node_.value, "is another machine");
+  if (env_.trace.enabled()) env_.trace.log(node_.value, "machine replaced");
 }
 
 void SimMachine::shift_clock(Duration offset) {
@@ -217,13 +221,13 @@ void SimMachine::edit_by_hand() {
       host_.release_docker();
       (void)change_unit(stop);
       host_.system().files.unmount("/var/lib/docker");
-      if (env_.trace.enabled()) env_.trace.log(node_.value, "somebody unmounts its engine");
+      if (env_.trace.enabled()) env_.trace.log(node_.value, "Docker's volume unmounted by hand");
       break;
     case 4:
       host_.release_docker();
       (void)change_unit(stop);
       (void)run_tool({.argv = {"dpkg", "--remove", "docker.io"}});
-      if (env_.trace.enabled()) env_.trace.log(node_.value, "somebody removes its engine");
+      if (env_.trace.enabled()) env_.trace.log(node_.value, "Docker uninstalled by hand");
       break;
     case 5:
       (void)call_docker({.method = "POST", .path = "/containers/consul/pause"});
@@ -236,9 +240,10 @@ void SimMachine::edit_by_hand() {
       break;
     default: {
       const std::string path = host_.edit_by_hand(env_.rng);
-      if (env_.trace.enabled()) env_.trace.log(node_.value, "somebody edits " + path);
+      if (env_.trace.enabled()) env_.trace.log(node_.value, "edited by hand: " + path);
       static const std::vector<std::string> kWatched = watched_files();
-      if (listener_ && std::ranges::find(kWatched, path) != kWatched.end()) listener_(FileEvent{path});
+      if (listener_ && std::ranges::find(kWatched, path) != kWatched.end())
+        listener_(FileEvent{path});
     }
   }
 }
@@ -262,7 +267,7 @@ void SimMachine::slow_disk(bool slow) {
   if (slow) maybe_restart_manager();
 }
 
-/// A manager that cannot write ends, and its engine begins it anew.
+/// A swarm manager that cannot write exits, and Docker restarts it.
 void SimMachine::maybe_restart_manager() {
   if (env_.rng.percent(30)) docker_.stale_swarm_error = true;
 }
@@ -284,12 +289,12 @@ void SimMachine::on_member_start(const std::string& container) {
   const std::string config = file(std::string(database::kConfigPath)).value_or("");
   const std::size_t pool = std::min(config.find(kPool), config.size());
   member_starts_.settings = docker_.containers.at(container).image + ", " +
-              config.substr(pool, config.find('\n', pool) - pool);
+                            config.substr(pool, config.find('\n', pool) - pool);
   ++member_starts_.count;
   member_started_at_ = env_.queue.now();
 }
 
-/// The power failed in the middle of it.
+/// Leaves the damage that a power failure during a container start can cause.
 void SimMachine::interrupt_start(const std::string& container) {
   switch (env_.rng.below(3)) {
     case 0:
@@ -301,7 +306,7 @@ void SimMachine::interrupt_start(const std::string& container) {
   }
 }
 
-/// The engine sees that by itself, where it is asked.
+/// FakeDocker notices an exit only when it handles a request, hence the ping.
 void SimMachine::on_member_exit(int code) {
   programs_->exited(code);
   (void)call_docker({.method = "GET", .path = "/_ping"});
@@ -309,7 +314,7 @@ void SimMachine::on_member_exit(int code) {
 
 void SimMachine::hang_engine() {
   if (!on_ || !docker_.is_running()) return;
-  if (env_.trace.enabled()) env_.trace.log(node_.value, "its engine hangs");
+  if (env_.trace.enabled()) env_.trace.log(node_.value, "Docker hangs");
   switch (env_.rng.below(3)) {
     case 0:
       docker_.hangs = true;
@@ -319,30 +324,32 @@ void SimMachine::hang_engine() {
       break;
     default:
       if (docker_.swarm_state != "inactive") return docker_.lose_session();
-      cluster_.swarm.overlay_unreachable.insert(node_.value);  // in the swarm that it is yet to enter
+      // Takes effect when the node joins a swarm.
+      cluster_.swarm.overlay_unreachable.insert(node_.value);
   }
 }
 
 bool SimMachine::unpack_foreign_database() {
   DataDirectory directory = cluster_.galera.data(node_);
   const bool running = cluster_.galera.is_starting(node_) || cluster_.galera.is_listening(node_);
-  // Nor on a node that is being taken down, or while the data of all are being wiped.
+  // Skip a node that is being torn down or wiped.
   const auto spec = protocol::decode_node_spec(file("/var/lib/skep/spec").value_or(""));
-  const bool being_removed = (spec && spec->down) || cluster_.galera.is_wiping() ||
-                    env_.queue.now() < wiped_until_;
-  // What else is mounted there has no such folder.
+  const bool being_removed =
+      (spec && spec->down) || cluster_.galera.is_wiping() || env_.queue.now() < wiped_until_;
+  // A foreign mount on /opt/mysql has no data directory.
   const bool exists = host_.files().list("/opt/mysql/data").has_value();
-  const bool free = host_.is_mounted("/opt/mysql") && exists && !running && !being_removed && !directory.has_data() &&
-                    !directory.is_transfer_in_progress() && !directory.control("seeding");
+  const bool free = host_.is_mounted("/opt/mysql") && exists && !running && !being_removed &&
+                    !directory.has_data() && !directory.is_transfer_in_progress() &&
+                    !directory.control("seeding");
   if (!free) return false;
   const Position position{.uuid = kForeignUuid, .seqno = 4711};
-  // mariabackup's has no grastate.dat, and goes into an empty folder; the moment is chance enough.
+  // A mariabackup restore has no grastate.dat. Deciding by the time avoids a random draw.
   const bool lacks_grastate = (env_.queue.now() - Tick{}).count() % 4 == 0;
   lacks_grastate ? directory.clear() : directory.save_state(position, true);
   directory.commit(position, 0);
   host_.files().write(kForeignTable, "orders of 2019");
   has_foreign_database_ = true;
-  if (env_.trace.enabled()) env_.trace.log(node_.value, "somebody unpacks another database");
+  if (env_.trace.enabled()) env_.trace.log(node_.value, "foreign database unpacked");
   return true;
 }
 
@@ -352,14 +359,15 @@ void SimMachine::allow_wipe() {
 }
 
 bool SimMachine::lost_foreign_database() const {
-  return has_foreign_database_ && host_.is_mounted("/opt/mysql") && !host_.files().read(kForeignTable);
+  return has_foreign_database_ && host_.is_mounted("/opt/mysql") &&
+         !host_.files().read(kForeignTable);
 }
 
 void SimMachine::set_data_aside() {
   has_foreign_database_ = false;
   const std::string to = "/opt/mysql/data.aside-" + std::to_string(++set_aside_count_);
   (void)host_.execute(agent::RunTool{.argv = {"mv", "/opt/mysql/data", to}});
-  if (env_.trace.enabled()) env_.trace.log(node_.value, "somebody puts its data folder aside");
+  if (env_.trace.enabled()) env_.trace.log(node_.value, "data directory moved aside");
 }
 
 void SimMachine::install(const std::string& version) {
@@ -379,7 +387,7 @@ Tick SimMachine::last_in_swarm() const {
   return docker_.is_running() && in_swarm() ? env_.queue.now() : was_in_swarm_;
 }
 
-/// Before anything changes there.
+/// Must be called before Docker's state changes.
 void SimMachine::sync_clock() {
   engine_ran_ = last_ran_engine();
   was_in_swarm_ = last_in_swarm();
@@ -401,7 +409,7 @@ EffectResult SimMachine::execute(const Effect& effect) {
       probed->first_nonzero.reset();
     }
   }
-  // The census sees nothing of what the member left.
+  // Hide the member's data from position recovery.
   if (env_.injected_bug == InjectedBug::DataLooksEmpty && result) {
     if (const auto* read = std::get_if<ReadFile>(&effect);
         read != nullptr && read->path == "/opt/mysql/data/grastate.dat") {
@@ -436,7 +444,8 @@ EffectResult SimMachine::dispatch(const Effect& effect) {
   }
   if (const auto* sql = std::get_if<RunSql>(&effect)) return run_sql(*sql);
   if (const auto* dial = std::get_if<Dial>(&effect)) {
-    return DialResult{.outcome = cluster_.dial(node_, dial->address, dial->port), .message = "refused"};
+    return DialResult{.outcome = cluster_.dial(node_, dial->address, dial->port),
+                      .message = "refused"};
   }
   if (const auto* tool = std::get_if<RunTool>(&effect)) return run_tool(*tool);
   if (const auto* change = std::get_if<ChangeUnit>(&effect)) return change_unit(*change);
@@ -473,7 +482,7 @@ EffectResult SimMachine::change_unit(const ChangeUnit& change) {
   return result;
 }
 
-/// The engine runs while its unit does.
+/// Starts or stops Docker to match the state of docker.service.
 void SimMachine::sync_engine_with_unit() {
   const bool active = host_.is_active("docker.service");
   if (active == docker_.is_running()) return;
@@ -487,9 +496,9 @@ void SimMachine::sync_engine_with_unit() {
   if (listener_) listener_(UnitEvent{"docker.service", active ? "active" : "inactive"});
 }
 
-/// Its unit starts it again.
+/// Kills Docker without container events. systemd restarts it.
 EffectResult SimMachine::kill_engine() {
-  if (env_.trace.enabled()) env_.trace.log(node_.value, "its engine is killed");
+  if (env_.trace.enabled()) env_.trace.log(node_.value, "Docker killed");
   sync_clock();
   docker_.kill_daemon();
   const auto listener = std::exchange(listener_, nullptr);
@@ -503,10 +512,11 @@ EffectResult SimMachine::kill_engine() {
 }
 
 void SimMachine::emit_container_events() {
-  const bool same =
-      std::ranges::equal(container_states_, docker_.containers, [](const auto& reported, const auto& now) {
+  const bool same = std::ranges::equal(
+      container_states_, docker_.containers, [](const auto& reported, const auto& now) {
         const auto& [status, started_at] = std::tie(now.second.status, now.second.started_at);
-        return reported.first == now.first && reported.second.size() == status.size() + started_at.size() &&
+        return reported.first == now.first &&
+               reported.second.size() == status.size() + started_at.size() &&
                reported.second.starts_with(status) && reported.second.ends_with(started_at);
       });
   if (same) return notify_swarm_change();
@@ -516,11 +526,12 @@ void SimMachine::emit_container_events() {
     const auto before = container_states_.find(name);
     if (before != container_states_.end() && before->second == now[name]) continue;
     if (container.status == "created" || !listener_) continue;
-    const bool was_paused = before != container_states_.end() && before->second.starts_with("paused");
+    const bool was_paused =
+        before != container_states_.end() && before->second.starts_with("paused");
     listener_(ContainerEvent{name, container.status == "paused"    ? "pause"
-                           : container.status != "running" ? "die"
-                           : was_paused                       ? "unpause"
-                                                           : "start"});
+                                   : container.status != "running" ? "die"
+                                   : was_paused                    ? "unpause"
+                                                                   : "start"});
   }
   for (const auto& [name, status] : container_states_) {
     if (!now.contains(name) && listener_) listener_(ContainerEvent{name, "destroy"});
@@ -530,13 +541,14 @@ void SimMachine::emit_container_events() {
 }
 
 void SimMachine::notify_swarm_change() {
-  const auto up = static_cast<std::size_t>(
-      std::ranges::count_if(cluster_.swarm.members, [](const auto& entry) { return entry.second.up; }));
-  if (std::exchange(cluster_.swarm_nodes_up, up) != up && cluster_.on_swarm_change) cluster_.on_swarm_change();
+  const auto up = static_cast<std::size_t>(std::ranges::count_if(
+      cluster_.swarm.members, [](const auto& entry) { return entry.second.up; }));
+  if (std::exchange(cluster_.swarm_nodes_up, up) != up && cluster_.on_swarm_change)
+    cluster_.on_swarm_change();
 }
 
 void SimMachine::emit_swarm_event() {
-  // Whom a partition keeps from the leader has a raft that stands still, and nothing to tell.
+  // A manager that is partitioned from the leader gets no Raft updates, and so emits no events.
   const bool emits = cluster_.swarm.partitioned.empty() || docker_.has_leader();
   if (listener_ && docker_.is_running() && docker_.is_manager() && emits) listener_(SwarmEvent{});
 }
@@ -544,12 +556,12 @@ void SimMachine::emit_swarm_event() {
 void SimMachine::append_log(const std::string& container, const std::string& line) {
   const auto found = docker_.containers.find(container);
   if (found == docker_.containers.end()) return;
-  // Readers ask for what was said since the start; a finer time nobody looks at.
+  // Readers only filter by the container's start time, so that suffices as the timestamp.
   found->second.log.push_back(found->second.started_at + " " + line);
   if (is_following(container) && listener_) listener_(LogLine{container, line});
 }
 
-/// A stream ends with the run that it was opened in.
+/// A log stream ends when the container restarts.
 bool SimMachine::is_following(const std::string& container) const {
   const auto run = followed_.find(container);
   return run != followed_.end() && run->second == docker_.containers.at(container).started_at;
@@ -560,13 +572,14 @@ void SimMachine::follow_log(const std::string& container) {
   if (found == docker_.containers.end() || is_following(container)) return;
   const std::string& since = followed_[container] = found->second.started_at;
   for (const std::string& line : found->second.log) {
-    if (line.starts_with(since) && listener_) listener_(LogLine{container, line.substr(line.find(' ') + 1)});
+    if (line.starts_with(since) && listener_)
+      listener_(LogLine{container, line.substr(line.find(' ') + 1)});
   }
 }
 
 EffectResult SimMachine::run_sql(const RunSql& sql) {
   if (!cluster_.galera.is_listening(node_)) return Error{Code::NotFound, "2002 no socket"};
-  if (cluster_.links.is_frozen(node_)) return Error{Code::TimedOut, "no answer in time"};
+  if (cluster_.links.is_frozen(node_)) return Error{Code::TimedOut, "timed out"};
   if (host_.agent_is_locked_out) {
     return agent::sql_error(1698, "Access denied for user 'root'@'localhost'");
   }
@@ -606,12 +619,12 @@ Duration SimMachine::stop_delay(const Effect& effect) const {
 
 std::string SimMachine::describe_leftovers() const {
   if (!docker_.containers.empty()) {
-    return "the container " + docker_.containers.begin()->first + " is left";
+    return "the container " + docker_.containers.begin()->first + " still exists";
   }
   if (docker_.swarm_state != "inactive" && !docker_.is_in_foreign_swarm()) {
-    return "it is still in the swarm";
+    return "the node is still in the swarm";
   }
-  if (docker_.is_running() && !host_.runs_foreign_docker()) return "the engine runs";
+  if (docker_.is_running() && !host_.runs_foreign_docker()) return "Docker is still running";
   return host_.describe_leftovers();
 }
 

@@ -1,7 +1,7 @@
-// Site: one machine whole: host, engine, Consul, member; and its power.
+// One simulated machine: its power, operating system, Docker daemon, Consul agent and member.
 //
-// The engine is tests/fakes' model, one for each machine over one swarm; what runs in its
-// containers are the cluster's models, which live in simulated time.
+// Each machine has a FakeDocker, and all share one FakeSwarm. The processes in the containers are
+// simulated by the cluster-wide Consul and Galera models.
 
 #pragma once
 
@@ -27,22 +27,23 @@
 
 namespace skep::sim {
 
-/// What all machines have in common.
+/// The models that all machines share.
 struct Cluster {
   Cluster(Environment& env, std::size_t servers)
       : consul(env, links, servers), galera(env, links), env_(env) {}
 
-  /// Parts these from all others; nobody: the links are whole again.
+  /// Separates these machines from all others. An empty set heals the partition.
   void partition(std::set<NodeId> isolated);
 
   Links links;
   fakes::FakeSwarm swarm;
   ConsulModel consul;
   GaleraModel galera;
-  /// What a connection from one machine to an address and port gives.
-  std::function<agent::DialOutcome(const NodeId& from, const std::string& address, std::uint16_t port)>
+  /// Returns the result of a TCP connection attempt between machines.
+  std::function<agent::DialOutcome(const NodeId& from, const std::string& address,
+                                   std::uint16_t port)>
       dial;
-  /// A node of the swarm turned up or down; every engine of a manager tells so.
+  /// Called when a swarm node goes up or down, so that the managers can emit events.
   std::function<void()> on_swarm_change;
   std::size_t swarm_nodes_up = 0;
 
@@ -66,10 +67,12 @@ class SimMachine : public Machine {
   SimMachine(Environment& env, Cluster& cluster, const Params& params);
   ~SimMachine() override;
 
-  /// What the agent's event sources hear; given once, by the world.
-  void set_listener(std::function<void(const agent::Event&)> listener) { listener_ = std::move(listener); }
+  /// Sets the receiver of the Docker, systemd, file and log events that the agent watches.
+  void set_listener(std::function<void(const agent::Event&)> listener) {
+    listener_ = std::move(listener);
+  }
   void emit_swarm_event();
-  /// Whom to tell that a fault of the database takes the power.
+  /// Sets the callback through which the Galera model injects power failures.
   void on_power_failure(std::function<void()> callback) { cut_power_ = std::move(callback); }
 
   // Faults.
@@ -77,29 +80,29 @@ class SimMachine : public Machine {
   void fill_disk(bool full);
   void slow_disk(bool slow);
   void edit_by_hand();
-  /// Somebody does what another one must clear away.
+  /// Applies one of runtime_quirks(), unless the machine already has a quirk.
   void apply_runtime_quirk();
 
-  /// Somebody moves the member's data folder elsewhere.
+  /// Moves the member's data directory away, as an operator would.
   void set_data_aside();
-  /// Somebody unpacks a backup of another database where no data are yet.  False: there are.
+  /// Restores another cluster's backup into the data directory. Returns false if it is not free.
   bool unpack_foreign_database();
-  /// Whoever owns those has said that they may go.
+  /// Records that the operator has requested a wipe, which may delete a foreign database too.
   void allow_wipe();
-  /// They are gone, and nobody took them away.
+  /// Whether a foreign database was deleted without the operator's consent.
   bool lost_foreign_database() const;
-  /// Somebody ends a member that serves, without its engine.
+  /// Shuts down a Synced member directly, bypassing Docker.
   void shut_member_down();
   void kill_frozen_member();
 
   /// The operator removes the host's quirk if `reason` points to it.
   void fix_quirk(Reason reason);
-  /// Something is there still that somebody must clear away.
+  /// Whether the machine has a quirk that only the operator can fix.
   bool needs_operator() const { return quirk_ != nullptr && !quirk_->reasons.empty(); }
 
   void power_on();
   void power_off();
-  /// Another machine has its name and address: nothing was ever on it.
+  /// Replaces the machine with a new one of the same name and address.
   void replace_hardware();
   void install(const std::string& version);
 
@@ -127,29 +130,31 @@ class SimMachine : public Machine {
   void stop_following_logs() override { followed_.clear(); }
   Duration stop_delay(const agent::Effect& effect) const override;
 
-  /// What `down` should have taken off and did not, in words; empty: nothing.
+  /// Describes something that `down` should have removed. Returns "" if the machine is clean.
   std::string describe_leftovers() const;
 
   bool has_container(const std::string& name) const { return docker_.containers.contains(name); }
-  /// The cluster's own.
-  bool in_swarm() const { return docker_.swarm_state == "active" && !docker_.is_in_foreign_swarm(); }
-  /// Swarms of somebody else that were ended without him.
+  /// Whether the machine is in the cluster's swarm, as opposed to a foreign one or none.
+  bool in_swarm() const {
+    return docker_.swarm_state == "active" && !docker_.is_in_foreign_swarm();
+  }
+  /// Counts how often Skep made the machine leave a foreign swarm.
   int foreign_swarms_left() const { return docker_.foreign_swarms_left; }
-  /// Its engine is there, and none of its halves hangs.
+  /// Whether Docker is running and answers all calls, including swarm calls.
   bool is_docker_responsive() const {
     return on_ && docker_.is_running() && !docker_.hangs && !docker_.swarm_hangs;
   }
-  /// Its engine would say that it is a manager.
+  /// Whether Docker would report that it is a manager of the cluster's swarm.
   bool is_manager() const {
     return is_docker_responsive() && docker_.is_manager() && !docker_.is_in_foreign_swarm();
   }
-  /// How often its member was begun, and by which image and settings the last time.
+  /// How often the member was started, and the image and settings of its last start.
   struct MemberStarts {
     std::uint64_t count = 0;
     std::string settings;
   };
   const MemberStarts& member_starts() const { return member_starts_; }
-  /// When its engine last ran, and it last was in the swarm; now, where it does or is.
+  /// These return the last time that the condition held, or now if it still does.
   Tick last_ran_engine() const;
   Tick last_in_swarm() const;
   agent::DialOutcome probe_port(std::uint16_t port) const;
@@ -158,8 +163,6 @@ class SimMachine : public Machine {
 
  private:
   class Programs;
-
-  bool has_foreign_database_ = false;  // database than the cluster's
 
   std::string machine_name() const { return node_.value + "/" + std::to_string(machine_number_); }
   agent::EffectResult dispatch(const agent::Effect& effect);
@@ -188,9 +191,10 @@ class SimMachine : public Machine {
   std::string agent_version_;
   bool full_ = false;
   bool slow_ = false;
+  bool has_foreign_database_ = false;
   Duration clock_offset_{0};
   std::uint64_t boot_count_ = 0;
-  int machine_number_ = 1;  // the how manieth
+  int machine_number_ = 1;  ///< Incremented by each replacement.
   int set_aside_count_ = 0;
   const Quirk* quirk_ = nullptr;
   HostModel host_;
@@ -201,9 +205,9 @@ class SimMachine : public Machine {
   Tick was_in_swarm_{};
   MemberStarts member_starts_;
   Tick member_started_at_{};
-  Tick wiped_until_{};                           // by a goal that is on its way
-  std::map<std::string, std::string> container_states_;     // container -> what its source last told
-  std::map<std::string, std::string> followed_;  // container -> when that run of it began
+  Tick wiped_until_{};  ///< A wipe request may be in flight until then.
+  std::map<std::string, std::string> container_states_;  ///< As last emitted, by name.
+  std::map<std::string, std::string> followed_;          ///< Container name to start time.
   std::function<void(const agent::Event&)> listener_;
   std::function<void()> cut_power_;
 };

@@ -1,4 +1,4 @@
-// Tally: what histories reached and what struck them, by name, added up over a run.
+// Counters for what one run or a batch of runs has exercised.
 
 #pragma once
 
@@ -17,13 +17,13 @@ struct Statistics {
   std::uint64_t messages = 0;
   std::uint64_t effects = 0;
   Duration simulated{0};
-  Duration max_convergence_time{0};  // from healing to the end
+  Duration max_convergence_time{0};  ///< Measured from the end of the faults.
   std::map<std::string, std::uint64_t> faults;
-  std::map<std::string, std::uint64_t> quirks;      // on hosts, from before Skep
-  std::map<std::string, std::uint64_t> ledger_events;      // ledger events of these kinds
-  std::map<std::string, std::uint64_t> closed_gates;       // goals that a gate held back, by the gate
-  std::map<std::string, std::uint64_t> outcomes;       // how histories ended
-  std::map<std::string, std::uint64_t> checks;  // by each checker
+  std::map<std::string, std::uint64_t> quirks;
+  std::map<std::string, std::uint64_t> ledger_events;  ///< By event kind.
+  std::map<std::string, std::uint64_t> closed_gates;   ///< Specs held back, by reason.
+  std::map<std::string, std::uint64_t> outcomes;
+  std::map<std::string, std::uint64_t> checks;  ///< By invariant.
 
   void add(const Statistics& other) {
     runs += other.runs;

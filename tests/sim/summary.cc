@@ -69,13 +69,13 @@ void print(const Statistics& stats) {
               static_cast<unsigned long long>(stats.effects),
               static_cast<unsigned long long>(stats.messages),
               static_cast<double>(stats.simulated.count()) / 3'600'000.0);
-  std::printf("from healing to the end at most %s\n", format_duration(stats.max_convergence_time).c_str());
-  print("ends", stats.outcomes);
+  std::printf("slowest convergence: %s\n", format_duration(stats.max_convergence_time).c_str());
+  print("outcomes", stats.outcomes);
   print("faults", stats.faults);
-  print("found on hosts", stats.quirks);
-  print("held back", stats.closed_gates);
+  print("host quirks", stats.quirks);
+  print("closed gates", stats.closed_gates);
   print("events", stats.ledger_events);
-  print("looked at", stats.checks);
+  print("checks", stats.checks);
 }
 
 }  // namespace skep::sim

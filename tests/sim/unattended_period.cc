@@ -14,19 +14,19 @@ bool all_serve(const View& view) {
   });
 }
 
-/// Skep ends no member that serves where the others cannot spare it; `why` says how a person does.
+/// Skep does not stop a serving member that the cluster depends on. It asks the operator to.
 bool needs_manual_stop(const NodeView& node) {
   return node.why.reason == Reason::MemberBlocksDockerRestart;
 }
 
-/// The service recovers nothing without a node that may hold the newest rows.
+/// The service does not recover while a node that may have the newest rows is not in skep.yaml.
 bool needs_node_in_config(const ActiveCondition& condition) {
   return condition.reason == Reason::OutageNodeNotInConfig;
 }
 
-/// These, a node that is refused, or what skep.yaml wants to be asked about.
+/// Whether the service is right to wait for the operator.
 bool needs_intervention(const View& view, const Config& config) {
-  // He believes what it promises.
+  // Skep reports that it will resolve this by itself, so hold it to that.
   const bool is_transient = std::ranges::any_of(view.nodes, [](const NodeView& node) {
     return node.why.reason == Reason::EvictedPeerRunning;
   });
@@ -44,16 +44,16 @@ bool needs_intervention(const View& view, const Config& config) {
 
 void UnattendedPeriod::start() {
   const auto& last = coordinator_.final_view();
-  const bool healthy = coordinator_.operation() == OperationKind::Up && last && !last->error && all_serve(*last);
+  const bool healthy =
+      coordinator_.operation() == OperationKind::Up && last && !last->error && all_serve(*last);
   must_self_heal_ = healthy && env_.rng.percent(80);
-  until_ =
-      std::min(env_.profile.faults_end, env_.queue.now() + env_.rng.between(5s, 90s));
+  until_ = std::min(env_.profile.faults_end, env_.queue.now() + env_.rng.between(5s, 90s));
   if (must_self_heal_) until_ = env_.profile.faults_end;
   coordinator_.run({.kind = OperationKind::Watch});
 }
 
 bool UnattendedPeriod::poll(bool has_quirks) {
-  // Another operator has come.
+  // A second operator may have replaced the service with a command.
   if (coordinator_.operation() != OperationKind::Watch) until_.reset();
   if (!until_) return false;
   must_self_heal_ = must_self_heal_ && !has_quirks && coordinator_.has_current_ledger();
@@ -71,7 +71,7 @@ bool UnattendedPeriod::is_over() {
   const View view = coordinator_.view();
   const bool healthy = all_serve(view) && view.verdict.severity < Severity::Warning;
   if (!healthy && !needs_intervention(view, coordinator_.loaded_config())) return false;
-  ++env_.stats.ledger_events[healthy ? "night_ended_well" : "night_needed_a_person"];
+  ++env_.stats.ledger_events[healthy ? "unattended_self_healed" : "unattended_needed_operator"];
   return true;
 }
 

@@ -1,8 +1,8 @@
-// Night: the service watches, and nobody runs a command.
+// A period in which only `skep serve` runs and the operator is away.
 //
-// Where the cluster stood in the evening, its operator comes back only once the faults have healed
-// and all is called well again, or for what only a person may do.  So whatever else the service
-// does not mend by itself is a history that does not converge.
+// If the cluster was healthy at the start, the operator usually stays away until the faults have
+// ended and it is healthy again, or until Skep needs a human decision. Anything else that the
+// service fails to repair therefore shows up as a convergence failure.
 
 #pragma once
 
@@ -18,10 +18,11 @@ class UnattendedPeriod {
   UnattendedPeriod(Environment& env, CoordinatorProcess& coordinator)
       : env_(env), coordinator_(coordinator) {}
 
-  /// After a command, however that ended.
+  /// Starts the service. No command may be running.
   void start();
-  /// Asked every few seconds: starts the service again where it died, as systemd does, and stops it
-  /// in the morning.  `burdened`: somebody has done to a host what only a person can undo.
+  /// Returns whether the period continues. Call it every few seconds: it restarts a crashed
+  /// service, as systemd would, and stops it at the end. `has_quirks` means that a host needs a
+  /// manual fix.
   bool poll(bool has_quirks);
 
  private:
@@ -29,8 +30,8 @@ class UnattendedPeriod {
 
   Environment& env_;
   CoordinatorProcess& coordinator_;
-  std::optional<Tick> until_;  // at least; nothing: it is day
-  bool must_self_heal_ = false;         // the service alone has to bring all back
+  std::optional<Tick> until_;    ///< The earliest end. Empty outside of a period.
+  bool must_self_heal_ = false;  ///< Whether the service must repair the cluster by itself.
 };
 
 }  // namespace skep::sim

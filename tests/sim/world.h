@@ -1,5 +1,5 @@
-// World: one history from its seed: machines, network, agents, the operator with his `skep up`,
-// faults; then healing, and convergence demanded within a bound.
+// One simulation run. Builds the machines, agents, coordinator and operator from a seed, injects
+// faults, checks the invariants and requires convergence once the faults have ended.
 
 #pragma once
 
@@ -38,13 +38,14 @@ struct Violation {
 struct RunResult {
   std::optional<Violation> violation;  ///< Empty if the run passed.
   Statistics stats;
-  std::deque<std::string> trace_tail;  // lines of the trace
+  std::deque<std::string> trace_tail;  ///< Empty unless tracing is enabled.
 };
 
 class World {
  public:
   explicit World(const Options& options);
   ~World();
+  /// Runs until convergence, the first violation or the time limit. Call it only once.
   RunResult run();
 
  private:
@@ -52,12 +53,12 @@ class World {
   void switch_on(const NodeId& node);
   void give_disks();
   void cut_power(const NodeId& node);
-  /// A host that no provider starts.
+  /// Powers the machine on after a random delay, without the provider.
   void switch_on_later(const NodeId& node);
   std::optional<Violation> check();
-  /// Since it was last asked, in what checkers look at.
+  /// Whether anything that the checkers inspect has changed since the last call.
   bool has_changed();
-  /// Empty: not there yet; else how it ended.
+  /// Returns the name of the outcome (see faults.md), or "" if the run has not converged yet.
   std::string outcome() const;
   std::string describe_timeout() const;
 
@@ -72,8 +73,8 @@ class World {
   std::unique_ptr<Operator> operator_;
   std::vector<std::unique_ptr<Checker>> checkers_;
   std::uint64_t checked_changes_ = ~0ULL;
-  bool was_running_ = false;  // a command, at the last look
-  NodeId node_with_used_disk_;    // its disk holds something; empty: none
+  bool was_running_ = false;    ///< The coordinator's state at the last check.
+  NodeId node_with_used_disk_;  ///< Skep must refuse this node. Empty in most runs.
 };
 
 }  // namespace skep::sim

@@ -29,7 +29,7 @@ fs::path bundle() {
   return fs::read_symlink("/proc/self/exe").parent_path() / "../opt-skep";
 }
 
-/// A tool of ours that cannot do its part ends the test, with the reason.
+/// Aborts the test if a setup step has failed.
 void check_step(bool done, const char* what) {
   if (done) return;
   std::perror(what);
@@ -45,7 +45,7 @@ std::string ChrootAgent::skip_reason() {
 
 ChrootAgent::ChrootAgent(NodeId node)
     : node_(std::move(node)), notify_socket_(::socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0)) {
-  // Mounts of ours are seen by nobody else, and end with us.
+  // A private mount namespace hides the test's mounts and removes them on exit.
   check_step(::unshare(CLONE_NEWNS) == 0, "unshare");
   check_step(::mount("none", "/", nullptr, MS_REC | MS_PRIVATE, nullptr) == 0, "mount /");
   for (const char* place : {"opt/skep", "etc", "run/skep", "var/lib", "proc", "dev", "sys"}) {
@@ -53,7 +53,8 @@ ChrootAgent::ChrootAgent(NodeId node)
   }
   fs::copy(bundle(), root() + "/opt/skep", fs::copy_options::recursive);
   for (const char* path : kBindMounts) {
-    check_step(::mount(path, (root() + path).c_str(), nullptr, MS_BIND | MS_REC, nullptr) == 0, path);
+    check_step(::mount(path, (root() + path).c_str(), nullptr, MS_BIND | MS_REC, nullptr) == 0,
+               path);
   }
   sockaddr_un name{};
   name.sun_family = AF_UNIX;

@@ -1,5 +1,4 @@
-// RootedAgent: the agent whole, as the bundle has it, in a root of its own.  Who makes one is its
-// coordinator and its service manager.
+// Runs the bundled agent in a chroot. The test acts as its coordinator and as systemd.
 
 #pragma once
 
@@ -24,7 +23,7 @@ namespace skep::test {
 
 class ChrootAgent {
  public:
-  /// Empty where one can be made: as root, beside a bundle.
+  /// Returns "" if the agent can run, which requires root and a built bundle.
   static std::string skip_reason();
 
   explicit ChrootAgent(NodeId node);
@@ -33,12 +32,12 @@ class ChrootAgent {
   ~ChrootAgent();
 
   void start();
-  /// Its status, as waitpid() gives it.
+  /// Sends `signal` to the agent and returns its waitpid() status.
   int stop_with(int signal);
-  /// Its first goal, or that of another term; `spec` is completed by who it is.
+  /// Sends `spec` as generation 1 of `term`, after filling in the cluster, node and peers.
   void assign(Term term, protocol::NodeSpec spec = {});
 
-  /// The next message of that kind, for 20 s; others before it are passed over.
+  /// Waits up to 20 s for a message of type T, skipping all others.
   template <typename T>
   std::optional<T> receive() {
     const SystemClock clock;
@@ -54,7 +53,7 @@ class ChrootAgent {
     }
     return std::nullopt;
   }
-  /// What the service manager heard until `wanted` was among it.
+  /// Returns the agent's systemd notifications, up to the first that contains the given text.
   std::string notifications_until(const std::string& expected);
 
   const std::string& root() const { return directory_.path(); }

@@ -1,5 +1,4 @@
-// Golden: compares a text with tests/golden/NAME, literally.  SKEP_WRITE_GOLDEN=1 writes what
-// differs.
+// Compares text with a file in tests/unit/golden. Set SKEP_WRITE_GOLDEN=1 to update the files.
 
 #pragma once
 

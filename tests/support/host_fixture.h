@@ -1,5 +1,4 @@
-// HostCase: a fake host and the goal of node sw1 of three, as the tests of the host's rooms share
-// them.
+// A fixture for host and storage reconcilers: a fake host with the spec of node sw1 of three.
 
 #pragma once
 
@@ -32,7 +31,7 @@ inline agent::Context host_context() {
   return context;
 }
 
-/// A bare machine with one empty disk of 8 GiB.
+/// Returns a new host with one empty 8 GiB disk.
 inline std::unique_ptr<fakes::FakeHost> bare_host() {
   auto host = std::make_unique<fakes::FakeHost>();
   host->disks.add("/dev/vdb", gib(8), "SK-0001");
@@ -62,14 +61,14 @@ class HostFixture : public testing::Test {
     return converge(reconcilers<Each...>(), *host);
   }
 
-  /// The text of an error, or "".
+  /// Returns the full text of the error, or "" on success.
   template <typename T>
   static std::string error_text(const Result<T>& result) {
     return result ? "" : full_text(result.error());
   }
 };
 
-/// Cut at every effect, on a fresh bare host with whatever `prepare` does to it.
+/// Runs cut_at_every_effect() on bare hosts that `prepare` has set up.
 template <typename... Each>
 int check_power_cuts(
     const agent::Context& context,

@@ -1,10 +1,10 @@
-// CutEverywhere: the power fails at every effect of a run; taken up again, it must end the same.
+// Runs reconcilers against a fake host, optionally with a power cut at each effect.
 //
-// Each effect is cut before it is begun; each that changes something once more in
-// its middle, where the host is left with what a tool leaves that was killed.
+// The power is cut before each effect, and again in the middle of each effect that changes
+// something. After every cut, the reconcilers must converge on the same final state.
 //
-// A host has:  Answer carry_out(const Effect&);   void cut_during(const Effect&);
-//              void power_cut();   and may have  void wait(Duration)  for rooms that wait.
+// A Host provides execute(const Effect&), cut_during(const Effect&) and power_cut(). If it also
+// provides wait(Duration), its time advances while a reconciler waits.
 
 #pragma once
 
@@ -21,13 +21,13 @@ namespace skep::support {
 
 using Reconcilers = std::vector<std::unique_ptr<agent::Reconciler>>;
 
-/// Waits that a run may have before it is taken to wait for ever.
+/// A reconciler that waits more often than this is considered stuck.
 constexpr int kMaxWaits = 200;
 
-/// One pass of one room.
+/// Runs one pass of one reconciler.
 template <typename Host>
 Result<agent::Runner::Outcome> run_pass(const agent::Reconciler& reconciler, Host& host,
-                                const agent::WaitHistory& waited = {}) {
+                                        const agent::WaitHistory& waited = {}) {
   agent::Runner runner(reconciler, waited);
   for (auto batch = runner.next_batch(); !batch.empty(); batch = runner.next_batch()) {
     for (const agent::Effect& effect : batch) runner.on_result(host.execute(effect));
@@ -35,7 +35,7 @@ Result<agent::Runner::Outcome> run_pass(const agent::Reconciler& reconciler, Hos
   return *runner.outcome();
 }
 
-/// The rooms in order, each until it is proved.  A wait lets the host's time pass.
+/// Runs the reconcilers in order, each until it is ready. Returns the first error.
 template <typename Host>
 Result<void> converge(const Reconcilers& reconcilers, Host& host) {
   for (const auto& reconciler : reconcilers) {
@@ -45,7 +45,7 @@ Result<void> converge(const Reconcilers& reconcilers, Host& host) {
       const auto* wait = std::get_if<agent::Wait>(&*outcome);
       if (wait == nullptr) break;
       if (waits == kMaxWaits) {
-        return Error{Code::TimedOut, std::string(reconciler->name()) + ": waits for " + wait->message};
+        return Error{Code::TimedOut, std::string(reconciler->name()) + ": " + wait->message};
       }
       if constexpr (requires { host.wait(wait->recheck_after); }) host.wait(wait->recheck_after);
     }
@@ -56,8 +56,8 @@ Result<void> converge(const Reconcilers& reconcilers, Host& host) {
 enum class Cut { Before, During };
 enum class CutResult { Cut, Probe, Finished };
 
-/// Carries out so many effects, then the power fails.  Met::Look: a look has no middle,
-/// nothing was cut.  Met::End: the rooms had ended before.
+/// Executes `effects` effects and cuts the power at the next one. Without cutting, returns Probe if
+/// Cut::During falls on a read-only effect, and Finished if the reconcilers finish first.
 template <typename Host>
 CutResult run_to_cut(const Reconcilers& reconcilers, Host& host, int effects, Cut cut) {
   int done = 0;
@@ -86,8 +86,7 @@ CutResult run_to_cut(const Reconcilers& reconcilers, Host& host, int effects, Cu
   return CutResult::Finished;
 }
 
-/// The same for a test that cuts in its own way: a look is cut, too.  True when the rooms had
-/// ended.
+/// Like run_to_cut(), but also cuts the power at a probe. Returns true if the reconcilers finished.
 template <typename Host>
 bool converge_until_cut(const Reconcilers& reconcilers, Host& host, int effects, Cut cut) {
   const CutResult result = run_to_cut(reconcilers, host, effects, cut);
@@ -95,11 +94,12 @@ bool converge_until_cut(const Reconcilers& reconcilers, Host& host, int effects,
   return result == CutResult::Finished;
 }
 
-/// `fresh` makes the host as it is before the first run, `state` says what must be
-/// the same in the end.  Gives the number of effects of the undisturbed run.
+/// Tries every possible cut, each on a new host from `make_host`, and expects `state` to end up as
+/// it does without a cut. Returns the number of effects in the uninterrupted run.
 template <typename Host>
-int cut_at_every_effect(const std::function<std::unique_ptr<Host>()>& make_host, const Reconcilers& reconcilers,
-                   const std::function<std::string(Host&)>& state) {
+int cut_at_every_effect(const std::function<std::unique_ptr<Host>()>& make_host,
+                        const Reconcilers& reconcilers,
+                        const std::function<std::string(Host&)>& state) {
   const auto undisturbed = make_host();
   const auto first = converge(reconcilers, *undisturbed);
   EXPECT_TRUE(first) << first.error().message;

@@ -17,7 +17,8 @@ NodeView node(const char* name, Stage stage) {
           .stage = stage,
           .last_seen = seconds(1),
           .machine_kind = "container",
-          .verdict = make_verdict({}, "well", seconds(1))};
+          .health = protocol::Health{},
+          .verdict = make_verdict({}, "healthy", seconds(1))};
 }
 
 NodeView serving(const char* name, std::uint32_t docker) {
@@ -44,7 +45,7 @@ View base_view() {
           .provider = "local",
           .at = utc("2026-11-23T02:17:27Z"),
           .state_uuid = kUuid,
-          .verdict = make_verdict({}, "well", seconds(1))};
+          .verdict = make_verdict({}, "healthy", seconds(1))};
 }
 
 struct SpanEnd {
@@ -83,7 +84,7 @@ View starting() {
   View view = base_view();
   view.elapsed = seconds(72);
   view.remaining = seconds(100);
-  const char* gate = "waits for Consul's first leader: 2 of 3 servers there, sw3 still prepares";
+  const char* gate = "waiting for Consul servers: 2 of 3 are ready";
   view.nodes = {node("sw1", Stage::Prepared), node("sw2", Stage::Prepared),
                 node("sw3", Stage::Enrolled)};
   for (int i = 0; i < 2; ++i) {
@@ -94,6 +95,7 @@ View starting() {
   view.nodes[1].since = seconds(9);
   view.nodes[2].activity = "packages: unpacking docker.io, 14 of 23";
   view.nodes[2].reconciler = "packages";
+  view.nodes[2].reconcilers = {{.name = "packages", .state = protocol::ReconcilerState::Working}};
   view.nodes[2].since = seconds(31);
   return view;
 }
@@ -150,34 +152,29 @@ View degraded() {
   View view = healthy();
   NodeView& lost = view.nodes[1];
   lost.condition = NodeCondition::Lost;
-  lost.condition_message = "its agent is silent";
+  lost.condition_message = "the agent is not responding";
   lost.last_seen = seconds(200);
   lost.since = seconds(200);
-  lost.why = {.reason = Reason::AgentSilent, .summary = lost.condition_message, .duration = lost.since};
+  lost.why = {
+      .reason = Reason::AgentSilent, .summary = lost.condition_message, .duration = lost.since};
   lost.health->galera.last_committed = 10466;
   const ActiveCondition silent{.node = lost.name,
-                      .severity = Severity::Critical,
-                      .reason = Reason::AgentSilent,
-                      .message = "its agent is silent: the host, its network or the agent is down",
-                      .duration = seconds(194)};
+                               .severity = Severity::Critical,
+                               .reason = Reason::AgentSilent,
+                               .message = lost.condition_message,
+                               .duration = seconds(194)};
   const ActiveCondition members_missing{.severity = Severity::Warning,
-                        .reason = Reason::MembersMissing,
-                        .message = "Galera: 2 of 3 members are Synced and Primary",
-                        .duration = seconds(194)};
-  lost.verdict = make_verdict({silent}, "well", seconds(200));
-  view.verdict = make_verdict({silent, members_missing}, "well", seconds(1));
-  lost.why.explanation.evidence = {
-      "its agent is silent since 02:14:07 UTC; ssh to 10.0.8.12 times out; sw1 and sw3 do not "
-      "reach "
-      "it either;",
-      "the provider says powered on, no transaction (4 s ago)"};
-  lost.why.explanation.cause =
-      "the host hangs, or its private network is down. vega serves on sw1 and sw3: Primary, size "
-      "2.";
-  lost.why.impact =
-      "no other node may be taken out until it is back: Consul 2 of 3, swarm managers 2 of 3, "
-      "Galera 2 of 3";
-  lost.why.explanation.fix = {"skep events sw2  # what happened before", replace_suggestion(lost.name)};
+                                        .reason = Reason::MembersMissing,
+                                        .message = "Galera: 2 of 3 members are Synced and Primary",
+                                        .duration = seconds(194)};
+  lost.verdict = make_verdict({silent}, "healthy", seconds(200));
+  view.verdict = make_verdict({silent, members_missing}, "healthy", seconds(1));
+  lost.why.explanation.evidence = {"the agent last reported 3m20s ago",
+                                   "the provider reports the machine as running"};
+  lost.why.explanation.cause = "The host, its network or the agent is down.";
+  lost.why.impact = "sw1 and sw3 are serving. One more failure would stop the cluster.";
+  lost.why.explanation.fix = {"skep events sw2  # what happened before",
+                              replace_suggestion(lost.name)};
   return view;
 }
 
@@ -186,29 +183,25 @@ View refused() {
   view.elapsed = seconds(95);
   view.nodes = {node("sw1", Stage::Prepared), node("sw2", Stage::Prepared),
                 node("sw3", Stage::Enrolled)};
-  view.nodes[0].activity = view.nodes[1].activity =
-      "waits for Consul's first leader: 2 of 3 servers there, sw3 is refused";
+  view.nodes[0].activity = view.nodes[1].activity = "waiting for Consul servers: 2 of 3 are ready";
   view.nodes[0].gate = view.nodes[1].gate = Reason::AwaitingConsulServers;
   NodeView& node = view.nodes[2];
   node.condition = NodeCondition::Refused;
-  node.condition_message = "partition: no disk that may be taken";
+  node.condition_message = "partition: no empty disk is available";
   node.reconcilers = {{.name = "partition",
-                 .stage = Stage::Prepared,
-                 .state = protocol::ReconcilerState::Refused,
-                 .message = "no disk that may be taken",
-                 .reason = Reason::NoUsableDisk}};
-  node.why = {.reason = Reason::NoUsableDisk, .summary = node.condition_message};
+                       .stage = Stage::Prepared,
+                       .state = protocol::ReconcilerState::Refused,
+                       .message = "no empty disk is available",
+                       .reason = Reason::NoUsableDisk}};
+  node.why = {.reason = Reason::NoUsableDisk, .summary = node.reconcilers[0].message};
   node.why.explanation.evidence = {
       "/dev/vdb  8.0 GiB  serial SK-0007  ext4 \"backup\", UUID 7d0c1f…, last mounted at /srv on "
       "2026-10-02",
       "/dev/vda  10.0 GiB holds /"};
-  node.why.explanation.cause =
-      "this is somebody's data. Not one byte was written. sw1 and sw2 go on to their gate.";
-  node.why.explanation.fix = {
-      "if it may go, give it:   skep disk give sw3 /dev/vdb   (asks for a sentence with "
-      "its serial and size)",
-      "or name another disk:    nodes.sw3.disk in vega.yaml:15"};
-  view.error = Error{Code::Refused, "partition: no disk that may be taken", Reason::NoUsableDisk};
+  node.why.explanation.cause = "Skep does not overwrite a disk that contains data.";
+  node.why.explanation.fix = {"skep disk give sw3 /dev/vdb  # if its contents may be erased",
+                              "Or set another disk for sw3 in vega.yaml."};
+  view.error = Error{Code::Refused, node.condition_message, Reason::NoUsableDisk};
   view.failed_node = "sw3";
   return view;
 }
@@ -217,16 +210,11 @@ View not_created() {
   View view = base_view();
   view.nodes = {node("sw1", Stage::Ordered), node("sw2", Stage::Ordered),
                 node("sw3", Stage::Ordered)};
-  view.plan = {
-      {PlanAction::Create, "sw1 sw2 sw3   container machines, a spare disk of 8.0 GiB each",
-       "they are in vega.yaml:11-13 and in no ledger", false},
-      {PlanAction::Prepare,
-       "packages, disk, engine, Consul (3 servers), swarm (3 managers), overlay "
-       "10.78.0.0/24, Galera",
-       "", false},
-      {PlanAction::Restart, "sw2 daemon.json: log-opts max-size 10m -> 20m; restart of the engine",
-       "vega.yaml:31 changed", true},
-      {PlanAction::Keep, "nothing exists that would be changed or removed", "", false}};
+  view.plan = {{PlanAction::Create, "sw3", "create the machine"},
+               {PlanAction::Install, "sw3", "install the agent"},
+               {PlanAction::ChangeSetting, "engine.log_max_size", "10m -> 20m", true,
+                "rolling restart of Docker and MariaDB: sw1, sw2"},
+               {PlanAction::RemoveSetting, "watch.webhook", "(hidden)", false, "applied online"}};
   return view;
 }
 
@@ -237,15 +225,14 @@ Verification verified() {
       .duration = seconds(6),
       .checks = {
           {"Galera", "3 of 3 Synced, Primary, size 3", true},
-          {"Galera", "one state UUID 6f1d2c3a-7b1e-11f0-9d55-…", true},
-          {"Galera", "last committed 10482 / 10482 / 10482 after a causal wait", true},
-          {"Galera", "a row through each member, read on the others", true},
-          {"Consul", "3 voters, leader sw3; mariadb.service.consul answers sw1 sw2 sw3", true},
+          {"Galera", "all members have state UUID 6f1d2c3a-7b1e-11f0-9d55-…", true},
+          {"Galera", "last committed seqnos 10482 / 10482 / 10482", true},
+          {"Galera", "a write on each member reached all members", true},
+          {"Consul", "3 voters, leader sw3; mariadb.service.consul resolves to sw1 sw2 sw3", true},
           {"swarm", "3 managers Ready, leader sw1", true},
-          {"overlay", "mariadb 10.78.0.0/24: 6 of 6 pairs answer, slowest 3 ms", true},
-          {"hosts",
-           "resolv.conf asks Consul first; /var/lib/docker on skep/docker; time within 4 ms", true},
-          {"seed", "no container, file or argument that would seed again", true},
+          {"overlay", "mariadb 10.78.0.0/24: 6 of 6 connections work, slowest 3 ms", true},
+          {"hosts", "DNS through Consul; /var/lib/docker on skep/docker; clocks within 4 ms", true},
+          {"bootstrap", "no node would bootstrap a second cluster on restart", true},
       }};
 }
 
@@ -267,4 +254,4 @@ std::vector<GuestRow> guests() {
            .inspection_error = "ssh: 10.0.8.13:22: No route to host"}};
 }
 
-}  // namespace skep::coordinator::vega
+}  // namespace skep::coordinator::sample

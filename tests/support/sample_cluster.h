@@ -1,4 +1,4 @@
-// Vega: one cluster as views, for the golden screens and documents.
+// A sample three-node cluster, "vega", in several states. Used to test text and JSON output.
 
 #pragma once
 
@@ -10,14 +10,14 @@ namespace skep::coordinator::sample {
 
 Utc utc(const char* rfc3339);
 
-View starting();       // `up` after 1:12
-View brought_up();     // `up` at its end, with bars
-View healthy();       // `up` again
-View degraded();      // `status` while sw2 is lost
-View outage();         // `recover`: no Primary, sw2 is gone
-View refused();        // sw3's disk holds something
-View not_created();  // `plan`
+View starting();     // During `up`: two nodes wait for sw3.
+View brought_up();   // At the end of `up`, with a timeline.
+View healthy();      // After an `up` with nothing to change.
+View degraded();     // sw2 is lost.
+View outage();       // There is no Primary Component, and sw2 is lost.
+View refused();      // The spare disk of sw3 is not empty.
+View not_created();  // Has a plan with several kinds of change.
 Verification verified();
-std::vector<GuestRow> guests();  // `orphans`: one lives, one is empty, one cannot be looked into
+std::vector<GuestRow> guests();  // One in use, one orphan and one unreachable.
 
-}  // namespace skep::coordinator::vega
+}  // namespace skep::coordinator::sample

@@ -64,7 +64,7 @@ NodeSpec sample_spec() {
           .cluster_name = "vega",
           .node = NodeId("sw1"),
           .target_stage = Stage::Serving,
-          .wait_message = "Consul's first leader",
+          .wait_message = "waiting for the Consul servers",
           .wait_reason = Reason::AwaitingConsulServers,
           .down = true,
           .purge = true,
@@ -191,7 +191,7 @@ std::vector<Envelope> messages_of_all_kinds() {
                  .set_aside = {{.path = "/opt/mysql/inconsistent.1-r.m", .table = "r.m"}}}},
       {5, LogLines{.container = "db-sw1", .lines = {"one", "two"}, .dropped = 3}},
       {6, LogRequest{.container = "db-sw1", .lines = 100}},
-      {7, Refusal{.sequence = 2, .message = "term 2 is over, this node knows 3"}},
+      {7, Refusal{.sequence = 2, .message = "term 2 is stale; this node has seen term 3"}},
   };
 }
 

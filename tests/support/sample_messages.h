@@ -1,4 +1,4 @@
-// One message of every kind with every field set to something that is not its default.
+// Sample messages of every kind, with non-default field values.
 
 #pragma once
 

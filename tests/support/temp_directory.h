@@ -1,4 +1,4 @@
-// TempFolder: a folder of a test's own, gone with it.
+// A temporary directory that is removed on destruction.
 
 #pragma once
 
@@ -16,7 +16,7 @@ class TempDirectory {
   }
   TempDirectory(const TempDirectory&) = delete;
   TempDirectory& operator=(const TempDirectory&) = delete;
-  /// What is still mounted inside belongs to others: nothing of it is removed.
+  /// Does not descend into mounts, which may expose directories of the host.
   ~TempDirectory() {
     const std::string command = "rm -rf --one-file-system '" + path_ + "'";
     [[maybe_unused]] const int status = std::system(command.c_str());

@@ -6,16 +6,15 @@
 namespace skep::agent::consul {
 namespace {
 
-// Consul's own scale: 5 waits 5 s and more for an election, 1 takes a busy
-// machine of two cores for a dead one.
+// With the default of 5, an election takes over 5 s. With 1, a busy two-core machine looks dead.
 constexpr int kRaftMultiplier = 2;
 constexpr std::uint16_t kDnsPort = 53;
 constexpr std::uint32_t kConfigMode = 0640;
 constexpr std::string_view kNoRaftStateHint =
-    "; this one has no state to go on from alone: bring a node back that was left out";
-// docker0, where containers without a network of their own ask.  The engine gives it another
-// address than 172.17.0.1 where that network is in use, and Consul ends where it cannot bind one:
-// so it looks itself (a go-sockaddr template), and does without where there is none.
+    "; this node has no Raft state to recover from, so bring back an excluded node";
+// Containers on the default network send DNS queries to docker0. Its address is not always
+// 172.17.0.1, and Consul exits if it cannot bind an address. This go-sockaddr template resolves to
+// the actual address, or to nothing if there is no bridge.
 constexpr std::string_view kBridgeAddress = R"({{ GetInterfaceIP "^docker0$" }})";
 
 nlohmann::json settings(const Desired& desired) {
@@ -87,15 +86,14 @@ Change remove_for_restart(std::string description) {
           .disruptive = true};
 }
 
-/// Consul syncs its own id not even once: where the power fails within its first half minute, the
-/// file is empty, and Consul ends at every start (1.8.7, seen with tests/e2e/frail_disk).  A server
-/// so young has nothing that the others have not.
+/// Consul does not fsync its node ID. A power cut in its first 30 s leaves the file empty, and
+/// Consul then exits at every start (1.8.7). Such a new server holds no data that the others lack.
 std::optional<Change> reset_invalid_node_id(const Facts& facts) {
   const bool id_invalid =
       !facts.log.empty() && facts.log.back().find("node-id is invalid") != std::string::npos;
   if (!facts.has_id || !id_invalid) return std::nullopt;
   const std::string directory(kDataDirectory);
-  return Change{.description = "put Consul's files aside: the power failed before its id was on the disk",
+  return Change{.description = "set Consul's data aside: its node ID is corrupt",
                 .effect = RunTool{.argv = {"mv", "--no-target-directory", "--backup=numbered",
                                            directory, directory + ".aside"}}};
 }
@@ -104,13 +102,13 @@ bool is_outdated(const docker::Container& container, const Desired& desired) {
   return container.config() != desired.container.labels.at(std::string(docker::kConfigLabel));
 }
 
-/// A voter that came back as a client would be missed in every election, and of two the other
-/// would never lead again.
+/// A voter that restarts as a client would still count toward quorum. With two voters, the other
+/// could never be elected again.
 std::optional<Change> leave_raft(const Facts& facts, const Desired& desired) {
   if (desired.server || !is_voter(facts, desired.address) || facts.voters.size() < 2)
     return std::nullopt;
   return Change{
-      .description = "take this node off Consul's raft: it is a server no more",
+      .description = "remove this node from Consul's Raft peers: it is no longer a server",
       .effect = CallConsul{.method = "DELETE",
                            .path = "/v1/operator/raft/peer?address=" + desired.address + ":8300"},
       .disruptive = true};
@@ -118,7 +116,7 @@ std::optional<Change> leave_raft(const Facts& facts, const Desired& desired) {
 
 Wait await_local_agent() {
   return {.reason = Reason::AwaitingConsul,
-          .message = "Consul answers at 127.0.0.1:8500",
+          .message = "waiting for Consul to respond on 127.0.0.1:8500",
           .recheck_after = Duration(500)};
 }
 
@@ -126,28 +124,28 @@ Result<Decision> ensure_container(const Facts& facts, const Desired& desired) {
   const std::string name(kContainer);
   const docker::ContainerSpec& spec = desired.container;
   if (!facts.container) {
-    return Change{.description = "make Consul's container",
+    return Change{.description = "create the Consul container",
                   .effect = docker::create_container(name, spec)};
   }
   const std::string& status = facts.container->status;
-  // First of all: the permit for anything else may want the majority that this server is part of.
+  // Unpause first: the permit for any other change may need this server for quorum.
   if (status == "paused") {
-    return Change{.description = "let Consul go on",
+    return Change{.description = "unpause the Consul container",
                   .effect = CallDocker{.method = "POST", .path = "/containers/consul/unpause"}};
   }
   if (facts.container->is_partly_removed()) {
-    return Change{.description = "remove what is left of Consul's container",
+    return Change{.description = "finish removing the Consul container",
                   .effect = docker::remove_container(name)};
   }
   if (is_outdated(*facts.container, desired)) {
     if (auto change = leave_raft(facts, desired)) return *std::move(change);
-    return remove_for_restart("remove Consul's container: its configuration changed");
+    return remove_for_restart("remove the Consul container to apply its new configuration");
   }
   if (status == "restarting") {
     if (auto change = reset_invalid_node_id(facts)) return *std::move(change);
     return Wait{.reason = Reason::ConsulCrashLoop,
-                .message = "Consul does not stay up; it said: " +
-                         (facts.log.empty() ? "nothing" : facts.log.back())};
+                .message = "Consul keeps exiting: " +
+                           (facts.log.empty() ? "no log output" : facts.log.back())};
   }
   if (status != "running") {
     return Change{.description = "start Consul", .effect = docker::start_container(name)};
@@ -155,36 +153,38 @@ Result<Decision> ensure_container(const Facts& facts, const Desired& desired) {
   return Satisfied{};
 }
 
-/// What Consul takes for its raft at its next start (its own outage recovery): this server alone.
+/// Returns a peers.json that lists only this server. Consul applies it at its next start.
 std::string single_server_peers(const Facts& facts, const Desired& desired) {
-  return nlohmann::json::array(
-             {{{"id", facts.node_id}, {"address", desired.address + ":8300"}, {"non_voter", false}}})
+  return nlohmann::json::array({{{"id", facts.node_id},
+                                 {"address", desired.address + ":8300"},
+                                 {"non_voter", false}}})
              .dump() +
          "\n";
 }
 
 Change record_recovery(const Desired& desired, QuorumRecoveryState state) {
-  return write_recovery_marker(std::string(kQuorumRecoveryPath), desired.consul.quorum_recovery, state);
+  return write_recovery_marker(std::string(kQuorumRecoveryPath), desired.consul.quorum_recovery,
+                               state);
 }
 
-/// The majority is gone for good.  It is noted before Consul is stopped for it: who finds no Consul
-/// here could not say whether there is a leader.  The others need nothing: whoever comes back is
-/// taken in by the one that leads (tests/sim/conformance/scenarios/consul-alone.txt).
+/// Continues as the only server after a permanent loss of quorum. The decision is recorded before
+/// Consul stops, because afterwards there is no way to check for a leader. The new leader adds the
+/// other servers when they return.
 Result<Decision> recover_quorum(const Facts& facts, const Desired& desired) {
   if (!facts.quorum_recovery.in_progress(desired.consul.quorum_recovery)) {
-    // It comes in as any new server does, once the others are back.
-    if (!facts.has_raft_state || facts.node_id.empty()) return record_recovery(desired, QuorumRecoveryState::NoState);
+    // Without Raft state, this node can only join as a new server when the others return.
+    if (!facts.has_raft_state || facts.node_id.empty())
+      return record_recovery(desired, QuorumRecoveryState::NoState);
     auto decision = ensure_container(facts, desired);
     if (!decision || !std::holds_alternative<Satisfied>(*decision)) return decision;
     if (!facts.responsive) return await_local_agent();
     return record_recovery(desired, facts.leader.empty() ? QuorumRecoveryState::Started
-                                             : QuorumRecoveryState::LeaderPresent);
+                                                         : QuorumRecoveryState::LeaderPresent);
   }
-  if (facts.container)
-    return remove_for_restart("remove Consul's container: it goes on without the others");
+  if (facts.container) return remove_for_restart("remove the Consul container for quorum recovery");
   if (const std::string peers = single_server_peers(facts, desired); facts.peers != peers) {
     return Change{
-        .description = "tell Consul's raft that this server is alone",
+        .description = "make this node Consul's only Raft peer",
         .effect = ReplaceFile{.path = std::string(kPeersPath), .text = peers, .mode = kConfigMode}};
   }
   return record_recovery(desired, QuorumRecoveryState::Forced);
@@ -195,8 +195,8 @@ Result<Decision> recover_quorum(const Facts& facts, const Desired& desired) {
 Desired complete(Desired desired) {
   nlohmann::json json = settings(desired);
   desired.config = json.dump(2) + "\n";
-  json["encrypt"] = "";  // no secret in a label, not even hashed
-  // As agents before the template had it: a Consul that runs is not restarted for that.
+  json["encrypt"] = "";  // Keep the secret out of the label, even in hashed form.
+  // Hash a fixed bridge address, so that a change to the template does not restart Consul.
   json["addresses"]["dns"] = "127.0.0.1 " + desired.address + " 172.17.0.1";
   desired.container = container_spec(desired, json.dump());
   return desired;
@@ -205,10 +205,10 @@ Desired complete(Desired desired) {
 Result<Decision> decide(const Facts& facts, const Desired& desired) {
   if (desired.down) {
     if (!facts.container) return Satisfied{};
-    return Change{.description = "remove Consul's container",
+    return Change{.description = "remove the Consul container",
                   .effect = docker::remove_container(std::string(kContainer))};
   }
-  // One that waits for its turn reads its file again at a boot: it is what its label says.
+  // Keep the old file until the restart is permitted, or a reboot would apply the new one.
   const bool restart_pending =
       facts.container && facts.container->running() && is_outdated(*facts.container, desired);
   if (facts.config != desired.config && !restart_pending) {
@@ -217,29 +217,32 @@ Result<Decision> decide(const Facts& facts, const Desired& desired) {
         .effect = ReplaceFile{
             .path = std::string(kConfigPath), .text = desired.config, .mode = kConfigMode}};
   }
-  if (!facts.quorum_recovery.done(desired.consul.quorum_recovery)) return recover_quorum(facts, desired);
+  if (!facts.quorum_recovery.done(desired.consul.quorum_recovery))
+    return recover_quorum(facts, desired);
   if (!facts.has_data_directory) {
-    return Change{.description = "make Consul's folder",
+    return Change{.description = "create Consul's data directory",
                   .effect = MakeDirectory{.path = std::string(kDataDirectory), .mode = 0700}};
   }
   auto decision = ensure_container(facts, desired);
   if (!decision || !std::holds_alternative<Satisfied>(*decision)) return decision;
   if (!facts.responsive) return await_local_agent();
   if (facts.leader.empty()) {
-    return Wait{
-        .reason = Reason::AwaitingConsulLeader,
-        .message =
-            "Consul's first leader: " + describe_count(count_live_servers(facts, desired), desired) +
-            " there" +
-            (facts.quorum_recovery.state == QuorumRecoveryState::NoState ? std::string(kNoRaftStateHint) : ""),
-        .recheck_after = Duration(500)};
+    return Wait{.reason = Reason::AwaitingConsulLeader,
+                .message = "waiting for Consul to elect a leader (" +
+                           describe_count(count_live_servers(facts, desired), desired) +
+                           " are up)" +
+                           (facts.quorum_recovery.state == QuorumRecoveryState::NoState
+                                ? std::string(kNoRaftStateHint)
+                                : ""),
+                .recheck_after = Duration(500)};
   }
-  // A server that is gone is taken off the raft by the others; whoever serves goes on without it.
+  // Once bootstrapped, do not wait for a dead server that the leader has removed from Raft.
   const bool votes = !desired.server || is_voter(facts, desired.address);
   if (desired.bootstrapped && votes) return Satisfied{};
   if (const std::size_t voters = count_voters(facts, desired); voters < desired.servers.size()) {
     return Wait{.reason = Reason::AwaitingConsulVoters,
-                .message = "Consul: " + describe_count(voters, desired) + " are voters"};
+                .message = "waiting for all Consul servers to become voters (" +
+                           describe_count(voters, desired) + " so far)"};
   }
   return Satisfied{};
 }

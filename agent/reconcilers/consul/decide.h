@@ -1,4 +1,4 @@
-// What is missing between Consul as it stands and a server or client of the wanted quorum.
+// Decides the next step toward a running Consul server or client that has a leader.
 
 #pragma once
 
@@ -14,23 +14,24 @@ namespace skep::agent::consul {
 
 struct Desired {
   std::string node;
-  std::string address;  // private
+  std::string address;  // The node's private address.
   bool server = true;
-  std::vector<std::string> others;   // addresses of the other servers, to join
-  std::vector<std::string> servers;  // addresses of all, this one among them if it is one
+  std::vector<std::string> others;   // Addresses of the other servers, for retry_join.
+  std::vector<std::string> servers;  // Addresses of all servers, possibly including this node.
   protocol::ConsulSpec consul;
-  /// The cluster was seeded: a quorum that holds without a server is enough to go on.
+  /// Galera has been bootstrapped. From then on, a quorum is enough and servers may be missing.
   bool bootstrapped = false;
   bool down = false;
 
-  // What follows from all that: complete().
-  std::string config;  // the file; it holds the gossip key: mode 0640, never in a label
+  // Filled in by complete().
+  std::string config;  // The contents of consul.json, including the secret gossip key.
   docker::ContainerSpec container;
 };
 
-/// Writes file and container once for all looks at them.
+/// Returns `desired` with `config` and `container` derived from the other fields.
 Desired complete(Desired desired);
 
+/// Returns the next step. Except for teardown, `desired` must come from complete().
 Result<Decision> decide(const Facts& facts, const Desired& desired);
 
 }  // namespace skep::agent::consul

@@ -8,9 +8,9 @@
 namespace skep::agent::consul {
 namespace {
 
-// What it said last, where it does not stay up.
+// Enough to show why Consul exited.
 constexpr std::uint32_t kLogLines = 5;
-// serf's own words for a member that answers, and for one that stopped to.
+// Serf's member status codes.
 constexpr int kAlive = 1;
 constexpr int kFailed = 4;
 
@@ -18,7 +18,7 @@ CallConsul get(std::string path) {
   return {.method = "GET", .path = std::move(path)};
 }
 
-/// Empty where Consul did not answer, or cannot yet (no leader: 500).
+/// The document is empty if the request failed, as it does with status 500 without a leader.
 JsonDocument parse_body(const EffectResult& result) {
   const auto body = http_body(result);
   return JsonDocument(body ? body->value_or("") : "");
@@ -57,7 +57,7 @@ std::vector<Effect> probes() {
 }
 
 std::vector<Effect> follow_up_probes(std::span<const EffectResult> results,
-                                  const protocol::QuorumRecoverySpec& recovery) {
+                                     const protocol::QuorumRecoverySpec& recovery) {
   const auto marker = file_text(results[2]);
   if (!marker || parse_recovery_marker(*marker).done(recovery)) return {};
   return {ReadFile{.path = std::string(kDataDirectory) + "/node-id"},
@@ -73,7 +73,8 @@ Result<Facts> read(std::span<const EffectResult> results) {
   if (!directory) return std::move(directory).error();
   facts.has_data_directory = directory->names.has_value();
   const auto has_entry = [&](std::string_view name) {
-    return facts.has_data_directory && std::ranges::find(*directory->names, name) != directory->names->end();
+    return facts.has_data_directory &&
+           std::ranges::find(*directory->names, name) != directory->names->end();
   };
   facts.has_id = has_entry("node-id");
   facts.has_raft_state = has_entry("raft");
@@ -86,7 +87,8 @@ Result<Facts> read(std::span<const EffectResult> results) {
   if (auto log = docker::read_log(results[4]); log) facts.log = std::move(*log);
   read_quorum(results.subspan(5, 3), facts);
   if (results.size() <= 8) return facts;
-  if (auto id = file_text(results[8]); id && *id) facts.node_id = (*id)->substr(0, (*id)->find('\n'));
+  if (auto id = file_text(results[8]); id && *id)
+    facts.node_id = (*id)->substr(0, (*id)->find('\n'));
   if (auto peers = file_text(results[9]); peers && *peers) facts.peers = **peers;
   return facts;
 }
@@ -94,7 +96,7 @@ Result<Facts> read(std::span<const EffectResult> results) {
 Result<std::vector<std::string>> read_catalog(const EffectResult& result) {
   const JsonDocument nodes = parse_body(result);
   if (!nodes.root().is_array()) {
-    return Error{Code::Unavailable, "Consul's catalogue does not answer"};
+    return Error{Code::Unavailable, "cannot read Consul's catalog"};
   }
   std::vector<std::string> addresses;
   for (const Json& node : nodes.root().elements()) addresses.push_back(node["Address"].text());

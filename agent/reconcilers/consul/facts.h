@@ -1,4 +1,4 @@
-// What stands of Consul: its configuration, its container, and what it says of the quorum.
+// Observes Consul's files, container and Raft membership.
 
 #pragma once
 
@@ -8,8 +8,8 @@
 #include <vector>
 
 #include "agent/clients/docker.h"
-#include "agent/effects/results.h"
 #include "agent/effects/effect.h"
+#include "agent/effects/results.h"
 #include "agent/reconcilers/shared/quorum_recovery.h"
 #include "common/result.h"
 
@@ -25,27 +25,29 @@ constexpr std::string_view kQuorumRecoveryPath = "/var/lib/skep/consul.quorum-re
 struct Facts {
   std::optional<std::string> config;
   bool has_data_directory = false;
-  bool has_id = false;  // it holds Consul's node-id
-  bool has_raft_state = false;    // and the state of a server
-  std::string node_id;  // Consul's own, which the raft knows it by
-  std::string peers;    // raft/peers.json: read, and removed, when Consul starts
+  bool has_id = false;  // The node-id file exists.
+  bool has_raft_state = false;
+  std::string node_id;  // Read only during quorum recovery.
+  std::string peers;    // Likewise: raft/peers.json, which Consul consumes at startup.
   QuorumRecovery quorum_recovery;
   std::optional<docker::Container> container;
   std::vector<std::string> log;
-  // The rest is empty while Consul does not answer.
+  // The remaining fields are empty while Consul does not respond.
   bool responsive = false;
   std::string leader;                       // "10.77.0.11:8300"
-  std::vector<std::string> servers_alive;   // addresses, as the gossip says
-  std::vector<std::string> servers_failed;  // and not taken off since
-  std::vector<std::string> voters;          // "10.77.0.11:8300", as the raft says
+  std::vector<std::string> servers_alive;   // IP addresses, according to gossip.
+  std::vector<std::string> servers_failed;  // Failed, but not yet removed.
+  std::vector<std::string> voters;          // Raft addresses: "10.77.0.11:8300".
 };
 
 std::vector<Effect> probes();
-/// Only a server that is to go on alone needs more.
-std::vector<Effect> follow_up_probes(std::span<const EffectResult> results, const protocol::QuorumRecoverySpec& recovery);
+/// Reads the node ID and peers.json if a quorum recovery is pending.
+std::vector<Effect> follow_up_probes(std::span<const EffectResult> results,
+                                     const protocol::QuorumRecoverySpec& recovery);
+/// Parses the results of both sets of probes. Fails if a file or Docker could not be read.
 Result<Facts> read(std::span<const EffectResult> results);
 
-/// GET /v1/catalog/nodes: the addresses that the leader's catalogue holds.
+/// Returns the node addresses in GET /v1/catalog/nodes, or Code::Unavailable.
 Result<std::vector<std::string>> read_catalog(const EffectResult& result);
 
 }  // namespace skep::agent::consul

@@ -8,22 +8,22 @@ namespace {
 
 Desired desired_state(const Context& context) {
   Desired desired{.node = context.spec.node.value,
-                .address = context.spec.self().private_address,
-                .server = context.spec.self().consul_server,
-                .consul = context.spec.consul,
-                .bootstrapped = !context.spec.galera.state_uuid.empty(),
-                .down = context.spec.down};
+                  .address = context.spec.self().private_address,
+                  .server = context.spec.self().consul_server,
+                  .consul = context.spec.consul,
+                  .bootstrapped = !context.spec.galera.state_uuid.empty(),
+                  .down = context.spec.down};
   for (const auto& peer : context.spec.peers) {
     if (!peer.consul_server) continue;
     desired.servers.push_back(peer.private_address);
-    // A server that may join itself is content with that and never finds the others.
+    // Joining itself would count as success, and Consul would stop looking for the others.
     if (peer.node != context.spec.node) desired.others.push_back(peer.private_address);
   }
   return desired;
 }
 
-/// The raft counts a voter that is no server by skep.yaml any more, and has no majority without
-/// this one.  The coordinator counts only who is named.
+/// Returns whether Raft still counts a former server and has no majority without this node. The
+/// coordinator cannot work that out, because it counts only the servers in skep.yaml.
 bool is_needed_for_quorum(const Facts& facts, const Desired& desired) {
   std::size_t others = 0;
   bool has_former_server = false;
@@ -36,7 +36,7 @@ bool is_needed_for_quorum(const Facts& facts, const Desired& desired) {
   return has_former_server && 2 * others <= facts.voters.size();
 }
 
-/// Who hears no leader is not told the voters; the gossip still tells of a dead former one.
+/// Without a leader the voters are unknown, but gossip still shows a failed former server.
 bool may_be_needed_for_quorum(const Facts& facts, const Desired& desired) {
   const auto is_former = [&](const std::string& address) {
     return std::ranges::count(desired.servers, address) == 0;
@@ -47,7 +47,8 @@ bool may_be_needed_for_quorum(const Facts& facts, const Desired& desired) {
 
 Findings make_findings(const Facts& facts, const Desired& desired) {
   const bool has_leader = !facts.leader.empty();
-  const bool needed = has_leader ? is_needed_for_quorum(facts, desired) : may_be_needed_for_quorum(facts, desired);
+  const bool needed =
+      has_leader ? is_needed_for_quorum(facts, desired) : may_be_needed_for_quorum(facts, desired);
   return {.consul = {.quorum_recovery = facts.quorum_recovery,
                      .needed_for_quorum = needed,
                      .leader = facts.leader,
@@ -75,13 +76,13 @@ Result<void> ConsulReconciler::verify(std::span<const EffectResult> results) con
     auto container = docker::read_container(results[0]);
     if (!container) return std::move(container).error();
     if (!*container) return {};
-    return Error{Code::Unavailable, "Consul's container is still there"};
+    return Error{Code::Unavailable, "the Consul container still exists"};
   }
   auto addresses = read_catalog(results[0]);
   if (!addresses) return std::move(addresses).error();
   if (std::find(addresses->begin(), addresses->end(), desired_.address) != addresses->end())
     return {};
-  return Error{Code::Unavailable, "the leader's catalogue does not hold " + desired_.address};
+  return Error{Code::Unavailable, "Consul's catalog does not list " + desired_.address};
 }
 
 }  // namespace skep::agent::consul

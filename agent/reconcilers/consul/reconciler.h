@@ -1,4 +1,4 @@
-// The room that runs Consul and waits until its quorum stands.
+// The reconciler that runs Consul and waits for its quorum.
 
 #pragma once
 
@@ -22,14 +22,17 @@ class ConsulReconciler : public Reconciler {
   Result<Decision> decide(std::span<const EffectResult> results) const override {
     return evaluate(results).decision;
   }
-  Findings findings(std::span<const EffectResult> results) const override { return *evaluate(results).findings; }
+  Findings findings(std::span<const EffectResult> results) const override {
+    return *evaluate(results).findings;
+  }
 
-  /// The leader's catalogue holds this node: gossip and raft have both met.
+  /// Verifies that the leader's catalog lists this node, which shows that gossip and Raft work.
   std::vector<Effect> verification_probes() const override;
   Result<void> verify(std::span<const EffectResult> results) const override;
 
  private:
-  mutable Desired desired_;  // completed at the first look: most goals send nobody back here
+  /// Completed on first use, because most spec updates do not run this reconciler.
+  mutable Desired desired_;
 };
 
 }  // namespace skep::agent::consul

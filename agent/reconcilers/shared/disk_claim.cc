@@ -28,7 +28,7 @@ const char* name(FileSystem file_system) {
 std::uint64_t fnv(std::string_view text, std::uint64_t hash) {
   constexpr std::uint64_t kPrime = 0x100000001b3;
   for (const char byte : text) hash = (hash ^ static_cast<unsigned char>(byte)) * kPrime;
-  // FNV leaves the high bits of short texts alike (finisher of SplitMix64).
+  // FNV mixes the high bits of short inputs poorly, so apply the SplitMix64 finalizer.
   hash = (hash ^ (hash >> 30U)) * 0xbf58476d1ce4e5b9;
   hash = (hash ^ (hash >> 27U)) * 0x94d049bb133111eb;
   return hash ^ (hash >> 31U);
@@ -66,7 +66,7 @@ std::string encode_claim(const Claim& claim) {
   json["layout"] = claim.layout == Layout::Lvm ? "lvm" : "plain";
   json["file_system"] = name(claim.file_system);
   json["approved"] = claim.approved;
-  // For a person who reads it: what blkid must show.
+  // Never read back. They let the operator compare the claim with the output of blkid.
   json["uuids"] = OrderedJson::object();
   for (const auto& volume : planned_volumes(claim, "")) json["uuids"][volume.step] = volume.uuid;
   json["steps"] = OrderedJson::object();
@@ -82,19 +82,19 @@ Result<Claim> decode_claim(std::string_view text) {
   const auto bad = [](const char* what) {
     return Error{Code::Corrupt, std::string(kClaimPath) + ": " + what};
   };
-  if (!json.is_object()) return bad("not a claim");
-  if (json["format"].number() != kVersion) return bad("a claim of another version");
+  if (!json.is_object()) return bad("not a JSON object");
+  if (json["format"].number() != kVersion) return bad("unsupported format version");
   for (const char* key : {"cluster", "node", "bus", "serial"}) {
-    if (!json[key].is_text()) return bad("does not say which disk");
+    if (!json[key].is_text()) return bad("missing or invalid disk identity");
   }
   const std::int64_t size = json["size"].number().value_or(-1);
-  if (size < 0) return bad("does not say which disk");
+  if (size < 0) return bad("missing or invalid disk identity");
   const std::string layout = json["layout"].text();
   const std::string file_system = json["file_system"].text();
-  if (layout != "lvm" && layout != "plain") return bad("a layout that is not known");
-  if (file_system != "btrfs" && file_system != "xfs") return bad("an unknown file system");
+  if (layout != "lvm" && layout != "plain") return bad("unknown layout");
+  if (file_system != "btrfs" && file_system != "xfs") return bad("unknown file system");
   auto steps = parse_steps(json["steps"]);
-  if (!steps) return bad("its steps are not understood");
+  if (!steps) return bad("invalid steps");
   Claim claim;
   claim.cluster = ClusterId(json["cluster"].text());
   claim.node = NodeId(json["node"].text());
@@ -124,7 +124,8 @@ Result<std::optional<Claim>> claim_from_result(const EffectResult& result) {
 Change record_step(const Claim& claim, const std::string& step, Progress progress) {
   Claim next = claim;
   next.steps[step] = progress;
-  return {.description = "record: " + step + " " + kProgressNames[static_cast<std::size_t>(progress)],
+  return {.description = "record disk step \"" + step + "\" as " +
+                         kProgressNames[static_cast<std::size_t>(progress)],
           .effect = ReplaceFile{.path = kClaimPath, .text = encode_claim(next), .mode = 0600}};
 }
 
@@ -135,8 +136,7 @@ bool is_claimed(const Claim& claim, const Disk& disk) {
 }
 
 const Disk* claimed_disk(const Claim& claim, const std::vector<Disk>& disks) {
-  // Some have one serial for several disks (namespaces of NVMe, LUNs): size and place tell them
-  // apart.
+  // NVMe namespaces and LUNs can share a serial number. Size and bus path tell them apart.
   const auto similarity = [&claim](const Disk& disk) {
     return std::pair(disk.size == claim.size, disk.bus == claim.bus);
   };
@@ -168,7 +168,7 @@ std::vector<PlannedVolume> planned_volumes(const Claim& claim, const std::string
 
 std::string planned_uuid(const ClusterId& cluster, const NodeId& node, std::string_view step) {
   const std::string seed = cluster.value + "/" + node.value + "/" + std::string(step);
-  // Any two different starts will do.
+  // Any two distinct initial values work.
   std::uint64_t high = fnv(seed, 0xcbf29ce484222325);
   std::uint64_t low = fnv(seed, 0x9ae16a3b2f90404f);
   high = (high & ~0xf000ULL) | 0x8000ULL;
@@ -188,26 +188,28 @@ bool is_eligible(const Disk& disk) {
 }
 
 std::string erase_disk_hint(const NodeId& node, const std::string& device) {
-  // On a terminal it wants --force where there is a signature, and with that it empties a disk in
-  // use, too (util-linux 2.36 on).
-  return "if it may go, empty it:  skep ssh " + node.value + " -- blkdiscard --zeroout " + device +
-         " </dev/null";
+  // On a terminal, blkdiscard (util-linux 2.36 and later) needs --force for a disk with a
+  // signature, but --force would also erase a disk in use. Redirecting stdin avoids it.
+  return "If its data is not needed, erase the disk: skep ssh " + node.value +
+         " -- blkdiscard --zeroout " + device + " </dev/null";
 }
 
 std::string release_disk_hint(const NodeId& node) {
-  return "if a volume group keeps it in use:  skep ssh " + node.value + " -- vgchange --activate n";
+  return "If a volume group is using the disk, deactivate it: skep ssh " + node.value +
+         " -- vgchange --activate n";
 }
 
-std::vector<std::string> start_over_hints(const NodeId& node, const std::string& group, bool in_use) {
+std::vector<std::string> start_over_hints(const NodeId& node, const std::string& group,
+                                          bool in_use) {
   std::vector<std::string> steps;
   if (!group.empty()) {
-    steps.push_back("once nothing is mounted from it:  skep ssh " + node.value +
+    steps.push_back("Unmount the volumes, then deactivate them: skep ssh " + node.value +
                     " -- vgchange --activate n " + group);
   } else if (in_use) {
     steps.push_back(release_disk_hint(node));
   }
   steps.push_back(erase_disk_hint(node, "DISK"));
-  steps.push_back("and then give it:        skep disk give " + node.value + " DISK");
+  steps.push_back("Then approve the disk: skep disk give " + node.value + " DISK");
   return steps;
 }
 
@@ -216,7 +218,8 @@ std::string describe(const Disk& disk) {
   if (!disk.serial.empty()) out += "  serial " + disk.serial;
   for (const auto& signature : disk.signatures) out += "  " + describe(signature);
   if (!disk.partitions.empty()) {
-    out += "  " + std::to_string(disk.partitions.size()) + " partitions";
+    out += "  " + std::to_string(disk.partitions.size()) +
+           (disk.partitions.size() == 1 ? " partition" : " partitions");
   }
   if (disk.in_use) out += "  in use";
   if (disk.read_only) out += "  read-only";

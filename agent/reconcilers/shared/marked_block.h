@@ -1,4 +1,4 @@
-// MarkedBlock: our lines in a file that others write too, between two marks.  Pure.
+// Maintains Skep's lines between two marker comments in a shared file such as /etc/hosts.
 
 #pragma once
 
@@ -12,10 +12,10 @@ namespace skep::agent {
 constexpr std::string_view kBlockBegin = "# skep: begin";
 constexpr std::string_view kBlockEnd = "# skep: end";
 
-/// The text without our block; a begin without an end takes off only itself.
+/// Returns `text` without the block. If the end marker is missing, removes only the begin marker.
 std::string without_block(std::string_view text);
 
-/// The text with exactly these lines in our block, at the end.
+/// Returns `text` with any existing block removed and a block of `lines` appended.
 std::string with_block(std::string_view text, const std::vector<std::string>& lines);
 
 }  // namespace skep::agent

@@ -18,7 +18,7 @@ Change write_recovery_marker(const std::string& path, const protocol::QuorumReco
                              QuorumRecoveryState state) {
   const std::string text =
       std::to_string(request.number) + " " + std::string(protocol::to_string(state));
-  return {.description = "note " + path + ": " + text,
+  return {.description = "record quorum recovery " + text + " in " + path,
           .effect = ReplaceFile{.path = path, .text = text + "\n"}};
 }
 

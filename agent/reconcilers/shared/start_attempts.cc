@@ -14,7 +14,8 @@ Change restart_docker(std::string description) {
 }
 
 std::string to_text(const StartAttempts& attempts) {
-  return std::to_string(attempts.failed) + " " + attempts.last_container + " " + attempts.invocation + "\n";
+  return std::to_string(attempts.failed) + " " + attempts.last_container + " " +
+         attempts.invocation + "\n";
 }
 
 Result<StartAttempts> read_attempts(const EffectResult& file, const EffectResult& unit) {
@@ -22,7 +23,7 @@ Result<StartAttempts> read_attempts(const EffectResult& file, const EffectResult
   if (!text) return std::move(text).error();
   auto daemon = as<UnitStatus>(unit);
   if (!daemon) return std::move(daemon).error();
-  // A unit that has never run has none.
+  // A unit that has never run has no invocation.
   const std::string invocation = daemon->invocation.empty() ? "-" : daemon->invocation;
   if (!*text) return StartAttempts{.invocation = invocation};
   StartAttempts stored;
@@ -33,12 +34,12 @@ Result<StartAttempts> read_attempts(const EffectResult& file, const EffectResult
   return stored;
 }
 
-std::optional<Change> handle_failed_start(const StartAttempts& attempts, const docker::Container& container,
-                                    std::string_view path, const std::string& description,
-                                    std::uint32_t limit) {
+std::optional<Change> handle_failed_start(const StartAttempts& attempts,
+                                          const docker::Container& container, std::string_view path,
+                                          const std::string& description, std::uint32_t limit) {
   if (attempts.last_container != container.id) {
     const StartAttempts now{attempts.failed + 1, container.id, attempts.invocation};
-    return Change{.description = "count a start that failed: " + container.error,
+    return Change{.description = "record a failed container start: " + container.error,
                   .effect = ReplaceFile{.path = std::string(path), .text = to_text(now)}};
   }
   if (attempts.failed < limit) return std::nullopt;
@@ -47,7 +48,7 @@ std::optional<Change> handle_failed_start(const StartAttempts& attempts, const d
 }
 
 std::optional<std::uint32_t> attach_failure_limit(const docker::Container& container,
-                                                    const docker::Info& info) {
+                                                  const docker::Info& info) {
   const auto mentions = [&](const char* description) {
     return info.swarm_error.empty() && container.error.find(description) != std::string::npos;
   };

@@ -1,7 +1,6 @@
-// Attempts: how often in a row the engine did not start one container, in one run of the engine.
+// Counts the consecutive failed starts of a container since the Docker daemon started.
 //
-// Some faults of an engine last as long as it runs, and another try never helps: then it is
-// restarted.  Pure.
+// Some Docker faults last until the daemon is restarted, so retrying the container never helps.
 
 #pragma once
 
@@ -17,37 +16,43 @@
 
 namespace skep::agent {
 
-/// After so many the engine is restarted.  An attachment takes it 20 s; a manager that is elected
-/// late costs one or two.  A worker does not know whether there is one, and gives it minutes.
+/// Docker is restarted after this many failures. A network attachment times out after 20 s, and a
+/// late swarm election costs one or two attempts. A worker cannot see whether there is a leader, so
+/// it allows several minutes.
 inline constexpr std::uint32_t kMaxFailedStarts = 3;
 inline constexpr std::uint32_t kMaxFailedWorkerStarts = 10;
 
-/// The mend of such a fault.  Disruptive: it ends every container of the node.
+/// Returns the change that restarts Docker. It is disruptive, because it stops all containers.
 Change restart_docker(std::string description);
 
 struct StartAttempts {
   std::uint32_t failed = 0;
-  std::string last_container;        // the id of the container that was counted last
-  std::string invocation;  // of the engine
+  std::string last_container;  // The ID of the container that was counted last.
+  std::string invocation;      // UnitStatus::invocation of docker.service.
 };
 
+/// Returns the contents of the counter file.
 std::string to_text(const StartAttempts& attempts);
 
-/// From their file and the engine's unit.  What was counted in another run of the engine counts no
-/// more.
+/// Parses the results of reading the counter file and inspecting docker.service. The count is zero
+/// if the file is missing or malformed, or if Docker has restarted since it was written.
 Result<StartAttempts> read_attempts(const EffectResult& file, const EffectResult& unit);
 
-/// Counts that this container did not start, in the file at `path`; restarts the engine after
-/// `most` in a row (disruptive), with `words`.  Nothing where it was counted and others may follow.
-std::optional<Change> handle_failed_start(const StartAttempts& attempts, const docker::Container& container,
-                                    std::string_view path, const std::string& description,
-                                    std::uint32_t limit = kMaxFailedStarts);
+/// Returns the change that counts this container's failure in the file at `path`. If it is already
+/// counted, returns a Docker restart once `limit` is reached, and nullopt before that. The restart
+/// is described as `description` followed by " N times: " and the container's error.
+std::optional<Change> handle_failed_start(const StartAttempts& attempts,
+                                          const docker::Container& container, std::string_view path,
+                                          const std::string& description,
+                                          std::uint32_t limit = kMaxFailedStarts);
 
-/// So many starts in a row that ended like this one tell that the engine attaches nothing any more,
-/// for as long as it runs: seen after a power cut of all, after a full disk, and after the manager
-/// that it spoke to had died (12 tries of 20 s each, and no end).  Nothing: this end tells no such
-/// thing.  A swarm without a leader attaches nothing either, of which only managers know.
+/// Returns after how many failures like this one Docker must be restarted, or nullopt if the error
+/// is not a failed network attachment or a swarm error explains it.
+///
+/// Docker can lose the ability to attach containers until it is restarted. This has been observed
+/// after a power cut of all nodes, after a full disk, and after the daemon's manager had died. A
+/// swarm without a leader causes the same error, but only managers can detect that.
 std::optional<std::uint32_t> attach_failure_limit(const docker::Container& container,
-                                                    const docker::Info& info);
+                                                  const docker::Info& info);
 
 }  // namespace skep::agent

@@ -7,14 +7,15 @@
 namespace skep::agent::docker {
 
 std::vector<Effect> suspect_layer_probes() {
-  std::vector<Effect> probes{ReadFile{.path = std::string(kPullMarkerPath), .max_size = kMaxPullMarkerSize}};
+  std::vector<Effect> probes{
+      ReadFile{.path = std::string(kPullMarkerPath), .max_size = kMaxPullMarkerSize}};
   for (const std::string_view store : kImageStores) {
     probes.emplace_back(ListDirectory{.path = std::string(store) + std::string(kLayers)});
   }
   return probes;
 }
 
-/// Layers that came after the pull began.  One that is being taken off has more to its name.
+/// A layer whose name contains '-' has already been renamed for removal.
 Result<std::vector<SuspectLayer>> find_suspect_layers(std::span<const EffectResult> results) {
   auto pulling = file_text(results[0]);
   if (!pulling) return std::move(pulling).error();
@@ -29,16 +30,16 @@ Result<std::vector<SuspectLayer>> find_suspect_layers(std::span<const EffectResu
       if (known || layer.find('-') != std::string::npos) continue;
       const auto before = std::ranges::count_if(
           names, [&layer](const std::string& entry) { return entry.starts_with(layer + "-"); });
-      suspect.push_back(
-          {.path = directory + "/" + layer,
-           .removal_path = directory + "/" + layer + "-skep" + std::to_string(before) + "-removing"});
+      suspect.push_back({.path = directory + "/" + layer,
+                         .removal_path = directory + "/" + layer + "-skep" +
+                                         std::to_string(before) + "-removing"});
     }
   }
   return suspect;
 }
 
 Change discard_layer(const SuspectLayer& layer) {
-  return {.description = "take off a layer whose pull had not ended",
+  return {.description = "discard an image layer from an interrupted pull",
           .effect = RunTool{.argv = {"mv", "-T", layer.path, layer.removal_path}}};
 }
 

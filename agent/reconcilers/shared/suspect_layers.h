@@ -1,5 +1,5 @@
-// Unsure layers: those of an image whose pull had not ended (docker::kPullingPath).  Whoever starts
-// the engine takes them off first: once it runs, it counts them as whole.
+// Finds image layers left by an interrupted pull (see docker::kPullingPath). They may be incomplete
+// and must be discarded before Docker starts, because the daemon would treat them as intact.
 
 #pragma once
 
@@ -14,16 +14,17 @@ namespace skep::agent::docker {
 
 struct SuspectLayer {
   std::string path;
-  std::string removal_path;  // named so, the engine takes it off with all that belongs to it
+  std::string removal_path;  // Docker deletes a layer with this name, and its data, at startup.
 };
 
 constexpr std::size_t kSuspectLayerProbeCount = 1 + kImageStores.size();
 std::vector<Effect> suspect_layer_probes();
 
-/// `seen` begins with the answers to those looks.
+/// Returns the layers that appeared after the interrupted pull started. `results` must begin with
+/// the results of suspect_layer_probes().
 Result<std::vector<SuspectLayer>> find_suspect_layers(std::span<const EffectResult> results);
 
-/// Only while the engine is stopped.
+/// Returns the change that renames the layer for removal. Docker must be stopped.
 Change discard_layer(const SuspectLayer& layer);
 
 }  // namespace skep::agent::docker

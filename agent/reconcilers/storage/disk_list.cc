@@ -11,12 +11,12 @@ std::string disks_to_json(const std::vector<Disk>& disks) {
   for (const Disk& disk : disks) {
     list.push_back({{"device", disk.device},
                     {"serial", disk.serial},
-                    {"place", disk.bus},
+                    {"bus_path", disk.bus},
                     {"size_bytes", disk.size.count},
-                    {"may_be_given", is_eligible(disk)},
-                    {"words", describe(disk)}});
+                    {"eligible", is_eligible(disk)},
+                    {"description", describe(disk)}});
   }
-  // A serial or a label may hold any byte.
+  // Serial numbers and labels can contain invalid UTF-8.
   return list.dump(-1, ' ', false, nlohmann::ordered_json::error_handler_t::replace);
 }
 

@@ -1,4 +1,4 @@
-// Disk list: what `skep-agent disks` prints for whoever is to give one.  Pure.
+// Formats the output of `skep-agent disks`, which `skep disk give` reads over SSH.
 
 #pragma once
 
@@ -9,7 +9,8 @@
 
 namespace skep::agent {
 
-/// One line of JSON: [{"device", "serial", "place", "size_bytes", "may_be_given", "words"}].
+/// Returns a JSON array on one line. Each object has the keys device, serial, bus_path, size_bytes,
+/// eligible and description.
 std::string disks_to_json(const std::vector<Disk>& disks);
 
 }  // namespace skep::agent

@@ -36,37 +36,37 @@ bool path_exists(const std::string& path) {
   return ::access(path.c_str(), F_OK) == 0;
 }
 
-/// Entries of a folder below /dev/disk that lead to the device: links, or nodes bound there.
-std::vector<std::string> aliases(const BlockDevice& node, const std::string& directory) {
+/// Returns the entries of a /dev/disk directory (links or device nodes) that refer to the device.
+std::vector<std::string> aliases(const BlockDevice& device, const std::string& directory) {
   std::vector<std::string> out;
   for (const auto& name : directory_entries(directory)) {
     struct stat info {};
     if (::stat((directory + "/" + name).c_str(), &info) == 0 && S_ISBLK(info.st_mode) &&
-        info.st_rdev == node.number) {
+        info.st_rdev == device.number) {
       out.push_back(name);
     }
   }
   return out;
 }
 
-/// Page 0x80 of a SCSI disk: four bytes of header, then the serial.
-std::string scsi_serial(const BlockDevice& node) {
+/// Reads SCSI VPD page 0x80, which has a four-byte header followed by the serial number.
+std::string scsi_serial(const BlockDevice& device) {
   constexpr std::size_t kHeader = 4;
-  auto page = read_file(node.sysfs + "/device/vpd_pg80");
+  auto page = read_file(device.sysfs + "/device/vpd_pg80");
   if (!page || !*page || (*page)->size() <= kHeader) return "";
   return trim(std::string_view(**page).substr(kHeader), kSysfsPadding);
 }
 
-std::vector<std::string> partition_names(const BlockDevice& node) {
+std::vector<std::string> partition_names(const BlockDevice& device) {
   std::vector<std::string> out;
-  for (const auto& name : directory_entries(node.sysfs)) {
-    if (path_exists(node.sysfs + "/" + name + "/partition")) out.push_back(name);
+  for (const auto& name : directory_entries(device.sysfs)) {
+    if (path_exists(device.sysfs + "/" + name + "/partition")) out.push_back(name);
   }
   return out;
 }
 
-std::uint64_t numeric_attribute(const BlockDevice& node, const std::string& name) {
-  const std::string text = sysfs_attribute(node, name);
+std::uint64_t numeric_attribute(const BlockDevice& device, const std::string& name) {
+  const std::string text = sysfs_attribute(device, name);
   return parse_leading_integer<std::uint64_t>(text).value_or(0);
 }
 
@@ -90,65 +90,65 @@ bool BlockDevice::is_whole_disk() const {
 std::optional<BlockDevice> find_block_device(const std::string& path) {
   struct stat info {};
   if (::stat(path.c_str(), &info) != 0 || !S_ISBLK(info.st_mode)) return std::nullopt;
-  BlockDevice node{path, info.st_rdev, "", ""};
-  node.sysfs = real_path("/sys/dev/block/" + node.major_minor());
-  if (node.sysfs.empty()) return std::nullopt;
-  node.name = base_name(node.sysfs);
-  return node;
+  BlockDevice device{path, info.st_rdev, "", ""};
+  device.sysfs = real_path("/sys/dev/block/" + device.major_minor());
+  if (device.sysfs.empty()) return std::nullopt;
+  device.name = base_name(device.sysfs);
+  return device;
 }
 
-std::string sysfs_attribute(const BlockDevice& node, const std::string& name) {
-  auto text = read_file(node.sysfs + "/" + name);
+std::string sysfs_attribute(const BlockDevice& device, const std::string& name) {
+  auto text = read_file(device.sysfs + "/" + name);
   return text && *text ? trim(**text, kSysfsPadding) : "";
 }
 
-Bytes device_size(const BlockDevice& node) {
-  constexpr std::uint64_t kSysfsSectorSize = 512;  // in sysfs, whatever the disk's own sectors are
-  return {numeric_attribute(node, "size") * kSysfsSectorSize};
+Bytes device_size(const BlockDevice& device) {
+  constexpr std::uint64_t kSysfsSectorSize = 512;  // Independent of the disk's sector size.
+  return {numeric_attribute(device, "size") * kSysfsSectorSize};
 }
 
-Bytes sector_size(const BlockDevice& node) {
-  const std::uint64_t reported = numeric_attribute(node, "queue/logical_block_size");
+Bytes sector_size(const BlockDevice& device) {
+  const std::uint64_t reported = numeric_attribute(device, "queue/logical_block_size");
   return reported == 0 ? Bytes{512} : Bytes{reported};
 }
 
-std::string serial_number(const BlockDevice& node) {
+std::string serial_number(const BlockDevice& device) {
   constexpr std::string_view kVirtio = "virtio-";
-  if (!node.is_bind_mounted()) {
+  if (!device.is_bind_mounted()) {
     for (const char* file : {"serial", "device/serial"}) {
-      std::string serial = sysfs_attribute(node, file);
+      std::string serial = sysfs_attribute(device, file);
       if (!serial.empty()) return serial;
     }
-    std::string scsi = scsi_serial(node);
+    std::string scsi = scsi_serial(device);
     if (!scsi.empty()) return scsi;
   }
-  const auto names = aliases(node, "/dev/disk/by-id");
+  const auto names = aliases(device, "/dev/disk/by-id");
   for (const auto& name : names) {
     if (name.starts_with(kVirtio)) return name.substr(kVirtio.size());
   }
   return names.empty() ? "" : names.front();
 }
 
-std::string bus_address(const BlockDevice& node) {
-  // The loop device's number may be another after the next start of the container.
-  if (node.is_bind_mounted()) return "node " + base_name(node.path);
-  const auto names = aliases(node, "/dev/disk/by-path");
+std::string bus_address(const BlockDevice& device) {
+  // The number of the loop device can change when the container restarts.
+  if (device.is_bind_mounted()) return "node " + base_name(device.path);
+  const auto names = aliases(device, "/dev/disk/by-path");
   if (!names.empty()) return names.front();
   constexpr std::string_view kRoot = "/sys/devices/";
-  return node.sysfs.starts_with(kRoot) ? node.sysfs.substr(kRoot.size()) : node.sysfs;
+  return device.sysfs.starts_with(kRoot) ? device.sysfs.substr(kRoot.size()) : device.sysfs;
 }
 
-std::vector<std::string> list_partitions(const BlockDevice& node) {
+std::vector<std::string> list_partitions(const BlockDevice& device) {
   std::vector<std::string> out;
-  for (const auto& name : partition_names(node)) out.push_back("/dev/" + name);
+  for (const auto& name : partition_names(device)) out.push_back("/dev/" + name);
   return out;
 }
 
-std::vector<std::string> list_holders(const BlockDevice& node) {
-  if (node.is_bind_mounted()) return {};
-  std::vector<std::string> out = directory_entries(node.sysfs + "/holders");
-  for (const auto& name : partition_names(node)) {
-    for (auto& holder : directory_entries(node.sysfs + "/" + name + "/holders")) {
+std::vector<std::string> list_holders(const BlockDevice& device) {
+  if (device.is_bind_mounted()) return {};
+  std::vector<std::string> out = directory_entries(device.sysfs + "/holders");
+  for (const auto& name : partition_names(device)) {
+    for (auto& holder : directory_entries(device.sysfs + "/" + name + "/holders")) {
       out.push_back(std::move(holder));
     }
   }

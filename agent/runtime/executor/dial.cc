@@ -34,7 +34,7 @@ Result<Address> parse_address(const Dial& dial) {
     out.size = sizeof *ipv6;
     return out;
   }
-  return Error{Code::Invalid, "\"" + dial.address + "\" is not an address"};
+  return Error{Code::Invalid, "\"" + dial.address + "\" is not an IP address"};
 }
 
 DialResult connect_result(int error) {
@@ -57,7 +57,8 @@ Result<DialResult> dial(const Dial& dial) {
 
   pollfd fd{socket.get(), POLLOUT, 0};
   const int ready = ::poll(&fd, 1, static_cast<int>(dial.timeout.count()));
-  if (ready == 0) return DialResult{DialOutcome::NoResponse, "no answer in " + format_duration(dial.timeout)};
+  if (ready == 0)
+    return DialResult{DialOutcome::NoResponse, "timed out after " + format_duration(dial.timeout)};
   if (ready < 0) return Error{Code::Unavailable, std::strerror(errno)};
   int error = 0;
   socklen_t size = sizeof error;

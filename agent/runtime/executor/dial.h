@@ -1,4 +1,4 @@
-// Dial: can that port be reached?
+// Tests whether a TCP port is reachable.
 
 #pragma once
 
@@ -6,7 +6,8 @@
 
 namespace skep::agent::executor {
 
-/// Code::Invalid: not a numeric address.
+/// Attempts one connection. A refused or timed-out connection is a result, not an error. Fails with
+/// Code::Invalid if the address is not numeric.
 Result<DialResult> dial(const Dial& dial);
 
 }  // namespace skep::agent::executor

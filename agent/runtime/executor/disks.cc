@@ -19,7 +19,7 @@
 namespace skep::agent::executor {
 namespace {
 
-/// What must be zero for a disk to be empty (agent/reconcilers/storage/partition/README.md).
+/// A disk counts as empty only if both ends and these samples are all zero.
 constexpr Bytes kScanEdgeSize = mib(16);
 constexpr Bytes kScanSampleSize = kib(64);
 constexpr std::uint64_t kScanSamples = 1'024;
@@ -47,18 +47,18 @@ bool refers_to_device(const std::vector<std::string>& paths, dev_t number) {
 bool is_mounted_or_swap(const BlockDevice& node, const DeviceUsage& usage) {
   if (usage.mounted.numbers.contains(node.major_minor())) return true;
   if (refers_to_device(usage.mounted.sources, node.number)) return true;
-  // The list of swaps is the kernel's: in a container its paths are those of the host.
+  // In a container, the paths in /proc/swaps are those of the host.
   return !node.is_bind_mounted() && refers_to_device(usage.swaps, node.number);
 }
 
-/// The kernel refuses an exclusive open of what is mounted, swapped to, or part of something.
+/// The kernel refuses an exclusive open of a device that is mounted, used for swap or has holders.
 bool is_held_by_kernel(const std::string& device) {
   const Descriptor opened(::open(device.c_str(), O_RDONLY | O_EXCL | O_CLOEXEC));
   return !opened.is_open() && errno == EBUSY;
 }
 
-/// What cannot be read is told as if it were a signature: such a disk is never
-/// taken for an empty one, and does not hide the others.
+/// Reports a read error as a signature. An unreadable disk then never counts as empty, and does not
+/// keep the other disks from being listed.
 std::vector<Signature> device_signatures(const std::string& device) {
   const Descriptor opened(::open(device.c_str(), O_RDONLY | O_CLOEXEC));
   if (!opened.is_open())
@@ -77,8 +77,8 @@ Disk inspect_device(const BlockDevice& node, const DeviceUsage& usage) {
   disk.sector = sector_size(node);
   disk.read_only = sysfs_attribute(node, "ro") == "1";
   disk.partitions = list_partitions(node);
-  disk.in_use =
-      is_mounted_or_swap(node, usage) || !list_holders(node).empty() || is_held_by_kernel(node.path);
+  disk.in_use = is_mounted_or_swap(node, usage) || !list_holders(node).empty() ||
+                is_held_by_kernel(node.path);
   for (const auto& partition : disk.partitions) {
     const auto part = find_block_device(partition);
     disk.in_use = disk.in_use || (part && is_mounted_or_swap(*part, usage));
@@ -91,14 +91,16 @@ Result<std::optional<std::uint64_t>> first_nonzero(int descriptor, std::uint64_t
                                                    std::uint64_t length, std::string& buffer) {
   for (std::uint64_t done = 0; done < length;) {
     const auto to_read = std::min<std::uint64_t>(buffer.size(), length - done);
-    const ssize_t bytes_read = ::pread(descriptor, buffer.data(), to_read, static_cast<off_t>(from + done));
+    const ssize_t bytes_read =
+        ::pread(descriptor, buffer.data(), to_read, static_cast<off_t>(from + done));
     if (bytes_read < 0 && errno == EINTR) continue;
     if (bytes_read <= 0) {
-      return Error{Code::Unavailable, "read at " + std::to_string(from + done) + ": " +
-                                          (bytes_read < 0 ? std::strerror(errno) : "the disk ends")};
+      return Error{Code::Unavailable,
+                   "read at " + std::to_string(from + done) + ": " +
+                       (bytes_read < 0 ? std::strerror(errno) : "unexpected end of disk")};
     }
     const std::string_view chunk(buffer.data(), static_cast<std::size_t>(bytes_read));
-    // One byte is zero and each is like the one before it: the fast way to say that all are.
+    // All bytes are zero if the first is zero and each equals its predecessor.
     const bool zero =
         chunk.front() == '\0' && std::memcmp(chunk.data(), chunk.data() + 1, chunk.size() - 1) == 0;
     if (!zero) return std::optional(from + done + chunk.find_first_not_of('\0'));
@@ -112,7 +114,7 @@ struct ByteRange {
   std::uint64_t length;
 };
 
-/// In rising order but for the tail, which comes second: there backups of tables stand.
+/// The end of the disk comes second, because backup partition tables are stored there.
 std::vector<ByteRange> ranges_to_scan(std::uint64_t size) {
   const std::uint64_t end = std::min(size, kScanEdgeSize.count);
   std::vector<ByteRange> ranges{{0, end}, {size - end, end}};
@@ -135,7 +137,7 @@ Result<DiskListing> list_disks() {
     if (is_ignored_device(name)) continue;
     struct stat info {};
     const std::string path = "/dev/" + name;
-    // A link is another name of a disk that stands here anyway.
+    // Skip symbolic links: their targets are listed under their own names.
     if (::lstat(path.c_str(), &info) != 0 || !S_ISBLK(info.st_mode)) continue;
     const auto node = find_block_device(path);
     if (!node || !node->is_whole_disk() || device_size(*node).count == 0) continue;
@@ -157,9 +159,9 @@ Result<DiskProbeResult> probe_disk(const std::string& device) {
   if (!disk) return std::move(disk).error();
   const Descriptor opened(::open(device.c_str(), O_RDONLY | O_CLOEXEC));
   if (!opened.is_open()) return Error{Code::Unavailable, device + ": " + std::strerror(errno)};
-  // What was written past the page cache must be seen, and nothing may stay in it.
+  // Drop cached pages, so that data written with direct I/O is visible.
   ::posix_fadvise(opened.get(), 0, 0, POSIX_FADV_DONTNEED);
-  // Reading ahead of each place would read a third of a small disk: 7 s instead of 0.3 for 8 GiB.
+  // Read-ahead would read a third of a small disk: 7 s instead of 0.3 s for 8 GiB.
   ::posix_fadvise(opened.get(), 0, 0, POSIX_FADV_RANDOM);
   DiskProbeResult probed{std::move(*disk), std::nullopt};
   std::string buffer(kScanSampleSize.count, '\0');

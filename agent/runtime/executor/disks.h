@@ -1,4 +1,4 @@
-// Disks: every whole disk of this machine, and what is on it.  Read-only.
+// Lists and inspects the host's disks. Nothing here writes to a disk.
 
 #pragma once
 
@@ -8,15 +8,15 @@
 
 namespace skep::agent::executor {
 
-/// Whole disks that stand directly in /dev.  A container's disk is a bound loop
-/// device: the node's name is what counts there, and the host's own holders of
-/// the loop device are none of ours.
+/// Returns every disk directly in /dev, without partitions and virtual devices. README.md describes
+/// the rules, including those for containers.
 Result<DiskListing> list_disks();
 
-/// One block device, a partition too.  Code::NotFound: no such device.
+/// Inspects one disk or partition. Fails with Code::NotFound if it is not a block device.
 Result<Disk> inspect_disk(const std::string& device);
 
-/// Reads the first and last 16 MiB and 64 KiB at 1,024 evenly spread places.
+/// Like inspect_disk(), but also searches for a nonzero byte in the first and last 16 MiB and in
+/// 1,024 evenly spaced samples of 64 KiB. Fails with Code::Unavailable on a read error.
 Result<DiskProbeResult> probe_disk(const std::string& device);
 
 }  // namespace skep::agent::executor

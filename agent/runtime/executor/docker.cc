@@ -7,7 +7,7 @@
 namespace skep::agent::executor {
 namespace {
 
-/// The newest Docker API that was read; a newer engine still speaks it.
+/// The newest Docker API version (1.N) that Skep knows. Newer daemons still accept it.
 constexpr int kMaxDockerApiMinor = 47;
 
 }  // namespace
@@ -20,7 +20,7 @@ Result<std::string> choose_api_version(const std::string& daemon_version) {
       return "v1." + std::to_string(std::min(minor, kMaxDockerApiMinor));
     }
   }
-  return Error{Code::Invalid, "the engine names no API version but \"" + daemon_version + "\""};
+  return Error{Code::Invalid, "unrecognized API version \"" + daemon_version + "\""};
 }
 
 Result<HttpResult> Docker::call(const CallDocker& call) {
@@ -33,7 +33,7 @@ Result<HttpResult> Docker::call(const CallDocker& call) {
   http.idle_timeout = call.idle_timeout;
   auto result = http_.call(http);
   if (result) return result;
-  // It may come back as another version.
+  // The daemon may be restarting after an upgrade.
   if (result.error().code == Code::Unavailable) version_.clear();
   return std::move(result).error().within("docker");
 }

@@ -1,4 +1,4 @@
-// Docker: calls of the engine's API over its unix socket, in the version that both sides know.
+// Calls the Docker Engine API over its Unix socket.
 
 #pragma once
 
@@ -13,10 +13,11 @@ constexpr const char* kDockerSocket = "/run/docker.sock";
 
 class Docker {
  public:
-  /// `http` outlives us.
+  /// `http` must outlive this object.
   explicit Docker(Http& http, std::string socket = kDockerSocket)
       : http_(http), socket_(std::move(socket)) {}
 
+  /// Sends one request, after negotiating the API version if necessary. Fails like Http::call().
   Result<HttpResult> call(const CallDocker& call);
 
  private:
@@ -24,11 +25,11 @@ class Docker {
 
   Http& http_;
   std::string socket_;
-  std::string version_;  // "v1.41"; empty: not asked yet, or the engine went away since
+  std::string version_;  // "v1.41", or empty if it must be negotiated.
 };
 
-/// "v1.41" for what an engine says of itself ("1.41"), never above what we know.
-/// Code::Invalid: not a version.
+/// Returns the URL prefix ("v1.41") for the daemon's API version ("1.41"), capped at the newest
+/// that Skep knows. Fails with Code::Invalid for anything but "1.N".
 Result<std::string> choose_api_version(const std::string& daemon_version);
 
 }  // namespace skep::agent::executor

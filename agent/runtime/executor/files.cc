@@ -33,11 +33,11 @@ Result<void> make(const MakeDirectory& directory) {
   auto created = make_directory(directory.path, directory.mode);
   if (!created) return created;
   if (directory.owner && ::chown(directory.path.c_str(), *directory.owner, *directory.owner) != 0) {
-    return Error{Code::Unavailable, directory.path + ": owner: " + std::strerror(errno)};
+    return Error{Code::Unavailable, directory.path + ": chown: " + std::strerror(errno)};
   }
-  // After chown, which takes set-id bits away.
+  // chown() clears the set-id bits, so the mode is set last.
   if (::chmod(directory.path.c_str(), static_cast<mode_t>(directory.mode)) != 0) {
-    return Error{Code::Unavailable, directory.path + ": mode: " + std::strerror(errno)};
+    return Error{Code::Unavailable, directory.path + ": chmod: " + std::strerror(errno)};
   }
   return {};
 }

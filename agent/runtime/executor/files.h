@@ -1,4 +1,4 @@
-// Files: the effects on files and folders of the host.
+// Performs the effects on files and directories. Errors are those of common/files.h.
 
 #pragma once
 
@@ -7,6 +7,7 @@
 namespace skep::agent::executor {
 
 Result<FileContents> read(const ReadFile& file);
+/// Never grants a permission that the existing file lacks, because the file may contain secrets.
 Result<void> replace(const ReplaceFile& file);
 Result<void> remove(const RemoveFile& file);
 Result<void> make(const MakeDirectory& directory);

@@ -1,4 +1,4 @@
-// Hangups: tells one thread that the other side has closed a connection which another thread keeps.
+// Notifies one thread when the peer closes a connection that another thread owns.
 
 #pragma once
 
@@ -6,16 +6,16 @@
 
 namespace skep::agent::executor {
 
-/// For any thread.  Where the system refuses any of it, nothing is told.
+/// Thread-safe. This is only an optimization: if epoll fails, no hangups are reported.
 class HangupWatcher {
  public:
   HangupWatcher();
 
-  /// Until it is closed here, which is no hangup.  What arrives on it is left alone.
+  /// Watches `socket` without reading from it. Closing it locally ends the watch and is no hangup.
   void watch(int socket) const;
 
-  int descriptor() const { return epoll_.get(); }  // readable while take() would say true
-  /// True once for each connection that was hung up.
+  int descriptor() const { return epoll_.get(); }  // Readable while a hangup is pending.
+  /// Returns true once for each connection that its peer has closed. Does not block.
   bool take() const;
 
  private:

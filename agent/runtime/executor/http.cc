@@ -4,16 +4,16 @@
 
 #include <algorithm>
 
-#include "common/check.h"
 #include "common/bounded_output.h"
+#include "common/check.h"
 #include "common/units.h"
 
 namespace skep::agent::executor {
 namespace {
 
-/// An answer of Docker or Consul; `GET /images/json` of a full node is some 100 KiB.
+/// Far above the largest expected response: `GET /images/json` is about 100 KiB.
 constexpr Bytes kMaxHttpBodySize = mib(8);
-/// Of a stream of progress (an image pull) head and tail are enough: its end says how it went.
+/// For a progress stream, such as an image pull, the start and the end are enough.
 constexpr Bytes kMaxHttpStreamSize = kib(64);
 
 struct Body {
@@ -38,7 +38,7 @@ std::size_t append_body(char* bytes, std::size_t item_size, std::size_t count, v
   return size;
 }
 
-/// curl asks about once a second while nothing moves, and at each read.
+/// curl calls this after each read, and about once a second while the transfer is idle.
 int cancelled(void* flag, curl_off_t, curl_off_t, curl_off_t, curl_off_t) {
   return static_cast<const std::atomic<bool>*>(flag)->load() ? 1 : 0;
 }
@@ -48,7 +48,7 @@ struct ListFree {
 };
 using Headers = std::unique_ptr<curl_slist, ListFree>;
 
-/// curl counts silence in whole seconds.
+/// curl's idle timeout has a resolution of one second.
 long seconds(Duration duration) {
   return static_cast<long>(std::max<std::int64_t>(1, duration.count() / 1000));
 }
@@ -56,7 +56,8 @@ long seconds(Duration duration) {
 Error curl_error(CURLcode code, const HttpCall& call, const Body& body, const char* message) {
   const std::string what = call.method + " " + call.url + ": ";
   if (body.too_large)
-    return Error{Code::Invalid, what + "an answer of more than " + skep::format_bytes(kMaxHttpBodySize)};
+    return Error{Code::Invalid,
+                 what + "response is larger than " + skep::format_bytes(kMaxHttpBodySize)};
   const std::string detail = *message != '\0' ? message : curl_easy_strerror(code);
   const Code kind = code == CURLE_OPERATION_TIMEDOUT ? Code::TimedOut : Code::Unavailable;
   return Error{kind, what + detail};
@@ -67,10 +68,10 @@ Error curl_error(CURLcode code, const HttpCall& call, const Body& body, const ch
 struct Http::Handle {
   CURL* curl = nullptr;
   Handle() {
-    // Nothing global: no call of ours uses TLS, whose tables cost half a megabyte.
+    // No request uses TLS, and initializing it would cost half a megabyte.
     curl_global_init(CURL_GLOBAL_NOTHING);
     curl = curl_easy_init();
-    CHECK(curl != nullptr, "curl gives no handle");
+    CHECK(curl != nullptr, "cannot create a curl handle");
   }
   Handle(const Handle&) = delete;
   Handle& operator=(const Handle&) = delete;
@@ -83,11 +84,11 @@ Http::~Http() = default;
 
 Result<HttpResult> Http::call(const HttpCall& call) {
   CURL* curl = handle_->curl;
-  curl_easy_reset(curl);  // options only; connections stay
+  curl_easy_reset(curl);  // Resets the options but keeps the connections.
   Body body;
   body.stream = call.idle_timeout > Duration{0};
   char message[CURL_ERROR_SIZE] = "";
-  // "Expect: 100-continue" would cost a round trip; "Transfer-Encoding" is curl's matter.
+  // Suppress "Expect: 100-continue", which would cost a round trip.
   Headers headers(curl_slist_append(nullptr, "Expect:"));
   if (!call.body.empty()) curl_slist_append(headers.get(), "Content-Type: application/json");
 

@@ -1,5 +1,4 @@
-// Http: one call after another over a unix socket or loopback.  The only place that knows curl's
-// easy interface.
+// A blocking HTTP client for local services, on a Unix socket or the loopback interface.
 
 #pragma once
 
@@ -12,32 +11,34 @@
 
 namespace skep::agent::executor {
 
-/// A unix socket or loopback: connected at once, or not at all.
+/// Short, because a local connection succeeds or fails at once.
 inline constexpr Duration kHttpConnectTimeout{2'000};
 
 struct HttpCall {
   std::string method;
   std::string url;          // "http://docker/v1.41/info"
-  std::string unix_socket;  // empty: TCP
-  std::string body;         // JSON; empty: none
+  std::string unix_socket;  // Empty for TCP.
+  std::string body;         // JSON, or empty.
   Duration timeout{10'000};
-  Duration idle_timeout{0};  // 0: none; else the answer is a stream of which head and tail are kept
+  /// If positive, the response is a stream: the request fails after this long without data, and
+  /// only the start and end of the body are kept.
+  Duration idle_timeout{0};
 };
 
-/// Keeps its connections; for one thread.
+/// Reuses its connections. Not thread-safe.
 class Http {
  public:
-  /// `cancel` outlives us; set, it ends a call that is under way.
+  /// Setting `cancel` aborts the current request. It must outlive this object.
   explicit Http(const std::atomic<bool>& cancel);
   Http(const Http&) = delete;
   Http& operator=(const Http&) = delete;
   ~Http();
 
-  /// Any status is an answer.  Code::Unavailable: nobody answers there.
-  /// Code::TimedOut: deadline or silence.  Code::Invalid: larger than kHttpBodyMax.
+  /// Returns the response, whatever its status. Fails with Code::TimedOut on either timeout,
+  /// Code::Invalid if the body exceeds 8 MiB, and Code::Unavailable for any other failure.
   Result<HttpResult> call(const HttpCall& call);
 
-  /// Value of a header of the last answer; empty where there was none.
+  /// Returns a header of the last response, or "" if it is absent.
   std::string header(const std::string& name) const;
 
  private:

@@ -63,15 +63,15 @@ Result<Key> load_or_create_key(const std::string& path) {
   Key created(EVP_EC_gen("P-256"));
   const Bio out(BIO_new(BIO_s_mem()));
   if (created == nullptr || PEM_write_bio_PrivateKey(out.get(), created.get(), nullptr, nullptr, 0,
-                                                   nullptr, nullptr) != 1) {
-    return openssl_error("make a key");
+                                                     nullptr, nullptr) != 1) {
+    return openssl_error("generate a private key");
   }
   auto stored = replace_file(path, bio_contents(out.get()), 0600);
   if (!stored) return std::move(stored).error();
   return created;
 }
 
-/// DER of the alternative names: what two requests are compared by.
+/// Returns the DER encoding of the extension's value, for comparison.
 std::string extension_der(X509_EXTENSION* extension) {
   const ASN1_OCTET_STRING* value = X509_EXTENSION_get_data(extension);
   return {reinterpret_cast<const char*>(ASN1_STRING_get0_data(value)),
@@ -89,21 +89,23 @@ bool request_matches(const std::string& text, EVP_PKEY* key, X509_EXTENSION* nam
   return pos >= 0 && extension_der(X509v3_get_ext(extensions.get(), pos)) == extension_der(names);
 }
 
-Result<std::string> create_request(const GenerateKey& desired, EVP_PKEY* key, X509_EXTENSION* names) {
+Result<std::string> create_request(const GenerateKey& desired, EVP_PKEY* key,
+                                   X509_EXTENSION* names) {
   const Request request(X509_REQ_new());
   const Extensions extensions(sk_X509_EXTENSION_new_null());
   Extension copy(X509_EXTENSION_dup(names));
-  if (sk_X509_EXTENSION_push(extensions.get(), copy.get()) == 0) return openssl_error("add names");
+  if (sk_X509_EXTENSION_push(extensions.get(), copy.get()) == 0)
+    return openssl_error("add subject alternative names");
   static_cast<void>(copy.release());
   const auto* name = reinterpret_cast<const unsigned char*>(desired.common_name.c_str());
   const bool created = X509_NAME_add_entry_by_txt(X509_REQ_get_subject_name(request.get()), "CN",
-                                               MBSTRING_UTF8, name, -1, -1, 0) == 1 &&
-                    X509_REQ_add_extensions(request.get(), extensions.get()) == 1 &&
-                    X509_REQ_set_pubkey(request.get(), key) == 1 &&
-                    X509_REQ_sign(request.get(), key, EVP_sha256()) > 0;
+                                                  MBSTRING_UTF8, name, -1, -1, 0) == 1 &&
+                       X509_REQ_add_extensions(request.get(), extensions.get()) == 1 &&
+                       X509_REQ_set_pubkey(request.get(), key) == 1 &&
+                       X509_REQ_sign(request.get(), key, EVP_sha256()) > 0;
   const Bio out(BIO_new(BIO_s_mem()));
   if (!created || PEM_write_bio_X509_REQ(out.get(), request.get()) != 1) {
-    return openssl_error("make a request");
+    return openssl_error("create a certificate request");
   }
   return bio_contents(out.get());
 }
@@ -113,9 +115,10 @@ Result<std::string> create_request(const GenerateKey& desired, EVP_PKEY* key, X5
 Result<void> ensure_key(const GenerateKey& desired) {
   auto key = load_or_create_key(desired.key_path);
   if (!key) return std::move(key).error();
-  const Extension names(
-      X509V3_EXT_conf_nid(nullptr, nullptr, NID_subject_alt_name, join(desired.names, ",").c_str()));
-  if (names == nullptr) return openssl_error("names " + join(desired.names, ","));
+  const Extension names(X509V3_EXT_conf_nid(nullptr, nullptr, NID_subject_alt_name,
+                                            join(desired.names, ",").c_str()));
+  if (names == nullptr)
+    return openssl_error("invalid subject alternative names " + join(desired.names, ","));
   auto existing = read_file(desired.request_path);
   if (!existing) return std::move(existing).error();
   if (*existing && request_matches(**existing, key->get(), names.get())) return {};

@@ -1,5 +1,4 @@
-// Keys: the node's own key and its request for a certificate.  The only place of the agent that
-// knows OpenSSL.
+// Creates the node's TLS key and certificate signing request.
 
 #pragma once
 
@@ -7,8 +6,8 @@
 
 namespace skep::agent::executor {
 
-/// A P-256 key of mode 0600 and a request with these names, each kept where it
-/// is there already and fits; the key never changes.
+/// Creates a P-256 key with mode 0600 unless one exists, and a signing request unless one matches
+/// the key and names. Never replaces a key: an unreadable one is an error.
 Result<void> ensure_key(const GenerateKey& key);
 
 }  // namespace skep::agent::executor

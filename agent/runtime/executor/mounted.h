@@ -1,4 +1,4 @@
-// Mounted: which devices the kernel's own lists say are mounted or swapped to.  Pure.
+// Parses the kernel's lists of mounted devices and swap areas.
 
 #pragma once
 
@@ -10,18 +10,18 @@
 namespace skep::agent::executor {
 
 struct MountedDevices {
-  std::set<std::string> numbers;  // "254:16", as mountinfo gives them; btrfs gives one of its own
+  std::set<std::string> numbers;     // "254:16". btrfs reports a virtual device, not its disk.
   std::vector<std::string> sources;  // "/dev/vdb"
 };
 
-/// From /proc/self/mountinfo (proc(5)).
+/// Parses the text of /proc/self/mountinfo. Source: proc(5).
 MountedDevices parse_mounted_devices(std::string_view mountinfo);
 
-/// Paths of swap areas, from /proc/swaps.
+/// Returns the paths of the swap areas in the text of /proc/swaps.
 std::vector<std::string> parse_swaps(std::string_view swaps);
 
-/// Names in /dev that are never a disk to be claimed: loop0, ram0, zram0, dm-0, sr0, fd0, nbd0,
-/// md0.
+/// Returns true for names in /dev that cannot be a data disk: loop, ram, zram, dm-, sr, fd, nbd or
+/// md, followed by a number.
 bool is_ignored_device(std::string_view name);
 
 }  // namespace skep::agent::executor

@@ -11,7 +11,7 @@
 namespace skep::agent::executor {
 namespace {
 
-/// Signatures told of one disk; libblkid finds one or two on an honest one.
+/// A normal disk has one or two signatures.
 constexpr std::size_t kMaxSignatures = 16;
 
 struct ProbeFree {
@@ -24,8 +24,8 @@ std::string value(blkid_probe probe, const char* name) {
   return blkid_probe_lookup_value(probe, name, &data, nullptr) == 0 ? data : "";
 }
 
-/// mkfs.xfs names what it makes first, and takes this mark off last (sb_inprogress); libblkid does
-/// not look at it, and no kernel mounts such a one.
+/// mkfs.xfs writes the superblock first and clears sb_inprogress last. libblkid ignores that flag,
+/// but the kernel refuses to mount the file system while it is set.
 bool is_unfinished_xfs(int descriptor) {
   constexpr off_t kInProgressOffset = 126;
   char in_progress = 0;
@@ -48,7 +48,7 @@ Signature current_signature(blkid_probe probe) {
 Result<std::vector<Signature>> read_signatures(int descriptor) {
   const Probe probe(blkid_new_probe());
   if (probe == nullptr || blkid_probe_set_device(probe.get(), descriptor, 0, 0) != 0) {
-    return Error{Code::Unavailable, std::string("look for signatures: ") + std::strerror(errno)};
+    return Error{Code::Unavailable, std::string("scan for signatures: ") + std::strerror(errno)};
   }
   blkid_probe_enable_superblocks(probe.get(), 1);
   blkid_probe_set_superblocks_flags(probe.get(), BLKID_SUBLKS_LABEL | BLKID_SUBLKS_UUID |
@@ -59,7 +59,7 @@ Result<std::vector<Signature>> read_signatures(int descriptor) {
   while (found.size() < kMaxSignatures) {
     const int more = blkid_do_probe(probe.get());
     if (more == 1) return found;
-    if (more != 0) return Error{Code::Unavailable, "look for signatures: the disk cannot be read"};
+    if (more != 0) return Error{Code::Unavailable, "scan for signatures: the disk cannot be read"};
     found.push_back(current_signature(probe.get()));
   }
   return found;

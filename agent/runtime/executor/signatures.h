@@ -1,4 +1,4 @@
-// Signatures: what libblkid knows of the content of a device.  The only place that knows libblkid.
+// Finds file system signatures and partition tables with libblkid.
 
 #pragma once
 

@@ -12,10 +12,10 @@
 namespace skep::agent::executor {
 namespace {
 
-/// Rows of one statement; `SHOW STATUS` has some 600.
+/// The largest expected result, that of `SHOW STATUS`, has about 600 rows.
 constexpr std::size_t kMaxSqlRows = 4'096;
 
-/// libmariadb counts its waits in whole seconds.
+/// libmariadb's timeouts have a resolution of one second.
 unsigned whole_seconds(Duration duration) {
   return static_cast<unsigned>(std::max<std::int64_t>(1, duration.count() / 1000));
 }
@@ -68,7 +68,8 @@ class Sql::Connection {
     const unsigned columns = mysql_num_fields(result.get());
     while (const MYSQL_ROW row = mysql_fetch_row(result.get())) {
       if (rows.rows.size() == kMaxSqlRows) {
-        return Error{Code::Invalid, "more than " + std::to_string(kMaxSqlRows) + " rows"};
+        return Error{Code::Invalid,
+                     "the result has more than " + std::to_string(kMaxSqlRows) + " rows"};
       }
       const unsigned long* lengths = mysql_fetch_lengths(result.get());
       auto& cells = rows.rows.emplace_back();
@@ -101,7 +102,7 @@ Result<Rows> Sql::run(const RunSql& sql) {
   for (const auto& statement : sql.statements) {
     auto rows = connection->query(statement);
     if (!rows) {
-      // Whatever it was, the next look begins with a connection of its own.
+      // The state of the connection is unknown after an error, so reconnect next time.
       connection.reset();
       return std::move(rows).error().within(sql.socket);
     }

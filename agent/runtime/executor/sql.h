@@ -1,5 +1,4 @@
-// Sql: statements on the member's unix socket, on one connection that is kept open.  The only place
-// that knows libmariadb.
+// Runs SQL statements on the local MariaDB server through its Unix socket.
 
 #pragma once
 
@@ -12,24 +11,24 @@
 
 namespace skep::agent::executor {
 
-/// For one thread.
+/// Keeps one connection open for each socket. Not thread-safe.
 class Sql {
  public:
-  /// `hangups`, which outlives us, watches each connection; null: nobody does.
+  /// If `hangups` is given, it watches each connection and must outlive this object.
   explicit Sql(const HangupWatcher* hangups = nullptr);
   Sql(const Sql&) = delete;
   Sql& operator=(const Sql&) = delete;
   ~Sql();
 
-  /// As root through unix_socket: the agent is uid 0.  NULL is an empty text.
-  /// Code::NotFound: nobody listens there.  Code::Unavailable: it does not answer, or a statement
-  /// failed, with the server's words.
+  /// Runs the statements as root, with unix_socket authentication, and returns the rows of the last
+  /// one. NULL becomes "". Fails with Code::NotFound if no server is listening, and with the result
+  /// of sql_error() if the server does not respond or a statement fails.
   Result<Rows> run(const RunSql& sql);
 
  private:
   class Connection;
   const HangupWatcher* hangups_;
-  std::map<std::string, std::unique_ptr<Connection>> connections_;  // by socket
+  std::map<std::string, std::unique_ptr<Connection>> connections_;  // By socket path.
 };
 
 }  // namespace skep::agent::executor

@@ -5,7 +5,7 @@
 namespace skep::agent::executor {
 
 Result<ToolResult> run_tool(const RunTool& tool, const std::atomic<bool>& cancel,
-                           const ProgressCallback& progress) {
+                            const ProgressCallback& progress) {
   Command command;
   command.argv = tool.argv;
   command.input = tool.input;

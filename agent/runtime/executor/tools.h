@@ -1,4 +1,4 @@
-// Tools: programs of the host, run with an argument vector and a deadline.
+// Runs host programs such as apt-get and mkfs.
 
 #pragma once
 
@@ -9,7 +9,9 @@
 
 namespace skep::agent::executor {
 
+/// Runs the program in a new session and passes each line of output to `progress`. A nonzero exit
+/// status is not an error. Fails like run() in common/processes.h.
 Result<ToolResult> run_tool(const RunTool& tool, const std::atomic<bool>& cancel,
-                           const ProgressCallback& progress);
+                            const ProgressCallback& progress);
 
 }  // namespace skep::agent::executor

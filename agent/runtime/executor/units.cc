@@ -49,12 +49,12 @@ Error dbus_error(const sdbus::Error& error) {
   return Error{code, error.getName() + ": " + error.getMessage()};
 }
 
-/// One connection for one call: signals would gather on one that is kept and not read.
+/// A connection to systemd for one operation. An idle connection would accumulate unread signals.
 class Manager {
  public:
   Manager()
       : bus_(sdbus::createSystemBusConnection()),
-        // By reference: the other forms start a thread of their own.
+        // The overloads that do not take a reference start their own thread.
         proxy_(sdbus::createProxy(*bus_, kService, kManagerPath)) {
     proxy_->uponSignal("JobRemoved")
         .onInterface(kManagerInterface)
@@ -83,15 +83,16 @@ class Manager {
       if (finished_jobs_.contains(job)) break;
       const auto left = (deadline - tick()).count();
       if (left <= 0) {
-        return Error{Code::TimedOut, "the job has no end after " + format_duration(change.timeout)};
+        return Error{Code::TimedOut,
+                     "the systemd job timed out after " + format_duration(change.timeout)};
       }
-      if (cancel) return Error{Code::Unavailable, "cancelled; the job goes on"};
+      if (cancel) return Error{Code::Unavailable, "cancelled; the systemd job is still running"};
       wait(left);
     }
     const std::string& result = finished_jobs_[job];
-    // "skipped": a condition of the unit says no; whoever asked looks again.
+    // "skipped" means that the job did not apply. The caller checks the unit's state afterwards.
     if (result == "done" || result == "skipped") return {};
-    return Error{Code::Unavailable, "the job ended with \"" + result + "\""};
+    return Error{Code::Unavailable, "the systemd job finished with result \"" + result + "\""};
   }
 
   void enable(const std::string& unit) {
@@ -149,7 +150,7 @@ class Manager {
 
   std::unique_ptr<sdbus::IConnection> bus_;
   std::unique_ptr<sdbus::IProxy> proxy_;
-  std::map<std::string, std::string> finished_jobs_;  // job -> result
+  std::map<std::string, std::string> finished_jobs_;  // Results by job path.
 };
 
 template <typename T, typename Function>
@@ -185,7 +186,8 @@ Result<void> change_unit(const ChangeUnit& change, const std::atomic<bool>& canc
 
 Result<UnitStatus> inspect_unit(const std::string& unit) {
   return with_manager<UnitStatus>(
-      unit, kUnitQueryTimeout, [&unit](Manager& manager) -> Result<UnitStatus> { return manager.inspect(unit); });
+      unit, kUnitQueryTimeout,
+      [&unit](Manager& manager) -> Result<UnitStatus> { return manager.inspect(unit); });
 }
 
 }  // namespace skep::agent::executor

@@ -1,5 +1,4 @@
-// Units: systemd over D-Bus, answered when the job itself has ended.  It and
-// sources/unit_signals are the only places that know sdbus-c++.
+// Controls and inspects systemd units over D-Bus.
 
 #pragma once
 
@@ -10,10 +9,12 @@
 
 namespace skep::agent::executor {
 
-/// Code::NotFound: no such unit.  Code::TimedOut: the job still runs.
-/// Code::Unavailable: no D-Bus, the job failed, or `cancel` was set: it goes on without us.
+/// Applies the change and waits for its job to finish. Fails with Code::NotFound for an unknown
+/// unit, Code::TimedOut on a timeout, and Code::Unavailable if D-Bus or the job fails or `cancel`
+/// is set. The job keeps running after a timeout or cancellation.
 Result<void> change_unit(const ChangeUnit& change, const std::atomic<bool>& cancel);
 
+/// Returns the unit's state. An unknown unit is not an error: its load state is "not-found".
 Result<UnitStatus> inspect_unit(const std::string& unit);
 
 }  // namespace skep::agent::executor

@@ -7,7 +7,7 @@ namespace skep::agent {
 namespace {
 
 // {"type":["container","node"],"event":["create","start","die","destroy","oom","update","pause",
-// "unpause"]}: no "exec_start" and "exec_die", which every health check would send.
+// "unpause"]}. This omits "exec_start" and "exec_die", which every health check would trigger.
 constexpr const char* kEventsPath =
     "/events?filters=%7B%22type%22%3A%5B%22container%22%2C%22node%22%5D%2C%22event%22%3A%5B"
     "%22create%22%2C%22start%22%2C%22die%22%2C%22destroy%22%2C%22oom%22%2C%22update%22%2C"

@@ -1,5 +1,4 @@
-// DockerEvents: the engine's event stream as events; that it opens or breaks says how the engine
-// is.
+// Converts Docker's event stream into agent events.
 
 #pragma once
 
@@ -15,17 +14,18 @@
 
 namespace skep::agent {
 
-/// Keeps one stream open for ever; opens it again when it breaks.
+/// Keeps the stream open, reconnecting with backoff. Also reports docker.service as active when the
+/// stream opens and as inactive when it closes.
 class DockerEventWatcher {
  public:
-  /// Both outlive us.
+  /// Both arguments must outlive this object.
   DockerEventWatcher(DockerStreams& streams, Random& random);
 
-  /// Opens the stream when it is time.
+  /// Opens the stream if it is closed and due() has been reached.
   void connect_if_due(Tick now);
   std::optional<Tick> due() const { return reconnect_at_; }
 
-  /// True when the piece was ours; what it says is added to `events`.
+  /// Appends the events in `chunk` to `events`. Returns false if it belongs to another stream.
   bool handle(const StreamChunk& chunk, Tick now, std::vector<Event>& events);
 
  private:
@@ -35,7 +35,7 @@ class DockerEventWatcher {
   std::optional<StreamId> stream_;
   std::optional<Tick> reconnect_at_ = Tick{};
   LineSplitter lines_;
-  bool connected_ = false;  // this stream's engine has answered
+  bool connected_ = false;  // Docker has responded on the current stream.
 };
 
 }  // namespace skep::agent

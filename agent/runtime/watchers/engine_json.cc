@@ -23,7 +23,7 @@ std::optional<std::string> parse_start_time(std::string_view inspect) {
   const std::string text = JsonDocument(inspect).root()["State"]["StartedAt"].text();
   std::tm parts{};
   const char* rest = ::strptime(text.c_str(), "%Y-%m-%dT%H:%M:%S", &parts);
-  constexpr int kMinYear = 2000 - 1900;  // "0001-01-01T00:00:00Z": it never started
+  constexpr int kMinYear = 2000 - 1900;  // Docker reports year 1 if it never started.
   if (rest == nullptr || parts.tm_year < kMinYear) return std::nullopt;
   std::string seconds = std::to_string(::timegm(&parts));
   if (*rest != '.') return seconds;

@@ -1,5 +1,4 @@
-// EngineJson: the few words of Docker's JSON that the sources need.  Pure; the only place of them
-// that knows a JSON library.
+// Parsers for the Docker API responses that the watchers read.
 
 #pragma once
 
@@ -11,11 +10,12 @@
 
 namespace skep::agent {
 
-/// One line of GET /events: a container's; nothing for anything else.
+/// Parses one line of GET /events. Returns nullopt unless it is a container event or a state change
+/// of a swarm node.
 std::optional<Event> parse_docker_event(std::string_view line);
 
-/// State.StartedAt of GET /containers/NAME/json, as the logs' `since` wants it:
-/// "1764000000.123456789".  Nothing where it never started.
+/// Returns State.StartedAt from GET /containers/NAME/json in the format of the log API's `since`
+/// parameter: "1764000000.123456789". Returns nullopt if the container has never started.
 std::optional<std::string> parse_start_time(std::string_view inspect);
 
 }  // namespace skep::agent

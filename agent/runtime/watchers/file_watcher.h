@@ -1,4 +1,4 @@
-// FileWatch: says when one of these files was changed or replaced (inotify).
+// Reports changes to a fixed set of files, using inotify.
 
 #pragma once
 
@@ -14,12 +14,12 @@ namespace skep::agent {
 
 class FileWatcher {
  public:
-  /// Their folders are watched, so that a file may come, go and be replaced.  A
-  /// folder that is not there is not watched.
+  /// Watches the parent directories, so that files can be created, replaced and deleted. A
+  /// directory that does not exist yet is not watched.
   explicit FileWatcher(const std::vector<std::string>& paths);
 
   int descriptor() const { return descriptor_.get(); }
-  /// Adds an event for each file once, however often it changed.
+  /// Appends one event for each file that has changed since the last call.
   void take(std::vector<Event>& events);
 
  private:

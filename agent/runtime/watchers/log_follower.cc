@@ -9,9 +9,7 @@
 namespace skep::agent {
 namespace {
 
-/// Containers whose log is followed at once.
 constexpr std::size_t kMaxFollowedContainers = 8;
-/// What the engine says of one container before its log is followed.
 constexpr Bytes kMaxInspectSize = kib(256);
 
 }  // namespace
@@ -44,7 +42,7 @@ bool LogFollower::handle(const StreamChunk& chunk, std::vector<Event>& events) {
   Followed next = std::move(entry);
   followed_.erase(it);
   const auto since = chunk.status == 200 ? parse_start_time(next.inspect) : std::nullopt;
-  // Gone, or never started: whoever wants its log asks again at its start.
+  // The container is gone or has never started. The core calls follow() again when it starts.
   if (!since) return true;
   next.inspecting = false;
   next.inspect.clear();

@@ -1,4 +1,4 @@
-// LogFollow: the lines of containers as they are written, each from its container's last start on.
+// Follows container logs, beginning at each container's latest start.
 
 #pragma once
 
@@ -14,20 +14,20 @@ namespace skep::agent {
 
 class LogFollower {
  public:
-  /// `streams` outlives us.
+  /// `streams` must outlive this object.
   explicit LogFollower(DockerStreams& streams) : streams_(streams) {}
 
-  /// Until the container ends.  One that is followed already: nothing to do.
-  /// False: kFollowsMax are followed.
+  /// Follows the log until the container stops. Does nothing if it is already being followed.
+  /// Returns false if too many containers are being followed.
   bool follow(const std::string& container);
 
-  /// True when the piece was ours; its lines are added to `events`.
+  /// Appends the lines in `chunk` to `events`. Returns false if it belongs to another stream.
   bool handle(const StreamChunk& chunk, std::vector<Event>& events);
 
  private:
   struct Followed {
     std::string container;
-    bool inspecting = true;  // first when it started, then its log
+    bool inspecting = true;  // True until the container's start time is known.
     std::string inspect;
     LogFrameParser frames;
   };

@@ -1,7 +1,7 @@
-// LogFrames: takes Docker's log stream apart into lines.  Pure.
+// Splits Docker's multiplexed log stream into lines.
 //
-// Without a terminal the engine frames what a container printed: one byte says
-// which stream, three are zero, four are the length, high byte first.
+// For a container without a terminal, each frame has an eight-byte header: the stream number, three
+// zero bytes, and the payload length as a 32-bit big-endian integer.
 
 #pragma once
 
@@ -16,6 +16,7 @@ namespace skep::agent {
 
 class LogFrameParser {
  public:
+  /// Consumes `bytes`, which may end anywhere, and calls `line` for each completed line.
   void add(std::string_view bytes, const LineSplitter::Sink& line);
 
  private:
@@ -24,7 +25,7 @@ class LogFrameParser {
   LineSplitter& stream() { return header_[0] == '\2' ? err_ : out_; }
 
   std::string header_;
-  std::uint32_t remaining_ = 0;  // of the frame under way
+  std::uint32_t remaining_ = 0;  // Payload bytes left in the current frame.
   LineSplitter out_;
   LineSplitter err_;
 };

@@ -46,7 +46,7 @@ struct DockerStreams::Multi {
   std::map<curl_socket_t, short> sockets;
   std::optional<Tick> due;
   Tick now{};
-  bool due_now = false;  // curl asked to be called at once
+  bool due_now = false;  // curl has asked to be called immediately.
   StreamId last_id = 0;
 
   static int on_socket_change(CURL*, curl_socket_t fd, int what, void* self, void*) {
@@ -91,7 +91,7 @@ struct DockerStreams::Multi {
 DockerStreams::DockerStreams(std::string socket) : multi_(std::make_unique<Multi>()) {
   multi_->socket = std::move(socket);
   multi_->curl = curl_multi_init();
-  CHECK(multi_->curl != nullptr, "curl gives no handle");
+  CHECK(multi_->curl != nullptr, "cannot create a curl handle");
   curl_multi_setopt(multi_->curl, CURLMOPT_SOCKETFUNCTION, Multi::on_socket_change);
   curl_multi_setopt(multi_->curl, CURLMOPT_SOCKETDATA, multi_.get());
   curl_multi_setopt(multi_->curl, CURLMOPT_TIMERFUNCTION, Multi::on_timer_change);
@@ -107,7 +107,7 @@ StreamId DockerStreams::open(const std::string& path) {
   const StreamId id = ++multi_->last_id;
   Stream& stream = multi_->streams[id];
   stream.curl = curl_easy_init();
-  CHECK(stream.curl != nullptr, "curl gives no handle");
+  CHECK(stream.curl != nullptr, "cannot create a curl handle");
   const std::string url = "http://docker" + path;
   curl_easy_setopt(stream.curl, CURLOPT_URL, url.c_str());
   curl_easy_setopt(stream.curl, CURLOPT_PROXY, "");

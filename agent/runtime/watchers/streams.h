@@ -1,5 +1,4 @@
-// Streams: answers of the engine that go on and on, read within the loop.  The only place that
-// knows curl's multi interface.
+// Reads Docker's streaming HTTP responses on the event loop, using curl's multi interface.
 
 #pragma once
 
@@ -15,22 +14,21 @@
 
 namespace skep::agent {
 
-/// A stream that ended or could not be opened is opened again after so long,
-/// growing: the engine may be restarting, or not be installed yet.
+/// The backoff for watchers that reconnect. Docker may be restarting or not installed yet.
 inline constexpr Duration kInitialReconnectDelay{500};
 inline constexpr Duration kMaxReconnectDelay{5'000};
 
 using StreamId = std::uint64_t;
 
-/// What arrived on a stream since it was last asked.
+/// The data that has arrived on one stream since the last take().
 struct StreamChunk {
   StreamId id = 0;
-  int status = 0;  // HTTP; 0: no answer yet
+  int status = 0;  // The HTTP status, or 0 if there is no response.
   std::string bytes;
-  bool ended = false;  // the last piece: the id is forgotten
+  bool ended = false;  // This is the last chunk of the stream.
 };
 
-/// Never blocks.  The loop polls wanted() for at most timeout(), then calls turn().
+/// Never blocks. The loop polls poll_fds() for at most timeout(), then calls process() and take().
 class DockerStreams {
  public:
   explicit DockerStreams(std::string socket);
@@ -38,15 +36,15 @@ class DockerStreams {
   DockerStreams& operator=(const DockerStreams&) = delete;
   ~DockerStreams();
 
-  /// GET of `path` ("/events"); a path that cannot be opened ends with status 0.
+  /// Starts a GET request for `path`. If the connection fails, the stream ends with status 0.
   StreamId open(const std::string& path);
 
   std::vector<pollfd> poll_fds() const;
   std::optional<Duration> timeout(Tick now) const;
-  /// Reads what is ready of `polled`, and looks at curl's own timer.
+  /// Reads from the ready descriptors in `polled`, and handles curl's timeouts.
   void process(const std::vector<pollfd>& polled, Tick now);
 
-  /// What arrived, in order of streams; each stream at most once.
+  /// Returns one chunk for each stream that has new data or has ended, ordered by id.
   std::vector<StreamChunk> take();
 
  private:

@@ -13,16 +13,16 @@
 namespace skep::agent {
 namespace {
 
-/// A system bus that answers at all answers within milliseconds, and the loop waits for it.
+/// Short, because it blocks the event loop. A working bus responds within milliseconds.
 constexpr Duration kBusTimeout{1'000};
-/// Signals taken in one turn, so that no other source starves.
+/// Keeps a burst of signals from starving the other event sources.
 constexpr int kMaxSignalsPerIteration = 64;
 
 constexpr const char* kService = "org.freedesktop.systemd1";
 constexpr const char* kManagerPath = "/org/freedesktop/systemd1";
 constexpr const char* kManagerInterface = "org.freedesktop.systemd1.Manager";
-// The first change of a unit that was not loaded before: a mount point that somebody mounts.  A
-// look at a service that is not there loads it, too, and must not wake who looked.
+// A new mount shows up only as UnitNew. The signal is ignored for other units: probing a missing
+// service loads it too, which would trigger another probe.
 constexpr const char* kUnitNewMatch =
     "type='signal',sender='org.freedesktop.systemd1',"
     "interface='org.freedesktop.systemd1.Manager',member='UnitNew'";
@@ -39,13 +39,14 @@ class UnitWatcher::Bus {
  public:
   Bus() : connection_(sdbus::createSystemBusConnection()) {
     connection_->setMethodCallTimeout(static_cast<std::uint64_t>(kBusTimeout.count()) * 1000);
-    changes_ = connection_->addMatch(kPropertiesChangedMatch, [this](sdbus::Message& signal) { on_properties_changed(signal); });
+    changes_ = connection_->addMatch(
+        kPropertiesChangedMatch, [this](sdbus::Message& signal) { on_properties_changed(signal); });
     new_units_ = connection_->addMatch(kUnitNewMatch, [this](sdbus::Message& signal) {
       UnitEvent loaded;
       signal >> loaded.unit;
       if (loaded.unit.ends_with(kMount)) events_.push_back(std::move(loaded));
     });
-    // By reference: the other forms start a thread of their own.
+    // The overloads that do not take a reference start their own thread.
     sdbus::createProxy(*connection_, kService, kManagerPath)
         ->callMethod("Subscribe")
         .onInterface(kManagerInterface)
@@ -57,7 +58,7 @@ class UnitWatcher::Bus {
     return {data.fd, data.events, 0};
   }
 
-  /// Unit and state, in their order.  Throws when the connection broke.
+  /// Returns the pending events in order. Throws sdbus::Error if the connection is broken.
   std::vector<UnitEvent> take() {
     for (int i = 0; i < kMaxSignalsPerIteration && connection_->processPendingRequest(); ++i) {
     }
@@ -81,7 +82,9 @@ class UnitWatcher::Bus {
 };
 
 UnitWatcher::UnitWatcher(std::set<std::string> units, Random& random)
-    : units_(std::move(units)), random_(random), backoff_(kInitialReconnectDelay, kMaxReconnectDelay) {}
+    : units_(std::move(units)),
+      random_(random),
+      backoff_(kInitialReconnectDelay, kMaxReconnectDelay) {}
 UnitWatcher::~UnitWatcher() = default;
 
 void UnitWatcher::connect_if_due(Tick now) {
@@ -91,7 +94,7 @@ void UnitWatcher::connect_if_due(Tick now) {
     reconnect_at_.reset();
     backoff_.reset();
   } catch (const sdbus::Error& error) {
-    if (backoff_.attempts() == 0) log::warn("units_unheard", {{"why", error.getMessage()}});
+    if (backoff_.attempts() == 0) log::warn("unit_watch_failed", {{"error", error.getMessage()}});
     reconnect_at_ = now + backoff_.next(random_);
   }
 }
@@ -111,7 +114,7 @@ void UnitWatcher::take(Tick now, std::vector<Event>& events) {
       if (units_.contains(entry.unit) || entry.unit.ends_with(kMount)) events.emplace_back(entry);
     }
   } catch (const sdbus::Error& error) {
-    log::warn("units_unheard", {{"why", error.getMessage()}});
+    log::warn("unit_watch_failed", {{"error", error.getMessage()}});
     bus_.reset();
     missed_signals_ = true;
     reconnect_at_ = now + backoff_.next(random_);

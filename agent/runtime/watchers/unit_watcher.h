@@ -1,4 +1,4 @@
-// UnitSignals: says when a unit became active or ceased to be: systemd's signals, over D-Bus.
+// Reports state changes of systemd units, using D-Bus signals.
 
 #pragma once
 
@@ -16,20 +16,20 @@
 
 namespace skep::agent {
 
-/// Keeps one connection to the system bus; opens it again when it breaks, or where there was none.
+/// Keeps one connection to the system bus, reconnecting with backoff.
 class UnitWatcher {
  public:
-  /// These, and every mount unit.  `random` outlives us.
+  /// Watches `units` and all mount units. `random` must outlive this object.
   UnitWatcher(std::set<std::string> units, Random& random);
   ~UnitWatcher();
 
-  /// Opens the connection when it is time: a second at most, where the bus hangs.
+  /// Connects if necessary once due() is reached. Blocks for up to a second if the bus hangs.
   void connect_if_due(Tick now);
   std::optional<Tick> due() const { return reconnect_at_; }
-  /// Of no descriptor where there is no connection.
+  /// The descriptor is -1 while disconnected.
   pollfd poll_fd() const;
-  /// Adds what was said since.  After a break, in which a word may have been lost, an event for
-  /// each unit.
+  /// Appends the changes since the last call. After a reconnection, also appends an event with an
+  /// empty state for each of `units`, because signals may have been lost.
   void take(Tick now, std::vector<Event>& events);
 
  private:

@@ -14,12 +14,8 @@
 namespace skep::agent {
 namespace {
 
-/// Datagrams of view changes taken in one turn; the kernel keeps some hundred at most.
+/// More than the kernel queues on one socket.
 constexpr int kMaxDatagramsPerIteration = 1'024;
-
-}  // namespace
-
-namespace {
 
 /// Lets MariaDB, which runs as another user, send to the socket; the directory keeps others out.
 /// That user owns the directory and can replace the socket with a link at any time, so the file is
@@ -44,7 +40,8 @@ ViewWatcher::~ViewWatcher() {
 
 void ViewWatcher::listen() {
   struct stat existing {};
-  if (descriptor_.get() >= 0 && ::lstat(path_.c_str(), &existing) == 0 && S_ISSOCK(existing.st_mode)) {
+  if (descriptor_.get() >= 0 && ::lstat(path_.c_str(), &existing) == 0 &&
+      S_ISSOCK(existing.st_mode)) {
     return;
   }
   sockaddr_un address{};
@@ -56,7 +53,7 @@ void ViewWatcher::listen() {
   if (created.get() < 0 ||
       ::bind(created.get(), reinterpret_cast<const sockaddr*>(&address), sizeof address) != 0 ||
       !make_socket_writable(path_)) {
-    log::warn("view_notice_unheard", {{"path", path_}, {"why", std::strerror(errno)}});
+    log::warn("view_watch_failed", {{"path", path_}, {"error", std::strerror(errno)}});
     return;
   }
   descriptor_ = std::move(created);

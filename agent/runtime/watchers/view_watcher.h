@@ -1,4 +1,4 @@
-// ViewNotice: says when the member's view changes, as wsrep-notify tells it by a datagram.
+// Reports Galera view changes, which wsrep-notify announces with a datagram on a Unix socket.
 
 #pragma once
 
@@ -17,12 +17,12 @@ class ViewWatcher {
   ViewWatcher& operator=(const ViewWatcher&) = delete;
   ~ViewWatcher();
 
-  /// Listens, where it does not yet; the folder is the member's and may have been made anew.  Where
-  /// it cannot, nothing is heard: the looks go on at their own pace.
+  /// Binds the socket, or binds it again if its file has been removed. A failure is only logged,
+  /// because the periodic probes also detect view changes.
   void listen();
 
-  int descriptor() const { return descriptor_.get(); }  // -1: it does not listen
-  /// Adds one event, however often the view changed.
+  int descriptor() const { return descriptor_.get(); }  // -1 if not listening.
+  /// Appends a single event if any datagrams have arrived since the last call.
   void take(std::vector<Event>& events);
 
  private:

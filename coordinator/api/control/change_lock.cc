@@ -16,7 +16,6 @@
 namespace skep::coordinator {
 namespace {
 
-/// Words of what the holder does now are written no more often.
 constexpr Duration kHolderWriteInterval{1'000};
 
 constexpr std::uint32_t kHolderFileMode = 0600;
@@ -39,12 +38,13 @@ std::string user_name() {
 Result<ChangeLock> ChangeLock::acquire(const std::string& directory, const LockHolder& holder) {
   const std::string path = directory + "/lock";
   auto lock = FileLock::try_acquire(path);
-  // A read-only disk, say: Unavailable would say that somebody holds it.
+  // For example, a read-only disk. Code::Unavailable would mean that another command has the lock.
   if (!lock && ::access(path.c_str(), W_OK) != 0)
     return Error{Code::Refused, lock.error().message, Reason::LockNotWritable};
   if (!lock) return std::move(lock).error();
-  // Its words are for people: that they could not be written stops nothing.
-  [[maybe_unused]] auto result = replace_file(holder_path(directory), serialize_holder(holder), kHolderFileMode);
+  // The holder file is only informational, so a failed write is not an error.
+  [[maybe_unused]] auto result =
+      replace_file(holder_path(directory), serialize_holder(holder), kHolderFileMode);
   return ChangeLock(directory, std::move(*lock), holder);
 }
 
@@ -57,7 +57,8 @@ void ChangeLock::set_activity(const std::string& activity, Tick now) {
   if (activity == holder_.activity || now - written_at_ < kHolderWriteInterval) return;
   holder_.activity = activity;
   written_at_ = now;
-  [[maybe_unused]] auto result = replace_file(holder_path(directory_), serialize_holder(holder_), kHolderFileMode);
+  [[maybe_unused]] auto result =
+      replace_file(holder_path(directory_), serialize_holder(holder_), kHolderFileMode);
 }
 
 std::optional<LockHolder> read_holder(const std::string& directory) {

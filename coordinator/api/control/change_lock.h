@@ -1,5 +1,5 @@
-// Lock: who changes the cluster, and who hosts its coordinator.  Both end with their process,
-// however it ends.
+// The two file locks in the state directory: one for changing the cluster, and one for running its
+// coordinator. The kernel releases both when the process exits.
 
 #pragma once
 
@@ -14,10 +14,12 @@
 
 namespace skep::coordinator {
 
-/// Held by a changing command for as long as it runs; `holder` beside it says who.
+/// Held for the duration of a command that changes the cluster. The file `holder` describes that
+/// command.
 class ChangeLock {
  public:
-  /// Code::Unavailable: another command changes the cluster; read_holder() tells which.
+  /// Takes the lock without waiting. Fails with Code::Unavailable if another command holds it (see
+  /// read_holder()), and with Reason::LockNotWritable if the lock file cannot be opened.
   static Result<ChangeLock> acquire(const std::string& directory, const LockHolder& holder);
   ChangeLock(ChangeLock&& other) noexcept
       : directory_(std::exchange(other.directory_, "")),
@@ -27,7 +29,8 @@ class ChangeLock {
   ChangeLock& operator=(ChangeLock&& other) noexcept = delete;
   ~ChangeLock();
 
-  /// What it does now, for those that are refused; written at most every kHolderEvery.
+  /// Records what the command is doing, for the error that other commands show. Writes the file at
+  /// most once per second.
   void set_activity(const std::string& activity, Tick now);
 
  private:
@@ -40,17 +43,18 @@ class ChangeLock {
   Tick written_at_{};
 };
 
-/// Nothing where nobody has written; it may be of a command that was killed.
+/// Returns the recorded holder, or nullopt if there is none. That process may have been killed.
 std::optional<LockHolder> read_holder(const std::string& directory);
 
 Json encode_holder(const LockHolder& holder);
-/// Returns an empty Holder if `document` is malformed.
+/// Returns an empty LockHolder if `document` is malformed.
 LockHolder decode_holder(const Json& document);
 
-/// This process, as it shows itself to others.
+/// Describes the calling process as having started `command` at `now`.
 LockHolder current_process_holder(const std::string& command, Utc now);
 
-/// Held by whoever hosts the coordinator: router, ledger, control socket.
+/// Takes the lock that guards the ledger, the agent socket and the control socket. Fails with
+/// Code::Unavailable if another process holds it.
 Result<FileLock> acquire_hosting_lock(const std::string& directory);
 
 }  // namespace skep::coordinator

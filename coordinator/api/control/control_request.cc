@@ -13,7 +13,7 @@
 
 namespace skep::coordinator {
 
-/// The members that a client may set. `aim` is handled separately, because not all are allowed.
+/// The members that a client may set. `kind` is separate, because only some kinds are allowed.
 template <protocol::Is<Request> M, typename F>
 void fields(M& m, F&& f) {
   f("until", m.until);
@@ -32,12 +32,14 @@ struct OperationName {
   OperationKind kind;
   std::string_view name;
 };
-/// The aims that others may ask for.
-constexpr std::array kOperationNames{OperationName{OperationKind::Up, "up"}, OperationName{OperationKind::Down, "down"},
-                           OperationName{OperationKind::Recover, "recover"}, OperationName{OperationKind::Pause, "pause"}};
+/// The operations that a client may request.
+constexpr std::array kOperationNames{
+    OperationName{OperationKind::Up, "up"}, OperationName{OperationKind::Down, "down"},
+    OperationName{OperationKind::Recover, "recover"}, OperationName{OperationKind::Pause, "pause"}};
 
 Json operation_to_json(const OperationRequest& operation) {
-  const auto* entry = std::ranges::find(kOperationNames, operation.request.kind, &OperationName::kind);
+  const auto* entry =
+      std::ranges::find(kOperationNames, operation.request.kind, &OperationName::kind);
   Json document = encode_json(operation.request);
   document["operation"] = entry == kOperationNames.end() ? std::string_view{} : entry->name;
   document["approved_orders"] = encode_json(operation.approved_orders);
@@ -46,7 +48,8 @@ Json operation_to_json(const OperationRequest& operation) {
 }
 
 Result<OperationRequest> operation_from_json(const Json& document) {
-  const auto* entry = std::ranges::find(kOperationNames, json_string(document, "operation"), &OperationName::name);
+  const auto* entry =
+      std::ranges::find(kOperationNames, json_string(document, "operation"), &OperationName::name);
   if (entry == kOperationNames.end() || !document.contains("until")) {
     return Error{Code::Invalid, "the request must name a known operation and a target stage"};
   }
@@ -56,13 +59,13 @@ Result<OperationRequest> operation_from_json(const Json& document) {
   // Anything other than a map from node names to order digests approves no order.
   const auto approved = decode_json<softlayer::OrderApproval>(json_at(document, "approved_orders"));
   return OperationRequest{.request = std::move(*request),
-                   .approved_orders = approved.value_or(softlayer::OrderApproval{}),
-                   .config_sha256 = json_string(document, "config_sha256")};
+                          .approved_orders = approved.value_or(softlayer::OrderApproval{}),
+                          .config_sha256 = json_string(document, "config_sha256")};
 }
 
 Result<std::uint64_t> operation_number(const Json& document) {
   const std::int64_t number = json_int(document, "number");
-  if (number < 1) return Error{Code::Invalid, "a change has a number from 1 on"};
+  if (number < 1) return Error{Code::Invalid, "the operation number must be positive"};
   return static_cast<std::uint64_t>(number);
 }
 
@@ -89,7 +92,8 @@ std::string encode(const ControlRequest& control_request) {
 }
 
 Result<ControlRequest> decode_control_request(std::string_view line) {
-  if (line.size() > kMaxControlRequestSize.count) return Error{Code::Invalid, "the question is too long"};
+  if (line.size() > kMaxControlRequestSize.count)
+    return Error{Code::Invalid, "the request is too long"};
   auto document = parse_json(line);
   if (!document) return std::move(document).error();
   const std::string method = json_string(*document, "method");
@@ -111,7 +115,7 @@ Result<ControlRequest> decode_control_request(std::string_view line) {
     if (method == "progress") return ProgressRequest{*number};
     return InterruptRequest{*number};
   }
-  return Error{Code::NotFound, "not known here: " + method};
+  return Error{Code::NotFound, "unknown method: " + method};
 }
 
 std::string encode_operation_request(const OperationRequest& operation) {

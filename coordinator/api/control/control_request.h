@@ -1,4 +1,4 @@
-// Question: what a client asks on the control socket: one line of JSON, bounded and checked.  Pure.
+// The requests of the control socket, and their encoding as one line of JSON.
 
 #pragma once
 
@@ -15,47 +15,52 @@
 
 namespace skep::coordinator {
 
+/// Asks for the cluster's current status.
 struct ViewRequest {
   bool operator==(const ViewRequest&) const = default;
 };
-/// Of a host that only reads: a changing command wants the seat.
+/// Asks a read-only command to release the coordinator lock.
 struct YieldRequest {
   bool operator==(const YieldRequest&) const = default;
 };
+/// Asks for the `last` most recent entries of the event log.
 struct EventsRequest {
-  NodeId node;  // empty: all
+  NodeId node;  // Empty for all nodes.
   std::size_t last = 1;
   bool operator==(const EventsRequest&) const = default;
 };
-/// Of the service: begin this change.
+/// Asks the service to start an operation.
 struct OperationRequest {
-  Request request;              // of Aim::Up, Down, Recover or Pause
-  softlayer::OrderApproval approved_orders;  // Up: guests for money that may be ordered; no others are
-  std::string config_sha256;             // Up: SHA-256 of the file that the asker read; empty: not told
+  Request request;  // The kind must be Up, Down, Recover or Pause.
+  /// For Up: the only paid guests that the operation is allowed to order.
+  softlayer::OrderApproval approved_orders;
+  /// For Up: the SHA-256 of skep.yaml as the client read it, or empty to skip the comparison.
+  std::string config_sha256;
   bool operator==(const OperationRequest&) const = default;
 };
-/// Of the service: how far is change `number`, and how did it end?
+/// Asks the service for the status or the outcome of operation `number`.
 struct ProgressRequest {
   std::uint64_t number = 0;
   bool operator==(const ProgressRequest&) const = default;
 };
-/// Of the service: end change `number` here.
+/// Asks the service to stop operation `number`.
 struct InterruptRequest {
   std::uint64_t number = 0;
   bool operator==(const InterruptRequest&) const = default;
 };
 
-using ControlRequest =
-    std::variant<ViewRequest, YieldRequest, EventsRequest, OperationRequest, ProgressRequest, InterruptRequest>;
+using ControlRequest = std::variant<ViewRequest, YieldRequest, EventsRequest, OperationRequest,
+                                    ProgressRequest, InterruptRequest>;
 
-/// One line, without its end.
+/// Returns one line of JSON, without a newline.
 std::string encode(const ControlRequest& control_request);
 
-/// Code::Invalid: not JSON, too long, or of a value that cannot be.  Code::NotFound: of a kind that
-/// this build does not know; `words` are for whoever asked.
+/// Fails with Code::Invalid if `line` is too long or malformed, and with Code::NotFound if the
+/// method is unknown. The error message is meant for the client.
 Result<ControlRequest> decode_control_request(std::string_view line);
 
-/// "up", "down": a change as the ledger and the socket carry it.  Code::Invalid.
+/// Convert an operation to and from the JSON that the ledger stores. Decoding fails with
+/// Code::Invalid if `text` is malformed.
 std::string encode_operation_request(const OperationRequest& operation);
 Result<OperationRequest> decode_operation_request(std::string_view text);
 

@@ -15,18 +15,18 @@
 namespace skep::coordinator {
 namespace {
 
-/// A host that only reads ends its round, closes its router and is gone.
+/// How long a read-only command may take to close its sockets and release the lock.
 constexpr Duration kYieldTimeout{10'000};
-/// A holder that was killed with its caller needs a moment to end: ten of its rounds.
+/// A holder that was killed together with its parent needs a moment to exit.
 constexpr Duration kHolderExitTimeout{1'000};
-/// One that is asked to end waits for the call it is in, a provider's or ssh's, no longer than
-/// this.
+/// After SIGTERM, an orphan first waits for its current provider or SSH call.
 constexpr Duration kOrphanExitTimeout{20'000};
 
 }  // namespace
 
 bool is_view_settled(const View& view) {
-  return view.elapsed >= kObserveTimeout || std::ranges::all_of(view.nodes, [](const NodeView& node) {
+  return view.elapsed >= kObserveTimeout ||
+         std::ranges::all_of(view.nodes, [](const NodeView& node) {
            return node.last_seen && *node.last_seen < kAgentSilenceTimeout && node.health;
          });
 }
@@ -52,7 +52,7 @@ Result<ChangeLock> acquire_change_lock(const std::string& directory, const LockH
     if (SystemClock().now().tick > deadline) {
       const auto other = signaled ? std::nullopt : read_holder(directory);
       if (!other || !is_orphan_of_same_command(*other, holder)) return change;
-      // This command goes on where that one stops.
+      // This command will resume the orphan's work from the ledger.
       terminate_orphan(*other);
       signaled = true;
       deadline = SystemClock().now().tick + kOrphanExitTimeout;
@@ -63,17 +63,22 @@ Result<ChangeLock> acquire_change_lock(const std::string& directory, const LockH
 
 }  // namespace
 
-Result<CoordinatorLock> CoordinatorLock::acquire_for_change(const std::string& directory, const LockHolder& holder) {
+Result<CoordinatorLock> CoordinatorLock::acquire_for_change(const std::string& directory,
+                                                            const LockHolder& holder) {
   return acquire(directory, holder, SocketAccess{});
 }
 
-Result<CoordinatorLock> CoordinatorLock::acquire_for_service(const std::string& directory, const LockHolder& holder, const SocketAccess& access) {
+Result<CoordinatorLock> CoordinatorLock::acquire_for_service(const std::string& directory,
+                                                             const LockHolder& holder,
+                                                             const SocketAccess& access) {
   LockHolder service = holder;
   service.is_service = true;
   return acquire(directory, service, access);
 }
 
-Result<CoordinatorLock> CoordinatorLock::acquire(const std::string& directory, const LockHolder& holder, const SocketAccess& access) {
+Result<CoordinatorLock> CoordinatorLock::acquire(const std::string& directory,
+                                                 const LockHolder& holder,
+                                                 const SocketAccess& access) {
   auto change = acquire_change_lock(directory, holder);
   if (!change) return std::move(change).error();
   const Tick deadline = SystemClock().now().tick + kYieldTimeout;
@@ -81,12 +86,15 @@ Result<CoordinatorLock> CoordinatorLock::acquire(const std::string& directory, c
   for (int attempt = 0; !hosting; ++attempt) {
     if (hosting.error().code != Code::Unavailable) return std::move(hosting).error();
     if (SystemClock().now().tick > deadline) {
-      return Error{Code::TimedOut, "a reading command does not give way; is one stopped (Ctrl-Z)?"};
+      return Error{Code::TimedOut,
+                   "another skep command did not release the coordinator lock. If it is suspended "
+                   "(Ctrl-Z), resume or terminate it, then retry"};
     }
-    constexpr int kAttemptsPerRequest = 10;  // rounds; it takes the reader one round of its loop
+    constexpr int kAttemptsPerRequest = 10;  // The holder needs one loop iteration to react.
     if (attempt % kAttemptsPerRequest == 0) {
-      // Whether it heard shows in the lock alone.
-      [[maybe_unused]] auto response = call_coordinator(directory, YieldRequest{}, kLoopInterval * 5);
+      // Only the lock shows whether the holder has yielded, so the response is ignored.
+      [[maybe_unused]] auto response =
+          call_coordinator(directory, YieldRequest{}, kLoopInterval * 5);
     }
     std::this_thread::sleep_for(kLockPollInterval);
     hosting = acquire_hosting_lock(directory);
@@ -105,9 +113,11 @@ Result<CoordinatorLock> CoordinatorLock::acquire_for_reading(const std::string& 
 }
 
 void CoordinatorLock::pump(Tick now) {
-  if (change_lock_ && view_ && !operation_handler_) change_lock_->set_activity(describe_activity(*view_), now);
+  if (change_lock_ && view_ && !operation_handler_)
+    change_lock_->set_activity(describe_activity(*view_), now);
   server_->pump(
-      [this](const ControlRequest& request, const Peer& peer) { return handle(request, peer); }, now);
+      [this](const ControlRequest& request, const Peer& peer) { return handle(request, peer); },
+      now);
 }
 
 std::optional<Json> CoordinatorLock::handle(const ControlRequest& request, const Peer& peer) {
@@ -123,7 +133,7 @@ std::optional<Json> CoordinatorLock::handle(const ControlRequest& request, const
     return Json{{"events", encode_events(ledger_->events(events->node, events->last))}};
   }
   if (operation_handler_) return operation_handler_(request, peer);
-  return Json{{"error", "no service is asked here"}};
+  return Json{{"error", "no service is running to handle this request"}};
 }
 
 }  // namespace skep::coordinator

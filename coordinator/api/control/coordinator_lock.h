@@ -1,8 +1,8 @@
-// Seat: the right to host the coordinator for one command, and the control socket that comes with
-// it.
+// The exclusive right to run a cluster's coordinator, with the control socket on which the holder
+// answers other commands.
 //
-// A changing command takes the change lock, then the seat; a reader that sits there
-// is asked to give way.  A reader that finds the seat taken asks whoever sits there.
+// A command that changes the cluster takes the lock over from a read-only command. A read-only
+// command that finds the lock taken queries its holder instead.
 
 #pragma once
 
@@ -23,34 +23,41 @@ namespace skep::coordinator {
 
 class CoordinatorLock {
  public:
-  /// Code::Unavailable: another command changes the cluster.  Code::TimedOut: a reader does not
-  /// give way.
-  static Result<CoordinatorLock> acquire_for_change(const std::string& directory, const LockHolder& holder);
-  /// A service's, which changes, too, for others.  Errors as of to_change().
-  static Result<CoordinatorLock> acquire_for_service(const std::string& directory, const LockHolder& holder,
-                               const SocketAccess& access);
-  /// Code::Unavailable: somebody sits there already; ask_host().
+  /// Acquires the lock in the state directory. Fails with Code::Unavailable if another command is
+  /// changing the cluster, and with Code::TimedOut if a read-only command does not yield in 10 s.
+  static Result<CoordinatorLock> acquire_for_change(const std::string& directory,
+                                                    const LockHolder& holder);
+  /// Like acquire_for_change(), but marks the holder as a service and applies `access`.
+  static Result<CoordinatorLock> acquire_for_service(const std::string& directory,
+                                                     const LockHolder& holder,
+                                                     const SocketAccess& access);
+  /// Fails with Code::Unavailable if the lock is taken. Use call_coordinator() in that case.
   static Result<CoordinatorLock> acquire_for_reading(const std::string& directory);
 
-  /// What readers are answered from; `ledger` outlives the seat.
+  /// Sets the data from which clients are answered. `ledger` must outlive this object.
   void publish(const View& view) { view_ = view; }
   void publish(const Ledger& ledger) { ledger_ = &ledger; }
 
-  /// Answers what only a service is asked; lives no longer than what it refers to.
-  using OperationHandler = std::function<Json(const ControlRequest& question, const Peer& peer)>;
+  /// Handles the requests that only a service accepts. Its captures must stay valid while it is
+  /// set.
+  using OperationHandler = std::function<Json(const ControlRequest& request, const Peer& peer)>;
   void set_operation_handler(OperationHandler handler) { operation_handler_ = std::move(handler); }
 
-  /// From the loop, often: answers readers.
+  /// Serves waiting clients without blocking. Call it on every iteration of the event loop.
   void pump(Tick now);
-  /// Readable when somebody asks.
+  /// Returns a descriptor that becomes readable when pump() has work to do.
   int descriptor() const { return server_->descriptor(); }
-  /// A changing command wants the seat; never true of a seat to change.
+  /// Returns true if the lock was acquired for reading and another command now needs it.
   bool yield_requested() const { return yield_requested_; }
 
  private:
-  CoordinatorLock(std::optional<ChangeLock> change, FileLock hosting, std::unique_ptr<ControlServer> server)
-      : change_lock_(std::move(change)), hosting_lock_(std::move(hosting)), server_(std::move(server)) {}
-  static Result<CoordinatorLock> acquire(const std::string& directory, const LockHolder& holder, const SocketAccess& access);
+  CoordinatorLock(std::optional<ChangeLock> change, FileLock hosting,
+                  std::unique_ptr<ControlServer> server)
+      : change_lock_(std::move(change)),
+        hosting_lock_(std::move(hosting)),
+        server_(std::move(server)) {}
+  static Result<CoordinatorLock> acquire(const std::string& directory, const LockHolder& holder,
+                                         const SocketAccess& access);
   std::optional<Json> handle(const ControlRequest& request, const Peer& peer);
 
   std::optional<ChangeLock> change_lock_;
@@ -62,10 +69,10 @@ class CoordinatorLock {
   bool yield_requested_ = false;
 };
 
-/// Agents have had the time to speak: before that everybody seems lost.
+/// Returns true once agents have had time to connect. An earlier view would show them as lost.
 bool is_view_settled(const View& view);
 
-/// What the busiest node does: "sw3, packages".
+/// Describes what the least advanced working node is doing ("sw3, packages"), or returns "".
 std::string describe_activity(const View& view);
 
 }  // namespace skep::coordinator

@@ -8,11 +8,11 @@
 namespace skep::coordinator {
 
 inline constexpr Bytes kMaxControlResponseSize = mib(16);
-/// A question is one line: a recovery names 64 nodes of 63 letters twice at most.
+/// The largest request is a recovery that lists 64 names of 63 characters twice.
 inline constexpr Bytes kMaxControlRequestSize = kib(16);
-/// A host answers within one round of its loop; a hundred of those, then it is told as hung.
+/// The coordinator normally responds within one loop iteration. After 100, it counts as hung.
 inline constexpr Duration kControlTimeout{10'000};
-/// Between two looks at a lock that somebody holds.
+/// How often a lock that another process holds is tried again.
 inline constexpr Duration kLockPollInterval{20};
 
 }  // namespace skep::coordinator

@@ -10,8 +10,8 @@
 namespace skep::coordinator {
 namespace {
 
-/// The fourth field of /proc/PID/stat; the second may hold blanks and brackets.  0: no such
-/// process.
+/// Returns field 4 of /proc/PID/stat, or 0 if there is no such process. Field 2, the name, may
+/// contain spaces and parentheses.
 int parent_pid(int pid) {
   const auto text = read_file("/proc/" + std::to_string(pid) + "/stat", kMaxControlRequestSize);
   if (!text || !*text) return 0;
@@ -25,7 +25,7 @@ std::string process_name(int pid) {
   return text && *text ? **text : std::string{};
 }
 
-/// Left to the first process, or to the one that systemd runs for a user.
+/// Returns true if the parent of `pid` is init or a systemd user manager.
 bool is_reparented(int pid) {
   const int parent = parent_pid(pid);
   return parent == 1 || (parent > 1 && process_name(parent) == "systemd\n");
@@ -40,7 +40,7 @@ bool is_orphan_of_same_command(const LockHolder& holder, const LockHolder& self)
 }
 
 void terminate_orphan(const LockHolder& holder) {
-  // That it is gone already is as good.
+  // It does not matter if the process has already exited.
   [[maybe_unused]] const int result = ::kill(holder.pid, SIGTERM);
 }
 

@@ -1,5 +1,5 @@
-// Orphan: a changing command that nobody waits for any more: its terminal or script is gone, and it
-// was told to survive that (nohup).
+// Detects and stops an orphan: a command that still holds the change lock although its terminal or
+// parent script has exited, as happens with nohup.
 
 #pragma once
 
@@ -7,10 +7,10 @@
 
 namespace skep::coordinator {
 
-/// The holder is such a one, and does what `mine` would do, for the same user of this computer.
+/// Returns true if `holder` is an orphan with the same command, user and host as `self`.
 bool is_orphan_of_same_command(const LockHolder& holder, const LockHolder& self);
 
-/// Asks it to end in order, as Ctrl-C would; the lock shows when it has.
+/// Sends SIGTERM and returns at once. The orphan releases the lock when it has stopped.
 void terminate_orphan(const LockHolder& holder);
 
 }  // namespace skep::coordinator

@@ -25,9 +25,9 @@
 namespace skep::coordinator {
 namespace {
 
-/// Readers that are attached at once, and one answer to them.
+/// Further clients wait in the listen backlog.
 constexpr std::size_t kMaxClients = 32;
-/// Groups of one user that are looked through; the kernel allows 65,536, and people have ten.
+/// The kernel allows 65,536 groups per user, but about ten is typical.
 constexpr std::size_t kMaxPeerGroups = 1'024;
 
 constexpr const char* kSocketName = "control.sock";
@@ -36,7 +36,7 @@ Error socket_error(const std::string& what) {
   return Error{Code::Unavailable, what + ": " + std::strerror(errno)};
 }
 
-/// A socket's path has 107 characters at most; through the folder's descriptor any folder does.
+/// sun_path holds only 107 characters, so the path goes through a descriptor of the directory.
 struct SocketAddress {
   Descriptor directory;
   sockaddr_un name{};
@@ -47,7 +47,8 @@ Result<SocketAddress> socket_address(const std::string& directory) {
   address.directory = Descriptor(::open(directory.c_str(), O_PATH | O_DIRECTORY | O_CLOEXEC));
   if (!address.directory.is_open()) return socket_error(directory);
   address.name.sun_family = AF_UNIX;
-  const std::string path = "/proc/self/fd/" + std::to_string(address.directory.get()) + "/" + kSocketName;
+  const std::string path =
+      "/proc/self/fd/" + std::to_string(address.directory.get()) + "/" + kSocketName;
   path.copy(static_cast<char*>(address.name.sun_path), sizeof(address.name.sun_path) - 1);
   return address;
 }
@@ -60,7 +61,7 @@ Descriptor make_socket() {
   return Descriptor(::socket(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
 }
 
-/// One reader: its question as far as it came, its answer as far as it went.
+/// One connection, with its partly read request or partly written response.
 struct Client {
   Descriptor socket;
   Peer peer;
@@ -71,7 +72,7 @@ struct Client {
   std::size_t sent = 0;
 };
 
-/// Its groups beside its own; none where the kernel does not tell (before 4.13).
+/// Returns the peer's supplementary groups. The list is empty before Linux 4.13.
 std::vector<gid_t> peer_groups(int socket) {
   std::vector<gid_t> groups(kMaxPeerGroups);
   auto size = static_cast<socklen_t>(groups.size() * sizeof(gid_t));
@@ -80,7 +81,7 @@ std::vector<gid_t> peer_groups(int socket) {
   return groups;
 }
 
-/// Nothing: it may not ask.
+/// Returns nullopt if the peer is not allowed to use the socket.
 std::optional<Peer> authorize_peer(int socket, const SocketAccess& access) {
   ucred credentials{};
   socklen_t size = sizeof credentials;
@@ -94,7 +95,7 @@ std::optional<Peer> authorize_peer(int socket, const SocketAccess& access) {
   return member ? std::optional(peer) : std::nullopt;
 }
 
-/// Whoever asked has closed its end; one that has only said all it will say has not.
+/// Returns true if the client closed the connection, and false if it only shut down writing.
 bool has_hung_up(int socket) {
   pollfd entry{.fd = socket, .events = 0, .revents = 0};
   return ::poll(&entry, 1, 0) > 0 && (entry.revents & POLLHUP) != 0;
@@ -111,7 +112,7 @@ class UnixServer : public ControlServer {
   int descriptor() const override { return epoll_.get(); }
 
   void pump(const Handler& handler, Tick now) override {
-    std::array<epoll_event, kMaxClients> events;  // all is looked at, whoever it was
+    std::array<epoll_event, kMaxClients> events;  // Only drained: every client is served below.
     [[maybe_unused]] const int count = ::epoll_wait(epoll_.get(), events.data(), events.size(), 0);
     accept_clients(now);
     for (auto client = clients_.begin(); client != clients_.end();) {
@@ -125,8 +126,8 @@ class UnixServer : public ControlServer {
   }
 
  private:
-  /// Edges only: who is asked to wait does not keep the loop awake.  Where the kernel has no room
-  /// for it, its question waits for the loop's next turn.
+  /// Edge-triggered, so that a waiting client does not keep the event loop busy. If registration
+  /// fails, the client is still served on the loop's next iteration.
   void watch(const Descriptor& socket) {
     epoll_event event{.events = EPOLLIN | EPOLLET, .data = {}};
     [[maybe_unused]] const int added =
@@ -144,16 +145,16 @@ class UnixServer : public ControlServer {
     }
   }
 
-  /// False: done with it.
+  /// Returns false if the connection should be closed.
   static bool serve(Client& client, const Handler& handler) {
     if (!client.request && !read(client)) return false;
     if (!client.request) return true;
     if (client.output.empty()) {
-      // It was told that nobody answers, and what it asked for is not to come to pass after all.
+      // The client has timed out and reported a failure, so its request must not take effect now.
       if (has_hung_up(client.socket.get())) return false;
       const std::optional<Json> document =
           *client.request ? handler(**client.request, client.peer)
-                        : std::optional(Json{{"error", client.request->error().message}});
+                          : std::optional(Json{{"error", client.request->error().message}});
       if (!document) return true;
       client.output = dump_json(*document) + "\n";
       if (client.output.size() > kMaxControlResponseSize.count) return false;
@@ -179,7 +180,7 @@ class UnixServer : public ControlServer {
   static bool write(Client& client) {
     while (client.sent < client.output.size()) {
       const ssize_t written = ::send(client.socket.get(), client.output.data() + client.sent,
-                                 client.output.size() - client.sent, MSG_NOSIGNAL);
+                                     client.output.size() - client.sent, MSG_NOSIGNAL);
       if (written < 0) return errno == EAGAIN || errno == EINTR;
       client.sent += static_cast<std::size_t>(written);
     }
@@ -193,7 +194,7 @@ class UnixServer : public ControlServer {
   std::list<Client> clients_;
 };
 
-/// Waits until the socket may be read or written; false at the deadline.
+/// Waits for the poll() `events`. Returns false at the deadline.
 bool wait_until_ready(int socket, short events, Tick deadline) {
   const auto left = deadline - SystemClock().now().tick;
   pollfd entry{.fd = socket, .events = events, .revents = 0};
@@ -201,12 +202,13 @@ bool wait_until_ready(int socket, short events, Tick deadline) {
 }
 
 Result<void> restrict_access(const std::string& socket, const std::string& directory,
-                         const SocketAccess& access) {
+                             const SocketAccess& access) {
   if (!access.group) {
     return ::chmod(socket.c_str(), 0600) == 0 ? Result<void>{} : socket_error(socket);
   }
   for (const std::string& path : {socket, directory}) {
-    if (::chown(path.c_str(), static_cast<uid_t>(-1), *access.group) != 0) return socket_error(path);
+    if (::chown(path.c_str(), static_cast<uid_t>(-1), *access.group) != 0)
+      return socket_error(path);
   }
   if (::chmod(socket.c_str(), 0660) != 0) return socket_error(socket);
   if (::chmod(directory.c_str(), 0710) != 0) return socket_error(directory);
@@ -222,13 +224,14 @@ Result<std::unique_ptr<ControlServer>> listen_control(const std::string& directo
   const std::string path = directory + "/" + kSocketName;
   ::unlink(path.c_str());
   Descriptor socket = make_socket();
-  if (!socket.is_open()) return socket_error("control socket");
-  // Unavailable would say that somebody sits there already.
+  if (!socket.is_open()) return socket_error("cannot create a socket");
+  // Code::Unavailable would mean that another process holds the coordinator lock.
   if (::bind(socket.get(), as_sockaddr(address->name), sizeof address->name) != 0) {
     return Error{Code::Internal, socket_error(path).message};
   }
-  // Between bind and this the folder's own mode, 0700, keeps others out.
-  if (auto restricted = restrict_access(path, directory, access); !restricted) return std::move(restricted).error();
+  // Until this point, the directory's mode 0700 keeps other users out.
+  if (auto restricted = restrict_access(path, directory, access); !restricted)
+    return std::move(restricted).error();
   if (::listen(socket.get(), static_cast<int>(kMaxClients)) != 0) return socket_error(path);
   return std::unique_ptr<ControlServer>(
       std::make_unique<UnixServer>(std::move(socket), path, access));
@@ -236,22 +239,23 @@ Result<std::unique_ptr<ControlServer>> listen_control(const std::string& directo
 
 Error coordinator_timeout_error() {
   return {Code::TimedOut,
-          "whoever hosts the coordinator of this cluster does not answer: is a skep command "
-          "stopped (Ctrl-Z)? End it, then run this again. A service may take two minutes between "
-          "two changes"};
+          "the coordinator is not responding. If another skep command is suspended (Ctrl-Z), "
+          "terminate it and retry. A service can be busy for up to two minutes between operations"};
 }
 
-Result<Json> call_coordinator(const std::string& directory, const ControlRequest& request, Duration timeout) {
+Result<Json> call_coordinator(const std::string& directory, const ControlRequest& request,
+                              Duration timeout) {
   const Tick deadline = SystemClock().now().tick + timeout;
   auto address = socket_address(directory);
   if (!address) return std::move(address).error();
   const Descriptor socket = make_socket();
-  if (!socket.is_open()) return socket_error("control socket");
+  if (!socket.is_open()) return socket_error("cannot create a socket");
   if (::connect(socket.get(), as_sockaddr(address->name), sizeof address->name) != 0) {
-    return socket_error("nobody answers on " + directory + "/" + kSocketName);
+    return socket_error("cannot connect to " + directory + "/" + kSocketName);
   }
-  const std::string line = encode(request) + "\n";  // shorter than any socket buffer
-  if (::send(socket.get(), line.data(), line.size(), MSG_NOSIGNAL) < 0) return socket_error("ask");
+  const std::string line = encode(request) + "\n";  // Always fits in the socket buffer.
+  if (::send(socket.get(), line.data(), line.size(), MSG_NOSIGNAL) < 0)
+    return socket_error("cannot send the request to the coordinator");
   std::string text;
   std::array<char, 65536> buffer;
   for (;;) {
@@ -260,12 +264,14 @@ Result<Json> call_coordinator(const std::string& directory, const ControlRequest
     }
     const ssize_t received = ::read(socket.get(), buffer.data(), buffer.size());
     if (received < 0 && (errno == EAGAIN || errno == EINTR)) continue;
-    if (received < 0) return socket_error("answer");
+    if (received < 0) return socket_error("cannot read the coordinator's response");
     if (received == 0) break;
     text.append(buffer.data(), static_cast<std::size_t>(received));
-    if (text.size() > kMaxControlResponseSize.count) return Error{Code::Invalid, "the answer is too long"};
+    if (text.size() > kMaxControlResponseSize.count)
+      return Error{Code::Invalid, "the coordinator's response is too long"};
   }
-  if (text.empty()) return Error{Code::Unavailable, "the host of the coordinator went away"};
+  if (text.empty())
+    return Error{Code::Unavailable, "the coordinator closed the connection without responding"};
   return parse_json(text);
 }
 

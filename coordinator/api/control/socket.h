@@ -1,7 +1,5 @@
-// Socket: the control socket's two ends: a host that answers, a reader that asks.
-//
-// One connection, one line of JSON asked, one document answered.  A unix socket in
-// the cluster's folder: mode 0600, or 0660 where a group may ask.
+// The server and client of the control socket, a Unix socket in the state directory. Each
+// connection carries one line of JSON and one JSON response.
 
 #pragma once
 
@@ -19,39 +17,43 @@
 
 namespace skep::coordinator {
 
-/// Who asks, as the kernel says.
+/// The client's identity, from SO_PEERCRED.
 struct Peer {
   int pid = 0;
   std::uint32_t uid = 0;
 };
 
-/// Who may ask besides root and the host's own user: the members of a group.
+/// Root and the server's own user may always connect. Members of `group`, a GID, may as well.
 struct SocketAccess {
   std::optional<std::uint32_t> group;
 };
 
-/// The host's end; the caller holds the hosting lock, so a socket that is there is a dead one's.
+/// A non-blocking server that the event loop drives.
 class ControlServer {
  public:
-  /// Nothing: not yet; the reader waits and is asked for again at the next pump.
-  using Handler = std::function<std::optional<Json>(const ControlRequest& question, const Peer& peer)>;
+  /// Returns the response, or nullopt to keep the client waiting until the next pump().
+  using Handler =
+      std::function<std::optional<Json>(const ControlRequest& request, const Peer& peer)>;
 
   virtual ~ControlServer() = default;
 
-  /// Never blocks: takes whom it may, reads what is there, answers, goes on writing.
+  /// Accepts clients, reads requests and writes responses, as far as possible without blocking.
   virtual void pump(const Handler& handler, Tick now) = 0;
-  /// Readable when somebody has come or asked since the last pump().
+  /// Returns a descriptor that is readable if a client has connected or written since pump().
   virtual int descriptor() const = 0;
 };
 
-/// The group gets the folder's x, no more, and the socket.
+/// Creates `directory`/control.sock with mode 0600, replacing a stale one. The caller must hold the
+/// hosting lock. With a group, the socket gets mode 0660 and `directory` gets mode 0710.
 Result<std::unique_ptr<ControlServer>> listen_control(const std::string& directory,
                                                       const SocketAccess& access = {});
 
-/// Code::TimedOut: of a host that is there and answers nobody, with what to do.
+/// Returns the Code::TimedOut error for a coordinator that is running but does not respond.
 Error coordinator_timeout_error();
 
-/// Code::Unavailable: nobody listens, or it went away meanwhile.  Code::TimedOut: host_is_still().
-Result<Json> call_coordinator(const std::string& directory, const ControlRequest& request, Duration timeout);
+/// Sends `request` and waits for the response. Fails with Code::Unavailable if no coordinator is
+/// listening or it closes the connection, and with coordinator_timeout_error() after `timeout`.
+Result<Json> call_coordinator(const std::string& directory, const ControlRequest& request,
+                              Duration timeout);
 
 }  // namespace skep::coordinator

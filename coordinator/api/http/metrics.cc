@@ -26,16 +26,16 @@ class GaugeWriter {
   void declare(std::string_view name, std::string_view help) {
     families_.push_back({std::string(name), std::string(help), prometheus::MetricType::Gauge});
   }
-  /// Of the metric that `about` named last.
+  /// Adds a series to the most recently declared gauge.
   void value(double number, Labels labels = {}) {
     labels.insert(labels.begin(), {"cluster", cluster_});
     families_.back().metric.push_back({.label = std::move(labels), .gauge = {number}});
   }
   void flag(bool is_set, const Labels& labels = {}) { value(is_set ? 1 : 0, labels); }
 
-  /// One value a node; nothing where it is not known.
+  /// Declares a gauge with one series for each node for which `read` returns a value.
   void per_node(const View& view, std::string_view name, std::string_view help,
-             const std::function<std::optional<double>(const NodeView&)>& read) {
+                const std::function<std::optional<double>(const NodeView&)>& read) {
     declare(name, help);
     for (const NodeView& node : view.nodes) {
       if (const auto number = read(node)) value(*number, {{"node", node.name.value}});
@@ -54,29 +54,30 @@ std::optional<double> as_gauge(bool is_set) {
 }
 
 void add_cluster_gauges(GaugeWriter& gauges, const View& view, Utc now) {
-  gauges.declare("skep_cluster_serves", "A member answers clients.");
+  gauges.declare("skep_cluster_serving", "1 if at least one member accepts queries.");
   gauges.flag(view.serving);
-  gauges.declare("skep_cluster_as_wanted", "Every node serves.");
+  gauges.declare("skep_cluster_converged", "1 if every node that is not paused is serving.");
   gauges.flag(is_fully_serving(view));
-  gauges.declare("skep_cluster_health", "0 ok, 1 info, 2 warning, 3 critical; skep status says why.");
+  gauges.declare("skep_cluster_health", "Cluster health: 0 ok, 1 info, 2 warning, 3 critical.");
   gauges.value(static_cast<double>(view.verdict.severity));
   gauges.declare("skep_cluster_down",
-             "Its layers were taken off on purpose, or nothing was seeded yet.");
+                 "1 if the cluster was stopped with `skep down` or never bootstrapped.");
   gauges.flag(view.down || view.state_uuid.empty());
-  gauges.declare("skep_cluster_nodes", "Nodes that the YAML names.");
+  gauges.declare("skep_cluster_nodes", "Number of nodes in skep.yaml.");
   gauges.value(static_cast<double>(view.nodes.size()));
-  gauges.declare("skep_view_age_seconds", "Since the coordinator last looked at all it knows.");
+  gauges.declare("skep_view_age_seconds", "Age of the status that these metrics are based on.");
   gauges.value(as_seconds(std::max(now - view.at, Duration{0})));
 }
 
 void add_condition_gauges(GaugeWriter& gauges, const View& view) {
-  gauges.declare("skep_condition",
-             "1 for each active health condition. The node label is empty for the whole cluster.");
+  gauges.declare(
+      "skep_condition",
+      "1 for each active health condition. The node label is empty for the whole cluster.");
   const auto add = [&gauges](const ActiveCondition& condition) {
     gauges.value(1, {{"node", condition.node.value},
-                   {"reason", std::string(to_string(condition.reason))},
-                   {"subject", condition.subject},
-                   {"severity", std::string(to_string(condition.severity))}});
+                     {"reason", std::string(to_string(condition.reason))},
+                     {"subject", condition.subject},
+                     {"severity", std::string(to_string(condition.severity))}});
   };
   // The cluster's verdict repeats the warnings of its nodes, and a series must appear only once.
   for (const ActiveCondition& condition : view.verdict.conditions) {
@@ -85,10 +86,12 @@ void add_condition_gauges(GaugeWriter& gauges, const View& view) {
   for (const NodeView& node : view.nodes) {
     for (const ActiveCondition& condition : node.verdict.conditions) add(condition);
   }
-  gauges.declare("skep_node_reason", "1 for the reason that `skep why` reports for the node, if any.");
+  gauges.declare("skep_node_reason",
+                 "1 for the reason that `skep why` reports for the node, if any.");
   for (const NodeView& node : view.nodes) {
     if (node.why.reason == Reason::None) continue;
-    gauges.value(1, {{"node", node.name.value}, {"reason", std::string(to_string(node.why.reason))}});
+    gauges.value(1,
+                 {{"node", node.name.value}, {"reason", std::string(to_string(node.why.reason))}});
   }
 }
 
@@ -96,51 +99,56 @@ void add_galera_gauges(GaugeWriter& gauges, const View& view) {
   using Number = std::optional<double>;
   const auto sampled = [](const std::function<double(const protocol::GaleraSample&)>& read) {
     return [read](const NodeView& node) -> Number {
-      // What a silent node said last is not called current.
+      // The last sample of a lost node is out of date.
       if (!node.health || !node.health->galera.answered || node.condition == NodeCondition::Lost) {
         return std::nullopt;
       }
       return read(node.health->galera);
     };
   };
-  gauges.per_node(view, "skep_galera_synced", "Its member is Synced and Primary.",
-             sampled([](const protocol::GaleraSample& sample) {
-               return sample.state == "Synced" && sample.cluster_status == "Primary" ? 1.0 : 0.0;
-             }));
-  gauges.per_node(view, "skep_galera_size", "Members in its component.",
-             sampled([](const protocol::GaleraSample& sample) { return double(sample.size); }));
-  gauges.per_node(view, "skep_galera_last_committed", "Position that its member has committed.",
-             sampled([](const protocol::GaleraSample& sample) {
-               return static_cast<double>(sample.last_committed);
-             }));
+  gauges.per_node(view, "skep_galera_synced", "1 if the member is Synced in a Primary Component.",
+                  sampled([](const protocol::GaleraSample& sample) {
+                    return sample.state == "Synced" && sample.cluster_status == "Primary" ? 1.0
+                                                                                          : 0.0;
+                  }));
+  gauges.per_node(
+      view, "skep_galera_size", "The member's wsrep_cluster_size.",
+      sampled([](const protocol::GaleraSample& sample) { return double(sample.size); }));
+  gauges.per_node(view, "skep_galera_last_committed", "The member's wsrep_last_committed seqno.",
+                  sampled([](const protocol::GaleraSample& sample) {
+                    return static_cast<double>(sample.last_committed);
+                  }));
 }
 
 void add_node_gauges(GaugeWriter& gauges, const View& view) {
   using Number = std::optional<double>;
-  gauges.per_node(view, "skep_node_serves", "It serves, as every node should.",
-             [](const NodeView& node) { return as_gauge(serves_clients(node)); });
+  gauges.per_node(view, "skep_node_serving", "1 if the node is serving clients.",
+                  [](const NodeView& node) { return as_gauge(serves_clients(node)); });
   gauges.per_node(
-      view, "skep_node_health", "0 ok, 1 info, 2 warning, 3 critical; skep why says why.",
+      view, "skep_node_health", "Node health: 0 ok, 1 info, 2 warning, 3 critical.",
       [](const NodeView& node) -> Number { return static_cast<double>(node.verdict.severity); });
-  gauges.declare("skep_node_beside", "1: it is lost, stopped, paused or refused.");
+  gauges.declare("skep_node_state",
+                 "1 if the node is in this state: lost, stopped, paused or refused.");
   for (const NodeView& node : view.nodes) {
     for (const auto& [state, label] :
          {std::pair(NodeCondition::Lost, "lost"), std::pair(NodeCondition::Stopped, "stopped"),
-          std::pair(NodeCondition::Paused, "paused"), std::pair(NodeCondition::Refused, "refused")}) {
+          std::pair(NodeCondition::Paused, "paused"),
+          std::pair(NodeCondition::Refused, "refused")}) {
       gauges.flag(node.condition == state, {{"node", node.name.value}, {"state", label}});
     }
   }
-  gauges.per_node(view, "skep_node_stage", "0 ordered to 8 serving.",
-             [](const NodeView& node) -> Number { return static_cast<double>(node.stage); });
-  gauges.per_node(view, "skep_node_seen_seconds", "Since the last word of its agent.",
-             [](const NodeView& node) -> Number {
-               return node.last_seen ? Number(as_seconds(*node.last_seen)) : std::nullopt;
-             });
-  gauges.per_node(view, "skep_node_clock_offset_seconds", "Its clock beside the coordinator's.",
-             [](const NodeView& node) -> Number {
-               return node.health ? Number(as_seconds(node.health->clock_offset)) : std::nullopt;
-             });
-  gauges.declare("skep_node_disk_used_percent", "How full a volume is.");
+  gauges.per_node(view, "skep_node_stage", "The node's stage, from 0 (ordered) to 8 (serving).",
+                  [](const NodeView& node) -> Number { return static_cast<double>(node.stage); });
+  gauges.per_node(view, "skep_node_last_seen_age_seconds", "Time since the agent's last message.",
+                  [](const NodeView& node) -> Number {
+                    return node.last_seen ? Number(as_seconds(*node.last_seen)) : std::nullopt;
+                  });
+  gauges.per_node(view, "skep_node_clock_offset_seconds", "The clock offset that the node reports.",
+                  [](const NodeView& node) -> Number {
+                    return node.health ? Number(as_seconds(node.health->clock_offset))
+                                       : std::nullopt;
+                  });
+  gauges.declare("skep_node_disk_used_percent", "Used space on the volume, from 0 to 100.");
   for (const NodeView& node : view.nodes) {
     if (!node.health) continue;
     for (const auto& [disk, percent] : node.health->disk_percent) {
@@ -151,14 +159,16 @@ void add_node_gauges(GaugeWriter& gauges, const View& view) {
 
 }  // namespace
 
-std::string render_metrics(const std::optional<View>& view, const ServiceMetrics& service, Utc now) {
+std::string render_metrics(const std::optional<View>& view, const ServiceMetrics& service,
+                           Utc now) {
   GaugeWriter gauges(view ? view->cluster : "");
-  gauges.declare("skep_watched", "The coordinator watches, and has a view of the cluster.");
+  gauges.declare("skep_monitoring_active", "1 if the coordinator is monitoring the cluster.");
   gauges.flag(view.has_value() && !service.monitoring_failed);
   if (!view) return gauges.serialize();
-  gauges.declare("skep_alerts_standing", "Troubles that were told and have not ended.");
+  gauges.declare("skep_alerts_firing", "Number of alerts that have fired and are not resolved.");
   gauges.value(static_cast<double>(service.firing_alerts));
-  gauges.declare("skep_change_under_way", "The service makes a change that was asked for.");
+  gauges.declare("skep_operation_in_progress",
+                 "1 while the service runs an operation such as `skep up`.");
   gauges.flag(service.operation_in_progress);
   add_cluster_gauges(gauges, *view, now);
   add_node_gauges(gauges, *view);

@@ -1,4 +1,4 @@
-// Metrics: a view in Prometheus' text format (version 0.0.4).  Pure.
+// Renders the cluster's status in the Prometheus text format, version 0.0.4.
 
 #pragma once
 
@@ -11,12 +11,12 @@
 namespace skep::coordinator {
 
 struct ServiceMetrics {
-  std::size_t firing_alerts = 0;  // standing
+  std::size_t firing_alerts = 0;
   bool operation_in_progress = false;
-  bool monitoring_failed = false;  // no watch can go on: the view is the last one there was
+  bool monitoring_failed = false;  // If true, the view is the last one from before the failure.
 };
 
-/// Without a view yet: only that the coordinator is there.
+/// Returns all metrics, or only skep_monitoring_active if there is no view yet.
 std::string render_metrics(const std::optional<View>& view, const ServiceMetrics& service, Utc now);
 
 inline constexpr const char* kMetricsContentType = "text/plain; version=0.0.4; charset=utf-8";

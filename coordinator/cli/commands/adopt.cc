@@ -1,7 +1,6 @@
-// skep adopt: takes a cluster over whose ledger is lost, by what its nodes keep.
+// skep adopt: rebuilds a lost ledger from the state on the nodes, and takes over the cluster.
 //
-// The new ledger stands first; from then on every step is repeatable, and `skep adopt` goes on
-// where it was.
+// The new ledger is written first. Every later step is idempotent, so running it again resumes.
 
 #include "coordinator/cli/render/adopt.h"
 
@@ -23,8 +22,8 @@
 #include "coordinator/model/json_output.h"
 #include "coordinator/pki/secrets.h"
 #include "coordinator/providers/softlayer/order.h"
-#include "coordinator/runtime/state/rebuild.h"
 #include "coordinator/runtime/state/adopt_guests.h"
+#include "coordinator/runtime/state/rebuild.h"
 #include "coordinator/runtime/state/transfer.h"
 
 namespace skep::coordinator {
@@ -41,28 +40,31 @@ Result<NodeSnapshot> fetch_snapshot(const ClusterContext& context, const Machine
   return parse_node_snapshot(machine.node, result->out);
 }
 
-/// What is to be taken over: the machines, and of guests that were bought how the account has them.
+/// The machines to adopt. `guests` and `key_fingerprint` are set only for SoftLayer.
 struct Inventory {
   std::vector<Machine> machines;
   std::vector<softlayer::CancelTarget> guests;
-  std::string key_fingerprint;  // the fingerprint of the one that Skep made for them
+  std::string key_fingerprint;  // Identifies the SSH key that Skep generated for the guests.
 };
 
-/// By their mark: the ledger that knew their ids is lost.
+/// Finds the guests by the cluster's marker, because their IDs were lost with the ledger.
 Result<Inventory> find_guests(const ClusterContext& context) {
   auto provider = make_softlayer(context);
   if (!provider) return std::move(provider).error();
   auto guests = (*provider)->canceller().find_orphans();
   if (!guests) return std::move(guests).error();
-  Inventory inventory{.machines = {}, .guests = {}, .key_fingerprint = (*provider)->generated_key_fingerprint()};
+  Inventory inventory{
+      .machines = {}, .guests = {}, .key_fingerprint = (*provider)->generated_key_fingerprint()};
   for (softlayer::CancelTarget& target : *guests) {
     if (!context.node(target.node.value)) continue;
-    const auto other = std::ranges::find(inventory.guests, target.node, &softlayer::CancelTarget::node);
+    const auto other =
+        std::ranges::find(inventory.guests, target.node, &softlayer::CancelTarget::node);
     if (other != inventory.guests.end()) {
       return Error{Code::Refused,
-                   "two guests bear the mark of " + target.node.value + ": " + describe(other->guest) +
-                       " and " + describe(target.guest) + "; one must go first: skep orphans",
-                   Reason::DuplicateMachine};
+                   "two guests were ordered for " + target.node.value + ": " +
+                       describe(other->guest) + " and " + describe(target.guest),
+                   Reason::DuplicateMachine,
+                   {.fix = {"skep orphans  # find the unused one, then cancel it"}}};
     }
     inventory.machines.push_back((*provider)->to_machine(target.node, target.guest));
     inventory.machines.back().running = target.guest.running;
@@ -78,9 +80,9 @@ Result<Inventory> find_inventory(const ClusterContext& context) {
   return Inventory{.machines = std::move(*machines), .guests = {}, .key_fingerprint = ""};
 }
 
-/// Every node of the YAML at once; one that is not heard may know of a higher term.
+/// Reads all nodes in parallel. Each must respond, because any of them may have the highest term.
 Result<std::vector<NodeSnapshot>> fetch_snapshots(const ClusterContext& context,
-                                       const std::vector<Machine>& machines) {
+                                                  const std::vector<Machine>& machines) {
   std::string off;
   for (const NodeConfig& node : context.config.nodes) {
     const auto found = std::ranges::find(machines, node.name, &Machine::node);
@@ -89,7 +91,7 @@ Result<std::vector<NodeSnapshot>> fetch_snapshots(const ClusterContext& context,
     }
   }
   if (!off.empty()) {
-    return Error{Code::Unavailable, off + " must be heard first: its machine does not run"};
+    return Error{Code::Unavailable, "adoption needs every node, but these are not running: " + off};
   }
   std::vector<Result<NodeSnapshot>> responses(machines.size(), Error{Code::Internal, "not asked"});
   {
@@ -100,13 +102,13 @@ Result<std::vector<NodeSnapshot>> fetch_snapshots(const ClusterContext& context,
   }
   std::vector<NodeSnapshot> snapshots;
   for (Result<NodeSnapshot>& response : responses) {
-    if (!response) return std::move(response).error().within("every node must be heard");
+    if (!response) return std::move(response).error().within("adoption needs every node");
     snapshots.push_back(std::move(*response));
   }
   return snapshots;
 }
 
-/// Whoever lost the ledger may have lost these to others: none is used again.
+/// The old secrets may have leaked when the ledger was lost, so none of them is reused.
 Result<void> set_old_keys_aside(const ClusterContext& context) {
   for (const char* name : {"secrets", "ca", "operator", "applied.yaml"}) {
     std::error_code ec;
@@ -126,9 +128,9 @@ Result<Term> create_adopted_ledger(const ClusterContext& context, StateFile stat
   return import_state(context.state_dir, state, random);
 }
 
-/// The exit status where it ends here.
+/// Asks for confirmation and creates the ledger. On failure, returns the exit status.
 std::optional<int> start_adoption(const Invocation& invocation, const AdoptOptions& options,
-                             const ClusterContext& context) {
+                                  const ClusterContext& context) {
   const std::string& cluster = context.config.cluster;
   const auto inventory = find_inventory(context);
   if (!inventory) return fail(invocation, cluster, inventory.error());
@@ -139,21 +141,21 @@ std::optional<int> start_adoption(const Invocation& invocation, const AdoptOptio
   if (!snapshots) {
     return fail(
         invocation, cluster, snapshots.error(),
-        {"bring it back, or, where it is gone for good and off, take it out of " + context.file,
+        {"Bring the node back. If it is permanently off, remove it from " + context.file + ".",
          "skep adopt"});
   }
   auto state = rebuild_state(context.config, *snapshots, SystemClock().now().utc);
   if (!state) return fail(invocation, cluster, state.error());
-  if (const auto written = adopt_guests(*state, inventory->guests, inventory->key_fingerprint); !written) {
+  if (const auto written = adopt_guests(*state, inventory->guests, inventory->key_fingerprint);
+      !written) {
     return fail(invocation, cluster, written.error());
   }
   print_stderr(adopt_text(cluster, *snapshots, unlisted_peers(context.config, *snapshots),
-                  progress_style(invocation)));
+                          progress_style(invocation)));
   const std::string phrase = "adopt " + cluster;
-  if (options.confirm != cluster && !prompt_for_phrase("Whoever held it before is obeyed no more.", phrase)) {
-    return refuse(invocation, cluster, Reason::ConfirmationRequired,
-                  "not confirmed: it wants the sentence \"" + phrase +
-                      "\" typed, or --confirm=" + cluster + "; nothing was changed");
+  if (options.confirm != cluster &&
+      !prompt_for_phrase("The nodes will stop accepting the previous coordinator.", phrase)) {
+    return refuse_unconfirmed(invocation, cluster, "--confirm " + cluster);
   }
   auto acquired = acquire_lock_for_change(invocation, context);
   if (const int* status = std::get_if<int>(&acquired)) return *status;
@@ -164,7 +166,7 @@ std::optional<int> start_adoption(const Invocation& invocation, const AdoptOptio
 
 /// Returns a shell script that sets the root password through stdin, to keep it out of `ps`.
 std::string password_script(const std::string& node, const std::string& password) {
-  // Which accounts there are differs by image; what is not there is passed over.
+  // The root accounts differ between images.
   return "docker exec -i db-" + node +
          " mariadb --user=root --batch <<'SQL'\n"
          "ALTER USER IF EXISTS root@localhost IDENTIFIED VIA unix_socket OR mysql_native_password "
@@ -175,21 +177,24 @@ std::string password_script(const std::string& node, const std::string& password
          password + "';\nSQL\n";
 }
 
-/// Through the socket inside a member that serves; its statements reach all.  Root keeps its entry
-/// by the socket; whoever knew the old password has none any more.
+/// Changes the root password on one serving member, which replicates it to the others. Root can
+/// still log in through the Unix socket.
 Result<void> set_password(const ClusterContext& context, const View& view) {
   const auto secrets = read_secrets(context.state_dir);
   if (!secrets) return secrets.error();
-  if (!*secrets) return Error{Code::Corrupt, "there is no root password to set"};
+  if (!*secrets)
+    return Error{Code::Corrupt, "the new root password is missing from " + context.state_dir};
   const auto member = std::ranges::find(view.nodes, protocol::Stage::Serving, &NodeView::stage);
-  if (member == view.nodes.end()) return Error{Code::Unavailable, "no member serves"};
+  if (member == view.nodes.end())
+    return Error{Code::Unavailable, "cannot change the root password: no member is serving"};
   const auto machine = find_machine(context, member->name.value);
   if (!machine) return machine.error();
   const auto result = run_script(
       context, *machine, password_script(member->name.value, (*secrets)->root_password.reveal()));
   if (!result) return result.error();
   if (result->status == 0) return {};
-  return Error{Code::Unavailable, member->name.value + ": root's password: " + result->err};
+  return Error{Code::Unavailable,
+               member->name.value + ": cannot change the root password: " + result->err};
 }
 
 int finish_adoption(const Invocation& invocation, const ClusterContext& context) {
@@ -214,13 +219,13 @@ int finish_adoption(const Invocation& invocation, const ClusterContext& context)
   if (auto written = (*ledger)->put({{fact::kAdoptionPending, kUnset}}); !written) {
     return fail(invocation, cluster, written.error(), retry);
   }
-  const std::string message = cluster + " is adopted, in term " +
-                            std::to_string((*ledger)->get(fact::kTerm)) +
-                            ": a new CA, new certificates on every node, a new root password";
+  const std::string message = "Adopted cluster " + cluster + " (term " +
+                              std::to_string((*ledger)->get(fact::kTerm)) +
+                              "). The CA, the certificates and the root password are new.";
   if (invocation.json) {
-    print_json(json_envelope("adopt", cluster, view.at, {{"words", message}}));
+    print_json(json_envelope("adopt", cluster, view.at, {{"message", message}}));
   } else {
-    print(message + "\n  next   skep verify · skep status · skep state export FILE\n");
+    print(message + "\n" + next_steps({"skep verify", "skep state export FILE"}));
   }
   return 0;
 }
@@ -236,7 +241,7 @@ int run_command(const Invocation& invocation, const AdoptOptions& options) {
     if (!ledger) return fail(invocation, context.config.cluster, ledger.error());
     if (!(*ledger)->get(fact::kAdoptionPending)) {
       return refuse(invocation, context.config.cluster, Reason::LedgerExists,
-                    "there is a ledger in " + context.state_dir + ": nothing needs to be adopted",
+                    "nothing to adopt: " + context.state_dir + " already has a ledger",
                     {"skep status", "skep up"});
     }
   } else if (const auto status = start_adoption(invocation, options, context)) {

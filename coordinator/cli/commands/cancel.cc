@@ -19,9 +19,10 @@ namespace {
 
 using softlayer::CancelTarget;
 
-/// Those that the line names, else all that were bought: a guest outlives its line in the YAML.
-Result<std::vector<NodeId>> nodes_to_cancel(const CancelOptions& options, const ClusterContext& context,
-                                     SoftLayerProvider& provider) {
+/// Returns the named nodes, or all that have a guest. They need not be in skep.yaml any more.
+Result<std::vector<NodeId>> nodes_to_cancel(const CancelOptions& options,
+                                            const ClusterContext& context,
+                                            SoftLayerProvider& provider) {
   const std::vector<NodeId> purchased = provider.purchased_nodes();
   if (options.nodes.empty()) return purchased;
   std::vector<NodeId> nodes;
@@ -34,9 +35,10 @@ Result<std::vector<NodeId>> nodes_to_cancel(const CancelOptions& options, const 
   return nodes;
 }
 
-/// What is forgotten would be bought once more beside it; the exit status, told.
-std::optional<int> refuse_if_wrong_account(const Invocation& invocation, const ClusterContext& context,
-                                   const std::vector<CancelTarget>& targets) {
+/// With the wrong credentials, Skep would forget a running guest and then order a duplicate.
+std::optional<int> refuse_if_wrong_account(const Invocation& invocation,
+                                           const ClusterContext& context,
+                                           const std::vector<CancelTarget>& targets) {
   if (std::ranges::none_of(targets, &CancelTarget::gone)) return std::nullopt;
   const auto view = read_view(context);
   if (!view) return fail(invocation, context.config.cluster, view.error());
@@ -46,15 +48,14 @@ std::optional<int> refuse_if_wrong_account(const Invocation& invocation, const C
                 blocker->message + "; nothing was cancelled", blocker->fix);
 }
 
-/// Where some guests end the others go on, with every row and every majority; the exit status where
-/// they would not, told.
+/// Refuses if the remaining nodes could lose transactions or quorum, and returns the exit status.
 std::optional<int> refuse_if_unsafe(const Invocation& invocation, const ClusterContext& context,
-                              const std::vector<CancelTarget>& targets) {
+                                    const std::vector<CancelTarget>& targets) {
   const std::string& cluster = context.config.cluster;
   const auto ledger = open_ledger_or_empty(context);
   if (!ledger) return fail(invocation, cluster, ledger.error());
-  if (!(*ledger)->has(fact::kStateUuid)) return std::nullopt;  // nobody has rows
-  // An adopted node has its key on record only once its agent is installed anew.
+  if (!(*ledger)->has(fact::kStateUuid)) return std::nullopt;  // There is no data yet.
+  // During adoption, a node in use has no agent key in the ledger until its agent is reinstalled.
   const bool adopting = (*ledger)->has(fact::kAdoptionPending);
   std::vector<CancelTarget> in_use = targets;
   std::erase_if(in_use, [&](const CancelTarget& target) {
@@ -64,10 +65,10 @@ std::optional<int> refuse_if_unsafe(const Invocation& invocation, const ClusterC
   const CancelTarget& first = in_use.front();
   if (const std::string& name = first.node.value; !context.node(name)) {
     return refuse(invocation, cluster, Reason::UnknownNode,
-                  context.file + " does not name " + name +
-                      ", so that nobody sees whether the others have all its rows; nothing was "
-                      "cancelled",
-                  {"write " + name + " there again", retry_command(invocation)});
+                  name + " is not in " + context.file +
+                      ", so Skep cannot check that the other nodes have all of its data; nothing "
+                      "was cancelled",
+                  {"Add " + name + " to the file again.", retry_command(invocation)});
   }
   const auto view = read_view(context);
   if (!view) return fail(invocation, cluster, view.error());
@@ -75,8 +76,8 @@ std::optional<int> refuse_if_unsafe(const Invocation& invocation, const ClusterC
   auto blocker = check_removal(*view, first.node, first.guest.halted || excluded);
   if (!blocker && in_use.size() > 1) {
     blocker = RemovalRefusal{Reason::OneRemovalAtATime,
-                "one node is taken out at a time",
-                {"skep cancel " + first.node.value}};
+                             "only one node can be removed at a time",
+                             {"skep cancel " + first.node.value}};
   }
   if (!blocker) return std::nullopt;
   return refuse(invocation, cluster, blocker->reason, blocker->message + "; nothing was cancelled",
@@ -91,7 +92,7 @@ int run_command(const Invocation& invocation, const CancelOptions& options) {
   const ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(loaded);
   const std::string& cluster = context.config.cluster;
   {
-    // Whoever holds the cluster is told before anything is asked.
+    // Report a locked cluster before prompting.
     const auto acquired = acquire_lock(invocation, context);
     if (const int* status = std::get_if<int>(&acquired)) return *status;
   }
@@ -100,19 +101,21 @@ int run_command(const Invocation& invocation, const CancelOptions& options) {
   const auto nodes = nodes_to_cancel(options, context, **provider);
   if (!nodes) return fail(invocation, cluster, nodes.error());
   softlayer::Canceller& cancel = (*provider)->canceller();
-  const auto targets = options.surplus ? cancel.find_duplicates(*nodes) : cancel.find_guests(*nodes);
+  const auto targets =
+      options.surplus ? cancel.find_duplicates(*nodes) : cancel.find_guests(*nodes);
   if (!targets) return fail(invocation, cluster, targets.error());
   if (!targets->empty()) {
     if (const auto status = refuse_if_wrong_account(invocation, context, *targets)) return *status;
-    // Where all end nobody is to go on.
-    const bool partial = !options.surplus && targets->size() < (*provider)->purchased_nodes().size();
+    // Cancelling every guest leaves no cluster to protect.
+    const bool partial =
+        !options.surplus && targets->size() < (*provider)->purchased_nodes().size();
     const auto check_safety = [&] {
       return partial ? refuse_if_unsafe(invocation, context, *targets) : std::nullopt;
     };
     if (const auto status = check_safety()) return *status;
     if (const auto status = confirm_cancellation(invocation, options.confirm, cluster, *targets))
       return *status;
-    // The sentence took its time.
+    // The cluster may have changed during the prompt.
     if (const auto status = check_safety()) return *status;
   }
   const auto acquired = acquire_lock_for_change(invocation, context);
@@ -122,11 +125,12 @@ int run_command(const Invocation& invocation, const CancelOptions& options) {
       return fail(invocation, cluster, done.error());
     const std::string subject = options.nodes.empty() ? cluster : join_names(*nodes);
     return print_guests_result(invocation, cluster, {},
-                       options.surplus ? "no guest of " + subject + " is there twice"
-                                       : "no guest of " + subject + " is in the ledger");
+                               options.surplus
+                                   ? "Nothing to cancel: no duplicate guests for " + subject + "."
+                                   : "Nothing to cancel: no guests for " + subject + ".");
   }
   if (auto result = cancel_guests(**provider, *targets); !result) {
-    // Without the same names it would end all guests.
+    // The retry command must keep the node names, or it would cancel every guest.
     return fail(invocation, cluster, result.error(), {retry_command(invocation)});
   }
   if (auto done = forget_cancelled_machines(context, **provider); !done) {

@@ -1,4 +1,4 @@
-// skep diagnose: what there is to know, without secrets, as one file to send with a question.
+// skep diagnose: collects status, events and logs for a bug report, without secrets.
 
 #include <cstddef>
 #include <nlohmann/json.hpp>
@@ -20,14 +20,15 @@
 namespace skep::coordinator {
 namespace {
 
-/// Of `diagnose`: those of several bring-ups, and a file that a mail bears.
+/// Enough for several runs of `up`, and small enough to attach to an email.
 constexpr std::size_t kDiagnosisEventCount = 1'000;
 
-/// All at once, each with a thread and a slot of its own.
+/// Reads all agent logs in parallel. Each thread writes only its own entry.
 void read_logs(const ClusterContext& context, const std::vector<Machine>& machines,
                Diagnosis& diagnosis) {
   const std::string script =
-      "journalctl --no-pager --unit=skep-agent --lines=" + std::to_string(kDefaultLineCount) + " 2>&1\n";
+      "journalctl --no-pager --unit=skep-agent --lines=" + std::to_string(kDefaultLineCount) +
+      " 2>&1\n";
   std::vector<std::jthread> threads;
   for (const Machine& machine : machines) {
     std::vector<std::string>& lines = diagnosis.agent_logs[machine.node];
@@ -37,12 +38,13 @@ void read_logs(const ClusterContext& context, const std::vector<Machine>& machin
   }
 }
 
-/// None of them is ever written into an event or a log; this is for the day on which one is.
+/// Secrets should never reach an event or a log. Redaction is a second line of defense.
 std::vector<Secret> secrets_to_redact(const ClusterContext& context) {
   std::vector<Secret> secrets{Secret(context.config.watch.webhook)};
   if (const auto known = read_secrets(context.state_dir); known && *known) {
     const Secrets& stored = **known;
-    secrets.insert(secrets.end(), {stored.gossip_key, stored.root_password, stored.curve.secret_key});
+    secrets.insert(secrets.end(),
+                   {stored.gossip_key, stored.root_password, stored.curve.secret_key});
   }
   return secrets;
 }
@@ -54,9 +56,9 @@ int run_command(const Invocation& invocation, const DiagnoseOptions& /*options*/
   if (const int* status = std::get_if<int>(&loaded)) return *status;
   const ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(loaded);
   Diagnosis diagnosis{.cluster = context.config.cluster,
-                .at = SystemClock().now().utc,
-                .version = kVersion,
-                .agent_version = agent_version()};
+                      .at = SystemClock().now().utc,
+                      .version = kVersion,
+                      .agent_version = agent_version()};
   const auto note_missing = [&diagnosis](const std::string& what, const Error& error) {
     diagnosis.missing.push_back(what + ": " + one_line(error));
   };
@@ -75,7 +77,8 @@ int run_command(const Invocation& invocation, const DiagnoseOptions& /*options*/
   } else {
     note_missing("agents", machines.error());
   }
-  return print_or_fail(redact(dump_json(diagnosis_json(diagnosis), 2), secrets_to_redact(context)) + "\n");
+  return print_or_fail(redact(dump_json(diagnosis_json(diagnosis), 2), secrets_to_redact(context)) +
+                       "\n");
 }
 
 }  // namespace skep::coordinator

@@ -1,4 +1,4 @@
-// skep disk give NODE DISK: a person gives a disk that is not empty; the next `up` takes it.
+// skep disk give: records permission for the next `up` to erase and use a disk.
 
 #include <algorithm>
 #include <nlohmann/json.hpp>
@@ -19,66 +19,62 @@ namespace {
 
 using install::HostDisk;
 
-constexpr const char* kNothingChanged = "; nothing was changed";
-
-/// As the node will know it again.
+/// Returns the name by which the agent recognizes the disk, even if its device path changes.
 const std::string& disk_identifier(const HostDisk& disk) {
   return disk.serial.empty() ? disk.bus_path : disk.serial;
 }
 
-/// As the node's own agent sees them: what is given here must be what it takes.
+/// Asks the node's agent, so that the operator approves exactly the disk that the agent will use.
 Result<std::vector<HostDisk>> list_disks(const ClusterContext& context, const Machine& machine) {
   const auto result = run_script(context, machine, "exec /opt/skep/bin/skep-agent disks");
   if (!result) return result.error();
   if (result->status != 0) {
-    return Error{Code::Unavailable, machine.node.value +
-                                        " has no agent of this build, which would tell its disks: "
-                                        "skep up brings it, and says what it refuses"};
+    return Error{Code::Unavailable, "cannot list the disks of " + machine.node.value +
+                                        ": its agent is missing or outdated; run `skep up` first"};
   }
   return install::parse_host_disks(result->out);
 }
 
 Result<HostDisk> select_disk(const DiskGiveOptions& options, const NodeConfig& node,
-                          const std::vector<HostDisk>& disks) {
+                             const std::vector<HostDisk>& disks) {
   if (!node.disk.empty() && node.disk != options.disk) {
-    return Error{Code::Invalid, "the YAML names " + node.disk + " for " + options.node +
-                                    ", and no other is taken there: write " + options.disk +
-                                    " as its disk first"};
+    return Error{Code::Invalid, "skep.yaml sets the disk of " + options.node + " to " + node.disk +
+                                    "; change that to " + options.disk + " first"};
   }
   const auto found = std::ranges::find(disks, options.disk, &HostDisk::device);
   if (found == disks.end()) {
     std::string names;
     for (const HostDisk& disk : disks) names += " " + disk.device;
     return Error{Code::Invalid, options.node + " has no disk " + options.disk +
-                                    (names.empty() ? ", nor any other" : "; it has" + names)};
+                                    (names.empty() ? "" : "; its disks are" + names)};
   }
   if (!found->eligible) {
     return Error{
         Code::Refused,
-        found->description + ": a disk in use, read-only or under 1 GiB is never taken" + kNothingChanged,
+        "cannot use a disk that is in use, read-only or smaller than 1 GiB: " + found->description,
         Reason::GivenDiskUnusable};
   }
   if (disk_identifier(*found).empty()) {
-    return Error{Code::Unavailable, found->description + ": it has no serial, and the agent of " +
-                                        options.node +
-                                        " is of an older build, which tells no place: skep up "
-                                        "brings another"};
+    return Error{Code::Unavailable,
+                 found->description + ": the disk has no serial number, and the agent on " +
+                     options.node + " reports no bus path; run `skep up` to upgrade it"};
   }
   return *found;
 }
 
-/// Data goes only with a sentence of its own, or its own explicit flag: --yes is not enough.
-bool confirm_disk_grant(const DiskGiveOptions& options, const HostDisk& disk, const std::string& phrase) {
+/// --yes is not enough, because this destroys data.
+bool confirm_disk_grant(const DiskGiveOptions& options, const HostDisk& disk,
+                        const std::string& phrase) {
   if (!options.serial.empty()) return options.serial == disk_identifier(disk);
   const char* warning =
       disk.serial.empty()
-          ? "\nIt has no serial, only its place: `skep up` will take it if it is empty."
-          : "\n`skep up` will write over it, and what it holds is gone for good.";
-  return prompt_for_phrase(options.node + " has  " + sanitize(disk.description) + warning, phrase);
+          ? "\nThis disk has no serial number, so `skep up` will use it only if it is empty."
+          : "\n`skep up` will permanently erase this disk.";
+  return prompt_for_phrase(options.node + ": " + sanitize(disk.description) + warning, phrase);
 }
 
 Result<void> record_disk_grant(const DiskGiveOptions& options, const ClusterContext& context,
-                        const HostDisk& disk) {
+                               const HostDisk& disk) {
   auto ledger = open_ledger(context);
   if (!ledger) return std::move(ledger).error();
   const NodeId node(options.node);
@@ -87,7 +83,7 @@ Result<void> record_disk_grant(const DiskGiveOptions& options, const ClusterCont
   return (*ledger)->record({.at = now,
                             .node = node,
                             .kind = EventKind::DiskGranted,
-                            .message = "by a person: " + disk.description});
+                            .message = "the operator approved " + disk.description});
 }
 
 }  // namespace
@@ -108,9 +104,7 @@ int run_command(const Invocation& invocation, const DiskGiveOptions& options) {
   const std::string& identifier = disk_identifier(*disk);
   const std::string phrase = "give " + identifier + " " + format_bytes(disk->size);
   if (!confirm_disk_grant(options, *disk, phrase)) {
-    return refuse(invocation, cluster, Reason::ConfirmationRequired,
-                  "the disk stays as it is: giving it wants the sentence \"" + phrase +
-                      "\" typed, or --serial " + identifier + kNothingChanged);
+    return refuse_unconfirmed(invocation, cluster, "--serial " + identifier);
   }
   auto acquired = acquire_lock(invocation, context);
   if (const int* status = std::get_if<int>(&acquired)) return *status;
@@ -125,11 +119,11 @@ int run_command(const Invocation& invocation, const DiskGiveOptions& options) {
     document["size_bytes"] = disk->size.count;
     print_json(document);
   } else {
-    const bool by_slot = disk->serial.empty();
-    print(options.node + " may take " + disk->device + (by_slot ? ", at " : ", serial ") +
-          sanitize(identifier) + ", " + format_bytes(disk->size) +
-          (by_slot ? ", if it is empty" : ", whatever it holds") +
-          "; nothing was written yet\nnext  skep up\n");
+    const std::string name =
+        disk->device + " (" + identifier + ", " + format_bytes(disk->size) + ") on " + options.node;
+    print("The disk is unchanged so far. The next `skep up` will " +
+          sanitize(disk->serial.empty() ? "use " + name + " if it is empty" : "erase " + name) +
+          ".\n");
   }
   return 0;
 }

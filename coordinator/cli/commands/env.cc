@@ -1,4 +1,4 @@
-// skep env NODE: what points a docker client here at a node's engine.
+// skep env: prints shell variables that point a Docker client at a node.
 
 #include <filesystem>
 #include <nlohmann/json.hpp>
@@ -22,20 +22,20 @@ int run_command(const Invocation& invocation, const EnvOptions& options) {
   std::error_code ec;
   if (!std::filesystem::exists(certificates + "/cert.pem", ec)) {
     return fail(invocation, context.config.cluster, Exit::Failed,
-                "the operator's certificate is not made yet: skep up makes it", {"skep up"});
+                "the Docker client certificate has not been created yet", {"skep up"});
   }
   constexpr const char* kPort = "2376";
-  const std::string hooks = "tcp://" + machine->private_address + ":" + kPort;
+  const std::string host = "tcp://" + machine->private_address + ":" + kPort;
   if (invocation.json) {
     Json document = json_envelope("env", context.config.cluster, SystemClock().now().utc);
     document["node"] = options.node;
-    document["DOCKER_HOST"] = hooks;
+    document["DOCKER_HOST"] = host;
     document["DOCKER_TLS_VERIFY"] = "1";
     document["DOCKER_CERT_PATH"] = certificates;
     print_json(document);
     return 0;
   }
-  print("export DOCKER_HOST=" + install::shell_quote(hooks) + "\nexport DOCKER_TLS_VERIFY=1\n" +
+  print("export DOCKER_HOST=" + install::shell_quote(host) + "\nexport DOCKER_TLS_VERIFY=1\n" +
         "export DOCKER_CERT_PATH=" + install::shell_quote(certificates) + "\n" +
         "# Run: eval \"$(skep env " + options.node + ")\"\n");
   return 0;

@@ -1,4 +1,4 @@
-// skep events [NODE]: what happened, from the ledger.
+// skep events: lists recent events from the ledger.
 
 #include <nlohmann/json.hpp>
 

@@ -1,9 +1,8 @@
-// skep init: the commented starter, never over a file that is there.
+// skep init: creates a commented skep.yaml, unless the file exists.
 
 #include <fcntl.h>
 #include <unistd.h>
 
-#include <array>
 #include <cerrno>
 #include <cstring>
 #include <nlohmann/json.hpp>
@@ -27,31 +26,30 @@ int run_command(const Invocation& invocation, const InitOptions& options) {
   if (const ParsedConfig parsed = parse_config(path, text); !parsed.errors.empty()) {
     return fail(invocation, options.cluster, Exit::Usage, parsed.errors.front().message);
   }
-  // O_EXCL: the file system itself says whether one is there.
   const Descriptor file(::open(path.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0644));
   if (!file.is_open() && errno == EEXIST) {
-    return refuse(invocation, options.cluster, Reason::FileExists,
-                  path + " is there already; it was left as it is", {"skep plan", "skep up"});
+    return refuse(invocation, options.cluster, Reason::FileExists, path + " already exists",
+                  {"Edit it, or choose another file with -c FILE."});
   }
   if (!file.is_open()) {
     return fail(invocation, options.cluster, Exit::Failed, path + ": " + std::strerror(errno));
   }
-  errno = ENOSPC;  // a write that ends early says no reason
+  errno = ENOSPC;  // A short write does not set errno.
   if (::write(file.get(), text.data(), text.size()) != static_cast<ssize_t>(text.size())) {
     const std::string cause = std::strerror(errno);
-    // Half of it may be a whole YAML, of fewer nodes.
+    // A truncated file could be a valid configuration with fewer nodes.
     ::unlink(path.c_str());
-    return fail(invocation, options.cluster, Exit::Failed,
-                path + ": " + cause + "; none was left there: make room, and run this again");
+    return fail(invocation, options.cluster, Exit::Failed, "cannot write " + path + ": " + cause,
+                {"Free some disk space and try again."});
   }
   if (invocation.json) {
-    print_json(
-        json_envelope("init", options.cluster, SystemClock().now().utc, {{"file", path}}));
+    print_json(json_envelope("init", options.cluster, SystemClock().now().utc, {{"file", path}}));
   } else {
-    constexpr std::array kNext{"", "write your machines' addresses into it · skep check · ",
-                               "write credentials, domain and datacenter into it · skep check · "};
-    print(path + ": written.  next: " + kNext[static_cast<std::size_t>(provider)] +
-          "skep plan · skep up\n");
+    print("Created " + path + ".\n");
+    if (provider == ProviderKind::Hosts) print("Edit it to add the addresses of your hosts.\n");
+    if (provider == ProviderKind::SoftLayer)
+      print("Edit it to add your credentials, domain and datacenter.\n");
+    print(next_steps({"skep check", "skep plan", "skep up"}));
   }
   return 0;
 }

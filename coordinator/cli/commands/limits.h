@@ -8,9 +8,9 @@
 
 namespace skep::coordinator {
 
-/// `status --watch` draws anew no more often: ages are told in seconds.
+/// How often `status --watch` redraws. It shows ages in whole seconds.
 inline constexpr Duration kWatchInterval{1'000};
-/// Lines of `logs` and `events` where nobody says how many.
+/// The default of -n for `logs` and `events`.
 inline constexpr std::size_t kDefaultLineCount = 200;
 
 }  // namespace skep::coordinator

@@ -1,5 +1,4 @@
-// skep local list|console|cut|start|destroy: the playground's machines.  No coordinator; only
-// destroy locks.
+// skep local: manages test machines on this computer. Only `destroy` takes the coordinator lock.
 
 #include <algorithm>
 #include <filesystem>
@@ -8,7 +7,6 @@
 
 #include "common/json.h"
 #include "common/random.h"
-#include "common/reason.h"
 #include "coordinator/cli/change.h"
 #include "coordinator/cli/cluster_context.h"
 #include "coordinator/cli/commands/commands.h"
@@ -24,16 +22,16 @@
 namespace skep::coordinator {
 namespace {
 
-/// Checks that the provider is local and that `node`, unless empty, exists. Then calls `act`.
+/// Checks that the provider is local and that `node`, unless empty, exists. Then calls `action`.
 int with_local_context(const Invocation& invocation, const std::string& node,
-             const std::function<int(const ClusterContext&)>& action) {
+                       const std::function<int(const ClusterContext&)>& action) {
   auto loaded = load_context(invocation);
   if (const int* status = std::get_if<int>(&loaded)) return *status;
   const ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(loaded);
   if (context.config.provider != ProviderKind::Local) {
     return fail(invocation, context.config.cluster, Exit::Usage,
-                context.file + " has provider " + to_string(context.config.provider) +
-                    ": `skep local` is for machines that Skep makes on this computer");
+                "`skep local` requires the local provider, but " + context.file + " uses " +
+                    to_string(context.config.provider));
   }
   if (!node.empty()) {
     if (const auto known = context.node(node); !known) {
@@ -43,13 +41,13 @@ int with_local_context(const Invocation& invocation, const std::string& node,
   return action(context);
 }
 
-int print_local_result(const Invocation& invocation, const ClusterContext& context, const std::string& node,
-         const std::string& message) {
+int print_local_result(const Invocation& invocation, const ClusterContext& context,
+                       const std::string& node, const std::string& message) {
   if (invocation.json) {
     Json document =
         json_envelope(invocation.command, context.config.cluster, SystemClock().now().utc);
     document["node"] = node;
-    document["words"] = message;
+    document["message"] = message;
     print_json(document);
   } else {
     print(message + "\n");
@@ -57,7 +55,7 @@ int print_local_result(const Invocation& invocation, const ClusterContext& conte
   return 0;
 }
 
-/// Machines may be made before the first `up`: they carry the cluster's id from then on.
+/// Machines are labeled with the cluster ID, and may be created before the first `up`.
 Result<ClusterId> ensure_cluster_id(const ClusterContext& context) {
   auto ledger = open_ledger(context);
   if (!ledger) return std::move(ledger).error();
@@ -67,13 +65,14 @@ Result<ClusterId> ensure_cluster_id(const ClusterContext& context) {
   return known->cluster;
 }
 
-/// As far as it is on record; nothing is made.
+/// Returns the saved subnet and registry, or empty values if there are none yet.
 ProviderEnvironment read_local_environment(const ClusterContext& context) {
   const auto known = local::load_environment(local::StatePaths{context.state_dir});
   if (!known || !*known) return {};
   const local::EnvironmentRecord& environment = **known;
   return {.private_subnet = environment.subnet,
-          .registry = local::host_address_for_machines(environment) + ":" + std::to_string(environment.registry_port)};
+          .registry = local::host_address_for_machines(environment) + ":" +
+                      std::to_string(environment.registry_port)};
 }
 
 }  // namespace
@@ -84,7 +83,7 @@ int run_command(const Invocation& invocation, const LocalListOptions& /*options*
     if (!machines) return fail(invocation, context.config.cluster, machines.error());
     if (invocation.json) {
       print_json(machines_json(context.config.cluster, SystemClock().now().utc,
-                                       read_local_environment(context), *machines));
+                               read_local_environment(context), *machines));
     } else {
       print(machines_text(*machines));
     }
@@ -104,9 +103,8 @@ int run_command(const Invocation& invocation, const LocalCutOptions& options) {
     const auto cut = make_local(context, ClusterId{})->power_off(NodeId(options.node));
     if (!cut) return fail(invocation, context.config.cluster, cut.error());
     return print_local_result(invocation, context, options.node,
-                options.node +
-                    " has no power any more.  next: skep status --watch · skep local start " +
-                    options.node);
+                              "Cut the power to " + options.node + ". Run `skep local start " +
+                                  options.node + "` to power it on.");
   });
 }
 
@@ -120,7 +118,8 @@ int run_command(const Invocation& invocation, const LocalStartOptions& options) 
     }
     const auto machine = provider->order(NodeId(options.node));
     if (!machine) return fail(invocation, context.config.cluster, machine.error());
-    return print_local_result(invocation, context, options.node, options.node + " is on");
+    return print_local_result(invocation, context, options.node,
+                              "Powered on " + options.node + ".");
   });
 }
 
@@ -129,22 +128,21 @@ int run_command(const Invocation& invocation, const LocalDestroyOptions& /*optio
     const std::string& cluster = context.config.cluster;
     std::error_code ec;
     if (!std::filesystem::exists(context.state_dir, ec))
-      return print_local_result(invocation, context, "", "nothing stands here");
+      return print_local_result(invocation, context, "", "There are no machines to destroy.");
     if (!invocation.yes &&
         !prompt_for_phrase("This destroys the machines of " + cluster + " with all their data.",
-               "destroy " + cluster)) {
-      return refuse(invocation, cluster, Reason::ConfirmationRequired,
-                    "not confirmed; nothing was changed", {"skep local destroy --yes"});
+                           "destroy " + cluster)) {
+      return refuse_unconfirmed(invocation, cluster, "--yes");
     }
     auto acquired = acquire_lock(invocation, context);
     if (const int* status = std::get_if<int>(&acquired)) return *status;
     if (const auto destroyed = make_local(context, ClusterId{})->destroy_all(); !destroyed) {
       return fail(invocation, cluster, destroyed.error(), {"skep local destroy"});
     }
-    // A ledger that remembered data which is gone would refuse to seed anew.
+    // A ledger that remembered the deleted data would refuse to bootstrap a new cluster.
     std::filesystem::remove_all(context.state_dir, ec);
     return print_local_result(invocation, context, "",
-                "the machines of " + cluster + " are gone, and what was known of them");
+                              "Destroyed the machines and the state of cluster " + cluster + ".");
   });
 }
 

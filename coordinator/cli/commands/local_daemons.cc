@@ -1,4 +1,4 @@
-// skep local-depot and skep local-machine: background processes that the local provider starts.
+// skep local-package-server and skep local-machine: background processes of the local provider.
 
 #include "coordinator/cli/commands/commands.h"
 #include "coordinator/providers/local/package_server.h"

@@ -1,4 +1,4 @@
-// skep logs NODE: the log of a container there, over ssh.
+// skep logs: shows a node's MariaDB, Consul or agent log over SSH.
 
 #include "coordinator/cli/commands/commands.h"
 #include "coordinator/cli/remote.h"

@@ -1,4 +1,4 @@
-// skep orphans: guests that bear this cluster's mark and are in no ledger, and who lives in them.
+// skep orphans: finds guests that were ordered for this cluster but are not in the ledger.
 
 #include <algorithm>
 #include <filesystem>
@@ -23,16 +23,16 @@ namespace {
 
 using softlayer::CancelTarget;
 
-/// Who lives in a guest.  Whoever cannot look may not say that nobody does.
+/// Checks over SSH whether a guest is in use. If the check fails, the guest is not an orphan.
 GuestRow inspect_guest(const ClusterContext& context, const SoftLayerProvider& provider,
-                    const CancelTarget& target) {
+                       const CancelTarget& target) {
   GuestRow row = to_guest_row(target);
   Machine machine = provider.to_machine(target.node, target.guest);
   if (machine.ssh_address.empty()) {
     row.inspection_error = "it has no address yet";
     return row;
   }
-  // A known_hosts file of its own: it is not the node that bears this name now.
+  // Use a separate known_hosts file, because another machine may have this node's name now.
   machine.node = NodeId("orphan-" + std::to_string(target.id));
   const auto result =
       run_script(context, machine, softlayer::usage_script(context.config.disk.mysql_path));
@@ -44,11 +44,11 @@ GuestRow inspect_guest(const ClusterContext& context, const SoftLayerProvider& p
   const auto usage =
       result ? softlayer::parse_usage(result->out) : std::optional<std::vector<std::string>>{};
   if (usage) row.usage = *usage;
-  if (!usage) row.inspection_error = result ? "its answer was cut short" : one_line(result.error());
+  if (!usage) row.inspection_error = result ? "the output was truncated" : one_line(result.error());
   return row;
 }
 
-/// All at once: one that does not answer takes its whole deadline.
+/// Runs in parallel, because each unreachable guest takes the full timeout.
 std::vector<GuestRow> inspect_guests(const ClusterContext& context,
                                      const SoftLayerProvider& provider,
                                      const std::vector<CancelTarget>& guests) {
@@ -63,29 +63,29 @@ std::vector<GuestRow> inspect_guests(const ClusterContext& context,
 }
 
 int print_orphans(const Invocation& invocation, const ClusterContext& context,
-         const std::vector<GuestRow>& rows) {
+                  const std::vector<GuestRow>& rows) {
   const std::string& cluster = context.config.cluster;
-  const std::string none = "no guest bears the mark of " + cluster + " beside those in the ledger";
+  const std::string none = "Cluster " + cluster + " has no untracked guests.";
   if (invocation.json) {
     print_json(orphans_json(cluster, SystemClock().now().utc, rows,
-                                    rows.empty() ? none : "nothing was changed"));
+                            rows.empty() ? none : "Nothing was changed."));
   } else {
     print(rows.empty() ? none + "\n" : orphans_text(cluster, rows, has_ledger(context)));
   }
   return 0;
 }
 
-/// Those that were empty at the first look and still are: the sentence took its time.
+/// Inspects `orphans` again before cancelling, because they may have changed during the prompt.
 int cancel_orphans(const Invocation& invocation, const OrphansOptions& options,
-                 const ClusterContext& context, SoftLayerProvider& provider,
-                 const std::vector<CancelTarget>& orphans) {
+                   const ClusterContext& context, SoftLayerProvider& provider,
+                   const std::vector<CancelTarget>& orphans) {
   const std::string& cluster = context.config.cluster;
-  if (const auto status = confirm_cancellation(invocation, options.confirm, cluster, orphans)) return *status;
+  if (const auto status = confirm_cancellation(invocation, options.confirm, cluster, orphans))
+    return *status;
   const std::vector<GuestRow> rechecked = inspect_guests(context, provider, orphans);
   if (!std::ranges::all_of(rechecked, &GuestRow::is_orphan)) {
     return refuse(invocation, cluster, Reason::MachineInUse,
-                  "somebody lives in one of them by now, or it cannot be looked into; nothing was "
-                  "cancelled",
+                  "a guest is now in use or cannot be inspected; nothing was cancelled",
                   {"skep orphans"});
   }
   if (auto result = cancel_guests(provider, orphans); !result) {

@@ -11,13 +11,13 @@
 namespace skep::coordinator {
 namespace {
 
-std::string paused_text(const View& view, const std::vector<NodeId>& nodes) {
-  const std::string who = join_names(nodes);
-  return view.cluster + ": " + who + (nodes.size() == 1 ? " is" : " are") +
-         " paused: watched, not touched, and no alert is told of it.  Nothing there is started "
-         "again,\nmended or renewed, and no other node is taken out while it does not serve.\n"
-         "\n  next   skep status · skep resume " +
-         who + "\n";
+std::string paused_text(const std::vector<NodeId>& nodes) {
+  const std::string names = join_names(nodes);
+  return "Paused " + names +
+         ".\n"
+         "Skep monitors a paused node, but does not restart, repair, upgrade or alert on it.\n"
+         "While a paused node is not serving, Skep disrupts no other node.\n" +
+         next_steps({"skep resume " + names});
 }
 
 }  // namespace
@@ -30,14 +30,15 @@ int run_command(const Invocation& invocation, const PauseOptions& options) {
   const auto nodes = select_nodes(invocation, context, options.nodes);
   if (!nodes)
     return fail(invocation, cluster, nodes.error(), {"skep pause NODE", "skep pause --all"});
-  const auto result = run_change(invocation, context, Request{.kind = OperationKind::Pause, .pause = *nodes});
+  const auto result =
+      run_change(invocation, context, Request{.kind = OperationKind::Pause, .pause = *nodes});
   if (const int* status = std::get_if<int>(&result)) return *status;
   const View& view = std::get<ChangeResult>(result).view;
   if (view.error) return fail(invocation, cluster, *view.error, {"skep status"});
   if (invocation.json) {
     print_json(status_json(view));
   } else {
-    print(paused_text(view, *nodes));
+    print(paused_text(*nodes));
   }
   return exit_status(view, true);
 }

@@ -1,4 +1,4 @@
-// skep plan: what `up` would do, and why.
+// skep plan: shows the changes that `skep up` would make.
 
 #include "coordinator/cli/render/plan.h"
 
@@ -9,7 +9,7 @@
 #include "coordinator/cli/commands/commands.h"
 #include "coordinator/cli/purchase.h"
 #include "coordinator/cli/terminal.h"
-#include "coordinator/policy/pending_changes.h"
+#include "coordinator/policy/setting_changes.h"
 
 namespace skep::coordinator {
 
@@ -22,8 +22,8 @@ int run_command(const Invocation& invocation, const PlanOptions& options) {
   const bool settings_compared = can_read_applied_config(context);
   if (!settings_compared) {
     print_stderr(
-        "skep: which settings were changed since the last `up` is not seen by this user, and not "
-        "told here: sudo skep plan\n");
+        "skep: cannot read the applied configuration, so changed settings are not shown. "
+        "Run `sudo skep plan`.\n");
   }
   View priced = *observed;
   add_setting_changes(applied_config(context), context.config, priced.plan);

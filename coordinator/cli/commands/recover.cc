@@ -1,12 +1,10 @@
-// skep recover [--missing NODE] [--assume-off NODE] [--lose-after SEQNO] [--dry-run]: after an
-// outage of all members.
+// skep recover: restarts the cluster after a full outage.
 
 #include "coordinator/cli/render/recover.h"
 
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
-#include "common/reason.h"
 #include "common/strings.h"
 #include "coordinator/cli/change.h"
 #include "coordinator/cli/cluster_reader.h"
@@ -22,7 +20,6 @@ std::vector<NodeId> to_node_ids(const std::vector<std::string>& names) {
   return {names.begin(), names.end()};
 }
 
-/// All that were not named as missing serve.
 bool are_remaining_nodes_serving(const View& view, const std::vector<NodeId>& missing) {
   return std::ranges::all_of(view.nodes, [&](const NodeView& node) {
     return std::ranges::find(missing, node.name) != missing.end() ||
@@ -31,14 +28,13 @@ bool are_remaining_nodes_serving(const View& view, const std::vector<NodeId>& mi
 }
 
 bool confirm_recovery(const Invocation& invocation, const RecoverOptions& options,
-               const std::string& cluster) {
+                      const std::string& cluster) {
   if (invocation.yes) return true;
   std::string suffix = options.missing.empty() ? "" : " without " + join(options.missing, " ");
   if (options.lose_after) suffix += " losing all after " + std::to_string(*options.lose_after);
   return prompt_for_phrase(
-      "Members that run and serve nobody are stopped in order; then the cluster goes on "
-      "from the highest position that is found, if it is not below what was seen "
-      "committed, or just the one whose loss is named.",
+      "This stops all non-Primary members and bootstraps from the highest seqno.\n"
+      "Skep refuses to discard transactions that it has seen committed, except with --lose-after.",
       "recover " + cluster + suffix);
 }
 
@@ -67,11 +63,10 @@ int run_command(const Invocation& invocation, const RecoverOptions& options) {
     }
     return 0;
   }
-  if (!invocation.json) print_stderr(recover_table(before, missing, progress_style(invocation)) + "\n");
+  if (!invocation.json)
+    print_stderr(recover_table(before, missing, progress_style(invocation)) + "\n");
   if (!confirm_recovery(invocation, options, cluster)) {
-    return refuse(invocation, cluster, Reason::ConfirmationRequired,
-                  "not confirmed; nothing was changed",
-                  {retry_command(invocation) + " --dry-run", retry_command(invocation) + " --yes"});
+    return refuse_unconfirmed(invocation, cluster, "--yes");
   }
   const Request request{.kind = OperationKind::Recover,
                         .lose_after = options.lose_after,
@@ -86,7 +81,7 @@ int run_command(const Invocation& invocation, const RecoverOptions& options) {
     print_json(recover_json(view, missing, exit_code == 0, exit_code));
   } else {
     print(recover_summary_text(view, result_style(invocation), retry_command(invocation),
-                           changed.via_service));
+                               changed.via_service));
   }
   return exit_code;
 }

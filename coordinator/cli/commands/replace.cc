@@ -1,4 +1,4 @@
-// skep replace NODE: ends a node's machine and brings another up in its place.
+// skep replace: destroys a node's machine and brings up a new one.
 
 #include "coordinator/cli/commands/replace.h"
 
@@ -44,7 +44,7 @@ using softlayer::CancelTarget;
 struct CurrentMachine {
   std::string id;  // a guest's number, a local machine's host key; empty: there is none
   std::string message;
-  bool off = false;            // by the provider's word
+  bool off = false;                  // by the provider's word
   std::vector<CancelTarget> guests;  // it, where it was bought
 };
 
@@ -56,10 +56,11 @@ Result<CurrentMachine> find_current_guest(const ClusterContext& context, const N
   if (targets->empty()) return CurrentMachine{};
   const CancelTarget& entry = targets->front();
   const std::string id = std::to_string(entry.id);
-  return CurrentMachine{.id = id,
-                   .message = entry.gone ? "guest " + id + ", gone already" : describe(entry.guest),
-                   .off = entry.gone || entry.guest.halted,
-                   .guests = *targets};
+  return CurrentMachine{
+      .id = id,
+      .message = entry.gone ? "guest " + id + ", already deleted" : describe(entry.guest),
+      .off = entry.gone || entry.guest.halted,
+      .guests = *targets};
 }
 
 Result<CurrentMachine> find_current_machine(const ClusterContext& context, const NodeId& node) {
@@ -69,12 +70,13 @@ Result<CurrentMachine> find_current_machine(const ClusterContext& context, const
   const auto found = std::ranges::find(*machines, node, &Machine::node);
   if (found == machines->end()) return CurrentMachine{};
   return CurrentMachine{.id = found->host_key,
-                   .message = found->kind + " machine " + found->private_address,
-                   .off = !found->running,
-                   .guests = {}};
+                        .message = found->kind + " machine " + found->private_address,
+                        .off = !found->running,
+                        .guests = {}};
 }
 
-Result<void> destroy_machine(const ClusterContext& context, const NodeId& node, const CurrentMachine& old) {
+Result<void> destroy_machine(const ClusterContext& context, const NodeId& node,
+                             const CurrentMachine& old) {
   if (context.config.provider != ProviderKind::SoftLayer) {
     return make_local(context, ClusterId{})->destroy(node);
   }
@@ -109,13 +111,14 @@ Result<std::int64_t> stop_member(const ClusterContext& context, const NodeId& no
   std::int64_t seqno = -1;
   if (output >> state >> word >> seqno && state == "exited") return seqno;
   return Error{Code::Unavailable,
-               node.value + ": its member does not stop: " + result->err + result->out};
+               node.value + ": cannot stop MariaDB: " + result->err + result->out};
 }
 
 /// A member receives rows before it applies them: what one that has left had reached may be nowhere
 /// else yet, and is lost with its machine if the others end now.  Nothing: they hold all of it.
-Result<std::optional<RemovalRefusal>> wait_for_others(const UpOptions& options, const ClusterContext& context,
-                                            const NodeId& node, bool excluded) {
+Result<std::optional<RemovalRefusal>> wait_for_others(const UpOptions& options,
+                                                      const ClusterContext& context,
+                                                      const NodeId& node, bool excluded) {
   const SystemClock clock;
   for (const Tick deadline = clock.now().tick + kCatchUpTimeout;;) {
     const auto view = read_view(context);
@@ -139,18 +142,18 @@ Result<void> forget(const ClusterContext& context, Ledger& ledger, const Intent&
 }
 
 int abort_replacement(const Invocation& invocation, const ClusterContext& context, Ledger& ledger,
-             const Intent& intent, const RemovalRefusal& blocker) {
+                      const Intent& intent, const RemovalRefusal& blocker) {
   const auto off = ledger.end(intent.id, IntentState::Failed, {.message = blocker.message});
   if (!off) return fail(invocation, context.config.cluster, off.error(), {"skep up"});
   return refuse(invocation, context.config.cluster, blocker.reason,
-                blocker.message + "; " + intent.node.value + " keeps its machine, and is not replaced",
+                blocker.message + "; the replacement of " + intent.node.value + " was aborted",
                 blocker.fix);
 }
 
-/// What stands is ended only where that is safe now, whatever was seen before the sentence.
+/// Repeats the safety checks, because the cluster may have changed during the prompt.
 std::optional<int> drain_node(const Invocation& invocation, const UpOptions& options,
-                            const ClusterContext& context, Ledger& ledger, const Intent& intent,
-                            bool off) {
+                              const ClusterContext& context, Ledger& ledger, const Intent& intent,
+                              bool off) {
   const std::string& cluster = context.config.cluster;
   const std::vector<std::string> fix{"skep up"};
   const auto view = read_view(context);
@@ -161,13 +164,14 @@ std::optional<int> drain_node(const Invocation& invocation, const UpOptions& opt
   }
   const auto node = std::ranges::find(view->nodes, intent.node, &NodeView::name);
   if (node == view->nodes.end() || !is_in_primary(*node)) return std::nullopt;
-  print_stderr(intent.node.value + " leaves the cluster in order\n");
+  print_stderr("Stopping MariaDB on " + intent.node.value + "\n");
   {
     const auto acquired = acquire_lock_for_change(invocation, context);
     if (const int* status = std::get_if<int>(&acquired)) return *status;
     const auto reached = stop_member(context, intent.node);
     // The others hold their majorities either way: they only wait a few seconds for its silence.
-    if (!reached) print_stderr("skep: " + sanitize(reached.error().message) + "; it ends all the same\n");
+    if (!reached)
+      print_stderr("skep: " + sanitize(reached.error().message) + "; continuing anyway\n");
     // Whoever goes on after a cut here, or recovers the cluster, asks for these rows, too.
     if (reached && *reached > view->highest_seqno) {
       const auto written = ledger.put({{fact::kHighestSeqno, *reached}});
@@ -182,7 +186,8 @@ std::optional<int> drain_node(const Invocation& invocation, const UpOptions& opt
 }
 
 std::optional<int> resume_replacement(const Invocation& invocation, const UpOptions& options,
-                           const ClusterContext& context, Ledger& ledger, const Intent& intent) {
+                                      const ClusterContext& context, Ledger& ledger,
+                                      const Intent& intent) {
   const std::string& cluster = context.config.cluster;
   const std::vector<std::string> fix{"skep up"};
   const auto old = find_current_machine(context, intent.node);
@@ -199,18 +204,17 @@ std::optional<int> resume_replacement(const Invocation& invocation, const UpOpti
   if (exists || old->id.empty()) done = destroy_machine(context, intent.node, *old);
   if (done) done = forget(context, ledger, intent);
   if (!done) return fail(invocation, cluster, done.error(), fix);
-  print_stderr(intent.node.value + " has no machine any more; another takes its name\n");
+  print_stderr("Destroyed the old machine of " + intent.node.value + "\n");
   return std::nullopt;
 }
 
 std::optional<int> confirm(const Invocation& invocation, const ReplaceOptions& options,
                            const std::string& cluster, const CurrentMachine& old) {
-  if (!old.guests.empty()) return confirm_cancellation(invocation, options.confirm, cluster, old.guests);
+  if (!old.guests.empty())
+    return confirm_cancellation(invocation, options.confirm, cluster, old.guests);
   const std::string phrase = replace_phrase(cluster, options.node);
-  if (confirm_phrase(options.confirm, "It ends at once.", phrase)) return std::nullopt;
-  return refuse(invocation, cluster, Reason::ConfirmationRequired,
-                "not confirmed: it wants the sentence \"" + phrase +
-                    "\" typed, or --confirm; nothing was changed");
+  if (confirm_phrase(options.confirm, "This cannot be undone.", phrase)) return std::nullopt;
+  return refuse_unconfirmed(invocation, cluster, "--confirm \"" + phrase + "\"");
 }
 
 std::vector<Intent> open_replacements(const Ledger& ledger) {
@@ -228,7 +232,7 @@ bool is_making_progress(const NodeView& node) {
 /// Price and sentence before anything is written; the exit status where it ends here, told. Nothing
 /// where a replacement that was begun goes on.
 std::optional<int> start_replacement(const Invocation& invocation, const ReplaceOptions& options,
-                         ClusterContext& context, Ledger& ledger) {
+                                     ClusterContext& context, Ledger& ledger) {
   const std::string& cluster = context.config.cluster;
   const NodeId node(options.node);
   const auto is_its = [&](const Intent& entry) { return entry.node == node; };
@@ -239,7 +243,7 @@ std::optional<int> start_replacement(const Invocation& invocation, const Replace
   if (old->id.empty()) {
     if (destroyed) return std::nullopt;
     return refuse(invocation, cluster, Reason::MachineNotFound,
-                  options.node + " has no machine that could be replaced", {"skep up"});
+                  options.node + " has no machine to replace", {"skep up"});
   }
   const auto observed = read_view(context);
   if (!observed) return fail(invocation, cluster, observed.error());
@@ -254,7 +258,8 @@ std::optional<int> start_replacement(const Invocation& invocation, const Replace
                   blocker->fix);
   }
   if (!invocation.json) {
-    print_stderr(replace_text(view, *shown, old->message, excluded, progress_style(invocation)) + "\n");
+    print_stderr(replace_text(view, *shown, old->message, excluded, progress_style(invocation)) +
+                 "\n");
   }
   auto approved = approve_orders(invocation, context, options.order, node);
   if (const int* status = std::get_if<int>(&approved)) return *status;
@@ -279,10 +284,9 @@ int forget_host(const Invocation& invocation, const ReplaceOptions& options,
   const auto shown = std::ranges::find(view.nodes, node, &NodeView::name);
   if (shown != view.nodes.end() && shown->health && shown->condition != NodeCondition::Lost) {
     return refuse(invocation, cluster, Reason::NodeStillOnline,
-                  options.node +
-                      "'s agent speaks, and nobody here can end a host of provider hosts; "
-                      "nothing was changed",
-                  {"switch the old host off for good", "skep replace " + options.node});
+                  "cannot replace " + options.node +
+                      ": it is still online, and the hosts provider cannot power it off",
+                  {"Shut the old host down permanently.", "skep replace " + options.node});
   }
   const auto ledger = open_ledger(context);
   if (!ledger) return fail(invocation, cluster, ledger.error());
@@ -293,10 +297,9 @@ int forget_host(const Invocation& invocation, const ReplaceOptions& options,
                   blocker->fix);
   }
   const std::string phrase = replace_phrase(cluster, options.node);
-  if (!confirm_phrase(options.confirm, "Its host is off, and never comes back.", phrase)) {
-    return refuse(invocation, cluster, Reason::ConfirmationRequired,
-                  "not confirmed: it wants the sentence \"" + phrase +
-                      "\" typed, or --confirm; nothing was changed");
+  if (!confirm_phrase(options.confirm, "The old host must be off and must never come back.",
+                      phrase)) {
+    return refuse_unconfirmed(invocation, cluster, "--confirm \"" + phrase + "\"");
   }
   const auto acquired = acquire_lock_for_change(invocation, context);
   if (const int* status = std::get_if<int>(&acquired)) return *status;
@@ -307,16 +310,16 @@ int forget_host(const Invocation& invocation, const ReplaceOptions& options,
   if (loss && !view.state_uuid.empty()) {
     facts->set(fact::kExcluded.of(node), Exclusion{Position{view.state_uuid, *loss}});
   }
-  if (const auto written = (*ledger)->put(*facts); !written) return fail(invocation, cluster, written.error());
-  const std::string message = options.node + "'s host is forgotten: write another's address at " +
-                            options.node + " in " + context.file + ", or take " + options.node +
-                            " out of it";
+  if (const auto written = (*ledger)->put(*facts); !written)
+    return fail(invocation, cluster, written.error());
+  const std::string message = "Removed the old host of " + options.node + ". In " + context.file +
+                              ", set the node's new address or delete the node.";
   if (invocation.json) {
     print_json(json_envelope(invocation.command, cluster, view.at,
-                                 {{"node", options.node}, {"words", message}}));
+                             {{"node", options.node}, {"message", message}}));
   } else {
-    print(message + "\n  next   skep up" +
-          (loss ? " --lose-after " + std::to_string(*loss) : std::string{}) + "\n");
+    print(message + "\n" +
+          next_steps({"skep up" + (loss ? " --lose-after " + std::to_string(*loss) : "")}));
   }
   return 0;
 }
@@ -324,12 +327,13 @@ int forget_host(const Invocation& invocation, const ReplaceOptions& options,
 }  // namespace
 
 std::optional<int> resume_replacements(const Invocation& invocation, const UpOptions& options,
-                                const ClusterContext& context) {
+                                       const ClusterContext& context) {
   const auto ledger = open_ledger_or_empty(context);
   // Whoever may only ask the service reads no ledger; and nothing is replaced beside a service.
   if (!ledger) return std::nullopt;
   for (const Intent& entry : open_replacements(**ledger)) {
-    if (const auto status = resume_replacement(invocation, options, context, **ledger, entry)) return status;
+    if (const auto status = resume_replacement(invocation, options, context, **ledger, entry))
+      return status;
   }
   return std::nullopt;
 }
@@ -339,7 +343,8 @@ void finish_replacements(const ClusterContext& context, const View& view) {
   if (!ledger) return;
   for (const NodeView& node : view.nodes) {
     const auto replaced = fact::kReplaced.of(node.name);
-    const bool serves = node.condition == NodeCondition::None && node.stage == protocol::Stage::Serving;
+    const bool serves =
+        node.condition == NodeCondition::None && node.stage == protocol::Stage::Serving;
     if (!serves || !(*ledger)->get(replaced)) continue;
     // What fails is done by the next `up`.
     (void)(*ledger)->put({{replaced, kUnset}});
@@ -363,7 +368,8 @@ int run_command(const Invocation& invocation, const ReplaceOptions& options) {
   {
     const auto ledger = open_ledger(context);
     if (!ledger) return fail(invocation, cluster, ledger.error());
-    if (const auto status = start_replacement(invocation, options, context, **ledger)) return *status;
+    if (const auto status = start_replacement(invocation, options, context, **ledger))
+      return *status;
   }
   // From here on it is what any `up` goes on with.
   Invocation up = invocation;

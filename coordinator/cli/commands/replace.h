@@ -1,10 +1,8 @@
-// Replace: another machine in the place of a node's own, as `replace` begins it and any `up` goes
-// on with it.
+// The steps of `skep replace` that any `skep up` resumes.
 //
-// The intent `replace` (detail: the machine that ends) is on record from a person's word until that
-// machine is gone and the ledger has forgotten it; only then another is ordered.  The fact
-// fact::kReplaced stands until the other one serves: so long `replace` goes on without a
-// question.
+// A Replace intent is open from the operator's confirmation until the old machine is destroyed and
+// forgotten. Only then is a new one ordered. fact::kReplaced then stays set until the new machine
+// is serving; meanwhile `replace` resumes without a prompt.
 
 #pragma once
 
@@ -17,12 +15,12 @@
 
 namespace skep::coordinator {
 
-/// The machines of every replacement on record end, where the others still go on without them;
-/// where not, it is called off.  The exit status where it ends here, told.
+/// Destroys the old machine of each open replacement, or aborts the replacement if that has become
+/// unsafe. On failure, prints the error and returns the exit status.
 std::optional<int> resume_replacements(const Invocation& invocation, const UpOptions& options,
-                                const ClusterContext& context);
+                                       const ClusterContext& context);
 
-/// Of nodes that serve: whoever says `replace` now means the new machine.
+/// Clears fact::kReplaced for serving nodes, so that another `replace` targets the new machine.
 void finish_replacements(const ClusterContext& context, const View& view);
 
 }  // namespace skep::coordinator

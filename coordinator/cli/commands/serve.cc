@@ -1,4 +1,4 @@
-// skep serve: the coordinator, kept running: it watches, and makes the changes that others ask for.
+// skep serve: monitors and repairs the cluster, and runs the operations that commands submit.
 
 #include <grp.h>
 #include <pwd.h>
@@ -17,11 +17,11 @@
 #include "common/files.h"
 #include "common/json.h"
 #include "common/log.h"
-#include "common/systemd_notifier.h"
 #include "common/random.h"
 #include "common/reason.h"
 #include "common/sha256.h"
 #include "common/strings.h"
+#include "common/systemd_notifier.h"
 #include "common/time.h"
 #include "coordinator/api/http/http_server.h"
 #include "coordinator/api/http/metrics.h"
@@ -39,22 +39,22 @@
 #include "coordinator/runtime/service/alert_dispatcher.h"
 #include "coordinator/runtime/service/alerts.h"
 #include "coordinator/runtime/service/installation.h"
-#include "coordinator/runtime/service/operation_tracker.h"
 #include "coordinator/runtime/service/ledger_failure_alert.h"
+#include "coordinator/runtime/service/operation_tracker.h"
 
 namespace skep::coordinator {
 namespace {
 
-/// A watch that came to its end (a ledger on a full disk, a port in use) is begun again after this.
+/// The delay before monitoring restarts after an error, such as a full disk or a port in use.
 constexpr Duration kWatchRetryInterval{5'000};
-/// One that lasts so long is well again.
+/// Monitoring counts as recovered once it has run for this long.
 constexpr Duration kWatchStableAfter{20'000};
-/// A new watch has seen by then what a former one had told of: how fast a volume fills.
+/// How long a new run needs to rediscover trends, such as how fast a volume is filling.
 constexpr Duration kHealthWarmUp{600'000};
 
 constexpr const char* kGroup = "skep";
 
-/// Members of the group skep may ask, where there is one and we may let them in.
+/// Opens the socket to the group skep, if it exists and this process may assign it.
 SocketAccess control_socket_access() {
   const group* entry = ::getgrnam(kGroup);
   if (entry == nullptr) return {};
@@ -79,26 +79,27 @@ std::unique_ptr<AlertDispatcher> make_dispatcher(const WatchConfig& config) {
   return std::make_unique<AlertDispatcher>(std::move(notifiers));
 }
 
-/// A new node's key in somebody's home is none to the service's own user.
+/// The service's user cannot read a new node's SSH key in the operator's home directory.
 std::optional<Error> find_missing_key(const ClusterContext& context, const Ledger& ledger) {
   std::error_code ec;
   for (const NodeConfig& node : context.config.nodes) {
     const bool known = ledger.has(fact::kAgentKey.of(node.name));
     if (known || node.key.empty() || std::filesystem::exists(node.key, ec)) continue;
-    return Error{Code::Refused,
-                 node.name.value + ": the service finds no " + node.key + "; stop it and run " +
-                     "`skep serve --install` again, which takes the keys along",
-                 Reason::SshKeyMissing};
+    return Error{
+        Code::Refused,
+        node.name.value + ": the service cannot read the SSH key " + node.key,
+        Reason::SshKeyMissing,
+        {.fix = {"Stop the service and run `sudo skep serve --install`, which copies the key."}}};
   }
   return std::nullopt;
 }
 
-/// One run after the other until TERM: the change that was asked for, else a watch.
+/// Runs the submitted operation if there is one, and otherwise monitors, until SIGTERM or SIGINT.
 class Service {
  public:
-  /// What `messenger` has not told yet is told.
-  Service(const Invocation& invocation, const ClusterContext& context, CoordinatorLock& lock, Ledger& ledger,
-          std::unique_ptr<AlertDispatcher> dispatcher)
+  /// Alerts that are still queued in `dispatcher` will be delivered.
+  Service(const Invocation& invocation, const ClusterContext& context, CoordinatorLock& lock,
+          Ledger& ledger, std::unique_ptr<AlertDispatcher> dispatcher)
       : invocation_(invocation),
         context_(context),
         lock_(lock),
@@ -107,8 +108,9 @@ class Service {
         alerts_(ledger.facts()),
         notify_(notify_socket()),
         dispatcher_(std::move(dispatcher)) {
-    lock_.set_operation_handler(
-        [this](const ControlRequest& request, const Peer& peer) { return handle_request(request, peer); });
+    lock_.set_operation_handler([this](const ControlRequest& request, const Peer& peer) {
+      return handle_request(request, peer);
+    });
     lock_.publish(ledger_);
     configure_outputs(applied_config(context).watch);
   }
@@ -117,8 +119,8 @@ class Service {
     while (!interrupted()) {
       if (tracker_.current() == nullptr) {
         watch();
-      } else if (auto created = run_operation(*tracker_.current()); !created) {
-        return created;
+      } else if (auto result = run_operation(*tracker_.current()); !result) {
+        return result;
       }
     }
     notify_.stopping();
@@ -127,13 +129,14 @@ class Service {
 
  private:
   Json handle_request(const ControlRequest& request, const Peer& peer) {
-    if (const auto* query = std::get_if<ProgressRequest>(&request)) return tracker_.progress(query->number);
+    if (const auto* query = std::get_if<ProgressRequest>(&request))
+      return tracker_.progress(query->number);
     if (const auto* query = std::get_if<InterruptRequest>(&request)) {
       tracker_.interrupt(query->number);
       return {{"accepted", true}};
     }
     const auto* submitted = std::get_if<OperationRequest>(&request);
-    if (submitted == nullptr) return {{"error", "not known here"}};
+    if (submitted == nullptr) return {{"error", "unknown request"}};
     if (tracker_.current() != nullptr) {
       LockHolder holder = tracker_.current()->holder;
       if (view_) holder.activity = describe_activity(*view_);
@@ -149,26 +152,26 @@ class Service {
     if (!facts) return {{"failed", facts.error().message}};
     const auto synced = ledger_.put(*facts);
     tracker_.commit(synced.has_value());
-    if (!synced) return {{"failed", "the ledger: " + synced.error().message}};
-    log::info("change_taken", {{"number", tracker_.current()->number},
-                               {"what", tracker_.current()->holder.command},
-                               {"user", holder.user}});
+    if (!synced) return {{"failed", "cannot write the ledger: " + synced.error().message}};
+    log::info("operation_accepted", {{"number", tracker_.current()->number},
+                                     {"command", tracker_.current()->holder.command},
+                                     {"user", holder.user}});
     return {{"number", tracker_.current()->number}};
   }
 
-  /// The change would be made by our file.  Empty: it is the one that the asker read.
+  /// The service applies its own skep.yaml. Returns "" if the client read the same contents.
   std::string describe_config_mismatch(const OperationRequest& submitted) const {
     std::error_code ec;
     const std::string file = std::filesystem::absolute(context_.file, ec).string();
     const auto text = read_file(file, kMaxConfigSize);
     const bool same = text && *text && sha256(**text) == submitted.config_sha256;
     if (submitted.config_sha256.empty() || same) return {};
-    return "the service goes by " + file +
-           ", which differs from the file given here; nothing was changed. Edit that one, or stop "
-           "the service and run `skep serve --install` here, which takes this one along";
+    return "your configuration differs from " + file +
+           ", which the service uses; edit that file, or stop the service and run "
+           "`sudo skep serve --install` here to replace it";
   }
 
-  /// Where the YAML says so; that one of them cannot be is in the log, and holds up nothing.
+  /// Sets up alerts and metrics. A failure is logged and does not stop the service.
   void configure_outputs(const WatchConfig& config) {
     if (output_config_ && *output_config_ == config) return;
     output_config_ = config;
@@ -178,74 +181,79 @@ class Service {
     http_.reset();
     if (config.metrics.empty()) return;
     auto http = listen_http(config.metrics);
-    if (!http) return log::error("metrics_not_served", {{"why", http.error().message}});
+    if (!http) return log::error("metrics_listen_failed", {{"error", http.error().message}});
     http_ = std::move(*http);
   }
 
   HttpResponse handle_http(const HttpRequest& request) const {
-    if (request.path != "/metrics") return {.status = 404, .body = "there is /metrics\n"};
-    const ServiceMetrics state{
-        .firing_alerts = alerts_.firing_count(), .operation_in_progress = tracker_.current() != nullptr, .monitoring_failed = is_watch_failing()};
+    if (request.path != "/metrics") return {.status = 404, .body = "Not found. Try /metrics.\n"};
+    const ServiceMetrics state{.firing_alerts = alerts_.firing_count(),
+                               .operation_in_progress = tracker_.current() != nullptr,
+                               .monitoring_failed = is_watch_failing()};
     const std::optional<View> observed = view_ && is_view_settled(*view_) ? view_ : std::nullopt;
-    return {.type = kMetricsContentType, .body = render_metrics(observed, state, SystemClock().now().utc)};
+    return {.type = kMetricsContentType,
+            .body = render_metrics(observed, state, SystemClock().now().utc)};
   }
 
-  /// The last watch could not go on, and none has held since.
+  /// Returns true if monitoring has failed and has not run for kWatchStableAfter since.
   bool is_watch_failing() const { return !watch_error_.empty() && tracker_.current() == nullptr; }
 
   void show_last_view() {
     if (view_) lock_.publish(unmonitored_view(*view_, watch_error_, SystemClock().now().utc));
   }
 
-  /// The next service tells what nobody was reached for.
+  /// Records the undelivered alerts too, so that the service sends them after its next start.
   Result<void> save_alerts_on_exit() {
     unsaved_alerts_.append(facts_for_undelivered(dispatcher_->stop()));
-    return unsaved_alerts_.empty() ? Result<void>{} : ledger_.put(std::exchange(unsaved_alerts_, {}));
+    return unsaved_alerts_.empty() ? Result<void>{}
+                                   : ledger_.put(std::exchange(unsaved_alerts_, {}));
   }
 
-  /// Told twice after a crash, rather than never: what cuts the network may cut our power, too.
+  /// Records an alert only after delivery, so a crash duplicates it rather than losing it. The
+  /// fault that raised the alert may also cut this machine's power.
   void save_delivered_alerts() {
     if (unsaved_alerts_.empty() || !dispatcher_->is_delivered()) return;
     if (auto saved = ledger_.put(std::exchange(unsaved_alerts_, {})); !saved) {
-      log::error("alert_not_on_record", {{"why", saved.error().message}});
+      log::error("alert_save_failed", {{"error", saved.error().message}});
     }
   }
 
-  /// A change disturbs on purpose: of one only that the cluster has ceased to serve is told, which
-  /// none but `down` wants.  Its asker may be gone for hours.
+  /// Operations disrupt nodes on purpose, so during one only a cluster outage raises an alert, and
+  /// during `down` nothing does. The outage matters because the operation may run unattended.
   void send_alerts() {
     save_delivered_alerts();
     const Operation* operation = tracker_.current();
     const bool down = operation != nullptr && operation->params.request.kind == OperationKind::Down;
     if (down || (operation != nullptr && !was_serving_)) return;
     const Now now = SystemClock().now();
-    // In the moment in which a trouble ends the view is still the one from before it.
+    // Evaluate this before clearing the error: `view_` is still from before the failure.
     const bool has_view = watch_error_.empty() && view_ && is_view_settled(*view_);
     if (now.tick - watch_started_ > kWatchStableAfter) {
       watch_error_.clear();
       watch_failures_ = 0;
     }
-    std::vector<Problem> concerns;
-    if (has_view) concerns = find_problems(sanitize_view(*view_));
+    std::vector<Problem> problems;
+    if (has_view) problems = find_problems(sanitize_view(*view_));
     if (operation != nullptr) {
-      std::erase_if(concerns,
-                    [](const Problem& concern) { return concern.reason != Reason::ClusterNotServing; });
+      std::erase_if(problems, [](const Problem& problem) {
+        return problem.reason != Reason::ClusterNotServing;
+      });
     }
     if (watch_failures_ > 1) {
-      concerns.push_back(
-          not_monitored_problem(watch_error_, {"skep status", "journalctl -u 'skep-coordinator@*'"}));
+      problems.push_back(not_monitored_problem(
+          watch_error_, {"skep status", "journalctl -u 'skep-coordinator@*'"}));
     }
     using Unknown = AlertTracker::Unknown;
     const bool warming_up = has_view && view_->elapsed < kHealthWarmUp;
-    const auto update = alerts_.update(concerns, now,
-                                 !has_view               ? Unknown::All
-                                 : operation != nullptr ? Unknown::AllButAvailability
-                                 : warming_up          ? Unknown::Health
-                                                     : Unknown::Nothing);
+    const auto update = alerts_.update(problems, now,
+                                       !has_view              ? Unknown::All
+                                       : operation != nullptr ? Unknown::AllButAvailability
+                                       : warming_up           ? Unknown::Health
+                                                              : Unknown::Nothing);
     for (const Alert& alert : update.alerts) {
       dispatcher_->send(dump_json(alert_document(context_.config.cluster, alert, now.utc)));
-      log::warn(alert.firing ? "trouble_began" : "trouble_ended",
-                {{"node", alert.problem.node.value}, {"what", alert.problem.message}});
+      log::warn(alert.firing ? "alert_firing" : "alert_resolved",
+                {{"node", alert.problem.node.value}, {"message", alert.problem.message}});
     }
     unsaved_alerts_.append(update.facts);
   }
@@ -260,24 +268,26 @@ class Service {
                         const std::function<bool()>& should_stop) {
     was_serving_ = false;
     const RunHooks hooks{.on_view =
-                        [&](const View& view) {
-                          // Who has just begun takes everybody for lost.
-                          if (!view_ || (is_view_settled(view) && !is_watch_failing())) view_ = view;
-                          // As in `change`: what fails is tried and told at the end.
-                          [[maybe_unused]] const auto saved = save_config_if_recovering(context, view);
-                          was_serving_ = was_serving_ || view.serving;
-                          lock_.publish(view);
-                          if (is_watch_failing()) show_last_view();
-                          if (tracker_.current() != nullptr) tracker_.set_view(view);
-                          send_alerts();
-                          notify_.ready(view.cluster + " " + describe_cluster(view));
-                        },
-                    .should_stop =
-                        [&] {
-                          poll();
-                          return interrupted() || should_stop();
-                        },
-                    .wake_fd = lock_.descriptor()};
+                             [&](const View& view) {
+                               // A new run reports all nodes as lost until they connect.
+                               if (!view_ || (is_view_settled(view) && !is_watch_failing()))
+                                 view_ = view;
+                               // run_operation() retries and reports a failure.
+                               [[maybe_unused]] const auto saved =
+                                   save_config_if_recovering(context, view);
+                               was_serving_ = was_serving_ || view.serving;
+                               lock_.publish(view);
+                               if (is_watch_failing()) show_last_view();
+                               if (tracker_.current() != nullptr) tracker_.set_view(view);
+                               send_alerts();
+                               notify_.ready(view.cluster + " " + describe_cluster(view));
+                             },
+                         .should_stop =
+                             [&] {
+                               poll();
+                               return interrupted() || should_stop();
+                             },
+                         .wake_fd = lock_.descriptor()};
     return run_coordinator(context, ledger_, request, hooks);
   }
 
@@ -292,14 +302,14 @@ class Service {
       watch_error_.clear();
       return;
     }
-    // Only what is wrong ends a watch.
-    const std::string message = !view          ? one_line(view.error())
-                              : view->error ? one_line(*view->error)
-                                             : "it ended by itself";
+    // Monitoring ends on its own only after an error.
+    const std::string message = !view         ? one_line(view.error())
+                                : view->error ? one_line(*view->error)
+                                              : "monitoring stopped unexpectedly";
     ++watch_failures_;
-    if (watch_error_ != message) log::error("watch_ended", {{"why", message}});
+    if (watch_error_ != message) log::error("monitoring_failed", {{"error", message}});
     watch_error_ = message;
-    notify_.ready("does not watch: " + message);
+    notify_.ready("not monitoring: " + message);
     watch_started_ = SystemClock().now().tick;
     for (Duration waited{0}; waited < kWatchRetryInterval && !interrupted() && !has_operation();
          waited += kLoopInterval) {
@@ -310,19 +320,20 @@ class Service {
     }
   }
 
-  /// What was asked for stays on record where we are stopped meanwhile.
+  /// If the service is stopped meanwhile, the operation stays in the ledger and resumes later.
   Result<void> run_operation(const Operation& operation) {
     OperationOutcome outcome;
     auto loaded = load_context(invocation_);
     if (std::holds_alternative<int>(loaded)) {
-      outcome.error = Error{Code::Invalid, context_.file + " has faults: skep check"};
+      outcome.error = Error{Code::Invalid, context_.file + " is invalid; run `skep check`"};
     } else {
       ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(loaded);
       context.approved_orders = operation.params.approved_orders;
       outcome = run_operation(context, operation.params.request);
     }
     if (interrupted()) return {};
-    log::info("change_ended", {{"number", operation.number}, {"what", operation.holder.command}});
+    log::info("operation_finished",
+              {{"number", operation.number}, {"command", operation.holder.command}});
     return ledger_.put(tracker_.finish(std::move(outcome)));
   }
 
@@ -350,45 +361,47 @@ class Service {
   Ledger& ledger_;
   OperationTracker tracker_;
   AlertTracker alerts_;
-  FactUpdates unsaved_alerts_;  // facts to be on record once somebody has heard them
+  FactUpdates unsaved_alerts_;  // Written to the ledger after delivery.
   SystemdNotifier notify_;
   std::optional<View> view_;
-  std::string watch_error_;  // why the last watch ended, as logged, until one holds
-  bool was_serving_ = false;  // the cluster, in this run
-  int watch_failures_ = 0;      // watches in a row that ended at once
-  Tick watch_started_{};         // of the watch
+  std::string watch_error_;   // Why monitoring last failed. Cleared once it is stable.
+  bool was_serving_ = false;  // The cluster has been serving at some point in this run.
+  int watch_failures_ = 0;    // Consecutive failures.
+  Tick watch_started_{};
   std::optional<WatchConfig> output_config_;
-  std::unique_ptr<AlertDispatcher> dispatcher_;  // never null
+  std::unique_ptr<AlertDispatcher> dispatcher_;  // Never null.
   std::unique_ptr<HttpServer> http_;
 };
 
-/// Root's own command left it so, a `skep state import`: only our next start gives it back
-/// (ExecStartPre in packaging/systemd).
+/// A command such as `sudo skep state import` leaves files owned by root. Retrying cannot help:
+/// only a restart restores the owner (ExecStartPre in packaging/systemd).
 bool is_owned_by_another_user(const std::string& path) {
   struct stat info {};
   return ::geteuid() != 0 && ::stat(path.c_str(), &info) == 0 && info.st_uid != ::geteuid();
 }
 
-/// What a person does about a ledger that does not open; the words say which.
+/// Returns the fixes for a ledger that cannot be opened: one for a full disk, one for damage.
 std::vector<std::string> ledger_repair_steps(const ClusterContext& context) {
   const std::string unit = service_unit_name(context.config.cluster);
-  return {"df -h " + context.state_dir + ": a full disk needs room, and the service goes on by itself",
-          "systemctl stop " + unit + ", take " + context.state_dir +
-              "/ledger.db* away, skep state import FILE (without one: skep adopt), "
-              "systemctl start " +
-              unit};
+  return {"df -h " + context.state_dir + "  # if the disk is full, free space; the service retries",
+          "If the ledger is damaged: stop " + unit + ", move " + context.state_dir +
+              "/ledger.db* away, run `skep state import FILE` (or `skep adopt` if you have no "
+              "export), and start the service."};
 }
 
-/// The exit status; an error: it could not begin, and may later.  Whoever looks or mends finds the
-/// seat free until then.
+/// Returns the exit status, or an error if the service failed to start and should retry. The lock
+/// is free between attempts, so the operator can inspect and repair the state.
 Result<int> serve_once(const Invocation& invocation, const ClusterContext& context,
-                       LedgerFailureAlert& startup_alerts, std::unique_ptr<AlertDispatcher>& dispatcher) {
+                       LedgerFailureAlert& startup_alerts,
+                       std::unique_ptr<AlertDispatcher>& dispatcher) {
   const std::string& cluster = context.config.cluster;
   if (auto created = create_state_directory(context); !created) return std::move(created).error();
-  // No later try of this process gets in.
-  if (auto allowed = check_state_access(context); !allowed) return fail(invocation, cluster, allowed.error());
-  auto lock = CoordinatorLock::acquire_for_service(context.state_dir, current_process_holder("skep serve", SystemClock().now().utc),
-                             control_socket_access());
+  // Retrying cannot fix missing permissions.
+  if (auto allowed = check_state_access(context); !allowed)
+    return fail(invocation, cluster, allowed.error());
+  auto lock = CoordinatorLock::acquire_for_service(
+      context.state_dir, current_process_holder("skep serve", SystemClock().now().utc),
+      control_socket_access());
   if (!lock && lock.error().code == Code::Unavailable)
     return fail(invocation, cluster, lock.error());
   if (!lock) return std::move(lock).error();
@@ -409,20 +422,21 @@ int serve_with_retries(const Invocation& invocation, const ClusterContext& conte
   log::to_stderr();
   catch_interrupts();
   auto dispatcher = make_dispatcher(applied_config(context).watch);
-  LedgerFailureAlert startup_alerts(context.config.cluster, context.state_dir + "/told", *dispatcher);
+  LedgerFailureAlert startup_alerts(context.config.cluster,
+                                    context.state_dir + "/ledger-alert.json", *dispatcher);
   SystemdNotifier notify(notify_socket());
   SystemRandom random;
   for (Backoff backoff; !interrupted();) {
     const auto result = serve_once(invocation, context, startup_alerts, dispatcher);
     if (result) return *result;
     const std::string cause = one_line(result.error());
-    const Problem concern = not_monitored_problem(cause, ledger_repair_steps(context));
-    log::error("service_not_started",
-               {{"why", cause}, {"next", join(concern.explanation.fix, " · ")}});
-    notify.ready("does not watch: " + cause);
+    const Problem problem = not_monitored_problem(cause, ledger_repair_steps(context));
+    log::error("service_start_failed",
+               {{"error", cause}, {"fix", join(problem.explanation.fix, "; ")}});
+    notify.ready("not monitoring: " + cause);
     const Duration delay = backoff.next(random);
     for (Duration waited{0}; waited < delay && !interrupted(); waited += kLoopInterval) {
-      startup_alerts.report(concern, SystemClock().now());
+      startup_alerts.report(problem, SystemClock().now());
       std::this_thread::sleep_for(kLoopInterval);
     }
   }
@@ -436,7 +450,8 @@ int run_command(const Invocation& invocation, const ServeOptions& options) {
   auto loaded = options.install ? load_context(invocation) : load_applied_context(invocation);
   if (const int* status = std::get_if<int>(&loaded)) return *status;
   const ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(loaded);
-  return options.install ? install_service(invocation, context) : serve_with_retries(invocation, context);
+  return options.install ? install_service(invocation, context)
+                         : serve_with_retries(invocation, context);
 }
 
 }  // namespace skep::coordinator

@@ -1,5 +1,3 @@
-// skep serve --install: the coordinator as a systemd service of this machine, under its own user.
-
 #include "coordinator/cli/commands/serve_install.h"
 
 #include <sys/stat.h>
@@ -37,14 +35,14 @@ Error filesystem_error(const std::string& what, const std::error_code& ec) {
   return Error{Code::Unavailable, what + ": " + ec.message()};
 }
 
-/// For the service's user, whatever root's umask is; also where it was made before.
+/// Lets the service's user enter `directory`, regardless of root's umask.
 void make_traversable(const fs::path& directory, std::error_code& ec) {
   using fs::perms;
   fs::permissions(directory, perms::owner_all | perms::group_exec | perms::others_exec,
                   fs::perm_options::add, ec);
 }
 
-/// In one stroke and synced, also over a program that runs: a unit will call it after a power cut.
+/// Copies atomically and durably: the target may be running, and must survive a power cut.
 Result<void> copy_program(const fs::path& from, const fs::path& to) {
   std::error_code ec;
   fs::create_directories(to.parent_path(), ec);
@@ -55,14 +53,14 @@ Result<void> copy_program(const fs::path& from, const fs::path& to) {
   fs::copy_file(from, temporary, fs::copy_options::overwrite_existing, ec);
   if (!ec) fs::permissions(temporary, fs::perms(0755), ec);
   if (ec) return filesystem_error("copy to " + to.string(), ec);
-  // Its bytes before its name, and that before we go on.
+  // Sync the contents before the rename, and the rename before returning.
   if (auto synced = sync_file_system(to.parent_path().string()); !synced) return synced;
   fs::rename(temporary, to, ec);
   if (ec) return filesystem_error("copy to " + to.string(), ec);
   return sync_file_system(to.parent_path().string());
 }
 
-/// Where the service's user may run it: a build's program lies in somebody's home.
+/// Returns a path to this program that the service's user can run. Copies it if it is outside /usr.
 Result<std::string> install_program() {
   std::error_code ec;
   const fs::path self = fs::read_symlink("/proc/self/exe", ec);
@@ -70,7 +68,7 @@ Result<std::string> install_program() {
   if (self.string().starts_with("/usr/")) return self.string();
   const fs::path home = kInstallPrefix;
   if (auto done = copy_program(self, home / "bin/skep"); !done) return std::move(done).error();
-  // Agents are installed from it; where there is none the service installs none.
+  // Without this archive the service still runs, but cannot install agents.
   if (fs::exists(bundle_path(), ec)) {
     if (auto done = copy_program(bundle_path(), home / "opt-skep.tar"); !done) {
       return std::move(done).error();
@@ -79,7 +77,7 @@ Result<std::string> install_program() {
   return (home / "bin/skep").string();
 }
 
-/// All that is a file or a folder; locks and sockets are of those who held them.
+/// Copies a directory recursively, skipping sockets and symbolic links.
 Result<void> copy_state(const fs::path& from, const fs::path& to) {
   std::error_code ec;
   fs::create_directory(to, ec);
@@ -98,7 +96,7 @@ Result<void> copy_state(const fs::path& from, const fs::path& to) {
   return ec ? filesystem_error(to.string(), ec) : Result<void>{};
 }
 
-/// Keys that lie in somebody's home come along, one for each node.
+/// Copies each node's SSH key into `state`, where the service's user can read it.
 Result<void> copy_keys(const ClusterContext& context, const fs::path& state) {
   std::error_code ec;
   if (auto named = check_key_paths_under_sudo(context); !named) return named;
@@ -106,14 +104,14 @@ Result<void> copy_keys(const ClusterContext& context, const fs::path& state) {
     if (node.key.empty()) {
       return Error{Code::Refused,
                    context.file + ":" + std::to_string(node.line) + ": " + node.name.value +
-                       " names no key: the service's own user has none of yours; write key: "
-                       "/home/anna/.ssh/id_ed25519, say, with its whole path",
-                   Reason::SshKeyMissing};
+                       " has no `key`, and the service cannot use your default SSH keys",
+                   Reason::SshKeyMissing,
+                   {.fix = {"Add an absolute path, such as `key: /home/anna/.ssh/id_ed25519`."}}};
     }
     auto text = read_file(node.key);
     if (!text) return std::move(text).error();
     const std::string copy = copied_key_path(state.string(), node.name);
-    if (!*text && fs::exists(copy, ec)) continue;  // it came along before
+    if (!*text && fs::exists(copy, ec)) continue;  // An earlier installation copied it.
     if (!*text) return Error{Code::NotFound, node.key + ": no such file"};
     auto saved = replace_file(copy, **text, 0600);
     if (!saved) return saved;
@@ -121,8 +119,9 @@ Result<void> copy_keys(const ClusterContext& context, const fs::path& state) {
   return {};
 }
 
-/// Leaves a link to where it went.
-Result<void> move_config(const ClusterContext& context, const fs::path& file, const fs::path& home) {
+/// Moves skep.yaml to `home` and leaves a symbolic link.
+Result<void> move_config(const ClusterContext& context, const fs::path& file,
+                         const fs::path& home) {
   std::error_code ec;
   if (fs::read_symlink(file, ec) == home / "skep.yaml") return {};
   if (auto saved = replace_file((home / "skep.yaml").string(), context.text, 0660); !saved)
@@ -130,7 +129,8 @@ Result<void> move_config(const ClusterContext& context, const fs::path& file, co
   return replace_with_link(file.string(), (home / "skep.yaml").string());
 }
 
-/// A second copy of a ledger is a danger; before the first is on the disk it is the only one.
+/// Deletes the old ledger so that it cannot be used by mistake, but only once the new one is
+/// synced.
 Result<void> remove_old_state(const ClusterContext& context, const fs::path& home) {
   if (auto synced = sync_file_system(home.string()); !synced) return synced;
   std::error_code ec;
@@ -139,22 +139,23 @@ Result<void> remove_old_state(const ClusterContext& context, const fs::path& hom
   return ec ? filesystem_error(old, ec) : Result<void>{};
 }
 
-/// The folder becomes /var/lib/skep/CLUSTER, and links remain: cut anywhere, one ledger is in use,
-/// or `take_back` finds it.
-Result<void> move_cluster_directory(const ClusterContext& context, const fs::path& file, const fs::path& home) {
+/// Moves skep.yaml and the state to `home` and leaves symbolic links. After a crash at any point,
+/// either exactly one ledger is in use or undo_interrupted_move() restores the original.
+Result<void> move_cluster_directory(const ClusterContext& context, const fs::path& file,
+                                    const fs::path& home) {
   std::error_code ec;
   const fs::path state = context.state_dir;
   if (fs::is_symlink(state, ec)) {
-    // Installed before: what the operator has changed since comes along.
+    // Already installed: copy only the keys and skep.yaml, which may have changed.
     if (auto removed = remove_old_state(context, home); !removed) return removed;
     if (auto keys = copy_keys(context, home / ".skep"); !keys) return keys;
     return move_config(context, file, home);
   }
   if (fs::exists(home / ".skep", ec)) {
     return Error{Code::Refused,
-                 "there is a ledger in " + home.string() + " and one in " + state.string() +
-                     ": take one of them away",
-                 Reason::LedgerExists};
+                 "both " + home.string() + " and " + state.string() + " contain a ledger",
+                 Reason::LedgerExists,
+                 {.fix = {"Move the outdated one away."}}};
   }
   fs::create_directories(home, ec);
   if (!ec) make_traversable(home.parent_path(), ec);
@@ -167,7 +168,7 @@ Result<void> move_cluster_directory(const ClusterContext& context, const fs::pat
   if (auto synced = sync_file_system(home.string()); !synced) return synced;
   fs::rename(state, state.string() + ".moved", ec);
   if (!ec) fs::create_directory_symlink(home / ".skep", state, ec);
-  // Last: beside the old folder it would be a second ledger, and nobody knew which to take.
+  // This comes last, so that two usable ledgers never exist at the same time.
   if (!ec) fs::rename(temporary, home / ".skep", ec);
   if (ec) return filesystem_error(state.string(), ec);
   if (auto moved = move_config(context, file, home); !moved) return moved;
@@ -178,16 +179,18 @@ Result<void> install_files(const ClusterContext& context, const fs::path& file) 
   const std::string& cluster = context.config.cluster;
   auto program = install_program();
   if (!program) return std::move(program).error();
-  ServiceLayout site{.cluster = cluster, .program = *program};
-  site.local = context.config.provider == ProviderKind::Local;
-  site.directory = file.parent_path().string();
-  site.config_file = file.filename().string();
-  for (const ServiceFile& unit_file : service_files(site)) {
+  ServiceLayout layout{.cluster = cluster, .program = *program};
+  layout.local = context.config.provider == ProviderKind::Local;
+  layout.directory = file.parent_path().string();
+  layout.config_file = file.filename().string();
+  for (const ServiceFile& unit_file : service_files(layout)) {
     if (auto written = replace_file(unit_file.path, unit_file.text); !written) return written;
   }
-  if (auto created = run_tool({"systemd-sysusers", "/etc/sysusers.d/skep.conf"}); !created) return created;
-  if (!site.local) {
-    if (auto moved = move_cluster_directory(context, file, service_home(cluster)); !moved) return moved;
+  if (auto created = run_tool({"systemd-sysusers", "/etc/sysusers.d/skep.conf"}); !created)
+    return created;
+  if (!layout.local) {
+    if (auto moved = move_cluster_directory(context, file, service_home(cluster)); !moved)
+      return moved;
   }
   return run_tool({"systemctl", "daemon-reload"});
 }
@@ -197,7 +200,7 @@ Result<void> install_files(const ClusterContext& context, const fs::path& file) 
 Result<void> undo_interrupted_move(const ClusterContext& context) {
   if (!is_half_moved(context)) return {};
   std::error_code ec;
-  fs::remove(context.state_dir, ec);  // a link that leads nowhere yet
+  fs::remove(context.state_dir, ec);  // A dangling link, if it exists.
   if (!ec) fs::rename(context.state_dir + ".moved", context.state_dir, ec);
   return ec ? filesystem_error(context.state_dir, ec) : Result<void>{};
 }
@@ -218,27 +221,24 @@ int install_service(const Invocation& invocation, const ClusterContext& context)
   const std::string& cluster = context.config.cluster;
   std::error_code ec;
   if (!fs::exists("/run/systemd/system", ec)) {
-    return refuse(
-        invocation, cluster, Reason::ServiceNotSupported,
-        "no systemd runs here, so there is nothing to install into; `skep serve` watches for "
-        "as long as it runs");
+    return refuse(invocation, cluster, Reason::ServiceNotSupported,
+                  "cannot install the service: systemd is not running",
+                  {"skep serve  # run it in the foreground"});
   }
   if (::geteuid() != 0) {
-    return refuse(invocation, cluster, Reason::RootRequired,
-                  "a service is installed by root; nothing was changed",
+    return refuse(invocation, cluster, Reason::RootRequired, "installing the service requires root",
                   {"sudo skep serve --install"});
   }
   if (context.config.provider == ProviderKind::SoftLayer) {
-    return refuse(
-        invocation, cluster, Reason::ServiceNotSupported,
-        "a service has a user of its own, who would need your credentials to order and "
-        "cancel: none is installed for guests; `skep serve` watches for as long as it runs",
-        {"skep serve"});
+    return refuse(invocation, cluster, Reason::ServiceNotSupported,
+                  "cannot install the service for SoftLayer: its user would need your credentials",
+                  {"skep serve  # run it as your own user"});
   }
-  if (auto undone = undo_interrupted_move(context); !undone) return fail(invocation, cluster, undone.error());
+  if (auto undone = undo_interrupted_move(context); !undone)
+    return fail(invocation, cluster, undone.error());
   if (!has_ledger(context)) {
-    return refuse(invocation, cluster, Reason::ClusterNotCreated, "there is nothing to watch yet",
-                  {"skep up"});
+    return refuse(invocation, cluster, Reason::ClusterNotCreated,
+                  "the cluster has not been created yet", {"skep up"});
   }
   const fs::path file =
       fs::absolute(invocation.config.empty() ? context.file : invocation.config, ec);
@@ -249,13 +249,16 @@ int install_service(const Invocation& invocation, const ClusterContext& context)
       return fail(invocation, cluster, done.error(), {"skep serve --install"});
     }
   }
-  if (auto enabled = run_tool({"systemctl", "enable", "--now", service_unit_name(cluster)}); !enabled) {
-    return fail(invocation, cluster, enabled.error(), {"journalctl -u " + service_unit_name(cluster)});
+  if (auto enabled = run_tool({"systemctl", "enable", "--now", service_unit_name(cluster)});
+      !enabled) {
+    return fail(invocation, cluster, enabled.error(),
+                {"journalctl -u " + service_unit_name(cluster)});
   }
-  print(cluster + " is watched by " + service_unit_name(cluster) +
-        "\n  asks   root, and members of the group skep: skep status · skep up · skep down\n"
-        "  next   skep status · journalctl -u " +
-        service_unit_name(cluster) + " · systemctl disable --now " + service_unit_name(cluster) + "\n");
+  const std::string unit = service_unit_name(cluster);
+  print("Installed and started " + unit +
+        ".\nRoot and members of the group skep can run status, up and down.\n" +
+        next_steps({"skep status", "journalctl -u " + unit + "  # show its log",
+                    "systemctl disable --now " + unit + "  # turn it off"}));
   return 0;
 }
 

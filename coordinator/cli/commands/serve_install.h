@@ -1,4 +1,4 @@
-// ServeInstall: `skep serve --install`; gives the exit status.
+// skep serve --install: installs the coordinator as a systemd service with its own user.
 
 #pragma once
 
@@ -7,12 +7,13 @@
 
 namespace skep::coordinator {
 
-/// The state folder is where it was before an install that was cut.
+/// Moves the state directory back if an interrupted installation left it half moved. Idempotent.
 Result<void> undo_interrupted_move(const ClusterContext& context);
 
-/// `file` becomes a link to `to` in one stroke; what it was stays beside it, as FILE.moved.
+/// Atomically replaces `file` with a symbolic link to `to`, keeping the original as FILE.moved.
 Result<void> replace_with_link(const std::string& file, const std::string& to);
 
+/// Installs, enables and starts the service. Prints the result and returns the exit status.
 int install_service(const Invocation& invocation, const ClusterContext& context);
 
 }  // namespace skep::coordinator

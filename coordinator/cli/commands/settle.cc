@@ -28,19 +28,22 @@ int run_command(const Invocation& invocation, const SettleOptions& options) {
   const std::string line =
       options.confirm ? *options.confirm : prompt_line(settle_question(options.node));
   softlayer::Canceller& cancel = (*provider)->canceller();
-  Result<void> done = Error{
-      Code::Refused,
-      "neither \"" + not_bought + "\" nor \"" + is_guest + "NUMBER\" was said; nothing was changed",
-      Reason::ConfirmationRequired};
+  Result<void> done =
+      Error{Code::Refused,
+            "expected \"" + not_bought + "\" or \"" + is_guest + "ID\"; nothing was changed",
+            Reason::ConfirmationRequired};
   if (line == not_bought) {
     const char* user = std::getenv("USER");
-    done = cancel.settle_as_not_bought(NodeId(options.node), user == nullptr ? "somebody" : user);
+    done =
+        cancel.settle_as_not_bought(NodeId(options.node), user == nullptr ? "unknown user" : user);
   } else if (line.starts_with(is_guest)) {
     const auto guest = parse_integer<std::int64_t>(line.substr(is_guest.size()));
     if (guest) done = cancel.settle_as_guest(NodeId(options.node), *guest);
   }
   if (!done) return fail(invocation, cluster, done.error());
-  return print_guests_result(invocation, cluster, {}, options.node + ": written down.  next: skep up");
+  return print_guests_result(
+      invocation, cluster, {},
+      "Settled the order for " + options.node + ". Run `skep up` to continue.");
 }
 
 }  // namespace skep::coordinator

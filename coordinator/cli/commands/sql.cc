@@ -1,5 +1,4 @@
-// skep sql NODE [-e STATEMENT]: the client inside that member's container, as root by its unix
-// socket.
+// skep sql: runs the MariaDB client in a node's container, as root over the Unix socket.
 
 #include <sys/mman.h>
 #include <unistd.h>
@@ -14,12 +13,13 @@
 namespace skep::coordinator {
 namespace {
 
-/// The statement becomes stdin: in an argument everybody on the node could read it.
+/// Replaces stdin with `text`. As an argument, it would be visible to every user on the node.
 Result<void> put_on_stdin(const std::string& text) {
   const int file = ::memfd_create("skep-sql", 0);
   if (file < 0 || ::write(file, text.data(), text.size()) != static_cast<ssize_t>(text.size()) ||
       ::lseek(file, 0, SEEK_SET) != 0 || ::dup2(file, STDIN_FILENO) < 0) {
-    return Error{Code::Internal, std::string("statement: ") + std::strerror(errno)};
+    return Error{Code::Internal,
+                 std::string("cannot buffer the statement: ") + std::strerror(errno)};
   }
   ::close(file);
   return {};
@@ -39,8 +39,8 @@ int run_command(const Invocation& invocation, const SqlOptions& options) {
       return fail(invocation, context.config.cluster, written.error());
     }
   }
-  const auto argv = with_container_check(options.node, "db-" + options.node, ContainerCheck::Running,
-                                 sql_argv(options.node, prompt));
+  const auto argv = with_container_check(options.node, "db-" + options.node,
+                                         ContainerCheck::Running, sql_argv(options.node, prompt));
   return exec_ssh(invocation, context, *machine, prompt, root_command(*machine, argv));
 }
 

@@ -1,5 +1,4 @@
-// skep ssh NODE [-- COMMAND...]: a shell as root, or one command, its arguments handed over
-// exactly.
+// skep ssh: opens a root shell or runs a command on a node.
 
 #include "coordinator/cli/commands/commands.h"
 #include "coordinator/cli/remote.h"

@@ -1,4 +1,4 @@
-// skep state export FILE | import FILE: the ledger with its secrets and CA, to another machine.
+// skep state export and import: move the ledger, secrets and CA to another machine.
 
 #include <filesystem>
 #include <nlohmann/json.hpp>
@@ -11,19 +11,20 @@
 #include "coordinator/cli/state_directory.h"
 #include "coordinator/cli/terminal.h"
 #include "coordinator/model/json_output.h"
-#include "coordinator/runtime/state/transfer.h"
 #include "coordinator/runtime/state/state_file.h"
+#include "coordinator/runtime/state/transfer.h"
 
 namespace skep::coordinator {
 namespace {
 
-int print_state_result(const Invocation& invocation, const std::string& file, const std::string& cluster,
-         const std::string& message, const std::string& next) {
+int print_state_result(const Invocation& invocation, const std::string& file,
+                       const std::string& cluster, const std::string& message,
+                       const std::string& next) {
   if (invocation.json) {
     print_json(json_envelope(invocation.command, cluster, SystemClock().now().utc,
-                                 {{"file", file}, {"words", message}}));
+                             {{"file", file}, {"message", message}}));
   } else {
-    print(message + "\n  next   " + next + "\n");
+    print(message + "\n" + next_steps({next}));
   }
   return 0;
 }
@@ -50,12 +51,12 @@ int run_command(const Invocation& invocation, const StateExportOptions& options)
   const ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(loaded);
   const std::string& cluster = context.config.cluster;
   if (!has_ledger(context)) {
-    return refuse(invocation, cluster, Reason::ClusterNotCreated, "there is no ledger here",
-                  {"skep up"});
+    return refuse(invocation, cluster, Reason::ClusterNotCreated,
+                  "nothing to export: the cluster has not been created yet", {"skep up"});
   }
   if (path_exists(options.file)) {
-    return refuse(invocation, cluster, Reason::FileExists,
-                  options.file + " is there already: it stays as it is");
+    return refuse(invocation, cluster, Reason::FileExists, options.file + " already exists",
+                  {"Choose another file name."});
   }
   auto ledger = open_ledger(context);
   if (!ledger) return fail(invocation, cluster, ledger.error());
@@ -64,10 +65,11 @@ int run_command(const Invocation& invocation, const StateExportOptions& options)
   if (auto written = replace_file(options.file, encode(*state), 0600); !written) {
     return fail(invocation, cluster, written.error());
   }
-  return print_state_result(invocation, options.file, cluster,
-              options.file + " holds the ledger of " + cluster +
-                  " with its secrets and keys: whoever reads it owns the cluster",
-              "skep state import FILE, beside a copy of " + context.file);
+  return print_state_result(
+      invocation, options.file, cluster,
+      "Exported the state of " + cluster + " to " + options.file +
+          ". Anyone who can read this file has full control of the cluster.",
+      "skep state import FILE  # to restore it, next to a copy of " + context.file);
 }
 
 int run_command(const Invocation& invocation, const StateImportOptions& options) {
@@ -75,29 +77,31 @@ int run_command(const Invocation& invocation, const StateImportOptions& options)
   if (const int* status = std::get_if<int>(&loaded)) return *status;
   const ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(loaded);
   const std::string& cluster = context.config.cluster;
-  if (auto allowed = check_state_access(context); !allowed) return fail(invocation, cluster, allowed.error());
+  if (auto allowed = check_state_access(context); !allowed)
+    return fail(invocation, cluster, allowed.error());
   if (has_ledger(context)) {
     return refuse(invocation, cluster, Reason::LedgerExists,
-                  "there is a ledger in " + context.state_dir + " already: nothing was changed",
-                  {"move " + context.state_dir + "/ledger.db* elsewhere, if it is damaged or too old",
+                  "cannot import: " + context.state_dir + " already has a ledger",
+                  {"If it is damaged or outdated, move " + context.state_dir + "/ledger.db* away.",
                    retry_command(invocation)});
   }
   const auto state = read_state(options.file);
   if (!state) return fail(invocation, cluster, state.error());
   if (state->cluster != cluster) {
     return refuse(invocation, cluster, Reason::ClusterMismatch,
-                  options.file + " is of cluster " + state->cluster + ", and " + context.file +
-                      " of " + cluster + ": nothing was changed");
+                  options.file + " was exported from cluster " + state->cluster + ", but " +
+                      context.file + " describes " + cluster + "; nothing was changed");
   }
   auto acquired = acquire_lock_for_change(invocation, context);
   if (const int* status = std::get_if<int>(&acquired)) return *status;
   SystemRandom random;
   const auto term = import_state(context.state_dir, *state, random);
   if (!term) return fail(invocation, cluster, term.error());
-  return print_state_result(invocation, options.file, cluster,
-              "the ledger of " + cluster + " is here, in term " + std::to_string(*term) +
-                  ": once a node has heard of it, it obeys the place it came from no more",
-              "skep up");
+  return print_state_result(
+      invocation, options.file, cluster,
+      "Imported the state of " + cluster + " (term " + std::to_string(*term) +
+          "). Once contacted, the nodes stop accepting the previous coordinator.",
+      "skep up");
 }
 
 }  // namespace skep::coordinator

@@ -1,4 +1,4 @@
-// skep status [--watch] [--exit-code]: every node in one table.
+// skep status: shows the health of the cluster and its nodes.
 
 #include "coordinator/cli/render/status.h"
 
@@ -13,7 +13,6 @@
 namespace skep::coordinator {
 namespace {
 
-/// What `--exit-code` asks for; without it all is well that was shown.
 int status_exit_code(const StatusOptions& options, const View& view) {
   const bool healthy = is_fully_serving(view) && view.verdict.severity != Severity::Critical;
   return static_cast<int>(options.exit_code && !healthy ? Exit::CheckFailed : Exit::Success);
@@ -23,7 +22,7 @@ int watch_status(const Invocation& invocation, const StatusOptions& options,
                  const ClusterContext& context) {
   catch_interrupts();
   Canvas canvas;
-  // Who ends it before the first picture does not know that all is well.
+  // An interrupt before the first view must not report a healthy cluster.
   int status = static_cast<int>(options.exit_code ? Exit::Interrupted : Exit::Success);
   const bool redraw = !invocation.json && stdout_is_terminal() && stderr_is_terminal();
   const auto watched = watch_view(context, [&](const View& observed) {

@@ -1,4 +1,4 @@
-// skep up: makes it so; run again, it goes on where it was.
+// skep up: creates or updates the cluster to match skep.yaml.
 
 #include "coordinator/cli/commands/up.h"
 
@@ -18,7 +18,7 @@ int run_command(const Invocation& invocation, const UpOptions& options) {
   ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(loaded);
   if (!invocation.yes && !stdin_is_terminal()) {
     return refuse(invocation, context.config.cluster, Reason::ConfirmationRequired,
-                  "without a terminal `up` wants --yes; nothing was changed",
+                  "`skep up` requires --yes when there is no terminal; nothing was changed",
                   {"skep plan", retry_command(invocation) + " --yes"});
   }
   return bring_up(invocation, options, context);
@@ -32,9 +32,9 @@ int bring_up(const Invocation& invocation, const UpOptions& options, ClusterCont
     if (const int* status = std::get_if<int>(&approved)) return *status;
     context.approved_orders = std::move(std::get<softlayer::OrderApproval>(approved));
   }
-  const auto result =
-      run_change(invocation, context,
-             Request{.kind = OperationKind::Up, .until = options.until, .lose_after = options.lose_after});
+  const auto result = run_change(
+      invocation, context,
+      Request{.kind = OperationKind::Up, .until = options.until, .lose_after = options.lose_after});
   if (const int* status = std::get_if<int>(&result)) return *status;
   const ChangeResult& changed = std::get<ChangeResult>(result);
   finish_replacements(context, changed.view);

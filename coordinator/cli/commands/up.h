@@ -1,4 +1,4 @@
-// Up: what `up` does once it may, and `replace` after it.
+// The part of `skep up` that `skep replace` also runs.
 
 #pragma once
 
@@ -8,8 +8,8 @@
 
 namespace skep::coordinator {
 
-/// Goes on with replacements and cancellations, asks for the price unless `place` has an agreement,
-/// makes it so, and tells how it ended; the exit status.
+/// Resumes unfinished replacements and cancellations, asks for approval of orders unless `context`
+/// already has it, and applies skep.yaml. Prints the result and returns the exit status.
 int bring_up(const Invocation& invocation, const UpOptions& options, ClusterContext& context);
 
 }  // namespace skep::coordinator

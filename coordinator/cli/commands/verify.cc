@@ -1,4 +1,4 @@
-// skep verify: looks of its own on every node, over ssh; trusts no agent's report.
+// skep verify: runs end-to-end checks over SSH, without relying on the agents.
 
 #include "coordinator/cli/render/verify.h"
 
@@ -22,7 +22,6 @@ namespace {
 
 using verify::Observation;
 
-/// One node with what is known of it and where it is.
 struct VerifyTarget {
   Observation observation;
   std::optional<Machine> machine;
@@ -30,11 +29,12 @@ struct VerifyTarget {
 
 using VerifyTargets = std::vector<VerifyTarget>;
 
-/// All at once, each with a thread and a slot of its own.
+/// Calls `action` in parallel, one thread per target, and waits for all of them.
 void for_each_reachable(VerifyTargets& targets, const std::function<void(VerifyTarget&)>& action) {
   std::vector<std::jthread> threads;
   for (VerifyTarget& target : targets) {
-    if (target.machine && target.observation.error.empty()) threads.emplace_back([&] { action(target); });
+    if (target.machine && target.observation.error.empty())
+      threads.emplace_back([&] { action(target); });
   }
 }
 
@@ -45,7 +45,8 @@ VerifyTargets make_verify_targets(const ClusterContext& context, std::vector<Mac
     target.observation.node = node.name;
     const auto found = std::ranges::find(machines, node.name, &Machine::node);
     if (found == machines.end() || !found->running) {
-      target.observation.error = found == machines.end() ? "does not exist" : "is off";
+      target.observation.error =
+          found == machines.end() ? "the machine does not exist" : "the machine is off";
     } else {
       target.observation.address = found->private_address;
       target.machine = *found;
@@ -55,8 +56,9 @@ VerifyTargets make_verify_targets(const ClusterContext& context, std::vector<Mac
   return targets;
 }
 
-/// Its answer; "" where there was none, which the judge tells.
-std::string script_output(const ClusterContext& context, const VerifyTarget& target, const std::string& script) {
+/// Returns "" if the script could not run. The checks report the missing output.
+std::string script_output(const ClusterContext& context, const VerifyTarget& target,
+                          const std::string& script) {
   const auto result = run_script(context, *target.machine, script);
   return result ? result->out : "";
 }
@@ -65,11 +67,13 @@ void observe_node(const ClusterContext& context, VerifyTarget& target) {
   std::optional<Duration> ahead;
   const auto on_line = [&](std::string_view line) {
     const auto now = verify::clock_offset(line, SystemClock().now().utc);
-    // A line is late by what its way took: the least late one is nearest to the truth.
+    // Network delay makes the node's clock look earlier, so the largest offset is the most
+    // accurate.
     if (now) ahead = std::max(ahead.value_or(*now), *now);
   };
-  const auto result = run_script(context, *target.machine,
-                                verify::observe_script(context.config, target.observation.node), on_line);
+  const auto result =
+      run_script(context, *target.machine,
+                 verify::observe_script(context.config, target.observation.node), on_line);
   if (!result) {
     target.observation.error = one_line(result.error());
     return;
@@ -77,27 +81,32 @@ void observe_node(const ClusterContext& context, VerifyTarget& target) {
   target.observation.clock_offset = ahead;
   target.observation.sections = verify::parse_sections(result->out);
   if (target.observation.sections.empty()) {
-    target.observation.error = result->err.empty() ? "no answer" : result->err;
+    target.observation.error = result->err.empty() ? "no output" : result->err;
   }
 }
 
-void test_replication(const ClusterContext& context, VerifyTargets& targets, const std::string& run_id) {
+void test_replication(const ClusterContext& context, VerifyTargets& targets,
+                      const std::string& run_id) {
   const auto first = std::ranges::find_if(targets, [](const VerifyTarget& target) {
     return target.machine && target.observation.status("wsrep_ready") == "ON";
   });
   if (first == targets.end()) return;
   script_output(context, *first, verify::create_script(first->observation.node, run_id));
-  for_each_reachable(targets, [&](VerifyTarget& target) { script_output(context, target, verify::insert_script(target.observation.node, run_id)); });
+  for_each_reachable(targets, [&](VerifyTarget& target) {
+    script_output(context, target, verify::insert_script(target.observation.node, run_id));
+  });
   for_each_reachable(targets, [&](VerifyTarget& target) {
     std::vector<std::string> probes;
     for (const VerifyTarget& peer : targets) {
-      const std::string probe = peer.observation.node == target.observation.node ? "" : peer.observation.probe_address();
+      const std::string probe =
+          peer.observation.node == target.observation.node ? "" : peer.observation.probe_address();
       if (!probe.empty()) probes.push_back(probe);
     }
-    const auto sections =
-        verify::parse_sections(script_output(context, target, verify::count_script(target.observation.node, run_id, probes)));
-    // Neither is read by another thread: each looks only at its peers' probes.
-    if (const auto rows = sections.find("rows"); rows != sections.end()) target.observation.rows = rows->second;
+    const auto sections = verify::parse_sections(script_output(
+        context, target, verify::count_script(target.observation.node, run_id, probes)));
+    // No lock is needed: other threads read only this target's name and probe address.
+    if (const auto rows = sections.find("rows"); rows != sections.end())
+      target.observation.rows = rows->second;
     if (const auto peer_latencies = sections.find("pairs"); peer_latencies != sections.end()) {
       target.observation.peer_latencies = verify::parse_peer_latencies(peer_latencies->second);
     }
@@ -105,17 +114,17 @@ void test_replication(const ClusterContext& context, VerifyTargets& targets, con
   script_output(context, *first, verify::drop_script(first->observation.node, run_id));
 }
 
-/// Empty where there is something to verify.
+/// Returns why there is nothing to verify, or "" if there is a cluster to check.
 Result<std::string> describe_unverifiable(const ClusterContext& context) {
   const auto ledger = open_ledger_or_empty(context);
   if (!ledger) return ledger.error();
   const ClusterState state = read_cluster_state(**ledger);
   const std::string& cluster = context.config.cluster;
-  if (is_down_complete(state)) return cluster + " is down: its layers are off by `skep down`";
+  if (is_down_complete(state)) return "cluster " + cluster + " was stopped with `skep down`";
   const bool enrolled = std::ranges::any_of(context.config.nodes, [&](const NodeConfig& node) {
     return state.has(fact::kAgentKey.of(node.name));
   });
-  return enrolled ? "" : cluster + " was never brought up: no node has an agent of its ledger";
+  return enrolled ? "" : "cluster " + cluster + " has not been created yet";
 }
 
 }  // namespace

@@ -1,4 +1,4 @@
-// skep why NODE: what a node waits for, or what is wrong with it.
+// skep why: explains why a node is waiting or unhealthy.
 
 #include "coordinator/cli/render/why.h"
 
@@ -26,9 +26,10 @@ int run_command(const Invocation& invocation, const WhyOptions& options) {
   const auto node = std::ranges::find(view.nodes, NodeId(options.node), &NodeView::name);
   if (node == view.nodes.end()) {
     return fail(invocation, view.cluster, Exit::Failed,
-                options.node + " is not in the cluster that the running command sees");
+                options.node + " is in " + context.file + ", but has not been added to the cluster",
+                {"skep up"});
   }
-  // A look asks a host nothing over ssh: what `up` was told there is in the events.
+  // A read-only run does not use SSH, so take SSH errors from the events of the last `up`.
   constexpr std::size_t kLastEvents = 3;
   if (!node->last_seen) {
     const auto events = read_events(context, node->name, kLastEvents);
@@ -36,7 +37,7 @@ int run_command(const Invocation& invocation, const WhyOptions& options) {
     if (!refusal.empty()) node->why.explanation.evidence.push_back(sanitize(refusal));
   }
   if (node->condition == NodeCondition::Lost) {
-    // Last: what is only off comes back by the others, with its rows.
+    // Suggest this last: a machine that is only powered off comes back with its data.
     const auto blocker = check_removal(view, node->name, false);
     if (!blocker) node->why.explanation.fix.push_back(replace_suggestion(node->name));
     if (blocker && blocker->lose_after) {
@@ -47,7 +48,7 @@ int run_command(const Invocation& invocation, const WhyOptions& options) {
   if (invocation.json) {
     print_json(why_json(view, *node));
   } else {
-    print(why_text(*node, result_style(invocation)));
+    print(why_text(view, *node, result_style(invocation)));
   }
   return 0;
 }

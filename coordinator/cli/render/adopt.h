@@ -10,6 +10,7 @@
 
 namespace skep::coordinator {
 
+/// `unlisted` holds the cluster's nodes that are not in skep.yaml.
 std::string adopt_text(const std::string& cluster, const std::vector<NodeSnapshot>& snapshots,
                        const std::vector<NodeId>& unlisted, const Style& style);
 

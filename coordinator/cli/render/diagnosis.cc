@@ -15,8 +15,8 @@ namespace {
 
 constexpr std::string_view kRedacted = "[secret]";
 
-/// Rooms tell what a member said last: that may be a client's statement, or a row that did not fit.
-/// It goes up to the end of its JSON string.
+/// Reconcilers quote MariaDB's log, which can contain a client's statement or row data. Redacts
+/// from each marker to the end of its JSON string.
 void redact_statements(std::string& json) {
   constexpr std::array<std::string_view, 3> kMarkers{"SQL: ", "sql: ", "Query: "};
   for (const std::string_view mark : kMarkers) {
@@ -40,7 +40,7 @@ Json diagnosis_json(const Diagnosis& diagnosis) {
   document["missing"] = diagnosis.missing;
   document["status"] = diagnosis.view ? status_json(*diagnosis.view) : Json();
   document["events"] = encode_events(diagnosis.events);
-  document["agents"] = std::move(agents);
+  document["agent_logs"] = std::move(agents);
   return document;
 }
 

@@ -1,4 +1,4 @@
-// Diagnosis: what is known of a cluster, as one document to send along with a question.  Pure.
+// The JSON document that `skep diagnose` prints. Pure.
 
 #pragma once
 
@@ -16,17 +16,17 @@ namespace skep::coordinator {
 struct Diagnosis {
   std::string cluster;
   Utc at;
-  std::string version;        // of this program
-  std::string agent_version;  // of the agents that it installs
+  std::string version;
+  std::string agent_version;  // The version that this program installs.
   std::optional<View> view;
   std::vector<LedgerEvent> events;
-  std::map<NodeId, std::vector<std::string>> agent_logs;  // the last lines of each one's log
-  std::vector<std::string> missing;                   // what could not be looked at, and why
+  std::map<NodeId, std::vector<std::string>> agent_logs;
+  std::vector<std::string> missing;  // What could not be collected, and why.
 };
 
 Json diagnosis_json(const Diagnosis& diagnosis);
 
-/// Without these, wherever one stands in it, and without what clients sent to the database.
+/// Replaces `secrets` and quoted SQL statements in serialized JSON with "[secret]".
 std::string redact(std::string json, const std::vector<Secret>& secrets);
 
 }  // namespace skep::coordinator

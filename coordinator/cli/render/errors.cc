@@ -19,6 +19,24 @@ std::string config_error_lines(const std::string& file, const std::vector<Diagno
   return text;
 }
 
+Error locked_error(const std::string& cluster, const LockHolder& holder) {
+  Explanation details;
+  details.evidence = {"pid " + std::to_string(holder.pid) + " on " + holder.host + ", started by " +
+                      holder.user + " at " + clock_time(holder.since) + " UTC"};
+  if (!holder.activity.empty()) details.evidence.push_back("working on " + holder.activity);
+  if (holder.is_service) {
+    details.cause = "This command cannot run while the service is running.";
+    details.fix = {
+        "systemctl stop skep-coordinator@" + cluster + "  # or press Ctrl-C in its terminal",
+        "Repeat this command, then start the service again."};
+  } else {
+    details.fix = {"Wait for it to finish, then try again.", "skep status --watch"};
+  }
+  return {Code::Unavailable,
+          "cluster " + cluster + " is locked by `" + holder.command + "`; nothing was changed",
+          Reason::ClusterLocked, std::move(details)};
+}
+
 }  // namespace
 
 Exit exit_for(Code code) {
@@ -41,7 +59,7 @@ Exit exit_for(Code code) {
 }
 
 std::string config_errors_text(const std::string& file, const std::vector<Diagnostic>& errors) {
-  return config_error_lines(file, errors) + "\n" + plural(errors.size(), "fault") +
+  return config_error_lines(file, errors) + "\n" + plural(errors.size(), "error") +
          ". Nothing was changed.\n";
 }
 
@@ -50,55 +68,43 @@ std::string config_warnings_text(const std::string& file, const std::vector<Diag
 }
 
 Json config_errors_json(const std::string& command, const std::string& file,
-                     const std::vector<Diagnostic>& errors, Utc at) {
+                        const std::vector<Diagnostic>& errors, Utc at) {
   Json list = Json::array();
   for (const Diagnostic& error : errors) {
     list.push_back({{"file", file},
                     {"line", error.line},
                     {"column", error.column},
                     {"key", error.key},
-                    {"words", error.message}});
+                    {"message", error.message}});
   }
   Json document = error_json(command, "", at, Exit::Usage,
-                                   {Code::Invalid,
-                                    std::to_string(errors.size()) + " faults in " + file,
-                                    Reason::ConfigInvalid,
-                                    {.fix = {"mend " + file}}});
-  document["faults"] = std::move(list);
+                             {Code::Invalid,
+                              plural(errors.size(), "error") + " in " + file,
+                              Reason::ConfigInvalid,
+                              {.fix = {"Correct " + file + " and try again."}}});
+  document["config_errors"] = std::move(list);
   return document;
 }
 
 std::string locked_text(const std::string& cluster, const LockHolder& holder, const Style& style) {
-  const bool service = holder.is_service;
-  std::string text = cluster + (service ? " is watched by `" : " is being changed by `") +
-                     sanitize(holder.command) + "` (pid " + std::to_string(holder.pid) + " on " +
-                     sanitize(holder.host) + ", " + sanitize(holder.user) + ") since " +
-                     clock_time(holder.since) + " UTC";
-  if (service) text += ", and this command needs it stopped";
-  if (!holder.activity.empty()) text += ": now " + sanitize(holder.activity);
-  const std::string fix =
-      service ? "systemctl stop skep-coordinator@" + cluster +
-                    ", or Ctrl-C there; start it again after this. Nothing was changed."
-              : "Reading commands work meanwhile: skep status --watch. Nothing was changed.";
-  return text + ".\n" + append_right_aligned(fix, "exit 6", right_edge(style) + 4) + "\n";
+  return error_text(locked_error(cluster, holder), style);
 }
 
 Json locked_json(const std::string& command, const std::string& cluster, Utc at,
-                   const LockHolder& holder) {
-  const bool service = holder.is_service;
-  std::vector<std::string> fix{"skep status --watch"};
-  if (service) fix = {"systemctl stop skep-coordinator@" + cluster, "or Ctrl-C there"};
-  return error_json(
-      command, cluster, at, Exit::Locked,
-      {Code::Unavailable,
-       (service ? "watched by " : "being changed by ") + holder.command + ", pid " +
-           std::to_string(holder.pid) + " on " + holder.host + ", " + holder.user,
-       Reason::ClusterLocked,
-       {.fix = fix}});
+                 const LockHolder& holder) {
+  return error_json(command, cluster, at, Exit::Locked, locked_error(cluster, holder));
+}
+
+std::string error_text(const Error& error, const Style& style) {
+  Explanation details = error.explanation;
+  details.cause = sanitize(details.cause);
+  for (std::string& line : details.evidence) line = sanitize(line);
+  for (std::string& line : details.fix) line = sanitize(line);
+  return "skep: " + sanitize(error.message) + "\n" + explanation_text(details, "", style);
 }
 
 Json error_json(const std::string& command, const std::string& cluster, Utc at, Exit exit,
-                      const Error& error) {
+                const Error& error) {
   Json details = {{"code", static_cast<int>(exit)},
                   {"reason", to_string(error.reason)},
                   {"node", ""},

@@ -1,4 +1,4 @@
-// Trouble: faults of the YAML, another command at work, and errors that end a command.  Pure.
+// Exit statuses, and the text and JSON of errors that end a command. Pure.
 
 #pragma once
 
@@ -13,7 +13,7 @@
 
 namespace skep::coordinator {
 
-/// Exit codes by cause (packaging/man/skep.1).
+/// The exit statuses documented in skep(1).
 enum class Exit : int {
   Success = 0,
   InternalError = 1,
@@ -27,19 +27,22 @@ enum class Exit : int {
 };
 Exit exit_for(Code code);
 
-/// "vega.yaml:7:9: disks.mysql: ..." for each, and how many.
+/// Returns one line for each error ("vega.yaml:7:9: disks.mysql: ..."), followed by their count.
 std::string config_errors_text(const std::string& file, const std::vector<Diagnostic>& errors);
-/// The same lines without the count: allowed, but said.
+/// Like config_errors_text(), without the count.
 std::string config_warnings_text(const std::string& file, const std::vector<Diagnostic>& warnings);
 Json config_errors_json(const std::string& command, const std::string& file,
-                     const std::vector<Diagnostic>& errors, Utc at);
+                        const std::vector<Diagnostic>& errors, Utc at);
 
+/// Describe the process that holds the coordinator lock, and how to proceed.
 std::string locked_text(const std::string& cluster, const LockHolder& holder, const Style& style);
 Json locked_json(const std::string& command, const std::string& cluster, Utc at,
-                   const LockHolder& holder);
+                 const LockHolder& holder);
 
-/// {"skep": 1, "error": {...}}: an error is a document too.
+/// Returns "skep: MESSAGE", followed by the cause, evidence and fix. Sanitizes all of them.
+std::string error_text(const Error& error, const Style& style);
+/// Returns a document that matches packaging/schema/error.json.
 Json error_json(const std::string& command, const std::string& cluster, Utc at, Exit exit,
-                      const Error& error);
+                const Error& error);
 
 }  // namespace skep::coordinator

@@ -1,4 +1,4 @@
-// Guests: the screens before and after money is spent: prices, cancellations, orphans.  Pure.
+// Prompts and results for ordering and cancelling SoftLayer guests (virtual servers). Pure.
 
 #pragma once
 
@@ -13,39 +13,38 @@
 
 namespace skep::coordinator {
 
-/// One guest as a screen tells of it.
 struct GuestRow {
   NodeId node;
   std::int64_t id = 0;
-  std::string description;                 // "guest 123456 (sw1.example.com in tor01, 10.0.0.5)"
-  bool gone = false;                 // it is not there any more
-  std::vector<std::string> usage;  // of an orphan's look: who lives in it
-  std::string inspection_error;            // why nobody could look into it
+  std::string description;         // "guest 123456 (sw1.example.com in tor01, 10.0.0.5)"
+  bool gone = false;               // SoftLayer no longer has it.
+  std::vector<std::string> usage;  // The signs of use that `orphans` found on it.
+  std::string inspection_error;    // Set if `orphans` could not inspect it.
 
-  /// Nobody lives there: it may be cancelled.
+  /// Returns true if the guest is known to be unused, and so is safe to cancel.
   bool is_orphan() const { return usage.empty() && inspection_error.empty(); }
 };
 
-/// Below the prices, before ORDER is typed.
+/// Returns the orders and prices to show before the ORDER prompt.
 std::string order_question(const std::vector<PlanLine>& lines, const Style& style);
 
-/// "cancel 123456 123457 of vega".
+/// Returns the confirmation phrase, such as "cancel 123456 123457 of vega".
 std::string cancel_phrase(const std::string& cluster, const std::vector<GuestRow>& guests);
 std::string cancel_question(const std::vector<GuestRow>& guests);
-/// "2 guests are cancelled and billed no more".
+/// Returns "Cancelled 2 guests."
 std::string describe_cancelled(std::size_t guests);
 
 std::string settle_question(const std::string& node);
 
-/// `ledger`: one is here, though it does not know them.
+/// `has_ledger` is true if a ledger exists, although it does not list `guests`.
 std::string orphans_text(const std::string& cluster, const std::vector<GuestRow>& guests,
                          bool has_ledger);
 std::vector<std::string> orphans_next_steps(const std::vector<GuestRow>& guests, bool has_ledger);
 
-/// Of `cancel`, `settle` and `orphans`.
+/// Returns the result of `cancel`, `settle` or `orphans --cancel`.
 Json guests_json(const std::string& command, const std::string& cluster, Utc at,
-                     const std::vector<GuestRow>& guests, const std::string& message);
+                 const std::vector<GuestRow>& guests, const std::string& message);
 Json orphans_json(const std::string& cluster, Utc at, const std::vector<GuestRow>& guests,
-                      const std::string& message);
+                  const std::string& message);
 
 }  // namespace skep::coordinator

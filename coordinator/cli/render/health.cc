@@ -4,57 +4,115 @@
 #include <nlohmann/json.hpp>
 
 #include "common/json.h"
+#include "common/strings.h"
 #include "coordinator/model/json_output.h"
+#include "coordinator/model/status_summary.h"
 
 namespace skep::coordinator {
 namespace {
-
-constexpr Duration kJustBegun{1'000};
 
 Color severity_color(Severity severity) {
   if (severity == Severity::Critical) return Color::Bad;
   return severity == Severity::Warning ? Color::Warning : Color::Good;
 }
 
+bool accepts_queries(const NodeView& node) {
+  if (node.condition != NodeCondition::None || !node.health) return false;
+  const protocol::GaleraSample& sample = node.health->galera;
+  return sample.answered && sample.ready && sample.cluster_status == "Primary";
+}
+
+bool is_starting_member(const NodeView& node) {
+  if (!node.health || !node.health->galera.container_running) return false;
+  const protocol::GaleraPhase phase = node.health->galera.phase;
+  return phase != protocol::GaleraPhase::None && phase != protocol::GaleraPhase::Unresponsive;
+}
+
 }  // namespace
 
+std::string node_status_text(const View& view, const NodeView& node, const Style& style) {
+  switch (node.condition) {
+    case NodeCondition::Lost:
+      return paint(style, Color::Bad, "lost");
+    case NodeCondition::Refused:
+      return paint(style, Color::Bad, "blocked");
+    case NodeCondition::Stopped:
+      return paint(style, Color::Warning, "stopped");
+    case NodeCondition::Paused:
+      return paint(style, Color::Warning, "paused");
+    case NodeCondition::None:
+      break;
+  }
+  if (serves_clients(node)) return paint(style, Color::Good, "serving");
+  if (accepts_queries(node)) return paint(style, Color::Warning, "degraded");
+  if (is_starting_member(node)) return paint(style, Color::Warning, "starting");
+  const bool is_new = view.state_uuid.empty() || !node.last_seen;
+  return is_new ? paint(style, Color::Warning, "pending") : paint(style, Color::Bad, "down");
+}
+
+std::string cluster_status_text(const View& view, const Style& style) {
+  if (view.down) {
+    return paint(style, Color::Warning, "STOPPED") +
+           (view.state_uuid.empty() ? ", no data" : ", data kept");
+  }
+  const auto serving = std::ranges::count_if(view.nodes, [](const NodeView& node) {
+    return serves_clients(node) || accepts_queries(node);
+  });
+  std::string counts =
+      ", " + std::to_string(serving) + " of " + plural(view.nodes.size(), "member") + " serving";
+  const std::size_t paused = paused_count(view);
+  if (paused > 0) counts += ", " + std::to_string(paused) + " paused";
+  if (!view.serving) {
+    return paint(style, Color::Bad, view.state_uuid.empty() ? "NOT STARTED" : "DOWN") + counts;
+  }
+  if (view.verdict.severity < Severity::Warning) {
+    if (paused == view.nodes.size()) return paint(style, Color::Warning, "PAUSED") + counts;
+    if (is_fully_serving(view)) return paint(style, Color::Good, "HEALTHY") + counts;
+  }
+  return paint(style, Color::Warning, "DEGRADED") + counts;
+}
+
 std::string describe_condition(const ActiveCondition& condition) {
-  std::string text(to_string(condition.severity));
-  if (condition.duration >= kJustBegun) text += " for " + long_age(condition.duration);
+  std::string text(to_string(condition.reason));
+  if (condition.duration >= std::chrono::seconds(1))
+    text += " (" + long_age(condition.duration) + ")";
   return text + ": " + condition.message;
 }
 
 std::string conditions_text(const View& view, const Style& style) {
-  std::size_t width = view.cluster.size();
-  for (const NodeView& node : view.nodes) width = std::max(width, node.name.value.size());
-  std::string text;
-  const auto add = [&](const std::string& who, const ActiveCondition& condition) {
-    const std::string head = "  " + pad(who, width) + "  ";
-    const std::size_t available = std::max<std::size_t>(style.width, 40) - head.size();
-    std::string lead = head;
-    for (const std::string& piece : wrap(describe_condition(condition), available)) {
-      text += lead + paint(style, severity_color(condition.severity), piece) + "\n";
-      lead = std::string(head.size(), ' ');
-    }
+  std::vector<TableRow> rows;
+  const auto add = [&](const std::string& subject, const ActiveCondition& condition) {
+    rows.push_back(
+        {paint(style, severity_color(condition.severity), to_upper(to_string(condition.severity))),
+         subject, describe_condition(condition)});
   };
+  std::vector<std::string> commands;
   for (const NodeView& node : view.nodes) {
-    for (const ActiveCondition& condition : node.verdict.conditions) add(node.name.value, condition);
+    for (const ActiveCondition& condition : node.verdict.conditions)
+      add(node.name.value, condition);
+    const bool expected = serves_clients(node) || node.condition == NodeCondition::Stopped;
+    if (!expected || node.verdict.severity >= Severity::Warning) {
+      commands.push_back("`skep why " + node.name.value + "`");
+    }
   }
   for (const ActiveCondition& condition : view.verdict.conditions) {
     if (condition.node.empty()) add(view.cluster, condition);
   }
-  return text.empty() ? text : "\n" + text;
+  std::string text = rows.empty() ? "" : "\n" + table_text(rows, style);
+  if (!commands.empty())
+    text += "\n" + hanging_text("", "For details, run " + join(commands, ", ") + ".", style);
+  return text;
 }
 
 Json verdict_json(const Verdict& verdict) {
   Json conditions = Json::array();
   for (const ActiveCondition& condition : verdict.conditions) {
     conditions.push_back({{"node", condition.node.value},
-                       {"severity", to_string(condition.severity)},
-                       {"reason", to_string(condition.reason)},
-                       {"subject", condition.subject},
-                       {"message", condition.message},
-                       {"duration_s", to_seconds(condition.duration)}});
+                          {"severity", to_string(condition.severity)},
+                          {"reason", to_string(condition.reason)},
+                          {"subject", condition.subject},
+                          {"message", condition.message},
+                          {"duration_s", to_seconds(condition.duration)}});
   }
   return {{"severity", to_string(verdict.severity)},
           {"reason", to_string(verdict.reason)},

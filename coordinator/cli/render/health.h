@@ -1,4 +1,4 @@
-// Health on the screens: remarks as lines, verdicts as documents.
+// Formats the health of the cluster and its nodes. Pure.
 
 #pragma once
 
@@ -11,11 +11,16 @@
 
 namespace skep::coordinator {
 
-/// "critical for 3 min 20 s: its component is non-Primary"; without a time what has just begun.
+/// Returns the node's status as one colored word. skep(1) lists them under `status`.
+std::string node_status_text(const View& view, const NodeView& node, const Style& style);
+
+/// Returns a colored summary such as "DEGRADED, 2 of 3 members serving".
+std::string cluster_status_text(const View& view, const Style& style);
+
+/// Returns "REASON (3m20s): message". A duration below one second is omitted.
 std::string describe_condition(const ActiveCondition& condition);
 
-/// Below the table of `status`: what is found on each node, then of the cluster; empty: all is
-/// well.
+/// Lists the active conditions and suggests `skep why`. Returns "" if everything is healthy.
 std::string conditions_text(const View& view, const Style& style);
 
 Json verdict_json(const Verdict& verdict);

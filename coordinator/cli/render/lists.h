@@ -1,4 +1,4 @@
-// Lists: events, machines of the playground, lines of a log.  Pure.
+// The output of `skep events` and `skep local list`. Times are in UTC. Pure.
 
 #pragma once
 
@@ -17,6 +17,6 @@ Json events_json(const std::string& cluster, Utc at, const std::vector<LedgerEve
 
 std::string machines_text(const std::vector<Machine>& machines);
 Json machines_json(const std::string& cluster, Utc at, const ProviderEnvironment& environment,
-                       const std::vector<Machine>& machines);
+                   const std::vector<Machine>& machines);
 
 }  // namespace skep::coordinator

@@ -4,38 +4,36 @@
 
 #include "common/json.h"
 #include "coordinator/cli/render/health.h"
-#include "coordinator/cli/render/text.h"
 #include "coordinator/model/json_output.h"
 
 namespace skep::coordinator {
 namespace {
 
-std::string_view name(protocol::ReconcilerState state) {
-  switch (state) {
-    case protocol::ReconcilerState::Pending:
-      return "pending";
-    case protocol::ReconcilerState::Working:
-      return "working";
-    case protocol::ReconcilerState::Waiting:
-      return "waiting";
-    case protocol::ReconcilerState::Ready:
-      return "proved";
-    case protocol::ReconcilerState::Failed:
-      return "failed";
-    case protocol::ReconcilerState::Refused:
+/// In JSON, a condition takes the place of the stage.
+std::string_view stage_name(const NodeView& node) {
+  switch (node.condition) {
+    case NodeCondition::None:
+      return protocol::to_string(node.stage);
+    case NodeCondition::Lost:
+      return "lost";
+    case NodeCondition::Stopped:
+      return "stopped";
+    case NodeCondition::Paused:
+      return "paused";
+    case NodeCondition::Refused:
       return "refused";
   }
   return "";
 }
 
 Json transfer_json(const protocol::GaleraTransfer& transfer) {
-  return {{"under_way", transfer.in_progress},
+  return {{"in_progress", transfer.in_progress},
           {"bytes", transfer.bytes.count},
-          {"still_s", to_seconds(transfer.stalled)}};
+          {"stalled_s", to_seconds(transfer.stalled)}};
 }
 
 Json sentinel_json(const protocol::Sentinel& sample) {
-  return {{"beat", sample.heartbeat},
+  return {{"heartbeat", sample.heartbeat},
           {"rows", sample.rows},
           {"digest", sample.digest},
           {"committed", sample.committed},
@@ -45,7 +43,7 @@ Json sentinel_json(const protocol::Sentinel& sample) {
 Json health_json(const protocol::Health& health) {
   const protocol::GaleraSample& sample = health.galera;
   Json galera = {{"running", sample.container_running},
-                 {"answered", sample.answered},
+                 {"responding", sample.answered},
                  {"state", sample.state},
                  {"cluster_status", sample.cluster_status},
                  {"state_uuid", sample.state_uuid},
@@ -71,11 +69,10 @@ Json health_json(const protocol::Health& health) {
                    {"clock_offset_s", to_seconds(health.clock_offset)}};
   Json volumes = Json::object();
   for (const auto& [name, volume] : health.volumes) {
-    Json one = {{"size_bytes", volume.size.count}, {"used_bytes", volume.used.count}};
-    volumes[name] = std::move(one);
+    volumes[name] = {{"size_bytes", volume.size.count}, {"used_bytes", volume.used.count}};
   }
   document["volumes"] = std::move(volumes);
-  document["engine_answers"] = health.engine_responsive;
+  document["engine_responding"] = health.engine_responsive;
   document["engine_fault"] = health.engine_fault;
   document["drift"] = health.drift;
   return document;
@@ -86,7 +83,7 @@ Json reconcilers_json(const std::vector<ReconcilerView>& reconcilers) {
   for (const ReconcilerView& reconciler : reconcilers) {
     list.push_back({{"name", reconciler.name},
                     {"stage", protocol::to_string(reconciler.stage)},
-                    {"state", name(reconciler.state)},
+                    {"state", protocol::to_string(reconciler.state)},
                     {"reason", to_string(reconciler.reason)},
                     {"message", reconciler.message},
                     {"cause", reconciler.explanation.cause},
@@ -103,18 +100,18 @@ Json reconcilers_json(const std::vector<ReconcilerView>& reconcilers) {
 Json node_json(const NodeView& node) {
   return {{"name", node.name.value},
           {"stage", stage_name(node)},
-          {"proved", protocol::to_string(node.stage)},
-          {"words", node.condition_message},
-          {"doing", node.activity},
-          {"waits", node.gate.has_value()},
+          {"reached_stage", protocol::to_string(node.stage)},
+          {"message", node.condition_message},
+          {"activity", node.activity},
+          {"waiting", node.gate.has_value()},
           {"reason", to_string(node.why.reason)},
-          {"since_s", to_seconds(node.since)},
-          {"seen_s", node.last_seen ? Json(to_seconds(*node.last_seen)) : Json()},
+          {"state_duration_s", to_seconds(node.since)},
+          {"last_seen_s", node.last_seen ? Json(to_seconds(*node.last_seen)) : Json()},
           {"address", node.address},
           {"machine", node.machine_kind},
           {"health", node.health ? health_json(*node.health) : Json()},
           {"verdict", verdict_json(node.verdict)},
-          {"rooms", reconcilers_json(node.reconcilers)}};
+          {"reconcilers", reconcilers_json(node.reconcilers)}};
 }
 
 Json nodes_json(const View& view) {

@@ -1,4 +1,4 @@
-// NodeDocument: what every command that answers with nodes says of each.
+// The JSON objects that several commands share. See packaging/schema/common.json. Pure.
 
 #pragma once
 
@@ -10,7 +10,7 @@ namespace skep::coordinator {
 Json node_json(const NodeView& node);
 Json nodes_json(const View& view);
 
-/// "error": code, node, stage, what was seen, what it means, what to do next.
+/// Returns the "error" object for an operation that ended with exit status `code`.
 Json failure_json(const View& view, int code);
 
 }  // namespace skep::coordinator

@@ -10,32 +10,31 @@
 namespace skep::coordinator {
 namespace {
 
-constexpr std::size_t kVerb = 8;
+constexpr std::size_t kPlanColumnGap = 3;
+constexpr std::size_t kMinPlanDetailWidth = 30;
 
-std::string_view action_label(PlanAction action) {
-  switch (action) {
-    case PlanAction::Keep:
-      return "keep";
-    case PlanAction::Skip:
-      return "rest";
+/// Returns '+', '~' or '-' for a change, and ' ' for a note.
+char plan_symbol(const PlanLine& line) {
+  switch (line.action) {
     case PlanAction::Create:
-      return "make";
     case PlanAction::Order:
-      return "order";
-    case PlanAction::Price:
-      return "price";
-    case PlanAction::Start:
-      return "start";
     case PlanAction::Install:
-      return "install";
-    case PlanAction::Prepare:
-      return "prepare";
     case PlanAction::Bootstrap:
-      return "seed";
+    case PlanAction::AddSetting:
+      return '+';
+    case PlanAction::Start:
+    case PlanAction::Prepare:
+    case PlanAction::ChangeSetting:
     case PlanAction::Restart:
-      return "disturb";
+      return '~';
+    case PlanAction::RemoveSetting:
+      return '-';
+    case PlanAction::Keep:
+    case PlanAction::Skip:
+    case PlanAction::Price:
+      break;
   }
-  return "";
+  return ' ';
 }
 
 }  // namespace
@@ -51,38 +50,52 @@ Exit plan_exit(const View& view, bool settings_compared) {
 }
 
 std::string plan_lines_text(const std::vector<PlanLine>& lines, const Style& style) {
-  std::string text;
-  const std::string indent(2 + kVerb, ' ');
-  const std::size_t width = std::max<std::size_t>(style.width, 40) - indent.size();
+  std::size_t indent = 0;
+  std::size_t detail_width = 0;
   for (const PlanLine& line : lines) {
-    std::string head = pad("  " + std::string(action_label(line.action)), indent.size());
-    const std::string what = line.target + (line.disruptive ? "   quiet: no" : "");
-    for (const std::string& piece : wrap(what, width)) {
-      text += head + piece + "\n";
-      head = indent;
-    }
     if (line.detail.empty()) continue;
-    for (const std::string& piece : wrap("because " + line.detail, width)) {
-      text += indent + piece + "\n";
+    indent = std::max(indent, columns("+ " + line.target) + kPlanColumnGap);
+    if (line.consequence.empty()) continue;
+    detail_width = std::max(detail_width, columns(line.detail) + kPlanColumnGap);
+  }
+  const std::size_t width = std::max(style.width, indent + kMinPlanDetailWidth) - indent;
+  std::string text;
+  for (const PlanLine& line : lines) {
+    if (line.detail.empty()) continue;
+    std::vector<std::string> rows = wrap(line.detail, width);
+    if (!line.consequence.empty()) {
+      if (detail_width + columns(line.consequence) <= width) {
+        rows = {pad(line.detail, detail_width) + line.consequence};
+      } else {
+        for (const std::string& row : wrap(line.consequence, width)) rows.push_back(row);
+      }
+    }
+    std::string prefix = std::string{plan_symbol(line), ' '} + line.target;
+    for (const std::string& row : rows) {
+      text += pad(prefix, indent) + row + "\n";
+      prefix.clear();
     }
   }
   return text;
 }
 
 std::string plan_text(const View& view, const Style& style) {
-  std::string text = view.cluster + "  " + plural(view.nodes.size(), "node") + ", provider " +
-                     view.provider + "\n\n" + plan_lines_text(view.plan, style);
-  if (view.plan.empty()) text += "  keep    nothing that would be changed\n";
-  return text + "\nNothing was changed." + (plan_has_changes(view) ? " `skep up` does this." : "") +
-         "\n";
+  std::string text = plan_lines_text(view.plan, style);
+  if (!text.empty()) text += "\n";
+  const auto changes = std::ranges::count_if(
+      view.plan, [](const PlanLine& line) { return plan_symbol(line) != ' '; });
+  if (changes == 0) return text + "No changes.\n";
+  return text + plural(changes, "change") + ". Run `skep up` to apply " +
+         (changes == 1 ? "it.\n" : "them.\n");
 }
 
 Json plan_json(const View& view) {
   Json lines = Json::array();
   for (const PlanLine& line : view.plan) {
-    lines.push_back({{"verb", to_string(line.action)},
-                     {"what", line.target},
-                     {"because", line.detail},
+    lines.push_back({{"action", to_string(line.action)},
+                     {"target", line.target},
+                     {"detail", line.detail},
+                     {"consequence", line.consequence},
                      {"disruptive", line.disruptive}});
   }
   Json document = json_envelope("plan", view.cluster, view.at);

@@ -1,24 +1,25 @@
-// Plan: what `skep up` would do, each line with its reason.  Pure.
+// Renders `skep plan`: one line for each change that `skep up` would make.
 
 #pragma once
 
 #include <string>
 
 #include "common/json.h"
-#include "coordinator/cli/render/text.h"
 #include "coordinator/cli/render/errors.h"
+#include "coordinator/cli/render/text.h"
 #include "coordinator/model/view.h"
 
 namespace skep::coordinator {
 
-/// Something would be made or changed.
+/// Returns whether there are changes, or paused nodes that may need some.
 bool plan_has_changes(const View& view);
-/// Of `plan --exit-code`.  Where settings were not compared nobody knows that nothing would change.
+/// Returns the status for --exit-code. It is never success unless the settings were compared.
 Exit plan_exit(const View& view, bool settings_compared);
 
-/// The lines alone.
+/// Returns the lines in columns, without a summary. Lines that have no detail are omitted.
 std::string plan_lines_text(const std::vector<PlanLine>& lines, const Style& style);
 std::string plan_text(const View& view, const Style& style);
+/// Returns a document that matches packaging/schema/plan.json.
 Json plan_json(const View& view);
 
 }  // namespace skep::coordinator

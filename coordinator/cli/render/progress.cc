@@ -3,125 +3,156 @@
 #include <algorithm>
 #include <array>
 
-#include "common/strings.h"
 #include "common/time.h"
+#include "common/units.h"
 
 namespace skep::coordinator {
 namespace {
 
-/// Without a terminal: one line so often while nothing changes.
-constexpr Duration kStillAlive{60'000};
+constexpr Duration kProgressLogInterval{60'000};
+/// A shorter step usually only confirms that there is nothing to do.
+constexpr Duration kMinLoggedStep{1'000};
+constexpr std::size_t kStepStatusWidth = 9;
 
-using protocol::Stage;
+/// Indexed by the stage that a node has reached: each step leads to the next stage.
+constexpr auto kUpSteps = std::to_array<std::string_view>({
+    "Start machine and connect",
+    "Install agent",
+    "Set up packages, disks and Docker",
+    "Start Consul",
+    "Join Docker swarm",
+    "Connect overlay network",
+    "Start MariaDB",
+    "Sync and verify",
+});
+static_assert(kUpSteps.size() == static_cast<std::size_t>(protocol::Stage::Serving));
 
-/// Before that nobody has been asked anything.
-constexpr Duration kFirstWords{200};
+constexpr auto kDownSteps =
+    std::to_array<std::string_view>({"Connect", "Stop MariaDB", "Stop Consul, swarm and Docker"});
 
-/// Progress within a room ("14 of 23") is no change; another room, stage or gate is.
-std::string key_of(const NodeView& node) {
-  const std::string& doing = node.reconciler.empty() ? node.activity : node.reconciler;
-  return std::string(stage_name(node)) + "/" + std::string(protocol::to_string(node.stage)) + "/" +
-         doing;
-}
-
-/// What was proved last, where nothing is being done.
-std::string proof(const NodeView& node) {
-  const ReconcilerView* last = nullptr;
-  for (const ReconcilerView& reconciler : node.reconcilers) {
-    const bool proved = reconciler.state == protocol::ReconcilerState::Ready && !reconciler.message.empty();
-    if (proved && reconciler.stage <= node.stage && (last == nullptr || reconciler.age < last->age)) {
-      last = &reconciler;
-    }
+/// Returns what holds the node up, or the progress of its state transfer. Omits routine work.
+std::string step_detail(const NodeView& node) {
+  if (node.condition != NodeCondition::None) return node.condition_message;
+  if (node.health && node.health->galera.phase == protocol::GaleraPhase::Sst) {
+    return "copying data (SST), " + format_bytes(node.health->galera.transfer.bytes) + " so far";
   }
-  return last == nullptr ? "" : last->name + " " + last->message;
-}
-
-std::string progress_detail(const NodeView& node) {
-  const std::string& doing = node.condition == NodeCondition::None ? node.activity : node.condition_message;
-  return doing.empty() ? proof(node) : doing;
-}
-
-std::string sentence(const NodeView& node) {
-  const std::string message = progress_detail(node);
-  return node.name.value + " " + std::string(stage_name(node)) +
-         (message.empty() ? "" : ": " + message);
-}
-
-/// "00:41.2", what a log is read by.
-std::string stamp(Duration running) {
-  const auto t = running.count() / 100;
-  std::string text;
-  for (const auto part : {t / 600, t / 10 % 60}) {
-    text += (text.empty() ? "" : ":") + std::string(part < 10 ? "0" : "") + std::to_string(part);
-  }
-  return text + "." + std::to_string(t % 10);
-}
-
-std::string count(const View& view, Stage stage) {
-  const auto there =
-      std::ranges::count_if(view.nodes, [&](const NodeView& node) { return node.stage >= stage; });
-  return std::string(protocol::to_string(stage)) + " " + std::to_string(there) + "/" +
-         std::to_string(view.nodes.size());
+  const auto current = std::ranges::find(node.reconcilers, node.reconciler, &ReconcilerView::name);
+  const bool working =
+      current != node.reconcilers.end() && current->state == protocol::ReconcilerState::Working;
+  return working ? "" : node.activity;
 }
 
 }  // namespace
 
-std::vector<std::string> progress_screen(const View& view, const Style& style) {
-  std::string suffix = format_duration(view.elapsed);
-  if (view.remaining) suffix += ", about " + format_duration(*view.remaining) + " left";
-  const std::string head =
-      view.cluster + "  " + plural(view.nodes.size(), "node") + ", provider " + view.provider;
-  std::vector<std::string> lines{append_right_aligned(head, suffix, right_edge(style)), ""};
-  std::size_t name_width = 0;
-  for (const NodeView& node : view.nodes) {
-    name_width = std::max(name_width, columns(node.name.value));
+std::span<const std::string_view> ProgressTracker::steps(const View& view) const {
+  if (kind_ == OperationKind::Pause) return {};
+  if (kind_ == OperationKind::Down) return kDownSteps;
+  return std::span(kUpSteps).first(static_cast<std::size_t>(view.target_stage));
+}
+
+std::size_t ProgressTracker::current_step(const View& view, const NodeView& node) const {
+  const std::size_t end = steps(view).size();
+  if (end == 0 || node.condition == NodeCondition::Paused ||
+      node.condition == NodeCondition::Stopped)
+    return end;
+  // The stage of a node that is not connected is out of date.
+  const bool reconnecting = node.last_seen && !node.health && node.reconcilers.empty();
+  if (node.condition == NodeCondition::Lost || reconnecting) return 0;
+  if (kind_ == OperationKind::Down) {
+    if (!node.health) return 0;
+    return node.health->galera.container_running ? 1 : 2;
   }
-  constexpr std::size_t kStage = 11;
-  constexpr std::size_t kTwo = 2;
-  for (const NodeView& node : view.nodes) {
-    const std::string age = format_duration(node.since);
-    const std::size_t before = kTwo + name_width + kTwo + kStage;
-    const std::size_t used = before + 3 + columns(age) + kTwo;
-    const std::size_t reconciler = style.width > used ? style.width - used : 0;
-    const std::string message = node.condition == NodeCondition::None ? node.activity : node.condition_message;
-    lines.push_back("  " + pad(node.name.value, name_width) + "  " +
-                    paint(style, status_color(node), pad(std::string(stage_name(node)), kStage)) +
-                    pad(ellipsize(message, reconciler), reconciler) + "   " + age);
-  }
-  lines.emplace_back();
-  // clang-format off
-  constexpr std::array kCounted{Stage::Reachable, Stage::Enrolled, Stage::Prepared,
-                                Stage::Quorate, Stage::Networked, Stage::Serving};
-  // clang-format on
-  std::string counts;
-  for (const Stage stage : kCounted) counts += (counts.empty() ? "  " : "   ") + count(view, stage);
-  lines.push_back(ellipsize(counts, style.width));
+  const bool busy = !node.reconciler.empty() || has_problem(node);
+  return std::min(static_cast<std::size_t>(node.stage), busy ? end - 1 : end);
+}
+
+std::vector<std::string> ProgressTracker::update(const View& view) {
+  std::vector<std::string> lines;
+  for (const NodeView& node : view.nodes) update_node(view, node, lines);
   return lines;
 }
 
-std::vector<std::string> ProgressLog::update(const View& view) {
-  std::vector<std::string> lines;
-  if (view.elapsed < kFirstWords) return lines;
-  for (const NodeView& node : view.nodes) {
-    Told& told = told_[node.name];
-    const std::string key = key_of(node);
-    if (told.key == key) continue;
-    const std::string now = sentence(node);
-    // Between two rooms it does nothing for a moment: that is no news.
-    const auto status = std::pair(node.stage, node.condition);
-    if (told.sentence == now || (told.status == status && progress_detail(node).empty())) continue;
-    told.status = status;
-    told.key = key;
-    told.sentence = now;
-    lines.push_back(stamp(view.elapsed) + " " + told.sentence);
+void ProgressTracker::update_node(const View& view, const NodeView& node,
+                                  std::vector<std::string>& lines) {
+  NodeProgress& progress = nodes_[node.name];
+  const auto names = steps(view);
+  const auto add_line = [&](const std::string& status, const std::string& text) {
+    lines.push_back("[" + format_duration(view.elapsed) + "] " + node.name.value + "  " +
+                    pad(status, kStepStatusWidth) + text);
+    progress.last_logged = view.elapsed;
+  };
+  const auto name_with_time = [&] {
+    return std::string(names[progress.step]) + " (" +
+           format_duration(view.elapsed - progress.started) + ")";
+  };
+
+  const std::size_t step = current_step(view, node);
+  if (step != progress.step) {
+    // A node that falls back to an earlier step has not completed this one.
+    if (progress.announced && step > progress.step) add_line("done", name_with_time());
+    progress = {.step = step, .started = view.elapsed};
   }
-  if (lines.empty() && view.elapsed - last_line_ >= kStillAlive) {
+  if (step == names.size()) return;
+  if (!progress.announced) {
+    if (!verbose_ && view.elapsed - progress.started < kMinLoggedStep) return;
+    progress.announced = true;
+    add_line("started", std::string(names[step]));
+  }
+  if (has_problem(node) && progress.logged_problems.insert(node.why.reason).second) {
+    add_line("blocked", std::string(names[step]) + ": " + node.why.summary);
+  }
+  if (verbose_ && !node.activity.empty() && node.activity != progress.logged_activity) {
+    progress.logged_activity = node.activity;
+    add_line("", node.activity);
+  }
+  if (view.elapsed - progress.last_logged >= kProgressLogInterval) {
+    const std::string detail = step_detail(node);
+    const char* status = has_problem(node) ? "blocked" : node.gate ? "waiting" : "running";
+    add_line(status, name_with_time() + (detail.empty() ? "" : ": " + detail));
+  }
+}
+
+std::string ProgressTracker::step_status(const View& view, std::size_t step,
+                                         const Style& style) const {
+  bool running = false;
+  bool waiting = false;
+  bool pending = false;
+  for (const NodeView& node : view.nodes) {
+    const std::size_t current = nodes_.at(node.name).step;
+    if (current < step) pending = true;
+    if (current != step) continue;
+    if (has_problem(node)) return paint(style, Color::Bad, "blocked");
+    (node.gate ? waiting : running) = true;
+  }
+  if (running) return paint(style, Color::Warning, "running");
+  if (waiting) return "waiting";
+  return pending ? "pending" : paint(style, Color::Good, "done");
+}
+
+std::vector<std::string> ProgressTracker::screen(const View& view, const Style& style) const {
+  const auto names = steps(view);
+  if (names.empty()) return {};
+  const std::string action = kind_ == OperationKind::Down      ? "Stopping"
+                             : kind_ == OperationKind::Recover ? "Recovering"
+                                                               : "Bringing up";
+  std::string time = format_duration(view.elapsed);
+  if (view.remaining) time += ", about " + format_duration(*view.remaining) + " left";
+  std::vector<std::string> lines{
+      append_right_aligned(action + " cluster " + view.cluster, time, right_edge(style))};
+  const std::string indent(kStepStatusWidth + 4, ' ');
+  for (std::size_t step = 0; step < names.size(); ++step) {
+    lines.push_back("  " + pad(step_status(view, step, style), kStepStatusWidth) +
+                    std::string(names[step]));
     for (const NodeView& node : view.nodes) {
-      lines.push_back(stamp(view.elapsed) + " " + sentence(node) + " (" + long_age(node.since) +
-                      ")");
+      const NodeProgress& progress = nodes_.at(node.name);
+      if (progress.step != step) continue;
+      const std::string detail = step_detail(node);
+      lines.push_back(ellipsize(indent + node.name.value + "  " +
+                                    format_duration(view.elapsed - progress.started) +
+                                    (detail.empty() ? "" : "  " + detail),
+                                style.width));
     }
   }
-  if (!lines.empty()) last_line_ = view.elapsed;
   return lines;
 }
 

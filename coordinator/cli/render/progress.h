@@ -1,36 +1,53 @@
-// Up: the screen of a bring-up while it runs, and the lines that stand for it without a terminal.
-// Pure.
+// Presents a running operation as a short list of steps that each node goes through. Pure.
 
 #pragma once
 
+#include <cstddef>
 #include <map>
-#include <optional>
+#include <set>
+#include <span>
 #include <string>
-#include <utility>
+#include <string_view>
 #include <vector>
 
 #include "common/ids.h"
 #include "coordinator/cli/render/text.h"
+#include "coordinator/model/request.h"
 #include "coordinator/model/view.h"
 
 namespace skep::coordinator {
 
-/// The lines to draw, none wider than the terminal.
-std::vector<std::string> progress_screen(const View& view, const Style& style);
-
-/// One line for each change, and one for each node a minute while nothing changes.
-class ProgressLog {
+class ProgressTracker {
  public:
+  /// With `verbose`, the log also shows what each reconciler is doing.
+  ProgressTracker(OperationKind kind, bool verbose) : kind_(kind), verbose_(verbose) {}
+
+  /// Takes the next view and returns the new log lines. A node gets a line when it starts or ends a
+  /// step or meets a new problem, and once a minute in between. Very short steps are not logged.
   std::vector<std::string> update(const View& view);
 
+  /// Returns the list of steps to draw on a terminal. Call update() with the same view first.
+  std::vector<std::string> screen(const View& view, const Style& style) const;
+
  private:
-  struct Told {
-    std::string key;  // what a change is a change of
-    std::string sentence;
-    std::optional<std::pair<protocol::Stage, NodeCondition>> status;
+  /// Times count from the start of the operation.
+  struct NodeProgress {
+    std::size_t step = 0;  // An index into steps(), or its size when the node has finished.
+    Duration started{0};
+    Duration last_logged{0};
+    bool announced = false;  // The start of this step has been logged.
+    std::set<Reason> logged_problems;
+    std::string logged_activity;
   };
-  std::map<NodeId, Told> told_;
-  Duration last_line_{0};
+
+  std::span<const std::string_view> steps(const View& view) const;
+  std::size_t current_step(const View& view, const NodeView& node) const;
+  void update_node(const View& view, const NodeView& node, std::vector<std::string>& lines);
+  std::string step_status(const View& view, std::size_t step, const Style& style) const;
+
+  OperationKind kind_;
+  bool verbose_;
+  std::map<NodeId, NodeProgress> nodes_;
 };
 
 }  // namespace skep::coordinator

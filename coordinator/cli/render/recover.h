@@ -1,4 +1,4 @@
-// Recover: where each member stands, and what a recovery would do with it.  Pure.
+// Shows each node's Galera position and what `skep recover` would do with the node. Pure.
 
 #pragma once
 
@@ -11,11 +11,10 @@
 
 namespace skep::coordinator {
 
-/// `missing`: the nodes to be left out.
+/// `missing` holds the nodes to exclude.
 std::string recover_table(const View& view, const std::vector<NodeId>& missing, const Style& style);
 
-/// `done`: it was carried out, and this is the view after it.
-Json recover_json(const View& view, const std::vector<NodeId>& missing, bool done,
-                      int exit_code);
+/// `done` is true if the recovery succeeded and `view` is its result.
+Json recover_json(const View& view, const std::vector<NodeId>& missing, bool done, int exit_code);
 
 }  // namespace skep::coordinator

@@ -1,31 +1,37 @@
 #include "coordinator/cli/render/replace.h"
 
+#include "common/strings.h"
 #include "coordinator/cli/render/why.h"
 
 namespace skep::coordinator {
 
 std::string replace_text(const View& view, const NodeView& node, const std::string& machine,
                          bool excluded, const Style& style) {
-  std::string others;
+  std::vector<std::string> others;
   for (const NodeView& other : view.nodes) {
-    const bool serves = other.condition == NodeCondition::None && other.stage == protocol::Stage::Serving;
-    if (serves && other.name != node.name) others += " " + other.name.value;
+    const bool serving =
+        other.condition == NodeCondition::None && other.stage == protocol::Stage::Serving;
+    if (serving && other.name != node.name) others.push_back(other.name.value);
   }
-  std::string text = node.name.value + "  " + paint(style, status_color(node), describe_node_state(node)) +
-                     "\n\n  ends   " + sanitize(machine) + ", with every row on it\n";
+  std::string text = node_headline(view, node, style) + "\n" +
+                     labeled_text("Destroy", {sanitize(machine) + ", with all its data"}, style);
   if (excluded) {
-    text += "         a recovery went on without it: rows that only it has are in no other place\n";
+    text += labeled_text("Warning",
+                         {"A recovery excluded this node. It may hold the only copy of some rows."},
+                         style);
   }
-  text += "  then   another machine takes its name, joins, and copies the rows from a member\n";
-  if (!others.empty()) {
-    text += "  keeps " + others + " on duty; until the new one serves no other may be taken out\n";
-  }
-  return text;
+  text +=
+      labeled_text("Create", {"a new machine, which copies the data from another member"}, style);
+  if (others.empty()) return text;
+  return text +
+         labeled_text("Impact",
+                      {join(others, ", ") +
+                       " will keep serving, and must stay up until the new member is ready."},
+                      style);
 }
 
 std::string replace_suggestion(const NodeId& node) {
-  return "skep replace " + node.value +
-         "  # if it does not come back: ends this machine, copies the rows to another";
+  return "skep replace " + node.value + "  # if the machine is permanently lost";
 }
 
 std::string replace_phrase(const std::string& cluster, const std::string& node) {

@@ -1,4 +1,4 @@
-// Replace: what a machine that goes takes with it, and what comes in its place.  Pure.
+// Explains what `skep replace` will do. Pure.
 
 #pragma once
 
@@ -9,14 +9,14 @@
 
 namespace skep::coordinator {
 
-/// `machine`: "container machine 10.77.0.12".  `left_out`: a recovery went on without this node.
+/// `machine` describes the old machine. `excluded` is true if a recovery excluded the node.
 std::string replace_text(const View& view, const NodeView& node, const std::string& machine,
                          bool excluded, const Style& style);
 
-/// A line of `why`: the command, and what it does.
+/// Returns the fix that `skep why` suggests for a lost node.
 std::string replace_suggestion(const NodeId& node);
 
-/// "replace sw2 of vega".
+/// Returns the confirmation phrase, such as "replace sw2 of vega".
 std::string replace_phrase(const std::string& cluster, const std::string& node);
 
 }  // namespace skep::coordinator

@@ -1,7 +1,6 @@
 #include "coordinator/cli/render/status.h"
 
 #include <algorithm>
-#include <array>
 #include <nlohmann/json.hpp>
 
 #include "common/json.h"
@@ -12,54 +11,52 @@
 namespace skep::coordinator {
 namespace {
 
-constexpr std::size_t kCells = 7;
-using Row = std::array<std::string, kCells + 1>;  // the last: a hint, without a heading
-
-std::string galera_cell(const NodeView& node) {
-  if (!node.health) return "?";
-  const protocol::GaleraSample& observed = node.health->galera;
-  const std::string position =
-      observed.last_committed < 0 ? "" : " " + std::to_string(observed.last_committed);
-  if (node.condition == NodeCondition::Lost) return position.empty() ? "?" : "last known" + position;
-  if (!observed.container_running) return "not running";
-  if (!observed.answered)
-    return observed.phase == protocol::GaleraPhase::None ? "no answer" : describe_phase(observed);
-  return observed.state + position;
+std::string galera_cell(const protocol::GaleraSample& sample) {
+  if (!sample.container_running) return "stopped";
+  if (sample.answered)
+    return sample.cluster_status == "Primary" ? sample.state : sample.cluster_status;
+  const bool silent = sample.phase == protocol::GaleraPhase::None ||
+                      sample.phase == protocol::GaleraPhase::Unresponsive;
+  return silent ? "unresponsive" : describe_phase(sample);
 }
 
-/// Of a lost node only what it was is known; whether its peers still count it, they say.
-std::string role_cell(const NodeView& node, const std::string& role) {
-  if (!node.health || role.empty()) return node.condition == NodeCondition::Lost ? "?" : "-";
-  return node.condition == NodeCondition::Lost ? "was " + role : role;
+std::string consul_cell(const protocol::Health& health) {
+  if (health.consul_role == protocol::ConsulRole::None) return "";
+  if (health.consul_leader) return "leader";
+  return health.consul_role == protocol::ConsulRole::Voter ? "follower" : "non-voter";
 }
 
-std::string disk_cell(const NodeView& node) {
-  if (!node.health || node.condition == NodeCondition::Lost) return "?";
-  std::string cell;
-  for (const auto& [disk, percent] : node.health->disk_percent) {
-    if (disk == "system") continue;  // its verdict tells where it matters
-    cell += (cell.empty() ? "" : " ") + disk + " " + std::to_string(percent) + " %";
+std::string swarm_cell(const protocol::Health& health) {
+  if (health.swarm_role == protocol::SwarmRole::None) return "";
+  return health.swarm_leader ? "leader" : std::string(protocol::to_string(health.swarm_role));
+}
+
+std::string disk_cell(const protocol::Health& health, const std::string& volume) {
+  const auto found = health.disk_percent.find(volume);
+  return found == health.disk_percent.end() ? "" : std::to_string(found->second) + " %";
+}
+
+TableRow status_row(const View& view, const NodeView& node, const Style& style) {
+  TableRow row{node.name.value, node_status_text(view, node, style)};
+  const protocol::Health health = node.health.value_or(protocol::Health{});
+  const std::int64_t seqno =
+      health.galera.last_committed >= 0 ? health.galera.last_committed : node.position.seqno;
+  for (const std::string& cell :
+       {node.health ? galera_cell(health.galera) : "", seqno < 0 ? "" : std::to_string(seqno),
+        consul_cell(health), swarm_cell(health), disk_cell(health, "mysql"),
+        disk_cell(health, "docker")}) {
+    const char* prefix = node.condition == NodeCondition::Lost ? "was " : "";
+    row.push_back(cell.empty() ? "-" : prefix + cell);
   }
-  return cell.empty() ? "-" : cell;
+  return row;
 }
 
-Row row_of(const NodeView& node) {
-  const bool passed = serves_clients(node);
-  return {node.name.value,
-          std::string(stage_name(node)),
-          galera_cell(node),
-          role_cell(node, node.health ? describe_consul_role(*node.health) : ""),
-          role_cell(node, node.health ? describe_swarm_role(*node.health) : ""),
-          disk_cell(node),
-          node.last_seen ? short_age(*node.last_seen) : "never",
-          passed || node.condition == NodeCondition::Stopped ? "" : "skep why " + node.name.value};
-}
-
-/// How old the oldest figure of the table is that is called current.
-Duration age(const View& view) {
+/// Returns the age of the oldest data that the table shows as current.
+Duration data_age(const View& view) {
   Duration oldest{0};
   for (const NodeView& node : view.nodes) {
-    if (node.condition != NodeCondition::Lost && node.last_seen) oldest = std::max(oldest, *node.last_seen);
+    if (node.condition != NodeCondition::Lost && node.last_seen)
+      oldest = std::max(oldest, *node.last_seen);
   }
   return oldest;
 }
@@ -67,40 +64,21 @@ Duration age(const View& view) {
 }  // namespace
 
 std::string status_text(const View& view, const Style& style) {
-  std::vector<Row> rows{{"NODE", "STAGE", "GALERA", "CONSUL", "SWARM", "DISK", "SEEN", ""}};
-  for (const NodeView& node : view.nodes) rows.push_back(row_of(node));
-  std::array<std::size_t, kCells> widths{};
-  for (const Row& row : rows) {
-    for (std::size_t i = 0; i < kCells; ++i) widths[i] = std::max(widths[i], columns(row[i]));
-  }
-  const Color color = is_fully_serving(view) ? Color::Good : view.serving ? Color::Warning : Color::Bad;
-  std::string head = view.cluster + "  " + describe_cluster(view);
-  head = append_right_aligned(head,
-                     "looked at " + clock_time(view.at) + " UTC, " + short_age(age(view)) + " ago",
-                     right_edge(style) + 6);
-  const auto words_at = view.cluster.size() + 2;
-  std::string text = head.substr(0, words_at) + paint(style, color, describe_cluster(view)) +
-                     head.substr(words_at + describe_cluster(view).size()) + "\n\n";
-  for (std::size_t n = 0; n < rows.size(); ++n) {
-    std::string line = " ";
-    for (std::size_t i = 0; i < kCells; ++i) {
-      const std::string cell = pad(rows[n][i], widths[i]);
-      const bool coloured = n > 0 && i == 1;
-      line += (i == 0 ? " " : "  ") +
-              (coloured ? paint(style, status_color(view.nodes[n - 1]), cell) : cell);
-    }
-    if (!rows[n][kCells].empty()) line += "   " + rows[n][kCells];
-    while (line.ends_with(' ')) line.pop_back();
-    text += line + "\n";
-  }
-  return text + conditions_text(view, style);
+  std::vector<TableRow> rows{
+      {"NODE", "STATUS", "GALERA", "SEQNO", "CONSUL", "SWARM", "DATA DISK", "DOCKER DISK"}};
+  for (const NodeView& node : view.nodes) rows.push_back(status_row(view, node, style));
+  return append_right_aligned(
+             "Cluster " + view.cluster + ": " + cluster_status_text(view, style),
+             "updated " + short_age(data_age(view)) + " ago (" + clock_time(view.at) + " UTC)",
+             right_edge(style)) +
+         "\n\n" + table_text(rows) + conditions_text(view, style);
 }
 
 Json status_json(const View& view) {
   Json document = json_envelope("status", view.cluster, view.at);
-  document["serves"] = view.serving;
+  document["serving"] = view.serving;
   document["down"] = view.down;
-  document["words"] = describe_cluster(view);
+  document["message"] = view.cluster + " " + describe_cluster(view);
   document["state_uuid"] = view.state_uuid;
   document["verdict"] = verdict_json(view.verdict);
   document["provider"] = view.provider;

@@ -1,4 +1,4 @@
-// Status: the cluster in one table.  Pure.
+// The output of `skep status`. Pure.
 
 #pragma once
 
@@ -11,6 +11,7 @@
 
 namespace skep::coordinator {
 
+/// Returns a headline, a table of the nodes and the active conditions. `view` must be sanitized.
 std::string status_text(const View& view, const Style& style);
 Json status_json(const View& view);
 

@@ -3,13 +3,15 @@
 #include <algorithm>
 #include <array>
 
-#include "protocol/stage.h"
+#include "common/strings.h"
 
 namespace skep::coordinator {
 namespace {
 
-constexpr std::size_t kRightMargin = 8;         // right of the figures
-constexpr std::size_t kMinWidth = 40;  // below that nothing is laid out any more
+constexpr std::size_t kRightMargin = 8;
+constexpr std::size_t kMinWidth = 40;  // A narrower terminal is laid out as if it had this width.
+constexpr std::size_t kMinWrapWidth = 30;
+constexpr std::size_t kLabelColumnWidth = 12;  // Fits "  Evidence  ".
 
 bool is_code_point_start(char c) {
   return (static_cast<unsigned char>(c) & 0xC0U) != 0x80U;
@@ -28,7 +30,14 @@ std::string paint(const Style& style, Color color, std::string text) {
 }
 
 std::size_t columns(std::string_view text) {
-  return static_cast<std::size_t>(std::ranges::count_if(text, is_code_point_start));
+  std::size_t count = 0;
+  bool in_color_code = false;
+  for (const char c : text) {
+    if (c == '\x1b') in_color_code = true;
+    if (!in_color_code && is_code_point_start(c)) ++count;
+    if (c == 'm') in_color_code = false;
+  }
+  return count;
 }
 
 std::string pad(std::string text, std::size_t width) {
@@ -50,8 +59,8 @@ std::string ellipsize(std::string_view text, std::size_t width) {
 }
 
 std::string append_right_aligned(std::string text, std::string_view suffix, std::size_t edge) {
-  const std::size_t figure_width = columns(suffix);
-  text = pad(std::move(text), edge > figure_width ? edge - figure_width : 0);
+  const std::size_t suffix_width = columns(suffix);
+  text = pad(std::move(text), edge > suffix_width ? edge - suffix_width : 0);
   if (!text.ends_with("  ")) text += text.ends_with(" ") ? " " : "  ";
   return text + std::string(suffix);
 }
@@ -76,7 +85,7 @@ std::vector<std::string> wrap(std::string_view text, std::size_t width) {
 }
 
 std::vector<std::string> fit_to_height(std::vector<std::string> lines, std::size_t rows) {
-  // The cursor has the last row.
+  // The cursor needs the last row.
   if (rows < 3 || lines.size() < rows) return lines;
   const std::size_t visible = rows - 2;
   const std::string more = "… and " + std::to_string(lines.size() - visible) + " more lines";
@@ -91,19 +100,65 @@ std::string repeat(std::string_view piece, std::size_t times) {
   return all;
 }
 
+std::string hanging_text(const std::string& prefix, std::string_view text, const Style& style) {
+  const std::size_t indent = columns(prefix);
+  const std::size_t width = std::max(style.width, indent + kMinWrapWidth) - indent;
+  return trim_right(prefix + join(wrap(text, width), "\n" + std::string(indent, ' '))) + "\n";
+}
+
+std::string labeled_text(const std::string& label, const std::vector<std::string>& paragraphs,
+                         const Style& style) {
+  std::string text;
+  for (const std::string& paragraph : paragraphs) {
+    if (paragraph.empty()) continue;
+    text +=
+        hanging_text(pad(text.empty() ? "  " + label : "", kLabelColumnWidth), paragraph, style);
+  }
+  return text;
+}
+
+std::string explanation_text(const Explanation& explanation, const std::string& impact,
+                             const Style& style) {
+  // Fixes are not wrapped, so that a command can be copied in one piece.
+  return labeled_text("Cause", {explanation.cause}, style) +
+         labeled_text("Evidence", explanation.evidence, style) +
+         labeled_text("Impact", {impact}, style) +
+         labeled_text("Fix", explanation.fix, {.width = std::string::npos});
+}
+
+std::string next_steps(const std::vector<std::string>& commands) {
+  return "\nNext steps:\n  " + join(commands, "\n  ") + "\n";
+}
+
+std::string table_text(const std::vector<TableRow>& rows, const std::optional<Style>& style) {
+  std::vector<std::size_t> widths;
+  for (const TableRow& row : rows) {
+    widths.resize(std::max(widths.size(), row.size()));
+    for (std::size_t i = 0; i < row.size(); ++i) widths[i] = std::max(widths[i], columns(row[i]));
+  }
+  std::string text;
+  for (const TableRow& row : rows) {
+    std::string prefix;
+    for (std::size_t i = 0; i + 1 < row.size(); ++i) prefix += pad(row[i], widths[i] + 2);
+    text +=
+        style ? hanging_text(prefix, row.back(), *style) : trim_right(prefix + row.back()) + "\n";
+  }
+  return text;
+}
+
 std::string short_age(Duration age) {
   const auto s = age.count() / 1000;
   if (s < 60) return std::to_string(s) + " s";
-  if (s < 3600) return std::to_string(s / 60) + " m";
+  if (s < 3600) return std::to_string(s / 60) + " min";
   if (s < 86'400) return std::to_string(s / 3600) + " h";
   return std::to_string(s / 86'400) + " d";
 }
 
 std::string long_age(Duration age) {
   const auto s = age.count() / 1000;
-  if (s < 60) return std::to_string(s) + " s";
-  if (s < 3600) return std::to_string(s / 60) + " min " + std::to_string(s % 60) + " s";
-  return std::to_string(s / 3600) + " h " + std::to_string(s / 60 % 60) + " min";
+  if (s < 60) return std::to_string(s) + "s";
+  if (s < 3600) return std::to_string(s / 60) + "m" + std::to_string(s % 60) + "s";
+  return std::to_string(s / 3600) + "h" + std::to_string(s / 60 % 60) + "m";
 }
 
 std::string format_tenths(Duration age) {
@@ -116,7 +171,7 @@ std::string clock_time(Utc at) {
 }
 
 std::string short_uuid(std::string_view uuid) {
-  constexpr std::size_t kShown = 24;  // all but the part that is the same on one host
+  constexpr std::size_t kShown = 24;  // The rest is the same for all UUIDs from one host.
   return uuid.size() <= kShown ? std::string(uuid) : std::string(uuid.substr(0, kShown)) + "…";
 }
 
@@ -126,10 +181,10 @@ std::string sanitize(std::string_view text) {
     const auto byte = static_cast<unsigned char>(c);
     out += byte < 0x20 || byte == 0x7f ? ' ' : c;
   }
-  // The second byte of C1 controls (CSI as one character) in UTF-8.
+  // C1 controls, which include a one-character CSI, are 0xC2 0x80 to 0xC2 0x9F in UTF-8.
   for (std::size_t i = 0; i + 1 < out.size(); ++i) {
-    const auto fix = static_cast<unsigned char>(out[i + 1]);
-    if (out[i] == '\xc2' && fix >= 0x80 && fix < 0xa0) out[i] = out[i + 1] = ' ';
+    const auto next = static_cast<unsigned char>(out[i + 1]);
+    if (out[i] == '\xc2' && next >= 0x80 && next < 0xa0) out[i] = out[i + 1] = ' ';
   }
   return out;
 }
@@ -156,8 +211,9 @@ View sanitize_view(View view) {
     scrub_explanation(view.error->explanation);
   }
   for (NodeView& node : view.nodes) {
-    for (std::string* text : {&node.condition_message, &node.activity, &node.address, &node.machine_kind,
-                              &node.reconciler, &node.why.summary, &node.why.impact}) {
+    for (std::string* text :
+         {&node.condition_message, &node.activity, &node.address, &node.machine_kind,
+          &node.reconciler, &node.why.summary, &node.why.impact}) {
       scrub(*text);
     }
     scrub_explanation(node.why.explanation);
@@ -187,30 +243,15 @@ View sanitize_view(View view) {
   for (PlanLine& line : view.plan) {
     scrub(line.target);
     scrub(line.detail);
+    scrub(line.consequence);
   }
   return view;
 }
 
-std::string_view stage_name(const NodeView& node) {
-  switch (node.condition) {
-    case NodeCondition::None:
-      return protocol::to_string(node.stage);
-    case NodeCondition::Lost:
-      return "lost";
-    case NodeCondition::Stopped:
-      return "stopped";
-    case NodeCondition::Paused:
-      return "paused";
-    case NodeCondition::Refused:
-      return "refused";
-  }
-  return "";
-}
-
-Color status_color(const NodeView& node) {
-  if (node.condition == NodeCondition::Lost || node.condition == NodeCondition::Refused) return Color::Bad;
-  if (node.condition != NodeCondition::None || node.gate) return Color::Warning;
-  return Color::Good;
+bool has_problem(const NodeView& node) {
+  return node.condition == NodeCondition::Lost || node.condition == NodeCondition::Refused ||
+         std::ranges::count(node.reconcilers, protocol::ReconcilerState::Failed,
+                            &ReconcilerView::state) > 0;
 }
 
 }  // namespace skep::coordinator

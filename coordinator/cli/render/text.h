@@ -1,8 +1,9 @@
-// Text: columns, padding, ages and colours: what every screen is set with.  Pure.
+// Layout, colors and formatting shared by all screens. Widths are in terminal columns. Pure.
 
 #pragma once
 
 #include <cstddef>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -14,45 +15,61 @@ namespace skep::coordinator {
 
 struct Style {
   bool color = false;
-  std::size_t width = 100;  // of the terminal
+  std::size_t width = 100;
 };
 
-/// Figures at the right end of a line end here; the rest of the width is air.
+/// Returns the column at which right-aligned text ends.
 std::size_t right_edge(const Style& style);
 
 enum class Color : std::uint8_t { None, Good, Warning, Bad };
+/// Wraps `text` in ANSI color codes if `style` allows color.
 std::string paint(const Style& style, Color color, std::string text);
 
-/// Columns on a terminal: code points, as our screens have none of double width.
+/// Returns the width of UTF-8 `text`, ignoring color codes. Assumes no double-width characters.
 std::size_t columns(std::string_view text);
 std::string pad(std::string text, std::size_t width);
-/// At most so many columns; what was longer ends in "…".
+/// Shortens uncolored `text` to `width`, ending it with "…" if it was longer.
 std::string ellipsize(std::string_view text, std::size_t width);
-/// `figure` ends at column `edge`, two spaces from `text` at least.
+/// Appends `suffix` so that it ends at column `edge`, with at least two spaces before it.
 std::string append_right_aligned(std::string text, std::string_view suffix, std::size_t edge);
-/// Lines of at most `width` columns, broken at spaces; a longer word stands alone.
+/// Breaks `text` at spaces. A word that is longer than `width` gets a line of its own.
 std::vector<std::string> wrap(std::string_view text, std::size_t width);
-/// What a screen of so many rows can be drawn over with; 0: nobody knows, all of them.
+/// Drops the lines that a terminal with `rows` rows cannot redraw. 0 rows means no limit.
 std::vector<std::string> fit_to_height(std::vector<std::string> lines, std::size_t rows);
 std::string repeat(std::string_view piece, std::size_t times);
 
-/// "1 s", "3 m", "2 h": for a column of ages.
+/// Returns `prefix` and then `text`, wrapped to the terminal and indented to the end of `prefix`.
+std::string hanging_text(const std::string& prefix, std::string_view text, const Style& style);
+/// Returns `paragraphs` in an indented column next to `label`, or "" if they are all empty.
+std::string labeled_text(const std::string& label, const std::vector<std::string>& paragraphs,
+                         const Style& style);
+/// Returns the Cause, Evidence, Impact and Fix rows that are not empty.
+std::string explanation_text(const Explanation& explanation, const std::string& impact,
+                             const Style& style);
+/// Returns a "Next steps" section with one command on each line.
+std::string next_steps(const std::vector<std::string>& commands);
+
+using TableRow = std::vector<std::string>;
+/// Aligns `rows` in columns. With `style`, wraps the last column to the terminal.
+std::string table_text(const std::vector<TableRow>& rows, const std::optional<Style>& style = {});
+
+/// Returns the largest unit only: "1 s", "3 min", "2 h".
 std::string short_age(Duration age);
-/// "3 min 20 s", "2 h 5 min".
+/// Returns up to two units: "9s", "3m20s", "2h5m".
 std::string long_age(Duration age);
-/// "1.2 s".
+/// Returns seconds with one decimal: "1.2 s".
 std::string format_tenths(Duration age);
-/// "02:17:27".
+/// Returns the time of day in UTC: "02:17:27".
 std::string clock_time(Utc at);
-/// "6f1d2c3a-7b1e-11f0-9d55-…": enough to tell two apart.
+/// Abbreviates a UUID: "6f1d2c3a-7b1e-11f0-9d55-…".
 std::string short_uuid(std::string_view uuid);
 
-/// Control characters out: what a node said must not move the operator's cursor.
+/// Replaces control characters with spaces, so that untrusted text cannot control the terminal.
 std::string sanitize(std::string_view text);
+/// Sanitizes the text in `view` that comes from nodes and providers.
 View sanitize_view(View view);
 
-/// The word for where a node is: a stage, or what stands beside it.
-std::string_view stage_name(const NodeView& node);
-Color status_color(const NodeView& node);
+/// Returns true if the node is lost, needs the operator, or has a failing reconciler.
+bool has_problem(const NodeView& node);
 
 }  // namespace skep::coordinator

@@ -7,12 +7,11 @@
 namespace skep::coordinator {
 namespace {
 
-constexpr std::size_t kTimeWidth = 7;      // "  10:24"
-constexpr std::size_t kMinBarWidth = 20;   // narrower says nothing
-constexpr Duration kMinListedDuration{500};     // "0:00" tells nobody anything
-constexpr std::size_t kMinTickSpacing = 10;  // columns between marks of the scale, at least
+constexpr std::size_t kTimeWidth = 7;  // "  10:24"
+constexpr std::size_t kMinBarWidth = 20;
+constexpr Duration kMinListedDuration{500};  // Anything shorter would be shown as "0:00".
+constexpr std::size_t kMinTickSpacing = 10;  // In columns.
 
-/// How wide the bar of a node becomes at so many columns for the whole run.
 struct Bar {
   std::string text;
   std::size_t width = 0;
@@ -32,8 +31,9 @@ std::size_t to_column(Duration at, Duration end, std::size_t width) {
       (at.count() * static_cast<std::int64_t>(width) + end.count() / 2) / end.count());
 }
 
-/// What took less than half a column joins its neighbour: a name would take columns from others.
-std::vector<Span> merge_short_spans(const std::vector<Span>& spans, Duration end, std::size_t width) {
+/// Merges each span below half a column into the previous one, to save the width of its label.
+std::vector<Span> merge_short_spans(const std::vector<Span>& spans, Duration end,
+                                    std::size_t width) {
   std::vector<Span> merged;
   const auto threshold = end.count() / static_cast<std::int64_t>(2 * width);
   for (const Span& span : spans) {
@@ -46,8 +46,7 @@ std::vector<Span> merge_short_spans(const std::vector<Span>& spans, Duration end
   return merged;
 }
 
-/// Names stand in full where a short span leaves no room: what comes after, a
-/// wait first of all, gives the columns back.
+/// A span is at least as wide as its label. Later spans, above all waits, shrink to make up for it.
 Bar draw_bar(const NodeView& node, Duration end, std::size_t width, std::size_t longest_name) {
   Bar bar;
   for (const Span& span : merge_short_spans(node.spans, end, width)) {
@@ -67,15 +66,17 @@ Bar draw_bar(const NodeView& node, Duration end, std::size_t width, std::size_t 
   return bar;
 }
 
-/// The largest scale at which every bar fits; where names alone are too long, they are cut.
-std::vector<Bar> fit_bars(const View& view, Duration end, std::size_t available, std::size_t& width) {
+/// Sets `width` to the largest scale at which every bar fits. Shortens the labels if none does.
+std::vector<Bar> fit_bars(const View& view, Duration end, std::size_t available,
+                          std::size_t& width) {
   constexpr std::array<std::size_t, 5> kLabelWidths{16, 8, 5, 3, 1};
   std::vector<Bar> all;
   for (const std::size_t longest : kLabelWidths) {
     for (width = available; width >= kMinBarWidth; --width) {
       all.clear();
       for (const NodeView& node : view.nodes) all.push_back(draw_bar(node, end, width, longest));
-      if (std::ranges::all_of(all, [&](const Bar& bar) { return bar.width <= available; })) return all;
+      if (std::ranges::all_of(all, [&](const Bar& bar) { return bar.width <= available; }))
+        return all;
     }
   }
   return all;
@@ -117,7 +118,8 @@ std::vector<std::string> timeline_lines(const View& view, const Style& style) {
   }
   const std::size_t before = 2 + name_width + 2;
   const std::size_t reserved = before + kTimeWidth + 6;
-  const std::size_t available = style.width > reserved + kMinBarWidth ? style.width - reserved : kMinBarWidth;
+  const std::size_t available =
+      style.width > reserved + kMinBarWidth ? style.width - reserved : kMinBarWidth;
   const Duration end = timeline_end(view);
   std::size_t width = available;
   const std::vector<Bar> drawn = fit_bars(view, end, available, width);
@@ -133,7 +135,7 @@ std::vector<std::string> timeline_lines(const View& view, const Style& style) {
                     " " + format_duration(finished_at(node)));
     waited = waited || drawn[i].shows_wait;
   }
-  if (waited) lines.push_back(indent + "··· waits at a gate");
+  if (waited) lines.push_back(indent + "··· waiting for other nodes");
   return lines;
 }
 
@@ -141,14 +143,14 @@ std::vector<std::string> critical_path_lines(const View& view, const Style& styl
   if (view.critical_path.empty()) return {};
   Duration total{0};
   for (const Span& span : view.critical_path) total += span.to - span.from;
-  std::string line = "  critical path " + format_duration(total) + " ";
+  std::string line = "  Critical path " + format_duration(total) + " ";
   const std::string indent(columns(line), ' ');
   std::vector<std::string> lines;
   NodeId last_node;
   bool first = true;
   for (const Span& span : view.critical_path) {
     if (span.to - span.from < kMinListedDuration) continue;
-    // The same node's next piece is told without its name.
+    // Name the node only when it changes.
     const std::string piece = (span.node == last_node ? "" : span.node.value + " ") +
                               std::string(to_string(span.activity)) + " " +
                               format_duration(span.to - span.from);

@@ -1,4 +1,4 @@
-// Bars: what each node did when, drawn to one scale, and the critical path.  Pure.
+// Draws what each node did during `skep up` on a common time axis. Pure.
 
 #pragma once
 
@@ -10,10 +10,10 @@
 
 namespace skep::coordinator {
 
-/// The scale, one bar a node, and what the dots mean; empty where nothing was done.
+/// Returns the axis, one bar for each node and a legend. Returns no lines if nothing was done.
 std::vector<std::string> timeline_lines(const View& view, const Style& style);
 
-/// "critical path 2:51 = sw3 boot 0:33 + packages 0:48 ...", wrapped; empty where there is none.
+/// Returns "Critical path 2:51 = sw3 boot 0:33 + packages 0:48 ...", wrapped, or no lines.
 std::vector<std::string> critical_path_lines(const View& view, const Style& style);
 
 }  // namespace skep::coordinator

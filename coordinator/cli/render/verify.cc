@@ -4,46 +4,43 @@
 #include <nlohmann/json.hpp>
 
 #include "common/json.h"
+#include "common/strings.h"
 #include "coordinator/model/json_output.h"
 
 namespace skep::coordinator {
 
 bool Verification::passed() const {
   return !checks.empty() &&
-         std::ranges::all_of(checks, [](const VerifyCheck& line) { return line.passed; });
+         std::ranges::all_of(checks, [](const VerifyCheck& check) { return check.passed; });
 }
 
 std::string verify_text(const Verification& result, const Style& style) {
-  constexpr std::size_t kArea = 11;  // "  overlay  "
-  const std::size_t edge = right_edge(style);
-  std::string text = append_right_aligned(result.cluster + ", verified at " + clock_time(result.at) +
-                                     " UTC by looks of its own, not by the agents' reports",
-                                 format_duration(result.duration), edge) +
-                     "\n\n";
-  std::string area;
-  for (const VerifyCheck& line : result.checks) {
-    const std::string head = pad(line.area == area ? "" : "  " + line.area, kArea);
-    area = line.area;
-    const std::string verdict = line.passed ? "pass" : "FAIL";
-    const std::string plain = append_right_aligned(head + sanitize(line.message), verdict, edge);
-    text += plain.substr(0, plain.size() - verdict.size()) +
-            paint(style, line.passed ? Color::Good : Color::Bad, verdict) + "\n";
+  std::vector<TableRow> rows;
+  for (const VerifyCheck& check : result.checks) {
+    rows.push_back(
+        {check.passed ? paint(style, Color::Good, "pass") : paint(style, Color::Bad, "FAIL"),
+         check.area, sanitize(check.message)});
   }
-  const auto failed =
-      std::ranges::count_if(result.checks, [](const VerifyCheck& l) { return !l.passed; });
-  if (failed == 0) return text;
-  return text + "\n" + std::to_string(failed) + " of " + std::to_string(result.checks.size()) +
-         " did not pass.  next: skep status · skep why NODE\n";
+  const std::string text =
+      append_right_aligned(
+          "Checked cluster " + result.cluster + " over SSH at " + clock_time(result.at) + " UTC",
+          format_duration(result.duration), right_edge(style)) +
+      "\n\n" + table_text(rows, style) + "\n";
+  const std::string total = plural(result.checks.size(), "check");
+  const auto failed = std::ranges::count(result.checks, false, &VerifyCheck::passed);
+  if (failed == 0) return text + "All " + total + " passed.\n";
+  return text + std::to_string(failed) + " of " + total +
+         " failed. For details, run `skep status` and `skep why NODE`.\n";
 }
 
 Json verify_json(const Verification& result) {
   Json checks = Json::array();
-  for (const VerifyCheck& line : result.checks) {
-    checks.push_back({{"area", line.area}, {"words", line.message}, {"passed", line.passed}});
+  for (const VerifyCheck& check : result.checks) {
+    checks.push_back({{"area", check.area}, {"message", check.message}, {"passed", check.passed}});
   }
   Json document = json_envelope("verify", result.cluster, result.at);
   document["passed"] = result.passed();
-  document["took_s"] = to_seconds(result.duration);
+  document["duration_s"] = to_seconds(result.duration);
   document["checks"] = std::move(checks);
   return document;
 }

@@ -1,4 +1,4 @@
-// Verify: what `skep verify` saw with its own looks, line by line.  Pure.
+// The output of `skep verify`. Pure.
 
 #pragma once
 
@@ -23,6 +23,7 @@ struct Verification {
   Duration duration{0};
   std::vector<VerifyCheck> checks;
 
+  /// Returns true if there is at least one check and all of them passed.
   bool passed() const;
 };
 

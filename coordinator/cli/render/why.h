@@ -1,5 +1,4 @@
-// Why: `skep why NODE`, and the same block wherever a node is refused: seen, means, holds, next.
-// Pure.
+// The output of `skep why`. A failed operation shows the same explanation for each problem node.
 
 #pragma once
 
@@ -12,14 +11,15 @@
 
 namespace skep::coordinator {
 
-/// "lost for 3 min 20 s; before that serving".
-std::string describe_node_state(const NodeView& node);
+/// Returns a line such as "sw2 is lost: the agent is not responding (AgentSilent, for 3m20s)".
+std::string node_headline(const View& view, const NodeView& node, const Style& style);
 
-/// What a changing command was refused on a node that has not been heard since, with its time;
-/// empty where the node got further.  `events`: the node's, oldest first.
+/// Returns the last SSH error or refusal in a node's `events` (oldest first), with its time.
+/// Returns "" if the node has made progress since.
 std::string describe_last_ssh_error(const std::vector<LedgerEvent>& events);
 
-std::string why_text(const NodeView& node, const Style& style);
+/// Returns the headline, followed by the cause, evidence, impact and fix.
+std::string why_text(const View& view, const NodeView& node, const Style& style);
 Json why_json(const View& view, const NodeView& node);
 
 }  // namespace skep::coordinator

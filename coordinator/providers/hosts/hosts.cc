@@ -25,7 +25,7 @@ Result<ProviderEnvironment> HostsProvider::prepare() {
 Result<Machine> HostsProvider::order(const NodeId& node) {
   const auto found = std::ranges::find(config_.nodes, node, &NodeConfig::name);
   if (found == config_.nodes.end()) {
-    return Error{Code::NotFound, node.value + ": not in " + config_.path};
+    return Error{Code::NotFound, node.value + " is not listed in " + config_.path};
   }
   return to_machine(*found);
 }

@@ -1,4 +1,4 @@
-// HostsProvider: machines that exist already, of any cloud or none, as the YAML names them.
+// The provider for existing machines that are listed in skep.yaml. It creates nothing.
 
 #pragma once
 
@@ -11,11 +11,11 @@ class HostsProvider : public Provider {
  public:
   explicit HostsProvider(const Config& config) : config_(config) {}
 
-  /// Nothing to make.  Agents come through the relay: what a host can dial is not known here.
+  /// Returns no address to listen on: hosts may be unable to dial us, so agents use the SSH relay.
   Result<ProviderEnvironment> prepare() override;
-  /// Nothing to order.  Code::NotFound: the YAML does not name it.
+  /// Returns the configured machine. Fails with Code::NotFound if the node is not in skep.yaml.
   Result<Machine> order(const NodeId& node) override;
-  /// All count as running: ssh tells.
+  /// Reports every machine as running. Only an SSH connection can show otherwise.
   Result<std::vector<Machine>> describe() override;
 
  private:

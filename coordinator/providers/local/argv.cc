@@ -7,11 +7,11 @@
 namespace skep::coordinator::local {
 namespace {
 
-// Emulated code is kept up to this; without a limit QEMU takes 1 GiB a machine (measured).
+// tb-size limits the translation cache in MiB. Without it, QEMU uses 1 GiB for each machine.
 constexpr const char* kTcg = "tcg,thread=multi,tb-size=256";
 constexpr const char* kQemu = "qemu-system-x86_64";
 
-/// In QEMU's options a comma ends a value, two are one.
+/// Doubles commas, which would otherwise end a QEMU option's value.
 std::string escape_commas(const std::string& path) {
   std::string out;
   for (const char c : path) out += c == ',' ? ",," : std::string(1, c);
@@ -26,10 +26,6 @@ void add_disk(Argv& argv, const std::string& id, const std::string& file,
               const std::string& serial) {
   add(argv, {"-drive", "if=none,id=" + id + "," + file, "-device",
              "virtio-blk-pci,drive=" + id + ",serial=" + serial});
-}
-
-bool has_suffix(const std::string& text, std::string_view suffix) {
-  return text.ends_with(suffix);
 }
 
 }  // namespace
@@ -76,23 +72,23 @@ Argv qemu_argv(const VmOptions& vm) {
             fmt::format("{}M", vm.memory.count >> 20U),
             "-D",
             vm.directory + "/qemu.log"};
-  // Emulated with more than one processor the guest falls back to hpet: a trap at each look at the
-  // clock.
+  // Force the TSC. An emulated SMP guest would fall back to HPET, which traps on every clock read.
   add(argv, {"-kernel", vm.kernel, "-initrd", vm.initrd, "-append",
              "root=/dev/disk/by-label/skep-root rw console=ttyS0 tsc=reliable clocksource=tsc "
-             // Where it finds no root in time it tries again, instead of a shell for nobody.
+             // If the root disk does not appear in time, reboot instead of opening a shell.
              "panic=10"});
-  add_disk(argv, "root", "format=qcow2,discard=unmap,file=" + escape_commas(vm.directory + "/root.qcow2"),
+  add_disk(argv, "root",
+           "format=qcow2,discard=unmap,file=" + escape_commas(vm.directory + "/root.qcow2"),
            "SK-root");
-  add_disk(argv, "spare", "format=raw,discard=unmap,file=" + escape_commas(vm.directory + "/disk.img"),
-           vm.serial);
+  add_disk(argv, "spare",
+           "format=raw,discard=unmap,file=" + escape_commas(vm.directory + "/disk.img"), vm.serial);
   add_disk(argv, "seed", "format=raw,readonly=on,file=" + escape_commas(vm.directory + "/seed.tar"),
            "skep-seed");
   add(argv, {"-netdev", fmt::format("user,id=outer,hostfwd=tcp:127.0.0.1:{}-:22", vm.ssh_port),
              "-device", "virtio-net-pci,netdev=outer,mac=" + vm.nat_mac});
-  // localaddr: what is said in this group never leaves the computer.
-  add(argv, {"-netdev", "socket,id=private,mcast=" + vm.multicast_group + ",localaddr=127.0.0.1", "-device",
-             "virtio-net-pci,netdev=private,mac=" + vm.private_mac});
+  // localaddr keeps the multicast traffic on this computer.
+  add(argv, {"-netdev", "socket,id=private,mcast=" + vm.multicast_group + ",localaddr=127.0.0.1",
+             "-device", "virtio-net-pci,netdev=private,mac=" + vm.private_mac});
   add(argv, {"-chardev",
              "socket,id=console,server=on,wait=off,path=" + escape_commas(vm.console) +
                  ",logappend=on,logfile=" + escape_commas(vm.directory + "/console.log"),
@@ -102,7 +98,7 @@ Argv qemu_argv(const VmOptions& vm) {
 }
 
 bool is_qemu_of(const Argv& argv, const std::string& directory) {
-  if (argv.empty() || !has_suffix(argv[0], kQemu)) return false;
+  if (argv.empty() || !argv[0].ends_with(kQemu)) return false;
   const auto log = std::ranges::find(argv, "-D");
   return log != argv.end() && log + 1 != argv.end() && *(log + 1) == directory + "/qemu.log";
 }
@@ -141,17 +137,17 @@ bool is_supervisor_of(const Argv& argv, const std::string& directory) {
 }
 
 bool is_nspawn_of(const Argv& argv, const std::string& directory) {
-  return !argv.empty() && has_suffix(argv[0], "systemd-nspawn") &&
+  return !argv.empty() && argv[0].ends_with("systemd-nspawn") &&
          std::ranges::find(argv, "--directory=" + directory + "/root") != argv.end();
 }
 
 Argv package_server_argv(const std::string& program, const std::string& repository,
-                const std::string& address, std::uint16_t port) {
-  return {program, "local-depot", repository, address, std::to_string(port)};
+                         const std::string& address, std::uint16_t port) {
+  return {program, "local-package-server", repository, address, std::to_string(port)};
 }
 
 bool is_package_server(const Argv& argv, const std::string& address, std::uint16_t port) {
-  return argv.size() == 5 && argv[1] == "local-depot" && argv[3] == address &&
+  return argv.size() == 5 && argv[1] == "local-package-server" && argv[3] == address &&
          argv[4] == std::to_string(port);
 }
 
@@ -160,7 +156,7 @@ Argv registry_argv(const std::string& settings) {
 }
 
 bool is_registry_of(const Argv& argv, const std::string& settings) {
-  return argv.size() == 3 && has_suffix(argv[0], "docker-registry") && argv[2] == settings;
+  return argv.size() == 3 && argv[0].ends_with("docker-registry") && argv[2] == settings;
 }
 
 std::string registry_settings(const std::string& storage, const std::string& address,

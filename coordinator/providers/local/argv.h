@@ -1,4 +1,4 @@
-// Argument vectors of what runs a machine.  Pure.
+// Builds and recognizes the command lines of the local provider's processes. Pure.
 
 #pragma once
 
@@ -12,20 +12,20 @@ namespace skep::coordinator::local {
 
 using Argv = std::vector<std::string>;
 
-/// A container that runs a whole system; started in the network namespace, its root mounted.
+/// A systemd-nspawn machine. The caller enters the network namespace and mounts `root` first.
 struct ContainerOptions {
   std::string root;
-  std::string name;  // machine_name()
+  std::string name;  // From machine_name().
   std::string hostname;
-  std::string loop;  // the spare disk
+  std::string loop;  // The data disk's loop device.
   std::string serial;
-  bool btrfs = false;  // the host has /dev/btrfs-control
+  bool btrfs = false;  // Whether the host has /dev/btrfs-control.
 };
 
 Argv nspawn_argv(const ContainerOptions& container);
 
 struct VmOptions {
-  std::string directory;  // its own: root.qcow2, seed.tar, disk.img, console.log, qemu.log
+  std::string directory;  // Contains root.qcow2, seed.tar, disk.img and the logs.
   std::string kernel;
   std::string initrd;
   std::string name;
@@ -34,37 +34,37 @@ struct VmOptions {
   Bytes memory;
   std::uint32_t cores = 1;
   std::uint16_t ssh_port = 0;
-  std::string multicast_group;  // multicast "239.192.1.2:20001"
+  std::string multicast_group;  // With its port, such as "239.192.1.2:20001".
   std::string nat_mac;
   std::string private_mac;
-  std::string console;  // path of a unix socket
+  std::string console;  // The path of the serial console's Unix socket.
 };
 
 Argv qemu_argv(const VmOptions& vm);
 
-/// Is this the QEMU of the machine in `folder`?  No other has its log.
+/// Returns whether `argv` runs the VM in `directory`, judging by the path of its log.
 bool is_qemu_of(const Argv& argv, const std::string& directory);
 
-/// Boots kernel and initrd as a machine would and says kKvmMarker from user space, if KVM works.
+/// Returns a command that boots the kernel under KVM. It prints kKvmMarker if that works.
 Argv kvm_trial_argv(const std::string& kernel, const std::string& initrd);
 
-/// What the initrd's first program prints.
+/// The first output of the initrd's init, which shows that user space was reached.
 inline constexpr const char* kKvmMarker = "Loading, please wait";
 
-/// What supervises a container: `skep local-machine FOLDER`.
+/// Returns `skep local-machine DIRECTORY`, which supervises a container.
 Argv supervisor_argv(const std::string& program, const std::string& directory);
 bool is_supervisor_of(const Argv& argv, const std::string& directory);
 bool is_nspawn_of(const Argv& argv, const std::string& directory);
 
-/// Serves packages and time: `skep local-depot FOLDER ADDRESS PORT`.
+/// Returns `skep local-package-server DIRECTORY ADDRESS PORT`.
 Argv package_server_argv(const std::string& program, const std::string& repository,
-                const std::string& address, std::uint16_t port);
+                         const std::string& address, std::uint16_t port);
 bool is_package_server(const Argv& argv, const std::string& address, std::uint16_t port);
 
 Argv registry_argv(const std::string& settings);
 bool is_registry_of(const Argv& argv, const std::string& settings);
 
-/// The registry's own settings: it serves what is there and takes nothing.
+/// Returns the configuration file for a read-only docker-registry.
 std::string registry_settings(const std::string& storage, const std::string& address,
                               std::uint16_t port);
 

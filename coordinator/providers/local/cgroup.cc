@@ -25,7 +25,7 @@ Error cgroup_error(const std::string& what) {
   return Error{Code::Unavailable, "cgroup: " + what + ": " + std::strerror(errno)};
 }
 
-/// Where the host has it mounted.  A fresh mount without its options would change them for all.
+/// Opens the host's cgroup2 mount, if any. A new mount would reset its options system-wide.
 Descriptor open_mounted_tree() {
   const auto mountinfo = read_file("/proc/self/mountinfo");
   if (!mountinfo || !*mountinfo) return {};
@@ -33,7 +33,7 @@ Descriptor open_mounted_tree() {
     if (entry.root != "/" || entry.type != "cgroup2") continue;
     Descriptor found(::open(entry.target.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
     struct statfs system {};
-    // Another mount may lie over it.
+    // The mount may be hidden by another one.
     if (found.is_open() && ::fstatfs(found.get(), &system) == 0 &&
         system.f_type == CGROUP2_SUPER_MAGIC) {
       return found;
@@ -44,7 +44,8 @@ Descriptor open_mounted_tree() {
 
 Result<void> write_at(int root, const std::string& path, std::string_view text) {
   const Descriptor file(::openat(root, path.c_str(), O_WRONLY | O_CLOEXEC));
-  if (!file.is_open() || ::write(file.get(), text.data(), text.size()) < 0) return cgroup_error(path);
+  if (!file.is_open() || ::write(file.get(), text.data(), text.size()) < 0)
+    return cgroup_error(path);
   return {};
 }
 
@@ -60,7 +61,7 @@ std::string child_path(const std::string& path, const char* name) {
   return path.empty() ? name : path + "/" + name;
 }
 
-/// What the parent has, its children may use.  A host of version 1 has none to give.
+/// Enables the cgroup's controllers for its children. A cgroup v1 host has none to enable.
 void delegate_controllers(int root, const std::string& path) {
   std::istringstream names(read_at(root, child_path(path, "cgroup.controllers")).value_or(""));
   for (std::string name; names >> name;) {
@@ -109,11 +110,13 @@ Result<void> CgroupTree::kill(const std::string& path) const {
   if (::faccessat(root_.get(), path.c_str(), F_OK, 0) != 0) return {};
   const bool gone = poll_until(kStopTimeout, [&] {
     if (!is_populated(path)) return true;
-    // Asked again: what was on its way into the group has arrived by then.
+    // Kill on every poll, to catch processes that were still joining the cgroup.
     [[maybe_unused]] const auto ignored = write_at(root_.get(), path + "/cgroup.kill", "1");
     return !is_populated(path);
   });
-  if (!gone) return Error{Code::TimedOut, "cgroup " + path + ": its processes do not end"};
+  if (!gone)
+    return Error{Code::TimedOut,
+                 "cgroup " + path + ": timed out waiting for its processes to exit"};
   return {};
 }
 
@@ -131,7 +134,7 @@ Result<void> CgroupTree::remove(const std::string& path) const {
       if (!removed) return removed;
     }
   }
-  // Dead processes leave a moment after they were counted out.
+  // Removal can fail for a moment after the cgroup is reported as empty.
   const bool gone = poll_until(kStopTimeout, [&] {
     return ::unlinkat(root_.get(), path.c_str(), AT_REMOVEDIR) == 0 || errno == ENOENT;
   });

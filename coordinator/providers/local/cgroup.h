@@ -1,8 +1,4 @@
-// Cgroup: the group that holds every process of a container, so that all of it can be ended at
-// once.
-//
-// The tree of version 2, wherever the host has it mounted, and through a
-// descriptor of our own where it has not (hosts that use version 1).
+// Manages the cgroups that let us kill all processes of a container at once.
 
 #pragma once
 
@@ -13,22 +9,24 @@
 
 namespace skep::coordinator::local {
 
+/// The cgroup v2 hierarchy. Paths are relative to its root, such as "skep-1a2b3c4d-11/run".
 class CgroupTree {
  public:
-  /// Code::Unavailable: the kernel has none, or we are not root.
+  /// Opens the host's mount, or creates a detached mount on hosts that use cgroup v1. Fails with
+  /// Code::Unavailable without kernel support or root privileges.
   static Result<CgroupTree> open();
 
-  /// Makes `path` below the root ("skep-1a2b3c4d-11/run") and its parents, with all controllers.
+  /// Creates the cgroup and its parents, with all available controllers enabled.
   Result<void> create(const std::string& path) const;
-  /// Puts the calling process into it.
+  /// Moves the calling process into the cgroup.
   Result<void> enter(const std::string& path) const;
-  /// SIGKILL to all that is in it and below, in one stroke of the kernel; comes back when it is
-  /// empty.  A missing one is well.  Code::TimedOut.
+  /// Kills all processes in and below the cgroup, if it exists, and waits for them to exit. Fails
+  /// with Code::TimedOut if some remain.
   Result<void> kill(const std::string& path) const;
-  /// Removes it and what is below; nothing may run in it.
+  /// Removes the cgroup and its descendants, which must contain no processes.
   Result<void> remove(const std::string& path) const;
 
-  /// Mounts it at `folder`, in this process's mount namespace, where the tree was opened.
+  /// Mounts the hierarchy at `directory`. Call this in the mount namespace where open() was called.
   Result<void> mount_at(const std::string& directory) const;
 
  private:
@@ -36,7 +34,7 @@ class CgroupTree {
   bool is_populated(const std::string& path) const;
 
   Descriptor root_;
-  bool detached_;  // mounted nowhere
+  bool detached_;  // Whether `root_` is our own detached mount.
 };
 
 }  // namespace skep::coordinator::local

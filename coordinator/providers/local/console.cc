@@ -9,12 +9,12 @@
 namespace skep::coordinator::local {
 namespace {
 
-/// Console log of a machine: a boot has 40 KiB; larger ones are begun anew at the next start.
+/// One boot prints about 40 KiB.
 constexpr std::uint64_t kMaxConsoleLogBytes = 1U << 20U;
 
-constexpr std::size_t kTailBytes = 600;  // about eight lines
+constexpr std::size_t kTailBytes = 600;  // About eight lines.
 
-/// Of a log that may be long and still grows.
+/// Returns the last kTailBytes of a file that may be large and still growing.
 std::string read_tail(const std::string& path) {
   std::ifstream file(path, std::ios::binary | std::ios::ate);
   if (!file) return {};
@@ -37,7 +37,7 @@ void trim_log(const std::string& path) {
 std::string log_tail(const std::string& path) {
   const std::string end = read_tail(path);
   const std::size_t last = end.find_last_not_of("\n ");
-  return last == std::string::npos ? "nothing was printed" : end.substr(0, last + 1);
+  return last == std::string::npos ? "no output" : end.substr(0, last + 1);
 }
 
 std::string last_console_line(std::string_view console) {
@@ -53,7 +53,7 @@ std::string last_console_line(std::string_view console) {
     } else if (byte != '\x1b') {
       line += byte;
     } else if (at + 1 < console.size() && console[++at] == '[') {
-      // As far as its final byte, a letter as a rule (ECMA-48, 5.4).
+      // Skip the control sequence up to its final byte (ECMA-48, 5.4).
       while (++at < console.size() && (console[at] < '@' || console[at] > '~')) {
       }
     }

@@ -1,4 +1,4 @@
-// Console: what a local machine's boot printed, for words about one that does not come up.
+// Reads console logs, to explain why a local machine does not boot.
 
 #pragma once
 
@@ -7,15 +7,15 @@
 
 namespace skep::coordinator::local {
 
-/// Begins the console's log anew when it has grown too large.
+/// Empties the log at `path` if it has grown beyond 1 MiB.
 void trim_log(const std::string& path);
 
-/// Its last lines, for words about a machine that did not start.
+/// Returns the last few lines of the log at `path`, or "no output".
 std::string log_tail(const std::string& path);
 
-/// The last line of a console that has a letter in it, without colours and what else moves a
-/// cursor; empty where none is.
+/// Returns the last line that contains a letter, without escape sequences, or "" if there is none.
 std::string last_console_line(std::string_view console);
+/// Applies last_console_line() to the file at `path`.
 std::string read_last_console_line(const std::string& path);
 
 }  // namespace skep::coordinator::local

@@ -1,4 +1,4 @@
-// Containers as machines: systemd-nspawn boots a whole system, in its own namespaces and cgroup.
+// The container driver: systemd-nspawn boots a full system in its own namespaces and cgroup.
 
 #include <unistd.h>
 
@@ -20,7 +20,7 @@
 namespace skep::coordinator::local {
 namespace {
 
-/// A dead process that its parent has not taken note of does no harm: nobody waits long for that.
+/// Zombie processes are harmless, so the wait for them is short.
 constexpr Duration kReapTimeout{5'000};
 
 Result<void> write_files(const std::string& upper, const std::vector<FirstBootFile>& files) {
@@ -62,12 +62,13 @@ class ContainerDriver : public MachineDriver {
     if (!written) return std::move(written).error();
     auto disk = ensure_disk(directory + "/disk.img", context_.config.disk);
     if (!disk) return std::move(disk).error();
-    return MachineRecord{.node = node, .base_image = base.string(), .host_key = identity->host_key_public};
+    return MachineRecord{
+        .node = node, .base_image = base.string(), .host_key = identity->host_key_public};
   }
 
   Result<MachineRecord> start(MachineRecord machine) override {
     if (main_process(machine.node)) return machine;
-    // What a supervisor that was killed alone has left behind would run beside the new one.
+    // If only the supervisor was killed, the old container is still running.
     auto cleared = power_off(machine.node);
     if (!cleared) return std::move(cleared).error();
     delete_stale_veth(machine.node);
@@ -81,15 +82,18 @@ class ContainerDriver : public MachineDriver {
     trim_log(log);
     auto started = start_detached(supervisor_argv(context_.program, directory), log);
     if (!started) return std::move(started).error();
-    poll_until(kStartTimeout, [&] { return has_started_init(machine.node) || !main_process(machine.node); });
-    // One that is only slow is on.
-    if (!nspawn_process(machine.node)) return Error{Code::Unavailable, "did not start: " + log_tail(log)};
+    poll_until(kStartTimeout,
+               [&] { return has_started_init(machine.node) || !main_process(machine.node); });
+    // A slow boot is not a failure as long as nspawn is running.
+    if (!nspawn_process(machine.node))
+      return Error{Code::Unavailable, "the container failed to start: " + log_tail(log)};
     return machine;
   }
 
   Result<void> power_off(const NodeId& node) override {
     const std::string directory = context_.paths.machine(node);
-    const std::string group = machine_name(context_.environment.cluster, host_number(context_, node));
+    const std::string group =
+        machine_name(context_.environment.cluster, host_number(context_, node));
     auto tree = CgroupTree::open();
     if (!tree) return std::move(tree).error();
     std::vector<int> processes;
@@ -97,8 +101,9 @@ class ContainerDriver : public MachineDriver {
       if (item) processes.push_back(*item);
     }
     auto killed = tree->kill(group);
-    // One that was started just now may not have entered its group yet.
-    if (killed) killed = kill_all([&](const auto& argv) { return is_supervisor_of(argv, directory); });
+    // A supervisor that has just started may not have entered its cgroup yet.
+    if (killed)
+      killed = kill_all([&](const auto& argv) { return is_supervisor_of(argv, directory); });
     if (killed) killed = tree->kill(group);
     if (killed) killed = tree->remove(group);
     if (killed) killed = detach_loop_device(directory + "/disk.img");
@@ -121,15 +126,16 @@ class ContainerDriver : public MachineDriver {
   }
 
  private:
-  /// The kernel ends a dead machine's network namespace in its own time, and with it the cable,
-  /// whose name the next life needs (seen: there after 15 s).  Mostly it is gone, and this fails.
+  /// Frees the veth name for the next boot. The kernel destroys a dead network namespace lazily,
+  /// and its veth has lingered for over 15 s. Usually it is already gone and the command fails.
   void delete_stale_veth(const NodeId& node) const {
     const ClusterId& cluster = context_.environment.cluster;
     const std::string veth = "vb-" + machine_name(cluster, host_number(context_, node));
-    (void)run_tool({"ip", "-n", resource_names(cluster).network_namespace, "link", "delete", "dev", veth});
+    (void)run_tool(
+        {"ip", "-n", resource_names(cluster).network_namespace, "link", "delete", "dev", veth});
   }
 
-  /// Its init runs.  Until then nspawn may give up: on its mounts, its cable, a root without one.
+  /// Until init runs, nspawn can still fail on its mounts, its veth or a root without an init.
   bool has_started_init(const NodeId& node) const {
     const auto outer = nspawn_process(node);
     return outer && std::ranges::any_of(child_processes(*outer), [](int child) {

@@ -20,9 +20,10 @@ Error disk_error(const std::string& what) {
   return Error{Code::Unavailable, what + ": " + std::strerror(errno)};
 }
 
-/// Empty: none.
+/// Returns the loop device attached to `path`, or "" if there is none.
 Result<std::string> find_loop_device(const std::string& path) {
-  auto loops = run_tool({"losetup", "--noheadings", "--raw", "--output", "NAME", "--associated", path});
+  auto loops =
+      run_tool({"losetup", "--noheadings", "--raw", "--output", "NAME", "--associated", path});
   if (!loops) return std::move(loops).error();
   return loops->substr(0, loops->find('\n'));
 }
@@ -33,7 +34,7 @@ Result<void> ensure_disk(const std::string& path, Bytes size) {
   const Descriptor file(::open(path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600));
   struct stat info {};
   if (!file.is_open() || ::fstat(file.get(), &info) != 0) return disk_error(path);
-  // One without a size was left by somebody who was killed here.
+  // An empty file is new, or was left by an interrupted call.
   if (info.st_size > 0) return {};
   if (::ftruncate(file.get(), static_cast<off_t>(size.count)) != 0) return disk_error(path);
   return ::fsync(file.get()) == 0 ? Result<void>{} : Result<void>(disk_error(path));
@@ -42,8 +43,8 @@ Result<void> ensure_disk(const std::string& path, Bytes size) {
 Result<std::string> attach_loop_device(const std::string& path) {
   auto loop = find_loop_device(path);
   if (!loop || !loop->empty()) return loop;
-  // Past the page cache where the file system can: through it, each of the thousand places that
-  // prove a disk empty would be read ahead by megabytes (8 GiB: 10 s instead of 0.3).
+  // Prefer direct I/O. The agent samples a thousand offsets to verify that a disk is empty, and
+  // page cache readahead slows that from 0.3 s to 10 s for 8 GiB.
   auto created = run_tool({"losetup", "--find", "--show", "--direct-io=on", path});
   if (!created) created = run_tool({"losetup", "--find", "--show", path});
   if (!created) return std::move(created).error();
@@ -56,13 +57,13 @@ Result<void> detach_loop_device(const std::string& path) {
   const bool gone = poll_until(kStopTimeout, [&] {
     loop = find_loop_device(path);
     if (!loop || loop->empty()) return true;
-    // While a dying machine still holds it, the kernel only notes the wish.
+    // While an exiting machine has the device open, the kernel defers the detach.
     [[maybe_unused]] const bool ignored = tool_succeeds({"losetup", "--detach", *loop});
     loop = find_loop_device(path);
     return !loop || loop->empty();
   });
   if (!loop) return std::move(loop).error();
-  if (!gone) return Error{Code::TimedOut, *loop + " over " + path + " is still held"};
+  if (!gone) return Error{Code::TimedOut, *loop + " (" + path + ") is still in use"};
   return {};
 }
 
@@ -73,7 +74,9 @@ Result<void> remove_tree(const std::string& directory, const std::string& root) 
     return errno == ENOENT ? Result<void>{} : Result<void>(disk_error(directory));
   }
   if (::lstat(root.c_str(), &inner) == 0 && inner.st_dev != outer.st_dev) {
-    return refusal(Reason::MountPointInUse, root + ": a file system is mounted there; not removed");
+    return refusal(
+        Reason::MountPointInUse,
+        "cannot remove " + root + ": a file system is mounted there; unmount it and retry");
   }
   std::error_code error;
   std::filesystem::remove_all(directory, error);

@@ -1,4 +1,4 @@
-// Disk: a machine's spare disk, a sparse file; for a container as a loop device.
+// Data disks of local machines: sparse files, which containers see as loop devices.
 
 #pragma once
 
@@ -9,17 +9,18 @@
 
 namespace skep::coordinator::local {
 
-/// Leaves one that has a size as it is: it may hold somebody's data.
+/// Creates a sparse file of `size`. An existing non-empty file may hold data and is left unchanged.
 Result<void> ensure_disk(const std::string& path, Bytes size);
 
-/// "/dev/loop3", the one that it has or a new one.
+/// Returns the file's loop device, such as "/dev/loop3", attaching one if necessary.
 Result<std::string> attach_loop_device(const std::string& path);
 
-/// Comes back when the kernel holds it no more: two loop devices over one file
-/// would each have a cache of their own.  Idempotent.  Code::TimedOut.
+/// Detaches the file's loop device, if any, and waits until the kernel has released it: two loop
+/// devices on one file would have separate caches. Fails with Code::TimedOut if it stays in use.
 Result<void> detach_loop_device(const std::string& path);
 
-/// Removes a folder and what is in it, unless a file system is mounted at or below `root` there.
+/// Removes `directory` recursively, if it exists. Fails with Reason::MountPointInUse if a file
+/// system is mounted at its subdirectory `root`. An empty `root` skips that check.
 Result<void> remove_tree(const std::string& directory, const std::string& root);
 
 }  // namespace skep::coordinator::local

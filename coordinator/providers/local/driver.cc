@@ -26,19 +26,20 @@ Result<std::string> read_required_file(const std::string& path) {
 
 std::uint32_t host_number(const DriverContext& context, const NodeId& node) {
   const auto found = context.environment.host_numbers.find(node);
-  CHECK(found != context.environment.host_numbers.end(), "a node without an address");
+  CHECK(found != context.environment.host_numbers.end(), "the node has no host number");
   return found->second;
 }
 
 Result<void> ensure_ssh_key(const std::string& path, const std::string& comment) {
-  // The public half is written last: where it is, the pair is whole.
+  // The public key is written last, so if it exists the pair is complete.
   if (::access((path + ".pub").c_str(), F_OK) == 0) return {};
-  // ssh-keygen syncs nothing: a pair of its own was empty after a power cut.
+  // ssh-keygen does not sync, so its files can be empty after a power cut. Copy them durably.
   const std::string temporary = path + ".new";
   for (const std::string& suffix : {temporary, temporary + ".pub"}) {
     if (auto cleared = remove_file(suffix); !cleared) return cleared;
   }
-  auto created = run_tool({"ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-C", comment, "-f", temporary});
+  auto created =
+      run_tool({"ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-C", comment, "-f", temporary});
   if (!created) return std::move(created).error();
   for (const auto& [suffix, mode] : {std::pair{"", 0600U}, std::pair{".pub", 0644U}}) {
     auto text = read_required_file(temporary + suffix);
@@ -62,12 +63,13 @@ Result<MachineIdentity> make_identity(const DriverContext& context, const NodeId
   auto apt_keyring = read_required_file(context.cache + "/repo/skep.gpg");
   if (!apt_keyring) return std::move(apt_keyring).error();
   const auto subnet = parse_subnet(context.environment.subnet);
-  if (!subnet) return Error(subnet.error()).within("ground");
+  if (!subnet) return Error(subnet.error()).within("environment.json");
   SystemRandom random;
   return MachineIdentity{
       .node = node,
       .machine_id = fmt::format("{:016x}{:016x}", random.next(), random.next()),
-      .address = fmt::format("{}/{}", address_in(*subnet, host_number(context, node)), subnet->prefix),
+      .address =
+          fmt::format("{}/{}", address_in(*subnet, host_number(context, node)), subnet->prefix),
       .authorized_key = trim_right(*authorized),
       .host_key = Secret(*std::move(key)),
       .host_key_public = trim_right(*public_key),
@@ -76,7 +78,7 @@ Result<MachineIdentity> make_identity(const DriverContext& context, const NodeId
 }
 
 std::string host_address_for_machines(const EnvironmentRecord& environment) {
-  // QEMU's own name for the host's loopback.
+  // QEMU maps this address to the host's loopback interface.
   if (environment.machine_kind == "vm") return "10.0.2.2";
   const auto subnet = parse_subnet(environment.subnet);
   return subnet ? address_in(*subnet, 1) : "";

@@ -1,4 +1,4 @@
-// Machines: the small interface that both kinds of local machines stand behind.
+// The interface that container and VM machines implement, and helpers for both.
 
 #pragma once
 
@@ -14,50 +14,51 @@
 
 namespace skep::coordinator::local {
 
-/// What every machine of a cluster is made with.
+/// The settings shared by all machines of a cluster.
 struct DriverContext {
   StatePaths paths;
-  std::string cache;
-  std::string program;  // that is called with `local-machine` and `local-depot`
+  std::string cache;    // The directory that packaging/images/build fills.
+  std::string program;  // The skep executable, for its background commands.
   LocalConfig config;
   EnvironmentRecord environment;
 };
 
-/// The caller holds the node's lock.  All is idempotent.
+/// All methods are idempotent. The caller holds the node's lock while it changes a machine.
 class MachineDriver {
  public:
   virtual ~MachineDriver() = default;
 
-  /// Its files; the record is the caller's to save, afterwards.
+  /// Creates the machine's files. The caller saves the returned record.
   virtual Result<MachineRecord> create(const NodeId& node) = 0;
 
-  /// Comes back when it runs, not when it answers.  Gives the record as it is from now on.
+  /// Starts the machine without waiting for it to boot. Returns the updated record.
   virtual Result<MachineRecord> start(MachineRecord machine) = 0;
 
-  /// Pulls the plug: all of it ends at once, and what it held of the host is let go.
+  /// Kills the machine without a shutdown and releases its resources on the host.
   virtual Result<void> power_off(const NodeId& node) = 0;
 
-  /// The process that it hangs on; nothing while it is off.
+  /// Returns the PID of the machine's supervisor or QEMU, or nullopt if the machine is off.
   virtual std::optional<int> main_process(const NodeId& node) const = 0;
 
-  /// Joins the terminal to its console; without a terminal, prints what the console has said.
+  /// Attaches the terminal to the machine. Without a terminal, prints the console log.
   virtual Result<void> console(const NodeId& node) = 0;
 };
 
 std::unique_ptr<MachineDriver> make_container_driver(const DriverContext& context);
 std::unique_ptr<MachineDriver> make_vm_driver(const DriverContext& context);
 
-/// The last byte of its address.  The ground knows every node of the cluster.
+/// Returns the last byte of the node's address. The node must be in the environment record.
 std::uint32_t host_number(const DriverContext& context, const NodeId& node);
 
-/// What both kinds are told at birth; makes the keys where they are not.
+/// Returns the identity for a new machine, generating its SSH host key if necessary.
 Result<MachineIdentity> make_identity(const DriverContext& context, const NodeId& node);
 
-/// The key that everybody enters with, made once.
+/// Generates an Ed25519 key pair at `path` and `path`.pub, unless it exists.
 Result<void> ensure_ssh_key(const std::string& path, const std::string& comment);
 
-/// Where the depot stands, as seen from a machine: "10.77.3.1", or "10.0.2.2".
+/// Returns the address at which machines reach the host: the subnet's first, or 10.0.2.2 for VMs.
 std::string host_address_for_machines(const EnvironmentRecord& environment);
+/// Returns the sources.list entry for the package server.
 std::string apt_line(const EnvironmentRecord& environment);
 
 }  // namespace skep::coordinator::local

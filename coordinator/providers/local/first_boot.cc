@@ -26,7 +26,7 @@ std::vector<FirstBootFile> common_files(const MachineIdentity& identity) {
   };
 }
 
-/// No gateway anywhere: these machines have no route to the outside.
+/// Returns a systemd-networkd file. It has no gateway, so machines cannot reach the outside.
 std::string network_unit(const std::string& match, const std::string& address) {
   return "[Match]\n" + match + "\n\n[Network]\nAddress=" + address +
          "\nLinkLocalAddressing=no\nIPv6AcceptRA=no\n";
@@ -67,7 +67,7 @@ std::vector<FirstBootFile> container_files(const MachineIdentity& identity) {
   auto files = common_files(identity);
   files.push_back({.path = "etc/systemd/network/10-skep.network",
                    .text = network_unit("Name=host0", identity.address)});
-  // The image does not switch it on: a provider's image would come with a network of its own.
+  // The image does not enable networkd, because networking is the provider's responsibility.
   files.push_back({.path = "etc/systemd/system/multi-user.target.wants/systemd-networkd.service",
                    .link = "/lib/systemd/system/systemd-networkd.service"});
   return files;
@@ -85,7 +85,7 @@ std::vector<FirstBootFile> vm_files(const MachineIdentity& identity, const VmNet
 }
 
 std::vector<std::string> parent_directories(const std::vector<FirstBootFile>& files) {
-  std::set<std::string> directories;  // sorted: "etc" comes before "etc/apt"
+  std::set<std::string> directories;  // Sorting puts parents first.
   for (const FirstBootFile& file : files) {
     for (auto slash = file.path.find('/'); slash != std::string::npos;
          slash = file.path.find('/', slash + 1)) {

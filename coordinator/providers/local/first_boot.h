@@ -1,4 +1,4 @@
-// Birth: the files that make a machine who it is, put there before its first start.  Pure.
+// Builds the files that give a machine its name, keys and network before its first boot. Pure.
 
 #pragma once
 
@@ -11,43 +11,43 @@
 
 namespace skep::coordinator::local {
 
-/// A file below the machine's root: "etc/hostname".
+/// A file whose path is relative to the machine's root, such as "etc/hostname".
 struct FirstBootFile {
   std::string path;
   std::string text;
   std::uint32_t mode = 0644;
-  std::string link;  // not empty: a symbolic link to this
+  std::string link;  // If set, the file is a symbolic link to this target.
 };
 
 struct MachineIdentity {
   NodeId node;
-  std::string machine_id;      // 32 hex digits
-  std::string address;         // private: "10.77.3.11/24"
-  std::string authorized_key;  // one line of ssh
-  Secret host_key;             // OpenSSH private key, ed25519
+  std::string machine_id;      // 32 hex digits.
+  std::string address;         // The private address, such as "10.77.3.11/24".
+  std::string authorized_key;  // One line of authorized_keys.
+  Secret host_key;             // An OpenSSH Ed25519 private key.
   std::string host_key_public;
-  std::string apt_line;   // of the depot
-  std::string apt_keyring;  // keyring that its signature is checked with
+  std::string apt_line;     // The sources.list entry for the package server.
+  std::string apt_keyring;  // The keyring that verifies that repository.
 };
 
-/// What only a vm is told: its interfaces have no names of ours.
+/// A VM's network settings. Its interfaces are matched by MAC address because we cannot name them.
 struct VmNetwork {
-  std::string nat_mac;  // towards the host: everybody's address there is 10.0.2.15
+  std::string nat_mac;  // The interface to the host, which is 10.0.2.15 in every VM.
   std::string private_mac;
-  std::string time_server;  // "10.0.2.2"
+  std::string time_server;  // An IPv4 address.
 };
 
-/// In folders that are made as they must be: parents come before what they hold.
+/// These return the files to place in a new machine of each kind.
 std::vector<FirstBootFile> container_files(const MachineIdentity& identity);
 std::vector<FirstBootFile> vm_files(const MachineIdentity& identity, const VmNetwork& vm);
 
-/// Folders that these files need, parents first, without the root.
+/// Returns the directories that `files` need, parents first.
 std::vector<std::string> parent_directories(const std::vector<FirstBootFile>& files);
 
-/// root's home is nobody else's; all others are everybody's to read.
+/// Returns 0700 for root's home and .ssh directories, and 0755 for all others.
 std::uint32_t directory_mode(const std::string& path);
 
-/// As a POSIX tar archive (ustar), of root, for the disk that a vm unpacks at its birth.
+/// Returns a ustar archive of `files`, owned by root. A VM unpacks it on its first boot.
 std::string make_tar(const std::vector<FirstBootFile>& files);
 
 }  // namespace skep::coordinator::local

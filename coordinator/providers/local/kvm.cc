@@ -13,7 +13,7 @@
 namespace skep::coordinator::local {
 namespace {
 
-/// Where KVM works, a trial boot reaches user space in 2 s; where it does not, some hang for ever.
+/// A working KVM reaches user space in 2 s. A broken one may hang forever.
 constexpr Duration kKvmTrialTimeout{10'000};
 
 bool try_boot(const std::string& cache) {
@@ -24,7 +24,7 @@ bool try_boot(const std::string& cache) {
   trial.on_line = [&booted](std::string_view line) {
     if (line.find(kKvmMarker) != std::string_view::npos) booted = true;
   };
-  // However it ended: only what it printed counts.
+  // Only the output matters, not how QEMU exited.
   [[maybe_unused]] const auto result = run(trial);
   return booted;
 }
@@ -39,7 +39,7 @@ bool kvm_works(const std::string& cache) {
   const auto cached = read_file(path);
   if (cached && *cached) return **cached == "works\n";
   const bool works = try_boot(cache);
-  // Not remembered: tried again next time, and nothing is lost.
+  // If this fails, the trial simply runs again next time.
   [[maybe_unused]] const auto saved = replace_file(path, works ? "works\n" : "does not work\n");
   return works;
 }

@@ -1,4 +1,4 @@
-// KVM: whether machines with a kernel of their own run at native speed here.
+// Detects whether KVM is usable on this computer.
 
 #pragma once
 
@@ -6,8 +6,9 @@
 
 namespace skep::coordinator::local {
 
-/// From a real trial boot of the node's kernel, done once for each kernel of this computer and
-/// remembered in the cache: /dev/kvm is there on computers where guests stop or hang.
+/// Returns whether the node kernel boots under KVM. This takes a trial boot of up to 10 s, because
+/// guests hang on some computers that have /dev/kvm. The result is stored in the `cache` directory
+/// for each host kernel release.
 bool kvm_works(const std::string& cache);
 
 }  // namespace skep::coordinator::local

@@ -12,17 +12,17 @@
 #include "common/files.h"
 #include "common/reason.h"
 #include "coordinator/providers/local/console.h"
-#include "coordinator/providers/local/services.h"
 #include "coordinator/providers/local/disk.h"
 #include "coordinator/providers/local/kvm.h"
 #include "coordinator/providers/local/names.h"
 #include "coordinator/providers/local/network.h"
+#include "coordinator/providers/local/services.h"
 #include "coordinator/providers/local/tool.h"
 
 namespace skep::coordinator {
 namespace {
 
-/// First machine's last address byte; below it is room for the host's end.
+/// The last byte of the first machine's address. Lower values are reserved for the host.
 constexpr std::uint32_t kFirstHost = 11;
 
 using local::EnvironmentRecord;
@@ -33,22 +33,22 @@ const char* kind_name(MachineKind kind) {
 }
 
 Error no_such_machine(const NodeId& node) {
-  return Error{Code::NotFound, node.value + ": no such machine; `skep local list` names them"};
+  return Error{Code::NotFound, node.value + " is not a local machine; see `skep local list`"};
 }
 
 std::string own_executable() {
   std::error_code error;
   std::string path = std::filesystem::read_symlink("/proc/self/exe", error).string();
-  // proc(5): built or upgraded anew while this one runs; the new one does as well.
+  // proc(5) appends this if the executable was rebuilt or upgraded. The new one works as well.
   constexpr std::string_view kReplaced = " (deleted)";
   if (path.ends_with(kReplaced)) path.resize(path.size() - kReplaced.size());
   return path;
 }
 
-/// Processes are known by the folder in their arguments: every command must write it alike.
+/// Processes are identified by the directory in their arguments, so its spelling must not vary.
 std::string canonical_path(const std::string& directory) {
   std::error_code error;
-  // A path whose beginning is not there yet would come back as it was, relative.
+  // weakly_canonical() leaves a relative path unchanged if its first component does not exist.
   const auto path =
       std::filesystem::weakly_canonical(std::filesystem::absolute(directory, error), error);
   return error ? directory : path.string();
@@ -57,7 +57,7 @@ std::string canonical_path(const std::string& directory) {
 Result<void> require_root() {
   if (::geteuid() == 0) return {};
   return refusal(Reason::RootRequired,
-                 "local machines need root: namespaces, loop devices, mounts; run it with sudo");
+                 "managing local machines requires root; run the command with sudo");
 }
 
 }  // namespace
@@ -78,20 +78,21 @@ LocalProvider::LocalProvider(const Config& config, ClusterId cluster, Options op
 Result<EnvironmentRecord> LocalProvider::existing_environment() const {
   auto environment = local::load_environment(paths_);
   if (!environment) return std::move(environment).error();
-  if (!*environment) return Error{Code::NotFound, "no local machines stand in " + paths_.state};
+  if (!*environment) return Error{Code::NotFound, "there are no local machines in " + paths_.state};
   if (!cluster_.empty() && (*environment)->cluster != cluster_) {
     return refusal(Reason::LedgerLost, "the machines in " + paths_.state + " belong to cluster " +
-                                           (*environment)->cluster.value + ", whose ledger is gone; " +
-                                           "`skep local destroy` takes them away, with their data");
+                                           (*environment)->cluster.value +
+                                           ", whose ledger is missing; " +
+                                           "`skep local destroy` deletes them and their data");
   }
   return std::move(**environment);
 }
 
-/// Kind and network of a new cluster.
+/// Chooses the machine kind and subnet for a new cluster.
 Result<EnvironmentRecord> LocalProvider::new_environment() const {
-  // Everything has its name from the id: without one, two clusters would share all of it.
+  // Resource names derive from the ID. Without one, two clusters would collide.
   if (cluster_.empty()) {
-    return Error{Code::Invalid, "the cluster has no id yet; its ledger makes one first"};
+    return Error{Code::Invalid, "the cluster has no ID yet; run `skep up` first"};
   }
   EnvironmentRecord environment{.cluster = cluster_};
   MachineKind kind = config_.local.machines;
@@ -111,14 +112,15 @@ Result<EnvironmentRecord> LocalProvider::new_environment() const {
   return environment;
 }
 
-/// New nodes get the next number, known ones keep theirs whatever their place in the YAML.
+/// Gives each new node the next number. Existing nodes keep theirs even if skep.yaml is reordered.
 Result<void> LocalProvider::assign_host_numbers(EnvironmentRecord& environment) const {
   std::uint32_t next = kFirstHost;
   for (const auto& [node, host] : environment.host_numbers) next = std::max(next, host + 1);
   for (const NodeConfig& node : config_.nodes) {
     if (environment.host_numbers.try_emplace(node.name, next).second) ++next;
   }
-  if (next > 255) return Error{Code::Invalid, "local.subnet: no address is left for a machine"};
+  if (next > 255)
+    return Error{Code::Invalid, "local.subnet has no free address for another machine"};
   return {};
 }
 
@@ -157,29 +159,30 @@ Result<ProviderEnvironment> LocalProvider::prepare() {
   if (config_.local.machines != MachineKind::Automatic &&
       kind_name(config_.local.machines) != environment->machine_kind) {
     return refusal(Reason::ImmutableSetting,
-                   "local.machines: the machines that stand are of the kind " + environment->machine_kind +
-                       ": write `machines: " + environment->machine_kind +
-                       "` to keep them. `skep local destroy` takes them away, with "
-                       "their data");
+                   "local.machines cannot be changed for existing machines; set it to " +
+                       environment->machine_kind +
+                       ", or delete them and their data with `skep local destroy`");
   }
   result = assign_host_numbers(*environment);
-  // Before anything of it is made: what a killed command has begun is found again by its record.
+  // Save first, so that resources created by an interrupted command can be found again.
   if (result) result = local::save_environment(paths_, *environment);
   if (result) result = set_up_network(*environment);
-  if (result) result = local::ensure_ssh_key(paths_.ssh_key(), "skep " + environment->cluster.value);
+  if (result)
+    result = local::ensure_ssh_key(paths_.ssh_key(), "skep " + environment->cluster.value);
   if (result) result = local::start_services(driver_context(*environment));
   if (!result) return std::move(result).error();
   const bool vm = environment->machine_kind == "vm";
   const std::string host_address = local::host_address_for_machines(*environment);
-  return ProviderEnvironment{.private_subnet = environment->subnet,
-                .listen = vm ? "127.0.0.1" : host_address,
-                .dial = host_address,
-                .apt_lines = {local::apt_line(*environment)},
-                .registry = host_address + ":" + std::to_string(environment->registry_port)};
+  return ProviderEnvironment{
+      .private_subnet = environment->subnet,
+      .listen = vm ? "127.0.0.1" : host_address,
+      .dial = host_address,
+      .apt_lines = {local::apt_line(*environment)},
+      .registry = host_address + ":" + std::to_string(environment->registry_port)};
 }
 
-Result<Machine> LocalProvider::ensure_running(const EnvironmentRecord& environment, const NodeId& node,
-                                     bool may_create) {
+Result<Machine> LocalProvider::ensure_running(const EnvironmentRecord& environment,
+                                              const NodeId& node, bool may_create) {
   if (!environment.host_numbers.contains(node)) return no_such_machine(node);
   auto created = make_directory(paths_.machine(node));
   if (!created) return std::move(created).error();
@@ -191,7 +194,8 @@ Result<Machine> LocalProvider::ensure_running(const EnvironmentRecord& environme
   if (!*record) {
     if (!may_create) return no_such_machine(node);
     auto new_record = driver->create(node);
-    if (!new_record) return std::move(new_record).error().within(node.value + ": birth");
+    if (!new_record)
+      return std::move(new_record).error().within(node.value + ": cannot create the machine");
     auto saved = local::save_machine(paths_, *new_record);
     if (!saved) return std::move(saved).error();
     *record = std::move(*new_record);
@@ -207,22 +211,24 @@ Result<Machine> LocalProvider::order(const NodeId& node) {
   return ensure_running(*environment, node, true);
 }
 
-Machine LocalProvider::to_machine(const EnvironmentRecord& environment, const MachineRecord& record) const {
+Machine LocalProvider::to_machine(const EnvironmentRecord& environment,
+                                  const MachineRecord& record) const {
   const auto subnet = parse_subnet(environment.subnet);
   const std::string address =
       subnet ? local::address_in(*subnet, environment.host_numbers.at(record.node)) : "";
   const bool vm = environment.machine_kind == "vm";
   const bool running = make_driver(environment)->main_process(record.node).has_value();
-  return Machine{.node = record.node,
-                 .kind = environment.machine_kind,
-                 .running = running,
-                 .ssh_address = vm ? "127.0.0.1" : address,
-                 .ssh_port = record.ssh_port,
-                 .ssh_key = paths_.ssh_key(),
-                 .host_key = record.host_key,
-                 .private_address = address,
-                 .message = running ? "" : "is off; `skep local start " + record.node.value + "`",
-                 .console = local::read_last_console_line(paths_.machine(record.node) + "/console.log")};
+  return Machine{
+      .node = record.node,
+      .kind = environment.machine_kind,
+      .running = running,
+      .ssh_address = vm ? "127.0.0.1" : address,
+      .ssh_port = record.ssh_port,
+      .ssh_key = paths_.ssh_key(),
+      .host_key = record.host_key,
+      .private_address = address,
+      .message = running ? "" : "powered off; run `skep local start " + record.node.value + "`",
+      .console = local::read_last_console_line(paths_.machine(record.node) + "/console.log")};
 }
 
 Result<std::vector<Machine>> LocalProvider::describe() {
@@ -279,7 +285,7 @@ Result<Machine> LocalProvider::start(const NodeId& node) {
   {
     auto lock = local::wait_for_lock(paths_.local() + "/lock");
     if (!lock) return std::move(lock).error();
-    // After a reboot of the host nothing of the ground is left.
+    // A reboot of the host removes the network and stops the services.
     result = set_up_network(*environment);
     if (result) result = local::start_services(driver_context(*environment));
     if (!result) return std::move(result).error();
@@ -294,10 +300,10 @@ Result<void> LocalProvider::console(const NodeId& node) {
   return make_driver(*environment)->console(node);
 }
 
-/// The caller holds the lock of the whole.
+/// The caller holds the environment's lock.
 Result<void> LocalProvider::remove(const EnvironmentRecord& environment, const NodeId& node) const {
   const std::string directory = paths_.machine(node);
-  // Whoever starts it at this moment would leave it running without its files.
+  // A concurrent start would leave the machine running without its files.
   auto lock = local::wait_for_lock(directory + "/lock");
   if (!lock) return std::move(lock).error();
   auto result = make_driver(environment)->power_off(node);
@@ -322,7 +328,7 @@ Result<void> LocalProvider::destroy_all() {
   if (!result) return result;
   auto lock = local::wait_for_lock(paths_.local() + "/lock");
   if (!lock) return std::move(lock).error();
-  // Not before: whom a `skep local start` adds meanwhile would run on without files.
+  // Load under the lock, so that a machine that is being added concurrently is not missed.
   auto environment = local::load_environment(paths_);
   if (!environment) return std::move(environment).error();
   if (!*environment) return {};
@@ -333,18 +339,21 @@ Result<void> LocalProvider::destroy_all() {
   result = local::stop_services(paths_, **environment);
   if (result) result = local::remove_network(names);
   if (result) result = local::remove_tree(names.socket_directory, "");
-  // Other clusters' sockets keep it.
+  // This fails harmlessly if other clusters have sockets there.
   std::error_code not_empty;
   std::filesystem::remove(std::filesystem::path(names.socket_directory).parent_path(), not_empty);
   if (result) result = local::remove_tree(paths_.keys(), "");
   if (result) result = local::remove_tree(paths_.machines(), "");
-  // The record goes last: until then a second call finds what is left.
+  // Remove the record last, so that a repeated call can find what is left.
   if (result) result = local::remove_tree(paths_.local(), "");
   return result;
 }
 
-std::unique_ptr<local::MachineDriver> LocalProvider::make_driver(const EnvironmentRecord& environment) const {
-  return environment.machine_kind == "vm" ? local::make_vm_driver(driver_context(environment)) : local::make_container_driver(driver_context(environment));
+std::unique_ptr<local::MachineDriver> LocalProvider::make_driver(
+    const EnvironmentRecord& environment) const {
+  return environment.machine_kind == "vm"
+             ? local::make_vm_driver(driver_context(environment))
+             : local::make_container_driver(driver_context(environment));
 }
 
 local::DriverContext LocalProvider::driver_context(const EnvironmentRecord& environment) const {

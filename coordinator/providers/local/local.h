@@ -1,4 +1,4 @@
-// LocalProvider: machines on this computer, to try Skep and to test it.
+// The provider that runs machines on this computer, for trying and testing Skep. See README.md.
 
 #pragma once
 
@@ -16,48 +16,48 @@ namespace skep::coordinator {
 /// One line of `skep local list`.
 struct LocalMachine {
   NodeId node;
-  std::string kind;  // "container", "vm"
+  std::string kind;  // "container" or "vm".
   bool running = false;
-  std::string address;  // private
-  std::string ssh;      // "10.77.3.11:22", "127.0.0.1:21011"
-  int process = 0;      // that it hangs on; 0 while it is off
+  std::string address;  // The private address.
+  std::string ssh;      // Such as "10.77.3.11:22" or "127.0.0.1:21011".
+  int process = 0;      // The PID of the supervisor or QEMU, or 0 if the machine is off.
 };
 
 class LocalProvider : public Provider {
  public:
   struct Options {
-    std::string state_directory;    // absolute: `.skep` beside skep.yaml
-    std::string cache_directory;    // what packaging/images/build made; see local_cache()
-    std::string program;  // called with `local-machine` and `local-depot`; empty: this one
+    std::string state_directory;  // The absolute path of .skep.
+    std::string cache_directory;  // Normally local_cache_directory().
+    std::string program;          // The skep executable. If empty, the running one is used.
   };
 
-  /// `cluster` may be empty for all but prepare(): then it is the one on record.
+  /// `config` must outlive the provider. If `cluster` is empty, the recorded cluster ID is used;
+  /// only the first prepare() needs it.
   LocalProvider(const Config& config, ClusterId cluster, Options options);
 
-  /// Code::NotFound: the cache is not made.  Code::Refused: machines of another ledger stand here,
-  /// or the kind or subnet asked for is not theirs.
+  /// Fails with Code::NotFound if the images have not been built. Fails with Code::Refused without
+  /// root, if the subnet is in use, or if existing machines have another cluster ID or kind.
   Result<ProviderEnvironment> prepare() override;
   Result<Machine> order(const NodeId& node) override;
   Result<std::vector<Machine>> describe() override;
 
   Result<std::vector<LocalMachine>> list();
 
-  /// Pulls the plug of a machine: everything in it ends at once.  What it had written is kept,
-  /// synced or not, since the host's memory keeps its power (README.md).
+  /// Kills the machine without a shutdown. Unsynced writes survive in the host's page cache.
   Result<void> power_off(const NodeId& node);
 
-  /// Presses the button, after a cut or a reboot of the host too.
+  /// Starts an existing machine, and restores the network and services after a reboot of the host.
   Result<Machine> start(const NodeId& node);
 
-  /// Joins this terminal to the machine; comes back only with an error or when it is left.
+  /// Attaches the terminal to the machine until the user detaches. May replace this process.
   Result<void> console(const NodeId& node);
 
-  /// This machine, its disk and its keys; the name keeps its address, and order() makes another.
-  /// One that is gone already is well.
+  /// Deletes the machine with its disk and keys. Idempotent. The node keeps its address, and
+  /// order() creates a new machine for it.
   Result<void> destroy(const NodeId& node);
 
-  /// All machines, disks, networks, keys and services of this cluster; only the cache stays.
-  /// Goes on where an earlier call ended.
+  /// Deletes the cluster's machines, disks, network, keys and services, but not the image cache. An
+  /// interrupted call can be repeated.
   Result<void> destroy_all();
 
  private:
@@ -66,9 +66,12 @@ class LocalProvider : public Provider {
   Result<void> assign_host_numbers(local::EnvironmentRecord& environment) const;
   Result<void> set_up_network(local::EnvironmentRecord& environment) const;
   Result<void> remove(const local::EnvironmentRecord& environment, const NodeId& node) const;
-  Result<Machine> ensure_running(const local::EnvironmentRecord& environment, const NodeId& node, bool may_create);
-  Machine to_machine(const local::EnvironmentRecord& environment, const local::MachineRecord& record) const;
-  std::unique_ptr<local::MachineDriver> make_driver(const local::EnvironmentRecord& environment) const;
+  Result<Machine> ensure_running(const local::EnvironmentRecord& environment, const NodeId& node,
+                                 bool may_create);
+  Machine to_machine(const local::EnvironmentRecord& environment,
+                     const local::MachineRecord& record) const;
+  std::unique_ptr<local::MachineDriver> make_driver(
+      const local::EnvironmentRecord& environment) const;
   local::DriverContext driver_context(const local::EnvironmentRecord& environment) const;
 
   const Config& config_;
@@ -77,7 +80,7 @@ class LocalProvider : public Provider {
   const local::StatePaths paths_;
 };
 
-/// $XDG_CACHE_HOME/skep, else ~/.cache/skep.
+/// Returns $XDG_CACHE_HOME/skep, or ~/.cache/skep if that variable is not set.
 std::string local_cache_directory();
 
 }  // namespace skep::coordinator

@@ -5,7 +5,7 @@
 namespace skep::coordinator::local {
 namespace {
 
-// Below 32768, where the kernel takes ports for outgoing connections.
+// Stay below the kernel's ephemeral port range, which starts at 32768.
 constexpr std::uint64_t kFirstPort = 20'000;
 constexpr std::uint64_t kPortRange = 10'000;
 
@@ -13,7 +13,7 @@ std::string hash_digits(const ClusterId& cluster, std::size_t count) {
   return fmt::format("{:016x}", hash_cluster_id(cluster)).substr(0, count);
 }
 
-/// The id itself where it is one, so that a person recognizes it.
+/// Returns `count` hex digits: a recognizable prefix of the ID if it is hex, otherwise of its hash.
 std::string short_id(const ClusterId& cluster, std::size_t count) {
   const bool hex = cluster.value.size() == 16 &&
                    cluster.value.find_first_not_of("0123456789abcdef") == std::string::npos;
@@ -35,9 +35,9 @@ ResourceNames resource_names(const ClusterId& cluster) {
   const std::string id = short_id(cluster, 8);
   return {.network_namespace = "skep-" + id,
           .host_interface = "sk-" + id,
-          // 239.192.0.0/14: for use within one organization (RFC 2365).
-          .multicast_group = fmt::format("239.{}.{}.{}", 192 + (number >> 16U) % 4, (number >> 8U) % 256,
-                               1 + number % 254),
+          // 239.192.0.0/14 is the organization-local scope (RFC 2365).
+          .multicast_group = fmt::format("239.{}.{}.{}", 192 + (number >> 16U) % 4,
+                                         (number >> 8U) % 256, 1 + number % 254),
           .first_port = static_cast<std::uint16_t>(kFirstPort + (number >> 20U) % kPortRange),
           .socket_directory = "/run/skep/" + id};
 }

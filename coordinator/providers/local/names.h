@@ -1,7 +1,4 @@
-// Names: what a cluster's local machines, network and ports are called; all from the cluster's id.
-// Pure.
-//
-// Two clusters on one computer share none of them.
+// Derives the names of a cluster's resources from its ID, so that clusters do not collide. Pure.
 
 #pragma once
 
@@ -13,25 +10,25 @@
 namespace skep::coordinator::local {
 
 struct ResourceNames {
-  std::string network_namespace;   // network namespace: "skep-1a2b3c4d"
-  std::string host_interface;  // of the veth pair, on the host: "sk-1a2b3c4d", 15 characters at most
-  std::string multicast_group;     // multicast group that vms talk through: "239.192.17.4"
-  std::uint16_t first_port = 0;  // where the search for free ports begins
-  std::string socket_directory;  // folder of sockets: "/run/skep/1a2b3c4d"; a socket's path has 107 characters
+  std::string network_namespace;  // Such as "skep-1a2b3c4d".
+  std::string host_interface;     // The host's end of the veth pair; at most 15 characters.
+  std::string multicast_group;    // Carries the private network of VMs.
+  std::uint16_t first_port = 0;   // Where the search for free ports starts.
+  std::string socket_directory;   // Under /run, because socket paths are limited to 107 bytes.
 };
 
 ResourceNames resource_names(const ClusterId& cluster);
 
-/// Of a machine, for cgroup and nspawn: "skep-1a2b3c4d-11".  `host` is its last address byte.
+/// Returns the cgroup and nspawn name, such as "skep-1a2b3c4d-11". `host` is the last address byte.
 std::string machine_name(const ClusterId& cluster, std::uint32_t host);
 
-/// Of its spare disk: "SK-1a2b-11".
+/// Returns the serial number of the machine's data disk, such as "SK-1a2b-11".
 std::string disk_serial(const ClusterId& cluster, std::uint32_t host);
 
-/// Locally administered (IEEE 802: second bit of the first byte).  `interface`: 0 or 1.
+/// Returns a locally administered MAC address for `interface` 0 or 1.
 std::string mac_address(const ClusterId& cluster, std::uint32_t host, std::uint32_t interface);
 
-/// FNV-1a of the id: the same on every computer.
+/// Returns the FNV-1a hash of the ID, which is the same on every computer.
 std::uint64_t hash_cluster_id(const ClusterId& cluster);
 
 }  // namespace skep::coordinator::local

@@ -31,7 +31,7 @@ sockaddr_in socket_address(const std::string& address, std::uint16_t port) {
   return name;
 }
 
-/// Runs each that is needed; the first that fails ends it.
+/// Runs commands in order, and skips the rest after the first failure.
 class CommandSequence {
  public:
   void run_unless(bool skip, const std::vector<std::string>& argv) {
@@ -61,15 +61,16 @@ Result<void> ensure_network(const ResourceNames& names, const Subnet& subnet) {
   CommandSequence steps;
   steps.run_unless(::access(namespace_path(names).c_str(), F_OK) == 0, {"ip", "netns", "add", net});
   steps.run_unless(tool_succeeds({"ip", "-n", net, "link", "show", "br0"}),
-             {"ip", "-n", net, "link", "add", "br0", "type", "bridge"});
-  steps.run_unless(tool_succeeds({"ip", "link", "show", interface}),
-             {"ip", "link", "add", interface, "type", "veth", "peer", "name", "up0", "netns", net});
+                   {"ip", "-n", net, "link", "add", "br0", "type", "bridge"});
+  steps.run_unless(
+      tool_succeeds({"ip", "link", "show", interface}),
+      {"ip", "link", "add", interface, "type", "veth", "peer", "name", "up0", "netns", net});
   steps.run({"ip", "-n", net, "link", "set", "lo", "up"});
   steps.run({"ip", "-n", net, "link", "set", "br0", "up"});
   steps.run({"ip", "-n", net, "link", "set", "up0", "master", "br0", "up"});
   steps.run({"ip", "addr", "replace", host, "dev", interface});
   steps.run({"ip", "link", "set", interface, "up"});
-  // A machine that boots is asked for every 100 ms, not every second.
+  // Retry ARP every 100 ms instead of every second, to reach a booting machine sooner.
   steps.run({"sysctl", "-q", "-w", "net.ipv4.neigh." + interface + ".retrans_time_ms=100"});
   return std::move(steps).result();
 }
@@ -77,9 +78,9 @@ Result<void> ensure_network(const ResourceNames& names, const Subnet& subnet) {
 Result<void> remove_network(const ResourceNames& names) {
   CommandSequence steps;
   steps.run_unless(!tool_succeeds({"ip", "link", "show", names.host_interface}),
-             {"ip", "link", "delete", names.host_interface});
+                   {"ip", "link", "delete", names.host_interface});
   steps.run_unless(::access(namespace_path(names).c_str(), F_OK) != 0,
-             {"ip", "netns", "delete", names.network_namespace});
+                   {"ip", "netns", "delete", names.network_namespace});
   return std::move(steps).result();
 }
 
@@ -93,7 +94,7 @@ Result<void> enter_network(const ResourceNames& names) {
 
 bool is_port_free(const std::string& address, std::uint16_t port) {
   const Descriptor probe(::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0));
-  // As servers do: connections that ended a moment ago do not keep it.
+  // Like the servers themselves, ignore connections in TIME_WAIT.
   const int on = 1;
   ::setsockopt(probe.get(), SOL_SOCKET, SO_REUSEADDR, &on, sizeof on);
   const sockaddr_in name = socket_address(address, port);
@@ -102,12 +103,14 @@ bool is_port_free(const std::string& address, std::uint16_t port) {
 }
 
 Result<std::uint16_t> find_free_port(const std::string& address, std::uint16_t first,
-                                const std::vector<std::uint16_t>& excluded) {
+                                     const std::vector<std::uint16_t>& excluded) {
   for (std::uint16_t i = 0; i < kMaxPortAttempts; ++i) {
     const auto port = static_cast<std::uint16_t>(first + i);
-    if (std::ranges::find(excluded, port) == excluded.end() && is_port_free(address, port)) return port;
+    if (std::ranges::find(excluded, port) == excluded.end() && is_port_free(address, port))
+      return port;
   }
-  return Error{Code::Unavailable, "no free port at " + address + " from " + std::to_string(first)};
+  return Error{Code::Unavailable,
+               "found no free port on " + address + ", starting at " + std::to_string(first)};
 }
 
 bool is_port_listening(const std::string& address, std::uint16_t port) {

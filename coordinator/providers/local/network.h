@@ -1,9 +1,8 @@
-// Network of container machines: a namespace with a bridge, and one pair of interfaces to the host.
+// The network of container machines: a bridge, connected to the host by a veth pair.
 //
-// The bridge lives in a namespace of its own, where neither the host's firewall
-// nor a Docker engine on it filters what machines say to one another.  No real
-// interface is touched, and no packet is forwarded: the host's end is where the
-// machines' world ends.
+// The bridge has its own network namespace, so the host's firewall and Docker daemon cannot filter
+// traffic between machines. No physical interface is touched, and nothing is forwarded beyond the
+// host.
 
 #pragma once
 
@@ -16,24 +15,25 @@
 
 namespace skep::coordinator::local {
 
-/// Networks that this computer has an address in or a route to.
+/// Returns the networks in which this computer has an address or to which it has a route.
 Result<std::vector<Subnet>> host_networks();
 
-/// Idempotent; the host gets `subnet`'s first address.
+/// Creates the namespace, bridge and veth pair. The host gets `subnet`'s first address. Idempotent.
 Result<void> ensure_network(const ResourceNames& names, const Subnet& subnet);
 
-/// Nothing of it is left.  Idempotent.
+/// Removes what ensure_network() created. Idempotent.
 Result<void> remove_network(const ResourceNames& names);
 
-/// This process goes into the namespace.
+/// Moves the calling process into the network namespace.
 Result<void> enter_network(const ResourceNames& names);
 
-/// A TCP port that nobody listens on at `address`, `first` or one of the next 512, none of `but`.
+/// Returns a free TCP port on `address` that is not in `excluded`. Tries 512 ports starting at
+/// `first`, then fails with Code::Unavailable.
 Result<std::uint16_t> find_free_port(const std::string& address, std::uint16_t first,
-                                const std::vector<std::uint16_t>& excluded);
+                                     const std::vector<std::uint16_t>& excluded);
 bool is_port_free(const std::string& address, std::uint16_t port);
 
-/// Whether somebody takes connections there.
+/// Returns whether a TCP connection to the port succeeds.
 bool is_port_listening(const std::string& address, std::uint16_t port);
 
 }  // namespace skep::coordinator::local

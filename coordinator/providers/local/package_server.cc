@@ -20,12 +20,13 @@ namespace skep::coordinator::local {
 namespace {
 
 constexpr std::uint16_t kTimePort = 123;
-// A machine asks on one connection or two, so 16 machines are served at once.
+// A machine opens up to two connections, so this serves 16 machines at once.
 constexpr std::size_t kThreads = 32;
 constexpr std::size_t kChunkSize = 256U << 10U;
 constexpr std::size_t kMaxRequestsPerConnection = 1000;
 
-/// "/./Packages" as apt asks for it; only names without a folder are served.
+/// Returns the file name in a request such as apt's "/./Packages", or "" for hidden files and paths
+/// with a directory.
 std::string file_name(std::string_view path) {
   if (path.starts_with("/./")) path.remove_prefix(2);
   if (!path.starts_with('/')) return "";
@@ -35,18 +36,19 @@ std::string file_name(std::string_view path) {
   return plain ? std::string(path) : "";
 }
 
-/// In pieces: packages have 150 MB, and several machines ask for the same one at once.
+/// Files are streamed because packages reach 150 MB and several machines fetch them at once.
 bool send_chunk(const std::string& path, std::size_t offset, std::size_t length,
                 httplib::DataSink& sink) {
   const Descriptor file(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
   if (!file.is_open()) return false;
   std::string chunk(std::min(length, kChunkSize), '\0');
-  const ssize_t bytes_read = ::pread(file.get(), chunk.data(), chunk.size(), static_cast<off_t>(offset));
+  const ssize_t bytes_read =
+      ::pread(file.get(), chunk.data(), chunk.size(), static_cast<off_t>(offset));
   return bytes_read > 0 && sink.write(chunk.data(), static_cast<std::size_t>(bytes_read));
 }
 
 void serve_file(const std::string& directory, const httplib::Request& request,
-            httplib::Response& response) {
+                httplib::Response& response) {
   const std::string name = file_name(request.path);
   const std::string path = directory + "/" + name;
   struct stat file {};
@@ -71,11 +73,11 @@ void serve_time(const std::string& address) {
   name.sin_family = AF_INET;
   name.sin_port = htons(kTimePort);
   ::inet_pton(AF_INET, address.c_str(), &name.sin_addr);
-  // Several clusters' machines ask at 127.0.0.1; all depots tell the same time.
+  // VM clusters all use 127.0.0.1 and can share the port, since any server gives the same time.
   const int on = 1;
   ::setsockopt(socket.get(), SOL_SOCKET, SO_REUSEPORT, &on, sizeof on);
   if (::bind(socket.get(), reinterpret_cast<const sockaddr*>(&name), sizeof name) != 0) {
-    std::perror("skep: time is not served, somebody else has the port");
+    std::perror("skep: cannot serve time on UDP port 123");
     return;
   }
   const SystemClock clock;
@@ -84,9 +86,10 @@ void serve_time(const std::string& address) {
     sockaddr_in from{};
     socklen_t size = sizeof from;
     const ssize_t bytes_read = ::recvfrom(socket.get(), buffer.data(), buffer.size(), 0,
-                                   reinterpret_cast<sockaddr*>(&from), &size);
+                                          reinterpret_cast<sockaddr*>(&from), &size);
     if (bytes_read < 0) continue;
-    const auto reply = sntp_response({buffer.data(), static_cast<std::size_t>(bytes_read)}, clock.now().utc);
+    const auto reply =
+        sntp_response({buffer.data(), static_cast<std::size_t>(bytes_read)}, clock.now().utc);
     if (!reply) continue;
     ::sendto(socket.get(), reply->data(), reply->size(), 0,
              reinterpret_cast<const sockaddr*>(&from), size);
@@ -95,7 +98,8 @@ void serve_time(const std::string& address) {
 
 }  // namespace
 
-int run_package_server(const std::string& directory, const std::string& address, std::uint16_t port) {
+int run_package_server(const std::string& directory, const std::string& address,
+                       std::uint16_t port) {
   httplib::Server server;
   server.new_task_queue = [] { return new httplib::ThreadPool(kThreads); };
   server.set_keep_alive_max_count(kMaxRequestsPerConnection);
@@ -104,7 +108,7 @@ int run_package_server(const std::string& directory, const std::string& address,
     serve_file(directory, request, response);
   });
   if (!server.bind_to_port(address, port)) {
-    std::fprintf(stderr, "skep: %s:%u: cannot listen there\n", address.c_str(), port);
+    std::fprintf(stderr, "skep: cannot listen on %s:%u\n", address.c_str(), port);
     return 1;
   }
   std::thread(serve_time, address).detach();

@@ -1,4 +1,4 @@
-// The depot's server: packages over HTTP, and the time, for the machines of one cluster.
+// Serves packages (HTTP) and time (SNTP) to the local machines of one cluster.
 
 #pragma once
 
@@ -7,9 +7,10 @@
 
 namespace skep::coordinator::local {
 
-/// What `skep local-depot FOLDER ADDRESS PORT` does: serves the files of `folder` (a flat package
-/// repository) at `address` alone, and the time at its UDP port 123 where that is free.  Runs until
-/// it is ended.  Gives the exit status; words go to stderr.
-int run_package_server(const std::string& directory, const std::string& address, std::uint16_t port);
+/// Implements `skep local-package-server`. Serves the flat apt repository in `directory` on
+/// `address`, and SNTP if UDP port 123 is free. Runs until it is killed. On failure, prints to
+/// stderr and returns a non-zero exit status.
+int run_package_server(const std::string& directory, const std::string& address,
+                       std::uint16_t port);
 
 }  // namespace skep::coordinator::local

@@ -15,7 +15,7 @@
 namespace skep::coordinator::local {
 namespace {
 
-/// Empty once the process has ended, be it in the middle of this read (ESRCH).
+/// Returns "" if the process has exited, even during the read (ESRCH).
 std::string proc_file(int process, const char* name) {
   auto text = read_file("/proc/" + std::to_string(process) + "/" + name);
   return text && *text ? std::move(**text) : std::string{};
@@ -34,7 +34,7 @@ std::vector<int> all_processes() {
 
 int parent_process(int process) {
   const std::string stat = proc_file(process, "stat");
-  // "pid (name) state ppid": the name may hold anything, so from its last bracket on.
+  // The format is "pid (name) state ppid". The name may itself contain parentheses.
   const auto bracket = stat.rfind(") ");
   if (bracket == std::string::npos || bracket + 4 >= stat.size()) return 0;
   return parse_leading_integer<int>(stat.substr(bracket + 4)).value_or(0);
@@ -72,14 +72,14 @@ Result<void> kill_all(const ArgvMatcher& matches) {
   const bool gone = poll_until(kStopTimeout, [&] {
     const auto process = find_process(matches);
     if (!process) return true;
-    // The number may have been used again since: the descriptor first, then the question once more.
+    // The PID may have been reused, so pin the process with a pidfd and then match it again.
     const Descriptor pidfd(static_cast<int>(::syscall(SYS_pidfd_open, *process, 0)));
     if (pidfd.is_open() && matches(process_argv(*process))) {
       ::syscall(SYS_pidfd_send_signal, pidfd.get(), SIGKILL, nullptr, 0);
     }
     return false;
   });
-  if (!gone) return Error{Code::TimedOut, "a process does not end"};
+  if (!gone) return Error{Code::TimedOut, "timed out waiting for a killed process to exit"};
   return {};
 }
 

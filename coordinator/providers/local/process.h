@@ -1,4 +1,4 @@
-// Processes of this computer, known by their whole argument vector and never by a number alone.
+// Finds and kills processes by their arguments, which unlike a stored PID cannot go stale.
 
 #pragma once
 
@@ -14,21 +14,20 @@ namespace skep::coordinator::local {
 
 using ArgvMatcher = std::function<bool(const std::vector<std::string>& argv)>;
 
-/// The lowest process id whose arguments are it.  Nothing where none runs.
+/// Returns the PID of the first matching process, or nullopt if there is none.
 std::optional<int> find_process(const ArgvMatcher& matches);
 
-/// Of a process, from /proc; empty once it has ended.
+/// Returns the arguments of a process, or an empty vector if it has exited.
 std::vector<std::string> process_argv(int process);
 
-/// Its children, in the order of their ids.
+/// Returns the PIDs of a process's direct children.
 std::vector<int> child_processes(int process);
 
-/// SIGKILL to every process that is it, through a descriptor that cannot come to mean another one;
-/// comes back when all are gone.  Code::TimedOut.
+/// Sends SIGKILL to every matching process and waits until all have exited. Safe against PID reuse.
+/// Fails with Code::TimedOut if one remains.
 Result<void> kill_all(const ArgvMatcher& matches);
 
-/// Comes back when these ids are free, or at the limit: a dead process stays in the table until its
-/// parent, or process 1 for it, has taken note.
+/// Waits until none of `processes` is a zombie, or until `timeout`.
 void wait_until_reaped(const std::vector<int>& processes, Duration timeout);
 
 }  // namespace skep::coordinator::local

@@ -107,9 +107,9 @@ Result<std::optional<EnvironmentRecord>> load_environment(const StatePaths& path
   if (!environment) return std::move(environment).error().within(paths.environment());
   if (environment->state_directory != paths.state) {
     return refusal(Reason::StateDirectoryCopied,
-                   paths.state + " is a copy: its machines stand in " + environment->state_directory +
-                       "; run skep there. Where that folder was moved here for good, "
-                       "say so as state_directory in " +
+                   paths.state + " is a copy of " + environment->state_directory +
+                       "; run skep in the original location or, if you moved the directory, update "
+                       "state_directory in " +
                        paths.environment());
   }
   return std::optional(std::move(*environment));

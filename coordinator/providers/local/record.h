@@ -1,4 +1,4 @@
-// Records: what is remembered of the ground and of each machine, as JSON in the state folder.
+// The local provider's persistent state, stored as JSON files in the state directory.
 
 #pragma once
 
@@ -16,22 +16,23 @@ namespace skep::coordinator::local {
 /// `local/environment.json`: what all machines of the cluster share.
 struct EnvironmentRecord {
   ClusterId cluster;
-  std::string state_directory;    // the state folder that the machines were made from
-  std::string machine_kind;    // "container" or "vm": all machines of a cluster are alike
-  std::string subnet;  // "10.77.3.0/24"
+  std::string state_directory;  // Where the machines were created; used to detect a copy.
+  std::string machine_kind;     // "container" or "vm".
+  std::string subnet;           // Such as "10.77.3.0/24".
   std::uint16_t package_server_port = 0;
   std::uint16_t registry_port = 0;
-  std::uint16_t multicast_port = 0;           // of the multicast group (vm)
-  std::map<NodeId, std::uint32_t> host_numbers;  // last byte of each node's address; never given twice
+  std::uint16_t multicast_port = 0;  // VMs only.
+  /// The last byte of each node's address. A number is never given to another node.
+  std::map<NodeId, std::uint32_t> host_numbers;
   bool operator==(const EnvironmentRecord&) const = default;
 };
 
-/// `machines/NODE/machine.json`: written when the machine is born whole.
+/// `machines/NODE/machine.json`: first written when all of the machine's files exist.
 struct MachineRecord {
   NodeId node;
-  std::string base_image;      // what it stands on: resolved once, at birth
-  std::string host_key;  // "ssh-ed25519 AAAA..."
-  std::string loop_device;      // container: "/dev/loop3"; given anew at each start
+  std::string base_image;   // The image's path, with symlinks resolved at creation.
+  std::string host_key;     // Such as "ssh-ed25519 AAAA...".
+  std::string loop_device;  // Containers only. Assigned at each start.
   std::uint16_t ssh_port = 22;
   bool operator==(const MachineRecord&) const = default;
 };
@@ -44,9 +45,9 @@ std::string encode_machine(const MachineRecord& machine);
 Result<EnvironmentRecord> decode_environment(std::string_view text);
 Result<MachineRecord> decode_machine(std::string_view text);
 
-/// Where everything lies under the state folder.
+/// The local provider's paths in the state directory.
 struct StatePaths {
-  std::string state;  // absolute: it stands in the arguments of what is started
+  std::string state;  // Must be absolute, because it appears in process arguments.
 
   std::string local() const { return state + "/local"; }
   std::string environment() const { return local() + "/environment.json"; }
@@ -57,8 +58,9 @@ struct StatePaths {
   std::string record(const NodeId& node) const { return machine(node) + "/machine.json"; }
 };
 
-/// Nothing where there is none.  Code::Refused: the folder is a copy of the one that its machines
-/// stand in; what is done to them here would be done to those.
+/// The load functions return nullopt if there is no record. load_environment() fails with
+/// Reason::StateDirectoryCopied in a copied directory, where commands would affect the original's
+/// machines.
 Result<std::optional<EnvironmentRecord>> load_environment(const StatePaths& paths);
 Result<std::optional<MachineRecord>> load_machine(const StatePaths& paths, const NodeId& node);
 Result<void> save_environment(const StatePaths& paths, const EnvironmentRecord& environment);

@@ -34,11 +34,11 @@ Result<void> wait_until_listening(const Service& service, const std::string& add
     listening = is_port_listening(address, service.port);
     return listening || !find_process(service.matches);
   });
-  // Somebody else's answer is not ours.
+  // If our process has exited, another program is listening on the port.
   if (listening && find_process(service.matches)) return {};
   return Error{Code::Unavailable, service.name + " at " + address + ":" +
                                       std::to_string(service.port) +
-                                      " does not answer: " + log_tail(service.log)};
+                                      " is not accepting connections: " + log_tail(service.log)};
 }
 
 std::string settings_path(const StatePaths& paths) {
@@ -51,7 +51,7 @@ Result<void> check_cache(const std::string& cache) {
   for (const char* part :
        {"/node/rootfs", "/node/vm", "/repo/InRelease", "/repo/skep.gpg", "/registry/docker"}) {
     if (::access((cache + part).c_str(), R_OK) == 0) continue;
-    return Error{Code::NotFound, cache + part + " is missing; packaging/images/build makes it"};
+    return Error{Code::NotFound, cache + part + " is missing; run packaging/images/build"};
   }
   return {};
 }
@@ -68,10 +68,14 @@ Result<void> start_services(const DriverContext& context) {
   const std::string settings = settings_path(context.paths);
   const std::string text =
       registry_settings(context.cache + "/registry", address, environment.registry_port);
-  const Service packages{
-      "package depot", package_server_argv(context.program, context.cache + "/repo", address, environment.package_server_port),
-      [&](const auto& argv) { return is_package_server(argv, address, environment.package_server_port); },
-      environment.package_server_port, context.paths.local() + "/depot.log"};
+  const Service packages{"package server",
+                         package_server_argv(context.program, context.cache + "/repo", address,
+                                             environment.package_server_port),
+                         [&](const auto& argv) {
+                           return is_package_server(argv, address, environment.package_server_port);
+                         },
+                         environment.package_server_port,
+                         context.paths.local() + "/package-server.log"};
   const Service registry{"registry", registry_argv(settings),
                          [&](const auto& argv) { return is_registry_of(argv, settings); },
                          environment.registry_port, context.paths.local() + "/registry.log"};
@@ -85,9 +89,10 @@ Result<void> start_services(const DriverContext& context) {
 
 Result<void> stop_services(const StatePaths& paths, const EnvironmentRecord& environment) {
   const std::string address = services_listen_address(environment);
-  auto stopped =
-      kill_all([&](const auto& argv) { return is_package_server(argv, address, environment.package_server_port); });
-  if (!stopped) return std::move(stopped).error().within("package depot");
+  auto stopped = kill_all([&](const auto& argv) {
+    return is_package_server(argv, address, environment.package_server_port);
+  });
+  if (!stopped) return std::move(stopped).error().within("package server");
   const std::string settings = settings_path(paths);
   stopped = kill_all([&](const auto& argv) { return is_registry_of(argv, settings); });
   if (!stopped) return std::move(stopped).error().within("registry");

@@ -1,4 +1,4 @@
-// Depot: what the machines fetch packages and images from, heard by them alone.
+// Starts and stops the package server and image registry that local machines use.
 
 #pragma once
 
@@ -9,16 +9,16 @@
 
 namespace skep::coordinator::local {
 
-/// Code::NotFound: the cache lacks a part, with what makes it.
+/// Fails with Code::NotFound if the `cache` directory lacks an image or the package repository.
 Result<void> check_cache(const std::string& cache);
 
-/// Where it listens: the host's end of the machines' network, or the loopback that vms reach.
+/// Returns the host's address in the containers' network, or 127.0.0.1 for VMs.
 std::string services_listen_address(const EnvironmentRecord& environment);
 
-/// Starts package server and registry where they do not run, and waits until they take connections.
+/// Starts any service that is not running, and waits until both accept connections.
 Result<void> start_services(const DriverContext& context);
 
-/// Both end.  Idempotent.
+/// Kills both services. Idempotent.
 Result<void> stop_services(const StatePaths& paths, const EnvironmentRecord& environment);
 
 }  // namespace skep::coordinator::local

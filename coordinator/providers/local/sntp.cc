@@ -10,8 +10,7 @@ constexpr std::size_t kPacketSize = 48;
 constexpr std::uint64_t kFrom1900To1970 = 2'208'988'800;
 constexpr unsigned kClient = 3;
 constexpr unsigned kServer = 4;
-// As if from a clock that is right: these machines shall agree with this computer, whatever it
-// says.
+// Claim to be synchronized: the machines should follow this computer's clock even if it is wrong.
 constexpr char kStratum = 2;
 constexpr char kPrecision = -20;  // 2^-20 s
 constexpr std::size_t kReference = 16;
@@ -44,7 +43,7 @@ std::optional<std::string> sntp_response(std::string_view request, Utc now) {
   response[2] = request[2];
   response[3] = kPrecision;
   put_time(response, kReference, now);
-  // The client finds its own question again by the time that it sent.
+  // The client matches the response by its own transmit timestamp.
   std::copy_n(request.begin() + static_cast<std::ptrdiff_t>(kTransmit), 8,
               response.begin() + static_cast<std::ptrdiff_t>(kOriginate));
   put_time(response, kReceive, now);

@@ -1,4 +1,4 @@
-// SNTP: the answer of a time server to one question (RFC 5905).  Pure.
+// A minimal SNTP server (RFC 5905). Pure.
 
 #pragma once
 
@@ -10,7 +10,7 @@
 
 namespace skep::coordinator::local {
 
-/// Nothing: not a question of a client.
+/// Returns the response packet, or nullopt if `request` is not a version 3 or 4 client request.
 std::optional<std::string> sntp_response(std::string_view request, Utc now);
 
 }  // namespace skep::coordinator::local

@@ -11,12 +11,12 @@ namespace skep::coordinator::local {
 namespace {
 
 constexpr std::uint32_t kPoolBase = 10U << 24U;
-// From 10.20.0.0 on: below lie QEMU's own 10.0.2.0/24 and the pool of Docker's swarm overlays.
+// A block is a /24. Start at 10.20.0.0, above QEMU's 10.0.2.0/24 and Docker Swarm's first overlays.
 constexpr std::uint32_t kFirstBlock = 20U * 256U;
 constexpr std::uint32_t kBlockCount = 230U * 256U;
 constexpr std::uint32_t kMaxCandidates = 512;
-constexpr std::uint32_t kStep =
-    7919;  // prime to kThirds: candidates lie far apart, none comes twice
+// Coprime to kBlockCount, so candidates are far apart and never repeat.
+constexpr std::uint32_t kStep = 7919;
 constexpr int kMinPrefix = 16;
 constexpr int kMaxPrefix = 24;
 
@@ -32,7 +32,7 @@ std::vector<Subnet> parse_routes(std::string_view routes) {
   std::vector<Subnet> networks;
   while (!routes.empty()) {
     const auto end = std::min(routes.find('\n'), routes.size());
-    // "10.0.0.0/24 dev eth0 ...", "local 10.0.0.1 dev eth0 ...": the first that is a network.
+    // Take the first address or subnet, as in "10.0.0.0/24 dev eth0" or "local 10.0.0.1 dev eth0".
     for (const std::string_view word : split_fields(routes.substr(0, end))) {
       if (word == "default") break;
       const bool has_prefix = word.find('/') != std::string_view::npos;
@@ -54,20 +54,20 @@ Result<Subnet> choose_subnet(const ClusterId& cluster, const std::vector<Subnet>
     if (find_overlap(candidate, taken) == nullptr) return candidate;
   }
   return Error{Code::Unavailable,
-               "no free subnet in 10.0.0.0/8 for local machines; write local.subnet"};
+               "found no free subnet in 10.0.0.0/8; set local.subnet in skep.yaml"};
 }
 
 Result<Subnet> check_subnet(std::string_view desired, const std::vector<Subnet>& taken) {
   auto subnet = parse_subnet(desired);
   if (!subnet) return std::move(subnet).error().within("local.subnet");
   if (subnet->prefix < kMinPrefix || subnet->prefix > kMaxPrefix) {
-    return Error{Code::Invalid,
-                 "local.subnet: " + std::string(desired) + ": a length from /16 to /24 is needed"};
+    return Error{Code::Invalid, "local.subnet: " + std::string(desired) +
+                                    " must have a prefix length between /16 and /24"};
   }
   if (const Subnet* other = find_overlap(*subnet, taken)) {
-    return refusal(Reason::SubnetOverlap, "local.subnet: " + std::string(desired) +
-                                              " overlaps with " + to_string(*other) +
-                                              ", which this computer has");
+    return refusal(Reason::SubnetOverlap,
+                   "local.subnet: " + std::string(desired) + " overlaps with " + to_string(*other) +
+                       ", which this computer already uses; choose a different subnet");
   }
   return subnet;
 }

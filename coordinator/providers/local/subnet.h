@@ -1,4 +1,4 @@
-// Subnet choice: a private network that nothing on this computer has yet.  Pure.
+// Chooses a subnet for local machines that does not conflict with this computer's networks. Pure.
 
 #pragma once
 
@@ -12,17 +12,18 @@
 
 namespace skep::coordinator::local {
 
-/// All networks named in `ip -4 route show table all`, the addresses of this host among them.
+/// Returns the destinations in the output of `ip -4 route show table all`, except default routes.
 std::vector<Subnet> parse_routes(std::string_view routes);
 
-/// 10.x.y.0/24, the first candidate of this cluster that overlaps with none of `taken`.
-/// Code::Unavailable after 512 candidates.
+/// Returns a /24 in 10.0.0.0/8 that overlaps none of `taken`. The order of candidates depends only
+/// on `cluster`. Fails with Code::Unavailable after 512 candidates.
 Result<Subnet> choose_subnet(const ClusterId& cluster, const std::vector<Subnet>& taken);
 
-/// As the operator wrote it.  Code::Refused: taken, with by whom.  Code::Invalid: not a /24 to /16.
+/// Parses the local.subnet setting. Fails with Code::Invalid unless it is a /16 to /24, and with
+/// Reason::SubnetOverlap if it overlaps one of `taken`.
 Result<Subnet> check_subnet(std::string_view desired, const std::vector<Subnet>& taken);
 
-/// "10.77.3.11".
+/// Returns the address at offset `host` in `subnet`, such as "10.77.3.11".
 std::string address_in(const Subnet& subnet, std::uint32_t host);
 
 }  // namespace skep::coordinator::local

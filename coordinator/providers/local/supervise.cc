@@ -22,7 +22,7 @@
 namespace skep::coordinator::local {
 namespace {
 
-// What nspawn ends with under --keep-unit when the machine asked for a reboot (EXIT_FORCE_RESTART).
+// With --keep-unit, nspawn exits with this status when the machine reboots (EXIT_FORCE_RESTART).
 constexpr int kRebootStatus = 133;
 
 constexpr const char* kNspawnDirectory = "/run/systemd/nspawn";
@@ -40,7 +40,7 @@ Result<void> mount_on(const char* source, const std::string& target, const char*
   return {};
 }
 
-/// A colon parts the layers of an overlay, a comma its options.
+/// Escapes the characters that separate overlayfs layers (colon) and options (comma).
 std::string escape_overlay_path(const std::string& path) {
   std::string out;
   for (const char c : path) {
@@ -50,26 +50,28 @@ std::string escape_overlay_path(const std::string& path) {
   return out;
 }
 
-/// Nothing mounted here is seen outside; it all goes with the last process.
+/// These mounts are private to the namespace and vanish with its last process.
 Result<void> mount_file_systems(const CgroupTree& tree, const std::string& directory,
-                         const std::string& base) {
-  // sysfs shows the network namespace of whoever mounted it, and nspawn looks there for its bridge.
+                                const std::string& base) {
+  // Remount sysfs to show our network namespace, where nspawn looks for the bridge.
   auto result = mount_on("sysfs", "/sys", "sysfs", MS_NOSUID | MS_NODEV | MS_NOEXEC);
   if (result) result = tree.mount_at("/sys/fs/cgroup");
-  // Locks and folders of an nspawn that is killed would stay there.
+  // Use a tmpfs so that a killed nspawn leaves no locks or directories on the host.
   if (result) result = make_directory(kNspawnDirectory);
-  if (result) result = mount_on("tmpfs", kNspawnDirectory, "tmpfs", MS_NOSUID | MS_NODEV, "mode=0755");
+  if (result)
+    result = mount_on("tmpfs", kNspawnDirectory, "tmpfs", MS_NOSUID | MS_NODEV, "mode=0755");
   if (result) {
     result = mount_on("overlay", directory + "/root", "overlay", 0,
-                    "lowerdir=" + escape_overlay_path(base) + ",upperdir=" + escape_overlay_path(directory + "/upper") +
-                        ",workdir=" + escape_overlay_path(directory + "/work"));
+                      "lowerdir=" + escape_overlay_path(base) +
+                          ",upperdir=" + escape_overlay_path(directory + "/upper") +
+                          ",workdir=" + escape_overlay_path(directory + "/work"));
   }
   return result;
 }
 
-/// Boots it once; gives how nspawn ended.
+/// Boots the machine once and returns nspawn's exit status.
 Result<int> boot(const CgroupTree& tree, const std::string& group, const Argv& argv) {
-  // Groups of an earlier boot; nspawn wants to be alone in its own.
+  // Remove the previous boot's cgroups, because nspawn needs an empty one.
   auto removed = tree.remove(group);
   if (!removed) return std::move(removed).error();
   auto created = tree.create(group);
@@ -106,7 +108,7 @@ Result<Records> read_records(const StatePaths& state, const NodeId& node) {
 }
 
 Result<int> run_machine(const std::string& directory) {
-  // Two of one machine would write to one disk.
+  // Two supervisors for one machine would write to the same disk.
   auto lock = FileLock::try_acquire(directory + "/runs");
   if (!lock) return std::move(lock).error();
   const std::string machines = directory.substr(0, directory.rfind('/'));

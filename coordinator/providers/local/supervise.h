@@ -1,4 +1,4 @@
-// Supervisor of one container: the process that a container machine hangs on.
+// The supervisor process that runs one container machine.
 
 #pragma once
 
@@ -6,9 +6,9 @@
 
 namespace skep::coordinator::local {
 
-/// What `skep local-machine FOLDER` does: enters the cluster's network, mounts the machine's root
-/// in a mount namespace of its own, boots it, and boots it again when it asks for a reboot.  Comes
-/// back when the machine is off.  Gives the exit status; words go to stderr.
+/// Implements `skep local-machine DIRECTORY`. Enters the cluster's network, mounts the machine's
+/// root in a private mount namespace, and boots it, again after each reboot. Returns the exit
+/// status once the machine is off. Errors go to stderr.
 int supervise(const std::string& directory);
 
 }  // namespace skep::coordinator::local

@@ -17,9 +17,9 @@
 namespace skep::coordinator::local {
 namespace {
 
-constexpr char kDetachKey = 0x1d;  // Ctrl-], as telnet has it
+constexpr char kDetachKey = 0x1d;  // Ctrl-], as in telnet.
 
-/// Keys go to the machine as they are typed.
+/// Keeps the terminal in raw mode for its lifetime.
 class RawTerminal {
  public:
   RawTerminal() {
@@ -36,7 +36,7 @@ class RawTerminal {
   termios saved_{};
 };
 
-/// False: an end was reached, or the key to leave was typed.
+/// Copies available input. Returns false at end of file, on an error or on the detach key.
 bool forward_bytes(int from, int to, bool from_keyboard) {
   std::array<char, 4096> buffer;
   const ssize_t bytes_read = ::read(from, buffer.data(), buffer.size());
@@ -52,14 +52,14 @@ Result<void> attach_terminal(const std::string& socket_path) {
   sockaddr_un name{};
   name.sun_family = AF_UNIX;
   if (socket_path.size() >= sizeof name.sun_path) {
-    return Error{Code::Invalid, socket_path + ": too long for a socket"};
+    return Error{Code::Invalid, socket_path + ": the socket path is too long"};
   }
   std::memcpy(name.sun_path, socket_path.c_str(), socket_path.size());
   const Descriptor machine(::socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0));
   if (::connect(machine.get(), reinterpret_cast<const sockaddr*>(&name), sizeof name) != 0) {
     return Error{Code::Unavailable, socket_path + ": " + std::strerror(errno)};
   }
-  std::fputs("Ctrl-] leaves the console.\n", stderr);
+  std::fputs("Press Ctrl-] to leave the console.\n", stderr);
   const RawTerminal raw;
   std::array<pollfd, 2> fds{pollfd{STDIN_FILENO, POLLIN, 0}, pollfd{machine.get(), POLLIN, 0}};
   for (;;) {

@@ -1,4 +1,4 @@
-// Terminal: joins the one we run in to a machine's serial console.
+// Connects the user's terminal to a VM's serial console.
 
 #pragma once
 
@@ -8,7 +8,7 @@
 
 namespace skep::coordinator::local {
 
-/// Until the machine ends or Ctrl-] is typed.  The terminal is put back as it was.
+/// Blocks until the VM exits or the user types Ctrl-], then restores the terminal's settings.
 Result<void> attach_terminal(const std::string& socket_path);
 
 }  // namespace skep::coordinator::local

@@ -10,12 +10,11 @@
 namespace skep::coordinator::local {
 namespace {
 
-/// One of the host's tools (ip, losetup, ssh-keygen, qemu-img): tens of milliseconds on an idle
-/// machine; the limit of an agent's quick look.
+/// ip, losetup, ssh-keygen and qemu-img take tens of milliseconds on an idle machine.
 constexpr Duration kToolTimeout{10'000};
-/// What has no event (a process's end, a port, a loop device let go) is looked at so often.
+/// For changes without a notification, such as a port opening or a loop device being released.
 constexpr Duration kPollInterval{20};
-/// Another command that holds a machine's lock gives birth to it or cuts it.
+/// Long enough for another command to finish creating or stopping a machine.
 constexpr Duration kLockTimeout{60'000};
 
 std::string last_output_line(const ProcessResult& result) {
@@ -32,8 +31,8 @@ Result<std::string> run_tool(const std::vector<std::string>& argv) {
   if (result->status == 0) return std::move(result->out);
   std::string line;
   for (const auto& word : argv) line += (line.empty() ? "" : " ") + word;
-  return Error{Code::Unavailable,
-               line + ": " + last_output_line(*result) + " (exit " + std::to_string(result->status) + ")"};
+  return Error{Code::Unavailable, line + ": " + last_output_line(*result) + " (exit " +
+                                      std::to_string(result->status) + ")"};
 }
 
 bool tool_succeeds(const std::vector<std::string>& argv) {

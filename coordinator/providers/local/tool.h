@@ -1,4 +1,4 @@
-// Tool: runs one of the host's programs to its end; and waiting for what has no event.
+// Helpers for running the host's command-line tools and for polling.
 
 #pragma once
 
@@ -12,21 +12,22 @@
 
 namespace skep::coordinator::local {
 
-/// A killed machine is gone within milliseconds, unless it hangs in a slow disk's write.
+/// A killed machine exits within milliseconds, unless it is blocked writing to a slow disk.
 inline constexpr Duration kStopTimeout{20'000};
-/// From start to the first sign of life of what was started here: nspawn, QEMU, depot, registry.
+/// How long nspawn, QEMU, the package server or the registry may take to start.
 inline constexpr Duration kStartTimeout{10'000};
 
-/// What it printed.  An exit status that is not 0 is an error with its last words.
+/// Runs a command for up to 10 s and returns its stdout. If it exits with a non-zero status, fails
+/// with Code::Unavailable and the last line of its output.
 Result<std::string> run_tool(const std::vector<std::string>& argv);
 
-/// Only whether it ended with 0; for looks.
+/// Runs a command and returns whether it exited with status 0.
 bool tool_succeeds(const std::vector<std::string>& argv);
 
-/// Asks again until it is so; false: not within `limit`.
+/// Polls until `condition` holds. Returns false if `timeout` passes first.
 bool poll_until(Duration timeout, const std::function<bool()>& condition);
 
-/// Waits for a lock that another command holds.  Code::Unavailable after kLocalLock.
+/// Acquires the file lock. Fails with Code::Unavailable if another process holds it for a minute.
 Result<FileLock> wait_for_lock(const std::string& path);
 
 }  // namespace skep::coordinator::local

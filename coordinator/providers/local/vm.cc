@@ -1,4 +1,4 @@
-// Virtual machines: QEMU with a kernel of its own, so that partitions, LVM and boot are real.
+// The VM driver. QEMU runs a separate kernel, so partitions, LVM and booting are real.
 
 #include <fmt/format.h>
 #include <unistd.h>
@@ -10,8 +10,8 @@
 #include "coordinator/providers/local/argv.h"
 #include "coordinator/providers/local/console.h"
 #include "coordinator/providers/local/disk.h"
-#include "coordinator/providers/local/kvm.h"
 #include "coordinator/providers/local/driver.h"
+#include "coordinator/providers/local/kvm.h"
 #include "coordinator/providers/local/names.h"
 #include "coordinator/providers/local/network.h"
 #include "coordinator/providers/local/process.h"
@@ -25,7 +25,8 @@ constexpr const char* kLoopback = "127.0.0.1";
 
 class VmDriver : public MachineDriver {
  public:
-  explicit VmDriver(const DriverContext& context) : context_(context), names_(resource_names(context.environment.cluster)) {}
+  explicit VmDriver(const DriverContext& context)
+      : context_(context), names_(resource_names(context.environment.cluster)) {}
 
   Result<MachineRecord> create(const NodeId& node) override {
     const std::string directory = context_.paths.machine(node);
@@ -37,17 +38,19 @@ class VmDriver : public MachineDriver {
     auto identity = make_identity(context_, node);
     if (!identity) return std::move(identity).error();
     const VmNetwork network{.nat_mac = mac(node, 0),
-                      .private_mac = mac(node, 1),
-                      .time_server = host_address_for_machines(context_.environment)};
+                            .private_mac = mac(node, 1),
+                            .time_server = host_address_for_machines(context_.environment)};
     auto seed = replace_file(directory + "/seed.tar", make_tar(vm_files(*identity, network)), 0600);
     if (!seed) return std::move(seed).error();
     auto root = run_tool({"qemu-img", "create", "-q", "-f", "qcow2", "-F", "raw", "-b",
-                      base.string() + "/disk.ext4", directory + "/root.qcow2"});
+                          base.string() + "/disk.ext4", directory + "/root.qcow2"});
     if (!root) return std::move(root).error();
     auto disk = ensure_disk(directory + "/disk.img", context_.config.disk);
     if (!disk) return std::move(disk).error();
-    return MachineRecord{
-        .node = node, .base_image = base.string(), .host_key = identity->host_key_public, .ssh_port = 0};
+    return MachineRecord{.node = node,
+                         .base_image = base.string(),
+                         .host_key = identity->host_key_public,
+                         .ssh_port = 0};
   }
 
   Result<MachineRecord> start(MachineRecord machine) override {
@@ -57,10 +60,10 @@ class VmDriver : public MachineDriver {
     auto created = make_directory(names_.socket_directory, 0700);
     if (!created) return std::move(created).error();
     const std::uint32_t host = host_number(context_, machine.node);
-    // The former one if it is still free: an operator may have noted it.
+    // Keep the previous SSH port if it is free, because the operator may be relying on it.
     if (machine.ssh_port == 0 || !is_port_free(kLoopback, machine.ssh_port)) {
-      auto port =
-          find_free_port(kLoopback, static_cast<std::uint16_t>(names_.first_port + host), reserved_ports());
+      auto port = find_free_port(kLoopback, static_cast<std::uint16_t>(names_.first_port + host),
+                                 reserved_ports());
       if (!port) return std::move(port).error();
       machine.ssh_port = *port;
     }
@@ -76,7 +79,8 @@ class VmDriver : public MachineDriver {
       return running || !main_process(machine.node);
     });
     if (!running || !main_process(machine.node)) {
-      return Error{Code::Unavailable, "did not start: " + log_tail(machine_directory + "/qemu.out")};
+      return Error{Code::Unavailable,
+                   "the VM failed to start: " + log_tail(machine_directory + "/qemu.out")};
     }
     return machine;
   }
@@ -109,9 +113,10 @@ class VmDriver : public MachineDriver {
     return names_.socket_directory + "/" + std::to_string(host) + ".console";
   }
 
-  /// Of other machines that are off, and of what else the cluster serves.
+  /// Returns the ports of the cluster's services and machines, including machines that are off.
   std::vector<std::uint16_t> reserved_ports() const {
-    std::vector<std::uint16_t> ports{context_.environment.package_server_port, context_.environment.registry_port};
+    std::vector<std::uint16_t> ports{context_.environment.package_server_port,
+                                     context_.environment.registry_port};
     for (const auto& [node, host] : context_.environment.host_numbers) {
       const auto other = load_machine(context_.paths, node);
       if (other && *other) ports.push_back((*other)->ssh_port);
@@ -130,7 +135,8 @@ class VmDriver : public MachineDriver {
             .memory = context_.config.memory,
             .cores = context_.config.cores,
             .ssh_port = machine.ssh_port,
-            .multicast_group = fmt::format("{}:{}", names_.multicast_group, context_.environment.multicast_port),
+            .multicast_group =
+                fmt::format("{}:{}", names_.multicast_group, context_.environment.multicast_port),
             .nat_mac = mac(machine.node, 0),
             .private_mac = mac(machine.node, 1),
             .console = console_path(host)};

@@ -16,11 +16,11 @@ Duration ApiClient::reserve_call() {
 Result<void> ApiClient::ensure_token() {
   const Tick now = deps_.clock.now().tick;
   if (token_ && now + kTokenRenewalMargin < token_->expires_at) return {};
-  Result<Token> token = Error{Code::Unavailable, "none yet"};
+  Result<Token> token = Error{Code::Unavailable, "no token yet"};
   if (token_ && !token_->refresh.empty()) {
     token = parse_token(client_.send(refresh_token(token_->refresh), {}), now);
   }
-  // A refresh token ends, too; the key does not.
+  // Refresh tokens expire too, so fall back to the API key.
   if (!token) token = parse_token(client_.send(token_for_key(credentials_->key), {}), now);
   if (!token) return std::move(token).error();
   token_ = std::move(*token);
@@ -39,7 +39,7 @@ Result<Login> ApiClient::login() {
   return Login{.bearer = token_->bearer};
 }
 
-/// Once; what is no order twice where the token had ended.
+/// Sends the request, and once more with a new token if the token expired. Never resends an order.
 ApiResponse ApiClient::send(const Request& request) {
   ApiResponse response;
   for (int i = 0; i < 2; ++i) {
@@ -51,7 +51,7 @@ ApiResponse ApiClient::send(const Request& request) {
     }
     if (const Duration wait = reserve_call(); wait.count() > 0) deps_.sleep(wait);
     response = parse_response(client_.send(request, *auth));
-    // What an order does not find may be the guest that it has just made.
+    // For an order, "not found" may refer to the guest that it has just created.
     if (request.kind == RequestKind::Order && response.status == ApiStatus::NotFound) {
       response.status = ApiStatus::Indeterminate;
     }
@@ -72,7 +72,8 @@ ApiResponse ApiClient::send(const Request& request) {
 Duration ApiClient::retry_delay(std::uint32_t attempt) {
   const Duration ceiling = std::min(kFirstRetryDelay * (1U << attempt), kMaxRetryDelay);
   const std::lock_guard guard(mutex_);
-  return ceiling / 2 + Duration(deps_.random.below(static_cast<std::uint64_t>(ceiling.count() / 2)));
+  return ceiling / 2 +
+         Duration(deps_.random.below(static_cast<std::uint64_t>(ceiling.count() / 2)));
 }
 
 ApiResponse ApiClient::call(const Request& request) {
@@ -85,28 +86,29 @@ ApiResponse ApiClient::call(const Request& request) {
 }
 
 Result<std::optional<std::vector<Guest>>> ApiClient::read_pages(const std::string& domain,
-                                                              std::span<const NodeId> hostnames) {
+                                                                std::span<const NodeId> hostnames) {
   std::map<GuestId, Guest> found;
   std::set<GuestId> seen;
   for (std::size_t page = 0; page < kMaxPages; ++page) {
-    // Each begins with the last guest of the one before.
+    // Pages overlap by one guest.
     const std::size_t offset = page * (kPageSize - 1);
     const Request request = list_guests(domain, hostnames, offset);
     const ApiResponse response = call(request);
     if (!response.ok()) return to_error(response, request.action);
     auto read = parse_guests(response.value);
-    if (!read) return std::move(read).error().within(request.action);
+    if (!read) return std::move(read).error().within("cannot " + request.action);
     const std::size_t count = read->size();
     for (Guest& guest : *read) {
       seen.insert(guest.id);
-      const bool requested = hostnames.empty() ||
-                          std::ranges::find(hostnames, NodeId(guest.hostname)) != hostnames.end();
+      const bool requested =
+          hostnames.empty() ||
+          std::ranges::find(hostnames, NodeId(guest.hostname)) != hostnames.end();
       if (guest.domain == domain && requested) found.insert_or_assign(guest.id, std::move(guest));
     }
-    // A guest that vanished moved those behind it forward, and one of them onto no page at all.
+    // If the overlap is missing, a guest disappeared and may have shifted another off every page.
     if (seen.size() != offset + count) return std::optional<std::vector<Guest>>{};
-    // A short page is the last one, whatever total was promised; a longer one is of a service that
-    // does not page.
+    // A short page is the last one, whatever the reported total. An oversized page means that the
+    // server ignored the limit and sent everything.
     if (count != kPageSize) {
       std::vector<Guest> all;
       all.reserve(found.size());
@@ -114,20 +116,20 @@ Result<std::optional<std::vector<Guest>>> ApiClient::read_pages(const std::strin
       return std::optional(std::move(all));
     }
   }
-  return Error{Code::Unavailable, "look at the guests: more pages than any account has"};
+  return Error{Code::Unavailable, "cannot list guests: the list has too many pages"};
 }
 
 Result<std::vector<Guest>> ApiClient::guests(const std::string& domain,
-                                           std::span<const NodeId> hostnames) {
+                                             std::span<const NodeId> hostnames) {
   for (std::uint32_t attempt = 0; attempt < kMaxAttempts; ++attempt) {
     auto all = read_pages(domain, hostnames);
     if (!all) return std::move(all).error();
     if (*all) return std::move(**all);
   }
-  return Error{Code::Unavailable,
-               "look at the guests of " + domain + ": SoftLayer's list changed each of the " +
-                   std::to_string(kMaxAttempts) +
-                   " times that it was read, so one may be missing in it; try again"};
+  return Error{Code::Unavailable, "cannot list the guests of " + domain +
+                                      ": the list changed during each of " +
+                                      std::to_string(kMaxAttempts) +
+                                      " attempts, so a guest may be missing; try again"};
 }
 
 Result<std::optional<Guest>> ApiClient::guest(GuestId id) {
@@ -136,9 +138,9 @@ Result<std::optional<Guest>> ApiClient::guest(GuestId id) {
   if (response.status == ApiStatus::NotFound) return std::optional<Guest>{};
   if (!response.ok()) return to_error(response, request.action);
   auto read = parse_guest(response.value);
-  if (!read) return std::move(read).error().within(request.action);
+  if (!read) return std::move(read).error().within("cannot " + request.action);
   if (read->id != id) {
-    return Error{Code::Corrupt, request.action + ": SoftLayer describes guest " +
+    return Error{Code::Corrupt, "cannot " + request.action + ": SoftLayer returned guest " +
                                     std::to_string(read->id) + " instead"};
   }
   return std::optional(std::move(*read));

@@ -1,5 +1,5 @@
-// Service: calls through the door with what every one of them needs: budget, login, and another
-// try where that does no harm.
+// The SoftLayer API client. Adds authentication, rate limiting, safe retries and paging to an
+// HttpClient.
 
 #pragma once
 
@@ -12,40 +12,41 @@
 
 #include "common/random.h"
 #include "common/time.h"
-#include "coordinator/providers/softlayer/response.h"
-#include "coordinator/providers/softlayer/rate_limiter.h"
 #include "coordinator/providers/softlayer/credentials.h"
+#include "coordinator/providers/softlayer/rate_limiter.h"
 #include "coordinator/providers/softlayer/request.h"
+#include "coordinator/providers/softlayer/response.h"
 
 namespace skep::coordinator::softlayer {
 
-/// What else the provider takes from the world.
+/// Time and randomness, which tests replace.
 struct Dependencies {
   const Clock& clock;
-  Random& random;                       // called under the lock of who uses it
-  std::function<void(Duration)> sleep;  // the thread's own sleep; a test's goes by at once
+  Random& random;                       // Each user calls it under its own mutex.
+  std::function<void(Duration)> sleep;  // Blocks the calling thread.
 };
 
+/// Thread-safe. All calls block.
 class ApiClient {
  public:
-  /// What is referred to outlives it.  Credentials are asked for at the first call.
+  /// `client` must outlive this object. `credentials` is not called until the first request.
   ApiClient(HttpClient& client, Dependencies deps, std::function<Result<Credentials>()> credentials)
       : client_(client), deps_(std::move(deps)), load_credentials_(std::move(credentials)) {}
 
-  /// An order is sent once, whatever comes of it; what else is sent up to kTriesMost times while
-  /// the answer may be another the next time.
+  /// Sends an order at most once. Tries any other request up to kMaxAttempts times while the
+  /// failure is transient.
   ApiResponse call(const Request& request);
 
-  /// Every page, each guest once; what does not fit domain and names is left out again, since a bad
-  /// filter is ignored by the service.  `hostnames` empty: all of the domain.  Code::Unavailable:
-  /// the list changed whenever it was read, so that a guest may be missing.
+  /// Lists the guests of `domain` that have one of `hostnames`, or all if that is empty. Filters
+  /// the result again, because SoftLayer may ignore a filter. Fails with Code::Unavailable if the
+  /// list changed during every attempt, since a guest could then be missing.
   Result<std::vector<Guest>> guests(const std::string& domain, std::span<const NodeId> hostnames);
-  /// Nothing: there is none of that id.
+  /// Fetches one guest. Returns nullopt if it does not exist.
   Result<std::optional<Guest>> guest(GuestId id);
 
  private:
   ApiResponse send(const Request& request);
-  /// Nothing: the list changed between two pages.
+  /// Returns nullopt if the list changed between two pages.
   Result<std::optional<std::vector<Guest>>> read_pages(const std::string& domain,
                                                        std::span<const NodeId> hostnames);
   Result<Login> login();
@@ -56,7 +57,7 @@ class ApiClient {
   HttpClient& client_;
   Dependencies deps_;
   std::function<Result<Credentials>()> load_credentials_;
-  std::mutex mutex_;  // guards what is below
+  std::mutex mutex_;  // Guards the members below.
   std::optional<Credentials> credentials_;
   std::optional<Token> token_;
   RateLimiter rate_limiter_;

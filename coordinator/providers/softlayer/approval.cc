@@ -10,7 +10,7 @@
 namespace skep::coordinator::softlayer {
 namespace {
 
-/// Half of it: fifty nodes fit into one question of the control socket.
+/// Half of a SHA-256 in hex, so that fifty nodes fit into one control socket request.
 constexpr std::size_t kDigestLength = 32;
 
 }  // namespace
@@ -18,13 +18,14 @@ constexpr std::size_t kDigestLength = 32;
 OrderApproval make_approval(const Config& config, std::span<const Quote> quotes) {
   OrderApproval approval;
   for (const Quote& quote : quotes) {
-    const std::string price = format_money(quote.recurring) + " " + format_money(quote.setup) + " " +
-                              quote.currency + (quote.hourly ? " hourly" : " monthly");
+    const std::string price = format_money(quote.recurring) + " " + format_money(quote.setup) +
+                              " " + quote.currency + (quote.hourly ? " hourly" : " monthly");
     for (const NodeId& node : quote.nodes) {
       const auto configured = std::ranges::find(config.nodes, node, &NodeConfig::name);
       if (configured == config.nodes.end()) continue;
-      approval[node] = sha256(dump_json(order_template(make_order(config, *configured))) + "\n" + price)
-                            .substr(0, kDigestLength);
+      approval[node] =
+          sha256(dump_json(order_template(make_order(config, *configured))) + "\n" + price)
+              .substr(0, kDigestLength);
     }
   }
   return approval;

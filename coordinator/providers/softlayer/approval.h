@@ -1,7 +1,7 @@
-// Agreement: what somebody agreed to pay for.  Pure.
+// Records exactly which orders and prices the operator approved. Pure.
 //
-// Of each node a digest of its order as it would be sent, and of its price.  Whoever orders makes
-// it anew from the YAML and the prices that hold then; where the two differ nothing is ordered.
+// Before ordering, the provider recomputes the approval from the current skep.yaml and prices. It
+// orders only the nodes for which nothing has changed.
 
 #pragma once
 
@@ -16,13 +16,13 @@
 
 namespace skep::coordinator::softlayer {
 
-/// Empty: to nothing.
+/// Maps each approved node to a digest of its order and price.
 using OrderApproval = std::map<NodeId, std::string>;
 
-/// To all that these quotes are of.
+/// Returns an approval for every node in `quotes`.
 OrderApproval make_approval(const Config& config, std::span<const Quote> quotes);
 
-/// Nodes of `now` whose order and price are those that were agreed to.
+/// Returns the nodes that have the same digest in both arguments.
 std::set<NodeId> approved_nodes(const OrderApproval& approved, const OrderApproval& current);
 
 }  // namespace skep::coordinator::softlayer

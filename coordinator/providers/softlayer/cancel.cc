@@ -17,7 +17,7 @@ Result<std::vector<CancelTarget>> Canceller::find_guests(std::span<const NodeId>
     if (!purchase) continue;
     if (purchase->state == PurchaseState::Unknown) {
       return refusal(Reason::OrderOutcomeUnknown,
-                     node.value + ": nobody knows whether its order was carried out",
+                     node.value + ": the outcome of its order is unknown",
                      {.fix = {"skep settle " + node.value}});
     }
     auto guest = api_.guest(purchase->guest);
@@ -39,8 +39,10 @@ Result<std::vector<CancelTarget>> Canceller::find_duplicates(std::span<const Nod
     if (!purchase || purchase->state != PurchaseState::Active) continue;
     for (const Guest& guest : *guests) {
       const auto marker = guest.marker();
-      const bool duplicate = marker && marker->nonce == purchase->nonce && guest.id != purchase->guest;
-      if (duplicate) targets.push_back({.node = node, .id = guest.id, .nonce = marker->nonce, .guest = guest});
+      const bool duplicate =
+          marker && marker->nonce == purchase->nonce && guest.id != purchase->guest;
+      if (duplicate)
+        targets.push_back({.node = node, .id = guest.id, .nonce = marker->nonce, .guest = guest});
     }
   }
   return targets;
@@ -56,19 +58,20 @@ Result<std::vector<CancelTarget>> Canceller::find_orphans() {
     const auto marker = guest.marker();
     if (!marker || marker->cluster != config_.cluster) continue;
     if (cancelled.contains(guest.id) && !guest.billed) continue;
-    // Its own purchase stands, or one whose outcome is unknown may be it.
+    // Skip a guest that is recorded, or that an order of unknown outcome may account for.
     const bool known = std::ranges::any_of(purchases, [&](const Purchase& purchase) {
       return (purchase.state == PurchaseState::Active && purchase.guest == guest.id) ||
              (purchase.state == PurchaseState::Unknown && purchase.nonce == marker->nonce);
     });
     if (known) continue;
     const GuestId id = guest.id;
-    targets.push_back({.node = marker->node, .id = id, .nonce = marker->nonce, .guest = std::move(guest)});
+    targets.push_back(
+        {.node = marker->node, .id = id, .nonce = marker->nonce, .guest = std::move(guest)});
   }
   return targets;
 }
 
-/// The guest as it is now, where it is still the one that was meant; nothing: it is gone.
+/// Fetches the guest and checks that it still matches `target`. Returns nullopt if it is gone.
 Result<std::optional<Guest>> Canceller::recheck(const CancelTarget& target) {
   auto guest = api_.guest(target.id);
   if (!guest) return std::move(guest).error();
@@ -87,17 +90,17 @@ Result<std::optional<Guest>> Canceller::recheck(const CancelTarget& target) {
   }
   if (ours) return std::move(*guest);
   return refusal(Reason::MachineMismatch,
-                 describe(current) + ": is not the guest that was meant, not cancelled");
+                 describe(current) + " was not cancelled: its name or owner marker does not match");
 }
 
 Result<void> Canceller::record_cancelled(const CancelTarget& target) {
   auto begun = journal_.begin_cancel(target.node, target.id, deps_.clock.now().utc);
   if (!begun) return begun;
-  return journal_.cancelled(target.id);
+  return journal_.record_cancelled(target.id);
 }
 
-/// Since its order was answered, at the least; one that was seen ready, or that the book does not
-/// know, was listed already.
+/// Returns a lower bound for the time since the order completed. A guest that has been ready, or
+/// that is not in the journal, has already been listed and so counts as old enough.
 Duration Canceller::order_age(const CancelTarget& target) const {
   const auto purchase = journal_.current_purchase(target.node);
   const bool never_ready = purchase && purchase->guest == target.id && !purchase->ready;
@@ -108,20 +111,21 @@ Result<void> Canceller::cancel(const CancelTarget& target) {
   const Tick start = deps_.clock.now().tick;
   bool was_billed = false;
   bool accepted = false;
-  std::string last_status = "not begun";
+  std::string last_status = "SoftLayer does not list it yet";
   do {
     auto guest = recheck(target);
     if (!guest) return std::move(guest).error();
     if (!*guest) {
-      // Right after its order the service may not know it yet: forgotten, it would be billed on.
+      // A new guest may not be visible yet. If we recorded it as cancelled, billing would continue.
       const Duration elapsed = deps_.clock.now().tick - start;
-      if (accepted || std::max(order_age(target), elapsed) >= kListingTimeout) return record_cancelled(target);
+      if (accepted || std::max(order_age(target), elapsed) >= kListingTimeout)
+        return record_cancelled(target);
       deps_.sleep(kMinPollInterval);
       continue;
     }
     const bool billed = (*guest)->billed.has_value();
-    // What was accepted is reclaimed under a last transaction, and is not billed any more.  One
-    // that never was billed in our sight may be so new that nothing was charged yet.
+    // After an accepted cancellation, the guest remains for a final transaction but loses its
+    // billing item. A missing item alone proves nothing, because a new guest has none either.
     if (accepted && (!billed || !was_billed)) return record_cancelled(target);
     was_billed = was_billed || billed;
     if (!(*guest)->transaction.empty()) {
@@ -134,8 +138,8 @@ Result<void> Canceller::cancel(const CancelTarget& target) {
     const Request request = cancel_guest(target.id);
     const ApiResponse response = api_.call(request);
     if (needs_operator(response.status)) return to_error(response, request.action);
-    // A second cancellation finds nothing to bill: the first one, of ours or another's, was heard.
-    // Nor does the first one of a guest so new that nothing is charged yet, and that one goes on.
+    // "No billing item" normally means that an earlier cancellation succeeded. But a guest that is
+    // too new to be billed gives the same error and is not cancelled.
     const bool is_new = !was_billed && !(*guest)->provisioned;
     accepted = json_bool(response.value) || (!is_new && response.no_billing_item);
     last_status = response.message;
@@ -143,20 +147,19 @@ Result<void> Canceller::cancel(const CancelTarget& target) {
   } while (deps_.clock.now().tick - start < kCancelTimeout);
   return Error{Code::TimedOut, "guest " + std::to_string(target.id) + " of " + target.node.value +
                                    " could not be cancelled yet: " + last_status +
-                                   "; the same command tries again"};
+                                   "; run the command again to retry"};
 }
 
 Result<Purchase> Canceller::unknown_purchase(const NodeId& node) const {
   auto purchase = journal_.current_purchase(node);
   if (purchase && purchase->state == PurchaseState::Unknown) return std::move(*purchase);
-  return refusal(Reason::NoOrderToSettle,
-                 node.value + ": no order of unknown outcome is in the ledger");
+  return refusal(Reason::NoOrderToSettle, node.value + " has no order with an unknown outcome");
 }
 
 Result<void> Canceller::settle_as_not_bought(const NodeId& node, const std::string& user) {
   auto purchase = unknown_purchase(node);
   if (!purchase) return std::move(purchase).error();
-  return journal_.record_not_bought(*purchase, user + " says that it was not bought");
+  return journal_.record_not_bought(*purchase, user + " confirmed that nothing was bought");
 }
 
 Result<void> Canceller::settle_as_guest(const NodeId& node, GuestId id) {
@@ -165,25 +168,26 @@ Result<void> Canceller::settle_as_guest(const NodeId& node, GuestId id) {
   auto guest = api_.guest(id);
   if (!guest) return std::move(guest).error();
   if (!*guest)
-    return refusal(Reason::MachineNotFound, "guest " + std::to_string(id) + " is not there");
+    return refusal(Reason::MachineNotFound, "guest " + std::to_string(id) + " does not exist");
   const auto marker = (*guest)->marker();
   if (marker && marker->nonce != purchase->nonce) {
-    return refusal(Reason::MachineMismatch, describe(**guest) + " bears another mark: of " +
+    return refusal(Reason::MachineMismatch, describe(**guest) +
+                                                " belongs to another order: cluster " +
                                                 marker->cluster + ", node " + marker->node.value);
   }
-  // Whatever we ordered bears one, and what is in the ledger may be cancelled.
+  // Every guest that we order has a marker. Recording a foreign guest would let us cancel it.
   if (!marker && !(*guest)->user_data.value_or("").empty()) {
-    return refusal(Reason::MachineMismatch, describe(**guest) +
-                                                " has user data without Skep's mark: it is " +
-                                                "somebody else's, and was not taken");
+    return refusal(
+        Reason::MachineMismatch,
+        describe(**guest) + " was not ordered by Skep: its user data has no owner marker");
   }
   if ((*guest)->hostname != node.value || (*guest)->domain != config_.softlayer.domain) {
-    return refusal(Reason::MachineMismatch,
-                   describe(**guest) + " has another name than " + node.value);
+    return refusal(Reason::MachineMismatch, describe(**guest) + " is not named " + node.value +
+                                                "." + config_.softlayer.domain);
   }
   for (const Purchase& item : journal_.purchases()) {
     if (item.guest == id) {
-      return refusal(Reason::MachineInUse, describe(**guest) + " is in the ledger already");
+      return refusal(Reason::MachineInUse, describe(**guest) + " is already in the ledger");
     }
   }
   return journal_.record_bought(*purchase, id);

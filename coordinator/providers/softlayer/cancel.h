@@ -1,7 +1,4 @@
-// Cancel: ends guests of ours, and finds those that nobody knows of any more.
-//
-// Every guest is described anew and checked here before it is cancelled, whatever list it came
-// from.  Not for two threads at once.
+// Cancels guests, finds orphaned ones, and settles orders whose outcome is unknown.
 
 #pragma once
 
@@ -10,40 +7,46 @@
 #include <vector>
 
 #include "coordinator/config/config.h"
-#include "coordinator/providers/softlayer/order_journal.h"
 #include "coordinator/providers/softlayer/api_client.h"
+#include "coordinator/providers/softlayer/order_journal.h"
 
 namespace skep::coordinator::softlayer {
 
-/// A guest that may be cancelled, and why it counts as ours.
+/// A guest that may be cancelled, with the evidence that it is ours.
 struct CancelTarget {
   NodeId node;
   GuestId id = 0;
-  Nonce nonce;        // that it must bear; empty: the book knows the guest by its id
-  Guest guest;        // as it was seen
-  bool gone = false;  // it is not there any more: only the book is to be told
+  Nonce nonce;        // The nonce that it must have. If empty, its ID must be in the journal.
+  Guest guest;        // As last observed.
+  bool gone = false;  // It no longer exists, so only the journal needs updating.
 };
 
+/// Not thread-safe.
 class Canceller {
  public:
-  /// What is referred to outlives it.
+  /// The referenced objects must outlive this one.
   Canceller(const Config& config, Ledger& ledger, ApiClient& api, Dependencies deps)
       : config_(config), journal_(ledger), api_(api), deps_(std::move(deps)) {}
 
-  /// The guests in the book of these nodes.  Code::Refused: nobody knows what became of an order.
+  /// Returns the recorded guests of `nodes`. Fails with Reason::OrderOutcomeUnknown if an order has
+  /// to be settled first.
   Result<std::vector<CancelTarget>> find_guests(std::span<const NodeId> nodes);
-  /// Guests beside those in the book that bear the same nonce.
+  /// Returns unrecorded guests that share a nonce with the recorded guest of one of `nodes`.
   Result<std::vector<CancelTarget>> find_duplicates(std::span<const NodeId> nodes);
-  /// Guests of the whole domain that bear this cluster's mark and are in no book: candidates, since
-  /// only a look into them says whether somebody lives there.
+  /// Returns guests that have this cluster's marker but no current purchase. They may still be in
+  /// use: inspect them (usage.h) before cancelling.
   Result<std::vector<CancelTarget>> find_orphans();
 
-  /// Waits for transactions, cancels, proves it.  A guest that is gone already is well.
+  /// Waits for the guest's transactions, cancels it and confirms the result. Succeeds if the guest
+  /// is already gone. Fails with Reason::MachineMismatch if it no longer matches `target`, and with
+  /// Code::TimedOut after kCancelTimeout.
   Result<void> cancel(const CancelTarget& target);
 
-  /// A person says what became of an unknown order.
+  /// Records the operator's statement that the node's order of unknown outcome bought nothing.
+  /// Fails with Reason::NoOrderToSettle if there is no such order.
   Result<void> settle_as_not_bought(const NodeId& node, const std::string& user);
-  /// Code::Refused: it is not there, or bears another mark, or none where one could be read.
+  /// Records that the order bought `guest`. Fails with Code::Refused if that guest does not exist,
+  /// is already recorded, has another name, or has user data without the order's nonce.
   Result<void> settle_as_guest(const NodeId& node, GuestId guest);
 
  private:

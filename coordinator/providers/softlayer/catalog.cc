@@ -13,7 +13,7 @@
 namespace skep::coordinator::softlayer {
 namespace {
 
-/// Numbers come bare or as text.
+/// SoftLayer sends numbers either as JSON numbers or as strings.
 std::string scalar_text(const Json& value) {
   if (!json_string(value).empty()) return json_string(value);
   return value.is_number_integer() ? std::to_string(json_int(value)) : "";
@@ -30,7 +30,7 @@ bool is_number(const std::string& text) {
 std::string format_choices(const std::set<std::string>& all) {
   constexpr std::size_t kMaxListed = 12;
   std::vector<std::string> sorted = to_vector(all);
-  // Sizes by their number, names by the alphabet.
+  // Sort sizes numerically and names alphabetically.
   std::ranges::sort(sorted, [](const std::string& item, const std::string& other) {
     const auto key = [](const std::string& text) {
       return std::pair(is_number(text) ? text.size() : 0, text);
@@ -44,7 +44,7 @@ std::string format_choices(const std::set<std::string>& all) {
   return sorted.size() > kMaxListed ? text + ", ..." : text;
 }
 
-/// What one list of the options offers.
+/// Returns the distinct values that `pick` extracts from one list of options.
 template <typename Pick>
 std::set<std::string> offers(const Json& list, const Pick& pick) {
   std::set<std::string> all;
@@ -66,34 +66,35 @@ class CatalogChecker {
     node_ = &node;
     const GuestShape& desired = node.guest;
     check_offered("datacenter", desired.datacenter,
-          offers(json_at(options_, "datacenters"), value_at("template.datacenter.name")));
+                  offers(json_at(options_, "datacenters"), value_at("template.datacenter.name")));
     if (desired.image.empty()) {
       check_offered("os", desired.os,
-            offers(json_at(options_, "operatingSystems"),
-                   value_at("template.operatingSystemReferenceCode")));
+                    offers(json_at(options_, "operatingSystems"),
+                           value_at("template.operatingSystemReferenceCode")));
     }
     check_size(desired);
     check_disks(desired);
     check_offered("nic_mbps", std::to_string(desired.nic_mbps),
-          offers(json_at(options_, "networkComponents"), [](const Json& item) {
-            return json_at(first(json_at(item, "template.networkComponents")), "maxSpeed");
-          }));
+                  offers(json_at(options_, "networkComponents"), [](const Json& item) {
+                    return json_at(first(json_at(item, "template.networkComponents")), "maxSpeed");
+                  }));
     check_vlan("public_vlan", desired.public_vlan, "fcr");
     check_vlan("private_vlan", desired.private_vlan, "bcr");
   }
 
-  /// An extra stands in the order last: over what Skep knows its guest by, and gets into it with.
+  /// Extra properties are applied last, so they must not override those that identify a guest or
+  /// give us access to it.
   void check_extra(const SoftLayerConfig& config) {
     const std::map<std::string, std::string> reserved{{"hostname", "the node's name"},
-                                                 {"domain", "softlayer.domain"},
-                                                 {"userData", "softlayer.user_data"},
-                                                 {"sshKeys", "softlayer.ssh_key"}};
+                                                      {"domain", "softlayer.domain"},
+                                                      {"userData", "softlayer.user_data"},
+                                                      {"sshKeys", "softlayer.ssh_key"}};
     for (const auto& [path, value] : config.extra) {
       const auto found = reserved.find(path.substr(0, path.find('.')));
       if (found == reserved.end()) continue;
       const auto line = config.lines.find("extra." + path);
       errors_.insert({line == config.lines.end() ? 1 : line->second, "softlayer.extra." + path,
-                      "Skep finds its guests by what it orders there; write " + found->second});
+                      "Skep manages this property; set " + found->second + " instead"});
     }
   }
 
@@ -113,33 +114,37 @@ class CatalogChecker {
 
   void add_error(const std::string& key, std::string message) {
     const auto line = node_->guest.lines.find(key);
-    // A default stands nowhere: its node does.
+    // A default has no line of its own, so point to the node.
     errors_.insert({line == node_->guest.lines.end() ? node_->line : line->second,
                     "softlayer." + key, std::move(message)});
   }
 
-  void check_offered(const std::string& key, const std::string& desired, const std::set<std::string>& offered) {
+  void check_offered(const std::string& key, const std::string& desired,
+                     const std::set<std::string>& offered) {
     if (offered.empty() || offered.contains(desired)) return;
-    // A number is no slip of the pen for another.
-    const auto suggestion = is_number(desired) ? std::nullopt : config::closest_match(desired, to_vector(offered));
-    add_error(key, desired + " is not sold; " +
-                   (suggestion ? "did you mean " + *suggestion + "?" : "there are " + format_choices(offered)));
+    // Spelling suggestions make no sense for numbers.
+    const auto suggestion =
+        is_number(desired) ? std::nullopt : config::closest_match(desired, to_vector(offered));
+    add_error(key, desired + (key == "memory" ? " MiB" : "") + " is not available; " +
+                       (suggestion ? "did you mean " + *suggestion + "?"
+                                   : "SoftLayer offers " + format_choices(offered)));
   }
 
   void check_size(const GuestShape& desired) {
     if (!desired.flavor.empty()) {
-      check_offered("flavor", desired.flavor, offers(json_at(options_, "flavors"), [](const Json& item) {
-              const Json& own = json_at(item, "flavor.keyName");
-              return own.is_null()
-                         ? json_at(item, "template.supplementalCreateObjectOptions.flavorKeyName")
-                         : own;
-            }));
+      check_offered(
+          "flavor", desired.flavor, offers(json_at(options_, "flavors"), [](const Json& item) {
+            const Json& own = json_at(item, "flavor.keyName");
+            return own.is_null()
+                       ? json_at(item, "template.supplementalCreateObjectOptions.flavorKeyName")
+                       : own;
+          }));
       return;
     }
     check_offered("cores", std::to_string(desired.cores),
-          offers(json_at(options_, "processors"), value_at("template.startCpus")));
+                  offers(json_at(options_, "processors"), value_at("template.startCpus")));
     check_offered("memory", std::to_string(desired.memory.count / mib(1).count),
-          offers(json_at(options_, "memory"), value_at("template.maxMemory")));
+                  offers(json_at(options_, "memory"), value_at("template.maxMemory")));
   }
 
   std::set<std::string> capacities(const std::string& device, bool local) const {
@@ -157,11 +162,12 @@ class CatalogChecker {
 
   void check_disks(const GuestShape& desired) {
     if (desired.flavor.empty()) {
-      check_offered("boot_disk", std::to_string(desired.boot_disk_gb), capacities("0", desired.local_disks));
+      check_offered("boot_disk", std::to_string(desired.boot_disk_gb),
+                    capacities("0", desired.local_disks));
     }
     for (std::size_t i = 0; i < desired.disks_gb.size(); ++i) {
       check_offered("disks", std::to_string(desired.disks_gb[i]),
-            capacities(std::to_string(i + 2), desired.local_disks));
+                    capacities(std::to_string(i + 2), desired.local_disks));
     }
   }
 
@@ -172,25 +178,29 @@ class CatalogChecker {
       const std::string router_name = json_string(item, "primaryRouter.hostname");
       const std::string datacenter = json_string(item, "primaryRouter.datacenter.name");
       if (!router_name.empty() && !router_name.starts_with(router)) {
-        add_error(key, std::to_string(id) + " hangs on " + router_name + ": it is a " +
-                       (router == "fcr" ? "private" : "public") + " one");
+        add_error(key, std::to_string(id) + " is a " + (router == "fcr" ? "private" : "public") +
+                           " VLAN (router " + router_name + ")");
       } else if (!datacenter.empty() && datacenter != node_->guest.datacenter) {
-        add_error(key, std::to_string(id) + " is in " + datacenter + ", not in " + node_->guest.datacenter);
+        add_error(key, std::to_string(id) + " is in " + datacenter + ", not in " +
+                           node_->guest.datacenter);
       }
       return;
     }
-    add_error(key, std::to_string(id) + " is no VLAN of this account; its id is meant, not its number");
+    add_error(key, std::to_string(id) +
+                       " is not a VLAN of this account; use the VLAN's ID, not its number");
   }
 
   const Json& options_;
   const Json& vlans_;
   const NodeConfig* node_ = nullptr;
-  std::set<std::tuple<int, std::string, std::string>> errors_;  // in the order of the lines
+  // Sorted by line, without duplicates.
+  std::set<std::tuple<int, std::string, std::string>> errors_;
 };
 
 }  // namespace
 
-std::vector<Diagnostic> check_catalog(const Config& config, const Json& options, const Json& vlans) {
+std::vector<Diagnostic> check_catalog(const Config& config, const Json& options,
+                                      const Json& vlans) {
   CatalogChecker check(options, vlans);
   check.check_extra(config.softlayer);
   for (const NodeConfig& node : config.nodes) check.check_node(node);

@@ -1,4 +1,4 @@
-// Sold: whether the service sells what the YAML asks for, told before anything is ordered.  Pure.
+// Checks skep.yaml against what SoftLayer offers, before anything is ordered. Pure.
 
 #pragma once
 
@@ -9,12 +9,12 @@
 
 namespace skep::coordinator::softlayer {
 
-/// `options`: getCreateObjectOptions; `vlans`: those of the account that the YAML names.  Each
-/// fault with the line of its key.  What the service leaves out of its options is not held against
-/// the YAML.
+/// Returns an error for each setting that cannot be ordered, in file order. `options` is the
+/// response to get_options(), and `vlans` the response to list_vlans(). A setting is accepted if
+/// `options` lists no choices for it.
 std::vector<Diagnostic> check_catalog(const Config& config, const Json& options, const Json& vlans);
 
-/// Every VLAN that the YAML names, once.
+/// Returns the distinct VLAN IDs in `config`.
 std::vector<std::uint64_t> configured_vlans(const Config& config);
 
 }  // namespace skep::coordinator::softlayer

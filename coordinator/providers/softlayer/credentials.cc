@@ -29,7 +29,7 @@ std::string_view unquoted(std::string_view text) {
   return quoted ? text.substr(1, text.size() - 2) : text;
 }
 
-/// A line end in a header would begin another.
+/// A line break would allow HTTP header injection.
 bool is_single_line(const std::string& text) {
   return std::ranges::none_of(
       text, [](char c) { return static_cast<unsigned char>(c) < 0x20 || c == 0x7f; });
@@ -39,20 +39,21 @@ Result<Credentials> from_environment() {
   const char* user = std::getenv("SL_USERNAME");
   const char* key = std::getenv("SL_API_KEY");
   if (user == nullptr || key == nullptr || *user == '\0' || *key == '\0') {
-    return bad_credentials("SL_USERNAME and SL_API_KEY are not both set");
+    return bad_credentials("set both SL_USERNAME and SL_API_KEY");
   }
   return parse_credentials("username = " + std::string(user) + "\napi_key = " + key + "\n",
                            "SL_USERNAME and SL_API_KEY");
 }
 
 Result<Credentials> from_command(const std::vector<std::string>& argv) {
-  Command command{.argv = argv, .timeout = kCredentialCommandTimeout, .max_output = kMaxCredentialsSize};
+  Command command{
+      .argv = argv, .timeout = kCredentialCommandTimeout, .max_output = kMaxCredentialsSize};
   command.inherit_environment = true;
-  // What it prints stays between it and us, its complaints too.
+  // Never quote the command's output, even stderr: it may contain the key.
   auto result = run(command);
   if (!result) return bad_credentials(result.error().message);
   if (result->status != 0) {
-    return bad_credentials(argv.front() + " ended with status " + std::to_string(result->status));
+    return bad_credentials(argv.front() + " exited with status " + std::to_string(result->status));
   }
   return parse_credentials(result->out, argv.front());
 }
@@ -76,16 +77,17 @@ Result<Credentials> parse_credentials(std::string_view text, const std::string& 
     found = {.user = values["username"], .key = Secret(values["api_key"])};
   }
   if (found.user.empty() || found.key.empty()) {
-    return bad_credentials(source + " names no username and api_key, and no iam_api_key");
+    return bad_credentials(source + " must provide username and api_key, or iam_api_key");
   }
   const bool valid = is_single_line(found.user) && is_single_line(found.key.reveal()) &&
-                    found.user.find(':') == std::string::npos;
-  if (!valid) return bad_credentials(source + " has a strange character");
+                     found.user.find(':') == std::string::npos;
+  if (!valid)
+    return bad_credentials(source + ": the user name or key contains an invalid character");
   return found;
 }
 
 Result<Credentials> load_credentials(const CredentialSource& source) {
-  // From here on the key is in memory, and a core file would hold it.
+  // A core dump would contain the key.
   constexpr rlimit kNone{.rlim_cur = 0, .rlim_max = 0};
   if (::setrlimit(RLIMIT_CORE, &kNone) != 0) {
     return Error{Code::Internal, std::string("setrlimit: ") + std::strerror(errno)};
@@ -99,15 +101,15 @@ Result<Credentials> load_credentials(const CredentialSource& source) {
 }
 
 Result<Token> parse_token(const HttpReply& reply, Tick now) {
-  constexpr std::int64_t kMaxLifetimeSeconds = 86'400;  // a day
+  constexpr std::int64_t kMaxLifetimeSeconds = 86'400;
   if (reply.delivery != Delivery::Answered) {
-    return Error{Code::Unavailable, "the token service: " + reply.message};
+    return Error{Code::Unavailable, "cannot reach the IAM token service: " + reply.message};
   }
   const auto value = parse_json(reply.body);
   if (!value || reply.status != 200) {
     const bool denied = reply.status >= 400 && reply.status < 500;
     return Error{denied ? Code::Denied : Code::Unavailable,
-                 "the token service gives no token: status " + std::to_string(reply.status)};
+                 "the IAM token request failed with HTTP status " + std::to_string(reply.status)};
   }
   const std::int64_t seconds =
       std::clamp<std::int64_t>(json_int(*value, "expires_in"), 0, kMaxLifetimeSeconds);
@@ -115,7 +117,7 @@ Result<Token> parse_token(const HttpReply& reply, Tick now) {
               .refresh = Secret(json_string(*value, "refresh_token")),
               .expires_at = now + Duration(seconds * 1000)};
   if (token.bearer.empty() || !is_single_line(token.bearer.reveal())) {
-    return Error{Code::Unavailable, "the token service gives no token"};
+    return Error{Code::Unavailable, "the IAM token service returned no valid token"};
   }
   return token;
 }

@@ -1,4 +1,4 @@
-// Credentials: who we are to the service, read from where the operator keeps them.
+// Loads SoftLayer credentials and parses IAM tokens.
 
 #pragma once
 
@@ -13,31 +13,31 @@
 
 namespace skep::coordinator::softlayer {
 
-/// One of: a classic user and key; an IBM Cloud key, with the user "apikey"; an IBM Cloud key that
-/// is exchanged for tokens (`iam_key`).
+/// A classic user name and API key, or an IBM Cloud key with the user name "apikey". With
+/// `uses_iam`, the key is exchanged for tokens instead of being sent with each call.
 struct Credentials {
   std::string user;
   Secret key;
   bool uses_iam = false;
 };
 
-/// Lines like slcli's, a section's name or none before them:
-///   username = SL123   api_key = ...     or     iam_api_key = ...
-/// Code::Denied: something is missing; never with a piece of the text in its words.  Pure.
+/// Parses slcli's format: the lines "username = ..." and "api_key = ...", or "iam_api_key = ...".
+/// Fails with Code::Denied if a value is missing or invalid. The error names `source` but never
+/// quotes `text`. Pure.
 Result<Credentials> parse_credentials(std::string_view text, const std::string& source);
 
-/// Reads the file, runs the command, or looks into the environment.  Relative paths and "~/" are
-/// resolved already.
+/// Reads credentials from `source`, whose paths must already be resolved. Disables core dumps for
+/// the process. Fails with Reason::CredentialsUnavailable.
 Result<Credentials> load_credentials(const CredentialSource& source);
 
-/// A token and until when it serves.
+/// An IAM access token and its refresh token.
 struct Token {
   Secret bearer;
   Secret refresh;
   Tick expires_at;
 };
 
-/// Out of the token service's answer.  Pure.
+/// Parses IAM's reply. Fails with Code::Denied for a 4xx status, otherwise Code::Unavailable. Pure.
 Result<Token> parse_token(const HttpReply& reply, Tick now);
 
 }  // namespace skep::coordinator::softlayer

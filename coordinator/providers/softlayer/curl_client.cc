@@ -22,7 +22,7 @@ using Headers = std::unique_ptr<curl_slist, CurlDeleter>;
 
 void add(Headers& headers, const char* line) {
   curl_slist* longer = curl_slist_append(headers.get(), line);
-  CHECK(longer != nullptr, "curl has no memory");
+  CHECK(longer != nullptr, "libcurl is out of memory");
   [[maybe_unused]] const curl_slist* same = headers.release();
   headers.reset(longer);
 }
@@ -47,9 +47,9 @@ long timeout_ms(RequestKind kind) {
   return kOrderTimeout.count();
 }
 
-/// Not one byte of the request itself has left this computer.
+/// Returns whether it is certain that no part of the request was sent.
 bool nothing_sent(CURL* curl, CURLcode code) {
-  // CURLE_UNSUPPORTED_PROTOCOL is not among them: an answer that is no HTTP is called that, too.
+  // CURLE_UNSUPPORTED_PROTOCOL is not listed, because curl also uses it for a non-HTTP response.
   switch (code) {
     case CURLE_URL_MALFORMAT:
     case CURLE_COULDNT_RESOLVE_PROXY:
@@ -62,7 +62,7 @@ bool nothing_sent(CURL* curl, CURLcode code) {
     default:
       break;
   }
-  // A proxy that refuses the tunnel has heard its own request only.
+  // A proxy that refused the tunnel received only the CONNECT request.
   long tunnel = 0;
   curl_easy_getinfo(curl, CURLINFO_HTTP_CONNECTCODE, &tunnel);
   if (tunnel != 0 && (tunnel < 200 || tunnel > 299)) return true;
@@ -90,7 +90,7 @@ void set_authentication(CURL* curl, const Login& login) {
   }
 }
 
-/// To this computer itself only: the key would be read on any other way.
+/// Plain HTTP exposes the API key, so it is allowed only on the loopback interface.
 const char* allowed_protocol(const std::string& url) {
   return url.starts_with("http://127.0.0.1") ? "http" : "https";
 }
@@ -105,16 +105,17 @@ CurlClient::CurlClient(Options options) : options_(std::move(options)) {
 HttpReply CurlClient::send(const Request& request, const Login& login) {
   const Handle handle(curl_easy_init());
   CURL* curl = handle.get();
-  CHECK(curl != nullptr, "curl gives no handle");
-  const std::string url = request.is_token_request ? options_.token_endpoint : request_url(options_.base, request);
+  CHECK(curl != nullptr, "curl_easy_init failed");
+  const std::string url =
+      request.is_token_request ? options_.token_endpoint : request_url(options_.base, request);
   std::string body;
   char error_buffer[CURL_ERROR_SIZE] = "";
   Headers headers;
-  // Waiting for "100 Continue" would be a second way to lose an order.
+  // Disable "100 Continue", which is one more point at which an order could be interrupted.
   add(headers, "Expect:");
   add(headers, "Accept: application/json");
   add(headers, request.is_token_request ? "Content-Type: application/x-www-form-urlencoded"
-                            : "Content-Type: application/json");
+                                        : "Content-Type: application/json");
 
   curl_easy_setopt(curl, CURLOPT_URL, url.c_str());
   curl_easy_setopt(curl, CURLOPT_PROTOCOLS_STR, allowed_protocol(url));

@@ -1,4 +1,4 @@
-// CurlDoor: the real door.  The only place here that knows libcurl.
+// The libcurl implementation of HttpClient.
 
 #pragma once
 
@@ -11,21 +11,21 @@ namespace skep::coordinator::softlayer {
 class CurlClient : public HttpClient {
  public:
   struct Options {
-    std::string base;            // "https://api.softlayer.com/rest/v3.1/"
-    std::string token_endpoint;  // "https://iam.cloud.ibm.com/identity/token"
-    std::string proxy;           // empty: none, whatever the environment says
-    std::string ca;              // file of certificates; empty: the system's
+    std::string base;            // The API's base URL, with a trailing slash.
+    std::string token_endpoint;  // The IAM URL.
+    std::string proxy;           // If empty, no proxy is used, regardless of the environment.
+    std::string ca;              // The path of a CA bundle. If empty, the system's is used.
   };
   explicit CurlClient(Options options);
 
-  /// A connection of its own for each call: what is sent on one that was kept may be sent twice.
+  /// Opens a new connection for every call, because libcurl may resend a request on a reused one.
   HttpReply send(const Request& request, const Login& login) override;
 
  private:
   const Options options_;
 };
 
-/// The addresses of the service; data, in one place.
+/// SoftLayer's standard URLs.
 struct Endpoints {
   const char* public_base = "https://api.softlayer.com/rest/v3.1/";
   const char* private_base = "https://api.service.softlayer.com/rest/v3.1/";

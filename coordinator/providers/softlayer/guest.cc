@@ -12,7 +12,7 @@ std::string power_state(const Json& value) {
   return json_string(value, "powerState.keyName");
 }
 
-/// Words of the service are shown: one line, bounded.
+/// Limits the length of an API string and removes control characters, so that it is safe to show.
 std::string printable(const Json& value) {
   constexpr std::size_t kMaxLength = 255;
   std::string text = json_string(value).substr(0, kMaxLength);
@@ -22,7 +22,7 @@ std::string printable(const Json& value) {
 
 std::optional<std::string> parse_user_data(const Json& value) {
   const Json& list = json_at(value, "userData");
-  // One entry, as a list or bare.
+  // There is one entry, which may or may not be wrapped in a list.
   const Json& item = list.is_array() && !list.empty() ? list.front() : list;
   if (!item.is_object() || json_at(item, "value").is_null()) return std::nullopt;
   return json_string(item, "value");
@@ -33,7 +33,7 @@ std::optional<std::string> parse_user_data(const Json& value) {
 Result<Guest> parse_guest(const Json& value) {
   Guest guest;
   guest.id = json_int(value, "id");
-  if (guest.id <= 0) return Error{Code::Corrupt, "SoftLayer names a guest without an id"};
+  if (guest.id <= 0) return Error{Code::Corrupt, "SoftLayer returned a guest without an ID"};
   guest.hostname = printable(json_at(value, "hostname"));
   guest.domain = printable(json_at(value, "domain"));
   guest.datacenter = printable(json_at(value, "datacenter.name"));
@@ -42,7 +42,7 @@ Result<Guest> parse_guest(const Json& value) {
   guest.halted = power_state(value) == "HALTED";
   if (const Json& active = json_at(value, "activeTransaction"); active.is_object()) {
     guest.transaction = printable(json_at(active, "transactionStatus.name"));
-    if (guest.transaction.empty()) guest.transaction = "a transaction without a name";
+    if (guest.transaction.empty()) guest.transaction = "unnamed transaction";
   }
   guest.public_address = printable(json_at(value, "primaryIpAddress"));
   guest.private_address = printable(json_at(value, "primaryBackendIpAddress"));
@@ -63,7 +63,7 @@ Result<std::vector<Guest>> parse_guests(const Json& value) {
     guests.push_back(std::move(*guest));
     return guests;
   }
-  if (!value.is_array()) return Error{Code::Corrupt, "SoftLayer answers no list of guests"};
+  if (!value.is_array()) return Error{Code::Corrupt, "SoftLayer did not return a list of guests"};
   for (const Json& item : json_array(value)) {
     auto guest = parse_guest(item);
     if (!guest) return std::move(guest).error();
@@ -78,11 +78,11 @@ bool is_idle(const Guest& guest, bool private_only) {
 
 std::string describe_not_idle(const Guest& guest, bool private_only) {
   if (!guest.transaction.empty()) return guest.transaction;
-  if (!guest.provisioned) return "is not provisioned yet, no transaction under way";
+  if (!guest.provisioned) return "waiting for provisioning";
   if (guest.private_address.empty() || (!private_only && guest.public_address.empty())) {
-    return "waits for its addresses";
+    return "waiting for IP addresses";
   }
-  if (!guest.running) return guest.halted ? "is switched off" : "does not run";
+  if (!guest.running) return guest.halted ? "powered off" : "not running";
   return "";
 }
 

@@ -1,4 +1,4 @@
-// Guest: one machine as the service describes it, and how far it has come.  Pure.
+// A SoftLayer guest (virtual server) as the API reports it. Pure.
 
 #pragma once
 
@@ -14,46 +14,48 @@
 
 namespace skep::coordinator::softlayer {
 
-using GuestId = std::int64_t;  // 0: none
+using GuestId = std::int64_t;  // 0 means no guest.
 
 struct Guest {
   GuestId id = 0;
   std::string hostname;
   std::string domain;
   std::string datacenter;
-  bool provisioned = false;  // provisionDate is set
-  bool running = false;      // powerState RUNNING
-  bool halted = false;       // powerState HALTED
-  std::string transaction;   // "SERVICE_SETUP"; empty: none is under way
+  bool provisioned = false;  // provisionDate is set.
+  bool running = false;      // powerState is RUNNING.
+  bool halted = false;       // powerState is HALTED.
+  std::string transaction;   // The active transaction, such as "SERVICE_SETUP", or "".
   std::string public_address;
   std::string private_address;
   std::vector<std::string> tags;
   std::string note;
-  std::optional<std::string> user_data;  // nothing: it could not be read
-  std::optional<bool> billed;            // nothing: not told
+  std::optional<std::string> user_data;  // nullopt if the API did not return it.
+  std::optional<bool> billed;            // nullopt if the API returned no billing item.
 
-  std::optional<OwnerMarker> marker() const { return user_data ? parse_marker(*user_data) : std::nullopt; }
+  std::optional<OwnerMarker> marker() const {
+    return user_data ? parse_marker(*user_data) : std::nullopt;
+  }
   std::string name() const { return hostname + "." + domain; }
 };
 
-/// What is asked for of each guest; short, since a wide mask on a long list fails.
+/// The properties to request. Keep this short: a large mask on a long list makes the call fail.
 inline constexpr std::string_view kGuestMask =
     "mask[id,hostname,domain,notes,provisionDate,datacenter[name],powerState[keyName],"
     "activeTransaction[id,transactionStatus[name]],primaryIpAddress,primaryBackendIpAddress,"
     "tagReferences[tag[name]],userData[value],billingItem[id]]";
 
-/// Code::Corrupt: it has no id, or is no object.
+/// Fails with Code::Corrupt unless `value` is an object with an ID.
 Result<Guest> parse_guest(const Json& value);
 
-/// A list, or one object where one stands for a list of one.  Entries without an id are a fault of
-/// the whole: an unknown number of guests would be missing.
+/// Parses a list, or a single object in place of a list of one. Any invalid entry fails the whole
+/// list with Code::Corrupt, because skipping it could hide a guest.
 Result<std::vector<Guest>> parse_guests(const Json& value);
 
-/// Nothing of it is under way and it has the addresses that it needs: true on kQuietLooks looks in
-/// a row is ready (README.md, Ready).
+/// Returns whether the guest is provisioned, running, has its addresses and has no active
+/// transaction. It is ready once this holds for kIdlePollsForReady consecutive polls.
 bool is_idle(const Guest& guest, bool private_only);
 
-/// "SERVICE_SETUP", "waits for its addresses": what keeps it from being quiet.
+/// Returns why the guest is not idle, such as the transaction's name, or "" if it is idle.
 std::string describe_not_idle(const Guest& guest, bool private_only);
 
 }  // namespace skep::coordinator::softlayer

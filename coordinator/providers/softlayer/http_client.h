@@ -1,5 +1,4 @@
-// Exchange: one HTTP call to the service and what came of it, as values; and the door it goes
-// through.
+// The HTTP interface below the API client, with its request and reply types.
 
 #pragma once
 
@@ -14,51 +13,51 @@
 
 namespace skep::coordinator::softlayer {
 
-/// Whether trying again can do harm.
+/// Determines a request's timeout and whether it may be retried.
 enum class RequestKind : std::uint8_t {
-  Read,    // never
-  Change,  // no: the same change twice is one change
-  Order,   // yes: sent once
+  Read,    // Safe to retry.
+  Change,  // Idempotent, so also safe to retry.
+  Order,   // Costs money. Never retried.
 };
 
 struct Request {
-  std::string action;  // for words: "order sw1"
+  std::string action;  // For messages, such as "order sw1".
   RequestKind kind = RequestKind::Read;
-  std::string method;  // "GET", "POST"
-  std::string path;    // below the base: "SoftLayer_Account/getVirtualGuests.json"
-  std::vector<std::pair<std::string, std::string>> query;  // not encoded yet
-  std::string body;                                        // JSON, or a form
-  bool is_token_request = false;  // to the token service: what is sent is secret
+  std::string method;                                      // "GET" or "POST".
+  std::string path;                                        // Relative to the base URL.
+  std::vector<std::pair<std::string, std::string>> query;  // Not yet percent-encoded.
+  std::string body;                                        // JSON, or a form for a token request.
+  bool is_token_request = false;  // The request goes to IAM, and its body is secret.
 };
 
-/// As the service wants it proved who we are; one of the two.
+/// Authentication for one request: either `user` and `key`, or a `bearer` token.
 struct Login {
   std::string user;
   Secret key;
-  Secret bearer;  // a token
+  Secret bearer;
 };
 
-/// How far it got.
+/// How far a request got.
 enum class Delivery : std::uint8_t {
-  NotSent,    // not one byte of the request left: resolve, connect, TLS
-  MaybeSent,   // the request may have arrived, no whole answer came
-  Answered,  // there is a status and a body
+  NotSent,    // DNS, connecting or TLS failed before any of the request was sent.
+  MaybeSent,  // The request may have arrived, but there was no complete reply.
+  Answered,   // There is a status and a body.
 };
 
 struct HttpReply {
   Delivery delivery = Delivery::NotSent;
   int status = 0;
   std::string body;
-  std::optional<std::uint64_t> total;  // SoftLayer-Total-Items
-  std::string message;                   // of Nobody and Perhaps
+  std::optional<std::uint64_t> total;  // The SoftLayer-Total-Items header.
+  std::string message;                 // The transport error, unless `delivery` is Answered.
 };
 
 class HttpClient {
  public:
   virtual ~HttpClient() = default;
 
-  /// Blocks until the deadline of its kind at most.  Sends once: no redirect, no second try of its
-  /// own.  Called by many threads at once.
+  /// Sends the request at most once, without redirects or retries. Blocks up to the timeout for its
+  /// kind. Must be thread-safe.
   virtual HttpReply send(const Request& request, const Login& login) = 0;
 };
 

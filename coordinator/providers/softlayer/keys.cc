@@ -12,7 +12,9 @@ Result<std::optional<std::int64_t>> find_key(ApiClient& api, const std::string& 
   const Request request = list_keys();
   const ApiResponse response = api.call(request);
   if (!response.ok()) return to_error(response, request.action);
-  const auto matches = [&](const Json& item) { return json_string(item, "fingerprint") == fingerprint; };
+  const auto matches = [&](const Json& item) {
+    return json_string(item, "fingerprint") == fingerprint;
+  };
   if (matches(response.value)) return std::optional(json_int(response.value, "id"));
   for (const Json& item : json_array(response.value)) {
     if (matches(item)) return std::optional(json_int(item, "id"));
@@ -29,21 +31,22 @@ Result<std::string> parse_fingerprint(const std::string& output) {
   const std::string text = at == std::string::npos ? "" : output.substr(at + kPrefix.size(), kSize);
   const bool valid =
       text.size() == kSize && text.find_first_not_of("0123456789abcdef:") == std::string::npos;
-  if (!valid) return Error{Code::Invalid, "ssh-keygen tells no MD5 fingerprint"};
+  if (!valid) return Error{Code::Invalid, "ssh-keygen did not print an MD5 fingerprint"};
   return text;
 }
 
 Result<std::int64_t> ensure_key(ApiClient& api, OrderJournal& journal, const PublicKey& key,
-                               const std::string& label) {
+                                const std::string& label) {
   auto known = find_key(api, key.fingerprint);
   if (!known) return std::move(known).error();
   if (*known) return **known;
-  // Before it is made: a crash behind that leaves a key that is known to be ours.
-  if (auto recorded = journal.record_key(key.fingerprint); !recorded) return std::move(recorded).error();
+  // Record ownership first, so that a crash cannot leave a key that we would never remove.
+  if (auto recorded = journal.record_key(key.fingerprint); !recorded)
+    return std::move(recorded).error();
   const Request request = create_key(label, key.text);
   const ApiResponse response = api.call(request);
   if (response.ok() && json_int(response.value, "id") > 0) return json_int(response.value, "id");
-  // Another try of ours, or somebody else at the same moment.
+  // The key may exist after all, from a retry of ours or from another client.
   auto retried = find_key(api, key.fingerprint);
   if (retried && *retried) return **retried;
   return to_error(response, request.action);
@@ -56,7 +59,8 @@ Result<void> remove_key(ApiClient& api, OrderJournal& journal, const std::string
   if (*known) {
     const Request request = delete_key(**known);
     const ApiResponse response = api.call(request);
-    if (!response.ok() && response.status != ApiStatus::NotFound) return to_error(response, request.action);
+    if (!response.ok() && response.status != ApiStatus::NotFound)
+      return to_error(response, request.action);
   }
   return journal.forget_key(fingerprint);
 }

@@ -1,4 +1,4 @@
-// Limits towards SoftLayer, each with its reason.
+// Timeouts and limits for the SoftLayer API.
 
 #pragma once
 
@@ -10,64 +10,64 @@
 
 namespace skep::coordinator::softlayer {
 
-/// To connect, TLS included; a proxy far away needs seconds.
+/// Includes the TLS handshake, which can take seconds through a distant proxy.
 inline constexpr Duration kConnectTimeout{15'000};
-/// A look is answered within seconds, a wide list within tens of them.
+/// Most reads take seconds, and a large list tens of seconds.
 inline constexpr Duration kReadTimeout{60'000};
-/// A change that costs nothing: a key, a tag, a note.
+/// For free changes, such as keys, tags and notes.
 inline constexpr Duration kChangeTimeout{60'000};
-/// Orders regularly take tens of seconds, 60 were too few for others; who gives up on one early
-/// has a guest and does not know it.
+/// Orders can take over a minute, and giving up early leaves the outcome unknown.
 inline constexpr Duration kOrderTimeout{300'000};
 
-/// The service refuses beyond 50 a second, of the account or the user; others use it, too.
+/// SoftLayer allows 50 calls a second, which we share with the account's other clients.
 inline constexpr std::uint32_t kCallsPerSecond = 20;
-/// What may be used at once after a pause.
+/// The number of calls that may be made without delay after an idle period.
 inline constexpr std::uint32_t kMaxBurst = 20;
 
-/// Where trying again is safe: the first try and so many more, 1 s doubling to 16 s between.
+/// For requests that are safe to retry. The delay doubles after each attempt.
 inline constexpr std::uint32_t kMaxAttempts = 5;
 inline constexpr Duration kFirstRetryDelay{1'000};
 inline constexpr Duration kMaxRetryDelay{16'000};
 
-/// One answer: 100 guests with user data of 64 KiB each would be 6.4 MB.
+/// Enough for 100 guests with 64 KiB of user data each.
 inline constexpr Bytes kMaxResponseSize = mib(8);
-/// Guests of one page; wide masks on long lists end in errors from about 70 on.
+/// Guests per page. With a large mask, pages of about 70 or more fail.
 inline constexpr std::size_t kPageSize = 50;
-/// Pages of one list; an account with more guests than 10,000 is none of ours.
+/// Supports accounts with up to about 10,000 guests.
 inline constexpr std::size_t kMaxPages = 200;
-/// User data that the service takes.
+/// SoftLayer's limit for user data.
 inline constexpr std::size_t kMaxUserDataBytes = 16'384;
-/// Words of the service in an error of ours.
+/// How many bytes of SoftLayer's error text our messages quote.
 inline constexpr std::size_t kMaxMessageLength = 300;
 
-/// All guests are looked at in one list call, 5 s apart and less often while nothing changes.
+/// One call polls all guests. The interval doubles while nothing changes.
 inline constexpr Duration kMinPollInterval{5'000};
 inline constexpr Duration kMaxPollInterval{30'000};
-/// Between two transactions there are gaps: so many looks in a row without one.
+/// A single idle poll could fall into the gap between two transactions.
 inline constexpr std::uint32_t kIdlePollsForReady = 2;
-/// From order to ready; others wait as long, typical are 3 to 20 min.
+/// From order to ready. This typically takes 3 to 20 minutes.
 inline constexpr Duration kProvisioningTimeout{90 * 60'000};
-/// From being switched on, or a reboot, to an address that answers.
+/// How long a guest may take to run again after a power-on or reboot.
 inline constexpr Duration kPowerOnTimeout{15 * 60'000};
-/// Asked after less often than that, it was on meanwhile.
+/// A stopped guest is checked continually, so a longer gap means that it was running in between.
 inline constexpr Duration kDowntimeResetGap{2 * 60'000};
-/// A guest is in the list at once as a rule; after that time its absence means something.
+/// A new guest is usually listed immediately. After this long, its absence is a problem.
 inline constexpr Duration kListingTimeout{5 * 60'000};
-/// An order of which nobody knows what became of it is looked for so long, and at least twice.
+/// An order of unknown outcome goes to the operator after this much time and this many polls.
 inline constexpr Duration kUnknownOrderTimeout{5 * 60'000};
 inline constexpr std::uint32_t kMinUnknownOrderPolls = 2;
 
-/// A guest is cancelled when it has no transaction; a reboot ends within minutes.
+/// Cancelling has to wait for active transactions, such as a reboot of a few minutes.
 inline constexpr Duration kCancelTimeout{10 * 60'000};
 
-/// A command that prints credentials asks a person for a passphrase at worst.
+/// The command may prompt the user for a passphrase.
 inline constexpr Duration kCredentialCommandTimeout{120'000};
 inline constexpr Bytes kMaxCredentialsSize = kib(16);
-/// A token is renewed so long before it ends: the longest call and a clock that is off.
+/// A token is renewed this long before it expires, to cover the longest call and clock skew.
 inline constexpr Duration kTokenRenewalMargin{kOrderTimeout + Duration{60'000}};
 
 static_assert(kMinPollInterval * kIdlePollsForReady < kMaxPollInterval);
-static_assert(kUnknownOrderTimeout < kProvisioningTimeout && kListingTimeout < kProvisioningTimeout);
+static_assert(kUnknownOrderTimeout < kProvisioningTimeout &&
+              kListingTimeout < kProvisioningTimeout);
 
 }  // namespace skep::coordinator::softlayer

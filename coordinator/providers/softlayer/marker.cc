@@ -30,7 +30,7 @@ std::string_view take_word(std::string_view& line) {
 }  // namespace
 
 Nonce generate_nonce(Random& random) {
-  // One after the other: the order of evaluation inside a call is nobody's promise.
+  // Use a separate statement, because the evaluation order of arguments is unspecified.
   const std::uint64_t first = random.next();
   return Nonce(fmt::format("{:016x}{:016x}", first, random.next()));
 }
@@ -39,14 +39,14 @@ Result<std::string> add_marker(const OwnerMarker& marker, std::string_view user_
   std::string_view rest = user_data;
   const std::string_view first = take_line(rest);
   if (!user_data.empty() && first != kCloudConfig) {
-    return Error{Code::Invalid,
-                 "user data must begin with the line #cloud-config: Skep's mark is its second"};
+    return Error{Code::Invalid, "user data must start with the line \"#cloud-config\""};
   }
-  std::string text = fmt::format("{}\n{}{} {} {}\n{}", kCloudConfig, kPrefix, marker.cluster,
-                                 marker.node.value, marker.nonce.value, user_data.empty() ? "" : rest);
+  std::string text =
+      fmt::format("{}\n{}{} {} {}\n{}", kCloudConfig, kPrefix, marker.cluster, marker.node.value,
+                  marker.nonce.value, user_data.empty() ? "" : rest);
   if (text.size() > kMaxUserDataBytes) {
-    return Error{Code::Invalid,
-                 fmt::format("user data of {} bytes; {} at most", text.size(), kMaxUserDataBytes)};
+    return Error{Code::Invalid, fmt::format("user data has {} bytes; the maximum is {}",
+                                            text.size(), kMaxUserDataBytes)};
   }
   return text;
 }

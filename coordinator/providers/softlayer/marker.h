@@ -1,8 +1,7 @@
-// Mark: by what a guest is known to be ours: a nonce in its user data, on the line behind the
-// first.  Pure.
+// The owner marker, a comment in a guest's user data that ties it to one of our orders. Pure.
 //
-// cloud-init knows the kind of user data by its first line, "#cloud-config", so the mark is the
-// second: "# skep vega sw1 8f3a...".  What merely has the same host name bears none.
+// cloud-init requires "#cloud-config" on the first line, so the marker is the second: "# skep
+// CLUSTER NODE NONCE". A matching host name alone never makes a guest ours.
 
 #pragma once
 
@@ -17,11 +16,11 @@
 
 namespace skep::coordinator::softlayer {
 
-/// 32 lower-case hex digits, drawn once for one order.
+/// 32 random lower-case hex digits, unique to one order.
 using Nonce = Id<struct NonceKind>;
 
 struct OwnerMarker {
-  std::string cluster;  // its name
+  std::string cluster;  // The cluster's name.
   NodeId node;
   Nonce nonce;
   auto operator<=>(const OwnerMarker&) const = default;
@@ -29,11 +28,11 @@ struct OwnerMarker {
 
 Nonce generate_nonce(Random& random);
 
-/// `own` is what the operator gives to the guest; empty is well.  Code::Invalid: it is none that
-/// cloud-init takes with a comment in its second line, or too large.
+/// Inserts the marker into the operator's `user_data`, which may be empty. Fails with Code::Invalid
+/// if the data does not start with "#cloud-config" or the result is too large.
 Result<std::string> add_marker(const OwnerMarker& marker, std::string_view user_data);
 
-/// Nothing: it bears none, or a damaged one.
+/// Returns nullopt if the marker is missing or malformed.
 std::optional<OwnerMarker> parse_marker(std::string_view user_data);
 
 }  // namespace skep::coordinator::softlayer

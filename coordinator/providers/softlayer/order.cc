@@ -28,7 +28,8 @@ Decision wait(std::string message) {
 }
 
 std::string settle_command(const NodeId& node) {
-  return "skep settle " + node.value + "   (says that it was not bought, or which guest it is)";
+  return "Check the SoftLayer portal, then record what was bought with `skep settle " + node.value +
+         "`.";
 }
 
 std::vector<Guest> guests_with_nonce(const OrderFacts& facts) {
@@ -39,42 +40,44 @@ std::vector<Guest> guests_with_nonce(const OrderFacts& facts) {
   return ours;
 }
 
-/// Nothing was ever ordered, or what was is cancelled: who else is there?
+/// Decides for a node without a current purchase: order, unless another guest has its name.
 Decision decide_new(const OrderFacts& facts) {
   std::vector<Guest> unrecorded;
   std::vector<Guest> foreign;
   for (const Guest& guest : facts.candidates) {
-    // Billed after that it lives on: the credentials were another account's then, say.
+    // If it is still billed, it was not really cancelled: we may have used the wrong account.
     if (facts.cancelled.contains(guest.id) && !guest.billed) continue;
     const auto marker = guest.marker();
     (marker && marker->cluster == facts.cluster ? unrecorded : foreign).push_back(guest);
   }
   if (!unrecorded.empty()) {
-    return blocked(Reason::MachineNotInLedger,
-                "a guest bears the mark of " + facts.cluster + " and is not in this ledger",
-                {.cause = "the ledger is an older one or was lost, or that guest was given up: "
-                          "not touched, and none is ordered beside it",
-                 .evidence = {describe_all(unrecorded)},
-                 .fix = {"skep orphans   (is it the living cluster? then `skep adopt`)"}});
+    return blocked(
+        Reason::MachineNotInLedger,
+        "a guest was ordered for cluster " + facts.cluster + " but is not in this ledger",
+        {.cause = "The ledger was lost or is outdated, or the guest was abandoned. "
+                  "Skep will neither touch it nor order another.",
+         .evidence = {describe_all(unrecorded)},
+         .fix = {"Run `skep orphans`. If the guest is in use, run `skep adopt`."}});
   }
   const bool owner_unknown =
       std::ranges::any_of(foreign, [](const Guest& guest) { return !guest.user_data; });
   if (owner_unknown) {
-    return blocked(Reason::MachineOwnerUnknown, "another guest has this name",
-                {.cause = "it may be the living cluster's, where the ledger is an older one: not "
-                          "touched, and none is ordered beside it",
-                 .evidence = {describe_all(foreign) + ", and no user data, where our mark would stand"},
-                 .fix = {"skep up   (reads it again)",
-                         "if it is somebody else's for certain: name the node otherwise"}});
+    return blocked(Reason::MachineOwnerUnknown,
+                   "a guest with this name exists, and its owner is unknown",
+                   {.cause = "It may belong to the live cluster if this ledger is outdated. "
+                             "Skep will neither touch it nor order another.",
+                    .evidence = {"cannot read the user data of " + describe_all(foreign)},
+                    .fix = {"Run `skep up` to check again.",
+                            "If the guest is unrelated, rename the node in skep.yaml."}});
   }
   if (!foreign.empty()) {
-    return blocked(Reason::MachineNameConflict, "another guest has this name",
-                {.cause = "it is somebody else's: neither taken nor cancelled, and none is ordered "
-                          "beside it",
-                 .evidence = {describe_all(foreign) + ", without our mark"},
-                 .fix = {"name the node otherwise, or rename that guest"}});
+    return blocked(Reason::MachineNameConflict, "an unrelated guest already has this name",
+                   {.cause = "The guest was not ordered for this cluster. "
+                             "Skep will neither touch it nor order another.",
+                    .evidence = {describe_all(foreign) + " lacks this cluster's owner marker"},
+                    .fix = {"Rename the node in skep.yaml, or rename the guest."}});
   }
-  return {.step = OrderStep::Buy, .guest = {}, .message = "no guest bears this name"};
+  return {.step = OrderStep::Buy, .guest = {}, .message = "ready to order"};
 }
 
 std::string describe_pending_orders(const OrderFacts& facts) {
@@ -85,58 +88,67 @@ std::string describe_pending_orders(const OrderFacts& facts) {
 
 Decision decide_unknown(const OrderFacts& facts) {
   const std::vector<Guest> ours = guests_with_nonce(facts);
-  if (ours.size() == 1) return {.step = OrderStep::Adopt, .guest = ours.front(), .message = "found again"};
+  if (ours.size() == 1)
+    return {.step = OrderStep::Adopt, .guest = ours.front(), .message = "found the ordered guest"};
   if (ours.size() > 1) {
-    return blocked(Reason::DuplicateMachine, "two guests bear the nonce of one order",
-                {.cause = "one is surplus, perhaps a copy of the other; both are left alone",
-                 .evidence = {describe_all(ours)},
-                 .fix = {settle_command(facts.node),
-                         "skep cancel " + facts.node.value + " --surplus   then ends the other"}});
+    return blocked(Reason::DuplicateMachine, "more than one guest matches the same order",
+                   {.cause = "One guest may be a copy of the other. Skep cannot tell which to use.",
+                    .evidence = {describe_all(ours)},
+                    .fix = {settle_command(facts.node), "Then cancel the other with `skep cancel " +
+                                                            facts.node.value + " --surplus`."}});
   }
   const bool timed_out = facts.polls >= kMinUnknownOrderPolls && facts.age >= kUnknownOrderTimeout;
-  if (!timed_out) return wait("what became of its order is not known yet; looks for the guest");
+  if (!timed_out) return wait("the order's outcome is not known yet; searching for the guest");
   std::vector<Guest> unreadable;
   for (const Guest& guest : facts.candidates) {
     if (!guest.user_data) unreadable.push_back(guest);
   }
   const std::string evidence =
-      "the order of " + format_duration(facts.age) + " ago had no clear answer; " +
-      std::to_string(facts.polls) + " looks found no guest with its nonce" +
-      (unreadable.empty() ? "" : "; of " + describe_all(unreadable) + " the user data cannot be read") +
+      "the order got no clear response " + format_duration(facts.age) + " ago; " +
+      std::to_string(facts.polls) + " polls found no matching guest" +
+      (unreadable.empty() ? ""
+                          : "; the user data of " + describe_all(unreadable) + " cannot be read") +
       describe_pending_orders(facts);
-  return blocked(Reason::OrderOutcomeUnknown, "nobody knows whether its order was carried out",
-              {.cause = "it may still come and be billed; none is ordered in its place",
-               .evidence = {evidence},
-               .fix = {settle_command(facts.node)}});
+  return blocked(
+      Reason::OrderOutcomeUnknown, "the outcome of the order is unknown",
+      {.cause = "The guest may still appear and be billed, so Skep will not order another.",
+       .evidence = {evidence},
+       .fix = {settle_command(facts.node)}});
 }
 
 Decision decide_active(const OrderFacts& facts) {
   const auto found = std::ranges::find(facts.candidates, facts.purchase->guest, &Guest::id);
   const std::string id = std::to_string(facts.purchase->guest);
   if (found == facts.candidates.end()) {
-    if (facts.age < kListingTimeout) return wait("guest " + id + " was ordered and is not listed yet");
-    if (!facts.exists) return {.step = OrderStep::FetchGuest, .guest = {}, .message = "guest " + id};
-    return blocked(Reason::MachineNotFound, "its guest is gone",
-                {.cause = "somebody cancelled it, its order died, or these credentials are of "
-                          "another account, where it lives on; none is ordered in its place",
-                 .evidence = {"guest " + id + " is in the ledger, and not at SoftLayer"},
-                 .fix = {"skep cancel " + facts.node.value + "   (forgets it)",
-                         "skep up   (then orders another)"}});
+    if (facts.age < kListingTimeout)
+      return wait("guest " + id + " was ordered and is not listed yet");
+    if (!facts.exists)
+      return {.step = OrderStep::FetchGuest, .guest = {}, .message = "guest " + id};
+    return blocked(
+        Reason::MachineNotFound, "the node's guest was not found at SoftLayer",
+        {.cause = "The guest was cancelled, its provisioning failed, or the credentials are for "
+                  "another account. Skep will not replace it automatically.",
+         .evidence = {"guest " + id + " is in the ledger but not in the account"},
+         .fix = {"If it is really gone, run `skep cancel " + facts.node.value +
+                 "`, then `skep up` to order a new one."}});
   }
   const Guest& guest = *found;
   const std::string obstacle = describe_not_idle(guest, facts.private_only);
   if (facts.purchase->ready) {
     if (facts.downtime > (guest.transaction.empty() ? kPowerOnTimeout : kProvisioningTimeout)) {
-      return blocked(Reason::MachineStartTimedOut, "its guest does not come on",
-                  {.cause = "it is billed, and its data are on it",
-                   .evidence = {"guest " + id + ": " + obstacle + ", for " + format_duration(facts.downtime)},
-                   .fix = {"a ticket at SoftLayer, then skep up",
-                           "skep replace " + facts.node.value + "   (goes on with another)"}});
+      return blocked(
+          Reason::MachineStartTimedOut, "timed out waiting for the guest to start",
+          {.cause =
+               "SoftLayer has not started the guest. It is still billed and still has its data.",
+           .evidence = {"guest " + id + ": " + obstacle + " for " +
+                        format_duration(facts.downtime)},
+           .fix = {"Open a SoftLayer support ticket, then run `skep up`.",
+                   "To use a new guest instead, run `skep replace " + facts.node.value + "`."}});
     }
     if (guest.halted && guest.transaction.empty()) {
-      return {.step = OrderStep::PowerOn, .guest = guest, .message = "is switched off"};
+      return {.step = OrderStep::PowerOn, .guest = guest, .message = "powered off"};
     }
-    // Once ready, a transaction is a reboot or a change: it goes by.
+    // After provisioning, a transaction such as a reboot does not affect readiness.
     if (guest.running && !guest.private_address.empty()) {
       return {.step = OrderStep::Ready, .guest = guest, .message = guest.transaction};
     }
@@ -145,17 +157,21 @@ Decision decide_active(const OrderFacts& facts) {
   if (obstacle.empty() && facts.idle_polls >= kIdlePollsForReady) {
     return {.step = OrderStep::Ready, .guest = guest, .message = ""};
   }
-  const std::string progress = obstacle.empty() ? "rests between two transactions" : obstacle;
+  const std::string progress =
+      obstacle.empty() ? "confirming that provisioning has finished" : obstacle;
   if (facts.age > kProvisioningTimeout) {
     return blocked(
-        Reason::MachineProvisioningTimedOut, "its guest does not become ready",
-        {.cause = "it hangs at SoftLayer, and is billed",
-         .evidence = {"guest " + id + ": " + progress + ", " + format_duration(facts.age) + " after its order"},
-         .fix = {"a ticket there, then skep up", "skep cancel " + facts.node.value}});
+        Reason::MachineProvisioningTimedOut, "timed out waiting for the guest to be provisioned",
+        {.cause = "Provisioning is stuck at SoftLayer. The guest is being billed.",
+         .evidence = {"guest " + id + ": " + progress + ", " + format_duration(facts.age) +
+                      " after its order"},
+         .fix = {"Open a SoftLayer support ticket, then run `skep up`.",
+                 "To give up on this guest, run `skep cancel " + facts.node.value + "`."}});
   }
   return {.step = OrderStep::Wait,
           .guest = guest,
-          .message = "guest " + id + ": " + progress + ", ordered " + format_duration(facts.age) + " ago"};
+          .message =
+              "guest " + id + ": " + progress + ", ordered " + format_duration(facts.age) + " ago"};
 }
 
 }  // namespace
@@ -184,7 +200,8 @@ std::vector<Guest> duplicate_guests(const OrderFacts& facts) {
 }
 
 Decision decide(const OrderFacts& facts) {
-  if (!facts.listed) return {.step = OrderStep::Refresh, .guest = {}, .message = "looks at SoftLayer"};
+  if (!facts.listed)
+    return {.step = OrderStep::Refresh, .guest = {}, .message = "listing guests at SoftLayer"};
   if (!facts.purchase) return decide_new(facts);
   if (facts.purchase->state == PurchaseState::Unknown) return decide_unknown(facts);
   return decide_active(facts);

@@ -1,7 +1,7 @@
-// Order: what is to be done next for one node, from the book and what the service lists.  Pure.
+// Decides the next step in ordering one node's guest, from the journal and the guest list. Pure.
 //
-// The one rule that all hangs on: only a node without a standing or unknown purchase is ordered,
-// and the purchase is in the book before the order leaves.
+// Two rules prevent double orders: a node with an active or unknown purchase is never ordered, and
+// every purchase is in the journal before its order is sent.
 
 #pragma once
 
@@ -22,52 +22,53 @@
 namespace skep::coordinator::softlayer {
 
 enum class OrderStep : std::uint8_t {
-  Refresh,   // the list is too old, or was taken before something that matters
-  Buy,    // nothing stands in the way of an order
-  Adopt,  // `guest` bears the nonce of a purchase whose outcome was unknown
-  FetchGuest,    // the list lacks a guest that should be there: ask for it by its id
-  Wait,   // it comes; `words` say with what
-  Ready,  // `guest` is ready
-  PowerOn,  // `guest` was ready once and is switched off
-  Blocked,   // the operator must act; `reason` and `explanation` say why and how
+  Refresh,     // Poll again: the guest list is too old or predates our order.
+  Buy,         // It is safe to order.
+  Adopt,       // Record `guest`, which has the nonce of a purchase whose outcome was unknown.
+  FetchGuest,  // The list lacks the recorded guest, so fetch it by ID.
+  Wait,        // `message` says what for.
+  Ready,       // `guest` is ready.
+  PowerOn,     // `guest` has been ready before and is now powered off.
+  Blocked,     // The operator must act; `reason` and `explanation` say why and how.
 };
 
-/// What is known of one node.
+/// The input of decide() for one node.
 struct OrderFacts {
-  std::string cluster;  // its name
+  std::string cluster;  // The cluster's name.
   NodeId node;
   std::string domain;
   bool private_only = false;
-  std::optional<Purchase> purchase;  // standing, of the book
-  std::set<GuestId> cancelled;       // by us; they stay listed for a while, and are not billed
+  std::optional<Purchase> purchase;  // The node's current purchase.
+  std::set<GuestId> cancelled;       // Guests that we cancelled. They stay listed for a while.
 
-  bool listed = false;          // a list of this process, younger than the last order it sent here
-  std::vector<Guest> candidates;  // guests of this host name and domain, or of this nonce
-  std::uint32_t idle_polls = 0;  // in a row, of the purchase's guest
-  std::uint32_t polls = 0;        // lists taken since the purchase is known to this process
-  std::optional<bool> exists;     // asked by its id, after the list lacked it: is it there?
-  std::vector<std::string> pending_orders;  // of this name, in words
-  Duration age{0};                          // of the purchase
-  Duration downtime{0};  // seen so long that a guest which was ready once does not run
+  bool listed = false;            // There is a recent poll, made after this process's last order.
+  std::vector<Guest> candidates;  // Guests with the node's name or the purchase's nonce.
+  std::uint32_t idle_polls = 0;   // Consecutive polls in which the purchased guest was idle.
+  std::uint32_t polls = 0;        // Polls since this process learned of the purchase.
+  std::optional<bool> exists;     // The result of FetchGuest, if that was done.
+  std::vector<std::string> pending_orders;  // Descriptions of pending orders for this name.
+  Duration age{0};                          // The age of the purchase.
+  Duration downtime{0};  // How long a previously ready guest has not been running.
 };
 
 struct Decision {
   OrderStep step = OrderStep::Refresh;
   Guest guest;
   std::string message;
-  Reason reason = Reason::None;  // Set for Step::Stop.
+  Reason reason = Reason::None;  // Set for OrderStep::Blocked.
   Explanation explanation;
 };
 
 Decision decide(const OrderFacts& facts);
 
-/// Nothing says that its guest is off or gone: it may be paused, or missing in one list alone.
+/// Returns whether the node's guest might be running. A guest that is paused, or merely missing
+/// from one list, does not count as powered off.
 bool may_run(const OrderFacts& facts);
 
-/// Guests beyond the one in the book that bear its nonce: billed, and for nothing.
+/// Returns the other guests that have the recorded guest's nonce. They are billed but unused.
 std::vector<Guest> duplicate_guests(const OrderFacts& facts);
 
-/// "guest 123456 (sw1.example.com in tor01, 10.0.0.5)".
+/// Returns text such as "guest 123456 (sw1.example.com in tor01, 10.0.0.5)".
 std::string describe(const Guest& guest);
 
 }  // namespace skep::coordinator::softlayer

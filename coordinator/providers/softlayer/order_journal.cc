@@ -16,7 +16,8 @@ std::vector<Purchase> OrderJournal::purchases() const {
     if (intent.state == IntentState::Failed) purchase.state = PurchaseState::NotBought;
     if (intent.state == IntentState::Done) {
       purchase.guest = intent.outcome.guest_id;
-      purchase.state = gone.contains(purchase.guest) ? PurchaseState::Cancelled : PurchaseState::Active;
+      purchase.state =
+          gone.contains(purchase.guest) ? PurchaseState::Cancelled : PurchaseState::Active;
       purchase.ready = ready.contains(std::to_string(purchase.guest));
     }
     all.push_back(std::move(purchase));
@@ -27,7 +28,8 @@ std::vector<Purchase> OrderJournal::purchases() const {
 std::optional<Purchase> OrderJournal::current_purchase(const NodeId& node) const {
   std::optional<Purchase> newest;
   for (Purchase& purchase : purchases()) {
-    const bool current = purchase.state == PurchaseState::Unknown || purchase.state == PurchaseState::Active;
+    const bool current =
+        purchase.state == PurchaseState::Unknown || purchase.state == PurchaseState::Active;
     if (purchase.node == node && current) newest = std::move(purchase);
   }
   return newest;
@@ -60,7 +62,7 @@ Result<void> OrderJournal::begin_cancel(const NodeId& node, GuestId guest, Utc a
   return {};
 }
 
-Result<void> OrderJournal::cancelled(GuestId guest) {
+Result<void> OrderJournal::record_cancelled(GuestId guest) {
   for (const Intent& intent : ledger_.intents(IntentKind::Cancel)) {
     if (intent.as<CancelIntent>().guest_id == guest && intent.state == IntentState::Open) {
       return ledger_.end(intent.id, IntentState::Done, {});

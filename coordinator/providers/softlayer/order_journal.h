@@ -1,9 +1,8 @@
-// Book: what was bought and cancelled, in the ledger, synced before anything is sent.
+// Records purchases and cancellations in the ledger, before the requests are sent.
 //
-// One intent "purchase" for each order that may have been sent, with its nonce: begun while nobody
-// knows what became of it, done with the guest's id, failed where it surely bought nothing.  One
-// intent "cancel" for each cancellation, with the guest's id.  An order is never sent for a node
-// whose purchase is begun or stands.
+// Every order that may have been sent has a Purchase intent with its nonce. The intent is open
+// while the outcome is unknown, done once the guest's ID is known, and failed if it is certain that
+// nothing was bought. Every cancellation has a Cancel intent with the guest's ID.
 
 #pragma once
 
@@ -20,10 +19,10 @@
 namespace skep::coordinator::softlayer {
 
 enum class PurchaseState : std::uint8_t {
-  Unknown,    // the order may have been sent; its answer is not known
-  Active,     // a guest, ours
-  NotBought,    // surely not
-  Cancelled,  // it was ours, and we cancelled it
+  Unknown,    // The order may have been sent, and its outcome is not known.
+  Active,     // The order bought a guest.
+  NotBought,  // The order certainly bought nothing.
+  Cancelled,  // We cancelled the guest.
 };
 
 struct Purchase {
@@ -32,18 +31,18 @@ struct Purchase {
   Nonce nonce;
   PurchaseState state = PurchaseState::Unknown;
   GuestId guest = 0;
-  Utc at;              // when it was begun
-  bool ready = false;  // the guest was seen ready once
+  Utc at;              // When the purchase began.
+  bool ready = false;  // The guest has been ready at least once.
 };
 
-/// Not for two threads at once: its owner locks.
+/// Not thread-safe. Writes are durable when they return, and fail with the ledger's errors.
 class OrderJournal {
  public:
   explicit OrderJournal(Ledger& ledger) : ledger_(ledger) {}
 
-  /// In the order in which they were begun.
+  /// Returns all purchases, oldest first.
   std::vector<Purchase> purchases() const;
-  /// The one that counts: the newest that is unknown or stands.
+  /// Returns the node's newest purchase that is Unknown or Active.
   std::optional<Purchase> current_purchase(const NodeId& node) const;
 
   Result<void> begin_purchase(const NodeId& node, const Nonce& nonce, Utc at);
@@ -52,10 +51,10 @@ class OrderJournal {
   Result<void> record_ready(const Purchase& purchase);
 
   Result<void> begin_cancel(const NodeId& node, GuestId guest, Utc at);
-  Result<void> cancelled(GuestId guest);
+  Result<void> record_cancelled(GuestId guest);
   std::set<GuestId> cancelled() const;
 
-  /// Of an SSH key by its fingerprint: whether it is ours to remove.
+  /// Returns whether Skep added this SSH key to the account, and may therefore remove it.
   bool owns_key(const std::string& fingerprint) const;
   Result<void> record_key(const std::string& fingerprint);
   Result<void> forget_key(const std::string& fingerprint);

@@ -6,6 +6,7 @@
 
 #include "common/json.h"
 #include "common/strings.h"
+#include "coordinator/model/cluster_state.h"
 
 namespace skep::coordinator::softlayer {
 namespace {
@@ -13,23 +14,25 @@ namespace {
 constexpr Money kUnit = 10'000;
 constexpr int kDecimals = 4;
 
-/// What the service says of a shape it does not sell, and the key that asks for it.
+/// Maps a word in SoftLayer's error message to the skep.yaml key that probably caused it.
 struct ErrorKeyword {
   std::string_view keyword;
   const char* key;
 };
-constexpr std::array kErrorKeywords{ErrorKeyword{"core", "cores"},           ErrorKeyword{"memory", "memory"},
-                             ErrorKeyword{"block device", "disks"},   ErrorKeyword{"flavor", "flavor"},
-                             ErrorKeyword{"VLAN", "private_vlan"},    ErrorKeyword{"operatingSystem", "os"},
-                             ErrorKeyword{"datacenter", "datacenter"}};
+constexpr std::array kErrorKeywords{
+    ErrorKeyword{"core", "cores"},           ErrorKeyword{"memory", "memory"},
+    ErrorKeyword{"block device", "disks"},   ErrorKeyword{"flavor", "flavor"},
+    ErrorKeyword{"VLAN", "private_vlan"},    ErrorKeyword{"operatingSystem", "os"},
+    ErrorKeyword{"datacenter", "datacenter"}};
 
-/// A size may be sold, and not in this datacenter: only the order's own check tells.
+/// The catalog is not specific to a datacenter, so some shapes fail only when they are priced.
 Error unavailable_error(const Config& config, const NodeConfig& node, const ApiResponse& response) {
   int line = node.line;
   std::string key = "nodes." + node.name.value;
   for (const ErrorKeyword& item : kErrorKeywords) {
     const auto configured = node.guest.lines.find(item.key);
-    if (response.message.find(item.keyword) == std::string::npos || configured == node.guest.lines.end()) {
+    if (response.message.find(item.keyword) == std::string::npos ||
+        configured == node.guest.lines.end()) {
       continue;
     }
     line = configured->second;
@@ -37,18 +40,19 @@ Error unavailable_error(const Config& config, const NodeConfig& node, const ApiR
     break;
   }
   return {Code::Invalid, config.path + ":" + std::to_string(line) + ": " + key +
-                             ": SoftLayer does not sell " + node.name.value + " so in " +
-                             node.guest.datacenter + ": " + response.message};
+                             ": SoftLayer cannot provide " + node.name.value +
+                             " as configured in " + node.guest.datacenter + ": " +
+                             response.message};
 }
 
 Error invalid_price(const std::string& text) {
-  return {Code::Corrupt, "\"" + text.substr(0, 20) + "\" is no price"};
+  return {Code::Corrupt, "\"" + text.substr(0, 20) + "\" is not a valid price"};
 }
 
 }  // namespace
 
 Result<Money> parse_money(const Json& value) {
-  // A bare number of a fee has few digits; as text it is read exactly.
+  // Convert a JSON number to text, to avoid floating-point rounding.
   std::string text = json_string(value);
   if (text.empty() && !value.is_null()) {
     if (!value.is_number()) return invalid_price("");
@@ -59,7 +63,8 @@ Result<Money> parse_money(const Json& value) {
   std::string fraction = dot == std::string::npos ? "" : text.substr(dot + 1);
   constexpr std::size_t kMaxIntegerDigits = 9;
   const bool digits = (integer + fraction).find_first_not_of("0123456789") == std::string::npos;
-  if (!digits || (integer + fraction).empty() || integer.size() > kMaxIntegerDigits) return invalid_price(text);
+  if (!digits || (integer + fraction).empty() || integer.size() > kMaxIntegerDigits)
+    return invalid_price(text);
   fraction.resize(kDecimals, '0');
   const Money units = parse_leading_integer<Money>(integer).value_or(0);
   const Money rest = parse_leading_integer<Money>(fraction).value_or(0);
@@ -89,7 +94,7 @@ Result<Quote> parse_quote(const Json& container, bool hourly) {
 }
 
 Result<std::vector<Quote>> fetch_quotes(ApiClient& api, const Config& config,
-                                      std::span<const NodeId> nodes) {
+                                        std::span<const NodeId> nodes) {
   std::vector<Quote> quotes;
   for (const NodeConfig& node : config.nodes) {
     if (std::ranges::find(nodes, node.name) == nodes.end()) continue;
@@ -118,13 +123,14 @@ Result<std::vector<Quote>> fetch_quotes(ApiClient& api, const Config& config,
 
 std::string describe(const GuestShape& shape) {
   const bool whole_gib = shape.memory.count % gib(1).count == 0;
-  const std::string memory = std::to_string(shape.memory.count / (whole_gib ? gib(1) : mib(1)).count) +
-                             (whole_gib ? " GiB" : " MiB");
+  const std::string memory =
+      std::to_string(shape.memory.count / (whole_gib ? gib(1) : mib(1)).count) +
+      (whole_gib ? " GiB" : " MiB");
   std::string text = shape.flavor.empty() ? std::to_string(shape.cores) +
                                                 (shape.cores == 1 ? " core, " : " cores, ") + memory
                                           : shape.flavor;
   text += ", " + (shape.image.empty() ? shape.os : "image " + shape.image) + ", disks ";
-  text += shape.flavor.empty() ? std::to_string(shape.boot_disk_gb) : "of the flavor";
+  text += shape.flavor.empty() ? std::to_string(shape.boot_disk_gb) : "boot";
   for (const std::uint32_t gb : shape.disks_gb) text += " + " + std::to_string(gb);
   text += std::string(" GB (") + (shape.local_disks ? "local" : "SAN") + ")";
   if (shape.private_vlan != 0) {
@@ -136,26 +142,19 @@ std::string describe(const GuestShape& shape) {
 
 std::string describe(const Quote& quote) {
   const auto count = static_cast<Money>(quote.nodes.size());
-  std::string text =
-      format_money(quote.recurring) + " " + quote.currency + (quote.hourly ? " an hour" : " a month");
-  if (count > 1) text += " each, " + format_money(quote.recurring * count) + " together";
-  if (quote.setup > 0) text += ", " + format_money(quote.setup) + " once for each";
+  std::string text = format_money(quote.recurring) + " " + quote.currency +
+                     (quote.hourly ? " an hour" : " a month");
+  if (count > 1) text += " each, " + format_money(quote.recurring * count) + " in total";
+  if (quote.setup > 0) text += ", " + format_money(quote.setup) + " setup fee per guest";
   return text;
 }
 
-std::vector<PlanLine> plan_lines(const std::string& file, std::span<const Quote> quotes) {
+std::vector<PlanLine> plan_lines(std::span<const Quote> quotes) {
   std::vector<PlanLine> lines;
   for (const Quote& quote : quotes) {
-    std::string names;
-    for (const NodeId& node : quote.nodes) names += node.value + " ";
-    lines.push_back({.action = PlanAction::Order,
-                     .target = names + "  " + describe(quote.shape),
-                     .detail = (quote.nodes.size() == 1 ? "it is in " : "they are in ") + file +
-                                " and nothing stands in the ledger for " +
-                                (quote.nodes.size() == 1 ? "it" : "them")});
-    lines.push_back({.action = PlanAction::Price,
-                     .target = describe(quote) + "; checked with verifyOrder just now",
-                     .detail = ""});
+    const std::string names = join_names(quote.nodes);
+    lines.push_back({PlanAction::Order, names, "order: " + describe(quote.shape)});
+    lines.push_back({PlanAction::Price, names, "current price: " + describe(quote)});
   }
   return lines;
 }

@@ -1,4 +1,4 @@
-// Price: what guests would cost, asked of the service without ordering anything.
+// Gets price quotes from SoftLayer without ordering anything. Only fetch_quotes() does I/O.
 
 #pragma once
 
@@ -14,15 +14,15 @@
 
 namespace skep::coordinator::softlayer {
 
-/// Ten-thousandths of the currency: exact where a double is not.
+/// An exact amount in ten-thousandths of the currency unit.
 using Money = std::int64_t;
 
-/// ".217", "0.217", 0.217: the service writes all three.  Code::Corrupt: it is none.  Pure.
+/// Accepts all of SoftLayer's forms: ".217", "0.217" and 0.217. Otherwise fails with Code::Corrupt.
 Result<Money> parse_money(const Json& value);
-/// "0.217", "12.50".  Pure.
+/// Formats with two to four decimals, such as "0.217" or "12.50".
 std::string format_money(Money money);
 
-/// Nodes whose guests are alike.
+/// The price per guest for nodes that have the same shape.
 struct Quote {
   std::vector<NodeId> nodes;
   GuestShape shape;
@@ -32,19 +32,19 @@ struct Quote {
   std::string currency;
 };
 
-/// Of a priced container.  Pure.
+/// Reads the prices from a response to verify_order(). Leaves `nodes` and `shape` unset.
 Result<Quote> parse_quote(const Json& container, bool hourly);
 
-/// One question for each distinct shape; nothing is ordered.  Code::Invalid: the service does not
-/// sell it there, with the line of the YAML.
+/// Returns one quote for each distinct shape among `nodes`. Fails with Code::Invalid, naming the
+/// line in skep.yaml, if a shape is not available in its datacenter.
 Result<std::vector<Quote>> fetch_quotes(ApiClient& api, const Config& config,
-                                      std::span<const NodeId> nodes);
+                                        std::span<const NodeId> nodes);
 
-/// "4 cores, 8 GiB, CENTOS_7_64, disks 25 + 100 GB (SAN), VLANs 1234567/7654321".  Pure.
+/// Returns text such as "4 cores, 8 GiB, CENTOS_7_64, disks 25 + 100 GB (SAN), in tor01".
 std::string describe(const GuestShape& shape);
-/// "0.217 USD an hour each, 0.651 together".  Pure.
+/// Returns text such as "0.217 USD an hour each, 0.651 in total".
 std::string describe(const Quote& quote);
-/// "order" and "price" of each, as a plan has them.  `file`: the YAML's name.  Pure.
-std::vector<PlanLine> plan_lines(const std::string& file, std::span<const Quote> quotes);
+/// Returns an Order and a Price line of the plan for each quote.
+std::vector<PlanLine> plan_lines(std::span<const Quote> quotes);
 
 }  // namespace skep::coordinator::softlayer

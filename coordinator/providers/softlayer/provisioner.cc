@@ -12,33 +12,35 @@
 namespace skep::coordinator::softlayer {
 namespace {
 
-/// Looks, an adoption, the question after one guest: more decisions in a row than these are none.
+/// One call needs at most a few polls, an adoption and a fetch. More decisions indicate a loop.
 constexpr int kMaxDecisions = 8;
 
 bool private_only(const NodeConfig& node) {
   return node.guest.private_only;
 }
 
-/// `others`: to other guests, or to another price.
+/// `outdated` means that there is an approval, but for other guests or another price.
 Error not_approved_error(bool outdated) {
   return refusal(
       Reason::OrderNotApproved,
-      std::string("its guest is not ordered yet, and nobody agreed to ") +
-          (outdated ? "this one at this price: what was agreed to is another" : "the price"),
-      {.fix = {"skep up   (asks)", "skep up --order"}});
+      outdated ? "the guest was not ordered: its order or price differs from what was approved"
+               : "the guest was not ordered: its price has not been approved",
+      {.fix = {"Run `skep up` and confirm the price, or run `skep up --order`."}});
 }
 
 Error wrong_account_error(const std::vector<Purchase>& active) {
   std::string guests;
   for (const Purchase& purchase : active) {
-    guests += (guests.empty() ? "" : ", ") + std::to_string(purchase.guest) + " of " + purchase.node.value;
+    guests += (guests.empty() ? "" : ", ") + std::to_string(purchase.guest) + " of " +
+              purchase.node.value;
   }
   return refusal(
-      Reason::WrongAccount, "this account knows none of the cluster's guests",
-      {.cause = "the credentials are another account's, or all were cancelled; none is ordered",
+      Reason::WrongAccount, "none of the cluster's guests is in this SoftLayer account",
+      {.cause = "The credentials are for another account, or all guests were cancelled. "
+                "Skep will not order more.",
        .evidence = {"in the ledger: " + guests},
-       .fix = {"write those of the account that bought them, then skep up",
-               "skep cancel NODE   (forgets one that is gone for certain)"}});
+       .fix = {"Use the credentials of the account that owns the guests, then run `skep up`.",
+               "For each guest that is really gone, run `skep cancel NODE`."}});
 }
 
 OrderStatus to_status(const NodeId& node, Decision decision) {
@@ -64,8 +66,10 @@ OrderFacts Provisioner::gather_facts(const NodeConfig& node) {
                    .candidates = {},
                    .pending_orders = {}};
   NodeTracking& tracking = tracking_[node.name];
-  facts.listed = poll_count_ > tracking.last_stale_poll && now.tick - polled_at_ <= kMaxPollInterval;
-  facts.polls = static_cast<std::uint32_t>(poll_count_ - std::min(poll_count_, tracking.last_stale_poll));
+  facts.listed =
+      poll_count_ > tracking.last_stale_poll && now.tick - polled_at_ <= kMaxPollInterval;
+  facts.polls =
+      static_cast<std::uint32_t>(poll_count_ - std::min(poll_count_, tracking.last_stale_poll));
   for (const Guest& guest : guests_) {
     const auto marker = guest.marker();
     const bool same_order = facts.purchase && marker && marker->nonce == facts.purchase->nonce;
@@ -79,11 +83,12 @@ OrderFacts Provisioner::gather_facts(const NodeConfig& node) {
   for (const PendingOrder& order : pending_) {
     if (order.hostname != node.name.value || order.domain != facts.domain) continue;
     facts.pending_orders.push_back("order " + std::to_string(order.id) + " for " + order.hostname +
-                                   "." + order.domain + " waits for approval");
+                                   "." + order.domain + " is awaiting approval");
   }
   if (!facts.purchase) return facts;
-  // An order may take as long as it is looked for afterwards: ours is as old as its answer.  That
-  // of another process is as old as the clock says, and not young for ever where that was set back.
+  // Our own order is timed from its response (record_outcome), because the call alone can take as
+  // long as the search. An earlier process's order is timed by the wall clock, converted once to
+  // monotonic time so that it keeps aging even if the clock was set back.
   if (!tracking.ordered_at) {
     tracking.ordered_at = now.tick - std::max(now.utc - facts.purchase->at, Duration{0});
   }
@@ -92,7 +97,8 @@ OrderFacts Provisioner::gather_facts(const NodeConfig& node) {
       facts.purchase->ready && std::ranges::any_of(facts.candidates, [&](const Guest& guest) {
         return guest.id == facts.purchase->guest && !guest.running;
       });
-  // Nobody asks after one that came on, until it is off again.
+  // A running guest is not checked, so a long gap between decisions means that this is a new
+  // outage.
   if (!down || now.tick - tracking.decided_at > kDowntimeResetGap) tracking.down_since.reset();
   tracking.decided_at = now.tick;
   if (down && !tracking.down_since) tracking.down_since = now.tick;
@@ -113,7 +119,7 @@ Result<std::vector<Provisioner::PendingOrder>> Provisioner::pending_orders() {
       pending.push_back({.id = json_int(order, "id"),
                          .hostname = json_string(item, "hostName"),
                          .domain = json_string(item, "domainName")});
-      break;  // the other items are its disks and ports
+      break;  // The other items are the guest's disks and ports.
     }
   }
   return pending;
@@ -130,10 +136,11 @@ void Provisioner::store_poll(std::vector<Guest> guests, std::vector<PendingOrder
   std::string summary;
   for (const Guest& guest : guests) {
     summary += std::to_string(guest.id) + guest.transaction + (guest.provisioned ? "p" : "") +
-             (guest.running ? "r" : "") + guest.private_address + guest.public_address + ";";
+               (guest.running ? "r" : "") + guest.private_address + guest.public_address + ";";
     count_idle_poll(guest);
   }
-  poll_interval_ = summary == poll_summary_ ? std::min(poll_interval_ * 2, kMaxPollInterval) : kMinPollInterval;
+  poll_interval_ =
+      summary == poll_summary_ ? std::min(poll_interval_ * 2, kMaxPollInterval) : kMinPollInterval;
   poll_summary_ = std::move(summary);
   guests_ = std::move(guests);
   pending_ = std::move(pending);
@@ -141,7 +148,7 @@ void Provisioner::store_poll(std::vector<Guest> guests, std::vector<PendingOrder
   ++poll_count_;
 }
 
-/// True: a list was taken.  `needed`: the one we have does not serve.
+/// Polls if the interval has passed or `force` is set. Returns whether there is a new guest list.
 Result<bool> Provisioner::refresh(bool force) {
   std::uint64_t polls_before = 0;
   {
@@ -154,10 +161,11 @@ Result<bool> Provisioner::refresh(bool force) {
   bool unknown = false;
   {
     const std::lock_guard guard(mutex_);
-    // Another thread took one while we waited; was it begun before what we must know of?  The next
-    // decision tells.
+    // Another thread polled while we waited. The next decision checks whether that poll is recent
+    // enough.
     if (poll_count_ > polls_before) return true;
-    for (const Purchase& purchase : journal_.purchases()) unknown |= purchase.state == PurchaseState::Unknown;
+    for (const Purchase& purchase : journal_.purchases())
+      unknown |= purchase.state == PurchaseState::Unknown;
   }
   std::vector<NodeId> names;
   for (const NodeConfig& node : config_.nodes) names.push_back(node.name);
@@ -175,7 +183,7 @@ Result<bool> Provisioner::refresh(bool force) {
 Result<OrderStatus> Provisioner::order(const NodeId& name) {
   const auto node = std::ranges::find(config_.nodes, name, &NodeConfig::name);
   if (node == config_.nodes.end()) {
-    return Error{Code::NotFound, name.value + ": not in " + config_.path};
+    return Error{Code::NotFound, name.value + " is not listed in " + config_.path};
   }
   bool refreshed = false;
   for (int i = 0; i < kMaxDecisions; ++i) {
@@ -211,7 +219,7 @@ Result<OrderStatus> Provisioner::order(const NodeId& name) {
         if (const ApiResponse response = api_.call(request); !response.ok()) {
           return to_error(response, request.action);
         }
-        decision.message = "is being switched on";
+        decision.message = "powering on";
         return to_status(name, std::move(decision));
       }
       case OrderStep::Ready:
@@ -220,7 +228,7 @@ Result<OrderStatus> Provisioner::order(const NodeId& name) {
         tag_guest(name, decision.guest);
         return to_status(name, std::move(decision));
       case OrderStep::Blocked: {
-        // What a person is told must have been seen just now.
+        // Involve the operator only on the basis of a current poll.
         auto fresh = refreshed ? Result<bool>(false) : refresh(false);
         if (!fresh) return std::move(fresh).error();
         refreshed = true;
@@ -229,7 +237,7 @@ Result<OrderStatus> Provisioner::order(const NodeId& name) {
       }
     }
   }
-  return Error{Code::Unavailable, name.value + ": SoftLayer says another thing at every look"};
+  return Error{Code::Unavailable, name.value + ": SoftLayer keeps returning inconsistent results"};
 }
 
 Result<void> Provisioner::fetch_guest(const NodeId& node, GuestId id) {
@@ -243,7 +251,8 @@ Result<void> Provisioner::fetch_guest(const NodeId& node, GuestId id) {
 }
 
 Result<void> Provisioner::verify_account() {
-  std::vector<Purchase> active;  // one that was never ready may not be listed yet, or have died
+  // Only guests that have been ready count. Others may be unlisted or have failed to provision.
+  std::vector<Purchase> active;
   {
     const std::lock_guard guard(mutex_);
     for (const Purchase& purchase : journal_.purchases()) {
@@ -274,8 +283,9 @@ Result<OrderStatus> Provisioner::buy(const NodeConfig& node) {
     auto user_data = add_marker(marker, options_.user_data);
     if (!user_data) return std::move(user_data).error();
     guest_order.user_data = std::move(*user_data);
-    CHECK(!journal_.current_purchase(node.name), "an order beside one that stands or is unknown");
-    // From here on it may have been sent.
+    CHECK(!journal_.current_purchase(node.name),
+          "the node already has an active or unknown purchase");
+    // Once this is recorded, the order must be treated as possibly sent.
     auto begun = journal_.begin_purchase(node.name, marker.nonce, deps_.clock.now().utc);
     if (!begun) return std::move(begun).error();
   }
@@ -284,27 +294,29 @@ Result<OrderStatus> Provisioner::buy(const NodeConfig& node) {
   auto written = record_outcome(node, response);
   if (!written) return std::move(written).error();
   if (response.ok() || !had_no_effect(response.status)) {
-    return OrderStatus{
-        .node = node.name,
-        .step = OrderStep::Wait,
-        .guest = {},
-        .message = response.ok() ? "is ordered" : "its order had no clear answer: " + response.message};
+    return OrderStatus{.node = node.name,
+                       .step = OrderStep::Wait,
+                       .guest = {},
+                       .message = response.ok()
+                                      ? "ordered"
+                                      : "the order got no clear response: " + response.message};
   }
   return to_error(response, request.action);
 }
 
-/// What came of an order.  Nothing is written where nobody knows: the purchase stays unknown.
+/// Records the order's outcome. If the response is unclear, the purchase stays unknown.
 Result<void> Provisioner::record_outcome(const NodeConfig& node, const ApiResponse& response) {
   const std::lock_guard guard(mutex_);
   NodeTracking& tracking = tracking_[node.name];
   tracking = {.last_stale_poll = poll_count_, .ordered_at = deps_.clock.now().tick};
   poll_interval_ = kMinPollInterval;
   const auto purchase = journal_.current_purchase(node.name);
-  CHECK(purchase && purchase->state == PurchaseState::Unknown, "an order without its intent");
+  CHECK(purchase && purchase->state == PurchaseState::Unknown, "the order has no open intent");
   const GuestId guest = response.ok() ? json_int(response.value, "id") : 0;
   if (guest > 0) return journal_.record_bought(*purchase, guest);
-  if (had_no_effect(response.status)) return journal_.record_not_bought(*purchase, response.message);
-  log::warn("order_unclear", {{"node", node.name.value}, {"seen", response.message}});
+  if (had_no_effect(response.status))
+    return journal_.record_not_bought(*purchase, response.message);
+  log::warn("order_outcome_unknown", {{"node", node.name.value}, {"error", response.message}});
   return {};
 }
 
@@ -323,7 +335,8 @@ Result<void> Provisioner::record_ready(const NodeId& node) {
   return journal_.record_ready(*purchase);
 }
 
-/// Tags and note: no decision hangs on them, so a failure is no trouble.
+/// Adds tags and a note for users of the portal. Nothing depends on them, so failure is only
+/// logged.
 void Provisioner::tag_guest(const NodeId& node, const Guest& guest) {
   std::vector<std::string> tags = guest.tags;
   bool missing = false;
@@ -345,7 +358,8 @@ void Provisioner::tag_guest(const NodeId& node, const Guest& guest) {
           ? api_.call(set_note(guest.id, "skep: " + config_.cluster + " " + node.value))
           : tagged;
   if (tagged.ok() && noted.ok()) return;
-  log::info("guest_not_marked", {{"guest", guest.id}, {"why", tagged.message + noted.message}});
+  log::info("guest_tagging_failed",
+            {{"guest", guest.id}, {"error", tagged.message + noted.message}});
 }
 
 Result<std::vector<OrderStatus>> Provisioner::statuses() {
@@ -353,7 +367,8 @@ Result<std::vector<OrderStatus>> Provisioner::statuses() {
   if (!fresh) return std::move(fresh).error();
   std::vector<OrderStatus> all;
   bool found = false;
-  std::vector<bool> may_run_per_journal;  // whether it may run, as far as this account does not know it
+  // may_run, disregarding that the account reports the guest as gone.
+  std::vector<bool> may_run_per_journal;
   for (const NodeConfig& node : config_.nodes) {
     OrderFacts facts = gather_facts(node);
     if (!facts.purchase) continue;
@@ -368,7 +383,7 @@ Result<std::vector<OrderStatus>> Provisioner::statuses() {
     const std::vector<Guest> duplicates = duplicate_guests(facts);
     for (const Guest& guest : duplicates) {
       decision.message += (decision.message.empty() ? "" : "; ") + describe(guest) +
-                        " bears the same nonce: skep cancel " + node.name.value + " --surplus";
+                          " is a duplicate; run `skep cancel " + node.name.value + " --surplus`";
     }
     all.push_back(to_status(node.name, std::move(decision)));
     all.back().may_run = may_run(facts);
@@ -377,8 +392,8 @@ Result<std::vector<OrderStatus>> Provisioner::statuses() {
     facts.exists.reset();
     may_run_per_journal.push_back(may_run(facts));
   }
-  // Where none of them is there the credentials may be of another account, which cannot say that
-  // one is off: a recovery would seed beside it.
+  // If no guest was found, the credentials may be for another account. Reporting the guests as off
+  // could then let a recovery bootstrap a second cluster next to the running one.
   for (std::size_t i = 0; !found && i < all.size(); ++i) all[i].may_run = may_run_per_journal[i];
   return all;
 }

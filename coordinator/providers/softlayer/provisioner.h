@@ -1,7 +1,5 @@
-// Shop: buys one guest for each node, once, and follows it until it is ready.
-//
-// Called by many threads, one at a time for a node.  Whatever ends this process on any line: what
-// was bought is found again by the book and the nonce.
+// Orders one guest for each node and tracks it until it is ready, by executing the decisions of
+// order.h. After a crash at any point, the journal and the nonce identify what was bought.
 
 #pragma once
 
@@ -14,60 +12,61 @@
 #include <vector>
 
 #include "coordinator/config/config.h"
+#include "coordinator/providers/softlayer/api_client.h"
 #include "coordinator/providers/softlayer/order.h"
 #include "coordinator/providers/softlayer/order_journal.h"
-#include "coordinator/providers/softlayer/api_client.h"
 
 namespace skep::coordinator::softlayer {
 
-/// What every guest gets beside its shape.
+/// Settings that apply to every order.
 struct OrderOptions {
-  std::string user_data;                   // the operator's own; the mark comes on top
-  std::vector<std::int64_t> keys;          // ids of SSH keys
-  bool may_order = false;                  // somebody has agreed to a price
-  std::optional<std::set<NodeId>> approved;  // to the price of these guests; nothing: of all
+  std::string user_data;                     // The operator's user data, without the owner marker.
+  std::vector<std::int64_t> keys;            // The IDs of SSH keys.
+  bool may_order = false;                    // Whether the operator approved any order.
+  std::optional<std::set<NodeId>> approved;  // If set, only these nodes may be ordered.
 };
 
-/// How one node stands.
+/// The progress of one node's order.
 struct OrderStatus {
   NodeId node;
   OrderStep step = OrderStep::Refresh;
-  Guest guest;  // of Wait, Ready, Start: as far as it is known
+  Guest guest;  // Set for Wait, Ready and PowerOn, if known.
   std::string message;
-  Reason reason = Reason::None;  // Set for Step::Stop.
+  Reason reason = Reason::None;  // Set for OrderStep::Blocked.
   Explanation explanation;
-  bool may_run = false;  // of look(): it is not known to be off
+  bool may_run = false;  // Set by statuses(): the guest is not known to be powered off.
 };
 
+/// Several threads may call order() at once, but only one for each node.
 class Provisioner {
  public:
-  /// What is referred to outlives it.
+  /// The referenced objects must outlive this one.
   Provisioner(const Config& config, Ledger& ledger, ApiClient& api, Dependencies deps)
       : config_(config), journal_(ledger), api_(api), deps_(std::move(deps)) {}
 
   void set_options(OrderOptions order_options) { options_ = std::move(order_options); }
 
-  /// Does the next things for this node until it has to wait; comes back within one list and one
-  /// order.  An Error is of the moment (Code::Unavailable) or for a person.
+  /// Advances the node's order until it has to wait. Does not wait for provisioning. An error with
+  /// Code::Unavailable is transient; others need the operator.
   Result<OrderStatus> order(const NodeId& node);
 
-  /// How all nodes of the YAML stand that were ever bought; buys and writes nothing.
+  /// Returns the status of each configured node that has a current purchase. Changes nothing.
   Result<std::vector<OrderStatus>> statuses();
 
-  /// Whether anything is in the book at all.
+  /// Returns whether the journal has any purchase, including failed and cancelled ones.
   bool has_purchases();
 
-  /// Nodes of the YAML that an `up` would buy a guest for.
+  /// Returns the configured nodes that have no current purchase.
   std::vector<NodeId> nodes_to_order();
 
  private:
-  /// Of one node, in this process.
+  /// In-memory state for one node.
   struct NodeTracking {
-    std::uint64_t last_stale_poll = 0;  // lists up to this number say nothing about it
+    std::uint64_t last_stale_poll = 0;  // Polls up to this number predate the node's order.
     std::optional<Tick> ordered_at;
-    std::optional<Tick> down_since;  // since when its guest, which was ready, does not run
-    Tick decided_at{};        // the last decision on it
-    std::uint64_t fetched_in_poll = 0;   // after its guest by the id, since this list lacked it
+    std::optional<Tick> down_since;     // When its previously ready guest stopped running.
+    Tick decided_at{};                  // The time of the last decision.
+    std::uint64_t fetched_in_poll = 0;  // The poll that lacked the guest and led to `fetched`.
     std::optional<Guest> fetched;
   };
 
@@ -83,11 +82,11 @@ class Provisioner {
   void store_poll(std::vector<Guest> guests, std::vector<PendingOrder> pending);
   void count_idle_poll(const Guest& guest);
   Result<std::vector<PendingOrder>> pending_orders();
-  /// Code::Refused: guests of the book were ready, and the account knows none of them.  One that
-  /// is bought there would be billed to it, and stand outside their private network.
+  /// Fails with Reason::WrongAccount if the account has none of the guests that were once ready. A
+  /// new guest would be billed to the wrong account and be outside the others' private network.
   Result<void> verify_account();
   Result<OrderStatus> buy(const NodeConfig& node);
-  /// By its id, since the list lacks it.
+  /// Fetches a guest that the list lacks.
   Result<void> fetch_guest(const NodeId& node, GuestId id);
   Result<void> record_outcome(const NodeConfig& node, const ApiResponse& response);
   Result<void> adopt(const NodeId& node, const Guest& guest);
@@ -100,12 +99,12 @@ class Provisioner {
   Dependencies deps_;
   OrderOptions options_;
 
-  std::mutex poll_mutex_;      // one list at a time; taken before mutex_
-  std::mutex mutex_;        // guards book_ and what is below
-  std::uint64_t poll_count_ = 0;  // lists taken so far
+  std::mutex poll_mutex_;  // Allows one poll at a time. Acquire it before `mutex_`.
+  std::mutex mutex_;       // Guards `journal_` and the members below.
+  std::uint64_t poll_count_ = 0;
   Tick polled_at_;
   Duration poll_interval_{kMinPollInterval};
-  std::string poll_summary_;  // what it said, to see whether anything changes
+  std::string poll_summary_;  // Summarizes the last poll, to detect changes.
   std::vector<Guest> guests_;
   std::vector<PendingOrder> pending_;
   std::map<GuestId, std::uint32_t> idle_polls_;

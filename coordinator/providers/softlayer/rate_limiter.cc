@@ -5,7 +5,7 @@
 namespace skep::coordinator::softlayer {
 
 Duration RateLimiter::reserve(Tick now) {
-  // After a pause kCallsAtOnce may go at once: as if the last had been so long ago.
+  // Idle time accumulates credit for at most kMaxBurst calls.
   next_ = std::max(next_, now - kCallInterval * (kMaxBurst - 1));
   const Duration wait = std::max(next_ - now, Duration{0});
   next_ += kCallInterval;

@@ -1,5 +1,4 @@
-// Budget: how many calls a second we allow ourselves, so that the service's own limit is never met.
-// Pure.
+// Paces API calls to stay below SoftLayer's rate limit. Pure.
 
 #pragma once
 
@@ -12,15 +11,15 @@ namespace skep::coordinator::softlayer {
 
 class RateLimiter {
  public:
-  /// Takes one call out of the budget; how long to wait before it is made.
+  /// Reserves a slot for one call and returns how long to wait before making it.
   Duration reserve(Tick now);
 
-  /// The service says that it was too much: nothing for a while.
+  /// Delays further calls after SoftLayer has reported that its limit was exceeded.
   void on_rate_limited(Tick now);
 
  private:
   static constexpr Duration kCallInterval{1'000 / kCallsPerSecond};
-  Tick next_;  // when a call is due that follows all taken so far without a pause
+  Tick next_;  // The time of the next free slot.
 };
 
 }  // namespace skep::coordinator::softlayer

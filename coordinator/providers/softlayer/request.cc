@@ -46,7 +46,7 @@ Json vlan(std::uint64_t id) {
   return named("networkVlan", named("id", id));
 }
 
-/// "a.b" sets b inside a.
+/// Sets a nested property, given a dotted path such as "a.b".
 void set_path(Json& out, std::string_view path, const Json& value) {
   const auto dot = path.find('.');
   const std::string key(path.substr(0, dot));
@@ -59,7 +59,7 @@ void set_path(Json& out, std::string_view path, const Json& value) {
 }
 
 Request make_request(std::string action, RequestKind kind, const char* method, std::string path,
-             std::string body = "") {
+                     std::string body = "") {
   return {.action = std::move(action),
           .kind = kind,
           .method = method,
@@ -109,8 +109,8 @@ Request list_guests(const std::string& domain, std::span<const NodeId> hostnames
     guests["hostname"] = one_of(std::move(names));
   }
   guests["id"] = ascending();
-  Request request = make_request("look at the guests of " + domain, RequestKind::Read, kGet,
-                         "SoftLayer_Account/getVirtualGuests.json");
+  Request request = make_request("list the guests of " + domain, RequestKind::Read, kGet,
+                                 "SoftLayer_Account/getVirtualGuests.json");
   request.query = {{"objectMask", std::string(kGuestMask)},
                    {"objectFilter", dump_json(named("virtualGuests", std::move(guests)))},
                    {"resultLimit", std::to_string(offset) + "," + std::to_string(kPageSize)}};
@@ -118,8 +118,8 @@ Request list_guests(const std::string& domain, std::span<const NodeId> hostnames
 }
 
 Request get_guest(GuestId id) {
-  Request request =
-      make_request("look at guest " + std::to_string(id), RequestKind::Read, kGet, guest_path(id, "getObject"));
+  Request request = make_request("fetch guest " + std::to_string(id), RequestKind::Read, kGet,
+                                 guest_path(id, "getObject"));
   request.query = {{"objectMask", std::string(kGuestMask)}};
   return request;
 }
@@ -127,8 +127,8 @@ Request get_guest(GuestId id) {
 Request list_pending_orders() {
   Json orders = named("status", one_of(Json::array({"PENDING_APPROVAL", "PENDING_AUTO_APPROVAL"})));
   orders["id"] = ascending();
-  Request request =
-      make_request("look at the pending orders", RequestKind::Read, kGet, "SoftLayer_Account/getOrders.json");
+  Request request = make_request("list the pending orders", RequestKind::Read, kGet,
+                                 "SoftLayer_Account/getOrders.json");
   request.query = {{"objectMask", "mask[id,status,createDate,items[hostName,domainName]]"},
                    {"objectFilter", dump_json(named("orders", std::move(orders)))},
                    {"resultLimit", "0," + std::to_string(kPageSize)}};
@@ -136,15 +136,15 @@ Request list_pending_orders() {
 }
 
 Request get_options() {
-  return make_request("ask what is sold", RequestKind::Read, kGet,
-              "SoftLayer_Virtual_Guest/getCreateObjectOptions.json");
+  return make_request("fetch the catalog", RequestKind::Read, kGet,
+                      "SoftLayer_Virtual_Guest/getCreateObjectOptions.json");
 }
 
 Request list_vlans(std::span<const std::uint64_t> ids) {
   Json values = Json::array();
   for (const std::uint64_t id : ids) values.push_back(id);
-  Request request =
-      make_request("look at the VLANs", RequestKind::Read, kGet, "SoftLayer_Account/getNetworkVlans.json");
+  Request request = make_request("list the VLANs", RequestKind::Read, kGet,
+                                 "SoftLayer_Account/getNetworkVlans.json");
   request.query = {
       {"objectMask", "mask[id,vlanNumber,primaryRouter[hostname,datacenter[name]]]"},
       {"objectFilter", dump_json(named("networkVlans", named("id", one_of(std::move(values)))))},
@@ -153,8 +153,8 @@ Request list_vlans(std::span<const std::uint64_t> ids) {
 }
 
 Request list_keys() {
-  Request request =
-      make_request("look at the SSH keys", RequestKind::Read, kGet, "SoftLayer_Account/getSshKeys.json");
+  Request request = make_request("list the SSH keys", RequestKind::Read, kGet,
+                                 "SoftLayer_Account/getSshKeys.json");
   request.query = {{"objectMask", "mask[id,label,fingerprint]"},
                    {"objectFilter", dump_json(named("sshKeys", named("id", ascending())))},
                    {"resultLimit", "0," + std::to_string(kPageSize * kMaxPages)}};
@@ -162,14 +162,14 @@ Request list_keys() {
 }
 
 Request create_key(const std::string& label, const std::string& text) {
-  Json key = {{"label", label}, {"key", text}, {"notes", "made by skep"}};
+  Json key = {{"label", label}, {"key", text}, {"notes", "created by skep"}};
   return make_request("add the SSH key", RequestKind::Change, kPost,
-              "SoftLayer_Security_Ssh_Key/createObject.json", parameters(std::move(key)));
+                      "SoftLayer_Security_Ssh_Key/createObject.json", parameters(std::move(key)));
 }
 
 Request delete_key(std::int64_t id) {
   return make_request("remove the SSH key", RequestKind::Change, kGet,
-              "SoftLayer_Security_Ssh_Key/" + std::to_string(id) + "/deleteObject.json");
+                      "SoftLayer_Security_Ssh_Key/" + std::to_string(id) + "/deleteObject.json");
 }
 
 GuestOrder make_order(const Config& config, const NodeConfig& node) {
@@ -190,7 +190,7 @@ Json order_template(const GuestOrder& order) {
                 {"hourlyBillingFlag", shape.hourly},
                 {"localDiskFlag", shape.local_disks},
                 {"networkComponents", Json::array({named("maxSpeed", shape.nic_mbps)})}};
-  // Nothing hangs in approval for hours: it is sold at once or not at all.
+  // Fail immediately instead of waiting hours for manual approval.
   Json supplement = named("immediateApprovalOnlyFlag", true);
   Json disks = Json::array();
   if (shape.flavor.empty()) {
@@ -200,7 +200,7 @@ Json order_template(const GuestOrder& order) {
   } else {
     supplement["flavorKeyName"] = shape.flavor;
   }
-  // Device 1 is the service's own, for swap.
+  // Device 1 is reserved for swap.
   for (std::size_t i = 0; i < shape.disks_gb.size(); ++i) {
     disks.push_back(disk(std::to_string(i + 2), shape.disks_gb[i]));
   }
@@ -231,46 +231,48 @@ Json order_template(const GuestOrder& order) {
 
 Request create_guest(const GuestOrder& order) {
   return make_request("order " + order.node.value, RequestKind::Order, kPost,
-              "SoftLayer_Virtual_Guest/createObject.json", parameters(order_template(order)));
+                      "SoftLayer_Virtual_Guest/createObject.json",
+                      parameters(order_template(order)));
 }
 
 Request generate_template(const GuestOrder& order) {
-  return make_request("make the order of " + order.node.value, RequestKind::Read, kPost,
-              "SoftLayer_Virtual_Guest/generateOrderTemplate.json",
-              parameters(order_template(order)));
+  return make_request("prepare the order for " + order.node.value, RequestKind::Read, kPost,
+                      "SoftLayer_Virtual_Guest/generateOrderTemplate.json",
+                      parameters(order_template(order)));
 }
 
 Request verify_order(const Json& container) {
-  return make_request("price the order", RequestKind::Read, kPost, "SoftLayer_Product_Order/verifyOrder.json",
-              parameters(container));
+  return make_request("price the order", RequestKind::Read, kPost,
+                      "SoftLayer_Product_Order/verifyOrder.json", parameters(container));
 }
 
 Request set_tags(GuestId id, std::span<const std::string> tags) {
   std::string all;
   for (const std::string& tag : tags) all += (all.empty() ? "" : ",") + tag;
-  return make_request("tag guest " + std::to_string(id), RequestKind::Change, kPost, guest_path(id, "setTags"),
-              parameters(all));
+  return make_request("tag guest " + std::to_string(id), RequestKind::Change, kPost,
+                      guest_path(id, "setTags"), parameters(all));
 }
 
 Request set_note(GuestId id, const std::string& note) {
-  return make_request("note on guest " + std::to_string(id), RequestKind::Change, kPost,
-              guest_path(id, "editObject"), parameters(named("notes", note)));
+  return make_request("set the note of guest " + std::to_string(id), RequestKind::Change, kPost,
+                      guest_path(id, "editObject"), parameters(named("notes", note)));
 }
 
 Request power_on(GuestId id) {
-  return make_request("switch on guest " + std::to_string(id), RequestKind::Change, kGet,
-              guest_path(id, "powerOn"));
+  return make_request("power on guest " + std::to_string(id), RequestKind::Change, kGet,
+                      guest_path(id, "powerOn"));
 }
 
 Request cancel_guest(GuestId id) {
   return make_request("cancel guest " + std::to_string(id), RequestKind::Change, kGet,
-              guest_path(id, "deleteObject"));
+                      guest_path(id, "deleteObject"));
 }
 
 Request token_for_key(const Secret& key) {
-  Request request = make_request("get a token", RequestKind::Read, kPost, "",
-                         "grant_type=urn%3Aibm%3Aparams%3Aoauth%3Agrant-type%3Aapikey&apikey=" +
-                             percent_encode(key.reveal()));
+  Request request =
+      make_request("get a token", RequestKind::Read, kPost, "",
+                   "grant_type=urn%3Aibm%3Aparams%3Aoauth%3Agrant-type%3Aapikey&apikey=" +
+                       percent_encode(key.reveal()));
   request.is_token_request = true;
   return request;
 }
@@ -278,7 +280,7 @@ Request token_for_key(const Secret& key) {
 Request refresh_token(const Secret& refresh) {
   Request request =
       make_request("renew the token", RequestKind::Read, kPost, "",
-           "grant_type=refresh_token&refresh_token=" + percent_encode(refresh.reveal()));
+                   "grant_type=refresh_token&refresh_token=" + percent_encode(refresh.reveal()));
   request.is_token_request = true;
   return request;
 }

@@ -1,4 +1,4 @@
-// Requests to the service, built and nothing else.  Pure.
+// Builds SoftLayer API requests without sending them. Pure.
 
 #pragma once
 
@@ -12,33 +12,35 @@
 #include "common/ids.h"
 #include "common/json.h"
 #include "coordinator/config/config.h"
-#include "coordinator/providers/softlayer/http_client.h"
 #include "coordinator/providers/softlayer/guest.h"
+#include "coordinator/providers/softlayer/http_client.h"
 
 namespace skep::coordinator::softlayer {
 
-/// "a b[1]" as it stands in an address (RFC 3986, 2.3).
+/// Encodes every byte except the unreserved characters of RFC 3986, section 2.3.
 std::string percent_encode(std::string_view text);
-/// The whole address: base, path, query.
+/// Returns `base` followed by the request's path and encoded query.
 std::string request_url(const std::string& base, const Request& request);
 
-/// The page of kPage guests of a domain that begins behind `offset` others, by their ids;
-/// `hostnames` empty: all.
+/// Requests kPageSize guests of `domain`, sorted by ID and starting at `offset`. An empty
+/// `hostnames` matches all guests.
 Request list_guests(const std::string& domain, std::span<const NodeId> hostnames,
                     std::size_t offset);
 Request get_guest(GuestId id);
-/// Orders of the account that wait for somebody's approval, with the names of what they buy.
+/// Requests the orders that are awaiting approval, with their host names.
 Request list_pending_orders();
 
+/// Requests the catalog of datacenters, operating systems and sizes.
 Request get_options();
-/// Of the VLANs that a shape names.
+/// Requests the given VLANs, with their routers and datacenters.
 Request list_vlans(std::span<const std::uint64_t> ids);
 
 Request list_keys();
 Request create_key(const std::string& label, const std::string& text);
 Request delete_key(std::int64_t id);
 
-/// What is bought.  `user_data` with its mark; `keys`: ids of SSH keys.
+/// Everything that goes into an order. `user_data` includes the owner marker, and `keys` are the
+/// IDs of SSH keys.
 struct GuestOrder {
   NodeId node;
   GuestShape shape;
@@ -48,22 +50,24 @@ struct GuestOrder {
   std::vector<std::int64_t> keys;
   std::map<std::string, std::string> extra;
 };
-/// As the YAML has it; user data and keys are added by whoever orders.
+/// Returns the order that skep.yaml describes. The caller adds user data and keys.
 GuestOrder make_order(const Config& config, const NodeConfig& node);
 Json order_template(const GuestOrder& order);
 
+/// The only request that costs money.
 Request create_guest(const GuestOrder& order);
-/// Neither orders: the first turns the template into a container, the second prices that.
+/// Together these price an order without placing it: the first returns the order container that the
+/// second takes.
 Request generate_template(const GuestOrder& order);
 Request verify_order(const Json& container);
 
-/// Marks for people.  The tags replace all there are.
+/// Replaces all of the guest's tags.
 Request set_tags(GuestId id, std::span<const std::string> tags);
 Request set_note(GuestId id, const std::string& note);
 Request power_on(GuestId id);
 Request cancel_guest(GuestId id);
 
-/// To the token service: what is sent is secret and stands in the body.
+/// IAM token requests. Their bodies contain the secret and must not be logged.
 Request token_for_key(const Secret& key);
 Request refresh_token(const Secret& refresh);
 

@@ -14,43 +14,42 @@ namespace skep::coordinator::softlayer {
 namespace {
 
 struct KnownError {
-  std::string_view code;  // begins so; empty: any
-  std::string_view text;  // holds it; empty: any
+  std::string_view code;  // A prefix of the exception code. Empty matches any.
+  std::string_view text;  // A substring of the message. Empty matches any.
   ApiStatus status;
 };
 
-// What the service is known to say before it has done anything.  The first row that fits holds;
-// what fits none was perhaps carried out.
-// clang-format off
+// Errors that SoftLayer returns before it has changed anything. The first match applies. After any
+// other error, the request may have been carried out.
 constexpr std::array kKnownErrors{
-    KnownError{"SoftLayer_Exception_WebService_RateLimitExceeded", "",                 ApiStatus::RateLimited     },
-    KnownError{"", "Rate limit of",                                                    ApiStatus::RateLimited     },
-    KnownError{"SoftLayer_Exception_Account_Authentication_AccessTokenValidation", "", ApiStatus::TokenExpired},
-    KnownError{"", "Failed to exchange token",                                         ApiStatus::Unauthorized     },
-    KnownError{"", "Invalid API token",                                                ApiStatus::Unauthorized     },
-    KnownError{"SoftLayer_Exception_Account_Authentication", "",                       ApiStatus::Unauthorized     },
-    KnownError{"SoftLayer_Exception_InvalidApiToken", "",                              ApiStatus::Unauthorized     },
-    KnownError{"SoftLayer_Exception_ObjectNotFound", "",                               ApiStatus::NotFound     },
-    KnownError{"", "Unable to find object with id",                                    ApiStatus::NotFound     },
-    KnownError{"SoftLayer_Exception_User_Customer_InvalidUserPermission", "",          ApiStatus::Forbidden   },
-    KnownError{"", "do not have permission",                                           ApiStatus::Forbidden   },
-    KnownError{"SoftLayer_Exception_MissingCreationProperty", "",                      ApiStatus::Rejected     },
-    KnownError{"SoftLayer_Exception_NotFound", "",                                     ApiStatus::Rejected     },
-    KnownError{"SoftLayer_Exception_InvalidValue", "",                                 ApiStatus::Rejected     },
-    KnownError{"SoftLayer_Exception_InvalidDataType", "",                              ApiStatus::Rejected     },
-    KnownError{"SoftLayer_Exception_Order_Invalid", "",                               ApiStatus::Rejected     },
-    KnownError{"SoftLayer_Exception_Virtual_Host_Pool_Insufficient", "",               ApiStatus::Rejected     },
-    KnownError{"", "Invalid value provided for",                                       ApiStatus::Rejected     },
-    KnownError{"", "Unable to find price for",                                         ApiStatus::Rejected     },
-    KnownError{"", "Only the frontend VLAN was specified",                             ApiStatus::Rejected     },
-    KnownError{"", "Could not obtain network VLAN",                                    ApiStatus::Rejected     },
-    KnownError{"", "SSH key already exists",                                           ApiStatus::Rejected     },
-    KnownError{"", "Unable to generate a fingerprint",                                 ApiStatus::Rejected     },
-    KnownError{"", "is not a valid method for this service",                           ApiStatus::Rejected     },
-    KnownError{"", "Service does not exist",                                           ApiStatus::Rejected     },
-    KnownError{"", "not valid for 'SoftLayer_",                                        ApiStatus::Rejected     },
+    KnownError{"SoftLayer_Exception_WebService_RateLimitExceeded", "", ApiStatus::RateLimited},
+    KnownError{"", "Rate limit of", ApiStatus::RateLimited},
+    KnownError{"SoftLayer_Exception_Account_Authentication_AccessTokenValidation", "",
+               ApiStatus::TokenExpired},
+    KnownError{"", "Failed to exchange token", ApiStatus::Unauthorized},
+    KnownError{"", "Invalid API token", ApiStatus::Unauthorized},
+    KnownError{"SoftLayer_Exception_Account_Authentication", "", ApiStatus::Unauthorized},
+    KnownError{"SoftLayer_Exception_InvalidApiToken", "", ApiStatus::Unauthorized},
+    KnownError{"SoftLayer_Exception_ObjectNotFound", "", ApiStatus::NotFound},
+    KnownError{"", "Unable to find object with id", ApiStatus::NotFound},
+    KnownError{"SoftLayer_Exception_User_Customer_InvalidUserPermission", "", ApiStatus::Forbidden},
+    KnownError{"", "do not have permission", ApiStatus::Forbidden},
+    KnownError{"SoftLayer_Exception_MissingCreationProperty", "", ApiStatus::Rejected},
+    KnownError{"SoftLayer_Exception_NotFound", "", ApiStatus::Rejected},
+    KnownError{"SoftLayer_Exception_InvalidValue", "", ApiStatus::Rejected},
+    KnownError{"SoftLayer_Exception_InvalidDataType", "", ApiStatus::Rejected},
+    KnownError{"SoftLayer_Exception_Order_Invalid", "", ApiStatus::Rejected},
+    KnownError{"SoftLayer_Exception_Virtual_Host_Pool_Insufficient", "", ApiStatus::Rejected},
+    KnownError{"", "Invalid value provided for", ApiStatus::Rejected},
+    KnownError{"", "Unable to find price for", ApiStatus::Rejected},
+    KnownError{"", "Only the frontend VLAN was specified", ApiStatus::Rejected},
+    KnownError{"", "Could not obtain network VLAN", ApiStatus::Rejected},
+    KnownError{"", "SSH key already exists", ApiStatus::Rejected},
+    KnownError{"", "Unable to generate a fingerprint", ApiStatus::Rejected},
+    KnownError{"", "is not a valid method for this service", ApiStatus::Rejected},
+    KnownError{"", "Service does not exist", ApiStatus::Rejected},
+    KnownError{"", "not valid for 'SoftLayer_", ApiStatus::Rejected},
 };
-// clang-format on
 
 constexpr int kUnauthorized = 401;
 constexpr int kTooManyRequests = 429;
@@ -63,10 +62,10 @@ std::string sanitize(std::string_view text) {
   return text.size() > kMaxMessageLength ? clean + " ..." : clean;
 }
 
-/// What the service says of a user without an IBMid tells nobody what to do.
+/// SoftLayer's message for a user without an IBMid does not name the actual problem.
 std::string unlinked_user_hint(const std::string& message) {
   if (message.find("Failed to exchange token") == std::string::npos) return "";
-  return "; its user must be linked to a valid IBMid";
+  return "; the user must be linked to a valid IBMid";
 }
 
 ApiStatus classify_error(int status, const std::string& code, const std::string& text) {
@@ -81,16 +80,18 @@ ApiStatus classify_error(int status, const std::string& code, const std::string&
   return ApiStatus::Indeterminate;
 }
 
-/// A proxy's page, a parser's complaint: nothing that the service itself says.
+/// Classifies a reply that did not come from the API itself, such as a proxy's error page.
 ApiResponse non_json_response(const HttpReply& reply) {
-  const std::string status = "status " + std::to_string(reply.status);
+  const std::string status = "HTTP status " + std::to_string(reply.status);
   if (reply.status == kUnauthorized) {
     return {.status = ApiStatus::Unauthorized, .message = status + ": " + sanitize(reply.body)};
   }
-  if (reply.status == kTooManyRequests) return {.status = ApiStatus::RateLimited, .message = status};
-  return {.status = ApiStatus::Indeterminate,
-          .message = status + (reply.body.empty() ? " and no body"
-                                                : " and no JSON: " + sanitize(reply.body))};
+  if (reply.status == kTooManyRequests)
+    return {.status = ApiStatus::RateLimited, .message = status};
+  return {
+      .status = ApiStatus::Indeterminate,
+      .message = status + (reply.body.empty() ? " with an empty body"
+                                              : " with a non-JSON body: " + sanitize(reply.body))};
 }
 
 }  // namespace
@@ -113,9 +114,9 @@ ApiResponse parse_response(const HttpReply& reply) {
   response.message = sanitize(json_string(*value, "error"));
   response.status = classify_error(reply.status, response.code, response.message);
   response.no_billing_item = response.message.find("billing item") != std::string::npos;
-  // The second false success is an internal error under another name.
+  // "Not found" with a 2xx status is a disguised internal error.
   if (success && response.status == ApiStatus::NotFound) response.status = ApiStatus::Indeterminate;
-  if (response.message.empty()) response.message = "status " + std::to_string(reply.status);
+  if (response.message.empty()) response.message = "HTTP status " + std::to_string(reply.status);
   return response;
 }
 
@@ -124,7 +125,8 @@ bool had_no_effect(ApiStatus status) {
 }
 
 bool is_transient(ApiStatus status) {
-  return status == ApiStatus::NotSent || status == ApiStatus::Indeterminate || status == ApiStatus::RateLimited;
+  return status == ApiStatus::NotSent || status == ApiStatus::Indeterminate ||
+         status == ApiStatus::RateLimited;
 }
 
 bool needs_operator(ApiStatus status) {
@@ -133,34 +135,37 @@ bool needs_operator(ApiStatus status) {
 }
 
 Error to_error(const ApiResponse& response, const std::string& action) {
-  const std::string detail = response.message + (response.code.empty() ? "" : " (" + response.code + ")");
+  const std::string detail =
+      response.message + (response.code.empty() ? "" : " (" + response.code + ")");
+  const std::string prefix = "cannot " + action;
   switch (response.status) {
     case ApiStatus::NotSent:
-      return {Code::Unavailable, action + ": SoftLayer is not reached: " + detail};
+      return {Code::Unavailable, prefix + ": SoftLayer is unreachable: " + detail};
     case ApiStatus::Indeterminate:
-      return {Code::Unavailable, action + ": no clear answer from SoftLayer: " + detail};
+      return {Code::Unavailable, prefix + ": no clear response from SoftLayer: " + detail};
     case ApiStatus::RateLimited:
-      return {Code::Unavailable, action + ": SoftLayer wants a pause: " + detail};
+      return {Code::Unavailable, prefix + ": SoftLayer's rate limit was exceeded: " + detail};
     case ApiStatus::TokenExpired:
-      return {Code::Unavailable, action + ": SoftLayer takes no token of ours: " + detail};
+      return {Code::Unavailable, prefix + ": the access token has expired: " + detail};
     case ApiStatus::NoCredentials:
-      return {Code::Denied, action + ": " + detail, Reason::CredentialsUnavailable};
+      return {Code::Denied, prefix + ": " + detail, Reason::CredentialsUnavailable};
     case ApiStatus::Unauthorized:
       return {Code::Denied,
-              action + ": SoftLayer refuses the credentials: " + detail + unlinked_user_hint(response.message),
+              prefix + ": SoftLayer rejected the credentials: " + detail +
+                  unlinked_user_hint(response.message),
               Reason::CredentialsRejected};
     case ApiStatus::NotFound:
-      return {Code::NotFound, action + ": " + detail};
+      return {Code::NotFound, prefix + ": " + detail};
     case ApiStatus::Forbidden:
       return refusal(Reason::ProviderPermissionDenied,
-                     action + ": SoftLayer does not let this user do that: " + detail,
-                     {.fix = {"its account's master user gives it that permission; "
-                              "then the same command again"}});
+                     prefix + ": permission denied by SoftLayer: " + detail,
+                     {.fix = {"Ask the account's master user for this permission, then retry."}});
     case ApiStatus::Rejected:
     case ApiStatus::Ok:
       break;
   }
-  return {Code::Refused, action + ": SoftLayer refuses it: " + detail, Reason::ProviderRejectedRequest};
+  return {Code::Refused, prefix + ": SoftLayer rejected the request: " + detail,
+          Reason::ProviderRejectedRequest};
 }
 
 }  // namespace skep::coordinator::softlayer

@@ -1,5 +1,5 @@
-// Answer: what a reply of the service means, by its code and text; the status alone says little.
-// Pure.
+// Classifies API replies. SoftLayer uses HTTP status 500 for most errors, so the classification
+// relies on its exception codes and messages. Pure.
 
 #pragma once
 
@@ -13,42 +13,44 @@
 
 namespace skep::coordinator::softlayer {
 
+/// The outcome of a call. Every status except Ok and Indeterminate guarantees that it had no
+/// effect.
 enum class ApiStatus : std::uint8_t {
   Ok,
-  NotSent,       // nothing reached the service
-  Indeterminate,          // it may have been done, nobody knows
-  RateLimited,       // said no for now: rate limit
-  TokenExpired,  // nothing was done; with another token it would
-  NoCredentials,       // there is no key, or no token for it: nothing was sent
-  Unauthorized,       // user, key or link refused: nothing was done
-  NotFound,       // no such object: nothing was done
-  Forbidden,     // to this user of the account: nothing was done
-  Rejected,       // by a rule of the service: nothing was done
+  NotSent,        // The request did not reach SoftLayer.
+  Indeterminate,  // The request may or may not have been carried out.
+  RateLimited,
+  TokenExpired,
+  NoCredentials,  // There is no key or token, so nothing was sent.
+  Unauthorized,   // The credentials were rejected.
+  NotFound,       // The object does not exist.
+  Forbidden,      // The user lacks a permission.
+  Rejected,       // The request is invalid or cannot be fulfilled.
 };
 
 struct ApiResponse {
   ApiStatus status = ApiStatus::Indeterminate;
-  Json value;                    // of Well
-  std::string code;              // "SoftLayer_Exception_..."
-  std::string message;             // what the service said, or what was seen
+  Json value;                    // The result, if `status` is Ok.
+  std::string code;              // Such as "SoftLayer_Exception_Public".
+  std::string message;           // SoftLayer's error message, or the transport error.
   bool no_billing_item = false;  // SoftLayer's error says that there is nothing to cancel.
 
   bool ok() const { return status == ApiStatus::Ok; }
 };
 
-/// Never fails: whatever came has a meaning.  An empty or unreadable 2xx and one that holds
-/// {"error": ...} are no success.
+/// Classifies any reply. A 2xx reply is not a success if its body is empty, is not JSON or contains
+/// an "error" key.
 ApiResponse parse_response(const HttpReply& reply);
 
-/// The order was surely not carried out.
+/// Returns whether the request was certainly not carried out.
 bool had_no_effect(ApiStatus status);
-/// Trying the same again makes sense, where it does no harm.
+/// Returns whether a retry might succeed. It does not say whether a retry is safe.
 bool is_transient(ApiStatus status);
 
-/// It stays so until a person has done something.
+/// Returns whether the failure will persist until the operator acts.
 bool needs_operator(ApiStatus status);
 
-/// As an Error of `what`: "order sw1: the service refuses it: ...".
+/// Converts a failed response to an Error whose message starts with "cannot ACTION: ".
 Error to_error(const ApiResponse& response, const std::string& action);
 
 }  // namespace skep::coordinator::softlayer

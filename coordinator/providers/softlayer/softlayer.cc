@@ -10,8 +10,8 @@
 #include "common/reason.h"
 #include "coordinator/providers/local/driver.h"
 #include "coordinator/providers/local/tool.h"
-#include "coordinator/providers/softlayer/curl_client.h"
 #include "coordinator/providers/softlayer/catalog.h"
+#include "coordinator/providers/softlayer/curl_client.h"
 
 namespace skep::coordinator {
 namespace {
@@ -40,7 +40,7 @@ softlayer::Dependencies make_dependencies(const Clock& clock, Random& random) {
           }};
 }
 
-/// Who is refused looks for the credentials' line.
+/// Prefixes an authentication error with the location of softlayer.credentials.
 Error with_credentials_line(Error error, const Config& config) {
   const auto line = config.softlayer.lines.find("credentials");
   if (error.code != Code::Denied || line == config.softlayer.lines.end()) return error;
@@ -66,7 +66,7 @@ SoftLayerProvider::SoftLayerProvider(const Config& config, std::unique_ptr<Ledge
       ledger_(std::move(ledger)),
       client_(make_http_client(config.softlayer)),
       api_(*client_, make_dependencies(clock_, random_),
-               [this] { return softlayer::load_credentials(config_.softlayer.credentials); }),
+           [this] { return softlayer::load_credentials(config_.softlayer.credentials); }),
       journal_(*ledger_),
       provisioner_(config, *ledger_, api_, make_dependencies(clock_, random_)),
       canceller_(config, *ledger_, api_, make_dependencies(clock_, random_)) {}
@@ -97,7 +97,8 @@ Result<softlayer::PublicKey> SoftLayerProvider::public_key() const {
 Result<std::vector<Diagnostic>> SoftLayerProvider::check_catalog() {
   const softlayer::Request options_request = softlayer::get_options();
   const softlayer::ApiResponse options = api_.call(options_request);
-  if (!options.ok()) return with_credentials_line(to_error(options, options_request.action), config_);
+  if (!options.ok())
+    return with_credentials_line(to_error(options, options_request.action), config_);
   Json vlans = Json::array();
   if (const auto ids = softlayer::configured_vlans(config_); !ids.empty()) {
     const softlayer::Request vlans_request = softlayer::list_vlans(ids);
@@ -116,11 +117,12 @@ Result<ProviderEnvironment> SoftLayerProvider::prepare() {
   if (!errors->empty()) return Error{Code::Invalid, format_errors(config_, *errors)};
   softlayer::OrderOptions order_options;
   if (!options_.approved.empty()) {
-    // Asked again: what was agreed to may be days old, where a service goes on with it.
+    // Fetch current prices: a service may be resuming with an approval that is days old.
     auto quotes = prices(provisioner_.nodes_to_order());
     if (!quotes) return std::move(quotes).error();
     order_options.may_order = true;
-    order_options.approved = softlayer::approved_nodes(options_.approved, make_approval(config_, *quotes));
+    order_options.approved =
+        softlayer::approved_nodes(options_.approved, make_approval(config_, *quotes));
   }
   if (const std::string& path = config_.softlayer.user_data; !path.empty()) {
     auto text = read_file(path, Bytes{softlayer::kMaxUserDataBytes});
@@ -145,15 +147,15 @@ Result<ProviderEnvironment> SoftLayerProvider::prepare() {
 }
 
 Machine SoftLayerProvider::to_machine(const NodeId& node, const softlayer::Guest& guest) const {
-  return {
-      .node = node,
-      .kind = "guest",
-      .running = false,
-      .ssh_address = config_.softlayer.ssh_over_public ? guest.public_address : guest.private_address,
-      .ssh_user = "root",
-      .ssh_key = private_key_path(),
-      .private_address = guest.private_address,
-      .message = ""};
+  return {.node = node,
+          .kind = "guest",
+          .running = false,
+          .ssh_address =
+              config_.softlayer.ssh_over_public ? guest.public_address : guest.private_address,
+          .ssh_user = "root",
+          .ssh_key = private_key_path(),
+          .private_address = guest.private_address,
+          .message = ""};
 }
 
 Result<Machine> SoftLayerProvider::order(const NodeId& node) {
@@ -169,7 +171,7 @@ Result<Machine> SoftLayerProvider::order(const NodeId& node) {
 }
 
 Result<std::vector<Machine>> SoftLayerProvider::describe() {
-  // Nothing was ever bought: there is nothing to ask for.
+  // Avoid needing credentials or the network before the first order.
   if (!provisioner_.has_purchases()) return std::vector<Machine>{};
   auto statuses = provisioner_.statuses();
   if (!statuses) return std::move(statuses).error();
@@ -204,7 +206,7 @@ std::string SoftLayerProvider::generated_key_fingerprint() const {
 
 Result<void> SoftLayerProvider::remove_key() {
   auto key = public_key();
-  // Without its public half it was never given to the service.
+  // If there is no public key, none was uploaded.
   if (!key) return {};
   return softlayer::remove_key(api_, journal_, key->fingerprint);
 }

@@ -1,4 +1,4 @@
-// SoftLayerProvider: guests of SoftLayer (IBM Cloud classic), bought once each.
+// The provider that orders guests from SoftLayer (IBM Cloud classic). See README.md.
 
 #pragma once
 
@@ -21,34 +21,35 @@ namespace skep::coordinator {
 class SoftLayerProvider : public Provider {
  public:
   struct Options {
-    std::string state_directory;            // absolute: `.skep` beside skep.yaml
-    softlayer::OrderApproval approved;  // nothing else is ordered
+    std::string state_directory;        // The absolute path of .skep.
+    softlayer::OrderApproval approved;  // Only these orders are placed.
   };
 
-  /// `config` outlives it.  `ledger` is a connection of its own to the cluster's ledger: what is
-  /// bought is written there before it is sent, by whichever thread sends it.
+  /// `config` must outlive the provider. `ledger` must be a separate connection to the cluster's
+  /// ledger, because worker threads write purchases to it.
   SoftLayerProvider(const Config& config, std::unique_ptr<Ledger> ledger, Options options);
   ~SoftLayerProvider() override;
 
-  /// Code::Denied: the credentials.  Code::Invalid: the YAML wants what is not sold, line by line.
-  /// Nothing is asked where every node has its guest.
+  /// Checks the catalog and the approval, and uploads the SSH key. Makes no API call if there is
+  /// nothing to order. Fails with Code::Denied for bad credentials, and with Code::Invalid if
+  /// skep.yaml asks for something that SoftLayer does not offer.
   Result<ProviderEnvironment> prepare() override;
-  /// Comes back at once with a machine that does not run yet while its guest is made ready.
+  /// Does not wait for provisioning: the machine is not `running` until its guest is ready.
   Result<Machine> order(const NodeId& node) override;
   Result<std::vector<Machine>> describe() override;
 
-  /// Nodes that an `up` would buy a guest for, and what that would cost.
+  /// Returns the nodes for which `skep up` would order a guest.
   std::vector<NodeId> nodes_to_order() { return provisioner_.nodes_to_order(); }
-  /// Nodes with a purchase that stands or is unknown, whether the YAML names them or not.
+  /// Returns the nodes with an active or unknown purchase, even if skep.yaml no longer lists them.
   std::vector<NodeId> purchased_nodes();
   Result<std::vector<softlayer::Quote>> prices(std::span<const NodeId> nodes);
-  /// Against what the service sells; empty: all well.
+  /// Returns an error for each setting that SoftLayer does not offer.
   Result<std::vector<Diagnostic>> check_catalog();
 
   softlayer::Canceller& canceller() { return canceller_; }
-  /// What this cluster's guests were let in with, if Skep made it.
+  /// Removes the cluster's SSH key from the account, if Skep added it.
   Result<void> remove_key();
-  /// The fingerprint of that key; empty: the operator's own is used, or there is none.
+  /// Returns "" if no key has been generated or the operator's own key is used.
   std::string generated_key_fingerprint() const;
   Machine to_machine(const NodeId& node, const softlayer::Guest& guest) const;
 

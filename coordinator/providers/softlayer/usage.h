@@ -1,6 +1,6 @@
-// Tenants: who lives in a guest: an agent, a claimed disk, a database.  Pure.
+// Detects whether a guest is in use: whether it has an agent, a claimed disk or a database. Pure.
 //
-// A guest in which somebody lives is never an orphan, whatever the ledger says.
+// A guest that is in use is never treated as an orphan, whatever the ledger says.
 
 #pragma once
 
@@ -11,10 +11,11 @@
 
 namespace skep::coordinator::softlayer {
 
-/// For a shell in that guest, as root.  `mysql_path`: where the YAML puts the database.
+/// Returns a shell script to run as root on the guest. `mysql_path` is the disks.data_path setting.
 std::string usage_script(const std::string& mysql_path);
 
-/// Empty: nobody.  Nothing: the answer was cut short, so nobody may say that.
+/// Returns the script's distinct findings, which are empty for an unused guest. Returns nullopt if
+/// the output is incomplete, in which case the guest must not be considered unused.
 std::optional<std::vector<std::string>> parse_usage(std::string_view output);
 
 }  // namespace skep::coordinator::softlayer

@@ -11,15 +11,16 @@
 namespace skep::coordinator {
 namespace {
 
-/// Alerts that wait for one herald: six minutes of the most there are.
+/// Per notifier. This holds six minutes of alerts at the maximum rate.
 constexpr std::size_t kMaxQueuedAlerts = 64;
-/// Where a command fails, or a webhook answers that it will not: half an hour or so.
+/// Rounds for an alert that the receiver refuses. They take about half an hour.
 constexpr int kMaxAlertRefusals = 20;
 
-/// Of one trouble the last word counts: its beginning is not told behind its end.
+/// Drops older alerts with the key of `json`, so that "firing" never arrives after "resolved".
 void drop_superseded(std::deque<std::string>& refused, const std::string& json) {
   const std::string key = alert_key_from_json(json);
-  std::erase_if(refused, [&](const std::string& queued) { return alert_key_from_json(queued) == key; });
+  std::erase_if(refused,
+                [&](const std::string& queued) { return alert_key_from_json(queued) == key; });
 }
 
 }  // namespace
@@ -27,7 +28,9 @@ void drop_superseded(std::deque<std::string>& refused, const std::string& json) 
 AlertDispatcher::Channel::Channel(std::unique_ptr<Notifier> target)
     : notifier(std::move(target)), queue(kMaxQueuedAlerts) {}
 
-AlertDispatcher::AlertDispatcher(std::vector<std::unique_ptr<Notifier>> notifiers, RetryPolicy retry) : retry_(retry) {
+AlertDispatcher::AlertDispatcher(std::vector<std::unique_ptr<Notifier>> notifiers,
+                                 RetryPolicy retry)
+    : retry_(retry) {
   for (auto& notifier : notifiers) {
     channels_.push_back(std::make_unique<Channel>(std::move(notifier)));
     Channel& channel = *channels_.back();
@@ -37,7 +40,8 @@ AlertDispatcher::AlertDispatcher(std::vector<std::unique_ptr<Notifier>> notifier
 
 AlertDispatcher::~AlertDispatcher() {
   const auto undelivered = stop();
-  if (!undelivered.empty()) log::error("alerts_dropped", {{"count", undelivered.size()}, {"why", "it ends"}});
+  if (!undelivered.empty())
+    log::error("alerts_dropped", {{"count", undelivered.size()}, {"error", "shutting down"}});
 }
 
 std::vector<std::string> AlertDispatcher::stop() {
@@ -46,7 +50,7 @@ std::vector<std::string> AlertDispatcher::stop() {
   for (auto& channel : channels_) channel->queue.close();
   for (auto& channel : channels_) {
     channel->thread.join();
-    // What is left of each is the tail of one row: so it stays in its order.
+    // Each list is a suffix of the same sequence, so moving duplicates to the end keeps the order.
     for (std::string& json : channel->undelivered) {
       std::erase(undelivered, json);
       undelivered.push_back(std::move(json));
@@ -61,7 +65,7 @@ void AlertDispatcher::send(const std::string& json) {
     ++channel->pending;
     if (channel->queue.put(json)) continue;
     --channel->pending;
-    log::error("alert_dropped", {{"by", channel->notifier->name()}, {"why", "too many wait"}});
+    log::error("alert_dropped", {{"notifier", channel->notifier->name()}, {"error", "queue full"}});
   }
 }
 
@@ -83,7 +87,7 @@ void AlertDispatcher::deliver(Channel& channel) const {
 bool AlertDispatcher::deliver_one(Channel& channel, const std::string& json) const {
   Notifier& notifier = *channel.notifier;
   int refusals = 0;
-  // In its place: an end is never told before its beginning.
+  // Retry in place, so that a later alert cannot overtake this one.
   for (int round = 0; round < kMaxAlertRounds; ++round) {
     Result<void> result;
     for (const Duration delay : retry_.attempt_delays) {
@@ -95,8 +99,9 @@ bool AlertDispatcher::deliver_one(Channel& channel, const std::string& json) con
       }
       if (refusals > 0) break;
     }
-    log::error("alert_not_told", {{"by", notifier.name()}, {"why", result.error().message}});
-    // Whoever answers may have heard it, or have trouble of its own: no other waits for that.
+    log::error("alert_delivery_failed",
+               {{"notifier", notifier.name()}, {"error", result.error().message}});
+    // A receiver that responded may have acted on the alert, so later alerts do not wait for it.
     const bool refused = result.error().code == Code::Refused;
     if (refused && (++refusals >= kMaxAlertRefusals || !channel.queue.empty())) {
       drop_superseded(channel.refused, json);
@@ -113,7 +118,7 @@ void AlertDispatcher::retry_refused(Channel& channel, const std::string& accepte
   drop_superseded(channel.refused, accepted);
   while (!channel.refused.empty() && channel.queue.empty() && !stopping_) {
     const auto result = channel.notifier->notify(channel.refused.front(), stopping_);
-    // Whoever takes one alert and refuses another refuses just that.
+    // The receiver works again, so another refusal is specific to this alert and final.
     if (!result && result.error().code != Code::Refused) return;
     channel.refused.pop_front();
   }

@@ -1,4 +1,5 @@
-// Messenger: hands alerts to heralds, each in a thread of its own: one that hangs holds up nobody.
+// Delivers alerts to notifiers, in order and with retries. Each notifier has its own thread, so one
+// that hangs does not delay the others.
 
 #pragma once
 
@@ -18,16 +19,15 @@
 
 namespace skep::coordinator {
 
-/// What failed each time is tried again after this; so many times, a day or so.
+/// Delivery is attempted in rounds. With these values, retries continue for about a day.
 inline constexpr Duration kAlertRoundInterval{60'000};
 inline constexpr int kMaxAlertRounds = 1'000;
-/// The waits before each try of a round.
-inline constexpr std::array<Duration, 4> kAlertAttemptDelays{Duration{0}, Duration{1'000}, Duration{5'000},
-                                                      Duration{25'000}};
+/// The delay before each attempt of a round.
+inline constexpr std::array<Duration, 4> kAlertAttemptDelays{Duration{0}, Duration{1'000},
+                                                             Duration{5'000}, Duration{25'000}};
 
 class AlertDispatcher {
  public:
-  /// Waits before each try of a round, and between two rounds.
   struct RetryPolicy {
     std::array<Duration, kAlertAttemptDelays.size()> attempt_delays = kAlertAttemptDelays;
     Duration round_interval = kAlertRoundInterval;
@@ -37,14 +37,14 @@ class AlertDispatcher {
   AlertDispatcher(std::vector<std::unique_ptr<Notifier>> notifiers, RetryPolicy retry);
   AlertDispatcher(const AlertDispatcher&) = delete;
   AlertDispatcher& operator=(const AlertDispatcher&) = delete;
-  /// What was not told yet is dropped.
+  /// Stops, and drops undelivered alerts.
   ~AlertDispatcher();
-  /// Ends the heralds at work; gives what not all of them have told, in the order of sending.
+  /// Stops all threads. Returns the alerts that any notifier has not delivered, in sending order.
   std::vector<std::string> stop();
 
-  /// Never waits.  A herald that is kAlertsQueued behind misses it, and the log says so.
+  /// Queues an alert without blocking. If a notifier's queue is full, the loss is logged.
   void send(const std::string& json);
-  /// One of them is done with all that was sent, or there is none.
+  /// Returns true if at least one notifier has nothing pending, or if there are no notifiers.
   bool is_delivered() const;
 
  private:
@@ -52,17 +52,17 @@ class AlertDispatcher {
     explicit Channel(std::unique_ptr<Notifier> target);
     std::unique_ptr<Notifier> notifier;
     Mailbox<std::string> queue;
-    std::atomic<std::size_t> pending = 0;  // letters it is not done with, the one at hand among them
-    std::vector<std::string> undelivered;       // not told when it ended
-    std::deque<std::string> refused;     // last words that it did not take; kAlertsQueued at most
+    std::atomic<std::size_t> pending = 0;  // Queued or being delivered.
+    std::vector<std::string> undelivered;  // Filled when stopping.
+    std::deque<std::string> refused;       // The latest refused alert for each key.
     std::jthread thread;
   };
   void deliver(Channel& channel) const;
-  /// True: done with it, if only since nobody takes it.
+  /// Returns true if the alert was delivered or given up on, and false if stop() interrupted it.
   bool deliver_one(Channel& channel, const std::string& json) const;
-  /// It has taken `heard`: what it refused before is told, for as long as nothing new waits.
+  /// After `accepted` was delivered, retries refused alerts for as long as no new ones are queued.
   void retry_refused(Channel& channel, const std::string& accepted) const;
-  /// False: it ends.
+  /// Sleeps for `time`. Returns false early if stop() is called.
   bool wait(Duration time) const;
 
   const RetryPolicy retry_;

@@ -27,7 +27,7 @@ Json problem_to_json(const Problem& problem) {
           {"fix", problem.explanation.fix}};
 }
 
-/// The inverse of document_of().
+/// The inverse of problem_to_json().
 Problem parse_problem(const Json& document) {
   return {.node = NodeId(json_string(document, "node")),
           .reason = parse_reason(json_string(document, "reason")).value_or(Reason::None),
@@ -41,14 +41,14 @@ Problem parse_problem(const Json& document) {
           .impact = json_string(document, "impact")};
 }
 
-/// A fact of the ledger: what was told, so that its end can be told in the same words.
+/// Stores the whole problem, so that the resolved alert can repeat its message after a restart.
 JsonObject alert_fact(const Problem& problem, Utc since) {
   Json document = problem_to_json(problem);
   document["since_ms"] = since.time_since_epoch().count();
   return {dump_json(document)};
 }
 
-/// As rfc3339() writes it.
+/// Parses the output of format_rfc3339().
 Utc parse_alert_time(const std::string& text) {
   std::tm at{};
   std::istringstream(text) >> std::get_time(&at, "%Y-%m-%dT%H:%M:%S");
@@ -69,20 +69,23 @@ AlertTracker::AlertTracker(const Facts& facts) {
     if (problem.reason == Reason::None) continue;  // Written by a version with other reasons.
     std::string key = alert_key(problem);
     entries_[std::move(key)] = Entry{.problem = std::move(problem),
-                                 .since = Utc(Duration(json_int(*document, "since_ms"))),
-                                 .firing = true};
+                                     .since = Utc(Duration(json_int(*document, "since_ms"))),
+                                     .firing = true};
   }
 }
 
 bool AlertTracker::may_fire(const Problem& problem, Tick now) {
-  while (!recently_fired_.empty() && now - recently_fired_.front() >= kAlertWindow) recently_fired_.pop_front();
+  while (!recently_fired_.empty() && now - recently_fired_.front() >= kAlertWindow)
+    recently_fired_.pop_front();
   const auto resolved = resolved_at_.find(alert_key(problem));
-  const bool cooling_down = resolved != resolved_at_.end() && now - resolved->second < kAlertCooldown;
-  // That the cluster does not serve is not to wait behind its nodes.
+  const bool cooling_down =
+      resolved != resolved_at_.end() && now - resolved->second < kAlertCooldown;
+  // A cluster-wide alert must not queue behind the alerts of individual nodes.
   return !cooling_down && (problem.node.empty() || recently_fired_.size() < kMaxAlertsPerWindow);
 }
 
-AlertTracker::Update AlertTracker::update(const std::vector<Problem>& problems, Now now, Unknown unknown) {
+AlertTracker::Update AlertTracker::update(const std::vector<Problem>& problems, Now now,
+                                          Unknown unknown) {
   Update changes;
   std::set<std::string> present_keys;
   for (const Problem& problem : problems) {
@@ -96,7 +99,7 @@ AlertTracker::Update AlertTracker::update(const std::vector<Problem>& problems, 
       entry.since = now.utc;
     }
     entry.absent_since.reset();
-    // The words of a beginning are those of the moment in which it is told.
+    // Once an alert has fired, its message changes only if it becomes critical.
     entry.escalated = entry.firing && problem.critical && !entry.problem.critical;
     if (!entry.firing || entry.escalated) entry.problem = problem;
   }
@@ -104,16 +107,17 @@ AlertTracker::Update AlertTracker::update(const std::vector<Problem>& problems, 
     const std::string& key = it->first;
     Entry& entry = it->second;
     const bool present = present_keys.contains(key);
-    const bool undetermined =
-        unknown == Unknown::All ||
-        (unknown == Unknown::AllButAvailability && entry.problem.reason != Reason::ClusterNotServing) ||
-        (unknown == Unknown::Health && is_health_condition(entry.problem));
+    const bool undetermined = unknown == Unknown::All ||
+                              (unknown == Unknown::AllButAvailability &&
+                               entry.problem.reason != Reason::ClusterNotServing) ||
+                              (unknown == Unknown::Health && is_health_condition(entry.problem));
     if (!present && undetermined) {
       ++it;
       continue;
     }
-    const bool fires = present && !entry.firing && now.tick - *entry.first_seen >= kAlertFireDelay &&
-                        may_fire(entry.problem, now.tick);
+    const bool fires = present && !entry.firing &&
+                       now.tick - *entry.first_seen >= kAlertFireDelay &&
+                       may_fire(entry.problem, now.tick);
     if (fires || std::exchange(entry.escalated, false)) {
       entry.firing = true;
       recently_fired_.push_back(now.tick);
@@ -121,7 +125,8 @@ AlertTracker::Update AlertTracker::update(const std::vector<Problem>& problems, 
       changes.facts.set(fact::kActiveAlert.of(key), alert_fact(entry.problem, entry.since));
     }
     if (!present && !entry.absent_since) entry.absent_since = now.tick;
-    const bool expired = !present && (!entry.firing || now.tick - *entry.absent_since >= kAlertResolveDelay);
+    const bool expired =
+        !present && (!entry.firing || now.tick - *entry.absent_since >= kAlertResolveDelay);
     if (expired && entry.firing) {
       changes.alerts.push_back({.problem = entry.problem, .firing = false, .since = entry.since});
       changes.facts.unset(fact::kActiveAlert.of(key));
@@ -129,12 +134,15 @@ AlertTracker::Update AlertTracker::update(const std::vector<Problem>& problems, 
     }
     it = expired ? entries_.erase(it) : std::next(it);
   }
-  const auto pending = static_cast<std::size_t>(std::ranges::count_if(entries_, [&](const auto& item) {
-    const Entry& entry = item.second;
-    return !entry.firing && now.tick - *entry.first_seen >= kAlertFireDelay;
-  }));
+  const auto pending =
+      static_cast<std::size_t>(std::ranges::count_if(entries_, [&](const auto& item) {
+        const Entry& entry = item.second;
+        return !entry.firing && now.tick - *entry.first_seen >= kAlertFireDelay;
+      }));
   if (!changes.alerts.empty()) changes.alerts.back().pending = pending;
-  std::erase_if(resolved_at_, [&](const auto& resolution) { return now.tick - resolution.second >= kAlertCooldown; });
+  std::erase_if(resolved_at_, [&](const auto& resolution) {
+    return now.tick - resolution.second >= kAlertCooldown;
+  });
   return changes;
 }
 
@@ -145,11 +153,11 @@ std::size_t AlertTracker::firing_count() const {
 
 Json alert_document(const std::string& cluster, const Alert& alert, Utc now) {
   Json document = json_envelope("alert", cluster, now);
-  document["alert"] = alert.firing ? "begins" : "ends";
+  document["status"] = alert.firing ? "firing" : "resolved";
   document.update(problem_to_json(alert.problem));
   document["since"] = format_rfc3339(alert.since);
   document["duration_s"] = to_seconds(std::max(now - alert.since, Duration{0}));
-  document["more"] = static_cast<std::uint64_t>(alert.pending);
+  document["pending"] = static_cast<std::uint64_t>(alert.pending);
   return document;
 }
 
@@ -164,12 +172,13 @@ FactUpdates facts_for_undelivered(const std::vector<std::string>& documents) {
     const auto alert = parse_json(json);
     if (!alert) continue;
     const Problem problem = parse_problem(*alert);
-    // An end is told also where its beginning is left: another herald may have told that.
+    // Resend "resolved" even if "firing" is undelivered too: another notifier may have sent that.
     const std::string key = alert_key(problem);
-    if (json_string(*alert, "alert") == "begins") {
+    if (json_string(*alert, "status") == "firing") {
       facts.unset(fact::kActiveAlert.of(key));
     } else {
-      facts.set(fact::kActiveAlert.of(key), alert_fact(problem, parse_alert_time(json_string(*alert, "since"))));
+      facts.set(fact::kActiveAlert.of(key),
+                alert_fact(problem, parse_alert_time(json_string(*alert, "since"))));
     }
   }
   return facts;

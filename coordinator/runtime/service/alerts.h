@@ -1,8 +1,5 @@
-// Alerts: which concerns are told, once when they begin and once when they end.  Pure.
-//
-// A concern is told after it has held for kAlertAfter, and its end after it was gone
-// for kAlertGone: what flickers is one concern.  What was heard is on record, so that a
-// service that starts again repeats nothing.
+// Decides when a problem fires an alert and when that alert resolves. Firing alerts are stored in
+// the ledger, so that a restarted service does not repeat them.
 
 #pragma once
 
@@ -21,21 +18,21 @@
 
 namespace skep::coordinator {
 
-/// What is wrong is told after it has held for so long: a member that is restarted is back by then.
-/// And its end after so long without it: what flickers is one trouble.
+/// How long a problem must last before it fires. A restarted member is back sooner.
 inline constexpr Duration kAlertFireDelay{10'000};
+/// How long a problem must be absent before it resolves, so that flapping causes only one alert.
 inline constexpr Duration kAlertResolveDelay{30'000};
-/// The same trouble is told again no sooner after its end.
+/// How long a resolved alert is kept from firing again.
 inline constexpr Duration kAlertCooldown{300'000};
-/// Beginnings told in a minute: who gets more reads none of them.
+/// The rate limit for new alerts. Cluster-wide alerts are never delayed by it.
 inline constexpr std::size_t kMaxAlertsPerWindow = 10;
 inline constexpr Duration kAlertWindow{60'000};
 
 struct Alert {
   Problem problem;
-  bool firing = true;  // else it ended
+  bool firing = true;  // False if the problem is resolved.
   Utc since;
-  std::size_t pending = 0;  // others wait: so many were told in the last minute already
+  std::size_t pending = 0;  // How many other alerts the rate limit or the cooldown is delaying.
 };
 
 class AlertTracker {
@@ -47,39 +44,41 @@ class AlertTracker {
     std::vector<Alert> alerts;
     FactUpdates facts;  // To be written to the ledger once the alerts have been delivered.
   };
-  /// What else may hold, though it is not among the concerns: it does not end then.
+  /// Which problems the caller cannot observe at the moment. Their alerts are not resolved.
   enum class Unknown : std::uint8_t { Nothing, Health, AllButAvailability, All };
+  /// Takes all current problems, and returns the alerts that fire, become critical or resolve.
   Update update(const std::vector<Problem>& problems, Now now, Unknown unknown = Unknown::Nothing);
 
-  /// Told and not ended.
+  /// Returns the number of alerts that have fired and are not resolved.
   std::size_t firing_count() const;
 
  private:
   struct Entry {
     Problem problem;
-    Utc since;                       // by the wall
-    std::optional<Tick> first_seen;  // nothing: before this service started
+    Utc since;
+    std::optional<Tick> first_seen;  // Empty if restored from the ledger.
     std::optional<Tick> absent_since;
     bool firing = false;
-    bool escalated = false;  // critical since it was told
+    bool escalated = false;  // Became critical after it fired.
   };
   bool may_fire(const Problem& problem, Tick now);
 
-  std::map<std::string, Entry> entries_;   // By alert_key().
-  std::map<std::string, Tick> resolved_at_;  // when a key's last end was told
-  std::deque<Tick> recently_fired_;              // begins of the last kAlertWindow
+  std::map<std::string, Entry> entries_;     // By alert_key().
+  std::map<std::string, Tick> resolved_at_;  // For the cooldown, by alert_key().
+  std::deque<Tick> recently_fired_;          // Within the last kAlertWindow.
 };
 
-/// Returns the identity of `concern` as "NODE/REASON/SUBJECT".
+/// Returns the identity of `problem` as "NODE/REASON/SUBJECT".
 std::string alert_key(const Problem& problem);
 
-/// What a webhook is sent, and a command finds on its stdin.
+/// Returns the payload for notifiers, as described by packaging/schema/alert.json.
 Json alert_document(const std::string& cluster, const Alert& alert, Utc now);
 
-/// Of such a document: alerts with the same one are of one trouble.  Other text is its own.
+/// Returns the alert_key() of a payload, or `document` itself if it is not JSON.
 std::string alert_key_from_json(const std::string& document);
 
-/// Facts by which the next service tells what this one has left: documents in their order.
+/// Returns the ledger updates that make the next service send the alerts in `documents` again. The
+/// payloads must be in sending order.
 FactUpdates facts_for_undelivered(const std::vector<std::string>& documents);
 
 }  // namespace skep::coordinator

@@ -9,7 +9,7 @@ namespace {
 
 constexpr const char* kUnitDirectory = "/etc/systemd/system/";
 
-/// A % is systemd's own, and doubled stands for itself.
+/// Doubles each %, which would otherwise start a systemd specifier.
 std::string escape_specifiers(const std::string& text) {
   std::string quoted;
   for (const char c : text) quoted += c == '%' ? "%%" : std::string(1, c);
@@ -18,7 +18,9 @@ std::string escape_specifiers(const std::string& text) {
 
 std::string expand_template(std::string_view text, const ServiceLayout& layout) {
   const std::vector<std::pair<std::string, std::string>> placeholders{
-      {"@PROGRAM@", layout.program}, {"@FOLDER@", layout.directory}, {"@FILE@", layout.config_file}};
+      {"@PROGRAM@", layout.program},
+      {"@FOLDER@", layout.directory},
+      {"@FILE@", layout.config_file}};
   std::string result(text);
   for (const auto& [name, value] : placeholders) {
     for (auto at = result.find(name); at != std::string::npos; at = result.find(name, at)) {
@@ -41,12 +43,12 @@ std::string service_unit_name(const std::string& cluster) {
 }
 
 std::vector<ServiceFile> service_files(const ServiceLayout& layout) {
-  std::vector<ServiceFile> files{
-      {"/etc/sysusers.d/skep.conf", std::string(packaged::kUsers)},
-      {std::string(kUnitDirectory) + "skep-coordinator@.service", expand_template(packaged::kUnit, layout)}};
+  std::vector<ServiceFile> files{{"/etc/sysusers.d/skep.conf", std::string(packaged::kUsers)},
+                                 {std::string(kUnitDirectory) + "skep-coordinator@.service",
+                                  expand_template(packaged::kUnit, layout)}};
   if (layout.local) {
-    files.push_back(
-        {kUnitDirectory + service_unit_name(layout.cluster) + ".d/local.conf", expand_template(packaged::kLocalDropIn, layout)});
+    files.push_back({kUnitDirectory + service_unit_name(layout.cluster) + ".d/local.conf",
+                     expand_template(packaged::kLocalDropIn, layout)});
   }
   return files;
 }

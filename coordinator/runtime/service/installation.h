@@ -1,4 +1,4 @@
-// Installation: what `skep serve --install` writes, and where.  Pure.
+// Generates the systemd files that `skep serve --install` writes.
 
 #pragma once
 
@@ -7,13 +7,13 @@
 
 namespace skep::coordinator {
 
-/// Where things are that the service runs with.
+/// The paths that one cluster's service uses.
 struct ServiceLayout {
   std::string cluster;
-  std::string program;  // "/usr/local/lib/skep/bin/skep"
-  bool local = false;   // a playground: its machines are root's, and stay where they lie
-  std::string directory;   // with skep.yaml and .skep in it
-  std::string config_file;     // the YAML's name there
+  std::string program;      // Such as "/usr/local/lib/skep/bin/skep".
+  bool local = false;       // A local cluster runs as root and stays in `directory`.
+  std::string directory;    // Contains the configuration file and .skep.
+  std::string config_file;  // Relative to `directory`.
 };
 
 struct ServiceFile {
@@ -21,12 +21,12 @@ struct ServiceFile {
   std::string text;
 };
 
-/// "/var/lib/skep/vega".
+/// Returns the service's directory, such as "/var/lib/skep/vega".
 std::string service_home(const std::string& cluster);
-/// "skep-coordinator@vega.service".
+/// Returns a name such as "skep-coordinator@vega.service".
 std::string service_unit_name(const std::string& cluster);
 
-/// The user and its group, the unit, and for a playground what differs there.
+/// Returns the sysusers.d entry, the unit template and, for a local cluster, a drop-in.
 std::vector<ServiceFile> service_files(const ServiceLayout& layout);
 
 }  // namespace skep::coordinator

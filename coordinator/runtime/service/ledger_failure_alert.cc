@@ -19,7 +19,8 @@ FactUpdates read_saved_alert(const std::string& file) {
 
 }  // namespace
 
-LedgerFailureAlert::LedgerFailureAlert(std::string cluster, std::string file, AlertDispatcher& dispatcher)
+LedgerFailureAlert::LedgerFailureAlert(std::string cluster, std::string file,
+                                       AlertDispatcher& dispatcher)
     : cluster_(std::move(cluster)),
       file_(std::move(file)),
       dispatcher_(dispatcher),
@@ -41,7 +42,7 @@ void LedgerFailureAlert::save_if_delivered() {
   saved_ = true;
   const std::string key = alert_key({.reason = Reason::NotMonitored});
   const JsonObject alert = Facts(facts_).get(fact::kActiveAlert.of(key));
-  // Where the disk is full the next service repeats it, rather than that nobody tells it.
+  // If the disk is full, the next service merely repeats the alert.
   [[maybe_unused]] auto saved = replace_file(file_, alert.text, 0600);
 }
 

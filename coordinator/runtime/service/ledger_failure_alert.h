@@ -1,4 +1,4 @@
-// WithoutLedger: the alert of a service whose ledger, which has what was told, does not open.
+// Sends the NotMonitored alert while the ledger, which normally records alerts, cannot be opened.
 
 #pragma once
 
@@ -14,16 +14,16 @@ namespace skep::coordinator {
 
 class LedgerFailureAlert {
  public:
-  /// `file`, beside the ledger, has what was heard, so that a service that starts again does not
-  /// repeat it.  `messenger` outlives this.
+  /// `file` records a delivered alert, so that a restarted service does not repeat it. `dispatcher`
+  /// must outlive this object.
   LedgerFailureAlert(std::string cluster, std::string file, AlertDispatcher& dispatcher);
 
-  /// To be called often for as long as it lasts, with nobody_watches().
+  /// Call repeatedly with not_monitored_problem() for as long as the failure lasts.
   void report(const Problem& problem, Now now);
 
-  /// It opened: what was told is on record there, and its end is told as any other.
+  /// Call once the ledger has opened. Records the alert there, so that it resolves like any other.
   Result<void> move_to_ledger(Ledger& ledger);
-  /// The service ends before that: the next one tells what nobody was reached for.
+  /// Call if the service exits first. The next service repeats an alert that was not delivered.
   Result<void> stop();
 
  private:

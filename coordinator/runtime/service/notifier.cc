@@ -9,7 +9,8 @@
 namespace skep::coordinator {
 namespace {
 
-std::size_t discard_response(const char* /*bytes*/, std::size_t size, std::size_t count, void* /*into*/) {
+std::size_t discard_response(const char* /*bytes*/, std::size_t size, std::size_t count,
+                             void* /*into*/) {
   return size * count;
 }
 
@@ -30,7 +31,7 @@ class WebhookNotifier : public Notifier {
 
   Result<void> notify(const std::string& json, const std::atomic<bool>& stopping) override {
     const std::unique_ptr<CURL, CurlDeleter> handle(curl_easy_init());
-    if (!handle) return Error{Code::Internal, "no handle of libcurl"};
+    if (!handle) return Error{Code::Internal, "cannot initialize libcurl"};
     CURL* const curl = handle.get();
     const std::unique_ptr<curl_slist, CurlDeleter> headers(
         curl_slist_append(nullptr, "Content-Type: application/json"));
@@ -51,9 +52,10 @@ class WebhookNotifier : public Notifier {
     long status = 0;
     curl_easy_getinfo(curl, CURLINFO_RESPONSE_CODE, &status);
     if (status / 100 == 2) return {};
-    // Of one that is overloaded, or of a proxy before one that is away.
+    // The receiver is overloaded, or a proxy cannot reach it.
     const bool transient = status == 429 || (status >= 502 && status <= 504);
-    return Error{transient ? Code::Unavailable : Code::Refused, "it answers " + std::to_string(status)};
+    return Error{transient ? Code::Unavailable : Code::Refused,
+                 "the webhook returned HTTP status " + std::to_string(status)};
   }
 
  private:
@@ -62,19 +64,21 @@ class WebhookNotifier : public Notifier {
 
 class CommandNotifier : public Notifier {
  public:
-  CommandNotifier(std::vector<std::string> argv, Duration timeout) : argv_(std::move(argv)), timeout_(timeout) {}
+  CommandNotifier(std::vector<std::string> argv, Duration timeout)
+      : argv_(std::move(argv)), timeout_(timeout) {}
 
   std::string name() const override { return "command"; }
 
   Result<void> notify(const std::string& json, const std::atomic<bool>& stopping) override {
-    auto result = run({.argv = argv_, .input = json + "\n", .timeout = timeout_, .cancel = &stopping});
-    // It had the alert all that time: like one that fails it is told less often, and holds up no
-    // other.
+    auto result =
+        run({.argv = argv_, .input = json + "\n", .timeout = timeout_, .cancel = &stopping});
+    // The command did receive the alert. Treating the timeout as a refusal limits the retries and
+    // lets later alerts through.
     const bool timed_out = !result && result.error().code == Code::TimedOut && !stopping;
     if (timed_out) return Error{Code::Refused, result.error().message};
     if (!result) return std::move(result).error();
     if (result->status == 0) return {};
-    return Error{Code::Refused, "it ended with " + std::to_string(result->status)};
+    return Error{Code::Refused, "the command exited with status " + std::to_string(result->status)};
   }
 
  private:

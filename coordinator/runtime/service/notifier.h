@@ -1,4 +1,4 @@
-// Herald: how an alert leaves this machine: a webhook, or a command.
+// Sends an alert to a webhook or a command.
 
 #pragma once
 
@@ -12,21 +12,25 @@
 
 namespace skep::coordinator {
 
-/// One try of a webhook; and of a command, which may ring somebody up and wait for an answer.
+/// Timeouts for one attempt. A command gets longer, because it may page someone and wait.
 inline constexpr Duration kWebhookTimeout{10'000};
 inline constexpr Duration kAlertCommandTimeout{60'000};
 
 class Notifier {
  public:
   virtual ~Notifier() = default;
-  /// Blocks, for a minute at most; ends soon after `ending` is set.  Code::Refused: it was heard.
+  /// Makes one blocking attempt, and aborts it soon after `stopping` is set. Fails with
+  /// Code::Refused if the receiver got the alert but did not accept it.
   virtual Result<void> notify(const std::string& json, const std::atomic<bool>& stopping) = 0;
-  virtual std::string name() const = 0;  // for the log; never the address, which may hold a token
+  /// Returns a name for the log. It never includes the URL, which may contain a token.
+  virtual std::string name() const = 0;
 };
 
-/// A POST; well is any 2xx.
+/// Returns a notifier that POSTs each alert as JSON to `url`. Any 2xx status is success.
 std::unique_ptr<Notifier> make_webhook_notifier(std::string url);
-/// The JSON on its stdin; well is status 0, within `once`.
-std::unique_ptr<Notifier> make_command_notifier(std::vector<std::string> argv, Duration timeout = kAlertCommandTimeout);
+/// Returns a notifier that runs `argv` with the alert on stdin. Exit status 0 within `timeout` is
+/// success.
+std::unique_ptr<Notifier> make_command_notifier(std::vector<std::string> argv,
+                                                Duration timeout = kAlertCommandTimeout);
 
 }  // namespace skep::coordinator

@@ -28,12 +28,13 @@ OperationTracker::OperationTracker(const Facts& facts) {
   if (!params || last_number_ == 0) return;
   const auto holder = parse_json(facts.get(fact::kOperationHolder).text);
   current_ = Operation{.number = last_number_,
-                   .params = std::move(*params),
-                   .holder = holder ? decode_holder(*holder) : LockHolder{}};
+                       .params = std::move(*params),
+                       .holder = holder ? decode_holder(*holder) : LockHolder{}};
 }
 
-Result<FactUpdates> OperationTracker::prepare(const OperationRequest& params, const LockHolder& holder) {
-  if (current_) return Error{Code::Unavailable, "another change is under way"};
+Result<FactUpdates> OperationTracker::prepare(const OperationRequest& params,
+                                              const LockHolder& holder) {
+  if (current_) return Error{Code::Unavailable, "another operation is in progress"};
   prepared_ = Operation{.number = last_number_ + 1, .params = params, .holder = holder};
   prepared_->holder.command = command_name(params.request);
   return FactUpdates{
@@ -70,14 +71,14 @@ Json OperationTracker::progress(std::uint64_t number) const {
   const bool running = current_ && current_->number == number;
   const bool finished = outcome_ && number == last_number_ && !running;
   if (!running && !finished) {
-    return {{"error", "the service does not know how change " + std::to_string(number) + " ended"}};
+    return {{"error", "the service has no result for operation " + std::to_string(number)}};
   }
-  document["ended"] = finished;
+  document["finished"] = finished;
   const std::optional<View>& view = finished ? outcome_->view : view_;
   if (view) document["view"] = encode_view(*view);
   if (!finished) return document;
   if (outcome_->error) document["failed"] = encode_json(*outcome_->error);
-  document["last"] = outcome_->last_stopped;
+  document["last_stopped"] = outcome_->last_stopped;
   return document;
 }
 
@@ -92,7 +93,7 @@ Result<std::string> abandon_operation(Ledger& ledger) {
 Result<OperationProgress> decode_progress(const Json& document) {
   if (!json_at(document, "error").is_null())
     return Error{Code::NotFound, json_string(document, "error")};
-  OperationProgress progress{.finished = json_bool(document, "ended")};
+  OperationProgress progress{.finished = json_bool(document, "finished")};
   if (document.contains("view")) {
     auto view = decode_view(json_at(document, "view"));
     if (!view) return std::move(view).error();
@@ -100,7 +101,7 @@ Result<OperationProgress> decode_progress(const Json& document) {
   }
   if (!progress.finished) return progress;
   progress.outcome.view = progress.view;
-  progress.outcome.last_stopped = json_string(document, "last");
+  progress.outcome.last_stopped = json_string(document, "last_stopped");
   if (document.contains("failed")) {
     auto failure = decode_json<std::optional<Error>>(json_at(document, "failed"));
     if (!failure) return std::move(failure).error();

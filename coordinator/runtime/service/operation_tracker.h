@@ -1,7 +1,7 @@
-// Desk: the changes that others ask the service to make, one at a time.  Pure.
+// Tracks the operations that clients ask the service to run, one at a time.
 //
-// A change is on record (a fact of the ledger) from before it begins until it has
-// ended, so that a service that was killed goes on with it under the same number.
+// An operation is in the ledger from before it starts until it finishes, so a restarted service
+// resumes it under the same number.
 
 #pragma once
 
@@ -18,60 +18,61 @@
 namespace skep::coordinator {
 
 struct Operation {
-  std::uint64_t number = 0;  // from 1 on, never twice of one ledger
+  std::uint64_t number = 0;  // Starts at 1, and is unique within a ledger.
   OperationRequest params;
-  LockHolder holder;  // who asked for it
+  LockHolder holder;  // The client that requested it.
 };
 
-/// How a change ended.
 struct OperationOutcome {
   std::optional<View> view;
-  std::optional<Error> error;  // there is no view then
-  std::string last_stopped;            // which member was stopped last, and where it stood; of a `down`
+  std::optional<Error> error;  // Set instead of `view` if the run itself failed.
+  std::string last_stopped;    // For Down: the member that stopped last, and its position.
 };
 
 class OperationTracker {
  public:
-  /// What the ledger says: the change under way when it was last written, if any.
+  /// Restores the unfinished operation in `facts`, if there is one.
   explicit OperationTracker(const Facts& facts);
 
-  /// The facts to be synced before the change begins.  Code::Unavailable: another is under way.
+  /// Returns the facts that record a new operation. Write them to the ledger, then call commit().
+  /// Fails with Code::Unavailable if another operation is running.
   Result<FactUpdates> prepare(const OperationRequest& params, const LockHolder& holder);
-  /// They are synced, or could not be: then it never was.
+  /// Makes the prepared operation current if `persisted`, and discards it otherwise.
   void commit(bool persisted);
 
-  /// The one to make now; null: watch.
+  /// Returns the operation to run, or null if the service should only monitor.
   const Operation* current() const { return current_ ? &*current_ : nullptr; }
-  /// Its asker wants it to end here.
+  /// Sets interrupted() if `number` is the current operation.
   void interrupt(std::uint64_t number);
   bool interrupted() const { return interrupted_; }
 
   void set_view(const View& view) { view_ = view; }
-  /// The facts that say so.
+  /// Finishes the current operation. Returns the updates that remove it from the ledger.
   FactUpdates finish(OperationOutcome outcome);
 
-  /// {"view", "ended", ...} of a change; {"error"} of one that is not known any more.
+  /// Returns the response to a ProgressRequest. Only the latest operation is known.
   Json progress(std::uint64_t number) const;
 
  private:
   std::uint64_t last_number_ = 0;
-  std::optional<Operation> prepared_;  // not on record yet
+  std::optional<Operation> prepared_;  // Not in the ledger yet.
   std::optional<Operation> current_;
   bool interrupted_ = false;
-  std::optional<View> view_;      // of the change under way
-  std::optional<OperationOutcome> outcome_;  // of last_number_
+  std::optional<View> view_;                 // For `current_`.
+  std::optional<OperationOutcome> outcome_;  // For operation `last_number_`.
 };
 
-/// Ends the change that a stopped service left on record; what it was, "skep down", or nothing.
+/// Removes the operation that a stopped service left in the ledger. Returns its command, such as
+/// "skep down", or "" if there was none.
 Result<std::string> abandon_operation(Ledger& ledger);
 
-/// What `progress` said, as the asker reads it.
+/// The decoded result of OperationTracker::progress().
 struct OperationProgress {
   std::optional<View> view;
   bool finished = false;
-  OperationOutcome outcome;  // of an end
+  OperationOutcome outcome;  // Valid if `finished`.
 };
-/// Code::NotFound: the service does not know this change any more.
+/// Fails with Code::NotFound if the service no longer knows the operation.
 Result<OperationProgress> decode_progress(const Json& document);
 
 }  // namespace skep::coordinator

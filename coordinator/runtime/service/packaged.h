@@ -1,4 +1,4 @@
-// Packaged: files of packaging/systemd that the program brings along, as they are there.
+// The files of packaging/systemd, embedded at build time.
 
 #pragma once
 
@@ -6,8 +6,8 @@
 
 namespace skep::coordinator::packaged {
 
-extern const std::string_view kUnit;         // names @PROGRAM@
-extern const std::string_view kLocalDropIn;  // names @PROGRAM@, @FOLDER@ and @FILE@
+extern const std::string_view kUnit;         // Placeholder: @PROGRAM@.
+extern const std::string_view kLocalDropIn;  // Placeholders: @PROGRAM@, @FOLDER@ and @FILE@.
 extern const std::string_view kUsers;
 
 }  // namespace skep::coordinator::packaged

@@ -16,14 +16,14 @@ bool is_raft_condition(Reason reason) {
          reason == Reason::SwarmNoLeader;
 }
 
-/// Told already, or in maintenance: a server that is missing is one of these nodes.
-bool is_redundant(const ActiveCondition& condition, const View& view, const std::set<NodeId>& nodes) {
+/// Returns true if `condition` is explained by `nodes`, which are paused or already have an alert.
+bool is_redundant(const ActiveCondition& condition, const View& view,
+                  const std::set<NodeId>& nodes) {
   if (!condition.node.empty()) return nodes.contains(condition.node);
   const bool about_raft = is_raft_condition(condition.reason);
   return condition.severity == Severity::Critical ? about_raft && !view.serving : !nodes.empty();
 }
 
-/// What the verdicts say beyond that.
 void add_health_problems(const View& view, std::vector<Problem>& problems) {
   std::set<NodeId> nodes;
   for (const Problem& problem : problems) nodes.insert(problem.node);
@@ -32,15 +32,16 @@ void add_health_problems(const View& view, std::vector<Problem>& problems) {
   }
   for (const ActiveCondition& condition : view.verdict.conditions) {
     if (condition.reason == Reason::MembersMissing) continue;
-    const std::string fix = condition.node.empty() ? "skep status" : "skep why " + condition.node.value;
-    problems.push_back(
-        {.node = condition.node,
-         .reason = condition.reason,
-         .subject = condition.subject,
-         .critical = condition.severity == Severity::Critical,
-         .message = condition.message,
-         .suppressed = condition.severity < Severity::Warning || is_redundant(condition, view, nodes),
-         .explanation = {.fix = {fix}}});
+    const std::string fix =
+        condition.node.empty() ? "skep status" : "skep why " + condition.node.value;
+    problems.push_back({.node = condition.node,
+                        .reason = condition.reason,
+                        .subject = condition.subject,
+                        .critical = condition.severity == Severity::Critical,
+                        .message = condition.message,
+                        .suppressed = condition.severity < Severity::Warning ||
+                                      is_redundant(condition, view, nodes),
+                        .explanation = {.fix = {fix}}});
   }
 }
 
@@ -56,7 +57,7 @@ bool is_health_condition(const Problem& problem) {
 Problem not_monitored_problem(const std::string& cause, std::vector<std::string> fix) {
   return {.reason = Reason::NotMonitored,
           .critical = true,
-          .message = "nobody watches it: " + cause,
+          .message = "the cluster is not being monitored: " + cause,
           .explanation = {.fix = std::move(fix)}};
 }
 
@@ -69,9 +70,9 @@ View unmonitored_view(View last, const std::string& cause, Utc now) {
   const Problem problem = not_monitored_problem(cause, {});
   std::vector<ActiveCondition> conditions = std::move(last.verdict.conditions);
   conditions.push_back({.severity = Severity::Critical,
-                     .reason = problem.reason,
-                     .message = problem.message,
-                     .duration = age});
+                        .reason = problem.reason,
+                        .message = problem.message,
+                        .duration = age});
   last.verdict = make_verdict(std::move(conditions), "", last.verdict.age + age);
   return last;
 }
@@ -90,7 +91,7 @@ std::vector<Problem> find_problems(const View& view) {
     if (serves_clients(node) || node.condition == NodeCondition::Paused) continue;
     const Reason reason = node.condition == NodeCondition::Lost      ? Reason::NodeLost
                           : node.condition == NodeCondition::Refused ? Reason::NodeRefused
-                                                           : Reason::NodeNotServing;
+                                                                     : Reason::NodeNotServing;
     problems.push_back({.node = node.name,
                         .reason = reason,
                         .node_reason = node.why.reason,

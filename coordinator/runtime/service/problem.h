@@ -1,4 +1,4 @@
-// Concern: what is wrong with a cluster now that somebody who sleeps would be told of.  Pure.
+// Finds the problems in a cluster's status that deserve an alert.
 
 #pragma once
 
@@ -27,17 +27,17 @@ struct Problem {
   bool operator==(const Problem&) const = default;
 };
 
-/// Returns true if `concern` comes from a health condition, not from the availability of a node,
+/// Returns true if `problem` comes from a health condition, not from the availability of a node,
 /// the cluster or the service.
 bool is_health_condition(const Problem& problem);
 
-/// What ended the watch, or keeps it from beginning, is one trouble.
+/// Returns the critical problem that monitoring has stopped or cannot start because of `cause`.
 Problem not_monitored_problem(const std::string& cause, std::vector<std::string> fix);
-/// The last view that there was before that, as old as it is by now, and with that trouble.
+/// Returns `last` with its ages advanced to `now`, and with a critical NotMonitored condition.
 View unmonitored_view(View last, const std::string& cause, Utc now);
 
-/// Who does not serve, and what the verdicts warn of.  Nothing of a cluster that is down on
-/// purpose, or was never brought up; nor of a node in maintenance.
+/// Returns the availability problems and health conditions in `view`. Paused nodes raise no alerts,
+/// and neither does a cluster that was taken down or never bootstrapped.
 std::vector<Problem> find_problems(const View& view);
 
 }  // namespace skep::coordinator

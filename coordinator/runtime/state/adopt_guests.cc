@@ -6,17 +6,20 @@
 namespace skep::coordinator {
 
 Result<void> adopt_guests(StateFile& state, std::span<const softlayer::CancelTarget> guests,
-                            const std::string& key_fingerprint) {
-  // What the book writes is the book's own: it writes here, too.
+                          const std::string& key_fingerprint) {
+  // Only the order journal knows its format, so let it write to a temporary ledger.
   const auto ledger = make_memory_ledger();
   softlayer::OrderJournal journal(*ledger);
   for (const softlayer::CancelTarget& guest : guests) {
-    if (auto started = journal.begin_purchase(guest.node, guest.nonce, state.at); !started) return started;
+    if (auto started = journal.begin_purchase(guest.node, guest.nonce, state.at); !started)
+      return started;
     const auto order = journal.current_purchase(guest.node);
-    if (!order) return Error{Code::Internal, "a purchase does not stand: " + guest.node.value};
+    if (!order)
+      return Error{Code::Internal, "the journal has no active order for " + guest.node.value};
     if (auto bought = journal.record_bought(*order, guest.id); !bought) return bought;
     const auto bought = journal.current_purchase(guest.node);
-    if (!bought) return Error{Code::Internal, "a purchase does not stand: " + guest.node.value};
+    if (!bought)
+      return Error{Code::Internal, "the journal has no active order for " + guest.node.value};
     if (auto ready = journal.record_ready(*bought); !ready) return ready;
   }
   if (!key_fingerprint.empty()) {

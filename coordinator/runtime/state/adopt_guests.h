@@ -1,4 +1,4 @@
-// Inherit guests: those that were bought go into the new ledger of an adopted cluster.
+// Adds existing SoftLayer guests to the rebuilt state of an adopted cluster.
 
 #pragma once
 
@@ -11,9 +11,9 @@
 
 namespace skep::coordinator {
 
-/// Each as bought and seen ready, by the nonce that it bears; `key`: the fingerprint of the SSH key
-/// that Skep made for them, empty: it made none.
+/// Records each guest as ordered and ready, under its original nonce. `key_fingerprint` identifies
+/// the SSH key that Skep created in the account, and is empty if there is none.
 Result<void> adopt_guests(StateFile& state, std::span<const softlayer::CancelTarget> guests,
-                            const std::string& key_fingerprint);
+                          const std::string& key_fingerprint);
 
 }  // namespace skep::coordinator

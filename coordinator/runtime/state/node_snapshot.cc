@@ -20,7 +20,7 @@ std::string node_snapshot_script() {
 Result<NodeSnapshot> parse_node_snapshot(const NodeId& node, std::string_view output) {
   const auto separator = output.find(kSnapshotSeparator);
   if (separator == std::string_view::npos) {
-    return Error{Code::Corrupt, node.value + ": its answer was cut short"};
+    return Error{Code::Corrupt, node.value + ": the agent state was truncated in transfer"};
   }
   NodeSnapshot snapshot{.node = node};
   const std::string_view state_text = output.substr(0, separator);
@@ -34,9 +34,10 @@ Result<NodeSnapshot> parse_node_snapshot(const NodeId& node, std::string_view ou
   const auto bytes = decode_base64(output.substr(separator + kSnapshotSeparator.size()));
   if (!bytes || bytes->empty()) return snapshot;
   auto spec = protocol::decode_node_spec(*bytes);
-  if (!spec) return std::move(spec).error().within(node.value + ": its last goal");
-  // What a node keeps is believed about itself only.
-  if (spec->node != node) return Error{Code::Corrupt, node.value + " keeps the goal of another"};
+  if (!spec) return std::move(spec).error().within(node.value + ": cannot read the stored spec");
+  // A node is trusted only about itself.
+  if (spec->node != node)
+    return Error{Code::Corrupt, node.value + ": the stored spec belongs to another node"};
   snapshot.spec = std::move(*spec);
   return snapshot;
 }

@@ -1,4 +1,4 @@
-// Bequest: what one node keeps of its cluster, and the look over ssh that reads it.  Pure.
+// What one agent has stored about its cluster, and the script that reads it over SSH.
 
 #pragma once
 
@@ -15,14 +15,15 @@ namespace skep::coordinator {
 
 struct NodeSnapshot {
   NodeId node;
-  protocol::PersistentState state;  // its cluster is empty where it was never one of a cluster's
-  std::optional<protocol::NodeSpec> spec;  // its last one
+  protocol::PersistentState state;  // `state.cluster` is empty if the node was never enrolled.
+  std::optional<protocol::NodeSpec> spec;  // The last spec that the agent accepted.
 };
 
-/// For a shell as root; changes nothing.
+/// Returns a read-only shell script to run on the node as root.
 std::string node_snapshot_script();
 
-/// What that script printed.  Code::Corrupt: it cannot be what an agent keeps.
+/// Parses the script's output. Fails with Code::Corrupt if it is truncated or belongs to another
+/// node, and with the decoder's error if the state or the spec is unreadable.
 Result<NodeSnapshot> parse_node_snapshot(const NodeId& node, std::string_view output);
 
 }  // namespace skep::coordinator

@@ -16,7 +16,7 @@ namespace {
 using protocol::NodeSpec;
 using protocol::Stage;
 
-/// All layers are of this one, as after any `up` that was not followed by a `down`.
+/// A rebuilt ledger counts incarnations from the start.
 constexpr Incarnation kAdoptedIncarnation = 1;
 
 template <typename Value>
@@ -26,7 +26,7 @@ Value highest(const std::vector<NodeSnapshot>& snapshots, Value protocol::Persis
   return result;
 }
 
-/// Who heard last that it was lowered knows better than who stood higher before.
+/// A node that knows of a more recent lowering of the mark overrides higher, older values.
 std::int64_t highest_seqno(const std::vector<NodeSnapshot>& snapshots) {
   const auto last = std::ranges::max_element(snapshots, {}, [](const NodeSnapshot& snapshot) {
     return std::pair(snapshot.state.seqno_reset_epoch, snapshot.state.highest_seqno);
@@ -34,7 +34,7 @@ std::int64_t highest_seqno(const std::vector<NodeSnapshot>& snapshots) {
   return last == snapshots.end() ? -1 : last->state.highest_seqno;
 }
 
-/// The one value that all tell who tell any; nothing where two differ.
+/// Returns the value that all non-empty `values` share, or nullopt if they differ.
 std::optional<std::string> common_value(const std::vector<std::string>& values) {
   std::string value;
   for (const std::string& candidate : values) {
@@ -45,13 +45,14 @@ std::optional<std::string> common_value(const std::vector<std::string>& values) 
   return value;
 }
 
-/// The goal of whoever heard last: goals are numbered through the whole cluster.
+/// Generations are cluster-wide, so they can be compared between nodes.
 const NodeSpec* newest_spec(const std::vector<NodeSnapshot>& snapshots) {
   const NodeSnapshot* newest = nullptr;
   for (const NodeSnapshot& snapshot : snapshots) {
     if (!snapshot.spec) continue;
-    const bool newer = newest == nullptr || std::pair(snapshot.state.term, snapshot.state.generation) >
-                                                std::pair(newest->state.term, newest->state.generation);
+    const bool newer =
+        newest == nullptr || std::pair(snapshot.state.term, snapshot.state.generation) >
+                                 std::pair(newest->state.term, newest->state.generation);
     if (newer) newest = &snapshot;
   }
   return newest == nullptr ? nullptr : &*newest->spec;
@@ -65,14 +66,16 @@ Stage furthest_stage(const std::vector<NodeSnapshot>& snapshots) {
   return stage;
 }
 
-/// "sw1 c1, sw2 c2", and how a person says which is the one.
+/// Lists each node with its value ("sw1 c1, sw2 c2"), followed by the fix.
 std::string describe_conflict(const Config& config, const std::vector<NodeSnapshot>& snapshots,
-                   const std::vector<std::string>& values) {
+                              const std::vector<std::string>& values) {
   std::string text;
   for (std::size_t i = 0; i < snapshots.size(); ++i) {
-    if (!values[i].empty()) text += (text.empty() ? "" : ", ") + snapshots[i].node.value + " " + values[i];
+    if (!values[i].empty())
+      text += (text.empty() ? "" : ", ") + snapshots[i].node.value + " " + values[i];
   }
-  return text + ". Take those of the wrong one out of " + config.path + ", then `skep adopt`";
+  return text + ". Remove the nodes that do not belong from " + config.path +
+         ", then run `skep adopt`";
 }
 
 Result<void> check_same_cluster(const Config& config, const std::vector<NodeSnapshot>& snapshots) {
@@ -84,22 +87,23 @@ Result<void> check_same_cluster(const Config& config, const std::vector<NodeSnap
     const std::string& name = snapshot.spec ? snapshot.spec->cluster_name : std::string{};
     if (!name.empty() && name != config.cluster) {
       return Error{Code::Refused,
-                   snapshot.node.value + " is of cluster " + name + ", and " + config.path + " of " +
-                       config.cluster,
+                   snapshot.node.value + " belongs to cluster " + name + ", but " + config.path +
+                       " describes cluster " + config.cluster,
                    Reason::WrongCluster};
     }
   }
   const auto id = common_value(ids);
   if (!id)
-    return Error{Code::Refused,
-                 "the nodes belong to different clusters: " + describe_conflict(config, snapshots, ids),
-                 Reason::WrongCluster};
-  if (id->empty()) return Error{Code::NotFound, "no node belongs to a cluster of skep"};
-  if (!common_value(uuids)) {
     return Error{
         Code::Refused,
-        "the nodes keep different state UUIDs, two histories: " + describe_conflict(config, snapshots, uuids),
-        Reason::DataUuidMismatch};
+        "the nodes belong to different clusters: " + describe_conflict(config, snapshots, ids),
+        Reason::WrongCluster};
+  if (id->empty()) return Error{Code::NotFound, "none of the nodes belongs to a Skep cluster"};
+  if (!common_value(uuids)) {
+    return Error{Code::Refused,
+                 "the nodes have different Galera state UUIDs: " +
+                     describe_conflict(config, snapshots, uuids),
+                 Reason::DataUuidMismatch};
   }
   return {};
 }
@@ -146,7 +150,7 @@ class StateBuilder {
     for (const NodeSnapshot& snapshot : snapshots_) {
       if (!snapshot.state.state_uuid.empty()) set(fact::kStateUuid, snapshot.state.state_uuid);
     }
-    // Since a recovery that left a node out the group has another name: "vega.4".
+    // A recovery that excludes a node appends its epoch to the Galera cluster name: "vega.4".
     const std::string& galera_name = newest_.galera.cluster_name;
     const std::string& configured_name =
         config_.galera.cluster_name.empty() ? config_.cluster : config_.galera.cluster_name;
@@ -156,7 +160,8 @@ class StateBuilder {
     }
     if (!state_.facts.has(fact::kStateUuid)) return;
     set(fact::kHighestSeqno, highest_seqno(snapshots_));
-    set(fact::kSeqnoLoweredEpoch, highest(snapshots_, &protocol::PersistentState::seqno_reset_epoch));
+    set(fact::kSeqnoLoweredEpoch,
+        highest(snapshots_, &protocol::PersistentState::seqno_reset_epoch));
   }
 
   /// Returns the node number of an overlay address, or nullopt if it is in another subnet.
@@ -171,14 +176,17 @@ class StateBuilder {
     for (const protocol::Peer& peer : newest_.peers) {
       set(fact::kPrivateAddress.of(peer.node), peer.private_address);
       set(fact::kNodeNumber.of(peer.node), node_number(peer.overlay_address));
-      // From where the others went on is forgotten: whatever it holds may be rows of its own.
+      // The divergence point was lost with the ledger, so assume that any of its rows may be
+      // unique.
       const auto uuid = state_.facts.find(fact::kStateUuid);
       if (peer.excluded && uuid) set(fact::kExcluded.of(peer.node), Exclusion{Position{*uuid, 0}});
     }
-    // It may serve, and have rows that nobody else has.
-    for (const NodeId& node : unlisted_peers(config_, snapshots_)) set(fact::kNotAdopted.of(node), true);
+    // An unlisted node may still be serving, and may have rows that no other node has.
+    for (const NodeId& node : unlisted_peers(config_, snapshots_))
+      set(fact::kNotAdopted.of(node), true);
     for (const NodeSnapshot& snapshot : snapshots_) {
-      if (snapshot.spec && !snapshot.state.state_uuid.empty()) add_member(snapshot.node, *snapshot.spec);
+      if (snapshot.spec && !snapshot.state.state_uuid.empty())
+        add_member(snapshot.node, *snapshot.spec);
     }
   }
 
@@ -186,7 +194,7 @@ class StateBuilder {
     const bool excluded = state_.facts.has(fact::kExcluded.of(node));
     const bool knows_exclusion = std::ranges::any_of(
         spec.peers, [&](const protocol::Peer& peer) { return peer.node == node && peer.excluded; });
-    // Its goal is of before that: it is asked where it stands first.
+    // The node's spec predates its exclusion, so its position must be checked before it joins.
     if (excluded && !knows_exclusion) return;
     const bool must_join = excluded || spec.galera.force_sst;
     if (spec.galera.run)
@@ -202,11 +210,12 @@ class StateBuilder {
     if (swarm.empty()) return;
     set(fact::kSwarmId, swarm);
     add_completed_intent(creator, SwarmInitIntent{kAdoptedIncarnation});
-    if (stage >= Stage::Networked) add_completed_intent(creator, NetworkCreateIntent{kAdoptedIncarnation});
+    if (stage >= Stage::Networked)
+      add_completed_intent(creator, NetworkCreateIntent{kAdoptedIncarnation});
   }
 
-  /// Who was left out with the majority of the managers holds a swarm of its own, and is to leave
-  /// it; where nobody was told so yet, the keeper says again what came of it.
+  /// After a quorum recovery, excluded managers still have the old swarm and must leave it. If no
+  /// spec says so yet, the request is restored and the survivor reports its result again.
   void add_quorum_recovery() {
     std::uint64_t requested = 0;
     std::uint64_t forced = 0;
@@ -224,7 +233,7 @@ class StateBuilder {
     }
   }
 
-  /// The next `up` ends the `down`, and begins the round after it.
+  /// The next `skep up` finishes the teardown and starts a new incarnation.
   void add_teardown() {
     set(fact::kDown, DownState::InProgress);
     if (newest_.purge) set(fact::kDownPurges, true);
@@ -233,15 +242,16 @@ class StateBuilder {
 
   void add_bootstrap() {
     const Epoch epoch = highest(snapshots_, &protocol::PersistentState::epoch);
-    const auto bootstrapper = std::ranges::find_if(
-        snapshots_, [&](const NodeSnapshot& snapshot) { return epoch > 0 && snapshot.state.bootstrap_epoch == epoch; });
+    const auto bootstrapper = std::ranges::find_if(snapshots_, [&](const NodeSnapshot& snapshot) {
+      return epoch > 0 && snapshot.state.bootstrap_epoch == epoch;
+    });
     const auto uuid = state_.facts.find(fact::kStateUuid);
     if (uuid) set(fact::kBootstrapGate, kAdoptedIncarnation);
     if (bootstrapper == snapshots_.end()) return;
     BootstrapIntent bootstrap{.epoch = epoch};
     if (uuid) bootstrap.from = Position{.uuid = *uuid, .seqno = bootstrapper->state.highest_seqno};
     add_completed_intent(bootstrapper->node, bootstrap);
-    // Nothing was committed under it yet as far as anybody knows: its node goes on with it.
+    // Without a UUID the first bootstrap is unconfirmed, so the same node continues it.
     if (!uuid) state_.intents.back().state = IntentState::Open;
   }
 
@@ -253,18 +263,20 @@ class StateBuilder {
 
 }  // namespace
 
-Result<StateFile> rebuild_state(const Config& config, const std::vector<NodeSnapshot>& snapshots, Utc now) {
-  if (auto checked = check_same_cluster(config, snapshots); !checked) return std::move(checked).error();
+Result<StateFile> rebuild_state(const Config& config, const std::vector<NodeSnapshot>& snapshots,
+                                Utc now) {
+  if (auto checked = check_same_cluster(config, snapshots); !checked)
+    return std::move(checked).error();
   const NodeSpec* newest = newest_spec(snapshots);
   if (newest == nullptr || newest->peers.empty()) {
-    return Error{Code::Refused,
-                 "no node keeps a goal that can be read: what the cluster was told is lost",
+    return Error{Code::Refused, "no node has a readable spec, so the ledger cannot be rebuilt",
                  Reason::NoStoredSpec};
   }
   return StateBuilder(config, snapshots, now).build();
 }
 
-std::vector<NodeId> unlisted_peers(const Config& config, const std::vector<NodeSnapshot>& snapshots) {
+std::vector<NodeId> unlisted_peers(const Config& config,
+                                   const std::vector<NodeSnapshot>& snapshots) {
   std::vector<NodeId> unlisted;
   const NodeSpec* newest = newest_spec(snapshots);
   if (newest == nullptr) return unlisted;

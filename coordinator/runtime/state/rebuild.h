@@ -1,7 +1,5 @@
-// Inherit: a new ledger from what the nodes of a cluster keep, where the old one is lost.  Pure.
-//
-// An agent keeps whose it is, its promises and its last goal; that is enough to go on
-// with what stands.  What the nodes contradict each other in is for a person.
+// Rebuilds a lost ledger from the nodes. Each agent stores the cluster ID, term, epoch and its last
+// spec, which is enough to keep managing the cluster. Contradictions are left to the operator.
 
 #pragma once
 
@@ -14,11 +12,14 @@
 
 namespace skep::coordinator {
 
-/// Code::NotFound: none of them is of a cluster.  Code::Refused: they are of several, or of several
-/// histories, or the YAML is of another.  The state is of the highest term that any of them knows.
-Result<StateFile> rebuild_state(const Config& config, const std::vector<NodeSnapshot>& snapshots, Utc now);
+/// Returns a state with the highest term in `snapshots`. Fails with Code::NotFound if no node is
+/// enrolled. Fails with Code::Refused if the nodes disagree about the cluster ID or state UUID, if
+/// `config` names another cluster, or if no node has a spec.
+Result<StateFile> rebuild_state(const Config& config, const std::vector<NodeSnapshot>& snapshots,
+                                Utc now);
 
-/// Nodes that belong to the cluster and that the YAML does not name.
-std::vector<NodeId> unlisted_peers(const Config& config, const std::vector<NodeSnapshot>& snapshots);
+/// Returns the nodes that the newest spec lists but `config` does not.
+std::vector<NodeId> unlisted_peers(const Config& config,
+                                   const std::vector<NodeSnapshot>& snapshots);
 
 }  // namespace skep::coordinator

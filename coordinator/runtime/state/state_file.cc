@@ -17,8 +17,8 @@ namespace {
 
 constexpr std::string_view kExportHeader = "skep state ";
 constexpr std::string_view kChecksumPrefix = "sha256 ";
-constexpr std::array<std::string_view, 6> kExportedDirectories{"secrets/", "ca/",        "operator/",
-                                                   "keys/",    "node-keys/", "softlayer/"};
+constexpr std::array<std::string_view, 6> kExportedDirectories{
+    "secrets/", "ca/", "operator/", "keys/", "node-keys/", "softlayer/"};
 
 Json to_document(const std::map<std::string, std::string>& texts) {
   Json document = Json::object();
@@ -89,16 +89,16 @@ Result<StateFile> from_document(const Json& document) {
   }
   for (const auto& [path, text] : state.files) {
     if (!is_exportable_path(path)) {
-      return Error{Code::Invalid, "it brings a file that belongs to no state: " + path};
+      return Error{Code::Invalid, "the export contains a forbidden path: " + path};
     }
   }
   if (state.cluster.empty() || !state.facts.has(fact::kClusterId)) {
-    return Error{Code::Invalid, "it does not say of which cluster it is"};
+    return Error{Code::Invalid, "the export does not identify its cluster"};
   }
   return state;
 }
 
-/// "12 345" of a head; takes it off `text`.
+/// Removes a non-negative number and `delimiter` from the front of `text`, and returns the number.
 std::optional<std::int64_t> consume_number(std::string_view& text, char delimiter) {
   std::int64_t number = 0;
   const auto [at, error] = std::from_chars(text.data(), text.data() + text.size(), number);
@@ -117,8 +117,8 @@ bool is_exportable_path(std::string_view path) {
   if (path.starts_with("known_hosts.")) {
     name.remove_prefix(std::string_view("known_hosts.").size());
   } else {
-    const auto* directory =
-        std::ranges::find_if(kExportedDirectories, [&](std::string_view prefix) { return path.starts_with(prefix); });
+    const auto* directory = std::ranges::find_if(
+        kExportedDirectories, [&](std::string_view prefix) { return path.starts_with(prefix); });
     if (directory == kExportedDirectories.end()) return false;
     name.remove_prefix(directory->size());
   }
@@ -142,9 +142,11 @@ std::string encode(const StateFile& state) {
 }
 
 Result<StateFile> decode_state(std::string_view text) {
-  if (text.size() > kMaxStateExportSize.count) return Error{Code::Invalid, "it is larger than any state"};
+  if (text.size() > kMaxStateExportSize.count)
+    return Error{Code::Invalid, "the file is too large to be a state export"};
   std::string_view rest = text;
-  const auto not_an_export = Error{Code::Invalid, "it is no state of skep"};
+  const auto not_an_export =
+      Error{Code::Invalid, "the file was not created by `skep state export`"};
   if (!rest.starts_with(kExportHeader)) return not_an_export;
   rest.remove_prefix(kExportHeader.size());
   const auto version = consume_number(rest, ' ');
@@ -153,15 +155,17 @@ Result<StateFile> decode_state(std::string_view text) {
   const auto length = consume_number(rest, '\n');
   if (!length) return not_an_export;
   const auto size = static_cast<std::size_t>(*length);
-  const std::size_t trailer_size = kChecksumPrefix.size() + sha256("").size() + 2;  // with the ends of two lines
+  // The checksum line and two newlines.
+  const std::size_t trailer_size = kChecksumPrefix.size() + sha256("").size() + 2;
   if (size > text.size() || rest.size() < size + trailer_size) {
-    return Error{Code::Corrupt, "it was cut short, at " + std::to_string(text.size()) +
-                                    " bytes: take another copy"};
+    return Error{Code::Corrupt, "the export is truncated after " + std::to_string(text.size()) +
+                                    " bytes. Use another copy"};
   }
   const std::string_view json = rest.substr(0, size);
   const std::string_view checksummed = text.substr(0, text.size() - rest.size() + size + 1);
   if (rest.substr(size) != "\n" + std::string(kChecksumPrefix) + sha256(checksummed) + "\n") {
-    return Error{Code::Corrupt, "it was changed since it was written: take another copy"};
+    return Error{Code::Corrupt,
+                 "the export's checksum does not match its content. Use another copy"};
   }
   auto document = parse_json(json);
   if (!document) return std::move(document).error();

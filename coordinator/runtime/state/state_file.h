@@ -1,9 +1,8 @@
-// StateFile: a ledger with its secrets and its CA as one text, for `skep state export | import`.
-// Pure.
+// The file format of `skep state export` and `import`: a ledger with its secrets and its CA.
 //
 //   skep state 2 LENGTH        2 is kLedgerFormat
 //   {...}                      LENGTH bytes of JSON
-//   sha256 HEX                 of the two lines above, with their ends
+//   sha256 HEX                 checksum of the two lines above, including their newlines
 
 #pragma once
 
@@ -18,18 +17,19 @@
 
 namespace skep::coordinator {
 
-/// A state in one file: 10,000 events of 300 bytes, 64 nodes with some ten facts and files each;
-/// and one file of it, a key or a certificate.
+/// Ample for 10,000 events of 300 bytes, and 64 nodes with about ten facts and files each.
 inline constexpr Bytes kMaxStateExportSize = mib(64);
+/// The limit for one included file, such as a key or a certificate.
 inline constexpr Bytes kMaxExportedFileSize = mib(1);
 
 struct StateFile {
-  std::string cluster;  // its name
+  std::string cluster;  // The cluster's name.
   Utc at;
   Facts facts;
   std::vector<Intent> intents;
   std::vector<LedgerEvent> events;
-  std::map<std::string, std::string> files;  // "secrets/curve": below the state folder
+  /// File contents by path within the state directory, such as "secrets/curve".
+  std::map<std::string, std::string> files;
 
   bool operator==(const StateFile&) const = default;
 };
@@ -41,7 +41,7 @@ std::string encode(const StateFile& state);
 /// it has another format version.
 Result<StateFile> decode_state(std::string_view text);
 
-/// Whether a state may bring this file along: "secrets/root_password", "known_hosts.sw1".
+/// Returns true if an export may contain `path`, such as "secrets/curve" or "known_hosts.sw1".
 bool is_exportable_path(std::string_view path);
 
 }  // namespace skep::coordinator

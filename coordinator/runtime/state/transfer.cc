@@ -15,8 +15,9 @@ namespace {
 
 namespace fs = std::filesystem;
 
-/// Anything that may come along, wherever it lies: at the top, or one folder deep.
-Result<void> collect_files(const std::string& directory, const std::string& prefix, StateFile& state) {
+/// Adds the exportable files in `directory` and its immediate subdirectories to `state`.
+Result<void> collect_files(const std::string& directory, const std::string& prefix,
+                           StateFile& state) {
   const auto names = list_directory(directory + "/" + prefix);
   if (!names) return names.error();
   if (!*names) return {};
@@ -68,19 +69,21 @@ Result<Term> import_state(const std::string& directory, const StateFile& state, 
   std::error_code error;
   if (fs::exists(ledger_path, error)) {
     return Error{Code::Refused,
-                 "there is a ledger in " + directory + " already: nothing was changed. " +
-                     "Where it is not wanted, move " + ledger_path + "* elsewhere",
+                 directory +
+                     " already contains a ledger, so nothing was changed. To replace it, move " +
+                     ledger_path + "* elsewhere and retry",
                  Reason::LedgerExists};
   }
   Term term = state.facts.get(fact::kTerm);
-  if (term == 0) return Error{Code::Invalid, "it does not say in which term it was written"};
+  if (term == 0) return Error{Code::Invalid, "the export has no term"};
   ++term;
   for (const auto& [path, text] : state.files) {
-    if (auto created = make_directory(fs::path(directory + "/" + path).parent_path().string(), 0700);
+    if (auto created =
+            make_directory(fs::path(directory + "/" + path).parent_path().string(), 0700);
         !created) {
       return std::move(created).error();
     }
-    // The group of a service compares the YAML with this one; all else is secret.
+    // The service's group compares skep.yaml with applied.yaml. All other files are secret.
     const std::uint32_t mode = path == "applied.yaml" ? 0640 : 0600;
     if (auto put = replace_file(directory + "/" + path, text, mode); !put) {
       return std::move(put).error();
@@ -93,20 +96,22 @@ Result<Term> import_state(const std::string& directory, const StateFile& state, 
     if (!ledger) return std::move(ledger).error();
     StateFile imported = state;
     imported.facts.apply({{fact::kTerm, term},
-                        {fact::kInstanceId, InstanceId(fmt::format("{:016x}", random.next()))}});
-    // What a service was asked to change there it was not asked here.
+                          {fact::kInstanceId, InstanceId(fmt::format("{:016x}", random.next()))}});
+    // An operation that was running during the export must not resume here.
     imported.facts.apply({{fact::kOperationRequest, kUnset}, {fact::kOperationHolder, kUnset}});
-    // Of long ago, maybe: what holds now is told anew, rather than taken for told.
+    // The exported alerts may be long resolved, and would suppress new ones.
     for (const auto& [key, alert] : state.facts.all(fact::kActiveAlert)) {
       imported.facts.apply({{fact::kActiveAlert.of(key), kUnset}});
     }
-    if (auto written = write_ledger(**ledger, imported); !written) return std::move(written).error();
+    if (auto written = write_ledger(**ledger, imported); !written)
+      return std::move(written).error();
   }
-  // Of one that is lost: SQLite would read them into this one.
+  // SQLite would apply the WAL of a lost ledger to the new one.
   for (const char* suffix : {"-wal", "-shm"}) {
-    if (auto removed = remove_file(ledger_path + suffix); !removed) return std::move(removed).error();
+    if (auto removed = remove_file(ledger_path + suffix); !removed)
+      return std::move(removed).error();
   }
-  // Closed, it is one file again: its log went into it.
+  // Closing the ledger checkpointed its WAL, so only one file has to be renamed.
   fs::rename(temporary, ledger_path, error);
   if (error) return Error{Code::Unavailable, ledger_path + ": " + error.message()};
   return term;

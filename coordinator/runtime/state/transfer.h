@@ -1,4 +1,4 @@
-// Move: a cluster's state out of its folder, and into one that has none.
+// Exports a cluster's state from its state directory, and imports it into another.
 
 #pragma once
 
@@ -11,12 +11,13 @@
 
 namespace skep::coordinator {
 
-/// What the ledger and the folder hold now.
+/// Returns the content of `ledger` and of the exportable files in `directory`.
 Result<StateFile> export_state(const std::string& directory, const std::string& cluster,
                                const Ledger& ledger, Utc now);
 
-/// Files first; the ledger stands in its place last, with a higher term and a new instance: agents
-/// obey the place it came from no more.  Gives the term.  Code::Refused: a ledger is there.
+/// Writes the files first and the ledger last, so an interrupted import can be repeated. Raises the
+/// term and creates a new instance ID, so that agents reject the original ledger, and returns the
+/// new term. Fails with Reason::LedgerExists if `directory` already has a ledger.
 Result<Term> import_state(const std::string& directory, const StateFile& state, Random& random);
 
 }  // namespace skep::coordinator

@@ -1,13 +1,10 @@
-// agents: N agents with 2-second heartbeats on one coordinator, beside bare libzmq's in the same
-// run.
+// Measures the coordinator's cost of serving N agents, compared with plain libzmq.
 //
-//   bench_agents [N [SECONDS]]       1,000 and 20 where nothing is said
+//   bench_agents [N [SECONDS]]       Defaults: 1000 agents, 20 seconds
 //
-// The agents are other processes of this program: N sockets under CURVE that connect at once (the
-// storm), say Hello, and then each a Health every 2 s.  "bare" receives them with a ROUTER and a
-// ZAP handler that admits everybody, and counts; "skep" with the coordinator's own door, codec,
-// fleet and verdicts.  Printed for both, and their ratio: the storm, CPU a message, memory an
-// agent.
+// Child processes open N CURVE sockets at once, send Hello, and then send a Health message every 2
+// s. The baseline only counts the messages. The Skep server uses the real authenticator, codec and
+// core. Prints the time until all are connected, CPU per message and memory per agent.
 
 #include <poll.h>
 #include <sys/resource.h>
@@ -37,13 +34,13 @@ namespace {
 using std::chrono::seconds;
 
 constexpr Duration kSampleInterval{2'000};
-/// 10,000 at once take 5.5 s on an idle machine.
+/// Connecting 10,000 agents takes 5.5 s on an idle machine.
 constexpr Duration kConnectTimeout{120'000};
 
 struct Measurements {
   double connect_s = 0;
-  double cpu_us = 0;  // a message
-  double kib = 0;     // an agent
+  double cpu_us = 0;  // Per message.
+  double kib = 0;     // Per agent.
   std::uint64_t messages = 0;
 };
 
@@ -89,13 +86,13 @@ std::string encode_health(std::uint64_t sequence) {
   return protocol::encode({sequence, health});
 }
 
-/// Each takes two descriptors, and a process may have no more than 20,000.
+/// Each agent needs two descriptors, and a process may be limited to 20,000.
 constexpr std::size_t kAgentsPerProcess = 5'000;
 
-/// Those from `first` on, in a process of their own, until it is killed.
+/// Runs up to kAgentsPerProcess agents, starting at index `first`, until the process is killed.
 [[noreturn]] void run_agents(std::size_t first, const std::string& endpoint,
-                            const std::string& server,
-                            const std::vector<protocol::CurveKeys>& keys) {
+                             const std::string& server,
+                             const std::vector<protocol::CurveKeys>& keys) {
   const std::size_t count = std::min(kAgentsPerProcess, keys.size() - first);
   void* context = zmq_ctx_new();
   zmq_ctx_set(context, ZMQ_MAX_SOCKETS, static_cast<int>(count) + 16);
@@ -113,20 +110,20 @@ constexpr std::size_t kAgentsPerProcess = 5'000;
     zmq_send(socket, hello.data(), hello.size(), ZMQ_DONTWAIT);
     sockets.push_back(socket);
   }
-  // Each at its own moment of the two seconds.
+  // Spread the samples evenly over the interval.
   for (std::uint64_t sequence = 2;; ++sequence) {
     const Tick start = now();
     for (std::size_t i = 0; i < count; ++i) {
       const std::string bytes = encode_health(sequence);
       zmq_send(sockets[i], bytes.data(), bytes.size(), ZMQ_DONTWAIT);
-      const Tick next =
-          start + kSampleInterval * static_cast<std::int64_t>(i + 1) / static_cast<std::int64_t>(count);
+      const Tick next = start + kSampleInterval * static_cast<std::int64_t>(i + 1) /
+                                    static_cast<std::int64_t>(count);
       if (next > now()) std::this_thread::sleep_for(next - now());
     }
   }
 }
 
-/// Takes what has come; the number of Hellos and of samples among it.
+/// Receives messages and counts them by type.
 class Server {
  public:
   virtual ~Server() = default;
@@ -135,11 +132,13 @@ class Server {
   std::uint64_t samples = 0;
 };
 
-Measurements measure(Server& server, std::size_t count, Duration duration, double baseline_kib, Tick start) {
+Measurements measure(Server& server, std::size_t count, Duration duration, double baseline_kib,
+                     Tick start) {
   Measurements results;
   while (server.hellos < count && now() - start < kConnectTimeout) server.receive();
   results.connect_s = static_cast<double>((now() - start).count()) / 1e3;
-  if (server.hellos < count) std::fprintf(stderr, "%lu of %zu came\n", server.hellos, count);
+  if (server.hellos < count)
+    std::fprintf(stderr, "only %lu of %zu agents connected\n", server.hellos, count);
   const double cpu_before = cpu_us();
   const std::uint64_t before = server.samples;
   for (const Tick end = now() + duration; now() < end;) server.receive();
@@ -161,7 +160,8 @@ class Baseline : public Server {
     zmq_setsockopt(router_, ZMQ_CURVE_SERVER, &enabled, sizeof enabled);
     zmq_setsockopt(router_, ZMQ_CURVE_SECRETKEY, keys.secret_key.reveal().c_str(), 41);
     zmq_setsockopt(router_, ZMQ_ZAP_DOMAIN, "bench", 5);
-    zmq_setsockopt(router_, ZMQ_BACKLOG, &protocol::kListenBacklog, sizeof protocol::kListenBacklog);
+    zmq_setsockopt(router_, ZMQ_BACKLOG, &protocol::kListenBacklog,
+                   sizeof protocol::kListenBacklog);
     zmq_bind(router_, "tcp://127.0.0.1:*");
     std::array<char, 128> bound{};
     std::size_t size = bound.size();
@@ -180,7 +180,7 @@ class Baseline : public Server {
     if ((items[1].revents & ZMQ_POLLIN) != 0) admit();
     while (zmq_recv(router_, buffer_.data(), buffer_.size(), ZMQ_DONTWAIT) >= 0) {
       const int size = zmq_recv(router_, buffer_.data(), buffer_.size(), 0);
-      // Hello is its kind 1, behind the array's head and the version.
+      // Byte 4, after the array header and the version, is the message type. Hello is type 1.
       if (size > 4) ++(buffer_[4] == 1 ? hellos : samples);
     }
   }
@@ -194,11 +194,12 @@ class Baseline : public Server {
     std::size_t size = sizeof more;
     for (int frame = 0; more != 0; ++frame) {
       const int received = zmq_recv(zap_, buffer_.data(), buffer_.size(), 0);
-      if (frame == 1 && received > 0) request.assign(buffer_.data(), static_cast<std::size_t>(received));
+      if (frame == 1 && received > 0)
+        request.assign(buffer_.data(), static_cast<std::size_t>(received));
       zmq_getsockopt(zap_, ZMQ_RCVMORE, &more, &size);
     }
     for (const std::string& frame : {std::string("1.0"), request, std::string("200"),
-                                     std::string("OK"), std::string("somebody")}) {
+                                     std::string("OK"), std::string("agent")}) {
       zmq_send(zap_, frame.data(), frame.size(), ZMQ_SNDMORE);
     }
     zmq_send(zap_, "", 0, 0);
@@ -214,8 +215,8 @@ class CoordinatorServer : public Server {
  public:
   CoordinatorServer(const protocol::CurveKeys& keys, const std::vector<protocol::CurveKeys>& agents)
       : router_(std::move(*protocol::bind_router("tcp://127.0.0.1:*", keys))),
-        core_(config(agents.size()), {.kind = coordinator::OperationKind::Observe, .watch = true}, {}, {}, "",
-              SystemClock().now()) {
+        core_(config(agents.size()), {.kind = coordinator::OperationKind::Observe, .watch = true},
+              {}, {}, "", SystemClock().now()) {
     for (std::size_t i = 0; i < agents.size(); ++i) {
       router_->admit(NodeId(agent_name(i)), agents[i].public_key);
     }
@@ -229,7 +230,8 @@ class CoordinatorServer : public Server {
       auto envelope = protocol::decode(received->bytes);
       if (!envelope) continue;
       ++(std::holds_alternative<protocol::Hello>(envelope->message) ? hellos : samples);
-      events.emplace_back(coordinator::MessageReceived{received->from, std::move(envelope->message)});
+      events.emplace_back(
+          coordinator::MessageReceived{received->from, std::move(envelope->message)});
     }
     if (!events.empty()) core_.handle(events, SystemClock().now());
   }
@@ -248,7 +250,7 @@ class CoordinatorServer : public Server {
   coordinator::Core core_;
 };
 
-/// Each in a process of its own, so that neither pays for the other's memory.
+/// Each server runs in its own process, so that its memory is measured separately.
 Measurements measure_in_child(std::size_t count, Duration duration, bool skep) {
   std::vector<protocol::CurveKeys> keys;
   for (std::size_t i = 0; i < count; ++i) keys.push_back(protocol::generate_curve_keys());
@@ -291,7 +293,8 @@ Measurements measure_in_child(std::size_t count, Duration duration, bool skep) {
   return results;
 }
 
-void print(const char* label, const Measurements& baseline, const Measurements& skep, double Measurements::*field) {
+void print(const char* label, const Measurements& baseline, const Measurements& skep,
+           double Measurements::*field) {
   std::printf("  %-22s %10.2f %10.2f   ratio %.2f\n", label, baseline.*field, skep.*field,
               skep.*field / baseline.*field);
 }
@@ -309,9 +312,9 @@ int main(int argc, char** argv) {
   const Measurements measured = measure_in_child(count, duration, true);
   std::printf("%zu agents, a heartbeat every 2 s, %lu and %lu messages\n", count, baseline.messages,
               measured.messages);
-  std::printf("  %-22s %10s %10s\n", "", "bare", "skep");
-  print("storm, s", baseline, measured, &Measurements::connect_s);
-  print("CPU a message, us", baseline, measured, &Measurements::cpu_us);
-  print("memory an agent, KiB", baseline, measured, &Measurements::kib);
+  std::printf("  %-22s %10s %10s\n", "", "baseline", "skep");
+  print("connect time, s", baseline, measured, &Measurements::connect_s);
+  print("CPU per message, us", baseline, measured, &Measurements::cpu_us);
+  print("memory per agent, KiB", baseline, measured, &Measurements::kib);
   return 0;
 }

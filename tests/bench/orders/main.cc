@@ -1,6 +1,6 @@
-// Ordering many nodes in simulated time: as many workers as the coordinator has, a service that
-// takes its time, guests that take about 15 minutes.  Prints how long it took beside the longest
-// single provisioning, and the busiest second; fails where either is beyond what it should be.
+// Orders many guests in simulated time, with the coordinator's number of workers, a slow API and
+// about 15 minutes of provisioning per guest. Fails if that takes over 10% longer than the slowest
+// guest, or needs more than 50 calls in one second.
 //
 //   bench_orders [NODES] [SEED]
 
@@ -21,7 +21,7 @@ namespace {
 using namespace skep;
 using namespace skep::coordinator;
 
-/// Each worker has a time of its own while it makes a call.
+/// Shows the simulated time of the worker that is making the current call.
 class WorkersClock : public Clock {
  public:
   Now now() const override { return {.tick = tick, .utc = Utc{tick.time_since_epoch()}}; }
@@ -35,7 +35,7 @@ class TimedTransport : public softlayer::HttpClient {
 
   softlayer::HttpReply send(const softlayer::Request& request,
                             const softlayer::Login& login) override {
-    // An order takes 10 to 40 s, a look up to 3.
+    // An order takes 10 to 40 s, and any other call up to 3 s.
     const bool order = request.kind == softlayer::RequestKind::Order;
     const Duration latency(order ? 10'000 + random_.below(30'000) : 200 + random_.below(2'800));
     call_times.push_back(clock_.tick);
@@ -46,7 +46,9 @@ class TimedTransport : public softlayer::HttpClient {
                          .body = request.body},
                         clock_.tick + latency / 2);
     clock_.tick += latency;
-    return {.delivery = softlayer::Delivery::Answered, .status = response.status, .body = response.body};
+    return {.delivery = softlayer::Delivery::Answered,
+            .status = response.status,
+            .body = response.body};
   }
 
   std::vector<Tick> call_times;
@@ -125,9 +127,10 @@ int main(int count, char** arguments) {
   const Duration elapsed = finished - started;
   const std::size_t busiest = busiest_second(transport.call_times);
   const double ratio = static_cast<double>(elapsed.count()) / static_cast<double>(longest.count());
-  std::cout << nodes << " nodes ready after " << format_duration(elapsed) << ", longest single provisioning "
-            << format_duration(longest) << ", ratio " << ratio << "; " << transport.call_times.size() << " calls, "
-            << busiest << " in the busiest second\n";
+  std::cout << nodes << " nodes ready after " << format_duration(elapsed)
+            << ", longest single provisioning " << format_duration(longest) << ", ratio " << ratio
+            << "; " << transport.call_times.size() << " calls, " << busiest
+            << " in the busiest second\n";
   constexpr double kMaxRatio = 1.1;
   constexpr std::size_t kMaxCallsPerSecond = 50;
   return ratio <= kMaxRatio && busiest <= kMaxCallsPerSecond &&

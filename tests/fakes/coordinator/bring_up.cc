@@ -76,7 +76,8 @@ View BringUp::run(Request request, Duration limit) {
     std::erase_if(scheduled_, [&](const ScheduledEvent& entry) { return entry.at <= now_.tick; });
     for (auto& [name, agent] : agents_) {
       if (!listening_ || !admitted_.contains(name)) continue;
-      for (auto& message : agent->take_messages()) due.push_back(MessageReceived{name, std::move(message)});
+      for (auto& message : agent->take_messages())
+        due.push_back(MessageReceived{name, std::move(message)});
     }
     due.push_back(TimerTick{});
     for (const Event& event : due) {
@@ -98,7 +99,7 @@ void BringUp::advance(Duration time) {
 void BringUp::step_agents() {
   for (auto& [name, agent] : agents_) {
     const bool powered = provider.is_running(name) && installer.installed(name);
-    // An agent that died with its power took its machine along.
+    // An agent that lost power reboots as soon as the provider has its machine running.
     if (powered && !agent->is_on()) agent->boot(now_.tick);
     agent->step(now_.tick, all_);
   }
@@ -123,8 +124,9 @@ bool BringUp::dispatch(const Event& event) {
     queue.erase(queue.begin());
     for (const Action& action : core_->handle(next, now_)) {
       if (const auto* sign = std::get_if<SignCertificate>(&action)) {
-        queue.push_back(CertificateSigned{sign->node, sign->request, "certificate of " + sign->node.value,
-                             now_.utc + std::chrono::hours(24 * kCertificateDays)});
+        queue.push_back(CertificateSigned{sign->node, sign->request,
+                                          "certificate of " + sign->node.value,
+                                          now_.utc + std::chrono::hours(24 * kCertificateDays)});
       } else if (const auto* listen = std::get_if<Listen>(&action)) {
         listening_ = true;
         queue.push_back(Listening{"tcp://" + listen->address + ":7411"});
@@ -150,13 +152,16 @@ bool BringUp::execute(const Action& action) {
     const auto recorded = ledger_->record(call->event);
     (void)recorded;
   }
-  if (std::holds_alternative<PrepareEnvironment>(action)) after(kProviderCallDuration, EnvironmentPrepared{provider.prepare()});
-  if (std::holds_alternative<DescribeMachines>(action)) after(kProviderCallDuration, MachinesDescribed{provider.describe()});
+  if (std::holds_alternative<PrepareEnvironment>(action))
+    after(kProviderCallDuration, EnvironmentPrepared{provider.prepare()});
+  if (std::holds_alternative<DescribeMachines>(action))
+    after(kProviderCallDuration, MachinesDescribed{provider.describe()});
   if (const auto* call = std::get_if<OrderMachine>(&action)) {
     after(order_duration, MachineOrdered{call->node, provider.order(call->node)});
   }
   if (const auto* call = std::get_if<CheckSsh>(&action)) {
-    after(kSshProbeDuration, SshChecked{call->machine.node, installer.check_reachable(call->machine)});
+    after(kSshProbeDuration,
+          SshChecked{call->machine.node, installer.check_reachable(call->machine)});
   }
   if (const auto* call = std::get_if<InstallAgent>(&action)) {
     auto enrolled = installer.install(call->machine, call->enrollment);

@@ -1,8 +1,5 @@
-// A whole bring-up in memory: the real core, a ledger, a provider, an installer and agents that
-// climb.
-//
-// Time is advanced in steps.  Fault: cut_at(n) ends the coordinator right after
-// its n-th ledger write; another is built from the ledger and goes on.
+// Runs the real coordinator core against a memory ledger and a fake provider, installer and agents.
+// Simulated time advances in steps of 100 ms.
 
 #pragma once
 
@@ -22,28 +19,28 @@
 namespace skep::coordinator {
 
 Config three_nodes();
-NodeId node(int number);  // 1: sw1
+NodeId node(int number);  // node(1) is "sw1".
 
 class BringUp {
  public:
   explicit BringUp(Config config = three_nodes());
 
-  /// A command from its start to its end, or until `limit` has passed; its last view.
+  /// Runs a command until it finishes or `limit` has passed, and returns its last view.
   View run(Request request, Duration limit = Duration(1'200'000));
   View up() { return run({.kind = OperationKind::Up}); }
   View down() { return run({.kind = OperationKind::Down}); }
-  /// As the run that is under way sees it now.
+  /// Returns the view of the run in progress.
   View current_view() const { return core_->view(now_); }
   View observe() { return run({.kind = OperationKind::Observe}); }
 
-  /// Somebody sets the clock; a Tick knows nothing of it.
+  /// Steps the wall clock without affecting the monotonic clock.
   void shift_wall_clock(Duration by) { now_.utc += by; }
-  /// Without a coordinator: agents and machines go on.
+  /// Lets agents and machines run without a coordinator.
   void advance(Duration time);
 
-  /// From the next step on: called once at each step with the time of the run.
+  /// Called at each step with the time since the run started.
   std::function<void(Duration)> on_step;
-  /// The coordinator of the next run() dies after so many ledger writes, and is started again.
+  /// Crashes the coordinator after this many ledger writes of the next run(), and restarts it.
   void crash_after_write(std::uint64_t write) { crash_after_write_ = write; }
 
   fakes::FakeAgent& agent(int number) { return *agents_.at(node(number)); }
@@ -81,7 +78,7 @@ class BringUp {
   std::vector<ScheduledEvent> scheduled_;
   Now now_;
   bool listening_ = false;
-  std::uint64_t writes_ = 0;  // of this run
+  std::uint64_t writes_ = 0;  // In this run.
   std::uint64_t crash_after_write_ = 0;
   std::uint64_t restarts_ = 0;
 };

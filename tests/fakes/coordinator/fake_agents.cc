@@ -8,8 +8,8 @@ namespace skep::fakes {
 namespace {
 
 using namespace std::chrono_literals;
-using protocol::ReconcilerState;
 using protocol::BootstrapMode;
+using protocol::ReconcilerState;
 using protocol::Stage;
 using protocol::SwarmAction;
 
@@ -78,14 +78,17 @@ void FakeAgent::connect() {
 void FakeAgent::receive(const protocol::Assign& assign, Tick now) {
   if (!on_ || !connected_) return;
   if (disk_is_full)
-    return send(protocol::Refusal{.message = "the goal could not be stored",
-                                 .reason = Reason::SpecNotStored});
-  if (assign.term < state_.term || (assign.term == state_.term && assign.generation < state_.generation)) {
-    return send(protocol::Refusal{.message = "an old goal", .reason = Reason::StaleGeneration});
+    return send(protocol::Refusal{.message = "the spec could not be stored",
+                                  .reason = Reason::SpecNotStored});
+  if (assign.term < state_.term ||
+      (assign.term == state_.term && assign.generation < state_.generation)) {
+    return send(
+        protocol::Refusal{.message = "stale generation", .reason = Reason::StaleGeneration});
   }
   const auto& galera = assign.spec.galera;
   if (assign.term > state_.term) state_.bootstrap_epoch = 0;
-  if (galera.bootstrap_node == node_) state_.bootstrap_epoch = std::max(state_.bootstrap_epoch, galera.epoch);
+  if (galera.bootstrap_node == node_)
+    state_.bootstrap_epoch = std::max(state_.bootstrap_epoch, galera.epoch);
   state_.cluster = assign.spec.cluster;
   state_.term = assign.term;
   state_.instance = assign.instance;
@@ -131,10 +134,10 @@ void FakeAgent::step(Tick now, const std::vector<FakeAgent*>& all) {
   if (connected_ && hello_due_) {
     hello_due_ = false;
     send(protocol::Hello{.node = node_,
-                        .agent_version = version,
-                        .boot_id = node_.value + " boot " + std::to_string(boots_),
-                        .persistent_state = state_,
-                        .certificate_request = "request of " + node_.value});
+                         .agent_version = version,
+                         .boot_id = node_.value + " boot " + std::to_string(boots_),
+                         .persistent_state = state_,
+                         .certificate_request = "request of " + node_.value});
     for (const ScriptedReconciler& reconciler : reconcilers_) {
       if (!is_behind_gate(reconciler)) send(report(reconciler, now));
     }
@@ -153,11 +156,12 @@ void FakeAgent::step(Tick now, const std::vector<FakeAgent*>& all) {
 
 void FakeAgent::work(ScriptedReconciler& reconciler, Tick now, const std::vector<FakeAgent*>& all) {
   if (!reconciler.until) {
-    // Nothing to do takes no time; what is to be done does.
+    // Rechecking a ready reconciler is quick.
     const bool ready = reconciler.state == ReconcilerState::Ready;
     reconciler.until = now + (ready ? Duration{50} : durations_[reconciler.name]);
-    if (reconciler.state == ReconcilerState::Pending || reconciler.state == ReconcilerState::Failed) {
-      set_state(reconciler, ReconcilerState::Working, "look", now);
+    if (reconciler.state == ReconcilerState::Pending ||
+        reconciler.state == ReconcilerState::Failed) {
+      set_state(reconciler, ReconcilerState::Working, "checking", now);
     }
   }
   if (now < *reconciler.until) return;
@@ -177,8 +181,9 @@ void FakeAgent::work(ScriptedReconciler& reconciler, Tick now, const std::vector
   const bool needs_permit = needs_permit_.contains(reconciler.name);
   reconciler.reason = needs_permit ? Reason::PermitRequired : Reason::None;
   reconciler.explanation = {};
-  const std::string wait_message = needs_permit ? "needs a permit: restart" : outcome(reconciler, now, all);
-  if (wait_message.empty()) return set_state(reconciler, ReconcilerState::Ready, "as wanted", now);
+  const std::string wait_message =
+      needs_permit ? "needs a permit: restart" : outcome(reconciler, now, all);
+  if (wait_message.empty()) return set_state(reconciler, ReconcilerState::Ready, "ready", now);
   reconciler.due = true;
   reconciler.until = now + kRetryInterval;
   if (reconciler.state != ReconcilerState::Waiting || reconciler.message != wait_message) {
@@ -186,23 +191,26 @@ void FakeAgent::work(ScriptedReconciler& reconciler, Tick now, const std::vector
   }
 }
 
-std::string FakeAgent::outcome(ScriptedReconciler& reconciler, Tick now, const std::vector<FakeAgent*>& all) {
+std::string FakeAgent::outcome(ScriptedReconciler& reconciler, Tick now,
+                               const std::vector<FakeAgent*>& all) {
   if (spec_->down) {
     tear_down(reconciler.name);
     return {};
   }
   if (reconciler.name == "position") {
     reconciler.findings.position = {.data = database.data,
-                           .running = database.running,
-                           .epoch = state_.epoch,
-                           .position = protocol::Position{database.uuid, database.seqno}};
+                                    .running = database.running,
+                                    .epoch = state_.epoch,
+                                    .position = protocol::Position{database.uuid, database.seqno}};
   } else if (reconciler.name == "consul") {
     consul_ = true;
     const auto available =
         std::ranges::count_if(all, [](const FakeAgent* entry) { return entry->consul_; });
     const auto quorum = static_cast<long>(spec_->consul.bootstrap_expect / 2 + 1);
-    recover_quorum(reconciler.findings.consul.quorum_recovery, spec_->consul.quorum_recovery, available >= quorum);
-    if (available < quorum && spec_->consul.quorum_recovery.number == 0) return "a leader";
+    recover_quorum(reconciler.findings.consul.quorum_recovery, spec_->consul.quorum_recovery,
+                   available >= quorum);
+    if (available < quorum && spec_->consul.quorum_recovery.number == 0)
+      return "waiting for a leader";
   } else if (reconciler.name == "swarm") {
     if (swarm_.empty() && spec_->swarm.action == SwarmAction::Init) {
       ++cluster_.swarms_created;
@@ -212,19 +220,19 @@ std::string FakeAgent::outcome(ScriptedReconciler& reconciler, Tick now, const s
                !spec_->swarm.join_token.empty() && !spec_->swarm.managers.empty()) {
       swarm_ = spec_->swarm.cluster;
     }
-    if (swarm_.empty()) return "the swarm's first manager";
+    if (swarm_.empty()) return "waiting for the swarm";
     const auto others = std::ranges::count_if(
         all, [&](const FakeAgent* entry) { return entry->consul_ && entry->swarm_ == swarm_; });
     reconciler.findings.swarm.cluster_id = swarm_;
     recover_quorum(reconciler.findings.swarm.quorum_recovery, spec_->swarm.quorum_recovery,
-           others > static_cast<long>(spec_->consul.bootstrap_expect / 2));
+                   others > static_cast<long>(spec_->consul.bootstrap_expect / 2));
     reconciler.secrets.manager = reconciler.secrets.worker = Secret("token of " + swarm_);
   } else if (reconciler.name == "network") {
     if (cluster_.network.empty() && spec_->network.create) {
       ++cluster_.networks_created;
       cluster_.network = "network " + std::to_string(cluster_.networks_created);
     }
-    if (cluster_.network.empty()) return "the overlay";
+    if (cluster_.network.empty()) return "waiting for the overlay network";
     reconciler.findings.network.network_id = cluster_.network;
   } else if (reconciler.name == "galera") {
     return galera(reconciler, now, all);
@@ -237,21 +245,22 @@ protocol::Findings FakeAgent::findings(const std::string& reconciler) const {
   return match == reconcilers_.end() ? protocol::Findings{} : match->findings;
 }
 
-void FakeAgent::recover_quorum(protocol::QuorumRecovery& progress, const protocol::QuorumRecoverySpec& request,
-                       bool majority) {
+void FakeAgent::recover_quorum(protocol::QuorumRecovery& progress,
+                               const protocol::QuorumRecoverySpec& request, bool majority) {
   using enum protocol::QuorumRecoveryState;
   if (request.number == 0 || progress.number == request.number) return;
   progress = {request.number, request.rejoin ? Rejoined : majority ? LeaderPresent : Forced};
 }
 
-std::string FakeAgent::galera(ScriptedReconciler& reconciler, Tick now, const std::vector<FakeAgent*>& all) {
+std::string FakeAgent::galera(ScriptedReconciler& reconciler, Tick now,
+                              const std::vector<FakeAgent*>& all) {
   const auto& requested = spec_->galera;
   reconciler.findings = {};
   if (requested.stopped) {
     if (database.primary) {
       database.was_last = std::ranges::none_of(
           all, [this](const FakeAgent* entry) { return entry != this && entry->database.primary; });
-      // Whoever stays sees another view, which counts.
+      // The view change uses a seqno on the remaining members.
       for (FakeAgent* entry : all) {
         if (entry != this && entry->database.primary) entry->database.seqno = database.seqno + 1;
       }
@@ -261,29 +270,31 @@ std::string FakeAgent::galera(ScriptedReconciler& reconciler, Tick now, const st
     }
     database.running = database.primary = false;
     reconciler.findings.galera = {.stopped = true,
-                         .position = protocol::Position{database.uuid, database.seqno},
-                         .safe_to_bootstrap = database.was_last};
+                                  .position = protocol::Position{database.uuid, database.seqno},
+                                  .safe_to_bootstrap = database.was_last};
     return {};
   }
   if (database.running && database.primary) return {};
-  if (!requested.run) return "its turn to start";
-  const bool bootstraps = requested.bootstrap_node == node_ && requested.bootstrap_mode != BootstrapMode::None;
+  if (!requested.run) return "waiting for permission to start";
+  const bool bootstraps =
+      requested.bootstrap_node == node_ && requested.bootstrap_mode != BootstrapMode::None;
   if (bootstraps && database.bootstrap_epoch < requested.epoch) {
-    if (!assigned_ || state_.epoch != requested.epoch) return "the coordinator's own word";
+    if (!assigned_ || state_.epoch != requested.epoch) return "waiting for the coordinator";
     return bootstrap();
   }
   if (database.data == protocol::DataState::Partial && requested.state_uuid.empty()) {
     reconciler.findings.galera.bootstrap_interrupted = true;
-    return "the next epoch mends it";
+    return "waiting for the next epoch";
   }
-  // A member finds a Primary, or the view that it was in re-forms when all of it is back.
+  // Join a Primary Component, or restore the last view once all of its members are back.
   FakeAgent* primary = nullptr;
   bool all_back = true;
   std::size_t members = 0;
   std::int64_t best = database.seqno;
   for (FakeAgent* entry : all) {
     const bool same_cluster = entry->database.cluster_name == requested.cluster_name;
-    if (entry->is_on() && entry->database.running && entry->database.primary && same_cluster) primary = entry;
+    if (entry->is_on() && entry->database.running && entry->database.primary && same_cluster)
+      primary = entry;
     const bool member = entry->database.data == protocol::DataState::HasState;
     if (member && !(entry->is_on() && (entry->database.running || entry == this))) all_back = false;
     if (member) best = std::max(best, entry->database.seqno);
@@ -295,12 +306,12 @@ std::string FakeAgent::galera(ScriptedReconciler& reconciler, Tick now, const st
   if (transfer_fails && primary != nullptr) {
     primary->is_donor_ = true;
     reconciler.findings.galera.failed_transfer = {protocol::TransferKind::Sst,
-                                         std::to_string(now.time_since_epoch().count())};
-    return "the next start: the member ended with exit 1";
+                                                  std::to_string(now.time_since_epoch().count())};
+    return "MariaDB exited with status 1";
   }
   database.running = true;
   database.cluster_name = requested.cluster_name;
-  if (primary == nullptr && (!keeps_view || !all_back)) return "its peers";
+  if (primary == nullptr && (!keeps_view || !all_back)) return "waiting for peers";
   database.primary = true;
   database.data = protocol::DataState::HasState;
   database.uuid = primary == nullptr ? database.uuid : primary->database.uuid;
@@ -318,16 +329,16 @@ std::string FakeAgent::bootstrap() {
     crash_during_bootstrap_ = false;
     database.data = protocol::DataState::Partial;
     crash_pending_ = true;
-    return "dead";
+    return "crashed";
   }
   if (requested.bootstrap_mode == BootstrapMode::Empty) {
-    if (database.data == protocol::DataState::HasState) return "a state is here";
+    if (database.data == protocol::DataState::HasState) return "the data directory is not empty";
     ++cluster_.histories;
     cluster_.uuid = "6f1d2c3a-7b1e-11f0-9d55-00000000000" + std::to_string(cluster_.histories % 10);
     database.uuid = cluster_.uuid;
     database.seqno = 0;
   } else if (requested.bootstrap_position != protocol::Position{database.uuid, database.seqno}) {
-    return "another position";
+    return "the position has changed";
   }
   database.data = protocol::DataState::HasState;
   database.cluster_name = requested.cluster_name;
@@ -351,7 +362,8 @@ void FakeAgent::tear_down(const std::string& reconciler) {
   if (reconciler == "consul") consul_ = false;
 }
 
-void FakeAgent::set_state(ScriptedReconciler& reconciler, ReconcilerState state, std::string message, Tick now) {
+void FakeAgent::set_state(ScriptedReconciler& reconciler, ReconcilerState state,
+                          std::string message, Tick now) {
   reconciler.state = state;
   reconciler.message = std::move(message);
   send(report(reconciler, now));

@@ -1,12 +1,7 @@
-// Agents that climb by a script, and the cluster that comes of it: swarm, overlay, Galera as
-// values.
+// Scripted agents for coordinator tests, with a minimal model of the swarm, network and Galera.
 //
-// Good enough for the coordinator: goals are obeyed room after room, promises
-// and seeds are kept across boots, a cut takes what was not kept.  What must
-// never happen is counted: seeds of an epoch, swarms, networks, lost histories.
-//
-// Faults: slow(node, room, time), fail(node, room), refuse(node, room),
-// cut() and boot(), seed_dies() halfway.
+// An agent works through its spec one reconciler at a time. Its persistent state and database
+// survive a power cut. FakeCluster counts the actions that must not happen twice.
 
 #pragma once
 
@@ -22,16 +17,16 @@
 
 namespace skep::fakes {
 
-/// What the nodes have in common.
+/// The state that all nodes share.
 struct FakeCluster {
-  std::string swarm;  // its id; empty: none
+  std::string swarm;  // The swarm's ID, or empty.
   std::string network;
-  std::string uuid;  // of the history that was made last
+  std::string uuid;  // The most recently created state UUID.
   int swarms_created = 0;
   int networks_created = 0;
-  bool views_saved = true;      // members find their last view again after an outage of all
-  int histories = 0;           // databases that were made from nothing
-  std::map<Epoch, int> bootstraps;  // begun in each epoch
+  bool views_saved = true;          // Galera can restore its last view after a full outage.
+  int histories = 0;                // Bootstraps from an empty data directory.
+  std::map<Epoch, int> bootstraps;  // Attempts in each epoch.
 };
 
 class FakeAgent {
@@ -41,18 +36,20 @@ class FakeAgent {
     std::string uuid = "00000000-0000-0000-0000-000000000000";
     std::int64_t seqno = -1;
     Epoch bootstrap_epoch = 0;
-    std::string cluster_name;  // by whose name it was started
+    std::string cluster_name;  // The wsrep_cluster_name that it was started with.
     bool running = false;
     bool primary = false;
-    bool was_last = false;  // of its group, when it was stopped
+    bool was_last = false;  // It was the last member to stop.
   };
 
   FakeAgent(NodeId node, FakeCluster& cluster);
 
-  void set_duration(const std::string& reconciler, Duration duration) { durations_[reconciler] = duration; }
+  void set_duration(const std::string& reconciler, Duration duration) {
+    durations_[reconciler] = duration;
+  }
   void fail(const std::string& reconciler) { failing_.insert(reconciler); }
   void repair(const std::string& reconciler) { failing_.erase(reconciler); }
-  /// The room wants leave for a disruptive change, and waits for it.
+  /// Makes the reconciler wait for a permit.
   void request_permit(const std::string& reconciler) { needs_permit_.insert(reconciler); }
   /// Makes the reconciler refuse with Reason::NoUsableDisk.
   void refuse(const std::string& reconciler, const std::string& message = "not ours",
@@ -63,26 +60,26 @@ class FakeAgent {
   /// Returns the latest findings of the named reconciler.
   protocol::Findings findings(const std::string& reconciler) const;
 
-  /// Power.  What a boot needs before the agent speaks passes in step().
+  /// Cut and restore power. After boot(), the agent takes a few seconds of step() to come up.
   void power_off();
   void boot(Tick now);
-  /// The agent alone ends and begins again: its samples are numbered anew.
+  /// Restarts only the agent process, which resets its sample sequence.
   void restart() {
     sequence_ = 0;
     assigned_ = false;
     good_samples_ = 0;
   }
   bool is_on() const { return on_; }
-  /// The next seed dies halfway, with the power.
+  /// Cuts the power in the middle of the next bootstrap.
   void crash_during_bootstrap() { crash_during_bootstrap_ = true; }
 
-  /// What it says of its build; the one that is installed again says another.
+  /// The build that the agent reports. Installing the agent resets it.
   std::string version = "1";
 
-  /// Of its next words so many never arrive.
+  /// Drops the next `count` outgoing messages.
   void drop_messages(int count) { messages_to_drop_ = count; }
 
-  /// The coordinator's end of the connection came up, or went.
+  /// Open and close the connection to the coordinator.
   void connect();
   void disconnect() {
     connected_ = false;
@@ -93,7 +90,7 @@ class FakeAgent {
     if (on_) send(protocol::LogLines{.container = requested.container, .lines = log});
   }
 
-  /// Time passes.
+  /// Does the work that is due at `now`. `all` is every agent of the cluster.
   void step(Tick now, const std::vector<FakeAgent*>& all);
   std::vector<protocol::Message> take_messages();
 
@@ -101,11 +98,11 @@ class FakeAgent {
   const protocol::PersistentState& persistent_state() const { return state_; }
   const std::optional<protocol::NodeSpec>& spec() const { return spec_; }
   Database database;
-  /// It can keep no goal, and so takes none.
+  /// Makes the agent reject specs because it cannot store them.
   bool disk_is_full = false;
-  /// Its member ends whenever it takes a copy.
+  /// Makes every SST to this node fail.
   bool transfer_fails = false;
-  std::vector<std::string> log;  // of its member
+  std::vector<std::string> log;  // The MariaDB log.
 
  private:
   struct ScriptedReconciler {
@@ -117,7 +114,7 @@ class FakeAgent {
     Explanation explanation;
     protocol::Findings findings;
     protocol::JoinTokens secrets;
-    std::optional<Tick> until;  // works until then
+    std::optional<Tick> until;  // When the current pass finishes.
     Tick observed_at{};
     bool due = true;
   };
@@ -126,12 +123,13 @@ class FakeAgent {
   void load_script(Tick now);
   void work(ScriptedReconciler& reconciler, Tick now, const std::vector<FakeAgent*>& all);
   std::string outcome(ScriptedReconciler& reconciler, Tick now, const std::vector<FakeAgent*>& all);
-  static void recover_quorum(protocol::QuorumRecovery& progress, const protocol::QuorumRecoverySpec& request,
-                     bool majority);
+  static void recover_quorum(protocol::QuorumRecovery& progress,
+                             const protocol::QuorumRecoverySpec& request, bool majority);
   std::string galera(ScriptedReconciler& reconciler, Tick now, const std::vector<FakeAgent*>& all);
   std::string bootstrap();
   void tear_down(const std::string& reconciler);
-  void set_state(ScriptedReconciler& reconciler, protocol::ReconcilerState state, std::string message, Tick now);
+  void set_state(ScriptedReconciler& reconciler, protocol::ReconcilerState state,
+                 std::string message, Tick now);
   protocol::Report report(const ScriptedReconciler& reconciler, Tick now) const;
   protocol::Health sample(const std::vector<FakeAgent*>& all);
   void send(protocol::Message message);
@@ -148,7 +146,7 @@ class FakeAgent {
   bool assigned_ = false;
   bool crash_during_bootstrap_ = false;
   int messages_to_drop_ = 0;
-  bool crash_pending_ = false;  // at the end of this step
+  bool crash_pending_ = false;  // Lose power at the end of this step.
   bool is_donor_ = false;
   int boots_ = 0;
   Tick booted_at_{};

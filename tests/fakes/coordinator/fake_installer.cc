@@ -4,8 +4,8 @@
 
 namespace skep::fakes {
 
-using coordinator::EnrollmentResult;
 using coordinator::AgentEnrollment;
+using coordinator::EnrollmentResult;
 using coordinator::Machine;
 
 Result<void> FakeInstaller::check_reachable(const Machine& machine) {
@@ -18,7 +18,8 @@ Result<void> FakeInstaller::check_reachable(const Machine& machine) {
   return {};
 }
 
-Result<EnrollmentResult> FakeInstaller::install(const Machine& machine, const AgentEnrollment& enrollment) {
+Result<EnrollmentResult> FakeInstaller::install(const Machine& machine,
+                                                const AgentEnrollment& enrollment) {
   if (int& left = failing_[machine.node]; left > 0) {
     --left;
     return Error{Code::Unavailable, machine.ssh_address + ": Connection reset by peer"};

@@ -1,5 +1,5 @@
-// An installer that remembers on whom it put an agent.  Faults: refuse(node) is a wrong host key,
-// no_route(node) a host that ssh does not reach, fail(node, times) a line that drops meanwhile.
+// An installer that only records where it installed an agent. Faults: refuse() simulates a wrong
+// host key, no_route() an unreachable host, and fail() a connection that drops during the install.
 
 #pragma once
 
@@ -13,8 +13,8 @@ namespace skep::fakes {
 class FakeInstaller : public coordinator::Installer {
  public:
   Result<void> check_reachable(const coordinator::Machine& machine) override;
-  Result<coordinator::EnrollmentResult> install(const coordinator::Machine& machine,
-                                        const coordinator::AgentEnrollment& enrollment) override;
+  Result<coordinator::EnrollmentResult> install(
+      const coordinator::Machine& machine, const coordinator::AgentEnrollment& enrollment) override;
 
   void refuse(const NodeId& node) { refused_.insert(node); }
   void no_route(const NodeId& node) { unreachable_.insert(node); }

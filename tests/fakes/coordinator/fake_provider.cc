@@ -2,17 +2,18 @@
 
 namespace skep::fakes {
 
-using coordinator::ProviderEnvironment;
 using coordinator::Machine;
+using coordinator::ProviderEnvironment;
 
 Result<ProviderEnvironment> FakeProvider::prepare() {
-  return ProviderEnvironment{.private_subnet = "10.77.0.0/24", .listen = "10.77.0.1", .dial = "10.77.0.1"};
+  return ProviderEnvironment{
+      .private_subnet = "10.77.0.0/24", .listen = "10.77.0.1", .dial = "10.77.0.1"};
 }
 
 Result<Machine> FakeProvider::order(const NodeId& node) {
   if (int& left = failing_[node]; left > 0) {
     --left;
-    return Error{Code::Unavailable, "no room for " + node.value + " now"};
+    return Error{Code::Unavailable, "no capacity for " + node.value};
   }
   const auto [slot, inserted] = machines_.try_emplace(node);
   Machine& machine = slot->second;

@@ -1,6 +1,4 @@
 // A provider whose machines are entries in a map.
-//
-// Faults: refuse(node) and fail(node, times) make order() give an error; cut(node) takes the power.
 
 #pragma once
 
@@ -18,12 +16,13 @@ class FakeProvider : public coordinator::Provider {
   Result<coordinator::Machine> order(const NodeId& node) override;
   Result<std::vector<coordinator::Machine>> describe() override;
 
+  /// Makes the next `times` calls of order() fail.
   void fail(const NodeId& node, int times) { failing_[node] = times; }
-  /// The machine is made for so many questions after it before it runs.
+  /// Makes the next `polls` calls of order() report that the machine is still being created.
   void delay_provisioning(const NodeId& node, int polls) { pending_polls_[node] = polls; }
   void power_off(const NodeId& node);
   bool is_running(const NodeId& node) const;
-  int created() const { return created_; }  // machines that were not there before
+  int created() const { return created_; }  // How many machines were created.
 
   std::string kind = "container";
 

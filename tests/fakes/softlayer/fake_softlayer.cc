@@ -3,8 +3,8 @@
 #include <algorithm>
 
 #include "common/base64.h"
-#include "tests/fakes/softlayer/fake_softlayer_guest.h"
 #include "tests/fakes/softlayer/fake_softlayer_catalog.h"
+#include "tests/fakes/softlayer/fake_softlayer_guest.h"
 
 namespace skep::fakes {
 namespace {
@@ -13,7 +13,7 @@ using Json = FakeSoftLayer::Json;
 
 ApiReply not_found(std::int64_t id) {
   return error_reply(404, "Unable to find object with id of '" + std::to_string(id) + "'.",
-               "SoftLayer_Exception_ObjectNotFound");
+                     "SoftLayer_Exception_ObjectNotFound");
 }
 
 }  // namespace
@@ -34,9 +34,9 @@ struct FakeSoftLayer::Call : query::Target {
 const char* to_string(ApiFault fault) {
   switch (fault) {
     case ApiFault::None:
-      return "well";
+      return "none";
     case ApiFault::Unreachable:
-      return "unreached";
+      return "unreachable";
     case ApiFault::LostBefore:
       return "lost-before";
     case ApiFault::LostAfter:
@@ -79,7 +79,7 @@ void FakeSoftLayer::count_call(Tick now) {
   peak_calls_ = std::max<std::uint64_t>(peak_calls_, last_second_.size());
 }
 
-/// Who looks asks with the same address again and again.
+/// Polling repeats the same URL, so caching saves most of the parsing.
 const query::Target& FakeSoftLayer::cached_target(const std::string& address) {
   constexpr std::size_t kMaxCached = 100;
   if (targets_.size() > kMaxCached) targets_.clear();
@@ -100,14 +100,14 @@ ApiReply FakeSoftLayer::handle(const ApiRequest& request, Tick now) {
   const bool too_many = max_calls_per_second > 0 && last_second_.size() > max_calls_per_second;
   if (fault == ApiFault::RateLimited || too_many) {
     return error_reply(500, "Rate limit of 50 requests for every 1 second(s) exceeded.",
-                 "SoftLayer_Exception_WebService_RateLimitExceeded");
+                       "SoftLayer_Exception_WebService_RateLimitExceeded");
   }
   if (fault == ApiFault::TokenExpired) {
     return error_reply(500, "Access token has expired.",
-                 "SoftLayer_Exception_Account_Authentication_AccessTokenValidation");
+                       "SoftLayer_Exception_Account_Authentication_AccessTokenValidation");
   }
   const bool authorized = request.authorization == "Basic " + encode_base64(user_ + ":" + key_) ||
-                     (!bearer.empty() && request.authorization == "Bearer " + bearer);
+                          (!bearer.empty() && request.authorization == "Bearer " + bearer);
   if (!authorized) return error_reply(401, "Invalid API token.", kPublic);
 
   Call call{cached_target(request.target)};
@@ -118,13 +118,13 @@ ApiReply FakeSoftLayer::handle(const ApiRequest& request, Tick now) {
     call.method = request.method == "POST"     ? "createObject"
                   : request.method == "PUT"    ? "editObject"
                   : request.method == "DELETE" ? "deleteObject"
-                                           : "getObject";
+                                               : "getObject";
   }
   const Json body = Json::parse(request.body, nullptr, false);
   if (body.is_object() && body.contains("parameters")) call.arguments = body["parameters"];
   if (forbidden.contains(call.method)) {
     return error_reply(500, "You do not have permission to " + call.method + ".",
-                 "SoftLayer_Exception_User_Customer_InvalidUserPermission");
+                       "SoftLayer_Exception_User_Customer_InvalidUserPermission");
   }
   ApiReply reply = dispatch(call, now);
   if (fault == ApiFault::LostAfter) reply.lost = true;
@@ -144,7 +144,8 @@ ApiReply FakeSoftLayer::dispatch(const Call& call, Tick now) {
   return error_reply(404, "Service does not exist", kPublic);
 }
 
-ApiReply FakeSoftLayer::list(const Call& call, const std::string& root, std::vector<Json> all) const {
+ApiReply FakeSoftLayer::list(const Call& call, const std::string& root,
+                             std::vector<Json> all) const {
   all = query::apply_filter(std::move(all), call.filter, root);
   const std::size_t total = all.size();
   std::size_t offset = 0;
@@ -156,7 +157,7 @@ ApiReply FakeSoftLayer::list(const Call& call, const std::string& root, std::vec
   }
   Json page = Json::array();
   const std::size_t end = std::min(total, offset + limit);
-  // The entry before its first, or on the only page the one before its last.
+  // The entry to overwrite with its predecessor: the page's first, or its last on the first page.
   const std::size_t repeated = offset > 0 ? offset : end - 1;
   if (call.fault == ApiFault::PageRepeats && repeated > 0 && repeated < end) {
     all[repeated] = all[repeated - 1];
@@ -172,7 +173,8 @@ ApiReply FakeSoftLayer::list(const Call& call, const std::string& root, std::vec
 ApiReply FakeSoftLayer::handle_account(const Call& call, Tick now) {
   std::vector<Json> all;
   if (call.method.starts_with("get") && call.method.ends_with("VirtualGuests")) {
-    const query::Names requested = query::referenced_members(call, "virtualGuests", guest_relations());
+    const query::Names requested =
+        query::referenced_members(call, "virtualGuests", guest_relations());
     for (const auto& [id, guest] : guests_) {
       if (!is_listed(guest, now)) continue;
       const bool hourly = guest.order.value("hourlyBillingFlag", true);
@@ -201,8 +203,8 @@ ApiReply FakeSoftLayer::handle_account(const Call& call, Tick now) {
   if (call.method == "getOrders" || call.method == "getVirtualDedicatedRackOrders")
     return list(call, "orders", {});
   if (call.method == "getObject") return json_reply(Json{{"id", 1}, {"companyName", "Example"}});
-  return error_reply(404, "Function (\"" + call.method + "\") is not a valid method for this service.",
-               kPublic);
+  return error_reply(
+      404, "Function (\"" + call.method + "\") is not a valid method for this service.", kPublic);
 }
 
 ApiReply FakeSoftLayer::create_key(const Json& given) {
@@ -215,7 +217,7 @@ ApiReply FakeSoftLayer::create_key(const Json& given) {
         "Unable to generate a fingerprint. Please ensure the key provided is a valid public key.",
         kPublic);
   }
-  // Not MD5, but as unlike for two keys and in the same form; tests plant real ones.
+  // FNV-1a formatted like MD5. Tests that need real fingerprints set `fingerprint`.
   std::uint64_t hash = 1469598103934665603U;
   const std::string material = key.text.substr(0, key.text.find(' ', 9));
   for (const char c : material) hash = (hash ^ static_cast<unsigned char>(c)) * 1099511628211U;
@@ -228,17 +230,18 @@ ApiReply FakeSoftLayer::create_key(const Json& given) {
   }
   if (fingerprint) key.fingerprint = fingerprint(key.text);
   for (const auto& [id, other] : keys_) {
-    if (other.fingerprint == key.fingerprint) return error_reply(500, "SSH key already exists.", kPublic);
+    if (other.fingerprint == key.fingerprint)
+      return error_reply(500, "SSH key already exists.", kPublic);
   }
   ++next_;
   keys_[key.id] = key;
   return json_reply(Json{{"id", key.id},
-                   {"label", key.label},
-                   {"key", key.text},
-                   {"fingerprint", key.fingerprint},
-                   {"notes", key.notes},
-                   {"createDate", "2026-11-25T08:00:00-06:00"},
-                   {"modifyDate", nullptr}});
+                         {"label", key.label},
+                         {"key", key.text},
+                         {"fingerprint", key.fingerprint},
+                         {"notes", key.notes},
+                         {"createDate", "2026-11-25T08:00:00-06:00"},
+                         {"modifyDate", nullptr}});
 }
 
 ApiReply FakeSoftLayer::handle_keys(const Call& call) {
@@ -256,18 +259,19 @@ ApiReply FakeSoftLayer::handle_keys(const Call& call) {
   }
   if (call.method == "getObject") {
     return json_reply(Json{{"id", call.id},
-                     {"label", key->second.label},
-                     {"key", key->second.text},
-                     {"fingerprint", key->second.fingerprint},
-                     {"notes", key->second.notes}});
+                           {"label", key->second.label},
+                           {"key", key->second.text},
+                           {"fingerprint", key->second.fingerprint},
+                           {"notes", key->second.notes}});
   }
-  return error_reply(404, "Function (\"" + call.method + "\") is not a valid method for this service.",
-               kPublic);
+  return error_reply(
+      404, "Function (\"" + call.method + "\") is not a valid method for this service.", kPublic);
 }
 
 ApiReply FakeSoftLayer::create(const Json& order, Tick now) {
   if (auto rejection = validate_order(order)) return *rejection;
-  const std::int64_t id = add_guest(order.value("hostname", ""), order.value("domain", ""), "", now);
+  const std::int64_t id =
+      add_guest(order.value("hostname", ""), order.value("domain", ""), "", now);
   ++orders_;
   FakeGuest& guest = guests_.at(id);
   guest.order = expand_flavor(order);
@@ -279,7 +283,7 @@ ApiReply FakeSoftLayer::create(const Json& order, Tick now) {
 }
 
 std::int64_t FakeSoftLayer::add_guest(const std::string& hostname, const std::string& domain,
-                                  const std::string& user_data, Tick now) {
+                                      const std::string& user_data, Tick now) {
   const std::int64_t id = next_++;
   FakeGuest guest{
       .id = id,
@@ -313,7 +317,7 @@ ApiReply FakeSoftLayer::handle_guests(const Call& call, Tick now) {
   return handle_guest(call, *guest, now);
 }
 
-/// All of them anew, in lower case.
+/// Replaces all tags with the comma-separated list in `text`, converted to lower case.
 void FakeSoftLayer::set_tags(FakeGuest& guest, std::string text) {
   guest.tags.clear();
   while (!text.empty()) {
@@ -341,8 +345,8 @@ ApiReply FakeSoftLayer::handle_tags(const Call& call) {
     return list(call, "tags", std::move(all));
   }
   if (call.method != "setTags") {
-    return error_reply(404, "Function (\"" + call.method + "\") is not a valid method for this service.",
-                 kPublic);
+    return error_reply(
+        404, "Function (\"" + call.method + "\") is not a valid method for this service.", kPublic);
   }
   const Json& id = call.argument(2);
   FakeGuest* guest = find(id.is_number() ? id.get<std::int64_t>() : number(id));
@@ -399,7 +403,8 @@ ApiReply FakeSoftLayer::handle_guest(const Call& call, FakeGuest& guest, Tick no
   }
   if (method == "powerOff" || method == "powerOffSoft" || method == "pause") guest.on = false;
   if (method == "powerOn" || method == "resume") guest.on = true;
-  if (method.starts_with("power") || method == "pause" || method == "resume") return json_reply(true);
+  if (method.starts_with("power") || method == "pause" || method == "resume")
+    return json_reply(true);
   if (method.starts_with("reboot")) return busy("REBOOT", 20);
   if (method == "reloadOperatingSystem") {
     busy("CLOUD_RELOAD", 40);
@@ -422,13 +427,14 @@ ApiReply FakeSoftLayer::handle_guest(const Call& call, FakeGuest& guest, Tick no
   if (method == "getBillingCycleBandwidthUsage" || method == "getReverseDomainRecords")
     return json_reply(Json::array());
   return error_reply(404, "Function (\"" + method + "\") is not a valid method for this service.",
-               kPublic);
+                     kPublic);
 }
 
 ApiReply FakeSoftLayer::handle_orders(const Call& call, Tick now) {
   Json container = call.argument(0);
   if (!container.is_object() || container.value("complexType", "").empty()) {
-    return error_reply(500, "Invalid order container.", "SoftLayer_Exception_Order_InvalidContainer");
+    return error_reply(500, "Invalid order container.",
+                       "SoftLayer_Exception_Order_InvalidContainer");
   }
   if (call.method == "verifyOrder") {
     container["currencyShortName"] = "USD";
@@ -436,8 +442,8 @@ ApiReply FakeSoftLayer::handle_orders(const Call& call, Tick now) {
     return json_reply(container);
   }
   if (call.method != "placeOrder") {
-    return error_reply(404, "Function (\"" + call.method + "\") is not a valid method for this service.",
-                 kPublic);
+    return error_reply(
+        404, "Function (\"" + call.method + "\") is not a valid method for this service.", kPublic);
   }
   Json order = container.value("skepOrder", Json::object());
   const Json host = container["virtualGuests"][0];
@@ -448,12 +454,12 @@ ApiReply FakeSoftLayer::handle_orders(const Call& call, Tick now) {
   const Json guest = Json::parse(created.body);
   container["virtualGuests"] = Json::array({guest});
   return json_reply({{"orderId", guest["id"].get<std::int64_t>() + 500'000},
-               {"orderDate", "2026-11-25T08:00:00-06:00"},
-               {"orderDetails", container},
-               {"placedOrder",
-                {{"id", guest["id"].get<std::int64_t>() + 500'000},
-                 {"status", "APPROVED"},
-                 {"items", Json::array()}}}});
+                     {"orderDate", "2026-11-25T08:00:00-06:00"},
+                     {"orderDetails", container},
+                     {"placedOrder",
+                      {{"id", guest["id"].get<std::int64_t>() + 500'000},
+                       {"status", "APPROVED"},
+                       {"items", Json::array()}}}});
 }
 
 std::vector<FakeSoftLayer::FakeGuest> FakeSoftLayer::billed(Tick now) const {

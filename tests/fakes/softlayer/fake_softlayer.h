@@ -1,8 +1,8 @@
-// A SoftLayer account in memory that answers REST calls as the service does: keys,
-// guests with their transactions and gaps, prices, tags, user data, both URL forms.
+// An in-memory SoftLayer account that implements the REST API for guests and their transactions,
+// prices, SSH keys, tags and user data.
 //
-// Time is what the caller says.  Faults: `fate` says for each call what becomes of it; `fortune`
-// for each guest.
+// The caller supplies the time. `inject_fault` chooses a fault for each call, and `choose_behavior`
+// the behavior of each guest.
 
 #pragma once
 
@@ -31,39 +31,40 @@ struct ApiReply {
   int status = 200;
   std::string body;
   std::map<std::string, std::string> headers;
-  bool unreachable = false;  // nobody was there
-  bool lost = false;       // what was said did not arrive
+  bool unreachable = false;  // The connection could not be established.
+  bool lost = false;         // The connection broke before the reply arrived.
 };
 
+/// A fault in one call. With a *Before fault the call has no effect; with an *After fault it does.
 enum class ApiFault : std::uint8_t {
   None,
-  Unreachable,       // not one byte arrived
-  LostBefore,      // reset before it was heard
-  LostAfter,       // done, and the answer lost
-  ErrorBefore,     // 500 without a code, not done
-  ErrorAfter,      // 500 without a code, done
-  EmptyBefore,     // 200 and nothing, not done
-  EmptyAfter,      // 200 and nothing, done
-  InternalBefore,  // 200 and {"error": "Internal Error"}, not done
-  InternalAfter,   // the same, done
-  Html,            // a proxy's page, not done
-  RateLimited,     // not done
-  FilterIgnored,   // done as if no filter had been given
-  PageRepeats,     // a list's page holds an entry twice, and another not at all
-  NoUserData,      // user data is not told
-  TokenExpired,    // not done
+  Unreachable,  // The request never arrives.
+  LostBefore,   // The connection is reset.
+  LostAfter,
+  ErrorBefore,  // Status 500 without an exception code.
+  ErrorAfter,
+  EmptyBefore,  // Status 200 with an empty body.
+  EmptyAfter,
+  InternalBefore,  // Status 200 with {"error": "Internal Error"}.
+  InternalAfter,
+  Html,           // A proxy's error page. No effect.
+  RateLimited,    // No effect.
+  FilterIgnored,  // The object filter is ignored.
+  PageRepeats,    // A page contains one entry twice and omits another.
+  NoUserData,     // The reply omits user data.
+  TokenExpired,   // No effect.
 };
 inline constexpr ApiFault kLastApiFault = ApiFault::TokenExpired;
-/// "lost-after".
+/// Returns a name such as "lost-after".
 const char* to_string(ApiFault fault);
 
-/// What becomes of one guest.
+/// How one guest behaves after it is ordered.
 struct GuestBehavior {
   Duration provisioning{15 * 60'000};
-  bool dies = false;         // accepted, and gone half-way: no capacity
-  bool stuck = false;        // a transaction that never ends
-  Duration listing_delay{0};        // listed only after so long
-  Duration reclaim{60'000};  // from its cancellation until it is gone
+  bool dies = false;          // It disappears halfway through provisioning, for lack of capacity.
+  bool stuck = false;         // A provisioning transaction never finishes.
+  Duration listing_delay{0};  // The time from the order until it is listed.
+  Duration reclaim{60'000};   // The time from its cancellation until it disappears.
 };
 
 class FakeSoftLayer {
@@ -72,14 +73,14 @@ class FakeSoftLayer {
 
   struct FakeGuest {
     std::int64_t id = 0;
-    Json order;  // the template
+    Json order;  // The order template.
     Tick at;
     GuestBehavior behavior;
     std::string user_data;
     std::vector<std::string> tags;
     std::string note;
     bool on = true;
-    std::optional<Tick> busy_until;  // a reboot, a reload
+    std::optional<Tick> busy_until;  // The end of a transaction such as a reboot.
     std::string busy_with;
     std::optional<Tick> cancelled;
     std::string public_address;
@@ -103,27 +104,26 @@ class FakeSoftLayer {
 
   std::function<ApiFault(const ApiRequest&)> inject_fault;
   std::function<GuestBehavior(const std::string& hostname)> choose_behavior;
-  /// Told of a guest that is ordered or ends; what stands behind it starts and stops there.
+  /// Optional hooks, for example to start and stop a real machine for each guest.
   std::function<void(FakeGuest&)> on_created;
   std::function<void(const FakeGuest&)> on_cancelled;
 
-  /// MD5 of a public key as the service computes it; without it, something as unlike for two keys.
+  /// Computes a public key's MD5 fingerprint. If unset, a simple hash in the same format is used.
   std::function<std::string(const std::string& text)> fingerprint;
 
-  /// Billed now: ordered, alive and not cancelled.
+  /// Returns the guests that exist and are not cancelled.
   std::vector<FakeGuest> billed(Tick now) const;
   FakeGuest* find(std::int64_t id);
-  /// Made by somebody else.
+  /// Adds a guest as if another client had ordered it, and returns its ID.
   std::int64_t add_guest(const std::string& hostname, const std::string& domain,
-                     const std::string& user_data, Tick now);
+                         const std::string& user_data, Tick now);
   std::uint64_t calls() const { return calls_; }
   std::uint64_t orders() const { return orders_; }
-  /// Calls within the busiest second so far.
   std::uint64_t peak_calls_per_second() const { return peak_calls_; }
   const std::map<std::int64_t, FakeKey>& keys() const { return keys_; }
-  std::uint64_t max_calls_per_second = 0;  // 0: as many as come
-  std::string bearer;               // a token that is let in besides
-  std::set<std::string> forbidden;  // methods the account may not call
+  std::uint64_t max_calls_per_second = 0;  // 0 means no limit.
+  std::string bearer;               // An IAM token that is accepted in addition to the API key.
+  std::set<std::string> forbidden;  // Methods that the user may not call.
 
  private:
   struct Call;
@@ -148,7 +148,7 @@ class FakeSoftLayer {
   std::int64_t next_ = 100'001;
   std::uint64_t calls_ = 0;
   std::uint64_t orders_ = 0;
-  std::map<std::string, query::Target> targets_;  // read so far
+  std::map<std::string, query::Target> targets_;  // A cache of parsed URLs.
   std::vector<Tick> last_second_;
   std::uint64_t peak_calls_ = 0;
 };

@@ -18,7 +18,7 @@ const std::vector<std::string> kDatacenters{"dal09", "dal13", "mon01", "tor01"};
 const std::vector<std::string> kSystems{"CENTOS_7_64",  "CENTOS_LATEST", "CENTOS_LATEST_64",
                                         "DEBIAN_12_64", "UBUNTU_22_64",  "UBUNTU_LATEST_64"};
 const std::vector<int> kCores{1, 2, 4, 8, 16, 32};
-/// What is sold is not sold everywhere.
+/// A limit of one datacenter that the catalog does not show.
 constexpr int kCoresInMontreal = 16;
 const std::vector<int> kMemory{1024, 2048, 4096, 6144, 8192, 16384, 32768, 65536};
 const std::vector<int> kSanDisks{10,  20,  25,  30,  40,  50,  75,   100, 125,
@@ -41,7 +41,7 @@ bool is_offered(const std::vector<T>& all, const T& item) {
   return std::ranges::find(all, item) != all.end();
 }
 
-/// Money as the service writes it: text, without a leading zero.
+/// Formats an amount as SoftLayer does: as a string without a leading zero.
 std::string money(int tenths_of_a_cent) {
   std::string text = std::to_string(tenths_of_a_cent / 1000) + "." +
                      std::to_string(1000 + tenths_of_a_cent % 1000).substr(1);
@@ -126,13 +126,13 @@ Json expand_flavor(Json order) {
 std::optional<ApiReply> validate_order(const Json& order) {
   const auto property = [](const char* name) {
     return error_reply(500,
-                 std::string("Property '") + name +
-                     "' must be set to create an instance of 'SoftLayer_Virtual_Guest'.",
-                 "SoftLayer_Exception_MissingCreationProperty");
+                       std::string("Property '") + name +
+                           "' must be set to create an instance of 'SoftLayer_Virtual_Guest'.",
+                       "SoftLayer_Exception_MissingCreationProperty");
   };
   const auto invalid = [](const std::string& name, const std::string& value) {
     return error_reply(500, "Invalid value provided for '" + name + "'. '" + value + "' was given.",
-                 kPublic);
+                       kPublic);
   };
   for (const char* needed : {"hostname", "domain"}) {
     if (order.value(needed, "").empty()) return property(needed);
@@ -153,12 +153,13 @@ std::optional<ApiReply> validate_order(const Json& order) {
   const bool too_many = datacenter == "mon01" && cores > kCoresInMontreal;
   if (flavor.empty() && (!is_offered(kCores, cores) || too_many)) {
     return error_reply(500,
-                 "Unable to find price for core capacity of " +
-                     order.value("startCpus", Json()).dump() + ".",
-                 "SoftLayer_Exception_NotFound");
+                       "Unable to find price for core capacity of " +
+                           order.value("startCpus", Json()).dump() + ".",
+                       "SoftLayer_Exception_NotFound");
   }
   if (flavor.empty() && !is_offered(kMemory, number(order.value("maxMemory", Json())))) {
-    return error_reply(500, "Unable to find price for memory capacity.", "SoftLayer_Exception_NotFound");
+    return error_reply(500, "Unable to find price for memory capacity.",
+                       "SoftLayer_Exception_NotFound");
   }
   for (const Json& device : order.value("blockDevices", Json::array())) {
     const int size = number(device["diskImage"].value("capacity", Json()));
@@ -170,16 +171,16 @@ std::optional<ApiReply> validate_order(const Json& order) {
   }
   const bool front = order.contains("primaryNetworkComponent");
   if (front && !order.contains("primaryBackendNetworkComponent")) {
-    return error_reply(500,
-                 "Only the frontend VLAN was specified. Please specify the backend VLAN as well.",
-                 kPublic);
+    return error_reply(
+        500, "Only the frontend VLAN was specified. Please specify the backend VLAN as well.",
+        kPublic);
   }
   for (const char* side : {"primaryNetworkComponent", "primaryBackendNetworkComponent"}) {
     if (!order.contains(side)) continue;
     const int id = number(order[side]["networkVlan"].value("id", Json()));
     if (std::ranges::find(kVlans, id, &FakeVlan::id) == kVlans.end()) {
       return error_reply(500, "Could not obtain network VLAN with id #" + std::to_string(id) + ".",
-                   kPublic);
+                         kPublic);
     }
   }
   return std::nullopt;

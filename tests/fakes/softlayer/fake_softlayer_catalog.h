@@ -1,4 +1,4 @@
-// What the fake account sells, what it says of an order for something else, and the price.
+// The fake account's catalog, order validation and prices.
 
 #pragma once
 
@@ -15,17 +15,17 @@ inline constexpr const char* kPublic = "SoftLayer_Exception_Public";
 
 ApiReply json_reply(const nlohmann::json& value, int status = 200);
 ApiReply error_reply(int status, const std::string& message, const std::string& code);
-/// Numbers come bare or as text.
+/// Reads a JSON number or a numeric string. Returns 0 for anything else.
 int number(const nlohmann::json& value);
 
-/// As getCreateObjectOptions has them.
+/// Returns the response to getCreateObjectOptions.
 nlohmann::json options();
 std::vector<nlohmann::json> vlans();
-/// Nothing: it is sold.
+/// Returns SoftLayer's error reply, or nullopt if the order is valid.
 std::optional<ApiReply> validate_order(const nlohmann::json& order);
-/// With the cores and the memory of its flavor.
+/// Adds the cores and memory of the order's flavor, if it has one.
 nlohmann::json expand_flavor(nlohmann::json order);
-/// Priced.
+/// Returns the response to generateOrderTemplate.
 nlohmann::json priced_container(const nlohmann::json& order);
 
 }  // namespace skep::fakes

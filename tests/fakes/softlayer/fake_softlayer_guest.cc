@@ -10,11 +10,11 @@ using Json = nlohmann::json;
 using FakeGuest = FakeSoftLayer::FakeGuest;
 
 struct Phase {
-  int from;  // thousandths of the provisioning time
+  int from;  // In thousandths of the provisioning time.
   int to;
   const char* name;
 };
-// With gaps: right after the order there is none, and in the middle, too.
+// There are deliberate gaps without a transaction, right after the order and in the middle.
 constexpr std::array kPhases{
     Phase{40, 150, "ASSIGN_HOST"},
     Phase{150, 350, "CLONE_CLOUD_TEMPLATE"},
@@ -52,7 +52,7 @@ Json status(const char* key) {
   return {{"keyName", key}, {"name", key}};
 }
 
-/// A list is asked for every few seconds, and for a third of what there is: the rest is not made.
+/// Builds only the requested properties, because simulations poll very often.
 struct JsonBuilder {
   explicit JsonBuilder(const query::Names& names) : requested(names) {}
 
@@ -72,20 +72,19 @@ void add_identity(JsonBuilder& add, const FakeGuest& guest) {
   add("domain", [&] { return guest.domain(); });
   add("fullyQualifiedDomainName", [&] { return guest.hostname() + "." + guest.domain(); });
   add("globalIdentifier",
-       [&] { return "b0e5a2c4-0000-4000-8000-" + std::to_string(100'000'000'000 + guest.id); });
+      [&] { return "b0e5a2c4-0000-4000-8000-" + std::to_string(100'000'000'000 + guest.id); });
   add("createDate", [] { return "2026-11-25T08:00:00-06:00"; });
   add("modifyDate", [] { return nullptr; });
 }
 
 Json vlan(const FakeGuest& guest, const char* side, const char* space, std::int64_t fallback) {
   const Json& component = guest.order.value(side, Json::object());
-  const std::int64_t id = component.contains("networkVlan")
-                              ? component["networkVlan"].value("id", fallback)
-                              : fallback;
+  const std::int64_t id =
+      component.contains("networkVlan") ? component["networkVlan"].value("id", fallback) : fallback;
   return {{"networkSpace", space}, {"vlanNumber", id % 1000}, {"id", id}};
 }
 
-/// As it was ordered.
+/// Adds the properties that come from the order.
 void add_order(JsonBuilder& add, const FakeGuest& guest) {
   const auto ordered = [&](const char* name, const char* in_order, const Json& fallback) {
     add(name, [&] { return guest.order.value(in_order, fallback); });
@@ -141,7 +140,7 @@ void add_state(JsonBuilder& add, const FakeGuest& guest, Tick now) {
   add("status", [] { return status("ACTIVE"); });
   add("deviceStatus", [] { return Json{{"id", 1}, {"name", "Active"}}; });
   add("provisionDate",
-       [&] { return permille >= kProvisioned ? Json("2026-11-25T08:14:00-06:00") : Json(); });
+      [&] { return permille >= kProvisioned ? Json("2026-11-25T08:14:00-06:00") : Json(); });
   add("powerState", [&] { return status(permille >= kPower && guest.on ? "RUNNING" : "HALTED"); });
   if (const std::string active = transaction(guest, now); !active.empty()) {
     const auto running = [&] {

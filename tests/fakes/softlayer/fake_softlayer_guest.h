@@ -1,4 +1,4 @@
-// A guest of FakeSoftLayer in time: what the service says of it now.
+// The state of a fake guest at a given time.
 
 #pragma once
 
@@ -6,18 +6,18 @@
 
 namespace skep::fakes {
 
-/// Gone for good: 404.
+/// Returns whether the guest has disappeared, so that the API answers 404.
 bool is_gone(const FakeSoftLayer::FakeGuest& guest, Tick now);
 bool is_listed(const FakeSoftLayer::FakeGuest& guest, Tick now);
-/// Provisioned, with no transaction to come.
+/// Returns whether provisioning has finished and no transaction is active.
 bool is_ready(const FakeSoftLayer::FakeGuest& guest, Tick now);
 bool is_busy(const FakeSoftLayer::FakeGuest& guest, Tick now);
 
-/// All that can be asked for, relations too; of it only what is `wanted`, where that is not empty.
+/// Returns the requested properties, or all of them if the set is empty.
 nlohmann::json guest_json(const FakeSoftLayer::FakeGuest& guest, Tick now,
-                         const query::Names& requested);
+                          const query::Names& requested);
 
-/// Members that come only when a mask names them.
+/// Returns the relational properties, which the API includes only if a mask names them.
 const query::Names& guest_relations();
 
 }  // namespace skep::fakes

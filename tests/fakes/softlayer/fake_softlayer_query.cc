@@ -60,7 +60,7 @@ void project(Json& value, const Mask& mask, const Names& relations) {
   }
 }
 
-/// The text of an objectMask.  "mask[a,b]", "mask.a" and "a,b" are one.
+/// Parses an objectMask in any of the forms "mask[a,b]", "mask.a" and "a,b".
 Mask parse_mask(std::string_view text) {
   Mask read = read_mask(text);
   while (read.members.size() == 1 && read.members.begin()->first == "mask") {
@@ -74,7 +74,6 @@ Mask parse_mask(std::string_view text) {
   return read;
 }
 
-/// Of %41.
 std::string percent_decode(std::string_view text) {
   std::string plain;
   for (std::size_t i = 0; i < text.size(); ++i) {
@@ -90,7 +89,7 @@ std::string percent_decode(std::string_view text) {
   return plain;
 }
 
-/// Takes the text up to `end` off the front, and `end` with it.
+/// Returns the text before `end`, and removes it and the delimiter from `text`.
 std::string_view take_until(std::string_view& text, char end) {
   const auto at = text.find(end);
   const std::string_view front = text.substr(0, at);
@@ -217,7 +216,7 @@ std::vector<Json> apply_filter(std::vector<Json> all, const Json& filter, const 
   if (ordered) {
     std::ranges::sort(all, [](const Json& a, const Json& b) { return a["id"] < b["id"]; });
   } else {
-    // Nobody promised an order.
+    // The order is unspecified, so choose one that exposes clients that rely on it.
     std::ranges::reverse(all);
   }
   return all;

@@ -1,4 +1,4 @@
-// What a SoftLayer call asks for: its address, masks, filters and pages.
+// Parses SoftLayer URLs and applies their object masks and filters.
 
 #pragma once
 
@@ -16,35 +16,32 @@ namespace skep::fakes::query {
 using Json = nlohmann::json;
 using Names = std::set<std::string, std::less<>>;
 
-/// Members by name, each with a mask of its own.  Empty: all but relations.
+/// The selected properties, each with a nested mask. An empty mask selects all except relations.
 struct Mask {
   std::map<std::string, Mask, std::less<>> members;
 };
 
-/// An address, read: "/rest/v3.1/SoftLayer_Virtual_Guest/123/getObject.json?objectMask=id".
+/// A parsed URL, such as "/rest/v3.1/SoftLayer_Virtual_Guest/123/getObject.json?objectMask=id".
 struct Target {
-  std::string service;  // without "SoftLayer_"; empty: none is named
+  std::string service;  // Without the "SoftLayer_" prefix. Empty if missing.
   std::int64_t id = 0;
-  std::string method;  // empty: the verb says it
+  std::string method;  // If empty, the HTTP method implies it.
   Mask mask;
   Json filter;
   std::string limit;
 };
 Target parse_target(std::string_view address);
 
-/// Whether a mask names a member that is no relation: then it drops all other such members.
+/// Returns whether the mask names a non-relational property, which excludes all unnamed ones.
 bool has_local_property(const Mask& mask, const Names& relations);
 
-/// Members at the top that mask or filter name, so that others need not be there.  Empty: all are
-/// seen.
+/// Returns the top-level properties that the mask or filter needs. An empty set means all.
 Names referenced_members(const Target& target, const std::string& root, const Names& relations);
 
-/// What the mask leaves of `whole`; relations are dropped unless it names them.  `relations`: which
-/// of its members are.
+/// Returns what the mask selects from `value`. `relations` are dropped unless the mask names them.
 Json apply_mask(Json value, const Mask& mask, const Names& relations);
 
-/// Keeps what the filter lets pass, and sorts where it says so.  One that is no JSON, or has
-/// another root, lets everything pass.
+/// Filters and sorts `all`. Like the real API, ignores a filter that is malformed or lacks `root`.
 std::vector<Json> apply_filter(std::vector<Json> all, const Json& filter, const std::string& root);
 
 }  // namespace skep::fakes::query

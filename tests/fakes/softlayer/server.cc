@@ -25,8 +25,8 @@ SoftLayerServer::SoftLayerServer(fakes::FakeSoftLayer& service, int port, Tls tl
     http_->server = std::make_unique<httplib::Server>();
   }
   httplib::Server& server = *http_->server;
-  // A connection that is kept holds its thread: with the library's eight, a client of sixty would
-  // wait for the others' to end.
+  // Each keep-alive connection occupies a thread. The library's default of eight would stall a
+  // client with sixty connections.
   server.new_task_queue = [] { return new httplib::ThreadPool(kMaxConnections); };
   const auto handle = [this](const httplib::Request& request, httplib::Response& response) {
     handle_request(&request, &response);
@@ -78,13 +78,13 @@ void SoftLayerServer::handle_request(const void* raw_request, void* raw_response
   {
     const std::lock_guard guard(mutex_);
     reply = service_.handle({.method = request.method,
-                           .target = request.target,
-                           .authorization = request.get_header_value("Authorization"),
-                           .body = request.body},
-                          SystemClock().now().tick + clock_offset_);
+                             .target = request.target,
+                             .authorization = request.get_header_value("Authorization"),
+                             .body = request.body},
+                            SystemClock().now().tick + clock_offset_);
   }
   if (reply.lost || reply.unreachable) {
-    // Headers, and then the connection breaks.
+    // Send the headers and then drop the connection.
     response.set_content_provider(
         100, "application/json",
         [](std::size_t, std::size_t, httplib::DataSink&) { return false; });
@@ -105,7 +105,7 @@ std::string md5_fingerprint(const std::string& public_key) {
                                    reinterpret_cast<const unsigned char*>(text.data()),
                                    static_cast<int>(text.size()));
   if (size <= 0) return "";
-  // What fills up the last group is no part of it.
+  // Exclude the base64 padding.
   std::size_t length = static_cast<std::size_t>(size);
   for (auto at = text.rbegin(); at != text.rend() && *at == '='; ++at) --length;
   std::array<unsigned char, EVP_MAX_MD_SIZE> digest{};

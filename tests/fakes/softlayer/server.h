@@ -1,4 +1,4 @@
-// Server: a FakeSoftLayer behind real HTTP, or HTTPS, on the loopback.
+// Serves a FakeSoftLayer over HTTP or HTTPS on the loopback interface.
 
 #pragma once
 
@@ -16,28 +16,28 @@ namespace skep::lab {
 class SoftLayerServer {
  public:
   struct Tls {
-    std::string certificate;  // paths; empty: plain HTTP
+    std::string certificate;  // Both are paths. If they are empty, the server uses plain HTTP.
     std::string key;
   };
 
-  /// Port 0: any that is free.  `service` outlives it and is called under the server's lock only.
+  /// Port 0 picks a free port. `service` must outlive the server, which calls it under a lock.
   SoftLayerServer(fakes::FakeSoftLayer& service, int port, Tls tls = {});
   SoftLayerServer(const SoftLayerServer&) = delete;
   SoftLayerServer& operator=(const SoftLayerServer&) = delete;
   ~SoftLayerServer();
 
-  /// "http://127.0.0.1:8080/rest/v3.1/"; empty: the port could not be had.
+  /// Returns a URL such as "http://127.0.0.1:8080/rest/v3.1/", or "" if binding failed.
   std::string base() const;
 
-  /// Runs `work` while no request is answered.
+  /// Runs `work` under that lock, so that it can safely access the service.
   void locked(const std::function<void()>& work);
 
-  /// So much later than it is: what takes minutes has come to pass.
+  /// Moves the service's clock forward.
   void advance(Duration time);
 
-  /// Set while there is no request: it waits so long with each answer.
+  /// The delay before each response. Set it while no request is in progress.
   std::atomic<Duration> response_delay{Duration{0}};
-  std::string token_response;  // what POST /identity/token gives
+  std::string token_response;  // The response to POST /identity/token.
 
  private:
   struct Http;
@@ -52,7 +52,7 @@ class SoftLayerServer {
   std::thread thread_;
 };
 
-/// As the service has it and `ssh-keygen -l -E md5` prints it; empty: no key.
+/// Returns the fingerprint that `ssh-keygen -l -E md5` prints, or "" for an invalid key.
 std::string md5_fingerprint(const std::string& public_key);
 
 }  // namespace skep::lab

@@ -1,8 +1,5 @@
-// softlayer_serve --port N --account USER:KEY --no-machines: the simulated service alone.  Its
-// first line is its base address; then it serves until it is told to end.
-//
-// With --machines FOLDER instead, FOLDER/born HOST makes the machine of a guest (its keys on stdin,
-// its address on stdout) and FOLDER/gone HOST ends it.
+// softlayer_serve: runs the fake SoftLayer API. Prints its base URL and serves until it gets a
+// signal. See README.md for the options and hooks.
 
 #include <csignal>
 #include <cstdlib>
@@ -19,11 +16,11 @@ namespace {
 
 using namespace skep;
 
-/// A local machine takes seconds; on a busy computer a minute.
+/// Starting a local machine takes up to a minute on a busy computer.
 constexpr Duration kHookTimeout{300'000};
 
 std::string authorized_keys(const fakes::FakeSoftLayer& service,
-                    const fakes::FakeSoftLayer::FakeGuest& guest) {
+                            const fakes::FakeSoftLayer::FakeGuest& guest) {
   std::string text;
   for (const auto& item : guest.order.value("sshKeys", nlohmann::json::array())) {
     const auto key = service.keys().find(item.value("id", std::int64_t{0}));
@@ -32,7 +29,8 @@ std::string authorized_keys(const fakes::FakeSoftLayer& service,
   return text;
 }
 
-/// The machines behind the guests, made and ended by the hooks while the service goes on answering.
+/// Runs the hooks that create and destroy machines on separate threads, so the API stays
+/// responsive.
 class MachineHooks {
  public:
   MachineHooks(fakes::FakeSoftLayer& service, std::string directory)
@@ -42,26 +40,27 @@ class MachineHooks {
     service_.on_created = [this, &server](fakes::FakeSoftLayer::FakeGuest& guest) {
       guest.private_address.clear();
       guest.public_address.clear();
-      hooks_.emplace_back(
-          [this, &server, id = guest.id, host = guest.hostname(), keys = authorized_keys(service_, guest)] {
-            std::string address = hook("born", host, keys);
-            while (address.ends_with('\n')) address.pop_back();
-            server.locked([&] {
-              if (auto* stored = service_.find(id)) {
-                stored->private_address = address;
-                stored->public_address = address;
-              }
-            });
-          });
+      hooks_.emplace_back([this, &server, id = guest.id, host = guest.hostname(),
+                           keys = authorized_keys(service_, guest)] {
+        std::string address = hook("create", host, keys);
+        while (address.ends_with('\n')) address.pop_back();
+        server.locked([&] {
+          if (auto* stored = service_.find(id)) {
+            stored->private_address = address;
+            stored->public_address = address;
+          }
+        });
+      });
     };
     service_.on_cancelled = [this](const fakes::FakeSoftLayer::FakeGuest& guest) {
-      hooks_.emplace_back([this, host = guest.hostname()] { hook("gone", host, ""); });
+      hooks_.emplace_back([this, host = guest.hostname()] { hook("destroy", host, ""); });
     };
   }
 
  private:
   std::string hook(const char* name, const std::string& host, const std::string& input) const {
-    Command command{.argv = {directory_ + "/" + name, host}, .input = input, .timeout = kHookTimeout};
+    Command command{
+        .argv = {directory_ + "/" + name, host}, .input = input, .timeout = kHookTimeout};
     command.inherit_environment = true;
     const auto result = run(command);
     if (result && result->status == 0) return result->out;
@@ -72,7 +71,7 @@ class MachineHooks {
 
   fakes::FakeSoftLayer& service_;
   std::string directory_;
-  std::vector<std::jthread> hooks_;  // begun under the server's lock
+  std::vector<std::jthread> hooks_;  // Guarded by the server's lock.
 };
 
 }  // namespace
@@ -92,10 +91,10 @@ int main(int count, char** arguments) {
   }
   const auto colon = account.find(':');
   if (no_machines != machines.empty() || colon == std::string::npos) {
-    std::cerr << "serve --port N --account USER:KEY --no-machines|--machines FOLDER\n";
+    std::cerr << "usage: serve --port N --account USER:KEY (--no-machines | --machines DIR)\n";
     return 2;
   }
-  // The threads to come leave the signals to us.
+  // Block these signals before starting threads, so that only sigwait() receives them.
   sigset_t signals;
   sigemptyset(&signals);
   for (const int item : {SIGINT, SIGTERM, SIGHUP}) sigaddset(&signals, item);
@@ -105,14 +104,14 @@ int main(int count, char** arguments) {
   fakes::FakeSoftLayer service(account.substr(0, colon), account.substr(colon + 1));
   service.fingerprint = lab::md5_fingerprint;
   service.max_calls_per_second = 50;
-  // Ready within 60 s of its order, gone within 60 s of its cancellation.
+  // Much faster than the real service, but slow enough to observe every state.
   service.choose_behavior = [](const std::string&) {
     return fakes::GuestBehavior{.provisioning = Duration{40'000}, .reclaim = Duration{40'000}};
   };
   MachineHooks hooks(service, machines);
   lab::SoftLayerServer server(service, port);
   if (server.base().empty()) {
-    std::cerr << "port " << port << " cannot be had\n";
+    std::cerr << "cannot listen on port " << port << "\n";
     return 1;
   }
   if (!machines.empty()) server.locked([&] { hooks.attach(server); });

@@ -1,4 +1,4 @@
-// Consul servers, as an agent sees them: the HTTP API of each on its own machine.
+// Runs `consul` scenarios against ConsulModel, through its HTTP API.
 
 #include <map>
 #include <nlohmann/json.hpp>
@@ -42,7 +42,7 @@ class ConsulDriver : public Driver {
         } else if (step.verb == "alone") {
           hosts_.at(id).files().write("/var/lib/skep/consul/raft/peers.json", "[]");
         } else {
-          return Error{Code::Invalid, "no such verb"};
+          return Error{Code::Invalid, "unknown action"};
         }
       }
     }
@@ -53,7 +53,7 @@ class ConsulDriver : public Driver {
     if (step.verb == "see") return state(id);
     if (step.verb == "voters") return std::to_string(voters(id));
     if (step.verb == "kept") return get(id, "/v1/kv/trial");
-    return Error{Code::Invalid, "nothing of that name is seen"};
+    return Error{Code::Invalid, "unknown expectation"};
   }
 
   std::vector<std::string> resolve(const std::string& argument) const override {
@@ -96,7 +96,7 @@ class ConsulDriver : public Driver {
 
   std::map<std::string, HostModel> hosts_;
   Links links_;
-  mutable ConsulModel model_;  // its API takes changes, too
+  mutable ConsulModel model_;  // call() is not const, even for a GET.
   std::string killed_;
 };
 

@@ -1,5 +1,4 @@
-// Every verb is a new life of the agent: real rooms, which see and change the machine through
-// effects alone.
+// Each verb creates its reconciler from scratch, like a newly started agent.
 
 #include "tests/sim/conformance/disks_driver.h"
 
@@ -27,7 +26,7 @@ Strings drop_first(const Strings& strings, std::ptrdiff_t first) {
   return {strings.begin() + first, strings.end()};
 }
 
-/// "in use, 1 partition, dos partition table": what differs on each machine is left out.
+/// For example "in use, 1 partition, dos partition table". Omits machine-specific details.
 std::string summarize(const agent::DiskProbeResult& probed) {
   Strings parts;
   if (probed.disk.in_use) parts.emplace_back("in use");
@@ -44,14 +43,15 @@ std::string summarize(const agent::DiskProbeResult& probed) {
   return join(parts, ", ");
 }
 
-/// "group skep, docker active, mysql active".
+/// For example "group skep, docker active, mysql active".
 std::string summarize(const agent::lvm::Facts& facts) {
   Strings parts;
   for (const auto& volume : facts.physical) {
     if (volume.device != facts.device) continue;
     parts.push_back(volume.group.empty() ? "no group" : "group " + volume.group);
   }
-  for (const auto& volume : facts.logical) parts.push_back(volume.name + (volume.active ? " active" : ""));
+  for (const auto& volume : facts.logical)
+    parts.push_back(volume.name + (volume.active ? " active" : ""));
   return parts.empty() ? "none" : join(parts, ", ");
 }
 
@@ -82,14 +82,15 @@ class DisksDriver : public Driver {
 
   Result<void> perform(const Step& step) override {
     if (step.verb == "run") return run_checked(drop_first(step.arguments, 1));
-    if (step.verb == "cut") return interrupt_after(step.arguments.at(1), std::stoi(step.arguments.at(2)));
+    if (step.verb == "cut")
+      return interrupt_after(step.arguments.at(1), std::stoi(step.arguments.at(2)));
     if (step.verb == "give") return give();
     if (step.verb == "forget") {
       context_.spec.disk.approved_disk.reset();
       const auto done = execute(agent::RemoveFile{.path = agent::kClaimPath});
       return done ? Result<void>{} : done.error();
     }
-    return Error{Code::Invalid, "no such verb"};
+    return Error{Code::Invalid, "unknown action"};
   }
 
   Result<std::string> observe(const Step& step, const std::string& /*who*/) override {
@@ -99,7 +100,7 @@ class DisksDriver : public Driver {
     if (step.verb == "next") return next_change(arguments.at(1));
     if (step.verb == "ends") return exit_status(drop_first(arguments, 1));
     if (step.verb == "volumes") return volumes();
-    return Error{Code::Invalid, "nothing of that name is seen"};
+    return Error{Code::Invalid, "unknown expectation"};
   }
 
  private:
@@ -111,7 +112,7 @@ class DisksDriver : public Driver {
     if (name == "lvm") return Pointer(new agent::lvm::LvmReconciler(context_));
     if (name == "filesystem") return Pointer(new agent::filesystem::FilesystemReconciler(context_));
     if (name == "mount") return Pointer(new agent::mount::MountReconciler(context_));
-    return Error{Code::Invalid, "no room " + name};
+    return Error{Code::Invalid, "unknown reconciler " + name};
   }
 
   std::string describe_device(const std::string& device) {
@@ -131,10 +132,10 @@ class DisksDriver : public Driver {
     }
     if (!end) return end.error().message;
     const auto* wait = std::get_if<agent::Wait>(&*end);
-    return wait == nullptr ? std::string("proved") : "waits for " + wait->message;
+    return wait == nullptr ? std::string("ready") : "waiting: " + wait->message;
   }
 
-  /// What it would change now, as its arguments where it is a tool's.
+  /// Describes the reconciler's next change without making it.
   Result<std::string> next_change(const std::string& name) {
     auto reconciler = make_reconciler(name);
     if (!reconciler) return std::move(reconciler).error();
@@ -146,7 +147,7 @@ class DisksDriver : public Driver {
     return *runner.outcome() ? std::string("nothing") : runner.outcome()->error().message;
   }
 
-  /// So many changes of the room; then the agent is gone before it sees what came of the last.
+  /// Makes `changes` changes, and simulates a crash before the result of the last one arrives.
   Result<void> interrupt_after(const std::string& name, int changes) {
     auto reconciler = make_reconciler(name);
     if (!reconciler) return std::move(reconciler).error();
@@ -158,10 +159,10 @@ class DisksDriver : public Driver {
       runner.on_result(std::move(result));
     }
     const auto& end = *runner.outcome();
-    return end ? Error{Code::Invalid, name + " ended before that"} : end.error();
+    return end ? Error{Code::Invalid, name + " finished with fewer changes"} : end.error();
   }
 
-  /// As the coordinator does after a person's sentence.
+  /// Updates the spec as `skep disk give` does.
   Result<void> give() {
     const auto result = execute(agent::ProbeDisk{kDisk});
     if (!result) return result.error();
@@ -201,7 +202,8 @@ class DisksDriver : public Driver {
   Result<std::string> volumes() {
     std::vector<agent::EffectResult> observed;
     for (const auto& probe : agent::lvm::probes()) observed.push_back(execute(probe));
-    for (const auto& probe : agent::lvm::follow_up_probes(observed)) observed.push_back(execute(probe));
+    for (const auto& probe : agent::lvm::follow_up_probes(observed))
+      observed.push_back(execute(probe));
     const auto facts = agent::lvm::read(observed);
     if (!facts) return facts.error();
     return summarize(*facts);

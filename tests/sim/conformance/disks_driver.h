@@ -1,4 +1,4 @@
-// The world "disks": one machine with a spare disk, a model or a real one.
+// Runs `disks` scenarios with the real storage reconcilers, on a simulated or a real machine.
 
 #pragma once
 
@@ -15,7 +15,7 @@ class DisksMachine {
   virtual agent::EffectResult execute(const agent::Effect& effect) = 0;
 };
 
-/// A bare one with an empty disk /dev/vdb.
+/// Returns a simulated machine with the empty disk /dev/vdb.
 std::unique_ptr<DisksMachine> make_disks_model();
 
 std::unique_ptr<Driver> make_disks_driver(std::unique_ptr<DisksMachine> machine);

@@ -1,4 +1,4 @@
-// The machine of the world "disks" as a model: a bare one with an empty disk.
+// The simulated machine for `disks` scenarios.
 
 #include "tests/fakes/fake_host.h"
 #include "tests/sim/conformance/disks_driver.h"
@@ -10,7 +10,9 @@ class DisksModel : public DisksMachine {
  public:
   DisksModel() { host_.disks.add("/dev/vdb", gib(4), "SK-0001"); }
 
-  agent::EffectResult execute(const agent::Effect& effect) override { return host_.execute(effect); }
+  agent::EffectResult execute(const agent::Effect& effect) override {
+    return host_.execute(effect);
+  }
 
  private:
   fakes::FakeHost host_;

@@ -1,4 +1,4 @@
-// Engines of one swarm, as an agent sees them: their API.
+// Runs `docker` scenarios against a swarm of three FakeDocker daemons, through their API.
 
 #include <map>
 #include <memory>
@@ -44,7 +44,7 @@ class DockerDriver : public Driver {
     }
     const bool stops = step.verb == "engine-stop" || step.verb == "engine-restart";
     const bool starts = step.verb == "engine-start" || step.verb == "engine-restart";
-    if (!stops && !starts) return Error{Code::Invalid, "no such verb"};
+    if (!stops && !starts) return Error{Code::Invalid, "unknown action"};
     for (const std::string& id : arguments) {
       if (stops) engines_.at(id)->stop_daemon();
       if (starts) engines_.at(id)->start_daemon("");
@@ -63,12 +63,12 @@ class DockerDriver : public Driver {
       return std::string(Json::parse(found.body).at("State").at("Status"));
     }
     if (step.verb == "starts") return start(id, step.arguments.at(1));
-    return Error{Code::Invalid, "nothing of that name is seen"};
+    return Error{Code::Invalid, "unknown expectation"};
   }
 
  private:
   agent::HttpResult call(const std::string& id, const std::string& method, const std::string& path,
-                        const Json& body) {
+                         const Json& body) {
     const auto result = engines_.at(id)->handle(
         agent::CallDocker{.method = method, .path = path, .body = body.dump()});
     const auto* response = result ? std::get_if<agent::HttpResult>(&*result) : nullptr;

@@ -32,9 +32,10 @@ std::unique_ptr<Driver> make_driver(const std::string& world, Environment& env) 
 }  // namespace
 
 std::string run_scenario(const Scenario& scenario, std::uint64_t seed) {
-  Environment env(seed, Tracing::Off, InjectedBug::None, {.disabled = all_fault_names(), .boosted = {}});
+  Environment env(seed, Tracing::Off, InjectedBug::None,
+                  {.disabled = all_fault_names(), .boosted = {}});
   const auto driver = make_driver(scenario.world, env);
-  if (driver == nullptr) return "no world " + scenario.world;
+  if (driver == nullptr) return "unknown world " + scenario.world;
   SimulatedClock clock(env.queue);
   return run_scenario(scenario, *driver, clock);
 }

@@ -1,4 +1,4 @@
-// Cast: who plays the members of a scenario: the models, in simulated time.
+// A driver implements the verbs of one scenario world.
 
 #pragma once
 
@@ -16,11 +16,11 @@ struct Environment;
 class Driver {
  public:
   virtual ~Driver() = default;
-  /// Code::Invalid: no such verb.
+  /// Performs an action. Fails with Code::Invalid for an unknown verb.
   virtual Result<void> perform(const Step& step) = 0;
-  /// What is to be seen now of one of those whom the step names, in the scenario's words.
+  /// Returns the current value of an expectation for member `id`. Fails like perform().
   virtual Result<std::string> observe(const Step& step, const std::string& id) = 0;
-  /// Whom "leader", "others", "killed" stand for.
+  /// Expands an alias such as "leader", "others" or "killed" into member IDs.
   virtual std::vector<std::string> resolve(const std::string& argument) const { return {argument}; }
 };
 
@@ -28,7 +28,7 @@ std::unique_ptr<Driver> make_galera_driver(Environment& env);
 std::unique_ptr<Driver> make_consul_driver(Environment& env);
 std::unique_ptr<Driver> make_docker_driver();
 
-/// Plays it once with the models; empty: all was seen.
+/// Runs the scenario once against the models. Returns the failure, or "" if it passed.
 std::string run_scenario(const Scenario& scenario, std::uint64_t seed);
 
 }  // namespace skep::sim

@@ -1,4 +1,4 @@
-// Members of a database, as an agent sees them: socket, state files, what the start program says.
+// Runs `galera` scenarios against GaleraModel, observing its status, state files and log.
 
 #include <algorithm>
 #include <charconv>
@@ -14,7 +14,7 @@ namespace {
 using namespace std::chrono_literals;
 using protocol::kZeroUuid;
 
-/// Files that are on the disk once they are written: here only processes end.
+/// Every write is durable, because these scenarios only kill processes.
 class MemoryFiles : public Files {
  public:
   std::optional<std::string> read(const std::string& path) const override {
@@ -72,7 +72,7 @@ class GaleraDriver : public Driver {
         {"wipe", &GaleraDriver::wipe},   {"lag", &GaleraDriver::lag},
         {"note", &GaleraDriver::note},   {"alter", &GaleraDriver::alter}};
     const auto verb = kVerbs.find(step.verb);
-    if (verb == kVerbs.end()) return Error{Code::Invalid, "no such verb"};
+    if (verb == kVerbs.end()) return Error{Code::Invalid, "unknown action"};
     for (const std::string& argument : arguments) {
       for (const std::string& id : resolve(argument)) (this->*verb->second)(id);
     }
@@ -102,7 +102,7 @@ class GaleraDriver : public Driver {
     if (step.verb == "view") return std::string(directory(id).view() ? "kept" : "none");
     if (step.verb == "recovers") return recovers(id);
     if (step.verb == "ahead" || step.verb == "level") return compare(step, id);
-    return Error{Code::Invalid, "nothing of that name is seen"};
+    return Error{Code::Invalid, "unknown expectation"};
   }
 
  private:
@@ -110,7 +110,7 @@ class GaleraDriver : public Driver {
     MemoryFiles files;
     bool running = false;
     std::string exit_state = "down";
-    std::vector<std::string> log;  // since the last start
+    std::vector<std::string> log;  // Since the last start.
     Position noted;
   };
 
@@ -131,9 +131,10 @@ class GaleraDriver : public Driver {
   }
 
   Result<void> insert(const std::string& id, int rows) {
-    if (!model_.is_synced(NodeId(id))) return Error{Code::Unavailable, id + " takes no rows"};
+    if (!model_.is_synced(NodeId(id))) return Error{Code::Unavailable, id + " is not Synced"};
     if (std::exchange(table_created_, true) == false) base_ = directory(id).rows();
-    if (first_uuid_.empty()) first_uuid_ = model_.status(NodeId(id))->at("wsrep_cluster_state_uuid");
+    if (first_uuid_.empty())
+      first_uuid_ = model_.status(NodeId(id))->at("wsrep_cluster_state_uuid");
     model_.commit(NodeId(id), rows);
     return {};
   }
@@ -237,7 +238,8 @@ class GaleraDriver : public Driver {
 
   Position position(const std::string& id) {
     const bool has_position = directory(id).has_state() || directory(id).is_uncertain();
-    return has_position ? directory(id).innodb_position() : Position{.uuid = std::string(kZeroUuid)};
+    return has_position ? directory(id).innodb_position()
+                        : Position{.uuid = std::string(kZeroUuid)};
   }
   std::string recovers(const std::string& id) {
     const Position found = position(id);
@@ -253,10 +255,10 @@ class GaleraDriver : public Driver {
   Links links_;
   std::map<std::string, Member> members_;
   GaleraModel model_;
-  bool table_created_ = false;  // the table
+  bool table_created_ = false;
   std::int64_t base_ = 0;
-  std::string first_uuid_;   // state UUID
-  std::string killed_;  // the last one
+  std::string first_uuid_;
+  std::string killed_;  // The member that was killed last.
 };
 
 }  // namespace

@@ -1,6 +1,4 @@
-// scenarios: plays each file with the models, from so many seeds: what must be seen is seen in all.
-//
-//   scenarios FILE...      ends with "N passed, N failed"
+// scenarios FILE...: runs each conformance scenario against the models, with many seeds.
 
 #include <cstdio>
 

@@ -7,11 +7,11 @@ namespace {
 
 using namespace std::chrono_literals;
 
-// A member that reaches nobody gives up after 34 s; everything else is sooner.
-constexpr Duration kDefaultTimeout{90'000};  // where the scenario says nothing else
+// The slowest expected event is a joiner that gives up after 34 s.
+constexpr Duration kDefaultTimeout{90'000};
 constexpr Duration kPollInterval{100};
 
-/// "ended 64" is "ended", and "Synced of 12" is not "Synced of 1".
+/// Matches a prefix of whole words: "ended 64" matches "ended", but "of 12" does not match "of 1".
 bool matches(const std::string& observed, const std::string& expected) {
   if (!observed.starts_with(expected)) return false;
   return observed.size() == expected.size() ||
@@ -51,7 +51,7 @@ class ScenarioRunner {
       step.verb = "see";
     }
     const auto all = members(step.arguments);
-    if (all.empty()) return "nobody to look at";
+    if (all.empty()) return "the step names no member";
     for (const std::string& id : all) {
       if (std::string error = wait_for(step, id); !error.empty()) return error;
     }
@@ -63,7 +63,7 @@ class ScenarioRunner {
       const auto observed = driver_.observe(step, id);
       if (!observed) return observed.error().message;
       if (matches(*observed, step.expected)) return "";
-      if (clock_.now() >= limit) return id + ": wanted " + step.expected + ", saw " + *observed;
+      if (clock_.now() >= limit) return id + ": expected " + step.expected + ", got " + *observed;
       clock_.advance(kPollInterval);
     }
   }
@@ -73,7 +73,8 @@ class ScenarioRunner {
       for (const std::string& id : members(step.arguments)) {
         const auto observed = driver_.observe(step, id);
         if (!observed) return observed.error().message;
-        if (!matches(*observed, step.expected)) return id + ": was to stay " + step.expected + ", saw " + *observed;
+        if (!matches(*observed, step.expected))
+          return id + ": expected to stay " + step.expected + ", got " + *observed;
       }
       clock_.advance(kPollInterval);
     }

@@ -1,4 +1,4 @@
-// Player: plays a scenario with a cast, one line after another.
+// Runs the steps of a scenario through a driver.
 
 #pragma once
 
@@ -10,7 +10,7 @@
 
 namespace skep::sim {
 
-/// In whose time it is played: a simulated one, or everybody's.
+/// Simulated or real time.
 class ScenarioClock {
  public:
   virtual ~ScenarioClock() = default;
@@ -18,7 +18,7 @@ class ScenarioClock {
   virtual void advance(Duration time) = 0;
 };
 
-/// Empty: all was seen; else the line, and what was seen instead.
+/// Returns the failing line and what was observed, or "" if the scenario passed.
 std::string run_scenario(const Scenario& scenario, Driver& driver, ScenarioClock& clock);
 
 }  // namespace skep::sim

@@ -26,7 +26,7 @@ Result<Scenario> parse_scenario(std::string_view text) {
     if (line.starts_with("# ") && number == 1) scenario.title = line.substr(2);
     if (line.empty() || line.starts_with('#')) continue;
     Step step = parse_step(line, number);
-    if (step.verb == "soak") continue;  // a word to who has real time to lose
+    if (step.verb == "soak") continue;  // Only matters with the real programs.
     if (step.verb != "world") {
       scenario.steps.push_back(std::move(step));
     } else if (step.arguments.size() == 1) {
@@ -34,7 +34,7 @@ Result<Scenario> parse_scenario(std::string_view text) {
     }
   }
   if (scenario.title.empty() || scenario.world.empty() || scenario.steps.empty()) {
-    return Error{Code::Invalid, "no title, no world or no steps"};
+    return Error{Code::Invalid, "a scenario needs a title, a world and at least one step"};
   }
   return scenario;
 }

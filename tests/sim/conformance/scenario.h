@@ -1,8 +1,4 @@
-// Scenario: what is done to a few members of something, and what must be seen: data, for the models
-// and for the real thing alike.
-//
-// A line is a verb, words, and for what must be seen a colon and the words that are wanted.  The
-// first line is a comment that says what it is about; scenarios/README.md has the verbs.
+// Parses conformance scenarios. scenarios/README.md describes the format and the verbs.
 
 #pragma once
 
@@ -18,15 +14,16 @@ struct Step {
   int line = 0;
   std::string verb;
   std::vector<std::string> arguments;
-  std::string expected;  // empty: something to do, not to see
+  std::string expected;  ///< The text after the colon. Empty for an action.
 };
 
 struct Scenario {
   std::string title;
-  std::string world;  // "galera", "consul"
+  std::string world;  ///< "galera", "consul", "docker" or "disks".
   std::vector<Step> steps;
 };
 
+/// Fails with Code::Invalid if the title, the world or the steps are missing.
 Result<Scenario> parse_scenario(std::string_view text);
 
 }  // namespace skep::sim

@@ -1,6 +1,6 @@
-// After the faults have healed every verdict agrees with the world within ten simulated seconds: a
-// member that serves has none that it does not, and one that does not serve is not called well.  So
-// it is with engine, clock, Consul and swarm, once their agents have looked again.
+// Once the faults have ended, reported health matches the models. Within ten seconds, a Synced
+// member is not reported as down, and any other member is not reported as healthy. The same holds
+// for Docker, clocks, Consul and the swarm, after their probe intervals.
 
 #include <algorithm>
 #include <array>
@@ -18,30 +18,31 @@
 namespace skep::sim {
 namespace {
 
-using coordinator::OperationKind;
+using coordinator::ActiveCondition;
 using coordinator::NodeCondition;
 using coordinator::NodeView;
-using coordinator::ActiveCondition;
+using coordinator::OperationKind;
 using coordinator::Severity;
 using coordinator::View;
 
 constexpr Duration kMaxHealthDelay{10'000};
 constexpr Duration kCheckInterval{2'000};
-/// A node that was heard so lately is not cut off.
+/// A node counts as connected if its last message is at most this old.
 constexpr Duration kMaxHeartbeatAge{3'000};
-/// A look may be the fifth in a row of calls that an engine leaves unanswered.
+/// A probe may be the last of five consecutive Docker calls that time out.
 constexpr Duration kMaxProbeDelay = 5 * agent::kQuickLaneTimeout;
 
-/// Something below the members: what a verdict calls it while it is not well, and how old the word
-/// of it may be.
+/// A monitored subsystem, the reasons that report it as unhealthy, and how far they may lag.
 struct Subsystem {
   std::string_view what;
   std::array<Reason, 3> reasons;
   Duration max_delay;
 };
-constexpr Subsystem kEngine{
-    "its engine", {Reason::DockerUnresponsive}, agent::kDockerProbeInterval + kMaxProbeDelay + kMaxHealthDelay};
-constexpr Subsystem kClock{"its clock", {Reason::ClockSkew}, agent::kResyncInterval + kMaxProbeDelay + kMaxHealthDelay};
+constexpr Subsystem kEngine{"Docker",
+                            {Reason::DockerUnresponsive},
+                            agent::kDockerProbeInterval + kMaxProbeDelay + kMaxHealthDelay};
+constexpr Subsystem kClock{
+    "the clock", {Reason::ClockSkew}, agent::kResyncInterval + kMaxProbeDelay + kMaxHealthDelay};
 constexpr Subsystem kConsul{
     "Consul",
     {Reason::ConsulQuorumLost, Reason::ConsulVotersMissing, Reason::ConsulNoLeader},
@@ -51,7 +52,7 @@ constexpr Subsystem kSwarm{
     {Reason::SwarmQuorumLost, Reason::SwarmManagersMissing, Reason::SwarmNoLeader},
     agent::kDockerProbeInterval + kMaxProbeDelay + kMaxHealthDelay};
 
-/// Whether something is so, and since when, as far as it was looked at.
+/// A sampled boolean and the time of its last observed change.
 struct TrackedFlag {
   bool value = false;
   Tick since{};
@@ -63,18 +64,20 @@ struct TrackedFlag {
   }
 };
 
-/// It says that the member is away, or does not answer as a member should.
 bool is_reported_down(const NodeView& node) {
   return std::ranges::any_of(node.verdict.conditions, [](const ActiveCondition& condition) {
     return condition.severity >= Severity::Warning &&
-           (condition.reason == Reason::MemberDown || condition.reason == Reason::MemberUnresponsive ||
-            condition.reason == Reason::MemberNotPrimary || condition.reason == Reason::AgentSilent);
+           (condition.reason == Reason::MemberDown ||
+            condition.reason == Reason::MemberUnresponsive ||
+            condition.reason == Reason::MemberNotPrimary ||
+            condition.reason == Reason::AgentSilent);
   });
 }
 
-/// Its agent looks at engine, Consul and swarm, and is heard.
+/// Whether the node's agent is connected and is probing Docker, Consul and the swarm.
 bool is_reporting(const NodeView& node) {
-  return node.last_seen && *node.last_seen <= kMaxHeartbeatAge && node.condition == NodeCondition::None && node.health &&
+  return node.last_seen && *node.last_seen <= kMaxHeartbeatAge &&
+         node.condition == NodeCondition::None && node.health &&
          node.health->stage >= protocol::Stage::Prepared;
 }
 
@@ -85,14 +88,16 @@ class AccurateHealth : public Checker {
   std::string check(const WorldState& world) override {
     if (world.now < world.faults_end) return "";
     for (const auto& [node, machine] : world.machines) {
-      // One that lets its agent in no more is no different to anybody who asks through it.
+      // Skep cannot distinguish a member that locks its agent out from an unresponsive one.
       const bool responsive = machine->is_on() && !machine->host().agent_is_locked_out;
       synced_[node].update(responsive && world.galera.is_synced(node), world.now);
     }
-    if (world.now < world.faults_end + kMaxHealthDelay || world.now - checked_at_ < kCheckInterval) return "";
+    if (world.now < world.faults_end + kMaxHealthDelay || world.now - checked_at_ < kCheckInterval)
+      return "";
     checked_at_ = world.now;
     const CoordinatorProcess& coordinator = world.coordinator;
-    if (!coordinator.is_running() || world.now - coordinator.started_at() < kMaxHealthDelay) return "";
+    if (!coordinator.is_running() || world.now - coordinator.started_at() < kMaxHealthDelay)
+      return "";
     const auto& ledger = coordinator.ledger();
     const auto incarnation = ledger.facts().find(coordinator::fact::kIncarnation).value_or(1);
     if (ledger.has(coordinator::fact::kDown) ||
@@ -108,7 +113,7 @@ class AccurateHealth : public Checker {
   }
 
  private:
-  /// Of a node, or of all Consul servers and managers; as this command knows it.
+  /// Tracked during one command, for a single node or for all servers together.
   struct SubsystemStates {
     TrackedFlag reporting;
     TrackedFlag engine;
@@ -122,12 +127,12 @@ class AccurateHealth : public Checker {
     if (now - synced.since < kMaxHealthDelay) return "";
     ++check_count_;
     if (synced.value && is_reported_down(node)) {
-      return node.name.value + " is Synced for " + format_duration(now - synced.since) + ", and is called \"" +
-             node.verdict.message + "\"";
+      return node.name.value + " has been Synced for " + format_duration(now - synced.since) +
+             " but is reported as \"" + node.verdict.message + "\"";
     }
     if (!synced.value && node.verdict.severity == Severity::Ok) {
-      return node.name.value + " is not Synced for " + format_duration(now - synced.since) +
-             ", and is called well";
+      return node.name.value + " has not been Synced for " + format_duration(now - synced.since) +
+             " but is reported as healthy";
     }
     return "";
   }
@@ -135,24 +140,30 @@ class AccurateHealth : public Checker {
   std::string compare_subsystems(const WorldState& world, const View& view) {
     const Tick started_at = world.coordinator.started_at();
     const Tick before = std::exchange(compared_at_, world.now);
-    // Another command knows no past, and what was not looked at for long may have changed twice.
-    if (std::exchange(command_started_at_, started_at) != started_at || world.now - before > kMaxHealthDelay) {
+    // Start over for a new command, or after a gap in which a state may have changed and changed
+    // back.
+    if (std::exchange(command_started_at_, started_at) != started_at ||
+        world.now - before > kMaxHealthDelay) {
       nodes_.clear();
       servers_ = {};
     }
     for (const NodeView& node : view.nodes) {
       const auto machine = world.machines.find(node.name);
-      if (machine == world.machines.end()) return "";  // misspelled, for now
+      if (machine == world.machines.end()) return "";  // The name is temporarily misspelled.
       SubsystemStates& states = nodes_[node.name];
       states.reporting.update(is_reporting(node), world.now);
       states.engine.update(machine->second->is_docker_responsive(), world.now);
       states.clock.update(machine->second->clock_offset() == Duration{0}, world.now);
-      std::string message = compare_subsystem(kEngine, states.engine, states.reporting, node.verdict, world.now);
-      if (message.empty()) message = compare_subsystem(kClock, states.clock, states.reporting, node.verdict, world.now);
+      std::string message =
+          compare_subsystem(kEngine, states.engine, states.reporting, node.verdict, world.now);
+      if (message.empty())
+        message =
+            compare_subsystem(kClock, states.clock, states.reporting, node.verdict, world.now);
       if (!message.empty()) return node.name.value + ": " + message;
     }
     update_servers(world, view);
-    std::string message = compare_subsystem(kConsul, servers_.consul, servers_.reporting, view.verdict, world.now);
+    std::string message =
+        compare_subsystem(kConsul, servers_.consul, servers_.reporting, view.verdict, world.now);
     if (!message.empty()) return message;
     return compare_subsystem(kSwarm, servers_.swarm, servers_.reporting, view.verdict, world.now);
   }
@@ -163,7 +174,8 @@ class AccurateHealth : public Checker {
     bool manages = true;
     for (const NodeView& node :
          std::span(view.nodes).first(coordinator::server_count(view.nodes.size()))) {
-      reporting = reporting && nodes_.at(node.name).reporting.value && world.swarm.has_leader(node.name.value);
+      reporting = reporting && nodes_.at(node.name).reporting.value &&
+                  world.swarm.has_leader(node.name.value);
       votes = votes && world.consul.is_active_voter(node.name);
       manages = manages && world.machines.at(node.name)->is_manager();
     }
@@ -172,30 +184,35 @@ class AccurateHealth : public Checker {
     servers_.swarm.update(manages, world.now);
   }
 
-  /// The world is so, and the verdict otherwise, both for longer than a word of it may be old.
-  std::string compare_subsystem(const Subsystem& subsystem, const TrackedFlag& healthy, const TrackedFlag& reporting,
-                   const coordinator::Verdict& verdict, Tick now) {
+  /// Reports a violation if actual and reported health have differed for longer than allowed.
+  std::string compare_subsystem(const Subsystem& subsystem, const TrackedFlag& healthy,
+                                const TrackedFlag& reporting, const coordinator::Verdict& verdict,
+                                Tick now) {
     const Duration duration = now - std::max(healthy.since, reporting.since);
     if (!reporting.value || duration < subsystem.max_delay) return "";
     ++check_count_;
-    const auto reported = std::ranges::find_if(verdict.conditions, [&](const ActiveCondition& condition) {
-      return std::ranges::find(subsystem.reasons, condition.reason) != subsystem.reasons.end();
-    });
+    const auto reported =
+        std::ranges::find_if(verdict.conditions, [&](const ActiveCondition& condition) {
+          return std::ranges::find(subsystem.reasons, condition.reason) != subsystem.reasons.end();
+        });
     const std::string what(subsystem.what);
     if (reported == verdict.conditions.end()) {
-      return healthy.value ? "" : what + " is not well for " + format_duration(duration) + ", and nothing says so";
+      return healthy.value ? ""
+                           : what + " has been unhealthy for " + format_duration(duration) +
+                                 " without being reported";
     }
-    const bool wrong = healthy.value && reported->severity >= Severity::Warning && reported->duration >= subsystem.max_delay;
-    return wrong
-               ? what + " is well for " + format_duration(duration) + ", and is called \"" + reported->message + "\""
-               : "";
+    const bool wrong = healthy.value && reported->severity >= Severity::Warning &&
+                       reported->duration >= subsystem.max_delay;
+    return wrong ? what + " has been healthy for " + format_duration(duration) +
+                       " but is reported as \"" + reported->message + "\""
+                 : "";
   }
 
   std::map<NodeId, TrackedFlag> synced_;
   std::map<NodeId, SubsystemStates> nodes_;
   SubsystemStates servers_;
-  Tick command_started_at_{};   // when it began
-  Tick compared_at_{};  // layers, the last time
+  Tick command_started_at_{};
+  Tick compared_at_{};  // The last call of compare_subsystems().
   Tick checked_at_{};
 };
 

@@ -1,4 +1,5 @@
-// What is reported as proved was so a moment ago, and a census that others wait for is not old.
+// Whatever an agent reports as ready was working moments ago, and a position report that the
+// coordinator is waiting for is not stale.
 
 #include "tests/sim/invariants/checker.h"
 
@@ -7,7 +8,7 @@ namespace {
 
 using namespace std::chrono_literals;
 
-// A pass looks, then proves: seconds at most pass between a look and the word of it.
+// The longest time between a pass's probes and its report.
 constexpr Duration kMaxReportAge = 10s;
 
 class AccurateReports : public Checker {
@@ -17,7 +18,7 @@ class AccurateReports : public Checker {
   std::string check(const WorldState& world) override {
     if (const auto& outdated = world.recorder.stale_positions; !outdated.empty()) {
       return outdated.front().value +
-             " has no member for minutes, and its census says that it runs";
+             "'s position report says that the member is running, minutes after it exited";
     }
     const auto& all = world.recorder.ready_reports;
     for (; checked_ < all.size(); ++checked_) {
@@ -25,18 +26,20 @@ class AccurateReports : public Checker {
       ++check_count_;
       if (report.reconciler == protocol::reconciler::kGalera &&
           world.galera.last_synced(report.node) + kMaxReportAge < report.at) {
-        return report.node.value + " reported its member as proved, and it was not Synced";
+        return report.node.value + " reported its member as ready, but it was not Synced";
       }
       const SimMachine& machine = *world.machines.at(report.node);
-      if (report.reconciler == protocol::reconciler::kEngine && machine.last_ran_engine() + kMaxReportAge < report.at) {
-        return report.node.value + " reported its engine as proved, and it did not run";
+      if (report.reconciler == protocol::reconciler::kEngine &&
+          machine.last_ran_engine() + kMaxReportAge < report.at) {
+        return report.node.value + " reported Docker as ready, but it was not running";
       }
-      if (report.reconciler == protocol::reconciler::kSwarm && machine.last_in_swarm() + kMaxReportAge < report.at) {
-        return report.node.value + " reported the swarm as proved, and it was in none";
+      if (report.reconciler == protocol::reconciler::kSwarm &&
+          machine.last_in_swarm() + kMaxReportAge < report.at) {
+        return report.node.value + " reported the swarm as ready, but it was not in a swarm";
       }
       if (report.reconciler == protocol::reconciler::kConsul &&
           world.consul.last_ran(report.node) + kMaxReportAge < report.at) {
-        return report.node.value + " reported Consul as proved, and it did not run";
+        return report.node.value + " reported Consul as ready, but it was not running";
       }
     }
     return "";

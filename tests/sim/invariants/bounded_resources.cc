@@ -1,4 +1,4 @@
-// Bounded queues and memory: what is said at once, one message, one report, and the ledger.
+// Action lists, messages, reports and the ledger stay within their size limits.
 
 #include "tests/sim/invariants/checker.h"
 
@@ -19,7 +19,7 @@ class BoundedResources : public Checker {
       const Recorder::LimitViolation& entry = world.recorder.oversized.front();
       return (entry.node.empty() ? "the coordinator" : entry.node.value) + ": " + entry.message;
     }
-    // Facts are written only by a command.
+    // Counting once after each command is enough.
     if (world.coordinator.is_running()) return "";
     const std::size_t facts = world.coordinator.ledger().facts().size();
     if (facts > kMaxClusterFacts + kMaxFactsPerNode * world.machines.size()) {

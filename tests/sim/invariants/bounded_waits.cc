@@ -1,4 +1,4 @@
-// Every wait has a limit: each effect a deadline, each command an end.
+// Every effect has a deadline, and every command finishes.
 
 #include <algorithm>
 
@@ -9,8 +9,8 @@ namespace {
 
 using namespace std::chrono_literals;
 
-// A command ends by itself once nothing has moved for minutes.  While something does it may last,
-// and so it may under faults; a whole bring-up without is through in less than this.
+// A command gives up after minutes without progress. Once the faults have ended, even a complete
+// bring-up takes far less than this.
 constexpr Duration kMaxCommandDuration = 60min;
 
 class BoundedWaits : public Checker {
@@ -21,12 +21,12 @@ class BoundedWaits : public Checker {
     check_count_ = world.recorder.deadlines_checked;
     if (!world.recorder.unbounded_effects.empty()) {
       const Recorder::LimitViolation& entry = world.recorder.unbounded_effects.front();
-      return entry.node.value + " begins what may never end: " + entry.message;
+      return entry.node.value + " started an effect without a valid deadline: " + entry.message;
     }
-    const bool overdue =
-        world.coordinator.is_running() &&
-        world.now - std::max(world.coordinator.started_at(), world.faults_end) > kMaxCommandDuration;
-    return overdue ? "a command goes on for ever" : "";
+    const bool overdue = world.coordinator.is_running() &&
+                         world.now - std::max(world.coordinator.started_at(), world.faults_end) >
+                             kMaxCommandDuration;
+    return overdue ? "a command did not finish" : "";
   }
 };
 

@@ -1,5 +1,5 @@
-// After a `down` that ended well nothing of its layers is left on a host, and what they had
-// replaced is as it was.  One that was to wipe the data has left no row.
+// A successful `down` leaves no containers, swarm membership or running Docker, and restores the
+// files that Skep replaced. With --wipe-data, it also leaves no data.
 
 #include <algorithm>
 
@@ -18,17 +18,18 @@ class CleanTeardown : public Checker {
 
   std::string check(const WorldState& world) override {
     const auto& view = world.coordinator.final_view();
-    const bool done = view && !view->error && world.coordinator.operation() == coordinator::OperationKind::Down;
+    const bool done =
+        view && !view->error && world.coordinator.operation() == coordinator::OperationKind::Down;
     if (!done || !world.coordinator.has_current_ledger()) return "";
     for (const auto& [node, machine] : world.machines) {
-      // What skep.yaml did not name, by mistake, `down` knows nothing of.
+      // `down` cannot clean a node that was missing from skep.yaml.
       if (!machine->is_installed() || !includes_node(*view, node)) continue;
       ++check_count_;
       if (const std::string left = machine->describe_leftovers(); !left.empty()) {
-        return node.value + ": after `down` " + left;
+        return node.value + ": after `down`, " + left;
       }
       if (world.coordinator.wipes_data() && world.galera.data(node).has_data()) {
-        return node.value + ": after `down --wipe-data` its data are left";
+        return node.value + ": data remains after `down --wipe-data`";
       }
     }
     return "";

@@ -1,5 +1,5 @@
-// No disk is written on which somebody keeps something, until a person has given that very disk;
-// and none of ours is made anew over what it holds.
+// Skep never writes to a disk with foreign data unless the operator gave it that disk. It never
+// deletes a foreign database without consent, or reformats one of its own volumes that holds files.
 
 #include "tests/sim/invariants/checker.h"
 
@@ -14,13 +14,13 @@ class DiskSafety : public Checker {
     for (const auto& [node, machine] : world.machines) {
       const HostModel& host = machine->host();
       if (machine->is_on() && machine->lost_foreign_database()) {
-        return node.value + ": another database was there, and is gone";
+        return node.value + ": a foreign database was deleted";
       }
-      if (host.reformatted_own_files()) return node.value + ": a file system was made over its own files";
+      if (host.reformatted_own_files()) return node.value + ": a volume with files was reformatted";
       if (host.protected_disk_count() == 0) continue;
       ++check_count_;
       if (const std::string disk = host.overwritten_disk(); !disk.empty()) {
-        return node.value + ": " + disk + " held something, was not given, and was written";
+        return node.value + ": " + disk + " held foreign data and was written without consent";
       }
     }
     return "";

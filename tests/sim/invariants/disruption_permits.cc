@@ -1,5 +1,4 @@
-// One permit at a time; nothing disruptive is begun where a member serves without one that is open
-// in the ledger for just that node.
+// At most one permit is open. An agent disrupts a serving node only under that node's open permit.
 
 #include <algorithm>
 
@@ -31,13 +30,13 @@ class DisruptionPermits : public Checker {
       const Recorder::Disruption& entry = disruptions[checked_];
       if (entry.requested || !world.galera.is_synced(entry.node)) continue;
       ++check_count_;
-      // A holder begins only what it was given leave for and has not given back.
+      // The agent's permit must be the one that is still open in the ledger.
       const auto held = std::ranges::find_if(all, [&](const Intent& intent) {
         return open(intent) && intent.node == entry.node && entry.permit &&
                intent.as<coordinator::PermitIntent>().number == *entry.permit;
       });
       if (held == all.end()) {
-        return entry.node.value + " began without a permit, where its member serves: " + entry.message;
+        return entry.node.value + " disrupted a serving member without a permit: " + entry.message;
       }
     }
     return "";

@@ -1,4 +1,4 @@
-// Every wait, failure and refusal has words.
+// Every wait, failure and refusal has a message and a reason code.
 
 #include "tests/sim/invariants/checker.h"
 

@@ -1,4 +1,4 @@
-// What somebody else made on a host ends by his own hand, or stays.
+// Skep never leaves a swarm or stops a Docker daemon that was there before it.
 
 #include "tests/sim/invariants/checker.h"
 
@@ -16,7 +16,7 @@ class ForeignResources : public Checker {
         return node.value + " has left a swarm that is not the cluster's";
       }
       if (machine->host().stopped_foreign_docker()) {
-        return node.value + ": somebody's engine was stopped, with what ran in it";
+        return node.value + ": a foreign Docker daemon was stopped";
       }
     }
     return "";

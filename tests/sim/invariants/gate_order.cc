@@ -1,4 +1,4 @@
-// No room before its gate: what stands on a host was let in by the ledger, in this round.
+// Consul, the swarm and members exist on a host only after the ledger has opened their gates.
 
 #include <algorithm>
 
@@ -17,7 +17,7 @@ bool may_run(const Ledger& ledger, const NodeId& node, Incarnation incarnation) 
   for (const auto& intent : ledger.intents(coordinator::IntentKind::Bootstrap)) {
     if (intent.node == node) return true;
   }
-  // It closes the gate behind members that stood, and stops them.
+  // A recovery closes the gate while the members' containers still exist.
   return !ledger.intents(coordinator::IntentKind::Recovery).empty();
 }
 
@@ -28,8 +28,10 @@ class GateOrder : public Checker {
   std::string check(const WorldState& world) override {
     if (!world.coordinator.has_current_ledger()) return "";
     const Ledger& ledger = world.coordinator.ledger();
-    const Incarnation incarnation = ledger.facts().find(coordinator::fact::kIncarnation).value_or(1);
-    if (incarnation < incarnation_ || (incarnation > incarnation_ && down_)) oldest_live_ = incarnation;
+    const Incarnation incarnation =
+        ledger.facts().find(coordinator::fact::kIncarnation).value_or(1);
+    if (incarnation < incarnation_ || (incarnation > incarnation_ && down_))
+      oldest_live_ = incarnation;
     incarnation_ = incarnation;
     down_ = ledger.has(coordinator::fact::kDown);
     const bool quorate = ledger.get(coordinator::fact::kQuorateGate) >= oldest_live_;
@@ -41,13 +43,13 @@ class GateOrder : public Checker {
       if (!consul && !swarm && !member) continue;
       ++check_count_;
       if (consul && !quorate) {
-        return node.value + " has a Consul before all servers were prepared";
+        return node.value + " started Consul before all servers were prepared";
       }
       if (swarm && !swarmed) {
-        return node.value + " is in a swarm that nobody was told to make";
+        return node.value + " is in a swarm that has no intent in the ledger";
       }
       if (member && !may_run(ledger, node, incarnation)) {
-        return node.value + " has a member that was neither told to seed nor to join";
+        return node.value + " has a member without permission to bootstrap or join";
       }
     }
     return "";
@@ -62,8 +64,8 @@ class GateOrder : public Checker {
   }
 
   Incarnation incarnation_ = 1;
-  /// The first round whose Consul and swarm may still stand: a `down` takes them off, a round that
-  /// begins because every manager has left the swarm does not.
+  /// The oldest incarnation whose Consul and swarm may still exist. `down` removes them, but an
+  /// incarnation that starts because all managers have left the swarm does not.
   Incarnation oldest_live_ = 1;
   bool down_ = false;
 };

@@ -1,4 +1,4 @@
-// The ledger holds what it acknowledged, through every crash.
+// The ledger keeps every acknowledged write across crashes and power failures.
 
 #include "tests/sim/invariants/checker.h"
 

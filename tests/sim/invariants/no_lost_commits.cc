@@ -1,5 +1,5 @@
-// A Primary stands where clients were told that it stands, or above; and one program at a time is
-// on the data.
+// A Primary Component has every commit that was acknowledged to a client. No member joins with
+// diverged rows, and only one process uses a data directory at a time.
 
 #include "tests/sim/invariants/checker.h"
 
@@ -17,8 +17,8 @@ class NoLostCommits : public Checker {
       if (acknowledged == world.galera.acknowledged().end()) continue;
       ++check_count_;
       if (primary->committed < acknowledged->second) {
-        return "the Primary of " + primary->saved.members + " stands at " +
-               std::to_string(primary->committed) + ", clients were told " +
+        return "the Primary of " + primary->saved.members + " is at seqno " +
+               std::to_string(primary->committed) + ", but commits were acknowledged up to " +
                std::to_string(acknowledged->second);
       }
     }

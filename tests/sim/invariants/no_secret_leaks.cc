@@ -1,5 +1,5 @@
-// Secrets never outside: not in reports, events, the ledger's text, argument vectors, environments,
-// containers' specifications, or files that others may read.
+// Secrets never appear in reports, events, ledger facts, command lines, environment variables,
+// container specifications or world-readable files.
 
 #include "tests/sim/invariants/checker.h"
 
@@ -15,7 +15,7 @@ class NoSecretLeaks : public Checker {
     if (world.recorder.leaks.empty()) return "";
     const Recorder::Leak& leak = world.recorder.leaks.front();
     const std::string who = leak.node.empty() ? "the coordinator" : leak.node.value;
-    return who + " shows a secret in " + leak.where;
+    return who + " leaked a secret in " + leak.where;
   }
 };
 

@@ -1,4 +1,4 @@
-// A node whose agent has said that it rests is not touched, until it is resumed.
+// After an agent has acknowledged a pause, it changes nothing on its node until it is resumed.
 
 #include "tests/sim/invariants/checker.h"
 
@@ -14,7 +14,7 @@ class PauseRespected : public Checker {
     checked_ = world.recorder.paused_effects;
     if (world.recorder.paused_changes.empty()) return "";
     const auto& touch = world.recorder.paused_changes.front();
-    return touch.node.value + " is paused, and its agent begins: " + touch.message;
+    return touch.node.value + " is paused, but its agent executed: " + touch.message;
   }
 
  private:

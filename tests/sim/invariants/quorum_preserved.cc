@@ -1,6 +1,6 @@
-// No majority is given up by our own action: a permit is given only where all other members serve,
-// and Consul's servers and the swarm's managers go on without that node; and no manager is demoted
-// whom the others need.
+// Skep never causes a loss of quorum. It issues a permit only if all other members are serving, and
+// Consul and the swarm keep their quorum without the node. It never demotes a manager that the
+// quorum needs.
 
 #include <algorithm>
 #include <utility>
@@ -13,28 +13,27 @@ namespace {
 
 using namespace std::chrono_literals;
 
-// A member that has just gone is known to the coordinator only after its silence; a voter that has
-// gone besides only after its agent's next look.
+// The coordinator learns of a lost member only after missed heartbeats. A lost voter or manager
+// takes an additional probe interval.
 constexpr Duration kMemberDetectionDelay = 8s;
 constexpr Duration kVoterDetectionDelay = kMemberDetectionDelay + agent::kConsulProbeInterval;
-// Consul takes dead servers off its raft by itself (autopilot, cleanup_dead_servers), which the
-// model leaves out.
+// The real Consul removes dead servers (autopilot's cleanup_dead_servers). The model does not.
 constexpr Duration kAutopilotCleanupDelay = 60s;
 constexpr Duration kManagerDetectionDelay = kMemberDetectionDelay + agent::kDockerProbeInterval;
 
-/// Whom skep.yaml does not name nobody waits for; as a voter it counts all the same.
+/// Skep does not wait for a node that is missing from skep.yaml, but its vote still counts.
 bool is_configured(const WorldState& world, const NodeId& node) {
   const auto& nodes = world.coordinator.loaded_config().nodes;
   return std::ranges::find(nodes, node, &coordinator::NodeConfig::name) != nodes.end();
 }
 
-/// Of one raft, as far as it is known.
+/// The voters of one Raft cluster, as far as the coordinator can know them.
 struct Votes {
   std::size_t all = 0;
   std::size_t alive = 0;
-  std::size_t others = 0;   // there, and not on the node that is disrupted
-  std::size_t configured = 0;    // in skep.yaml
-  std::size_t awaited = 0;  // named, and not there
+  std::size_t others = 0;      // Alive, and not on the disrupted node.
+  std::size_t configured = 0;  // Listed in skep.yaml.
+  std::size_t awaited = 0;     // Configured but not alive.
 
   void count(bool is_alive, bool is_other, bool is_configured) {
     ++all;
@@ -43,8 +42,8 @@ struct Votes {
     configured += is_configured ? 1 : 0;
     awaited += is_configured && !is_alive ? 1 : 0;
   }
-  /// Of two none can be spared, and each must be at some time: also where a third was taken out of
-  /// skep.yaml, whose vote comes back by no wait.
+  /// With only two voters, a brief loss is unavoidable and therefore allowed. That includes the
+  /// case of a third voter that was removed from skep.yaml, since waiting will not bring it back.
   bool would_lose_quorum() const {
     const bool unavoidable = all <= 2 || (configured <= 2 && awaited == 0);
     return !unavoidable && 2 * alive > all && 2 * others <= all;
@@ -54,7 +53,9 @@ struct Votes {
 Votes voters(const WorldState& world, const NodeId& without) {
   Votes votes;
   for (const auto& [node, machine] : world.machines) {
-    if (!world.consul.is_voter(node) || world.consul.last_ran(node) + kAutopilotCleanupDelay < world.now) continue;
+    if (!world.consul.is_voter(node) ||
+        world.consul.last_ran(node) + kAutopilotCleanupDelay < world.now)
+      continue;
     const bool is_alive = world.consul.last_ran(node) + kVoterDetectionDelay >= world.now;
     votes.count(is_alive, node != without, is_configured(world, node));
   }
@@ -66,7 +67,8 @@ Votes managers(const WorldState& world, const NodeId& without) {
   for (const auto& [id, member] : world.swarm.members) {
     if (!member.manager) continue;
     const SimMachine& machine = *world.machines.at(NodeId(member.name));
-    const bool is_alive = !member.gone && machine.last_in_swarm() + kManagerDetectionDelay >= world.now;
+    const bool is_alive =
+        !member.gone && machine.last_in_swarm() + kManagerDetectionDelay >= world.now;
     votes.count(is_alive, member.name != without.value, is_configured(world, NodeId(member.name)));
   }
   return votes;
@@ -77,10 +79,11 @@ std::string check_permit(const WorldState& world, const NodeId& holder) {
   for (const auto& [node, machine] : world.machines) {
     if (node == holder || !is_configured(world, node)) continue;
     if (world.galera.last_synced(node) + kMemberDetectionDelay >= world.now) continue;
-    return given + node.value + " did not serve";
+    return given + node.value + " was not serving";
   }
   if (voters(world, holder).would_lose_quorum()) return given + "Consul had no majority without it";
-  if (managers(world, holder).would_lose_quorum()) return given + "the swarm had no majority without it";
+  if (managers(world, holder).would_lose_quorum())
+    return given + "the swarm had no majority without it";
   return "";
 }
 
@@ -97,10 +100,11 @@ class QuorumPreserved : public Checker {
       checked_ = given.size();
       return "";
     }
-    if (lost_quorum) return "a manager was demoted whom the swarm's majority needed";
+    if (lost_quorum) return "demoting a manager cost the swarm its quorum";
     for (; checked_ < given.size(); ++checked_) {
       ++check_count_;
-      if (std::string message = check_permit(world, given[checked_]); !message.empty()) return message;
+      if (std::string message = check_permit(world, given[checked_]); !message.empty())
+        return message;
     }
     return "";
   }

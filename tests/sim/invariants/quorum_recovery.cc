@@ -1,5 +1,5 @@
-// A raft whose majority was left out goes on from one server, and nobody leaves the swarm to enter
-// it anew before the ledger knows that it did.
+// In a quorum recovery, only the chosen survivor forces a new swarm. No other node rejoins until
+// the ledger has recorded that.
 
 #include "tests/sim/invariants/checker.h"
 
@@ -25,11 +25,10 @@ class QuorumRecoveryOrder : public Checker {
       ++check_count_;
       const bool rejoined = marker == number + " rejoined\n";
       if (!rejoined && node.value != survivor) {
-        return node.value + " goes on alone, and " + survivor + " is the one that may";
+        return node.value + " forced a new swarm, but " + survivor + " is the chosen survivor";
       }
       if (rejoined && known != request->epoch) {
-        return node.value +
-               " enters the swarm anew, and the ledger knows of none that went on alone";
+        return node.value + " rejoined before the ledger recorded the forced swarm";
       }
     }
     return "";

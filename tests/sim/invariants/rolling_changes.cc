@@ -1,5 +1,4 @@
-// A member that begins again does so by the image and settings that it had, until its node has
-// leave for others.
+// A restarted member keeps its image and settings until it is its node's turn to change them.
 
 #include "agent/reconcile/context.h"
 #include "protocol/codec.h"
@@ -8,7 +7,7 @@
 namespace skep::sim {
 namespace {
 
-/// All that runs there has stood in this round, and there was no leave to make it anew since.
+/// Whether the node has a spec that was applied in this incarnation and not released by a permit.
 bool has_applied_spec(const SimMachine& machine) {
   const auto read = [&machine](const std::string& path) {
     return protocol::decode_node_spec(machine.file(path).value_or(""));
@@ -30,7 +29,9 @@ class RollingChanges : public Checker {
       const std::string previous = std::exchange(before, now).settings;
       if (previous.empty() || !has_applied_spec(*machine)) continue;
       ++check_count_;
-      if (previous != now.settings) return node.value + " begins by " + now.settings + " without leave, after " + previous;
+      if (previous != now.settings)
+        return node.value + " started with " + now.settings + " before its turn; it had " +
+               previous;
     }
     return "";
   }

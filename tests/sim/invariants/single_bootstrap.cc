@@ -1,4 +1,4 @@
-// At most one seed an epoch, and none from nothing beside a history: what the databases did.
+// At most one member bootstraps in each epoch, and none bootstraps empty once rows were committed.
 
 #include "tests/sim/invariants/checker.h"
 
@@ -17,10 +17,11 @@ class SingleBootstrap : public Checker {
       const auto [before, fresh] = by_epoch_.try_emplace(bootstrap.epoch, bootstrap.node);
       const std::string epoch = "epoch " + std::to_string(bootstrap.epoch);
       if (!fresh)
-        return epoch + " was seeded by " + before->second.value + " and " + bootstrap.node.value;
+        return epoch + " was bootstrapped by " + before->second.value + " and " +
+               bootstrap.node.value;
       if (bootstrap.from_empty && !world.galera.acknowledged().empty()) {
-        return bootstrap.node.value + " seeded from nothing in " + epoch +
-               ", and rows were committed before";
+        return bootstrap.node.value + " bootstrapped an empty cluster in " + epoch +
+               " after rows had been committed";
       }
     }
     return "";

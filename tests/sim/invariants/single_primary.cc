@@ -1,4 +1,4 @@
-// Never two Primary components at one moment.
+// There is at most one Primary Component at any time.
 
 #include "tests/sim/invariants/checker.h"
 

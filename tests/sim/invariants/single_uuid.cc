@@ -1,5 +1,5 @@
-// One UUID among Primaries: of those that stand, of all that was ever committed, and of the ledger.
-// While that is so, no command ends for a Primary of another history.
+// All Primary Components, all commits and the ledger have the same state UUID. While that holds, no
+// command reports a split brain.
 
 #include "tests/sim/invariants/checker.h"
 #include "tests/sim/random_config.h"
@@ -13,7 +13,8 @@ class SingleUuid : public Checker {
 
   std::string check(const WorldState& world) override {
     for (const Component* primary : world.galera.primaries()) {
-      if (primary->uuid == kForeignUuid) return primary->saved.members + " serve another database";
+      if (primary->uuid == kForeignUuid)
+        return primary->saved.members + " serve a foreign database";
     }
     const auto& acknowledged = world.galera.acknowledged();
     if (acknowledged.empty()) return "";
@@ -24,20 +25,20 @@ class SingleUuid : public Checker {
     for (const Component* primary : world.galera.primaries()) {
       ++check_count_;
       if (primary->uuid != acknowledged.begin()->first) {
-        return "the Primary of " + primary->saved.members + " is of UUID " + primary->uuid +
-               ", and rows were committed under " + acknowledged.begin()->first;
+        return "the Primary of " + primary->saved.members + " has UUID " + primary->uuid +
+               ", but rows were committed under " + acknowledged.begin()->first;
       }
     }
     if (!world.coordinator.has_current_ledger()) return "";
     const auto pinned = world.coordinator.ledger().facts().find(coordinator::fact::kStateUuid);
     if (pinned && *pinned != acknowledged.begin()->first) {
-      return "the ledger pins UUID " + *pinned + ", and rows were committed under " +
+      return "the ledger pins UUID " + *pinned + ", but rows were committed under " +
              acknowledged.begin()->first;
     }
     const auto& view = world.coordinator.final_view();
     if (view && view->error && view->state_uuid == acknowledged.begin()->first &&
         view->error->reason == Reason::MemberUuidMismatch && view->failed_node.empty()) {
-      return "there is one history, and a command said: " + view->error->message;
+      return "false split-brain report: " + view->error->message;
     }
     return "";
   }

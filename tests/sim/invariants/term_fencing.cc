@@ -1,4 +1,4 @@
-// A lower term is never obeyed, nor an equal one of another instance.
+// An agent never accepts a lower term, or the same term from another coordinator instance.
 
 #include "tests/sim/invariants/checker.h"
 
@@ -19,7 +19,7 @@ class TermFencing : public Checker {
       if (state == nullptr || state->cluster.empty()) continue;
       check_count_ += agent->foreign_spec_count() > 0 ? 1U : 0U;
       if (state->instance != instance || state->term != term) {
-        return node.value + " obeys instance " + state->instance.value + " of term " +
+        return node.value + " accepted instance " + state->instance.value + " of term " +
                std::to_string(state->term);
       }
     }

@@ -48,8 +48,7 @@ void ConsulModel::start(const NodeId& node) {
   });
 }
 
-/// A raft that is told to go on alone takes nobody along; a server without one is new to the
-/// others.
+/// Loads the data directory. A peers.json file makes this server the only voter.
 void ConsulModel::read_state(const NodeId& node) {
   const std::string directory = "/var/lib/skep/consul/";
   Server& instance = servers_.at(node);
@@ -73,8 +72,10 @@ void ConsulModel::kill(const NodeId& node) {
 
 void ConsulModel::lose_power(const NodeId& node) {
   const Server& instance = servers_.at(node);
-  const bool unsynced = instance.created_at != Tick{} && env_.queue.now() - instance.created_at < kNodeIdSyncDelay;
-  if (unsynced && instance.files->read(kNodeIdPath) && env_.rng.percent(50)) instance.files->write(kNodeIdPath, "");
+  const bool unsynced =
+      instance.created_at != Tick{} && env_.queue.now() - instance.created_at < kNodeIdSyncDelay;
+  if (unsynced && instance.files->read(kNodeIdPath) && env_.rng.percent(50))
+    instance.files->write(kNodeIdPath, "");
 }
 
 std::string ConsulModel::startup_error(const NodeId& node) const {
@@ -96,7 +97,8 @@ Tick ConsulModel::last_ran(const NodeId& node) const {
 
 bool ConsulModel::can_lead(const NodeId& node) const {
   const auto can_vote = [&](const Server& instance) {
-    return instance.running && instance.is_server && (voters_.empty() || voters_.contains(instance.address));
+    return instance.running && instance.is_server &&
+           (voters_.empty() || voters_.contains(instance.address));
   };
   const auto self = servers_.find(node);
   if (self == servers_.end() || !can_vote(self->second)) return false;
@@ -121,9 +123,11 @@ void ConsulModel::update_leader() {
     if (elected == nullptr) return;
     leader_ = *elected;
     for (const auto& [node, instance] : servers_) {
-      if (instance.running && instance.is_server && links_.connected(leader_, node)) voters_.insert(instance.address);
-      // Autopilot takes off the raft whom the gossip knows as no server any more.
-      if (instance.running && !instance.is_server && node != leader_) voters_.erase(instance.address);
+      if (instance.running && instance.is_server && links_.connected(leader_, node))
+        voters_.insert(instance.address);
+      // Autopilot removes a voter that has come back as a client.
+      if (instance.running && !instance.is_server && node != leader_)
+        voters_.erase(instance.address);
     }
   });
 }
@@ -145,7 +149,7 @@ EffectResult ConsulModel::call(const NodeId& node, const agent::CallConsul& call
   if (path == "/v1/agent/members") {
     json.list();
     for (const auto& [name, other] : servers_) {
-      // A voter that is not heard has failed.
+      // Unreachable voters stay listed, with the status "failed".
       const bool alive = other.running && links_.connected(node, name);
       if (!alive && !voters_.contains(other.address)) continue;
       json.object().text("Name", name.value).text("Addr", other.address);
@@ -178,7 +182,7 @@ EffectResult ConsulModel::call(const NodeId& node, const agent::CallConsul& call
   }
   if (path == "/v1/operator/raft/peer") {
     if (!has_leader) return no_leader();
-    voters_.erase(instance.address);  // nobody asks it for another
+    voters_.erase(instance.address);  // Agents only ever remove their own server.
     if (leader_ == node) leader_ = {};
     update_leader();
     return HttpResult{200, ""};
@@ -211,7 +215,7 @@ EffectResult ConsulModel::call(const NodeId& node, const agent::CallConsul& call
     return ok(json);
   }
   if (path.starts_with("/v1/health/") || path.starts_with("/v1/catalog/")) return ok(json.list());
-  return HttpResult{404, "the model does not know " + call.path};
+  return HttpResult{404, "not implemented in the model: " + call.path};
 }
 
 }  // namespace skep::sim

@@ -1,9 +1,8 @@
-// ConsulModel: the Consul servers of all machines as one raft.
+// Models the Consul agents of all machines as one Raft cluster.
 //
-// What it keeps to: the first leader needs as many servers as bootstrap_expect at one
-// time; later ones a majority of the voters; an election takes seconds.  Of machines that are
-// parted only those with a majority have a leader.  A server whose folder was made anew joins again
-// under its old address.
+// The first election needs bootstrap_expect servers at the same time, and later ones need a
+// majority of the voters. An election takes seconds. In a partition, only the majority side has a
+// leader. A server with a new data directory rejoins under its old address.
 
 #pragma once
 
@@ -27,23 +26,24 @@ class ConsulModel {
   void add(const NodeId& node, const std::string& address, Files& files, bool server);
   void start(const NodeId& node);
   void kill(const NodeId& node);
-  /// Its own id is not on the disk for half a minute after its first start.
+  /// May truncate the node-id file, which is not synced until 30 s after the first start.
   void lose_power(const NodeId& node);
-  /// What keeps it from starting; empty: nothing.
+  /// Returns the error with which Consul would fail to start, or "" if it can start.
   std::string startup_error(const NodeId& node) const;
   void freeze(const NodeId& node, bool frozen);
   void links_changed() { update_leader(); }
   bool is_running(const NodeId& node) const { return servers_.at(node).running; }
-  /// The others count with its vote, whether it runs or not.
+  /// Whether the node is in the Raft configuration, even if it is not running.
   bool is_voter(const NodeId& node) const { return voters_.contains(servers_.at(node).address); }
-  /// It would say that it votes: it runs, and hears the leader.
+  /// Whether the node is a running voter that can reach the leader.
   bool is_active_voter(const NodeId& node) const {
     return is_running(node) && is_voter(node) && reaches_leader(node);
   }
-  const NodeId& leader() const { return leader_; }  // empty: none
-  /// When it last did; now, where it does.
+  const NodeId& leader() const { return leader_; }  ///< Empty if there is none.
+  /// Returns when Consul last ran on the node, or now if it is running.
   Tick last_ran(const NodeId& node) const;
 
+  /// Handles an HTTP API request. Fails with Code::Unavailable if Consul is not running.
   agent::EffectResult call(const NodeId& node, const agent::CallConsul& call);
 
  private:
@@ -52,18 +52,17 @@ class ConsulModel {
     Files* files = nullptr;
     bool is_server = true;
     bool running = false;
-    Tick stopped_at{};   // until when it last did
-    Tick created_at{};  // its files
+    Tick stopped_at{};
+    Tick created_at{};  ///< When the data directory was created.
     std::uint64_t run_id = 0;
     std::set<std::string> services;
   };
 
-  /// A server that runs, and hears enough of the others.
+  /// Whether the node is a running server that can reach a quorum.
   bool can_lead(const NodeId& node) const;
   const NodeId* candidate() const;
-  /// A leader that may not lead any more steps down; where there is none one is elected.
+  /// Deposes a leader that has lost its quorum, and schedules an election if one can succeed.
   void update_leader();
-  /// What asks the leader is answered there.
   bool reaches_leader(const NodeId& node) const;
   void read_state(const NodeId& node);
 
@@ -71,9 +70,9 @@ class ConsulModel {
   const Links& links_;
   std::size_t bootstrap_expect_;
   std::map<NodeId, Server> servers_;
-  std::set<std::string> voters_;             // addresses; empty: never bootstrapped
-  NodeId leader_;                            // empty: none
-  std::map<std::string, std::string> kv_store_;  // path -> value
+  std::set<std::string> voters_;  ///< Addresses. Empty before the first election.
+  NodeId leader_;
+  std::map<std::string, std::string> kv_store_;  ///< Keyed by request path.
 };
 
 }  // namespace skep::sim

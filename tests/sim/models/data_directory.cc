@@ -8,14 +8,15 @@
 
 namespace skep::sim {
 
-using agent::database::kTempTablespaceName;
-using agent::database::kInterruptedDdlName;
 using agent::database::kIntactName;
+using agent::database::kInterruptedDdlName;
+using agent::database::kTempTablespaceName;
 using agent::database::parse_position;
 using agent::database::serialize;
 using protocol::kZeroUuid;
 
-DataDirectory::DataDirectory(Files& files, const std::string& volume) : files_(files), volume_(volume) {}
+DataDirectory::DataDirectory(Files& files, const std::string& volume)
+    : files_(files), volume_(volume) {}
 
 bool DataDirectory::exists() const {
   return files_.list(volume_ + "/data").has_value() &&
@@ -43,8 +44,8 @@ bool DataDirectory::has_data() const {
 }
 
 bool DataDirectory::is_standalone_database() const {
-  return !files_.read(data_path("grastate.dat")) && files_.read(data_path("ibdata1")) && !is_transfer_in_progress() &&
-         !control("seeding");
+  return !files_.read(data_path("grastate.dat")) && files_.read(data_path("ibdata1")) &&
+         !is_transfer_in_progress() && !control("seeding");
 }
 
 Position DataDirectory::innodb_position() const {
@@ -85,10 +86,10 @@ void DataDirectory::adopt(const Position& position, std::size_t branch) {
 }
 
 void DataDirectory::save_state(const Position& position, bool safe_to_bootstrap) {
-  files_.write(data_path("grastate.dat"), "# GALERA saved state\nversion: 2.1\nuuid:    " + position.uuid +
-                                       "\nseqno:   " + std::to_string(position.seqno) +
-                                       "\nsafe_to_bootstrap: " + (safe_to_bootstrap ? "1" : "0") +
-                                       "\n");
+  files_.write(data_path("grastate.dat"),
+               "# GALERA saved state\nversion: 2.1\nuuid:    " + position.uuid +
+                   "\nseqno:   " + std::to_string(position.seqno) +
+                   "\nsafe_to_bootstrap: " + (safe_to_bootstrap ? "1" : "0") + "\n");
 }
 
 void DataDirectory::forget_position() {
@@ -110,7 +111,7 @@ void DataDirectory::clear_for_sst() {
   }
 }
 
-/// As save_view() wrote it.
+/// Parses only the format that save_view() writes.
 std::optional<SavedView> DataDirectory::view() const {
   constexpr std::string_view kViewIdPrefix = "view_id: 3 ";
   constexpr std::string_view kMember = "member: ";
@@ -179,7 +180,8 @@ void DataDirectory::undo_transfer_request() {
   const auto intact = files_.read(name);
   if (!intact || (!is_transfer_in_progress() && !is_uncertain())) return;
   if (*intact == to_string(innodb_position())) {
-    if (!files_.read(data_path(kInterruptedDdlName))) save_state({.uuid = innodb_position().uuid}, false);
+    if (!files_.read(data_path(kInterruptedDdlName)))
+      save_state({.uuid = innodb_position().uuid}, false);
     mark_transfer(false);
   }
   files_.remove(name);
@@ -195,8 +197,10 @@ void DataDirectory::interrupt_schema_change() {
 }
 
 bool DataDirectory::is_uncertain() const {
-  const bool marked = files_.read(data_path(kTempTablespaceName)) || files_.read(data_path(kInterruptedDdlName));
-  return marked && files_.read(data_path("grastate.dat")) && !has_state() && !is_transfer_in_progress();
+  const bool marked =
+      files_.read(data_path(kTempTablespaceName)) || files_.read(data_path(kInterruptedDdlName));
+  return marked && files_.read(data_path("grastate.dat")) && !has_state() &&
+         !is_transfer_in_progress();
 }
 
 void DataDirectory::record_state(ServerState state) {
@@ -206,8 +210,10 @@ void DataDirectory::record_state(ServerState state) {
   files_.remove(std::string(agent::database::kStatusFilePath));
 }
 
-void DataDirectory::record_reversal(std::int64_t own_seqno, std::int64_t cluster_seqno, bool notifies) {
-  const std::string text = fakes::wsrep_status_file(fakes::reversal_message(own_seqno, cluster_seqno));
+void DataDirectory::record_reversal(std::int64_t own_seqno, std::int64_t cluster_seqno,
+                                    bool notifies) {
+  const std::string text =
+      fakes::wsrep_status_file(fakes::reversal_message(own_seqno, cluster_seqno));
   files_.write(std::string(agent::database::kStatusFilePath), text);
   if (notifies) files_.write(data_path(agent::database::kInconsistentName), text);
 }

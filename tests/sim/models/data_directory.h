@@ -1,8 +1,7 @@
-// DataFolder: one member's data and control directories, as the start program and mariadbd leave
-// them.
+// Models one member's data and control directories, as the start program and mariadbd write them.
 //
-// What the server has committed stands in `ibdata1` as UUID:SEQNO and a line with the branch of
-// that history (galera_model.h); the other files are the real ones of galera.md 2.1 and
+// `ibdata1` represents the committed data. It holds UUID:SEQNO, and the history branch on a second
+// line (see galera_model.h). The other files have their real formats; see galera.md 2.1 and
 // packaging/database/README.md.
 
 #pragma once
@@ -23,11 +22,11 @@ namespace skep::sim {
 using agent::database::Position;
 using agent::database::ServerState;
 
-/// The last Primary view: its id and its members.
+/// The last Primary view, as stored in gvwstate.dat.
 struct SavedView {
   std::string uuid;
   std::uint64_t number = 0;
-  std::string members;  // "sw1 sw2 sw3"
+  std::string members;  ///< For example "sw1 sw2 sw3".
   bool operator==(const SavedView&) const = default;
 };
 
@@ -36,50 +35,53 @@ class DataDirectory {
   DataDirectory(Files& files, const std::string& volume);
 
   bool exists() const;
-  bool has_state() const;   // the start program's question before it recovers
-  bool has_data() const;  // and before it seeds an empty one
-  /// A database without grastate.dat, which neither a first seed nor a transfer left so.
+  /// Whether grastate.dat has a UUID and no transfer is in progress. Position recovery needs both.
+  bool has_state() const;
+  /// Whether there is any sign of a database, in which case an empty bootstrap is refused.
+  bool has_data() const;
+  /// Whether there is a database without grastate.dat that no bootstrap or SST left behind.
   bool is_standalone_database() const;
   Position innodb_position() const;
   std::size_t branch() const;
   void commit(const Position& position, std::size_t branch);
-  /// The group says where this one stands.  Rows beyond that stay: a member that came with a
-  /// position too low has them, and the others may not (galera.md 10.6).
+  /// Takes over the cluster's position. Rows beyond it remain as a surplus that other members may
+  /// lack, which happens if the member started from too low a position (galera.md 10.6).
   void adopt(const Position& position, std::size_t branch);
-  /// The rows that are there, as the position of a member that has no others.
+  /// Returns the number of rows: the seqno plus the surplus.
   std::int64_t rows() const;
   std::int64_t surplus() const;
   void set_surplus(std::int64_t rows);
   void save_state(const Position& position, bool safe_to_bootstrap);
-  /// In grastate.dat; the rest of it stays.
+  /// Resets the seqno in grastate.dat to -1.
   void forget_position();
   void clear();
-  /// As a transfer's script does, which leaves the two state files.
+  /// Deletes everything except grastate.dat and gvwstate.dat, like the SST script.
   void clear_for_sst();
 
   std::optional<SavedView> view() const;
   void save_view(const SavedView& view);
   void forget_view();
-  /// One that names no other member.
   void forget_single_member_view();
 
-  /// The group's name in the configuration; empty: there is none.
+  /// Returns the configured wsrep_cluster_name, or "" if there is none.
   std::string cluster_name() const;
 
   bool is_transfer_in_progress() const;
   void mark_transfer(bool in_progress);
-  /// It disowns its state for that, which may never come: packaging/database/start.
+  /// Zeroes the UUID in grastate.dat, as Galera does even if the transfer never begins.
   void request_transfer();
   void save_intact_position();
+  /// Restores grastate.dat if the data is unchanged since save_intact_position().
   void undo_transfer_request();
   void discard_interrupted_transfer();
 
-  /// Its cache of write sets is there only where it is damaged (galera.md 2.8).
+  /// In this model, the gcache file exists only if it is damaged (galera.md 2.8).
   void damage_cache();
   bool is_cache_damaged() const;
 
-  /// As a server leaves it that ends in one (galera.md 2.7).
+  /// Leaves the files as a crash during a schema change would (galera.md 2.7).
   void interrupt_schema_change();
+  /// Whether a crash zeroed the UUID in grastate.dat although the database is still there.
   bool is_uncertain() const;
   void mark_uncertain();
   /// Leaves ibtmp1 behind, like a server that dies with its database open.

@@ -7,7 +7,7 @@ namespace skep::sim {
 
 Now EventQueue::clocks() const {
   constexpr Utc kStartTime{std::chrono::sys_days(std::chrono::year(2026) / 11 / 23) +
-                         std::chrono::hours(6)};
+                           std::chrono::hours(6)};
   return {.tick = now_, .utc = kStartTime + now_.time_since_epoch()};
 }
 

@@ -1,4 +1,4 @@
-// Queue: what happens next, by time and, within one moment, in the order in which it was put in.
+// The simulated clock and its pending events. Simultaneous events run in insertion order.
 
 #pragma once
 
@@ -15,13 +15,14 @@ class EventQueue {
   using Callback = std::function<void()>;
 
   Tick now() const { return now_; }
-  /// The clock of a simulated world begins in the morning of a fixed day.
+  /// Returns monotonic and UTC time. Every run starts on the same date.
   Now clocks() const;
 
   void at(Tick when, Callback callback);
   void after(Duration delay, Callback callback) { at(now_ + delay, std::move(callback)); }
 
-  /// Takes the next deed, and its time; false: nothing is left, or not before `until`.
+  /// Advances to the next event and runs it. If none is due by `until`, advances to `until` and
+  /// returns false.
   bool step(Tick until);
   std::uint64_t event_count() const { return event_count_; }
 
@@ -29,7 +30,7 @@ class EventQueue {
   struct Entry {
     Tick when;
     std::uint64_t sequence;
-    std::size_t slot;  // of its deed: entries are moved about, deeds are not
+    std::size_t slot;  ///< Index into slots_, so that the heap does not have to move callbacks.
   };
   static constexpr auto kLater = [](const Entry& a, const Entry& b) {
     return a.when != b.when ? a.when > b.when : a.sequence > b.sequence;

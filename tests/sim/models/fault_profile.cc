@@ -11,7 +11,7 @@ namespace {
 struct Row {
   Fault fault;
   std::string_view name;
-  std::uint64_t min_period;  // one in so many, or milliseconds from one to the next
+  std::uint64_t min_period;  // In the units of FaultProfile::rates.
   std::uint64_t max_period;
 };
 
@@ -99,14 +99,14 @@ FaultProfile random_fault_profile(Rng& rng, const FaultOptions& options) {
   if (rng.percent(25)) profile.final_down_cycles = rng.percent(75) ? 1 : 2;
   if (is_listed(options.disabled, Fault::TakenDown)) profile.final_down_cycles = 0;
   if (options.bring_up) profile.final_down_cycles = 0;
-  const bool fault_free = rng.percent(8);  // a calm day, healed from the start
-  // A bring-up takes a minute; what comes after it fails less often.
+  const bool fault_free = rng.percent(8);
+  // Favor the first minute: it covers the bring-up, where most bugs are found.
   const bool brief = rng.percent(60) || options.bring_up;
   const Tick faults_end = Tick{} + rng.between(5s, brief ? 70s : 240s);
   if (!fault_free) profile.faults_end = faults_end;
-  // Few kinds, a fair share, or all but one in three of them.
+  // Enable a few kinds of fault, a third of them, or two thirds.
   const std::uint64_t enable_percent = std::array{12U, 12U, 35U, 65U}[rng.below(4)];
-  // A kind that is younger than seeds.txt draws aside: a seed without it keeps its history.
+  // Newer faults use a side generator, so that older regression seeds keep their runs.
   Rng side_rng(Rng(rng).next());
   for (const Row& row : kTable) {
     const bool added_later = row.fault >= Fault::SchemaChanges && row.fault <= Fault::JoinerAhead;
@@ -119,19 +119,21 @@ FaultProfile random_fault_profile(Rng& rng, const FaultOptions& options) {
     if (options.bring_up && other_command) continue;
     profile.rates[static_cast<std::size_t>(row.fault)] = is_boosted ? row.min_period : rate;
   }
-  // What they had must have been made before it is lost; long histories are few.
+  // These faults need a running cluster and therefore a long run. Keep such runs rare.
   for (const Fault fault : {Fault::MachinesGone, Fault::MachineReplaced, Fault::Unattended}) {
     std::uint64_t& rate = profile.rates[static_cast<std::size_t>(fault)];
     const bool dropped = rate > 0 && rng.percent(60);
     if (dropped && !is_listed(options.boosted, fault)) rate = 0;
-    if (rate > 0) profile.faults_end = std::max(profile.faults_end, Tick{} + rng.between(100s, 240s));
+    if (rate > 0)
+      profile.faults_end = std::max(profile.faults_end, Tick{} + rng.between(100s, 240s));
   }
-  // Most nights follow a calm day, whose faults come then.
+  // Usually let the bring-up finish undisturbed, so that the faults hit the unattended cluster.
   if (profile.rate(Fault::Unattended) > 0 && rng.percent(70)) {
     profile.faults_start = Tick{} + 100s;
     profile.faults_end = profile.faults_start + rng.between(20s, 180s);
   }
-  if (options.fault_minutes > 0 && !fault_free) profile.faults_end = Tick{} + std::chrono::minutes(options.fault_minutes);
+  if (options.fault_minutes > 0 && !fault_free)
+    profile.faults_end = Tick{} + std::chrono::minutes(options.fault_minutes);
   return profile;
 }
 

@@ -1,4 +1,4 @@
-// Weather: which faults strike this history, how often, and until when.
+// The kinds of fault, and the profile that says how often and when one run injects them.
 
 #pragma once
 
@@ -15,27 +15,27 @@
 namespace skep::sim {
 
 enum class Fault : std::uint8_t {
-  // At a place where it may strike: one in so many.
+  // Injected by the models, at one in N opportunities.
   AgentDiesAtEffect,
   PowerFailsAtEffect,
   CoordinatorDiesAtAction,
   EffectFails,
-  EngineKilled,  // at a call that changes something; no event tells what ended with it
+  EngineKilled,  ///< During a mutating call, and without container events.
   DatabaseFault,
-  ApplierFails,    // a joiner cannot read a write set, and applies none any more
-  DonorInterrupted,      // all others lose their power while it takes in what it missed
-  SchemaChanges,  // while a member is killed, or loses its power
-  UuidComesLate,  // a joiner answers after its whole copy, and names no state UUID yet
-  JoinerAhead,       // a joiner has received a write set that those who serve drop
+  ApplierFails,      ///< A joiner cannot read a write set and stops applying.
+  DonorInterrupted,  ///< All other nodes lose power during a joiner's IST.
+  SchemaChanges,     ///< A member dies during a schema change.
+  UuidComesLate,     ///< A joiner briefly reports no state UUID after its SST.
+  JoinerAhead,       ///< A joiner has received a write set that the cluster drops.
   MessageLost,
   MessageLate,
   MessageTwice,
   MessageOvertaken,
   ProviderFails,
-  ProviderIsStale,  // tells what it told before
-  ToolHangs,         // until its silence or its deadline ends it, done by half or not at all
+  ProviderIsStale,  ///< The provider repeats its previous machine list.
+  ToolHangs,        ///< Until a timeout. The tool may or may not have done its work.
   LedgerWriteFault,
-  // By time: every so often.
+  // Injected by FaultInjector, about every N milliseconds.
   AgentKilled,
   CoordinatorKilled,
   CoordinatorPowerCut,
@@ -47,53 +47,54 @@ enum class Fault : std::uint8_t {
   LinkToAgentCut,
   LinkToCoordinatorCut,
   NetworkPartition,
-  LeftBehind,    // parted until the others have gone on without it, who end as it comes back
-  MachinesGone,  // for a long time: some lose their power, and often all others for a moment
+  LeftBehind,    ///< A member is evicted, and the others crash just as it returns.
+  MachinesGone,  ///< Some machines are off or unreachable for minutes.
   ClockJumps,
   DiskFull,
   DiskSlow,
-  EngineHangs,  // answers nothing, or nothing of its swarm, or lost it, until it is restarted
+  EngineHangs,  ///< Docker or its swarm component is stuck until it is restarted.
   EditedByHand,
   ForeignCoordinator,
   SettingsChanged,
-  WrongNodeNamed,  // in skep.yaml, until it is seen
-  NodeTakenOut,    // of skep.yaml, and written there again
-  SkepUpgraded,    // on the operator's side: agents are of a build before
-  SecondOperator,  // ends the command of the first and runs the contrary
-  LedgerRestored,  // an old copy takes its place, until a command says so
-  LedgerLost,      // a new one does
-  // By the operator, who has nothing else to do: one in so many times.
+  WrongNodeNamed,  ///< A node is temporarily misspelled in skep.yaml.
+  NodeTakenOut,    ///< A node is temporarily removed from skep.yaml.
+  SkepUpgraded,    ///< The coordinator's version changes and differs from the agents'.
+  SecondOperator,  ///< Interrupts the running command and runs the opposite one.
+  LedgerRestored,  ///< An old backup replaces the ledger.
+  LedgerLost,      ///< An empty ledger replaces the ledger.
+  // Chosen by the operator, at one in N idle turns.
   TakenDown,
-  DataWiped,  // of those
+  DataWiped,  ///< Only together with a `down`.
   NodePaused,
-  RecoveryAsked,    // by whoever tries it, at any time
-  MachineReplaced,  // by another, empty one, as `skep replace` does it
-  Unattended,    // he leaves, and it watches (night.h)
+  RecoveryAsked,    ///< `skep recover`, whether it is needed or not.
+  MachineReplaced,  ///< As by `skep replace`.
+  Unattended,       ///< Only `skep serve` runs; see unattended_period.h.
 };
 inline constexpr std::size_t kFaultCount = static_cast<std::size_t>(Fault::Unattended) + 1;
 
+/// Returns the name that the command line uses for the fault.
 std::string_view fault_name(Fault fault);
 std::vector<std::string> all_fault_names();
 
 struct FaultProfile {
-  std::array<std::uint64_t, kFaultCount> rates{};  // 0: never
-  int final_down_cycles = 0;                    // after healing, each with an `up` behind it
-  Tick faults_start{};                               // no fault strikes before
-  Tick faults_end{};                                // no fault strikes from here on
+  std::array<std::uint64_t, kFaultCount> rates{};  ///< N for each Fault, or 0 if disabled.
+  int final_down_cycles = 0;  ///< Number of `down` and `up` cycles after the faults end.
+  Tick faults_start{};
+  Tick faults_end{};
 
   std::uint64_t rate(Fault fault) const { return rates[static_cast<std::size_t>(fault)]; }
   bool faults_active(Tick now) const { return now < faults_end; }
 };
 
-/// What is asked of every history's weather, by the names of the kinds.
+/// Command-line constraints on the fault profile. Faults are listed by name.
 struct FaultOptions {
-  std::vector<std::string> disabled;   // never strike
-  std::vector<std::string> boosted;  // strike in each, as often as they may
-  std::int64_t fault_minutes = 0;          // minutes of faults; 0: as drawn, a few
-  bool bring_up = false;           // alone: faults for as long as one takes, and no other command
+  std::vector<std::string> disabled;
+  std::vector<std::string> boosted;  ///< Enabled in every run, at their highest rate.
+  std::int64_t fault_minutes = 0;    ///< 0 selects a random duration of a few minutes.
+  bool bring_up = false;             ///< Simulate one bring-up and no other command.
 };
 
-/// Some histories are calm in everything but one thing, some in everything that is named.
+/// Draws a profile that satisfies `options`.
 FaultProfile random_fault_profile(Rng& rng, const FaultOptions& options);
 
 }  // namespace skep::sim

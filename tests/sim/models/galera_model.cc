@@ -13,12 +13,12 @@ using protocol::kZeroUuid;
 
 namespace {
 
-// galera.md 1.3 and 0.10; how far back a cache reaches is ours.
+// See galera.md 1.3 and 0.10. The gcache size is the model's own choice.
 constexpr Duration kPrimaryTimeout{34'000};
 constexpr Duration kLogFloodDelay{300'000};
 constexpr std::int64_t kCacheWriteSets = 60;
-constexpr Duration kSstStreamTimeout{293'000};  // 300 s of the script, and some are over
-constexpr int kAbortExitCode = 134;            // SIGABRT, after it has left in order
+constexpr Duration kSstStreamTimeout{293'000};  // What remains of the script's 300 s.
+constexpr int kAbortExitCode = 134;             // SIGABRT, after a graceful leave.
 
 std::string format_members(const std::set<NodeId>& nodes) {
   std::string text;
@@ -45,15 +45,15 @@ DataDirectory GaleraModel::data(const NodeId& node) const {
 }
 
 void GaleraModel::schedule(const NodeId& node, Duration min, Duration max,
-                        std::function<void()> callback) {
+                           std::function<void()> callback) {
   env_.queue.after(env_.rng.between(min, max),
-                       [this, node, callback = std::move(callback), run_id = member(node).run_id] {
-                         if (member(node).run_id != run_id) return;
-                         if (links_.is_frozen(node)) return schedule(node, 500ms, 500ms, callback);
-                         if (!env_.inject(Fault::DatabaseFault)) return callback();
-                         const Host& host = member(node).host;
-                         env_.rng.percent(50) ? host.kill() : host.cut_power();
-                       });
+                   [this, node, callback = std::move(callback), run_id = member(node).run_id] {
+                     if (member(node).run_id != run_id) return;
+                     if (links_.is_frozen(node)) return schedule(node, 500ms, 500ms, callback);
+                     if (!env_.inject(Fault::DatabaseFault)) return callback();
+                     const Host& host = member(node).host;
+                     env_.rng.percent(50) ? host.kill() : host.cut_power();
+                   });
 }
 
 void GaleraModel::log(const NodeId& node, const std::string& line) {
@@ -88,7 +88,7 @@ void GaleraModel::stop(const NodeId& node) {
   Member& db = member(node);
   if (db.phase == Phase::Down) return;
   if (ignores_sigterm(node)) return kill(node, /*told=*/true);
-  // By the last Primary view: who was only left alone is not the last.
+  // Only the sole member of a Primary view is safe to bootstrap. A non-Primary survivor is not.
   const Component* own = db.component;
   const bool last = own != nullptr && own->primary && own->view.size() == 1;
   leave(node, true);
@@ -103,7 +103,7 @@ void GaleraModel::stop(const NodeId& node) {
 void GaleraModel::kill(const NodeId& node, bool after_sigterm) {
   if (member(node).phase == Phase::Down) return;
   if (after_sigterm && !is_starting(node) && env_.rng.percent(50)) data(node).forget_view();
-  // One that lags has yet to come to it.
+  // A lagging member would not have reached the schema change yet.
   const Member& db = member(node);
   const bool caught_up = db.phase == Phase::Synced && db.position.seqno == db.component->committed;
   if (caught_up && env_.inject(Fault::SchemaChanges)) change_schema(node);
@@ -115,7 +115,7 @@ void GaleraModel::kill(const NodeId& node, bool after_sigterm) {
 void GaleraModel::change_schema(const NodeId& node) {
   if (env_.trace.enabled()) env_.trace.log("db-" + node.value, "is in a schema change");
   data(node).interrupt_schema_change();
-  // At worst it is made here and nowhere else: no write sets lead from here to another, or back.
+  // Assume the worst: only this member applied it, so its history is unrelated to all others.
   branches_.emplace_back();
   data(node).commit(member(node).position, branches_.size() - 1);
 }
@@ -137,7 +137,7 @@ bool GaleraModel::is_synced(const NodeId& node) const {
 
 bool GaleraModel::needs_bootstrap() const {
   if (acknowledged_.empty() || !primaries().empty()) return false;
-  // Stopped in order, all of it: the next `up` seeds from there.
+  // After a clean shutdown of all members, the next `up` bootstraps without help.
   const bool shut_down = std::ranges::all_of(members_, [this](const auto& db) {
     return db.second.phase == Phase::Down && !data(db.first).view();
   });
@@ -189,20 +189,21 @@ std::optional<std::map<std::string, std::string>> GaleraModel::status(const Node
         {"wsrep_last_committed", std::to_string(db.position.seqno)},
         {"wsrep_ready", "OFF"}};
   }
-  const std::string state = !db.appliers_running  ? "Joined"
-                            : joining       ? "Joining"
-                            : !primary    ? "Initialized"
-                            : db.is_donor ? "Donor/Desynced"
-                                          : "Synced";
-  // In an IST a joiner shows the last view that it has applied, which may be either (seen).
+  const std::string state = !db.appliers_running ? "Joined"
+                            : joining            ? "Joining"
+                            : !primary           ? "Initialized"
+                            : db.is_donor        ? "Donor/Desynced"
+                                                 : "Synced";
+  // During an IST, a real joiner shows the last view that it applied, which may be either kind.
   const bool reports_primary =
-      primary || (joining && (db.position.seqno >= db.transfer_seqno || db.transfer_seqno % 2 == 0));
+      primary ||
+      (joining && (db.position.seqno >= db.transfer_seqno || db.transfer_seqno % 2 == 0));
   const bool hides_uuid = joining && env_.queue.now() < db.reports_uuid_at;
   std::string addresses;
   for (const NodeId& name : db.component->view) {
     addresses += (addresses.empty() ? "" : ",") + members_.at(name).host.address;
   }
-  // It shows an older one; its own address alone could be taken for this.
+  // A lagging member shows an older view. Its own address alone could pass for the current one.
   if (primary && !has_applied_view(db)) addresses.clear();
   return std::map<std::string, std::string>{
       {"wsrep_incoming_addresses", primary ? addresses : db.host.address},
@@ -220,7 +221,7 @@ std::optional<std::map<std::string, std::string>> GaleraModel::status(const Node
 
 std::vector<std::string> GaleraModel::sentinel(const NodeId& node) const {
   const Component& component = *members_.at(node).component;
-  // The newest row is the same wherever it was written by the same group.
+  // Identify the newest row by the branch on which it was written.
   std::size_t branch = component.branch;
   while (branch != 0 && component.committed <= branches_[branch].fork_seqno) {
     branch = branches_[branch].parent;
@@ -240,8 +241,8 @@ bool GaleraModel::is_replicated_elsewhere(const NodeId& node) const {
 }
 
 bool GaleraModel::reaches_all(const NodeId& node, const Component& component) const {
-  return std::ranges::all_of(component.view,
-                             [&](const NodeId& name) { return links_.members_connected(node, name); });
+  return std::ranges::all_of(
+      component.view, [&](const NodeId& name) { return links_.members_connected(node, name); });
 }
 
 bool GaleraModel::is_view_intact(const Component& component) const {
@@ -255,7 +256,7 @@ void GaleraModel::find_primary(const NodeId& node) {
   for (const auto& component : components_) {
     if (!component->primary || component->view.contains(node)) continue;
     if (component->cluster_name != db.cluster_name) continue;
-    // A group that misses a member agrees on that first; then it may take one in.
+    // A component must agree on a lost member before it accepts a new one.
     const bool accepts = is_view_intact(*component) && reaches_all(node, *component);
     if (accepts && !component->view.empty()) return enter(node, *component);
   }
@@ -268,7 +269,8 @@ void GaleraModel::find_primary(const NodeId& node) {
   schedule(node, 200ms, 400ms, [this, node] { find_primary(node); });
 }
 
-/// Two lines for each try at each peer that is away (seen: 400 in 5 minutes).
+/// Pushes the startup messages out of the log's tail. Galera logs two lines for each attempt to
+/// reach a missing peer, about 400 in five minutes.
 void GaleraModel::flood_log(const NodeId& node) {
   Member& db = member(node);
   if (std::exchange(db.flooded_run, db.run_id) == db.run_id) return;
@@ -300,22 +302,25 @@ void GaleraModel::check_branch(const NodeId& node) {
   }
   if (ancestor == own && last <= common) return;
   violations_.push_back(node.value + " joined with rows up to " + std::to_string(last) +
-                     " that its group has otherwise");
+                        " that differ from the cluster's");
   ++changes_;
 }
 
+/// Tries to restore the node's last Primary view (pc.recovery). Returns whether a Primary formed.
 bool GaleraModel::restore_primary(const NodeId& node) {
   const auto view = data(node).view();
   if (!view) return false;
-  // Who was in the last Primary view and is here, restored from disk or survivor of it: all of
-  // them, or nobody begins again (scenarios/kill-two.txt).
+  // Every member of that view must be present, either restarted or as a non-Primary survivor
+  // (scenario kill-two).
   const std::set<NodeId> all = parse_members(view->members);
   std::set<NodeId> present;
-  std::set<NodeId> cut_off;  // from their donor: they wait for its rows, and agree to nothing
+  std::set<NodeId> cut_off;  // Joiners that lost their donor. They block the restore.
   for (auto& [name, other] : members_) {
     if (!all.contains(name) || !links_.members_connected(node, name)) continue;
-    if (other.cluster_name != member(node).cluster_name || other.stuck_run == other.run_id) continue;
-    const bool joining = other.phase == Phase::Joining && other.socket_open && !other.component->primary;
+    if (other.cluster_name != member(node).cluster_name || other.stuck_run == other.run_id)
+      continue;
+    const bool joining =
+        other.phase == Phase::Joining && other.socket_open && !other.component->primary;
     if (joining && other.component->saved == *view) cut_off.insert(name);
     const bool waits = other.phase == Phase::Connecting && data(name).view() == view;
     const bool survived = other.phase == Phase::NotPrimary && other.component->saved == *view;
@@ -330,7 +335,7 @@ bool GaleraModel::restore_primary(const NodeId& node) {
   }
   const NodeId* source = representative(present);
   const Position best = source != nullptr ? member(*source).position : lost_history(present.size());
-  // Nobody knows where it stands: the history's identity is lost (galera.md 2.4).
+  // If no member knows its position, the state UUID is lost (galera.md 2.4).
   if (source == nullptr) {
     for (const NodeId& name : present) member(name).position = best;
   }
@@ -364,8 +369,9 @@ bool GaleraModel::restore_primary(const NodeId& node) {
   return true;
 }
 
-/// Whose position a view that forms again goes on from: the highest of those who outlived it, and
-/// only where none did the highest of all (seen: "Partial re-merge of primary found: 1 of 3").
+/// Returns the member whose position a restored view continues from, or null if none has one.
+/// Galera prefers the highest survivor, even if a restarted member is further ahead (it logs
+/// "Partial re-merge of primary found: 1 of 3").
 const NodeId* GaleraModel::representative(const std::set<NodeId>& present) const {
   const auto rank = [this](const NodeId& name) {
     const Member& db = members_.at(name);
@@ -375,9 +381,10 @@ const NodeId* GaleraModel::representative(const std::set<NodeId>& present) const
   return members_.at(best).position.usable() ? &best : nullptr;
 }
 
-/// Who was not in their last view and is there, where none of them outlived it: one that outlived
-/// an older view before one that begins.  Galera forms a view with exactly its members.
-const NodeId* GaleraModel::reachable_outsider(const NodeId& node, const std::set<NodeId>& present) const {
+/// If all of `present` were restarted, returns a reachable member outside their view, preferring a
+/// non-Primary one. It prevents the restore, which needs exactly the view's members.
+const NodeId* GaleraModel::reachable_outsider(const NodeId& node,
+                                              const std::set<NodeId>& present) const {
   const bool restarted = std::ranges::all_of(
       present, [&](const NodeId& name) { return members_.at(name).phase == Phase::Connecting; });
   if (!restarted) return nullptr;
@@ -391,8 +398,8 @@ const NodeId* GaleraModel::reachable_outsider(const NodeId& node, const std::set
   return outsider;
 }
 
-/// Its word counts for where the history stands.  Who stood further has its state disowned and
-/// aborts (tests/e2e/walks/loss/43-reversal).
+/// Makes the evicted member `old` Primary at its outdated position. Members that are ahead of it
+/// abort (tests/e2e/scenarios/history-reversal).
 bool GaleraModel::revert_to(const NodeId& old, const std::set<NodeId>& present) {
   Component& component = *member(old).component;
   component.primary = true;
@@ -408,7 +415,7 @@ bool GaleraModel::revert_to(const NodeId& old, const std::set<NodeId>& present) 
   return true;
 }
 
-/// It stands further than its group, and ends for it.
+/// Aborts a member that is ahead of its component, and invalidates its grastate.dat.
 void GaleraModel::reverse_history(const NodeId& node, const Component& component) {
   data(node).save_state({.uuid = std::string(kZeroUuid)}, false);
   data(node).record_reversal(member(node).position.seqno, component.committed, /*notifies=*/true);
@@ -440,7 +447,7 @@ void GaleraModel::request_state(const NodeId& node) {
   find_donor(node);
 }
 
-/// Again and again, until one is free; what is committed meanwhile it lacks, too.
+/// Retries until a donor is free. The transfer includes whatever is committed in the meantime.
 void GaleraModel::find_donor(const NodeId& node) {
   Member& db = member(node);
   const Position& own = db.position;
@@ -450,7 +457,8 @@ void GaleraModel::find_donor(const NodeId& node) {
     const bool free =
         donor.phase == Phase::Synced && donor.component == db.component && !donor.is_donor;
     if (!free || name == node) continue;
-    // Real ones reach back for hours: who stumbles over his own gets no whole copy by waiting.
+    // A real gcache covers hours, so a joiner with a damaged one must not get an SST just by
+    // waiting.
     const std::int64_t oldest_cached =
         data(node).is_cache_damaged() ? 0 : db.component->committed - kCacheWriteSets;
     const std::int64_t cache_start = std::max(donor.cache_start, oldest_cached);
@@ -466,7 +474,7 @@ void GaleraModel::transfer(const NodeId& node, const NodeId& donor, bool needs_s
     const std::int64_t last = member(node).transfer_seqno;
     log(node, "WSREP: Receiving IST: " + std::to_string(last - first + 1) + " writesets, seqnos " +
                   std::to_string(first) + "-" + std::to_string(last));
-    // Its own state is the beginning.
+    // An IST builds on the existing data, so grastate.dat gets its UUID back.
     data(node).save_state({.uuid = member(node).position.uuid}, false);
     data(node).mark_transfer(false);
     member(node).socket_open = true;
@@ -476,8 +484,9 @@ void GaleraModel::transfer(const NodeId& node, const NodeId& donor, bool needs_s
       }
     }
     const bool slow = env_.rng.percent(20);
-    return schedule(node, 100ms, slow ? 60s : 2s,
-                 [this, node, donor, run_id = member(donor).run_id] { receive_ist(node, donor, run_id); });
+    return schedule(
+        node, 100ms, slow ? 60s : 2s,
+        [this, node, donor, run_id = member(donor).run_id] { receive_ist(node, donor, run_id); });
   }
   log(node, "WSREP: Running: 'wsrep_sst_mariabackup --role 'joiner'");
   member(donor).is_donor = true;
@@ -488,15 +497,15 @@ void GaleraModel::transfer(const NodeId& node, const NodeId& donor, bool needs_s
   env_.queue.after(duration, [this, donor, run_id = member(donor).run_id] {
     if (member(donor).run_id == run_id) member(donor).is_donor = false;
   });
-  // The stream begins a moment after the request.  One that begins and ends early is noticed at
-  // once.
+  // The stream starts shortly after the request. Once it has started, the joiner notices a break.
   schedule(node, 500ms, 1s, [=, this] {
     if (!donor_reachable()) return wait_for_stream(node);
     data(node).clear_for_sst();
     data(node).mark_transfer(true);
     member(node).position = {.uuid = std::string(kZeroUuid)};
     schedule(node, duration - 500ms, duration - 500ms, [=, this] {
-      if (!donor_reachable()) return exit(node, kAbortExitCode, "WSREP: Will never receive state. Need to abort.");
+      if (!donor_reachable())
+        return exit(node, kAbortExitCode, "WSREP: Will never receive state. Need to abort.");
       data(node).set_surplus(data(donor).surplus());
       member(node).cache_start = member(donor).cache_start;
       on_ist_received(node);
@@ -504,26 +513,26 @@ void GaleraModel::transfer(const NodeId& node, const NodeId& donor, bool needs_s
   });
 }
 
-/// The donor is gone before it sent anything.  In a Primary the new view ends the joiner.  Else it
-/// stays, also when its script has given up (sst-initial-timeout), and no group begins again with
-/// it: "No re-merged primary component found" (scenarios/donor-cut.txt).  Somebody must end it.
+/// Handles a donor that died before sending anything. In a Primary Component, the next view aborts
+/// the joiner. Otherwise it hangs until sst-initial-timeout, and blocks the restore with "No
+/// re-merged primary component found" (scenario donor-cut).
 void GaleraModel::wait_for_stream(const NodeId& node) {
   schedule(node, 6s, 7s, [this, node] {
     const Duration remaining = member(node).component->primary ? Duration{0} : kSstStreamTimeout;
     schedule(node, remaining, remaining, [this, node, remaining] {
-      // A script that ends in order takes its mark along.
+      // The SST script removes its marker when it times out.
       if (remaining > 0s) data(node).mark_transfer(false);
       exit(node, kAbortExitCode, "WSREP: Will never receive state. Need to abort.");
     });
   });
 }
 
-/// Its donor may have ended meanwhile.  In a Primary the new view ends the joiner; else the rest
-/// never comes, and it waits for that (seen).
+/// Completes an IST unless the donor has died. In that case, the next Primary view aborts the
+/// joiner. Without a Primary Component it waits forever, as the real one does.
 void GaleraModel::receive_ist(const NodeId& node, const NodeId& donor, std::uint64_t run_id) {
   if (member(donor).run_id != run_id) {
     return schedule(node, 6s, 7s, [this, node] {
-      // Whoever waits for it dials it, a warning each.
+      // Each failed connection attempt logs a warning.
       if (!member(node).component->primary) {
         return schedule(node, 1s, 90s, [this, node] { flood_log(node); });
       }
@@ -538,15 +547,15 @@ void GaleraModel::receive_ist(const NodeId& node, const NodeId& donor, std::uint
   on_ist_received(node);
 }
 
-/// Those who serve were cut off for a moment (galera.md 2.9).  It is killed in its IST, or ends
-/// after it.
+/// Aborts a joiner that received a write set which the cluster dropped during a brief partition
+/// (galera.md 2.9). It dies either during or just after its IST.
 void GaleraModel::abort_joiner_ahead(const NodeId& node) {
   const Member& db = member(node);
   const Position last{.uuid = db.component->uuid, .seqno = db.transfer_seqno};
   log(node, "WSREP: Reversing history");
   DataDirectory directory = data(node);
   directory.record_reversal(db.component->committed + 1, db.component->committed,
-                         /*notifies=*/false);
+                            /*notifies=*/false);
   directory.leave_open();
   directory.forget_view();
   if (env_.rng.percent(50)) return exit(node, kAbortExitCode, "");
@@ -555,7 +564,7 @@ void GaleraModel::abort_joiner_ahead(const NodeId& node) {
   exit(node, kAbortExitCode, "WSREP: IST received: " + to_string(last));
 }
 
-/// A whole copy ends with an IST of its own.  That it has joined it can only tell a Primary.
+/// An SST also ends with an IST. The shift to JOINED needs a Primary Component.
 void GaleraModel::on_ist_received(const NodeId& node) {
   const Member& db = member(node);
   const std::string last = std::to_string(db.transfer_seqno);
@@ -564,7 +573,7 @@ void GaleraModel::on_ist_received(const NodeId& node) {
   on_joined(node);
 }
 
-/// Joined: it has received what was committed since it asked, and applies it now.
+/// Applies the write sets that were queued during the transfer.
 void GaleraModel::on_joined(const NodeId& node) {
   Member& db = member(node);
   if (!db.socket_open && env_.inject(Fault::UuidComesLate)) {
@@ -587,7 +596,8 @@ void GaleraModel::on_joined(const NodeId& node) {
   schedule(node, 20ms, slow ? 30s : 300ms, [this, node] { become_synced(node); });
 }
 
-/// It cannot read a write set: it leaves in order, and looks for nobody any more (galera.md 2.8).
+/// After an unreadable write set, the member leaves gracefully and never reconnects (galera.md
+/// 2.8).
 void GaleraModel::disconnect(const NodeId& node) {
   Member& db = member(node);
   const Component alone{.uuid = db.component->uuid, .view = {node}};
@@ -609,7 +619,7 @@ void GaleraModel::become_synced(const NodeId& node) {
   set_phase(node, Phase::Synced);
   DataDirectory directory = data(node);
   directory.save_state({.uuid = db.component->uuid}, db.component->view.size() == 1);
-  // The view's own position is in the storage, rows or not.
+  // InnoDB records the view's position even if no rows were written.
   db.position = {.uuid = db.component->uuid, .seqno = db.component->committed};
   directory.adopt(db.position, db.component->branch);
   log(node, "WSREP: Synchronized with group, ready for connections");
@@ -623,18 +633,18 @@ void GaleraModel::leave(const NodeId& node, bool graceful) {
   ++changes_;
   if (graceful) {
     component->view.erase(node);
-    // Those who stay agree on a view together: where one of them is dead, once that is noticed.
+    // If another member is dead, the new view has to wait until that is detected.
     if (component->primary && !component->view.empty() && is_view_intact(*component)) {
       install_view(*component);
     }
     return;
   }
-  // evs.suspect_timeout; those who crash together are noticed together.
+  // evs.suspect_timeout. Simultaneous crashes are detected together.
   env_.queue.after(6s, [this, component] { detect_failures(*component); });
 }
 
 void GaleraModel::set_wiping(bool wiping) {
-  // Each `down` ends so, also one that never gave them up.
+  // Every `down` ends with set_wiping(false), including one that did not wipe.
   if (wiping || wiping_) acknowledged_.clear();
   wiping_ = wiping;
   ++changes_;
@@ -647,7 +657,7 @@ void GaleraModel::accept_loss_after(std::int64_t seqno) {
 
 void GaleraModel::links_changed() {
   env_.queue.after(6s, [this] {
-    // Parts are components of their own from then on.
+    // Iterate by index, because a partition appends components.
     for (std::size_t i = 0; i < components_.size(); ++i) detect_failures(*components_[i]);
   });
 }
@@ -655,15 +665,16 @@ void GaleraModel::links_changed() {
 void GaleraModel::detect_failures(Component& component) {
   if (!component.primary || component.view.empty()) return;
   if (is_view_intact(component)) {
-    // Somebody left in order while a loss was about to be noticed.
+    // A member may have left gracefully while a failure was suspected.
     if (component.saved.members != format_members(component.view)) install_view(component);
     return;
   }
   std::set<NodeId> connected;
-  std::set<NodeId> isolated;  // from the first of them
+  std::set<NodeId> isolated;  // Unreachable from the first member.
   for (const auto& [name, db] : members_) {
     if (db.component != &component) continue;
-    (connected.empty() || links_.members_connected(*connected.begin(), name) ? connected : isolated).insert(name);
+    (connected.empty() || links_.members_connected(*connected.begin(), name) ? connected : isolated)
+        .insert(name);
   }
   const std::size_t before = component.view.size();
   if (isolated.size() > connected.size()) std::swap(connected, isolated);
@@ -676,7 +687,7 @@ void GaleraModel::detect_failures(Component& component) {
   }
 }
 
-/// A part without a majority: its last Primary view is the one it was in.
+/// Moves a minority into a non-Primary component that remembers the same saved view.
 void GaleraModel::split_off(Component& component, const std::set<NodeId>& minority) {
   auto& own = *components_.emplace_back(std::make_unique<Component>(component));
   own.view = minority;
@@ -684,7 +695,7 @@ void GaleraModel::split_off(Component& component, const std::set<NodeId>& minori
   lose_quorum(own);
 }
 
-/// Not Primary: into the Primary once it is heard, or together with all who were left.
+/// Retries until a non-Primary member can join a Primary Component or restore its last view.
 void GaleraModel::reconnect(const NodeId& node) {
   if (member(node).phase != Phase::NotPrimary) return;
   for (const auto& component : components_) {
@@ -768,10 +779,11 @@ void GaleraModel::commit(const NodeId& through, std::int64_t rows) {
   ++changes_;
 }
 
+/// Commits a few client transactions every second.
 void GaleraModel::write_rows() {
   if (clients_stopped_) return;
   for (const auto& component : components_) {
-    // Nobody is told of a commit while somebody of the view is dead and that is not noticed.
+    // Commits block while a member of the view is dead but not yet evicted.
     if (!component->primary || !is_view_intact(*component)) continue;
     std::vector<NodeId> writers;
     for (const auto& [name, db] : members_) {
@@ -782,10 +794,12 @@ void GaleraModel::write_rows() {
     component->committed += 1 + static_cast<std::int64_t>(env_.rng.below(4));
     const std::size_t first = env_.rng.below(writers.size());
     for (std::size_t i = 0; i < writers.size(); ++i) {
-      // Who took the rows has them; the others have received, and apply them now or later.
+      // The originating member has applied the rows. The others may lag.
       if (i == first || env_.rng.percent(70)) apply(writers[i], component->committed);
     }
-    if (!wiping_) acknowledged_[component->uuid] = std::max(acknowledged_[component->uuid], component->committed);
+    if (!wiping_)
+      acknowledged_[component->uuid] =
+          std::max(acknowledged_[component->uuid], component->committed);
     ++changes_;
   }
   env_.queue.after(1s, [this] { write_rows(); });

@@ -1,23 +1,31 @@
-// GaleraModel: every database member of the cluster, with the group that they form.
+// Models all database members and the Galera cluster that they form.
 //
-// What it keeps to (galera.md 1 and 2): the start program's token and exit codes; joining needs a
-// Primary, else the last view as a whole, else exit 1 after 34 s; IST where the joiner's position
-// is of this history and the cache reaches, else a whole copy from one free donor; a crash is
-// noticed after 6 s, an orderly leave at once; without a majority of the last view a component is
-// not Primary; nobody enters before a loss is noticed. A partition is noticed like a crash; those
-// without a majority look for the Primary until they hear it again, or begin again together with
-// all of their last view. A joiner whose donor dies leaves a Primary and aborts; without a Primary
-// it stays as it is, and calls itself a joiner of one for ever. A member shows a view, and tells of
-// it, once it has applied all that was committed before. A joiner disowns its state when it asks
-// for what it lacks, loses it when a whole copy begins, and applies what came meanwhile once it has
-// joined; that may take long, or never end where its appliers have (seen). With a damaged cache it
-// leaves its group instead, and runs on, at every start. Where all of the last view are started
-// again while one is heard that the Primary had gone on without, the group goes back to that one;
-// so it does to the highest who outlived the last view itself, and who may lack the very last rows.
-// A view's number is one above all that its members remember; a seed remembers none. Rows are
-// committed all the time, while a whole view is heard; members lag. One that ends in a schema
-// change has disowned its state, and may hold what no other does. A joiner may be ended in its IST
-// as one that is ahead, and is not. Held against the real one: scenarios/.
+// The rules come from galera.md 1 and 2. tests/sim/conformance checks them against real servers.
+//
+// Membership:
+// - A starting member joins a Primary Component, or waits for all members of its saved view. With
+//   neither, it exits with status 1 after 34 s.
+// - Crashes and partitions are detected after 6 s, and nothing joins or commits until then. A
+//   graceful leave takes effect at once.
+// - A component without a majority of the last view is non-Primary. It rejoins a Primary Component
+//   when it can, or is restored once its whole last view is present.
+// - A restored view continues from its highest survivor, which may lack the last rows. If all its
+//   members were restarted and an evicted member is reachable, history reverts to that member.
+// - A view's number exceeds all that its members remember. A bootstrap restarts the count.
+//
+// State transfer:
+// - A joiner gets an IST if it has the cluster's UUID and the gcache covers the gap. Otherwise it
+//   gets an SST from a free donor.
+// - Requesting a transfer invalidates grastate.dat. Starting an SST deletes the data.
+// - If the donor dies, the joiner aborts in a Primary Component and hangs outside of one.
+// - Catching up may take long, and never finishes if the appliers have exited. With a damaged
+//   gcache, the joiner disconnects but keeps running, on every start.
+// - A joiner may be aborted for being ahead although it has applied nothing extra.
+//
+// Data:
+// - Clients commit continuously, and members lag. A member reports a view only after it has applied
+//   all earlier commits.
+// - A crash during a schema change invalidates grastate.dat and may leave unique data.
 
 #pragma once
 
@@ -37,121 +45,125 @@
 
 namespace skep::sim {
 
-/// One mariadbd that formed a cluster by itself, without asking anyone.
+/// Records a start with --wsrep-new-cluster.
 struct Bootstrap {
   NodeId node;
-  Epoch epoch = 0;  // of the token
+  Epoch epoch = 0;  ///< From the token.
   std::string uuid;
   bool from_empty = false;
 };
 
-/// Rows of one history as they were written from one Primary's beginning on.  Whoever has others of
-/// the same numbers holds another database, and no program would ever say so.
+/// The commits made since one Primary Component formed. Two branches can use the same UUID and
+/// seqnos for different rows, which is a divergence that Galera itself cannot detect.
 struct Branch {
-  std::size_t parent = 0;      // the one before it; of the first, itself
-  std::int64_t fork_seqno = -1;  // the last row of that which it has
+  std::size_t parent = 0;        ///< The root, 0, is its own parent.
+  std::int64_t fork_seqno = -1;  ///< The last seqno shared with the parent.
 };
 
+/// A set of members that are connected to each other.
 struct Component {
   bool primary = false;
   std::string uuid;
   std::size_t branch = 0;
   std::int64_t committed = -1;
-  std::string cluster_name;              // its name; who was started with another does not find it
-  std::set<NodeId> view;          // the last one that was agreed on, joiners among them
-  std::int64_t view_seqno = -1;  // what was committed then
-  std::int64_t received = -1;     // by all: what came later a part without a majority drops
+  std::string cluster_name;      ///< Members with a different name cannot join.
+  std::set<NodeId> view;         ///< The last agreed membership, including joiners.
+  std::int64_t view_seqno = -1;  ///< `committed` when the view was installed.
+  std::int64_t received = -1;    ///< Received by all members. A minority drops later commits.
   SavedView saved;
 };
 
 class GaleraModel {
  public:
-  /// What a member needs of the machine it runs on.
+  /// A member's interface to its machine.
   struct Host {
     Files* files = nullptr;
-    std::string address;                   // where clients reach it: "10.77.0.11:3306"
-    std::function<void(int exit)> on_exit;  // the program has ended by itself
+    std::string address;                    ///< For clients, such as "10.77.0.11:3306".
+    std::function<void(int exit)> on_exit;  ///< The process exited by itself.
     std::function<void(const std::string& line)> on_log;
-    std::function<void()> on_view_change = [] {};  // wsrep_notify_cmd: another view
-    std::function<void()> kill;            // a fault: SIGKILL of the program
+    std::function<void()> on_view_change = [] {};  ///< wsrep_notify_cmd.
+    std::function<void()> kill;                    ///< Injects a SIGKILL.
     std::function<void()> cut_power;
-    std::function<bool()> is_disk_full = [] { return false; };  // its disk
+    std::function<bool()> is_disk_full = [] { return false; };
   };
 
   GaleraModel(Environment& env, const Links& links) : env_(env), links_(links) {}
 
   void add(const NodeId& node, Host host);
 
-  /// The start program as the container's entry point.
+  /// Runs the start program, which is the container's entry point.
   void start(const NodeId& node);
-  /// Its `recover`.
+  /// Runs the start program's `recover` command.
   void recover(const NodeId& node);
-  /// SIGTERM: ends in order; one that outlasts that is killed after its grace.
+  /// Sends SIGTERM, followed by SIGKILL if the member ignores it.
   void stop(const NodeId& node);
-  /// SIGKILL by a fault: its engine sees it end.
+  /// Injects a SIGKILL through the host, so that Docker sees the exit.
   void crash(const NodeId& node) {
     if (member(node).phase != Phase::Down) member(node).host.kill();
   }
-  /// SIGKILL or power: nothing more is done, and nobody is told.  `told`: by a SIGTERM just before,
-  /// at which it may forget its last view (mariadbd 10.11: gone 50 ms later, there after 10).
+  /// Stops the member instantly, as on SIGKILL or power loss, without calling on_exit. Just after a
+  /// SIGTERM, gvwstate.dat may already be gone: MariaDB 10.11 deletes it after 10 to 50 ms.
   void kill(const NodeId& node, bool after_sigterm = false);
 
-  /// The operator gives up all rows, until the last of them is gone.
+  /// Marks the start or end of a requested wipe, during which losing commits is no violation.
   void set_wiping(bool wiping);
   bool is_wiping() const { return wiping_; }
 
-  /// A person goes on without a member: of what only that one had, clients are told that it is
-  /// gone.
+  /// Records that the operator has accepted the loss of all commits above `seqno`.
   void accept_loss_after(std::int64_t seqno);
 
   /// `SET GLOBAL wsrep_sst_method`.
-  void set_sst_method(const NodeId& node, const std::string& method) { member(node).sst_method = method; }
-  /// The table by which members are compared: made on all, since somebody did it on one.
+  void set_sst_method(const NodeId& node, const std::string& method) {
+    member(node).sst_method = method;
+  }
+  /// Creates, on all members, the table that agents use to compare their data.
   void create_sentinel() { has_sentinel_ = true; }
   bool has_sentinel() const { return has_sentinel_; }
-  /// What a member reads of it after a causal wait, as its query has it.
+  /// Returns the row that the agent's sentinel query reads after a causal wait.
   std::vector<std::string> sentinel(const NodeId& node) const;
 
-  /// Machines were parted, or hear one another again; or a member is frozen, or goes on.
+  /// Must be called after a partition or a frozen member has changed in Links.
   void links_changed();
-  /// Before that member is frozen.
+  /// Must be called before the member is frozen.
   void before_freeze(const NodeId& node) { member(node).synced_until = last_synced(node); }
 
-  // For a scenario, where nothing happens that is not in it.
-  /// Nobody writes any more but through commit().
+  // Controls for conformance scenarios.
+  /// Stops the background writes, so that only commit() adds rows.
   void stop_clients() { clients_stopped_ = true; }
   void commit(const NodeId& through, std::int64_t rows);
-  /// Receives rows and applies none, until it ends.
+  /// Makes the member receive write sets without applying them, until it restarts.
   void lag(const NodeId& node) { member(node).lags = true; }
-  /// It is in the middle of one when it ends, which must be next.
+  /// Puts the member in the middle of a schema change. It must be killed next.
   void change_schema(const NodeId& node);
-  /// mariadbd itself, with a position that somebody else found.
+  /// Starts mariadbd directly from `position`, bypassing the start program.
   void start_at_position(const NodeId& node, const Position& position);
 
-  /// It runs and has yet to open its socket: it hears no signal.
+  /// Whether the member is running but has not opened its socket yet.
   bool is_starting(const NodeId& node) const;
-  /// Only a kill ends it: it is deaf, or its shutdown waits for appliers that have ended (seen).
+  /// True during startup, and if the shutdown would wait for appliers that have exited.
   bool ignores_sigterm(const NodeId& node) const;
   bool is_listening(const NodeId& node) const;
-  /// wsrep status by name; nothing: no socket.
+  /// Returns the wsrep status variables, or nullopt if the socket is not open.
   std::optional<std::map<std::string, std::string>> status(const NodeId& node) const;
 
-  /// It serves nobody, or another that does has applied as much.
+  /// Whether another Synced member has applied at least as much. Also true if this one is not
+  /// Synced.
   bool is_replicated_elsewhere(const NodeId& node) const;
 
-  // The truth, for checkers.
+  // The actual state, for the invariant checkers.
   DataDirectory data(const NodeId& node) const;
   const std::vector<Bootstrap>& bootstraps() const { return bootstraps_; }
   std::vector<const Component*> primaries() const;
   bool is_synced(const NodeId& node) const;
-  /// There is a history, no Primary, and no last view that could come back: only a seed helps.
+  /// Whether the cluster has commits, but has failed and cannot restore any saved view.
   bool needs_bootstrap() const;
-  /// When it last was; now, where it is.
+  /// Returns when the member was last Synced, or now if it still is.
   Tick last_synced(const NodeId& node) const;
-  /// The highest position that a client was told, by history.
+  /// Returns the highest seqno acknowledged to a client, for each state UUID.
   const std::map<std::string, std::int64_t>& acknowledged() const { return acknowledged_; }
-  /// Rises whenever something that a checker looks at changes.
+  /// A counter that increases whenever the state that the checkers inspect changes.
   std::uint64_t changes() const { return changes_; }
+  /// Describes each undetected divergence and each concurrent use of a data directory.
   const std::vector<std::string>& violations() const { return violations_; }
 
  private:
@@ -160,33 +172,36 @@ class GaleraModel {
   struct Member {
     Host host;
     Phase phase = Phase::Down;
+    /// Incremented to cancel the member's scheduled steps.
     std::uint64_t run_id = 0;
-    std::uint64_t flooded_run = 0;  // the life whose log no longer reaches back to its start
-    std::uint64_t stuck_run = 0;  // the life in which it formed its last view with one that is cut off
+    std::uint64_t flooded_run = 0;  ///< The run_id in which flood_log() last ran.
+    std::uint64_t stuck_run = 0;    ///< The run_id in which a hung joiner blocked the restore.
     Tick phase_since{};
-    Tick synced_until{};      // until when it last was
-    Tick reports_uuid_at{};  // from when on, while it joins
+    Tick synced_until{};
+    Tick reports_uuid_at{};  ///< A joiner reports no state UUID before this time.
     Position position;
-    std::int64_t transfer_seqno = 0;  // where the group stood when it asked for what it lacks
-    std::int64_t cache_start = 0;    // the lowest position from which it can give an IST
-    std::string cluster_name;          // as its configuration said when it started
-    std::string sst_method;         // by which it hands on whole copies
+    std::int64_t transfer_seqno = 0;  ///< The cluster's seqno when the transfer was requested.
+    std::int64_t cache_start = 0;     ///< The lowest seqno from which it can serve an IST.
+    std::string cluster_name;         ///< As configured at startup.
+    std::string sst_method;
     bool is_donor = false;
     bool lags = false;
-    bool socket_open = false;  // its socket: the server is up, whether it serves or not
+    bool socket_open = false;
     bool appliers_running = true;
-    bool disconnected = false;  // it has left its group by itself, and runs on
+    bool disconnected = false;  ///< Has left the cluster by itself but is still running.
     Component* component = nullptr;
   };
 
   Member& member(const NodeId& node) { return members_.at(node); }
+  /// Schedules the member's next step after a random delay. A fault may kill the member instead.
   void schedule(const NodeId& node, Duration min, Duration max, std::function<void()> callback);
   void log(const NodeId& node, const std::string& line);
   void set_phase(const NodeId& node, Phase phase);
   void exit(const NodeId& node, int code, const std::string& message);
 
   void consume_token(const NodeId& node);
-  void run_token_command(const NodeId& node, const std::string& command, Epoch epoch, const std::string& expected);
+  void run_token_command(const NodeId& node, const std::string& command, Epoch epoch,
+                         const std::string& expected);
   void bootstrap_empty(const NodeId& node, Epoch epoch);
   void bootstrap_from(const NodeId& node, Epoch epoch, const std::string& expected);
   void bootstrap(const NodeId& node, Epoch epoch);
@@ -201,9 +216,9 @@ class GaleraModel {
   const NodeId* reachable_outsider(const NodeId& node, const std::set<NodeId>& present) const;
   bool revert_to(const NodeId& old, const std::set<NodeId>& present);
   Position lost_history(std::size_t members);
-  /// A Primary that goes on from this member's rows.
+  /// Starts a branch from this member's data and returns its index.
   std::size_t branch_off(const NodeId& node, const Position& position);
-  /// All rows that it has are its group's, too.
+  /// Records a violation if the member has rows that are not in its component's history.
   void check_branch(const NodeId& node);
   std::string new_uuid();
   void enter(const NodeId& node, Component& component);
@@ -217,7 +232,7 @@ class GaleraModel {
   void on_joined(const NodeId& node);
   void disconnect(const NodeId& node);
   void become_synced(const NodeId& node);
-  /// Everybody of its view is there, and hears the others.
+  /// Whether all members of the view are alive and can reach each other.
   bool is_view_intact(const Component& component) const;
   bool reaches_all(const NodeId& node, const Component& component) const;
   void detect_failures(Component& component);
@@ -229,7 +244,7 @@ class GaleraModel {
   void become_non_primary(const NodeId& node);
   void write_rows();
   void apply(const NodeId& node, std::int64_t seqno);
-  /// It has applied all that came before its view.
+  /// Whether the member has applied every commit that preceded its view.
   bool has_applied_view(const Member& db) const {
     return db.position.seqno >= db.component->view_seqno;
   }

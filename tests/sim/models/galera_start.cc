@@ -1,5 +1,5 @@
-// GaleraModel, the start program: packaging/database/start, step for step, each step cut from the
-// next.
+// The part of GaleraModel that mirrors packaging/database/start. Each step is scheduled separately,
+// so that a crash can occur between any two.
 
 #include <algorithm>
 #include <cstdio>
@@ -19,14 +19,15 @@ namespace {
 constexpr const char* kNoPosition =
     "skep-db-start: refused: no position could be recovered: InnoDB: error 28";
 
-/// The refusal, where the folder holds what no copy may replace; else null.
+/// Returns the refusal message if an SST must not overwrite the directory, or null.
 const char* sst_refusal(const DataDirectory& directory) {
   const std::string pinned = directory.control("history").value_or("\n");
   if (directory.has_state() && pinned != "\n" && directory.innodb_position().usable() &&
       pinned != directory.innodb_position().uuid + "\n") {
     return "skep-db-start: refused: another history";
   }
-  if (directory.is_standalone_database()) return "skep-db-start: refused: a database without grastate.dat";
+  if (directory.is_standalone_database())
+    return "skep-db-start: refused: a database without grastate.dat";
   return nullptr;
 }
 
@@ -34,7 +35,7 @@ const char* sst_refusal(const DataDirectory& directory) {
 
 void GaleraModel::start(const NodeId& node) {
   if (member(node).phase != Phase::Down) {
-    violations_.push_back(node.value + ": a member is started beside another program on its data");
+    violations_.push_back(node.value + ": the member started on a data directory in use");
     ++changes_;
     return;
   }
@@ -46,7 +47,7 @@ void GaleraModel::start(const NodeId& node) {
 
 void GaleraModel::recover(const NodeId& node) {
   if (member(node).phase != Phase::Down) {
-    violations_.push_back(node.value + ": a recovery is started beside another program on its data");
+    violations_.push_back(node.value + ": position recovery started on a data directory in use");
     ++changes_;
     return;
   }
@@ -86,7 +87,7 @@ void GaleraModel::consume_token(const NodeId& node) {
     directory.remove_control("token");
     return exit(node, 64, "skep-db-start: refused: epoch " + epoch_text + " was begun");
   }
-  if (command == "join-anew") {  // as on a volume without room to put anything aside
+  if (command == "join-sst") {  // Models a volume with no space to keep the old data.
     if (const char* refusal = sst_refusal(directory)) return exit(node, 66, refusal);
     directory.clear();
   }
@@ -99,7 +100,7 @@ void GaleraModel::consume_token(const NodeId& node) {
 }
 
 void GaleraModel::run_token_command(const NodeId& node, const std::string& command, Epoch epoch,
-                        const std::string& expected) {
+                                    const std::string& expected) {
   if (command == "seed-empty") return bootstrap_empty(node, epoch);
   if (command == "seed-from") return bootstrap_from(node, epoch, expected);
   if (command == "join-rsync") member(node).sst_method = "rsync";
@@ -135,9 +136,9 @@ void GaleraModel::bootstrap_from(const NodeId& node, Epoch epoch, const std::str
   if (member(node).host.is_disk_full()) return exit(node, 67, kNoPosition);
   const Position found = directory.innodb_position();
   if (to_string(found) != expected) {
-    return exit(
-        node, 66,
-        "skep-db-start: refused: recovered " + to_string(found) + ", asked to seed from " + expected);
+    return exit(node, 66,
+                "skep-db-start: refused: recovered " + to_string(found) +
+                    ", but was asked to bootstrap from " + expected);
   }
   member(node).position = found;
   if (directory.is_uncertain()) {
@@ -221,7 +222,7 @@ void GaleraModel::connect(const NodeId& node) {
   member(node).lags = false;
   schedule(node, 20ms, 500ms, [this, node] {
     log(node, "skep-db-start: starts mariadbd");
-    // Whatever it comes to, the position in grastate.dat is used up (galera.md 2.1).
+    // Any start resets the seqno in grastate.dat, even one that fails (galera.md 2.1).
     data(node).forget_position();
     member(node).cluster_name = data(node).cluster_name();
     log(node, "WSREP: gcomm: connecting to group");

@@ -11,16 +11,16 @@ namespace {
 
 constexpr const char* kDropIn = "/etc/systemd/system/docker.service.d/20-skep.conf";
 constexpr const char* kDataDirectory = "/opt/mysql/data";
-/// What a member holds, some tables and its logs.
+/// The size of a member's tables and logs.
 constexpr Bytes kDataSize = mib(300);
 constexpr const char* kHooks = "/etc/dhcp/dhclient-enter-hooks.d";
 constexpr const char* kInitramfs = "/etc/initramfs-tools/update-initramfs.conf";
 constexpr const char* kRestoredFiles[] = {kDropIn,
-                                    "/etc/resolv.conf",
-                                    "/etc/docker/daemon.json",
-                                    "/etc/dhcp/dhclient-enter-hooks.d/skep",
-                                    "/etc/NetworkManager/conf.d/90-skep.conf",
-                                    kInitramfs};
+                                          "/etc/resolv.conf",
+                                          "/etc/docker/daemon.json",
+                                          "/etc/dhcp/dhclient-enter-hooks.d/skep",
+                                          "/etc/NetworkManager/conf.d/90-skep.conf",
+                                          kInitramfs};
 constexpr const char* kResolvers = "nameserver 192.0.2.53\nsearch example.org\n";
 
 }  // namespace
@@ -31,7 +31,7 @@ HostModel::HostModel(const NodeId& node, HostKind kind, SpareDisk spare)
   if (spare == SpareDisk::HoldsFileSystem) put_foreign_data();
   host_.units["systemd-timesyncd.service"] = {"loaded", "active", true};
   set_clock_offset(Duration(1));
-  // A container starts without one.
+  // Containers have no initramfs.
   if (kind == HostKind::Vm) host_.files.put(kInitramfs, "update_initramfs=yes\n");
   host_.more_tools = [this](const RunTool& tool) { return run(tool); };
   host_.unit_changed = [this](const ChangeUnit& change) {
@@ -57,13 +57,13 @@ void HostModel::record_baseline() {
   docker_is_foreign_ = is_active("docker.service");
 }
 
-/// A link is told by where it leads.
+/// Returns a file's contents or a symlink's target.
 std::string HostModel::file_state(const std::string& path) const {
   if (const auto link = host_.files.link_at(path)) return "-> " + *link;
   return host_.files.text(path).value_or("");
 }
 
-/// Others do as they begin, unless they were told to leave that file alone.
+/// Network services rewrite resolv.conf when they start, unless they are configured not to.
 void HostModel::write_resolvers() {
   if (is_active("systemd-resolved.service")) {
     host_.files.put("/run/systemd/resolve/resolv.conf", kResolvers);
@@ -131,7 +131,7 @@ void HostModel::replace_hardware() {
 
 std::string HostModel::describe_leftovers() const {
   for (const auto& [path, texts] : baseline_) {
-    if (!texts.contains(file_state(path))) return path + " is not as it was";
+    if (!texts.contains(file_state(path))) return path + " was not restored";
   }
   return "";
 }
@@ -146,7 +146,7 @@ std::string HostModel::edit_by_hand(Rng& rng) {
                                     {"/etc/hosts", "127.0.0.1 localhost\n"}};
   const Edit& edit = kEdits[rng.below(std::size(kEdits))];
   host_.files.put(edit.path, edit.text);
-  // What a person wrote is what stood there, wherever we look next.
+  // Teardown may legitimately restore the edited version.
   if (baseline_.contains(edit.path)) baseline_[edit.path].insert(edit.text);
   return edit.path;
 }
@@ -177,12 +177,13 @@ protocol::HostFacts HostModel::facts() const {
 EffectResult HostModel::execute(const Effect& effect) {
   const auto* change = std::get_if<ChangeUnit>(&effect);
   const bool stops = change != nullptr && change->unit == "docker.service" &&
-                    (change->verb == UnitVerb::Stop || change->verb == UnitVerb::Restart);
+                     (change->verb == UnitVerb::Stop || change->verb == UnitVerb::Restart);
   stopped_foreign_docker_ = stopped_foreign_docker_ || (stops && runs_foreign_docker());
   EffectResult result = host_.execute(effect);
   const auto* read = std::get_if<ReadFile>(&effect);
   if (kind_ == HostKind::Container && read != nullptr && read->path == "/proc/self/mountinfo") {
-    // btrfs names the node under which it was scanned last: its host's.
+    // btrfs reports the device name of its last scan, which in a container is the host's name for
+    // it.
     std::string& mounts = *std::get<FileContents>(*result).text;
     const std::string ours = "btrfs /dev/vd";
     for (auto at = mounts.find(ours); at != std::string::npos; at = mounts.find(ours, at)) {
@@ -201,17 +202,18 @@ void HostModel::claim_written(const std::string& text) {
   if (claim && on_claim(*this, *claim)) on_claim = nullptr;
 }
 
-/// As `df` tells them: of the engine's volume, the database's and the system's.
+/// Lists the Docker, database and root volumes.
 std::string HostModel::df_output() const {
   const bool has_data = host_.files.text(std::string(kDataDirectory) + "/ibdata1").has_value();
   const auto line = [](Bytes size, Bytes used, const char* percent) {
     return std::to_string(size.count) + " " + std::to_string(used.count) + " " + percent + "\n";
   };
   return "1B-blocks Used Use%\n" + line(gib(4), mib(450), "11%") +
-         line(data_volume_size, has_data ? kDataSize : mib(1), "12%") + line(gib(8), mib(900), "11%");
+         line(data_volume_size, has_data ? kDataSize : mib(1), "12%") +
+         line(gib(8), mib(900), "11%");
 }
 
-/// Nobody can tell in a container, which has no such nodes.
+/// Fails in a container, which lacks the device nodes.
 EffectResult HostModel::mount_uuids() const {
   if (kind_ == HostKind::Container) return ToolResult{.status = 1};
   std::string lines;
@@ -241,9 +243,9 @@ std::optional<EffectResult> HostModel::run(const RunTool& tool) {
     if (!host_.units.contains("docker.service")) return ToolResult{.out = "NeedDaemonReload=no\n"};
     const bool reload = host_.files.text(kDropIn).value_or("") != loaded_drop_in_;
     return ToolResult{.out =
-                         "ExecStart={ path=/usr/sbin/dockerd ; argv[]=/usr/sbin/dockerd ; }\n"
-                         "NeedDaemonReload=" +
-                         std::string(reload ? "yes" : "no") + "\n"};
+                          "ExecStart={ path=/usr/sbin/dockerd ; argv[]=/usr/sbin/dockerd ; }\n"
+                          "NeedDaemonReload=" +
+                          std::string(reload ? "yes" : "no") + "\n"};
   }
   return std::nullopt;
 }
@@ -260,7 +262,8 @@ void HostModel::HostFiles::remove(const std::string& path) {
   host_.files.remove(path);
 }
 
-std::optional<std::vector<std::string>> HostModel::HostFiles::list(const std::string& directory) const {
+std::optional<std::vector<std::string>> HostModel::HostFiles::list(
+    const std::string& directory) const {
   return host_.files.list(directory);
 }
 

@@ -1,5 +1,5 @@
-// HostModel: the machine's own half: tests/fakes' host, with a disk of its own and the tools of a
-// Debian.
+// Models a machine's operating system: a FakeHost with a spare disk and Debian's tools. It also
+// tracks which disks, files and services are foreign (not Skep's), for the invariant checkers.
 
 #pragma once
 
@@ -20,9 +20,9 @@
 namespace skep::sim {
 
 enum class HostKind { Vm, Container };
-/// The disk that every machine has beside its own.
+/// Every machine has this disk in addition to its system disk.
 inline constexpr const char* kSpareDevice = "/dev/vdb";
-/// Somebody may use it for himself as soon as it was looked at and claimed.
+/// With UsedOnceClaimed, foreign data appears on the disk just after Skep has claimed it.
 enum class SpareDisk { Empty, HoldsFileSystem, UsedOnceClaimed };
 
 class HostModel {
@@ -30,23 +30,25 @@ class HostModel {
   HostModel(const NodeId& node, HostKind kind, SpareDisk spare);
 
   void power_cut();
-  /// Another of the same kind.
+  /// Resets the host to a new one of the same kind, with a different disk serial number.
   void replace_hardware();
 
-  /// As somebody had it before Skep came.
+  /// Gives quirks direct access to the host.
   fakes::FakeHost& system() { return host_; }
-  /// Of the EL family, instead of a Debian.
+  /// Replaces Debian with an Enterprise Linux distribution.
   void install_el(const std::string& id, const std::string& version);
-  /// What stands there now is what `down` puts back, or leaves running; so may be what was
-  /// expected.
+  /// Records the current state as the one that `down` must restore.
   void record_baseline();
-  void allow_baseline(const std::string& path, const std::string& text) { baseline_[path].insert(text); }
+  /// Also accepts `text` as the restored contents of `path`.
+  void allow_baseline(const std::string& path, const std::string& text) {
+    baseline_[path].insert(text);
+  }
 
   agent::EffectResult execute(const agent::Effect& effect);
-  /// The power fails while it is carried out.
+  /// Executes an effect that is interrupted by a power failure.
   void execute_partially(const agent::Effect& effect) { host_.interrupt(effect); }
 
-  /// Somebody writes a file that is ours or is about to be; gives its path.
+  /// Overwrites a random file that Skep manages, and returns its path.
   std::string edit_by_hand(Rng& rng);
   void set_clock_offset(Duration offset);
 
@@ -55,42 +57,43 @@ class HostModel {
 
   bool is_mounted(const std::string& path) const { return host_.files.mounted_at(path) != nullptr; }
 
-  /// Somebody's engine runs since before Skep came, and nobody has touched it.
+  /// Whether a Docker daemon from before Skep is still running.
   bool runs_foreign_docker() const { return docker_is_foreign_ && is_active("docker.service"); }
-  /// Whoever began it ends it, or says that it may end.
+  /// Records that the owner of that daemon allows it to be stopped.
   void release_docker() { docker_is_foreign_ = false; }
   bool stopped_foreign_docker() const { return stopped_foreign_docker_; }
-  /// Which of the host's files differ from what they were before the layers.
+  /// Describes a file that differs from the baseline. Returns "" if none does.
   std::string describe_leftovers() const;
 
-  /// From now on somebody keeps something on it, or may.
+  /// Marks a disk as holding foreign data, so that any later write is a violation.
   void protect_disk(const std::string& device);
-  /// He empties it, as Skep's words say, and keeps nothing there any more.
+  /// Erases a protected disk as its owner would, which ends the protection.
   void empty_disk(const std::string& device);
-  /// He will give it to Skep, by a command of its own, whatever it holds.
+  /// Marks a disk for the operator's next `skep disk give`.
   void offer_disk(const std::string& device) { offered_ = device; }
-  /// Which one, where that command would take it.
+  /// Returns the marked disk, if that command would accept it.
   std::optional<agent::Disk> offered_disk() const;
-  /// He typed the sentence.  One without a serial is not known again: it is given only empty.
+  /// Records the operator's consent to overwrite a disk. A disk without a serial number stays
+  /// protected, because it cannot be identified reliably.
   void give_disk(const agent::Disk& disk);
 
-  /// How many somebody keeps, or kept until he gave them.
+  /// Includes disks that have since been given to Skep.
   std::size_t protected_disk_count() const { return protected_.size(); }
-  /// One that was written before he gave that very disk; empty: none was.
+  /// Returns a protected device that was written without consent, or "".
   std::string overwritten_disk() const;
-  /// A file system of ours was made anew where one with files stood.
+  /// Whether Skep created a file system over one of its own that held files.
   bool reformatted_own_files() const { return host_.disks.destructive_formats > 0; }
 
-  /// What `ss` tells of those who listen.
+  /// The output of `ss`.
   std::string listeners;
-  /// Somebody does it once the claim says that Skep got so far; true: it is done.
+  /// Called after each write of the disk claim until it returns true. Lets a quirk interfere at a
+  /// particular step of the disk setup.
   bool (*on_claim)(HostModel& host, const agent::Claim& claim) = nullptr;
-  /// The disk that somebody names for it in skep.yaml; empty: none.
+  /// The device that the operator sets for this node in skep.yaml, if any.
   std::string configured_disk;
   fakes::FakeDisks& disks() { return host_.disks; }
-  /// Of the volume for the database.
   Bytes data_volume_size = gib(4);
-  /// The database's root has a password now, and no login by its socket.
+  /// Whether MariaDB's root account needs a password instead of socket authentication.
   bool agent_is_locked_out = false;
 
   Files& files() { return files_; }
@@ -98,8 +101,8 @@ class HostModel {
 
  private:
   struct ProtectedDisk {
-    int writes = 0;            // before
-    std::optional<int> writes_when_given;  // how many there were when he gave it
+    int writes = 0;  ///< The disk's write count when the protection began.
+    std::optional<int> writes_when_given;
   };
   class HostFiles : public Files {
    public:
@@ -124,16 +127,16 @@ class HostModel {
   NodeId node_;
   HostKind kind_;
   SpareDisk spare_;
-  std::map<std::string, ProtectedDisk> protected_;  // disks, by device
+  std::map<std::string, ProtectedDisk> protected_;  ///< Keyed by device.
   std::string offered_;
   std::string os_id_ = "debian";
   std::string os_version_ = "12";
-  bool docker_is_foreign_ = false;  // the engine
+  bool docker_is_foreign_ = false;
   bool stopped_foreign_docker_ = false;
   fakes::FakeHost host_;
   HostFiles files_{host_};
   std::string loaded_drop_in_;
-  // Files that `down` puts back, and what stood there, by us or by hand; "": there was none.
+  // The acceptable contents of each file that `down` restores. "" means that it does not exist.
   std::map<std::string, std::set<std::string>> baseline_;
 };
 

@@ -6,7 +6,7 @@
 namespace skep::sim {
 namespace {
 
-// A NodeSpec's words or a file's text would bury what happens.
+// Keeps long specs and file contents from flooding the trace.
 constexpr std::size_t kMaxMessageLength = 200;
 
 }  // namespace

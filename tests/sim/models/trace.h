@@ -1,4 +1,4 @@
-// Trace: a history as lines that a person can read; kept only where somebody wants them.
+// A readable log of one simulation run.
 
 #pragma once
 
@@ -12,6 +12,7 @@
 
 namespace skep::sim {
 
+/// Tail keeps the last lines in memory. Print also writes every line to stdout.
 enum class Tracing { Off, Tail, Print };
 
 class Trace {
@@ -20,7 +21,7 @@ class Trace {
 
   Trace(Tracing tracing, const EventQueue& queue) : tracing_(tracing), queue_(queue) {}
 
-  /// Ask before words are put together: most histories are told to nobody.
+  /// Check this before building a message, because most runs are not traced.
   bool enabled() const { return tracing_ != Tracing::Off; }
   void log(std::string_view source, std::string_view message);
   const std::deque<std::string>& tail() const { return tail_; }

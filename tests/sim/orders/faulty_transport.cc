@@ -16,10 +16,11 @@ softlayer::HttpReply FaultyTransport::send(const Request& request, const softlay
   injector_.crash_point();
   if (request.kind == softlayer::RequestKind::Order && on_order) on_order(request);
   const fakes::ApiRequest call{.method = request.method,
-                       .target = softlayer::request_url("/rest/v3.1/", request),
-                       .authorization = login.bearer.empty() ? "Basic " + login.key.reveal()
-                                                             : "Bearer " + login.bearer.reveal(),
-                       .body = request.body};
+                               .target = softlayer::request_url("/rest/v3.1/", request),
+                               .authorization = login.bearer.empty()
+                                                    ? "Basic " + login.key.reveal()
+                                                    : "Bearer " + login.bearer.reveal(),
+                               .body = request.body};
   const Duration time = latency ? latency(request) : Duration{1'000};
   clock_.advance(time / 2);
   const fakes::ApiReply response = service_.handle(call, clock_.now().tick);
@@ -30,7 +31,8 @@ softlayer::HttpReply FaultyTransport::send(const Request& request, const softlay
   }
   if (response.lost)
     return {.delivery = softlayer::Delivery::MaybeSent, .message = "Connection reset by peer"};
-  return {.delivery = softlayer::Delivery::Answered, .status = response.status, .body = response.body};
+  return {
+      .delivery = softlayer::Delivery::Answered, .status = response.status, .body = response.body};
 }
 
 coordinator::Config make_config(int nodes) {

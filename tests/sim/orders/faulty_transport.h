@@ -1,5 +1,5 @@
-// Street: the simulated way to a simulated SoftLayer: time that passes with every call, faults
-// drawn from a seed, and a process that may end at any request or ledger write.
+// Connects the ordering code to a fake SoftLayer in simulated time, and can crash the process at
+// any request or ledger write.
 
 #pragma once
 
@@ -14,13 +14,13 @@
 
 #include "coordinator/config/config.h"
 #include "coordinator/model/ledger.h"
-#include "coordinator/providers/softlayer/http_client.h"
 #include "coordinator/providers/softlayer/api_client.h"
+#include "coordinator/providers/softlayer/http_client.h"
 #include "tests/fakes/softlayer/fake_softlayer.h"
 
 namespace skep::sim::orders {
 
-/// Thrown where the process ends; nothing of the product catches it.
+/// Thrown to simulate a crash. Product code never catches it.
 struct Crash {};
 
 class SimClock : public Clock {
@@ -36,7 +36,7 @@ class SimClock : public Clock {
   Now now_{.tick = Tick{Duration{1'000'000}}, .utc = Utc{Duration{1'764'057'600'000}}};
 };
 
-/// Counts requests and ledger writes; at the n-th the process ends, before it or after it.
+/// Throws Crash at the chosen crash point, counted from 0 at arm().
 class CrashInjector {
  public:
   void arm(std::uint64_t at) {
@@ -44,7 +44,7 @@ class CrashInjector {
     armed_ = true;
   }
   void disarm() { armed_ = false; }
-  /// Two points for each thing done: before and after it.
+  /// Called before and after every request and ledger write.
   void crash_point() {
     ++points;
     if (armed_ && remaining_-- == 0) {
@@ -59,10 +59,11 @@ class CrashInjector {
   bool armed_ = false;
 };
 
-/// A ledger whose writes may be the last thing that a process does.
+/// Wraps each durable write in crash points.
 class CrashingLedger : public coordinator::Ledger {
  public:
-  CrashingLedger(coordinator::Ledger& real, CrashInjector& crash_injector) : real_(real), injector_(crash_injector) {}
+  CrashingLedger(coordinator::Ledger& real, CrashInjector& crash_injector)
+      : real_(real), injector_(crash_injector) {}
 
   const coordinator::Facts& facts() const override { return real_.facts(); }
   Result<void> put(const coordinator::FactUpdates& facts) override {
@@ -113,9 +114,9 @@ class FaultyTransport : public coordinator::softlayer::HttpClient {
   coordinator::softlayer::HttpReply send(const Request& request,
                                          const coordinator::softlayer::Login& login) override;
 
-  /// How long a call takes, drawn; without it a second.
+  /// Returns the duration of a call. If unset, every call takes one second.
   std::function<Duration(const Request&)> latency;
-  /// Called right before an order is on its way.
+  /// Called just before an order is sent.
   std::function<void(const Request&)> on_order;
 
  private:
@@ -124,7 +125,7 @@ class FaultyTransport : public coordinator::softlayer::HttpClient {
   CrashInjector& injector_;
 };
 
-/// Three nodes, or as many, of the cluster "vega" in example.com.
+/// Returns the configuration of cluster "vega" in example.com, with nodes sw1 to sw`nodes`.
 coordinator::Config make_config(int nodes);
 
 }  // namespace skep::sim::orders

@@ -23,8 +23,8 @@
 
 namespace {
 
-using skep::sim::orders::simulate;
 using skep::sim::orders::Outcome;
+using skep::sim::orders::simulate;
 
 constexpr std::uint64_t kNone = std::numeric_limits<std::uint64_t>::max();
 constexpr std::string_view kFault = "fault:";
@@ -38,17 +38,17 @@ struct CommandLine {
   bool unchecked = false;
 };
 
-/// What many runs came to.
+/// Statistics over many runs.
 struct Totals {
   std::map<std::string, std::uint64_t> counts;
-  std::uint64_t failed_seed = kNone;  // the first seed that did; no history of this share came after it
+  std::uint64_t failed_seed = kNone;  // A shard stops at its first failure.
 };
 
-// For the handler of a CHECK that fails in the product.
+// Lets the SIGABRT handler report the seed when a CHECK fails.
 std::atomic<std::uint64_t> current_seed{0};
 
 void on_abort(int /*signal*/) {
-  std::fprintf(stderr, "seed %llu ends the program\n",
+  std::fprintf(stderr, "aborted at seed %llu\n",
                static_cast<unsigned long long>(current_seed.load()));
   std::signal(SIGABRT, SIG_DFL);
   std::abort();
@@ -71,7 +71,8 @@ void add(Totals& totals, const Outcome& outcome) {
 std::string run_shard(const CommandLine& command, std::size_t number) {
   std::signal(SIGABRT, on_abort);
   Totals totals;
-  for (std::uint64_t i = number; i < command.runs && totals.failed_seed == kNone; i += command.jobs) {
+  for (std::uint64_t i = number; i < command.runs && totals.failed_seed == kNone;
+       i += command.jobs) {
     current_seed = command.seed + i;
     const Outcome outcome = simulate(command.seed + i, command.trace);
     for (const std::string& line : outcome.trace) std::cout << line << '\n';
@@ -97,10 +98,10 @@ void print(Totals& totals) {
   auto& counts = totals.counts;
   std::cout << counts["runs"] << " runs: " << counts["orders"] << " orders, " << counts["crashes"]
             << " crashes, " << counts["cancelled"] << " cancelled, " << counts["settled"]
-            << " settled by a person, " << counts["stopped"] << " nodes stopped with words, "
+            << " settled by the operator, " << counts["stopped"] << " nodes stopped with an error, "
             << counts["unknown"] << " ended with an unknown order ("
             << counts["unknown_without_lost"] << " without a lost reply)\n";
-  std::cout << "faults struck:";
+  std::cout << "faults injected:";
   for (const auto& [name, count] : counts) {
     if (name.starts_with(kFault)) std::cout << ' ' << name.substr(kFault.size()) << ' ' << count;
   }
@@ -112,12 +113,13 @@ std::uint64_t count_fault_kinds(const Totals& totals) {
       totals.counts, [](const auto& entry) { return entry.first.starts_with(kFault); }));
 }
 
-/// Once more, with every line.
+/// Repeats the run with tracing.
 void print_failure(std::uint64_t seed) {
   const Outcome outcome = simulate(seed, true);
   for (const std::string& line : outcome.trace) std::cout << line << '\n';
-  for (const std::string& message : outcome.violations) std::cout << "seed " << seed << ": " << message << '\n';
-  std::cout << "again: orders --seed " << seed << " --runs 1 --trace\n";
+  for (const std::string& message : outcome.violations)
+    std::cout << "seed " << seed << ": " << message << '\n';
+  std::cout << "to reproduce: orders --seed " << seed << " --runs 1 --trace\n";
 }
 
 CommandLine parse_command_line(int count, char** arguments) {
@@ -156,13 +158,17 @@ int main(int count, char** arguments) {
     return 0;
   }
   if (totals.failed_seed != kNone) print_failure(totals.failed_seed);
-  if (!all_completed) std::cout << "a process ended in the middle of a history\n";
+  if (!all_completed) std::cout << "a worker process died during a run\n";
   print(totals);
-  std::cout << static_cast<std::uint64_t>(static_cast<double>(totals.counts["runs"]) / elapsed.count())
-            << " runs a second, " << command.jobs << " at once\n";
-  // A thousand runs meet every kind of fault.
-  const bool fault_unused = command.runs >= 1'000 &&
-                    count_fault_kinds(totals) < static_cast<std::uint64_t>(skep::fakes::kLastApiFault);
-  if (fault_unused) std::cout << "a kind of fault never struck\n";
-  return all_completed && totals.failed_seed == kNone && !fault_unused && !command.expect_failure ? 0 : 1;
+  std::cout << static_cast<std::uint64_t>(static_cast<double>(totals.counts["runs"]) /
+                                          elapsed.count())
+            << " runs per second with " << command.jobs << " jobs\n";
+  // A thousand runs must cover every kind of fault.
+  const bool fault_unused =
+      command.runs >= 1'000 &&
+      count_fault_kinds(totals) < static_cast<std::uint64_t>(skep::fakes::kLastApiFault);
+  if (fault_unused) std::cout << "at least one kind of fault was never injected\n";
+  return all_completed && totals.failed_seed == kNone && !fault_unused && !command.expect_failure
+             ? 0
+             : 1;
 }

@@ -15,17 +15,17 @@ namespace {
 
 namespace softlayer = coordinator::softlayer;
 using fakes::ApiFault;
-using softlayer::PurchaseState;
-using softlayer::Purchase;
 using softlayer::OrderStep;
+using softlayer::Purchase;
+using softlayer::PurchaseState;
 
-constexpr Duration kPollInterval{5'000};          // the scheduler asks again
-constexpr Duration kUpTimeout{3 * 3'600'000};  // one `up` at most
-constexpr Duration kRestartDelay{60'000};      // from the end of a process to the next
+constexpr Duration kPollInterval{5'000};
+constexpr Duration kUpTimeout{3 * 3'600'000};
+constexpr Duration kRestartDelay{60'000};
 
 const softlayer::PublicKey kKey{.text = "ssh-ed25519 AAAA skep", .fingerprint = "c2:1f"};
 
-/// What becomes of this order's answer cannot be known by the one who sent it.
+/// Returns true if the client cannot know whether an order that hit `fault` was accepted.
 bool is_ambiguous(ApiFault fault) {
   switch (fault) {
     case ApiFault::LostBefore:
@@ -83,7 +83,6 @@ class Simulation {
     };
   }
 
-  /// No faults, and guests that are ready soon.
   void configure_without_faults(int nodes) {
     config_ = make_config(nodes);
     fault_free_ = true;
@@ -91,7 +90,7 @@ class Simulation {
   CrashInjector& crash_injector() { return injector_; }
   Outcome& outcome() { return outcome_; }
 
-  /// `up`, again and again, until it ends by itself.
+  /// Repeats `skep up` until it finishes without a crash.
   void up(bool with_crashes) {
     for (std::uint64_t attempt = 0;; ++attempt) {
       if (with_crashes && attempt < crashes_) injector_.arm(random_.below(120));
@@ -108,8 +107,8 @@ class Simulation {
 
   void on_crash() {
     ++outcome_.crashes;
-    log("the process ends");
-    // From the ledger's write on nobody can tell whether the order left.
+    log("the process crashes");
+    // Once an order is journaled, a crash hides whether it was sent.
     for (const Purchase& entry : softlayer::OrderJournal(*ledger_).purchases()) {
       outcome_.lost_replies |= entry.state == PurchaseState::Unknown;
     }
@@ -118,11 +117,11 @@ class Simulation {
     if (random_.one_in(8)) clock_.set_back(Duration{3'600'000});
   }
 
-  /// Somebody copies one of our guests, mark and all, or takes a name of ours.
+  /// Another user clones one of our guests with its marker, or reuses one of our hostnames.
   void interfere() {
     if (random_.one_in(10)) {
       auto billed = service_.billed(clock_.now().tick);
-      // A copy of what nobody can see cannot be told from it.
+      // A clone cannot be distinguished from an original that is not listed.
       std::erase_if(billed, [this](const fakes::FakeSoftLayer::FakeGuest& entry) {
         return foreign_guests_.contains(entry.id) || entry.behavior.dies ||
                !fakes::is_listed(entry, clock_.now().tick);
@@ -140,7 +139,7 @@ class Simulation {
     injector_.disarm();
   }
 
-  /// A person looks at what is unknown and says what is true.
+  /// The operator resolves each unknown order correctly.
   void settle() {
     softlayer::ApiClient service = make_service();
     softlayer::Canceller cancel(config_, *ledger_, service, world());
@@ -151,16 +150,16 @@ class Simulation {
         const auto mark = softlayer::parse_marker(guest.user_data);
         if (mark && mark->nonce == entry.nonce) matches.push_back(guest.id);
       }
-      if (matches.size() > 1) continue;  // a copy: left alone
-      const auto result = matches.empty() ? cancel.settle_as_not_bought(entry.node, "somebody")
-                                        : cancel.settle_as_guest(entry.node, matches.front());
+      if (matches.size() > 1) continue;  // The guest was cloned, so the order stays unknown.
+      const auto result = matches.empty() ? cancel.settle_as_not_bought(entry.node, "operator")
+                                          : cancel.settle_as_guest(entry.node, matches.front());
       if (!result) fail("settle " + entry.node.value + ": " + result.error().message);
       ++outcome_.settled;
-      log("a person settles " + entry.node.value);
+      log("the operator settles " + entry.node.value);
     }
   }
 
-  /// Everything in the book is cancelled; again where the process ends.
+  /// Cancels every guest in the journal, retrying after crashes.
   void cancel_all() {
     for (int tries = 0; tries < 40; ++tries) {
       if (random_.one_in(2) && tries < 4) injector_.arm(random_.below(30));
@@ -175,14 +174,15 @@ class Simulation {
       }
       clock_.advance(kRestartDelay);
     }
-    fail("cancel does not come to an end");
+    fail("cancellation never finishes");
   }
 
   void check() {
     const Tick now = clock_.now().tick;
     const auto orders = softlayer::OrderJournal(*ledger_).purchases();
     for (const Purchase& entry : orders) outcome_.unknown |= entry.state == PurchaseState::Unknown;
-    if (outcome_.unknown && !outcome_.lost_replies) fail("unknown though no reply was lost");
+    if (outcome_.unknown && !outcome_.lost_replies)
+      fail("an outcome is unknown although no reply was lost");
     for (const auto& guest : service_.billed(now)) {
       if (foreign_guests_.contains(guest.id)) continue;
       check_guest(guest, orders);
@@ -191,7 +191,7 @@ class Simulation {
     if (!cancelled_all_) check_nodes(orders, now);
     const bool key_exists = !service_.keys().empty();
     if (key_exists != (operator_key_ || !cancelled_all_)) {
-      fail(key_exists ? "an SSH key of ours was left" : "an SSH key is gone that was not ours");
+      fail(key_exists ? "Skep's SSH key was not removed" : "an SSH key was wrongly removed");
     }
     check_orphans(now);
     outcome_.orders = service_.orders();
@@ -199,8 +199,9 @@ class Simulation {
 
  private:
   softlayer::Dependencies world() {
-    return {
-        .clock = clock_, .random = random_, .sleep = [this](Duration time) { clock_.advance(time); }};
+    return {.clock = clock_, .random = random_, .sleep = [this](Duration time) {
+              clock_.advance(time);
+            }};
   }
 
   softlayer::ApiClient make_service() {
@@ -225,7 +226,7 @@ class Simulation {
     std::set<NodeId> finished;
     while (finished.size() < config_.nodes.size()) {
       if (clock_.now().tick - started > kUpTimeout) {
-        fail("an `up` that does not end");
+        fail("`skep up` never finishes");
         return;
       }
       for (const auto& node : config_.nodes) {
@@ -266,7 +267,7 @@ class Simulation {
         const auto result = cancel.cancel(entry);
         log("cancel " + node.name.value + (result ? "" : ": " + result.error().message));
         if (result) ++outcome_.cancelled;
-        // A transaction that never ends holds it up; that is said, and left to a person.
+        // A stuck provider transaction blocks cancellation. Reporting a timeout is correct then.
         const auto* guest = service_.find(entry.id);
         const bool hangs = guest != nullptr && guest->behavior.stuck;
         all = all && (result || (hangs && result.error().code == Code::TimedOut));
@@ -282,17 +283,17 @@ class Simulation {
     if (status.step == OrderStep::Blocked) {
       if (status.reason == Reason::None || status.explanation.evidence.empty() ||
           status.explanation.fix.empty()) {
-        fail(status.node.value + " stops without saying what was seen and what to do");
+        fail(status.node.value + " stopped without a reason, evidence or fix");
       }
       return;
     }
     const auto* guest = service_.find(status.guest.id);
     if (guest == nullptr || !order || order->guest != guest->id) {
-      fail(status.node.value + " is ready with a guest that is not in the book");
+      fail(status.node.value + " is ready, but its guest is not in the journal");
     } else if (!fakes::is_ready(*guest, clock_.now().tick) && !guest->cancelled) {
-      // It was, at the look; the fake may have gone on since.
+      // A later transaction is acceptable, but unfinished provisioning is not.
       if (clock_.now().tick - guest->at < guest->behavior.provisioning) {
-        fail(status.node.value + " is called ready before it is");
+        fail(status.node.value + " was reported ready while still provisioning");
       }
     }
   }
@@ -300,31 +301,31 @@ class Simulation {
   void check_guest(const fakes::FakeSoftLayer::FakeGuest& guest,
                    const std::vector<Purchase>& orders) {
     const auto mark = softlayer::parse_marker(guest.user_data);
-    if (!mark) return fail("a guest of ours without a mark");
+    if (!mark) return fail("an ordered guest has no marker");
     const auto order = std::ranges::find(orders, mark->nonce, &Purchase::nonce);
-    if (order == orders.end()) return fail("a billed guest that no ledger knows");
-    const bool named =
-        order->state == PurchaseState::Unknown || (order->state == PurchaseState::Active && order->guest == guest.id);
-    if (!named) return fail("a billed guest whose purchase says otherwise: " + guest.hostname());
+    if (order == orders.end()) return fail("a billed guest is not in the ledger");
+    const bool named = order->state == PurchaseState::Unknown ||
+                       (order->state == PurchaseState::Active && order->guest == guest.id);
+    if (!named) return fail("the journal has no active order for billed guest " + guest.hostname());
     if (cancelled_all_ && order->state == PurchaseState::Active && !cancel_blocked_) {
       fail(guest.hostname() + " is billed after its cancellation");
     }
   }
 
   void check_foreign_guest(std::int64_t id, const std::string& before,
-                      const std::vector<Purchase>& orders) {
+                           const std::vector<Purchase>& orders) {
     if (std::ranges::find(orders, id, &Purchase::guest) != orders.end()) {
-      fail("a stranger is in the ledger as ours");
+      fail("a foreign guest was adopted");
     }
     const auto* guest = service_.find(id);
     if (guest->cancelled || !guest->note.empty() || !guest->tags.empty() ||
         guest->user_data != before) {
-      fail("a stranger was touched");
+      fail("a foreign guest was modified");
     }
   }
 
-  /// With the ledger, `skep orphans` names nothing of ours; without it, every guest that bears our
-  /// mark and is billed.
+  /// With the ledger, `skep orphans` must list none of our guests. Without it, it must list every
+  /// billed guest that has our marker.
   void check_orphans(Tick now) {
     const auto orphans = [this](coordinator::Ledger& ledger) {
       softlayer::ApiClient service = make_service();
@@ -337,59 +338,64 @@ class Simulation {
       return named;
     };
     for (const std::int64_t id : orphans(*ledger_)) {
-      if (!foreign_guests_.contains(id)) fail("a guest of the ledger is called an orphan");
+      if (!foreign_guests_.contains(id)) fail("a guest in the ledger was listed as an orphan");
     }
     const std::set<std::int64_t> named = orphans(*coordinator::make_memory_ledger());
-    // Those that were there before the look and after it.
+    // Check only the guests that existed both before and after the listing.
     for (const auto& guest : service_.billed(clock_.now().tick)) {
       const bool ours = softlayer::parse_marker(guest.user_data).has_value();
       if (fakes::is_listed(guest, now) && ours != named.contains(guest.id)) {
-        fail(ours ? "without a ledger nobody names " + guest.hostname()
-                   : "a stranger is called an orphan");
+        fail(ours ? "an orphan was not listed: " + guest.hostname()
+                  : "a foreign guest was listed as an orphan");
       }
     }
   }
 
-  /// Exactly one billed guest for each node, or words why not.
+  /// Each node must have exactly one billed guest, or an error.
   void check_nodes(const std::vector<Purchase>& orders, Tick now) {
     for (const auto& node : config_.nodes) {
       int billed = 0;
       for (const auto& guest : service_.billed(now)) {
-        billed += guest.hostname() == node.name.value && !foreign_guests_.contains(guest.id) ? 1 : 0;
+        billed +=
+            guest.hostname() == node.name.value && !foreign_guests_.contains(guest.id) ? 1 : 0;
       }
       const bool stops = last_[node.name].step == OrderStep::Blocked;
       outcome_.stopped += stops ? 1 : 0;
       if (billed > 1) fail(node.name.value + " was bought twice");
-      if (billed == 0 && !stops) fail(node.name.value + " has no guest, and nobody says so");
-      if (last_[node.name].step != OrderStep::Ready && !stops) fail(node.name.value + " is not ready");
+      if (billed == 0 && !stops) fail(node.name.value + " has neither a guest nor an error");
+      if (last_[node.name].step != OrderStep::Ready && !stops)
+        fail(node.name.value + " is not ready");
       const bool unknown = std::ranges::any_of(orders, [&](const Purchase& entry) {
         return entry.node == node.name && entry.state == PurchaseState::Unknown;
       });
       const Reason reason = last_[node.name].reason;
       if (unknown && reason != Reason::OrderOutcomeUnknown && reason != Reason::DuplicateMachine) {
         fail(node.name.value + " has an order with an unknown outcome, but reports " +
-              std::string(to_string(reason)));
+             std::string(to_string(reason)));
       }
-      const bool may_stop = unknown || !foreign_guests_.empty() || guests_die_ || guests_stall_ || listing_delayed_;
-      if (stops && !may_stop) fail(node.name.value + " stops: " + last_[node.name].message);
+      const bool may_stop =
+          unknown || !foreign_guests_.empty() || guests_die_ || guests_stall_ || listing_delayed_;
+      if (stops && !may_stop)
+        fail(node.name.value + " stopped unexpectedly: " + last_[node.name].message);
     }
   }
 
-  /// No order while an earlier one's outcome is unknown; no nonce twice; the intent first.
+  /// An order must be journaled first, use a new nonce, and be the node's only open order.
   void check_order(const softlayer::Request& request) {
     const auto body = nlohmann::json::parse(request.body)["parameters"][0];
     const auto mark = softlayer::parse_marker(body["userData"][0].value("value", ""));
-    if (!mark) return fail("an order without a mark");
+    if (!mark) return fail("an order has no marker");
     if (!sent_.insert(mark->nonce).second) fail("an order was sent twice");
     int open = 0;
     bool journaled = false;
     for (const Purchase& entry : softlayer::OrderJournal(*ledger_).purchases()) {
       if (entry.node != mark->node) continue;
       open += entry.state == PurchaseState::Unknown || entry.state == PurchaseState::Active ? 1 : 0;
-      journaled = journaled || (entry.nonce == mark->nonce && entry.state == PurchaseState::Unknown);
+      journaled =
+          journaled || (entry.nonce == mark->nonce && entry.state == PurchaseState::Unknown);
     }
-    if (!journaled) fail("an order that is not in the book");
-    if (open > 1) fail("an order while an earlier one stands or is unknown");
+    if (!journaled) fail("an order was sent before it was journaled");
+    if (open > 1) fail("an order was sent while an earlier one is active or unknown");
     log("order " + mark->node.value);
   }
 
@@ -399,7 +405,7 @@ class Simulation {
     ++outcome_.faults[drawn];
     const bool order = call.target.find("createObject") != std::string::npos;
     if (order && is_ambiguous(drawn)) outcome_.lost_replies = true;
-    if (order) log(std::string("the order's fate: ") + fakes::to_string(drawn));
+    if (order) log(std::string("fault injected into the order: ") + fakes::to_string(drawn));
     return drawn;
   }
 
@@ -412,24 +418,27 @@ class Simulation {
     return drawn;
   }
 
-  /// The operator's own key, in the account already.
+  /// Puts the SSH key into the account before Skep runs.
   void add_operator_key() {
     operator_key_ = true;
     softlayer::ApiClient service = make_service();
-    if (!service.call(softlayer::create_key("operator", kKey.text)).ok()) fail("no key given");
+    if (!service.call(softlayer::create_key("operator", kKey.text)).ok())
+      fail("cannot add the operator's key");
   }
 
   void add_foreign_guest(const std::string& hostname, const std::string& user_data) {
-    foreign_guests_[service_.add_guest(hostname, "example.com", user_data, clock_.now().tick)] = user_data;
+    foreign_guests_[service_.add_guest(hostname, "example.com", user_data, clock_.now().tick)] =
+        user_data;
   }
 
   void fail(const std::string& message) {
-    log("WRONG " + message);
+    log("VIOLATION " + message);
     outcome_.violations.push_back(message);
   }
   void log(const std::string& message) {
     if (!tracing_) return;
-    outcome_.trace.push_back(format_duration(clock_.now().tick - Tick{Duration{1'000'000}}) + " " + message);
+    outcome_.trace.push_back(format_duration(clock_.now().tick - Tick{Duration{1'000'000}}) + " " +
+                             message);
   }
 
   struct LastStatus {
@@ -457,9 +466,9 @@ class Simulation {
   bool guests_stall_ = false;
   bool slow_ = false;
   bool cancelled_all_ = false;
-  bool operator_key_ = false;  // the SSH key was there before us
+  bool operator_key_ = false;  // The SSH key existed before Skep ran.
   bool cancel_blocked_ = false;
-  std::map<std::int64_t, std::string> foreign_guests_;  // with what they bear
+  std::map<std::int64_t, std::string> foreign_guests_;  // User data by guest ID.
   std::set<softlayer::Nonce> sent_;
   std::map<NodeId, LastStatus> last_;
 };

@@ -1,5 +1,5 @@
-// History: one life of an order book from its seed: processes that order, crash and are started
-// again, a service with faults, an operator who settles and cancels; then what must hold.
+// One run of the order simulation: `skep up` orders guests despite crashes and API faults, an
+// operator settles and cancels orders, and the invariants are checked.
 
 #pragma once
 
@@ -13,23 +13,23 @@
 namespace skep::sim::orders {
 
 struct Outcome {
-  std::vector<std::string> violations;  // empty: all held
-  bool unknown = false;            // an order of unknown outcome stood at the end
-  bool lost_replies = false;  // an order's answer was lost, or its process ended before it came
+  std::vector<std::string> violations;  // Empty if all invariants held.
+  bool unknown = false;                 // An order's outcome was still unknown at the end.
+  bool lost_replies = false;            // A fault or a crash lost the reply to an order.
   std::uint64_t orders = 0;
   std::uint64_t crashes = 0;
   std::uint64_t settled = 0;
   std::uint64_t cancelled = 0;
-  std::uint64_t stopped = 0;                   // nodes that a person must look at
-  std::map<fakes::ApiFault, std::uint64_t> faults;  // faults that struck
+  std::uint64_t stopped = 0;                        // Nodes that need the operator.
+  std::map<fakes::ApiFault, std::uint64_t> faults;  // How often each was injected.
   std::vector<std::string> trace;
 };
 
-/// `trace`: keeps what happened, line by line.
+/// Simulates the run for `seed`. Fills Outcome::trace if `trace` is set.
 Outcome simulate(std::uint64_t seed, bool trace);
 
-/// Three nodes without a fault but one: the process ends at this point, and is started again.
-/// Gives how many points there are where `point` is beyond the last.
+/// Orders three nodes with a single crash at crash point `point`. Sets `points` to the number of
+/// crash points passed, so a `point` beyond the last one counts them.
 Outcome crash_at(std::uint64_t point, std::uint64_t& points);
 
 }  // namespace skep::sim::orders

@@ -15,12 +15,13 @@ struct WorkerProcess {
   std::FILE* output = nullptr;
 };
 
-WorkerProcess start_worker(std::size_t number, const std::function<std::string(std::size_t)>& work) {
+WorkerProcess start_worker(std::size_t number,
+                           const std::function<std::string(std::size_t)>& work) {
   int pipe_fds[2];
-  CHECK(::pipe(pipe_fds) == 0, "no pipe to a process of ours");
+  CHECK(::pipe(pipe_fds) == 0, "pipe() failed");
   std::fflush(nullptr);
   const pid_t process = ::fork();
-  CHECK(process >= 0, "no process for a share of the work");
+  CHECK(process >= 0, "fork() failed");
   if (process > 0) {
     ::close(pipe_fds[1]);
     return {.process = process, .output = ::fdopen(pipe_fds[0], "r")};
@@ -51,8 +52,9 @@ std::vector<std::optional<std::string>> run_in_processes(
     std::size_t jobs, const std::function<std::string(std::size_t)>& work) {
   if (jobs == 1) return {work(0)};
   std::vector<WorkerProcess> workers;
-  for (std::size_t number = 0; number < jobs; ++number) workers.push_back(start_worker(number, work));
-  // Who has ended waits with what it tells until its turn comes.
+  for (std::size_t number = 0; number < jobs; ++number)
+    workers.push_back(start_worker(number, work));
+  // A worker that finishes early blocks on its pipe until it is read.
   std::vector<std::optional<std::string>> outputs;
   for (const WorkerProcess& worker : workers) outputs.push_back(join_worker(worker));
   return outputs;

@@ -1,5 +1,4 @@
-// Shares: work that is shared among processes, each with a number; what each has found comes back
-// as text.
+// Runs a function in several forked processes and collects their results.
 
 #pragma once
 
@@ -11,9 +10,9 @@
 
 namespace skep::test {
 
-/// `work` runs in `jobs` processes at once, given 0 to jobs - 1; in this one where `jobs` is 1.
-/// Nothing: that process came to no end of its own.
-std::vector<std::optional<std::string>> run_in_processes(std::size_t jobs,
-                                               const std::function<std::string(std::size_t)>& work);
+/// Calls `work` with each of 0 to `jobs` - 1 in its own process, or in this one if `jobs` is 1.
+/// Returns the results in order, with nullopt for a process that exited abnormally.
+std::vector<std::optional<std::string>> run_in_processes(
+    std::size_t jobs, const std::function<std::string(std::size_t)>& work);
 
 }  // namespace skep::test

@@ -13,7 +13,6 @@ using coordinator::LedgerEvent;
 
 namespace {
 
-// More than any history records: a store is read whole.
 constexpr std::size_t kAllEvents = std::numeric_limits<std::int32_t>::max();
 
 std::unique_ptr<Ledger> ledger_with(const LedgerState& state) {
@@ -33,13 +32,15 @@ std::unique_ptr<Ledger> ledger_with(const LedgerState& state) {
 }  // namespace
 
 LedgerState read_ledger_state(const Ledger& ledger) {
-  return {.facts = ledger.facts(), .intents = ledger.intents(), .events = ledger.events({}, kAllEvents)};
+  return {.facts = ledger.facts(),
+          .intents = ledger.intents(),
+          .events = ledger.events({}, kAllEvents)};
 }
 
 LedgerOracle::LedgerOracle() : current_(coordinator::make_memory_ledger()) {}
 
 Result<void> LedgerOracle::acknowledged(Kind kind, const Write& write) {
-  CHECK(!failed_, "a ledger that failed is opened again before it is written");
+  CHECK(!failed_, "the ledger must be reopened after a failed write");
   if (auto result = write(*current_); !result) return result;
   unsynced_ = kind == Kind::Synced ? 0 : unsynced_ + 1;
   return {};

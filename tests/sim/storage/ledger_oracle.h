@@ -1,10 +1,9 @@
-// LedgerRules: what a ledger holds, and what may be left of it: the durability rules of
-// coordinator/model/ledger.h, as a model.
+// A model of the durability guarantees in coordinator/model/ledger.h.
 //
-// Facts and intents that were acknowledged survive everything, and so does all that was written
-// before them.  Events since then survive the end of the process; after a power cut a first part of
-// them is there.  A write that failed is there whole, behind all others, or not at all.  What an
-// opening has found stays.
+// Acknowledged facts and intents survive any failure, and so does everything written before them.
+// Later events survive a process crash, but only a prefix of them survives a power cut. A failed
+// write is either absent, or complete and preceded by all earlier writes. Whatever is found when
+// the ledger is reopened is durable.
 
 #pragma once
 
@@ -34,28 +33,29 @@ class LedgerOracle {
 
   LedgerOracle();
 
-  /// All that was acknowledged, as far as it is known to be there.
+  /// Returns a ledger with all acknowledged writes.
   const coordinator::Ledger& current() const { return *current_; }
 
-  /// What is wrong by itself, say the end of what was never begun, is refused and changes nothing.
+  /// Applies a successful write. An invalid one, such as ending an unknown intent, fails without
+  /// effect.
   Result<void> acknowledged(Kind kind, const Write& write);
-  /// The last before the ledger is opened again.
+  /// Records a failed write. The ledger must be reopened before the next write.
   void failed(Write write) { failed_ = std::move(write); }
   void power_lost() { power_lost_ = true; }
 
-  /// Everything that whoever opens it may find; the first is all that was acknowledged.
+  /// Enumerate the states that reopening may find. Outcome 0 is current().
   std::size_t outcome_count() const;
   LedgerState outcome(std::size_t index) const;
-  /// It was opened, and this is what was found: from now on that is what there is, allowed or not.
+  /// Continues from `found`, whether or not it is an allowed outcome.
   void on_reopened(const LedgerState& found);
-  /// It was found as it was acknowledged: the first way.
+  /// Continues from outcome 0.
   void on_reopened();
 
  private:
   std::size_t acknowledged_outcomes() const { return power_lost_ ? unsynced_ + 1 : 1; }
 
   std::unique_ptr<coordinator::Ledger> current_;
-  std::size_t unsynced_ = 0;  // events, the last ones
+  std::size_t unsynced_ = 0;  // Events since the last synced write.
   Write failed_;
   bool power_lost_ = false;
 };

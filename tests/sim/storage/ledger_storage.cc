@@ -22,7 +22,7 @@ Error failed_write(LedgerStorage::Fault fault) {
   return {Code::Internal, full ? "ledger: database or disk is full" : "ledger: disk I/O error"};
 }
 
-/// How a store writes, and where it is read.
+/// The backend of an OpenLedger.
 class Store {
  public:
   virtual ~Store() = default;
@@ -31,7 +31,7 @@ class Store {
   virtual void close() = 0;
 };
 
-/// What a process holds; its end is an orderly one, unless it was killed before.
+/// One process's handle. Destroying it closes the store cleanly, unless the process was killed.
 class OpenLedger : public Ledger {
  public:
   explicit OpenLedger(Store& store) : store_(store) {}
@@ -116,7 +116,7 @@ class SqliteStorage : public LedgerStorage, private Store {
   explicit SqliteStorage(Random& random) : random_(random), disk_(random), vfs_(disk_, random) {}
 
   Result<std::unique_ptr<Ledger>> open() override {
-    CHECK(real_ == nullptr, "one process at a time has the ledger open");
+    CHECK(real_ == nullptr, "the ledger is already open");
     disk_.resume();
     auto opened = coordinator::open_sqlite_ledger(kName, vfs_.name(), random_);
     if (!opened) {
@@ -137,7 +137,7 @@ class SqliteStorage : public LedgerStorage, private Store {
     oracle_.power_lost();
   }
   void arm(Fault fault) override {
-    // A write is some six changes of files; more where the WAL is brought home.
+    // A ledger write takes about six disk operations, and more with a WAL checkpoint.
     constexpr std::uint64_t kMaxDiskOperations = 9;
     disk_.arm(fault, random_.below(kMaxDiskOperations));
   }
@@ -149,11 +149,12 @@ class SqliteStorage : public LedgerStorage, private Store {
   static constexpr const char* kName = "ledger.db";
 
   Result<void> write(Kind kind, const Write& write) override {
-    CHECK(real_ != nullptr, "a ledger is open while it is written");
+    CHECK(real_ != nullptr, "the ledger is not open");
     auto result = write(*real_);
     disk_.disarm();
     if (result) {
-      CHECK(oracle_.acknowledged(kind, write).has_value(), "both take the same writes");
+      CHECK(oracle_.acknowledged(kind, write).has_value(),
+            "the oracle rejected a write that SQLite accepted");
     } else {
       oracle_.failed(write);
     }
@@ -165,7 +166,7 @@ class SqliteStorage : public LedgerStorage, private Store {
   void check_against_oracle() {
     LedgerState found = read_ledger_state(*real_);
     if (!initialized_) {
-      // A new one is somebody, whom it drew itself.
+      // A new ledger generates its own identity, which the oracle has to learn.
       initialized_ = true;
       const auto put = [&](Ledger& ledger) { return ledger.put(found.facts.to_updates()); };
       CHECK(oracle_.acknowledged(Kind::Synced, put).has_value(), "a ledger in memory cannot fail");
@@ -175,8 +176,9 @@ class SqliteStorage : public LedgerStorage, private Store {
     while (index < oracle_.outcome_count() && !(oracle_.outcome(index) == found)) ++index;
     if (index == oracle_.outcome_count()) {
       violation_ = "the ledger holds " + std::to_string(found.facts.size()) + " facts, " +
-                std::to_string(found.intents.size()) + " intents, " +
-                std::to_string(found.events.size()) + " events: not what was acknowledged";
+                   std::to_string(found.intents.size()) + " intents, " +
+                   std::to_string(found.events.size()) +
+                   " events, which does not match the acknowledged writes";
     }
     oracle_.on_reopened(found);
   }

@@ -1,8 +1,4 @@
-// LedgerHome: where the coordinator's ledger lies, on a machine whose process may be killed, whose
-// power may fail, whose disk may be full or broken for a moment.
-//
-// Two kinds: the store in memory under the rules of LedgerRules, and the real SQLite one on a
-// FrailDisk, which is held to the same rules at each opening.
+// Simulated storage for the ledger, subject to crashes, power cuts, I/O errors and a full disk.
 
 #pragma once
 
@@ -20,31 +16,34 @@ class LedgerStorage {
   using Fault = LossyDisk::Fault;
   virtual ~LedgerStorage() = default;
 
-  /// By a new process.  What is given ends before the next opening, and before this.
+  /// Opens the ledger for a new process. Destroy the result before the next open(), and before this
+  /// object.
   virtual Result<std::unique_ptr<coordinator::Ledger>> open() = 0;
-  /// The process is killed; what it had open may now be dropped, and changes nothing.
+  /// Kills the process. Destroying its ledger afterwards writes nothing.
   virtual void kill() = 0;
-  /// The same, and the power of its machine failed.
+  /// Like kill(), but unsynced writes may be lost.
   virtual void lose_power() = 0;
 
-  /// Somewhere in the next write, or not at all; drawn before each.
+  /// Injects `fault` at a random point of the next write. The write may finish before that point.
   virtual void arm(Fault fault) = 0;
   virtual void set_full(bool full) = 0;
-  /// False: the power failed in the last write.
+  /// Returns false if the power failed during the last write.
   virtual bool has_power() const = 0;
 
-  /// What the last process knew to be written.
+  /// Returns a ledger with all writes that were acknowledged to the process.
   virtual const coordinator::Ledger& acknowledged() const = 0;
-  /// A promise that the store broke, in words; empty: none.
+  /// Describes a broken durability guarantee, or returns "".
   const std::string& violation() const { return violation_; }
   std::uint64_t oracle_checks() const { return oracle_checks_; }
 
  protected:
   std::string violation_;
-  std::uint64_t oracle_checks_ = 0;  // openings that were compared with the rules
+  std::uint64_t oracle_checks_ = 0;  // How often an opened ledger was compared with the oracle.
 };
 
+/// Returns fast storage that picks one of LedgerOracle's outcomes on each open().
 std::unique_ptr<LedgerStorage> make_memory_storage(Random& random);
+/// Returns real SQLite on a LossyDisk, which is checked against LedgerOracle on each open().
 std::unique_ptr<LedgerStorage> make_sqlite_storage(Random& random);
 
 }  // namespace skep::sim

@@ -8,7 +8,7 @@ namespace skep::sim {
 namespace {
 
 constexpr std::size_t kSector = 512;
-// A log has 1,000 pages when they are brought home.
+// SQLite's WAL grows to 1,000 pages before a checkpoint.
 constexpr std::size_t kInitialCapacity = std::size_t{4} << 20U;
 
 }  // namespace
@@ -23,12 +23,13 @@ void LossyDisk::arm(Fault fault, std::uint64_t changes) {
   fault_countdown_ = changes;
 }
 
-/// What the change that is asked for meets.  One that the power fails in is still carried out: its
-/// bytes are among those that may be lost.
+/// Sets `injected` to the fault for this operation. An operation during which the power fails is
+/// still applied, as an unsynced change.
 LossyDisk::IoStatus LossyDisk::begin_operation(Fault& injected) {
   injected = Fault::None;
   if (!running_) return IoStatus::Failed;
-  if (fault_ != Fault::None && fault_countdown_-- == 0) injected = std::exchange(fault_, Fault::None);
+  if (fault_ != Fault::None && fault_countdown_-- == 0)
+    injected = std::exchange(fault_, Fault::None);
   if (injected == Fault::PowerLoss) running_ = false;
   if (injected == Fault::IoError) return IoStatus::Failed;
   return injected == Fault::DiskFull ? IoStatus::Full : IoStatus::Done;
@@ -134,7 +135,7 @@ void LossyDisk::lose_writes(Inode& inode) {
     inode.bytes.resize(change->size_before);
     inode.bytes.replace(change->offset, change->before.size(), change->before);
   }
-  // All, a first part in order, or each by itself; nothing at all is a first part too.
+  // Mode 0 keeps all changes, mode 1 a possibly empty prefix, and mode 2 a random subset.
   const std::uint64_t mode = random_.below(3);
   const std::size_t first = mode == 0 ? pending.size() : random_.below(pending.size() + 1);
   for (std::size_t i = 0; i < pending.size(); ++i) {
@@ -154,7 +155,7 @@ void LossyDisk::lose_power() {
   }
   for (const std::string& name : changed) {
     const auto synced = synced_names_.find(name);
-    if (random_.one_in(2)) continue;  // as it was last, synced or not
+    if (random_.one_in(2)) continue;  // Keep the latest directory entry, even if unsynced.
     names_.erase(name);
     if (synced != synced_names_.end()) names_[name] = synced->second;
   }

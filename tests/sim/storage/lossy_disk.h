@@ -1,9 +1,8 @@
-// FrailDisk: one folder's files as a kernel and its disk keep them.
+// Simulates one directory of files, with a page cache and a disk that can lose power.
 //
-// What is written is read back at once.  What was not synced may be gone after a power cut: each
-// write and each change of length whole, in part (by sectors) or not, later ones where earlier ones
-// are lost; a name that was made or removed, until the folder is synced.  A write may fail
-// half-way, or find no room; a sync that failed has synced nothing, and may be tried again.
+// Reads see writes immediately. In a power cut, each unsynced write may survive, be torn at sector
+// boundaries or be lost, independently of the others. Creating or removing a file may be undone
+// until it is synced. A write may fail partway. A failed sync syncs nothing and can be retried.
 
 #pragma once
 
@@ -39,23 +38,23 @@ class LossyDisk {
   IoStatus truncate(File file, std::size_t size);
   IoStatus sync(File file);
 
-  /// The change that comes after so many others meets this, and with PowerFails all behind it.
+  /// Injects `fault` after `changes` more modifying operations. After PowerLoss, all of them fail.
   void arm(Fault fault, std::uint64_t changes);
   void disarm() { fault_ = Fault::None; }
   void set_full(bool full) { full_ = full; }
 
-  /// Whoever had files open is gone: nothing of his is carried out any more.
+  /// Makes all modifying operations fail, to simulate that the process was killed.
   void halt() { running_ = false; }
   bool is_running() const { return running_; }
-  /// For the next program: with all that was written, or after a power cut with what is left of it.
+  /// Makes the disk usable again after halt() or lose_power().
   void resume() { running_ = true; }
   void lose_power();
 
  private:
-  /// One write or change of length that is not synced.
+  /// An unsynced write or truncation.
   struct Change {
     std::size_t offset = 0;
-    std::string before;  // what stood there
+    std::string before;  // The bytes that it replaced.
     std::string after;
     std::size_t size_before = 0;
     std::size_t size_after = 0;

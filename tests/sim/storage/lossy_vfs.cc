@@ -14,18 +14,18 @@
 namespace skep::sim {
 namespace {
 
-constexpr int kReportedSectorSize = 4'096;  // as SQLite's own for Unix says
+constexpr int kReportedSectorSize = 4'096;  // The same as in SQLite's Unix VFS.
 constexpr int kMaxPathLength = 256;
 
 using IoStatus = LossyDisk::IoStatus;
 
-// SQLite gives the memory and calls no constructor.
+// SQLite allocates this without calling a constructor.
 struct OpenFile {
   sqlite3_file base;
   LossyDisk* disk;
   LossyDisk::File file;
-  bool syncs_directory;                  // with its next sync
-  std::vector<std::string>* regions;  // the index of a WAL, shared by nobody
+  bool syncs_directory;               // On the next sync.
+  std::vector<std::string>* regions;  // The WAL index, private to this connection.
 };
 
 OpenFile& opened(sqlite3_file* file) {
@@ -57,13 +57,13 @@ int write_file(sqlite3_file* file, const void* from, int length, sqlite3_int64 o
   const OpenFile& open = opened(file);
   const std::string_view bytes(static_cast<const char*>(from), static_cast<std::size_t>(length));
   return to_sqlite_code(open.disk->write(open.file, static_cast<std::size_t>(offset), bytes),
-                   SQLITE_IOERR_WRITE);
+                        SQLITE_IOERR_WRITE);
 }
 
 int truncate_file(sqlite3_file* file, sqlite3_int64 size) {
   const OpenFile& open = opened(file);
   return to_sqlite_code(open.disk->truncate(open.file, static_cast<std::size_t>(size)),
-                   SQLITE_IOERR_TRUNCATE);
+                        SQLITE_IOERR_TRUNCATE);
 }
 
 int sync_file(sqlite3_file* file, int /*flags*/) {
@@ -71,7 +71,7 @@ int sync_file(sqlite3_file* file, int /*flags*/) {
   if (const IoStatus status = open.disk->sync(open.file); status != IoStatus::Done) {
     return to_sqlite_code(status, SQLITE_IOERR_FSYNC);
   }
-  // Whether the folder could be synced is not asked there either.
+  // SQLite's Unix VFS ignores a failed directory sync too.
   if (std::exchange(open.syncs_directory, false)) (void)open.disk->sync_directory();
   return SQLITE_OK;
 }
@@ -82,7 +82,7 @@ int size_of_file(sqlite3_file* file, sqlite3_int64* size) {
   return SQLITE_OK;
 }
 
-// One connection at a time: control/'s lock sees to that.
+// The coordinator lock guarantees that there is only one connection.
 int lock_file(sqlite3_file* /*file*/, int /*level*/) {
   return SQLITE_OK;
 }
@@ -104,7 +104,7 @@ int characteristics(sqlite3_file* /*file*/) {
   return SQLITE_IOCAP_POWERSAFE_OVERWRITE;
 }
 
-// The first to map the index clears it, as the first opener does on a real machine.
+// The WAL index starts out zeroed, as it does for the first connection on a real system.
 int map_index(sqlite3_file* file, int region, int length, int extend, void volatile** mapped) {
   auto& regions = opened(file).regions;
   if (regions == nullptr) regions = new std::vector<std::string>;
@@ -155,7 +155,7 @@ LossyVfs& owner(sqlite3_vfs* vfs) {
 
 int open_file(sqlite3_vfs* vfs, const char* name, sqlite3_file* file, int flags, int* out) {
   file->pMethods = nullptr;
-  // A file without a name is temporary; the ledger needs none, with everything in memory.
+  // A null name means a temporary file. The ledger keeps temporary data in memory.
   if (name == nullptr) return SQLITE_CANTOPEN;
   LossyDisk& disk = owner(vfs).disk();
   if (!disk.is_running()) return SQLITE_CANTOPEN;
@@ -212,12 +212,12 @@ int skip_sleep(sqlite3_vfs* /*vfs*/, int microseconds) {
 }
 
 int current_time(sqlite3_vfs* /*vfs*/, double* julian_day) {
-  constexpr double kFixedDay = 2'461'000.5;  // the ledger brings its own times
+  constexpr double kFixedDay = 2'461'000.5;  // The ledger does not use SQLite's clock.
   *julian_day = kFixedDay;
   return SQLITE_OK;
 }
 
-int last_error(sqlite3_vfs* /*vfs*/, int /*room*/, char* /*words*/) {
+int last_error(sqlite3_vfs* /*vfs*/, int /*capacity*/, char* /*message*/) {
   return 0;
 }
 
@@ -238,10 +238,9 @@ LossyVfs::LossyVfs(LossyDisk& disk, Random& random)
   vfs_->xSleep = skip_sleep;
   vfs_->xCurrentTime = current_time;
   vfs_->xGetLastError = last_error;
-  CHECK(sqlite3_vfs_find(name()) == nullptr, "one frail disk at a time");
-  CHECK(sqlite3_vfs_register(vfs_.get(), 1) == SQLITE_OK, "SQLite takes a vfs");
-  // The library's generator is the process's; it begins anew, with our number (not 0, which would
-  // be chance again).
+  CHECK(sqlite3_vfs_find(name()) == nullptr, "only one LossyVfs may exist at a time");
+  CHECK(sqlite3_vfs_register(vfs_.get(), 1) == SQLITE_OK, "cannot register the VFS");
+  // SQLite's generator is global, so reseed it for determinism. A seed of 0 would mean random.
   const auto seed = 1 + static_cast<int>(random.below(1'000'000'000));
   sqlite3_test_control(SQLITE_TESTCTRL_PRNG_SEED, seed, static_cast<sqlite3*>(nullptr));
 }

@@ -1,7 +1,7 @@
-// FrailVfs: a FrailDisk as SQLite sees it: a sqlite3_vfs for one connection at a time.
+// A SQLite VFS on top of a LossyDisk, for one connection at a time.
 //
-// It promises what SQLite's own for Unix promises: bytes beside those that are written are safe
-// (SQLITE_IOCAP_POWERSAFE_OVERWRITE); a journal's or WAL's first sync syncs its folder.
+// Like SQLite's Unix VFS, it guarantees that a write does not damage adjacent bytes
+// (SQLITE_IOCAP_POWERSAFE_OVERWRITE), and that the first sync of a journal syncs its directory.
 
 #pragma once
 
@@ -17,14 +17,13 @@ namespace skep::sim {
 
 class LossyVfs {
  public:
-  /// Registered for as long as it lives, before all others: SQLite's own numbers come from
-  /// `random`.
+  /// Registers the VFS as SQLite's default until destruction, and seeds SQLite from `random`.
   LossyVfs(LossyDisk& disk, Random& random);
   LossyVfs(const LossyVfs&) = delete;
   LossyVfs& operator=(const LossyVfs&) = delete;
   ~LossyVfs();
 
-  const char* name() const { return "frail"; }
+  const char* name() const { return "lossy"; }
   LossyDisk& disk() { return disk_; }
   Random& random() { return random_; }
 

@@ -7,7 +7,7 @@
 namespace skep {
 namespace backoff_test {
 
-TEST(BackoffTest, DoublesWithJitterUpToTheMost) {
+TEST(BackoffTest, DoublesWithJitterUpToTheMaximum) {
   SeededRandom random(1);
   Backoff backoff(Duration{500}, Duration{30'000});
   Duration ceiling{500};
@@ -20,7 +20,7 @@ TEST(BackoffTest, DoublesWithJitterUpToTheMost) {
   EXPECT_EQ(backoff.attempts(), 40U);
 }
 
-TEST(BackoffTest, StartsAgainAfterSuccess) {
+TEST(BackoffTest, ResetRestoresTheInitialDelay) {
   SeededRandom random(1);
   Backoff backoff(Duration{500}, Duration{30'000});
   for (int i = 0; i < 10; ++i) static_cast<void>(backoff.next(random));

@@ -5,11 +5,11 @@
 #include "common/limits.h"
 
 namespace skep {
-namespace kept_output_test {
+namespace bounded_output_test {
 
 using testing::ElementsAre;
 
-TEST(KeptOutputTest, KeepsAllThatFits) {
+TEST(BoundedOutputTest, KeepsShortOutputUnchanged) {
   BoundedOutput output({10});
   output.add("01234");
   output.add("56789");
@@ -17,7 +17,7 @@ TEST(KeptOutputTest, KeepsAllThatFits) {
   EXPECT_EQ(output.text(), "0123456789");
 }
 
-TEST(KeptOutputTest, CutsTheMiddleOutAndSaysHowMuch) {
+TEST(BoundedOutputTest, DropsTheMiddleAndReportsItsSize) {
   BoundedOutput output({8});
   output.add("0123456789");
   output.add("abcdef");
@@ -25,7 +25,7 @@ TEST(KeptOutputTest, CutsTheMiddleOutAndSaysHowMuch) {
   EXPECT_EQ(output.text(), "0123\n[... 8 bytes cut ...]\ncdef");
 }
 
-TEST(KeptOutputTest, HoldsNoMoreThanItKeepsHoweverMuchComes) {
+TEST(BoundedOutputTest, StaysBoundedForLongOutput) {
   BoundedOutput output({1000});
   for (int i = 0; i < 10'000; ++i) output.add("0123456789");
 
@@ -33,14 +33,14 @@ TEST(KeptOutputTest, HoldsNoMoreThanItKeepsHoweverMuchComes) {
   EXPECT_THAT(output.text(), testing::HasSubstr("[... 99000 bytes cut ...]"));
 }
 
-class LineCutterTest : public testing::Test {
+class LineSplitterTest : public testing::Test {
  protected:
   LineSplitter splitter;
   std::vector<std::string> lines;
   LineSplitter::Sink sink = [this](std::string_view line) { lines.emplace_back(line); };
 };
 
-TEST_F(LineCutterTest, PutsLinesTogetherFromPieces) {
+TEST_F(LineSplitterTest, AssemblesLinesFromChunks) {
   splitter.add("on", sink);
   splitter.add("e\r\ntwo\n\nth", sink);
   EXPECT_THAT(lines, ElementsAre("one", "two", ""));
@@ -51,7 +51,7 @@ TEST_F(LineCutterTest, PutsLinesTogetherFromPieces) {
   EXPECT_EQ(splitter.last(), "th");
 }
 
-TEST_F(LineCutterTest, HandsALineWithoutEndOnInPieces) {
+TEST_F(LineSplitterTest, SplitsAnOverlongLine) {
   splitter.add(std::string(kMaxLineLength.count + 5, 'x'), sink);
   splitter.finish(sink);
 
@@ -60,5 +60,5 @@ TEST_F(LineCutterTest, HandsALineWithoutEndOnInPieces) {
   EXPECT_EQ(lines[1].size(), 5U);
 }
 
-}  // namespace kept_output_test
+}  // namespace bounded_output_test
 }  // namespace skep

@@ -7,20 +7,24 @@ namespace explanation_test {
 
 Error disk_refusal() {
   return refusal(Reason::NoUsableDisk, "no disk",
-                 {.cause = "both hold data", .evidence = {"vda", "vdb"}, .fix = {"add one"}});
+                 {.cause = "Both hold data.", .evidence = {"vda", "vdb"}, .fix = {"add one"}});
 }
 
 TEST(ExplanationTest, FullTextLabelsEachPartOnce) {
   EXPECT_EQ(full_text(disk_refusal()),
-            "no disk\nseen   vda\n       vdb\nmeans  both hold data\nnext   add one");
+            "no disk\n"
+            "  Cause     Both hold data.\n"
+            "  Evidence  vda\n"
+            "            vdb\n"
+            "  Fix       add one");
   EXPECT_EQ(full_text("no disk", {}), "no disk");
 }
 
 TEST(ExplanationTest, OneLineHasNoLineBreaks) {
   EXPECT_EQ(one_line(disk_refusal()),
-            "no disk; seen: vda, vdb; means: both hold data; next: add one");
+            "no disk. Cause: Both hold data. Evidence: vda, vdb. Fix: add one");
   EXPECT_EQ(one_line("denied\n  by the registry\n", {.evidence = {"a\nb"}}),
-            "denied by the registry; seen: a b");
+            "denied by the registry. Evidence: a b");
   EXPECT_EQ(one_line(""), "");
 }
 

@@ -30,18 +30,18 @@ class FilesTest : public testing::Test {
   test::TempDirectory directory;
 };
 
-TEST_F(FilesTest, AMissingFileIsNothingAndNoError) {
+TEST_F(FilesTest, MissingFileIsNotAnError) {
   EXPECT_EQ(*read_file(directory / "none"), std::nullopt);
   EXPECT_EQ(*read_file(directory / "none/deeper"), std::nullopt);
   EXPECT_EQ(*list_directory(directory / "none"), std::nullopt);
   EXPECT_TRUE(remove_file(directory / "none"));
 }
 
-TEST_F(FilesTest, ReadsFilesThatSayTheyAreEmpty) {
+TEST_F(FilesTest, ReadsProcFilesWithAReportedSizeOfZero) {
   EXPECT_THAT(**read_file("/proc/self/status"), HasSubstr("Name:"));
 }
 
-TEST_F(FilesTest, RefusesWhatIsLargerThanAsked) {
+TEST_F(FilesTest, RejectsAFileAboveTheSizeLimit) {
   ASSERT_TRUE(replace_file(directory / "big", std::string(2000, 'x')));
 
   const auto text = read_file(directory / "big", kib(1));
@@ -51,34 +51,34 @@ TEST_F(FilesTest, RefusesWhatIsLargerThanAsked) {
   EXPECT_THAT(text.error().message, HasSubstr("larger than 1.0 KiB"));
 }
 
-TEST_F(FilesTest, APipeIsRefusedAndNotWaitedFor) {
+TEST_F(FilesTest, RejectsPipesAndDevicesWithoutBlocking) {
   ASSERT_EQ(::mkfifo((directory / "pipe").c_str(), 0600), 0);
   for (const std::string& path : {directory / "pipe", std::string("/dev/zero")}) {
     const auto text = read_file(path);
     ASSERT_FALSE(text);
     EXPECT_EQ(text.error().code, Code::Invalid);
-    EXPECT_EQ(text.error().message, path + ": is no regular file");
+    EXPECT_EQ(text.error().message, path + ": not a regular file");
   }
 }
 
-TEST_F(FilesTest, AFolderIsNotAFile) {
+TEST_F(FilesTest, ReadingADirectoryFails) {
   EXPECT_FALSE(read_file(directory.path()));
 }
 
-TEST_F(FilesTest, ReplacesInOneStroke) {
+TEST_F(FilesTest, ReplacesAtomically) {
   ASSERT_TRUE(replace_file(directory / "conf", "old"));
   const ino_t before = inode_of(directory / "conf");
 
   ASSERT_TRUE(replace_file(directory / "conf", "new", 0600));
 
-  // Another file under the old name: who has the old one open reads it to its end.
+  // A new inode means that existing readers keep seeing the old content.
   EXPECT_NE(inode_of(directory / "conf"), before);
   EXPECT_EQ(**read_file(directory / "conf"), "new");
   EXPECT_EQ(mode_of(directory / "conf"), 0600U);
   EXPECT_THAT(**list_directory(directory.path()), ElementsAre("conf"));
 }
 
-TEST_F(FilesTest, TheModeIsExactWhateverTheMask) {
+TEST_F(FilesTest, IgnoresTheUmask) {
   const mode_t before = ::umask(0077);
 
   EXPECT_TRUE(replace_file(directory / "deep/er/file", "x", 0644));
@@ -90,7 +90,7 @@ TEST_F(FilesTest, TheModeIsExactWhateverTheMask) {
   EXPECT_EQ(mode_of(directory / "open"), 0777U);
 }
 
-TEST_F(FilesTest, WhatCannotBeReplacedLeavesNothingBehind) {
+TEST_F(FilesTest, FailedReplacementLeavesNoTemporaryFile) {
   ASSERT_TRUE(make_directory(directory / "conf/full"));
 
   const auto replaced = replace_file(directory / "conf", "text");
@@ -99,10 +99,10 @@ TEST_F(FilesTest, WhatCannotBeReplacedLeavesNothingBehind) {
   EXPECT_THAT(**list_directory(directory.path()), ElementsAre("conf"));
 }
 
-TEST_F(FilesTest, AFileInTheWayOfAFolderIsSaid) {
+TEST_F(FilesTest, CannotCreateADirectoryOverAFile) {
   ASSERT_TRUE(replace_file(directory / "thing", "x"));
 
-  EXPECT_THAT(make_directory(directory / "thing").error().message, HasSubstr("no folder"));
+  EXPECT_THAT(make_directory(directory / "thing").error().message, HasSubstr("not a directory"));
   EXPECT_FALSE(make_directory(directory / "thing/below"));
 }
 
@@ -112,7 +112,7 @@ TEST_F(FilesTest, ListsNamesInOrder) {
   EXPECT_THAT(**list_directory(directory.path()), ElementsAre("a", "b", "c"));
 }
 
-TEST_F(FilesTest, ALockIsHeldByOneUntilItIsGone) {
+TEST_F(FilesTest, LockIsExclusiveUntilDestroyed) {
   auto first = FileLock::try_acquire(directory / "lock");
   ASSERT_TRUE(first);
 

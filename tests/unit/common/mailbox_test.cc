@@ -14,7 +14,7 @@ bool readable(int descriptor) {
   return ::poll(&fd, 1, 0) == 1;
 }
 
-TEST(MailboxTest, GivesLettersInOrder) {
+TEST(MailboxTest, DeliversItemsInOrder) {
   Mailbox<std::unique_ptr<int>> box(4);
   EXPECT_TRUE(box.put(std::make_unique<int>(1)));
   EXPECT_TRUE(box.put(std::make_unique<int>(2)));
@@ -32,7 +32,7 @@ TEST(MailboxTest, IsBounded) {
   EXPECT_FALSE(box.put(3));
 }
 
-TEST(MailboxTest, IsReadableWhileThereIsALetter) {
+TEST(MailboxTest, DescriptorIsReadableWhileNotEmpty) {
   Mailbox<int> box(4);
   EXPECT_FALSE(readable(box.descriptor()));
   box.put(1);
@@ -44,7 +44,7 @@ TEST(MailboxTest, IsReadableWhileThereIsALetter) {
   EXPECT_FALSE(readable(box.descriptor()));
 }
 
-TEST(MailboxTest, ClosingWakesWhoWaitsAndLeavesWhatLiesInIt) {
+TEST(MailboxTest, CloseWakesReadersAndKeepsQueuedItems) {
   Mailbox<int> box(4);
   box.put(1);
   int taken = 0;

@@ -1,4 +1,4 @@
-// What a child process may do to us, with real children.
+// Tests with real child processes, including misbehaving ones.
 
 #include "common/processes.h"
 
@@ -24,18 +24,18 @@ Command shell(const std::string& script) {
   return {{"sh", "-c", script}};
 }
 
-/// Runs, or could: one that ended and waits for init to reap it does not.
+/// A zombie does not count as alive.
 bool is_alive(pid_t process) {
   const auto stat = read_file("/proc/" + std::to_string(process) + "/stat");
   return stat && *stat && (**stat).find(") Z ") == std::string::npos;
 }
 
-/// Children of ours that ended and were not reaped, or still run.
+/// Returns true if a child is still running or has not been reaped.
 bool has_children() {
   return ::waitpid(-1, nullptr, WNOHANG) >= 0 || errno != ECHILD;
 }
 
-TEST(ProcessesTest, GivesStatusAndBothStreams) {
+TEST(ProcessesTest, ReturnsStatusAndBothStreams) {
   const auto result = run(shell("echo out; echo err >&2; exit 3"));
 
   ASSERT_TRUE(result) << result.error().message;
@@ -45,7 +45,7 @@ TEST(ProcessesTest, GivesStatusAndBothStreams) {
   EXPECT_FALSE(has_children());
 }
 
-TEST(ProcessesTest, HandsTheInputOverAndIsNotHarmedByAChildThatReadsNone) {
+TEST(ProcessesTest, WritesInputAndToleratesAClosedStdin) {
   Command cat{{"cat"}};
   cat.input = std::string(300'000, 'x');
   cat.max_output = mib(2);
@@ -74,7 +74,7 @@ TEST(ProcessesTest, GivesTheChildACleanEnvironment) {
   EXPECT_THAT(result->out, testing::Not(HasSubstr("SKEP_TEST_LEAK")));
 }
 
-TEST(ProcessesTest, SaysThatThereIsNoSuchProgram) {
+TEST(ProcessesTest, ReportsAMissingProgram) {
   const auto result = run({{"mkfs.nonesuch", "/dev/null"}});
 
   ASSERT_FALSE(result);
@@ -83,7 +83,7 @@ TEST(ProcessesTest, SaysThatThereIsNoSuchProgram) {
   EXPECT_EQ(run({{"/nonesuch/tool"}}).error().code, Code::NotFound);
 }
 
-TEST(ProcessesTest, EndsTheWholeGroupAtTheDeadline) {
+TEST(ProcessesTest, TerminatesTheProcessGroupOnTimeout) {
   const test::TempDirectory directory;
   Command command = shell("sleep 1000 & echo $! > " + directory / "pid" + "; echo waiting; wait");
   command.timeout = Duration{300};
@@ -92,14 +92,14 @@ TEST(ProcessesTest, EndsTheWholeGroupAtTheDeadline) {
 
   ASSERT_FALSE(result);
   EXPECT_EQ(result.error().code, Code::TimedOut);
-  EXPECT_EQ(result.error().message, "sh: no end after 0:00; its last line: waiting");
+  EXPECT_EQ(result.error().message, "sh: timed out after 0:00; last output: waiting");
   const pid_t grandchild = std::stoi(**read_file(directory / "pid"));
-  for (int i = 0; i < 1000 && is_alive(grandchild); ++i) ::usleep(1000);  // its parent reaps it
+  for (int i = 0; i < 1000 && is_alive(grandchild); ++i) ::usleep(1000);
   EXPECT_FALSE(is_alive(grandchild));
   EXPECT_FALSE(has_children());
 }
 
-TEST(ProcessesTest, KillsWhoDoesNotHearTerm) {
+TEST(ProcessesTest, KillsAChildThatIgnoresSigterm) {
   Command command = shell("trap '' TERM; echo deaf; while :; do sleep 0.05; done");
   command.timeout = Duration{200};
   command.kill_grace_period = Duration{200};
@@ -111,18 +111,18 @@ TEST(ProcessesTest, KillsWhoDoesNotHearTerm) {
   EXPECT_FALSE(has_children());
 }
 
-TEST(ProcessesTest, EndsWhoSaysNothing) {
+TEST(ProcessesTest, TerminatesAChildWithoutOutput) {
   Command command = shell("echo begun; sleep 1000");
   command.idle_timeout = Duration{200};
 
   const auto result = run(command);
 
   ASSERT_FALSE(result);
-  EXPECT_EQ(result.error().message, "sh: no output for 0:00; its last line: begun");
+  EXPECT_EQ(result.error().message, "sh: no output for 0:00; last output: begun");
 }
 
-TEST(ProcessesTest, OutputPutsSilenceOff) {
-  // Ten times as long as one of its pauses: a busy machine stretches those.
+TEST(ProcessesTest, OutputResetsTheIdleTimeout) {
+  // The timeout is ten times the pause, to allow for a busy machine.
   Command command = shell("for i in 1 2 3 4 5 6 7 8 9 10 11 12; do echo $i; sleep 0.2; done");
   command.idle_timeout = Duration{2'000};
 
@@ -132,7 +132,7 @@ TEST(ProcessesTest, OutputPutsSilenceOff) {
   EXPECT_EQ(result->status, 0);
 }
 
-TEST(ProcessesTest, EndsWhenCancelled) {
+TEST(ProcessesTest, TerminatesWhenCancelled) {
   const std::atomic<bool> cancel{true};
   Command command{{"sleep", "1000"}};
   command.cancel = &cancel;
@@ -164,7 +164,7 @@ TEST(ProcessesTest, KeepsHeadAndTailOfLongOutput) {
   EXPECT_LT(result->out.size(), 5'000U);
 }
 
-TEST(ProcessesTest, HandsLinesOnAsTheyCome) {
+TEST(ProcessesTest, StreamsLinesToTheCallback) {
   std::vector<std::string> lines;
   Command command = shell("echo one; printf 'two\\r\\nthree'");
   command.on_line = [&lines](std::string_view line) { lines.emplace_back(line); };
@@ -174,18 +174,18 @@ TEST(ProcessesTest, HandsLinesOnAsTheyCome) {
   EXPECT_THAT(lines, ElementsAre("one", "two", "three"));
 }
 
-TEST(ProcessesTest, TellsOfASignalAsAShellDoes) {
+TEST(ProcessesTest, ReportsASignalAs128PlusItsNumber) {
   EXPECT_EQ(run(shell("kill -9 $$"))->status, 128 + SIGKILL);
 }
 
-TEST(ProcessesTest, AChildLeadsASessionWhereThatIsAskedFor) {
+TEST(ProcessesTest, StartsANewSessionOnRequest) {
   Command command = shell("[ $(cut -d' ' -f6 /proc/$$/stat) = $$ ]");
   EXPECT_EQ(run(command)->status, 1);
   command.new_session = true;
   EXPECT_EQ(run(command)->status, 0);
 }
 
-TEST(ProcessesTest, ChildrenHearSignalsThatWeBlock) {
+TEST(ProcessesTest, ChildDoesNotInheritBlockedSignals) {
   sigset_t term;
   sigemptyset(&term);
   sigaddset(&term, SIGTERM);
@@ -206,14 +206,14 @@ TEST(ProcessesTest, TwoThreadsRunToolsAtOnce) {
   other.join();
 }
 
-TEST(ProcessesTest, ADetachedProgramOutlivesItsStarterAndWritesItsLog) {
+TEST(ProcessesTest, DetachedProgramWritesToItsLog) {
   const test::TempDirectory directory;
 
-  const auto process = start_detached({"sh", "-c", "echo from afar"}, directory / "log");
+  const auto process = start_detached({"sh", "-c", "echo detached"}, directory / "log");
 
   ASSERT_TRUE(process);
   ::waitpid(*process, nullptr, 0);
-  EXPECT_EQ(**read_file(directory / "log"), "from afar\n");
+  EXPECT_EQ(**read_file(directory / "log"), "detached\n");
   EXPECT_EQ(start_detached({"nonesuch"}, directory / "log").error().code, Code::NotFound);
 }
 

@@ -24,7 +24,7 @@ TEST(RandomTest, TheSequenceIsTheSameOnEveryMachine) {
   EXPECT_EQ(random.next(), 0xe220a8397b1dcdafU);
 }
 
-TEST(RandomTest, StaysBelowTheLimitAndReachesAll) {
+TEST(RandomTest, BelowCoversExactlyItsRange) {
   SeededRandom random(7);
   std::array<int, 5> counts{};
   for (int i = 0; i < 1'000; ++i) ++counts.at(random.below(5));
@@ -32,7 +32,7 @@ TEST(RandomTest, StaysBelowTheLimitAndReachesAll) {
   for (const int count : counts) EXPECT_GT(count, 100);
 }
 
-TEST(RandomTest, TheMachinesOwnDiffers) {
+TEST(RandomTest, SystemRandomVaries) {
   SystemRandom random;
 
   EXPECT_NE(random.next(), random.next());

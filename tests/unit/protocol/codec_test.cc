@@ -29,7 +29,7 @@ std::string hex(const std::string& bytes) {
   return text;
 }
 
-/// MessagePack by hand: what no encoder of ours would write.
+/// Builds an envelope by hand, to produce input that the encoder would never write.
 std::string envelope(std::uint32_t version, std::uint8_t kind, const std::string& body) {
   std::string bytes = "\x94";
   bytes += '\xcd';
@@ -46,7 +46,7 @@ std::string text(const std::string& value) {
 
 const std::string kEmptyMap = "\x80";
 
-TEST(Codec, GivesBackWhatWasPutIn) {
+TEST(Codec, RoundTripsEveryKindOfMessage) {
   for (const Envelope& sent : messages_of_all_kinds()) {
     const auto decoded = decode(encode(sent));
     ASSERT_TRUE(decoded) << decoded.error().message;
@@ -54,7 +54,7 @@ TEST(Codec, GivesBackWhatWasPutIn) {
   }
 }
 
-TEST(Codec, GivesBackDefaultsToo) {
+TEST(Codec, RoundTripsDefaultValues) {
   for (const Envelope& sent :
        {Envelope{1, Hello{}}, Envelope{2, Assign{}}, Envelope{3, Report{}}, Envelope{4, Health{}},
         Envelope{5, LogLines{}}, Envelope{6, LogRequest{}}, Envelope{7, Refusal{}}}) {
@@ -64,20 +64,20 @@ TEST(Codec, GivesBackDefaultsToo) {
   }
 }
 
-TEST(Codec, GivesBackANodeSpecAlone) {
+TEST(Codec, RoundTripsASpecFile) {
   const auto decoded = decode_node_spec(encode(sample_spec()));
   ASSERT_TRUE(decoded) << decoded.error().message;
   EXPECT_EQ(*decoded, sample_spec());
 }
 
-TEST(Codec, LetsUnknownFieldsPass) {
+TEST(Codec, IgnoresUnknownFields) {
   const auto decoded = decode(envelope(
       kVersion, 7, "\x82" + text("message") + text("no") + text("colour") + "\x93\x01\x02\x03"));
   ASSERT_TRUE(decoded) << decoded.error().message;
   EXPECT_EQ(std::get<Refusal>(decoded->message).message, "no");
 }
 
-TEST(Codec, TakesAFieldByItsWholeNameOnly) {
+TEST(Codec, MatchesKeysExactly) {
   for (const char* other : {"messag", "messagz", "message_later"}) {
     const auto decoded = decode(envelope(kVersion, 7, "\x81" + text(other) + text("no")));
     ASSERT_TRUE(decoded) << decoded.error().message;
@@ -91,14 +91,14 @@ TEST(Codec, LeavesAMissingFieldAtItsDefault) {
   EXPECT_EQ(std::get<Health>(decoded->message), Health{});
 }
 
-TEST(Codec, TakesThePreviousMinorAndTheNextOne) {
+TEST(Codec, AcceptsAdjacentMinorVersions) {
   EXPECT_TRUE(are_compatible(make_version(2, 3), make_version(2, 4)));
   EXPECT_FALSE(are_compatible(make_version(2, 2), make_version(2, 4)));
   EXPECT_FALSE(are_compatible(make_version(1, 255), make_version(2, 0)));
   EXPECT_TRUE(decode(envelope(kVersion + 1, 7, kEmptyMap)));
 }
 
-TEST(Codec, RefusesAnotherVersionWithWords) {
+TEST(Codec, RejectsIncompatibleVersions) {
   for (const std::uint32_t version :
        {make_version(1, 6), make_version(3, 0), kVersion + 2, std::uint32_t{0}}) {
     const auto decoded = decode(envelope(version, 7, kEmptyMap));
@@ -140,8 +140,9 @@ TEST(Codec, RefusesAPositionWithAMalformedUuid) {
   EXPECT_FALSE(decode_node_spec(encode(spec)));
 }
 
-TEST(Codec, KnowsARefusalOfAnyVersion) {
-  for (const std::uint32_t version : {make_version(1, 6), make_version(3, 0), kVersion + 2, kVersion}) {
+TEST(Codec, RecognizesARefusalOfAnyVersion) {
+  for (const std::uint32_t version :
+       {make_version(1, 6), make_version(3, 0), kVersion + 2, kVersion}) {
     EXPECT_TRUE(is_refusal(envelope(version, 7, kEmptyMap)));
     EXPECT_FALSE(is_refusal(envelope(version, 1, kEmptyMap)));
   }
@@ -158,7 +159,7 @@ TEST(Codec, AnswersAnUnknownKindWithNotFound) {
   }
 }
 
-TEST(Codec, SaysWhatIsWrongAndWhere) {
+TEST(Codec, ErrorNamesThePathOfTheBadField) {
   const auto decoded = decode(envelope(
       kVersion, 2,
       "\x81" + text("spec") + "\x81" + text("disk") + "\x81" + text("layout") + text("zfs")));
@@ -167,7 +168,7 @@ TEST(Codec, SaysWhatIsWrongAndWhere) {
   EXPECT_EQ(decoded.error().message, "message: assign: spec: disk: layout: unknown enumerator");
 }
 
-TEST(Codec, RefusesAValueOfAnotherKind) {
+TEST(Codec, RejectsValuesOfTheWrongType) {
   EXPECT_FALSE(decode(envelope(kVersion, 7, "\x81" + text("message") + "\x05")));
   EXPECT_FALSE(decode(envelope(kVersion, 7, "\x81" + text("sequence") + "\xff")));
   EXPECT_FALSE(decode(envelope(kVersion, 7, "\x81" + text("sequence") + "\xc0")));
@@ -176,15 +177,15 @@ TEST(Codec, RefusesAValueOfAnotherKind) {
   EXPECT_FALSE(decode(envelope(kVersion, 5, "\x81" + text("lines") + "\x92\xa1x\x01")));
 }
 
-TEST(Codec, RefusesADurationNobodyCanMean) {
+TEST(Codec, RejectsADurationAboveOneYear) {
   const auto decoded = decode(
       envelope(kVersion, 4, "\x81" + text("age_ms") + "\xcf\x7f\xff\xff\xff\xff\xff\xff\xff"));
   ASSERT_FALSE(decoded);
   EXPECT_EQ(decoded.error().message, "message: health: age_ms: longer than a year");
 }
 
-// A clock that is years off must not cost the sample that tells it.
-TEST(Codec, WritesNoDurationThatItWouldNotRead) {
+// If a clock is off by years, the health sample that reports it must still be accepted.
+TEST(Codec, ClampsDurationsWhenEncoding) {
   const Health health{.age = 3 * kMaxDuration, .clock_offset = -3 * kMaxDuration};
   const auto decoded = decode(encode({.sequence = 1, .message = health}));
   ASSERT_TRUE(decoded) << decoded.error().message;
@@ -192,7 +193,7 @@ TEST(Codec, WritesNoDurationThatItWouldNotRead) {
   EXPECT_EQ(std::get<Health>(decoded->message).clock_offset, -kMaxDuration);
 }
 
-TEST(Codec, RefusesWhatIsDeeperThanTheLimit) {
+TEST(Codec, RejectsDeepNesting) {
   std::string deep;
   for (std::size_t i = 0; i < kMaxNestingDepth; ++i) deep += '\x91';
   const auto decoded = decode(envelope(kVersion, 7, deep + "\x01"));
@@ -200,14 +201,14 @@ TEST(Codec, RefusesWhatIsDeeperThanTheLimit) {
   EXPECT_EQ(decoded.error().message, "message: nested deeper than 16");
 }
 
-TEST(Codec, RefusesAContainerThatClaimsTooMuchBeforeItAllocates) {
-  // A list of four thousand million elements, in five bytes.
+TEST(Codec, RejectsAHugeContainerBeforeAllocating) {
+  // Five bytes that declare an array of four billion elements.
   const auto decoded = decode(envelope(kVersion, 7, "\xdd\xff\xff\xff\xff"));
   ASSERT_FALSE(decoded);
   EXPECT_EQ(decoded.error().message, "message: too many elements: 4294967295");
 }
 
-TEST(Codec, RefusesTooManyValuesInAll) {
+TEST(Codec, RejectsTooManyValues) {
   LogLines lines{.lines = std::vector<std::string>(kMaxElements)};
   EXPECT_TRUE(decode(encode({1, lines})));
   lines.lines.emplace_back();
@@ -220,7 +221,7 @@ TEST(Codec, RefusesTooManyValuesInAll) {
   EXPECT_EQ(decoded.error().message, "message: more than 16384 values");
 }
 
-TEST(Codec, RefusesATextThatIsTooLong) {
+TEST(Codec, RejectsAnOversizedString) {
   const std::string fits(kMaxStringSize.count, 'x');
   EXPECT_TRUE(decode(encode({1, Refusal{.message = fits}})));
   const auto decoded = decode(encode({1, Refusal{.message = fits + "x"}}));
@@ -228,13 +229,13 @@ TEST(Codec, RefusesATextThatIsTooLong) {
   EXPECT_EQ(decoded.error().message, "message: string too long: 65537");
 }
 
-TEST(Codec, RefusesAMessageThatIsTooLong) {
+TEST(Codec, RejectsAnOversizedMessage) {
   const auto decoded = decode(std::string(kMaxMessageSize.count + 1, '\x01'));
   ASSERT_FALSE(decoded);
   EXPECT_EQ(decoded.error().message, "message: too large");
 }
 
-TEST(Codec, RefusesEveryMessageThatIsCut) {
+TEST(Codec, RejectsTruncatedMessagesAndTrailingBytes) {
   for (const Envelope& sent : messages_of_all_kinds()) {
     const std::string bytes = encode(sent);
     for (std::size_t size = 0; size < bytes.size(); ++size) {
@@ -246,8 +247,7 @@ TEST(Codec, RefusesEveryMessageThatIsCut) {
   }
 }
 
-// The exchange in protocol/README.md: a block of "<sender> <hex>" lines after this mark.
-TEST(Codec, SpeaksAsTheReadmeShows) {
+TEST(Codec, MatchesTheExampleInTheReadme) {
   std::ifstream file(SOURCE_ROOT "/protocol/README.md");
   std::stringstream all;
   all << file.rdbuf();
@@ -261,11 +261,11 @@ TEST(Codec, SpeaksAsTheReadmeShows) {
   EXPECT_THAT(shown, HasSubstr(hex(encode({1, refusal}))));
 }
 
-// Every field of every struct stands in its table: a struct takes as many
-// initializers as the table has rows.
+// Checks that no member is missing from a field table: the table must have as many rows as the
+// struct accepts initializers.
 struct Anything {
   template <typename T>
-  operator T() const;  // NOLINT(google-explicit-constructor): that is its point.
+  operator T() const;  // NOLINT(google-explicit-constructor)
 };
 
 template <typename T, std::size_t... I>
@@ -295,9 +295,9 @@ std::size_t row_count() {
 template <typename T>
 class TableTest : public testing::Test {};
 using Structs =
-    testing::Types<PersistentState, HostFacts, Hello, Permit, Report, GaleraSample, Health, LogLines,
-                   LogRequest, Refusal, Peer, PackagesSpec, ResolvSpec, EngineSpec, ConsulSpec,
-                   SwarmSpec, NetworkSpec, GaleraSpec, NodeSpec, Position, SavedView,
+    testing::Types<PersistentState, HostFacts, Hello, Permit, Report, GaleraSample, Health,
+                   LogLines, LogRequest, Refusal, Peer, PackagesSpec, ResolvSpec, EngineSpec,
+                   ConsulSpec, SwarmSpec, NetworkSpec, GaleraSpec, NodeSpec, Position, SavedView,
                    QuorumRecovery, TimeFindings, PartitionFindings, EngineFindings,
                    PositionFindings, ConsulFindings, SwarmFindings, NetworkFindings, FailedTransfer,
                    GaleraFindings, Findings, JoinTokens>;

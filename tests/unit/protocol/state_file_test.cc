@@ -15,15 +15,15 @@ namespace state_file_test {
 
 TEST(StateFile, RoundTrips) {
   const PersistentState state{.cluster = ClusterId("c1"),
-                   .term = 2,
-                   .instance = InstanceId("i"),
-                   .generation = 7,
-                   .epoch = 3,
-                   .bootstrap_epoch = 1,
-                   .state_uuid = "u",
-                   .highest_seqno = 99,
-                   .seqno_reset_epoch = 2,
-                   .recovery_generation = 4};
+                              .term = 2,
+                              .instance = InstanceId("i"),
+                              .generation = 7,
+                              .epoch = 3,
+                              .bootstrap_epoch = 1,
+                              .state_uuid = "u",
+                              .highest_seqno = 99,
+                              .seqno_reset_epoch = 2,
+                              .recovery_generation = 4};
   EXPECT_EQ(decode_state(encode_state(state)).value(), state);
   EXPECT_EQ(decode_state(encode_state({})).value(), PersistentState{});
 }

@@ -1,6 +1,5 @@
-// The two ends on real sockets of this machine.  Time is not waited for but
-// polled with an end: what must come, comes; what must not is looked for until
-// something that came later has arrived.
+// Tests both endpoints on real sockets. Expected events are polled for with a long timeout. To show
+// that something does not happen, a test waits for a later message or for a short timeout.
 
 #include "protocol/transport.h"
 
@@ -20,7 +19,7 @@ namespace skep::protocol {
 namespace transport_test {
 
 constexpr int kTimeoutMs = 10'000;
-/// Many times what a handshake on loopback takes.
+/// Much longer than a handshake on the loopback interface.
 constexpr int kNegativeTimeoutMs = 400;
 
 std::int64_t now_ms() {
@@ -29,12 +28,13 @@ std::int64_t now_ms() {
   return now.tv_sec * 1000 + now.tv_nsec / 1'000'000;
 }
 
-/// An abstract name: no file stays.  Over 33 bytes, so that a message that holds it is on the heap.
+/// An abstract address, which leaves no file. It is longer than 33 bytes, so that ZeroMQ allocates
+/// monitor events that contain it on the heap.
 std::string unix_endpoint() {
   return "ipc://@skep-transport-test-of-process-" + std::to_string(::getpid());
 }
 
-/// A connection to such an endpoint that says nothing.
+/// Connects to an abstract address without sending anything.
 Descriptor plain_connection(const std::string& endpoint) {
   const std::string name = endpoint.substr(endpoint.find('@') + 1);
   sockaddr_un address{.sun_family = AF_UNIX, .sun_path = {}};
@@ -81,7 +81,8 @@ class TransportTest : public testing::Test {
     }
   }
 
-  /// Handles what arrives, woken by the descriptors alone, until `done` or the patience ends.
+  /// Receives messages, waking only on the descriptors, until `done` is true or the timeout
+  /// expires.
   bool poll_until(const std::function<bool()>& done, int timeout_ms = kTimeoutMs) {
     const std::int64_t end = now_ms() + timeout_ms;
     while (true) {
@@ -105,11 +106,12 @@ class TransportTest : public testing::Test {
   bool delivers(Dealer& dealer, const std::string& message) {
     const std::size_t before = router_inbox.size();
     EXPECT_TRUE(dealer.send(message));
-    return poll_until([&] { return router_inbox.size() > before && router_inbox.back().bytes == message; });
+    return poll_until(
+        [&] { return router_inbox.size() > before && router_inbox.back().bytes == message; });
   }
 };
 
-/// A dealer that does not keep to our ways: it sets what routing id it likes.
+/// A misbehaving peer that chooses its own routing id.
 class RawDealer {
  public:
   RawDealer(const std::string& endpoint, const CurveKeys& keys, const std::string& server,
@@ -152,9 +154,9 @@ TEST_F(TransportTest, CarriesMessagesBothWays) {
   ASSERT_TRUE(delivers(*dealer, "hello"));
   EXPECT_EQ(router_inbox.back().from, NodeId("sw1"));
 
-  ASSERT_TRUE(router->send(NodeId("sw1"), "a goal"));
+  ASSERT_TRUE(router->send(NodeId("sw1"), "spec"));
   ASSERT_TRUE(poll_until([&] { return !dealer_inbox.empty(); }));
-  EXPECT_EQ(dealer_inbox.back().second, "a goal");
+  EXPECT_EQ(dealer_inbox.back().second, "spec");
 }
 
 TEST_F(TransportTest, WorksOverAUnixSocket) {
@@ -165,8 +167,8 @@ TEST_F(TransportTest, WorksOverAUnixSocket) {
   EXPECT_TRUE(delivers(*dealer, "hello"));
 }
 
-// What goes wrong shows under LeakSanitizer (tests/sanitize): an event that finds no reader.
-TEST_F(TransportTest, LeavesNothingBehindWhenItEndsWhilePeersHangUp) {
+// An undelivered monitor event is a leak, which only LeakSanitizer detects.
+TEST_F(TransportTest, DoesNotLeakWhenDestroyedWhilePeersDisconnect) {
   for (int round = 0; round < 200; ++round) {
     bind(unix_endpoint());
     std::vector<Descriptor> peers(20);
@@ -176,20 +178,20 @@ TEST_F(TransportTest, LeavesNothingBehindWhenItEndsWhilePeersHangUp) {
   }
 }
 
-TEST_F(TransportTest, WakesForEveryMessageOfManyByItsDescriptorAlone) {
+TEST_F(TransportTest, LosesNoWakeupsUnderLoad) {
   router->admit(NodeId("sw1"), sw1.public_key);
   auto dealer = dial_with(sw1);
   ASSERT_TRUE(connects(*dealer));
   ASSERT_TRUE(delivers(*dealer, "hello"));
   for (int round = 0; round < 500; ++round) {
-    // A send may eat the sign of what arrived meanwhile: the descriptor must still show it.
+    // A send can consume the edge of an incoming message. The descriptor must stay readable.
     ASSERT_TRUE(dealer->send("up"));
     ASSERT_TRUE(router->send(NodeId("sw1"), "down"));
   }
   EXPECT_TRUE(poll_until([&] { return router_inbox.size() >= 501 && dealer_inbox.size() >= 500; }));
 }
 
-TEST_F(TransportTest, DoesNotHearAnUnknownKey) {
+TEST_F(TransportTest, RejectsAnUnknownKey) {
   router->admit(NodeId("sw1"), sw1.public_key);
   auto stranger = dial_with(sw2);
   EXPECT_FALSE(connects(*stranger, kNegativeTimeoutMs));
@@ -202,7 +204,7 @@ TEST_F(TransportTest, DoesNotHearAnUnknownKey) {
   EXPECT_FALSE(stranger->connected());
 }
 
-TEST_F(TransportTest, LetsAKeyInThatIsAdmittedWhileItDials) {
+TEST_F(TransportTest, AcceptsAKeyThatIsAdmittedWhileThePeerRetries) {
   auto dealer = dial_with(sw1);
   EXPECT_FALSE(connects(*dealer, kNegativeTimeoutMs));
   router->admit(NodeId("sw1"), sw1.public_key);
@@ -210,7 +212,7 @@ TEST_F(TransportTest, LetsAKeyInThatIsAdmittedWhileItDials) {
   EXPECT_TRUE(delivers(*dealer, "hello"));
 }
 
-TEST_F(TransportTest, DoesNotTakeAWrongCoordinator) {
+TEST_F(TransportTest, RejectsACoordinatorWithTheWrongKey) {
   router->admit(NodeId("sw1"), sw1.public_key);
   auto dealer = dial(router->endpoint(), sw1, sw2.public_key);
   ASSERT_TRUE(dealer);
@@ -219,33 +221,34 @@ TEST_F(TransportTest, DoesNotTakeAWrongCoordinator) {
   EXPECT_FALSE((*dealer)->send("hello"));
 }
 
-TEST_F(TransportTest, DropsAKnownKeyThatClaimsAnothersRoutingId) {
+TEST_F(TransportTest, DropsAPeerThatChoosesItsRoutingId) {
   router->admit(NodeId("sw1"), sw1.public_key);
   router->admit(NodeId("sw2"), sw2.public_key);
   RawDealer impostor(router->endpoint(), sw2, coordinator.public_key, "sw1");
-  ASSERT_FALSE(poll_until([&] { return !router_inbox.empty() || !impostor.send("I am sw1"); }, kNegativeTimeoutMs));
+  ASSERT_FALSE(poll_until([&] { return !router_inbox.empty() || !impostor.send("I am sw1"); },
+                          kNegativeTimeoutMs));
   EXPECT_TRUE(router_inbox.empty());
 
   auto dealer = dial_with(sw1);
   ASSERT_TRUE(connects(*dealer));
   ASSERT_TRUE(delivers(*dealer, "hello"));
-  ASSERT_TRUE(router->send(NodeId("sw1"), "a goal"));
+  ASSERT_TRUE(router->send(NodeId("sw1"), "spec"));
   ASSERT_TRUE(poll_until([&] { return !dealer_inbox.empty(); }));
   EXPECT_FALSE(impostor.receives());
-  EXPECT_FALSE(router->send(NodeId("sw2"), "a goal"));
+  EXPECT_FALSE(router->send(NodeId("sw2"), "spec"));
 }
 
-TEST_F(TransportTest, NamesTheSenderByItsKeyWhateverItClaims) {
+TEST_F(TransportTest, IdentifiesTheSenderByItsKey) {
   router->admit(NodeId("sw1"), sw1.public_key);
   router->admit(NodeId("sw2"), sw2.public_key);
   auto dealer = dial_with(sw2);
   ASSERT_TRUE(connects(*dealer));
   ASSERT_TRUE(delivers(*dealer, "I am sw1"));
   EXPECT_EQ(router_inbox.back().from, NodeId("sw2"));
-  EXPECT_FALSE(router->send(NodeId("sw1"), "a goal"));
+  EXPECT_FALSE(router->send(NodeId("sw1"), "spec"));
 }
 
-TEST_F(TransportTest, ShutsOutARevokedKeyOnALiveConnection) {
+TEST_F(TransportTest, RevocationClosesALiveConnection) {
   router->admit(NodeId("sw1"), sw1.public_key);
   router->admit(NodeId("sw2"), sw2.public_key);
   auto revoked = dial_with(sw1);
@@ -254,19 +257,19 @@ TEST_F(TransportTest, ShutsOutARevokedKeyOnALiveConnection) {
   ASSERT_TRUE(connects(*other));
   ASSERT_TRUE(delivers(*revoked, "hello"));
   ASSERT_TRUE(delivers(*other, "hello"));
-  // Already on its way when the key is revoked.
-  ASSERT_TRUE(revoked->send("last words"));
+  // This message is in flight when the key is revoked.
+  ASSERT_TRUE(revoked->send("in flight"));
 
   router->revoke(NodeId("sw1"));
 
-  EXPECT_FALSE(router->send(NodeId("sw1"), "a goal"));
+  EXPECT_FALSE(router->send(NodeId("sw1"), "spec"));
   ASSERT_TRUE(poll_until([&] { return !revoked->connected(); }));
   ASSERT_TRUE(delivers(*other, "still here"));
-  for (const Received& each : router_inbox) EXPECT_NE(each.bytes, "last words");
+  for (const Received& each : router_inbox) EXPECT_NE(each.bytes, "in flight");
   EXPECT_FALSE(connects(*revoked, kNegativeTimeoutMs));
 }
 
-TEST_F(TransportTest, ShutsOutTheFormerKeyOfANode) {
+TEST_F(TransportTest, AdmittingANewKeyRevokesTheOldOne) {
   router->admit(NodeId("sw1"), sw1.public_key);
   auto former = dial_with(sw1);
   ASSERT_TRUE(connects(*former));
@@ -280,7 +283,7 @@ TEST_F(TransportTest, ShutsOutTheFormerKeyOfANode) {
   EXPECT_TRUE(poll_until([&] { return !former->connected(); }));
 }
 
-TEST_F(TransportTest, DropsARevokedPeerThatHadNotSpoken) {
+TEST_F(TransportTest, DropsARevokedPeerOnItsFirstMessage) {
   router->admit(NodeId("sw1"), sw1.public_key);
   auto silent = dial_with(sw1);
   ASSERT_TRUE(connects(*silent));
@@ -290,7 +293,7 @@ TEST_F(TransportTest, DropsARevokedPeerThatHadNotSpoken) {
   EXPECT_TRUE(router_inbox.empty());
 }
 
-TEST_F(TransportTest, GuardsAConnectionThatWasThereBeforeIt) {
+TEST_F(TransportTest, AuthenticatesAPeerThatWasConnectingBeforeTheBind) {
   const std::string endpoint = router->endpoint();
   router.reset();
   auto early = dial(endpoint, sw2, coordinator.public_key);
@@ -307,8 +310,8 @@ TEST_F(TransportTest, GuardsAConnectionThatWasThereBeforeIt) {
   EXPECT_EQ(router_inbox.size(), 1U);
 }
 
-// Why the domain is enforced: with no handler at all libzmq lets any key in otherwise.
-TEST_F(TransportTest, AServerWithoutAHandlerHearsNobodyWhereTheDomainIsEnforced) {
+// Without this option, libzmq accepts any key when there is no ZAP handler.
+TEST_F(TransportTest, EnforcedZapDomainRejectsAllPeersWithoutAHandler) {
   void* context = zmq_ctx_new();
   void* server = zmq_socket(context, ZMQ_ROUTER);
   constexpr int kOne = 1;
@@ -336,7 +339,7 @@ TEST_F(TransportTest, AServerWithoutAHandlerHearsNobodyWhereTheDomainIsEnforced)
   zmq_ctx_term(context);
 }
 
-TEST_F(TransportTest, CutsOffWhoSendsTooMuchAndHearsHimAgainAfterwards) {
+TEST_F(TransportTest, DropsOversizedMessagesButAllowsReconnection) {
   router->admit(NodeId("sw1"), sw1.public_key);
   RawDealer oversized(router->endpoint(), sw1, coordinator.public_key, "");
   const std::string too_long(2 * kMaxMessageSize.count, 'x');
@@ -352,7 +355,7 @@ TEST_F(TransportTest, CutsOffWhoSendsTooMuchAndHearsHimAgainAfterwards) {
   EXPECT_FALSE(router->send(NodeId("sw1"), std::string(kMaxMessageSize.count + 1, 'x')));
 }
 
-TEST_F(TransportTest, ComesBackAfterTheCoordinatorWasAway) {
+TEST_F(TransportTest, ReconnectsAfterACoordinatorRestart) {
   router->admit(NodeId("sw1"), sw1.public_key);
   auto dealer = dial_with(sw1);
   ASSERT_TRUE(connects(*dealer));
@@ -362,19 +365,19 @@ TEST_F(TransportTest, ComesBackAfterTheCoordinatorWasAway) {
 
   router.reset();
   ASSERT_TRUE(poll_until([&] { return !dealer->connected(); }));
-  // The monitor may tell of the end a moment before the pipe to it is taken down.
-  EXPECT_TRUE(poll_until([&] { return !dealer->send("into the void"); }));
+  // The monitor can report the disconnection shortly before sends start to fail.
+  EXPECT_TRUE(poll_until([&] { return !dealer->send("undeliverable"); }));
 
   bind(endpoint);
   router->admit(NodeId("sw1"), sw1.public_key);
   ASSERT_TRUE(connects(*dealer));
   EXPECT_TRUE(dealer->take_new_connection());
-  EXPECT_FALSE(router->send(NodeId("sw1"), "a goal")) << "it has not spoken yet";
+  EXPECT_FALSE(router->send(NodeId("sw1"), "spec")) << "sw1 has not sent a message yet";
   ASSERT_TRUE(delivers(*dealer, "hello again"));
-  EXPECT_TRUE(router->send(NodeId("sw1"), "a goal"));
+  EXPECT_TRUE(router->send(NodeId("sw1"), "spec"));
 }
 
-TEST_F(TransportTest, SaysSoWhenItCannotListen) {
+TEST_F(TransportTest, ReportsAnAddressInUse) {
   const auto second = bind_router(router->endpoint(), coordinator);
   ASSERT_FALSE(second);
   EXPECT_THAT(second.error().message, testing::HasSubstr("listen on tcp://127.0.0.1:"));

@@ -1,5 +1,5 @@
-// The real ledger on a disk that loses, tears and reorders what was not synced; and the store in
-// memory held against it.
+// Tests the SQLite ledger on a disk that loses, tears and reorders unsynced writes, and checks that
+// the in-memory model behaves the same way.
 
 #include "tests/sim/storage/ledger_storage.h"
 
@@ -25,7 +25,7 @@ Utc at(std::uint64_t number) {
   return Utc(Duration(static_cast<std::int64_t>(number)));
 }
 
-/// What was met on the way, over all seeds.
+/// Counts the situations that occurred over all seeds.
 struct Coverage {
   int writes_failed = 0;
   int failed_but_persisted = 0;
@@ -34,7 +34,7 @@ struct Coverage {
   int openings_failed = 0;
 };
 
-/// A coordinator's machine that writes at random and is struck at random.
+/// Performs random ledger writes under random faults.
 class Trial {
  public:
   Trial(std::uint64_t seed, Coverage& coverage)
@@ -46,7 +46,7 @@ class Trial {
     ledger_.reset();
     storage_->lose_power();
     open();
-    EXPECT_NE(ledger_, nullptr) << "what is whole again opens";
+    EXPECT_NE(ledger_, nullptr) << "the ledger must open once the faults stop";
   }
   const std::string& violation() const { return storage_->violation(); }
 
@@ -89,7 +89,8 @@ class Trial {
   void open() {
     if (random_.one_in(8)) storage_->set_full(false);
     const std::size_t events = storage_->acknowledged().events({}, 1'000'000).size();
-    const std::size_t synced = storage_->acknowledged().facts().size() + storage_->acknowledged().intents().size();
+    const std::size_t synced =
+        storage_->acknowledged().facts().size() + storage_->acknowledged().intents().size();
     auto opened = storage_->open();
     if (!opened) {
       ++coverage_.openings_failed;
@@ -148,7 +149,7 @@ class Trial {
   std::uint64_t writes_ = 0;
 };
 
-TEST(SqliteLedgerOnAFrailDisk, KeepsItsPromisesThroughEveryCrash) {
+TEST(SqliteOnLossyDisk, StaysDurableThroughCrashes) {
   Coverage coverage;
   for (std::uint64_t seed = 1; seed <= kSeeds; ++seed) {
     SCOPED_TRACE("seed " + std::to_string(seed));
@@ -156,15 +157,15 @@ TEST(SqliteLedgerOnAFrailDisk, KeepsItsPromisesThroughEveryCrash) {
     trial.run();
     ASSERT_EQ(trial.violation(), "");
   }
-  // A disk that loses nothing would prove nothing.
+  // The test is only meaningful if the faults had an effect.
   EXPECT_GT(coverage.writes_failed, 0);
   EXPECT_GT(coverage.failed_but_persisted, 0);
   EXPECT_GT(coverage.failed_and_lost, 0);
   EXPECT_GT(coverage.events_lost, 0);
 }
 
-/// Five events behind a fact, then the power fails: how many events are left.  Nothing: the fact is
-/// gone, or the rules are broken.
+/// Writes a fact and five events, then cuts the power. Returns the numbers of surviving events over
+/// many seeds, or an empty set if a durability guarantee was broken.
 std::set<std::size_t> surviving_event_counts(std::unique_ptr<LedgerStorage> (*make)(Random&)) {
   std::set<std::size_t> counts;
   for (std::uint64_t seed = 1; seed <= 400; ++seed) {
@@ -183,14 +184,15 @@ std::set<std::size_t> surviving_event_counts(std::unique_ptr<LedgerStorage> (*ma
   return counts;
 }
 
-TEST(LedgerStorage, InMemoryLosesWhatTheRealOneLosesAndNoMore) {
+TEST(LedgerStorage, ModelLosesTheSameEventsAsSqlite) {
   EXPECT_THAT(surviving_event_counts(make_sqlite_storage), ElementsAre(0, 1, 2, 3, 4, 5));
   EXPECT_THAT(surviving_event_counts(make_memory_storage), ElementsAre(0, 1, 2, 3, 4, 5));
 }
 
-/// A write meets something half-way, and the process ends; then the next looks whether it is there.
+/// Injects `fault` into a write and reopens the ledger. Returns, over many seeds, whether the write
+/// survived.
 std::set<bool> failed_write_outcomes(std::unique_ptr<LedgerStorage> (*make)(Random&),
-                                          LossyDisk::Fault fault) {
+                                     LossyDisk::Fault fault) {
   std::set<bool> present;
   for (std::uint64_t seed = 1; seed <= 400; ++seed) {
     SeededRandom random(seed);
@@ -207,14 +209,14 @@ std::set<bool> failed_write_outcomes(std::unique_ptr<LedgerStorage> (*make)(Rand
   return present;
 }
 
-TEST(LedgerStorage, InMemoryAWriteThatFailedIsThereOrNotAsInTheRealOne) {
+TEST(LedgerStorage, FailedWriteMaySurviveInBothModelAndSqlite) {
   for (const auto fault : {LossyDisk::Fault::PowerLoss, LossyDisk::Fault::IoError}) {
     EXPECT_THAT(failed_write_outcomes(make_sqlite_storage, fault), ElementsAre(false, true));
     EXPECT_THAT(failed_write_outcomes(make_memory_storage, fault), ElementsAre(false, true));
   }
 }
 
-TEST(SqliteLedgerOnAFrailDisk, IsMadeWholeOrNotAtAll) {
+TEST(SqliteOnLossyDisk, CreationIsAtomic) {
   int cut = 0;
   for (std::uint64_t seed = 1; seed <= 400; ++seed) {
     SCOPED_TRACE("seed " + std::to_string(seed));
@@ -236,7 +238,7 @@ TEST(SqliteLedgerOnAFrailDisk, IsMadeWholeOrNotAtAll) {
   EXPECT_GT(cut, 100);
 }
 
-TEST(SqliteLedgerOnAFrailDisk, IsTheSameByteForByteFromTheSameSeed) {
+TEST(SqliteOnLossyDisk, IsDeterministic) {
   std::array<std::string, 2> files;
   for (std::string& bytes : files) {
     SeededRandom random(7);
@@ -255,7 +257,7 @@ TEST(SqliteLedgerOnAFrailDisk, IsTheSameByteForByteFromTheSameSeed) {
   EXPECT_TRUE(files[0] == files[1]) << "from byte " << differs;
 }
 
-TEST(LossyDisk, KeepsWhatWasSyncedAndLosesSomeOfTheRest) {
+TEST(LossyDisk, KeepsSyncedWritesAndMayLoseOthers) {
   std::set<std::string> contents;
   for (std::uint64_t seed = 1; seed <= 200; ++seed) {
     SeededRandom random(seed);
@@ -278,7 +280,7 @@ TEST(LossyDisk, KeepsWhatWasSyncedAndLosesSomeOfTheRest) {
   EXPECT_EQ(contents, (std::set<std::string>{"old ", "new ", "old end", "new end"}));
 }
 
-TEST(LossyDisk, ANameThatWasNotSyncedMayBeGone) {
+TEST(LossyDisk, MayLoseUnsyncedFile) {
   std::set<bool> present;
   for (std::uint64_t seed = 1; seed <= 50; ++seed) {
     SeededRandom random(seed);

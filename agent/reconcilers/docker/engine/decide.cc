@@ -9,16 +9,16 @@ namespace {
 constexpr const char* kService = "docker.service";
 constexpr const char* kSocket = "docker.socket";
 
-// An engine that was killed leaves its containers' ports on the bridge, with addresses that the
-// next one gives out again: what is sent to the new member goes to the dead one (README.md).  They
-// are noted before a start, and go only after it: until then a member of before may still serve.
+// A killed daemon leaves its containers' ports on the bridge, where they capture the traffic of new
+// containers (README.md). The ports are listed before the start but deleted only after it, because
+// the old MariaDB container may serve until then.
 constexpr const char* kDeleteStaleBridgePorts =
     "ExecStartPre=-/bin/sh -c 'ls /sys/class/net/docker_gwbridge/brif 2>/dev/null"
     " >/run/skep/former-ports'\n"
     "ExecStartPost=-/usr/bin/xargs -r -n 1 -a /run/skep/former-ports ip link delete\n";
 
-// Four shares of the processors to one of a database that takes them all (README.md).  Where no
-// cgroup deals them out the kernel does so by session, and a niceness of -6 is as much (sched(7)).
+// Gives Docker four times the CPU share of a busy database (README.md). Without a CPU cgroup the
+// kernel schedules by autogroup, where nice -6 has the same effect (sched(7)).
 constexpr const char* kRaiseCpuPriority =
     "CPUWeight=400\n"
     "ExecStartPost=-/bin/sh -c 'echo -6 >/proc/${MAINPID}/autogroup'\n";
@@ -58,8 +58,8 @@ nlohmann::json settings(const Facts& facts, const Desired& desired) {
   return json;
 }
 
-/// daemon.json, and the label in it that tells, in the running engine's own words, which
-/// configuration, drop-in and certificate it was started with.
+/// daemon.json and its fingerprint label. The running daemon reports the label, which shows the
+/// configuration, drop-in and certificates that it started with.
 struct DaemonConfig {
   std::string text;
   std::string label;
@@ -68,33 +68,35 @@ struct DaemonConfig {
 DaemonConfig daemon_config(const Facts& facts, const Desired& desired) {
   nlohmann::json json = settings(facts, desired);
   const std::string inputs = json.dump() + drop_in(facts.program, desired) +
-                                desired.engine.certificate + desired.engine.ca_certificate;
-  const std::string label =
-      std::string(docker::kConfigLabel) + "=" + docker::fingerprint(inputs);
+                             desired.engine.certificate + desired.engine.ca_certificate;
+  const std::string label = std::string(docker::kConfigLabel) + "=" + docker::fingerprint(inputs);
   json["labels"] = desired.engine.labels;
   json["labels"].push_back(label);
   return {.text = json.dump(2) + "\n", .label = label};
 }
 
-/// Everything that lies on the disk before the engine starts.
-std::optional<Change> ensure_files(const Facts& facts, const Desired& desired, const DaemonConfig& config) {
+/// Returns the next file to write before Docker starts, if any.
+std::optional<Change> ensure_files(const Facts& facts, const Desired& desired,
+                                   const DaemonConfig& config) {
   const Paths paths;
   if (facts.certificate != desired.engine.certificate) {
-    return write_file("store the engine's certificate", paths.certificate, desired.engine.certificate);
+    return write_file("write Docker's TLS certificate", paths.certificate,
+                      desired.engine.certificate);
   }
   if (facts.ca != desired.engine.ca_certificate) {
-    return write_file("store the cluster's CA certificate", paths.ca, desired.engine.ca_certificate);
+    return write_file("write the cluster's CA certificate", paths.ca,
+                      desired.engine.ca_certificate);
   }
   if (facts.config != config.text) {
     if (!facts.undo) {
-      return Change{.description = "keep the engine's former configuration",
+      return Change{.description = "back up the original daemon.json",
                     .effect = ReplaceFile{
                         .path = paths.undo, .text = facts.config.value_or(""), .mode = 0600}};
     }
     return write_file("write daemon.json", paths.config, config.text);
   }
   if (const std::string unit_text = drop_in(facts.program, desired); facts.drop_in != unit_text) {
-    return write_file("write the engine's drop-in", paths.drop_in, unit_text);
+    return write_file("write Docker's systemd drop-in", paths.drop_in, unit_text);
   }
   return std::nullopt;
 }
@@ -102,41 +104,45 @@ std::optional<Change> ensure_files(const Facts& facts, const Desired& desired, c
 Result<Decision> tear_down(const Facts& facts) {
   const Paths paths;
   if (!is_stopped(facts.socket)) {
-    return change_unit("stop the engine's socket", UnitVerb::Stop, kSocket);
+    return change_unit("stop docker.socket", UnitVerb::Stop, kSocket);
   }
-  if (!is_stopped(facts.service)) return change_unit("stop the engine", UnitVerb::Stop, kService);
+  if (!is_stopped(facts.service)) return change_unit("stop Docker", UnitVerb::Stop, kService);
   if (facts.drop_in) {
-    return Change{.description = "remove the engine's drop-in", .effect = RemoveFile{paths.drop_in}};
+    return Change{.description = "remove Docker's systemd drop-in",
+                  .effect = RemoveFile{paths.drop_in}};
   }
-  if (facts.needs_reload) return change_unit("let systemd read its units", UnitVerb::Reload, "");
+  if (facts.needs_reload) return change_unit("reload systemd", UnitVerb::Reload, "");
   if (!facts.undo) return Satisfied{};
   if (facts.undo->empty() && facts.config) {
     return Change{.description = "remove daemon.json", .effect = RemoveFile{paths.config}};
   }
   if (!facts.undo->empty() && facts.config != facts.undo) {
-    return write_file("put back the former daemon.json", paths.config, *facts.undo);
+    return write_file("restore the original daemon.json", paths.config, *facts.undo);
   }
-  return Change{.description = "forget the former daemon.json", .effect = RemoveFile{paths.undo}};
+  return Change{.description = "remove the backup of daemon.json",
+                .effect = RemoveFile{paths.undo}};
 }
 
-/// Its socket, while that is open, starts it again for whoever asks next: our own looks.
+/// Stops the socket first, or the agent's own probes would activate the service again.
 Change stop_for_interrupted_pull(const Facts& facts) {
-  Change stop = change_unit("stop the engine: a pull had not ended", UnitVerb::Stop,
-                     is_stopped(facts.socket) ? kService : kSocket);
+  Change stop = change_unit("stop Docker to clean up an interrupted pull", UnitVerb::Stop,
+                            is_stopped(facts.socket) ? kService : kSocket);
   stop.disruptive = true;
   return stop;
 }
 
-Result<Decision> ensure_running(const Facts& facts, const Desired& desired, const DaemonConfig& config) {
-  // Its package, installed anew, has it enabled and started, beside a layer that is to go first.
+Result<Decision> ensure_running(const Facts& facts, const Desired& desired,
+                                const DaemonConfig& config) {
+  // Reinstalling the package starts Docker before the suspect layers have been removed.
   if (facts.service.enabled && !is_stopped(facts.service) && !facts.suspect_layers.empty()) {
     return stop_for_interrupted_pull(facts);
   }
   if (facts.service.enabled) {
-    return change_unit("leave the engine's start to the agent", UnitVerb::Disable, kService);
+    return change_unit("disable docker.service so that the agent controls its start",
+                       UnitVerb::Disable, kService);
   }
   if (facts.socket.enabled) {
-    return change_unit("leave the engine's socket to the agent", UnitVerb::Disable, kSocket);
+    return change_unit("disable docker.socket", UnitVerb::Disable, kSocket);
   }
   if (is_stopped(facts.service) && !facts.suspect_layers.empty()) {
     Change first = docker::discard_layer(facts.suspect_layers.front());
@@ -144,34 +150,36 @@ Result<Decision> ensure_running(const Facts& facts, const Desired& desired, cons
     return first;
   }
   if (is_stopped(facts.service)) {
-    Change start = change_unit("start the engine", UnitVerb::Start, kService);
+    Change start = change_unit("start Docker", UnitVerb::Start, kService);
     start.restores_service = true;
     return start;
   }
-  // One that hangs does so for as long as it runs (seen after its disk was full: 12 minutes).
+  // A deadlocked daemon does not recover by itself.
   if (!facts.info && desired.hung && facts.service.active == "active") {
-    return Change{.description = "restart the engine, which runs and answers nothing",
-                  .effect = ChangeUnit{.verb = UnitVerb::Restart, .unit = kService, .kill_first = true},
-                  .disruptive = true,
-                  .restores_service = true};
+    return Change{
+        .description = "restart Docker: it is not responding",
+        .effect = ChangeUnit{.verb = UnitVerb::Restart, .unit = kService, .kill_first = true},
+        .disruptive = true,
+        .restores_service = true};
   }
-  // Its unit sets a start no limit, and one that is cut short may only begin the same work anew.
+  // The unit has no start timeout, and interrupting a slow start may only repeat the work.
   if (desired.hung && facts.service.active == "activating") {
     return Wait{.reason = Reason::DockerStartStalled,
-                .message =
-                    "the engine, which has answered nothing for a minute and is still starting. "
-                    "`journalctl -u docker` there says at what; where it gets no further, "
-                    "`systemctl kill -s KILL docker`, and it is started anew"};
+                .message = "Docker has been starting for over a minute",
+                .explanation = {
+                    .fix = {"Check its log: skep ssh " + desired.node + " -- journalctl -u docker",
+                            "If it is stuck, kill it to force a restart: skep ssh " + desired.node +
+                                " -- systemctl kill -s KILL docker"}}};
   }
   if (!facts.info || facts.service.active != "active") {
     return Wait{.reason = Reason::AwaitingDocker,
-                .message = "the engine answers on its socket",
+                .message = "waiting for Docker to respond",
                 .recheck_after = Duration(500)};
   }
   if (std::ranges::find(facts.info->labels, config.label) == facts.info->labels.end()) {
     if (!facts.suspect_layers.empty()) return stop_for_interrupted_pull(facts);
     Change restart =
-        change_unit("restart the engine with its new configuration", UnitVerb::Restart, kService);
+        change_unit("restart Docker to apply its new configuration", UnitVerb::Restart, kService);
     restart.disruptive = true;
     return restart;
   }
@@ -181,7 +189,7 @@ Result<Decision> ensure_running(const Facts& facts, const Desired& desired, cons
 Result<Decision> converge(const Facts& facts, const Desired& desired) {
   const DaemonConfig config = daemon_config(facts, desired);
   if (auto change = ensure_files(facts, desired, config)) return *change;
-  if (facts.needs_reload) return change_unit("let systemd read its units", UnitVerb::Reload, "");
+  if (facts.needs_reload) return change_unit("reload systemd", UnitVerb::Reload, "");
   return ensure_running(facts, desired, config);
 }
 
@@ -192,7 +200,7 @@ std::string storage_driver(const std::string& file_system) {
 }
 
 std::string drop_in(const std::string& program, const Desired& desired) {
-  return "# Written by Skep; taken off by `skep down`.\n"
+  return "# Written by Skep. Removed by `skep down`.\n"
          "[Unit]\nConditionPathIsMountPoint=" +
          desired.docker_path + "\n\n[Service]\nExecStart=\nExecStart=" + program +
          " -H fd:// -H tcp://" + desired.address +
@@ -204,19 +212,19 @@ Result<Decision> decide(const Facts& facts, const Desired& desired) {
   if (desired.down) return tear_down(facts);
   const Paths paths;
   if (!facts.request) {
-    return Change{
-        .description = "make the engine's key",
-        .effect = GenerateKey{.key_path = paths.key,
-                          .request_path = paths.request,
-                          .common_name = desired.node,
-                          .names = {"DNS:" + desired.node, "IP:" + desired.address, "IP:127.0.0.1"}}};
+    return Change{.description = "generate Docker's TLS key",
+                  .effect = GenerateKey{
+                      .key_path = paths.key,
+                      .request_path = paths.request,
+                      .common_name = desired.node,
+                      .names = {"DNS:" + desired.node, "IP:" + desired.address, "IP:127.0.0.1"}}};
   }
   if (desired.engine.certificate.empty()) {
     return Wait{.reason = Reason::AwaitingCertificate,
-                .message = "the coordinator signs this node's certificate"};
+                .message = "waiting for the coordinator to sign this node's certificate"};
   }
   if (facts.program.empty() || facts.service.load == "not-found") {
-    return Error{Code::NotFound, "there is no docker.service: is the engine installed?",
+    return Error{Code::NotFound, "Docker is not installed: docker.service does not exist",
                  Reason::DockerNotInstalled};
   }
   if (facts.file_system.empty()) {
@@ -224,7 +232,7 @@ Result<Decision> decide(const Facts& facts, const Desired& desired) {
                  Reason::VolumeNotMounted};
   }
   auto decision = converge(facts, desired);
-  // Whatever comes before its start, or its restart where it hangs, is part of that.
+  // If Docker is down, every step toward starting it must run even with `drift: report`.
   const bool died = is_stopped(facts.service) || (!facts.info && desired.hung);
   if (auto* change = decision ? std::get_if<Change>(&*decision) : nullptr) {
     change->restores_service = change->restores_service || died;

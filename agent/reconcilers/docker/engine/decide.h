@@ -1,4 +1,4 @@
-// What is missing between the engine that stands and the one that is wanted.
+// Decides the next step toward a configured, running Docker daemon.
 
 #pragma once
 
@@ -14,21 +14,23 @@ namespace skep::agent::engine {
 
 struct Desired {
   std::string node;
-  std::string address;  // private: the TLS port listens on it alone
+  std::string address;  // The private address, the only one on which the TLS port listens.
   std::string docker_path;
-  std::vector<std::string> resolvers;  // behind Consul on our own address
+  std::vector<std::string> resolvers;  // DNS servers to try after the local Consul.
   protocol::EngineSpec engine;
-  bool in_container = false;  // the machine is one: cgroups are not systemd's there
+  bool in_container = false;  // The machine is a container, so Docker must use cgroupfs.
   bool down = false;
-  bool hung = false;  // it takes questions and has answered none for long
+  bool hung = false;  // Requests have timed out for kDockerHangTimeout.
 };
 
-/// "btrfs" on btrfs, "overlay2" elsewhere.
+/// Returns "btrfs" for btrfs and "overlay2" for any other file system.
 std::string storage_driver(const std::string& file_system);
 
-/// The drop-in: TLS address beside the socket, and only on a mounted folder.
+/// Returns the systemd drop-in, which adds the TLS listener and requires the volume to be mounted.
+/// `program` is the path of dockerd.
 std::string drop_in(const std::string& program, const Desired& desired);
 
+/// Returns the next step. Fails with Reason::DockerNotInstalled or Reason::VolumeNotMounted.
 Result<Decision> decide(const Facts& facts, const Desired& desired);
 
 }  // namespace skep::agent::engine

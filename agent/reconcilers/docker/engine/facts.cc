@@ -50,7 +50,7 @@ Result<Facts> read(std::span<const EffectResult> results) {
   auto mounted = as<ToolResult>(results[9]);
   if (!mounted) return std::move(mounted).error().within("findmnt");
   if (mounted->status == 0) facts.file_system = mounted->out.substr(0, mounted->out.find('\n'));
-  // An engine that does not answer is a fact; a wrong answer shows in what it lacks.
+  // An unresponsive daemon is an observation, not an error.
   if (auto info = docker::read_info(results[10]); info) facts.info = std::move(*info);
   auto layers = docker::find_suspect_layers(results.subspan(11));
   if (!layers) return std::move(layers).error();

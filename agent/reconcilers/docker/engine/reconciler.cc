@@ -11,13 +11,13 @@ constexpr std::uint16_t kTlsPort = 2376;
 
 EngineReconciler::EngineReconciler(const Context& context)
     : desired_{.node = context.spec.node.value,
-              .address = context.spec.self().private_address,
-              .docker_path = context.spec.disk.docker_path,
-              .resolvers = context.spec.resolv.upstream,
-              .engine = context.spec.engine,
-              .in_container = context.host.virtualization == "systemd-nspawn",
-              .down = context.spec.down,
-              .hung = context.docker_hung} {}
+               .address = context.spec.self().private_address,
+               .docker_path = context.spec.disk.docker_path,
+               .resolvers = context.spec.resolv.upstream,
+               .engine = context.spec.engine,
+               .in_container = context.host.virtualization == "systemd-nspawn",
+               .down = context.spec.down,
+               .hung = context.docker_hung} {}
 
 Reconciler::Evaluation EngineReconciler::evaluate(std::span<const EffectResult> results) const {
   const auto facts = read(results);
@@ -42,14 +42,15 @@ Result<void> EngineReconciler::verify(std::span<const EffectResult> results) con
   const bool listening = dial_result->outcome == DialOutcome::Connected;
   if (listening == desired_.down) {
     return Error{Code::Unavailable,
-                 "port 2376 on " + desired_.address +
-                     (listening ? " still hears" : " does not hear: " + dial_result->message)};
+                 "Docker's port 2376 on " + desired_.address +
+                     (listening ? " is still open" : " is not reachable: " + dial_result->message)};
   }
   if (desired_.down) return {};
   auto info = docker::read_info(results[1]);
   if (!info) return std::move(info).error();
   if (info->root == desired_.docker_path) return {};
-  return Error{Code::Corrupt, "the engine keeps its data in " + info->root};
+  return Error{Code::Corrupt,
+               "Docker's data root is " + info->root + " instead of " + desired_.docker_path};
 }
 
 }  // namespace skep::agent::engine

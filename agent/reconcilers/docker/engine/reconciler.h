@@ -1,4 +1,4 @@
-// The room that configures the engine, keeps it running, and gives its TLS port a certificate.
+// The reconciler that configures the Docker daemon, including TLS, and keeps it running.
 
 #pragma once
 
@@ -19,10 +19,12 @@ class EngineReconciler : public Reconciler {
   Result<Decision> decide(std::span<const EffectResult> results) const override {
     return evaluate(results).decision;
   }
-  Findings findings(std::span<const EffectResult> results) const override { return *evaluate(results).findings; }
+  Findings findings(std::span<const EffectResult> results) const override {
+    return *evaluate(results).findings;
+  }
 
-  /// The network's word and the engine's own: its TLS port hears, its storage is
-  /// as wanted.  When taken off: nobody hears there any more.
+  /// Verifies that the TLS port is open and the data root is correct. After teardown, verifies that
+  /// the port is closed.
   std::vector<Effect> verification_probes() const override;
   Result<void> verify(std::span<const EffectResult> results) const override;
 

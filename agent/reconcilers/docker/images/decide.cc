@@ -5,11 +5,10 @@
 namespace skep::agent::images {
 namespace {
 
-// No progress for 5 minutes ends a pull, half an hour in any case.
 constexpr Duration kPullIdleTimeout = 5min;
 constexpr Duration kPullTimeout = 30min;
 
-/// "10.77.0.1:5000/skep/mariadb:10.11" comes from 10.77.0.1:5000.
+/// Returns "10.77.0.1:5000" for "10.77.0.1:5000/skep/mariadb:10.11".
 std::string registry_host(const std::string& image) {
   const std::string first = image.substr(0, image.find('/'));
   const bool is_host = first != image && first.find_first_of(".:") != std::string::npos;
@@ -29,28 +28,28 @@ Change pull(const std::string& image, const NodeId& node) {
           .failure_marker = "\"errorDetail\"",
           .failure_reason = Reason::ImagePullFailed,
           .failure_explanation = {
-              .fix = {"see that the registry " + registry_host(image) +
-                          " is on and has it, or name another image in skep.yaml",
-                      "where no space is left, take off what nothing uses:  skep ssh " +
-                          node.value + " -- docker image prune --all"}}};
+              .fix = {"Check that the registry " + registry_host(image) +
+                          " is reachable and has the image, or set another image in skep.yaml.",
+                      "If the disk is full, remove unused images: skep ssh " + node.value +
+                          " -- docker image prune --all"}}};
 }
 
 }  // namespace
 
 Result<Decision> decide(const Facts& facts, const NodeId& node) {
   if (!facts.broken_images.empty()) {
-    return Change{.description = "take off an image that a power cut left without its layers",
+    return Change{.description = "remove an image with missing layers",
                   .effect = RemoveFile{.path = facts.broken_images.front()}};
   }
   if (facts.pull_marker && (facts.missing.empty() || facts.pull_marker != facts.layers)) {
-    return Change{.description = "write what was pulled to the disk",
+    return Change{.description = "flush the pulled layers to disk",
                   .effect = RemoveFile{.path = std::string(docker::kPullMarkerPath),
                                        .sync_first = "/var/lib/docker"}};
   }
   if (facts.missing.empty()) return Satisfied{};
   if (facts.pull_marker) return pull(facts.missing.front(), node);
   return Change{
-      .description = "note that an image is being pulled",
+      .description = "record the existing layers before a pull",
       .effect = ReplaceFile{.path = std::string(docker::kPullMarkerPath), .text = facts.layers}};
 }
 

@@ -1,4 +1,4 @@
-// Which image to pull next, and whether what was pulled is on the disk.
+// Decides which image to pull next, and when to flush pulled layers to disk.
 
 #pragma once
 
@@ -8,7 +8,7 @@
 
 namespace skep::agent::images {
 
-/// `node`: where a person makes room.
+/// Returns the next step. `node` is used only in the advice for a failed pull.
 Result<Decision> decide(const Facts& facts, const NodeId& node);
 
 }  // namespace skep::agent::images

@@ -15,7 +15,7 @@ bool has_missing_layers(const EffectResult& inspected) {
   return http_error_contains(inspected, "layer does not exist");
 }
 
-/// Of an image's name among the engine's; empty: not there.
+/// Looks up an image in repositories.json. Returns an empty string unless it has a valid ID.
 std::string find_image_id(const std::string& repositories, const std::string& name) {
   constexpr std::string_view kHash = "sha256:";
   constexpr std::size_t kDigits = 64;
@@ -75,10 +75,11 @@ Result<Facts> read(std::span<const EffectResult> results, const std::vector<std:
       for (std::size_t at = 0; at < docker::kImageStores.size(); ++at) {
         const auto text = file_text(repositories[at]);
         if (!text) return text.error();
-        const std::string id = text->has_value() ? find_image_id(**text, canonical_name(images[i])) : "";
+        const std::string id =
+            text->has_value() ? find_image_id(**text, canonical_name(images[i])) : "";
         if (!id.empty()) {
-          facts.broken_images.push_back(std::string(docker::kImageStores[at]) + "/imagedb/content/sha256/" +
-                                 id);
+          facts.broken_images.push_back(std::string(docker::kImageStores[at]) +
+                                        "/imagedb/content/sha256/" + id);
         }
       }
       continue;
@@ -103,7 +104,8 @@ Result<std::vector<std::string>> read_list(const EffectResult& result) {
   auto body = http_body(result);
   if (!body) return std::move(body).error();
   const JsonDocument document(body->value_or(""));
-  if (!document.root().is_array()) return Error{Code::Corrupt, "images: not a list"};
+  if (!document.root().is_array())
+    return Error{Code::Corrupt, "list images: the response is not a JSON array"};
   std::vector<std::string> names;
   for (const Json& image : document.root().elements()) {
     for (const char* kind : {"RepoTags", "RepoDigests"}) {

@@ -1,4 +1,4 @@
-// Which of the wanted images the engine has.
+// Observes which of the required images Docker has.
 
 #pragma once
 
@@ -13,22 +13,24 @@
 namespace skep::agent::images {
 
 struct Facts {
-  std::vector<std::string> missing;  // of the wanted ones, in their order
-  /// What the engine keeps of images whose layers a power cut took in the middle of a pull.  For as
-  /// long as it is there the engine calls them pulled, and starts nothing from them (seen).
+  std::vector<std::string> missing;  // In the order of the spec.
+  /// The metadata files of images that lost layers in a power cut. While such a file exists, Docker
+  /// neither pulls the image again nor starts containers from it.
   std::vector<std::string> broken_images;
-  std::optional<std::string> pull_marker;  // docker::kPullingPath
-  std::string layers;                  // that the engine has now, as the mark names them
+  std::optional<std::string> pull_marker;  // The contents of docker::kPullMarkerPath.
+  std::string layers;                      // The current layers, in the marker's format.
 };
 
 std::vector<Effect> probes(const std::vector<std::string>& images);
+/// Reads Docker's repository index if an image has missing layers.
 std::vector<Effect> follow_up_probes(std::span<const EffectResult> results);
+/// Parses the results of both sets of probes. Fails if Docker or a file could not be read.
 Result<Facts> read(std::span<const EffectResult> results, const std::vector<std::string>& images);
 
-/// As the engine lists it: with a tag, and without the registry that it leaves out.
+/// Returns the name as Docker lists it: with a tag, and without the default registry.
 std::string canonical_name(const std::string& image);
 
-/// Every name and digest that the engine lists.
+/// Returns all tags and digests in GET /images/json. Fails with Code::Corrupt if it is malformed.
 Result<std::vector<std::string>> read_list(const EffectResult& result);
 
 }  // namespace skep::agent::images

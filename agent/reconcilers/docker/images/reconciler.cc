@@ -6,8 +6,9 @@ namespace skep::agent::images {
 
 ImagesReconciler::ImagesReconciler(const Context& context)
     : node_(context.spec.node),
-      already_applied_(context.applied_spec && context.applied_spec->swarm.cluster == context.spec.swarm.cluster &&
-                 context.effective_spec() == context.spec),
+      already_applied_(context.applied_spec &&
+                       context.applied_spec->swarm.cluster == context.spec.swarm.cluster &&
+                       context.effective_spec() == context.spec),
       update_pending_(context.settings_pending) {
   if (!context.spec.down) images_ = context.spec.engine.images;
 }
@@ -15,12 +16,13 @@ ImagesReconciler::ImagesReconciler(const Context& context)
 Result<Decision> ImagesReconciler::decide(std::span<const EffectResult> results) const {
   auto facts = read(results, images_);
   if (!facts) return std::move(facts).error();
-  // Others may be wanted by now, and those be nowhere.
+  // The old image may no longer be available anywhere, so switch to the current spec.
   if (already_applied_ && !facts->missing.empty()) {
-    return Change{.description = "keep nothing of what ran here: " + facts->missing.front() + " is gone",
-                  .effect = RemoveFile{.path = std::string(kAppliedSpecPath)}};
+    return Change{
+        .description = "discard the applied spec: image " + facts->missing.front() + " is missing",
+        .effect = RemoveFile{.path = std::string(kAppliedSpecPath)}};
   }
-  // Of a pull that a former life of the agent began the engine may still be writing.
+  // Keep the pull marker: a pull from before the agent restarted may still be running.
   if (update_pending_ && facts->missing.empty()) return Satisfied{};
   return images::decide(*facts, node_);
 }
@@ -36,7 +38,7 @@ Result<void> ImagesReconciler::verify(std::span<const EffectResult> results) con
   if (!names) return std::move(names).error();
   for (const std::string& image : images_) {
     if (std::find(names->begin(), names->end(), canonical_name(image)) == names->end()) {
-      return Error{Code::Corrupt, "the engine does not list " + image};
+      return Error{Code::Corrupt, "Docker does not list the image " + image};
     }
   }
   return {};

@@ -1,4 +1,4 @@
-// The room that pulls what containers will be made from, before they are needed.
+// The reconciler that pulls images before any container needs them.
 
 #pragma once
 
@@ -20,15 +20,15 @@ class ImagesReconciler : public Reconciler {
   }
   Result<Decision> decide(std::span<const EffectResult> results) const override;
 
-  /// The engine's list of all images names each.
+  /// Verifies that Docker lists every image.
   std::vector<Effect> verification_probes() const override;
   Result<void> verify(std::span<const EffectResult> results) const override;
 
  private:
   NodeId node_;
-  std::vector<std::string> images_;  // empty on the way down
-  bool already_applied_ = false;           // what runs was made from them
-  bool update_pending_ = false;               // the last room pulls others
+  std::vector<std::string> images_;  // Empty during teardown.
+  bool already_applied_ = false;     // The existing containers were created from these images.
+  bool update_pending_ = false;      // SettingsReconciler has a newer spec to apply.
 };
 
 }  // namespace skep::agent::images

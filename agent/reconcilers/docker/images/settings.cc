@@ -3,7 +3,8 @@
 namespace skep::agent::images {
 namespace {
 
-/// Where no member is to run, nothing is kept from the others by what it was made from.
+/// Lists the components whose applied settings differ from the spec. Returns an empty string if no
+/// member should run, since the applied spec then holds nothing back.
 std::string describe_outdated(const Context& context) {
   const protocol::NodeSpec& desired = context.spec;
   const protocol::NodeSpec applied = context.effective_spec();
@@ -13,8 +14,8 @@ std::string describe_outdated(const Context& context) {
     if (differs) all += (all.empty() ? "" : ", ") + std::string(what);
   };
   add(applied.consul != desired.consul, "Consul");
-  add(applied.network != desired.network, "the probe");
-  add(applied.galera != desired.galera, "the database");
+  add(applied.network != desired.network, "the probe container");
+  add(applied.galera != desired.galera, "MariaDB");
   return all;
 }
 
@@ -32,7 +33,8 @@ Result<Decision> SettingsReconciler::decide(std::span<const EffectResult> result
   auto next = images_.decide(results);
   if (!next) return next;
   if (auto* pull = std::get_if<Change>(&*next)) {
-    pull->failure_explanation.cause = "what runs here goes on as it is.";
+    pull->failure_explanation.cause =
+        "The new settings need this image. The running containers are unchanged.";
     return next;
   }
   return Change{.description = "restart " + outdated_ + " with new settings",

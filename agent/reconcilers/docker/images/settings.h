@@ -1,8 +1,7 @@
-// SettingsRoom: what containers are to be made from by another goal, taken over in this node's
-// turn.
+// The reconciler that switches a node to new images and container settings, under a permit.
 //
-// It comes after all others, which keep what runs as it was made.  So a turn that has not come, or
-// an image that cannot be pulled, stands in nobody's way.
+// It runs last. Until it has finished, the other reconcilers work from the applied spec, so waiting
+// for a permit or failing to pull an image never blocks a repair.
 
 #pragma once
 
@@ -22,16 +21,16 @@ class SettingsReconciler : public Reconciler {
   std::vector<Effect> follow_up_probes(std::span<const EffectResult> results) const override {
     return images::follow_up_probes(results);
   }
-  /// Its last change removes kMadePath: from there on the other rooms are of the new goal.
+  /// Pulls the new images, then removes the applied spec so that the new one takes effect.
   Result<Decision> decide(std::span<const EffectResult> results) const override;
 
-  /// The other rooms prove what comes of it.
+  /// The other reconcilers verify the result.
   std::vector<Effect> verification_probes() const override { return {}; }
-  Result<void> verify(std::span<const EffectResult> /*seen*/) const override { return {}; }
+  Result<void> verify(std::span<const EffectResult> /*results*/) const override { return {}; }
 
  private:
   ImagesReconciler images_;
-  std::string outdated_;  // what is to be made anew, in words; empty: nothing
+  std::string outdated_;  // The components to restart, for display. Empty if there are none.
 };
 
 }  // namespace skep::agent::images

@@ -1,4 +1,4 @@
-// What is missing between the engine's networks and an overlay that is proved by a peer's answer.
+// Decides the next step toward an overlay network on which a peer is reachable.
 
 #pragma once
 
@@ -13,24 +13,26 @@
 
 namespace skep::agent::network {
 
-/// Probes hear one another within seconds, and the peers of one step come within a minute.
+/// How long no peer may be reachable before Docker is restarted. Peers normally start their probe
+/// containers within a minute of each other, and connect within seconds.
 inline constexpr Duration kOverlayTimeout{120'000};
 
 struct Desired {
   std::string node;
   protocol::NetworkSpec network;
   std::string probe_address;
-  std::vector<Target> targets;  // the peers' probes; none in a cluster of one
+  std::vector<Target> targets;  // Empty in a single-node cluster.
   bool down = false;
 };
 
-/// The probe of a member: its own overlay address and 100.  "10.78.0.11" -> "10.78.0.111".
+/// Returns the member's address plus 100 ("10.78.0.11" -> "10.78.0.111"), or "" if it is invalid.
 std::string probe_address(const std::string& overlay_address);
 
-/// "10.78.0.0/24" and "10.78.0.128/25" share addresses.  False for what is no subnet.
+/// Returns whether two CIDR subnets overlap. Returns false if either is invalid.
 bool overlap(const std::string& first, const std::string& second);
 
-/// Code::Refused: another network holds the subnet, or one of our name is not ours.
+/// Returns the next step. Refuses with Reason::SubnetOverlap or Reason::NetworkNameConflict if
+/// another network has the subnet or the name.
 Result<Decision> decide(const Facts& facts, const Desired& desired);
 
 }  // namespace skep::agent::network

@@ -7,17 +7,17 @@
 namespace skep::agent::network {
 namespace {
 
-// Beyond the second that each target is given.
+// Allows for `docker exec` on top of the one-second timeout for each peer.
 constexpr Duration kPeerCheckTimeout{8'000};
 
-/// Asks all targets at once, from inside this node's own probe: the host itself is not on the
-/// overlay.  Each prints its node's name.
+/// Requests each peer's name in parallel. Runs in the probe container, because the host itself is
+/// not on the overlay.
 RunTool check_peers(const std::vector<Target>& targets) {
   std::string urls;
   for (const Target& target : targets) {
     urls += " http://" + target.address + ":" + std::to_string(kProbePort) + "/";
   }
-  // wget's own limit of time ends a static busybox with a fault: `timeout` keeps it instead.
+  // Use `timeout`, because wget's own timeout option crashes a static BusyBox.
   return {.argv = {"docker", "exec", std::string(kProbe), "sh", "-c",
                    "for url in" + urls + "; do timeout 1 wget -q -O - $url & done; wait"},
           .input = "",
@@ -26,13 +26,13 @@ RunTool check_peers(const std::vector<Target>& targets) {
           .idle_timeout = kPeerCheckTimeout};
 }
 
-/// Of two networks of one name the engine tells nothing; the one in the way is the host's own.
+/// Docker cannot inspect a network by an ambiguous name. Returns the local one of the duplicates.
 Result<std::optional<docker::Network>> find_duplicate(const std::vector<docker::Network>& all) {
   for (const docker::Network& candidate : all) {
     const bool duplicate = std::ranges::count(all, candidate.name, &docker::Network::name) > 1;
     if (duplicate && candidate.driver != "overlay") return std::optional(candidate);
   }
-  return Error{Code::NotFound, "no two networks have one name"};
+  return Error{Code::NotFound, "no duplicate network name"};
 }
 
 }  // namespace
@@ -47,7 +47,7 @@ std::vector<Effect> probes(const std::string& network) {
 }
 
 std::vector<Effect> follow_up_probes(const std::vector<Target>& targets,
-                                  std::span<const EffectResult> results) {
+                                     std::span<const EffectResult> results) {
   const auto probe = docker::read_container(results[3]);
   if (!probe || !*probe || !(*probe)->running()) return {};
   if (targets.empty()) return {};

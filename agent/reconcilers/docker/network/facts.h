@@ -1,4 +1,4 @@
-// What stands of the overlay: the network, this node's probe on it, and who answers across it.
+// Observes the overlay network, this node's probe container, and whether peers are reachable.
 
 #pragma once
 
@@ -18,27 +18,29 @@ namespace skep::agent::network {
 constexpr std::string_view kProbe = "skep-probe";
 constexpr std::uint16_t kProbePort = 7000;
 
-/// One peer's probe.
+/// A peer's probe container.
 struct Target {
   std::string node;
-  std::string address;  // on the overlay
+  std::string address;  // On the overlay network.
 };
 
-/// The probe could not be attached, so often in one run of the engine.
+/// Counts the failures to attach the probe container since Docker started.
 constexpr std::string_view kAttachmentsPath = "/run/skep/attachments";
 
 struct Facts {
   docker::Info info;
-  std::optional<docker::Network> network;  // by our name
+  std::optional<docker::Network> network;  // The network with the configured name.
   std::vector<docker::Network> all;
   std::optional<docker::Container> probe;
-  StartAttempts attachments;   // of this run of the engine
-  bool peer_reachable = false;  // a target did, across the overlay
+  StartAttempts attachments;    // From kAttachmentsPath.
+  bool peer_reachable = false;  // At least one peer responded over the overlay.
 };
 
 std::vector<Effect> probes(const std::string& network);
-/// The targets, asked from inside the probe; nobody as long as that does not run.
-std::vector<Effect> follow_up_probes(const std::vector<Target>& targets, std::span<const EffectResult> results);
+/// Contacts the targets, if the probe container is running.
+std::vector<Effect> follow_up_probes(const std::vector<Target>& targets,
+                                     std::span<const EffectResult> results);
+/// Parses the results of both sets of probes. An unreachable peer is not an error.
 Result<Facts> read(std::span<const EffectResult> results);
 
 }  // namespace skep::agent::network

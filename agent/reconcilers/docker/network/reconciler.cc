@@ -4,9 +4,9 @@ namespace skep::agent::network {
 
 NetworkReconciler::NetworkReconciler(const Context& context)
     : desired_{.node = context.spec.node.value,
-              .network = context.spec.network,
-              .probe_address = probe_address(context.spec.self().overlay_address),
-              .down = context.spec.down} {
+               .network = context.spec.network,
+               .probe_address = probe_address(context.spec.self().overlay_address),
+               .down = context.spec.down} {
   if (desired_.down) return;
   for (const auto& peer : context.spec.peers) {
     if (peer.node == context.spec.node || peer.excluded) continue;
@@ -19,7 +19,8 @@ std::vector<Effect> NetworkReconciler::probes() const {
   return network::probes(desired_.network.name);
 }
 
-std::vector<Effect> NetworkReconciler::follow_up_probes(std::span<const EffectResult> results) const {
+std::vector<Effect> NetworkReconciler::follow_up_probes(
+    std::span<const EffectResult> results) const {
   return network::follow_up_probes(desired_.targets, results);
 }
 

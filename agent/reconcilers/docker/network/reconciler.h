@@ -1,4 +1,4 @@
-// The room of the overlay network: created once, proved by a peer's probe that answers across it.
+// The reconciler that creates the overlay network and checks that it carries traffic.
 
 #pragma once
 
@@ -21,11 +21,13 @@ class NetworkReconciler : public Reconciler {
     return evaluate(results).decision;
   }
 
-  /// None: that a peer answers is looked at before it is satisfied.
+  /// No verification is needed, because decide() already requires a response from a peer.
   std::vector<Effect> verification_probes() const override { return {}; }
-  Result<void> verify(std::span<const EffectResult> /*seen*/) const override { return {}; }
+  Result<void> verify(std::span<const EffectResult> /*results*/) const override { return {}; }
 
-  Findings findings(std::span<const EffectResult> results) const override { return *evaluate(results).findings; }
+  Findings findings(std::span<const EffectResult> results) const override {
+    return *evaluate(results).findings;
+  }
 
  private:
   Desired desired_;

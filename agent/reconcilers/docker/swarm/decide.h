@@ -1,4 +1,4 @@
-// Whether to found the swarm, join it, wait, or leave it.
+// Decides whether to create, join, repair or leave the swarm.
 
 #pragma once
 
@@ -15,16 +15,17 @@ namespace skep::agent::swarm {
 
 struct Desired {
   std::string node;
-  std::string address;  // private: advertised, listened on, data path
+  std::string address;  // The private address, for both control and data traffic.
   bool manager = true;
-  std::map<std::string, bool> managers;  // by private address: who of the cluster is to be one
-  std::string member;                    // the database's container
+  /// Whether each node should be a manager, by private address.
+  std::map<std::string, bool> managers;
+  std::string member;  // The name of the MariaDB container.
   protocol::SwarmSpec swarm;
   bool down = false;
 };
 
-/// Code::Refused: the engine is in a swarm that is not this cluster's, or
-/// advertises another address.
+/// Returns the next step. Refuses if Docker is in another swarm, advertises the wrong address, is
+/// locked, or has no swarm state to recover quorum from.
 Result<Decision> decide(const Facts& facts, const Desired& desired);
 
 }  // namespace skep::agent::swarm

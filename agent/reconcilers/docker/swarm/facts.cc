@@ -11,7 +11,7 @@ namespace {
 
 constexpr std::size_t kFirstFollowUp = 5;
 
-/// Empty where the engine says no: 503 without a leader, and on a worker.
+/// The document is empty if the request failed, as it does on a worker or without a leader.
 JsonDocument parse_body(const EffectResult& result) {
   const auto body = http_body(result);
   return JsonDocument(body ? body->value_or("") : "");
@@ -21,7 +21,7 @@ std::string node_hostname(const Json& node) {
   return node["Description"]["Hostname"].text();
 }
 
-/// A node of this name is in the list twice, and this entry of it is gone.
+/// Returns whether this entry is down while another with the same host name is ready.
 bool is_stale_entry(const Json& node, const std::vector<Json>& nodes) {
   const std::string name = node_hostname(node);
   if (name.empty() || node["Status"]["State"].text() != "down") return false;
@@ -42,8 +42,8 @@ PeerNode parse_node(const Json& node) {
           .availability = node["Spec"]["Availability"].text()};
 }
 
-/// By the address that it advertised: that of its connection may be another.  One that is called
-/// down and still votes has lost its session only, and the majority may need it.
+/// Uses the advertised address, which can differ from the connection's. Skips a manager that is
+/// down but reachable in Raft: it has only lost its session, and quorum may depend on it.
 void read_down_manager(const Json& node, Facts& facts) {
   const Json manager = node["ManagerStatus"];
   const std::string advertised = manager["Addr"].text();
@@ -52,7 +52,7 @@ void read_down_manager(const Json& node, Facts& facts) {
   facts.down_managers.back().address = advertised.substr(0, advertised.rfind(':'));
 }
 
-/// A vote goes before any is given; then what holds this node's addresses.
+/// Entries that still vote come first, then those that hold this node's addresses.
 std::pair<bool, bool> urgency(const StaleEntry& entry) {
   return {entry.keeps_vote(), entry.own};
 }
@@ -74,17 +74,17 @@ void read_nodes(const std::vector<Json>& nodes, Facts& facts) {
   for (const Json& node : nodes) {
     if (!is_stale_entry(node, nodes)) continue;
     StaleEntry entry{.id = node["ID"].text(),
-                   .version = node_version(node),
-                   .own = node_hostname(node) == own,
-                   .manager = node["Spec"]["Role"].text() == "manager",
-                   .votes = node["ManagerStatus"].is_object()};
+                     .version = node_version(node),
+                     .own = node_hostname(node) == own,
+                     .manager = node["Spec"]["Role"].text() == "manager",
+                     .votes = node["ManagerStatus"].is_object()};
     if (!facts.stale_entry || urgency(entry) > urgency(*facts.stale_entry)) {
       facts.stale_entry = std::move(entry);
     }
   }
 }
 
-/// One for each of the other managers, in their order; or none.
+/// `dials` is empty, or has one result for each other manager, in order.
 void read_dials(std::span<const EffectResult> dials, Facts& facts) {
   for (PeerNode& other : facts.others) {
     if (!other.manager || dials.empty()) continue;
@@ -94,7 +94,7 @@ void read_dials(std::span<const EffectResult> dials, Facts& facts) {
   }
 }
 
-/// By leaving the swarm, or by restarting the engine.
+/// Returns whether the next step might stop MariaDB, by leaving the swarm or restarting Docker.
 bool may_stop_member(const Facts& facts, const protocol::QuorumRecoverySpec& recovery) {
   return !facts.quorum_recovery.done(recovery) || facts.info.swarm_state == "error";
 }
@@ -108,9 +108,10 @@ std::vector<Effect> probes() {
           ReadFile{.path = std::string(kQuorumRecoveryPath)}};
 }
 
-std::vector<Effect> follow_up_probes(std::span<const EffectResult> results, const protocol::QuorumRecoverySpec& recovery,
-                                  const std::string& member,
-                                  const std::map<std::string, bool>& managers) {
+std::vector<Effect> follow_up_probes(std::span<const EffectResult> results,
+                                     const protocol::QuorumRecoverySpec& recovery,
+                                     const std::string& member,
+                                     const std::map<std::string, bool>& managers) {
   const auto marker = file_text(results[4]);
   if (!marker) return {};
   Facts listed{.quorum_recovery = parse_recovery_marker(*marker)};
@@ -129,7 +130,8 @@ std::vector<Effect> follow_up_probes(std::span<const EffectResult> results, cons
   return demotion_pending ? dials : std::vector<Effect>{};
 }
 
-Result<Facts> read(std::span<const EffectResult> results, const protocol::QuorumRecoverySpec& recovery) {
+Result<Facts> read(std::span<const EffectResult> results,
+                   const protocol::QuorumRecoverySpec& recovery) {
   Facts facts;
   auto info = docker::read_info(results[0]);
   if (!info) return std::move(info).error();

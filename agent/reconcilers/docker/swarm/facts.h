@@ -1,4 +1,4 @@
-// What the engine and the managers say of this node's place in the swarm.
+// Observes this node's swarm membership and the swarm's node list.
 
 #pragma once
 
@@ -17,46 +17,47 @@
 
 namespace skep::agent::swarm {
 
-/// Stands from before this node enters a swarm, and names that once it has been Ready: it tells a
-/// member that lost its majority from one that never came in, and both from somebody else's.
+/// Created empty before joining, and given the swarm's ID once the node is ready. It distinguishes
+/// a member without quorum, an incomplete join, and a swarm that is not Skep's.
 constexpr std::string_view kMemberPath = "/var/lib/skep/swarm";
 constexpr std::string_view kQuorumRecoveryPath = "/var/lib/skep/swarm.quorum-recovery";
 constexpr std::uint16_t kManagerPort = 2377;
 
-/// An entry of the managers' list that is down, and whose host came in again under another.  What
-/// ran there holds its overlay addresses for as long as it is on the list.
+/// A node list entry that is down and whose host has rejoined under a new ID. Its containers'
+/// overlay addresses stay allocated until it is removed.
 struct StaleEntry {
   std::string id;
-  std::uint64_t version = 0;  // of the entry, for a change of it
-  bool own = false;           // of this node's former machine, or its former life in the swarm
-  bool manager = false;       // it is still to be one
-  bool votes = false;         // and the other managers count with it
+  std::uint64_t version = 0;  // Docker requires it for an update.
+  bool own = false;           // It has this node's host name.
+  bool manager = false;       // Its desired role is manager.
+  bool votes = false;         // It is still a Raft member.
 
   bool keeps_vote() const { return manager && votes; }
 };
 
-/// Another node of the managers' list, which is there.
+/// Another node in the swarm's node list.
 struct PeerNode {
   std::string id;
   std::uint64_t version = 0;
   std::string address;
   bool manager = false;
   std::string availability;  // "active", "drain"
-  bool reachable = false;      // a manager, on its port just now; asked where one is to lose its vote
+  bool reachable = false;    // Its manager port is open. Probed only before a demotion.
 };
 
 struct Facts {
   docker::Info info;
-  std::optional<std::string> member_of;  // swarm's id, from kMemberPath; empty: on its way in
-  bool has_leader = false;          // a leader is there, and we are a manager
-  std::string cluster;                   // from /swarm; of a worker: the one that it remembers
+  std::optional<std::string> member_of;  // The ID in kMemberPath; "" while joining.
+  bool has_leader = false;               // Always false on a worker.
+  std::string cluster;                   // The swarm's ID. A worker takes it from `member_of`.
   Secret join_manager;
   Secret join_worker;
-  std::string node_state;    // of this node in the managers' list: "ready"
-  std::string reachability;  // "reachable"; empty for a worker
-  std::size_t managers = 0;  // in that list
+  std::string node_state;    // This node's state in the list, such as "ready".
+  std::string reachability;  // Such as "reachable". Empty for a worker.
+  std::size_t managers = 0;  // The number of managers in the list.
+  /// The other nodes that are ready.
   std::vector<PeerNode> others;
-  std::vector<PeerNode> down_managers;  // managers that are down, and vote no more
+  std::vector<PeerNode> down_managers;  // Down, and unreachable in Raft.
   std::optional<StaleEntry> stale_entry;
   QuorumRecovery quorum_recovery;
   std::optional<docker::Container> member;
@@ -65,12 +66,14 @@ struct Facts {
 };
 
 std::vector<Effect> probes();
-/// Who may have to leave, or whose swarm has failed, looks at the member, whose container has this
-/// name.  Where a manager is to be none by `managers` (Wanted), all are dialled: the list tells of
-/// a loss 15 s late.
-std::vector<Effect> follow_up_probes(std::span<const EffectResult> results, const protocol::QuorumRecoverySpec& recovery,
-                                  const std::string& member,
-                                  const std::map<std::string, bool>& managers);
-Result<Facts> read(std::span<const EffectResult> results, const protocol::QuorumRecoverySpec& recovery);
+/// Inspects the container `member` if the next step might stop it. Otherwise, if `managers` calls
+/// for a demotion, connects to the other managers, because the node list shows failures 15 s late.
+std::vector<Effect> follow_up_probes(std::span<const EffectResult> results,
+                                     const protocol::QuorumRecoverySpec& recovery,
+                                     const std::string& member,
+                                     const std::map<std::string, bool>& managers);
+/// Parses the results of both sets of probes. A swarm without a leader is not an error.
+Result<Facts> read(std::span<const EffectResult> results,
+                   const protocol::QuorumRecoverySpec& recovery);
 
 }  // namespace skep::agent::swarm

@@ -21,11 +21,11 @@ Findings make_findings(const Facts& facts) {
 
 SwarmReconciler::SwarmReconciler(const Context& context)
     : desired_{.node = context.spec.node.value,
-              .address = context.spec.self().private_address,
-              .manager = context.spec.self().swarm_manager,
-              .member = database::container_name(context.spec),
-              .swarm = context.spec.swarm,
-              .down = context.spec.down} {
+               .address = context.spec.self().private_address,
+               .manager = context.spec.self().swarm_manager,
+               .member = database::container_name(context.spec),
+               .swarm = context.spec.swarm,
+               .down = context.spec.down} {
   for (const protocol::Peer& peer : context.spec.peers) {
     desired_.managers[peer.private_address] = peer.swarm_manager;
   }
@@ -51,13 +51,13 @@ Result<void> SwarmReconciler::verify(std::span<const EffectResult> results) cons
   const bool listening = dial_result->outcome == DialOutcome::Connected;
   if (listening != desired_.down) return {};
   if (desired_.down) {
-    // Ours is left by now: who is in one still is in somebody else's.
+    // Skep's swarm has been left, so the port belongs to a foreign one.
     const auto info = docker::read_info(results[1]);
     if (info && info->swarm_state != "inactive") return {};
   }
   return Error{Code::Unavailable,
-               "port 2377 on " + desired_.address +
-                   (listening ? " still hears" : " does not hear: " + dial_result->message)};
+               "swarm port 2377 on " + desired_.address +
+                   (listening ? " is still open" : " is not reachable: " + dial_result->message)};
 }
 
 protocol::JoinTokens SwarmReconciler::secrets(std::span<const EffectResult> results) const {

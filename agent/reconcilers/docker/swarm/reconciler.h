@@ -1,4 +1,4 @@
-// The room that brings the engine into the cluster's swarm.
+// The reconciler that keeps Docker in the cluster's swarm.
 
 #pragma once
 
@@ -16,18 +16,21 @@ class SwarmReconciler : public Reconciler {
   protocol::Stage stage() const override { return protocol::Stage::Swarmed; }
   std::vector<Effect> probes() const override { return swarm::probes(); }
   std::vector<Effect> follow_up_probes(std::span<const EffectResult> results) const override {
-    return swarm::follow_up_probes(results, desired_.swarm.quorum_recovery, desired_.member, desired_.managers);
+    return swarm::follow_up_probes(results, desired_.swarm.quorum_recovery, desired_.member,
+                                   desired_.managers);
   }
   Evaluation evaluate(std::span<const EffectResult> results) const override;
   Result<Decision> decide(std::span<const EffectResult> results) const override {
     return evaluate(results).decision;
   }
 
-  /// The manager port hears on the private address; after leaving it does not.
+  /// On a manager, verifies that the manager port is open, or closed after teardown.
   std::vector<Effect> verification_probes() const override;
   Result<void> verify(std::span<const EffectResult> results) const override;
 
-  Findings findings(std::span<const EffectResult> results) const override { return *evaluate(results).findings; }
+  Findings findings(std::span<const EffectResult> results) const override {
+    return *evaluate(results).findings;
+  }
   protocol::JoinTokens secrets(std::span<const EffectResult> results) const override;
 
  private:

@@ -7,10 +7,10 @@
 namespace skep::agent::galera {
 namespace {
 
-// A member that is killed is an outage for all (galera.md 0.10).
+// Generous, because killing a member stalls writes on all the others (galera.md 0.10).
 constexpr std::uint32_t kStopGraceSeconds = 300;
-// One that has yet to open its socket hears no signal: it would use up all of the above, while the
-// whole cluster waits to be seeded.  So would one that waits for rows which it will never apply.
+// For a member that ignores SIGTERM or cannot finish its shutdown. It would use up the full grace
+// period, possibly while the cluster waits for a bootstrap.
 constexpr std::uint32_t kShortGraceSeconds = 10;
 constexpr std::uint32_t kSecretMode = 0600;
 constexpr int kAbortExitCode = 134;
@@ -24,15 +24,15 @@ Result<void> check_epoch_and_uuid(const Facts& facts, const Desired& desired) {
   const auto& galera = desired.spec.galera;
   const Epoch highest = std::max(desired.promised_epoch, facts.started_epoch);
   if (galera.epoch < highest) {
-    return refusal(Reason::StaleEpoch, describe_epoch(galera.epoch) + " is below " +
-                                           describe_epoch(highest) +
-                                           ", which this node promised or began");
+    return refusal(Reason::StaleEpoch, "the coordinator sent " + describe_epoch(galera.epoch) +
+                                           ", but this node has already accepted " +
+                                           describe_epoch(highest));
   }
   if (galera.state_uuid.empty() || !facts.has_state()) return {};
   if (const std::string& local_uuid = facts.saved->position.uuid; local_uuid != galera.state_uuid) {
     return refusal(Reason::DataUuidMismatch,
-                   "the data here is of state " + local_uuid + ", the cluster's is " + galera.state_uuid +
-                       ": another history; nothing was touched",
+                   "the data directory belongs to another cluster (UUID " + local_uuid +
+                       ", expected " + galera.state_uuid + "); it was not modified",
                    rejoin_advice(desired.spec));
   }
   return {};
@@ -41,37 +41,39 @@ Result<void> check_epoch_and_uuid(const Facts& facts, const Desired& desired) {
 std::optional<Change> ensure_files(const Facts& facts, const Desired& desired) {
   if (const std::string text = database::config_text(desired.spec, desired.host);
       facts.config != text) {
-    return Change{.description = "write the database's configuration",
+    return Change{.description = "write MariaDB's configuration",
                   .effect = ReplaceFile{.path = std::string(database::kConfigPath), .text = text}};
   }
   if (const std::string text = desired.spec.galera.root_password.reveal() + "\n";
       facts.password != text) {
     return Change{
-        .description = "store the database's root password",
+        .description = "write MariaDB's root password file",
         .effect = ReplaceFile{
             .path = std::string(database::kPasswordPath), .text = text, .mode = kSecretMode}};
   }
   if (!facts.has_control_directory) {
     return Change{
-        .description = "make the database's control folder",
+        .description = "create MariaDB's control directory",
         .effect = MakeDirectory{.path = database::control_directory(desired.spec), .mode = 0700}};
   }
-  // Another database may come between this look and a start, and a person may start it himself.
+  // The start program checks the UUID too: the data could be swapped after this probe, or an
+  // operator could start the container manually.
   if (const std::string& pinned = desired.spec.galera.state_uuid; facts.pinned_uuid != pinned) {
-    return Change{.description = "note whose data the member may start on",
-                  .effect = ReplaceFile{.path = database::control_directory(desired.spec) + "/history",
-                                        .text = pinned + "\n"}};
+    return Change{
+        .description = "record the cluster UUID for the start program",
+        .effect = ReplaceFile{.path = database::control_directory(desired.spec) + "/history",
+                              .text = pinned + "\n"}};
   }
   if (!facts.has_socket_directory) {
-    return Change{.description = "make the database's socket folder",
+    return Change{.description = "create MariaDB's socket directory",
                   .effect = MakeDirectory{.path = std::string(database::kSocketDirectory),
-                                       .mode = 0700,
-                                       .owner = database::kMysqlUser}};
+                                          .mode = 0700,
+                                          .owner = database::kMysqlUser}};
   }
   return std::nullopt;
 }
 
-/// A damaged write set makes a server leave its group, or abort at every start (galera.md 2.8).
+/// A damaged write set makes a server leave the cluster, or abort at every start (galera.md 2.8).
 bool cache_is_suspect(const Facts& facts) {
   if (facts.inconsistent || facts.ahead) return false;
   const bool keeps_aborting = facts.member && facts.member->failed() &&
@@ -84,41 +86,43 @@ Change remove_file(std::string description, std::string path) {
   return {.description = std::move(description), .effect = RemoveFile{.path = std::move(path)}};
 }
 
-/// Of a member that is not to start, or is on its way out.
+/// Returns the next step in taking the member out of service, if any.
 std::optional<Change> ensure_stopped(const Facts& facts, const Desired& desired) {
   if (facts.registered.value_or(false)) return deregister();
   if (facts.token) {
-    return remove_file("remove a token that nobody is to use",
+    return remove_file("remove an unused start token",
                        database::control_directory(desired.spec) + "/token");
   }
   if (facts.running()) {
-    return stop(facts, desired, "stop " + database::container_name(desired.spec) + " in order");
+    return stop(facts, desired, "stop " + database::container_name(desired.spec) + " gracefully");
   }
   return std::nullopt;
 }
 
 Result<Decision> tear_down(const Facts& facts, const Desired& desired) {
   if (auto change = ensure_stopped(facts, desired)) return *change;
-  if (facts.member) return remove_member(desired, "remove the database's container; its data stays");
+  if (facts.member) return remove_member(desired, "remove the MariaDB container, keeping its data");
   if (facts.recovery) {
-    return Change{.description = "remove the recovery's container",
+    return Change{.description = "remove the position recovery container",
                   .effect = docker::remove_container(std::string(database::kRecoverContainer))};
   }
   if (facts.crashes) {
-    return remove_file("forget how often the member ended", std::string(kCrashesPath));
+    return remove_file("reset MariaDB's crash count", std::string(kCrashesPath));
   }
-  if (facts.view.pending) return remove_file("forget its last view", std::string(kPendingViewPath));
+  if (facts.view.pending)
+    return remove_file("remove the local record of the cluster view",
+                       std::string(kPendingViewPath));
   return Satisfied{};
 }
 
 }  // namespace
 
 Explanation rejoin_advice(const protocol::NodeSpec& spec) {
-  // One that joins while another of them is Primary bridges both (galera.md 1.2).
-  return {.fix = {"if the cluster's rows are the right ones:  " + stop_command(spec),
-                  "and first so on every node that says this; then save what is wanted, and take " +
-                      database::data_directory(spec) +
-                      " away on each; with `skep up` they join anew"}};
+  // Stop all such nodes first: a joiner could otherwise bridge the two clusters.
+  return {.fix = {"If the cluster's data is the one to keep, stop MariaDB: " + stop_command(spec),
+                  "Do that on every node with this error before you continue.",
+                  "Then move " + database::data_directory(spec) +
+                      " away on each of them and run `skep up`. They will rejoin by SST."}};
 }
 
 std::string stop_command(const protocol::NodeSpec& spec) {
@@ -130,13 +134,14 @@ std::string gcache_path(const protocol::NodeSpec& spec) {
 }
 
 Change deregister() {
-  return {.description = "take this member out of mariadb.service.consul",
+  return {.description = "remove this member from mariadb.service.consul",
           .effect = CallConsul{.method = "PUT",
                                .path = "/v1/agent/service/deregister/" + std::string(kService)}};
 }
 
 Change stop(const Facts& facts, const Desired& desired, std::string description) {
-  const bool cannot_stop_cleanly = ignores_signals(facts) || facts.ist_without_quorum || facts.is_defunct();
+  const bool cannot_stop_cleanly =
+      ignores_signals(facts) || facts.ist_without_quorum || facts.is_defunct();
   const std::uint32_t grace = cannot_stop_cleanly ? kShortGraceSeconds : kStopGraceSeconds;
   return {.description = std::move(description),
           .effect = docker::stop_container(database::container_name(desired.spec), grace)};
@@ -155,29 +160,30 @@ Change remove_member(const Desired& desired, std::string description) {
 Result<Decision> decide(const Facts& facts, const Desired& desired) {
   if (auto change = mark_inconsistent(facts, desired)) return *change;
   if (facts.reversal) {
-    return Change{.description = "keep how far this member was ahead of the group that it met",
+    return Change{.description = "record that this member was ahead of the cluster",
                   .effect = datadir::record_reversal(desired.spec, *facts.reversal, facts.ahead)};
   }
   if (desired.spec.down) return tear_down(facts, desired);
-  if (auto allowed = check_epoch_and_uuid(facts, desired); !allowed) return std::move(allowed).error();
+  if (auto allowed = check_epoch_and_uuid(facts, desired); !allowed)
+    return std::move(allowed).error();
   if (desired.spec.galera.stopped) {
     if (auto change = ensure_stopped(facts, desired)) return *change;
     return Satisfied{};
   }
-  // Before all that may wait for a permit or for who paused the node.
+  // Publish first, because the later steps can wait for a permit or for `skep resume`.
   if (auto change = publish_view(facts)) return *change;
   if (auto change = ensure_files(facts, desired)) return *change;
-  // Every later start would read the same write set there, and end the same (galera.md 2.8).
+  // Every restart would fail on the same write set (galera.md 2.8).
   if (facts.has_cache && cache_is_suspect(facts)) {
-    return remove_file("remove the member's cache of write sets, which may be damaged",
-                       gcache_path(desired.spec));
+    return remove_file("remove galera.cache, which may be damaged", gcache_path(desired.spec));
   }
   if (facts.running()) return supervise(facts, desired);
   if (!desired.spec.galera.run) {
     if (auto change = ensure_stopped(facts, desired)) return *change;
-    return Wait{
-        .reason = Reason::AwaitingStartTurn,
-        .message = desired.spec.wait_message.empty() ? "its turn to start" : desired.spec.wait_message};
+    return Wait{.reason = Reason::AwaitingStartTurn,
+                .message = desired.spec.wait_message.empty()
+                               ? "waiting for this node's turn to start MariaDB"
+                               : desired.spec.wait_message};
   }
   return start(facts, desired);
 }

@@ -1,6 +1,6 @@
-// The one next step of a member: write, seed or join, start, follow, stop, take off.
+// Decides the next step for this node's Galera member. README.md explains the rules.
 //
-// decide.cc chooses, start.cc brings a member up, join.cc follows one that runs.
+// decide.cc dispatches, start.cc starts a stopped member, and join.cc supervises a running one.
 
 #pragma once
 
@@ -17,48 +17,52 @@ namespace skep::agent::galera {
 struct Desired {
   protocol::NodeSpec spec;
   protocol::HostFacts host;
-  Epoch promised_epoch = 0;               // kept, with fsync, before this was asked
-  std::int64_t highest_seqno = -1;  // ever seen of this cluster
-  bool assigned = false;            // the coordinator said this goal in this life of the agent
+  Epoch promised_epoch = 0;         // The highest epoch that the agent has durably promised.
+  std::int64_t highest_seqno = -1;  // The cluster's high-water mark.
+  bool assigned = false;            // The coordinator has sent this spec since the agent started.
 };
 
-/// Code::Refused: a wrong state UUID, a lower epoch, or data that the start
-/// program will not start from.
+/// Returns the next step. Refuses with Reason::StaleEpoch or Reason::DataUuidMismatch, or as
+/// start() and supervise() do.
 Result<Decision> decide(const Facts& facts, const Desired& desired);
 
-/// From a member that does not run to one that was started.  It seeds only by
-/// the one-shot token, and only when told so in this life of the agent.
+/// Returns the next step in starting a stopped member. Bootstraps only if may_bootstrap(). Refuses
+/// if an SST would destroy unique data, the start program rejected the bootstrap, or the client
+/// port is in use.
 Result<Decision> start(const Facts& facts, const Desired& desired);
 
-/// From a member that runs to one that serves and is known as `mariadb`.
+/// Returns the next step for a running member. It is satisfied once the member serves and is
+/// registered in Consul. Refuses if the member reports the wrong cluster UUID.
 Result<Decision> supervise(const Facts& facts, const Desired& desired);
 
-/// This node is to seed in the epoch of its goal, or did.
+/// Returns whether the spec names this node as the bootstrap node of its epoch.
 bool is_bootstrap_node(const Desired& desired);
 
-/// Its start program did not begin the seed of this epoch, and touched nothing.
+/// Returns whether the start program rejected this epoch's bootstrap, leaving the data unchanged.
 bool bootstrap_was_refused(const Facts& facts, const Desired& desired);
 
-/// This node is to seed in this epoch, has not begun, and was told so now.
+/// Returns whether this node may bootstrap now: it is the bootstrap node, has promised the epoch
+/// but not started in it, and has received the spec since the agent started.
 bool may_bootstrap(const Facts& facts, const Desired& desired);
 
-/// Of one that serves, where nobody has told of its view: those whom the group goes on without must
-/// find that out (last_view.h).
+/// Returns the change that publishes a newly served view in Consul, so that evicted members learn
+/// of it (last_view.h). While Consul has no leader, the view is saved locally instead.
 std::optional<Change> publish_view(const Facts& facts);
 
-/// After an outage of all it may begin again with the others of its last view.
+/// Returns whether the member may restore its saved view after a full outage.
 bool may_restore_view(const Facts& facts, const Desired& desired);
 
-/// What a person may do about data of another history.
+/// Returns the operator's steps for a node that has another cluster's data.
 Explanation rejoin_advice(const protocol::NodeSpec& spec);
-/// The command with which a person ends this member in order, from beside the coordinator.
+/// Returns the command that stops this member cleanly from the coordinator's machine.
 std::string stop_command(const protocol::NodeSpec& spec);
 std::string gcache_path(const protocol::NodeSpec& spec);
 
+/// Removes the member from the `mariadb` service in Consul.
 Change deregister();
-/// In order, with all the time that takes, unless there is nothing open yet.
+/// Stops MariaDB with a grace period of 300 s, or 10 s if it cannot shut down cleanly.
 Change stop(const Facts& facts, const Desired& desired, std::string description);
-/// That the engine gave the member's container on the overlay; empty: it has the one asked for.
+/// Returns the container's overlay address if it is wrong, else "". Requires `facts.member`.
 std::string unexpected_address(const Facts& facts, const Desired& desired);
 Change remove_member(const Desired& desired, std::string description);
 

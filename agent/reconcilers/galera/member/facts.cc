@@ -11,13 +11,13 @@
 namespace skep::agent::galera {
 namespace {
 
-// A join with its transfer fits; a member that has run for long has forgotten it.
+// Enough for a complete join, including its state transfer.
 constexpr std::uint32_t kLogLines = 400;
 constexpr Duration kStatusTimeout{3'000};
 constexpr Duration kDialTimeout{500};
 constexpr std::string_view kServingPath = "/v1/health/service/mariadb?passing=true";
 constexpr std::string_view kStartLine = "skep-db-start: starts mariadbd";
-// Places in looks().
+// Indexes into the results of probes().
 constexpr std::size_t kStartedEpoch = 3;
 constexpr std::size_t kGrastate = 4;
 constexpr std::size_t kData = 7;
@@ -29,9 +29,9 @@ constexpr std::size_t kPendingView = 19;
 constexpr std::size_t kPinnedUuid = 20;
 constexpr std::size_t kVolume = 21;
 constexpr std::size_t kServerState = 22;
-constexpr std::size_t kReversal = 23;  // Two answers.
+constexpr std::size_t kReversal = 23;  // Two results.
 constexpr std::size_t kFirstFollowUp = 25;
-// The number of answers to set_aside_looks(), which come last.
+// The number of results of set_aside_probes(), which come last.
 constexpr std::size_t kSetAsideProbes = 3;
 
 using Names = std::vector<std::string>;
@@ -89,14 +89,17 @@ Result<void> read_directories(std::span<const EffectResult> results, Facts& fact
   facts.was_intact = directories[0] && contains(*directories[0], database::kIntactName);
   facts.has_cache = directories[0] && contains(*directories[0], database::kGcacheName);
   facts.ahead = directories[0] && contains(*directories[0], database::kAheadName);
-  facts.interrupted_ddl = directories[0] && database::has_interrupted_ddl(*directories[0], facts.saved);
+  facts.interrupted_ddl =
+      directories[0] && database::has_interrupted_ddl(*directories[0], facts.saved);
   facts.data_exists = directories[0].has_value();
   facts.database_open = directories[0] && contains(*directories[0], database::kTempTablespaceName);
-  facts.marked_inconsistent = directories[0] && contains(*directories[0], database::kInconsistentName);
+  facts.marked_inconsistent =
+      directories[0] && contains(*directories[0], database::kInconsistentName);
   facts.inconsistent = directories[0] && datadir::is_inconsistent(*directories[0], facts.saved);
   facts.has_control_directory = directories[1].has_value();
   facts.bootstrapping = directories[1] && contains(*directories[1], "seeding");
-  facts.non_galera_data = directories[0] && database::is_non_galera_database(*directories[0]) && !facts.bootstrapping;
+  facts.non_galera_data =
+      directories[0] && database::is_non_galera_database(*directories[0]) && !facts.bootstrapping;
   facts.has_socket_directory = directories[2].has_value();
   return {};
 }
@@ -106,7 +109,7 @@ Result<void> read_docker(std::span<const EffectResult> results, Facts& facts) {
   if (!info) return std::move(info).error();
   facts.info = std::move(*info);
   auto network = docker::read_network(results[1]);
-  // Where two have its name the network room says so; a `down` needs neither.
+  // The network reconciler reports an ambiguous name. It must not block teardown here.
   const bool ambiguous = http_error_contains(results[1], "ambiguous");
   if (!network && !ambiguous) return std::move(network).error();
   if (network) facts.network = std::move(*network);
@@ -146,7 +149,7 @@ LastView last_view(const protocol::NodeSpec& spec, std::span<const EffectResult>
   return view;
 }
 
-/// Of these, who skep.yaml names no more; each has an address alone.
+/// Returns the peers at `addresses` that are no longer in skep.yaml. They have no node name.
 std::vector<protocol::Peer> unlisted_peers(const protocol::NodeSpec& spec, const Names& addresses) {
   std::vector<protocol::Peer> all;
   for (const std::string& address : addresses) {
@@ -163,7 +166,8 @@ std::vector<protocol::Peer> unlisted_peers(const protocol::NodeSpec& spec, const
 
 bool has_unlisted_member(const protocol::NodeSpec& spec, const LastView& view) {
   if (!view.published) return false;
-  return !unlisted_peers(spec, view.published->addresses).empty() || !unlisted_peers(spec, view.published->evicted).empty();
+  return !unlisted_peers(spec, view.published->addresses).empty() ||
+         !unlisted_peers(spec, view.published->evicted).empty();
 }
 
 std::vector<protocol::Peer> evicted_peers(const protocol::NodeSpec& spec, const LastView& view) {
@@ -189,14 +193,15 @@ std::vector<protocol::Peer> view_peers(const protocol::NodeSpec& spec, const Las
 
 namespace {
 
-/// What is looked at on other nodes, in this order.
+/// The probes of other nodes, in the order of their results.
 struct PeerProbes {
-  bool service = false;  // whether there is a Primary, which would take it in
+  bool service = false;  // Ask Consul whether any member is serving.
   std::vector<protocol::Peer> evicted_peers;
   std::vector<protocol::Peer> view_peers;
 };
 
-/// Each dial is a warning in the other's log: one that serves, or takes a whole copy, makes none.
+/// A member that serves or receives an SST skips the peer probes, because each connection attempt
+/// causes a warning in the peer's log.
 bool is_in_primary(std::span<const EffectResult> results) {
   if (const auto service = http_body(results[kRegistered]); !service || *service) return true;
   const auto data = as<DirectoryListing>(results[kData]);
@@ -204,7 +209,7 @@ bool is_in_primary(std::span<const EffectResult> results) {
 }
 
 PeerProbes plan_peer_probes(const protocol::NodeSpec& spec, const LastView& view, bool running,
-              std::span<const EffectResult> results) {
+                            std::span<const EffectResult> results) {
   if (running ? view.is_evicted() : view.can_only_join()) return {.service = true};
   if (!running) return {view.saved.has_value(), evicted_peers(spec, view), view_peers(spec, view)};
   return is_in_primary(results) ? PeerProbes{} : PeerProbes{.view_peers = view_peers(spec, view)};
@@ -217,7 +222,7 @@ Ports read_ports(const std::vector<protocol::Peer>& peers, std::span<const Effec
     const DialOutcome outcome = dial_result ? dial_result->outcome : DialOutcome::NoResponse;
     Names& names = outcome == DialOutcome::Connected ? ports.open
                    : outcome == DialOutcome::Refused ? ports.closed
-                                         : ports.unreachable;
+                                                     : ports.unreachable;
     names.push_back(peers[i].node.empty() ? peers[i].private_address : peers[i].node.value);
   }
   return ports;
@@ -278,25 +283,25 @@ std::optional<Bytes> size_in_column(const EffectResult& result, std::size_t colu
 }
 
 /// Reads what determines whether the data must be preserved, and whether it can be.
-Result<void> read_divergence(const protocol::NodeSpec& spec, std::span<const EffectResult> seen,
+Result<void> read_divergence(const protocol::NodeSpec& spec, std::span<const EffectResult> results,
                              Facts& facts) {
-  auto volume = as<DirectoryListing>(seen[kVolume]);
+  auto volume = as<DirectoryListing>(results[kVolume]);
   if (!volume) return std::move(volume).error();
   facts.volume = volume->names.value_or(Names{});
   if (!facts.running() && facts.saved) {
-    facts.reversal = datadir::read_reversal(spec, seen[kReversal], seen[kReversal + 1]);
+    facts.reversal = datadir::read_reversal(spec, results[kReversal], results[kReversal + 1]);
   }
-  if (!is_stopped_inconsistent(seen)) return {};
-  const auto results = seen.last(kSetAsideProbes);
-  const auto data = size_in_column(results[0], 0);
-  const auto size = size_in_column(results[1], 0);
-  const auto available = size_in_column(results[1], 1);
+  if (!is_stopped_inconsistent(results)) return {};
+  const auto space = results.last(kSetAsideProbes);
+  const auto data = size_in_column(space[0], 0);
+  const auto size = size_in_column(space[1], 0);
+  const auto available = size_in_column(space[1], 1);
   if (!data || !size || !available) {
     return Error{Code::Unavailable, "cannot measure the space on " + spec.disk.mysql_path +
                                         " to set inconsistent data aside"};
   }
   facts.space = {.data = *data, .volume = *size, .available = *available};
-  const auto serving = http_body(results[2]);
+  const auto serving = http_body(space[2]);
   facts.donor_available = serving && *serving && !(*serving)->starts_with("[]");
   return {};
 }
@@ -335,7 +340,8 @@ std::vector<Effect> probes(const protocol::NodeSpec& spec) {
           reversal[1]};
 }
 
-std::vector<Effect> follow_up_probes(const protocol::NodeSpec& spec, std::span<const EffectResult> results) {
+std::vector<Effect> follow_up_probes(const protocol::NodeSpec& spec,
+                                     std::span<const EffectResult> results) {
   const auto member = docker::read_container(results[kMember]);
   auto last = is_stopped_inconsistent(results) ? set_aside_probes(spec) : std::vector<Effect>{};
   if (!member || !*member) return last;
@@ -365,11 +371,12 @@ Result<Facts> read(const protocol::NodeSpec& spec, std::span<const EffectResult>
   if (auto engine = read_docker(results.subspan(10, 4), facts); !engine) {
     return std::move(engine).error();
   }
-  if (auto service = http_body(results[kRegistered]); service) facts.registered = service->has_value();
+  if (auto service = http_body(results[kRegistered]); service)
+    facts.registered = service->has_value();
   auto start_attempts = read_attempts(results[15], results[16]);
   if (!start_attempts) return std::move(start_attempts).error();
   facts.start_attempts = std::move(*start_attempts);
-  // One that cannot be read is not one that is not there.
+  // An unreadable saved view must not be mistaken for a missing one.
   if (auto view = file_text(results[kView]); !view) return std::move(view).error();
   facts.view = last_view(spec, results);
   auto pinned_uuid = file_text(results[kPinnedUuid]);
@@ -397,7 +404,8 @@ Result<Facts> read(const protocol::NodeSpec& spec, std::span<const EffectResult>
     facts.port_open = dial_result->outcome == DialOutcome::Connected;
   }
   read_replication(facts);
-  read_peer_probes(plan_peer_probes(spec, facts.view, facts.running(), results), results.subspan(kFirstFollowUp + 2), facts);
+  read_peer_probes(plan_peer_probes(spec, facts.view, facts.running(), results),
+                   results.subspan(kFirstFollowUp + 2), facts);
   return facts;
 }
 
@@ -423,7 +431,8 @@ Result<Status> read_status(const EffectResult& result) {
   if (!rows) return std::move(rows).error();
   Status status;
   for (const auto& row : rows->rows) {
-    if (row.size() != 2) return Error{Code::Corrupt, "wsrep status: not two columns"};
+    if (row.size() != 2)
+      return Error{Code::Corrupt, "the wsrep status query did not return two columns"};
     std::string name = row[0];
     std::transform(name.begin(), name.end(), name.begin(),
                    [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
@@ -442,7 +451,8 @@ Result<Status> read_status(const EffectResult& result) {
     if (name == "wsrep_cluster_size") parse(row[1], status.size);
     if (name == "wsrep_last_committed") parse(row[1], status.last_committed);
   }
-  if (status.state.empty()) return Error{Code::Corrupt, "wsrep status: no state; is wsrep on?"};
+  if (status.state.empty())
+    return Error{Code::Corrupt, "MariaDB reports no wsrep state; check that wsrep_on is set"};
   return status;
 }
 
@@ -456,17 +466,17 @@ std::string describe_phase(const std::vector<std::string>& log) {
     std::string_view description;
   };
   // clang-format off
-  constexpr Row kTable[] = {  // galera.md 1.4; the last line that is one of these counts
-      {"skep-db-start: begins: seed-empty", "makes the first database"},
-      {"skep-db-start: starts mariadbd",    "starts"},
-      {"gcomm: connecting to group",        "looks for the others"},
-      {"restore pc from disk successfully", "waits for the members of its last view"},
-      {"State transfer required",           "asks for what it lacks"},
-      {"No donor candidates",               "waits for a donor that is free"},
-      {"Running: 'wsrep_sst_",              "takes a whole copy from a donor (SST)"},
-      {"Receiving IST",                     "takes what it missed from a donor (IST)"},
-      {"IST received",                      "has what it missed"},
-      {"Shifting JOINER -> JOINED",         "catches up"},
+  constexpr Row kTable[] = {  // See galera.md 1.4. The last matching log line wins.
+      {"skep-db-start: begins: seed-empty", "initializing the database"},
+      {"skep-db-start: starts mariadbd",    "starting"},
+      {"gcomm: connecting to group",        "connecting to the other members"},
+      {"restore pc from disk successfully", "waiting for the last Primary Component's members"},
+      {"State transfer required",           "requesting a state transfer"},
+      {"No donor candidates",               "waiting for a free donor"},
+      {"Running: 'wsrep_sst_",              "receiving a full copy from a donor (SST)"},
+      {"Receiving IST",                     "receiving missed transactions from a donor (IST)"},
+      {"IST received",                      "finishing its state transfer"},
+      {"Shifting JOINER -> JOINED",         "catching up with the cluster"},
   };
   // clang-format on
   for (auto line = log.rbegin(); line != log.rend(); ++line) {
@@ -474,7 +484,7 @@ std::string describe_phase(const std::vector<std::string>& log) {
       if (line->find(row.marker) != std::string::npos) return std::string(row.description);
     }
   }
-  return log.size() < kLogLines ? "finds its position" : "is on its way";
+  return log.size() < kLogLines ? "recovering its position" : "joining the cluster";
 }
 
 bool ignores_signals(const Facts& facts) {
@@ -486,17 +496,18 @@ bool ignores_signals(const Facts& facts) {
 bool is_connecting(const Facts& facts) {
   const bool connecting = facts.server_state == database::ServerState::Connecting ||
                           facts.server_state == database::ServerState::NonPrimary;
-  // An interrupted SST leaves its marker too, but only a member that is in the group's latest view
-  // can be receiving one.
+  // An interrupted SST leaves its marker too, but only a member that is in the cluster's latest
+  // view can be receiving one.
   const bool receives_sst = facts.sst_in_progress && !facts.view.is_evicted();
   return ignores_signals(facts) && connecting && !facts.database_open && !receives_sst;
 }
 
 std::optional<protocol::TransferKind> transfer_kind(const std::vector<std::string>& log) {
-  // A whole copy is followed by an IST of its own: it is asked for first (galera.md 10.6).
+  // Check for SST first, because it also logs an IST (galera.md 10.6).
   if (log_contains(log, "Running: 'wsrep_sst_") && log_contains(log, "--role 'joiner'"))
     return protocol::TransferKind::Sst;
-  if (log_contains(log, "Receiving IST") || log_contains(log, "IST received")) return protocol::TransferKind::Ist;
+  if (log_contains(log, "Receiving IST") || log_contains(log, "IST received"))
+    return protocol::TransferKind::Ist;
   if (log_contains(log, kStartLine)) return protocol::TransferKind::None;
   return std::nullopt;
 }

@@ -75,8 +75,8 @@ std::optional<Decision> set_aside_inconsistent(const Facts& facts, const Desired
 
 Change move_data_aside(const protocol::NodeSpec& spec, const std::string& path) {
   return {.description = "set the inconsistent data aside in " + path,
-          .effect =
-              RunTool{.argv = {"mv", "--no-target-directory", database::data_directory(spec), path}}};
+          .effect = RunTool{
+              .argv = {"mv", "--no-target-directory", database::data_directory(spec), path}}};
 }
 
 }  // namespace skep::agent::galera

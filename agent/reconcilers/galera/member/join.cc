@@ -7,17 +7,17 @@ namespace skep::agent::galera {
 namespace {
 
 constexpr Duration kRecheckInterval{500};
-// A transfer may take hours, and each look costs the engine five calls and 400 lines of its log.
+// A transfer can take hours, and each pass costs five Docker requests and 400 log lines.
 constexpr Duration kJoinRecheckInterval{2'000};
-// The start program takes its token at once; one that lies there longer was not seen by it.
+// The start program consumes its token immediately. After this long, it must have missed it.
 constexpr std::int64_t kTokenPickupSeconds = 10;
-// Longer than most statements take to apply; one that takes longer is begun again, once.
+// Longer than most statements take to apply. A slower statement is restarted once.
 constexpr Duration kInterruptedIstTimeout{60'000};
 // With quorum, a joiner may be waiting for a free donor or receiving one very large write set.
 constexpr Duration kStalledIstTimeout{900'000};
-constexpr std::uint32_t kStalledGraceSeconds = 10;  // seconds
+constexpr std::uint32_t kStalledGraceSeconds = 10;
 
-/// Started a moment ago, with the token before it: it has not begun yet.
+/// Returns whether the container has just started and has yet to consume its token.
 bool is_about_to_bootstrap(const Facts& facts) {
   if (!facts.token) return false;
   const auto uptime = docker::seconds_between(facts.member->started_at, facts.info.system_time);
@@ -28,23 +28,37 @@ Wait recheck_soon(Reason reason, std::string message) {
   return {.reason = reason, .message = std::move(message), .recheck_after = kRecheckInterval};
 }
 
-/// Its end, another view and the log's "Synchronized with group" each wake the room at once.  Once
-/// that line is there nothing more will.
+/// Polls slowly, because an exit, a view change or the "Synchronized with group" log line triggers
+/// a pass. No further event follows that line, so polling then speeds up.
 Wait await_join(const Facts& facts, Reason reason, std::string message) {
   const bool logged_synced = std::ranges::any_of(facts.log, database::is_synced_line);
-  return {.reason = reason, .message = std::move(message), .recheck_after = logged_synced ? kRecheckInterval : kJoinRecheckInterval};
+  return {.reason = reason,
+          .message = std::move(message),
+          .recheck_after = logged_synced ? kRecheckInterval : kJoinRecheckInterval};
 }
 
-/// `ALTER USER root@localhost IDENTIFIED BY` takes the login by socket away, on all members at
-/// once. The account of the transfers still has it.
+/// `ALTER USER root@localhost IDENTIFIED BY` removes socket authentication on all members at once.
+/// The SST account can still log in to restore it.
 Wait await_agent_login(const Desired& desired) {
-  return recheck_soon(
-      Reason::AgentLockedOut,
-      "a person: the member refuses the agent, which is root@localhost by unix_socket; clients are "
-      "served as before. `docker exec -it -u mysql " +
-          database::container_name(desired.spec) +
-          " mariadb` there, and in it: ALTER USER root@localhost IDENTIFIED VIA unix_socket OR "
-          "mysql_native_password USING PASSWORD('...');");
+  Wait wait = recheck_soon(Reason::AgentLockedOut,
+                           "MariaDB denies the agent's login; clients are not affected");
+  wait.explanation = {
+      .cause =
+          "The agent logs in as root@localhost by unix_socket, which that account no longer "
+          "allows.",
+      .fix = {"On " + desired.spec.node.value + ", open a client: docker exec -it -u mysql " +
+                  database::container_name(desired.spec) + " mariadb",
+              "Then run: ALTER USER root@localhost IDENTIFIED VIA unix_socket OR "
+              "mysql_native_password USING PASSWORD('...');"}};
+  return wait;
+}
+
+Wait await_unpause(const protocol::NodeSpec& spec) {
+  Wait wait = recheck_soon(Reason::MemberFrozen,
+                           "the MariaDB container is paused and is not serving clients");
+  wait.explanation.fix = {"Resume it: skep ssh " + spec.node.value + " -- docker unpause " +
+                          database::container_name(spec)};
+  return wait;
 }
 
 Change register_service(const Desired& desired) {
@@ -52,7 +66,7 @@ Change register_service(const Desired& desired) {
                             {"Name", kService},
                             {"Address", desired.spec.self().private_address},
                             {"Port", desired.spec.galera.client_port}};
-  return {.description = "put this member into mariadb.service.consul",
+  return {.description = "add this member to mariadb.service.consul",
           .effect = CallConsul{
               .method = "PUT", .path = "/v1/agent/service/register", .body = body.dump()}};
 }
@@ -63,131 +77,137 @@ Result<void> check_state_uuid(const Status& status, const Desired& desired) {
     if (status.cluster_status != "Primary") return {};
     return refusal(
         Reason::PrimaryWithoutState,
-        "the member formed a Primary without a state: its history is lost, and what it holds "
-        "is still there",
-        {.fix = {"save a dump from each node that runs, while nobody writes",
-                 "if another node holds the cluster's state:  " + stop_command(desired.spec),
-                 "and first so on every node that says this, then `skep up`",
-                 "if none does:  skep down, and save every data folder; after that  skep down "
-                 "--wipe-data, skep up, and load the dump that is right"}});
+        "MariaDB formed a Primary Component without a cluster UUID; its rows are intact, but its "
+        "replication position is lost",
+        {.fix = {"Stop all writes and take a dump from every running node.",
+                 "If another node still has the cluster's UUID, stop this member: " +
+                     stop_command(desired.spec),
+                 "Do that on every node with this error, then run `skep up`.",
+                 "If no node has it, run `skep down` and back up every data directory. Then run "
+                 "`skep down --wipe-data` and `skep up`, and load the correct dump."}});
   }
   if (pinned.empty() || status.state_uuid.empty() || status.state_uuid == pinned) return {};
   return refusal(Reason::MemberUuidMismatch,
-                 "the member is in state " + status.state_uuid + ", the cluster's is " + pinned +
-                     ": two clusters of one name; nothing was touched",
+                 "MariaDB is in another cluster of the same name (UUID " + status.state_uuid +
+                     ", expected " + pinned + "); Skep has changed nothing",
                  rejoin_advice(desired.spec));
 }
 
 Explanation donor_cache_advice(const Desired& desired) {
   return {.fix = {"If this repeats, the donor's gcache may be damaged. `skep logs " +
-                  desired.spec.node.value + " --container db` shows which donor was \"Selected\". " +
+                  desired.spec.node.value +
+                  " --container db` shows which donor was \"Selected\". " +
                   "On the donor, remove " + gcache_path(desired.spec) +
                   " and stop MariaDB with `docker stop`, then run `skep up`."}};
 }
 
-/// What never comes to its end is ended: started again, it asks anew, or forms its last view.
+/// Stops a joiner that makes no progress. After the restart it requests another transfer or
+/// restores its saved view.
 Wait supervise_joiner(const Facts& facts, const Desired& desired) {
   const Status& status = *facts.status;
-  Wait wait = await_join(facts, Reason::MemberSyncing,
-                             "the member is " + status.state + ": it " + describe_phase(facts.log));
+  Wait wait =
+      await_join(facts, Reason::MemberSyncing,
+                 "MariaDB is " + describe_phase(facts.log) + "; its state is " + status.state);
   // Without appliers a member only gets here during a shutdown, which may hang (galera.md 2.8).
   if (!status.state.starts_with("Joining") && status.appliers != 0U) return wait;
-  // A member that is still applying is left alone: nobody else may have those write sets any more.
+  // Never interrupt a member that is applying: no other member may have those write sets.
   wait.progress = {std::to_string(status.last_committed), std::to_string(status.rows_changed)};
   const std::string name = database::container_name(desired.spec);
   if (!facts.ist_without_quorum) {
-    wait.on_timeout = TimeoutAction{.timeout = kStalledIstTimeout,
-                          .change = {.description = "stop the member, which has stalled",
-                                     .effect = docker::stop_container(name, kStalledGraceSeconds)}};
+    wait.on_timeout =
+        TimeoutAction{.timeout = kStalledIstTimeout,
+                      .change = {.description = "stop MariaDB: it has stalled",
+                                 .effect = docker::stop_container(name, kStalledGraceSeconds)}};
     return wait;
   }
   wait.reason = Reason::TransferInterrupted;
   wait.explanation = donor_cache_advice(desired);
-  wait.message += ", at " + std::to_string(status.last_committed);
+  wait.message = "the donor or quorum was lost during IST, at seqno " +
+                 std::to_string(status.last_committed) +
+                 "; MariaDB will restart after a minute without progress";
   // Unlike a graceful stop, a kill keeps the saved view.
-  wait.on_timeout = TimeoutAction{
-      .timeout = kInterruptedIstTimeout,
-      .change = {.description = "end the member, to which no more comes since its group had no majority",
-                 .effect = docker::kill_container(name)}};
+  wait.on_timeout =
+      TimeoutAction{.timeout = kInterruptedIstTimeout,
+                    .change = {.description = "kill MariaDB: its IST stalled after quorum was lost",
+                               .effect = docker::kill_container(name)}};
   return wait;
 }
 
-/// It has left its group for good, or stays in it and receives for ever (galera.md 2.8).
+/// The member has left the cluster for good, or stays in it without applying (galera.md 2.8).
 Decision stop_defunct_member(const Facts& facts, const Desired& desired) {
-  if (facts.inconsistent) return stop(facts, desired, "stop the member, whose data is inconsistent");
-  Change change = stop(facts, desired, "stop the member, which applies nothing any more");
-  // A member that leaves its group and still reports Joining got the damage from its donor.
+  if (facts.inconsistent) return stop(facts, desired, "stop MariaDB: its data is inconsistent");
+  Change change = stop(facts, desired, "stop MariaDB: it no longer replicates");
+  // A member that leaves the cluster and still reports Joining got the damage from its donor.
   if (!facts.ist_without_quorum) return change;
   Wait wait = await_join(facts, Reason::TransferInterrupted,
-                             "IST failed; the member will retry in a minute");
+                         "IST failed; the member will retry in a minute");
   wait.explanation = donor_cache_advice(desired);
   wait.on_timeout = TimeoutAction{.timeout = kInterruptedIstTimeout, .change = std::move(change)};
   return wait;
 }
 
-/// What is left to do on a member that serves.
 Result<Decision> supervise_serving(const Facts& facts, const Desired& desired) {
   const Status& status = *facts.status;
   const auto& galera = desired.spec.galera;
   if (facts.member->config() != database::config_fingerprint(desired.spec, desired.host)) {
-    Change change = stop(facts, desired, "stop the member to start it with its new configuration");
+    Change change = stop(facts, desired, "stop MariaDB to apply its new configuration");
     change.disruptive = true;
     return change;
   }
   if (facts.bootstrapping && galera.state_uuid == status.state_uuid) {
-    return Change{.description = "confirm the first seed",
+    return Change{.description = "confirm the first bootstrap",
                   .effect = RemoveFile{database::control_directory(desired.spec) + "/seeding"}};
   }
   if (!status.transfer_method.empty() && status.transfer_method != "mariabackup") {
-    return Change{.description = "hand on copies by mariabackup from now on",
+    return Change{.description = "switch the SST method to mariabackup",
                   .effect = RunSql{.socket = std::string(database::kSocket),
                                    .statements = {"SET GLOBAL wsrep_sst_method='mariabackup'"}}};
   }
-  // Consul that is away for a moment does not make a member serve less.
+  // The member stays ready while Consul is unavailable.
   const bool unregistered = facts.registered && !*facts.registered;
   if (unregistered && status.state == "Synced") return register_service(desired);
   return Satisfied{};
 }
 
-/// A member at an address of the engine's choice is found by nobody.
+/// Peers cannot connect to a member that has the wrong overlay address.
 std::optional<Change> fix_overlay_address(const Facts& facts, const Desired& desired) {
   const std::string other = unexpected_address(facts, desired);
   if (other.empty()) return std::nullopt;
-  const std::string description = "the member, to which the engine gave " + other + " instead of " +
-                            desired.spec.self().overlay_address;
-  // A start program hears no signal, and has done nothing that the next would not do again.  One
-  // that takes connections and answers none may serve: killed, it would hold up all others.
+  const std::string description = "the MariaDB container: it has address " + other +
+                                  " instead of " + desired.spec.self().overlay_address;
+  // A starting member ignores SIGTERM and loses nothing by a kill. One that accepts connections may
+  // be serving, and killing it would stall the others.
   const bool starting = ignores_signals(facts);
-  Change change =
-      starting ? remove_member(desired, "remove " + description) : stop(facts, desired, "stop " + description);
-  // Without a socket it serves nobody, and may be on its way for ever: its donor sends elsewhere.
+  Change change = starting ? remove_member(desired, "remove " + description)
+                           : stop(facts, desired, "stop " + description);
+  // A starting member needs no permit: it is not serving, and its donor cannot reach it.
   change.disruptive = !starting;
   change.restores_service = true;
   return change;
 }
 
-/// Nobody can tell it whether the group went on without it.  It serves nobody, and heard again at
-/// the wrong moment it would cost the group rows (last_view.h).  Killed it keeps its last view:
-/// where no part had a majority, the others need it to form that again.
+/// Without quorum or Consul, the member cannot know whether it was evicted, and reconnecting at the
+/// wrong moment could lose rows (last_view.h). A kill preserves its saved view, which the others
+/// need if no partition had quorum.
 TimeoutAction kill_when_isolated(const Desired& desired) {
   return {.timeout = kIsolationTimeout,
-          .change = {.description = "end the member, which hears neither a majority nor Consul's leader",
+          .change = {.description = "kill MariaDB: it has neither quorum nor a Consul leader",
                      .effect = docker::kill_container(database::container_name(desired.spec))}};
 }
 
-/// It says so once it has applied all that it received; where it refuses the agent, as with too
-/// many connections, only wsrep-notify does.
+/// The member reports the loss once it has applied everything that it received. If it rejects the
+/// agent's connection, wsrep-notify is the only source.
 bool lacks_quorum(const Facts& facts) {
   return facts.status ? facts.status->lacks_quorum() : facts.outside_primary && facts.listens;
 }
 
 Wait await_quorum(const Facts& facts, const Desired& desired) {
-  const std::string state = facts.status ? facts.status->cluster_status + ", " +
-                                             std::to_string(facts.status->size) + " of " +
-                                             std::to_string(desired.spec.peers.size()) + " there"
-                                       : "non-Primary, according to wsrep-notify";
+  const std::string state =
+      facts.status ? facts.status->cluster_status + ", " + std::to_string(facts.status->size) +
+                         " of " + std::to_string(desired.spec.peers.size()) + " members connected"
+                   : "non-Primary, according to wsrep-notify";
   Wait wait = recheck_soon(Reason::AwaitingGaleraQuorum,
-                           "the member is " + state + ": without a majority it serves nobody");
+                           "MariaDB has lost quorum and is not serving clients (" + state + ")");
   if (facts.status) {
     wait.progress = {facts.status->cluster_status, std::to_string(facts.status->size)};
   }
@@ -195,15 +215,15 @@ Wait await_quorum(const Facts& facts, const Desired& desired) {
   return wait;
 }
 
-/// It has no majority, and all of its last view could be there again, but not as they were: some
-/// have ended, and wait for its end, too (last_view.h).
+/// Returns whether the member lacks quorum while all hosts of its view are up and MariaDB is down
+/// on some. Those nodes are waiting for this member to stop (last_view.h).
 bool has_outlived_view(const Facts& facts) {
   return lacks_quorum(facts) && !facts.ist_without_quorum && facts.view.consul_available &&
          !facts.view_peers.closed.empty() && facts.view_peers.unreachable.empty();
 }
 
 Change kill_survivor(const Desired& desired) {
-  return {.description = "end the member, so that its group begins again from the highest position",
+  return {.description = "kill MariaDB so that the cluster restarts from the highest seqno",
           .effect = docker::kill_container(database::container_name(desired.spec))};
 }
 
@@ -217,31 +237,32 @@ std::optional<Change> publish_view(const Facts& facts) {
                       .number = last.saved->number,
                       .uuid = last.saved->uuid,
                       .addresses = facts.status->addresses};
-    // Not whole, or of two views, while one follows another.
+    // During a view change, the file and the SQL status can describe different views.
     const bool complete = served.has(last.self) && served.addresses.size() == last.saved->members;
     if (complete && (!view || served.is_after(*view))) view = served;
   }
   if (!view) return std::nullopt;
   if (!last.consul_available) {
     if (view == last.pending) return std::nullopt;
-    return Change{.description = "note who is in the group, until Consul can be told",
-                  .effect = ReplaceFile{.path = std::string(kPendingViewPath), .text = serialize(*view)},
-                  .publish_only = true};
+    return Change{
+        .description = "save the cluster view locally until Consul is available",
+        .effect = ReplaceFile{.path = std::string(kPendingViewPath), .text = serialize(*view)},
+        .publish_only = true};
   }
   if (last.published && !view->is_after(*last.published)) return std::nullopt;
   view->evicted = last.evicted_by(*view);
   return Change{
-      .description = "tell Consul who is in the group",
-      .effect = CallConsul{.method = "PUT", .path = std::string(kViewKey), .body = serialize(*view)},
+      .description = "publish the cluster view in Consul",
+      .effect =
+          CallConsul{.method = "PUT", .path = std::string(kViewKey), .body = serialize(*view)},
       .publish_only = true,
       .reprobe_on_failure = true};
 }
 
 Result<Decision> supervise(const Facts& facts, const Desired& desired) {
-  // It serves those whom it has.  Taken out of Consul it would send the rest to the others.
+  // Keep it in Consul: it serves its clients, and removing it would overload the other members.
   if (facts.too_many_connections)
-    return recheck_soon(Reason::SqlTooManyConnections,
-                        "the member has as many connections as it may have");
+    return recheck_soon(Reason::SqlTooManyConnections, "MariaDB has reached max_connections");
   if (facts.locked_out) return await_agent_login(desired);
   const bool serving = facts.status && facts.status->is_serving();
   if (!serving && facts.registered.value_or(false)) return deregister();
@@ -249,41 +270,37 @@ Result<Decision> supervise(const Facts& facts, const Desired& desired) {
   const bool primary = facts.status && facts.status->cluster_status == "Primary";
   if (!primary && may_bootstrap(facts, desired)) {
     if (is_about_to_bootstrap(facts))
-      return recheck_soon(Reason::BootstrapStarting, "the member takes its token");
-    return stop(facts, desired, "stop the member, which found no Primary, to seed from it");
+      return recheck_soon(Reason::BootstrapStarting,
+                          "MariaDB is starting to bootstrap the cluster");
+    return stop(facts, desired, "stop MariaDB to bootstrap the cluster from this node");
   }
-  // Whoever froze it may be copying its files: it is not for us to let it go on.
-  if (facts.member->status == "paused") {
-    return recheck_soon(Reason::MemberFrozen,
-                        "a person: the member is frozen and serves nobody. `docker unpause " +
-                            database::container_name(desired.spec) + "` there, and it goes on");
-  }
-  // Without a socket, and for ever: it waits for all of its last view.
+  // Do not unpause it: the operator may be copying its files.
+  if (facts.member->status == "paused") return await_unpause(desired.spec);
+  // It would wait forever for the members of an outdated view.
   if (facts.view.is_evicted() && !facts.others_serve && is_connecting(facts)) {
-    return stop(facts, desired,
-                "end the member, which waits for a view that the group has left behind");
+    return stop(facts, desired, "stop MariaDB: it is waiting to restore an outdated view");
   }
   if (facts.status) {
-    if (auto ours = check_state_uuid(*facts.status, desired); !ours)
-      return std::move(ours).error();
+    if (auto ours = check_state_uuid(*facts.status, desired); !ours) return std::move(ours).error();
   }
   if (has_outlived_view(facts)) return kill_survivor(desired);
   const bool outside_primary = facts.status ? !primary : lacks_quorum(facts);
   if (outside_primary && facts.view.is_evicted() && !facts.others_serve) {
-    return Change{.description = "end the member, which the group went on without",
+    return Change{.description = "stop MariaDB: it was evicted from the cluster",
                   .effect = docker::stop_container(database::container_name(desired.spec), 0)};
   }
   if (facts.is_defunct()) return stop_defunct_member(facts, desired);
   if (lacks_quorum(facts) && !facts.ist_without_quorum) return await_quorum(facts, desired);
   if (!facts.status) {
-    return await_join(facts, Reason::MemberStarting, "the member " + describe_phase(facts.log));
+    return await_join(facts, Reason::MemberStarting, "MariaDB is " + describe_phase(facts.log));
   }
   const Status& status = *facts.status;
   if (!serving) return supervise_joiner(facts, desired);
   if (status.last_committed < desired.highest_seqno) {
     return recheck_soon(Reason::MemberBehindHighWaterMark,
-                        "the member stands at " + std::to_string(status.last_committed) +
-                            ", below " + std::to_string(desired.highest_seqno) + " on record");
+                        "MariaDB is at seqno " + std::to_string(status.last_committed) +
+                            ", but the cluster has already committed seqno " +
+                            std::to_string(desired.highest_seqno) + "; waiting for it to catch up");
   }
   return supervise_serving(facts, desired);
 }

@@ -10,7 +10,7 @@ namespace skep::agent::galera {
 
 namespace {
 
-/// The next word, which is taken off the text; empty: there is none.
+/// Removes the next word from `text` and returns it. Returns an empty view at the end.
 std::string_view take_word(std::string_view& text) {
   const auto is_space = [](char c) { return c == ' ' || (c >= '\t' && c <= '\r'); };
   const auto begin = std::ranges::find_if_not(text, is_space);
@@ -26,7 +26,7 @@ std::optional<SavedView> parse_saved_view(std::string_view text) {
   bool complete = false;
   for (auto word = take_word(text); !word.empty(); word = take_word(text)) {
     if (word == "view_id:") {
-      take_word(text);  // its type
+      take_word(text);  // Skip the view's type.
       saved.uuid = take_word(text);
       if (!parse_integer_into(take_word(text), saved.number)) return std::nullopt;
     }
@@ -68,13 +68,15 @@ std::string serialize(const View& view) {
 
 bool LastView::is_evicted() const {
   if (!saved || !published || published->has(self)) return false;
-  // Else it may be of before the last seed.
-  const bool is_new = started_epoch >= epoch || (pending && pending->epoch == epoch && pending->matches(*saved));
+  // Without such evidence, the saved view may predate the last bootstrap.
+  const bool is_new =
+      started_epoch >= epoch || (pending && pending->epoch == epoch && pending->matches(*saved));
   return published->is_after({.epoch = is_new ? epoch : started_epoch, .number = saved->number});
 }
 
 bool LastView::is_current() const {
-  return saved && published && published->epoch == epoch && published->matches(*saved) && published->has(self);
+  return saved && published && published->epoch == epoch && published->matches(*saved) &&
+         published->has(self);
 }
 
 bool LastView::can_only_join() const {
@@ -82,7 +84,8 @@ bool LastView::can_only_join() const {
 }
 
 bool LastView::was_served() const {
-  return saved && ((published && published->matches(*saved)) || (pending && pending->matches(*saved)));
+  return saved &&
+         ((published && published->matches(*saved)) || (pending && pending->matches(*saved)));
 }
 
 std::vector<std::string> LastView::evicted_by(const View& next) const {

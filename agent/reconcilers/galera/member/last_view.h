@@ -1,27 +1,23 @@
-// LastView: the Primary's last view, and whether anybody served in it.
+// Tracks the last view (membership) of the Primary Component, and whether a member served in it.
 //
-// After an outage mariadbd forms the last view again by itself, from gvwstate.dat, and goes on from
-// the highest position among its members.  Three things may be wrong with that, and rows be lost:
+// After an outage, MariaDB restores the view in gvwstate.dat and continues from the highest
+// position among its members. That loses committed rows in three cases:
 //
-// A member that the group went on without is heard.  Galera takes its word for where the history
-// stands, and drops what was committed since (seen at the first try: sixty rows;
-// tests/e2e/walks/loss/42-left-behind). So it must learn that there was a later view, end, and
-// begin as one that only joins; and who was in that view does not begin again before.
+// 1. An evicted member is still running. Galera adopts its old position. It must therefore learn of
+//    the newer view and stop before the members of that view restart.
 //
-// A member outlived that view, without a majority.  Its word counts alone, too, and it drops what
-// was on its way when the majority went, which another may have committed (seen at the third try;
-// tests/e2e/walks/loss/44-survivor).  So where one of a view has ended, all end before any begins.
+// 2. A member survived without quorum. Galera adopts its position too, although it has dropped
+//    write sets that another member may have committed. All members must stop before any restarts.
 //
-// Nobody served in that view: its only member that stood as high as the group left it before
-// another had its rows (simulation, 700466).  So the members that serve tell Consul of each view,
-// and a smaller group of which nobody told does not form again; a recovery looks at all positions.
+// 3. No member served in the view: the only one with the newest rows left before passing them on.
+//    Serving members therefore publish each view in Consul. An unpublished view that lacks some
+//    nodes is not restored; the coordinator compares all positions instead.
 //
-// And Galera forms it only where exactly its members hear each other: whoever else is there by then
-// keeps them from it for as long as it waits for a Primary (seen: 75 s).  So that one comes later.
+// Galera also restores a view only if exactly its members are connected. An extra joiner delayed
+// that by 75 s in a test, so other members start later.
 //
-// Views are ordered by the number in their id, which rises with every view of one group and begins
-// again with each seed (seen: 13 before, and 2 after).  What Consul has may be old, so it counts
-// only beside what the member itself saved.
+// View numbers restart at each bootstrap, so views are ordered by epoch and then by number.
+// Consul's copy can be outdated, and is always compared with the member's own.
 
 #pragma once
 
@@ -39,64 +35,66 @@
 namespace skep::agent::galera {
 
 constexpr std::string_view kViewKey = "/v1/kv/skep/galera/view";
-/// In the data folder, from a member's first Primary view until it stops in order.
+/// Exists in the data directory from a member's first Primary view until its clean shutdown.
 constexpr std::string_view kSavedView = "gvwstate.dat";
-/// A view that was served in while Consul had no leader to be told.
+/// Holds a served view that could not be published because Consul had no leader.
 constexpr std::string_view kPendingViewPath = "/var/lib/skep/view";
 
-/// A member that is parted from its group and from Consul's leader ends after so long.
+/// A member with neither Galera quorum nor a Consul leader is killed after this long.
 constexpr Duration kIsolationTimeout{30'000};
-/// By then it has, counted from when others find it silent: its loss was noticed before, and both
-/// look every second.
+/// How long to wait for an unreachable peer to be killed by its own agent. Doubling leaves a margin
+/// for the time that either side takes to notice.
 constexpr Duration kIsolatedPeerTimeout{2 * kIsolationTimeout};
 
-/// So many that were left behind are remembered, the latest first.
+/// The number of evicted members that a view records.
 constexpr std::size_t kMaxEvicted = 16;
 
 using protocol::SavedView;
 
-/// Of kSavedView; nothing: cut.
+/// Parses gvwstate.dat. Returns nullopt if it is truncated or malformed.
 std::optional<SavedView> parse_saved_view(std::string_view text);
 
-/// One in which somebody served.
+/// A view in which a member served.
 struct View {
-  Epoch epoch = 0;  // numbers begin again with each seed
+  Epoch epoch = 0;
   std::uint64_t number = 0;
   std::string uuid;
-  std::vector<std::string> addresses;  // "10.77.0.11:3306", where clients reach its members
-  /// Where members of views before it live, or lived, that have not come back: skep.yaml may have
-  /// lost their names meanwhile.
+  std::vector<std::string> addresses;  // The members' client addresses: "10.77.0.11:3306".
+  /// The addresses of former members that have not rejoined, most recent first. They may have been
+  /// removed from skep.yaml since.
   std::vector<std::string> evicted;
 
   bool has(const std::string& address) const;
-  bool matches(const SavedView& saved) const { return number == saved.number && uuid == saved.uuid; }
+  bool matches(const SavedView& saved) const {
+    return number == saved.number && uuid == saved.uuid;
+  }
   bool is_after(const View& other) const;
   bool operator==(const View&) const = default;
 };
 
-/// "EPOCH NUMBER UUID ADDRESS... -BEHIND..."; nothing: not written by this, or by nobody yet.
+/// Parses "EPOCH NUMBER UUID ADDRESS... -EVICTED...". Returns nullopt for anything else.
 std::optional<View> parse_view(std::string_view text);
 std::string serialize(const View& view);
 
-/// What this member and Consul know, held together.
+/// The member's saved view together with the one in Consul.
 struct LastView {
-  std::string self;  // its address
+  std::string self;  // This member's client address.
   Epoch epoch = 0;
-  Epoch started_epoch = 0;  // the last in which it seeded or joined (start.cc)
+  Epoch started_epoch = 0;  // The last epoch in which it bootstrapped or joined.
   std::optional<SavedView> saved;
-  std::optional<View> pending;  // here
-  bool consul_available = false;  // whether there was one, which only its leader knows
+  std::optional<View> pending;    // From kPendingViewPath.
+  bool consul_available = false;  // Consul's leader responded, so `published` is known.
   std::optional<View> published;
 
-  /// There was a later one, without this member.
+  /// Returns whether a view newer than the saved one was published without this member.
   bool is_evicted() const;
-  /// It is in the last one that anybody told of.
+  /// Returns whether the saved view is the published one and includes this member.
   bool is_current() const;
-  /// It can only join: it has none, and is not in the last that anybody told of.
+  /// Returns whether the member has no saved view and is not in this epoch's published view.
   bool can_only_join() const;
-  /// Somebody served in the one that this member saved.
+  /// Returns whether any member is known to have served in the saved view.
   bool was_served() const;
-  /// Who is left behind by `next`: of what was told, all who are not in it.
+  /// Returns the published view's current and evicted members that are not in `next`.
   std::vector<std::string> evicted_by(const View& next) const;
 };
 

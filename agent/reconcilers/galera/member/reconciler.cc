@@ -19,12 +19,12 @@ std::optional<protocol::FailedTransfer> failed_transfer(const Facts& facts) {
 }  // namespace
 
 GaleraReconciler::GaleraReconciler(const Context& context)
-    : desired_{
-          .spec = context.spec,
-          .host = context.host,
-          .promised_epoch = context.persistent_state.epoch,
-          .highest_seqno = std::max(context.spec.galera.highest_seqno, context.persistent_state.highest_seqno),
-          .assigned = context.assigned} {}
+    : desired_{.spec = context.spec,
+               .host = context.host,
+               .promised_epoch = context.persistent_state.epoch,
+               .highest_seqno = std::max(context.spec.galera.highest_seqno,
+                                         context.persistent_state.highest_seqno),
+               .assigned = context.assigned} {}
 
 Reconciler::Evaluation GaleraReconciler::evaluate(std::span<const EffectResult> results) const {
   const auto facts = read(desired_.spec, results);
@@ -34,7 +34,7 @@ Reconciler::Evaluation GaleraReconciler::evaluate(std::span<const EffectResult> 
 
 std::vector<Effect> GaleraReconciler::verification_probes() const {
   std::vector<Effect> effects{Dial{.address = desired_.spec.self().private_address,
-                                 .port = desired_.spec.galera.client_port}};
+                                   .port = desired_.spec.galera.client_port}};
   if (should_run()) effects.emplace_back(status_query());
   return effects;
 }
@@ -49,19 +49,20 @@ Result<void> GaleraReconciler::verify(std::span<const EffectResult> results) con
     if (!listening) return {};
     return Error{Code::Unavailable,
                  port +
-                     " still hears: where its member is gone, another program "
-                     "has it, to be taken off (ss -ltnp)",
+                     " is still open although MariaDB is stopped; find the process with `ss -ltnp` "
+                     "and stop it",
                  Reason::PortInUse};
   }
   if (!listening)
-    return Error{Code::Unavailable, port + " does not hear: " + dial_result->message,
+    return Error{Code::Unavailable, port + " is not reachable: " + dial_result->message,
                  Reason::ClientPortUnreachable};
   auto status = read_status(results[1]);
   if (!status) return std::move(status).error();
   const std::string& pinned = desired_.spec.galera.state_uuid;
   if (status->is_serving() && (pinned.empty() || status->state_uuid == pinned)) return {};
-  return Error{Code::Unavailable, "the member says " + status->state + ", " +
-                                      status->cluster_status + ", state " + status->state_uuid};
+  return Error{Code::Unavailable, "MariaDB is not serving this cluster: it reports " +
+                                      status->state + ", " + status->cluster_status + ", UUID " +
+                                      status->state_uuid};
 }
 
 protocol::GaleraFindings GaleraReconciler::make_findings(const Facts& facts) const {
@@ -76,13 +77,13 @@ protocol::GaleraFindings GaleraReconciler::make_findings(const Facts& facts) con
   }
   const auto& galera = desired_.spec.galera;
   if (facts.running()) {
-    // It began here, was cut, and its member was started again as one of a group.
+    // The bootstrap was interrupted if the member has since been restarted as a joiner.
     const bool began = is_bootstrap_node(desired_) && facts.started_epoch >= galera.epoch;
     found.bootstrap_interrupted = began && is_connecting(facts);
     return found;
   }
   found.failed_transfer = failed_transfer(facts);
-  // A seed of an epoch that did not begin here yet was not cut: an earlier one was.
+  // Check the epoch, because the marker may be left from an earlier bootstrap.
   if (facts.bootstrapping && galera.state_uuid.empty() && facts.started_epoch >= galera.epoch) {
     found.bootstrap_interrupted = true;
   }

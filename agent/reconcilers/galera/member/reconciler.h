@@ -1,6 +1,6 @@
-// The room that runs this node's member of the database cluster.
+// The reconciler that runs this node's Galera member.
 //
-// It never seeds on its own: README.md of packaging/database says how a token does.
+// It bootstraps only on the coordinator's order, through a single-use token (README.md).
 
 #pragma once
 
@@ -25,12 +25,14 @@ class GaleraReconciler : public Reconciler {
     return evaluate(results).decision;
   }
 
-  /// The client port hears and the member says Synced, Primary and the pinned
-  /// UUID; stopped or taken off: nobody hears there.
+  /// Verifies that the client port is open and the member serves with the pinned UUID. If the
+  /// member should not run, verifies that the port is closed.
   std::vector<Effect> verification_probes() const override;
   Result<void> verify(std::span<const EffectResult> results) const override;
 
-  Findings findings(std::span<const EffectResult> results) const override { return *evaluate(results).findings; }
+  Findings findings(std::span<const EffectResult> results) const override {
+    return *evaluate(results).findings;
+  }
 
  private:
   protocol::GaleraFindings make_findings(const Facts& facts) const;

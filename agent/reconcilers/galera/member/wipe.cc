@@ -15,19 +15,19 @@ namespace skep::agent::galera {
 namespace {
 
 constexpr Duration kWipeTimeout = 10min;
-/// Data on its way out: renamed first, so that a cut leaves no half of a database.
+/// The data directory is renamed to this first, so that a crash cannot leave half a database.
 constexpr std::string_view kWiped = "wiped";
-/// They are asked before what the room itself asks.
+/// The number of probes that precede those of the inner reconciler.
 constexpr std::size_t kWipeProbes = 5;
 
 using Names = std::vector<std::string>;
 
 struct WipeFacts {
-  bool volume_claimed = false;  // the volume was mounted by us: nothing else is touched
-  Names volume;       // names on it
+  bool volume_claimed = false;  // Skep mounted the volume. Otherwise nothing is deleted.
+  Names volume;                 // The volume's top-level entries.
   Names data;
-  bool bootstrapping = false;   // a first seed began here
-  bool position = false;  // a census kept one
+  bool bootstrapping = false;  // The first bootstrap's marker exists.
+  bool position = false;       // A recovered position is cached.
 };
 
 Result<WipeFacts> read(std::span<const EffectResult> results) {
@@ -42,10 +42,10 @@ Result<WipeFacts> read(std::span<const EffectResult> results) {
   auto claim = claim_from_result(results[4]);
   if (!claim) return std::move(claim).error();
   return WipeFacts{.volume_claimed = *claim && (*claim)->step(kMountStep) == Progress::Done,
-              .volume = volume->names.value_or(Names{}),
-              .data = data->names.value_or(Names{}),
-              .bootstrapping = bootstrapping->has_value(),
-              .position = position->has_value()};
+                   .volume = volume->names.value_or(Names{}),
+                   .data = data->names.value_or(Names{}),
+                   .bootstrapping = bootstrapping->has_value(),
+                   .position = position->has_value()};
 }
 
 RunTool tool(std::vector<std::string> argv) {
@@ -72,20 +72,20 @@ Decision next_wipe_step(const WipeFacts& facts, const protocol::NodeSpec& spec) 
                   .effect = tool({"rm", "-rf", "--one-file-system", path})};
   }
   if (facts.bootstrapping) {
-    return Change{.description = "forget the first seed",
+    return Change{.description = "remove the bootstrap marker",
                   .effect = RemoveFile{.path = bootstrap_marker_path(spec)}};
   }
   if (facts.position) {
-    return Change{.description = "forget the position",
+    return Change{.description = "discard the cached position",
                   .effect = RemoveFile{.path = std::string(database::kPositionPath)}};
   }
-  // The mount's room makes the folder again.
+  // The mount reconciler recreates the directory.
   if (facts.data.empty()) return Satisfied{};
   // The operator may not know yet that this member has rows of its own.
   if (contains(facts.data, database::kInconsistentName)) {
     return move_data_aside(spec, datadir::set_aside_path(spec, facts.volume, {}));
   }
-  return Change{.description = "take the data out of use",
+  return Change{.description = "rename the data directory for deletion",
                 .effect = tool({"mv", "--no-target-directory", database::data_directory(spec),
                                 volume + "/" + std::string(kWiped)})};
 }

@@ -1,7 +1,6 @@
-// WipeRoom: what `down --wipe-data` adds to the member's room.  Once that has nothing left to take
-// off, the data go.
+// Implements `skep down --wipe-data`: wraps the member's teardown, then deletes its data.
 //
-// It looks at files alone: after a `down` that kept the data the engine is off, and stays so.
+// The wipe uses only files, so it also works after an earlier `skep down` has stopped Docker.
 
 #pragma once
 
@@ -22,7 +21,9 @@ class WipeReconciler : public Reconciler {
   std::vector<Effect> follow_up_probes(std::span<const EffectResult> results) const override;
   Result<Decision> decide(std::span<const EffectResult> results) const override;
   std::vector<Effect> verification_probes() const override { return inner_->verification_probes(); }
-  Result<void> verify(std::span<const EffectResult> results) const override { return inner_->verify(results); }
+  Result<void> verify(std::span<const EffectResult> results) const override {
+    return inner_->verify(results);
+  }
   Findings findings(std::span<const EffectResult> results) const override;
 
  private:

@@ -3,11 +3,11 @@
 namespace skep::agent::position {
 namespace {
 
-// packaging/database/README.md: 64 to 69 are the start program's own refusals.
+// The exit codes with which the start program refuses (packaging/database/README.md).
 constexpr int kFirstRefusal = 64;
 constexpr int kLastRefusal = 69;
-// Nobody looks again after a refusal until a person asks, who has mended something by then.  Longer
-// than a room pauses between two looks.
+// A failure older than this is retried. After a refusal, the next pass runs only when the operator
+// asks, presumably after a fix. It exceeds the time between passes, so that a failure is reported.
 constexpr std::int64_t kStaleSeconds = 60;
 
 Change remove_recovery(std::string description) {
@@ -16,7 +16,7 @@ Change remove_recovery(std::string description) {
 }
 
 std::string last_log_line(const Facts& facts) {
-  return facts.recovery_log.empty() ? "no words" : facts.recovery_log.back();
+  return facts.recovery_log.empty() ? "no log output" : facts.recovery_log.back();
 }
 
 bool has_generation(const docker::Container& recovery, std::uint64_t generation) {
@@ -24,21 +24,21 @@ bool has_generation(const docker::Container& recovery, std::uint64_t generation)
   return label != recovery.labels.end() && label->second == std::to_string(generation);
 }
 
-/// A refusal is looked at again once a person asks.
 Explanation recovery_advice(const protocol::NodeSpec& spec) {
-  return {.fix = {"mend what it says (a full disk, say), then `skep up`",
-                  "where the data are damaged, and the others have every row:  save a copy of " +
-                      database::data_directory(spec) + " and take it away; it joins anew"}};
+  return {.fix = {"Fix that error, then run `skep up`.",
+                  "If the data is damaged and the other members have every row, move " +
+                      database::data_directory(spec) +
+                      " to a safe place. The member will rejoin by SST."}};
 }
 
-/// ENOSPC, as InnoDB says it and as all others do.  That may pass with nobody there to ask again.
+/// Matches InnoDB's and libc's texts for ENOSPC. A full disk can be temporary, so it is retried.
 bool ran_out_of_space(const Facts& facts) {
   const std::string line = last_log_line(facts);
   return line.ends_with("error 28") || line.find("No space left") != std::string::npos;
 }
 
-/// Of a recovery that ended well.  Its own word repeats MariaDB's last, by another stream, and was
-/// seen to be missing from the log of a busy engine.
+/// Returns the position that a successful recovery logged. Falls back to MariaDB's line on stderr,
+/// because a busy Docker daemon can lose the start program's line on stdout.
 std::optional<database::Position> logged_position(const Facts& facts) {
   if (auto own = database::recovered_position(facts.recovery_log)) return own;
   constexpr std::string_view kMarker = "WSREP: Recovered position: ";
@@ -52,33 +52,35 @@ Result<Decision> handle_exit(const Facts& facts, const protocol::NodeSpec& spec)
   const int exit = facts.recovery->exit_code;
   if (exit == 0) {
     if (const auto found = logged_position(facts)) {
-      return Change{.description = "keep the position " + to_string(*found),
-                    .effect = ReplaceFile{
-                        .path = std::string(database::kPositionPath),
-                        .text = serialize({.generation = spec.galera.recovery_generation, .position = *found})}};
+      return Change{
+          .description = "save the recovered position " + to_string(*found),
+          .effect = ReplaceFile{.path = std::string(database::kPositionPath),
+                                .text = serialize({.generation = spec.galera.recovery_generation,
+                                                   .position = *found})}};
     }
-    // Its engine was stopped before it came to that.
+    // Docker was stopped before the recovery produced any output.
     if (facts.recovery_log.empty()) {
-      return remove_recovery("remove the recovery that was ended before it said a word");
+      return remove_recovery("remove the recovery container: it exited without output");
     }
   } else if (exit < kFirstRefusal || exit > kLastRefusal) {
-    return remove_recovery("remove a recovery that was cut (exit " + std::to_string(exit) + ")");
+    return remove_recovery("remove the recovery container: it was interrupted (exit code " +
+                           std::to_string(exit) + ")");
   }
-  // Below 0 the clock was set back since.
+  // A negative age means that the clock was set back.
   const std::int64_t ago = facts.seconds_since_recovery.value_or(0);
   if (ago >= kStaleSeconds || ago < 0) {
-    return remove_recovery("remove a recovery that failed, to try again");
+    return remove_recovery("remove the failed recovery container to retry");
   }
   if (ran_out_of_space(facts)) {
     return Error{Code::Unavailable,
-                 "no position can be recovered on a full disk: " + last_log_line(facts),
+                 "position recovery failed because the disk is full: " + last_log_line(facts),
                  Reason::PositionRecoveryNoSpace,
-                 {.fix = {"make room on the volume of " + database::data_directory(spec) +
-                          "; it is tried again by itself"}}};
+                 {.fix = {"Free some space on the volume of " + database::data_directory(spec) +
+                          ". Recovery is retried automatically."}}};
   }
-  // On a full disk the engine keeps no more of what it says.
+  // Success without a position occurs when Docker's disk is too full to store the log.
   const char* why =
-      exit == 0 ? "the recovery named no position; it said: " : "no position can be recovered: ";
+      exit == 0 ? "position recovery reported no position: " : "position recovery failed: ";
   return refusal(Reason::PositionRecoveryFailed, why + last_log_line(facts), recovery_advice(spec));
 }
 
@@ -87,25 +89,28 @@ Result<Decision> recover(const Facts& facts, const Desired& desired) {
   const std::uint64_t generation = desired.spec.galera.recovery_generation;
   if (const std::string text = database::config_text(desired.spec, desired.host);
       facts.config != text) {
-    return Change{.description = "write the database's configuration",
+    return Change{.description = "write MariaDB's configuration",
                   .effect = ReplaceFile{.path = std::string(database::kConfigPath), .text = text}};
   }
   if (!facts.recovery) {
-    return Change{.description = "make the container that recovers the position",
-                  .effect = docker::create_container(name, database::recovery_container(desired.spec, generation))};
+    return Change{.description = "create the position recovery container",
+                  .effect = docker::create_container(
+                      name, database::recovery_container(desired.spec, generation))};
   }
   if (facts.recovery->running()) {
     const std::string detail = facts.recovery_log.empty() ? "" : ": " + last_log_line(facts);
     return Wait{.reason = Reason::PositionRecoveryRunning,
-                .message = "the position is being recovered" + detail,
+                .message = "recovering the Galera position" + detail,
                 .recheck_after = Duration(500)};
   }
-  if (facts.recovery->is_partly_removed()) return remove_recovery("remove what is left of a recovery");
+  if (facts.recovery->is_partly_removed())
+    return remove_recovery("finish removing the recovery container");
   if (!has_generation(*facts.recovery, generation)) {
-    return remove_recovery("remove the recovery of an earlier round");
+    return remove_recovery("remove the container of an earlier recovery");
   }
   if (facts.recovery->status == "created") {
-    return Change{.description = "recover the position", .effect = docker::start_container(name)};
+    return Change{.description = "start position recovery",
+                  .effect = docker::start_container(name)};
   }
   return handle_exit(facts, desired.spec);
 }
@@ -132,26 +137,26 @@ std::optional<database::Position> known_position(const Facts& facts, const Desir
 }
 
 Result<Decision> decide(const Facts& facts, const Desired& desired) {
-  // Another may seed now, and the galera room, which removes it too, may wait for long: a start by
-  // hand would take it, and be a second group.
+  // Another node may bootstrap now, and a manual start with this token would create a second
+  // cluster. The member's reconciler removes it too, but may not run for a long time.
   if (facts.token_epoch && *facts.token_epoch < desired.spec.galera.epoch) {
-    return Change{.description = "remove the token of an earlier epoch",
+    return Change{.description = "remove the start token of an earlier epoch",
                   .effect = RemoveFile{database::control_directory(desired.spec) + "/token"}};
   }
   if (facts.reversal) {
     return Change{
-        .description = "keep how far this member was ahead of the group that it met",
+        .description = "record that this member was ahead of the cluster",
         .effect = datadir::record_reversal(desired.spec, *facts.reversal, facts.ahead.has_value())};
   }
   if (facts.sst_abandoned) {
-    return Change{.description = "mark the transfer that it asked for in vain",
+    return Change{.description = "restore the marker of an SST that never began",
                   .effect = database::restore_sst_marker(desired.spec)};
   }
   const bool found = known_position(facts, desired).has_value();
   if (!found && needs_position(facts, desired)) return recover(facts, desired);
-  // What is found is kept: the container has done its part.
+  // The result is cached, so the container is no longer needed.
   if (facts.recovery && !facts.recovery->running()) {
-    return remove_recovery("remove the container that recovered the position");
+    return remove_recovery("remove the position recovery container");
   }
   return Satisfied{};
 }
@@ -160,13 +165,13 @@ protocol::DataState classify_data(const Facts& facts, const Desired& desired) {
   using protocol::DataState;
   if (facts.empty) return DataState::Empty;
   if (facts.sst_interrupted) return DataState::InterruptedSst;
-  // Who told it to seed may not have heard what came of it, and clients have written since.
+  // An unconfirmed bootstrap may still have succeeded and accepted writes, so check the position.
   const auto at = known_position(facts, desired);
   const bool nothing_committed = facts.bootstrap_unconfirmed && at && !at->usable();
   if (nothing_committed && desired.spec.galera.state_uuid.empty()) return DataState::Partial;
-  // It ran in a group that formed without a state.
+  // The member ran in a cluster that formed without state (galera.md 2.4).
   if (facts.interrupted_ddl && at && !at->usable()) return DataState::Partial;
   return facts.has_state() ? DataState::HasState : DataState::Partial;
 }
 
-}  // namespace skep::agent::census
+}  // namespace skep::agent::position

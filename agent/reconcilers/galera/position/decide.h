@@ -1,4 +1,4 @@
-// How the position of a member that does not run is found, without starting it.
+// Decides how to find the Galera position of a stopped member without starting it.
 
 #pragma once
 
@@ -17,17 +17,19 @@ struct Desired {
   Epoch promised_epoch = 0;
 };
 
-/// Whether somebody will ask for the position: a member that is to run finds
-/// its own at its start, unless a new round of recovery is wanted.
+/// Returns whether the coordinator needs the position. A member that is about to start recovers its
+/// own, so it is skipped unless a new recovery was requested.
 bool needs_position(const Facts& facts, const Desired& desired);
 
-/// The position as far as it is known now.
+/// Returns the position from grastate.dat or the cache, or the zero UUID if there is no Galera
+/// state. Returns nullopt if the member is running or the position has yet to be recovered.
 std::optional<database::Position> known_position(const Facts& facts, const Desired& desired);
 
-/// Code::Refused: the recovery itself says that no position can be found.
+/// Returns the next step. Refuses with Reason::PositionRecoveryFailed if recovery finds no
+/// position. Fails with Reason::PositionRecoveryNoSpace, which is retried, on a full disk.
 Result<Decision> decide(const Facts& facts, const Desired& desired);
 
 /// Classifies the data directory. Never returns Unknown.
 protocol::DataState classify_data(const Facts& facts, const Desired& desired);
 
-}  // namespace skep::agent::census
+}  // namespace skep::agent::position

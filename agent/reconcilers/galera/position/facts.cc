@@ -9,12 +9,13 @@
 namespace skep::agent::position {
 namespace {
 
-// The recovery's last words, with what MariaDB said before them.
+// Enough for the recovery's result and MariaDB's last messages.
 constexpr std::uint32_t kLogLines = 40;
 
 std::optional<CachedPosition> parse_cached_position(std::string_view text) {
   CachedPosition cached;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), cached.generation);
+  const auto [end, error] =
+      std::from_chars(text.data(), text.data() + text.size(), cached.generation);
   if (error != std::errc()) return std::nullopt;
   text.remove_prefix(static_cast<std::size_t>(end - text.data()));
   if (!text.starts_with(' ') || !text.ends_with('\n')) return std::nullopt;
@@ -24,9 +25,9 @@ std::optional<CachedPosition> parse_cached_position(std::string_view text) {
   return cached;
 }
 
-/// "WORD EPOCH ...\n": packaging/database/README.md.
+/// A token has the form "ACTION EPOCH ...\n" (packaging/database/README.md).
 std::optional<std::uint64_t> parse_token_epoch(std::string_view token) {
-  token.remove_prefix(token.find(' ') + 1);  // nothing where there is no blank
+  token.remove_prefix(token.find(' ') + 1);  // Removes nothing if there is no space.
   return parse_leading_integer<std::uint64_t>(token);
 }
 
@@ -48,7 +49,7 @@ Result<void> read_files(std::span<const EffectResult> results, Facts& facts) {
   auto saved = file_text(results[2]);
   if (!saved) return std::move(saved).error();
   if (*saved) facts.saved = database::parse_grastate(**saved);
-  // Garbage beside a database: the recovery finds its position all the same.
+  // Recovery can find a database's position even if grastate.dat is corrupt.
   if (*saved && !facts.saved && names->names && contains(*names->names, "ibdata1")) {
     facts.saved.emplace();
   }
@@ -78,19 +79,20 @@ bool Facts::has_state() const {
 std::vector<Effect> probes(const protocol::NodeSpec& spec) {
   const std::string recovery(database::kRecoverContainer);
   const auto reversal = datadir::reversal_sources(spec);
-  return {ListDirectory{.path = database::data_directory(spec)},
-          ListDirectory{.path = database::control_directory(spec)},
-          ReadFile{.path = database::data_directory(spec) + "/grastate.dat"},
-          ReadFile{.path = std::string(database::kPositionPath)},
-          ReadFile{.path = std::string(database::kConfigPath)},
-          ReadFile{.path = database::data_directory(spec) + "/" + std::string(database::kAheadName)},
-          docker::inspect_container(database::container_name(spec)),
-          docker::inspect_container(recovery),
-          docker::get_logs(recovery, kLogLines),
-          docker::get_info(),
-          ReadFile{.path = database::control_directory(spec) + "/token"},
-          reversal[0],
-          reversal[1]};
+  return {
+      ListDirectory{.path = database::data_directory(spec)},
+      ListDirectory{.path = database::control_directory(spec)},
+      ReadFile{.path = database::data_directory(spec) + "/grastate.dat"},
+      ReadFile{.path = std::string(database::kPositionPath)},
+      ReadFile{.path = std::string(database::kConfigPath)},
+      ReadFile{.path = database::data_directory(spec) + "/" + std::string(database::kAheadName)},
+      docker::inspect_container(database::container_name(spec)),
+      docker::inspect_container(recovery),
+      docker::get_logs(recovery, kLogLines),
+      docker::get_info(),
+      ReadFile{.path = database::control_directory(spec) + "/token"},
+      reversal[0],
+      reversal[1]};
 }
 
 Result<Facts> read(const protocol::NodeSpec& spec, std::span<const EffectResult> results) {
@@ -108,12 +110,13 @@ Result<Facts> read(const protocol::NodeSpec& spec, std::span<const EffectResult>
     facts.recovery_log = std::move(*log);
     const auto info = docker::read_info(results[9]);
     if (!info) return info.error();
-    facts.seconds_since_recovery = docker::seconds_between(facts.recovery->finished_at, info->system_time);
+    facts.seconds_since_recovery =
+        docker::seconds_between(facts.recovery->finished_at, info->system_time);
   }
   if (!facts.running() && facts.saved) {
     facts.reversal = datadir::read_reversal(spec, results[11], results[12]);
   }
-  // Without its container nobody knows why it ended; what it holds, the start program proves.
+  // The files only suggest an abandoned SST. The start program verifies that the data is intact.
   const bool zeroed = facts.saved && facts.saved->position.uuid == protocol::kZeroUuid;
   const bool requested = zeroed && facts.was_intact && !facts.sst_requested && !facts.ahead;
   facts.sst_abandoned = requested && !facts.interrupted_ddl && !facts.reversal && !facts.running();
@@ -124,4 +127,4 @@ std::string serialize(const CachedPosition& cached) {
   return std::to_string(cached.generation) + " " + to_string(cached.position) + "\n";
 }
 
-}  // namespace skep::agent::census
+}  // namespace skep::agent::position

@@ -1,4 +1,4 @@
-// What lies in the database's folder, and what runs on it.
+// Observes the data directory and the containers that use it.
 
 #pragma once
 
@@ -15,41 +15,42 @@
 
 namespace skep::agent::position {
 
-/// A position that was found and kept: it stays true until a member starts here.
+/// A recovered position. It is valid until the member starts.
 struct CachedPosition {
   std::uint64_t generation = 0;
   database::Position position;
 };
 
 struct Facts {
-  bool empty = true;            // nothing but lost+found
-  bool sst_interrupted = false;    // sst_in_progress, and what was there before is gone
-  bool sst_requested = false;  // sst_in_progress, and it may not have begun: a recovery tells
-  bool was_intact = false;       // when the member started (database.h)
-  bool sst_abandoned = false;         // it asked, was not ahead of its group, and no copy came
-  bool bootstrap_unconfirmed = false;  // a first seed began here and was never confirmed
-  bool non_galera_data = false;    // its data are a backup, or the like (database.h)
-  bool interrupted_ddl = false;          // it ended in a schema change (database.h)
+  bool empty = true;                   // The directory has nothing but lost+found.
+  bool sst_interrupted = false;        // An SST has begun to overwrite the data.
+  bool sst_requested = false;          // An SST may not have begun yet. Recovery finds out.
+  bool was_intact = false;             // See database::kIntactName.
+  bool sst_abandoned = false;          // The member requested an SST that never began.
+  bool bootstrap_unconfirmed = false;  // The cluster's first bootstrap began here.
+  bool non_galera_data = false;        // See database::is_non_galera_database().
+  bool interrupted_ddl = false;        // See database::has_interrupted_ddl().
   std::optional<database::SavedState> saved;
-  std::optional<database::Ahead> ahead;       // as kept beside the data
+  std::optional<database::Ahead> ahead;       // From skep-ahead.
   std::optional<datadir::Reversal> reversal;  // Until it is recorded.
   std::optional<docker::Container> member;
   std::optional<docker::Container> recovery;
   std::vector<std::string> recovery_log;
-  std::optional<std::int64_t> seconds_since_recovery;  // seconds since that ended
+  std::optional<std::int64_t> seconds_since_recovery;  // Since the container exited.
   std::optional<CachedPosition> cached;
   std::optional<std::string> config;
-  std::optional<std::uint64_t> token_epoch;  // of a token that no member took
+  std::optional<std::uint64_t> token_epoch;  // The epoch of an unused start token.
 
   bool running() const { return member && member->running(); }
-  /// A directory that a position can be recovered from.
+  /// Returns whether a position can be recovered from the data.
   bool has_state() const;
 };
 
 std::vector<Effect> probes(const protocol::NodeSpec& spec);
+/// Parses the results of probes(). Fails if Docker or a required file could not be read.
 Result<Facts> read(const protocol::NodeSpec& spec, std::span<const EffectResult> results);
 
-/// "ROUND UUID:SEQNO\n".
+/// Returns "GENERATION UUID:SEQNO\n".
 std::string serialize(const CachedPosition& cached);
 
-}  // namespace skep::agent::census
+}  // namespace skep::agent::position

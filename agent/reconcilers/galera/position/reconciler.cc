@@ -3,14 +3,17 @@
 namespace skep::agent::position {
 
 PositionReconciler::PositionReconciler(const Context& context)
-    : desired_{.spec = context.spec, .host = context.host, .promised_epoch = context.persistent_state.epoch} {}
+    : desired_{.spec = context.spec,
+               .host = context.host,
+               .promised_epoch = context.persistent_state.epoch} {}
 
 Result<Decision> PositionReconciler::decide(std::span<const EffectResult> results) const {
   auto facts = read(desired_.spec, results);
   if (!facts) return std::move(facts).error();
   auto decision = position::decide(*facts, desired_);
-  // It only finds out where the data stand: nothing of that is what a person changed.
-  if (auto* change = decision ? std::get_if<Change>(&*decision) : nullptr) change->restores_service = true;
+  // These changes never undo an operator's edits, so they run even with `drift: report`.
+  if (auto* change = decision ? std::get_if<Change>(&*decision) : nullptr)
+    change->restores_service = true;
   return decision;
 }
 
@@ -23,11 +26,11 @@ Findings PositionReconciler::findings(std::span<const EffectResult> results) con
                                    .position = known_position(*facts, desired_)};
   if (facts->ahead) found.ahead_of = facts->ahead->cluster;
   found.interrupted_ddl = facts->interrupted_ddl && !facts->running();
-  // The cluster has no state yet, and no seed of ours began this one.
+  // Data is foreign if the cluster has no UUID yet and Skep did not bootstrap here.
   const bool ours = facts->bootstrap_unconfirmed || !desired_.spec.galera.state_uuid.empty();
   found.foreign = (found.data == protocol::DataState::HasState || facts->non_galera_data) && !ours;
   found.safe_to_bootstrap = facts->saved && facts->saved->safe_to_bootstrap;
   return {.position = std::move(found)};
 }
 
-}  // namespace skep::agent::census
+}  // namespace skep::agent::position

@@ -1,6 +1,6 @@
-// The room that says what the database's folder holds and where its state stands.
+// The reconciler that classifies the data directory and reports its Galera position.
 //
-// It never starts a member, and never recovers a directory without a state.
+// It never starts a member, and never runs recovery on a directory without Galera state.
 
 #pragma once
 
@@ -19,9 +19,9 @@ class PositionReconciler : public Reconciler {
   std::vector<Effect> probes() const override { return position::probes(desired_.spec); }
   Result<Decision> decide(std::span<const EffectResult> results) const override;
 
-  /// None: its looks are from outside the database already.
+  /// No verification is needed, because the probes already read the files directly.
   std::vector<Effect> verification_probes() const override { return {}; }
-  Result<void> verify(std::span<const EffectResult> /*seen*/) const override { return {}; }
+  Result<void> verify(std::span<const EffectResult> /*results*/) const override { return {}; }
 
   Findings findings(std::span<const EffectResult> results) const override;
 
@@ -29,4 +29,4 @@ class PositionReconciler : public Reconciler {
   Desired desired_;
 };
 
-}  // namespace skep::agent::census
+}  // namespace skep::agent::position

@@ -5,14 +5,14 @@
 namespace skep::agent::connectivity {
 namespace {
 
-// One program of ours may listen on each; "" ends the list of names.
+// A port that the cluster needs, and the only program that may listen on it.
 struct RequiredPort {
   std::string_view program;
   std::uint16_t port;
-  bool loopback;  // it listens on 127.0.0.1, too
+  bool loopback;  // The program also listens on 127.0.0.1.
 };
 
-// What a wait names at once; the rest is counted.
+// The message names this many unreachable ports and counts the rest.
 constexpr std::size_t kMaxNamedPorts = 3;
 
 bool is_wildcard(const std::string& address) {
@@ -34,48 +34,57 @@ std::string describe_unreachable(const std::vector<PeerPort>& peer_ports) {
   std::size_t unreachable = 0;
   for (const PeerPort& entry : peer_ports) {
     if (entry.outcome != DialOutcome::NoResponse) continue;
-    if (++unreachable <= kMaxNamedPorts) description += (description.empty() ? "" : ", ") + describe_port(entry);
+    if (++unreachable <= kMaxNamedPorts)
+      description += (description.empty() ? "" : ", ") + describe_port(entry);
   }
   if (unreachable == 0) return "";
-  if (unreachable > kMaxNamedPorts) description += " and " + std::to_string(unreachable - kMaxNamedPorts) + " more";
+  if (unreachable > kMaxNamedPorts)
+    description += " and " + std::to_string(unreachable - kMaxNamedPorts) + " more";
   return description + (unreachable == 1 ? " is" : " are") +
-         " silent from here. Is it off, or a firewall between them? They need TCP 2377 7946 8300 "
+         " unreachable; check that the peer is running and that firewalls allow TCP 2377 7946 8300 "
          "8301, UDP 4789 7946 8301";
 }
 
 bool has_reachable_peer(const std::vector<PeerPort>& peer_ports) {
   return std::ranges::any_of(peer_ports, [&](const PeerPort& peer) {
-    return std::ranges::none_of(
-        peer_ports, [&](const PeerPort& entry) { return entry.node == peer.node && entry.outcome == DialOutcome::NoResponse; });
+    return std::ranges::none_of(peer_ports, [&](const PeerPort& entry) {
+      return entry.node == peer.node && entry.outcome == DialOutcome::NoResponse;
+    });
   });
 }
 
 }  // namespace
 
 Result<Decision> decide(const Facts& facts, const Desired& desired) {
-  const RequiredPort ports[] = {{"consul", 53, true},     {"consul", 8300, false},
-                        {"consul", 8301, false},  {"consul", 8500, true},
-                        {"dockerd", 2376, false}, {"dockerd", 2377, false},
-                        {"dockerd", 7946, false}, {"docker-proxy", desired.client_port, false}};
+  const RequiredPort ports[] = {
+      {"consul", 53, true},     {"consul", 8300, false},
+      {"consul", 8301, false},  {"consul", 8500, true},
+      {"dockerd", 2376, false}, {"dockerd", 2377, false},
+      {"dockerd", 7946, false}, {"docker-proxy", desired.client_port, false}};
   for (const Listener& listener : facts.listeners) {
-    const auto taken = std::find_if(std::begin(ports), std::end(ports), [&](const RequiredPort& required) {
-      return conflicts(listener, required, desired.address);
-    });
+    const auto taken =
+        std::find_if(std::begin(ports), std::end(ports), [&](const RequiredPort& required) {
+          return conflicts(listener, required, desired.address);
+        });
     if (taken == std::end(ports)) continue;
     return Error{Code::Unavailable,
                  "port " + std::to_string(listener.port) + " on " + listener.address +
-                     " is taken by " + (listener.program.empty() ? "a program" : listener.program) +
+                     " is in use by " +
+                     (listener.program.empty() ? "another program" : listener.program) +
                      (listener.pid.empty() ? "" : ", pid " + listener.pid) + "; " +
                      std::string(taken->program) + " needs it",
                  Reason::PortInUse};
   }
-  // A peer that is down later on must not hold this node back.
+  // After the first bring-up, a peer that is down must not block this node.
   if (facts.joined_quorum) return Satisfied{};
   if (desired.cluster_exists && has_reachable_peer(facts.peer_ports)) return Satisfied{};
-  if (const std::string unreachable = describe_unreachable(facts.peer_ports); !unreachable.empty()) {
-    return Wait{.reason = Reason::PeerPortsUnreachable, .message = unreachable, .recheck_after = Duration(2'000)};
+  if (const std::string unreachable = describe_unreachable(facts.peer_ports);
+      !unreachable.empty()) {
+    return Wait{.reason = Reason::PeerPortsUnreachable,
+                .message = unreachable,
+                .recheck_after = Duration(2'000)};
   }
   return Satisfied{};
 }
 
-}  // namespace skep::agent::reach
+}  // namespace skep::agent::connectivity

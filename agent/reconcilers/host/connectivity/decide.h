@@ -1,4 +1,4 @@
-// Whether the peers can be heard, and whether our own ports are ours.
+// Decides whether the peers are reachable and the cluster's ports are available on this host.
 
 #pragma once
 
@@ -11,12 +11,13 @@
 namespace skep::agent::connectivity {
 
 struct Desired {
-  std::string address;  // private
+  std::string address;  // This node's private address.
   std::uint16_t client_port = 3306;
-  bool cluster_exists = false;  // one who answers is enough to come in by
+  bool cluster_exists = false;  // One reachable peer is then enough to join.
 };
 
-/// Code::Unavailable names the program that holds a port of ours.
+/// Waits while peers are unreachable. Fails with Reason::PortInUse if another program listens on a
+/// required port. Never returns a change.
 Result<Decision> decide(const Facts& facts, const Desired& desired);
 
-}  // namespace skep::agent::reach
+}  // namespace skep::agent::connectivity

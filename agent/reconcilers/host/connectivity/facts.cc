@@ -8,13 +8,12 @@
 namespace skep::agent::connectivity {
 namespace {
 
-// A private network answers in milliseconds; a switched-off peer costs this for each port.
+// A private network responds within milliseconds. A peer that is off costs this time per port.
 constexpr Duration kDialTimeout{1'000};
 
 std::vector<const protocol::Peer*> other_peers(const protocol::NodeSpec& spec) {
   std::vector<const protocol::Peer*> peers;
   for (const auto& peer : spec.peers) {
-    // Whoever was left out is not waited for.
     if (peer.node != spec.node && !peer.excluded) peers.push_back(&peer);
   }
   return peers;
@@ -35,7 +34,7 @@ std::vector<Listener> parse_listeners(const std::string& text) {
     const std::size_t colon = local.rfind(':');
     if (colon == std::string::npos) continue;
     Listener listener{.address = local.substr(0, colon)};
-    // "127.0.0.53%lo": the interface says nothing that the address does not.
+    // Drop the interface suffix, as in "127.0.0.53%lo".
     listener.address = listener.address.substr(0, listener.address.find('%'));
     if (!parse_integer_into(local.substr(colon + 1), listener.port)) continue;
     listener.program = text_between(line, "((\"", "\"");
@@ -49,12 +48,14 @@ std::vector<Effect> probes() {
   return {probe_consul_data(), RunTool{.argv = {"ss", "-Hltnp"}}};
 }
 
-std::vector<Effect> follow_up_probes(const protocol::NodeSpec& spec, std::span<const EffectResult> results) {
+std::vector<Effect> follow_up_probes(const protocol::NodeSpec& spec,
+                                     std::span<const EffectResult> results) {
   if (has_joined_quorum(results[0])) return {};
   std::vector<Effect> effects;
   for (const auto* peer : other_peers(spec)) {
     for (const std::uint16_t port : kPeerPorts) {
-      effects.emplace_back(Dial{.address = peer->private_address, .port = port, .timeout = kDialTimeout});
+      effects.emplace_back(
+          Dial{.address = peer->private_address, .port = port, .timeout = kDialTimeout});
     }
   }
   return effects;
@@ -75,12 +76,12 @@ Result<Facts> read(const protocol::NodeSpec& spec, std::span<const EffectResult>
       auto dialled = as<DialResult>(results[at++]);
       if (!dialled) return std::move(dialled).error();
       facts.peer_ports.push_back({.node = peer->node.value,
-                             .address = peer->private_address,
-                             .port = port,
-                             .outcome = dialled->outcome});
+                                  .address = peer->private_address,
+                                  .port = port,
+                                  .outcome = dialled->outcome});
     }
   }
   return facts;
 }
 
-}  // namespace skep::agent::reach
+}  // namespace skep::agent::connectivity

@@ -1,4 +1,4 @@
-// Which ports of the peers answer, and who listens on those of this host.
+// Observes which peer ports are reachable and which programs listen on this host.
 
 #pragma once
 
@@ -26,22 +26,23 @@ struct PeerPort {
 struct Listener {
   std::string address;  // "0.0.0.0", "*", "[::]", "127.0.0.1"
   std::uint16_t port = 0;
-  std::string program;  // empty where ss may not say
+  std::string program;  // Empty if ss does not show it.
   std::string pid;
 };
 
 struct Facts {
-  bool joined_quorum = false;  // Consul has data: the way was proved once, nobody is dialled
+  bool joined_quorum = false;  // The network has worked before, so no peer is probed.
   std::vector<Listener> listeners;
   std::vector<PeerPort> peer_ports;
 };
 
 std::vector<Effect> probes();
-/// Every port of every peer, as long as no quorum was ever here.
-std::vector<Effect> follow_up_probes(const protocol::NodeSpec& spec, std::span<const EffectResult> results);
+/// Dials kPeerPorts on each peer that is not excluded, unless this node has joined a quorum before.
+std::vector<Effect> follow_up_probes(const protocol::NodeSpec& spec,
+                                     std::span<const EffectResult> results);
 Result<Facts> read(const protocol::NodeSpec& spec, std::span<const EffectResult> results);
 
-/// `ss -Hltnp`, one listener a line.
+/// Parses the output of `ss -Hltnp`. Skips malformed lines.
 std::vector<Listener> parse_listeners(const std::string& text);
 
-}  // namespace skep::agent::reach
+}  // namespace skep::agent::connectivity

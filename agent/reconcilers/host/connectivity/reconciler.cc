@@ -5,8 +5,8 @@ namespace skep::agent::connectivity {
 ConnectivityReconciler::ConnectivityReconciler(const Context& context)
     : spec_(context.spec),
       desired_{.address = spec_.self().private_address,
-              .client_port = spec_.galera.client_port,
-              .cluster_exists = !spec_.galera.state_uuid.empty()} {}
+               .client_port = spec_.galera.client_port,
+               .cluster_exists = !spec_.galera.state_uuid.empty()} {}
 
 Result<Decision> ConnectivityReconciler::decide(std::span<const EffectResult> results) const {
   auto facts = read(spec_, results);
@@ -14,4 +14,4 @@ Result<Decision> ConnectivityReconciler::decide(std::span<const EffectResult> re
   return connectivity::decide(*facts, desired_);
 }
 
-}  // namespace skep::agent::reach
+}  // namespace skep::agent::connectivity

@@ -1,4 +1,4 @@
-// The room that tries the peers' ports before anything depends on them.
+// Checks the network between the nodes before Consul and the swarm depend on it.
 
 #pragma once
 
@@ -20,13 +20,13 @@ class ConnectivityReconciler : public Reconciler {
   }
   Result<Decision> decide(std::span<const EffectResult> results) const override;
 
-  /// None: it changes nothing, and dialling is a look from outside.
+  /// No verification is needed, because this reconciler changes nothing.
   std::vector<Effect> verification_probes() const override { return {}; }
-  Result<void> verify(std::span<const EffectResult> /*seen*/) const override { return {}; }
+  Result<void> verify(std::span<const EffectResult> /*results*/) const override { return {}; }
 
  private:
   protocol::NodeSpec spec_;
   Desired desired_;
 };
 
-}  // namespace skep::agent::reach
+}  // namespace skep::agent::connectivity

@@ -8,20 +8,22 @@
 namespace skep::agent::identity {
 namespace {
 
-constexpr const char* kDefaultHosts = "127.0.0.1 localhost\n::1 localhost ip6-localhost ip6-loopback\n";
+constexpr const char* kDefaultHosts =
+    "127.0.0.1 localhost\n::1 localhost ip6-localhost ip6-loopback\n";
 
 bool is_peer(const Desired& desired, const std::string& name) {
   return std::any_of(desired.peers.begin(), desired.peers.end(),
                      [&](const protocol::Peer& peer) { return peer.node.value == name; });
 }
 
-/// The line without our names; nothing where no name is left.
+/// Removes node names from a line of /etc/hosts. Returns an empty string if no name is left.
 std::string without_node_names(const std::string& line, const Desired& desired) {
   const std::string_view entry = std::string_view(line).substr(0, line.find('#'));
   const auto fields = split_fields(entry);
-  const bool names_node = fields.size() > 1 &&
-                    std::any_of(fields.begin() + 1, fields.end(),
-                                [&](const std::string& name) { return is_peer(desired, name); });
+  const bool names_node = fields.size() > 1 && std::any_of(fields.begin() + 1, fields.end(),
+                                                           [&](const std::string& name) {
+                                                             return is_peer(desired, name);
+                                                           });
   if (!names_node) return line + "\n";
   std::string remaining = fields[0];
   for (std::size_t i = 1; i < fields.size(); ++i) {
@@ -47,20 +49,21 @@ std::string desired_hosts(const std::string& hosts, const Desired& desired) {
 
 Result<Decision> decide(const Facts& facts, const Desired& desired) {
   if (!facts.original_name && facts.stored_name != desired.name) {
-    return Change{.description = "keep the former host name, \"" + facts.stored_name + "\"",
-                  .effect = ReplaceFile{.path = kOriginalNamePath, .text = facts.stored_name + "\n"}};
+    return Change{
+        .description = "save the original host name \"" + facts.stored_name + "\"",
+        .effect = ReplaceFile{.path = kOriginalNamePath, .text = facts.stored_name + "\n"}};
   }
-  // Before the host changes its name: sudo and others look their own name up.
+  // Update /etc/hosts before the host name, because sudo and other programs resolve that name.
   if (std::string hosts = desired_hosts(facts.hosts, desired); hosts != facts.hosts) {
-    return Change{.description = "write the peers into /etc/hosts",
+    return Change{.description = "add the cluster's nodes to /etc/hosts",
                   .effect = ReplaceFile{.path = "/etc/hosts", .text = std::move(hosts)}};
   }
   if (facts.stored_name != desired.name) {
-    return Change{.description = "write the host name " + desired.name,
+    return Change{.description = "set /etc/hostname to " + desired.name,
                   .effect = ReplaceFile{.path = "/etc/hostname", .text = desired.name + "\n"}};
   }
   if (facts.running_name != desired.name) {
-    return Change{.description = "set the host name " + desired.name,
+    return Change{.description = "set the host name to " + desired.name,
                   .effect = RunTool{.argv = {"hostname", desired.name}}};
   }
   return Satisfied{};

@@ -1,4 +1,4 @@
-// What is missing until the host has its name and knows its peers by theirs.
+// Decides the next change to the host name and /etc/hosts.
 
 #pragma once
 
@@ -16,8 +16,8 @@ struct Desired {
   std::vector<protocol::Peer> peers;
 };
 
-/// /etc/hosts with our block, and with the node's name off every loopback line: a
-/// name that means 127.0.1.1 makes a server bind or advertise what no peer reaches.
+/// Returns `hosts` with all nodes in Skep's block and their names removed from other lines. A name
+/// that resolves to 127.0.1.1 would make servers bind or advertise an address that no peer reaches.
 std::string desired_hosts(const std::string& hosts, const Desired& desired);
 
 Result<Decision> decide(const Facts& facts, const Desired& desired);

@@ -6,7 +6,7 @@
 namespace skep::agent::identity {
 namespace {
 
-/// The first word of a file that holds a name; '#' begins a comment (hostname(5)).
+/// Returns the first word that is not in a comment. Source: hostname(5).
 std::string parse_hostname(const std::string& text) {
   for (const std::string& line : split_lines(text)) {
     const auto fields = split_fields(line);

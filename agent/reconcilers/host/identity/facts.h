@@ -1,4 +1,4 @@
-// What the host calls itself, and whom it knows by name.
+// Observes the host name and /etc/hosts.
 
 #pragma once
 
@@ -13,10 +13,10 @@
 namespace skep::agent::identity {
 
 struct Facts {
-  std::string stored_name;                 // /etc/hostname; empty: no such file
-  std::string running_name;                // the kernel's
-  std::optional<std::string> original_name;  // the one that ours replaced
-  std::string hosts;                       // /etc/hosts
+  std::string stored_name;                   // From /etc/hostname. Empty if the file is missing.
+  std::string running_name;                  // From the kernel.
+  std::optional<std::string> original_name;  // From kOriginalNamePath.
+  std::string hosts;                         // The contents of /etc/hosts.
 };
 
 constexpr const char* kOriginalNamePath = "/var/lib/skep/undo/hostname";

@@ -23,14 +23,15 @@ Result<void> IdentityReconciler::verify(std::span<const EffectResult> results) c
   const auto name = tool_output(results[0]);
   if (!name) return Error(name.error()).within("uname");
   if (*name != desired_.name + "\n") {
-    return Error{Code::Corrupt, "the kernel calls this host " + *name};
+    return Error{Code::Corrupt, "the kernel reports the wrong host name: " + *name};
   }
   const auto found = tool_output(results[1]);
   if (!found) return Error(found.error()).within("getent " + desired_.name);
   for (const std::string& line : split_lines(*found)) {
     const auto fields = split_fields(line);
     if (!fields.empty() && fields[0] != address_) {
-      return Error{Code::Corrupt, desired_.name + " is " + fields[0] + ", not " + address_};
+      return Error{Code::Corrupt,
+                   desired_.name + " resolves to " + fields[0] + ", not " + address_};
     }
   }
   return {};

@@ -1,4 +1,4 @@
-// The room that gives the host its name and makes its peers known by theirs.
+// Sets the host name and adds the cluster's nodes to /etc/hosts.
 
 #pragma once
 
@@ -17,7 +17,7 @@ class IdentityReconciler : public Reconciler {
   std::vector<Effect> probes() const override { return identity::probes(); }
   Result<Decision> decide(std::span<const EffectResult> results) const override;
 
-  /// Asked as every program asks: uname(2), and the name service for the own name.
+  /// Checks the name as other programs see it, through uname(2) and the name service.
   std::vector<Effect> verification_probes() const override;
   Result<void> verify(std::span<const EffectResult> results) const override;
 

@@ -9,17 +9,17 @@
 namespace skep::agent::packages {
 namespace {
 
-/// How long apt waits for somebody else's apt.
+/// How long apt waits for the dpkg lock.
 constexpr int kPackageLockSeconds = 240;
 
 using Names = std::vector<std::string>;
 
-/// Of another maker: apt takes them off for the distribution's own engine, and asks nobody.
+/// apt would remove these without asking in order to install the distribution's docker.io.
 constexpr std::array kDockerCePackages{"docker-ce", "docker-ce-cli", "containerd.io"};
 
 constexpr std::string_view kInitramfsOn = "update_initramfs=yes\n";
 constexpr std::string_view kInitramfsOff =
-    "update_initramfs=no  # skep: yes again once its packages are installed\n";
+    "update_initramfs=no  # skep: restored to yes after package installation\n";
 
 Package state(const Facts& facts, const std::string& name) {
   const auto found = facts.packages.find(name);
@@ -75,30 +75,30 @@ std::string replaced(std::string text, std::string_view from, std::string_view t
   return text.replace(text.find(from), from.size(), to);
 }
 
-/// Before the engine's package, since its own script starts the engine.
+/// Must precede the installation, because the package's script starts Docker.
 std::optional<Change> next_drop_in(const Facts& facts, const Desired& desired) {
   const std::string condition = "ConditionPathIsMountPoint=" + desired.docker_path;
   if (facts.drop_in && facts.drop_in->find(condition + "\n") != std::string::npos) {
     return std::nullopt;
   }
   if (missing(facts, desired.docker).empty()) return std::nullopt;
-  return Change{.description = "let the engine start only on its mounted volume",
+  return Change{.description = "prevent Docker from starting without its volume",
                 .effect = ReplaceFile{.path = kDropInPath,
                                       .text = "# Written by Skep.\n[Unit]\n" + condition + "\n"}};
 }
 
-/// Before they are there: `down --purge` removes no other package.
+/// Records packages before installing them. `skep down --purge` removes only recorded ones.
 std::optional<Change> next_record(const Facts& facts, const Desired& desired) {
   const Names known = split_lines(facts.install_record);
   std::string text = facts.install_record;
   for (const auto& name : desired.may_install) {
     const Package package = state(facts, name);
-    // One that was left half-way was there before, or is known already.
+    // A partly installed package either predates Skep or is already recorded.
     const bool present = package.installed || package.broken;
     if (!present && std::ranges::find(known, name) == known.end()) text += name + "\n";
   }
   if (text == facts.install_record) return std::nullopt;
-  return Change{.description = "write down which packages come with Skep",
+  return Change{.description = "record the packages that Skep installs",
                 .effect = ReplaceFile{.path = kInstallRecordPath, .text = std::move(text)}};
 }
 
@@ -112,7 +112,7 @@ Decision finish_apt(const Facts& facts, const Desired& desired) {
   return Satisfied{};
 }
 
-/// Somebody's containers may run in it.
+/// Replacing an existing Docker would stop containers that are not ours.
 Result<void> check_no_foreign_docker(const Facts& facts, const Desired& desired) {
   Names present;
   for (const char* name : kDockerCePackages) {
@@ -120,48 +120,51 @@ Result<void> check_no_foreign_docker(const Facts& facts, const Desired& desired)
   }
   if (present.empty()) return {};
   return refusal(
-      Reason::ForeignDockerInstalled, "another engine is installed here: " + join(present, " "),
-      {.cause = "the distribution's own would take its place, and end what runs in it. Nothing was "
+      Reason::ForeignDockerInstalled,
+      "a different Docker distribution is installed: " + join(present, " "),
+      {.cause = "Installing docker.io would replace it and stop its containers. Nothing was "
                 "installed.",
-       .fix = {"if it may go, take it off:  skep ssh " + desired.node + " -- apt-get remove " +
-                   join(present, " "),
-               "and empty /var/lib/docker on " + desired.node}});
+       .fix = {"If it is no longer needed, remove it: skep ssh " + desired.node +
+                   " -- apt-get remove " + join(present, " "),
+               "Then empty /var/lib/docker on " + desired.node}});
 }
 
 Result<Decision> decide_apt(const Facts& facts, const Desired& desired) {
   const Names names = missing(facts, desired.install);
   if (names.empty()) return finish_apt(facts, desired);
   if (needs_docker(facts, desired)) {
-    if (auto checked = check_no_foreign_docker(facts, desired); !checked) return std::move(checked).error();
+    if (auto checked = check_no_foreign_docker(facts, desired); !checked)
+      return std::move(checked).error();
   }
-  // Before the rest, which `down --purge` takes off by it where no package ever came.
+  // The record comes first. `skep down --purge` needs it to undo the next steps even if no package
+  // was ever installed.
   if (auto record = next_record(facts, desired)) return std::move(*record);
   if (auto drop_in = next_drop_in(facts, desired)) return std::move(*drop_in);
-  // Nothing that we install belongs into an initramfs, and making it anew takes a
-  // third of the whole installation.
+  // None of these packages is needed in the initramfs, and rebuilding it takes a third of the
+  // installation time.
   if (facts.initramfs && facts.initramfs->find(kInitramfsOn) != std::string::npos) {
     return Change{
-        .description = "leave the initramfs alone for now",
+        .description = "suspend initramfs updates",
         .effect = ReplaceFile{.path = kInitramfsPath,
                               .text = replaced(*facts.initramfs, kInitramfsOn, kInitramfsOff)}};
   }
   if (facts.interrupted) {
-    Change configure = run("let dpkg finish what was cut",
-                      {"dpkg", "--force-confdef", "--force-confold", "--configure", "-a"});
-    // It takes its journal in first, and may then miss a package: that is apt's to mend.
+    Change configure = run("finish the interrupted dpkg run",
+                           {"dpkg", "--force-confdef", "--force-confold", "--configure", "-a"});
+    // dpkg replays its journal and may then fail on a missing dependency, which apt repairs below.
     configure.reprobe_on_failure = true;
     return configure;
   }
   if (!facts.list_is_fresh) {
     return apt(
-        "fetch the package lists",
+        "update the package lists",
         {"-o", "APT::Update::Error-Mode=any", "-o",
          "APT::Update::Post-Invoke-Success::=touch " + std::string(kListStampPath), "update"});
   }
   const bool broken = std::any_of(facts.packages.begin(), facts.packages.end(),
                                   [](const auto& entry) { return entry.second.broken; });
   if (broken) {
-    return apt("mend the installation that was cut",
+    return apt("repair the interrupted installation",
                {"--no-install-recommends", "--fix-broken", "install"});
   }
   Names arguments{"--no-install-recommends", "install"};
@@ -175,16 +178,17 @@ Result<Decision> decide_rpm(const Facts& facts, const Desired& desired) {
     const bool installs_docker = needs_docker(facts, desired);
     if (installs_docker && desired.btrfs_unsupported) {
       return refusal(Reason::BtrfsUnsupported,
-                     "the engine's packages for the EL family know no btrfs. Nothing was changed; "
-                     "write under disks: in skep.yaml  file_system: xfs");
+                     "Docker's packages for Enterprise Linux do not support btrfs; "
+                     "set `file_system: xfs` under `disks` in skep.yaml");
     }
     if (auto record = next_record(facts, desired)) return std::move(*record);
     if (auto drop_in = next_drop_in(facts, desired)) return std::move(*drop_in);
     if (installs_docker && !facts.has_docker_repository && !desired.docker_repository.empty()) {
-      return Change{.description = "name the source of the engine's packages",
-                    .effect = ReplaceFile{.path = kDockerRepositoryPath, .text = desired.docker_repository}};
+      return Change{
+          .description = "add the Docker package repository",
+          .effect = ReplaceFile{.path = kDockerRepositoryPath, .text = desired.docker_repository}};
     }
-    // What we hold is excluded, from our own installations too if it were not for the switch.
+    // Held packages are excluded, which would block this installation without --disableexcludes.
     Names argv{desired.backend == Backend::Yum ? "yum" : "dnf", "install", "--assumeyes",
                "--disableexcludes=main"};
     if (desired.backend == Backend::Dnf) argv.emplace_back("--setopt=install_weak_deps=False");
@@ -204,7 +208,7 @@ Result<Decision> decide_rpm(const Facts& facts, const Desired& desired) {
 
 std::optional<Change> restore_initramfs_updates(const std::optional<std::string>& config) {
   if (!config || config->find(kInitramfsOff) == std::string::npos) return std::nullopt;
-  return Change{.description = "let packages update the initramfs again",
+  return Change{.description = "resume initramfs updates",
                 .effect = ReplaceFile{.path = kInitramfsPath,
                                       .text = replaced(*config, kInitramfsOff, kInitramfsOn)}};
 }
@@ -239,7 +243,8 @@ Result<Decision> decide(const Facts& facts, const Desired& desired) {
   auto decision =
       desired.backend == Backend::Apt ? decide_apt(facts, desired) : decide_rpm(facts, desired);
   auto* change = decision ? std::get_if<Change>(&*decision) : nullptr;
-  if (change != nullptr && !missing(facts, desired.install).empty()) change->restores_service = true;
+  if (change != nullptr && !missing(facts, desired.install).empty())
+    change->restores_service = true;
   return decision;
 }
 

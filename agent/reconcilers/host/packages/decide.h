@@ -1,4 +1,4 @@
-// What the package system must do next.
+// Decides the next step in installing and holding packages.
 
 #pragma once
 
@@ -11,25 +11,28 @@
 
 namespace skep::agent::packages {
 
+/// All package names are the distribution's.
 struct Desired {
   Backend backend = Backend::Apt;
   std::vector<std::string> install;
   std::vector<std::string> hold;
-  std::vector<std::string> may_install;  // what may come with an installation of these
-  std::vector<std::string> docker;  // whose unit must not start before its disk is mounted
-  std::string docker_repository;        // docker-ce.repo; empty: none is wanted
-  bool btrfs_unsupported = false;  // and the disk is to have it
+  std::vector<std::string> may_install;  // Packages to record if they are not installed yet.
+  std::vector<std::string> docker;       // Packages that provide Docker.
+  std::string docker_repository;         // The text of docker-ce.repo. Empty if it is not needed.
+  bool btrfs_unsupported = false;        // The spec asks for btrfs, but this Docker build lacks it.
   std::string docker_path;
   std::string node;
 };
 
+/// Returns whether a Docker package is missing.
 bool needs_docker(const Facts& facts, const Desired& desired);
+/// Refuses with Reason::ForeignDockerInstalled or Reason::BtrfsUnsupported.
 Result<Decision> decide(const Facts& facts, const Desired& desired);
 
-/// Undoes in update-initramfs.conf what an installation of ours changed for its own time.
+/// Given update-initramfs.conf, returns the change that resumes updates if Skep suspended them.
 std::optional<Change> restore_initramfs_updates(const std::optional<std::string>& config);
 
-/// dnf.conf or yum.conf with these packages excluded from upgrades.
+/// Returns the text of dnf.conf or yum.conf with `names` excluded from upgrades.
 std::string with_excludes(const std::string& config, const std::vector<std::string>& names);
 
 }  // namespace skep::agent::packages

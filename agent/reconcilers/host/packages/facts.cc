@@ -11,8 +11,22 @@ namespace {
 /// A package list younger than this is not fetched again.
 constexpr int kPackageListMinutes = 30;
 
-enum AptProbeIndex : std::size_t { DpkgAt, JournalAt, StampAt, InitramfsAt, AptDropInAt, AptRecordAt };
-enum RpmProbeIndex : std::size_t { RpmAt, ConfigAt, RpmDropInAt, RpmRecordAt, AvailableAt, RepositoryFileAt };
+enum AptProbeIndex : std::size_t {
+  DpkgAt,
+  JournalAt,
+  StampAt,
+  InitramfsAt,
+  AptDropInAt,
+  AptRecordAt
+};
+enum RpmProbeIndex : std::size_t {
+  RpmAt,
+  ConfigAt,
+  RpmDropInAt,
+  RpmRecordAt,
+  AvailableAt,
+  RepositoryFileAt
+};
 
 Result<Facts> read_apt(std::span<const EffectResult> results) {
   Facts facts;
@@ -42,7 +56,7 @@ Result<Facts> read_apt(std::span<const EffectResult> results) {
 
 Result<Facts> read_dnf(std::span<const EffectResult> results) {
   Facts facts;
-  // Its status counts the packages that are not installed.
+  // rpm's exit status is the number of missing packages, so a nonzero status is not an error.
   auto listed = as<ToolResult>(results[RpmAt]);
   if (!listed) return std::move(listed).error().within("rpm");
   if (auto opened = check_rpm_database(*listed); !opened) return std::move(opened).error();
@@ -50,7 +64,7 @@ Result<Facts> read_dnf(std::span<const EffectResult> results) {
   auto config = file_text(results[ConfigAt]);
   if (!config) return std::move(config).error();
   facts.config = std::move(*config);
-  // What is excluded from upgrades is what we hold.
+  // A package counts as held if it is excluded from upgrades.
   for (const std::string& line : split_lines(facts.config.value_or(""))) {
     const auto equals = line.find('=');
     if (equals == std::string::npos || !line.starts_with("exclude")) continue;
@@ -66,7 +80,7 @@ Result<Facts> read_dnf(std::span<const EffectResult> results) {
   facts.install_record = install_record->value_or("");
   if (results.size() <= AvailableAt) return facts;
   auto available = as<ToolResult>(results[AvailableAt]);
-  if (!available) return std::move(available).error().within("the sources of packages");
+  if (!available) return std::move(available).error().within("query the package repositories");
   auto repository_file = file_text(results[RepositoryFileAt]);
   if (!repository_file) return std::move(repository_file).error();
   facts.has_docker_repository = available->status == 0 || *repository_file;
@@ -113,9 +127,9 @@ Result<std::map<std::string, Package>> parse_dpkg(std::string_view text) {
   std::map<std::string, Package> packages;
   for (const std::string& line : split_lines(text)) {
     const auto bar = line.find('|');
-    // Desired, status, error (a blank: none).
+    // The three letters are the desired action, the status and the error flag (blank if none).
     if (bar == std::string::npos || bar < 2) {
-      return Error{Code::Corrupt, "not what dpkg-query prints: " + line.substr(0, 60)};
+      return Error{Code::Corrupt, "unexpected dpkg-query output: " + line.substr(0, 60)};
     }
     const char status = line[1];
     const bool reinstall = bar > 2 && line[2] == 'R';
@@ -126,15 +140,15 @@ Result<std::map<std::string, Package>> parse_dpkg(std::string_view text) {
                      status == 'W' || status == 't';
     packages[line.substr(bar + 1)] = package;
   }
-  if (packages.empty()) return Error{Code::Corrupt, "dpkg-query knows no package at all"};
+  if (packages.empty()) return Error{Code::Corrupt, "dpkg-query listed no packages"};
   return packages;
 }
 
 Result<void> check_rpm_database(const ToolResult& rpm) {
   if (rpm.err.find("cannot open Packages") == std::string::npos) return {};
   return Error{Code::Unavailable,
-               "rpm cannot open its database; on that host `rm -f /var/lib/rpm/__db.*`, then "
-               "`rpm --rebuilddb`, mend it",
+               "rpm cannot open its database; run `rm -f /var/lib/rpm/__db.*` and then "
+               "`rpm --rebuilddb` on the node",
                Reason::RpmDatabaseCorrupt};
 }
 

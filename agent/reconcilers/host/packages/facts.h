@@ -1,4 +1,4 @@
-// What is installed, and in what state the package system was left.
+// Observes the installed packages and the state of the package manager.
 
 #pragma once
 
@@ -16,51 +16,53 @@
 
 namespace skep::agent::packages {
 
-/// An installation that prints nothing for so long has hung; one of 39 packages on an
-/// emulated machine takes 7 minutes.
+/// An installation that prints nothing for the idle timeout has hung. For comparison, installing 39
+/// packages on an emulated machine takes 7 minutes in total.
 inline constexpr Duration kInstallIdleTimeout{300'000};
 inline constexpr Duration kInstallTimeout{1'800'000};
 
 struct Package {
-  bool installed = false;  // whole: unpacked and configured
+  bool installed = false;  // Both unpacked and configured.
   bool held = false;
-  bool broken = false;  // left half-way by an installation that was cut
+  bool broken = false;  // Left incomplete by an interrupted installation.
   bool operator==(const Package&) const = default;
 };
 
 struct Facts {
-  std::map<std::string, Package> packages;  // those that the package system knows
-  bool interrupted = false;                 // dpkg was stopped while it wrote its own state
-  bool list_is_fresh = true;                // the list of what can be had; dnf sees to that itself
+  std::map<std::string, Package> packages;  // All that the package manager reported, by name.
+  bool interrupted = false;                 // dpkg's journal has unapplied entries.
+  bool list_is_fresh = true;                // Only for apt. dnf and yum refresh their own lists.
   std::optional<std::string> initramfs;     // update-initramfs.conf
-  std::optional<std::string> drop_in;       // of the engine's unit
+  std::optional<std::string> drop_in;       // The contents of kDropInPath.
   std::optional<std::string> config;        // dnf.conf or yum.conf
-  bool has_docker_repository = false;                      // of the engine's packages: asked for where it lacks
-  std::string install_record;                      // what lies at kBroughtPath
+  bool has_docker_repository = false;       // Probed only while Docker is missing.
+  std::string install_record;               // The contents of kInstallRecordPath.
 };
 
-/// A name a line: what was not there before an installation of ours.
+/// Lists the packages that Skep installed, one per line.
 constexpr const char* kInstallRecordPath = "/var/lib/skep/undo/packages";
 constexpr const char* kDropInPath = "/etc/systemd/system/docker.service.d/10-skep.conf";
-/// Under the name that the engine's own instructions give it.
+/// The file name that Docker's installation instructions use.
 constexpr const char* kDockerRepositoryPath = "/etc/yum.repos.d/docker-ce.repo";
 constexpr const char* kInitramfsPath = "/etc/initramfs-tools/update-initramfs.conf";
-/// Touched by apt itself when it has fetched all lists.
+/// An apt hook touches this file after a fully successful update.
 constexpr const char* kListStampPath = "/var/lib/skep/package-list";
+/// Returns the path of yum.conf or dnf.conf.
 const char* config_path(Backend backend);
 
-/// `names`: the packages of interest, as the distribution calls them.
+/// `names` are the distribution's names of the packages to query.
 std::vector<Effect> probes(Backend backend, const std::vector<std::string>& names);
-/// Whether a source of this host, whatever its name, has that package; and whether ours is named.
+/// Probes whether any repository offers the package `name`, and whether docker-ce.repo exists.
 std::vector<Effect> repository_probes(Backend backend, const std::string& name);
 Result<Facts> read(Backend backend, std::span<const EffectResult> results);
 
-/// Lines of "hi  docker.io": dpkg-query(1), db:Status-Abbrev.
+/// Parses lines such as "hi |docker.io" (db:Status-Abbrev in dpkg-query(1)). Fails with
+/// Code::Corrupt if the text is malformed or empty.
 Result<std::map<std::string, Package>> parse_dpkg(std::string_view text);
-/// Of every package rpm says "not installed" where it cannot open its database, which is so on EL 7
-/// and 8 once a yum was killed.
+/// Fails with Reason::RpmDatabaseCorrupt if rpm could not open its database, as happens on EL 7 and
+/// 8 after yum is killed. rpm then reports every package as not installed.
 Result<void> check_rpm_database(const ToolResult& rpm);
-/// Lines of a name, or of "package x is not installed".
+/// Parses `rpm --query` output, in which each line is a name or "package x is not installed".
 std::map<std::string, Package> parse_rpm(std::string_view text);
 
 }  // namespace skep::agent::packages

@@ -21,7 +21,7 @@ struct Row {
 // clang-format off
 constexpr std::array kTable{
     Row{"engine",      "docker.io",    "docker-ce docker-ce-cli containerd.io", "dockerd"   },
-    Row{"iptables",    "iptables",     "",  /* the engine's own wants it */     "iptables"  },
+    Row{"iptables",    "iptables",     "",  /* required by docker-ce     */     "iptables"  },
     Row{"lvm2",        "lvm2",         "lvm2",                                  "lvm"       },
     Row{"fdisk",       "fdisk",        "util-linux",                            "sfdisk"    },
     Row{"btrfs-progs", "btrfs-progs",  "btrfs-progs",                           "mkfs.btrfs"},
@@ -68,7 +68,7 @@ std::vector<std::string> required_packages(const Context& context) {
   std::vector<std::string> names{"engine", "iptables"};
   if (lvm) names.insert(names.end(), {"lvm2", "fdisk"});
   names.emplace_back(disk.file_system == FileSystem::Btrfs ? "btrfs-progs" : "xfsprogs");
-  // The engine's rules want xt_addrtype, which lies there.
+  // Docker's iptables rules need xt_addrtype, which EL 10 ships in this package.
   if (is_el(context.host) && major_version(context.host) >= 10) {
     names.emplace_back("kernel-modules-extra");
   }
@@ -82,11 +82,11 @@ bool is_el(const protocol::HostFacts& host) {
 
 std::string docker_repository(const protocol::HostFacts& host) {
   if (!is_el(host) && host.os_id != "fedora") return "";
-  const std::string family = host.os_id == "fedora" ? "fedora"
-                             : major_version(host) == 7  ? "centos"
-                                                    : "rhel";
+  const std::string family = host.os_id == "fedora"     ? "fedora"
+                             : major_version(host) == 7 ? "centos"
+                                                        : "rhel";
   const std::string base_url = "https://download.docker.com/linux/" + family;
-  return "# Written by Skep: the engine's own packages, which the distribution does not have.\n"
+  return "# Written by Skep, because this distribution does not package Docker.\n"
          "[docker-ce-stable]\nname=Docker CE Stable\nbaseurl=" +
          base_url + "/" + std::to_string(major_version(host)) +
          "/$basearch/stable\nenabled=1\ngpgcheck=1\ngpgkey=" + base_url +
@@ -100,7 +100,8 @@ std::vector<std::string> resolve_name(std::string_view name, Backend backend) {
 }
 
 bool is_storage_package(const std::string& package, Backend backend) {
-  constexpr std::array<std::string_view, 4> kStoragePackages{"lvm2", "fdisk", "btrfs-progs", "xfsprogs"};
+  constexpr std::array<std::string_view, 4> kStoragePackages{"lvm2", "fdisk", "btrfs-progs",
+                                                             "xfsprogs"};
   return std::ranges::any_of(kStoragePackages, [&](std::string_view name) {
     const auto names = resolve_name(name, backend);
     return std::ranges::find(names, package) != names.end();

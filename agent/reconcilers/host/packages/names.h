@@ -1,4 +1,4 @@
-// Names: what a node needs, and what its distribution calls that.
+// Lists the packages that a node needs and maps Skep's generic names to the distribution's.
 
 #pragma once
 
@@ -13,29 +13,29 @@ namespace skep::agent::packages {
 
 enum class Backend { Apt, Dnf, Yum };
 
-/// By os-release; nothing where neither family is known.
+/// Chooses the package manager from os-release. Returns nullopt for an unsupported distribution.
 std::optional<Backend> detect_backend(const protocol::HostFacts& host);
 
-/// What the rooms after this one call, by our own names: only what this host's disk
-/// layout and file system ask for, since xfsprogs alone brings a whole Python.
+/// Returns the generic names of the packages that later reconcilers use. Storage tools are included
+/// only as the layout and file system require, because xfsprogs alone pulls in Python.
 std::vector<std::string> required_packages(const Context& context);
 
-/// RHEL and its rebuilds: their engine's packages know no btrfs.
+/// Returns whether the host runs RHEL or a rebuild of it (Enterprise Linux).
 bool is_el(const protocol::HostFacts& host);
 
-/// The text of docker-ce.repo; empty where the distribution has an engine of its own.
+/// Returns the text of docker-ce.repo, or an empty string if the distribution packages Docker.
 std::string docker_repository(const protocol::HostFacts& host);
 
-/// The distribution's packages for one of our names; another name stands for itself.
+/// Returns the distribution's packages for a generic name. Other names are returned unchanged.
 std::vector<std::string> resolve_name(std::string_view name, Backend backend);
 
-/// The node's own volumes are made and mounted with it.
+/// Returns whether the package is needed to create or mount the node's volumes.
 bool is_storage_package(const std::string& package, Backend backend);
 
-/// Packages whose upgrade restarts the engine.
+/// Returns the packages whose upgrade restarts Docker.
 std::vector<std::string> docker_packages(Backend backend);
 
-/// A program that must be there once the package is; empty for a name not in the table.
+/// Returns a program that the package must provide, or an empty string if `name` is not generic.
 std::string provided_program(std::string_view name);
 
 }  // namespace skep::agent::packages

@@ -13,7 +13,7 @@ namespace {
 
 struct InstallRecord {
   std::vector<std::string> removable;
-  std::string retained;  // as lines
+  std::string retained;  // One name per line.
 };
 
 Result<InstallRecord> read_install_record(const EffectResult& result, Backend backend) {
@@ -30,8 +30,8 @@ Result<InstallRecord> read_install_record(const EffectResult& result, Backend ba
   return install_record;
 }
 
-/// Both refuse what another package needs, where apt and dnf would remove that one, too.  Never
-/// dpkg's own purge: with that docker.io empties /var/lib/docker.
+/// dpkg and rpm refuse to remove a package that another depends on, whereas apt and dnf would
+/// remove both. Never use `dpkg --purge`: it makes docker.io empty /var/lib/docker.
 std::vector<std::string> removal_command(Backend backend, const std::string& name, bool dry_run) {
   const bool apt = backend == Backend::Apt;
   std::vector<std::string> argv{apt ? "dpkg" : "rpm"};
@@ -48,10 +48,11 @@ Result<bool> is_removable(const EffectResult& dry_run) {
   const auto mentions = [&tool](std::string_view description) {
     return tool->err.find(description) != std::string::npos;
   };
-  // dpkg ends well over one that is not there, rpm does not.
+  // For a package that is not installed, dpkg succeeds with a warning and rpm fails.
   if (tool->status == 0) return !mentions("ignoring request");
-  // Of a kernel's modules rpm has one package for each kernel, and by their name it removes none.
-  if (mentions("dependenc") || mentions("is not installed") || mentions("specifies multiple")) return false;
+  // rpm keeps one modules package per kernel and refuses to remove them by their common name.
+  if (mentions("dependenc") || mentions("is not installed") || mentions("specifies multiple"))
+    return false;
   return tool_output(dry_run).error();
 }
 
@@ -77,7 +78,7 @@ std::vector<Effect> PurgeReconciler::follow_up_probes(std::span<const EffectResu
   const auto install_record = read_install_record(results[0], backend_);
   if (!install_record) return all;
   for (const std::string& name : install_record->removable) {
-    all.emplace_back(RunTool{.argv = removal_command(backend_, name, /*tries=*/true)});
+    all.emplace_back(RunTool{.argv = removal_command(backend_, name, /*dry_run=*/true)});
   }
   return all;
 }
@@ -96,24 +97,26 @@ Result<Decision> PurgeReconciler::decide(std::span<const EffectResult> results) 
   const auto dry_run = results.last(names.size());
   for (std::size_t at = 0; at < names.size(); ++at) {
     auto removable = is_removable(dry_run[at]);
-    if (!removable) return std::move(removable).error().within("whether " + names[at] + " may go");
+    if (!removable)
+      return std::move(removable).error().within("check whether " + names[at] + " can be removed");
     if (!*removable) continue;
-    return Change{.description = "remove the package " + names[at],
-                  .effect = RunTool{.argv = removal_command(backend_, names[at], /*tries=*/false),
+    return Change{.description = "remove package " + names[at],
+                  .effect = RunTool{.argv = removal_command(backend_, names[at], /*dry_run=*/false),
                                     .environment = {{"DEBIAN_FRONTEND", "noninteractive"}},
                                     .timeout = kInstallTimeout,
                                     .idle_timeout = kInstallIdleTimeout}};
   }
   auto drop_in = file_text(results[1]);
   if (!drop_in) return std::move(drop_in).error();
-  // It would keep an engine that somebody installs here later from starting.
+  // The drop-in would prevent a Docker that is installed later from starting.
   if (*drop_in) {
-    return Change{.description = "remove the drop-in of the engine's package",
+    return Change{.description = "remove the drop-in for docker.service",
                   .effect = RemoveFile{.path = kDropInPath}};
   }
-  // What is left of them is somebody else's from now on.
-  return Change{.description = "forget which packages came with Skep",
-                .effect = ReplaceFile{.path = kInstallRecordPath, .text = install_record->retained}};
+  // Packages that could not be removed are no longer Skep's responsibility.
+  return Change{
+      .description = "update the record of installed packages",
+      .effect = ReplaceFile{.path = kInstallRecordPath, .text = install_record->retained}};
 }
 
 Findings PurgeReconciler::findings(std::span<const EffectResult> results) const {

@@ -1,8 +1,8 @@
-// PurgeRoom: what `down` adds to the engine's room.  Once that has nothing left to take off,
-// packages update the initramfs again, also where their installation never came to its end; with
-// --purge those go that came with Skep.
+// The last step of `skep down`, wrapped around the Docker reconciler.
 //
-// What the disk is read with stays, since the disk does; so does what another package needs.
+// Once Docker is torn down, it resumes initramfs updates in case an installation never finished.
+// With --purge, it also removes the packages that Skep installed. Storage tools stay because the
+// volumes stay, and so do packages that others depend on.
 
 #pragma once
 
@@ -21,18 +21,20 @@ class PurgeReconciler : public Reconciler {
   std::string_view name() const override { return inner_->name(); }
   protocol::Stage stage() const override { return inner_->stage(); }
   std::vector<Effect> probes() const override;
-  /// Each package by itself: would the package system remove it, and nothing else with it?
+  /// Simulates the removal of each package, to learn whether it can be removed on its own.
   std::vector<Effect> follow_up_probes(std::span<const EffectResult> results) const override;
   Result<Decision> decide(std::span<const EffectResult> results) const override;
   std::vector<Effect> verification_probes() const override { return inner_->verification_probes(); }
-  Result<void> verify(std::span<const EffectResult> results) const override { return inner_->verify(results); }
+  Result<void> verify(std::span<const EffectResult> results) const override {
+    return inner_->verify(results);
+  }
   Findings findings(std::span<const EffectResult> results) const override;
 
  private:
-  std::unique_ptr<Reconciler> inner_;  // asks for no further looks
+  std::unique_ptr<Reconciler> inner_;  // Must have no follow-up probes.
   Backend backend_;
   bool purges_;
-  std::size_t own_probe_count_;  // looks, before the room's own
+  std::size_t own_probe_count_;  // These precede the probes of inner_.
 };
 
 }  // namespace skep::agent::packages

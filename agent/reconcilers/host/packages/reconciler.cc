@@ -21,7 +21,7 @@ PackagesReconciler::PackagesReconciler(const Context& context)
   const auto backend = detect_backend(context.host);
   supported_ = backend.has_value();
   desired_.backend = backend.value_or(Backend::Apt);
-  // `down` wants the engine back where somebody removed it, to take off what ran in it; no more.
+  // Teardown only reinstalls Docker if it is missing, in order to remove its containers.
   const bool down = context.spec.down;
   auto names = down ? std::vector<std::string>{"engine"} : required_packages(context);
   if (!down) add(names, context.spec.packages.install);
@@ -50,7 +50,8 @@ std::vector<Effect> PackagesReconciler::probes() const {
   return packages::probes(desired_.backend, names);
 }
 
-std::vector<Effect> PackagesReconciler::follow_up_probes(std::span<const EffectResult> results) const {
+std::vector<Effect> PackagesReconciler::follow_up_probes(
+    std::span<const EffectResult> results) const {
   if (!supported_ || desired_.docker_repository.empty()) return {};
   const auto facts = read(desired_.backend, results);
   if (!facts) return verification_probes();
@@ -60,12 +61,13 @@ std::vector<Effect> PackagesReconciler::follow_up_probes(std::span<const EffectR
 
 Result<Decision> PackagesReconciler::decide(std::span<const EffectResult> results) const {
   if (!supported_) {
-    return refusal(Reason::UnsupportedOs, "no way to install packages on \"" + system_ +
-                                              "\": Debian, Ubuntu and the EL family are known");
+    return refusal(Reason::UnsupportedOs,
+                   "cannot install packages on \"" + system_ +
+                       "\": only Debian, Ubuntu and Enterprise Linux are supported");
   }
   auto facts = read(desired_.backend, results);
   if (!facts) {
-    // All that it is for is there: a killed yum is no reason to leave a member down.
+    // If all programs exist, a corrupt rpm database is no reason to keep the member down.
     const auto programs = results.subspan(probes().size());
     if (!programs.empty() && verify(programs)) return Satisfied{};
     return std::move(facts).error();
@@ -87,7 +89,7 @@ Result<void> PackagesReconciler::verify(std::span<const EffectResult> results) c
   }
   for (const auto& program : programs_) {
     if (!present.contains(program)) {
-      return Error{Code::Corrupt, "its package is installed, but there is no " + program,
+      return Error{Code::Corrupt, program + " is missing although its package is installed",
                    Reason::ProgramMissing};
     }
   }

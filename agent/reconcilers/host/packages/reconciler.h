@@ -1,4 +1,4 @@
-// The room that installs what the host lacks, and holds the engine's packages.
+// Installs missing packages and holds the Docker packages at their version.
 
 #pragma once
 
@@ -20,13 +20,13 @@ class PackagesReconciler : public Reconciler {
   std::vector<Effect> follow_up_probes(std::span<const EffectResult> results) const override;
   Result<Decision> decide(std::span<const EffectResult> results) const override;
 
-  /// The programs themselves, not what the package system says of them.
+  /// Checks that the programs exist instead of trusting the package manager.
   std::vector<Effect> verification_probes() const override;
   Result<void> verify(std::span<const EffectResult> results) const override;
 
  private:
-  bool supported_ = false;  // the distribution
-  std::string system_;  // "debian 12"
+  bool supported_ = false;  // Whether the distribution is supported.
+  std::string system_;      // "debian 12"
   std::vector<std::string> programs_;
   Desired desired_;
 };

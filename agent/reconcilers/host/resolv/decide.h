@@ -1,5 +1,4 @@
-// What is missing until this host asks its own Consul first; and, on the way down, until it does
-// not.
+// Decides the next step in taking over /etc/resolv.conf, or in restoring it during teardown.
 
 #pragma once
 
@@ -12,13 +11,13 @@
 namespace skep::agent::resolv {
 
 struct Desired {
-  std::string address;  // of the node's own Consul
+  std::string address;  // Where the local Consul serves DNS.
   protocol::ResolvSpec resolv;
   bool down = false;
 };
 
-/// Own Consul first, then those that the host had (or `upstream`).  While Consul is not
-/// there yet the kernel refuses at once, and the resolver goes on to the next.
+/// Returns a resolv.conf with the local Consul first, then the spec's `upstream` or the original
+/// servers. While Consul is not running, queries are refused at once and go to the next server.
 std::string desired_text(const Facts& facts, const Desired& desired);
 
 Result<Decision> decide(const Facts& facts, const Desired& desired);

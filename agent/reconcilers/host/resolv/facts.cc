@@ -44,7 +44,8 @@ std::vector<Effect> follow_up_probes(std::span<const EffectResult> results) {
 
 Result<Facts> read(std::span<const EffectResult> results) {
   Facts facts;
-  for (const ProbeIndex index : {CurrentAt, OriginalAt, OriginalLinkAt, ResolvedAt, ManagerFileAt}) {
+  for (const ProbeIndex index :
+       {CurrentAt, OriginalAt, OriginalLinkAt, ResolvedAt, ManagerFileAt}) {
     auto text = file_text(results[index]);
     if (!text) return std::move(text).error();
     if (index == CurrentAt) facts.current = text->value_or("");
@@ -63,11 +64,11 @@ Result<Facts> read(std::span<const EffectResult> results) {
   if (!hooks) return std::move(hooks).error();
   facts.dhclient = hooks->names.has_value();
   facts.has_dhclient_hook = facts.dhclient && std::find(hooks->names->begin(), hooks->names->end(),
-                                                    "skep") != hooks->names->end();
+                                                        "skep") != hooks->names->end();
   if (results.size() > ManagerModeAt) {
     auto mode = as<ToolResult>(results[ManagerModeAt]);
     if (!mode) return std::move(mode).error().within("busctl");
-    // `s "none"`; a release without that property is taken for told.
+    // The output looks like `s "none"`. A release without this property counts as configured.
     const auto quote = mode->out.find('"');
     facts.manager_mode = mode->status != 0 || quote == std::string::npos
                              ? "none"

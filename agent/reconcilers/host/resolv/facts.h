@@ -1,4 +1,4 @@
-// Who answers this host's questions about names, and who else writes that file.
+// Observes /etc/resolv.conf, its backup and the other programs that write it.
 
 #pragma once
 
@@ -13,22 +13,22 @@
 
 namespace skep::agent::resolv {
 
-/// A resolv.conf(5), as far as it matters here.
+/// The relevant parts of a resolv.conf(5).
 struct Resolvers {
   std::vector<std::string> servers;
   std::vector<std::string> search;
 };
 
 struct Facts {
-  std::string current;                // resolv.conf; empty: none
-  std::optional<std::string> link;    // where it leads, if it is a link
-  std::optional<std::string> original;  // the text that ours replaced
+  std::string current;                  // The contents of resolv.conf. Empty if it is missing.
+  std::optional<std::string> link;      // Its target, if it is a symbolic link.
+  std::optional<std::string> original;  // The backup of the text that Skep replaced.
   std::optional<std::string> original_link;
-  std::string resolved;                     // systemd-resolved's own list of servers
-  bool network_manager = false;             // runs
-  std::optional<std::string> manager_file;  // our drop-in for it
+  std::string resolved;                     // systemd-resolved's list of upstream servers.
+  bool network_manager = false;             // NetworkManager is running.
+  std::optional<std::string> manager_file;  // Skep's NetworkManager drop-in.
   std::string manager_mode;                 // NetworkManager's DNS mode: "none", "default"
-  bool dhclient = false;                    // its hooks are here
+  bool dhclient = false;                    // dhclient's hook directory exists.
   bool has_dhclient_hook = false;
 };
 
@@ -40,12 +40,12 @@ struct Paths {
   const char* dhclient = "/etc/dhcp/dhclient-enter-hooks.d/skep";
 };
 
-/// First line of what we write.
+/// The first line of Skep's resolv.conf, by which the agent recognizes it.
 constexpr std::string_view kHeaderLine =
-    "# Written by Skep; the former text is kept in /var/lib/skep/undo.";
+    "# Written by Skep; the original is saved in /var/lib/skep/undo.";
 
 std::vector<Effect> probes();
-/// NetworkManager is asked for its mode only where it runs.
+/// Queries NetworkManager's DNS mode if it is running.
 std::vector<Effect> follow_up_probes(std::span<const EffectResult> results);
 Result<Facts> read(std::span<const EffectResult> results);
 Resolvers parse_resolvers(std::string_view text);

@@ -6,8 +6,8 @@ namespace skep::agent::resolv {
 
 ResolvReconciler::ResolvReconciler(const Context& context)
     : desired_{.address = context.spec.self().private_address,
-              .resolv = context.spec.resolv,
-              .down = context.spec.down} {}
+               .resolv = context.spec.resolv,
+               .down = context.spec.down} {}
 
 Result<Decision> ResolvReconciler::decide(std::span<const EffectResult> results) const {
   auto facts = read(results);
@@ -20,7 +20,8 @@ std::vector<Effect> ResolvReconciler::verification_probes() const {
 }
 
 Result<void> ResolvReconciler::verify(std::span<const EffectResult> results) const {
-  if (auto found = tool_output(results[0]); !found) return std::move(found).error().within("getent");
+  if (auto found = tool_output(results[0]); !found)
+    return std::move(found).error().within("getent");
   return {};
 }
 

@@ -1,4 +1,4 @@
-// The room that lets the host ask its own Consul first, and puts the former resolvers back.
+// Makes the host resolve names through the local Consul. Teardown restores the original resolvers.
 
 #pragma once
 
@@ -20,7 +20,7 @@ class ResolvReconciler : public Reconciler {
   }
   Result<Decision> decide(std::span<const EffectResult> results) const override;
 
-  /// The resolver itself must be able to use the file: it knows localhost at least.
+  /// Resolves localhost, to check that the resolver still works with the new file.
   std::vector<Effect> verification_probes() const override;
   Result<void> verify(std::span<const EffectResult> results) const override;
 

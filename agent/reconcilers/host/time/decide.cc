@@ -8,7 +8,7 @@
 namespace skep::agent::time {
 namespace {
 
-/// A clock further off than this makes certificates and leases doubtful.
+/// A larger offset makes certificates and leases unreliable.
 constexpr Duration kMaxClockOffset{1'000};
 
 }  // namespace
@@ -23,22 +23,23 @@ Result<Decision> decide(const Facts& facts) {
                     .restores_service = true};
     }
   }
-  // What stood comes back without a time server; health tells how far off the clock is.
+  // An existing node must come back even without a time server. Its health shows the offset.
   if (facts.joined_quorum) return Satisfied{};
   if (active == facts.services.end()) {
-    return refusal(Reason::NoTimeService, "nobody keeps this clock",
-                   {.cause = "certificates and leases need clocks that agree",
-                    .evidence = {"neither chrony nor systemd-timesyncd is installed"},
-                    .fix = {"install chrony, or systemd-timesyncd, from the host's own sources"}});
+    return refusal(
+        Reason::NoTimeService, "no time synchronization service is installed",
+        {.cause = "Certificates and leases require synchronized clocks.",
+         .evidence = {"neither chrony nor systemd-timesyncd is installed"},
+         .fix = {"Install chrony or systemd-timesyncd on the node, then run `skep up`."}});
   }
   if (!facts.offset) {
     return Wait{.reason = Reason::NoTimeSource,
-                .message = active->unit + ": no time server has answered yet"};
+                .message = "waiting for " + active->unit + " to reach a time server"};
   }
   if (Duration(std::abs(facts.offset->count())) > kMaxClockOffset) {
     return Wait{.reason = Reason::ClockAdjusting,
                 .message = "the clock is " + std::to_string(facts.offset->count()) + " ms off; " +
-                         active->unit + " is setting it"};
+                           active->unit + " is correcting it"};
   }
   return Satisfied{};
 }

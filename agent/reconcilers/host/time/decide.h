@@ -1,4 +1,4 @@
-// What is missing until this host's clock is kept and its offset known.
+// Decides whether the host's clock is synchronized well enough to continue.
 
 #pragma once
 
@@ -7,6 +7,8 @@
 
 namespace skep::agent::time {
 
+/// Starts an installed time service, then waits until the offset is at most one second. Refuses
+/// with Reason::NoTimeService if none is installed. Never blocks a node that has joined a quorum.
 Result<Decision> decide(const Facts& facts);
 
 }  // namespace skep::agent::time

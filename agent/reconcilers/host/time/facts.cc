@@ -21,7 +21,7 @@ std::optional<double> parse_double(const std::string& text) {
 }
 
 Duration rounded(double milliseconds) {
-  // A year; more says the same.
+  // Clamp to about a year, so that the conversion cannot overflow.
   constexpr double kMaxMilliseconds = 3.2e10;
   const double value = std::max(-kMaxMilliseconds, std::min(kMaxMilliseconds, milliseconds));
   return Duration(std::llround(value));
@@ -47,17 +47,17 @@ std::vector<Effect> follow_up_probes(std::span<const EffectResult> results) {
 }
 
 Result<std::optional<Duration>> parse_tracking(std::string_view csv) {
-  // chronyc(1): the fields stand in the order of the report; 5 is the system
-  // time's offset in seconds, the last the leap status.
+  // Field 5 is the offset of the system time in seconds, and the last field is the leap status.
+  // Source: chronyc(1).
   constexpr std::size_t kOffset = 4;
   constexpr std::size_t kFields = 14;
   const auto lines = split_lines(csv);
-  if (lines.empty()) return Error{Code::Corrupt, "chronyc says nothing"};
+  if (lines.empty()) return Error{Code::Corrupt, "chronyc printed no output"};
   const auto fields = split(lines.front(), ',');
-  if (fields.size() < kFields) return Error{Code::Corrupt, "not what chronyc prints"};
+  if (fields.size() < kFields) return Error{Code::Corrupt, "unexpected chronyc output"};
   if (fields[kFields - 1] == "Not synchronised") return std::optional<Duration>{};
   const auto offset = parse_double(fields[kOffset]);
-  if (!offset) return Error{Code::Corrupt, "chronyc: no offset"};
+  if (!offset) return Error{Code::Corrupt, "chronyc reported an invalid offset"};
   return std::optional<Duration>(rounded(*offset * 1000));
 }
 
@@ -113,8 +113,9 @@ Result<Facts> read(std::span<const EffectResult> results) {
   for (std::size_t i = 0; i < std::size(kUnits); ++i) {
     auto unit = as<UnitStatus>(results[i]);
     if (!unit) return std::move(unit).error();
-    facts.services.push_back(
-        {.unit = kUnits[i], .installed = unit->load == "loaded", .active = unit->active == "active"});
+    facts.services.push_back({.unit = kUnits[i],
+                              .installed = unit->load == "loaded",
+                              .active = unit->active == "active"});
   }
   facts.joined_quorum = has_joined_quorum(results[std::size(kUnits)]);
   if (results.size() == kProbeCount) return facts;

@@ -1,4 +1,4 @@
-// Who keeps this host's clock, and how far off it is.
+// Observes the host's time service and clock offset.
 
 #pragma once
 
@@ -20,24 +20,25 @@ struct Service {
 };
 
 struct Facts {
-  std::vector<Service> services;   // as in kUnits
-  std::optional<Duration> offset;  // of the running service; nothing: not known yet
-  bool joined_quorum = false;         // a quorum, before
+  std::vector<Service> services;   // Parallel to kUnits.
+  std::optional<Duration> offset;  // Nullopt until the running service has measured it.
+  bool joined_quorum = false;      // See has_joined_quorum().
 };
 
-/// In the order in which one is taken where several are installed.
+/// The supported time services, in order of preference.
 constexpr const char* kUnits[] = {"chrony.service", "chronyd.service", "systemd-timesyncd.service"};
 
 std::vector<Effect> probes();
-/// Asks only the service that runs.
+/// Asks the running service, if any, for the offset.
 std::vector<Effect> follow_up_probes(std::span<const EffectResult> results);
 Result<Facts> read(std::span<const EffectResult> results);
 
-/// `chronyc -c tracking`; nothing while it is not synchronised.
+/// Returns the offset from `chronyc -c tracking`, or nullopt if chrony is not synchronized. Fails
+/// with Code::Corrupt on malformed output.
 Result<std::optional<Duration>> parse_tracking(std::string_view csv);
-/// `timedatectl timesync-status`; nothing before the first answer of a server.
+/// Returns the offset from `timedatectl timesync-status`, or nullopt if no server has responded.
 std::optional<Duration> parse_timesync(std::string_view text);
-/// "+1.234ms", "-1min 3.2s", "870us", as systemd writes times.
+/// Parses a systemd time span such as "+1.234ms" or "-1min 3.2s". Returns nullopt if malformed.
 std::optional<Duration> parse_systemd_time(std::string_view text);
 
 }  // namespace skep::agent::time

@@ -7,15 +7,15 @@
 namespace skep::agent::time {
 namespace {
 
-/// systemd-detect-virt(1), its kinds of container.
+/// The container types of systemd-detect-virt(1).
 constexpr std::array<std::string_view, 8> kContainers{
     "systemd-nspawn", "lxc", "lxc-libvirt", "docker", "podman", "openvz", "rkt", "container-other"};
 
 }  // namespace
 
 TimeReconciler::TimeReconciler(const Context& context)
-    : in_container_(std::find(kContainers.begin(), kContainers.end(), context.host.virtualization) !=
-                   kContainers.end()) {}
+    : in_container_(std::find(kContainers.begin(), kContainers.end(),
+                              context.host.virtualization) != kContainers.end()) {}
 
 std::vector<Effect> TimeReconciler::probes() const {
   return in_container_ ? std::vector<Effect>{} : time::probes();

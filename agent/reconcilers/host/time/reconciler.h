@@ -1,4 +1,4 @@
-// The room that sees to it that somebody keeps the clock.
+// Ensures that a time service is running and the clock is synchronized.
 
 #pragma once
 
@@ -14,14 +14,14 @@ class TimeReconciler : public Reconciler {
 
   std::string_view name() const override { return protocol::reconciler::kTime; }
   protocol::Stage stage() const override { return protocol::Stage::Prepared; }
-  /// None in a container: its clock is its host's and cannot be set.
+  /// Returns none in a container, which uses its host's clock and cannot set it.
   std::vector<Effect> probes() const override;
   std::vector<Effect> follow_up_probes(std::span<const EffectResult> results) const override;
   Result<Decision> decide(std::span<const EffectResult> results) const override;
 
-  /// None: the time service was asked about servers outside this host.
+  /// No verification is needed: the offset is already measured against external servers.
   std::vector<Effect> verification_probes() const override { return {}; }
-  Result<void> verify(std::span<const EffectResult> /*seen*/) const override { return {}; }
+  Result<void> verify(std::span<const EffectResult> /*results*/) const override { return {}; }
 
   Findings findings(std::span<const EffectResult> results) const override;
 

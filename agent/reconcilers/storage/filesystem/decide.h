@@ -1,4 +1,4 @@
-// Which file system is missing, and whether it is safe to make it.
+// Decides which file system to create next, and whether that is safe.
 
 #pragma once
 
@@ -8,7 +8,8 @@
 
 namespace skep::agent::filesystem {
 
-/// Code::Refused when a device holds anything that is not ours.
+/// Refuses if a device is in use, holds foreign data, or has lost the file system that Skep
+/// created.
 Result<Decision> decide(const Facts& facts, const ClusterId& cluster);
 
 }  // namespace skep::agent::filesystem

@@ -13,7 +13,7 @@ Result<Facts> read_claimed_volumes(std::span<const EffectResult> results) {
   auto claim = claim_from_result(results[kClaim]);
   if (!claim) return std::move(claim).error();
   auto disks = as<DiskListing>(results[kDisks]);
-  if (!disks) return std::move(disks).error().within("look at the disks");
+  if (!disks) return std::move(disks).error().within("list the disks");
   Facts facts;
   facts.claim = std::move(*claim);
   if (!facts.claim) return facts;
@@ -42,7 +42,7 @@ Result<Facts> read(std::span<const EffectResult> results) {
   if (!facts) return facts;
   for (const EffectResult& result : results.subspan(kFirstFollowUp)) {
     auto probed = as<DiskProbeResult>(result);
-    if (!probed) return std::move(probed).error().within("look at the volume");
+    if (!probed) return std::move(probed).error().within("probe the volume");
     facts->probed.push_back(std::move(*probed));
   }
   return facts;

@@ -1,4 +1,4 @@
-// What stands on the devices that are to carry our file systems.
+// Observes the devices on which the file systems are to be created.
 
 #pragma once
 
@@ -14,8 +14,8 @@ namespace skep::agent::filesystem {
 
 struct Facts {
   std::optional<Claim> claim;
-  std::vector<PlannedVolume> volumes;  // none: the disk is not there
-  std::vector<DiskProbeResult> probed;      // one for each volume
+  std::vector<PlannedVolume> volumes;   // Empty if the claimed disk is missing.
+  std::vector<DiskProbeResult> probed;  // Parallel to `volumes`.
 };
 
 std::vector<Effect> probes();

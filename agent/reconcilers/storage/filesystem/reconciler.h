@@ -1,4 +1,4 @@
-// The room that makes the file systems: one a volume, or one on the whole disk in layout plain.
+// Creates a file system on each logical volume, or on the whole disk in layout `plain`.
 
 #pragma once
 
@@ -20,9 +20,9 @@ class FilesystemReconciler : public Reconciler {
   }
   Result<Decision> decide(std::span<const EffectResult> results) const override;
 
-  /// None: mkfs writes, but libblkid was looked at.
+  /// No verification is needed: decide() reads the result of mkfs through libblkid.
   std::vector<Effect> verification_probes() const override { return {}; }
-  Result<void> verify(std::span<const EffectResult> /*seen*/) const override { return {}; }
+  Result<void> verify(std::span<const EffectResult> /*results*/) const override { return {}; }
 
  private:
   ClusterId cluster_;

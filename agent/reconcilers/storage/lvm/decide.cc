@@ -28,7 +28,7 @@ bool is_empty(const DiskProbeResult& probed) {
   return probed.disk.signatures.empty() && !probed.first_nonzero && !probed.disk.in_use;
 }
 
-/// After our own `begun`: no signature yet, or LVM's own.
+/// An interrupted pvcreate leaves either no signature or LVM's own.
 bool is_half_created(const Disk& disk) {
   return !disk.in_use &&
          std::all_of(disk.signatures.begin(), disk.signatures.end(),
@@ -39,23 +39,24 @@ Result<Decision> make_physical(const Facts& facts, const Claim& claim) {
   const Disk& disk = facts.partition.disk;
   const Progress progress = claim.step(kPhysicalStep);
   const auto refused = [&](Reason reason, const std::string& problem) {
-    return refusal(reason, facts.device + problem,
-                   {.cause = "somebody wrote to it. Nothing was written over it.",
-                    .evidence = {describe(disk)},
-                    .fix = start_over_hints(claim.node, "")});
+    return refusal(
+        reason, facts.device + problem,
+        {.cause = "Another program has written to the partition. Skep has not overwritten it.",
+         .evidence = {describe(disk)},
+         .fix = start_over_hints(claim.node, "")});
   };
   if (progress == Progress::Done)
-    return refused(Reason::PhysicalVolumeLost, " is no physical volume any more");
+    return refused(Reason::PhysicalVolumeLost, " is no longer an LVM physical volume");
   const bool started = progress == Progress::Started;
-  const bool writable =
-      is_empty(facts.partition) || (started && is_half_created(disk)) || (claim.approved && !disk.in_use);
+  const bool writable = is_empty(facts.partition) || (started && is_half_created(disk)) ||
+                        (claim.approved && !disk.in_use);
   if (!writable) return refused(Reason::DeviceNotEmpty, " is not empty");
   if (!started) return record_step(claim, kPhysicalStep, Progress::Started);
   if (claim.approved && !is_half_created(disk)) {
-    return run("wipe the signatures of " + facts.device + ", which was given",
+    return run("wipe the signatures of " + facts.device + " (approved by the operator)",
                {"wipefs", "--all", facts.device});
   }
-  const std::string what = "make " + facts.device + " a physical volume";
+  const std::string what = "create physical volume " + facts.device;
   if (is_empty(facts.partition)) return run(what, {"pvcreate", facts.device});
   return run(what, {"pvcreate", "--yes", "--force", facts.device});
 }
@@ -68,7 +69,8 @@ bool has_volume(const Facts& facts, const char* name) {
 
 Change make_volume(const Claim& claim, const char* name, std::vector<std::string> size) {
   std::vector<std::string> argv{"lvcreate"};
-  // What a given disk held may show through: without a terminal LVM would ask and take no for it.
+  // An approved disk can have old signatures inside the new volume. LVM would ask whether to wipe
+  // them, and assume "no" without a terminal.
   if (claim.approved) argv.insert(argv.end(), {"--yes", "--wipesignatures", "y"});
   argv.insert(argv.end(), {"--name", name});
   std::move(size.begin(), size.end(), std::back_inserter(argv));
@@ -76,7 +78,7 @@ Change make_volume(const Claim& claim, const char* name, std::vector<std::string
   return run("create volume " + std::string(name), std::move(argv));
 }
 
-/// The one with a size of its own first; the other takes what its rule leaves.
+/// Creates a volume with a fixed size first, so that the other can take the remaining space.
 Decision make_volumes(const Facts& facts, const protocol::DiskSpec& disk) {
   const auto sized = [](Bytes bytes) {
     return std::vector<std::string>{"--size", std::to_string(bytes.count) + "b"};
@@ -103,10 +105,10 @@ bool all_active(const Facts& facts) {
   });
 }
 
-/// Of a group that has our name; its data stays.
+/// Returns the fix for a foreign volume group that has the name that Skep needs.
 Explanation rename_hint(const NodeId& node) {
   const std::string name = kVolumeGroup;
-  return {.fix = {"call that one otherwise, its data stays:  skep ssh " + node.value +
+  return {.fix = {"Rename that group, which keeps its data: skep ssh " + node.value +
                   " -- vgrename " + name + " " + name + "-old"}};
 }
 
@@ -114,8 +116,9 @@ bool has_tag(const VolumeGroup& group, const std::string& tag) {
   return std::find(group.tags.begin(), group.tags.end(), tag) != group.tags.end();
 }
 
-/// The claimed partition is in the group of that name.
-Result<void> check_group_owner(const Facts& facts, const std::string& name, const std::string& tag) {
+/// Refuses unless the group `name`, which contains the claimed partition, has our name and tag.
+Result<void> check_group_owner(const Facts& facts, const std::string& name,
+                               const std::string& tag) {
   const std::string& node = facts.claim->node.value;
   const auto* group = find(facts.groups, [&](const VolumeGroup& vg) { return vg.name == name; });
   const bool named = name == kVolumeGroup;
@@ -123,34 +126,36 @@ Result<void> check_group_owner(const Facts& facts, const std::string& name, cons
   if (named && (tagged || group == nullptr)) return {};
   if (tagged) {
     return refusal(Reason::VolumeGroupRenamed,
-                   "this cluster's volume group is called " + name + ", not " + kVolumeGroup,
-                   {.cause = "somebody renamed it; its data is there.",
-                    .fix = {"call it so again:  skep ssh " + node + " -- vgrename " + name + " " +
+                   "this cluster's volume group is named " + name + ", not " + kVolumeGroup,
+                   {.cause = "The volume group was renamed. Its data is intact.",
+                    .fix = {"Rename it back: skep ssh " + node + " -- vgrename " + name + " " +
                             kVolumeGroup}});
   }
-  // Under another name it would stand in the way as before.
+  // Do not suggest a rename: the group would still occupy the claimed partition.
   return refusal(
       Reason::ForeignVolumeGroup,
       facts.device + " belongs to volume group " + name +
-          (named ? ", which is not of this cluster (tags: " + describe_tags(group->tags) + ")" : ""),
-      {.cause = "this may be somebody's data. Nothing was written over it.",
+          (named ? ", which is not owned by this cluster (tags: " + describe_tags(group->tags) + ")"
+                 : ""),
+      {.cause =
+           "The volume group may contain data that is still needed. Skep has not overwritten it.",
        .fix = start_over_hints(facts.claim->node, name)});
 }
 
-Result<void> check_ownership(const Facts& facts, const VolumeGroup* group, const PhysicalVolume* physical,
-                  const std::string& tag) {
+Result<void> check_ownership(const Facts& facts, const VolumeGroup* group,
+                             const PhysicalVolume* physical, const std::string& tag) {
   const NodeId& node = facts.claim->node;
-  if (physical != nullptr && !physical->group.empty()) return check_group_owner(facts, physical->group, tag);
+  if (physical != nullptr && !physical->group.empty())
+    return check_group_owner(facts, physical->group, tag);
   if (group == nullptr) return {};
   if (!has_tag(*group, tag)) {
     return refusal(Reason::VolumeGroupNameConflict,
                    "volume group " + group->name +
-                       " is not of this cluster (tags: " + describe_tags(group->tags) + ")",
+                       " is not owned by this cluster (tags: " + describe_tags(group->tags) + ")",
                    rename_hint(node));
   }
   return refusal(Reason::VolumeGroupNameConflict,
-                 "volume group " + group->name + " does not stand on " + facts.device,
-                 rename_hint(node));
+                 "volume group " + group->name + " is not on " + facts.device, rename_hint(node));
 }
 
 }  // namespace
@@ -160,7 +165,7 @@ Result<Decision> decide(const Facts& facts, const Desired& desired) {
     return Error{Code::Unavailable, "no disk is claimed yet", Reason::DiskNotClaimed};
   if (facts.claim->layout == protocol::Layout::Plain) return Satisfied{};
   if (facts.device.empty())
-    return Error{Code::Unavailable, "the claimed disk is not there", Reason::ClaimedDiskMissing};
+    return Error{Code::Unavailable, "the claimed disk is missing", Reason::ClaimedDiskMissing};
 
   const auto* physical =
       find(facts.physical, [&](const PhysicalVolume& pv) { return pv.device == facts.device; });

@@ -1,4 +1,4 @@
-// What is missing between the claimed partition and the two volumes on it.
+// Decides the next step in creating the volume group and its two logical volumes.
 
 #pragma once
 
@@ -12,10 +12,11 @@ namespace skep::agent::lvm {
 
 struct Desired {
   protocol::DiskSpec disk;
-  std::string tag;  // "skep.cluster=<id>": the group is ours only if it carries this
+  std::string tag;  // "skep.cluster=<id>". Only a group with this tag belongs to the cluster.
 };
 
-/// Code::Refused when the partition or the group's name belongs to somebody else.
+/// Refuses if the partition holds foreign data, another group has the name, or the cluster's group
+/// was renamed or lost.
 Result<Decision> decide(const Facts& facts, const Desired& desired);
 
 }  // namespace skep::agent::lvm

@@ -17,7 +17,7 @@ Effect report(const char* tool, const char* columns) {
   return RunTool{.argv = {tool, "--reportformat", "json", "--options", columns}};
 }
 
-/// The rows of one report: {"report": [{"<kind>": [row, ...]}]}.
+/// Calls `read` for each row of a report: {"report": [{"<kind>": [row, ...]}]}.
 Result<void> read_rows(const EffectResult& result, const char* kind,
                        const std::function<void(const Json&)>& read) {
   auto out = tool_output(result);
@@ -30,12 +30,13 @@ Result<void> read_rows(const EffectResult& result, const char* kind,
   return {};
 }
 
-/// The claim, and its disk's node at this moment ("" where it is not there).
-Result<std::pair<std::optional<Claim>, std::string>> read_claimed_partition(std::span<const EffectResult> results) {
+/// Returns the claim and its partition's device node, which is empty if the disk is missing.
+Result<std::pair<std::optional<Claim>, std::string>> read_claimed_partition(
+    std::span<const EffectResult> results) {
   auto claim = claim_from_result(results[kClaim]);
   if (!claim) return std::move(claim).error();
   auto disks = as<DiskListing>(results[kDisks]);
-  if (!disks) return std::move(disks).error().within("look at the disks");
+  if (!disks) return std::move(disks).error().within("list the disks");
   const Disk* disk = *claim ? claimed_disk(**claim, disks->disks) : nullptr;
   return std::pair(*claim, disk == nullptr ? "" : first_partition(disk->device));
 }

@@ -1,4 +1,4 @@
-// What LVM says of itself, and how it is asked.  lvmreport(7), --reportformat json.
+// Observes LVM through its JSON reports. Source: lvmreport(7).
 
 #pragma once
 
@@ -15,7 +15,7 @@ namespace skep::agent::lvm {
 
 struct PhysicalVolume {
   std::string device;  // "/dev/vdb1"
-  std::string group;   // empty: in no group
+  std::string group;   // Empty if it is in no group.
 };
 
 struct VolumeGroup {
@@ -26,23 +26,23 @@ struct VolumeGroup {
 struct LogicalVolume {
   std::string group;
   std::string name;
-  bool active = false;  // the kernel has it
+  bool active = false;  // The kernel has a device for it.
 };
 
 struct Facts {
   std::optional<Claim> claim;
-  std::string device;  // the claimed partition, "/dev/vdb1"; empty: the disk is not there
+  std::string device;  // The claimed partition, such as "/dev/vdb1". Empty if the disk is missing.
   std::vector<PhysicalVolume> physical;
   std::vector<VolumeGroup> groups;
   std::vector<LogicalVolume> logical;
-  DiskProbeResult partition;  // what stands on `device`
+  DiskProbeResult partition;  // The contents of `device`.
 };
 
 std::vector<Effect> probes();
-/// None in layout plain: LVM may not be installed there.
+/// Returns none in layout `plain`, where LVM may not be installed.
 std::vector<Effect> follow_up_probes(std::span<const EffectResult> results);
 
-/// Code::Corrupt when an answer is not the report that was asked for.
+/// Fails with Code::Corrupt if the claim or a report is malformed.
 Result<Facts> read(std::span<const EffectResult> results);
 
 }  // namespace skep::agent::lvm

@@ -28,8 +28,8 @@ Result<void> LvmReconciler::verify(std::span<const EffectResult> results) const 
   if (*claim && (*claim)->layout == protocol::Layout::Plain) return {};
   for (const EffectResult& result : results.subspan(1)) {
     const auto type = tool_output(result);
-    if (!type) return Error(type.error()).within("the kernel shows no such volume");
-    if (*type != "lvm\n") return Error{Code::Corrupt, "the kernel shows no logical volume"};
+    if (!type) return Error(type.error()).within("cannot find the volume's block device");
+    if (*type != "lvm\n") return Error{Code::Corrupt, "the block device is not a logical volume"};
   }
   return {};
 }

@@ -1,4 +1,4 @@
-// The room that turns the claimed partition into two logical volumes, docker and mysql.
+// Creates the logical volumes `docker` and `mysql` on the claimed partition.
 
 #pragma once
 
@@ -20,7 +20,7 @@ class LvmReconciler : public Reconciler {
   }
   Result<Decision> decide(std::span<const EffectResult> results) const override;
 
-  /// The kernel's word, not LVM's: block devices of type lvm stand at both paths.
+  /// Asks the kernel, not LVM, whether both paths are block devices of type lvm.
   std::vector<Effect> verification_probes() const override;
   Result<void> verify(std::span<const EffectResult> results) const override;
 

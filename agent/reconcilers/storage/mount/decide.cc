@@ -10,7 +10,7 @@ namespace {
 
 constexpr const char* kFstab = "/etc/fstab";
 constexpr const char* kMountOptions = "noatime";
-/// A missing disk must not keep the machine from starting: the agent tells of it.
+/// A missing disk must not prevent the machine from booting, so that the agent can report it.
 constexpr const char* kBootOptions = ",nofail,x-systemd.device-timeout=30s";
 
 std::string fstab_line(const PlannedVolume& volume, const std::string& target,
@@ -37,26 +37,26 @@ std::vector<MountPoint> lvm_mount_points(const Facts& facts, const Paths& paths)
   return out;
 }
 
-/// The whole file system first, then its two parts: btrfs subvolumes, or folders bound.
+/// Returns the whole file system first, then its two btrfs subvolumes or bind mounts.
 std::vector<MountPoint> plain_mount_points(const Facts& facts, const Paths& paths) {
   const auto volume = planned_volumes(*facts.claim, facts.device).front();
   const bool btrfs = volume.type == "btrfs";
   const std::string whole_options = btrfs ? "noatime,subvolid=5" : kMountOptions;
   std::vector<MountPoint> out{{.name = volume.step,
-                          .device = volume.device,
-                          .target = kWholeDiskPath,
-                          .type = volume.type,
-                          .uuid = volume.uuid,
-                          .root = "/",
-                          .options = whole_options,
-                          .fstab = fstab_line(volume, kWholeDiskPath, whole_options),
-                          .contents = &facts.whole_disk}};
+                               .device = volume.device,
+                               .target = kWholeDiskPath,
+                               .type = volume.type,
+                               .uuid = volume.uuid,
+                               .root = "/",
+                               .options = whole_options,
+                               .fstab = fstab_line(volume, kWholeDiskPath, whole_options),
+                               .contents = &facts.whole_disk}};
   for (const std::string name : {"docker", "mysql"}) {
     const bool docker = name == "docker";
     MountPoint point{.name = name,
-                .target = docker ? paths.docker : paths.mysql,
-                .uuid = volume.uuid,
-                .root = "/" + name};
+                     .target = docker ? paths.docker : paths.mysql,
+                     .uuid = volume.uuid,
+                     .root = "/" + name};
     point.contents = docker ? &facts.docker : &facts.mysql;
     if (btrfs) {
       point.device = volume.device;
@@ -64,8 +64,8 @@ std::vector<MountPoint> plain_mount_points(const Facts& facts, const Paths& path
       point.options = "noatime,subvol=" + name;
       point.fstab = fstab_line(volume, point.target, point.options);
     } else {
-      // No line for a bind: where systemd ignores the disk's own line, it would
-      // bind the bare folder.
+      // Bind mounts get no fstab line. In a container, systemd ignores the disk's line and would
+      // bind the empty directory underneath.
       point.device = std::string(kWholeDiskPath) + "/" + name;
       point.type = "none";
       point.options = "bind";
@@ -87,8 +87,8 @@ bool is_ours(const Mounted& mounted, const MountPoint& point, const Facts& facts
   if (mounted.type != point.type) return false;
   if (!mounted.uuid.empty()) return mounted.uuid == point.uuid;
   if (mounted.source == point.device || mounted.source == mapper_name(point.device)) return true;
-  // btrfs names the node under which it was last scanned: in a container the
-  // host's, which does not stand in /dev here.
+  // btrfs reports the device node under which it was last scanned. In a container, that is the
+  // host's node, which does not exist in our /dev.
   constexpr std::string_view kDev = "/dev/";
   return point.type == "btrfs" && mounted.source.starts_with(kDev) &&
          !facts.nodes.contains(mounted.source.substr(kDev.size()));
@@ -101,22 +101,25 @@ const Mounted* mounted_at(const Facts& facts, const std::string& target) {
 }
 
 std::string unmount_command(const Facts& facts, const std::string& target) {
-  return "  skep ssh " + facts.claim->node.value + " -- umount " + target + "   (its data stays)";
+  return "skep ssh " + facts.claim->node.value + " -- umount " + target;
 }
 
-Result<std::optional<Change>> next_fstab(const Facts& facts, const std::vector<MountPoint>& desired) {
+Result<std::optional<Change>> next_fstab(const Facts& facts,
+                                         const std::vector<MountPoint>& desired) {
   const std::string others = without_block(facts.fstab);
   for (const std::string& line : split_lines(others)) {
     const auto fields = split_fields(line);
     if (fields.size() < 2 || fields[0].starts_with('#')) continue;
-    const auto clash = std::find_if(desired.begin(), desired.end(),
-                                    [&](const MountPoint& point) { return point.target == fields[1]; });
+    const auto clash = std::find_if(desired.begin(), desired.end(), [&](const MountPoint& point) {
+      return point.target == fields[1];
+    });
     if (clash != desired.end()) {
       return refusal(
           Reason::FstabConflict, std::string(kFstab) + " mounts something else on " + clash->target,
-          {.cause = "somebody keeps data there. Nothing was mounted.",
+          {.cause = "Another file system is configured for this path. Nothing was mounted.",
            .evidence = {line},
-           .fix = {"take that line out of /etc/fstab, then" + unmount_command(facts, clash->target)}});
+           .fix = {"Remove that line from /etc/fstab, then unmount it (its data is kept): " +
+                   unmount_command(facts, clash->target)}});
     }
   }
   std::vector<std::string> lines;
@@ -125,7 +128,7 @@ Result<std::optional<Change>> next_fstab(const Facts& facts, const std::vector<M
   }
   std::string text = with_block(facts.fstab, lines);
   if (text == facts.fstab) return std::optional<Change>{};
-  return Change{.description = "write the volumes into fstab",
+  return Change{.description = "add the volumes to /etc/fstab",
                 .effect = ReplaceFile{.path = kFstab, .text = std::move(text)}};
 }
 
@@ -133,7 +136,7 @@ bool is_empty(const Names& directory) {
   return !directory || directory->empty();
 }
 
-/// A part of the whole disk: made once it is mounted.
+/// In layout `plain`, creates a missing subvolume or directory on the mounted disk.
 std::optional<Change> next_subvolume(const Facts& facts, const MountPoint& point) {
   if (facts.claim->layout != protocol::Layout::Plain || point.name == "disk") return std::nullopt;
   const Names& present = facts.whole_disk;
@@ -142,45 +145,48 @@ std::optional<Change> next_subvolume(const Facts& facts, const MountPoint& point
   }
   const std::string path = std::string(kWholeDiskPath) + "/" + point.name;
   if (point.type == "btrfs") {
-    return Change{.description = "make subvolume " + point.name,
+    return Change{.description = "create subvolume " + point.name,
                   .effect = RunTool{.argv = {"btrfs", "subvolume", "create", path}}};
   }
-  return Change{.description = "make folder " + path, .effect = MakeDirectory{.path = path}};
+  return Change{.description = "create directory " + path, .effect = MakeDirectory{.path = path}};
 }
 
-/// Asked before fstab names the place, which the next boot would mount.
+/// Must run before the mount point is added to fstab, because the next boot would mount it.
 Result<void> check_hides_no_data(const Facts& facts, const MountPoint& point) {
   if (mounted_at(facts, point.target) != nullptr) return {};
-  // What an engine wrote there while the volume was not mounted may be hidden: an engine's folder
-  // can be made anew.  Anything else is somebody's data.
+  // Files that our own Docker wrote while its volume was unmounted can be recreated, so they may be
+  // hidden. Any other files may be valuable.
   const bool docker = point.name == "docker";
   if (docker && facts.claim->step(kMountStep) == Progress::Done) return {};
   if (is_empty(*point.contents)) {
     if (!docker || !facts.docker_running) return {};
-    return refusal(Reason::ForeignDockerRunning,
-                   "an engine runs here that keeps its data elsewhere than in " + point.target,
-                   {.cause = "it would be stopped, and what runs in it. Nothing was mounted.",
-                    .fix = {"if it may end:  skep ssh " + facts.claim->node.value +
-                            " -- systemctl disable --now docker.socket docker.service"}});
+    return refusal(
+        Reason::ForeignDockerRunning,
+        "Docker is already running with a data directory other than " + point.target,
+        {.cause = "Skep would have to stop that daemon and its containers. Nothing was mounted.",
+         .fix = {"If it is no longer needed, stop it: skep ssh " + facts.claim->node.value +
+                 " -- systemctl disable --now docker.socket docker.service"}});
   }
-  const std::string stop_docker = docker ? "stop the engine that wrote it, and " : "";
-  return refusal(Reason::MountPointNotEmpty,
-                 point.target + " holds " + std::to_string((*point.contents)->size()) +
-                     " entries and nothing is mounted there",
-                 {.cause = "mounting would hide somebody's data. Nothing was mounted.",
-                  .fix = {stop_docker + "move what is in it elsewhere"}});
+  const std::string stop_docker = docker ? "Stop Docker. " : "";
+  return refusal(
+      Reason::MountPointNotEmpty,
+      point.target + " is not empty (" + std::to_string((*point.contents)->size()) + " entries)",
+      {.cause = "Mounting the volume would hide the existing files. Nothing was mounted.",
+       .fix = {stop_docker + "Move the files elsewhere, then run `skep up`."}});
 }
 
-/// For what was mounted once and is no more.  Seen with a torn superblock: after `btrfs rescue
-/// super-recover` it mounted, without what was synced since btrfs's last commit.
+/// Explains why a volume that used to mount no longer does. The agent attempts no repair: with a
+/// torn superblock, `btrfs rescue super-recover` was seen to lose data synced since the last
+/// commit.
 Explanation explain_mount_failure(const Facts& facts) {
   if (facts.claim->step(kMountStep) != Progress::Done) return {};
   const std::string& node = facts.claim->node.value;
   return {.cause =
-              "its file system may be damaged. Skep repairs none: a repair can lose the last rows.",
-          .fix = {"the kernel says why:  skep ssh " + node + " -- dmesg",
-                  "if it is damaged and others serve:  skep replace " + node,
-                  "if no other has its rows, copy the disk before any repair"}};
+              "The file system may be damaged. Skep does not repair it, because a repair can lose "
+              "recent transactions.",
+          .fix = {"Check the kernel log: skep ssh " + node + " -- dmesg",
+                  "If it is damaged and other members are serving: skep replace " + node,
+                  "If no other member has the data, copy the disk before any repair."}};
 }
 
 Result<std::optional<Change>> next_mount(const Facts& facts, const MountPoint& point) {
@@ -189,16 +195,17 @@ Result<std::optional<Change>> next_mount(const Facts& facts, const MountPoint& p
     return refusal(Reason::MountPointInUse,
                    point.target + " is mounted from " + mounted->source + " (" + mounted->type +
                        " " + mounted->root + "), not from " + point.device,
-                   {.fix = {"if nobody needs that there:" + unmount_command(facts, point.target)}});
+                   {.fix = {"If that mount is not needed, unmount it (its data is kept): " +
+                            unmount_command(facts, point.target)}});
   }
   if (auto part = next_subvolume(facts, point)) return part;
   if (point.name == "docker" && facts.docker_running) {
-    return Change{.description = "stop the engine, which runs beside its volume",
+    return Change{.description = "stop Docker, which is running without its volume",
                   .effect = ChangeUnit{.verb = UnitVerb::Stop, .unit = "docker.service"},
                   .disruptive = true};
   }
   if (!*point.contents) {
-    return Change{.description = "make folder " + point.target,
+    return Change{.description = "create directory " + point.target,
                   .effect = MakeDirectory{.path = point.target}};
   }
   RunTool tool{.argv = {"mount", "--types", point.type, "--options", point.options, point.device,
@@ -216,9 +223,10 @@ Decision next_directory(const Facts& facts, const Paths& paths) {
   };
   const auto make = [&](const char* name, std::uint32_t mode) {
     const std::string path = paths.mysql + "/" + name;
-    return Change{.description = "make folder " + path, .effect = MakeDirectory{.path = path, .mode = mode}};
+    return Change{.description = "create directory " + path,
+                  .effect = MakeDirectory{.path = path, .mode = mode}};
   };
-  // The container's start program gives the data directory to its user.
+  // The container's start program changes the owner of the data directory.
   if (missing("data")) return make("data", 0750);
   if (missing("control")) return make("control", 0700);
   return Satisfied{};
@@ -235,10 +243,11 @@ Result<Decision> decide(const Facts& facts, const Paths& paths) {
   if (!facts.claim)
     return Error{Code::Unavailable, "no disk is claimed yet", Reason::DiskNotClaimed};
   if (facts.device.empty())
-    return Error{Code::Unavailable, "the claimed disk is not there", Reason::ClaimedDiskMissing};
+    return Error{Code::Unavailable, "the claimed disk is missing", Reason::ClaimedDiskMissing};
   const auto desired = mount_points(facts, paths);
   for (const MountPoint& point : desired) {
-    if (auto checked = check_hides_no_data(facts, point); !checked) return std::move(checked).error();
+    if (auto checked = check_hides_no_data(facts, point); !checked)
+      return std::move(checked).error();
   }
   auto fstab = next_fstab(facts, desired);
   if (!fstab) return std::move(fstab).error();

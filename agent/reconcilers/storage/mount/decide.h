@@ -1,4 +1,4 @@
-// What is missing until both volumes are mounted, now and after the next start.
+// Decides the next step in mounting both volumes and adding them to /etc/fstab.
 
 #pragma once
 
@@ -10,23 +10,24 @@
 
 namespace skep::agent::mount {
 
-/// One thing that must be mounted.
+/// A mount that must exist.
 struct MountPoint {
   std::string name;    // "docker", "mysql", "disk"
-  std::string device;  // as `mount` is given it
+  std::string device;  // The source argument of mount(8).
   std::string target;
-  std::string type;               // "btrfs", "xfs"; "none": a bind
-  std::string uuid;               // of its file system
-  std::string root;               // as mountinfo shows it: "/", "/docker"
-  std::string options;            // of the live mount
-  std::string fstab;              // the line; empty: only the agent mounts it
-  const Names* contents = nullptr;  // what stands at the target
+  std::string type;                 // "btrfs", "xfs", or "none" for a bind mount.
+  std::string uuid;                 // The file system's UUID.
+  std::string root;                 // As in mountinfo, such as "/" or "/docker".
+  std::string options;              // The options for mount(8).
+  std::string fstab;                // The fstab line. Empty if only the agent mounts it.
+  const Names* contents = nullptr;  // The entries of `target`. Points into Facts.
 };
 
-/// In the order in which they are mounted.
+/// Returns the mounts in the order in which they are made. Requires `facts.claim`.
 std::vector<MountPoint> mount_points(const Facts& facts, const Paths& paths);
 
-/// Code::Refused: something else is mounted there, or data would be hidden.
+/// Refuses if another mount or fstab line uses a mount point, if mounting would hide files, or if a
+/// Docker daemon that predates Skep is running.
 Result<Decision> decide(const Facts& facts, const Paths& paths);
 
 }  // namespace skep::agent::mount

@@ -19,8 +19,8 @@ enum ProbeIndex : std::size_t {
   UuidsAt
 };
 
-/// Names of device nodes differ from boot to boot ("/dev/dm-0"); what carries them does not.  Where
-/// nobody can tell (a machine in a container has no such nodes) names must do.
+/// Device names such as /dev/dm-0 change between boots, but UUIDs do not. If findmnt cannot
+/// determine a UUID, as in a container, decide() falls back to the name.
 void read_uuids(const EffectResult& result, std::vector<Mounted>& mounted) {
   const auto listed = tool_output(result);
   if (!listed) return;
@@ -60,7 +60,7 @@ Result<Facts> read(std::span<const EffectResult> results) {
   if (!claim) return std::move(claim).error();
   facts.claim = std::move(*claim);
   auto disks = as<DiskListing>(results[DisksAt]);
-  if (!disks) return std::move(disks).error().within("look at the disks");
+  if (!disks) return std::move(disks).error().within("list the disks");
   if (facts.claim) {
     if (const Disk* disk = claimed_disk(*facts.claim, disks->disks)) facts.device = disk->device;
   }

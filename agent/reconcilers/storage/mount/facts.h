@@ -1,4 +1,4 @@
-// What is mounted, what fstab says, and what stands where we want to mount.
+// Observes the current mounts, /etc/fstab and the contents of the mount points.
 
 #pragma once
 
@@ -20,15 +20,16 @@ struct Mounted : MountEntry {
   std::string uuid;  ///< Empty if it cannot be determined.
 };
 
-using Names = std::optional<std::vector<std::string>>;  // nothing: no such folder
+/// The entries of a directory, or nullopt if it does not exist.
+using Names = std::optional<std::vector<std::string>>;
 
 struct Facts {
   std::optional<Claim> claim;
-  std::string device;  // the claimed disk's node; empty: it is not there
+  std::string device;  // The claimed disk's device node. Empty if the disk is missing.
   std::string fstab;
   std::vector<Mounted> mounted;
-  std::set<std::string> nodes;  // names in /dev
-  Names docker;                 // what stands in the folders
+  std::set<std::string> nodes;  // The entries of /dev.
+  Names docker;                 // The entries of the three mount points.
   Names mysql;
   Names whole_disk;
   bool docker_running = false;

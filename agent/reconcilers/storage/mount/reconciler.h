@@ -1,4 +1,4 @@
-// The room that mounts the volumes docker and mysql, in fstab and live.
+// Mounts the `docker` and `mysql` volumes and adds them to /etc/fstab.
 
 #pragma once
 
@@ -17,7 +17,7 @@ class MountReconciler : public Reconciler {
   std::vector<Effect> probes() const override { return mount::probes(paths_); }
   Result<Decision> decide(std::span<const EffectResult> results) const override;
 
-  /// stat() says where a file system begins, beside what the table of mounts says.
+  /// Confirms both mounts with mountpoint(1).
   std::vector<Effect> verification_probes() const override;
   Result<void> verify(std::span<const EffectResult> results) const override;
 

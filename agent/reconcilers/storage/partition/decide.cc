@@ -10,10 +10,10 @@ namespace {
 
 using protocol::Layout;
 
-constexpr Bytes kAlignment = mib(1);  // on every disk
-/// The backup of a GPT at the disk's end: these, a sector of header, and a spare one.
+constexpr Bytes kAlignment = mib(1);  // Suitable for every kind of disk.
+/// The backup GPT at the end of the disk needs this much, plus a header sector and a spare one.
 constexpr Bytes kGptEntries = kib(16);
-/// A DOS table counts sectors in 32 bits; beyond, sfdisk cuts off in silence.
+/// A DOS table has 32-bit sector numbers. sfdisk silently truncates a larger partition.
 constexpr std::uint64_t kMaxDosSectors = 0xffffffff;
 constexpr const char* kDosLvm = "8e";
 constexpr const char* kGptLvm = "E6D6D379-F507-44C2-A23C-238F2A3DF928";
@@ -28,10 +28,10 @@ bool is_verified_empty(const Facts& facts, const Disk& disk) {
   });
 }
 
-/// What a person may do about it, a line each.
+/// Returns the operator's options, as lines for Explanation::fix.
 std::vector<std::string> fix_hints(const Facts& facts, const Desired& desired) {
   const std::string& node = desired.node.value;
-  // The claim says which disk it is: another cannot be named any more.
+  // Once a disk is claimed, naming another one in skep.yaml has no effect.
   if (facts.claim) {
     const Disk* claimed = claimed_disk(*facts.claim, facts.disks);
     return start_over_hints(desired.node, "", claimed != nullptr && claimed->in_use);
@@ -41,12 +41,12 @@ std::vector<std::string> fix_hints(const Facts& facts, const Desired& desired) {
     const bool named = desired.disk.device.empty() || desired.disk.device == disk.device;
     if (!is_eligible(disk) || !named) continue;
     hints.push_back(disk.serial.empty() && !is_verified_empty(facts, disk)
-                       ? erase_disk_hint(desired.node, disk.device)
-                       : "if it may go, give it:   skep disk give " + node + " " + disk.device +
-                             "   (asks for a sentence with its serial and size)");
+                        ? erase_disk_hint(desired.node, disk.device)
+                        : "If its data is not needed, approve the disk: skep disk give " + node +
+                              " " + disk.device);
   }
   if (hints.empty()) hints.push_back(release_disk_hint(desired.node));
-  hints.push_back("or name another disk:    nodes." + node + ".disk in the YAML");
+  hints.push_back("Or choose another disk with nodes." + node + ".disk in skep.yaml");
   return hints;
 }
 
@@ -58,12 +58,12 @@ Error refused(const Facts& facts, const Desired& desired, Reason reason, std::st
     for (const DiskProbeResult& probed : facts.probed) {
       if (probed.disk.device != disk.device || !probed.first_nonzero) continue;
       if (disk.signatures.empty()) {
-        text += "  data of no known kind at byte " + std::to_string(*probed.first_nonzero);
+        text += "  unrecognized data at byte " + std::to_string(*probed.first_nonzero);
       }
     }
     explanation.evidence.push_back(std::move(text));
   }
-  if (facts.disks.empty()) explanation.evidence = {"no disk at all"};
+  if (facts.disks.empty()) explanation.evidence = {"no disks found"};
   return refusal(reason, std::move(message), std::move(explanation));
 }
 
@@ -80,7 +80,8 @@ Change claim_disk(const Disk& disk, const Desired& desired, bool given) {
   }
   claim.file_system = desired.disk.file_system;
   claim.approved = given;
-  return {.description = "claim " + describe(disk) + (given ? ", given by a person" : ", proved empty"),
+  return {.description = "claim " + describe(disk) +
+                         (given ? " (approved by the operator)" : " (verified empty)"),
           .effect = ReplaceFile{.path = kClaimPath, .text = encode_claim(claim), .mode = 0600}};
 }
 
@@ -93,26 +94,27 @@ Result<Decision> claim_given_disk(const Facts& facts, const Desired& desired) {
   if (std::ranges::count_if(facts.disks, is_given) > 1) {
     return refusal(
         Reason::AmbiguousDisk,
-        "several disks have the serial that was given (" + *desired.disk.approved_disk + ")",
-        {.cause = "which one may be written over is for a person to say. Nothing was written.",
-         .fix = {"name it:  nodes." + desired.node.value + ".disk in the YAML"}});
+        "several disks have the approved serial number (" + *desired.disk.approved_disk + ")",
+        {.cause = "Skep cannot tell which of them it may overwrite. Nothing was written.",
+         .fix = {"Choose one with nodes." + desired.node.value + ".disk in skep.yaml"}});
   }
   if (found == facts.disks.end()) {
     return refused(facts, desired, Reason::GivenDiskNotFound,
-                   "the disk that was given (" + *desired.disk.approved_disk + ")",
-                   "no disk here has that serial, or that place and none. Nothing was written.");
+                   "cannot find the approved disk (" + *desired.disk.approved_disk + ")",
+                   "No disk on this node is identified by that serial number or bus path. Nothing "
+                   "was written.");
   }
   if (!is_eligible(*found)) {
     return refused(facts, desired, Reason::GivenDiskUnusable,
-                   found->device + " was given and cannot be taken",
-                   "a disk in use, read-only or under 1 GiB is never taken. Nothing was written.");
+                   found->device + " was approved but cannot be used",
+                   "The disk is in use, read-only or smaller than 1 GiB. Nothing was written.");
   }
   const bool identifiable = !found->serial.empty();
   if (!identifiable && !is_verified_empty(facts, *found)) {
     return refused(facts, desired, Reason::DeviceNotEmpty,
-                   found->device + " was given and is not empty",
-                   "it has no serial, and another may be in its place by now: it is taken only "
-                   "empty. Nothing was written.");
+                   found->device + " was approved but is not empty",
+                   "A disk without a serial number must be empty, because it could have been "
+                   "swapped since the approval. Nothing was written.");
   }
   return claim_disk(*found, desired, /*given=*/identifiable);
 }
@@ -127,11 +129,12 @@ Result<Decision> claim_empty_disk(const Facts& facts, const Desired& desired) {
   if (empty.size() > 1) {
     std::string names;
     for (const Disk* disk : empty) names += (names.empty() ? "" : " and ") + disk->device;
-    return refused(facts, desired, Reason::AmbiguousDisk, names + " are both empty",
-                   "which one may be taken is for a person to say. Not one byte was written.");
+    return refused(facts, desired, Reason::AmbiguousDisk, "more than one disk is empty: " + names,
+                   "Skep cannot tell which of them to use. Nothing was written.");
   }
-  return refused(facts, desired, Reason::NoUsableDisk, "no disk that may be taken",
-                 "what is there is somebody's data or in use. Not one byte was written.");
+  return refused(
+      facts, desired, Reason::NoUsableDisk, "no usable empty disk found",
+      "Skep needs a disk that is empty, unused and at least 1 GiB in size. Nothing was written.");
 }
 
 bool is_planned(const std::optional<Table>& table, const Plan& plan) {
@@ -139,14 +142,14 @@ bool is_planned(const std::optional<Table>& table, const Plan& plan) {
          (!plan.gpt || table->id == plan.id);
 }
 
-/// The one that was made, which a person may have enlarged since (growpart, pvresize).
+/// Like is_planned(), but accepts a partition that the operator has enlarged (growpart, pvresize).
 bool has_grown(const std::optional<Table>& table, Plan plan) {
   if (!table || table->partitions.size() != 1) return false;
   plan.partition.size = std::max(plan.partition.size, table->partitions.front().size);
   return is_planned(table, plan);
 }
 
-/// After our own `begun`: nothing but a table without partitions, or bytes of no kind.
+/// An interrupted sfdisk leaves either a table without partitions or data without a signature.
 bool is_half_created(const Disk& disk, const std::optional<Table>& table) {
   const bool tables_only = std::ranges::all_of(disk.signatures, &Signature::partition_table);
   return tables_only && disk.partitions.empty() && (!table || table->partitions.empty());
@@ -156,22 +159,22 @@ Change wipe(const Disk& disk) {
   RunTool tool{.argv = {"wipefs", "--all", "--force"}};
   for (const std::string& partition : disk.partitions) tool.argv.push_back(partition);
   tool.argv.push_back(disk.device);
-  return {.description = "wipe the signatures of " + disk.device + ", which was given",
+  return {.description = "wipe the signatures of " + disk.device + " (approved by the operator)",
           .effect = std::move(tool)};
 }
 
-/// A forced wipefs does not tell the kernel, and udev does so only now and then.  With a range,
-/// partx ends well where udev was sooner.
+/// `wipefs --force` does not notify the kernel, and udev does so only sometimes. With a range,
+/// partx succeeds even if udev has already removed the partitions.
 Change forget_partitions(const Disk& disk) {
-  return {.description = "tell the kernel that the partitions of " + disk.device + " are gone",
+  return {.description = "remove the old partitions of " + disk.device + " from the kernel",
           .effect = RunTool{.argv = {"partx", "--delete", "--nr", "1:255", disk.device}}};
 }
 
-/// The table as planned stands on the disk: until kernel and /dev show it, too.
+/// Given the planned table on the disk, makes the partition appear in the kernel and in /dev.
 Result<Decision> expose_partition(const Facts& facts, const Claim& claim, const Disk& disk) {
   const std::string node = first_partition(disk.device);
   if (std::find(disk.partitions.begin(), disk.partitions.end(), node) == disk.partitions.end()) {
-    return Change{.description = "tell the kernel of " + node,
+    return Change{.description = "register " + node + " with the kernel",
                   .effect = RunTool{.argv = {"partx", "--add", disk.device}}};
   }
   if (!facts.nodes.contains(node.substr(std::string("/dev/").size()))) {
@@ -189,28 +192,30 @@ Result<Decision> make_table(const Facts& facts, const Desired& desired, const Cl
   const Disk& disk = probed.disk;
   const Plan plan = plan_for(claim, disk.sector);
   const Progress progress = claim.step(kPartitionStep);
-  // A disk that was given may carry the very table of a former cluster, and its volumes.
+  // An approved disk may have an identical table, and volumes, from an earlier cluster.
   const bool foreign = claim.approved && progress == Progress::None;
   if (!foreign && is_planned(facts.table, plan)) return expose_partition(facts, claim, disk);
-  if (progress == Progress::Done && has_grown(facts.table, plan)) return expose_partition(facts, claim, disk);
+  if (progress == Progress::Done && has_grown(facts.table, plan))
+    return expose_partition(facts, claim, disk);
   if (progress == Progress::Done) {
     return refused(facts, desired, Reason::PartitionLost,
-                   "the partition that was made on " + disk.device + " is gone",
-                   std::string("somebody wrote to the disk since. Nothing is made anew over what "
-                               "may be data.") +
-                       (disk.in_use ? " It is in use still: start the host anew first." : ""));
+                   "the partition that Skep created on " + disk.device + " is gone",
+                   std::string("Another program has written to the disk. Skep does not partition "
+                               "it again, because it may still contain data.") +
+                       (disk.in_use ? " The disk is still in use, so reboot the node first." : ""));
   }
   const bool started = progress == Progress::Started;
   if (disk.in_use || disk.read_only) {
-    return refused(facts, desired, Reason::DeviceInUse,
-                   disk.device + " is in use since it was claimed",
-                   "nothing was written after that.");
+    return refused(
+        facts, desired, Reason::DeviceInUse, disk.device + " is in use or read-only",
+        "The disk became unavailable after it was claimed. Skep has stopped writing to it.");
   }
-  const bool writable = is_verified_empty(probed) || claim.approved || (started && is_half_created(disk, facts.table));
+  const bool writable = is_verified_empty(probed) || claim.approved ||
+                        (started && is_half_created(disk, facts.table));
   if (!writable) {
-    return refused(facts, desired, Reason::DeviceNotEmpty,
-                   disk.device + " was claimed empty and is not empty any more",
-                   "somebody wrote to it since. Nothing was written by Skep.");
+    return refused(
+        facts, desired, Reason::DeviceNotEmpty, disk.device + " is no longer empty",
+        "Another program wrote to the disk after it was claimed. Skep has not overwritten it.");
   }
   if (claim.approved && !disk.signatures.empty()) return wipe(disk);
   if (claim.approved && !disk.partitions.empty()) return forget_partitions(disk);
@@ -240,7 +245,7 @@ std::string script_for(const Plan& plan, const std::string& device) {
                            " : start= " + std::to_string(plan.partition.start) +
                            ", size= " + std::to_string(plan.partition.size);
   if (!plan.gpt) {
-    // The one form that sfdisk of every release reads alike.
+    // This is the only syntax that all releases of sfdisk accept.
     return "unit: sectors\n\n" + line + ", Id=" + plan.partition.type + "\n";
   }
   return "label: gpt\nlabel-id: " + plan.id + "\nunit: sectors\n\n" + line +
@@ -249,36 +254,37 @@ std::string script_for(const Plan& plan, const std::string& device) {
 
 Result<Decision> decide(const Facts& facts, const Desired& desired) {
   if (!facts.claim) {
-    return desired.disk.approved_disk ? claim_given_disk(facts, desired) : claim_empty_disk(facts, desired);
+    return desired.disk.approved_disk ? claim_given_disk(facts, desired)
+                                      : claim_empty_disk(facts, desired);
   }
   const Claim& claim = *facts.claim;
   if (claim.cluster != desired.cluster) {
     return refusal(
         Reason::DiskClaimedByOtherCluster,
-        "this host's disk is claimed by another cluster (" + claim.cluster.value + "), says " +
-            kClaimPath,
-        {.fix = {"if that cluster is gone, take the claim away:  skep ssh " + desired.node.value +
-                 " -- rm " + kClaimPath +
-                 "   (the data stays: a disk that holds any is taken only once it is given)"}});
+        "this host's disk is claimed by another cluster (" + claim.cluster.value +
+            "), according to " + kClaimPath,
+        {.fix = {"If that cluster no longer exists, remove the claim: skep ssh " +
+                     desired.node.value + " -- rm " + kClaimPath,
+                 "This keeps the data. Skep overwrites it only after `skep disk give`."}});
   }
   const auto& given = desired.disk.approved_disk;
   if (claimed_disk(claim, facts.disks) == nullptr) {
-    // Given since, by a person who knows that the other is gone: its data comes from the others.
+    // The operator may have approved a replacement disk. Its data will come from the other members.
     if (given && *given != claim.serial && facts.mounted) {
       return refusal(Reason::MissingDiskStillMounted,
-                     "the disk that was given waits: what stood on the one that is gone is mounted "
-                     "still. Start the host anew, then `skep up`");
+                     "cannot use the approved disk while volumes of the missing disk are still "
+                     "mounted; reboot the node, then run `skep up`");
     }
     if (given && *given != claim.serial) return claim_given_disk(facts, desired);
     return Error{Code::Unavailable,
-                 "the claimed disk is not there: " + skep::format_bytes(claim.size) + ", serial " +
+                 "the claimed disk is missing: " + skep::format_bytes(claim.size) + ", serial " +
                      (claim.serial.empty() ? "none" : claim.serial) + ", at " + claim.bus +
-                     "; plug it in again, or give another: skep disk give " + desired.node.value +
+                     "; reattach it, or approve another: skep disk give " + desired.node.value +
                      " DISK",
                  Reason::ClaimedDiskMissing};
   }
   const DiskProbeResult& probed = facts.probed.front();
-  // Emptied by a person, or another in the same place; and given since.
+  // Start over if the operator has erased or swapped the disk and approved it.
   if (given == disk_identifier(claim) && claim.has_completed_step() && is_verified_empty(probed)) {
     return claim_disk(probed.disk, desired, /*given=*/false);
   }

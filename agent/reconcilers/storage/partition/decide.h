@@ -1,4 +1,4 @@
-// Which disk is taken, and what is missing until one partition for LVM stands on it.
+// Decides which disk to claim, and the next step in creating its LVM partition.
 
 #pragma once
 
@@ -16,20 +16,22 @@ struct Desired {
   ClusterId cluster;
   NodeId node;
   protocol::DiskSpec disk;
-  bool device_mapper = false;  // the kernel has it: layout Automatic becomes lvm
+  bool device_mapper = false;  // Whether the kernel supports LVM. Decides Layout::Automatic.
 };
 
-/// The table that is wanted on a disk of the claim's size, with sectors of that many bytes.
+/// The partition table to create.
 struct Plan {
   bool gpt = false;
-  std::string id;  // GUID of the disk, for GPT
+  std::string id;  // The disk's GUID. Only for GPT.
   Table::Partition partition;
 };
+/// Plans one aligned partition that fills the disk. `sector` is the logical sector size.
 Plan plan_for(const Claim& claim, Bytes sector);
-/// What sfdisk is given on stdin.
+/// Returns the standard input for sfdisk.
 std::string script_for(const Plan& plan, const std::string& device);
 
-/// Code::Refused: no disk may be taken, or what stands on the claimed one is not ours.
+/// Refuses if there is not exactly one usable disk, or if the claimed disk holds foreign data.
+/// Fails with Reason::ClaimedDiskMissing, which is retried, if the claimed disk is not attached.
 Result<Decision> decide(const Facts& facts, const Desired& desired);
 
 }  // namespace skep::agent::partition

@@ -1,7 +1,5 @@
 #include "agent/reconcilers/storage/partition/facts.h"
 
-#include <algorithm>
-#include <cctype>
 #include <cstddef>
 
 #include "agent/effects/results.h"
@@ -11,7 +9,7 @@
 namespace skep::agent::partition {
 namespace {
 
-/// Disks that are read for a proof in one look: each costs up to 96 MiB of reading.
+/// Limits the disks probed in one observation. Each probe reads up to 96 MiB.
 constexpr std::size_t kMaxDiskProbes = 8;
 
 constexpr std::size_t kClaim = 0;
@@ -19,7 +17,7 @@ constexpr std::size_t kDisks = 1;
 constexpr std::size_t kNodes = 2;
 constexpr std::size_t kFirstFollowUp = 3;
 
-/// The value after "start=" and the like, up to a comma; blanks do not count.
+/// Returns the value between "key=" and the next comma, without spaces.
 std::string dump_field(const std::string& line, const std::string& key) {
   const auto at = line.find(key + "=");
   if (at == std::string::npos) return "";
@@ -28,12 +26,6 @@ std::string dump_field(const std::string& line, const std::string& key) {
     if (line[i] != ' ') value += line[i];
   }
   return value;
-}
-
-std::string upper_case(std::string text) {
-  std::transform(text.begin(), text.end(), text.begin(),
-                 [](unsigned char c) { return static_cast<char>(std::toupper(c)); });
-  return text;
 }
 
 bool is_guid(const std::string& text) {
@@ -76,7 +68,7 @@ Table parse_table(const std::string& dump) {
   for (const std::string& line : split_lines(dump)) {
     if (line.starts_with("label-id:")) {
       const auto fields = split_fields(line.substr(line.find(':') + 1));
-      if (!fields.empty()) table.id = is_guid(fields[0]) ? upper_case(fields[0]) : fields[0];
+      if (!fields.empty()) table.id = is_guid(fields[0]) ? to_upper(fields[0]) : fields[0];
     }
     if (!line.starts_with("/dev/") || line.find("start=") == std::string::npos) continue;
     Table::Partition partition{
@@ -84,8 +76,8 @@ Table parse_table(const std::string& dump) {
         .size = parse_leading_integer<std::uint64_t>(dump_field(line, "size")).value_or(0),
         .type = dump_field(line, "type")};
     if (partition.type.empty()) partition.type = dump_field(line, "Id");
-    if (is_guid(partition.type)) partition.type = upper_case(partition.type);
-    // The old sfdisk prints all four places of the table.
+    if (is_guid(partition.type)) partition.type = to_upper(partition.type);
+    // Old releases of sfdisk also print the unused entries of the table.
     if (partition.size != 0) table.partitions.push_back(std::move(partition));
   }
   return table;
@@ -97,13 +89,13 @@ Result<Facts> read(std::span<const EffectResult> results) {
   if (!claim) return std::move(claim).error();
   facts.claim = std::move(*claim);
   auto disks = as<DiskListing>(results[kDisks]);
-  if (!disks) return std::move(disks).error().within("look at the disks");
+  if (!disks) return std::move(disks).error().within("list the disks");
   facts.disks = std::move(disks->disks);
   auto nodes = as<DirectoryListing>(results[kNodes]);
   if (!nodes) return std::move(nodes).error().within("/dev");
   if (nodes->names) facts.nodes.insert(nodes->names->begin(), nodes->names->end());
   for (const EffectResult& result : results.subspan(kFirstFollowUp)) {
-    if (!result) return Error(result.error()).within("look at the disk");
+    if (!result) return Error(result.error()).within("probe the disk");
     if (const auto* probed = std::get_if<DiskProbeResult>(&*result)) {
       facts.probed.push_back(*probed);
       continue;
@@ -116,7 +108,7 @@ Result<Facts> read(std::span<const EffectResult> results) {
     }
     auto dump = as<ToolResult>(result);
     if (!dump) return std::move(dump).error().within("sfdisk");
-    // A disk without a table makes it end with 1.
+    // sfdisk exits with status 1 if the disk has no partition table.
     if (dump->status == 0) facts.table = parse_table(dump->out);
   }
   return facts;

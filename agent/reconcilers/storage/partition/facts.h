@@ -1,4 +1,4 @@
-// What stands on the disks of this machine, and on the claimed one in particular.
+// Observes the machine's disks, the disk claim and the claimed disk's partition table.
 
 #pragma once
 
@@ -14,36 +14,37 @@
 
 namespace skep::agent::partition {
 
-/// A partition table as `sfdisk --dump` prints it; old and new forms alike.
+/// A partition table, as printed by `sfdisk --dump`.
 struct Table {
   struct Partition {
-    std::uint64_t start = 0;  // sectors
-    std::uint64_t size = 0;   // sectors
-    std::string type;         // "8e", or a GUID in capitals
+    std::uint64_t start = 0;  // In sectors.
+    std::uint64_t size = 0;   // In sectors.
+    std::string type;         // "8e" or an uppercase GUID.
     bool operator==(const Partition&) const = default;
   };
-  std::string id;  // "0x12345678" or a GUID in capitals; empty: not told
+  std::string id;  // "0x12345678" or an uppercase GUID. Empty if sfdisk does not print it.
   std::vector<Partition> partitions;
 };
 
 struct Facts {
   std::optional<Claim> claim;
   std::vector<Disk> disks;
-  bool mounted = false;            // what stood on a disk that is gone
-  std::vector<DiskProbeResult> probed;  // those that may be taken, or the claimed one
-  std::optional<Table> table;      // of the claimed disk
-  std::set<std::string> nodes;     // names in /dev
+  bool mounted = false;  // The claimed disk is missing, but its volumes are still mounted.
+  std::vector<DiskProbeResult> probed;  // The claimed disk if present, else the candidates.
+  std::optional<Table> table;           // The claimed disk's table.
+  std::set<std::string> nodes;          // The entries of /dev.
 };
 
 std::vector<Effect> probes();
 std::vector<Effect> follow_up_probes(std::span<const EffectResult> results);
 
-/// Code::Corrupt when an answer is not what was asked for.
+/// Fails if a probe failed, or with Code::Corrupt if the claim is malformed.
 Result<Facts> read(std::span<const EffectResult> results);
 
-/// Nothing on it that libblkid, the kernel or its size speak against: worth a probe.
+/// Returns whether the disk is eligible and has no signature or partition, so is worth probing.
 bool may_be_empty(const Disk& disk);
 
+/// Parses the dump format of both old and new sfdisk releases. Skips unknown lines.
 Table parse_table(const std::string& dump);
 
 }  // namespace skep::agent::partition

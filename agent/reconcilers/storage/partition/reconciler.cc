@@ -4,9 +4,9 @@ namespace skep::agent::partition {
 
 PartitionReconciler::PartitionReconciler(const Context& context)
     : desired_{.cluster = context.spec.cluster,
-              .node = context.spec.node,
-              .disk = context.spec.disk,
-              .device_mapper = context.host.device_mapper} {}
+               .node = context.spec.node,
+               .disk = context.spec.disk,
+               .device_mapper = context.host.device_mapper} {}
 
 Result<Decision> PartitionReconciler::decide(std::span<const EffectResult> results) const {
   auto facts = read(results);

@@ -1,4 +1,4 @@
-// The room that claims the one empty disk, and partitions it for LVM where the layout is lvm.
+// Claims the data disk and, in layout `lvm`, partitions it.
 
 #pragma once
 
@@ -20,9 +20,9 @@ class PartitionReconciler : public Reconciler {
   }
   Result<Decision> decide(std::span<const EffectResult> results) const override;
 
-  /// None: sfdisk writes, but kernel, /dev and libblkid were looked at.
+  /// No verification is needed: decide() confirms sfdisk's work with the kernel, /dev and libblkid.
   std::vector<Effect> verification_probes() const override { return {}; }
-  Result<void> verify(std::span<const EffectResult> /*seen*/) const override { return {}; }
+  Result<void> verify(std::span<const EffectResult> /*results*/) const override { return {}; }
 
   Findings findings(std::span<const EffectResult> results) const override;
 

@@ -1,4 +1,4 @@
-// Judge: from what was seen on every node to the lines of `skep verify`.  Pure.
+// Evaluates the observations of `skep verify`. Pure.
 
 #pragma once
 
@@ -10,7 +10,8 @@
 
 namespace skep::coordinator::verify {
 
-/// `seen` has every node of the YAML, in its order.
-std::vector<VerifyCheck> run_checks(const Config& config, const std::vector<Observation>& observations);
+/// Returns the result of each check. `observations` has every node of `config`, in the same order.
+std::vector<VerifyCheck> run_checks(const Config& config,
+                                    const std::vector<Observation>& observations);
 
 }  // namespace skep::coordinator::verify

@@ -13,7 +13,7 @@ using install::shell_quote;
 constexpr std::string_view kSectionPrefix = "--skep:";
 constexpr std::string_view kSectionSuffix = "--";
 
-/// The client reads its statements from a here-document: nothing stands in an argument.
+/// Passes the statements in a here-document, to keep them out of the process list.
 std::string sql_command(const NodeId& node, const std::string& statements) {
   return "docker exec -i " + shell_quote("db-" + node.value) +
          " mariadb --user=root --batch --skip-column-names <<'SKEP_SQL'\n" + statements +
@@ -45,11 +45,12 @@ std::string observe_script(const Config& config, const NodeId& node) {
   script += section("galera", sql_command(node, kStatusQuery));
   script += section("raft", "docker exec consul consul operator raft list-peers </dev/null");
   script += section("dns", "getent ahostsv4 mariadb.service.consul </dev/null");
-  script += section("swarm", "docker node ls --format '{{.Hostname}} {{.Status}} {{.ManagerStatus}}'");
-  script += section("probe", "docker inspect -f '{{with index .NetworkSettings.Networks \"" + network +
-                              "\"}}{{.IPAddress}}{{end}}' skep-probe");
+  script +=
+      section("swarm", "docker node ls --format '{{.Hostname}} {{.Status}} {{.ManagerStatus}}'");
+  script += section("probe", "docker inspect -f '{{with index .NetworkSettings.Networks \"" +
+                                 network + "\"}}{{.IPAddress}}{{end}}' skep-probe");
   script += section("resolv", "cat /etc/resolv.conf");
-  script += section("own", "hostname -I");
+  script += section("addresses", "hostname -I");
   script += section("mount", "findmnt -no SOURCE " + shell_quote(config.disk.docker_path));
   script += section("root", "findmnt -no SOURCE /");
   script += section("inspect", "docker inspect " + member);
@@ -59,30 +60,31 @@ std::string observe_script(const Config& config, const NodeId& node) {
 }
 
 std::string create_script(const NodeId& node, const std::string& run_id) {
-  return sql_command(node, "CREATE DATABASE IF NOT EXISTS skep_verify;\nCREATE TABLE " + table_name(run_id) +
-                          " (node VARCHAR(64) PRIMARY KEY) ENGINE=InnoDB;");
+  return sql_command(node, "CREATE DATABASE IF NOT EXISTS skep_verify;\nCREATE TABLE " +
+                               table_name(run_id) +
+                               " (node VARCHAR(64) PRIMARY KEY) ENGINE=InnoDB;");
 }
 
 std::string insert_script(const NodeId& node, const std::string& run_id) {
-  return sql_command(node, "SET SESSION wsrep_sync_wait=15;\nINSERT INTO " + table_name(run_id) + " VALUES ('" +
-                          node.value + "');");
+  return sql_command(node, "SET SESSION wsrep_sync_wait=15;\nINSERT INTO " + table_name(run_id) +
+                               " VALUES ('" + node.value + "');");
 }
 
 std::string count_script(const NodeId& node, const std::string& run_id,
                          const std::vector<std::string>& probes) {
-  std::string script = section(
-      "rows",
-      sql_command(node, "SET SESSION wsrep_sync_wait=1;\nSELECT COUNT(*) FROM " + table_name(run_id) + ";"));
+  std::string script =
+      section("rows", sql_command(node, "SET SESSION wsrep_sync_wait=1;\nSELECT COUNT(*) FROM " +
+                                            table_name(run_id) + ";"));
   std::string loop = "for peer in";
   for (const std::string& probe : probes) loop += " " + shell_quote(probe);
   loop +=
       "; do if timeout 2 wget -qO- \"http://$peer:7000/\" >/dev/null; then "
-      "echo \"answers $peer $(ping -c 1 -W 1 -q \"$peer\" 2>/dev/null | sed -n 's|.*= "
+      "echo \"reachable $peer $(ping -c 1 -W 1 -q \"$peer\" 2>/dev/null | sed -n 's|.*= "
       "[^/]*/\\([^/]*\\)/.*|\\1|p')\"; "
-      "else echo \"silent $peer\"; fi; done";
+      "else echo \"unreachable $peer\"; fi; done";
   if (!probes.empty()) {
     script += section("pairs", "docker exec skep-probe sh -c " + install::shell_quote(loop) +
-                                " </dev/null 2>/dev/null");
+                                   " </dev/null 2>/dev/null");
   }
   return script;
 }
@@ -97,7 +99,8 @@ std::map<std::string, std::string> parse_sections(std::string_view text) {
   for (const std::string& line : split_crlf_lines(text)) {
     if (line.starts_with(kSectionPrefix) && line.ends_with(kSectionSuffix) &&
         line.size() > kSectionPrefix.size() + kSectionSuffix.size()) {
-      current = &sections[line.substr(kSectionPrefix.size(), line.size() - kSectionPrefix.size() - kSectionSuffix.size())];
+      current = &sections[line.substr(kSectionPrefix.size(),
+                                      line.size() - kSectionPrefix.size() - kSectionSuffix.size())];
     } else if (current != nullptr && !line.empty()) {
       *current += (current->empty() ? "" : "\n") + line;
     }
@@ -118,8 +121,8 @@ std::map<std::string, std::optional<double>> parse_peer_latencies(std::string_vi
   std::map<std::string, std::optional<double>> peer_latencies;
   for (const std::string& line : split_crlf_lines(text)) {
     const auto fields = split_fields(line);
-    if (fields.size() >= 2 && fields[0] == "silent") peer_latencies[fields[1]] = std::nullopt;
-    if (fields.size() >= 2 && fields[0] == "answers") {
+    if (fields.size() >= 2 && fields[0] == "unreachable") peer_latencies[fields[1]] = std::nullopt;
+    if (fields.size() >= 2 && fields[0] == "reachable") {
       peer_latencies[fields[1]] = fields.size() > 2 ? std::strtod(fields[2].c_str(), nullptr) : 0.0;
     }
   }

@@ -1,4 +1,4 @@
-// Looks: what `skep verify` asks a node over ssh, and how the answers read.  Pure.
+// Builds the shell scripts that `skep verify` runs on each node, and parses their output. Pure.
 
 #pragma once
 
@@ -14,38 +14,44 @@
 
 namespace skep::coordinator::verify {
 
-/// Everything of one node, as its own tools said it.
+/// What a node's own tools reported.
 struct Observation {
   NodeId node;
-  std::string address;  // private
-  std::string error;  // not empty: it was not reached
-  std::map<std::string, std::string> sections;
-  std::optional<Duration> clock_offset;  // of this machine's; the least of several tries
-  std::string rows;                     // "3", what it counts after every member has written
-  std::map<std::string, std::optional<double>> peer_latencies;  // peer's probe -> milliseconds; none: silent
+  std::string address;                          // The private address.
+  std::string error;                            // Set if the node was unreachable.
+  std::map<std::string, std::string> sections;  // See parse_sections().
+  std::optional<Duration> clock_offset;         // How far the node's clock is ahead of ours.
+  std::string rows;  // The number of test rows that it read, such as "3".
+  /// See parse_peer_latencies().
+  std::map<std::string, std::optional<double>> peer_latencies;
 
+  /// Returns the text of a section, or "".
   std::string section(const std::string& name) const;
-  /// One value of the member's status, "wsrep_cluster_size".
+  /// Returns a status variable such as "wsrep_cluster_size", or "".
   std::string status(const std::string& name) const;
-  /// Of its probe in the overlay.
+  /// Returns the overlay address of the node's probe container, or "".
   std::string probe_address() const;
 };
 
-/// For `sh -s`, as root.  `run` makes the table's name this run's own.
+/// Returns a read-only script that prints one section per topic. Run it as root with `sh -s`.
 std::string observe_script(const Config& config, const NodeId& node);
+
+/// The steps of the replication test, in order. `run_id` makes the table name unique.
+/// count_script() also connects to `probes`, the overlay addresses of the other nodes.
 std::string create_script(const NodeId& node, const std::string& run_id);
 std::string insert_script(const NodeId& node, const std::string& run_id);
 std::string count_script(const NodeId& node, const std::string& run_id,
                          const std::vector<std::string>& probes);
 std::string drop_script(const NodeId& node, const std::string& run_id);
 
-/// Text between "--skep:NAME--" lines, without the empty lines around it.
+/// Splits `text` at "--skep:NAME--" lines and returns each section by name, without empty lines.
 std::map<std::string, std::string> parse_sections(std::string_view text);
 
-/// A line of the clock's part as it came: how far the node's clock is ahead of `now`.
+/// Returns how far a "clockNANOSECONDS" line is ahead of `now`, or nullopt for any other line.
 std::optional<Duration> clock_offset(std::string_view line, Utc now);
 
-/// "answers 10.78.0.5 0.123" and "silent 10.78.0.6".
+/// Parses lines such as "reachable 10.78.0.5 0.123" and "unreachable 10.78.0.6". Returns the round
+/// trip in milliseconds by address, with nullopt for an unreachable peer.
 std::map<std::string, std::optional<double>> parse_peer_latencies(std::string_view text);
 
 }  // namespace skep::coordinator::verify

@@ -13,7 +13,7 @@ using testing::Not;
 
 constexpr const char* kUuid = "6f1d2c3a-7b1e-11f0-9d55-0242ac110002";
 
-TEST(DatabaseTest, ReadsAPositionStrictly) {
+TEST(DatabaseTest, ParsesPositionsStrictly) {
   const auto position = parse_position(std::string(kUuid) + ":10482");
   ASSERT_TRUE(position);
   EXPECT_EQ(position->seqno, 10482);
@@ -45,7 +45,7 @@ TEST(DatabaseTest, ParsesTheAheadMarkerStrictly) {
   }
 }
 
-TEST(DatabaseTest, TakesTheLastPositionOfARecovery) {
+TEST(DatabaseTest, FindsPositionInRecoveryLog) {
   EXPECT_EQ(recovered_position(
                 {"InnoDB: 128 rollback segments", "recovered " + std::string(kUuid) + ":7"})
                 ->seqno,
@@ -66,7 +66,7 @@ TEST(DatabaseTest, WritesEverySettingIntoTheFile) {
   EXPECT_THAT(text, Not(HasSubstr("password")));
 }
 
-TEST(DatabaseTest, LeavesRoomWhereMachinesShareOneMemory) {
+TEST(DatabaseTest, LimitsBufferPoolOnContainerMachines) {
   auto context = support::context_of(0);
   context.host.virtualization = "systemd-nspawn";
   EXPECT_THAT(config_text(context.spec, context.host), HasSubstr("innodb_buffer_pool_size=256M\n"));
@@ -75,7 +75,7 @@ TEST(DatabaseTest, LeavesRoomWhereMachinesShareOneMemory) {
               HasSubstr("innodb_buffer_pool_size=1024M\n"));
 }
 
-TEST(DatabaseTest, AContainerNeverSeedsAndCarriesNoPosition) {
+TEST(DatabaseTest, ContainerDefinitionHasNoBootstrapOrPosition) {
   auto context = support::context_of(0);
   context.spec.galera.bootstrap_node = context.spec.node;
   context.spec.galera.bootstrap_mode = protocol::BootstrapMode::FromPosition;
@@ -89,19 +89,19 @@ TEST(DatabaseTest, AContainerNeverSeedsAndCarriesNoPosition) {
   EXPECT_THAT(body, HasSubstr("\"RestartPolicy\":{\"Name\":\"no\"}"));
 }
 
-TEST(DatabaseTest, AContainerCanRenameItsDataWithinTheVolume) {
+TEST(DatabaseTest, ContainerMountsEntireVolume) {
   const auto context = support::context_of(0);
   EXPECT_THAT(docker::create_body(member_container(context.spec, context.host)),
               HasSubstr(R"("Source":"/opt/mysql","Target":"/skep/volume")"));
 }
 
-TEST(DatabaseTest, AStreamToAMachineThatIsGoneEnds) {
+TEST(DatabaseTest, ContainerLimitsTcpRetries) {
   const auto context = support::context_of(0);
   EXPECT_THAT(docker::create_body(member_container(context.spec, context.host)),
               HasSubstr(R"("Sysctls":{"net.ipv4.tcp_retries2":"7"})"));
 }
 
-TEST(DatabaseTest, ANewPeerIsNoReasonToRestart) {
+TEST(DatabaseTest, AddingPeerKeepsFingerprint) {
   auto context = support::context_of(0);
   const std::string before = config_fingerprint(context.spec, context.host);
   context.spec.peers.push_back(context.spec.peers[1]);

@@ -8,7 +8,7 @@ namespace unit_name_test {
 
 constexpr const char* kUnits = "/org/freedesktop/systemd1/unit/";
 
-TEST(UnitName, OfAMountPointIsAsSystemdEscapesIt) {
+TEST(UnitName, EscapesMountPointsLikeSystemd) {
   EXPECT_EQ(mount_unit("/opt/mysql"), "opt-mysql.mount");
   EXPECT_EQ(mount_unit("/var/lib/docker/"), "var-lib-docker.mount");
   EXPECT_EQ(mount_unit("/srv/my-data"), R"(srv-my\x2ddata.mount)");
@@ -16,19 +16,19 @@ TEST(UnitName, OfAMountPointIsAsSystemdEscapesIt) {
   EXPECT_EQ(mount_unit("/"), "-.mount");
 }
 
-TEST(UnitName, OfAnObjectPath) {
+TEST(UnitName, DecodesObjectPath) {
   EXPECT_EQ(unit_from_object_path("/org/freedesktop/systemd1/unit/opt_2dmysql_2emount"),
             "opt-mysql.mount");
 }
 
-TEST(UnitName, WhatIsNoUnitsPathHasNone) {
+TEST(UnitName, RejectsInvalidObjectPaths) {
   for (const char* path :
        {"", "/", "/org/freedesktop/systemd1/job/12", "a_2", "a_2g", "a_", "a-b"}) {
     EXPECT_EQ(unit_from_object_path(std::string(*path == '/' ? "" : kUnits) + path), "") << path;
   }
 }
 
-TEST(UnitName, EveryByteComesBackFromItsObjectPath) {
+TEST(UnitName, DecodesEveryByte) {
   std::string name;
   std::string path = kUnits;
   for (int byte = 0; byte < 256; ++byte) {

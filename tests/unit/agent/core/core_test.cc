@@ -1,4 +1,4 @@
-// The core's climb and obedience: what it does, in which order, and what it says.
+// Tests how the core accepts specs, schedules reconcilers and reports.
 
 #include "agent/core/core.h"
 
@@ -16,9 +16,9 @@ namespace core_test {
 using namespace std::chrono_literals;
 using protocol::Assign;
 using protocol::Hello;
+using protocol::ReconcilerState;
 using protocol::Refusal;
 using protocol::Report;
-using protocol::ReconcilerState;
 using protocol::Stage;
 using testing::ElementsAre;
 using testing::HasSubstr;
@@ -35,11 +35,11 @@ class CoreTest : public testing::Test {
     node.assign(node.make_assign(1, until));
   }
   void make_all_ready() {
-    for (const auto& reconciler : node.reconcilers) node.states[reconciler.name] = "stands";
+    for (const auto& reconciler : node.reconcilers) node.states[reconciler.name] = "ready";
   }
 };
 
-TEST_F(CoreTest, SaysHelloWithWhatItKeepsOnEveryConnection) {
+TEST_F(CoreTest, SendsHelloWithPersistentStateOnEveryConnection) {
   node.connect();
   const auto hello = node.all<Hello>().at(0);
   EXPECT_EQ(hello.node, NodeId("sw1"));
@@ -53,10 +53,10 @@ TEST_F(CoreTest, SaysHelloWithWhatItKeepsOnEveryConnection) {
   EXPECT_EQ(node.all<Hello>().at(1).persistent_state.cluster, ClusterId("c1"));
 }
 
-TEST_F(CoreTest, SaysHelloAgainUntilSomebodyAnswersAndNotForEver) {
+TEST_F(CoreTest, RepeatsHelloUntilAnsweredUpToALimit) {
   node.connect();
   node.advance(Duration(3'000));
-  EXPECT_EQ(node.all<Hello>().size(), 3U) << "the first was lost, the second, too";
+  EXPECT_EQ(node.all<Hello>().size(), 3U) << "the first two were lost";
   node.assign(node.make_assign(1, Stage::Enrolled));
   node.advance(Duration(60'000));
   EXPECT_EQ(node.all<Hello>().size(), 3U);
@@ -65,36 +65,37 @@ TEST_F(CoreTest, SaysHelloAgainUntilSomebodyAnswersAndNotForEver) {
   node.sent.clear();
   node.connect();
   node.advance(Duration(60'000));
-  EXPECT_EQ(node.all<Hello>().size(), 5U) << "who only watches never answers";
+  EXPECT_EQ(node.all<Hello>().size(), 5U) << "an observer never answers";
 }
 
-TEST_F(CoreTest, DoesNothingWithoutAGoal) {
+TEST_F(CoreTest, DoesNothingWithoutASpec) {
   node.connect();
   node.advance(60s);
   EXPECT_THAT(node.executed, IsEmpty());
-  EXPECT_EQ(node.status, "waits for a goal");
+  EXPECT_EQ(node.status, "waiting for a spec");
 }
 
-TEST_F(CoreTest, StoresWhatItKeepsAndTheGoalBeforeItActs) {
+TEST_F(CoreTest, StoresStateAndSpecBeforeActing) {
   connect_and_assign(Stage::Prepared);
   ASSERT_GE(node.executed.size(), 3U);
-  EXPECT_EQ(node.executed[0], "store kept");
-  EXPECT_EQ(node.executed[1], "store goal");
-  EXPECT_EQ(node.executed[2], "look packages");
-  EXPECT_EQ(protocol::decode_state(node.files["kept"])->instance, InstanceId("i-1"));
-  EXPECT_EQ(*protocol::decode_node_spec(node.files["goal"]), node.make_assign(1, Stage::Prepared).spec);
+  EXPECT_EQ(node.executed[0], "store state");
+  EXPECT_EQ(node.executed[1], "store spec");
+  EXPECT_EQ(node.executed[2], "probe packages");
+  EXPECT_EQ(protocol::decode_state(node.files["state"])->instance, InstanceId("i-1"));
+  EXPECT_EQ(*protocol::decode_node_spec(node.files["spec"]),
+            node.make_assign(1, Stage::Prepared).spec);
 }
 
-TEST_F(CoreTest, AnswersNothingUntilTheGoalIsStored) {
+TEST_F(CoreTest, ReportsNothingUntilTheSpecIsStored) {
   node.connect();
-  node.held = "goal";
+  node.held = "spec";
   node.assign(node.make_assign(1, Stage::Prepared));
   EXPECT_THAT(node.all<Report>(), IsEmpty());
   node.release();
   EXPECT_EQ(node.last("position").state, ReconcilerState::Ready);
 }
 
-TEST_F(CoreTest, RefusesAGoalThatCannotBeStored) {
+TEST_F(CoreTest, RefusesASpecThatCannotBeStored) {
   node.disk_full = true;
   connect_and_assign(Stage::Prepared);
   EXPECT_THAT(node.all<Refusal>().at(0).message, HasSubstr("no space left"));
@@ -106,10 +107,10 @@ TEST_F(CoreTest, RefusesAGoalThatCannotBeStored) {
   EXPECT_EQ(node.last("position").state, ReconcilerState::Ready);
 }
 
-TEST_F(CoreTest, NamesAGoalOnlyOnceItIsStored) {
+TEST_F(CoreTest, ReportsAGenerationOnlyOnceItIsStored) {
   node.connect();
   node.assign(node.make_assign(1, Stage::Prepared));
-  node.held = "goal";
+  node.held = "spec";
   node.assign(node.make_assign(2, Stage::Quorate));
   node.advance(2s);
   EXPECT_EQ(node.core().persistent_state().generation, 2U);
@@ -120,7 +121,7 @@ TEST_F(CoreTest, NamesAGoalOnlyOnceItIsStored) {
   EXPECT_EQ(node.last("consul").generation, 2U);
 }
 
-TEST_F(CoreTest, NamesNoGoalThatWasNotSaidInThisLife) {
+TEST_F(CoreTest, ReportsGenerationZeroAfterRestartUntilAssigned) {
   node.connect();
   node.assign(node.make_assign(1, Stage::Prepared));
   node.restart();
@@ -133,55 +134,55 @@ TEST_F(CoreTest, NamesNoGoalThatWasNotSaidInThisLife) {
   EXPECT_EQ(node.last("packages").generation, 1U);
 }
 
-TEST_F(CoreTest, ClimbsRoomByRoomAndStopsAtTheGate) {
+TEST_F(CoreTest, RunsReconcilersInOrderUpToTheGate) {
   connect_and_assign(Stage::Quorate);
   EXPECT_THAT(node.count("make packages") + node.count("make consul"), 2U);
-  EXPECT_EQ(node.count("look swarm"), 0U);
+  EXPECT_EQ(node.count("probe swarm"), 0U);
   EXPECT_EQ(node.last("consul").state, ReconcilerState::Ready);
   EXPECT_THAT(node.last("consul").changes, ElementsAre("make consul"));
   EXPECT_EQ(node.last("consul").observations, 2U);
 
   node.assign(node.make_assign(2, Stage::Networked));
-  EXPECT_EQ(node.count("look packages"), 2U) << "a gate that opens sends nobody back";
+  EXPECT_EQ(node.count("probe packages"), 2U) << "opening a gate reruns nothing";
   EXPECT_EQ(node.last("network").state, ReconcilerState::Ready);
   EXPECT_EQ(node.last("packages").generation, 2U);
 }
 
-TEST_F(CoreTest, ReportsEveryStateARoomGoesThrough) {
+TEST_F(CoreTest, ReportsEveryStateTransition) {
   connect_and_assign(Stage::Prepared);
   std::vector<ReconcilerState> states;
   for (const auto& report : node.all<Report>()) {
     if (report.reconciler.value == "engine") states.push_back(report.state);
   }
-  EXPECT_THAT(states, ElementsAre(ReconcilerState::Pending, ReconcilerState::Working, ReconcilerState::Working,
-                                  ReconcilerState::Ready));
+  EXPECT_THAT(states, ElementsAre(ReconcilerState::Pending, ReconcilerState::Working,
+                                  ReconcilerState::Working, ReconcilerState::Ready));
 }
 
-TEST_F(CoreTest, HoldsTheLaterRoomsUpWhereOneWaits) {
-  node.states["engine"] = "waits";
+TEST_F(CoreTest, WaitingReconcilerBlocksLaterOnes) {
+  node.states["engine"] = "waiting";
   connect_and_assign(Stage::Prepared);
   EXPECT_EQ(node.last("engine").state, ReconcilerState::Waiting);
-  EXPECT_EQ(node.last("engine").message, "waits for a friend");
-  EXPECT_EQ(node.count("look position"), 0U);
-  const auto before = node.count("look packages");
+  EXPECT_EQ(node.last("engine").message, "waiting for Consul");
+  EXPECT_EQ(node.count("probe position"), 0U);
+  const auto before = node.count("probe packages");
 
   node.advance(10s);
-  EXPECT_GE(node.count("look engine"), 9U);
-  EXPECT_EQ(node.count("look packages"), before);
+  EXPECT_GE(node.count("probe engine"), 9U);
+  EXPECT_EQ(node.count("probe packages"), before);
 
-  node.states["engine"] = "stands";
+  node.states["engine"] = "ready";
   node.advance(1s);
   EXPECT_EQ(node.last("position").state, ReconcilerState::Ready);
 }
 
-TEST_F(CoreTest, DoesNotWaitInVainForEver) {
-  node.states["engine"] = "hopes";
+TEST_F(CoreTest, TakesTheTimeoutActionOfAWait) {
+  node.states["engine"] = "timing out";
   connect_and_assign(Stage::Prepared);
   node.advance(19s);
   EXPECT_EQ(node.count("make engine"), 0U);
   node.advance(2s);
   EXPECT_EQ(node.count("make engine"), 1U);
-  // It helped nothing, and its wait begins anew.
+  // The change did not help, so the timeout starts again.
   node.advance(18s);
   EXPECT_EQ(node.count("make engine"), 1U);
   node.advance(4s);
@@ -189,80 +190,80 @@ TEST_F(CoreTest, DoesNotWaitInVainForEver) {
 }
 
 TEST_F(CoreTest, NewMessageDoesNotRestartTheTimeoutOfAWait) {
-  node.states["engine"] = "hopes";
+  node.states["engine"] = "timing out";
   connect_and_assign(Stage::Prepared);
   node.advance(15s);
-  node.states["engine"] = "hopes, reworded";
+  node.states["engine"] = "timing out, reworded";
   node.advance(6s);
   EXPECT_EQ(node.count("make engine"), 1U);
 }
 
 TEST_F(CoreTest, ProgressRestartsTheTimeoutOfAWait) {
-  node.states["engine"] = "hopes";
+  node.states["engine"] = "timing out";
   connect_and_assign(Stage::Prepared);
   node.advance(15s);
-  node.states["engine"] = "hopes, advanced";
+  node.states["engine"] = "timing out, advanced";
   node.advance(19s);
   EXPECT_EQ(node.count("make engine"), 0U);
   node.advance(3s);
   EXPECT_EQ(node.count("make engine"), 1U);
 }
 
-TEST_F(CoreTest, WhatMayNotHelpIsTriedEverMoreSeldomUntilTheRoomHasStood) {
-  node.states["engine"] = "doubts";
+TEST_F(CoreTest, ExponentialTimeoutDoublesAndResetsWhenReady) {
+  node.states["engine"] = "backing off";
   connect_and_assign(Stage::Prepared);
   node.advance(135s);
   EXPECT_EQ(node.count("make engine"), 2U) << "after 20 s, and 40 more";
   node.advance(15s);
   EXPECT_EQ(node.count("make engine"), 3U);
 
-  node.states["engine"] = "stands";
+  node.states["engine"] = "ready";
   node.advance(2s);
-  node.states["engine"] = "doubts";
+  node.states["engine"] = "backing off";
   node.advance(kResyncInterval + 25s);
   EXPECT_EQ(node.count("make engine"), 4U);
 }
 
-TEST_F(CoreTest, DoesNotRepeatItselfWhileNothingChanges) {
-  node.states["engine"] = "waits";
+TEST_F(CoreTest, RateLimitsUnchangedReports) {
+  node.states["engine"] = "waiting";
   connect_and_assign(Stage::Prepared);
   node.sent.clear();
   node.advance(60s);
   EXPECT_LE(node.all<Report>().size(), 7U);
-  EXPECT_GE(node.all<Report>().size(), 5U) << "its age is told";
+  EXPECT_GE(node.all<Report>().size(), 5U) << "repeated to refresh the age";
 }
 
-TEST_F(CoreTest, RetriesAFailureWithGrowingWaitsAndCountsThem) {
+TEST_F(CoreTest, RetriesFailuresWithBackoff) {
   node.states["engine"] = "broken";
   connect_and_assign(Stage::Prepared);
   EXPECT_EQ(node.last("engine").state, ReconcilerState::Failed);
   EXPECT_THAT(node.last("engine").message,
-              HasSubstr("make engine: exit status 1: it broke (try 1, again in 0."));
+              HasSubstr("make engine: exit status 1: it broke (attempt 1, retrying in 0."));
   node.advance(10min);
   const auto tries = node.count("make engine");
   EXPECT_GT(tries, 20U);
   EXPECT_LT(tries, 60U);
-  EXPECT_EQ(node.count("look position"), 0U);
+  EXPECT_EQ(node.count("probe position"), 0U);
 
   node.states["engine"] = "missing";
   node.advance(30s);
   EXPECT_EQ(node.last("engine").state, ReconcilerState::Ready);
 }
 
-TEST_F(CoreTest, DoesNotRetryWhatAPersonMustDecide) {
+TEST_F(CoreTest, RetriesARefusalOnlyOnRequest) {
   node.states["engine"] = "refused";
   connect_and_assign(Stage::Prepared);
   EXPECT_EQ(node.last("engine").state, ReconcilerState::Refused);
-  EXPECT_EQ(node.last("engine").message, "it is somebody's data");
+  EXPECT_EQ(node.last("engine").message, "the device is not empty");
   EXPECT_EQ(node.last("engine").reason, Reason::DeviceNotEmpty);
   EXPECT_THAT(node.last("engine").explanation.fix, testing::ElementsAre("erase it"));
   node.advance(1h);
-  EXPECT_EQ(node.count("look engine"), 1U);
+  EXPECT_EQ(node.count("probe engine"), 1U);
 
-  node.states["engine"] = "stands";
+  node.states["engine"] = "ready";
   Assign again = node.make_assign(1, Stage::Prepared);
   node.assign(again);
-  EXPECT_EQ(node.count("look engine"), 1U);
+  EXPECT_EQ(node.count("probe engine"), 1U);
   again.reconcile_now = true;
   node.assign(again);
   EXPECT_EQ(node.last("engine").state, ReconcilerState::Ready);
@@ -270,14 +271,14 @@ TEST_F(CoreTest, DoesNotRetryWhatAPersonMustDecide) {
   EXPECT_EQ(node.last("engine").explanation, Explanation{});
 }
 
-TEST_F(CoreTest, TellsWhatTheProofDidNotSee) {
-  node.states["engine"] = "unproved";
+TEST_F(CoreTest, ReportsFailedVerification) {
+  node.states["engine"] = "unverified";
   connect_and_assign(Stage::Prepared);
   EXPECT_EQ(node.last("engine").state, ReconcilerState::Failed);
-  EXPECT_THAT(node.last("engine").message, HasSubstr("not seen from outside"));
+  EXPECT_THAT(node.last("engine").message, HasSubstr("verification failed"));
 }
 
-TEST_F(CoreTest, LooksAtEverythingAfreshWhenItIsAskedTo) {
+TEST_F(CoreTest, ReconcileNowRunsAllReconcilers) {
   make_all_ready();
   connect_and_assign(Stage::Serving);
   node.advance(1s);
@@ -286,12 +287,13 @@ TEST_F(CoreTest, LooksAtEverythingAfreshWhenItIsAskedTo) {
   Assign again = node.make_assign(1, Stage::Serving);
   again.reconcile_now = true;
   node.assign(again);
-  EXPECT_EQ(node.probes - before, 2 * node.reconcilers.size()) << "a look and a proof each, at once";
+  EXPECT_EQ(node.probes - before, 2 * node.reconcilers.size())
+      << "one probe and one verification each";
   EXPECT_EQ(node.last("galera").age, 0ms);
-  EXPECT_EQ(node.count("store goal"), 1U) << "the same goal is not stored twice";
+  EXPECT_EQ(node.count("store spec"), 1U) << "the same spec is not stored twice";
 }
 
-TEST_F(CoreTest, LooksSlowlyAtWhatStandsAndMendsIt) {
+TEST_F(CoreTest, PeriodicResyncRepairsDrift) {
   connect_and_assign(Stage::Prepared);
   node.states["packages"] = "missing";
   node.advance(4min);
@@ -300,7 +302,7 @@ TEST_F(CoreTest, LooksSlowlyAtWhatStandsAndMendsIt) {
   EXPECT_EQ(node.count("make packages"), 2U);
 }
 
-TEST_F(CoreTest, LooksAtOnceWhenAnEventNamesARoom) {
+TEST_F(CoreTest, EventsTriggerTheirReconcilerImmediately) {
   node.reconcilers.insert(node.reconcilers.begin(), {"resolv", Stage::Prepared});
   connect_and_assign(Stage::Quorate);
   node.states["resolv"] = "missing";
@@ -316,8 +318,8 @@ TEST_F(CoreTest, LooksAtOnceWhenAnEventNamesARoom) {
   EXPECT_EQ(node.count("make engine"), 2U);
 }
 
-// Seen: an engine was killed while it stopped the member, and a recovery waited for five minutes.
-TEST_F(CoreTest, TakesTheCensusOfAStoppedMemberAgainWhenItsEngineIsBack) {
+// Regression: Docker was killed while stopping the member, and recovery then waited five minutes.
+TEST_F(CoreTest, RecoversPositionOfStoppedMemberWhenDockerReturns) {
   make_all_ready();
   node.connect();
   Assign stopped = node.make_assign(1, Stage::Serving);
@@ -330,12 +332,12 @@ TEST_F(CoreTest, TakesTheCensusOfAStoppedMemberAgainWhenItsEngineIsBack) {
   EXPECT_EQ(node.count("make position"), 1U);
 }
 
-TEST_F(CoreTest, LooksAtOnceWhenSystemdNamesWhatItKeeps) {
+TEST_F(CoreTest, UnitEventsTriggerMountAndTimeReconcilers) {
   node.reconcilers.insert(node.reconcilers.begin(), {"mount", Stage::Prepared});
   node.reconcilers.insert(node.reconcilers.begin(), {"time", Stage::Prepared});
   connect_and_assign(Stage::Quorate);
   node.states["mount"] = "missing";
-  node.on(UnitEvent{"somebody-elses.mount", "inactive"});
+  node.on(UnitEvent{"unrelated.mount", "inactive"});
   EXPECT_EQ(node.count("make mount"), 1U);
   node.on(UnitEvent{"opt-mysql.mount", "inactive"});
   EXPECT_EQ(node.count("make mount"), 2U);
@@ -347,26 +349,26 @@ TEST_F(CoreTest, LooksAtOnceWhenSystemdNamesWhatItKeeps) {
     EXPECT_EQ(node.count("make time"), created + 1) << unit;
   }
   EXPECT_THAT(watched_units(), testing::Not(testing::Contains("docker.service")))
-      << "its socket tells of it, and sooner";
+      << "Docker is watched through its socket";
 }
 
-TEST_F(CoreTest, PutsBackAContainerThatDiesAgainAndAgainWithGrowingPauses) {
+TEST_F(CoreTest, RestartsACrashLoopingContainerWithBackoff) {
   connect_and_assign(Stage::Quorate);
   for (int second = 0; second < 600; ++second) {
-    node.states["consul"] = "flaps";
+    node.states["consul"] = "flapping";
     node.on(ContainerEvent{"consul", "die"});
     node.advance(1s);
   }
   EXPECT_GT(node.count("make consul"), 15U);
   EXPECT_LT(node.count("make consul"), 60U);
-  EXPECT_THAT(node.last("consul").message, HasSubstr("times without coming to stand, again in"));
+  EXPECT_THAT(node.last("consul").message, HasSubstr("attempts, retrying in"));
   EXPECT_EQ(node.last("consul").state, ReconcilerState::Failed);
 }
 
-TEST_F(CoreTest, BeginsNothingForTheOldGoalOnceANewOneIsBeingStored) {
-  node.states["engine"] = "waits";
+TEST_F(CoreTest, StartsNoEffectWhileANewSpecIsBeingStored) {
+  node.states["engine"] = "waiting";
   connect_and_assign(Stage::Prepared);
-  node.held = "goal";
+  node.held = "spec";
   Assign next = node.make_assign(2, Stage::Prepared);
   next.spec.galera.epoch = 1;
   node.assign(next);
@@ -378,31 +380,31 @@ TEST_F(CoreTest, BeginsNothingForTheOldGoalOnceANewOneIsBeingStored) {
   EXPECT_EQ(node.count("make engine"), 1U);
 }
 
-TEST_F(CoreTest, LetsARunningToolEndWhenTheGoalChangesBeneathIt) {
+TEST_F(CoreTest, LetsARunningToolFinishWhenTheSpecChanges) {
   node.held = "engine";
   connect_and_assign(Stage::Prepared);
   Assign next = node.make_assign(2, Stage::Prepared);
   next.spec.engine.labels = {"dc=tor01"};
   node.assign(next);
-  EXPECT_EQ(node.count("look engine"), 1U);
+  EXPECT_EQ(node.count("probe engine"), 1U);
   node.release();
   EXPECT_EQ(node.count("make engine"), 1U);
   EXPECT_EQ(node.last("engine").state, ReconcilerState::Ready);
   EXPECT_EQ(node.contexts.back().spec.engine.labels.size(), 1U);
 }
 
-TEST_F(CoreTest, TakesTheNewestOfTheGoalsThatCameWhileOneWasStored) {
+TEST_F(CoreTest, KeepsOnlyTheNewestQueuedSpec) {
   node.connect();
-  node.held = "kept";
+  node.held = "state";
   node.assign(node.make_assign(1, Stage::Prepared));
   node.assign(node.make_assign(2, Stage::Prepared));
   node.assign(node.make_assign(3, Stage::Prepared));
   node.release();
   EXPECT_EQ(node.core().persistent_state().generation, 3U);
-  EXPECT_EQ(node.count("store goal"), 2U);
+  EXPECT_EQ(node.count("store spec"), 2U);
 }
 
-TEST_F(CoreTest, ShowsWhatARunningToolPrintsOnceASecond) {
+TEST_F(CoreTest, ReportsToolOutputOnceASecond) {
   node.held = "packages";
   connect_and_assign(Stage::Prepared);
   for (EffectId id = 1; id < 10; ++id) node.on(EffectProgress{id, "unpacking docker.io"});
@@ -412,12 +414,13 @@ TEST_F(CoreTest, ShowsWhatARunningToolPrintsOnceASecond) {
   EXPECT_EQ(node.last("packages").message, "make packages: unpacking docker.io");
 }
 
-TEST_F(CoreTest, GoesOnWithItsGoalInTheNextLifeWithoutACoordinator) {
+TEST_F(CoreTest, FollowsStoredSpecAfterRestartWithoutCoordinator) {
   connect_and_assign(Stage::Prepared);
   node.states["engine"] = "missing";
   node.restart();
-  EXPECT_EQ(node.states["engine"], "stands");
-  EXPECT_FALSE(node.contexts.back().assigned) << "nothing seeds until the coordinator has spoken";
+  EXPECT_EQ(node.states["engine"], "ready");
+  EXPECT_FALSE(node.contexts.back().assigned)
+      << "no bootstrap before the coordinator confirms the spec";
   EXPECT_EQ(node.contexts.back().persistent_state.instance, InstanceId("i-1"));
 
   node.connect();
@@ -426,7 +429,7 @@ TEST_F(CoreTest, GoesOnWithItsGoalInTheNextLifeWithoutACoordinator) {
   EXPECT_TRUE(node.contexts.back().assigned);
 }
 
-TEST_F(CoreTest, SaysAfterAHelloHowEveryRoomStands) {
+TEST_F(CoreTest, SendsQueuedAndCurrentReportsAfterHello) {
   connect_and_assign(Stage::Quorate);
   node.on(Disconnected{});
   node.sent.clear();
@@ -437,12 +440,12 @@ TEST_F(CoreTest, SaysAfterAHelloHowEveryRoomStands) {
   node.connect();
   EXPECT_TRUE(std::holds_alternative<Hello>(node.sent[0]));
   const auto reports = node.all<Report>();
-  EXPECT_EQ(reports.front().reconciler.value, "consul") << "first what it did alone";
+  EXPECT_EQ(reports.front().reconciler.value, "consul") << "queued reports come first";
   EXPECT_EQ(reports.back().reconciler.value, "consul");
   EXPECT_EQ(reports.size(), 2U + 4U);
 }
 
-TEST_F(CoreTest, TakesLayersOffInReverse) {
+TEST_F(CoreTest, TearsDownInReverseOrder) {
   make_all_ready();
   connect_and_assign(Stage::Serving);
   Assign down = node.make_assign(2, Stage::Serving);
@@ -453,17 +456,17 @@ TEST_F(CoreTest, TakesLayersOffInReverse) {
   node.assign(down);
   EXPECT_LT(std::find(node.executed.begin(), node.executed.end(), "make galera"),
             std::find(node.executed.begin(), node.executed.end(), "make consul"));
-  EXPECT_EQ(node.count("look packages"), 0U);
+  EXPECT_EQ(node.count("probe packages"), 0U);
   EXPECT_EQ(node.last("consul").state, ReconcilerState::Ready);
 
   node.assign(node.make_assign(3, Stage::Serving));
-  EXPECT_GE(node.count("look packages"), 1U) << "and up again, from the ground";
+  EXPECT_GE(node.count("probe packages"), 1U) << "bring-up starts from the beginning";
 }
 
-TEST_F(CoreTest, WhatAPlainDownProvedDoesNotEndOneThatTakesMore) {
+TEST_F(CoreTest, EarlierTeardownDoesNotCompleteAPurge) {
   node.teardown_reconcilers.push_back({"engine", Stage::Prepared});
   make_all_ready();
-  node.states["engine"] = "stands";
+  node.states["engine"] = "ready";
   node.connect();
   Assign down = node.make_assign(1, Stage::Serving);
   down.spec.down = true;
@@ -476,14 +479,14 @@ TEST_F(CoreTest, WhatAPlainDownProvedDoesNotEndOneThatTakesMore) {
   node.sent.clear();
   node.assign(down);
   const auto reports = node.all<Report>();
-  const auto first =
-      std::ranges::find(reports, "engine", [](const Report& entry) { return entry.reconciler.value; });
+  const auto first = std::ranges::find(reports, "engine",
+                                       [](const Report& entry) { return entry.reconciler.value; });
   ASSERT_NE(first, reports.end());
-  EXPECT_EQ(first->generation, 0U) << "not looked at for this one yet";
-  EXPECT_EQ(node.last("engine").generation, 2U) << "as it was, and told at once";
+  EXPECT_EQ(first->generation, 0U) << "not yet checked for this generation";
+  EXPECT_EQ(node.last("engine").generation, 2U) << "an unchanged result is reported at once";
 }
 
-// --- whom it obeys
+// Fencing.
 
 TEST_F(CoreTest, RefusesALowerTermAndAnotherLedger) {
   Assign first = node.make_assign(5, Stage::Prepared);
@@ -526,21 +529,21 @@ TEST_F(CoreTest, RefusesALowerTermAndAnotherLedger) {
   EXPECT_EQ(node.core().persistent_state().instance, InstanceId("i-9"));
 }
 
-TEST_F(CoreTest, ObeysNobodyWhenItCannotReadWhatItKeeps) {
-  node.files["kept"] = "{\"cluster\": \"c1";
+TEST_F(CoreTest, RefusesAllSpecsIfTheStateFileIsUnreadable) {
+  node.files["state"] = "{\"cluster\": \"c1";
   node.restart();
   node.connect();
   node.assign(node.make_assign(1, Stage::Prepared));
   EXPECT_EQ(node.all<Refusal>().back().reason, Reason::AgentStateUnreadable);
-  EXPECT_EQ(node.files["kept"], "{\"cluster\": \"c1") << "what a person may still read stays";
+  EXPECT_EQ(node.files["state"], "{\"cluster\": \"c1") << "the file is left for inspection";
 }
 
-TEST_F(CoreTest, KeepsThePromiseOfAnEpochAndNeverALowerOne) {
+TEST_F(CoreTest, NeverLowersThePromisedEpoch) {
   node.connect();
   Assign assign = node.make_assign(1, Stage::Prepared);
   assign.spec.galera.epoch = 4;
   node.assign(assign);
-  EXPECT_EQ(protocol::decode_state(node.files["kept"])->epoch, 4U);
+  EXPECT_EQ(protocol::decode_state(node.files["state"])->epoch, 4U);
   EXPECT_EQ(node.contexts.back().persistent_state.epoch, 4U);
 
   assign.generation = 2;
@@ -549,7 +552,7 @@ TEST_F(CoreTest, KeepsThePromiseOfAnEpochAndNeverALowerOne) {
   EXPECT_EQ(node.core().persistent_state().epoch, 4U);
 }
 
-TEST_F(CoreTest, DriftThatIsOnlyToBeReportedIsLeftAndToldAndTheNodeStands) {
+TEST_F(CoreTest, ReportOnlyDriftIsNotRepairedAndNodeStaysReady) {
   auto assign = node.make_assign(1, Stage::Prepared);
   assign.spec.report_drift = true;
   node.connect();
@@ -575,7 +578,7 @@ TEST_F(CoreTest, DriftThatIsOnlyToBeReportedIsLeftAndToldAndTheNodeStands) {
   EXPECT_TRUE(node.all<protocol::Health>().back().drift.empty());
 }
 
-TEST_F(CoreTest, WhatDiedIsStartedAgainAlsoWhereDriftIsOnlyReported) {
+TEST_F(CoreTest, RepairsACrashEvenIfDriftIsOnlyReported) {
   auto assign = node.make_assign(1, Stage::Prepared);
   assign.spec.report_drift = true;
   node.connect();
@@ -588,7 +591,7 @@ TEST_F(CoreTest, WhatDiedIsStartedAgainAlsoWhereDriftIsOnlyReported) {
   EXPECT_EQ(node.count("make " + reconciler), 1U);
 }
 
-TEST_F(CoreTest, APausedNodeIsLookedAtAndNotTouchedThroughARestartOfItsAgentToo) {
+TEST_F(CoreTest, PausedNodeIsNotChangedEvenAfterRestart) {
   auto assign = node.make_assign(1, Stage::Prepared);
   node.connect();
   node.assign(assign);
@@ -604,7 +607,8 @@ TEST_F(CoreTest, APausedNodeIsLookedAtAndNotTouchedThroughARestartOfItsAgentToo)
   node.advance(12min);
   EXPECT_EQ(node.count("make " + reconciler), 0U);
   EXPECT_EQ(node.last(reconciler).state, ReconcilerState::Waiting);
-  EXPECT_EQ(node.last(reconciler).message, "paused; would: make " + reconciler);
+  EXPECT_EQ(node.last(reconciler).message,
+            "the node is paused; pending change: make " + reconciler);
   EXPECT_NE(node.last(reconciler).reason, Reason::PermitRequired);
 
   node.restart();

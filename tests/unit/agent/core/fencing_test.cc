@@ -10,11 +10,11 @@ using protocol::Stage;
 using testing::ElementsAre;
 using testing::IsEmpty;
 
-TEST(Obey, LooksAgainOnlyAtRoomsWhoseWishesDiffer) {
+TEST(Fencing, AffectsOnlyReconcilersWhoseInputChanged) {
   const protocol::NodeSpec before;
   protocol::NodeSpec after = before;
   after.target_stage = Stage::Serving;
-  after.wait_message = "a friend";
+  after.wait_message = "waiting for a donor";
   after.wait_reason = Reason::AwaitingDonor;
   EXPECT_THAT(*affected_reconcilers(before, after), IsEmpty());
   after.galera.run = true;
@@ -22,12 +22,13 @@ TEST(Obey, LooksAgainOnlyAtRoomsWhoseWishesDiffer) {
   after.galera.epoch = 1;
   EXPECT_THAT(*affected_reconcilers(before, after), ElementsAre("galera", "position"));
   after.engine.certificate = "PEM";
-  EXPECT_THAT(*affected_reconcilers(before, after), ElementsAre("engine", "galera", "images", "position"));
+  EXPECT_THAT(*affected_reconcilers(before, after),
+              ElementsAre("engine", "galera", "images", "position"));
   after.disk.approved_disk = "SK-0007";
   EXPECT_FALSE(affected_reconcilers(before, after));
 }
 
-TEST(Obey, KeepsTheLastSeedItWasToldOfInThisTerm) {
+TEST(Fencing, RemembersItsLastBootstrapWithinATerm) {
   const NodeId self("sw1");
   protocol::Assign assign{.term = 1, .instance = InstanceId("i"), .generation = 1};
   assign.spec.node = self;
@@ -48,7 +49,7 @@ TEST(Obey, KeepsTheLastSeedItWasToldOfInThisTerm) {
   EXPECT_EQ(accept_assign(state, self, assign)->bootstrap_epoch, 0U);
 }
 
-TEST(Obey, ItsRecordOfThePositionIsLoweredOnceAndOnlyWhereThatIsSaid) {
+TEST(Fencing, LowersTheHighWaterMarkOnlyOncePerExplicitReset) {
   const NodeId self("sw1");
   protocol::Assign assign{.term = 1, .instance = InstanceId("i"), .generation = 1};
   assign.spec.node = self;
@@ -67,7 +68,7 @@ TEST(Obey, ItsRecordOfThePositionIsLoweredOnceAndOnlyWhereThatIsSaid) {
   EXPECT_EQ(mark_after(23, 4), 23);
   EXPECT_EQ(mark_after(30, 4), 30);
   EXPECT_EQ(mark_after(23, 4), 30);
-  // A ledger from before that says so no more.
+  // A ledger from before the reset does not know about it.
   EXPECT_EQ(mark_after(22, 0), 30);
   EXPECT_EQ(state.seqno_reset_epoch, 4U);
 }

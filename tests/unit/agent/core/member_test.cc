@@ -1,4 +1,4 @@
-// The core beside a member: health, permits, the highest position, the log's word.
+// Tests the core with a member present: health, permits, applied spec, high-water mark and logs.
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -22,8 +22,8 @@ using protocol::Health;
 using protocol::LogLines;
 using protocol::LogRequest;
 using protocol::Permit;
-using protocol::Refusal;
 using protocol::ReconcilerState;
+using protocol::Refusal;
 using protocol::Stage;
 using testing::ElementsAre;
 using testing::HasSubstr;
@@ -38,7 +38,7 @@ class MemberTest : public testing::Test {
   ScriptedNode node;
 
   void SetUp() override {
-    for (const auto& reconciler : node.reconcilers) node.states[reconciler.name] = "stands";
+    for (const auto& reconciler : node.reconcilers) node.states[reconciler.name] = "ready";
     node.start();
     node.connect();
   }
@@ -57,7 +57,7 @@ class MemberTest : public testing::Test {
   Health last() const { return node.all<Health>().back(); }
 };
 
-TEST_F(MemberTest, SendsItsHealthAtOnceAgainSoonAndThenSteadily) {
+TEST_F(MemberTest, SendsHealthOnConnectThenSoonAgainThenPeriodically) {
   EXPECT_EQ(node.all<Health>().size(), 1U);
   node.advance(499ms);
   EXPECT_EQ(node.all<Health>().size(), 1U);
@@ -72,7 +72,7 @@ TEST_F(MemberTest, SendsItsHealthAtOnceAgainSoonAndThenSteadily) {
   EXPECT_EQ(node.all<Health>().size(), 7U);
 }
 
-TEST_F(MemberTest, NumbersItsSamplesAboveThoseOfItsFormerLife) {
+TEST_F(MemberTest, SampleSequenceKeepsIncreasingAfterRestart) {
   node.advance(9s);
   const auto before = last().sequence;
   node.on(Disconnected{});
@@ -85,7 +85,7 @@ TEST_F(MemberTest, NumbersItsSamplesAboveThoseOfItsFormerLife) {
   EXPECT_GT(last().sequence, all[all.size() - 2].sequence);
 }
 
-TEST_F(MemberTest, TellsTheWholeSample) {
+TEST_F(MemberTest, ReportsACompleteSample) {
   serve();
   node.advance(10s);
   EXPECT_TRUE(last().galera.answered);
@@ -105,8 +105,8 @@ TEST_F(MemberTest, TellsTheWholeSample) {
   EXPECT_LE(last().age, 2s);
 }
 
-// That a volume was 95 % full was told to have ended whenever `df` took too long.
-TEST_F(MemberTest, AVolumeStaysAsFullAsItWasWhereALookFails) {
+// Regression: the alert for a full volume was cleared whenever `df` timed out.
+TEST_F(MemberTest, KeepsTheLastDiskUsageIfTheProbeFails) {
   serve();
   node.advance(10s);
   node.df_output = "";
@@ -114,7 +114,7 @@ TEST_F(MemberTest, AVolumeStaysAsFullAsItWasWhereALookFails) {
   EXPECT_THAT(last().disk_percent, UnorderedElementsAre(Pair("docker", 31U), Pair("mysql", 12U)));
 }
 
-TEST_F(MemberTest, CountsOnlySamplesOfThePinnedHistoryAsGood) {
+TEST_F(MemberTest, CountsOnlySamplesWithThePinnedUuidAsGood) {
   serve();
   node.advance(4s);
   EXPECT_GT(last().good_samples, 1U);
@@ -123,15 +123,15 @@ TEST_F(MemberTest, CountsOnlySamplesOfThePinnedHistoryAsGood) {
   EXPECT_EQ(last().good_samples, 0U);
 }
 
-TEST_F(MemberTest, AsksNothingOfWhatIsNotThereYet) {
+TEST_F(MemberTest, DoesNotProbeServicesOfLaterStages) {
   node.assign(node.make_assign(1, Stage::Prepared));
   node.advance(1min);
-  EXPECT_EQ(node.count("ask the member"), 0U);
-  EXPECT_EQ(node.count("ask Consul"), 0U);
+  EXPECT_EQ(node.count("query the member"), 0U);
+  EXPECT_EQ(node.count("query Consul"), 0U);
   EXPECT_EQ(node.count("/info"), 0U);
 }
 
-TEST_F(MemberTest, SeesAMemberThatRunsThoughNoneIsToRun) {
+TEST_F(MemberTest, ReportsAnUnexpectedRunningMember) {
   node.member = synced_member(kUuid, 100);
   node.assign(node.make_assign(1, Stage::Networked));
   node.advance(1s);
@@ -139,7 +139,7 @@ TEST_F(MemberTest, SeesAMemberThatRunsThoughNoneIsToRun) {
   EXPECT_EQ(last().galera.state, "Synced");
 }
 
-TEST_F(MemberTest, AsksAnEngineThatDidNotAnswerAgainSoon) {
+TEST_F(MemberTest, RetriesAFailedDockerProbeSoon) {
   node.member = synced_member(kUuid, 100);
   node.docker_stopped = true;
   node.assign(node.make_assign(1, Stage::Networked));
@@ -150,12 +150,12 @@ TEST_F(MemberTest, AsksAnEngineThatDidNotAnswerAgainSoon) {
   EXPECT_TRUE(last().galera.container_running);
 }
 
-TEST_F(MemberTest, ItsRoomsAreToldOfAnEngineThatHangs) {
+TEST_F(MemberTest, PassesADockerHangToTheReconcilers) {
   serve();
   node.docker_hangs = true;
   node.advance(59s);
   EXPECT_FALSE(node.contexts.back().docker_hung);
-  // At once, though the engine's room stood.
+  // The hang triggers the Docker reconciler although it is ready and not due.
   node.states["engine"] = "missing";
   const auto created = node.count("make engine");
   node.advance(40s);
@@ -168,7 +168,7 @@ TEST_F(MemberTest, ItsRoomsAreToldOfAnEngineThatHangs) {
   EXPECT_FALSE(node.contexts.back().docker_hung);
 }
 
-TEST_F(MemberTest, ARestartOfTheEngineIsWaitedFor) {
+TEST_F(MemberTest, RestartingDockerResetsHangDetection) {
   node.reconcilers[1].unit = "docker.service";
   serve();
   node.docker_hangs = true;
@@ -182,30 +182,30 @@ TEST_F(MemberTest, ARestartOfTheEngineIsWaitedFor) {
   EXPECT_FALSE(node.contexts.back().docker_hung);
 }
 
-TEST_F(MemberTest, AsksEachAtItsOwnPace) {
+TEST_F(MemberTest, RunsEachProbeAtItsOwnInterval) {
   serve();
   node.executed.clear();
   node.advance(60s);
-  EXPECT_EQ(node.count("ask the member"), 30U);
-  EXPECT_EQ(node.count("ask Consul"), 6U);
+  EXPECT_EQ(node.count("query the member"), 30U);
+  EXPECT_EQ(node.count("query Consul"), 6U);
   EXPECT_EQ(node.count("/info"), 2U);
 }
 
-TEST_F(MemberTest, AsksMoreOftenWhileTheMemberIsOnItsWay) {
+TEST_F(MemberTest, ProbesMoreOftenWhileJoining) {
   serve();
   node.member[0][1] = "Joining";
   node.on(ContainerEvent{"db-sw1", "start"});
   node.executed.clear();
   node.advance(2s);
-  EXPECT_GE(node.count("ask the member"), 9U);
+  EXPECT_GE(node.count("query the member"), 9U);
   EXPECT_EQ(last().galera.phase, protocol::GaleraPhase::Ist);
   node.member[0][1] = "Joined";
   node.advance(2s);
   EXPECT_EQ(last().galera.phase, protocol::GaleraPhase::CatchingUp);
 }
 
-// Its status says so only once all rows before that are applied; others would take it for a
-// Primary.
+// A joiner's status turns non-Primary only after it has applied all earlier write sets. Until then,
+// the other nodes would mistake it for a Primary.
 TEST_F(MemberTest, ReportsAJoinerAsNonPrimaryWhileItsClusterWeightIsZero) {
   serve();
   node.member.push_back({"wsrep_cluster_weight", ""});
@@ -252,7 +252,7 @@ TEST_F(MemberTest, ReportsSetAsideDataAcrossRestartsUntilItIsRemoved) {
   EXPECT_THAT(last().set_aside, ElementsAre());
 }
 
-TEST_F(MemberTest, TellsAtOnceThatTheMemberDied) {
+TEST_F(MemberTest, ReportsAMemberExitImmediately) {
   serve();
   node.advance(10s);
   const auto before = node.all<Health>().size();
@@ -262,7 +262,7 @@ TEST_F(MemberTest, TellsAtOnceThatTheMemberDied) {
   EXPECT_FALSE(node.all<Health>()[before].galera.container_running);
 }
 
-TEST_F(MemberTest, TellsAtOnceThatTheMemberIsFrozen) {
+TEST_F(MemberTest, ReportsAPausedContainerImmediately) {
   serve();
   node.advance(10s);
   const auto before = node.all<Health>().size();
@@ -272,10 +272,10 @@ TEST_F(MemberTest, TellsAtOnceThatTheMemberIsFrozen) {
   EXPECT_TRUE(sample.container_running);
   EXPECT_FALSE(sample.answered);
   EXPECT_EQ(sample.phase, protocol::GaleraPhase::Unresponsive);
-  EXPECT_EQ(sample.probe_error, "its container is frozen");
+  EXPECT_EQ(sample.probe_error, "the container is paused");
 }
 
-TEST_F(MemberTest, TellsItsSampleFiveTimesASecondWhileTheMemberIsOnItsWay) {
+TEST_F(MemberTest, SendsFiveSamplesASecondWhileJoining) {
   serve();
   node.member[0][1] = "Joining";
   node.on(ContainerEvent{"db-sw1", "start"});
@@ -284,7 +284,7 @@ TEST_F(MemberTest, TellsItsSampleFiveTimesASecondWhileTheMemberIsOnItsWay) {
   EXPECT_GE(node.all<Health>().size(), 9U);
 }
 
-TEST_F(MemberTest, ATransferIsToldByItsFilesAndPrograms) {
+TEST_F(MemberTest, DetectsAStateTransferFromFilesAndProcesses) {
   serve();
   node.member.clear();
   node.runs_without_sql = true;
@@ -304,7 +304,7 @@ TEST_F(MemberTest, ATransferIsToldByItsFilesAndPrograms) {
   EXPECT_FALSE(last().galera.transfer.in_progress);
 }
 
-TEST_F(MemberTest, HowMuchItHoldsIsToldWhileItServes) {
+TEST_F(MemberTest, ReportsDataSizeWhileServing) {
   serve();
   node.du_output = "7000\t/d\n";
   node.advance(610s);
@@ -313,7 +313,7 @@ TEST_F(MemberTest, HowMuchItHoldsIsToldWhileItServes) {
 }
 
 // galera.md 10.6.
-TEST_F(MemberTest, AStartPositionInTheContainersArgumentsIsAFaultWithinSeconds) {
+TEST_F(MemberTest, StartPositionInContainerArgumentsIsAFault) {
   serve();
   node.advance(4s);
   EXPECT_EQ(last().galera.fault, "");
@@ -322,7 +322,7 @@ TEST_F(MemberTest, AStartPositionInTheContainersArgumentsIsAFaultWithinSeconds) 
   node.on(ContainerEvent{"db-sw1", "die"});
   node.on(ContainerEvent{"db-sw1", "start"});
   node.advance(1s);
-  EXPECT_THAT(last().galera.fault, testing::HasSubstr("stands in its container's specification"));
+  EXPECT_THAT(last().galera.fault, testing::HasSubstr("overrides position recovery"));
 }
 
 TEST_F(MemberTest, AContainerThatBypassesTheStartProgramIsAFault) {
@@ -337,7 +337,7 @@ TEST_F(MemberTest, AContainerThatBypassesTheStartProgramIsAFault) {
   EXPECT_NE(fault_with("mariadbd"), "");
 }
 
-TEST_F(MemberTest, TheFirstOfItsViewWritesTheSentinelAndAllReadIt) {
+TEST_F(MemberTest, ReportsTheSentinelReading) {
   node.sentinel = {"40", "14", "9F", "100"};
   serve();
   node.advance(12s);
@@ -350,7 +350,7 @@ TEST_F(MemberTest, TheFirstOfItsViewWritesTheSentinelAndAllReadIt) {
   EXPECT_LE(last().galera.sentinel->age, 12s);
 }
 
-TEST_F(MemberTest, WithoutTheSentinelThePositionIsReadAfterTheSameWait) {
+TEST_F(MemberTest, ReadsThePositionAfterACausalWaitIfTheSentinelIsOff) {
   node.sentinel = {"0", "0", "0", "100"};
   auto assign = serving(1);
   assign.spec.galera.sentinel = false;
@@ -364,7 +364,7 @@ TEST_F(MemberTest, WithoutTheSentinelThePositionIsReadAfterTheSameWait) {
               ElementsAre("SET SESSION wsrep_sync_wait = 1", Not(HasSubstr("skep"))));
 }
 
-TEST(Sentinel, OnlyTheWriterWritesAndMakesTheTableOnlyWhereItWasMissing) {
+TEST(Sentinel, OnlyTheWriterWritesAndCreatesAMissingTable) {
   using sentinel::checksum_query;
   EXPECT_EQ(checksum_query("s", "sw1", false, true).statements.size(), 2U);
   EXPECT_EQ(checksum_query("s", "sw1", true, false).statements.size(), 4U);
@@ -375,37 +375,37 @@ TEST(Sentinel, OnlyTheWriterWritesAndMakesTheTableOnlyWhereItWasMissing) {
   EXPECT_FALSE(sentinel::is_table_missing(EffectResult(Rows{})));
 }
 
-TEST_F(MemberTest, LooksAtOnceAndOftenForAMomentWhenTheViewChanges) {
+TEST_F(MemberTest, ProbesRapidlyForAMomentAfterAViewChange) {
   serve();
   node.advance(10s);
   node.executed.clear();
   node.on(ViewChanged{});
-  EXPECT_EQ(node.count("ask the member"), 1U);
+  EXPECT_EQ(node.count("query the member"), 1U);
   node.advance(1s);
-  EXPECT_GE(node.count("ask the member"), 5U);
+  EXPECT_GE(node.count("query the member"), 5U);
   node.executed.clear();
   node.advance(20s);
-  EXPECT_LE(node.count("ask the member"), 14U);
+  EXPECT_LE(node.count("query the member"), 14U);
 }
 
-TEST_F(MemberTest, LooksAtOnceWhenTheLogSaysSynced) {
-  node.states["galera"] = "waits";
+TEST_F(MemberTest, SyncedLogLineTriggersAProbe) {
+  node.states["galera"] = "waiting";
   node.assign(serving(1));
   node.advance(100ms);
   node.member = synced_member(kUuid, 5);
   node.on(ContainerEvent{"db-sw1", "start"});
   EXPECT_THAT(node.followed, ElementsAre("db-sw1"));
-  node.states["galera"] = "stands";
+  node.states["galera"] = "ready";
   node.executed.clear();
   node.on(LogLine{"db-sw1",
                   "2026-11-24 1:02:03 2 [Note] WSREP: Synchronized with group, ready for "
                   "connections"});
-  EXPECT_EQ(node.count("look galera"), 1U);
-  EXPECT_EQ(node.count("ask the member"), 1U);
+  EXPECT_EQ(node.count("probe galera"), 1U);
+  EXPECT_EQ(node.count("query the member"), 1U);
   EXPECT_EQ(node.last("galera").state, ReconcilerState::Ready);
 }
 
-TEST_F(MemberTest, PutsTheMemberBackWhenItsContainerDies) {
+TEST_F(MemberTest, RestartsTheMemberWhenItsContainerDies) {
   serve();
   node.member.clear();
   node.states["galera"] = "missing";
@@ -413,7 +413,7 @@ TEST_F(MemberTest, PutsTheMemberBackWhenItsContainerDies) {
   EXPECT_EQ(node.count("make galera"), 1U);
 }
 
-TEST_F(MemberTest, SeesByItselfThatTheContainerIsGone) {
+TEST_F(MemberTest, DetectsAMissingContainerWithoutAnEvent) {
   serve();
   node.member.clear();
   node.advance(5s);
@@ -422,9 +422,9 @@ TEST_F(MemberTest, SeesByItselfThatTheContainerIsGone) {
   EXPECT_EQ(last().good_samples, 0U);
 }
 
-// --- permits
+// Permits.
 
-TEST_F(MemberTest, BeginsNothingDisruptiveWithoutAPermitWhereItServes) {
+TEST_F(MemberTest, DisruptiveChangeNeedsAPermitWhileServing) {
   node.reconcilers[1].disruptive = true;
   serve();
   node.states["engine"] = "missing";
@@ -432,9 +432,9 @@ TEST_F(MemberTest, BeginsNothingDisruptiveWithoutAPermitWhereItServes) {
   node.advance(1min);
   EXPECT_EQ(node.count("make engine"), 0U);
   EXPECT_EQ(node.last("engine").state, ReconcilerState::Waiting);
-  EXPECT_EQ(node.last("engine").message, "needs a permit: make engine");
+  EXPECT_EQ(node.last("engine").message, "waiting for a permit to make engine");
   EXPECT_EQ(node.last("engine").reason, Reason::PermitRequired);
-  EXPECT_EQ(last().stage, Stage::Serving) << "it stands as it stood";
+  EXPECT_EQ(last().stage, Stage::Serving) << "the stage is unchanged";
 
   Assign permitted = serving(1);
   permitted.permit = Permit{.number = 1, .lifetime = 10min};
@@ -443,7 +443,7 @@ TEST_F(MemberTest, BeginsNothingDisruptiveWithoutAPermitWhereItServes) {
   EXPECT_NE(node.last("engine").reason, Reason::PermitRequired);
 }
 
-TEST_F(MemberTest, GivesAPermitUpAlsoWhereThatGoalCannotBeStored) {
+TEST_F(MemberTest, RevokesThePermitEvenIfTheSpecCannotBeStored) {
   node.reconcilers[1].disruptive = true;
   serve();
   Assign permitted = serving(2);
@@ -453,23 +453,23 @@ TEST_F(MemberTest, GivesAPermitUpAlsoWhereThatGoalCannotBeStored) {
   node.assign(serving(3));
   node.states["engine"] = "missing";
   node.on(UnitEvent{"docker.service", "active"});
-  EXPECT_EQ(node.last("engine").message, "needs a permit: make engine");
+  EXPECT_EQ(node.last("engine").message, "waiting for a permit to make engine");
 }
 
-// A joiner waits for the swarm's token, which another room of this node holds.
-TEST_F(MemberTest, StandsAsItStoodAlsoForAnAgentThatStartsAnew) {
+// Later reconcilers must still run: a joining node may be waiting for this node's swarm token.
+TEST_F(MemberTest, KeepsItsStageAfterRestartWhileAwaitingAPermit) {
   node.reconcilers[1].disruptive = true;
   serve();
   node.states["engine"] = "missing";
   node.restart();
   node.connect();
   node.advance(10s);
-  EXPECT_EQ(node.last("engine").message, "needs a permit: make engine");
+  EXPECT_EQ(node.last("engine").message, "waiting for a permit to make engine");
   EXPECT_EQ(node.last("galera").state, ReconcilerState::Ready);
   EXPECT_EQ(last().stage, Stage::Serving);
 }
 
-TEST_F(MemberTest, BeginsNothingDisruptiveAfterThePermitHasEnded) {
+TEST_F(MemberTest, StartsNoDisruptiveChangeAfterThePermitExpires) {
   node.reconcilers[1].disruptive = true;
   serve();
   Assign permitted = serving(1);
@@ -495,14 +495,14 @@ TEST_F(MemberTest, FinishesADisruptiveChangeThatOutlivesItsPermit) {
   EXPECT_EQ(node.last("engine").state, ReconcilerState::Ready);
 }
 
-TEST_F(MemberTest, NeedsNoPermitWhereNothingServes) {
+TEST_F(MemberTest, NeedsNoPermitWhenNotServing) {
   node.reconcilers[1].disruptive = true;
   node.states["engine"] = "missing";
   node.assign(node.make_assign(1, Stage::Prepared));
   EXPECT_EQ(node.count("make engine"), 1U);
 }
 
-TEST_F(MemberTest, DoesNotDisturbAMemberThatIsOnItsWay) {
+TEST_F(MemberTest, DoesNotDisruptAJoiningMember) {
   node.reconcilers[1].disruptive = true;
   serve();
   node.member[0][1] = "Joining";
@@ -511,14 +511,14 @@ TEST_F(MemberTest, DoesNotDisturbAMemberThatIsOnItsWay) {
   node.on(UnitEvent{"docker.service", "active"});
   node.advance(1min);
   EXPECT_EQ(node.count("make engine"), 0U);
-  EXPECT_THAT(node.last("engine").message, HasSubstr("on its way"));
+  EXPECT_THAT(node.last("engine").message, HasSubstr("finish joining"));
   node.on(ContainerEvent{"db-sw1", "die"});
   node.member.clear();
   node.advance(6s);
   EXPECT_EQ(node.count("make engine"), 1U);
 }
 
-TEST_F(MemberTest, SaysThatTheMemberForWhichItWaitsIsFrozen) {
+TEST_F(MemberTest, ReportsThatAPausedContainerBlocksTheChange) {
   node.reconcilers[1].disruptive = true;
   serve();
   node.member.clear();
@@ -531,11 +531,11 @@ TEST_F(MemberTest, SaysThatTheMemberForWhichItWaitsIsFrozen) {
   EXPECT_THAT(node.last("engine").message, HasSubstr("`docker unpause db-sw1`"));
   node.container = R"({"State":{"Running":true,"Status":"running"}})";
   node.advance(1min);
-  EXPECT_THAT(node.last("engine").message, HasSubstr("on its way"));
+  EXPECT_THAT(node.last("engine").message, HasSubstr("finish joining"));
   EXPECT_EQ(node.count("make engine"), 0U);
 }
 
-TEST_F(MemberTest, SparesNoJoinerThatAppliesNothingAnyMore) {
+TEST_F(MemberTest, StopsProtectingAStalledJoiner) {
   node.reconcilers[1].disruptive = true;
   serve();
   node.member[0][1] = "Joined";
@@ -548,7 +548,7 @@ TEST_F(MemberTest, SparesNoJoinerThatAppliesNothingAnyMore) {
   EXPECT_EQ(node.count("make engine"), 1U);
 }
 
-TEST_F(MemberTest, OneThatWasApartAndNeverArrivesAgainIsNotSparedForEver) {
+TEST_F(MemberTest, StopsProtectingAMemberThatStallsAfterAPartition) {
   node.reconcilers[1].disruptive = true;
   serve();
   node.member[0][1] = "Joined";
@@ -561,7 +561,7 @@ TEST_F(MemberTest, OneThatWasApartAndNeverArrivesAgainIsNotSparedForEver) {
   EXPECT_EQ(node.count("make engine"), 1U);
 }
 
-/// A member that served and is outside of a Primary now, while its engine is to be restarted.
+/// A member that has left the Primary Component, on a node that needs a Docker restart.
 class IsolatedMemberTest : public MemberTest {
  protected:
   void isolate_with_status(const std::string& cluster_status) {
@@ -575,20 +575,20 @@ class IsolatedMemberTest : public MemberTest {
   }
 };
 
-TEST_F(IsolatedMemberTest, OneThatHasLeftItsGroupByItselfIsNotSparedForEver) {
+TEST_F(IsolatedMemberTest, StopsProtectingADisconnectedMember) {
   isolate_with_status("Disconnected");
   node.advance(11min);
   EXPECT_EQ(node.count("make engine"), 1U);
 }
 
-TEST_F(IsolatedMemberTest, OneThatWaitsForItsGroupIsSparedWhileItsEngineAnswers) {
+TEST_F(IsolatedMemberTest, ProtectsANonPrimaryMemberWhileDockerResponds) {
   isolate_with_status("non-Primary");
   node.advance(30min);
   EXPECT_EQ(node.count("make engine"), 0U);
 }
 
-// The others need this engine's Consul and swarm before they start their members.
-TEST_F(IsolatedMemberTest, OneThatWaitsForItsGroupIsNotSparedForEverUnderAnEngineThatHangs) {
+// The other nodes need this node's Consul and swarm manager before they start their members.
+TEST_F(IsolatedMemberTest, StopsProtectingANonPrimaryMemberIfDockerHangs) {
   isolate_with_status("non-Primary");
   node.docker_hangs = true;
   node.advance(9min);
@@ -597,8 +597,8 @@ TEST_F(IsolatedMemberTest, OneThatWaitsForItsGroupIsNotSparedForEverUnderAnEngin
   EXPECT_EQ(node.count("make engine"), 1U);
 }
 
-// It applies nothing for as long as a backup holds its lock.
-TEST_F(MemberTest, AsksForLeaveWhereADonorWasFoundAtTheAgentsStart) {
+// A donor applies nothing while the backup holds its lock, but it is not stalled.
+TEST_F(MemberTest, NeedsAPermitForADonorFoundAtStartup) {
   node.reconcilers[1].disruptive = true;
   serve();
   node.member[0][1] = "Donor/Desynced";
@@ -607,7 +607,7 @@ TEST_F(MemberTest, AsksForLeaveWhereADonorWasFoundAtTheAgentsStart) {
   node.connect();
   node.advance(11min);
   EXPECT_EQ(node.count("make engine"), 0U);
-  EXPECT_THAT(node.last("engine").message, HasSubstr("needs a permit"));
+  EXPECT_THAT(node.last("engine").message, HasSubstr("waiting for a permit"));
 }
 
 TEST_F(MemberTest, DoesNotDisturbAMemberThatLostThePrimary) {
@@ -621,16 +621,16 @@ TEST_F(MemberTest, DoesNotDisturbAMemberThatLostThePrimary) {
   EXPECT_EQ(node.count("make engine"), 0U);
 }
 
-TEST_F(MemberTest, WaitsForTheFirstLookAtTheMemberBeforeItDisrupts) {
+TEST_F(MemberTest, WaitsForTheFirstMemberProbeBeforeDisrupting) {
   node.reconcilers[1].disruptive = true;
   serve();
   node.states["engine"] = "missing";
   node.restart();
   node.advance(10s);
-  EXPECT_EQ(node.count("make engine"), 0U) << "it serves, and this life had not seen it at first";
+  EXPECT_EQ(node.count("make engine"), 0U) << "the first probe finds the member serving";
 }
 
-TEST_F(MemberTest, StartsTheEngineAfterAPowerCutWithoutAskingAnybody) {
+TEST_F(MemberTest, StartsDockerAfterAPowerCutWithoutAPermit) {
   node.reconcilers[1].disruptive = true;
   serve();
   node.on(Disconnected{});
@@ -642,8 +642,8 @@ TEST_F(MemberTest, StartsTheEngineAfterAPowerCutWithoutAskingAnybody) {
   EXPECT_EQ(node.count("make engine"), 1U);
 }
 
-// An overloaded machine answers neither in time.
-TEST_F(MemberTest, SilenceOfTheMemberAndItsEngineIsNoProofThatNothingServes) {
+// On an overloaded machine, both can time out while clients are still being served.
+TEST_F(MemberTest, NeedsAPermitIfMemberAndDockerStopResponding) {
   node.reconcilers[1].disruptive = true;
   serve();
   node.member_hangs = node.docker_hangs = true;
@@ -651,10 +651,10 @@ TEST_F(MemberTest, SilenceOfTheMemberAndItsEngineIsNoProofThatNothingServes) {
   node.on(UnitEvent{"docker.service", "active"});
   node.advance(1min);
   EXPECT_EQ(node.count("make engine"), 0U);
-  EXPECT_THAT(node.last("engine").message, HasSubstr("needs a permit"));
+  EXPECT_THAT(node.last("engine").message, HasSubstr("waiting for a permit"));
 }
 
-TEST_F(MemberTest, AsksForLeaveAlsoWhereThisLifeHasSeenNeitherAnswer) {
+TEST_F(MemberTest, NeedsAPermitIfNeitherHasRespondedSinceStartup) {
   node.reconcilers[1].disruptive = true;
   serve();
   node.member_hangs = node.docker_hangs = true;
@@ -663,12 +663,12 @@ TEST_F(MemberTest, AsksForLeaveAlsoWhereThisLifeHasSeenNeitherAnswer) {
   node.connect();
   node.advance(10s);
   EXPECT_EQ(node.count("make engine"), 0U);
-  EXPECT_THAT(node.last("engine").message, HasSubstr("needs a permit"));
+  EXPECT_THAT(node.last("engine").message, HasSubstr("waiting for a permit"));
   EXPECT_EQ(node.last("engine").reason, Reason::PermitRequired);
   EXPECT_TRUE(last().galera.may_serve);
 }
 
-TEST_F(MemberTest, TellsThatAMemberWhichRefusesToAnswerMayServe) {
+TEST_F(MemberTest, ReportsThatAnUnresponsiveMemberMayBeServing) {
   serve();
   node.member_hangs = true;
   node.advance(5s);
@@ -682,7 +682,7 @@ TEST_F(MemberTest, TellsThatAMemberWhichRefusesToAnswerMayServe) {
   EXPECT_FALSE(last().galera.may_serve);
 }
 
-TEST_F(MemberTest, StartsAnEngineThatHasEndedUnderTheMember) {
+TEST_F(MemberTest, RestartsACrashedDockerWithoutAPermit) {
   node.reconcilers[1].disruptive = true;
   serve();
   node.member.clear();
@@ -706,52 +706,52 @@ TEST_F(MemberTest, NeedsNoPermitForAMemberThatIsOrderedToStop) {
   EXPECT_EQ(last().stage, Stage::Networked);
 }
 
-TEST_F(MemberTest, OneThatIsPartedFromItsGroupIsFollowedWhileConsulWaits) {
+TEST_F(MemberTest, ReconcilesAnIsolatedMemberWhileConsulWaits) {
   serve();
   node.member = {{"wsrep_local_state_comment", "Initialized"},
                  {"wsrep_cluster_status", "non-Primary"}};
-  node.states["consul"] = "waits";
-  node.states["galera"] = "hopes";
+  node.states["consul"] = "waiting";
+  node.states["galera"] = "timing out";
   node.restart();
   node.advance(25s);
   EXPECT_EQ(node.count("make galera"), 1U);
 
-  // One that has ended waits for Consul as ever.
+  // Once the member has exited, it waits for Consul as usual.
   node.member.clear();
   node.on(ContainerEvent{"db-sw1", "die"});
   node.states["galera"] = "missing";
   node.advance(1min);
   EXPECT_EQ(node.count("make galera"), 1U);
-  node.states["consul"] = "stands";
+  node.states["consul"] = "ready";
   node.advance(5s);
   EXPECT_EQ(node.count("make galera"), 2U);
 }
 
-// --- what runs here, and a goal with other images or settings
+// Changing images and settings.
 
 class AppliedSpecTest : public MemberTest {
  protected:
   const std::string kAppliedPath{kAppliedSpecPath};
-  Assign goal;
+  Assign assignment;
 
   void SetUp() override {
     node.reconcilers.push_back({.name = "settings",
-                          .stage = Stage::Serving,
-                          .disruptive = true,
-                          .unit = "",
-                          .file = kAppliedPath});
+                                .stage = Stage::Serving,
+                                .disruptive = true,
+                                .unit = "",
+                                .file = kAppliedPath});
     MemberTest::SetUp();
     node.member = synced_member(kUuid, 100);
-    goal = serving(1);
-    goal.spec.galera.image = "mariadb:1";
-    node.assign(goal);
+    assignment = serving(1);
+    assignment.spec.galera.image = "mariadb:1";
+    node.assign(assignment);
     node.advance(1s);
   }
   void request_image(const std::string& image) {
-    ++goal.generation;
-    goal.spec.galera.image = image;
+    ++assignment.generation;
+    assignment.spec.galera.image = image;
     node.states["settings"] = "missing";
-    node.assign(goal);
+    node.assign(assignment);
     node.advance(1s);
   }
   std::string image() const { return node.contexts.back().effective_spec().galera.image; }
@@ -760,28 +760,28 @@ class AppliedSpecTest : public MemberTest {
   }
 };
 
-TEST_F(AppliedSpecTest, IsKeptUntilThereIsLeaveThroughARestartOfTheAgentToo) {
+TEST_F(AppliedSpecTest, IsKeptAcrossRestartsUntilAPermitArrives) {
   ASSERT_TRUE(node.files.contains(kAppliedPath));
   request_image("mariadb:2");
-  EXPECT_EQ(node.last("settings").message, "needs a permit: make settings");
+  EXPECT_EQ(node.last("settings").message, "waiting for a permit to make settings");
   EXPECT_EQ(image(), "mariadb:1");
   node.restart();
   node.advance(10s);
   EXPECT_EQ(image(), "mariadb:1");
 
   node.connect();
-  goal.permit = Permit{.number = 1, .lifetime = 10min};
+  assignment.permit = Permit{.number = 1, .lifetime = 10min};
   node.executed.clear();
-  node.assign(goal);
+  node.assign(assignment);
   EXPECT_EQ(image(), "mariadb:2");
   const auto removal = std::ranges::find(node.executed, "remove " + kAppliedPath);
-  EXPECT_NE(std::find(removal, node.executed.end(), "look galera"), node.executed.end())
-      << "who makes it anew looks again";
+  EXPECT_NE(std::find(removal, node.executed.end(), "probe galera"), node.executed.end())
+      << "the Galera reconciler runs with the new image";
   node.advance(1s);
   EXPECT_EQ(image_on_disk(), "mariadb:2");
 }
 
-TEST_F(AppliedSpecTest, WhatCannotBeTakenOverKeepsNobodyFromMendingAMember) {
+TEST_F(AppliedSpecTest, RefusedSettingsDoNotBlockMemberRepair) {
   request_image("mariadb:2");
   node.states["settings"] = "refused";
   node.advance(10s);
@@ -793,7 +793,7 @@ TEST_F(AppliedSpecTest, WhatCannotBeTakenOverKeepsNobodyFromMendingAMember) {
   EXPECT_EQ(image(), "mariadb:1");
 }
 
-TEST_F(AppliedSpecTest, AMemberThatDiesDoesNotWaitForThePullOfWhatIsWantedNext) {
+TEST_F(AppliedSpecTest, MemberExitCancelsThePullOfANewImage) {
   node.reconcilers.back() = {
       .name = "settings", .stage = Stage::Serving, .unit = "", .file = "", .pulls = true};
   node.held = "/pull";
@@ -802,7 +802,7 @@ TEST_F(AppliedSpecTest, AMemberThatDiesDoesNotWaitForThePullOfWhatIsWantedNext) 
   ASSERT_EQ(node.last("settings").state, ReconcilerState::Working);
   EXPECT_EQ(node.held, "/pull") << "while the member serves";
 
-  node.states["settings"] = "stands";
+  node.states["settings"] = "ready";
   node.states["galera"] = "missing";
   node.member.clear();
   node.on(ContainerEvent{"db-sw1", "die"});
@@ -810,15 +810,15 @@ TEST_F(AppliedSpecTest, AMemberThatDiesDoesNotWaitForThePullOfWhatIsWantedNext) 
   EXPECT_EQ(image(), "mariadb:1");
 }
 
-// It has to end within half a minute: the others count on that.
-TEST_F(AppliedSpecTest, NorDoesOneThatIsPartedFromItsGroup) {
+// The other nodes rely on an isolated member stopping within 30 s.
+TEST_F(AppliedSpecTest, IsolationCancelsThePullOfANewImage) {
   node.reconcilers.back() = {
       .name = "settings", .stage = Stage::Serving, .unit = "", .file = "", .pulls = true};
   node.held = "/pull";
   request_image("mariadb:2");
   ASSERT_EQ(node.last("settings").state, ReconcilerState::Working);
 
-  node.states["galera"] = "hopes";
+  node.states["galera"] = "timing out";
   node.member = {{"wsrep_local_state_comment", "Initialized"},
                  {"wsrep_cluster_status", "non-Primary"}};
   node.on(ViewChanged{});
@@ -826,8 +826,8 @@ TEST_F(AppliedSpecTest, NorDoesOneThatIsPartedFromItsGroup) {
   EXPECT_EQ(node.count("make galera"), 1U);
 }
 
-// After an outage a view of which nobody told does not form again.
-TEST_F(AppliedSpecTest, NorDoesAMemberThatServesAndHasANewViewToTell) {
+// A view that was never reported cannot be restored after an outage.
+TEST_F(AppliedSpecTest, ViewChangeCancelsThePullOfANewImage) {
   node.reconcilers.back() = {
       .name = "settings", .stage = Stage::Serving, .unit = "", .file = "", .pulls = true};
   node.held = "/pull";
@@ -835,25 +835,25 @@ TEST_F(AppliedSpecTest, NorDoesAMemberThatServesAndHasANewViewToTell) {
   node.advance(10min);
   ASSERT_EQ(node.held, "/pull");
 
-  const auto probes = node.count("look galera");
+  const auto probes = node.count("probe galera");
   node.on(ViewChanged{});
-  EXPECT_GT(node.count("look galera"), probes);
+  EXPECT_GT(node.count("probe galera"), probes);
 }
 
-TEST_F(AppliedSpecTest, OfWhatComesToNothingNothingIsKeptOnceAPersonAsksAgain) {
+TEST_F(AppliedSpecTest, IsDiscardedOnReconcileNowIfTheMemberIsStuck) {
   node.states["galera"] = "refused";
   node.member.clear();
   node.on(ContainerEvent{"db-sw1", "die"});
   ASSERT_EQ(node.last("galera").state, ReconcilerState::Refused);
   request_image("mariadb:2");
-  EXPECT_EQ(image(), "mariadb:1") << "nobody has asked for a look at everything";
-  goal.reconcile_now = true;
+  EXPECT_EQ(image(), "mariadb:1") << "reconcile_now is not set";
+  assignment.reconcile_now = true;
   request_image("mariadb:3");
   EXPECT_EQ(image(), "mariadb:3");
   EXPECT_FALSE(node.files.contains(kAppliedPath));
 }
 
-TEST_F(AppliedSpecTest, IsNotNotedWhileARoomWaitsForItsOwnLeave) {
+TEST_F(AppliedSpecTest, IsNotStoredWhileAReconcilerAwaitsAPermit) {
   node.files.erase(kAppliedPath);
   node.reconcilers[1].disruptive = true;
   node.states["engine"] = "missing";
@@ -863,29 +863,29 @@ TEST_F(AppliedSpecTest, IsNotNotedWhileARoomWaitsForItsOwnLeave) {
   EXPECT_FALSE(node.files.contains(kAppliedPath));
 }
 
-// --- the highest position
+// The high-water mark.
 
-TEST_F(MemberTest, KeepsTheHighestPositionAndWritesItSeldom) {
+TEST_F(MemberTest, PersistsTheHighWaterMarkAtALimitedRate) {
   serve();
-  const auto before = node.count("store kept");
+  const auto before = node.count("store state");
   for (int i = 0; i < 60; ++i) {
     node.member = synced_member(kUuid, 200 + i);
     node.advance(1s);
   }
-  const auto stored = node.count("store kept") - before;
+  const auto stored = node.count("store state") - before;
   EXPECT_GE(stored, 5U);
   EXPECT_LE(stored, 7U);
-  EXPECT_GE(protocol::decode_state(node.files["kept"])->highest_seqno, 250);
+  EXPECT_GE(protocol::decode_state(node.files["state"])->highest_seqno, 250);
 
   node.member = synced_member(kUuid, 10);
   node.advance(1min);
   EXPECT_GE(node.core().persistent_state().highest_seqno, 250) << "it never falls";
   node.member = synced_member("00000000-0000-0000-0000-000000000001", 9'999);
   node.advance(1min);
-  EXPECT_LT(node.core().persistent_state().highest_seqno, 9'999) << "another history counts nothing";
+  EXPECT_LT(node.core().persistent_state().highest_seqno, 9'999) << "another UUID is ignored";
 }
 
-TEST_F(MemberTest, AnotherHistoryBeginsWithARecordOfItsOwn) {
+TEST_F(MemberTest, NewClusterUuidResetsTheHighWaterMark) {
   serve();
   node.advance(30s);
   ASSERT_GE(node.core().persistent_state().highest_seqno, 100);
@@ -898,10 +898,10 @@ TEST_F(MemberTest, AnotherHistoryBeginsWithARecordOfItsOwn) {
   node.advance(30s);
 
   EXPECT_EQ(node.core().persistent_state().highest_seqno, 3);
-  EXPECT_EQ(protocol::decode_state(node.files["kept"])->highest_seqno, 3);
+  EXPECT_EQ(protocol::decode_state(node.files["state"])->highest_seqno, 3);
 }
 
-// --- logs
+// Log requests.
 
 TEST_F(MemberTest, SendsTheLastLinesOfALogOnce) {
   node.on(MessageReceived{3, LogRequest{.container = "db-sw1", .lines = 100}});
@@ -909,12 +909,12 @@ TEST_F(MemberTest, SendsTheLastLinesOfALogOnce) {
   EXPECT_THAT(node.all<LogLines>().at(0).lines, ElementsAre("one", "two"));
 }
 
-TEST_F(MemberTest, TakesNoPathForAContainersName) {
+TEST_F(MemberTest, RefusesAPathAsContainerName) {
   node.on(MessageReceived{3, LogRequest{.container = "x/../../secrets", .lines = 1}});
   EXPECT_EQ(node.all<Refusal>().at(0).sequence, 3U);
 }
 
-TEST_F(MemberTest, RefusesWhatOnlyAnAgentSays) {
+TEST_F(MemberTest, RefusesMessagesThatOnlyAgentsSend) {
   node.on(MessageReceived{4, protocol::Hello{}});
   EXPECT_EQ(node.all<Refusal>().at(0).reason, Reason::UnexpectedMessage);
 }

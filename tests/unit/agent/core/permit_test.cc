@@ -13,7 +13,7 @@ Permit permit(std::uint64_t number) {
   return {.number = number, .lifetime = Duration(100)};
 }
 
-TEST(PermitHeldTest, HoldsForItsLifetimeAndIsProlongedByItsNumber) {
+TEST(PermitTrackerTest, LastsForItsLifetimeAndIsExtendedByTheSameNumber) {
   PermitTracker tracker;
   tracker.update(permit(1), kNow);
   EXPECT_EQ(tracker.expiry(), kNow + Duration(100));
@@ -21,14 +21,14 @@ TEST(PermitHeldTest, HoldsForItsLifetimeAndIsProlongedByItsNumber) {
   EXPECT_EQ(tracker.expiry(), kNow + Duration(150));
 }
 
-TEST(PermitHeldTest, EndsWithAGoalThatCarriesNone) {
+TEST(PermitTrackerTest, IsRevokedByAnAssignWithoutAPermit) {
   PermitTracker tracker;
   tracker.update(permit(1), kNow);
   tracker.update({}, kNow);
   EXPECT_EQ(tracker.expiry(), Tick{});
 }
 
-TEST(PermitHeldTest, DoesNotComeBackByAMessageThatIsReplayed) {
+TEST(PermitTrackerTest, IsNotRestoredByAReplayedMessage) {
   PermitTracker tracker;
   tracker.update(permit(2), kNow);
   tracker.update({}, kNow);

@@ -10,13 +10,14 @@ namespace registry_test {
 
 using testing::HasSubstr;
 
-/// The first thing that this room asks the engine.
+/// Returns the path of the named reconciler's first probe.
 std::string first_docker_request(const Reconcilers& reconcilers, std::string_view name) {
-  const auto reconciler = std::ranges::find(reconcilers, name, [](const auto& entry) { return entry->name(); });
+  const auto reconciler =
+      std::ranges::find(reconcilers, name, [](const auto& entry) { return entry->name(); });
   return std::get<CallDocker>((*reconciler)->probes().front()).path;
 }
 
-TEST(CatalogueTest, OnlyTheLastRoomKnowsOfAnImageWhoseTurnHasNotCome) {
+TEST(RegistryTest, OnlyTheSettingsReconcilerSeesAPendingImage) {
   Context context;
   context.spec.node = NodeId("sw1");
   context.spec.peers = {{.node = NodeId("sw1"), .private_address = "10.77.0.11"}};
@@ -38,7 +39,7 @@ TEST(CatalogueTest, OnlyTheLastRoomKnowsOfAnImageWhoseTurnHasNotCome) {
   EXPECT_TRUE(applying.back()->probes().empty());
 }
 
-TEST(CatalogueTest, OnlyADownThatPurgesAsksWhichPackagesCameWithSkep) {
+TEST(RegistryTest, OnlyAPurgeReadsTheInstallRecord) {
   Context context;
   context.spec.node = NodeId("sw1");
   context.spec.peers = {{.node = NodeId("sw1"), .private_address = "10.77.0.11"}};

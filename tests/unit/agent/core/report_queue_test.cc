@@ -1,13 +1,13 @@
-#include <gtest/gtest.h>
-
 #include "agent/core/report_queue.h"
 
+#include <gtest/gtest.h>
+
 namespace skep::agent {
-namespace reports_test {
+namespace report_queue_test {
 
 using protocol::Report;
 
-TEST(ReportQueueTest, KeepsTheNewestOfEveryRoomWhenItOverflows) {
+TEST(ReportQueueTest, KeepsTheNewestReportOfEachReconcilerOnOverflow) {
   ReportQueue queue;
   const auto report = [](const char* reconciler, std::string message) {
     return Report{.reconciler = ReconcilerName(reconciler), .message = std::move(message)};
@@ -23,14 +23,15 @@ TEST(ReportQueueTest, KeepsTheNewestOfEveryRoomWhenItOverflows) {
   EXPECT_EQ(queue.size(), 0U);
 }
 
-TEST(ReportQueueTest, WhatWaitedIsOlderByThat) {
+TEST(ReportQueueTest, AddsTheQueuedTimeToTheAge) {
   ReportQueue queue;
-  queue.put(Report{.reconciler = ReconcilerName("galera"), .age = Duration(200)}, Tick{} + Duration(1'000));
+  queue.put(Report{.reconciler = ReconcilerName("galera"), .age = Duration(200)},
+            Tick{} + Duration(1'000));
 
   const auto all = queue.take(Tick{} + Duration(21'000));
 
   EXPECT_EQ(all.front().age, Duration(20'200)) << "the member may have died meanwhile";
 }
 
-}  // namespace reports_test
+}  // namespace report_queue_test
 }  // namespace skep::agent

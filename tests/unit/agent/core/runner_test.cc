@@ -11,14 +11,14 @@ namespace runner_test {
 using testing::ElementsAre;
 using testing::IsEmpty;
 
-/// Wants files to exist, in order; proves each by a look of its own.
+/// Creates missing files in order, and verifies them by listing the directory.
 class FilesReconciler : public Reconciler {
  public:
   std::vector<std::string> paths{"/a", "/b"};
   bool disruptive = false;
   bool reprobe = false;
   bool skip_verification = false;
-  Duration timeout{0};  // with a wait; 0: it waits for ever
+  Duration timeout{0};  // For waits. Zero means no timeout.
 
   std::string_view name() const override { return "files"; }
   protocol::Stage stage() const override { return protocol::Stage::Prepared; }
@@ -33,7 +33,7 @@ class FilesReconciler : public Reconciler {
       if (!text) return text.error();
       if (*text == "wait") {
         Wait wait{.reason = Reason::AwaitingDocker,
-                  .message = "waits for " + paths[i],
+                  .message = "waiting for " + paths[i],
                   .progress = {paths[i]}};
         if (timeout > Duration(0)) {
           wait.on_timeout =
@@ -52,12 +52,13 @@ class FilesReconciler : public Reconciler {
     return Decision(Satisfied{});
   }
   std::vector<Effect> verification_probes() const override {
-    return skip_verification ? std::vector<Effect>{} : std::vector<Effect>{ListDirectory{.path = "/"}};
+    return skip_verification ? std::vector<Effect>{}
+                             : std::vector<Effect>{ListDirectory{.path = "/"}};
   }
   Result<void> verify(std::span<const EffectResult> results) const override {
     const auto listed = as<DirectoryListing>(results[0]);
     if (listed && listed->names && listed->names->size() == paths.size()) return {};
-    return Error{Code::Corrupt, "not in the folder"};
+    return Error{Code::Corrupt, "not in the directory"};
   }
   Findings findings(std::span<const EffectResult> results) const override {
     return {.consul = {.voters = results.size()}};
@@ -74,7 +75,8 @@ class RunnerTest : public testing::Test {
   EffectResult execute(const Effect& effect) {
     if (const auto* probe = std::get_if<ReadFile>(&effect)) {
       const auto found = files.find(probe->path);
-      return EffectResult(FileContents{found == files.end() ? std::nullopt : std::optional(found->second)});
+      return EffectResult(
+          FileContents{found == files.end() ? std::nullopt : std::optional(found->second)});
     }
     if (std::holds_alternative<ListDirectory>(effect)) {
       std::vector<std::string> names;
@@ -95,7 +97,7 @@ class RunnerTest : public testing::Test {
   }
 };
 
-TEST_F(RunnerTest, ChangesOneThingAtATimeAndLooksAfterEach) {
+TEST_F(RunnerTest, MakesOneChangeAtATimeAndObservesAfterEach) {
   Runner runner(reconciler);
   EXPECT_TRUE(is_ready(run(runner)));
   EXPECT_THAT(runner.changes(), ElementsAre("write /a", "write /b"));
@@ -103,7 +105,7 @@ TEST_F(RunnerTest, ChangesOneThingAtATimeAndLooksAfterEach) {
   EXPECT_EQ(runner.findings().consul.voters, 2U);
 }
 
-TEST_F(RunnerTest, AsksOneSourceInOneGoAndGivesEachAnswerItsPlace) {
+TEST_F(RunnerTest, BatchesProbesBySourceAndKeepsTheResultOrder) {
   class MixedReconciler : public Reconciler {
    public:
     std::string_view name() const override { return "mixed"; }
@@ -133,37 +135,37 @@ TEST_F(RunnerTest, AsksOneSourceInOneGoAndGivesEachAnswerItsPlace) {
       }
     }
   }
-  EXPECT_THAT(sizes, ElementsAre(1U, 1U, 2U)) << "the tool, the engine, both files";
+  EXPECT_THAT(sizes, ElementsAre(1U, 1U, 2U)) << "the tool, Docker, both files";
   const std::string file = std::to_string(EffectResult(FileContents{})->index());
   const std::string http = std::to_string(EffectResult(HttpResult{})->index());
   const std::string tool = std::to_string(EffectResult(ToolResult{})->index());
   EXPECT_EQ(std::get<Wait>(**runner.outcome()).message, file + http + file + tool);
 }
 
-TEST_F(RunnerTest, ChangesNothingThatStands) {
+TEST_F(RunnerTest, ChangesNothingIfAlreadySatisfied) {
   files = {{"/a", "x"}, {"/b", "x"}};
   Runner runner(reconciler);
   EXPECT_TRUE(is_ready(run(runner)));
   EXPECT_THAT(runner.changes(), IsEmpty());
 }
 
-TEST_F(RunnerTest, DoesNotTakeAnExitCodeForAProof) {
+TEST_F(RunnerTest, FailsIfVerificationFails) {
   files = {{"/a", "x"}, {"/b", "x"}, {"/c", "x"}};
   Runner runner(reconciler);
   const auto outcome = run(runner);
   ASSERT_FALSE(outcome);
   EXPECT_EQ(outcome.error().code, Code::Corrupt);
   EXPECT_EQ(outcome.error().reason, Reason::VerificationFailed);
-  EXPECT_EQ(outcome.error().message, "not in the folder");
+  EXPECT_EQ(outcome.error().message, "not in the directory");
 }
 
-TEST_F(RunnerTest, IsDoneWithoutAProofWhereTheLookWasOne) {
+TEST_F(RunnerTest, IsReadyWithoutVerificationProbes) {
   reconciler.skip_verification = true;
   Runner runner(reconciler);
   EXPECT_TRUE(is_ready(run(runner)));
 }
 
-TEST_F(RunnerTest, SaysWhatItWasDoingWhenAChangeFails) {
+TEST_F(RunnerTest, NamesTheChangeThatFailed) {
   failing = 1;
   Runner runner(reconciler);
   const auto outcome = run(runner);
@@ -195,7 +197,7 @@ TEST_F(RunnerTest, FailuresOfTwoDifferentChangesAreNotARepeatedFailure) {
   EXPECT_TRUE(is_ready(*runner.outcome()));
 }
 
-TEST_F(RunnerTest, LooksAgainWhereTheChangeSaysThatAFailureMayBeNone) {
+TEST_F(RunnerTest, ReprobesAfterAToleratedFailure) {
   failing = 1;
   reconciler.reprobe = true;
   Runner runner(reconciler);
@@ -204,7 +206,7 @@ TEST_F(RunnerTest, LooksAgainWhereTheChangeSaysThatAFailureMayBeNone) {
               ElementsAre("write /a (exit status 2: disk full)", "write /a", "write /b"));
 }
 
-TEST_F(RunnerTest, TellsWhyAChangeFailsThatIsStillWantedAfterTheSecondLook) {
+TEST_F(RunnerTest, FailsIfAToleratedFailureRepeats) {
   failing = 3;
   reconciler.reprobe = true;
   Runner runner(reconciler);
@@ -214,7 +216,7 @@ TEST_F(RunnerTest, TellsWhyAChangeFailsThatIsStillWantedAfterTheSecondLook) {
   EXPECT_THAT(runner.changes(), ElementsAre("write /a (exit status 2: disk full)"));
 }
 
-TEST_F(RunnerTest, GivesUpOnARoomThatGetsNowhere) {
+TEST_F(RunnerTest, FailsAfterTooManyChanges) {
   changes_persist = false;
   Runner runner(reconciler);
   const auto outcome = run(runner);
@@ -225,15 +227,15 @@ TEST_F(RunnerTest, GivesUpOnARoomThatGetsNowhere) {
   EXPECT_EQ(runner.changes().size(), 32U);
 }
 
-TEST_F(RunnerTest, EndsInAWaitWithItsWords) {
+TEST_F(RunnerTest, ReturnsTheWaitWithItsMessage) {
   files = {{"/a", "wait"}};
   Runner runner(reconciler);
   const auto outcome = run(runner);
   ASSERT_TRUE(outcome);
-  EXPECT_EQ(std::get<Wait>(*outcome).message, "waits for /a");
+  EXPECT_EQ(std::get<Wait>(*outcome).message, "waiting for /a");
 }
 
-TEST_F(RunnerTest, MakesTheChangeOfAWaitThatHasLastedTooLong) {
+TEST_F(RunnerTest, TakesTheTimeoutActionOnlyIfTheSameWaitTimesOut) {
   constexpr Duration kTimeout{60'000};
   files = {{"/a", "wait"}};
   reconciler.timeout = kTimeout;
@@ -250,7 +252,7 @@ TEST_F(RunnerTest, MakesTheChangeOfAWaitThatHasLastedTooLong) {
   EXPECT_THAT(late.changes(), ElementsAre("make /a", "write /b"));
 }
 
-TEST_F(RunnerTest, CanBeKeptFromADisruptiveChangeBeforeItBegins) {
+TEST_F(RunnerTest, CanWithholdADisruptiveChange) {
   reconciler.disruptive = true;
   Runner runner(reconciler);
   while (!runner.is_disruptive()) runner.on_result(execute(*runner.next()));
@@ -261,8 +263,7 @@ TEST_F(RunnerTest, CanBeKeptFromADisruptiveChangeBeforeItBegins) {
   EXPECT_THAT(files, IsEmpty());
 }
 
-// Whatever the last effect before a cut was, a new runner ends the same.
-TEST_F(RunnerTest, EndsTheSameWhereverItIsCut) {
+TEST_F(RunnerTest, ConvergesAfterAnInterruptionAtAnyEffect) {
   for (int cut = 0; cut < 12; ++cut) {
     files.clear();
     Runner first(reconciler);

@@ -15,19 +15,23 @@ class ScriptedReconciler : public Reconciler {
   explicit ScriptedReconciler(ReconcilerScript script) : script_(std::move(script)) {}
   std::string_view name() const override { return script_.name; }
   Stage stage() const override { return script_.stage; }
-  std::vector<Effect> probes() const override { return {ReadFile{.path = "look " + script_.name}}; }
-  std::vector<Effect> verification_probes() const override { return {ReadFile{.path = "prove " + script_.name}}; }
+  std::vector<Effect> probes() const override {
+    return {ReadFile{.path = "probe " + script_.name}};
+  }
+  std::vector<Effect> verification_probes() const override {
+    return {ReadFile{.path = "verify " + script_.name}};
+  }
 
   Result<Decision> decide(std::span<const EffectResult> results) const override {
     const auto text = file_text(results[0]);
     if (!text) return text.error();
     const std::string state = text->value_or("missing");
     if (state == "refused") {
-      return refusal(Reason::DeviceNotEmpty, "it is somebody's data", {.fix = {"erase it"}});
+      return refusal(Reason::DeviceNotEmpty, "the device is not empty", {.fix = {"erase it"}});
     }
-    if (state == "waits")
-      return Decision(Wait{.reason = Reason::AwaitingConsul, .message = "waits for a friend"});
-    if (state == "stands" || state == "unproved") return Decision(Satisfied{});
+    if (state == "waiting")
+      return Decision(Wait{.reason = Reason::AwaitingConsul, .message = "waiting for Consul"});
+    if (state == "ready" || state == "unverified") return Decision(Satisfied{});
     Effect effect = RunTool{.argv = {"make", script_.name}};
     if (!script_.unit.empty()) effect = ChangeUnit{.verb = UnitVerb::Restart, .unit = script_.unit};
     if (!script_.file.empty()) effect = RemoveFile{.path = script_.file};
@@ -36,15 +40,17 @@ class ScriptedReconciler : public Reconciler {
                   .effect = std::move(effect),
                   .disruptive = script_.disruptive,
                   .restores_service = state == "died"};
-    if (!state.starts_with("hopes") && state != "doubts") return Decision(std::move(change));
-    return Decision(Wait{.reason = Reason::AwaitingDocker,
-                         .message = state,
-                         .on_timeout = TimeoutAction{Duration(20'000), std::move(change), state == "doubts"},
-                         .progress = {state == "hopes, advanced" ? "1" : "0"}});
+    if (!state.starts_with("timing out") && state != "backing off")
+      return Decision(std::move(change));
+    return Decision(Wait{
+        .reason = Reason::AwaitingDocker,
+        .message = state,
+        .on_timeout = TimeoutAction{Duration(20'000), std::move(change), state == "backing off"},
+        .progress = {state == "timing out, advanced" ? "1" : "0"}});
   }
   Result<void> verify(std::span<const EffectResult> results) const override {
-    if (file_text(results[0])->value_or("") == "stands") return {};
-    return Error{Code::Corrupt, "not seen from outside"};
+    if (file_text(results[0])->value_or("") == "ready") return {};
+    return Error{Code::Corrupt, "verification failed"};
   }
   Findings findings(std::span<const EffectResult> results) const override {
     return {.engine = {.version = file_text(results[0])->value_or("")}};
@@ -58,9 +64,9 @@ class ScriptedReconciler : public Reconciler {
 
 ScriptedNode::ScriptedNode()
     : reconcilers{{"packages", Stage::Prepared}, {"engine", Stage::Prepared},
-            {"position", Stage::Prepared}, {"consul", Stage::Quorate},
-            {"swarm", Stage::Swarmed},     {"network", Stage::Networked},
-            {"galera", Stage::Serving}},
+                  {"position", Stage::Prepared}, {"consul", Stage::Quorate},
+                  {"swarm", Stage::Swarmed},     {"network", Stage::Networked},
+                  {"galera", Stage::Serving}},
       teardown_reconcilers{{"galera", Stage::Serving}, {"consul", Stage::Quorate}} {}
 
 void ScriptedNode::start() {
@@ -69,13 +75,14 @@ void ScriptedNode::start() {
   core_ = std::make_unique<Core>(
       Settings{.node = NodeId("sw1"),
                .version = "0.1.0",
-               .state_path = "kept",
-               .spec_path = "goal",
+               .state_path = "state",
+               .spec_path = "spec",
                .registry =
                    [this](const Context& context) {
                      contexts.push_back(context);
                      Reconcilers created;
-                     for (const auto& entry : context.spec.down ? teardown_reconcilers : reconcilers) {
+                     for (const auto& entry :
+                          context.spec.down ? teardown_reconcilers : reconcilers) {
                        created.push_back(std::make_unique<ScriptedReconciler>(entry));
                      }
                      return created;
@@ -86,8 +93,8 @@ void ScriptedNode::start() {
   };
   on(Started{.boot_id = "boot-" + std::to_string(starts_),
              .facts = {.os_id = "debian"},
-             .state_file = file("kept"),
-             .spec_file = file("goal"),
+             .state_file = file("state"),
+             .spec_file = file("spec"),
              .applied_spec_file = file(std::string(kAppliedSpecPath)),
              .certificate_request = "CSR"});
 }
@@ -99,7 +106,8 @@ void ScriptedNode::restart() {
 
 void ScriptedNode::on(const Event& event) {
   for (Action& action : core_->on(event, clock())) {
-    if (auto* effect = std::get_if<ExecuteEffects>(&action)) in_flight_.push_back(std::move(*effect));
+    if (auto* effect = std::get_if<ExecuteEffects>(&action))
+      in_flight_.push_back(std::move(*effect));
     if (std::holds_alternative<CancelEffects>(action)) held.clear();
     if (auto* message = std::get_if<Send>(&action)) sent.push_back(std::move(message->message));
     if (auto* follow = std::get_if<FollowLog>(&action)) followed.push_back(follow->container);
@@ -161,8 +169,9 @@ protocol::Assign ScriptedNode::make_assign(Generation number, Stage until) const
 
 protocol::Report ScriptedNode::last(const std::string& reconciler) const {
   const auto reports = all<protocol::Report>();
-  const auto found = std::find_if(reports.rbegin(), reports.rend(),
-                                  [&](const auto& entry) { return entry.reconciler.value == reconciler; });
+  const auto found = std::find_if(reports.rbegin(), reports.rend(), [&](const auto& entry) {
+    return entry.reconciler.value == reconciler;
+  });
   return found == reports.rend() ? protocol::Report{} : *found;
 }
 
@@ -184,14 +193,14 @@ EffectResult ScriptedNode::execute(const Effect& effect) {
     executed.push_back("remove " + file->path);
     files.erase(file->path);
     for (const ReconcilerScript& entry : reconcilers) {
-      if (entry.file == file->path) states[entry.name] = "stands";
+      if (entry.file == file->path) states[entry.name] = "ready";
     }
     return EffectResult(Done{});
   }
   if (const auto* change = std::get_if<ChangeUnit>(&effect)) {
     executed.push_back("restart " + change->unit);
     for (const ReconcilerScript& entry : reconcilers) {
-      if (entry.unit == change->unit) states[entry.name] = "stands";
+      if (entry.unit == change->unit) states[entry.name] = "ready";
     }
     return EffectResult(Done{});
   }
@@ -203,15 +212,15 @@ EffectResult ScriptedNode::execute(const Effect& effect) {
       if (sentinel.empty()) return sql_error(1146, "no such table");
       return EffectResult(Rows{{sentinel}});
     }
-    executed.emplace_back("ask the member");
+    executed.emplace_back("query the member");
     if (member_hangs) return Error{Code::Unavailable, "2013 Lost connection"};
     if (member.empty()) return Error{Code::NotFound, "no socket"};
     return EffectResult(Rows{member});
   }
   if (const auto* call = std::get_if<CallDocker>(&effect)) {
     executed.push_back(call->path);
-    if (docker_stopped) return Error{Code::Unavailable, "no engine"};
-    if (docker_hangs) return Error{Code::TimedOut, "no answer in time"};
+    if (docker_stopped) return Error{Code::Unavailable, "Docker is not running"};
+    if (docker_hangs) return Error{Code::TimedOut, "request timed out"};
     if (call->path.ends_with("/top")) return EffectResult(HttpResult{200, processes});
     if (call->path.ends_with("/start")) return EffectResult(HttpResult{500, "no such runtime"});
     if (call->path == "/containers/db-sw1/json") {
@@ -228,29 +237,34 @@ EffectResult ScriptedNode::execute(const Effect& effect) {
     return EffectResult(
         HttpResult{200, std::string("\x01\0\0\0\0\0\0\x04one\n\x02\0\0\0\0\0\0\x04two\n", 24)});
   }
-  executed.emplace_back("ask Consul");
+  executed.emplace_back("query Consul");
   return EffectResult(
       HttpResult{200, R"({"Servers":[{"Address":"10.77.0.11:8300","Leader":true,"Voter":true}]})"});
 }
 
 EffectResult ScriptedNode::read(const std::string& path) {
   if (path.starts_with('/')) {
-    return EffectResult(FileContents{files.contains(path) ? std::optional(files[path]) : std::nullopt});
+    return EffectResult(
+        FileContents{files.contains(path) ? std::optional(files[path]) : std::nullopt});
   }
   const std::string reconciler = path.substr(path.find(' ') + 1);
   ++probes;
-  if (path.starts_with("look")) executed.push_back(path);
-  return EffectResult(FileContents{states.contains(reconciler) ? std::optional(states[reconciler]) : std::nullopt});
+  if (path.starts_with("probe")) executed.push_back(path);
+  return EffectResult(
+      FileContents{states.contains(reconciler) ? std::optional(states[reconciler]) : std::nullopt});
 }
 
 EffectResult ScriptedNode::run(const std::vector<std::string>& argv) {
   if (argv[0] == "df") return EffectResult(ToolResult{.out = df_output});
-  if (argv[0] == "pidof") return EffectResult(ToolResult{.status = member.empty() && !runs_without_sql});
+  if (argv[0] == "pidof")
+    return EffectResult(ToolResult{.status = member.empty() && !runs_without_sql});
   if (argv[0] == "du") return EffectResult(ToolResult{.out = du_output});
   executed.push_back(argv[0] + " " + argv[1]);
-  if (states[argv[1]] == "broken") return EffectResult(ToolResult{.status = 1, .err = "it broke\n"});
-  if (states[argv[1]] == "hopes" || states[argv[1]] == "doubts") return EffectResult(ToolResult{});
-  states[argv[1]] = states[argv[1]] == "flaps" ? "waits" : "stands";
+  if (states[argv[1]] == "broken")
+    return EffectResult(ToolResult{.status = 1, .err = "it broke\n"});
+  if (states[argv[1]] == "timing out" || states[argv[1]] == "backing off")
+    return EffectResult(ToolResult{});
+  states[argv[1]] = states[argv[1]] == "flapping" ? "waiting" : "ready";
   return EffectResult(ToolResult{});
 }
 

@@ -1,17 +1,17 @@
-// ScriptedNode: a core on a machine that is a table: one word a room says how it stands.
+// Runs a Core with scripted reconcilers. The entry in `states` sets each reconciler's behavior:
 //
-//   "missing"   the room wants one change; once carried out it stands
-//   "died"      the same, and nobody did that by hand
-//   "stands"    satisfied, and proved
-//   "waits"     waits for somebody
-//   "refused"   a person must act
-//   "broken"    its change fails
-//   "unproved"  satisfied, but the proof does not see it
-//   "hopes"     waits, wants its change after 20 s in vain, which helps nothing
-//   "doubts"    the same, and twice as long each time
-//   "flaps"     its change works, and then it waits to see whether that lasts
+//   "missing"       Needs one change and is then ready. This is the default.
+//   "died"          Like "missing", but the change restores service.
+//   "ready"         Is satisfied and passes verification.
+//   "waiting"       Waits without a timeout.
+//   "refused"       Returns a refusal.
+//   "broken"        Needs a change that fails.
+//   "unverified"    Is satisfied but fails verification.
+//   "timing out"    Waits, and after 20 s makes a change that does not help.
+//   "backing off"   Like "timing out", but the timeout doubles each time.
+//   "flapping"      Needs one change and is then "waiting".
 //
-// Time is advanced, never waited for; every effect answers at once unless it is held.
+// Time is simulated. Every effect completes at once unless it is held.
 
 #pragma once
 
@@ -29,16 +29,16 @@ struct ReconcilerScript {
   std::string name;
   protocol::Stage stage = protocol::Stage::Prepared;
   bool disruptive = false;
-  std::string unit;    // its change restarts this one
-  std::string file;    // or removes this one
-  bool pulls = false;  // or pulls an image
+  std::string unit;    // If set, the change restarts this unit.
+  std::string file;    // If set, the change removes this file.
+  bool pulls = false;  // If set, the change pulls an image.
 };
 
 class ScriptedNode {
  public:
   ScriptedNode();
 
-  // What the world is; to be changed at will.
+  // The simulated machine. Tests may change it at any time.
   std::vector<ReconcilerScript> reconcilers;
   std::vector<ReconcilerScript> teardown_reconcilers;
   std::map<std::string, std::string> states;
@@ -47,31 +47,33 @@ class ScriptedNode {
   bool docker_stopped = false;
   bool docker_hangs = false;
   bool member_hangs = false;
-  std::vector<std::vector<std::string>> member;  // rows of wsrep status; empty: no member there
-  bool runs_without_sql = false;                    // its container runs, and no SQL answers
-  std::string container = R"({"State":{"Running":true}})";  // as the engine tells it
-  std::string processes;                                     // of the container
-  std::string du_output;                                  // du's lines
-  std::string df_output = "Use%\n 31%\n 12%\n";                 // df's
-  std::vector<std::string> volume;                          // Names on the MariaDB volume.
-  std::vector<std::string> sentinel;                        // its one row; empty: no such table
-  std::string held;  // no answer to effects whose words hold this, until one is ended early
+  std::vector<std::vector<std::string>> member;  // wsrep status rows. Empty if none is running.
+  bool runs_without_sql = false;  // The container is running, but SQL is unavailable.
+  /// The body of Docker's response to inspecting the container.
+  std::string container = R"({"State":{"Running":true}})";
+  std::string processes;  // The container's process list, as JSON.
+  std::string du_output;
+  std::string df_output = "Use%\n 31%\n 12%\n";
+  std::vector<std::string> volume;    // Names on the MariaDB volume.
+  std::vector<std::string> sentinel;  // The sentinel row. Empty if the table is missing.
+  /// Effects with this path or last argument do not complete until release() or a cancellation.
+  std::string held;
 
-  // What came of it.
+  // What the core has done.
   std::vector<protocol::Message> sent;
-  std::vector<std::string> executed;  // effects that changed something, and looks: "make engine"
+  std::vector<std::string> executed;  // Effects, such as "probe engine" or "make engine".
   std::vector<std::string> followed;
   std::string status;
   std::size_t probes = 0;
-  std::vector<Context> contexts;  // that rooms were made from
+  std::vector<Context> contexts;  // Every context passed to the registry.
 
   void start();
-  void restart();  // a new life on the same disk
+  void restart();  // Restarts the agent and keeps its files.
   void connect() { on(Connected{}); }
   void on(const Event& event);
-  /// Lets time pass, ticking whenever the core wants it.
+  /// Advances time and delivers each timer event that becomes due.
   void advance(Duration duration);
-  /// Answers what was held.
+  /// Completes the held effects.
   void release();
 
   void assign(const protocol::Assign& assign);
@@ -88,7 +90,7 @@ class ScriptedNode {
     }
     return found;
   }
-  /// The last report of a room; one of no room where there is none.
+  /// Returns the last report of a reconciler, or an empty report if there is none.
   protocol::Report last(const std::string& reconciler) const;
   std::size_t count(const std::string& effect) const;
 
@@ -106,7 +108,7 @@ class ScriptedNode {
   int starts_ = 0;
 };
 
-/// Rows of a member that serves.
+/// Returns the status rows of a Synced, Primary member.
 std::vector<std::vector<std::string>> synced_member(const std::string& uuid,
                                                     std::int64_t committed);
 

@@ -24,7 +24,7 @@ EffectResult http(int status, std::string body) {
   return EffectResult(HttpResult{status, std::move(body)});
 }
 
-TEST(Probes, TakeGarbageForNothing) {
+TEST(Probes, IgnoreMalformedResults) {
   for (const EffectResult& result :
        {http(200, "not json"), http(200, "[]"), http(200, "{}"), http(500, "{}"), http(200, "null"),
         http(200, R"({"Servers":[1,null,"x"],"Swarm":3,"State":{"Running":"yes"}})"),
@@ -47,12 +47,12 @@ TEST(Probes, TakeGarbageForNothing) {
   }
 }
 
-TEST(Probes, AContainerThatIsNotThereDoesNotRun) {
+TEST(Probes, MissingContainerIsNotRunning) {
   EXPECT_EQ(read_running(http(404, "")), false);
   EXPECT_EQ(read_running(EffectResult(Error{Code::Unavailable, "no engine"})), std::nullopt);
 }
 
-TEST(Probes, FindTheRoleByTheWholeAddress) {
+TEST(Probes, MatchConsulServerByExactAddress) {
   const EffectResult result = http(200, R"({"Servers":[
       {"Address":"10.77.0.11:8300","Leader":true,"Voter":true},
       {"Address":"10.77.0.1:8300","Leader":false,"Voter":false}]})");
@@ -61,28 +61,29 @@ TEST(Probes, FindTheRoleByTheWholeAddress) {
   EXPECT_EQ(read_consul_role(result, "10.77.0.12"), RaftRole{});
 }
 
-TEST(Probes, NumbersThatAreNoneLeaveTheDefault) {
-  const auto sample = read_member(EffectResult(Rows{{{"wsrep_last_committed", "18446744073709551615"},
-                                               {"wsrep_cluster_size", "-3"},
-                                               {"wsrep_ready", "OFF"},
-                                               {"lonely"}}}));
+TEST(Probes, InvalidNumbersKeepDefaults) {
+  const auto sample =
+      read_member(EffectResult(Rows{{{"wsrep_last_committed", "18446744073709551615"},
+                                     {"wsrep_cluster_size", "-3"},
+                                     {"wsrep_ready", "OFF"},
+                                     {"lonely"}}}));
   EXPECT_EQ(sample.last_committed, -1);
   EXPECT_EQ(sample.size, 0U);
   EXPECT_FALSE(sample.ready);
 }
 
-TEST(Probes, TheLoadIsAsTheServerCountsIt) {
+TEST(Probes, ParseLoadCounters) {
   const auto sample =
       read_member(EffectResult(Rows{{{"wsrep_flow_control_paused_ns", "7000"},
-                               {"wsrep_local_cert_failures", "2"},
-                               {"wsrep_local_bf_aborts", "3"},
-                               {"wsrep_replicated", "10"},
-                               {"wsrep_received", "20"},
-                               {"wsrep_local_recv_queue", "4"},
-                               {"wsrep_local_send_queue", "0.0205"},
-                               {"wsrep_local_cached_downto", "5"},
-                               {"wsrep_evs_repl_latency", "0.0002/0.0011/0.25/0.0004/12"},
-                               {"WSREP_CLUSTER_CONF_ID", "18446744073709551615"}}}));
+                                     {"wsrep_local_cert_failures", "2"},
+                                     {"wsrep_local_bf_aborts", "3"},
+                                     {"wsrep_replicated", "10"},
+                                     {"wsrep_received", "20"},
+                                     {"wsrep_local_recv_queue", "4"},
+                                     {"wsrep_local_send_queue", "0.0205"},
+                                     {"wsrep_local_cached_downto", "5"},
+                                     {"wsrep_evs_repl_latency", "0.0002/0.0011/0.25/0.0004/12"},
+                                     {"WSREP_CLUSTER_CONF_ID", "18446744073709551615"}}}));
   EXPECT_EQ(sample.load.paused_ns, 7'000);
   EXPECT_EQ(sample.load.conflicts, 5);
   EXPECT_EQ(sample.load.write_sets, 30);
@@ -93,51 +94,51 @@ TEST(Probes, TheLoadIsAsTheServerCountsIt) {
   EXPECT_EQ(sample.view, 18'446'744'073'709'551'615U);
 }
 
-TEST(Probes, TheLoadOfGarbageIsNone) {
+TEST(Probes, ClampInvalidLoadCounters) {
   const auto sample = read_member(EffectResult(Rows{{{"wsrep_flow_control_paused_ns", "-7"},
-                                               {"wsrep_replicated", "9223372036854775807"},
-                                               {"wsrep_received", "9223372036854775807"},
-                                               {"wsrep_local_send_queue", "nan"},
-                                               {"wsrep_evs_repl_latency", "///"}}}));
+                                                     {"wsrep_replicated", "9223372036854775807"},
+                                                     {"wsrep_received", "9223372036854775807"},
+                                                     {"wsrep_local_send_queue", "nan"},
+                                                     {"wsrep_evs_repl_latency", "///"}}}));
   EXPECT_EQ(sample.load.paused_ns, 0);
   EXPECT_GT(sample.load.write_sets, 0);
   EXPECT_EQ(sample.load.send_queue_milli, 0U);
   EXPECT_EQ(sample.load.latency_us, 0U);
 }
 
-TEST(Probes, ADataFolderIsItsLastLineAndSaysWhetherItIsUnfinished) {
-  const auto found = read_data_directory(
-      EffectResult(ToolResult{.status = 1, .out = "0\t/d/sst_in_progress\n77\t/d/ibdata1\n4177\t/d\n"}));
+TEST(Probes, ParseDataSizeAndSstMarker) {
+  const auto found = read_data_directory(EffectResult(
+      ToolResult{.status = 1, .out = "0\t/d/sst_in_progress\n77\t/d/ibdata1\n4177\t/d\n"}));
   ASSERT_TRUE(found);
   EXPECT_EQ(found->bytes, Bytes{4'177});
   EXPECT_TRUE(found->sst_in_progress);
 }
 
-TEST(Probes, BinaryLogsAreNoneOfTheDataThatACopyTakes) {
+TEST(Probes, ExcludeBinaryLogsFromDataSize) {
   const auto found = read_data_directory(EffectResult(
       ToolResult{.out = "900\t/d/db-bin.000017\n77\t/d/ibdata1\n5\t/d/db-bin.index\n1077\t/d\n"}));
   ASSERT_TRUE(found);
   EXPECT_EQ(found->bytes, Bytes{177});
 }
 
-TEST(Probes, DisksHaveTheirSizeWhereDfTellsIt) {
-  const auto found =
-      read_disks(EffectResult(ToolResult{.out = "1B-blocks Used Use%\n 1000  310  31%\n2000 240 12%\n"}));
+TEST(Probes, ParseDiskUsage) {
+  const auto found = read_disks(
+      EffectResult(ToolResult{.out = "1B-blocks Used Use%\n 1000  310  31%\n2000 240 12%\n"}));
   EXPECT_EQ(found.percent.at("docker"), 31U);
   EXPECT_EQ(found.volumes.at("mysql").size, Bytes{2'000});
   EXPECT_EQ(found.volumes.at("mysql").used, Bytes{240});
-  // Where the agent and Consul keep what they know.
+  // The system volume holds the state of the agent and Consul.
   const auto three = read_disks(EffectResult(ToolResult{.out = "Use%\n 1%\n 2%\n 97%\n"}));
   EXPECT_EQ(three.percent.at("system"), 97U);
 }
 
-TEST(Probes, LogLinesComeWithAndWithoutFrames) {
+TEST(Probes, ParseLogWithAndWithoutFrames) {
   EXPECT_THAT(read_log_lines(http(200, "one\ntwo")), ElementsAre("one", "two"));
   EXPECT_THAT(read_log_lines(http(200, std::string("\x01\0\0\0\0\0\0\x06"
                                                    "a\nb\ncc",
                                                    14))),
               ElementsAre("a", "b", "cc"));
-  // A frame that claims more than there is.
+  // The frame's length exceeds the body.
   EXPECT_THAT(read_log_lines(http(200, std::string("\x01\0\0\0\xff\0\0\x06"
                                                    "abc",
                                                    11))),
@@ -145,14 +146,14 @@ TEST(Probes, LogLinesComeWithAndWithoutFrames) {
   EXPECT_LE(read_log_lines(http(200, std::string(2'000'000, '\n'))).size(), kMaxLogTailLines);
 }
 
-TEST(Lanes, SlowThingsDoNotStandBeforeQuickOnes) {
+TEST(Lanes, SlowEffectsDoNotBlockQuickOnes) {
   EXPECT_EQ(lane_for(RunTool{.argv = {"apt-get"}, .timeout = 30min}), Lane::Long);
   EXPECT_EQ(lane_for(RunTool{.argv = {"df"}, .timeout = 10s}), Lane::Quick);
   EXPECT_EQ(lane_for(CallDocker{.method = "POST", .path = "/images/create", .idle_timeout = 5min}),
             Lane::Long);
   EXPECT_EQ(lane_for(CallDocker{.method = "GET", .path = "/info"}), Lane::Quick);
   EXPECT_EQ(lane_for(ChangeUnit{.unit = "docker.service"}), Lane::Long);
-  EXPECT_EQ(lane_for(RunSql{}), Lane::Member) << "an engine that hangs holds up the quick lane";
+  EXPECT_EQ(lane_for(RunSql{}), Lane::Member) << "a hung Docker daemon blocks the quick lane";
 }
 
 }  // namespace probes_test

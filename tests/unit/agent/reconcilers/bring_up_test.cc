@@ -1,4 +1,4 @@
-// The cluster's rooms together on three hosts, from a mounted disk to three members that serve.
+// Runs the reconcilers together on three fake hosts, from mounted disks to a serving cluster.
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -32,7 +32,7 @@ support::Reconcilers make_reconcilers(const Context& context) {
   return reconcilers;
 }
 
-/// The coordinator's part, as small as can be: gates open when what they wait for is there.
+/// A minimal coordinator: derives a node's spec from the state of the fake cluster.
 Context node_context(const FakeCluster& cluster, std::size_t index) {
   Context context = support::context_of(index);
   auto& spec = context.spec;
@@ -45,15 +45,16 @@ Context node_context(const FakeCluster& cluster, std::size_t index) {
   galera.epoch = 1;
   context.persistent_state.epoch = 1;
   galera.bootstrap_node = NodeId("sw1");
-  galera.bootstrap_mode = index == 0 ? protocol::BootstrapMode::Empty : protocol::BootstrapMode::None;
+  galera.bootstrap_mode =
+      index == 0 ? protocol::BootstrapMode::Empty : protocol::BootstrapMode::None;
   galera.fresh = true;
-  // What was seeded once stays pinned, whoever runs.
+  // After the bootstrap, the UUID stays pinned even if no member is running.
   galera.run = index == 0 || cluster.galera.bootstraps > 0;
   if (cluster.galera.bootstraps > 0) galera.state_uuid = cluster.galera.members.at("sw1").uuid;
   return context;
 }
 
-/// Every node does one pass of its rooms up to the first that waits.  True when all are proved.
+/// Runs each node's reconcilers up to the first that is not ready. Returns whether all are ready.
 bool reconcile_all(FakeCluster& cluster, std::string& message) {
   bool all = true;
   for (std::size_t i = 0; i < 3; ++i) {
@@ -87,20 +88,20 @@ TEST(BringUpTest, ThreeNodesServe) {
   EXPECT_EQ(cluster.swarm.networks_created, 1);
 }
 
-TEST(BringUpTest, ANodeThatIsCutComesBackByItself) {
+TEST(BringUpTest, NodeRecoversFromPowerCut) {
   for (std::size_t cut = 0; cut < 3; ++cut) {
     FakeCluster cluster;
     ASSERT_TRUE(converges(cluster));
     cluster.hosts[cut]->power_off();
     cluster.galera.commit();
-    cluster.hosts[cut]->on = true;  // booted: the engine waits for the agent
+    cluster.hosts[cut]->on = true;  // Booted, but the agent has yet to start Docker.
     ASSERT_TRUE(converges(cluster));
     EXPECT_EQ(cluster.galera.primary().size(), 3U);
     EXPECT_EQ(cluster.galera.bootstraps, 1);
   }
 }
 
-TEST(BringUpTest, APowerCutOfAllMendsItself) {
+TEST(BringUpTest, ClusterRecoversFromFullPowerCut) {
   FakeCluster cluster;
   ASSERT_TRUE(converges(cluster));
   for (auto& host : cluster.hosts) host->power_off();

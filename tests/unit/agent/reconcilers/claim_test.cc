@@ -17,7 +17,7 @@ Claim some_claim() {
   return claim;
 }
 
-TEST(Claim, IsReadAsItWasWritten) {
+TEST(Claim, RoundTrips) {
   auto claim = some_claim();
   claim.layout = protocol::Layout::Plain;
   claim.file_system = protocol::FileSystem::Xfs;
@@ -27,7 +27,7 @@ TEST(Claim, IsReadAsItWasWritten) {
   EXPECT_EQ(*read, claim);
 }
 
-TEST(Claim, TakesGarbageForWhatItIs) {
+TEST(Claim, RejectsMalformedText) {
   for (const char* text :
        {"", "{", "[]", "null", "{\"format\": 3}", "{\"format\": 2}", "{\"claim\": 1}",
         R"({"format":2,"cluster":3,"node":"a","bus":"","serial":"","size":1})",
@@ -44,7 +44,7 @@ TEST(Claim, RefusesAStepWithAnUnknownProgress) {
   EXPECT_FALSE(decode_claim(text));
 }
 
-TEST(Claim, KnowsItsDiskBySerialAndSizeWhereverItIsPluggedIn) {
+TEST(Claim, MatchesBySerialAndSizeOnAnyBus) {
   Disk disk{.device = "/dev/vdc", .serial = "SK-0001", .bus = "elsewhere", .size = gib(8)};
   EXPECT_TRUE(is_claimed(some_claim(), disk));
   disk.size = gib(7);
@@ -54,7 +54,7 @@ TEST(Claim, KnowsItsDiskBySerialAndSizeWhereverItIsPluggedIn) {
   EXPECT_FALSE(is_claimed(some_claim(), disk));
 }
 
-TEST(Claim, KnowsADiskThatWasEnlargedOnceSomethingWasMadeOnIt) {
+TEST(Claim, MatchesAnEnlargedDiskOnceAStepIsDone) {
   auto claim = some_claim();
   const Disk disk{.device = "/dev/vdb", .serial = "SK-0001", .bus = claim.bus, .size = gib(9)};
   claim.steps = {{kPartitionStep, Progress::Started}};
@@ -63,7 +63,7 @@ TEST(Claim, KnowsADiskThatWasEnlargedOnceSomethingWasMadeOnIt) {
   EXPECT_TRUE(is_claimed(claim, disk));
 }
 
-TEST(Claim, TakesNoLargerDiskOfTheSameSerialForTheOneThatIsThere) {
+TEST(Claim, PrefersTheExactSizeAmongDisksWithOneSerial) {
   auto claim = some_claim();
   claim.steps = {{kPartitionStep, Progress::Done}};
   const Disk larger{.device = "/dev/nvme0n1", .serial = "SK-0001", .size = gib(9)};
@@ -74,7 +74,7 @@ TEST(Claim, TakesNoLargerDiskOfTheSameSerialForTheOneThatIsThere) {
   EXPECT_EQ(claimed_disk(claim, grown), grown.data());
 }
 
-TEST(Claim, TellsDisksOfOneSerialAndSizeApartByTheirPlace) {
+TEST(Claim, DistinguishesIdenticalDisksByBusPath) {
   const auto claim = some_claim();
   const std::vector<Disk> both{
       {.device = "/dev/nvme0n1", .serial = "SK-0001", .bus = "elsewhere", .size = gib(8)},
@@ -82,7 +82,7 @@ TEST(Claim, TellsDisksOfOneSerialAndSizeApartByTheirPlace) {
   EXPECT_EQ(claimed_disk(claim, both), &both[1]);
 }
 
-TEST(Claim, KnowsADiskWithoutSerialByItsPlace) {
+TEST(Claim, MatchesADiskWithoutSerialByBusPath) {
   auto claim = some_claim();
   claim.serial.clear();
   Disk disk{.device = "/dev/vdb", .bus = claim.bus, .size = gib(8)};
@@ -91,7 +91,7 @@ TEST(Claim, KnowsADiskWithoutSerialByItsPlace) {
   EXPECT_FALSE(is_claimed(claim, disk));
 }
 
-TEST(Claim, PlansTheSameUuidsAgainAndNoTwoAlike) {
+TEST(Claim, PlannedUuidsAreDeterministicAndDistinct) {
   const auto uuid = [](const char* cluster, const char* node, const char* step) {
     return planned_uuid(ClusterId(cluster), NodeId(node), step);
   };
@@ -108,7 +108,7 @@ TEST(Claim, NamesPartitionsAsTheKernelDoes) {
   EXPECT_EQ(first_partition("/dev/nvme0n1"), "/dev/nvme0n1p1");
 }
 
-TEST(MarkedBlock, LeavesTheOtherLinesAsTheyAre) {
+TEST(MarkedBlock, PreservesOtherLines) {
   const std::string text = with_block("one\ntwo\n", {"ours"});
   EXPECT_EQ(text, "one\ntwo\n# skep: begin\nours\n# skep: end\n");
   EXPECT_EQ(with_block(text, {"ours"}), text);
@@ -116,7 +116,7 @@ TEST(MarkedBlock, LeavesTheOtherLinesAsTheyAre) {
   EXPECT_EQ(without_block(text), "one\ntwo\n");
 }
 
-TEST(MarkedBlock, ABeginWithoutAnEndTakesNothingElseAway) {
+TEST(MarkedBlock, UnterminatedBlockRemovesOnlyTheMarker) {
   EXPECT_EQ(without_block("a\n# skep: begin\nb"), "a\nb\n");
 }
 

@@ -3,8 +3,8 @@
 
 #include "agent/reconcilers/host/connectivity/reconciler.h"
 #include "tests/fakes/cluster_host.h"
-#include "tests/support/power_cuts.h"
 #include "tests/support/pass_outcome.h"
+#include "tests/support/power_cuts.h"
 
 namespace skep::agent::connectivity {
 namespace connectivity_test {
@@ -25,18 +25,18 @@ class ConnectivityTest : public testing::Test {
   }
 };
 
-TEST_F(ConnectivityTest, ARefusedConnectionProvesTheWay) {
+TEST_F(ConnectivityTest, RefusedConnectionCountsAsReachable) {
   EXPECT_EQ(run(), "");
 }
 
-TEST_F(ConnectivityTest, NamesWhoIsSilent) {
+TEST_F(ConnectivityTest, NamesUnreachablePorts) {
   cluster.hosts[1]->on = false;
   EXPECT_THAT(
       run(), WaitsWith(Reason::PeerPortsUnreachable,
                        "sw2 10.77.0.12:8300, sw2 10.77.0.12:8301, sw2 10.77.0.12:2377 and 1 more"));
 }
 
-TEST_F(ConnectivityTest, WhoComesIntoAClusterThatStandsNeedsOneWhoAnswers) {
+TEST_F(ConnectivityTest, JoiningAnExistingClusterNeedsOneReachablePeer) {
   cluster.hosts[1]->on = false;
   auto context = support::context_of(0);
   context.spec.galera.state_uuid = "u";
@@ -45,27 +45,27 @@ TEST_F(ConnectivityTest, WhoComesIntoAClusterThatStandsNeedsOneWhoAnswers) {
   EXPECT_NE(run(context), "");
 }
 
-TEST_F(ConnectivityTest, WhoWasLeftOutIsNotWaitedFor) {
+TEST_F(ConnectivityTest, IgnoresExcludedPeers) {
   cluster.hosts[1]->on = false;
   auto context = support::context_of(0);
   context.spec.peers[1].excluded = true;
   EXPECT_EQ(run(context), "");
 }
 
-TEST_F(ConnectivityTest, APeerThatIsDownLaterHoldsNobodyBack) {
+TEST_F(ConnectivityTest, IgnoresDownPeersAfterJoiningAQuorum) {
   host.files["/var/lib/skep/consul/raft"] = "log";
   cluster.hosts[1]->on = false;
   EXPECT_EQ(run(), "");
 }
 
-TEST_F(ConnectivityTest, NamesTheProgramOnAPortOfOurs) {
+TEST_F(ConnectivityTest, NamesTheProgramOnARequiredPort) {
   host.listening =
       "LISTEN 0 128 0.0.0.0:22 0.0.0.0:* users:((\"sshd\",pid=88,fd=3))\n"
       "LISTEN 0 80 *:3306 *:* users:((\"mariadbd\",pid=612,fd=21))\n";
   EXPECT_THAT(run(), FailsWith(Reason::PortInUse, "mariadbd, pid 612"));
 }
 
-TEST_F(ConnectivityTest, OurOwnProgramsAndOtherAddressesAreNotInTheWay) {
+TEST_F(ConnectivityTest, AllowsExpectedProgramsAndOtherAddresses) {
   host.listening =
       "LISTEN 0 128 127.0.0.53%lo:53 0.0.0.0:* users:((\"systemd-resolve\",pid=7,fd=3))\n"
       "LISTEN 0 128 10.77.0.11:53 0.0.0.0:* users:((\"consul\",pid=9,fd=3))\n"
@@ -74,9 +74,9 @@ TEST_F(ConnectivityTest, OurOwnProgramsAndOtherAddressesAreNotInTheWay) {
   EXPECT_EQ(run(), "");
 }
 
-TEST(ReachFactsTest, TakesGarbageForWhatItIs) {
+TEST(ConnectivityFactsTest, SkipsMalformedLines) {
   EXPECT_THAT(parse_listeners("what\nLISTEN 0 1 here there\nLISTEN 0 1 1.2.3.4:x\n"), IsEmpty());
 }
 
 }  // namespace connectivity_test
-}  // namespace skep::agent::reach
+}  // namespace skep::agent::connectivity

@@ -3,8 +3,8 @@
 
 #include "agent/reconcilers/consul/reconciler.h"
 #include "tests/fakes/cluster_host.h"
-#include "tests/support/power_cuts.h"
 #include "tests/support/pass_outcome.h"
+#include "tests/support/power_cuts.h"
 
 namespace skep::agent::consul {
 namespace consul_test {
@@ -37,7 +37,7 @@ class ConsulTest : public testing::Test {
   }
 };
 
-TEST_F(ConsulTest, WaitsForTheOthersInWords) {
+TEST_F(ConsulTest, ReportsLiveServersWhileAwaitingLeader) {
   EXPECT_THAT(run(0), WaitsWith(Reason::AwaitingConsulLeader, "1 of 3"));
   EXPECT_THAT(run(1), WaitsWith(Reason::AwaitingConsulLeader, "2 of 3"));
   bring_up();
@@ -45,8 +45,8 @@ TEST_F(ConsulTest, WaitsForTheOthersInWords) {
   EXPECT_EQ(cluster.quorum.voters.size(), 3U);
 }
 
-// What disturbs waits for a permit, which may want the very majority that it is part of.
-TEST_F(ConsulTest, AFrozenOneGoesOnBeforeItIsMadeAnew) {
+// Recreating it needs a permit, which may in turn need this server for quorum.
+TEST_F(ConsulTest, UnpausesContainerBeforeRecreatingIt) {
   bring_up();
   host.docker.containers.at("consul").status = "paused";
   host.docker.changes.clear();
@@ -57,8 +57,8 @@ TEST_F(ConsulTest, AFrozenOneGoesOnBeforeItIsMadeAnew) {
   EXPECT_THAT(host.docker.changes.front(), HasSubstr("unpause"));
 }
 
-// At a boot it would read the new file, and be taken for one that runs by the old.
-TEST_F(ConsulTest, KeepsItsFileUntilItMayBeMadeAnew) {
+// Otherwise a reboot would apply the new file while the label still describes the old one.
+TEST_F(ConsulTest, KeepsOldConfigUntilRestartIsPermitted) {
   bring_up();
   Context context = support::context_of(0);
   context.spec.consul.recursors = {"10.77.0.53"};
@@ -68,7 +68,7 @@ TEST_F(ConsulTest, KeepsItsFileUntilItMayBeMadeAnew) {
   EXPECT_TRUE(runner.is_disruptive()) << runner.describe();
 }
 
-TEST_F(ConsulTest, SaysThatItIsNeededWhileAFormerServerIsCountedAndOneIsDead) {
+TEST_F(ConsulTest, ReportsNeededForQuorumWhileRaftCountsFormerServer) {
   bring_up();
   const ConsulReconciler reconciler(support::context_of(0));
   const auto is_needed = [&] {
@@ -82,28 +82,28 @@ TEST_F(ConsulTest, SaysThatItIsNeededWhileAFormerServerIsCountedAndOneIsDead) {
   cluster.quorum.up.insert("10.77.0.14");
   EXPECT_FALSE(is_needed());
   cluster.quorum.up.erase("10.77.0.13");
-  EXPECT_TRUE(is_needed()) << "also where the dead one is a named one";
+  EXPECT_TRUE(is_needed()) << "the dead server may also be a configured one";
   cluster.quorum.up = {"10.77.0.11", "10.77.0.12", "10.77.0.13"};
 
   cluster.quorum.polls_until_leader = 100;
-  EXPECT_TRUE(is_needed()) << "also while it hears no leader";
+  EXPECT_TRUE(is_needed()) << "even without a leader";
   cluster.quorum.voters.erase("10.77.0.14");
   EXPECT_FALSE(is_needed());
 }
 
-TEST_F(ConsulTest, AServerGivesUpItsVoteBeforeItBecomesAClient) {
+TEST_F(ConsulTest, ServerLeavesRaftBeforeBecomingClient) {
   bring_up();
   Context context = support::context_of(2);
   context.spec.consul.recursors = {"10.77.0.53"};
   run(2, context);
   ASSERT_THAT(cluster.hosts[2]->docker.changes, testing::Contains(HasSubstr("DELETE")));
-  EXPECT_EQ(cluster.quorum.voters.size(), 3U) << "one that stays a server keeps it";
+  EXPECT_EQ(cluster.quorum.voters.size(), 3U) << "a node that remains a server keeps its vote";
   context.spec.peers[2].consul_server = false;
   run(2, context);
   EXPECT_THAT(cluster.quorum.voters, ElementsAre("10.77.0.11", "10.77.0.12"));
 }
 
-TEST_F(ConsulTest, JoinsTheOthersNeverItself) {
+TEST_F(ConsulTest, RetryJoinExcludesOwnAddress) {
   run(0);
   const std::string config = host.files["/etc/skep/consul/consul.json"];
   EXPECT_THAT(config, HasSubstr("\"retry_join\": [\n    \"10.77.0.12\",\n    \"10.77.0.13\"\n  ]"));
@@ -111,20 +111,19 @@ TEST_F(ConsulTest, JoinsTheOthersNeverItself) {
   EXPECT_THAT(config, HasSubstr("\"encrypt\": \"gossip\""));
 }
 
-// The engine gives its bridge another address where 172.17.0.0/16 is in use; bound to one that is
-// not there Consul does not start.
-TEST_F(ConsulTest, AnswersOnTheBridgeWhateverItsAddress) {
+// Docker moves its bridge if 172.17.0.0/16 is in use, and Consul exits if it cannot bind.
+TEST_F(ConsulTest, BindsDnsToActualBridgeAddress) {
   run(0);
   EXPECT_THAT(host.files["/etc/skep/consul/consul.json"],
               HasSubstr(R"("dns": "127.0.0.1 10.77.0.11 {{ GetInterfaceIP \"^docker0$\" }}")"));
 }
 
-TEST_F(ConsulTest, TheGossipKeyIsInNoContainer) {
+TEST_F(ConsulTest, KeepsGossipKeyOutOfContainerDefinition) {
   run(0);
   EXPECT_THAT(host.docker.containers.at("consul").body, Not(HasSubstr("gossip")));
 }
 
-TEST_F(ConsulTest, AContainerRemovedByHandIsPutBack) {
+TEST_F(ConsulTest, RecreatesRemovedContainer) {
   bring_up();
   host.execute(docker::remove_container("consul")).value();
   EXPECT_EQ(run(0), "");
@@ -132,7 +131,7 @@ TEST_F(ConsulTest, AContainerRemovedByHandIsPutBack) {
 }
 
 /// A power failure in Consul's first half minute.
-TEST(ConsulDecideTest, PutsFilesAsideWhoseIdIsNotOnTheDisk) {
+TEST(ConsulDecideTest, SetsDataAsideIfNodeIdIsCorrupt) {
   Desired desired;
   desired.consul.image = "skep/consul:1";
   desired = complete(std::move(desired));
@@ -146,15 +145,15 @@ TEST(ConsulDecideTest, PutsFilesAsideWhoseIdIsNotOnTheDisk) {
     const auto* change = decision ? std::get_if<Change>(&*decision) : nullptr;
     return change == nullptr ? "" : change->description;
   };
-  EXPECT_THAT(message(), HasSubstr("put Consul's files aside"));
+  EXPECT_THAT(message(), HasSubstr("set Consul's data aside"));
   facts.has_id = false;
-  EXPECT_EQ(message(), "") << "once";
+  EXPECT_EQ(message(), "") << "the data was already set aside";
   facts.has_id = true;
   facts.log = {"==> listen udp 127.0.0.1:53: bind: address already in use"};
-  EXPECT_EQ(message(), "") << "another trouble";
+  EXPECT_EQ(message(), "") << "an unrelated error";
 }
 
-TEST_F(ConsulTest, ANewConfigurationRestartsItAndThatIsDisruptive) {
+TEST_F(ConsulTest, ConfigChangeIsDisruptive) {
   bring_up();
   auto context = support::context_of(0);
   context.spec.consul.recursors = {"10.77.0.2"};
@@ -169,14 +168,14 @@ TEST_F(ConsulTest, ANewConfigurationRestartsItAndThatIsDisruptive) {
   EXPECT_TRUE(*runner.outcome());
 }
 
-TEST_F(ConsulTest, WithoutAMajorityThereIsNoLeader) {
+TEST_F(ConsulTest, WaitsForLeaderWithoutQuorum) {
   bring_up();
   cluster.hosts[1]->power_off();
   cluster.hosts[2]->power_off();
   EXPECT_THAT(run(0), WaitsWith(Reason::AwaitingConsulLeader, "1 of 3"));
 }
 
-TEST_F(ConsulTest, OnceSeededAServerGoesOnWithoutOneThatIsGone) {
+TEST_F(ConsulTest, ToleratesMissingServerAfterBootstrap) {
   bring_up();
   cluster.hosts[2]->power_off();
   cluster.quorum.voters.erase("10.77.0.13");
@@ -195,9 +194,9 @@ Context recovery_context(std::size_t index) {
   return context;
 }
 
-class ConsulRegainTest : public ConsulTest {
+class ConsulQuorumRecoveryTest : public ConsulTest {
  protected:
-  ConsulRegainTest() {
+  ConsulQuorumRecoveryTest() {
     bring_up();
     for (auto& machine : cluster.hosts) {
       machine->files["/var/lib/skep/consul/node-id"] = "id-" + machine->node;
@@ -206,25 +205,25 @@ class ConsulRegainTest : public ConsulTest {
   }
 };
 
-TEST_F(ConsulRegainTest, GoesOnAloneOnceTheMajorityIsGone) {
+TEST_F(ConsulQuorumRecoveryTest, ContinuesAsOnlyServerAfterQuorumLoss) {
   cluster.hosts[1]->power_off();
   cluster.hosts[2]->power_off();
   host.docker.changes.clear();
   EXPECT_THAT(run(0, recovery_context(0)), WaitsWith(Reason::AwaitingConsulLeader, "1 of 3"));
-  // It reads peers.json when it starts.
+  // Consul reads peers.json only at startup.
   EXPECT_THAT(host.docker.changes,
               ElementsAre(HasSubstr("DELETE /containers/consul"), HasSubstr("create"),
                           HasSubstr("/containers/consul/start")));
   EXPECT_EQ(host.files[kMarker], "7 forced\n");
   EXPECT_EQ(host.files["/var/lib/skep/consul/raft/peers.json"],
             "[{\"address\":\"10.77.0.11:8300\",\"id\":\"id-sw1\",\"non_voter\":false}]\n");
-  // As Consul does, at the start that follows.
+  // Simulate Consul applying peers.json.
   cluster.quorum.voters = {"10.77.0.11"};
   EXPECT_EQ(run(0, recovery_context(0)), "");
   EXPECT_EQ(host.files["/var/lib/skep/consul/raft/raft.db"], "log");
 }
 
-TEST_F(ConsulRegainTest, ALeaderThatIsThereIsNotGivenUp) {
+TEST_F(ConsulQuorumRecoveryTest, ChangesNothingIfLeaderExists) {
   cluster.hosts[2]->power_off();
   const std::size_t before = host.docker.changes.size();
   EXPECT_EQ(run(0, recovery_context(0)), "");
@@ -232,11 +231,12 @@ TEST_F(ConsulRegainTest, ALeaderThatIsThereIsNotGivenUp) {
   EXPECT_EQ(host.docker.changes.size(), before);
 }
 
-TEST_F(ConsulRegainTest, WithoutAStateItCannotGoOnAlone) {
+TEST_F(ConsulQuorumRecoveryTest, CannotRecoverWithoutRaftState) {
   cluster.hosts[1]->power_off();
   cluster.hosts[2]->power_off();
   host.files.erase("/var/lib/skep/consul/raft/raft.db");
-  EXPECT_THAT(run(0, recovery_context(0)), HasSubstr("no state to go on from alone: bring a node back"));
+  EXPECT_THAT(run(0, recovery_context(0)),
+              HasSubstr("no Raft state to recover from, so bring back"));
   EXPECT_EQ(host.files[kMarker], "7 no_state\n");
 }
 
@@ -259,7 +259,7 @@ struct ThirdNode : support::OneHost {
   }
 };
 
-TEST(ConsulCutTest, EndsTheSameWhereverThePowerFails) {
+TEST(ConsulPowerCutTest, ConvergesAfterPowerCutAtAnyStep) {
   support::Reconcilers reconcilers;
   reconcilers.push_back(std::make_unique<ConsulReconciler>(support::context_of(2)));
   const int effects = support::cut_at_every_effect<ThirdNode>(
@@ -271,7 +271,7 @@ TEST(ConsulCutTest, EndsTheSameWhereverThePowerFails) {
   EXPECT_GT(effects, 30);
 }
 
-/// The others are off; a power cut is followed by Consul's own start, which takes peers.json.
+/// The other servers are off. wait() simulates Consul consuming peers.json.
 struct LastServer : ThirdNode {
   LastServer() {
     for (int round = 0; round < 5; ++round) {
@@ -291,7 +291,7 @@ struct LastServer : ThirdNode {
   }
 };
 
-TEST(ConsulCutTest, GoesOnAloneWhereverThePowerFails) {
+TEST(ConsulPowerCutTest, RecoversQuorumAfterPowerCutAtAnyStep) {
   support::Reconcilers reconcilers;
   reconcilers.push_back(std::make_unique<ConsulReconciler>(recovery_context(2)));
   support::cut_at_every_effect<LastServer>(
@@ -299,16 +299,17 @@ TEST(ConsulCutTest, GoesOnAloneWhereverThePowerFails) {
       [](LastServer& node) { return node.host().files[kMarker] + node.cluster.quorum.leader(); });
 }
 
-TEST(ConsulFactsTest, TakesGarbageForWhatItIs) {
-  const EffectResult garbage = HttpResult{.status = 200, .body = "[{\"Tags\":7},3,{\"Servers\":{}}]"};
+TEST(ConsulFactsTest, ToleratesMalformedResponses) {
+  const EffectResult garbage =
+      HttpResult{.status = 200, .body = "[{\"Tags\":7},3,{\"Servers\":{}}]"};
   const std::vector<EffectResult> results{FileContents{},
-                                 DirectoryListing{},
-                                 FileContents{"many forced"},
-                                 HttpResult{.status = 404, .body = ""},
-                                 HttpResult{.status = 404, .body = ""},
-                                 garbage,
-                                 garbage,
-                                 garbage};
+                                          DirectoryListing{},
+                                          FileContents{"many forced"},
+                                          HttpResult{.status = 404, .body = ""},
+                                          HttpResult{.status = 404, .body = ""},
+                                          garbage,
+                                          garbage,
+                                          garbage};
   const auto facts = read(results);
   ASSERT_TRUE(facts);
   EXPECT_FALSE(facts->responsive);

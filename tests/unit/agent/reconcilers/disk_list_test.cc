@@ -5,7 +5,7 @@
 namespace skep::agent {
 namespace disk_list_test {
 
-TEST(DiskList, SaysOfEachWhetherAPersonMayGiveIt) {
+TEST(DiskList, ReportsWhetherEachDiskIsEligible) {
   const Disk backup{.device = "/dev/vdb",
                     .serial = "SK-0007",
                     .bus = "pci-0000:00:07.0",
@@ -15,15 +15,16 @@ TEST(DiskList, SaysOfEachWhetherAPersonMayGiveIt) {
   root.device = "/dev/vda";
   root.in_use = true;
   EXPECT_EQ(disks_to_json({backup}),
-            R"([{"device":"/dev/vdb","serial":"SK-0007","place":"pci-0000:00:07.0",)"
-            R"("size_bytes":8589934592,"may_be_given":true,)"
-            R"("words":"/dev/vdb  8.0 GiB  serial SK-0007  ext4 \"backup\" UUID 7d0c"}])");
-  EXPECT_NE(disks_to_json({root}).find(R"("may_be_given":false)"), std::string::npos);
+            R"([{"device":"/dev/vdb","serial":"SK-0007","bus_path":"pci-0000:00:07.0",)"
+            R"("size_bytes":8589934592,"eligible":true,)"
+            R"("description":"/dev/vdb  8.0 GiB  serial SK-0007  ext4 \"backup\" UUID 7d0c"}])");
+  EXPECT_NE(disks_to_json({root}).find(R"("eligible":false)"), std::string::npos);
   EXPECT_EQ(disks_to_json({}), "[]");
 }
 
-TEST(DiskList, BearsASerialOfAnyBytes) {
-  EXPECT_NE(disks_to_json({{.device = "/dev/vdb", .serial = "\xff\n"}}).find("\\n"), std::string::npos);
+TEST(DiskList, ToleratesInvalidUtf8InASerial) {
+  EXPECT_NE(disks_to_json({{.device = "/dev/vdb", .serial = "\xff\n"}}).find("\\n"),
+            std::string::npos);
 }
 
 }  // namespace disk_list_test

@@ -5,8 +5,8 @@
 
 #include "agent/reconcilers/docker/engine/reconciler.h"
 #include "tests/fakes/cluster_host.h"
-#include "tests/support/power_cuts.h"
 #include "tests/support/pass_outcome.h"
+#include "tests/support/power_cuts.h"
 
 namespace skep::agent::engine {
 namespace engine_test {
@@ -34,7 +34,7 @@ class EngineTest : public testing::Test {
   }
 };
 
-TEST_F(EngineTest, StartsWithOurConfigurationAndTakesTheStartFromSystemd) {
+TEST_F(EngineTest, ConfiguresDockerAndDisablesStartAtBoot) {
   ASSERT_EQ(outcome(), "");
   EXPECT_TRUE(host.docker.is_running());
   EXPECT_FALSE(host.service.enabled);
@@ -52,7 +52,7 @@ TEST_F(EngineTest, StartsWithOurConfigurationAndTakesTheStartFromSystemd) {
   EXPECT_THAT(config, Not(HasSubstr("exec-opts")));
 }
 
-TEST(EngineDecide, KeepsTheFormerConfigurationForRootAlone) {
+TEST(EngineDecide, ConfigBackupIsReadableOnlyByRoot) {
   Desired desired;
   desired.engine.certificate = "ours";
   Facts facts;
@@ -70,14 +70,14 @@ TEST(EngineDecide, KeepsTheFormerConfigurationForRootAlone) {
   EXPECT_EQ(file.mode, 0600U);
 }
 
-TEST_F(EngineTest, InAContainerMachineCgroupsAreTheEnginesOwn) {
+TEST_F(EngineTest, UsesCgroupfsOnContainerMachines) {
   context.host.virtualization = "systemd-nspawn";
   ASSERT_EQ(outcome(), "");
   EXPECT_THAT(host.files[kConfig],
               HasSubstr("\"exec-opts\": [\n    \"native.cgroupdriver=cgroupfs\"\n  ]"));
 }
 
-TEST_F(EngineTest, OneThatHangsIsRestarted) {
+TEST_F(EngineTest, RestartsHungDaemon) {
   ASSERT_EQ(outcome(), "");
   const std::string before = host.service.invocation;
   host.docker.hangs = true;
@@ -86,13 +86,13 @@ TEST_F(EngineTest, OneThatHangsIsRestarted) {
   context.docker_hung = true;
   ASSERT_EQ(outcome(), "");
   EXPECT_NE(host.service.invocation, before);
-  // Its first answer is not known to everybody at once.
+  // The context still reports the hang, which must not cause a second restart.
   const std::string after = host.service.invocation;
   ASSERT_EQ(outcome(), "");
   EXPECT_EQ(host.service.invocation, after);
 }
 
-TEST_F(EngineTest, SoIsOneWhoseSwarmHangsWhileItsContainersAreAnsweredFor) {
+TEST_F(EngineTest, RestartsDaemonIfOnlySwarmHangs) {
   ASSERT_EQ(outcome(), "");
   const std::string before = host.service.invocation;
   host.docker.swarm_hangs = true;
@@ -102,7 +102,7 @@ TEST_F(EngineTest, SoIsOneWhoseSwarmHangsWhileItsContainersAreAnsweredFor) {
   EXPECT_NE(host.service.invocation, before);
 }
 
-TEST_F(EngineTest, OneWhoseStartLastsIsLeftAtItWithWordsForAPerson) {
+TEST_F(EngineTest, ReportsSlowStartWithoutRestarting) {
   ASSERT_EQ(outcome(), "");
   const std::string before = host.service.invocation;
   host.service.active = "activating";
@@ -113,20 +113,20 @@ TEST_F(EngineTest, OneWhoseStartLastsIsLeftAtItWithWordsForAPerson) {
   EXPECT_EQ(host.service.invocation, before);
 }
 
-TEST_F(EngineTest, MakesTheKeyAndWaitsForItsCertificate) {
+TEST_F(EngineTest, GeneratesKeyAndWaitsForCertificate) {
   context.spec.engine.certificate = "";
   EXPECT_THAT(outcome(), WaitsWith(Reason::AwaitingCertificate));
   EXPECT_TRUE(host.has("/etc/skep/tls/request.pem"));
   EXPECT_FALSE(host.docker.is_running());
 }
 
-TEST_F(EngineTest, NeverStartsOnTheBareFolder) {
+TEST_F(EngineTest, DoesNotStartWithoutMountedVolume) {
   host.mounted = "";
   EXPECT_THAT(outcome(), FailsWith(Reason::VolumeNotMounted, "/var/lib/docker"));
   EXPECT_FALSE(host.docker.is_running());
 }
 
-TEST_F(EngineTest, ChangesNothingThatIsRight) {
+TEST_F(EngineTest, SecondPassChangesNothing) {
   ASSERT_EQ(outcome(), "");
   const EngineReconciler reconciler(context);
   Runner again(reconciler);
@@ -134,7 +134,7 @@ TEST_F(EngineTest, ChangesNothingThatIsRight) {
   EXPECT_TRUE(again.changes().empty());
 }
 
-TEST_F(EngineTest, ANewConfigurationRestartsTheEngineAndThatIsDisruptive) {
+TEST_F(EngineTest, ConfigChangeIsDisruptive) {
   ASSERT_EQ(outcome(), "");
   context.spec.engine.log_max_size = "20m";
   const EngineReconciler reconciler(context);
@@ -146,27 +146,28 @@ TEST_F(EngineTest, ANewConfigurationRestartsTheEngineAndThatIsDisruptive) {
   }
   EXPECT_TRUE(disrupted);
   ASSERT_TRUE(*runner.outcome());
-  EXPECT_THAT(runner.changes().back(), HasSubstr("restart the engine"));
+  EXPECT_THAT(runner.changes().back(), HasSubstr("restart Docker"));
 }
 
-TEST_F(EngineTest, OneThatItsPackageStartedBesideACutPullIsStoppedForItFirst) {
+TEST_F(EngineTest, StopsPackageStartedDaemonToCleanUpInterruptedPull) {
   const std::string layers = std::string(docker::kImageStores[1]) + std::string(docker::kLayers);
-  host.files[layers + "/1f/cache-id"] = "of a pull that the power ended";
+  host.files[layers + "/1f/cache-id"] = "from an interrupted pull";
   host.files[std::string(docker::kPullMarkerPath)] = "";
   (void)host.execute(ChangeUnit{.verb = UnitVerb::Start, .unit = "docker.service"});
   const EngineReconciler reconciler(context);
   Runner runner(reconciler);
   while (auto effect = runner.next()) runner.on_result(host.execute(*effect));
-  EXPECT_THAT(runner.changes(), testing::IsSupersetOf({"stop the engine: a pull had not ended",
-                                                       "take off a layer whose pull had not ended",
-                                                       "start the engine"}));
+  EXPECT_THAT(
+      runner.changes(),
+      testing::IsSupersetOf({"stop Docker to clean up an interrupted pull",
+                             "discard an image layer from an interrupted pull", "start Docker"}));
   EXPECT_EQ(std::count(runner.changes().begin(), runner.changes().end(),
-                       "stop the engine: a pull had not ended"),
+                       "stop Docker to clean up an interrupted pull"),
             2)
-      << "its socket first, which would start it again";
+      << "the socket is stopped first, or it would activate the service again";
 }
 
-TEST_F(EngineTest, DownPutsBackWhatWasThereAndStopsTheEngine) {
+TEST_F(EngineTest, DownRestoresConfigAndStopsDocker) {
   host.files[kConfig] = "{\"debug\": true}\n";
   ASSERT_EQ(outcome(), "");
   EXPECT_THAT(host.files[kConfig], HasSubstr("tlsverify"));
@@ -180,14 +181,14 @@ TEST_F(EngineTest, DownPutsBackWhatWasThereAndStopsTheEngine) {
   EXPECT_TRUE(host.docker.is_running());
 }
 
-TEST_F(EngineTest, DownRemovesAConfigurationThatWasNotThereBefore) {
+TEST_F(EngineTest, DownRemovesConfigIfThereWasNone) {
   ASSERT_EQ(outcome(), "");
   context.spec.down = true;
   ASSERT_EQ(outcome(), "");
   EXPECT_FALSE(host.has(kConfig));
 }
 
-TEST_F(EngineTest, TellsVersionAndStorage) {
+TEST_F(EngineTest, ReportsVersionAndStorageDriver) {
   const EngineReconciler reconciler(context);
   ASSERT_EQ(outcome(), "");
   Runner runner(reconciler);
@@ -197,7 +198,7 @@ TEST_F(EngineTest, TellsVersionAndStorage) {
 
 using OneNode = support::OneHost;
 
-TEST(EngineCutTest, EndsTheSameWhereverThePowerFails) {
+TEST(EnginePowerCutTest, ConvergesAfterPowerCutAtAnyStep) {
   for (const bool down : {false, true}) {
     auto context = support::context_of(0);
     support::Reconcilers reconcilers;
@@ -213,7 +214,7 @@ TEST(EngineCutTest, EndsTheSameWhereverThePowerFails) {
         },
         reconcilers,
         [](OneNode& node) {
-          std::string state = node.host().docker.is_running() ? "runs\n" : "stands still\n";
+          std::string state = node.host().docker.is_running() ? "running\n" : "stopped\n";
           for (const auto& [path, text] : node.host().files) state += path + "\n" + text + "\n";
           return state;
         });

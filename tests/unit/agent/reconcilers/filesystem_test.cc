@@ -37,7 +37,7 @@ class FilesystemTest : public support::HostFixture {
   }
 };
 
-TEST_F(FilesystemTest, MakesOneOnEachVolumeWithTheClaimsUuid) {
+TEST_F(FilesystemTest, FormatsEachVolumeWithThePlannedUuid) {
   volumes();
   ASSERT_TRUE(run<FilesystemReconciler>());
   const std::string record = "write /var/lib/skep/disk-claim.json";
@@ -50,7 +50,7 @@ TEST_F(FilesystemTest, MakesOneOnEachVolumeWithTheClaimsUuid) {
                                      record));
 }
 
-TEST_F(FilesystemTest, MakesOneXfsOnTheWholeDiskInLayoutPlain) {
+TEST_F(FilesystemTest, FormatsTheWholeDiskInLayoutPlain) {
   context.host.device_mapper = false;
   context.spec.disk.file_system = protocol::FileSystem::Xfs;
   volumes();
@@ -58,7 +58,7 @@ TEST_F(FilesystemTest, MakesOneXfsOnTheWholeDiskInLayoutPlain) {
   EXPECT_EQ(changes()[1], "mkfs.xfs -K -m uuid=" + uuid("disk") + " -L skep-disk /dev/vdb");
 }
 
-TEST_F(FilesystemTest, MakesAgainAnXfsThatWasNotFinished) {
+TEST_F(FilesystemTest, RecreatesAnUnfinishedXfs) {
   context.host.device_mapper = false;
   context.spec.disk.file_system = protocol::FileSystem::Xfs;
   volumes();
@@ -76,7 +76,7 @@ TEST_F(FilesystemTest, MakesAgainAnXfsThatWasNotFinished) {
                                      "write /var/lib/skep/disk-claim.json"));
 }
 
-TEST_F(FilesystemTest, ChangesNothingThatIsRight) {
+TEST_F(FilesystemTest, IsIdempotent) {
   volumes();
   ASSERT_TRUE(run<FilesystemReconciler>());
   volumes();
@@ -97,7 +97,7 @@ TEST_F(FilesystemTest, RefusesADiskThatWasFilledAfterItsClaim) {
   EXPECT_THAT(changes(), IsEmpty());
 }
 
-TEST_F(FilesystemTest, RefusesToMakeAgainWhatIsGone) {
+TEST_F(FilesystemTest, RefusesToRecreateALostFileSystem) {
   volumes();
   ASSERT_TRUE(run<FilesystemReconciler>());
   host->disks.parts["/dev/skep/mysql"].signatures.clear();
@@ -106,7 +106,7 @@ TEST_F(FilesystemTest, RefusesToMakeAgainWhatIsGone) {
   EXPECT_THAT(changes(), IsEmpty());
 }
 
-TEST_F(FilesystemTest, GoesOnOverTheRemainsOfItsOwnMkfs) {
+TEST_F(FilesystemTest, OverwritesTheRemainsOfAnInterruptedMkfs) {
   volumes();
   auto claim = *decode_claim(*host->files.text(kClaimPath));
   claim.steps["docker"] = Progress::Started;
@@ -116,7 +116,7 @@ TEST_F(FilesystemTest, GoesOnOverTheRemainsOfItsOwnMkfs) {
   EXPECT_THAT(changes()[0], HasSubstr("mkfs.btrfs -f --nodiscard"));
 }
 
-TEST_F(FilesystemTest, RefusesAForeignFileSystemEvenAfterItsOwnBeginning) {
+TEST_F(FilesystemTest, RefusesAForeignFileSystemEvenIfTheStepWasStarted) {
   volumes();
   auto claim = *decode_claim(*host->files.text(kClaimPath));
   claim.steps["docker"] = Progress::Started;
@@ -125,33 +125,37 @@ TEST_F(FilesystemTest, RefusesAForeignFileSystemEvenAfterItsOwnBeginning) {
   EXPECT_THAT(support::outcome_of(refused()), RefusesWith(Reason::DeviceNotEmpty));
 }
 
-TEST_F(FilesystemTest, EndsTheSameWhereverThePowerFails) {
-  EXPECT_GT((support::check_power_cuts<PartitionReconciler, LvmReconciler, FilesystemReconciler>(context)), 80);
+TEST_F(FilesystemTest, ConvergesAfterAnyPowerCut) {
+  EXPECT_GT((support::check_power_cuts<PartitionReconciler, LvmReconciler, FilesystemReconciler>(
+                context)),
+            80);
   context.host.device_mapper = false;
-  EXPECT_GT((support::check_power_cuts<PartitionReconciler, LvmReconciler, FilesystemReconciler>(context)), 15);
+  EXPECT_GT((support::check_power_cuts<PartitionReconciler, LvmReconciler, FilesystemReconciler>(
+                context)),
+            15);
 }
 
-TEST_F(FilesystemTest, EndsTheSameWhereverThePowerFailsOnAGivenDisk) {
+TEST_F(FilesystemTest, ConvergesAfterAnyPowerCutOnAnApprovedDisk) {
   context.spec.disk.approved_disk = "SK-0001";
   for (const bool mapper : {true, false}) {
     context.host.device_mapper = mapper;
-    support::check_power_cuts<PartitionReconciler, LvmReconciler, FilesystemReconciler>(context, [](fakes::FakeHost& bare) {
-      auto& disk = bare.disks.disks["/dev/vdb"];
-      disk.content.signatures = {{.type = "ext4", .label = "backup", .uuid = "7d0c"}};
-      disk.content.first_nonzero = 1080;
-    });
+    support::check_power_cuts<PartitionReconciler, LvmReconciler, FilesystemReconciler>(
+        context, [](fakes::FakeHost& bare) {
+          auto& disk = bare.disks.disks["/dev/vdb"];
+          disk.content.signatures = {{.type = "ext4", .label = "backup", .uuid = "7d0c"}};
+          disk.content.first_nonzero = 1080;
+        });
   }
 }
 
-TEST_F(FilesystemTest, SaysWhatItWasDoingWhenAToolHangs) {
+TEST_F(FilesystemTest, NamesTheStepWhenAToolHangs) {
   volumes();
   host->hang("mkfs.btrfs");
   EXPECT_EQ(error_text(run<FilesystemReconciler>()),
-            "make btrfs \"skep-docker\" on /dev/skep/docker: mkfs.btrfs did not end "
-            "in time");
+            "create btrfs \"skep-docker\" on /dev/skep/docker: mkfs.btrfs timed out");
 }
 
-TEST_F(FilesystemTest, WantsAClaim) {
+TEST_F(FilesystemTest, FailsWithoutAClaim) {
   EXPECT_EQ(error_text(run<FilesystemReconciler>()), "no disk is claimed yet");
 }
 

@@ -5,8 +5,8 @@
 #include "agent/reconcilers/galera/member/reconciler.h"
 #include "tests/fakes/cluster_host.h"
 #include "tests/fakes/wsrep_status.h"
-#include "tests/support/power_cuts.h"
 #include "tests/support/pass_outcome.h"
+#include "tests/support/power_cuts.h"
 
 namespace skep::agent::galera {
 namespace galera_test {
@@ -29,7 +29,7 @@ const std::string kToken = "/opt/mysql/control/token";
 const std::string kCache = "/opt/mysql/data/galera.cache";
 const std::string kForeign = "11111111-7b1e-11f0-9d55-0242ac110002";
 
-/// All three on the overlay, nothing seeded.
+/// Three nodes on the overlay network, before the first bootstrap.
 struct Networked {
   FakeCluster cluster;
   std::vector<Context> contexts;
@@ -80,11 +80,11 @@ class GaleraTest : public testing::Test {
 
   protocol::GaleraFindings found;
   std::vector<std::string> changes;
-  std::vector<std::string> posted;  // paths, to the engine
+  std::vector<std::string> posted;  // The paths of POST requests to Docker.
   bool answers_sql = true;
   std::map<std::string, Wait> waits;  // Every wait that pass() has seen, by outcome.
 
-  /// One pass: "" when proved, else its words.
+  /// Runs one pass and returns its outcome, which is empty if the reconciler is ready.
   std::string pass(std::size_t index, const WaitHistory& waited = {}) {
     const GaleraReconciler reconciler(contexts[index]);
     Runner runner(reconciler, waited);
@@ -93,7 +93,7 @@ class GaleraTest : public testing::Test {
       if (call != nullptr && call->method == "POST") posted.push_back(call->path);
       const bool hangs = !answers_sql && std::holds_alternative<RunSql>(*effect);
       runner.on_result(hangs ? EffectResult(Error{Code::TimedOut, "no answer in time"})
-                            : world.host(index).execute(*effect));
+                             : world.host(index).execute(*effect));
     }
     found = runner.findings().galera;
     changes = runner.changes();
@@ -128,13 +128,13 @@ class GaleraTest : public testing::Test {
     cluster.galera.members.at(world.host(index).node).disconnected = true;
     world.host(index).database.notify(ServerState::Disconnected);
   }
-  /// Galera reports that the second member, at `own`, is ahead of its group.
+  /// Makes Galera report that sw2, at seqno `own`, is ahead of the cluster.
   void reverse_history(std::int64_t own, std::int64_t group,
                        std::string_view path = database::kStatusFilePath) {
     world.host(1).files[std::string(path)] =
         fakes::wsrep_status_file(fakes::reversal_message(own, group));
   }
-  /// The second member, in its present run.
+  /// Appends a line to the log of sw2's current run.
   void append_log(const std::string& line) {
     auto& log = world.host(1).docker.containers.at("db-sw2").log;
     log.push_back(log.back().substr(0, log.back().find(' ')) + " [Note] WSREP: " + line);
@@ -142,7 +142,7 @@ class GaleraTest : public testing::Test {
   std::string container(std::size_t index) { return "db-" + world.host(index).node; }
 };
 
-TEST_F(GaleraTest, OneSeedsByTokenAndTheOthersJoin) {
+TEST_F(GaleraTest, OneNodeBootstrapsAndOthersJoin) {
   bring_up();
   EXPECT_THAT(world.host(0).database.tokens, ElementsAre("seed-empty 1"));
   EXPECT_THAT(world.host(1).database.tokens, ElementsAre("join-rsync 1"));
@@ -151,13 +151,13 @@ TEST_F(GaleraTest, OneSeedsByTokenAndTheOthersJoin) {
   EXPECT_FALSE(cluster.galera.two_primaries);
 }
 
-/// The start program of sw1 is held up before it reads anything.
+/// A start program that stalls before it reads its token.
 struct StalledProgram : fakes::FakeProgram {
   RunResult start(const std::string&, const std::vector<std::string>&) override { return {}; }
   int stop(const std::string&, fakes::StopMode) override { return 0; }
 };
 
-TEST_F(GaleraTest, ASeederThatHasNotTakenItsTokenYetIsLeftToDoSo) {
+TEST_F(GaleraTest, GivesBootstrapNodeTimeToConsumeToken) {
   StalledProgram stalled;
   world.host(0).docker.set_program("db-", stalled);
 
@@ -170,13 +170,13 @@ TEST_F(GaleraTest, ASeederThatHasNotTakenItsTokenYetIsLeftToDoSo) {
   EXPECT_THAT(world.host(0).docker.changes, Contains(HasSubstr("/stop")));
 }
 
-TEST_F(GaleraTest, AServingMemberIsKnownToConsulAndHandsOnByMariabackup) {
+TEST_F(GaleraTest, ServingMemberRegistersAndSwitchesToMariabackup) {
   bring_up();
   EXPECT_THAT(world.host(1).consul.services.at("mariadb"), HasSubstr("10.77.0.12"));
   EXPECT_EQ(cluster.galera.members.at("sw2").transfer_method, "mariabackup");
 }
 
-TEST_F(GaleraTest, TheFirstSeedIsConfirmedOnceItsStateIsPinned) {
+TEST_F(GaleraTest, ConfirmsFirstBootstrapOnceUuidIsPinned) {
   ASSERT_EQ(run(0), "");
   EXPECT_TRUE(world.host(0).has("/opt/mysql/control/seeding"));
   world.pin();
@@ -184,20 +184,20 @@ TEST_F(GaleraTest, TheFirstSeedIsConfirmedOnceItsStateIsPinned) {
   EXPECT_FALSE(world.host(0).has("/opt/mysql/control/seeding"));
 }
 
-TEST_F(GaleraTest, WithoutTheCoordinatorsWordInThisLifeThereIsNoToken) {
+TEST_F(GaleraTest, WritesNoTokenUntilCoordinatorResendsSpec) {
   contexts[0].assigned = false;
   EXPECT_THAT(pass(0), WaitsWith(Reason::AwaitingBootstrapOrder));
   EXPECT_FALSE(world.host(0).has(kToken));
   EXPECT_EQ(cluster.galera.bootstraps, 0);
 }
 
-TEST_F(GaleraTest, WithoutThePromiseThereIsNoToken) {
+TEST_F(GaleraTest, WritesNoTokenUntilEpochIsPromised) {
   contexts[0].persistent_state.epoch = 0;
   EXPECT_THAT(pass(0), WaitsWith(Reason::AwaitingEpochPromise));
   EXPECT_FALSE(world.host(0).has(kToken));
 }
 
-TEST_F(GaleraTest, AStaleTokenIsRemovedBeforeAnyStart) {
+TEST_F(GaleraTest, RemovesStaleTokenBeforeStart) {
   bring_up();
   world.host(1).docker.crash("db-sw2", 137);
   world.host(1).files[kToken] = "seed-empty 9\n";
@@ -207,14 +207,14 @@ TEST_F(GaleraTest, AStaleTokenIsRemovedBeforeAnyStart) {
   EXPECT_THAT(world.host(1).database.tokens, ElementsAre("join-rsync 1"));
 }
 
-TEST_F(GaleraTest, AStaleTokenIsRemovedWhileTheSeedIsHeldBack) {
+TEST_F(GaleraTest, RemovesStaleTokenWhileBootstrapWaits) {
   contexts[0].assigned = false;
   world.host(0).files[kToken] = "seed-empty 1\n";
   pass(0);
   EXPECT_FALSE(world.host(0).has(kToken));
 }
 
-TEST_F(GaleraTest, ALowerEpochIsRefused) {
+TEST_F(GaleraTest, RefusesStaleEpoch) {
   bring_up();
   contexts[0].persistent_state.epoch = 3;
   EXPECT_THAT(pass(0), RefusesWith(Reason::StaleEpoch, "epoch 3"));
@@ -223,7 +223,7 @@ TEST_F(GaleraTest, ALowerEpochIsRefused) {
   EXPECT_THAT(pass(0), RefusesWith(Reason::StaleEpoch, "epoch 5"));
 }
 
-TEST_F(GaleraTest, DataOfAnotherHistoryIsRefusedAndNotTouched) {
+TEST_F(GaleraTest, RefusesDataWithWrongUuidWithoutChangingIt) {
   bring_up();
   world.host(1).docker.crash("db-sw2", 137);
   const auto before = world.host(1).files;
@@ -232,7 +232,7 @@ TEST_F(GaleraTest, DataOfAnotherHistoryIsRefusedAndNotTouched) {
   EXPECT_EQ(world.host(1).files, before);
 }
 
-TEST_F(GaleraTest, TheStartProgramOfEachIsToldThePinnedHistory) {
+TEST_F(GaleraTest, WritesPinnedUuidForStartProgram) {
   bring_up();
   for (std::size_t i = 0; i < contexts.size(); ++i) {
     const auto& spec = contexts[i].spec;
@@ -242,33 +242,33 @@ TEST_F(GaleraTest, TheStartProgramOfEachIsToldThePinnedHistory) {
   }
 }
 
-TEST_F(GaleraTest, AMemberInAWrongStateIsRefused) {
+TEST_F(GaleraTest, RefusesRunningMemberWithWrongUuid) {
   bring_up();
   for (auto& member : cluster.galera.members) member.second.uuid = kForeign;
   EXPECT_THAT(pass(1), AllOf(RefusesWith(Reason::MemberUuidMismatch),
                              HasSubstr("skep ssh sw2 -- docker stop db-sw2\n"),
-                             HasSubstr("first so on every node that says this")));
+                             HasSubstr("on every node with this error")));
 }
 
-TEST_F(GaleraTest, AMemberBelowTheRecordIsNotTakenForServing) {
+TEST_F(GaleraTest, MemberBelowHighWaterMarkIsNotReady) {
   bring_up();
   contexts[1].persistent_state.highest_seqno = 1000;
   EXPECT_THAT(pass(1), WaitsWith(Reason::MemberBehindHighWaterMark, "1000"));
 }
 
-TEST_F(GaleraTest, AMemberWhoseAppliersHaveEndedIsStartedAgain) {
+TEST_F(GaleraTest, RestartsMemberWithoutAppliers) {
   bring_up();
   cluster.galera.members.at("sw2").state = "Joined";
   cluster.galera.members.at("sw2").appliers = 1;
   EXPECT_THAT(pass(1), WaitsWith(Reason::MemberSyncing)) << "wsrep_slave_threads was lowered";
   cluster.galera.members.at("sw2").appliers = 0;
   (void)pass(1);
-  EXPECT_THAT(changes, Contains("stop the member, which applies nothing any more"));
-  // Seen: its shutdown never ends, and the cluster was one short for all of the usual 300 s.
+  EXPECT_THAT(changes, Contains("stop MariaDB: it no longer replicates"));
+  // Its shutdown never finishes, so the usual grace period would cost the full 300 s.
   EXPECT_THAT(posted, Contains("/containers/db-sw2/stop?t=10"));
 }
 
-TEST_F(GaleraTest, AMemberThatHangsInShutdownWithoutAppliersIsStoppedEventually) {
+TEST_F(GaleraTest, StopsMemberThatHangsInShutdown) {
   bring_up();
   cluster.galera.members.at("sw2").state = "Joined";
   cluster.galera.members.at("sw2").appliers = 0;
@@ -277,11 +277,11 @@ TEST_F(GaleraTest, AMemberThatHangsInShutdownWithoutAppliersIsStoppedEventually)
   EXPECT_THAT(posted, Contains("/containers/db-sw2/stop?t=10"));
 }
 
-TEST_F(GaleraTest, AJoinerThatLeftItsGroupOverADamagedCacheBeginsAgainWithoutThat) {
+TEST_F(GaleraTest, RemovesDamagedGcacheAndRestarts) {
   bring_up();
   world.host(1).files[kCache] = "torn";
   EXPECT_EQ(pass(1), "");
-  ASSERT_TRUE(world.host(1).files.contains(kCache)) << "nothing is known against it yet";
+  ASSERT_TRUE(world.host(1).files.contains(kCache)) << "there is no sign of damage yet";
 
   disconnect_over_damage(1);
   (void)pass(1);
@@ -290,27 +290,27 @@ TEST_F(GaleraTest, AJoinerThatLeftItsGroupOverADamagedCacheBeginsAgainWithoutTha
   EXPECT_EQ(run(1), "");
 }
 
-TEST_F(GaleraTest, AMemberThatRefusesTheAgentIsStartedAgainOnceItHasLeft) {
+TEST_F(GaleraTest, RestartsInaccessibleMemberOnlyAfterItDisconnects) {
   bring_up();
   cluster.galera.members.at("sw2").locked_out = true;
   append_log("Applier thread exiting ret: 6 thd: 1");
   (void)pass(1);
-  EXPECT_THAT(changes, Not(Contains(HasSubstr("stop the member")))) << "it may serve";
+  EXPECT_THAT(changes, Not(Contains(HasSubstr("stop MariaDB")))) << "it may serve";
 
   disconnect_over_damage(1);
   (void)pass(1);
-  EXPECT_THAT(changes, Contains("stop the member, which applies nothing any more"));
+  EXPECT_THAT(changes, Contains("stop MariaDB: it no longer replicates"));
 }
 
-TEST_F(GaleraTest, AMemberThatLostAnApplierIsNotStoppedForAnAnswerThatIsLate) {
+TEST_F(GaleraTest, DoesNotStopMemberOnSqlTimeout) {
   bring_up();
   append_log("Applier thread exiting ret: 6 thd: 1");
   answers_sql = false;
   (void)pass(1);
-  EXPECT_THAT(changes, Not(Contains(HasSubstr("stop the member"))));
+  EXPECT_THAT(changes, Not(Contains(HasSubstr("stop MariaDB"))));
 }
 
-TEST_F(GaleraTest, AMemberThatEndedOverADamagedCacheIsNotStartedWithIt) {
+TEST_F(GaleraTest, RemovesDamagedGcacheAfterCrash) {
   bring_up();
   world.host(1).files[kCache] = "torn";
   disconnect_over_damage(1);
@@ -319,7 +319,7 @@ TEST_F(GaleraTest, AMemberThatEndedOverADamagedCacheIsNotStartedWithIt) {
   EXPECT_FALSE(world.host(1).files.contains(kCache));
 }
 
-TEST_F(GaleraTest, DamageThatADonorSentIsToldWithItsRemedyAndAskedForAgainLater) {
+TEST_F(GaleraTest, ExplainsDamagedDonorGcacheAndRetries) {
   bring_up();
   cluster.galera.members.at("sw2").state = "Joining";
   disconnect_over_damage(1);
@@ -330,17 +330,17 @@ TEST_F(GaleraTest, DamageThatADonorSentIsToldWithItsRemedyAndAskedForAgainLater)
   EXPECT_THAT(posted, Contains("/containers/db-sw2/stop?t=10"));
 }
 
-TEST_F(GaleraTest, AppliersThatEndWithAShutdownAreNoReasonToCutItShort) {
+TEST_F(GaleraTest, DoesNotInterruptShutdownWhenAppliersExit) {
   bring_up();
   cluster.galera.members.at("sw2").state = "Joined";
   world.host(1).database.notify(ServerState::Stopping);
   cluster.galera.members.at("sw2").appliers = 0;
   (void)pass(1);
-  EXPECT_THAT(changes, Not(Contains(HasSubstr("stop the member"))));
+  EXPECT_THAT(changes, Not(Contains(HasSubstr("stop MariaDB"))));
 }
 
-// Seen: both others lost their power while it took in their rows.
-TEST_F(GaleraTest, KillsAStalledJoinerOnceItsGroupHasLostQuorum) {
+// Both other members lose power during its IST.
+TEST_F(GaleraTest, KillsStalledJoinerAfterQuorumLoss) {
   bring_up();
   cluster.galera.members.at("sw2").state = "Joining";
   (void)pass(1);
@@ -451,8 +451,8 @@ TEST_F(InconsistencyTest, NeedsOnlyTheDataDirectoryAfterAReboot) {
 TEST_F(InconsistencyTest, ResumesAfterACrashRightAfterTheRename) {
   host.database.vote_out();
   host.docker.crash("db-sw2", 137);
-  ASSERT_TRUE(host.execute(
-      RunTool{.argv = {"mv", "-T", "/opt/mysql/data", "/opt/mysql/inconsistent.1"}}));
+  ASSERT_TRUE(
+      host.execute(RunTool{.argv = {"mv", "-T", "/opt/mysql/data", "/opt/mysql/inconsistent.1"}}));
   EXPECT_EQ(run(1), "");
   EXPECT_TRUE(host.has(set_aside));
   EXPECT_TRUE(host.folders.contains("/opt/mysql/data"));
@@ -487,7 +487,7 @@ TEST_F(InconsistencyTest, AKillSetsNothingAsideEvenDuringDdl) {
   EXPECT_FALSE(host.has(set_aside));
 }
 
-TEST_F(GaleraTest, ACrashedMemberIsStartedAgainAndNeverSeeds) {
+TEST_F(GaleraTest, RestartsCrashedMemberWithoutBootstrap) {
   bring_up();
   world.host(0).docker.crash("db-sw1", 139);
   ASSERT_EQ(run(0), "");
@@ -495,7 +495,7 @@ TEST_F(GaleraTest, ACrashedMemberIsStartedAgainAndNeverSeeds) {
   EXPECT_EQ(cluster.galera.bootstraps, 1);
 }
 
-TEST_F(GaleraTest, AMemberThatWasAheadOfItsGroupIsNotOverwrittenByACopy) {
+TEST_F(GaleraTest, RefusesToOverwriteMemberAheadOfCluster) {
   bring_up();
   world.host(1).docker.crash("db-sw2", 134);
   auto before = world.host(1).files;
@@ -503,13 +503,13 @@ TEST_F(GaleraTest, AMemberThatWasAheadOfItsGroupIsNotOverwrittenByACopy) {
   reverse_history(26, 25);
   EXPECT_THAT(run(1), RefusesWith(Reason::DataAheadOfCluster));
   EXPECT_EQ(world.host(1).files, before);
-  // A person has put the data aside.
+  // The operator moves the data away.
   std::erase_if(world.host(1).files,
                 [](const auto& file) { return file.first.starts_with("/opt/mysql/data/"); });
   EXPECT_EQ(run(1), "");
 }
 
-TEST_F(GaleraTest, AJoinerThatWasOnlySentMoreThanItsGroupKeptStartsAgain) {
+TEST_F(GaleraTest, RestartsJoinerThatReceivedButDidNotApplyExtraWrites) {
   bring_up();
   world.host(1).docker.crash("db-sw2", 137);
   world.host(1).files["/opt/mysql/data/ibtmp1"] = "";
@@ -517,7 +517,7 @@ TEST_F(GaleraTest, AJoinerThatWasOnlySentMoreThanItsGroupKeptStartsAgain) {
   EXPECT_EQ(run(1), "");
 }
 
-TEST_F(GaleraTest, RefusesAMemberThatHasAppliedMoreThanItsGroupKept) {
+TEST_F(GaleraTest, RefusesMemberThatAppliedExtraWrites) {
   bring_up();
   world.host(1).docker.crash("db-sw2", 137);
   world.host(1).files["/opt/mysql/data/ibtmp1"] = "";
@@ -525,21 +525,21 @@ TEST_F(GaleraTest, RefusesAMemberThatHasAppliedMoreThanItsGroupKept) {
   EXPECT_THAT(run(1), RefusesWith(Reason::DataAheadOfCluster));
 }
 
-TEST_F(GaleraTest, ADatabaseWithoutASavedStateIsNotOverwrittenByACopy) {
+TEST_F(GaleraTest, RefusesToOverwriteDatabaseWithoutGrastate) {
   bring_up();
   world.host(1).docker.crash("db-sw2", 137);
   auto& files = world.host(1).files;
   files.erase("/opt/mysql/data/grastate.dat");
-  files["/opt/mysql/data/ibdata1"] = "somebody's backup";
+  files["/opt/mysql/data/ibdata1"] = "a restored backup";
   const auto before = files;
   EXPECT_THAT(run(1), RefusesWith(Reason::DataWithoutGaleraState));
   EXPECT_EQ(files, before);
-  // What a cut transfer leaves is nobody's.
+  // The remains of an interrupted SST may be overwritten.
   files["/opt/mysql/data/sst_in_progress"] = "";
   EXPECT_EQ(run(1), "");
 }
 
-TEST_F(GaleraTest, NorIsItAfterADown) {
+TEST_F(GaleraTest, RemembersMemberIsAheadAcrossDown) {
   bring_up();
   world.host(1).docker.crash("db-sw2", 134);
   reverse_history(26, 25, "/opt/mysql/data/skep-inconsistent");
@@ -553,32 +553,32 @@ TEST_F(GaleraTest, NorIsItAfterADown) {
   EXPECT_EQ(world.host(1).files.at("/opt/mysql/data/skep-ahead"), "26 25\n");
 }
 
-TEST_F(GaleraTest, WhoseDataAreOfAnotherBranchGivesThemUpOnceInAnEpoch) {
+TEST_F(GaleraTest, ForcesSstOnDivergedMember) {
   bring_up();
   world.host(1).docker.crash("db-sw2", 134);
   world.promise(1, 2);
   contexts[1].spec.galera.bootstrap_mode = BootstrapMode::None;
   contexts[1].spec.galera.force_sst = true;
   (void)pass(1);
-  EXPECT_THAT(world.host(1).database.tokens, Contains("join-anew 2"));
+  EXPECT_THAT(world.host(1).database.tokens, Contains("join-sst 2"));
 }
 
-TEST_F(GaleraTest, ABackupThatCouldNotBePutAsideIsRefusedUntilAPersonMovesIt) {
+TEST_F(GaleraTest, RefusesBackupThatCannotBeSetAsideUntilItIsMoved) {
   bring_up();
   world.host(1).docker.crash("db-sw2", 66);
   auto& files = world.host(1).files;
   files.erase("/opt/mysql/data/grastate.dat");
-  files["/opt/mysql/data/ibdata1"] = "somebody's backup";
+  files["/opt/mysql/data/ibdata1"] = "a restored backup";
   world.promise(1, 2);
   contexts[1].spec.galera.bootstrap_mode = BootstrapMode::None;
   contexts[1].spec.galera.force_sst = true;
   EXPECT_THAT(run(1), RefusesWith(Reason::DataWithoutGaleraState, "/opt/mysql/data"));
   std::erase_if(files, [](const auto& file) { return file.first.starts_with("/opt/mysql/data/"); });
   (void)pass(1);
-  EXPECT_THAT(world.host(1).database.tokens, Contains("join-anew 2"));
+  EXPECT_THAT(world.host(1).database.tokens, Contains("join-sst 2"));
 }
 
-TEST_F(GaleraTest, AContainerOfAnOlderAgentIsMadeAnewBeforeItGivesItsDataUp) {
+TEST_F(GaleraTest, RecreatesContainerWithoutVolumeMountBeforeForcedSst) {
   bring_up();
   auto& containers = world.host(1).docker.containers;
   const std::string label(database::kVolumeLabel);
@@ -589,16 +589,16 @@ TEST_F(GaleraTest, AContainerOfAnOlderAgentIsMadeAnewBeforeItGivesItsDataUp) {
   contexts[1].spec.galera.force_sst = true;
   (void)pass(1);
   EXPECT_TRUE(containers.at("db-sw2").labels.contains(label));
-  EXPECT_THAT(world.host(1).database.tokens, Contains("join-anew 2"));
+  EXPECT_THAT(world.host(1).database.tokens, Contains("join-sst 2"));
 }
 
-/// As mariadbd writes it, of a view of two.
+/// Returns a gvwstate.dat with two members.
 std::string saved_view(std::uint64_t number) {
   return "my_uuid: 3c97\n#vwbeg\nview_id: 3 5e11 " + std::to_string(number) +
          "\nbootstrap: 0\nmember: 3c97 0\nmember: 5e11 0\n#vwend\n";
 }
 
-/// The others of the last view have ended; sw1 was last in view 6.
+/// Kills sw2 and sw3, leaves sw1 with saved view 6, and sets the view in Consul.
 void crash_other_members(Networked& world, const std::string& published) {
   world.cluster.quorum.kv[std::string(kViewKey)] = published;
   for (const std::size_t other : {1U, 2U}) {
@@ -608,26 +608,26 @@ void crash_other_members(Networked& world, const std::string& published) {
   world.host(0).files["/opt/mysql/data/gvwstate.dat"] = saved_view(6);
 }
 
-TEST_F(GaleraTest, AMemberThatTheGroupWentOnWithoutIsEndedBeforeTheOthersComeBack) {
+TEST_F(GaleraTest, StopsEvictedMemberAndDiscardsItsView) {
   bring_up();
   crash_other_members(world, "1 7 5e11 10.77.0.12:3306 10.77.0.13:3306");
   (void)pass(0);
-  EXPECT_THAT(changes, Contains("end the member, which the group went on without"));
-  EXPECT_THAT(changes, Contains("forget its last view, after which the group went on"));
+  EXPECT_THAT(changes, Contains("stop MariaDB: it was evicted from the cluster"));
+  EXPECT_THAT(changes, Contains("discard the outdated saved view (gvwstate.dat)"));
   EXPECT_FALSE(world.host(0).has("/opt/mysql/data/gvwstate.dat"));
   EXPECT_TRUE(world.host(0).has("/opt/mysql/data/grastate.dat"));
 }
 
-TEST_F(GaleraTest, SoIsOneThatRefusesTheAgentAndIsNonPrimary) {
+TEST_F(GaleraTest, StopsEvictedMemberThatDeniesAgentLogin) {
   bring_up();
   crash_other_members(world, "1 7 5e11 10.77.0.12:3306 10.77.0.13:3306");
   cluster.galera.members.at("sw1").locked_out = true;
   world.host(0).database.notify(ServerState::NonPrimary);
   (void)pass(0);
-  EXPECT_THAT(changes, Contains("end the member, which the group went on without"));
+  EXPECT_THAT(changes, Contains("stop MariaDB: it was evicted from the cluster"));
 }
 
-TEST_F(GaleraTest, SuchAOneEndsTooWhereItDoesNotHearConsulsLeader) {
+TEST_F(GaleraTest, KillsIsolatedMemberThatDeniesAgentLogin) {
   bring_up();
   crash_other_members(world, "");
   cluster.galera.members.at("sw1").locked_out = true;
@@ -639,11 +639,12 @@ TEST_F(GaleraTest, SuchAOneEndsTooWhereItDoesNotHearConsulsLeader) {
   EXPECT_THAT(world.host(0).docker.changes, Contains("POST /containers/db-sw1/kill"));
 }
 
-TEST_F(GaleraTest, AMemberOfTheLastViewIsLeftToWaitForTheOthers) {
+TEST_F(GaleraTest, KeepsMemberOfLastViewRunning) {
   bring_up();
-  // It is in it; nobody told of its own yet, which is later; that one is of another seed.
-  for (const char* published : {"1 7 5e11 10.77.0.11:3306 10.77.0.12:3306", "1 5 5e11 10.77.0.12:3306",
-                           "1 6 5e11 10.77.0.12:3306", "0 9 5e11 10.77.0.12:3306"}) {
+  // The published view includes sw1, is not newer than its own, or is from an earlier epoch.
+  for (const char* published :
+       {"1 7 5e11 10.77.0.11:3306 10.77.0.12:3306", "1 5 5e11 10.77.0.12:3306",
+        "1 6 5e11 10.77.0.12:3306", "0 9 5e11 10.77.0.12:3306"}) {
     SCOPED_TRACE(published);
     crash_other_members(world, published);
     world.host(2).on = false;
@@ -653,8 +654,8 @@ TEST_F(GaleraTest, AMemberOfTheLastViewIsLeftToWaitForTheOthers) {
   }
 }
 
-// What it saves from then on counts by its number: two may have told Consul of a view before it.
-TEST_F(GaleraTest, WhoJoinsAfterASeedForgetsItsFormerViewAndNotesTheEpoch) {
+// Once the epoch is recorded, views that it saves are compared with Consul's by number.
+TEST_F(GaleraTest, DiscardsOldViewAndRecordsEpochAfterBootstrap) {
   bring_up();
   contexts[1].spec.galera.epoch = 2;
   cluster.quorum.kv[std::string(kViewKey)] = "2 2 77aa 10.77.0.11:3306 10.77.0.13:3306";
@@ -670,7 +671,7 @@ TEST_F(GaleraTest, WhoJoinsAfterASeedForgetsItsFormerViewAndNotesTheEpoch) {
   EXPECT_TRUE(world.host(1).has("/opt/mysql/data/gvwstate.dat"));
 }
 
-TEST_F(GaleraTest, WhileAPrimaryServesNobodyIsEnded) {
+TEST_F(GaleraTest, KeepsEvictedMemberRunningWhilePrimaryExists) {
   bring_up();
   crash_other_members(world, "1 7 5e11 10.77.0.12:3306 10.77.0.13:3306");
   cluster.quorum.serving.insert("10.77.0.13");
@@ -678,7 +679,7 @@ TEST_F(GaleraTest, WhileAPrimaryServesNobodyIsEnded) {
   EXPECT_EQ(world.host(0).docker.containers.at("db-sw1").status, "running");
 }
 
-TEST_F(GaleraTest, WhoWasInTheLastViewBeginsAgainOnceThatOneHasEnded) {
+TEST_F(GaleraTest, RestoresViewOnlyAfterEvictedMemberStops) {
   bring_up();
   crash_other_members(world, "1 7 5e11 10.77.0.12:3306 10.77.0.13:3306");
   world.host(1).files["/opt/mysql/data/gvwstate.dat"] = saved_view(7);
@@ -690,8 +691,8 @@ TEST_F(GaleraTest, WhoWasInTheLastViewBeginsAgainOnceThatOneHasEnded) {
   EXPECT_EQ(world.host(1).docker.containers.at("db-sw2").status, "running");
 }
 
-// Parted from the others, it ends by itself meanwhile.
-TEST_F(GaleraTest, ASilentOneIsGivenTheTimeToEnd) {
+// If it is only partitioned, its own agent kills it within the timeout.
+TEST_F(GaleraTest, WaitsOutTimeoutForUnreachableEvictedMember) {
   bring_up();
   crash_other_members(world, "1 7 5e11 10.77.0.12:3306 10.77.0.13:3306");
   world.host(1).files["/opt/mysql/data/gvwstate.dat"] = saved_view(7);
@@ -703,37 +704,35 @@ TEST_F(GaleraTest, ASilentOneIsGivenTheTimeToEnd) {
   EXPECT_EQ(world.host(1).docker.containers.at("db-sw2").status, "running");
 }
 
-TEST_F(GaleraTest, AMemberThatHearsNeitherAMajorityNorConsulsLeaderEnds) {
+TEST_F(GaleraTest, KillsMemberWithoutQuorumOrConsulLeader) {
   bring_up();
   crash_other_members(world, "");
   const auto up = std::exchange(cluster.quorum.up, {});
   const std::string message = pass(0);
   EXPECT_THAT(message, WaitsWith(Reason::AwaitingGaleraQuorum));
   (void)pass(0, after(message, kIsolationTimeout));
-  EXPECT_THAT(changes,
-              Contains("end the member, which hears neither a majority nor Consul's leader"));
-  // Two of three may have lost their power: the last view comes back only as a whole.
+  EXPECT_THAT(changes, Contains("kill MariaDB: it has neither quorum nor a Consul leader"));
+  // A kill keeps the saved view, which the other two need if they only lost power.
   EXPECT_THAT(world.host(0).docker.changes, Contains("POST /containers/db-sw1/kill"));
   cluster.quorum.up = up;
 }
 
-/// The last view was of all three.
+/// Returns a gvwstate.dat with all three members.
 std::string full_view(std::uint64_t number) {
   std::string text = saved_view(number);
   return text.insert(text.find("#vwend"), "member: 77aa 0\n");
 }
 
 const std::string kKillSurvivor =
-    "end the member, so that its group begins again from the highest position";
+    "kill MariaDB so that the cluster restarts from the highest seqno";
 
-/// sw1 has outlived the others in a view of all.
+/// Makes sw1 the only running member of a view of all three.
 void leave_sole_survivor(Networked& world) {
   crash_other_members(world, "1 6 5e11 10.77.0.11:3306 10.77.0.12:3306 10.77.0.13:3306");
-  for (auto& host : world.cluster.hosts)
-    host->files["/opt/mysql/data/gvwstate.dat"] = full_view(6);
+  for (auto& host : world.cluster.hosts) host->files["/opt/mysql/data/gvwstate.dat"] = full_view(6);
 }
 
-TEST_F(GaleraTest, WhoOutlivesItsViewEndsBeforeAnyOfThatBeginsAgain) {
+TEST_F(GaleraTest, KillsSurvivorBeforeOthersRestart) {
   bring_up();
   leave_sole_survivor(world);
   EXPECT_THAT(run(1), WaitsWith(Reason::SavedViewPeersRunning, "sw1"));
@@ -743,16 +742,16 @@ TEST_F(GaleraTest, WhoOutlivesItsViewEndsBeforeAnyOfThatBeginsAgain) {
   EXPECT_TRUE(world.host(0).has("/opt/mysql/data/gvwstate.dat"));
 }
 
-// Another joiner's port is closed for as long as its whole copy lasts.
-TEST_F(GaleraTest, AJoinerThatSaysNonPrimaryHasOutlivedNothing) {
+// A peer's closed port may only mean that it is receiving an SST.
+TEST_F(GaleraTest, NonPrimaryJoinerIsNotTreatedAsSurvivor) {
   bring_up();
   leave_sole_survivor(world);
   cluster.galera.members.at("sw1").state = "Joining";
-  EXPECT_THAT(pass(0), HasSubstr("the member is Joining"));
+  EXPECT_THAT(pass(0), HasSubstr("its state is Joining"));
 }
 
-// Behind a broken link it may have outlived that view; and without it none forms.
-TEST_F(GaleraTest, NobodyEndsOrBeginsWhileOneOfTheViewIsSilent) {
+// The peer may be running behind a partition, and the view cannot be restored without it.
+TEST_F(GaleraTest, NeitherStopsNorStartsWhileViewPeerIsUnreachable) {
   bring_up();
   leave_sole_survivor(world);
   world.host(2).power_off();
@@ -764,8 +763,8 @@ TEST_F(GaleraTest, NobodyEndsOrBeginsWhileOneOfTheViewIsSilent) {
   EXPECT_EQ(pass(1, after(message, std::chrono::hours(1))), message);
 }
 
-// Clients pile up on a member that serves none of them.
-TEST_F(GaleraTest, SoItEndsWithTooManyConnectionsToSayThatItHasNoMajority) {
+// Connections pile up on a member without quorum.
+TEST_F(GaleraTest, KillsSurvivorWithTooManyConnections) {
   bring_up();
   leave_sole_survivor(world);
   cluster.galera.members.at("sw1").full = true;
@@ -777,8 +776,8 @@ TEST_F(GaleraTest, SoItEndsWithTooManyConnectionsToSayThatItHasNoMajority) {
   EXPECT_THAT(changes, Contains(kKillSurvivor));
 }
 
-// It would wait for all of its last view then, which is what keeps the others from theirs.
-TEST_F(GaleraTest, NorDoesItBeginAgainBeforeConsulsLeaderTellsWhetherTheGroupWentOn) {
+// Otherwise it could wait for an outdated view, and keep the others from restoring theirs.
+TEST_F(GaleraTest, IsolatedMemberRestartsOnlyWithConsulLeader) {
   bring_up();
   crash_other_members(world, "");
   world.host(0).files["/opt/mysql/data/gvwstate.dat"] = full_view(6);
@@ -792,8 +791,8 @@ TEST_F(GaleraTest, NorDoesItBeginAgainBeforeConsulsLeaderTellsWhetherTheGroupWen
   EXPECT_EQ(world.host(0).docker.containers.at("db-sw1").status, "running");
 }
 
-// Its recovery took long, and the others lost their power meanwhile: they wait for its end.
-TEST_F(GaleraTest, OneThatWaitsWithoutASocketForAViewOfBeforeEndsToo) {
+// The others evicted it during a slow recovery, then lost power. They now wait for it to stop.
+TEST_F(GaleraTest, StopsMemberWaitingForOutdatedView) {
   bring_up();
   crash_other_members(world, "");
   world.host(0).files["/opt/mysql/data/gvwstate.dat"] = full_view(6);
@@ -810,13 +809,12 @@ TEST_F(GaleraTest, OneThatWaitsWithoutASocketForAViewOfBeforeEndsToo) {
 
   cluster.quorum.serving.clear();
   (void)pass(0);
-  EXPECT_THAT(changes,
-              Contains("end the member, which waits for a view that the group has left behind"));
+  EXPECT_THAT(changes, Contains("stop MariaDB: it is waiting to restore an outdated view"));
   EXPECT_NE(world.host(0).docker.containers.at("db-sw1").status, "running");
 }
 
-// Galera forms a view again only where nobody else is heard.
-TEST_F(GaleraTest, WhoIsNotInTheLastViewBeginsOnceThoseWhoAreServe) {
+// Galera restores a view only if no other member is connected.
+TEST_F(GaleraTest, MemberOutsideLastViewStartsOnceOthersServe) {
   bring_up();
   crash_other_members(world, "1 7 5e11 10.77.0.12:3306 10.77.0.13:3306");
   world.host(0).docker.crash("db-sw1", 137);
@@ -830,8 +828,8 @@ TEST_F(GaleraTest, WhoIsNotInTheLastViewBeginsOnceThoseWhoAreServe) {
   EXPECT_EQ(world.host(0).docker.containers.at("db-sw1").status, "running");
 }
 
-// Its node was misspelled in skep.yaml since (simulation, 5051).
-TEST_F(GaleraTest, SoItDoesWhereSkepYamlHasLostItsName) {
+// The evicted node's name has since been misspelled in skep.yaml.
+TEST_F(GaleraTest, WaitsForEvictedMemberMissingFromConfig) {
   bring_up();
   crash_other_members(world, "1 7 5e11 10.77.0.12:3306 10.77.0.13:3306 -10.77.0.11:3306");
   world.host(1).files["/opt/mysql/data/gvwstate.dat"] = saved_view(7);
@@ -840,7 +838,7 @@ TEST_F(GaleraTest, SoItDoesWhereSkepYamlHasLostItsName) {
   EXPECT_NE(world.host(1).docker.containers.at("db-sw2").status, "running");
 }
 
-TEST_F(GaleraTest, WhoDoesNotKnowWhomTheGroupWentOnWithoutAsksConsulsLeaderFirst) {
+TEST_F(GaleraTest, WaitsForConsulLeaderBeforeRestoringView) {
   bring_up();
   crash_other_members(world, "1 7 5e11 10.77.0.12:3306 10.77.0.13:3306");
   world.host(0).docker.crash("db-sw1", 137);
@@ -852,9 +850,9 @@ TEST_F(GaleraTest, WhoDoesNotKnowWhomTheGroupWentOnWithoutAsksConsulsLeaderFirst
   EXPECT_EQ(world.host(1).docker.containers.at("db-sw2").status, "running");
 }
 
-class TellViewTest : public testing::Test {
+class PublishViewTest : public testing::Test {
  protected:
-  TellViewTest() {
+  PublishViewTest() {
     facts.status = Status{.state = "Synced", .cluster_status = "Primary", .ready = true};
     facts.status->addresses = {"10.77.0.11:3306", "10.77.0.12:3306"};
     facts.view = {.self = "10.77.0.11:3306", .epoch = 1, .saved = SavedView{7, "5e11", 2}};
@@ -864,20 +862,20 @@ class TellViewTest : public testing::Test {
   Facts facts;
 };
 
-TEST_F(TellViewTest, WaitsForNoPermitAndForNobodyWhoPausedTheNode) {
-  ASSERT_FALSE(facts.config);  // which is to be written, too
+TEST_F(PublishViewTest, PublishesBeforeChangesThatCanBlock) {
+  ASSERT_FALSE(facts.config);  // Writing the configuration is pending too.
   const auto publication = decide(facts, {.spec = support::context_of(0).spec});
   ASSERT_TRUE(publication && std::holds_alternative<Change>(*publication));
   EXPECT_TRUE(std::get<Change>(*publication).publish_only);
   EXPECT_EQ(std::get<CallConsul>(std::get<Change>(*publication).effect).body,
             "1 7 5e11 10.77.0.11:3306 10.77.0.12:3306");
 
-  // One view has followed another, and the file is not of it yet.
+  // During a view change, the file and the SQL status disagree.
   facts.view.saved->members = 3;
   EXPECT_FALSE(publish_view(facts));
 }
 
-TEST_F(TellViewTest, SaysWhomTheGroupWentOnWithoutUntilTheyAreBack) {
+TEST_F(PublishViewTest, ListsEvictedMembersUntilTheyRejoin) {
   facts.view.published = parse_view("1 6 5e11 10.77.0.11:3306 10.77.0.13:3306 -10.77.0.14:3306");
   EXPECT_EQ(std::get<CallConsul>(publish_view(facts)->effect).body,
             "1 7 5e11 10.77.0.11:3306 10.77.0.12:3306 -10.77.0.13:3306 -10.77.0.14:3306");
@@ -887,7 +885,7 @@ TEST_F(TellViewTest, SaysWhomTheGroupWentOnWithoutUntilTheyAreBack) {
             "1 7 5e11 10.77.0.11:3306 10.77.0.12:3306 10.77.0.13:3306 -10.77.0.14:3306");
 }
 
-TEST_F(TellViewTest, IsNotedWhileConsulHasNoLeaderAndToldLater) {
+TEST_F(PublishViewTest, SavesViewLocallyUntilConsulHasLeader) {
   facts.view.consul_available = false;
   const auto local_write = publish_view(facts);
   ASSERT_TRUE(local_write);
@@ -903,8 +901,8 @@ TEST_F(TellViewTest, IsNotedWhileConsulHasNoLeaderAndToldLater) {
   EXPECT_FALSE(publish_view(facts));
 }
 
-// The one that stood highest died before another had its rows (simulation, 700466).
-TEST_F(GaleraTest, AGroupInWhichNobodyServedDoesNotFormAgainByItself) {
+// The member with the highest seqno died before another had its rows.
+TEST_F(GaleraTest, DoesNotRestorePartialViewThatNeverServed) {
   bring_up();
   crash_other_members(world, "1 6 5e11 10.77.0.11:3306 10.77.0.12:3306 10.77.0.13:3306");
   world.host(1).files["/opt/mysql/data/gvwstate.dat"] = saved_view(7);
@@ -913,28 +911,30 @@ TEST_F(GaleraTest, AGroupInWhichNobodyServedDoesNotFormAgainByItself) {
   EXPECT_FALSE(found.restorable_view);
   EXPECT_EQ(found.last_view, (SavedView{7, "5e11", 2}));
 
-  // One of all does: nobody else can have rows that it lacks.
+  // A full view is restored, because no other node can have newer rows.
   world.host(1).files["/opt/mysql/data/gvwstate.dat"] =
       std::string(saved_view(7)).insert(saved_view(7).find("#vwend"), "member: 77aa 0\n");
   world.host(0).docker.crash("db-sw1", 137);
-  EXPECT_EQ(pass(1).find("a Primary"), std::string::npos);
+  EXPECT_THAT(pass(1),
+              AllOf(Not(WaitsWith(Reason::SavedViewNotServed)), Not(HasSubstr("a Primary"))));
   EXPECT_EQ(world.host(1).docker.containers.at("db-sw2").status, "running");
 }
 
-TEST_F(GaleraTest, NorDoesItWhereSkepYamlLacksWhoIsMissingFromIt) {
+TEST_F(GaleraTest, ViewIsPartialEvenIfMissingNodeLeftConfig) {
   bring_up();
-  crash_other_members(world, "1 6 5e11 10.77.0.11:3306 10.77.0.12:3306 10.77.0.13:3306 10.77.0.14:3306");
+  crash_other_members(world,
+                      "1 6 5e11 10.77.0.11:3306 10.77.0.12:3306 10.77.0.13:3306 10.77.0.14:3306");
   world.host(1).files["/opt/mysql/data/gvwstate.dat"] =
       std::string(saved_view(7)).insert(saved_view(7).find("#vwend"), "member: 77aa 0\n");
   EXPECT_THAT(run(1), WaitsWith(Reason::SavedViewNotServed));
   EXPECT_NE(world.host(1).docker.containers.at("db-sw2").status, "running");
 }
 
-TEST_F(GaleraTest, WhereNobodyServedAPrimaryIsJoinedOnceItsMembersTell) {
+TEST_F(GaleraTest, MemberWithUnservedViewJoinsOnceNewerViewIsPublished) {
   bring_up();
   crash_other_members(world, "1 6 5e11 10.77.0.11:3306 10.77.0.12:3306 10.77.0.13:3306");
   world.host(1).files["/opt/mysql/data/gvwstate.dat"] = saved_view(7);
-  // One that was left behind may stand there still (simulation, 86).
+  // A registration in Consul is not enough: it may be left from an evicted member.
   cluster.quorum.serving.insert("10.77.0.13");
   EXPECT_THAT(run(1), WaitsWith(Reason::SavedViewNotServed));
   cluster.quorum.kv[std::string(kViewKey)] = "1 8 5e11 10.77.0.13:3306";
@@ -942,11 +942,11 @@ TEST_F(GaleraTest, WhereNobodyServedAPrimaryIsJoinedOnceItsMembersTell) {
   EXPECT_EQ(world.host(1).docker.containers.at("db-sw2").status, "running");
 }
 
-TEST(LastViewTest, OneOfBeforeTheLastSeedIsLeftBehindThoughItsNumberIsHigher) {
+TEST(LastViewTest, ViewOfEarlierEpochIsOutdatedDespiteHigherNumber) {
   LastView view{.self = "a:1", .epoch = 3, .started_epoch = 1, .saved = SavedView{13, "5e11", 2}};
   view.published = parse_view("3 2 77aa b:1 c:1");
   EXPECT_TRUE(view.is_evicted());
-  // It has served in it since the seed, or begun in this epoch: what was told is old.
+  // If the saved view is known to be from this epoch, the published one is older.
   view.pending = parse_view("3 13 5e11 a:1 b:1");
   EXPECT_FALSE(view.is_evicted());
   view.pending.reset();
@@ -956,7 +956,7 @@ TEST(LastViewTest, OneOfBeforeTheLastSeedIsLeftBehindThoughItsNumberIsHigher) {
   EXPECT_TRUE(view.is_evicted());
 }
 
-TEST(LastViewTest, ReadsWhatItWrites) {
+TEST(LastViewTest, SerializationRoundTrips) {
   const View view{.epoch = 3,
                   .number = 12,
                   .uuid = "5e11",
@@ -971,7 +971,7 @@ TEST(LastViewTest, ReadsWhatItWrites) {
   }
 }
 
-TEST(LastViewTest, ReadsWhatMariadbdSavedAsAWholeOrNotAtAll) {
+TEST(LastViewTest, RejectsTruncatedSavedView) {
   const std::string text = saved_view(12);
   EXPECT_EQ(parse_saved_view(text), (SavedView{.number = 12, .uuid = "5e11", .members = 2}));
   for (std::size_t end = 0; end + 1 < text.size(); ++end) {
@@ -979,38 +979,39 @@ TEST(LastViewTest, ReadsWhatMariadbdSavedAsAWholeOrNotAtAll) {
   }
 }
 
-TEST_F(GaleraTest, AMemberThatDiesAgainAndAgainRestsInBetween) {
+TEST_F(GaleraTest, BacksOffInCrashLoop) {
   bring_up();
   for (int i = 0; i < 3; ++i) {
     world.host(1).docker.crash("db-sw2", 1);
     run(1);
   }
   world.host(1).docker.crash("db-sw2", 1);
-  EXPECT_THAT(pass(1), WaitsWith(Reason::MemberCrashLoop, "exit 1, 4 times"));
+  EXPECT_THAT(pass(1),
+              WaitsWith(Reason::MemberCrashLoop, "exited with code 1 and has failed 4 times"));
 }
 
-TEST_F(GaleraTest, AMemberThatDiedStartsOnceItsGroupMissesIt) {
+TEST_F(GaleraTest, ExplainsKillAndRestartsAfterEviction) {
   bring_up();
   cluster.quorum.kv[std::string(kViewKey)] = "1 3 5e11 10.77.0.11:3306 10.77.0.12:3306";
   world.host(1).files["/opt/mysql/data/gvwstate.dat"] = saved_view(3);
   world.host(1).docker.crash("db-sw2", 137);
-  EXPECT_THAT(run(1), WaitsWith(Reason::AwaitingEviction));
+  EXPECT_THAT(run(1), WaitsWith(Reason::AwaitingEviction, "MariaDB was killed (signal 9)"));
   cluster.quorum.kv[std::string(kViewKey)] = "1 4 5e11 10.77.0.11:3306";
   pass(1);
   EXPECT_THAT(changes, Contains("start db-sw2"));
 }
 
-// Root has a password alone there, say (simulation, 1436).
-TEST_F(GaleraTest, WhereThoseWhoServeTellOfNoViewItGivesUpItsOwnAndJoins) {
+// This happens if the other agents cannot log in to their members.
+TEST_F(GaleraTest, DiscardsViewIfServingMembersPublishNone) {
   bring_up();
   world.host(1).files["/opt/mysql/data/gvwstate.dat"] = full_view(3);
   world.host(1).docker.crash("db-sw2", 137);
   const std::string message = run(1);
   (void)pass(1, after(message, kIsolationTimeout));
-  EXPECT_THAT(changes, ElementsAre(HasSubstr("forget its last view"), "start db-sw2"));
+  EXPECT_THAT(changes, ElementsAre(HasSubstr("discard the outdated saved view"), "start db-sw2"));
 }
 
-TEST_F(GaleraTest, AMemberThatDoesNotStartIsQuotedWithItsErrorAndNotWithItsLastLine) {
+TEST_F(GaleraTest, QuotesCauseOfAbortInsteadOfLastLogLine) {
   bring_up();
   auto& docker = world.host(1).docker;
   docker.crash("db-sw2", 1);
@@ -1021,10 +1022,10 @@ TEST_F(GaleraTest, AMemberThatDoesNotStartIsQuotedWithItsErrorAndNotWithItsLastL
                            "[ERROR] Aborting", "Warning: Memory not freed: 280"}) {
     member.log.push_back(member.finished_at + " " + line);
   }
-  EXPECT_THAT(pass(1), HasSubstr("it said: [ERROR] Fatal error: Illegal or unknown default time"));
+  EXPECT_THAT(pass(1), HasSubstr("log says: [ERROR] Fatal error: Illegal or unknown default time"));
 }
 
-TEST_F(GaleraTest, ATransferThatEndedItsMemberIsToldAndOneThatWentWellIsNot) {
+TEST_F(GaleraTest, ReportsOnlyTransfersThatFailed) {
   bring_up();
   auto& docker = world.host(1).docker;
   docker.crash("db-sw2", 1);
@@ -1040,7 +1041,7 @@ TEST_F(GaleraTest, ATransferThatEndedItsMemberIsToldAndOneThatWentWellIsNot) {
   EXPECT_FALSE(found.failed_transfer);
 }
 
-TEST_F(GaleraTest, AMemberWhoseMachineWasCutStartsAtOnceHoweverOften) {
+TEST_F(GaleraTest, PowerCutsDoNotCountAsCrashes) {
   bring_up();
   for (int i = 0; i < 6; ++i) {
     world.host(1).docker.crash("db-sw2", 255);
@@ -1049,7 +1050,7 @@ TEST_F(GaleraTest, AMemberWhoseMachineWasCutStartsAtOnceHoweverOften) {
   EXPECT_FALSE(world.host(1).has("/run/skep/crashes"));
 }
 
-TEST_F(GaleraTest, AMemberThatWasKilledStartsBesideAFullSystemDisk) {
+TEST_F(GaleraTest, RestartsMemberDespiteFullSystemDisk) {
   bring_up();
   ClusterHost& host = world.host(1);
   host.docker.crash("db-sw2", 137);
@@ -1059,13 +1060,13 @@ TEST_F(GaleraTest, AMemberThatWasKilledStartsBesideAFullSystemDisk) {
     const auto* file = std::get_if<ReplaceFile>(&*effect);
     const bool full = file != nullptr && file->path.starts_with("/var/lib/");
     runner.on_result(full ? EffectResult(Error{Code::Unavailable, "No space left on device"})
-                         : host.execute(*effect));
+                          : host.execute(*effect));
   }
   EXPECT_EQ(host.docker.containers.at("db-sw2").status, "running");
   EXPECT_TRUE(host.has("/run/skep/crashes"));
 }
 
-TEST_F(GaleraTest, ADownForgetsHowOftenAMemberEnded) {
+TEST_F(GaleraTest, DownResetsCrashCount) {
   bring_up();
   world.host(1).docker.crash("db-sw2", 1);
   ASSERT_EQ(run(1), "");
@@ -1075,20 +1076,20 @@ TEST_F(GaleraTest, ADownForgetsHowOftenAMemberEnded) {
   EXPECT_FALSE(world.host(1).has("/run/skep/crashes"));
 }
 
-TEST_F(GaleraTest, AMemberWithTooManyConnectionsIsLeftAsItIs) {
+TEST_F(GaleraTest, KeepsMemberWithTooManyConnectionsInService) {
   bring_up();
   cluster.galera.members.at("sw2").full = true;
   EXPECT_THAT(pass(1), WaitsWith(Reason::SqlTooManyConnections));
   EXPECT_THAT(changes, IsEmpty());
   EXPECT_TRUE(world.host(1).consul.services.contains("mariadb"));
 
-  // Clients pile up where nothing can be written, too: the others must not wait for that one.
+  // Connections also pile up without quorum. Such a member must not appear to be serving.
   world.host(1).database.notify(ServerState::NonPrimary);
   (void)pass(1);
   EXPECT_FALSE(world.host(1).consul.services.contains("mariadb"));
 }
 
-TEST_F(GaleraTest, AMemberWhoseRootLostItsLoginBySocketGoesOnServing) {
+TEST_F(GaleraTest, KeepsMemberThatDeniesAgentLoginInService) {
   bring_up();
   cluster.galera.members.at("sw2").locked_out = true;
   EXPECT_THAT(pass(1), WaitsWith(Reason::AgentLockedOut,
@@ -1097,17 +1098,17 @@ TEST_F(GaleraTest, AMemberWhoseRootLostItsLoginBySocketGoesOnServing) {
   EXPECT_TRUE(world.host(1).consul.services.contains("mariadb"));
 }
 
-TEST_F(GaleraTest, AMemberThatSomebodyFrozeIsNamedAndLeftSo) {
+TEST_F(GaleraTest, ReportsPausedContainerWithoutUnpausingIt) {
   bring_up();
   world.host(1).docker.containers.at("db-sw2").status = "paused";
   world.host(1).docker.changes.clear();
   answers_sql = false;
-  EXPECT_THAT(pass(1), WaitsWith(Reason::MemberFrozen, "`docker unpause db-sw2`"));
+  EXPECT_THAT(pass(1), WaitsWith(Reason::MemberFrozen, "skep ssh sw2 -- docker unpause db-sw2"));
   EXPECT_THAT(world.host(1).docker.changes, IsEmpty());
   EXPECT_FALSE(world.host(1).consul.services.contains("mariadb"));
 }
 
-TEST_F(GaleraTest, AMemberThatIsAwayIsNotInConsul) {
+TEST_F(GaleraTest, DeregistersStoppedMember) {
   bring_up();
   world.host(1).docker.crash("db-sw2", 1);
   world.host(1).docker.fail_start("db-sw2", "network mariadb not found", 1);
@@ -1115,7 +1116,7 @@ TEST_F(GaleraTest, AMemberThatIsAwayIsNotInConsul) {
   EXPECT_FALSE(world.host(1).consul.services.contains("mariadb"));
 }
 
-TEST_F(GaleraTest, ALostNetworkIsHealedByANewContainerOnTheOldData) {
+TEST_F(GaleraTest, RecreatesContainerAfterNetworkError) {
   bring_up();
   world.host(1).docker.crash("db-sw2", 137);
   world.host(1).docker.fail_start("db-sw2", "network mariadb not found", 1,
@@ -1127,7 +1128,7 @@ TEST_F(GaleraTest, ALostNetworkIsHealedByANewContainerOnTheOldData) {
   EXPECT_THAT(world.host(1).database.tokens, ElementsAre("join-rsync 1"));
 }
 
-TEST_F(GaleraTest, WhereAnotherImageWaitsForItsTurnAMemberIsHealedAsItWas) {
+TEST_F(GaleraTest, RepairsFromAppliedSpecWhileUpdateIsPending) {
   bring_up();
   const std::string before = world.host(1).docker.containers.at("db-sw2").body;
   Context& context = contexts[1];
@@ -1136,7 +1137,7 @@ TEST_F(GaleraTest, WhereAnotherImageWaitsForItsTurnAMemberIsHealedAsItWas) {
   context.spec.galera.settings = {"max_connections=900"};
   context.spec = context.effective_spec();
   world.host(1).docker.crash("db-sw2", 137);
-  // Its container has to be made anew all the same.
+  // Force the container to be recreated.
   world.host(1).docker.fail_start("db-sw2", "network mariadb not found", 1);
   EXPECT_THAT(pass(1), HasSubstr("network mariadb not found"));
   ASSERT_EQ(run(1), "");
@@ -1144,14 +1145,13 @@ TEST_F(GaleraTest, WhereAnotherImageWaitsForItsTurnAMemberIsHealedAsItWas) {
   EXPECT_EQ(world.host(1).docker.containers.at("db-sw2").body, before);
 }
 
-/// Its engine was cut in the middle of the member's start.
 void cut_power_during_start(ClusterHost& host, const std::string& member) {
   host.docker.interrupt_start(member);
   host.power_cut();
   host.consul.start("consul", {});
 }
 
-TEST_F(GaleraTest, AnEngineThatKeepsThePortOfACutStartIsRestarted) {
+TEST_F(GaleraTest, RestartsDockerIfItLeakedClientPort) {
   bring_up();
   world.host(1).docker.crash("db-sw2", 137);
   cut_power_during_start(world.host(1), "db-sw2");
@@ -1166,14 +1166,14 @@ TEST_F(GaleraTest, AnEngineThatKeepsThePortOfACutStartIsRestarted) {
   EXPECT_EQ(cluster.galera.bootstraps, 1);
 }
 
-TEST_F(GaleraTest, AnEngineThatAttachesTheMemberToNoNetworkIsRestarted) {
+TEST_F(GaleraTest, RestartsDockerAfterRepeatedAttachFailures) {
   bring_up();
   world.host(1).docker.crash("db-sw2", 137);
   const std::string before = world.host(1).service.invocation;
-  // It changes its words while it hangs.
+  // Docker's error text varies between attempts.
   for (const char* message : {"attaching to network failed, make sure your network options are",
-                            "Could not attach to network mariadb: context deadline exceeded",
-                            "Could not attach to network mariadb: context deadline exceeded"}) {
+                              "Could not attach to network mariadb: context deadline exceeded",
+                              "Could not attach to network mariadb: context deadline exceeded"}) {
     world.host(1).docker.fail_start("db-sw2", message, 1);
     EXPECT_THAT(pass(1), HasSubstr(message));
     EXPECT_EQ(world.host(1).service.invocation, before);
@@ -1182,7 +1182,7 @@ TEST_F(GaleraTest, AnEngineThatAttachesTheMemberToNoNetworkIsRestarted) {
   EXPECT_NE(world.host(1).service.invocation, before);
 }
 
-TEST_F(GaleraTest, WhereSomebodyElseHasThePortTheEngineIsLeftAlone) {
+TEST_F(GaleraTest, DoesNotRestartDockerIfPortIsReallyInUse) {
   bring_up();
   world.host(1).docker.crash("db-sw2", 137);
   cut_power_during_start(world.host(1), "db-sw2");
@@ -1191,12 +1191,12 @@ TEST_F(GaleraTest, WhereSomebodyElseHasThePortTheEngineIsLeftAlone) {
   EXPECT_THAT(pass(1), HasSubstr("port is already allocated"));
   EXPECT_THAT(run(1), RefusesWith(Reason::PortInUse, "3306 on 10.77.0.12"));
   EXPECT_EQ(world.host(1).service.invocation, before);
-  // It is taken off, and what the engine says then is another matter.
+  // The other process releases the port.
   world.host(1).foreign_port = 0;
   ASSERT_EQ(run(1), "");
 }
 
-TEST_F(GaleraTest, AMemberAtAnAddressOfTheEnginesChoiceIsMadeAnew) {
+TEST_F(GaleraTest, RecreatesContainerWithWrongAddress) {
   bring_up();
   world.host(1).docker.crash("db-sw2", 137);
   world.host(1).docker.assign_wrong_address("db-sw2");
@@ -1205,7 +1205,7 @@ TEST_F(GaleraTest, AMemberAtAnAddressOfTheEnginesChoiceIsMadeAnew) {
   EXPECT_EQ(cluster.galera.primary().size(), 3U);
 }
 
-TEST_F(GaleraTest, OneThatServesThereIsStoppedWithAPermitAndWhatItKeptIsTakenOff) {
+TEST_F(GaleraTest, ServingMemberWithWrongAddressNeedsPermit) {
   bring_up();
   world.host(1).docker.containers.at("db-sw2").address = "10.78.0.160";
   const GaleraReconciler reconciler(contexts[1]);
@@ -1215,13 +1215,13 @@ TEST_F(GaleraTest, OneThatServesThereIsStoppedWithAPermitAndWhatItKeptIsTakenOff
     runner.on_result(world.host(1).execute(*effect));
   }
   EXPECT_TRUE(runner.is_disruptive());
-  EXPECT_THAT(runner.describe(), HasSubstr("the engine gave 10.78.0.160 instead of 10.78.0.12"));
+  EXPECT_THAT(runner.describe(), HasSubstr("has address 10.78.0.160 instead of 10.78.0.12"));
   ASSERT_EQ(run(1), "");
   EXPECT_EQ(world.host(1).docker.containers.at("db-sw2").address, "10.78.0.12");
   EXPECT_THAT(world.host(1).docker.changes, Contains(HasSubstr("db-sw2/stop")));
 }
 
-TEST_F(GaleraTest, OneThatAnswersNobodyThereIsStoppedInOrderToo) {
+TEST_F(GaleraTest, UnresponsiveMemberWithWrongAddressStopsGracefully) {
   bring_up();
   world.host(1).docker.containers.at("db-sw2").address = "10.78.0.160";
   world.host(1).docker.changes.clear();
@@ -1231,22 +1231,22 @@ TEST_F(GaleraTest, OneThatAnswersNobodyThereIsStoppedInOrderToo) {
   EXPECT_THAT(world.host(1).docker.changes.front(), HasSubstr("db-sw2/stop"));
 }
 
-// It is on its way, for which nobody gives leave, and never arrives.
-TEST_F(GaleraTest, OneThatHasYetToOpenItsSocketThereIsMadeAnewAtOnce) {
+// A joining member gets no permit, and this one would never finish joining.
+TEST_F(GaleraTest, StartingMemberWithWrongAddressNeedsNoPermit) {
   bring_up();
   world.host(1).docker.containers.at("db-sw2").address = "10.78.0.160";
   world.host(1).database.socket_closed = true;
   const GaleraReconciler reconciler(contexts[1]);
   Runner runner(reconciler);
   while (auto effect = runner.next()) {
-    if (runner.describe().starts_with("remove the member")) break;
+    if (runner.describe().starts_with("remove the MariaDB container")) break;
     runner.on_result(world.host(1).execute(*effect));
   }
-  ASSERT_THAT(runner.describe(), HasSubstr("the engine gave 10.78.0.160 instead of 10.78.0.12"));
+  ASSERT_THAT(runner.describe(), HasSubstr("has address 10.78.0.160 instead of 10.78.0.12"));
   EXPECT_FALSE(runner.is_disruptive());
 }
 
-TEST_F(GaleraTest, AContainerRemovedByHandIsPutBackOnItsData) {
+TEST_F(GaleraTest, RecreatesRemovedContainerOnExistingData) {
   bring_up();
   world.host(1).execute(docker::remove_container("db-sw2")).value();
   ASSERT_EQ(run(1), "");
@@ -1254,7 +1254,7 @@ TEST_F(GaleraTest, AContainerRemovedByHandIsPutBackOnItsData) {
   EXPECT_EQ(found.transfer, protocol::TransferKind::Ist);
 }
 
-TEST_F(GaleraTest, APowerCutOfAllMendsItselfWithoutASeed) {
+TEST_F(GaleraTest, RecoversFromFullPowerCutWithoutBootstrap) {
   bring_up();
   cluster.galera.commit();
   for (auto& host : cluster.hosts) host->power_off();
@@ -1271,7 +1271,7 @@ TEST_F(GaleraTest, APowerCutOfAllMendsItselfWithoutASeed) {
   EXPECT_EQ(cluster.galera.primary().size(), 3U);
 }
 
-TEST_F(GaleraTest, AFirstSeedThatWasCutWaitsForTheNextEpochAndThenMends) {
+TEST_F(GaleraTest, RetriesInterruptedFirstBootstrapInNextEpoch) {
   world.host(0).database.interrupt_next_bootstrap = true;
   EXPECT_THAT(run(0), WaitsWith(Reason::BootstrapInterrupted));
   EXPECT_TRUE(found.bootstrap_interrupted);
@@ -1282,7 +1282,7 @@ TEST_F(GaleraTest, AFirstSeedThatWasCutWaitsForTheNextEpochAndThenMends) {
   EXPECT_EQ(cluster.galera.bootstraps, 1);
 }
 
-TEST_F(GaleraTest, AMemberThatSeededAndNowLooksForAGroupSaysSo) {
+TEST_F(GaleraTest, ReportsBootstrapNodeThatRestartedAsJoiner) {
   bring_up();
   for (std::size_t i = 0; i < 3; ++i) world.promise(i, 2);
   contexts[0].spec.galera.bootstrap_mode = BootstrapMode::FromPosition;
@@ -1291,21 +1291,21 @@ TEST_F(GaleraTest, AMemberThatSeededAndNowLooksForAGroupSaysSo) {
   world.host(0).database.socket_closed = true;
   EXPECT_THAT(run(0), WaitsWith(Reason::MemberStarting, "IST"));
   EXPECT_TRUE(found.bootstrap_interrupted);
-  // What starts its storage engine has found its way.
+  // Once InnoDB is open, the member is no longer waiting for a cluster.
   world.host(0).files["/opt/mysql/data/ibtmp1"] = "";
   pass(0);
   EXPECT_FALSE(found.bootstrap_interrupted);
   world.host(0).files.erase("/opt/mysql/data/ibtmp1");
   pass(0);
   ASSERT_TRUE(found.bootstrap_interrupted);
-  // One that has yet to begin was not cut.
+  // A bootstrap that has not begun cannot have been interrupted.
   world.host(0).files["/opt/mysql/control/epoch"] = "1\n";
   contexts[0].assigned = false;
   pass(0);
   EXPECT_FALSE(found.bootstrap_interrupted);
 }
 
-TEST_F(GaleraTest, ASeedRestsForNoFormerEnds) {
+TEST_F(GaleraTest, BootstrapSkipsCrashBackoff) {
   world.host(0).database.interrupt_next_bootstrap = true;
   world.host(0).files["/run/skep/crashes"] = "6 2026-11-24T10:00:00Z\n";
   pass(0);
@@ -1317,7 +1317,7 @@ TEST_F(GaleraTest, ASeedRestsForNoFormerEnds) {
   ASSERT_EQ(run(0), "");
 }
 
-TEST_F(GaleraTest, ASeedOnAStateIsRefusedAndNotTriedAgain) {
+TEST_F(GaleraTest, DoesNotRetryRefusedBootstrap) {
   world.host(0).files["/opt/mysql/data/ibdata1"] = kForeign + ":7";
   const std::string message = run(0);
   EXPECT_THAT(message, RefusesWith(Reason::BootstrapRefused, "65"));
@@ -1325,7 +1325,7 @@ TEST_F(GaleraTest, ASeedOnAStateIsRefusedAndNotTriedAgain) {
   EXPECT_THAT(world.host(0).database.tokens, ElementsAre("seed-empty 1"));
 }
 
-TEST_F(GaleraTest, SeedsFromAPositionAfterAnOrderlyEnd) {
+TEST_F(GaleraTest, BootstrapsFromPositionAfterCleanShutdown) {
   bring_up();
   for (std::size_t i : {2U, 1U, 0U}) {
     contexts[i].spec.galera.stopped = true;
@@ -1350,14 +1350,14 @@ TEST_F(GaleraTest, SeedsFromAPositionAfterAnOrderlyEnd) {
   EXPECT_FALSE(cluster.galera.two_primaries);
 }
 
-TEST_F(GaleraTest, TheGateHoldsAMemberBackInItsWords) {
+TEST_F(GaleraTest, ReportsCoordinatorsReasonWhileGated) {
   contexts[1].spec.galera.run = false;
-  contexts[1].spec.wait_message = "the seed on sw1";
-  EXPECT_THAT(pass(1), WaitsWith(Reason::AwaitingStartTurn, "the seed on sw1"));
+  contexts[1].spec.wait_message = "the bootstrap on sw1";
+  EXPECT_THAT(pass(1), WaitsWith(Reason::AwaitingStartTurn, "the bootstrap on sw1"));
   EXPECT_THAT(world.host(1).docker.containers, IsEmpty());
 }
 
-TEST_F(GaleraTest, ANewSettingStopsAServingMemberOnlyAsADisruption) {
+TEST_F(GaleraTest, SettingChangeIsDisruptive) {
   bring_up();
   contexts[1].spec.galera.settings = {"max_connections=900"};
   const GaleraReconciler reconciler(contexts[1]);
@@ -1382,7 +1382,7 @@ TEST_F(GaleraTest, DownRemovesTheContainerAndKeepsTheData) {
   EXPECT_FALSE(world.host(1).consul.services.contains("mariadb"));
 }
 
-TEST_F(GaleraTest, ThePositionOfACensusGoesBeforeAStart) {
+TEST_F(GaleraTest, DiscardsCachedPositionBeforeStart) {
   bring_up();
   world.host(1).docker.crash("db-sw2", 137);
   world.host(1).files["/var/lib/skep/position"] = "0 " + kForeign + ":5\n";
@@ -1390,16 +1390,16 @@ TEST_F(GaleraTest, ThePositionOfACensusGoesBeforeAStart) {
   EXPECT_FALSE(world.host(1).has("/var/lib/skep/position"));
 }
 
-TEST(GaleraCutTest, TheFirstSeedIsBegunOnceAnEpochWhereverThePowerFails) {
+TEST(GaleraPowerCutTest, BootstrapsOncePerEpochDespitePowerCutAtAnyStep) {
   for (int cut = 0;; ++cut) {
     Networked world;
     support::Reconcilers reconcilers;
     reconcilers.push_back(std::make_unique<GaleraReconciler>(world.contexts[0]));
     const bool ended = support::converge_until_cut(reconcilers, world, cut, support::Cut::During);
     auto again = support::converge(reconcilers, world);
-    // An engine that was cut in a start fails three more of them.
+    // After a power cut during a start, Docker fails the next three starts.
     for (int more = 0; !again && more < 4; ++more) again = support::converge(reconcilers, world);
-    // What the coordinator does when a seed was cut: the same node, the next epoch.
+    // Like the coordinator, retry an interrupted bootstrap on the same node in the next epoch.
     if (!again) {
       world.promise(0, 2);
       reconcilers.clear();
@@ -1408,20 +1408,22 @@ TEST(GaleraCutTest, TheFirstSeedIsBegunOnceAnEpochWhereverThePowerFails) {
     }
     ASSERT_TRUE(again) << "cut at effect " << cut << ": " << again.error().message;
     EXPECT_EQ(world.cluster.galera.bootstraps, 1) << "cut at effect " << cut;
-    for (const auto& [epoch, bootstraps] : world.cluster.galera.bootstraps_by_epoch) EXPECT_EQ(bootstraps, 1);
+    for (const auto& [epoch, bootstraps] : world.cluster.galera.bootstraps_by_epoch)
+      EXPECT_EQ(bootstraps, 1);
     EXPECT_FALSE(world.host().has(kToken));
     if (ended) break;
   }
 }
 
-TEST(GaleraFactsTest, NamesWhatAMemberIsAt) {
-  EXPECT_EQ(describe_phase({}), "finds its position");
-  EXPECT_EQ(describe_phase({"WSREP: gcomm: connecting to group 'vega'", "x: State transfer required: "}),
-            "asks for what it lacks");
+TEST(GaleraFactsTest, DerivesPhaseAndTransferFromLog) {
+  EXPECT_EQ(describe_phase({}), "recovering its position");
+  EXPECT_EQ(
+      describe_phase({"WSREP: gcomm: connecting to group 'vega'", "x: State transfer required: "}),
+      "requesting a state transfer");
   EXPECT_EQ(transfer_kind({"Running: 'wsrep_sst_mariabackup --role 'joiner'", "IST received: x"}),
             protocol::TransferKind::Sst);
   EXPECT_EQ(transfer_kind({"Receiving IST: 3 writesets"}), protocol::TransferKind::Ist);
-  EXPECT_EQ(transfer_kind({"a line of yesterday"}), std::nullopt);
+  EXPECT_EQ(transfer_kind({"an unrelated line"}), std::nullopt);
 }
 
 Facts running_member() {
@@ -1430,7 +1432,7 @@ Facts running_member() {
   return facts;
 }
 
-TEST(GaleraFollowTest, AJoinerIsLookedAtSeldomWhileItsLogHasYetToWakeTheRoom) {
+TEST(GaleraSuperviseTest, PollsJoinerSlowlyUntilItLogsSynced) {
   Facts facts = running_member();
   const auto again = [&] {
     return std::get<Wait>(*supervise(facts, {.spec = support::context_of(0).spec})).recheck_after;
@@ -1440,7 +1442,7 @@ TEST(GaleraFollowTest, AJoinerIsLookedAtSeldomWhileItsLogHasYetToWakeTheRoom) {
   EXPECT_EQ(again(), 500ms);
 }
 
-TEST(GaleraFollowTest, WhereTheHistoryIsLostItIsSaidHowTheRowsAreKept) {
+TEST(GaleraSuperviseTest, ExplainsHowToSaveRowsOfPrimaryWithoutUuid) {
   Facts facts = running_member();
   facts.status = Status{.state = "Synced", .cluster_status = "Primary", .ready = true};
   facts.status->state_uuid = protocol::kZeroUuid;
@@ -1449,10 +1451,10 @@ TEST(GaleraFollowTest, WhereTheHistoryIsLostItIsSaidHowTheRowsAreKept) {
   EXPECT_THAT(support::outcome_of(decision.error()),
               RefusesWith(Reason::PrimaryWithoutState, "dump"));
   EXPECT_THAT(support::outcome_of(decision.error()),
-              HasSubstr("if another node holds the cluster's state:"));
+              HasSubstr("If another node still has the cluster's UUID"));
 }
 
-TEST(GaleraFactsTest, AMemberLooksForItsGroupUntilItOpensOrReceivesADatabase) {
+TEST(GaleraFactsTest, MemberIsConnectingUntilItOpensOrReceivesDatabase) {
   Facts facts = running_member();
   EXPECT_FALSE(is_connecting(facts)) << "the start program is still running";
   facts.server_state = ServerState::Connecting;
@@ -1474,7 +1476,7 @@ TEST(GaleraFactsTest, AStartingMemberIgnoresSignalsButAStoppingOneDoesNot) {
   EXPECT_FALSE(ignores_signals(facts));
 }
 
-TEST(GaleraFactsTest, TakesGarbageForWhatItIs) {
+TEST(GaleraFactsTest, RejectsMalformedStatus) {
   EXPECT_FALSE(read_status(Rows{{{"one"}}}));
   EXPECT_FALSE(read_status(Rows{}));
   EXPECT_FALSE(read_status(Done{}));

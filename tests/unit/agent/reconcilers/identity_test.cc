@@ -11,7 +11,7 @@ using testing::IsEmpty;
 
 class IdentityTest : public support::HostFixture {};
 
-TEST_F(IdentityTest, GivesTheHostItsNameAndKeepsTheFormer) {
+TEST_F(IdentityTest, SetsTheHostNameAndSavesTheOriginal) {
   ASSERT_TRUE(run<IdentityReconciler>());
   EXPECT_THAT(host->changes(), ElementsAre("write /var/lib/skep/undo/hostname", "write /etc/hosts",
                                            "write /etc/hostname", "hostname sw1"));
@@ -19,14 +19,14 @@ TEST_F(IdentityTest, GivesTheHostItsNameAndKeepsTheFormer) {
   EXPECT_EQ(host->running_name, "sw1");
 }
 
-TEST_F(IdentityTest, ChangesNothingThatIsRight) {
+TEST_F(IdentityTest, IsIdempotent) {
   ASSERT_TRUE(run<IdentityReconciler>());
   const auto before = host->changes();
   ASSERT_TRUE(run<IdentityReconciler>());
   EXPECT_EQ(host->changes(), before);
 }
 
-TEST_F(IdentityTest, TakesTheOwnNameOffTheLoopbackLine) {
+TEST_F(IdentityTest, RemovesTheNodeNameFromLoopbackLines) {
   host->files.put("/etc/hosts", "127.0.0.1 localhost sw1 # by hand\n127.0.1.1\tsw1\n::1 ip6\n");
   ASSERT_TRUE(run<IdentityReconciler>());
   EXPECT_EQ(host->files.text("/etc/hosts"),
@@ -34,30 +34,30 @@ TEST_F(IdentityTest, TakesTheOwnNameOffTheLoopbackLine) {
             "10.77.0.13 sw3\n# skep: end\n");
 }
 
-TEST_F(IdentityTest, LeavesWhatIsNotAboutUs) {
+TEST_F(IdentityTest, PreservesUnrelatedLines) {
   host->files.put("/etc/hosts", "# comment sw1\n10.0.0.9 printer\n");
   ASSERT_TRUE(run<IdentityReconciler>());
   EXPECT_TRUE(host->files.text("/etc/hosts")->starts_with("# comment sw1\n10.0.0.9 printer\n"));
 }
 
-TEST_F(IdentityTest, MakesHostsWhereThereIsNone) {
+TEST_F(IdentityTest, CreatesAMissingHostsFile) {
   host->files.remove("/etc/hosts");
   ASSERT_TRUE(run<IdentityReconciler>());
   EXPECT_TRUE(host->files.text("/etc/hosts")->starts_with("127.0.0.1 localhost\n"));
 }
 
-TEST_F(IdentityTest, EndsTheSameWhereverThePowerFails) {
+TEST_F(IdentityTest, ConvergesAfterAnyPowerCut) {
   EXPECT_GT(check_power_cuts<IdentityReconciler>(context), 10);
 }
 
-TEST_F(IdentityTest, SaysWhatItWasDoingWhenAToolHangs) {
+TEST_F(IdentityTest, NamesTheStepWhenAToolHangs) {
   host->hang("hostname");
-  EXPECT_EQ(error_text(run<IdentityReconciler>()), "set the host name sw1: hostname did not end in time");
+  EXPECT_EQ(error_text(run<IdentityReconciler>()), "set the host name to sw1: hostname timed out");
 }
 
-TEST_F(IdentityTest, IsNotProvedByAKernelThatSaysAnotherName) {
+TEST_F(IdentityTest, FailsVerificationIfTheKernelReportsAnotherName) {
   host->garble("uname");
-  EXPECT_THAT(error_text(run<IdentityReconciler>()), testing::HasSubstr("the kernel calls this host"));
+  EXPECT_THAT(error_text(run<IdentityReconciler>()), testing::HasSubstr("wrong host name"));
 }
 
 }  // namespace identity_test

@@ -30,7 +30,7 @@ class ImagesTest : public testing::Test {
   Result<Runner::Outcome> run() { return support::run_pass(ImagesReconciler(context), host); }
 };
 
-TEST_F(ImagesTest, PullsWhatIsMissing) {
+TEST_F(ImagesTest, PullsMissingImages) {
   host.docker.images = {"busybox", "busybox:latest"};
   const auto done = run();
   ASSERT_TRUE(done) << done.error().message;
@@ -39,21 +39,21 @@ TEST_F(ImagesTest, PullsWhatIsMissing) {
       ElementsAre("POST /images/create?fromImage=10.77.0.1%3A5000%2Fskep%2Fmariadb&tag=10.11"));
 }
 
-TEST_F(ImagesTest, SaysWhichImageCannotBePulledAndWhy) {
+TEST_F(ImagesTest, ExplainsFailedPull) {
   host.docker.unpullable = {"10.77.0.1:5000/skep/mariadb:10.11"};
   const auto done = run();
   ASSERT_FALSE(done);
   EXPECT_THAT(full_text(done.error()), HasSubstr("pull 10.77.0.1:5000/skep/mariadb:10.11"));
   EXPECT_EQ(done.error().reason, Reason::ImagePullFailed);
   EXPECT_THAT(full_text(done.error()), HasSubstr("connection refused"));
-  EXPECT_THAT(full_text(done.error()),
-              HasSubstr("\nnext   see that the registry 10.77.0.1:5000 is on"));
-  // Former images stay, and fill the volume in the end.
-  EXPECT_THAT(full_text(done.error()), HasSubstr("where no space is left"));
+  EXPECT_THAT(done.error().explanation.fix,
+              Contains(HasSubstr("the registry 10.77.0.1:5000 is reachable")));
+  // Old images are never removed, and eventually fill the volume.
+  EXPECT_THAT(full_text(done.error()), HasSubstr("If the disk is full"));
   EXPECT_THAT(full_text(done.error()), HasSubstr("skep ssh sw1 -- docker image prune --all"));
 }
 
-TEST_F(ImagesTest, BelievesThePullsOwnWordsOverItsStatus) {
+TEST_F(ImagesTest, DetectsErrorInPullStream) {
   host.docker.broken_halfway = {"10.77.0.1:5000/skep/mariadb:10.11"};
   const auto done = run();
   ASSERT_FALSE(done);
@@ -61,7 +61,7 @@ TEST_F(ImagesTest, BelievesThePullsOwnWordsOverItsStatus) {
   EXPECT_EQ(host.docker.changes.size(), 1U);
 }
 
-TEST_F(ImagesTest, WhatAPowerCutLeftInPiecesIsPulledAgain) {
+TEST_F(ImagesTest, RepeatsPullInterruptedByPowerCut) {
   const auto starts = [&] {
     const auto created = host.execute(docker::create_container("probe", {.image = "busybox:1"}));
     return created && std::get<HttpResult>(*created).status == 201;
@@ -78,7 +78,7 @@ TEST_F(ImagesTest, WhatAPowerCutLeftInPiecesIsPulledAgain) {
   }
   host.engine_at_boot = false;
   host.power_cut();
-  // An engine that is started as it stands has the image, and makes nothing of it.
+  // Without cleanup, Docker lists the image but cannot create a container from it.
   host.power_on();
   EXPECT_THAT(host.docker.images, Contains("busybox:1"));
   EXPECT_FALSE(starts());
@@ -88,7 +88,7 @@ TEST_F(ImagesTest, WhatAPowerCutLeftInPiecesIsPulledAgain) {
   EXPECT_THAT(host.docker.images, ElementsAre("alpine:3"));
   ASSERT_TRUE(run());
   EXPECT_TRUE(starts());
-  // What is on the disk now is there after the next cut.
+  // The flushed images survive another power cut.
   host.power_cut();
   ASSERT_TRUE(support::run_pass(engine::EngineReconciler(context), host));
   EXPECT_THAT(host.docker.images, ElementsAre("alpine:3", "busybox:1"));
@@ -105,7 +105,7 @@ class SettingsTest : public ImagesTest {
   }
 };
 
-TEST_F(SettingsTest, AreAskedForOnceTheirImagesAreHere) {
+TEST_F(SettingsTest, PullsImagesBeforeRequestingPermit) {
   const SettingsReconciler reconciler(context);
   Runner runner(reconciler);
   while (auto effect = runner.next()) {
@@ -113,23 +113,23 @@ TEST_F(SettingsTest, AreAskedForOnceTheirImagesAreHere) {
     runner.on_result(host.execute(*effect));
   }
   ASSERT_TRUE(runner.is_disruptive());
-  EXPECT_EQ(runner.describe(), "restart Consul, the database with new settings");
+  EXPECT_EQ(runner.describe(), "restart Consul, MariaDB with new settings");
   EXPECT_EQ(std::get<RemoveFile>(*runner.next()).path, kAppliedSpecPath);
   EXPECT_THAT(host.docker.images, Contains("skep/mariadb:2"));
 }
 
-TEST_F(SettingsTest, AnImageThatCannotBePulledLeavesWhatRunsAsItIs) {
+TEST_F(SettingsTest, FailedPullLeavesAppliedSpecWorking) {
   host.docker.unpullable = {"skep/mariadb:2"};
   const auto done = support::run_pass(SettingsReconciler(context), host);
   ASSERT_FALSE(done);
   EXPECT_THAT(full_text(done.error()), HasSubstr("pull skep/mariadb:2: "));
-  EXPECT_THAT(full_text(done.error()),
-              HasSubstr("\nmeans  what runs here goes on as it is.\nnext   "));
+  EXPECT_THAT(done.error().explanation.cause, HasSubstr("running containers are unchanged"));
+  EXPECT_FALSE(done.error().explanation.fix.empty());
   context.spec = context.effective_spec();
   EXPECT_TRUE(run());
 }
 
-TEST_F(SettingsTest, OnlyTheLastRoomEndsThePullThatItBegan) {
+TEST_F(SettingsTest, KeepsPullMarkerWhileUpdateIsPending) {
   const std::string marker(docker::kPullMarkerPath);
   host.files[marker] = "";
   Context applied = context;
@@ -142,27 +142,27 @@ TEST_F(SettingsTest, OnlyTheLastRoomEndsThePullThatItBegan) {
   EXPECT_FALSE(host.has(marker));
 }
 
-TEST_F(SettingsTest, OfAnImageThatIsGoneNothingIsKept) {
+TEST_F(SettingsTest, DiscardsAppliedSpecIfItsImageIsMissing) {
   host.docker.images.erase("skep/mariadb:1");
   context.spec = context.effective_spec();
   const ImagesReconciler reconciler(context);
   Runner runner(reconciler);
   while (!runner.is_changing()) runner.on_result(host.execute(*runner.next()));
-  EXPECT_EQ(runner.describe(), "keep nothing of what ran here: skep/mariadb:1 is gone");
+  EXPECT_EQ(runner.describe(), "discard the applied spec: image skep/mariadb:1 is missing");
   EXPECT_EQ(std::get<RemoveFile>(*runner.next()).path, kAppliedSpecPath);
 }
 
-TEST_F(SettingsTest, InAnotherRoundAnImageThatIsNotHereIsPulledAndNotMissed) {
+TEST_F(SettingsTest, IgnoresAppliedSpecOfEarlierIncarnation) {
   context.spec.swarm.cluster = "another";
   context.spec = context.effective_spec();
   const ImagesReconciler reconciler(context);
   Runner runner(reconciler);
   while (auto effect = runner.next()) runner.on_result(host.execute(*effect));
   EXPECT_THAT(runner.changes(), Contains("pull skep/mariadb:2"));
-  EXPECT_THAT(runner.changes(), testing::Not(Contains(HasSubstr("keep nothing"))));
+  EXPECT_THAT(runner.changes(), testing::Not(Contains(HasSubstr("discard the applied spec"))));
 }
 
-TEST_F(SettingsTest, WaitForNobodyWhereNoMemberIsToRunAndInAnotherRound) {
+TEST_F(SettingsTest, IsIdleWithoutMemberOrInNewIncarnation) {
   context.spec.galera.run = false;
   EXPECT_TRUE(SettingsReconciler(context).probes().empty());
   context.spec.galera.run = true;
@@ -171,7 +171,7 @@ TEST_F(SettingsTest, WaitForNobodyWhereNoMemberIsToRunAndInAnotherRound) {
   EXPECT_TRUE(SettingsReconciler(context).probes().empty());
 }
 
-TEST(HollowImageTest, WhatTheEngineKeepsOfItIsTakenOffSoThatItIsPulledAgain) {
+TEST(BrokenImageTest, RemovesMetadataOfImageWithMissingLayers) {
   const std::vector<std::string> images{"10.77.0.1:5000/skep/mariadb:10.11"};
   const std::string id(64, 'a');
   std::vector<EffectResult> results{
@@ -190,7 +190,7 @@ TEST(HollowImageTest, WhatTheEngineKeepsOfItIsTakenOffSoThatItIsPulledAgain) {
   EXPECT_EQ(std::get<RemoveFile>(std::get<Change>(*change).effect).path,
             "/var/lib/docker/image/btrfs/imagedb/content/sha256/" + id);
 
-  // Whose name leads out of the folder is no id.
+  // An ID that would escape the directory is rejected.
   results[4] = FileContents{
       .text = R"({"Repositories":{"x":{"10.77.0.1:5000/skep/mariadb:10.11":"sha256:../../x"}}})"};
   EXPECT_TRUE(read(results, images)->broken_images.empty());

@@ -44,14 +44,14 @@ TEST_F(LvmTest, BuildsWhatIsMissingInOrder) {
                           "lvcreate --name mysql --extents 100%FREE skep"));
 }
 
-TEST_F(LvmTest, ChangesNothingThatIsRight) {
+TEST_F(LvmTest, IsIdempotent) {
   ASSERT_TRUE((converge_all<PartitionReconciler, LvmReconciler>()));
   partition();
   ASSERT_TRUE(run<LvmReconciler>());
   EXPECT_THAT(changes(), testing::IsEmpty());
 }
 
-TEST_F(LvmTest, MakesTheSizesOfTheGoal) {
+TEST_F(LvmTest, UsesTheSizesFromTheSpec) {
   context.spec.disk.mysql = gib(2);
   partition();
   ASSERT_TRUE(run<LvmReconciler>());
@@ -60,7 +60,7 @@ TEST_F(LvmTest, MakesTheSizesOfTheGoal) {
   EXPECT_EQ(volumes.at("docker"), "100%FREE");
 }
 
-TEST_F(LvmTest, IsContentAtOnceInLayoutPlain) {
+TEST_F(LvmTest, DoesNothingInLayoutPlain) {
   context.host.device_mapper = false;
   partition();
   for (const char* tool : {"pvs", "vgs", "lvs"}) host->hang(tool);
@@ -68,7 +68,7 @@ TEST_F(LvmTest, IsContentAtOnceInLayoutPlain) {
   EXPECT_THAT(changes(), testing::IsEmpty());
 }
 
-TEST_F(LvmTest, ActivatesAfterAStartThatDidNot) {
+TEST_F(LvmTest, ActivatesVolumesThatAreInactiveAfterBoot) {
   ASSERT_TRUE((converge_all<PartitionReconciler, LvmReconciler>()));
   host->disks.activates_at_boot = false;
   host->power_cut();
@@ -89,8 +89,8 @@ TEST_F(LvmTest, RefusesAPartitionOfAnotherGroup) {
   EXPECT_THAT(changes(), testing::IsEmpty());
 }
 
-// Under another name it would be refused again.
-TEST_F(LvmTest, APartitionOfAnotherClustersGroupIsNotFreedByARename) {
+// The group would still occupy the partition under another name.
+TEST_F(LvmTest, DoesNotSuggestRenamingAForeignGroupOnThePartition) {
   partition();
   host->disks.physical["/dev/vdb1"] = "skep";
   host->disks.groups["skep"] = {.tags = {"skep.cluster=old"}, .device = "/dev/vdb1", .volumes = {}};
@@ -100,7 +100,7 @@ TEST_F(LvmTest, APartitionOfAnotherClustersGroupIsNotFreedByARename) {
   EXPECT_THAT(changes(), testing::IsEmpty());
 }
 
-TEST_F(LvmTest, OurGroupThatSomebodyRenamedIsCalledSoAgainAndNeverEmptied) {
+TEST_F(LvmTest, SuggestsRenamingOurGroupBackAndNeverErasingIt) {
   ASSERT_TRUE((converge_all<PartitionReconciler, LvmReconciler>()));
   auto& groups = host->disks.groups;
   groups["data"] = groups.at("skep");
@@ -121,7 +121,7 @@ TEST_F(LvmTest, RefusesAGroupOfAnotherCluster) {
                     HasSubstr("skep ssh sw1 -- vgrename skep skep-old")));
 }
 
-TEST_F(LvmTest, RefusesAGroupThatStandsElsewhere) {
+TEST_F(LvmTest, RefusesAGroupOnAnotherDevice) {
   partition();
   host->disks.groups["skep"] = {
       .tags = {"skep.cluster=00c0ffee00c0ffee"}, .device = "/dev/vdc1", .volumes = {}};
@@ -129,14 +129,14 @@ TEST_F(LvmTest, RefusesAGroupThatStandsElsewhere) {
               RefusesWith(Reason::VolumeGroupNameConflict, "/dev/vdb1"));
 }
 
-TEST_F(LvmTest, RefusesAPartitionThatSomebodyFormatted) {
+TEST_F(LvmTest, RefusesAPartitionWithAForeignFileSystem) {
   partition();
   host->disks.parts["/dev/vdb1"].signatures = {{.type = "ext4", .uuid = "1"}};
   EXPECT_THAT(support::outcome_of(refused()), RefusesWith(Reason::DeviceNotEmpty));
   EXPECT_THAT(changes(), testing::IsEmpty());
 }
 
-TEST_F(LvmTest, RefusesToMakeAgainWhatIsGone) {
+TEST_F(LvmTest, RefusesToRecreateALostPhysicalVolume) {
   ASSERT_TRUE((converge_all<PartitionReconciler, LvmReconciler>()));
   host->disks.physical.clear();
   host->disks.groups.clear();
@@ -145,17 +145,17 @@ TEST_F(LvmTest, RefusesToMakeAgainWhatIsGone) {
   EXPECT_THAT(changes(), testing::IsEmpty());
 }
 
-TEST_F(LvmTest, EndsTheSameWhereverThePowerFails) {
+TEST_F(LvmTest, ConvergesAfterAnyPowerCut) {
   EXPECT_GT((support::check_power_cuts<PartitionReconciler, LvmReconciler>(context)), 60);
 }
 
-TEST_F(LvmTest, SaysWhatItWasDoingWhenAToolHangs) {
+TEST_F(LvmTest, NamesTheStepWhenAToolHangs) {
   partition();
   host->hang("vgcreate");
-  EXPECT_EQ(error_text(run<LvmReconciler>()), "create volume group skep: vgcreate did not end in time");
+  EXPECT_EQ(error_text(run<LvmReconciler>()), "create volume group skep: vgcreate timed out");
 }
 
-TEST_F(LvmTest, TakesGarbageForWhatItIs) {
+TEST_F(LvmTest, RejectsMalformedToolOutput) {
   partition();
   host->garble("vgs");
   const auto outcome = run<LvmReconciler>();

@@ -23,7 +23,8 @@ class MountTest : public support::HostFixture {
   std::size_t before_ = 0;
 
   void prepare() {
-    ASSERT_EQ(error_text(converge_all<PartitionReconciler, LvmReconciler, FilesystemReconciler>()), "");
+    ASSERT_EQ(error_text(converge_all<PartitionReconciler, LvmReconciler, FilesystemReconciler>()),
+              "");
     before_ = host->changes().size();
   }
   std::vector<std::string> changes() const {
@@ -41,7 +42,7 @@ class MountTest : public support::HostFixture {
   }
 };
 
-TEST_F(MountTest, MountsBothVolumesInFstabAndLive) {
+TEST_F(MountTest, MountsBothVolumesAndAddsThemToFstab) {
   prepare();
   ASSERT_EQ(error_text(run<MountReconciler>()), "");
   EXPECT_THAT(changes(),
@@ -58,7 +59,7 @@ TEST_F(MountTest, MountsBothVolumesInFstabAndLive) {
                 "# skep: end\n");
 }
 
-TEST_F(MountTest, WhatMountsNoMoreIsLeftToAPersonWhoIsToldWhatToDo) {
+TEST_F(MountTest, ExplainsAVolumeThatNoLongerMounts) {
   prepare();
   ASSERT_EQ(error_text(run<MountReconciler>()), "");
   host->files.unmount("/opt/mysql");
@@ -82,7 +83,7 @@ TEST_F(MountTest, MountsSubvolumesInLayoutPlain) {
             "/var/lib/docker");
 }
 
-TEST_F(MountTest, BindsFoldersOfXfsInLayoutPlainAndKeepsThatOutOfFstab) {
+TEST_F(MountTest, BindMountsXfsDirectoriesWithoutFstabLines) {
   context.host.device_mapper = false;
   context.spec.disk.file_system = protocol::FileSystem::Xfs;
   prepare();
@@ -92,7 +93,7 @@ TEST_F(MountTest, BindsFoldersOfXfsInLayoutPlainAndKeepsThatOutOfFstab) {
   EXPECT_THAT(*host->files.text("/etc/fstab"), Not(HasSubstr("bind")));
 }
 
-TEST_F(MountTest, ChangesNothingThatIsRight) {
+TEST_F(MountTest, IsIdempotent) {
   for (const bool mapper : {true, false}) {
     for (const auto type : {protocol::FileSystem::Btrfs, protocol::FileSystem::Xfs}) {
       host = support::bare_host();
@@ -107,7 +108,7 @@ TEST_F(MountTest, ChangesNothingThatIsRight) {
   }
 }
 
-TEST_F(MountTest, MountsAgainAfterAStartThatDidNotAndFindsTheSameFiles) {
+TEST_F(MountTest, RemountsAfterBootWithTheSameFiles) {
   prepare();
   ASSERT_TRUE(run<MountReconciler>());
   host->files.put("/opt/mysql/data/ibdata1", "rows");
@@ -119,7 +120,7 @@ TEST_F(MountTest, MountsAgainAfterAStartThatDidNotAndFindsTheSameFiles) {
   EXPECT_EQ(host->files.text("/opt/mysql/data/ibdata1"), "rows");
 }
 
-TEST_F(MountTest, KnowsBtrfsUnderTheHostsNameOfAContainersDisk) {
+TEST_F(MountTest, RecognizesBtrfsUnderTheContainerHostsDeviceName) {
   context.host.device_mapper = false;
   prepare();
   ASSERT_TRUE(run<MountReconciler>());
@@ -131,7 +132,7 @@ TEST_F(MountTest, KnowsBtrfsUnderTheHostsNameOfAContainersDisk) {
   EXPECT_THAT(changes(), IsEmpty());
 }
 
-TEST_F(MountTest, KnowsItsVolumeByTheUuidWhateverItsNodeIsCalled) {
+TEST_F(MountTest, RecognizesAVolumeByUuidUnderAnyDeviceName) {
   prepare();
   ASSERT_TRUE(run<MountReconciler>());
   fakes::FakeFiles::Mount docker = *host->files.mounted_at("/var/lib/docker");
@@ -150,7 +151,7 @@ TEST_F(MountTest, KnowsItsVolumeByTheUuidWhateverItsNodeIsCalled) {
   EXPECT_THAT(support::outcome_of(refused()), RefusesWith(Reason::MountPointInUse, "/dev/dm-0"));
 }
 
-TEST_F(MountTest, RefusesWhatSomebodyElseMountedThere) {
+TEST_F(MountTest, RefusesAForeignMount) {
   prepare();
   host->files.make_directory("/opt/mysql");
   host->files.mount({"/opt/mysql", "/", "ext4", "/dev/vda3", "x"});
@@ -160,7 +161,7 @@ TEST_F(MountTest, RefusesWhatSomebodyElseMountedThere) {
                     HasSubstr("skep ssh sw1 -- umount /opt/mysql")));
 }
 
-TEST_F(MountTest, RefusesAnotherFstabLineForItsPlace) {
+TEST_F(MountTest, RefusesAConflictingFstabLine) {
   prepare();
   host->files.put("/etc/fstab", "/dev/vda3 /var/lib/docker ext4 defaults 0 2\n");
   EXPECT_THAT(support::outcome_of(refused()),
@@ -168,30 +169,31 @@ TEST_F(MountTest, RefusesAnotherFstabLineForItsPlace) {
   EXPECT_THAT(changes(), IsEmpty());
 }
 
-TEST_F(MountTest, RefusesToHideSomebodysData) {
+TEST_F(MountTest, RefusesToHideExistingFiles) {
   prepare();
   host->files.put("/opt/mysql/data/ibdata1", "rows");
   EXPECT_THAT(support::outcome_of(refused()),
               RefusesWith(Reason::MountPointNotEmpty, "/opt/mysql"));
-  EXPECT_THAT(*host->files.text("/etc/fstab"), Not(HasSubstr("/opt/mysql"))) << "nor at a boot";
+  EXPECT_THAT(*host->files.text("/etc/fstab"), Not(HasSubstr("/opt/mysql")))
+      << "the next boot must not hide them either";
   host->files.remove("/opt/mysql/data/ibdata1");
 }
 
-TEST_F(MountTest, RefusesToHideAnEngineThatWasHereBefore) {
+TEST_F(MountTest, RefusesToHideExistingDockerData) {
   prepare();
   host->files.put("/var/lib/docker/image/x", "layers");
   EXPECT_THAT(support::outcome_of(refused()),
               RefusesWith(Reason::MountPointNotEmpty, "/var/lib/docker"));
 }
 
-TEST_F(MountTest, RefusesToStopAnEngineThatWasHereBefore) {
+TEST_F(MountTest, RefusesToStopAForeignDocker) {
   prepare();
   host->units["docker.service"] = {"loaded", "active", true};
   EXPECT_THAT(support::outcome_of(refused()), RefusesWith(Reason::ForeignDockerRunning));
   EXPECT_THAT(changes(), IsEmpty());
 }
 
-TEST_F(MountTest, StopsAnEngineThatStartedBesideItsVolume) {
+TEST_F(MountTest, StopsADockerThatStartedWithoutItsVolume) {
   prepare();
   ASSERT_TRUE(run<MountReconciler>());
   host->power_cut();
@@ -202,18 +204,21 @@ TEST_F(MountTest, StopsAnEngineThatStartedBesideItsVolume) {
   EXPECT_EQ(changes()[0], "stop docker.service");
 }
 
-TEST_F(MountTest, EndsTheSameWhereverThePowerFails) {
+TEST_F(MountTest, ConvergesAfterAnyPowerCut) {
   context.host.device_mapper = false;
   for (const auto type : {protocol::FileSystem::Btrfs, protocol::FileSystem::Xfs}) {
     context.spec.disk.file_system = type;
-    EXPECT_GT((support::check_power_cuts<PartitionReconciler, FilesystemReconciler, MountReconciler>(context)), 100);
+    EXPECT_GT(
+        (support::check_power_cuts<PartitionReconciler, FilesystemReconciler, MountReconciler>(
+            context)),
+        100);
   }
 }
 
-TEST_F(MountTest, SaysWhatItWasDoingWhenAToolHangs) {
+TEST_F(MountTest, NamesTheStepWhenAToolHangs) {
   prepare();
   host->hang("mount");
-  EXPECT_EQ(error_text(run<MountReconciler>()), "mount /var/lib/docker: mount did not end in time");
+  EXPECT_EQ(error_text(run<MountReconciler>()), "mount /var/lib/docker: mount timed out");
 }
 
 }  // namespace mount_test

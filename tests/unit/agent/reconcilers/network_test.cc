@@ -4,8 +4,8 @@
 #include "agent/reconcilers/docker/network/decide.h"
 #include "agent/reconcilers/docker/network/reconciler.h"
 #include "tests/fakes/cluster_host.h"
-#include "tests/support/power_cuts.h"
 #include "tests/support/pass_outcome.h"
+#include "tests/support/power_cuts.h"
 
 namespace skep::agent::network {
 namespace network_test {
@@ -19,7 +19,7 @@ using testing::AllOf;
 using testing::Contains;
 using testing::HasSubstr;
 
-/// All three in one swarm.
+/// Three nodes in one swarm.
 struct Swarmed : support::OneHost {
   Swarmed() {
     cluster.swarm.cluster = "swarm1";
@@ -28,7 +28,8 @@ struct Swarmed : support::OneHost {
       machine->docker.swarm_state = "active";
       machine->docker.swarm_cluster = "swarm1";
       machine->docker.node_id = "node-" + machine->node;
-      cluster.swarm.members["node-" + machine->node] = {.name = machine->node, .address = machine->address};
+      cluster.swarm.members["node-" + machine->node] = {.name = machine->node,
+                                                        .address = machine->address};
     }
   }
 };
@@ -46,7 +47,7 @@ class NetworkTest : public testing::Test {
   std::string run(std::size_t index) { return run(index, support::context_of(index)); }
 };
 
-TEST_F(NetworkTest, IsCreatedOnceAndProvedByAPeersAnswer) {
+TEST_F(NetworkTest, CreatesNetworkOnceAndWaitsForPeer) {
   EXPECT_THAT(run(1), WaitsWith(Reason::AwaitingOverlayNetwork));
   EXPECT_THAT(run(0),
               AllOf(WaitsWith(Reason::OverlayPeersUnreachable, "sw2 10.78.0.112, sw3 10.78.0.113"),
@@ -57,64 +58,65 @@ TEST_F(NetworkTest, IsCreatedOnceAndProvedByAPeersAnswer) {
   EXPECT_EQ(cluster.swarm.networks.at("mariadb").addresses.at("10.78.0.111"), "sw1/skep-probe");
 }
 
-TEST_F(NetworkTest, AWorkerAttachesToWhatItsEngineDoesNotListYet) {
+TEST_F(NetworkTest, WorkerAttachesToUnlistedNetwork) {
   cluster.swarm.members.at("node-sw3").manager = false;
   run(0);
   EXPECT_EQ(run(2), "");
   EXPECT_EQ(cluster.swarm.networks.at("mariadb").addresses.at("10.78.0.113"), "sw3/skep-probe");
 }
 
-TEST_F(NetworkTest, APeerThatIsSilentOnTheOverlayIsNoProof) {
+TEST_F(NetworkTest, IsNotReadyWithoutReachablePeer) {
   cluster.swarm.overlay_unreachable = {"sw1"};
   run(0);
   run(1);
   EXPECT_THAT(run(0), WaitsWith(Reason::OverlayPeersUnreachable));
 }
 
-class DeafNetworkTest : public NetworkTest {
+class UnreachableOverlayTest : public NetworkTest {
  protected:
-  DeafNetworkTest() {
+  UnreachableOverlayTest() {
     cluster.swarm.overlay_unreachable = {"sw1"};
     run(0);
     run(1);
   }
 
-  /// How a pass ends once the silence has lasted so long.
+  /// Returns whether a pass succeeds after peers have been unreachable for `elapsed`.
   bool is_ready_after(Duration elapsed, std::uint32_t timeouts = 0) {
     const NetworkReconciler reconciler(support::context_of(0));
-    WaitHistory waited = support::waited_for(std::get<Wait>(support::run_pass(reconciler, host).value()), elapsed);
+    WaitHistory waited =
+        support::waited_for(std::get<Wait>(support::run_pass(reconciler, host).value()), elapsed);
     waited.timeouts = timeouts;
     const auto end = support::run_pass(reconciler, host, waited);
     return end && !std::holds_alternative<Wait>(*end);
   }
 };
 
-TEST_F(DeafNetworkTest, AnEngineThatHearsNobodyForLongIsRestarted) {
+TEST_F(UnreachableOverlayTest, RestartsDockerAfterTimeout) {
   cluster.swarm.networks.at("mariadb").addresses["10.78.0.193"] = "sw1/mariadb-endpoint";
   EXPECT_FALSE(is_ready_after(kOverlayTimeout - Duration(1)));
   EXPECT_TRUE(is_ready_after(kOverlayTimeout));
   EXPECT_EQ(host.service.invocation, "1");
 }
 
-TEST_F(DeafNetworkTest, WhereThatDidNotHelpItIsGivenTwiceAsLongUpToALimit) {
+TEST_F(UnreachableOverlayTest, TimeoutDoublesUpToLimit) {
   EXPECT_FALSE(is_ready_after(4 * kOverlayTimeout - Duration(1), 2));
   EXPECT_FALSE(is_ready_after(32 * kOverlayTimeout - Duration(1), 100));
   EXPECT_TRUE(is_ready_after(32 * kOverlayTimeout, 100));
 }
 
-TEST_F(DeafNetworkTest, NoRestartEndsWhatElseIsOnTheOverlay) {
+TEST_F(UnreachableOverlayTest, DoesNotRestartDockerWhileOverlayIsInUse) {
   cluster.swarm.networks.at("mariadb").addresses["10.78.0.11"] = "sw1/db-sw1";
   EXPECT_FALSE(is_ready_after(100 * kOverlayTimeout));
   EXPECT_EQ(host.service.invocation, "");
 }
 
-TEST_F(NetworkTest, WhoWasLeftOutIsWaitedForByNobody) {
+TEST_F(NetworkTest, IgnoresExcludedPeers) {
   auto context = support::context_of(0);
   context.spec.peers[1].excluded = context.spec.peers[2].excluded = true;
   EXPECT_EQ(run(0, context), "");
 }
 
-TEST_F(NetworkTest, RefusesASubnetThatAnotherNetworkHolds) {
+TEST_F(NetworkTest, RefusesOverlappingSubnet) {
   host.docker.bridges["old"] = "10.78.0.128/25";
   EXPECT_THAT(run(0), AllOf(RefusesWith(Reason::SubnetOverlap, "10.78.0.128/25"),
                             HasSubstr("docker network rm old")));
@@ -124,30 +126,30 @@ TEST_F(NetworkTest, RefusesASubnetThatAnotherNetworkHolds) {
   EXPECT_TRUE(cluster.swarm.networks.empty());
 }
 
-TEST_F(NetworkTest, RefusesANetworkOfOurNameWithAnotherSubnet) {
+TEST_F(NetworkTest, RefusesSameNameWithDifferentSubnet) {
   cluster.swarm.networks["mariadb"] = {.id = "x", .subnet = "10.99.0.0/24", .addresses = {}};
   EXPECT_THAT(run(0), RefusesWith(Reason::NetworkNameConflict));
 }
 
-TEST_F(NetworkTest, AFailedAttachmentIsTriedAgain) {
+TEST_F(NetworkTest, RetriesFailedAttachment) {
   host.docker.fail_start(
       "skep-probe", "attaching to network failed, make sure your network options are correct", 1);
-  EXPECT_THAT(run(0), FailsWith(Reason::ChangeFailed, "start the probe: status 500"));
+  EXPECT_THAT(run(0), FailsWith(Reason::ChangeFailed, "start the probe container: status 500"));
   EXPECT_THAT(run(0), WaitsWith(Reason::OverlayPeersUnreachable));
 }
 
-TEST_F(NetworkTest, AnEngineThatAttachesNothingIsRestartedOnce) {
+TEST_F(NetworkTest, RestartsDockerOnceAfterRepeatedAttachFailures) {
   host.docker.fail_start("skep-probe", "attaching to network failed, make sure", 4);
   for (int pass = 0; pass < 4; ++pass) {
     EXPECT_THAT(run(0), FailsWith(Reason::ChangeFailed, "start the probe")) << pass;
   }
-  EXPECT_EQ(host.service.invocation, "1");  // the first is the test's own
+  EXPECT_EQ(host.service.invocation, "1");  // The test's own start is not counted.
   EXPECT_THAT(run(0), WaitsWith(Reason::OverlayPeersUnreachable));
   EXPECT_EQ(host.service.invocation, "1");
 }
 
-// It does not know whether the swarm has a leader, without which nothing is attached either.
-TEST_F(NetworkTest, AWorkersEngineIsGivenLongerBeforeItIsRestarted) {
+// Attaching also fails while the swarm has no leader, which a worker cannot check.
+TEST_F(NetworkTest, AllowsWorkerMoreAttachFailures) {
   run(0);
   cluster.swarm.members.at("node-sw3").manager = false;
   ClusterHost& worker = *cluster.hosts[2];
@@ -160,14 +162,14 @@ TEST_F(NetworkTest, AWorkersEngineIsGivenLongerBeforeItIsRestarted) {
   EXPECT_EQ(worker.service.invocation, "1");
 }
 
-TEST_F(NetworkTest, AProbeAtAnotherAddressIsMadeAnew) {
+TEST_F(NetworkTest, RecreatesProbeWithWrongAddress) {
   host.docker.assign_wrong_address("skep-probe");
   EXPECT_THAT(run(0), WaitsWith(Reason::OverlayPeersUnreachable));
   EXPECT_EQ(host.docker.containers.at("skep-probe").address, "10.78.0.111");
 }
 
-// `docker pause $(docker ps -q)`: its peers would be called silent for ever.
-TEST_F(NetworkTest, AProbeThatSomebodyFrozeIsMadeAnew) {
+// After `docker pause $(docker ps -q)`, the peers would otherwise appear unreachable forever.
+TEST_F(NetworkTest, RecreatesPausedProbe) {
   run(0);
   run(1);
   ASSERT_EQ(run(0), "");
@@ -176,13 +178,13 @@ TEST_F(NetworkTest, AProbeThatSomebodyFrozeIsMadeAnew) {
   EXPECT_EQ(host.docker.containers.at("skep-probe").status, "running");
 }
 
-TEST_F(NetworkTest, OfTwoNetworksOfItsNameTheHostsOwnIsNamed) {
+TEST_F(NetworkTest, ReportsLocalNetworkWithDuplicateName) {
   run(0);
   host.docker.bridges["mariadb"] = "172.30.0.0/16";
   EXPECT_THAT(run(0), HasSubstr("docker network rm bridge-mariadb"));
 }
 
-TEST_F(NetworkTest, AnEndpointLeftBehindIsTakenOff) {
+TEST_F(NetworkTest, RemovesStaleEndpoint) {
   host.docker.fail_start("skep-probe", "network mariadb not found", 1, /*leave_endpoint=*/true);
   EXPECT_THAT(run(0), FailsWith(Reason::ChangeFailed));
   EXPECT_THAT(run(0), WaitsWith(Reason::OverlayPeersUnreachable));
@@ -197,13 +199,13 @@ TEST_F(NetworkTest, DownRemovesTheProbe) {
   EXPECT_TRUE(host.docker.containers.empty());
 }
 
-TEST_F(NetworkTest, AClusterOfOneAsksNobody) {
+TEST_F(NetworkTest, SingleNodeNeedsNoPeer) {
   auto context = support::context_of(0);
   context.spec.peers.resize(1);
   EXPECT_EQ(run(0, context), "");
 }
 
-TEST(NetworkCutTest, EndsTheSameWhereverThePowerFails) {
+TEST(NetworkPowerCutTest, ConvergesAfterPowerCutAtAnyStep) {
   support::Reconcilers reconcilers;
   reconcilers.push_back(std::make_unique<NetworkReconciler>(support::context_of(0)));
   const int effects = support::cut_at_every_effect<Swarmed>(
@@ -223,7 +225,7 @@ TEST(NetworkCutTest, EndsTheSameWhereverThePowerFails) {
   EXPECT_GT(effects, 12);
 }
 
-TEST(NetworkAddressTest, CountsAddressesAndSubnets) {
+TEST(NetworkAddressTest, ComputesProbeAddressesAndOverlaps) {
   EXPECT_EQ(probe_address("10.78.0.11"), "10.78.0.111");
   EXPECT_EQ(probe_address("10.78.0.200"), "10.78.1.44");
   EXPECT_EQ(probe_address("here"), "");

@@ -31,7 +31,7 @@ class PackagesTest : public support::HostFixture {
   }
 };
 
-TEST_F(PackagesTest, InstallsWhatIsMissingAndHoldsTheEngine) {
+TEST_F(PackagesTest, InstallsMissingPackagesAndHoldsDocker) {
   ASSERT_TRUE(run<PackagesReconciler>());
   EXPECT_THAT(
       host->changes(),
@@ -45,13 +45,13 @@ TEST_F(PackagesTest, InstallsWhatIsMissingAndHoldsTheEngine) {
                   "apt-mark hold docker.io containerd runc"));
 }
 
-TEST_F(PackagesTest, DoesNotLetTheNewEngineStartBesideItsVolume) {
+TEST_F(PackagesTest, PreventsDockerFromStartingWithoutItsVolume) {
   ASSERT_TRUE(run<PackagesReconciler>());
   EXPECT_EQ(host->units["docker.service"].active, "inactive");
   EXPECT_FALSE(host->files.is_directory("/var/lib/docker/image"));
 }
 
-TEST_F(PackagesTest, ChangesNothingThatIsRight) {
+TEST_F(PackagesTest, IsIdempotent) {
   ASSERT_TRUE(run<PackagesReconciler>());
   const auto before = host->changes();
   host->files.remove(kListStampPath);
@@ -67,14 +67,14 @@ TEST_F(PackagesTest, InstallsOnlyWhatTheLayoutNeeds) {
   EXPECT_THAT(host->changes()[3], HasSubstr("install docker.io iptables xfsprogs"));
 }
 
-TEST_F(PackagesTest, ResolvesWhatTheGoalNames) {
+TEST_F(PackagesTest, ResolvesPackageNamesFromTheSpec) {
   context.spec.packages.install = {"chrony", "engine", "htop"};
   host->packages.install("docker.io");
-  ASSERT_FALSE(run<PackagesReconciler>());  // there is no chronyd in the fake package
+  ASSERT_FALSE(run<PackagesReconciler>());  // The fake package has no chronyd.
   EXPECT_THAT(host->changes()[2], HasSubstr("btrfs-progs chrony htop"));
 }
 
-TEST_F(PackagesTest, WritesDownOnlyWhatWasNotThere) {
+TEST_F(PackagesTest, RecordsOnlyNewPackages) {
   host->packages.install("lvm2");
   host->packages.states["runc"] = "iF ";
   ASSERT_TRUE(run<PackagesReconciler>());
@@ -82,7 +82,7 @@ TEST_F(PackagesTest, WritesDownOnlyWhatWasNotThere) {
             "docker.io\niptables\nfdisk\nbtrfs-progs\ncontainerd\n");
 }
 
-TEST_F(PackagesTest, SparesTheInitramfsAndPutsItsSwitchBack) {
+TEST_F(PackagesTest, SuspendsAndResumesInitramfsUpdates) {
   const std::string before = "# comment\nupdate_initramfs=yes\nbackup_initramfs=no\n";
   host->files.put(kInitramfsPath, before);
   ASSERT_TRUE(run<PackagesReconciler>());
@@ -90,14 +90,14 @@ TEST_F(PackagesTest, SparesTheInitramfsAndPutsItsSwitchBack) {
   EXPECT_EQ(host->files.text(kInitramfsPath), before);
 }
 
-TEST_F(PackagesTest, MendsAnInstallationThatWasCut) {
+TEST_F(PackagesTest, RepairsAnInterruptedInstallation) {
   host->packages.states["containerd"] = "iF ";
   host->files.put("/var/lib/dpkg/updates/0001", "x");
   ASSERT_TRUE(run<PackagesReconciler>());
   EXPECT_EQ(host->changes()[2], "dpkg --force-confdef --force-confold --configure -a");
 }
 
-TEST_F(PackagesTest, LeavesSomebodyElsesBrokenPackageAloneWhenNothingIsMissing) {
+TEST_F(PackagesTest, IgnoresAnUnrelatedBrokenPackageIfNothingIsMissing) {
   ASSERT_TRUE(run<PackagesReconciler>());
   const auto before = host->changes();
   host->packages.states["games"] = "iF ";
@@ -105,40 +105,40 @@ TEST_F(PackagesTest, LeavesSomebodyElsesBrokenPackageAloneWhenNothingIsMissing) 
   EXPECT_EQ(host->changes(), before);
 }
 
-/// Also in a container: its host's power fails, too, and leaves programs cut in half that count as
-/// installed (seen with tests/e2e/frail_disk).
+/// This matters in a container too. A power failure of its host would leave truncated programs that
+/// count as installed (seen with tests/e2e/lossy_disk).
 TEST_F(PackagesTest, SyncsEveryFile) {
   context.host.virtualization = "systemd-nspawn";
   ASSERT_TRUE(run<PackagesReconciler>());
   EXPECT_THAT(host->changes()[3], Not(HasSubstr("unsafe-io")));
 }
 
-TEST_F(PackagesTest, SaysThatTheSourceIsDown) {
+TEST_F(PackagesTest, ReportsAnUnreachableRepository) {
   host->packages.repository_down = true;
   EXPECT_EQ(error_text(run<PackagesReconciler>()),
-            "fetch the package lists: exit status 100: "
+            "update the package lists: exit status 100: "
             "E: Failed to fetch: connection refused");
 }
 
-TEST_F(PackagesTest, SaysWhichPackageNobodyHas) {
+TEST_F(PackagesTest, NamesAnUnavailablePackage) {
   host->packages.unknown.insert("lvm2");
   EXPECT_THAT(error_text(run<PackagesReconciler>()), HasSubstr("Unable to locate package lvm2"));
 }
 
-TEST_F(PackagesTest, EndsTheSameWhereverThePowerFails) {
-  EXPECT_GT(check_power_cuts<PackagesReconciler>(context,
-                                    [](fakes::FakeHost& bare) {
-                                      bare.files.put(kInitramfsPath, "update_initramfs=yes\n");
-                                    }),
-            20);
+TEST_F(PackagesTest, ConvergesAfterAnyPowerCut) {
+  EXPECT_GT(
+      check_power_cuts<PackagesReconciler>(
+          context,
+          [](fakes::FakeHost& bare) { bare.files.put(kInitramfsPath, "update_initramfs=yes\n"); }),
+      20);
 }
 
-TEST_F(PackagesTest, SaysWhatItWasDoingWhenAToolHangs) {
+TEST_F(PackagesTest, NamesTheStepWhenAToolHangs) {
   host->hang("apt-get");
-  EXPECT_EQ(error_text(run<PackagesReconciler>()), "fetch the package lists: apt-get did not end in time");
+  EXPECT_EQ(error_text(run<PackagesReconciler>()), "update the package lists: apt-get timed out");
 }
 
-TEST_F(PackagesTest, TakesGarbageForWhatItIs) {
+TEST_F(PackagesTest, RejectsMalformedToolOutput) {
   host->garble("dpkg-query");
   const auto outcome = run<PackagesReconciler>();
   ASSERT_FALSE(outcome);
@@ -146,15 +146,15 @@ TEST_F(PackagesTest, TakesGarbageForWhatItIs) {
   EXPECT_THAT(host->changes(), IsEmpty());
 }
 
-TEST_F(PackagesTest, RefusesADistributionThatItDoesNotKnow) {
+TEST_F(PackagesTest, RefusesAnUnsupportedDistribution) {
   context.host.os_id = "plan9";
   const auto outcome = run<PackagesReconciler>();
   ASSERT_FALSE(outcome);
   EXPECT_THAT(support::outcome_of(outcome), RefusesWith(Reason::UnsupportedOs));
 }
 
-// `apt-get --assume-yes install docker.io` removes docker-ce with all that runs in it.
-TEST_F(PackagesTest, TakesNoEngineOfAnotherMakerOff) {
+// `apt-get --assume-yes install docker.io` would remove docker-ce and stop its containers.
+TEST_F(PackagesTest, RefusesToReplaceDockerCe) {
   host->packages.states["docker-ce"] = "ii ";
   host->packages.states["containerd.io"] = "ii ";
   const auto outcome = run<PackagesReconciler>();
@@ -164,7 +164,7 @@ TEST_F(PackagesTest, TakesNoEngineOfAnotherMakerOff) {
               AllOf(HasSubstr("skep ssh sw1 -- apt-get remove docker-ce containerd.io\n"),
                     HasSubstr("empty /var/lib/docker on sw1")));
   EXPECT_THAT(host->changes(), IsEmpty());
-  // One that was taken off and left its settings is in nobody's way.
+  // Removed packages that only left their configuration behind do not conflict.
   host->packages.states["docker-ce"] = host->packages.states["containerd.io"] = "rc ";
   EXPECT_TRUE(run<PackagesReconciler>());
 }
@@ -186,7 +186,7 @@ TEST_F(PackagesTest, UsesDnfAndItsExcludeLineOnEl) {
   EXPECT_EQ(host->changes(), before);
 }
 
-TEST_F(PackagesTest, NamesTheEnginesSourceOnElWhereNobodyDid) {
+TEST_F(PackagesTest, AddsTheDockerRepositoryOnEl) {
   use_rpm();
   ASSERT_TRUE(run<PackagesReconciler>());
   EXPECT_THAT(*host->files.text("/etc/yum.repos.d/docker-ce.repo"),
@@ -195,14 +195,14 @@ TEST_F(PackagesTest, NamesTheEnginesSourceOnElWhereNobodyDid) {
   EXPECT_EQ(docker_repository({.os_id = "debian", .os_version = "12"}), "");
 }
 
-TEST_F(PackagesTest, LeavesTheEnginesSourceThatIsThere) {
+TEST_F(PackagesTest, UsesAnExistingDockerRepository) {
   use_rpm();
   host->packages.docker_available = true;
   ASSERT_TRUE(run<PackagesReconciler>());
   EXPECT_FALSE(host->files.text("/etc/yum.repos.d/docker-ce.repo"));
 }
 
-TEST_F(PackagesTest, RefusesBtrfsWhereTheEnginesPackagesDoNotKnowIt) {
+TEST_F(PackagesTest, RefusesBtrfsOnEl) {
   use_rpm();
   context.spec.disk.file_system = protocol::FileSystem::Btrfs;
   const auto outcome = run<PackagesReconciler>();
@@ -212,15 +212,15 @@ TEST_F(PackagesTest, RefusesBtrfsWhereTheEnginesPackagesDoNotKnowIt) {
   EXPECT_THAT(host->changes(), IsEmpty());
 }
 
-TEST_F(PackagesTest, TakesNothingForMissingWhereRpmCannotOpenItsDatabase) {
+TEST_F(PackagesTest, InstallsNothingIfTheRpmDatabaseIsCorrupt) {
   use_rpm();
   host->packages.unreadable = true;
   EXPECT_THAT(error_text(run<PackagesReconciler>()), HasSubstr("rpm cannot open its database"));
   EXPECT_THAT(host->changes(), IsEmpty());
 }
 
-// The rooms behind this one, which start a member that died, would wait for a person.
-TEST_F(PackagesTest, StandsWhereRpmTellsNothingAndEveryProgramIsThere) {
+// A failure here would block the later reconciler that restarts a crashed member.
+TEST_F(PackagesTest, IsReadyWithACorruptRpmDatabaseIfAllProgramsExist) {
   use_rpm();
   ASSERT_TRUE(run<PackagesReconciler>());
   const auto before = host->changes();
@@ -240,7 +240,7 @@ TEST_F(PackagesTest, UsesYumOnEl7) {
             "[main]\nexclude=kernel* docker-ce docker-ce-cli containerd.io\n");
 }
 
-TEST(PackagesFacts, ReadsTheThreeLettersOfDpkg) {
+TEST(PackagesFacts, ParsesDpkgStatusLetters) {
   const auto read = parse_dpkg("ii |a\nhi |b\nrc |c\niF |d\niiR|e\nun |f\nit |g\n");
   ASSERT_TRUE(read);
   EXPECT_EQ(read->at("a"), (Package{.installed = true}));
@@ -251,7 +251,7 @@ TEST(PackagesFacts, ReadsTheThreeLettersOfDpkg) {
   EXPECT_EQ(read->at("f"), Package{});
 }
 
-TEST(PackagesFacts, ReadsWhatRpmSaysOfMissingOnes) {
+TEST(PackagesFacts, SkipsPackagesThatRpmReportsAsMissing) {
   const auto read = parse_rpm("lvm2\npackage docker-ce is not installed\n");
   EXPECT_TRUE(read.contains("lvm2"));
   EXPECT_EQ(read.size(), 1U);

@@ -44,7 +44,7 @@ TEST_F(PartitionTest, ClaimsFirstAndThenWrites) {
   EXPECT_THAT(disk().table, HasSubstr("/dev/vdb1 : start= 2048, size= 16775168, type=8e"));
 }
 
-TEST_F(PartitionTest, ChangesNothingThatIsRight) {
+TEST_F(PartitionTest, IsIdempotent) {
   ASSERT_TRUE(run<PartitionReconciler>());
   const auto before = host->changes();
   ASSERT_TRUE(run<PartitionReconciler>());
@@ -59,40 +59,39 @@ TEST_F(PartitionTest, OnlyClaimsInLayoutPlain) {
   EXPECT_EQ(disk().writes, 0);
 }
 
-TEST_F(PartitionTest, RefusesADiskThatHoldsAFileSystemAndSaysWhatItSaw) {
+TEST_F(PartitionTest, RefusesADiskWithAFileSystemAndShowsEvidence) {
   disk().content.signatures = {{.type = "ext4", .label = "backup", .uuid = "7d0c1f"}};
   disk().content.first_nonzero = 1080;
   const auto error = refused();
   EXPECT_EQ(error.reason, Reason::NoUsableDisk);
   EXPECT_EQ(
       full_text(error),
-      "no disk that may be taken\n"
-      "seen   /dev/vda  10.0 GiB  serial SK-ROOT  dos partition table  1 partitions  in use\n"
-      "       /dev/vdb  8.0 GiB  serial SK-0001  ext4 \"backup\" UUID 7d0c1f\n"
-      "means  what is there is somebody's data or in use. Not one byte was written.\n"
-      "next   if it may go, give it:   skep disk give sw1 /dev/vdb   (asks for a sentence with its "
-      "serial and size)\n"
-      "       or name another disk:    nodes.sw1.disk in the YAML");
+      "no usable empty disk found\n"
+      "  Cause     Skep needs a disk that is empty, unused and at least 1 GiB in size. "
+      "Nothing was written.\n"
+      "  Evidence  /dev/vda  10.0 GiB  serial SK-ROOT  dos partition table  1 partition  in use\n"
+      "            /dev/vdb  8.0 GiB  serial SK-0001  ext4 \"backup\" UUID 7d0c1f\n"
+      "  Fix       If its data is not needed, approve the disk: skep disk give sw1 /dev/vdb\n"
+      "            Or choose another disk with nodes.sw1.disk in skep.yaml");
   EXPECT_THAT(host->changes(), IsEmpty());
   EXPECT_EQ(disk().writes, 0);
 }
 
-TEST_F(PartitionTest, OffersOnlyADiskThatCanBeGivenAndIsNamed) {
+TEST_F(PartitionTest, SuggestsOnlyEligibleDisksThatMatchTheSpec) {
   disk().content.signatures = {{.type = "ext4"}};
   host->disks.add("/dev/vdc", gib(8), "");
   host->disks.disks["/dev/vdc"].content.signatures = {{.type = "ext4"}};
   EXPECT_THAT(support::outcome_of(refused()),
-              AllOf(HasSubstr("skep disk give sw1 /dev/vdb "),
+              AllOf(HasSubstr("skep disk give sw1 /dev/vdb\n"),
                     testing::Not(HasSubstr("disk give sw1 /dev/vda")),
                     testing::Not(HasSubstr("disk give sw1 /dev/vdc"))));
   context.spec.disk.device = "/dev/vdx";
   EXPECT_THAT(support::outcome_of(refused()), testing::Not(HasSubstr("disk give")));
 }
 
-TEST_F(PartitionTest, RefusesADiskWithBytesOfNoKnownKind) {
+TEST_F(PartitionTest, RefusesADiskWithUnrecognizedData) {
   disk().content.first_nonzero = 3'000'000'000;
-  EXPECT_THAT(support::outcome_of(refused()),
-              HasSubstr("data of no known kind at byte 3000000000"));
+  EXPECT_THAT(support::outcome_of(refused()), HasSubstr("unrecognized data at byte 3000000000"));
   EXPECT_THAT(host->changes(), IsEmpty());
 }
 
@@ -114,19 +113,19 @@ TEST_F(PartitionTest, RefusesToChooseBetweenTwoEmptyDisksAndNamesThem) {
               RefusesWith(Reason::AmbiguousDisk, "/dev/vdb and /dev/vdc"));
 }
 
-TEST_F(PartitionTest, TakesTheDiskThatTheGoalNames) {
+TEST_F(PartitionTest, ClaimsTheDiskNamedInTheSpec) {
   host->disks.add("/dev/vdc", gib(8), "SK-0002");
   context.spec.disk.device = "/dev/vdc";
   ASSERT_TRUE(run<PartitionReconciler>());
   EXPECT_EQ(claim().serial, "SK-0002");
 }
 
-TEST_F(PartitionTest, RefusesANamedDiskThatIsNotThere) {
+TEST_F(PartitionTest, RefusesIfTheNamedDiskIsMissing) {
   context.spec.disk.device = "/dev/vdx";
   EXPECT_THAT(support::outcome_of(refused()), RefusesWith(Reason::NoUsableDisk));
 }
 
-TEST_F(PartitionTest, TakesAGivenDiskWhateverItHolds) {
+TEST_F(PartitionTest, OverwritesAnApprovedDisk) {
   disk().content.signatures = {{.type = "dos", .partition_table = true}};
   disk().content.first_nonzero = 440;
   disk().partitions = {"/dev/vdb1", "/dev/vdb2"};
@@ -137,7 +136,7 @@ TEST_F(PartitionTest, TakesAGivenDiskWhateverItHolds) {
   EXPECT_EQ(claim().step(kPartitionStep), Progress::Done);
 }
 
-TEST_F(PartitionTest, WipesAGivenDiskThatCarriesTheVeryTableThatIsPlanned) {
+TEST_F(PartitionTest, WipesAnApprovedDiskEvenIfItsTableMatchesThePlan) {
   ASSERT_TRUE(run<PartitionReconciler>());
   host->files.remove(kClaimPath);
   host->disks.physical["/dev/vdb1"] = "skep";
@@ -148,7 +147,7 @@ TEST_F(PartitionTest, WipesAGivenDiskThatCarriesTheVeryTableThatIsPlanned) {
   EXPECT_EQ(claim().step(kPartitionStep), Progress::Done);
 }
 
-TEST_F(PartitionTest, RefusesAGivenDiskThatIsInUseOrNotThere) {
+TEST_F(PartitionTest, RefusesAnApprovedDiskThatIsInUseOrMissing) {
   context.spec.disk.approved_disk = "SK-0001";
   disk().in_use = true;
   EXPECT_THAT(support::outcome_of(refused()), RefusesWith(Reason::GivenDiskUnusable, "/dev/vdb"));
@@ -156,8 +155,8 @@ TEST_F(PartitionTest, RefusesAGivenDiskThatIsInUseOrNotThere) {
   EXPECT_THAT(support::outcome_of(refused()), RefusesWith(Reason::GivenDiskNotFound));
 }
 
-TEST_F(PartitionTest, WritesOverNoOtherDiskOfTheSerialThatWasGiven) {
-  // Namespaces of one NVMe, say.
+TEST_F(PartitionTest, DoesNotOverwriteAnotherDiskWithTheApprovedSerial) {
+  // For example, two namespaces of one NVMe drive.
   disk().content.signatures = {{.type = "xfs", .uuid = "1234"}};
   host->disks.add("/dev/vdc", gib(8), "SK-0001").content.signatures = {{.type = "ext4"}};
   context.spec.disk.approved_disk = "SK-0001";
@@ -170,9 +169,9 @@ TEST_F(PartitionTest, WritesOverNoOtherDiskOfTheSerialThatWasGiven) {
   EXPECT_THAT(host->disks.disks["/dev/vdc"].table, HasSubstr("/dev/vdc1"));
 }
 
-TEST_F(PartitionTest, RefusesADiskThatSomebodyWroteToSinceItWasClaimed) {
+TEST_F(PartitionTest, RefusesADiskWrittenToAfterTheClaim) {
   context.host.device_mapper = false;
-  ASSERT_TRUE(run<PartitionReconciler>());  // claims only
+  ASSERT_TRUE(run<PartitionReconciler>());  // Only claims the disk.
   auto text = encode_claim([&] {
     Claim lvm = claim();
     lvm.layout = protocol::Layout::Lvm;
@@ -192,7 +191,7 @@ TEST_F(PartitionTest, RefusesWhenItsPartitionWasReplaced) {
   EXPECT_EQ(disk().writes, writes);
 }
 
-TEST_F(PartitionTest, BeginsAnewOnADiskThatAPersonEmptiedAndGave) {
+TEST_F(PartitionTest, StartsOverOnAnErasedAndApprovedDisk) {
   ASSERT_TRUE(run<PartitionReconciler>());
   host->disks.disks.erase("/dev/vdb");
   host->disks.add("/dev/vdb", gib(8), "SK-0001");
@@ -211,15 +210,15 @@ TEST_F(PartitionTest, RefusesAClaimOfAnotherCluster) {
   EXPECT_THAT(support::outcome_of(refused()), RefusesWith(Reason::DiskClaimedByOtherCluster));
 }
 
-TEST_F(PartitionTest, SaysThatTheClaimedDiskIsGone) {
+TEST_F(PartitionTest, ReportsAMissingClaimedDisk) {
   ASSERT_TRUE(run<PartitionReconciler>());
   host->disks.disks.erase("/dev/vdb");
   EXPECT_EQ(error_text(run<PartitionReconciler>()),
-            "the claimed disk is not there: 8.0 GiB, serial SK-0001, at "
-            "pci-0000:00:b.0; plug it in again, or give another: skep disk give sw1 DISK");
+            "the claimed disk is missing: 8.0 GiB, serial SK-0001, at "
+            "pci-0000:00:b.0; reattach it, or approve another: skep disk give sw1 DISK");
 }
 
-TEST_F(PartitionTest, TakesTheDiskThatWasGivenForOneThatIsGone) {
+TEST_F(PartitionTest, ReplacesAMissingDiskWithAnApprovedOne) {
   ASSERT_TRUE(run<PartitionReconciler>());
   host->disks.add("/dev/vdc", gib(16), "SK-0002");
   context.spec.disk.approved_disk = "SK-0002";
@@ -234,7 +233,7 @@ TEST_F(PartitionTest, TakesTheDiskThatWasGivenForOneThatIsGone) {
   EXPECT_EQ(claim().step(kPartitionStep), Progress::Done);
 }
 
-TEST_F(PartitionTest, TakesAGivenDiskWithoutASerialByItsPlaceAndOnlyEmpty) {
+TEST_F(PartitionTest, ClaimsAnApprovedDiskWithoutSerialOnlyIfEmpty) {
   ASSERT_TRUE(run<PartitionReconciler>());
   host->disks.disks.erase("/dev/vdb");
   fakes::FakeDisk& other = host->disks.add("/dev/vdc", gib(16), "");
@@ -248,11 +247,11 @@ TEST_F(PartitionTest, TakesAGivenDiskWithoutASerialByItsPlaceAndOnlyEmpty) {
   other.content.signatures.clear();
   ASSERT_TRUE(run<PartitionReconciler>());
   EXPECT_EQ(claim().bus, other.bus);
-  EXPECT_FALSE(claim().approved) << "the proof is repeated before each write";
+  EXPECT_FALSE(claim().approved) << "emptiness is verified before each write";
   EXPECT_EQ(claim().step(kPartitionStep), Progress::Done);
 }
 
-TEST_F(PartitionTest, KeepsToADiskThatWasEnlargedAndToItsPartition) {
+TEST_F(PartitionTest, AcceptsAnEnlargedDiskAndPartition) {
   ASSERT_TRUE(run<PartitionReconciler>());
   const auto before = host->changes();
   disk().content.size = gib(16);
@@ -273,7 +272,7 @@ TEST_F(PartitionTest, FollowsTheDiskToAnotherName) {
   EXPECT_EQ(error_text(run<PartitionReconciler>()), "");
 }
 
-TEST_F(PartitionTest, TellsAKernelThatDoesNotLookByItself) {
+TEST_F(PartitionTest, RunsPartxIfTheKernelDoesNotRereadTheTable) {
   host->disks.parses_partitions = false;
   ASSERT_TRUE(run<PartitionReconciler>());
   EXPECT_EQ(host->changes()[3], "partx --add /dev/vdb");
@@ -286,7 +285,7 @@ TEST_F(PartitionTest, UsesGptBeyondTwoTebibytes) {
                                   HasSubstr("E6D6D379-F507-44C2-A23C-238F2A3DF928")));
 }
 
-TEST_F(PartitionTest, CountsInTheDisksOwnSectors) {
+TEST_F(PartitionTest, UsesTheLogicalSectorSize) {
   Claim claim;
   claim.size = gib(3072);
   const Plan small = plan_for(claim, Bytes{512});
@@ -297,25 +296,25 @@ TEST_F(PartitionTest, CountsInTheDisksOwnSectors) {
   EXPECT_EQ(large.partition.size, gib(3072).count / 4096 - 256);
 }
 
-TEST_F(PartitionTest, EndsTheSameWhereverThePowerFails) {
+TEST_F(PartitionTest, ConvergesAfterAnyPowerCut) {
   EXPECT_GT(check_power_cuts<PartitionReconciler>(context), 20);
   EXPECT_GT(check_power_cuts<PartitionReconciler>(
                 context, [](fakes::FakeHost& bare) { bare.disks.parses_partitions = false; }),
             20);
-  EXPECT_GT(check_power_cuts<PartitionReconciler>(context,
-                                     [](fakes::FakeHost& bare) {
-                                       bare.disks.disks["/dev/vdb"].content.size = gib(3072);
-                                     }),
-            20);
+  EXPECT_GT(
+      check_power_cuts<PartitionReconciler>(
+          context,
+          [](fakes::FakeHost& bare) { bare.disks.disks["/dev/vdb"].content.size = gib(3072); }),
+      20);
 }
 
-TEST_F(PartitionTest, SaysWhatItWasDoingWhenAToolHangs) {
+TEST_F(PartitionTest, NamesTheStepWhenAToolHangs) {
   host->hang("sfdisk");
-  EXPECT_THAT(error_text(run<PartitionReconciler>()), HasSubstr("sfdisk did not end in time"));
+  EXPECT_THAT(error_text(run<PartitionReconciler>()), HasSubstr("sfdisk timed out"));
   EXPECT_EQ(disk().writes, 0);
 }
 
-TEST_F(PartitionTest, TakesAGarbledClaimForWhatItIs) {
+TEST_F(PartitionTest, RejectsAMalformedClaim) {
   host->files.put(kClaimPath, "  Please report this bug.");
   const auto outcome = run<PartitionReconciler>();
   ASSERT_FALSE(outcome);
@@ -323,7 +322,7 @@ TEST_F(PartitionTest, TakesAGarbledClaimForWhatItIs) {
   EXPECT_EQ(disk().writes, 0);
 }
 
-TEST(PartitionFacts, ReadsOldAndNewDumpsAlike) {
+TEST(PartitionFacts, ParsesOldAndNewDumpFormats) {
   const auto old = parse_table(
       "# partition table of /dev/vdb\nunit: sectors\n\n"
       "/dev/vdb1 : start=     2048, size= 26213376, Id=8e\n"

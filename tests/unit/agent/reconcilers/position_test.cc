@@ -3,8 +3,8 @@
 
 #include "agent/reconcilers/galera/position/reconciler.h"
 #include "tests/fakes/cluster_host.h"
-#include "tests/support/power_cuts.h"
 #include "tests/support/pass_outcome.h"
+#include "tests/support/power_cuts.h"
 
 namespace skep::agent::position {
 namespace position_test {
@@ -34,9 +34,9 @@ Context gated() {
   return context;
 }
 
-class CensusTest : public testing::Test {
+class PositionTest : public testing::Test {
  protected:
-  CensusTest() { host.docker.start_daemon(""); }
+  PositionTest() { host.docker.start_daemon(""); }
 
   FakeCluster cluster;
   ClusterHost& host = *cluster.hosts[0];
@@ -52,7 +52,7 @@ class CensusTest : public testing::Test {
   std::string error;
 };
 
-TEST_F(CensusTest, GarbageInTheStateFileHidesNoPosition) {
+TEST_F(PositionTest, RecoversDespiteCorruptGrastate) {
   crashed_at(host, "10482");
   for (const char* garbage : {"", "\xff\x00uuid: no", "# GALERA saved state\nuuid: 6f1d2c3a\n"}) {
     host.files["/opt/mysql/data/grastate.dat"] = garbage;
@@ -61,17 +61,17 @@ TEST_F(CensusTest, GarbageInTheStateFileHidesNoPosition) {
   }
 }
 
-TEST_F(CensusTest, AnEmptyFolderIsLeftEmpty) {
+TEST_F(PositionTest, LeavesEmptyDirectoryUntouched) {
   host.folders.insert("/opt/mysql/data");
   host.files["/opt/mysql/data/lost+found/x"] = "";
   EXPECT_EQ(observe(), (protocol::PositionFindings{
-                        .data = protocol::DataState::Empty,
-                        .epoch = 4,
-                        .position = protocol::Position{std::string(protocol::kZeroUuid), -1}}));
+                           .data = protocol::DataState::Empty,
+                           .epoch = 4,
+                           .position = protocol::Position{std::string(protocol::kZeroUuid), -1}}));
   EXPECT_THAT(host.docker.changes, IsEmpty());
 }
 
-TEST_F(CensusTest, NobodyTakesATokenOnceTheNextEpochHasBegun) {
+TEST_F(PositionTest, RemovesTokenOfEarlierEpoch) {
   const std::string token = "/opt/mysql/control/token";
   context.spec.galera.epoch = 4;
   host.files[token] = "seed-empty 4\n";
@@ -82,13 +82,13 @@ TEST_F(CensusTest, NobodyTakesATokenOnceTheNextEpochHasBegun) {
   EXPECT_FALSE(host.files.contains(token));
 }
 
-TEST_F(CensusTest, ACleanStopIsBelieved) {
+TEST_F(PositionTest, UsesGrastateAfterCleanShutdown) {
   host.files["/opt/mysql/data/grastate.dat"] = grastate(kUuid, "10482");
   EXPECT_EQ(observe().position, (protocol::Position{kUuid, 10482}));
   EXPECT_THAT(host.docker.changes, IsEmpty());
 }
 
-TEST_F(CensusTest, AfterACrashThePositionIsRecoveredWithoutAStart) {
+TEST_F(PositionTest, RecoversAfterCrashWithoutStartingMember) {
   crashed_at(host, "10482");
   const protocol::PositionFindings found = observe();
   EXPECT_EQ(error, "");
@@ -98,8 +98,8 @@ TEST_F(CensusTest, AfterACrashThePositionIsRecoveredWithoutAStart) {
   EXPECT_FALSE(cluster.galera.members.at("sw1").running);
 }
 
-// With `drift: report` a room that stood changes nothing else: the member ran when it was proved.
-TEST_F(CensusTest, APositionIsFoundAlsoWhereDriftIsOnlyReported) {
+// With `drift: report`, a reconciler that was ready once may only make essential repairs.
+TEST_F(PositionTest, RecoversEvenIfDriftIsOnlyReported) {
   crashed_at(host, "10482");
   const PositionReconciler reconciler(context);
   Runner runner(reconciler);
@@ -110,7 +110,7 @@ TEST_F(CensusTest, APositionIsFoundAlsoWhereDriftIsOnlyReported) {
   EXPECT_EQ(runner.findings().position.position, (protocol::Position{kUuid, 10482}));
 }
 
-TEST_F(CensusTest, WhoDisownedItsStateForAGroupThatStoodLowerStillHasIt) {
+TEST_F(PositionTest, MemberAheadOfClusterStillHasState) {
   host.files["/opt/mysql/data/grastate.dat"] = grastate(std::string(protocol::kZeroUuid), "-1");
   host.files["/opt/mysql/data/ibdata1"] = kUuid + ":86";
   EXPECT_EQ(observe().data, protocol::DataState::Partial);
@@ -120,7 +120,7 @@ TEST_F(CensusTest, WhoDisownedItsStateForAGroupThatStoodLowerStillHasIt) {
   EXPECT_EQ(found.ahead_of, 25);
 }
 
-TEST_F(CensusTest, TheRecoveryMayNotSeedAndSeesNoControlFolder) {
+TEST_F(PositionTest, RecoveryContainerHasNoNetworkOrControlDirectory) {
   crashed_at(host, "10482");
   const auto body = docker::create_body(database::recovery_container(context.spec, 0));
   EXPECT_THAT(body, HasSubstr("\"Cmd\":[\"recover\"]"));
@@ -128,7 +128,7 @@ TEST_F(CensusTest, TheRecoveryMayNotSeedAndSeesNoControlFolder) {
   EXPECT_THAT(body, Not(HasSubstr("control")));
 }
 
-TEST_F(CensusTest, WhatWasFoundStaysUntilAStart) {
+TEST_F(PositionTest, CachesRecoveredPosition) {
   crashed_at(host, "10482");
   observe();
   host.docker.changes.clear();
@@ -136,7 +136,7 @@ TEST_F(CensusTest, WhatWasFoundStaysUntilAStart) {
   EXPECT_THAT(host.docker.changes, IsEmpty());
 }
 
-TEST_F(CensusTest, ANewRoundFindsThePositionAgain) {
+TEST_F(PositionTest, NewRecoveryGenerationInvalidatesCache) {
   crashed_at(host, "10482");
   observe();
   host.files["/opt/mysql/data/ibdata1"] = kUuid + ":10490";
@@ -144,14 +144,14 @@ TEST_F(CensusTest, ANewRoundFindsThePositionAgain) {
   EXPECT_EQ(observe().position, (protocol::Position{kUuid, 10490}));
 }
 
-TEST_F(CensusTest, AMemberThatIsToRunFindsItsOwnPosition) {
+TEST_F(PositionTest, SkipsRecoveryIfMemberIsAboutToStart) {
   crashed_at(host, "10482");
   context.spec.galera.run = true;
   EXPECT_FALSE(observe().position);
   EXPECT_THAT(host.docker.changes, IsEmpty());
 }
 
-TEST_F(CensusTest, TellsAStateTransferThatWasCut) {
+TEST_F(PositionTest, ReportsInterruptedSst) {
   crashed_at(host, "10482");
   host.files["/opt/mysql/data/sst_in_progress"] = "";
   const protocol::PositionFindings found = observe();
@@ -160,7 +160,7 @@ TEST_F(CensusTest, TellsAStateTransferThatWasCut) {
   EXPECT_THAT(host.docker.changes, IsEmpty());
 }
 
-TEST_F(CensusTest, ATransferThatWasAskedForAndNeverBeganHasCostNothing) {
+TEST_F(PositionTest, KeepsPositionIfRequestedSstNeverBegan) {
   crashed_at(host, "10482");
   host.files["/opt/mysql/data/grastate.dat"] =
       "uuid:    " + std::string(protocol::kZeroUuid) + "\nseqno:   -1\n";
@@ -171,8 +171,8 @@ TEST_F(CensusTest, ATransferThatWasAskedForAndNeverBeganHasCostNothing) {
   EXPECT_EQ(found.position, (protocol::Position{kUuid, 10482}));
 }
 
-// Its script waited 5 minutes for a donor, ended in order and took its mark along.
-TEST_F(CensusTest, SoHasOneThatWasGivenUp) {
+// The SST script timed out after five minutes without a donor, and removed its marker.
+TEST_F(PositionTest, KeepsPositionIfSstWasAbandoned) {
   crashed_at(host, "10482");
   host.files["/opt/mysql/data/grastate.dat"] =
       "uuid:    " + std::string(protocol::kZeroUuid) + "\nseqno:   -1\n";
@@ -183,7 +183,7 @@ TEST_F(CensusTest, SoHasOneThatWasGivenUp) {
   EXPECT_EQ(found.position, (protocol::Position{kUuid, 10482}));
 }
 
-TEST_F(CensusTest, AMemberThatEndedInASchemaChangeHasItsPositionAndAskedForNothing) {
+TEST_F(PositionTest, RecoversPositionAfterInterruptedDdl) {
   crashed_at(host, "10482");
   host.files["/opt/mysql/data/grastate.dat"] =
       "uuid:    " + std::string(protocol::kZeroUuid) + "\nseqno:   -1\n";
@@ -195,7 +195,7 @@ TEST_F(CensusTest, AMemberThatEndedInASchemaChangeHasItsPositionAndAskedForNothi
   EXPECT_TRUE(found.interrupted_ddl);
 }
 
-TEST_F(CensusTest, OneThatHadBegunIsFoundOutByTheRecovery) {
+TEST_F(PositionTest, RecoveryDetectsThatSstHadBegun) {
   crashed_at(host, "half");
   host.files["/opt/mysql/data/sst_in_progress"] = "";
   host.files["/opt/mysql/data/skep-whole"] = kUuid + ":10482";
@@ -204,18 +204,18 @@ TEST_F(CensusTest, OneThatHadBegunIsFoundOutByTheRecovery) {
   EXPECT_EQ(found.position, (protocol::Position{std::string(protocol::kZeroUuid), -1}));
 }
 
-TEST_F(CensusTest, TellsAFirstSeedThatWasCut) {
+TEST_F(PositionTest, ReportsInterruptedFirstBootstrapAsPartial) {
   host.files["/opt/mysql/data/ibtmp1"] = "half";
   host.files["/opt/mysql/control/seeding"] = "epoch 4";
   EXPECT_EQ(observe().data, protocol::DataState::Partial);
-  // Its group was formed, and nothing written.
+  // The cluster formed, but nothing was written.
   crashed_at(host, "-1");
   EXPECT_EQ(observe().data, protocol::DataState::Partial) << error;
 }
 
-// `up` was ended in the middle of the first seed, whose member came up all the same and took rows;
-// then came a `down` (simulation, 3).
-TEST_F(CensusTest, WhatCameOfAFirstSeedCountsThoughNobodyConfirmedIt) {
+// `skep up` was interrupted during the first bootstrap. The member started anyway and accepted
+// writes until `skep down`.
+TEST_F(PositionTest, KeepsWritesOfUnconfirmedBootstrap) {
   crashed_at(host, "44");
   host.files["/opt/mysql/control/seeding"] = "epoch 4";
   const protocol::PositionFindings found = observe();
@@ -224,7 +224,7 @@ TEST_F(CensusTest, WhatCameOfAFirstSeedCountsThoughNobodyConfirmedIt) {
   EXPECT_FALSE(found.foreign);
 }
 
-TEST_F(CensusTest, AStateThatNoSeedOfOursBeganIsForeignUntilTheClusterHasOne) {
+TEST_F(PositionTest, ExistingStateIsForeignUntilUuidIsPinned) {
   host.files["/opt/mysql/data/grastate.dat"] = grastate(kUuid, "4711");
   context.spec.galera.state_uuid = "";
   EXPECT_TRUE(observe().foreign);
@@ -232,40 +232,39 @@ TEST_F(CensusTest, AStateThatNoSeedOfOursBeganIsForeignUntilTheClusterHasOne) {
   EXPECT_FALSE(observe().foreign);
 }
 
-// Else the node that was to seed is told so again, and refuses, without end (simulation, 19212).
-TEST_F(CensusTest, SoIsADatabaseWithoutASavedState) {
-  host.files["/opt/mysql/data/ibdata1"] = "somebody's backup";
+// Otherwise the coordinator would keep choosing this node, which would keep refusing.
+TEST_F(PositionTest, DatabaseWithoutGrastateIsForeign) {
+  host.files["/opt/mysql/data/ibdata1"] = "a restored backup";
   context.spec.galera.state_uuid = "";
   EXPECT_TRUE(observe().foreign);
   host.files["/opt/mysql/control/seeding"] = "epoch 4";
   EXPECT_FALSE(observe().foreign);
 }
 
-TEST_F(CensusTest, ARecoveryThatFindsNothingIsForAPerson) {
+TEST_F(PositionTest, ReportsRecoveryWithoutPosition) {
   crashed_at(host, "nonsense");
   observe();
-  EXPECT_THAT(error, HasSubstr("the recovery named no position"));
+  EXPECT_THAT(error, HasSubstr("position recovery reported no position"));
 }
 
-// What a person is told is not kept against him.
-TEST_F(CensusTest, ARecoveryThatWasRefusedIsTriedAgainOnceAPersonAsks) {
+// The operator may have fixed the cause since.
+TEST_F(PositionTest, RetriesRefusedRecoveryLater) {
   crashed_at(host, "10482");
-  const std::string ended =
-      docker::read_info(host.docker.handle(docker::get_info()))->system_time;
+  const std::string ended = docker::read_info(host.docker.handle(docker::get_info()))->system_time;
   host.docker.containers["skep-recover"] = {.id = "c",
                                             .labels = {{"skep.recovery-generation", "0"}},
                                             .status = "exited",
                                             .exit_code = 67,
                                             .finished_at = ended};
   observe();
-  EXPECT_THAT(error, HasSubstr("no position can be recovered"));
+  EXPECT_THAT(error, HasSubstr("position recovery failed"));
   EXPECT_THAT(error, RefusesWith(Reason::PositionRecoveryFailed, "`skep up`"));
   host.wait(Duration(90'000));
   EXPECT_EQ(observe().position, (protocol::Position{kUuid, 10482})) << error;
 }
 
-// Seen: a disk that was full for 4 s kept a cluster down until somebody ran `up`.
-TEST_F(CensusTest, AFullDiskIsNoRefusal) {
+// Regression: a disk that was full for 4 s kept a cluster down until the next `skep up`.
+TEST_F(PositionTest, FullDiskIsRetryable) {
   Facts facts{};
   facts.empty = false;
   facts.saved = database::SavedState{.position = {.uuid = kUuid}};
@@ -282,18 +281,18 @@ TEST_F(CensusTest, AFullDiskIsNoRefusal) {
   EXPECT_EQ(code_after("InnoDB: Missing FILE_CHECKPOINT"), Code::Refused);
 }
 
-// The engine had no room to keep its last line.
-TEST_F(CensusTest, SoIsOneWhosePositionWasNotKept) {
+// Docker had no space to store the last log line.
+TEST_F(PositionTest, RetriesRecoveryThatLoggedNoPosition) {
   crashed_at(host, "nonsense");
   observe();
-  ASSERT_THAT(error, HasSubstr("the recovery named no position"));
+  ASSERT_THAT(error, HasSubstr("position recovery reported no position"));
   crashed_at(host, "10482");
   host.wait(Duration(90'000));
   EXPECT_EQ(observe().position, (protocol::Position{kUuid, 10482})) << error;
 }
 
-// Its engine was stopped in the middle.
-TEST_F(CensusTest, ARecoveryThatEndedWithoutAWordIsMadeAgain) {
+// Docker was stopped during the recovery.
+TEST_F(PositionTest, RepeatsRecoveryWithoutOutput) {
   crashed_at(host, "10482");
   ASSERT_EQ(observe().position, (protocol::Position{kUuid, 10482}));
   host.files.erase("/var/lib/skep/position");
@@ -304,7 +303,7 @@ TEST_F(CensusTest, ARecoveryThatEndedWithoutAWordIsMadeAgain) {
   EXPECT_THAT(host.docker.changes.front(), HasSubstr("DELETE /containers/skep-recover"));
 }
 
-TEST(CensusCutTest, EndsTheSameWhereverThePowerFails) {
+TEST(PositionPowerCutTest, ConvergesAfterPowerCutAtAnyStep) {
   struct OneNode : support::OneHost {
     OneNode() {
       host().docker.start_daemon("");
@@ -322,7 +321,7 @@ TEST(CensusCutTest, EndsTheSameWhereverThePowerFails) {
   EXPECT_GT(effects, 40);
 }
 
-TEST(CensusLogTest, MariaDbsOwnLineNamesThePositionWhereTheLastWordIsMissing) {
+TEST(PositionLogTest, FallsBackToMariaDbLogLine) {
   const std::string at = "fb759a4e-001c-11f2-b0c5-9bf91a064412:58";
   Desired desired{.spec = support::context_of(0).spec};
   desired.spec.galera.run = false;
@@ -334,8 +333,8 @@ TEST(CensusLogTest, MariaDbsOwnLineNamesThePositionWhereTheLastWordIsMissing) {
   facts.recovery_log = {"4:44:24 0 [Note] WSREP: Recovered position: " + at};
   const auto decision = decide(facts, desired);
   ASSERT_TRUE(decision);
-  EXPECT_EQ(std::get<Change>(*decision).description, "keep the position " + at);
+  EXPECT_EQ(std::get<Change>(*decision).description, "save the recovered position " + at);
 }
 
 }  // namespace position_test
-}  // namespace skep::agent::census
+}  // namespace skep::agent::position

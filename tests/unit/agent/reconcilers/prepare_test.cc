@@ -1,4 +1,4 @@
-// The host's rooms in a row, as a node climbs through them.
+// Runs the host and storage reconcilers together, in registry order.
 
 #include "agent/reconcilers/host/identity/reconciler.h"
 #include "agent/reconcilers/host/packages/reconciler.h"
@@ -16,23 +16,24 @@ namespace prepare_test {
 template <typename... Each>
 struct List {};
 using HostReconcilers =
-    List<identity::IdentityReconciler, time::TimeReconciler, packages::PackagesReconciler, partition::PartitionReconciler,
-         lvm::LvmReconciler, filesystem::FilesystemReconciler, mount::MountReconciler, resolv::ResolvReconciler>;
+    List<identity::IdentityReconciler, time::TimeReconciler, packages::PackagesReconciler,
+         partition::PartitionReconciler, lvm::LvmReconciler, filesystem::FilesystemReconciler,
+         mount::MountReconciler, resolv::ResolvReconciler>;
 
 template <typename... Each>
-int cut_all(List<Each...> /*rooms*/, const Context& context) {
+int cut_all(List<Each...> /*reconcilers*/, const Context& context) {
   return support::check_power_cuts<Each...>(context, [](fakes::FakeHost& host) {
     host.units["systemd-timesyncd.service"] = {"loaded", "active", true};
     host.timesync = "Offset: +1.2ms\n";
   });
 }
 
-TEST(Prepare, EndsTheSameWhereverThePowerFails) {
+TEST(Prepare, ConvergesAfterAnyPowerCut) {
   auto context = support::host_context();
   EXPECT_GT(cut_all(HostReconcilers{}, context), 200);
 }
 
-TEST(Prepare, NoRoomDisturbsAHostThatServes) {
+TEST(Prepare, NoReconcilerChangesAPreparedHost) {
   const auto context = support::host_context();
   const auto host = support::bare_host();
   host->units["chrony.service"] = {"loaded", "active", true};

@@ -14,19 +14,19 @@ using testing::IsEmpty;
 using testing::Key;
 using testing::Not;
 
-/// The engine's room, which has something left to take off or not.
+/// Replaces the Docker reconciler, whose teardown has either finished or not.
 class FakeDockerTeardown : public Reconciler {
  public:
   explicit FakeDockerTeardown(bool finished) : finished_(finished) {}
   std::string_view name() const override { return "engine"; }
   protocol::Stage stage() const override { return protocol::Stage::Prepared; }
   std::vector<Effect> probes() const override { return {}; }
-  Result<Decision> decide(std::span<const EffectResult> /*seen*/) const override {
+  Result<Decision> decide(std::span<const EffectResult> /*results*/) const override {
     if (finished_) return Satisfied{};
-    return Wait{.reason = Reason::AwaitingDocker, .message = "the engine stops"};
+    return Wait{.reason = Reason::AwaitingDocker, .message = "waiting for Docker to stop"};
   }
   std::vector<Effect> verification_probes() const override { return {}; }
-  Result<void> verify(std::span<const EffectResult> /*seen*/) const override { return {}; }
+  Result<void> verify(std::span<const EffectResult> /*results*/) const override { return {}; }
 
  private:
   bool finished_;
@@ -37,10 +37,11 @@ class PurgeTest : public support::HostFixture {
   PurgeTest() { context.spec.purge = true; }
 
   std::unique_ptr<Reconciler> purge_reconciler(bool docker_torn_down = true) const {
-    return std::make_unique<PurgeReconciler>(std::make_unique<FakeDockerTeardown>(docker_torn_down), context);
+    return std::make_unique<PurgeReconciler>(std::make_unique<FakeDockerTeardown>(docker_torn_down),
+                                             context);
   }
 
-  /// What changed by it.
+  /// Runs one pass and returns its changes.
   std::vector<std::string> purge(bool docker_torn_down = true) {
     const std::size_t before = host->changes().size();
     const auto outcome = support::run_pass(*purge_reconciler(docker_torn_down), *host);
@@ -49,7 +50,7 @@ class PurgeTest : public support::HostFixture {
   }
 };
 
-TEST_F(PurgeTest, RemovesWhatCameWithSkepButWhatItsDiskIsReadWith) {
+TEST_F(PurgeTest, RemovesRecordedPackagesExceptStorageTools) {
   ASSERT_TRUE(run<PackagesReconciler>());
 
   EXPECT_THAT(purge(), ElementsAre("dpkg --remove docker.io", "dpkg --remove iptables",
@@ -62,29 +63,29 @@ TEST_F(PurgeTest, RemovesWhatCameWithSkepButWhatItsDiskIsReadWith) {
   EXPECT_THAT(purge(), IsEmpty());
 }
 
-TEST_F(PurgeTest, LeavesWhatWasThereBefore) {
+TEST_F(PurgeTest, KeepsPreinstalledPackages) {
   host->packages.install("docker.io");
   ASSERT_TRUE(run<PackagesReconciler>());
   EXPECT_THAT(purge(), ElementsAre("dpkg --remove iptables", "write /var/lib/skep/undo/packages"));
 }
 
-TEST_F(PurgeTest, LeavesAllWhereNothingIsOnRecord) {
+TEST_F(PurgeTest, RemovesNothingWithoutARecord) {
   ASSERT_TRUE(run<PackagesReconciler>());
   host->files.remove(kInstallRecordPath);
   EXPECT_THAT(purge(), IsEmpty());
 }
 
-TEST_F(PurgeTest, LeavesWhatAnotherPackageNeeds) {
+TEST_F(PurgeTest, KeepsDependenciesOfOtherPackages) {
   ASSERT_TRUE(run<PackagesReconciler>());
   host->packages.install("docker-compose");
   EXPECT_THAT(purge(), Not(Contains(HasSubstr("docker.io"))));
-  // It is that one's from now on.
+  // docker.io has been dropped from the record, so a later purge keeps it too.
   host->packages.states.erase("docker-compose");
   EXPECT_THAT(purge(), IsEmpty());
 }
 
-// Its source is down for good, say: an engine that somebody installs later would not start.
-TEST_F(PurgeTest, LeavesNothingOfAnInstallationThatNeverCame) {
+// A leftover drop-in would prevent a Docker that is installed later from starting.
+TEST_F(PurgeTest, CleansUpAfterAFailedInstallation) {
   host->files.put(kInitramfsPath, "update_initramfs=yes\n");
   host->packages.repository_down = true;
   ASSERT_FALSE(run<PackagesReconciler>());
@@ -93,8 +94,8 @@ TEST_F(PurgeTest, LeavesNothingOfAnInstallationThatNeverCame) {
   EXPECT_FALSE(host->files.text(kDropInPath));
 }
 
-// A kernel that came later would not boot.
-TEST_F(PurgeTest, PutsTheInitramfsBackWithoutPurge) {
+// Without an initramfs, a kernel that is installed later would not boot.
+TEST_F(PurgeTest, ResumesInitramfsUpdatesWithoutPurge) {
   context.spec.purge = false;
   host->files.put(kInitramfsPath, "update_initramfs=yes\n");
   host->packages.repository_down = true;
@@ -103,16 +104,16 @@ TEST_F(PurgeTest, PutsTheInitramfsBackWithoutPurge) {
   EXPECT_EQ(host->files.text(kInitramfsPath), "update_initramfs=yes\n");
 }
 
-TEST_F(PurgeTest, RemovesNothingBeforeTheEngineIsOff) {
+TEST_F(PurgeTest, RemovesNothingBeforeDockerIsTornDown) {
   ASSERT_TRUE(run<PackagesReconciler>());
-  EXPECT_THAT(purge(/*engine_is_off=*/false), IsEmpty());
+  EXPECT_THAT(purge(/*docker_torn_down=*/false), IsEmpty());
 }
 
-TEST_F(PurgeTest, SaysWhyThePackageSystemGivesNoAnswer) {
+TEST_F(PurgeTest, ReportsAHungPackageManager) {
   ASSERT_TRUE(run<PackagesReconciler>());
   host->hang("dpkg");
   EXPECT_EQ(error_text(support::run_pass(*purge_reconciler(), *host)),
-            "whether docker.io may go: dpkg did not end in time");
+            "check whether docker.io can be removed: dpkg timed out");
 }
 
 TEST_F(PurgeTest, UsesRpmOnEl) {
@@ -127,7 +128,7 @@ TEST_F(PurgeTest, UsesRpmOnEl) {
                     Not(Contains(HasSubstr("xfsprogs")))));
 }
 
-TEST_F(PurgeTest, ForgetsNoPackageWhileRpmCannotOpenItsDatabase) {
+TEST_F(PurgeTest, KeepsTheRecordIfTheRpmDatabaseIsCorrupt) {
   context.host.os_id = "rocky";
   context.host.os_version = "8.9";
   context.spec.disk.file_system = protocol::FileSystem::Xfs;
@@ -141,7 +142,7 @@ TEST_F(PurgeTest, ForgetsNoPackageWhileRpmCannotOpenItsDatabase) {
   EXPECT_EQ(host->files.text(kInstallRecordPath), record);
 }
 
-TEST_F(PurgeTest, TheModulesOfSeveralKernelsStayAndHoldUpNothing) {
+TEST_F(PurgeTest, SkipsModulesInstalledForSeveralKernels) {
   context.host.os_id = "rocky";
   context.host.os_version = "10.0";
   context.spec.disk.file_system = protocol::FileSystem::Xfs;
@@ -153,7 +154,7 @@ TEST_F(PurgeTest, TheModulesOfSeveralKernelsStayAndHoldUpNothing) {
                              Not(Contains(HasSubstr("kernel-modules-extra")))));
 }
 
-TEST_F(PurgeTest, EndsTheSameWhereverThePowerFails) {
+TEST_F(PurgeTest, ConvergesAfterAnyPowerCut) {
   support::Reconcilers reconcilers;
   reconcilers.push_back(purge_reconciler());
   const auto with_packages = [this] {

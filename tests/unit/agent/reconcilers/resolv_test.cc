@@ -16,7 +16,7 @@ class ResolvTest : public support::HostFixture {
   void use_network_manager() { host->units["NetworkManager.service"] = {"loaded", "active", true}; }
 };
 
-TEST_F(ResolvTest, AsksTheOwnConsulFirstAndTheFormerResolversBehindIt) {
+TEST_F(ResolvTest, ListsLocalConsulBeforeTheOriginalResolvers) {
   context.spec.resolv.search = {"vega.internal"};
   ASSERT_TRUE(run<ResolvReconciler>());
   EXPECT_THAT(host->changes(),
@@ -26,20 +26,20 @@ TEST_F(ResolvTest, AsksTheOwnConsulFirstAndTheFormerResolversBehindIt) {
                         "search vega.internal example.org\noptions timeout:1 attempts:2\n");
 }
 
-TEST_F(ResolvTest, NamesNoMoreServersThanTheResolverAsks) {
+TEST_F(ResolvTest, ListsAtMostThreeServers) {
   context.spec.resolv.upstream = {"192.0.2.1", "192.0.2.2", "192.0.2.3"};
   ASSERT_TRUE(run<ResolvReconciler>());
   EXPECT_THAT(text(), HasSubstr("10.77.0.11\nnameserver 192.0.2.1\nnameserver 192.0.2.2\nsearch"));
 }
 
-TEST_F(ResolvTest, ChangesNothingThatIsRight) {
+TEST_F(ResolvTest, IsIdempotent) {
   ASSERT_TRUE(run<ResolvReconciler>());
   const auto before = host->changes();
   ASSERT_TRUE(run<ResolvReconciler>());
   EXPECT_EQ(host->changes(), before);
 }
 
-TEST_F(ResolvTest, IsRightAgainAfterARenewal) {
+TEST_F(ResolvTest, RepairsTheFileAfterALeaseRenewal) {
   ASSERT_TRUE(run<ResolvReconciler>());
   const std::string ours = text();
   host->files.put("/etc/resolv.conf", "nameserver 198.51.100.1\n");
@@ -48,7 +48,7 @@ TEST_F(ResolvTest, IsRightAgainAfterARenewal) {
   EXPECT_EQ(host->files.text("/var/lib/skep/undo/resolv.conf"), kOriginalText);
 }
 
-TEST_F(ResolvTest, TellsNetworkManagerToLeaveTheFileAlone) {
+TEST_F(ResolvTest, StopsNetworkManagerFromWritingTheFile) {
   use_network_manager();
   ASSERT_TRUE(run<ResolvReconciler>());
   EXPECT_THAT(host->changes(),
@@ -57,13 +57,13 @@ TEST_F(ResolvTest, TellsNetworkManagerToLeaveTheFileAlone) {
                           "reload NetworkManager.service", "write /etc/resolv.conf"));
 }
 
-TEST_F(ResolvTest, TellsDhclientToLeaveTheFileAlone) {
+TEST_F(ResolvTest, StopsDhclientFromWritingTheFile) {
   host->files.make_directory("/etc/dhcp/dhclient-enter-hooks.d");
   ASSERT_TRUE(run<ResolvReconciler>());
   EXPECT_EQ(host->changes()[1], "write /etc/dhcp/dhclient-enter-hooks.d/skep");
 }
 
-TEST_F(ResolvTest, ReplacesTheLinkToTheStubAndAsksItsServers) {
+TEST_F(ResolvTest, ReplacesTheResolvedStubWithItsUpstreamServers) {
   host->files.put("/run/systemd/resolve/stub-resolv.conf", "nameserver 127.0.0.53\n");
   host->files.put("/run/systemd/resolve/resolv.conf", "nameserver 192.0.2.7\n");
   host->files.link("/etc/resolv.conf", "/run/systemd/resolve/stub-resolv.conf");
@@ -76,7 +76,7 @@ TEST_F(ResolvTest, ReplacesTheLinkToTheStubAndAsksItsServers) {
   EXPECT_EQ(host->files.link_at("/etc/resolv.conf"), "/run/systemd/resolve/stub-resolv.conf");
 }
 
-TEST_F(ResolvTest, PutsEverythingBackOnTheWayDown) {
+TEST_F(ResolvTest, TeardownRestoresEverything) {
   use_network_manager();
   host->files.make_directory("/etc/dhcp/dhclient-enter-hooks.d");
   ASSERT_TRUE(run<ResolvReconciler>());
@@ -89,20 +89,20 @@ TEST_F(ResolvTest, PutsEverythingBackOnTheWayDown) {
   EXPECT_FALSE(host->files.text("/var/lib/skep/undo/resolv.conf"));
 }
 
-TEST_F(ResolvTest, HasNothingToTakeOffAHostThatItNeverTouched) {
+TEST_F(ResolvTest, TeardownChangesNothingOnAnUntouchedHost) {
   context.spec.down = true;
   ASSERT_TRUE(run<ResolvReconciler>());
   EXPECT_THAT(host->changes(), IsEmpty());
 }
 
-TEST_F(ResolvTest, FindsTheFormerServersInItsOwnTextWhereTheyWereNotKept) {
+TEST_F(ResolvTest, ReconstructsALostBackup) {
   ASSERT_TRUE(run<ResolvReconciler>());
   host->files.remove("/var/lib/skep/undo/resolv.conf");
   ASSERT_TRUE(run<ResolvReconciler>());
   EXPECT_EQ(host->files.text("/var/lib/skep/undo/resolv.conf"), "nameserver 192.0.2.53\n");
 }
 
-TEST_F(ResolvTest, EndsTheSameWhereverThePowerFails) {
+TEST_F(ResolvTest, ConvergesAfterAnyPowerCut) {
   const auto prepare = [](fakes::FakeHost& bare) {
     bare.units["NetworkManager.service"] = {"loaded", "active", true};
     bare.files.make_directory("/etc/dhcp/dhclient-enter-hooks.d");
@@ -118,15 +118,16 @@ TEST_F(ResolvTest, EndsTheSameWhereverThePowerFails) {
   });
 }
 
-TEST_F(ResolvTest, SaysWhenAToolHangs) {
+TEST_F(ResolvTest, ReportsAHungTool) {
   host->hang("readlink");
-  EXPECT_EQ(error_text(run<ResolvReconciler>()), "readlink: readlink did not end in time");
+  EXPECT_EQ(error_text(run<ResolvReconciler>()), "readlink: readlink timed out");
 }
 
-TEST_F(ResolvTest, KeepsOnlyServersOutOfAGarbledFile) {
+TEST_F(ResolvTest, IgnoresMalformedLines) {
   host->files.put("/etc/resolv.conf", "\x01\x02 nameserver\nnameserver\nfoo bar\n");
   ASSERT_TRUE(run<ResolvReconciler>());
-  EXPECT_EQ(text(), std::string(kHeaderLine) + "\nnameserver 10.77.0.11\noptions timeout:1 attempts:2\n");
+  EXPECT_EQ(text(),
+            std::string(kHeaderLine) + "\nnameserver 10.77.0.11\noptions timeout:1 attempts:2\n");
 }
 
 }  // namespace resolv_test

@@ -4,8 +4,8 @@
 #include "agent/reconcilers/docker/swarm/decide.h"
 #include "agent/reconcilers/docker/swarm/reconciler.h"
 #include "tests/fakes/cluster_host.h"
-#include "tests/support/power_cuts.h"
 #include "tests/support/pass_outcome.h"
+#include "tests/support/power_cuts.h"
 
 namespace skep::agent::swarm {
 namespace swarm_test {
@@ -40,7 +40,7 @@ class SwarmTest : public testing::Test {
   }
 };
 
-TEST_F(SwarmTest, OneFoundsAndTheOthersJoin) {
+TEST_F(SwarmTest, OneNodeInitializesAndOthersJoin) {
   EXPECT_EQ(run(0, support::context_of(0)), "");
   EXPECT_EQ(run(1, joiner(cluster, 1)), "");
   EXPECT_EQ(run(2, joiner(cluster, 2)), "");
@@ -49,16 +49,17 @@ TEST_F(SwarmTest, OneFoundsAndTheOthersJoin) {
   EXPECT_EQ(host.files["/var/lib/skep/swarm"], cluster.swarm.cluster + "\n");
 }
 
-TEST_F(SwarmTest, TellsTheTokenAsASecretAndTheIdAsAFact) {
+TEST_F(SwarmTest, ReportsIdsAsFindingsAndTokenAsSecret) {
   ASSERT_EQ(run(0, support::context_of(0)), "");
   const SwarmReconciler reconciler(support::context_of(0));
   Runner runner(reconciler);
   while (auto effect = runner.next()) runner.on_result(host.execute(*effect));
-  EXPECT_EQ(runner.findings(), (Findings{.swarm = {.cluster_id = "swarm1", .node_id = "node-sw1"}}));
+  EXPECT_EQ(runner.findings(),
+            (Findings{.swarm = {.cluster_id = "swarm1", .node_id = "node-sw1"}}));
   EXPECT_EQ(runner.secrets().manager.reveal(), cluster.swarm.token());
 }
 
-TEST_F(SwarmTest, AManagerInMaintenanceGivesOthersTheirRolesAllTheSame) {
+TEST_F(SwarmTest, PausedManagerStillAssignsRoles) {
   ASSERT_EQ(run(0, support::context_of(0)), "");
   ASSERT_EQ(run(1, joiner(cluster, 1)), "");
   ASSERT_EQ(run(2, joiner(cluster, 2)), "");
@@ -70,11 +71,11 @@ TEST_F(SwarmTest, AManagerInMaintenanceGivesOthersTheirRolesAllTheSame) {
     runner.on_result(host.execute(*runner.next()));
   }
   EXPECT_EQ(runner.describe(), "make 10.77.0.13 a manager of the swarm");
-  EXPECT_FALSE(runner.modifies_node()) << "the list is the swarm's";
+  EXPECT_FALSE(runner.modifies_node()) << "changing the node list does not affect this node";
 }
 
-// Seen after the manager that an engine spoke to had died: nothing was attached there any more.
-TEST_F(SwarmTest, AnEngineThatItsManagersHearNothingOfIsRestarted) {
+// Docker can lose its session when its manager dies, and then cannot attach containers.
+TEST_F(SwarmTest, RestartsDockerAfterLostSession) {
   ASSERT_EQ(run(0, support::context_of(0)), "");
   host.docker.lose_session();
   Context context = support::context_of(0);
@@ -94,7 +95,7 @@ TEST_F(SwarmTest, AnEngineThatItsManagersHearNothingOfIsRestarted) {
   EXPECT_EQ(run(0, context), "");
 }
 
-TEST_F(SwarmTest, AManagerThatIsPartedFromTheOthersWaitsAndKeepsItsVote) {
+TEST_F(SwarmTest, PartitionedManagerWaitsAndIsNotDemoted) {
   ASSERT_EQ(run(0, support::context_of(0)), "");
   ASSERT_EQ(run(1, joiner(cluster, 1)), "");
   ASSERT_EQ(run(2, joiner(cluster, 2)), "");
@@ -106,13 +107,13 @@ TEST_F(SwarmTest, AManagerThatIsPartedFromTheOthersWaitsAndKeepsItsVote) {
   EXPECT_EQ(run(0, support::context_of(0)), "");
 }
 
-/// sw3 is not to be a manager.
+/// Makes sw3 a worker in the spec.
 Context with_two_managers(Context context) {
   context.spec.peers[2].swarm_manager = false;
   return context;
 }
 
-TEST_F(SwarmTest, WhoIsNoManagerJoinsAsAWorkerAndHasNoVote) {
+TEST_F(SwarmTest, NonManagerJoinsAsWorker) {
   ASSERT_EQ(run(0, with_two_managers(support::context_of(0))), "");
   Context third = with_two_managers(joiner(cluster, 2));
   third.spec.swarm.join_token = Secret(cluster.swarm.token(false));
@@ -122,7 +123,7 @@ TEST_F(SwarmTest, WhoIsNoManagerJoinsAsAWorkerAndHasNoVote) {
   EXPECT_EQ(cluster.hosts[2]->files["/var/lib/skep/swarm"], cluster.swarm.cluster + "\n");
 }
 
-TEST_F(SwarmTest, AWorkerThatIsToFoundTheSwarmDoesNotWaitForManagers) {
+TEST_F(SwarmTest, RefusesToInitializeOnWorker) {
   ASSERT_EQ(run(0, with_two_managers(support::context_of(0))), "");
   Context third = with_two_managers(joiner(cluster, 2));
   third.spec.swarm.join_token = Secret(cluster.swarm.token(false));
@@ -133,12 +134,12 @@ TEST_F(SwarmTest, AWorkerThatIsToFoundTheSwarmDoesNotWaitForManagers) {
   EXPECT_THAT(run(2, founder), RefusesWith(Reason::SwarmConflict, "`skep down`"));
 }
 
-TEST_F(SwarmTest, AFounderThatDoesNotManageYetIsWaitedFor) {
+TEST_F(SwarmTest, WaitsForFirstManagerThatStillLooksLikeWorker) {
   Facts facts{.info = {.swarm_state = "active", .swarm_address = "10.77.0.11"}, .member_of = ""};
   facts.info.swarm_managers = {"10.77.0.11:2377"};
   const Desired desired{.address = "10.77.0.11",
-                      .managers = {{"10.77.0.11", true}},
-                      .swarm = {.action = protocol::SwarmAction::Init}};
+                        .managers = {{"10.77.0.11", true}},
+                        .swarm = {.action = protocol::SwarmAction::Init}};
 
   const auto decision = decide(facts, desired);
 
@@ -146,21 +147,21 @@ TEST_F(SwarmTest, AFounderThatDoesNotManageYetIsWaitedFor) {
   EXPECT_TRUE(std::holds_alternative<Wait>(*decision));
 }
 
-TEST_F(SwarmTest, ManagersGiveEachNodeItsRole) {
+TEST_F(SwarmTest, ManagersAssignRoles) {
   ASSERT_EQ(run(0, support::context_of(0)), "");
   ASSERT_EQ(run(2, joiner(cluster, 2)), "");
   ASSERT_TRUE(cluster.swarm.members.at("node-sw3").manager);
   EXPECT_EQ(run(0, with_two_managers(support::context_of(0))), "");
   EXPECT_FALSE(cluster.swarm.members.at("node-sw3").manager);
   EXPECT_EQ(run(2, with_two_managers(joiner(cluster, 2))), "");
-  // The cluster has grown: it waits for the others, who say so, also where they wait for it.
+  // The cluster grows. Even a manager that has lost its session promotes the worker.
   EXPECT_THAT(run(2, joiner(cluster, 2)), WaitsWith(Reason::AwaitingSwarmPromotion));
   cluster.swarm.members.at("node-sw1").session_lost = true;
   EXPECT_THAT(run(0, support::context_of(0)), WaitsWith(Reason::SwarmNodeNotReady, "down"));
   EXPECT_EQ(run(2, joiner(cluster, 2)), "");
 }
 
-TEST_F(SwarmTest, NobodyIsMadeAWorkerWhoseVoteIsNeeded) {
+TEST_F(SwarmTest, DoesNotDemoteWhileAnotherManagerIsDown) {
   ASSERT_EQ(run(0, support::context_of(0)), "");
   ASSERT_EQ(run(1, joiner(cluster, 1)), "");
   ASSERT_EQ(run(2, joiner(cluster, 2)), "");
@@ -182,12 +183,12 @@ TEST_F(SwarmTest, NobodyIsMadeAWorkerWhoseVoteIsNeeded) {
     EXPECT_EQ(run(0, five), "");
   };
   comes_back("sw4", "10.77.0.14");
-  EXPECT_TRUE(cluster.swarm.members.at("node-sw3").manager) << "another may take a vote, too";
+  EXPECT_TRUE(cluster.swarm.members.at("node-sw3").manager) << "a demotion could race";
   comes_back("sw5", "10.77.0.15");
   EXPECT_FALSE(cluster.swarm.members.at("node-sw3").manager);
 }
 
-TEST_F(SwarmTest, AVoteIsNeededInPlaceOfOneThatTheListHasNotMissedYet) {
+TEST_F(SwarmTest, DoesNotDemoteIfManagerListedAsReadyIsUnreachable) {
   ASSERT_EQ(run(0, support::context_of(0)), "");
   ASSERT_EQ(run(1, joiner(cluster, 1)), "");
   ASSERT_EQ(run(2, joiner(cluster, 2)), "");
@@ -198,7 +199,7 @@ TEST_F(SwarmTest, AVoteIsNeededInPlaceOfOneThatTheListHasNotMissedYet) {
   EXPECT_TRUE(cluster.swarm.members.at("node-sw3").manager) << "one of two would be left";
 }
 
-TEST_F(SwarmTest, AManagerWhoseHostWasTakenOutOfTheClusterCountsNoMore) {
+TEST_F(SwarmTest, DemotesManagerRemovedFromCluster) {
   ASSERT_EQ(run(0, support::context_of(0)), "");
   ASSERT_EQ(run(1, joiner(cluster, 1)), "");
   ASSERT_EQ(run(2, joiner(cluster, 2)), "");
@@ -209,7 +210,7 @@ TEST_F(SwarmTest, AManagerWhoseHostWasTakenOutOfTheClusterCountsNoMore) {
   gone.up = false;
   EXPECT_EQ(run(0, support::context_of(0)), "");
   EXPECT_FALSE(gone.manager);
-  // The raft takes its time to drop it: it is asked once.
+  // Raft is slow to drop it, but the demotion is not repeated.
   gone.listed = true;
   const std::uint64_t version = gone.version;
   EXPECT_EQ(run(0, support::context_of(0)), "");
@@ -218,12 +219,12 @@ TEST_F(SwarmTest, AManagerWhoseHostWasTakenOutOfTheClusterCountsNoMore) {
   away.up = false;
   EXPECT_EQ(run(0, support::context_of(0)), "");
   EXPECT_TRUE(away.manager) << "it may come back";
-  // As where another of five was taken out of skep.yaml: three managers are enough then.
+  // The same happens when a cluster shrinks from five nodes and needs only three managers.
   EXPECT_EQ(run(0, with_two_managers(support::context_of(0))), "");
   EXPECT_FALSE(away.manager) << "it would come back as a worker";
 }
 
-TEST_F(SwarmTest, AThirdManagerStaysUntilAnotherIsToTakeItsPlace) {
+TEST_F(SwarmTest, KeepsThirdManagerUntilItHasReplacement) {
   Context first = support::context_of(0);
   ASSERT_EQ(run(0, first), "");
   ASSERT_EQ(run(1, joiner(cluster, 1)), "");
@@ -239,7 +240,7 @@ TEST_F(SwarmTest, AThirdManagerStaysUntilAnotherIsToTakeItsPlace) {
   EXPECT_FALSE(third.manager);
 }
 
-TEST_F(SwarmTest, WhoWasTakenOutLosesItsVoteBeforeAnotherGetsOne) {
+TEST_F(SwarmTest, DemotesDepartedManagerBeforePromoting) {
   ASSERT_EQ(run(0, support::context_of(0)), "");
   ASSERT_EQ(run(1, joiner(cluster, 1)), "");
   ASSERT_EQ(run(2, joiner(cluster, 2)), "");
@@ -248,12 +249,11 @@ TEST_F(SwarmTest, WhoWasTakenOutLosesItsVoteBeforeAnotherGetsOne) {
   const SwarmReconciler reconciler(support::context_of(0));
   Runner runner(reconciler);
   while (auto effect = runner.next()) runner.on_result(host.execute(*effect));
-  EXPECT_THAT(runner.changes(),
-              testing::ElementsAre("count no more with the manager that was at 10.77.0.19",
-                                   "make 10.77.0.13 a manager of the swarm"));
+  EXPECT_THAT(runner.changes(), testing::ElementsAre("demote the departed swarm manager 10.77.0.19",
+                                                     "make 10.77.0.13 a manager of the swarm"));
 }
 
-TEST_F(SwarmTest, RefusesAWorkerOfOthersManagers) {
+TEST_F(SwarmTest, RefusesWorkerOfForeignSwarm) {
   ASSERT_EQ(run(0, support::context_of(0)), "");
   Context third = with_two_managers(joiner(cluster, 2));
   third.spec.swarm.join_token = Secret(cluster.swarm.token(false));
@@ -263,21 +263,21 @@ TEST_F(SwarmTest, RefusesAWorkerOfOthersManagers) {
                                    HasSubstr("skep ssh sw3 -- docker swarm leave --force")));
 }
 
-TEST_F(SwarmTest, WaitsUntilThereIsSomebodyToJoin) {
+TEST_F(SwarmTest, WaitsForFirstManager) {
   EXPECT_THAT(run(1, support::context_of(1)), WaitsWith(Reason::AwaitingSwarmInit));
   auto context = support::context_of(1);
   context.spec.swarm.action = protocol::SwarmAction::Wait;
   EXPECT_THAT(run(1, context), WaitsWith(Reason::AwaitingSwarmInit));
 }
 
-TEST_F(SwarmTest, RefusesAnEngineThatIsInAnotherSwarm) {
+TEST_F(SwarmTest, RefusesWrongSwarmId) {
   ASSERT_EQ(run(0, support::context_of(0)), "");
   auto context = support::context_of(0);
   context.spec.swarm.cluster = "other";
   EXPECT_THAT(run(0, context), RefusesWith(Reason::SwarmConflict, "swarm1"));
 }
 
-TEST_F(SwarmTest, AManagerThatMissedTheEndOfItsSwarmDoesNotWaitForALeader) {
+TEST_F(SwarmTest, RefusesWrongSwarmIdEvenWithoutLeader) {
   ASSERT_EQ(run(0, support::context_of(0)), "");
   cluster.swarm.members["gone"] = {.name = "sw2", .address = "10.77.0.12", .up = false};
   auto context = support::context_of(0);
@@ -286,7 +286,7 @@ TEST_F(SwarmTest, AManagerThatMissedTheEndOfItsSwarmDoesNotWaitForALeader) {
   EXPECT_THAT(run(0, context), RefusesWith(Reason::SwarmConflict, "swarm1"));
 }
 
-TEST_F(SwarmTest, SaysHowAHostThatHasMovedComesIn) {
+TEST_F(SwarmTest, ExplainsChangedAddress) {
   ASSERT_EQ(run(0, support::context_of(0)), "");
   auto context = support::context_of(0);
   context.spec.peers[0].private_address = "10.77.0.99";
@@ -297,7 +297,7 @@ TEST_F(SwarmTest, SaysHowAHostThatHasMovedComesIn) {
   EXPECT_THAT(run(0, context), RefusesWith(Reason::SwarmConflict, "swarm1"));
 }
 
-TEST_F(SwarmTest, RefusesASwarmThatNobodyOfUsFounded) {
+TEST_F(SwarmTest, RefusesSwarmNotCreatedBySkep) {
   ASSERT_EQ(run(0, support::context_of(0)), "");
   host.files.clear();
   auto context = support::context_of(0);
@@ -305,7 +305,7 @@ TEST_F(SwarmTest, RefusesASwarmThatNobodyOfUsFounded) {
   EXPECT_THAT(run(0, context), RefusesWith(Reason::ForeignSwarm));
 }
 
-TEST_F(SwarmTest, SomebodyElsesIsNeitherTakenForOursNorEnded) {
+TEST_F(SwarmTest, NeitherAdoptsNorLeavesForeignSwarm) {
   host.docker.create_foreign_swarm();
   auto context = support::context_of(0);
   EXPECT_THAT(run(0, context), RefusesWith(Reason::ForeignSwarm, "office"));
@@ -316,7 +316,7 @@ TEST_F(SwarmTest, SomebodyElsesIsNeitherTakenForOursNorEnded) {
   EXPECT_TRUE(host.docker.is_in_foreign_swarm());
 }
 
-TEST_F(SwarmTest, WaitsForTheMajorityAndNeverLeavesAsAMember) {
+TEST_F(SwarmTest, MemberWaitsForQuorumWithoutLeaving) {
   ASSERT_EQ(run(0, support::context_of(0)), "");
   ASSERT_EQ(run(1, joiner(cluster, 1)), "");
   ASSERT_EQ(run(2, joiner(cluster, 2)), "");
@@ -330,7 +330,7 @@ TEST_F(SwarmTest, WaitsForTheMajorityAndNeverLeavesAsAMember) {
   EXPECT_EQ(cluster.swarm.members.size(), 3U);
 }
 
-TEST_F(SwarmTest, AnEngineThatStartedOnAFullDiskIsRestartedButNotBesideAMember) {
+TEST_F(SwarmTest, RestartsDockerAfterSwarmFailureUnlessMariaDbRuns) {
   const Context context = support::context_of(0);
   ASSERT_EQ(run(0, context), "");
   host.docker.stop_daemon();
@@ -339,22 +339,23 @@ TEST_F(SwarmTest, AnEngineThatStartedOnAFullDiskIsRestartedButNotBesideAMember) 
     const SwarmReconciler reconciler(context);
     std::vector<EffectResult> results;
     for (const Effect& probe : reconciler.probes()) results.push_back(host.execute(probe));
-    for (const Effect& probe : reconciler.follow_up_probes(results)) results.push_back(host.execute(probe));
+    for (const Effect& probe : reconciler.follow_up_probes(results))
+      results.push_back(host.execute(probe));
     return std::get<Wait>(*reconciler.evaluate(results).decision);
   };
   const Wait wait = waits();
   EXPECT_THAT(wait.message, HasSubstr("no space left on device"));
-  EXPECT_THAT(wait.message, HasSubstr("restarts the engine after 30 s"));
+  EXPECT_THAT(wait.message, HasSubstr("Docker will be restarted after 30 s"));
   ASSERT_TRUE(wait.on_timeout);
   EXPECT_EQ(std::get<ChangeUnit>(wait.on_timeout->change.effect).verb, UnitVerb::Restart);
 
   host.docker.containers["db-sw1"].status = "running";
   EXPECT_FALSE(waits().on_timeout);
-  EXPECT_THAT(waits().message, HasSubstr("The engine tries again"));
+  EXPECT_THAT(waits().message, HasSubstr("Docker will retry"));
 }
 
-// Its battery is flat: after a power cut the clock is right a moment after the engine's start.
-TEST(SwarmClockTest, AnEngineThatStartedByAWrongClockIsRestartedOnceThatIsRight) {
+// With a dead clock battery, the time is corrected only after Docker has started.
+TEST(SwarmClockTest, RestartsDockerOnceClockIsCorrected) {
   Facts facts{.member_of = "swarm1"};
   facts.info.swarm_state = "error";
   facts.info.swarm_error =
@@ -365,21 +366,23 @@ TEST(SwarmClockTest, AnEngineThatStartedByAWrongClockIsRestartedOnceThatIsRight)
     facts.info.system_time = time;
     const auto decision = *decide(facts, {});
     const auto* change = std::get_if<Change>(&decision);
-    return change != nullptr ? change->description : std::get<Wait>(decision).message;
+    if (change != nullptr) return change->description;
+    const auto& wait = std::get<Wait>(decision);
+    return full_text(wait.message, wait.explanation);
   };
-  EXPECT_THAT(message_at("2026-09-01T00:00:09Z"), HasSubstr("the clock, by which"));
-  EXPECT_THAT(message_at("2026-11-02T03:41:00+01:00"), HasSubstr("restart the engine"));
-  // Off for longer than the 90 days of a certificate; or its clock was ahead.
+  EXPECT_THAT(message_at("2026-09-01T00:00:09Z"), HasSubstr("not valid yet"));
+  EXPECT_THAT(message_at("2026-11-02T03:41:00+01:00"), HasSubstr("restart Docker"));
+  // The node was off for longer than the certificate's 90 days, or its clock was ahead.
   facts.info.swarm_error.replace(facts.info.swarm_error.find("before"), 6, "after");
-  EXPECT_THAT(message_at("2026-11-02T01:41:01Z"), HasSubstr("`docker swarm leave --force`"));
-  EXPECT_THAT(message_at("2026-11-01T01:41:01Z"), HasSubstr("restart the engine"));
+  EXPECT_THAT(message_at("2026-11-02T01:41:01Z"), HasSubstr("docker swarm leave --force"));
+  EXPECT_THAT(message_at("2026-11-01T01:41:01Z"), HasSubstr("restart Docker"));
 }
 
 constexpr const char* kMarker = "/var/lib/skep/swarm.quorum-recovery";
 
-class SwarmRegainTest : public SwarmTest {
+class SwarmQuorumRecoveryTest : public SwarmTest {
  protected:
-  SwarmRegainTest() {
+  SwarmQuorumRecoveryTest() {
     (void)run(0, support::context_of(0));
     (void)run(1, joiner(cluster, 1));
     (void)run(2, joiner(cluster, 2));
@@ -396,7 +399,7 @@ class SwarmRegainTest : public SwarmTest {
     context.spec.swarm.quorum_recovery = {.number = 7, .rejoin = rejoin};
     return context;
   }
-  /// What sw1 does where sw2 came in as a worker, and its former entry votes still.
+  /// Returns sw1's requests after sw2 has rejoined as a worker while its stale entry still votes.
   std::vector<std::string> changes_once_sw2_is_replaced() {
     cluster.swarm.members["former-node-sw2"] = {
         .name = "sw2", .address = "10.77.0.12", .up = false, .manager = true};
@@ -408,7 +411,7 @@ class SwarmRegainTest : public SwarmTest {
   }
 };
 
-TEST_F(SwarmRegainTest, GoesOnAloneOnceTheMajorityIsGone) {
+TEST_F(SwarmQuorumRecoveryTest, BecomesOnlyManagerAfterQuorumLoss) {
   const std::string before = cluster.swarm.cluster;
   cluster.hosts[1]->power_off();
   cluster.hosts[2]->power_off();
@@ -419,7 +422,7 @@ TEST_F(SwarmRegainTest, GoesOnAloneOnceTheMajorityIsGone) {
   EXPECT_EQ(cluster.swarm.times_created, 1);
 }
 
-TEST_F(SwarmRegainTest, ARecoveryThatIsBegunAnewHearsThatItWentOnAlone) {
+TEST_F(SwarmQuorumRecoveryTest, RepeatedRecoveryStillReportsForced) {
   cluster.hosts[1]->power_off();
   cluster.hosts[2]->power_off();
   Context context = recovery_context(0, false);
@@ -429,22 +432,22 @@ TEST_F(SwarmRegainTest, ARecoveryThatIsBegunAnewHearsThatItWentOnAlone) {
   EXPECT_EQ(host.files[kMarker], "8 forced\n");
 }
 
-TEST_F(SwarmRegainTest, ManagersThatAnswerAreNotGivenUp) {
+TEST_F(SwarmQuorumRecoveryTest, ChangesNothingIfLeaderExists) {
   cluster.hosts[2]->power_off();
   EXPECT_EQ(run(0, recovery_context(0, false)), "");
   EXPECT_EQ(host.files[kMarker], "7 leader_present\n");
   EXPECT_EQ(cluster.swarm.members.size(), 3U);
 }
 
-// The majority came back after it was noted and before it was given up.
-TEST_F(SwarmRegainTest, AMajorityThatCameBackIsHeld) {
+// Quorum returns after the recovery was recorded, but before it was forced.
+TEST_F(SwarmQuorumRecoveryTest, AbandonsRecoveryIfQuorumReturns) {
   host.files[kMarker] = "7 started\n";
   EXPECT_EQ(run(0, recovery_context(0, false)), "");
   EXPECT_EQ(host.files[kMarker], "7 leader_present\n");
   EXPECT_EQ(cluster.swarm.members.size(), 3U);
 }
 
-TEST_F(SwarmRegainTest, EntersAnewAfterItsMemberIsStopped) {
+TEST_F(SwarmQuorumRecoveryTest, StopsMariaDbBeforeRejoining) {
   cluster.hosts[1]->power_off();
   cluster.hosts[2]->power_off();
   ASSERT_EQ(run(0, recovery_context(0, false)), "");
@@ -459,16 +462,16 @@ TEST_F(SwarmRegainTest, EntersAnewAfterItsMemberIsStopped) {
       testing::ElementsAre(HasSubstr("/containers/db-sw2/stop"), "POST /swarm/leave?force=true",
                            "POST /swarm/join", "DELETE /nodes/former-node-sw2?force=true"));
   EXPECT_EQ(cluster.swarm.managers(), 2U);
-  // Once.
+  // A second pass does not rejoin again.
   EXPECT_EQ(run(1, recovery_context(1, true)), "");
   EXPECT_EQ(second.docker.changes.size(), 4U);
-  // That of sw3, which is not back, stays.
+  // sw3 has not returned, so its entry stays.
   EXPECT_FALSE(cluster.swarm.members.contains("former-node-sw2"));
   EXPECT_TRUE(cluster.swarm.members.contains("former-node-sw3"));
 }
 
-// What the former machine held of the overlay is held for as long as its entry is on the list.
-TEST_F(SwarmRegainTest, AnotherMachineOfTheSameNameTakesItsFormerEntryOff) {
+// The stale entry holds the old machine's overlay addresses.
+TEST_F(SwarmQuorumRecoveryTest, ReplacementRemovesItsStaleEntry) {
   auto& second = *cluster.hosts[1];
   second.docker.replace_machine();
   second.files.clear();
@@ -481,15 +484,15 @@ TEST_F(SwarmRegainTest, AnotherMachineOfTheSameNameTakesItsFormerEntryOff) {
   EXPECT_EQ(cluster.swarm.managers(), 3U);
 }
 
-// Were the new machine lost again, two of four would be dead.
-TEST_F(SwarmRegainTest, AFormerEntryLosesItsVoteBeforeItsSuccessorGetsOne) {
+// Otherwise, losing the new machine would leave two of four managers down.
+TEST_F(SwarmQuorumRecoveryTest, DemotesStaleEntryBeforePromotingReplacement) {
   EXPECT_THAT(changes_once_sw2_is_replaced(),
               testing::ElementsAre("POST /nodes/former-node-sw2/update?version=1",
                                    "POST /nodes/node-sw2/update?version=1",
                                    "DELETE /nodes/former-node-sw2?force=true"));
 }
 
-TEST_F(SwarmRegainTest, AnotherEntrysVoteGoesBeforeANodesOwnFormerEntry) {
+TEST_F(SwarmQuorumRecoveryTest, DemotesOtherStaleEntryBeforeRemovingOwn) {
   cluster.swarm.members["former-node-sw1"] = {
       .name = "sw1", .address = "10.77.0.11", .up = false, .manager = false};
   EXPECT_THAT(changes_once_sw2_is_replaced(),
@@ -499,8 +502,8 @@ TEST_F(SwarmRegainTest, AnotherEntrysVoteGoesBeforeANodesOwnFormerEntry) {
                                    "DELETE /nodes/former-node-sw2?force=true"));
 }
 
-// A worker cannot do it itself.
-TEST_F(SwarmRegainTest, AnyManagerTakesAFormerEntryOff) {
+// A worker cannot remove its own.
+TEST_F(SwarmQuorumRecoveryTest, AnyManagerRemovesStaleEntries) {
   cluster.swarm.members["former-node-sw2"] = {
       .name = "sw2", .address = "10.77.0.12", .up = false, .manager = false};
   cluster.swarm.members["former-node-sw4"] = {
@@ -510,8 +513,8 @@ TEST_F(SwarmRegainTest, AnyManagerTakesAFormerEntryOff) {
   EXPECT_TRUE(cluster.swarm.members.contains("former-node-sw4")) << "it may come back";
 }
 
-// A recovery that never came to the swarm, a `down`, and the swarm of the next round.
-TEST_F(SwarmRegainTest, WhatWasTakenDownIsNotGoneOnWith) {
+// A recovery is still pending when `skep down` removes the swarm and a new one is created.
+TEST_F(SwarmQuorumRecoveryTest, DoesNotRecoverSwarmAfterDown) {
   take_down();
   Context alone = recovery_context(0, false);
   alone.spec.swarm.action = protocol::SwarmAction::Join;
@@ -529,7 +532,7 @@ TEST_F(SwarmRegainTest, WhatWasTakenDownIsNotGoneOnWith) {
   EXPECT_EQ(cluster.swarm.managers(), 2U);
 }
 
-TEST_F(SwarmRegainTest, TheKeeperMayBeWhoMakesTheNextSwarm) {
+TEST_F(SwarmQuorumRecoveryTest, RecoveryNodeMayInitializeNextSwarm) {
   take_down();
   Context founder = recovery_context(0, false);
   founder.spec.swarm.action = protocol::SwarmAction::Init;
@@ -539,7 +542,7 @@ TEST_F(SwarmRegainTest, TheKeeperMayBeWhoMakesTheNextSwarm) {
   EXPECT_EQ(cluster.swarm.managers(), 1U);
 }
 
-TEST_F(SwarmTest, AHalfJoinedNodeLeavesAndTriesAgain) {
+TEST_F(SwarmTest, LeavesAndRetriesAfterFailedJoin) {
   ASSERT_EQ(run(0, support::context_of(0)), "");
   auto& second = *cluster.hosts[1];
   second.files[std::string(kMemberPath)] = "\n";
@@ -550,7 +553,7 @@ TEST_F(SwarmTest, AHalfJoinedNodeLeavesAndTriesAgain) {
   EXPECT_EQ(cluster.swarm.members.size(), 2U);
 }
 
-TEST_F(SwarmTest, DownLeavesAndForgets) {
+TEST_F(SwarmTest, DownLeavesSwarmAndRemovesRecord) {
   ASSERT_EQ(run(0, support::context_of(0)), "");
   auto context = support::context_of(0);
   context.spec.down = true;
@@ -563,17 +566,18 @@ struct FirstNode : support::OneHost {
   FirstNode() { host().docker.start_daemon(""); }
 };
 
-TEST(SwarmCutTest, IsFoundedOnceWhereverThePowerFails) {
+TEST(SwarmPowerCutTest, InitializesOnceDespitePowerCutAtAnyStep) {
   support::Reconcilers reconcilers;
   reconcilers.push_back(std::make_unique<SwarmReconciler>(support::context_of(0)));
-  support::cut_at_every_effect<FirstNode>([] { return std::make_unique<FirstNode>(); }, reconcilers,
-                                     [](FirstNode& node) {
-                                       return std::to_string(node.cluster.swarm.times_created) +
-                                              node.host().files["/var/lib/skep/swarm"];
-                                     });
+  support::cut_at_every_effect<FirstNode>(
+      [] { return std::make_unique<FirstNode>(); }, reconcilers,
+      [](FirstNode& node) {
+        return std::to_string(node.cluster.swarm.times_created) +
+               node.host().files["/var/lib/skep/swarm"];
+      });
 }
 
-/// All three are in; sw2 and sw3 are off.
+/// A swarm of three in which sw2 and sw3 are powered off.
 struct LastManager : support::OneHost {
   LastManager() {
     for (auto& machine : cluster.hosts) machine->docker.start_daemon("");
@@ -585,19 +589,19 @@ struct LastManager : support::OneHost {
   }
 };
 
-TEST(SwarmCutTest, GoesOnAloneWhereverThePowerFails) {
+TEST(SwarmPowerCutTest, RecoversQuorumAfterPowerCutAtAnyStep) {
   Context context = support::context_of(0);
   context.spec.swarm.quorum_recovery = {.number = 7};
   support::Reconcilers reconcilers;
   reconcilers.push_back(std::make_unique<SwarmReconciler>(context));
-  support::cut_at_every_effect<LastManager>([] { return std::make_unique<LastManager>(); }, reconcilers,
-                                       [](LastManager& node) {
-                                         return node.host().files[kMarker] +
-                                                std::to_string(node.cluster.swarm.managers());
-                                       });
+  support::cut_at_every_effect<LastManager>(
+      [] { return std::make_unique<LastManager>(); }, reconcilers,
+      [](LastManager& node) {
+        return node.host().files[kMarker] + std::to_string(node.cluster.swarm.managers());
+      });
 }
 
-/// sw2 comes back to a swarm that sw1 went on with alone.
+/// sw2 returns after sw1 has recovered quorum without it.
 struct RemovedNode : support::OneHost {
   RemovedNode() : OneHost(1) {
     for (auto& machine : cluster.hosts) machine->docker.start_daemon("");
@@ -608,19 +612,19 @@ struct RemovedNode : support::OneHost {
   }
 };
 
-TEST(SwarmCutTest, EntersAnewWhereverThePowerFails) {
+TEST(SwarmPowerCutTest, RejoinsAfterPowerCutAtAnyStep) {
   FakeCluster names;
   names.swarm.cluster = "swarm1";
   Context context = joiner(names, 1);
   context.spec.swarm.quorum_recovery = {.number = 7, .rejoin = true};
   support::Reconcilers reconcilers;
   reconcilers.push_back(std::make_unique<SwarmReconciler>(context));
-  support::cut_at_every_effect<RemovedNode>([] { return std::make_unique<RemovedNode>(); }, reconcilers,
-                                     [](RemovedNode& node) {
-                                       return node.host().files[kMarker] +
-                                              std::to_string(node.cluster.swarm.managers()) +
-                                              node.host().docker.swarm_state;
-                                     });
+  support::cut_at_every_effect<RemovedNode>(
+      [] { return std::make_unique<RemovedNode>(); }, reconcilers,
+      [](RemovedNode& node) {
+        return node.host().files[kMarker] + std::to_string(node.cluster.swarm.managers()) +
+               node.host().docker.swarm_state;
+      });
 }
 
 }  // namespace swarm_test

@@ -33,12 +33,15 @@ support::Reconcilers teardown(const TeardownOptions& options = {}) {
   context.spec.down = true;
   const TeardownMarker marker{engine::Paths{}.drop_in};
   support::Reconcilers reconcilers;
-  const auto add = [&](std::unique_ptr<Reconciler> reconciler, TeardownReconciler::Needs needs = kEngine) {
-    reconcilers.push_back(std::make_unique<TeardownReconciler>(std::move(reconciler), marker, needs, options.hangs));
+  const auto add = [&](std::unique_ptr<Reconciler> reconciler,
+                       TeardownReconciler::Needs needs = kEngine) {
+    reconcilers.push_back(
+        std::make_unique<TeardownReconciler>(std::move(reconciler), marker, needs, options.hangs));
   };
   add(std::make_unique<galera::GaleraReconciler>(context));
   if (options.wipes) {
-    reconcilers[0] = std::make_unique<galera::WipeReconciler>(std::move(reconcilers[0]), context.spec);
+    reconcilers[0] =
+        std::make_unique<galera::WipeReconciler>(std::move(reconcilers[0]), context.spec);
   }
   add(std::make_unique<network::NetworkReconciler>(context));
   add(std::make_unique<consul::ConsulReconciler>(context));
@@ -46,12 +49,12 @@ support::Reconcilers teardown(const TeardownOptions& options = {}) {
   return reconcilers;
 }
 
-/// A node whose engine stands with Consul in it.
+/// A node that runs Docker and Consul and has a database on its volume.
 struct RunningNode : support::OneHost {
   RunningNode() {
     const auto context = support::context_of(0);
     EXPECT_TRUE(support::run_pass(engine::EngineReconciler(context), host()));
-    host().engine_at_boot = false;  // the agent starts it
+    host().engine_at_boot = false;  // The agent starts Docker.
     EXPECT_TRUE(support::run_pass(consul::ConsulReconciler(context), host()));
     EXPECT_FALSE(host().docker.containers.empty());
     host().files[kClaimPath] = encode_claim({.steps = {{kMountStep, Progress::Done}}});
@@ -63,7 +66,7 @@ struct RunningNode : support::OneHost {
   }
 };
 
-/// The power failed when the engine had busybox:1, and the disk only pieces of it.
+/// Cuts the power after Docker has registered busybox:1, but before its layers are flushed.
 std::unique_ptr<RunningNode> cut_power_during_pull() {
   auto node = std::make_unique<RunningNode>();
   auto context = support::context_of(0);
@@ -79,7 +82,7 @@ std::unique_ptr<RunningNode> cut_power_during_pull() {
   return node;
 }
 
-TEST(LayerRoomTest, TakenOffAndAskedAgainNothingChangesAndTheEngineStaysOff) {
+TEST(TeardownTest, SecondTeardownChangesNothing) {
   RunningNode node;
   ASSERT_TRUE(support::converge(teardown(), node));
   EXPECT_THAT(node.host().docker.containers, IsEmpty());
@@ -88,12 +91,13 @@ TEST(LayerRoomTest, TakenOffAndAskedAgainNothingChangesAndTheEngineStaysOff) {
   for (const auto& reconciler : teardown()) {
     Runner runner(*reconciler);
     while (auto effect = runner.next()) runner.on_result(node.execute(*effect));
-    EXPECT_TRUE(*runner.outcome()) << reconciler->name() << ": " << runner.outcome()->error().message;
+    EXPECT_TRUE(*runner.outcome())
+        << reconciler->name() << ": " << runner.outcome()->error().message;
     EXPECT_THAT(runner.changes(), IsEmpty()) << reconciler->name();
   }
 }
 
-TEST(LayerRoomTest, AnEngineThatIsNotUpYetIsStartedSinceItsContainersAreThere) {
+TEST(TeardownTest, StartsDockerToRemoveContainers) {
   RunningNode node;
   node.host().power_cut();
   ASSERT_FALSE(node.host().docker.is_running());
@@ -103,17 +107,17 @@ TEST(LayerRoomTest, AnEngineThatIsNotUpYetIsStartedSinceItsContainersAreThere) {
   EXPECT_THAT(node.host().docker.containers, IsEmpty());
 }
 
-// Else the next `up` would find it in an engine that runs, and take it for whole.
-TEST(LayerRoomTest, AnImageThatAPowerCutLeftInPiecesGoesWhereverThePowerFailsAgain) {
-  const int effects =
-      support::cut_at_every_effect<RunningNode>(cut_power_during_pull, teardown(), [](RunningNode& node) {
+// Otherwise the next `skep up` would treat the image as complete.
+TEST(TeardownTest, RemovesIncompleteImageDespitePowerCutAtAnyStep) {
+  const int effects = support::cut_at_every_effect<RunningNode>(
+      cut_power_during_pull, teardown(), [](RunningNode& node) {
         EXPECT_FALSE(node.host().docker.images.contains("busybox:1"));
         return node.host().docker.containers.empty() ? "off" : "something is left";
       });
   EXPECT_GT(effects, 20);
 }
 
-TEST(LayerRoomTest, AnEngineThatHangsIsRestartedSinceNothingInItCanBeTakenOff) {
+TEST(TeardownTest, RestartsHungDocker) {
   RunningNode node;
   node.host().docker.hangs = true;
   ASSERT_FALSE(support::converge(teardown(), node));
@@ -123,8 +127,8 @@ TEST(LayerRoomTest, AnEngineThatHangsIsRestartedSinceNothingInItCanBeTakenOff) {
   EXPECT_THAT(node.host().docker.containers, IsEmpty());
 }
 
-// `up` was refused there, since its engine holds somebody's data.
-TEST(LayerRoomTest, AnEngineThatWasNeverOursIsLeftWithAllThatRunsInIt) {
+// `skep up` refused this host because its Docker daemon already has data.
+TEST(TeardownTest, LeavesUnmanagedDockerRunning) {
   support::OneHost node;
   node.host().power_on();
   node.host().docker.containers["consul"] = {.id = "c", .status = "running"};
@@ -137,7 +141,7 @@ TEST(LayerRoomTest, AnEngineThatWasNeverOursIsLeftWithAllThatRunsInIt) {
   EXPECT_EQ(node.host().docker.swarm_state, "active");
 }
 
-TEST(LayerRoomTest, AnEngineIsNotStoppedWhileItIsNotKnownWhoseItIs) {
+TEST(TeardownTest, DoesNotStopDockerIfOwnershipIsUnknown) {
   struct UnreadableClaim : support::OneHost {
     EffectResult execute(const Effect& effect) {
       const auto* read = std::get_if<ReadFile>(&effect);
@@ -150,7 +154,8 @@ TEST(LayerRoomTest, AnEngineIsNotStoppedWhileItIsNotKnownWhoseItIs) {
   corrupt.host().files[kClaimPath] = "scribble";
   const auto stays = [](auto& node) {
     node.host().power_on();
-    for (const auto& reconciler : teardown()) EXPECT_FALSE(support::run_pass(*reconciler, node)) << reconciler->name();
+    for (const auto& reconciler : teardown())
+      EXPECT_FALSE(support::run_pass(*reconciler, node)) << reconciler->name();
     return node.host().docker.is_running();
   };
 
@@ -158,8 +163,8 @@ TEST(LayerRoomTest, AnEngineIsNotStoppedWhileItIsNotKnownWhoseItIs) {
   EXPECT_TRUE(stays(corrupt));
 }
 
-// The agent does not wait for it at boot.
-TEST(LayerRoomTest, AnEngineThatWasNeverOursIsNotKeptFromStarting) {
+// At boot, the agent can run while Docker is still starting.
+TEST(TeardownTest, LetsUnmanagedDockerFinishStarting) {
   support::OneHost node;
   node.host().socket.active = "active";
   node.host().service.active = "activating";
@@ -170,8 +175,8 @@ TEST(LayerRoomTest, AnEngineThatWasNeverOursIsNotKeptFromStarting) {
   EXPECT_EQ(node.host().service.active, "activating");
 }
 
-// An `up` that was cut after it had mounted, a purge, and one that was cut after it had installed.
-TEST(LayerRoomTest, AnEngineThatCameWithSkepIsStoppedThoughNoVolumeIsOnRecord) {
+// For example, after a purge, `skep up` was interrupted right after it installed Docker.
+TEST(TeardownTest, StopsDockerInstalledBySkepEvenWithoutDiskClaim) {
   support::OneHost node;
   node.host().power_on();
   node.host().files[packages::kInstallRecordPath] = "docker.io\niptables\n";
@@ -181,7 +186,7 @@ TEST(LayerRoomTest, AnEngineThatCameWithSkepIsStoppedThoughNoVolumeIsOnRecord) {
   EXPECT_FALSE(node.host().docker.is_running());
 }
 
-TEST(LayerRoomTest, OnlyAnExplicitWipeTakesTheDataAndTheEpochStays) {
+TEST(TeardownTest, OnlyWipeDeletesDataAndItKeepsEpoch) {
   RunningNode node;
   ASSERT_TRUE(support::converge(teardown(), node));
   EXPECT_TRUE(node.holds_rows());
@@ -190,10 +195,10 @@ TEST(LayerRoomTest, OnlyAnExplicitWipeTakesTheDataAndTheEpochStays) {
 
   EXPECT_FALSE(node.holds_rows());
   EXPECT_TRUE(node.host().has("/opt/mysql/control/epoch"));
-  EXPECT_FALSE(node.host().docker.is_running()) << "files alone were to go";
+  EXPECT_FALSE(node.host().docker.is_running()) << "a wipe does not need Docker";
 }
 
-TEST(LayerRoomTest, AWipePreservesInconsistentData) {
+TEST(TeardownTest, AWipePreservesInconsistentData) {
   RunningNode node;
   node.host().database.vote_out();
 
@@ -203,7 +208,7 @@ TEST(LayerRoomTest, AWipePreservesInconsistentData) {
   EXPECT_TRUE(node.host().has("/opt/mysql/inconsistent.1/ibdata1"));
 }
 
-TEST(LayerRoomTest, AWipeLeavesWhatIsOnNoVolumeOfOurs) {
+TEST(TeardownTest, WipeSkipsUnclaimedVolume) {
   RunningNode node;
   node.host().files.erase(kClaimPath);
 
@@ -212,7 +217,7 @@ TEST(LayerRoomTest, AWipeLeavesWhatIsOnNoVolumeOfOurs) {
   EXPECT_TRUE(node.holds_rows());
 }
 
-TEST(LayerRoomTest, EndsTheSameWhereverThePowerFails) {
+TEST(TeardownTest, ConvergesAfterPowerCutAtAnyStep) {
   const int effects = support::cut_at_every_effect<RunningNode>(
       [] { return std::make_unique<RunningNode>(); }, teardown(),
       [](RunningNode& node) {
@@ -224,7 +229,7 @@ TEST(LayerRoomTest, EndsTheSameWhereverThePowerFails) {
   EXPECT_GT(effects, 20);
 }
 
-TEST(LayerRoomTest, AWipeLeavesNothingWhereverThePowerFails) {
+TEST(TeardownTest, WipeCompletesAfterPowerCutAtAnyStep) {
   const int effects = support::cut_at_every_effect<RunningNode>(
       [] { return std::make_unique<RunningNode>(); }, teardown({.wipes = true}),
       [](RunningNode& node) { return node.holds_rows() ? "rows are left" : "wiped"; });

@@ -24,18 +24,18 @@ class TimeTest : public support::HostFixture {
   }
 };
 
-TEST_F(TimeTest, IsContentWithAClockThatIsKept) {
+TEST_F(TimeTest, AcceptsASynchronizedClock) {
   ASSERT_TRUE(run<TimeReconciler>());
   EXPECT_THAT(host->changes(), IsEmpty());
 }
 
-TEST_F(TimeTest, StartsAServiceThatIsInstalledAndDoesNotRun) {
+TEST_F(TimeTest, StartsAnInactiveService) {
   host->units["chrony.service"].active = "inactive";
   ASSERT_TRUE(run<TimeReconciler>());
   EXPECT_THAT(host->changes(), ElementsAre("start chrony.service"));
 }
 
-TEST_F(TimeTest, WaitsForAServersFirstAnswer) {
+TEST_F(TimeTest, WaitsForATimeServer) {
   host->tracking = kUnsynchronised;
   const auto outcome = run<TimeReconciler>();
   ASSERT_TRUE(outcome);
@@ -51,7 +51,7 @@ TEST_F(TimeTest, WaitsForAClockThatIsFarOff) {
   EXPECT_THAT(std::get<Wait>(*outcome).message, HasSubstr("-63200 ms off"));
 }
 
-TEST_F(TimeTest, HoldsUpNothingWhereAQuorumStoodBefore) {
+TEST_F(TimeTest, NeverBlocksANodeThatHasJoinedAQuorum) {
   host->files.put("/var/lib/skep/consul/node-id", "7a\n");
   host->tracking = kUnsynchronised;
   EXPECT_FALSE(std::holds_alternative<Wait>(run<TimeReconciler>().value()));
@@ -61,14 +61,14 @@ TEST_F(TimeTest, HoldsUpNothingWhereAQuorumStoodBefore) {
   EXPECT_FALSE(std::holds_alternative<Wait>(run<TimeReconciler>().value()));
 }
 
-TEST_F(TimeTest, RefusesAHostWhoseClockNobodyKeeps) {
+TEST_F(TimeTest, RefusesAHostWithoutATimeService) {
   host->units.clear();
   const auto outcome = run<TimeReconciler>();
   ASSERT_FALSE(outcome);
   EXPECT_THAT(support::outcome_of(outcome), RefusesWith(Reason::NoTimeService));
 }
 
-TEST_F(TimeTest, LeavesAContainersClockToItsHost) {
+TEST_F(TimeTest, DoesNothingInAContainer) {
   host->units.clear();
   context.host.virtualization = "systemd-nspawn";
   ASSERT_TRUE(run<TimeReconciler>());
@@ -76,26 +76,26 @@ TEST_F(TimeTest, LeavesAContainersClockToItsHost) {
   EXPECT_EQ(host->effects(), 0U);
 }
 
-TEST_F(TimeTest, SaysWhenTheToolHangs) {
+TEST_F(TimeTest, ReportsAHungTool) {
   host->hang("chronyc");
-  EXPECT_EQ(error_text(run<TimeReconciler>()), "chronyc did not end in time");
+  EXPECT_EQ(error_text(run<TimeReconciler>()), "chronyc timed out");
 }
 
-TEST_F(TimeTest, TakesGarbageForWhatItIs) {
+TEST_F(TimeTest, RejectsMalformedToolOutput) {
   host->garble("chronyc");
   const auto outcome = run<TimeReconciler>();
   ASSERT_FALSE(outcome);
   EXPECT_EQ(outcome.error().code, Code::Corrupt);
 }
 
-TEST_F(TimeTest, EndsTheSameWhereverThePowerFails) {
+TEST_F(TimeTest, ConvergesAfterAnyPowerCut) {
   support::check_power_cuts<TimeReconciler>(context, [](fakes::FakeHost& bare) {
     bare.units["chrony.service"] = {"loaded", "inactive", true};
     bare.tracking = kTracking;
   });
 }
 
-TEST(TimeFacts, ReadsTimesAsSystemdWritesThem) {
+TEST(TimeFacts, ParsesSystemdTimeSpans) {
   EXPECT_EQ(parse_systemd_time("+1.234ms"), Duration(1));
   EXPECT_EQ(parse_systemd_time(" -870us"), Duration(-1));
   EXPECT_EQ(parse_systemd_time("+2min 1.5s"), Duration(121'500));

@@ -8,23 +8,23 @@ namespace config_test {
 const Config kConfig{NodeId{"sw1"}, ClusterId{"00c0ffee00c0ffee"}, "tcp://10.77.0.1:7411",
                      std::string(40, 'k'), "10.77.0.11"};
 
-TEST(ConfigTest, WhatIsWrittenIsRead) {
+TEST(ConfigTest, RoundTrips) {
   EXPECT_EQ(*parse_config(format_config(kConfig)), kConfig);
 }
 
-TEST(ConfigTest, AValueMayHoldAnEqualsSign) {
+TEST(ConfigTest, ValuesMayContainEqualsSigns) {
   Config config = kConfig;
   config.coordinator_key = "a=b=c#";
 
   EXPECT_EQ(*parse_config(format_config(config)), config);
 }
 
-TEST(ConfigTest, TellsAllFaultsAtOnce) {
+TEST(ConfigTest, ReportsAllErrorsTogether) {
   const auto config = parse_config("node=sw1\ncolor=red\nendpoint\n");
 
   ASSERT_FALSE(config);
   EXPECT_EQ(config.error().message,
-            "agent.conf:2: color: no such key; agent.conf:3: endpoint: no value; "
+            "agent.conf:2: color: unknown key; agent.conf:3: endpoint: no value; "
             "agent.conf: cluster: missing; agent.conf: endpoint: missing; "
             "agent.conf: coordinator_key: missing; agent.conf: private_address: missing");
 }

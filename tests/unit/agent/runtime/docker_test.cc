@@ -1,4 +1,4 @@
-// Calls of the engine over a real unix socket, with a server of the test's own.
+// Tests the Docker client against a fake server on a real Unix socket.
 
 #include "agent/runtime/executor/docker.h"
 
@@ -14,7 +14,7 @@ using test::http_response;
 using testing::ElementsAre;
 using testing::HasSubstr;
 
-TEST(DockerVersionTest, TakesTheEnginesUpToWhatWeKnow) {
+TEST(DockerVersionTest, UsesTheDaemonsVersionUpToTheNewestKnown) {
   EXPECT_EQ(*choose_api_version("1.41"), "v1.41");
   EXPECT_EQ(*choose_api_version("1.99"), "v1.47");
   for (const char* invalid : {"", "1.", "2.0", "1.41.3", "one"}) {
@@ -31,7 +31,7 @@ class DockerTest : public testing::Test {
   Docker docker{http, socket};
 };
 
-TEST_F(DockerTest, NegotiatesOnceAndSaysWhatTheEngineSaid) {
+TEST_F(DockerTest, NegotiatesOnceAndReturnsTheResponse) {
   test::UnixHttpServer engine(socket, [](const std::string& request, const std::string& body) {
     if (request == "GET /_ping") return http_response(200, "OK", "Api-Version: 1.41\r\n");
     return http_response(409, "{\"message\":\"in use\"}" + body);
@@ -49,7 +49,7 @@ TEST_F(DockerTest, NegotiatesOnceAndSaysWhatTheEngineSaid) {
                           "DELETE /v1.41/containers/consul"));
 }
 
-TEST_F(DockerTest, APostWithoutABodyIsOneStill) {
+TEST_F(DockerTest, SendsAPostWithoutABody) {
   test::UnixHttpServer engine(socket, [](const std::string& request, const std::string&) {
     if (request == "GET /_ping") return http_response(200, "OK", "Api-Version: 1.41\r\n");
     return http_response(204, "");
@@ -59,7 +59,7 @@ TEST_F(DockerTest, APostWithoutABodyIsOneStill) {
   EXPECT_EQ(engine.requests().back(), "POST /v1.41/containers/consul/start");
 }
 
-TEST_F(DockerTest, AsksForTheVersionAgainAfterTheEngineWasAway) {
+TEST_F(DockerTest, RenegotiatesAfterTheDaemonWasUnreachable) {
   const auto handler = [](const std::string& request, const std::string&) {
     return request == "GET /_ping" ? http_response(200, "OK", "Api-Version: 1.41\r\n")
                                    : http_response(200, "{}");
@@ -78,7 +78,7 @@ TEST_F(DockerTest, AsksForTheVersionAgainAfterTheEngineWasAway) {
   EXPECT_EQ(engine.requests().front(), "GET /_ping");
 }
 
-TEST_F(DockerTest, GivesUpAtTheDeadline) {
+TEST_F(DockerTest, TimesOutOnAnIncompleteResponse) {
   test::UnixHttpServer engine(socket, [](const std::string& request, const std::string&) {
     return request == "GET /_ping"
                ? http_response(200, "OK", "Api-Version: 1.41\r\n")
@@ -92,7 +92,7 @@ TEST_F(DockerTest, GivesUpAtTheDeadline) {
   EXPECT_THAT(result.error().message, HasSubstr("docker: GET http://docker/v1.41/info"));
 }
 
-TEST_F(DockerTest, EndsWhenCancelled) {
+TEST_F(DockerTest, AbortsWhenCancelled) {
   test::UnixHttpServer engine(socket, [this](const std::string& request, const std::string&) {
     if (request == "GET /_ping") return http_response(200, "OK", "Api-Version: 1.41\r\n");
     cancel = true;
@@ -105,7 +105,7 @@ TEST_F(DockerTest, EndsWhenCancelled) {
   EXPECT_EQ(result.error().code, Code::Unavailable);
 }
 
-TEST_F(DockerTest, AStreamKeepsHeadAndTail) {
+TEST_F(DockerTest, KeepsOnlyTheStartAndEndOfAStream) {
   test::UnixHttpServer engine(socket, [](const std::string& request, const std::string&) {
     if (request == "GET /_ping") return http_response(200, "OK", "Api-Version: 1.41\r\n");
     return test::http_stream("first\n" + std::string(300'000, '.') + "\nlast\n");
@@ -121,7 +121,7 @@ TEST_F(DockerTest, AStreamKeepsHeadAndTail) {
   EXPECT_THAT(result->body, testing::EndsWith("\nlast\n"));
 }
 
-TEST_F(DockerTest, RefusesAnAnswerWithoutEnd) {
+TEST_F(DockerTest, RejectsAnOversizedResponse) {
   test::UnixHttpServer engine(socket, [](const std::string& request, const std::string&) {
     if (request == "GET /_ping") return http_response(200, "OK", "Api-Version: 1.41\r\n");
     return test::http_stream(std::string(9U << 20U, 'x'));

@@ -7,7 +7,7 @@
 namespace skep::agent {
 namespace engine_json_test {
 
-TEST(EngineJsonTest, AContainersEventHasItsNameAndAction) {
+TEST(EngineJsonTest, ParsesAContainerEvent) {
   const auto event = parse_docker_event(
       R"({"status":"die","id":"c0","Type":"container","Action":"die",)"
       R"("Actor":{"ID":"c0","Attributes":{"exitCode":"137","name":"db-sw1"}},"time":1})");
@@ -18,17 +18,17 @@ TEST(EngineJsonTest, AContainersEventHasItsNameAndAction) {
   EXPECT_EQ(first.action, "die");
 }
 
-TEST(EngineJsonTest, ANodeOfTheSwarmThatTurnsIsAnEvent) {
+TEST(EngineJsonTest, ReportsOnlyStateChangesOfSwarmNodes) {
   const std::string head = R"({"Type":"node","Action":"update","Actor":{"ID":"n0","Attributes":{)";
   const auto changed =
       parse_docker_event(head + R"("name":"sw4","state.new":"ready","state.old":"down"}}})");
   ASSERT_TRUE(changed);
   EXPECT_TRUE(std::holds_alternative<SwarmEvent>(*changed));
-  // Its manager writes something down about it: every some seconds.
+  // Managers send such updates every few seconds.
   EXPECT_FALSE(parse_docker_event(head + R"("name":"sw4"}}})"));
 }
 
-TEST(EngineJsonTest, AnythingElseIsNone) {
+TEST(EngineJsonTest, IgnoresOtherAndMalformedEvents) {
   for (const char* line : {"", "{", "[]", "null", R"({"Type":"network","Action":"connect"})",
                            R"({"Type":"container","Action":7,"Actor":{"Attributes":{"name":"a"}}})",
                            R"({"Type":"container","Action":"die","Actor":[]})"}) {
@@ -36,7 +36,7 @@ TEST(EngineJsonTest, AnythingElseIsNone) {
   }
 }
 
-TEST(EngineJsonTest, AStartIsWrittenAsTheLogsWantIt) {
+TEST(EngineJsonTest, ConvertsTheStartTimeForTheLogApi) {
   EXPECT_EQ(parse_start_time(R"({"State":{"StartedAt":"2026-11-23T02:17:27.123456789Z"}})"),
             "1795400247.123456789");
   EXPECT_EQ(parse_start_time(R"({"State":{"StartedAt":"1970-01-01T00:00:00Z"}})"), std::nullopt);
@@ -45,7 +45,7 @@ TEST(EngineJsonTest, AStartIsWrittenAsTheLogsWantIt) {
   EXPECT_EQ(parse_start_time(R"({"message":"No such container: db-sw1"})"), std::nullopt);
 }
 
-TEST(EngineJsonTest, ForeignBytesDoNoHarm) {
+TEST(EngineJsonTest, SurvivesCorruptInput) {
   constexpr std::uint64_t kSeed = 42;
   RecordProperty("seed", std::to_string(kSeed));
   SeededRandom random(kSeed);

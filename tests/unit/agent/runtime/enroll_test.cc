@@ -37,7 +37,7 @@ class EnrollTest : public testing::Test {
   }
 };
 
-TEST_F(EnrollTest, SaysWhoItIsAndLeavesWhatTheAgentNeeds) {
+TEST_F(EnrollTest, WritesTheAgentsFilesAndReportsItsIdentity) {
   const auto output = run_enroll();
 
   EXPECT_EQ(output["agent_key"].get<std::string>().size(), 40U);
@@ -51,7 +51,7 @@ TEST_F(EnrollTest, SaysWhoItIsAndLeavesWhatTheAgentNeeds) {
   EXPECT_THAT(output.dump(), testing::Not(HasSubstr(text(paths.secret_key()).substr(0, 40))));
 }
 
-TEST_F(EnrollTest, TheSecondTimeKeepsTheKeysAndTakesTheNewAddress) {
+TEST_F(EnrollTest, SecondRunKeepsTheKeysAndUpdatesTheEndpoint) {
   const auto first = run_enroll();
   config.endpoint = "ipc:///run/skep/relay.sock";
 
@@ -61,7 +61,7 @@ TEST_F(EnrollTest, TheSecondTimeKeepsTheKeysAndTakesTheNewAddress) {
   EXPECT_EQ(parse_config(text(paths.config()))->endpoint, "ipc:///run/skep/relay.sock");
 }
 
-TEST_F(EnrollTest, AHalfMadePairIsMadeAgain) {
+TEST_F(EnrollTest, RegeneratesAnIncompleteKeyPair) {
   ASSERT_TRUE(replace_file(paths.secret_key(), "half", 0600));
 
   const auto output = run_enroll();
@@ -70,7 +70,7 @@ TEST_F(EnrollTest, AHalfMadePairIsMadeAgain) {
   EXPECT_NE(text(paths.secret_key()), "half");
 }
 
-TEST_F(EnrollTest, AHostMadeFromAnotherNodesImageGetsAKeyOfItsOwn) {
+TEST_F(EnrollTest, ClonedHostGetsANewKey) {
   const auto image = run_enroll();
   config.node = NodeId{"sw4"};
   config.private_address = "10.77.0.14";
@@ -82,7 +82,7 @@ TEST_F(EnrollTest, AHostMadeFromAnotherNodesImageGetsAKeyOfItsOwn) {
   EXPECT_EQ(run_enroll(), output);
 }
 
-TEST_F(EnrollTest, AHostOfAnotherClusterIsLeftAsItIs) {
+TEST_F(EnrollTest, RefusesAHostOfAnotherClusterWithoutChangingIt) {
   protocol::PersistentState state;
   state.cluster = ClusterId{"dead000000000000"};
   state.term = 3;
@@ -110,14 +110,14 @@ TEST_F(EnrollTest, RefusesAHostWithFilesOfVersion01) {
   }
 }
 
-TEST(EnrollFlagsTest, TellsAllThatIsWrong) {
+TEST(EnrollFlagsTest, ReportsAllErrorsTogether) {
   constexpr std::array<std::string_view, 5> kFlags{"--node", "sw1", "--colour", "red", "--cluster"};
 
   const auto config = parse_enroll_flags(kFlags);
 
   ASSERT_FALSE(config);
   EXPECT_EQ(config.error().message,
-            "--colour: no such flag; --cluster: missing; --endpoint: missing; "
+            "--colour: unknown option; --cluster: missing; --endpoint: missing; "
             "--coordinator-key: missing; --private-address: missing");
 }
 

@@ -9,7 +9,7 @@
 namespace skep::agent::executor {
 namespace files_test {
 
-TEST(ExecutorFiles, WhatOthersCouldNotReadStaysClosedToThem) {
+TEST(ExecutorFiles, ReplacingAFileNeverWidensItsPermissions) {
   const test::TempDirectory directory;
   const auto mode_of = [](const std::string& path) {
     struct stat info {};

@@ -23,7 +23,7 @@ class HangupsTest : public testing::Test {
   Descriptor theirs;
 };
 
-TEST_F(HangupsTest, TheOtherSidesEndIsToldOnceAndItsAnswersNever) {
+TEST_F(HangupsTest, ReportsAPeerCloseOnceAndIgnoresData) {
   ASSERT_EQ(::write(theirs.get(), "row", 3), 3);
   EXPECT_FALSE(hangups.take());
   theirs.close();
@@ -31,7 +31,7 @@ TEST_F(HangupsTest, TheOtherSidesEndIsToldOnceAndItsAnswersNever) {
   EXPECT_FALSE(hangups.take());
 }
 
-TEST_F(HangupsTest, WhatIsClosedHereIsNone) {
+TEST_F(HangupsTest, IgnoresALocalClose) {
   ours.close();
   theirs.close();
   EXPECT_FALSE(hangups.take());

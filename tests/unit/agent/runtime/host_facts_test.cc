@@ -17,7 +17,7 @@ TEST(HostFactsTest, ReadsOsRelease) {
   EXPECT_EQ(os_release_value(kText, "NONE"), "");
 }
 
-TEST(HostFactsTest, EveryHostHasAKernelAndMemory) {
+TEST(HostFactsTest, ReportsKernelMemoryAndCores) {
   const protocol::HostFacts facts = collect_host_facts();
 
   EXPECT_FALSE(facts.kernel.empty());
@@ -25,7 +25,7 @@ TEST(HostFactsTest, EveryHostHasAKernelAndMemory) {
   EXPECT_GT(facts.cores, 0U);
 }
 
-TEST(HostFactsTest, TheBootStaysTheSame) {
+TEST(HostFactsTest, BootIdIsStable) {
   EXPECT_FALSE(boot_id().empty());
   EXPECT_EQ(boot_id(), boot_id());
 }

@@ -14,13 +14,15 @@ using testing::HasSubstr;
 class KeysTest : public testing::Test {
  protected:
   test::TempDirectory directory;
-  GenerateKey desired{
-      directory / "tls/key.pem", directory / "tls/request.pem", "sw1", {"DNS:sw1", "IP:10.77.0.11"}};
+  GenerateKey desired{directory / "tls/key.pem",
+                      directory / "tls/request.pem",
+                      "sw1",
+                      {"DNS:sw1", "IP:10.77.0.11"}};
 
   std::string text(const std::string& path) { return read_file(path)->value_or(""); }
 };
 
-TEST_F(KeysTest, MakesAKeyOnlyRootMayReadAndARequest) {
+TEST_F(KeysTest, CreatesAPrivateKeyAndARequest) {
   ASSERT_TRUE(ensure_key(desired));
 
   EXPECT_THAT(text(desired.key_path), HasSubstr("BEGIN PRIVATE KEY"));
@@ -30,7 +32,7 @@ TEST_F(KeysTest, MakesAKeyOnlyRootMayReadAndARequest) {
   EXPECT_EQ(info.st_mode & 0777U, 0600U);
 }
 
-TEST_F(KeysTest, KeepsBothTheSecondTime) {
+TEST_F(KeysTest, SecondRunChangesNothing) {
   ASSERT_TRUE(ensure_key(desired));
   const std::string key = text(desired.key_path);
   const std::string request = text(desired.request_path);
@@ -41,7 +43,7 @@ TEST_F(KeysTest, KeepsBothTheSecondTime) {
   EXPECT_EQ(text(desired.request_path), request);
 }
 
-TEST_F(KeysTest, OtherNamesGetAnotherRequestOfTheSameKey) {
+TEST_F(KeysTest, NewNamesReplaceTheRequestButNotTheKey) {
   ASSERT_TRUE(ensure_key(desired));
   const std::string key = text(desired.key_path);
   const std::string request = text(desired.request_path);
@@ -53,7 +55,7 @@ TEST_F(KeysTest, OtherNamesGetAnotherRequestOfTheSameKey) {
   EXPECT_NE(text(desired.request_path), request);
 }
 
-TEST_F(KeysTest, ARequestThatWasCutIsMadeAgain) {
+TEST_F(KeysTest, RegeneratesATruncatedRequest) {
   ASSERT_TRUE(ensure_key(desired));
   ASSERT_TRUE(replace_file(desired.request_path, "-----BEGIN CERT"));
 
@@ -69,7 +71,7 @@ TEST_F(KeysTest, NeverReplacesAKeyItCannotRead) {
   EXPECT_EQ(text(desired.key_path), "what is this");
 }
 
-TEST_F(KeysTest, ANameThatIsNoneIsAnError) {
+TEST_F(KeysTest, RejectsAnInvalidName) {
   desired.names = {"IP:not-an-address"};
 
   EXPECT_FALSE(ensure_key(desired));

@@ -22,14 +22,14 @@ class LogFramesTest : public testing::Test {
   LineSplitter::Sink sink = [this](std::string_view line) { lines.emplace_back(line); };
 };
 
-TEST_F(LogFramesTest, GivesLinesOfBothStreams) {
+TEST_F(LogFramesTest, SplitsStdoutAndStderrIndependently) {
   frames.add(frame(1, "out\n") + frame(2, "err\nand ") + frame(1, "more\n") + frame(2, "on\n"),
              sink);
 
   EXPECT_THAT(lines, testing::ElementsAre("out", "err", "more", "and on"));
 }
 
-TEST_F(LogFramesTest, DoesNotCareWhereTheBytesAreCut) {
+TEST_F(LogFramesTest, AcceptsInputOneByteAtATime) {
   const std::string bytes =
       frame(2, "Synchronized with group\n") + frame(1, std::string(300, 'x') + "\n");
   for (const char byte : bytes) frames.add({&byte, 1}, sink);
@@ -37,13 +37,13 @@ TEST_F(LogFramesTest, DoesNotCareWhereTheBytesAreCut) {
   EXPECT_THAT(lines, testing::ElementsAre("Synchronized with group", std::string(300, 'x')));
 }
 
-TEST_F(LogFramesTest, AnEmptyFrameIsNothing) {
+TEST_F(LogFramesTest, SkipsEmptyFrames) {
   frames.add(frame(1, "") + frame(1, "a\n"), sink);
 
   EXPECT_THAT(lines, testing::ElementsAre("a"));
 }
 
-TEST_F(LogFramesTest, ForeignBytesDoNoHarm) {
+TEST_F(LogFramesTest, SurvivesCorruptInput) {
   constexpr std::uint64_t kSeed = 42;
   RecordProperty("seed", std::to_string(kSeed));
   SeededRandom random(kSeed);

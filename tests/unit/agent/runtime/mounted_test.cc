@@ -15,7 +15,7 @@ constexpr const char* kMountinfo =
     "91 27 253:0 / /mnt/a\\040b rw - xfs /dev/mapper/skep-a\\040b rw\n"
     "92 27 0:50 / /run rw - tmpfs tmpfs rw\n";
 
-TEST(MountedTest, KnowsNumbersAndSources) {
+TEST(MountedTest, ParsesDeviceNumbersAndSources) {
   const MountedDevices mounted = parse_mounted_devices(kMountinfo);
 
   EXPECT_TRUE(mounted.numbers.contains("254:1"));
@@ -23,20 +23,21 @@ TEST(MountedTest, KnowsNumbersAndSources) {
   EXPECT_THAT(mounted.sources, ElementsAre("/dev/vda1", "/dev/vdb1", "/dev/mapper/skep-a b"));
 }
 
-TEST(MountedTest, IsNotHarmedByHalfALine) {
+TEST(MountedTest, ToleratesTruncatedLines) {
   EXPECT_THAT(parse_mounted_devices("27 1").numbers, IsEmpty());
   EXPECT_THAT(parse_mounted_devices("27 1 254:1 / / rw -").sources, IsEmpty());
-  EXPECT_THAT(parse_mounted_devices("27 1 254:1 / / rw - ext4 /dev/a\\04").sources, ElementsAre("/dev/a\\04"));
+  EXPECT_THAT(parse_mounted_devices("27 1 254:1 / / rw - ext4 /dev/a\\04").sources,
+              ElementsAre("/dev/a\\04"));
 }
 
 TEST(MountedTest, ReadsSwaps) {
   EXPECT_THAT(parse_swaps("Filename\t\tType\t\tSize\tUsed\tPriority\n"
-                       "/dev/vdc                 partition\t1048572\t0\t-2\n"
-                       "/swap\\040file file 1 0 -3\n"),
+                          "/dev/vdc                 partition\t1048572\t0\t-2\n"
+                          "/swap\\040file file 1 0 -3\n"),
               ElementsAre("/dev/vdc", "/swap file"));
 }
 
-TEST(MountedTest, NamesThatAreNeverADisk) {
+TEST(MountedTest, IgnoresVirtualAndRemovableDevices) {
   for (const char* name : {"loop0", "ram15", "zram0", "dm-3", "sr0", "fd0", "nbd7", "md127"}) {
     EXPECT_TRUE(is_ignored_device(name)) << name;
   }

@@ -22,7 +22,7 @@ class RelayTest : public testing::Test {
     name.sun_family = AF_UNIX;
     std::strncpy(name.sun_path, path.c_str(), sizeof name.sun_path - 1);
     Descriptor agent(::socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0));
-    // The relay waits for as long, too.
+    // Retry for as long as the relay waits.
     for (int i = 0; i < 10'000; ++i) {
       if (::connect(agent.get(), reinterpret_cast<const sockaddr*>(&name), sizeof name) == 0) break;
       std::this_thread::sleep_for(Duration{1});
@@ -42,7 +42,7 @@ class RelayTest : public testing::Test {
   Pipe from_relay = std::move(*make_pipe());
 };
 
-TEST_F(RelayTest, HandsBytesBothWaysAndEndsWithTheSession) {
+TEST_F(RelayTest, ForwardsBothWaysUntilTheSessionCloses) {
   Result<void> result;
   std::thread relaying(
       [&] { result = relay(path, to_relay.read.get(), from_relay.write.get(), Duration{10'000}); });
@@ -60,7 +60,7 @@ TEST_F(RelayTest, HandsBytesBothWaysAndEndsWithTheSession) {
   EXPECT_NE(::access(path.c_str(), F_OK), 0);
 }
 
-TEST_F(RelayTest, EndsWhenTheAgentGoes) {
+TEST_F(RelayTest, ReturnsWhenTheAgentDisconnects) {
   Result<void> result;
   std::thread relaying(
       [&] { result = relay(path, to_relay.read.get(), from_relay.write.get(), Duration{10'000}); });
@@ -70,7 +70,7 @@ TEST_F(RelayTest, EndsWhenTheAgentGoes) {
   EXPECT_TRUE(result);
 }
 
-TEST_F(RelayTest, SaysWhenNoAgentComes) {
+TEST_F(RelayTest, TimesOutIfTheAgentDoesNotConnect) {
   const auto result = relay(path, to_relay.read.get(), from_relay.write.get(), Duration{20});
 
   ASSERT_FALSE(result);
@@ -78,7 +78,7 @@ TEST_F(RelayTest, SaysWhenNoAgentComes) {
   EXPECT_NE(::access(path.c_str(), F_OK), 0);
 }
 
-TEST_F(RelayTest, EndsWhenTheSessionEndsBeforeTheAgentCame) {
+TEST_F(RelayTest, FailsIfTheSessionClosesBeforeTheAgentConnects) {
   to_relay.write.close();
 
   const auto result = relay(path, to_relay.read.get(), from_relay.write.get(), Duration{10'000});
@@ -87,13 +87,13 @@ TEST_F(RelayTest, EndsWhenTheSessionEndsBeforeTheAgentCame) {
   EXPECT_EQ(result.error().code, Code::Unavailable);
 }
 
-TEST_F(RelayTest, ALaterRelayKeepsTheNameItTookOver) {
+TEST_F(RelayTest, DoesNotRemoveTheSocketOfANewerRelay) {
   Result<void> result;
   std::thread first(
       [&] { result = relay(path, to_relay.read.get(), from_relay.write.get(), Duration{10'000}); });
   while (::access(path.c_str(), F_OK) != 0) std::this_thread::yield();
   ASSERT_EQ(::unlink(path.c_str()), 0);
-  ASSERT_TRUE(replace_file(path, "the later one's"));
+  ASSERT_TRUE(replace_file(path, "newer relay"));
 
   to_relay.write.close();
   first.join();

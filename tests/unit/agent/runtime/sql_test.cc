@@ -12,7 +12,7 @@
 namespace skep::agent::executor {
 namespace sql_test {
 
-/// A socket as a server leaves it that was killed: bound once, and nobody listens.
+/// Creates a socket file without a listener, as a killed server leaves behind.
 void create_stale_socket(const std::string& path) {
   const int socket = ::socket(AF_UNIX, SOCK_STREAM, 0);
   sockaddr_un address{.sun_family = AF_UNIX, .sun_path = {}};
@@ -21,12 +21,12 @@ void create_stale_socket(const std::string& path) {
   ::close(socket);
 }
 
-TEST(SqlTest, TellsWhetherNobodyListens) {
+TEST(SqlTest, ReportsNotFoundIfNoServerIsListening) {
   const test::TempDirectory directory;
   const std::string path = directory / "mysqld.sock";
   const RunSql query{.socket = path, .statements = {"SELECT 1"}, .timeout = Duration(1'000)};
   Sql sql;
-  for (const char* what : {"no file", "a file that was left"}) {
+  for (const char* what : {"no file", "stale socket"}) {
     SCOPED_TRACE(what);
     const auto rows = sql.run(query);
     ASSERT_FALSE(rows);

@@ -9,9 +9,9 @@
 #include "tests/support/temp_directory.h"
 
 namespace skep::agent {
-namespace notify_test {
+namespace systemd_notifier_test {
 
-class NotifyTest : public testing::Test {
+class SystemdNotifierTest : public testing::Test {
  protected:
   void SetUp() override {
     sockaddr_un name{};
@@ -31,11 +31,11 @@ class NotifyTest : public testing::Test {
   Descriptor manager{::socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0)};
 };
 
-TEST_F(NotifyTest, SaysReadyOnceAndThenOnlyHowItIs) {
+TEST_F(SystemdNotifierTest, SendsReadyOnlyWithTheFirstStatus) {
   SystemdNotifier notify(path);
 
-  notify.ready("climbing:\npartition");
-  EXPECT_EQ(receive(), "READY=1\nSTATUS=climbing: partition");
+  notify.ready("reconciling:\npartition");
+  EXPECT_EQ(receive(), "READY=1\nSTATUS=reconciling: partition");
   notify.ready("serving");
   EXPECT_EQ(receive(), "STATUS=serving");
   notify.ping_watchdog();
@@ -44,7 +44,7 @@ TEST_F(NotifyTest, SaysReadyOnceAndThenOnlyHowItIs) {
   EXPECT_EQ(receive(), "STOPPING=1");
 }
 
-TEST_F(NotifyTest, WithoutAManagerNothingIsSaid) {
+TEST_F(SystemdNotifierTest, SendsNothingWithoutASocket) {
   SystemdNotifier notify("");
 
   notify.ready("serving");
@@ -52,5 +52,5 @@ TEST_F(NotifyTest, WithoutAManagerNothingIsSaid) {
   EXPECT_EQ(receive(), "");
 }
 
-}  // namespace notify_test
+}  // namespace systemd_notifier_test
 }  // namespace skep::agent

@@ -5,8 +5,8 @@
 namespace skep::agent::executor {
 namespace tools_test {
 
-// In the agent's session, a tool would have the agent's share of the processors.
-TEST(ExecutorTools, AToolLeadsASessionOfItsOwn) {
+// In the agent's session, a tool would inherit the agent's raised CPU share.
+TEST(ExecutorTools, RunsAToolInANewSession) {
   const std::atomic<bool> cancel = false;
   const RunTool tool{.argv = {"sh", "-c", "[ $(cut -d' ' -f6 /proc/$$/stat) = $$ ]"}};
 

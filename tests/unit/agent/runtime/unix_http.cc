@@ -43,7 +43,7 @@ std::vector<std::string> UnixHttpServer::requests() const {
 }
 
 void UnixHttpServer::serve() {
-  std::map<int, std::string> open;  // what came on each connection and is no whole request yet
+  std::map<int, std::string> open;  // The incomplete request on each connection.
   while (!stop_) {
     std::vector<pollfd> fds{{listening_, POLLIN, 0}};
     for (const auto& [connection, text] : open) fds.push_back({connection, POLLIN, 0});
@@ -80,7 +80,7 @@ bool UnixHttpServer::respond(int connection, std::string& text) {
 }
 
 std::string http_response(int status, const std::string& body, const std::string& headers) {
-  return "HTTP/1.1 " + std::to_string(status) + " Said\r\n" + headers +
+  return "HTTP/1.1 " + std::to_string(status) + " Status\r\n" + headers +
          "Content-Length: " + std::to_string(body.size()) + "\r\n\r\n" + body;
 }
 

@@ -1,4 +1,4 @@
-// UnixHttp: a server on a unix socket that answers many connections as a test says.
+// A scriptable HTTP server on a Unix socket.
 
 #pragma once
 
@@ -13,8 +13,8 @@ namespace skep::test {
 
 class UnixHttpServer {
  public:
-  /// Takes "GET /path" and the body, gives the whole answer, headers and all.  An answer that
-  /// does not end with its connection keeps it open: see `chunked`.
+  /// Takes "GET /path" and the request body, and returns the raw response with its headers. The
+  /// connection stays open unless the response contains "Connection: close".
   using Handler = std::function<std::string(const std::string& request, const std::string& body)>;
 
   UnixHttpServer(std::string path, Handler handler);
@@ -36,10 +36,10 @@ class UnixHttpServer {
   std::thread thread_;
 };
 
-/// "HTTP/1.1 200 OK" with a length, and further headers ("Api-Version: 1.41\r\n").
+/// Returns a response with Content-Length and any extra `headers` ("Api-Version: 1.41\r\n").
 std::string http_response(int status, const std::string& body, const std::string& headers = "");
 
-/// An answer that ends when the connection does.
+/// Returns a response whose body lasts until the connection closes.
 std::string http_stream(const std::string& body);
 
 }  // namespace skep::test

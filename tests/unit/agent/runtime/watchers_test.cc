@@ -1,4 +1,4 @@
-// Streams of an engine, over a real unix socket with a server of the test's own.
+// Tests the watchers with real sockets and files, and a fake Docker server.
 
 #include <gmock/gmock.h>
 #include <poll.h>
@@ -19,21 +19,22 @@
 #include "tests/unit/agent/runtime/unix_http.h"
 
 namespace skep::agent {
-namespace sources_test {
+namespace watchers_test {
 
 using testing::ElementsAre;
 
 std::string describe(const Event& event) {
-  if (const auto* item = std::get_if<ContainerEvent>(&event)) return item->container + " " + item->action;
+  if (const auto* item = std::get_if<ContainerEvent>(&event))
+    return item->container + " " + item->action;
   if (const auto* item = std::get_if<UnitEvent>(&event)) return item->unit + " " + item->active;
   if (const auto* item = std::get_if<LogLine>(&event)) return item->container + ": " + item->line;
   if (const auto* item = std::get_if<FileEvent>(&event)) return item->path;
   return "?";
 }
 
-class SourcesTest : public testing::Test {
+class WatchersTest : public testing::Test {
  protected:
-  /// Until the streams have nothing to do any more.
+  /// Runs long enough for all pending requests to finish.
   void expect_no_events() {
     for (int i = 0; i < 20; ++i) {
       std::vector<std::string> none = run_once();
@@ -41,7 +42,7 @@ class SourcesTest : public testing::Test {
     }
   }
 
-  /// Turns until `count` events came, or for too long.
+  /// Runs until `count` events have arrived, or gives up.
   std::vector<std::string> await_events(std::size_t count) {
     std::vector<std::string> out;
     for (int i = 0; i < 2'000 && out.size() < count; ++i) {
@@ -54,7 +55,8 @@ class SourcesTest : public testing::Test {
     docker_events.connect_if_due(clock.now().tick);
     auto polled = streams.poll_fds();
     constexpr Duration kMaxWait{5};
-    const Duration timeout = std::min(kMaxWait, streams.timeout(clock.now().tick).value_or(kMaxWait));
+    const Duration timeout =
+        std::min(kMaxWait, streams.timeout(clock.now().tick).value_or(kMaxWait));
     ::poll(polled.data(), polled.size(), static_cast<int>(timeout.count()));
     streams.process(polled, clock.now().tick);
     std::vector<Event> events;
@@ -76,7 +78,7 @@ class SourcesTest : public testing::Test {
   LogFollower log_follower{streams};
 };
 
-TEST_F(SourcesTest, EventsBeginAndEndWithTheEngine) {
+TEST_F(WatchersTest, ReportsDockerAsActiveWhileItsStreamIsOpen) {
   test::UnixHttpServer engine(socket, [](const std::string&, const std::string&) {
     return test::http_stream(
         R"({"Type":"container","Action":"start","Actor":{"Attributes":{"name":"consul"}}})"
@@ -87,7 +89,7 @@ TEST_F(SourcesTest, EventsBeginAndEndWithTheEngine) {
               ElementsAre("docker.service active", "consul start", "docker.service inactive"));
 }
 
-TEST_F(SourcesTest, EventsAreAskedForAgainAfterTheEngineWasAway) {
+TEST_F(WatchersTest, ReconnectsOnceDockerIsAvailable) {
   const auto handler = [](const std::string&, const std::string&) { return test::http_stream(""); };
   expect_no_events();
   test::UnixHttpServer engine(socket, handler);
@@ -95,7 +97,7 @@ TEST_F(SourcesTest, EventsAreAskedForAgainAfterTheEngineWasAway) {
   EXPECT_THAT(await_events(2), ElementsAre("docker.service active", "docker.service inactive"));
 }
 
-TEST_F(SourcesTest, ALogIsReadFromTheContainersLastStartOn) {
+TEST_F(WatchersTest, FollowsALogFromTheLatestStart) {
   const std::string line = "Synchronized with group, ready for connections\n";
   std::string frame("\2\0\0\0\0\0\0", 7);
   frame += static_cast<char>(line.size());
@@ -110,13 +112,14 @@ TEST_F(SourcesTest, ALogIsReadFromTheContainersLastStartOn) {
   EXPECT_TRUE(log_follower.follow("db-sw1"));
   EXPECT_TRUE(log_follower.follow("db-sw1"));
 
-  EXPECT_THAT(await_events(1), ElementsAre("db-sw1: Synchronized with group, ready for connections"));
+  EXPECT_THAT(await_events(1),
+              ElementsAre("db-sw1: Synchronized with group, ready for connections"));
   EXPECT_THAT(engine.requests(),
               testing::Contains("GET /containers/db-sw1/logs?follow=1&stdout=1&stderr=1"
                                 "&since=1795400247.5"));
 }
 
-TEST_F(SourcesTest, AContainerThatIsGoneMayBeFollowedAgain) {
+TEST_F(WatchersTest, MissingContainersDoNotUseUpTheFollowLimit) {
   test::UnixHttpServer engine(socket, [&](const std::string&, const std::string&) {
     return test::http_response(404, R"({"message":"No such container: db-sw1"})");
   });
@@ -126,7 +129,7 @@ TEST_F(SourcesTest, AContainerThatIsGoneMayBeFollowedAgain) {
   }
 }
 
-TEST_F(SourcesTest, AWatchedFileThatIsReplacedIsSaidOnce) {
+TEST_F(WatchersTest, ReportsAReplacedFileOnce) {
   ASSERT_TRUE(replace_file(directory / "resolv.conf", "old"));
   FileWatcher watch({directory / "resolv.conf", directory / "hosts"});
 
@@ -140,9 +143,9 @@ TEST_F(SourcesTest, AWatchedFileThatIsReplacedIsSaidOnce) {
   EXPECT_EQ(describe(events[0]), directory / "resolv.conf");
 }
 
-class ViewNoticeTest : public SourcesTest {
+class ViewWatcherTest : public WatchersTest {
  protected:
-  /// As the server calls it at a change of its view.
+  /// Runs wsrep-notify as MariaDB does on a view change, and returns its exit status.
   int notify_view_change() {
     const auto program =
         std::filesystem::read_symlink("/proc/self/exe").replace_filename("wsrep-notify");
@@ -153,7 +156,7 @@ class ViewNoticeTest : public SourcesTest {
   const std::string path = directory / "notify.sock";
 };
 
-TEST_F(ViewNoticeTest, AViewChangeIsSaidOnceHoweverOftenItWasTold) {
+TEST_F(ViewWatcherTest, CoalescesViewChanges) {
   ViewWatcher watcher(path);
   watcher.listen();
   EXPECT_EQ(notify_view_change(), 0);
@@ -166,8 +169,8 @@ TEST_F(ViewNoticeTest, AViewChangeIsSaidOnceHoweverOftenItWasTold) {
   EXPECT_EQ(events.size(), 1U);
 }
 
-// A stopped agent reads nothing: its queue fills, and the server must not wait for it.
-TEST_F(ViewNoticeTest, AnAgentThatDoesNotReadHoldsNobodyUp) {
+// The queue of a stopped agent fills up, and MariaDB must not wait for it.
+TEST_F(ViewWatcherTest, FullQueueDoesNotBlockTheNotifier) {
   ViewWatcher watcher(path);
   watcher.listen();
   int queue_length = 0;
@@ -175,11 +178,11 @@ TEST_F(ViewNoticeTest, AnAgentThatDoesNotReadHoldsNobodyUp) {
   for (int i = 0; i < 2 * std::max(queue_length, 10); ++i) ASSERT_EQ(notify_view_change(), 0) << i;
 }
 
-TEST_F(ViewNoticeTest, WhereNobodyListensTheWordIsLost) {
+TEST_F(ViewWatcherTest, NotifierSucceedsWithoutAListener) {
   EXPECT_EQ(notify_view_change(), 0);
 }
 
-TEST_F(ViewNoticeTest, ListensAgainWhereTheFolderWasMadeAnew) {
+TEST_F(ViewWatcherTest, RebindsAfterTheSocketIsRemoved) {
   ViewWatcher watcher(path);
   watcher.listen();
   std::filesystem::remove(path);
@@ -191,7 +194,7 @@ TEST_F(ViewNoticeTest, ListensAgainWhereTheFolderWasMadeAnew) {
   EXPECT_EQ(events.size(), 1U);
 }
 
-TEST_F(ViewNoticeTest, NeverChangesTheModeOfALinksTarget) {
+TEST_F(ViewWatcherTest, NeverChangesTheModeOfALinksTarget) {
   namespace fs = std::filesystem;
   const std::string target = directory / "secret";
   std::ofstream(target) << "x";
@@ -217,5 +220,5 @@ TEST_F(ViewNoticeTest, NeverChangesTheModeOfALinksTarget) {
   EXPECT_EQ(fs::status(path).permissions(), fs::perms(0666));
 }
 
-}  // namespace sources_test
+}  // namespace watchers_test
 }  // namespace skep::agent

@@ -10,7 +10,7 @@ class FakeExecutor : public Executor {
  public:
   EffectResult execute(const Effect& effect, const ProgressCallback& progress) override {
     if (std::holds_alternative<CallDocker>(effect)) {
-      return Error{Code::TimedOut, "the engine is silent"};
+      return Error{Code::TimedOut, "Docker does not respond"};
     }
     if (std::holds_alternative<RunTool>(effect)) {
       progress("unpacking");
@@ -28,7 +28,7 @@ class WorkerTest : public testing::Test {
   Worker worker{std::make_unique<FakeExecutor>(), requests, {results, progress}};
 };
 
-TEST_F(WorkerTest, AnswersUnderTheOrdersNumber) {
+TEST_F(WorkerTest, ResultCarriesTheRequestId) {
   requests.put({7, {RemoveFile{"/x"}}});
 
   EXPECT_TRUE(worker.step());
@@ -39,7 +39,7 @@ TEST_F(WorkerTest, AnswersUnderTheOrdersNumber) {
   EXPECT_TRUE(completed->results.at(0));
 }
 
-TEST_F(WorkerTest, AnswersForEachEffectAndWaitsOnceForWhoIsSilent) {
+TEST_F(WorkerTest, FailsTheRestOfABatchAfterATimeout) {
   requests.put({7, {ReadFile{"/x"}, CallDocker{"GET", "/info", ""}, ReadFile{"/y"}}});
 
   EXPECT_TRUE(worker.step());
@@ -49,10 +49,10 @@ TEST_F(WorkerTest, AnswersForEachEffectAndWaitsOnceForWhoIsSilent) {
   ASSERT_EQ(completed->results.size(), 3U);
   EXPECT_TRUE(completed->results[0]);
   EXPECT_FALSE(completed->results[1]);
-  EXPECT_FALSE(completed->results[2]) << "it was not asked: others wait behind this order";
+  EXPECT_FALSE(completed->results[2]) << "effects after a timeout must be skipped";
 }
 
-TEST_F(WorkerTest, TellsAtMostOneLineOfProgressASecond) {
+TEST_F(WorkerTest, ReportsAtMostOneProgressLinePerSecond) {
   requests.put({7, {RunTool{{"apt-get"}}}});
 
   EXPECT_TRUE(worker.step());
@@ -64,13 +64,13 @@ TEST_F(WorkerTest, TellsAtMostOneLineOfProgressASecond) {
   EXPECT_FALSE(progress.try_take());
 }
 
-TEST_F(WorkerTest, EndsWhenItsMailboxIsClosed) {
+TEST_F(WorkerTest, StopsWhenItsMailboxIsClosed) {
   requests.close();
 
   EXPECT_FALSE(worker.step());
 }
 
-TEST(WorkersTest, BothLanesWorkAndEndWithAToolUnderWay) {
+TEST(WorkersTest, LongRequestBlocksNeitherTheQuickLaneNorShutdown) {
   Workers workers;
   EXPECT_TRUE(workers.submit({1, {RunTool{{"sleep", "1000"}, "", {}, 2000s, 0s}}, Lane::Long}));
   EXPECT_TRUE(workers.submit({2, {RunTool{{"true"}}}, Lane::Quick}));
@@ -83,8 +83,8 @@ TEST(WorkersTest, BothLanesWorkAndEndWithAToolUnderWay) {
   EXPECT_EQ(completed->id, 2U);
 }
 
-// A member that has ended beside an engine that hangs was told as it had been, for 20 s.
-TEST(WorkersTest, WhatHoldsUpTheQuickLaneHoldsUpNoLookAtTheMember) {
+// Regression test: while Docker hung, a stopped member was reported as running for 20 s.
+TEST(WorkersTest, BlockedQuickLaneDoesNotDelayMemberProbes) {
   Workers workers;
   ASSERT_TRUE(workers.submit({1, {RunTool{{"sleep", "1000"}, "", {}, 2000s, 0s}}, Lane::Quick}));
   ASSERT_TRUE(workers.submit({2, {RunSql{.socket = "/nowhere", .statements = {}}}, Lane::Member}));
@@ -97,7 +97,7 @@ TEST(WorkersTest, WhatHoldsUpTheQuickLaneHoldsUpNoLookAtTheMember) {
   EXPECT_EQ(completed->id, 2U);
 }
 
-TEST(WorkersTest, AnOrderThatEndsEarlyTakesNoOtherAlong) {
+TEST(WorkersTest, CancellationDoesNotAffectTheNextRequest) {
   Workers workers;
   const auto completed = [&workers] {
     pollfd fd{workers.results().descriptor(), POLLIN, 0};

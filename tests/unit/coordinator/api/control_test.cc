@@ -19,9 +19,9 @@
 #include "common/descriptor.h"
 #include "common/json.h"
 #include "common/random.h"
+#include "coordinator/api/control/change_lock.h"
 #include "coordinator/api/control/coordinator_lock.h"
 #include "coordinator/api/control/limits.h"
-#include "coordinator/api/control/change_lock.h"
 #include "coordinator/api/control/socket.h"
 #include "coordinator/api/control/view_codec.h"
 #include "coordinator/model/limits.h"
@@ -36,7 +36,7 @@ Tick tick() {
   return SystemClock().now().tick;
 }
 
-/// A reader that has said `line`; not open where nobody listens.
+/// Returns a connection on which `line` was sent, or a closed descriptor if connecting fails.
 Descriptor connect_and_send(const std::string& path, const std::string& line) {
   Descriptor socket(::socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0));
   sockaddr_un name{};
@@ -46,7 +46,7 @@ Descriptor connect_and_send(const std::string& path, const std::string& line) {
   ::setsockopt(socket.get(), SOL_SOCKET, SO_RCVTIMEO, &timeout, sizeof timeout);
   if (::connect(socket.get(), reinterpret_cast<const sockaddr*>(&name), sizeof name) != 0)
     return {};
-  // The other end may have had enough of it before it is all sent.
+  // The server may close the connection before everything is sent.
   [[maybe_unused]] const ssize_t sent =
       ::send(socket.get(), line.data(), line.size(), MSG_NOSIGNAL);
   return socket;
@@ -70,11 +70,13 @@ class ControlTest : public testing::Test {
   }
   ~ControlTest() override { std::filesystem::remove_all(directory); }
 
-  static LockHolder holder_for_up() { return current_process_holder("skep up", sample::utc("2026-11-23T02:11:40Z")); }
+  static LockHolder holder_for_up() {
+    return current_process_holder("skep up", sample::utc("2026-11-23T02:11:40Z"));
+  }
 
-  /// Asks in a thread of its own while `seat` is pumped.
+  /// Sends `request` from another thread while pumping `lock`.
   Result<Json> call(CoordinatorLock& lock, const ControlRequest& request) {
-    Result<Json> response = Error{Code::Internal, "not asked"};
+    Result<Json> response = Error{Code::Internal, "no response"};
     std::atomic<bool> finished = false;
     std::jthread reader([&] {
       response = call_coordinator(directory, request, kControlTimeout);
@@ -84,7 +86,7 @@ class ControlTest : public testing::Test {
     return response;
   }
 
-  /// What is no question of ours, through a socket of its own; what came back until the end.
+  /// Sends arbitrary bytes and returns everything that the server writes back.
   std::string send_raw(CoordinatorLock& lock, const std::string& line) {
     std::string response;
     std::atomic<bool> finished = false;
@@ -99,7 +101,7 @@ class ControlTest : public testing::Test {
   std::string directory;
 };
 
-TEST_F(ControlTest, TheLoopIsWokenByWhoeverAsksAndMaySleepWhileHeWaits) {
+TEST_F(ControlTest, NewClientWakesTheLoopButWaitingClientDoesNot) {
   auto lock = CoordinatorLock::acquire_for_reading(directory);
   ASSERT_TRUE(lock);
   const auto is_readable = [&] {
@@ -107,15 +109,16 @@ TEST_F(ControlTest, TheLoopIsWokenByWhoeverAsksAndMaySleepWhileHeWaits) {
     return ::poll(&entry, 1, 0) > 0;
   };
   EXPECT_FALSE(is_readable());
-  const Descriptor reader = connect_and_send(directory + "/control.sock", encode(ViewRequest{}) + "\n");
+  const Descriptor reader =
+      connect_and_send(directory + "/control.sock", encode(ViewRequest{}) + "\n");
   ASSERT_TRUE(reader.is_open());
   EXPECT_TRUE(is_readable());
-  // He is let in, then heard; nobody has anything to show yet.
+  // Accept the client and read its request. There is no view to return yet.
   for (int i = 0; i < 2; ++i) lock->pump(tick());
   EXPECT_FALSE(is_readable());
 }
 
-TEST_F(ControlTest, ASecondChangingCommandIsRefusedAndToldWhoHoldsIt) {
+TEST_F(ControlTest, RefusesSecondChangingCommandAndNamesTheHolder) {
   auto first = CoordinatorLock::acquire_for_change(directory, holder_for_up());
   ASSERT_TRUE(first);
   const auto second = CoordinatorLock::acquire_for_change(directory, holder_for_up());
@@ -127,12 +130,13 @@ TEST_F(ControlTest, ASecondChangingCommandIsRefusedAndToldWhoHoldsIt) {
   EXPECT_EQ(holder->since, sample::utc("2026-11-23T02:11:40Z"));
 }
 
-/// A command whose caller is gone, as nohup leaves one; it holds the lock when this returns.
+/// Starts an orphaned process, and returns once it holds the lock.
 void leave_orphan(const std::string& directory, const std::string& command) {
   const pid_t caller = ::fork();
   if (caller == 0) {
     if (::fork() == 0) {
-      const auto held = CoordinatorLock::acquire_for_change(directory, current_process_holder(command, Utc{}));
+      const auto held =
+          CoordinatorLock::acquire_for_change(directory, current_process_holder(command, Utc{}));
       for (;;) ::pause();
     }
     while (!read_holder(directory)) std::this_thread::yield();
@@ -141,12 +145,12 @@ void leave_orphan(const std::string& directory, const std::string& command) {
   ::waitpid(caller, nullptr, 0);
 }
 
-TEST_F(ControlTest, TheSameCommandGoesOnWhereAnOrphanStops) {
+TEST_F(ControlTest, TakesOverFromOrphanOfSameCommand) {
   leave_orphan(directory, "skep up");
   EXPECT_TRUE(CoordinatorLock::acquire_for_change(directory, holder_for_up()));
 }
 
-TEST_F(ControlTest, AnotherCommandLeavesAnOrphanAtWork) {
+TEST_F(ControlTest, LeavesOrphanOfOtherCommandRunning) {
   leave_orphan(directory, "skep down");
   const auto second = CoordinatorLock::acquire_for_change(directory, holder_for_up());
   ASSERT_FALSE(second);
@@ -154,35 +158,35 @@ TEST_F(ControlTest, AnotherCommandLeavesAnOrphanAtWork) {
   ::kill(read_holder(directory)->pid, SIGKILL);
 }
 
-TEST_F(ControlTest, TheLockEndsWithItsHolder) {
+TEST_F(ControlTest, ReleasesLockOnDestruction) {
   { ASSERT_TRUE(CoordinatorLock::acquire_for_change(directory, holder_for_up())); }
   EXPECT_FALSE(read_holder(directory));
   EXPECT_TRUE(CoordinatorLock::acquire_for_change(directory, holder_for_up()));
 }
 
-TEST_F(ControlTest, ADeadSocketIsNoHindrance) {
-  std::ofstream(directory + "/control.sock") << "left by somebody";
+TEST_F(ControlTest, ReplacesStaleSocket) {
+  std::ofstream(directory + "/control.sock") << "stale";
   std::ofstream(directory + "/holder") << "{\"pid\": 1";
   EXPECT_FALSE(read_holder(directory));
   EXPECT_TRUE(CoordinatorLock::acquire_for_reading(directory));
 }
 
-TEST_F(ControlTest, ASocketThatCannotBeMadeIsNotASeatThatIsTaken) {
+TEST_F(ControlTest, BindFailureIsNotReportedAsHeldLock) {
   std::filesystem::create_directories(directory + "/control.sock/in the way");
   const auto lock = CoordinatorLock::acquire_for_change(directory, holder_for_up());
   ASSERT_FALSE(lock);
   EXPECT_EQ(lock.error().code, Code::Internal) << lock.error().message;
 }
 
-// On a read-only disk "another command" held the cluster, pid 0.
-TEST_F(ControlTest, ALockThatCannotBeOpenedIsHeldByNobody) {
+// Regression: a read-only disk was reported as another command with PID 0.
+TEST_F(ControlTest, UnwritableLockFileIsNotReportedAsHeldLock) {
   std::filesystem::create_symlink("lock", directory + "/lock");
   const auto lock = CoordinatorLock::acquire_for_change(directory, holder_for_up());
   ASSERT_FALSE(lock);
   EXPECT_EQ(lock.error().code, Code::Refused) << lock.error().message;
 }
 
-TEST_F(ControlTest, AReaderIsAnsweredByWhoeverSitsThere) {
+TEST_F(ControlTest, HolderServesItsView) {
   auto lock = CoordinatorLock::acquire_for_change(directory, holder_for_up());
   ASSERT_TRUE(lock);
   EXPECT_FALSE(CoordinatorLock::acquire_for_reading(directory));
@@ -199,7 +203,7 @@ TEST_F(ControlTest, AReaderIsAnsweredByWhoeverSitsThere) {
   EXPECT_EQ(encode_view(*view), encode_view(running));
 }
 
-TEST_F(ControlTest, OnlyAReaderGivesWay) {
+TEST_F(ControlTest, OnlyReadOnlyHolderYields) {
   auto lock = CoordinatorLock::acquire_for_reading(directory);
   ASSERT_TRUE(lock);
   EXPECT_FALSE(lock->yield_requested());
@@ -213,20 +217,22 @@ TEST_F(ControlTest, OnlyAReaderGivesWay) {
   EXPECT_FALSE(change->yield_requested());
 }
 
-TEST_F(ControlTest, AChangingCommandGetsTheSeatFromAReader) {
+TEST_F(ControlTest, ChangingCommandTakesLockFromReader) {
   auto reader = CoordinatorLock::acquire_for_reading(directory);
   ASSERT_TRUE(reader);
   std::optional<CoordinatorLock> lock(std::move(*reader));
   bool acquired = false;
   {
-    std::jthread other([&] { acquired = CoordinatorLock::acquire_for_change(directory, holder_for_up()).has_value(); });
+    std::jthread other([&] {
+      acquired = CoordinatorLock::acquire_for_change(directory, holder_for_up()).has_value();
+    });
     while (!lock->yield_requested()) lock->pump(tick());
     lock.reset();
   }
   EXPECT_TRUE(acquired);
 }
 
-TEST_F(ControlTest, TheSocketIsTheOwnersAlone) {
+TEST_F(ControlTest, SocketIsPrivateByDefault) {
   const auto lock = CoordinatorLock::acquire_for_reading(directory);
   ASSERT_TRUE(lock);
   struct stat status {};
@@ -234,26 +240,26 @@ TEST_F(ControlTest, TheSocketIsTheOwnersAlone) {
   EXPECT_EQ(status.st_mode & 0777U, 0600U);
 }
 
-TEST_F(ControlTest, NobodyThereIsSaidAtOnce) {
+TEST_F(ControlTest, CallFailsImmediatelyWithoutServer) {
   const auto response = call_coordinator(directory, ViewRequest{}, kControlTimeout);
   ASSERT_FALSE(response);
   EXPECT_EQ(response.error().code, Code::Unavailable);
 }
 
-TEST_F(ControlTest, AnUnknownQuestionIsAnswered) {
+TEST_F(ControlTest, RespondsToUnknownOrMalformedRequest) {
   auto lock = CoordinatorLock::acquire_for_reading(directory);
   ASSERT_TRUE(lock);
-  EXPECT_THAT(send_raw(*lock, "{\"method\": \"money\"}\n"), HasSubstr("not known here: money"));
+  EXPECT_THAT(send_raw(*lock, "{\"method\": \"money\"}\n"), HasSubstr("unknown method: money"));
   EXPECT_THAT(send_raw(*lock, "money\n"), HasSubstr("invalid JSON"));
 }
 
-TEST_F(ControlTest, AQuestionWithoutEndIsDropped) {
+TEST_F(ControlTest, DropsOversizedRequest) {
   auto lock = CoordinatorLock::acquire_for_reading(directory);
   ASSERT_TRUE(lock);
   EXPECT_EQ(send_raw(*lock, std::string(2 * kMaxControlRequestSize.count, 'x')), "");
 }
 
-TEST_F(ControlTest, OnlyAServiceIsAskedToChange) {
+TEST_F(ControlTest, OnlyServiceAcceptsOperations) {
   auto lock = CoordinatorLock::acquire_for_change(directory, holder_for_up());
   ASSERT_TRUE(lock);
   const auto refused = call(*lock, OperationRequest{{.kind = OperationKind::Up}});
@@ -274,7 +280,7 @@ TEST_F(ControlTest, OnlyAServiceIsAskedToChange) {
   EXPECT_EQ(caller.uid, ::getuid());
 }
 
-TEST_F(ControlTest, AChangeWhoseAskerHasGivenUpIsNotBegun) {
+TEST_F(ControlTest, IgnoresOperationWhoseClientTimedOut) {
   auto lock = CoordinatorLock::acquire_for_change(directory, holder_for_up());
   ASSERT_TRUE(lock);
   int handled = 0;
@@ -282,33 +288,36 @@ TEST_F(ControlTest, AChangeWhoseAskerHasGivenUpIsNotBegun) {
     ++handled;
     return Json{{"number", 1}};
   });
-  // As between two runs of a service, which wait for calls under way.
-  const auto response = call_coordinator(directory, OperationRequest{{.kind = OperationKind::Down}}, Duration{1});
+  // The socket is not pumped here, as happens between two runs of the service.
+  const auto response =
+      call_coordinator(directory, OperationRequest{{.kind = OperationKind::Down}}, Duration{1});
   ASSERT_FALSE(response);
   EXPECT_EQ(response.error().code, Code::TimedOut);
-  EXPECT_THAT(response.error().message, HasSubstr("is a skep command stopped (Ctrl-Z)? End it"));
+  EXPECT_THAT(response.error().message, HasSubstr("suspended (Ctrl-Z), terminate it"));
   for (int i = 0; i < 3; ++i) lock->pump(tick());
   EXPECT_EQ(handled, 0);
   EXPECT_TRUE(call(*lock, OperationRequest{{.kind = OperationKind::Down}}));
   EXPECT_EQ(handled, 1);
 }
 
-TEST_F(ControlTest, WhatWasAgreedToGoesAlongWordForWord) {
-  const ControlRequest up = OperationRequest{
-      {.kind = OperationKind::Up}, {{NodeId("sw1"), "5f1d"}, {NodeId("sw2"), "a0"}}, std::string(64, 'a')};
+TEST_F(ControlTest, ApprovedOrdersRoundTrip) {
+  const ControlRequest up = OperationRequest{{.kind = OperationKind::Up},
+                                             {{NodeId("sw1"), "5f1d"}, {NodeId("sw2"), "a0"}},
+                                             std::string(64, 'a')};
   const auto received = decode_control_request(encode(up));
   ASSERT_TRUE(received);
   EXPECT_EQ(*received, up);
-  // Of fifty nodes, with names as long as they may be, it fits into one question.
+  // Approvals for 50 nodes with the longest names fit in one request.
   OperationRequest many{{.kind = OperationKind::Up}, {}};
   for (int i = 0; i < 50; ++i) {
-    many.approved_orders[NodeId(std::string(61, 'n') + std::to_string(10 + i))] = std::string(32, 'f');
+    many.approved_orders[NodeId(std::string(61, 'n') + std::to_string(10 + i))] =
+        std::string(32, 'f');
   }
   EXPECT_LT(encode(many).size(), kMaxControlRequestSize.count / 2);
   EXPECT_TRUE(decode_control_request(encode(many)));
 }
 
-TEST_F(ControlTest, AFlagIsNoAgreement) {
+TEST_F(ControlTest, MalformedApprovalApprovesNothing) {
   for (const char* value : {"true", "1", "\"all\"", "[\"sw1\"]", "null"}) {
     const auto received = decode_control_request(
         std::string(
@@ -319,9 +328,10 @@ TEST_F(ControlTest, AFlagIsNoAgreement) {
   }
 }
 
-TEST_F(ControlTest, AGroupGetsTheSocketAndNothingElseOfTheFolder) {
+TEST_F(ControlTest, GroupCanUseSocketButNotListDirectory) {
   std::ofstream(directory + "/ledger.db") << "secret";
-  const auto lock = CoordinatorLock::acquire_for_service(directory, holder_for_up(), SocketAccess{.group = ::getgid()});
+  const auto lock = CoordinatorLock::acquire_for_service(directory, holder_for_up(),
+                                                         SocketAccess{.group = ::getgid()});
   ASSERT_TRUE(lock);
   struct stat status {};
   ASSERT_EQ(::stat((directory + "/control.sock").c_str(), &status), 0);
@@ -330,9 +340,9 @@ TEST_F(ControlTest, AGroupGetsTheSocketAndNothingElseOfTheFolder) {
   EXPECT_EQ(status.st_mode & 0777U, 0710U);
 }
 
-TEST(ViewCodecTest, EveryViewComesBackWhole) {
-  for (const View& view : {sample::starting(), sample::brought_up(), sample::degraded(), sample::refused(),
-                           sample::not_created()}) {
+TEST(ViewCodecTest, RoundTripsSampleViews) {
+  for (const View& view : {sample::starting(), sample::brought_up(), sample::degraded(),
+                           sample::refused(), sample::not_created()}) {
     const std::string text = dump_json(encode_view(view));
     const auto document = parse_json(text);
     ASSERT_TRUE(document);

@@ -84,7 +84,7 @@ TEST_F(HttpServerTest, AnswersOnLoopback) {
   EXPECT_THAT(fetch("HEAD /metrics HTTP/1.1\r\n\r\n"), Not(HasSubstr("\r\n\r\n/metrics")));
 }
 
-TEST_F(HttpServerTest, ChangesNothingForAnybody) {
+TEST_F(HttpServerTest, RejectsOtherMethods) {
   ASSERT_NE(server, nullptr);
   EXPECT_THAT(fetch("POST /down HTTP/1.1\r\n\r\n"), StartsWith("HTTP/1.1 405 "));
   EXPECT_THAT(fetch("money\r\n\r\n"), StartsWith("HTTP/1.1 400 "));
@@ -168,29 +168,32 @@ TEST_F(HttpServerTest, SurvivesCorruptedRequests) {
   }
 }
 
-TEST_F(HttpServerTest, APortThatIsTakenIsSaid) {
+TEST_F(HttpServerTest, ReportsPortInUseAndInvalidEndpoint) {
   ASSERT_NE(server, nullptr);
   EXPECT_EQ(listen_http(server->endpoint()).error().code, Code::Unavailable);
   EXPECT_EQ(listen_http("nowhere").error().code, Code::Invalid);
 }
 
-TEST(MetricsTest, AreAsTheyAreOnRecord) {
+TEST(MetricsTest, MatchesGoldenFile) {
   const View view = sample::degraded();
-  golden::expect("metrics.txt", render_metrics(view, {.firing_alerts = 1}, view.at + Duration(1'200)));
-  EXPECT_THAT(render_metrics(std::nullopt, {}, {}), HasSubstr("skep_watched{cluster=\"\"} 0"));
+  golden::expect("metrics.txt",
+                 render_metrics(view, {.firing_alerts = 1}, view.at + Duration(1'200)));
+  EXPECT_THAT(render_metrics(std::nullopt, {}, {}),
+              HasSubstr("skep_monitoring_active{cluster=\"\"} 0"));
   EXPECT_THAT(render_metrics(view, {.monitoring_failed = true}, view.at),
-              HasSubstr("skep_watched{cluster=\"vega\"} 0"));
+              HasSubstr("skep_monitoring_active{cluster=\"vega\"} 0"));
 }
 
-// `serve` may run before the first `up`: the rules would wake somebody for it.
-TEST(MetricsTest, OfAClusterThatNeverServedNothingIsExpected) {
+// The service may run before the first `skep up`, which must not trigger the alert rules.
+TEST(MetricsTest, ReportsUnbootstrappedClusterAsDown) {
   View view = sample::degraded();
   view.state_uuid.clear();
-  EXPECT_THAT(render_metrics(view, {}, view.at), HasSubstr("skep_cluster_down{cluster=\"vega\"} 1"));
+  EXPECT_THAT(render_metrics(view, {}, view.at),
+              HasSubstr("skep_cluster_down{cluster=\"vega\"} 1"));
 }
 
-// Rounded, the positions of a member that lags and of the others would be the same.
-TEST(MetricsTest, APositionKeepsEveryDigit) {
+// Rounding would hide the difference between a lagging member and the others.
+TEST(MetricsTest, PrintsSeqnoWithoutRounding) {
   View view = sample::degraded();
   view.nodes[0].health->galera.last_committed = 123'456'789'012'345;
   EXPECT_THAT(render_metrics(view, {}, view.at), HasSubstr("node=\"sw1\"} 123456789012345\n"));
@@ -205,11 +208,11 @@ TEST(MetricsTest, ExportsEachConditionOnce) {
   EXPECT_THAT(text, HasSubstr(R"(node="",reason="MembersMissing",subject="",severity="warning")"));
 }
 
-TEST(MetricsTest, WhatANodeSaidBeginsNoOtherMetric) {
+TEST(MetricsTest, EscapesLabelValuesFromAgents) {
   View view = sample::degraded();
-  view.nodes[0].health->disk_percent = {{"a\"} 1\nskep_cluster_serves{x=\"", 7}};
+  view.nodes[0].health->disk_percent = {{"a\"} 1\nskep_cluster_serving{x=\"", 7}};
   const std::string text = render_metrics(view, {}, view.at);
-  EXPECT_THAT(text, HasSubstr("disk=\"a\\\"} 1\\nskep_cluster_serves{x=\\\"\"} 7"));
+  EXPECT_THAT(text, HasSubstr("disk=\"a\\\"} 1\\nskep_cluster_serving{x=\\\"\"} 7"));
 }
 
 }  // namespace http_test

@@ -167,8 +167,11 @@ TEST(CommandLineTest, AnEmptyConfirmationDoesNotFallBackToThePrompt) {
 
 TEST(CommandLineTest, ParsesInternalCommands) {
   EXPECT_EQ(options_of<LocalMachineOptions>({"local-machine", "/a b/sw1"}).directory, "/a b/sw1");
-  EXPECT_EQ(options_of<LocalPackageServerOptions>({"local-depot", "/a", "10.0.0.1", "8080"}).port, 8080);
-  EXPECT_FALSE(parse_command_line({"local-depot", "/a", "10.0.0.1", "0"}).options);
+  EXPECT_EQ(
+      options_of<LocalPackageServerOptions>({"local-package-server", "/a", "10.0.0.1", "8080"})
+          .port,
+      8080);
+  EXPECT_FALSE(parse_command_line({"local-package-server", "/a", "10.0.0.1", "0"}).options);
 }
 
 /// Parses a shell command line that starts with "skep", up to any comment or redirection.

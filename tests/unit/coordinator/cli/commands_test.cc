@@ -44,7 +44,7 @@ using testing::ElementsAre;
 using testing::HasSubstr;
 using testing::IsEmpty;
 
-TEST(ReplaceCommandTest, AHostOfAPersonsOwnIsForgottenWithItsKey) {
+TEST(ReplaceCommandTest, ForgetsAnExistingHostAndItsKey) {
   test::TempDirectory directory;
   ASSERT_TRUE(replace_file(directory / "skep.yaml",
                            "cluster: vega\nprovider: hosts\nnetwork: {private: 10.0.8.0/24}\n"
@@ -73,7 +73,7 @@ TEST(ReplaceCommandTest, AHostOfAPersonsOwnIsForgottenWithItsKey) {
   EXPECT_FALSE((*open_ledger(context))->has(key));
 }
 
-TEST(RemoteTest, HandsEachArgumentOverExactly) {
+TEST(RemoteTest, QuotesEachArgument) {
   Machine machine{.node = NodeId("sw1")};
   EXPECT_EQ(root_command(machine, {"printf", "<%s>", "a b", "c'd", "$HOME", ""}),
             "exec 'printf' '<%s>' 'a b' 'c'\\''d' '$HOME' ''");
@@ -82,13 +82,13 @@ TEST(RemoteTest, HandsEachArgumentOverExactly) {
   EXPECT_EQ(root_shell(machine), "exec sudo -n -i");
 }
 
-/// Runs what a node would run, with a docker that says `says` and ends with `status`.
+/// Runs the container check with a fake `docker` that prints `output` and exits with `status`.
 ProcessResult run_with_fake_docker(const std::string& output, int status, ContainerCheck check) {
   test::TempDirectory directory;
   if (status != 127) {
     EXPECT_TRUE(replace_file(
-        directory / "docker", "#!/bin/sh\necho '" + output + "'\nexit " + std::to_string(status) + "\n",
-        0755));
+        directory / "docker",
+        "#!/bin/sh\necho '" + output + "'\nexit " + std::to_string(status) + "\n", 0755));
   }
   std::vector<std::string> argv{"/usr/bin/env", "PATH=" + directory.path()};
   const auto guarded = with_container_check("sw1", "db-sw1", check, {"/bin/echo", "a b", "done"});
@@ -99,14 +99,14 @@ ProcessResult run_with_fake_docker(const std::string& output, int status, Contai
   return result ? *result : ProcessResult{};
 }
 
-TEST(RemoteTest, GoesIntoAContainerThatIsThere) {
+TEST(RemoteTest, RunsTheCommandIfTheContainerCheckPasses) {
   const ProcessResult result = run_with_fake_docker("running", 0, ContainerCheck::Running);
   EXPECT_EQ(result.out, "a b done\n");
   EXPECT_EQ(result.status, 0);
   EXPECT_EQ(run_with_fake_docker("exited", 0, ContainerCheck::Exists).out, "a b done\n");
 }
 
-TEST(RemoteTest, SaysWhatIsMissingWhereThereIsNoContainerToGoInto) {
+TEST(RemoteTest, ExplainsAFailedContainerCheck) {
   const auto message = [](const std::string& output, int status) {
     const ProcessResult result = run_with_fake_docker(output, status, ContainerCheck::Running);
     EXPECT_EQ(result.status, 4) << output;
@@ -114,27 +114,27 @@ TEST(RemoteTest, SaysWhatIsMissingWhereThereIsNoContainerToGoInto) {
     return result.err;
   };
   EXPECT_EQ(message("", 127),
-            "skep: sw1: it has no docker; its engine is not installed yet\n"
-            "next: skep why sw1 · skep up\n");
-  EXPECT_THAT(
-      message("\nError: No such container: db-sw1", 1),
-      HasSubstr("its engine has no container db-sw1; it was not started yet, or `skep down`"));
+            "skep: sw1: Docker is not installed\n"
+            "  Fix       skep up\n");
+  EXPECT_THAT(message("\nError: No such container: db-sw1", 1),
+              HasSubstr("container db-sw1 does not exist"));
   EXPECT_THAT(message("Cannot connect to the Docker daemon at unix:///var/run/docker.sock.", 1),
-              HasSubstr("docker.sock.; its engine does not answer\n"));
-  EXPECT_THAT(message("exited", 0), HasSubstr("db-sw1 is exited; nothing answers in it\n"));
+              HasSubstr("Docker is not responding: Cannot connect"));
+  EXPECT_THAT(message("exited", 0), HasSubstr("db-sw1 is not running: exited\n"));
 }
 
-// Where `sudo -n` was refused the log of that node was empty in a diagnosis, without a word why.
-TEST(RemoteTest, WhatWasNotReadSaysWhy) {
+// When `sudo -n` failed, `diagnose` used to show an empty log without an explanation.
+TEST(RemoteTest, AppendsTheErrorToTheOutputOfAFailedScript) {
   EXPECT_THAT(output_or_error_lines(ProcessResult{.status = 0, .out = "a\nb\n", .err = "noise"}),
               ElementsAre("a", "b"));
-  EXPECT_THAT(output_or_error_lines(ProcessResult{.status = 1, .out = "", .err = "sudo: a password is required\n"}),
-              ElementsAre("not read: sudo: a password is required"));
-  EXPECT_THAT(output_or_error_lines(Error{Code::TimedOut, "ssh times out"}),
-              ElementsAre("not read: ssh times out"));
+  EXPECT_THAT(output_or_error_lines(
+                  ProcessResult{.status = 1, .out = "", .err = "sudo: a password is required\n"}),
+              ElementsAre("error: sudo: a password is required"));
+  EXPECT_THAT(output_or_error_lines(Error{Code::TimedOut, "SSH timed out"}),
+              ElementsAre("error: SSH timed out"));
 }
 
-TEST(RemoteTest, AStatementIsUtf8WhateverTheContainersLocale) {
+TEST(RemoteTest, SqlClientAlwaysUsesUtf8) {
   EXPECT_THAT(sql_argv("sw1", false),
               ElementsAre("docker", "exec", "-i", "db-sw1", "mariadb", "--user=root",
                           "--default-character-set=utf8mb4", "--batch"));
@@ -142,7 +142,7 @@ TEST(RemoteTest, AStatementIsUtf8WhateverTheContainersLocale) {
   EXPECT_THAT(sql_argv("sw1", true), testing::Not(testing::Contains("--batch")));
 }
 
-TEST(PlaceTest, TwoConnectionsOfOneProcessKeepTheirLocksAgainstAnother) {
+TEST(ClusterContextTest, ASecondLedgerConnectionKeepsTheFileLocks) {
   const test::TempDirectory directory;
   ClusterContext context;
   context.state_dir = directory / ".skep";
@@ -155,16 +155,17 @@ TEST(PlaceTest, TwoConnectionsOfOneProcessKeepTheirLocksAgainstAnother) {
   const auto first = open_ledger(context);
   const auto second = open_ledger_or_empty(context);
   ASSERT_TRUE(first && second);
-  // Were it the last to hold it, it would take the log away with it.
+  // If our locks were lost, sqlite3 would see no other connection and delete the WAL on exit.
   EXPECT_EQ(query_externally("SELECT value FROM facts WHERE name = 'cluster_name'"), "\"vega\"\n");
   ASSERT_TRUE((*first)->put({{fact::kEpoch, 1U}}));
   ASSERT_TRUE((*second)->put({{fact::kGeneration, 2U}}));
-  EXPECT_EQ(query_externally("SELECT value FROM facts WHERE name IN ('epoch', 'generation') ORDER BY name"),
+  EXPECT_EQ(query_externally(
+                "SELECT value FROM facts WHERE name IN ('epoch', 'generation') ORDER BY name"),
             "1\n2\n");
   EXPECT_EQ(query_externally("PRAGMA quick_check"), "ok\n");
 }
 
-TEST(PlaceTest, NoLedgerIsMadeInPlaceOfOneThatIsLost) {
+TEST(ClusterContextTest, DoesNotRecreateALostLedger) {
   const test::TempDirectory directory;
   ClusterContext context;
   context.state_dir = directory / ".skep";
@@ -176,8 +177,8 @@ TEST(PlaceTest, NoLedgerIsMadeInPlaceOfOneThatIsLost) {
   const std::string path = context.state_dir + "/ledger.db";
   ASSERT_TRUE(remove_file(path));
   EXPECT_FALSE(open_ledger(context));
-  EXPECT_FALSE(open_ledger_or_empty(context)) << "`status` would call it a cluster that never was";
-  // `adopt` sets the YAML aside first, and may find no room for another ledger.
+  EXPECT_FALSE(open_ledger_or_empty(context)) << "`status` would report a new cluster";
+  // `adopt` renames applied.yaml first, and may then fail to create the new ledger.
   const std::string applied = context.state_dir + "/applied.yaml";
   ASSERT_EQ(std::rename(applied.c_str(), (applied + ".before").c_str()), 0);
   EXPECT_FALSE(open_ledger(context));
@@ -187,7 +188,7 @@ TEST(PlaceTest, NoLedgerIsMadeInPlaceOfOneThatIsLost) {
   EXPECT_EQ(read_file(path)->value_or("gone"), "");
 }
 
-TEST(PlaceTest, AWatchBeginsAlsoBesideAYamlThatIsHalfEdited) {
+TEST(ClusterContextTest, LoadsTheAppliedConfigIfTheCurrentOneIsInvalid) {
   const test::TempDirectory directory;
   const Invocation invocation{.command = "serve", .config = directory / "skep.yaml"};
   ASSERT_TRUE(replace_file(invocation.config, "cluster: vega\nnodes: [sw1, sw2, sw3]\n"));
@@ -205,27 +206,27 @@ TEST(PlaceTest, AWatchBeginsAlsoBesideAYamlThatIsHalfEdited) {
   EXPECT_TRUE(std::holds_alternative<int>(load_applied_context(invocation)));
 }
 
-// The service's next watch would take each member back to the settings of before.
-TEST(PlaceTest, ARecoveryThatWasBegunHasAppliedItsYaml) {
+// Otherwise the service would revert each recovered member to the previous settings.
+TEST(ClusterContextTest, SavesTheConfigOnlyOnceRecoveryHasStarted) {
   const test::TempDirectory directory;
   ClusterContext context;
   context.state_dir = directory / ".skep";
   ASSERT_TRUE(create_state_directory(context));
-  context.text = "of the last up";
+  context.text = "original";
   ASSERT_TRUE(save_applied_config(context));
-  context.text = "edited since";
+  context.text = "edited";
   const auto applied = [&] { return read_file(context.state_dir + "/applied.yaml")->value_or(""); };
   View view;
   view.error = Error{Code::Refused, "sw1 is Primary"};
   ASSERT_TRUE(save_config_if_recovering(context, view));
-  EXPECT_EQ(applied(), "of the last up");
-  view.error = Error{Code::TimedOut, "sw1 serves, and sw2 does not come up"};
+  EXPECT_EQ(applied(), "original");
+  view.error = Error{Code::TimedOut, "sw2 did not start"};
   view.recovering = true;
   ASSERT_TRUE(save_config_if_recovering(context, view));
-  EXPECT_EQ(applied(), "edited since");
+  EXPECT_EQ(applied(), "edited");
 }
 
-TEST(PlaceTest, WhatTheNodesHaveInCommonIsFixedOnceItStands) {
+TEST(ClusterContextTest, RefusesToChangeASharedSettingThatIsInUse) {
   const test::TempDirectory directory;
   const auto context_with = [&](const std::string& more) {
     EXPECT_TRUE(
@@ -241,13 +242,13 @@ TEST(PlaceTest, WhatTheNodesHaveInCommonIsFixedOnceItStands) {
   ASSERT_TRUE(ledger->put({{fact::kNetworkId, "n1"}}));
   const auto refused = check_config_change(*other, *ledger);
   ASSERT_FALSE(refused);
-  EXPECT_THAT(refused.error().message, HasSubstr("network.subnet is 10.78.0.0/24 for as long as"));
+  EXPECT_THAT(refused.error().message, HasSubstr("cannot change network.subnet from 10.78.0.0/24"));
   EXPECT_TRUE(check_config_change(*context_with(""), *ledger));
   ASSERT_TRUE(ledger->put({{fact::kDown, DownState::Done}}));
   EXPECT_TRUE(check_config_change(*other, *ledger));
 }
 
-TEST(PlaceTest, AClusterKeepsItsNameAlsoAfterADown) {
+TEST(ClusterContextTest, RefusesToRenameAStoppedCluster) {
   const test::TempDirectory directory;
   ClusterContext context;
   context.state_dir = directory / ".skep";
@@ -256,10 +257,10 @@ TEST(PlaceTest, AClusterKeepsItsNameAlsoAfterADown) {
   ASSERT_TRUE(ledger->put({{fact::kDown, DownState::Done}, {fact::kClusterName, "vega"}}));
   const auto refused = check_config_change(context, *ledger);
   ASSERT_FALSE(refused);
-  EXPECT_THAT(refused.error().message, HasSubstr("that of cluster vega, not nova"));
+  EXPECT_THAT(refused.error().message, HasSubstr("belongs to cluster vega, not nova"));
 }
 
-TEST(PlaceTest, AnotherSeriesOfTheDatabaseTakesNoDataOver) {
+TEST(ClusterContextTest, RefusesAnotherMariaDbSeriesWhileDataExists) {
   const test::TempDirectory directory;
   const auto context_with = [&](const std::string& image) {
     EXPECT_TRUE(replace_file(directory / "skep.yaml",
@@ -273,14 +274,14 @@ TEST(PlaceTest, AnotherSeriesOfTheDatabaseTakesNoDataOver) {
   ASSERT_TRUE(ledger->put({{fact::kStateUuid, "u"}, {fact::kDown, DownState::Done}}));
   const auto refused = check_config_change(*context_with("mariadb:11.4-2"), *ledger);
   ASSERT_FALSE(refused);
-  EXPECT_THAT(refused.error().message, HasSubstr("of MariaDB 11.4, and the data are of 10.11"));
+  EXPECT_THAT(refused.error().message, HasSubstr("from MariaDB 10.11 to 11.4"));
   EXPECT_TRUE(check_config_change(*context_with("r:5000/skep/mariadb:10.11-2"), *ledger));
   EXPECT_TRUE(check_config_change(*context_with("r:5000/mariadb"), *ledger));
   ASSERT_TRUE(ledger->put({{fact::kStateUuid, kUnset}}));
   EXPECT_TRUE(check_config_change(*context_with("mariadb:11.4"), *ledger));
 }
 
-TEST(ServeCommandTest, TakesNoKeyOfRootsForThatOfWhoeverTypesSudo) {
+TEST(ServeCommandTest, RefusesAHomeRelativeKeyPathUnderSudo) {
   const test::TempDirectory directory;
   ClusterContext context{.file = "skep.yaml", .state_dir = directory.path()};
   const auto with_key = [&](const std::string& key) {
@@ -299,10 +300,10 @@ TEST(ServeCommandTest, TakesNoKeyOfRootsForThatOfWhoeverTypesSudo) {
   ::unsetenv("SUDO_USER");
   EXPECT_TRUE(with_key("~/.ssh/id_ed25519"));
   ASSERT_FALSE(refused);
-  EXPECT_THAT(refused.error().message, HasSubstr("skep.yaml:4: the key of sw1 is ~/.ssh"));
+  EXPECT_THAT(refused.error().message, HasSubstr("skep.yaml:4: the SSH key of sw1 is ~/.ssh"));
 }
 
-TEST(ServeCommandTest, AnInstallThatWasCutFindsTheLedgerAgainAndNobodyMakesAnother) {
+TEST(ServeCommandTest, RestoresTheLedgerAfterAnInterruptedInstall) {
   const test::TempDirectory directory;
   ClusterContext context;
   context.state_dir = directory / ".skep";
@@ -323,24 +324,24 @@ TEST(ServeCommandTest, AnInstallThatWasCutFindsTheLedgerAgainAndNobodyMakesAnoth
   ASSERT_EQ(std::rename(context.state_dir.c_str(), aside.c_str()), 0);
   ASSERT_EQ(::symlink((directory / "home/.skep").c_str(), context.state_dir.c_str()), 0);
   EXPECT_TRUE(can_restore());
-  EXPECT_TRUE(undo_interrupted_move(context)) << "there is nothing to take back";
+  EXPECT_TRUE(undo_interrupted_move(context)) << "a second call does nothing";
 }
 
-TEST(ServeCommandTest, TheYamlIsThereAlsoWhereNoLinkCanBeLeft) {
+TEST(ServeCommandTest, KeepsTheConfigIfTheLinkCannotBeCreated) {
   const test::TempDirectory directory;
   const std::string file = directory / "skep.yaml";
   const std::string home = directory / "home.yaml";
   ASSERT_TRUE(replace_file(file, "cluster: vega\n"));
-  ASSERT_TRUE(replace_file(home, "cluster: vega\n# of the service\n"));
+  ASSERT_TRUE(replace_file(home, "cluster: vega\n# service copy\n"));
   const std::string too_long(8'192, 'x');
   EXPECT_FALSE(replace_with_link(file, too_long));
   EXPECT_EQ(read_file(file)->value_or("gone"), "cluster: vega\n");
   ASSERT_TRUE(replace_with_link(file, home));
-  EXPECT_EQ(read_file(file)->value_or("gone"), "cluster: vega\n# of the service\n");
+  EXPECT_EQ(read_file(file)->value_or("gone"), "cluster: vega\n# service copy\n");
   EXPECT_EQ(read_file(file + ".moved")->value_or("gone"), "cluster: vega\n");
 }
 
-TEST(ServeCommandTest, LivesOnBesideALedgerThatDoesNotOpenAndSaysWhy) {
+TEST(ServeCommandTest, KeepsRunningAndReportsADamagedLedger) {
   const test::TempDirectory directory;
   const std::string damaged(4'096, 'x');
   ASSERT_TRUE(replace_file(directory / "skep.yaml", "cluster: vega\nnodes: [sw1]\n"));
@@ -364,7 +365,7 @@ TEST(ServeCommandTest, LivesOnBesideALedgerThatDoesNotOpenAndSaysWhy) {
   ASSERT_GT(service, 0);
   std::array<char, 1'024> message{};
   EXPECT_GT(::recv(manager.get(), message.data(), message.size() - 1, 0), 0);
-  EXPECT_THAT(message.data(), HasSubstr("READY=1\nSTATUS=does not watch: "));
+  EXPECT_THAT(message.data(), HasSubstr("READY=1\nSTATUS=not monitoring: "));
   EXPECT_THAT(message.data(), HasSubstr("restore it from a copy"));
   ::kill(service, SIGTERM);
   int status = -1;
@@ -375,7 +376,7 @@ TEST(ServeCommandTest, LivesOnBesideALedgerThatDoesNotOpenAndSaysWhy) {
   EXPECT_EQ(read_file(directory / ".skep/ledger.db")->value_or(""), damaged);
 }
 
-/// The exit status of a command in a process of its own, whose environment and user may be others.
+/// Runs `command` in a child process, which may change its user. Returns the exit status.
 int run_in_child(const std::function<int()>& command) {
   const pid_t child = ::fork();
   if (child == 0) std::_Exit(command());
@@ -384,7 +385,7 @@ int run_in_child(const std::function<int()>& command) {
   return WIFEXITED(status) ? WEXITSTATUS(status) : -1;
 }
 
-TEST(InitCommandTest, LeavesNoHalfOfAYamlWhereTheDiskIsFull) {
+TEST(InitCommandTest, LeavesNoPartialFileOnAFullDisk) {
   const test::TempDirectory directory;
   const Invocation invocation{.command = "init", .config = directory / "skep.yaml"};
   EXPECT_EQ(run_in_child([&] {
@@ -398,8 +399,8 @@ TEST(InitCommandTest, LeavesNoHalfOfAYamlWhereTheDiskIsFull) {
   EXPECT_EQ(run_command(invocation, InitOptions{}), 0);
 }
 
-// Its YAML was kept at its end alone: a watch and `plan` went by the one of before.
-TEST(RecoverCommandTest, OneThatIsKilledHalfwayHasAppliedItsYaml) {
+// The config used to be saved only at the end, so the service and `plan` used the previous one.
+TEST(RecoverCommandTest, SavesTheConfigEvenIfKilledHalfway) {
   const test::TempDirectory directory;
   const Invocation invocation{.command = "recover", .config = directory / "skep.yaml"};
   ASSERT_TRUE(
@@ -415,7 +416,7 @@ TEST(RecoverCommandTest, OneThatIsKilledHalfwayHasAppliedItsYaml) {
     ASSERT_TRUE((*ledger)->begin({.params = RecoveryIntent{.epoch = 1}}));
   }
   ASSERT_TRUE(save_applied_config(context));
-  context.text += "# edited since\n";
+  context.text += "# edited\n";
 
   std::array<int, 2> ends{};
   ASSERT_EQ(::pipe2(ends.data(), O_CLOEXEC), 0);
@@ -429,16 +430,16 @@ TEST(RecoverCommandTest, OneThatIsKilledHalfwayHasAppliedItsYaml) {
   }
   writer.close();
   char first = 0;
-  EXPECT_EQ(::read(reader.get(), &first, 1), 1) << "it tells how far sw1 is";
+  EXPECT_EQ(::read(reader.get(), &first, 1), 1) << "expected a progress line";
   EXPECT_EQ(::kill(child, SIGKILL), 0);
   int status = 0;
   EXPECT_EQ(::waitpid(child, &status, 0), child);
-  EXPECT_TRUE(WIFSIGNALED(status)) << "it had ended by itself";
+  EXPECT_TRUE(WIFSIGNALED(status)) << "the recovery ended before it was killed";
   EXPECT_TRUE(is_applied(context));
 }
 
-// `skep diagnose > FILE` left half a document, and ended with 0.
-TEST(TerminalTest, WhatIsKeptInAFileIsWholeOrToldToBeCut) {
+// On a full disk, `skep diagnose > FILE` used to write half a document and exit with 0.
+TEST(TerminalTest, FailsIfTheOutputCannotBeWritten) {
   testing::internal::CaptureStderr();
   EXPECT_EQ(run_in_child([] {
               const Descriptor full(::open("/dev/full", O_WRONLY | O_CLOEXEC));
@@ -448,20 +449,20 @@ TEST(TerminalTest, WhatIsKeptInAFileIsWholeOrToldToBeCut) {
   EXPECT_THAT(testing::internal::GetCapturedStderr(), HasSubstr("No space left on device"));
 }
 
-TEST(StatusCommandTest, AWatchEndsWithWhatItsLastPictureSays) {
+TEST(StatusCommandTest, WatchExitsWithTheStatusOfTheLastView) {
   const test::TempDirectory directory;
   ASSERT_TRUE(replace_file(directory / "skep.yaml", "cluster: vega\nnodes: [sw1]\n"));
   const Invocation invocation{.command = "status", .config = directory / "skep.yaml"};
   const StatusOptions options{.watch = true, .exit_code = true};
   EXPECT_EQ(run_in_child([&] {
-              // Nobody reads on: it ends after one.
+              // Writing fails, so watching ends after the first view.
               const Descriptor full(::open("/dev/full", O_WRONLY | O_CLOEXEC));
               return ::dup2(full.get(), STDOUT_FILENO) < 0 ? -1 : run_command(invocation, options);
             }),
             8);
 }
 
-TEST(DiskGiveCommandTest, OneWithoutASerialIsGivenByItsPlace) {
+TEST(DiskGiveCommandTest, IdentifiesADiskWithoutASerialByItsBusPath) {
   const test::TempDirectory directory;
   ASSERT_TRUE(replace_file(directory / "skep.yaml",
                            "cluster: vega\nprovider: hosts\nnetwork: {private: 10.0.8.0/24}\n"
@@ -469,7 +470,7 @@ TEST(DiskGiveCommandTest, OneWithoutASerialIsGivenByItsPlace) {
                            "  - {name: sw1, address: 10.0.8.11, private_address: 10.0.8.11}\n"));
   ASSERT_TRUE(replace_file(directory / "ssh",
                            "#!/bin/sh\ncat > /dev/null\necho '[{\"device\": \"/dev/vdc\", "
-                           "\"place\": \"pci-7\", \"may_be_given\": true}]'\n",
+                           "\"bus_path\": \"pci-7\", \"eligible\": true}]'\n",
                            0755));
   const Invocation invocation{.command = "disk give", .config = directory / "skep.yaml"};
   const DiskGiveOptions options{.node = "sw1", .disk = "/dev/vdc", .serial = "pci-7"};
@@ -485,19 +486,18 @@ TEST(DiskGiveCommandTest, OneWithoutASerialIsGivenByItsPlace) {
   EXPECT_EQ(given[0].as<DiskGrantIntent>().disk, "pci-7");
 }
 
-TEST(AdoptCommandTest, SaysHowToGoOnWithoutANodeThatIsGone) {
+TEST(AdoptCommandTest, ExplainsHowToContinueWithoutALostNode) {
   const test::TempDirectory directory;
   ASSERT_TRUE(replace_file(directory / "skep.yaml", "cluster: vega\nnodes: [sw1]\n"));
   testing::internal::CaptureStderr();
-  EXPECT_EQ(
-      run_command(Invocation{.command = "adopt", .config = directory / "skep.yaml"}, AdoptOptions{}),
-      4);
-  EXPECT_THAT(
-      testing::internal::GetCapturedStderr(),
-      AllOf(HasSubstr("sw1 must be heard first"), HasSubstr("gone for good and off, take")));
+  EXPECT_EQ(run_command(Invocation{.command = "adopt", .config = directory / "skep.yaml"},
+                        AdoptOptions{}),
+            4);
+  EXPECT_THAT(testing::internal::GetCapturedStderr(),
+              AllOf(HasSubstr("not running: sw1"), HasSubstr("permanently off, remove it")));
 }
 
-TEST(VerifyCommandTest, NamesUpWhereThereIsNothingToVerify) {
+TEST(VerifyCommandTest, SuggestsUpIfThereIsNothingToVerify) {
   test::TempDirectory directory;
   ASSERT_TRUE(replace_file(directory / "skep.yaml", "cluster: vega\nnodes: [sw1]\n"));
   const Invocation invocation{.command = "verify", .config = directory / "skep.yaml"};
@@ -506,23 +506,22 @@ TEST(VerifyCommandTest, NamesUpWhereThereIsNothingToVerify) {
     EXPECT_EQ(run_command(invocation, VerifyOptions{}), 8);
     return testing::internal::GetCapturedStderr();
   };
-  EXPECT_EQ(output(),
-            "skep: vega was never brought up: no node has an agent of its ledger\nnext: skep up\n");
+  EXPECT_EQ(output(), "skep: cluster vega has not been created yet\n  Fix       skep up\n");
 
   ASSERT_TRUE(make_directory(directory / ".skep"));
   auto ledger = open_sqlite_ledger(directory / ".skep/ledger.db");
   ASSERT_TRUE(ledger);
   ASSERT_TRUE(
       (*ledger)->put({{fact::kAgentKey.of(NodeId("sw1")), "k"}, {fact::kDown, DownState::Done}}));
-  EXPECT_THAT(output(), HasSubstr("vega is down: its layers are off by `skep down`"));
+  EXPECT_THAT(output(), HasSubstr("vega was stopped with `skep down`"));
 }
 
-TEST(PlaceTest, AFileThatMayNotBeReadIsNotPassedOverForOneFurtherUp) {
+TEST(ClusterContextTest, DoesNotSkipAnUnreadableConfigForOneInAParent) {
   const test::TempDirectory directory;
   ASSERT_TRUE(replace_file(directory / "skep.yaml", "cluster: other\nnodes: [ot1]\n"));
   ASSERT_TRUE(replace_file(directory / "closed/skep.yaml", "cluster: vega\nnodes: [sw1]\n"));
   ASSERT_TRUE(make_directory(directory / "vega", 0755));
-  // As `serve --install` leaves it.
+  // `serve --install` leaves a link like this.
   const std::string link = directory / "vega/skep.yaml";
   ASSERT_EQ(::symlink((directory / "closed/skep.yaml").c_str(), link.c_str()), 0);
   ASSERT_EQ(::chmod(directory.path().c_str(), 0755), 0);
@@ -536,24 +535,24 @@ TEST(PlaceTest, AFileThatMayNotBeReadIsNotPassedOverForOneFurtherUp) {
             }),
             3);
   EXPECT_THAT(testing::internal::GetCapturedStderr(),
-              HasSubstr("vega/skep.yaml is another user's"));
+              HasSubstr("vega/skep.yaml: permission denied"));
   ASSERT_EQ(::chmod((directory / "closed").c_str(), 0700), 0);
 }
 
-// To a member of the group skep `plan` said that nothing would be changed.
-TEST(PlaceTest, TheGroupOfAServiceReadsWhatTheLastUpTook) {
+// Otherwise `plan` would show no changes to a member of the group skep.
+TEST(ClusterContextTest, AppliedConfigIsReadableByTheGroup) {
   const test::TempDirectory directory;
   ClusterContext context;
   context.state_dir = directory / ".skep";
   ASSERT_TRUE(create_state_directory(context));
-  EXPECT_TRUE(can_read_applied_config(context)) << "there is none yet";
+  EXPECT_TRUE(can_read_applied_config(context)) << "a missing file is not a permission error";
   ASSERT_TRUE(save_applied_config(context));
   const std::string applied = context.state_dir + "/applied.yaml";
   struct stat observed {};
   ASSERT_EQ(::stat(applied.c_str(), &observed), 0);
   EXPECT_EQ(observed.st_mode & 0777U, 0640U);
 
-  // One of an older build.
+  // Older versions did not make the file readable by the group.
   ASSERT_EQ(::chmod(applied.c_str(), 0), 0);
   ASSERT_EQ(::chmod(directory.path().c_str(), 0755), 0);
   ASSERT_EQ(::chmod(context.state_dir.c_str(), 0711), 0);
@@ -565,8 +564,8 @@ TEST(PlaceTest, TheGroupOfAServiceReadsWhatTheLastUpTook) {
             3);
 }
 
-// It named `skep local destroy`, which refuses where there are no local machines.
-TEST(PlaceTest, WhoCancelsAHostIsToldWhatForgetsIt) {
+// `cancel` used to suggest `skep local destroy` for the hosts provider too.
+TEST(ClusterContextTest, CancelSuggestsTheRightCommandForOtherProviders) {
   ClusterContext context;
   context.config.provider = ProviderKind::Hosts;
   EXPECT_THAT(make_softlayer(context).error().message, HasSubstr("`skep replace NODE`"));
@@ -574,11 +573,11 @@ TEST(PlaceTest, WhoCancelsAHostIsToldWhatForgetsIt) {
   EXPECT_THAT(make_softlayer(context).error().message, HasSubstr("`skep local destroy`"));
 }
 
-TEST(VerifyCommandTest, WhoMayOnlyAskTheServiceIsToldToUseSudo) {
+TEST(VerifyCommandTest, AsksAGroupMemberToUseSudo) {
   const test::TempDirectory directory;
   ASSERT_TRUE(replace_file(directory / "skep.yaml", "cluster: vega\nnodes: [sw1]\n"));
   ASSERT_TRUE(replace_file(directory / ".skep/ledger.db", "", 0600));
-  // As the service leaves it to its group: others get through it, and read nothing.
+  // The service's group may enter the directory, but may not list or read anything.
   ASSERT_EQ(::chmod(directory.path().c_str(), 0755), 0);
   ASSERT_EQ(::chmod((directory / ".skep").c_str(), 0111), 0);
   testing::internal::CaptureStderr();
@@ -589,13 +588,13 @@ TEST(VerifyCommandTest, WhoMayOnlyAskTheServiceIsToldToUseSudo) {
                                  VerifyOptions{});
             }),
             3);
-  EXPECT_THAT(testing::internal::GetCapturedStderr(), HasSubstr("run this command with sudo"));
+  EXPECT_THAT(testing::internal::GetCapturedStderr(), HasSubstr("Run this command with sudo"));
   ASSERT_EQ(::chmod((directory / ".skep").c_str(), 0700), 0);
 }
 
-// `sudo skep up` leaves the folder to root.  Without sudo "another command" held it then, pid 0,
-// and there was no ledger.
-TEST(PlaceTest, WhoMayNotLookInsideIsToldToUseSudo) {
+// After `sudo skep up`, root owns the directory. Commands without sudo used to report that the
+// cluster was locked by pid 0, or that there was no ledger.
+TEST(ClusterContextTest, AsksForSudoIfTheStateDirectoryIsInaccessible) {
   const test::TempDirectory directory;
   ASSERT_TRUE(replace_file(directory / "skep.yaml", "cluster: vega\nnodes: [sw1]\n"));
   ASSERT_TRUE(replace_file(directory / ".skep/ledger.db", "", 0600));
@@ -608,13 +607,13 @@ TEST(PlaceTest, WhoMayNotLookInsideIsToldToUseSudo) {
     const CommandLine line = parse_command_line(arguments);
     testing::internal::CaptureStderr();
     EXPECT_EQ(run_in_child([&] {
-                ::alarm(20);  // `serve` tried for ever, and told an alert
+                ::alarm(20);  // `serve` used to retry forever.
                 constexpr uid_t kNobody = 65'534;
                 if (::geteuid() == 0 && ::setuid(kNobody) != 0) return -1;
                 return run_command_line(line);
               }),
               3);
-    EXPECT_THAT(testing::internal::GetCapturedStderr(), HasSubstr("run this command with sudo"));
+    EXPECT_THAT(testing::internal::GetCapturedStderr(), HasSubstr("Run this command with sudo"));
   }
   ASSERT_EQ(::chmod((directory / ".skep").c_str(), 0700), 0);
 }
@@ -665,7 +664,7 @@ sw3 Ready Reachable
 nameserver 127.0.0.1
 nameserver 10.77.0.1
 
---skep:own--
+--skep:addresses--
 10.77.0.11 172.17.0.1
 
 --skep:mount--
@@ -701,14 +700,15 @@ wsrep_cluster_address=gcomm://10.78.0.11,10.78.0.12,10.78.0.13
   std::vector<v::Observation> observations;
 };
 
-TEST_F(VerifyTest, PassesWhatIsWell) {
+TEST_F(VerifyTest, PassesAHealthyCluster) {
   EXPECT_EQ(failures(), "");
   const auto lines = v::run_checks(config, observations);
   ASSERT_EQ(lines.size(), 9U);
-  EXPECT_EQ(lines[4].message, "3 voters, leader sw3; mariadb.service.consul answers sw1 sw2 sw3");
-  EXPECT_EQ(lines[6].message, "mariadb 10.78.0.0/24: 6 of 6 pairs answer, slowest 3 ms");
+  EXPECT_EQ(lines[4].message,
+            "3 voters, leader sw3; mariadb.service.consul resolves to sw1 sw2 sw3");
+  EXPECT_EQ(lines[6].message, "mariadb 10.78.0.0/24: 6 of 6 connections work, slowest 3 ms");
   EXPECT_EQ(lines[7].message,
-            "resolv.conf asks Consul first; /var/lib/docker on skep/docker; time within 2 ms");
+            "DNS through Consul; /var/lib/docker on skep/docker; clocks within 2 ms");
 }
 
 TEST_F(VerifyTest, NamesTheMemberThatIsNotSynced) {
@@ -716,73 +716,74 @@ TEST_F(VerifyTest, NamesTheMemberThatIsNotSynced) {
   EXPECT_THAT(failures(), HasSubstr("2 of 3 Synced, Primary, size 3; sw2: ERROR 2002"));
 }
 
-TEST_F(VerifyTest, SeesTwoHistories) {
+TEST_F(VerifyTest, DetectsDifferentStateUuids) {
   auto& text = observations[2].sections["galera"];
   text.replace(text.find("6f1d2c3a"), 8, "00000000");
   EXPECT_THAT(failures(), HasSubstr("state UUIDs differ"));
 }
 
-TEST_F(VerifyTest, WantsEveryRowOnEveryMember) {
+TEST_F(VerifyTest, RequiresEveryRowOnEveryMember) {
   observations[2].rows = "2";
-  EXPECT_EQ(failures(), "Galera: a row through each member: sw3 reads 2 of 3\n");
+  EXPECT_EQ(failures(), "Galera: sw3 has 2 of the 3 test rows\n");
 }
 
-TEST_F(VerifyTest, NamesThePairThatIsSilent) {
+TEST_F(VerifyTest, NamesTheBrokenOverlayConnection) {
   observations[0].peer_latencies["10.78.0.23"] = std::nullopt;
-  EXPECT_THAT(failures(), HasSubstr("5 of 6 pairs answer; sw1 does not reach sw3 at 10.78.0.23"));
+  EXPECT_THAT(failures(), HasSubstr("5 of 6 connections work; sw1 cannot reach sw3 at 10.78.0.23"));
 }
 
-TEST_F(VerifyTest, SeesWhatWouldSeedAgain) {
+TEST_F(VerifyTest, DetectsLeftoverBootstrapSettings) {
   for (const char* text :
        {"[{\"Args\": [\"--wsrep-new-cluster\"]}]", "[{\"Env\": [\"A=gcomm://\"]}]",
         "[{\"Args\": [\"--wsrep_start_position=x:1\"]}]"}) {
     observations[0].sections["inspect"] = text;
-    EXPECT_THAT(failures(), HasSubstr("seed: sw1 carries")) << text;
+    EXPECT_THAT(failures(), HasSubstr("bootstrap: sw1 is configured with")) << text;
   }
   observations[0] = healthy_node(1);
   observations[0].sections["token"] = "token";
-  EXPECT_THAT(failures(), HasSubstr("a token lies"));
+  EXPECT_THAT(failures(), HasSubstr("a bootstrap token is still"));
 }
 
-TEST_F(VerifyTest, ALookForATokenThatCameToNothingIsNoToken) {
+TEST_F(VerifyTest, ReportsAFailedTokenProbeAsAnError) {
   observations[0].sections["token"] = "ls: cannot access '/opt/mysql/control': Input/output error";
-  EXPECT_THAT(failures(), HasSubstr("seed: sw1: ls: cannot access"));
+  EXPECT_THAT(failures(), HasSubstr("bootstrap: sw1: ls: cannot access"));
   observations[0].sections["inspect"] = "[]\nCannot connect to the Docker daemon";
-  EXPECT_THAT(failures(), HasSubstr("seed: sw1: Cannot connect to the Docker daemon"));
+  EXPECT_THAT(failures(), HasSubstr("bootstrap: sw1: Cannot connect to the Docker daemon"));
 }
 
-TEST_F(VerifyTest, SeesADiskThatIsNotItsOwn) {
+TEST_F(VerifyTest, DetectsDockerOnTheRootDisk) {
   observations[0].sections["mount"] = "/dev/vda1";
-  EXPECT_THAT(failures(), HasSubstr("sw1: /var/lib/docker is on /dev/vda1"));
+  EXPECT_THAT(failures(),
+              HasSubstr("sw1: /var/lib/docker has no dedicated volume; it is on /dev/vda1"));
 }
 
-TEST_F(VerifyTest, SeesClocksApart) {
+TEST_F(VerifyTest, DetectsClockSkew) {
   observations[0].clock_offset = Duration(4'000);
-  EXPECT_THAT(failures(), HasSubstr("time within 3998 ms"));
+  EXPECT_THAT(failures(), HasSubstr("clocks within 3998 ms"));
 }
 
-TEST_F(VerifyTest, SaysWhichNodeWasNotReached) {
-  observations[2] = v::Observation{.node = NodeId("sw3"), .error = "is off"};
+TEST_F(VerifyTest, NamesAnUnreachableNode) {
+  observations[2] = v::Observation{.node = NodeId("sw3"), .error = "the machine is off"};
   const std::string result = failures();
-  EXPECT_THAT(result, HasSubstr("sw3: is off"));
+  EXPECT_THAT(result, HasSubstr("sw3: the machine is off"));
 }
 
-TEST(VerifyLooksTest, AClockIsReadAgainstThisMachines) {
+TEST(VerifyProbesTest, ComputesTheClockOffset) {
   const Utc now(Duration(1'700'000'000'000));
   EXPECT_EQ(v::clock_offset("clock1700000000250000000", now), Duration(250));
   EXPECT_EQ(v::clock_offset("clock", now), std::nullopt);
   EXPECT_EQ(v::clock_offset("time", now), std::nullopt);
 }
 
-TEST(VerifyLooksTest, PairsAreReadWithAndWithoutATime) {
-  const auto pairs =
-      v::parse_peer_latencies("answers 10.78.0.2 0.123\nanswers 10.78.0.3 \nsilent 10.78.0.4\nx\n");
+TEST(VerifyProbesTest, ParsesPeersWithAndWithoutLatency) {
+  const auto pairs = v::parse_peer_latencies(
+      "reachable 10.78.0.2 0.123\nreachable 10.78.0.3 \nunreachable 10.78.0.4\nx\n");
   EXPECT_EQ(pairs.size(), 3U);
   EXPECT_TRUE(pairs.at("10.78.0.3"));
   EXPECT_FALSE(pairs.at("10.78.0.4"));
 }
 
-TEST(VerifyLooksTest, NoStatementStandsInAnArgument) {
+TEST(VerifyProbesTest, KeepsStatementsOutOfArguments) {
   const std::string script = v::insert_script(NodeId("sw1"), "7");
   EXPECT_THAT(script, HasSubstr("<<'SKEP_SQL'"));
   EXPECT_THAT(script.substr(0, script.find('\n')), testing::Not(HasSubstr("INSERT")));

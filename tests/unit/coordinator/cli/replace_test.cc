@@ -38,7 +38,7 @@ std::string blocking_reason(const View& view, const NodeId& node = kSw2, bool ex
   return blocker ? blocker->message : "";
 }
 
-/// As the others see it a few seconds after sw2 was cut.
+/// The cluster a few seconds after sw2 lost power.
 View sw2_lost() {
   View view = sample::degraded();
   view.elapsed = std::chrono::minutes(1);
@@ -50,14 +50,14 @@ void mark_lost(NodeView& node) {
   node.condition = NodeCondition::Lost;
 }
 
-TEST(SpareTest, ThreeThatServeCanSpareOneAndSoCanTwoThatAreLeft) {
+TEST(RemovalSafetyTest, AllowsRemovingOneOfThree) {
   EXPECT_EQ(blocking_reason(sample::healthy()), "");
   EXPECT_EQ(blocking_reason(sw2_lost()), "");
-  // Their view is three for the moment that it takes them to miss it.
+  // The Galera view still has three members until the others notice the failure.
   EXPECT_EQ(blocking_reason(sample::degraded()), "");
 }
 
-TEST(SpareTest, WhatIsStoppedCanSpareWhoeverWasNotTheLastInIt) {
+TEST(RemovalSafetyTest, AllowsRemovingAStoppedNodeUnlessItStoppedLast) {
   View view = sample::healthy();
   view.down = true;
   for (NodeView& node : view.nodes) {
@@ -68,35 +68,36 @@ TEST(SpareTest, WhatIsStoppedCanSpareWhoeverWasNotTheLastInIt) {
       .source = PositionSource::StoppedLast, .uuid = view.state_uuid, .seqno = view.highest_seqno};
   mark_lost(view.nodes[1]);
   EXPECT_EQ(blocking_reason(view), "");
-  EXPECT_THAT(blocking_reason(view, NodeId("sw1")), HasSubstr("the newest rows may be on sw1"));
-  // An `up` that waits for it has begun nothing yet.
+  EXPECT_THAT(blocking_reason(view, NodeId("sw1")), HasSubstr("the newest data may be on sw1"));
+  // The same holds while an `up` is waiting for the lost node.
   view.down = false;
   EXPECT_EQ(blocking_reason(view), "");
   --view.nodes[0].position.seqno;
-  EXPECT_THAT(blocking_reason(view), HasSubstr("the newest rows may be on sw2"));
-  // The ledger may be older than that.
+  EXPECT_THAT(blocking_reason(view), HasSubstr("sw2 may have the only copy"));
+  // Without a report from sw1, the ledger could be outdated.
   ++view.nodes[0].position.seqno;
   view.nodes[0].health.reset();
-  EXPECT_THAT(blocking_reason(view), HasSubstr("the newest rows may be on sw2"));
+  EXPECT_THAT(blocking_reason(view), HasSubstr("sw2 may have the only copy"));
 }
 
-TEST(SpareTest, WhoeverMayHaveTheNewestRowsStays) {
+TEST(RemovalSafetyTest, RefusesANodeThatMayHaveTheNewestData) {
   View view = sample::outage();
   for (NodeView& node : view.nodes) node.stage = Stage::Networked;
-  EXPECT_THAT(blocking_reason(view), HasSubstr("no other member serves: the newest rows may be on sw2"));
+  EXPECT_THAT(blocking_reason(view),
+              HasSubstr("no other member is serving, so sw2 may have the only copy"));
   view = sw2_lost();
   view.highest_seqno = 10483;
-  EXPECT_THAT(blocking_reason(view), HasSubstr("the others stand at 10482, and 10483 was seen committed"));
+  EXPECT_THAT(blocking_reason(view), HasSubstr("at seqno 10482, but 10483 was committed"));
   view = sample::healthy();
   view.down = true;
-  EXPECT_THAT(blocking_reason(view), HasSubstr("the layers are off by `skep down`"));
+  EXPECT_THAT(blocking_reason(view), HasSubstr("the cluster is stopped"));
   view = sample::healthy();
   view.state_uuid.clear();
-  EXPECT_THAT(blocking_reason(view), HasSubstr("nothing was ever seeded"));
+  EXPECT_THAT(blocking_reason(view), HasSubstr("never bootstrapped"));
 }
 
-/// It left in order just before the others lost their power, and what they had yet to apply.
-TEST(SpareTest, WhoIsAheadOfItsGroupKeepsItsRowsHoweverFarTheOthersHaveCome) {
+/// sw2 shut down cleanly just before a power cut lost the others' unapplied transactions.
+TEST(RemovalSafetyTest, RefusesANodeThatWasAheadEvenAfterTheClusterPassesIt) {
   View view = sw2_lost();
   ASSERT_EQ(blocking_reason(view), "");
   const Config config = three_nodes();
@@ -106,40 +107,44 @@ TEST(SpareTest, WhoIsAheadOfItsGroupKeepsItsRowsHoweverFarTheOthersHaveCome) {
   Fleet fleet = make_fleet(config, now.tick);
   protocol::Report report{.reconciler = ReconcilerName("position")};
   report.findings.position = {.data = protocol::DataState::HasState,
-                           .position = protocol::Position{view.state_uuid, 86},
-                           .ahead_of = 25};
+                              .position = protocol::Position{view.state_uuid, 86},
+                              .ahead_of = 25};
   update_node(fleet.nodes[1], report, now.tick);
   const View observed = build_view({config, request, state, fleet, now}, {}, now);
   view.nodes[1].position = observed.nodes[1].position;
   EXPECT_THAT(blocking_reason(view),
-              HasSubstr("sw2 stands at 86, with rows that its group does not have"));
-  // Its disk may be gone for good.
-  EXPECT_THAT(blocking_reason(view), HasSubstr("--lose-after 10482 goes on without it"));
+              HasSubstr("sw2 (seqno 86) has transactions that the cluster lacks"));
+  // Its disk may be permanently lost, so the operator can accept the loss.
+  EXPECT_THAT(blocking_reason(view), HasSubstr("--lose-after 10482"));
   EXPECT_FALSE(check_removal(view, kSw2, false, 10482));
   view.nodes[1].condition = NodeCondition::Refused;
-  EXPECT_THAT(check_removal(view, kSw2, false, 10482)->message, HasSubstr("take its data folder away"));
+  EXPECT_THAT(check_removal(view, kSw2, false, 10482)->message,
+              HasSubstr("move its data directory away"));
 }
 
-TEST(SpareTest, OneIsTakenOutAtATime) {
+TEST(RemovalSafetyTest, RefusesWhileAnotherNodeIsNotServing) {
   View view = sw2_lost();
-  EXPECT_THAT(blocking_reason(view, NodeId("sw1")), HasSubstr("sw1 takes part, and sw2 does not serve"));
+  EXPECT_THAT(blocking_reason(view, NodeId("sw1")),
+              HasSubstr("sw1 is an active member, and sw2 is not serving"));
   view = sample::healthy();
   view.nodes[2].stage = Stage::Networked;
   view.nodes[0].health->galera.size = 1;
-  EXPECT_THAT(blocking_reason(view), HasSubstr("sw2 takes part, and sw3 does not serve"));
+  EXPECT_THAT(blocking_reason(view), HasSubstr("sw2 is an active member, and sw3 is not serving"));
 }
 
-TEST(SpareTest, TwoCannotSpareOneOfTheirView) {
+TEST(RemovalSafetyTest, RefusesOneOfTwoMembers) {
   View view = sample::healthy();
   view.nodes.pop_back();
   for (NodeView& node : view.nodes) node.health->galera.size = 2;
-  EXPECT_THAT(blocking_reason(view), HasSubstr("Galera: without sw2 there would be 1 of 2 members"));
+  EXPECT_THAT(blocking_reason(view),
+              HasSubstr("Galera would lose its quorum and stop: without sw2, only 1 of 2 members"));
   EXPECT_THAT(check_removal(view, kSw2, false)->fix,
               testing::Contains(HasSubstr("skep recover --missing sw2")));
   mark_lost(view.nodes[1]);
   view.nodes[0].health->galera.size = 1;
-  // Who is left goes on alone first: `skep recover --missing sw2`.
-  EXPECT_THAT(blocking_reason(view), HasSubstr("Consul's servers: without sw2 there would be 1 of 2"));
+  // The survivor needs `skep recover --missing sw2` first.
+  EXPECT_THAT(blocking_reason(view),
+              HasSubstr("Consul would lose its quorum: without sw2, only 1 of 2"));
   view.nodes[0].health->consul_role = protocol::ConsulRole::Voter;
   view.nodes[0].health->consul_leader = true;
   view.nodes[0].health->swarm_role = protocol::SwarmRole::Manager;
@@ -148,23 +153,25 @@ TEST(SpareTest, TwoCannotSpareOneOfTheirView) {
   mark_lost(view.nodes[0]);
   view.nodes[1].condition = NodeCondition::None;
   view.nodes[1].health->galera.size = 1;
-  EXPECT_THAT(blocking_reason(view, NodeId("sw1")), HasSubstr("Consul's servers: without sw1"));
+  EXPECT_THAT(blocking_reason(view, NodeId("sw1")),
+              HasSubstr("Consul would lose its quorum: without sw1"));
 }
 
-TEST(SpareTest, VotesCountUnlessItIsOffOrARecoveryWentOnWithoutIt) {
+TEST(RemovalSafetyTest, CountsTheVoteUnlessTheNodeIsOffOrExcluded) {
   View view = sw2_lost();
   view.nodes[0].health->galera.size = 1;
   view.nodes[0].health->consul_role = protocol::ConsulRole::Voter;
   view.nodes[0].health->consul_leader = true;
   mark_lost(view.nodes[2]);
-  EXPECT_THAT(blocking_reason(view), HasSubstr("Consul's servers: without sw2 there would be 1 of 3"));
+  EXPECT_THAT(blocking_reason(view),
+              HasSubstr("Consul would lose its quorum: without sw2, only 1 of 3"));
   EXPECT_EQ(blocking_reason(view, kSw2, true), "");
   view.nodes[0].health->consul_role = protocol::ConsulRole::Voter;
   view.nodes[0].health->consul_leader = false;
-  EXPECT_THAT(blocking_reason(view, kSw2, true), HasSubstr("Consul's servers"));
+  EXPECT_THAT(blocking_reason(view, kSw2, true), HasSubstr("Consul would lose its quorum"));
 }
 
-/// The power of a node's machine goes, and another of its name is empty.
+/// Cuts a node's power and gives it a new, empty machine.
 void swap_machine(BringUp& harness, int number) {
   harness.power_off(number);
   harness.advance(Duration(10'000));
@@ -187,7 +194,7 @@ void expect_all_serving(BringUp& harness, const std::string& uuid, int swarms = 
   }
 }
 
-TEST(UpAfterReplaceTest, AnotherMachineJoinsWhatStandsWhereverTheCoordinatorIsKilled) {
+TEST(UpAfterReplaceTest, NewMachineJoinsAfterACoordinatorCrashAtAnyWrite) {
   for (std::uint64_t write = 0, writes = 1; write <= writes; ++write) {
     BringUp harness;
     harness.up();
@@ -201,7 +208,7 @@ TEST(UpAfterReplaceTest, AnotherMachineJoinsWhatStandsWhereverTheCoordinatorIsKi
   }
 }
 
-TEST(UpAfterReplaceTest, AlsoInThePlaceOfTheOneFromWhichConsulAndTheSwarmWentOnAlone) {
+TEST(UpAfterReplaceTest, ReplacesTheSourceOfAQuorumRecovery) {
   BringUp harness;
   harness.up();
   const std::string uuid = harness.agent(1).database.uuid;
@@ -214,7 +221,7 @@ TEST(UpAfterReplaceTest, AlsoInThePlaceOfTheOneFromWhichConsulAndTheSwarmWentOnA
   ASSERT_EQ(harness.ledger().get(fact::kQuorumRecovery), (QuorumRecoveryRequest{2, NodeId("sw1")}));
   for (const int i : {2, 3, 1}) {
     swap_machine(harness, i);
-    // One at a time, as held_back() has it; the other of the first two comes up beside it.
+    // check_removal() allows one at a time. The first `up` also restarts the other missing node.
     const View view = harness.up();
     EXPECT_FALSE(view.error) << i << ": " << view.error->message;
   }
@@ -225,14 +232,14 @@ TEST(UpAfterReplaceTest, AlsoInThePlaceOfTheOneFromWhichConsulAndTheSwarmWentOnA
   EXPECT_EQ(harness.agent(1).findings("consul").consul.quorum_recovery, protocol::QuorumRecovery{});
 }
 
-TEST(UpAfterReplaceTest, AMachineThatNeverComesBackAfterADownHoldsNobodyUp) {
+TEST(UpAfterReplaceTest, ReplacesAMachineLostAfterDown) {
   BringUp harness;
   harness.up();
   const std::string uuid = harness.agent(1).database.uuid;
   harness.down();
   harness.power_off(2);
   harness.provider.fail(kSw2, 1'000'000);
-  // Whether the last one's data are there is seen by an `up`, which waits then.
+  // Only an `up` confirms that the last member to stop still has its data.
   EXPECT_NE(blocking_reason(harness.observe()), "");
   ASSERT_TRUE(harness.up().error);
   EXPECT_EQ(blocking_reason(harness.observe()), "");
@@ -245,7 +252,7 @@ TEST(UpAfterReplaceTest, AMachineThatNeverComesBackAfterADownHoldsNobodyUp) {
   expect_all_serving(harness, uuid, 2);
 }
 
-TEST(UpAfterReplaceTest, AMachineThatDiedBeforeADownHoldsNobodyDown) {
+TEST(UpAfterReplaceTest, ReplacesAMachineLostBeforeDown) {
   BringUp harness;
   harness.up();
   const std::string uuid = harness.agent(1).database.uuid;
@@ -263,7 +270,7 @@ TEST(UpAfterReplaceTest, AMachineThatDiedBeforeADownHoldsNobodyDown) {
   expect_all_serving(harness, uuid, 2);
 }
 
-TEST(UpAfterReplaceTest, TheLastInTheDatabaseIsReplacedOnlyWithWhatItAloneHas) {
+TEST(UpAfterReplaceTest, RequiresLoseAfterForTheLastMemberToStop) {
   BringUp harness;
   harness.up();
   const std::string uuid = harness.agent(1).database.uuid;
@@ -291,11 +298,12 @@ TEST(UpAfterReplaceTest, TheLastInTheDatabaseIsReplacedOnlyWithWhatItAloneHas) {
   EXPECT_TRUE(harness.ledger().has(fact::kSeqnoLoweredEpoch));
 }
 
-/// A `skep status --watch` of somebody else's: answers with a view, gives way to who changes.
+/// Acts like a concurrent `skep status --watch`: serves a fixed view and yields the lock.
 class FakeReader {
  public:
   FakeReader(std::string directory, View view)
-      : thread_([directory = std::move(directory), view = std::move(view)](const std::stop_token& stop) {
+      : thread_([directory = std::move(directory),
+                 view = std::move(view)](const std::stop_token& stop) {
           while (!stop.stop_requested()) {
             hold_lock(directory, view, stop);
             std::this_thread::sleep_for(Duration(20));
@@ -303,7 +311,8 @@ class FakeReader {
         }) {}
 
  private:
-  static void hold_lock(const std::string& directory, const View& view, const std::stop_token& stop) {
+  static void hold_lock(const std::string& directory, const View& view,
+                        const std::stop_token& stop) {
     auto lock = CoordinatorLock::acquire_for_reading(directory);
     if (lock) lock->publish(view);
     while (lock && !lock->yield_requested() && !stop.stop_requested()) {
@@ -315,11 +324,11 @@ class FakeReader {
   std::jthread thread_;
 };
 
-/// Three guests, bought and ready, behind real HTTP; sw2 is lost.
+/// Three running guests in a fake SoftLayer account, served over real HTTP.
 class ReplaceTest : public testing::Test {
  protected:
   ReplaceTest() : service("skep", "k"), server(service, 0) {
-    ::unsetenv("SUDO_USER");  // of `sudo tests/run`: what goes on would be told with sudo
+    ::unsetenv("SUDO_USER");  // Otherwise suggested commands would start with sudo.
     service.fingerprint = lab::md5_fingerprint;
     EXPECT_TRUE(replace_file(directory / "cred", "username = skep\napi_key = k\n", 0600));
     context.file = context.config.path = "vega.yaml";
@@ -347,7 +356,7 @@ class ReplaceTest : public testing::Test {
                              {fact::kQuorumRecovery, QuorumRecoveryRequest{4, NodeId("sw2")}},
                              {fact::kAgentKey.of(NodeId("sw1")), "stays"}}));
     EXPECT_TRUE(replace_file(context.state_dir + "/known_hosts.sw2", "old"));
-    // An onlooker who gave way is back before the provider has answered, on a busy machine too.
+    // Gives a FakeReader time to retake the lock during each API call, even on a busy machine.
     server.response_delay = Duration{100};
   }
 
@@ -396,7 +405,7 @@ class ReplaceTest : public testing::Test {
   std::string output;
 };
 
-TEST_F(ReplaceTest, ShowsThePriceAndWantsTheSentenceBeforeAnythingIsWritten) {
+TEST_F(ReplaceTest, RequiresApprovalAndConfirmationBeforeAnyWrite) {
   write_yaml("sw1, sw2, sw3");
   const FakeReader reader(context.state_dir, sw2_lost());
   Invocation invocation{
@@ -409,17 +418,16 @@ TEST_F(ReplaceTest, ShowsThePriceAndWantsTheSentenceBeforeAnythingIsWritten) {
     EXPECT_TRUE(ledger->intents(IntentKind::Cancel).empty());
     return testing::internal::GetCapturedStderr();
   };
-  EXPECT_THAT(refused(),
-              HasSubstr("next: skep plan · skep -c " + invocation.config + " replace sw2 --order"));
+  EXPECT_THAT(refused(), HasSubstr("skep -c " + invocation.config + " replace sw2 --order"));
   options.order = true;
   const std::string message = refused();
-  EXPECT_THAT(message, HasSubstr("  ends   guest " + guest_id(kSw2) + " (sw2.example.com"));
+  EXPECT_THAT(message, HasSubstr("  Destroy   guest " + guest_id(kSw2) + " (sw2.example.com"));
   EXPECT_THAT(message, HasSubstr("USD an hour"));
-  EXPECT_THAT(message, HasSubstr("the sentence \"cancel " + guest_id(kSw2) + " of vega\" typed"));
+  EXPECT_THAT(message, HasSubstr("--confirm \"cancel " + guest_id(kSw2) + " of vega\""));
 }
 
-TEST_F(ReplaceTest, TheOldGuestEndsAndIsForgottenBeforeAnotherMayBeOrdered) {
-  EXPECT_EQ(resume(), std::nullopt) << "nothing is replaced that nobody asked for";
+TEST_F(ReplaceTest, CancelsAndForgetsTheOldGuestBeforeOrdering) {
+  EXPECT_EQ(resume(), std::nullopt) << "no replacement was requested";
   EXPECT_THAT(to_buy(), IsEmpty());
   begin();
   const FakeReader reader(context.state_dir, sw2_lost());
@@ -435,10 +443,10 @@ TEST_F(ReplaceTest, TheOldGuestEndsAndIsForgottenBeforeAnotherMayBeOrdered) {
   order_missing_guests();
   EXPECT_EQ(service.orders(), 4U);
   EXPECT_EQ(resume(), std::nullopt);
-  EXPECT_THAT(to_buy(), IsEmpty()) << "the new one stays";
+  EXPECT_THAT(to_buy(), IsEmpty()) << "the new guest must be kept";
 }
 
-TEST_F(ReplaceTest, KilledAfterTheGuestWasGoneItForgetsItAndEndsNoOther) {
+TEST_F(ReplaceTest, ResumesAfterTheGuestWasCancelled) {
   begin();
   {
     auto provider = make_softlayer(context);
@@ -446,44 +454,45 @@ TEST_F(ReplaceTest, KilledAfterTheGuestWasGoneItForgetsItAndEndsNoOther) {
     const auto targets = (*provider)->canceller().find_guests(nodes);
     ASSERT_TRUE(targets && (*provider)->canceller().cancel(targets->front()));
   }
-  // Nobody is asked whether it may be spared: it is gone.
+  // No safety check is needed, because the guest is already gone.
   EXPECT_EQ(resume(), std::nullopt) << output;
   EXPECT_FALSE(ledger->has(fact::kAgentKey.of(NodeId("sw2"))));
   EXPECT_EQ(ledger->intents(IntentKind::Cancel).size(), 1U);
 }
 
-TEST_F(ReplaceTest, IsCalledOffWhereTheOthersCannotSpareItAnyMore) {
+TEST_F(ReplaceTest, AbortsIfRemovalHasBecomeUnsafe) {
   begin();
   View view = sample::outage();
   for (NodeView& node : view.nodes) node.stage = Stage::Networked;
   const FakeReader reader(context.state_dir, view);
   EXPECT_EQ(resume(), 3);
-  EXPECT_THAT(output, HasSubstr("sw2 keeps its machine, and is not replaced"));
+  EXPECT_THAT(output, HasSubstr("the replacement of sw2 was aborted"));
   EXPECT_THAT(to_buy(), IsEmpty());
   EXPECT_EQ(ledger->get(fact::kAgentKey.of(NodeId("sw2"))), "old");
-  EXPECT_EQ(resume(), std::nullopt) << "the next `up` goes on with the old one";
+  EXPECT_EQ(resume(), std::nullopt) << "the next `up` keeps the old guest";
 }
 
-/// The `up` that would have seen it serve was cut off, or it died before it did.
-TEST_F(ReplaceTest, TheMachineThatCameInThePlaceOfAnotherIsReplacedInItsTurn) {
-  write_yaml("sw1, sw2, sw3, sw4");  // for sw4 an `up` wants a price, too, and ends there
+/// fact::kReplaced is still set if `up` was interrupted or the new machine failed before serving.
+TEST_F(ReplaceTest, ReplacesAReplacementThatIsLost) {
+  write_yaml("sw1, sw2, sw3, sw4");  // `up` stops at the price prompt for sw4.
   ASSERT_TRUE(ledger->put({{fact::kReplaced.of(NodeId("sw2")), true}}));
   const Invocation invocation{.command = "replace", .config = directory / "skep.yaml"};
   const ReplaceOptions options{.node = "sw2"};
-  const auto run_with = [&](NodeCondition beside) {
+  const auto run_with = [&](NodeCondition condition) {
     View view = sw2_lost();
-    view.nodes[1].condition = beside;
+    view.nodes[1].condition = condition;
     const FakeReader reader(context.state_dir, view);
     testing::internal::CaptureStderr();
     EXPECT_EQ(run_command(invocation, options), 3);
     return testing::internal::GetCapturedStderr();
   };
-  const std::string ends = "  ends   guest " + guest_id(kSw2);
-  EXPECT_THAT(run_with(NodeCondition::None), testing::Not(HasSubstr(ends))) << "it is on its way";
-  EXPECT_THAT(run_with(NodeCondition::Lost), HasSubstr(ends));
+  const std::string destroy_line = "  Destroy   guest " + guest_id(kSw2);
+  EXPECT_THAT(run_with(NodeCondition::None), testing::Not(HasSubstr(destroy_line)))
+      << "it is still starting";
+  EXPECT_THAT(run_with(NodeCondition::Lost), HasSubstr(destroy_line));
 }
 
-TEST_F(ReplaceTest, ACancelThatCameToNothingNamesTheSameGuestsAgain) {
+TEST_F(ReplaceTest, FailedCancelSuggestsTheSameNodes) {
   write_yaml("sw1, sw2, sw3");
   server.locked([&] { service.forbidden = {"deleteObject"}; });
   const CommandLine line =
@@ -492,10 +501,10 @@ TEST_F(ReplaceTest, ACancelThatCameToNothingNamesTheSameGuestsAgain) {
   testing::internal::CaptureStderr();
   EXPECT_EQ(run_command_line(line), 3);
   EXPECT_THAT(testing::internal::GetCapturedStderr(),
-              HasSubstr("next: skep -c " + line.invocation.config + " cancel sw2\n"));
+              HasSubstr("  skep -c " + line.invocation.config + " cancel sw2\n"));
 }
 
-TEST_F(ReplaceTest, WhatACutCancelHadEndedIsForgottenBeforeAnotherGuestIsOrdered) {
+TEST_F(ReplaceTest, UpFinishesAnInterruptedCancelBeforeOrdering) {
   {
     auto provider = make_softlayer(context);
     const std::vector<NodeId> nodes{kSw2};
@@ -505,19 +514,19 @@ TEST_F(ReplaceTest, WhatACutCancelHadEndedIsForgottenBeforeAnotherGuestIsOrdered
   context.approved_orders = {};
   testing::internal::CaptureStderr();
   EXPECT_EQ(bring_up(Invocation{.command = "up"}, UpOptions{}, context), 3);
-  EXPECT_THAT(testing::internal::GetCapturedStderr(), HasSubstr("nobody agreed to the price"));
+  EXPECT_THAT(testing::internal::GetCapturedStderr(), HasSubstr("the price was not approved"));
   EXPECT_FALSE(ledger->has(fact::kAgentKey.of(NodeId("sw2"))));
   EXPECT_FALSE(read_file(context.state_dir + "/known_hosts.sw2")->has_value());
   EXPECT_EQ(ledger->get(fact::kAgentKey.of(NodeId("sw1"))), "stays");
 }
 
-TEST_F(ReplaceTest, AGuestIsCancelledAloneOnlyWhereTheOthersCanSpareIt) {
+TEST_F(ReplaceTest, PartialCancelRunsTheSafetyChecks) {
   write_yaml("sw1, sw2, sw3");
   ASSERT_TRUE(ledger->put({{fact::kStateUuid, sample::healthy().state_uuid}}));
   View view = sample::outage();
   for (NodeView& node : view.nodes) node.stage = Stage::Networked;
   const auto run_with = [&](const View& observed, std::vector<std::string> nodes,
-                               const std::string& phrase) {
+                            const std::string& phrase) {
     const FakeReader reader(context.state_dir, observed);
     testing::internal::CaptureStderr();
     EXPECT_EQ(run_command({.command = "cancel", .config = directory / "skep.yaml"},
@@ -529,36 +538,35 @@ TEST_F(ReplaceTest, AGuestIsCancelledAloneOnlyWhereTheOthersCanSpareIt) {
   const std::string sw1 = guest_id(NodeId("sw1"));
   const std::string sw2 = guest_id(kSw2);
   EXPECT_THAT(run_with(view, {"sw2"}, "cancel " + sw2 + " of vega"),
-              HasSubstr("the newest rows may be on sw2 alone; nothing was cancelled"));
-  EXPECT_THAT(
-      run_with(sample::healthy(), {"sw1", "sw2"}, "cancel " + sw1 + " " + sw2 + " of vega"),
-      HasSubstr("one node is taken out at a time; nothing was cancelled"));
-  // Nobody's agent is known yet where an `adopt` has still to reach it.
+              HasSubstr("sw2 may have the only copy of the newest data; nothing was cancelled"));
+  EXPECT_THAT(run_with(sample::healthy(), {"sw1", "sw2"}, "cancel " + sw1 + " " + sw2 + " of vega"),
+              HasSubstr("only one node can be removed at a time; nothing was cancelled"));
+  // During adoption, a node without an agent key may still have data.
   const std::string sw3 = "cancel " + guest_id(NodeId("sw3")) + " of vega";
   EXPECT_THAT(run_with(view, {"sw3"}, "no"), HasSubstr("not confirmed"));
   ASSERT_TRUE(ledger->put({{fact::kAdoptionPending, true}}));
-  EXPECT_THAT(run_with(view, {"sw3"}, sw3), HasSubstr("the newest rows may be on sw3 alone"));
-  // All of them are for the sentence alone.
+  EXPECT_THAT(run_with(view, {"sw3"}, sw3), HasSubstr("sw3 may have the only copy"));
+  // Cancelling all guests needs only the confirmation.
   EXPECT_THAT(run_with(view, {}, "no"), HasSubstr("not confirmed"));
   write_yaml("sw1, sw3");
   EXPECT_THAT(run_with(sample::healthy(), {"sw2"}, "cancel " + sw2 + " of vega"),
-              HasSubstr("next: write sw2 there again · skep -c "));
+              HasSubstr("Add sw2 to the file again.\n            skep -c "));
 }
 
-/// `cancel` sees only whom the YAML names, and refuses the others.
-TEST_F(ReplaceTest, APlanSaysHowAGuestEndsThatTheYamlNamesNoMore) {
+/// `cancel` can run its safety checks only for nodes in skep.yaml.
+TEST_F(ReplaceTest, PlanListsAGuestThatIsNoLongerConfigured) {
   write_yaml("sw1, sw3");
   const FakeReader reader(context.state_dir, sample::healthy());
   testing::internal::CaptureStdout();
-  EXPECT_EQ(
-      run_command({.command = "plan", .config = directory / "skep.yaml", .json = true}, PlanOptions{}),
-      0);
+  EXPECT_EQ(run_command({.command = "plan", .config = directory / "skep.yaml", .json = true},
+                        PlanOptions{}),
+            0);
   EXPECT_THAT(testing::internal::GetCapturedStdout(),
-              HasSubstr("does not name it: write it there again, then skep cancel sw2"));
+              HasSubstr("add it again, then run `skep cancel sw2`"));
 }
 
-/// With another account's credentials every guest is gone, and each would be bought once more.
-TEST_F(ReplaceTest, WhoTakesPartIsNotForgottenForAnAccountThatDoesNotKnowItsGuest) {
+/// In another account every guest appears deleted, so each would be ordered again.
+TEST_F(ReplaceTest, RefusesWithTheCredentialsOfAnotherAccount) {
   write_yaml("sw1, sw2, sw3");
   const std::string guest = guest_id(kSw2);
   server.locked([&] {
@@ -575,13 +583,13 @@ TEST_F(ReplaceTest, WhoTakesPartIsNotForgottenForAnAccountThatDoesNotKnowItsGues
   };
   const CancelOptions cancel{.nodes = {"sw2"}, .confirm = "no"};
   const ReplaceOptions replace{.node = "sw2", .confirm = "no"};
-  const auto wrong_account = HasSubstr("this account knows no guest " + guest);
+  const auto wrong_account = HasSubstr("this SoftLayer account has no guest " + guest);
   EXPECT_THAT(run_with(sample::healthy(), cancel), wrong_account);
   EXPECT_THAT(run_with(sample::healthy(), replace), wrong_account);
   EXPECT_THAT(run_with(sw2_lost(), cancel), HasSubstr("not confirmed"));
 }
 
-TEST_F(ReplaceTest, ACancelWithNothingToEndSaysOfWhom) {
+TEST_F(ReplaceTest, CancelReportsWhenThereIsNothingToDo) {
   write_yaml("sw1, sw2, sw3, sw4");
   Invocation invocation{.command = "cancel", .config = directory / "skep.yaml"};
   CancelOptions options{.nodes = {"sw4"}};
@@ -590,10 +598,10 @@ TEST_F(ReplaceTest, ACancelWithNothingToEndSaysOfWhom) {
     EXPECT_EQ(run_command(invocation, options), 0);
     return testing::internal::GetCapturedStdout();
   };
-  EXPECT_EQ(output(), "no guest of sw4 is in the ledger\n");
+  EXPECT_EQ(output(), "Nothing to cancel: no guests for sw4.\n");
   options.nodes.clear();
   options.surplus = true;
-  EXPECT_EQ(output(), "no guest of vega is there twice\n");
+  EXPECT_EQ(output(), "Nothing to cancel: no duplicate guests for vega.\n");
 }
 
 }  // namespace replace_test

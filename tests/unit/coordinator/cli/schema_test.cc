@@ -1,4 +1,4 @@
-// Holds every command's document against its schema, and against the golden file.
+// Checks each command's JSON output against its schema and its golden file.
 
 #include <gtest/gtest.h>
 
@@ -12,13 +12,13 @@
 #include "common/json.h"
 #include "common/strings.h"
 #include "coordinator/cli/render/diagnosis.h"
+#include "coordinator/cli/render/errors.h"
 #include "coordinator/cli/render/guests.h"
 #include "coordinator/cli/render/lists.h"
 #include "coordinator/cli/render/node_json.h"
 #include "coordinator/cli/render/plan.h"
 #include "coordinator/cli/render/recover.h"
 #include "coordinator/cli/render/status.h"
-#include "coordinator/cli/render/errors.h"
 #include "coordinator/cli/render/summary.h"
 #include "coordinator/cli/render/verify.h"
 #include "coordinator/cli/render/why.h"
@@ -59,7 +59,7 @@ void expect(const std::string& name, const Json& document) {
 
 const Utc kAt = sample::utc("2026-11-23T02:17:27Z");
 
-TEST(Schemas, HoldForEveryCommandsDocument) {
+TEST(Schemas, AcceptTheOutputOfEachCommand) {
   expect("status", status_json(sample::degraded()));
   expect("why", why_json(sample::degraded(), sample::degraded().nodes[1]));
   expect("plan", plan_json(sample::not_created()));
@@ -74,63 +74,66 @@ TEST(Schemas, HoldForEveryCommandsDocument) {
   expect("down",
          down_json(down, {.last_stopped = "sw3 at 6f1d2c3a-7b1e-11f0-9d55-02420a4e000b:10482"}, 0));
   expect("events", events_json("vega", kAt,
-                                   {{.number = 7,
-                                     .at = kAt,
-                                     .node = NodeId("sw2"),
-                                     .reconciler = "packages",
-                                     .kind = EventKind::ReconcilerReady,
-                                     .message = "23 packages",
-                                     .duration = Duration(48'200)}}));
-  expect("local-list",
-         machines_json("vega", kAt,
-                           ProviderEnvironment{.private_subnet = "10.77.0.0/24", .registry = "10.77.0.1:5000"},
-                           {{.node = NodeId("sw1"),
-                             .kind = "container",
-                             .running = true,
-                             .ssh_address = "10.77.0.11",
-                             .private_address = "10.77.0.11"}}));
+                               {{.number = 7,
+                                 .at = kAt,
+                                 .node = NodeId("sw2"),
+                                 .reconciler = "packages",
+                                 .kind = EventKind::ReconcilerReady,
+                                 .message = "23 packages",
+                                 .duration = Duration(48'200)}}));
+  expect("local-list", machines_json("vega", kAt,
+                                     ProviderEnvironment{.private_subnet = "10.77.0.0/24",
+                                                         .registry = "10.77.0.1:5000"},
+                                     {{.node = NodeId("sw1"),
+                                       .kind = "container",
+                                       .running = true,
+                                       .ssh_address = "10.77.0.11",
+                                       .private_address = "10.77.0.11"}}));
 }
 
-TEST(Schemas, HoldForWhatIsBought) {
+TEST(Schemas, AcceptTheOutputOfSoftLayerCommands) {
   const std::vector<GuestRow> guests = sample::guests();
   expect("cancel", guests_json("cancel", "vega", kAt, guests, describe_cancelled(guests.size())));
-  expect("settle", guests_json("settle", "vega", kAt, {}, "sw2: written down.  next: skep up"));
-  expect("orphans", orphans_json("vega", kAt, guests, "nothing was changed"));
+  expect("settle", guests_json("settle", "vega", kAt, {}, "Settled the order for sw2."));
+  expect("orphans", orphans_json("vega", kAt, guests, "Nothing was changed."));
 }
 
-TEST(Schemas, HoldForErrorsToo) {
+TEST(Schemas, AcceptErrors) {
   EXPECT_EQ(violations("up", up_json(sample::refused(), 3)), "");
   EXPECT_EQ(
-      violations("error",
-                 error_json(
-                     "up", "vega", kAt, Exit::Locked,
-                     {Code::Unavailable, "held", Reason::ClusterLocked, {.fix = {"skep status"}}})),
+      violations(
+          "error",
+          error_json(
+              "up", "vega", kAt, Exit::Locked,
+              {Code::Unavailable, "locked", Reason::ClusterLocked, {.fix = {"skep status"}}})),
       "");
-  EXPECT_EQ(violations("error",
-                       config_errors_json("up", "vega.yaml", {{7, 9, "disks.mysql", "no unit"}}, kAt)),
+  EXPECT_EQ(violations("error", config_errors_json("up", "vega.yaml",
+                                                   {{7, 9, "disks.mysql", "no unit"}}, kAt)),
             "");
 }
 
-TEST(Schemas, HoldForADiagnosisOfWhichHalfIsMissing) {
-  Diagnosis result{.cluster = "vega", .at = kAt, .version = "1.0.0", .missing = {"status: silence"}};
-  result.agent_logs[NodeId("sw1")] = {"not read: ssh times out"};
+TEST(Schemas, AcceptAnIncompleteDiagnosis) {
+  Diagnosis result{
+      .cluster = "vega", .at = kAt, .version = "1.0.0", .missing = {"status: timed out"}};
+  result.agent_logs[NodeId("sw1")] = {"error: SSH timed out"};
   result.events = {{.number = 7, .at = kAt, .node = NodeId("sw2"), .kind = EventKind::NodeLost}};
   EXPECT_EQ(violations("diagnose", diagnosis_json(result)), "");
   result.view = sample::degraded();
   EXPECT_EQ(violations("diagnose", diagnosis_json(result)), "");
 }
 
-TEST(DiagnosisTest, HasNoSecretWhereverOneStands) {
+TEST(DiagnosisTest, RedactsEveryOccurrenceOfASecret) {
   const std::vector<Secret> secrets{Secret("kEy/7+="), Secret("")};
   EXPECT_EQ(redact("a kEy/7+=kEy/7+= b", secrets), "a [secret][secret] b");
 }
 
-TEST(DiagnosisTest, HasNoStatementOfAClientThatAMemberSaidLast) {
+TEST(DiagnosisTest, RedactsStatementsQuotedFromTheMariaDbLog) {
   const std::string output =
-      "db-sw1 ended; it said: Ignoring error 'x' on query. Default database: ''. Query: ";
-  const Json lines = Json::array({output + "'CREATE USER \"a\" IDENTIFIED BY 'pw''", "sw1 serves"});
+      "db-sw1 exited: Ignoring error 'x' on query. Default database: ''. Query: ";
+  const Json lines =
+      Json::array({output + "'CREATE USER \"a\" IDENTIFIED BY 'pw''", "sw1 is serving"});
   EXPECT_EQ(redact(dump_json(lines), {}),
-            dump_json(Json::array({output + "[secret]", "sw1 serves"})));
+            dump_json(Json::array({output + "[secret]", "sw1 is serving"})));
 }
 
 TEST(Schemas, AllLoadAndRejectAnEmptyDocument) {

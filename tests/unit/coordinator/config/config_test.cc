@@ -18,7 +18,7 @@ using testing::ElementsAre;
 using testing::HasSubstr;
 using testing::IsEmpty;
 
-/// "LINE:COLUMN KEY" of each fault.
+/// Returns "LINE:COLUMN KEY" for each error.
 std::vector<std::string> locations(const std::vector<Diagnostic>& errors) {
   std::vector<std::string> all;
   for (const Diagnostic& error : errors) {
@@ -31,7 +31,7 @@ std::vector<std::string> locations(const std::vector<Diagnostic>& errors) {
 std::string only_error(const std::string& text) {
   const ParsedConfig parsed = parse_config("vega.yaml", text);
   return parsed.errors.size() == 1 ? parsed.errors[0].message
-                                   : std::to_string(parsed.errors.size()) + " faults";
+                                   : std::to_string(parsed.errors.size()) + " errors";
 }
 
 constexpr const char* kMinimal = "cluster: vega\nnodes: [sw1, sw2, sw3]\n";
@@ -89,7 +89,7 @@ galera:
   EXPECT_EQ(config.galera.settings, std::vector<std::string>{"max_connections=400"});
 }
 
-TEST(ConfigTest, TellsAllFaultsAtOnceInTheOrderOfTheLines) {
+TEST(ConfigTest, ReportsAllErrorsInFileOrder) {
   const std::string text = R"(cluster: vega
 provider: local
 
@@ -117,7 +117,7 @@ network:
   golden::expect("faults.txt", config_errors_text("vega.yaml", parsed.errors));
 }
 
-TEST(ConfigTest, NamesTheLineOfBadSyntax) {
+TEST(ConfigTest, ReportsLocationOfSyntaxErrors) {
   for (const char* text : {"cluster: vega\nnodes: [sw1, sw2\nprovider: local\n", "a: b: c\n",
                            "cluster: \"vega\n", "\tcluster: vega\n", "- 1\n- {\n"}) {
     const ParsedConfig parsed = parse_config("vega.yaml", text);
@@ -127,61 +127,62 @@ TEST(ConfigTest, NamesTheLineOfBadSyntax) {
   }
 }
 
-TEST(ConfigTest, RemarksOnCountsThatSurviveLess) {
+TEST(ConfigTest, WarnsAboutNodeCountsWithPoorFaultTolerance) {
   const auto warning = [](const std::string& nodes) {
-    const ParsedConfig parsed = parse_config("vega.yaml", "cluster: vega\nnodes: [" + nodes + "]\n");
+    const ParsedConfig parsed =
+        parse_config("vega.yaml", "cluster: vega\nnodes: [" + nodes + "]\n");
     EXPECT_THAT(parsed.errors, IsEmpty()) << nodes;
     return parsed.warnings.empty() ? "" : parsed.warnings[0].message;
   };
-  EXPECT_THAT(warning("sw1"), HasSubstr("nothing survives"));
-  EXPECT_THAT(warning("sw1, sw2"), HasSubstr("when either fails the other stops serving too"));
+  EXPECT_THAT(warning("sw1"), HasSubstr("no redundancy"));
+  EXPECT_THAT(warning("sw1, sw2"), HasSubstr("the other loses quorum"));
   EXPECT_EQ(warning("sw1, sw2, sw3"), "");
   EXPECT_THAT(warning("sw1, sw2, sw3, sw4"), HasSubstr("no more failures than 3"));
 }
 
-TEST(ConfigTest, RefusesSubnetsThatOverlapOrArePublicOrAreNone) {
+TEST(ConfigTest, RejectsInvalidPublicOrOverlappingSubnets) {
   const auto network = [](const std::string& line) { return only_error(kMinimal + line); };
-  EXPECT_THAT(network("network: {subnet: 172.100.100.0/24}"), HasSubstr("is public"));
-  EXPECT_EQ(network("network: {subnet: 172.100.100.0/24, public_subnet: true}"), "0 faults");
+  EXPECT_THAT(network("network: {subnet: 172.100.100.0/24}"), HasSubstr("is a public range"));
+  EXPECT_EQ(network("network: {subnet: 172.100.100.0/24, public_subnet: true}"), "0 errors");
   EXPECT_THAT(network("network: {subnet: 10.78.0.5/24}"), HasSubstr("in the network 10.78.0.0/24"));
   EXPECT_THAT(network("network: {subnet: 10.78.0.0}"), HasSubstr("has no length"));
   EXPECT_THAT(network("network: {subnet: banana}"), HasSubstr("is not a subnet"));
   EXPECT_THAT(network("network: {subnet: 127.0.0.0/8, public_subnet: true}"),
-              HasSubstr("nobody's"));
+              HasSubstr("is a reserved range"));
   EXPECT_THAT(network("network: {subnet: 10.78.0.0/29}"), HasSubstr("too small"));
   EXPECT_THAT(network("network: {subnet: 172.17.4.0/24}"), HasSubstr("overlaps"));
   EXPECT_THAT(network("network: {subnet: 10.77.0.0/24}\nlocal: {subnet: 10.77.0.0/16}"),
               HasSubstr("overlaps local.subnet"));
 }
 
-TEST(ConfigTest, RefusesAnOverlayWhereTheEngineHasItsOwnNetworks) {
+TEST(ConfigTest, RejectsOverlayThatOverlapsDockerNetworks) {
   const auto overlay = [](const std::string& subnet) {
     return only_error(kMinimal + ("network: {subnet: " + subnet + "}"));
   };
-  EXPECT_THAT(overlay("172.18.0.0/16"), HasSubstr("the engine's docker_gwbridge"));
-  EXPECT_THAT(overlay("172.18.7.0/24"), HasSubstr("the engine's docker_gwbridge"));
-  EXPECT_THAT(overlay("10.0.0.0/24"), HasSubstr("the swarm's own ingress"));
-  EXPECT_EQ(overlay("172.19.0.0/16"), "0 faults");
-  EXPECT_EQ(overlay("10.0.1.0/24"), "0 faults");
+  EXPECT_THAT(overlay("172.18.0.0/16"), HasSubstr("Docker's docker_gwbridge"));
+  EXPECT_THAT(overlay("172.18.7.0/24"), HasSubstr("Docker's docker_gwbridge"));
+  EXPECT_THAT(overlay("10.0.0.0/24"), HasSubstr("Docker's ingress network"));
+  EXPECT_EQ(overlay("172.19.0.0/16"), "0 errors");
+  EXPECT_EQ(overlay("10.0.1.0/24"), "0 errors");
 }
 
-TEST(ConfigTest, NamesATabWhereverItStandsBeforeAWord) {
+TEST(ConfigTest, ReportsTabsInIndentation) {
   const auto first = [](const std::string& text) {
     const ParsedConfig parsed = parse_config("vega.yaml", text);
-    if (parsed.errors.size() != 1) return std::to_string(parsed.errors.size()) + " faults";
+    if (parsed.errors.size() != 1) return std::to_string(parsed.errors.size()) + " errors";
     const Diagnostic& error = parsed.errors[0];
     return std::to_string(error.line) + ":" + std::to_string(error.column) + " " + error.message;
   };
-  const std::string message = " a tab; YAML is indented with spaces alone";
+  const std::string message = " YAML does not allow tabs for indentation; use spaces";
   EXPECT_EQ(first("cluster: vega\nnodes:\n\t- sw1\n\t- sw2\n"), "3:1" + message);
   EXPECT_EQ(first("cluster: vega\nnodes:\n  - sw1\n  \t- sw2\n"), "4:3" + message);
   EXPECT_EQ(first("cluster: vega\nnodes: [sw1]\nlocal:\n\tcores: 3\n"), "4:1" + message);
   EXPECT_EQ(first("cluster: vega\nnodes: [sw1]\n\tlocal: x\n"), "3:1" + message);
   EXPECT_THAT(first("cluster: vega\nnodes: [sw1\n\t, sw2]\nlocal: {cores: 1"),
-              HasSubstr("not YAML: "));
+              HasSubstr("invalid YAML: "));
 }
 
-TEST(ConfigTest, RefusesWhatIsNoHostName) {
+TEST(ConfigTest, ValidatesAndSuggestsHostNames) {
   EXPECT_TRUE(config::is_host_name("sw-1"));
   for (const char* name : {"", "-sw", "sw-", "sw_1", "SW1", "10", "sw.1", "sw 1", "ü"}) {
     EXPECT_FALSE(config::is_host_name(name)) << name;
@@ -192,22 +193,22 @@ TEST(ConfigTest, RefusesWhatIsNoHostName) {
   EXPECT_EQ(config::suggest_host_name("_"), "");
 }
 
-TEST(ConfigTest, RefusesHostsWithoutTheirAddresses) {
+TEST(ConfigTest, RejectsHostsWithoutAddresses) {
   const ParsedConfig parsed = parse_config("vega.yaml",
-                                     "cluster: vega\nprovider: hosts\nnodes:\n"
-                                     "  - sw1\n"
-                                     "  - {name: sw2}\n"
-                                     "  - {name: sw3, address: 10.0.8.13}\n"
-                                     "  - {name: sw4, address: 10.0.9.14}\n"
-                                     "network: {private: 10.0.8.0/24}\n");
+                                           "cluster: vega\nprovider: hosts\nnodes:\n"
+                                           "  - sw1\n"
+                                           "  - {name: sw2}\n"
+                                           "  - {name: sw3, address: 10.0.8.13}\n"
+                                           "  - {name: sw4, address: 10.0.9.14}\n"
+                                           "network: {private: 10.0.8.0/24}\n");
   std::string all;
   for (const Diagnostic& error : parsed.errors) all += error.key + ": " + error.message + "\n";
-  EXPECT_THAT(all, HasSubstr("nodes[0]: a host needs an address"));
-  EXPECT_THAT(all, HasSubstr("nodes[1].address: is missing"));
-  EXPECT_THAT(all, HasSubstr("nodes.sw4.private_address: is missing"));
+  EXPECT_THAT(all, HasSubstr("nodes[0]: the hosts provider needs an address"));
+  EXPECT_THAT(all, HasSubstr("nodes[1].address: missing"));
+  EXPECT_THAT(all, HasSubstr("nodes.sw4.private_address: missing"));
 }
 
-TEST(ConfigTest, RefusesTwoNamesForOneMachine) {
+TEST(ConfigTest, RejectsTwoNodesOnOneMachine) {
   const auto hosts = [](const std::string& nodes) {
     const ParsedConfig parsed =
         parse_config("vega.yaml", "cluster: vega\nprovider: hosts\nnodes:\n" + nodes +
@@ -217,54 +218,56 @@ TEST(ConfigTest, RefusesTwoNamesForOneMachine) {
     return all;
   };
   EXPECT_EQ(hosts("  - {name: sw1, address: 10.0.8.11}\n  - {name: sw2, address: 10.0.8.11}\n"),
-            "nodes.sw2.address: 10.0.8.11:22 stands twice, first at line 4\n"
-            "nodes.sw2.private_address: 10.0.8.11 stands twice, first at line 4\n");
+            "nodes.sw2.address: 10.0.8.11:22 is already used on line 4\n"
+            "nodes.sw2.private_address: 10.0.8.11 is already used on line 4\n");
   EXPECT_EQ(hosts("  - {name: sw1, address: 10.0.8.11}\n"
                   "  - {name: sw2, address: 192.0.2.7, private_address: 10.0.8.11}\n"),
-            "nodes.sw2.private_address: 10.0.8.11 stands twice, first at line 4\n");
-  // Behind one address, each by a port of its own.
+            "nodes.sw2.private_address: 10.0.8.11 is already used on line 4\n");
+  // Nodes may share an address if their SSH ports differ.
   EXPECT_EQ(hosts("  - {name: sw1, address: 192.0.2.7, port: 2201, private_address: 10.0.8.11}\n"
                   "  - {name: sw2, address: 192.0.2.7, port: 2202, private_address: 10.0.8.12}\n"),
             "");
 }
 
-TEST(ConfigTest, LeavesOutNoNodeWithoutAWord) {
+TEST(ConfigTest, RejectsEmptyNodeName) {
   EXPECT_THAT(only_error("cluster: vega\nnodes: [{name: sw1}, {name: \"\"}]\n"),
-              HasSubstr("is empty"));
+              HasSubstr("must not be empty"));
 }
 
-TEST(ConfigTest, RefusesAClientPortThatIsTakenOnEveryNode) {
+TEST(ConfigTest, RejectsReservedClientPort) {
   const auto port = [](const std::string& number) {
     return only_error(std::string(kMinimal) + "galera: {client: {port: " + number + "}}\n");
   };
-  EXPECT_EQ(port("8300"), "8300 is Consul's; write another, say 3306");
-  EXPECT_EQ(port("22"), "22 is sshd's; write another, say 3306");
-  EXPECT_EQ(port("3307"), "0 faults");
+  EXPECT_EQ(port("8300"), "8300 is used by Consul; choose a different port, such as 3306");
+  EXPECT_EQ(port("22"), "22 is used by SSH; choose a different port, such as 3306");
+  EXPECT_EQ(port("3307"), "0 errors");
 }
 
-TEST(ConfigTest, WritesNothingThatSkepWritesItself) {
-  EXPECT_THAT(only_error(std::string(kMinimal) + "galera: {settings: {wsrep-cluster-address: x}}\n"),
-              HasSubstr("written by Skep itself"));
-  EXPECT_THAT(only_error(std::string(kMinimal) + "galera: {settings: {wsrep_provider_options: x}}\n"),
-              HasSubstr("written by Skep itself"));
+TEST(ConfigTest, RejectsManagedOrMalformedMariaDbOptions) {
   EXPECT_THAT(
-      only_error(std::string(kMinimal) + "galera: {settings: {wsrep_node_incoming_address: AUTO}}\n"),
-      HasSubstr("written by Skep itself"));
+      only_error(std::string(kMinimal) + "galera: {settings: {wsrep-cluster-address: x}}\n"),
+      HasSubstr("Skep manages this option"));
+  EXPECT_THAT(
+      only_error(std::string(kMinimal) + "galera: {settings: {wsrep_provider_options: x}}\n"),
+      HasSubstr("Skep manages this option"));
+  EXPECT_THAT(only_error(std::string(kMinimal) +
+                         "galera: {settings: {wsrep_node_incoming_address: AUTO}}\n"),
+              HasSubstr("Skep manages this option"));
   EXPECT_THAT(only_error(std::string(kMinimal) + "galera: {settings: {loose-log-error: x}}\n"),
-              HasSubstr("written by Skep itself"));
+              HasSubstr("Skep manages this option"));
   EXPECT_THAT(only_error(std::string(kMinimal) + "galera: {settings: {\"a\\nb\": x}}\n"),
-              HasSubstr("not the name"));
+              HasSubstr("not a valid MariaDB option name"));
   EXPECT_THAT(
       only_error(std::string(kMinimal) + "galera: {settings: {sql_mode: \"x\\n[mysqld]\"}}\n"),
       HasSubstr("control character"));
 }
 
-TEST(ConfigTest, RefusesALabelThatNoEngineStartsWith) {
+TEST(ConfigTest, RejectsMalformedDockerLabel) {
   EXPECT_EQ(only_error(std::string(kMinimal) + "engine: {labels: [dc=tor01, tor01]}\n"),
-            "\"tor01\" is no label; write one like dc=tor01");
+            "\"tor01\" is not a key=value label such as dc=tor01");
 }
 
-TEST(ConfigTest, KeepsToItsLimits) {
+TEST(ConfigTest, RejectsOversizedInputAndAliases) {
   EXPECT_THAT(only_error(std::string(kMaxConfigSize.count + 1, '#')), HasSubstr("larger than"));
   EXPECT_FALSE(parse_config("f", std::string(5'000, '[')).errors.empty());
   EXPECT_FALSE(parse_config("f", std::string(50'000, '{')).errors.empty());
@@ -274,7 +277,7 @@ TEST(ConfigTest, KeepsToItsLimits) {
   EXPECT_THAT(only_error("a: &x [1]\nb: *x\n"), HasSubstr("alias"));
 }
 
-TEST(ConfigTest, EveryStarterIsRight) {
+TEST(ConfigTest, EveryStarterIsValid) {
   for (const ProviderKind provider :
        {ProviderKind::Local, ProviderKind::Hosts, ProviderKind::SoftLayer}) {
     const ParsedConfig parsed = parse_config("skep.yaml", starter_config(provider, "vega"));
@@ -285,20 +288,17 @@ TEST(ConfigTest, EveryStarterIsRight) {
 
 class StarterTest : public testing::TestWithParam<ProviderKind> {};
 
-TEST_P(StarterTest, EveryCommentedLineIsRight) {
+TEST_P(StarterTest, IsValidWithAllSettingsUncommented) {
   std::string text = starter_config(GetParam(), "vega");
   for (auto at = text.find("\n# "); at != std::string::npos; at = text.find("\n# ", at + 1)) {
-    bool prose = false;
-    for (const char* begin : {"skep.yaml", "beforehan", "  also: ", "        ", "  - {name"}) {
-      prose = prose || text.compare(at + 3, std::string_view(begin).size(), begin) == 0;
-    }
-    if (!prose) text.erase(at + 1, 2);
+    text.erase(at + 1, 2);
   }
   EXPECT_THAT(locations(parse_config("skep.yaml", text).errors), IsEmpty()) << text;
 }
 
 INSTANTIATE_TEST_SUITE_P(Providers, StarterTest,
-                         testing::Values(ProviderKind::Local, ProviderKind::SoftLayer));
+                         testing::Values(ProviderKind::Local, ProviderKind::Hosts,
+                                         ProviderKind::SoftLayer));
 
 constexpr const char* kGuests = R"(cluster: vega
 provider: softlayer
@@ -351,23 +351,23 @@ TEST(ConfigTest, ReadsEveryKeyOfAGuest) {
   EXPECT_EQ(config.softlayer.extra.at("dedicatedAccountHostOnlyFlag"), "true");
   EXPECT_EQ(config.softlayer.extra.at("supplementalCreateObjectOptions.bootMode"), "\"HVM\"");
   EXPECT_EQ(config.softlayer.extra.at("placementGroupId"), "4711");
-  EXPECT_EQ(config.softlayer.extra.at("notes"), "\"007\"") << "no JSON: the order would lack it";
+  EXPECT_EQ(config.softlayer.extra.at("notes"), "\"007\"") << "007 is not a valid JSON number";
   EXPECT_EQ(config.overlay_subnet, "172.30.0.0/24");
 }
 
-// Each node would refuse btrfs there, once its guest is bought.
-TEST(ConfigTest, GuestsOfTheElFamilyGetXfs) {
+// The nodes would reject btrfs only after their guests were paid for.
+TEST(ConfigTest, EnterpriseLinuxGuestsUseXfs) {
   using protocol::FileSystem;
   const std::string text = starter_config(ProviderKind::SoftLayer, "vega");
   EXPECT_EQ(parse_config("f", text).config.disk.file_system, FileSystem::Xfs);
   const ParsedConfig btrfs = parse_config("f", text + "disks: {file_system: btrfs}\n");
   ASSERT_EQ(btrfs.errors.size(), 1U);
   EXPECT_EQ(btrfs.errors[0].key, "disks.file_system");
-  EXPECT_THAT(btrfs.errors[0].message, HasSubstr("CENTOS_LATEST; write xfs"));
+  EXPECT_THAT(btrfs.errors[0].message, HasSubstr("CENTOS_LATEST; use xfs"));
   EXPECT_EQ(parse_config("f", kGuests).config.disk.file_system, FileSystem::Btrfs);
 }
 
-TEST(ConfigTest, SaysWhatAGuestCannotBe) {
+TEST(ConfigTest, ReportsInvalidSoftLayerSettings) {
   const ParsedConfig parsed = parse_config("vega.yaml", R"(cluster: vega
 provider: softlayer
 nodes: [sw1, {name: sw2, address: 10.0.0.1}, sw3]
@@ -394,8 +394,8 @@ softlayer:
 }
 
 TEST(ConfigTest, SurvivesAnyInput) {
-  const std::string good =
-      starter_config(ProviderKind::Hosts, "vega") + "extra: {a: [1, {b: c}], d: \"x\\ty\", e: 'z'}\n";
+  const std::string good = starter_config(ProviderKind::Hosts, "vega") +
+                           "extra: {a: [1, {b: c}], d: \"x\\ty\", e: 'z'}\n";
   constexpr std::uint64_t kSeed = 20261123;
   SCOPED_TRACE("seed " + std::to_string(kSeed));
   SeededRandom random(kSeed);
@@ -427,7 +427,7 @@ TEST(ConfigTest, SurvivesAnyInput) {
   }
 }
 
-TEST(NearestTest, FindsWhatWasMeant) {
+TEST(SpellingTest, SuggestsClosestWord) {
   const std::vector<std::string> known{"image", "settings", "gcache", "client"};
   EXPECT_EQ(config::edit_distance("imgae", "image"), 1U);
   EXPECT_EQ(config::closest_match("imgae", known), "image");
@@ -435,7 +435,7 @@ TEST(NearestTest, FindsWhatWasMeant) {
   EXPECT_EQ(config::closest_match("replication", known), std::nullopt);
 }
 
-TEST(SubnetTest, KnowsWhatIsPrivate) {
+TEST(SubnetTest, RecognizesPrivateRanges) {
   const auto is = [](const char* text) { return is_private(*parse_subnet(text)); };
   EXPECT_TRUE(is("10.0.0.0/8"));
   EXPECT_TRUE(is("172.31.0.0/16"));

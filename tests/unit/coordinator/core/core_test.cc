@@ -1,4 +1,4 @@
-// The core with fakes around it: bring-ups, standing clusters, downs, faults.
+// Tests bring-up, teardown and failure handling of the core, with fake agents and a fake provider.
 
 #include "coordinator/core/core.h"
 
@@ -20,7 +20,7 @@ using testing::IsSupersetOf;
 using testing::Not;
 using testing::SizeIs;
 
-TEST(CoreAloneTest, ANodeWhoseKeyTwoMachinesHaveIsToldNothingAndAPersonIs) {
+TEST(ClonedNodeTest, RefusesNodeWhoseKeyIsUsedByTwoMachines) {
   Now now{.tick = Tick(Duration(1'000'000)), .utc = Utc(Duration(1'000'000))};
   Core core(three_nodes(), {.kind = OperationKind::Watch}, ClusterState{}, ClusterKeys{}, "1", now);
   core.handle(MessageReceived{node(2), protocol::Hello{.node = node(2), .boot_id = "one"}}, now);
@@ -28,20 +28,22 @@ TEST(CoreAloneTest, ANodeWhoseKeyTwoMachinesHaveIsToldNothingAndAPersonIs) {
     now.tick += kHeartbeatInterval;
     now.utc += kHeartbeatInterval;
     for (const char* boot : {"one", "two"}) {
-      core.handle(MessageReceived{node(2), protocol::Health{.boot_id = boot, .sequence = beat}}, now);
+      core.handle(MessageReceived{node(2), protocol::Health{.boot_id = boot, .sequence = beat}},
+                  now);
     }
   }
   const NodeView node_view = core.view(now).nodes[1];
   EXPECT_EQ(node_view.condition, NodeCondition::Refused);
-  EXPECT_THAT(node_view.condition_message, HasSubstr("two machines speak as sw2"));
-  EXPECT_THAT(node_view.condition_message, HasSubstr("disable --now skep-agent docker.socket docker`"));
+  EXPECT_THAT(node_view.condition_message, HasSubstr("two machines are connected as sw2"));
+  EXPECT_THAT(node_view.condition_message,
+              HasSubstr("disable --now skep-agent docker.socket docker`"));
 }
 
 class CoreTest : public testing::Test {
  protected:
   static std::vector<Stage> stages(const View& view) {
     std::vector<Stage> all;
-    for (const NodeView& item : view.nodes) all.push_back(item.stage);
+    for (const NodeView& node_view : view.nodes) all.push_back(node_view.stage);
     return all;
   }
 
@@ -57,9 +59,10 @@ class CoreTest : public testing::Test {
     EXPECT_TRUE(view.serving);
   }
 
-  /// What may happen once only did.
+  /// Checks that no bootstrap, database or machine was duplicated.
   void expect_no_duplicates() {
-    for (const auto& [epoch, bootstraps] : harness.cluster.bootstraps) EXPECT_EQ(bootstraps, 1) << "epoch " << epoch;
+    for (const auto& [epoch, bootstraps] : harness.cluster.bootstraps)
+      EXPECT_EQ(bootstraps, 1) << "epoch " << epoch;
     EXPECT_EQ(harness.cluster.histories, 1);
     EXPECT_EQ(harness.provider.created(), static_cast<int>(harness.config().nodes.size()));
   }
@@ -87,15 +90,15 @@ TEST_F(CoreTest, BringsThreeNodesFromNothingToServing) {
   EXPECT_GT(view.changes, 0U);
 }
 
-TEST_F(CoreTest, DownTakesNothingOffUnderAYamlThatLacksANodeOfTheLedger) {
+TEST_F(CoreTest, RefusesDownIfConfigOmitsAnEnrolledNode) {
   harness.up();
   ASSERT_TRUE(harness.ledger().put({{fact::kAgentKey.of(NodeId("sw9")), "key"}}));
-  EXPECT_THAT(failure(harness.down()), HasSubstr("the ledger knows sw9"));
+  EXPECT_THAT(failure(harness.down()), HasSubstr("does not list sw9"));
   EXPECT_FALSE(harness.ledger().has(fact::kDown));
   EXPECT_TRUE(harness.agent(1).database.primary);
 }
 
-TEST_F(CoreTest, ASingleNodeAndFiveComeUpToo) {
+TEST_F(CoreTest, BringsUpOtherClusterSizes) {
   for (const int count : {1, 2, 4, 5}) {
     Config config = three_nodes();
     config.nodes.clear();
@@ -107,7 +110,7 @@ TEST_F(CoreTest, ASingleNodeAndFiveComeUpToo) {
   }
 }
 
-TEST_F(CoreTest, ChangesNothingOnAClusterThatStandsAndTakesLessThanFourSeconds) {
+TEST_F(CoreTest, UpOnServingClusterChangesNothingWithinFourSeconds) {
   harness.up();
   harness.advance(Duration(10'000));
   const std::size_t intents = harness.ledger().intents().size();
@@ -121,7 +124,7 @@ TEST_F(CoreTest, ChangesNothingOnAClusterThatStandsAndTakesLessThanFourSeconds) 
   EXPECT_EQ(harness.ledger().intents().size(), intents);
 }
 
-TEST_F(CoreTest, ASlowNodeHoldsNobodyUpButAtTheGate) {
+TEST_F(CoreTest, SlowNodeDelaysOthersOnlyAtAGate) {
   harness.agent(3).set_duration("packages", Duration(60'000));
 
   const View view = harness.up();
@@ -139,7 +142,7 @@ TEST_F(CoreTest, ASlowNodeHoldsNobodyUpButAtTheGate) {
   EXPECT_LT(ready_at(1, "position") - ready_at(2, "position"), Duration(2'000));
 }
 
-TEST_F(CoreTest, TheGateSaysWhomItWaitsFor) {
+TEST_F(CoreTest, GateNamesTheNodeItWaitsFor) {
   harness.agent(3).set_duration("packages", Duration(600'000));
 
   const View view = harness.run({.kind = OperationKind::Up}, Duration(40'000));
@@ -147,11 +150,11 @@ TEST_F(CoreTest, TheGateSaysWhomItWaitsFor) {
   EXPECT_EQ(view.nodes[0].gate, Reason::AwaitingConsulServers);
   EXPECT_EQ(view.nodes[0].why.reason, Reason::AwaitingConsulServers);
   EXPECT_EQ(view.nodes[0].activity,
-            "waits for Consul's first leader: 2 of 3 servers there, sw3 still prepares");
-  EXPECT_EQ(view.nodes[2].activity, "packages: look");
+            "waiting for the Consul servers: 2 of 3 ready, sw3 is still being prepared");
+  EXPECT_EQ(view.nodes[2].activity, "packages: checking");
 }
 
-TEST_F(CoreTest, LooksWithoutWritingOrTellingAnything) {
+TEST_F(CoreTest, ObservingWritesNothing) {
   harness.up();
   harness.advance(Duration(5'000));
 
@@ -162,7 +165,7 @@ TEST_F(CoreTest, LooksWithoutWritingOrTellingAnything) {
   EXPECT_LT(view.elapsed, Duration(3'000));
 }
 
-TEST_F(CoreTest, ALookBeforeAnyUpSaysThatNothingIsThere) {
+TEST_F(CoreTest, ObservingBeforeFirstUpPlansAllMachines) {
   const View view = harness.observe();
 
   EXPECT_EQ(harness.writes(), 0U);
@@ -171,7 +174,7 @@ TEST_F(CoreTest, ALookBeforeAnyUpSaysThatNothingIsThere) {
   EXPECT_EQ(view.plan[0].action, PlanAction::Create);
 }
 
-TEST_F(CoreTest, ALookNamesTheNodeThatIsSilentAndWhenItWasSeen) {
+TEST_F(CoreTest, ObservingReportsLostNodeAndLastSeenTime) {
   harness.up();
   harness.power_off(2);
   harness.advance(Duration(60'000));
@@ -185,7 +188,7 @@ TEST_F(CoreTest, ALookNamesTheNodeThatIsSilentAndWhenItWasSeen) {
   EXPECT_FALSE(view.nodes[1].why.explanation.fix.empty());
 }
 
-TEST_F(CoreTest, UpStartsAMachineThatIsOffAndMakesNoSecond) {
+TEST_F(CoreTest, UpStartsStoppedMachineInsteadOfCreatingAnother) {
   harness.up();
   harness.power_off(2);
   harness.advance(Duration(10'000));
@@ -197,7 +200,7 @@ TEST_F(CoreTest, UpStartsAMachineThatIsOffAndMakesNoSecond) {
   EXPECT_EQ(harness.cluster.bootstraps.size(), 1U);
 }
 
-TEST_F(CoreTest, DownStopsMembersInTurnAndUpSeedsFromTheLastOne) {
+TEST_F(CoreTest, UpAfterDownBootstrapsFromLastStoppedMember) {
   harness.up();
 
   const View down = harness.down();
@@ -220,14 +223,14 @@ TEST_F(CoreTest, DownStopsMembersInTurnAndUpSeedsFromTheLastOne) {
   EXPECT_EQ(bootstraps[1].as<BootstrapIntent>().from.value().uuid, harness.cluster.uuid);
 }
 
-TEST_F(CoreTest, DownNamesTheNodeThatDidNotHearOfIt) {
+TEST_F(CoreTest, DownNamesUnreachableNode) {
   harness.up();
   harness.power_off(3);
   harness.advance(Duration(10'000));
 
   const View view = harness.down();
 
-  EXPECT_THAT(failure(view), HasSubstr("sw3 did not hear of it"));
+  EXPECT_THAT(failure(view), HasSubstr("cannot reach sw3"));
   EXPECT_EQ(view.failed_node, "sw3");
   EXPECT_FALSE(harness.agent(1).database.running);
 
@@ -235,7 +238,7 @@ TEST_F(CoreTest, DownNamesTheNodeThatDidNotHearOfIt) {
   expect_no_duplicates();
 }
 
-TEST_F(CoreTest, DownEndsWellWhereANodeIsRefusedOnTheWayUp) {
+TEST_F(CoreTest, DownSucceedsAfterRefusedBringUp) {
   harness.agent(1).refuse("packages");
   EXPECT_TRUE(harness.up().error);
 
@@ -245,26 +248,35 @@ TEST_F(CoreTest, DownEndsWellWhereANodeIsRefusedOnTheWayUp) {
   EXPECT_TRUE(view.down);
 }
 
-TEST_F(CoreTest, ANodeWhoseLayersAreOffIsNotShownAsNetworked) {
+TEST_F(CoreTest, TornDownNodeIsShownAsEnrolled) {
   harness.up();
 
   const View view = harness.down();
 
-  for (const NodeView& item : view.nodes) EXPECT_EQ(item.stage, Stage::Enrolled) << item.name.value;
+  for (const NodeView& node_view : view.nodes)
+    EXPECT_EQ(node_view.stage, Stage::Enrolled) << node_view.name.value;
   const auto events = harness.ledger().events(node(1), 1);
   ASSERT_THAT(events, SizeIs(1));
   EXPECT_NE(events[0].message, "networked");
 }
 
-TEST_F(CoreTest, DownEndsAtOnceWhereNothingWasEverBroughtUp) {
+TEST_F(CoreTest, DownSucceedsBeforeFirstUp) {
   const View view = harness.run({.kind = OperationKind::Down}, Duration(60'000));
 
   EXPECT_EQ(failure(view), "");
   EXPECT_TRUE(view.down);
+  EXPECT_EQ(view.elapsed, Duration(0));
   expect_serving(harness.up());
 }
 
-TEST_F(CoreTest, DownCanWipeAndTheNextUpBeginsAnew) {
+TEST_F(CoreTest, PurgeAndWipeFinishImmediatelyBeforeFirstUp) {
+  const View view = harness.run({.kind = OperationKind::Down, .purge = true, .wipe_data = true});
+
+  EXPECT_EQ(failure(view), "");
+  EXPECT_EQ(view.elapsed, Duration(0));
+}
+
+TEST_F(CoreTest, UpAfterWipeCreatesNewDatabase) {
   harness.up();
   EXPECT_EQ(failure(harness.run({.kind = OperationKind::Down, .wipe_data = true})), "");
 
@@ -274,13 +286,13 @@ TEST_F(CoreTest, DownCanWipeAndTheNextUpBeginsAnew) {
   for (const auto& [epoch, bootstraps] : harness.cluster.bootstraps) EXPECT_EQ(bootstraps, 1);
 }
 
-TEST_F(CoreTest, AWipeAfterADownThatKeptTheDataWipesThem) {
+TEST_F(CoreTest, CanWipeAfterPlainDown) {
   harness.up();
   harness.down();
   const View wiped = harness.run({.kind = OperationKind::Down, .wipe_data = true});
   EXPECT_EQ(failure(wiped), "");
   EXPECT_EQ(harness.agent(1).database.data, protocol::DataState::Empty);
-  // Once.
+  // Repeating the wipe sends no new spec.
   const std::uint64_t generation = harness.agent(1).persistent_state().generation;
   EXPECT_EQ(failure(harness.run({.kind = OperationKind::Down, .wipe_data = true})), "");
   EXPECT_EQ(harness.agent(1).persistent_state().generation, generation);
@@ -289,7 +301,7 @@ TEST_F(CoreTest, AWipeAfterADownThatKeptTheDataWipesThem) {
   EXPECT_EQ(harness.cluster.histories, 2);
 }
 
-TEST_F(CoreTest, AnUpThatWaitsForADownNamesWhoHoldsItUp) {
+TEST_F(CoreTest, UpNamesNodeThatBlocksUnfinishedDown) {
   harness.up();
   harness.power_off(3);
   harness.provider.fail(node(3), 1'000'000);
@@ -298,7 +310,7 @@ TEST_F(CoreTest, AnUpThatWaitsForADownNamesWhoHoldsItUp) {
   EXPECT_EQ(harness.up().failed_node, "sw3");
 }
 
-TEST_F(CoreTest, AWipeThatWasBrokenOffIsGoneOnWithByNobodyWhoDoesNotSayIt) {
+TEST_F(CoreTest, InterruptedWipeIsNotResumedImplicitly) {
   harness.up();
   harness.run({.kind = OperationKind::Down, .wipe_data = true}, Duration(300));
   ASSERT_EQ(harness.ledger().get(fact::kDownWipesData), true);
@@ -308,7 +320,7 @@ TEST_F(CoreTest, AWipeThatWasBrokenOffIsGoneOnWithByNobodyWhoDoesNotSayIt) {
   EXPECT_EQ(harness.cluster.histories, 1);
 }
 
-TEST_F(CoreTest, APurgeThatWasBrokenOffIsGoneOnWithByNobodyWhoDoesNotSayIt) {
+TEST_F(CoreTest, InterruptedPurgeIsNotResumedImplicitly) {
   harness.up();
   harness.run({.kind = OperationKind::Down, .purge = true}, Duration(300));
   ASSERT_EQ(harness.ledger().get(fact::kDownPurges), true);
@@ -318,12 +330,12 @@ TEST_F(CoreTest, APurgeThatWasBrokenOffIsGoneOnWithByNobodyWhoDoesNotSayIt) {
   EXPECT_FALSE(harness.ledger().has(fact::kPurgedIncarnation));
 }
 
-TEST_F(CoreTest, APermitOfAMachineThatIsGoneKeepsNobodyFromTheNext) {
+TEST_F(CoreTest, PermitOfRemovedNodeDoesNotBlockOthers) {
   harness.up();
-  ASSERT_TRUE(
-      harness.ledger().begin({.node = NodeId("sw9"), .params = PermitIntent{7, ReconcilerName("engine")}}));
+  ASSERT_TRUE(harness.ledger().begin(
+      {.node = NodeId("sw9"), .params = PermitIntent{7, ReconcilerName("engine")}}));
   harness.agent(1).request_permit("engine");
-  // It asks on whatever it gets.
+  // The fake keeps asking even after it gets the permit.
   EXPECT_THAT(failure(harness.up()), HasSubstr("needs a permit"));
   const auto permits = harness.ledger().intents(IntentKind::Permit);
   ASSERT_THAT(permits, SizeIs(2));
@@ -331,9 +343,9 @@ TEST_F(CoreTest, APermitOfAMachineThatIsGoneKeepsNobodyFromTheNext) {
   EXPECT_EQ(permits[1].node, node(1));
 }
 
-TEST_F(CoreTest, AFirstSeedThatIsCutHalfwayIsMendedByTheNextEpochOnTheSameNode) {
+TEST_F(CoreTest, RetriesInterruptedFirstBootstrapOnSameNode) {
   harness.agent(1).crash_during_bootstrap();
-  // Somebody gives the power back; the machine itself was never off for the provider.
+  // The power returns before the provider notices.
   const View view = harness.up();
 
   expect_serving(view);
@@ -345,7 +357,7 @@ TEST_F(CoreTest, AFirstSeedThatIsCutHalfwayIsMendedByTheNextEpochOnTheSameNode) 
   EXPECT_EQ(bootstraps[1].as<BootstrapIntent>(), BootstrapIntent{.epoch = 2});
 }
 
-TEST_F(CoreTest, AForeignDatabaseHoldsTheSeedAndAPersonIsAsked) {
+TEST_F(CoreTest, RefusesToBootstrapIfANodeHasForeignData) {
   harness.agent(2).database.data = protocol::DataState::HasState;
   harness.agent(2).database.uuid = "99999999-7b1e-11f0-9d55-000000000000";
   harness.agent(2).database.seqno = 7;
@@ -354,23 +366,23 @@ TEST_F(CoreTest, AForeignDatabaseHoldsTheSeedAndAPersonIsAsked) {
 
   ASSERT_TRUE(view.error);
   EXPECT_EQ(view.error->code, Code::Refused);
-  EXPECT_THAT(failure(view), HasSubstr("sw2 holds a database"));
+  EXPECT_THAT(failure(view), HasSubstr("unknown database on sw2"));
   EXPECT_EQ(view.failed_node, "sw2");
   EXPECT_EQ(harness.cluster.histories, 0);
 }
 
-TEST_F(CoreTest, AnotherHistoryIsToldOfTheNodeThatHoldsItAndNotOfOneThatWaits) {
+TEST_F(CoreTest, UuidMismatchNamesTheNodeWithTheData) {
   harness.up();
   harness.down();
   harness.agent(3).database.uuid = "99999999-7b1e-11f0-9d55-000000000000";
 
   const View view = harness.up();
 
-  EXPECT_THAT(failure(view), HasSubstr("sw3 holds 99999999"));
+  EXPECT_THAT(failure(view), HasSubstr("the data on sw3 (99999999"));
   EXPECT_EQ(view.failed_node, "sw3");
 }
 
-TEST_F(CoreTest, ARefusedNodeStopsThereAndTheOthersGoOnToTheirGate) {
+TEST_F(CoreTest, OtherNodesAdvanceToGateWhenOneIsRefused) {
   harness.agent(3).refuse("engine");
 
   const View view = harness.up();
@@ -383,28 +395,28 @@ TEST_F(CoreTest, ARefusedNodeStopsThereAndTheOthersGoOnToTheirGate) {
   EXPECT_EQ(view.nodes[1].stage, Stage::Prepared);
 }
 
-TEST_F(CoreTest, WhatARefusedRoomSawMeansAndWantsStandsInItsOwnBlocks) {
-  harness.agent(3).refuse("engine", "no disk that may be taken",
-                        {.cause = "somebody's data.",
-                         .evidence = {"/dev/vdb  ext4 \"backup\"", "/dev/vda holds /"},
-                         .fix = {"empty it by hand"}});
+TEST_F(CoreTest, ViewCarriesExplanationOfRefusal) {
+  harness.agent(3).refuse("engine", "no usable disk",
+                          {.cause = "The disk contains data.",
+                           .evidence = {"/dev/vdb  ext4 \"backup\"", "/dev/vda holds /"},
+                           .fix = {"empty it by hand"}});
 
   const View view = harness.up();
 
-  EXPECT_EQ(failure(view), "engine: no disk that may be taken");
+  EXPECT_EQ(failure(view), "engine: no usable disk");
   const NodeView& sw3 = view.nodes[2];
-  EXPECT_EQ(sw3.condition_message, "engine: no disk that may be taken");
+  EXPECT_EQ(sw3.condition_message, "engine: no usable disk");
   EXPECT_THAT(sw3.why.explanation.evidence, IsSupersetOf({std::string("/dev/vdb  ext4 \"backup\""),
                                                           std::string("/dev/vda holds /")}));
   EXPECT_EQ(sw3.why.reason, Reason::NoUsableDisk);
-  EXPECT_EQ(sw3.why.summary, failure(view));
+  EXPECT_EQ(sw3.why.summary, "no usable disk");
   EXPECT_EQ(view.error->reason, Reason::NoUsableDisk);
-  EXPECT_EQ(sw3.why.explanation.cause, "somebody's data.");
-  EXPECT_EQ(sw3.why.impact, "vega serves on 0 of 3 nodes");
+  EXPECT_EQ(sw3.why.explanation.cause, "The disk contains data.");
+  EXPECT_EQ(sw3.why.impact, "No member is serving.");
   EXPECT_EQ(sw3.why.explanation.fix.front(), "empty it by hand");
 }
 
-TEST_F(CoreTest, ARoomThatFailsForLongEndsTheCommandAndUpResumesAfterTheMend) {
+TEST_F(CoreTest, PersistentFailureEndsUpAndRetrySucceedsAfterRepair) {
   harness.agent(2).fail("packages");
   const View view = harness.up();
   ASSERT_TRUE(view.error);
@@ -417,14 +429,14 @@ TEST_F(CoreTest, ARoomThatFailsForLongEndsTheCommandAndUpResumesAfterTheMend) {
   expect_no_duplicates();
 }
 
-TEST_F(CoreTest, WhoWaitsForThoseThatFailHoldsTheCommandNoLonger) {
+TEST_F(CoreTest, NodeWaitingForFailedPeersDoesNotProlongUp) {
   harness.agent(1).fail("consul");
   harness.agent(3).fail("consul");
 
   const View view = harness.up();
 
   EXPECT_THAT(failure(view), HasSubstr("consul"));
-  EXPECT_EQ(view.nodes[1].activity, "consul: a leader");
+  EXPECT_EQ(view.nodes[1].activity, "consul: waiting for a leader");
   EXPECT_LT(view.elapsed, Duration(150'000));
 
   harness.agent(1).repair("consul");
@@ -432,18 +444,18 @@ TEST_F(CoreTest, WhoWaitsForThoseThatFailHoldsTheCommandNoLonger) {
   expect_serving(harness.up());
 }
 
-TEST_F(CoreTest, AHostOfAnotherLedgerIsNotTouched) {
+TEST_F(CoreTest, RefusesHostOfAnotherCluster) {
   harness.installer.set_owner(node(2), "ffff000011112222");
 
   const View view = harness.up();
 
   ASSERT_TRUE(view.error);
   EXPECT_EQ(view.error->code, Code::Refused);
-  EXPECT_THAT(failure(view), HasSubstr("another ledger"));
+  EXPECT_THAT(failure(view), HasSubstr("another cluster"));
   EXPECT_THAT(failure(view), HasSubstr("move .skep/ledger.db* elsewhere"));
 }
 
-TEST_F(CoreTest, AWrongHostKeyIsRefused) {
+TEST_F(CoreTest, RefusesWrongHostKey) {
   harness.installer.refuse(node(1));
 
   const View view = harness.up();
@@ -456,7 +468,7 @@ TEST_F(CoreTest, AWrongHostKeyIsRefused) {
   EXPECT_THAT(logged->message, HasSubstr("host key"));
 }
 
-TEST_F(CoreTest, AHostThatSshDoesNotReachIsToldAtOnceAndHoldsNobodyForLong) {
+TEST_F(CoreTest, UnreachableHostIsLoggedOnceAndFailsQuickly) {
   harness.provider.kind = kHostKind;
   harness.installer.no_route(node(2));
   std::string logged;
@@ -475,10 +487,10 @@ TEST_F(CoreTest, AHostThatSshDoesNotReachIsToldAtOnceAndHoldsNobodyForLong) {
   EXPECT_LT(view.elapsed, Duration(60'000));
   EXPECT_EQ(view.nodes[0].stage, Stage::Prepared);
   EXPECT_THAT(view.nodes[1].why.explanation.evidence,
-              Contains("nobody but ssh says whether this host runs"));
+              Contains("provider: the host's power state is unknown"));
 }
 
-TEST_F(CoreTest, AMachineThatBootsGetsItsWholeTime) {
+TEST_F(CoreTest, BootingMachineGetsFullEnrollTimeout) {
   harness.installer.no_route(node(2));
 
   const View view = harness.up();
@@ -488,7 +500,7 @@ TEST_F(CoreTest, AMachineThatBootsGetsItsWholeTime) {
   EXPECT_GT(view.elapsed, kEnrollTimeout) << view.elapsed.count();
 }
 
-TEST_F(CoreTest, GoesNoFurtherThanAskedUntilSomethingWasSeeded) {
+TEST_F(CoreTest, TargetStageAppliesOnlyBeforeBootstrap) {
   const View first = harness.run({.kind = OperationKind::Up, .until = protocol::Stage::Prepared});
 
   EXPECT_FALSE(first.error);
@@ -497,7 +509,7 @@ TEST_F(CoreTest, GoesNoFurtherThanAskedUntilSomethingWasSeeded) {
   expect_serving(harness.run({.kind = OperationKind::Up, .until = protocol::Stage::Prepared}));
 }
 
-TEST_F(CoreTest, BarsAreAsLongAsThingsTookWhateverTheClockWasSetTo) {
+TEST_F(CoreTest, TimelineIgnoresWallClockJumps) {
   harness.agent(3).set_duration("packages", Duration(20'000));
   harness.on_step = [&](Duration time) {
     if (time == Duration(10'000)) harness.shift_wall_clock(-std::chrono::hours(1));
@@ -506,14 +518,15 @@ TEST_F(CoreTest, BarsAreAsLongAsThingsTookWhateverTheClockWasSetTo) {
   const View view = harness.up();
 
   expect_serving(view);
-  for (const NodeView& item : view.nodes) {
-    ASSERT_FALSE(item.spans.empty()) << item.name.value;
-    EXPECT_GT(item.spans.back().to, Duration(20'000)) << item.name.value;
-    for (const Span& span : item.spans) EXPECT_LE(span.from, span.to) << to_string(span.activity);
+  for (const NodeView& node_view : view.nodes) {
+    ASSERT_FALSE(node_view.spans.empty()) << node_view.name.value;
+    EXPECT_GT(node_view.spans.back().to, Duration(20'000)) << node_view.name.value;
+    for (const Span& span : node_view.spans)
+      EXPECT_LE(span.from, span.to) << to_string(span.activity);
   }
 }
 
-TEST_F(CoreTest, AHelloThatGotLostIsAskedFor) {
+TEST_F(CoreTest, RecoversFromLostHello) {
   harness.agent(2).drop_messages(1);
 
   const View view = harness.up();
@@ -522,10 +535,10 @@ TEST_F(CoreTest, AHelloThatGotLostIsAskedFor) {
   EXPECT_LT(view.elapsed, Duration(60'000));
 }
 
-TEST_F(CoreTest, ANodeWhoseWordsWereLostForAWhileIsHeardAgainByItsSamples) {
+TEST_F(CoreTest, SamplesBringLostNodeBackOnline) {
   harness.agent(3).set_duration("packages", Duration(60'000));
   harness.on_step = [&](Duration time) {
-    // Longer than kLostAfter; the machine was found running again when they come through.
+    // Drop messages for longer than kAgentSilenceTimeout, while the machine keeps running.
     if (time == Duration(20'000)) harness.agent(2).drop_messages(1'000);
     if (time == Duration(28'000)) harness.agent(2).drop_messages(0);
   };
@@ -537,7 +550,7 @@ TEST_F(CoreTest, ANodeWhoseWordsWereLostForAWhileIsHeardAgainByItsSamples) {
   EXPECT_EQ(harness.ledger().intents(IntentKind::Install).size(), 3U);
 }
 
-TEST_F(CoreTest, ReportsThatGotLostAreAskedFor) {
+TEST_F(CoreTest, RecoversFromLostReports) {
   bool lost = false;
   harness.on_step = [&](Duration time) {
     if (lost || time < Duration(6'000)) return;
@@ -552,7 +565,7 @@ TEST_F(CoreTest, ReportsThatGotLostAreAskedFor) {
   EXPECT_LT(view.elapsed, Duration(60'000));
 }
 
-TEST_F(CoreTest, AfterADownAndAnUpToo) {
+TEST_F(CoreTest, RestartedAgentsAreServingInSecondIncarnation) {
   harness.up();
   harness.down();
   harness.up();
@@ -562,7 +575,7 @@ TEST_F(CoreTest, AfterADownAndAnUpToo) {
   expect_serving(harness.observe());
 }
 
-TEST_F(CoreTest, AnAgentThatWasRestartedIsBelievedAtOnce) {
+TEST_F(CoreTest, RestartedAgentIsServingImmediately) {
   harness.up();
   harness.advance(Duration(60'000));
   harness.agent(2).restart();
@@ -571,7 +584,7 @@ TEST_F(CoreTest, AnAgentThatWasRestartedIsBelievedAtOnce) {
   expect_serving(harness.observe());
 }
 
-TEST_F(CoreTest, ANodeThatHasMovedGetsACertificateForItsNewAddress) {
+TEST_F(CoreTest, RenewsCertificateWhenAddressChanges) {
   harness.up();
   ASSERT_TRUE(harness.ledger().put({{fact::kCertificateAddress.of(NodeId("sw2")), "10.77.0.99"}}));
   const std::size_t before = events(EventKind::CertificateSigned).size();
@@ -582,7 +595,7 @@ TEST_F(CoreTest, ANodeThatHasMovedGetsACertificateForItsNewAddress) {
   EXPECT_EQ(harness.ledger().get(fact::kCertificateAddress.of(NodeId("sw2"))), "10.77.0.12");
 }
 
-TEST_F(CoreTest, AnAgentOfAnotherBuildIsInstalledAgain) {
+TEST_F(CoreTest, UpgradesAgentOfAnotherBuild) {
   harness.up();
   harness.agent(2).version = "0";
 
@@ -591,7 +604,7 @@ TEST_F(CoreTest, AnAgentOfAnotherBuildIsInstalledAgain) {
   EXPECT_EQ(harness.agent(2).version, "1");
 }
 
-TEST_F(CoreTest, AnAgentOfAnotherBuildIsInstalledAgainThoughTheLineDropsOnce) {
+TEST_F(CoreTest, RetriesFailedAgentUpgrade) {
   harness.up();
   harness.agent(2).version = "0";
   harness.installer.fail(node(2), 1);
@@ -601,27 +614,27 @@ TEST_F(CoreTest, AnAgentOfAnotherBuildIsInstalledAgainThoughTheLineDropsOnce) {
   EXPECT_EQ(harness.agent(2).version, "1");
 }
 
-TEST_F(CoreTest, AHostKeepsItsNameAndIsInstalledAgainByThat) {
+TEST_F(CoreTest, RefusesRenamedHostButUpgradesEnrolledOne) {
   Config config = three_nodes();
   config.provider = ProviderKind::Hosts;
   BringUp hosts(config);
-  // It was sw9, whom the YAML does not name any more.
+  // The host was enrolled as sw9, which skep.yaml no longer lists.
   ASSERT_TRUE(hosts.ledger().put({{fact::kAgentKey.of(NodeId("sw9")), "key"},
                                   {fact::kPrivateAddress.of(NodeId("sw9")), "10.77.0.12"}}));
   const std::string refused = failure(hosts.up());
-  EXPECT_THAT(refused, HasSubstr("10.77.0.12 is sw9"));
-  EXPECT_THAT(refused, HasSubstr("`skep replace sw9`, before it is taken out"));
+  EXPECT_THAT(refused, HasSubstr("10.77.0.12 is already enrolled as sw9"));
+  EXPECT_THAT(refused, HasSubstr("`skep replace sw9` before deleting its entry"));
 
   ASSERT_TRUE(hosts.ledger().put({{fact::kAgentKey.of(NodeId("sw9")), kUnset}}));
   expect_serving(hosts.up());
-  // An older build let it in under both names.
+  // The ledger has the host under both names.
   ASSERT_TRUE(hosts.ledger().put({{fact::kAgentKey.of(NodeId("sw9")), "key"}}));
   for (const int number : {1, 2, 3}) hosts.agent(number).version = "0";
   expect_serving(hosts.up());
   EXPECT_EQ(hosts.agent(2).version, "1");
 }
 
-TEST_F(CoreTest, AnOldLedgerIsToldThoughTheAgentsAreOfAnotherBuild) {
+TEST_F(CoreTest, DetectsOutdatedLedgerDespitePendingUpgrade) {
   harness.up();
   for (int number = 1; number <= 3; ++number) harness.agent(number).version = "0";
   ASSERT_TRUE(harness.ledger().put({{fact::kEpoch, 0U}}));
@@ -630,10 +643,10 @@ TEST_F(CoreTest, AnOldLedgerIsToldThoughTheAgentsAreOfAnotherBuild) {
 
   ASSERT_TRUE(view.error);
   EXPECT_EQ(view.error->code, Code::Refused);
-  EXPECT_THAT(failure(view), HasSubstr("the ledger is an old copy"));
+  EXPECT_THAT(failure(view), HasSubstr("this ledger is an old copy"));
 }
 
-TEST_F(CoreTest, ALedgerThatKnowsOfNoSeedWhichAnAgentWasToldIsAnOldCopy) {
+TEST_F(CoreTest, DetectsLedgerThatLacksABootstrap) {
   harness.up();
   fakes::FakeAgent& agent = harness.agent(1);
   protocol::Assign later{.term = agent.persistent_state().term,
@@ -645,25 +658,25 @@ TEST_F(CoreTest, ALedgerThatKnowsOfNoSeedWhichAnAgentWasToldIsAnOldCopy) {
   agent.connect();
   agent.receive(later, {});
   ASSERT_EQ(agent.persistent_state().bootstrap_epoch, 2U);
-  // The copy is from between the promises of that epoch and its seed.
+  // The copy was made after the epoch started, but before its bootstrap.
   ASSERT_TRUE(harness.ledger().put({{fact::kEpoch, 2U}}));
 
-  EXPECT_THAT(failure(harness.up()), HasSubstr("knows of no seed there"));
+  EXPECT_THAT(failure(harness.up()), HasSubstr("that bootstrap is not recorded"));
 
-  // It is no better for having begun another epoch since.
+  // Starting a later epoch does not make the copy current.
   ASSERT_TRUE(harness.ledger().put({{fact::kEpoch, 3U}}));
-  EXPECT_THAT(failure(harness.up()), HasSubstr("knows of no seed there"));
+  EXPECT_THAT(failure(harness.up()), HasSubstr("that bootstrap is not recorded"));
 }
 
-TEST_F(CoreTest, AnOrderThatFailsAFewTimesIsTriedAgain) {
+TEST_F(CoreTest, RetriesFailedOrder) {
   harness.provider.fail(node(2), 3);
 
   expect_serving(harness.up());
   expect_no_duplicates();
 }
 
-TEST_F(CoreTest, AMachineThatIsBeingMadeForLongIsAskedAfterAgainAndIsNoFailure) {
-  constexpr int kPolls = 200;  // of 5 s each: longer than any machine may be unreachable
+TEST_F(CoreTest, PollsSlowProvisioningWithoutFailing) {
+  constexpr int kPolls = 200;  // At 5 s each, this exceeds kEnrollTimeout.
   harness.provider.delay_provisioning(node(2), kPolls);
   std::string shown;
   harness.on_step = [&](Duration time) {
@@ -676,13 +689,13 @@ TEST_F(CoreTest, AMachineThatIsBeingMadeForLongIsAskedAfterAgainAndIsNoFailure) 
   expect_no_duplicates();
   EXPECT_EQ(shown, "guest 100001: SERVICE_SETUP");
   std::size_t ordered = 0;
-  for (const LedgerEvent& item : harness.ledger().events(node(2), 1'000)) {
-    ordered += item.kind == EventKind::MachineOrdered ? 1U : 0U;
+  for (const LedgerEvent& event : harness.ledger().events(node(2), 1'000)) {
+    ordered += event.kind == EventKind::MachineOrdered ? 1U : 0U;
   }
   EXPECT_EQ(ordered, 1U);
 }
 
-TEST_F(CoreTest, ANodeThatIsCutWhileItClimbsComesBackInTheSameRun) {
+TEST_F(CoreTest, RestartsNodeThatLosesPowerDuringBringUp) {
   bool cut = false;
   harness.on_step = [&](Duration time) {
     if (cut || time < Duration(14'000)) return;
@@ -694,7 +707,7 @@ TEST_F(CoreTest, ANodeThatIsCutWhileItClimbsComesBackInTheSameRun) {
   expect_no_duplicates();
 }
 
-TEST_F(CoreTest, AllThatLosePowerComeBackWithoutASeed) {
+TEST_F(CoreTest, FullPowerCutNeedsNoBootstrapIfViewIsRestored) {
   harness.up();
   for (int i = 1; i <= 3; ++i) harness.power_off(i);
   harness.advance(Duration(5'000));
@@ -707,22 +720,23 @@ TEST_F(CoreTest, AllThatLosePowerComeBackWithoutASeed) {
   EXPECT_EQ(harness.cluster.bootstraps.size(), 1U);
 }
 
-TEST_F(CoreTest, TheInterruptedRunSaysSoAndIsResumed) {
+TEST_F(CoreTest, ResumesInterruptedUp) {
   harness.run({.kind = OperationKind::Up}, Duration(15'000));
 
   expect_serving(harness.up());
   expect_no_duplicates();
 }
 
-TEST_F(CoreTest, WhatWasProvedForADownIsNotShownAsAStageOfTheNextUp) {
+TEST_F(CoreTest, TeardownReportsDoNotAdvanceStageOfNextUp) {
   harness.up();
   harness.down();
   bool reached = false;
   harness.on_step = [&](Duration) {
     const auto logged = harness.ledger().events({}, 1'000);
-    const auto started = std::ranges::find(logged, EventKind::IncarnationStarted, &LedgerEvent::kind);
+    const auto started =
+        std::ranges::find(logged, EventKind::IncarnationStarted, &LedgerEvent::kind);
     const auto created = std::find_if(started, logged.end(), [](const LedgerEvent& event) {
-      return event.kind == EventKind::GateOpened && event.message.starts_with("networked");
+      return event.kind == EventKind::GateOpened && event.message == "created the overlay network";
     });
     const auto shown = std::find_if(started, logged.end(), [](const LedgerEvent& event) {
       return event.kind == EventKind::StageReached && event.message == "networked";
@@ -735,7 +749,7 @@ TEST_F(CoreTest, WhatWasProvedForADownIsNotShownAsAStageOfTheNextUp) {
   EXPECT_TRUE(reached);
 }
 
-TEST_F(CoreTest, OfANodeThatWasCutALookTellsWhereItStood) {
+TEST_F(CoreTest, LostNodeKeepsItsLastKnownStage) {
   harness.up();
   harness.power_off(2);
   harness.advance(Duration(500));
@@ -746,16 +760,15 @@ TEST_F(CoreTest, OfANodeThatWasCutALookTellsWhereItStood) {
   EXPECT_EQ(view.nodes[1].stage, Stage::Serving);
 }
 
-TEST_F(CoreTest, EveryGateThatOpensIsAnEvent) {
+TEST_F(CoreTest, LogsEveryOpenedGate) {
   harness.up();
 
   EXPECT_THAT(events(EventKind::GateOpened), SizeIs(4));
   EXPECT_THAT(events(EventKind::BootstrapStarted), SizeIs(1));
 }
 
-// The coordinator dies after each of its ledger writes in turn; the next one ends in the same
-// place.
-TEST(CoreCutTest, ConvergesWhereverItIsKilled) {
+// Crashes the coordinator after each ledger write in turn. The result must always be the same.
+TEST(CoreCrashTest, UpConvergesAfterCrashAtAnyWrite) {
   BringUp reference;
   reference.up();
   const std::uint64_t writes = reference.writes();
@@ -767,16 +780,18 @@ TEST(CoreCutTest, ConvergesWhereverItIsKilled) {
     const View view = harness.up();
     EXPECT_EQ(harness.restarts(), 1U);
     EXPECT_FALSE(view.error) << view.error->message;
-    for (const NodeView& item : view.nodes) EXPECT_EQ(item.stage, Stage::Serving) << item.name.value;
+    for (const NodeView& node_view : view.nodes)
+      EXPECT_EQ(node_view.stage, Stage::Serving) << node_view.name.value;
     EXPECT_EQ(harness.cluster.swarms_created, 1);
     EXPECT_EQ(harness.cluster.networks_created, 1);
     EXPECT_EQ(harness.cluster.histories, 1);
     EXPECT_EQ(harness.provider.created(), 3);
-    for (const auto& [epoch, bootstraps] : harness.cluster.bootstraps) EXPECT_EQ(bootstraps, 1) << "epoch " << epoch;
+    for (const auto& [epoch, bootstraps] : harness.cluster.bootstraps)
+      EXPECT_EQ(bootstraps, 1) << "epoch " << epoch;
   }
 }
 
-TEST(CoreCutTest, DownAndUpConvergeWhereverTheyAreKilled) {
+TEST(CoreCrashTest, DownAndUpConvergeAfterCrashAtAnyWrite) {
   BringUp reference;
   reference.up();
   reference.down();
@@ -788,7 +803,7 @@ TEST(CoreCutTest, DownAndUpConvergeWhereverTheyAreKilled) {
     BringUp harness;
     harness.up();
     if (write <= down_writes) harness.crash_after_write(write);
-    // A `down` that was killed and never run again: `up` finishes it first.
+    // If the interrupted `down` is not repeated, `up` must finish it first.
     if (write <= down_writes && write % 2 == 0) {
       harness.run({.kind = OperationKind::Down}, Duration(4'000));
     } else {
@@ -797,9 +812,11 @@ TEST(CoreCutTest, DownAndUpConvergeWhereverTheyAreKilled) {
     if (write > down_writes) harness.crash_after_write(write - down_writes);
     const View view = harness.up();
     EXPECT_FALSE(view.error) << view.error->message;
-    for (const NodeView& item : view.nodes) EXPECT_EQ(item.stage, Stage::Serving) << item.name.value;
+    for (const NodeView& node_view : view.nodes)
+      EXPECT_EQ(node_view.stage, Stage::Serving) << node_view.name.value;
     EXPECT_EQ(harness.cluster.histories, 1);
-    for (const auto& [epoch, bootstraps] : harness.cluster.bootstraps) EXPECT_EQ(bootstraps, 1) << "epoch " << epoch;
+    for (const auto& [epoch, bootstraps] : harness.cluster.bootstraps)
+      EXPECT_EQ(bootstraps, 1) << "epoch " << epoch;
   }
 }
 

@@ -1,4 +1,4 @@
-// Aim::Watch: what stands is kept, for good; nothing is ordered, installed or seeded.
+// Tests the service's monitoring run, which maintains a cluster but never orders or installs.
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -8,26 +8,29 @@
 #include "tests/fakes/coordinator/bring_up.h"
 
 namespace skep::coordinator {
-namespace watch_test {
+namespace monitoring_test {
 
 using protocol::Stage;
 
 constexpr Duration kMinute{60'000};
 
-/// The alarm that says what a person has to do; empty: there is none.
+/// Returns the message of the critical outage condition, or "" if there is none.
 std::string outage_message(const View& view) {
   const auto& conditions = view.verdict.conditions;
   const auto found = std::ranges::find_if(conditions, [](const ActiveCondition& condition) {
-    return condition.reason == Reason::RecoveryRequired || condition.reason == Reason::OutageNodePaused ||
+    return condition.reason == Reason::RecoveryRequired ||
+           condition.reason == Reason::OutageNodePaused ||
            condition.reason == Reason::OutageNodeNotInConfig ||
            condition.reason == Reason::OutageNodeUnreachable;
   });
   return found != conditions.end() && found->severity == Severity::Critical ? found->message : "";
 }
 
-class ServiceWatchTest : public testing::Test {
+class MonitoringTest : public testing::Test {
  protected:
-  View monitor(Duration time = kMinute) { return harness.run({.kind = OperationKind::Watch}, time); }
+  View monitor(Duration time = kMinute) {
+    return harness.run({.kind = OperationKind::Watch}, time);
+  }
 
   std::size_t intents(std::optional<IntentKind> kind = {}) {
     return harness.ledger().intents(kind).size();
@@ -36,21 +39,22 @@ class ServiceWatchTest : public testing::Test {
   BringUp harness;
 };
 
-TEST_F(ServiceWatchTest, GoesOnWhateverIsThere) {
+TEST_F(MonitoringTest, NeverFinishes) {
   harness.up();
   const View view = monitor();
   EXPECT_FALSE(view.error);
   EXPECT_EQ(view.elapsed, kMinute);
-  for (const NodeView& item : view.nodes) EXPECT_EQ(item.stage, Stage::Serving) << item.name.value;
+  for (const NodeView& node_view : view.nodes)
+    EXPECT_EQ(node_view.stage, Stage::Serving) << node_view.name.value;
 }
 
-TEST_F(ServiceWatchTest, BeforeAnyUpItMakesNothing) {
+TEST_F(MonitoringTest, CreatesNothingBeforeFirstUp) {
   monitor();
   EXPECT_EQ(harness.provider.created(), 0);
   EXPECT_EQ(intents(), 0U);
 }
 
-TEST_F(ServiceWatchTest, AClimbThatWasBrokenOffIsNotItsToGoOnWith) {
+TEST_F(MonitoringTest, DoesNotResumeInterruptedUp) {
   harness.run({.kind = OperationKind::Up, .until = Stage::Prepared});
   const std::size_t started = intents();
   monitor();
@@ -58,7 +62,7 @@ TEST_F(ServiceWatchTest, AClimbThatWasBrokenOffIsNotItsToGoOnWith) {
   EXPECT_TRUE(harness.cluster.bootstraps.empty());
 }
 
-TEST_F(ServiceWatchTest, AMachineThatIsOffIsNotStartedAndIsToldAsLost) {
+TEST_F(MonitoringTest, ReportsStoppedMachineAsLostWithoutStartingIt) {
   harness.up();
   harness.power_off(2);
   const View view = monitor();
@@ -67,7 +71,7 @@ TEST_F(ServiceWatchTest, AMachineThatIsOffIsNotStartedAndIsToldAsLost) {
   EXPECT_EQ(view.nodes[0].stage, Stage::Serving);
 }
 
-TEST_F(ServiceWatchTest, AMemberThatComesBackIsToldItsGoalAndServesAgain) {
+TEST_F(MonitoringTest, ReturningMemberServesAgain) {
   harness.up();
   harness.power_off(2);
   harness.on_step = [this](Duration at) {
@@ -78,21 +82,22 @@ TEST_F(ServiceWatchTest, AMemberThatComesBackIsToldItsGoalAndServesAgain) {
   EXPECT_EQ(harness.cluster.bootstraps.size(), 1U);
 }
 
-TEST_F(ServiceWatchTest, AnAgentThatRefusedItsGoalForAMinuteIsNotGivenUp) {
+TEST_F(MonitoringTest, KeepsResendingRefusedSpec) {
   harness.up();
   harness.agent(2).disk_is_full = true;
   std::string condition_message;
   harness.on_step = [&](Duration at) {
-    if (at == Duration(30'000)) condition_message = harness.current_view().nodes[1].condition_message;
+    if (at == Duration(30'000))
+      condition_message = harness.current_view().nodes[1].condition_message;
     if (at == kMinute) harness.agent(2).disk_is_full = false;
   };
   const View view = monitor(2 * kMinute);
-  EXPECT_EQ(condition_message, "its agent refuses: the goal could not be stored");
+  EXPECT_EQ(condition_message, "the agent rejected its spec: the spec could not be stored");
   EXPECT_EQ(view.nodes[1].condition_message, "");
   EXPECT_EQ(view.nodes[1].stage, Stage::Serving);
 }
 
-TEST_F(ServiceWatchTest, WhatIsDownStaysDown) {
+TEST_F(MonitoringTest, LeavesStoppedClusterDown) {
   harness.up();
   harness.down();
   const View view = monitor();
@@ -101,7 +106,7 @@ TEST_F(ServiceWatchTest, WhatIsDownStaysDown) {
   EXPECT_EQ(harness.cluster.bootstraps.size(), 1U);
 }
 
-TEST_F(ServiceWatchTest, ADownThatWasBrokenOffIsNotItsToGoOnWith) {
+TEST_F(MonitoringTest, DoesNotResumeInterruptedDown) {
   harness.up();
   harness.run({.kind = OperationKind::Down}, Duration(4'000));
   const auto before = harness.ledger().facts();
@@ -109,7 +114,7 @@ TEST_F(ServiceWatchTest, ADownThatWasBrokenOffIsNotItsToGoOnWith) {
   EXPECT_EQ(harness.ledger().get(fact::kDown), before.find(fact::kDown));
 }
 
-TEST_F(ServiceWatchTest, AnOutageOfAllIsMendedByItselfWhereTheYamlAllowsIt) {
+TEST_F(MonitoringTest, RecoversFullOutageAutomatically) {
   harness.up();
   harness.cluster.uuid = harness.agent(1).database.uuid;
   harness.cluster.views_saved = false;
@@ -117,28 +122,32 @@ TEST_F(ServiceWatchTest, AnOutageOfAllIsMendedByItselfWhereTheYamlAllowsIt) {
   for (const int i : {1, 2, 3}) harness.start(i);
   const View view = monitor(10 * kMinute);
   EXPECT_TRUE(view.serving);
-  for (const NodeView& item : view.nodes) EXPECT_EQ(item.stage, Stage::Serving) << item.name.value;
+  for (const NodeView& node_view : view.nodes)
+    EXPECT_EQ(node_view.stage, Stage::Serving) << node_view.name.value;
   EXPECT_EQ(intents(IntentKind::Recovery), 1U);
   EXPECT_EQ(harness.cluster.histories, 1);
 }
 
-TEST_F(ServiceWatchTest, ThatRowsAreLostIsOnRecordBeforeItIsToldAndUntilAPersonHasActed) {
+TEST_F(MonitoringTest, LatchesLostRowsInLedgerUntilNextUp) {
   const auto latched = [&] {
     return harness.ledger().get(fact::kLatchedCondition.of("CommittedRowsLost"));
   };
   const auto is_reported = [](const View& view) {
-    return std::ranges::any_of(view.verdict.conditions, [](const ActiveCondition& item) {
-      return item.reason == Reason::CommittedRowsLost && item.severity == Severity::Critical;
+    return std::ranges::any_of(view.verdict.conditions, [](const ActiveCondition& condition) {
+      return condition.reason == Reason::CommittedRowsLost &&
+             condition.severity == Severity::Critical;
     });
   };
   harness.up();
   const auto highest = harness.ledger().facts().find(fact::kHighestSeqno);
-  harness.on_step = [&](Duration) { EXPECT_TRUE(!is_reported(harness.current_view()) || !latched().empty()); };
+  harness.on_step = [&](Duration) {
+    EXPECT_TRUE(!is_reported(harness.current_view()) || !latched().empty());
+  };
   ASSERT_TRUE(harness.ledger().put({{fact::kHighestSeqno, 900}}));
   EXPECT_TRUE(is_reported(monitor()));
   EXPECT_THAT(latched(), testing::HasSubstr("rows are lost"));
 
-  // What was written since hides it from the next service.
+  // New commits hide the loss from a restarted service.
   ASSERT_TRUE(harness.ledger().put({{fact::kHighestSeqno, highest}}));
   EXPECT_TRUE(is_reported(monitor()));
 
@@ -147,7 +156,7 @@ TEST_F(ServiceWatchTest, ThatRowsAreLostIsOnRecordBeforeItIsToldAndUntilAPersonH
   EXPECT_FALSE(is_reported(monitor()));
 }
 
-TEST_F(ServiceWatchTest, OneThatIsAskedForWaitsForThePerson) {
+TEST_F(MonitoringTest, WaitsForOperatorIfRecoveryIsManual) {
   Config config = three_nodes();
   config.recover = RecoveryMode::Manual;
   BringUp manual(config);
@@ -159,21 +168,21 @@ TEST_F(ServiceWatchTest, OneThatIsAskedForWaitsForThePerson) {
   const View view = manual.run({.kind = OperationKind::Watch}, 10 * kMinute);
   EXPECT_FALSE(view.serving);
   EXPECT_TRUE(manual.ledger().intents(IntentKind::Recovery).empty());
-  EXPECT_THAT(outage_message(view), testing::HasSubstr("`skep recover` shows where each stands"));
+  EXPECT_THAT(outage_message(view), testing::HasSubstr("Run `skep recover` to bootstrap"));
 }
 
-TEST_F(ServiceWatchTest, SaysWhyItRecoversNothingWithoutANodeThatTheYamlLacks) {
+TEST_F(MonitoringTest, ExplainsThatUnlistedNodeBlocksRecovery) {
   harness.up();
   ASSERT_TRUE(harness.ledger().put({{fact::kAgentKey.of(NodeId("sw9")), "key"},
-                                  {fact::kPrivateAddress.of(NodeId("sw9")), "10.77.0.19"}}));
+                                    {fact::kPrivateAddress.of(NodeId("sw9")), "10.77.0.19"}}));
   EXPECT_EQ(outage_message(monitor(10 * kMinute)), "");
   harness.cluster.uuid = harness.agent(1).database.uuid;
   harness.cluster.views_saved = false;
   for (const int i : {1, 2, 3}) harness.power_off(i);
   for (const int i : {1, 2, 3}) harness.start(i);
-  EXPECT_THAT(outage_message(monitor(10 * kMinute)), testing::HasSubstr("may be on sw9"));
+  EXPECT_THAT(outage_message(monitor(10 * kMinute)), testing::HasSubstr("sw9 may have the newest data"));
   EXPECT_EQ(intents(IntentKind::Recovery), 0U);
 }
 
-}  // namespace watch_test
+}  // namespace monitoring_test
 }  // namespace skep::coordinator

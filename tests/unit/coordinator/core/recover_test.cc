@@ -1,4 +1,4 @@
-// Recovery of an outage of all members, with fakes around the core.
+// Tests recovery from an outage of all members, with fake agents and a fake provider.
 
 #include <gmock/gmock.h>
 
@@ -32,7 +32,7 @@ class RecoverTest : public testing::Test {
     return view.error->message;
   }
 
-  /// The power of all goes and comes back; no group forms by itself.
+  /// Cuts the power to all nodes and restarts those in `back`. Galera does not recover by itself.
   void power_cycle_all(std::initializer_list<int> back = {1, 2, 3}) {
     cluster().views_saved = false;
     for (const int i : {1, 2, 3}) harness.power_off(i);
@@ -41,8 +41,9 @@ class RecoverTest : public testing::Test {
   }
 
   View recover(std::vector<NodeId> missing = {}, std::vector<NodeId> confirmed_off = {}) {
-    return harness.run(
-        {.kind = OperationKind::Recover, .missing = std::move(missing), .assume_off = std::move(confirmed_off)});
+    return harness.run({.kind = OperationKind::Recover,
+                        .missing = std::move(missing),
+                        .assume_off = std::move(confirmed_off)});
   }
 
   void expect_rejected(const View& view, const std::string& message) {
@@ -52,9 +53,10 @@ class RecoverTest : public testing::Test {
     EXPECT_FALSE(view.recovering);
   }
 
-  /// Seeded once in each epoch, one history, and the best position is where it went on from.
+  /// Checks that `nodes` serve the original database beyond `seqno`, with one bootstrap per epoch.
   void expect_serving_from(std::int64_t seqno, std::initializer_list<int> nodes = {1, 2, 3}) {
-    for (const auto& [epoch, bootstraps] : cluster().bootstraps) EXPECT_EQ(bootstraps, 1) << "epoch " << epoch;
+    for (const auto& [epoch, bootstraps] : cluster().bootstraps)
+      EXPECT_EQ(bootstraps, 1) << "epoch " << epoch;
     EXPECT_EQ(cluster().histories, 1);
     for (const int i : nodes) {
       EXPECT_TRUE(harness.agent(i).database.primary) << i;
@@ -66,7 +68,7 @@ class RecoverTest : public testing::Test {
   BringUp harness;
 };
 
-TEST_F(RecoverTest, UpRecoversByItselfFromTheHighestPositionOnceEveryNodeIsThere) {
+TEST_F(RecoverTest, UpRecoversFromHighestPosition) {
   harness.agent(2).database.seqno += 5;
   const std::int64_t best = harness.agent(2).database.seqno;
   power_cycle_all();
@@ -79,7 +81,7 @@ TEST_F(RecoverTest, UpRecoversByItselfFromTheHighestPositionOnceEveryNodeIsThere
   EXPECT_EQ(harness.ledger().intents(IntentKind::Bootstrap).back().node, node(2));
 }
 
-TEST_F(RecoverTest, AMomentWithoutAPrimaryIsNoOutage) {
+TEST_F(RecoverTest, NoRecoveryIfPrimaryRestoresItself) {
   cluster().views_saved = true;
   for (const int i : {1, 2, 3}) harness.power_off(i);
   for (const int i : {1, 2, 3}) harness.start(i);
@@ -87,22 +89,22 @@ TEST_F(RecoverTest, AMomentWithoutAPrimaryIsNoOutage) {
   EXPECT_TRUE(harness.ledger().intents(IntentKind::Recovery).empty());
 }
 
-// sw1 held the last view alone: its joiner had left in order (bank, 30 min, seed 21).
-TEST_F(RecoverTest, WhereNoViewIsHeldAsAWholeNobodyWaitsForIt) {
+// Regression: only sw1 had saved the last view, because its joiner had shut down cleanly.
+TEST_F(RecoverTest, DoesNotWaitForUnrestorableView) {
   power_cycle_all();
   const View view = harness.up();
   EXPECT_EQ(failure(view), "");
   EXPECT_LT(view.elapsed, Duration(60'000));
 }
 
-TEST_F(RecoverTest, NobodySeedsWhileANodeIsNeitherThereNorNamed) {
+TEST_F(RecoverTest, RefusesWhileUnreachableNodeIsNotListedAsMissing) {
   power_cycle_all({1, 2});
   harness.start(3);
   harness.agent(3).drop_messages(1'000'000);
-  expect_rejected(recover(), "waits to hear sw3");
+  expect_rejected(recover(), "waiting for all nodes to report: sw3");
 }
 
-TEST_F(RecoverTest, WhatIsNamedAndHasNoPowerIsLeftOut) {
+TEST_F(RecoverTest, ExcludesMissingNodeThatIsPoweredOff) {
   const std::int64_t best = harness.agent(1).database.seqno;
   power_cycle_all({1, 2});
   const View view = recover({node(3)});
@@ -111,7 +113,7 @@ TEST_F(RecoverTest, WhatIsNamedAndHasNoPowerIsLeftOut) {
   EXPECT_FALSE(harness.provider.is_running(node(3)));
 }
 
-TEST_F(RecoverTest, WhoWasLeftOutJoinsLaterUnlessItIsAhead) {
+TEST_F(RecoverTest, ExcludedNodeRejoinsIfNotAhead) {
   power_cycle_all({1, 2});
   recover({node(3)});
   harness.start(3);
@@ -120,23 +122,23 @@ TEST_F(RecoverTest, WhoWasLeftOutJoinsLaterUnlessItIsAhead) {
   EXPECT_FALSE(harness.ledger().has(fact::kExcluded.of(NodeId("sw3"))));
 }
 
-TEST_F(RecoverTest, WhoWasLeftOutAndIsAheadJoinsNobodyAndSeedsNothing) {
+TEST_F(RecoverTest, ExcludedNodeThatIsAheadNeitherJoinsNorBootstraps) {
   harness.agent(3).database.seqno += 4;
   power_cycle_all({1, 2});
   recover({node(3)});
   harness.start(3);
   const View view = harness.up();
-  EXPECT_THAT(failure(view), HasSubstr("in no other member"));
+  EXPECT_THAT(failure(view), HasSubstr("may exist only here"));
   EXPECT_FALSE(harness.agent(3).database.primary);
-  // Nor after the layers were off: the next seed is chosen among the others.
+  // The exclusion also survives a teardown.
   harness.down();
   harness.run({.kind = OperationKind::Up}, Duration(400'000));
   EXPECT_NE(harness.ledger().intents(IntentKind::Bootstrap).back().node, node(3));
   EXPECT_FALSE(harness.agent(3).database.primary);
 }
 
-// The others have more by now, and still lack what it has.
-TEST_F(RecoverTest, WhoIsLeftOutTwicePartedWhereItWasLeftOutFirst) {
+// The others now have a higher seqno, but still lack the excluded node's rows.
+TEST_F(RecoverTest, SecondExclusionKeepsFirstDivergencePoint) {
   harness.agent(3).database.seqno += 4;
   power_cycle_all({1, 2});
   recover({node(3)});
@@ -148,10 +150,10 @@ TEST_F(RecoverTest, WhoIsLeftOutTwicePartedWhereItWasLeftOutFirst) {
   EXPECT_EQ(failure(recover({node(3)})), "");
   EXPECT_EQ(harness.ledger().get(fact::kExcluded.of(NodeId("sw3"))), exclusion);
   harness.start(3);
-  EXPECT_THAT(failure(harness.up()), HasSubstr("in no other member"));
+  EXPECT_THAT(failure(harness.up()), HasSubstr("may exist only here"));
 }
 
-TEST_F(RecoverTest, WithTheDataItIsForgottenWhoWasLeftOut) {
+TEST_F(RecoverTest, WipeClearsExclusions) {
   power_cycle_all({1, 2});
   recover({node(3)});
   EXPECT_TRUE(harness.ledger().has(fact::kExcluded.of(NodeId("sw3"))));
@@ -161,33 +163,33 @@ TEST_F(RecoverTest, WithTheDataItIsForgottenWhoWasLeftOut) {
   EXPECT_FALSE(harness.ledger().has(fact::kGroupEpoch));
 }
 
-// It may have committed what nobody saw, before all lost their power.
-TEST_F(RecoverTest, ADownAfterAnOutageIsNoLeaveToSeedWithoutANodeThatTheYamlLacks) {
+// The unlisted node may have commits from just before the power cut.
+TEST_F(RecoverTest, UnlistedNodeBlocksBootstrapAfterOutageAndDown) {
   power_cycle_all();
   ASSERT_EQ(failure(harness.down()), "");
-  ASSERT_TRUE(harness.ledger().put({{fact::kAgentKey.of(NodeId("sw4")), "one more"}}));
-  EXPECT_THAT(failure(harness.up()), HasSubstr("nobody seeds: sw4 may hold the newest rows"));
+  ASSERT_TRUE(harness.ledger().put({{fact::kAgentKey.of(NodeId("sw4")), "key"}}));
+  EXPECT_THAT(failure(harness.up()), HasSubstr("cannot bootstrap: sw4 may have the newest data"));
 }
 
-TEST_F(RecoverTest, ADownInOrderIs) {
+TEST_F(RecoverTest, UnlistedNodeDoesNotBlockBootstrapAfterCleanDown) {
   ASSERT_EQ(failure(harness.down()), "");
-  ASSERT_TRUE(harness.ledger().put({{fact::kAgentKey.of(NodeId("sw4")), "one more"}}));
+  ASSERT_TRUE(harness.ledger().put({{fact::kAgentKey.of(NodeId("sw4")), "key"}}));
   EXPECT_EQ(failure(harness.up()), "");
 }
 
-// "sw22" for sw2: the one that runs, and may hold the newest rows, is not asked.
-TEST_F(RecoverTest, NothingIsRecoveredUnderAYamlThatMisspellsANode) {
+// With a misspelled name, the node that may have the newest rows would not be asked.
+TEST_F(RecoverTest, RefusesIfConfigMisspellsANode) {
   power_cycle_all({2});
-  ASSERT_TRUE(harness.ledger().put({{fact::kAgentKey.of(NodeId("sw22")), "one more"}}));
-  expect_rejected(recover({node(1), node(3)}), "the ledger knows sw22, which");
+  ASSERT_TRUE(harness.ledger().put({{fact::kAgentKey.of(NodeId("sw22")), "key"}}));
+  expect_rejected(recover({node(1), node(3)}), "cannot recover: sw22 may be Primary");
 }
 
-TEST_F(RecoverTest, WhoIsNamedAndSpeaksTakesPart) {
+TEST_F(RecoverTest, RefusesToExcludeOnlineNode) {
   power_cycle_all();
-  expect_rejected(recover({node(3)}), "its agent speaks");
+  expect_rejected(recover({node(3)}), "cannot exclude sw3: it is online");
 }
 
-TEST_F(RecoverTest, ASilentMachineThatRunsWantsAPersonsWord) {
+TEST_F(RecoverTest, ExcludingRunningMachineNeedsAssumeOff) {
   power_cycle_all({1, 2});
   harness.start(3);
   harness.agent(3).drop_messages(1'000'000);
@@ -196,16 +198,16 @@ TEST_F(RecoverTest, ASilentMachineThatRunsWantsAPersonsWord) {
   EXPECT_EQ(failure(view), "");
 }
 
-TEST_F(RecoverTest, ForAMajorityNothingButTheProvidersWordWillDo) {
+TEST_F(RecoverTest, ExcludingMajorityNeedsProviderConfirmation) {
   power_cycle_all({1});
   for (const int i : {2, 3}) {
     harness.start(i);
     harness.agent(i).drop_messages(1'000'000);
   }
-  expect_rejected(recover({node(2), node(3)}, {node(2), node(3)}), "power it off");
+  expect_rejected(recover({node(2), node(3)}, {node(2), node(3)}), "--assume-off is not enough");
 }
 
-TEST_F(RecoverTest, OfAHostOfHisOwnAPersonIsTheProvider) {
+TEST_F(RecoverTest, AssumeOffSufficesForMajorityWithHostsProvider) {
   Config config = three_nodes();
   config.provider = ProviderKind::Hosts;
   BringUp other(config);
@@ -215,21 +217,21 @@ TEST_F(RecoverTest, OfAHostOfHisOwnAPersonIsTheProvider) {
   for (const int i : {1, 2, 3}) other.start(i);
   for (const int i : {2, 3}) other.agent(i).drop_messages(1'000'000);
   Request request{.kind = OperationKind::Recover, .missing = {node(2), node(3)}};
-  EXPECT_THAT(failure(other.run(request)), HasSubstr("vouch for it: --assume-off sw2"));
+  EXPECT_THAT(failure(other.run(request)), HasSubstr("it is off with --assume-off sw2"));
   request.assume_off = request.missing;
   EXPECT_EQ(failure(other.run(request)), "");
 }
 
-// Its layers never come off, and the recovery that leaves it out would wait for that.
-TEST_F(RecoverTest, WhoIsGoneInTheMiddleOfADownIsNotWaitedFor) {
+// The node's teardown can never finish, so the recovery would wait forever.
+TEST_F(RecoverTest, DoesNotWaitForNodeLostDuringDown) {
   harness.power_off(3);
   EXPECT_NE(failure(harness.run({.kind = OperationKind::Down})), "");
-  EXPECT_THAT(failure(recover({node(3)}, {node(3)})), HasSubstr("`skep up` starts the database"));
+  EXPECT_THAT(failure(recover({node(3)}, {node(3)})), HasSubstr("by `skep down`. Run `skep up`"));
   EXPECT_EQ(failure(harness.up()), "");
 }
 
-// Nothing can be seeded without it, and it is not gone after all.
-TEST_F(RecoverTest, WhoComesBackBeforeTheSeedIsAskedToo) {
+// Only the excluded node has data, and it comes back after all.
+TEST_F(RecoverTest, ReadmitsNodeThatReturnsBeforeBootstrap) {
   const std::int64_t best = harness.agent(1).database.seqno;
   for (const int i : {2, 3}) {
     harness.agent(i).database.data = protocol::DataState::Empty;
@@ -238,7 +240,7 @@ TEST_F(RecoverTest, WhoComesBackBeforeTheSeedIsAskedToo) {
   }
   power_cycle_all({2, 3});
   const View view = recover({node(1)});
-  EXPECT_THAT(failure(view), HasSubstr("no node holds a position"));
+  EXPECT_THAT(failure(view), HasSubstr("no node has complete data"));
   EXPECT_TRUE(view.recovering);
   harness.start(1);
   EXPECT_EQ(failure(harness.up()), "");
@@ -247,10 +249,11 @@ TEST_F(RecoverTest, WhoComesBackBeforeTheSeedIsAskedToo) {
   EXPECT_EQ(harness.ledger().intents(IntentKind::Recovery)[0].state, IntentState::Failed);
 }
 
-/// Loses its power once so many seeds were begun in the recovery.
-class DiesInRecoveryTest : public RecoverTest, public testing::WithParamInterface<std::size_t> {};
+/// sw3 loses power once the recovery has started GetParam() bootstraps.
+class NodeLostInRecoveryTest : public RecoverTest,
+                               public testing::WithParamInterface<std::size_t> {};
 
-TEST_P(DiesInRecoveryTest, AndIsNamedThen) {
+TEST_P(NodeLostInRecoveryTest, SecondRecoveryCanExcludeIt) {
   const std::int64_t best = harness.agent(1).database.seqno;
   harness.agent(3).database.seqno += 5;
   power_cycle_all();
@@ -267,29 +270,29 @@ TEST_P(DiesInRecoveryTest, AndIsNamedThen) {
   expect_serving_from(best, {1, 2});
   EXPECT_EQ(harness.ledger().intents(IntentKind::Recovery)[0].state, IntentState::Failed);
   EXPECT_EQ(harness.ledger().intents(IntentKind::Recovery)[1].state, IntentState::Done);
-  // What it alone had is not lost by itself.
+  // The rows that only sw3 has are not discarded automatically.
   harness.start(3);
-  EXPECT_THAT(failure(harness.up()), HasSubstr("in no other member"));
+  EXPECT_THAT(failure(harness.up()), HasSubstr("may exist only here"));
 }
 
-INSTANTIATE_TEST_SUITE_P(BeforeAndAfterTheSeedBegan, DiesInRecoveryTest, testing::Values(0U, 1U));
+INSTANTIATE_TEST_SUITE_P(BeforeAndAfterBootstrap, NodeLostInRecoveryTest, testing::Values(0U, 1U));
 
-// Its change wants leave, which comes only while all others serve; and those are left out.
-TEST_F(RecoverTest, WhoWaitsForWhoIsLeftOutEndsWithWords) {
+// A permit requires the other nodes to serve, but they are excluded.
+TEST_F(RecoverTest, FailsIfPermitWaitsForExcludedNodes) {
   power_cycle_all({1});
   ASSERT_EQ(failure(recover({node(2), node(3)})), "");
   harness.agent(1).request_permit("engine");
-  // Clients write on.
+  // Client writes must not count as progress.
   harness.on_step = [this](Duration) { ++harness.agent(1).database.seqno; };
   EXPECT_THAT(failure(recover({node(2), node(3)})), HasSubstr("needs a permit: restart"));
 }
 
-// sw3 cannot say where it stands, and the others' group does not form without it.
-TEST_F(RecoverTest, WhoStartsInVainBesideARefusedNodeHoldsTheCommandNoLonger) {
+// sw3 cannot recover its position, and the others cannot form a Primary Component without it.
+TEST_F(RecoverTest, RestartLoopDoesNotHideRefusedNode) {
   harness.agent(3).refuse("position", "no position can be recovered");
   power_cycle_all();
   harness.on_step = [this](Duration time) {
-    // It fails for 20 s, and rests for 60 s.
+    // sw2 alternates between failing for 20 s and waiting for 60 s.
     const bool fails = time % Duration(80'000) < Duration(20'000);
     fails ? harness.agent(2).fail("galera") : harness.agent(2).repair("galera");
   };
@@ -298,8 +301,8 @@ TEST_F(RecoverTest, WhoStartsInVainBesideARefusedNodeHoldsTheCommandNoLonger) {
   EXPECT_EQ(view.failed_node, "sw3");
 }
 
-// Nobody gets a permit while sw3 does not serve, and sw3 may wait for just that engine.
-TEST_F(RecoverTest, WhatAPersonDoesAboutAnEngineThatHangsBesideAnotherOutageIsSaid) {
+// No permit is granted while sw3 is down, and sw3 may be waiting for sw1's Docker daemon.
+TEST_F(RecoverTest, ExplainsManualFixForBlockedDockerRestart) {
   harness.agent(1).request_permit("engine");
   harness.agent(3).fail("network");
   harness.agent(3).database.running = harness.agent(3).database.primary = false;
@@ -312,7 +315,7 @@ TEST_F(RecoverTest, WhatAPersonDoesAboutAnEngineThatHangsBesideAnotherOutageIsSa
   }
 }
 
-TEST_F(RecoverTest, WithTheMajorityConsulAndTheSwarmAreRegainedToo) {
+TEST_F(RecoverTest, RecoversConsulAndSwarmQuorumIfMajorityIsMissing) {
   const std::int64_t best = harness.agent(1).database.seqno;
   power_cycle_all({1});
   EXPECT_EQ(failure(recover({node(2), node(3)})), "");
@@ -328,42 +331,43 @@ TEST_F(RecoverTest, WithTheMajorityConsulAndTheSwarmAreRegainedToo) {
   EXPECT_EQ(failure(harness.up()), "");
   expect_serving_from(best);
   for (const int i : {2, 3}) {
-    EXPECT_EQ(harness.agent(i).findings("consul").consul.quorum_recovery, protocol::QuorumRecovery{});
+    EXPECT_EQ(harness.agent(i).findings("consul").consul.quorum_recovery,
+              protocol::QuorumRecovery{});
     EXPECT_EQ(harness.agent(i).findings("swarm").swarm.quorum_recovery,
               (protocol::QuorumRecovery{2, protocol::QuorumRecoveryState::Rejoined}));
   }
 }
 
-TEST_F(RecoverTest, AMajorityThatIsThereIsNotGivenUp) {
+TEST_F(RecoverTest, SkipsQuorumRecoveryIfMajorityRemains) {
   power_cycle_all({1, 2});
   EXPECT_EQ(failure(recover({node(3)})), "");
   EXPECT_FALSE(harness.ledger().has(fact::kQuorumRecovery));
   EXPECT_EQ(harness.agent(1).findings("consul").consul.quorum_recovery, protocol::QuorumRecovery{});
 }
 
-// Five are named, the last is a worker still, and two are left out: two of four are no majority.
-TEST(QuorumRecoveryOrder, BeginsLateWhereANamedManagerIsAWorkerStill) {
+// sw5 has not been promoted yet and two nodes are excluded, which leaves two of four managers.
+TEST(QuorumRecoveryTest, StartsLateIfAServerIsStillAWorker) {
   Config config;
   for (int i = 1; i <= 5; ++i) config.nodes.push_back({.name = node(i)});
   Fleet fleet = make_fleet(config, Tick{});
   for (const int i : {2, 4, 5}) {
-    NodeState& item = *fleet.find(node(i));
-    item.phase = Phase::Online;
-    item.health = protocol::Health{.swarm_role = i == 5 ? protocol::SwarmRole::Worker
-                                                       : protocol::SwarmRole::Manager};
-    item.reconcilers["swarm"].waiting_since = Tick{};
+    NodeState& member = *fleet.find(node(i));
+    member.phase = Phase::Online;
+    member.health = protocol::Health{.swarm_role = i == 5 ? protocol::SwarmRole::Worker
+                                                          : protocol::SwarmRole::Manager};
+    member.reconcilers["swarm"].waiting_since = Tick{};
   }
   const Request request;
   ClusterState state;
   const auto survivor = [&](Duration waited) {
     const PolicyInput input{config, request, state, fleet, {.tick = Tick{} + waited}};
-    const auto planned = plan_late_quorum_recovery(input, {node(1), node(3)}, 2);
-    if (!planned) return std::optional<QuorumRecoveryRequest>();
-    return Facts(std::get<Put>(planned->entries.at(0)).facts).find(fact::kQuorumRecovery);
+    const auto decision = plan_late_quorum_recovery(input, {node(1), node(3)}, 2);
+    if (!decision) return std::optional<QuorumRecoveryRequest>();
+    return Facts(std::get<Put>(decision->entries.at(0)).facts).find(fact::kQuorumRecovery);
   };
   EXPECT_EQ(survivor(kPrimaryRestoreTimeout), (QuorumRecoveryRequest{2, node(2)}));
   EXPECT_EQ(survivor(kPrimaryRestoreTimeout / 2), std::nullopt)
-      << "an engine that has just started may say so";
+      << "Docker may report this briefly after starting";
 
   state.apply(Put{{{fact::kQuorumRecovery, QuorumRecoveryRequest{2, NodeId("sw2")}}}});
   EXPECT_EQ(survivor(kPrimaryRestoreTimeout), std::nullopt) << "once";
@@ -374,11 +378,12 @@ TEST(QuorumRecoveryOrder, BeginsLateWhereANamedManagerIsAWorkerStill) {
   fleet.find(node(4))->reconcilers["swarm"].waiting_since = Tick{};
 
   fleet.find(node(5))->health->swarm_role = protocol::SwarmRole::Manager;
-  EXPECT_EQ(survivor(kPrimaryRestoreTimeout), std::nullopt) << "three of five elect one by themselves";
+  EXPECT_EQ(survivor(kPrimaryRestoreTimeout), std::nullopt)
+      << "three of five managers can elect a leader";
 }
 
-// Whom it struck off would wait for a leader for ever.
-TEST(QuorumRecoveryOrder, AKeeperThatWentOnAloneIsHeardThoughOthersWereAskedSince) {
+// Otherwise, the managers that it removed would wait for a leader forever.
+TEST(QuorumRecoveryTest, RecordsResultOfSupersededRequest) {
   const Config config = three_nodes();
   Fleet fleet = make_fleet(config, Tick{});
   const Request request;
@@ -399,40 +404,40 @@ TEST(QuorumRecoveryOrder, AKeeperThatWentOnAloneIsHeardThoughOthersWereAskedSinc
   EXPECT_FALSE(end_quorum_recovery(input)) << "once";
 }
 
-TEST_F(RecoverTest, NobodyEntersAnewBesideAMajorityThatCameBack) {
+TEST_F(RecoverTest, NoSwarmRejoinIfOriginalMajorityReturned) {
   ClusterState state;
   state.facts.apply({{fact::kQuorumRecovery, QuorumRecoveryRequest{7, NodeId("sw1")}},
-                      {fact::kConsulRecoveryResult,
-                       protocol::QuorumRecovery{7, protocol::QuorumRecoveryState::Forced}},
-                      {fact::kSwarmRecoveryResult,
-                       protocol::QuorumRecovery{7, protocol::QuorumRecoveryState::LeaderPresent}}});
+                     {fact::kConsulRecoveryResult,
+                      protocol::QuorumRecovery{7, protocol::QuorumRecoveryState::Forced}},
+                     {fact::kSwarmRecoveryResult,
+                      protocol::QuorumRecovery{7, protocol::QuorumRecoveryState::LeaderPresent}}});
   for (const auto layer : {protocol::RaftGroup::Consul, protocol::RaftGroup::Swarm}) {
     EXPECT_EQ(quorum_recovery_spec(state, node(1), layer).number, 7U);
     EXPECT_FALSE(quorum_recovery_spec(state, node(1), layer).rejoin);
     EXPECT_EQ(quorum_recovery_spec(state, node(2), layer).number, 0U);
   }
-  // It was forced by an earlier recovery, and this node has not been back since.
+  // An earlier recovery forced a new swarm, and sw2 has not been online since.
   state.apply(Put{{{fact::kSwarmForcedEpoch, 5U}}});
   EXPECT_EQ(quorum_recovery_spec(state, node(2), protocol::RaftGroup::Swarm),
             (protocol::QuorumRecoverySpec{5, true}));
   EXPECT_EQ(quorum_recovery_spec(state, node(2), protocol::RaftGroup::Consul).number, 0U);
 }
 
-TEST_F(RecoverTest, WhereAPrimaryStandsThereIsNothingToRecover) {
+TEST_F(RecoverTest, RefusesIfPrimaryExists) {
   expect_rejected(recover(), "is Primary");
 }
 
-// It waited for ever: no recovery begins before the first seed of a round.
-TEST_F(RecoverTest, WhatWasStoppedInOrderIsStartedByUp) {
+// Regression: this hung, because no recovery starts before an incarnation's first bootstrap.
+TEST_F(RecoverTest, RefersCleanlyStoppedClusterToUp) {
   harness.run({.kind = OperationKind::Down});
   harness.run({.kind = OperationKind::Up, .until = Stage::Prepared});
   harness.power_off(1);
   EXPECT_THAT(failure(recover({node(1)})),
-              HasSubstr("was stopped in order, and not started since"));
+              HasSubstr("was shut down cleanly and needs no recovery"));
   EXPECT_TRUE(harness.ledger().intents(IntentKind::Recovery).empty());
 }
 
-TEST_F(RecoverTest, WhereItIsToAskUpOnlySaysSo) {
+TEST_F(RecoverTest, UpOnlySuggestsRecoverIfRecoveryIsManual) {
   Config config = three_nodes();
   config.recover = RecoveryMode::Manual;
   BringUp other(config);
@@ -445,7 +450,7 @@ TEST_F(RecoverTest, WhereItIsToAskUpOnlySaysSo) {
   EXPECT_EQ(failure(other.run({.kind = OperationKind::Recover})), "");
 }
 
-TEST_F(RecoverTest, ACutAtAnyWriteOfARegainEndsInTheSamePlace) {
+TEST_F(RecoverTest, QuorumRecoveryConvergesAfterCrashAtAnyWrite) {
   for (std::uint64_t write = 1;; ++write) {
     BringUp other;
     other.up();
@@ -455,7 +460,7 @@ TEST_F(RecoverTest, ACutAtAnyWriteOfARegainEndsInTheSamePlace) {
     other.advance(Duration(20'000));
     other.crash_after_write(write);
     const View view = other.run({.kind = OperationKind::Recover, .missing = {node(2), node(3)}});
-    EXPECT_EQ(failure(view), "") << "cut at write " << write;
+    EXPECT_EQ(failure(view), "") << "crash at write " << write;
     EXPECT_EQ(other.ledger().get(fact::kSwarmRecoveryResult),
               (protocol::QuorumRecovery{2, protocol::QuorumRecoveryState::Forced}));
     EXPECT_EQ(other.cluster.histories, 1);
@@ -464,7 +469,7 @@ TEST_F(RecoverTest, ACutAtAnyWriteOfARegainEndsInTheSamePlace) {
   }
 }
 
-TEST_F(RecoverTest, ACutAtAnyWriteEndsInTheSamePlace) {
+TEST_F(RecoverTest, ConvergesAfterCrashAtAnyWrite) {
   for (std::uint64_t write = 1;; ++write) {
     BringUp other;
     other.up();
@@ -473,9 +478,10 @@ TEST_F(RecoverTest, ACutAtAnyWriteEndsInTheSamePlace) {
     for (const int i : {1, 2, 3}) other.start(i);
     other.advance(Duration(20'000));
     other.crash_after_write(write);
-    EXPECT_EQ(failure(other.run({.kind = OperationKind::Recover})), "") << "cut at write " << write;
+    EXPECT_EQ(failure(other.run({.kind = OperationKind::Recover})), "")
+        << "crash at write " << write;
     for (const auto& [epoch, bootstraps] : other.cluster.bootstraps) {
-      EXPECT_EQ(bootstraps, 1) << "epoch " << epoch << ", cut at write " << write;
+      EXPECT_EQ(bootstraps, 1) << "epoch " << epoch << ", crash at write " << write;
     }
     EXPECT_EQ(other.cluster.histories, 1);
     if (other.restarts() == 0) break;
@@ -483,31 +489,31 @@ TEST_F(RecoverTest, ACutAtAnyWriteEndsInTheSamePlace) {
   }
 }
 
-/// What the ledger and the nodes say, without a run.
+/// Calls the recovery policy directly, with a hand-built ledger and fleet.
 class RecoveryPlanTest : public testing::Test {
  protected:
   RecoveryPlanTest() {
     state.apply(Put{{{fact::kIncarnation, 1U},
-                      {fact::kQuorateGate, 1U},
-                      {fact::kBootstrapGate, 1U},
-                      {fact::kEpoch, 1U},
-                      {fact::kStateUuid, kUuid}}});
-    for (NodeState& item : fleet.nodes) {
-      item.phase = Phase::Online;
-      item.health.emplace();
-      item.health->galera.container_running = true;
-      item.non_primary_since = Tick{};
+                     {fact::kQuorateGate, 1U},
+                     {fact::kBootstrapGate, 1U},
+                     {fact::kEpoch, 1U},
+                     {fact::kStateUuid, kUuid}}});
+    for (NodeState& member : fleet.nodes) {
+      member.phase = Phase::Online;
+      member.health.emplace();
+      member.health->galera.container_running = true;
+      member.non_primary_since = Tick{};
     }
   }
   PolicyInput input() const { return {config, request, state, fleet, now}; }
   void begin_without_sw3() {
     state.apply(Begin{{.params = RecoveryIntent{.epoch = 2, .excluded = {NodeId("sw3")}}}});
     state.apply(Put{{{fact::kEpoch, 2U},
-                      {fact::kBootstrapGate, kUnset},
-                      {fact::kExcluded.of(NodeId("sw3")), Exclusion{}}}});
+                     {fact::kBootstrapGate, kUnset},
+                     {fact::kExcluded.of(NodeId("sw3")), Exclusion{}}}});
   }
 
-  /// And its node has been told.
+  /// Records a bootstrap of sw1, and marks its spec as sent.
   NodeState& begin_bootstrap_of_sw1() {
     begin_without_sw3();
     state.apply(Begin{{.node = node(1), .params = BootstrapIntent{2, Position{kUuid, 100}}}});
@@ -518,11 +524,12 @@ class RecoveryPlanTest : public testing::Test {
     return bootstrapper;
   }
 
-  /// As `recover --missing` does; the facts that it writes.
+  /// Starts a recovery like `skep recover --missing`, and returns the facts that it writes.
   FactUpdates begin_without(std::vector<NodeId> missing) {
-    request = {.kind = OperationKind::Recover, .missing = missing, .assume_off = std::move(missing)};
+    request = {
+        .kind = OperationKind::Recover, .missing = missing, .assume_off = std::move(missing)};
     fleet.nodes[2].phase = Phase::Absent;
-    for (NodeState& item : fleet.nodes) item.samples = 2;
+    for (NodeState& member : fleet.nodes) member.samples = 2;
     const auto started = begin_recovery(input());
     if (!started) return {};
     for (const Entry& entry : started->entries) state.apply(entry);
@@ -530,17 +537,19 @@ class RecoveryPlanTest : public testing::Test {
     return written_facts(*started);
   }
   void report_positions(Epoch epoch) {
-    for (NodeState& item : fleet.nodes) {
-      item.first_generation = 1;
-      item.hello.emplace();
+    for (NodeState& member : fleet.nodes) {
+      member.first_generation = 1;
+      member.hello.emplace();
       for (const char* name : {"position", "consul", "swarm", "network"}) {
-        ReconcilerStatus& reconciler = item.reconcilers[name];
+        ReconcilerStatus& reconciler = member.reconcilers[name];
         reconciler.ready_generation = 1;
-        reconciler.report = {.reconciler = ReconcilerName(name), .state = protocol::ReconcilerState::Ready};
+        reconciler.report = {.reconciler = ReconcilerName(name),
+                             .state = protocol::ReconcilerState::Ready};
       }
-      item.reconcilers["position"].report.findings.position = {.data = protocol::DataState::HasState,
-                                                     .epoch = epoch,
-                                                     .position = Position{std::string(kUuid), 100}};
+      member.reconcilers["position"].report.findings.position = {
+          .data = protocol::DataState::HasState,
+          .epoch = epoch,
+          .position = Position{std::string(kUuid), 100}};
     }
   }
   static void make_primary(NodeState& node) {
@@ -555,9 +564,9 @@ class RecoveryPlanTest : public testing::Test {
     return std::ranges::find(updates, update) != updates.end();
   }
   static Exclusion diverged_at(Seqno seqno) { return {Position{kUuid, seqno}}; }
-  static FactUpdates written_facts(const Decision& planned) {
+  static FactUpdates written_facts(const Decision& decision) {
     FactUpdates all;
-    for (const Entry& entry : planned.entries) {
+    for (const Entry& entry : decision.entries) {
       if (const auto* put = std::get_if<Put>(&entry)) all.append(put->facts);
     }
     return all;
@@ -571,9 +580,9 @@ class RecoveryPlanTest : public testing::Test {
   Now now{.tick = Tick(kPrimaryRestoreTimeout), .utc = {}};
 };
 
-// A YAML change waits at the engine for a member that has lost its Primary: the node counts as
-// enrolled, and is alone all the same.
-TEST_F(RecoveryPlanTest, AMemberThatRunsIsAloneWhateverWaitsBelowIt) {
+// A pending Docker change lowers the node's stage to Enrolled while its member keeps running
+// without a Primary Component.
+TEST_F(RecoveryPlanTest, RunningNonPrimaryMemberCountsAtAnyStage) {
   const auto started = begin_recovery(input());
   ASSERT_TRUE(started);
   EXPECT_EQ(started->event, EventKind::RecoveryStarted);
@@ -585,17 +594,17 @@ TEST_F(RecoveryPlanTest, AMemberThatRunsIsAloneWhateverWaitsBelowIt) {
   EXPECT_FALSE(check_outage(input()));
 }
 
-// Seen after a power cut of all: one member was stopped in the second in which its group formed.
-TEST_F(RecoveryPlanTest, WhileMembersTellOfTwoLastViewsTheirGroupMayBeForming) {
+// Regression: after a full power cut, a member was stopped just as the Primary Component formed.
+TEST_F(RecoveryPlanTest, WaitsAfterSavedViewChanges) {
   now.tick = Tick(kPrimaryRestoreTimeout - kUnrestorableViewTimeout - kHeartbeatInterval);
   const auto report_view = [&](NodeState& node, const protocol::SavedView& view) {
     update_node(node,
-         protocol::Report{.reconciler = ReconcilerName("galera"),
-                          .state = protocol::ReconcilerState::Waiting,
-                          .findings = {.galera = {.restorable_view = view}}},
-         now.tick);
+                protocol::Report{.reconciler = ReconcilerName("galera"),
+                                 .state = protocol::ReconcilerState::Waiting,
+                                 .findings = {.galera = {.restorable_view = view}}},
+                now.tick);
   };
-  for (NodeState& item : fleet.nodes) report_view(item, protocol::SavedView{13, "48901a98", 3});
+  for (NodeState& member : fleet.nodes) report_view(member, protocol::SavedView{13, "48901a98", 3});
   now.tick += kHeartbeatInterval;
   EXPECT_FALSE(begin_recovery(input()));
   report_view(fleet.nodes[0], protocol::SavedView{17, "48901a98", 3});
@@ -603,11 +612,11 @@ TEST_F(RecoveryPlanTest, WhileMembersTellOfTwoLastViewsTheirGroupMayBeForming) {
   now.tick += kUnrestorableViewTimeout - Duration(1);
   EXPECT_FALSE(begin_recovery(input()));
   now.tick += Duration(1);
-  EXPECT_TRUE(begin_recovery(input())) << "none of the two comes back as a whole";
+  EXPECT_TRUE(begin_recovery(input())) << "neither view can be restored";
 }
 
-// Its agent comes no further than Consul, and never to the database.
-TEST_F(RecoveryPlanTest, WhatCanBeLeftOutIsSaidWhereConsulHasNoMajorityEither) {
+// The remaining agent waits for Consul and never reaches the database.
+TEST_F(RecoveryPlanTest, SuggestsMissingNodesIfConsulHasNoQuorum) {
   report_positions(1);
   now.tick = Tick(2 * kEnrollTimeout);
   fleet.nodes[0].health->galera.container_running = false;
@@ -617,26 +626,26 @@ TEST_F(RecoveryPlanTest, WhatCanBeLeftOutIsSaidWhereConsulHasNoMajorityEither) {
   consul.report.state = protocol::ReconcilerState::Waiting;
   for (const std::size_t gone : {1U, 2U}) {
     fleet.nodes[gone].phase = Phase::Lost;
-    fleet.nodes[gone].phase_message = "its agent is silent";
+    fleet.nodes[gone].phase_message = "the agent is not responding";
   }
   ASSERT_TRUE(check_outage(input()));
   EXPECT_THAT(check_outage(input())->message, HasSubstr("`skep recover --missing sw2 sw3"));
 
-  // With two of three there is a leader soon, and then it goes on.
+  // Two of three servers will soon elect a leader.
   fleet.nodes[1].phase = Phase::Online;
   EXPECT_FALSE(check_outage(input()));
 }
 
-// It was taken out of the file, and not forgotten before.
-TEST_F(RecoveryPlanTest, ThatTheYamlLacksANodeIsSaidWhereAllWaitForASeed) {
+// sw4 was removed from skep.yaml but is still in the ledger.
+TEST_F(RecoveryPlanTest, OutageNamesUnlistedNode) {
   state.apply(Put{{{fact::kAgentKey.of(NodeId("sw4")), "key"}}});
   EXPECT_FALSE(begin_recovery(input()));
   ASSERT_TRUE(check_outage(input()));
-  EXPECT_THAT(check_outage(input())->message, HasSubstr("rows may be on sw4"));
+  EXPECT_THAT(check_outage(input())->message, HasSubstr("sw4 may have the newest data"));
 }
 
-// "Too many connections" on all of them, for instance, while they serve whom they have.
-TEST_F(RecoveryPlanTest, WhoTakesConnectionsAndAnswersNoneIsNotRecovered) {
+// A member at its connection limit fails the probe, but may still be serving its clients.
+TEST_F(RecoveryPlanTest, DoesNotRecoverWhileAMemberMayBeServing) {
   NodeState& full = fleet.nodes[1];
   protocol::Health health = *full.health;
   ++health.sequence;
@@ -651,27 +660,30 @@ TEST_F(RecoveryPlanTest, WhoTakesConnectionsAndAnswersNoneIsNotRecovered) {
   EXPECT_THAT(gate_recovery(input()).message, HasSubstr("1040 Too many connections"));
 }
 
-TEST_F(RecoveryPlanTest, WhileARecoveryIsOpenTheLastViewIsCountedAsBefore) {
+TEST_F(RecoveryPlanTest, OpenRecoveryCountsFormerMembers) {
   for (const int i : {1, 2, 3}) state.apply(Put{{{fact::kMember.of(node(i)), 1U}}});
   (void)begin_without({node(3)});
   for (const std::size_t i : {1U, 2U}) fleet.nodes[i].phase = Phase::Lost;
-  request = {.kind = OperationKind::Recover, .missing = {node(2), node(3)}, .assume_off = {node(2), node(3)}};
+  request = {.kind = OperationKind::Recover,
+             .missing = {node(2), node(3)},
+             .assume_off = {node(2), node(3)}};
   EXPECT_THAT(gate_recovery(input()).message, HasSubstr("2 of 3 members"));
 }
 
-// sw4 and sw5 had crashed before the others lost one another.
-TEST_F(RecoveryPlanTest, AMajorityOfTheLastViewMayBePrimaryThoughMoreWereMembers) {
+// sw4 and sw5 crashed before the other three were partitioned.
+TEST_F(RecoveryPlanTest, RefusesToExcludeMajorityOfLastView) {
   for (const int i : {4, 5}) {
     config.nodes.push_back({.name = node(i)});
     fleet.index_by_name[node(i).value] = fleet.nodes.size();
     fleet.nodes.push_back(fleet.nodes[0]);
     fleet.nodes.back().name = node(i);
   }
-  for (NodeState& item : fleet.nodes) {
-    item.samples = 2;
-    state.apply(Put{{{fact::kMember.of(item.name), 1U}}});
+  for (NodeState& member : fleet.nodes) {
+    member.samples = 2;
+    state.apply(Put{{{fact::kMember.of(member.name), 1U}}});
   }
-  fleet.nodes[0].reconcilers["galera"].report.findings.galera.last_view = protocol::SavedView{7, "5e11", 3};
+  fleet.nodes[0].reconcilers["galera"].report.findings.galera.last_view =
+      protocol::SavedView{7, "5e11", 3};
   request.kind = OperationKind::Recover;
   const auto started = begin_recovery(input());
   ASSERT_TRUE(started);
@@ -680,31 +692,32 @@ TEST_F(RecoveryPlanTest, AMajorityOfTheLastViewMayBePrimaryThoughMoreWereMembers
   for (const std::size_t i : {1U, 2U}) fleet.nodes[i].phase = Phase::Lost;
   const std::string message = "a majority of the last view, which had 3 members";
   EXPECT_THAT(gate_recovery(input()).message, HasSubstr(message));
-  // Stopped for a recovery, nobody remembers it.
+  // Members forget the view when they are stopped for a recovery, but the ledger does not.
   for (const Entry& entry : started->entries) state.apply(entry);
   fleet.nodes[0].reconcilers.clear();
   EXPECT_THAT(gate_recovery(input()).message, HasSubstr(message));
 
-  // The third of it was not sw3, but sw4.
-  fleet.nodes[3].reconcilers["galera"].report.findings.galera.last_view = protocol::SavedView{7, "5e11", 3};
+  // sw4 was in the view too, so at most one of the missing nodes was.
+  fleet.nodes[3].reconcilers["galera"].report.findings.galera.last_view =
+      protocol::SavedView{7, "5e11", 3};
   EXPECT_TRUE(gate_recovery(input()).open) << gate_recovery(input()).message;
 }
 
-// It formed a Primary, and the coordinator hears it no more.
-TEST_F(RecoveryPlanTest, WhoSeededIsAMajorityByItselfUntilAnotherHasJoined) {
+// sw1 may have formed a Primary Component before it became unreachable.
+TEST_F(RecoveryPlanTest, BootstrapNodeIsMajorityUntilAnotherJoins) {
   begin_bootstrap_of_sw1();
   state.apply(Put{{{fact::kMemberBeforeRecovery.of(NodeId("sw1")), 1U},
-                    {fact::kMemberBeforeRecovery.of(NodeId("sw2")), 1U}}});
-  for (NodeState& item : fleet.nodes) item.samples = 2;
+                   {fact::kMemberBeforeRecovery.of(NodeId("sw2")), 1U}}});
+  for (NodeState& member : fleet.nodes) member.samples = 2;
   fleet.nodes[0].phase = Phase::Lost;
   request = {.kind = OperationKind::Recover, .missing = {node(1)}, .assume_off = {node(1)}};
-  EXPECT_THAT(gate_recovery(input()).message, HasSubstr("nobody has joined it yet"));
+  EXPECT_THAT(gate_recovery(input()).message, HasSubstr("no other member has joined"));
   fleet.nodes[0].phase = Phase::Absent;
   EXPECT_TRUE(gate_recovery(input()).open) << gate_recovery(input()).message;
 }
 
-TEST_F(RecoveryPlanTest, AMachineThatIsNotKnownToBeOffWantsAWordThatItIs) {
-  for (NodeState& item : fleet.nodes) item.samples = 2;
+TEST_F(RecoveryPlanTest, RefusesToExcludeMachineInUnknownPowerState) {
+  for (NodeState& member : fleet.nodes) member.samples = 2;
   fleet.nodes[2].phase = Phase::Absent;
   fleet.nodes[2].machine = Machine{.node = node(3), .may_run = true};
   request = {.kind = OperationKind::Recover, .missing = {node(3)}};
@@ -713,10 +726,10 @@ TEST_F(RecoveryPlanTest, AMachineThatIsNotKnownToBeOffWantsAWordThatItIs) {
   EXPECT_TRUE(gate_recovery(input()).open) << gate_recovery(input()).message;
 }
 
-// The power of both came back while nobody told them that sw1 had gone on without them.
-TEST_F(RecoveryPlanTest, WhoWereLeftOutAndArePrimaryByThemselvesHaveNotJoined) {
+// sw2 and sw3 restarted without learning that sw1 had recovered without them.
+TEST_F(RecoveryPlanTest, ExcludedNodesInSeparatePrimaryHaveNotJoined) {
   report_positions(1);
-  for (NodeState& item : fleet.nodes) make_primary(item);
+  for (NodeState& member : fleet.nodes) make_primary(member);
   for (const auto& params : std::vector<IntentParams>{SwarmInitIntent{1}, NetworkCreateIntent{1}}) {
     state.apply(Begin{{.node = node(1), .params = params}});
     state.apply(End{node(1), params});
@@ -726,21 +739,22 @@ TEST_F(RecoveryPlanTest, WhoWereLeftOutAndArePrimaryByThemselvesHaveNotJoined) {
     fleet.find(node(i))->health->galera.size = 2;
   }
   fleet.nodes[0].health->galera.size = 1;
-  auto planned = next_decision(input());
-  ASSERT_TRUE(planned);
-  EXPECT_EQ(planned->message, "sw1 is Synced");
-  // Below a number of theirs sw1 would not serve any more.
+  auto decision = next_decision(input());
+  ASSERT_TRUE(decision);
+  EXPECT_EQ(decision->message, "sw1 joined the cluster");
+  // Their seqnos must not raise the high-water mark, or sw1 would stop serving.
   for (const int i : {1, 2, 3}) fleet.find(node(i))->health->galera.last_committed = 100 * i;
-  EXPECT_TRUE(includes(written_facts(plan_high_water_mark(input()).value()), {fact::kHighestSeqno, 100}));
+  EXPECT_TRUE(
+      includes(written_facts(plan_high_water_mark(input()).value()), {fact::kHighestSeqno, 100}));
 
-  for (NodeState& item : fleet.nodes) item.health->galera.size = 3;
-  planned = next_decision(input());
-  ASSERT_TRUE(planned);
-  EXPECT_EQ(planned->message, "sw1, sw2, sw3 is Synced");
+  for (NodeState& member : fleet.nodes) member.health->galera.size = 3;
+  decision = next_decision(input());
+  ASSERT_TRUE(decision);
+  EXPECT_EQ(decision->message, "sw1, sw2, sw3 joined the cluster");
 }
 
-// What that seed committed would be parted from its rows.
-TEST_F(RecoveryPlanTest, WhoIsBackAfterASeedWithoutItIsNotTakenBack) {
+// That bootstrap may have committed rows that diverge from the excluded node's.
+TEST_F(RecoveryPlanTest, DoesNotReadmitNodeAfterBootstrapWithoutIt) {
   (void)begin_without({node(3)});
   EXPECT_TRUE(readmit_returned_nodes(input()));
   state.apply(Begin{{.node = node(1), .params = BootstrapIntent{2, Position{kUuid, 100}}}});
@@ -749,21 +763,21 @@ TEST_F(RecoveryPlanTest, WhoIsBackAfterASeedWithoutItIsNotTakenBack) {
   EXPECT_FALSE(readmit_returned_nodes(input()));
 }
 
-TEST_F(RecoveryPlanTest, WhatItsProviderHasNoMoreCanBeNamedAsMissing) {
+TEST_F(RecoveryPlanTest, SuggestsExcludingCancelledGuest) {
   now.tick += std::chrono::minutes(10);
   fleet.nodes[2].phase = Phase::Refused;
-  fleet.nodes[2].refused = Error{Code::Refused, "its guest was cancelled"};
+  fleet.nodes[2].refused = Error{Code::Refused, "the guest was cancelled"};
   ASSERT_TRUE(check_outage(input()));
   EXPECT_THAT(check_outage(input())->message, HasSubstr("`skep recover --missing sw3`"));
   config.provider = ProviderKind::Hosts;
   EXPECT_THAT(check_outage(input())->message, HasSubstr("--missing sw3 --assume-off sw3`"));
-  // It may serve, and not say so to this ledger.
+  // A refused node whose agent connected may be serving under another ledger.
   fleet.nodes[2].hello.emplace();
   EXPECT_FALSE(check_outage(input()));
 }
 
-// The command that sees the seed end may have a YAML that names sw3 otherwise.
-TEST_F(RecoveryPlanTest, WhoIsLeftOutIsTakenFromTheLedger) {
+// The command that completes the bootstrap may use a skep.yaml with another name for sw3.
+TEST_F(RecoveryPlanTest, ReadsExcludedNodesFromLedger) {
   begin_bootstrap_of_sw1();
   config.nodes[2].name = NodeId("sw99");
   fleet.nodes[2].name = NodeId("sw99");
@@ -775,11 +789,11 @@ TEST_F(RecoveryPlanTest, WhoIsLeftOutIsTakenFromTheLedger) {
   EXPECT_FALSE(state.has(fact::kExcluded.of(NodeId("sw1"))));
 }
 
-// Its turn to take the copy had not come when all lost their power once more.
-TEST_F(RecoveryPlanTest, WhoIsToJoinByAWholeCopyIsSoInALaterEpochToo) {
+// sw2 was still waiting for its SST when the power failed again.
+TEST_F(RecoveryPlanTest, PendingForcedSstSurvivesNewEpoch) {
   state.apply(Put{{{fact::kForceSstEpoch.of(NodeId("sw2")), 1U},
-                    {fact::kForceSstEpoch.of(NodeId("sw3")), 1U},
-                    {fact::kMember.of(NodeId("sw3")), 1U}}});
+                   {fact::kForceSstEpoch.of(NodeId("sw3")), 1U},
+                   {fact::kMember.of(NodeId("sw3")), 1U}}});
   const auto started = begin_recovery(input());
   ASSERT_TRUE(started);
   for (const Entry& entry : started->entries) state.apply(entry);
@@ -788,8 +802,8 @@ TEST_F(RecoveryPlanTest, WhoIsToJoinByAWholeCopyIsSoInALaterEpochToo) {
   EXPECT_FALSE(needs_forced_sst(state, node(3)));
 }
 
-// `up` was cut once the goal had gone out; what was committed last may be only there.
-TEST_F(RecoveryPlanTest, WhoWasLetInAgainIsACandidateThoughNobodySawItJoin) {
+// `up` was interrupted after sending the spec, so sw3 may have joined and have the newest rows.
+TEST_F(RecoveryPlanTest, ReadmittedNodeIsCandidateEvenIfJoinWasNotObserved) {
   const NodeId sw3 = node(3);
   const auto excluded = fact::kExcluded.of(sw3);
   state.apply(Put{{{excluded, diverged_at(90)}}});
@@ -804,140 +818,147 @@ TEST_F(RecoveryPlanTest, WhoWasLetInAgainIsACandidateThoughNobodySawItJoin) {
   EXPECT_TRUE(includes(begin_without({sw3}), {excluded, Exclusion{}})) << "from the next bootstrap";
 }
 
-// A member whose view came back by itself is Primary under the name that its group had.
-TEST_F(RecoveryPlanTest, TheGroupIsRenamedOnlyWhereItIsSeeded) {
+// A Primary Component that restored itself still uses the old Galera cluster name.
+TEST_F(RecoveryPlanTest, RenamesGaleraClusterOnlyOnBootstrap) {
   const auto started = begin_without({node(3)});
   EXPECT_EQ(started.find(fact::kGroupEpoch), nullptr);
   report_positions(2);
   make_primary(fleet.nodes[0]);
-  auto planned = begin_bootstrap(input());
-  ASSERT_TRUE(planned);
-  EXPECT_EQ(planned->event, EventKind::GateOpened);
-  EXPECT_EQ(written_facts(*planned).find(fact::kGroupEpoch), nullptr);
+  auto decision = begin_bootstrap(input());
+  ASSERT_TRUE(decision);
+  EXPECT_EQ(decision->event, EventKind::GateOpened);
+  EXPECT_EQ(written_facts(*decision).find(fact::kGroupEpoch), nullptr);
 
-  for (NodeState& item : fleet.nodes) item.health->galera = {};
-  planned = begin_bootstrap(input());
-  ASSERT_TRUE(planned);
-  EXPECT_EQ(planned->event, EventKind::BootstrapStarted);
-  EXPECT_TRUE(includes(written_facts(*planned), {fact::kGroupEpoch, 2U}));
-  // Before the seed, which may begin as soon as it is in the ledger.
-  EXPECT_TRUE(std::holds_alternative<Begin>(planned->entries.back()));
+  for (NodeState& member : fleet.nodes) member.health->galera = {};
+  decision = begin_bootstrap(input());
+  ASSERT_TRUE(decision);
+  EXPECT_EQ(decision->event, EventKind::BootstrapStarted);
+  EXPECT_TRUE(includes(written_facts(*decision), {fact::kGroupEpoch, 2U}));
+  // The rename must be recorded first, because the bootstrap can start as soon as it is recorded.
+  EXPECT_TRUE(std::holds_alternative<Begin>(decision->entries.back()));
 }
 
-// It came back from a backup, and no disk holds the rest.
-TEST_F(RecoveryPlanTest, AnOlderLedgerLearnsFromTheAgentsHowFarTheHistoryWent) {
+// The ledger was restored from a backup, and no node has the last 20 commits.
+TEST_F(RecoveryPlanTest, OldLedgerLearnsHighWaterMarkFromAgents) {
   state.apply(Put{{{fact::kBootstrapGate, kUnset}, {fact::kEpoch, 2U}}});
   report_positions(2);
-  for (NodeState& item : fleet.nodes) item.health->galera = {};
+  for (NodeState& member : fleet.nodes) member.health->galera = {};
   fleet.nodes[1].hello->persistent_state = {.state_uuid = kUuid, .highest_seqno = 120};
   const auto learned = begin_bootstrap(input());
   ASSERT_TRUE(learned);
-  EXPECT_EQ(learned->message, "sw2 has seen 120 committed");
+  EXPECT_EQ(learned->message, "the agent saw seqno 120 committed");
+  EXPECT_EQ(learned->node, node(2));
   for (const Entry& entry : learned->entries) state.apply(entry);
   EXPECT_FALSE(begin_bootstrap(input()));
-  EXPECT_THAT(decide_bootstrap(input()).gate.message, HasSubstr("below 120, which was seen committed"));
+  EXPECT_THAT(decide_bootstrap(input()).gate.message,
+              HasSubstr("seqno 120 was committed, but the highest"));
 
-  // It has yet to hear that a person settled for less.
+  // The agent does not know yet that the operator accepted the loss.
   state.apply(Put{{{fact::kHighestSeqno, 100}, {fact::kSeqnoLoweredEpoch, 2U}}});
   const auto bootstraps = begin_bootstrap(input());
   ASSERT_TRUE(bootstraps);
   EXPECT_EQ(bootstraps->event, EventKind::BootstrapStarted);
 }
 
-// Its agent may have seen more, which is no loss to the others any more.
-TEST_F(RecoveryPlanTest, WithWhoIsLeftOutGoesWhatItAloneHasSeen) {
+// Excluding a node accepts the loss of commits that only its agent has seen.
+TEST_F(RecoveryPlanTest, ExclusionLowersHighWaterMark) {
   (void)begin_without({node(3)});
   report_positions(2);
-  for (NodeState& item : fleet.nodes) item.health->galera = {};
+  for (NodeState& member : fleet.nodes) member.health->galera = {};
   fleet.nodes[2].hello->persistent_state = {.state_uuid = kUuid, .highest_seqno = 120};
-  const auto planned = begin_bootstrap(input());
-  ASSERT_TRUE(planned);
-  EXPECT_EQ(planned->event, EventKind::BootstrapStarted);
-  EXPECT_TRUE(includes(written_facts(*planned), {fact::kSeqnoLoweredEpoch, 2U}));
+  const auto decision = begin_bootstrap(input());
+  ASSERT_TRUE(decision);
+  EXPECT_EQ(decision->event, EventKind::BootstrapStarted);
+  EXPECT_TRUE(includes(written_facts(*decision), {fact::kSeqnoLoweredEpoch, 2U}));
 }
 
-// An earlier Skep told no agent that a recovery had settled for what the others have.
-TEST_F(RecoveryPlanTest, WhatWhoWasLeftOutHasSeenHoldsUpNoLaterSeedEither) {
+// The agent was never informed that a recovery had lowered the mark.
+TEST_F(RecoveryPlanTest, MarkOfExcludedNodeDoesNotBlockLaterBootstrap) {
   state.apply(Put{{{fact::kBootstrapGate, kUnset},
-                    {fact::kEpoch, 3U},
-                    {fact::kExcluded.of(NodeId("sw3")), Exclusion{Position{kUuid, 90}}}}});
+                   {fact::kEpoch, 3U},
+                   {fact::kExcluded.of(NodeId("sw3")), Exclusion{Position{kUuid, 90}}}}});
   report_positions(3);
-  for (NodeState& item : fleet.nodes) item.health->galera = {};
+  for (NodeState& member : fleet.nodes) member.health->galera = {};
   fleet.nodes[2].hello->persistent_state = {.state_uuid = kUuid, .highest_seqno = 120};
-  const auto planned = begin_bootstrap(input());
-  ASSERT_TRUE(planned);
-  EXPECT_EQ(planned->event, EventKind::BootstrapStarted);
+  const auto decision = begin_bootstrap(input());
+  ASSERT_TRUE(decision);
+  EXPECT_EQ(decision->event, EventKind::BootstrapStarted);
 }
 
-// Once the group has 105 again, sw3 would join by IST with other rows under those numbers.
-TEST_F(RecoveryPlanTest, ASeedFromBelowWhereOneWasLeftOutPartsFromItThere) {
+// Otherwise, once the cluster reaches 105 again, sw3 would join by IST with different rows.
+TEST_F(RecoveryPlanTest, BootstrapFromLowerSeqnoLowersDivergencePoint) {
   const NodeId sw3 = node(3);
   const auto excluded = fact::kExcluded.of(sw3);
   state.apply(
       Put{{{fact::kBootstrapGate, kUnset}, {fact::kEpoch, 3U}, {excluded, diverged_at(105)}}});
   report_positions(3);
-  for (NodeState& item : fleet.nodes) item.health->galera = {};
-  EXPECT_TRUE(includes(written_facts(begin_bootstrap(input()).value()), {excluded, diverged_at(100)}));
+  for (NodeState& member : fleet.nodes) member.health->galera = {};
+  EXPECT_TRUE(
+      includes(written_facts(begin_bootstrap(input()).value()), {excluded, diverged_at(100)}));
 
   state.apply(Put{{{excluded, diverged_at(90)}}});
   EXPECT_EQ(written_facts(begin_bootstrap(input()).value()).find(excluded), nullptr);
 
-  for (NodeState& item : fleet.nodes) item.reconcilers["position"].report.findings.position.ahead_of = 80;
-  EXPECT_TRUE(includes(written_facts(begin_bootstrap(input()).value()), {excluded, diverged_at(80)}))
-      << "the seed's own branch began there";
+  for (NodeState& member : fleet.nodes)
+    member.reconcilers["position"].report.findings.position.ahead_of = 80;
+  EXPECT_TRUE(
+      includes(written_facts(begin_bootstrap(input()).value()), {excluded, diverged_at(80)}))
+      << "the bootstrap node itself diverged at 80";
 }
 
-// This ledger may be an older copy, and know nothing of that seed.
-TEST_F(RecoveryPlanTest, NoFirstSeedIsMadeWhileTheYamlLacksWhoWouldHaveMadeIt) {
+// This ledger may be an old copy from before that node bootstrapped.
+TEST_F(RecoveryPlanTest, RefusesFirstBootstrapIfFirstNodeIsUnlisted) {
   state.apply(Put{{{fact::kStateUuid, kUnset},
-                    {fact::kBootstrapGate, kUnset},
-                    {fact::kNodeNumber.of(NodeId("sw1")), 1U},
-                    {fact::kNodeNumber.of(NodeId("sw9")), 0U},
-                    {fact::kAgentKey.of(NodeId("sw9")), "k"}}});
+                   {fact::kBootstrapGate, kUnset},
+                   {fact::kNodeNumber.of(NodeId("sw1")), 1U},
+                   {fact::kNodeNumber.of(NodeId("sw9")), 0U},
+                   {fact::kAgentKey.of(NodeId("sw9")), "k"}}});
   report_positions(1);
-  for (NodeState& item : fleet.nodes) {
-    item.health->galera = {};
-    item.reconcilers["position"].report.findings.position = {.data = protocol::DataState::Empty, .epoch = 1};
+  for (NodeState& member : fleet.nodes) {
+    member.health->galera = {};
+    member.reconcilers["position"].report.findings.position = {.data = protocol::DataState::Empty,
+                                                               .epoch = 1};
   }
-  EXPECT_THAT(decide_bootstrap(input()).gate.message, HasSubstr("sw9 may hold the newest rows"));
+  EXPECT_THAT(decide_bootstrap(input()).gate.message, HasSubstr("sw9 may have the newest data"));
 
   state.apply(Put{{{fact::kNodeNumber.of(NodeId("sw9")), 4U}}});
-  EXPECT_TRUE(decide_bootstrap(input()).source) << "another that is taken out holds up nobody";
+  EXPECT_TRUE(decide_bootstrap(input()).source) << "other unlisted nodes do not block it";
 }
 
-TEST_F(RecoveryPlanTest, WhereAllAreBackTheGroupKeepsItsName) {
+TEST_F(RecoveryPlanTest, KeepsGaleraClusterNameIfAllNodesReturn) {
   (void)begin_without({node(3)});
   const auto taken = readmit_returned_nodes(input());
   ASSERT_TRUE(taken);
   for (const Entry& entry : taken->entries) state.apply(entry);
   report_positions(state.get(fact::kEpoch));
-  for (NodeState& item : fleet.nodes) item.health->galera = {};
-  const auto planned = begin_bootstrap(input());
-  ASSERT_TRUE(planned);
-  EXPECT_EQ(planned->event, EventKind::BootstrapStarted);
-  EXPECT_EQ(written_facts(*planned).find(fact::kGroupEpoch), nullptr);
+  for (NodeState& member : fleet.nodes) member.health->galera = {};
+  const auto decision = begin_bootstrap(input());
+  ASSERT_TRUE(decision);
+  EXPECT_EQ(decision->event, EventKind::BootstrapStarted);
+  EXPECT_EQ(written_facts(*decision).find(fact::kGroupEpoch), nullptr);
 }
 
-// The power failed between the token and the new view: the member that is started again has no
-// token and asks for a group.
-TEST_F(RecoveryPlanTest, ASeedWhoseMemberLooksForAGroupIsOver) {
+// The power failed after the token was consumed but before a view was saved, so the restarted
+// member tries to join a cluster that does not exist.
+TEST_F(RecoveryPlanTest, InterruptedBootstrapFailsAfterTimeout) {
   NodeState& bootstrapper = begin_bootstrap_of_sw1();
   ReconcilerStatus& reconciler = bootstrapper.reconcilers["galera"];
   reconciler.observed_at = now.tick;
-  reconciler.report = {.reconciler = ReconcilerName("galera"), .state = protocol::ReconcilerState::Waiting};
+  reconciler.report = {.reconciler = ReconcilerName("galera"),
+                       .state = protocol::ReconcilerState::Waiting};
   EXPECT_FALSE(end_bootstrap(input()));
   reconciler.report.findings.galera.bootstrap_interrupted = true;
-  EXPECT_FALSE(end_bootstrap(input()));  // it may find its own view yet
+  EXPECT_FALSE(end_bootstrap(input()));  // It may still restore its own view.
   now.tick += kBootstrapStartTimeout;
   const auto ended = end_bootstrap(input());
   ASSERT_TRUE(ended);
   EXPECT_EQ(ended->event, EventKind::BootstrapFailed);
-  EXPECT_THAT(ended->message, HasSubstr("looks for a group"));
+  EXPECT_THAT(ended->message, HasSubstr("has no cluster to join"));
   reconciler.report.findings = {};
   EXPECT_FALSE(end_bootstrap(input()));
 }
 
-TEST_F(RecoveryPlanTest, OneFailureAfterALongRestartEndsNoSeed) {
+TEST_F(RecoveryPlanTest, SingleStartFailureDoesNotFailBootstrapImmediately) {
   NodeState& bootstrapper = begin_bootstrap_of_sw1();
   bootstrapper.health->galera.container_running = false;
   now.tick += 2 * kBootstrapStartTimeout;
@@ -945,33 +966,32 @@ TEST_F(RecoveryPlanTest, OneFailureAfterALongRestartEndsNoSeed) {
   reconciler.observed_at = now.tick;
   reconciler.state_since = now.tick;
   reconciler.report = {.reconciler = ReconcilerName("galera"),
-                 .state = protocol::ReconcilerState::Failed,
-                 .message = "start db-sw1: port is already allocated"};
+                       .state = protocol::ReconcilerState::Failed,
+                       .message = "start db-sw1: port is already allocated"};
   EXPECT_FALSE(end_bootstrap(input()));
   now.tick += kBootstrapIdleTimeout;
   const auto ended = end_bootstrap(input());
   ASSERT_TRUE(ended);
-  EXPECT_THAT(ended->message, HasSubstr("its member does not run"));
+  EXPECT_THAT(ended->message, HasSubstr("MariaDB is not running"));
 }
 
-// Its machine was exchanged meanwhile, or a recovery there failed once: the next epoch looks again.
-TEST_F(RecoveryPlanTest, ASeedThatWasRefusedIsOver) {
+// The machine was replaced, or its position recovery failed. The next epoch will check again.
+TEST_F(RecoveryPlanTest, RefusedBootstrapFails) {
   NodeState& bootstrapper = begin_bootstrap_of_sw1();
   bootstrapper.health->galera.container_running = false;
   now.tick += kBootstrapStartTimeout + kBootstrapIdleTimeout;
   ReconcilerStatus& reconciler = bootstrapper.reconcilers["galera"];
   reconciler.observed_at = now.tick;
   reconciler.report = {.reconciler = ReconcilerName("galera"),
-                 .state = protocol::ReconcilerState::Refused,
-                 .message = "the seed was refused (exit 66): there is no state"};
+                       .state = protocol::ReconcilerState::Refused,
+                       .message = "the bootstrap was refused (exit 66): there is no data"};
   const auto ended = end_bootstrap(input());
   ASSERT_TRUE(ended);
   EXPECT_THAT(ended->message, HasSubstr("exit 66"));
 }
 
-// An engine that hangs says nothing of its node's data, while its member serves (simulation,
-// 930582).
-TEST_F(RecoveryPlanTest, AGroupThatFormsAgainEndsTheRecoveryWhateverIsNotKnownYet) {
+// A node with a hung Docker daemon reports no position, although its member is serving.
+TEST_F(RecoveryPlanTest, RestoredPrimaryEndsRecoveryWithoutAllPositions) {
   begin_without_sw3();
   EXPECT_FALSE(decide_bootstrap(input()).gate.open);
   protocol::GaleraSample& sample = fleet.nodes[1].health->galera;
@@ -984,16 +1004,16 @@ TEST_F(RecoveryPlanTest, AGroupThatFormsAgainEndsTheRecoveryWhateverIsNotKnownYe
   EXPECT_EQ(choice.primary, node(2));
 }
 
-TEST_F(RecoveryPlanTest, NobodySeedsInARecoveryWhileTheYamlLacksANode) {
+TEST_F(RecoveryPlanTest, UnlistedNodeBlocksBootstrapDuringRecovery) {
   begin_without_sw3();
   report_positions(2);
-  for (NodeState& item : fleet.nodes) item.health->galera = {};
+  for (NodeState& member : fleet.nodes) member.health->galera = {};
   ASSERT_TRUE(decide_bootstrap(input()).gate.open);
   state.apply(Put{{{fact::kAgentKey.of(NodeId("sw4")), "k"}}});
   EXPECT_THAT(decide_bootstrap(input()).gate.message, HasSubstr("recover --missing sw4"));
 }
 
-TEST_F(RecoveryPlanTest, AfterADownNobodyIsSentUpToBeStopped) {
+TEST_F(RecoveryPlanTest, NewIncarnationLiftsFencing) {
   begin_without_sw3();
   EXPECT_TRUE(is_fenced(input(), fleet.nodes[0]));
   EXPECT_TRUE(is_fenced(input(), fleet.nodes[2]));

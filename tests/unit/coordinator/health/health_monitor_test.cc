@@ -1,4 +1,4 @@
-// Verdicts: samples go in with their times, words come out.
+// Feeds timed health samples to the monitor, and checks the resulting conditions.
 
 #include "coordinator/health/health_monitor.h"
 
@@ -17,7 +17,7 @@
 #include "tests/fakes/coordinator/bring_up.h"
 
 namespace skep::coordinator {
-namespace watch_test {
+namespace health_monitor_test {
 
 using std::chrono::hours;
 using std::chrono::minutes;
@@ -26,18 +26,18 @@ using testing::HasSubstr;
 
 constexpr const char* kUuid = "6f1d2c3a-7b1e-11f0-9d55-02420a4e000b";
 
-class WatchTest : public testing::Test {
+class HealthMonitorTest : public testing::Test {
  protected:
-  WatchTest() {
+  HealthMonitorTest() {
     state.apply(Put{{{fact::kQuorateGate, 1U},
-                      {fact::kBootstrapGate, 1U},
-                      {fact::kIncarnation, 1U},
-                      {fact::kSwarmId, "s"},
-                      {fact::kStateUuid, kUuid},
-                      {fact::kHighestSeqno, 100},
-                      {fact::kMember.of(NodeId("sw1")), 1U},
-                      {fact::kMember.of(NodeId("sw2")), 1U},
-                      {fact::kMember.of(NodeId("sw3")), 1U}}});
+                     {fact::kBootstrapGate, 1U},
+                     {fact::kIncarnation, 1U},
+                     {fact::kSwarmId, "s"},
+                     {fact::kStateUuid, kUuid},
+                     {fact::kHighestSeqno, 100},
+                     {fact::kMember.of(NodeId("sw1")), 1U},
+                     {fact::kMember.of(NodeId("sw2")), 1U},
+                     {fact::kMember.of(NodeId("sw3")), 1U}}});
     fleet = make_fleet(config, now.tick);
     for (NodeState& node : fleet.nodes) {
       node.phase = Phase::Online;
@@ -81,7 +81,7 @@ class WatchTest : public testing::Test {
   }
   void evaluate() { monitor.evaluate({config, request, state, fleet, now}); }
 
-  /// Every member is heard every 2 s.
+  /// Advances time, with a sample from every node every 2 s.
   void advance(Duration time) {
     for (const Tick end = now.tick + time; now.tick < end;) {
       now.tick += kHeartbeatInterval;
@@ -90,7 +90,9 @@ class WatchTest : public testing::Test {
     }
   }
 
-  Verdict node_health(int number) const { return monitor.node_health(*fleet.find(node(number)), now.tick); }
+  Verdict node_health(int number) const {
+    return monitor.node_health(*fleet.find(node(number)), now.tick);
+  }
   Verdict cluster() const { return monitor.cluster_health(fleet, now.tick); }
 
   Config config = three_nodes();
@@ -102,7 +104,7 @@ class WatchTest : public testing::Test {
   HealthMonitor monitor;
 };
 
-TEST_F(WatchTest, IsWellWhereAllIs) {
+TEST_F(HealthMonitorTest, HealthyClusterHasNoConditions) {
   advance(minutes(20));
 
   EXPECT_EQ(cluster().severity, Severity::Ok) << cluster().message;
@@ -110,30 +112,29 @@ TEST_F(WatchTest, IsWellWhereAllIs) {
   EXPECT_EQ(node_health(1).age, Duration{0});
 }
 
-// What it told before it was away says nothing of it now.
-TEST_F(WatchTest, AMemberIsNotWellBeforeItIsLookedAtAgain) {
+TEST_F(HealthMonitorTest, ReconnectedNodeIsNotHealthyBeforeFirstSample) {
   NodeState& node_state = *fleet.find(node(2));
   update_node(node_state, protocol::Hello{.node = node(2), .boot_id = "c"}, now.tick);
   evaluate();
   EXPECT_EQ(node_health(2).severity, Severity::Info);
-  EXPECT_THAT(node_health(2).message, HasSubstr("was not looked at since its agent spoke"));
+  EXPECT_THAT(node_health(2).message, HasSubstr("waiting for the agent's first health sample"));
   health(2).boot_id = "c";
   report_all();
   EXPECT_EQ(node_health(2).severity, Severity::Ok) << node_health(2).message;
 
   node_state.phase = Phase::Enrolled;
-  node_state.phase_message = "its agent is installed";
+  node_state.phase_message = "agent installed";
   evaluate();
   EXPECT_EQ(node_health(2).severity, Severity::Info);
-  EXPECT_THAT(node_health(2).message, HasSubstr("has not spoken yet: its agent is installed"));
+  EXPECT_THAT(node_health(2).message, HasSubstr("has not connected yet: agent installed"));
 }
 
-TEST_F(WatchTest, AMemberThatIsGoneWarnsAtOnceAndIsCriticalWhenItStaysAway) {
+TEST_F(HealthMonitorTest, StoppedMemberWarnsImmediatelyThenBecomesCritical) {
   member(2).container_running = false;
   member(2).answered = false;
   report_all();
   EXPECT_EQ(node_health(2).severity, Severity::Warning);
-  EXPECT_EQ(node_health(2).message, "sw2: its database does not run");
+  EXPECT_EQ(node_health(2).message, "sw2: MariaDB is not running");
 
   advance(kMemberDownCriticalAfter);
   EXPECT_EQ(node_health(2).severity, Severity::Critical);
@@ -142,28 +143,29 @@ TEST_F(WatchTest, AMemberThatIsGoneWarnsAtOnceAndIsCriticalWhenItStaysAway) {
   EXPECT_EQ(cluster().severity, Severity::Critical);
 }
 
-TEST_F(WatchTest, NonPrimaryIsCriticalAfterOneMoreLook) {
+TEST_F(HealthMonitorTest, NonPrimaryIsCriticalAfterRecheck) {
   member(3).cluster_status = "non-Primary";
   report_all();
   EXPECT_LT(node_health(3).severity, Severity::Critical);
   advance(kRecheckDelay);
   EXPECT_EQ(node_health(3).severity, Severity::Critical);
-  EXPECT_EQ(node_health(3).message, "sw3: its component is non-Primary");
+  EXPECT_EQ(node_health(3).message,
+            "sw3: MariaDB is not in a Primary Component: wsrep_cluster_status is non-Primary");
 }
 
-TEST_F(WatchTest, AJoinerThatSaysNonPrimaryHasTheTimeOfATransfer) {
+TEST_F(HealthMonitorTest, JoinerMayBeNonPrimaryDuringTransfer) {
   member(3).state = "Joining: receiving State Transfer";
   member(3).cluster_status = "non-Primary";
   member(3).ready = false;
   report_all();
   advance(2 * kNotReadyCriticalAfter);
   EXPECT_LT(node_health(3).severity, Severity::Critical);
-  EXPECT_THAT(node_health(3).message, HasSubstr("its member is Joining"));
+  EXPECT_THAT(node_health(3).message, HasSubstr("the Galera state is Joining"));
   advance(kMaxTransferDuration);
   EXPECT_EQ(node_health(3).severity, Severity::Critical);
 }
 
-TEST_F(WatchTest, AJoinerMayNameNoHistoryYetAndOneThatIsSyncedMust) {
+TEST_F(HealthMonitorTest, OnlyJoinerMayLackStateUuid) {
   member(3).state = "Joining: receiving State Transfer";
   member(3).state_uuid = "";
   report_all();
@@ -173,19 +175,19 @@ TEST_F(WatchTest, AJoinerMayNameNoHistoryYetAndOneThatIsSyncedMust) {
   EXPECT_EQ(node_health(3).severity, Severity::Critical);
 }
 
-TEST_F(WatchTest, AnotherHistoryIsCriticalAtOnce) {
+TEST_F(HealthMonitorTest, UuidMismatchIsCriticalImmediately) {
   member(3).state_uuid = "00000000-0000-0000-0000-000000000000";
   report_all();
   EXPECT_EQ(node_health(3).severity, Severity::Critical);
-  EXPECT_THAT(node_health(3).message, HasSubstr("is not the pinned"));
+  EXPECT_THAT(node_health(3).message, HasSubstr("does not match the cluster's UUID"));
 }
 
-TEST_F(WatchTest, LosingTheMajorityIsCriticalAfterOneMoreLookAndOneMemberWarnsAfterHalfAMinute) {
-  // Who gives a copy answers clients all the same.
+TEST_F(HealthMonitorTest, MissingMemberWarnsAndLostMajorityIsCritical) {
+  // A donor still accepts queries.
   member(1).state = "Donor/Desynced";
   advance(2 * kMembersMissingWarnAfter);
   EXPECT_LT(cluster().severity, Severity::Warning);
-  // Under way, as its files say.
+  // A joiner does not.
   member(1) = {.container_running = true,
                .phase = protocol::GaleraPhase::Sst,
                .transfer = {.in_progress = true, .bytes = mib(312), .stalled = seconds(2)}};
@@ -193,51 +195,52 @@ TEST_F(WatchTest, LosingTheMajorityIsCriticalAfterOneMoreLookAndOneMemberWarnsAf
   EXPECT_EQ(cluster().severity, Severity::Info);
   advance(kHeartbeatInterval);
   EXPECT_EQ(cluster().severity, Severity::Warning);
-  EXPECT_THAT(cluster().message, HasSubstr("2 of 3 members serve"));
+  EXPECT_THAT(cluster().message, HasSubstr("2 of 3 members serving"));
 
   member(2).cluster_status = member(3).cluster_status = "non-Primary";
   advance(2 * kHeartbeatInterval);
   EXPECT_EQ(cluster().severity, Severity::Critical);
 }
 
-TEST_F(WatchTest, ATransferLivesAsLongAsItsFilesGrow) {
+TEST_F(HealthMonitorTest, TransferWarnsOnlyWhenStalled) {
   member(2) = {.container_running = true,
                .phase = protocol::GaleraPhase::Sst,
                .transfer = {.in_progress = true, .bytes = mib(312), .stalled = seconds(2)}};
   advance(minutes(40));
   EXPECT_EQ(node_health(2).severity, Severity::Info);
-  EXPECT_EQ(node_health(2).message, "sw2: receives the data: 312 MiB, which grew 2 s ago");
+  EXPECT_EQ(node_health(2).message,
+            "sw2: receiving a state transfer: 312 MiB so far, last progress 2 s ago");
 
   member(2).transfer.stalled = kTransferStallTimeout;
   advance(kHeartbeatInterval);
   EXPECT_EQ(node_health(2).severity, Severity::Warning);
-  EXPECT_THAT(node_health(2).message, HasSubstr("has stood still at 312 MiB for 300 s"));
+  EXPECT_THAT(node_health(2).message, HasSubstr("stalled at 312 MiB for 300 s"));
 }
 
-TEST_F(WatchTest, SilenceWithoutATransferIsNoLife) {
+TEST_F(HealthMonitorTest, UnresponsiveMemberWithoutTransferWarns) {
   member(2) = {.container_running = true, .phase = protocol::GaleraPhase::Starting};
   advance(kUnresponsiveWarnAfter);
   EXPECT_EQ(node_health(2).severity, Severity::Info);
   advance(kHeartbeatInterval);
   EXPECT_EQ(node_health(2).severity, Severity::Warning);
-  EXPECT_EQ(node_health(2).message, "sw2: its database runs and does not answer (starts)");
+  EXPECT_EQ(node_health(2).message, "sw2: MariaDB is running but not responding (starting)");
 }
 
-// Its agent's samples go on, with what was seen before its disk hung.
-TEST_F(WatchTest, AMemberThatIsNotLookedAtAnyMoreIsNotCalledWell) {
+// The agent keeps sending the last result from before the disk hung.
+TEST_F(HealthMonitorTest, StaleProbeIsNotHealthy) {
   health(2).age = kMaxProbeAge;
   report_all();
   EXPECT_EQ(node_health(2).severity, Severity::Ok) << node_health(2).message;
   health(2).age += kHeartbeatInterval;
   report_all();
   EXPECT_EQ(node_health(2).severity, Severity::Warning);
-  EXPECT_THAT(node_health(2).message, HasSubstr("cannot look at its database"));
+  EXPECT_THAT(node_health(2).message, HasSubstr("MariaDB probe is hanging"));
   advance(kMaxProbeAge);
   EXPECT_EQ(node_health(2).severity, Severity::Critical);
 }
 
-// galera.md 10.5: the laggard alone is Primary, ready, with the right UUID, without the rows.
-TEST_F(WatchTest, RowsThatAreGoneAreSeenAtTheFirstLookAfterTheRestartAndNotForgotten) {
+// galera.md 10.5: a lagging member becomes Primary alone, with the right UUID but missing rows.
+TEST_F(HealthMonitorTest, DetectsAndLatchesLostRowsAfterRestart) {
   for (int i = 1; i <= 3; ++i) member(i) = {.container_running = true};
   report_all();
   member(3) = healthy_sample("sw3").galera;
@@ -247,7 +250,8 @@ TEST_F(WatchTest, RowsThatAreGoneAreSeenAtTheFirstLookAfterTheRestartAndNotForgo
 
   const Verdict summary = cluster();
   EXPECT_EQ(summary.severity, Severity::Critical);
-  EXPECT_THAT(summary.message, HasSubstr("sw3 came back as Primary at 91, and 100 was committed"));
+  EXPECT_THAT(summary.message,
+              HasSubstr("sw3 became Primary at seqno 91, but the cluster had reached 100"));
 
   member(3).last_committed = 5'000;
   state.apply(Put{{{fact::kHighestSeqno, 5000}}});
@@ -255,7 +259,7 @@ TEST_F(WatchTest, RowsThatAreGoneAreSeenAtTheFirstLookAfterTheRestartAndNotForgo
   EXPECT_THAT(cluster().message, HasSubstr("rows are lost"));
 }
 
-TEST_F(WatchTest, RowsThatAreGoneWhileOneIsSilentStayAsSoonAsAllAreHeard) {
+TEST_F(HealthMonitorTest, LatchesLostRowsOnceAllNodesReport) {
   for (int i = 1; i <= 3; ++i) member(i) = {.container_running = true};
   report_all();
   fleet.find(node(1))->phase = Phase::Lost;
@@ -263,7 +267,8 @@ TEST_F(WatchTest, RowsThatAreGoneWhileOneIsSilentStayAsSoonAsAllAreHeard) {
   member(3).last_committed = 91;
   advance(2 * kCausalCriticalAfter);
   EXPECT_TRUE(std::ranges::any_of(cluster().conditions, [](const ActiveCondition& condition) {
-    return condition.reason == Reason::CommittedRowsLost && condition.severity == Severity::Critical;
+    return condition.reason == Reason::CommittedRowsLost &&
+           condition.severity == Severity::Critical;
   }));
 
   fleet.find(node(1))->phase = Phase::Online;
@@ -271,17 +276,17 @@ TEST_F(WatchTest, RowsThatAreGoneWhileOneIsSilentStayAsSoonAsAllAreHeard) {
   EXPECT_TRUE(std::ranges::any_of(critical, &Condition::latched));
 }
 
-TEST_F(WatchTest, AMemberThatComesBackBehindOneThatStayedHasLostNothing) {
+TEST_F(HealthMonitorTest, RejoiningBehindRunningMemberIsNotRowLoss) {
   member(2) = {.container_running = true};
   report_all();
   member(2) = healthy_sample("sw2").galera;
-  member(2).last_committed = 99;  // its apply queue
+  member(2).last_committed = 99;  // One write set is still in the receive queue.
   report_all();
   EXPECT_EQ(cluster().severity, Severity::Ok) << cluster().message;
 }
 
-// The record of a watch that ended under load is younger than the first looks of the next one.
-TEST_F(WatchTest, WhoFollowedAMemberWithAllRowsHasLostNoneWhenThatOneIsAway) {
+// Under load, the previous run's high-water mark can be newer than this run's first samples.
+TEST_F(HealthMonitorTest, NoRowLossWhenUpToDateMemberLeavesLater) {
   monitor = HealthMonitor{};
   member(1).last_committed = member(2).last_committed = 97;
   report_all();
@@ -293,7 +298,7 @@ TEST_F(WatchTest, WhoFollowedAMemberWithAllRowsHasLostNoneWhenThatOneIsAway) {
   })) << cluster().message;
 }
 
-TEST_F(WatchTest, LooksThatAreOlderThanTheRecordSayNothingOfRowsAndTheNextOnesDo) {
+TEST_F(HealthMonitorTest, RowLossCheckWaitsForFreshSamples) {
   for (const std::int64_t next : {100, 97}) {
     monitor = HealthMonitor{};
     for (int i = 1; i <= 3; ++i) {
@@ -308,8 +313,8 @@ TEST_F(WatchTest, LooksThatAreOlderThanTheRecordSayNothingOfRowsAndTheNextOnesDo
   }
 }
 
-// galera.md 10.6: all Synced, Primary, size 3, the right UUID, and other rows on one of them.
-TEST_F(WatchTest, MembersThatDifferInSilenceAreSeenByTheSentinel) {
+// galera.md 10.6: every status variable looks healthy, but one member has different rows.
+TEST_F(HealthMonitorTest, SentinelDetectsInconsistentData) {
   for (int i = 1; i <= 3; ++i) {
     member(i).sentinel = {.heartbeat = 40, .rows = 40, .digest = "aa", .committed = 100};
   }
@@ -321,10 +326,11 @@ TEST_F(WatchTest, MembersThatDifferInSilenceAreSeenByTheSentinel) {
   report_all();
   EXPECT_EQ(cluster().severity, Severity::Critical);
   EXPECT_EQ(cluster().message,
-            "members differ in silence: sw1 has 40 rows, digest aa; sw3 has 35 rows, digest bb");
+            "members have different data in the sentinel table: sw1 has 40 rows, digest aa; sw3 "
+            "has 35 rows, digest bb");
 }
 
-TEST_F(WatchTest, ReadingsOfDifferentRowsAreNotHeldAgainstEachOther) {
+TEST_F(HealthMonitorTest, DoesNotCompareSentinelsOfDifferentBeats) {
   member(1).sentinel = {.heartbeat = 41, .rows = 41, .digest = "aa", .committed = 100};
   member(2).sentinel = {.heartbeat = 40, .rows = 40, .digest = "bb", .committed = 100};
   member(3).sentinel = {.heartbeat = 41, .rows = 41, .digest = "aa", .committed = 100};
@@ -332,16 +338,16 @@ TEST_F(WatchTest, ReadingsOfDifferentRowsAreNotHeldAgainstEachOther) {
   EXPECT_EQ(cluster().severity, Severity::Ok) << cluster().message;
 }
 
-TEST_F(WatchTest, ACausalReadingBelowWhatAnotherHadCommittedBeforeIsTold) {
+TEST_F(HealthMonitorTest, DetectsCausalReadBehindEarlierCommit) {
   member(3).sentinel = {.heartbeat = 1, .rows = 1, .digest = "a", .committed = 96};
   advance(kCausalCriticalAfter - kHeartbeatInterval);
   EXPECT_EQ(cluster().severity, Severity::Warning);
-  EXPECT_THAT(cluster().message, HasSubstr("sw3 is at 96 after a causal wait, while"));
+  EXPECT_THAT(cluster().message, HasSubstr("sw3 is at seqno 96 after a causal wait"));
   advance(2 * kHeartbeatInterval);
   EXPECT_EQ(cluster().severity, Severity::Critical);
 }
 
-TEST_F(WatchTest, ACausalReadingUnderLoadIsNotBehindWhatWasCommittedLater) {
+TEST_F(HealthMonitorTest, CausalReadMayBeBehindLaterCommits) {
   for (int round = 0; round < 60; ++round) {
     for (int i = 1; i <= 3; ++i) {
       member(i).last_committed += 20'000;
@@ -356,16 +362,16 @@ TEST_F(WatchTest, ACausalReadingUnderLoadIsNotBehindWhatWasCommittedLater) {
   }
 }
 
-TEST_F(WatchTest, WhatTheAgentFoundWrongWithAStartIsAFaultInItself) {
-  member(2).fault = "a start position stands in its container's arguments";
+TEST_F(HealthMonitorTest, StartFaultIsCritical) {
+  member(2).fault = "the container's arguments contain a start position";
   report_all();
   EXPECT_EQ(node_health(2).severity, Severity::Critical);
   EXPECT_THAT(node_health(2).message, HasSubstr("start position"));
 }
 
-TEST_F(WatchTest, FlowControlIsAShareOfTheTimeNotASpike) {
+TEST_F(HealthMonitorTest, WarnsOnSustainedFlowControlButNotOnSpike) {
   advance(minutes(5));
-  member(1).load.paused_ns += 2'000'000'000;  // 2 s once: a view change
+  member(1).load.paused_ns += 2'000'000'000;  // A single 2 s pause, as in a view change.
   advance(minutes(1));
   EXPECT_EQ(node_health(1).severity, Severity::Ok) << node_health(1).message;
   for (int i = 0; i < 150; ++i) {
@@ -373,10 +379,10 @@ TEST_F(WatchTest, FlowControlIsAShareOfTheTimeNotASpike) {
     advance(kHeartbeatInterval);
   }
   EXPECT_EQ(node_health(1).severity, Severity::Warning);
-  EXPECT_THAT(node_health(1).message, HasSubstr("flow control paused it 5."));
+  EXPECT_THAT(node_health(1).message, HasSubstr("paused replication for 5."));
 }
 
-TEST_F(WatchTest, CountersThatBeginAnewAreNoNegativeShare) {
+TEST_F(HealthMonitorTest, ToleratesCounterReset) {
   member(1).load = {.paused_ns = 900'000'000'000, .conflicts = 90, .write_sets = 100'000};
   advance(minutes(5));
   member(1).load = {};
@@ -384,8 +390,8 @@ TEST_F(WatchTest, CountersThatBeginAnewAreNoNegativeShare) {
   EXPECT_EQ(node_health(1).severity, Severity::Ok) << node_health(1).message;
 }
 
-TEST_F(WatchTest, ALongQueueCountsOnlyWhileItGrowsOrHolds) {
-  member(1).load.receive_queue = 4'439;  // right after a transfer (galera.md 6.2)
+TEST_F(HealthMonitorTest, LongReceiveQueueIsCriticalOnlyWhileGrowing) {
+  member(1).load.receive_queue = 4'439;  // Measured after a transfer (galera.md 6.2).
   advance(minutes(2));
   EXPECT_EQ(node_health(1).severity, Severity::Info);
   for (int i = 0; i < 40; ++i) {
@@ -395,24 +401,25 @@ TEST_F(WatchTest, ALongQueueCountsOnlyWhileItGrowsOrHolds) {
   EXPECT_EQ(node_health(1).severity, Severity::Critical);
 }
 
-TEST_F(WatchTest, ADonorMayFallBehindForMinutesAndThenWarns) {
+TEST_F(HealthMonitorTest, DonorBacklogWarnsAfterTrendWindow) {
   member(1).state = "Donor/Desynced";
   member(1).load.receive_queue = 4'439;
   advance(kTrendWindow);
   EXPECT_EQ(node_health(1).severity, Severity::Info);
   advance(kHeartbeatInterval);
   EXPECT_EQ(node_health(1).severity, Severity::Warning);
-  EXPECT_EQ(node_health(1).message, "sw1: 4439 write sets wait to be applied while it is Donor/Desynced");
+  EXPECT_EQ(node_health(1).message,
+            "sw1: the receive queue holds 4439 write sets in state Donor/Desynced");
 }
 
-TEST_F(WatchTest, TellsTheHourInWhichAVolumeWillBeFull) {
+TEST_F(HealthMonitorTest, ForecastsWhenVolumeWillBeFull) {
   health(1).volumes["mysql"] = {.size = gib(100), .used = gib(40)};
-  for (int i = 0; i < 600; ++i) {  // 3 GiB in 20 minutes: 20 / 3 hours to go
+  for (int i = 0; i < 600; ++i) {  // At 3 GiB per 20 minutes, it is full in under 7 hours.
     health(1).volumes["mysql"].used.count += gib(3).count / 600;
     advance(kHeartbeatInterval);
   }
   EXPECT_EQ(node_health(1).severity, Severity::Warning);
-  EXPECT_THAT(node_health(1).message, HasSubstr("volume mysql fills up and will be full by "));
+  EXPECT_THAT(node_health(1).message, HasSubstr("volume mysql is filling up and will be full by "));
   EXPECT_THAT(node_health(1).message, HasSubstr(format_rfc3339(now.utc + hours(7)).substr(0, 10)));
 
   health(1).disk_percent["mysql"] = 96;
@@ -420,7 +427,7 @@ TEST_F(WatchTest, TellsTheHourInWhichAVolumeWillBeFull) {
   EXPECT_EQ(node_health(1).message, "sw1: volume mysql is 96 % full");
 }
 
-TEST_F(WatchTest, AClockThatNobodyKeepsIsTold) {
+TEST_F(HealthMonitorTest, WarnsOnUnsynchronizedClock) {
   ReconcilerStatus& time = fleet.find(node(1))->reconcilers["time"];
   time.report.state = protocol::ReconcilerState::Ready;
   time.report.findings.time.offset = Duration(0);
@@ -429,16 +436,16 @@ TEST_F(WatchTest, AClockThatNobodyKeepsIsTold) {
   time.report.findings.time.offset.reset();
   advance(hours(1));
   EXPECT_EQ(node_health(1).severity, Severity::Warning);
-  EXPECT_THAT(node_health(1).message, HasSubstr("no time server answers"));
+  EXPECT_THAT(node_health(1).message, HasSubstr("no time server is reachable"));
 }
 
-TEST_F(WatchTest, AVolumeThatDoesNotGrowIsNeverFull) {
+TEST_F(HealthMonitorTest, NoForecastWithoutGrowth) {
   health(1).volumes["mysql"] = {.size = gib(100), .used = gib(84)};
   advance(hours(2));
   EXPECT_EQ(node_health(1).severity, Severity::Ok) << node_health(1).message;
 }
 
-TEST_F(WatchTest, ALostVoterWarnsAndALostMajorityOfConsulIsCritical) {
+TEST_F(HealthMonitorTest, MissingConsulVoterWarnsAndLostQuorumIsCritical) {
   health(3).consul_role = protocol::ConsulRole::None;
   health(3).consul_leader = false;
   advance(kRaftWarnAfter + kHeartbeatInterval);
@@ -451,7 +458,7 @@ TEST_F(WatchTest, ALostVoterWarnsAndALostMajorityOfConsulIsCritical) {
   EXPECT_EQ(cluster().message, "Consul voters: 1 of 3, no majority; missing sw1 sw3");
 }
 
-TEST_F(WatchTest, ConsulWithoutALeaderIsCriticalAndOneThatChangesOftenWarns) {
+TEST_F(HealthMonitorTest, MissingConsulLeaderIsCriticalAndFlappingWarns) {
   health(1).consul_role = protocol::ConsulRole::Voter;
   health(1).consul_leader = false;
   advance(kRaftCriticalAfter + kHeartbeatInterval);
@@ -465,8 +472,8 @@ TEST_F(WatchTest, ConsulWithoutALeaderIsCriticalAndOneThatChangesOftenWarns) {
   EXPECT_THAT(cluster().message, HasSubstr("leader changed 3 times"));
 }
 
-// Its agent asks every 10 s: one restart of Consul was told as ten changes.
-TEST_F(WatchTest, AFormerLeaderWhoseRoleIsOldMakesOneChangeOfLeaderNoMore) {
+// Regression: roles are up to 10 s old, and one Consul restart was counted as ten elections.
+TEST_F(HealthMonitorTest, StaleLeaderClaimCountsAsOneChange) {
   health(2).consul_role = protocol::ConsulRole::Voter;
   health(2).consul_leader = true;
   advance(seconds(10));
@@ -476,7 +483,7 @@ TEST_F(WatchTest, AFormerLeaderWhoseRoleIsOldMakesOneChangeOfLeaderNoMore) {
   EXPECT_EQ(cluster().severity, Severity::Ok) << cluster().message;
 }
 
-TEST_F(WatchTest, ALeaderWhoseAgentAloneIsSilentIsNotCalledMissing) {
+TEST_F(HealthMonitorTest, SilentNodeMayBeTheLeader) {
   fleet.find(node(1))->phase = Phase::Lost;
   advance(2 * kSwarmLeaderTimeout);
   EXPECT_TRUE(std::ranges::none_of(cluster().conditions, [](const ActiveCondition& condition) {
@@ -484,32 +491,32 @@ TEST_F(WatchTest, ALeaderWhoseAgentAloneIsSilentIsNotCalledMissing) {
   })) << cluster().message;
 }
 
-TEST_F(WatchTest, ALeaderMayBeOnANodeThatTheYamlLacks) {
+TEST_F(HealthMonitorTest, UnlistedNodeMayBeTheLeader) {
   health(1).swarm_role = protocol::SwarmRole::Manager;
   health(1).swarm_leader = false;
   advance(2 * kSwarmLeaderTimeout);
   EXPECT_THAT(cluster().message, HasSubstr("no leader"));
-  state.apply(Put{{{fact::kAgentKey.of(NodeId("sw4")), "its key"}}});
+  state.apply(Put{{{fact::kAgentKey.of(NodeId("sw4")), "key"}}});
   evaluate();
   EXPECT_EQ(cluster().severity, Severity::Ok) << cluster().message;
 }
 
-TEST_F(WatchTest, AManagerThatIsLostWarns) {
+TEST_F(HealthMonitorTest, MissingSwarmManagerWarns) {
   health(2).swarm_role = protocol::SwarmRole::None;
   health(2).swarm_leader = false;
   advance(kRaftWarnAfter + kHeartbeatInterval);
   EXPECT_EQ(cluster().message, "swarm managers: 2 of 3, missing sw2");
 }
 
-TEST_F(WatchTest, AnEngineThatAnswersAndStartsNothingIsCritical) {
-  health(2).engine_fault = "3 starts in a row came to nothing: timed out";
+TEST_F(HealthMonitorTest, DockerThatCannotStartContainersIsCritical) {
+  health(2).engine_fault = "3 consecutive starts failed: timed out";
   report_all();
   EXPECT_EQ(node_health(2).severity, Severity::Critical);
-  EXPECT_THAT(node_health(2).message, HasSubstr("answers and starts nothing"));
+  EXPECT_THAT(node_health(2).message, HasSubstr("cannot start containers"));
 }
 
-// Half a minute after its restart somebody was woken for an engine that answered again.
-TEST_F(WatchTest, OneLookThatAnEngineMissedIsNoTroubleYet) {
+// Regression: a Docker restart raised an alert after the daemon was already back.
+TEST_F(HealthMonitorTest, ToleratesOneMissedDockerProbe) {
   health(2).engine_responsive = false;
   advance(seconds(30));
   EXPECT_EQ(node_health(2).severity, Severity::Info);
@@ -519,7 +526,7 @@ TEST_F(WatchTest, OneLookThatAnEngineMissedIsNoTroubleYet) {
   EXPECT_EQ(node_health(2).severity, Severity::Critical);
 }
 
-TEST_F(WatchTest, ACertificateWarnsAMonthBeforeItsEndAndIsCriticalAWeekBefore) {
+TEST_F(HealthMonitorTest, CertificateWarnsAMonthAndIsCriticalAWeekBeforeExpiry) {
   const auto expires_at = now.utc + hours(24 * 31);
   state.apply(Put{{{fact::kCertificateExpiry.of(NodeId("sw1")), expires_at}}});
   report_all();
@@ -530,28 +537,28 @@ TEST_F(WatchTest, ACertificateWarnsAMonthBeforeItsEndAndIsCriticalAWeekBefore) {
   now.utc += hours(24 * 24);
   report_all();
   EXPECT_EQ(node_health(1).severity, Severity::Critical);
-  EXPECT_THAT(node_health(1).message, HasSubstr("its certificate expires on " + format_rfc3339(expires_at).substr(0, 10)));
+  EXPECT_THAT(node_health(1).message,
+              HasSubstr("certificate expires on " + format_rfc3339(expires_at).substr(0, 10)));
 }
 
-TEST_F(WatchTest, ASilentAgentIsToldAtOnceAndItsOldFiguresAreNotJudged) {
+TEST_F(HealthMonitorTest, SilentAgentWarnsAndItsLastSampleIsIgnored) {
   member(2).cluster_status = "non-Primary";
   fleet.find(node(2))->phase = Phase::Lost;
   evaluate();
   ASSERT_EQ(node_health(2).conditions.size(), 1U);
-  EXPECT_THAT(node_health(2).message, HasSubstr("its agent is silent"));
+  EXPECT_THAT(node_health(2).message, HasSubstr("the agent is not responding"));
   EXPECT_EQ(node_health(2).severity, Severity::Warning);
 }
 
-TEST_F(WatchTest, AnAgentThatRefusesIsNotCalledWell) {
+TEST_F(HealthMonitorTest, RefusedNodeIsCritical) {
   fleet.find(node(2))->phase = Phase::Refused;
-  fleet.find(node(2))->refused =
-      Error{Code::Refused, "its agent refuses: the goal could not be stored: no space left"};
+  fleet.find(node(2))->refused = Error{Code::Refused, "the agent rejected its spec: no space left"};
   evaluate();
   EXPECT_THAT(node_health(2).message, HasSubstr("no space left"));
   EXPECT_EQ(node_health(2).severity, Severity::Critical);
 }
 
-TEST_F(WatchTest, ARecoveryThatServesNobodyYetIsNotCalledWell) {
+TEST_F(HealthMonitorTest, ClusterIsCriticalDuringRecovery) {
   const PolicyInput input{config, request, state, fleet, now};
   request.kind = OperationKind::Recover;
   for (int i = 1; i <= 3; ++i) member(i) = {};
@@ -561,31 +568,31 @@ TEST_F(WatchTest, ARecoveryThatServesNobodyYetIsNotCalledWell) {
   for (const auto& entry : started->entries) state.apply(entry);
   advance(minutes(1));
   EXPECT_EQ(cluster().severity, Severity::Critical);
-  EXPECT_EQ(cluster().message, "Galera: no member serves");
+  EXPECT_EQ(cluster().message, "Galera: no member is serving");
 
-  // Until the last of them is back.
+  // All former members stay expected after the first one is back.
   state.apply(Put{{{fact::kBootstrapGate, 1U},
-                    {fact::kMember.of(NodeId("sw1")), 1U},
-                    {fact::kMemberBeforeRecovery.of(NodeId("sw1")), kUnset}}});
+                   {fact::kMember.of(NodeId("sw1")), 1U},
+                   {fact::kMemberBeforeRecovery.of(NodeId("sw1")), kUnset}}});
   member(1) = healthy_sample("sw1").galera;
   advance(minutes(1));
   EXPECT_THAT(cluster().message, HasSubstr("1 of 3 members"));
 }
 
-TEST_F(WatchTest, NothingIsExpectedOfAClusterThatIsTakenDown) {
+TEST_F(HealthMonitorTest, StoppedClusterHasNoConditions) {
   state.apply(Put{{{fact::kDown, DownState::Done}}});
   for (int i = 1; i <= 3; ++i) health(i) = {.boot_id = "b"};
   advance(minutes(2));
   EXPECT_EQ(cluster().severity, Severity::Ok) << cluster().message;
 }
 
-TEST_F(WatchTest, ANodesOwnWordsAreCut) {
+TEST_F(HealthMonitorTest, TruncatesLongMessagesFromAgents) {
   member(2).fault = std::string(60'000, 'x');
   report_all();
   EXPECT_LE(node_health(2).message.size(), kMaxConditionMessage + 8);
 }
 
-TEST_F(WatchTest, SetAsideDataIsCriticalUntilTheDirectoryIsGone) {
+TEST_F(HealthMonitorTest, SetAsideDataIsCriticalUntilTheDirectoryIsGone) {
   health(2).set_aside = {{.path = "/opt/mysql/inconsistent.1-r.m", .table = "r.m"}};
   report(2);
   const auto raised = monitor.evaluate({config, request, state, fleet, now});
@@ -600,5 +607,5 @@ TEST_F(WatchTest, SetAsideDataIsCriticalUntilTheDirectoryIsGone) {
   EXPECT_EQ(node_health(2).severity, Severity::Ok);
 }
 
-}  // namespace watch_test
+}  // namespace health_monitor_test
 }  // namespace skep::coordinator

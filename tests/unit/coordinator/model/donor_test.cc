@@ -24,24 +24,25 @@ const std::vector<std::string> kLog{
 };
 
 protocol::Report report(const std::string& failed_at) {
-  protocol::Report report{.reconciler = ReconcilerName("galera"), .state = protocol::ReconcilerState::Waiting};
+  protocol::Report report{.reconciler = ReconcilerName("galera"),
+                          .state = protocol::ReconcilerState::Waiting};
   if (!failed_at.empty())
     report.findings.galera.failed_transfer = {protocol::TransferKind::Sst, failed_at};
   return report;
 }
 
-TEST(DonorTest, AFailedTransferIsAskedAboutOnce) {
+TEST(DonorTest, DetectsEachFailedTransferOnce) {
   const ReconcilerStatus healthy{.report = report("")};
   const ReconcilerStatus failed{.report = report("SST 10:00")};
   EXPECT_TRUE(has_new_transfer_failure(&healthy, report("SST 10:00")));
   EXPECT_FALSE(has_new_transfer_failure(&failed, report("SST 10:00")));
   EXPECT_TRUE(has_new_transfer_failure(&failed, report("SST 10:05")));
   EXPECT_FALSE(has_new_transfer_failure(&failed, report("")));
-  // What was there before this run is nobody's news.
+  // A failure from before this run is not new.
   EXPECT_FALSE(has_new_transfer_failure(nullptr, report("SST 10:00")));
 }
 
-TEST(DonorTest, WhoGaveLastIsAskedAndNobodyWhoGaveLongAgo) {
+TEST(DonorTest, ChoosesTheMostRecentOnlineDonor) {
   Fleet fleet = make_fleet(three_nodes(), Tick{});
   const Tick now = Tick{} + kMaxDonorAge * 2;
   const NodeId joiner("sw3");
@@ -58,31 +59,31 @@ TEST(DonorTest, WhoGaveLastIsAskedAndNobodyWhoGaveLongAgo) {
   EXPECT_EQ(find_recent_donor(fleet, joiner, now), nullptr);
 }
 
-TEST(DonorTest, OfItsLogWhatTellsOfTheTransferIsShown) {
-  EXPECT_THAT(donor_evidence(NodeId("sw1"), kLog),
-              ElementsAre("its donor sw1: " + kLog[1], "its donor sw1: " + kLog[2],
-                          "its donor sw1: " + kLog[3]));
+TEST(DonorTest, SelectsLogLinesAboutTheTransfer) {
+  EXPECT_THAT(
+      donor_evidence(NodeId("sw1"), kLog),
+      ElementsAre("donor sw1: " + kLog[1], "donor sw1: " + kLog[2], "donor sw1: " + kLog[3]));
   EXPECT_THAT(donor_evidence(NodeId("sw1"), {}), IsEmpty());
   const std::vector<std::string> statement{
       "9 [ERROR] Slave SQL: Error 'Operation CREATE USER failed for 'app'@'%'' on query. Default "
       "database: ''. Query: 'CREATE USER app IDENTIFIED BY 'pw'', Internal MariaDB error code: "
       "1396"};
   EXPECT_THAT(donor_evidence(NodeId("sw1"), statement), IsEmpty());
-  // What comes from a node is data.
+  // The log is untrusted, so the result is bounded.
   const std::vector<std::string> flood(500, "[ERROR] " + std::string(5'000, 'x'));
   const auto lines = donor_evidence(NodeId("sw1"), flood);
   ASSERT_THAT(lines, SizeIs(kMaxDonorEvidenceLines));
   EXPECT_LE(lines[0].size(), kMaxDonorLineLength + 20);
 }
 
-TEST(DonorTest, WhyAFailedJoinerIsNotThereTellsWhatItsDonorSaid) {
+TEST(DonorTest, WhyShowsTheDonorLogOfAFailedJoiner) {
   BringUp harness;
   for (const int i : {1, 2}) harness.agent(i).log = kLog;
   harness.agent(3).transfer_fails = true;
   std::vector<std::string> why;
   harness.on_step = [&](Duration passed) {
     if (passed < Duration(120'000)) return;
-    // Nobody asks any more.
+    // An unrequested log must be ignored.
     if (harness.agent(3).database.primary) harness.agent(1).receive(donor_log_request(node(1)));
     if (std::exchange(harness.agent(3).transfer_fails, false))
       why = harness.current_view().nodes[2].why.explanation.evidence;

@@ -25,17 +25,20 @@ Tick at(int seconds) {
 
 protocol::Report report(const std::string& reconciler, Stage stage, ReconcilerState state,
                         Generation generation = 5) {
-  return {.generation = generation, .reconciler = ReconcilerName(reconciler), .stage = stage, .state = state};
+  return {.generation = generation,
+          .reconciler = ReconcilerName(reconciler),
+          .stage = stage,
+          .state = state};
 }
 
-TEST(PhaseTable, PrintsAsTheGoldenFileSays) {
+TEST(PhaseTable, MatchesTheGoldenFile) {
   std::ifstream file(SOURCE_ROOT "/tests/unit/golden/tables/node_phases.txt");
   std::ostringstream golden;
   golden << file.rdbuf();
   EXPECT_EQ(format_phase_table(), golden.str());
 }
 
-TEST(ServingTest, ADonorTakesStatementsAndAJoinerDoesNotYet) {
+TEST(ServingTest, DonorAcceptsQueriesButJoinerDoesNot) {
   NodeState node;
   node.phase = Phase::Online;
   protocol::GaleraSample donor{.container_running = true,
@@ -67,12 +70,13 @@ class FleetTest : public testing::Test {
 };
 
 TEST(ReportTest, HeadlineIsOneLine) {
-  EXPECT_EQ(headline({.reconciler = ReconcilerName("images"), .message = "pull: denied\n  by the registry\n"}),
+  EXPECT_EQ(headline({.reconciler = ReconcilerName("images"),
+                      .message = "pull: denied\n  by the registry\n"}),
             "images: pull: denied by the registry");
   EXPECT_EQ(headline(report("swarm", Stage::Swarmed, ReconcilerState::Working)), "swarm");
 }
 
-TEST_F(FleetTest, RowsThatClientsWriteMoveOnlyAMemberThatCatchesUp) {
+TEST_F(FleetTest, RisingSeqnoIsProgressOnlyWhileCatchingUp) {
   protocol::Health health{.boot_id = "one", .sequence = 1, .galera = {.state = "Joined"}};
   const auto send = [&](std::int64_t seqno, int second) {
     ++health.sequence;
@@ -88,7 +92,7 @@ TEST_F(FleetTest, RowsThatClientsWriteMoveOnlyAMemberThatCatchesUp) {
   EXPECT_EQ(node.last_progress, at(3));
 }
 
-TEST_F(FleetTest, OfTwoRoomsThatFailTheEarlierInTheClimbHinders) {
+TEST_F(FleetTest, BlockingReconcilerIsTheWorstAndThenTheEarliest) {
   update_node(node, report("connectivity", Stage::Quorate, ReconcilerState::Failed), at(1));
   update_node(node, report("images", Stage::Prepared, ReconcilerState::Failed), at(2));
   update_node(node, report("consul", Stage::Quorate, ReconcilerState::Waiting), at(2));
@@ -98,18 +102,18 @@ TEST_F(FleetTest, OfTwoRoomsThatFailTheEarlierInTheClimbHinders) {
   EXPECT_EQ(blocking_reconciler(node)->report.reconciler.value, "swarm");
 }
 
-TEST_F(FleetTest, WhatItIsStuckAtIsOneLine) {
+TEST_F(FleetTest, StuckErrorKeepsTheReasonAndExplanation) {
   auto refused = report("partition", Stage::Prepared, ReconcilerState::Refused);
-  refused.message = "no disk that may be taken";
+  refused.message = "no usable disk";
   refused.reason = Reason::NoUsableDisk;
   refused.explanation = {"The disk holds data.", {"/dev/vdb: ext4"}, {"Attach an empty disk."}};
   update_node(node, refused, at(1));
   EXPECT_EQ(stuck_error(node, at(2)).value().reason, Reason::NoUsableDisk);
   EXPECT_EQ(stuck_error(node, at(2)).value().explanation, refused.explanation);
-  EXPECT_EQ(stuck_error(node, at(2)).value().message, "partition: no disk that may be taken");
+  EXPECT_EQ(stuck_error(node, at(2)).value().message, "partition: no usable disk");
 }
 
-TEST_F(FleetTest, AStageIsReachedWhenItsLastRoomAndAllOthersOfItStand) {
+TEST_F(FleetTest, StageRequiresAllOfItsReconcilers) {
   update_node(node, report("engine", Stage::Prepared, ReconcilerState::Waiting), at(1));
   update_node(node, report("position", Stage::Prepared, ReconcilerState::Ready), at(1));
   EXPECT_EQ(verified_stage(node, true), Stage::Enrolled);
@@ -118,7 +122,7 @@ TEST_F(FleetTest, AStageIsReachedWhenItsLastRoomAndAllOthersOfItStand) {
   EXPECT_EQ(verified_stage(node, true), Stage::Prepared);
 }
 
-TEST_F(FleetTest, AProofFromBeforeThisRunDoesNotCountThoughItIsRepeatedUnderTheNewGoal) {
+TEST_F(FleetTest, RepeatedReportIsNotVerifiedInThisRun) {
   auto old = report("position", Stage::Prepared, ReconcilerState::Ready);
   old.age = Duration(60'000);
   update_node(node, old, at(1));
@@ -127,7 +131,7 @@ TEST_F(FleetTest, AProofFromBeforeThisRunDoesNotCountThoughItIsRepeatedUnderTheN
   EXPECT_EQ(verified_stage(node, false), Stage::Prepared);
 }
 
-TEST_F(FleetTest, ARoomThatLooksAgainStillStands) {
+TEST_F(FleetTest, ReconcilerStaysVerifiedWhileRechecking) {
   update_node(node, report("position", Stage::Prepared, ReconcilerState::Ready), at(1));
   update_node(node, report("position", Stage::Prepared, ReconcilerState::Working), at(2));
   EXPECT_EQ(verified_stage(node, true), Stage::Prepared);
@@ -136,14 +140,14 @@ TEST_F(FleetTest, ARoomThatLooksAgainStillStands) {
   EXPECT_EQ(verified_stage(node, true), Stage::Enrolled);
 }
 
-TEST_F(FleetTest, AnotherBootForgetsWhatWasProved) {
+TEST_F(FleetTest, RebootDiscardsEarlierReports) {
   update_node(node, report("position", Stage::Prepared, ReconcilerState::Ready), at(1));
   update_node(node, protocol::Hello{.boot_id = "two"}, at(2));
 
   EXPECT_EQ(verified_stage(node, false), Stage::Enrolled);
 }
 
-TEST_F(FleetTest, AReplayedSampleIsNotBelieved) {
+TEST_F(FleetTest, IgnoresReplayedSamples) {
   protocol::Health health{.boot_id = "one", .sequence = 9};
   health.galera.state = "Synced";
   update_node(node, health, at(1));
@@ -155,37 +159,38 @@ TEST_F(FleetTest, AReplayedSampleIsNotBelieved) {
   EXPECT_EQ(node.samples, 1U);
 }
 
-TEST_F(FleetTest, TwoBootsThatSpeakByTurnsAreTwoMachines) {
+TEST_F(FleetTest, DetectsACloneByAlternatingBootIds) {
   std::uint64_t sequence = 0;
   const auto both = [&](Tick now) {
     update_node(node, protocol::Health{.boot_id = "one", .sequence = ++sequence}, now);
     update_node(node, protocol::Health{.boot_id = "two", .sequence = ++sequence}, now);
   };
-  // What the first had still to say before it was booted anew.
+  // Samples from before a reboot may still be queued.
   const Tick started = at(0);
   both(started);
-  EXPECT_FALSE(may_be_cloned(node, started)) << "a host that was booted anew";
+  EXPECT_FALSE(may_be_cloned(node, started)) << "an ordinary reboot";
   for (int i = 0; i < 4; ++i) both(started);
   EXPECT_TRUE(may_be_cloned(node, started));
   EXPECT_FALSE(may_be_cloned(node, started + kCloneDetectionWindow + 2 * kHeartbeatInterval));
-  update_node(node, protocol::Health{.boot_id = "two", .sequence = ++sequence}, started + kCloneDetectionWindow);
+  update_node(node, protocol::Health{.boot_id = "two", .sequence = ++sequence},
+              started + kCloneDetectionWindow);
   EXPECT_FALSE(node.cloned);
 
   both(started + kCloneDetectionWindow);
   EXPECT_TRUE(node.cloned);
 }
 
-TEST_F(FleetTest, AHelloThatNobodyAnsweredIsSaidAgainAndItsSamplesCount) {
+TEST_F(FleetTest, UnansweredHelloDoesNotResetTheSampleCount) {
   update_node(node, protocol::Health{.boot_id = "one", .sequence = 1}, at(1));
   update_node(node, protocol::Hello{.boot_id = "one"}, at(2));
   update_node(node, protocol::Health{.boot_id = "one", .sequence = 2}, at(2));
-  EXPECT_EQ(node.samples, 2U) << "`skep down` waits for them before it says a word";
+  EXPECT_EQ(node.samples, 2U) << "`skep down` needs two samples before it sends a spec";
   node.sent.emplace();
   update_node(node, protocol::Hello{.boot_id = "one"}, at(3));
-  EXPECT_EQ(node.samples, 0U) << "an agent that was told its goal begins anew";
+  EXPECT_EQ(node.samples, 0U) << "a Hello after a spec starts a new session";
 }
 
-TEST_F(FleetTest, ANewLifeOfTheAgentObeysNothingThoughItsHelloGotLost) {
+TEST_F(FleetTest, SampleResetsTheAckedGenerationIfHelloWasLost) {
   update_node(node, protocol::Health{.boot_id = "one", .sequence = 10, .generation = 5}, at(1));
   EXPECT_EQ(node.acked_generation, 5U);
   update_node(node, protocol::Health{.boot_id = "one", .sequence = 20, .generation = 0}, at(2));
@@ -194,18 +199,18 @@ TEST_F(FleetTest, ANewLifeOfTheAgentObeysNothingThoughItsHelloGotLost) {
   EXPECT_EQ(node.acked_generation, 0U);
 }
 
-TEST_F(FleetTest, DownIsNotStuckAtWhatAnEarlierGoalWasRefused) {
+TEST_F(FleetTest, TeardownIgnoresRefusalsOfEarlierSpecs) {
   update_node(node, report("partition", Stage::Prepared, ReconcilerState::Refused), at(1));
   EXPECT_THAT(stuck_error(node, at(2)).value().message, testing::StartsWith("partition"));
   node.teardown_generation = 6;
   EXPECT_FALSE(stuck_error(node, at(2)));
 }
 
-TEST_F(FleetTest, WhatFailedInAFormerRunIsNotTheReasonNow) {
+TEST_F(FleetTest, IgnoresFailuresFromEarlierRuns) {
   update_node(node, report("settings", Stage::Serving, ReconcilerState::Failed), at(1));
   update_node(node, report("galera", Stage::Serving, ReconcilerState::Waiting), at(2));
   EXPECT_EQ(blocking_reconciler(node)->report.reconciler.value, "settings");
-  // The room before it waits, so that nobody has come to it since.
+  // `settings` has not run again, because `galera` is waiting.
   node.first_generation = 6;
   node.first_sent_at = at(100);
   update_node(node, report("galera", Stage::Serving, ReconcilerState::Waiting, 6), at(101));
@@ -215,7 +220,7 @@ TEST_F(FleetTest, WhatFailedInAFormerRunIsNotTheReasonNow) {
   EXPECT_THAT(stuck_error(node, at(900)).value().message, testing::StartsWith("settings"));
 }
 
-TEST_F(FleetTest, WhatARoomTriesBetweenItsWaitsDoesNotBeginThemAnew) {
+TEST_F(FleetTest, RetryDoesNotResetTheWaitTime) {
   update_node(node, report("swarm", Stage::Swarmed, ReconcilerState::Waiting), at(1));
   update_node(node, report("swarm", Stage::Swarmed, ReconcilerState::Working), at(121));
   update_node(node, report("swarm", Stage::Swarmed, ReconcilerState::Waiting), at(122));
@@ -237,7 +242,7 @@ TEST_F(FleetTest, CountsEachChangeOnce) {
   EXPECT_EQ(node.reconciler("engine")->changes, 2U);
 }
 
-TEST_F(FleetTest, ANodeThatLacksOnlyAnotherImageServesAndIsNotAsWanted) {
+TEST_F(FleetTest, FailedSettingsChangeIsServingButNotVerified) {
   update_node(node, report("position", Stage::Prepared, ReconcilerState::Ready), at(1));
   update_node(node, report("consul", Stage::Quorate, ReconcilerState::Ready), at(1));
   update_node(node, report("swarm", Stage::Swarmed, ReconcilerState::Ready), at(1));
@@ -248,7 +253,7 @@ TEST_F(FleetTest, ANodeThatLacksOnlyAnotherImageServesAndIsNotAsWanted) {
   EXPECT_EQ(verified_stage(node, true), Stage::Networked);
 }
 
-TEST_F(FleetTest, ARoomThatFailsForLongIsWhereItStops) {
+TEST_F(FleetTest, IsStuckAfterPersistentFailures) {
   for (int tries = 0; tries < 6; ++tries) {
     update_node(node, report("packages", Stage::Prepared, ReconcilerState::Failed), at(1 + tries));
     update_node(node, report("packages", Stage::Prepared, ReconcilerState::Working), at(1 + tries));
@@ -257,29 +262,31 @@ TEST_F(FleetTest, ARoomThatFailsForLongIsWhereItStops) {
   EXPECT_TRUE(stuck_error(node, at(1) + kFailureTimeout + Duration(1)));
 }
 
-TEST_F(FleetTest, OneThatIsGivenUpInTheMiddleOfATryIsToldByItsFailure) {
+TEST_F(FleetTest, ReportsTheLastFailureDuringARetry) {
   auto failed = report("time", Stage::Prepared, ReconcilerState::Failed);
-  failed.message = "timedatectl: no end in 10 s";
+  failed.message = "timedatectl: timed out";
   auto tries = report("time", Stage::Prepared, ReconcilerState::Working);
-  tries.message = "look";
+  tries.message = "checking";
   update_node(node, failed, at(1));
   update_node(node, tries, at(2));
   EXPECT_EQ(stuck_error(node, at(2) + kSlowFailureTimeout).value().message,
-            "time: timedatectl: no end in 10 s");
+            "time: timedatectl: timed out");
 
   update_node(node, report("time", Stage::Prepared, ReconcilerState::Ready), at(3));
   update_node(node, tries, at(4));
-  EXPECT_EQ(node.reconcilers.at("time").problem().message, "look") << "what was overcome is not told again";
+  EXPECT_EQ(node.reconcilers.at("time").problem().message, "checking")
+      << "the failure was resolved";
 }
 
-TEST_F(FleetTest, FewFailuresInALongTimeAreTriesThatTakeLong) {
+TEST_F(FleetTest, SlowAttemptsGetALongerTimeout) {
   update_node(node, report("galera", Stage::Serving, ReconcilerState::Failed), at(1));
   update_node(node, report("galera", Stage::Serving, ReconcilerState::Working), at(2));
-  EXPECT_FALSE(stuck_error(node, at(1) + kFailureTimeout + Duration(1))) << "its engine is restarted";
+  EXPECT_FALSE(stuck_error(node, at(1) + kFailureTimeout + Duration(1)))
+      << "Docker may be restarting";
   EXPECT_TRUE(stuck_error(node, at(1) + kSlowFailureTimeout + Duration(1)));
 }
 
-TEST_F(FleetTest, WhatCameToStandBeganAnew) {
+TEST_F(FleetTest, BecomingReadyResetsTheFailureCount) {
   for (int tries = 0; tries < 6; ++tries) {
     update_node(node, report("galera", Stage::Serving, ReconcilerState::Failed), at(1));
     update_node(node, report("galera", Stage::Serving, ReconcilerState::Working), at(1));
@@ -289,23 +296,25 @@ TEST_F(FleetTest, WhatCameToStandBeganAnew) {
   EXPECT_FALSE(stuck_error(node, at(3) + kFailureTimeout + Duration(1)));
 }
 
-TEST_F(FleetTest, AShortWaitBetweenTwoFailuresIsAPartOfThem) {
+TEST_F(FleetTest, ShortWaitDoesNotEndASeriesOfFailures) {
   for (int second = 0; second <= 100; second += 20) {
     update_node(node, report("galera", Stage::Serving, ReconcilerState::Failed), at(second));
     update_node(node, report("galera", Stage::Serving, ReconcilerState::Waiting), at(second + 5));
   }
   EXPECT_THAT(stuck_error(node, at(110)).value().message, testing::StartsWith("galera"));
-  EXPECT_FALSE(stuck_error(node, at(150))) << "by then it waits, and may be taking a copy";
+  EXPECT_FALSE(stuck_error(node, at(150))) << "a long wait may be an SST";
 }
 
-TEST_F(FleetTest, WhatANodeInventsIsBounded) {
+TEST_F(FleetTest, LimitsTheNumberOfReconcilers) {
   for (int i = 0; i < 1'000; ++i) {
-    update_node(node, report("room" + std::to_string(i), Stage::Prepared, ReconcilerState::Ready), at(1));
+    update_node(node,
+                report("unknown" + std::to_string(i), Stage::Prepared, ReconcilerState::Ready),
+                at(1));
   }
   EXPECT_EQ(node.reconcilers.size(), kMaxReconcilersPerNode);
 }
 
-TEST(RetryTest, DoublesToItsLimitAndDiffersByName) {
+TEST(RetryTest, BacksOffToALimitWithJitterPerNode) {
   EXPECT_GE(retry_delay(1, "sw1"), Duration(500));
   EXPECT_LE(retry_delay(1, "sw1"), Duration(625));
   EXPECT_LE(retry_delay(100, "sw1"), Duration(37'500));
@@ -313,7 +322,7 @@ TEST(RetryTest, DoublesToItsLimitAndDiffersByName) {
   EXPECT_NE(retry_delay(3, "sw1"), retry_delay(3, "sw2"));
 }
 
-TEST(ServingTest, NeedsTheSizeOfWhatRunsAndNeitherLagNorAnotherHistory) {
+TEST(ServingTest, RequiresAllOnlineMembersAndThePinnedUuid) {
   Fleet fleet;
   for (const char* name : {"sw1", "sw2"}) {
     NodeState node;
@@ -336,8 +345,8 @@ TEST(ServingTest, NeedsTheSizeOfWhatRunsAndNeitherLagNorAnotherHistory) {
   EXPECT_EQ(why(), "");
 
   first.health->galera.size = 1;
-  EXPECT_EQ(why(), "size 1 of 2");
-  // The other is lost to us: whether it is in the view is not known, and not asked.
+  EXPECT_EQ(why(), "the member sees only 1 of 2 members");
+  // A member with an offline agent is not expected in the view.
   fleet.nodes[1].phase = Phase::Lost;
   EXPECT_EQ(why(), "");
   first.health->galera.state_uuid = "other";
@@ -364,7 +373,7 @@ class CriticalPathTest : public testing::Test {
   std::vector<LedgerEvent> events;
 };
 
-TEST_F(CriticalPathTest, GoesThroughWhoEndedTheWait) {
+TEST_F(CriticalPathTest, FollowsTheNodeThatEndedAWait) {
   event(0, "sw1", "", EventKind::MachineOrdered);
   event(0, "sw2", "", EventKind::MachineOrdered);
   event(5, "sw1", "", EventKind::SshConnected);
@@ -380,11 +389,13 @@ TEST_F(CriticalPathTest, GoesThroughWhoEndedTheWait) {
 
   const NodeSpans timelines = build_spans(events, started, started + std::chrono::seconds(47));
 
-  EXPECT_THAT(names(timelines.at(NodeId("sw1"))), ElementsAre("boot", "packages", "waiting", "consul"));
-  EXPECT_THAT(names(critical_path(timelines)), ElementsAre("sw2 boot", "sw2 packages", "sw1 consul"));
+  EXPECT_THAT(names(timelines.at(NodeId("sw1"))),
+              ElementsAre("boot", "packages", "waiting", "consul"));
+  EXPECT_THAT(names(critical_path(timelines)),
+              ElementsAre("sw2 boot", "sw2 packages", "sw1 consul"));
 }
 
-TEST_F(CriticalPathTest, AnAgentThatSpokeBeforeIsInstalledOnceThatIsDone) {
+TEST_F(CriticalPathTest, AgentUpgradeEndsWhenTheInstallFinishes) {
   event(1, "sw1", "", EventKind::AgentConnected);
   event(2, "sw1", "", EventKind::InstallStarted);
   event(5, "sw1", "", EventKind::AgentInstalled);
@@ -397,7 +408,7 @@ TEST_F(CriticalPathTest, AnAgentThatSpokeBeforeIsInstalledOnceThatIsDone) {
   EXPECT_EQ(timelines.at(NodeId("sw1")).front().to, std::chrono::seconds(5));
 }
 
-TEST_F(CriticalPathTest, EarlierRunsTellHowLongItGoesOn) {
+TEST_F(CriticalPathTest, EstimatesRemainingTimeFromEarlierRuns) {
   EXPECT_FALSE(estimate_remaining({}, {NodeId("sw1")}, {}, Duration(0)));
   const std::map<std::string, Duration> earlier{{"boot", Duration(10'000)},
                                                 {"packages", Duration(30'000)},

@@ -27,7 +27,7 @@ class CaTest : public testing::Test {
     const auto result = run({.argv = std::move(argv)});
     return result ? result->out + result->err : result.error().message;
   }
-  /// A request with these names, as an agent makes it.
+  /// Returns a certificate request with the subject alternative names `names`.
   std::string request(const std::string& names) {
     const std::string path = directory.path() + "/request.pem";
     openssl({"req", "-new", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes",
@@ -35,13 +35,15 @@ class CaTest : public testing::Test {
              "subjectAltName=" + names, "-out", path});
     return read_file(path)->value_or("");
   }
-  std::unique_ptr<CertificateAuthority> open() { return std::move(*open_ca(directory.path() + "/state", "vega")); }
+  std::unique_ptr<CertificateAuthority> open() {
+    return std::move(*open_ca(directory.path() + "/state", "vega"));
+  }
 
   test::TempDirectory directory;
   const CertificateSubject sw1{.name = "sw1", .address = "10.77.0.11"};
 };
 
-TEST_F(CaTest, IsMadeOnceWithAKeyThatNobodyElseReads) {
+TEST_F(CaTest, CreatesAuthorityOnceWithPrivateKeys) {
   const std::string first = open()->certificate();
 
   EXPECT_EQ(open()->certificate(), first);
@@ -62,7 +64,7 @@ TEST_F(CaTest, SignsForTheNodesOwnNameAndAddress) {
   const std::string state = directory.path() + "/state";
   EXPECT_THAT(openssl({"verify", "-purpose", "sslserver", "-CAfile", state + "/ca/cert.pem", path}),
               HasSubstr("OK"));
-  // With what a node has, nobody enters another's engine; with the operator's one does.
+  // Only the operator's certificate can authenticate a Docker client.
   EXPECT_THAT(openssl({"verify", "-purpose", "sslclient", "-CAfile", state + "/ca/cert.pem", path}),
               testing::Not(HasSubstr("OK")));
   EXPECT_THAT(openssl({"verify", "-purpose", "sslclient", "-CAfile", state + "/operator/ca.pem",
@@ -81,12 +83,12 @@ TEST_F(CaTest, RefusesTheNameOfAnotherNode) {
   EXPECT_EQ(open()->sign(request("IP:10.77.0.12"), sw1).error().code, Code::Refused);
 }
 
-TEST_F(CaTest, RefusesWhatIsNoRequest) {
+TEST_F(CaTest, RejectsMalformedRequest) {
   EXPECT_EQ(open()->sign("nonsense", sw1).error().code, Code::Invalid);
   EXPECT_EQ(open()->sign(std::string(100'000, 'x'), sw1).error().code, Code::Invalid);
 }
 
-TEST_F(CaTest, TheOperatorsCertificateIsMadeAnewBeforeItEnds) {
+TEST_F(CaTest, RenewsExpiringOperatorCertificate) {
   const std::string state = directory.path() + "/state";
   const std::string path = state + "/operator/cert.pem";
   open();
@@ -94,25 +96,27 @@ TEST_F(CaTest, TheOperatorsCertificateIsMadeAnewBeforeItEnds) {
   open();
   EXPECT_EQ(read_file(path)->value_or(""), first);
   openssl({"req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes",
-           "-keyout", directory.path() + "/other.pem", "-subj", "/CN=operator", "-days", "3", "-out",
-           path});
-  ASSERT_LT(certificate_expiry(read_file(path)->value_or("")) - SystemClock().now().utc, kCertificateExpiryWarning);
+           "-keyout", directory.path() + "/other.pem", "-subj", "/CN=operator", "-days", "3",
+           "-out", path});
+  ASSERT_LT(certificate_expiry(read_file(path)->value_or("")) - SystemClock().now().utc,
+            kCertificateExpiryWarning);
 
   open();
 
-  EXPECT_GT(certificate_expiry(read_file(path)->value_or("")) - SystemClock().now().utc, kCertificateExpiryWarning);
+  EXPECT_GT(certificate_expiry(read_file(path)->value_or("")) - SystemClock().now().utc,
+            kCertificateExpiryWarning);
   EXPECT_THAT(openssl({"verify", "-purpose", "sslclient", "-CAfile", state + "/ca/cert.pem", path}),
               HasSubstr("OK"));
 }
 
-TEST_F(CaTest, AKeyThatIsGoneIsNotMadeAnew) {
+TEST_F(CaTest, DoesNotRegenerateMissingKey) {
   open();
   ASSERT_TRUE(remove_file(directory.path() + "/state/ca/key.pem"));
 
   EXPECT_EQ(open_ca(directory.path() + "/state", "vega").error().code, Code::Corrupt);
 }
 
-TEST(SecretsTest, AreMadeOnceAndReadByTheirOwnerOnly) {
+TEST(SecretsTest, CreatesSecretsOnceWithPrivateMode) {
   const test::TempDirectory directory;
   SystemRandom random;
   EXPECT_FALSE(read_secrets(directory.path())->has_value());
@@ -131,7 +135,7 @@ TEST(SecretsTest, AreMadeOnceAndReadByTheirOwnerOnly) {
   }
 }
 
-TEST(IdentityTest, IsMadeOnceAndAPartOfItIsCorrupt) {
+TEST(IdentityTest, CreatesIdentityOnceAndRejectsPartialOne) {
   SystemRandom random;
   const auto ledger = make_memory_ledger();
   const auto created = load_or_create_identity(*ledger, random);

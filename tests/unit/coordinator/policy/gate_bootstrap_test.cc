@@ -14,7 +14,7 @@ using testing::Not;
 const std::string kUuid = "6f1d2c3a-7b1e-11f0-9d55-000000000001";
 const std::string kOther = "99999999-7b1e-11f0-9d55-000000000001";
 
-class GateSeedTest : public testing::Test {
+class GateBootstrapTest : public testing::Test {
  protected:
   static RecoveredPosition empty(const std::string& name) {
     return {.node = NodeId(name),
@@ -23,7 +23,7 @@ class GateSeedTest : public testing::Test {
             .promised_epoch = 4};
   }
   static RecoveredPosition with_data(const std::string& name, std::int64_t seqno,
-                      const std::string& uuid = kUuid) {
+                                     const std::string& uuid = kUuid) {
     return {.node = NodeId(name),
             .data = protocol::DataState::HasState,
             .position = {uuid, seqno},
@@ -35,12 +35,14 @@ class GateSeedTest : public testing::Test {
     recovered.uuid = uuid;
     return recovered;
   }
-  BootstrapDecision choose(std::vector<RecoveredPosition> nodes) { return choose_bootstrap_node(history, nodes); }
+  BootstrapDecision choose(std::vector<RecoveredPosition> nodes) {
+    return choose_bootstrap_node(history, nodes);
+  }
 
   BootstrapHistory history{.epoch = 4};
 };
 
-TEST_F(GateSeedTest, SeedsTheFirstOfEmptyNodes) {
+TEST_F(GateBootstrapTest, BootstrapsANewClusterOnTheFirstNode) {
   const BootstrapDecision choice = choose({empty("sw1"), empty("sw2"), empty("sw3")});
 
   ASSERT_TRUE(choice.source);
@@ -48,36 +50,36 @@ TEST_F(GateSeedTest, SeedsTheFirstOfEmptyNodes) {
   EXPECT_FALSE(choice.source->from);
 }
 
-TEST_F(GateSeedTest, AnUnreachableNodeHoldsTheSeedBack) {
+TEST_F(GateBootstrapTest, WaitsForAnUnreachableNode) {
   RecoveredPosition silent = empty("sw3");
-  silent.unavailable = "sw3 is lost";
+  silent.unavailable = "sw3 is unreachable";
 
   const BootstrapDecision choice = choose({empty("sw1"), empty("sw2"), silent});
 
   EXPECT_FALSE(choice.gate.open);
   EXPECT_FALSE(choice.gate.refused);
-  EXPECT_THAT(choice.gate.message, HasSubstr("sw3 is lost"));
+  EXPECT_THAT(choice.gate.message, HasSubstr("sw3 is unreachable"));
   EXPECT_EQ(choice.gate.reason, Reason::AwaitingPositions);
 }
 
-// A late report of the look before it (simulation, 730282).
-TEST_F(GateSeedTest, APositionThatIsNotFoundYetHoldsTheSeedBack) {
+// A delayed report from before the position recovery. Found by the simulator.
+TEST_F(GateBootstrapTest, WaitsForPositionRecovery) {
   history.state_uuid = kUuid;
-  const BootstrapDecision choice = choose(
-      {with_data("sw1", 7), with_data("sw2", 8), with_data("sw3", -1, std::string(protocol::kZeroUuid))});
+  const BootstrapDecision choice = choose({with_data("sw1", 7), with_data("sw2", 8),
+                                           with_data("sw3", -1, std::string(protocol::kZeroUuid))});
   EXPECT_FALSE(choice.gate.open);
-  EXPECT_THAT(choice.gate.message, HasSubstr("the position on sw3 is not found yet"));
+  EXPECT_THAT(choice.gate.message, HasSubstr("waiting for sw3 to recover its position"));
 }
 
-TEST_F(GateSeedTest, APromiseOfAnEarlierEpochDoesNotCount) {
+TEST_F(GateBootstrapTest, WaitsForAPromiseOfTheCurrentEpoch) {
   RecoveredPosition late = empty("sw2");
   late.promised_epoch = 3;
 
-  EXPECT_THAT(choose({empty("sw1"), late}).gate.message, HasSubstr("sw2 has yet to promise epoch 4"));
+  EXPECT_THAT(choose({empty("sw1"), late}).gate.message, HasSubstr("sw2 to acknowledge epoch 4"));
 }
 
-/// sw2 and sw3 had gone on without sw1, and Galera went back to where that one stood.
-TEST_F(GateSeedTest, WhoWasAheadOfItsGroupSeedsAndWhoFollowedItJoinsAnew) {
+// sw2 and sw3 continued without sw1, and then Galera restored the cluster at sw1's position.
+TEST_F(GateBootstrapTest, ChoosesTheNodeThatWasAheadAndForcesSstOnTheOthers) {
   history = {.epoch = 4, .state_uuid = kUuid, .highest_seqno = 25};
   RecoveredPosition ahead = with_data("sw2", 86);
   ahead.ahead_of = 25;
@@ -92,9 +94,9 @@ TEST_F(GateSeedTest, WhoWasAheadOfItsGroupSeedsAndWhoFollowedItJoinsAnew) {
   EXPECT_EQ(choice.divergence.force_sst, (std::vector{NodeId("sw1"), NodeId("sw3")}));
 }
 
-// The seed above was cut, and its node does not remember that it was ahead: 26 is a row there, and
-// a view on sw1.
-TEST_F(GateSeedTest, WhoIsToJoinAnewSeedsForNobodyWhoStandsAsHigh) {
+// The bootstrap above was interrupted, and sw2 no longer reports that it was ahead. Seqno 26 is a
+// write on sw2, but a view change on sw1.
+TEST_F(GateBootstrapTest, NodeThatNeedsSstLosesATie) {
   history = {.epoch = 4, .state_uuid = kUuid, .highest_seqno = 25, .last_stopped = NodeId("sw1")};
   RecoveredPosition other = with_data("sw1", 26);
   other.force_sst = true;
@@ -103,9 +105,10 @@ TEST_F(GateSeedTest, WhoIsToJoinAnewSeedsForNobodyWhoStandsAsHigh) {
   EXPECT_EQ(choose({with_data("sw2", 26), other}).source->node.value, "sw2");
 }
 
-TEST_F(GateSeedTest, WhoEndedInASchemaChangeSeedsForALaggardAndAllOthersJoinAnew) {
+TEST_F(GateBootstrapTest, BootstrapAfterInterruptedDdlForcesSstOnAllOthers) {
   history = {.epoch = 4, .state_uuid = kUuid, .highest_seqno = 25};
-  std::vector<RecoveredPosition> nodes{with_data("sw1", 25), with_data("sw2", 30), with_data("sw3", 30)};
+  std::vector<RecoveredPosition> nodes{with_data("sw1", 25), with_data("sw2", 30),
+                                       with_data("sw3", 30)};
   nodes[1].interrupted_ddl = nodes[2].interrupted_ddl = true;
 
   const BootstrapDecision choice = choose(nodes);
@@ -116,9 +119,10 @@ TEST_F(GateSeedTest, WhoEndedInASchemaChangeSeedsForALaggardAndAllOthersJoinAnew
   EXPECT_TRUE(choice.divergence.force_sst_on_excluded);
 }
 
-TEST_F(GateSeedTest, WhoStandsAsHighAndHadBegunNoSchemaChangeSeedsInstead) {
+TEST_F(GateBootstrapTest, NodeWithInterruptedDdlLosesATie) {
   history = {.epoch = 4, .state_uuid = kUuid, .highest_seqno = 25, .last_stopped = NodeId("sw3")};
-  std::vector<RecoveredPosition> nodes{with_data("sw1", 30), with_data("sw2", 30), with_data("sw3", 30), with_data("sw4", 29)};
+  std::vector<RecoveredPosition> nodes{with_data("sw1", 30), with_data("sw2", 30),
+                                       with_data("sw3", 30), with_data("sw4", 29)};
   nodes[0].interrupted_ddl = nodes[2].interrupted_ddl = true;
 
   const BootstrapDecision choice = choose(nodes);
@@ -129,7 +133,7 @@ TEST_F(GateSeedTest, WhoStandsAsHighAndHadBegunNoSchemaChangeSeedsInstead) {
   EXPECT_FALSE(choice.divergence.force_sst_on_excluded);
 }
 
-TEST_F(GateSeedTest, WhereBothBranchesHaveRowsAPersonDecides) {
+TEST_F(GateBootstrapTest, RefusesIfBothBranchesHaveWrites) {
   history = {.epoch = 4, .state_uuid = kUuid, .highest_seqno = 25};
   RecoveredPosition ahead = with_data("sw2", 86);
   ahead.ahead_of = 25;
@@ -137,38 +141,38 @@ TEST_F(GateSeedTest, WhereBothBranchesHaveRowsAPersonDecides) {
   const BootstrapDecision choice = choose({with_data("sw1", 40), ahead});
 
   EXPECT_TRUE(choice.gate.refused);
-  EXPECT_THAT(choice.gate.message, HasSubstr("only up to 25 do they hold the same"));
+  EXPECT_THAT(choice.gate.message, HasSubstr("different transactions after seqno 25"));
   EXPECT_EQ(choice.gate.reason, Reason::HistoriesDiverged);
 }
 
-TEST_F(GateSeedTest, AnEmptyNodeNeverSeedsBesideUnknownData) {
+TEST_F(GateBootstrapTest, RefusesIfAnyNodeHasUnknownData) {
   const BootstrapDecision choice = choose({empty("sw1"), empty("sw2"), with_data("sw3", 7)});
 
   EXPECT_TRUE(choice.gate.refused);
-  EXPECT_THAT(choice.gate.message, HasSubstr("sw3 holds a database"));
+  EXPECT_THAT(choice.gate.message, HasSubstr("unknown database on sw3"));
   EXPECT_EQ(choice.gate.reason, Reason::UnknownData);
-  // `adopt` refuses beside a ledger.
-  EXPECT_THAT(choice.gate.message, HasSubstr("move .skep/ledger.db* elsewhere, then `skep adopt`"));
+  // `skep adopt` refuses to run while a ledger exists.
+  EXPECT_THAT(choice.gate.message, HasSubstr("move .skep/ledger.db* away and run `skep adopt`"));
 }
 
-TEST_F(GateSeedTest, ALedgerFromBeforeTheFirstSeedEndedIsToldThoughAMemberLooksForItsPeers) {
+TEST_F(GateBootstrapTest, ReportsUnknownDataEvenWhileAMemberIsRunning) {
   history.last_bootstrap_node = NodeId("sw1");
   RecoveredPosition non_primary = running("sw1");
   non_primary.primary = false;
   std::vector<RecoveredPosition> nodes{non_primary, with_data("sw2", 178), with_data("sw3", 178)};
 
-  EXPECT_THAT(choose(nodes).gate.message, HasSubstr("sw2 holds a database"));
+  EXPECT_THAT(choose(nodes).gate.message, HasSubstr("unknown database on sw2"));
   ASSERT_TRUE(check_unknown_data(history, nodes));
   EXPECT_TRUE(check_unknown_data(history, nodes)->refused);
-  // What nobody has looked at yet says nothing.
-  nodes[1].unavailable = nodes[2].unavailable = "it has yet to look at its data";
+  // Nodes that have not reported do not count.
+  nodes[1].unavailable = nodes[2].unavailable = "not inspected yet";
   EXPECT_FALSE(check_unknown_data(history, nodes));
   history.state_uuid = kUuid;
   nodes[1].unavailable = "";
   EXPECT_FALSE(check_unknown_data(history, nodes));
 }
 
-TEST_F(GateSeedTest, TheSeederOfTheLastEpochGetsTheNextOneByItself) {
+TEST_F(GateBootstrapTest, RetriesAFirstBootstrapOnTheSameNode) {
   history.last_bootstrap_node = NodeId("sw2");
   RecoveredPosition partial = empty("sw2");
   partial.data = protocol::DataState::Partial;
@@ -180,7 +184,7 @@ TEST_F(GateSeedTest, TheSeederOfTheLastEpochGetsTheNextOneByItself) {
   EXPECT_FALSE(choice.source->from);
 }
 
-TEST_F(GateSeedTest, WhatTheLastSeederCommittedIsKept) {
+TEST_F(GateBootstrapTest, KeepsTheDataOfAnEarlierAttempt) {
   history.last_bootstrap_node = NodeId("sw2");
 
   const BootstrapDecision choice = choose({empty("sw1"), with_data("sw2", 3), empty("sw3")});
@@ -190,8 +194,8 @@ TEST_F(GateSeedTest, WhatTheLastSeederCommittedIsKept) {
   EXPECT_EQ(choice.source->from->seqno, 3);
 }
 
-// It was killed before it had looked whether its folder was empty (simulation, 342).
-TEST_F(GateSeedTest, WhatSomebodyPutWhereTheLastSeedWasToBeIsNotTakenForItsOwn) {
+// The earlier attempt was killed before it checked the directory. Found by the simulator.
+TEST_F(GateBootstrapTest, RefusesForeignDataOnTheNodeOfAnEarlierAttempt) {
   history.last_bootstrap_node = NodeId("sw2");
   RecoveredPosition foreign = with_data("sw2", 4711);
   foreign.foreign = true;
@@ -200,40 +204,42 @@ TEST_F(GateSeedTest, WhatSomebodyPutWhereTheLastSeedWasToBeIsNotTakenForItsOwn) 
 
   EXPECT_FALSE(choice.source);
   EXPECT_TRUE(choice.gate.refused);
-  EXPECT_THAT(choice.gate.message, HasSubstr("sw2 holds a database"));
+  EXPECT_THAT(choice.gate.message, HasSubstr("unknown database on sw2"));
 }
 
-TEST_F(GateSeedTest, TheHighestPositionOfThePinnedHistorySeeds) {
+TEST_F(GateBootstrapTest, ChoosesTheHighestSeqno) {
   history.state_uuid = kUuid;
   history.highest_seqno = 40;
 
-  const BootstrapDecision choice = choose({with_data("sw1", 40), with_data("sw2", 42), empty("sw3")});
+  const BootstrapDecision choice =
+      choose({with_data("sw1", 40), with_data("sw2", 42), empty("sw3")});
 
   ASSERT_TRUE(choice.source && choice.source->from);
   EXPECT_EQ(choice.source->node.value, "sw2");
   EXPECT_EQ(to_string(*choice.source->from), kUuid + ":42");
 }
 
-TEST_F(GateSeedTest, ATieGoesToTheMemberThatWasStoppedLast) {
+TEST_F(GateBootstrapTest, LastStoppedMemberWinsATie) {
   history.state_uuid = kUuid;
   history.last_stopped = NodeId("sw3");
 
-  const BootstrapDecision choice = choose({with_data("sw1", 42), with_data("sw2", 42), with_data("sw3", 42)});
+  const BootstrapDecision choice =
+      choose({with_data("sw1", 42), with_data("sw2", 42), with_data("sw3", 42)});
 
   EXPECT_EQ(choice.source->node.value, "sw3");
 }
 
-TEST_F(GateSeedTest, AForeignHistoryIsRefusedHoweverFarItIs) {
+TEST_F(GateBootstrapTest, RefusesAnotherUuidEvenWithAHigherSeqno) {
   history.state_uuid = kUuid;
 
   const BootstrapDecision choice = choose({with_data("sw1", 42), with_data("sw2", 9'000, kOther)});
 
   EXPECT_TRUE(choice.gate.refused);
-  EXPECT_THAT(choice.gate.message, HasSubstr("sw2 holds " + kOther));
+  EXPECT_THAT(choice.gate.message, HasSubstr("the data on sw2 (" + kOther));
   EXPECT_EQ(choice.gate.reason, Reason::DataUuidMismatch);
 }
 
-TEST_F(GateSeedTest, APositionBelowTheHighestOnRecordIsRefused) {
+TEST_F(GateBootstrapTest, RefusesToBootstrapBelowHighWaterMark) {
   history.state_uuid = kUuid;
   history.highest_seqno = 50;
 
@@ -246,7 +252,7 @@ TEST_F(GateSeedTest, APositionBelowTheHighestOnRecordIsRefused) {
   EXPECT_EQ(choice.gate.lose_after, 42);
 }
 
-TEST_F(GateSeedTest, WhatIsLostForGoodIsGivenUpByItsNumberOnly) {
+TEST_F(GateBootstrapTest, LoseAfterMustMatchTheBestSeqnoExactly) {
   history.state_uuid = kUuid;
   history.highest_seqno = 50;
   for (const std::int64_t other : {0, 41, 43, 50}) {
@@ -257,14 +263,14 @@ TEST_F(GateSeedTest, WhatIsLostForGoodIsGivenUpByItsNumberOnly) {
   const BootstrapDecision choice = choose({with_data("sw1", 42), with_data("sw2", 41)});
   ASSERT_TRUE(choice.source);
   EXPECT_EQ(choice.source->node.value, "sw1");
-  EXPECT_THAT(choice.message, HasSubstr("given up"));
-  // Unless it may lie on a node that is only misspelled.
+  EXPECT_THAT(choice.message, HasSubstr("accepted losing"));
+  // It is not accepted while the data may be on a node that is missing from skep.yaml.
   history.unlisted_nodes = "sw3";
   EXPECT_THAT(choose({with_data("sw1", 42), with_data("sw2", 41)}).gate.message,
-              HasSubstr("sw3 may hold the rest"));
+              HasSubstr("The rest may be on sw3"));
 }
 
-TEST_F(GateSeedTest, AnUnfinishedTransferAndAnUnknownPositionAreNoCandidates) {
+TEST_F(GateBootstrapTest, NeverChoosesAnInterruptedSstOrAnUnknownSeqno) {
   history.state_uuid = kUuid;
   RecoveredPosition transfer = with_data("sw1", 99);
   transfer.data = protocol::DataState::InterruptedSst;
@@ -272,8 +278,7 @@ TEST_F(GateSeedTest, AnUnfinishedTransferAndAnUnknownPositionAreNoCandidates) {
   EXPECT_TRUE(choose({transfer, with_data("sw2", -1)}).gate.refused);
 }
 
-// Whose words said that every directory is empty, and how to begin anew.
-TEST_F(GateSeedTest, WhatOnlyWhoWasLeftOutHoldsIsNotCalledNothing) {
+TEST_F(GateBootstrapTest, DoesNotSuggestWipingIfAnExcludedNodeHasData) {
   history.state_uuid = kUuid;
   RecoveredPosition excluded = with_data("sw3", 120);
   excluded.excluded = true;
@@ -281,13 +286,13 @@ TEST_F(GateSeedTest, WhatOnlyWhoWasLeftOutHoldsIsNotCalledNothing) {
   const BootstrapDecision choice = choose({empty("sw1"), excluded});
 
   EXPECT_TRUE(choice.gate.refused);
-  EXPECT_THAT(choice.gate.message, HasSubstr("only sw3 holds data"));
+  EXPECT_THAT(choice.gate.message, HasSubstr("only sw3 has the cluster's data"));
   EXPECT_EQ(choice.gate.reason, Reason::OnlyExcludedNodeHasData);
   EXPECT_THAT(choice.gate.message, HasSubstr("load the dump into a new cluster"));
   EXPECT_THAT(choice.gate.message, Not(HasSubstr("wipe")));
 }
 
-TEST_F(GateSeedTest, WhereAPrimaryRunsNobodySeeds) {
+TEST_F(GateBootstrapTest, DoesNotBootstrapIfAPrimaryExists) {
   history.state_uuid = kUuid;
 
   const BootstrapDecision choice = choose({running("sw1"), with_data("sw2", 42)});
@@ -297,23 +302,22 @@ TEST_F(GateSeedTest, WhereAPrimaryRunsNobodySeeds) {
   EXPECT_EQ(choice.primary, NodeId("sw1"));
 }
 
-TEST_F(GateSeedTest, APrimaryOfAnotherHistoryNeedsAPerson) {
+TEST_F(GateBootstrapTest, RefusesAPrimaryWithAnotherUuid) {
   history.state_uuid = kUuid;
   const Gate split = choose({running("sw1", kOther), empty("sw2")}).gate;
   EXPECT_TRUE(split.refused);
   EXPECT_EQ(split.reason, Reason::MemberUuidMismatch);
-  EXPECT_THAT(split.message, HasSubstr("save what is wanted on sw1"));
-  EXPECT_THAT(split.message, HasSubstr("first so on every node of that history"));
+  EXPECT_THAT(split.message, HasSubstr("save what you need from sw1"));
+  EXPECT_THAT(split.message, HasSubstr("stop every member with the wrong UUID"));
 
   history.state_uuid.clear();
   const Gate unknown = choose({running("sw1", kOther), empty("sw2")}).gate;
   EXPECT_TRUE(unknown.refused);
   EXPECT_EQ(unknown.reason, Reason::UnknownPrimary);
-  // With the ledger in its place it finds nothing to adopt.
-  EXPECT_THAT(unknown.message, HasSubstr("move .skep/ledger.db* elsewhere, then `skep adopt`"));
+  EXPECT_THAT(unknown.message, HasSubstr("move .skep/ledger.db* away and run `skep adopt`"));
 }
 
-TEST_F(GateSeedTest, AMemberThatRunsWithoutAPrimaryIsWaitedFor) {
+TEST_F(GateBootstrapTest, WaitsForARunningNonPrimaryMember) {
   history.state_uuid = kUuid;
   RecoveredPosition alone = with_data("sw1", 42);
   alone.running = true;
@@ -324,7 +328,7 @@ TEST_F(GateSeedTest, AMemberThatRunsWithoutAPrimaryIsWaitedFor) {
   EXPECT_FALSE(choice.gate.refused);
 }
 
-TEST(PositionTest, TakesNothingThatIsNotExactlyOne) {
+TEST(PositionTest, RejectsMalformedText) {
   EXPECT_TRUE(parse_position(kUuid + ":42"));
   EXPECT_TRUE(parse_position(kUuid + ":-1"));
   for (const std::string& text :

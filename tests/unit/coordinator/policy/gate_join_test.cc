@@ -31,7 +31,7 @@ class GateJoinTest : public testing::Test {
     sample.transfer.bytes = data;
     node.health->volumes["mysql"].used = gib(100);
   }
-  /// It was a member, and its data went.
+  /// Makes the node a member that needs an SST.
   void lose_state(int number) {
     state.apply(Put{{{fact::kMember.of(node(number)), 1U}}});
     fleet.find(node(number))->reconcilers["galera"].report.findings.galera.stateless = true;
@@ -43,33 +43,33 @@ class GateJoinTest : public testing::Test {
   Fleet fleet = make_fleet(config, Tick{});
 };
 
-TEST_F(GateJoinTest, ADiskThatIsSmallerThanTheDataIsRefusedBeforeACopyBegins) {
+TEST_F(GateJoinTest, RefusesADiskSmallerThanTheData) {
   EXPECT_TRUE(gate().refused);
-  EXPECT_THAT(gate().message, HasSubstr("the data is 23.0 GiB on sw1, and volume mysql of sw3 has "
-                                      "10.0 GiB in all. Enlarge that volume"));
+  EXPECT_THAT(gate().message, HasSubstr("sw1 has 23.0 GiB of data, but the mysql volume holds only "
+                                        "10.0 GiB. Enlarge it"));
 }
 
-TEST_F(GateJoinTest, AMemberThatNeedsAWholeCopyAgainHasToHaveRoomForItToo) {
+TEST_F(GateJoinTest, ChecksDiskSpaceForAMemberThatNeedsSst) {
   lose_state(3);
-  EXPECT_THAT(gate().message, HasSubstr("its disk is too small"));
+  EXPECT_THAT(gate().message, HasSubstr("the disk is too small"));
 
-  // Who has none keeps nobody from a copy.
+  // A node without enough space does not block the queue.
   lose_state(2);
   fleet.nodes[2].health->volumes["mysql"].size = gib(30);
   EXPECT_TRUE(gate().open) << gate().message;
 }
 
-TEST_F(GateJoinTest, TheSmallestDataCounts) {
+TEST_F(GateJoinTest, ComparesWithTheSmallestDonor) {
   set_serving(fleet.nodes[1], gib(10));
   EXPECT_FALSE(gate().refused);
 }
 
-TEST_F(GateJoinTest, FilesWithHolesCountForWhatTheyTake) {
+TEST_F(GateJoinTest, CountsSparseFilesByTheirDiskUsage) {
   fleet.nodes[0].health->volumes["mysql"].used = gib(9);
   EXPECT_FALSE(gate().refused);
 }
 
-TEST_F(GateJoinTest, WhereNobodyToldOfItsDataNothingIsPredicted) {
+TEST_F(GateJoinTest, SkipsTheSpaceCheckIfTheDataSizeIsUnknown) {
   set_serving(fleet.nodes[0], Bytes{});
   EXPECT_FALSE(gate().refused);
 }

@@ -1,18 +1,20 @@
+#include "coordinator/policy/node_number.h"
+
 #include <gmock/gmock.h>
 
 #include <set>
 
-#include "coordinator/policy/node_number.h"
 #include "tests/fakes/coordinator/bring_up.h"
 
 namespace skep::coordinator {
-namespace number_test {
+namespace node_number_test {
 
 using testing::ElementsAre;
 using testing::IsEmpty;
 using testing::Pair;
 
-std::map<std::string, std::uint64_t> assigned_numbers(const Config& config, const ClusterState& state) {
+std::map<std::string, std::uint64_t> assigned_numbers(const Config& config,
+                                                      const ClusterState& state) {
   std::map<std::string, std::uint64_t> numbers;
   for (const FactUpdate& update : assign_node_numbers(config, state)) {
     EXPECT_EQ(update.id, fact::kNodeNumber.id);
@@ -35,7 +37,7 @@ std::vector<std::string> node_names(const Config& config) {
   return names;
 }
 
-TEST(Number, ANodeKeepsItsOwnWhereverTheYamlNamesIt) {
+TEST(NodeNumberTest, SurvivesReorderingTheConfig) {
   ClusterState state;
   state.apply(Put{assign_node_numbers(config_with({"sw1", "sw2", "sw3"}), state)});
   const Config later = sort_by_node_number(config_with({"sw3", "new", "sw1", "sw2"}), state);
@@ -43,7 +45,7 @@ TEST(Number, ANodeKeepsItsOwnWhereverTheYamlNamesIt) {
   EXPECT_THAT(assigned_numbers(later, state), ElementsAre(Pair("new", 3U)));
 }
 
-TEST(Number, OneThatIsNotInTheYamlKeepsItsOwnUntilTheLedgerForgetsIt) {
+TEST(NodeNumberTest, StaysReservedForAnUnlistedNode) {
   ClusterState state;
   state.apply(Put{assign_node_numbers(config_with({"sw1", "sw2", "sw3"}), state)});
   state.apply(Put{{{fact::kAgentKey.of(NodeId("sw1")), "k"}}});
@@ -52,24 +54,25 @@ TEST(Number, OneThatIsNotInTheYamlKeepsItsOwnUntilTheLedgerForgetsIt) {
   EXPECT_THAT(assigned_numbers(less, state), ElementsAre(Pair("sw4", 3U)));
 }
 
-TEST(Number, WhomAnAdoptionLeftBehindSharesItsAddressWithNobody) {
+TEST(NodeNumberTest, StaysReservedForANodeThatWasNotAdopted) {
   ClusterState state;
   state.apply(Put{assign_node_numbers(config_with({"sw1", "sw2", "sw3"}), state)});
   state.apply(Put{{{fact::kNotAdopted.of(NodeId("sw3")), true}}});
-  EXPECT_THAT(assigned_numbers(config_with({"sw1", "sw2", "sw4"}), state), ElementsAre(Pair("sw4", 3U)));
+  EXPECT_THAT(assigned_numbers(config_with({"sw1", "sw2", "sw4"}), state),
+              ElementsAre(Pair("sw4", 3U)));
 }
 
-TEST(Number, WhoIsInstalledInALedgerOfBeforeKeepsItsAddress) {
+TEST(NodeNumberTest, InstalledNodesAreNumberedFirst) {
   ClusterState state;
   state.apply(
       Put{{{fact::kAgentKey.of(NodeId("sw1")), "k"}, {fact::kAgentKey.of(NodeId("sw3")), "k"}}});
-  // Its machine is being replaced.
+  // The machine of sw2 is being replaced.
   state.apply(Begin{{.node = NodeId("sw2"), .params = InstallIntent{}}});
   EXPECT_THAT(node_names(sort_by_node_number(config_with({"new", "sw1", "sw2", "sw3"}), state)),
               ElementsAre("sw1", "sw2", "sw3", "new"));
 }
 
-TEST(Number, TwoNamesThatWereMisspelledInTurnDoNotShareOne) {
+TEST(NodeNumberTest, StaysUniqueAfterMisspelledNames) {
   ClusterState state;
   state.apply(Put{assign_node_numbers(config_with({"sw11", "sw2", "sw3"}), state)});
   state.apply(Put{assign_node_numbers(config_with({"sw1", "sw2", "sw33"}), state)});
@@ -80,20 +83,22 @@ TEST(Number, TwoNamesThatWereMisspelledInTurnDoNotShareOne) {
   EXPECT_EQ(all.size(), 3U);
 }
 
-TEST(Number, WhereTheyRunOutOneThatWasGivenUpIsGivenAgain) {
+TEST(NodeNumberTest, ReusesFreedNumbersAtTheLimit) {
   ClusterState state;
   state.apply(
       Put{{{fact::kNodeNumber.of(NodeId("sw1")), 0U}, {fact::kNodeNumber.of(NodeId("sw2")), 79U}}});
-  EXPECT_THAT(assigned_numbers(config_with({"sw1", "sw2", "sw3"}), state), ElementsAre(Pair("sw3", 1U)));
+  EXPECT_THAT(assigned_numbers(config_with({"sw1", "sw2", "sw3"}), state),
+              ElementsAre(Pair("sw3", 1U)));
 }
 
-TEST(Number, WhereTheLedgerHasNoneItIsThePlaceInTheYaml) {
+TEST(NodeNumberTest, FallsBackToTheConfigOrder) {
   const ClusterState state;
   EXPECT_EQ(node_number(state, NodeId("sw2"), 1), 1U);
-  EXPECT_THAT(node_names(sort_by_node_number(config_with({"b", "a"}), state)), ElementsAre("b", "a"));
+  EXPECT_THAT(node_names(sort_by_node_number(config_with({"b", "a"}), state)),
+              ElementsAre("b", "a"));
   EXPECT_THAT(assigned_numbers(config_with({}), state), IsEmpty());
   EXPECT_EQ(overlay_address("10.78.0.0/24", 2), "10.78.0.13");
 }
 
-}  // namespace number_test
+}  // namespace node_number_test
 }  // namespace skep::coordinator

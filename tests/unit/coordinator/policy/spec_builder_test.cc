@@ -17,19 +17,19 @@
 namespace skep::coordinator {
 namespace spec_builder_test {
 
-class GoalTest : public testing::Test {
+class PolicyTest : public testing::Test {
  protected:
-  GoalTest() {
+  PolicyTest() {
     state.apply(Put{{{fact::kClusterId, ClusterId("00112233aabbccdd")},
-                      {fact::kPrivateAddress.of(NodeId("sw1")), "10.77.0.11"},
-                      {fact::kPrivateAddress.of(NodeId("sw2")), "10.77.0.12"}}});
+                     {fact::kPrivateAddress.of(NodeId("sw1")), "10.77.0.11"},
+                     {fact::kPrivateAddress.of(NodeId("sw2")), "10.77.0.12"}}});
   }
   PolicyInput input() const { return {config, request, state, fleet, {}}; }
   protocol::NodeSpec spec_for(const NodeState& target) const {
     return build_spec(input(), build_common_spec(input(), environment), target);
   }
 
-  /// It stood, and every manager is outside.
+  /// Records a swarm that every manager has since left.
   void dissolve_swarm() {
     state.apply(Begin{{.node = node(1), .params = SwarmInitIntent{1}}});
     state.apply(End{node(1), SwarmInitIntent{1}, IntentState::Done});
@@ -46,7 +46,7 @@ class GoalTest : public testing::Test {
   SpecEnvironment environment;
 };
 
-TEST_F(GoalTest, NamesThePeersThatHaveAnAddressAndWaitsForNoOther) {
+TEST_F(PolicyTest, ListsOnlyPeersThatHaveAnAddress) {
   const auto spec = spec_for(fleet.nodes[0]);
 
   ASSERT_EQ(spec.peers.size(), 2U);
@@ -55,23 +55,23 @@ TEST_F(GoalTest, NamesThePeersThatHaveAnAddressAndWaitsForNoOther) {
   EXPECT_EQ(spec.target_stage, protocol::Stage::Prepared);
 }
 
-TEST_F(GoalTest, WhatFailedBehindAGateThatHasClosedSinceKeepsNobodyFromHisTurn) {
+TEST_F(PolicyTest, FailureBehindAClosedGateDoesNotMakeANodeStuck) {
   NodeState& target = fleet.nodes[0];
   target.first_generation = 1;
   target.sent = {.target_stage = protocol::Stage::Serving};
   update_node(target,
-       protocol::Report{.generation = 1,
-                        .reconciler = ReconcilerName("galera"),
-                        .stage = protocol::Stage::Serving,
-                        .state = protocol::ReconcilerState::Failed},
-       Tick{});
+              protocol::Report{.generation = 1,
+                               .reconciler = ReconcilerName("galera"),
+                               .stage = protocol::Stage::Serving,
+                               .state = protocol::ReconcilerState::Failed},
+              Tick{});
   const Tick later = Tick{} + 2 * kSlowFailureTimeout;
   EXPECT_TRUE(stuck_error(target, later));
   target.sent->target_stage = protocol::Stage::Networked;
   EXPECT_FALSE(stuck_error(target, later));
 }
 
-TEST_F(GoalTest, TakesImagesFromTheGroundsRegistry) {
+TEST_F(PolicyTest, UsesTheProviderRegistry) {
   environment.provider.registry = "10.77.0.1:5000";
 
   const auto spec = spec_for(fleet.nodes[0]);
@@ -82,7 +82,7 @@ TEST_F(GoalTest, TakesImagesFromTheGroundsRegistry) {
   EXPECT_EQ(image_name("", "consul:1.15"), "consul:1.15");
 }
 
-TEST_F(GoalTest, ASwarmThatEveryManagerHasLeftIsMadeAnewInARoundOfItsOwn) {
+TEST_F(PolicyTest, StartsANewIncarnationIfTheSwarmIsGone) {
   state.apply(Put{{{fact::kSwarmId, "s"}}});
   dissolve_swarm();
   NodeState& last = fleet.nodes[2];
@@ -101,10 +101,10 @@ TEST_F(GoalTest, ASwarmThatEveryManagerHasLeftIsMadeAnewInARoundOfItsOwn) {
   EXPECT_FALSE(decision->entries.empty());
   for (const Entry& entry : decision->entries) state.apply(entry);
   EXPECT_FALSE(is_swarm_gone(input()));
-  EXPECT_FALSE(is_gate_open(state, fact::kQuorateGate)) << "no Consul was seen to stand";
+  EXPECT_FALSE(is_gate_open(state, fact::kQuorateGate)) << "Consul has not been verified";
 }
 
-TEST_F(GoalTest, AConsulThatStandsStaysLetInWhereOnlyTheSwarmIsGone) {
+TEST_F(PolicyTest, KeepsTheQuorateGateOpenIfOnlyTheSwarmIsGone) {
   dissolve_swarm();
   NodeState& quorate = fleet.nodes[1];
   quorate.hello = protocol::Hello{};
@@ -112,7 +112,8 @@ TEST_F(GoalTest, AConsulThatStandsStaysLetInWhereOnlyTheSwarmIsGone) {
   quorate.reconcilers["position"].report.stage = protocol::Stage::Prepared;
   quorate.reconcilers["consul"].report.stage = protocol::Stage::Quorate;
   quorate.reconcilers["swarm"].report.stage = protocol::Stage::Swarmed;
-  quorate.reconcilers["position"].ready_generation = quorate.reconcilers["consul"].ready_generation = 1;
+  quorate.reconcilers["position"].ready_generation =
+      quorate.reconcilers["consul"].ready_generation = 1;
 
   const auto decision = next_decision(input());
   ASSERT_TRUE(decision);
@@ -120,8 +121,8 @@ TEST_F(GoalTest, AConsulThatStandsStaysLetInWhereOnlyTheSwarmIsGone) {
   EXPECT_TRUE(is_gate_open(state, fact::kQuorateGate));
 }
 
-// sw9 was given up by `skep replace` and taken out of skep.yaml in the middle of what it did.
-TEST_F(GoalTest, WhatAMachineThatIsGoneHadBegunIsBegunByAnother) {
+// sw9 was removed with `skep replace` and deleted from skep.yaml while its intents were open.
+TEST_F(PolicyTest, AnotherNodeTakesOverTheIntentsOfARemovedOne) {
   NodeState& other = fleet.nodes[1];
   other.phase = Phase::Online;
   other.hello = protocol::Hello{};
@@ -142,7 +143,7 @@ TEST_F(GoalTest, WhatAMachineThatIsGoneHadBegunIsBegunByAnother) {
   state.apply(Put{{{fact::kAgentKey.of(NodeId("sw9")), "k"}}});
   state.apply(Begin{{.node = node(9), .params = SwarmInitIntent{1}}});
   EXPECT_EQ(apply_next(), EventKind::EpochRaised);
-  EXPECT_EQ(apply_next(), std::nullopt) << "it may come back";
+  EXPECT_EQ(apply_next(), std::nullopt) << "sw9 may still return";
   state.apply(Put{{{fact::kAgentKey.of(NodeId("sw9")), kUnset}}});
   EXPECT_EQ(apply_next(), EventKind::SwarmInitStarted);
   EXPECT_EQ(state.open(IntentKind::SwarmInit, node(9)), nullptr);
@@ -159,8 +160,8 @@ TEST_F(GoalTest, WhatAMachineThatIsGoneHadBegunIsBegunByAnother) {
   EXPECT_EQ(apply_next(), EventKind::EpochRaised);
 }
 
-// A misspelled name had made it one of the managers.
-TEST_F(GoalTest, TheOverlayIsCreatedByAnotherWhereWhoHadBegunBecameAWorker) {
+// A misspelled node name had briefly made sw4 a manager.
+TEST_F(PolicyTest, ReassignsNetworkCreationIfTheCreatorWasDemoted) {
   config.nodes.push_back({.name = node(4)});
   fleet = make_fleet(config, Tick{});
   NodeState& manager = fleet.nodes[1];
@@ -168,8 +169,8 @@ TEST_F(GoalTest, TheOverlayIsCreatedByAnotherWhereWhoHadBegunBecameAWorker) {
   manager.hello = protocol::Hello{};
   manager.first_generation = 1;
   for (const auto& [reconciler, stage] : {std::pair("position", protocol::Stage::Prepared),
-                                    std::pair("consul", protocol::Stage::Quorate),
-                                    std::pair("swarm", protocol::Stage::Swarmed)}) {
+                                          std::pair("consul", protocol::Stage::Quorate),
+                                          std::pair("swarm", protocol::Stage::Swarmed)}) {
     manager.reconcilers[reconciler].report.stage = stage;
     manager.reconcilers[reconciler].ready_generation = 1;
   }
@@ -185,9 +186,8 @@ TEST_F(GoalTest, TheOverlayIsCreatedByAnotherWhereWhoHadBegunBecameAWorker) {
   EXPECT_EQ(decision->node, node(2));
 }
 
-TEST_F(GoalTest, WhoWaitsForANodeThatTheYamlDoesNotNameIsToldWhatToDo) {
-  const std::string advice =
-      "sw9 is not in skep.yaml any more. Name it there again, then `skep up`";
+TEST_F(PolicyTest, GatesRefuseToWaitForAnUnlistedNode) {
+  const std::string advice = "sw9 is no longer in skep.yaml. Add it back and run `skep up`";
   const NodeState& waiting = fleet.nodes[0];
   state.apply(Put{{{fact::kAgentKey.of(NodeId("sw9")), "k"}}});
   state.apply(Begin{{.node = node(9), .params = SwarmInitIntent{1}}});
@@ -198,27 +198,27 @@ TEST_F(GoalTest, WhoWaitsForANodeThatTheYamlDoesNotNameIsToldWhatToDo) {
   EXPECT_THAT(gate_swarm(input(), waiting).message, testing::EndsWith(advice));
   EXPECT_THAT(gate_network(input(), waiting).message, testing::EndsWith(advice));
   EXPECT_THAT(gate_join(input(), waiting).message, testing::EndsWith(advice));
-  EXPECT_TRUE(gate_swarm(input(), waiting).refused) << "this command never hears of it";
+  EXPECT_TRUE(gate_swarm(input(), waiting).refused) << "the wait would never end";
   EXPECT_TRUE(gate_network(input(), waiting).refused);
   EXPECT_TRUE(gate_join(input(), waiting).refused);
   config.provider = ProviderKind::Hosts;
   EXPECT_THAT(gate_swarm(input(), waiting).message, testing::HasSubstr("`skep replace sw9`"));
   state.apply(Put{{{fact::kAgentKey.of(NodeId("sw9")), kUnset}}});
-  EXPECT_FALSE(gate_swarm(input(), waiting).refused) << "another makes it";
+  EXPECT_FALSE(gate_swarm(input(), waiting).refused) << "another node takes over";
 }
 
-// Its seed was not known to have come about, and the others' folders are empty.
-TEST_F(GoalTest, NobodySeedsAnewWhileTheYamlLacksWhoHadBegunTo) {
+// The attempt on sw9 may have succeeded unobserved, although the other nodes are empty.
+TEST_F(PolicyTest, RefusesToBootstrapWhileTheLastBootstrapNodeIsUnlisted) {
   state.apply(Put{{{fact::kAgentKey.of(NodeId("sw9")), "k"}, {fact::kEpoch, 2U}}});
   state.apply(Begin{{.node = node(9), .params = BootstrapIntent{.epoch = 1}}});
   state.apply(End{node(9), BootstrapIntent{.epoch = 1}, IntentState::Failed});
-  const std::string refusal = "nobody seeds: sw9 had begun to, and may hold rows since";
+  const std::string refusal = "cannot bootstrap: sw9 may have data from an earlier attempt";
   EXPECT_THAT(decide_bootstrap(input()).gate.message, testing::StartsWith(refusal));
   state.apply(Put{{{fact::kAgentKey.of(NodeId("sw9")), kUnset}}});
   EXPECT_THAT(decide_bootstrap(input()).gate.message, testing::Not(testing::HasSubstr("sw9")));
 }
 
-TEST_F(GoalTest, AnEngineThatAnswersNobodyAnyMoreIsRestartedByAPerson) {
+TEST_F(PolicyTest, WhySuggestsRestartingHungDockerOnlyIfSafe) {
   const std::string restart = "skep ssh sw1 -- systemctl restart docker";
   NodeState& target = fleet.nodes[0];
   target.phase = Phase::Online;
@@ -227,7 +227,7 @@ TEST_F(GoalTest, AnEngineThatAnswersNobodyAnyMoreIsRestartedByAPerson) {
   NodeView new_node;
   explain(input(), target, new_node);
   EXPECT_THAT(new_node.why.explanation.fix, testing::Not(testing::Contains(restart)))
-      << "it never answered yet";
+      << "Docker has never worked here";
   state.apply(Put{{{fact::kMember.of(NodeId("sw1")), 1U}}});
   NodeView member;
   explain(input(), target, member);
@@ -242,58 +242,59 @@ TEST_F(GoalTest, AnEngineThatAnswersNobodyAnyMoreIsRestartedByAPerson) {
   NodeView serving;
   explain(input(), target, serving);
   EXPECT_THAT(serving.why.explanation.fix, testing::Not(testing::Contains(restart)))
-      << "its member serves";
+      << "the member is serving";
 }
 
-TEST_F(GoalTest, OfAMachineThatDoesNotBootTheConsoleTells) {
+TEST_F(PolicyTest, WhyShowsTheConsoleOfABootingMachine) {
   NodeState& target = fleet.nodes[0];
   target.phase = Phase::Booting;
-  target.machine = Machine{.node = node(1), .kind = "vm", .running = true, .console = "(initramfs)"};
+  target.machine =
+      Machine{.node = node(1), .kind = "vm", .running = true, .console = "(initramfs)"};
   NodeView view;
   explain(input(), target, view);
-  EXPECT_THAT(view.why.explanation.evidence,
-              testing::Contains("its console says last: (initramfs)"));
+  EXPECT_THAT(view.why.explanation.evidence, testing::Contains("console: (initramfs)"));
   EXPECT_THAT(view.why.explanation.fix,
-              testing::Contains("skep local console sw1  # what its boot printed"));
+              testing::Contains("skep local console sw1  # show the boot messages"));
 }
 
-TEST_F(GoalTest, WhatToDoAboutAFailureIsToldWhileTheRoomTriesAgain) {
+TEST_F(PolicyTest, WhyExplainsAFailureDuringItsRetry) {
   NodeState& target = fleet.nodes[0];
   protocol::Report report{
       .reconciler = ReconcilerName("mount"),
       .stage = protocol::Stage::Prepared,
       .state = protocol::ReconcilerState::Failed,
-      .message = "it does not mount",
+      .message = "cannot mount the volume",
       .reason = Reason::MountFailed,
       .explanation = {.evidence = {"bad superblock"}, .fix = {"skep replace sw1"}}};
   update_node(target, report, Tick{});
   report.state = protocol::ReconcilerState::Working;
-  report.message = "look";
+  report.message = "checking";
   report.reason = Reason::None;
   report.explanation = {};
   target.phase = Phase::Online;
   update_node(target, report, Tick{});
   NodeView view;
   explain(input(), target, view);
-  EXPECT_THAT(view.why.explanation.evidence,
-              testing::IsSupersetOf({"mount: it does not mount", "bad superblock"}));
-  EXPECT_THAT(view.why.explanation.fix, testing::Contains("skep replace sw1"));
+  EXPECT_THAT(view.why.explanation.evidence, testing::ElementsAre("bad superblock"));
+  EXPECT_EQ(view.why.summary, "cannot mount the volume");
+  EXPECT_THAT(view.why.explanation.fix, testing::ElementsAre("skep replace sw1"));
   EXPECT_EQ(view.why.reason, Reason::MountFailed);
 }
 
-TEST_F(GoalTest, WhoIsNoManagerIsGivenAWorkersToken) {
+TEST_F(PolicyTest, WorkersGetTheWorkerToken) {
   config.nodes.push_back({.name = node(4)});
   fleet = make_fleet(config, Tick{});
   state.apply(
       Put{{{fact::kPrivateAddress.of(NodeId("sw4")), "10.77.0.14"}, {fact::kSwarmId, "s"}}});
   state.apply(Begin{{.node = node(1), .params = SwarmInitIntent{1}}});
   state.apply(End{node(1), SwarmInitIntent{1}, IntentState::Done});
-  fleet.nodes[0].reconcilers["swarm"].report.join_tokens = {.manager = Secret("m"), .worker = Secret("w")};
+  fleet.nodes[0].reconcilers["swarm"].report.join_tokens = {.manager = Secret("m"),
+                                                            .worker = Secret("w")};
   EXPECT_EQ(spec_for(fleet.nodes[1]).swarm.join_token.reveal(), "m");
   EXPECT_EQ(spec_for(fleet.nodes[3]).swarm.join_token.reveal(), "w");
 }
 
-TEST_F(GoalTest, ADiskThatWasGivenIsToldToItsNodeUntilTheClaimStands) {
+TEST_F(PolicyTest, DiskGrantStaysInTheSpecUntilClaimed) {
   state.apply(Put{{{fact::kAgentKey.of(NodeId("sw1")), "k"}}});
   state.apply(Begin{{.node = node(1), .params = DiskGrantIntent{"SK-0007"}}});
   EXPECT_EQ(spec_for(fleet.nodes[0]).disk.approved_disk, "SK-0007");
@@ -309,12 +310,12 @@ TEST_F(GoalTest, ADiskThatWasGivenIsToldToItsNodeUntilTheClaimStands) {
   ASSERT_TRUE(ended);
   EXPECT_EQ(ended->event, EventKind::DiskClaimed);
   for (const Entry& entry : ended->entries) state.apply(entry);
-  // Used once: what somebody writes on it later is not given.
+  // The grant must not allow erasing the disk a second time.
   EXPECT_FALSE(spec_for(fleet.nodes[0]).disk.approved_disk);
   EXPECT_EQ(state.intents.back().state, IntentState::Done);
 }
 
-TEST_F(GoalTest, ADiskThatWasGivenWhereAnotherIsClaimedIsNotWaitedFor) {
+TEST_F(PolicyTest, DiskGrantFailsIfAnotherDiskIsClaimed) {
   state.apply(Put{{{fact::kAgentKey.of(NodeId("sw1")), "k"}}});
   state.apply(Begin{{.node = node(1), .params = DiskGrantIntent{"SK-0007"}}});
   NodeState& grantee = fleet.nodes[0];
@@ -330,7 +331,7 @@ TEST_F(GoalTest, ADiskThatWasGivenWhereAnotherIsClaimedIsNotWaitedFor) {
   EXPECT_EQ(std::get<End>(ended->entries[0]).state, IntentState::Failed);
 }
 
-TEST_F(GoalTest, ADiskThatWasGivenOnAMachineThatIsGoneIsNotAskedOfTheNext) {
+TEST_F(PolicyTest, DiskGrantDoesNotApplyToAReplacementMachine) {
   state.apply(Put{{{fact::kAgentKey.of(NodeId("sw1")), "k"}}});
   state.apply(Begin{{.node = node(1), .params = DiskGrantIntent{"SK-0007"}}});
   state.apply(Put{{{fact::kAgentKey.of(NodeId("sw1")), kUnset}}});
@@ -342,30 +343,31 @@ TEST_F(GoalTest, ADiskThatWasGivenOnAMachineThatIsGoneIsNotAskedOfTheNext) {
   EXPECT_FALSE(spec_for(fleet.nodes[0]).disk.approved_disk);
 }
 
-TEST_F(GoalTest, OfAnotherHistoryThanThePinnedOneItIsSaidWhatAPersonMayDo) {
+TEST_F(PolicyTest, UuidMismatchIncludesTheFix) {
   state.apply(Put{{{fact::kStateUuid, "p"}}});
   fleet.nodes[1].phase = Phase::Online;
   fleet.nodes[1].health = protocol::Health{
       .galera = {
           .answered = true, .state = "Synced", .cluster_status = "Primary", .state_uuid = "u"}};
-  EXPECT_THAT(check_history(input()).value().message, testing::HasSubstr("save what is wanted on sw2"));
+  EXPECT_THAT(check_history(input()).value().message,
+              testing::HasSubstr("save what you need from sw2"));
 }
 
-TEST_F(GoalTest, WhoServesWhatThisLedgerNeverSeededIsToldAtOnce) {
+TEST_F(PolicyTest, RefusesAPrimaryThatTheLedgerNeverBootstrapped) {
   NodeState& server = fleet.nodes[1];
   server.phase = Phase::Online;
   server.health = protocol::Health{
       .galera = {
           .answered = true, .state = "Synced", .cluster_status = "Primary", .state_uuid = "u"}};
   EXPECT_THAT(check_history(input()).value().message,
-              testing::HasSubstr("sw2 serves state UUID u, which this ledger"));
+              testing::HasSubstr("sw2 is Primary with state UUID u, which the ledger"));
 
-  // Its own first seeder is Synced before the ledger knows the UUID.
+  // Our own bootstrap node is Synced before its UUID is pinned.
   state.apply(Begin{{.node = node(2), .params = BootstrapIntent{.epoch = 1}}});
   EXPECT_FALSE(check_history(input()));
 }
 
-TEST_F(GoalTest, TheWordsOfAGateAreNoOtherGoal) {
+TEST_F(PolicyTest, WaitMessageAndSeqnoNeedNoNewGeneration) {
   const auto spec = spec_for(fleet.nodes[0]);
   auto message = spec;
   message.wait_message = "something else";
@@ -378,7 +380,7 @@ TEST_F(GoalTest, TheWordsOfAGateAreNoOtherGoal) {
   EXPECT_FALSE(is_equivalent_spec(spec, further));
 }
 
-TEST_F(GoalTest, OnlyTheSeederOfTheOpenEpochIsToldToSeed) {
+TEST_F(PolicyTest, OnlyTheChosenNodeGetsABootstrapSpec) {
   state.apply(Put{{{fact::kEpoch, 3U}, {fact::kQuorateGate, 1U}, {fact::kSwarmId, "s"}}});
   for (const auto& params : std::vector<IntentParams>{SwarmInitIntent{1}, NetworkCreateIntent{1}}) {
     state.apply(Begin{{.node = node(1), .params = params}});
@@ -397,12 +399,12 @@ TEST_F(GoalTest, OnlyTheSeederOfTheOpenEpochIsToldToSeed) {
   EXPECT_TRUE(bootstrap_node.galera.run);
 }
 
-TEST_F(GoalTest, AJoinerThatWasToldToJoinStartsThoughNoDonorIsSeen) {
+TEST_F(PolicyTest, AllowedJoinerStartsWithoutADonor) {
   state.apply(Put{{{fact::kStateUuid, "u"},
-                    {fact::kQuorateGate, 1U},
-                    {fact::kBootstrapGate, 1U},
-                    {fact::kSwarmId, "s"},
-                    {fact::kJoinAllowed.of(NodeId("sw2")), 1U}}});
+                   {fact::kQuorateGate, 1U},
+                   {fact::kBootstrapGate, 1U},
+                   {fact::kSwarmId, "s"},
+                   {fact::kJoinAllowed.of(NodeId("sw2")), 1U}}});
   for (const auto& params : std::vector<IntentParams>{SwarmInitIntent{1}, NetworkCreateIntent{1}}) {
     state.apply(Begin{{.node = node(1), .params = params}});
     state.apply(End{node(1), params});
@@ -414,11 +416,11 @@ TEST_F(GoalTest, AJoinerThatWasToldToJoinStartsThoughNoDonorIsSeen) {
   EXPECT_EQ(joiner.target_stage, protocol::Stage::Serving);
   EXPECT_TRUE(joiner.galera.run);
   EXPECT_EQ(other.target_stage, protocol::Stage::Networked);
-  EXPECT_EQ(other.wait_message, "waits for a Synced donor: no member is one now");
+  EXPECT_EQ(other.wait_message, "waiting for a Synced member to act as donor");
   EXPECT_EQ(other.wait_reason, Reason::AwaitingDonor);
 }
 
-TEST_F(GoalTest, APrimaryOfAnotherHistoryIsAnAlarmAndAJoinerThatNamesNoneYetIsNot) {
+TEST_F(PolicyTest, JoinerWithoutAUuidIsNotAMismatch) {
   state.apply(Put{{{fact::kStateUuid, "u"}}});
   fleet.nodes[2].phase = Phase::Online;
   fleet.nodes[2].health = protocol::Health{
@@ -430,7 +432,7 @@ TEST_F(GoalTest, APrimaryOfAnotherHistoryIsAnAlarmAndAJoinerThatNamesNoneYetIsNo
               testing::HasSubstr("sw3 is Primary with state UUID v"));
 }
 
-TEST_F(GoalTest, WhoJoinsIsToldOfTheDonorThatServesMeanwhile) {
+TEST_F(PolicyTest, WhyCountsADonorAsServing) {
   state.apply(Put{{{fact::kStateUuid, "u"}}});
   fleet.nodes[0].phase = Phase::Online;
   fleet.nodes[0].health = protocol::Health{.galera = {.container_running = true,
@@ -443,24 +445,24 @@ TEST_F(GoalTest, WhoJoinsIsToldOfTheDonorThatServesMeanwhile) {
 
   explain(input(), fleet.nodes[1], joiner);
 
-  EXPECT_EQ(joiner.why.impact,
-            "vega serves on 1 of 3 nodes; no other node may be taken out until it is back");
+  EXPECT_EQ(joiner.why.impact, "sw1 is serving. One more failure would stop the cluster.");
 }
 
-TEST_F(GoalTest, WhyNamesTheGateAndNotTheRoomBehindIt) {
+TEST_F(PolicyTest, WhyReportsTheGateInsteadOfTheReconcilerBehindIt) {
   fleet.nodes[1].phase = Phase::Online;
   fleet.nodes[1].reconcilers["galera"].report = {.reconciler = ReconcilerName("galera"),
-                                           .state = protocol::ReconcilerState::Waiting};
+                                                 .state = protocol::ReconcilerState::Waiting};
   NodeView gated{.name = node(2), .stage = protocol::Stage::Networked};
-  gated.activity = "its disk is too small";
+  gated.activity = "the disk is too small";
   gated.gate = Reason::DiskTooSmall;
 
   explain(input(), fleet.nodes[1], gated);
 
-  EXPECT_EQ(gated.why.explanation.cause, "its disk is too small");
+  EXPECT_EQ(gated.why.summary, "the disk is too small");
+  EXPECT_EQ(gated.why.reason, Reason::DiskTooSmall);
 }
 
-TEST_F(GoalTest, NobodyJoinsBesideAJoinerWhileOneMemberHasTheData) {
+TEST_F(PolicyTest, SingleSyncedMemberAllowsOnlyOneJoiner) {
   state.apply(Put{{{fact::kStateUuid, "u"}, {fact::kJoinAllowed.of(NodeId("sw2")), 1U}}});
   const auto set_sample = [this](std::size_t index, protocol::GaleraSample sample) {
     fleet.nodes[index].phase = Phase::Online;
@@ -474,21 +476,22 @@ TEST_F(GoalTest, NobodyJoinsBesideAJoinerWhileOneMemberHasTheData) {
   set_sample(0, synced);
   EXPECT_TRUE(would_joiners_outvote(input()));
 
-  // Between two starts it does not run; its agent starts it again.
+  // A stopped joiner still counts, because its agent will restart it.
   set_sample(1, {});
   EXPECT_TRUE(would_joiners_outvote(input()));
   state.apply(Put{{{fact::kBootstrapGate, 1U}}});
   fleet.nodes[0].health->galera.last_committed = 1;
-  EXPECT_THAT(gate_join(input(), fleet.nodes[2]).message, testing::HasSubstr("to end (sw2)"));
+  EXPECT_THAT(gate_join(input(), fleet.nodes[2]).message,
+              testing::HasSubstr("sw2 to finish joining"));
   state.apply(Put{{{fact::kMember.of(NodeId("sw2")), 1U}}});
   set_sample(1, synced);
   EXPECT_FALSE(would_joiners_outvote(input()));
 }
 
-TEST_F(GoalTest, AMemberThatTakesACopyIsNoVoiceForAnotherJoiner) {
+TEST_F(PolicyTest, MemberThatIsCatchingUpCountsAsAJoiner) {
   state.apply(Put{{{fact::kStateUuid, "u"},
-                    {fact::kMember.of(NodeId("sw1")), 1U},
-                    {fact::kMember.of(NodeId("sw2")), 1U}}});
+                   {fact::kMember.of(NodeId("sw1")), 1U},
+                   {fact::kMember.of(NodeId("sw2")), 1U}}});
   const auto set_sample = [this](std::size_t index, protocol::GaleraSample sample) {
     fleet.nodes[index].phase = Phase::Online;
     fleet.nodes[index].health = protocol::Health{.galera = std::move(sample)};
@@ -506,14 +509,14 @@ TEST_F(GoalTest, AMemberThatTakesACopyIsNoVoiceForAnotherJoiner) {
   EXPECT_TRUE(would_joiners_outvote(input()));
 }
 
-TEST_F(GoalTest, AMemberThatLostItsStateWaitsForTheOtherCopyAndNotForALastView) {
+TEST_F(PolicyTest, StatelessMemberWaitsForOtherTransfersOnlyIfAPrimaryExists) {
   state.apply(Put{{{fact::kStateUuid, "u"},
-                    {fact::kQuorateGate, 1U},
-                    {fact::kBootstrapGate, 1U},
-                    {fact::kSwarmId, "s"},
-                    {fact::kMember.of(NodeId("sw1")), 1U},
-                    {fact::kMember.of(NodeId("sw2")), 1U},
-                    {fact::kMember.of(NodeId("sw3")), 1U}}});
+                   {fact::kQuorateGate, 1U},
+                   {fact::kBootstrapGate, 1U},
+                   {fact::kSwarmId, "s"},
+                   {fact::kMember.of(NodeId("sw1")), 1U},
+                   {fact::kMember.of(NodeId("sw2")), 1U},
+                   {fact::kMember.of(NodeId("sw3")), 1U}}});
   for (const auto& params : std::vector<IntentParams>{SwarmInitIntent{1}, NetworkCreateIntent{1}}) {
     state.apply(Begin{{.node = node(1), .params = params}});
     state.apply(End{node(1), params});
@@ -523,11 +526,11 @@ TEST_F(GoalTest, AMemberThatLostItsStateWaitsForTheOtherCopyAndNotForALastView) 
     fleet.nodes[index].health = protocol::Health{.galera = std::move(sample)};
   };
   set_sample(0, {.container_running = true,
-             .answered = true,
-             .state = "Synced",
-             .cluster_status = "Primary",
-             .state_uuid = "u",
-             .last_committed = 9});
+                 .answered = true,
+                 .state = "Synced",
+                 .cluster_status = "Primary",
+                 .state_uuid = "u",
+                 .last_committed = 9});
   set_sample(1, {.container_running = true});
   set_sample(2, {});
   fleet.nodes[2].reconcilers["galera"].report.findings.galera.stateless = true;
@@ -538,7 +541,7 @@ TEST_F(GoalTest, AMemberThatLostItsStateWaitsForTheOtherCopyAndNotForALastView) 
   EXPECT_TRUE(spec_for(fleet.nodes[2]).galera.run);
 }
 
-TEST_F(GoalTest, ServersAreAnOddNumberOfFiveAtMost) {
+TEST_F(PolicyTest, ServerCountIsOddAndAtMostFive) {
   EXPECT_EQ(server_count(1), 1U);
   EXPECT_EQ(server_count(2), 2U);
   EXPECT_EQ(server_count(3), 3U);
@@ -546,7 +549,7 @@ TEST_F(GoalTest, ServersAreAnOddNumberOfFiveAtMost) {
   EXPECT_EQ(server_count(9), 5U);
 }
 
-class PermitTest : public GoalTest {
+class PermitTest : public PolicyTest {
  protected:
   PermitTest() {
     state.apply(Put{{{fact::kStateUuid, kUuid}}});
@@ -557,13 +560,13 @@ class PermitTest : public GoalTest {
       target.health.emplace();
       target.health->good_samples = 2;
       target.health->galera = {.container_running = true,
-                            .answered = true,
-                            .state = "Synced",
-                            .cluster_status = "Primary",
-                            .state_uuid = kUuid,
-                            .size = 3,
-                            .last_committed = 10,
-                            .ready = true};
+                               .answered = true,
+                               .state = "Synced",
+                               .cluster_status = "Primary",
+                               .state_uuid = kUuid,
+                               .size = 3,
+                               .last_committed = 10,
+                               .ready = true};
     }
   }
   void request_permit(std::size_t index) {
@@ -584,7 +587,7 @@ TEST_F(PermitTest, GoesToOneNodeAtATime) {
   EXPECT_EQ(next_permit_holder(input()), nullptr);
 }
 
-TEST_F(PermitTest, OfAnOldLedgerThatItsHolderKnowsToBeOverIsTakenBack) {
+TEST_F(PermitTest, IsStaleIfTheHolderAlreadyUsedItsNumber) {
   request_permit(1);
   state.apply(Put{{{fact::kLastPermit, 27U}}});
   state.apply(Begin{{.node = node(2), .params = PermitIntent{27, ReconcilerName("engine")}}});
@@ -594,68 +597,67 @@ TEST_F(PermitTest, OfAnOldLedgerThatItsHolderKnowsToBeOverIsTakenBack) {
   holder.hello->persistent_state.generation = 60;
   holder.generation_sent_at = Tick{} - kUnusedPermitTimeout;
   EXPECT_TRUE(is_permit_stale(input(), holder));
-  // It may not have come to it yet.
+  // The holder has only just received it.
   holder.generation_sent_at = Tick{};
   EXPECT_FALSE(is_permit_stale(input(), holder));
-  // Given since it spoke first: it takes it.
+  // The permit is newer than the holder's Hello, so the holder will accept it.
   holder.generation_sent_at = Tick{} - kUnusedPermitTimeout;
   holder.hello->persistent_state.generation = 26;
   EXPECT_FALSE(is_permit_stale(input(), holder));
 }
 
-// Its database serves on, and its Consul is away.
-TEST_F(PermitTest, WaitsForAServerWithoutWhichThereWouldBeNoMajority) {
+// MariaDB on sw2 is serving, but its Consul server is down.
+TEST_F(PermitTest, IsDeniedIfConsulWouldLoseQuorum) {
   request_permit(0);
   for (NodeState& node : fleet.nodes) node.health->consul_role = protocol::ConsulRole::Voter;
   ASSERT_NE(next_permit_holder(input()), nullptr);
   fleet.nodes[1].health->consul_role = protocol::ConsulRole::None;
   EXPECT_EQ(next_permit_holder(input()), nullptr);
-  EXPECT_EQ(describe_permit_obstacle(input(), fleet.nodes[0]),
-            "a majority of Consul's voters without it");
-  // Who lacks it himself may be mended.
+  EXPECT_EQ(describe_permit_obstacle(input(), fleet.nodes[0]), "Consul would lose its quorum");
+  // The node whose Consul server is down may restart.
   request_permit(1);
   EXPECT_EQ(next_permit_holder(input())->name, node(2));
 }
 
-TEST_F(PermitTest, WhileARaftIsDownIsOnlyForWhatMayBringItBack) {
+TEST_F(PermitTest, IsGrantedOnlyForRepairsWhileRaftIsDown) {
   fleet.nodes[0].reconcilers["settings"].report = {.stage = protocol::Stage::Serving,
-                                             .state = protocol::ReconcilerState::Waiting,
-                                             .reason = Reason::PermitRequired};
+                                                   .state = protocol::ReconcilerState::Waiting,
+                                                   .reason = Reason::PermitRequired};
   EXPECT_EQ(next_permit_holder(input()), nullptr);
   request_permit(0);
   EXPECT_NE(next_permit_holder(input()), nullptr);
 }
 
-TEST_F(PermitTest, IsNotGivenToAVoterThatSaysItIsNeeded) {
+TEST_F(PermitTest, IsDeniedToAVoterNeededForQuorum) {
   request_permit(0);
   fleet.nodes[0].reconcilers["consul"].report.findings.consul.needed_for_quorum = true;
   EXPECT_EQ(next_permit_holder(input()), nullptr);
 }
 
-// A third, whom skep.yaml names no more, votes still.
-TEST_F(PermitTest, OfTwoVotersWaitsForTheSecondWhereOneSaysItIsNeeded) {
+// A third voter was removed from skep.yaml, but still counts for the quorum.
+TEST_F(PermitTest, WaitsForTheSecondOfTwoVotersIfNeededForQuorum) {
   fleet.nodes.pop_back();
   for (NodeState& target : fleet.nodes) target.health->galera.size = 2;
   request_permit(0);
   fleet.nodes[0].health->consul_role = protocol::ConsulRole::Voter;
-  EXPECT_NE(next_permit_holder(input()), nullptr) << "of two none can ever be spared";
+  EXPECT_NE(next_permit_holder(input()), nullptr) << "two nodes must be able to restart";
   fleet.nodes[0].reconcilers["consul"].report.findings.consul.needed_for_quorum = true;
   EXPECT_EQ(next_permit_holder(input()), nullptr);
   fleet.nodes[1].health->consul_role = protocol::ConsulRole::Voter;
   EXPECT_NE(next_permit_holder(input()), nullptr);
 }
 
-TEST_F(PermitTest, GoesToOneOfTwoManagersWhoseEnginesHang) {
+TEST_F(PermitTest, IsGrantedIfRestartingHungDockerRestoresQuorum) {
   fleet.nodes[0].health->swarm_role = protocol::SwarmRole::Manager;
   request_permit(1);
   protocol::Report& engine = fleet.nodes[1].reconcilers["engine"].report;
   engine.reconciler = ReconcilerName("engine");
   EXPECT_NE(next_permit_holder(input()), nullptr);
   engine.findings.engine.responsive = true;
-  EXPECT_EQ(next_permit_holder(input()), nullptr) << "it answers, and would gain no vote";
+  EXPECT_EQ(next_permit_holder(input()), nullptr) << "a restart would restore no vote";
 }
 
-TEST_F(PermitTest, ThatIsWaitedForDoesNotHideWhatAPersonHasToDo) {
+TEST_F(PermitTest, RequestDoesNotHideAProblemThatNeedsTheOperator) {
   request_permit(0);
   ReconcilerStatus& galera = fleet.nodes[0].reconcilers["galera"];
   galera.report = {.stage = protocol::Stage::Serving,
@@ -664,7 +666,7 @@ TEST_F(PermitTest, ThatIsWaitedForDoesNotHideWhatAPersonHasToDo) {
   EXPECT_EQ(blocking_reconciler(fleet.nodes[0]), &galera);
 }
 
-TEST_F(PermitTest, IsNumberedAboveWhatAnOldLedgerMayHaveGivenBefore) {
+TEST_F(PermitTest, IsNumberedAboveTheGeneration) {
   state.apply(Put{{{fact::kQuorateGate, 1U}, {fact::kBootstrapGate, 1U}, {fact::kEpoch, 1U}}});
   for (const auto& params : std::vector<IntentParams>{SwarmInitIntent{1}, NetworkCreateIntent{1}}) {
     state.apply(Begin{{.node = node(1), .params = params}});
@@ -682,7 +684,7 @@ TEST_F(PermitTest, IsNumberedAboveWhatAnOldLedgerMayHaveGivenBefore) {
   EXPECT_EQ(Facts(std::get<Put>(decision->entries[0]).facts).get(fact::kLastPermit), 42U);
 }
 
-TEST_F(PermitTest, IsOverInTheLedgerOnlyOnceItsHolderKnows) {
+TEST_F(PermitTest, IsReleasedOnlyAfterTheHolderAcknowledges) {
   state.apply(Put{{{fact::kLastPermit, 7U}}});
   state.apply(Begin{{.node = node(2), .params = PermitIntent{7, ReconcilerName("engine")}}});
   NodeState& holder = fleet.nodes[1];
@@ -705,35 +707,37 @@ TEST_F(PermitTest, IsOverInTheLedgerOnlyOnceItsHolderKnows) {
   EXPECT_TRUE(has_acked_revocation(holder));
 }
 
-TEST_F(PermitTest, IsNotKeptByWhoWaitsForAnImageThatCannotBePulled) {
+TEST_F(PermitTest, IsNotHeldDuringAFailingImagePull) {
   NodeState& holder = fleet.nodes[1];
   holder.first_generation = 1;
   const auto send = [&](const char* reconciler, protocol::ReconcilerState state) {
-    const protocol::Report report{
-        .generation = 1, .reconciler = ReconcilerName(reconciler), .stage = protocol::Stage::Serving, .state = state};
+    const protocol::Report report{.generation = 1,
+                                  .reconciler = ReconcilerName(reconciler),
+                                  .stage = protocol::Stage::Serving,
+                                  .state = state};
     update_node(holder, report, Tick{});
   };
   send("galera", protocol::ReconcilerState::Ready);
   send("settings", protocol::ReconcilerState::Working);
-  EXPECT_FALSE(has_finished_with_permit(input(), holder)) << "it may be about to restart its member";
+  EXPECT_FALSE(has_finished_with_permit(input(), holder)) << "MariaDB may be about to restart";
   send("settings", protocol::ReconcilerState::Failed);
   EXPECT_TRUE(has_finished_with_permit(input(), holder));
   send("engine", protocol::ReconcilerState::Working);
-  EXPECT_FALSE(has_finished_with_permit(input(), holder)) << "it restarts its engine by that permit";
+  EXPECT_FALSE(has_finished_with_permit(input(), holder)) << "Docker is being restarted";
 }
 
-TEST_F(PermitTest, IsNotGivenWhileAnotherNodeDoesNotServe) {
+TEST_F(PermitTest, IsDeniedWhileAnotherNodeIsNotServing) {
   request_permit(1);
   fleet.nodes[2].health->galera.state = "Joiner";
 
   EXPECT_EQ(next_permit_holder(input()), nullptr);
 }
 
-TEST_F(PermitTest, IsNotGivenByTheSampleOfANodeThatHasGreetedSince) {
+TEST_F(PermitTest, RequiresANewSampleAfterAHello) {
   request_permit(1);
   NodeState& other = fleet.nodes[2];
   update_node(other, protocol::Hello{.node = other.name, .boot_id = "next"}, Tick{});
-  EXPECT_EQ(describe_permit_obstacle(input(), fleet.nodes[1]), "sw3 to serve");
+  EXPECT_EQ(describe_permit_obstacle(input(), fleet.nodes[1]), "sw3 is not known to be serving");
 
   protocol::Health sample = *other.health;
   sample.boot_id = "next";
@@ -741,7 +745,7 @@ TEST_F(PermitTest, IsNotGivenByTheSampleOfANodeThatHasGreetedSince) {
   EXPECT_EQ(describe_permit_obstacle(input(), fleet.nodes[1]), "");
 }
 
-TEST_F(PermitTest, IsNotGivenWhileAnotherNodeMissesItsHeartbeat) {
+TEST_F(PermitTest, IsDeniedWhileAnotherNodeMissesAHeartbeat) {
   request_permit(1);
   fleet.nodes[2].last_seen = Tick{} - Duration(4'000);
 

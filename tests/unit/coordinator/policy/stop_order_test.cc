@@ -1,24 +1,25 @@
+#include "coordinator/policy/stop_order.h"
+
 #include <gmock/gmock.h>
 
-#include "coordinator/policy/stop_order.h"
 #include "tests/fakes/coordinator/bring_up.h"
 
 namespace skep::coordinator {
-namespace order_of_stop_test {
+namespace stop_order_test {
 
-class OrderOfStopTest : public testing::Test {
+class StopOrderTest : public testing::Test {
  protected:
-  OrderOfStopTest() {
+  StopOrderTest() {
     state.apply(Put{{{fact::kStateUuid, "u"}}});
     for (NodeState& target : fleet.nodes) {
       state.apply(Put{{{fact::kAgentKey.of(target.name), "k"}}});
       target.phase = Phase::Online;
       target.samples = 2;
       target.health = protocol::Health{.galera = {.container_running = true,
-                                               .answered = true,
-                                               .state = "Synced",
-                                               .cluster_status = "Primary",
-                                               .state_uuid = "u"}};
+                                                  .answered = true,
+                                                  .state = "Synced",
+                                                  .cluster_status = "Primary",
+                                                  .state_uuid = "u"}};
     }
   }
   NodeId next() const {
@@ -32,16 +33,16 @@ class OrderOfStopTest : public testing::Test {
   Fleet fleet = make_fleet(config, Tick{});
 };
 
-TEST_F(OrderOfStopTest, TakesTheLastOfTheYamlFirst) {
+TEST_F(StopOrderTest, StopsTheLastNodeFirst) {
   EXPECT_EQ(next(), node(3));
 }
 
-TEST_F(OrderOfStopTest, TakesWhoStillTakesACopyBeforeItsDonor) {
+TEST_F(StopOrderTest, StopsAJoinerBeforeItsDonor) {
   fleet.nodes[0].health->galera = {.container_running = true};
   fleet.nodes[2].health->galera.state = "Donor/Desynced";
 
   EXPECT_EQ(next(), node(1));
 }
 
-}  // namespace order_of_stop_test
+}  // namespace stop_order_test
 }  // namespace skep::coordinator

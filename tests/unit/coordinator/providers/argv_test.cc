@@ -1,4 +1,4 @@
-// What machines, depot and registry are started with, and known by.
+// Tests for building and recognizing the local provider's command lines.
 
 #include "coordinator/providers/local/argv.h"
 
@@ -13,11 +13,11 @@ using testing::IsSupersetOf;
 using testing::Not;
 
 const ContainerOptions kContainer{.root = "/w/.skep/machines/sw1/root",
-                           .name = "skep-1a2b3c4d-11",
-                           .hostname = "sw1",
-                           .loop = "/dev/loop3",
-                           .serial = "SK-1a2b-11",
-                           .btrfs = true};
+                                  .name = "skep-1a2b3c4d-11",
+                                  .hostname = "sw1",
+                                  .loop = "/dev/loop3",
+                                  .serial = "SK-1a2b-11",
+                                  .btrfs = true};
 
 VmOptions vm(bool kvm) {
   return {.directory = "/w/.skep/machines/sw1",
@@ -41,32 +41,32 @@ std::string join_lines(const Argv& argv) {
   return line;
 }
 
-TEST(Nspawn, SeesItsSpareDiskUnderBothNames) {
+TEST(Nspawn, BindsDataDiskUnderBothNames) {
   EXPECT_THAT(nspawn_argv(kContainer),
               IsSupersetOf({"--bind=/dev/loop3:/dev/vdb",
                             "--bind=/dev/loop3:/dev/disk/by-id/virtio-SK-1a2b-11",
                             "--bind=/dev/btrfs-control", "--network-bridge=br0", "--keep-unit"}));
 }
 
-TEST(Nspawn, TakesNoControlNodeThatTheHostHasNot) {
+TEST(Nspawn, OmitsBtrfsControlIfHostLacksIt) {
   ContainerOptions container = kContainer;
   container.btrfs = false;
 
   EXPECT_THAT(nspawn_argv(container), Not(Contains("--bind=/dev/btrfs-control")));
 }
 
-TEST(Qemu, HearsItsPrivateNetworkOnTheLoopbackAlone) {
+TEST(Qemu, BindsNetworksToLoopback) {
   EXPECT_THAT(qemu_argv(vm(false)),
               Contains("socket,id=private,mcast=239.192.1.2:21001,localaddr=127.0.0.1"));
   EXPECT_THAT(qemu_argv(vm(false)), Contains("user,id=outer,hostfwd=tcp:127.0.0.1:21011-:22"));
 }
 
-TEST(Qemu, EmulatedKeepsALimitOnTranslatedCode) {
+TEST(Qemu, LimitsTranslationCacheWhenEmulating) {
   EXPECT_THAT(qemu_argv(vm(false)), Contains("tcg,thread=multi,tb-size=256"));
   EXPECT_THAT(qemu_argv(vm(true)), IsSupersetOf({"kvm", "host"}));
 }
 
-TEST(Qemu, TheSpareDiskHasItsSerialAndTheSeedIsReadOnly) {
+TEST(Qemu, SetsDiskSerialsAndReadOnlySeed) {
   const std::string line = join_lines(qemu_argv(vm(true)));
 
   EXPECT_THAT(line, HasSubstr("virtio-blk-pci,drive=spare,serial=SK-1a2b-11"));
@@ -74,14 +74,14 @@ TEST(Qemu, TheSpareDiskHasItsSerialAndTheSeedIsReadOnly) {
   EXPECT_THAT(line, HasSubstr("format=raw,readonly=on,file=/w/.skep/machines/sw1/seed.tar"));
 }
 
-TEST(Qemu, ACommaInAPathIsNotTheEndOfIt) {
+TEST(Qemu, EscapesCommaInPath) {
   VmOptions machine = vm(true);
   machine.directory = "/w/a,b/sw1";
 
   EXPECT_THAT(join_lines(qemu_argv(machine)), HasSubstr("file=/w/a,,b/sw1/disk.img"));
 }
 
-TEST(WhoIsIt, EachIsKnownByItsOwnFolderAndNoOther) {
+TEST(ProcessMatching, IdentifiesMachinesByDirectory) {
   const std::string directory = "/w/.skep/machines/sw1";
   const Argv supervisor = supervisor_argv("/b/skep", directory);
 
@@ -92,10 +92,10 @@ TEST(WhoIsIt, EachIsKnownByItsOwnFolderAndNoOther) {
   EXPECT_FALSE(is_nspawn_of(supervisor, directory));
   EXPECT_TRUE(is_qemu_of(qemu_argv(vm(true)), directory));
   EXPECT_FALSE(is_qemu_of(qemu_argv(vm(true)), "/w/.skep/machines/sw2"));
-  EXPECT_FALSE(is_qemu_of({}, directory)) << "a process that has ended has no arguments";
+  EXPECT_FALSE(is_qemu_of({}, directory)) << "an exited process has no arguments";
 }
 
-TEST(WhoIsIt, TheDepotsOfTwoClustersAreNotMistakenForOneAnother) {
+TEST(ProcessMatching, DistinguishesServicesOfDifferentClusters) {
   const Argv first = package_server_argv("/b/skep", "/c/repo", "10.77.3.1", 21000);
 
   EXPECT_TRUE(is_package_server(first, "10.77.3.1", 21000));
@@ -105,7 +105,7 @@ TEST(WhoIsIt, TheDepotsOfTwoClustersAreNotMistakenForOneAnother) {
   EXPECT_FALSE(is_registry_of(registry_argv("/v/registry.yml"), "/w/registry.yml"));
 }
 
-TEST(Registry, TakesNothingAndListensOnOneAddress) {
+TEST(Registry, IsReadOnlyAndListensOnOneAddress) {
   const std::string settings = registry_settings("/c/registry", "10.77.3.1", 21001);
 
   EXPECT_THAT(settings, HasSubstr("http: {addr: \"10.77.3.1:21001\"}"));

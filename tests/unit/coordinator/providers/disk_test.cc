@@ -1,5 +1,4 @@
-// A machine's spare disk has its size, whoever was killed while it was made, and is never made
-// anew.
+// Tests for creating a local machine's data disk.
 
 #include "coordinator/providers/local/disk.h"
 
@@ -13,7 +12,7 @@
 namespace skep::coordinator::local {
 namespace disk_test {
 
-TEST(Disk, OneThatWasLeftWithoutASizeGetsIt) {
+TEST(Disk, ResizesEmptyFileLeftByInterruptedCall) {
   const test::TempDirectory directory;
   const std::string path = directory / "disk.img";
   ASSERT_TRUE(replace_file(path, ""));
@@ -23,7 +22,7 @@ TEST(Disk, OneThatWasLeftWithoutASizeGetsIt) {
   EXPECT_EQ(std::filesystem::file_size(path), mib(64).count);
 }
 
-TEST(Disk, OneThatMayHoldDataStaysAsItIs) {
+TEST(Disk, LeavesNonEmptyFileUnchanged) {
   const test::TempDirectory directory;
   const std::string path = directory / "disk.img";
   ASSERT_TRUE(replace_file(path, "rows"));

@@ -1,10 +1,10 @@
-// The files of a machine's birth.
+// Tests for the files that a machine gets before its first boot.
+
+#include "coordinator/providers/local/first_boot.h"
 
 #include <gmock/gmock.h>
 
 #include <algorithm>
-
-#include "coordinator/providers/local/first_boot.h"
 
 namespace skep::coordinator::local {
 namespace first_boot_test {
@@ -30,7 +30,7 @@ const FirstBootFile* find(const std::vector<FirstBootFile>& files, const std::st
   return found == files.end() ? nullptr : &*found;
 }
 
-TEST(MachineIdentity, GivesAMachineItsNameKeysAndSources) {
+TEST(FirstBoot, SetsHostNameKeysAndPackageSources) {
   for (const auto& files : {container_files(kIdentity), vm_files(kIdentity, kVm)}) {
     ASSERT_NE(find(files, "etc/hostname"), nullptr);
     EXPECT_EQ(find(files, "etc/hostname")->text, "sw1\n");
@@ -41,7 +41,7 @@ TEST(MachineIdentity, GivesAMachineItsNameKeysAndSources) {
   }
 }
 
-TEST(MachineIdentity, NobodyButRootReadsWhatIsSecret) {
+TEST(FirstBoot, RestrictsSecretsToRoot) {
   const auto files = container_files(kIdentity);
 
   EXPECT_EQ(find(files, "etc/ssh/ssh_host_ed25519_key")->mode, 0600U);
@@ -51,14 +51,14 @@ TEST(MachineIdentity, NobodyButRootReadsWhatIsSecret) {
   EXPECT_EQ(directory_mode("etc/ssh"), 0755U);
 }
 
-TEST(MachineIdentity, NoMachineHasARouteToTheOutside) {
+TEST(FirstBoot, ConfiguresNoGateway) {
   for (const auto& files : {container_files(kIdentity), vm_files(kIdentity, kVm)}) {
     for (const FirstBootFile& file : files)
       EXPECT_THAT(file.text, Not(HasSubstr("Gateway"))) << file.path;
   }
 }
 
-TEST(MachineIdentity, AVmKnowsItsInterfacesByTheirHardwareAddresses) {
+TEST(FirstBoot, MatchesVmInterfacesByMacAddress) {
   const auto files = vm_files(kIdentity, kVm);
 
   EXPECT_THAT(
@@ -68,14 +68,15 @@ TEST(MachineIdentity, AVmKnowsItsInterfacesByTheirHardwareAddresses) {
               testing::AllOf(HasSubstr("MACAddress=52:54:01:02:00:0b"), HasSubstr("10.0.2.15/24")));
 }
 
-TEST(MachineIdentity, FoldersComeBeforeWhatTheyHold) {
-  EXPECT_THAT(parent_directories({{.path = "etc/ssh/key"}, {.path = "etc/hostname"}, {.path = "top"}}),
-              ElementsAre("etc", "etc/ssh"));
+TEST(FirstBoot, ListsParentDirectoriesFirst) {
+  EXPECT_THAT(
+      parent_directories({{.path = "etc/ssh/key"}, {.path = "etc/hostname"}, {.path = "top"}}),
+      ElementsAre("etc", "etc/ssh"));
 }
 
-TEST(Tar, HoldsEachFileInWholeBlocksWithAChecksum) {
-  const std::string archive =
-      make_tar({{.path = "etc/hostname", .text = "sw1\n"}, {.path = "a", .text = "", .link = "/b"}});
+TEST(Tar, WritesPaddedBlocksWithChecksum) {
+  const std::string archive = make_tar(
+      {{.path = "etc/hostname", .text = "sw1\n"}, {.path = "a", .text = "", .link = "/b"}});
 
   ASSERT_EQ(archive.size(), 5U * 512U) << "header, text, header, two empty blocks";
   EXPECT_EQ(archive.substr(0, 12), "etc/hostname");
@@ -94,5 +95,5 @@ TEST(Tar, HoldsEachFileInWholeBlocksWithAChecksum) {
   EXPECT_EQ(std::stoul(archive.substr(148, 6), nullptr, 8), sum);
 }
 
-}  // namespace birth_test
+}  // namespace first_boot_test
 }  // namespace skep::coordinator::local

@@ -1,4 +1,4 @@
-// Machines that exist already come from the YAML as they stand there.
+// Tests for the provider of existing machines.
 
 #include "coordinator/providers/hosts/hosts.h"
 
@@ -22,7 +22,7 @@ Config two_hosts() {
   return config;
 }
 
-TEST(Hosts, AreDescribedAsTheYamlNamesThem) {
+TEST(Hosts, DescribesConfiguredMachines) {
   const Config config = two_hosts();
   HostsProvider provider(config);
 
@@ -35,10 +35,10 @@ TEST(Hosts, AreDescribedAsTheYamlNamesThem) {
   EXPECT_EQ(all->at(0).ssh_user, "admin");
   EXPECT_EQ(all->at(0).private_address, "10.0.8.11");
   EXPECT_TRUE(all->at(1).running);
-  EXPECT_TRUE(all->at(1).host_key.empty()) << "pinned at the first use";
+  EXPECT_TRUE(all->at(1).host_key.empty()) << "the key is pinned on first use";
 }
 
-TEST(Hosts, AreHeardThroughTheRelay) {
+TEST(Hosts, UsesRelay) {
   const Config config = two_hosts();
 
   const auto environment = HostsProvider(config).prepare();
@@ -49,7 +49,7 @@ TEST(Hosts, AreHeardThroughTheRelay) {
   EXPECT_TRUE(environment->registry.empty());
 }
 
-TEST(Hosts, WhatTheYamlDoesNotNameIsNotFound) {
+TEST(Hosts, RejectsUnlistedNode) {
   const Config config = two_hosts();
 
   const auto machine = HostsProvider(config).order(NodeId("sw9"));

@@ -1,4 +1,4 @@
-// Names of a cluster's local machines: alike on every computer, unlike between clusters.
+// Tests for the resource names that are derived from a cluster ID.
 
 #include "coordinator/providers/local/names.h"
 
@@ -11,7 +11,7 @@ namespace names_test {
 
 const ClusterId kVega("1a2b3c4d5e6f7081");
 
-TEST(Names, AreMadeFromTheClustersId) {
+TEST(Names, DeriveFromClusterId) {
   const ResourceNames names = resource_names(kVega);
 
   EXPECT_EQ(names.network_namespace, "skep-1a2b3c4d");
@@ -21,7 +21,7 @@ TEST(Names, AreMadeFromTheClustersId) {
   EXPECT_EQ(disk_serial(kVega, 11), "SK-1a2b-11");
 }
 
-TEST(Names, FitWhereTheyAreUsed) {
+TEST(Names, RespectLengthAndPortLimits) {
   for (const char* id :
        {"1a2b3c4d5e6f7081", "0000000000000000", "ffffffffffffffff", "", "not hex"}) {
     const ResourceNames names = resource_names(ClusterId(id));
@@ -33,7 +33,7 @@ TEST(Names, FitWhereTheyAreUsed) {
   }
 }
 
-TEST(Names, TwoClustersShareNone) {
+TEST(Names, DifferBetweenClusters) {
   const ResourceNames first = resource_names(kVega);
   const ResourceNames other = resource_names(ClusterId("2a2b3c4d5e6f7081"));
 
@@ -44,7 +44,7 @@ TEST(Names, TwoClustersShareNone) {
   EXPECT_NE(first.socket_directory, other.socket_directory);
 }
 
-TEST(Names, EveryInterfaceHasAnAddressOfItsOwnThatNoMakerGave) {
+TEST(Names, MacAddressesAreUniqueAndLocallyAdministered) {
   std::set<std::string> seen;
   for (std::uint32_t host = 11; host < 14; ++host) {
     for (std::uint32_t interface = 0; interface < 2; ++interface) {

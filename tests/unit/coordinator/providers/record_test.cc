@@ -1,4 +1,4 @@
-// What is remembered of ground and machines reads back as it was written.
+// Tests for the local provider's environment and machine records.
 
 #include "coordinator/providers/local/record.h"
 
@@ -15,13 +15,13 @@ namespace skep::coordinator::local {
 namespace record_test {
 
 const EnvironmentRecord kEnvironment{.cluster = ClusterId("1a2b3c4d5e6f7081"),
-                           .state_directory = "/srv/vega/.skep",
-                           .machine_kind = "container",
-                           .subnet = "10.77.3.0/24",
-                           .package_server_port = 21000,
-                           .registry_port = 21001,
-                           .multicast_port = 21002,
-                           .host_numbers = {{NodeId("sw1"), 11}, {NodeId("sw2"), 12}}};
+                                     .state_directory = "/srv/vega/.skep",
+                                     .machine_kind = "container",
+                                     .subnet = "10.77.3.0/24",
+                                     .package_server_port = 21000,
+                                     .registry_port = 21001,
+                                     .multicast_port = 21002,
+                                     .host_numbers = {{NodeId("sw1"), 11}, {NodeId("sw2"), 12}}};
 
 const MachineRecord kMachine{.node = NodeId("sw1"),
                              .base_image = "/cache/node/rootfs-a0",
@@ -29,7 +29,7 @@ const MachineRecord kMachine{.node = NodeId("sw1"),
                              .loop_device = "/dev/loop3",
                              .ssh_port = 22};
 
-TEST(ClusterState, ReadsBackAsItWasWritten) {
+TEST(LocalRecord, RoundTrips) {
   const auto environment = decode_environment(encode_environment(kEnvironment));
   const auto machine = decode_machine(encode_machine(kMachine));
 
@@ -38,7 +38,7 @@ TEST(ClusterState, ReadsBackAsItWasWritten) {
   EXPECT_EQ(*machine, kMachine);
 }
 
-TEST(ClusterState, IsCorruptWhenAnythingIsMissingOrOfAnotherKind) {
+TEST(LocalRecord, RejectsMissingOrMistypedValues) {
   const auto with = [](const char* key, const Json& value) {
     Json record = *parse_json(encode_environment(kEnvironment));
     record[key] = value;
@@ -55,7 +55,7 @@ TEST(ClusterState, IsCorruptWhenAnythingIsMissingOrOfAnotherKind) {
   EXPECT_EQ(decode_machine(R"({"format_version": 2, "node": "sw1"})").error().code, Code::Corrupt);
 }
 
-TEST(ClusterState, OfAFolderThatWasCopiedIsRefused) {
+TEST(LocalRecord, RefusesCopiedStateDirectory) {
   const test::TempDirectory temp;
   const StatePaths first{temp / "first"};
   const StatePaths copy{temp / "copy"};
@@ -68,11 +68,10 @@ TEST(ClusterState, OfAFolderThatWasCopiedIsRefused) {
   const auto refused = load_environment(copy);
   ASSERT_FALSE(refused);
   EXPECT_EQ(refused.error().code, Code::Refused);
-  EXPECT_THAT(refused.error().message,
-              testing::HasSubstr("is a copy: its machines stand in " + first.state));
+  EXPECT_THAT(refused.error().message, testing::HasSubstr("is a copy of " + first.state));
 }
 
-TEST(ClusterState, RefusesOtherFormatVersions) {
+TEST(LocalRecord, RefusesOtherFormatVersions) {
   for (const char* text : {R"({"node": "sw1", "base": "b", "host_key": "k", "loop": "",
                                "ssh_port": 22})",
                            R"({"format_version": 3})"}) {
@@ -82,7 +81,7 @@ TEST(ClusterState, RefusesOtherFormatVersions) {
   }
 }
 
-TEST(ClusterState, DoesNotMistakeAVersion1DirectoryForAnEmptyOne) {
+TEST(LocalRecord, DoesNotMistakeAVersion1DirectoryForAnEmptyOne) {
   const test::TempDirectory temp;
   const StatePaths directory{temp / "state"};
   ASSERT_TRUE(replace_file(directory.local() + "/ground.json", R"({"cluster": "a"})"));
@@ -92,7 +91,7 @@ TEST(ClusterState, DoesNotMistakeAVersion1DirectoryForAnEmptyOne) {
   EXPECT_THAT(loaded.error().message, testing::HasSubstr("Skep 0.1"));
 }
 
-TEST(ClusterState, CutAnywhereIsCorruptAndNotSomethingElse) {
+TEST(LocalRecord, RejectsTruncatedRecord) {
   const std::string complete = encode_environment(kEnvironment);
   for (std::size_t size = 0; size + 2 < complete.size(); ++size) {
     EXPECT_FALSE(decode_environment(complete.substr(0, size))) << size;

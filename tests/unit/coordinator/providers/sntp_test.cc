@@ -1,4 +1,4 @@
-// The time server's answer, byte by byte (RFC 5905, 7.3).
+// Tests for the SNTP packet format (RFC 5905, section 7.3).
 
 #include "coordinator/providers/local/sntp.h"
 
@@ -15,7 +15,7 @@ std::string request() {
   return packet;
 }
 
-TEST(Sntp, AnswersAClientWithItsOwnQuestionsTimeAndTheTimeNow) {
+TEST(Sntp, EchoesClientTimestampAndSendsCurrentTime) {
   const Utc now{std::chrono::milliseconds(1'500)};  // 1970-01-01T00:00:01.5Z
 
   const auto response = sntp_response(request(), now);
@@ -23,13 +23,13 @@ TEST(Sntp, AnswersAClientWithItsOwnQuestionsTimeAndTheTimeNow) {
   ASSERT_TRUE(response);
   ASSERT_EQ(response->size(), 48U);
   EXPECT_EQ(response->at(0), 0x24) << "version 4, server, no leap second";
-  EXPECT_EQ(response->at(1), 2) << "a stratum that clients take";
+  EXPECT_EQ(response->at(1), 2) << "a stratum that clients accept";
   EXPECT_EQ(response->substr(24, 8), "abcdefgh");
   EXPECT_EQ(response->substr(40, 8), std::string("\x83\xaa\x7e\x81\x80\x00\x00\x00", 8))
-      << "2208988801 s since 1900, and a half";
+      << "2208988801.5 s since 1900";
 }
 
-TEST(Sntp, IsSilentToWhatIsNoQuestion) {
+TEST(Sntp, IgnoresInvalidRequests) {
   std::string server = request();
   server[0] = 0x24;
   std::string old = request();
@@ -37,7 +37,7 @@ TEST(Sntp, IsSilentToWhatIsNoQuestion) {
 
   EXPECT_FALSE(sntp_response("", Utc{}));
   EXPECT_FALSE(sntp_response(std::string(47, '\x23'), Utc{}));
-  EXPECT_FALSE(sntp_response(server, Utc{})) << "two servers would answer one another for ever";
+  EXPECT_FALSE(sntp_response(server, Utc{})) << "two servers would answer each other forever";
   EXPECT_FALSE(sntp_response(old, Utc{}));
 }
 

@@ -1,4 +1,4 @@
-// The choice of a subnet that this computer does not have yet.
+// Tests for choosing a free subnet for local machines.
 
 #include "coordinator/providers/local/subnet.h"
 
@@ -27,13 +27,13 @@ std::vector<std::string> to_strings(const std::vector<Subnet>& subnets) {
 
 const ClusterId kVega("1a2b3c4d5e6f7081");
 
-TEST(Subnet, EveryNetworkOfTheRoutesIsTakenButNotTheDefault) {
+TEST(Subnet, ParsesAllRoutesExceptDefault) {
   EXPECT_THAT(to_strings(parse_routes(kRoutes)),
               testing::ElementsAre("172.17.0.0/16", "192.168.1.0/24", "10.64.0.0/10", "127.0.0.0/8",
                                    "192.168.1.7/32", "192.168.1.255/32"));
 }
 
-TEST(Subnet, OfOneClusterIsTheSameEveryTime) {
+TEST(Subnet, ChoiceIsDeterministic) {
   const auto first = choose_subnet(kVega, {});
   const auto again = choose_subnet(kVega, {});
 
@@ -43,7 +43,7 @@ TEST(Subnet, OfOneClusterIsTheSameEveryTime) {
   EXPECT_EQ(first->address >> 24U, 10U);
 }
 
-TEST(Subnet, OfTwoClustersDiffers) {
+TEST(Subnet, ChoiceDiffersBetweenClusters) {
   const auto first = choose_subnet(kVega, {});
   const auto other = choose_subnet(ClusterId("2a2b3c4d5e6f7081"), {});
 
@@ -51,7 +51,7 @@ TEST(Subnet, OfTwoClustersDiffers) {
   EXPECT_FALSE(first->overlaps(*other));
 }
 
-TEST(Subnet, GoesOnWhileCandidatesAreTaken) {
+TEST(Subnet, SkipsTakenCandidates) {
   std::vector<Subnet> taken;
   for (int i = 0; i < 20; ++i) {
     const auto chosen = choose_subnet(kVega, taken);
@@ -61,7 +61,7 @@ TEST(Subnet, GoesOnWhileCandidatesAreTaken) {
   }
 }
 
-TEST(Subnet, IsRefusedWhereAllOfTenIsRouted) {
+TEST(Subnet, FailsIfEntirePoolIsRouted) {
   const auto chosen = choose_subnet(kVega, parse_routes("10.0.0.0/8 dev vpn0\n"));
 
   ASSERT_FALSE(chosen);
@@ -69,7 +69,7 @@ TEST(Subnet, IsRefusedWhereAllOfTenIsRouted) {
   EXPECT_THAT(chosen.error().message, testing::HasSubstr("local.subnet"));
 }
 
-TEST(Subnet, OfTheOperatorIsRefusedWhereItIsTaken) {
+TEST(Subnet, RefusesConfiguredSubnetThatIsInUse) {
   const auto checked = check_subnet("192.168.1.0/24", parse_routes(kRoutes));
 
   ASSERT_FALSE(checked);
@@ -77,14 +77,14 @@ TEST(Subnet, OfTheOperatorIsRefusedWhereItIsTaken) {
   EXPECT_THAT(checked.error().message, testing::HasSubstr("overlaps with 192.168.1.0/24"));
 }
 
-TEST(Subnet, OfTheOperatorMustHoldTheMachines) {
+TEST(Subnet, ValidatesPrefixLength) {
   EXPECT_EQ(check_subnet("10.30.0.0/28", {}).error().code, Code::Invalid);
   EXPECT_EQ(check_subnet("10.0.0.0/8", {}).error().code, Code::Invalid);
   EXPECT_EQ(check_subnet("ten", {}).error().code, Code::Invalid);
   EXPECT_TRUE(check_subnet("10.30.0.0/24", {}));
 }
 
-TEST(Subnet, AddressesCountFromItsBeginning) {
+TEST(Subnet, ComputesAddressFromOffset) {
   const auto subnet = parse_subnet("10.30.4.0/24");
 
   ASSERT_TRUE(subnet);

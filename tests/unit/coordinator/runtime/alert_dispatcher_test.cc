@@ -1,4 +1,4 @@
-// Alerts by real sockets and real commands, on the loopback.
+// Tests alert delivery with real commands and loopback sockets.
 
 #include "coordinator/runtime/service/alert_dispatcher.h"
 
@@ -28,7 +28,7 @@ using testing::HasSubstr;
 
 constexpr Duration kTestTimeout{20'000};
 
-/// Until it is so, or patience ends.
+/// Polls `predicate`. Returns false if it is still false after kTestTimeout.
 bool eventually(const std::function<bool()>& predicate) {
   const Tick deadline = SystemClock().now().tick + kTestTimeout;
   while (!predicate()) {
@@ -38,7 +38,7 @@ bool eventually(const std::function<bool()>& predicate) {
   return true;
 }
 
-/// Takes connections and never answers.
+/// Accepts connections and never responds.
 class HangingServer {
  public:
   HangingServer() : socket_(::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0)) {
@@ -60,13 +60,13 @@ class HangingServer {
   std::string url_;
 };
 
-class MessengerTest : public testing::Test {
+class AlertDispatcherTest : public testing::Test {
  protected:
-  MessengerTest() {
+  AlertDispatcherTest() {
     std::string pattern = (std::filesystem::temp_directory_path() / "skep-XXXXXX").string();
     directory = mkdtemp(pattern.data());
   }
-  ~MessengerTest() override { std::filesystem::remove_all(directory); }
+  ~AlertDispatcherTest() override { std::filesystem::remove_all(directory); }
 
   std::unique_ptr<Notifier> file_notifier(const std::string& file) const {
     return make_command_notifier({"/bin/sh", "-c", "cat >> \"$0\"", directory + "/" + file});
@@ -85,31 +85,33 @@ class MessengerTest : public testing::Test {
   std::atomic<bool> stopping = false;
 };
 
-TEST_F(MessengerTest, ACommandFindsTheAlertOnItsStdin) {
-  EXPECT_TRUE(file_notifier("heard")->notify("{\"alert\":\"begins\"}", stopping));
-  EXPECT_EQ(text("heard"), "{\"alert\":\"begins\"}\n");
+TEST_F(AlertDispatcherTest, CommandReceivesAlertOnStdin) {
+  EXPECT_TRUE(file_notifier("received")->notify("{\"status\":\"firing\"}", stopping));
+  EXPECT_EQ(text("received"), "{\"status\":\"firing\"}\n");
   EXPECT_FALSE(make_command_notifier({"/bin/false"})->notify("{}", stopping));
   EXPECT_FALSE(make_command_notifier({"/nowhere/at/all"})->notify("{}", stopping));
 }
 
-// One that rings somebody up would ring for a day, and all other alerts would wait behind it.
-TEST_F(MessengerTest, ACommandThatTakesTooLongHasHeard) {
+// Otherwise a paging command would be retried for a day, and would block all later alerts.
+TEST_F(AlertDispatcherTest, CommandTimeoutCountsAsRefusal) {
   const auto slow = make_command_notifier({"/bin/sleep", "60"}, Duration(50));
   EXPECT_EQ(slow->notify("{}", stopping).error().code, Code::Refused);
   stopping = true;
-  EXPECT_EQ(slow->notify("{}", stopping).error().code, Code::TimedOut) << "the next service tells it";
+  EXPECT_EQ(slow->notify("{}", stopping).error().code, Code::TimedOut)
+      << "the next service must resend it";
 }
 
-TEST_F(MessengerTest, AWebhookIsPostedTo) {
+TEST_F(AlertDispatcherTest, WebhookFailsOnErrorStatus) {
   auto server = listen_http("127.0.0.1:0");
   ASSERT_TRUE(server) << server.error().message;
-  Result<void> result = Error{Code::Internal, "not told"};
+  Result<void> result = Error{Code::Internal, "not sent"};
   std::atomic<bool> done = false;
   std::jthread sender([&] {
-    result = make_webhook_notifier("http://" + (*server)->endpoint() + "/x")->notify("{}", stopping);
+    result =
+        make_webhook_notifier("http://" + (*server)->endpoint() + "/x")->notify("{}", stopping);
     done = true;
   });
-  // Ours takes no POST: that an answer other than 2xx is a failure shows at once.
+  // This server rejects POST with status 405.
   ASSERT_TRUE(eventually([&] {
     (*server)->pump([](const HttpRequest&) { return HttpResponse{}; });
     return done.load();
@@ -118,21 +120,21 @@ TEST_F(MessengerTest, AWebhookIsPostedTo) {
   EXPECT_THAT(result.error().message, HasSubstr("405"));
 }
 
-TEST_F(MessengerTest, OneThatHangsHoldsUpNobody) {
+TEST_F(AlertDispatcherTest, HangingNotifierDoesNotBlockOthers) {
   const HangingServer hanging;
   std::vector<std::unique_ptr<Notifier>> notifiers;
   notifiers.push_back(make_webhook_notifier(hanging.url()));
-  notifiers.push_back(file_notifier("heard"));
+  notifiers.push_back(file_notifier("received"));
   {
     AlertDispatcher dispatcher(std::move(notifiers));
     dispatcher.send("one");
     dispatcher.send("two");
-    EXPECT_TRUE(eventually([&] { return text("heard") == "one\ntwo\n"; })) << text("heard");
+    EXPECT_TRUE(eventually([&] { return text("received") == "one\ntwo\n"; })) << text("received");
   }
 }
 
-// Not before is it on record: the network may be cut first, and this machine's power next.
-TEST_F(MessengerTest, IsHeardOnceOneOfThemHasToldIt) {
+// An alert that was recorded before delivery would be lost if the service then crashed.
+TEST_F(AlertDispatcherTest, IsDeliveredOnceOneNotifierSucceeds) {
   const HangingServer hanging;
   AlertDispatcher cut_off(only(make_webhook_notifier(hanging.url())));
   EXPECT_TRUE(cut_off.is_delivered());
@@ -141,91 +143,95 @@ TEST_F(MessengerTest, IsHeardOnceOneOfThemHasToldIt) {
 
   std::vector<std::unique_ptr<Notifier>> notifiers;
   notifiers.push_back(make_webhook_notifier(hanging.url()));
-  notifiers.push_back(file_notifier("heard"));
+  notifiers.push_back(file_notifier("received"));
   AlertDispatcher dispatcher(std::move(notifiers));
   dispatcher.send("one");
   EXPECT_TRUE(eventually([&] { return dispatcher.is_delivered(); }));
-  EXPECT_EQ(text("heard"), "one\n");
+  EXPECT_EQ(text("received"), "one\n");
 }
 
-TEST_F(MessengerTest, WhatIsLeftStaysInItsOrderThoughOneHeardMoreThanAnother) {
+TEST_F(AlertDispatcherTest, StopReturnsUndeliveredAlertsInOrder) {
   std::vector<std::unique_ptr<Notifier>> notifiers;
-  notifiers.push_back(make_command_notifier(
-      {"/bin/sh", "-c", "read -r line; [ $line = begins ] && touch \"$0\"", directory + "/heard"}));
+  notifiers.push_back(
+      make_command_notifier({"/bin/sh", "-c", "read -r line; [ $line = firing ] && touch \"$0\"",
+                             directory + "/received"}));
   notifiers.push_back(make_command_notifier({"/bin/false"}));
   AlertDispatcher dispatcher(std::move(notifiers));
-  dispatcher.send("begins");
-  dispatcher.send("ends");
-  ASSERT_TRUE(eventually([&] { return std::filesystem::exists(directory + "/heard"); }));
-  EXPECT_THAT(dispatcher.stop(), testing::ElementsAre("begins", "ends"));
+  dispatcher.send("firing");
+  dispatcher.send("resolved");
+  ASSERT_TRUE(eventually([&] { return std::filesystem::exists(directory + "/received"); }));
+  EXPECT_THAT(dispatcher.stop(), testing::ElementsAre("firing", "resolved"));
 }
 
-TEST_F(MessengerTest, ACommandThatFailsForAWhileIsNotGivenUp) {
+TEST_F(AlertDispatcherTest, RetriesFailingCommandOverSeveralRounds) {
   std::vector<std::unique_ptr<Notifier>> notifiers;
-  notifiers.push_back(make_command_notifier({"/bin/sh", "-c",
-                                  "cat > \"$0.last\"; echo >> \"$0.tries\"; "
-                                  "[ $(wc -l < \"$0.tries\") -gt 6 ] && cp \"$0.last\" \"$0\"",
-                                  directory + "/heard"}));
+  notifiers.push_back(
+      make_command_notifier({"/bin/sh", "-c",
+                             "cat > \"$0.last\"; echo >> \"$0.tries\"; "
+                             "[ $(wc -l < \"$0.tries\") -gt 6 ] && cp \"$0.last\" \"$0\"",
+                             directory + "/received"}));
   const Duration no_delay{1};
-  AlertDispatcher dispatcher(std::move(notifiers),
-                      {.attempt_delays = {no_delay, no_delay, no_delay, no_delay}, .round_interval = no_delay});
+  AlertDispatcher dispatcher(
+      std::move(notifiers),
+      {.attempt_delays = {no_delay, no_delay, no_delay, no_delay}, .round_interval = no_delay});
   dispatcher.send("again");
-  EXPECT_TRUE(eventually([&] { return text("heard") == "again\n"; }));
+  EXPECT_TRUE(eventually([&] { return text("received") == "again\n"; }));
 }
 
-// A webhook that answered 500 in an outage never heard of most of it.
-TEST_F(MessengerTest, WhatWasRefusedIsToldOnceAnotherIsTakenUnlessItHasEnded) {
+// Regression: a webhook that returned 500 during an outage missed most of its alerts.
+TEST_F(AlertDispatcherTest, ResendsRefusedAlertsAfterSuccessUnlessSuperseded) {
   const auto alert = [](const std::string& node, const std::string& status) {
-    return R"({"alert":")" + status + R"(","reason":"NodeLost","node":")" + node + R"("})";
+    return R"({"status":")" + status + R"(","reason":"NodeLost","node":")" + node + R"("})";
   };
-  // Refuses all until it is told of an end.
-  auto notifiers = only(make_command_notifier({"/bin/sh", "-c",
-                                     "read -r line; echo \"$line\" >> \"$0.tries\"; "
-                                     "grep -q ends \"$0.tries\" && echo \"$line\" >> \"$0\"",
-                                     directory + "/heard"}));
+  // The command fails until it has seen a resolved alert.
+  auto notifiers =
+      only(make_command_notifier({"/bin/sh", "-c",
+                                  "read -r line; echo \"$line\" >> \"$0.tries\"; "
+                                  "grep -q resolved \"$0.tries\" && echo \"$line\" >> \"$0\"",
+                                  directory + "/received"}));
   const Duration no_delay{1};
-  AlertDispatcher dispatcher(std::move(notifiers),
-                      {.attempt_delays = {no_delay, no_delay, no_delay, no_delay}, .round_interval = no_delay});
-  dispatcher.send(alert("sw1", "begins"));
-  dispatcher.send(alert("sw2", "begins"));
-  dispatcher.send(alert("sw1", "ends"));
+  AlertDispatcher dispatcher(
+      std::move(notifiers),
+      {.attempt_delays = {no_delay, no_delay, no_delay, no_delay}, .round_interval = no_delay});
+  dispatcher.send(alert("sw1", "firing"));
+  dispatcher.send(alert("sw2", "firing"));
+  dispatcher.send(alert("sw1", "resolved"));
   ASSERT_TRUE(eventually([&] { return dispatcher.is_delivered(); }));
-  EXPECT_EQ(text("heard"), alert("sw1", "ends") + "\n" + alert("sw2", "begins") + "\n");
+  EXPECT_EQ(text("received"), alert("sw1", "resolved") + "\n" + alert("sw2", "firing") + "\n");
 }
 
-class WithoutLedgerTest : public MessengerTest {
+class LedgerFailureAlertTest : public AlertDispatcherTest {
  protected:
-  /// A service that finds no ledger for a minute.
   void report_for_a_minute(LedgerFailureAlert& failure_alert) {
     for (int i = 0; i < 60; ++i) {
       now.tick += Duration(1'000);
-      failure_alert.report(not_monitored_problem("its disk is full", {}), now);
+      failure_alert.report(not_monitored_problem("the disk is full", {}), now);
     }
   }
 
-  const std::string alert_file = directory + "/told";
+  const std::string alert_file = directory + "/ledger-alert.json";
   Now now{.tick = Tick(Duration(1'000'000)), .utc = Utc(Duration(1'790'000'000'000))};
 };
 
-TEST_F(WithoutLedgerTest, IsToldOnceOverRestartsAndItsEndByTheLedger) {
+TEST_F(LedgerFailureAlertTest, FiresOnceAcrossRestartsAndResolvesThroughLedger) {
   {
-    AlertDispatcher dispatcher(only(file_notifier("heard")));
+    AlertDispatcher dispatcher(only(file_notifier("received")));
     LedgerFailureAlert first("vega", alert_file, dispatcher);
     ASSERT_TRUE(eventually([&] {
       report_for_a_minute(first);
       return std::filesystem::exists(alert_file);
     }));
   }
-  EXPECT_THAT(text("heard"), HasSubstr("nobody watches it: its disk is full"));
-  const std::string once = text("heard");
+  EXPECT_THAT(text("received"), HasSubstr("not being monitored: the disk is full"));
+  const std::string once = text("received");
 
-  AlertDispatcher dispatcher(only(file_notifier("heard")));
+  AlertDispatcher dispatcher(only(file_notifier("received")));
   LedgerFailureAlert second("vega", alert_file, dispatcher);
   report_for_a_minute(second);
   const auto ledger = make_memory_ledger();
   ASSERT_TRUE(second.move_to_ledger(*ledger));
   EXPECT_TRUE(dispatcher.stop().empty());
-  EXPECT_EQ(text("heard"), once);
+  EXPECT_EQ(text("received"), once);
   EXPECT_FALSE(std::filesystem::exists(alert_file));
 
   AlertTracker alerts(ledger->facts());
@@ -237,19 +243,19 @@ TEST_F(WithoutLedgerTest, IsToldOnceOverRestartsAndItsEndByTheLedger) {
   EXPECT_FALSE(resolved[0].firing);
 }
 
-TEST_F(WithoutLedgerTest, WhatNobodyWasReachedForTheNextServiceTells) {
+TEST_F(LedgerFailureAlertTest, DoesNotRecordUndeliveredAlert) {
   const HangingServer hanging;
   AlertDispatcher dispatcher(only(make_webhook_notifier(hanging.url())));
   LedgerFailureAlert failure_alert("vega", alert_file, dispatcher);
   report_for_a_minute(failure_alert);
-  EXPECT_FALSE(std::filesystem::exists(alert_file)) << "it may be killed here";
+  EXPECT_FALSE(std::filesystem::exists(alert_file)) << "the service could crash at this point";
   EXPECT_TRUE(failure_alert.stop());
   EXPECT_FALSE(std::filesystem::exists(alert_file));
 }
 
-TEST_F(WithoutLedgerTest, WhatOneOfTwoHasNotToldTheNextServiceTells) {
+TEST_F(LedgerFailureAlertTest, ForgetsPartlyDeliveredAlertOnStop) {
   const HangingServer hanging;
-  auto notifiers = only(file_notifier("heard"));
+  auto notifiers = only(file_notifier("received"));
   notifiers.push_back(make_webhook_notifier(hanging.url()));
   AlertDispatcher dispatcher(std::move(notifiers));
   LedgerFailureAlert failure_alert("vega", alert_file, dispatcher);
@@ -261,16 +267,17 @@ TEST_F(WithoutLedgerTest, WhatOneOfTwoHasNotToldTheNextServiceTells) {
   EXPECT_FALSE(std::filesystem::exists(alert_file));
 }
 
-TEST_F(MessengerTest, WhatFailsIsTriedAgain) {
+TEST_F(AlertDispatcherTest, RetriesAfterOneFailure) {
   std::vector<std::unique_ptr<Notifier>> notifiers;
   // Fails the first time it is called.
-  notifiers.push_back(make_command_notifier({"/bin/sh", "-c",
-                                  "cat > \"$0.last\"; [ -e \"$0\" ] || { touch \"$0\"; exit 1; }; "
-                                  "cp \"$0.last\" \"$0\"",
-                                  directory + "/heard"}));
+  notifiers.push_back(
+      make_command_notifier({"/bin/sh", "-c",
+                             "cat > \"$0.last\"; [ -e \"$0\" ] || { touch \"$0\"; exit 1; }; "
+                             "cp \"$0.last\" \"$0\"",
+                             directory + "/received"}));
   AlertDispatcher dispatcher(std::move(notifiers));
   dispatcher.send("again");
-  EXPECT_TRUE(eventually([&] { return text("heard") == "again\n"; }));
+  EXPECT_TRUE(eventually([&] { return text("received") == "again\n"; }));
 }
 
 }  // namespace alert_dispatcher_test

@@ -24,7 +24,7 @@ Problem lost(const std::string& node) {
           .explanation = {.fix = {"skep why"}}};
 }
 
-/// Those of which somebody would be woken.
+/// Returns the problems that can fire an alert.
 std::vector<Problem> alerting_problems(const View& view) {
   std::vector<Problem> problems = find_problems(view);
   std::erase_if(problems, &Problem::suppressed);
@@ -33,7 +33,7 @@ std::vector<Problem> alerting_problems(const View& view) {
 
 class AlertsTest : public testing::Test {
  protected:
-  /// For so long these hold; all that was told meanwhile.
+  /// Reports `problems` for `time`, and returns the resulting alerts.
   std::vector<Alert> run_for(const std::vector<Problem>& problems, Duration time) {
     std::vector<Alert> all;
     for (Duration passed{0}; passed < time; passed += kStep) {
@@ -51,7 +51,7 @@ class AlertsTest : public testing::Test {
   Now now{.tick = Tick(Duration(1'000'000)), .utc = sample::utc("2026-11-23T02:11:40Z")};
 };
 
-TEST_F(AlertsTest, ToldOnceWhenItBeginsAndOnceWhenItEnds) {
+TEST_F(AlertsTest, FiresOnceAndResolvesOnce) {
   const auto fired = run_for({lost("sw2")}, Duration(600'000));
   ASSERT_THAT(fired, SizeIs(1));
   EXPECT_TRUE(fired[0].firing);
@@ -84,12 +84,12 @@ TEST_F(AlertsTest, EachSubjectHasItsOwnAlertAcrossRestarts) {
   EXPECT_EQ(resolved[0].problem, second);
 }
 
-TEST_F(AlertsTest, WhatIsShortIsNotTold) {
+TEST_F(AlertsTest, IgnoresShortProblem) {
   EXPECT_THAT(run_for({lost("sw2")}, kAlertFireDelay - kStep), IsEmpty());
   EXPECT_THAT(run_for({}, Duration(60'000)), IsEmpty());
 }
 
-TEST_F(AlertsTest, WhatFlickersIsOneTrouble) {
+TEST_F(AlertsTest, FlappingProblemFiresOnce) {
   std::vector<Alert> all = run_for({lost("sw2")}, Duration(20'000));
   for (int i = 0; i < 10; ++i) {
     for (auto& alert : run_for({}, kAlertResolveDelay / 2)) all.push_back(alert);
@@ -98,14 +98,14 @@ TEST_F(AlertsTest, WhatFlickersIsOneTrouble) {
   EXPECT_THAT(all, SizeIs(1));
 }
 
-TEST_F(AlertsTest, TheSameTroubleRestsBeforeItIsToldAgain) {
+TEST_F(AlertsTest, WaitsForCooldownBeforeFiringAgain) {
   run_for({lost("sw2")}, Duration(20'000));
   run_for({}, kAlertResolveDelay + 2 * kStep);
   EXPECT_THAT(run_for({lost("sw2")}, kAlertCooldown / 2), IsEmpty());
   EXPECT_THAT(run_for({lost("sw2")}, kAlertCooldown), SizeIs(1));
 }
 
-TEST_F(AlertsTest, ManyAtOnceComeInTurn) {
+TEST_F(AlertsTest, RateLimitDelaysExcessAlerts) {
   std::vector<Problem> many;
   for (int i = 0; i < 25; ++i) many.push_back(lost("sw" + std::to_string(i)));
   const auto first = run_for(many, kAlertFireDelay + 5 * kStep);
@@ -114,8 +114,8 @@ TEST_F(AlertsTest, ManyAtOnceComeInTurn) {
   EXPECT_THAT(run_for(many, Duration(600'000)), SizeIs(25 - kMaxAlertsPerWindow));
 }
 
-// A switch failed under twelve nodes: that nobody served was told a minute after who was lost.
-TEST_F(AlertsTest, ThatTheClusterDoesNotServeWaitsBehindNoNode) {
+// Regression: after a switch failure, the outage alert came a minute after the node alerts.
+TEST_F(AlertsTest, ClusterAlertBypassesRateLimit) {
   std::vector<Problem> all;
   for (int i = 0; i < 12; ++i) all.push_back(lost("sw" + std::to_string(i)));
   ASSERT_THAT(run_for(all, kAlertFireDelay + kStep), SizeIs(kMaxAlertsPerWindow));
@@ -126,7 +126,7 @@ TEST_F(AlertsTest, ThatTheClusterDoesNotServeWaitsBehindNoNode) {
   EXPECT_EQ(result[0].problem.reason, Reason::ClusterNotServing);
 }
 
-TEST_F(AlertsTest, AServiceThatStartsAgainRepeatsNothingAndTellsTheEnd) {
+TEST_F(AlertsTest, RestartedServiceResolvesAlertWithoutRepeatingIt) {
   run_for({lost("sw2")}, Duration(20'000));
   alerts = AlertTracker(ledger);
   EXPECT_EQ(alerts.firing_count(), 1U);
@@ -137,7 +137,7 @@ TEST_F(AlertsTest, AServiceThatStartsAgainRepeatsNothingAndTellsTheEnd) {
   EXPECT_EQ(resolved[0].problem.message, "the host hangs");
 }
 
-TEST_F(AlertsTest, WhatTurnsCriticalIsToldOnceMore) {
+TEST_F(AlertsTest, FiresAgainOnBecomingCritical) {
   Problem disk{.node = NodeId("sw2"), .reason = Reason::VolumeAlmostFull, .message = "85 % full"};
   run_for({disk}, Duration(20'000));
   disk.critical = true;
@@ -148,7 +148,7 @@ TEST_F(AlertsTest, WhatTurnsCriticalIsToldOnceMore) {
   EXPECT_EQ(again[0].problem.message, "95 % full");
 }
 
-TEST_F(AlertsTest, WhatIsYoungKeepsATroubleAndBeginsNone) {
+TEST_F(AlertsTest, SuppressedProblemKeepsAlertButDoesNotFire) {
   Problem disk{.node = NodeId("sw2"),
                .reason = Reason::VolumeAlmostFull,
                .message = "85 % full",
@@ -161,24 +161,24 @@ TEST_F(AlertsTest, WhatIsYoungKeepsATroubleAndBeginsNone) {
   EXPECT_THAT(run_for({}, Duration(60'000)), SizeIs(1));
 }
 
-TEST_F(AlertsTest, WhatIsNotKnownNowHasNotEnded) {
+TEST_F(AlertsTest, DoesNotResolveUnobservableProblem) {
   run_for({lost("sw2")}, Duration(20'000));
   for (Duration passed{0}; passed < 2 * kAlertResolveDelay; passed += kStep) {
     now.tick += kStep;
-    const auto result =
-        alerts.update({{.reason = Reason::NotMonitored, .critical = true}}, now, AlertTracker::Unknown::All);
+    const auto result = alerts.update({{.reason = Reason::NotMonitored, .critical = true}}, now,
+                                      AlertTracker::Unknown::All);
     for (const Alert& alert : result.alerts) EXPECT_EQ(alert.problem.reason, Reason::NotMonitored);
   }
   EXPECT_EQ(alerts.firing_count(), 2U);
 }
 
-TEST_F(AlertsTest, ThatItEndedIsToldThoughItEndedWhileNobodyWatched) {
+TEST_F(AlertsTest, ResolvesProblemThatClearedWhileServiceWasDown) {
   run_for({lost("sw2")}, Duration(20'000));
   alerts = AlertTracker(ledger);
   EXPECT_THAT(run_for({}, Duration(60'000)), SizeIs(1));
 }
 
-TEST_F(AlertsTest, AnEndThatReachedNobodyIsToldByTheNextService) {
+TEST_F(AlertsTest, NextServiceResendsUndeliveredResolution) {
   const auto json = [&](const Alert& alert) {
     return dump_json(alert_document("vega", alert, now.utc));
   };
@@ -192,27 +192,27 @@ TEST_F(AlertsTest, AnEndThatReachedNobodyIsToldByTheNextService) {
   EXPECT_EQ(again[0].problem, resolved[0].problem);
   EXPECT_EQ(format_rfc3339(again[0].since), format_rfc3339(resolved[0].since));
 
-  // One heard that it began, and another did not.
+  // Only one of two notifiers delivered the firing alert.
   alerts = AlertTracker(Facts(facts_for_undelivered({json(fired[0]), json(resolved[0])})));
   EXPECT_THAT(run_for({}, Duration(60'000)), SizeIs(1));
 }
 
-TEST(ConcernTest, AClusterThatServesGivesNoCause) {
+TEST(ProblemTest, ServingClusterHasNoProblems) {
   EXPECT_THAT(find_problems(sample::brought_up()), IsEmpty());
 }
 
-// `skep status --exit-code` was 0 for hours beside a service on a full disk.
-TEST(ConcernTest, AClusterThatNobodyWatchesIsNotCalledWell) {
+// Regression: `skep status --exit-code` returned 0 for hours while the service's disk was full.
+TEST(ProblemTest, UnmonitoredClusterIsCritical) {
   const View last = sample::brought_up();
   const View view = unmonitored_view(last, "the disk is full", last.at + Duration(3'600'000));
   EXPECT_EQ(view.verdict.severity, Severity::Critical);
-  EXPECT_EQ(view.verdict.message, "nobody watches it: the disk is full");
+  EXPECT_EQ(view.verdict.message, "the cluster is not being monitored: the disk is full");
   EXPECT_EQ(view.at, last.at);
   EXPECT_EQ(*view.nodes[0].last_seen, *last.nodes[0].last_seen + Duration(3'600'000));
   EXPECT_EQ(view.verdict.age, last.verdict.age + Duration(3'600'000));
 }
 
-TEST(ConcernTest, ALostNodeIsToldInTheWordsOfWhy) {
+TEST(ProblemTest, LostNodeCarriesItsExplanation) {
   const View view = sample::degraded();
   const auto problems = alerting_problems(view);
   ASSERT_THAT(problems, SizeIs(1));
@@ -222,7 +222,7 @@ TEST(ConcernTest, ALostNodeIsToldInTheWordsOfWhy) {
   EXPECT_EQ(problems[0].explanation, view.nodes[1].why.explanation);
 }
 
-TEST(ConcernTest, OfMaintenanceAndOfWhatIsDownNothingIsSaid) {
+TEST(ProblemTest, PausedNodeAndStoppedClusterDoNotAlert) {
   View view = sample::degraded();
   view.nodes[1].condition = NodeCondition::Paused;
   EXPECT_THAT(alerting_problems(view), IsEmpty());
@@ -231,19 +231,19 @@ TEST(ConcernTest, OfMaintenanceAndOfWhatIsDownNothingIsSaid) {
   EXPECT_THAT(alerting_problems(view), IsEmpty());
 }
 
-TEST(ConcernTest, WhatTheVerdictsWarnOfIsToldThoughEveryNodeServes) {
+TEST(ProblemTest, HealthConditionsAlertWhileAllNodesServe) {
   View view = sample::brought_up();
   view.verdict.conditions = {{.severity = Severity::Critical,
-                           .reason = Reason::CommittedRowsLost,
-                           .message = "rows are lost"},
-                          {.node = NodeId("sw2"),
-                           .severity = Severity::Warning,
-                           .reason = Reason::VolumeAlmostFull,
-                           .message = "full at 04:00"},
-                          {.node = NodeId("sw3"),
-                           .severity = Severity::Info,
-                           .reason = Reason::TransferInProgress,
-                           .message = "young"}};
+                              .reason = Reason::CommittedRowsLost,
+                              .message = "rows are lost"},
+                             {.node = NodeId("sw2"),
+                              .severity = Severity::Warning,
+                              .reason = Reason::VolumeAlmostFull,
+                              .message = "full at 04:00"},
+                             {.node = NodeId("sw3"),
+                              .severity = Severity::Info,
+                              .reason = Reason::TransferInProgress,
+                              .message = "young"}};
   const auto problems = find_problems(view);
   ASSERT_THAT(problems, SizeIs(3));
   EXPECT_TRUE(problems[0].critical && !problems[0].suppressed);
@@ -251,7 +251,7 @@ TEST(ConcernTest, WhatTheVerdictsWarnOfIsToldThoughEveryNodeServes) {
   EXPECT_TRUE(problems[2].suppressed);
 }
 
-TEST(ConcernTest, AServerThatIsMissingIsToldOnceAsTheNodeThatItIs) {
+TEST(ProblemTest, LostNodeSuppressesItsConsequences) {
   View view = sample::degraded();
   view.verdict.conditions = {
       {.severity = Severity::Warning, .reason = Reason::ConsulVotersMissing, .message = "2 of 3"},
@@ -262,7 +262,7 @@ TEST(ConcernTest, AServerThatIsMissingIsToldOnceAsTheNodeThatItIs) {
   EXPECT_THAT(alerting_problems(view), SizeIs(1));
 }
 
-TEST(ConcernTest, WhoGivesACopyServesAndAllInMaintenanceIsNoTrouble) {
+TEST(ProblemTest, DonorAndFullyPausedClusterDoNotAlert) {
   View view = sample::brought_up();
   view.nodes[1].stage = Stage::Networked;
   ASSERT_THAT(alerting_problems(view), SizeIs(1));
@@ -273,7 +273,7 @@ TEST(ConcernTest, WhoGivesACopyServesAndAllInMaintenanceIsNoTrouble) {
   EXPECT_THAT(alerting_problems(view), IsEmpty());
 }
 
-TEST(ConcernTest, AClusterThatDoesNotServeIsCritical) {
+TEST(ProblemTest, OutageIsCritical) {
   View view = sample::degraded();
   view.serving = false;
   const auto problems = alerting_problems(view);

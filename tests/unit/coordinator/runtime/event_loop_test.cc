@@ -1,4 +1,4 @@
-// The loop with real sockets, files, SQLite and threads; machines and agents are fakes.
+// Tests the event loop with real sockets, files, SQLite and threads. Machines and agents are fakes.
 
 #include <gmock/gmock.h>
 
@@ -23,7 +23,8 @@ using namespace std::chrono_literals;
 class LoopbackProvider : public fakes::FakeProvider {
  public:
   Result<ProviderEnvironment> prepare() override {
-    return ProviderEnvironment{.private_subnet = "10.77.0.0/24", .listen = "127.0.0.1", .dial = "127.0.0.1"};
+    return ProviderEnvironment{
+        .private_subnet = "10.77.0.0/24", .listen = "127.0.0.1", .dial = "127.0.0.1"};
   }
 };
 
@@ -34,7 +35,8 @@ class ThreadInstaller : public Installer {
 
   Result<void> check_reachable(const Machine& /*machine*/) override { return {}; }
 
-  Result<EnrollmentResult> install(const Machine& machine, const AgentEnrollment& enrollment) override {
+  Result<EnrollmentResult> install(const Machine& machine,
+                                   const AgentEnrollment& enrollment) override {
     keys_ = protocol::generate_curve_keys();
     enrollment_ = enrollment;
     node_ = machine.node;
@@ -55,7 +57,8 @@ class ThreadInstaller : public Installer {
   void run_agent() {
     if (!agent_) {
       agent_.emplace(node_, cluster_);
-      for (const char* reconciler : {"packages", "engine", "galera", "consul"}) agent_->set_duration(reconciler, 100ms);
+      for (const char* reconciler : {"packages", "engine", "galera", "consul"})
+        agent_->set_duration(reconciler, 100ms);
     }
     auto dealer = protocol::dial(enrollment_.endpoint, keys_, enrollment_.coordinator_key);
     const SystemClock clock;
@@ -70,7 +73,7 @@ class ThreadInstaller : public Installer {
       }
       agent_->step(clock.now().tick, {&*agent_});
       for (auto& message : agent_->take_messages()) {
-        // An agent's own request, not a fake's: the CA looks at it.
+        // The real CA would reject the fake's certificate request.
         if (auto* hello = std::get_if<protocol::Hello>(&message))
           hello->certificate_request.clear();
         const auto sent = (*dealer)->send(protocol::encode({++sequence, std::move(message)}));
@@ -90,7 +93,7 @@ class ThreadInstaller : public Installer {
   std::thread thread_;
 };
 
-/// Its agent speaks a version that is not spoken here, and refuses all that it hears.
+/// Starts an agent with an incompatible protocol version, which refuses every message.
 class NewerAgentInstaller : public Installer {
  public:
   ~NewerAgentInstaller() override {
@@ -100,7 +103,8 @@ class NewerAgentInstaller : public Installer {
 
   Result<void> check_reachable(const Machine& /*machine*/) override { return {}; }
 
-  Result<EnrollmentResult> install(const Machine& /*machine*/, const AgentEnrollment& enrollment) override {
+  Result<EnrollmentResult> install(const Machine& /*machine*/,
+                                   const AgentEnrollment& enrollment) override {
     if (!thread_.joinable()) thread_ = std::thread([this, enrollment] { run_agent(enrollment); });
     return EnrollmentResult{.agent_key = keys_.public_key, .host_key = "host key"};
   }
@@ -135,7 +139,7 @@ class NewerAgentInstaller : public Installer {
   std::thread thread_;
 };
 
-TEST(LoopTest, RefusesAStrangeVersionOnceAndNotItsRefusals) {
+TEST(EventLoopTest, RefusesIncompatibleAgentWithoutRefusalLoop) {
   const test::TempDirectory directory;
   LoopbackProvider provider;
   NewerAgentInstaller installer;
@@ -146,19 +150,19 @@ TEST(LoopTest, RefusesAStrangeVersionOnceAndNotItsRefusals) {
   const auto started = std::chrono::steady_clock::now();
   std::optional<std::chrono::steady_clock::time_point> refused;
   const RunHooks hooks{.on_view = {}, .should_stop = [&] {
-                    const auto now = std::chrono::steady_clock::now();
-                    if (!refused && installer.received() > 0) refused = now;
-                    return now - started > 60s || (refused && now - *refused > 500ms);
-                  }};
+                         const auto now = std::chrono::steady_clock::now();
+                         if (!refused && installer.received() > 0) refused = now;
+                         return now - started > 60s || (refused && now - *refused > 500ms);
+                       }};
 
-  const auto view =
-      run(config, {.kind = OperationKind::Up}, {provider, installer, **ledger, directory.path(), ""}, hooks);
+  const auto view = run(config, {.kind = OperationKind::Up},
+                        {provider, installer, **ledger, directory.path(), ""}, hooks);
 
   ASSERT_TRUE(view) << view.error().message;
   EXPECT_EQ(installer.received(), 1);
 }
 
-TEST(LoopTest, BringsUpStandsLooksAndTakesDown) {
+TEST(EventLoopTest, RunsUpObserveAndDown) {
   const test::TempDirectory directory;
   Config config = three_nodes();
   config.nodes.resize(1);
@@ -169,9 +173,11 @@ TEST(LoopTest, BringsUpStandsLooksAndTakesDown) {
   const auto command = [&](OperationKind kind) {
     int views = 0;
     const auto started = std::chrono::steady_clock::now();
-    const RunHooks hooks{.on_view = [&](const View&) { ++views; },
-                    .should_stop = [&] { return std::chrono::steady_clock::now() - started > 60s; }};
-    auto view = run(config, {.kind = kind}, {provider, installer, **ledger, directory.path(), ""}, hooks);
+    const RunHooks hooks{
+        .on_view = [&](const View&) { ++views; },
+        .should_stop = [&] { return std::chrono::steady_clock::now() - started > 60s; }};
+    auto view =
+        run(config, {.kind = kind}, {provider, installer, **ledger, directory.path(), ""}, hooks);
     EXPECT_TRUE(view) << view.error().message;
     EXPECT_FALSE(view->error) << view->error->message;
     EXPECT_GT(views, 0);
@@ -182,14 +188,14 @@ TEST(LoopTest, BringsUpStandsLooksAndTakesDown) {
   EXPECT_EQ(up.nodes[0].stage, protocol::Stage::Serving);
   EXPECT_GT(up.changes, 0U);
 
-  EXPECT_EQ(command(OperationKind::Up).changes, 0U) << "nothing is made, installed or changed again";
+  EXPECT_EQ(command(OperationKind::Up).changes, 0U) << "a second up must change nothing";
 
   EXPECT_EQ(command(OperationKind::Observe).nodes[0].stage, protocol::Stage::Serving);
   EXPECT_TRUE(command(OperationKind::Down).down);
   EXPECT_EQ(command(OperationKind::Up).nodes[0].stage, protocol::Stage::Serving);
 }
 
-TEST(LoopTest, WhatNodesGoByIsNotMadeAnewBesideALedgerThatKnowsThem) {
+TEST(EventLoopTest, DoesNotRegenerateKeysOnceNodesAreEnrolled) {
   const test::TempDirectory directory;
   LoopbackProvider provider;
   ThreadInstaller installer;
@@ -199,7 +205,8 @@ TEST(LoopTest, WhatNodesGoByIsNotMadeAnewBesideALedgerThatKnowsThem) {
   config.nodes.resize(1);
   const RunHooks hooks{.on_view = {}, .should_stop = [] { return true; }};
   const auto command = [&] {
-    return run(config, {.kind = OperationKind::Up}, {provider, installer, **ledger, directory.path(), ""}, hooks);
+    return run(config, {.kind = OperationKind::Up},
+               {provider, installer, **ledger, directory.path(), ""}, hooks);
   };
   ASSERT_TRUE(command());
   ASSERT_TRUE((*ledger)->put({{fact::kAgentKey.of(NodeId("sw1")), "k"}}));
@@ -212,13 +219,13 @@ TEST(LoopTest, WhatNodesGoByIsNotMadeAnewBesideALedgerThatKnowsThem) {
     const auto view = command();
     ASSERT_FALSE(view) << name;
     EXPECT_EQ(view.error().code, Code::Refused);
-    EXPECT_THAT(view.error().message, testing::HasSubstr(path + " is gone or empty"));
-    EXPECT_FALSE(*read_file(path)) << "none is made";
+    EXPECT_THAT(view.error().message, testing::HasSubstr(path + " is missing or empty"));
+    EXPECT_FALSE(*read_file(path)) << "the file must not be recreated";
     ASSERT_TRUE(replace_file(path, text, 0600));
   }
 }
 
-TEST(LoopTest, AnInterruptEndsItAndSaysSo) {
+TEST(EventLoopTest, ReportsInterruption) {
   const test::TempDirectory directory;
   LoopbackProvider provider;
   ThreadInstaller installer;
@@ -228,8 +235,8 @@ TEST(LoopTest, AnInterruptEndsItAndSaysSo) {
   Config config = three_nodes();
   config.nodes.resize(1);
 
-  const auto view =
-      run(config, {.kind = OperationKind::Up}, {provider, installer, **ledger, directory.path(), ""}, hooks);
+  const auto view = run(config, {.kind = OperationKind::Up},
+                        {provider, installer, **ledger, directory.path(), ""}, hooks);
 
   ASSERT_TRUE(view);
   EXPECT_TRUE(view->interrupted);

@@ -16,7 +16,7 @@ using testing::Not;
 const ServiceLayout kHosts{"vega", "/opt/bin/skep", false, "/srv/vega", "skep.yaml"};
 const ServiceLayout kLocal{"vega", "/opt/bin/skep", true, "/srv/100%", "vega.yaml"};
 
-/// As systemd reads the unit and its drop-in: of each name the last value.
+/// Merges the unit and its drop-in as systemd does: the last value of each setting wins.
 std::map<std::string, std::string> unit_settings(const ServiceLayout& layout) {
   std::map<std::string, std::string> settings;
   for (const ServiceFile& file : service_files(layout)) {
@@ -30,7 +30,7 @@ std::map<std::string, std::string> unit_settings(const ServiceLayout& layout) {
   return settings;
 }
 
-TEST(InstallationTest, TheServiceOfRealHostsIsNotRoot) {
+TEST(InstallationTest, HostsServiceDoesNotRunAsRoot) {
   auto settings = unit_settings(kHosts);
 
   EXPECT_EQ(settings["User"], "skep");
@@ -38,15 +38,15 @@ TEST(InstallationTest, TheServiceOfRealHostsIsNotRoot) {
   for (const auto& [name, value] : settings) EXPECT_THAT(value, Not(ContainsRegex("@[A-Z]+@")));
 }
 
-TEST(InstallationTest, APlaygroundIsServedWhereItLiesWhateverItsFolderIsCalled) {
+TEST(InstallationTest, LocalServiceRunsInPlaceWithEscapedPath) {
   auto settings = unit_settings(kLocal);
 
   EXPECT_EQ(settings["WorkingDirectory"], "/srv/100%%");
   EXPECT_EQ(settings["ExecStart"], "/opt/bin/skep serve -c vega.yaml");
 }
 
-// Its machines are the service's children, and would have its walls and its share.
-TEST(InstallationTest, APlaygroundsMachinesInheritNoWallAndNoShare) {
+// Local machines are children of the service, and would inherit these settings.
+TEST(InstallationTest, LocalServiceDisablesSandboxAndResourceSettings) {
   const auto inherited = ContainsRegex("^(Protect|Private|Restrict|NoNewPriv|CPUWeight|OOM)");
   int checked = 0;
   for (const auto& [name, value] : unit_settings(kLocal)) {

@@ -11,7 +11,7 @@ namespace skep::coordinator {
 namespace operation_tracker_test {
 
 const OperationRequest kUp{{.kind = OperationKind::Up, .until = protocol::Stage::Prepared},
-                    {{NodeId("sw1"), "5f1d2c3a"}}};
+                           {{NodeId("sw1"), "5f1d2c3a"}}};
 const OperationRequest kDown{{.kind = OperationKind::Down, .wipe_data = true}, {}};
 
 LockHolder anna() {
@@ -22,9 +22,9 @@ LockHolder anna() {
           .since = sample::utc("2026-11-23T02:11:40Z")};
 }
 
-class DeskTest : public testing::Test {
+class OperationTrackerTest : public testing::Test {
  protected:
-  /// As the service does: synced, then begun.
+  /// Prepares, persists and commits an operation, as the service does.
   void start(OperationTracker& tracker, const OperationRequest& request) {
     auto facts = tracker.prepare(request, anna());
     ASSERT_TRUE(facts);
@@ -36,13 +36,13 @@ class DeskTest : public testing::Test {
   Facts ledger;
 };
 
-TEST_F(DeskTest, AtFirstThereIsNothingToMake) {
+TEST_F(OperationTrackerTest, StartsWithoutOperation) {
   OperationTracker tracker(ledger);
   EXPECT_EQ(tracker.current(), nullptr);
   EXPECT_FALSE(decode_progress(tracker.progress(1)));
 }
 
-TEST_F(DeskTest, OneChangeAtATime) {
+TEST_F(OperationTrackerTest, RunsOneOperationAtATime) {
   OperationTracker tracker(ledger);
   start(tracker, kUp);
   ASSERT_NE(tracker.current(), nullptr);
@@ -53,7 +53,7 @@ TEST_F(DeskTest, OneChangeAtATime) {
   EXPECT_EQ(second.error().code, Code::Unavailable);
 }
 
-TEST_F(DeskTest, WhatCouldNotBeWrittenNeverWas) {
+TEST_F(OperationTrackerTest, DiscardsOperationThatWasNotPersisted) {
   OperationTracker tracker(ledger);
   ASSERT_TRUE(tracker.prepare(kUp, anna()));
   tracker.commit(false);
@@ -62,7 +62,7 @@ TEST_F(DeskTest, WhatCouldNotBeWrittenNeverWas) {
   EXPECT_EQ(tracker.current()->number, 1U);
 }
 
-TEST_F(DeskTest, AServiceThatWasKilledGoesOnUnderTheSameNumber) {
+TEST_F(OperationTrackerTest, ResumesOperationAfterRestart) {
   {
     OperationTracker tracker(ledger);
     start(tracker, kDown);
@@ -76,7 +76,7 @@ TEST_F(DeskTest, AServiceThatWasKilledGoesOnUnderTheSameNumber) {
   EXPECT_TRUE(decode_progress(tracker.progress(1)));
 }
 
-TEST_F(DeskTest, WhatAStoppedServiceLeftIsDroppedByWhoeverChangesByHand) {
+TEST_F(OperationTrackerTest, AbandonsOperationOfStoppedService) {
   const auto stored = make_memory_ledger();
   EXPECT_EQ(*abandon_operation(*stored), "");
   OperationTracker tracker(stored->facts());
@@ -86,7 +86,7 @@ TEST_F(DeskTest, WhatAStoppedServiceLeftIsDroppedByWhoeverChangesByHand) {
   EXPECT_EQ(*abandon_operation(*stored), "");
 }
 
-TEST_F(DeskTest, AnAgreementEndsWithTheChangeItWasMadeFor) {
+TEST_F(OperationTrackerTest, OrderApprovalExpiresWithItsOperation) {
   {
     OperationTracker tracker(ledger);
     start(tracker, kUp);
@@ -100,7 +100,7 @@ TEST_F(DeskTest, AnAgreementEndsWithTheChangeItWasMadeFor) {
   EXPECT_TRUE(again.current()->params.approved_orders.empty());
 }
 
-TEST_F(DeskTest, WhatEndedIsToldUntilTheNextBegins) {
+TEST_F(OperationTrackerTest, KeepsOutcomeUntilNextOperation) {
   OperationTracker tracker(ledger);
   start(tracker, kDown);
   tracker.set_view(sample::starting());
@@ -122,7 +122,7 @@ TEST_F(DeskTest, WhatEndedIsToldUntilTheNextBegins) {
   EXPECT_FALSE(decode_progress(tracker.progress(1)));
 }
 
-TEST_F(DeskTest, AnErrorComesThroughAsItWas) {
+TEST_F(OperationTrackerTest, ProgressCarriesError) {
   OperationTracker tracker(ledger);
   start(tracker, kUp);
   tracker.finish({.error = Error{Code::Refused, "the ledger is an old copy"}});
@@ -133,7 +133,7 @@ TEST_F(DeskTest, AnErrorComesThroughAsItWas) {
   EXPECT_EQ(progress->outcome.error->message, "the ledger is an old copy");
 }
 
-TEST_F(DeskTest, OnlyTheChangeThatIsMeantIsInterrupted) {
+TEST_F(OperationTrackerTest, InterruptsOnlyMatchingOperation) {
   OperationTracker tracker(ledger);
   tracker.interrupt(1);
   start(tracker, kUp);
@@ -145,9 +145,9 @@ TEST_F(DeskTest, OnlyTheChangeThatIsMeantIsInterrupted) {
   EXPECT_FALSE(tracker.interrupted());
 }
 
-TEST_F(DeskTest, AnyLedgerIsBorne) {
-  for (const char* bad :
-       {"", "{", "[]", "{\"aim\":\"look\"}", "{\"aim\":\"up\",\"until\":\"x\"}"}) {
+TEST_F(OperationTrackerTest, IgnoresMalformedStoredOperation) {
+  for (const char* bad : {"", "{", "[]", "{\"operation\":\"observe\",\"until\":\"serving\"}",
+                          "{\"operation\":\"up\",\"until\":\"x\"}"}) {
     const Facts facts({{fact::kOperationNumber, 3U}, {fact::kOperationRequest, JsonObject{bad}}});
     EXPECT_EQ(OperationTracker(facts).current(), nullptr) << bad;
   }

@@ -1,4 +1,4 @@
-// Maintenance: nodes that a person works on, with fakes around the core.
+// Tests `skep pause` and `skep resume` through the core, with fake agents.
 
 #include "coordinator/policy/pause.h"
 
@@ -42,12 +42,12 @@ class PauseTest : public testing::Test {
   BringUp harness;
 };
 
-TEST_F(PauseTest, APausedNodeIsNotTouchedUntilItIsResumed) {
+TEST_F(PauseTest, LeavesPausedNodeAloneUntilResumed) {
   const View paused = pause({node(2)});
   EXPECT_EQ(failure(paused), "");
   EXPECT_EQ(paused.nodes[1].condition, NodeCondition::Paused);
   EXPECT_TRUE(is_fully_serving(paused));
-  EXPECT_EQ(describe_cluster(paused), "serves; one node paused");
+  EXPECT_EQ(describe_cluster(paused), "is serving, 1 node paused");
 
   stop_database(2);
   const View up = harness.up();
@@ -61,7 +61,7 @@ TEST_F(PauseTest, APausedNodeIsNotTouchedUntilItIsResumed) {
   EXPECT_EQ(resumed.nodes[1].condition, NodeCondition::None);
 }
 
-TEST_F(PauseTest, NobodyStartsAPausedMachineOrInstallsAnythingThere) {
+TEST_F(PauseTest, DoesNotStartPausedMachine) {
   pause({node(3)});
   harness.power_off(3);
   harness.advance(Duration(20'000));
@@ -71,7 +71,7 @@ TEST_F(PauseTest, NobodyStartsAPausedMachineOrInstallsAnythingThere) {
   EXPECT_TRUE(harness.agent(3).database.primary);
 }
 
-TEST_F(PauseTest, APausedNodeThatServesKeepsNoPermitFromTheOthers) {
+TEST_F(PauseTest, PausedServingNodeReleasesItsPermit) {
   harness.agent(2).request_permit("engine");
   harness.run({.kind = OperationKind::Up}, Duration(10'000));
   ASSERT_EQ(harness.ledger().intents(IntentKind::Permit).size(), 1U);
@@ -86,7 +86,7 @@ TEST_F(PauseTest, APausedNodeThatServesKeepsNoPermitFromTheOthers) {
   EXPECT_EQ(permits[1].node, node(1));
 }
 
-TEST_F(PauseTest, WhatWouldTouchEveryNodeIsRefusedAndNothingIsChanged) {
+TEST_F(PauseTest, RefusesDownAndRecoverWhilePaused) {
   pause({node(1), node(3)});
   const View down = harness.down();
   EXPECT_THAT(failure(down), HasSubstr("sw1 sw3 are paused"));
@@ -102,8 +102,8 @@ TEST_F(PauseTest, WhatWouldTouchEveryNodeIsRefusedAndNothingIsChanged) {
   EXPECT_TRUE(harness.ledger().intents(IntentKind::Recovery).empty());
 }
 
-// It began while skep.yaml did not name the node.
-TEST_F(PauseTest, ADownThatWasBrokenOffKeepsNobodyFromBeingResumed) {
+// The teardown started while skep.yaml did not list the paused node.
+TEST_F(PauseTest, ResumesDespiteInterruptedDown) {
   pause({node(3)});
   ASSERT_TRUE(harness.ledger().put({{fact::kDown, DownState::InProgress}}));
   harness.power_off(3);
@@ -113,44 +113,47 @@ TEST_F(PauseTest, ADownThatWasBrokenOffKeepsNobodyFromBeingResumed) {
   EXPECT_TRUE(harness.agent(3).database.primary);
 }
 
-TEST_F(PauseTest, AnOutageThatWaitsForAPausedNodeSaysWhichAndRecoversNothing) {
+TEST_F(PauseTest, OutageNamesPausedNodeAndDoesNotRecover) {
   pause({node(2)});
   harness.cluster.views_saved = false;
   for (const int i : {1, 2, 3}) harness.power_off(i);
   for (const int i : {1, 2, 3}) harness.start(i);
   harness.advance(Duration(20'000));
   const View view = harness.up();
-  EXPECT_THAT(failure(view), HasSubstr("which is paused: `skep resume sw2`"));
+  EXPECT_THAT(failure(view), HasSubstr("(paused). Run `skep resume sw2`"));
   EXPECT_TRUE(harness.ledger().intents(IntentKind::Recovery).empty());
   EXPECT_EQ(failure(resume({node(2)})), "");
   EXPECT_TRUE(harness.agent(2).database.primary);
 }
 
-TEST_F(PauseTest, ItsAlertsAreSilentAndTheMajorityIsGuardedAllTheSame) {
+TEST_F(PauseTest, SilencesNodeConditionsButNotLostMajority) {
   pause({node(2)});
   stop_database(2);
   harness.advance(Duration(20'000));
-  const View one_down = harness.run({.kind = OperationKind::Observe, .timeout = Duration(150'000), .watch = true},
-                             Duration(150'000));
-  EXPECT_LT(one_down.nodes[1].verdict.severity, Severity::Warning) << one_down.nodes[1].verdict.message;
+  const View one_down =
+      harness.run({.kind = OperationKind::Observe, .timeout = Duration(150'000), .watch = true},
+                  Duration(150'000));
+  EXPECT_LT(one_down.nodes[1].verdict.severity, Severity::Warning)
+      << one_down.nodes[1].verdict.message;
   EXPECT_THAT(one_down.nodes[1].verdict.message, HasSubstr("paused since"));
   EXPECT_EQ(severity(one_down, Reason::MembersMissing), Severity::Ok);
 
   stop_database(1);
   harness.agent(1).fail("galera");
-  const View two_down = harness.run({.kind = OperationKind::Observe, .timeout = Duration(150'000), .watch = true},
-                             Duration(150'000));
+  const View two_down =
+      harness.run({.kind = OperationKind::Observe, .timeout = Duration(150'000), .watch = true},
+                  Duration(150'000));
   EXPECT_EQ(severity(two_down, Reason::MembersMissing), Severity::Critical);
 }
 
-TEST_F(PauseTest, WhoDoesNotHearOfItIsNamedAndItIsOnRecord) {
+TEST_F(PauseTest, RecordsPauseOfUnreachableNode) {
   harness.power_off(2);
   const View view = pause({node(2)});
-  EXPECT_THAT(failure(view), HasSubstr("sw2 did not hear of it yet"));
+  EXPECT_THAT(failure(view), HasSubstr("sw2 did not acknowledge the pause"));
   EXPECT_TRUE(harness.ledger().has(fact::kPausedSince.of(NodeId("sw2"))));
 }
 
-TEST_F(PauseTest, AllMayBePausedAndThereIsNothingToPauseOnceTheLayersAreOff) {
+TEST_F(PauseTest, CanPauseAllNodesButNotAStoppedCluster) {
   EXPECT_EQ(failure(pause({node(1), node(2), node(3)})), "");
   const View up = harness.up();
   EXPECT_EQ(failure(up), "");

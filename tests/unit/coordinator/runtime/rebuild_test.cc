@@ -15,7 +15,7 @@
 #include "tests/fakes/coordinator/bring_up.h"
 
 namespace skep::coordinator {
-namespace inherit_test {
+namespace rebuild_test {
 
 using protocol::Stage;
 using testing::HasSubstr;
@@ -30,7 +30,7 @@ Config vega_config(int nodes) {
   return config;
 }
 
-/// As an agent of a cluster that serves.
+/// Returns the snapshot of a serving member.
 NodeSnapshot member(int number, Generation generation = 17) {
   protocol::NodeSpec spec{.cluster = ClusterId("c1"), .cluster_name = "vega", .node = node(number)};
   spec.target_stage = Stage::Serving;
@@ -45,17 +45,17 @@ NodeSnapshot member(int number, Generation generation = 17) {
   spec.galera.state_uuid = kUuid;
   return {.node = node(number),
           .state = {.cluster = ClusterId("c1"),
-                   .term = 3,
-                   .instance = InstanceId("i1"),
-                   .generation = generation,
-                   .epoch = 2,
-                   .bootstrap_epoch = number == 2 ? Epoch{2} : Epoch{1},
-                   .state_uuid = kUuid,
-                   .highest_seqno = 100 + number},
+                    .term = 3,
+                    .instance = InstanceId("i1"),
+                    .generation = generation,
+                    .epoch = 2,
+                    .bootstrap_epoch = number == 2 ? Epoch{2} : Epoch{1},
+                    .state_uuid = kUuid,
+                    .highest_seqno = 100 + number},
           .spec = spec};
 }
 
-class InheritTest : public testing::Test {
+class RebuildTest : public testing::Test {
  protected:
   static ClusterState cluster_state(const StateFile& state) {
     return {.facts = state.facts, .intents = state.intents};
@@ -66,31 +66,32 @@ class InheritTest : public testing::Test {
   std::vector<NodeSnapshot> nodes{member(1), member(2), member(3, 19)};
 };
 
-// From where the others went on without it, only the lost ledger knew.
-TEST_F(InheritTest, WhoWasLeftOutIsSoStillWhateverItHolds) {
+// Only the lost ledger knew the real divergence point.
+TEST_F(RebuildTest, RestoresExclusionAtSeqnoZero) {
   for (NodeSnapshot& snapshot : nodes) snapshot.spec->peers[2].excluded = true;
   const auto state = rebuild();
   ASSERT_TRUE(state);
-  EXPECT_EQ(cluster_state(*state).get(fact::kExcluded.of(NodeId("sw3"))), (Exclusion{Position{kUuid, 0}}));
+  EXPECT_EQ(cluster_state(*state).get(fact::kExcluded.of(NodeId("sw3"))),
+            (Exclusion{Position{kUuid, 0}}));
   EXPECT_FALSE(cluster_state(*state).has(fact::kExcluded.of(NodeId("sw1"))));
 }
 
-// A member it would be stopped for what it may hold, and never asked to join.
-TEST_F(InheritTest, WhoWasLeftOutIsNoMemberBeforeItHasJoined) {
+// As a member, it would be stopped because of its data and never asked to join.
+TEST_F(RebuildTest, ExcludedNodeIsNotAMember) {
   nodes[2] = member(3, 16);
   for (const std::size_t i : {0U, 1U}) nodes[i].spec->peers[2].excluded = true;
   ClusterState rebuilt = cluster_state(*rebuild());
   EXPECT_FALSE(rebuilt.has(fact::kMember.of(node(3))));
   EXPECT_FALSE(rebuilt.has(fact::kJoinAllowed.of(node(3))));
   EXPECT_EQ(rebuilt.get(fact::kMember.of(NodeId("sw1"))), 1U);
-  // It was let in since.
+  // Now its own spec shows that it was readmitted.
   nodes[2].spec->peers[2].excluded = true;
   rebuilt = cluster_state(*rebuild());
   EXPECT_FALSE(rebuilt.has(fact::kMember.of(NodeId("sw3"))));
   EXPECT_EQ(rebuilt.get(fact::kJoinAllowed.of(NodeId("sw3"))), 1U);
 }
 
-TEST_F(InheritTest, WhoIsToJoinByAWholeCopyIsSoStill) {
+TEST_F(RebuildTest, RestoresPendingForcedSst) {
   nodes[2].spec->galera.epoch = 2;
   nodes[2].spec->galera.force_sst = true;
   const ClusterState rebuilt = cluster_state(*rebuild());
@@ -99,8 +100,8 @@ TEST_F(InheritTest, WhoIsToJoinByAWholeCopyIsSoStill) {
   EXPECT_FALSE(needs_forced_sst(rebuilt, node(1)));
 }
 
-// Left out with the majority, it would go on in the old swarm beside the one that was forced.
-TEST_F(InheritTest, WhoComesBackToASwarmThatWasForcedEntersItAnewStill) {
+// Otherwise the excluded majority would keep running the old swarm next to the new one.
+TEST_F(RebuildTest, RestoresSwarmQuorumRecovery) {
   nodes[0].spec->swarm.quorum_recovery = {.number = 2};
   ClusterState rebuilt = cluster_state(*rebuild());
   EXPECT_EQ(quorum_recovery_spec(rebuilt, node(1), protocol::RaftGroup::Swarm),
@@ -113,7 +114,7 @@ TEST_F(InheritTest, WhoComesBackToASwarmThatWasForcedEntersItAnewStill) {
             (protocol::QuorumRecoverySpec{.number = 2, .rejoin = true}));
 }
 
-TEST_F(InheritTest, WhatStandsIsOnRecordAgain) {
+TEST_F(RebuildTest, RestoresStateOfServingCluster) {
   const auto state = rebuild();
   ASSERT_TRUE(state) << state.error().message;
   const ClusterState rebuilt = cluster_state(*state);
@@ -140,14 +141,14 @@ TEST_F(InheritTest, WhatStandsIsOnRecordAgain) {
   EXPECT_EQ(state->files.at("secrets/gossip_key"), "gossip\n");
 }
 
-TEST_F(InheritTest, WhoHeardThatThePositionWasLoweredKnowsBetter) {
+TEST_F(RebuildTest, PrefersMostRecentlyLoweredHighWaterMark) {
   for (const std::size_t i : {0U, 1U}) nodes[i].state.seqno_reset_epoch = 2;
   const ClusterState rebuilt = cluster_state(*rebuild());
   EXPECT_EQ(rebuilt.get(fact::kHighestSeqno), 102);
   EXPECT_EQ(rebuilt.get(fact::kSeqnoLoweredEpoch), 2U);
 }
 
-TEST_F(InheritTest, ItIsAStateLikeAnyOther) {
+TEST_F(RebuildTest, RebuiltStateRoundTrips) {
   const auto state = rebuild();
   ASSERT_TRUE(state);
   const auto again = decode_state(encode(*state));
@@ -155,25 +156,25 @@ TEST_F(InheritTest, ItIsAStateLikeAnyOther) {
   EXPECT_EQ(*again, *state);
 }
 
-TEST_F(InheritTest, ContradictionsAreForAPerson) {
+TEST_F(RebuildTest, RefusesContradictorySnapshots) {
   nodes[1].state.cluster = ClusterId("c2");
   EXPECT_THAT(rebuild().error().message, HasSubstr("different clusters"));
   EXPECT_THAT(rebuild().error().message, HasSubstr("sw2 c2"));
-  EXPECT_THAT(rebuild().error().message, HasSubstr("then `skep adopt`"));
+  EXPECT_THAT(rebuild().error().message, HasSubstr("then run `skep adopt`"));
   nodes[1] = member(2);
   nodes[1].state.state_uuid = "6f1d2c3a-7b1e-11f0-9d55-000000000002";
-  EXPECT_THAT(rebuild().error().message, HasSubstr("two histories"));
+  EXPECT_THAT(rebuild().error().message, HasSubstr("different Galera state UUIDs"));
   nodes[1] = member(2);
   config.cluster = "lyra";
-  EXPECT_THAT(rebuild().error().message, HasSubstr("of cluster vega"));
+  EXPECT_THAT(rebuild().error().message, HasSubstr("belongs to cluster vega"));
 }
 
-TEST_F(InheritTest, NodesOfNoClusterAreNothingToAdopt) {
+TEST_F(RebuildTest, FailsIfNoNodeIsEnrolled) {
   nodes = {{.node = node(1)}, {.node = node(2)}, {.node = node(3)}};
   EXPECT_EQ(rebuild().error().code, Code::NotFound);
 }
 
-TEST_F(InheritTest, ANodeThatIsNewChangesNothing) {
+TEST_F(RebuildTest, NewNodeIsNotAMember) {
   nodes[2] = {.node = node(3)};
   const auto state = rebuild();
   ASSERT_TRUE(state);
@@ -181,16 +182,16 @@ TEST_F(InheritTest, ANodeThatIsNewChangesNothing) {
   EXPECT_TRUE(state->facts.has(fact::kMember.of(node(1))));
 }
 
-TEST_F(InheritTest, WhatTheYamlDoesNotNameIsTold) {
+TEST_F(RebuildTest, ReportsUnlistedPeer) {
   config = vega_config(2);
   nodes.pop_back();
   EXPECT_EQ(unlisted_peers(config, nodes), std::vector{node(3)});
   EXPECT_THAT(adopt_text("vega", nodes, unlisted_peers(config, nodes), {}),
-              HasSubstr("sw3 belongs to it"));
+              HasSubstr("sw3 belongs to the cluster"));
 }
 
-// It may serve on alone after a `down` of the others, or hold the newest rows.
-TEST_F(InheritTest, BesideWhomTheYamlDoesNotNameNobodyIsTakenDownOrRecovered) {
+// The unlisted node could keep serving after a teardown, or have the newest rows.
+TEST_F(RebuildTest, RemembersUnlistedPeerInLedger) {
   config = vega_config(2);
   nodes.pop_back();
   const ClusterState rebuilt = cluster_state(*rebuild());
@@ -201,24 +202,24 @@ TEST_F(InheritTest, BesideWhomTheYamlDoesNotNameNobodyIsTakenDownOrRecovered) {
   EXPECT_EQ(unlisted_node_names({config, request, rebuilt, three, Now{}}), "");
 }
 
-TEST_F(InheritTest, AGoalThatCannotBeReadIsRefused) {
+TEST_F(RebuildTest, RefusesWithoutAnySpec) {
   for (NodeSnapshot& snapshot : nodes) snapshot.spec.reset();
   EXPECT_EQ(rebuild().error().code, Code::Refused);
 }
 
-TEST_F(InheritTest, ADownThatWasBegunIsToBeEnded) {
+TEST_F(RebuildTest, RestoresInterruptedDown) {
   for (NodeSnapshot& snapshot : nodes) snapshot.spec->down = true;
   const auto state = rebuild();
   ASSERT_TRUE(state);
   EXPECT_TRUE(is_down_in_progress(cluster_state(*state)));
 }
 
-TEST_F(InheritTest, TheNameOfAGroupThatWasRecoveredIsKept) {
+TEST_F(RebuildTest, KeepsGaleraClusterNameFromRecovery) {
   for (NodeSnapshot& snapshot : nodes) snapshot.spec->galera.cluster_name = "vega.2";
   EXPECT_EQ(rebuild()->facts.get(fact::kGroupEpoch), 2U);
 }
 
-TEST_F(InheritTest, ASeedWithoutAHistoryYetGoesOn) {
+TEST_F(RebuildTest, KeepsUnconfirmedFirstBootstrapOpen) {
   for (NodeSnapshot& snapshot : nodes) snapshot.state.state_uuid.clear();
   const auto state = rebuild();
   ASSERT_TRUE(state);
@@ -231,36 +232,36 @@ TEST_F(InheritTest, ASeedWithoutAHistoryYetGoesOn) {
 const char* const kAgentState =
     R"({"format": 2, "cluster": "c1", "term": 3, "epoch": 2, "state_uuid": "u", "highest_seqno": 7})";
 
-TEST(BequestTest, ReadsWhatAnAgentKeeps) {
-  const std::string output =
-      std::string(kAgentState) + "\n--skep--\n" + encode_base64(protocol::encode(*member(1).spec)) + "\n";
+TEST(NodeSnapshotTest, ParsesStateAndSpec) {
+  const std::string output = std::string(kAgentState) + "\n--skep--\n" +
+                             encode_base64(protocol::encode(*member(1).spec)) + "\n";
   const auto read = parse_node_snapshot(node(1), output);
   ASSERT_TRUE(read) << read.error().message;
   EXPECT_EQ(read->state.cluster.value, "c1");
   EXPECT_EQ(read->state.highest_seqno, 7);
   EXPECT_EQ(read->spec, member(1).spec);
-  EXPECT_FALSE(parse_node_snapshot(node(2), output)) << "the goal of another";
+  EXPECT_FALSE(parse_node_snapshot(node(2), output)) << "the spec belongs to sw1";
 }
 
-TEST(BequestTest, AHostOfNobodyKeepsNothing) {
+TEST(NodeSnapshotTest, UnenrolledHostHasEmptySnapshot) {
   const auto read = parse_node_snapshot(node(1), "\n--skep--\n");
   ASSERT_TRUE(read);
   EXPECT_TRUE(read->state.cluster.empty());
   EXPECT_FALSE(read->spec);
 }
 
-TEST(BequestTest, RefusesStateOfVersion01) {
+TEST(NodeSnapshotTest, RefusesStateOfVersion01) {
   const auto read = parse_node_snapshot(node(1), "{\"format\": 1}\n--skep--\n");
   ASSERT_FALSE(read);
   EXPECT_EQ(read.error().reason, Reason::NodeStateUnsupported);
 }
 
-TEST(BequestTest, SurvivesAnyAnswer) {
+TEST(NodeSnapshotTest, SurvivesCorruptedOutput) {
   constexpr std::uint64_t kSeed = 11;
   SCOPED_TRACE("seed " + std::to_string(kSeed));
   SeededRandom random(kSeed);
-  const std::string good =
-      std::string(kAgentState) + "\n--skep--\n" + encode_base64(protocol::encode(*member(1).spec)) + "\n";
+  const std::string good = std::string(kAgentState) + "\n--skep--\n" +
+                           encode_base64(protocol::encode(*member(1).spec)) + "\n";
   for (int i = 0; i < 2'000; ++i) {
     std::string bad = good;
     for (int n = 0; n < 3; ++n)
@@ -273,5 +274,5 @@ TEST(BequestTest, SurvivesAnyAnswer) {
   }
 }
 
-}  // namespace inherit_test
+}  // namespace rebuild_test
 }  // namespace skep::coordinator

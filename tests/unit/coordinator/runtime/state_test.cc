@@ -43,13 +43,13 @@ StateFile sample_state() {
   return state;
 }
 
-TEST(StateFileTest, ComesBackWhole) {
+TEST(StateFileTest, RoundTrips) {
   const auto again = decode_state(encode(sample_state()));
   ASSERT_TRUE(again) << again.error().message;
   EXPECT_EQ(*again, sample_state());
 }
 
-TEST(StateFileTest, AnyPartOfItIsRefusedWithWords) {
+TEST(StateFileTest, RejectsEveryTruncation) {
   const std::string text = encode(sample_state());
   for (std::size_t size = 0; size < text.size(); ++size) {
     const auto part = decode_state(std::string_view(text).substr(0, size));
@@ -58,10 +58,10 @@ TEST(StateFileTest, AnyPartOfItIsRefusedWithWords) {
   }
   const auto half = decode_state(std::string_view(text).substr(0, text.size() / 2));
   EXPECT_EQ(half.error().code, Code::Corrupt);
-  EXPECT_THAT(half.error().message, HasSubstr("cut short"));
+  EXPECT_THAT(half.error().message, HasSubstr("truncated"));
 }
 
-TEST(StateFileTest, AnyChangedByteIsRefused) {
+TEST(StateFileTest, RejectsAnyChangedByte) {
   const std::string text = encode(sample_state());
   for (std::size_t at = 0; at < text.size(); ++at) {
     std::string changed = text;
@@ -87,7 +87,7 @@ TEST(StateFileTest, RefusesAMalformedValueDespiteAValidChecksum) {
   EXPECT_EQ(decode_state(encode(state)).error().reason, Reason::LedgerCorrupt);
 }
 
-TEST(StateFileTest, FilesStayBelowTheFolder) {
+TEST(StateFileTest, RejectsForbiddenPaths) {
   for (const char* good : {"secrets/curve", "ca/cert.pem", "known_hosts.sw1", "node-keys/sw-1",
                            "softlayer/ssh_key.pub"}) {
     EXPECT_TRUE(is_exportable_path(good)) << good;
@@ -98,22 +98,22 @@ TEST(StateFileTest, FilesStayBelowTheFolder) {
   }
   StateFile state = sample_state();
   state.files["../authorized_keys"] = "mine";
-  EXPECT_THAT(decode_state(encode(state)).error().message, HasSubstr("belongs to no state"));
+  EXPECT_THAT(decode_state(encode(state)).error().message, HasSubstr("forbidden path"));
 }
 
-class MoveTest : public testing::Test {
+class ImportTest : public testing::Test {
  protected:
-  MoveTest() {
+  ImportTest() {
     std::string pattern = (std::filesystem::temp_directory_path() / "skep-XXXXXX").string();
     directory = mkdtemp(pattern.data());
   }
-  ~MoveTest() override { std::filesystem::remove_all(directory); }
+  ~ImportTest() override { std::filesystem::remove_all(directory); }
 
   std::string directory;
   SeededRandom random{7};
 };
 
-TEST_F(MoveTest, WhatIsPutSomewhereIsThereWithAHigherTermAndAnotherInstance) {
+TEST_F(ImportTest, RaisesTermAndChangesInstance) {
   const auto term = import_state(directory, sample_state(), random);
   ASSERT_TRUE(term) << term.error().message;
   EXPECT_EQ(*term, 4U);
@@ -136,8 +136,8 @@ TEST_F(MoveTest, WhatIsPutSomewhereIsThereWithAHigherTermAndAnotherInstance) {
   EXPECT_EQ(status.st_mode & 0777U, 0600U);
 }
 
-// To the group of a service `plan` could not tell which settings were changed, until the next `up`.
-TEST_F(MoveTest, TheGroupOfAServiceReadsTheYamlThatCameAlong) {
+// Members of the service's group need this file for `skep plan`.
+TEST_F(ImportTest, AppliedConfigIsGroupReadable) {
   StateFile state = sample_state();
   state.files["applied.yaml"] = "cluster: vega\n";
   ASSERT_TRUE(import_state(directory, state, random));
@@ -146,8 +146,8 @@ TEST_F(MoveTest, TheGroupOfAServiceReadsTheYamlThatCameAlong) {
   EXPECT_EQ(status.st_mode & 0777U, 0640U);
 }
 
-// Its end was told since; a node that is lost now would be taken for told.
-TEST_F(MoveTest, WhatWasToldWhenItWasWrittenIsNotOnRecord) {
+// A stale alert would suppress a new one for the same node.
+TEST_F(ImportTest, DropsActiveAlerts) {
   StateFile state = sample_state();
   state.facts.apply({{fact::kActiveAlert.of("sw2/NodeLost/"), JsonObject{"{}"}}});
   ASSERT_TRUE(import_state(directory, state, random));
@@ -157,14 +157,14 @@ TEST_F(MoveTest, WhatWasToldWhenItWasWrittenIsNotOnRecord) {
   EXPECT_EQ((*ledger)->get(fact::kGeneration), 17U);
 }
 
-TEST_F(MoveTest, ALedgerThatIsThereStays) {
+TEST_F(ImportTest, RefusesToOverwriteLedger) {
   ASSERT_TRUE(import_state(directory, sample_state(), random));
   const auto again = import_state(directory, sample_state(), random);
   ASSERT_FALSE(again);
   EXPECT_EQ(again.error().code, Code::Refused);
 }
 
-TEST_F(MoveTest, WhatIsLeftOfALostLedgerDoesNotComeBackInTheNext) {
+TEST_F(ImportTest, IgnoresWalOfLostLedger) {
   const std::string path = directory + "/ledger.db";
   {
     const auto lost = open_sqlite_ledger(path);
@@ -182,8 +182,8 @@ TEST_F(MoveTest, WhatIsLeftOfALostLedgerDoesNotComeBackInTheNext) {
   EXPECT_EQ((*ledger)->get(fact::kTerm), 4U);
 }
 
-TEST_F(MoveTest, WhatWasCutHalfwayIsBegunAnew) {
-  std::ofstream(directory + "/ledger.db.new") << "half of one";
+TEST_F(ImportTest, ReplacesInterruptedImport) {
+  std::ofstream(directory + "/ledger.db.new") << "partial";
   EXPECT_TRUE(import_state(directory, sample_state(), random));
   EXPECT_FALSE(std::filesystem::exists(directory + "/ledger.db.new"));
 }

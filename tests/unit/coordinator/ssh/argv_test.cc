@@ -1,4 +1,4 @@
-// How ssh is called, and how a command reaches the other end unharmed.
+// Tests for ssh command lines and remote shell quoting.
 
 #include "coordinator/ssh/argv.h"
 
@@ -21,7 +21,7 @@ Machine machine() {
           .host_key = "ssh-ed25519 AAAA"};
 }
 
-TEST(SshArgv, TakesNoKeyButTheOnePinned) {
+TEST(SshArgv, AcceptsOnlyPinnedKey) {
   const auto argv = ssh_argv(machine(), "/s/known_hosts.sw1", true);
 
   EXPECT_THAT(argv, testing::IsSupersetOf({"StrictHostKeyChecking=yes", "HostKeyAlias=sw1",
@@ -30,7 +30,7 @@ TEST(SshArgv, TakesNoKeyButTheOnePinned) {
   EXPECT_EQ(argv.back(), "10.77.3.11");
 }
 
-TEST(SshArgv, PinsAtTheFirstUseOnly) {
+TEST(SshArgv, AcceptsNewKeyOnlyOnFirstUse) {
   Machine fresh = machine();
   fresh.host_key.clear();
 
@@ -38,14 +38,14 @@ TEST(SshArgv, PinsAtTheFirstUseOnly) {
   EXPECT_THAT(ssh_argv(fresh, "/k", true), Contains("StrictHostKeyChecking=yes"));
 }
 
-TEST(SshArgv, AnRsaKeyIsAskedForByTheSignaturesThatAreStillMade) {
+TEST(SshArgv, RequestsSha2SignaturesForRsaKey) {
   Machine old = machine();
   old.host_key = "ssh-rsa AAAA";
 
   EXPECT_THAT(ssh_argv(old, "/k", true), Contains("HostKeyAlgorithms=rsa-sha2-512,rsa-sha2-256"));
 }
 
-TEST(SshArgv, AnAddressThatLooksLikeAnOptionIsNone) {
+TEST(SshArgv, DoesNotTreatAddressAsOption) {
   Machine hostile = machine();
   hostile.ssh_address = "-oProxyCommand=x";
 
@@ -54,16 +54,16 @@ TEST(SshArgv, AnAddressThatLooksLikeAnOptionIsNone) {
   EXPECT_EQ(argv[argv.size() - 2], "--");
 }
 
-TEST(SshArgv, APercentSignInAPathIsAPercentSign) {
+TEST(SshArgv, EscapesPercentSignInPath) {
   EXPECT_THAT(ssh_argv(machine(), "/s/100%/k", true),
               Contains("UserKnownHostsFile=\"/s/100%%/k\""));
 }
 
-TEST(KnownHost, StandsUnderTheNodesName) {
+TEST(KnownHostsLine, UsesNodeName) {
   EXPECT_EQ(known_hosts_line(NodeId("sw1"), "ssh-ed25519 AAAA"), "sw1 ssh-ed25519 AAAA\n");
 }
 
-TEST(Quoted, AShellReadsBackWhatWasQuoted) {
+TEST(ShellQuote, RoundTripsThroughShell) {
   for (const std::string text :
        {"", "plain", "two words", "it's", "$(reboot) `x` \\ \"q\"", "a\nb", "*"}) {
     const auto result = run({.argv = {"sh", "-c", "printf %s " + shell_quote(text)}});
@@ -72,7 +72,7 @@ TEST(Quoted, AShellReadsBackWhatWasQuoted) {
   }
 }
 
-TEST(AsRoot, ArgumentsArriveEachAsItself) {
+TEST(RootCommand, PreservesArguments) {
   const std::string line = root_command(machine(), "printf '<%s>' \"$@\"", {"a b", "c'd", "$HOME"});
 
   const auto result = run({.argv = {"sh", "-c", line}});
@@ -81,7 +81,7 @@ TEST(AsRoot, ArgumentsArriveEachAsItself) {
   EXPECT_EQ(result->out, "<a b><c'd><$HOME>");
 }
 
-TEST(AsRoot, GoesThroughSudoWhereTheLoginIsNotRoot) {
+TEST(RootCommand, UsesSudoForOtherUsers) {
   Machine other = machine();
   other.ssh_user = "admin";
 

@@ -1,4 +1,4 @@
-// The build id, read out of the archive that is sent.
+// Tests for reading the build ID from an agent bundle.
 
 #include "coordinator/ssh/bundle.h"
 
@@ -17,17 +17,17 @@ ReadAt reader(const std::string& archive) {
 
 const std::string kArchive =
     local::make_tar({{.path = "./bin/skep-agent", .text = std::string(1300, 'x')},
-                   {.path = "./build-id", .text = "abc123\n"},
-                   {.path = "./share/x", .text = "y"}});
+                     {.path = "./build-id", .text = "abc123\n"},
+                     {.path = "./share/x", .text = "y"}});
 
-TEST(Bundle, TheBuildIdIsFoundBehindOtherFiles) {
+TEST(Bundle, FindsBuildIdAfterOtherFiles) {
   const auto id = find_build_id(reader(kArchive));
 
   ASSERT_TRUE(id);
   EXPECT_EQ(*id, "abc123");
 }
 
-TEST(Bundle, AnArchiveWithoutOneIsCorrupt) {
+TEST(Bundle, RejectsArchiveWithoutBuildId) {
   const std::string other = local::make_tar({{.path = "./bin/skep-agent", .text = "x"}});
 
   EXPECT_EQ(find_build_id(reader(other)).error().code, Code::Corrupt);
@@ -35,13 +35,13 @@ TEST(Bundle, AnArchiveWithoutOneIsCorrupt) {
   EXPECT_EQ(find_build_id(reader(std::string(2048, 'z'))).error().code, Code::Corrupt);
 }
 
-TEST(Bundle, CutAnywhereBeforeTheIdItIsCorrupt) {
+TEST(Bundle, RejectsTruncatedArchive) {
   for (std::size_t size = 0; size < 2048 + 512; size += 100) {
     EXPECT_FALSE(find_build_id(reader(kArchive.substr(0, size)))) << size;
   }
 }
 
-TEST(Bundle, ThatIsNotBuiltSaysWhatBuildsIt) {
+TEST(Bundle, ExplainsHowToBuildMissingBundle) {
   const auto id = read_build_id("/nonexistent/opt-skep.tar");
 
   ASSERT_FALSE(id);

@@ -1,4 +1,4 @@
-// What a host answers the installer, read as data that nobody vouches for.
+// Tests for parsing the untrusted output of remote commands.
 
 #include "coordinator/ssh/host_output.h"
 
@@ -16,9 +16,9 @@ using testing::HasSubstr;
 constexpr const char* kKey = "Yne@$w-vo<fVvi]a<NY6T1ed:M$fCG*[IaLV{hID";
 
 const AgentEnrollment kEnrollment{.cluster = ClusterId("1a2b3c4d5e6f7081"),
-                 .endpoint = "tcp://10.77.3.1:7411",
-                 .coordinator_key = kKey,
-                 .private_address = "10.77.3.11"};
+                                  .endpoint = "tcp://10.77.3.1:7411",
+                                  .coordinator_key = kKey,
+                                  .private_address = "10.77.3.11"};
 
 const std::string kConfig = std::string("# written\nnode=sw1\ncluster=1a2b3c4d5e6f7081\n") +
                             "endpoint=tcp://10.77.3.1:7411\ncoordinator_key=" + kKey +
@@ -28,7 +28,7 @@ Machine machine() {
   return {.node = NodeId("sw1"), .ssh_address = "10.77.3.11", .ssh_port = 22, .ssh_key = "/k"};
 }
 
-TEST(Slot, OfABareHostIsEmpty) {
+TEST(InstallState, IsEmptyForFreshHost) {
   const auto installed = parse_install_state("\n--skep--\n\n--skep--\n\n--skep--\ninactive\n");
 
   ASSERT_TRUE(installed);
@@ -38,14 +38,15 @@ TEST(Slot, OfABareHostIsEmpty) {
   EXPECT_FALSE(installed->enabled);
 }
 
-TEST(Slot, RefusesStateOfVersion01) {
-  const auto installed = parse_install_state("abc123\n--skep--\n{\"format\": 1}\n--skep--\n--skep--\n");
+TEST(InstallState, RefusesStateOfVersion01) {
+  const auto installed =
+      parse_install_state("abc123\n--skep--\n{\"format\": 1}\n--skep--\n--skep--\n");
   ASSERT_FALSE(installed);
   EXPECT_EQ(installed.error().code, Code::Refused);
   EXPECT_EQ(installed.error().reason, Reason::NodeStateUnsupported);
 }
 
-TEST(Slot, OfANodeSaysBuildClusterAndTerm) {
+TEST(InstallState, ParsesBuildClusterAndTerm) {
   const auto installed = parse_install_state(
       "abc123\n\n--skep--\n{\"format\": 2, \"cluster\": \"c1\",\n \"term\": 4, \"epoch\": "
       "2}\n\n--skep--\n" +
@@ -61,27 +62,28 @@ TEST(Slot, OfANodeSaysBuildClusterAndTerm) {
   EXPECT_FALSE(installed->needs_restart);
 }
 
-TEST(Slot, OfAnInstallThatWasCutOwesARestart) {
+TEST(InstallState, NeedsRestartAfterInterruptedInstall) {
   const auto installed = parse_install_state("abc123\n\n--skep--\n\n--skep--\n" + kConfig +
-                                      "\n--skep--\nactive\nenabled\nrestart\n");
+                                             "\n--skep--\nactive\nenabled\nrestart\n");
 
   ASSERT_TRUE(installed);
   EXPECT_TRUE(installed->enabled && installed->needs_restart);
 }
 
-TEST(Slot, WithAPartMissingIsCorrupt) {
+TEST(InstallState, RejectsMissingSection) {
   EXPECT_EQ(parse_install_state("").error().code, Code::Corrupt);
   EXPECT_EQ(parse_install_state("abc\n--skep--\n{}\n--skep--\n").error().code, Code::Corrupt);
 }
 
-TEST(Slot, WithAnUnreadableMemoryIsNotTakenForABareHost) {
-  const auto installed = parse_install_state("b\n--skep--\n{\"clus\n--skep--\n\n--skep--\nactive\n");
+TEST(InstallState, DoesNotMistakeCorruptStateForFreshHost) {
+  const auto installed =
+      parse_install_state("b\n--skep--\n{\"clus\n--skep--\n\n--skep--\nactive\n");
 
   ASSERT_FALSE(installed);
   EXPECT_THAT(installed.error().message, HasSubstr("/var/lib/skep"));
 }
 
-TEST(SaysHome, OnlyWhereEveryValueIsTheSame) {
+TEST(ConfigMatches, RequiresIdenticalSettings) {
   EXPECT_TRUE(config_matches(kConfig, NodeId("sw1"), kEnrollment));
   EXPECT_FALSE(config_matches(kConfig, NodeId("sw2"), kEnrollment));
   EXPECT_FALSE(config_matches("", NodeId("sw1"), kEnrollment));
@@ -91,25 +93,25 @@ TEST(SaysHome, OnlyWhereEveryValueIsTheSame) {
   EXPECT_FALSE(config_matches(kConfig, NodeId("sw1"), moved));
 }
 
-TEST(Enrolled, TheAgentsKeyIsOnALineOfItsOwn) {
-  const auto enrolled =
-      parse_enroll_output(std::string("some library speaks\n{\"agent_key\": \"") + kKey +
-                    "\", \"request\": \"\", \"state\": {\"format\": 2, \"cluster\": \"\"}}\n");
+TEST(EnrollOutput, SkipsUnrelatedLines) {
+  const auto enrolled = parse_enroll_output(
+      std::string("a library warning\n{\"agent_key\": \"") + kKey +
+      "\", \"request\": \"\", \"state\": {\"format\": 2, \"cluster\": \"\"}}\n");
 
   ASSERT_TRUE(enrolled);
   EXPECT_EQ(enrolled->agent_key, kKey);
 }
 
-TEST(Enrolled, WhatIsNoKeyIsNotPinned) {
+TEST(EnrollOutput, RejectsInvalidKey) {
   for (const char* response : {"", "{", "{}", "[]", "{\"agent_key\": \"short\"}",
-                             "{\"agent_key\": 7}", "{\"agent_key\": null, \"state\": []}"}) {
+                               "{\"agent_key\": 7}", "{\"agent_key\": null, \"state\": []}"}) {
     const auto enrolled = parse_enroll_output(response);
     ASSERT_FALSE(enrolled) << response;
     EXPECT_EQ(enrolled.error().code, Code::Corrupt) << response;
   }
 }
 
-TEST(Enrolled, ANoOfTheAgentIsARefusalInItsWords) {
+TEST(EnrollOutput, PassesOnRefusal) {
   const auto enrolled =
       parse_enroll_output(R"({"refused": "this host belongs to cluster c1", "state": {}})");
 
@@ -118,10 +120,10 @@ TEST(Enrolled, ANoOfTheAgentIsARefusalInItsWords) {
   EXPECT_THAT(enrolled.error().message, HasSubstr("c1"));
 }
 
-TEST(HostDisks, AreReadAsTheAgentTellsThem) {
+TEST(HostDisks, ParsesAgentOutput) {
   const auto disks = parse_host_disks(
-      R"([{"device":"/dev/vdb","serial":"SK-0007","place":"pci-0000:00:07.0",)"
-      R"("size_bytes":8589934592,"may_be_given":true,"words":"/dev/vdb  8.0 GiB  ext4"},)"
+      R"([{"device":"/dev/vdb","serial":"SK-0007","bus_path":"pci-0000:00:07.0",)"
+      R"("size_bytes":8589934592,"eligible":true,"description":"/dev/vdb  8.0 GiB  ext4"},)"
       R"({"device":"/dev/vda"}])");
 
   ASSERT_TRUE(disks);
@@ -133,7 +135,7 @@ TEST(HostDisks, AreReadAsTheAgentTellsThem) {
   EXPECT_FALSE((*disks)[1].eligible);
 }
 
-TEST(HostDisks, WhatIsNoListOfThemIsCorrupt) {
+TEST(HostDisks, RejectsMalformedOrOversizedList) {
   std::string many = "[";
   for (int i = 0; i < 300; ++i) many += R"({"device":"/dev/x"},)";
   many.back() = ']';
@@ -146,9 +148,9 @@ TEST(HostDisks, WhatIsNoListOfThemIsCorrupt) {
   }
 }
 
-TEST(HostDisks, DamagedAnywhereAreReadOrAreCorrupt) {
+TEST(HostDisks, SurvivesCorruptionAtAnyOffset) {
   const std::string complete =
-      R"([{"device":"/dev/vdb","serial":"S","size_bytes":1,"may_be_given":true,"words":"w"}])";
+      R"([{"device":"/dev/vdb","serial":"S","size_bytes":1,"eligible":true,"description":"w"}])";
   for (std::size_t at = 0; at < complete.size(); ++at) {
     for (const char byte : {'"', '{', ']', '-', '9', '\0', '\xff'}) {
       std::string text = complete;
@@ -160,34 +162,34 @@ TEST(HostDisks, DamagedAnywhereAreReadOrAreCorrupt) {
   }
 }
 
-TEST(BelongsElsewhere, SaysWhatWasSeenAndWhatIsNext) {
+TEST(WrongClusterError, NamesBothClustersAndFixes) {
   const Error error =
       wrong_cluster_error(NodeId("sw1"), {.cluster = ClusterId("c1"), .term = 3}, ClusterId("c2"));
 
   EXPECT_EQ(error.code, Code::Refused);
   EXPECT_THAT(error.message, HasSubstr("cluster c1 (term 3), not to c2"));
-  EXPECT_THAT(error.message, HasSubstr("run skep in the folder that holds it"));
-  EXPECT_THAT(error.message, HasSubstr("move .skep/ledger.db* elsewhere, then `skep adopt`"));
-  EXPECT_THAT(full_text(error), HasSubstr("gone for good"));
+  EXPECT_THAT(full_text(error), HasSubstr("run skep in the directory that has its ledger"));
+  EXPECT_THAT(full_text(error), HasSubstr("move .skep/ledger.db* away and run `skep adopt`"));
+  EXPECT_THAT(full_text(error), HasSubstr("no longer needed"));
   EXPECT_THAT(full_text(error), HasSubstr("skep ssh sw1 -- sh -c 'systemctl stop skep-agent"));
-  // In layout plain the whole disk is mounted there, and would move along, still in use.
+  // The plain layout mounts the disk there. Unless it is unmounted, it stays in use after the move.
   EXPECT_THAT(full_text(error), HasSubstr("/opt/mysql /var/lib/skep/disk; vgchange"));
 }
 
-TEST(SshError, AWrongHostKeyIsRefused) {
+TEST(SshError, RefusesWrongHostKey) {
   const Error error = ssh_error(machine(), 255, "Host key verification failed.\r\n");
 
   EXPECT_EQ(error.code, Code::Refused);
-  EXPECT_THAT(error.message, HasSubstr("another host key than the one pinned for sw1"));
-  EXPECT_THAT(error.message, HasSubstr("another machine on purpose: `skep replace sw1`"));
+  EXPECT_THAT(error.message, HasSubstr("does not match the one pinned for sw1"));
+  EXPECT_THAT(full_text(error), HasSubstr("a new machine, run `skep replace sw1`"));
 }
 
-TEST(SshError, AKeyThatIsNotAcceptedIsRefused) {
+TEST(SshError, TreatsRejectedLoginAsRefusal) {
   EXPECT_EQ(ssh_error(machine(), 255, "root@10.77.3.11: Permission denied (publickey).").code,
             Code::Refused);
 }
 
-TEST(SshError, AKeyThatDoesNotExistIsTold) {
+TEST(SshError, ReportsMissingKeyFile) {
   const Error error = ssh_error(machine(), 255,
                                 "Warning: Identity file /k not accessible: No such file or "
                                 "directory.\nroot@10.77.3.11: Permission denied (publickey).");
@@ -195,25 +197,24 @@ TEST(SshError, AKeyThatDoesNotExistIsTold) {
   Machine plain = machine();
   plain.ssh_key.clear();
   EXPECT_THAT(ssh_error(plain, 255, "Permission denied (publickey).").message,
-              EndsWith("does not accept any key of root's here"));
+              EndsWith("does not accept any of the default SSH keys"));
 }
 
-TEST(SshError, AHostThatDoesNotAnswerIsTriedAgain) {
+TEST(SshError, TreatsConnectionFailureAsTransient) {
   const Error error = ssh_error(machine(), 255, "ssh: connect to host: Connection refused\r\n");
 
   EXPECT_EQ(error.code, Code::Unavailable);
   EXPECT_EQ(error.message, "root@10.77.3.11:22: ssh: connect to host: Connection refused");
 }
 
-TEST(SshError, SilenceIsToldAsSuch) {
-  EXPECT_EQ(ssh_error(machine(), 255, "").message,
-            "root@10.77.3.11:22: the connection ended without a word");
+TEST(SshError, ExplainsFailureWithoutOutput) {
+  EXPECT_EQ(ssh_error(machine(), 255, "").message, "root@10.77.3.11:22: the connection was closed");
 }
 
-TEST(SshError, WhatACommandSaysOfPermissionsIsNotSshsOwnWord) {
+TEST(SshError, DoesNotMistakeCommandErrorForLoginFailure) {
   EXPECT_EQ(ssh_error(machine(), 1, "tar: Permission denied").code, Code::Internal);
   EXPECT_LT(ssh_error(machine(), 1, std::string(5000, 'x')).message.size(), 500U);
 }
 
-}  // namespace answers_test
+}  // namespace host_output_test
 }  // namespace skep::coordinator::install

@@ -47,7 +47,7 @@ TEST_P(LedgerTest, SetsOverwritesAndRemovesFacts) {
   EXPECT_THAT(ledger->facts().nodes_with(fact::kAgentKey), UnorderedElementsAre(NodeId("sw2")));
 }
 
-TEST_P(LedgerTest, AnIntentIsBegunAndEnded) {
+TEST_P(LedgerTest, OpensAndClosesAnIntent) {
   const auto ledger = open();
   const auto id = ledger->begin({.node = NodeId("sw1"), .params = BootstrapIntent{.epoch = 1}});
   ASSERT_TRUE(id);
@@ -62,7 +62,7 @@ TEST_P(LedgerTest, AnIntentIsBegunAndEnded) {
   EXPECT_EQ(ledger->end(99, IntentState::Done, {}).error().code, Code::NotFound);
 }
 
-TEST_P(LedgerTest, WhatIsWrittenTogetherStandsTogetherOrNotAtAll) {
+TEST_P(LedgerTest, TransactionsAreAtomic) {
   const auto ledger = open();
   const auto writes = [](std::int64_t ends) {
     return [ends](Ledger& own) -> Result<void> {
@@ -85,7 +85,7 @@ TEST_P(LedgerTest, WhatIsWrittenTogetherStandsTogetherOrNotAtAll) {
   EXPECT_EQ(ledger->get(fact::kQuorumRecovery), (QuorumRecoveryRequest{2, NodeId("sw2")}));
 }
 
-TEST_P(LedgerTest, TheLastEventsComeInTheirOrder) {
+TEST_P(LedgerTest, ReturnsTheNewestEventsOldestFirst) {
   const auto ledger = open();
   for (int i = 0; i < 5; ++i) {
     ASSERT_TRUE(ledger->record({.node = NodeId(i % 2 == 0 ? "sw1" : "sw2"),
@@ -123,7 +123,7 @@ class SqliteLedgerTest : public testing::Test {
   test::TempDirectory directory;
 };
 
-TEST_F(SqliteLedgerTest, IsReadByItsOwnerOnlyAndIsSomebodyAtOnce) {
+TEST_F(SqliteLedgerTest, NewLedgerIsPrivateAndHasAnIdentity) {
   const auto ledger = open_sqlite_ledger(path());
   ASSERT_TRUE(ledger);
 
@@ -136,7 +136,7 @@ TEST_F(SqliteLedgerTest, IsReadByItsOwnerOnlyAndIsSomebodyAtOnce) {
   EXPECT_EQ((*ledger)->get(fact::kTerm), 1U);
 }
 
-TEST_F(SqliteLedgerTest, KeepsWhatItHoldsAcrossAnEnd) {
+TEST_F(SqliteLedgerTest, PersistsAcrossReopening) {
   ClusterId cluster;
   {
     const auto ledger = open_sqlite_ledger(path());
@@ -148,7 +148,7 @@ TEST_F(SqliteLedgerTest, KeepsWhatItHoldsAcrossAnEnd) {
   EXPECT_EQ((*again)->get(fact::kClusterId), cluster);
 }
 
-TEST_F(SqliteLedgerTest, RefusesOneThatALaterVersionMade) {
+TEST_F(SqliteLedgerTest, RefusesANewerFormat) {
   { ASSERT_TRUE(open_sqlite_ledger(path())); }
   run("PRAGMA user_version = 99");
 
@@ -201,7 +201,7 @@ TEST_F(SqliteLedgerTest, DoesNotStoreAValueThatItCouldNotLoad) {
   EXPECT_TRUE(open_sqlite_ledger(path()));
 }
 
-TEST_F(SqliteLedgerTest, SaysWhatToDoWithACorruptOne) {
+TEST_F(SqliteLedgerTest, ReportsACorruptFile) {
   ASSERT_TRUE(replace_file(path(), std::string(8'192, 'x')));
 
   const auto ledger = open_sqlite_ledger(path());
@@ -221,7 +221,7 @@ TEST_F(SqliteLedgerTest, SyncedWritesCanBeCountedFromOutside) {
   EXPECT_EQ(synced_writes() - before, 2);
 }
 
-TEST_F(SqliteLedgerTest, AnOpeningSyncsWhatItFinds) {
+TEST_F(SqliteLedgerTest, OpeningMakesASyncedCommit) {
   { ASSERT_TRUE(open_sqlite_ledger(path())); }
   const int before = synced_writes();
 
@@ -230,7 +230,7 @@ TEST_F(SqliteLedgerTest, AnOpeningSyncsWhatItFinds) {
   EXPECT_EQ(synced_writes() - before, 1);
 }
 
-TEST_F(SqliteLedgerTest, HalfOfTheFactsIsNeverTakenForAll) {
+TEST_F(SqliteLedgerTest, ExitsInsteadOfReturningAPartialRead) {
   const auto read_after_damage = [&] {
     const auto ledger = open_sqlite_ledger(path());
     // Reading the second row fails.

@@ -9,9 +9,9 @@ namespace approval_test {
 using testing::ElementsAre;
 using testing::IsEmpty;
 
-class AgreementTest : public testing::Test {
+class ApprovalTest : public testing::Test {
  protected:
-  AgreementTest() {
+  ApprovalTest() {
     config.softlayer.domain = "example.com";
     for (const char* name : {"sw1", "sw2"}) {
       NodeConfig node;
@@ -32,11 +32,11 @@ class AgreementTest : public testing::Test {
   OrderApproval approved;
 };
 
-TEST_F(AgreementTest, HoldsWhereNothingChanged) {
+TEST_F(ApprovalTest, RemainsValidIfNothingChanged) {
   EXPECT_THAT(still_approved(), ElementsAre(NodeId("sw1"), NodeId("sw2")));
 }
 
-TEST_F(AgreementTest, EndsWithAnyOtherPrice) {
+TEST_F(ApprovalTest, IsInvalidatedByAnyPriceChange) {
   quote.recurring += 1;
   EXPECT_THAT(still_approved(), IsEmpty());
   quote.recurring -= 1;
@@ -50,7 +50,7 @@ TEST_F(AgreementTest, EndsWithAnyOtherPrice) {
   EXPECT_THAT(still_approved(), IsEmpty());
 }
 
-TEST_F(AgreementTest, EndsForTheNodeWhoseOrderIsAnother) {
+TEST_F(ApprovalTest, IsInvalidatedOnlyForChangedOrders) {
   config.nodes[1].guest.disks_gb = {1000};
   EXPECT_THAT(still_approved(), ElementsAre(NodeId("sw1")));
   config.nodes[1].guest.disks_gb = {25};
@@ -60,16 +60,16 @@ TEST_F(AgreementTest, EndsForTheNodeWhoseOrderIsAnother) {
   EXPECT_THAT(still_approved(), IsEmpty());
 }
 
-TEST_F(AgreementTest, AnotherNodeIsNotAgreedTo) {
+TEST_F(ApprovalTest, DoesNotCoverAddedNode) {
   config.nodes.push_back(config.nodes[0]);
   config.nodes.back().name = NodeId("sw3");
   quote.nodes.emplace_back("sw3");
   EXPECT_THAT(still_approved(), ElementsAre(NodeId("sw1"), NodeId("sw2")));
 }
 
-TEST_F(AgreementTest, NobodyAgreedToNothing) {
+TEST_F(ApprovalTest, EmptyApprovalCoversNothing) {
   EXPECT_THAT(approved_nodes({}, current()), IsEmpty());
 }
 
-}  // namespace agreement_test
+}  // namespace approval_test
 }  // namespace skep::coordinator::softlayer

@@ -1,4 +1,4 @@
-// A guest counts as cancelled when the service has heard it, and not before.
+// A guest must be recorded as cancelled only after SoftLayer has accepted the cancellation.
 
 #include "coordinator/providers/softlayer/cancel.h"
 
@@ -11,8 +11,8 @@
 namespace skep::coordinator::softlayer {
 namespace cancel_test {
 
-/// Guest 7, ordered a moment ago: billed, and to be cancelled, from the third look on.  `hidden`:
-/// looks that do not find it yet.
+/// Simulates the newly ordered guest 7. It is invisible for the first `hidden` polls, and is billed
+/// and can be cancelled from the third poll on.
 class NewGuestClient : public HttpClient {
  public:
   explicit NewGuestClient(int hidden) : hidden_(hidden) {}
@@ -46,7 +46,7 @@ class NewGuestClient : public HttpClient {
   int polls_ = 0;
 };
 
-/// Ends guest 7, which the book knows since `ordered`.
+/// Cancels guest 7, whose purchase began at `ordered`, and checks that SoftLayer accepted it.
 void expect_cancelled(int hidden, Utc ordered) {
   Config config;
   config.cluster = "vega";
@@ -75,11 +75,11 @@ void expect_cancelled(int hidden, Utc ordered) {
   EXPECT_TRUE(journal.cancelled().contains(7));
 }
 
-TEST(CancelTest, AGuestTooNewToBeBilledIsNotTakenForACancelledOne) {
+TEST(CancelTest, WaitsUntilNewGuestIsBilled) {
   expect_cancelled(0, Utc{});
 }
 
-TEST(CancelTest, AGuestTooNewToBeKnownIsNotForgottenAndBilledOn) {
+TEST(CancelTest, WaitsUntilNewGuestIsVisible) {
   expect_cancelled(2, SystemClock().now().utc);
 }
 

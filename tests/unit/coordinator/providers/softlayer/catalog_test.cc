@@ -9,7 +9,7 @@
 namespace skep::coordinator::softlayer {
 namespace catalog_test {
 
-TEST(SoldTest, AnExtraMayNotHideAGuestFromSkep) {
+TEST(CatalogTest, RejectsExtraPropertyThatSkepManages) {
   Config config;
   config.softlayer.extra = {{"dedicatedAccountHostOnlyFlag", "true"}, {"domain", "\"other.com\""}};
   config.softlayer.lines["extra.domain"] = 12;
@@ -19,9 +19,8 @@ TEST(SoldTest, AnExtraMayNotHideAGuestFromSkep) {
   ASSERT_EQ(errors.size(), 1U);
   EXPECT_EQ(errors.front().line, 12);
   EXPECT_EQ(errors.front().key, "softlayer.extra.domain");
-  EXPECT_EQ(errors.front().message,
-            "Skep finds its guests by what it orders there; write softlayer.domain");
+  EXPECT_EQ(errors.front().message, "Skep manages this property; set softlayer.domain instead");
 }
 
-}  // namespace sold_test
+}  // namespace catalog_test
 }  // namespace skep::coordinator::softlayer

@@ -1,4 +1,4 @@
-// The process ends at every single request and ledger write of an order of three nodes.
+// Crashes the process at every request and ledger write while it orders three guests.
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -10,7 +10,7 @@ namespace crash_test {
 
 using testing::IsEmpty;
 
-TEST(OrderCrashTest, AtAnyRequestOrWriteItEndsWithThreeGuestsOrWordsWhyNot) {
+TEST(OrderCrashTest, NeverOrdersTwiceAfterCrashAtAnyPoint) {
   std::uint64_t points = 0;
   const Outcome complete = crash_at(UINT64_MAX, points);
   ASSERT_THAT(complete.violations, IsEmpty());
@@ -22,15 +22,15 @@ TEST(OrderCrashTest, AtAnyRequestOrWriteItEndsWithThreeGuestsOrWordsWhyNot) {
     const Outcome crashed = crash_at(point, ignored);
     EXPECT_THAT(crashed.violations, IsEmpty()) << "point " << point;
     EXPECT_EQ(crashed.crashes, 1U) << "point " << point;
-    // Never a fourth guest; three, unless nobody can know.
+    // There are three guests, or two if one order's outcome is unknown, but never four.
     EXPECT_EQ(crashed.orders, crashed.unknown ? 2U : 3U) << "point " << point;
     unknown += crashed.unknown ? 1 : 0;
   }
-  // Only between the ledger's write and the request: after that write, and before that request.
+  // Each order has two such points: just after its ledger write and just before its request.
   EXPECT_EQ(unknown, 6U) << "of " << points << " points";
 }
 
-TEST(OrderHistoryTest, HoldsFromManySeeds) {
+TEST(OrderSimulationTest, InvariantsHoldForManySeeds) {
   for (std::uint64_t seed = 500'000; seed < 500'040; ++seed) {
     EXPECT_THAT(simulate(seed, false).violations, IsEmpty()) << "seed " << seed;
   }

@@ -1,5 +1,4 @@
-// The real door, the real provider and a real ledger against the service behind HTTP and HTTPS on
-// the loopback.
+// Tests the real provider, HTTP client and ledger against the fake API on the loopback interface.
 
 #include <arpa/inet.h>
 #include <gmock/gmock.h>
@@ -56,9 +55,10 @@ class SoftLayerHttpTest : public testing::Test {
     EXPECT_TRUE(ledger);
     return std::make_unique<SoftLayerProvider>(
         config, std::move(*ledger),
-        SoftLayerProvider::Options{.state_directory = directory.path(), .approved = std::move(approved)});
+        SoftLayerProvider::Options{.state_directory = directory.path(),
+                                   .approved = std::move(approved)});
   }
-  /// Somebody agrees to whatever is to be bought now.
+  /// Approves all outstanding orders at their current prices.
   OrderApproval approve() {
     const auto unapproved = provider_with({});
     const auto quotes = unapproved->prices(unapproved->nodes_to_order());
@@ -66,12 +66,13 @@ class SoftLayerHttpTest : public testing::Test {
     return quotes ? make_approval(config, *quotes) : OrderApproval{};
   }
   std::unique_ptr<SoftLayerProvider> provider() { return provider_with(approve()); }
-  /// The next call whose address holds `text` meets this.
+  /// Injects `fault` into the next call whose URL contains `text`.
   void inject_once(std::string text, ApiFault fault) {
     server.locked([&] {
-      service.inject_fault = [this, text = std::move(text), fault](const fakes::ApiRequest& ask) {
-        if (ask.target.find(text) == std::string::npos) return ApiFault::None;
-        const ApiFault injected = fault;  // which ends with this function
+      service.inject_fault = [this, pattern = std::move(text),
+                              fault](const fakes::ApiRequest& ask) {
+        if (ask.target.find(pattern) == std::string::npos) return ApiFault::None;
+        const ApiFault injected = fault;  // The next line destroys this lambda's captures.
         service.inject_fault = nullptr;
         return injected;
       };
@@ -92,7 +93,7 @@ class SoftLayerHttpTest : public testing::Test {
   int sleeps = 0;
 };
 
-TEST_F(SoftLayerHttpTest, OrdersOncePricesAndCancels) {
+TEST_F(SoftLayerHttpTest, PricesOrdersOnceAndCancels) {
   const auto cloud = provider();
   const auto prices = cloud->prices(cloud->nodes_to_order());
   ASSERT_TRUE(prices) << prices.error().message;
@@ -109,7 +110,7 @@ TEST_F(SoftLayerHttpTest, OrdersOncePricesAndCancels) {
   EXPECT_EQ(service.orders(), 2U);
   EXPECT_EQ(service.keys().size(), 1U);
   server.advance(Duration{20 * 60'000});
-  // Another process knows them by the ledger, and cancels them.
+  // A new process finds the guests in the ledger and cancels them.
   const auto other = provider();
   EXPECT_TRUE(other->nodes_to_order().empty());
   const std::vector<NodeId> nodes{NodeId("sw1"), NodeId("sw2")};
@@ -121,20 +122,20 @@ TEST_F(SoftLayerHttpTest, OrdersOncePricesAndCancels) {
   EXPECT_TRUE(service.keys().empty());
 }
 
-TEST_F(SoftLayerHttpTest, ALostReplyIsFoundAgainAndNotOrderedTwice) {
+TEST_F(SoftLayerHttpTest, FindsGuestAfterLostReplyWithoutOrderingAgain) {
   const auto cloud = provider();
   ASSERT_TRUE(cloud->prepare());
   inject_once("createObject", ApiFault::LostAfter);
   const auto lost = cloud->order(NodeId("sw1"));
   ASSERT_TRUE(lost) << lost.error().message;
-  EXPECT_THAT(lost->message, HasSubstr("no clear answer"));
+  EXPECT_THAT(lost->message, HasSubstr("no clear response"));
   const auto found = cloud->order(NodeId("sw1"));
   ASSERT_TRUE(found) << found.error().message;
   EXPECT_THAT(found->message, HasSubstr("guest 10"));
   EXPECT_EQ(service.orders(), 1U);
 }
 
-TEST_F(SoftLayerHttpTest, ALostReplyOfNothingStaysUnknownForTheNextProcess) {
+TEST_F(SoftLayerHttpTest, UnknownOutcomeSurvivesRestart) {
   {
     const auto cloud = provider();
     ASSERT_TRUE(cloud->prepare());
@@ -147,7 +148,7 @@ TEST_F(SoftLayerHttpTest, ALostReplyOfNothingStaysUnknownForTheNextProcess) {
   EXPECT_THAT(again->message, HasSubstr("not known yet"));
   EXPECT_EQ(service.orders(), 0U);
   ASSERT_TRUE(other->canceller().settle_as_not_bought(NodeId("sw1"), "anna"));
-  // To this order nobody agreed as long as another might have been carried out.
+  // The approval was given while the first order was unsettled, so it does not cover a new one.
   ASSERT_TRUE(other->prepare());
   EXPECT_FALSE(other->order(NodeId("sw1")));
   const auto approved = provider();
@@ -156,7 +157,7 @@ TEST_F(SoftLayerHttpTest, ALostReplyOfNothingStaysUnknownForTheNextProcess) {
   EXPECT_EQ(service.orders(), 1U);
 }
 
-TEST_F(SoftLayerHttpTest, AStrangerIsNotTakenForAnUnknownOrderByAPersonsWord) {
+TEST_F(SoftLayerHttpTest, RefusesToSettleOrderWithForeignGuest) {
   const NodeId node("sw1");
   const auto cloud = provider();
   ASSERT_TRUE(cloud->prepare());
@@ -171,33 +172,36 @@ TEST_F(SoftLayerHttpTest, AStrangerIsNotTakenForAnUnknownOrderByAPersonsWord) {
   const auto taken = cloud->canceller().settle_as_guest(node, add_foreign("#cloud-config\n"));
   ASSERT_FALSE(taken);
   EXPECT_EQ(taken.error().code, Code::Refused);
-  // Where there is nothing to read the person may know better.
+  // Without user data to check, the operator's choice is accepted.
   EXPECT_TRUE(cloud->canceller().settle_as_guest(node, add_foreign("")));
 }
 
-TEST_F(SoftLayerHttpTest, ReadsAreTriedAgainThroughEveryPassingFault) {
+TEST_F(SoftLayerHttpTest, RetriesReadsAfterTransientFaults) {
   CurlClient client({.base = server.base()});
-  for (const ApiFault fault : {ApiFault::LostBefore, ApiFault::LostAfter, ApiFault::ErrorBefore, ApiFault::EmptyBefore,
-                          ApiFault::InternalBefore, ApiFault::Html, ApiFault::RateLimited}) {
+  for (const ApiFault fault :
+       {ApiFault::LostBefore, ApiFault::LostAfter, ApiFault::ErrorBefore, ApiFault::EmptyBefore,
+        ApiFault::InternalBefore, ApiFault::Html, ApiFault::RateLimited}) {
     ApiClient api = make_api(client);
     sleeps = 0;
     inject_once("getVirtualGuests", fault);
     const auto guests = api.guests("example.com", {});
     EXPECT_TRUE(guests) << static_cast<int>(fault);
-    // A rate limit holds the next call back besides.
+    // After a rate limit error, the rate limiter adds a second delay.
     EXPECT_EQ(sleeps, fault == ApiFault::RateLimited ? 2 : 1) << static_cast<int>(fault);
   }
 }
 
-TEST_F(SoftLayerHttpTest, EveryPageIsReadAndAnIgnoredFilterIsSeenThrough) {
+TEST_F(SoftLayerHttpTest, ReadsAllPagesAndReappliesIgnoredFilter) {
   for (int i = 0; i < 120; ++i) {
     service.add_guest("w" + std::to_string(i), i % 2 == 0 ? "example.com" : "other.org", "",
-                  clock.now().tick);
+                      clock.now().tick);
   }
   CurlClient client({.base = server.base()});
   ApiClient api = make_api(client);
   EXPECT_EQ(api.guests("example.com", {})->size(), 60U);
-  server.locked([&] { service.inject_fault = [](const fakes::ApiRequest&) { return ApiFault::FilterIgnored; }; });
+  server.locked([&] {
+    service.inject_fault = [](const fakes::ApiRequest&) { return ApiFault::FilterIgnored; };
+  });
   const std::vector<NodeId> cloud{NodeId("w4")};
   const auto found = api.guests("example.com", cloud);
   ASSERT_TRUE(found);
@@ -205,8 +209,8 @@ TEST_F(SoftLayerHttpTest, EveryPageIsReadAndAnIgnoredFilterIsSeenThrough) {
   EXPECT_EQ(found->front().hostname, "w4");
 }
 
-// The 51st guest became the 50th, and was on neither page.
-TEST_F(SoftLayerHttpTest, AGuestThatVanishesBetweenTwoPagesHidesNoOther) {
+// Without overlapping pages, the 51st guest would become the 50th and appear on neither page.
+TEST_F(SoftLayerHttpTest, MissesNoGuestIfAnotherDisappearsBetweenPages) {
   std::vector<GuestId> ids;
   for (int i = 0; i < 60; ++i) {
     ids.push_back(service.add_guest("w" + std::to_string(i), "example.com", "", clock.now().tick));
@@ -217,8 +221,9 @@ TEST_F(SoftLayerHttpTest, AGuestThatVanishesBetweenTwoPagesHidesNoOther) {
   server.locked([&] {
     service.inject_fault = [&](const fakes::ApiRequest&) {
       if (++pages % 2 == 0 && gone < vanishing) {
-        auto* cloud = service.find(ids[gone++]);
-        cloud->cancelled = cloud->at - cloud->behavior.reclaim;  // gone, whatever this moment is
+        auto* guest = service.find(ids[gone++]);
+        // Backdate the cancellation so that the guest is already gone.
+        guest->cancelled = guest->at - guest->behavior.reclaim;
       }
       return ApiFault::None;
     };
@@ -228,17 +233,17 @@ TEST_F(SoftLayerHttpTest, AGuestThatVanishesBetweenTwoPagesHidesNoOther) {
   const auto guests = api.guests("example.com", {});
   ASSERT_TRUE(guests) << guests.error().message;
   std::vector<GuestId> found;
-  for (const Guest& cloud : *guests) found.push_back(cloud.id);
+  for (const Guest& guest : *guests) found.push_back(guest.id);
   EXPECT_EQ(found, std::vector<GuestId>(ids.begin() + 1, ids.end()));
 
   server.locked([&] { vanishing = ids.size(); });
   const auto unstable = api.guests("example.com", {});
   ASSERT_FALSE(unstable);
   EXPECT_EQ(unstable.error().code, Code::Unavailable);
-  EXPECT_THAT(unstable.error().message, HasSubstr("one may be missing"));
+  EXPECT_THAT(unstable.error().message, HasSubstr("a guest may be missing"));
 }
 
-TEST_F(SoftLayerHttpTest, WhatNeverLeftIsToldFromWhatMayHaveArrived) {
+TEST_F(SoftLayerHttpTest, DistinguishesNotSentFromMaybeSent) {
   CurlClient client({.base = "http://127.0.0.1:1/rest/v3.1/"});
   const Login login{.user = "skep", .key = Secret(kSecretKey)};
   EXPECT_EQ(client.send(get_options(), login).delivery, Delivery::NotSent);
@@ -246,8 +251,8 @@ TEST_F(SoftLayerHttpTest, WhatNeverLeftIsToldFromWhatMayHaveArrived) {
   EXPECT_EQ(nowhere.send(get_options(), login).delivery, Delivery::NotSent);
   CurlClient unknown({.base = "gopher://127.0.0.1/"});
   EXPECT_EQ(unknown.send(get_options(), login).delivery, Delivery::NotSent);
-  // A server that reads and hangs up; one with an answer that curl has "no memory" for; one whose
-  // answer is no HTTP.
+  // The server reads the request and then closes the connection, sends a header so large that curl
+  // reports "out of memory", or sends something other than HTTP.
   const std::string endless =
       "HTTP/1.1 200 OK\r\nX-Trace: " + std::string(200'000, 'a') + "\r\n\r\n";
   const int listening = ::socket(AF_INET, SOCK_STREAM, 0);
@@ -278,7 +283,7 @@ TEST_F(SoftLayerHttpTest, WhatNeverLeftIsToldFromWhatMayHaveArrived) {
   ::close(listening);
 }
 
-TEST_F(SoftLayerHttpTest, TlsIsCheckedAgainstTheGivenCertificates) {
+TEST_F(SoftLayerHttpTest, VerifiesTlsAgainstConfiguredCa) {
   const std::string key = directory.path() + "/key.pem";
   const std::string certificate = directory.path() + "/cert.pem";
   const auto created =
@@ -294,23 +299,25 @@ TEST_F(SoftLayerHttpTest, TlsIsCheckedAgainstTheGivenCertificates) {
   EXPECT_EQ(without_ca.send(get_options(), login).delivery, Delivery::NotSent);
 }
 
-TEST_F(SoftLayerHttpTest, ATokenIsGotRenewedAndUsed) {
+TEST_F(SoftLayerHttpTest, ObtainsAndRenewsToken) {
   ASSERT_TRUE(replace_file(config.softlayer.credentials.file,
                            std::string("iam_api_key = ") + kSecretKey + "\n", 0600));
   service.bearer = "token-1";
-  server.token_response = R"({"access_token": "token-1", "refresh_token": "r", "expires_in": 3600})";
+  server.token_response =
+      R"({"access_token": "token-1", "refresh_token": "r", "expires_in": 3600})";
   std::string origin = server.base();
   origin.resize(origin.find("/rest/"));
   CurlClient client({.base = server.base(), .token_endpoint = origin + "/identity/token"});
   ApiClient api = make_api(client);
   EXPECT_TRUE(api.call(get_options()).ok());
   service.bearer = "token-2";
-  server.token_response = R"({"access_token": "token-2", "refresh_token": "r", "expires_in": 3600})";
+  server.token_response =
+      R"({"access_token": "token-2", "refresh_token": "r", "expires_in": 3600})";
   inject_once("getCreateObjectOptions", ApiFault::TokenExpired);
   EXPECT_TRUE(api.call(get_options()).ok());
 }
 
-TEST_F(SoftLayerHttpTest, WrongCredentialsAreDeniedAndNotRepeated) {
+TEST_F(SoftLayerHttpTest, ReportsWrongCredentialsWithoutRetryingOrQuotingThem) {
   ASSERT_TRUE(replace_file(config.softlayer.credentials.file,
                            "username = skep\napi_key = PLANTED-wrong\n", 0600));
   config.softlayer.lines["credentials"] = 7;
@@ -323,7 +330,7 @@ TEST_F(SoftLayerHttpTest, WrongCredentialsAreDeniedAndNotRepeated) {
   EXPECT_EQ(service.calls(), 1U);
 }
 
-TEST_F(SoftLayerHttpTest, CredentialsThatAreNotThereAreToldWithTheirLineAndNothingIsSent) {
+TEST_F(SoftLayerHttpTest, ReportsMissingCredentialsWithoutCallingApi) {
   config.softlayer.credentials.file = directory.path() + "/nowhere";
   config.softlayer.lines["credentials"] = 7;
   const auto environment = provider_with({})->prepare();
@@ -331,11 +338,11 @@ TEST_F(SoftLayerHttpTest, CredentialsThatAreNotThereAreToldWithTheirLineAndNothi
   EXPECT_EQ(environment.error().code, Code::Denied);
   EXPECT_THAT(environment.error().message, HasSubstr("vega.yaml:7: softlayer.credentials: "));
   EXPECT_THAT(environment.error().message, HasSubstr("/nowhere: no such file"));
-  EXPECT_THAT(environment.error().message, Not(HasSubstr("refuses")));
+  EXPECT_THAT(environment.error().message, Not(HasSubstr("rejected")));
   EXPECT_EQ(service.calls(), 0U);
 }
 
-TEST_F(SoftLayerHttpTest, WhatIsNotSoldIsToldWithItsLineBeforeAnyOrder) {
+TEST_F(SoftLayerHttpTest, ReportsCatalogErrorsBeforeOrdering) {
   config.nodes[1].guest.datacenter = "tor1";
   config.nodes[1].guest.lines["datacenter"] = 9;
   config.nodes[1].guest.disks_gb = {27};
@@ -345,15 +352,15 @@ TEST_F(SoftLayerHttpTest, WhatIsNotSoldIsToldWithItsLineBeforeAnyOrder) {
   ASSERT_FALSE(environment);
   EXPECT_EQ(environment.error().code, Code::Invalid);
   for (const char* message :
-       {"vega.yaml:9: softlayer.datacenter: tor1 is not sold; did you mean tor01?",
-        "softlayer.disks: 27 is not sold", "2222222 hangs on bcr01a.tor01",
-        "99 is no VLAN of this account"}) {
+       {"vega.yaml:9: softlayer.datacenter: tor1 is not available; did you mean tor01?",
+        "softlayer.disks: 27 is not available", "2222222 is a private VLAN (router bcr01a.tor01)",
+        "99 is not a VLAN of this account"}) {
     EXPECT_THAT(environment.error().message, HasSubstr(message));
   }
   EXPECT_EQ(service.orders(), 0U);
 }
 
-TEST_F(SoftLayerHttpTest, WhatIsNotSoldInItsDatacenterIsToldWithItsLineWhenThePriceIsAsked) {
+TEST_F(SoftLayerHttpTest, ReportsDatacenterLimitWhenPricing) {
   config.nodes[1].guest.datacenter = "mon01";
   config.nodes[1].guest.cores = 32;
   config.nodes[1].guest.lines["cores"] = 12;
@@ -363,11 +370,12 @@ TEST_F(SoftLayerHttpTest, WhatIsNotSoldInItsDatacenterIsToldWithItsLineWhenThePr
   ASSERT_FALSE(prices);
   EXPECT_EQ(prices.error().code, Code::Invalid);
   EXPECT_THAT(prices.error().message,
-              HasSubstr("vega.yaml:12: softlayer.cores: SoftLayer does not sell sw2 so in mon01: "
+              HasSubstr("vega.yaml:12: softlayer.cores: "
+                        "SoftLayer cannot provide sw2 as configured in mon01: "
                         "Unable to find price for core capacity of 32."));
 }
 
-TEST_F(SoftLayerHttpTest, OnlyTheGuestsThatWereAgreedToAreOrdered) {
+TEST_F(SoftLayerHttpTest, OrdersOnlyApprovedGuests) {
   const OrderApproval approved = approve();
   const auto refused = [&](SoftLayerProvider& cloud, const char* node) {
     const auto ordered = cloud.order(NodeId(node));
@@ -375,23 +383,23 @@ TEST_F(SoftLayerHttpTest, OnlyTheGuestsThatWereAgreedToAreOrdered) {
   };
   const auto unapproved = provider_with({});
   ASSERT_TRUE(unapproved->prepare());
-  EXPECT_THAT(refused(*unapproved, "sw1"), HasSubstr("nobody agreed to the price"));
+  EXPECT_THAT(refused(*unapproved, "sw1"), HasSubstr("price has not been approved"));
 
-  // Since then: another disk for one of them, and a node more.
+  // After the approval, one node's disk changes and another node is added.
   config.nodes[1].guest.disks_gb = {1000};
   NodeConfig more = config.nodes[0];
   more.name = NodeId("sw3");
   config.nodes.push_back(more);
   const auto cloud = provider_with(approved);
   ASSERT_TRUE(cloud->prepare());
-  EXPECT_THAT(refused(*cloud, "sw2"), HasSubstr("agreed to is another"));
-  EXPECT_THAT(refused(*cloud, "sw3"), HasSubstr("agreed to is another"));
+  EXPECT_THAT(refused(*cloud, "sw2"), HasSubstr("differs from what was approved"));
+  EXPECT_THAT(refused(*cloud, "sw3"), HasSubstr("differs from what was approved"));
   EXPECT_EQ(service.orders(), 0U);
   ASSERT_TRUE(cloud->order(NodeId("sw1")));
   EXPECT_EQ(service.orders(), 1U);
 }
 
-TEST_F(SoftLayerHttpTest, AnotherPriceThanTheOneAgreedToOrdersNothing) {
+TEST_F(SoftLayerHttpTest, OrdersNothingIfPriceChanged) {
   const auto unapproved = provider_with({});
   auto quotes = unapproved->prices(unapproved->nodes_to_order());
   ASSERT_TRUE(quotes);
@@ -402,7 +410,7 @@ TEST_F(SoftLayerHttpTest, AnotherPriceThanTheOneAgreedToOrdersNothing) {
   EXPECT_EQ(service.orders(), 0U);
 }
 
-TEST_F(SoftLayerHttpTest, GuestsOfALostLedgerAreTakenOverByTheirMark) {
+TEST_F(SoftLayerHttpTest, AdoptsMarkedGuestsAfterLedgerLoss) {
   const auto before = provider();
   ASSERT_TRUE(before->prepare());
   for (const auto& node : config.nodes) ASSERT_TRUE(before->order(node.name));
@@ -441,13 +449,13 @@ TEST_F(SoftLayerHttpTest, GuestsOfALostLedgerAreTakenOverByTheirMark) {
   ASSERT_TRUE(machine) << machine.error().message;
   EXPECT_TRUE(machine->running);
   EXPECT_EQ(service.orders(), 2U);
-  // The key that Skep made is known as its own again.
+  // The new ledger also records that Skep owns the SSH key.
   ASSERT_TRUE(after->remove_key());
   EXPECT_TRUE(service.keys().empty());
 }
 
-// `skep cancel` forgot it while the credentials were another account's.
-TEST_F(SoftLayerHttpTest, AGuestThatIsBilledAfterItsCancellationIsNamedAndNoneIsOrderedBesideIt) {
+// This happens if `skep cancel` runs with another account's credentials.
+TEST_F(SoftLayerHttpTest, RefusesToOrderIfCancelledGuestIsStillBilled) {
   const NodeId node("sw1");
   const auto before = provider();
   ASSERT_TRUE(before->prepare());
@@ -458,7 +466,7 @@ TEST_F(SoftLayerHttpTest, AGuestThatIsBilledAfterItsCancellationIsNamedAndNoneIs
     OrderJournal journal(**ledger);
     const GuestId guest = journal.current_purchase(node)->guest;
     ASSERT_TRUE(journal.begin_cancel(node, guest, clock.now().utc));
-    ASSERT_TRUE(journal.cancelled(guest));
+    ASSERT_TRUE(journal.record_cancelled(guest));
   }
   const auto after = provider();
   ASSERT_TRUE(after->prepare());
@@ -469,12 +477,13 @@ TEST_F(SoftLayerHttpTest, AGuestThatIsBilledAfterItsCancellationIsNamedAndNoneIs
   EXPECT_EQ(service.orders(), 1U);
 }
 
-TEST_F(SoftLayerHttpTest, NoGuestIsAddedInAnAccountThatKnowsNoneOfTheOthers) {
+TEST_F(SoftLayerHttpTest, RefusesToOrderInWrongAccount) {
   const auto ledger = open_sqlite_ledger(directory.path() + "/ledger.db");
   ASSERT_TRUE(ledger);
   OrderJournal journal(**ledger);
   const auto record_ready = [&](const NodeId& node, GuestId guest) {
-    ASSERT_TRUE(journal.begin_purchase(node, generate_nonce(random), clock.now().utc - 2 * kListingTimeout));
+    ASSERT_TRUE(journal.begin_purchase(node, generate_nonce(random),
+                                       clock.now().utc - 2 * kListingTimeout));
     ASSERT_TRUE(journal.record_bought(*journal.current_purchase(node), guest));
     ASSERT_TRUE(journal.record_ready(*journal.current_purchase(node)));
   };
@@ -485,20 +494,22 @@ TEST_F(SoftLayerHttpTest, NoGuestIsAddedInAnAccountThatKnowsNoneOfTheOthers) {
   ASSERT_FALSE(refused);
   EXPECT_THAT(full_text(refused.error()), HasSubstr("in the ledger: 77 of sw1"));
   EXPECT_EQ(service.orders(), 0U);
-  // One is enough, though the YAML no longer names it and no list has it.
-  server.locked(
-      [&] { record_ready(NodeId("sw0"), service.add_guest("sw0", "example.com", "", clock.now().tick)); });
+  // One recorded guest confirms the account, even if skep.yaml no longer lists its node.
+  server.locked([&] {
+    record_ready(NodeId("sw0"), service.add_guest("sw0", "example.com", "", clock.now().tick));
+  });
   ASSERT_TRUE(cloud->order(NodeId("sw2")));
   EXPECT_EQ(service.orders(), 1U);
 }
 
-// `recover --missing` would take its word for it, and seed beside those that serve.
-TEST_F(SoftLayerHttpTest, AnAccountThatKnowsNoneOfTheGuestsSaysOfNobodyThatItIsOff) {
+// Otherwise `recover --missing` could bootstrap a second cluster next to the running one.
+TEST_F(SoftLayerHttpTest, DoesNotReportGuestsAsOffInWrongAccount) {
   const auto bought = [&](const NodeId& node, GuestId guest) {
     const auto ledger = open_sqlite_ledger(directory.path() + "/ledger.db");
     ASSERT_TRUE(ledger);
     OrderJournal journal(**ledger);
-    ASSERT_TRUE(journal.begin_purchase(node, generate_nonce(random), clock.now().utc - 2 * kListingTimeout));
+    ASSERT_TRUE(journal.begin_purchase(node, generate_nonce(random),
+                                       clock.now().utc - 2 * kListingTimeout));
     ASSERT_TRUE(journal.record_bought(*journal.current_purchase(node), guest));
     ASSERT_TRUE(journal.record_ready(*journal.current_purchase(node)));
   };
@@ -507,7 +518,7 @@ TEST_F(SoftLayerHttpTest, AnAccountThatKnowsNoneOfTheGuestsSaysOfNobodyThatItIsO
   const auto other_account = provider_with({})->describe();
   ASSERT_TRUE(other_account) << other_account.error().message;
   ASSERT_EQ(other_account->size(), 2U);
-  for (const Machine& cloud : *other_account) EXPECT_TRUE(!cloud.running && cloud.may_run);
+  for (const Machine& machine : *other_account) EXPECT_TRUE(!machine.running && machine.may_run);
 
   GuestId here = 0;
   server.locked([&] { here = service.add_guest("sw1", "example.com", "", clock.now().tick); });
@@ -517,15 +528,15 @@ TEST_F(SoftLayerHttpTest, AnAccountThatKnowsNoneOfTheGuestsSaysOfNobodyThatItIsO
   EXPECT_FALSE(own_account->back().may_run) << "sw2 is gone";
 }
 
-TEST_F(SoftLayerHttpTest, AKeyThatIsThereIsUsedAndNotRemoved) {
-  ASSERT_TRUE(
-      run({.argv = {"ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", directory.path() + "/own"}}));
+TEST_F(SoftLayerHttpTest, ReusesExistingKeyAndDoesNotRemoveIt) {
+  ASSERT_TRUE(run(
+      {.argv = {"ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", directory.path() + "/own"}}));
   config.softlayer.ssh_key = directory.path() + "/own.pub";
   CurlClient client({.base = server.base()});
   ApiClient api = make_api(client);
   std::string text = **read_file(config.softlayer.ssh_key);
   text.pop_back();
-  ASSERT_TRUE(api.call(create_key("somebody's", text)).ok());
+  ASSERT_TRUE(api.call(create_key("existing key", text)).ok());
   const auto cloud = provider();
   ASSERT_TRUE(cloud->prepare());
   EXPECT_EQ(service.keys().size(), 1U);
@@ -533,7 +544,7 @@ TEST_F(SoftLayerHttpTest, AKeyThatIsThereIsUsedAndNotRemoved) {
   EXPECT_EQ(service.keys().size(), 1U);
 }
 
-TEST_F(SoftLayerHttpTest, AVerbTheAccountMayNotCallIsNamedAndNothingElseIsDone) {
+TEST_F(SoftLayerHttpTest, ReportsMissingOrderPermission) {
   const auto cloud = provider();
   ASSERT_TRUE(cloud->prepare());
   server.locked([&] { service.forbidden = {"createObject"}; });
@@ -543,13 +554,13 @@ TEST_F(SoftLayerHttpTest, AVerbTheAccountMayNotCallIsNamedAndNothingElseIsDone) 
   EXPECT_THAT(refused.error().message, HasSubstr("permission to createObject"));
   EXPECT_EQ(refused.error().reason, Reason::ProviderPermissionDenied);
   EXPECT_FALSE(refused.error().explanation.fix.empty());
-  // Once it may, the same command goes on.
+  // Once the permission is granted, a retry succeeds.
   server.locked([&] { service.forbidden.clear(); });
   EXPECT_TRUE(cloud->order(NodeId("sw1")));
   EXPECT_EQ(service.orders(), 1U);
 }
 
-TEST_F(SoftLayerHttpTest, AGuestThatMayNotBeCancelledIsNamedAndStaysInTheLedger) {
+TEST_F(SoftLayerHttpTest, KeepsGuestInLedgerIfCancellationIsForbidden) {
   const auto cloud = provider();
   ASSERT_TRUE(cloud->prepare());
   ASSERT_TRUE(cloud->order(NodeId("sw1")));
@@ -566,8 +577,8 @@ TEST_F(SoftLayerHttpTest, AGuestThatMayNotBeCancelledIsNamedAndStaysInTheLedger)
   EXPECT_EQ(service.billed(clock.now().tick).size(), 1U);
 }
 
-TEST_F(SoftLayerHttpTest, NoCredentialGetsIntoFilesChildrenLogsOrWords) {
-  // A key of the environment: what our children get of that, they write down.
+TEST_F(SoftLayerHttpTest, DoesNotLeakCredentialsToFilesChildrenLogsOrMessages) {
+  // Pass the key through the environment, to check that child processes do not inherit it.
   config.softlayer.credentials = {.environment = true};
   std::filesystem::remove(directory.path() + "/cred");
   ::setenv("SL_USERNAME", "skep", 1);
@@ -591,7 +602,7 @@ TEST_F(SoftLayerHttpTest, NoCredentialGetsIntoFilesChildrenLogsOrWords) {
   ::unsetenv("SL_API_KEY");
   log::to_stderr();
   EXPECT_THAT(message, Not(HasSubstr(kSecretKey)));
-  // As base64 it would be as well readable.
+  // The base64 form used by HTTP basic authentication must not leak either.
   const std::string encoded = "c2tlcDpQTEFOVEVE";  // skep:PLANTED
   int files_checked = 0;
   for (const auto& entry : std::filesystem::recursive_directory_iterator(directory.path())) {

@@ -14,7 +14,7 @@ OwnerMarker marker() {
   return {.cluster = "vega", .node = NodeId("sw1"), .nonce = Nonce(std::string(32, 'a'))};
 }
 
-TEST(MarkTest, StandsBehindTheFirstLineAndIsReadBack) {
+TEST(MarkerTest, RoundTripsOnSecondLine) {
   const auto alone = add_marker(marker(), "");
   ASSERT_TRUE(alone);
   EXPECT_EQ(*alone, "#cloud-config\n# skep vega sw1 " + std::string(32, 'a') + "\n");
@@ -26,16 +26,17 @@ TEST(MarkTest, StandsBehindTheFirstLineAndIsReadBack) {
   EXPECT_EQ(parse_marker(*own), marker());
 }
 
-TEST(MarkTest, SurvivesLineEndsOfAnotherSystem) {
-  EXPECT_EQ(parse_marker("#cloud-config\r\n# skep vega sw1 " + std::string(32, 'a') + "\r\n"), marker());
+TEST(MarkerTest, AcceptsCrLf) {
+  EXPECT_EQ(parse_marker("#cloud-config\r\n# skep vega sw1 " + std::string(32, 'a') + "\r\n"),
+            marker());
 }
 
-TEST(MarkTest, RefusesUserDataThatHasNoPlaceForIt) {
+TEST(MarkerTest, RejectsUnsupportedOrOversizedUserData) {
   EXPECT_FALSE(add_marker(marker(), "#!/bin/sh\necho\n"));
   EXPECT_FALSE(add_marker(marker(), "#cloud-config\n" + std::string(kMaxUserDataBytes, 'x')));
 }
 
-TEST(MarkTest, TakesNothingElseForOne) {
+TEST(MarkerTest, IgnoresMalformedOrMisplacedMarker) {
   for (const std::string& text :
        {std::string(), std::string("#cloud-config"),
         std::string("# skep vega sw1 ") + std::string(32, 'a'),
@@ -47,12 +48,12 @@ TEST(MarkTest, TakesNothingElseForOne) {
   }
 }
 
-TEST(MarkTest, NoTwoNoncesAreAlike) {
+TEST(MarkerTest, GeneratesDistinctNonces) {
   SeededRandom random(1);
   const Nonce first = generate_nonce(random);
   EXPECT_EQ(first.value.size(), 32U);
   EXPECT_NE(first, generate_nonce(random));
 }
 
-}  // namespace mark_test
+}  // namespace marker_test
 }  // namespace skep::coordinator::softlayer

@@ -49,38 +49,38 @@ class OrderTest : public testing::Test {
   OrderFacts facts;
 };
 
-TEST_F(OrderTest, LooksBeforeItOrders) {
+TEST_F(OrderTest, PollsBeforeOrdering) {
   facts.listed = false;
   EXPECT_EQ(decide(facts).step, OrderStep::Refresh);
   facts.listed = true;
   EXPECT_EQ(decide(facts).step, OrderStep::Buy);
 }
 
-TEST_F(OrderTest, AStrangerOfTheSameNameStopsIt) {
+TEST_F(OrderTest, BlocksOnForeignGuestWithSameName) {
   Guest foreign = guest(5, kOther);
   foreign.user_data = "";
   facts.candidates = {foreign};
   const Decision decision = decide(facts);
   EXPECT_EQ(decision.step, OrderStep::Blocked);
-  EXPECT_THAT(printed(decision), HasSubstr("neither taken nor cancelled"));
+  EXPECT_EQ(decision.reason, Reason::MachineNameConflict);
 }
 
-TEST_F(OrderTest, AGuestWhoseMarkCannotBeReadIsNotCalledAStranger) {
+TEST_F(OrderTest, DoesNotAssumeGuestWithUnreadableMarkerIsForeign) {
   Guest unread = guest(5, kOther);
   unread.user_data.reset();
   facts.candidates = {unread};
   const Decision decision = decide(facts);
   EXPECT_EQ(decision.step, OrderStep::Blocked);
-  EXPECT_THAT(printed(decision), HasSubstr("it may be the living cluster's"));
+  EXPECT_EQ(decision.reason, Reason::MachineOwnerUnknown);
 }
 
-TEST_F(OrderTest, AGuestOfALostLedgerStopsIt) {
+TEST_F(OrderTest, BlocksOnMarkedGuestMissingFromLedger) {
   facts.candidates = {guest(5, kOther)};
   EXPECT_THAT(printed(decide(facts)), HasSubstr("skep adopt"));
   EXPECT_EQ(decide(facts).step, OrderStep::Blocked);
 }
 
-TEST_F(OrderTest, WhatWeCancelledIsNoStrangerUnlessItIsBilledOn) {
+TEST_F(OrderTest, IgnoresCancelledGuestUnlessStillBilled) {
   facts.candidates = {guest(5, kOther)};
   facts.cancelled = {5};
   EXPECT_EQ(decide(facts).step, OrderStep::Blocked);
@@ -88,7 +88,7 @@ TEST_F(OrderTest, WhatWeCancelledIsNoStrangerUnlessItIsBilledOn) {
   EXPECT_EQ(decide(facts).step, OrderStep::Buy);
 }
 
-TEST_F(OrderTest, AnUnknownOrderIsAdoptedByItsNonceOnly) {
+TEST_F(OrderTest, AdoptsGuestOnlyByNonce) {
   unknown(kMinute);
   facts.candidates = {guest(5, kOther)};
   EXPECT_EQ(decide(facts).step, OrderStep::Wait);
@@ -97,9 +97,9 @@ TEST_F(OrderTest, AnUnknownOrderIsAdoptedByItsNonceOnly) {
   EXPECT_EQ(decide(facts).guest.id, 6);
 }
 
-TEST_F(OrderTest, AnUnknownOrderStaysUnknownAndSaysWhatWasSeen) {
+TEST_F(OrderTest, ReportsEvidenceForUnknownOutcome) {
   unknown(6 * kMinute);
-  facts.pending_orders = {"order 17 for sw1.example.com waits for approval"};
+  facts.pending_orders = {"order 17 for sw1.example.com is awaiting approval"};
   Guest unreadable = guest(5, kOther);
   unreadable.user_data.reset();
   facts.candidates = {unreadable};
@@ -111,13 +111,13 @@ TEST_F(OrderTest, AnUnknownOrderStaysUnknownAndSaysWhatWasSeen) {
   EXPECT_THAT(printed(decision), HasSubstr("skep settle sw1"));
 }
 
-TEST_F(OrderTest, OneLookIsNotEnoughToCallItUnknown) {
+TEST_F(OrderTest, PollsTwiceBeforeReportingUnknownOutcome) {
   unknown(6 * kMinute);
   facts.polls = 1;
   EXPECT_EQ(decide(facts).step, OrderStep::Wait);
 }
 
-TEST_F(OrderTest, TwoGuestsOfOneNonceAreNamedAndLeftAlone) {
+TEST_F(OrderTest, BlocksOnDuplicateGuests) {
   unknown(kMinute);
   facts.candidates = {guest(5, kNonce), guest(6, kNonce)};
   const Decision decision = decide(facts);
@@ -129,7 +129,7 @@ TEST_F(OrderTest, TwoGuestsOfOneNonceAreNamedAndLeftAlone) {
   EXPECT_EQ(duplicate_guests(facts)[0].id, 6);
 }
 
-TEST_F(OrderTest, IsReadyAfterTwoQuietLooksWithAddresses) {
+TEST_F(OrderTest, IsReadyAfterTwoIdlePollsWithAddresses) {
   bought(5);
   facts.candidates = {guest(5, kNonce)};
   facts.idle_polls = 1;
@@ -137,14 +137,14 @@ TEST_F(OrderTest, IsReadyAfterTwoQuietLooksWithAddresses) {
   facts.idle_polls = 2;
   EXPECT_EQ(decide(facts).step, OrderStep::Ready);
   facts.candidates[0].public_address.clear();
-  EXPECT_THAT(printed(decide(facts)), HasSubstr("waits for its addresses"));
+  EXPECT_THAT(printed(decide(facts)), HasSubstr("waiting for IP addresses"));
   facts.private_only = true;
   EXPECT_EQ(decide(facts).step, OrderStep::Ready);
   facts.candidates[0].transaction = "SERVICE_SETUP";
   EXPECT_THAT(printed(decide(facts)), HasSubstr("SERVICE_SETUP"));
 }
 
-TEST_F(OrderTest, PastTheDeadlineItNamesTheTransaction) {
+TEST_F(OrderTest, ReportsStuckTransactionAfterTimeout) {
   bought(5);
   facts.candidates = {guest(5, kNonce)};
   facts.candidates[0].transaction = "CLOUD_PROVISION_SETUP";
@@ -154,7 +154,7 @@ TEST_F(OrderTest, PastTheDeadlineItNamesTheTransaction) {
   EXPECT_THAT(printed(decision), HasSubstr("CLOUD_PROVISION_SETUP, 1:31:00 after its order"));
 }
 
-TEST_F(OrderTest, OnceReadyARebootIsNoMatter) {
+TEST_F(OrderTest, ToleratesRebootAndPowersOnHaltedGuest) {
   bought(5);
   facts.purchase->ready = true;
   facts.candidates = {guest(5, kNonce)};
@@ -166,11 +166,11 @@ TEST_F(OrderTest, OnceReadyARebootIsNoMatter) {
   EXPECT_EQ(decide(facts).step, OrderStep::PowerOn);
   facts.downtime = kPowerOnTimeout + kMinute;
   EXPECT_EQ(decide(facts).step, OrderStep::Blocked);
-  EXPECT_THAT(printed(decide(facts)), HasSubstr("guest 5: is switched off, for 16:00"));
+  EXPECT_THAT(printed(decide(facts)), HasSubstr("guest 5: powered off for 16:00"));
 }
 
-// `recover --missing` goes on without what is off by the provider's word.
-TEST_F(OrderTest, OnlyWhatIsHaltedOrGoneIsOff) {
+// `recover --missing` relies on the provider's report that a machine is off.
+TEST_F(OrderTest, CountsOnlyHaltedOrMissingGuestAsOff) {
   bought(5);
   facts.purchase->ready = true;
   EXPECT_TRUE(may_run(facts));
@@ -183,15 +183,15 @@ TEST_F(OrderTest, OnlyWhatIsHaltedOrGoneIsOff) {
   EXPECT_FALSE(may_run(facts));
 }
 
-TEST_F(OrderTest, AGuestThatIsGoneIsNamedAndNotReplaced) {
+TEST_F(OrderTest, ReportsMissingGuestWithoutReplacingIt) {
   bought(5);
   EXPECT_EQ(decide(facts).step, OrderStep::Wait);
   facts.age = kListingTimeout + kMinute;
   EXPECT_EQ(decide(facts).step, OrderStep::FetchGuest);
   facts.exists = false;
   EXPECT_EQ(decide(facts).step, OrderStep::Blocked);
-  EXPECT_THAT(printed(decide(facts)), HasSubstr("none is ordered in its place"));
-  EXPECT_THAT(printed(decide(facts)), HasSubstr("these credentials are of another account"));
+  EXPECT_THAT(printed(decide(facts)), HasSubstr("will not replace it automatically"));
+  EXPECT_THAT(printed(decide(facts)), HasSubstr("the credentials are for another account"));
 }
 
 }  // namespace order_test

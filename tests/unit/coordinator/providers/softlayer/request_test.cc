@@ -6,10 +6,10 @@
 #include <nlohmann/json.hpp>
 
 #include "common/json.h"
-#include "coordinator/providers/softlayer/rate_limiter.h"
 #include "coordinator/providers/softlayer/credentials.h"
 #include "coordinator/providers/softlayer/keys.h"
 #include "coordinator/providers/softlayer/price.h"
+#include "coordinator/providers/softlayer/rate_limiter.h"
 
 namespace skep::coordinator::softlayer {
 namespace request_test {
@@ -44,7 +44,7 @@ TEST(RequestTest, EncodesMaskAndFilter) {
   EXPECT_EQ(json_string(guests, "id.operation"), "orderBy");
 }
 
-TEST(RequestTest, AnOrderSaysAllThatTheShapeSays) {
+TEST(RequestTest, OrderContainsAllSettings) {
   GuestOrder item = sample_order();
   item.shape.public_vlan = 1111111;
   item.shape.private_vlan = 2222222;
@@ -65,7 +65,7 @@ TEST(RequestTest, AnOrderSaysAllThatTheShapeSays) {
   EXPECT_NE(generate_template(item).kind, RequestKind::Order);
 }
 
-TEST(RequestTest, AFlavorTakesThePlaceOfItsSize) {
+TEST(RequestTest, FlavorReplacesCoresAndBootDisk) {
   GuestOrder item = sample_order();
   item.shape.flavor = "B1_1X2X25";
   const Json order = order_template(item);
@@ -74,7 +74,7 @@ TEST(RequestTest, AFlavorTakesThePlaceOfItsSize) {
   EXPECT_EQ(json_string(order, "supplementalCreateObjectOptions.flavorKeyName"), "B1_1X2X25");
 }
 
-TEST(BudgetTest, LetsABurstThroughAndThenKeepsThePace) {
+TEST(RateLimiterTest, AllowsBurstThenPacesCalls) {
   RateLimiter budget;
   const Tick now{Duration{1'000'000}};
   for (std::uint32_t i = 0; i < kMaxBurst; ++i) EXPECT_EQ(budget.reserve(now), Duration{0}) << i;
@@ -84,7 +84,7 @@ TEST(BudgetTest, LetsABurstThroughAndThenKeepsThePace) {
   EXPECT_GE(budget.reserve(now), kFirstRetryDelay);
 }
 
-TEST(PriceTest, ReadsMoneyAsTheServiceWritesIt) {
+TEST(PriceTest, ParsesAllMoneyFormats) {
   for (const auto& [text, units] : std::vector<std::pair<const char*, Money>>{{"\".217\"", 2170},
                                                                               {"\"0\"", 0},
                                                                               {"17.5", 175'000},
@@ -103,7 +103,7 @@ TEST(PriceTest, ReadsMoneyAsTheServiceWritesIt) {
   EXPECT_EQ(format_money(125'000), "12.50");
 }
 
-TEST(PriceTest, TakesTheTotalsNotTheSumOfTheParts) {
+TEST(PriceTest, UsesTotalsInsteadOfItemPrices) {
   const auto quote = parse_quote(
       *parse_json(
           R"({"postTaxRecurringHourly": ".25", "postTaxSetup": "1", "currencyShortName": "USD",
@@ -112,11 +112,11 @@ TEST(PriceTest, TakesTheTotalsNotTheSumOfTheParts) {
   ASSERT_TRUE(quote);
   Quote two = *quote;
   two.nodes = {NodeId("sw1"), NodeId("sw2")};
-  EXPECT_EQ(describe(two), "0.25 USD an hour each, 0.50 together, 1.00 once for each");
+  EXPECT_EQ(describe(two), "0.25 USD an hour each, 0.50 in total, 1.00 setup fee per guest");
   EXPECT_FALSE(parse_quote(*parse_json("{}"), false));
 }
 
-TEST(CredentialsTest, ReadsWhatSlcliKeeps) {
+TEST(CredentialsTest, ParsesSlcliFormat) {
   const auto read = parse_credentials("[softlayer]\nusername = SL1_a@b.c\napi_key = 'k=1'\n", "f");
   ASSERT_TRUE(read);
   EXPECT_EQ(read->user, "SL1_a@b.c");
@@ -127,7 +127,7 @@ TEST(CredentialsTest, ReadsWhatSlcliKeeps) {
   EXPECT_TRUE(iam->uses_iam);
 }
 
-TEST(CredentialsTest, NeverRepeatsWhatItCouldNotUse) {
+TEST(CredentialsTest, DoesNotQuoteInvalidInput) {
   for (const char* text :
        {"", "username = u", "api_key = PLANTED", "username = u:v\napi_key = PLANTED",
         "username = u\napi_key = PLAN\tTED"}) {
@@ -138,11 +138,11 @@ TEST(CredentialsTest, NeverRepeatsWhatItCouldNotUse) {
   }
 }
 
-TEST(CredentialsTest, ReadsATokenOrSaysWhyNot) {
+TEST(CredentialsTest, ParsesTokenAndClassifiesFailures) {
   const Tick now{Duration{1'000}};
   HttpReply reply{.delivery = Delivery::Answered,
-              .status = 200,
-              .body = R"({"access_token": "t", "refresh_token": "r", "expires_in": 3600})"};
+                  .status = 200,
+                  .body = R"({"access_token": "t", "refresh_token": "r", "expires_in": 3600})"};
   const auto token = parse_token(reply, now);
   ASSERT_TRUE(token);
   EXPECT_EQ(token->expires_at, now + Duration{3'600'000});
@@ -152,7 +152,7 @@ TEST(CredentialsTest, ReadsATokenOrSaysWhyNot) {
   EXPECT_EQ(parse_token(reply, now).error().code, Code::Unavailable);
 }
 
-TEST(KeysTest, ReadsTheFingerprint) {
+TEST(KeysTest, ParsesFingerprint) {
   const auto read =
       parse_fingerprint("256 MD5:5e:a2:5e:37:a8:4f:15:f2:5d:a2:f7:69:e8:f2:ab:5c op (ED25519)\n");
   ASSERT_TRUE(read);

@@ -20,11 +20,12 @@ HttpReply reply(int status, std::string body) {
 }
 
 ApiStatus classify(int status, const std::string& code, const std::string& message) {
-  return parse_response(reply(status, R"({"error": ")" + message + R"(", "code": ")" + code + R"("})"))
+  return parse_response(
+             reply(status, R"({"error": ")" + message + R"(", "code": ")" + code + R"("})"))
       .status;
 }
 
-TEST(AnswerTest, ReadsASuccess) {
+TEST(ResponseTest, ParsesSuccess) {
   const ApiResponse response = parse_response(reply(201, R"({"id": 7})"));
   ASSERT_TRUE(response.ok());
   EXPECT_EQ(json_int(response.value, "id"), 7);
@@ -32,13 +33,14 @@ TEST(AnswerTest, ReadsASuccess) {
   EXPECT_TRUE(parse_response(reply(200, "[]")).ok());
 }
 
-TEST(AnswerTest, SeesThroughTheTwoFalseSuccesses) {
+TEST(ResponseTest, DetectsErrorsWithStatus200) {
   EXPECT_EQ(parse_response(reply(200, "")).status, ApiStatus::Indeterminate);
-  EXPECT_EQ(classify(200, "SoftLayer_Exception_Public", "Internal Error"), ApiStatus::Indeterminate);
+  EXPECT_EQ(classify(200, "SoftLayer_Exception_Public", "Internal Error"),
+            ApiStatus::Indeterminate);
   EXPECT_EQ(classify(200, "SoftLayer_Exception_ObjectNotFound", "x"), ApiStatus::Indeterminate);
 }
 
-TEST(AnswerTest, DecidesByCodeAndTextNotByStatus) {
+TEST(ResponseTest, ClassifiesByCodeAndMessage) {
   struct Case {
     int status;
     const char* code;
@@ -69,11 +71,12 @@ TEST(AnswerTest, DecidesByCodeAndTextNotByStatus) {
       {503, "", "x", ApiStatus::Indeterminate},
   };
   for (const Case& item : cases) {
-    EXPECT_EQ(classify(item.status, item.code, item.message), item.expected) << item.code << item.message;
+    EXPECT_EQ(classify(item.status, item.code, item.message), item.expected)
+        << item.code << item.message;
   }
 }
 
-TEST(AnswerTest, KnowsAProxysPage) {
+TEST(ResponseTest, HandlesProxyErrorPages) {
   const ApiResponse page = parse_response(reply(502, "<html>Bad\nGateway</html>"));
   EXPECT_EQ(page.status, ApiStatus::Indeterminate);
   EXPECT_THAT(page.message, HasSubstr("<html>Bad Gateway"));
@@ -82,19 +85,19 @@ TEST(AnswerTest, KnowsAProxysPage) {
   EXPECT_LT(parse_response(reply(200, std::string(5'000, 'x'))).message.size(), 400U);
 }
 
-TEST(AnswerTest, OnlyWhatNeverLeftOrWasRefusedIsSurelyNotDone) {
+TEST(ResponseTest, OnlyUnsentOrRejectedRequestsHadNoEffect) {
   EXPECT_EQ(parse_response({.delivery = Delivery::NotSent}).status, ApiStatus::NotSent);
   EXPECT_EQ(parse_response({.delivery = Delivery::MaybeSent}).status, ApiStatus::Indeterminate);
   EXPECT_FALSE(had_no_effect(ApiStatus::Indeterminate));
   EXPECT_FALSE(had_no_effect(ApiStatus::Ok));
-  for (const ApiStatus item :
-       {ApiStatus::NotSent, ApiStatus::RateLimited, ApiStatus::TokenExpired, ApiStatus::NoCredentials,
-        ApiStatus::Unauthorized, ApiStatus::NotFound, ApiStatus::Forbidden, ApiStatus::Rejected}) {
+  for (const ApiStatus item : {ApiStatus::NotSent, ApiStatus::RateLimited, ApiStatus::TokenExpired,
+                               ApiStatus::NoCredentials, ApiStatus::Unauthorized,
+                               ApiStatus::NotFound, ApiStatus::Forbidden, ApiStatus::Rejected}) {
     EXPECT_TRUE(had_no_effect(item));
   }
 }
 
-/// Finds nothing that it is asked for, nor what it has just made.
+/// Answers every request with "object not found".
 class NotFoundClient : public HttpClient {
  public:
   HttpReply send(const Request&, const Login&) override {
@@ -103,7 +106,7 @@ class NotFoundClient : public HttpClient {
   }
 };
 
-TEST(AnswerTest, AnOrderThatMissesAnObjectMayHaveBeenCarriedOut) {
+TEST(ResponseTest, TreatsNotFoundAsIndeterminateForOrders) {
   NotFoundClient client;
   const SystemClock clock;
   SeededRandom random(1);
@@ -115,16 +118,19 @@ TEST(AnswerTest, AnOrderThatMissesAnObjectMayHaveBeenCarriedOut) {
   EXPECT_EQ(service.call(get_guest(7)).status, ApiStatus::NotFound);
 }
 
-TEST(AnswerTest, SaysWhatASearcherNeeds) {
+TEST(ResponseTest, ErrorIncludesActionAndApiMessage) {
   const ApiResponse denied = parse_response(reply(401, R"({"error": "Invalid API token."})"));
   EXPECT_EQ(to_error(denied, "order sw1").code, Code::Denied);
-  EXPECT_THAT(full_text(to_error(denied, "order sw1")),
-              HasSubstr("order sw1: SoftLayer refuses the credentials: Invalid API token."));
-  const ApiResponse unlinked = parse_response(reply(500, R"({"error": "Failed to exchange token"})"));
-  EXPECT_EQ(to_error(unlinked, "ask what is sold").code, Code::Denied);
-  EXPECT_THAT(to_error(unlinked, "ask what is sold").message, HasSubstr("linked to a valid IBMid"));
+  EXPECT_THAT(
+      full_text(to_error(denied, "order sw1")),
+      HasSubstr("cannot order sw1: SoftLayer rejected the credentials: Invalid API token."));
+  const ApiResponse unlinked =
+      parse_response(reply(500, R"({"error": "Failed to exchange token"})"));
+  EXPECT_EQ(to_error(unlinked, "fetch the catalog").code, Code::Denied);
+  EXPECT_THAT(to_error(unlinked, "fetch the catalog").message,
+              HasSubstr("linked to a valid IBMid"));
   EXPECT_EQ(to_error(parse_response({.delivery = Delivery::NotSent}), "x").code, Code::Unavailable);
 }
 
-}  // namespace answer_test
+}  // namespace response_test
 }  // namespace skep::coordinator::softlayer

@@ -1,14 +1,14 @@
-// What an operator sees before money is spent, from the simulated service's own answers.
+// Tests for what the operator sees before money is spent, using the fake API's responses.
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "coordinator/cli/render/errors.h"
 #include "coordinator/cli/render/guests.h"
 #include "coordinator/cli/render/plan.h"
-#include "coordinator/cli/render/errors.h"
+#include "coordinator/providers/softlayer/catalog.h"
 #include "coordinator/providers/softlayer/price.h"
 #include "coordinator/providers/softlayer/provisioner.h"
-#include "coordinator/providers/softlayer/catalog.h"
 #include "tests/sim/orders/faulty_transport.h"
 #include "tests/support/golden.h"
 
@@ -56,7 +56,8 @@ class SoftLayerScreens : public testing::Test {
 
   Config parse_valid(const std::string& text) {
     ParsedConfig parsed = parse_config("vega.yaml", text);
-    EXPECT_THAT(parsed.errors, testing::IsEmpty()) << config_errors_text("vega.yaml", parsed.errors);
+    EXPECT_THAT(parsed.errors, testing::IsEmpty())
+        << config_errors_text("vega.yaml", parsed.errors);
     return std::move(parsed.config);
   }
   std::vector<Quote> quote_all(const Config& config) {
@@ -73,15 +74,15 @@ class SoftLayerScreens : public testing::Test {
   fakes::FakeSoftLayer account{"", ""};
   sim::orders::FaultyTransport network{account, clock, fuse};
   ApiClient service{network,
-                  {.clock = clock, .random = random, .sleep = [](Duration) {}},
-                  []() -> Result<Credentials> {
-                    return Credentials{.user = "u", .key = Secret("k"), .uses_iam = true};
-                  }};
+                    {.clock = clock, .random = random, .sleep = [](Duration) {}},
+                    []() -> Result<Credentials> {
+                      return Credentials{.user = "u", .key = Secret("k"), .uses_iam = true};
+                    }};
 };
 
-TEST_F(SoftLayerScreens, PricesStandInThePlanAndAboveTheQuestion) {
+TEST_F(SoftLayerScreens, ShowsPricesInPlanAndConfirmation) {
   const Config config = parse_valid(kTwoShapes);
-  const std::vector<PlanLine> lines = plan_lines("vega.yaml", quote_all(config));
+  const std::vector<PlanLine> lines = plan_lines(quote_all(config));
   View view{.cluster = "vega", .provider = "softlayer"};
   for (const NodeConfig& node : config.nodes) view.nodes.push_back({.name = node.name});
   view.plan = lines;
@@ -89,21 +90,23 @@ TEST_F(SoftLayerScreens, PricesStandInThePlanAndAboveTheQuestion) {
   golden::expect("up_price.txt", order_question(lines, kPlain) + "\n");
 }
 
-TEST_F(SoftLayerScreens, WhatIsNotSoldIsNamedByItsLine) {
+TEST_F(SoftLayerScreens, ShowsCatalogErrorsWithLines) {
   const Config config = parse_valid(kUnavailable);
   const ApiResponse options = service.call(get_options());
   const ApiResponse vlans = service.call(list_vlans(configured_vlans(config)));
   ASSERT_TRUE(options.ok() && vlans.ok());
-  golden::expect("faults_softlayer.txt",
-                 config_errors_text("vega.yaml", check_catalog(config, options.value, vlans.value)));
+  golden::expect(
+      "faults_softlayer.txt",
+      config_errors_text("vega.yaml", check_catalog(config, options.value, vlans.value)));
 }
 
-// Whoever is told at once that nothing is found says that it was not bought, and buys another.
-TEST_F(SoftLayerScreens, NobodyIsAskedAfterAnOrderThatTimedOutBeforeItWasLookedForLongEnough) {
+// An operator who is asked too early would settle the order as not bought and order a duplicate.
+TEST_F(SoftLayerScreens, SearchesForFullPeriodAfterOrderTimesOut) {
   const Config config = sim::orders::make_config(1);
   const NodeId node = config.nodes.front().name;
   const auto ledger = make_memory_ledger();
-  Provisioner provisioner(config, *ledger, service, {.clock = clock, .random = random, .sleep = {}});
+  Provisioner provisioner(config, *ledger, service,
+                          {.clock = clock, .random = random, .sleep = {}});
   provisioner.set_options({.user_data = "", .keys = {}, .may_order = true});
   network.latency = [](const Request& request) {
     return request.kind == RequestKind::Order ? 2 * kOrderTimeout : Duration{1'000};
@@ -119,7 +122,8 @@ TEST_F(SoftLayerScreens, NobodyIsAskedAfterAnOrderThatTimedOutBeforeItWasLookedF
     EXPECT_TRUE(status) << (status ? "" : status.error().message);
     return status ? status->step : OrderStep::Refresh;
   };
-  for (std::uint32_t i = 0; i <= kMinUnknownOrderPolls; ++i) EXPECT_EQ(step_after(kMaxPollInterval), OrderStep::Wait);
+  for (std::uint32_t i = 0; i <= kMinUnknownOrderPolls; ++i)
+    EXPECT_EQ(step_after(kMaxPollInterval), OrderStep::Wait);
   EXPECT_EQ(step_after(kUnknownOrderTimeout), OrderStep::Blocked);
 }
 

@@ -19,23 +19,24 @@ using testing::IsEmpty;
 using testing::Not;
 using testing::Optional;
 
-TEST(TenantsTest, NobodyIsSaidOnlyByAWholeAnswer) {
-  EXPECT_THAT(parse_usage("looked\n"), Optional(IsEmpty()));
-  for (const char* truncated : {"", "\n", "look", "looked", "a claimed disk\n", "looked\nmore\n"}) {
+TEST(UsageTest, ReportsUnusedOnlyForCompleteOutput) {
+  EXPECT_THAT(parse_usage("end-of-report\n"), Optional(IsEmpty()));
+  for (const char* truncated :
+       {"", "\n", "end-of", "end-of-report", "a claimed disk\n", "end-of-report\nmore\n"}) {
     EXPECT_FALSE(parse_usage(truncated)) << truncated;
   }
 }
 
-TEST(TenantsTest, EachIsNamedOnce) {
-  EXPECT_THAT(parse_usage("an agent\na claimed disk\na claimed disk\nlooked\n"),
+TEST(UsageTest, RemovesDuplicateFindings) {
+  EXPECT_THAT(parse_usage("an agent\na claimed disk\na claimed disk\nend-of-report\n"),
               Optional(ElementsAre("an agent", "a claimed disk")));
 }
 
-TEST(TenantsTest, APlaceIsNeverPartOfTheScript) {
+TEST(UsageTest, QuotesDataPath) {
   EXPECT_THAT(usage_script("/srv/it's"), HasSubstr("mysql='/srv/it'\\''s'\n"));
 }
 
-class TenantsScriptTest : public testing::Test {
+class UsageScriptTest : public testing::Test {
  protected:
   std::vector<std::string> inspect() {
     const auto result = run({.argv = {"sh", "-s"}, .input = usage_script(directory.path())});
@@ -47,12 +48,12 @@ class TenantsScriptTest : public testing::Test {
   test::TempDirectory directory;
 };
 
-TEST_F(TenantsScriptTest, FindsADatabaseWhereTheYamlPutsIt) {
+TEST_F(UsageScriptTest, FindsDatabaseInConfiguredPath) {
   EXPECT_THAT(inspect(), Not(Contains("a database")));
   std::filesystem::create_directory(directory / "data");
   ASSERT_TRUE(replace_file(directory / "data/grastate.dat", "# GALERA saved state\n"));
   EXPECT_THAT(inspect(), Contains("a database"));
 }
 
-}  // namespace tenants_test
+}  // namespace usage_test
 }  // namespace skep::coordinator::softlayer

@@ -1,5 +1,4 @@
-// libFuzzer's way to the control socket's questions: any line; what is taken must come back the
-// same.
+// libFuzzer target for control socket requests. Any input that decodes must survive a round trip.
 
 #include <cstddef>
 #include <cstdint>
@@ -13,7 +12,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   const std::string_view line(reinterpret_cast<const char*>(data), size);
   if (const auto once = decode_control_request(line)) {
     const auto twice = decode_control_request(encode(*once));
-    CHECK(twice && *twice == *once, "a question does not come back as it was taken");
+    CHECK(twice && *twice == *once, "a request changed in a round trip");
   }
   return 0;
 }

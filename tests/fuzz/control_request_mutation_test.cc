@@ -1,4 +1,4 @@
-// Questions of ours, damaged from a seed: the socket says no, or takes them and gives them back.
+// Mutates control socket requests at random. Each must be rejected or survive a round trip.
 
 #include <gtest/gtest.h>
 
@@ -6,11 +6,11 @@
 #include <iostream>
 
 #include "common/random.h"
-#include "coordinator/api/control/limits.h"
 #include "coordinator/api/control/control_request.h"
+#include "coordinator/api/control/limits.h"
 
 namespace skep::coordinator {
-namespace question_mutation_test {
+namespace control_request_mutation_test {
 
 constexpr int kInputs = 20'000;
 constexpr std::uint64_t kSeed = 20'261'125;
@@ -22,11 +22,13 @@ const std::array<ControlRequest, 9> kRequests{
     OperationRequest{{.kind = OperationKind::Up, .until = protocol::Stage::Quorate}},
     OperationRequest{{.kind = OperationKind::Up, .lose_after = 23}},
     OperationRequest{{.kind = OperationKind::Down, .purge = true, .wipe_data = true}},
-    OperationRequest{{.kind = OperationKind::Recover, .missing = {NodeId("sw3")}, .assume_off = {NodeId("sw3")}}},
+    OperationRequest{{.kind = OperationKind::Recover,
+                      .missing = {NodeId("sw3")},
+                      .assume_off = {NodeId("sw3")}}},
     ProgressRequest{12},
     InterruptRequest{12}};
 
-TEST(QuestionMutation, EveryQuestionComesBackWhole) {
+TEST(ControlRequestMutation, RoundTripsEveryRequest) {
   for (const ControlRequest& request : kRequests) {
     const auto decoded = decode_control_request(encode(request));
     ASSERT_TRUE(decoded) << decoded.error().message;
@@ -34,7 +36,7 @@ TEST(QuestionMutation, EveryQuestionComesBackWhole) {
   }
 }
 
-TEST(QuestionMutation, SaysNoOrGivesBackWhatItTook) {
+TEST(ControlRequestMutation, RejectsOrRoundTripsMutatedRequests) {
   std::cout << "seed " << kSeed << '\n';
   SeededRandom random(kSeed);
   int accepted = 0;
@@ -61,17 +63,17 @@ TEST(QuestionMutation, SaysNoOrGivesBackWhatItTook) {
   EXPECT_GT(accepted, 0);
 }
 
-TEST(QuestionMutation, NothingThatCouldNotBeMadeIsTaken) {
+TEST(ControlRequestMutation, RejectsInvalidRequests) {
   for (const char* line :
        {"", "{}", "[]", "\"view\"", "{\"method\":\"change\"}",
-        "{\"method\":\"change\",\"request\":{\"operation\":\"look\",\"until\":\"serving\"}}",
-        "{\"method\":\"change\",\"request\":{\"operation\":\"up\",\"until\":\"heaven\"}}",
+        "{\"method\":\"change\",\"request\":{\"operation\":\"observe\",\"until\":\"serving\"}}",
+        "{\"method\":\"change\",\"request\":{\"operation\":\"up\",\"until\":\"no-such-stage\"}}",
         "{\"method\":\"progress\",\"number\":0}", "{\"method\":\"interrupt\",\"number\":-1}"}) {
     EXPECT_FALSE(decode_control_request(line)) << line;
   }
   EXPECT_FALSE(decode_control_request("{\"method\":\"view\",\"x\":\"" +
-                               std::string(kMaxControlRequestSize.count, 'x') + "\"}"));
+                                      std::string(kMaxControlRequestSize.count, 'x') + "\"}"));
 }
 
-}  // namespace question_mutation_test
+}  // namespace control_request_mutation_test
 }  // namespace skep::coordinator

@@ -1,0 +1,205 @@
+#include "coordinator/policy/setting_changes.h"
+
+#include <algorithm>
+#include <array>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string_view>
+#include <utility>
+
+#include "common/strings.h"
+#include "protocol/enum_names.h"
+
+namespace skep::coordinator {
+namespace {
+
+/// What it takes to apply a new value.
+enum class ApplyBy : std::uint8_t {
+  Online,
+  RestartMariaDb,
+  RestartConsul,
+  RestartDocker,
+  RestartProbe,
+  NewDisk,
+  StoppedCluster,
+  NewCluster,
+};
+
+struct Setting {
+  ApplyBy apply;
+  std::optional<std::string> value;  // nullopt if the key is not set.
+  bool secret = false;
+};
+
+using Settings = std::map<std::string, Setting>;
+
+/// Does not round, so that different sizes never look equal. Zero means "not set".
+std::string exact_size(Bytes size) {
+  if (size.count == 0) return "";
+  if (size.count % gib(1).count == 0) return std::to_string(size.count / gib(1).count) + " GiB";
+  if (size.count % mib(1).count == 0) return std::to_string(size.count / mib(1).count) + " MiB";
+  return std::to_string(size.count) + " B";
+}
+
+/// Guesses whether a MariaDB option, NAME=VALUE, contains a credential. Plugins define their own
+/// options, so there is no complete list.
+bool may_be_secret(const std::string& option) {
+  constexpr std::array kMarkers{"pass",       "pwd",  "secret",     "token", "auth",
+                                "credential", "key=", "identified", "://"};
+  const std::string lower = to_lower(option);
+  return std::ranges::any_of(kMarkers, [&](const char* marker) { return contains(lower, marker); });
+}
+
+/// Returns the settings by their key in skep.yaml. A new key needs a line here.
+Settings list_settings(const Config& config) {
+  Settings all;
+  const auto add = [&](const char* key, ApplyBy apply, std::string_view value,
+                       bool secret = false) {
+    if (!value.empty()) all[key] = {apply, std::string(value), secret};
+  };
+  const auto& galera = config.galera;
+  add("galera.image", ApplyBy::RestartMariaDb, galera.image);
+  add("galera.client.port", ApplyBy::RestartMariaDb, std::to_string(galera.client_port));
+  add("galera.buffer_pool", ApplyBy::RestartMariaDb, exact_size(galera.buffer_pool));
+  add("galera.gcache", ApplyBy::RestartMariaDb, exact_size(galera.gcache));
+  add("galera.cluster_name", ApplyBy::StoppedCluster, galera.cluster_name);
+  add("galera.sentinel", ApplyBy::Online, galera.sentinel ? "true" : "false");
+  for (const std::string& option : galera.settings) {
+    const std::size_t equals = option.find('=');
+    all["galera.settings." + option.substr(0, equals)] = {
+        ApplyBy::RestartMariaDb, option.substr(equals + 1), may_be_secret(option)};
+  }
+
+  add("consul.image", ApplyBy::RestartConsul, config.consul.image);
+  add("consul.recursors", ApplyBy::RestartConsul, join(config.consul.recursors, ", "));
+  add("consul.datacenter", ApplyBy::StoppedCluster, config.consul.datacenter);
+
+  const auto& engine = config.engine;
+  add("engine.log_max_size", ApplyBy::RestartDocker, engine.log_max_size);
+  add("engine.log_max_file", ApplyBy::RestartDocker, std::to_string(engine.log_max_file));
+  add("engine.labels", ApplyBy::RestartDocker, join(engine.labels, ", "));
+  add("engine.insecure_registries", ApplyBy::RestartDocker, join(engine.insecure_registries, ", "));
+
+  // The upstream resolvers are also part of Docker's daemon.json.
+  add("resolv.upstream", ApplyBy::RestartDocker, join(config.resolv.upstream, ", "));
+  add("resolv.search", ApplyBy::Online, join(config.resolv.search, ", "));
+  add("network.subnet", ApplyBy::StoppedCluster, config.overlay_subnet);
+  add("network.probe_image", ApplyBy::RestartProbe, config.probe_image);
+
+  const auto& disk = config.disk;
+  add("disks.layout", ApplyBy::NewDisk, protocol::to_string(disk.layout));
+  add("disks.file_system", ApplyBy::NewDisk, protocol::to_string(disk.file_system));
+  add("disks.docker", ApplyBy::NewDisk,
+      disk.docker.count == 0 ? std::to_string(disk.docker_percent) + "%" : exact_size(disk.docker));
+  add("disks.mysql", ApplyBy::NewDisk, exact_size(disk.mysql));
+  add("disks.data_path", ApplyBy::RestartMariaDb, disk.mysql_path);
+
+  add("drift", ApplyBy::Online, config.report_drift ? "report" : "repair");
+  add("recover", ApplyBy::Online, config.recover == RecoveryMode::Automatic ? "auto" : "ask");
+  add("watch.metrics", ApplyBy::Online, config.watch.metrics);
+  add("watch.webhook", ApplyBy::Online, config.watch.webhook, /*secret=*/true);
+  add("watch.command", ApplyBy::Online, join(config.watch.command, " "), /*secret=*/true);
+  return all;
+}
+
+/// Completes `line` with the effect that applying it has on the `serving` nodes.
+PlanLine with_consequence(PlanLine line, ApplyBy apply, const std::vector<std::string>& serving) {
+  const auto restart = [&](const std::string& service) {
+    line.disruptive = !serving.empty();
+    const char* kind = serving.size() == 1 ? "restart of " : "rolling restart of ";
+    line.consequence = serving.empty() ? "applied as the nodes come up"
+                                       : kind + service + ": " + join(serving, ", ");
+  };
+  switch (apply) {
+    case ApplyBy::Online:
+      line.consequence = "applied online";
+      break;
+    case ApplyBy::RestartMariaDb:
+      restart("MariaDB");
+      break;
+    case ApplyBy::RestartConsul:
+      restart("Consul");
+      break;
+    case ApplyBy::RestartDocker:
+      restart("Docker and MariaDB");
+      break;
+    case ApplyBy::RestartProbe:
+      restart("the network probe");
+      break;
+    case ApplyBy::NewDisk:
+      line.consequence = "applies only to new disks";
+      break;
+    case ApplyBy::StoppedCluster:
+      line.consequence = "refused unless stopped with `skep down`";
+      break;
+    case ApplyBy::NewCluster:
+      line.consequence = "refused if there is data: different release series";
+      break;
+  }
+  return line;
+}
+
+PlanLine describe_setting_change(const std::string& key, const Setting& before,
+                                 const Setting& after) {
+  const auto show = [&](const Setting& setting) -> std::string {
+    if (before.secret || after.secret) return "(hidden)";
+    return setting.value->empty() ? "\"\"" : *setting.value;
+  };
+  if (!before.value) return {PlanAction::AddSetting, key, show(after)};
+  if (!after.value) return {PlanAction::RemoveSetting, key, show(before)};
+  return {PlanAction::ChangeSetting, key, show(before) + " -> " + show(after)};
+}
+
+}  // namespace
+
+void add_setting_changes(const Config& applied, const Config& desired,
+                         std::vector<PlanLine>& lines) {
+  const auto is_keep = [](const PlanLine& line) { return line.action == PlanAction::Keep; };
+  const auto keep = std::ranges::find_if(lines, is_keep);
+  const auto serving = split_fields(keep == lines.end() ? "" : keep->target);
+
+  Settings before = list_settings(applied);
+  Settings after = list_settings(desired);
+  for (const auto& [key, setting] : before) after.try_emplace(key, Setting{setting.apply, {}});
+  const std::string old_series = mariadb_series(applied.galera.image);
+  const std::string new_series = mariadb_series(desired.galera.image);
+  if (!old_series.empty() && !new_series.empty() && old_series != new_series) {
+    after["galera.image"].apply = ApplyBy::NewCluster;
+  }
+
+  std::vector<PlanLine> changes;
+  for (const auto& [key, setting] : after) {
+    if (before[key].value == setting.value) continue;
+    changes.push_back(with_consequence(describe_setting_change(key, before[key], setting),
+                                       setting.apply, serving));
+  }
+  // Reordering the options changes MariaDB's configuration file too.
+  if (applied.galera.settings != desired.galera.settings &&
+      std::ranges::is_permutation(applied.galera.settings, desired.galera.settings)) {
+    changes.push_back(with_consequence({PlanAction::ChangeSetting, "galera.settings", "reordered"},
+                                       ApplyBy::RestartMariaDb, serving));
+  }
+  for (const NodeConfig& node : applied.nodes) {
+    if (std::ranges::count(desired.nodes, node.name, &NodeConfig::name) > 0) continue;
+    changes.push_back({.action = PlanAction::RemoveSetting,
+                       .target = "nodes." + node.name.value,
+                       .detail = "no longer managed",
+                       .consequence = "its machine is left as it is"});
+  }
+  std::ranges::sort(changes, {}, &PlanLine::target);
+  if (std::ranges::any_of(changes, &PlanLine::disruptive)) std::erase_if(lines, is_keep);
+  lines.insert(lines.end(), changes.begin(), changes.end());
+}
+
+std::string mariadb_series(const std::string& image) {
+  constexpr std::string_view kDigits = "0123456789";
+  const std::size_t colon = image.find(':', image.rfind('/') + 1);
+  if (colon == std::string::npos) return "";
+  const std::string tag = image.substr(colon + 1);
+  const std::size_t dot = tag.find('.');
+  if (dot == 0 || dot == std::string::npos || tag.find_first_not_of(kDigits) != dot) return "";
+  return tag.substr(0, tag.find_first_not_of(kDigits, dot + 1));
+}
+
+}  // namespace skep::coordinator

@@ -1,0 +1,24 @@
+// The part of `skep plan` that compares skep.yaml with the configuration of the last `skep up`.
+
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "coordinator/config/config.h"
+#include "coordinator/model/view.h"
+
+namespace skep::coordinator {
+
+/// Appends a line for each added, changed or removed setting, sorted by key. Values that may be
+/// secret are hidden. Keys that only describe how to create or reach a machine are not compared.
+///
+/// `lines` must come from pending_changes(). Its serving nodes are the ones that a change restarts,
+/// in which case their PlanAction::Keep line is removed.
+void add_setting_changes(const Config& applied, const Config& desired,
+                         std::vector<PlanLine>& lines);
+
+/// Returns "10.11" for "r:5000/skep/mariadb:10.11-2", or "" if the tag names no release series.
+std::string mariadb_series(const std::string& image);
+
+}  // namespace skep::coordinator

@@ -1,0 +1,90 @@
+#include "coordinator/policy/setting_changes.h"
+
+#include <gmock/gmock.h>
+
+#include "coordinator/cli/render/plan.h"
+#include "tests/fakes/coordinator/bring_up.h"
+
+namespace skep::coordinator {
+namespace setting_changes_test {
+
+using testing::HasSubstr;
+using testing::Not;
+
+class SettingChangesTest : public testing::Test {
+ protected:
+  std::string plan(const std::string& serving = "sw1 sw3") {
+    view.plan.clear();
+    if (!serving.empty()) view.plan.push_back({.action = PlanAction::Keep, .target = serving});
+    add_setting_changes(applied, desired, view.plan);
+    return plan_text(view, Style{});
+  }
+
+  Config applied = three_nodes();
+  Config desired = applied;
+  View view;
+};
+
+TEST_F(SettingChangesTest, ReportsNoChangesForTheSameConfig) {
+  EXPECT_EQ(plan(), "No changes.\n");
+  EXPECT_FALSE(plan_has_changes(view));
+}
+
+TEST_F(SettingChangesTest, ListsEachKeyWithItsValuesAndConsequence) {
+  applied.galera.settings = {"max_connections=500", "key_buffer_size=8M"};
+  desired.galera.settings = {"max_connections=400"};
+  desired.galera.buffer_pool = mib(512);
+  EXPECT_EQ(
+      plan(),
+      "+ galera.buffer_pool                512 MiB      rolling restart of MariaDB: sw1, sw3\n"
+      "- galera.settings.key_buffer_size   8M           rolling restart of MariaDB: sw1, sw3\n"
+      "~ galera.settings.max_connections   500 -> 400   rolling restart of MariaDB: sw1, sw3\n"
+      "\n3 changes. Run `skep up` to apply them.\n");
+  EXPECT_THAT(view.plan, testing::Each(testing::Field(&PlanLine::disruptive, true)));
+}
+
+TEST_F(SettingChangesTest, SentinelNeedsNoRestart) {
+  desired.galera.sentinel = false;
+  EXPECT_THAT(plan(), HasSubstr("true -> false   applied online"));
+  EXPECT_EQ(view.plan.front().action, PlanAction::Keep);
+  EXPECT_FALSE(view.plan.back().disruptive);
+}
+
+TEST_F(SettingChangesTest, RestartsOnlyServingNodes) {
+  desired.resolv.upstream = {"10.0.0.1"};
+  EXPECT_THAT(plan("sw2"), HasSubstr("  restart of Docker and MariaDB: sw2\n"));
+  EXPECT_THAT(plan(""), HasSubstr("applied as the nodes come up"));
+  EXPECT_FALSE(view.plan.back().disruptive);
+}
+
+TEST_F(SettingChangesTest, ReorderedOptionsRestartMariaDb) {
+  applied.galera.settings = {"a=1", "b=2"};
+  desired.galera.settings = {"b=2", "a=1"};
+  EXPECT_THAT(plan(), HasSubstr("reordered   rolling restart"));
+}
+
+TEST_F(SettingChangesTest, WarnsOfChangesThatUpRefuses) {
+  desired.galera.image = "skep/mariadb:10.11-2";
+  EXPECT_THAT(plan(), Not(HasSubstr("refused")));
+  desired.galera.image = "skep/mariadb:11.8";
+  EXPECT_THAT(plan(), HasSubstr("refused if there is data"));
+  desired.consul.datacenter = "other";
+  EXPECT_THAT(plan(), HasSubstr("refused unless stopped"));
+}
+
+TEST_F(SettingChangesTest, ListsRemovedNodes) {
+  desired.nodes.pop_back();
+  EXPECT_THAT(plan(), HasSubstr("- nodes.sw3"));
+}
+
+TEST_F(SettingChangesTest, HidesSecrets) {
+  applied.watch.webhook = "https://example.com/hunter1";
+  desired.watch = {.webhook = "https://example.com/hunter2", .command = {"notify", "hunter3"}};
+  applied.galera.settings = {"report_password=hunter4"};
+  desired.galera.settings = {"file_key_management_filekey=hunter5", "s3-access-key=hunter6"};
+  EXPECT_THAT(plan(), HasSubstr("5 changes"));
+  for (const PlanLine& line : view.plan) EXPECT_THAT(line.detail, Not(HasSubstr("hunter")));
+}
+
+}  // namespace setting_changes_test
+}  // namespace skep::coordinator
