@@ -54,16 +54,18 @@ std::optional<Subnet> parse_cidr(std::string_view text) {
 Result<Subnet> parse_subnet(std::string_view text) {
   const std::string input(text);
   if (parse_ipv4(text)) {
-    return Error{Code::Invalid, "\"" + input + "\" has no length; write " + input + "/24"};
+    return Error{Code::Invalid,
+                 "\"" + input + "\" has no prefix length; did you mean " + input + "/24?"};
   }
   const auto subnet = parse_cidr(text);
   if (!subnet) {
-    return Error{Code::Invalid, "\"" + input + "\" is not a subnet; write one like 10.78.0.0/24"};
+    return Error{Code::Invalid,
+                 "\"" + input + "\" is not a subnet in CIDR notation, such as 10.78.0.0/24"};
   }
   if (subnet->address != subnet->first()) {
     const Subnet network{.address = subnet->first(), .prefix = subnet->prefix};
-    return Error{Code::Invalid,
-                 input + " is an address in the network " + to_string(network) + "; write that"};
+    return Error{Code::Invalid, input + " is an address in the network " + to_string(network) +
+                                    "; use the network's address"};
   }
   return *subnet;
 }

@@ -19,7 +19,7 @@ constexpr Duration kProcessPollInterval{100};
 /// How long to keep reading after a child exits if a daemon that it started holds its pipes open.
 constexpr Duration kPipeDrainTimeout{200};
 
-/// Longer lines of output are split.
+/// The longest line of a child's output that is delivered in one piece. Longer ones are split.
 constexpr Bytes kMaxLineLength = kib(64);
 
 /// The bytes to read from one pipe before serving the others. Equals a Linux pipe's capacity.

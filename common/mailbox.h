@@ -48,7 +48,8 @@ class Mailbox {
     return pop();
   }
 
-  /// Returns nullopt instead of blocking. When descriptor() is readable, call this until it does.
+  /// Returns the next item without blocking, or nullopt if there is none. When descriptor() is
+  /// readable, call this until it returns nullopt.
   std::optional<Item> try_take() {
     const std::lock_guard lock(mutex_);
     if (items_.size() <= 1) clear_signal();
@@ -70,7 +71,7 @@ class Mailbox {
     signal();
   }
 
-  /// Readable while there may be items. Only try_take() resets it.
+  /// Returns a descriptor that is readable while there may be items. Only try_take() resets it.
   int descriptor() const { return descriptor_; }
 
  private:

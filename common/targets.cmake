@@ -1,9 +1,5 @@
 # Functions that define Skep's libraries from source directories.
 
-# Files listed here (relative to the project root) are left out of the unity build, so that
-# changing one of them recompiles only that file.
-set(SKEP_STANDALONE_SOURCES "" CACHE STRING "Source files to compile individually")
-
 # skep_sources(TARGET PATTERN... [EXCLUDE FILE...])
 #
 # Adds the source files that match the glob patterns to TARGET. The files of one directory form one
@@ -16,11 +12,9 @@ function(skep_sources target)
   set_target_properties(${target} PROPERTIES UNITY_BUILD_MODE GROUP)
   foreach(source ${sources})
     file(RELATIVE_PATH path ${PROJECT_SOURCE_DIR} ${CMAKE_CURRENT_SOURCE_DIR}/${source})
-    if(NOT path IN_LIST SKEP_STANDALONE_SOURCES)
-      cmake_path(GET path PARENT_PATH directory)
-      string(MAKE_C_IDENTIFIER ${directory} group)
-      set_source_files_properties(${source} PROPERTIES UNITY_GROUP ${group})
-    endif()
+    cmake_path(GET path PARENT_PATH directory)
+    string(MAKE_C_IDENTIFIER ${directory} group)
+    set_source_files_properties(${source} PROPERTIES UNITY_GROUP ${group})
   endforeach()
 endfunction()
 

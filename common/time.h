@@ -1,7 +1,4 @@
 // Time types and clocks, with millisecond resolution.
-//
-// Tick is monotonic and includes suspended time (CLOCK_BOOTTIME). Use it for all deadlines. Utc is
-// wall-clock time and can jump. Use it for display and for times that must survive a reboot.
 
 #pragma once
 
@@ -10,8 +7,10 @@
 
 namespace skep {
 
+/// A length of time in milliseconds: Duration{2'000} is two seconds.
 using Duration = std::chrono::milliseconds;
 
+/// The std::chrono clock type of Tick. It stands for CLOCK_BOOTTIME, which SystemClock reads.
 struct BootClock {
   using duration = Duration;
   using rep = duration::rep;
@@ -20,10 +19,15 @@ struct BootClock {
   static constexpr bool is_steady = true;
 };
 
+/// A point in time, measured since this machine booted and including suspended time. It never goes
+/// backward, so use it for all deadlines. It is meaningless on another machine or after a reboot.
 using Tick = BootClock::time_point;
+/// A point in wall-clock time, which can jump. Use it for display and for times that must survive
+/// a reboot.
 using Utc = std::chrono::sys_time<Duration>;
 
-/// The current time on both clocks. Pure code receives it as an argument.
+/// The current moment, read from both clocks. Code that makes decisions receives it as an argument
+/// instead of reading a clock, so that tests can control time.
 struct Now {
   Tick tick;
   Utc utc;

@@ -14,9 +14,9 @@ namespace skep::protocol {
 struct ConsulSpec {
   std::string image;
   std::string datacenter = "dc1";
-  std::uint32_t bootstrap_expect = 3;
-  Secret gossip_key;  // 32 bytes, in base64.
-  std::vector<std::string> recursors;
+  std::uint32_t bootstrap_expect = 3;  // The number of servers needed for the first election.
+  Secret gossip_key;                   // Encrypts Consul's gossip traffic. 32 bytes, in base64.
+  std::vector<std::string> recursors;  // The DNS servers for names outside Consul's domain.
   QuorumRecoverySpec quorum_recovery;
   bool operator==(const ConsulSpec&) const = default;
 };

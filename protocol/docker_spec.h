@@ -30,7 +30,8 @@ constexpr EnumNames<3> enum_names(SwarmAction) {
 }
 
 struct SwarmSpec {
-  /// Exactly one node gets Init, and only after that choice is in the ledger.
+  /// Whether the node creates the swarm, joins it or waits. Exactly one node gets Init, and only
+  /// after the coordinator has recorded that choice.
   SwarmAction action = SwarmAction::Wait;
   std::string cluster;                // The swarm's id, or empty until it is known.
   Secret join_token;                  // Set for Join.
@@ -42,7 +43,7 @@ struct SwarmSpec {
 struct NetworkSpec {
   std::string name = "mariadb";
   std::string subnet;   // "10.78.0.0/24"
-  bool create = false;  // True on exactly one node.
+  bool create = false;  // This node creates the network. True on exactly one node.
   /// The image of the container that tests connectivity over the network.
   std::string probe_image;
   bool operator==(const NetworkSpec&) const = default;

@@ -116,6 +116,7 @@ void fields(M& m, F&& f) {
   f("position", m.position);
   f("ahead_of", m.ahead_of);
   f("interrupted_ddl", m.interrupted_ddl);
+  f("inconsistent", m.inconsistent);
   f("foreign", m.foreign);
   f("safe_to_bootstrap", m.safe_to_bootstrap);
 }

@@ -23,7 +23,7 @@ struct TimeFindings {
   bool operator==(const TimeFindings&) const = default;
 };
 
-/// Describes the claimed data disk. All fields are empty until a disk is claimed.
+/// Describes the disk that Skep has claimed (chosen and recorded) for its data. Empty until then.
 struct PartitionFindings {
   std::string serial;  // The bus address if the disk has no serial number.
   std::optional<Layout> layout;
@@ -51,15 +51,18 @@ constexpr EnumNames<5> enum_names(DataState) {
   return {"unknown", "empty", "has_state", "partial", "interrupted_sst"};
 }
 
-/// The result of position recovery.
+/// The result of position recovery, which determines the last transaction in a stopped member's
+/// data. The coordinator compares these results to choose the node that bootstraps.
 struct PositionFindings {
   DataState data = DataState::Unknown;
   bool running = false;  // The member's container is running.
-  Epoch epoch = 0;       // The epoch that the agent had promised when it examined the data.
+  /// The highest epoch (bootstrap attempt) that the agent had seen when it examined the data.
+  Epoch epoch = 0;
   std::optional<Position> position;
   /// Set if the member was ahead of a group that it tried to join: the seqno of that group.
   std::optional<std::int64_t> ahead_of;
   bool interrupted_ddl = false;  // The member died in a schema change, with an unknown outcome.
+  bool inconsistent = false;     // Galera declared the data inconsistent.
   bool foreign = false;          // The data does not come from a bootstrap of this cluster.
   bool safe_to_bootstrap = false;
   bool operator==(const PositionFindings&) const = default;
@@ -102,10 +105,11 @@ struct FailedTransfer {
 };
 
 struct GaleraFindings {
+  /// The last Galera membership with a quorum that this member belonged to.
   std::optional<SavedView> last_view;
   /// Equal to `last_view` if the member may restore that view by itself (pc.recovery).
   std::optional<SavedView> restorable_view;
-  bool bootstrap_interrupted = false;  // The bootstrap of this epoch started but did not finish.
+  bool bootstrap_interrupted = false;  // The current bootstrap attempt began but did not finish.
 
   // Set only while the member answers SQL.
   std::string state_uuid;
@@ -122,7 +126,7 @@ struct GaleraFindings {
   bool operator==(const GaleraFindings&) const = default;
 };
 
-/// A reconciler fills in only the member that has its name.
+/// The findings in one report. Each reconciler fills in only the field that is named after it.
 struct Findings {
   TimeFindings time;
   PartitionFindings partition;

@@ -1,4 +1,6 @@
-// The part of a node spec that configures the Galera member.
+// The part of a node spec that configures the Galera member, which is the node's MariaDB server.
+//
+// An epoch is the number of an attempt to bootstrap the cluster (common/ids.h).
 
 #pragma once
 
@@ -38,17 +40,21 @@ struct GaleraSpec {
   bool fresh = false;    // The cluster has no data yet, so SST may use rsync (galera.md 10.1).
   /// The member's history has diverged. It rejoins by SST, once in this epoch.
   bool force_sst = false;
-  Epoch epoch = 0;        // The highest bootstrap epoch in the ledger.
-  NodeId bootstrap_node;  // The node that bootstraps in this epoch.
+  Epoch epoch = 0;        // The latest bootstrap attempt that the coordinator has recorded.
+  NodeId bootstrap_node;  // The node that bootstraps in `epoch`.
   BootstrapMode bootstrap_mode = BootstrapMode::None;
   std::optional<Position> bootstrap_position;  // Set for BootstrapMode::FromPosition.
-  std::string state_uuid;  // The cluster's pinned UUID. Empty until the first bootstrap is Synced.
+  /// The Galera state UUID that all members must have. The coordinator pins it when the first
+  /// bootstrap is Synced. It is empty until then.
+  std::string state_uuid;
   /// The high-water mark: the highest seqno that was seen committed, or -1.
   std::int64_t highest_seqno = -1;
   /// The last epoch in which the operator accepted a loss of transactions. When it increases, the
   /// agent lowers its own high-water mark to `highest_seqno`.
   Epoch seqno_reset_epoch = 0;
-  std::uint64_t recovery_generation = 0;  // An increase requests a new position recovery.
+  /// A request counter. When it increases, the agent determines the UUID and seqno of its data
+  /// again. It is unrelated to the spec's Generation.
+  std::uint64_t recovery_generation = 0;
   bool operator==(const GaleraSpec&) const = default;
 };
 

@@ -36,14 +36,15 @@ struct GaleraTransfer {
   bool operator==(const GaleraTransfer&) const = default;
 };
 
-/// A summary of the sentinel table, read after a causal wait. The coordinator compares the
-/// summaries of all members to detect inconsistent data.
+/// A summary of the sentinel table, a small table to which one member regularly adds a row. Each
+/// member reads it after applying all earlier writes (wsrep_sync_wait). The coordinator compares
+/// the summaries of all members to detect inconsistent data.
 struct Sentinel {
   std::uint64_t heartbeat = 0;  // The number of the newest row.
   std::uint32_t rows = 0;
   std::string digest;           // A checksum of all rows.
-  std::int64_t committed = -1;  // wsrep_last_committed, read after the same wait.
-  Duration age{0};
+  std::int64_t committed = -1;  // wsrep_last_committed when the table was read.
+  Duration age{0};              // The time since the table was read.
   bool operator==(const Sentinel&) const = default;
 };
 
@@ -62,6 +63,7 @@ constexpr EnumNames<7> enum_names(GaleraPhase) {
   return {"none", "starting", "sst", "ist", "catching_up", "donating", "unresponsive"};
 }
 
+/// The status of the node's MariaDB server. Most fields come from its wsrep status variables.
 struct GaleraSample {
   bool container_running = false;
   bool answered = false;  // The SQL probe succeeded. False during SST.
@@ -116,7 +118,8 @@ struct SetAsideData {
 struct Health {
   std::string boot_id;
   std::uint64_t sequence = 0;
-  Duration age{0};
+  Duration age{0};  // The time since MariaDB was last probed.
+  /// The version of the spec that the agent follows. Zero if none has arrived since it started.
   Generation generation = 0;
   Stage stage = Stage::Enrolled;  // The highest stage whose reconcilers are all ready.
   GaleraSample galera;
@@ -138,7 +141,7 @@ struct Health {
 /// The two Raft groups of a cluster.
 enum class RaftGroup : std::uint8_t { Consul, Swarm };
 
-/// Returns true if the node is a Consul voter or a swarm manager, respectively.
+/// Returns true if the node votes in `group`: as a Consul voter or as a swarm manager.
 bool is_voter(const Health& health, RaftGroup group);
 bool is_leader(const Health& health, RaftGroup group);
 

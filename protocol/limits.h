@@ -11,10 +11,11 @@
 
 namespace skep::protocol {
 
-/// The largest real message, a spec for fifty nodes with certificates, is about 20 KiB.
+/// The size limit of a message. A spec for fifty nodes with certificates is about 20 KiB.
 constexpr Bytes kMaxMessageSize = mib(1);
 /// The bytes that CURVE adds to each message: command name, nonce, MAC and flags (RFC 26).
 constexpr Bytes kCurveOverhead{33};
+/// Decoding limits: levels of nesting, elements in one array or map, and the size of one string.
 constexpr std::size_t kMaxNestingDepth = 16;
 constexpr std::size_t kMaxElements = 4'096;
 constexpr Bytes kMaxStringSize = kib(64);
@@ -33,31 +34,33 @@ constexpr Duration kMaxDuration{std::chrono::hours(24 * 365)};
 constexpr Duration kPeerHeartbeatInterval{2'000};
 constexpr Duration kPeerTimeout{6'000};
 
-/// Connecting 10,000 peers at once takes 5 s with this backlog, and 35 s with the default of 100.
+/// The number of connections that may wait for the coordinator to accept them. Connecting 10,000
+/// peers at once takes 5 s with this backlog, and 35 s with the default of 100.
 constexpr int kListenBacklog = 4'096;
 
 /// The delay before reconnecting doubles between these bounds.
 constexpr Duration kInitialReconnectDelay{100};
 constexpr Duration kMaxReconnectDelay{1'000};
 
-/// Keeps a peer that never completes its handshake from holding a descriptor.
+/// How long the coordinator waits for a peer's handshake before it closes the connection.
 constexpr Duration kServerHandshakeTimeout{10'000};
 
-/// The agent gives up sooner, because an unknown key gets no reply and may be admitted a moment
-/// later. This is enough for 5,000 simultaneous handshakes.
+/// How long an agent waits for the handshake before it reconnects. It is short because an unknown
+/// key gets no reply and may be admitted a moment later. It allows for 5,000 handshakes at once.
 constexpr Duration kClientHandshakeTimeout{3'000};
 
-/// Without this limit, TCP would keep trying to reach a powered-off host for minutes.
+/// The time limit of a connection attempt. TCP alone would try a powered-off host for minutes.
 constexpr Duration kConnectTimeout{3'000};
 
-/// For each peer and direction. After reconnecting, an agent sends at most 1,024 reports, a hello
-/// and a health sample.
+/// The capacity of the message queue for each peer and direction. After reconnecting, an agent
+/// sends at most 1,024 reports, a hello and a health sample.
 constexpr int kMaxQueuedMessages = 2'048;
 
 /// How long a closing socket keeps sending its queued messages.
 constexpr Duration kLingerTimeout{200};
 
-/// These bound the work of one transport call, so that a flood cannot stall the event loop.
+/// The number of connection events that one transport call handles, and of unacceptable messages
+/// that it discards. The limits keep a flood from stalling the event loop.
 constexpr int kMaxMonitorEventsPerCall = 256;
 constexpr int kMaxDropsPerCall = 256;
 

@@ -21,15 +21,20 @@ namespace skep::protocol {
 /// The state that an agent keeps on disk and sends in every Hello.
 struct PersistentState {
   ClusterId cluster;  // Empty until the node accepts its first spec.
+  /// `term`, `instance` and `generation` are those of the last accepted Assign.
   Term term = 0;
   InstanceId instance;
   Generation generation = 0;
-  Epoch epoch = 0;  // The highest epoch seen. The node refuses to bootstrap in a lower one.
-  Epoch bootstrap_epoch = 0;  // The highest epoch in which the current term told it to bootstrap.
-  std::string state_uuid;     // The cluster's pinned Galera state UUID.
+  /// The highest epoch (number of a Galera bootstrap attempt) in any accepted spec. This is the
+  /// node's promise not to bootstrap in a lower one.
+  Epoch epoch = 0;
+  /// The highest epoch in which the coordinator of `term` chose this node to bootstrap, or 0.
+  Epoch bootstrap_epoch = 0;
+  std::string state_uuid;  // The Galera state UUID that all members must have.
   /// The high-water mark: the highest seqno that was seen committed, or -1.
   std::int64_t highest_seqno = -1;
   Epoch seqno_reset_epoch = 0;  // The last epoch in which `highest_seqno` was lowered.
+  /// The highest GaleraSpec::recovery_generation (request to examine the data) that was accepted.
   std::uint64_t recovery_generation = 0;
   bool operator==(const PersistentState&) const = default;
 };
@@ -60,22 +65,24 @@ struct Hello {
 
 /// Permission to start disruptive changes on a serving node. Only one node holds it at a time.
 struct Permit {
-  std::uint64_t number = 0;
-  Duration lifetime{0};
+  std::uint64_t number = 0;  // Identifies the permit. Sending the same number again extends it.
+  Duration lifetime{0};      // How long the permit is valid after the agent has accepted it.
   bool operator==(const Permit&) const = default;
 };
 
 /// Coordinator to agent: the node's desired state.
 struct Assign {
-  Term term = 0;
-  InstanceId instance;
-  Generation generation = 0;
+  Term term = 0;              // Increases when another coordinator takes over the cluster.
+  InstanceId instance;        // Identifies the sender's copy of the coordinator's database.
+  Generation generation = 0;  // The version number of `spec`.
   NodeSpec spec;
   std::optional<Permit> permit;
   bool reconcile_now = false;  // Run all reconcilers even if the spec is unchanged (`skep up`).
   bool operator==(const Assign&) const = default;
 };
 
+/// Pending means that the reconciler has not run yet. Failed is retried automatically, whereas
+/// Refused needs the operator to act.
 enum class ReconcilerState : std::uint8_t { Pending, Working, Waiting, Ready, Failed, Refused };
 
 constexpr EnumNames<6> enum_names(ReconcilerState) {
@@ -83,8 +90,9 @@ constexpr EnumNames<6> enum_names(ReconcilerState) {
 }
 
 /// Agent to coordinator: the state of one reconciler. Sent when it changes, and after each Hello.
+/// A pass is one run of the reconciler, which ends when it is ready, has to wait or fails.
 struct Report {
-  Generation generation = 0;
+  Generation generation = 0;  // The version of the spec that this report refers to, or 0.
   ReconcilerName reconciler;
   Stage stage = Stage::Enrolled;  // The stage that the reconciler belongs to.
   ReconcilerState state = ReconcilerState::Pending;

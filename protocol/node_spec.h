@@ -39,7 +39,9 @@ struct NodeSpec {
   std::string wait_message;  // For display: why the node may not go beyond `target_stage`.
   Reason wait_reason{};      // The reason code for `wait_message`.
   bool down = false;         // Tear the node down (`skep down`).
+  /// With `down`: also remove the packages that Skep installed.
   bool purge = false;
+  /// With `down`: also delete the database's files.
   bool wipe_data = false;
   std::vector<Peer> peers;  // All nodes, including this one, in the order of skep.yaml.
   std::string private_subnet;

@@ -32,7 +32,7 @@ std::string to_string(const Position& position);
 /// Parses "UUID:SEQNO". Returns nullopt for anything else, including surrounding white space.
 std::optional<Position> parse_position(std::string_view text);
 
-/// The last Primary view that a member belonged to, as saved in its gvwstate.dat.
+/// The last Primary view (membership with a quorum) that a member saved in its gvwstate.dat.
 struct SavedView {
   std::uint64_t number = 0;
   std::string uuid;  // Together with `number`, identifies the view.

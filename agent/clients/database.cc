@@ -85,6 +85,11 @@ std::string settings(const NodeSpec& spec, const HostFacts& host) {
   line("pid-file", "/run/mysqld/mysqld.pid");
   line("bind-address", "0.0.0.0");
   text += "skip-name-resolve\n";
+  // The directory of a schema with one of these names would look like a marker (galera.md 2.1).
+  for (const char* marker : {"sst_in_progress", "skep@002dahead", "skep@002dinconsistent",
+                             "skep@002dlink", "skep@002dunsure", "skep@002dwhole"}) {
+    line("ignore_db_dirs", marker);
+  }
   line("max_connections", std::to_string(kMaxConnections));
   line("default_storage_engine", "InnoDB");
   line("binlog_format", "ROW");
@@ -105,8 +110,8 @@ std::string settings(const NodeSpec& spec, const HostFacts& host) {
   // The SST user authenticates by unix_socket and needs no password (galera.md 5).
   line("wsrep_sst_auth", "mysql:");
   line("wsrep_notify_cmd", "/skep/notify");
-  // "loose", because MariaDB before 10.9 lacks the option.
-  line("loose_wsrep_status_file", "/run/mysqld/" + std::string(kStatusFileName));
+  // MariaDB before 10.9 rejects this option, and is unsafe without it (galera.md 1.6).
+  line("wsrep_status_file", "/run/mysqld/" + std::string(kStatusFileName));
   line("wsrep_provider_options", "\"gcache.size=" + size_option(gcache_size(spec)) +
                                      ";gcache.recover=yes;pc.recovery=true\"");
   for (const std::string& setting : spec.galera.settings) text += setting + "\n";

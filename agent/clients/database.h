@@ -18,6 +18,8 @@ namespace skep::agent::database {
 
 constexpr std::string_view kConfigPath = "/etc/skep/galera/skep.cnf";
 constexpr std::string_view kPasswordPath = "/etc/skep/galera/root_password";
+/// The host path of the start program: the container's entry point, which checks the data and then
+/// launches MariaDB (packaging/database/README.md).
 constexpr std::string_view kStartProgram = "/opt/skep/share/database-start";
 /// The start program inside the container.
 constexpr std::string_view kEntrypoint = "/skep/start";
@@ -35,7 +37,9 @@ constexpr std::uint32_t kMysqlUser = 999;
 
 std::string container_name(const protocol::NodeSpec& spec);  // "db-sw1"
 std::string data_directory(const protocol::NodeSpec& spec);
-/// Returns the directory of the start program's token, epoch and pinned UUID.
+/// Returns the directory of the files that direct the start program: `token` (a single-use order,
+/// such as to bootstrap), `epoch` (the number of the last bootstrap attempt that the member took
+/// part in) and `history` (the cluster UUID that the data must have).
 std::string control_directory(const protocol::NodeSpec& spec);
 
 using protocol::parse_position;
@@ -60,6 +64,7 @@ struct Ahead {
   std::int64_t cluster = -1;  // The cluster's seqno, which is the last that both histories share.
   bool operator==(const Ahead&) const = default;
 };
+/// The file in the data directory that stores Ahead.
 constexpr std::string_view kAheadName = "skep-ahead";
 /// Parses "OWN CLUSTER\n". Returns nullopt for any other format, or unless OWN > CLUSTER.
 std::optional<Ahead> parse_ahead(std::string_view text);

@@ -1,6 +1,9 @@
 // The files in which wsrep-notify records what MariaDB is doing. Unlike MariaDB's log, they cannot
 // be forged by a client, and unlike SQL they work when the server rejects the agent or has exited.
 // Header-only, because wsrep-notify links no library.
+//
+// wsrep-notify is Skep's wsrep_notify_cmd, which MariaDB runs when its Galera state changes. The
+// start program is the container's entry point, which launches MariaDB.
 
 #pragma once
 
@@ -20,7 +23,7 @@ enum class ServerState : std::uint8_t {
   Stopping,      // It was asked to shut down.
 };
 
-/// The state of the container's latest run. The file is in the socket directory.
+/// The file in the socket directory that holds the ServerState since the container last started.
 inline constexpr std::string_view kServerStateName = "skep-state";
 inline constexpr std::string_view kServerStatePath = "/run/skep/mysqld/skep-state";
 /// MariaDB's wsrep_status_file, in the same directory (galera.md 1.6).

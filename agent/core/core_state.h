@@ -23,8 +23,8 @@
 
 namespace skep::agent {
 
-/// Hello is repeated until it is answered, because the coordinator sends no spec without it. The
-/// limit is for a coordinator that only observes and never answers.
+/// The number of times that an unanswered Hello is sent on one connection. It is repeated because
+/// the coordinator sends no spec without it, and limited because an observer never answers.
 inline constexpr std::uint32_t kMaxHellos = 5;
 
 /// The For* types record who requested an effect and receives its result.
@@ -36,6 +36,8 @@ struct ForReconciler {
 struct ForProbe {
   ProbeId id;
 };
+/// What is being written to disk. HighWaterMark is a write of the state file that only raises the
+/// highest committed Galera seqno that this node has seen.
 enum class StoreKind : std::uint8_t { State, Spec, HighWaterMark, AppliedSpec };
 struct ForStore {
   StoreKind kind;
@@ -92,25 +94,28 @@ struct Core::State {
   protocol::Hello hello;  // Its persistent state is filled in when it is sent.
   protocol::PersistentState persistent_state;
   std::optional<protocol::NodeSpec> spec;
-  std::optional<protocol::NodeSpec> applied_spec;  // See Context::applied_spec.
-  bool assigned = false;
-  Generation generation = 0;  // Of `spec`. Zero until a spec has arrived since the agent started.
+  /// The spec whose images and settings the containers use, which may be older than `spec`.
+  std::optional<protocol::NodeSpec> applied_spec;
+  bool assigned = false;      // A coordinator has sent a spec since the agent started.
+  Generation generation = 0;  // The version number of `spec`, or zero until `assigned` is set.
   PermitTracker permit;
 
   std::optional<PendingAssign> pending_assign;   // Being written to disk.
-  std::optional<MessageReceived> queued_assign;  // The newest Assign that arrived meanwhile.
+  std::optional<MessageReceived> queued_assign;  // The newest Assign waiting for that write.
 
-  std::optional<Tick> removal_retry_due;  // Set if the applied spec could not be removed.
+  /// When to try again to remove the applied spec's file. Set only after a failed removal.
+  std::optional<Tick> removal_retry_due;
 
   EffectId last_effect = 0;
   std::map<EffectId, InFlight> in_flight;
   DockerHangDetector hang_detector;
   std::uint64_t health_sequence = 0;
   Tick health_due{};
-  std::optional<HealthDigest> last_digest;  // Of the last sample sent.
+  std::optional<HealthDigest> last_digest;  // Summarizes the last health sample that was sent.
   Tick hello_retry_due{};
   bool hello_retry_pending = false;
   std::uint32_t hellos_sent = 0;  // On this connection. Set to kMaxHellos once one is answered.
+  /// Whether the highest seqno is being written to disk, and the earliest time for the next write.
   bool position_store_in_flight = false;
   Tick position_store_due{};
   bool status_dirty = true;  // The current event may have changed the stage, status or health.
@@ -133,9 +138,11 @@ struct Core::State {
 
   void on_assign(const MessageReceived& received, const protocol::Assign& assign, Now now);
   void on_stored(StoreKind kind, const EffectResult& result, Now now);
+  /// Makes the spec of `pending_assign` the current one. It must already be on disk.
   void activate_spec(Now now);
   void update_context(const std::optional<std::set<std::string>>& affected, Now now);
   void discard_applied_spec(Now now);
+  /// Schedules the Galera reconciler, and the position reconciler if MariaDB is not meant to run.
   void trigger_member_pass(Tick now);
   void apply_triggers(std::span<const Trigger> triggers, std::string_view subject, Now now);
   void read_log(std::uint64_t sequence, const protocol::LogRequest& request);

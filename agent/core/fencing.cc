@@ -22,18 +22,18 @@ Result<void> check_authority(const PersistentState& state, const Assign& assign)
     return refusal(Reason::WrongCluster, "this node belongs to cluster " + state.cluster.value);
   }
   if (assign.term < state.term) {
-    return refusal(Reason::StaleTerm, "term " + std::to_string(assign.term) +
-                                          " is outdated; this node has seen term " +
+    return refusal(Reason::StaleTerm, "this coordinator's term " + std::to_string(assign.term) +
+                                          " is outdated; a newer coordinator has term " +
                                           std::to_string(state.term));
   }
   if (assign.term > state.term) return {};
   if (assign.instance != state.instance) {
     return refusal(Reason::TermConflict,
-                   "term " + std::to_string(state.term) + " belongs to another ledger instance");
+                   "a coordinator with another copy of the ledger manages this node");
   }
   if (assign.generation < state.generation) {
-    return refusal(Reason::StaleGeneration, "spec generation " + std::to_string(assign.generation) +
-                                                " is older than " +
+    return refusal(Reason::StaleGeneration, "spec version " + std::to_string(assign.generation) +
+                                                " is older than this node's version " +
                                                 std::to_string(state.generation));
   }
   return {};
@@ -52,7 +52,7 @@ Result<void> check_addressee(const NodeId& self, const NodeSpec& spec) {
   const bool is_peer = std::any_of(spec.peers.begin(), spec.peers.end(),
                                    [&](const protocol::Peer& peer) { return peer.node == self; });
   if (!is_peer)
-    return refusal(Reason::WrongNode, "the spec's peer list does not include " + self.value);
+    return refusal(Reason::WrongNode, "the coordinator's list of nodes lacks " + self.value);
   return {};
 }
 

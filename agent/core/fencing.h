@@ -1,4 +1,7 @@
 // Decides whether to accept a spec from a coordinator, and which reconcilers a new spec affects.
+//
+// Fencing keeps a replaced coordinator or a delayed message from changing the node. It compares the
+// term, ledger instance and generation (common/ids.h) with those of the last accepted spec.
 
 #pragma once
 

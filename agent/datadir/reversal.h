@@ -12,6 +12,7 @@
 
 namespace skep::agent::datadir {
 
+/// Galera's report that the member's seqno was higher than the cluster's.
 struct Reversal {
   database::Ahead ahead;
   std::string source;  // Path of the file that reports it.
@@ -28,8 +29,9 @@ std::array<ReadFile, 2> reversal_sources(const protocol::NodeSpec& spec);
 std::optional<Reversal> read_reversal(const protocol::NodeSpec& spec,
                                       const EffectResult& status_file, const EffectResult& copy);
 
-/// Returns the next step in recording the reversal of a stopped member: write skep-ahead or, if
-/// that is `recorded` already, remove the source so that it is not recorded a second time.
+/// Returns the next step in recording the reversal of a stopped member. The first step writes the
+/// marker file skep-ahead in the data directory. Once that exists (`recorded`), the second removes
+/// Reversal::source, so that the same report is not recorded again.
 Effect record_reversal(const protocol::NodeSpec& spec, const Reversal& reversal, bool recorded);
 
 }  // namespace skep::agent::datadir

@@ -1,4 +1,6 @@
 // Recognizes the data directory of an inconsistent member, and names the place that it moves to.
+//
+// The data is set aside (renamed) because rejoining by SST would destroy rows that only it has.
 
 #pragma once
 

@@ -8,11 +8,11 @@
 
 namespace skep::agent {
 
-/// Effects with a longer timeout run on the long lane.
+/// The longest timeout of an effect on the quick worker thread. Slower effects use Lane::Long.
 inline constexpr Duration kQuickLaneTimeout{10'000};
 /// The minimum time between two progress reports of a running effect.
 inline constexpr Duration kProgressInterval{1'000};
-/// Longer messages and output lines are truncated in reports.
+/// The length to which messages and output lines are truncated in reports.
 inline constexpr std::size_t kMaxReportTextBytes = 1'000;
 
 }  // namespace skep::agent

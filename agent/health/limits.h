@@ -12,13 +12,14 @@ namespace skep::agent {
 /// The time between health samples. A node is suspect after two intervals without one, and lost
 /// after three.
 inline constexpr Duration kHeartbeatInterval{2'000};
-/// Roles change only through elections, which take seconds anyway.
+/// How often the node's roles in Consul and in the swarm are read. Roles change only through
+/// elections, which take seconds anyway.
 inline constexpr Duration kConsulProbeInterval{10'000};
 inline constexpr Duration kDockerProbeInterval{30'000};
 /// Limits on the response to one log request. It has to fit in a 1 MiB message after escaping.
 inline constexpr std::uint32_t kMaxLogTailLines = 1'000;
 inline constexpr Bytes kMaxLogTailBytes = kib(512);
-/// Longer lines are truncated.
+/// The length to which each line of a requested log is truncated.
 inline constexpr Bytes kMaxLogTailLineBytes = kib(4);
 
 }  // namespace skep::agent

@@ -56,7 +56,7 @@ class HealthMonitor {
   bool member_expected() const { return state_.member_expected(); }
   /// Returns the number of consecutive samples in which the member was serving.
   std::uint32_t good_samples() const { return state_.good_samples; }
-  /// Returns the highest seqno seen with the pinned UUID, or -1.
+  /// Returns the highest committed seqno seen under the cluster's own Galera state UUID, or -1.
   std::int64_t position() const { return state_.highest_seqno; }
   std::string container() const { return database::container_name(state_.context.spec); }
 

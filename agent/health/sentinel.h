@@ -1,5 +1,7 @@
-// Queries for the sentinel table. One member periodically inserts a row, and all members checksum
-// the table with a causal read. This finds divergence that wsrep status misses (galera.md 10.6).
+// Queries for the sentinel table, a small table that Skep keeps to test replication. One member
+// periodically inserts a row. All members checksum the table with a causal read, which first waits
+// for earlier writes to be applied (wsrep_sync_wait). This finds divergence that wsrep status
+// misses (galera.md 10.6).
 
 #pragma once
 

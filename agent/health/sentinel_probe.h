@@ -1,4 +1,5 @@
-// Reads the sentinel table, after writing a row if this member is the first in its view.
+// Tests replication by checksumming Skep's own small table (sentinel.h). The member that is first
+// in Galera's membership list inserts a row beforehand.
 
 #pragma once
 

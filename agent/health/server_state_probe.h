@@ -1,4 +1,5 @@
-// Reads the state that wsrep-notify recorded, for a server that does not answer the SQL probe.
+// Finds the Galera state of a server that does not answer the SQL probe. It reads the file written
+// by wsrep-notify, the script that MariaDB runs when its state changes.
 
 #pragma once
 

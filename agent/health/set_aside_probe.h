@@ -1,4 +1,4 @@
-// Lists the data directories that were set aside after an inconsistency.
+// Lists the old data directories that were kept when an inconsistent member had to rejoin.
 
 #pragma once
 

@@ -35,10 +35,12 @@ inline constexpr std::size_t kProbeCount = static_cast<std::size_t>(ProbeId::Set
 /// What is known about the current run of the MariaDB container. Reset when it starts or stops.
 struct MemberRun {
   Tick started_at{};
-  Tick applied_at{};             // When the seqno last changed; at first, the start.
-  bool may_have_served = false;  // It started before the agent, or it recorded that it is Synced.
-  bool synced = false;           // It was seen Synced, and has stayed Primary since.
-  bool paused = false;           // By `docker pause`.
+  Tick applied_at{};  // When the server's seqno last changed. Initially equal to `started_at`.
+  /// The server may have served clients: it started before the agent, or recorded being Synced.
+  bool may_have_served = false;
+  bool synced = false;  // The server was seen Synced, and has stayed Primary since.
+  bool paused = false;  // The container is frozen by `docker pause`.
+  /// The server is joining and has no quorum, although wsrep_cluster_status may still say Primary.
   bool joiner_without_quorum = false;
   std::optional<std::string> sql_error;  // Set if the server listens but the SQL probe fails.
   database::ServerState server_state = database::ServerState::Unknown;  // Read while SQL fails.
@@ -46,9 +48,10 @@ struct MemberRun {
 
   Bytes data_size;
   std::optional<Tick> data_changed_at;
-  bool sst_marker = false;
-  bool sst_process = false;
+  bool sst_marker = false;   // The data directory contains the file sst_in_progress.
+  bool sst_process = false;  // An SST script is running in the container.
 
+  /// The last checksum of the replication test table (sentinel.h), and when it was read.
   std::optional<protocol::Sentinel> sentinel;
   Tick sentinel_at{};
 
@@ -70,20 +73,21 @@ struct HealthState {
   std::optional<Tick> view_changed_at;
 
   // Scheduling.
-  std::array<Tick, kProbeCount> due{};
-  bool check_container = false;
-  bool check_process = false;
+  std::array<Tick, kProbeCount> due{};  // When each probe runs next, indexed by ProbeId.
+  bool check_container = false;         // Docker must be asked whether the container is running.
+  bool check_process = false;           // Docker and SQL both failed, so look for mariadbd.
 
   // MariaDB.
   std::optional<bool> container_running;  // Empty until it is known.
-  bool start_unreported = false;
+  bool start_unreported = false;          // The core has yet to learn of the container's start.
   MemberRun run;
   protocol::GaleraSample member;
-  std::optional<Tick> member_at;
-  bool socket_closed = false;
-  bool first_in_view = false;  // This member writes the sentinel row.
-  bool sentinel_missing = false;
-  std::uint32_t good_samples = 0;
+  std::optional<Tick> member_at;   // When the SQL probe produced `member`.
+  bool socket_closed = false;      // Nothing was listening on `socket` at the last SQL probe.
+  bool first_in_view = false;      // wsrep_local_index is 0, so this member writes sentinel rows.
+  bool sentinel_missing = false;   // The sentinel table has to be created.
+  std::uint32_t good_samples = 0;  // Consecutive samples in which the member was serving.
+  /// The highest committed seqno seen under the cluster's own Galera state UUID, or -1.
   std::int64_t highest_seqno = -1;
   std::vector<protocol::SetAsideData> set_aside;
 

@@ -11,7 +11,8 @@
 
 namespace skep::agent {
 
-/// Stores the spec that the node last converged to. See "Changing images and settings" in
+/// The file with the applied spec: the one whose images and settings the containers use. It lags
+/// behind the current spec until the node may restart them. See "Changing images and settings" in
 /// agent/README.md.
 constexpr std::string_view kAppliedSpecPath = "/var/lib/skep/applied-spec";
 
@@ -28,7 +29,7 @@ struct Context {
   /// The contents of kAppliedSpecPath. Nullopt while the node is converging to new settings.
   std::optional<protocol::NodeSpec> applied_spec{};
 
-  bool permitted = false;         // The node holds a valid permit.
+  bool permitted = false;         // The node holds the coordinator's permit to restart services.
   bool docker_hung = false;       // Docker accepts requests but has answered none for a long time.
   bool assigned = false;          // The coordinator has sent this spec since the agent started.
   bool settings_pending = false;  // New settings await a permit; their images may be downloading.

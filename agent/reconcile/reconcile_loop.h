@@ -3,6 +3,9 @@
 // Reconcilers run in registry order, one at a time. One that is not ready blocks those after it.
 // Ready ones run again periodically or when an event triggers them. Reconcilers beyond the spec's
 // target stage (the gate) do not run.
+//
+// A pass is one run of one reconciler (runner.h). Drift is a difference from the spec that appears
+// after a reconciler was ready, such as a manual edit.
 
 #pragma once
 
@@ -39,10 +42,11 @@ class ReconcileLoop {
   /// Updates the persistent state. Reconcilers see it in their next pass.
   void set_persistent_state(const protocol::PersistentState& state);
 
-  /// Sets the generation for reports. It is zero until the coordinator has sent a spec.
+  /// Sets the spec version that reports refer to. It is zero until a coordinator has sent a spec.
   void set_generation(Generation generation) { generation_ = generation; }
 
-  /// Sets when the permit expires, and the member's state, which decides whether one is needed.
+  /// Sets when the coordinator's permit for disruptive changes expires. `serving` is the state of
+  /// the local MariaDB server, which decides whether such changes need a permit.
   void set_permit(Tick permit_until, Serving serving, Tick now);
   /// Updates Context::docker_hung, and triggers the Docker reconciler when a hang begins.
   void set_docker_hung(bool hung, Tick now);
@@ -102,25 +106,29 @@ class ReconcileLoop {
     Tick observed_at{};
     Findings findings;
     protocol::JoinTokens secrets;
-    bool ready = false;       // As of the last completed pass.
-    bool was_ready = false;   // Since its spec last changed. Any difference is then drift.
+    bool ready = false;       // The last completed pass left the reconciler ready.
+    bool was_ready = false;   // The reconciler has been ready since its input last changed.
     std::string drift;        // The withheld repair, if any.
     std::optional<Tick> due;  // The next pass. Nullopt after a refusal.
     bool triggered = false;   // An event has arrived since the last pass started.
     Backoff backoff{};
-    Reason wait_reason = Reason::None;       // Of the reconciler's last wait.
-    std::vector<std::string> wait_progress;  // Of the same wait.
-    Tick waiting_since{};        // When either of these last differed, or a change was last made.
-    std::uint32_t timeouts = 0;  // Timeout actions taken since it was last ready.
+    /// The reason and the progress values of the last Wait that the reconciler returned.
+    Reason wait_reason = Reason::None;
+    std::vector<std::string> wait_progress;
+    /// When the current wait began. A new reason, new progress or a change to the node resets it.
+    Tick waiting_since{};
+    std::uint32_t timeouts = 0;          // Timeout actions taken since it was last ready.
     std::uint32_t unsettled_passes = 0;  // Passes that made changes without becoming ready.
-    bool stuck = false;                  // See is_stuck().
+    bool stuck = false;                  // Refused or failing repeatedly since it was last ready.
     std::optional<Tick> reported_at;
 
     /// Sets the reported reason and texts. The texts are truncated to fit in a report.
     void set_status(Reason new_reason, std::string_view text, Explanation details = {});
   };
 
+  /// Returns whether the reconciler belongs to a stage that the node may not enter yet.
   bool is_behind_gate(const Slot& slot) const;
+  /// Returns whether the reconciler of `slot` has to wait for an earlier one.
   /// `blocker` is the first earlier reconciler that is not ready, or null if there is none.
   bool is_blocked(const Slot& slot, const Slot* blocker) const;
   Slot* find(std::string_view name);
@@ -150,9 +158,9 @@ class ReconcileLoop {
   std::optional<Runner> runner_;
   bool in_flight_ = false;
   bool change_reported_ = false;
-  bool abandon_ = false;  // Discard the current pass when its effect completes.
-  bool withheld_ = false;
-  std::string drift_;  // The repair withheld in the current pass.
+  bool abandon_ = false;   // Discard the current pass when its effect completes.
+  bool withheld_ = false;  // The current pass ended because its next change is not allowed now.
+  std::string drift_;      // The repair withheld in the current pass.
   Tick pass_started_{};
   Tick permit_until_{};
   Serving serving_ = Serving::Unknown;

@@ -2,7 +2,8 @@
 //
 // A reconciler is pure: it returns effects and is given their results. The Runner executes its
 // probes (read-only effects), asks it for the next change, makes that change and probes again. When
-// nothing is left to change, the reconciler verifies the outcome by an independent method.
+// nothing is left to change, the reconciler verifies the outcome by an independent method. One such
+// run is called a pass.
 //
 // A reconciler keeps no state between calls, so it reaches the same result after a crash at any
 // point.
@@ -29,9 +30,9 @@ namespace skep::agent {
 struct Change {
   std::string description;  // Imperative, for the operator: "create volume group skep".
   Effect effect;
-  bool disruptive = false;    // Needs a permit while the member is serving.
+  bool disruptive = false;    // Needs the coordinator's permission while MariaDB is serving.
   bool publish_only = false;  // Changes nothing on this node, so it is allowed on a paused one.
-  /// Repairs a crash, hang or loss, so it is allowed under `drift: report`.
+  /// Repairs a crash, hang or loss, so it is made even if skep.yaml has `drift: report`.
   bool restores_service = false;
   /// If the effect fails, probe again instead of failing the pass. This is for errors that may be
   /// harmless, such as "already part of a swarm". A second failure in a row fails the pass.
@@ -89,6 +90,7 @@ class Reconciler {
   virtual ~Reconciler() = default;
 
   virtual std::string_view name() const = 0;
+  /// Returns the bring-up stage that the node cannot reach until this reconciler is satisfied.
   virtual protocol::Stage stage() const = 0;
   /// Returns the read-only effects whose results decide() needs.
   virtual std::vector<Effect> probes() const = 0;

@@ -19,7 +19,7 @@ namespace skep::agent {
 /// The wait with which a reconciler's recent passes ended, and how long it has lasted.
 struct WaitHistory {
   Reason reason = Reason::None;       // None if the last pass did not end with a wait.
-  std::vector<std::string> progress;  // See Wait::progress.
+  std::vector<std::string> progress;  // The observed values whose change restarts `elapsed`.
   Duration elapsed{0};
   std::uint32_t timeouts = 0;  // Timeout actions taken since the reconciler was last ready.
 };

@@ -1,4 +1,5 @@
-// The state of the local member, as far as it restricts disruptive changes.
+// The state of the member (the node's MariaDB server), as far as it restricts disruptive changes
+// such as restarts. A permit is the coordinator's permission for them, given to one node at a time.
 
 #pragma once
 

@@ -17,7 +17,7 @@
 
 namespace skep::agent {
 
-/// A file that exists as long as something is left to remove.
+/// A file whose presence shows that teardown is unfinished, such as Skep's Docker configuration.
 struct TeardownMarker {
   std::string path;
   /// An optional further condition on the file's contents.
@@ -26,11 +26,14 @@ struct TeardownMarker {
 
 class TeardownReconciler : public Reconciler {
  public:
-  /// What the inner reconciler needs. With Nothing, it runs only while the marker is set. With
-  /// Docker, it needs a running daemon. With NoMarker, it still has work after the marker is gone.
-  enum class Needs : std::uint8_t { Nothing, Docker, NoMarker };
+  /// The conditions under which the inner reconciler runs.
+  enum class Needs : std::uint8_t {
+    Nothing,  // It runs only while the marker is set, with or without Docker.
+    Docker,   // It needs a running Docker daemon. The wrapper starts one if the marker is set.
+    NoMarker  // It also runs after the marker is gone.
+  };
 
-  /// `docker_hung` is Context::docker_hung.
+  /// `docker_hung` means that requests to Docker keep timing out, so it may need a restart.
   TeardownReconciler(std::unique_ptr<Reconciler> inner, TeardownMarker marker, Needs needs,
                      bool docker_hung);
 

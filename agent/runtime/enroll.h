@@ -1,4 +1,5 @@
-// `skep-agent enroll`: creates the node's keys, configuration file and systemd unit.
+// `skep-agent enroll`: prepares a host to connect to its coordinator, which runs this command over
+// SSH. It creates the node's keys, configuration file and systemd unit.
 
 #pragma once
 

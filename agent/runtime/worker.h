@@ -12,6 +12,7 @@
 
 namespace skep::agent {
 
+/// The mailboxes through which a worker reports to the event loop.
 /// `results` must be large enough for every request. Progress is dropped if its mailbox is full.
 struct WorkerOutputs {
   Mailbox<EffectsCompleted>& results;
@@ -37,8 +38,9 @@ class Worker {
   Tick last_progress_{};
 };
 
-/// Runs one worker thread for each Lane. The destructor cancels running programs, HTTP requests and
-/// waits for systemd, and waits for other running effects, which are short.
+/// Runs one worker thread for each Lane (quick effects, long effects and SQL), so that they cannot
+/// delay each other. The destructor cancels running programs, HTTP requests and systemd waits. It
+/// lets other running effects finish, because they are short.
 class Workers {
  public:
   Workers();
@@ -51,12 +53,13 @@ class Workers {
   /// Aborts request `id` on the long lane. The whole lane stays cancelled until acknowledge(id), so
   /// only SQL statements, which ignore cancellation, may be submitted to it in the meantime.
   void cancel(EffectId id);
-  /// Call this for each result that is taken from results().
+  /// Ends the cancellation of `id`, if any. Call this for each result taken from results().
   void acknowledge(EffectId id);
   /// The event loop polls these mailboxes and drains them with try_take().
   Mailbox<EffectsCompleted>& results() { return results_; }
   Mailbox<EffectProgress>& progress() { return progress_; }
-  /// Detects a killed MariaDB server much sooner than Docker reports it.
+  /// Returns the watcher for SQL connections that MariaDB has closed. It detects a killed server
+  /// much sooner than Docker reports it.
   const executor::HangupWatcher& member_hangups() const { return member_hangups_; }
 
  private:

@@ -1,6 +1,6 @@
 // The applied configuration: a copy of skep.yaml as the last `up` or `recover` used it.
 //
-// The service runs on this copy, so edits to skep.yaml have no effect until the next `up`.
+// The service (`skep serve`) uses this copy, so edits have no effect until the next `up`.
 
 #pragma once
 

@@ -37,7 +37,8 @@ std::optional<int> confirm_cancellation(const Invocation& invocation,
 Result<void> cancel_guests(SoftLayerProvider& provider,
                            const std::vector<softlayer::CancelTarget>& targets);
 
-/// Removes machines that no longer exist from the ledger, but keeps their orders. Idempotent.
+/// Removes machines that no longer exist from the ledger (the coordinator's database), but keeps
+/// the records of their orders. Idempotent.
 Result<void> forget_cancelled_machines(const ClusterContext& context, SoftLayerProvider& provider);
 
 /// Forgets the machines that an interrupted `cancel` destroyed. Call it before ordering new ones.

@@ -1,5 +1,6 @@
-// Runs an operation that changes the cluster: through the service if it is running, and otherwise
-// in this process under the coordinator lock.
+// Runs an operation that changes the cluster. If the service (`skep serve`) is running, it does the
+// work. Otherwise this process does, while holding the coordinator lock, a file lock that allows
+// only one coordinator for a state directory.
 //
 // Where a result can hold an int, that is the exit status after an error has been printed.
 
@@ -32,22 +33,23 @@ std::variant<CoordinatorLock, int> acquire_lock_for_change(const Invocation& inv
                                                            const ClusterContext& context);
 
 struct ChangeResult {
-  View view;
-  bool via_service = false;
-  std::string last_stopped;  // See describe_last_stopped().
+  View view;                 // The cluster's status when the operation ended.
+  bool via_service = false;  // Whether the service ran the operation.
+  std::string last_stopped;  // The Galera member that stopped last, from describe_last_stopped().
 };
 
 /// Runs `request`, with progress on stderr. If it starts and then fails, the view has the error.
 std::variant<ChangeResult, int> run_change(const Invocation& invocation,
                                            const ClusterContext& context, const Request& request);
 
-/// Saves skep.yaml as the applied configuration once a recovery has started. Call it for each view.
+/// Saves skep.yaml as the configuration that the service uses (applied_config.h) once a recovery
+/// has started. Call this with every status update of the operation.
 ///
 /// Recovered members run with the current skep.yaml. If the service kept using the previous one, it
 /// would restart them all to revert their settings.
 Result<void> save_config_if_recovering(const ClusterContext& context, const View& view);
 
-/// Returns the member that was stopped last and its position ("sw3 at UUID:10482"), or "".
+/// Returns the member that stopped last and its final transaction ("sw3 at UUID:10482"), or "".
 std::string describe_last_stopped(const Ledger& ledger);
 
 /// Returns the exit status for a final view. An interrupt or error in it overrides `succeeded`.

@@ -21,8 +21,8 @@ struct ClusterContext {
   std::string file;       // Path of skep.yaml, as shown in messages.
   std::string text;       // Contents of that file.
   std::string state_dir;  // Absolute path of the state directory, which may not exist yet.
-  softlayer::OrderApproval
-      approved_orders;  // The paid orders that the operator approved. No other is placed.
+  /// The paid orders that the operator approved. No other is placed.
+  softlayer::OrderApproval approved_orders;
 
   /// Fails with Code::Invalid, suggesting a similar name, if skep.yaml has no such node.
   Result<NodeConfig> node(const std::string& name) const;

@@ -13,11 +13,12 @@
 
 namespace skep::coordinator {
 
-/// Gets the status from the running coordinator. If there is none, runs a read-only one, which
-/// yields to any command that changes the cluster. Fails if the lock's owner does not respond.
+/// Gets a snapshot of the cluster's status from the running coordinator. If none is running, runs a
+/// read-only coordinator, which yields to any command that changes the cluster. Fails if another
+/// process holds the coordinator lock but does not respond.
 Result<View> read_view(const ClusterContext& context);
 
-/// Returns false to stop watching.
+/// Receives each status snapshot. Returns false to stop watching.
 using ViewCallback = std::function<bool(const View&)>;
 
 /// Calls `on_view` about once per kWatchInterval, until it returns false or Ctrl-C is pressed.

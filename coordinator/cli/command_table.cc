@@ -336,7 +336,8 @@ void add_recovery_commands(const Section& section) {
                   "Confirm with the cluster name instead of at the prompt")
       ->option_text("CLUSTER");
 
-  const Section state = section.add_parent("state", "Export or import Skep's own state");
+  const Section state =
+      section.add_parent("state", "Back up or restore Skep's records and secrets (not table data)");
   auto save = state.add<StateExportOptions>(
       {.name = "export",
        .summary = "Write Skep's state and secrets to a file",
@@ -401,7 +402,7 @@ void add_softlayer_commands(const Section& section) {
 
   auto settle = section.add<SettleOptions>(
       {.name = "settle",
-       .summary = "Record the outcome of an unconfirmed SoftLayer order",
+       .summary = "Record the outcome of a server order that SoftLayer never answered",
        .details = "Skep never repeats an order whose outcome is unknown. Look the order up in your "
                   "SoftLayer account, then tell Skep which server it created, if any.",
        .examples = {"settle sw2", "settle sw2 --confirm \"sw2 is guest 100015\"",
@@ -461,8 +462,8 @@ void define_commands(CLI::App& app, Invocation& invocation,
       ->option_text("FORMAT")
       ->check(CLI::IsMember({"table", "json"}));
   app.add_flag("--yes", invocation.yes,
-               "Skip the confirmation of up, down, recover and local destroy. Does not approve "
-               "purchases or --wipe-data");
+               "Do not ask for confirmation in the commands `up`, `down`, `recover` and "
+               "`local destroy`. Does not approve purchases or --wipe-data");
   app.add_flag("-v,--verbose", invocation.verbose,
                "Show the detailed activity of each node in the progress output");
   app.add_flag("--no-color", invocation.no_color, "Disable colored output");

@@ -18,7 +18,7 @@ class ProgressDisplay {
         redraw_(stderr_is_terminal() && !invocation.verbose),
         progress_(kind, invocation.verbose) {}
 
-  /// `view` must be sanitized.
+  /// Shows the latest status snapshot, which must have passed through sanitize_view().
   void show(const View& view) {
     const std::vector<std::string> lines = progress_.update(view);
     if (redraw_) {

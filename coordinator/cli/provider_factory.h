@@ -12,10 +12,12 @@
 
 namespace skep::coordinator {
 
+/// Returns the provider (the source of machines) that skep.yaml selects.
 /// Never returns null. If construction fails, every method of the result returns that error.
 /// `cluster` labels new local machines, and may be empty if the caller creates none.
 std::unique_ptr<Provider> make_provider(const ClusterContext& context, const ClusterId& cluster);
 
+/// Returns the SoftLayer provider, which records orders in the ledger (the coordinator's database).
 /// Fails with Code::Invalid if skep.yaml selects another provider, or with the errors of
 /// open_ledger(). Works without a ledger, which `adopt` and `orphans` need.
 Result<std::unique_ptr<SoftLayerProvider>> make_softlayer(const ClusterContext& context);

@@ -1,4 +1,4 @@
-// Shows the price of SoftLayer guests and asks the operator to approve it.
+// Shows the price of SoftLayer guests (virtual servers) and asks the operator to approve it.
 
 #pragma once
 

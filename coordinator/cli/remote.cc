@@ -125,7 +125,7 @@ Result<ProcessResult> run_script(const ClusterContext& context, const Machine& m
                                  const std::string& script,
                                  const std::function<void(std::string_view)>& on_line,
                                  Duration timeout) {
-  // On stdin the script needs no quoting and has no length limit.
+  // On stdin the script needs no quoting and has no prefix length limit.
   auto argv = ssh_arguments(context, machine, false, root_command(machine, {"sh", "-s"}));
   if (!argv) return std::move(argv).error();
   auto result = skep::run({.argv = std::move(*argv),

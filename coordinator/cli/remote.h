@@ -14,7 +14,7 @@
 
 namespace skep::coordinator {
 
-/// Long enough for one round of `skep verify` on a node.
+/// The default time limit of run_script(). It allows for one round of `skep verify` on a node.
 inline constexpr Duration kRemoteScriptTimeout{30'000};
 
 /// Quotes `argv` for the remote shell. Adds sudo unless the SSH user is root.
@@ -38,6 +38,7 @@ std::vector<std::string> sql_argv(const std::string& node, bool prompt);
 /// Asks the provider for the machines of the nodes in skep.yaml. Needs no lock.
 Result<std::vector<Machine>> find_machines(const ClusterContext& context);
 
+/// Returns the machine of `node`.
 /// Fails with Code::Invalid for an unknown node, and Code::Unavailable if it has no running
 /// machine.
 Result<Machine> find_machine(const ClusterContext& context, const std::string& node);

@@ -10,9 +10,10 @@
 
 namespace skep::coordinator {
 
+/// The service's answer to a submitted operation.
 struct Submission {
   std::uint64_t operation_id = 0;    // 0 if the service is busy or not running.
-  std::optional<LockHolder> holder;  // Set if the service is busy with another operation.
+  std::optional<LockHolder> holder;  // If the service is busy, describes what is occupying it.
 };
 
 /// Submits `request` with the approved orders in `context`. Fails with Reason::ServiceConfigDiffers

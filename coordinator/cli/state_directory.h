@@ -1,4 +1,5 @@
-// The state directory (.skep, next to skep.yaml) and the ledger inside it.
+// The state directory (.skep, next to skep.yaml) and the ledger inside it, the SQLite database in
+// which the coordinator records what it knows about the cluster.
 
 #pragma once
 
@@ -13,15 +14,15 @@
 
 namespace skep::coordinator {
 
-/// Returns the absolute path of the applied configuration; see applied_config.h.
+/// Returns the absolute path of the copy of skep.yaml that the last `up` or `recover` saved.
 std::string applied_config_path(const ClusterContext& context);
 
 /// Returns where `skep serve --install` copies the SSH key of `node` inside the state directory
 /// `directory`. The service runs as its own user and cannot read the original.
 std::string copied_key_path(const std::string& directory, const NodeId& node);
 
-/// Returns true if `skep serve --install` was interrupted after it renamed the directory and before
-/// it linked the new location.
+/// `skep serve --install` moves the state directory and leaves a link in its place. Returns true if
+/// that command was interrupted after it renamed the directory and before it created the link.
 bool is_half_moved(const ClusterContext& context);
 
 /// Creates the directory with mode 0700 unless it exists. Fails with Reason::InstallInterrupted if
@@ -38,8 +39,8 @@ bool has_ledger(const ClusterContext& context);
 /// Fails with Reason::ClusterMismatch if `ledger` belongs to a cluster that is not called `name`.
 Result<void> check_cluster_name(const Ledger& ledger, const std::string& name);
 
-/// Opens the ledger, and creates it for a new cluster. Fails with Reason::LedgerLost if there was
-/// one before, and with the errors of the checks above.
+/// Opens the ledger, and creates it for a new cluster. Fails with Reason::LedgerLost if a ledger
+/// once existed but is now missing, and with the errors of the checks above.
 Result<std::unique_ptr<Ledger>> open_ledger(const ClusterContext& context);
 
 /// Like open_ledger(), but returns an empty in-memory ledger instead of creating a file.

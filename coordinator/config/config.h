@@ -15,8 +15,10 @@
 namespace skep::coordinator {
 
 enum class ProviderKind : std::uint8_t { Local, Hosts, SoftLayer };
-/// Whether a cluster without a Primary Component recovers by itself or waits for `skep recover`.
+/// Whether a cluster that has no Primary Component (no group of Galera members with a quorum)
+/// recovers by itself or waits for `skep recover`.
 enum class RecoveryMode : std::uint8_t { Automatic, Manual };
+/// What the local provider runs each node in.
 enum class MachineKind : std::uint8_t { Automatic, Vm, Container };
 
 /// One entry of `nodes`. The addresses and SSH settings apply only to the hosts provider.
@@ -29,7 +31,7 @@ struct NodeConfig {
   std::string key;   // The path of the SSH private key.
   std::string disk;  // Such as "/dev/vdb". If empty, the only empty disk is used.
   int line = 0;      // The node's line in skep.yaml, for messages.
-  GuestShape guest;  // SoftLayer only.
+  GuestShape guest;  // The virtual server to order. SoftLayer only.
 };
 
 struct LocalConfig {
@@ -65,7 +67,9 @@ struct Config {
   protocol::EngineSpec engine;
   protocol::ConsulSpec consul;
   protocol::GaleraSpec galera;
-  bool report_drift = false;  // Report drift instead of repairing it.
+  /// Whether agents only report drift (changes made to a node outside Skep) instead of undoing it.
+  bool report_drift = false;
+  /// The image of the container that tests Docker's overlay network from each node.
   std::string probe_image;
   RecoveryMode recover = RecoveryMode::Automatic;
 };

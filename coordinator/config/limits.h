@@ -10,14 +10,18 @@
 
 namespace skep::coordinator {
 
-/// The first member's host number in the overlay (10.78.0.11). Lower ones are left to Docker.
+/// The host part of the first MariaDB container's address in Docker's overlay network, as in
+/// 10.78.0.11. Lower addresses are left to Docker.
 inline constexpr std::uint32_t kFirstOverlayHost = 11;
-/// The distance from a member's overlay address to that of its node's network probe.
+/// Added to the address of a node's MariaDB container to get that of its probe container, which
+/// tests the overlay network.
 inline constexpr std::uint32_t kOverlayProbeOffset = 100;
-/// Node numbers stay below this, because Docker assigns the addresses above the probes' range.
+/// The exclusive upper bound on node numbers, which determine both addresses of a node. Docker
+/// assigns the addresses above the probes' range itself.
 inline constexpr std::uint32_t kNodeNumberLimit = 80;
-/// A skep.yaml with 64 nodes and every key has about 20 KiB and 1,500 values.
+/// The largest skep.yaml that is accepted. One with 64 nodes and every key has about 20 KiB.
 inline constexpr Bytes kMaxConfigSize = kib(256);
+/// The most nodes that a cluster may have.
 /// The protocol and the overlay's /24 allow more, but Galera is untested beyond a few dozen nodes.
 inline constexpr std::size_t kMaxNodes = 64;
 /// A certificate that expires within this time is due for renewal and raises a warning.

@@ -12,7 +12,7 @@ namespace skep::coordinator::config {
 namespace {
 
 /// MariaDB options that Skep sets. Overriding any of them would break the cluster.
-constexpr std::array<std::string_view, 23> kManagedSettings{
+constexpr std::array<std::string_view, 24> kManagedSettings{
     "wsrep_on",
     "wsrep_provider",
     "wsrep_cluster_address",
@@ -26,6 +26,7 @@ constexpr std::array<std::string_view, 23> kManagedSettings{
     "wsrep_new_cluster",
     "wsrep_provider_options",
     "wsrep_notify_cmd",
+    "wsrep_status_file",
     "binlog_format",
     "innodb_autoinc_lock_mode",
     "datadir",

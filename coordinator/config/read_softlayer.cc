@@ -190,8 +190,11 @@ void read_endpoint(Section& section, SoftLayerConfig& config) {
     const bool name =
         std::string_view(key) == "endpoint" && (text == "public" || text == "private");
     // Every call carries the API key, so plain HTTP is allowed only to this computer.
-    const bool url = text.starts_with("https://") || text.starts_with("http://127.0.0.1:") ||
-                     text.starts_with("http://127.0.0.1/");
+    // With an "@", the address would be a user name for another host.
+    const bool loopback =
+        (text.starts_with("http://127.0.0.1:") || text.starts_with("http://127.0.0.1/")) &&
+        text.find('@') == std::string::npos;
+    const bool url = text.starts_with("https://") || loopback;
     if (!name && !url) {
       section.add_error(*value, key,
                         "\"" + text + "\" is not an https:// URL" +

@@ -27,9 +27,10 @@ struct Subnets {
 };
 
 void read_local(Section section, Config& config, Subnets& subnets);
-/// Call this before read_nodes(): each node's guest starts as a copy of the section's.
+/// Call this before read_nodes(), because nodes inherit their server settings from this section.
 void read_softlayer(Section section, Config& config);
-/// Reads the guest keys of the `softlayer` section or of one node on top of `shape`.
+/// Reads the settings of a SoftLayer guest (virtual server) from the `softlayer` section or from
+/// one node. Settings that are absent keep their value in `shape`.
 void read_guest(Section& section, GuestShape& shape);
 /// Reports missing and conflicting SoftLayer settings.
 void check_softlayer(Diagnostics& errors, const Config& config);
@@ -41,7 +42,7 @@ void read_consul(Section section, Config& config);
 void read_galera(Section section, Config& config);
 void read_watch(Section section, Config& config);
 
-/// `nodes` is the value of the key, or null if it is missing.
+/// Reads the node list. `nodes` is the value of the top-level key `nodes`, or null if it is absent.
 void read_nodes(Diagnostics& errors, const Tree* nodes, Config& config);
 
 /// Checks the number of nodes, and that their addresses are unique and in the private network.

@@ -50,6 +50,7 @@ struct SoftLayerConfig {
   std::string ca;         // The path of a CA bundle. If empty, the system's is used.
   std::string ssh_key;    // The path of a public key. If empty, Skep generates a key pair.
   std::string user_data;  // The path of a cloud-init file.
+  /// The URL of a script that SoftLayer fetches for each new guest after provisioning it.
   std::string post_install;
   std::vector<std::string> tags;
   bool ssh_over_public = false;

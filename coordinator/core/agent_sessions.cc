@@ -21,9 +21,10 @@ namespace {
 
 /// An enrolled agent normally connects within 1 s. After this timeout, SSH is tried instead.
 constexpr Duration kAgentConnectTimeout{4'000};
-/// Five refusals of a spec take 10 s, which is enough to ride out a briefly full disk.
+/// How often an agent may reject its spec before the operator is told. Five rejections take 10 s,
+/// which is enough to ride out a briefly full disk.
 constexpr std::uint32_t kMaxSpecRefusals = 5;
-/// Limits scans of the fleet, because messages arrive constantly in a large cluster.
+/// The minimum time between scans for silent agents, so that not every message causes a scan.
 constexpr Duration kSilenceCheckInterval{50};
 
 using protocol::ReconcilerState;
@@ -89,8 +90,8 @@ bool affects_decisions(const NodeState& node, const ReconcilerStatus& before,
 }
 
 constexpr const char* kOutdatedLedgerAdvice =
-    "this ledger is an old copy. Use the newest copy. If that is lost, move .skep/ledger.db* "
-    "elsewhere and run `skep adopt`";
+    "this ledger is an old copy of Skep's record of the cluster. Use the newest "
+    "copy. If that is lost, move .skep/ledger.db* elsewhere and run `skep adopt`";
 
 /// Returns an error if the agent's persistent state contradicts the ledger.
 std::optional<Error> check_agent_state(const ClusterState& state,
@@ -103,29 +104,33 @@ std::optional<Error> check_agent_state(const ClusterState& state,
   }
   const Term term = state.get(fact::kTerm);
   if (agent.term > term) {
-    return refusal(Reason::LedgerOutdated, "the agent is at term " + std::to_string(agent.term) +
-                                               " but the ledger is at term " +
-                                               std::to_string(term) + ": " + kOutdatedLedgerAdvice);
+    return refusal(Reason::LedgerOutdated,
+                   "the node was taken over by `skep adopt` or `skep state import` elsewhere "
+                   "(its ownership term is " +
+                       std::to_string(agent.term) + ", but only " + std::to_string(term) +
+                       " is recorded here): " + kOutdatedLedgerAdvice);
   }
   if (agent.term == term && !agent.instance.empty() &&
       agent.instance != state.get(fact::kInstanceId)) {
     return refusal(Reason::TermConflict,
-                   "another copy of this ledger controls the agent in the same term. Use that "
-                   "copy. If it is lost, move .skep/ledger.db* elsewhere and run `skep adopt`");
+                   "another copy of this ledger (Skep's record of the cluster) already manages "
+                   "the node. Use that copy. If it is lost, move .skep/ledger.db* elsewhere and "
+                   "run `skep adopt`");
   }
   if (agent.epoch > state.get(fact::kEpoch)) {
     return refusal(Reason::LedgerOutdated,
-                   "the agent is at epoch " + std::to_string(agent.epoch) +
-                       ", which is ahead of the ledger: " + kOutdatedLedgerAdvice);
+                   "the node knows of Galera bootstrap attempt " + std::to_string(agent.epoch) +
+                       ", but the last attempt recorded here is " +
+                       std::to_string(state.get(fact::kEpoch)) + ": " + kOutdatedLedgerAdvice);
   }
   // Every bootstrap is recorded before it is sent. Comparing epochs is not enough, because an old
   // copy may have started later epochs of its own.
   if (agent.term == term && agent.bootstrap_epoch > 0 &&
       bootstrap_intent(state, agent.bootstrap_epoch) == nullptr) {
     return refusal(Reason::LedgerOutdated,
-                   "the agent was asked to bootstrap in epoch " +
+                   "the node was asked to bootstrap Galera (attempt " +
                        std::to_string(agent.bootstrap_epoch) +
-                       ", but that bootstrap is not recorded: " + kOutdatedLedgerAdvice);
+                       "), but that bootstrap is not recorded here: " + kOutdatedLedgerAdvice);
   }
   return std::nullopt;
 }
@@ -168,7 +173,7 @@ bool AgentSessions::on_message(const MessageReceived& event) {
   } else if (const auto* log = std::get_if<protocol::LogLines>(&event.message)) {
     on_donor_log(*node, *log);
   } else if (const auto* refusal = std::get_if<protocol::Refusal>(&event.message)) {
-    // Already reported.
+    // The node's problem has already been reported.
     if (node->refused) return false;
     run_.log_event(node->name, "", EventKind::AgentRefused, refusal->message);
     // Only the refusal of a spec counts, not that of a log request. The spec is resent a few times

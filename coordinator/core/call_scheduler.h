@@ -17,6 +17,7 @@ namespace skep::coordinator {
 /// How often a machine that is still provisioning is polled. Providers answer from a cache.
 inline constexpr Duration kMachinePollInterval{5'000};
 
+/// The calls that set up a node: obtain its machine, check that SSH works, and install the agent.
 enum class CallKind : std::uint8_t { Order, CheckSsh, Install };
 
 struct DueCall {
@@ -27,9 +28,10 @@ struct DueCall {
 /// Returns the next call for each node that needs one and is neither busy nor waiting to retry.
 std::vector<DueCall> due_calls(const Fleet& fleet, Tick now);
 
-/// Returns true if the provider should list all machines: at the start of a run, and while a node
-/// is lost or SSH fails. `last` is when the previous call completed. With `monitoring`, the
-/// interval is longer, and machines that are off are polled too.
+/// Returns true if the provider should list all machines: when the coordinator starts, and while an
+/// agent is silent or SSH fails. `in_flight` says that a listing is under way, and `last` is when
+/// the previous one completed. With `monitoring`, the interval is longer, and machines that are off
+/// are polled too.
 bool is_describe_due(const Fleet& fleet, bool in_flight, std::optional<Tick> last, Tick now,
                      bool monitoring = false);
 

@@ -1,4 +1,5 @@
-// Decides when a run is complete: its request is fulfilled, or cannot be without an operator.
+// Decides when a run (the execution of one command, such as `skep up`) is over: either its request
+// is fulfilled, or it cannot continue without an operator.
 
 #pragma once
 
@@ -13,7 +14,8 @@ namespace skep::coordinator {
 struct RunOutcome {
   std::optional<Error> error;  // Empty on success.
   NodeId node;                 // The node that the error is about; empty for the whole cluster.
-  std::optional<std::int64_t> lose_after;  // See Gate::lose_after.
+  /// If continuing could lose transactions: the seqno to pass as `--lose-after` to accept that.
+  std::optional<std::int64_t> lose_after;
 };
 
 class CompletionChecker {
@@ -38,7 +40,8 @@ class CompletionChecker {
   std::optional<RunOutcome> check_unlisted_nodes() const;
 
   RunState& run_;
-  // Later intents belong to this run. Timestamps cannot tell, because the wall clock may jump.
+  /// How many intents (records of irreversible actions) existed when the run began. Any further
+  /// ones belong to this run. Timestamps cannot show that, because the wall clock may jump.
   std::size_t intents_before_;
   bool recovery_started_ = false;
 };

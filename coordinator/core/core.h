@@ -1,8 +1,9 @@
 // The coordinator's pure core: events go in and effects come out. It has no clock, disk or socket.
 //
-// The event loop executes effects in order and completes each Save before any later effect, so an
-// intent is durable before it is acted on. A Core that is rebuilt from the ledger after a crash at
-// any point therefore reaches the same result.
+// Effects are values of type Action (events.h). The event loop executes them in order, and finishes
+// each write to the ledger (the coordinator's database) before any later effect, so a decision is
+// durable before it is acted on. A Core that is rebuilt from the ledger after a crash at any point
+// therefore reaches the same result.
 
 #pragma once
 
@@ -29,7 +30,7 @@ struct ClusterKeys {
   std::string ca_certificate;
   Secret gossip_key;
   Secret root_password;
-  std::string coordinator_key;  // The public CURVE key, in Z85.
+  std::string coordinator_key;  // The public key for ZeroMQ's CURVE encryption, as Z85 text.
 };
 
 class Core {
@@ -46,6 +47,7 @@ class Core {
   std::vector<Action> handle(const Event& event, Now now) {
     return handle(std::span(&event, 1), now);
   }
+  /// Returns a snapshot of the cluster's status. Once finished(), it includes the outcome.
   View view(Now now) const;
   bool finished() const { return outcome_.has_value(); }
 
@@ -68,7 +70,8 @@ class Core {
   CompletionChecker completion_;
   std::optional<Tick> evaluated_at_;
   Tick health_evaluated_at_;
-  std::map<NodeId, protocol::Stage> stages_;  // As last written to the event log.
+  /// Each node's stage (how far its setup has come), as last written to the event log.
+  std::map<NodeId, protocol::Stage> stages_;
   std::optional<RunOutcome> outcome_;
   bool interrupted_ = false;
 };

@@ -44,7 +44,7 @@ struct MessageReceived {
 };
 struct CertificateSigned {
   NodeId node;
-  std::string request;
+  std::string request;  // The certificate signing request that this answers.
   Result<std::string> certificate;
   Utc expires_at;
 };
@@ -55,20 +55,25 @@ using Event = std::variant<Started, EnvironmentPrepared, Listening, MachinesDesc
                            MachineOrdered, SshChecked, AgentInstalled, MessageReceived,
                            CertificateSigned, TimerTick, Interrupted>;
 
-// Effects.
+// Effects: work that the core asks the event loop to do.
+
+/// Asks the provider to prepare what all machines share, such as their network.
 struct PrepareEnvironment {};
 /// Binds the socket that agents connect to.
 struct Listen {
   std::string address;
   std::uint16_t port = 0;  // 0 selects a free port.
 };
+/// Asks the provider to list the cluster's machines.
 struct DescribeMachines {};
+/// Asks the provider to create or start the machine for `node`.
 struct OrderMachine {
   NodeId node;
 };
 struct CheckSsh {
   Machine machine;
 };
+/// Installs the agent over SSH and enrolls it, which binds it to this cluster and coordinator.
 struct InstallAgent {
   Machine machine;
   AgentEnrollment enrollment;
@@ -82,6 +87,7 @@ struct AuthorizeAgent {
 struct OpenRelay {
   Machine machine;
 };
+/// Signs the PEM certificate `request` for the node's name and its private `address`.
 struct SignCertificate {
   NodeId node;
   std::string address;
@@ -92,12 +98,12 @@ struct Send {
   protocol::Message message;
 };
 struct Save {
-  std::vector<Entry> entries;  // Written to the ledger in one transaction.
+  std::vector<Entry> entries;  // Written to the coordinator's database in one transaction.
 };
 struct LogEvent {
   LedgerEvent event;
 };
-struct Finish {};  // Core::view() has the result of the run.
+struct Finish {};  // Ends the event loop. Core::view() then has the outcome.
 
 using Action =
     std::variant<PrepareEnvironment, Listen, DescribeMachines, OrderMachine, CheckSsh, InstallAgent,

@@ -20,7 +20,7 @@ class MachineManager {
   MachineManager(RunState& run, std::string coordinator_key)
       : run_(run), coordinator_key_(std::move(coordinator_key)) {}
 
-  /// Handlers for events that concern all nodes. An error ends the run.
+  /// Handlers for events that concern all nodes. An error ends the run (the current command).
   Result<void> on_started();
   Result<void> on_prepared(const EnvironmentPrepared& event);
   Result<void> on_listening(const Listening& event);
@@ -45,7 +45,7 @@ class MachineManager {
   RunState& run_;
   std::string coordinator_key_;
   bool describing_ = false;           // A DescribeMachines effect is in flight.
-  std::optional<Tick> described_at_;  // When the last one completed.
+  std::optional<Tick> described_at_;  // When the provider last finished listing machines.
   std::uint32_t changes_ = 0;
 };
 

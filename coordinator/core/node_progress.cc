@@ -72,7 +72,7 @@ Error docker_restart_blocked_error(const ReconcilerStatus& requester,
                                    const std::vector<std::string>& steps) {
   return refusal(
       Reason::MemberBlocksDockerRestart,
-      headline(requester.report) + "; no permit can be granted while another node is not serving",
+      headline(requester.report) + "; a restart is not allowed while another node is not serving",
       {.fix = steps});
 }
 

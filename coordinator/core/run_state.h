@@ -15,13 +15,14 @@ namespace skep::coordinator {
 
 class RunState {
  public:
-  /// `state` is the content of the ledger when the run starts at `now`.
+  /// `state` is the content of the ledger (the coordinator's database) at the start time `now`.
   RunState(Config config, Request request, ClusterState state, Now now);
 
   const Config& config() const { return config_; }
   const Request& request() const { return request_; }
   /// Returns the ledger's content, including entries that are queued but not yet written.
   const ClusterState& state() const { return state_; }
+  /// Returns what this run has observed about each node. Unlike state(), it is only in memory.
   const Fleet& fleet() const { return fleet_; }
   Fleet& fleet() { return fleet_; }
   /// Returns the input of policy functions. The result refers to this object.
@@ -57,14 +58,15 @@ class RunState {
   /// Returns the events logged in this run, timed by the monotonic clock.
   const std::vector<LedgerEvent>& events() const { return events_; }
 
-  /// Applies the phase table to `node`, and logs the new phase if it changed.
+  /// Moves `node` to the Phase (the state of its machine and connection) that follows `trigger`,
+  /// and logs any change. Opens an SSH relay if the node now waits for an agent that needs one.
   void transition(NodeState& node, PhaseEvent trigger);
   /// Stops work on `node` for the rest of the run, because `error` needs an operator.
   void refuse(NodeState& node, Error error);
 
   /// Requests that health be evaluated again without waiting for the next interval.
   void invalidate_health() { health_invalid_ = true; }
-  /// Returns whether such a request is pending, and clears it.
+  /// Returns true if health must be evaluated again (see invalidate_health()), and resets that.
   bool take_health_invalid() { return std::exchange(health_invalid_, false); }
 
  private:

@@ -1,5 +1,6 @@
-// Records the policy's decisions in the ledger, then sends each node the spec that follows from
-// them. Because of this order, no node learns of a decision that a crash could undo.
+// Records the policy's decisions in the coordinator's database, then sends each node the spec (its
+// complete desired state) that follows from them. Because of this order, no node learns of a
+// decision that a crash could undo.
 
 #pragma once
 
@@ -31,9 +32,12 @@ class SpecPublisher {
 
   RunState& run_;
   SpecEnvironment inputs_;
-  protocol::NodeSpec common_;                     // Cached part that is the same for all nodes.
-  std::optional<std::uint64_t> common_revision_;  // The RunState::revision() it was built from.
-  std::optional<Tick> high_water_checked_at_;     // When the high-water mark was last checked.
+  /// A cache of the part of the spec that is the same for all nodes.
+  protocol::NodeSpec common_;
+  /// The RunState::revision() from which `common_` was built.
+  std::optional<std::uint64_t> common_revision_;
+  /// When the stored high-water mark (the highest Galera seqno seen) was last checked for updates.
+  std::optional<Tick> high_water_checked_at_;
 };
 
 }  // namespace skep::coordinator

@@ -99,7 +99,7 @@ void ConsistencyChecker::check_causal_reads(const Fleet& fleet, Conditions& cond
     if (ahead == commits_.end()) continue;
     Condition& behind = conditions.critical(
         Reason::CausalReadBehind,
-        fmt::format("{} is at seqno {} after a causal wait, although {} had already committed {}",
+        fmt::format("{} is at seqno {} after wsrep_sync_wait, although {} had already committed {}",
                     node->name.value, committed, ahead->node.value, ahead->seqno),
         kCausalCriticalAfter, Duration{0});
     behind.subject = node->name.value;

@@ -1,8 +1,11 @@
-// Compares the members' data with each other and with the ledger's high-water mark.
+// Detects Galera members whose data differs, and committed transactions that have been lost.
 //
-// Members can report Primary, Synced and the right UUID although their data differs (galera.md
-// 10.6) or committed rows are gone (galera.md 10.5). These checks therefore compare seqnos after a
-// causal wait, and digests of the sentinel table.
+// In both cases members can still report Primary, Synced and the right UUID (sections 10.5 and 10.6
+// of agent/reconcilers/galera/member/galera.md). The checks therefore use other evidence:
+// - The sentinel table: Skep's own replicated table, whose row count and digest each agent reports.
+// - A member's seqno (the number of its last transaction) after a causal wait, that is, after
+//   wsrep_sync_wait has made it apply everything that the cluster had committed.
+// - The high-water mark: the highest seqno that the coordinator has recorded for the cluster.
 
 #pragma once
 
@@ -17,19 +20,22 @@
 
 namespace skep::coordinator {
 
-/// Agents read the sentinel table every 10 s. Older readings than this are ignored.
+/// A reading of the sentinel table is ignored once it is this old. Agents take one every 10 s.
 inline constexpr Duration kMaxSentinelAge{25'000};
-/// Long enough for a second reading to confirm the first.
+/// How long a member may appear to lack committed transactions before that becomes critical. The
+/// delay lets a second reading of the sentinel table confirm the first.
 inline constexpr Duration kCausalCriticalAfter{12'000};
 
 class ConsistencyChecker {
  public:
-  /// Records `node.health`, which was observed at `at` on the coordinator's clock. Call in order of
-  /// arrival. `high_water_mark` is the ledger's value for `state_uuid` before this sample.
+  /// Records the sample in `node.health`, which was taken at `at` on the coordinator's clock. Pass
+  /// samples in order of arrival. `state_uuid` is the cluster's Galera UUID, and `high_water_mark`
+  /// is the highest seqno that was recorded for that UUID before this sample.
   void add_sample(const NodeState& node, Tick at, std::int64_t high_water_mark,
                   const std::string& state_uuid);
 
-  /// Adds the cluster-wide conditions that currently apply.
+  /// Adds to `conditions` whichever of ViewMismatch, CausalReadBehind, DataInconsistent and
+  /// CommittedRowsLost currently apply. Adds nothing before Galera is first bootstrapped.
   void evaluate(const Fleet& fleet, const ExpectedMembers& expected, Conditions& conditions);
 
  private:
@@ -38,26 +44,37 @@ class ConsistencyChecker {
     Tick at;
     std::int64_t committed = -1;
   };
+  /// Evidence that `node` had committed transaction `seqno` by the time `at`.
   struct Commit {
     Tick at;
     std::int64_t seqno = -1;
     NodeId node;
   };
-  /// A member's position when it last became Synced.
+  /// Compares a member's seqno with the high-water mark at the time it last became Synced.
   struct Rejoin {
-    bool synced = false;  // In the latest sample.
+    /// Whether the member is Synced in its latest sample.
+    bool synced = false;
+    /// The member's seqno when it became Synced.
     std::int64_t seqno = -1;
-    std::int64_t high_water_mark = -1;  // When the first Synced sample arrived.
+    /// The high-water mark as of `received_at`.
+    std::int64_t high_water_mark = -1;
+    /// When the first sample that showed the member as Synced arrived.
     Tick received_at{};
-    bool stale = false;  // The sample may predate commits that the mark includes.
+    /// True if `seqno` may be below the mark merely because its sample was old on arrival. The next
+    /// sample then replaces `seqno`.
+    bool stale = false;
   };
 
+  /// Reports each member that, after a causal wait, lacks an earlier commit of another member.
   void check_causal_reads(const Fleet& fleet, Conditions& conditions) const;
+  /// Reports two members whose sentinel tables have the same newest row but otherwise differ.
   static void check_sentinels(const Fleet& fleet, Conditions& conditions);
+  /// Reports lost rows if every Synced member rejoined below the high-water mark.
   void check_for_lost_rows(const Fleet& fleet, const ExpectedMembers& expected,
                            Conditions& conditions);
 
-  std::deque<Commit> commits_;  // Ascending in both time and seqno.
+  /// The recent samples that raised the highest known seqno, oldest first.
+  std::deque<Commit> commits_;
   std::map<NodeId, CausalRead> causal_reads_;
   std::map<NodeId, Rejoin> rejoins_;
 };

@@ -1,4 +1,5 @@
-// Runs all health checks, and derives each condition's severity from how long it has lasted.
+// Runs all health checks. A problem that a check finds is called a condition, and its severity
+// depends on how long it has lasted.
 
 #pragma once
 
@@ -19,8 +20,8 @@
 
 namespace skep::coordinator {
 
-/// The conditions that latch (Condition::latched). They are stored in the ledger until a command
-/// that changes the cluster succeeds, because a later observer may no longer see any sign of them.
+/// The conditions that latch: they stay active after their symptoms disappear. The coordinator
+/// stores them in its database until a command that changes the cluster succeeds.
 inline constexpr std::array kLatchedReasons{Reason::DataInconsistent, Reason::CommittedRowsLost};
 
 class HealthMonitor {
@@ -46,6 +47,7 @@ class HealthMonitor {
   };
   using Key = std::tuple<NodeId, Reason, std::string>;  // Node, reason, subject.
 
+  /// Resumes tracking the latched conditions that are stored in `state`.
   void restore_latched(const ClusterState& state, Tick now);
   std::vector<ActiveCondition> active_conditions(const NodeId& node, Tick now) const;
 

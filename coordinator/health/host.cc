@@ -6,6 +6,7 @@
 #include <cstddef>
 #include <cstdint>
 
+#include "common/explanation.h"
 #include "common/time.h"
 #include "coordinator/config/limits.h"
 #include "coordinator/model/limits.h"
@@ -104,7 +105,7 @@ void check_certificate(const NodeState& node, const ClusterState& state, Now now
 void check_host_health(const NodeState& node, const Trend& trend, const ClusterState& state,
                        Now now, Conditions& conditions) {
   check_certificate(node, state, now, conditions);
-  if (node.refused) conditions.critical(Reason::OperatorRequired, node.refused->message);
+  if (node.refused) conditions.critical(Reason::OperatorRequired, one_line(*node.refused));
   // The phase may have moved on from Lost, if the provider has since reported on the machine.
   const bool silent = node.last_seen && now.tick - *node.last_seen > kAgentSilenceTimeout;
   if (node.phase == Phase::Lost || silent) {

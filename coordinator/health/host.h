@@ -1,5 +1,5 @@
 // Health checks for everything on a node except the database: agent, Docker, volumes, clock,
-// certificate and drift.
+// certificate and drift (changes that moved the machine away from its desired state).
 
 #pragma once
 
@@ -11,8 +11,8 @@
 
 namespace skep::coordinator {
 
-/// A larger offset raises a warning and fails `skep verify`. A synchronized clock is within
-/// milliseconds, and Consul and certificates tolerate seconds.
+/// The largest acceptable error of a node's clock. More raises a warning and fails `skep verify`.
+/// A synchronized clock is within milliseconds, and Consul and certificates tolerate seconds.
 inline constexpr Duration kMaxClockOffset{500};
 
 /// Adds the conditions that currently apply to `node`. Ignores the samples of a silent agent.

@@ -7,7 +7,8 @@
 
 namespace skep::coordinator {
 
-/// Long enough for one more sample, so that a transient state during a view change is ignored.
+/// How long a health check waits before it reports a problem that may be transient, for example
+/// during a change of Galera's membership. One more health sample arrives in this time.
 inline constexpr Duration kRecheckDelay{kHeartbeatInterval + kHeartbeatInterval / 4};
 
 }  // namespace skep::coordinator

@@ -14,12 +14,16 @@
 
 namespace skep::coordinator {
 
+/// How long a member may be not ready for queries before that becomes critical.
 inline constexpr Duration kNotReadyCriticalAfter{30'000};
-/// A killed member is normally restarted and rejoins by IST within 4 s (galera.md 2.3).
+/// How long a member may be down before that becomes critical. A killed member is normally
+/// restarted and catches up within 4 s (galera.md 2.3).
 inline constexpr Duration kMemberDownCriticalAfter{30'000};
+/// How long a running MariaDB may fail to answer before that is a warning, and then critical.
 /// MariaDB does not respond during crash recovery, which takes minutes with a large redo log.
 inline constexpr Duration kUnresponsiveWarnAfter{30'000};
 inline constexpr Duration kUnresponsiveCriticalAfter{600'000};
+/// The age of an agent's latest probe result at which its health probe counts as stuck.
 /// A probe finishes within seconds even if Docker hangs, but never if the disk hangs.
 inline constexpr Duration kMaxProbeAge{60'000};
 /// A state transfer that makes no progress for this long raises a warning.
@@ -27,19 +31,22 @@ inline constexpr Duration kTransferStallTimeout{300'000};
 /// A member may be in a state other than Synced for as long as a large state transfer takes.
 inline constexpr Duration kMaxTransferDuration{3'600'000};
 
-/// What the ledger says that the cluster should look like.
+/// What the Galera cluster should look like, according to the coordinator's records.
 struct ExpectedMembers {
-  std::string state_uuid;     // The pinned UUID; empty before the first bootstrap.
-  std::uint32_t members = 0;  // How many nodes have joined in this incarnation.
-  std::set<NodeId> paused;    // These may be down, as long as a majority remains.
+  /// The Galera state UUID that every member must report. It is empty before the first bootstrap.
+  std::string state_uuid;
+  /// How many nodes have joined since the cluster was last brought up.
+  std::uint32_t members = 0;
+  /// The nodes that the operator has paused. They may be down, as long as a majority remains.
+  std::set<NodeId> paused;
 };
 
 /// Adds the conditions that currently apply to `node`, which must be an expected member.
 void check_member_health(const NodeState& node, const Trend& trend, const Membership& members,
                          const ExpectedMembers& expected, Conditions& conditions);
 
-/// Raises Reason::InconsistentDataSetAside for as long as the node's last sample lists such a
-/// directory. The operator acknowledges it by moving or deleting the directory.
+/// Raises Reason::InconsistentDataSetAside while the node has a directory in which the agent kept
+/// inconsistent data before rejoining. The operator clears it by moving or deleting the directory.
 void check_set_aside_data(const NodeState& node, Conditions& conditions);
 
 }  // namespace skep::coordinator

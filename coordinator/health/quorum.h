@@ -14,7 +14,10 @@
 
 namespace skep::coordinator {
 
+/// How long Galera may have fewer members than expected before that raises a warning.
 inline constexpr Duration kMembersMissingWarnAfter{30'000};
+/// How long a problem with a Raft group (the Consul servers or the swarm managers) must last to be
+/// a warning or critical, and how long the swarm may be without a leader.
 /// Agents probe their Consul role every 10 s and their swarm role every 30 s. These delays keep a
 /// single outdated result from raising an alert.
 inline constexpr Duration kRaftWarnAfter{10'000};
@@ -34,8 +37,8 @@ class QuorumChecker {
   void check_consul(const Fleet& fleet, const ExpectedMembers& expected, Tick now,
                     Conditions& conditions) const;
 
-  std::set<NodeId> claiming_leadership_;
-  std::string leader_;  // The node that most recently began to claim leadership.
+  std::set<NodeId> claiming_leadership_;  // The nodes that report being the Consul leader.
+  std::string leader_;                    // The node that most recently began to claim leadership.
   std::deque<Tick> leader_changes_;
 };
 

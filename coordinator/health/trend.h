@@ -16,11 +16,12 @@ namespace skep::coordinator {
 /// Rates cover up to kTrendWindow, with one stored point per kTrendInterval.
 inline constexpr Duration kTrendWindow{300'000};
 inline constexpr Duration kTrendInterval{10'000};
+/// The least history from which a rate over time is computed.
 inline constexpr Duration kMinTrendWindow{60'000};
 
 class Trend {
  public:
-  /// `at` is when the sample was observed, on the coordinator's clock.
+  /// Adds `health` to the history. `at` is when it was observed, on the coordinator's clock.
   void add_sample(const protocol::Health& health, Tick at);
 
   /// Returns the fraction of time (0 to 1) spent in flow control, or nullopt with less than
@@ -28,13 +29,14 @@ class Trend {
   std::optional<double> flow_control_fraction() const;
   /// Returns certification failures and aborts per write set, or nullopt below 1,000 write sets.
   std::optional<double> conflict_rate() const;
-  /// Returns nullopt with less than kMinTrendWindow of history.
+  /// Returns the rate of replicated transactions, or nullopt with less than kMinTrendWindow of
+  /// history.
   std::optional<double> write_sets_per_second() const;
   /// Returns true if the receive queue grew in each of the last three samples.
   bool is_queue_growing() const;
 
-  /// Extrapolates the last hour of growth. Returns nullopt with less than ten minutes of history,
-  /// or if `volume` will not be full within 30 days.
+  /// Returns how soon `volume` will be full if it keeps growing as in the last hour. Returns
+  /// nullopt with less than ten minutes of history, or if that takes more than 30 days.
   std::optional<Duration> time_until_full(const std::string& volume) const;
 
  private:
@@ -49,9 +51,10 @@ class Trend {
 
   void add_volumes(const std::map<std::string, protocol::Volume>& volumes, Tick at);
 
-  Tick ignore_volumes_until_{};  // Shortly after the last state transfer.
+  /// Disk usage is ignored until this time, because a state transfer refills the data directory.
+  Tick ignore_volumes_until_{};
   std::deque<LoadPoint> loads_;
-  std::deque<std::uint32_t> queues_;
+  std::deque<std::uint32_t> queues_;  // The latest lengths of Galera's receive queue.
   std::map<std::string, std::deque<UsagePoint>> usage_;
 };
 

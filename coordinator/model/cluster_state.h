@@ -1,4 +1,5 @@
-// The ledger's facts and intents as a value. Policies read it and return entries to write.
+// An in-memory copy of the ledger, the coordinator's database: its facts (key-value state) and its
+// intents (actions recorded before they start). Policies read it and return entries to write.
 
 #pragma once
 
@@ -34,6 +35,7 @@ struct End {
   static End failed(const Intent& intent, std::string message);
 };
 
+/// One write to the ledger.
 using Entry = std::variant<Put, Begin, End>;
 
 struct ClusterState {
@@ -65,15 +67,17 @@ struct ClusterState {
 /// Returns the names separated by spaces: "sw1 sw2".
 std::string join_names(const std::vector<NodeId>& nodes);
 
-/// Returns the enrolled nodes that have this private address, sorted by name.
+/// Returns the nodes that have a recorded agent key and this private address, sorted by name.
 std::vector<NodeId> enrolled_nodes_at(const ClusterState& state, std::string_view address);
 
-/// Returns the current incarnation.
+/// Returns the current incarnation, which counts from 1 and rises when `skep up` follows a `down`.
 Incarnation current_incarnation(const ClusterState& state);
 
-/// Returns whether fact::kQuorateGate or fact::kBootstrapGate has opened in this incarnation.
+/// Returns whether the cluster has passed a milestone in this incarnation. `gate` is either
+/// fact::kQuorateGate (Consul may start) or fact::kBootstrapGate (Galera has been bootstrapped).
 bool is_gate_open(const ClusterState& state, Fact<Incarnation> gate);
 
+/// Return whether `skep down` has started but not finished, and whether it has finished.
 bool is_down_in_progress(const ClusterState& state);
 bool is_down_complete(const ClusterState& state);
 

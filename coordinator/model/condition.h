@@ -15,7 +15,7 @@
 
 namespace skep::coordinator {
 
-/// In bytes: two lines of a wide terminal.
+/// Messages are truncated to this many bytes, which fill two lines of a wide terminal.
 inline constexpr std::size_t kMaxConditionMessage = 400;
 
 struct Condition {
@@ -36,11 +36,13 @@ class Conditions {
   /// Sets the node of the conditions that are added next. An empty ID means the cluster.
   void set_node(NodeId node) { node_ = std::move(node); }
 
+  /// Adds a condition that is displayed but never becomes a warning.
   void info(Reason reason, std::string message) {
     // The message may quote untrusted text from a node.
     message.resize(std::min(message.size(), kMaxConditionMessage));
     conditions_.push_back({.node = node_, .reason = reason, .message = std::move(message)});
   }
+  /// Adds a condition that becomes a warning once it has lasted `after`.
   Condition& warn(Reason reason, std::string message, Duration after = Duration{0}) {
     info(reason, std::move(message));
     conditions_.back().warning_after = after;

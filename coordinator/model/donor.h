@@ -1,5 +1,5 @@
-// Finds the cause of a failed state transfer. The joiner only knows that it failed; the cause is in
-// the donor's log.
+// Finds the cause of a failed Galera state transfer. The joiner (the receiving node) only knows
+// that it failed; the cause is in the log of the donor (the sending node).
 
 #pragma once
 

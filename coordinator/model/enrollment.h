@@ -1,4 +1,6 @@
-// What the coordinator and an agent exchange when the agent is installed.
+// Enrollment is the exchange of keys, over SSH, when an agent is installed. The coordinator pins
+// the node's keys: it stores them and accepts no others later. CURVE is ZeroMQ's encryption, and
+// Z85 is its text encoding for keys.
 
 #pragma once
 
@@ -17,6 +19,7 @@ struct AgentEnrollment {
   std::string private_address;  // The node's address, for its certificate.
 };
 
+/// What the coordinator learns about the node by installing its agent.
 struct EnrollmentResult {
   std::string agent_key;            // The CURVE public key to pin, in Z85.
   protocol::PersistentState state;  // Shows whether the host already belongs to a cluster.

@@ -1,4 +1,5 @@
-// Typed keys for the facts that the ledger stores. facts.def lists and documents them.
+// Typed keys for facts, the key-value pairs in the ledger (the coordinator's database). facts.def
+// lists and documents them.
 
 #pragma once
 
@@ -20,12 +21,13 @@
 namespace skep::coordinator {
 
 /// Counts the periods between one `skep down` and the next, from 1. The swarm, the overlay network
-/// and open gates belong to one incarnation.
+/// and the record of which startup steps are complete belong to one incarnation.
 using Incarnation = std::uint64_t;
 
 /// A Galera sequence number. -1 means unknown.
 using Seqno = std::int64_t;
 
+/// The progress of `skep down`.
 enum class DownState : std::uint8_t { NotRequested, InProgress, Done };
 
 constexpr std::array<std::string_view, 3> enum_names(DownState) {
@@ -42,7 +44,7 @@ struct Exclusion {
 
 /// Asks `survivor` to restart Consul and the swarm alone, from the Raft state that it has.
 struct QuorumRecoveryRequest {
-  Epoch epoch = 0;
+  Epoch epoch = 0;  // The number of the Galera bootstrap attempt that the request accompanies.
   NodeId survivor;
 
   bool operator==(const QuorumRecoveryRequest&) const = default;

@@ -1,4 +1,4 @@
-// Facts: the ledger's typed key-value state, and batches of changes to it.
+// Facts: the typed key-value state in the coordinator's database, and batches of changes to it.
 //
 //   facts.apply({{fact::kEpoch, 3}, {fact::kMember.of(node), kUnset}});
 //   const Epoch epoch = facts.get(fact::kEpoch);

@@ -1,6 +1,8 @@
 // Intents: ledger records of actions that must be neither repeated nor forgotten after a crash.
 //
-// An intent is committed before its action starts, and is closed once the result was observed.
+// An intent is committed to the ledger (the coordinator's database) before its action starts, and
+// is closed once the result was observed. Repeated actions are told apart by an epoch (the number
+// of a Galera bootstrap attempt) or an incarnation (the period between two `skep down` commands).
 
 #pragma once
 

@@ -1,4 +1,5 @@
-// The ledger: the coordinator's persistent state. It holds facts, intents and an event log.
+// The ledger: the coordinator's persistent state. It holds facts (typed key-value pairs), intents
+// (records of actions, written before they start) and an event log.
 //
 // One process writes at a time, under the coordinator lock. After a failed write the caller must
 // close and reopen the ledger, because the write may have been applied, either fully or not at all.
@@ -59,7 +60,8 @@ class Ledger {
   virtual std::vector<Intent> intents(std::optional<IntentKind> kind = std::nullopt) const = 0;
 
   /// Runs `writes` as one synced transaction. It may call put(), begin() and end() on the ledger
-  /// that it is given, but not transact() or record(). It may be run again on another ledger.
+  /// that it is given, but not transact() or record(). After a failure, `writes` may be run again
+  /// later on a reopened ledger, so it must capture by value.
   using Writes = std::function<Result<void>(Ledger&)>;
   virtual Result<void> transact(const Writes& writes) = 0;
 
@@ -70,7 +72,7 @@ class Ledger {
   virtual std::vector<LedgerEvent> events(const NodeId& node, std::size_t last) const = 0;
 };
 
-/// Opens the ledger at `path`, or creates it with mode 0600, a new identity and term 1.
+/// Opens the ledger at `path`, or creates it with mode 0600 and a new identity (store/identity.h).
 ///
 /// Fails with Code::Corrupt if the file is damaged or any stored value is malformed, and with
 /// Code::Refused if it has another format version. The contents are left unchanged in both cases.

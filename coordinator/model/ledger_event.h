@@ -31,8 +31,8 @@ struct LedgerEvent {
   std::int64_t number = 0;  // Assigned by the ledger, in increasing order.
   Utc at;
   NodeId node;  // Empty if the event is about the whole cluster.
-  std::string
-      reconciler;  // The reconciler. Empty if the event is about a whole node or the cluster.
+  /// Empty if the event is about a whole node or the cluster.
+  std::string reconciler;
   EventKind kind{};
   std::string message;  // The message, for people.
   Duration duration{0};

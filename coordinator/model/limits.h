@@ -10,7 +10,8 @@ namespace skep::coordinator {
 
 /// How often an agent sends a health sample.
 inline constexpr Duration kHeartbeatInterval{2'000};
-/// Three missed heartbeats, less the time that the event loop needs to publish the loss.
+/// An agent that sends nothing for this long counts as lost. This is three heartbeats, less the
+/// time that the event loop needs to publish the loss.
 inline constexpr Duration kAgentSilenceTimeout{3 * kHeartbeatInterval - Duration(300)};
 /// How long a read-only command waits for agents before it prints what it has.
 inline constexpr Duration kObserveTimeout{3'000};
@@ -21,7 +22,7 @@ inline constexpr Duration kFailureTimeout{75'000};
 inline constexpr std::int64_t kMaxServingLag = 1'000;
 /// Consecutive healthy samples before a member counts as serving (galera.md 0.7).
 inline constexpr std::uint32_t kMinGoodSamples = 2;
-/// The event loop wakes at least this often, and publishes a view at most this often.
+/// The event loop wakes at least this often, and publishes a status snapshot at most this often.
 inline constexpr Duration kLoopInterval{100};
 
 }  // namespace skep::coordinator

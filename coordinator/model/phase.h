@@ -1,4 +1,6 @@
-// The state machine for the connection to a node, from no machine to an online agent.
+// The state machine for the connection to a node, from no machine to an online agent. This phase is
+// separate from the node's stage (protocol/stage.h), which says how far its setup has come. A key
+// is pinned once it is stored in the ledger (the coordinator's database); no other is accepted.
 
 #pragma once
 
@@ -24,8 +26,8 @@ enum class Phase : std::uint8_t {
 
 enum class PhaseEvent : std::uint8_t {
   MachineOff,         // The machine does not exist or is off.
-  MachineOn,          // It is running, and the ledger has no agent key for it.
-  EnrolledMachineOn,  // It is running, and the ledger has its agent key.
+  MachineOn,          // The machine is running, and the ledger has no agent key for it.
+  EnrolledMachineOn,  // The machine is running, and the ledger has its agent key.
   SshConnected,       // An SSH handshake succeeded.
   Installed,          // The agent was installed and its key pinned.
   Hello,              // The agent sent a Hello.
@@ -107,7 +109,7 @@ constexpr bool has_unique_transitions() {
   return true;
 }
 
-/// A Hello or a refusal must take effect whatever we believed about the machine, unless Refused.
+/// Returns whether a Hello and a refusal take effect in every phase except Refused, which is final.
 constexpr bool always_handles_hello_and_refusal() {
   for (const PhaseTransition& row : kPhaseTransitions) {
     if (row.from != Phase::Online && count_transitions(row.from, PhaseEvent::Hello) == 0)

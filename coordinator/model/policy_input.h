@@ -1,4 +1,5 @@
-// The input of every policy, and the result of a gate.
+// The input of every policy (a pure decision function in coordinator/policy), and the result of a
+// gate (a policy that holds back a step until the rest of the cluster is ready for it).
 
 #pragma once
 
@@ -16,7 +17,8 @@
 
 namespace skep::coordinator {
 
-/// Everything that a decision may depend on.
+/// Everything that a decision may depend on: skep.yaml, the requested operation, the coordinator's
+/// persistent state, what the nodes have reported, and the time.
 struct PolicyInput {
   const Config& config;
   const Request& request;
@@ -32,7 +34,8 @@ struct Gate {
   Reason reason = Reason::None;  // Set whenever the gate is closed.
   std::string message;           // May be printed after "NODE: ".
   NodeId node;                   // The node that needs the operator, if there is exactly one.
-  /// With Reason::BelowHighWaterMark: the value of --lose-after that would open the gate.
+  /// Set if the best available data lacks transactions that were once seen committed
+  /// (Reason::BelowHighWaterMark). It is the value of --lose-after that accepts their loss.
   std::optional<std::int64_t> lose_after;
 
   static Gate pass() { return {.open = true}; }
@@ -44,7 +47,7 @@ struct Gate {
         .refused = true, .reason = reason, .message = std::move(message), .node = std::move(node)};
   }
 
-  /// Returns the error of a run that ends at this closed gate.
+  /// Returns the error to report if the operation ends while this gate is still closed.
   Error error() const { return {refused ? Code::Refused : Code::TimedOut, message, reason}; }
 };
 

@@ -1,4 +1,4 @@
-// Queries on the report of one reconciler.
+// Queries on the report of a reconciler, the part of an agent that manages one thing (say, Docker).
 
 #pragma once
 
@@ -15,7 +15,7 @@ std::string headline(const protocol::Report& report);
 /// Returns a Code::TimedOut error with the headline, reason and explanation of `report`.
 Error timeout_error(const protocol::Report& report);
 
-/// Returns true if the reconciler needs a permit for a disruptive change.
+/// Returns true if the reconciler awaits the coordinator's permission for a disruptive change.
 bool waits_for_permit(const protocol::Report& report);
 
 /// Returns true if the reconciler is waiting for the operator, and will then continue by itself.

@@ -1,4 +1,4 @@
-// What one run of the coordinator is asked to do.
+// The operation that the coordinator is asked to run, such as `skep up`, and its options.
 
 #pragma once
 
@@ -12,9 +12,11 @@
 
 namespace skep::coordinator {
 
-/// coordinator/README.md describes each kind.
+/// Observe only reads the cluster's status. Watch monitors and maintains it, as `skep serve` does
+/// between commands. The others are the commands of the same name. See coordinator/README.md.
 enum class OperationKind : std::uint8_t { Observe, Up, Down, Recover, Pause, Watch };
 
+/// The comment of each option starts with the kinds of operation to which it applies.
 struct Request {
   OperationKind kind = OperationKind::Observe;
   bool purge = false;      // Down: also remove the packages that Skep installed.

@@ -13,8 +13,8 @@ namespace skep::coordinator {
 
 inline constexpr std::size_t kMaxServers = 5;
 
-/// Returns how many of the first nodes are servers: an odd number up to kMaxServers. Of two nodes
-/// both are, because demoting one while shrinking from three would break the quorum.
+/// Returns how many of the first nodes are servers: an odd number up to kMaxServers. A cluster of
+/// two has two servers, because demoting one while shrinking from three would break the quorum.
 constexpr std::size_t server_count(std::size_t nodes) {
   if (nodes <= 2) return nodes;
   const std::size_t odd = nodes % 2 == 1 ? nodes : nodes - 1;

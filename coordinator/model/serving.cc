@@ -52,7 +52,7 @@ std::string describe_not_serving(const NodeState& node, const Membership& member
                                                        : describe_phase(sample);
   if (sample.cluster_status != "Primary") return "wsrep_cluster_status is " + sample.cluster_status;
   if (sample.state != "Synced") return "the Galera state is " + sample.state;
-  if (state_uuid.empty()) return "no state UUID is pinned yet";
+  if (state_uuid.empty()) return "the cluster UUID has not been recorded yet";
   if (sample.state_uuid != state_uuid) {
     return "state UUID " + sample.state_uuid + " differs from the cluster's " + state_uuid;
   }

@@ -1,7 +1,7 @@
-// Decides whether a member is serving (galera.md 0.7).
+// Decides whether a member (a node's MariaDB server) is serving clients (galera.md 0.7).
 //
-// `state_uuid` is the pinned state UUID. The predicates use the latest sample, and are false if the
-// agent is offline or the member has another UUID.
+// `state_uuid` is the Galera cluster UUID that was recorded at the first bootstrap. The predicates
+// use the latest health sample. They are false if the agent is offline or reports another UUID.
 
 #pragma once
 

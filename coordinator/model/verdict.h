@@ -24,12 +24,13 @@ struct ActiveCondition {
   NodeId node;  // Empty if the condition is about the whole cluster.
   Severity severity = Severity::Info;
   Reason reason = Reason::None;
-  std::string subject;  // See Condition::subject.
+  std::string subject;  // Tells apart conditions with the same node and reason; usually empty.
   std::string message;
   Duration duration{0};  // How long it has lasted without interruption.
 };
 
-/// The first four members describe the most severe condition, if there is one.
+/// The overall health of a node or the cluster. `severity`, `reason`, `message` and `duration` are
+/// those of the most severe condition, if there is one.
 struct Verdict {
   Severity severity = Severity::Ok;
   Reason reason = Reason::None;

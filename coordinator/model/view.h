@@ -1,4 +1,5 @@
 // A snapshot of the cluster's status. Terminal output, JSON, alerts and metrics are built from it.
+// It is unrelated to Galera's membership views. A run is one operation, such as `skep up`.
 
 #pragma once
 
@@ -35,7 +36,7 @@ struct ReconcilerView {
 
 /// The kinds of work that bring up a node, in the order in which they happen.
 enum class Activity : std::uint8_t {
-  Waiting,  // At a gate.
+  Waiting,  // Held at a gate, that is, waiting for other nodes.
   Boot,
   Install,
   Identity,
@@ -140,18 +141,26 @@ struct View {
   std::string cluster;
   std::string provider;
   Utc at;
-  protocol::Stage target_stage = protocol::Stage::Serving;  // See Request::until.
-  bool serving = false;                                     // At least one member accepts queries.
+  /// The setup stage that all nodes are meant to reach.
+  protocol::Stage target_stage = protocol::Stage::Serving;
+  /// At least one member accepts queries.
+  bool serving = false;
+  /// The Galera cluster's UUID. Empty before the first bootstrap.
   std::string state_uuid;
-  std::int64_t highest_seqno = -1;    // The high-water mark.
-  Verdict verdict;                    // Includes the warnings of all nodes.
-  Duration elapsed{0};                // Since the run started.
-  std::optional<Duration> remaining;  // Estimated from earlier runs.
+  /// The high-water mark: the highest seqno that was ever seen committed, or -1.
+  std::int64_t highest_seqno = -1;
+  Verdict verdict;                    // The cluster's health, including the warnings of all nodes.
+  Duration elapsed{0};                // The time since the run started.
+  std::optional<Duration> remaining;  // The time left, estimated from earlier runs.
   std::vector<NodeView> nodes;
+  /// What `skep up` would do now.
   std::vector<PlanLine> plan;
+  /// How many checks of their machines the reconcilers of all nodes have reported.
   std::uint32_t observations = 0;
+  /// The age of the oldest reconciler report in this snapshot.
   Duration oldest_observation{0};
   std::uint32_t changes = 0;  // Changes made in this run.
+  /// The chain of activities that determined how long the run took.
   std::vector<Span> critical_path;
   std::optional<Error> error;  // Set if the run has failed.
   std::string failed_node;

@@ -1,5 +1,5 @@
 // The cluster's secrets. They are generated once and stored in the state directory with mode 0600,
-// never in the ledger.
+// never in the coordinator's database.
 
 #pragma once
 
@@ -15,18 +15,19 @@
 
 namespace skep::coordinator {
 
-/// The files that enrolled nodes depend on, relative to the state directory.
+/// The key files that existing nodes depend on, relative to the state directory.
 inline constexpr std::array<std::string_view, 5> kClusterKeyFiles{
     "/secrets/gossip_key", "/secrets/root_password", "/secrets/curve", "/ca/cert.pem",
     "/ca/key.pem"};
 
 struct Secrets {
-  Secret gossip_key;     // For Consul: 32 bytes in base64.
-  Secret root_password;  // For MariaDB: 32 letters and digits.
-  protocol::CurveKeys curve;
+  Secret gossip_key;          // Encrypts Consul's gossip traffic. It is 32 bytes in base64.
+  Secret root_password;       // MariaDB's root password, of 32 letters and digits.
+  protocol::CurveKeys curve;  // The coordinator's key pair for ZeroMQ connections from agents.
 };
 
-/// Returns nullopt if no secrets exist yet. Fails with Code::Corrupt if only some exist.
+/// Reads the secrets from the state directory. Returns nullopt if none exist yet, and fails with
+/// Code::Corrupt if only some exist.
 Result<std::optional<Secrets>> read_secrets(const std::string& directory);
 
 /// Reads the secrets, generating any that are missing. Fails with Code::Corrupt if the stored CURVE

@@ -19,8 +19,8 @@
 namespace skep::coordinator {
 
 struct Divergence {
-  std::vector<NodeId> force_sst;       // These nodes must rejoin by SST.
-  bool force_sst_on_excluded = false;  // So must the nodes that the recovery excludes.
+  std::vector<NodeId> force_sst;       // These nodes must rejoin by SST (a full copy of the data).
+  bool force_sst_on_excluded = false;  // Nodes left out of the recovery must also rejoin by SST.
   std::int64_t last_common = -1;       // The last seqno that the branches share, or -1.
   std::string conflict;                // A refusal message if both branches have client writes.
 };
@@ -29,7 +29,7 @@ struct Divergence {
 Divergence find_divergence(const RecoveredPosition& bootstrap_node,
                            std::span<const RecoveredPosition> nodes);
 
-/// Returns whether the node was found to have diverged, in any epoch, and has not rejoined since.
+/// Returns whether the node was ever found to have diverged and has not rejoined since.
 bool needs_forced_sst(const ClusterState& state, const NodeId& node);
 
 }  // namespace skep::coordinator

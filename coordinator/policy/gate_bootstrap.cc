@@ -43,7 +43,8 @@ std::optional<BootstrapDecision> check_all_reported(const BootstrapHistory& hist
     if (node.promised_epoch != history.epoch) {
       return defer_bootstrap(
           Reason::AwaitingEpochPromise,
-          fmt::format("waiting for {} to acknowledge epoch {}", node.node.value, history.epoch));
+          fmt::format("waiting for {} to acknowledge the next bootstrap attempt (epoch {})",
+                      node.node.value, history.epoch));
     }
   }
   return std::nullopt;
@@ -144,6 +145,23 @@ BootstrapDecision refuse_without_candidate(const BootstrapHistory& history,
           "FILE`");
 }
 
+/// Refuses to bootstrap from inconsistent data if the forced SSTs would overwrite consistent data.
+std::optional<BootstrapDecision> check_consistent(const BootstrapHistory& history,
+                                                  const RecoveredPosition& best,
+                                                  std::span<const RecoveredPosition> nodes) {
+  const auto is_consistent = [&history](const RecoveredPosition& node) {
+    return is_candidate(history, node) && !node.inconsistent && !node.force_sst;
+  };
+  if (!best.inconsistent || std::ranges::none_of(nodes, is_consistent)) return std::nullopt;
+  return refuse_bootstrap(
+      Reason::HistoriesDiverged,
+      fmt::format("cannot bootstrap: {} has the highest seqno, {}, but Galera declared its data "
+                  "inconsistent, and it would overwrite the other nodes' data. Move its data "
+                  "directory away, keep it to recover rows from, and run `{}`",
+                  best.node.value, best.position.seqno, history.command),
+      best.node);
+}
+
 BootstrapDecision choose_highest_position(const BootstrapHistory& history,
                                           std::span<const RecoveredPosition> nodes) {
   for (const RecoveredPosition& node : nodes) {
@@ -162,6 +180,7 @@ BootstrapDecision choose_highest_position(const BootstrapHistory& history,
   }
   const RecoveredPosition* best = best_candidate(history, nodes);
   if (best == nullptr) return refuse_without_candidate(history, nodes);
+  if (auto refused = check_consistent(history, *best, nodes)) return *refused;
   const std::string from = std::to_string(best->position.seqno);
   const std::int64_t shortfall = history.highest_seqno - best->position.seqno;
   const bool loss_accepted = shortfall > 0 && history.lose_after == best->position.seqno;

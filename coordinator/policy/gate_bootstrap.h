@@ -1,4 +1,6 @@
-// Chooses the node and the position from which Galera is bootstrapped (galera.md 2.5).
+// Chooses the node and the position (state UUID and seqno) from which Galera is bootstrapped
+// (galera.md 2.5). Each attempt has a number, its epoch, and is recorded as an intent in the ledger
+// (the coordinator's database) before it starts.
 //
 // A bootstrap loses transactions if another node has newer data or is already Primary. Missing
 // information therefore defers it, and anything that contradicts the ledger needs the operator.
@@ -19,13 +21,20 @@ namespace skep::coordinator {
 /// What the ledger and the request contribute to the choice.
 struct BootstrapHistory {
   Epoch epoch = 0;
-  std::string state_uuid;                       // Empty before the first bootstrap.
-  std::int64_t highest_seqno = -1;              // The high-water mark.
-  std::optional<std::int64_t> lose_after = {};  // See Request::lose_after.
-  std::string unlisted_nodes;                   // See unlisted_node_names().
-  std::string command = "skep up";              // The command to suggest in messages.
-  NodeId last_stopped;                          // The member that `skep down` stopped last.
-  NodeId last_bootstrap_node;                   // The node of the latest attempt, if any.
+  /// The pinned UUID, which the first bootstrap recorded and all data must have. Empty until then.
+  std::string state_uuid;
+  /// The high-water mark: the highest seqno that was ever seen committed, or -1.
+  std::int64_t highest_seqno = -1;
+  /// The operator accepts losing the transactions after this seqno (--lose-after).
+  std::optional<std::int64_t> lose_after = {};
+  /// The nodes that belong to the cluster but are missing from skep.yaml, separated by spaces.
+  std::string unlisted_nodes;
+  /// The command to suggest in messages.
+  std::string command = "skep up";
+  /// The member that `skep down` stopped last.
+  NodeId last_stopped;
+  /// The node that was chosen for the latest bootstrap attempt, if any.
+  NodeId last_bootstrap_node;
 };
 
 struct BootstrapSource {
@@ -34,7 +43,7 @@ struct BootstrapSource {
 };
 
 struct BootstrapDecision {
-  Gate gate;  // If open, either `source` or `primary` is set.
+  Gate gate;  // Whether to proceed. If it is open, either `source` or `primary` is set.
   std::optional<BootstrapSource> source;
   std::optional<NodeId> primary;  // Already Primary: the others join it without a bootstrap.
   std::string message;            // Explains the choice, for the event log.
@@ -59,7 +68,7 @@ std::string describe_unknown_primary(const NodeId& node, const std::string& uuid
 std::string describe_uuid_mismatch(const NodeId& node, const std::string& uuid,
                                    const std::string& pinned);
 
-/// Returns a history with the members that come from the ledger filled in.
+/// Returns a BootstrapHistory in which only the fields that come from the ledger are set.
 BootstrapHistory bootstrap_history(const ClusterState& state);
 
 /// Returns the epoch of a bootstrap or recovery intent.

@@ -11,6 +11,7 @@
 #include "coordinator/policy/plan_bootstrap.h"
 #include "coordinator/policy/plan_recover.h"
 #include "coordinator/policy/stop_order.h"
+#include "protocol/reconciler_names.h"
 
 namespace skep::coordinator {
 namespace {
@@ -47,11 +48,20 @@ Gate gate_disk_space(const PolicyInput& input, const NodeState& node) {
                   donor->name.value, format_bytes(data), format_bytes(size), node.name.value));
 }
 
+/// Returns whether the node had its turn, but lacks the space to set its inconsistent data aside.
+/// It stays stopped until the operator acts, so the other joiners go first.
+bool is_held_for_space(const PolicyInput& input, const NodeState& node) {
+  const ReconcilerStatus* galera = node.reconciler(protocol::reconciler::kGalera);
+  return galera != nullptr && galera->report.reason == Reason::NoSpaceToSetAside &&
+         node.phase == Phase::Online && node.health && !node.health->galera.container_running &&
+         (is_member(input.state, node.name) || is_join_allowed(input.state, node.name));
+}
+
 bool may_join(const PolicyInput& input, const NodeState& node) {
   return !is_member(input.state, node.name) && !is_paused(input.state, node.name) &&
          node.phase == Phase::Online && verified_stage(node, true) >= protocol::Stage::Networked &&
          !stuck_error(node, input.now.tick) && gate_excluded(input, node).open &&
-         gate_disk_space(input, node).open;
+         gate_disk_space(input, node).open && !is_held_for_space(input, node);
 }
 
 /// True even while MariaDB is not running, because the agent keeps restarting it.
@@ -70,6 +80,7 @@ bool is_catching_up(const PolicyInput& input, const NodeState& node) {
 std::vector<NodeId> joiners(const PolicyInput& input) {
   std::vector<NodeId> all;
   for (const NodeState& node : input.fleet.nodes) {
+    if (is_held_for_space(input, node)) continue;
     if (is_joining(input, node) || is_catching_up(input, node)) all.push_back(node.name);
   }
   return all;
@@ -88,7 +99,7 @@ bool is_queued_for_sst(const PolicyInput& input, const NodeState& node) {
   for (const NodeState& other : input.fleet.nodes) {
     if (&other == &node) return false;
     const bool eligible = !stuck_error(other, input.now.tick) && gate_disk_space(input, other).open;
-    if (has_lost_state(input, other) && eligible) return true;
+    if (has_lost_state(input, other) && eligible && !is_held_for_space(input, other)) return true;
   }
   return false;
 }
@@ -148,7 +159,8 @@ Gate gate_join(const PolicyInput& input, const NodeState& node) {
   if (is_member(state, node.name) || is_join_allowed(state, node.name)) {
     // Without a Primary, Galera needs every member of the last view in order to restore it.
     const bool primary = membership(input.fleet, uuid).highest_seqno >= 0;
-    if (!primary || !has_lost_state(input, node)) return Gate::pass();
+    const bool needs_turn = has_lost_state(input, node) || is_held_for_space(input, node);
+    if (!primary || !needs_turn) return Gate::pass();
     if (Gate gate = gate_disk_space(input, node); !gate.open) return gate;
     if (!would_joiners_outvote(input) && !is_queued_for_sst(input, node)) return Gate::pass();
     return Gate::wait(Reason::AwaitingJoinTurn,

@@ -9,8 +9,8 @@ namespace skep::coordinator {
 /// Returns whether the node has been Synced since the last bootstrap. It may then restart freely.
 bool is_member(const ClusterState& state, const NodeId& node);
 
-/// Returns whether the node was allowed to join. From then on it starts even without a donor,
-/// because it may be part of the last view, which Galera restores only with all of its members.
+/// Returns whether the node was allowed to join. From then on it starts even if no member can send
+/// it data, because Galera restores a failed cluster only when all of its last members are back.
 bool is_join_allowed(const ClusterState& state, const NodeId& node);
 
 /// Returns whether, with one more joiner, the joiners would outnumber the Synced members. They
@@ -21,7 +21,8 @@ bool would_joiners_outvote(const PolicyInput& input);
 /// Returns the node that is joining or should join next, or null.
 const NodeState* next_joiner(const PolicyInput& input);
 
-/// The gate before the `serving` stage. During a bootstrap it is open only for the chosen node.
+/// Returns whether the node may start MariaDB and so advance to the `serving` stage, or why not.
+/// During a bootstrap, only the node that was chosen for it may start.
 Gate gate_join(const PolicyInput& input, const NodeState& node);
 
 }  // namespace skep::coordinator

@@ -1,4 +1,4 @@
-// Ensures that exactly one node creates the overlay network.
+// Ensures that exactly one node creates the Docker overlay network.
 
 #pragma once
 
@@ -9,7 +9,8 @@ namespace skep::coordinator {
 /// Returns the first online manager that has joined the swarm, or null.
 const NodeState* choose_network_creator(const PolicyInput& input);
 
-/// The gate before the `networked` stage. Open for the creator, and for all once it has finished.
+/// Returns whether the node may advance to the `networked` stage, or why not. The node that creates
+/// the network goes first, and the others wait until the network exists.
 Gate gate_network(const PolicyInput& input, const NodeState& node);
 
 }  // namespace skep::coordinator

@@ -6,7 +6,8 @@
 
 namespace skep::coordinator {
 
-/// The gate before the `quorate` stage. Opens when all servers are prepared, and then stays open.
+/// Returns whether nodes may start Consul and so advance to the `quorate` stage, or why not. The
+/// gate opens when all Consul server nodes have reached the `prepared` stage, and then stays open.
 Gate gate_quorate(const PolicyInput& input);
 
 }  // namespace skep::coordinator

@@ -14,7 +14,8 @@
 
 namespace skep::coordinator {
 
-/// A holder that still requests a permit this long after receiving one has rejected it.
+/// If the holder is still asking for a permit this long after it was sent one, the coordinator
+/// concludes that its agent has rejected the permit (see is_permit_stale()).
 inline constexpr Duration kUnusedPermitTimeout{30'000};
 
 /// Returns the node's earliest reconciler that is waiting for a permit, or null.
@@ -31,12 +32,12 @@ const NodeState* next_permit_holder(const PolicyInput& input);
 
 /// Returns whether the holder is serving again and needs no further disruption.
 bool has_finished_with_permit(const PolicyInput& input, const NodeState& holder);
-/// Returns whether the holder rejects the permit because it has already used that number. This
-/// happens after an old copy of the ledger was restored.
+/// Returns whether the holder rejects the permit as already used. Permits are numbered, and numbers
+/// repeat after an old copy of the ledger (the coordinator's database) was restored.
 bool is_permit_stale(const PolicyInput& input, const NodeState& holder);
 /// Returns whether the ledger has revoked the holder's permit. The holder may not know yet.
 bool is_permit_revoked(const ClusterState& state, const NodeId& holder);
-/// Returns whether the holder has accepted an Assign without the permit.
+/// Returns whether the holder has accepted an Assign (the desired-state message) without a permit.
 bool has_acked_revocation(const NodeState& holder);
 
 /// Returns the permit to include in the node's next Assign, if any.

@@ -1,4 +1,6 @@
-// The ledger entries of a bootstrap: a new epoch, its single attempt, and the result.
+// Records the steps of a Galera bootstrap in the ledger, the coordinator's database. Each attempt
+// gets a new number, its epoch. An intent record is opened before the attempt starts and closed
+// with its result. The functions that return a Decision return nullopt if their step is not due.
 
 #pragma once
 
@@ -13,11 +15,12 @@ namespace skep::coordinator {
 
 /// How long the bootstrap node has to start MariaDB. It normally takes seconds.
 inline constexpr Duration kBootstrapStartTimeout{20'000};
-/// How long its reconciler must also have been idle before the attempt fails. This tolerates a few
-/// quick retries, and leaves time for a sample from a member that has just started.
+/// After kBootstrapStartTimeout, the attempt fails only once the node's galera reconciler has also
+/// been idle for this long. This tolerates a few quick retries, and leaves time for a health sample
+/// from a member that has just started.
 inline constexpr Duration kBootstrapIdleTimeout{2 * kHeartbeatInterval + kHeartbeatInterval / 2};
 
-/// Returns the positions of all nodes, except those that the open recovery excludes.
+/// Returns the state of each node's data, omitting nodes that a recovery in progress leaves out.
 std::vector<RecoveredPosition> recovered_positions(const PolicyInput& input);
 
 /// Applies choose_bootstrap_node() to the fleet. Also refuses, with Reason::NodeNotInConfig, if a
@@ -27,10 +30,12 @@ BootstrapDecision decide_bootstrap(const PolicyInput& input);
 /// Starts a new epoch if a bootstrap is needed and the current epoch has used its attempt.
 std::optional<Decision> raise_epoch(const PolicyInput& input);
 
-/// Opens the epoch's bootstrap intent, or opens the gate if a Primary Component already exists.
+/// Opens the epoch's bootstrap intent. If a Primary Component already exists, records instead that
+/// the other nodes may join it.
 std::optional<Decision> begin_bootstrap(const PolicyInput& input);
 
-/// Closes the intent. On success this pins the state UUID. A failed attempt is never repeated.
+/// Closes the bootstrap intent. On success, records the cluster's state UUID, which all members
+/// must have from then on. After a failure, another attempt needs a new epoch.
 std::optional<Decision> end_bootstrap(const PolicyInput& input);
 
 }  // namespace skep::coordinator

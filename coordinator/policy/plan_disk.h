@@ -9,13 +9,14 @@
 
 namespace skep::coordinator {
 
-/// Records a grant, replacing the node's previous one. `disk` is as in DiskGrantIntent.
+/// Records a grant, replacing the node's previous one. `disk` is the disk's serial number, or its
+/// device path if it has none.
 Result<void> grant_disk(Ledger& ledger, const NodeId& node, const std::string& disk, Utc now);
 
 /// Returns the disk of the node's open grant, if it has one.
 std::optional<std::string> granted_disk(const ClusterState& state, const NodeId& node);
 
-/// Closes a grant once its node has claimed any disk, or its machine no longer exists.
+/// Closes a grant once its node has taken any disk for its data, or its machine no longer exists.
 std::optional<Decision> end_disk_grant(const PolicyInput& input);
 
 }  // namespace skep::coordinator

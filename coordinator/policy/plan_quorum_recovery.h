@@ -1,11 +1,14 @@
-// Restores the quorum of Consul and the swarm when a recovery excludes most of their voters.
+// Restores the quorum of Consul and the Docker swarm when `skep recover` continues without most of
+// the servers (the nodes that vote in both). `missing` lists the nodes that it leaves out, and
+// `epoch`, the number of its Galera bootstrap attempt, identifies the request.
 //
 // Both Raft groups restart from the state of one survivor. Consul's leader readmits servers that
-// return. The swarm has dropped the other managers, so they must leave and rejoin, however late.
+// return. The swarm has dropped the other managers, so each must leave and rejoin when it returns.
 //
-// The request (fact::kQuorumRecovery) is committed with the recovery's intent and is covered by the
-// same confirmation. The survivor reports a result for each Raft group. No node leaves and rejoins
-// the swarm until fact::kSwarmForcedEpoch is set, because leaving a working quorum could break it.
+// The request (fact::kQuorumRecovery) is stored in the transaction that starts the Galera recovery,
+// and the operator confirms both together. The survivor reports a result for each Raft group. No
+// node leaves and rejoins the swarm until the survivor has really forced a new one
+// (fact::kSwarmForcedEpoch), because leaving a working quorum could break it.
 
 #pragma once
 
@@ -30,7 +33,7 @@ std::optional<Decision> plan_late_quorum_recovery(const PolicyInput& input,
 std::string describe_quorum_recovery_refusal(const PolicyInput& input,
                                              const std::vector<NodeId>& missing);
 
-/// Returns the quorum recovery part of the node's spec for one Raft group.
+/// Returns the part of the node's desired state that tells it how to recover one Raft group.
 protocol::QuorumRecoverySpec quorum_recovery_spec(const ClusterState& state, const NodeId& node,
                                                   protocol::RaftGroup group);
 

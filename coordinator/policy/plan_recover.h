@@ -1,10 +1,12 @@
-// Recovery from a full outage: bootstraps again, in a new epoch, from the highest position
-// (galera.md 2.5). It deletes no data.
+// Recovery from a full outage: bootstraps Galera again from the node with the highest position
+// (seqno), under a new epoch (attempt number). It deletes no data. See galera.md 2.5.
 //
-// One transaction opens a RecoveryIntent, closes the bootstrap gate and clears all memberships.
+// One transaction records the recovery (a RecoveryIntent), marks the cluster as not bootstrapped
+// ("closes the bootstrap gate") and withdraws each node's permission to start MariaDB.
 // Non-Primary members are then stopped, so that their positions cannot change, and the usual
 // bootstrap rules apply.
 //
+// The operator can exclude nodes that are off, so that the recovery does not wait for them.
 // An excluded node may return with transactions that no other node has. If it rejoined by IST, all
 // members would be Synced but have different data. A recovery that excludes a node therefore
 // renames the Galera cluster, and lets the node start with the new name only if it is not ahead.
@@ -23,7 +25,8 @@ namespace skep::coordinator {
 /// How long Galera gets to restore its Primary Component: two attempts, each of which times out
 /// after 34 s (galera.md 1.3).
 inline constexpr Duration kPrimaryRestoreTimeout{70'000};
-/// The shorter timeout if no saved view can be restored. It covers a few samples.
+/// Replaces kPrimaryRestoreTimeout if the nodes have no saved membership (view) from which Galera
+/// could restore the cluster. It only leaves time for a few health samples.
 inline constexpr Duration kUnrestorableViewTimeout{10'000};
 
 /// Returns the intent of the recovery in progress, or null.
@@ -38,11 +41,13 @@ bool is_excluded_by_open_recovery(const ClusterState& state, const NodeId& node)
 /// diverged, so it is never chosen for a bootstrap.
 bool is_excluded(const ClusterState& state, const NodeId& node);
 
-/// Returns whether an excluded node was allowed to join, because it was not ahead. It may have done
-/// so while no coordinator was running, so its exclusion ends when that permission does.
+/// Returns whether an excluded node was allowed to join, because it was not ahead of the cluster.
+/// It may have joined while no coordinator was running, so whoever withdraws that permission must
+/// also clear the exclusion.
 bool is_readmitted(const ClusterState& state, const NodeId& node);
 
-/// Returns whether the member must stop so that its position can be recovered. False if Primary.
+/// Returns whether the member must stop so that its final position can be read from disk. A member
+/// of a Primary Component never has to.
 bool is_fenced(const PolicyInput& input, const NodeState& node);
 
 /// Returns whether a recovery has finished in this epoch and a member is Primary.

@@ -19,6 +19,7 @@ RecoveredPosition recovered_position(const NodeState& node) {
   recovered.foreign = found.foreign;
   recovered.running = found.running;
   recovered.interrupted_ddl = found.interrupted_ddl;
+  recovered.inconsistent = found.inconsistent;
   recovered.promised_epoch = found.epoch;
   recovered.ahead_of = found.ahead_of;
   recovered.position = found.position.value_or(Position{.uuid = std::string(kZeroUuid)});

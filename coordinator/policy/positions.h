@@ -18,6 +18,7 @@ using protocol::kZeroUuid;
 using protocol::parse_position;
 using protocol::Position;
 
+/// What is known about one node's data. A position is a Galera state UUID and a seqno.
 struct RecoveredPosition {
   NodeId node;
   std::string unavailable;  // Why nothing is known ("sw3 is unreachable"), or empty.
@@ -26,13 +27,16 @@ struct RecoveredPosition {
   Position position;     // Valid if `data` is HasState and MariaDB is not running.
   /// If the member aborted because it was ahead of its cluster: the cluster's seqno (divergence.h).
   std::optional<std::int64_t> ahead_of;
-  Epoch promised_epoch = 0;      // The agent will not bootstrap for an earlier epoch.
+  /// The highest epoch (bootstrap attempt number) that the agent has acknowledged. It will not
+  /// carry out an earlier attempt.
+  Epoch promised_epoch = 0;
   bool running = false;          // The MariaDB container is running.
   bool primary = false;          // The member is Synced in a Primary Component.
   std::string uuid;              // The state UUID of the running member.
-  bool excluded = false;         // See is_excluded().
+  bool excluded = false;         // A recovery continued without the node, which has not rejoined.
   bool interrupted_ddl = false;  // MariaDB stopped during a schema change.
-  bool force_sst = false;        // See needs_forced_sst().
+  bool inconsistent = false;     // Galera declared the data inconsistent.
+  bool force_sst = false;        // The data has diverged and must be replaced by a full copy.
 };
 
 /// Returns what the agent reported. The second form also sets `excluded` and `force_sst`.

@@ -6,6 +6,7 @@
 
 #include "common/reason.h"
 #include "coordinator/model/servers.h"
+#include "protocol/reconciler_names.h"
 
 namespace skep::coordinator {
 namespace {
@@ -171,6 +172,30 @@ bool has_other_last_member(const View& view, const NodeId& node) {
   });
 }
 
+/// Refuses while a reachable node has inconsistent data, either set aside or still in place.
+std::optional<RemovalRefusal> check_inconsistent_data(const NodeView& node) {
+  if (!node.health || node.condition == NodeCondition::Lost) return std::nullopt;
+  const std::string& name = node.name.value;
+  const std::string message = name + " has inconsistent data with rows that the cluster may lack";
+  if (!node.health->set_aside.empty()) {
+    RemovalRefusal refused{
+        Reason::InconsistentDataSetAside, message + ". Save the rows you need, then delete it", {}};
+    for (const protocol::SetAsideData& data : node.health->set_aside) {
+      refused.fix.push_back("skep ssh " + name + " -- rm -r " + data.path);
+    }
+    return refused;
+  }
+  for (const ReconcilerView& reconciler : node.reconcilers) {
+    const bool held = reconciler.reason == Reason::NoSpaceToSetAside ||
+                      reconciler.reason == Reason::InconsistentDataHeld;
+    if (reconciler.name != protocol::reconciler::kGalera || !held) continue;
+    return RemovalRefusal{reconciler.reason,
+                          message + ". Move its data directory to another machine first",
+                          {"skep why " + name, "skep ssh " + name}};
+  }
+  return std::nullopt;
+}
+
 }  // namespace
 
 bool is_in_primary(const NodeView& node) {
@@ -210,7 +235,7 @@ std::optional<RemovalRefusal> check_removal(const View& view, const NodeId& node
     if (safely_stopped && std::ranges::none_of(view.nodes, has_leader)) continue;
     if (auto refused = check_raft_removal(view, node, isolated, voters)) return refused;
   }
-  return std::nullopt;
+  return check_inconsistent_data(*found);
 }
 
 }  // namespace skep::coordinator

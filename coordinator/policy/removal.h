@@ -22,7 +22,7 @@ struct RemovalRefusal {
 bool is_in_primary(const NodeView& node);
 
 /// Returns a refusal, or nullopt if the other nodes have every committed row and keep the quorums
-/// of Galera, Consul and the swarm.
+/// of Galera, Consul and the swarm. A reachable node must also have no inconsistent data.
 ///
 /// `isolated` means that the node cannot be voting: it is powered off, or a recovery excluded it.
 /// `lose_after` accepts data loss in two cases: the others are stopped at exactly that seqno, or

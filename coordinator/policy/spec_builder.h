@@ -1,4 +1,6 @@
-// Builds each node's spec from the configuration, the ledger and the gates.
+// Builds each node's spec (the desired state that is sent to its agent) from skep.yaml and the
+// ledger (the coordinator's database). A spec also names the setup stage at which the agent must
+// stop. The gates in gate_*.h determine it: each holds a node back until others are ready.
 
 #pragma once
 
@@ -24,7 +26,8 @@ struct StageLimit {
   Gate gate;  // The gate after `until`. Open if nothing limits the node.
 };
 
-/// Returns Request::until, or Stage::Serving once the cluster is bootstrapped.
+/// Returns the stage that all nodes should reach: the requested one (Request::until), or always
+/// Stage::Serving once the cluster is bootstrapped.
 protocol::Stage target_stage(const PolicyInput& input);
 
 /// Returns the limit set by the node's first closed gate or by target_stage().
@@ -37,11 +40,12 @@ protocol::NodeSpec build_common_spec(const PolicyInput& input, const SpecEnviron
 protocol::NodeSpec build_spec(const PolicyInput& input, const protocol::NodeSpec& common,
                               const NodeState& node);
 
-/// Replaces build_spec() during a teardown; see stop_order(). `started` is the start of the run.
+/// Replaces build_spec() during `skep down`. `started` is when the current operation began.
 protocol::NodeSpec build_teardown_spec(const PolicyInput& input, const protocol::NodeSpec& common,
                                        const NodeState& node, Tick started);
 
-/// Returns whether the specs differ only in ways that need no new generation, such as a message.
+/// Returns whether the specs differ only in ways that need no new generation (spec version number),
+/// such as the text of a message.
 bool is_equivalent_spec(const protocol::NodeSpec& sent, protocol::NodeSpec desired);
 
 /// Prefixes `image` with `registry`, unless that is empty or the image already names a registry.

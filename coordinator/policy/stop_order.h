@@ -7,7 +7,8 @@
 
 namespace skep::coordinator {
 
-/// MariaDB's shutdown grace period of 300 s, plus time for the agent to report.
+/// How long `skep down` waits for a member to stop: MariaDB's shutdown grace period of 300 s, plus
+/// time for the agent to report.
 inline constexpr Duration kMemberStopTimeout{330'000};
 
 enum class StopStep : std::uint8_t {
@@ -24,20 +25,20 @@ struct StopOrder {
 };
 
 /// Returns the current step. Members stop one at a time: joiners first, then in reverse node order.
-/// `started` is the start of the run.
+/// `started` is when the current operation began.
 StopOrder stop_order(const PolicyInput& input, Tick started);
 
-/// Returns whether the node has verified its teardown in this run.
+/// Returns whether the agent has confirmed, during this operation, that its services are removed.
 bool is_torn_down(const NodeState& node);
 
 /// Returns the nodes that belong to the cluster but are not in skep.yaml, separated by spaces. The
 /// cause may be a typo. They may be running, and the coordinator cannot see or stop them.
 std::string unlisted_node_names(const PolicyInput& input);
 
-/// Returns whether an unlisted node has a lower number than every listed node.
+/// Returns whether a node missing from skep.yaml precedes all listed nodes (see node_number.h).
 bool is_first_node_unlisted(const PolicyInput& input);
 
-/// Returns describe_node(), or advice on what to do if the node is not in skep.yaml.
+/// Returns the node's state ("sw3 is unreachable"), or advice if the node is not in skep.yaml.
 std::string describe_awaited_node(const PolicyInput& input, const NodeId& node);
 
 /// Returns a gate that waits for `node`, with its state appended to `message`. Refuses with
@@ -45,7 +46,7 @@ std::string describe_awaited_node(const PolicyInput& input, const NodeId& node);
 Gate wait_for_node(const PolicyInput& input, Reason reason, const std::string& message,
                    const NodeId& node);
 
-/// Returns whether the ledger has no agent key for the node.
+/// Returns whether no agent key is recorded for the node, as is the case before it is installed.
 bool is_unenrolled(const ClusterState& state, const NodeId& node);
 
 /// Returns whether the node is not in skep.yaml and `skep replace` or `skep cancel` has removed its

@@ -7,7 +7,8 @@
 
 namespace skep::coordinator {
 
-/// Fills `view.why`. All other members of `view`, except the verdict, must be set.
+/// Writes the explanation to `view.why`. `view` is the node's status snapshot, whose other fields
+/// must already be set, except for `verdict` (its health assessment).
 void explain(const PolicyInput& input, const NodeState& node, NodeView& view);
 
 /// Makes the most severe health condition in `view.verdict` the reason in `view.why`, if it is at

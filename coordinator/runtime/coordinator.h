@@ -1,7 +1,7 @@
 // The entry point for running the coordinator, used by both commands and the service.
 //
-// The calling thread owns the ledger, the sockets and the pure core. Provider and SSH calls run on
-// a bounded pool of workers.
+// The calling thread owns the ledger (the coordinator's database), the sockets and the decision
+// logic in core/. Provider and SSH calls run on a bounded pool of workers.
 
 #pragma once
 
@@ -29,7 +29,7 @@ struct Dependencies {
 
 /// Optional callbacks, invoked on the thread that called run().
 struct RunHooks {
-  /// Receives the current view up to ten times a second, and whenever `wake_fd` is readable.
+  /// Receives a status snapshot up to ten times a second, and whenever `wake_fd` is readable.
   std::function<void(const View&)> on_view;
   /// Called on every loop iteration. Returning true interrupts the run.
   std::function<bool()> should_stop;

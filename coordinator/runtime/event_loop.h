@@ -1,4 +1,5 @@
-// Feeds events to the pure core and executes its effects, on a single thread.
+// Feeds events to Core, which makes decisions without I/O, and executes the effects (Action values)
+// that it returns. The loop runs on a single thread.
 
 #pragma once
 
@@ -29,7 +30,7 @@ class EventLoop {
   EventLoop& operator=(const EventLoop&) = delete;
   ~EventLoop() { dependencies_.installer.cancel(); }
 
-  /// Runs until the core finishes, and returns its view. Fails only if a ledger write fails.
+  /// Runs until the core finishes, and returns the final status. Fails only if saving state fails.
   Result<View> run();
 
  private:
@@ -43,6 +44,7 @@ class EventLoop {
   Result<void> collect_results();
   /// Waits for input, for at most kLoopInterval. Returns true if RunHooks::wake_fd is readable.
   bool wait();
+  /// Passes a status snapshot to RunHooks::on_view. `force` bypasses the rate limit.
   void publish_view(bool force);
 
   Core& core_;
@@ -51,15 +53,17 @@ class EventLoop {
   Clock& clock_;
   CertificateAuthority* ca_;
   std::optional<protocol::CurveKeys> curve_;
-  std::deque<Event> local_events_;            // Results of effects that ran on this thread.
-  std::map<NodeId, std::string> agent_keys_;  // Includes keys from before `router_` exists.
+  /// The results of effects that ran on this thread, waiting to be passed to the core.
+  std::deque<Event> local_events_;
+  /// The public key of each authorized agent. Keys can be authorized before `router_` exists.
+  std::map<NodeId, std::string> agent_keys_;
   std::unique_ptr<protocol::Router> router_;
   std::map<NodeId, Relay> relays_;
-  std::optional<Listen> pending_listen_;
+  std::optional<Listen> pending_listen_;  // A request to bind the socket that is not done yet.
   Tick listen_requested_at_;
-  std::uint64_t sequence_ = 0;
-  bool unread_ = false;  // The router may have more messages, which poll() would not signal.
-  bool dirty_ = true;    // An event has arrived since the last published view.
+  std::uint64_t sequence_ = 0;  // Numbers the messages that are sent to agents.
+  bool unread_ = false;         // The router may have more messages, which poll() would not signal.
+  bool dirty_ = true;           // An event has arrived since the last published view.
   std::optional<Tick> published_at_;
   WorkerPool workers_;  // Last, so that its threads are joined first.
 };

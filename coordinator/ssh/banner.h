@@ -1,4 +1,5 @@
-// Waits for an SSH server to send its banner, which is much cheaper than running ssh repeatedly.
+// Waits for an SSH server to send its banner, the "SSH-..." greeting that shows it is ready. This
+// is much cheaper than running ssh repeatedly.
 
 #pragma once
 
@@ -10,10 +11,11 @@
 
 namespace skep::coordinator::install {
 
-/// Limits for a booting machine. Retries are frequent because a container boots in 1.4 s. The
-/// attempt timeout grows because an emulated VM can take seconds to send the banner.
+/// How long to wait in total for the banner of a booting machine.
 inline constexpr Duration kBannerTimeout{15'000};
+/// The time limit of the first attempt. Later ones get longer, as an emulated VM can take seconds.
 inline constexpr Duration kBannerAttemptTimeout{1'000};
+/// The pause between attempts. It is short because a container boots in 1.4 s.
 inline constexpr Duration kBannerRetryInterval{50};
 
 /// Connects at least once, and retries until a banner arrives. After `timeout`, fails with

@@ -13,7 +13,7 @@
 namespace skep::coordinator::install {
 namespace {
 
-/// A large storage server has about 60 disks.
+/// The most disks that a host may list. A large storage server has about 60.
 constexpr std::size_t kMaxHostDisks = 256;
 
 using Json = nlohmann::json;
@@ -50,7 +50,7 @@ Result<InstallState> parse_install_state(std::string_view text) {
     }
   }
   if (parts.size() != kSectionCount)
-    return Error{Code::Corrupt, "the host inspection returned incomplete output"};
+    return Error{Code::Corrupt, "the check for an installed agent returned incomplete output"};
   InstallState installed{.build = trim(parts[0]), .config = parts[2]};
   if (!trim(parts[1]).empty()) {
     auto state = protocol::decode_state(parts[1]);
@@ -102,11 +102,12 @@ Error wrong_cluster_error(const NodeId& node, const protocol::PersistentState& s
                           const ClusterId& our_cluster) {
   return Error{
       Code::Refused,
-      node.value + " belongs to cluster " + state.cluster.value + " (term " +
+      node.value + " belongs to cluster " + state.cluster.value + " (coordinator term " +
           std::to_string(state.term) + "), not to " + our_cluster.value +
           "; nothing was changed on it",
       Reason::WrongCluster,
-      {.fix = {"To manage that cluster, run skep in the directory that has its ledger.",
+      {.fix = {"To manage that cluster, run skep in the directory that has its ledger "
+               "(.skep/ledger.db).",
                "If that ledger is lost and this one is new, move .skep/ledger.db* away and "
                "run `skep adopt`.",
                "If that cluster and its data are no longer needed, release the host "

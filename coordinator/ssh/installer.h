@@ -16,8 +16,9 @@ class Installer {
   /// key or a rejected login, and with Code::Unavailable if the machine does not respond.
   virtual Result<void> check_reachable(const Machine& machine) = 0;
 
-  /// Installs /opt/skep, enrolls the agent and starts it. Idempotent, and fast if the same build is
-  /// already running. Fails with Reason::WrongCluster if the host belongs to another cluster.
+  /// Installs /opt/skep, enrolls the agent (tells it its cluster and coordinator, and obtains its
+  /// public key) and starts it. Idempotent, and fast if the same build is already running. Fails
+  /// with Reason::WrongCluster if the host belongs to another cluster.
   virtual Result<EnrollmentResult> install(const Machine& machine,
                                            const AgentEnrollment& enrollment) = 0;
 

@@ -1,8 +1,8 @@
 // An SSH tunnel for an agent that cannot dial the coordinator.
 //
 // On the node, `skep-agent relay` connects its stdin and stdout to the Unix socket that the agent
-// dials. On this side, ssh's stdin and stdout are a socket connected to the router, so the
-// coordinator copies no data itself.
+// dials. On this side, ssh's stdin and stdout are connected to the router (the ZeroMQ socket on
+// which the coordinator accepts agents), so the coordinator copies no data itself.
 
 #pragma once
 

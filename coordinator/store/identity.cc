@@ -23,7 +23,8 @@ Result<Identity> load_or_create_identity(Ledger& ledger, Random& random) {
   }
   if (!cluster || !term || !instance) {
     return Error{Code::Corrupt,
-                 "the ledger has no cluster ID, term or instance ID; restore it from a copy"};
+                 "ledger.db is damaged: the identity that agents use to recognize this "
+                 "coordinator is incomplete; restore it from a copy"};
   }
   return Identity{.cluster = *cluster, .term = *term, .instance = *instance};
 }

@@ -1,4 +1,6 @@
-// The identity that a coordinator presents to agents.
+// The identity that a coordinator sends to agents with every spec (a node's desired state). Agents
+// use it to reject a coordinator that belongs to another cluster or has been superseded. It is
+// stored in the ledger, the coordinator's database.
 
 #pragma once
 
@@ -10,13 +12,18 @@
 namespace skep::coordinator {
 
 struct Identity {
-  ClusterId cluster;  // 16 hex digits
+  /// Identifies the cluster for its whole life. It consists of 16 random hex digits.
+  ClusterId cluster;
+  /// Orders the coordinators that have managed the cluster. It starts at 1 and rises when another
+  /// one takes over (`skep state import`, `skep adopt`). Agents reject an older term.
   Term term = 0;
-  InstanceId instance;  // 16 hex digits
+  /// Identifies this copy of the ledger, so that agents can tell apart two coordinators that
+  /// imported the same state and have the same term. It consists of 16 random hex digits.
+  InstanceId instance;
 };
 
-/// Returns the ledger's identity, creating it first if there is none (as in a memory ledger).
-/// Fails with Code::Corrupt if it is incomplete.
+/// Returns the identity stored in `ledger`. If there is none, as in a new in-memory ledger,
+/// generates and stores one. Fails with Code::Corrupt if only some of its three parts are stored.
 Result<Identity> load_or_create_identity(Ledger& ledger, Random& random);
 
 }  // namespace skep::coordinator

@@ -1,4 +1,6 @@
-// The stored form of facts and intents. Both ledger.db and `skep state export` use these rows.
+// Converts the contents of the ledger (the coordinator's database) to rows and back: facts, which
+// are key-value pairs, and intents, which record actions before they start. Both ledger.db and
+// `skep state export` use these rows.
 //
 // Values are JSON. Decoding is strict: an unknown name, a missing or extra member, or a value of
 // the wrong type is corruption. Reading such a value as a default could disable a safety check.
@@ -27,8 +29,8 @@ Result<void> check_ledger_format(std::int64_t version);
 Error ledger_corruption(const std::string& problem);
 
 struct FactRow {
-  std::string name;     // From facts.def.
-  std::string subject;  // The node or name. Empty for a fact about the cluster.
+  std::string name;     // The fact's stored name, as listed in model/facts.def.
+  std::string subject;  // The node or item that the fact is about. Empty for the whole cluster.
   std::string value;    // JSON. Empty if the update removes the fact.
 };
 

@@ -75,10 +75,10 @@ EffectResult ClusterHost::execute(const Effect& effect) {
       return Done{};
     }
     EffectResult operator()(const ListDisks& /*disks*/) {
-      return Error{Code::Internal, "an effect of other rooms"};
+      return Error{Code::Internal, "ClusterHost does not support this effect"};
     }
     EffectResult operator()(const ProbeDisk& /*disk*/) {
-      return Error{Code::Internal, "an effect of other rooms"};
+      return Error{Code::Internal, "ClusterHost does not support this effect"};
     }
   };
   return std::visit(Visitor{*this}, effect);
@@ -172,18 +172,18 @@ void ClusterHost::start_engine() {
   service.active = "active";
   socket.active = "active";
   loaded_drop_in_ = at(files, kDropIn);
-  // What Consul's program writes into its folder.
+  // The files that Consul creates in its data directory.
   if (folders.contains("/var/lib/skep/consul")) files["/var/lib/skep/consul/raft"] = "log";
 }
 
 EffectResult ClusterHost::dial(const Dial& dial) const {
   const ClusterHost* there = cluster_.by_address(dial.address);
   if (there == nullptr || !there->on) return DialResult{DialOutcome::NoResponse, "no answer"};
-  return there->hears(dial.port) ? DialResult{DialOutcome::Connected, "connected"}
-                                 : DialResult{DialOutcome::Refused, "connection refused"};
+  return there->is_listening(dial.port) ? DialResult{DialOutcome::Connected, "connected"}
+                                        : DialResult{DialOutcome::Refused, "connection refused"};
 }
 
-bool ClusterHost::hears(std::uint16_t port) const {
+bool ClusterHost::is_listening(std::uint16_t port) const {
   if (port == foreign_port) return true;
   if (!docker.is_running()) return false;
   if (port == 2376) return at(files, kDropIn).find(address + ":2376") != std::string::npos;

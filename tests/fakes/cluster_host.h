@@ -1,7 +1,7 @@
-// ClusterHost: a node as the cluster's rooms see it: files, units, engine, Consul, database.
+// A fake node for the Docker, Consul and Galera reconcilers.
 //
-// Hosts of one FakeCluster share swarm, quorum and database group.  Faults are
-// those of the fakes; a host whose power is cut is silent until power_on().
+// The hosts of one FakeCluster share a swarm, a Consul quorum and a Galera cluster. After a power
+// cut, a host does not respond until power_on().
 
 #pragma once
 
@@ -26,9 +26,9 @@ class ClusterHost {
   ClusterHost(FakeCluster& cluster, const std::string& node, const std::string& address);
 
   agent::EffectResult execute(const agent::Effect& effect);
-  /// The effect is done, and nobody learns of it; a start is cut in its middle.
+  /// Performs the effect but loses its result. A container start is interrupted halfway.
   void cut_during(const agent::Effect& effect);
-  /// Power off and on again: the engine is up, as the rooms before these leave it.
+  /// Reboots the host. Docker is running afterwards if `engine_at_boot` is set.
   void power_cut();
   void power_off();
   void power_on();
@@ -36,16 +36,16 @@ class ClusterHost {
 
   bool has(const std::string& path) const { return files.contains(path); }
 
-  std::uint16_t foreign_port = 0;  // somebody else's program hears on it
+  std::uint16_t foreign_port = 0;  // A port that another program is listening on.
   std::string node;
   std::string address;
   bool on = true;
-  bool engine_at_boot = true;  // as if the engine's room had been here already
+  bool engine_at_boot = true;  // As if the engine reconciler had already run.
   std::map<std::string, std::string> files;
   std::set<std::string> folders;
-  std::string mounted = "btrfs";  // under /var/lib/docker
+  std::string mounted = "btrfs";  // The file system of /var/lib/docker.
   int free_bytes = 7000;          // On a volume of 10,000 bytes that holds 3,000 bytes of data.
-  std::string listening;          // what `ss` prints
+  std::string listening;          // The output of `ss`.
   agent::UnitStatus service{.load = "loaded", .active = "inactive", .enabled = true};
   agent::UnitStatus socket{.load = "loaded", .active = "inactive", .enabled = true};
   fakes::FakeDocker docker;
@@ -58,7 +58,7 @@ class ClusterHost {
   agent::EffectResult change(const agent::ChangeUnit& unit);
   agent::EffectResult list(const std::string& path) const;
   agent::EffectResult dial(const agent::Dial& dial) const;
-  bool hears(std::uint16_t port) const;
+  bool is_listening(std::uint16_t port) const;
   void start_engine();
 
   FakeCluster& cluster_;
@@ -76,7 +76,7 @@ struct FakeCluster {
   FakeCluster();
 };
 
-/// One of the three, as cut_everywhere.h wants a host.
+/// Adapts one host of the cluster to the interface that tests/support/power_cuts.h expects.
 struct OneHost {
   explicit OneHost(std::size_t which = 0) : index(which) {}
   ClusterHost& host() { return *cluster.hosts[index]; }
@@ -88,7 +88,7 @@ struct OneHost {
   std::size_t index;
 };
 
-/// The goal of node `index` (0 to 2) of a cluster of three, every gate open.
+/// Returns the spec of node `index` (0 to 2) in a three-node cluster with every gate open.
 agent::Context context_of(std::size_t index);
 
 }  // namespace skep::support

@@ -203,7 +203,8 @@ FakeProgram::RunResult FakeDatabase::recover() {
 
 FakeProgram::RunResult FakeDatabase::bootstrap_empty(std::uint64_t epoch) {
   const bool has_data = has(data_ + "ibdata1");
-  if (has_data && !has(control_ + "seeding")) return refuse(65, data_ + " already holds a database");
+  if (has_data && !has(control_ + "seeding"))
+    return refuse(65, data_ + " already holds a database");
   volume_.put(control_ + "seeding", "epoch " + std::to_string(epoch) + "\n");
   for (const char* name : {"grastate.dat", "gvwstate.dat", "ibdata1", "ibtmp1"}) {
     volume_.remove(data_ + name);
@@ -325,6 +326,7 @@ agent::EffectResult FakeDatabase::handle(const agent::RunSql& sql) {
       {{"WSREP_LOCAL_STATE_COMMENT", member.inconsistent ? "Inconsistent" : state},
        {"WSREP_CLUSTER_WEIGHT", std::to_string(weight)},
        {"WSREP_APPLIER_THREAD_COUNT", std::to_string(member.appliers)},
+       {"INNODB_ONLINEDDL_PCT_PROGRESS", std::to_string(member.ddl_progress)},
        {"HANDLER_UPDATE", std::to_string(member.rows_changed)},
        {"WSREP_CLUSTER_STATUS", in_primary ? "Primary" : other_status},
        {"WSREP_CLUSTER_STATE_UUID", member.uuid},

@@ -44,6 +44,7 @@ struct FakeGalera {
     bool cut_off = false;       // Quorum is lost, but the member has not applied that view.
     int appliers = 2;
     int rows_changed = 0;
+    int ddl_progress = 0;
     int polls_until_synced = 0;
     int polls_until_timeout = 0;
   };

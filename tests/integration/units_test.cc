@@ -64,14 +64,14 @@ TEST_F(UnitsTest, RestartKillsAHungService) {
   ASSERT_TRUE(change({UnitVerb::Start, kUnit}));
   const std::string before = inspect_unit(kUnit)->invocation;
 
-  const auto restarted = change({UnitVerb::Restart, kUnit, Duration{60'000}, /*hangs=*/true});
+  const auto restarted = change({UnitVerb::Restart, kUnit, Duration{60'000}, /*kill_first=*/true});
 
   ASSERT_TRUE(restarted) << restarted.error().message;
   EXPECT_EQ(active(), "active");
   EXPECT_NE(inspect_unit(kUnit)->invocation, before);
   // Replace the service, so that TearDown() does not wait for it either.
   install_unit("ExecStart=/bin/sleep 1000");
-  EXPECT_TRUE(change({UnitVerb::Restart, kUnit, Duration{60'000}, /*hangs=*/true}));
+  EXPECT_TRUE(change({UnitVerb::Restart, kUnit, Duration{60'000}, /*kill_first=*/true}));
 }
 
 TEST_F(UnitsTest, ReportsAFailedJob) {

@@ -467,10 +467,10 @@ void CoordinatorProcess::record(const protocol::Message& message) {
   const bool open =
       assign->spec.target_stage == protocol::Stage::Serving && !assign->spec.galera.stopped;
   if (open) return;
-  const std::string& words = assign->spec.wait_message;
+  const std::string& wait_message = assign->spec.wait_message;
   const Reason reason = assign->spec.wait_reason;
   ++env_.stats.closed_gates[std::string(to_string(reason))];
-  env_.recorder.waits.push_back({assign->spec.node, "a gate is closed", words, reason});
+  env_.recorder.waits.push_back({assign->spec.node, "a gate is closed", wait_message, reason});
   ++env_.recorder.changes;
 }
 

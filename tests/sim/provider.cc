@@ -18,8 +18,8 @@ SimMachine* SimProvider::find_machine(const NodeId& node) const {
   if (const auto found = machines_.find(node); found != machines_.end()) return found->second.get();
   const auto& nodes = hooks_.config().nodes;
   const auto named = std::ranges::find(nodes, node, &coordinator::NodeConfig::name);
-  const auto match = std::ranges::find_if(machines_, [&](const auto& one) {
-    return named != nodes.end() && one.second->address() == named->address;
+  const auto match = std::ranges::find_if(machines_, [&](const auto& entry) {
+    return named != nodes.end() && entry.second->address() == named->address;
   });
   return match == machines_.end() ? nullptr : match->second.get();
 }

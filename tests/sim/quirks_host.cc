@@ -130,7 +130,7 @@ const std::array kHostQuirks{
                 for (const char* name : {"docker-ce", "docker-ce-cli", "containerd.io"}) {
                   (void)system.execute(RunTool{.argv = {"dpkg", "--remove", name}});
                 }
-                system.files.remove_tree("/var/lib/docker", /*half=*/false);
+                system.files.remove_tree("/var/lib/docker", /*interrupted=*/false);
               }},
     Quirk{.name = "Docker with existing images",
           .apply = install_debian_docker,

@@ -78,7 +78,8 @@ class SimMachine::Programs : public fakes::FakeProgram {
     } else if (ending == fakes::StopMode::Graceful) {
       machine_.cluster_.galera.stop(machine_.node_);
     } else {
-      machine_.cluster_.galera.kill(machine_.node_, /*told=*/ending == fakes::StopMode::Immediate);
+      machine_.cluster_.galera.kill(machine_.node_,
+                                    /*after_sigterm=*/ending == fakes::StopMode::Immediate);
     }
     return ending == fakes::StopMode::Graceful && handles_sigterm ? 0 : 137;
   }

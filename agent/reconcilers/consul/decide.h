@@ -21,6 +21,7 @@ struct Desired {
   protocol::ConsulSpec consul;
   /// Galera has been bootstrapped. From then on, a quorum is enough and servers may be missing.
   bool bootstrapped = false;
+  /// Whether `skep down` is tearing the node down.
   bool down = false;
 
   // Filled in by complete().

@@ -20,12 +20,12 @@
 
 namespace skep::agent {
 
-/// A smaller disk cannot hold both the images and a database.
+/// The smallest usable data disk. A smaller one cannot hold both the images and a database.
 inline constexpr Bytes kMinDiskSize = gib(1);
 
 constexpr const char* kClaimPath = "/var/lib/skep/disk-claim.json";
 constexpr const char* kVolumeGroup = "skep";
-/// The mount point of the whole file system in layout `plain`.
+/// Where the disk's single file system is mounted in layout `plain`, which does not use LVM.
 constexpr const char* kWholeDiskPath = "/var/lib/skep/disk";
 
 enum class Progress : std::uint8_t { None, Started, Done };
@@ -38,6 +38,7 @@ constexpr const char* kMountStep = "mounted";      // Mounting both volumes for 
 struct Claim {
   ClusterId cluster;
   NodeId node;
+  /// The disk's bus path, which identifies it if it has no serial number.
   std::string bus;
   std::string serial;  // Empty if the disk reports none.
   Bytes size;

@@ -1,4 +1,6 @@
-// The marker file that records the progress of a quorum recovery, as "NUMBER STATE".
+// The marker file that records this node's progress in a quorum recovery, which rebuilds Consul or
+// the swarm after it has lost the majority of its Raft voters. The file holds "NUMBER STATE", where
+// NUMBER identifies the coordinator's request.
 
 #pragma once
 

@@ -28,7 +28,8 @@ Change restart_docker(std::string description);
 struct StartAttempts {
   std::uint32_t failed = 0;
   std::string last_container;  // The ID of the container that was counted last.
-  std::string invocation;      // UnitStatus::invocation of docker.service.
+  /// systemd's invocation ID of docker.service, which changes whenever Docker restarts.
+  std::string invocation;
 };
 
 /// Returns the contents of the counter file.

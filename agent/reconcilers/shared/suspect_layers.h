@@ -1,4 +1,4 @@
-// Finds image layers left by an interrupted pull (see docker::kPullingPath). They may be incomplete
+// Finds image layers left by an interrupted pull (docker::kPullMarkerPath). They may be incomplete
 // and must be discarded before Docker starts, because the daemon would treat them as intact.
 
 #pragma once

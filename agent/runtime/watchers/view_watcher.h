@@ -1,4 +1,5 @@
-// Reports Galera view changes, which wsrep-notify announces with a datagram on a Unix socket.
+// Reports changes of Galera's membership (its view). MariaDB runs the wsrep-notify script for each
+// change, and the script sends a datagram to this watcher's Unix socket.
 
 #pragma once
 

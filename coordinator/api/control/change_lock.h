@@ -53,8 +53,8 @@ LockHolder decode_holder(const Json& document);
 /// Describes the calling process as having started `command` at `now`.
 LockHolder current_process_holder(const std::string& command, Utc now);
 
-/// Takes the lock that guards the ledger, the agent socket and the control socket. Fails with
-/// Code::Unavailable if another process holds it.
+/// Takes the hosting lock, which lets one process run the coordinator and so own its database and
+/// sockets. Fails with Code::Unavailable if another process holds it.
 Result<FileLock> acquire_hosting_lock(const std::string& directory);
 
 }  // namespace skep::coordinator

@@ -1,4 +1,5 @@
-// The requests of the control socket, and their encoding as one line of JSON.
+// The requests that a `skep` command sends to an already running coordinator over its Unix control
+// socket, and their encoding as one line of JSON.
 
 #pragma once
 
@@ -19,7 +20,7 @@ namespace skep::coordinator {
 struct ViewRequest {
   bool operator==(const ViewRequest&) const = default;
 };
-/// Asks a read-only command to release the coordinator lock.
+/// Asks a read-only command to stop its coordinator, so that the sender can run its own.
 struct YieldRequest {
   bool operator==(const YieldRequest&) const = default;
 };
@@ -29,10 +30,10 @@ struct EventsRequest {
   std::size_t last = 1;
   bool operator==(const EventsRequest&) const = default;
 };
-/// Asks the service to start an operation.
+/// Asks the service (`skep serve`) to execute a command on the client's behalf.
 struct OperationRequest {
   Request request;  // The kind must be Up, Down, Recover or Pause.
-  /// For Up: the only paid guests that the operation is allowed to order.
+  /// For Up: the billable SoftLayer machines that the operator agreed to. No others are ordered.
   softlayer::OrderApproval approved_orders;
   /// For Up: the SHA-256 of skep.yaml as the client read it, or empty to skip the comparison.
   std::string config_sha256;

@@ -31,10 +31,12 @@ class CoordinatorLock {
   static Result<CoordinatorLock> acquire_for_service(const std::string& directory,
                                                      const LockHolder& holder,
                                                      const SocketAccess& access);
-  /// Fails with Code::Unavailable if the lock is taken. Use call_coordinator() in that case.
+  /// Acquires the lock for a read-only command. Fails with Code::Unavailable if it is taken; query
+  /// the holder with call_coordinator() in that case.
   static Result<CoordinatorLock> acquire_for_reading(const std::string& directory);
 
-  /// Sets the data from which clients are answered. `ledger` must outlive this object.
+  /// Set the status snapshot and the database from which clients' requests for the status and the
+  /// event log are answered. `ledger` must outlive this object.
   void publish(const View& view) { view_ = view; }
   void publish(const Ledger& ledger) { ledger_ = &ledger; }
 
@@ -69,7 +71,8 @@ class CoordinatorLock {
   bool yield_requested_ = false;
 };
 
-/// Returns true once agents have had time to connect. An earlier view would show them as lost.
+/// Returns true if the status in `view` was taken after agents had time to connect. An earlier
+/// status would show healthy nodes as lost.
 bool is_view_settled(const View& view);
 
 /// Describes what the least advanced working node is doing ("sw3, packages"), or returns "".

@@ -8,9 +8,10 @@
 namespace skep::coordinator {
 
 inline constexpr Bytes kMaxControlResponseSize = mib(16);
-/// The largest request is a recovery that lists 64 names of 63 characters twice.
+/// The size limit of a request. It fits a recovery that lists 64 names of 63 characters twice.
 inline constexpr Bytes kMaxControlRequestSize = kib(16);
-/// The coordinator normally responds within one loop iteration. After 100, it counts as hung.
+/// How long to wait for a response before the coordinator counts as hung. It normally responds
+/// within one iteration of its event loop, and this allows for 100.
 inline constexpr Duration kControlTimeout{10'000};
 /// How often a lock that another process holds is tried again.
 inline constexpr Duration kLockPollInterval{20};

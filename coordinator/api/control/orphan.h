@@ -1,5 +1,5 @@
-// Detects and stops an orphan: a command that still holds the change lock although its terminal or
-// parent script has exited, as happens with nohup.
+// Detects and stops an orphan: a `skep` command that still holds the lock for changing the cluster
+// (change_lock.h) although its terminal or parent script has exited, as happens with nohup.
 
 #pragma once
 

@@ -44,7 +44,8 @@ class ControlServer {
 };
 
 /// Creates `directory`/control.sock with mode 0600, replacing a stale one. The caller must hold the
-/// hosting lock. With a group, the socket gets mode 0660 and `directory` gets mode 0710.
+/// lock from acquire_hosting_lock(). If `access` names a group, the socket gets mode 0660 and
+/// `directory` gets mode 0710.
 Result<std::unique_ptr<ControlServer>> listen_control(const std::string& directory,
                                                       const SocketAccess& access = {});
 

@@ -1,4 +1,5 @@
-// Converts a View to and from JSON for the control socket. The keys are in model/view_fields.h.
+// Converts a View (a snapshot of the cluster's status) to and from JSON, so that a running
+// coordinator can send it to other commands. The keys are in model/view_fields.h.
 
 #pragma once
 
@@ -8,7 +9,7 @@
 
 namespace skep::coordinator {
 
-/// These instantiate encode_json() and decode_json() once for all callers.
+/// These wrap the templates encode_json() and decode_json(), so that they are compiled only once.
 /// decode_view() fails with Code::Invalid if a value has the wrong type or is out of range.
 Json encode_view(const View& view);
 Result<View> decode_view(const Json& json);

@@ -10,13 +10,14 @@
 
 namespace skep::coordinator {
 
+/// The state of the `skep serve` process itself.
 struct ServiceMetrics {
   std::size_t firing_alerts = 0;
   bool operation_in_progress = false;
-  bool monitoring_failed = false;  // If true, the view is the last one from before the failure.
+  bool monitoring_failed = false;  // If true, the cluster's status dates from before the failure.
 };
 
-/// Returns all metrics, or only skep_monitoring_active if there is no view yet.
+/// Returns all metrics for the status snapshot `view`, or only skep_monitoring_active without one.
 std::string render_metrics(const std::optional<View>& view, const ServiceMetrics& service, Utc now);
 
 inline constexpr const char* kMetricsContentType = "text/plain; version=0.0.4; charset=utf-8";

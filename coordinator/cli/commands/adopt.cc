@@ -219,7 +219,7 @@ int finish_adoption(const Invocation& invocation, const ClusterContext& context)
   if (auto written = (*ledger)->put({{fact::kAdoptionPending, kUnset}}); !written) {
     return fail(invocation, cluster, written.error(), retry);
   }
-  const std::string message = "Adopted cluster " + cluster + " (term " +
+  const std::string message = "Adopted cluster " + cluster + " (coordinator term " +
                               std::to_string((*ledger)->get(fact::kTerm)) +
                               "). The CA, the certificates and the root password are new.";
   if (invocation.json) {

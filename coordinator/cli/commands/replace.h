@@ -1,8 +1,9 @@
 // The steps of `skep replace` that any `skep up` resumes.
 //
-// A Replace intent is open from the operator's confirmation until the old machine is destroyed and
-// forgotten. Only then is a new one ordered. fact::kReplaced then stays set until the new machine
-// is serving; meanwhile `replace` resumes without a prompt.
+// When the operator confirms, a Replace intent (a record of an action in progress) is stored in the
+// ledger, the coordinator's database. It stays open until the old machine is destroyed and removed
+// from the ledger. Only then is a new machine ordered. The ledger's flag fact::kReplaced stays set
+// until the new machine is serving; meanwhile `skep replace` resumes without a prompt.
 
 #pragma once
 

@@ -99,7 +99,7 @@ int run_command(const Invocation& invocation, const StateImportOptions& options)
   if (!term) return fail(invocation, cluster, term.error());
   return print_state_result(
       invocation, options.file, cluster,
-      "Imported the state of " + cluster + " (term " + std::to_string(*term) +
+      "Imported the state of " + cluster + " (coordinator term " + std::to_string(*term) +
           "). Once contacted, the nodes stop accepting the previous coordinator.",
       "skep up");
 }

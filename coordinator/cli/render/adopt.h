@@ -1,4 +1,5 @@
-// Shows what `skep adopt` found on the nodes and what it is about to do. Pure.
+// Shows what `skep adopt`, which takes over a cluster whose .skep directory was lost, found on the
+// nodes and what it is about to do. Pure.
 
 #pragma once
 
@@ -10,6 +11,7 @@
 
 namespace skep::coordinator {
 
+/// Describes each node from `snapshots`, the state that was read from the nodes.
 /// `unlisted` holds the cluster's nodes that are not in skep.yaml.
 std::string adopt_text(const std::string& cluster, const std::vector<NodeSnapshot>& snapshots,
                        const std::vector<NodeId>& unlisted, const Style& style);

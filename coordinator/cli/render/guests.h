@@ -30,13 +30,16 @@ std::string order_question(const std::vector<PlanLine>& lines, const Style& styl
 
 /// Returns the confirmation phrase, such as "cancel 123456 123457 of vega".
 std::string cancel_phrase(const std::string& cluster, const std::vector<GuestRow>& guests);
+/// Returns the warning that is shown before the operator confirms the cancellation of `guests`.
 std::string cancel_question(const std::vector<GuestRow>& guests);
 /// Returns "Cancelled 2 guests."
 std::string describe_cancelled(std::size_t guests);
 
+/// Returns the prompt of `skep settle`, which asks whether an unanswered order created a guest.
 std::string settle_question(const std::string& node);
 
-/// `has_ledger` is true if a ledger exists, although it does not list `guests`.
+/// Lists `guests`, which were ordered for this cluster but are not in the ledger (the coordinator's
+/// database). `has_ledger` is false if there is no ledger at all.
 std::string orphans_text(const std::string& cluster, const std::vector<GuestRow>& guests,
                          bool has_ledger);
 std::vector<std::string> orphans_next_steps(const std::vector<GuestRow>& guests, bool has_ledger);

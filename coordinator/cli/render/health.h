@@ -1,4 +1,5 @@
-// Formats the health of the cluster and its nodes. Pure.
+// Formats the health of the cluster and its nodes from a status snapshot (View). A condition is a
+// health problem that has been detected and has not yet cleared. Pure.
 
 #pragma once
 
@@ -23,6 +24,7 @@ std::string describe_condition(const ActiveCondition& condition);
 /// Lists the active conditions and suggests `skep why`. Returns "" if everything is healthy.
 std::string conditions_text(const View& view, const Style& style);
 
+/// Returns the overall assessment of the cluster's health as a JSON object.
 Json verdict_json(const Verdict& verdict);
 
 }  // namespace skep::coordinator

@@ -13,7 +13,9 @@ namespace skep::coordinator {
 
 /// Returns whether there are changes, or paused nodes that may need some.
 bool plan_has_changes(const View& view);
-/// Returns the status for --exit-code. It is never success unless the settings were compared.
+/// Returns the exit status of `skep plan --exit-code`: CheckFailed if plan_has_changes(), otherwise
+/// Success. If skep.yaml could not be compared with the settings in use (`settings_compared` is
+/// false), a change may have been missed, so Refused takes the place of Success.
 Exit plan_exit(const View& view, bool settings_compared);
 
 /// Returns the lines in columns, without a summary. Lines that have no detail are omitted.

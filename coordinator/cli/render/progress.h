@@ -22,15 +22,16 @@ class ProgressTracker {
   /// With `verbose`, the log also shows what each reconciler is doing.
   ProgressTracker(OperationKind kind, bool verbose) : kind_(kind), verbose_(verbose) {}
 
-  /// Takes the next view and returns the new log lines. A node gets a line when it starts or ends a
-  /// step or meets a new problem, and once a minute in between. Very short steps are not logged.
+  /// Takes the latest status snapshot and returns the new log lines. A node gets a line when it
+  /// starts or ends a step or meets a new problem, and once a minute in between. Very short steps
+  /// are not logged.
   std::vector<std::string> update(const View& view);
 
   /// Returns the list of steps to draw on a terminal. Call update() with the same view first.
   std::vector<std::string> screen(const View& view, const Style& style) const;
 
  private:
-  /// Times count from the start of the operation.
+  /// A node's current step and what was logged about it. Times count from the operation's start.
   struct NodeProgress {
     std::size_t step = 0;  // An index into steps(), or its size when the node has finished.
     Duration started{0};

@@ -9,7 +9,8 @@
 
 namespace skep::coordinator {
 
-/// `machine` describes the old machine. `excluded` is true if a recovery excluded the node.
+/// Returns the explanation shown before the operator confirms. `machine` describes the old machine.
+/// `excluded` is true if an earlier `skep recover` restarted the cluster without this node.
 std::string replace_text(const View& view, const NodeView& node, const std::string& machine,
                          bool excluded, const Style& style);
 

@@ -11,7 +11,8 @@
 
 namespace skep::coordinator {
 
-/// Returns a headline, a table of the nodes and the active conditions. `view` must be sanitized.
+/// Returns a headline, a table of the nodes and the current health problems. Pass the status
+/// snapshot `view` through sanitize_view() first, because it contains untrusted text.
 std::string status_text(const View& view, const Style& style);
 Json status_json(const View& view);
 

@@ -11,7 +11,8 @@ class HostsProvider : public Provider {
  public:
   explicit HostsProvider(const Config& config) : config_(config) {}
 
-  /// Returns no address to listen on: hosts may be unable to dial us, so agents use the SSH relay.
+  /// Returns no address to listen on: hosts may be unable to reach the coordinator, so their agents
+  /// connect through an SSH tunnel (ssh/relay.h).
   Result<ProviderEnvironment> prepare() override;
   /// Returns the configured machine. Fails with Code::NotFound if the node is not in skep.yaml.
   Result<Machine> order(const NodeId& node) override;

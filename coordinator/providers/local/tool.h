@@ -12,6 +12,7 @@
 
 namespace skep::coordinator::local {
 
+/// How long to wait for a killed process to exit.
 /// A killed machine exits within milliseconds, unless it is blocked writing to a slow disk.
 inline constexpr Duration kStopTimeout{20'000};
 /// How long nspawn, QEMU, the package server or the registry may take to start.

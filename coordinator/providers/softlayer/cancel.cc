@@ -90,7 +90,7 @@ Result<std::optional<Guest>> Canceller::recheck(const CancelTarget& target) {
   }
   if (ours) return std::move(*guest);
   return refusal(Reason::MachineMismatch,
-                 describe(current) + " was not cancelled: its name or owner marker does not match");
+                 describe(current) + " was not cancelled: its name or user data is not as ordered");
 }
 
 Result<void> Canceller::record_cancelled(const CancelTarget& target) {

@@ -1,4 +1,8 @@
-// Cancels guests, finds orphaned ones, and settles orders whose outcome is unknown.
+// Cancels SoftLayer guests (virtual servers), finds those that Skep ordered but no longer tracks,
+// and settles unanswered orders by recording the outcome that the operator looked up.
+//
+// A guest is recognized by its ID in the journal, our record of purchases (order_journal.h), or by
+// the marker in its user data, which has the nonce (random identifier) of its order (marker.h).
 
 #pragma once
 
@@ -16,9 +20,9 @@ namespace skep::coordinator::softlayer {
 struct CancelTarget {
   NodeId node;
   GuestId id = 0;
-  Nonce nonce;        // The nonce that it must have. If empty, its ID must be in the journal.
-  Guest guest;        // As last observed.
-  bool gone = false;  // It no longer exists, so only the journal needs updating.
+  Nonce nonce;        // The nonce that the guest must have. If empty, `id` must be in the journal.
+  Guest guest;        // The guest as the API last reported it.
+  bool gone = false;  // The guest no longer exists, so only the journal needs updating.
 };
 
 /// Not thread-safe.

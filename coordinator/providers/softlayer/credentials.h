@@ -1,4 +1,4 @@
-// Loads SoftLayer credentials and parses IAM tokens.
+// Loads SoftLayer credentials and parses access tokens from IAM, IBM Cloud's identity service.
 
 #pragma once
 

@@ -24,7 +24,7 @@ struct Guest {
   bool provisioned = false;  // provisionDate is set.
   bool running = false;      // powerState is RUNNING.
   bool halted = false;       // powerState is HALTED.
-  std::string transaction;   // The active transaction, such as "SERVICE_SETUP", or "".
+  std::string transaction;   // The job SoftLayer is running on it, such as "SERVICE_SETUP", or "".
   std::string public_address;
   std::string private_address;
   std::vector<std::string> tags;
@@ -32,6 +32,7 @@ struct Guest {
   std::optional<std::string> user_data;  // nullopt if the API did not return it.
   std::optional<bool> billed;            // nullopt if the API returned no billing item.
 
+  /// Returns the line of the user data that ties the guest to one of Skep's orders, if it has one.
   std::optional<OwnerMarker> marker() const {
     return user_data ? parse_marker(*user_data) : std::nullopt;
   }

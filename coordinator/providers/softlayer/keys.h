@@ -1,4 +1,5 @@
-// Manages the cluster's SSH key in the SoftLayer account.
+// Manages the cluster's SSH key in the SoftLayer account. The `journal` arguments record which keys
+// Skep added, so that it never removes one that the account already had.
 
 #pragma once
 

@@ -1,4 +1,5 @@
-// The owner marker, a comment in a guest's user data that ties it to one of our orders. Pure.
+// The owner marker, a comment in the cloud-init user data of a SoftLayer guest (virtual server)
+// that ties the guest to one of our orders. Pure.
 //
 // cloud-init requires "#cloud-config" on the first line, so the marker is the second: "# skep
 // CLUSTER NODE NONCE". A matching host name alone never makes a guest ours.
@@ -16,7 +17,7 @@
 
 namespace skep::coordinator::softlayer {
 
-/// 32 random lower-case hex digits, unique to one order.
+/// Identifies one order and the guest that it created. It has 32 random lower-case hex digits.
 using Nonce = Id<struct NonceKind>;
 
 struct OwnerMarker {

@@ -1,4 +1,8 @@
-// Decides the next step in ordering one node's guest, from the journal and the guest list. Pure.
+// Decides the next step in ordering one node's SoftLayer guest (virtual server). Pure.
+//
+// It compares the journal, our record of purchases (order_journal.h), with the latest poll of the
+// account's guest list. Each order puts a nonce (random identifier) in the guest's user data, so
+// the guest can be recognized even if SoftLayer's reply was lost.
 //
 // Two rules prevent double orders: a node with an active or unknown purchase is never ordered, and
 // every purchase is in the journal before its order is sent.
@@ -21,12 +25,13 @@
 
 namespace skep::coordinator::softlayer {
 
+/// What to do next. The names in backquotes are members of Decision.
 enum class OrderStep : std::uint8_t {
   Refresh,     // Poll again: the guest list is too old or predates our order.
   Buy,         // It is safe to order.
   Adopt,       // Record `guest`, which has the nonce of a purchase whose outcome was unknown.
   FetchGuest,  // The list lacks the recorded guest, so fetch it by ID.
-  Wait,        // `message` says what for.
+  Wait,        // Nothing can be done yet; `message` says what the order is waiting for.
   Ready,       // `guest` is ready.
   PowerOn,     // `guest` has been ready before and is now powered off.
   Blocked,     // The operator must act; `reason` and `explanation` say why and how.
@@ -45,7 +50,7 @@ struct OrderFacts {
   std::vector<Guest> candidates;  // Guests with the node's name or the purchase's nonce.
   std::uint32_t idle_polls = 0;   // Consecutive polls in which the purchased guest was idle.
   std::uint32_t polls = 0;        // Polls since this process learned of the purchase.
-  std::optional<bool> exists;     // The result of FetchGuest, if that was done.
+  std::optional<bool> exists;     // Whether FetchGuest found the guest; nullopt before that step.
   std::vector<std::string> pending_orders;  // Descriptions of pending orders for this name.
   Duration age{0};                          // The age of the purchase.
   Duration downtime{0};  // How long a previously ready guest has not been running.

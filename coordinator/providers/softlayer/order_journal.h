@@ -1,4 +1,6 @@
-// Records purchases and cancellations in the ledger, before the requests are sent.
+// Records purchases and cancellations of SoftLayer guests (virtual servers) in the ledger, the
+// coordinator's database. Each is stored as an intent, a record written before the request is sent,
+// so that a crash cannot hide it. An order is identified by a random nonce (marker.h).
 //
 // Every order that may have been sent has a Purchase intent with its nonce. The intent is open
 // while the outcome is unknown, done once the guest's ID is known, and failed if it is certain that
@@ -26,6 +28,7 @@ enum class PurchaseState : std::uint8_t {
 };
 
 struct Purchase {
+  /// The ID of the ledger's intent for this purchase.
   std::int64_t intent = 0;
   NodeId node;
   Nonce nonce;
@@ -45,13 +48,17 @@ class OrderJournal {
   /// Returns the node's newest purchase that is Unknown or Active.
   std::optional<Purchase> current_purchase(const NodeId& node) const;
 
+  /// Records a purchase in the state Unknown. Call this before sending the order.
   Result<void> begin_purchase(const NodeId& node, const Nonce& nonce, Utc at);
   Result<void> record_bought(const Purchase& purchase, GuestId guest);
   Result<void> record_not_bought(const Purchase& purchase, const std::string& message);
+  /// Records that the guest has been ready, so a later shutdown is not mistaken for provisioning.
   Result<void> record_ready(const Purchase& purchase);
 
+  /// Records that `guest` is about to be cancelled. Idempotent.
   Result<void> begin_cancel(const NodeId& node, GuestId guest, Utc at);
   Result<void> record_cancelled(GuestId guest);
+  /// Returns the guests whose cancellation has completed.
   std::set<GuestId> cancelled() const;
 
   /// Returns whether Skep added this SSH key to the account, and may therefore remove it.

@@ -22,11 +22,13 @@ Result<Money> parse_money(const Json& value);
 /// Formats with two to four decimals, such as "0.217" or "12.50".
 std::string format_money(Money money);
 
-/// The price per guest for nodes that have the same shape.
+/// The price of one guest (virtual server) for nodes with the same shape: size, OS and location.
 struct Quote {
   std::vector<NodeId> nodes;
   GuestShape shape;
+  /// The fee per hour if `hourly` is set, and otherwise per month.
   Money recurring = 0;
+  /// The fee that is charged once.
   Money setup = 0;
   bool hourly = true;
   std::string currency;

@@ -1,5 +1,6 @@
-// Orders one guest for each node and tracks it until it is ready, by executing the decisions of
-// order.h. After a crash at any point, the journal and the nonce identify what was bought.
+// Orders one SoftLayer guest (virtual server) for each node and tracks it until it is ready, by
+// executing the decisions of order.h. After a crash, our record of purchases (order_journal.h) and
+// the owner marker in each guest's user data (marker.h) identify what was bought.
 
 #pragma once
 
@@ -64,8 +65,9 @@ class Provisioner {
   struct NodeTracking {
     std::uint64_t last_stale_poll = 0;  // Polls up to this number predate the node's order.
     std::optional<Tick> ordered_at;
-    std::optional<Tick> down_since;     // When its previously ready guest stopped running.
-    Tick decided_at{};                  // The time of the last decision.
+    std::optional<Tick> down_since;  // When its previously ready guest stopped running.
+    Tick decided_at{};               // The time of the last decision.
+    /// If a poll of the guest list lacks the node's guest, `fetched` holds the lookup by its ID.
     std::uint64_t fetched_in_poll = 0;  // The poll that lacked the guest and led to `fetched`.
     std::optional<Guest> fetched;
   };
@@ -89,6 +91,7 @@ class Provisioner {
   /// Fetches a guest that the list lacks.
   Result<void> fetch_guest(const NodeId& node, GuestId id);
   Result<void> record_outcome(const NodeConfig& node, const ApiResponse& response);
+  /// Records `guest` as the result of the node's order, whose outcome was unknown.
   Result<void> adopt(const NodeId& node, const Guest& guest);
   Result<void> record_ready(const NodeId& node);
   void tag_guest(const NodeId& node, const Guest& guest);
@@ -107,6 +110,7 @@ class Provisioner {
   std::string poll_summary_;  // Summarizes the last poll, to detect changes.
   std::vector<Guest> guests_;
   std::vector<PendingOrder> pending_;
+  /// For each guest, the number of consecutive polls in which is_idle() was true.
   std::map<GuestId, std::uint32_t> idle_polls_;
   std::map<NodeId, NodeTracking> tracking_;
   std::set<GuestId> tagged_;

@@ -1,4 +1,4 @@
-// The provider that orders guests from SoftLayer (IBM Cloud classic). See README.md.
+// The provider that orders guests (virtual servers) from SoftLayer (IBM Cloud classic).
 
 #pragma once
 
@@ -26,7 +26,7 @@ class SoftLayerProvider : public Provider {
   };
 
   /// `config` must outlive the provider. `ledger` must be a separate connection to the cluster's
-  /// ledger, because worker threads write purchases to it.
+  /// database, because worker threads write purchases to it.
   SoftLayerProvider(const Config& config, std::unique_ptr<Ledger> ledger, Options options);
   ~SoftLayerProvider() override;
 
@@ -49,6 +49,7 @@ class SoftLayerProvider : public Provider {
   softlayer::Canceller& canceller() { return canceller_; }
   /// Removes the cluster's SSH key from the account, if Skep added it.
   Result<void> remove_key();
+  /// Returns the fingerprint of the SSH key that Skep generated for the cluster.
   /// Returns "" if no key has been generated or the operator's own key is used.
   std::string generated_key_fingerprint() const;
   Machine to_machine(const NodeId& node, const softlayer::Guest& guest) const;

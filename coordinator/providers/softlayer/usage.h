@@ -1,6 +1,7 @@
-// Detects whether a guest is in use: whether it has an agent, a claimed disk or a database. Pure.
+// Detects whether a SoftLayer guest (virtual server) is in use: whether it has an agent, a disk
+// that Skep has set up, or a database. Pure.
 //
-// A guest that is in use is never treated as an orphan, whatever the ledger says.
+// `skep orphans` never cancels a guest that is in use, even if Skep has no record of it.
 
 #pragma once
 

@@ -19,7 +19,8 @@
 
 namespace skep::coordinator {
 
-/// Delivery is attempted in rounds. With these values, retries continue for about a day.
+/// Delivery is attempted in rounds of several attempts. These are the pause between rounds and the
+/// number of rounds before an alert is given up, which together come to about a day.
 inline constexpr Duration kAlertRoundInterval{60'000};
 inline constexpr int kMaxAlertRounds = 1'000;
 /// The delay before each attempt of a round.
@@ -48,13 +49,14 @@ class AlertDispatcher {
   bool is_delivered() const;
 
  private:
+  /// One notifier (a webhook or a command) with its queue and its delivery thread.
   struct Channel {
     explicit Channel(std::unique_ptr<Notifier> target);
     std::unique_ptr<Notifier> notifier;
     Mailbox<std::string> queue;
-    std::atomic<std::size_t> pending = 0;  // Queued or being delivered.
-    std::vector<std::string> undelivered;  // Filled when stopping.
-    std::deque<std::string> refused;       // The latest refused alert for each key.
+    std::atomic<std::size_t> pending = 0;  // The number of alerts queued or being delivered.
+    std::vector<std::string> undelivered;  // The alerts that were left when the thread stopped.
+    std::deque<std::string> refused;       // Alerts the receiver rejected; the latest per problem.
     std::jthread thread;
   };
   void deliver(Channel& channel) const;

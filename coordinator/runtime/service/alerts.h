@@ -1,5 +1,5 @@
 // Decides when a problem fires an alert and when that alert resolves. Firing alerts are stored in
-// the ledger, so that a restarted service does not repeat them.
+// the ledger (the coordinator's database), so that a restarted service does not repeat them.
 
 #pragma once
 
@@ -37,7 +37,7 @@ struct Alert {
 
 class AlertTracker {
  public:
-  /// Restores the alerts in fact::kActiveAlert.
+  /// Restores the firing alerts from `facts`, the ledger's key-value entries.
   explicit AlertTracker(const Facts& facts);
 
   struct Update {
@@ -61,6 +61,7 @@ class AlertTracker {
     bool firing = false;
     bool escalated = false;  // Became critical after it fired.
   };
+  /// Returns true if neither the cooldown nor the rate limit delays an alert for `problem`.
   bool may_fire(const Problem& problem, Tick now);
 
   std::map<std::string, Entry> entries_;     // By alert_key().
@@ -68,7 +69,7 @@ class AlertTracker {
   std::deque<Tick> recently_fired_;          // Within the last kAlertWindow.
 };
 
-/// Returns the identity of `problem` as "NODE/REASON/SUBJECT".
+/// Returns the key that identifies `problem` and its alert, as "NODE/REASON/SUBJECT".
 std::string alert_key(const Problem& problem);
 
 /// Returns the payload for notifiers, as described by packaging/schema/alert.json.
@@ -77,8 +78,8 @@ Json alert_document(const std::string& cluster, const Alert& alert, Utc now);
 /// Returns the alert_key() of a payload, or `document` itself if it is not JSON.
 std::string alert_key_from_json(const std::string& document);
 
-/// Returns the ledger updates that make the next service send the alerts in `documents` again. The
-/// payloads must be in sending order.
+/// Returns the ledger updates that make the service send the alert payloads in `documents` again
+/// after it restarts. The payloads must be in sending order.
 FactUpdates facts_for_undelivered(const std::vector<std::string>& documents);
 
 }  // namespace skep::coordinator

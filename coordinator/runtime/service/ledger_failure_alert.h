@@ -1,4 +1,5 @@
-// Sends the NotMonitored alert while the ledger, which normally records alerts, cannot be opened.
+// Alerts the operator that the cluster is not monitored because `skep serve` cannot open the ledger
+// (its database). Other alerts are recorded in the ledger, so this one needs a file of its own.
 
 #pragma once
 
@@ -18,12 +19,14 @@ class LedgerFailureAlert {
   /// must outlive this object.
   LedgerFailureAlert(std::string cluster, std::string file, AlertDispatcher& dispatcher);
 
-  /// Call repeatedly with not_monitored_problem() for as long as the failure lasts.
+  /// Sends the alert when it is due. Call repeatedly with the result of not_monitored_problem(),
+  /// for as long as the ledger cannot be opened.
   void report(const Problem& problem, Now now);
 
   /// Call once the ledger has opened. Records the alert there, so that it resolves like any other.
   Result<void> move_to_ledger(Ledger& ledger);
-  /// Call if the service exits first. The next service repeats an alert that was not delivered.
+  /// Call if the service exits before the ledger has opened. If the alert was not delivered, it is
+  /// sent again after the service restarts.
   Result<void> stop();
 
  private:

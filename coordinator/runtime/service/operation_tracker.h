@@ -1,7 +1,8 @@
-// Tracks the operations that clients ask the service to run, one at a time.
+// Tracks the operations (up, down, recover, pause) that clients ask `skep serve` to run, one at a
+// time.
 //
-// An operation is in the ledger from before it starts until it finishes, so a restarted service
-// resumes it under the same number.
+// From before it starts until it finishes, an operation is stored as facts (key-value entries) in
+// the ledger, the coordinator's database. A restarted service resumes it under the same number.
 
 #pragma once
 
@@ -24,7 +25,7 @@ struct Operation {
 };
 
 struct OperationOutcome {
-  std::optional<View> view;
+  std::optional<View> view;    // The cluster's status when the operation ended.
   std::optional<Error> error;  // Set instead of `view` if the run itself failed.
   std::string last_stopped;    // For Down: the member that stopped last, and its position.
 };
@@ -46,6 +47,7 @@ class OperationTracker {
   void interrupt(std::uint64_t number);
   bool interrupted() const { return interrupted_; }
 
+  /// Sets the status snapshot that progress() reports for the current operation.
   void set_view(const View& view) { view_ = view; }
   /// Finishes the current operation. Returns the updates that remove it from the ledger.
   FactUpdates finish(OperationOutcome outcome);
@@ -58,8 +60,8 @@ class OperationTracker {
   std::optional<Operation> prepared_;  // Not in the ledger yet.
   std::optional<Operation> current_;
   bool interrupted_ = false;
-  std::optional<View> view_;                 // For `current_`.
-  std::optional<OperationOutcome> outcome_;  // For operation `last_number_`.
+  std::optional<View> view_;                 // The latest status during the current operation.
+  std::optional<OperationOutcome> outcome_;  // How operation `last_number_` ended.
 };
 
 /// Removes the operation that a stopped service left in the ledger. Returns its command, such as

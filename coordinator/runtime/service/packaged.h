@@ -6,8 +6,11 @@
 
 namespace skep::coordinator::packaged {
 
-extern const std::string_view kUnit;         // Placeholder: @PROGRAM@.
-extern const std::string_view kLocalDropIn;  // Placeholders: @PROGRAM@, @FOLDER@ and @FILE@.
+/// The coordinator's systemd unit template, with the placeholder @PROGRAM@.
+extern const std::string_view kUnit;
+/// The unit's overrides for a local cluster, with the placeholders @PROGRAM@, @FOLDER@ and @FILE@.
+extern const std::string_view kLocalDropIn;
+/// The sysusers.d entry that creates the service's user.
 extern const std::string_view kUsers;
 
 }  // namespace skep::coordinator::packaged

@@ -1,4 +1,4 @@
-// Finds the problems in a cluster's status that deserve an alert.
+// Finds the problems that deserve an alert in a View, a snapshot of the cluster's status.
 
 #pragma once
 
@@ -14,9 +14,9 @@ namespace skep::coordinator {
 struct Problem {
   NodeId node;  // Empty for the whole cluster.
   Reason reason = Reason::None;
-  std::string subject;  // See Condition::subject.
-  /// For NodeLost, NodeRefused and NodeNotServing: the node's Why::reason. It is not part of the
-  /// identity, because a node goes through many reasons during one incident.
+  std::string subject;  // Tells apart problems with the same reason, for example by volume name.
+  /// For NodeLost, NodeRefused and NodeNotServing: the detailed cause. It does not identify the
+  /// problem, because a node goes through many causes during one incident.
   Reason node_reason = Reason::None;
   bool critical = false;
   std::string message;
@@ -33,7 +33,8 @@ bool is_health_condition(const Problem& problem);
 
 /// Returns the critical problem that monitoring has stopped or cannot start because of `cause`.
 Problem not_monitored_problem(const std::string& cause, std::vector<std::string> fix);
-/// Returns `last` with its ages advanced to `now`, and with a critical NotMonitored condition.
+/// Returns the status to show while monitoring is down: the `last` known status, with its ages
+/// advanced to `now` and a critical NotMonitored condition.
 View unmonitored_view(View last, const std::string& cause, Utc now);
 
 /// Returns the availability problems and health conditions in `view`. Paused nodes raise no alerts,

@@ -1,4 +1,5 @@
-// Adds existing SoftLayer guests to the rebuilt state of an adopted cluster.
+// Adds existing SoftLayer guests (virtual machines) to the state that `skep adopt` rebuilds after
+// the coordinator's database was lost.
 
 #pragma once
 
@@ -11,8 +12,8 @@
 
 namespace skep::coordinator {
 
-/// Records each guest as ordered and ready, under its original nonce. `key_fingerprint` identifies
-/// the SSH key that Skep created in the account, and is empty if there is none.
+/// Records each guest as ordered and ready, under the nonce (unique ID) of its original order.
+/// `key_fingerprint` identifies the SSH key that Skep created in the account, or is empty.
 Result<void> adopt_guests(StateFile& state, std::span<const softlayer::CancelTarget> guests,
                           const std::string& key_fingerprint);
 

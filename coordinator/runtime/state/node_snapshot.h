@@ -15,8 +15,8 @@ namespace skep::coordinator {
 
 struct NodeSnapshot {
   NodeId node;
-  protocol::PersistentState state;  // `state.cluster` is empty if the node was never enrolled.
-  std::optional<protocol::NodeSpec> spec;  // The last spec that the agent accepted.
+  protocol::PersistentState state;         // `state.cluster` is empty if the node has no cluster.
+  std::optional<protocol::NodeSpec> spec;  // The last desired state that the agent accepted.
 };
 
 /// Returns a read-only shell script to run on the node as root.

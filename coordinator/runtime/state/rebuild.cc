@@ -269,7 +269,9 @@ Result<StateFile> rebuild_state(const Config& config, const std::vector<NodeSnap
     return std::move(checked).error();
   const NodeSpec* newest = newest_spec(snapshots);
   if (newest == nullptr || newest->peers.empty()) {
-    return Error{Code::Refused, "no node has a readable spec, so the ledger cannot be rebuilt",
+    return Error{Code::Refused,
+                 "no node has a readable spec (its stored configuration), so Skep's record of the "
+                 "cluster cannot be rebuilt",
                  Reason::NoStoredSpec};
   }
   return StateBuilder(config, snapshots, now).build();

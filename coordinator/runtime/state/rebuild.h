@@ -1,5 +1,8 @@
-// Rebuilds a lost ledger from the nodes. Each agent stores the cluster ID, term, epoch and its last
-// spec, which is enough to keep managing the cluster. Contradictions are left to the operator.
+// Rebuilds a lost ledger (the coordinator's database) from the nodes, for `skep adopt`.
+//
+// Each agent stores enough to keep managing the cluster: the cluster ID, the term (a counter that
+// rises when another ledger takes over), the epoch (the number of the latest Galera bootstrap
+// attempt) and its last spec (desired state). Contradictions are left to the operator.
 
 #pragma once
 
@@ -12,9 +15,9 @@
 
 namespace skep::coordinator {
 
-/// Returns a state with the highest term in `snapshots`. Fails with Code::NotFound if no node is
-/// enrolled. Fails with Code::Refused if the nodes disagree about the cluster ID or state UUID, if
-/// `config` names another cluster, or if no node has a spec.
+/// Returns the rebuilt state, with the highest term in `snapshots`. Fails with Code::NotFound if no
+/// node belongs to a cluster. Fails with Code::Refused if the nodes disagree about the cluster ID
+/// or Galera's state UUID, if `config` names another cluster, or if no node has a spec.
 Result<StateFile> rebuild_state(const Config& config, const std::vector<NodeSnapshot>& snapshots,
                                 Utc now);
 

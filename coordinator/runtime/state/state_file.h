@@ -1,4 +1,5 @@
-// The file format of `skep state export` and `import`: a ledger with its secrets and its CA.
+// The file format of `skep state export` and `import`. It holds the ledger (the coordinator's
+// database), the cluster's secrets and its certificate authority.
 //
 //   skep state 2 LENGTH        2 is kLedgerFormat
 //   {...}                      LENGTH bytes of JSON
@@ -17,16 +18,17 @@
 
 namespace skep::coordinator {
 
-/// Ample for 10,000 events of 300 bytes, and 64 nodes with about ten facts and files each.
+/// The size limit of a whole export. It is ample for 10,000 events of 300 bytes, and 64 nodes with
+/// about ten facts and files each.
 inline constexpr Bytes kMaxStateExportSize = mib(64);
 /// The limit for one included file, such as a key or a certificate.
 inline constexpr Bytes kMaxExportedFileSize = mib(1);
 
 struct StateFile {
-  std::string cluster;  // The cluster's name.
-  Utc at;
-  Facts facts;
-  std::vector<Intent> intents;
+  std::string cluster;          // The cluster's name.
+  Utc at;                       // When the state was exported.
+  Facts facts;                  // The ledger's key-value entries.
+  std::vector<Intent> intents;  // The ledger's records of irreversible actions.
   std::vector<LedgerEvent> events;
   /// File contents by path within the state directory, such as "secrets/curve".
   std::map<std::string, std::string> files;

@@ -75,7 +75,8 @@ Result<Term> import_state(const std::string& directory, const StateFile& state, 
                  Reason::LedgerExists};
   }
   Term term = state.facts.get(fact::kTerm);
-  if (term == 0) return Error{Code::Invalid, "the export has no term"};
+  if (term == 0)
+    return Error{Code::Invalid, "the export is incomplete: it has no term (ownership counter)"};
   ++term;
   for (const auto& [path, text] : state.files) {
     if (auto created =

@@ -15,9 +15,10 @@ namespace skep::coordinator {
 Result<StateFile> export_state(const std::string& directory, const std::string& cluster,
                                const Ledger& ledger, Utc now);
 
-/// Writes the files first and the ledger last, so an interrupted import can be repeated. Raises the
-/// term and creates a new instance ID, so that agents reject the original ledger, and returns the
-/// new term. Fails with Reason::LedgerExists if `directory` already has a ledger.
+/// Writes `state` into `directory`. The ledger (the coordinator's database) is written last, so an
+/// interrupted import can be repeated. The copy gets a new instance ID and a higher term, which is
+/// returned. Agents obey only the highest term that they have seen, so they then reject the
+/// original ledger. Fails with Reason::LedgerExists if `directory` already has a ledger.
 Result<Term> import_state(const std::string& directory, const StateFile& state, Random& random);
 
 }  // namespace skep::coordinator

@@ -93,7 +93,7 @@ class DisksDriver : public Driver {
     return Error{Code::Invalid, "unknown action"};
   }
 
-  Result<std::string> observe(const Step& step, const std::string& /*who*/) override {
+  Result<std::string> observe(const Step& step, const std::string& /*id*/) override {
     const Strings& arguments = step.arguments;
     if (step.verb == "see") return describe_device(arguments.size() > 1 ? arguments[1] : kDisk);
     if (step.verb == "pass") return run_pass(arguments.at(1));

@@ -87,7 +87,7 @@ void GaleraModel::exit(const NodeId& node, int code, const std::string& message)
 void GaleraModel::stop(const NodeId& node) {
   Member& db = member(node);
   if (db.phase == Phase::Down) return;
-  if (ignores_sigterm(node)) return kill(node, /*told=*/true);
+  if (ignores_sigterm(node)) return kill(node, /*after_sigterm=*/true);
   // Only the sole member of a Primary view is safe to bootstrap. A non-Primary survivor is not.
   const Component* own = db.component;
   const bool last = own != nullptr && own->primary && own->view.size() == 1;

@@ -17,11 +17,13 @@ namespace skep::agent::engine {
 /// The files that the reconciler manages.
 struct Paths {
   std::string key = "/etc/skep/tls/key.pem";
+  /// The certificate signing request for `key`.
   std::string request = "/etc/skep/tls/request.pem";
   std::string certificate = "/etc/skep/tls/cert.pem";
   std::string ca = "/etc/skep/tls/ca.pem";
   std::string config = "/etc/docker/daemon.json";
-  /// Separate from the drop-in installed with the package, which only requires the mount.
+  /// The systemd drop-in that adds the TLS listener. The packages reconciler writes another one,
+  /// which only makes Docker depend on its volume.
   std::string drop_in = "/etc/systemd/system/docker.service.d/20-skep.conf";
   /// A backup of the original daemon.json. It is empty if there was none.
   std::string undo = "/var/lib/skep/undo/daemon.json";
@@ -41,6 +43,7 @@ struct Facts {
   UnitStatus socket;
   std::string file_system;           // The type mounted at the data root, or empty.
   std::optional<docker::Info> info;  // Empty if Docker does not respond.
+  /// Image layers from an interrupted pull, which may be incomplete.
   std::vector<docker::SuspectLayer> suspect_layers;
 };
 

@@ -17,8 +17,10 @@ struct Facts {
   /// The metadata files of images that lost layers in a power cut. While such a file exists, Docker
   /// neither pulls the image again nor starts containers from it.
   std::vector<std::string> broken_images;
-  std::optional<std::string> pull_marker;  // The contents of docker::kPullMarkerPath.
-  std::string layers;                      // The current layers, in the marker's format.
+  /// The layers that existed before a pull that has not been flushed to disk yet, as listed in
+  /// docker::kPullMarkerPath. Nullopt if there is no such pull.
+  std::optional<std::string> pull_marker;
+  std::string layers;  // The current layers, in the marker's format.
 };
 
 std::vector<Effect> probes(const std::vector<std::string>& images);

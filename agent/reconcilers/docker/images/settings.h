@@ -1,7 +1,9 @@
-// The reconciler that switches a node to new images and container settings, under a permit.
+// The reconciler that switches a node to new images and container settings. That restarts
+// containers, so it needs a permit, which the coordinator grants to one node at a time.
 //
-// It runs last. Until it has finished, the other reconcilers work from the applied spec, so waiting
-// for a permit or failing to pull an image never blocks a repair.
+// It runs last. Until it has finished, the other reconcilers work from the applied spec: a saved
+// copy of the desired state from which the existing containers were created. Waiting for a permit
+// or failing to pull an image therefore never blocks a repair.
 
 #pragma once
 

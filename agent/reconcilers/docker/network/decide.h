@@ -25,7 +25,8 @@ struct Desired {
   bool down = false;
 };
 
-/// Returns the member's address plus 100 ("10.78.0.11" -> "10.78.0.111"), or "" if it is invalid.
+/// Returns the address of the container that tests the overlay: MariaDB's `overlay_address` plus
+/// 100 ("10.78.0.11" -> "10.78.0.111"). Returns "" if the address is invalid.
 std::string probe_address(const std::string& overlay_address);
 
 /// Returns whether two CIDR subnets overlap. Returns false if either is invalid.

@@ -1,4 +1,6 @@
 // Observes the overlay network, this node's probe container, and whether peers are reachable.
+//
+// Each node runs a small probe container on the overlay, which its peers contact as a test.
 
 #pragma once
 

@@ -17,9 +17,11 @@
 
 namespace skep::agent::swarm {
 
-/// Created empty before joining, and given the swarm's ID once the node is ready. It distinguishes
-/// a member without quorum, an incomplete join, and a swarm that is not Skep's.
+/// The file that records which swarm Skep joined. It is created empty before joining, and given the
+/// swarm's ID once the node is ready. It distinguishes a member without quorum, an incomplete join,
+/// and a swarm that is not Skep's.
 constexpr std::string_view kMemberPath = "/var/lib/skep/swarm";
+/// Records the progress of rebuilding the swarm after it lost the majority of its managers.
 constexpr std::string_view kQuorumRecoveryPath = "/var/lib/skep/swarm.quorum-recovery";
 constexpr std::uint16_t kManagerPort = 2377;
 
@@ -27,10 +29,11 @@ constexpr std::uint16_t kManagerPort = 2377;
 /// overlay addresses stay allocated until it is removed.
 struct StaleEntry {
   std::string id;
-  std::uint64_t version = 0;  // Docker requires it for an update.
-  bool own = false;           // It has this node's host name.
-  bool manager = false;       // Its desired role is manager.
-  bool votes = false;         // It is still a Raft member.
+  /// The entry's version number, which Docker requires in an update.
+  std::uint64_t version = 0;
+  bool own = false;      // It has this node's host name.
+  bool manager = false;  // Its desired role is manager.
+  bool votes = false;    // It is still a Raft member.
 
   bool keeps_vote() const { return manager && votes; }
 };
@@ -50,6 +53,7 @@ struct Facts {
   std::optional<std::string> member_of;  // The ID in kMemberPath; "" while joining.
   bool has_leader = false;               // Always false on a worker.
   std::string cluster;                   // The swarm's ID. A worker takes it from `member_of`.
+  /// The swarm's join tokens for managers and for workers.
   Secret join_manager;
   Secret join_worker;
   std::string node_state;    // This node's state in the list, such as "ready".
@@ -60,6 +64,7 @@ struct Facts {
   std::vector<PeerNode> down_managers;  // Down, and unreachable in Raft.
   std::optional<StaleEntry> stale_entry;
   QuorumRecovery quorum_recovery;
+  /// This node's MariaDB container. It is inspected only if the next step might stop it.
   std::optional<docker::Container> member;
 
   bool is_member() const { return member_of && !member_of->empty(); }

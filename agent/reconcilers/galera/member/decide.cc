@@ -14,10 +14,12 @@ constexpr std::uint32_t kStopGraceSeconds = 300;
 constexpr std::uint32_t kShortGraceSeconds = 10;
 constexpr std::uint32_t kSecretMode = 0600;
 constexpr int kAbortExitCode = 134;
+// PID 1 is immune to its own SIGABRT, so abort() ends with SIGSEGV instead.
+constexpr int kAbortAsInitExitCode = 139;
 constexpr std::uint32_t kAbortsToSuspectCache = 3;
 
 std::string describe_epoch(Epoch epoch) {
-  return "epoch " + std::to_string(epoch);
+  return "bootstrap attempt " + std::to_string(epoch);
 }
 
 Result<void> check_epoch_and_uuid(const Facts& facts, const Desired& desired) {
@@ -76,9 +78,9 @@ std::optional<Change> ensure_files(const Facts& facts, const Desired& desired) {
 /// A damaged write set makes a server leave the cluster, or abort at every start (galera.md 2.8).
 bool cache_is_suspect(const Facts& facts) {
   if (facts.inconsistent || facts.ahead) return false;
-  const bool keeps_aborting = facts.member && facts.member->failed() &&
-                              facts.member->exit_code == kAbortExitCode && facts.crashes &&
-                              facts.crashes->consecutive >= kAbortsToSuspectCache;
+  const int code = facts.member && facts.member->failed() ? facts.member->exit_code : 0;
+  const bool keeps_aborting = (code == kAbortExitCode || code == kAbortAsInitExitCode) &&
+                              facts.crashes && facts.crashes->consecutive >= kAbortsToSuspectCache;
   return facts.replication_failed || keeps_aborting;
 }
 
@@ -158,7 +160,10 @@ Change remove_member(const Desired& desired, std::string description) {
 }
 
 Result<Decision> decide(const Facts& facts, const Desired& desired) {
-  if (auto change = mark_inconsistent(facts, desired)) return *change;
+  // Deregister first, so that a marker that cannot be written does not keep the member in DNS.
+  const auto mark = mark_inconsistent(facts, desired);
+  if ((mark || facts.reversal) && facts.registered.value_or(false)) return deregister();
+  if (mark) return *mark;
   if (facts.reversal) {
     return Change{.description = "record that this member was ahead of the cluster",
                   .effect = datadir::record_reversal(desired.spec, *facts.reversal, facts.ahead)};

@@ -1,6 +1,9 @@
 // Decides the next step for this node's Galera member. README.md explains the rules.
 //
 // decide.cc dispatches, start.cc starts a stopped member, and join.cc supervises a running one.
+//
+// An epoch is the number of a Galera bootstrap attempt. The start program is the container's entry
+// point (packaging/database), which checks the data before it launches MariaDB.
 
 #pragma once
 
@@ -17,9 +20,11 @@ namespace skep::agent::galera {
 struct Desired {
   protocol::NodeSpec spec;
   protocol::HostFacts host;
-  Epoch promised_epoch = 0;         // The highest epoch that the agent has durably promised.
-  std::int64_t highest_seqno = -1;  // The cluster's high-water mark.
-  bool assigned = false;            // The coordinator has sent this spec since the agent started.
+  /// The highest epoch that the agent has stored on disk, as a promise to reject all lower ones.
+  Epoch promised_epoch = 0;
+  /// The highest seqno that any member of the cluster is known to have reached, or -1.
+  std::int64_t highest_seqno = -1;
+  bool assigned = false;  // The coordinator has sent this spec since the agent started.
 };
 
 /// Returns the next step. Refuses with Reason::StaleEpoch or Reason::DataUuidMismatch, or as
@@ -45,8 +50,9 @@ bool bootstrap_was_refused(const Facts& facts, const Desired& desired);
 /// but not started in it, and has received the spec since the agent started.
 bool may_bootstrap(const Facts& facts, const Desired& desired);
 
-/// Returns the change that publishes a newly served view in Consul, so that evicted members learn
-/// of it (last_view.h). While Consul has no leader, the view is saved locally instead.
+/// Returns the change that records in Consul the view (Galera membership) in which this member now
+/// serves, so that evicted members learn of it (last_view.h). While Consul has no leader, the view
+/// is saved locally instead.
 std::optional<Change> publish_view(const Facts& facts);
 
 /// Returns whether the member may restore its saved view after a full outage.
@@ -64,6 +70,7 @@ Change deregister();
 Change stop(const Facts& facts, const Desired& desired, std::string description);
 /// Returns the container's overlay address if it is wrong, else "". Requires `facts.member`.
 std::string unexpected_address(const Facts& facts, const Desired& desired);
+/// Removes the MariaDB container. Its data is kept.
 Change remove_member(const Desired& desired, std::string description);
 
 }  // namespace skep::agent::galera

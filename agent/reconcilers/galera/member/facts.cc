@@ -419,7 +419,8 @@ RunSql status_query() {
                      " 'WSREP_CLUSTER_SIZE', 'WSREP_LAST_COMMITTED', 'WSREP_READY',"
                      " 'WSREP_INCOMING_ADDRESSES', 'WSREP_APPLIER_THREAD_COUNT',"
                      " 'WSREP_CLUSTER_WEIGHT', 'HANDLER_WRITE', 'HANDLER_UPDATE',"
-                     " 'HANDLER_DELETE')"
+                     " 'HANDLER_DELETE', 'INNODB_PAGES_READ', 'INNODB_PAGES_CREATED',"
+                     " 'INNODB_ONLINEDDL_PCT_PROGRESS')"
                      " UNION ALL SELECT VARIABLE_NAME, VARIABLE_VALUE"
                      " FROM information_schema.GLOBAL_VARIABLES"
                      " WHERE VARIABLE_NAME = 'WSREP_SST_METHOD'"},
@@ -447,6 +448,9 @@ Result<Status> read_status(const EffectResult& result) {
     if (name == "wsrep_cluster_weight") parse(row[1], status.weight);
     if (name.starts_with("handler_")) {
       status.rows_changed += parse_integer<std::uint64_t>(row[1]).value_or(0);
+    }
+    if (name.starts_with("innodb_")) {
+      status.ddl_progress += parse_integer<std::uint64_t>(row[1]).value_or(0);
     }
     if (name == "wsrep_cluster_size") parse(row[1], status.size);
     if (name == "wsrep_last_committed") parse(row[1], status.last_committed);

@@ -1,4 +1,8 @@
 // Observes the Galera member: its files, container, wsrep status, Consul records and peers.
+//
+// The start program is the container's entry point, which the agent directs through files in the
+// control directory. A view is a Galera membership: the "saved" one is in gvwstate.dat, and the
+// "published" one is in Consul (last_view.h).
 
 #pragma once
 
@@ -42,15 +46,21 @@ struct Status {
   std::string transfer_method;            // wsrep_sst_method
   std::vector<std::string> addresses;     // Client addresses of the view's members.
   std::optional<std::uint32_t> appliers;  // Running applier threads.
-  /// Of the current Primary Component, or 0. Unlike cluster_status, it does not lag during IST.
+  /// The total weight of the current Primary Component, or 0 outside one. Unlike cluster_status, it
+  /// does not lag during IST.
   std::uint32_t weight = 0;
-  std::uint64_t rows_changed = 0;  // Unlike the seqno, it grows within one long write set.
+  /// The number of rows written, updated or deleted. Unlike the seqno, it shows progress within one
+  /// long write set.
+  std::uint64_t rows_changed = 0;
+  /// A sum of InnoDB counters that move during an in-place ALTER. Only its changes have meaning.
+  std::uint64_t ddl_progress = 0;
 
-  /// A donor keeps serving during a state transfer.
+  /// Returns whether the member accepts queries. A donor keeps serving during a state transfer.
   bool is_serving() const {
     return (state == "Synced" || state == "Donor/Desynced") && cluster_status == "Primary" && ready;
   }
-  /// Excludes joiners, which can report "non-Primary" throughout an IST.
+  /// Returns whether the member is outside a Primary Component. False for joiners, which can report
+  /// "non-Primary" throughout an IST.
   bool lacks_quorum() const { return cluster_status != "Primary" && !state.starts_with("Join"); }
 };
 
@@ -72,7 +82,7 @@ struct Ports {
   std::vector<std::string> unreachable;  // The host is down or partitioned.
 };
 
-/// The sizes that determine whether the data directory can be set aside.
+/// The sizes that determine whether the volume can keep the old data next to a fresh copy.
 struct Space {
   Bytes data;
   Bytes volume;
@@ -82,53 +92,71 @@ struct Space {
 struct Facts {
   std::optional<std::string> config;
   std::optional<std::string> password;
+  /// control/token: a single-use order to the start program, such as to bootstrap or force an SST.
   std::optional<std::string> token;
   std::string pinned_uuid;  // control/history: the only UUID that the start program accepts.
   std::optional<Crashes> crashes;
+  /// The contents of grastate.dat.
   std::optional<database::SavedState> saved;
-  Epoch started_epoch = 0;  // control/epoch: the last epoch in which it bootstrapped or joined.
+  /// control/epoch: the number of the last bootstrap attempt that this member performed or joined.
+  Epoch started_epoch = 0;
+  /// Whether a recovered position is cached in database::kPositionPath.
   bool has_saved_position = false;
   bool has_control_directory = false;
   bool has_socket_directory = false;
   bool bootstrapping = false;  // The first bootstrap began here and is not confirmed yet.
   bool sst_in_progress = false;
-  bool non_galera_data = false;  // See database::is_non_galera_database().
-  bool was_intact = false;       // See database::kIntactName.
-  /// See database::has_interrupted_ddl(). Also true while DDL is running.
+  /// The directory holds a database without Galera state, such as a restored backup.
+  bool non_galera_data = false;
+  /// The data was intact at the last start, and no SST has begun to overwrite it since.
+  bool was_intact = false;
+  /// The member died during a schema change, so it can join only by SST. Also true while DDL runs.
   bool interrupted_ddl = false;
   bool data_empty = true;
-  bool ahead = false;                         // See database::Ahead.
-  std::optional<datadir::Reversal> reversal;  // Of a stopped member, until it is recorded.
+  /// A marker file records that this member had a higher seqno than the cluster that it met.
+  bool ahead = false;
+  /// Galera's report that the stopped member was ahead, until it is moved to that marker file.
+  std::optional<datadir::Reversal> reversal;
   bool data_exists = false;
   bool database_open = false;  // InnoDB has opened the database and has not closed it.
   bool has_cache = false;      // galera.cache exists.
+  /// The data directory contains the marker file database::kInconsistentName.
   bool marked_inconsistent = false;
-  bool inconsistent = false;        // It is marked, and grastate.dat has no UUID.
+  /// Galera declared the data inconsistent: the marker exists and grastate.dat has the zero UUID.
+  bool inconsistent = false;
   std::vector<std::string> volume;  // The names next to the data directory.
   Space space;                      // Only read for a stopped, inconsistent member.
-  bool donor_available = false;     // Likewise. Consul lists a serving member.
+  /// Consul lists a serving member. Probed only if this member is stopped and inconsistent.
+  bool donor_available = false;
   database::ServerState server_state = database::ServerState::Unknown;
   bool replication_failed = false;  // It has left the cluster or lost its appliers (galera.md 2.8).
   bool ist_without_quorum = false;  // It is in an IST, and its component has no quorum.
-  bool outside_primary = false;     // According to wsrep-notify.
+  /// SQL is unavailable, and wsrep-notify recorded that the member left the Primary Component.
+  bool outside_primary = false;
   docker::Info info;
   std::optional<docker::Network> network;
   std::optional<docker::Container> member;
+  /// The temporary container that recovers the position (UUID and seqno) from the data.
   std::optional<docker::Container> recovery;
   LastView view;
   /// Consul lists a serving member, or did not respond. Probed only outside the cluster.
   bool others_serve = false;
-  Ports evicted_peers;           // Probed while the member is stopped.
-  Ports view_peers;              // Probed while the member is not serving.
-  std::vector<std::string> log;  // Since the last start. Clients can forge it: display only.
+  /// The client ports of evicted_peers(). Probed while this member is stopped.
+  Ports evicted_peers;
+  /// The client ports of view_peers(). Probed while this member is not serving.
+  Ports view_peers;
+  /// The container's log since its last start. It is only for display, as clients can forge it.
+  std::vector<std::string> log;
   std::optional<Status> status;  // Empty if the status query failed.
   bool listens = false;          // Its socket accepts connections, even if queries fail.
   /// The agent hit max_connections, and the member is not known to lack quorum.
   bool too_many_connections = false;
-  bool locked_out = false;         // Likewise, but the agent's login was denied.
-  std::optional<bool> registered;  // In Consul. Empty if Consul did not respond.
-  StartAttempts start_attempts;    // From kStartAttemptsPath.
-  bool port_open = false;          // Something listens on the client port of the stopped member.
+  /// MariaDB denied the agent's login, and the member is not known to lack quorum.
+  bool locked_out = false;
+  /// Whether the member is registered in Consul as kService. Nullopt if Consul did not respond.
+  std::optional<bool> registered;
+  StartAttempts start_attempts;  // From kStartAttemptsPath.
+  bool port_open = false;        // Something listens on the client port of the stopped member.
 
   /// Returns whether Docker failed the last start because the client port was taken.
   bool has_port_conflict() const {

@@ -111,7 +111,8 @@ Wait supervise_joiner(const Facts& facts, const Desired& desired) {
   // Without appliers a member only gets here during a shutdown, which may hang (galera.md 2.8).
   if (!status.state.starts_with("Joining") && status.appliers != 0U) return wait;
   // Never interrupt a member that is applying: no other member may have those write sets.
-  wait.progress = {std::to_string(status.last_committed), std::to_string(status.rows_changed)};
+  wait.progress = {std::to_string(status.last_committed), std::to_string(status.rows_changed),
+                   std::to_string(status.ddl_progress)};
   const std::string name = database::container_name(desired.spec);
   if (!facts.ist_without_quorum) {
     wait.on_timeout =

@@ -34,8 +34,10 @@
 
 namespace skep::agent::galera {
 
+/// The Consul key under which serving members publish their view.
 constexpr std::string_view kViewKey = "/v1/kv/skep/galera/view";
-/// Exists in the data directory from a member's first Primary view until its clean shutdown.
+/// The file in which Galera saves its view. It exists in the data directory from a member's first
+/// Primary view until its clean shutdown.
 constexpr std::string_view kSavedView = "gvwstate.dat";
 /// Holds a served view that could not be published because Consul had no leader.
 constexpr std::string_view kPendingViewPath = "/var/lib/skep/view";
@@ -56,6 +58,7 @@ std::optional<SavedView> parse_saved_view(std::string_view text);
 
 /// A view in which a member served.
 struct View {
+  /// The number of the bootstrap attempt from which the view descends.
   Epoch epoch = 0;
   std::uint64_t number = 0;
   std::string uuid;
@@ -79,8 +82,10 @@ std::string serialize(const View& view);
 /// The member's saved view together with the one in Consul.
 struct LastView {
   std::string self;  // This member's client address.
+  /// The cluster's current epoch, according to the coordinator.
   Epoch epoch = 0;
-  Epoch started_epoch = 0;  // The last epoch in which it bootstrapped or joined.
+  /// The last epoch in which this member bootstrapped or joined.
+  Epoch started_epoch = 0;
   std::optional<SavedView> saved;
   std::optional<View> pending;    // From kPendingViewPath.
   bool consul_available = false;  // Consul's leader responded, so `published` is known.

@@ -1,6 +1,7 @@
 // The reconciler that runs this node's Galera member.
 //
-// It bootstraps only on the coordinator's order, through a single-use token (README.md).
+// It bootstraps a cluster only on the coordinator's order. The order reaches the container in a
+// token file that is valid for one start, so a restart cannot bootstrap again (README.md).
 
 #pragma once
 
@@ -25,8 +26,8 @@ class GaleraReconciler : public Reconciler {
     return evaluate(results).decision;
   }
 
-  /// Verifies that the client port is open and the member serves with the pinned UUID. If the
-  /// member should not run, verifies that the port is closed.
+  /// Verifies that the client port is open and the member serves with the cluster UUID that the
+  /// coordinator recorded. If the member should not run, verifies that the port is closed.
   std::vector<Effect> verification_probes() const override;
   Result<void> verify(std::span<const EffectResult> results) const override;
 

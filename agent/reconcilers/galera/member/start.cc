@@ -158,14 +158,14 @@ Result<void> check_data_allows_start(const Facts& facts, const Desired& desired)
 
 /// Returns nullopt if the bootstrap may begin, or if none is needed here.
 std::optional<Wait> await_bootstrap_order(const Facts& facts, const Desired& desired) {
-  const std::string epoch = "epoch " + std::to_string(desired.spec.galera.epoch);
+  const std::string epoch = "attempt " + std::to_string(desired.spec.galera.epoch);
   if (is_bootstrap_due(facts, desired)) {
     if (may_bootstrap(facts, desired)) return std::nullopt;
     if (!desired.assigned)
       return Wait{.reason = Reason::AwaitingBootstrapOrder,
-                  .message = "waiting for the coordinator to confirm the bootstrap of " + epoch};
+                  .message = "waiting for the coordinator to confirm bootstrap " + epoch};
     return Wait{.reason = Reason::AwaitingEpochPromise,
-                .message = "the bootstrap is waiting for the agent to persist " + epoch};
+                .message = "waiting for the agent to record bootstrap " + epoch};
   }
   if (first_bootstrap_was_interrupted(facts, desired)) {
     return Wait{.reason = Reason::BootstrapInterrupted,
@@ -443,6 +443,11 @@ Result<Decision> start(const Facts& facts, const Desired& desired) {
                     .effect = RemoveFile{database::control_directory(desired.spec) + "/token"}};
     }
     return *wait;
+  }
+  // Another member serves, so it was a manual start that was refused. Its exit code would still
+  // look like a refused bootstrap after the data is set aside.
+  if (facts.inconsistent && facts.donor_available && bootstrap_was_refused(facts, desired)) {
+    return remove_member(desired, "remove the MariaDB container: it refused inconsistent data");
   }
   if (auto allowed = check_data_allows_start(facts, desired); !allowed)
     return std::move(allowed).error();

@@ -1,4 +1,5 @@
-// Decides how to find the Galera position of a stopped member without starting it.
+// Decides how to find the Galera position (cluster UUID and seqno) of a stopped member without
+// starting it. The coordinator compares positions to choose the node to bootstrap from.
 
 #pragma once
 
@@ -14,6 +15,7 @@ namespace skep::agent::position {
 struct Desired {
   protocol::NodeSpec spec;
   protocol::HostFacts host;
+  /// The number of the newest bootstrap attempt that the agent has accepted and stored.
   Epoch promised_epoch = 0;
 };
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <charconv>
 
+#include "agent/datadir/set_aside.h"
 #include "agent/effects/results.h"
 #include "common/strings.h"
 
@@ -54,6 +55,7 @@ Result<void> read_files(std::span<const EffectResult> results, Facts& facts) {
     facts.saved.emplace();
   }
   facts.interrupted_ddl = names->names && database::has_interrupted_ddl(*names->names, facts.saved);
+  facts.inconsistent = names->names && datadir::is_inconsistent(*names->names, facts.saved);
   auto cached = file_text(results[3]);
   if (!cached) return std::move(cached).error();
   if (*cached) facts.cached = parse_cached_position(**cached);

@@ -1,4 +1,6 @@
 // Observes the data directory and the containers that use it.
+//
+// They determine the member's position: the cluster UUID and seqno of its last transaction.
 
 #pragma once
 
@@ -17,29 +19,40 @@ namespace skep::agent::position {
 
 /// A recovered position. It is valid until the member starts.
 struct CachedPosition {
+  /// The number of the coordinator's recovery request that this position answers.
   std::uint64_t generation = 0;
   database::Position position;
 };
 
 struct Facts {
-  bool empty = true;                   // The directory has nothing but lost+found.
-  bool sst_interrupted = false;        // An SST has begun to overwrite the data.
-  bool sst_requested = false;          // An SST may not have begun yet. Recovery finds out.
-  bool was_intact = false;             // See database::kIntactName.
+  bool empty = true;             // The directory has nothing but lost+found.
+  bool sst_interrupted = false;  // An SST has begun to overwrite the data.
+  bool sst_requested = false;    // An SST may not have begun yet. Recovery finds out.
+  /// The data was intact at the last start, and no SST has begun to overwrite it since.
+  bool was_intact = false;
   bool sst_abandoned = false;          // The member requested an SST that never began.
   bool bootstrap_unconfirmed = false;  // The cluster's first bootstrap began here.
-  bool non_galera_data = false;        // See database::is_non_galera_database().
-  bool interrupted_ddl = false;        // See database::has_interrupted_ddl().
+  /// The directory holds a database without Galera state, such as a restored backup.
+  bool non_galera_data = false;
+  /// The member died during a schema change, so it can join only by SST.
+  bool interrupted_ddl = false;
+  bool inconsistent = false;  // Galera declared the data inconsistent.
+  /// The contents of grastate.dat.
   std::optional<database::SavedState> saved;
-  std::optional<database::Ahead> ahead;       // From skep-ahead.
-  std::optional<datadir::Reversal> reversal;  // Until it is recorded.
+  /// Set if the file skep-ahead records that the member had a higher seqno than the cluster.
+  std::optional<database::Ahead> ahead;
+  /// Galera's own report that the member was ahead, until it is moved to skep-ahead.
+  std::optional<datadir::Reversal> reversal;
   std::optional<docker::Container> member;
+  /// The temporary container that recovers the position from the data.
   std::optional<docker::Container> recovery;
   std::vector<std::string> recovery_log;
   std::optional<std::int64_t> seconds_since_recovery;  // Since the container exited.
   std::optional<CachedPosition> cached;
   std::optional<std::string> config;
-  std::optional<std::uint64_t> token_epoch;  // The epoch of an unused start token.
+  /// If a start token (a single-use order, such as to bootstrap) is still unused: the number of the
+  /// bootstrap attempt for which it was written.
+  std::optional<std::uint64_t> token_epoch;
 
   bool running() const { return member && member->running(); }
   /// Returns whether a position can be recovered from the data.

@@ -26,6 +26,8 @@ Findings PositionReconciler::findings(std::span<const EffectResult> results) con
                                    .position = known_position(*facts, desired_)};
   if (facts->ahead) found.ahead_of = facts->ahead->cluster;
   found.interrupted_ddl = facts->interrupted_ddl && !facts->running();
+  // A member that was only ahead of the cluster has the same marker file.
+  found.inconsistent = facts->inconsistent && !facts->ahead && !facts->reversal;
   // Data is foreign if the cluster has no UUID yet and Skep did not bootstrap here.
   const bool ours = facts->bootstrap_unconfirmed || !desired_.spec.galera.state_uuid.empty();
   found.foreign = (found.data == protocol::DataState::HasState || facts->non_galera_data) && !ours;

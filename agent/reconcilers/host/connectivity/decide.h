@@ -13,7 +13,8 @@ namespace skep::agent::connectivity {
 struct Desired {
   std::string address;  // This node's private address.
   std::uint16_t client_port = 3306;
-  bool cluster_exists = false;  // One reachable peer is then enough to join.
+  /// Whether the cluster has already been formed. If so, one reachable peer is enough to join it.
+  bool cluster_exists = false;
 };
 
 /// Waits while peers are unreachable. Fails with Reason::PortInUse if another program listens on a

@@ -31,7 +31,9 @@ struct Listener {
 };
 
 struct Facts {
-  bool joined_quorum = false;  // The network has worked before, so no peer is probed.
+  /// Whether this node has been part of the Consul cluster before. If so, the network is known to
+  /// have worked, and no peer is probed.
+  bool joined_quorum = false;
   std::vector<Listener> listeners;
   std::vector<PeerPort> peer_ports;
 };

@@ -19,6 +19,7 @@ struct Facts {
   std::string hosts;                         // The contents of /etc/hosts.
 };
 
+/// Stores the host name that the machine had before Skep changed it.
 constexpr const char* kOriginalNamePath = "/var/lib/skep/undo/hostname";
 
 std::vector<Effect> probes();

@@ -15,18 +15,21 @@ namespace skep::agent::packages {
 struct Desired {
   Backend backend = Backend::Apt;
   std::vector<std::string> install;
+  /// The packages to protect from upgrades.
   std::vector<std::string> hold;
-  std::vector<std::string> may_install;  // Packages to record if they are not installed yet.
-  std::vector<std::string> docker;       // Packages that provide Docker.
-  std::string docker_repository;         // The text of docker-ce.repo. Empty if it is not needed.
-  bool btrfs_unsupported = false;        // The spec asks for btrfs, but this Docker build lacks it.
+  /// The packages that Skep might install. Those that are still missing are recorded first, so that
+  /// `skep down --purge` removes only what Skep added.
+  std::vector<std::string> may_install;
+  std::vector<std::string> docker;  // Packages that provide Docker.
+  std::string docker_repository;    // The text of docker-ce.repo. Empty if it is not needed.
+  bool btrfs_unsupported = false;   // The spec asks for btrfs, but this Docker build lacks it.
   std::string docker_path;
   std::string node;
 };
 
 /// Returns whether a Docker package is missing.
 bool needs_docker(const Facts& facts, const Desired& desired);
-/// Refuses with Reason::ForeignDockerInstalled or Reason::BtrfsUnsupported.
+/// Returns the next step. Refuses with Reason::ForeignDockerInstalled or Reason::BtrfsUnsupported.
 Result<Decision> decide(const Facts& facts, const Desired& desired);
 
 /// Given update-initramfs.conf, returns the change that resumes updates if Skep suspended them.

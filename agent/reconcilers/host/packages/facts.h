@@ -31,18 +31,21 @@ struct Package {
 struct Facts {
   std::map<std::string, Package> packages;  // All that the package manager reported, by name.
   bool interrupted = false;                 // dpkg's journal has unapplied entries.
-  bool list_is_fresh = true;                // Only for apt. dnf and yum refresh their own lists.
-  std::optional<std::string> initramfs;     // update-initramfs.conf
-  std::optional<std::string> drop_in;       // The contents of kDropInPath.
-  std::optional<std::string> config;        // dnf.conf or yum.conf
-  bool has_docker_repository = false;       // Probed only while Docker is missing.
-  std::string install_record;               // The contents of kInstallRecordPath.
+  /// Whether apt's package list is recent enough. Always true for dnf and yum, which refresh
+  /// theirs.
+  bool list_is_fresh = true;
+  std::optional<std::string> initramfs;  // update-initramfs.conf
+  std::optional<std::string> drop_in;    // The contents of kDropInPath.
+  std::optional<std::string> config;     // dnf.conf or yum.conf
+  bool has_docker_repository = false;    // Probed only while Docker is missing.
+  std::string install_record;            // The contents of kInstallRecordPath.
 };
 
 /// Lists the packages that Skep installed, one per line.
 constexpr const char* kInstallRecordPath = "/var/lib/skep/undo/packages";
+/// The systemd drop-in that keeps Docker from starting before its volume is mounted.
 constexpr const char* kDropInPath = "/etc/systemd/system/docker.service.d/10-skep.conf";
-/// The file name that Docker's installation instructions use.
+/// Defines Docker's RPM repository, under the file name that Docker's own instructions use.
 constexpr const char* kDockerRepositoryPath = "/etc/yum.repos.d/docker-ce.repo";
 constexpr const char* kInitramfsPath = "/etc/initramfs-tools/update-initramfs.conf";
 /// An apt hook touches this file after a fully successful update.

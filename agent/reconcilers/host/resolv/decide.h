@@ -13,6 +13,7 @@ namespace skep::agent::resolv {
 struct Desired {
   std::string address;  // Where the local Consul serves DNS.
   protocol::ResolvSpec resolv;
+  /// Whether `skep down` is tearing the node down, so the original file must be restored.
   bool down = false;
 };
 

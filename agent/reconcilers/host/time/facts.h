@@ -20,9 +20,14 @@ struct Service {
 };
 
 struct Facts {
-  std::vector<Service> services;   // Parallel to kUnits.
-  std::optional<Duration> offset;  // Nullopt until the running service has measured it.
-  bool joined_quorum = false;      // See has_joined_quorum().
+  /// The state of each unit in kUnits, in the same order.
+  std::vector<Service> services;
+  /// How far the clock is from the time servers. Nullopt until the service has measured it.
+  std::optional<Duration> offset;
+  /// Whether this node has been part of the Consul cluster before, judging by Consul's data
+  /// directory. Such a node does not wait for its clock to be synchronized, so that an unreachable
+  /// time server cannot keep the database down after a reboot.
+  bool joined_quorum = false;
 };
 
 /// The supported time services, in order of preference.

@@ -14,7 +14,7 @@ class TimeReconciler : public Reconciler {
 
   std::string_view name() const override { return protocol::reconciler::kTime; }
   protocol::Stage stage() const override { return protocol::Stage::Prepared; }
-  /// Returns none in a container, which uses its host's clock and cannot set it.
+  /// Returns no probes if the node is a container, which uses its host's clock and cannot set it.
   std::vector<Effect> probes() const override;
   std::vector<Effect> follow_up_probes(std::span<const EffectResult> results) const override;
   Result<Decision> decide(std::span<const EffectResult> results) const override;

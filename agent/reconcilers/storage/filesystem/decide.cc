@@ -75,12 +75,12 @@ Result<Decision> decide_volume(const Claim& claim, const PlannedVolume& volume,
 
 Result<Decision> decide(const Facts& facts, const ClusterId& cluster) {
   if (!facts.claim)
-    return Error{Code::Unavailable, "no disk is claimed yet", Reason::DiskNotClaimed};
+    return Error{Code::Unavailable, "no data disk has been chosen yet", Reason::DiskNotClaimed};
   if (facts.claim->cluster != cluster) {
-    return refusal(Reason::DiskClaimedByOtherCluster, "the disk is claimed by another cluster");
+    return refusal(Reason::DiskClaimedByOtherCluster, "the data disk belongs to another cluster");
   }
   if (facts.volumes.empty())
-    return Error{Code::Unavailable, "the claimed disk is missing", Reason::ClaimedDiskMissing};
+    return Error{Code::Unavailable, "the data disk is not attached", Reason::ClaimedDiskMissing};
   for (std::size_t i = 0; i < facts.volumes.size(); ++i) {
     auto decision = decide_volume(*facts.claim, facts.volumes[i], facts.probed[i]);
     if (!decision || !std::holds_alternative<Satisfied>(*decision)) return decision;

@@ -13,9 +13,12 @@
 namespace skep::agent::filesystem {
 
 struct Facts {
+  /// The record of which disk Skep uses, or nullopt if none has been chosen yet.
   std::optional<Claim> claim;
-  std::vector<PlannedVolume> volumes;   // Empty if the claimed disk is missing.
-  std::vector<DiskProbeResult> probed;  // Parallel to `volumes`.
+  /// The file systems that must exist. Empty if the claimed disk is missing.
+  std::vector<PlannedVolume> volumes;
+  /// What each device in `volumes` holds now, in the same order.
+  std::vector<DiskProbeResult> probed;
 };
 
 std::vector<Effect> probes();

@@ -1,4 +1,5 @@
-// Creates a file system on each logical volume, or on the whole disk in layout `plain`.
+// Creates the file systems on the data disk: one on each logical volume or, if the disk layout is
+// `plain` (no LVM), one on the whole disk.
 
 #pragma once
 

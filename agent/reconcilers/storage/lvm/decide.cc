@@ -162,10 +162,10 @@ Result<void> check_ownership(const Facts& facts, const VolumeGroup* group,
 
 Result<Decision> decide(const Facts& facts, const Desired& desired) {
   if (!facts.claim)
-    return Error{Code::Unavailable, "no disk is claimed yet", Reason::DiskNotClaimed};
+    return Error{Code::Unavailable, "no data disk has been chosen yet", Reason::DiskNotClaimed};
   if (facts.claim->layout == protocol::Layout::Plain) return Satisfied{};
   if (facts.device.empty())
-    return Error{Code::Unavailable, "the claimed disk is missing", Reason::ClaimedDiskMissing};
+    return Error{Code::Unavailable, "the data disk is not attached", Reason::ClaimedDiskMissing};
 
   const auto* physical =
       find(facts.physical, [&](const PhysicalVolume& pv) { return pv.device == facts.device; });

@@ -30,6 +30,7 @@ struct LogicalVolume {
 };
 
 struct Facts {
+  /// The record of which disk Skep uses, or nullopt if none has been chosen yet.
   std::optional<Claim> claim;
   std::string device;  // The claimed partition, such as "/dev/vdb1". Empty if the disk is missing.
   std::vector<PhysicalVolume> physical;
@@ -39,7 +40,8 @@ struct Facts {
 };
 
 std::vector<Effect> probes();
-/// Returns none in layout `plain`, where LVM may not be installed.
+/// Returns the probes of LVM and the partition. There are none if the disk layout is `plain`, which
+/// does not use LVM, so the tools may not be installed.
 std::vector<Effect> follow_up_probes(std::span<const EffectResult> results);
 
 /// Fails with Code::Corrupt if the claim or a report is malformed.

@@ -1,4 +1,4 @@
-// Creates the logical volumes `docker` and `mysql` on the claimed partition.
+// Creates the LVM logical volumes `docker` and `mysql` on the data disk's partition.
 
 #pragma once
 

@@ -241,9 +241,9 @@ std::vector<MountPoint> mount_points(const Facts& facts, const Paths& paths) {
 
 Result<Decision> decide(const Facts& facts, const Paths& paths) {
   if (!facts.claim)
-    return Error{Code::Unavailable, "no disk is claimed yet", Reason::DiskNotClaimed};
+    return Error{Code::Unavailable, "no data disk has been chosen yet", Reason::DiskNotClaimed};
   if (facts.device.empty())
-    return Error{Code::Unavailable, "the claimed disk is missing", Reason::ClaimedDiskMissing};
+    return Error{Code::Unavailable, "the data disk is not attached", Reason::ClaimedDiskMissing};
   const auto desired = mount_points(facts, paths);
   for (const MountPoint& point : desired) {
     if (auto checked = check_hides_no_data(facts, point); !checked)

@@ -24,17 +24,20 @@ struct Mounted : MountEntry {
 using Names = std::optional<std::vector<std::string>>;
 
 struct Facts {
+  /// The record of which disk Skep uses, or nullopt if none has been chosen yet.
   std::optional<Claim> claim;
   std::string device;  // The claimed disk's device node. Empty if the disk is missing.
   std::string fstab;
   std::vector<Mounted> mounted;
   std::set<std::string> nodes;  // The entries of /dev.
-  Names docker;                 // The entries of the three mount points.
+  /// The entries of the mount points Paths::docker, Paths::mysql and kWholeDiskPath.
+  Names docker;
   Names mysql;
   Names whole_disk;
   bool docker_running = false;
 };
 
+/// The mount points for Docker's data and MariaDB's data.
 struct Paths {
   std::string docker;
   std::string mysql;

@@ -1,4 +1,6 @@
 // Decides which disk to claim, and the next step in creating its LVM partition.
+//
+// To claim a disk is to record it as the node's data disk (shared/disk_claim.h).
 
 #pragma once
 
@@ -16,7 +18,8 @@ struct Desired {
   ClusterId cluster;
   NodeId node;
   protocol::DiskSpec disk;
-  bool device_mapper = false;  // Whether the kernel supports LVM. Decides Layout::Automatic.
+  /// Whether the kernel supports LVM. If it does not, Layout::Automatic means layout `plain`.
+  bool device_mapper = false;
 };
 
 /// The partition table to create.

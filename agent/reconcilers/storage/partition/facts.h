@@ -1,4 +1,6 @@
 // Observes the machine's disks, the disk claim and the claimed disk's partition table.
+//
+// The claim is the file that records which disk Skep uses (shared/disk_claim.h).
 
 #pragma once
 
@@ -30,9 +32,10 @@ struct Facts {
   std::optional<Claim> claim;
   std::vector<Disk> disks;
   bool mounted = false;  // The claimed disk is missing, but its volumes are still mounted.
-  std::vector<DiskProbeResult> probed;  // The claimed disk if present, else the candidates.
-  std::optional<Table> table;           // The claimed disk's table.
-  std::set<std::string> nodes;          // The entries of /dev.
+  /// What was found on the claimed disk if it is attached, or else on each candidate disk.
+  std::vector<DiskProbeResult> probed;
+  std::optional<Table> table;   // The claimed disk's table.
+  std::set<std::string> nodes;  // The entries of /dev.
 };
 
 std::vector<Effect> probes();

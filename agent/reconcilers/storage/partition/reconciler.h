@@ -1,4 +1,7 @@
-// Claims the data disk and, in layout `lvm`, partitions it.
+// The first storage reconciler. It chooses the disk for Docker's and MariaDB's data and claims it,
+// that is, records the choice in a file before writing to the disk (shared/disk_claim.h). If the
+// disk layout is `lvm`, it then creates one partition for LVM that fills the disk. Layout `plain`
+// puts a file system directly on the disk and needs no partition.
 
 #pragma once
 
@@ -20,10 +23,13 @@ class PartitionReconciler : public Reconciler {
   }
   Result<Decision> decide(std::span<const EffectResult> results) const override;
 
-  /// No verification is needed: decide() confirms sfdisk's work with the kernel, /dev and libblkid.
   std::vector<Effect> verification_probes() const override { return {}; }
+  /// Always succeeds. A separate check is unnecessary, because decide() does not trust sfdisk: it
+  /// is satisfied only once the kernel, /dev and libblkid all show the new partition.
   Result<void> verify(std::span<const EffectResult> /*results*/) const override { return {}; }
 
+  /// Returns the claimed disk's serial number (or bus path), layout and device node for the agent's
+  /// report to the coordinator. The result is empty until a disk has been claimed.
   Findings findings(std::span<const EffectResult> results) const override;
 
  private:

@@ -19,17 +19,17 @@ struct Observation {
   NodeId node;
   std::string address;                          // The private address.
   std::string error;                            // Set if the node was unreachable.
-  std::map<std::string, std::string> sections;  // See parse_sections().
+  std::map<std::string, std::string> sections;  // The output of observe_script(), by topic.
   std::optional<Duration> clock_offset;         // How far the node's clock is ahead of ours.
   std::string rows;  // The number of test rows that it read, such as "3".
-  /// See parse_peer_latencies().
+  /// The round trip to each peer in milliseconds, by address. nullopt means unreachable.
   std::map<std::string, std::optional<double>> peer_latencies;
 
   /// Returns the text of a section, or "".
   std::string section(const std::string& name) const;
   /// Returns a status variable such as "wsrep_cluster_size", or "".
   std::string status(const std::string& name) const;
-  /// Returns the overlay address of the node's probe container, or "".
+  /// Returns the address of the node's container for testing Docker's overlay network, or "".
   std::string probe_address() const;
 };
 

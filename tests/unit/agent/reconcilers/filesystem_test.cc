@@ -156,7 +156,7 @@ TEST_F(FilesystemTest, NamesTheStepWhenAToolHangs) {
 }
 
 TEST_F(FilesystemTest, FailsWithoutAClaim) {
-  EXPECT_EQ(error_text(run<FilesystemReconciler>()), "no disk is claimed yet");
+  EXPECT_EQ(error_text(run<FilesystemReconciler>()), "no data disk has been chosen yet");
 }
 
 }  // namespace filesystem_test

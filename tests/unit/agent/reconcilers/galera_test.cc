@@ -217,10 +217,10 @@ TEST_F(GaleraTest, RemovesStaleTokenWhileBootstrapWaits) {
 TEST_F(GaleraTest, RefusesStaleEpoch) {
   bring_up();
   contexts[0].persistent_state.epoch = 3;
-  EXPECT_THAT(pass(0), RefusesWith(Reason::StaleEpoch, "epoch 3"));
+  EXPECT_THAT(pass(0), RefusesWith(Reason::StaleEpoch, "bootstrap attempt 3"));
   contexts[0].persistent_state.epoch = 1;
   world.host(0).files["/opt/mysql/control/epoch"] = "5\n";
-  EXPECT_THAT(pass(0), RefusesWith(Reason::StaleEpoch, "epoch 5"));
+  EXPECT_THAT(pass(0), RefusesWith(Reason::StaleEpoch, "bootstrap attempt 5"));
 }
 
 TEST_F(GaleraTest, RefusesDataWithWrongUuidWithoutChangingIt) {
@@ -377,6 +377,16 @@ TEST_F(GaleraTest, LetsAJoinerWithoutQuorumApplyWhatItHasReceived) {
   EXPECT_THAT(changes, IsEmpty());
 }
 
+TEST_F(GaleraTest, LetsAJoinerFinishALongAlter) {
+  bring_up();
+  auto& member = cluster.galera.members.at("sw2");
+  member.state = "Joining";
+  const WaitHistory waited = after(pass(1), Duration(3'600'000));
+  ++member.ddl_progress;
+  EXPECT_THAT(pass(1, waited), WaitsWith(Reason::MemberSyncing));
+  EXPECT_THAT(changes, IsEmpty());
+}
+
 TEST_F(GaleraTest, ForgedLogLinesChangeNothing) {
   bring_up();
   world.host(1).files[kCache] = "intact";
@@ -401,13 +411,15 @@ TEST_F(GaleraTest, ForgedLogLinesChangeNothing) {
 
 TEST_F(GaleraTest, RemovesTheCacheOfAMemberThatKeepsAborting) {
   bring_up();
-  world.host(1).files[kCache] = "torn";
-  for (int aborts = 0; aborts < 3; ++aborts) {
-    EXPECT_TRUE(world.host(1).has(kCache));
-    world.host(1).docker.crash("db-sw2", 134);
-    ASSERT_EQ(run(1), "");
+  for (const auto& [index, exit_code] : {std::pair{1U, 134}, std::pair{2U, 139}}) {
+    world.host(index).files[kCache] = "torn";
+    for (int aborts = 0; aborts < 3; ++aborts) {
+      EXPECT_TRUE(world.host(index).has(kCache));
+      world.host(index).docker.crash(container(index), exit_code);
+      ASSERT_EQ(run(index), "");
+    }
+    EXPECT_FALSE(world.host(index).has(kCache)) << exit_code;
   }
-  EXPECT_FALSE(world.host(1).has(kCache));
 }
 
 /// The second member has a table that the others lack.
@@ -437,6 +449,29 @@ TEST_F(InconsistencyTest, MarksTheDataIfWsrepNotifyDidNot) {
   host.database.vote_out(/*marks=*/false);
   EXPECT_EQ(run(1), "");
   EXPECT_TRUE(host.has(set_aside));
+}
+
+TEST_F(InconsistencyTest, DeregistersAndThenMarksBeforeAnyOtherChange) {
+  host.database.vote_out(/*marks=*/false);
+  (void)pass(1);
+  ASSERT_GE(changes.size(), 2U);
+  EXPECT_THAT(changes[0], HasSubstr("from mariadb.service.consul"));
+  EXPECT_THAT(changes[1], HasSubstr("mark the data directory"));
+}
+
+TEST_F(InconsistencyTest, BootstrapNodeRejoinsAfterARefusedManualStart) {
+  world.host(0).files[in_place] = "rows";
+  world.host(0).database.vote_out();
+  world.host(0).docker.crash("db-sw1", 66);
+  EXPECT_EQ(run(0), "");
+  EXPECT_TRUE(world.host(0).has(set_aside));
+}
+
+TEST_F(InconsistencyTest, ReportsARefusedBootstrapWhileNoMemberServes) {
+  world.host(0).database.vote_out();
+  world.host(0).docker.crash("db-sw1", 66);
+  cluster.quorum.serving.clear();
+  EXPECT_THAT(run(0), RefusesWith(Reason::BootstrapRefused, "66"));
 }
 
 TEST_F(InconsistencyTest, NeedsOnlyTheDataDirectoryAfterAReboot) {

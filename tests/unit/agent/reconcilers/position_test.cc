@@ -110,6 +110,15 @@ TEST_F(PositionTest, RecoversEvenIfDriftIsOnlyReported) {
   EXPECT_EQ(runner.findings().position.position, (protocol::Position{kUuid, 10482}));
 }
 
+TEST_F(PositionTest, ReportsInconsistentDataUnlessTheMemberWasAhead) {
+  host.files["/opt/mysql/data/grastate.dat"] = grastate(std::string(protocol::kZeroUuid), "-1");
+  host.files["/opt/mysql/data/ibdata1"] = kUuid + ":86";
+  host.files["/opt/mysql/data/skep-inconsistent"] = "";
+  EXPECT_TRUE(observe().inconsistent);
+  host.files["/opt/mysql/data/skep-ahead"] = "86 25\n";
+  EXPECT_FALSE(observe().inconsistent);
+}
+
 TEST_F(PositionTest, MemberAheadOfClusterStillHasState) {
   host.files["/opt/mysql/data/grastate.dat"] = grastate(std::string(protocol::kZeroUuid), "-1");
   host.files["/opt/mysql/data/ibdata1"] = kUuid + ":86";

@@ -122,6 +122,24 @@ TEST(RemovalSafetyTest, RefusesANodeThatWasAheadEvenAfterTheClusterPassesIt) {
               HasSubstr("move its data directory away"));
 }
 
+TEST(RemovalSafetyTest, RefusesWhileAReachableNodeHasInconsistentData) {
+  View view = sw2_lost();
+  NodeView& sw2 = view.nodes[1];
+  sw2.health->set_aside = {{.path = "/opt/mysql/inconsistent.1", .table = ""}};
+  EXPECT_THAT(blocking_reason(view), IsEmpty());
+  sw2.condition = NodeCondition::None;
+  EXPECT_THAT(check_removal(view, kSw2, false).value().fix,
+              testing::ElementsAre("skep ssh sw2 -- rm -r /opt/mysql/inconsistent.1"));
+  sw2.health->set_aside.clear();
+  EXPECT_THAT(blocking_reason(view), IsEmpty());
+  ReconcilerView& galera = sw2.reconcilers.emplace_back();
+  galera.name = "galera";
+  for (const Reason reason : {Reason::NoSpaceToSetAside, Reason::InconsistentDataHeld}) {
+    galera.reason = reason;
+    EXPECT_EQ(check_removal(view, kSw2, false).value().reason, reason);
+  }
+}
+
 TEST(RemovalSafetyTest, RefusesWhileAnotherNodeIsNotServing) {
   View view = sw2_lost();
   EXPECT_THAT(blocking_reason(view, NodeId("sw1")),

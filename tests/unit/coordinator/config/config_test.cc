@@ -145,7 +145,7 @@ TEST(ConfigTest, RejectsInvalidPublicOrOverlappingSubnets) {
   EXPECT_THAT(network("network: {subnet: 172.100.100.0/24}"), HasSubstr("is a public range"));
   EXPECT_EQ(network("network: {subnet: 172.100.100.0/24, public_subnet: true}"), "0 errors");
   EXPECT_THAT(network("network: {subnet: 10.78.0.5/24}"), HasSubstr("in the network 10.78.0.0/24"));
-  EXPECT_THAT(network("network: {subnet: 10.78.0.0}"), HasSubstr("has no length"));
+  EXPECT_THAT(network("network: {subnet: 10.78.0.0}"), HasSubstr("has no prefix length"));
   EXPECT_THAT(network("network: {subnet: banana}"), HasSubstr("is not a subnet"));
   EXPECT_THAT(network("network: {subnet: 127.0.0.0/8, public_subnet: true}"),
               HasSubstr("is a reserved range"));
@@ -252,6 +252,8 @@ TEST(ConfigTest, RejectsManagedOrMalformedMariaDbOptions) {
       HasSubstr("Skep manages this option"));
   EXPECT_THAT(only_error(std::string(kMinimal) +
                          "galera: {settings: {wsrep_node_incoming_address: AUTO}}\n"),
+              HasSubstr("Skep manages this option"));
+  EXPECT_THAT(only_error(std::string(kMinimal) + "galera: {settings: {wsrep_status_file: x}}\n"),
               HasSubstr("Skep manages this option"));
   EXPECT_THAT(only_error(std::string(kMinimal) + "galera: {settings: {loose-log-error: x}}\n"),
               HasSubstr("Skep manages this option"));
@@ -391,6 +393,18 @@ softlayer:
                   "7:10 softlayer.cores", "9:10 softlayer.image", "10:11 softlayer.disks",
                   "11:16 softlayer.public_vlan", "12:17 softlayer.post_install",
                   "13:13 softlayer.endpoint", "14:1 softlayer.tags", "15:1 softlayer.ssh_over"));
+}
+
+TEST(ConfigTest, AllowsPlainHttpOnlyToLoopback) {
+  const auto errors = [](const std::string& url) {
+    const std::string text =
+        "cluster: vega\nprovider: softlayer\nnodes: [sw1]\n"
+        "softlayer: {credentials: {file: a}, domain: example.com, datacenter: tor01, endpoint: '" +
+        url + "'}\n";
+    return parse_config("f", text).errors.size();
+  };
+  EXPECT_EQ(errors("http://127.0.0.1:8080/rest/v3.1/"), 0U);
+  EXPECT_EQ(errors("http://127.0.0.1:x@example.com/rest/v3.1/"), 1U);
 }
 
 TEST(ConfigTest, SurvivesAnyInput) {

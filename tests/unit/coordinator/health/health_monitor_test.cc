@@ -342,7 +342,7 @@ TEST_F(HealthMonitorTest, DetectsCausalReadBehindEarlierCommit) {
   member(3).sentinel = {.heartbeat = 1, .rows = 1, .digest = "a", .committed = 96};
   advance(kCausalCriticalAfter - kHeartbeatInterval);
   EXPECT_EQ(cluster().severity, Severity::Warning);
-  EXPECT_THAT(cluster().message, HasSubstr("sw3 is at seqno 96 after a causal wait"));
+  EXPECT_THAT(cluster().message, HasSubstr("sw3 is at seqno 96 after wsrep_sync_wait"));
   advance(2 * kHeartbeatInterval);
   EXPECT_EQ(cluster().severity, Severity::Critical);
 }

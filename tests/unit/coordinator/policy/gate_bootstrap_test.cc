@@ -75,7 +75,8 @@ TEST_F(GateBootstrapTest, WaitsForAPromiseOfTheCurrentEpoch) {
   RecoveredPosition late = empty("sw2");
   late.promised_epoch = 3;
 
-  EXPECT_THAT(choose({empty("sw1"), late}).gate.message, HasSubstr("sw2 to acknowledge epoch 4"));
+  EXPECT_THAT(choose({empty("sw1"), late}).gate.message,
+              HasSubstr("sw2 to acknowledge the next bootstrap attempt (epoch 4)"));
 }
 
 // sw2 and sw3 continued without sw1, and then Galera restored the cluster at sw1's position.
@@ -117,6 +118,20 @@ TEST_F(GateBootstrapTest, BootstrapAfterInterruptedDdlForcesSstOnAllOthers) {
   EXPECT_EQ(choice.source->node.value, "sw2");
   EXPECT_EQ(choice.divergence.force_sst, (std::vector{NodeId("sw1"), NodeId("sw3")}));
   EXPECT_TRUE(choice.divergence.force_sst_on_excluded);
+}
+
+TEST_F(GateBootstrapTest, InconsistentNodeDoesNotOverwriteConsistentData) {
+  history = {.epoch = 4, .state_uuid = kUuid, .highest_seqno = 25};
+  RecoveredPosition inconsistent = with_data("sw2", 30);
+  inconsistent.inconsistent = inconsistent.interrupted_ddl = true;
+
+  EXPECT_TRUE(choose({with_data("sw1", 29), inconsistent}).gate.refused);
+  EXPECT_EQ(choose({with_data("sw1", 30), inconsistent}).source.value().node.value, "sw1");
+  EXPECT_TRUE(choose({inconsistent}).source);
+
+  RecoveredPosition moved_away = with_data("sw2", -1);
+  moved_away.data = DataState::Empty;
+  EXPECT_EQ(choose({with_data("sw1", 29), moved_away}).source.value().node.value, "sw1");
 }
 
 TEST_F(GateBootstrapTest, NodeWithInterruptedDdlLosesATie) {

@@ -49,6 +49,28 @@ TEST_F(GateJoinTest, RefusesADiskSmallerThanTheData) {
                                         "10.0 GiB. Enlarge it"));
 }
 
+TEST_F(GateJoinTest, MemberHeldForSpaceLeavesTheSstQueue) {
+  set_serving(fleet.nodes[0], gib(1));
+  lose_state(2);
+  lose_state(3);
+  EXPECT_FALSE(gate().open);
+  fleet.nodes[1].reconcilers["galera"].report.reason = Reason::NoSpaceToSetAside;
+  EXPECT_TRUE(gate().open) << gate().message;
+}
+
+TEST_F(GateJoinTest, JoinerHeldForSpaceYieldsItsSlot) {
+  set_serving(fleet.nodes[0], gib(1));
+  state.apply(Put{{{fact::kJoinAllowed.of(node(3)), 1U}}});
+  EXPECT_TRUE(would_joiners_outvote({config, {}, state, fleet, {}}));
+  fleet.nodes[2].reconcilers["galera"].report.reason = Reason::NoSpaceToSetAside;
+  EXPECT_FALSE(would_joiners_outvote({config, {}, state, fleet, {}}));
+  EXPECT_TRUE(gate().open) << gate().message;
+
+  // It must not start while another node uses the slot.
+  state.apply(Put{{{fact::kJoinAllowed.of(node(2)), 1U}}});
+  EXPECT_FALSE(gate().open);
+}
+
 TEST_F(GateJoinTest, ChecksDiskSpaceForAMemberThatNeedsSst) {
   lose_state(3);
   EXPECT_THAT(gate().message, HasSubstr("the disk is too small"));

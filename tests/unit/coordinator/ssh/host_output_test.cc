@@ -167,7 +167,7 @@ TEST(WrongClusterError, NamesBothClustersAndFixes) {
       wrong_cluster_error(NodeId("sw1"), {.cluster = ClusterId("c1"), .term = 3}, ClusterId("c2"));
 
   EXPECT_EQ(error.code, Code::Refused);
-  EXPECT_THAT(error.message, HasSubstr("cluster c1 (term 3), not to c2"));
+  EXPECT_THAT(error.message, HasSubstr("cluster c1 (coordinator term 3), not to c2"));
   EXPECT_THAT(full_text(error), HasSubstr("run skep in the directory that has its ledger"));
   EXPECT_THAT(full_text(error), HasSubstr("move .skep/ledger.db* away and run `skep adopt`"));
   EXPECT_THAT(full_text(error), HasSubstr("no longer needed"));
