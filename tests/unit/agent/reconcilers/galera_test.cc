@@ -782,7 +782,7 @@ TEST_F(GaleraTest, NonPrimaryJoinerIsNotTreatedAsSurvivor) {
   bring_up();
   leave_sole_survivor(world);
   cluster.galera.members.at("sw1").state = "Joining";
-  EXPECT_THAT(pass(0), HasSubstr("its state is Joining"));
+  EXPECT_THAT(pass(0), WaitsWith(Reason::TransferInterrupted));
 }
 
 // The peer may be running behind a partition, and the view cannot be restored without it.

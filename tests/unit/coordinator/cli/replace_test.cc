@@ -611,15 +611,15 @@ TEST_F(ReplaceTest, CancelReportsWhenThereIsNothingToDo) {
   write_yaml("sw1, sw2, sw3, sw4");
   Invocation invocation{.command = "cancel", .config = directory / "skep.yaml"};
   CancelOptions options{.nodes = {"sw4"}};
-  const auto output = [&] {
+  const auto cancel_output = [&] {
     testing::internal::CaptureStdout();
     EXPECT_EQ(run_command(invocation, options), 0);
     return testing::internal::GetCapturedStdout();
   };
-  EXPECT_EQ(output(), "Nothing to cancel: no guests for sw4.\n");
+  EXPECT_EQ(cancel_output(), "Nothing to cancel: no guests for sw4.\n");
   options.nodes.clear();
   options.surplus = true;
-  EXPECT_EQ(output(), "Nothing to cancel: no duplicate guests for vega.\n");
+  EXPECT_EQ(cancel_output(), "Nothing to cancel: no duplicate guests for vega.\n");
 }
 
 }  // namespace replace_test

@@ -180,7 +180,8 @@ TEST_F(MonitoringTest, ExplainsThatUnlistedNodeBlocksRecovery) {
   harness.cluster.views_saved = false;
   for (const int i : {1, 2, 3}) harness.power_off(i);
   for (const int i : {1, 2, 3}) harness.start(i);
-  EXPECT_THAT(outage_message(monitor(10 * kMinute)), testing::HasSubstr("sw9 may have the newest data"));
+  EXPECT_THAT(outage_message(monitor(10 * kMinute)),
+              testing::HasSubstr("sw9 may have the newest data"));
   EXPECT_EQ(intents(IntentKind::Recovery), 0U);
 }
 

@@ -710,11 +710,11 @@ TEST_F(PermitTest, IsReleasedOnlyAfterTheHolderAcknowledges) {
 TEST_F(PermitTest, IsNotHeldDuringAFailingImagePull) {
   NodeState& holder = fleet.nodes[1];
   holder.first_generation = 1;
-  const auto send = [&](const char* reconciler, protocol::ReconcilerState state) {
+  const auto send = [&](const char* reconciler, protocol::ReconcilerState result) {
     const protocol::Report report{.generation = 1,
                                   .reconciler = ReconcilerName(reconciler),
                                   .stage = protocol::Stage::Serving,
-                                  .state = state};
+                                  .state = result};
     update_node(holder, report, Tick{});
   };
   send("galera", protocol::ReconcilerState::Ready);
