@@ -201,9 +201,12 @@ void add_status_commands(const Section& section) {
 }
 
 void add_log_commands(const Section& section) {
-  auto events = section.add<EventsOptions>({.name = "events",
-                                            .summary = "List recent cluster events, oldest first",
-                                            .examples = {"events", "events sw2 -n 20"}});
+  auto events = section.add<EventsOptions>(
+      {.name = "events",
+       .summary = "List recent cluster events, oldest first",
+       .details =
+           "Events are recorded only while `skep serve` or a command such as `skep up` is running.",
+       .examples = {"events", "events sw2 -n 20"}});
   events.app.add_option("NODE", events.options.node, "Show only the events of this node");
   add_lines(events.app, events.options.lines);
 

@@ -178,8 +178,11 @@ std::optional<RemovalRefusal> check_inconsistent_data(const NodeView& node) {
   const std::string& name = node.name.value;
   const std::string message = name + " has inconsistent data with rows that the cluster may lack";
   if (!node.health->set_aside.empty()) {
-    RemovalRefusal refused{
-        Reason::InconsistentDataSetAside, message + ". Save the rows you need, then delete it", {}};
+    RemovalRefusal refused{Reason::InconsistentDataSetAside,
+                           message +
+                               ". Save the rows you need (see \"Recover rows from an inconsistent "
+                               "member\" in operating.md), then delete it",
+                           {}};
     for (const protocol::SetAsideData& data : node.health->set_aside) {
       refused.fix.push_back("skep ssh " + name + " -- rm -r " + data.path);
     }

@@ -166,7 +166,7 @@ std::string describe_impact(const PolicyInput& input) {
   // Galera's quorum is a majority of the current view, which includes members with offline agents.
   return subject + " serving. " +
          (view_size <= 2 ? "One more failure would stop the cluster."
-                         : "Rolling restarts wait until all members are.");
+                         : "Rolling restarts are on hold.");
 }
 
 /// Returns the steps that fix this particular problem, if any are known.
@@ -202,12 +202,11 @@ std::vector<std::string> suggest_fix(const PolicyInput& input, const NodeState& 
   if (view.condition == NodeCondition::Paused) fix.push_back("skep resume " + name);
   if (view.condition == NodeCondition::Lost) {
     fix.emplace_back("skep up  # bring the node back");
-    fix.push_back("skep replace " + name + "  # only if the machine is permanently lost");
   }
   if (!fix.empty()) return fix;
   fix.push_back("skep events " + name + "  # show what happened");
   if (node.phase == Phase::Online || node.phase == Phase::Enrolled) {
-    fix.push_back("skep logs " + name + "  # show the agent's log");
+    fix.push_back("skep logs " + name + " --container agent");
   }
   fix.emplace_back("skep up  # retry and follow the progress");
   return fix;
@@ -240,6 +239,12 @@ void explain_verdict(NodeView& view) {
   why.reason = worst.reason;
   why.summary = worst.message;
   why.duration = worst.duration;
+  if (worst.reason == Reason::InconsistentDataSetAside) {
+    why.explanation.cause =
+        "Galera expelled this member because its data differed from the others'. The old data may "
+        "hold the only copy of some rows.";
+    why.explanation.fix = {"Follow \"Recover rows from an inconsistent member\" in operating.md."};
+  }
 }
 
 }  // namespace skep::coordinator

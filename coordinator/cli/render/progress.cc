@@ -42,6 +42,11 @@ std::string step_detail(const NodeView& node) {
   return working ? "" : node.activity;
 }
 
+bool is_member_running(const NodeView& node) {
+  return node.stage >= protocol::Stage::Networked && node.health &&
+         node.health->galera.container_running;
+}
+
 }  // namespace
 
 std::span<const std::string_view> ProgressTracker::steps(const View& view) const {
@@ -87,6 +92,8 @@ void ProgressTracker::update_node(const View& view, const NodeView& node,
   };
 
   const std::size_t step = current_step(view, node);
+  // A member briefly stops serving while it is another's donor. That does not restart its steps.
+  if (progress.step == names.size() && is_member_running(node) && !has_problem(node)) return;
   if (step != progress.step) {
     // A node that falls back to an earlier step has not completed this one.
     if (progress.announced && step > progress.step) add_line("done", name_with_time());

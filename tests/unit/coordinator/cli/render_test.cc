@@ -306,6 +306,17 @@ TEST(ProgressTest, LogsReconcilerActivityOnceWhenVerbose) {
   EXPECT_THAT(progress.update(sample::starting()), IsEmpty());
 }
 
+TEST(ProgressTest, ReopensStepsForARestartButNotForADonor) {
+  ProgressTracker progress(OperationKind::Up, /*verbose=*/true);
+  View view = sample::degraded();
+  view.nodes.resize(1);
+  EXPECT_THAT(progress.update(view), IsEmpty());
+  view.nodes[0].stage = protocol::Stage::Networked;
+  EXPECT_THAT(progress.update(view), IsEmpty());
+  view.nodes[0].health->galera.container_running = false;
+  EXPECT_THAT(progress.update(view), testing::Contains(HasSubstr("started  Start MariaDB")));
+}
+
 TEST(ProgressTest, LogsAProblemOnce) {
   ProgressTracker progress(OperationKind::Up, /*verbose=*/false);
   View view = sample::refused();

@@ -38,7 +38,7 @@ TEST(WhyTest, WarnsOfTheNextFailureOnlyIfTheMemberHasLeftTheView) {
     return view.why.impact;
   };
   EXPECT_EQ(impact(2), "sw1 and sw3 are serving. One more failure would stop the cluster.");
-  EXPECT_EQ(impact(3), "sw1 and sw3 are serving. Rolling restarts wait until all members are.");
+  EXPECT_EQ(impact(3), "sw1 and sw3 are serving. Rolling restarts are on hold.");
 }
 
 TEST(WhyTest, ReportsAWarningOnAServingNode) {
