@@ -50,6 +50,33 @@ std::vector<std::string> quorum_fix(std::uint32_t size, const View& view, const 
   return fix;
 }
 
+/// A node that was ahead keeps its unique rows even after the others have passed its seqno. `best`
+/// is the highest seqno of the other members.
+std::optional<RemovalRefusal> check_ahead_of_cluster(const NodeView& node, std::int64_t best,
+                                                     std::optional<std::int64_t> lose_after) {
+  const std::string& name = node.name.value;
+  const bool lost = node.condition == NodeCondition::Lost;
+  const bool named = lost && lose_after && *lose_after <= best;
+  if (node.position.source == PositionSource::AheadOfCluster && lost && !named) {
+    return RemovalRefusal{
+        Reason::RemovalLosesData,
+        fmt::format("{} (seqno {}) has transactions that the cluster lacks. Bring it "
+                    "back, or accept the loss with --lose-after {}",
+                    name, node.position.seqno, best),
+        {fmt::format("skep replace {} --lose-after {}", name, best)},
+        best};
+  }
+  if (node.position.source == PositionSource::AheadOfCluster && !named) {
+    return RemovalRefusal{
+        Reason::DataAheadOfCluster,
+        fmt::format("{} (seqno {}) has transactions that the cluster lacks. Save the rows "
+                    "you need, then move its data directory away",
+                    name, node.position.seqno),
+        {"skep why " + name}};
+  }
+  return std::nullopt;
+}
+
 std::optional<RemovalRefusal> check_galera_removal(const View& view, const NodeView& node,
                                                    std::optional<std::int64_t> lose_after) {
   const std::string& name = node.name.value;
@@ -96,26 +123,7 @@ std::optional<RemovalRefusal> check_galera_removal(const View& view, const NodeV
             available, size),
         quorum_fix(size, view, node.name)};
   }
-  // A node that was ahead keeps its unique rows even after the others have passed its seqno.
-  const bool lost = node.condition == NodeCondition::Lost;
-  const bool named = lost && lose_after && *lose_after <= best;
-  if (node.position.source == PositionSource::AheadOfCluster && lost && !named) {
-    return RemovalRefusal{
-        Reason::RemovalLosesData,
-        fmt::format("{} (seqno {}) has transactions that the cluster lacks. Bring it "
-                    "back, or accept the loss with --lose-after {}",
-                    name, node.position.seqno, best),
-        {fmt::format("skep replace {} --lose-after {}", name, best)},
-        best};
-  }
-  if (node.position.source == PositionSource::AheadOfCluster && !named) {
-    return RemovalRefusal{
-        Reason::DataAheadOfCluster,
-        fmt::format("{} (seqno {}) has transactions that the cluster lacks. Save the rows "
-                    "you need, then move its data directory away",
-                    name, node.position.seqno),
-        {"skep why " + name}};
-  }
+  if (auto refused = check_ahead_of_cluster(node, best, lose_after)) return refused;
   if (!is_in_primary(node) && best < view.highest_seqno) {
     return RemovalRefusal{
         Reason::RemovalMayLoseData,

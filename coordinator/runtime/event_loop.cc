@@ -25,6 +25,15 @@ namespace {
 constexpr std::size_t kMaxMessagesPerBatch = 256;
 constexpr Duration kBindTimeout{5'000};
 
+/// `ca` is null in a read-only run.
+CertificateSigned sign_certificate(CertificateAuthority* ca, const SignCertificate& effect) {
+  Result<std::string> certificate =
+      Error{Code::Internal, "a read-only run cannot sign certificates"};
+  if (ca != nullptr) certificate = ca->sign(effect.request, {effect.node.value, effect.address});
+  const Utc expires_at = certificate ? certificate_expiry(*certificate) : Utc{};
+  return {effect.node, effect.request, std::move(certificate), expires_at};
+}
+
 }  // namespace
 
 EventLoop::EventLoop(Core& core, Dependencies dependencies, const RunHooks& hooks, Clock& clock,
@@ -125,13 +134,7 @@ Result<void> EventLoop::execute(const Action& action) {
       return {};
     }
     Result<void> operator()(const SignCertificate& effect) const {
-      Result<std::string> certificate =
-          loop.ca_ == nullptr ? Result<std::string>(Error{
-                                    Code::Internal, "a read-only run cannot sign certificates"})
-                              : loop.ca_->sign(effect.request, {effect.node.value, effect.address});
-      const Utc expires_at = certificate ? certificate_expiry(*certificate) : Utc{};
-      loop.local_events_.push_back(
-          CertificateSigned{effect.node, effect.request, std::move(certificate), expires_at});
+      loop.local_events_.push_back(sign_certificate(loop.ca_, effect));
       return {};
     }
     Result<void> operator()(const Send& effect) const {
