@@ -11,7 +11,7 @@
 #include "coordinator/cli/service_client.h"
 #include "coordinator/cli/state_directory.h"
 #include "coordinator/cli/terminal.h"
-#include "coordinator/runtime/service/operation_tracker.h"
+#include "coordinator/runtime/service/request_tracker.h"
 
 namespace skep::coordinator {
 namespace {
@@ -65,12 +65,12 @@ std::variant<CoordinatorLock, int> acquire_lock(const Invocation& invocation,
   return report_locked(invocation, cluster, holder);
 }
 
-std::optional<int> discard_pending_operation(const Invocation& invocation,
+std::optional<int> discard_pending_request(const Invocation& invocation,
                                              const ClusterContext& context) {
   if (!has_ledger(context)) return std::nullopt;
   auto ledger = open_ledger(context);
   if (!ledger) return fail(invocation, context.config.cluster, ledger.error());
-  auto dropped = abandon_operation(**ledger);
+  auto dropped = abandon_request(**ledger);
   if (!dropped) return fail(invocation, context.config.cluster, dropped.error());
   if (!dropped->empty()) {
     print_stderr("skep: the service was stopped during `" + *dropped +
@@ -84,7 +84,7 @@ std::variant<CoordinatorLock, int> acquire_lock_for_change(const Invocation& inv
                                                            const ClusterContext& context) {
   auto acquired = acquire_lock(invocation, context);
   if (std::holds_alternative<int>(acquired)) return acquired;
-  if (const auto status = discard_pending_operation(invocation, context)) return *status;
+  if (const auto status = discard_pending_request(invocation, context)) return *status;
   return acquired;
 }
 
@@ -95,11 +95,11 @@ Result<ChangeResult> run_change_in_process(const Invocation& invocation,
                                            const Request& request) {
   auto ledger = open_ledger(context);
   if (!ledger) return std::move(ledger).error();
-  if (request.kind == OperationKind::Up || request.kind == OperationKind::Recover) {
+  if (request.kind == RunKind::Up || request.kind == RunKind::Recover) {
     if (auto allowed = check_config_change(context, **ledger); !allowed)
       return std::move(allowed).error();
   }
-  if (request.kind == OperationKind::Up) {
+  if (request.kind == RunKind::Up) {
     if (auto saved = save_applied_config(context); !saved) return std::move(saved).error();
   }
   lock.publish(**ledger);
@@ -144,8 +144,8 @@ std::variant<ChangeResult, int> run_change(const Invocation& invocation,
     return fail(invocation, cluster, submission.error());
   if (!submission) return fail(invocation, cluster, submission.error(), fix);
   if (submission->holder) return report_locked(invocation, cluster, *submission->holder);
-  if (submission->operation_id != 0) {
-    auto followed = follow_operation(invocation, context, submission->operation_id, request.kind);
+  if (submission->request_number != 0) {
+    auto followed = follow_request(invocation, context, submission->request_number, request.kind);
     if (!followed) return fail(invocation, cluster, followed.error(), fix);
     return std::move(*followed);
   }

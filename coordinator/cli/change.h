@@ -25,10 +25,10 @@ std::variant<CoordinatorLock, int> acquire_lock(const Invocation& invocation,
 
 /// Discards the operation that a stopped service left unfinished. Otherwise the service could
 /// resume it days later and undo the changes made in the meantime.
-std::optional<int> discard_pending_operation(const Invocation& invocation,
+std::optional<int> discard_pending_request(const Invocation& invocation,
                                              const ClusterContext& context);
 
-/// Calls acquire_lock(), then discard_pending_operation().
+/// Calls acquire_lock(), then discard_pending_request().
 std::variant<CoordinatorLock, int> acquire_lock_for_change(const Invocation& invocation,
                                                            const ClusterContext& context);
 

@@ -100,11 +100,11 @@ Result<View> read_view_with_retries(const ClusterContext& context, const Request
 
 Result<View> read_view(const ClusterContext& context) {
   return read_view_with_retries(
-      context, Request{.kind = OperationKind::Observe, .timeout = kObserveTimeout});
+      context, Request{.kind = RunKind::Observe, .timeout = kObserveTimeout});
 }
 
 Result<void> watch_view(const ClusterContext& context, const ViewCallback& on_view) {
-  const Request request{.kind = OperationKind::Observe, .timeout = kObserveTimeout, .watch = true};
+  const Request request{.kind = RunKind::Observe, .timeout = kObserveTimeout, .watch = true};
   while (!interrupted()) {
     // Returns after one view if another process runs the coordinator, else when watching ends.
     auto view = read_view_with_retries(context, request, on_view);

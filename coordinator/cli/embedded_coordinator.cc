@@ -38,7 +38,7 @@ Result<View> run_coordinator(const ClusterContext& context, Ledger& ledger, cons
                    .installer = installer,
                    .ledger = ledger,
                    .directory = context.state_dir,
-                   .agent_version = request.kind == OperationKind::Observe ? "" : agent_version()},
+                   .agent_version = request.kind == RunKind::Observe ? "" : agent_version()},
       hooks);
 }
 

@@ -13,7 +13,7 @@ namespace skep::coordinator {
 /// Redraws a table in place on a terminal. Without one, or with --verbose, prints log lines.
 class ProgressDisplay {
  public:
-  ProgressDisplay(const Invocation& invocation, OperationKind kind)
+  ProgressDisplay(const Invocation& invocation, RunKind kind)
       : style_(progress_style(invocation)),
         redraw_(stderr_is_terminal() && !invocation.verbose),
         progress_(kind, invocation.verbose) {}

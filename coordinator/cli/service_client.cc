@@ -11,7 +11,7 @@
 #include "coordinator/api/control/socket.h"
 #include "coordinator/cli/progress.h"
 #include "coordinator/model/limits.h"
-#include "coordinator/runtime/service/operation_tracker.h"
+#include "coordinator/runtime/service/request_tracker.h"
 
 namespace skep::coordinator {
 namespace {
@@ -23,10 +23,10 @@ Tick tick() {
   return SystemClock().now().tick;
 }
 
-Result<OperationProgress> request_progress(const ClusterContext& context,
-                                           std::uint64_t operation_id) {
+Result<RequestProgress> request_progress(const ClusterContext& context,
+                                           std::uint64_t request_number) {
   auto response =
-      call_coordinator(context.state_dir, ProgressRequest{operation_id}, kControlTimeout);
+      call_coordinator(context.state_dir, ProgressRequest{request_number}, kControlTimeout);
   if (!response) return std::move(response).error();
   return decode_progress(*response);
 }
@@ -39,14 +39,14 @@ bool is_transient(const Error& error) {
 }  // namespace
 
 Result<Submission> submit_to_service(const ClusterContext& context, const Request& request) {
-  OperationRequest change{.request = request, .approved_orders = context.approved_orders};
-  if (request.kind == OperationKind::Up && request.resume.empty())
+  ChangeRequest change{.request = request, .approved_orders = context.approved_orders};
+  if (request.kind == RunKind::Up && request.resume.empty())
     change.config_sha256 = sha256(context.text);
   auto response = call_coordinator(context.state_dir, change, kControlTimeout);
   // No service is listening. The caller finds out from the lock whether another command is running.
   if (!response && response.error().code == Code::Unavailable) return Submission{};
   if (!response) return std::move(response).error();
-  Submission submission{.operation_id = static_cast<std::uint64_t>(json_int(*response, "number"))};
+  Submission submission{.request_number = static_cast<std::uint64_t>(json_int(*response, "number"))};
   if (!json_at(*response, "held").is_null())
     submission.holder = decode_holder(json_at(*response, "held"));
   if (!json_at(*response, "failed").is_null())
@@ -56,8 +56,8 @@ Result<Submission> submit_to_service(const ClusterContext& context, const Reques
   return submission;
 }
 
-Result<ChangeResult> follow_operation(const Invocation& invocation, const ClusterContext& context,
-                                      std::uint64_t operation_id, OperationKind kind) {
+Result<ChangeResult> follow_request(const Invocation& invocation, const ClusterContext& context,
+                                      std::uint64_t request_number, RunKind kind) {
   catch_interrupts();
   ProgressDisplay display(invocation, kind);
   bool interrupt_sent = false;
@@ -68,10 +68,10 @@ Result<ChangeResult> follow_operation(const Invocation& invocation, const Cluste
       print_stderr("skep: cancelling `skep " + invocation.command +
                    "`. Each node finishes its current step, and the service keeps monitoring.\n");
       interrupt_sent =
-          call_coordinator(context.state_dir, InterruptRequest{operation_id}, kControlTimeout)
+          call_coordinator(context.state_dir, InterruptRequest{request_number}, kControlTimeout)
               .has_value();
     }
-    auto progress = request_progress(context, operation_id);
+    auto progress = request_progress(context, request_number);
     if (!progress && !is_transient(progress.error())) return std::move(progress).error();
     if (!progress && tick() - last_response > kServiceTimeout) {
       return Error{Code::Unavailable, "the service stopped responding; it will resume `skep " +

@@ -12,7 +12,7 @@ namespace skep::coordinator {
 
 /// The service's answer to a submitted operation.
 struct Submission {
-  std::uint64_t operation_id = 0;    // 0 if the service is busy or not running.
+  std::uint64_t request_number = 0;    // 0 if the service is busy or not running.
   std::optional<LockHolder> holder;  // If the service is busy, describes what is occupying it.
 };
 
@@ -22,7 +22,7 @@ Result<Submission> submit_to_service(const ClusterContext& context, const Reques
 
 /// Shows progress until the operation ends. Ctrl-C asks the service to cancel it. Fails with
 /// Code::Unavailable if the service does not respond for three minutes.
-Result<ChangeResult> follow_operation(const Invocation& invocation, const ClusterContext& context,
-                                      std::uint64_t operation_id, OperationKind kind);
+Result<ChangeResult> follow_request(const Invocation& invocation, const ClusterContext& context,
+                                      std::uint64_t request_number, RunKind kind);
 
 }  // namespace skep::coordinator

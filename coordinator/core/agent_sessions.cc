@@ -228,7 +228,7 @@ void AgentSessions::sign_certificate_if_due(NodeState& node) {
   const bool moved = !certified_address.empty() && certified_address != address;
   // A new certificate restarts Docker, which must not happen during teardown or an outage.
   const auto may_restart_docker = [&] {
-    return run_.request().kind != OperationKind::Down && !is_tearing_down(run_.policy_input()) &&
+    return run_.request().kind != RunKind::Down && !is_tearing_down(run_.policy_input()) &&
            open_recovery(run_.state()) == nullptr &&
            is_gate_open(run_.state(), fact::kBootstrapGate);
   };
@@ -330,7 +330,7 @@ bool AgentSessions::detect_silent_agents() {
     }
     phase_changed = phase_changed || node.phase != before;
   }
-  if (run_.request().kind == OperationKind::Watch && run_.uses_relay() && run_.listening())
+  if (run_.request().kind == RunKind::Watch && run_.uses_relay() && run_.listening())
     reconnect_relays();
   return phase_changed;
 }

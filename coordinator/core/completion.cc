@@ -69,17 +69,17 @@ bool teardown_blocked_by_excluded(const PolicyInput& input) {
 
 std::optional<RunOutcome> CompletionChecker::check() {
   switch (run_.request().kind) {
-    case OperationKind::Observe:
+    case RunKind::Observe:
       return check_observe();
-    case OperationKind::Recover:
+    case RunKind::Recover:
       return check_recover();
-    case OperationKind::Up:
+    case RunKind::Up:
       return check_up();
-    case OperationKind::Down:
+    case RunKind::Down:
       return check_down();
-    case OperationKind::Pause:
+    case RunKind::Pause:
       return check_pause();
-    case OperationKind::Watch:
+    case RunKind::Watch:
       break;
   }
   return std::nullopt;

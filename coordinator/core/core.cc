@@ -90,7 +90,7 @@ void Core::evaluate() {
 
 void Core::evaluate_health() {
   for (const Condition& critical : monitor_.evaluate(run_.policy_input())) {
-    if (run_.request().kind != OperationKind::Watch) continue;
+    if (run_.request().kind != RunKind::Watch) continue;
     if (critical.latched)
       run_.save(Put{{{fact::kLatchedCondition.of(to_string(critical.reason)), critical.message}}});
     run_.log_event(critical.node, "", EventKind::HealthCritical, critical.message);
@@ -106,7 +106,7 @@ void Core::log_stage_changes() {
     entry->second = stage;
     // The initial stage is not a change.
     if (inserted &&
-        (stage == protocol::Stage::Ordered || run_.request().kind == OperationKind::Watch))
+        (stage == protocol::Stage::Ordered || run_.request().kind == RunKind::Watch))
       continue;
     run_.log_event(node.name, "", EventKind::StageReached, std::string(protocol::to_string(stage)));
   }
@@ -132,14 +132,14 @@ void Core::record_run_summary(bool succeeded) {
     put.facts.set(fact::kLastStage.of(node.name), displayed_stage(run_.policy_input(), node));
   }
   // A successful command acknowledges latched conditions. Any that still apply are raised again.
-  if ((run_.request().brings_up() || run_.request().kind == OperationKind::Down) && succeeded) {
+  if ((run_.request().brings_up() || run_.request().kind == RunKind::Down) && succeeded) {
     for (const Reason reason : kLatchedReasons) {
       const auto key = fact::kLatchedCondition.of(to_string(reason));
       if (run_.state().has(key)) put.facts.unset(key);
     }
   }
   // The next bring-up estimates its remaining time from these durations.
-  if (run_.request().kind == OperationKind::Up && succeeded && changes() > 0) {
+  if (run_.request().kind == RunKind::Up && succeeded && changes() > 0) {
     const Utc finished_at = run_.started_at().utc + (run_.now().tick - run_.started_at().tick);
     for (const auto& [step, duration] :
          longest_durations(build_spans(run_.events(), run_.started_at().utc, finished_at))) {

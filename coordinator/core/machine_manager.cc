@@ -212,7 +212,7 @@ void MachineManager::on_installed(const AgentInstalled& event) {
 }
 
 void MachineManager::start_due_calls() {
-  const bool monitoring = run_.request().kind == OperationKind::Watch;
+  const bool monitoring = run_.request().kind == RunKind::Watch;
   if (is_describe_due(run_.fleet(), describing_, described_at_, run_.now().tick, monitoring) &&
       (run_.listening() || !run_.request().brings_up())) {
     describing_ = true;

@@ -49,14 +49,14 @@ void SpecPublisher::publish() {
 /// Monitoring maintains a bootstrapped cluster. It leaves an interrupted bring-up or teardown to
 /// the operator.
 bool SpecPublisher::may_publish() const {
-  if (run_.request().kind == OperationKind::Watch) {
+  if (run_.request().kind == RunKind::Watch) {
     const bool bootstrapped =
         is_gate_open(run_.state(), fact::kBootstrapGate) || open_recovery(run_.state()) != nullptr;
     return bootstrapped && !is_down_in_progress(run_.state()) && !is_down_complete(run_.state());
   }
   // This teardown will be refused, so nothing of it may be recorded or sent.
   const bool starts_teardown =
-      run_.request().kind == OperationKind::Down && !is_down_in_progress(run_.state());
+      run_.request().kind == RunKind::Down && !is_down_in_progress(run_.state());
   if (starts_teardown && !paused_node_names(run_.policy_input()).empty()) return false;
   return run_.may_write();
 }
@@ -65,8 +65,8 @@ void SpecPublisher::record_decisions() {
   for (int step = 0; step < kMaxPlanSteps; ++step) {
     const PolicyInput input = run_.policy_input();
     const bool tearing_down = is_tearing_down(input);
-    if (run_.request().kind == OperationKind::Down && !tearing_down) break;
-    auto decision = run_.request().kind == OperationKind::Pause ? plan_pause(input)
+    if (run_.request().kind == RunKind::Down && !tearing_down) break;
+    auto decision = run_.request().kind == RunKind::Pause ? plan_pause(input)
                     : tearing_down ? plan_down(input, run_.started_at().tick)
                                    : next_decision(input);
     if (!decision) break;
@@ -101,7 +101,7 @@ void SpecPublisher::send_specs() {
   };
   std::vector<PendingSpec> due;
   const bool down = is_tearing_down(run_.policy_input());
-  const bool teardown_finished = run_.request().kind == OperationKind::Down && !down;
+  const bool teardown_finished = run_.request().kind == RunKind::Down && !down;
   // The stop order depends on which members are running, so wait for their reports.
   if (down &&
       stop_order(run_.policy_input(), run_.started_at().tick).step == StopStep::AwaitReports)
@@ -116,7 +116,7 @@ void SpecPublisher::send_specs() {
     }
     const bool named =
         std::ranges::find(run_.request().pause, node.name) != run_.request().pause.end();
-    if (run_.request().kind == OperationKind::Pause && !named) continue;
+    if (run_.request().kind == RunKind::Pause && !named) continue;
     if (!run_.state().has(fact::kCertificate.of(node.name)) &&
         !node.hello->certificate_request.empty()) {
       continue;

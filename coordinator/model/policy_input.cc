@@ -14,7 +14,7 @@ bool needs_further_teardown(const Request& request, const ClusterState& state) {
 }  // namespace
 
 bool is_tearing_down(const PolicyInput& input) {
-  if (input.request.kind == OperationKind::Down) {
+  if (input.request.kind == RunKind::Down) {
     return !is_down_complete(input.state) || needs_further_teardown(input.request, input.state);
   }
   return input.request.brings_up() && is_down_in_progress(input.state);

@@ -14,11 +14,11 @@ namespace skep::coordinator {
 
 /// Observe only reads the cluster's status. Watch monitors and maintains it, as `skep serve` does
 /// between commands. The others are the commands of the same name. See coordinator/README.md.
-enum class OperationKind : std::uint8_t { Observe, Up, Down, Recover, Pause, Watch };
+enum class RunKind : std::uint8_t { Observe, Up, Down, Recover, Pause, Watch };
 
 /// The comment of each option starts with the kinds of operation to which it applies.
 struct Request {
-  OperationKind kind = OperationKind::Observe;
+  RunKind kind = RunKind::Observe;
   bool purge = false;      // Down: also remove the packages that Skep installed.
   bool wipe_data = false;  // Down: also delete the databases.
   Duration timeout{0};     // Observe: how long to wait for agents.
@@ -33,7 +33,7 @@ struct Request {
   std::vector<NodeId> resume;      // Up: the nodes to resume.
 
   /// Returns whether the run provisions nodes and waits for them to come up.
-  bool brings_up() const { return kind == OperationKind::Up || kind == OperationKind::Recover; }
+  bool brings_up() const { return kind == RunKind::Up || kind == RunKind::Recover; }
 
   bool operator==(const Request&) const = default;
 };

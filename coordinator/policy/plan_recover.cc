@@ -454,7 +454,7 @@ std::optional<Error> check_outage(const PolicyInput& input) {
 std::optional<Decision> begin_recovery(const PolicyInput& input) {
   const ClusterState& state = input.state;
   const Intent* open = open_recovery(state);
-  if (input.request.kind == OperationKind::Recover) {
+  if (input.request.kind == RunKind::Recover) {
     const std::vector<NodeId>& missing = input.request.missing;
     if ((open != nullptr && excluded_nodes(*open) == missing) || !gate_recovery(input).open) {
       return std::nullopt;

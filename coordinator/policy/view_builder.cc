@@ -86,7 +86,7 @@ void set_activity(const PolicyInput& input, const NodeState& node, NodeView& vie
     return;
   }
   const std::string& uuid = input.state.get(fact::kStateUuid);
-  const bool watching = input.request.kind == OperationKind::Watch;
+  const bool watching = input.request.kind == RunKind::Watch;
   const bool converging = watching || (input.request.brings_up() && !is_tearing_down(input));
   if (converging && node.sent) {
     const StageLimit limit = stage_limit(input, node);

@@ -276,7 +276,7 @@ Result<void> check_key_files(const Dependencies& dependencies) {
 Result<KeyMaterial> load_key_material(const Config& config, const Request& request,
                                       const Dependencies& dependencies) {
   KeyMaterial material;
-  if (request.kind == OperationKind::Observe) {
+  if (request.kind == RunKind::Observe) {
     auto known = read_secrets(dependencies.directory);
     if (known) material.secrets = std::move(*known);
     return material;

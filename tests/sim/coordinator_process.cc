@@ -24,12 +24,12 @@ constexpr const char* kMisspelledName = "sw99";
 // Allows for a spec, a provider call, and a few ledger writes for each of nine nodes.
 constexpr std::size_t kMaxActionsPerStep = 256;
 
-std::string_view command_name(OperationKind operation) {
-  if (operation == OperationKind::Observe) return "status";
-  if (operation == OperationKind::Watch) return "serve";
-  if (operation == OperationKind::Pause) return "pause";
-  if (operation == OperationKind::Recover) return "recover";
-  return operation == OperationKind::Up ? "up" : "down";
+std::string_view command_name(RunKind operation) {
+  if (operation == RunKind::Observe) return "status";
+  if (operation == RunKind::Watch) return "serve";
+  if (operation == RunKind::Pause) return "pause";
+  if (operation == RunKind::Recover) return "recover";
+  return operation == RunKind::Up ? "up" : "down";
 }
 
 void initialize_ledger(LedgerStorage& storage, const std::string& cluster,
@@ -96,7 +96,7 @@ CoordinatorProcess::CoordinatorProcess(Environment& env, Network& network, Provi
 
 void CoordinatorProcess::run(const Request& request) {
   if (is_running()) return;
-  const OperationKind operation = request.kind;
+  const RunKind operation = request.kind;
   ++run_id_;
   inbox_.clear();
   final_view_.reset();
@@ -114,8 +114,8 @@ void CoordinatorProcess::run(const Request& request) {
     return;
   }
   ledger_ = std::move(*opened);
-  loaded_config_ = operation == OperationKind::Watch ? applied_config_ : config_;
-  if (operation == OperationKind::Up) applied_config_ = config_;
+  loaded_config_ = operation == RunKind::Watch ? applied_config_ : config_;
+  if (operation == RunKind::Up) applied_config_ = config_;
   build_ = env_.version;
   core_ = std::make_unique<coordinator::Core>(
       loaded_config_, request, read_cluster_state(*ledger_),
@@ -187,7 +187,7 @@ void CoordinatorProcess::remove_from_config(const NodeId& node) {
 
 void CoordinatorProcess::run_opposite_command() {
   interrupt();
-  run({.kind = operation_ == OperationKind::Up ? OperationKind::Down : OperationKind::Up});
+  run({.kind = operation_ == RunKind::Up ? RunKind::Down : RunKind::Up});
 }
 
 void CoordinatorProcess::restore_backup() {
@@ -263,10 +263,10 @@ void CoordinatorProcess::choose_ledger() {
     return;
   }
   // A successful `down` proves nothing, because it removes only what its ledger knows.
-  if (operation_ == OperationKind::Up) swaps_ = 0;
+  if (operation_ == RunKind::Up) swaps_ = 0;
   const bool covers_all_nodes =
       !removed_node_ && loaded_config_.nodes.size() == config_.nodes.size();
-  if (operation_ == OperationKind::Up && covers_all_nodes &&
+  if (operation_ == RunKind::Up && covers_all_nodes &&
       final_view_->target_stage == protocol::Stage::Serving &&
       std::ranges::find(final_view_->nodes, NodeCondition::Paused, &NodeView::condition) ==
           final_view_->nodes.end()) {
@@ -442,7 +442,7 @@ bool CoordinatorProcess::perform(const coordinator::Action& action) {
     bool operator()(const Finish&) const {
       process.final_view_ = process.view();
       // Like `skep plan`, include the changes to skep.yaml.
-      if (process.operation_ == OperationKind::Observe)
+      if (process.operation_ == RunKind::Observe)
         add_setting_changes(process.applied_config_, process.loaded_config_,
                             process.final_view_->plan);
       if (process.env_.trace.enabled()) {

@@ -82,7 +82,7 @@ class CoordinatorProcess {
   /// Requires is_running().
   coordinator::View view() const;
   /// The kind of the current or last command.
-  coordinator::OperationKind operation() const { return operation_; }
+  coordinator::RunKind operation() const { return operation_; }
   bool wipes_data() const { return wipes_data_; }
   Tick started_at() const { return started_at_; }
   /// The ledger's acknowledged contents.
@@ -136,7 +136,7 @@ class CoordinatorProcess {
   std::unique_ptr<coordinator::Core> core_;
   std::string build_;  ///< The running version.
   std::optional<coordinator::View> final_view_;
-  coordinator::OperationKind operation_ = coordinator::OperationKind::Up;
+  coordinator::RunKind operation_ = coordinator::RunKind::Up;
   bool wipes_data_ = false;
   std::optional<std::int64_t> lose_after_;
   std::vector<coordinator::Event> inbox_;

@@ -11,7 +11,7 @@
 namespace skep::sim {
 
 using namespace std::chrono_literals;
-using coordinator::OperationKind;
+using coordinator::RunKind;
 using protocol::Stage;
 
 namespace {
@@ -31,7 +31,7 @@ std::optional<std::int64_t> loss_as_typed(std::optional<std::int64_t> loss, Rng&
 }  // namespace
 
 void Operator::start() {
-  run(OperationKind::Up);
+  run(RunKind::Up);
   schedule_turn();
 }
 
@@ -39,7 +39,7 @@ bool Operator::is_done() const {
   const FaultProfile& profile = env_.profile;
   return !env_.faults_active() && !wants_down_ && downs_done_ >= profile.final_down_cycles &&
          !coordinator_.is_running() && coordinator_.final_view() &&
-         coordinator_.operation() == OperationKind::Up && started_at_ >= profile.faults_end;
+         coordinator_.operation() == RunKind::Up && started_at_ >= profile.faults_end;
 }
 
 void Operator::schedule_turn() {
@@ -79,13 +79,13 @@ void Operator::take_turn() {
   const bool resumes = !env_.faults_active() || env_.rng.one_in(kResumeOneIn);
   if (auto nodes = paused_nodes(); !nodes.empty() && resumes) {
     started_at_ = env_.queue.now();
-    return coordinator_.run({.kind = OperationKind::Up, .resume = std::move(nodes)});
+    return coordinator_.run({.kind = RunKind::Up, .resume = std::move(nodes)});
   }
   if (wants_down_ && coordinator_.final_view() && !last_succeeded()) hooks_.switch_on();
   if (wants_down_ && last_succeeded()) {
     // Sometimes the data is deleted only after the `down`.
     if (!coordinator_.wipes_data() && env_.inject(Fault::DataWiped)) {
-      if (env_.rng.percent(50)) return run(OperationKind::Down, true);
+      if (env_.rng.percent(50)) return run(RunKind::Down, true);
       lose_newest_rows();
     }
     wants_down_ = false;
@@ -93,7 +93,7 @@ void Operator::take_turn() {
     if (started_at_ >= profile.faults_end && !std::exchange(down_is_repair_, false)) ++downs_done_;
     // Sometimes a machine is replaced while the cluster is down.
     const bool can_replace = env_.faults_active() && profile.rate(Fault::MachineReplaced) > 0;
-    return can_replace && env_.rng.percent(50) ? replace() : run(OperationKind::Up);
+    return can_replace && env_.rng.percent(50) ? replace() : run(RunKind::Up);
   }
   // In an outage with unavailable machines, usually recover without them.
   if (!env_.unavailable.empty() && !hooks_.has_primary() && env_.rng.percent(70)) return recover();
@@ -102,7 +102,7 @@ void Operator::take_turn() {
   if (!hooks_.cut_off().empty() && appears_down && env_.rng.percent(50)) return recover();
   if (env_.faults_active()) {
     if (env_.is_before_faults() && last_succeeded()) return;
-    if (coordinator_.operation() != OperationKind::Watch && env_.inject(Fault::Unattended))
+    if (coordinator_.operation() != RunKind::Watch && env_.inject(Fault::Unattended))
       return unattended_.start();
     // Sometimes abandon an unfinished `down`.
     if (wants_down_ && env_.rng.one_in(4)) wants_down_ = false;
@@ -111,14 +111,14 @@ void Operator::take_turn() {
     if (replaced > 0 && may_replace && env_.rng.one_in(replaced)) return replace();
     if (env_.inject(Fault::TakenDown)) wants_down_ = true;
     if (wants_down_)
-      return run(OperationKind::Down, env_.rng.percent(75) && env_.inject(Fault::DataWiped));
+      return run(RunKind::Down, env_.rng.percent(75) && env_.inject(Fault::DataWiped));
     if (env_.inject(Fault::NodePaused)) return pause();
     const bool outage = !hooks_.has_primary() && env_.profile.rate(Fault::RecoveryAsked) > 0;
     if (env_.inject(Fault::RecoveryAsked) || (outage && env_.rng.percent(50))) {
       return recover();
     }
-    if (env_.rng.one_in(kStatusOneIn)) return coordinator_.run({.kind = OperationKind::Observe});
-    if (!last_succeeded() || env_.rng.one_in(8)) run(OperationKind::Up);
+    if (env_.rng.one_in(kStatusOneIn)) return coordinator_.run({.kind = RunKind::Observe});
+    if (!last_succeeded() || env_.rng.one_in(8)) run(RunKind::Up);
     return;
   }
   const bool refused = coordinator_.final_view() && coordinator_.final_view()->error &&
@@ -133,12 +133,12 @@ void Operator::take_turn() {
   }
   // `down` cannot reach an agent that the ledger does not know. `up` enrolls it.
   const bool down_failed = wants_down_ && coordinator_.final_view() && !last_succeeded();
-  if (down_failed && env_.rng.one_in(4)) return run(OperationKind::Up);
+  if (down_failed && env_.rng.one_in(4)) return run(RunKind::Up);
   if (!wants_down_ && (last_succeeded() || refused) && started_at_ >= profile.faults_end) {
     wants_down_ = downs_done_ < profile.final_down_cycles;
   }
   if (!wants_down_) wants_wipe_ = false;
-  run(wants_down_ ? OperationKind::Down : OperationKind::Up, wants_wipe_);
+  run(wants_down_ ? RunKind::Down : RunKind::Up, wants_wipe_);
 }
 
 void Operator::apply_suggested_fix(const coordinator::View& view) {
@@ -185,15 +185,15 @@ void Operator::apply_suggested_fix(const coordinator::View& view) {
   }
 }
 
-void Operator::run(OperationKind operation, bool wipe_data) {
+void Operator::run(RunKind operation, bool wipe_data) {
   started_at_ = env_.queue.now();
   has_wiped_ = has_wiped_ || wipe_data;
   coordinator::Request request{
       .kind = operation,
-      .purge = operation == OperationKind::Down && env_.rng.percent(kPurgePercent),
+      .purge = operation == RunKind::Down && env_.rng.percent(kPurgePercent),
       .wipe_data = wipe_data};
-  if (operation == OperationKind::Up) request.lose_after = std::exchange(lose_after_, std::nullopt);
-  if (operation == OperationKind::Up && env_.faults_active() && env_.rng.one_in(kPartialUpOneIn)) {
+  if (operation == RunKind::Up) request.lose_after = std::exchange(lose_after_, std::nullopt);
+  if (operation == RunKind::Up && env_.faults_active() && env_.rng.one_in(kPartialUpOneIn)) {
     constexpr std::array kStages{Stage::Prepared, Stage::Quorate, Stage::Swarmed, Stage::Networked};
     request.until = kStages[env_.rng.below(kStages.size())];
   }
@@ -212,14 +212,14 @@ void Operator::pause() {
   started_at_ = env_.queue.now();
   const auto& nodes = coordinator_.config().nodes;
   const NodeId node = nodes[env_.rng.below(nodes.size())].name;
-  coordinator_.run({.kind = OperationKind::Pause, .pause = {node}});
+  coordinator_.run({.kind = RunKind::Pause, .pause = {node}});
 }
 
 /// Runs `skep recover`, possibly excluding nodes that are off, silent or even healthy. A false
 /// claim that a machine is off is made only if the provider can check it.
 void Operator::recover() {
   started_at_ = env_.queue.now();
-  coordinator::Request request{.kind = OperationKind::Recover};
+  coordinator::Request request{.kind = RunKind::Recover};
   const std::set<NodeId>& cut_off = hooks_.cut_off();
   if (env_.rng.percent(30)) std::ranges::for_each(cut_off, hooks_.switch_off);
   if (!env_.unavailable.empty() || !cut_off.empty() || env_.rng.percent(50)) {
@@ -258,7 +258,7 @@ void Operator::replace() {
   replacing_ = !powered_off.empty() && env_.rng.percent(60)
                    ? powered_off[env_.rng.below(powered_off.size())]
                    : nodes[env_.rng.below(nodes.size())].name;
-  coordinator_.run({.kind = OperationKind::Observe});
+  coordinator_.run({.kind = RunKind::Observe});
 }
 
 void Operator::finish_replace() {
@@ -268,7 +268,7 @@ void Operator::finish_replace() {
     const auto powered_off = hooks_.powered_off();
     const bool is_off = std::ranges::find(powered_off, node) != powered_off.end();
     // The real command checks and destroys under one lock, so the ledger cannot change in between.
-    const bool has_status = coordinator_.operation() == OperationKind::Observe && view &&
+    const bool has_status = coordinator_.operation() == RunKind::Observe && view &&
                             !view->error && coordinator_.has_current_ledger();
     // An active node must leave gracefully first. If it has lost power since, the status is stale.
     const bool is_active = has_status && std::ranges::any_of(view->nodes, [&](const auto& entry) {
@@ -289,7 +289,7 @@ void Operator::finish_replace() {
   const bool shrinks = env_.profile.rate(Fault::NodeTakenOut) > 0 && env_.rng.percent(50);
   if (shrinks && destroyed_) coordinator_.remove_from_config(*destroyed_);
   destroyed_.reset();
-  run(OperationKind::Up);
+  run(RunKind::Up);
 }
 
 /// If the machine is already off, accepts the loss of the commits that only it had.

@@ -60,7 +60,7 @@ class Operator {
   void schedule_turn();
   void fix_reported_quirks();
   void take_turn();
-  void run(coordinator::OperationKind operation, bool wipe_data = false);
+  void run(coordinator::RunKind operation, bool wipe_data = false);
   /// Applies the fix for the reason with which a command was refused.
   void apply_suggested_fix(const coordinator::View& view);
   void lose_newest_rows();

@@ -250,7 +250,7 @@ std::string World::describe_timeout() const {
                         " after the faults ended";
   if (coordinator_->is_running()) {
     const coordinator::View view = coordinator_->view();
-    if (coordinator_->operation() == coordinator::OperationKind::Watch)
+    if (coordinator_->operation() == coordinator::RunKind::Watch)
       message += "; the service reports: " + view.verdict.message;
     for (const auto& node : view.nodes) {
       message += "\n    " + node.name.value + " " + std::string(protocol::to_string(node.stage)) +

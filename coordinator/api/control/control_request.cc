@@ -28,29 +28,29 @@ void fields(M& m, F&& f) {
 
 namespace {
 
-struct OperationName {
-  OperationKind kind;
+struct RunKindName {
+  RunKind kind;
   std::string_view name;
 };
 /// The operations that a client may request.
-constexpr std::array kOperationNames{
-    OperationName{OperationKind::Up, "up"}, OperationName{OperationKind::Down, "down"},
-    OperationName{OperationKind::Recover, "recover"}, OperationName{OperationKind::Pause, "pause"}};
+constexpr std::array kRunKindNames{
+    RunKindName{RunKind::Up, "up"}, RunKindName{RunKind::Down, "down"},
+    RunKindName{RunKind::Recover, "recover"}, RunKindName{RunKind::Pause, "pause"}};
 
-Json operation_to_json(const OperationRequest& operation) {
+Json operation_to_json(const ChangeRequest& operation) {
   const auto* entry =
-      std::ranges::find(kOperationNames, operation.request.kind, &OperationName::kind);
+      std::ranges::find(kRunKindNames, operation.request.kind, &RunKindName::kind);
   Json document = encode_json(operation.request);
-  document["operation"] = entry == kOperationNames.end() ? std::string_view{} : entry->name;
+  document["operation"] = entry == kRunKindNames.end() ? std::string_view{} : entry->name;
   document["approved_orders"] = encode_json(operation.approved_orders);
   document["config_sha256"] = operation.config_sha256;
   return document;
 }
 
-Result<OperationRequest> operation_from_json(const Json& document) {
+Result<ChangeRequest> operation_from_json(const Json& document) {
   const auto* entry =
-      std::ranges::find(kOperationNames, json_string(document, "operation"), &OperationName::name);
-  if (entry == kOperationNames.end() || !document.contains("until")) {
+      std::ranges::find(kRunKindNames, json_string(document, "operation"), &RunKindName::name);
+  if (entry == kRunKindNames.end() || !document.contains("until")) {
     return Error{Code::Invalid, "the request must name a known operation and a target stage"};
   }
   auto request = decode_json<Request>(document);
@@ -58,7 +58,7 @@ Result<OperationRequest> operation_from_json(const Json& document) {
   request->kind = entry->kind;
   // Anything other than a map from node names to order digests approves no order.
   const auto approved = decode_json<softlayer::OrderApproval>(json_at(document, "approved_orders"));
-  return OperationRequest{.request = std::move(*request),
+  return ChangeRequest{.request = std::move(*request),
                           .approved_orders = approved.value_or(softlayer::OrderApproval{}),
                           .config_sha256 = json_string(document, "config_sha256")};
 }
@@ -78,7 +78,7 @@ std::string encode(const ControlRequest& control_request) {
     Json operator()(const EventsRequest& request) const {
       return {{"method", "events"}, {"node", request.node.value}, {"last", request.last}};
     }
-    Json operator()(const OperationRequest& request) const {
+    Json operator()(const ChangeRequest& request) const {
       return {{"method", "change"}, {"request", operation_to_json(request)}};
     }
     Json operator()(const ProgressRequest& request) const {
@@ -118,11 +118,11 @@ Result<ControlRequest> decode_control_request(std::string_view line) {
   return Error{Code::NotFound, "unknown method: " + method};
 }
 
-std::string encode_operation_request(const OperationRequest& operation) {
+std::string encode_change_request(const ChangeRequest& operation) {
   return dump_json(operation_to_json(operation));
 }
 
-Result<OperationRequest> decode_operation_request(std::string_view text) {
+Result<ChangeRequest> decode_change_request(std::string_view text) {
   auto document = parse_json(text);
   if (!document) return std::move(document).error();
   return operation_from_json(*document);

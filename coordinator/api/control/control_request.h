@@ -31,13 +31,13 @@ struct EventsRequest {
   bool operator==(const EventsRequest&) const = default;
 };
 /// Asks the service (`skep serve`) to execute a command on the client's behalf.
-struct OperationRequest {
+struct ChangeRequest {
   Request request;  // The kind must be Up, Down, Recover or Pause.
   /// For Up: the billable SoftLayer machines that the operator agreed to. No others are ordered.
   softlayer::OrderApproval approved_orders;
   /// For Up: the SHA-256 of skep.yaml as the client read it, or empty to skip the comparison.
   std::string config_sha256;
-  bool operator==(const OperationRequest&) const = default;
+  bool operator==(const ChangeRequest&) const = default;
 };
 /// Asks the service for the status or the outcome of operation `number`.
 struct ProgressRequest {
@@ -50,7 +50,7 @@ struct InterruptRequest {
   bool operator==(const InterruptRequest&) const = default;
 };
 
-using ControlRequest = std::variant<ViewRequest, YieldRequest, EventsRequest, OperationRequest,
+using ControlRequest = std::variant<ViewRequest, YieldRequest, EventsRequest, ChangeRequest,
                                     ProgressRequest, InterruptRequest>;
 
 /// Returns one line of JSON, without a newline.
@@ -62,7 +62,7 @@ Result<ControlRequest> decode_control_request(std::string_view line);
 
 /// Convert an operation to and from the JSON that the ledger stores. Decoding fails with
 /// Code::Invalid if `text` is malformed.
-std::string encode_operation_request(const OperationRequest& operation);
-Result<OperationRequest> decode_operation_request(std::string_view text);
+std::string encode_change_request(const ChangeRequest& operation);
+Result<ChangeRequest> decode_change_request(std::string_view text);
 
 }  // namespace skep::coordinator

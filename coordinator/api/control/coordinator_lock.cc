@@ -113,7 +113,7 @@ Result<CoordinatorLock> CoordinatorLock::acquire_for_reading(const std::string& 
 }
 
 void CoordinatorLock::pump(Tick now) {
-  if (change_lock_ && view_ && !operation_handler_)
+  if (change_lock_ && view_ && !request_handler_)
     change_lock_->set_activity(describe_activity(*view_), now);
   server_->pump(
       [this](const ControlRequest& request, const Peer& peer) { return handle(request, peer); },
@@ -132,7 +132,7 @@ std::optional<Json> CoordinatorLock::handle(const ControlRequest& request, const
   if (const auto* events = std::get_if<EventsRequest>(&request); events != nullptr && ledger_) {
     return Json{{"events", encode_events(ledger_->events(events->node, events->last))}};
   }
-  if (operation_handler_) return operation_handler_(request, peer);
+  if (request_handler_) return request_handler_(request, peer);
   return Json{{"error", "no service is running to handle this request"}};
 }
 

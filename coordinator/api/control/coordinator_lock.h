@@ -42,8 +42,8 @@ class CoordinatorLock {
 
   /// Handles the requests that only a service accepts. Its captures must stay valid while it is
   /// set.
-  using OperationHandler = std::function<Json(const ControlRequest& request, const Peer& peer)>;
-  void set_operation_handler(OperationHandler handler) { operation_handler_ = std::move(handler); }
+  using RequestHandler = std::function<Json(const ControlRequest& request, const Peer& peer)>;
+  void set_request_handler(RequestHandler handler) { request_handler_ = std::move(handler); }
 
   /// Serves waiting clients without blocking. Call it on every iteration of the event loop.
   void pump(Tick now);
@@ -67,7 +67,7 @@ class CoordinatorLock {
   std::unique_ptr<ControlServer> server_;
   std::optional<View> view_;
   const Ledger* ledger_ = nullptr;
-  OperationHandler operation_handler_;
+  RequestHandler request_handler_;
   bool yield_requested_ = false;
 };
 

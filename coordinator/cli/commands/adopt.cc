@@ -200,7 +200,7 @@ Result<void> set_password(const ClusterContext& context, const View& view) {
 int finish_adoption(const Invocation& invocation, const ClusterContext& context) {
   const std::string& cluster = context.config.cluster;
   const std::vector<std::string> retry{"skep adopt"};
-  const auto result = run_change(invocation, context, Request{.kind = OperationKind::Up});
+  const auto result = run_change(invocation, context, Request{.kind = RunKind::Up});
   if (const int* status = std::get_if<int>(&result)) return *status;
   const View& view = std::get<ChangeResult>(result).view;
   const int exit_code = exit_status(view, is_fully_serving(view));

@@ -31,7 +31,7 @@ int run_command(const Invocation& invocation, const PauseOptions& options) {
   if (!nodes)
     return fail(invocation, cluster, nodes.error(), {"skep pause NODE", "skep pause --all"});
   const auto result =
-      run_change(invocation, context, Request{.kind = OperationKind::Pause, .pause = *nodes});
+      run_change(invocation, context, Request{.kind = RunKind::Pause, .pause = *nodes});
   if (const int* status = std::get_if<int>(&result)) return *status;
   const View& view = std::get<ChangeResult>(result).view;
   if (view.error) return fail(invocation, cluster, *view.error, {"skep status"});

@@ -68,7 +68,7 @@ int run_command(const Invocation& invocation, const RecoverOptions& options) {
   if (!confirm_recovery(invocation, options, cluster)) {
     return refuse_unconfirmed(invocation, cluster, "--yes");
   }
-  const Request request{.kind = OperationKind::Recover,
+  const Request request{.kind = RunKind::Recover,
                         .lose_after = options.lose_after,
                         .missing = missing,
                         .assume_off = to_node_ids(options.assume_off)};

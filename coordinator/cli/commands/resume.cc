@@ -15,7 +15,7 @@ int run_command(const Invocation& invocation, const ResumeOptions& options) {
   if (!nodes)
     return fail(invocation, cluster, nodes.error(), {"skep resume NODE", "skep resume --all"});
   const auto result =
-      run_change(invocation, context, Request{.kind = OperationKind::Up, .resume = *nodes});
+      run_change(invocation, context, Request{.kind = RunKind::Up, .resume = *nodes});
   if (const int* status = std::get_if<int>(&result)) return *status;
   return print_up_result(invocation, std::get<ChangeResult>(result));
 }

@@ -40,7 +40,7 @@
 #include "coordinator/runtime/service/alerts.h"
 #include "coordinator/runtime/service/installation.h"
 #include "coordinator/runtime/service/ledger_failure_alert.h"
-#include "coordinator/runtime/service/operation_tracker.h"
+#include "coordinator/runtime/service/request_tracker.h"
 
 namespace skep::coordinator {
 namespace {
@@ -108,7 +108,7 @@ class Service {
         alerts_(ledger.facts()),
         notify_(notify_socket()),
         dispatcher_(std::move(dispatcher)) {
-    lock_.set_operation_handler([this](const ControlRequest& request, const Peer& peer) {
+    lock_.set_request_handler([this](const ControlRequest& request, const Peer& peer) {
       return handle_request(request, peer);
     });
     lock_.publish(ledger_);
@@ -119,7 +119,7 @@ class Service {
     while (!interrupted()) {
       if (tracker_.current() == nullptr) {
         watch();
-      } else if (auto result = run_operation(*tracker_.current()); !result) {
+      } else if (auto result = run_request(*tracker_.current()); !result) {
         return result;
       }
     }
@@ -135,7 +135,7 @@ class Service {
       tracker_.interrupt(query->number);
       return {{"accepted", true}};
     }
-    const auto* submitted = std::get_if<OperationRequest>(&request);
+    const auto* submitted = std::get_if<ChangeRequest>(&request);
     if (submitted == nullptr) return {{"error", "unknown request"}};
     if (tracker_.current() != nullptr) {
       LockHolder holder = tracker_.current()->holder;
@@ -160,7 +160,7 @@ class Service {
   }
 
   /// The service applies its own skep.yaml. Returns "" if the client read the same contents.
-  std::string describe_config_mismatch(const OperationRequest& submitted) const {
+  std::string describe_config_mismatch(const ChangeRequest& submitted) const {
     std::error_code ec;
     const std::string file = std::filesystem::absolute(context_.file, ec).string();
     const auto text = read_file(file, kMaxConfigSize);
@@ -222,8 +222,8 @@ class Service {
   /// during `down` nothing does. The outage matters because the operation may run unattended.
   void send_alerts() {
     save_delivered_alerts();
-    const Operation* operation = tracker_.current();
-    const bool down = operation != nullptr && operation->params.request.kind == OperationKind::Down;
+    const SubmittedRequest* operation = tracker_.current();
+    const bool down = operation != nullptr && operation->params.request.kind == RunKind::Down;
     if (down || (operation != nullptr && !was_serving_)) return;
     const Now now = SystemClock().now();
     // Evaluate this before clearing the error: `view_` is still from before the failure.
@@ -272,7 +272,7 @@ class Service {
                                // A new run reports all nodes as lost until they connect.
                                if (!view_ || (is_view_settled(view) && !is_watch_failing()))
                                  view_ = view;
-                               // run_operation() retries and reports a failure.
+                               // run_request() retries and reports a failure.
                                [[maybe_unused]] const auto saved =
                                    save_config_if_recovering(context, view);
                                was_serving_ = was_serving_ || view.serving;
@@ -292,13 +292,13 @@ class Service {
   }
 
   void watch() {
-    const auto has_operation = [this] { return tracker_.current() != nullptr; };
+    const auto has_request = [this] { return tracker_.current() != nullptr; };
     ClusterContext applied = context_;
     applied.config = applied_config(context_);
     configure_outputs(applied.config.watch);
     watch_started_ = SystemClock().now().tick;
-    const auto view = run_once(applied, Request{.kind = OperationKind::Watch}, has_operation);
-    if (interrupted() || has_operation()) {
+    const auto view = run_once(applied, Request{.kind = RunKind::Watch}, has_request);
+    if (interrupted() || has_request()) {
       watch_error_.clear();
       return;
     }
@@ -311,7 +311,7 @@ class Service {
     watch_error_ = message;
     notify_.ready("not monitoring: " + message);
     watch_started_ = SystemClock().now().tick;
-    for (Duration waited{0}; waited < kWatchRetryInterval && !interrupted() && !has_operation();
+    for (Duration waited{0}; waited < kWatchRetryInterval && !interrupted() && !has_request();
          waited += kLoopInterval) {
       show_last_view();
       poll();
@@ -321,15 +321,15 @@ class Service {
   }
 
   /// If the service is stopped meanwhile, the operation stays in the ledger and resumes later.
-  Result<void> run_operation(const Operation& operation) {
-    OperationOutcome outcome;
+  Result<void> run_request(const SubmittedRequest& operation) {
+    RequestOutcome outcome;
     auto loaded = load_context(invocation_);
     if (std::holds_alternative<int>(loaded)) {
       outcome.error = Error{Code::Invalid, context_.file + " is invalid; run `skep check`"};
     } else {
       ClusterContext& context = *std::get<std::unique_ptr<ClusterContext>>(loaded);
       context.approved_orders = operation.params.approved_orders;
-      outcome = run_operation(context, operation.params.request);
+      outcome = run_request(context, operation.params.request);
     }
     if (interrupted()) return {};
     log::info("operation_finished",
@@ -337,12 +337,12 @@ class Service {
     return ledger_.put(tracker_.finish(std::move(outcome)));
   }
 
-  OperationOutcome run_operation(const ClusterContext& context, const Request& request) {
-    if (request.kind == OperationKind::Up || request.kind == OperationKind::Recover) {
+  RequestOutcome run_request(const ClusterContext& context, const Request& request) {
+    if (request.kind == RunKind::Up || request.kind == RunKind::Recover) {
       if (auto allowed = check_config_change(context, ledger_); !allowed)
         return {.error = std::move(allowed).error()};
     }
-    if (request.kind == OperationKind::Up) {
+    if (request.kind == RunKind::Up) {
       if (auto missing = find_missing_key(context, ledger_)) return {.error = std::move(missing)};
       if (auto saved = save_applied_config(context); !saved)
         return {.error = std::move(saved).error()};
@@ -359,7 +359,7 @@ class Service {
   const ClusterContext& context_;
   CoordinatorLock& lock_;
   Ledger& ledger_;
-  OperationTracker tracker_;
+  RequestTracker tracker_;
   AlertTracker alerts_;
   FactUpdates unsaved_alerts_;  // Written to the ledger after delivery.
   SystemdNotifier notify_;

@@ -34,7 +34,7 @@ int bring_up(const Invocation& invocation, const UpOptions& options, ClusterCont
   }
   const auto result = run_change(
       invocation, context,
-      Request{.kind = OperationKind::Up, .until = options.until, .lose_after = options.lose_after});
+      Request{.kind = RunKind::Up, .until = options.until, .lose_after = options.lose_after});
   if (const int* status = std::get_if<int>(&result)) return *status;
   const ChangeResult& changed = std::get<ChangeResult>(result);
   finish_replacements(context, changed.view);

@@ -50,8 +50,8 @@ bool is_member_running(const NodeView& node) {
 }  // namespace
 
 std::span<const std::string_view> ProgressTracker::steps(const View& view) const {
-  if (kind_ == OperationKind::Pause) return {};
-  if (kind_ == OperationKind::Down) return kDownSteps;
+  if (kind_ == RunKind::Pause) return {};
+  if (kind_ == RunKind::Down) return kDownSteps;
   return std::span(kUpSteps).first(static_cast<std::size_t>(view.target_stage));
 }
 
@@ -63,7 +63,7 @@ std::size_t ProgressTracker::current_step(const View& view, const NodeView& node
   // The stage of a node that is not connected is out of date.
   const bool reconnecting = node.last_seen && !node.health && node.reconcilers.empty();
   if (node.condition == NodeCondition::Lost || reconnecting) return 0;
-  if (kind_ == OperationKind::Down) {
+  if (kind_ == RunKind::Down) {
     if (!node.health) return 0;
     return node.health->galera.container_running ? 1 : 2;
   }
@@ -139,8 +139,8 @@ std::string ProgressTracker::step_status(const View& view, std::size_t step,
 std::vector<std::string> ProgressTracker::screen(const View& view, const Style& style) const {
   const auto names = steps(view);
   if (names.empty()) return {};
-  const std::string action = kind_ == OperationKind::Down      ? "Stopping"
-                             : kind_ == OperationKind::Recover ? "Recovering"
+  const std::string action = kind_ == RunKind::Down      ? "Stopping"
+                             : kind_ == RunKind::Recover ? "Recovering"
                                                                : "Bringing up";
   std::string time = format_duration(view.elapsed);
   if (view.remaining) time += ", about " + format_duration(*view.remaining) + " left";

@@ -20,7 +20,7 @@ namespace skep::coordinator {
 class ProgressTracker {
  public:
   /// With `verbose`, the log also shows what each reconciler is doing.
-  ProgressTracker(OperationKind kind, bool verbose) : kind_(kind), verbose_(verbose) {}
+  ProgressTracker(RunKind kind, bool verbose) : kind_(kind), verbose_(verbose) {}
 
   /// Takes the latest status snapshot and returns the new log lines. A node gets a line when it
   /// starts or ends a step or meets a new problem, and once a minute in between. Very short steps
@@ -46,7 +46,7 @@ class ProgressTracker {
   void update_node(const View& view, const NodeView& node, std::vector<std::string>& lines);
   std::string step_status(const View& view, std::size_t step, const Style& style) const;
 
-  OperationKind kind_;
+  RunKind kind_;
   bool verbose_;
   std::map<NodeId, NodeProgress> nodes_;
 };

@@ -99,7 +99,7 @@ Result<Term> import_state(const std::string& directory, const StateFile& state, 
     imported.facts.apply({{fact::kTerm, term},
                           {fact::kInstanceId, InstanceId(fmt::format("{:016x}", random.next()))}});
     // An operation that was running during the export must not resume here.
-    imported.facts.apply({{fact::kOperationRequest, kUnset}, {fact::kOperationHolder, kUnset}});
+    imported.facts.apply({{fact::kSubmittedRequest, kUnset}, {fact::kRequestHolder, kUnset}});
     // The exported alerts may be long resolved, and would suppress new ones.
     for (const auto& [key, alert] : state.facts.all(fact::kActiveAlert)) {
       imported.facts.apply({{fact::kActiveAlert.of(key), kUnset}});

@@ -21,7 +21,7 @@ namespace {
 using coordinator::ActiveCondition;
 using coordinator::NodeCondition;
 using coordinator::NodeView;
-using coordinator::OperationKind;
+using coordinator::RunKind;
 using coordinator::Severity;
 using coordinator::View;
 
@@ -109,7 +109,7 @@ class AccurateHealth : public Checker {
       if (!node.last_seen || *node.last_seen > kMaxHeartbeatAge) continue;
       if (std::string message = compare(node, world.now); !message.empty()) return message;
     }
-    return coordinator.operation() == OperationKind::Down ? "" : compare_subsystems(world, view);
+    return coordinator.operation() == RunKind::Down ? "" : compare_subsystems(world, view);
   }
 
  private:

@@ -262,18 +262,18 @@ TEST_F(ControlTest, DropsOversizedRequest) {
 TEST_F(ControlTest, OnlyServiceAcceptsOperations) {
   auto lock = CoordinatorLock::acquire_for_change(directory, holder_for_up());
   ASSERT_TRUE(lock);
-  const auto refused = call(*lock, OperationRequest{{.kind = OperationKind::Up}});
+  const auto refused = call(*lock, ChangeRequest{{.kind = RunKind::Up}});
   ASSERT_TRUE(refused);
   EXPECT_THAT(json_string(*refused, "error"), HasSubstr("no service"));
 
   ControlRequest received = ViewRequest{};
   Peer caller;
-  lock->set_operation_handler([&](const ControlRequest& request, const Peer& peer) {
+  lock->set_request_handler([&](const ControlRequest& request, const Peer& peer) {
     received = request;
     caller = peer;
     return Json{{"number", 1}};
   });
-  const ControlRequest down = OperationRequest{{.kind = OperationKind::Down, .purge = true}};
+  const ControlRequest down = ChangeRequest{{.kind = RunKind::Down, .purge = true}};
   ASSERT_TRUE(call(*lock, down));
   EXPECT_EQ(received, down);
   EXPECT_EQ(caller.pid, ::getpid());
@@ -284,31 +284,31 @@ TEST_F(ControlTest, IgnoresOperationWhoseClientTimedOut) {
   auto lock = CoordinatorLock::acquire_for_change(directory, holder_for_up());
   ASSERT_TRUE(lock);
   int handled = 0;
-  lock->set_operation_handler([&](const ControlRequest&, const Peer&) {
+  lock->set_request_handler([&](const ControlRequest&, const Peer&) {
     ++handled;
     return Json{{"number", 1}};
   });
   // The socket is not pumped here, as happens between two runs of the service.
   const auto response =
-      call_coordinator(directory, OperationRequest{{.kind = OperationKind::Down}}, Duration{1});
+      call_coordinator(directory, ChangeRequest{{.kind = RunKind::Down}}, Duration{1});
   ASSERT_FALSE(response);
   EXPECT_EQ(response.error().code, Code::TimedOut);
   EXPECT_THAT(response.error().message, HasSubstr("suspended (Ctrl-Z), terminate it"));
   for (int i = 0; i < 3; ++i) lock->pump(tick());
   EXPECT_EQ(handled, 0);
-  EXPECT_TRUE(call(*lock, OperationRequest{{.kind = OperationKind::Down}}));
+  EXPECT_TRUE(call(*lock, ChangeRequest{{.kind = RunKind::Down}}));
   EXPECT_EQ(handled, 1);
 }
 
 TEST_F(ControlTest, ApprovedOrdersRoundTrip) {
-  const ControlRequest up = OperationRequest{{.kind = OperationKind::Up},
+  const ControlRequest up = ChangeRequest{{.kind = RunKind::Up},
                                              {{NodeId("sw1"), "5f1d"}, {NodeId("sw2"), "a0"}},
                                              std::string(64, 'a')};
   const auto received = decode_control_request(encode(up));
   ASSERT_TRUE(received);
   EXPECT_EQ(*received, up);
   // Approvals for 50 nodes with the longest names fit in one request.
-  OperationRequest many{{.kind = OperationKind::Up}, {}};
+  ChangeRequest many{{.kind = RunKind::Up}, {}};
   for (int i = 0; i < 50; ++i) {
     many.approved_orders[NodeId(std::string(61, 'n') + std::to_string(10 + i))] =
         std::string(32, 'f');
@@ -324,7 +324,7 @@ TEST_F(ControlTest, MalformedApprovalApprovesNothing) {
             R"({"method": "change", "request": {"operation": "up", "until": "serving", "approved_orders": )") +
         value + R"(, "may_order": true}})");
     ASSERT_TRUE(received) << value;
-    EXPECT_TRUE(std::get<OperationRequest>(*received).approved_orders.empty()) << value;
+    EXPECT_TRUE(std::get<ChangeRequest>(*received).approved_orders.empty()) << value;
   }
 }
 

@@ -425,7 +425,7 @@ TEST(RecoverCommandTest, SavesTheConfigEvenIfKilledHalfway) {
   const pid_t child = ::fork();
   if (child == 0) {
     ::dup2(writer.get(), STDERR_FILENO);
-    run_change(invocation, context, {.kind = OperationKind::Recover});
+    run_change(invocation, context, {.kind = RunKind::Recover});
     std::_Exit(0);
   }
   writer.close();

@@ -34,7 +34,7 @@ constexpr Style kPlain{.color = false, .width = 100};
 
 /// Returns the terminal screen after every node has been in its step for 14 seconds.
 std::string progress_screen(View view, const Style& style) {
-  ProgressTracker progress(OperationKind::Up, /*verbose=*/false);
+  ProgressTracker progress(RunKind::Up, /*verbose=*/false);
   progress.update(view);
   view.elapsed += std::chrono::seconds(14);
   progress.update(view);
@@ -232,7 +232,7 @@ TEST(RenderTest, DrawsNoTimelineIfNothingWasDone) {
 }
 
 TEST(ProgressTest, LogsTheStartAndEndOfAStepAndOnceAMinute) {
-  ProgressTracker progress(OperationKind::Up, /*verbose=*/false);
+  ProgressTracker progress(RunKind::Up, /*verbose=*/false);
   View view = sample::starting();
   view.nodes.erase(view.nodes.begin());
   const auto at = [&](int second) {
@@ -300,14 +300,14 @@ TEST(ListsTest, EventsSurviveAJsonRoundTrip) {
 }
 
 TEST(ProgressTest, LogsReconcilerActivityOnceWhenVerbose) {
-  ProgressTracker progress(OperationKind::Up, /*verbose=*/true);
+  ProgressTracker progress(RunKind::Up, /*verbose=*/true);
   EXPECT_THAT(progress.update(sample::starting()),
               testing::Contains(HasSubstr("unpacking docker.io")));
   EXPECT_THAT(progress.update(sample::starting()), IsEmpty());
 }
 
 TEST(ProgressTest, ReopensStepsForARestartButNotForADonor) {
-  ProgressTracker progress(OperationKind::Up, /*verbose=*/true);
+  ProgressTracker progress(RunKind::Up, /*verbose=*/true);
   View view = sample::degraded();
   view.nodes.resize(1);
   EXPECT_THAT(progress.update(view), IsEmpty());
@@ -318,7 +318,7 @@ TEST(ProgressTest, ReopensStepsForARestartButNotForADonor) {
 }
 
 TEST(ProgressTest, LogsAProblemOnce) {
-  ProgressTracker progress(OperationKind::Up, /*verbose=*/false);
+  ProgressTracker progress(RunKind::Up, /*verbose=*/false);
   View view = sample::refused();
   progress.update(view);
   view.elapsed += std::chrono::seconds(1);
@@ -328,7 +328,7 @@ TEST(ProgressTest, LogsAProblemOnce) {
 }
 
 TEST(ProgressTest, LogsNothingForAServingCluster) {
-  ProgressTracker progress(OperationKind::Up, /*verbose=*/false);
+  ProgressTracker progress(RunKind::Up, /*verbose=*/false);
   View view = sample::healthy();
   EXPECT_THAT(progress.update(view), IsEmpty());
   view.elapsed += std::chrono::minutes(2);
@@ -336,7 +336,7 @@ TEST(ProgressTest, LogsNothingForAServingCluster) {
 }
 
 TEST(ProgressTest, LogsTheStepsOfDown) {
-  ProgressTracker progress(OperationKind::Down, /*verbose=*/false);
+  ProgressTracker progress(RunKind::Down, /*verbose=*/false);
   View view = sample::healthy();
   view.nodes.resize(1);
   const auto next = [&] {

@@ -235,7 +235,7 @@ TEST(UpAfterReplaceTest, ReplacesTheSourceOfAQuorumRecovery) {
   for (const int i : {1, 2, 3}) harness.power_off(i);
   harness.start(1);
   harness.advance(Duration(20'000));
-  ASSERT_FALSE(harness.run({.kind = OperationKind::Recover, .missing = {node(2), node(3)}}).error);
+  ASSERT_FALSE(harness.run({.kind = RunKind::Recover, .missing = {node(2), node(3)}}).error);
   ASSERT_EQ(harness.ledger().get(fact::kQuorumRecovery), (QuorumRecoveryRequest{2, NodeId("sw1")}));
   for (const int i : {2, 3, 1}) {
     swap_machine(harness, i);
@@ -310,7 +310,7 @@ TEST(UpAfterReplaceTest, RequiresLoseAfterForTheLastMemberToStop) {
   const View refused = harness.up();
   ASSERT_TRUE(refused.error);
   EXPECT_THAT(refused.error->message, HasSubstr("skep up --lose-after"));
-  const View after = harness.run({.kind = OperationKind::Up, .lose_after = left});
+  const View after = harness.run({.kind = RunKind::Up, .lose_after = left});
   EXPECT_FALSE(after.error) << after.error->message;
   expect_all_serving(harness, uuid, 2);
   EXPECT_TRUE(harness.ledger().has(fact::kSeqnoLoweredEpoch));

@@ -22,7 +22,7 @@ using testing::SizeIs;
 
 TEST(ClonedNodeTest, RefusesNodeWhoseKeyIsUsedByTwoMachines) {
   Now now{.tick = Tick(Duration(1'000'000)), .utc = Utc(Duration(1'000'000))};
-  Core core(three_nodes(), {.kind = OperationKind::Watch}, ClusterState{}, ClusterKeys{}, "1", now);
+  Core core(three_nodes(), {.kind = RunKind::Watch}, ClusterState{}, ClusterKeys{}, "1", now);
   core.handle(MessageReceived{node(2), protocol::Hello{.node = node(2), .boot_id = "one"}}, now);
   for (std::uint64_t beat = 1; beat < 10; ++beat) {
     now.tick += kHeartbeatInterval;
@@ -145,7 +145,7 @@ TEST_F(CoreTest, SlowNodeDelaysOthersOnlyAtAGate) {
 TEST_F(CoreTest, GateNamesTheNodeItWaitsFor) {
   harness.agent(3).set_duration("packages", Duration(600'000));
 
-  const View view = harness.run({.kind = OperationKind::Up}, Duration(40'000));
+  const View view = harness.run({.kind = RunKind::Up}, Duration(40'000));
 
   EXPECT_EQ(view.nodes[0].gate, Reason::AwaitingConsulServers);
   EXPECT_EQ(view.nodes[0].why.reason, Reason::AwaitingConsulServers);
@@ -261,7 +261,7 @@ TEST_F(CoreTest, TornDownNodeIsShownAsEnrolled) {
 }
 
 TEST_F(CoreTest, DownSucceedsBeforeFirstUp) {
-  const View view = harness.run({.kind = OperationKind::Down}, Duration(60'000));
+  const View view = harness.run({.kind = RunKind::Down}, Duration(60'000));
 
   EXPECT_EQ(failure(view), "");
   EXPECT_TRUE(view.down);
@@ -270,7 +270,7 @@ TEST_F(CoreTest, DownSucceedsBeforeFirstUp) {
 }
 
 TEST_F(CoreTest, PurgeAndWipeFinishImmediatelyBeforeFirstUp) {
-  const View view = harness.run({.kind = OperationKind::Down, .purge = true, .wipe_data = true});
+  const View view = harness.run({.kind = RunKind::Down, .purge = true, .wipe_data = true});
 
   EXPECT_EQ(failure(view), "");
   EXPECT_EQ(view.elapsed, Duration(0));
@@ -278,7 +278,7 @@ TEST_F(CoreTest, PurgeAndWipeFinishImmediatelyBeforeFirstUp) {
 
 TEST_F(CoreTest, UpAfterWipeCreatesNewDatabase) {
   harness.up();
-  EXPECT_EQ(failure(harness.run({.kind = OperationKind::Down, .wipe_data = true})), "");
+  EXPECT_EQ(failure(harness.run({.kind = RunKind::Down, .wipe_data = true})), "");
 
   expect_serving(harness.up());
 
@@ -289,12 +289,12 @@ TEST_F(CoreTest, UpAfterWipeCreatesNewDatabase) {
 TEST_F(CoreTest, CanWipeAfterPlainDown) {
   harness.up();
   harness.down();
-  const View wiped = harness.run({.kind = OperationKind::Down, .wipe_data = true});
+  const View wiped = harness.run({.kind = RunKind::Down, .wipe_data = true});
   EXPECT_EQ(failure(wiped), "");
   EXPECT_EQ(harness.agent(1).database.data, protocol::DataState::Empty);
   // Repeating the wipe sends no new spec.
   const std::uint64_t generation = harness.agent(1).persistent_state().generation;
-  EXPECT_EQ(failure(harness.run({.kind = OperationKind::Down, .wipe_data = true})), "");
+  EXPECT_EQ(failure(harness.run({.kind = RunKind::Down, .wipe_data = true})), "");
   EXPECT_EQ(harness.agent(1).persistent_state().generation, generation);
 
   expect_serving(harness.up());
@@ -312,7 +312,7 @@ TEST_F(CoreTest, UpNamesNodeThatBlocksUnfinishedDown) {
 
 TEST_F(CoreTest, InterruptedWipeIsNotResumedImplicitly) {
   harness.up();
-  harness.run({.kind = OperationKind::Down, .wipe_data = true}, Duration(300));
+  harness.run({.kind = RunKind::Down, .wipe_data = true}, Duration(300));
   ASSERT_EQ(harness.ledger().get(fact::kDownWipesData), true);
 
   expect_serving(harness.up());
@@ -322,7 +322,7 @@ TEST_F(CoreTest, InterruptedWipeIsNotResumedImplicitly) {
 
 TEST_F(CoreTest, InterruptedPurgeIsNotResumedImplicitly) {
   harness.up();
-  harness.run({.kind = OperationKind::Down, .purge = true}, Duration(300));
+  harness.run({.kind = RunKind::Down, .purge = true}, Duration(300));
   ASSERT_EQ(harness.ledger().get(fact::kDownPurges), true);
 
   EXPECT_EQ(failure(harness.down()), "");
@@ -501,12 +501,12 @@ TEST_F(CoreTest, BootingMachineGetsFullEnrollTimeout) {
 }
 
 TEST_F(CoreTest, TargetStageAppliesOnlyBeforeBootstrap) {
-  const View first = harness.run({.kind = OperationKind::Up, .until = protocol::Stage::Prepared});
+  const View first = harness.run({.kind = RunKind::Up, .until = protocol::Stage::Prepared});
 
   EXPECT_FALSE(first.error);
   for (const NodeView& node : first.nodes) EXPECT_EQ(node.stage, protocol::Stage::Prepared);
   expect_serving(harness.up());
-  expect_serving(harness.run({.kind = OperationKind::Up, .until = protocol::Stage::Prepared}));
+  expect_serving(harness.run({.kind = RunKind::Up, .until = protocol::Stage::Prepared}));
 }
 
 TEST_F(CoreTest, TimelineIgnoresWallClockJumps) {
@@ -683,7 +683,7 @@ TEST_F(CoreTest, PollsSlowProvisioningWithoutFailing) {
     if (time > Duration(600'000) && shown.empty()) shown = harness.current_view().nodes[1].activity;
   };
 
-  const View view = harness.run({.kind = OperationKind::Up}, Duration(2'400'000));
+  const View view = harness.run({.kind = RunKind::Up}, Duration(2'400'000));
 
   expect_serving(view);
   expect_no_duplicates();
@@ -721,7 +721,7 @@ TEST_F(CoreTest, FullPowerCutNeedsNoBootstrapIfViewIsRestored) {
 }
 
 TEST_F(CoreTest, ResumesInterruptedUp) {
-  harness.run({.kind = OperationKind::Up}, Duration(15'000));
+  harness.run({.kind = RunKind::Up}, Duration(15'000));
 
   expect_serving(harness.up());
   expect_no_duplicates();
@@ -805,7 +805,7 @@ TEST(CoreCrashTest, DownAndUpConvergeAfterCrashAtAnyWrite) {
     if (write <= down_writes) harness.crash_after_write(write);
     // If the interrupted `down` is not repeated, `up` must finish it first.
     if (write <= down_writes && write % 2 == 0) {
-      harness.run({.kind = OperationKind::Down}, Duration(4'000));
+      harness.run({.kind = RunKind::Down}, Duration(4'000));
     } else {
       harness.down();
     }

@@ -41,7 +41,7 @@ class RecoverTest : public testing::Test {
   }
 
   View recover(std::vector<NodeId> missing = {}, std::vector<NodeId> confirmed_off = {}) {
-    return harness.run({.kind = OperationKind::Recover,
+    return harness.run({.kind = RunKind::Recover,
                         .missing = std::move(missing),
                         .assume_off = std::move(confirmed_off)});
   }
@@ -132,7 +132,7 @@ TEST_F(RecoverTest, ExcludedNodeThatIsAheadNeitherJoinsNorBootstraps) {
   EXPECT_FALSE(harness.agent(3).database.primary);
   // The exclusion also survives a teardown.
   harness.down();
-  harness.run({.kind = OperationKind::Up}, Duration(400'000));
+  harness.run({.kind = RunKind::Up}, Duration(400'000));
   EXPECT_NE(harness.ledger().intents(IntentKind::Bootstrap).back().node, node(3));
   EXPECT_FALSE(harness.agent(3).database.primary);
 }
@@ -158,7 +158,7 @@ TEST_F(RecoverTest, WipeClearsExclusions) {
   recover({node(3)});
   EXPECT_TRUE(harness.ledger().has(fact::kExcluded.of(NodeId("sw3"))));
   harness.start(3);
-  harness.run({.kind = OperationKind::Down, .wipe_data = true});
+  harness.run({.kind = RunKind::Down, .wipe_data = true});
   EXPECT_FALSE(harness.ledger().has(fact::kExcluded.of(NodeId("sw3"))));
   EXPECT_FALSE(harness.ledger().has(fact::kGroupEpoch));
 }
@@ -216,7 +216,7 @@ TEST_F(RecoverTest, AssumeOffSufficesForMajorityWithHostsProvider) {
   for (const int i : {1, 2, 3}) other.power_off(i);
   for (const int i : {1, 2, 3}) other.start(i);
   for (const int i : {2, 3}) other.agent(i).drop_messages(1'000'000);
-  Request request{.kind = OperationKind::Recover, .missing = {node(2), node(3)}};
+  Request request{.kind = RunKind::Recover, .missing = {node(2), node(3)}};
   EXPECT_THAT(failure(other.run(request)), HasSubstr("it is off with --assume-off sw2"));
   request.assume_off = request.missing;
   EXPECT_EQ(failure(other.run(request)), "");
@@ -225,7 +225,7 @@ TEST_F(RecoverTest, AssumeOffSufficesForMajorityWithHostsProvider) {
 // The node's teardown can never finish, so the recovery would wait forever.
 TEST_F(RecoverTest, DoesNotWaitForNodeLostDuringDown) {
   harness.power_off(3);
-  EXPECT_NE(failure(harness.run({.kind = OperationKind::Down})), "");
+  EXPECT_NE(failure(harness.run({.kind = RunKind::Down})), "");
   EXPECT_THAT(failure(recover({node(3)}, {node(3)})), HasSubstr("by `skep down`. Run `skep up`"));
   EXPECT_EQ(failure(harness.up()), "");
 }
@@ -429,8 +429,8 @@ TEST_F(RecoverTest, RefusesIfPrimaryExists) {
 
 // Regression: this hung, because no recovery starts before an incarnation's first bootstrap.
 TEST_F(RecoverTest, RefersCleanlyStoppedClusterToUp) {
-  harness.run({.kind = OperationKind::Down});
-  harness.run({.kind = OperationKind::Up, .until = Stage::Prepared});
+  harness.run({.kind = RunKind::Down});
+  harness.run({.kind = RunKind::Up, .until = Stage::Prepared});
   harness.power_off(1);
   EXPECT_THAT(failure(recover({node(1)})),
               HasSubstr("was shut down cleanly and needs no recovery"));
@@ -447,7 +447,7 @@ TEST_F(RecoverTest, UpOnlySuggestsRecoverIfRecoveryIsManual) {
   const View view = other.up();
   EXPECT_THAT(failure(view), HasSubstr("skep recover"));
   EXPECT_TRUE(other.ledger().intents(IntentKind::Recovery).empty());
-  EXPECT_EQ(failure(other.run({.kind = OperationKind::Recover})), "");
+  EXPECT_EQ(failure(other.run({.kind = RunKind::Recover})), "");
 }
 
 TEST_F(RecoverTest, QuorumRecoveryConvergesAfterCrashAtAnyWrite) {
@@ -459,7 +459,7 @@ TEST_F(RecoverTest, QuorumRecoveryConvergesAfterCrashAtAnyWrite) {
     other.start(1);
     other.advance(Duration(20'000));
     other.crash_after_write(write);
-    const View view = other.run({.kind = OperationKind::Recover, .missing = {node(2), node(3)}});
+    const View view = other.run({.kind = RunKind::Recover, .missing = {node(2), node(3)}});
     EXPECT_EQ(failure(view), "") << "crash at write " << write;
     EXPECT_EQ(other.ledger().get(fact::kSwarmRecoveryResult),
               (protocol::QuorumRecovery{2, protocol::QuorumRecoveryState::Forced}));
@@ -478,7 +478,7 @@ TEST_F(RecoverTest, ConvergesAfterCrashAtAnyWrite) {
     for (const int i : {1, 2, 3}) other.start(i);
     other.advance(Duration(20'000));
     other.crash_after_write(write);
-    EXPECT_EQ(failure(other.run({.kind = OperationKind::Recover})), "")
+    EXPECT_EQ(failure(other.run({.kind = RunKind::Recover})), "")
         << "crash at write " << write;
     for (const auto& [epoch, bootstraps] : other.cluster.bootstraps) {
       EXPECT_EQ(bootstraps, 1) << "epoch " << epoch << ", crash at write " << write;
@@ -527,7 +527,7 @@ class RecoveryPlanTest : public testing::Test {
   /// Starts a recovery like `skep recover --missing`, and returns the facts that it writes.
   FactUpdates begin_without(std::vector<NodeId> missing) {
     request = {
-        .kind = OperationKind::Recover, .missing = missing, .assume_off = std::move(missing)};
+        .kind = RunKind::Recover, .missing = missing, .assume_off = std::move(missing)};
     fleet.nodes[2].phase = Phase::Absent;
     for (NodeState& member : fleet.nodes) member.samples = 2;
     const auto started = begin_recovery(input());
@@ -574,7 +574,7 @@ class RecoveryPlanTest : public testing::Test {
 
   static constexpr const char* kUuid = "6f1d2c3a-7b1e-11f0-9d55-02420a4e000b";
   Config config = three_nodes();
-  Request request{.kind = OperationKind::Up};
+  Request request{.kind = RunKind::Up};
   ClusterState state;
   Fleet fleet = make_fleet(config, Tick{});
   Now now{.tick = Tick(kPrimaryRestoreTimeout), .utc = {}};
@@ -655,7 +655,7 @@ TEST_F(RecoveryPlanTest, DoesNotRecoverWhileAMemberMayBeServing) {
   update_node(full, health, now.tick);
   EXPECT_FALSE(begin_recovery(input()));
   EXPECT_FALSE(check_outage(input()));
-  request.kind = OperationKind::Recover;
+  request.kind = RunKind::Recover;
   EXPECT_FALSE(gate_recovery(input()).open);
   EXPECT_THAT(gate_recovery(input()).message, HasSubstr("1040 Too many connections"));
 }
@@ -664,7 +664,7 @@ TEST_F(RecoveryPlanTest, OpenRecoveryCountsFormerMembers) {
   for (const int i : {1, 2, 3}) state.apply(Put{{{fact::kMember.of(node(i)), 1U}}});
   (void)begin_without({node(3)});
   for (const std::size_t i : {1U, 2U}) fleet.nodes[i].phase = Phase::Lost;
-  request = {.kind = OperationKind::Recover,
+  request = {.kind = RunKind::Recover,
              .missing = {node(2), node(3)},
              .assume_off = {node(2), node(3)}};
   EXPECT_THAT(gate_recovery(input()).message, HasSubstr("2 of 3 members"));
@@ -684,7 +684,7 @@ TEST_F(RecoveryPlanTest, RefusesToExcludeMajorityOfLastView) {
   }
   fleet.nodes[0].reconcilers["galera"].report.findings.galera.last_view =
       protocol::SavedView{7, "5e11", 3};
-  request.kind = OperationKind::Recover;
+  request.kind = RunKind::Recover;
   const auto started = begin_recovery(input());
   ASSERT_TRUE(started);
 
@@ -710,7 +710,7 @@ TEST_F(RecoveryPlanTest, BootstrapNodeIsMajorityUntilAnotherJoins) {
                    {fact::kMemberBeforeRecovery.of(NodeId("sw2")), 1U}}});
   for (NodeState& member : fleet.nodes) member.samples = 2;
   fleet.nodes[0].phase = Phase::Lost;
-  request = {.kind = OperationKind::Recover, .missing = {node(1)}, .assume_off = {node(1)}};
+  request = {.kind = RunKind::Recover, .missing = {node(1)}, .assume_off = {node(1)}};
   EXPECT_THAT(gate_recovery(input()).message, HasSubstr("no other member has joined"));
   fleet.nodes[0].phase = Phase::Absent;
   EXPECT_TRUE(gate_recovery(input()).open) << gate_recovery(input()).message;
@@ -720,7 +720,7 @@ TEST_F(RecoveryPlanTest, RefusesToExcludeMachineInUnknownPowerState) {
   for (NodeState& member : fleet.nodes) member.samples = 2;
   fleet.nodes[2].phase = Phase::Absent;
   fleet.nodes[2].machine = Machine{.node = node(3), .may_run = true};
-  request = {.kind = OperationKind::Recover, .missing = {node(3)}};
+  request = {.kind = RunKind::Recover, .missing = {node(3)}};
   EXPECT_FALSE(gate_recovery(input()).open);
   fleet.nodes[2].machine->may_run = false;
   EXPECT_TRUE(gate_recovery(input()).open) << gate_recovery(input()).message;

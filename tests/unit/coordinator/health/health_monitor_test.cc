@@ -560,7 +560,7 @@ TEST_F(HealthMonitorTest, RefusedNodeIsCritical) {
 
 TEST_F(HealthMonitorTest, ClusterIsCriticalDuringRecovery) {
   const PolicyInput input{config, request, state, fleet, now};
-  request.kind = OperationKind::Recover;
+  request.kind = RunKind::Recover;
   for (int i = 1; i <= 3; ++i) member(i) = {};
   advance(minutes(1));
   const auto started = begin_recovery(input);

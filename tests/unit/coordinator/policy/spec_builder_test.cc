@@ -40,7 +40,7 @@ class PolicyTest : public testing::Test {
   }
 
   Config config = three_nodes();
-  Request request{.kind = OperationKind::Up};
+  Request request{.kind = RunKind::Up};
   ClusterState state;
   Fleet fleet = make_fleet(config, Tick{});
   SpecEnvironment environment;

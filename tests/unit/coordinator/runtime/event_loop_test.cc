@@ -155,7 +155,7 @@ TEST(EventLoopTest, RefusesIncompatibleAgentWithoutRefusalLoop) {
                          return now - started > 60s || (refused && now - *refused > 500ms);
                        }};
 
-  const auto view = run(config, {.kind = OperationKind::Up},
+  const auto view = run(config, {.kind = RunKind::Up},
                         {provider, installer, **ledger, directory.path(), ""}, hooks);
 
   ASSERT_TRUE(view) << view.error().message;
@@ -170,7 +170,7 @@ TEST(EventLoopTest, RunsUpObserveAndDown) {
   ThreadInstaller installer;
   auto ledger = open_sqlite_ledger(directory.path() + "/ledger.db");
   ASSERT_TRUE(ledger);
-  const auto command = [&](OperationKind kind) {
+  const auto command = [&](RunKind kind) {
     int views = 0;
     const auto started = std::chrono::steady_clock::now();
     const RunHooks hooks{
@@ -184,15 +184,15 @@ TEST(EventLoopTest, RunsUpObserveAndDown) {
     return std::move(*view);
   };
 
-  const View up = command(OperationKind::Up);
+  const View up = command(RunKind::Up);
   EXPECT_EQ(up.nodes[0].stage, protocol::Stage::Serving);
   EXPECT_GT(up.changes, 0U);
 
-  EXPECT_EQ(command(OperationKind::Up).changes, 0U) << "a second up must change nothing";
+  EXPECT_EQ(command(RunKind::Up).changes, 0U) << "a second up must change nothing";
 
-  EXPECT_EQ(command(OperationKind::Observe).nodes[0].stage, protocol::Stage::Serving);
-  EXPECT_TRUE(command(OperationKind::Down).down);
-  EXPECT_EQ(command(OperationKind::Up).nodes[0].stage, protocol::Stage::Serving);
+  EXPECT_EQ(command(RunKind::Observe).nodes[0].stage, protocol::Stage::Serving);
+  EXPECT_TRUE(command(RunKind::Down).down);
+  EXPECT_EQ(command(RunKind::Up).nodes[0].stage, protocol::Stage::Serving);
 }
 
 TEST(EventLoopTest, DoesNotRegenerateKeysOnceNodesAreEnrolled) {
@@ -205,7 +205,7 @@ TEST(EventLoopTest, DoesNotRegenerateKeysOnceNodesAreEnrolled) {
   config.nodes.resize(1);
   const RunHooks hooks{.on_view = {}, .should_stop = [] { return true; }};
   const auto command = [&] {
-    return run(config, {.kind = OperationKind::Up},
+    return run(config, {.kind = RunKind::Up},
                {provider, installer, **ledger, directory.path(), ""}, hooks);
   };
   ASSERT_TRUE(command());
@@ -235,7 +235,7 @@ TEST(EventLoopTest, ReportsInterruption) {
   Config config = three_nodes();
   config.nodes.resize(1);
 
-  const auto view = run(config, {.kind = OperationKind::Up},
+  const auto view = run(config, {.kind = RunKind::Up},
                         {provider, installer, **ledger, directory.path(), ""}, hooks);
 
   ASSERT_TRUE(view);

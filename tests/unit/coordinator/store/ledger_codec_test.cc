@@ -33,7 +33,7 @@ TEST(LedgerCodecTest, RoundTripsEveryTypeOfFact) {
       {{fact::kExcluded.of(kNode), Exclusion{}}, R"({"diverged_at":null})"},
       {{fact::kQuorumRecovery, request}, R"({"epoch":3,"survivor":"sw1"})"},
       {{fact::kUnconfirmedRecoveries, std::vector{request}}, R"([{"epoch":3,"survivor":"sw1"}])"},
-      {{fact::kOperationHolder, JsonObject{"{}"}}, "{}"},
+      {{fact::kRequestHolder, JsonObject{"{}"}}, "{}"},
       {{fact::kLastStoppedPosition, kPosition}, kPositionJson},
       {{fact::kLastView.of(kNode), protocol::SavedView{7, "u", 3}},
        R"({"members":3,"number":7,"uuid":"u"})"},

@@ -1,4 +1,4 @@
-#include "coordinator/runtime/service/operation_tracker.h"
+#include "coordinator/runtime/service/request_tracker.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -8,11 +8,11 @@
 #include "tests/support/sample_cluster.h"
 
 namespace skep::coordinator {
-namespace operation_tracker_test {
+namespace request_tracker_test {
 
-const OperationRequest kUp{{.kind = OperationKind::Up, .until = protocol::Stage::Prepared},
+const ChangeRequest kUp{{.kind = RunKind::Up, .until = protocol::Stage::Prepared},
                            {{NodeId("sw1"), "5f1d2c3a"}}};
-const OperationRequest kDown{{.kind = OperationKind::Down, .wipe_data = true}, {}};
+const ChangeRequest kDown{{.kind = RunKind::Down, .wipe_data = true}, {}};
 
 LockHolder anna() {
   return {.pid = 4121,
@@ -22,10 +22,10 @@ LockHolder anna() {
           .since = sample::utc("2026-11-23T02:11:40Z")};
 }
 
-class OperationTrackerTest : public testing::Test {
+class RequestTrackerTest : public testing::Test {
  protected:
   /// Prepares, persists and commits an operation, as the service does.
-  void start(OperationTracker& tracker, const OperationRequest& request) {
+  void start(RequestTracker& tracker, const ChangeRequest& request) {
     auto facts = tracker.prepare(request, anna());
     ASSERT_TRUE(facts);
     put(*facts);
@@ -36,14 +36,14 @@ class OperationTrackerTest : public testing::Test {
   Facts ledger;
 };
 
-TEST_F(OperationTrackerTest, StartsWithoutOperation) {
-  OperationTracker tracker(ledger);
+TEST_F(RequestTrackerTest, StartsWithoutOperation) {
+  RequestTracker tracker(ledger);
   EXPECT_EQ(tracker.current(), nullptr);
   EXPECT_FALSE(decode_progress(tracker.progress(1)));
 }
 
-TEST_F(OperationTrackerTest, RunsOneOperationAtATime) {
-  OperationTracker tracker(ledger);
+TEST_F(RequestTrackerTest, RunsOneOperationAtATime) {
+  RequestTracker tracker(ledger);
   start(tracker, kUp);
   ASSERT_NE(tracker.current(), nullptr);
   EXPECT_EQ(tracker.current()->params, kUp);
@@ -53,8 +53,8 @@ TEST_F(OperationTrackerTest, RunsOneOperationAtATime) {
   EXPECT_EQ(second.error().code, Code::Unavailable);
 }
 
-TEST_F(OperationTrackerTest, DiscardsOperationThatWasNotPersisted) {
-  OperationTracker tracker(ledger);
+TEST_F(RequestTrackerTest, DiscardsOperationThatWasNotPersisted) {
+  RequestTracker tracker(ledger);
   ASSERT_TRUE(tracker.prepare(kUp, anna()));
   tracker.commit(false);
   EXPECT_EQ(tracker.current(), nullptr);
@@ -62,12 +62,12 @@ TEST_F(OperationTrackerTest, DiscardsOperationThatWasNotPersisted) {
   EXPECT_EQ(tracker.current()->number, 1U);
 }
 
-TEST_F(OperationTrackerTest, ResumesOperationAfterRestart) {
+TEST_F(RequestTrackerTest, ResumesOperationAfterRestart) {
   {
-    OperationTracker tracker(ledger);
+    RequestTracker tracker(ledger);
     start(tracker, kDown);
   }
-  const OperationTracker tracker(ledger);
+  const RequestTracker tracker(ledger);
   ASSERT_NE(tracker.current(), nullptr);
   EXPECT_EQ(tracker.current()->number, 1U);
   EXPECT_EQ(tracker.current()->params, kDown);
@@ -76,32 +76,32 @@ TEST_F(OperationTrackerTest, ResumesOperationAfterRestart) {
   EXPECT_TRUE(decode_progress(tracker.progress(1)));
 }
 
-TEST_F(OperationTrackerTest, AbandonsOperationOfStoppedService) {
+TEST_F(RequestTrackerTest, AbandonsOperationOfStoppedService) {
   const auto stored = make_memory_ledger();
-  EXPECT_EQ(*abandon_operation(*stored), "");
-  OperationTracker tracker(stored->facts());
+  EXPECT_EQ(*abandon_request(*stored), "");
+  RequestTracker tracker(stored->facts());
   ASSERT_TRUE(stored->put(*tracker.prepare(kDown, anna())));
-  EXPECT_EQ(*abandon_operation(*stored), "skep down");
-  EXPECT_EQ(OperationTracker(stored->facts()).current(), nullptr);
-  EXPECT_EQ(*abandon_operation(*stored), "");
+  EXPECT_EQ(*abandon_request(*stored), "skep down");
+  EXPECT_EQ(RequestTracker(stored->facts()).current(), nullptr);
+  EXPECT_EQ(*abandon_request(*stored), "");
 }
 
-TEST_F(OperationTrackerTest, OrderApprovalExpiresWithItsOperation) {
+TEST_F(RequestTrackerTest, OrderApprovalExpiresWithItsOperation) {
   {
-    OperationTracker tracker(ledger);
+    RequestTracker tracker(ledger);
     start(tracker, kUp);
   }
-  OperationTracker again(ledger);
+  RequestTracker again(ledger);
   ASSERT_NE(again.current(), nullptr);
   EXPECT_EQ(again.current()->params.approved_orders, kUp.approved_orders);
   put(again.finish({}));
-  EXPECT_EQ(OperationTracker(ledger).current(), nullptr);
-  start(again, {{.kind = OperationKind::Up}, {}});
+  EXPECT_EQ(RequestTracker(ledger).current(), nullptr);
+  start(again, {{.kind = RunKind::Up}, {}});
   EXPECT_TRUE(again.current()->params.approved_orders.empty());
 }
 
-TEST_F(OperationTrackerTest, KeepsOutcomeUntilNextOperation) {
-  OperationTracker tracker(ledger);
+TEST_F(RequestTrackerTest, KeepsOutcomeUntilNextOperation) {
+  RequestTracker tracker(ledger);
   start(tracker, kDown);
   tracker.set_view(sample::starting());
   auto progress = decode_progress(tracker.progress(1));
@@ -115,15 +115,15 @@ TEST_F(OperationTrackerTest, KeepsOutcomeUntilNextOperation) {
   ASSERT_TRUE(progress);
   EXPECT_TRUE(progress->finished);
   EXPECT_EQ(progress->outcome.last_stopped, "sw1 at 7");
-  EXPECT_EQ(OperationTracker(ledger).current(), nullptr);
+  EXPECT_EQ(RequestTracker(ledger).current(), nullptr);
 
   start(tracker, kUp);
   EXPECT_EQ(tracker.current()->number, 2U);
   EXPECT_FALSE(decode_progress(tracker.progress(1)));
 }
 
-TEST_F(OperationTrackerTest, ProgressCarriesError) {
-  OperationTracker tracker(ledger);
+TEST_F(RequestTrackerTest, ProgressCarriesError) {
+  RequestTracker tracker(ledger);
   start(tracker, kUp);
   tracker.finish({.error = Error{Code::Refused, "the ledger is an old copy"}});
   const auto progress = decode_progress(tracker.progress(1));
@@ -133,8 +133,8 @@ TEST_F(OperationTrackerTest, ProgressCarriesError) {
   EXPECT_EQ(progress->outcome.error->message, "the ledger is an old copy");
 }
 
-TEST_F(OperationTrackerTest, InterruptsOnlyMatchingOperation) {
-  OperationTracker tracker(ledger);
+TEST_F(RequestTrackerTest, InterruptsOnlyMatchingOperation) {
+  RequestTracker tracker(ledger);
   tracker.interrupt(1);
   start(tracker, kUp);
   tracker.interrupt(2);
@@ -145,15 +145,15 @@ TEST_F(OperationTrackerTest, InterruptsOnlyMatchingOperation) {
   EXPECT_FALSE(tracker.interrupted());
 }
 
-TEST_F(OperationTrackerTest, IgnoresMalformedStoredOperation) {
+TEST_F(RequestTrackerTest, IgnoresMalformedStoredOperation) {
   for (const char* bad : {"", "{", "[]", "{\"operation\":\"observe\",\"until\":\"serving\"}",
                           "{\"operation\":\"up\",\"until\":\"x\"}"}) {
-    const Facts facts({{fact::kOperationNumber, 3U}, {fact::kOperationRequest, JsonObject{bad}}});
-    EXPECT_EQ(OperationTracker(facts).current(), nullptr) << bad;
+    const Facts facts({{fact::kRequestNumber, 3U}, {fact::kSubmittedRequest, JsonObject{bad}}});
+    EXPECT_EQ(RequestTracker(facts).current(), nullptr) << bad;
   }
-  put({{fact::kOperationRequest, JsonObject{encode_operation_request(kUp)}}});
-  EXPECT_EQ(OperationTracker(ledger).current(), nullptr) << "the operation has no number";
+  put({{fact::kSubmittedRequest, JsonObject{encode_change_request(kUp)}}});
+  EXPECT_EQ(RequestTracker(ledger).current(), nullptr) << "the operation has no number";
 }
 
-}  // namespace operation_tracker_test
+}  // namespace request_tracker_test
 }  // namespace skep::coordinator

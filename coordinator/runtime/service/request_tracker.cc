@@ -1,4 +1,4 @@
-#include "coordinator/runtime/service/operation_tracker.h"
+#include "coordinator/runtime/service/request_tracker.h"
 
 #include <algorithm>
 #include <nlohmann/json.hpp>
@@ -14,36 +14,36 @@ namespace skep::coordinator {
 namespace {
 
 std::string command_name(const Request& request) {
-  if (request.kind == OperationKind::Recover) return "skep recover";
-  if (request.kind == OperationKind::Pause) return "skep pause";
+  if (request.kind == RunKind::Recover) return "skep recover";
+  if (request.kind == RunKind::Pause) return "skep pause";
   if (!request.resume.empty()) return "skep resume";
-  return request.kind == OperationKind::Down ? "skep down" : "skep up";
+  return request.kind == RunKind::Down ? "skep down" : "skep up";
 }
 
 }  // namespace
 
-OperationTracker::OperationTracker(const Facts& facts) {
-  last_number_ = facts.get(fact::kOperationNumber);
-  auto params = decode_operation_request(facts.get(fact::kOperationRequest).text);
+RequestTracker::RequestTracker(const Facts& facts) {
+  last_number_ = facts.get(fact::kRequestNumber);
+  auto params = decode_change_request(facts.get(fact::kSubmittedRequest).text);
   if (!params || last_number_ == 0) return;
-  const auto holder = parse_json(facts.get(fact::kOperationHolder).text);
-  current_ = Operation{.number = last_number_,
+  const auto holder = parse_json(facts.get(fact::kRequestHolder).text);
+  current_ = SubmittedRequest{.number = last_number_,
                        .params = std::move(*params),
                        .holder = holder ? decode_holder(*holder) : LockHolder{}};
 }
 
-Result<FactUpdates> OperationTracker::prepare(const OperationRequest& params,
+Result<FactUpdates> RequestTracker::prepare(const ChangeRequest& params,
                                               const LockHolder& holder) {
   if (current_) return Error{Code::Unavailable, "another operation is in progress"};
-  prepared_ = Operation{.number = last_number_ + 1, .params = params, .holder = holder};
+  prepared_ = SubmittedRequest{.number = last_number_ + 1, .params = params, .holder = holder};
   prepared_->holder.command = command_name(params.request);
   return FactUpdates{
-      {fact::kOperationNumber, prepared_->number},
-      {fact::kOperationRequest, JsonObject{encode_operation_request(params)}},
-      {fact::kOperationHolder, JsonObject{dump_json(encode_holder(prepared_->holder))}}};
+      {fact::kRequestNumber, prepared_->number},
+      {fact::kSubmittedRequest, JsonObject{encode_change_request(params)}},
+      {fact::kRequestHolder, JsonObject{dump_json(encode_holder(prepared_->holder))}}};
 }
 
-void OperationTracker::commit(bool persisted) {
+void RequestTracker::commit(bool persisted) {
   if (persisted) {
     last_number_ = prepared_->number;
     current_ = std::move(prepared_);
@@ -54,19 +54,19 @@ void OperationTracker::commit(bool persisted) {
   prepared_.reset();
 }
 
-void OperationTracker::interrupt(std::uint64_t number) {
+void RequestTracker::interrupt(std::uint64_t number) {
   if (current_ && current_->number == number) interrupted_ = true;
 }
 
-FactUpdates OperationTracker::finish(OperationOutcome outcome) {
+FactUpdates RequestTracker::finish(RequestOutcome outcome) {
   current_.reset();
   interrupted_ = false;
   view_.reset();
   outcome_ = std::move(outcome);
-  return {{fact::kOperationRequest, kUnset}, {fact::kOperationHolder, kUnset}};
+  return {{fact::kSubmittedRequest, kUnset}, {fact::kRequestHolder, kUnset}};
 }
 
-Json OperationTracker::progress(std::uint64_t number) const {
+Json RequestTracker::progress(std::uint64_t number) const {
   Json document = Json::object();
   const bool running = current_ && current_->number == number;
   const bool finished = outcome_ && number == last_number_ && !running;
@@ -82,18 +82,18 @@ Json OperationTracker::progress(std::uint64_t number) const {
   return document;
 }
 
-Result<std::string> abandon_operation(Ledger& ledger) {
-  OperationTracker tracker(ledger.facts());
+Result<std::string> abandon_request(Ledger& ledger) {
+  RequestTracker tracker(ledger.facts());
   if (tracker.current() == nullptr) return std::string{};
   std::string command = tracker.current()->holder.command;
   if (auto dropped = ledger.put(tracker.finish({})); !dropped) return std::move(dropped).error();
   return command;
 }
 
-Result<OperationProgress> decode_progress(const Json& document) {
+Result<RequestProgress> decode_progress(const Json& document) {
   if (!json_at(document, "error").is_null())
     return Error{Code::NotFound, json_string(document, "error")};
-  OperationProgress progress{.finished = json_bool(document, "finished")};
+  RequestProgress progress{.finished = json_bool(document, "finished")};
   if (document.contains("view")) {
     auto view = decode_view(json_at(document, "view"));
     if (!view) return std::move(view).error();

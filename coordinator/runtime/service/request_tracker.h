@@ -18,31 +18,31 @@
 
 namespace skep::coordinator {
 
-struct Operation {
+struct SubmittedRequest {
   std::uint64_t number = 0;  // Starts at 1, and is unique within a ledger.
-  OperationRequest params;
+  ChangeRequest params;
   LockHolder holder;  // The client that requested it.
 };
 
-struct OperationOutcome {
+struct RequestOutcome {
   std::optional<View> view;    // The cluster's status when the operation ended.
   std::optional<Error> error;  // Set instead of `view` if the run itself failed.
   std::string last_stopped;    // For Down: the member that stopped last, and its position.
 };
 
-class OperationTracker {
+class RequestTracker {
  public:
   /// Restores the unfinished operation in `facts`, if there is one.
-  explicit OperationTracker(const Facts& facts);
+  explicit RequestTracker(const Facts& facts);
 
   /// Returns the facts that record a new operation. Write them to the ledger, then call commit().
   /// Fails with Code::Unavailable if another operation is running.
-  Result<FactUpdates> prepare(const OperationRequest& params, const LockHolder& holder);
+  Result<FactUpdates> prepare(const ChangeRequest& params, const LockHolder& holder);
   /// Makes the prepared operation current if `persisted`, and discards it otherwise.
   void commit(bool persisted);
 
   /// Returns the operation to run, or null if the service should only monitor.
-  const Operation* current() const { return current_ ? &*current_ : nullptr; }
+  const SubmittedRequest* current() const { return current_ ? &*current_ : nullptr; }
   /// Sets interrupted() if `number` is the current operation.
   void interrupt(std::uint64_t number);
   bool interrupted() const { return interrupted_; }
@@ -50,31 +50,31 @@ class OperationTracker {
   /// Sets the status snapshot that progress() reports for the current operation.
   void set_view(const View& view) { view_ = view; }
   /// Finishes the current operation. Returns the updates that remove it from the ledger.
-  FactUpdates finish(OperationOutcome outcome);
+  FactUpdates finish(RequestOutcome outcome);
 
   /// Returns the response to a ProgressRequest. Only the latest operation is known.
   Json progress(std::uint64_t number) const;
 
  private:
   std::uint64_t last_number_ = 0;
-  std::optional<Operation> prepared_;  // Not in the ledger yet.
-  std::optional<Operation> current_;
+  std::optional<SubmittedRequest> prepared_;  // Not in the ledger yet.
+  std::optional<SubmittedRequest> current_;
   bool interrupted_ = false;
   std::optional<View> view_;                 // The latest status during the current operation.
-  std::optional<OperationOutcome> outcome_;  // How operation `last_number_` ended.
+  std::optional<RequestOutcome> outcome_;  // How operation `last_number_` ended.
 };
 
 /// Removes the operation that a stopped service left in the ledger. Returns its command, such as
 /// "skep down", or "" if there was none.
-Result<std::string> abandon_operation(Ledger& ledger);
+Result<std::string> abandon_request(Ledger& ledger);
 
-/// The decoded result of OperationTracker::progress().
-struct OperationProgress {
+/// The decoded result of RequestTracker::progress().
+struct RequestProgress {
   std::optional<View> view;
   bool finished = false;
-  OperationOutcome outcome;  // Valid if `finished`.
+  RequestOutcome outcome;  // Valid if `finished`.
 };
 /// Fails with Code::NotFound if the service no longer knows the operation.
-Result<OperationProgress> decode_progress(const Json& document);
+Result<RequestProgress> decode_progress(const Json& document);
 
 }  // namespace skep::coordinator
