@@ -3,6 +3,7 @@
 // A Duration or Utc is a number of milliseconds, Bytes is a count, and an empty optional is null.
 // An enum is stored by name if it is Reason or has enum_names(). Any other enum E is stored by
 // number and needs a function highest(E) that returns its last enumerator.
+// A variant is an object with one key, the kName of its alternative.
 // Secrets are deliberately not supported. Include this header from source files only.
 
 #pragma once
@@ -15,6 +16,7 @@
 #include <string>
 #include <type_traits>
 #include <utility>
+#include <variant>
 #include <vector>
 
 #include "common/ids.h"
@@ -50,6 +52,16 @@ void for_each_field(M& m, F&& f) {
   } else {
     fields(m, f);
   }
+}
+
+template <typename T>
+bool read(const Json& json, T& value, std::string& path);
+
+template <typename... Each>
+bool read_variant(const Json& json, std::variant<Each...>& value, std::string& path) {
+  if (!json.is_object() || json.size() != 1) return false;
+  const auto only = json.begin();
+  return ((only.key() == Each::kName && read(*only, value.template emplace<Each>(), path)) || ...);
 }
 
 /// Returns false if `json` has the wrong type or is out of range for `value`. In that case `path`
@@ -93,6 +105,8 @@ bool read(const Json& json, T& value, std::string& path) {
   } else if constexpr (kIsA<T, std::optional>) {
     value.reset();
     return json.is_null() || read(json, value.emplace(), path);
+  } else if constexpr (kIsA<T, std::variant>) {
+    return read_variant(json, value, path);
   } else if constexpr (kIsA<T, std::vector>) {
     value.clear();
     for (const Json& item : json_array(json)) {
@@ -141,6 +155,11 @@ Json encode_json(const T& value) {
     return value.value;
   } else if constexpr (kIsA<T, std::optional>) {
     return value ? encode_json(*value) : Json();
+  } else if constexpr (kIsA<T, std::variant>) {
+    Json object = Json::object();
+    std::visit([&](const auto& held) { object[std::string(held.kName)] = encode_json(held); },
+               value);
+    return object;
   } else if constexpr (kIsA<T, std::vector>) {
     Json array = Json::array();
     for (const auto& item : value) array.push_back(encode_json(item));

@@ -160,6 +160,8 @@ void fields(M& m, F&& f) {
   f("bootstrap_refused", m.bootstrap_refused);
   f("stopped", m.stopped);
   f("stateless", m.stateless);
+  f("clean_shutdown", m.clean_shutdown);
+  f("no_database", m.no_database);
   f("position", m.position);
   f("safe_to_bootstrap", m.safe_to_bootstrap);
 }
@@ -215,6 +217,8 @@ void fields(M& m, F&& f) {
   f("in_progress", m.in_progress);
   f("bytes", m.bytes);
   f("stalled_ms", m.stalled);
+  f("payload", m.payload);
+  f("rate", m.rate);
 }
 
 template <Is<Sentinel> M, typename F>
@@ -241,6 +245,7 @@ void fields(M& m, F&& f) {
   f("cluster_status", m.cluster_status);
   f("state_uuid", m.state_uuid);
   f("size", m.size);
+  f("arbitrators", m.arbitrators);
   f("last_committed", m.last_committed);
   f("ready", m.ready);
   f("phase", m.phase);
@@ -278,6 +283,7 @@ void fields(M& m, F&& f) {
   f("engine_fault", m.engine_fault);
   f("drift", m.drift);
   f("set_aside", m.set_aside);
+  f("task", m.task);
 }
 
 template <Is<LogLines> M, typename F>
@@ -308,6 +314,7 @@ void fields(M& m, F&& f) {
   f("consul_server", m.consul_server);
   f("swarm_manager", m.swarm_manager);
   f("excluded", m.excluded);
+  f("arbitrator", m.arbitrator);
 }
 
 template <Is<PackagesSpec> M, typename F>
@@ -379,6 +386,33 @@ void fields(M& m, F&& f) {
   f("probe_image", m.probe_image);
 }
 
+template <Is<ServerSettings> M, typename F>
+void fields(M& m, F&& f) {
+  f("image", m.image);
+  f("series", m.series);
+  f("client_port", m.client_port);
+  f("buffer_pool", m.buffer_pool);
+  f("gcache", m.gcache);
+  f("settings", m.settings);
+}
+
+template <Is<TaskSpec> M, typename F>
+void fields(M& m, F&& f) {
+  f("id", m.id);
+  f("kind", m.kind);
+  f("server", m.server);
+  f("previous", m.previous);
+}
+
+template <Is<TaskStatus> M, typename F>
+void fields(M& m, F&& f) {
+  f("id", m.id);
+  f("state", m.state);
+  f("message", m.message);
+  f("reason", m.reason);
+  f("explanation", m.explanation);
+}
+
 template <Is<GaleraSpec> M, typename F>
 void fields(M& m, F&& f) {
   f("image", m.image);
@@ -391,6 +425,9 @@ void fields(M& m, F&& f) {
   f("sentinel", m.sentinel);
   f("run", m.run);
   f("stopped", m.stopped);
+  f("drained", m.drained);
+  f("donors", m.donors);
+  f("series", m.series);
   f("fresh", m.fresh);
   f("epoch", m.epoch);
   f("bootstrap_node", m.bootstrap_node);
@@ -415,6 +452,7 @@ void fields(M& m, F&& f) {
   f("purge", m.purge);
   f("wipe_data", m.wipe_data);
   f("peers", m.peers);
+  f("removed_peers", m.removed_peers);
   f("private_subnet", m.private_subnet);
   f("packages", m.packages);
   f("disk", m.disk);
@@ -426,6 +464,8 @@ void fields(M& m, F&& f) {
   f("galera", m.galera);
   f("report_drift", m.report_drift);
   f("paused", m.paused);
+  f("leave", m.leave);
+  f("task", m.task);
 }
 
 }  // namespace skep::protocol

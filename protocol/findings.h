@@ -123,6 +123,8 @@ struct GaleraFindings {
   bool stateless = false;            // The data directory has no Galera state.
   std::optional<Position> position;  // From grastate.dat, if it has a usable one.
   bool safe_to_bootstrap = false;
+  bool clean_shutdown = false;  // Both Galera and InnoDB have finished their shutdown.
+  bool no_database = false;     // The data directory has no tables, not even damaged ones.
   bool operator==(const GaleraFindings&) const = default;
 };
 

@@ -24,19 +24,33 @@ constexpr EnumNames<3> enum_names(BootstrapMode) {
   return {"none", "empty", "from_position"};
 }
 
+/// The part of GaleraSpec that operations roll out to one member at a time.
+struct ServerSettings {
+  std::string image;
+  std::string series;
+  std::uint16_t client_port = 3306;
+  Bytes buffer_pool;
+  Bytes gcache;
+  std::vector<std::string> settings;
+  bool operator==(const ServerSettings&) const = default;
+};
+
 struct GaleraSpec {
   std::string image;
+  std::string series;  // The image's release series of MariaDB, such as "11.8". Empty if unknown.
   std::string cluster_name;
   std::uint16_t client_port = 3306;  // Published on the private address.
   Bytes buffer_pool;                 // 0 derives the size from the node's memory.
   Bytes gcache;                      // 0 derives the size from the node's disk.
   Secret root_password;
   std::vector<std::string> settings;  // Extra lines for the [mariadb] section, from skep.yaml.
+  std::vector<NodeId> donors;  // The members to ask first for a state transfer. Usually empty.
   /// Enables the consistency check: one member writes a row every 10 s, and all members read it.
   bool sentinel = true;
 
   bool run = false;      // Start the member and keep it running.
   bool stopped = false;  // Shut the member down cleanly and leave it stopped (`skep down`).
+  bool drained = false;  // Keep the member running, but do not advertise it to clients.
   bool fresh = false;    // The cluster has no data yet, so SST may use rsync (galera.md 10.1).
   /// The member's history has diverged. It rejoins by SST, once in this epoch.
   bool force_sst = false;

@@ -18,6 +18,9 @@ std::string describe_phase(const GaleraSample& sample) {
     case GaleraPhase::Starting:
       return "starting";
     case GaleraPhase::Sst:
+      // Until files arrive, the donor may still choose an IST.
+      if (sample.transfer.in_progress && sample.transfer.payload.count == 0)
+        return "state transfer";
       return "SST";
     case GaleraPhase::Ist:
       return "IST";

@@ -13,6 +13,7 @@
 #include "common/units.h"
 #include "protocol/enum_names.h"
 #include "protocol/stage.h"
+#include "protocol/task.h"
 
 namespace skep::protocol {
 
@@ -33,6 +34,8 @@ struct GaleraTransfer {
   bool in_progress = false;  // sst_in_progress exists, or a wsrep_sst_* script is running.
   Bytes bytes;               // The size of the data directory.
   Duration stalled{0};       // The time since `bytes` last grew.
+  Bytes payload{};           // The part of `bytes` that an SST copies. Donors report it too.
+  Bytes rate{};              // The recent growth of `payload` per second.
   bool operator==(const GaleraTransfer&) const = default;
 };
 
@@ -64,6 +67,7 @@ constexpr EnumNames<7> enum_names(GaleraPhase) {
 }
 
 /// The status of the node's MariaDB server. Most fields come from its wsrep status variables.
+/// An arbitrator never answers. Its `size` is that of its last Primary view, or 0 until it joins.
 struct GaleraSample {
   bool container_running = false;
   bool answered = false;  // The SQL probe succeeded. False during SST.
@@ -74,6 +78,7 @@ struct GaleraSample {
   std::string cluster_status;
   std::string state_uuid;
   std::uint32_t size = 0;
+  std::uint32_t arbitrators = 0;  // How many of the `size` members are arbitrators.
   std::int64_t last_committed = -1;
   bool ready = false;
   GaleraPhase phase = GaleraPhase::None;
@@ -135,6 +140,7 @@ struct Health {
   std::string engine_fault;  // For display: why Docker cannot start containers. Empty if it can.
   std::vector<std::string> drift;  // For display: differences from the spec that remain unrepaired.
   std::vector<SetAsideData> set_aside;
+  std::optional<TaskStatus> task;  // The task in the agent's spec, once it has started.
   bool operator==(const Health&) const = default;
 };
 

@@ -13,4 +13,13 @@ const Peer& NodeSpec::self() const {
   return *found;
 }
 
+bool NodeSpec::is_arbitrator() const {
+  return std::ranges::any_of(
+      peers, [&](const Peer& peer) { return peer.arbitrator && peer.node == node; });
+}
+
+bool NodeSpec::has_peer(const NodeId& name) const {
+  return std::ranges::find(peers, name, &Peer::node) != peers.end();
+}
+
 }  // namespace skep::protocol

@@ -15,6 +15,7 @@
 #include "protocol/galera_spec.h"
 #include "protocol/host_spec.h"
 #include "protocol/stage.h"
+#include "protocol/task.h"
 
 namespace skep::protocol {
 
@@ -28,6 +29,7 @@ struct Peer {
   /// A recovery went ahead without this node, and it has not rejoined. Other nodes do not wait for
   /// it.
   bool excluded = false;
+  bool arbitrator = false;  // Runs garbd, which votes in Galera but stores no data.
   bool operator==(const Peer&) const = default;
 };
 
@@ -43,7 +45,11 @@ struct NodeSpec {
   bool purge = false;
   /// With `down`: also delete the database's files.
   bool wipe_data = false;
+  /// With `down`: the cluster continues without this node, so leave Consul and the swarm for good.
+  bool leave = false;
   std::vector<Peer> peers;  // All nodes, including this one, in the order of skep.yaml.
+  /// The machines most recently removed for good. A peer may have reused a name or an address.
+  std::vector<Peer> removed_peers;
   std::string private_subnet;
   PackagesSpec packages;
   DiskSpec disk;
@@ -55,9 +61,13 @@ struct NodeSpec {
   GaleraSpec galera;
   bool report_drift = false;  // Report manual changes instead of repairing them.
   bool paused = false;        // Maintenance mode: observe and report, but change nothing.
+  std::optional<TaskSpec> task;
 
   /// Returns this node's entry in `peers`, which must exist.
   const Peer& self() const;
+  /// Returns whether this node runs garbd instead of MariaDB.
+  bool is_arbitrator() const;
+  bool has_peer(const NodeId& name) const;
   bool operator==(const NodeSpec&) const = default;
 };
 
