@@ -1,7 +1,7 @@
 # Pure code: every decision that the agent makes.
 skep_library(skep_agent_core
   clients/*.cc core/*.cc datadir/*.cc effects/*.cc health/*.cc reconcile/*.cc
-  reconcilers/*/*.cc reconcilers/*/*/*.cc)
+  reconcilers/*/*.cc reconcilers/*/*/*.cc tasks/*.cc)
 target_link_libraries(skep_agent_core PUBLIC skep_messages PRIVATE skep_common simdjson::simdjson)
 
 # The event loop, and the executors and watchers that connect it to the host.
@@ -22,9 +22,19 @@ skep_link_for_bundle(skep-agent)
 add_executable(skep-agent-here)
 target_link_libraries(skep-agent-here PRIVATE skep_agent_main)
 
-# Runs inside the database container, so it is linked statically, which rules out sanitizers.
+# These two run inside the database container, so they are linked statically. That rules out
+# sanitizers, and with them Skep's libraries.
 add_executable(wsrep-notify cmd/wsrep_notify.cc)
-target_compile_options(wsrep-notify PRIVATE -Wall -Wextra -Werror)
-target_include_directories(wsrep-notify PRIVATE ${PROJECT_SOURCE_DIR})
-target_compile_features(wsrep-notify PRIVATE cxx_std_20)
-target_link_options(wsrep-notify PRIVATE -static)
+file(GLOB start_sources CONFIGURE_DEPENDS cmd/db_start/*.cc datadir/start_*.cc)
+add_executable(skep-db-start ${start_sources}
+  clients/data_files.cc datadir/contents.cc clients/sst_guard.cc datadir/token.cc
+  ../common/strings.cc ../protocol/position.cc ../protocol/server_settings.cc)
+target_link_libraries(skep-db-start PRIVATE tl::expected)
+set_target_properties(skep-db-start PROPERTIES UNITY_BUILD_BATCH_SIZE 0)
+foreach(program wsrep-notify skep-db-start)
+  target_compile_options(${program} PRIVATE -Wall -Wextra -Werror -Wno-missing-field-initializers
+    $<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized -Wno-restrict>)
+  target_include_directories(${program} PRIVATE ${PROJECT_SOURCE_DIR})
+  target_compile_features(${program} PRIVATE cxx_std_20)
+  target_link_options(${program} PRIVATE -static)
+endforeach()

@@ -14,6 +14,7 @@
 #include <string>
 #include <string_view>
 
+#include "agent/clients/data_files.h"
 #include "agent/clients/server_state.h"
 
 namespace skep::agent::database {
@@ -74,7 +75,8 @@ ServerState next_state(ServerState previous, const Notification& notification) {
   if (status == "disconnecting") return ServerState::Stopping;
   if (status == "disconnected") {
     if (previous == ServerState::Stopping) return previous;
-    return notification.data_has("ibtmp1") ? ServerState::Disconnected : ServerState::NonPrimary;
+    return notification.data_has(kTempTablespaceName) ? ServerState::Disconnected
+                                                      : ServerState::NonPrimary;
   }
   if (notification.primary == "no") return ServerState::NonPrimary;
   if (status == "synced" || status == "donor") return ServerState::Synced;
@@ -84,23 +86,25 @@ ServerState next_state(ServerState previous, const Notification& notification) {
 /// Galera zeroes the UUID of an inconsistent member and leaves the group (galera.md 2.10). The UUID
 /// is also zero during DDL and SST, but then the server leaves only if told to, or if SST fails.
 bool left_inconsistent(ServerState state, const Notification& notification) {
+  const std::string grastate = read_text(notification.data_file(kGrastateName));
+  if (grastate.find(protocol::kZeroUuid) == std::string::npos) return false;
+  // During a shutdown, only the status file tells a lost vote from DDL.
+  const std::string status_file = read_text(notification.run_file(kStatusFileName));
+  if (reports_lost_vote(status_file)) return true;
   if (state != ServerState::Disconnected && state != ServerState::NonPrimary) return false;
   // Leaving removes the saved view. That shows a little earlier than "disconnected", which has to
   // wait for the appliers.
   const bool left = notification.status == "disconnected" ||
-                    (notification.status == "connected" && !notification.data_has("gvwstate.dat"));
-  if (!left || notification.data_has("sst_in_progress")) return false;
-  const std::string grastate = read_text(notification.data_file("grastate.dat"));
-  if (grastate.find("00000000-0000-0000-0000-000000000000") == std::string::npos) return false;
-  if (notification.data_has("ibtmp1")) return true;
+                    (notification.status == "connected" && !notification.data_has(kSavedViewName));
+  if (!left || notification.data_has(kSstMarkerName)) return false;
+  if (notification.data_has(kTempTablespaceName)) return true;
   // The server has not opened its database, so no client can have influenced its messages.
-  const std::string status_file = read_text(notification.run_file(kStatusFileName));
   return status_file.find("Reversing history") != std::string::npos;
 }
 
-void mark_data(const Notification& notification) {
-  write_text(notification.data_file(kInconsistentName),
-             read_text(notification.run_file(kStatusFileName)));
+/// Copies a file from the socket directory to the data directory, durably.
+void save_marker(const Notification& notification, std::string_view from, std::string_view to) {
+  write_text(notification.data_file(to), read_text(notification.run_file(from)));
   const int directory = ::open(notification.data.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
   if (directory < 0) return;
   ::fsync(directory);
@@ -111,7 +115,13 @@ void record(const Notification& notification) {
   const std::string path = notification.run_file(kServerStateName);
   const ServerState previous = parse_server_state(read_text(path));
   const ServerState state = next_state(previous, notification);
-  if (left_inconsistent(state, notification)) mark_data(notification);
+  if (left_inconsistent(state, notification)) {
+    save_marker(notification, kStatusFileName, kInconsistentName);
+  }
+  // An SST has deleted the marker that the start program wrote.
+  if (notification.data_has(kTempTablespaceName) && !notification.data_has(kSeriesName)) {
+    save_marker(notification, kSeriesName, kSeriesName);
+  }
   if (state == previous) return;
   const std::string temporary = path + ".new";
   // No state is better than a stale one.

@@ -8,7 +8,6 @@
 #include <vector>
 
 #include "agent/clients/database.h"
-#include "agent/clients/server_state.h"
 #include "common/strings.h"
 
 namespace skep::agent::datadir {
@@ -47,12 +46,6 @@ std::string failed_table(const std::vector<std::string>& log) {
 }
 
 }  // namespace
-
-bool is_inconsistent(const std::vector<std::string>& names,
-                     const std::optional<database::SavedState>& saved) {
-  return contains(names, database::kInconsistentName) &&
-         (!saved || saved->position.uuid == protocol::kZeroUuid);
-}
 
 std::vector<protocol::SetAsideData> find_set_aside(const protocol::NodeSpec& spec,
                                                    const std::vector<std::string>& volume) {

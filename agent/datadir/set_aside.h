@@ -1,10 +1,9 @@
-// Recognizes the data directory of an inconsistent member, and names the place that it moves to.
+// Names the place to which the data directory of an inconsistent member moves.
 //
 // The data is set aside (renamed) because rejoining by SST would destroy rows that only it has.
 
 #pragma once
 
-#include <optional>
 #include <string>
 #include <vector>
 
@@ -12,10 +11,6 @@
 #include "protocol/health.h"
 
 namespace skep::agent::datadir {
-
-/// Returns whether Galera declared the data inconsistent. `names` lists the data directory.
-bool is_inconsistent(const std::vector<std::string>& names,
-                     const std::optional<database::SavedState>& saved);
 
 /// Returns the directories that were set aside, at most 16. `volume` lists the MariaDB volume.
 std::vector<protocol::SetAsideData> find_set_aside(const protocol::NodeSpec& spec,

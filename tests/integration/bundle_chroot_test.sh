@@ -34,6 +34,6 @@ first=$(enroll)
 [ "$first" = "$(enroll)" ] || { echo "enrollment is not idempotent" >&2; exit 1; }
 [ "$(stat -c %a "$root/etc/skep/keys/curve.secret")" = 600 ]
 grep -q '^ExecStart=/opt/skep/bin/skep-agent$' "$root/etc/systemd/system/skep-agent.service"
-for file in bin/skep-agent share/database-start build-id; do
+for file in bin/skep-agent share/skep-db-start build-id; do
   [ -s "$root/opt/skep/$file" ] || { echo "missing $file" >&2; exit 1; }
 done

@@ -1,8 +1,8 @@
 #!/bin/bash
-# The start program of the database container against the real MariaDB and Galera.
+# Tests skep-db-start against real MariaDB and Galera. SKEP_TEST_MARIADB selects the release series.
 #
-# Needs root, the container images in the cache (packaging/images/build), and two minutes.  Runs in
-# network, mount and process namespaces of its own: whatever happens, nothing is left running.
+# Needs root, the images from packaging/images/build, and a few minutes. The test runs in private
+# namespaces, so it leaves nothing behind.
 
 set -Eeuo pipefail
 trap 'echo "FAIL  line $LINENO: $BASH_COMMAND"' ERR
@@ -16,7 +16,7 @@ fi
 . "$here/../support/roots"
 
 work=$(mktemp -d /var/tmp/skep-database-start.XXXXXX)
-# All that is mounted goes with the mount namespace; never a recursive removal across mounts.
+# Unmounting discards everything, without a recursive removal that could cross a mount.
 trap 'umount --lazy "$work" && rmdir "$work"' EXIT
 mount -t tmpfs none "$work"
 ip link set lo up
@@ -24,11 +24,11 @@ ip link set lo up
 failures=0
 passed() { echo "ok    $*"; }
 failed() { echo "FAIL  $*"; failures=$((failures + 1)); }
-expect() { # WORDS WANTED GOT
-    if [ "$2" = "$3" ]; then passed "$1"; else failed "$1: wanted '$2', got '$3'"; fi
+expect() { # DESCRIPTION EXPECTED ACTUAL
+    if [ "$2" = "$3" ]; then passed "$1"; else failed "$1: expected '$2', got '$3'"; fi
 }
 
-# A member: a root file system of its own; volume, control and socket directories as in the container.
+# Creates a member's root file system, with the same directories as the container.
 member() { # N
     make_root "$1"
     cat >"$work/$1/root/etc/mysql/conf.d/skep.cnf" <<END
@@ -48,17 +48,20 @@ wsrep_node_address=127.0.1.$1
 wsrep_sst_receive_address=127.0.1.$1:44${1}4
 wsrep_sst_method=mariabackup
 wsrep_sst_auth=mysql:
+wsrep_notify_cmd=/usr/local/bin/wsrep-notify
+wsrep_status_file=/run/mysqld/wsrep-status.json
 wsrep_provider_options="gmcast.listen_addr=tcp://127.0.1.$1:4567;ist.recv_addr=127.0.1.$1:4568;gcache.size=8M;pc.recovery=false"
 [sst]
 sst-syslog=-1
 END
 }
 token() { echo "${*:2}" >"$work/$1/root/skep/control/token"; }
-program_itself() { exec chroot "$work/$1/root" /usr/local/bin/skep-db-start "${@:2}"; }
-program() { (program_itself "$@"); }
-start() { (program_itself "$@") >"$work/$1/log" 2>&1 & echo $! >"$work/$1/pid"; }
+exec_program() { exec chroot "$work/$1/root" /usr/local/bin/skep-db-start "${@:2}"; }
+program() { (exec_program "$@"); }
+start() { (exec_program "$@") >"$work/$1/log" 2>&1 & echo $! >"$work/$1/pid"; }
 sql() { chroot "$work/$1/root" mariadb -NBe "$2" 2>/dev/null; }
-status() { sql "$1" "SHOW STATUS LIKE 'wsrep_local_state_comment'" | cut -f2; }
+wsrep() { sql "$1" "SHOW STATUS LIKE 'wsrep_$2'" | cut -f2; }
+status() { wsrep "$1" local_state_comment; }
 synced() { # N: within a minute
     local _
     for _ in {1..300}; do
@@ -69,118 +72,125 @@ synced() { # N: within a minute
     failed "member $1 is not Synced"
     tail -n 25 "$work/$1/log"
 }
-# What else runs there, scripts of a transfer for one, ends with it, as with a container.
-end_by() { # SIGNAL N
+# As in a container, the member's other processes, such as SST scripts, die with the server.
+stop_with() { # SIGNAL N
     kill "-$1" "$(cat "$work/$2/pid")"
     wait "$(cat "$work/$2/pid")" 2>/dev/null || true
     kill_in "$2"
 }
-cut_down() { end_by KILL "$1"; }
-stop() { end_by TERM "$1"; }
-# A statement in the middle of a view change may be turned away.
-two_go_on() {
-    local _ is_over="SELECT COUNT(*) FROM information_schema.GLOBAL_STATUS WHERE (VARIABLE_NAME, VARIABLE_VALUE) IN
+crash() { stop_with KILL "$1"; }
+stop() { stop_with TERM "$1"; }
+# Waits for the view without member 3. A statement during a view change may be rejected.
+await_two_members() {
+    local _ query="SELECT COUNT(*) FROM information_schema.GLOBAL_STATUS
+        WHERE (VARIABLE_NAME, VARIABLE_VALUE) IN
         (('WSREP_CLUSTER_SIZE', '2'), ('WSREP_LOCAL_STATE_COMMENT', 'Synced'))"
     for _ in {1..300}; do
-        if [ "$(sql 1 "$is_over")$(sql 2 "$is_over")" = 22 ]; then return; fi
+        if [ "$(sql 1 "$query")$(sql 2 "$query")" = 22 ]; then return; fi
         sleep 0.2
     done
-    failed "members 1 and 2 do not go on without 3"
+    failed "members 1 and 2 did not continue without 3"
 }
-refused() { # N EXIT WORDS [ARGUMENTS]: the start ends with EXIT and says WORDS
+refused() { # N STATUS PATTERN [ARGUMENT...]; expects that exit status and message
     local code=0
-    timeout -s KILL 60 chroot "$work/$1/root" /usr/local/bin/skep-db-start "${@:4}" >"$work/$1/log" 2>&1 || code=$?
+    timeout -s KILL 60 chroot "$work/$1/root" /usr/local/bin/skep-db-start "${@:4}" \
+        >"$work/$1/log" 2>&1 || code=$?
     expect "refused with $2" "$2" "$code"
-    if grep -q "$3" "$work/$1/log"; then passed "says '$3'"; else failed "does not say '$3'"; cat "$work/$1/log"; fi
+    if grep -q "$3" "$work/$1/log"; then passed "prints '$3'"; return; fi
+    failed "does not print '$3'"
+    cat "$work/$1/log"
+}
+# The SST script also runs for IST, but only during a real SST does it wait for a stream.
+joined_by() { # SST|IST, for member 3
+    local kind=IST
+    if grep -q "Waiting for SST streaming to complete" "$work/3/log"; then kind=SST; fi
+    expect "member 3 joined by $1" "$1" "$kind"
 }
 position() { program "$1" recover 2>"$work/$1/recovery" | sed 's/^recovered //'; }
 
 unpack_database
 for n in 1 2 3; do member $n; done
 data=$work/1/root/var/lib/mysql control=$work/1/root/skep/control
-whole="Waiting for SST streaming to complete"
+volume=$work/3/root/skep/volume
 
 echo "-- position recovery on an empty directory changes nothing"
 expect "no position" 00000000-0000-0000-0000-000000000000:-1 "$(position 1)"
-expect "nothing made" "" "$(ls -A "$data")"
+expect "nothing was created" "" "$(ls -A "$data")"
 
-echo "-- what is no token is refused, once"
-token 1 seed-everything 1
+echo "-- an invalid token is rejected"
+token 1 bootstrap-everything 1
 refused 1 64 "not a valid token"
-token 1 seed-from 2 00000000-0000-0000-0000-000000000000:-1
+token 1 bootstrap-from 2 00000000-0000-0000-0000-000000000000:-1
 refused 1 64 "cannot bootstrap from"
-token 1 seed-empty x
+token 1 bootstrap-empty x
 refused 1 64 "not a valid epoch"
 refused 1 64 "is not allowed" --wsrep-new-cluster
-expect "no epoch begun" "" "$(cat "$control/epoch" 2>/dev/null || true)"
+expect "no epoch is recorded" "" "$(cat "$control/epoch" 2>/dev/null || true)"
 
-echo "-- a first seed that is cut as it uses up its epoch"
-mkdir -p "$work/1/root/usr/local/sbin"
-# shellcheck disable=SC2016
-printf '#!/bin/sh\ncase "$1" in *epoch.new) kill -9 $PPID ;; esac\nexec /bin/sync "$@"\n' >"$work/1/root/usr/local/sbin/sync"
-chmod 755 "$work/1/root/usr/local/sbin/sync"
-token 1 seed-empty 3
-program 1 >"$work/1/log" 2>&1 || true
-expect "no epoch begun" "" "$(cat "$control/epoch" 2>/dev/null || true)"
-expect "what will fill the directory is known as ours" "epoch 3" "$(cat "$control/seeding")"
-rm "$work/1/root/usr/local/sbin/sync"
+echo "-- a first bootstrap is killed just before it records its epoch"
+token 1 bootstrap-empty 3
+{ strace -P /skep/control/epoch.new -e inject=rename:signal=KILL \
+    chroot "$work/1/root" /usr/local/bin/skep-db-start; } >"$work/1/log" 2>&1 || true
+expect "no epoch is recorded" "" "$(cat "$control/epoch" 2>/dev/null || true)"
+expect "the bootstrap is already marked" "epoch 3" "$(cat "$control/bootstrapping")"
 
-echo "-- a setting that the server does not know is named"
+echo "-- an unknown setting is named in the error"
 sed -i "s/^\[mysqld\]/&\nno_such_setting=1/" "$work/1/root/etc/mysql/conf.d/skep.cnf"
-token 1 seed-empty 2
+token 1 bootstrap-empty 2
 refused 1 69 "refused: mariadb-install-db failed: .*no_such_setting"
 sed -i "/^no_such_setting/d" "$work/1/root/etc/mysql/conf.d/skep.cnf"
 
-echo "-- an empty directory is seeded"
+echo "-- a new cluster is bootstrapped in an empty directory"
 printf "it's a \\\\ 'secret'\n" >"$work/1/root/run/password"
-token 1 seed-empty 3
+token 1 bootstrap-empty 3
 export MARIADB_ROOT_PASSWORD_FILE=/run/password
 start 1
 synced 1
-expect "token used up" "" "$(ls "$control/token" 2>/dev/null || true)"
-expect "epoch begun" 3 "$(cat "$control/epoch")"
-expect "marked as being seeded" "epoch 3" "$(cat "$control/seeding")"
+expect "the token is consumed" "" "$(ls "$control/token" 2>/dev/null || true)"
+expect "epoch is recorded" 3 "$(cat "$control/epoch")"
+expect "the bootstrap is marked" "epoch 3" "$(cat "$control/bootstrapping")"
 expect "mysql has its account" "mysql@localhost" "$(chroot --userspec=mysql:mysql "$work/1/root" \
     mariadb -NBe 'SELECT current_user()' 2>/dev/null)"
-expect "the root password is known" "root@localhost" "$(chroot --userspec=nobody:nogroup "$work/1/root" \
+expect "the root password is known" "root@localhost" \
+    "$(chroot --userspec=nobody:nogroup "$work/1/root" \
     env MYSQL_PWD="it's a \\ 'secret'" mariadb -u root -NBe 'SELECT current_user()' 2>&1)"
-expect "it is process $(cat "$work/1/pid")" mariadbd "$(cat "/proc/$(cat "$work/1/pid")/comm")"
+expect "the server replaced the start program" mariadbd "$(cat "/proc/$(cat "$work/1/pid")/comm")"
 sql 1 "CREATE DATABASE d; CREATE TABLE d.t (i INT PRIMARY KEY); INSERT INTO d.t VALUES (1)"
-state=$(sql 1 "SHOW STATUS LIKE 'wsrep_cluster_state_uuid'" | cut -f2)
+state=$(wsrep 1 cluster_state_uuid)
 
-echo "-- the same token a second time"
-cut_down 1
-token 1 seed-empty 3
+echo "-- a token cannot be used twice"
+crash 1
+token 1 bootstrap-empty 3
 refused 1 64 "epoch 3 is not above 3"
-expect "the refused token is out of the way" "seed-empty 3" "$(cat "$control/token.refused")"
+expect "the refused token is moved away" "bootstrap-empty 3" "$(cat "$control/token.refused")"
 
-echo "-- a seed that was cut, and a directory with a state"
+echo "-- a new cluster replaces only the data of an unconfirmed bootstrap"
 found=$(position 1)
-if [[ $found =~ ^$state:[0-9]+$ ]]; then passed "recovers $found"; else failed "recovers '$found'"; fi
-rm "$control/seeding"
-token 1 seed-empty 4
+[[ $found =~ ^$state:[0-9]+$ ]] && passed "recovers $found" || failed "recovers '$found'"
+rm "$control/bootstrapping"
+token 1 bootstrap-empty 4
 refused 1 65 "already holds a database"
-echo "epoch 3" >"$control/seeding"
-token 1 seed-empty 5
+echo "epoch 3" >"$control/bootstrapping"
+token 1 bootstrap-empty 5
 cp -a "$data" "$work/1/saved"
 start 1
 synced 1
-expect "what was there is aside" "$work" "$(cd "$control/aside.5/mysql" && echo "$work")"
-expect "the new one is empty" "" "$(sql 1 "SHOW DATABASES LIKE 'd'")"
+expect "the old data is set aside" t.ibd "$(cd "$work/1/root/skep/volume/replaced.5/d" && ls t.ibd)"
+expect "the new database is empty" "" "$(sql 1 "SHOW DATABASES LIKE 'd'")"
 stop 1
-rm -rf "$control/seeding" "$control/aside.5"
+rm -rf "$control/bootstrapping" "$work/1/root/skep/volume/replaced.5"
 find "$data" -mindepth 1 -delete
 cp -a "$work/1/saved/." "$data"
 
-echo "-- seeding from a position"
+echo "-- bootstrapping from a position"
 seqno=${found##*:}
-token 1 seed-from 6 "$state:$((seqno + 1))"
+token 1 bootstrap-from 6 "$state:$((seqno + 1))"
 refused 1 66 "asked to bootstrap from"
-token 1 seed-from 7 "$found"
+token 1 bootstrap-from 7 "$found"
 start 1
 synced 1
 expect "the row is there" 1 "$(sql 1 'SELECT count(*) FROM d.t')"
-expect "same history" "$state" "$(sql 1 "SHOW STATUS LIKE 'wsrep_cluster_state_uuid'" | cut -f2)"
+expect "same cluster UUID" "$state" "$(wsrep 1 cluster_state_uuid)"
 
 echo "-- joining: rsync, then mariabackup"
 token 2 join-rsync 7
@@ -193,31 +203,30 @@ SECONDS=0
 start 3
 synced 3
 echo "      $SECONDS s"
-grep -q "$whole" "$work/3/log" && passed "by mariabackup" || failed "not by mariabackup"
+joined_by SST
 for n in 2 3; do expect "row on member $n" 1 "$(sql $n 'SELECT count(*) FROM d.t')"; done
 
-echo "-- one is cut and comes back by itself"
-cut_down 3
-two_go_on
+echo "-- a crashed member rejoins by IST"
+crash 3
+await_two_members
 sql 1 "INSERT INTO d.t VALUES (2), (3)"
 start 3
 synced 3
 expect "rows on member 3" 3 "$(sql 3 'SELECT count(*) FROM d.t')"
-grep -q "starts mariadbd --wsrep_start_position=$state:" "$work/3/log" &&
+grep -q "starting mariadbd .*--wsrep_start_position=$state:" "$work/3/log" &&
     passed "with its position" || failed "without a position"
-# The script of a whole transfer runs either way; what tells them apart is that it waits for data.
-grep -q "$whole" "$work/3/log" && failed "took a whole transfer" || passed "took only what it missed"
+joined_by IST
 
-echo "-- a transfer that was asked for and never began has cost nothing"
-cut_down 3
-two_go_on
+echo "-- a member keeps its position if the requested transfer never began"
+crash 3
+await_two_members
 sql 1 "INSERT INTO d.t VALUES (4); SET GLOBAL wsrep_desync=ON"
 sql 2 "SET GLOBAL wsrep_desync=ON"
 found=$(position 3)
 start 3
 for _ in {1..300}; do grep -q "No donor candidates" "$work/3/log" && break; sleep 0.2; done
-cut_down 3
-expect "it has disowned its state" 00000000-0000-0000-0000-000000000000 \
+crash 3
+expect "Galera has zeroed the UUID" 00000000-0000-0000-0000-000000000000 \
     "$(sed -n 's/^uuid: *//p' "$work/3/root/var/lib/mysql/grastate.dat")"
 again=$(position 3)
 expect "its position is found" "$found" "$again"
@@ -226,65 +235,67 @@ for n in 1 2; do sql $n "SET GLOBAL wsrep_desync=OFF"; done
 start 3
 synced 3
 expect "rows on member 3" 4 "$(sql 3 'SELECT count(*) FROM d.t')"
-grep -q "$whole" "$work/3/log" && failed "took a whole transfer" || passed "took only what it missed"
+joined_by IST
 
-echo "-- data of another history than the pinned one: no copy takes their place"
-cut_down 3
-echo 0dae1307-1606-11e4-aa94-5255b1455aa0 >"$work/3/root/skep/control/history"
-chown 0:0 "$work/3/root/var/lib/mysql/ibdata1" # as whoever unpacked it left it
+echo "-- data from another cluster is not overwritten"
+crash 3
+echo 0dae1307-1606-11e4-aa94-5255b1455aa0 >"$work/3/root/skep/control/cluster-uuid"
+chown 0:0 "$work/3/root/var/lib/mysql/ibdata1" # as after unpacking an archive
 files() { find "$work/3/root/var/lib/mysql" -printf '%P %i %s %T@ %U:%G %m\n' | sort; }
 before=$(files)
 refused 3 66 "has state UUID $state, but the cluster has 0dae1307"
 expect "nothing was touched" "" "$(diff <(echo "$before") <(files))"
-echo "$state" >"$work/3/root/skep/control/history" # for all starts that follow
+echo "$state" >"$work/3/root/skep/control/cluster-uuid" # for all starts that follow
 
-echo "-- a database without grastate.dat, as a backup is: no copy takes its place either"
-rm -f "$work/3/root/var/lib/mysql"/{grastate.dat,skep-whole}
+echo "-- a database without grastate.dat, such as a backup, is not overwritten"
+rm -f "$work/3/root/var/lib/mysql"/{grastate.dat,skep-intact}
 before=$(files)
 refused 3 66 "holds a database without grastate.dat"
 expect "nothing was touched" "" "$(diff <(echo "$before") <(files))"
 token 3 join-sst 7
-refused 3 66 "holds a database without grastate.dat" # a file that it makes shows that nothing can be put aside
-expect "nothing in the folder was touched" "" "$(diff <(echo "$before" | grep -v '^ ') <(files | grep -v '^ '))"
+SKEP_VOLUME=/tmp refused 3 66 "cannot be renamed within its volume"
+expect "nothing was touched" "" "$(diff <(echo "$before") <(files))"
 rm "$work/3/root/skep/control/token"
 
-echo "-- garbage where its state was saved: its position is found in the data"
+echo "-- the position is recovered despite a corrupt grastate.dat"
 echo "garbage" >"$work/3/root/var/lib/mysql/grastate.dat"
 start 3
 synced 3
 expect "rows on member 3" 4 "$(sql 3 'SELECT count(*) FROM d.t')"
-grep -q "$whole" "$work/3/log" && failed "took a whole transfer" || passed "took only what it missed"
+joined_by IST
 
-echo "-- a transfer that was cut: the directory counts for nothing"
+echo "-- an interrupted SST leaves no position"
 stop 3
 touch "$work/3/root/var/lib/mysql/sst_in_progress"
-echo 1 >"$work/3/root/var/lib/mysql/wsrep_sst.pid" # its number is another's now
+echo 1 >"$work/3/root/var/lib/mysql/wsrep_sst.pid" # the id of an unrelated process
 expect "no position" 00000000-0000-0000-0000-000000000000:-1 "$(position 3)"
 start 3
 synced 3
 expect "rows on member 3" 4 "$(sql 3 'SELECT count(*) FROM d.t')"
-grep -q "$whole" "$work/3/log" && passed "took a whole transfer" || failed "took no whole transfer"
+joined_by SST
 
-echo "-- no state, and a last view of its own alone: it joins all the same"
+echo "-- a member without state does not restore a view of only itself"
 stop 3
 alone=0dae1307-1606-11e4-aa94-5255b1455aa0
 sed -i "s/pc.recovery=false/pc.recovery=true/" "$work/3/root/etc/mysql/conf.d/skep.cnf"
 touch "$work/3/root/var/lib/mysql/sst_in_progress"
-printf '%s\n' "my_uuid: $alone" "#vwbeg" "view_id: 3 $alone 12" "bootstrap: 0" "member: $alone 1" "#vwend" \
-    >"$work/3/root/var/lib/mysql/gvwstate.dat"
+printf '%s\n' "my_uuid: $alone" "#vwbeg" "view_id: 3 $alone 12" "bootstrap: 0" \
+    "member: $alone 1" "#vwend" >"$work/3/root/var/lib/mysql/gvwstate.dat"
 start 3
 synced 3
-expect "same history on member 3" "$state" "$(sql 3 "SHOW STATUS LIKE 'wsrep_cluster_state_uuid'" | cut -f2)"
-expect "the view is aside" "member: $alone 1" "$(grep ^member: "$work/3/root/skep/control/gvwstate.alone")"
-cut_down 3
-rm "$work/3/root/skep/control/gvwstate.alone"
+expect "same cluster UUID on member 3" "$state" "$(wsrep 3 cluster_state_uuid)"
+expect "the view is set aside" "member: $alone 1" \
+    "$(grep ^member: "$work/3/root/skep/control/gvwstate.single-member")"
+crash 3
+rm "$work/3/root/skep/control/gvwstate.single-member"
 touch "$work/3/root/var/lib/mysql/sst_in_progress"
 start 3
 synced 3
-expect "a view with others stays" "" "$(ls "$work/3/root/skep/control/gvwstate.alone" 2>/dev/null || true)"
+expect "a view with other members is kept" "" \
+    "$(ls "$work/3/root/skep/control/gvwstate.single-member" 2>/dev/null || true)"
 sed -i "s/pc.recovery=true/pc.recovery=false/" "$work/3/root/etc/mysql/conf.d/skep.cnf"
 
-echo "-- a position that cannot be found starts nothing"
+echo "-- the server does not start if recovery fails"
 stop 2
 mv "$work/2/root/var/lib/mysql/ibdata1" "$work/2/ibdata1"
 echo "garbage" >"$work/2/root/var/lib/mysql/ibdata1"
@@ -293,103 +304,125 @@ refused 2 67 "no position could be recovered from /var/lib/mysql: .*InnoDB"
 stop 3
 stop 1
 
-echo "-- a member that Galera made disown its state, since it was ahead of its group"
+echo "-- a member that was ahead of the cluster may bootstrap, but not join"
 found=$(position 1)
-sed -i "s/^uuid:.*/uuid:    00000000-0000-0000-0000-000000000000/; s/^seqno:.*/seqno:   -1/" "$data/grastate.dat"
-expect "no position by itself" 00000000-0000-0000-0000-000000000000:-1 "$(position 1)"
+sed -i "s/^uuid:.*/uuid:    00000000-0000-0000-0000-000000000000/; s/^seqno:.*/seqno:   -1/" \
+    "$data/grastate.dat"
+expect "no position without the marker" 00000000-0000-0000-0000-000000000000:-1 "$(position 1)"
 echo "${found##*:} 2" >"$data/skep-ahead"
 expect "its position is found" "$found" "$(position 1)"
 refused 1 66 "transactions that the cluster does not have"
-token 1 seed-from 8 "$found"
+token 1 bootstrap-from 8 "$found"
 start 1
 synced 1
 expect "rows on member 1" 4 "$(sql 1 'SELECT count(*) FROM d.t')"
-expect "same history on member 1" "$state" "$(sql 1 "SHOW STATUS LIKE 'wsrep_cluster_state_uuid'" | cut -f2)"
-expect "that is over" "" "$(ls "$data/skep-ahead" 2>/dev/null || true)"
+expect "same cluster UUID on member 1" "$state" "$(wsrep 1 cluster_state_uuid)"
+expect "the marker is gone" "" "$(ls "$data/skep-ahead" 2>/dev/null || true)"
 
-echo "-- what is of another branch joins by a whole copy, once"
+echo "-- a forced SST happens once"
 token 3 join-sst 8
 start 3
 synced 3
-grep -q "$whole" "$work/3/log" && passed "took a whole transfer" || failed "took no whole transfer"
-grep -q "what it had is overwritten by the copy: " "$work/3/log" && passed "says what became of its data" ||
-    failed "does not say what became of its data"
+joined_by SST
+expect "the log says where the data is" 1 "$(grep -c "old data to replaced.8" "$work/3/log")"
 stop 3
 token 3 join-sst 8
 refused 3 64 "epoch 8 is not above 8"
 start 3
 synced 3
-grep -q "$whole" "$work/3/log" && failed "took a whole transfer" || passed "took only what it missed"
+joined_by IST
 stop 3
 
-echo "-- cut once it has given up its state and used up its token: the next start takes the copy"
+echo "-- a forced SST still happens if the server fails after the token was consumed"
 mkdir -p "$work/3/root/usr/local/sbin"
 printf '#!/bin/sh\nexit 9\n' >"$work/3/root/usr/local/sbin/mariadbd"
 chmod 755 "$work/3/root/usr/local/sbin/mariadbd"
 token 3 join-sst 9
-refused 3 9 "joins without a state"
+refused 3 9 "joining without a position"
 rm "$work/3/root/usr/local/sbin/mariadbd"
 start 3
 synced 3
 expect "rows on member 3" 4 "$(sql 3 'SELECT count(*) FROM d.t')"
 stop 3
 
-echo "-- what it had stays on its volume, where that has space for both"
-volume=$work/3/volume
-mkdir -p "$volume" "$work/3/root/skep/volume"
-cp -a "$work/3/root/var/lib/mysql" "$volume/data"
-mount --bind "$volume/data" "$work/3/root/var/lib/mysql"
-mount --bind "$volume" "$work/3/root/skep/volume"
+echo "-- a forced SST keeps the old data"
+rm -r "$volume"/replaced.*
 before=$(ls -A "$volume/data")
-free() { # KIB: what df tells on member 3
-    printf '#!/bin/sh\necho %s\n' "$1" >"$work/3/root/usr/local/sbin/df"
-    chmod 755 "$work/3/root/usr/local/sbin/df"
-}
-free 100000000
 token 3 join-sst 10
 start 3
 synced 3
-grep -q "$whole" "$work/3/log" && passed "took a whole transfer" || failed "took no whole transfer"
-expect "all of it is aside" "$(grep -vx skep-whole <<<"$before")" "$(ls -A "$volume/aside.10")"
-expect "with its rows" "$volume/aside.10/d/t.ibd" "$(ls "$volume/aside.10/d/t.ibd")"
+joined_by SST
+expect "every file is set aside" "$before" "$(ls -A "$volume/replaced.10")"
+expect "including the tables" "$volume/replaced.10/d/t.ibd" "$(ls "$volume/replaced.10/d/t.ibd")"
 expect "rows on member 3" 4 "$(sql 3 'SELECT count(*) FROM d.t')"
 stop 3
-free 1
+
+echo "-- without space for the old data, a forced SST waits"
+mount -o "remount,size=$(($(du -sk "$volume" | cut -f1) + 1024))k" "$volume"
+before=$(files)
 token 3 join-sst 11
+refused 3 72 "no space to keep the old data"
+expect "nothing was touched" "" "$(diff <(echo "$before") <(files))"
+expect "nothing more is set aside" "$volume/replaced.10" "$(ls -d "$volume"/replaced.*)"
+mount -o remount,size=1g "$volume"
 start 3
 synced 3
-expect "nothing more is put aside" "$volume/aside.10" "$(ls -d "$volume"/aside.*)"
-grep -q "by the copy: its volume has no space for both" "$work/3/log" && passed "says why" || failed "does not say why"
+joined_by SST
+series=$(sql 3 'SELECT VERSION()' | cut -d. -f1,2)
+expect "the series is recorded after an SST" "$series" "$(cat "$volume/data/skep-series")"
 
-echo "-- two are cut in a schema change: their rows count, and only a whole copy hands them on"
+echo "-- two members crash during DDL: one bootstraps, and the other needs an SST"
 . "$here/../support/slow_change"
 sql 1 "USE d; $slow_table"
-found=$state:$(sql 1 "SHOW STATUS LIKE 'wsrep_last_committed'" | cut -f2)
+found=$state:$(wsrep 1 last_committed)
 { sql 1 "USE d; $slow_change" || true; } &
-for _ in {1..300}; do [ "$(sql 1 "$slow_change_runs")$(sql 3 "$slow_change_runs")" = 11 ] && break; sleep 0.1; done
-cut_down 3
-cut_down 1
-expect "it has disowned its state" 00000000-0000-0000-0000-000000000000 "$(sed -n 's/^uuid: *//p' "$data/grastate.dat")"
-expect "its position is found, and again" "$found $found" "$(position 1) $(position 1)"
-token 1 seed-from 12 "$found"
+for _ in {1..300}; do
+    [ "$(sql 1 "$slow_change_runs")$(sql 3 "$slow_change_runs")" = 11 ] && break
+    sleep 0.1
+done
+crash 3
+crash 1
+expect "Galera has zeroed the UUID" 00000000-0000-0000-0000-000000000000 \
+    "$(sed -n 's/^uuid: *//p' "$data/grastate.dat")"
+expect "recovery is repeatable" "$found $found" "$(position 1) $(position 1)"
+sed -i "s/pc.recovery=/pc.weight=2;&/" "$work/1/root/etc/mysql/conf.d/skep.cnf"
+token 1 bootstrap-from 12 "$found"
 start 1
 synced 1
-expect "same history on member 1" "$state" "$(sql 1 "SHOW STATUS LIKE 'wsrep_cluster_state_uuid'" | cut -f2)"
-expect "it has no write set of before" $((${found##*:} + 1)) "$(sql 1 "SHOW STATUS LIKE 'wsrep_local_cached_downto'" | cut -f2)"
-sql 1 "SET GLOBAL wsrep_provider_options='pc.weight=2'; SET GLOBAL wsrep_desync=ON" # a majority alone, and no donor
+expect "same cluster UUID on member 1" "$state" "$(wsrep 1 cluster_state_uuid)"
+expect "its gcache was discarded" $((${found##*:} + 1)) "$(wsrep 1 local_cached_downto)"
+# Member 1 keeps quorum on its own, but is not available as a donor.
+sql 1 "SET GLOBAL wsrep_desync=ON"
 start 3
 for _ in {1..300}; do grep -q "No donor candidates" "$work/3/log" && break; sleep 0.2; done
-cut_down 3
-expect "a copy that never began has cost the other nothing" "$found" "$(position 3)"
-for _ in {1..300}; do [ "$(sql 1 "SHOW STATUS LIKE 'wsrep_cluster_size'" | cut -f2)" = 1 ] && break; sleep 0.2; done
+crash 3
+expect "an SST that never began leaves the position" "$found" "$(position 3)"
+for _ in {1..300}; do [ "$(wsrep 1 cluster_size)" = 1 ] && break; sleep 0.2; done
 sql 1 "SET GLOBAL wsrep_desync=OFF"
 start 3
 synced 3
-grep -q "$whole" "$work/3/log" && passed "took a whole transfer" || failed "took no whole transfer"
+joined_by SST
 expect "rows on member 3" 4 "$(sql 3 'SELECT count(*) FROM d.t')"
-expect "that is over" "" "$(ls "$data/skep-unsure" "$volume/data/skep-unsure" 2>/dev/null || true)"
-stop 3
+expect "the marker is gone" "" \
+    "$(ls "$data/skep-interrupted-ddl" "$volume/data/skep-interrupted-ddl" 2>/dev/null || true)"
+
+echo "-- a member that loses a vote is recognized even if wsrep-notify has not marked it"
+sql 3 "SET wsrep_on=OFF; INSERT INTO d.t VALUES (5)"
+sql 1 "INSERT INTO d.t VALUES (5)"
+for _ in {1..300}; do [ "$(status 3)" = Inconsistent ] && break; sleep 0.2; done
+crash 3
+rm -f "$volume/data/skep-inconsistent"
+refused 3 66 "data is inconsistent"
 stop 1
+
+echo "-- a server of the wrong release series does not open the data"
+SKEP_SERIES=10.6 refused 1 71 "the cluster needs 10.6"
+echo 99.1 >"$data/skep-series"
+refused 1 71 "was used by 99.1"
+refused 1 71 "was used by 99.1" recover
+echo 10.6 >"$data/skep-series"
+position 1 >/dev/null
+expect "a newer server records its series" "$series" "$(cat "$data/skep-series")"
 
 echo "-- a member that had only received more than its group is not ahead"
 found=$(position 1)
@@ -403,7 +436,7 @@ echo "999999 $((${found##*:} - 1))" >"$data/skep-ahead"
 touch "$data/ibtmp1"
 ln -s /skep/control/victim "$data/grastate.dat.new"
 refused 1 66 "the cluster does not have"
-expect "root wrote through no link" "" "$(find "$control" -name victim)"
+expect "the symbolic link was not followed" "" "$(find "$control" -name victim)"
 
 echo "-- inconsistent data is never overwritten"
 mv "$data/skep-ahead" "$data/skep-inconsistent"

@@ -105,8 +105,7 @@ galera_reset() {
     local n
     for n in 1 2 3; do
         if [ -d "$work/$n/root/proc/1" ]; then
-            umount "$work/$n/root/proc" "$work/$n/root/dev" && umount "$work/$n/root" &&
-                rm -rf --one-file-system "${work:?}/$n"
+            umount --recursive "$work/$n/root" && rm -rf --one-file-system "${work:?}/$n"
         fi
         member "$n" || exit 1
     done
@@ -179,7 +178,7 @@ galera_given() {
         table_created=yes first=$(status 1 wsrep_cluster_state_uuid)
         return
     fi
-    galera_token 1 seed-empty 1
+    galera_token 1 bootstrap-empty 1
     galera_start 1
     await_value "Synced of 1" see 1 || return
     for n in "${members[@]:1}"; do

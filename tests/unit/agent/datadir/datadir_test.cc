@@ -31,7 +31,7 @@ std::string name_for(const std::vector<std::string>& volume, const std::vector<s
 }
 
 TEST(SetAsideTest, NeverReusesAName) {
-  EXPECT_EQ(name_for({"data", "aside.7"}, {}), "/v/inconsistent.1");
+  EXPECT_EQ(name_for({"data", "replaced.7"}, {}), "/v/inconsistent.1");
   EXPECT_EQ(name_for({"inconsistent.10-t", "inconsistent.9"}, {}), "/v/inconsistent.11");
 }
 

@@ -1,0 +1,103 @@
+// skep-db-start: the entry point of the database container (agent/datadir/README.md).
+//
+//   skep-db-start [mariadbd] [ARGUMENT...]   Recovers the position and becomes mariadbd.
+//   skep-db-start recover                    Only prints "recovered UUID:SEQNO".
+//   wsrep_sst_mariabackup ARGUMENT...        Under this name, wraps the SST script (sst_guard.h).
+//
+// datadir::StartPlanner makes every decision. This program observes for it and performs its
+// actions. It is linked statically, because it runs in any MariaDB image.
+
+#include <sys/stat.h>
+
+#include <algorithm>
+#include <optional>
+#include <string>
+#include <variant>
+#include <vector>
+
+#include "agent/clients/sst_guard.h"
+#include "agent/cmd/db_start/mariadb.h"
+#include "agent/cmd/db_start/process.h"
+#include "agent/cmd/db_start/volume.h"
+#include "agent/datadir/start_planner.h"
+#include "common/strings.h"
+
+namespace skep::agent::db_start {
+namespace {
+
+/// A container's arguments apply to every start, so they must not bootstrap or set a position.
+void check_argument(const std::string& argument) {
+  std::string option = to_lower(argument);
+  std::ranges::replace(option, '_', '-');
+  const bool forbidden = contains(option, "new-cluster") || contains(option, "start-position") ||
+                         option.ends_with("wsrep-cluster-address=gcomm://") ||
+                         option.find_first_of(kWhitespace) != std::string::npos;
+  if (!forbidden) return;
+  exit_with(datadir::StartExit::InvalidRequest,
+            "'" + argument + "' is not allowed in the container's arguments");
+}
+
+struct Performer {
+  Volume volume;
+  std::vector<std::string> arguments;
+  std::optional<protocol::Position> recovered;
+
+  void operator()(const auto& file_action) { volume.perform(file_action); }
+  void operator()(const datadir::Log& log) { print_message(log.message); }
+  void operator()(const datadir::Refuse& refuse) { exit_with(refuse.exit, refuse.message); }
+  void operator()(const datadir::RecoverPosition& /*recover*/) {
+    recovered = recover_position(volume.data_path());
+  }
+  void operator()(const datadir::InstallDatabase& /*install*/) {
+    install_database(volume.data_path());
+  }
+  void operator()(const datadir::Launch& launch) {
+    exec_server(volume.data_path(), launch, arguments);
+  }
+  void operator()(const datadir::ReportPosition& report) {
+    std::puts(("recovered " + to_string(report.position)).c_str());
+    require(std::fflush(stdout) == 0, "stdout");
+    std::_Exit(0);
+  }
+};
+
+[[noreturn]] void run(std::vector<std::string> arguments) {
+  const std::string command = arguments.empty() ? "" : arguments.front();
+  if (command == "mariadbd") arguments.erase(arguments.begin());
+  std::ranges::for_each(arguments, check_argument);
+
+  Performer performer{.arguments = arguments};
+  performer.volume.remove_false_markers();
+  const std::string series = server_series();
+  datadir::StartPlanner planner(command == "recover" ? datadir::StartMode::Recover
+                                                     : datadir::StartMode::Server);
+  for (;;) {
+    datadir::StartFacts facts = performer.volume.observe();
+    facts.server_series = series;
+    facts.expected_series = environment_or(database::kSeriesVariable, "");
+    facts.recovered = performer.recovered;
+    for (const datadir::StartAction& action : planner.next(facts)) std::visit(performer, action);
+  }
+}
+
+[[noreturn]] void run_sst_script(const std::vector<std::string>& arguments) {
+  auto argv = database::guard_sst(arguments, environment_or(database::kSeriesVariable, ""));
+  if (!argv) {
+    std::fputs(("WSREP_SST: [ERROR] " + argv.error().message + "\n").c_str(), stderr);
+    std::_Exit(EINVAL);  // MariaDB reads the exit code of an SST script as an errno.
+  }
+  argv->emplace(argv->begin(), database::kSstScriptPath);
+  exec_program(*argv);
+}
+
+}  // namespace
+}  // namespace skep::agent::db_start
+
+int main(int argc, char** argv) {
+  namespace db_start = skep::agent::db_start;
+  const std::vector<std::string> arguments(argv + 1, argv + argc);
+  const std::string name = argv[0];
+  if (name.ends_with("wsrep_sst_mariabackup")) db_start::run_sst_script(arguments);
+  ::umask(027);
+  db_start::run(arguments);
+}

@@ -1,0 +1,149 @@
+#include "agent/cmd/db_start/mariadb.h"
+
+#include <fcntl.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <array>
+#include <set>
+#include <utility>
+
+#include "agent/cmd/db_start/process.h"
+#include "agent/cmd/db_start/safe_files.h"
+#include "common/strings.h"
+#include "protocol/server_settings.h"
+
+namespace skep::agent::db_start {
+namespace {
+
+using datadir::StartExit;
+
+struct ProgramResult {
+  bool succeeded = false;
+  std::string log;  // stdout and stderr.
+};
+
+[[noreturn]] void exec_as_mysql(std::vector<std::string> argv) {
+  if (::geteuid() == 0) {
+    argv.insert(argv.begin(), {"setpriv", "--reuid=mysql", "--regid=mysql", "--init-groups", "--"});
+  }
+  exec_program(std::move(argv));
+}
+
+/// Runs a program and captures all of its output. `input` must fit into a pipe's buffer. There is
+/// no timeout, because crash recovery takes as long as the redo log requires.
+ProgramResult run_as_mysql(const std::vector<std::string>& argv, std::string_view input = "") {
+  std::array<int, 2> in{};
+  std::array<int, 2> out{};
+  require(::pipe2(in.data(), O_CLOEXEC | O_NONBLOCK) == 0, "pipe");
+  require(::pipe2(out.data(), O_CLOEXEC) == 0, "pipe");
+  require(::write(in[1], input.data(), input.size()) == std::ssize(input), "pipe");
+  ::close(in[1]);
+  const pid_t child = ::fork();
+  require(child >= 0, "fork");
+  if (child == 0) {
+    ::dup2(in[0], STDIN_FILENO);
+    ::dup2(out[1], STDOUT_FILENO);
+    ::dup2(out[1], STDERR_FILENO);
+    exec_as_mysql(argv);
+  }
+  ::close(in[0]);
+  ::close(out[1]);
+  std::string log;
+  std::array<char, 4096> buffer{};
+  for (ssize_t size = 0; (size = ::read(out[0], buffer.data(), buffer.size())) > 0;) {
+    log.append(buffer.data(), static_cast<std::size_t>(size));
+  }
+  ::close(out[0]);
+  int status = 0;
+  require(::waitpid(child, &status, 0) == child, argv[0]);
+  return {.succeeded = status == 0, .log = std::move(log)};
+}
+
+/// Runs a server that accepts no connections. Prints its output only at the end, because the agent
+/// recognizes an interrupted recovery by an empty log.
+ProgramResult run_offline(std::vector<std::string> argv, std::string_view input = "") {
+  // MariaDB 11.8 would spend seconds on generating a TLS key.
+  argv.insert(argv.end(), {"--skip-ssl", "--skip-require-secure-transport"});
+  ProgramResult result = run_as_mysql(argv, input);
+  std::fwrite(result.log.data(), 1, result.log.size(), stderr);
+  return result;
+}
+
+/// Returns ": MESSAGE" for the first error, or "". The later errors do not name the cause.
+std::string first_error(const ProgramResult& result) {
+  const std::string error = text_between(result.log, "[ERROR] ", "\n");
+  return error.empty() ? "" : ": " + error;
+}
+
+std::string sql_literal(std::string_view text) {
+  std::string literal = "'";
+  for (const char c : text) literal.append(c == '\'' || c == '\\' ? 2 : 1, c);
+  return literal + "'";
+}
+
+void set_root_password(const std::string& data, const std::string& file) {
+  const std::string text = read_regular_file(file).value_or("");
+  if (text.empty()) {
+    exit_with(StartExit::MissingFile, "the root password file " + file + " is missing or empty");
+  }
+  // ALTER USER is not available with --bootstrap. This is what mariadb-secure-installation does.
+  const std::string statement =
+      "UPDATE mysql.global_priv SET priv = json_set(priv, '$.plugin', 'mysql_native_password',"
+      " '$.authentication_string', PASSWORD(" +
+      sql_literal(first_line(text)) +
+      "), '$.auth_or', json_array(json_object(), json_object('plugin', 'unix_socket')))"
+      " WHERE User = 'root' AND Host = 'localhost';\n";
+  const auto result = run_offline(
+      {"mariadbd", "--datadir=" + data, "--bootstrap", "--wsrep-on=OFF", "--disable-log-error"},
+      statement);
+  if (!result.succeeded) exit_with(StartExit::InstallFailed, "the root password could not be set");
+}
+
+}  // namespace
+
+std::string server_series() {
+  return protocol::series_of_binary(run_as_mysql({"mariadbd", "--no-defaults", "--version"}).log);
+}
+
+protocol::Position recover_position(const std::string& data) {
+  const auto result =
+      run_offline({"mariadbd", "--datadir=" + data, "--wsrep-recover", "--disable-log-error"});
+  std::set<std::string> found;
+  for (const std::string& line : split_lines(result.log)) {
+    const std::string text = text_between(line, "WSREP: Recovered position: ", " ");
+    if (!text.empty()) found.insert(text.substr(0, text.find(',')));  // A GTID may follow.
+  }
+  if (result.succeeded && found.size() == 1) {
+    if (const auto position = protocol::parse_position(*found.begin())) return *position;
+  }
+  // These are InnoDB's and libc's texts for ENOSPC. No client can write to this log.
+  const std::string error = first_error(result);
+  const bool disk_full = error.ends_with("error 28") || contains(error, "No space left");
+  exit_with(disk_full ? StartExit::DiskFull : StartExit::RecoveryFailed,
+            "no position could be recovered from " + data + error);
+}
+
+void install_database(const std::string& data) {
+  const auto result = run_offline(
+      {"mariadb-install-db", "--datadir=" + data, "--skip-test-db", "--skip-name-resolve",
+       "--force", "--auth-root-authentication-method=socket", "--auth-root-socket-user=mysql"});
+  if (!result.succeeded) {
+    exit_with(StartExit::InstallFailed, "mariadb-install-db failed" + first_error(result));
+  }
+  const std::string password_file = environment_or("MARIADB_ROOT_PASSWORD_FILE", "");
+  if (!password_file.empty()) set_root_password(data, password_file);
+}
+
+void exec_server(const std::string& data, const datadir::Launch& launch,
+                 const std::vector<std::string>& arguments) {
+  std::vector<std::string> argv{"mariadbd", "--datadir=" + data};
+  if (launch.new_cluster) argv.emplace_back("--wsrep-new-cluster");
+  if (launch.rsync) argv.emplace_back("--wsrep_sst_method=rsync");
+  if (launch.position) argv.push_back("--wsrep_start_position=" + to_string(*launch.position));
+  print_message("starting " + join(argv, " "));
+  argv.insert(argv.end(), arguments.begin(), arguments.end());
+  exec_as_mysql(std::move(argv));
+}
+
+}  // namespace skep::agent::db_start

@@ -1,0 +1,27 @@
+// Runs MariaDB's programs as the user mysql. `data` is the path of the data directory.
+
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "agent/datadir/start_action.h"
+
+namespace skep::agent::db_start {
+
+/// Returns the release series of mariadbd, such as "11.8", or "" if it does not print one.
+std::string server_series();
+
+/// Returns the position that InnoDB has stored (galera.md 2.2). Exits with RecoveryFailed or
+/// DiskFull otherwise.
+protocol::Position recover_position(const std::string& data);
+
+/// Creates the system tables. If MARIADB_ROOT_PASSWORD_FILE is set, the first line of that file
+/// becomes root's password. Exits with InstallFailed or MissingFile on an error.
+void install_database(const std::string& data);
+
+/// Replaces this process with mariadbd. `arguments` come last, as in the official image.
+[[noreturn]] void exec_server(const std::string& data, const datadir::Launch& launch,
+                              const std::vector<std::string>& arguments);
+
+}  // namespace skep::agent::db_start

@@ -1,0 +1,87 @@
+#!/usr/bin/env bash
+# A real 10.11 donor sends an IST to an 11.8 joiner, but refuses an SST before it does any harm.
+# Soak only, because it builds the 10.11 image.
+set -u
+. "$(dirname "$0")/../support/checks"
+if [ "${1:-}" != inside ]; then
+  "$root/packaging/images/build" --mariadb 10.11 || exit
+  exec unshare --net --mount --pid --fork --kill-child --mount-proc "$0" inside
+fi
+. "$root/tests/support/roots"
+cache=${XDG_CACHE_HOME:-$HOME/.cache}/skep
+work=$(mktemp -d)
+trap 'umount --lazy "$work" && rmdir "$work"' EXIT
+mount -t tmpfs none "$work"
+ip link set lo up
+search_path=$(grep -o 'PATH=/[^"]*' "$root/agent/clients/sst_guard.h")
+declare -A series pid
+
+create() { # MEMBER SERIES
+  local member=$work/$1/root program
+  series[$1]=$2
+  [ -d "$work/$2" ] || unpack skep/mariadb "$2" "$work/$2"
+  ln -sfn "$2" "$work/image"
+  make_root "$1"
+  for program in skep/start usr/local/sbin/wsrep_sst_mariabackup; do
+    install -D "${BUILD:-$root/build-tests}/bin/skep-db-start" "$member/$program"
+  done
+  cat > "$member/etc/mysql/conf.d/skep.cnf" <<END
+[mariadb]
+bind-address=127.0.1.$1
+innodb_log_file_size=16M
+binlog_format=ROW
+wsrep_on=ON
+wsrep_provider=/usr/lib/galera/libgalera_smm.so
+wsrep_cluster_address=gcomm://127.0.1.1
+wsrep_node_address=127.0.1.$1
+wsrep_sst_method=mariabackup
+wsrep_sst_auth=mysql:
+wsrep_provider_options="gmcast.listen_addr=tcp://127.0.1.$1:4567;gcache.size=8M;pc.weight=$((4 - $1));pc.recovery=false"
+[sst]
+sst-syslog=-1
+END
+}
+run() { env -i "$search_path" "SKEP_SERIES=${series[$1]}" chroot "$work/$1/root" /skep/start "${@:2}"; }
+start() { run "$1" > "$work/$1/log" 2>&1 & pid[$1]=$!; }
+sql() { chroot "$work/$1/root" mariadb -NBe "$2" 2> /dev/null; }
+has_rows() { prints "$2" sql "$1" "SELECT COUNT(*) FROM t.t"; }
+insert() { sql 1 "INSERT INTO t.t (v) VALUES (REPEAT('x', 1000000))"; }
+
+create 1 10.11
+create 2 10.11
+create 3 11.8
+echo "bootstrap-empty 1" > "$work/1/root/skep/control/token"
+start 1
+wait_until 60 sql 1 "CREATE DATABASE t; CREATE TABLE t.t (id SERIAL PRIMARY KEY, v LONGTEXT)"
+start 2
+expect_within "an SST within a series works" 90 has_rows 2 0
+insert
+wait_until 10 has_rows 2 1
+kill_in 2
+
+cp -a "$work/2/root/var/lib/mysql/." "$work/3/root/var/lib/mysql"
+insert
+start 3
+expect_within "11.8 recovers the data of a crashed 10.11 member and joins" 90 has_rows 3 2
+expect_output "the donor has learned its series" /mariadb-11.8/ cat "$work/1/log"
+expect_output "it joined by IST" "Running IST" cat "$work/3/log"
+sql 3 SHUTDOWN
+wait "${pid[3]}"
+position=$(run 3 recover 2> /dev/null)
+
+# Without its gcache, the donor can offer only an SST.
+insert
+sql 1 SHUTDOWN
+wait "${pid[1]}"
+rm "$work/1/root/var/lib/mysql/galera.cache"
+echo "bootstrap-from 2 $(run 1 recover 2> /dev/null | cut -d' ' -f2)" > "$work/1/root/skep/control/token"
+start 1
+wait_until 60 has_rows 1 3
+start 3
+expect_within "the donor refuses an SST" 60 grep -q "refusing an SST" "$work/1/log"
+wait_until 30 grep -q "Will never receive state" "$work/3/log"
+kill_in 3
+expect_eq "the joiner keeps its data and position" "$(run 3 recover 2> /dev/null)" "$position"
+expect_success "the donor keeps serving" insert
+kill_in 1
+report

@@ -1,0 +1,43 @@
+#!/usr/bin/env bash
+# Checks what Skep assumes about MariaDB's settings against each release series in the image cache.
+set -u
+[ "${1:-}" = inside ] || exec unshare --net --mount --pid --fork --kill-child --mount-proc "$0" inside
+. "$(dirname "$0")/../support/checks"
+. "$root/tests/support/roots"
+cache=${XDG_CACHE_HOME:-$HOME/.cache}/skep
+scratch=$(mktemp -d)
+trap 'umount --lazy "$scratch" && rmdir "$scratch"' EXIT
+mount -t tmpfs none "$scratch"
+ip link set lo up
+
+inside() { chroot "$work/1/root" "$@"; }
+sql() { inside mariadb -NBe "$1" 2>&1; }
+validation_errors() { inside mariadbd "$@" --help --verbose 2>&1 > /dev/null | grep -F '[ERROR] '; }
+mapfile -t variables < <(sed -n 's/^DYNAMIC(\(.*\))$/\1/p' "$root/protocol/dynamic_variables.def")
+
+for tag in "$cache"/registry/docker/registry/v2/repositories/skep/mariadb/_manifests/tags/*; do
+  series=${tag##*/}
+  work=$scratch/$series
+  unpack skep/mariadb "$series" "$work/image"
+  make_root 1
+  printf '%s\n' '[mariadb]' datadir=/var/lib/mysql innodb_log_file_size=16M max_connections=500 \
+    binlog_format=ROW wsrep_on=ON wsrep_provider=/usr/lib/galera/libgalera_smm.so \
+    wsrep_cluster_address=gcomm:// wsrep_node_address=127.0.0.1 \
+    wsrep_provider_options=gcache.size=8M > "$work/1/root/etc/mysql/conf.d/skep.cnf"
+
+  expect_eq "$series: valid options log no error" "$(validation_errors --log-bin=binlog)" ""
+  for option in no_such_option=1 sql_mode=WRONG innodb_flush_method=wrong; do
+    expect_output "$series: $option is rejected" ERROR validation_errors "--$option"
+  done
+
+  inside mariadb-install-db --user=mysql --skip-test-db --force > /dev/null 2>&1
+  inside mariadbd > /dev/null 2>&1 &
+  expect_within "$series: the server starts" 60 prints 1 sql "SELECT COUNT(*) > 0 FROM mysql.user"
+  before=$(sql "SHOW GLOBAL VARIABLES")
+  expect_eq "$series: all listed variables are dynamic" \
+    "$(sql "SET $(printf 'GLOBAL %s=DEFAULT, ' "${variables[@]}") GLOBAL max_connections=500")" ""
+  expect_eq "$series: DEFAULT is the value without the option" \
+    "$(diff <(echo "$before") <(sql "SHOW GLOBAL VARIABLES"))" ""
+  kill_in 1
+done
+report

@@ -1,0 +1,146 @@
+#include <gtest/gtest.h>
+
+#include <map>
+
+#include "agent/clients/server_state.h"
+#include "agent/datadir/start_planner.h"
+#include "common/strings.h"
+#include "tests/fakes/fake_start.h"
+#include "tests/fakes/wsrep_status.h"
+
+namespace skep::agent::datadir {
+namespace start_test {
+
+const protocol::Position kPosition{"6f1d2c3a-7b1e-11f0-9d55-0242ac110002", 42};
+const std::string kValid = serialize(database::SavedState{{.uuid = kPosition.uuid}});
+const std::string kZeroed =
+    serialize(database::SavedState{{.uuid = std::string(protocol::kZeroUuid)}});
+
+TEST(ClassifyTest, RecognizesEveryKind) {
+  const auto kind = [](std::string_view names, const std::optional<std::string>& grastate) {
+    return classify(split_fields(names), grastate, /*bootstrapping=*/false).kind;
+  };
+  EXPECT_EQ(kind("lost+found", {}), Kind::Empty);
+  EXPECT_EQ(kind("galera.cache", ""), Kind::NoState);
+  EXPECT_EQ(kind("ibdata1", kZeroed), Kind::NoState);
+  EXPECT_EQ(kind("mysql", {}), Kind::Standalone);
+  EXPECT_EQ(kind("ibdata1 ibtmp1 skep-intact", kValid), Kind::Member);
+  EXPECT_EQ(kind("ibdata1", "corrupt"), Kind::Member);
+  EXPECT_EQ(kind("ibtmp1 skep-ahead", kZeroed), Kind::Ahead);
+  EXPECT_EQ(kind("ibtmp1 skep-intact", kZeroed), Kind::InterruptedDdl);
+  EXPECT_EQ(kind("skep-intact sst_in_progress", kZeroed), Kind::SstRequested);
+  EXPECT_EQ(kind("skep-intact", kZeroed), Kind::SstAbandoned);
+  EXPECT_EQ(kind("ibdata1 sst_in_progress", kValid), Kind::InterruptedSst);
+  EXPECT_EQ(classify({"mysql"}, {}, /*bootstrapping=*/true).kind, Kind::NoState);
+}
+
+TEST(TokenTest, ParsesOnlyWhatItSerializes) {
+  const std::string text = serialize(Token{Order::BootstrapFrom, 7, kPosition});
+  EXPECT_EQ(serialize(parse_token(text).value()), text);
+  for (const char* invalid : {"", "join 1", "join-sst", "join-sst 0", "join-sst -1", "join-sst 1 2",
+                              "bootstrap-from 1", "bootstrap-from 1 x:1"}) {
+    EXPECT_FALSE(parse_token(invalid)) << invalid;
+  }
+}
+
+TEST(LostVoteTest, IgnoresTheMessageInsideAnotherOne) {
+  for (const char* prefix : {"Slave SQL: Query: '", R"(x\"\n\"msg\": \")"}) {
+    const std::string message = std::string(prefix) + fakes::kLostVoteMessage;
+    EXPECT_FALSE(database::reports_lost_vote(fakes::wsrep_status_file(message))) << prefix;
+  }
+}
+
+class StartPlannerTest : public testing::Test {
+ protected:
+  /// Returns the action that ends the program, or nullopt if it is killed after `limit` actions.
+  std::optional<StartAction> run(StartMode mode, int limit) {
+    const fakes::FakeVolume volume{
+        .text =
+            [this](const std::string& path) {
+              return files.contains(path) ? std::optional(files.at(path)) : std::nullopt;
+            },
+        .put = [this](const std::string& path, const std::string& text) { files[path] = text; },
+        .remove = [this](const std::string& path) { files.erase(path); },
+        .list =
+            [this](const std::string& path) {
+              std::vector<std::string> names;
+              for (const auto& [name, text] : files) {
+                if (name.starts_with(path + "/")) names.push_back(name.substr(path.size() + 1));
+              }
+              return names;
+            }};
+    fakes::FakeStart program(volume, "", mode);
+    program.amend_facts = [](StartFacts& facts) { facts.server_series = "10.11"; };
+    while (limit-- > 0) {
+      StartAction action = program.step();
+      if (std::holds_alternative<Launch>(action) || std::holds_alternative<Refuse>(action) ||
+          std::holds_alternative<ReportPosition>(action)) {
+        return action;
+      }
+    }
+    return std::nullopt;
+  }
+
+  /// Kills a start after each of its actions in turn. Returns how each following run ends.
+  template <typename Ending>
+  std::vector<Ending> after_every_kill(StartMode mode = StartMode::Server) {
+    std::vector<Ending> endings;
+    const auto initial = files;
+    for (bool killed = true; killed;) {
+      files = initial;
+      killed = !run(StartMode::Server, static_cast<int>(endings.size()));
+      endings.push_back(std::get<Ending>(run(mode, 100).value()));
+    }
+    return endings;
+  }
+
+  std::map<std::string, std::string> files{{"/data/grastate.dat", kZeroed},
+                                           {"/data/ibdata1", to_string(kPosition)}};
+};
+
+TEST_F(StartPlannerTest, RestoresThePositionIfTheTransferNeverBegan) {
+  files["/data/sst_in_progress"] = "";
+  files["/data/skep-intact"] = to_string(kPosition) + " " + to_string(kPosition);
+  for (const auto& launched : after_every_kill<Launch>()) EXPECT_EQ(launched.position, kPosition);
+}
+
+TEST_F(StartPlannerTest, JoinsBySstAfterInterruptedDdl) {
+  files["/data/ibtmp1"] = files["/data/gvwstate.dat"] = "";
+  files["/data/skep-intact"] = to_string(kPosition) + " " + to_string(kPosition);
+  for (const auto& launched : after_every_kill<Launch>()) EXPECT_FALSE(launched.position);
+  EXPECT_FALSE(files.contains("/data/gvwstate.dat"));
+}
+
+TEST_F(StartPlannerTest, KeepsReportingThePositionAfterInterruptedDdl) {
+  files["/data/ibtmp1"] = "";
+  for (const auto& report : after_every_kill<ReportPosition>(StartMode::Recover)) {
+    EXPECT_EQ(report.position, kPosition);
+  }
+}
+
+TEST_F(StartPlannerTest, NeverJoinsAfterALostVote) {
+  files[std::string(database::kStatusFilePath)] = fakes::wsrep_status_file(fakes::kLostVoteMessage);
+  for (const auto& end : after_every_kill<Refuse>()) EXPECT_EQ(end.exit, StartExit::UnsuitableData);
+}
+
+TEST_F(StartPlannerTest, NeverJoinsWithTransactionsThatTheClusterLacks) {
+  files["/data/grastate.dat"] = kValid;
+  files["/data/ibtmp1"] = "";
+  files["/data/skep-ahead"] = "42 41\n";
+  for (const auto& end : after_every_kill<Refuse>()) EXPECT_EQ(end.exit, StartExit::UnsuitableData);
+}
+
+TEST_F(StartPlannerTest, JoinsIfTheExtraWriteSetsWereNeverApplied) {
+  files["/data/grastate.dat"] = kValid;
+  files["/data/ibtmp1"] = "";
+  files["/data/skep-ahead"] = "44 42\n";
+  for (const auto& launched : after_every_kill<Launch>()) EXPECT_EQ(launched.position, kPosition);
+}
+
+TEST_F(StartPlannerTest, RefusesDataOfANewerSeries) {
+  files["/data/skep-series"] = "11.8\n";
+  for (const auto& end : after_every_kill<Refuse>()) EXPECT_EQ(end.exit, StartExit::WrongSeries);
+}
+
+}  // namespace start_test
+}  // namespace skep::agent::datadir
