@@ -3,7 +3,10 @@
 #include <algorithm>
 
 #include "agent/clients/server_state.h"
+#include "agent/clients/sst_guard.h"
+#include "common/machine_name.h"
 #include "common/strings.h"
+#include "protocol/server_settings.h"
 
 namespace skep::agent::database {
 namespace {
@@ -53,11 +56,6 @@ Bytes buffer_pool_size(const NodeSpec& spec, const HostFacts& host) {
   return clamp_size(kMinBufferPool, mib(to_mib(host.memory) / divisor / 16 * 16), max);
 }
 
-Bytes gcache_size(const NodeSpec& spec) {
-  if (spec.galera.gcache.count > 0) return spec.galera.gcache;
-  return clamp_size(kMinGcache, mib(to_mib(spec.disk.mysql) / kGcacheDivisor), kMaxGcache);
-}
-
 std::string size_option(Bytes bytes) {
   return std::to_string(to_mib(bytes)) + "M";
 }
@@ -68,7 +66,12 @@ std::string peer_addresses(const NodeSpec& spec) {
   return list;
 }
 
-std::string settings(const NodeSpec& spec, const HostFacts& host) {
+std::string series_environment(const NodeSpec& spec) {
+  return std::string(kSeriesVariable) + "=" + spec.galera.series;
+}
+
+std::string settings(const NodeSpec& spec, const HostFacts& host,
+                     const std::vector<std::string>& options) {
   const auto& self = spec.self();
   const Bytes pool_size = buffer_pool_size(spec, host);
   const Bytes redo = clamp_size(kMinRedoLog, mib(to_mib(pool_size) / 4), kMaxRedoLog);
@@ -86,9 +89,10 @@ std::string settings(const NodeSpec& spec, const HostFacts& host) {
   line("bind-address", "0.0.0.0");
   text += "skip-name-resolve\n";
   // The directory of a schema with one of these names would look like a marker (galera.md 2.1).
-  for (const char* marker : {"sst_in_progress", "skep@002dahead", "skep@002dinconsistent",
-                             "skep@002dlink", "skep@002dunsure", "skep@002dwhole"}) {
-    line("ignore_db_dirs", marker);
+  // The prefix loose_ hides the option from the SST scripts, which must delete the markers.
+  for (const std::string_view marker : {kSstMarkerName, kAheadName, kInconsistentName, kIntactName,
+                                        kInterruptedDdlName, kSeriesName, kVerifyingAheadName}) {
+    line("loose_ignore_db_dirs", join(split(marker, '-'), "@002d"));
   }
   line("max_connections", std::to_string(kMaxConnections));
   line("default_storage_engine", "InnoDB");
@@ -114,7 +118,7 @@ std::string settings(const NodeSpec& spec, const HostFacts& host) {
   line("wsrep_status_file", "/run/mysqld/" + std::string(kStatusFileName));
   line("wsrep_provider_options", "\"gcache.size=" + size_option(gcache_size(spec)) +
                                      ";gcache.recover=yes;pc.recovery=true\"");
-  for (const std::string& setting : spec.galera.settings) text += setting + "\n";
+  for (const std::string& setting : options) text += setting + "\n";
   // By default the SST script reports errors to syslog, which the container does not have.
   return text + "\n[sst]\nsst-syslog=-1\n";
 }
@@ -123,39 +127,10 @@ docker::Mount read_only(std::string_view source, std::string target) {
   return {.source = std::string(source), .target = std::move(target), .read_only = true};
 }
 
-std::string find_value(std::string_view text, std::string_view key) {
-  for (std::size_t at = 0; at < text.size();) {
-    const std::size_t end = std::min(text.find('\n', at), text.size());
-    std::string_view line = text.substr(at, end - at);
-    at = end + 1;
-    if (!line.starts_with(key)) continue;
-    line.remove_prefix(key.size());
-    const std::size_t from = line.find_first_not_of(" \t");
-    if (from == std::string_view::npos) return "";
-    line.remove_prefix(from);
-    return std::string(line.substr(0, line.find_last_not_of(" \t\r") + 1));
-  }
-  return "";
-}
-
-/// Returns the rest of `line` after `marker`, or nullopt if the marker is absent.
-std::optional<std::string_view> text_after(std::string_view line, std::string_view marker) {
-  const std::size_t at = line.find(marker);
-  if (at == std::string_view::npos) return std::nullopt;
-  return line.substr(at + marker.size());
-}
-
-std::optional<Ahead> parse_pair(std::string_view text, std::string_view separator) {
-  const auto own = parse_integer<std::int64_t>(text.substr(0, text.find(separator)));
-  const auto cluster = parse_integer<std::int64_t>(text_after(text, separator).value_or(""));
-  if (!own || !cluster || *own <= *cluster) return std::nullopt;
-  return Ahead{.own = *own, .cluster = *cluster};
-}
-
 }  // namespace
 
 std::string container_name(const NodeSpec& spec) {
-  return "db-" + spec.node.value;
+  return "db-" + configured_name(spec.node).value;
 }
 std::string data_directory(const NodeSpec& spec) {
   return spec.disk.mysql_path + "/data";
@@ -163,69 +138,58 @@ std::string data_directory(const NodeSpec& spec) {
 std::string control_directory(const NodeSpec& spec) {
   return spec.disk.mysql_path + "/control";
 }
-
-std::optional<SavedState> parse_grastate(std::string_view text) {
-  auto position = parse_position(find_value(text, "uuid:") + ":" + find_value(text, "seqno:"));
-  if (!position) return std::nullopt;
-  return SavedState{*position, find_value(text, "safe_to_bootstrap:") == "1"};
+std::string control_file(const NodeSpec& spec, std::string_view name) {
+  return control_directory(spec) + "/" + std::string(name);
 }
 
 ReplaceFile restore_sst_marker(const protocol::NodeSpec& spec) {
   return {.path = data_directory(spec) + "/sst_in_progress", .text = ""};
 }
 
-bool has_interrupted_ddl(const std::vector<std::string>& names,
-                         const std::optional<SavedState>& saved) {
-  if (!saved || saved->position.uuid != protocol::kZeroUuid) return false;
-  const auto has = [&](std::string_view name) { return std::ranges::count(names, name) > 0; };
-  const bool marked =
-      has(kTempTablespaceName) || has(kInterruptedDdlName) || has(kInconsistentName);
-  return marked && !has("sst_in_progress") && !has(kAheadName);
-}
-
-bool is_non_galera_database(const std::vector<std::string>& names) {
-  const auto has = [&](std::string_view name) { return std::ranges::count(names, name) > 0; };
-  return (has("ibdata1") || has("mysql")) && !has("grastate.dat") && !has("sst_in_progress");
-}
-
-std::optional<Ahead> parse_ahead(std::string_view text) {
-  if (!text.ends_with('\n')) return std::nullopt;
-  text.remove_suffix(1);
-  return parse_pair(text, " ");
-}
-
-std::string serialize(const Ahead& ahead) {
-  return std::to_string(ahead.own) + " " + std::to_string(ahead.cluster) + "\n";
-}
-
 ReplaceFile write_ahead_marker(const NodeSpec& spec, const Ahead& ahead) {
   return {.path = data_directory(spec) + "/" + std::string(kAheadName), .text = serialize(ahead)};
 }
 
+Bytes gcache_size(const NodeSpec& spec) {
+  if (spec.galera.gcache.count > 0) return spec.galera.gcache;
+  return clamp_size(kMinGcache, mib(to_mib(spec.disk.mysql) / kGcacheDivisor), kMaxGcache);
+}
+
 std::string config_text(const NodeSpec& spec, const HostFacts& host) {
-  std::string text = settings(spec, host);
+  std::string text = settings(spec, host, spec.galera.settings);
   const std::string after = "wsrep_cluster_name=" + spec.galera.cluster_name + "\n";
-  text.insert(text.find(after) + after.size(),
-              "wsrep_cluster_address=gcomm://" + peer_addresses(spec) + "\n");
+  std::string peers = "wsrep_cluster_address=gcomm://" + peer_addresses(spec) + "\n";
+  if (!spec.galera.donors.empty()) {
+    // The trailing comma allows other donors if these are unavailable.
+    peers += "wsrep_sst_donor=";
+    for (const NodeId& donor : spec.galera.donors) peers += donor.value + ",";
+    peers += "\n";
+  }
+  text.insert(text.find(after) + after.size(), peers);
   return "# Written by Skep. Manual changes will be overwritten.\n" + text;
 }
 
 std::string config_fingerprint(const NodeSpec& spec, const HostFacts& host) {
-  return docker::fingerprint(settings(spec, host) + spec.galera.image + "\n" +
-                             spec.disk.mysql_path + "\n" + spec.network.name + "\n");
+  std::vector<std::string> options = spec.galera.settings;
+  std::erase_if(options, protocol::online_assignment);
+  return docker::fingerprint(settings(spec, host, options) + spec.galera.image + "\n" +
+                             spec.galera.series + "\n" + spec.disk.mysql_path + "\n" +
+                             spec.network.name + "\n");
 }
 
 docker::ContainerSpec member_container(const NodeSpec& spec, const HostFacts& host) {
   const auto& self = spec.self();
   return {.image = spec.galera.image,
           .entrypoint = {std::string(kEntrypoint)},
-          .environment = {"MARIADB_ROOT_PASSWORD_FILE=/skep/root_password"},
+          .environment = {"MARIADB_ROOT_PASSWORD_FILE=/skep/root_password",
+                          series_environment(spec), std::string(kSstGuardEnvironment)},
           .mounts = {{.source = data_directory(spec), .target = "/var/lib/mysql"},
                      {.source = control_directory(spec), .target = "/skep/control"},
                      {.source = spec.disk.mysql_path, .target = "/skep/volume"},
                      {.source = std::string(kSocketDirectory), .target = "/run/mysqld"},
                      read_only(kConfigPath, "/etc/mysql/conf.d/skep.cnf"),
                      read_only(kPasswordPath, "/skep/root_password"),
+                     read_only(kStartProgram, std::string(kSstGuardPath)),
                      read_only(kStartProgram, std::string(kEntrypoint)),
                      read_only(kNotifyProgram, "/skep/notify")},
           .network = spec.network.name,
@@ -235,14 +199,14 @@ docker::ContainerSpec member_container(const NodeSpec& spec, const HostFacts& ho
                          .port = spec.galera.client_port}},
           .stop_seconds = kStopSeconds,
           .sysctls = {{"net.ipv4.tcp_retries2", std::string(kTcpRetries)}},
-          .labels = {{std::string(docker::kConfigLabel), config_fingerprint(spec, host)},
-                     {std::string(kVolumeLabel), "yes"}}};
+          .labels = {{std::string(docker::kConfigLabel), config_fingerprint(spec, host)}}};
 }
 
 docker::ContainerSpec recovery_container(const NodeSpec& spec, std::uint64_t generation) {
   return {.image = spec.galera.image,
           .entrypoint = {std::string(kEntrypoint)},
           .command = {"recover"},
+          .environment = {series_environment(spec)},
           .mounts = {{.source = data_directory(spec), .target = "/var/lib/mysql"},
                      read_only(kConfigPath, "/etc/mysql/conf.d/skep.cnf"),
                      read_only(kStartProgram, std::string(kEntrypoint)),

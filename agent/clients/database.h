@@ -9,6 +9,7 @@
 #include <string_view>
 #include <vector>
 
+#include "agent/clients/data_files.h"
 #include "agent/clients/docker.h"
 #include "common/result.h"
 #include "protocol/messages.h"
@@ -19,8 +20,8 @@ namespace skep::agent::database {
 constexpr std::string_view kConfigPath = "/etc/skep/galera/skep.cnf";
 constexpr std::string_view kPasswordPath = "/etc/skep/galera/root_password";
 /// The host path of the start program: the container's entry point, which checks the data and then
-/// launches MariaDB (packaging/database/README.md).
-constexpr std::string_view kStartProgram = "/opt/skep/share/database-start";
+/// launches MariaDB (agent/datadir/README.md).
+constexpr std::string_view kStartProgram = "/opt/skep/share/skep-db-start";
 /// The start program inside the container.
 constexpr std::string_view kEntrypoint = "/skep/start";
 /// MariaDB runs this program at each view change. It is mounted at /skep/notify.
@@ -37,75 +38,30 @@ constexpr std::uint32_t kMysqlUser = 999;
 
 std::string container_name(const protocol::NodeSpec& spec);  // "db-sw1"
 std::string data_directory(const protocol::NodeSpec& spec);
-/// Returns the directory of the files that direct the start program: `token` (a single-use order,
-/// such as to bootstrap), `epoch` (the number of the last bootstrap attempt that the member took
-/// part in) and `history` (the cluster UUID that the data must have).
+/// Returns the directory of the files that direct the start program (data_files.h).
 std::string control_directory(const protocol::NodeSpec& spec);
+std::string control_file(const protocol::NodeSpec& spec, std::string_view name);
 
 using protocol::parse_position;
 using protocol::Position;
 
-/// The contents of grastate.dat (galera.md 2.1).
-struct SavedState {
-  Position position;
-  bool safe_to_bootstrap = false;
-};
-
-/// Returns nullopt unless the text has a valid UUID and seqno.
-std::optional<SavedState> parse_grastate(std::string_view text);
-
-/// The seqnos of a member that was ahead of the cluster that it met, for example after a partition.
-/// Galera stops such a member and zeroes its UUID ("Reversing history"), although its data is
-/// intact. The agent saves this record in the data directory so that the position can still be
-/// recovered.
-struct Ahead {
-  /// The member's seqno.
-  std::int64_t own = -1;
-  std::int64_t cluster = -1;  // The cluster's seqno, which is the last that both histories share.
-  bool operator==(const Ahead&) const = default;
-};
-/// The file in the data directory that stores Ahead.
-constexpr std::string_view kAheadName = "skep-ahead";
-/// Parses "OWN CLUSTER\n". Returns nullopt for any other format, or unless OWN > CLUSTER.
-std::optional<Ahead> parse_ahead(std::string_view text);
-std::string serialize(const Ahead& ahead);
 /// Writes skep-ahead. The start program removes it again if the member had only received the
 /// surplus write sets and not applied them (galera.md 2.9).
 ReplaceFile write_ahead_marker(const protocol::NodeSpec& spec, const Ahead& ahead);
 
-/// Galera's cache of recent write sets for IST. Deleting it loses no rows.
-constexpr std::string_view kGcacheName = "galera.cache";
-
-/// Labels a container that mounts the entire volume and can thus set data aside by renaming it.
-constexpr std::string_view kVolumeLabel = "skep.volume";
-
-/// Marks data that was intact when the member started. A starting SST deletes the file, so its
-/// presence shows that a requested SST never began (packaging/database/README.md).
-constexpr std::string_view kIntactName = "skep-whole";
 /// Recreates sst_in_progress, which the SST script deletes if it times out waiting for a donor. The
 /// start program restores the member's UUID only if that marker exists.
 ReplaceFile restore_sst_marker(const protocol::NodeSpec& spec);
 
-/// The start program's marker for a member that died during DDL. The member has every row up to its
-/// position, but may or may not have the schema change (galera.md 2.7). It may bootstrap, but can
-/// join only by SST.
-constexpr std::string_view kInterruptedDdlName = "skep-unsure";
-/// InnoDB creates this file when it opens a database and deletes it on a clean shutdown.
-constexpr std::string_view kTempTablespaceName = "ibtmp1";
-/// Returns whether a stopped member died during DDL. `names` lists its data directory.
-/// Also true for inconsistent data, which likewise has a position but is unfit for IST.
-bool has_interrupted_ddl(const std::vector<std::string>& names,
-                         const std::optional<SavedState>& saved);
-
-/// Returns whether `names` lists a database without Galera state or an SST marker, such as a
-/// restored backup. An interrupted first bootstrap looks the same; the caller must rule that out.
-bool is_non_galera_database(const std::vector<std::string>& names);
+/// Returns the size of galera.cache: the configured one, or one that suits the volume.
+Bytes gcache_size(const protocol::NodeSpec& spec);
 
 /// Returns MariaDB's configuration file. Position recovery uses the same file.
 std::string config_text(const protocol::NodeSpec& spec, const protocol::HostFacts& host);
 
 /// Returns a hash of everything whose change requires a restart: settings, image, volume and
 /// network. Peer addresses are excluded, because a running member learns them from the cluster.
+/// So are dynamic variables, which a task sets on the running member.
 std::string config_fingerprint(const protocol::NodeSpec& spec, const protocol::HostFacts& host);
 
 /// Returns the MariaDB container. Its definition never bootstraps or sets a start position.

@@ -32,6 +32,9 @@ inline constexpr std::string_view kStatusFilePath = "/run/skep/mysqld/wsrep-stat
 /// Marks a data directory that Galera declared inconsistent (galera.md 2.10). It counts only while
 /// grastate.dat has the zero UUID. It holds a copy of the status file, if there was one.
 inline constexpr std::string_view kInconsistentName = "skep-inconsistent";
+/// The release series, such as "11.8\n". In the socket directory it is that of the running server,
+/// and in the data directory that of the last server that opened the data.
+inline constexpr std::string_view kSeriesName = "skep-series";
 
 inline constexpr std::array<std::string_view, 7> kServerStateTexts{
     "", "connecting\n", "joining\n", "synced\n", "non-primary\n", "disconnected\n", "stopping\n"};
@@ -53,6 +56,15 @@ constexpr ServerState parse_server_state(std::string_view text) {
 constexpr bool is_outside_primary(ServerState state) {
   return state == ServerState::NonPrimary || state == ServerState::Disconnected ||
          state == ServerState::Stopping;
+}
+
+/// Returns whether a status file reports a lost consistency vote (galera.md 2.10). Text from a
+/// client cannot match, because the quotes in it are escaped.
+constexpr bool reports_lost_vote(std::string_view status_file) {
+  const std::string_view errors = status_file.substr(0, status_file.find(R"("warnings": [)"));
+  // The write set failed only here, or succeeded only here.
+  return errors.find(R"("msg": "WSREP: Inconsistency detected: )") != std::string_view::npos ||
+         errors.find(R"("msg": "WSREP: Vote 0 (success) on )") != std::string_view::npos;
 }
 
 }  // namespace skep::agent::database

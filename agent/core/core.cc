@@ -96,7 +96,8 @@ std::vector<Action> Core::on(Event event, Now now) {
 std::optional<Tick> Core::due() const {
   const State& s = *state_;
   auto due = s.monitor.due();
-  if (!s.pending_assign) due = earliest(due, s.loop.due());
+  if (s.may_reconcile()) due = earliest(due, s.loop.due());
+  if (!s.pending_assign) due = earliest(due, s.task_runner.due());
   if (s.connected) due = earliest(due, s.health_due);
   if (s.connected && s.hello_retry_pending) due = earliest(due, s.hello_retry_due);
   // As in store_high_water_mark(), the position is not written while a spec is being stored.
@@ -196,6 +197,8 @@ void Core::State::on(EffectsCompleted& event, Now now) {
     monitor.on_result(probe->id, result, now.tick);
   } else if (const auto* store = std::get_if<ForStore>(&purpose)) {
     on_stored(store->kind, result, now);
+  } else if (std::holds_alternative<ForTask>(purpose)) {
+    task_runner.on_result(std::move(event.results.front()), now.tick);
   } else {
     send_log(std::get<ForLog>(purpose).container, result);
   }

@@ -1,7 +1,7 @@
 // The agent's state machine: events go in, actions come out. It owns all state and does no I/O.
 //
-// The core accepts and persists specs, runs the reconcile loop and the health monitor, and reports
-// to the coordinator.
+// The core accepts and persists specs, runs the reconcile loop, tasks and the health monitor, and
+// reports to the coordinator.
 
 #pragma once
 

@@ -26,9 +26,9 @@ bool HealthDigest::is_equivalent(const HealthDigest& other) const {
   const auto key = [](const HealthDigest& digest) {
     const protocol::GaleraSample& sample = digest.member;
     return std::tie(sample.container_running, sample.answered, sample.ready, sample.size,
-                    sample.state, sample.cluster_status, sample.state_uuid, sample.fault,
-                    sample.phase, digest.engine_fault, digest.drift_count,
-                    digest.has_two_good_samples);
+                    sample.arbitrators, sample.state, sample.cluster_status, sample.state_uuid,
+                    sample.fault, sample.phase, digest.engine_fault, digest.drift_count,
+                    digest.has_two_good_samples, digest.task);
   };
   return key(*this) == key(other);
 }
@@ -39,7 +39,8 @@ void Core::State::advance(Now now) {
     loop.set_permit(permit.expiry(), monitor.serving(now.tick, docker_hung), now.tick);
     loop.set_docker_hung(docker_hung, now.tick);
     cancel_blocking_pull(now.tick);
-    if (!pending_assign) run_reconcile_loop(now);
+    if (!pending_assign) run_task(now.tick);
+    if (may_reconcile()) run_reconcile_loop(now);
     store_applied_spec(now.tick);
     status_dirty = status_dirty || loop.has_reports();
     if (status_dirty) monitor.set_stage(loop.stage());
@@ -49,6 +50,7 @@ void Core::State::advance(Now now) {
       actions.emplace_back(FollowLog{monitor.container()});
       loop.trigger(protocol::reconciler::kGalera, now.tick);
     }
+    if (monitor.take_pass_request()) loop.trigger(protocol::reconciler::kGalera, now.tick);
     store_high_water_mark(now);
   }
   flush_reports(now.tick);
@@ -60,8 +62,20 @@ void Core::State::advance(Now now) {
   actions.emplace_back(NotifyReady{service_status});
 }
 
-/// Must not be called while a new spec is being stored. A bootstrap of the old epoch could
+void Core::State::run_task(Tick now) {
+  const bool was_blocking = task_runner.blocks_reconcilers();
+  auto effect = task_runner.next(
+      {.member_running = monitor.member_running(), .reconciling = loop.is_in_pass()}, now);
+  if (effect) execute(*std::move(effect), ForTask{});
+  if (was_blocking && !task_runner.blocks_reconcilers()) loop.trigger_all(now);
+}
+
+/// Nothing is reconciled while a new spec is being stored. A bootstrap of the old epoch could
 /// otherwise start after the node has promised a newer one.
+bool Core::State::may_reconcile() const {
+  return !pending_assign && (!task_runner.blocks_reconcilers() || loop.is_in_pass());
+}
+
 void Core::State::run_reconcile_loop(Now now) {
   auto effects = loop.next(now.tick);
   if (effects.empty()) return;
@@ -125,12 +139,14 @@ void Core::State::send_health(Now now) {
   HealthDigest digest{.member = monitor.member(now.tick),
                       .engine_fault = monitor.engine_fault(),
                       .drift_count = loop.drift().size(),
-                      .has_two_good_samples = monitor.good_samples() > 1};
+                      .has_two_good_samples = monitor.good_samples() > 1,
+                      .task = task_runner.status()};
   if (now.tick < health_due && !retry_due && last_digest && digest.is_equivalent(*last_digest))
     return;
   last_digest = std::move(digest);
   protocol::Health health = monitor.sample(now.tick);
   health.drift = loop.drift();
+  health.task = task_runner.status();
   if (retry_due) {
     hello_retry_pending = false;
     if (hellos_sent < kMaxHellos) send_hello(now.tick);
@@ -193,10 +209,11 @@ void Core::State::execute(std::vector<Effect> effects, Purpose purpose) {
     const auto* call = std::get_if<CallDocker>(&entry);
     if (call != nullptr) is_info_request.push_back(call->path == "/info");
   }
-  in_flight.emplace(id, InFlight{std::move(purpose), std::move(is_info_request)});
   const bool slow = std::ranges::any_of(
       effects, [](const Effect& entry) { return lane_for(entry) == Lane::Long; });
-  const Lane lane = slow ? Lane::Long : lane_for(effects.front());
+  Lane lane = slow ? Lane::Long : lane_for(effect);
+  if (std::holds_alternative<ForTask>(purpose)) lane = Lane::Task;
+  in_flight.emplace(id, InFlight{std::move(purpose), std::move(is_info_request)});
   actions.emplace_back(ExecuteEffects{.id = id, .effects = std::move(effects), .lane = lane});
 }
 

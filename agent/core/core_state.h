@@ -20,6 +20,7 @@
 #include "agent/health/docker_hang_detector.h"
 #include "agent/health/monitor.h"
 #include "agent/reconcile/reconcile_loop.h"
+#include "agent/tasks/task_runner.h"
 
 namespace skep::agent {
 
@@ -45,7 +46,8 @@ struct ForStore {
 struct ForLog {
   std::string container;
 };
-using Purpose = std::variant<ForReconciler, ForProbe, ForStore, ForLog>;
+struct ForTask {};
+using Purpose = std::variant<ForReconciler, ForProbe, ForStore, ForLog, ForTask>;
 struct InFlight {
   Purpose purpose;
   /// For each Docker request in the batch, whether it is /info. Empty for other effects.
@@ -71,6 +73,7 @@ struct HealthDigest {
   std::string engine_fault;
   std::size_t drift_count = 0;
   bool has_two_good_samples = false;
+  std::optional<protocol::TaskStatus> task;
 
   /// Ignores seqnos and load counters, which change all the time.
   bool is_equivalent(const HealthDigest& other) const;
@@ -85,6 +88,7 @@ struct Core::State {
   Settings settings;
   ReconcileLoop loop;
   HealthMonitor monitor;
+  tasks::TaskRunner task_runner;
   ReportQueue queue;
 
   bool started = false;
@@ -150,6 +154,8 @@ struct Core::State {
 
   /// Runs after every event: starts the work that is due and sends pending reports.
   void advance(Now now);
+  void run_task(Tick now);
+  bool may_reconcile() const;
   void run_reconcile_loop(Now now);
   void cancel_blocking_pull(Tick now);
   void remove_applied_spec();

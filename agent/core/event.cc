@@ -1,5 +1,6 @@
 #include "agent/core/event.h"
 
+#include "agent/clients/garbd.h"
 #include "agent/effects/limits.h"
 
 namespace skep::agent {
@@ -8,7 +9,12 @@ Lane lane_for(const Effect& effect) {
   const auto by_timeout = [](Duration timeout) {
     return timeout > kQuickLaneTimeout ? Lane::Long : Lane::Quick;
   };
-  if (const auto* tool = std::get_if<RunTool>(&effect)) return by_timeout(tool->timeout);
+  // Where there is no SQL, garbd's view and the process list show the state of the member.
+  if (const auto* read = std::get_if<ReadFile>(&effect))
+    return read->path == garbd::kViewPath ? Lane::Member : Lane::Quick;
+  if (const auto* tool = std::get_if<RunTool>(&effect))
+    return tool->argv.front() == "pidof" ? Lane::Member : by_timeout(tool->timeout);
+  if (const auto* call = std::get_if<CallConsul>(&effect)) return by_timeout(call->timeout);
   if (const auto* call = std::get_if<CallDocker>(&effect)) {
     return call->idle_timeout > 0s ? Lane::Long : by_timeout(call->timeout);
   }

@@ -87,9 +87,9 @@ using Event = std::variant<Started, Connected, Disconnected, MessageReceived, Ef
 
 /// The worker thread that executes an effect. Quick is for effects that finish within 10 s, and
 /// Long for those that can take minutes. Member is for quick SQL, so that a hung Docker cannot
-/// delay it.
-enum class Lane : std::uint8_t { Quick, Long, Member };
-constexpr std::size_t kLaneCount = 3;
+/// delay it. Task is for all effects of tasks, so that they cannot delay a repair.
+enum class Lane : std::uint8_t { Quick, Long, Member, Task };
+constexpr std::size_t kLaneCount = 4;
 
 /// Executes effects in order and delivers one EffectsCompleted. There are several only if they are
 /// probes of the same source.

@@ -41,7 +41,8 @@ Result<void> check_authority(const PersistentState& state, const Assign& assign)
 
 /// The fields of the spec that the position reconciler depends on.
 auto position_inputs(const GaleraSpec& galera) {
-  return std::tie(galera.epoch, galera.recovery_generation, galera.stopped, galera.image);
+  return std::tie(galera.epoch, galera.recovery_generation, galera.stopped, galera.image,
+                  galera.series, galera.settings, galera.buffer_pool);
 }
 
 }  // namespace
@@ -49,9 +50,7 @@ auto position_inputs(const GaleraSpec& galera) {
 Result<void> check_addressee(const NodeId& self, const NodeSpec& spec) {
   if (spec.node != self)
     return refusal(Reason::WrongNode, "this node is " + self.value + ", not " + spec.node.value);
-  const bool is_peer = std::any_of(spec.peers.begin(), spec.peers.end(),
-                                   [&](const protocol::Peer& peer) { return peer.node == self; });
-  if (!is_peer)
+  if (!spec.has_peer(self))
     return refusal(Reason::WrongNode, "the coordinator's list of nodes lacks " + self.value);
   return {};
 }
@@ -96,11 +95,16 @@ std::optional<std::set<std::string>> affected_reconcilers(const NodeSpec& before
   rest.swarm = before.swarm;
   rest.network = before.network;
   rest.galera = before.galera;
+  rest.task = before.task;
   if (rest != before) return std::nullopt;
 
   std::set<std::string> reconcilers;
   if (before.engine != after.engine)
     reconcilers.insert({protocol::reconciler::kEngine, protocol::reconciler::kImages});
+  // A failed validation may have left a pull marker.
+  if (before.task && before.task->kind == protocol::TaskKind::ValidateSettings &&
+      before.task != after.task)
+    reconcilers.insert(protocol::reconciler::kImages);
   if (before.consul != after.consul)
     reconcilers.insert({protocol::reconciler::kResolv, protocol::reconciler::kConsul});
   if (before.swarm != after.swarm) reconcilers.insert(protocol::reconciler::kSwarm);

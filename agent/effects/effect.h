@@ -115,7 +115,7 @@ struct Dial {
   Duration timeout = 2s;
 };
 
-/// Runs statements over the persistent connection to MariaDB and returns the last one's Rows.
+/// Runs statements on MariaDB and returns the last one's Rows.
 struct RunSql {
   std::string socket;  // "/run/skep/mysqld/mysqld.sock"
   std::vector<std::string> statements;

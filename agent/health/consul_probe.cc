@@ -36,7 +36,9 @@ Duration ConsulProbe::on_result(const EffectResult& result, HealthState& state,
   const RaftRole raft = read_consul_role(result, state.context.spec.self().private_address);
   state.consul_role = raft.role;
   state.consul_leader = raft.leader;
-  return kConsulProbeInterval;
+  const bool votes = raft.role == protocol::ConsulRole::Voter;
+  return votes == state.context.spec.self().consul_server ? kConsulProbeInterval
+                                                          : kRoleChangeProbeInterval;
 }
 
 }  // namespace skep::agent

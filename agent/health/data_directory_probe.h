@@ -18,6 +18,8 @@ class DataDirectoryProbe final : public Probe {
 struct DataDirectoryUsage {
   Bytes bytes;                   // Without binary logs, which an SST does not copy.
   bool sst_in_progress = false;  // sst_in_progress exists.
+  Bytes payload{};               // Also without the files that each server creates for itself.
+  bool receiving = false;        // .sst exists, into which mariabackup receives a full copy.
 };
 
 /// Parses du's output, whose last line is the total. Returns nothing if that is missing.

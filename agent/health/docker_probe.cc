@@ -25,7 +25,9 @@ Duration DockerProbe::on_result(const EffectResult& result, HealthState& state, 
   state.swarm_role = read_swarm_role(result);
   state.swarm_node = parse_json_body(result).root()["Swarm"]["NodeID"].text();
   state.schedule(ProbeId::SwarmLeader, now);
-  return kDockerProbeInterval;
+  using enum protocol::SwarmRole;
+  const auto wrong_role = state.context.spec.self().swarm_manager ? Worker : Manager;
+  return state.swarm_role == wrong_role ? kRoleChangeProbeInterval : kDockerProbeInterval;
 }
 
 }  // namespace skep::agent

@@ -16,6 +16,8 @@ inline constexpr Duration kHeartbeatInterval{2'000};
 /// elections, which take seconds anyway.
 inline constexpr Duration kConsulProbeInterval{10'000};
 inline constexpr Duration kDockerProbeInterval{30'000};
+/// Replaces both intervals while the node's role differs from its spec.
+inline constexpr Duration kRoleChangeProbeInterval{2'000};
 /// Limits on the response to one log request. It has to fit in a 1 MiB message after escaping.
 inline constexpr std::uint32_t kMaxLogTailLines = 1'000;
 inline constexpr Bytes kMaxLogTailBytes = kib(512);

@@ -7,6 +7,7 @@
 #include <string>
 #include <string_view>
 
+#include "agent/clients/garbd.h"
 #include "agent/health/limits.h"
 #include "common/strings.h"
 
@@ -135,7 +136,7 @@ protocol::GaleraSample read_member(const EffectResult& result) {
 }
 
 bool MemberProbe::enabled(const HealthState& state) const {
-  return state.member_expected() || state.running();
+  return !state.arbitrator() && (state.member_expected() || state.running());
 }
 
 Effect MemberProbe::request(const HealthState& state) const {
@@ -152,7 +153,11 @@ Duration MemberProbe::on_result(const EffectResult& result, HealthState& state, 
   state.socket_closed = !result && result.error().code == Code::NotFound;
   state.run.sql_error.reset();
   if (!result && !state.socket_closed) state.run.sql_error = result.error().message;
-  state.first_in_view = status_value(result, "wsrep_local_index") == "0";
+  const auto members =
+      garbd::parse_incoming_addresses(status_value(result, "wsrep_incoming_addresses"));
+  state.member.arbitrators = members.arbitrators;
+  state.first_in_view =
+      status_value(result, "wsrep_local_index") == std::to_string(members.first_data_index);
   if (state.member.answered) {
     record_status(result, state, now);
   } else {

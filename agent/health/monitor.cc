@@ -9,6 +9,7 @@
 
 #include "agent/clients/database.h"
 #include "agent/effects/limits.h"
+#include "agent/health/arbitrator_probe.h"
 #include "agent/health/consul_probe.h"
 #include "agent/health/container_probe.h"
 #include "agent/health/data_directory_probe.h"
@@ -35,6 +36,8 @@ constexpr std::uint32_t kFailedStartsForFault = 3;
 template <typename Function>
 auto with_probe(ProbeId id, Function function) {
   switch (id) {
+    case ProbeId::Arbitrator:
+      return function(ArbitratorProbe());
     case ProbeId::Container:
       return function(ContainerProbe());
     case ProbeId::Process:
@@ -74,6 +77,12 @@ protocol::GaleraPhase member_phase(const protocol::GaleraSample& member, const M
   return member.state.starts_with("Donor") ? GaleraPhase::Donating : GaleraPhase::Starting;
 }
 
+/// An operation waits for a node's roles after it has changed them or rebooted the machine.
+void probe_roles_now(HealthState& state) {
+  state.schedule(ProbeId::Consul, Tick{});
+  state.schedule(ProbeId::Docker, Tick{});
+}
+
 }  // namespace
 
 void HealthMonitor::set_context(Context context) {
@@ -83,12 +92,20 @@ void HealthMonitor::set_context(Context context) {
     state_.good_samples = 0;
     state_.highest_seqno = -1;
   }
+  if (has_context_ && context.spec.self() != state_.context.spec.self()) probe_roles_now(state_);
+  // The coordinator needs current sizes to tell whether the data fits on a new machine.
+  if (context.spec.peers != state_.context.spec.peers) {
+    state_.schedule(ProbeId::DataDirectory, Tick{});
+    state_.schedule(ProbeId::Disk, Tick{});
+  }
   state_.context = std::move(context);
   has_context_ = true;
   set_stage(state_.stage);
 }
 
 void HealthMonitor::set_stage(protocol::Stage stage) {
+  if (state_.stage < protocol::Stage::Swarmed && stage >= protocol::Stage::Swarmed)
+    probe_roles_now(state_);
   state_.stage = stage;
   if (!ConsulProbe().enabled(state_)) {
     state_.consul_role = protocol::ConsulRole::None;
@@ -116,9 +133,15 @@ std::vector<std::pair<ProbeId, Effect>> HealthMonitor::start_probes(Tick now) {
 
 void HealthMonitor::on_result(ProbeId probe, const EffectResult& result, Tick now) {
   in_flight_[static_cast<std::size_t>(probe)] = false;
+  const auto is_donor = [this] { return state_.member.state.starts_with("Donor"); };
+  const bool was_donor = is_donor();
   const Duration interval =
       with_probe(probe, [&](const Probe& p) { return p.on_result(result, state_, now); });
   state_.schedule(probe, now + interval);
+  // TransferProbe has stopped. Its last result would make a later shutdown look like a transfer.
+  if (state_.member.answered) state_.run.sst_process = false;
+  // The size of a donor's data tells how much its joiner has to receive.
+  if (is_donor() && !was_donor) state_.schedule(ProbeId::DataDirectory, now);
 }
 
 std::optional<Tick> HealthMonitor::due() const {
@@ -135,6 +158,9 @@ void HealthMonitor::on_container_event(const std::string& action, Tick now) {
     state_.set_running(true, now);
   } else if (action == "die" || action == "destroy") {
     state_.set_running(false, now);
+  } else if (action == "pause" && state_.arbitrator()) {
+    state_.run.paused = true;
+    state_.schedule(ProbeId::Arbitrator, now);
   } else if (action == "pause") {
     // The SQL probe would notice only at its deadline. Until then another node could get a permit.
     MemberProbe().on_result(Error{Code::TimedOut, "the container is paused"}, state_, now);
@@ -168,11 +194,17 @@ protocol::GaleraSample HealthMonitor::member(Tick now) const {
   protocol::GaleraSample member = state_.member;
   member.container_running = state_.running();
   if (!member.container_running) return member;
+  if (state_.arbitrator()) {
+    if (!run.synced) member.phase = protocol::GaleraPhase::Starting;
+    return member;
+  }
   member.may_serve = run.may_serve_unseen();
   member.fault = run.fault;
   member.transfer = {.in_progress = !member.answered && (run.sst_marker || run.sst_process),
                      .bytes = run.data_size,
-                     .stalled = now - run.data_changed_at.value_or(now)};
+                     .stalled = now - run.data_changed_at.value_or(now),
+                     .payload = run.payload_size,
+                     .rate = run.payload_rate};
   member.phase = member_phase(member, run);
   member.probe_error = run.sql_error.value_or("");
   member.sentinel = run.sentinel;

@@ -44,6 +44,9 @@ class HealthMonitor {
   /// Returns true once after each start of the member's container.
   bool take_started() { return std::exchange(state_.start_unreported, false); }
 
+  /// Returns true once after a probe has asked for a pass of the Galera reconciler.
+  bool take_pass_request() { return std::exchange(state_.pass_requested, false); }
+
   /// Returns the probed parts of a sample. The caller adds identity, stage, clock and drift.
   protocol::Health sample(Tick now) const;
   protocol::GaleraSample member(Tick now) const;
@@ -52,7 +55,10 @@ class HealthMonitor {
   /// Returns whether a disruptive change would interrupt the member.
   Serving serving(Tick now, bool docker_hung) const;
 
-  bool joining() const { return state_.running() && state_.member.state != "Synced"; }
+  bool joining() const {
+    return state_.running() && state_.member.state != "Synced" && !state_.arbitrator();
+  }
+  bool member_running() const { return state_.running(); }
   bool member_expected() const { return state_.member_expected(); }
   /// Returns the number of consecutive samples in which the member was serving.
   std::uint32_t good_samples() const { return state_.good_samples; }

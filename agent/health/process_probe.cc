@@ -10,8 +10,9 @@ bool ProcessProbe::enabled(const HealthState& state) const {
   return state.check_process;
 }
 
-Effect ProcessProbe::request(const HealthState& /*state*/) const {
-  return RunTool{.argv = {"pidof", "mariadbd"}, .timeout = kQuickLaneTimeout};
+Effect ProcessProbe::request(const HealthState& state) const {
+  return RunTool{.argv = {"pidof", state.arbitrator() ? "garbd" : "mariadbd"},
+                 .timeout = kQuickLaneTimeout};
 }
 
 Duration ProcessProbe::on_result(const EffectResult& result, HealthState& state, Tick now) const {

@@ -12,7 +12,7 @@ constexpr Duration kSentinelInterval{10'000};
 }  // namespace
 
 bool SentinelProbe::enabled(const HealthState& state) const {
-  return state.member_expected() && state.good_samples > 0;
+  return !state.arbitrator() && state.member_expected() && state.good_samples > 0;
 }
 
 Effect SentinelProbe::request(const HealthState& state) const {

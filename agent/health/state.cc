@@ -15,7 +15,7 @@ void HealthState::set_running(bool is_running, Tick now) {
   const std::optional<bool> before = std::exchange(container_running, is_running);
   if (before.value_or(false) == is_running) return;
   run = {.started_at = now, .applied_at = now, .may_have_served = !before.has_value()};
-  schedule(ProbeId::Member, now);
+  schedule(arbitrator() ? ProbeId::Arbitrator : ProbeId::Member, now);
   if (!is_running) {
     member = {};
     good_samples = 0;

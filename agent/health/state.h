@@ -18,6 +18,7 @@ namespace skep::agent {
 
 enum class ProbeId : std::uint8_t {
   Member,
+  Arbitrator,
   Container,
   Process,
   Consul,
@@ -47,6 +48,9 @@ struct MemberRun {
   std::string fault;  // What is wrong with the container's configuration, for display.
 
   Bytes data_size;
+  Bytes payload_size;  // The part of `data_size` that an SST copies.
+  Bytes payload_rate;  // A moving average of its growth per second.
+  std::optional<Tick> data_measured_at;
   std::optional<Tick> data_changed_at;
   bool sst_marker = false;   // The data directory contains the file sst_in_progress.
   bool sst_process = false;  // An SST script is running in the container.
@@ -80,11 +84,12 @@ struct HealthState {
   // MariaDB.
   std::optional<bool> container_running;  // Empty until it is known.
   bool start_unreported = false;          // The core has yet to learn of the container's start.
+  bool pass_requested = false;            // The Galera reconciler should run.
   MemberRun run;
   protocol::GaleraSample member;
   std::optional<Tick> member_at;   // When the SQL probe produced `member`.
   bool socket_closed = false;      // Nothing was listening on `socket` at the last SQL probe.
-  bool first_in_view = false;      // wsrep_local_index is 0, so this member writes sentinel rows.
+  bool first_in_view = false;      // The first data member in the view writes sentinel rows.
   bool sentinel_missing = false;   // The sentinel table has to be created.
   std::uint32_t good_samples = 0;  // Consecutive samples in which the member was serving.
   /// The highest committed seqno seen under the cluster's own Galera state UUID, or -1.
@@ -101,6 +106,7 @@ struct HealthState {
   Disks disks;
 
   bool running() const { return container_running.value_or(false); }
+  bool arbitrator() const { return context.spec.is_arbitrator(); }
   bool prepared() const { return stage >= protocol::Stage::Prepared; }
   /// Returns whether the spec asks for a running member.
   bool member_expected() const;

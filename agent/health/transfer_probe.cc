@@ -18,8 +18,8 @@ bool read_transfer_runs(const EffectResult& result) {
 }
 
 bool TransferProbe::enabled(const HealthState& state) const {
-  return state.member_expected() && state.running() && !state.run.sql_error &&
-         !state.member.answered;
+  return !state.arbitrator() && state.member_expected() && state.running() &&
+         !state.run.sql_error && !state.member.answered;
 }
 
 Effect TransferProbe::request(const HealthState& state) const {

@@ -11,13 +11,13 @@
 
 namespace skep::agent {
 
-/// The file with the applied spec: the one whose images and settings the containers use. It lags
-/// behind the current spec until the node may restart them. See "Changing images and settings" in
-/// agent/README.md.
+/// The file with the applied spec: the one from which Consul and the probe container were created.
+/// It lags behind the current spec until the node may restart them. See "Changing images and
+/// settings" in agent/README.md.
 constexpr std::string_view kAppliedSpecPath = "/var/lib/skep/applied-spec";
 
 /// Returns `desired` with the values of `applied` for all images and settings whose change would
-/// recreate a container. If the swarm ID differs, the old containers belong to an earlier
+/// recreate those containers. If the swarm ID differs, the old containers belong to an earlier
 /// incarnation of the cluster and are gone, so `desired` is returned unchanged.
 protocol::NodeSpec with_applied_settings(protocol::NodeSpec desired,
                                          const protocol::NodeSpec& applied);

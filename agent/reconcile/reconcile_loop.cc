@@ -31,8 +31,8 @@ constexpr Duration kPermitRecheckInterval{5'000};
 /// The first probe of the member takes at most one SQL timeout.
 constexpr Duration kFirstProbeRecheckInterval{500};
 /// The reconcilers whose containers depend on with_applied_settings().
-constexpr std::array<std::string_view, 3> kContainerReconcilers{
-    protocol::reconciler::kConsul, protocol::reconciler::kNetwork, protocol::reconciler::kGalera};
+constexpr std::array<std::string_view, 2> kContainerReconcilers{protocol::reconciler::kConsul,
+                                                                protocol::reconciler::kNetwork};
 /// Lines of evidence or of a fix in one report. A host with many disks has a line for each.
 constexpr std::size_t kMaxExplanationLines = 16;
 
@@ -289,10 +289,12 @@ bool ReconcileLoop::is_behind_gate(const Slot& slot) const {
 bool ReconcileLoop::is_blocked(const Slot& slot, const Slot* blocker) const {
   if (blocker == nullptr) return false;
   // A partition that isolates the member also makes Consul and the swarm wait. The member must be
-  // stopped regardless (agent/reconcilers/galera/member/last_view.h).
+  // stopped regardless (agent/clients/last_view.h).
   const bool starting = serving_ == Serving::Starting || serving_ == Serving::Frozen;
   const bool exempt = starting && slot.name == protocol::reconciler::kGalera;
-  return !exempt || blocker->stage < Stage::Quorate || context_.spec.down;
+  if (!exempt || context_.spec.down) return true;
+  // A change that waits for the member must not block the only reconciler that can stop it.
+  return blocker->stage < Stage::Quorate && blocker->reason != Reason::HeldForStartingMember;
 }
 
 ReconcileLoop::Slot* ReconcileLoop::find(std::string_view name) {

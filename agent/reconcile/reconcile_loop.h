@@ -69,6 +69,7 @@ class ReconcileLoop {
 
   /// Returns when to call next(), or nullopt if effects are in flight or nothing is scheduled.
   std::optional<Tick> due() const;
+  bool is_in_pass() const { return runner_.has_value(); }
 
   bool has_reports() const { return !reports_.empty(); }
   /// Removes and returns the reports queued since the last call, oldest first.

@@ -8,6 +8,7 @@
 #include "agent/reconcilers/docker/images/settings.h"
 #include "agent/reconcilers/docker/network/reconciler.h"
 #include "agent/reconcilers/docker/swarm/reconciler.h"
+#include "agent/reconcilers/galera/arbitrator/reconciler.h"
 #include "agent/reconcilers/galera/member/reconciler.h"
 #include "agent/reconcilers/galera/member/wipe.h"
 #include "agent/reconcilers/galera/position/reconciler.h"
@@ -26,10 +27,16 @@
 namespace skep::agent {
 namespace {
 
+std::unique_ptr<Reconciler> make_galera_reconciler(const Context& context) {
+  if (context.spec.is_arbitrator())
+    return std::make_unique<arbitrator::ArbitratorReconciler>(context);
+  return std::make_unique<galera::GaleraReconciler>(context);
+}
+
 template <typename... Each>
 Reconcilers make_reconcilers(const Context& context) {
   Reconcilers reconcilers;
-  reconcilers.reserve(sizeof...(Each) + 1);
+  reconcilers.reserve(sizeof...(Each) + 2);
   (reconcilers.push_back(std::make_unique<Each>(context)), ...);
   return reconcilers;
 }
@@ -53,8 +60,8 @@ Reconcilers bring_up_reconcilers(const Context& context) {
                                              connectivity::ConnectivityReconciler,  //
                                              consul::ConsulReconciler,              //
                                              swarm::SwarmReconciler,                //
-                                             network::NetworkReconciler,            //
-                                             galera::GaleraReconciler>(effective);
+                                             network::NetworkReconciler>(effective);
+  reconcilers.push_back(make_galera_reconciler(effective));
   reconcilers.push_back(std::make_unique<images::SettingsReconciler>(context));
   return reconcilers;
 }
@@ -84,8 +91,8 @@ Reconcilers teardown_reconcilers(const Context& context) {
   reconcilers.push_back(guarded(std::make_unique<mount::MountReconciler>(context),
                                 wipes ? volumes : docker_config,
                                 TeardownReconciler::Needs::Nothing));
-  std::unique_ptr<Reconciler> member = guarded(std::make_unique<galera::GaleraReconciler>(context),
-                                               docker_config, TeardownReconciler::Needs::Docker);
+  std::unique_ptr<Reconciler> member =
+      guarded(make_galera_reconciler(context), docker_config, TeardownReconciler::Needs::Docker);
   if (wipes) member = std::make_unique<galera::WipeReconciler>(std::move(member), context.spec);
   reconcilers.push_back(std::move(member));
   for (auto& reconciler : make_reconcilers<network::NetworkReconciler, swarm::SwarmReconciler,

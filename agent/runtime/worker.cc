@@ -9,8 +9,8 @@ namespace {
 
 /// For each worker. A reconciler requests at most a dozen probes at a time.
 constexpr std::size_t kMaxQueuedRequests = 256;
-/// Enough for every queued and running request of the three workers.
-constexpr std::size_t kMaxQueuedResults = 3 * (kMaxQueuedRequests + 1);
+/// Enough for every queued and running request of all workers.
+constexpr std::size_t kMaxQueuedResults = kLaneCount * (kMaxQueuedRequests + 1);
 /// Further progress lines are dropped until the event loop catches up.
 constexpr std::size_t kMaxQueuedProgress = 64;
 
@@ -46,55 +46,34 @@ void Worker::report_progress(EffectId id, std::string_view line) {
   outputs_.progress.put({id, std::string(line.substr(0, kMaxReportTextBytes))});
 }
 
-Workers::Workers()
-    : results_(kMaxQueuedResults),
-      progress_(kMaxQueuedProgress),
-      quick_(kMaxQueuedRequests),
-      long_(kMaxQueuedRequests),
-      member_(kMaxQueuedRequests),
-      quick_worker_(make_executor(cancel_), quick_, {results_, progress_}),
-      long_worker_(make_executor(cancel_long_), long_, {results_, progress_}),
-      member_worker_(make_executor(cancel_, &member_hangups_), member_, {results_, progress_}),
-      quick_thread_([this] {
-        while (quick_worker_.step()) {
-        }
-      }),
-      long_thread_([this] {
-        while (long_worker_.step()) {
-        }
-      }),
-      member_thread_([this] {
-        while (member_worker_.step()) {
+Workers::LaneThread::LaneThread(std::unique_ptr<Executor> executor, WorkerOutputs outputs)
+    : requests(kMaxQueuedRequests), worker(std::move(executor), requests, outputs), thread([this] {
+        while (worker.step()) {
         }
       }) {}
 
+Workers::Workers()
+    : results_(kMaxQueuedResults),
+      progress_(kMaxQueuedProgress),
+      lanes_{LaneThread(make_executor(cancel_), {results_, progress_}),
+             LaneThread(make_executor(cancel_long_), {results_, progress_}),
+             LaneThread(make_executor(cancel_, &member_hangups_), {results_, progress_}),
+             LaneThread(make_executor(cancel_), {results_, progress_})} {}
+
 Workers::~Workers() {
   cancel_ = cancel_long_ = true;
-  // Discard the requests that have not started.
-  while (quick_.try_take()) {
+  for (LaneThread& lane : lanes_) {
+    // Discard the requests that have not started.
+    while (lane.requests.try_take()) {
+    }
+    lane.requests.close();
   }
-  while (long_.try_take()) {
-  }
-  while (member_.try_take()) {
-  }
-  quick_.close();
-  long_.close();
-  member_.close();
-  quick_thread_.join();
-  long_thread_.join();
-  member_thread_.join();
+  for (LaneThread& lane : lanes_) lane.thread.join();
 }
 
 bool Workers::submit(ExecuteEffects request) {
-  switch (request.lane) {
-    case Lane::Quick:
-      return quick_.put(std::move(request));
-    case Lane::Long:
-      return long_.put(std::move(request));
-    case Lane::Member:
-      return member_.put(std::move(request));
-  }
-  return false;
+  LaneThread& lane = lanes_[static_cast<std::size_t>(request.lane)];
+  return lane.requests.put(std::move(request));
 }
 
 void Workers::cancel(EffectId id) {

@@ -2,6 +2,7 @@
 
 #pragma once
 
+#include <array>
 #include <memory>
 #include <thread>
 
@@ -38,9 +39,9 @@ class Worker {
   Tick last_progress_{};
 };
 
-/// Runs one worker thread for each Lane (quick effects, long effects and SQL), so that they cannot
-/// delay each other. The destructor cancels running programs, HTTP requests and systemd waits. It
-/// lets other running effects finish, because they are short.
+/// Runs one worker thread for each Lane, so that the lanes cannot delay each other. The destructor
+/// cancels running programs, HTTP requests and systemd waits. It lets other running effects finish,
+/// because they are short.
 class Workers {
  public:
   Workers();
@@ -63,21 +64,21 @@ class Workers {
   const executor::HangupWatcher& member_hangups() const { return member_hangups_; }
 
  private:
+  struct LaneThread {
+    LaneThread(std::unique_ptr<Executor> executor, WorkerOutputs outputs);
+
+    Mailbox<ExecuteEffects> requests;
+    Worker worker;
+    std::thread thread;
+  };
+
   std::atomic<bool> cancel_{false};
   std::atomic<bool> cancel_long_{false};
   EffectId cancelled_id_ = 0;
   executor::HangupWatcher member_hangups_;
   Mailbox<EffectsCompleted> results_;
   Mailbox<EffectProgress> progress_;
-  Mailbox<ExecuteEffects> quick_;
-  Mailbox<ExecuteEffects> long_;
-  Mailbox<ExecuteEffects> member_;
-  Worker quick_worker_;
-  Worker long_worker_;
-  Worker member_worker_;
-  std::thread quick_thread_;
-  std::thread long_thread_;
-  std::thread member_thread_;
+  std::array<LaneThread, kLaneCount> lanes_;  // Indexed by Lane.
 };
 
 }  // namespace skep::agent

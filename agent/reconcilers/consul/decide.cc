@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
+#include "agent/reconcilers/consul/membership.h"
+
 namespace skep::agent::consul {
 namespace {
 
@@ -98,20 +100,12 @@ std::optional<Change> reset_invalid_node_id(const Facts& facts) {
                                            directory, directory + ".aside"}}};
 }
 
-bool is_outdated(const docker::Container& container, const Desired& desired) {
-  return container.config() != desired.container.labels.at(std::string(docker::kConfigLabel));
-}
-
-/// A voter that restarts as a client would still count toward quorum. With two voters, the other
-/// could never be elected again.
-std::optional<Change> leave_raft(const Facts& facts, const Desired& desired) {
-  if (desired.server || !is_voter(facts, desired.address) || facts.voters.size() < 2)
-    return std::nullopt;
-  return Change{
-      .description = "remove this node from Consul's Raft peers: it is no longer a server",
-      .effect = CallConsul{.method = "DELETE",
-                           .path = "/v1/operator/raft/peer?address=" + desired.address + ":8300"},
-      .disruptive = true};
+/// Returns whether the container has to be recreated. The list of servers matters to a running
+/// Consul only until the cluster's first election.
+bool is_outdated(const Facts& facts, const Desired& desired) {
+  if (!desired.bootstrapped && facts.leader.empty() && facts.config != desired.config) return true;
+  return facts.container->config() !=
+         desired.container.labels.at(std::string(docker::kConfigLabel));
 }
 
 Wait await_local_agent() {
@@ -137,8 +131,11 @@ Result<Decision> ensure_container(const Facts& facts, const Desired& desired) {
     return Change{.description = "finish removing the Consul container",
                   .effect = docker::remove_container(name)};
   }
-  if (is_outdated(*facts.container, desired)) {
-    if (auto change = leave_raft(facts, desired)) return *std::move(change);
+  if (is_outdated(facts, desired)) {
+    if (facts.configured_as_server && !desired.server) {
+      if (!facts.responsive) return await_local_agent();
+      if (auto step = leave_raft(facts, desired)) return *std::move(step);
+    }
     return remove_for_restart("remove the Consul container to apply its new configuration");
   }
   if (status == "restarting") {
@@ -198,6 +195,9 @@ Desired complete(Desired desired) {
   json["encrypt"] = "";  // Keep the secret out of the label, even in hashed form.
   // Hash a fixed bridge address, so that a change to the template does not restart Consul.
   json["addresses"]["dns"] = "127.0.0.1 " + desired.address + " 172.17.0.1";
+  // A running Consul learns of new and removed servers by gossip.
+  json.erase("retry_join");
+  json.erase("bootstrap_expect");
   desired.container = container_spec(desired, json.dump());
   return desired;
 }
@@ -205,12 +205,13 @@ Desired complete(Desired desired) {
 Result<Decision> decide(const Facts& facts, const Desired& desired) {
   if (desired.down) {
     if (!facts.container) return Satisfied{};
+    if (auto step = desired.leave ? leave_cluster(facts, desired) : std::nullopt) return *step;
     return Change{.description = "remove the Consul container",
                   .effect = docker::remove_container(std::string(kContainer))};
   }
   // Keep the old file until the restart is permitted, or a reboot would apply the new one.
   const bool restart_pending =
-      facts.container && facts.container->running() && is_outdated(*facts.container, desired);
+      facts.container && facts.container->running() && is_outdated(facts, desired);
   if (facts.config != desired.config && !restart_pending) {
     return Change{
         .description = "write Consul's configuration",
@@ -236,6 +237,7 @@ Result<Decision> decide(const Facts& facts, const Desired& desired) {
                                 : ""),
                 .recheck_after = Duration(500)};
   }
+  if (auto change = forget_removed_node(facts, desired)) return *std::move(change);
   // Once bootstrapped, do not wait for a dead server that the leader has removed from Raft.
   const bool votes = !desired.server || is_voter(facts, desired.address);
   if (desired.bootstrapped && votes) return Satisfied{};

@@ -18,11 +18,13 @@ struct Desired {
   bool server = true;
   std::vector<std::string> others;   // Addresses of the other servers, for retry_join.
   std::vector<std::string> servers;  // Addresses of all servers, possibly including this node.
+  std::vector<std::string> removed;  // Names of machines that were removed from the cluster.
   protocol::ConsulSpec consul;
   /// Galera has been bootstrapped. From then on, a quorum is enough and servers may be missing.
   bool bootstrapped = false;
   /// Whether `skep down` is tearing the node down.
   bool down = false;
+  bool leave = false;  // With `down`: the cluster continues without this node.
 
   // Filled in by complete().
   std::string config;  // The contents of consul.json, including the secret gossip key.

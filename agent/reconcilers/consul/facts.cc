@@ -30,8 +30,10 @@ void read_quorum(std::span<const EffectResult> results, Facts& facts) {
   facts.leader = leader.root().text();
   const JsonDocument members = parse_body(results[1]);
   for (const Json& member : members.root().elements()) {
-    if (member["Tags"]["role"].text() != "consul") continue;
     const auto status = member["Status"].number();
+    if (status == kAlive) facts.nodes_alive.push_back(member["Addr"].text());
+    if (status == kFailed) facts.failed_names.push_back(member["Name"].text());
+    if (member["Tags"]["role"].text() != "consul") continue;
     if (status == kAlive) facts.servers_alive.push_back(member["Addr"].text());
     if (status == kFailed) facts.servers_failed.push_back(member["Addr"].text());
   }
@@ -39,6 +41,8 @@ void read_quorum(std::span<const EffectResult> results, Facts& facts) {
   for (const Json& server : raft.root()["Servers"].elements()) {
     if (server["Voter"].flag().value_or(false)) facts.voters.push_back(server["Address"].text());
   }
+  const JsonDocument peers = parse_body(results[3]);
+  for (const Json& peer : peers.root().elements()) facts.raft_peers.push_back(peer.text());
 }
 
 }  // namespace
@@ -53,7 +57,8 @@ std::vector<Effect> probes() {
           docker::get_logs(name, kLogLines),
           get("/v1/status/leader"),
           get("/v1/agent/members"),
-          get("/v1/operator/raft/configuration")};
+          get("/v1/operator/raft/configuration"),
+          get("/v1/status/peers")};
 }
 
 std::vector<Effect> follow_up_probes(std::span<const EffectResult> results,
@@ -69,6 +74,8 @@ Result<Facts> read(std::span<const EffectResult> results) {
   auto config = file_text(results[0]);
   if (!config) return std::move(config).error();
   facts.config = std::move(*config);
+  facts.configured_as_server =
+      facts.config && JsonDocument(*facts.config).root()["server"].flag().value_or(false);
   auto directory = as<DirectoryListing>(results[1]);
   if (!directory) return std::move(directory).error();
   facts.has_data_directory = directory->names.has_value();
@@ -85,11 +92,11 @@ Result<Facts> read(std::span<const EffectResult> results) {
   if (!container) return std::move(container).error();
   facts.container = std::move(*container);
   if (auto log = docker::read_log(results[4]); log) facts.log = std::move(*log);
-  read_quorum(results.subspan(5, 3), facts);
-  if (results.size() <= 8) return facts;
-  if (auto id = file_text(results[8]); id && *id)
+  read_quorum(results.subspan(5, 4), facts);
+  if (results.size() <= 9) return facts;
+  if (auto id = file_text(results[9]); id && *id)
     facts.node_id = (*id)->substr(0, (*id)->find('\n'));
-  if (auto peers = file_text(results[9]); peers && *peers) facts.peers = **peers;
+  if (auto peers = file_text(results[10]); peers && *peers) facts.peers = **peers;
   return facts;
 }
 

@@ -25,6 +25,7 @@ constexpr std::string_view kQuorumRecoveryPath = "/var/lib/skep/consul.quorum-re
 
 struct Facts {
   std::optional<std::string> config;
+  bool configured_as_server = false;  // According to `config`.
   bool has_data_directory = false;
   bool has_id = false;  // The node-id file exists.
   bool has_raft_state = false;
@@ -41,7 +42,10 @@ struct Facts {
   std::string leader;                       // "10.77.0.11:8300"
   std::vector<std::string> servers_alive;   // IP addresses, according to gossip.
   std::vector<std::string> servers_failed;  // Failed, but not yet removed.
-  std::vector<std::string> voters;          // Raft addresses: "10.77.0.11:8300".
+  std::vector<std::string> nodes_alive;     // IP addresses of servers and clients.
+  std::vector<std::string> failed_names;    // Node names of servers and clients.
+  std::vector<std::string> voters;          // Raft addresses: "10.77.0.11:8300". Needs a leader.
+  std::vector<std::string> raft_peers;      // Includes non-voters, and needs no leader.
 };
 
 std::vector<Effect> probes();

@@ -12,7 +12,11 @@ Desired desired_state(const Context& context) {
                   .server = context.spec.self().consul_server,
                   .consul = context.spec.consul,
                   .bootstrapped = !context.spec.galera.state_uuid.empty(),
-                  .down = context.spec.down};
+                  .down = context.spec.down,
+                  .leave = context.spec.leave};
+  for (const auto& peer : context.spec.removed_peers) {
+    if (!context.spec.has_peer(peer.node)) desired.removed.push_back(peer.node.value);
+  }
   for (const auto& peer : context.spec.peers) {
     if (!peer.consul_server) continue;
     desired.servers.push_back(peer.private_address);

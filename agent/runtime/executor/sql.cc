@@ -108,6 +108,7 @@ Result<Rows> Sql::run(const RunSql& sql) {
     }
     last = std::move(*rows);
   }
+  if (hangups_ == nullptr) connection.reset();
   return last;
 }
 

@@ -11,10 +11,11 @@
 
 namespace skep::agent::executor {
 
-/// Keeps one connection open for each socket. Not thread-safe.
+/// Not thread-safe.
 class Sql {
  public:
-  /// If `hangups` is given, it watches each connection and must outlive this object.
+  /// If `hangups` is given, connections stay open and are watched by it, so it must outlive this
+  /// object. Otherwise each run() connects again, as the server may have restarted in between.
   explicit Sql(const HangupWatcher* hangups = nullptr);
   Sql(const Sql&) = delete;
   Sql& operator=(const Sql&) = delete;

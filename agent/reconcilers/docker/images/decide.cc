@@ -19,19 +19,25 @@ Change pull(const std::string& image, const NodeId& node) {
   const auto [name, tag] = docker::name_and_tag(image);
   std::string path = "/images/create?fromImage=" + docker::url_encode(name);
   if (!tag.empty()) path += "&tag=" + docker::url_encode(tag);
-  return {.description = "pull " + image,
-          .effect = CallDocker{.method = "POST",
-                               .path = path,
-                               .body = "",
-                               .timeout = kPullTimeout,
-                               .idle_timeout = kPullIdleTimeout},
-          .failure_marker = "\"errorDetail\"",
-          .failure_reason = Reason::ImagePullFailed,
-          .failure_explanation = {
-              .fix = {"Check that the registry " + registry_host(image) +
-                          " is reachable and has the image, or set another image in skep.yaml.",
-                      "If the disk is full, remove unused images: skep ssh " + node.value +
-                          " -- docker image prune --all"}}};
+  Change change{
+      .description = "pull " + image,
+      .effect = CallDocker{.method = "POST",
+                           .path = path,
+                           .body = "",
+                           .timeout = kPullTimeout,
+                           .idle_timeout = kPullIdleTimeout},
+      .failure_marker = "\"errorDetail\"",
+      .failure_reason = Reason::ImagePullFailed,
+      .failure_explanation = {
+          .fix = {"Check that the registry " + registry_host(image) +
+                      " is reachable and has the image, or set another image in skep.yaml.",
+                  "If the disk is full, remove unused images: skep ssh " + node.value +
+                      " -- docker image prune --all"}}};
+  if (name.ends_with("skep/mariadb") && !tag.empty()) {
+    change.failure_explanation.fix.push_back("packaging/images/build --mariadb " + tag +
+                                             "  # if the image has not been built yet");
+  }
+  return change;
 }
 
 }  // namespace

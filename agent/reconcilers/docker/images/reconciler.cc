@@ -9,7 +9,9 @@ ImagesReconciler::ImagesReconciler(const Context& context)
       already_applied_(context.applied_spec &&
                        context.applied_spec->swarm.cluster == context.spec.swarm.cluster &&
                        context.effective_spec() == context.spec),
-      update_pending_(context.settings_pending) {
+      update_pending_(
+          context.settings_pending ||
+          (context.spec.task && context.spec.task->kind == protocol::TaskKind::ValidateSettings)) {
   if (!context.spec.down) images_ = context.spec.engine.images;
 }
 
@@ -22,7 +24,7 @@ Result<Decision> ImagesReconciler::decide(std::span<const EffectResult> results)
         .description = "discard the applied spec: image " + facts->missing.front() + " is missing",
         .effect = RemoveFile{.path = std::string(kAppliedSpecPath)}};
   }
-  // Keep the pull marker: a pull from before the agent restarted may still be running.
+  // Keep the pull marker: a task's pull, or one from before the agent restarted, may be running.
   if (update_pending_ && facts->missing.empty()) return Satisfied{};
   return images::decide(*facts, node_);
 }

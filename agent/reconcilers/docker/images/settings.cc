@@ -15,7 +15,6 @@ std::string describe_outdated(const Context& context) {
   };
   add(applied.consul != desired.consul, "Consul");
   add(applied.network != desired.network, "the probe container");
-  add(applied.galera != desired.galera, "MariaDB");
   return all;
 }
 

@@ -1,13 +1,25 @@
 #include "agent/reconcilers/docker/network/reconciler.h"
 
+#include <algorithm>
+
 namespace skep::agent::network {
+namespace {
+
+/// Returns whether this is a single-node cluster, apart from machines that are joining or leaving.
+/// Its member must not wait for them.
+bool is_only_manager(const protocol::NodeSpec& spec) {
+  return !spec.galera.state_uuid.empty() && spec.self().swarm_manager &&
+         std::ranges::count_if(spec.peers, &protocol::Peer::swarm_manager) == 1;
+}
+
+}  // namespace
 
 NetworkReconciler::NetworkReconciler(const Context& context)
     : desired_{.node = context.spec.node.value,
                .network = context.spec.network,
                .probe_address = probe_address(context.spec.self().overlay_address),
                .down = context.spec.down} {
-  if (desired_.down) return;
+  if (desired_.down || is_only_manager(context.spec)) return;
   for (const auto& peer : context.spec.peers) {
     if (peer.node == context.spec.node || peer.excluded) continue;
     desired_.targets.push_back(

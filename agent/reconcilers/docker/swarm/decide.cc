@@ -284,7 +284,7 @@ Result<void> check_membership(const Facts& facts, const Desired& desired) {
 /// The entry is down, so demoting it can only help quorum.
 Change demote_stale_entry(const StaleEntry& entry) {
   return node_list_change(
-      entry.id, post("demote the stale swarm entry of a node that has rejoined",
+      entry.id, post("demote a stale swarm entry",
                      "/nodes/" + entry.id + "/update?version=" + std::to_string(entry.version),
                      {{"Role", "worker"}, {"Availability", "active"}}, kLeaveTimeout));
 }
@@ -295,7 +295,7 @@ std::optional<Decision> remove_stale_entry(const StaleEntry& entry) {
   if (!entry.votes) {
     return node_list_change(
         entry.id,
-        {.description = "remove the stale swarm entry of a node that has rejoined",
+        {.description = "remove a stale swarm entry",
          .effect = CallDocker{.method = "DELETE", .path = "/nodes/" + entry.id + "?force=true"}});
   }
   if (!entry.own) return std::nullopt;
@@ -433,6 +433,16 @@ Result<Decision> reconcile_active(const Facts& facts, const Desired& desired) {
   return Satisfied{};
 }
 
+/// A manager that left would still count toward quorum, unless a quorum recovery has dropped it.
+Decision leave_for_teardown(const Facts& facts, const Desired& desired) {
+  const bool votes =
+      facts.info.swarm_manager && facts.quorum_recovery.done(desired.swarm.quorum_recovery);
+  if (!desired.leave || !votes) return leave("leave the swarm");
+  return Wait{.reason = Reason::AwaitingSwarmDemotion,
+              .message = "waiting for another swarm manager to demote this node",
+              .recheck_after = Duration(500)};
+}
+
 }  // namespace
 
 Result<Decision> decide(const Facts& facts, const Desired& desired) {
@@ -440,7 +450,7 @@ Result<Decision> decide(const Facts& facts, const Desired& desired) {
   const bool foreign = is_foreign_swarm(facts, desired);
   if (desired.down) {
     if (foreign) return Satisfied{};
-    if (state != "inactive") return leave("leave the swarm");
+    if (state != "inactive") return leave_for_teardown(facts, desired);
     if (!facts.member_of) return Satisfied{};
     return Change{.description = "remove the swarm membership record",
                   .effect = RemoveFile{std::string(kMemberPath)}};

@@ -19,9 +19,11 @@ struct Desired {
   bool manager = true;
   /// Whether each node should be a manager, by private address.
   std::map<std::string, bool> managers;
-  std::string member;  // The name of the MariaDB container.
+  std::vector<std::string> removed;  // Names of machines that were removed from the cluster.
+  std::string member;                // The name of the MariaDB container.
   protocol::SwarmSpec swarm;
   bool down = false;
+  bool leave = false;  // With `down`: the swarm continues without this node.
 };
 
 /// Returns the next step. Refuses if Docker is in another swarm, advertises the wrong address, is

@@ -5,6 +5,7 @@
 
 #include "agent/clients/json.h"
 #include "agent/effects/results.h"
+#include "common/strings.h"
 
 namespace skep::agent::swarm {
 namespace {
@@ -21,10 +22,12 @@ std::string node_hostname(const Json& node) {
   return node["Description"]["Hostname"].text();
 }
 
-/// Returns whether this entry is down while another with the same host name is ready.
-bool is_stale_entry(const Json& node, const std::vector<Json>& nodes) {
+/// Returns whether this entry is down, and its machine was removed or has another that is ready.
+bool is_stale_entry(const Json& node, const std::vector<Json>& nodes,
+                    const std::vector<std::string>& removed) {
   const std::string name = node_hostname(node);
   if (name.empty() || node["Status"]["State"].text() != "down") return false;
+  if (contains(removed, name)) return true;
   return std::ranges::any_of(nodes, [&](const Json& other) {
     return node_hostname(other) == name && other["Status"]["State"].text() == "ready";
   });
@@ -34,22 +37,27 @@ std::uint64_t node_version(const Json& node) {
   return static_cast<std::uint64_t>(node["Version"]["Index"].number().value_or(0));
 }
 
+/// Prefers a manager's advertised address. That of its connection can be 0.0.0.0 on the leader.
+std::string node_address(const Json& node) {
+  const std::string advertised = node["ManagerStatus"]["Addr"].text();
+  if (advertised.empty()) return node["Status"]["Addr"].text();
+  return advertised.substr(0, advertised.rfind(':'));
+}
+
 PeerNode parse_node(const Json& node) {
   return {.id = node["ID"].text(),
           .version = node_version(node),
-          .address = node["Status"]["Addr"].text(),
+          .address = node_address(node),
           .manager = node["Spec"]["Role"].text() == "manager",
           .availability = node["Spec"]["Availability"].text()};
 }
 
-/// Uses the advertised address, which can differ from the connection's. Skips a manager that is
-/// down but reachable in Raft: it has only lost its session, and quorum may depend on it.
+/// Skips a manager that is down but reachable in Raft: it has only lost its session, and quorum may
+/// depend on it.
 void read_down_manager(const Json& node, Facts& facts) {
   const Json manager = node["ManagerStatus"];
-  const std::string advertised = manager["Addr"].text();
-  if (advertised.empty() || manager["Reachability"].text() == "reachable") return;
+  if (manager["Addr"].text().empty() || manager["Reachability"].text() == "reachable") return;
   facts.down_managers.push_back(parse_node(node));
-  facts.down_managers.back().address = advertised.substr(0, advertised.rfind(':'));
 }
 
 /// Entries that still vote come first, then those that hold this node's addresses.
@@ -57,7 +65,8 @@ std::pair<bool, bool> urgency(const StaleEntry& entry) {
   return {entry.keeps_vote(), entry.own};
 }
 
-void read_nodes(const std::vector<Json>& nodes, Facts& facts) {
+void read_nodes(const std::vector<Json>& nodes, const std::vector<std::string>& removed,
+                Facts& facts) {
   std::string own;
   for (const Json& node : nodes) {
     if (node["ManagerStatus"].is_object()) ++facts.managers;
@@ -72,7 +81,7 @@ void read_nodes(const std::vector<Json>& nodes, Facts& facts) {
     facts.reachability = node["ManagerStatus"]["Reachability"].text();
   }
   for (const Json& node : nodes) {
-    if (!is_stale_entry(node, nodes)) continue;
+    if (!is_stale_entry(node, nodes, removed)) continue;
     StaleEntry entry{.id = node["ID"].text(),
                      .version = node_version(node),
                      .own = node_hostname(node) == own,
@@ -118,7 +127,7 @@ std::vector<Effect> follow_up_probes(std::span<const EffectResult> results,
   const auto info = docker::read_info(results[0]);
   if (info) listed.info = *info;
   if (may_stop_member(listed, recovery)) return {docker::inspect_container(member)};
-  read_nodes(parse_body(results[3]).root().elements(), listed);
+  read_nodes(parse_body(results[3]).root().elements(), {}, listed);
   std::vector<Effect> dials;
   bool demotion_pending = false;
   for (const PeerNode& other : listed.others) {
@@ -131,7 +140,8 @@ std::vector<Effect> follow_up_probes(std::span<const EffectResult> results,
 }
 
 Result<Facts> read(std::span<const EffectResult> results,
-                   const protocol::QuorumRecoverySpec& recovery) {
+                   const protocol::QuorumRecoverySpec& recovery,
+                   const std::vector<std::string>& removed) {
   Facts facts;
   auto info = docker::read_info(results[0]);
   if (!info) return std::move(info).error();
@@ -161,7 +171,7 @@ Result<Facts> read(std::span<const EffectResult> results,
 
   const JsonDocument nodes = parse_body(results[3]);
   facts.has_leader = nodes.root().is_array();
-  read_nodes(nodes.root().elements(), facts);
+  read_nodes(nodes.root().elements(), removed, facts);
   if (!inspected_member) read_dials(follow_ups, facts);
   return facts;
 }

@@ -25,8 +25,8 @@ constexpr std::string_view kMemberPath = "/var/lib/skep/swarm";
 constexpr std::string_view kQuorumRecoveryPath = "/var/lib/skep/swarm.quorum-recovery";
 constexpr std::uint16_t kManagerPort = 2377;
 
-/// A node list entry that is down and whose host has rejoined under a new ID. Its containers'
-/// overlay addresses stay allocated until it is removed.
+/// A node list entry that is down, and whose host has rejoined under a new ID or was removed from
+/// the cluster. Its containers' overlay addresses stay allocated until the entry is removed.
 struct StaleEntry {
   std::string id;
   /// The entry's version number, which Docker requires in an update.
@@ -78,7 +78,9 @@ std::vector<Effect> follow_up_probes(std::span<const EffectResult> results,
                                      const std::string& member,
                                      const std::map<std::string, bool>& managers);
 /// Parses the results of both sets of probes. A swarm without a leader is not an error.
+/// `removed` has the names of the machines that were removed from the cluster.
 Result<Facts> read(std::span<const EffectResult> results,
-                   const protocol::QuorumRecoverySpec& recovery);
+                   const protocol::QuorumRecoverySpec& recovery,
+                   const std::vector<std::string>& removed = {});
 
 }  // namespace skep::agent::swarm

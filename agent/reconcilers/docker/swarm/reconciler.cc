@@ -25,14 +25,18 @@ SwarmReconciler::SwarmReconciler(const Context& context)
                .manager = context.spec.self().swarm_manager,
                .member = database::container_name(context.spec),
                .swarm = context.spec.swarm,
-               .down = context.spec.down} {
+               .down = context.spec.down,
+               .leave = context.spec.leave} {
+  for (const protocol::Peer& peer : context.spec.removed_peers) {
+    if (!context.spec.has_peer(peer.node)) desired_.removed.push_back(peer.node.value);
+  }
   for (const protocol::Peer& peer : context.spec.peers) {
     desired_.managers[peer.private_address] = peer.swarm_manager;
   }
 }
 
 Reconciler::Evaluation SwarmReconciler::evaluate(std::span<const EffectResult> results) const {
-  const auto facts = read(results, desired_.swarm.quorum_recovery);
+  const auto facts = read(results, desired_.swarm.quorum_recovery, desired_.removed);
   if (!facts) return {facts.error(), Findings{}};
   return {swarm::decide(*facts, desired_), make_findings(*facts)};
 }

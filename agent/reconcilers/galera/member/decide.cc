@@ -31,7 +31,8 @@ Result<void> check_epoch_and_uuid(const Facts& facts, const Desired& desired) {
                                            describe_epoch(highest));
   }
   if (galera.state_uuid.empty() || !facts.has_state()) return {};
-  if (const std::string& local_uuid = facts.saved->position.uuid; local_uuid != galera.state_uuid) {
+  if (const std::string& local_uuid = facts.data.saved->position.uuid;
+      local_uuid != galera.state_uuid) {
     return refusal(Reason::DataUuidMismatch,
                    "the data directory belongs to another cluster (UUID " + local_uuid +
                        ", expected " + galera.state_uuid + "); it was not modified",
@@ -61,10 +62,10 @@ std::optional<Change> ensure_files(const Facts& facts, const Desired& desired) {
   // The start program checks the UUID too: the data could be swapped after this probe, or an
   // operator could start the container manually.
   if (const std::string& pinned = desired.spec.galera.state_uuid; facts.pinned_uuid != pinned) {
-    return Change{
-        .description = "record the cluster UUID for the start program",
-        .effect = ReplaceFile{.path = database::control_directory(desired.spec) + "/history",
-                              .text = pinned + "\n"}};
+    return Change{.description = "record the cluster UUID for the start program",
+                  .effect = ReplaceFile{
+                      .path = database::control_file(desired.spec, database::kClusterUuidName),
+                      .text = pinned + "\n"}};
   }
   if (!facts.has_socket_directory) {
     return Change{.description = "create MariaDB's socket directory",
@@ -77,7 +78,7 @@ std::optional<Change> ensure_files(const Facts& facts, const Desired& desired) {
 
 /// A damaged write set makes a server leave the cluster, or abort at every start (galera.md 2.8).
 bool cache_is_suspect(const Facts& facts) {
-  if (facts.inconsistent || facts.ahead) return false;
+  if (facts.data.is_inconsistent() || facts.data.marked_ahead) return false;
   const int code = facts.member && facts.member->failed() ? facts.member->exit_code : 0;
   const bool keeps_aborting = (code == kAbortExitCode || code == kAbortAsInitExitCode) &&
                               facts.crashes && facts.crashes->consecutive >= kAbortsToSuspectCache;
@@ -93,7 +94,7 @@ std::optional<Change> ensure_stopped(const Facts& facts, const Desired& desired)
   if (facts.registered.value_or(false)) return deregister();
   if (facts.token) {
     return remove_file("remove an unused start token",
-                       database::control_directory(desired.spec) + "/token");
+                       database::control_file(desired.spec, database::kTokenName));
   }
   if (facts.running()) {
     return stop(facts, desired, "stop " + database::container_name(desired.spec) + " gracefully");
@@ -165,8 +166,9 @@ Result<Decision> decide(const Facts& facts, const Desired& desired) {
   if ((mark || facts.reversal) && facts.registered.value_or(false)) return deregister();
   if (mark) return *mark;
   if (facts.reversal) {
-    return Change{.description = "record that this member was ahead of the cluster",
-                  .effect = datadir::record_reversal(desired.spec, *facts.reversal, facts.ahead)};
+    return Change{
+        .description = "record that this member was ahead of the cluster",
+        .effect = datadir::record_reversal(desired.spec, *facts.reversal, facts.data.marked_ahead)};
   }
   if (desired.spec.down) return tear_down(facts, desired);
   if (auto allowed = check_epoch_and_uuid(facts, desired); !allowed)
@@ -175,11 +177,12 @@ Result<Decision> decide(const Facts& facts, const Desired& desired) {
     if (auto change = ensure_stopped(facts, desired)) return *change;
     return Satisfied{};
   }
+  if (desired.spec.galera.drained && facts.registered.value_or(false)) return deregister();
   // Publish first, because the later steps can wait for a permit or for `skep resume`.
   if (auto change = publish_view(facts)) return *change;
   if (auto change = ensure_files(facts, desired)) return *change;
   // Every restart would fail on the same write set (galera.md 2.8).
-  if (facts.has_cache && cache_is_suspect(facts)) {
+  if (facts.data.has_cache && cache_is_suspect(facts)) {
     return remove_file("remove galera.cache, which may be damaged", gcache_path(desired.spec));
   }
   if (facts.running()) return supervise(facts, desired);

@@ -3,7 +3,7 @@
 // decide.cc dispatches, start.cc starts a stopped member, and join.cc supervises a running one.
 //
 // An epoch is the number of a Galera bootstrap attempt. The start program is the container's entry
-// point (packaging/database), which checks the data before it launches MariaDB.
+// point (agent/datadir), which checks the data before it launches MariaDB.
 
 #pragma once
 

@@ -4,7 +4,7 @@
 #include <charconv>
 #include <span>
 
-#include "agent/datadir/set_aside.h"
+#include "agent/datadir/start_exit.h"
 #include "agent/effects/results.h"
 #include "common/strings.h"
 
@@ -15,12 +15,11 @@ namespace {
 constexpr std::uint32_t kLogLines = 400;
 constexpr Duration kStatusTimeout{3'000};
 constexpr Duration kDialTimeout{500};
-constexpr std::string_view kServingPath = "/v1/health/service/mariadb?passing=true";
-constexpr std::string_view kStartLine = "skep-db-start: starts mariadbd";
 // Indexes into the results of probes().
 constexpr std::size_t kStartedEpoch = 3;
 constexpr std::size_t kGrastate = 4;
 constexpr std::size_t kData = 7;
+constexpr std::size_t kControl = 8;
 constexpr std::size_t kMember = 12;
 constexpr std::size_t kRegistered = 14;
 constexpr std::size_t kView = 17;
@@ -68,7 +67,6 @@ Result<void> read_files(std::span<const EffectResult> results, Facts& facts) {
   if (texts[3] && !parse(*texts[3], facts.started_epoch)) {
     return Error{Code::Corrupt, "control/epoch is not a number: " + *texts[3]};
   }
-  if (texts[4]) facts.saved = database::parse_grastate(*texts[4]);
   facts.has_saved_position = texts[5].has_value();
   if (texts[6]) facts.crashes = parse_crashes(*texts[6]);
   return {};
@@ -82,26 +80,21 @@ Result<void> read_directories(std::span<const EffectResult> results, Facts& fact
     if (!listed) return std::move(listed).error();
     directories.push_back(std::move(listed->names));
   }
-  for (const std::string& name : directories[0].value_or(Names{})) {
-    if (name != "lost+found") facts.data_empty = false;
-  }
-  facts.sst_in_progress = directories[0] && contains(*directories[0], "sst_in_progress");
-  facts.was_intact = directories[0] && contains(*directories[0], database::kIntactName);
-  facts.has_cache = directories[0] && contains(*directories[0], database::kGcacheName);
-  facts.ahead = directories[0] && contains(*directories[0], database::kAheadName);
-  facts.interrupted_ddl =
-      directories[0] && database::has_interrupted_ddl(*directories[0], facts.saved);
   facts.data_exists = directories[0].has_value();
-  facts.database_open = directories[0] && contains(*directories[0], database::kTempTablespaceName);
-  facts.marked_inconsistent =
-      directories[0] && contains(*directories[0], database::kInconsistentName);
-  facts.inconsistent = directories[0] && datadir::is_inconsistent(*directories[0], facts.saved);
   facts.has_control_directory = directories[1].has_value();
-  facts.bootstrapping = directories[1] && contains(*directories[1], "seeding");
-  facts.non_galera_data =
-      directories[0] && database::is_non_galera_database(*directories[0]) && !facts.bootstrapping;
+  facts.bootstrapping = directories[1] && contains(*directories[1], database::kBootstrappingName);
   facts.has_socket_directory = directories[2].has_value();
   return {};
+}
+
+/// Treats a failed probe like a missing file. read() reports the failure.
+datadir::Contents read_contents(std::span<const EffectResult> results) {
+  const auto names = [&](std::size_t index) {
+    const auto listing = as<DirectoryListing>(results[index]);
+    return listing ? listing->names.value_or(Names{}) : Names{};
+  };
+  return datadir::classify(names(kData), file_text(results[kGrastate]).value_or(std::nullopt),
+                           contains(names(kControl), database::kBootstrappingName));
 }
 
 Result<void> read_docker(std::span<const EffectResult> results, Facts& facts) {
@@ -135,6 +128,13 @@ std::string strip_port(const std::string& address) {
   return address.substr(0, address.rfind(':'));
 }
 
+/// A machine that was removed from the cluster has no overlay access, so nobody waits for it. If a
+/// new peer has its address, evicted_peers() covers that peer.
+void forget_removed_peers(const protocol::NodeSpec& spec, View& view) {
+  for (const protocol::Peer& peer : spec.removed_peers)
+    std::erase(view.evicted, client_address(spec, peer));
+}
+
 LastView last_view(const protocol::NodeSpec& spec, std::span<const EffectResult> results) {
   LastView view{.self = client_address(spec, spec.self()), .epoch = spec.galera.epoch};
   const auto started_epoch = file_text(results[kStartedEpoch]);
@@ -146,6 +146,7 @@ LastView last_view(const protocol::NodeSpec& spec, std::span<const EffectResult>
   const auto published = http_body(results[kPublishedView]);
   view.consul_available = published.has_value();
   if (published && *published) view.published = parse_view(**published);
+  if (view.published) forget_removed_peers(spec, *view.published);
   return view;
 }
 
@@ -185,7 +186,7 @@ std::vector<protocol::Peer> view_peers(const protocol::NodeSpec& spec, const Las
   std::vector<protocol::Peer> all;
   if (known) all = unlisted_peers(spec, view.published->addresses);
   std::ranges::copy_if(spec.peers, std::back_inserter(all), [&](const protocol::Peer& peer) {
-    if (peer.node == spec.node) return false;
+    if (peer.node == spec.node || peer.arbitrator) return false;
     return known ? view.published->has(client_address(spec, peer)) : !peer.excluded;
   });
   return all;
@@ -204,8 +205,7 @@ struct PeerProbes {
 /// causes a warning in the peer's log.
 bool is_in_primary(std::span<const EffectResult> results) {
   if (const auto service = http_body(results[kRegistered]); !service || *service) return true;
-  const auto data = as<DirectoryListing>(results[kData]);
-  return data && data->names && contains(*data->names, "sst_in_progress");
+  return read_contents(results).sst_in_progress;
 }
 
 PeerProbes plan_peer_probes(const protocol::NodeSpec& spec, const LastView& view, bool running,
@@ -257,13 +257,14 @@ void read_replication(Facts& facts) {
   if (facts.ist_without_quorum) status.cluster_status = "non-Primary";
 }
 
-bool is_stopped_inconsistent(std::span<const EffectResult> results) {
-  const auto data = as<DirectoryListing>(results[kData]);
-  if (!data || !data->names || !contains(*data->names, database::kInconsistentName)) return false;
-  const auto saved = file_text(results[kGrastate]);
+/// Returns whether the member is stopped, and its data is inconsistent or blocks a forced SST.
+bool must_set_aside(std::span<const EffectResult> results) {
   const auto member = docker::read_container(results[kMember]);
-  return saved && member && !(*member && (*member)->running()) &&
-         datadir::is_inconsistent(*data->names, database::parse_grastate(saved->value_or("")));
+  if (!member || (*member && (*member)->running())) return false;
+  const datadir::Contents data = read_contents(results);
+  const bool lacked_space =
+      *member && (*member)->exit_code == exit_code(datadir::StartExit::NoSpaceToSetAside);
+  return data.is_inconsistent() || (lacked_space && data.kind != datadir::Kind::Empty);
 }
 
 std::vector<Effect> set_aside_probes(const protocol::NodeSpec& spec) {
@@ -288,17 +289,20 @@ Result<void> read_divergence(const protocol::NodeSpec& spec, std::span<const Eff
   auto volume = as<DirectoryListing>(results[kVolume]);
   if (!volume) return std::move(volume).error();
   facts.volume = volume->names.value_or(Names{});
-  if (!facts.running() && facts.saved) {
+  if (const auto status_file = file_text(results[kReversal]); status_file && *status_file) {
+    facts.lost_vote = database::reports_lost_vote(**status_file);
+  }
+  if (!facts.running() && facts.data.saved) {
     facts.reversal = datadir::read_reversal(spec, results[kReversal], results[kReversal + 1]);
   }
-  if (!is_stopped_inconsistent(results)) return {};
+  if (!must_set_aside(results)) return {};
   const auto space = results.last(kSetAsideProbes);
   const auto data = size_in_column(space[0], 0);
   const auto size = size_in_column(space[1], 0);
   const auto available = size_in_column(space[1], 1);
   if (!data || !size || !available) {
-    return Error{Code::Unavailable, "cannot measure the space on " + spec.disk.mysql_path +
-                                        " to set inconsistent data aside"};
+    return Error{Code::Unavailable,
+                 "cannot measure the space on " + spec.disk.mysql_path + " to set the data aside"};
   }
   facts.space = {.data = *data, .volume = *size, .available = *available};
   const auto serving = http_body(space[2]);
@@ -315,8 +319,8 @@ std::vector<Effect> probes(const protocol::NodeSpec& spec) {
   const auto reversal = datadir::reversal_sources(spec);
   return {file(std::string(database::kConfigPath)),
           file(std::string(database::kPasswordPath)),
-          file(control + "/token"),
-          file(control + "/epoch"),
+          file(database::control_file(spec, database::kTokenName)),
+          file(database::control_file(spec, database::kEpochName)),
           file(data + "/grastate.dat"),
           file(std::string(database::kPositionPath)),
           file(std::string(kCrashesPath)),
@@ -330,10 +334,10 @@ std::vector<Effect> probes(const protocol::NodeSpec& spec) {
           CallConsul{.method = "GET", .path = "/v1/agent/service/" + std::string(kService)},
           file(std::string(kStartAttemptsPath)),
           InspectUnit{.unit = "docker.service"},
-          file(data + "/" + std::string(kSavedView)),
+          file(data + "/" + std::string(database::kSavedViewName)),
           CallConsul{.method = "GET", .path = std::string(kViewKey) + "?raw"},
           file(std::string(kPendingViewPath)),
-          file(control + "/history"),
+          file(database::control_file(spec, database::kClusterUuidName)),
           ListDirectory{.path = spec.disk.mysql_path},
           file(std::string(database::kServerStatePath)),
           reversal[0],
@@ -343,7 +347,7 @@ std::vector<Effect> probes(const protocol::NodeSpec& spec) {
 std::vector<Effect> follow_up_probes(const protocol::NodeSpec& spec,
                                      std::span<const EffectResult> results) {
   const auto member = docker::read_container(results[kMember]);
-  auto last = is_stopped_inconsistent(results) ? set_aside_probes(spec) : std::vector<Effect>{};
+  auto last = must_set_aside(results) ? set_aside_probes(spec) : std::vector<Effect>{};
   if (!member || !*member) return last;
   std::vector<Effect> effects{docker::get_logs(database::container_name(spec), kLogLines)};
   const auto dial = [&](const protocol::Peer& peer) -> Effect {
@@ -368,6 +372,7 @@ Result<Facts> read(const protocol::NodeSpec& spec, std::span<const EffectResult>
   if (auto directories = read_directories(results.subspan(kData, 3), facts); !directories) {
     return std::move(directories).error();
   }
+  facts.data = read_contents(results);
   if (auto engine = read_docker(results.subspan(10, 4), facts); !engine) {
     return std::move(engine).error();
   }
@@ -442,7 +447,8 @@ Result<Status> read_status(const EffectResult& result) {
     if (name == "wsrep_cluster_state_uuid") status.state_uuid = row[1];
     if (name == "wsrep_ready") status.ready = row[1] == "ON";
     if (name == "wsrep_sst_method") status.transfer_method = row[1];
-    if (name == "wsrep_incoming_addresses") status.addresses = split(row[1], ',');
+    if (name == "wsrep_incoming_addresses")
+      status.members = garbd::parse_incoming_addresses(row[1]);
     if (name == "wsrep_applier_thread_count")
       status.appliers = parse_integer<std::uint32_t>(row[1]);
     if (name == "wsrep_cluster_weight") parse(row[1], status.weight);
@@ -471,8 +477,8 @@ std::string describe_phase(const std::vector<std::string>& log) {
   };
   // clang-format off
   constexpr Row kTable[] = {  // See galera.md 1.4. The last matching log line wins.
-      {"skep-db-start: begins: seed-empty", "initializing the database"},
-      {"skep-db-start: starts mariadbd",    "starting"},
+      {"skep-db-start: accepted the token bootstrap-empty", "initializing the database"},
+      {"skep-db-start: starting mariadbd",  "starting"},
       {"gcomm: connecting to group",        "connecting to the other members"},
       {"restore pc from disk successfully", "waiting for the last Primary Component's members"},
       {"State transfer required",           "requesting a state transfer"},
@@ -502,8 +508,8 @@ bool is_connecting(const Facts& facts) {
                           facts.server_state == database::ServerState::NonPrimary;
   // An interrupted SST leaves its marker too, but only a member that is in the cluster's latest
   // view can be receiving one.
-  const bool receives_sst = facts.sst_in_progress && !facts.view.is_evicted();
-  return ignores_signals(facts) && connecting && !facts.database_open && !receives_sst;
+  const bool receives_sst = facts.data.sst_in_progress && !facts.view.is_evicted();
+  return ignores_signals(facts) && connecting && !facts.data.open && !receives_sst;
 }
 
 std::optional<protocol::TransferKind> transfer_kind(const std::vector<std::string>& log) {
@@ -512,7 +518,7 @@ std::optional<protocol::TransferKind> transfer_kind(const std::vector<std::strin
     return protocol::TransferKind::Sst;
   if (log_contains(log, "Receiving IST") || log_contains(log, "IST received"))
     return protocol::TransferKind::Ist;
-  if (log_contains(log, kStartLine)) return protocol::TransferKind::None;
+  if (!log.empty() && log.size() < kLogLines) return protocol::TransferKind::None;
   return std::nullopt;
 }
 

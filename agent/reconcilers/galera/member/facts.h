@@ -13,10 +13,13 @@
 #include <vector>
 
 #include "agent/clients/database.h"
+#include "agent/clients/garbd.h"
+#include "agent/clients/last_view.h"
 #include "agent/clients/server_state.h"
+#include "agent/datadir/contents.h"
 #include "agent/datadir/reversal.h"
+#include "agent/datadir/space.h"
 #include "agent/effects/effect.h"
-#include "agent/reconcilers/galera/member/last_view.h"
 #include "agent/reconcilers/shared/start_attempts.h"
 #include "common/ids.h"
 #include "common/result.h"
@@ -44,7 +47,7 @@ struct Status {
   std::int64_t last_committed = -1;
   bool ready = false;
   std::string transfer_method;            // wsrep_sst_method
-  std::vector<std::string> addresses;     // Client addresses of the view's members.
+  garbd::ViewMembers members;             // wsrep_incoming_addresses
   std::optional<std::uint32_t> appliers;  // Running applier threads.
   /// The total weight of the current Primary Component, or 0 outside one. Unlike cluster_status, it
   /// does not lag during IST.
@@ -82,22 +85,14 @@ struct Ports {
   std::vector<std::string> unreachable;  // The host is down or partitioned.
 };
 
-/// The sizes that determine whether the volume can keep the old data next to a fresh copy.
-struct Space {
-  Bytes data;
-  Bytes volume;
-  Bytes available;
-};
-
 struct Facts {
   std::optional<std::string> config;
   std::optional<std::string> password;
   /// control/token: a single-use order to the start program, such as to bootstrap or force an SST.
   std::optional<std::string> token;
-  std::string pinned_uuid;  // control/history: the only UUID that the start program accepts.
+  std::string pinned_uuid;  // The only UUID that the start program accepts.
   std::optional<Crashes> crashes;
-  /// The contents of grastate.dat.
-  std::optional<database::SavedState> saved;
+  datadir::Contents data;
   /// control/epoch: the number of the last bootstrap attempt that this member performed or joined.
   Epoch started_epoch = 0;
   /// Whether a recovered position is cached in database::kPositionPath.
@@ -105,28 +100,13 @@ struct Facts {
   bool has_control_directory = false;
   bool has_socket_directory = false;
   bool bootstrapping = false;  // The first bootstrap began here and is not confirmed yet.
-  bool sst_in_progress = false;
-  /// The directory holds a database without Galera state, such as a restored backup.
-  bool non_galera_data = false;
-  /// The data was intact at the last start, and no SST has begun to overwrite it since.
-  bool was_intact = false;
-  /// The member died during a schema change, so it can join only by SST. Also true while DDL runs.
-  bool interrupted_ddl = false;
-  bool data_empty = true;
-  /// A marker file records that this member had a higher seqno than the cluster that it met.
-  bool ahead = false;
-  /// Galera's report that the stopped member was ahead, until it is moved to that marker file.
+  /// Galera's report that the stopped member was ahead, until it is moved to a marker file.
   std::optional<datadir::Reversal> reversal;
   bool data_exists = false;
-  bool database_open = false;  // InnoDB has opened the database and has not closed it.
-  bool has_cache = false;      // galera.cache exists.
-  /// The data directory contains the marker file database::kInconsistentName.
-  bool marked_inconsistent = false;
-  /// Galera declared the data inconsistent: the marker exists and grastate.dat has the zero UUID.
-  bool inconsistent = false;
+  bool lost_vote = false;           // MariaDB's status file reports a lost consistency vote.
   std::vector<std::string> volume;  // The names next to the data directory.
-  Space space;                      // Only read for a stopped, inconsistent member.
-  /// Consul lists a serving member. Probed only if this member is stopped and inconsistent.
+  datadir::Space space;             // Only read if the data has to be set aside.
+  /// Consul lists a serving member. Probed together with `space`.
   bool donor_available = false;
   database::ServerState server_state = database::ServerState::Unknown;
   bool replication_failed = false;  // It has left the cluster or lost its appliers (galera.md 2.8).
@@ -172,18 +152,8 @@ struct Facts {
     return replication_failed && (status ? !status->is_serving() : listens && outside_primary);
   }
   bool running() const { return member && member->running(); }
-  /// Returns whether the stopped member's UUID was zeroed and no SST is replacing its data.
-  bool has_zeroed_uuid() const {
-    return !running() && saved && saved->position.uuid == protocol::kZeroUuid && !sst_in_progress;
-  }
-  /// Returns whether the member requested an SST that never began, so its data may be intact.
-  bool sst_abandoned() const {
-    return has_zeroed_uuid() && was_intact && !ahead && !interrupted_ddl;
-  }
   /// Returns whether the data directory is complete and has a cluster UUID.
-  bool has_state() const {
-    return saved && saved->position.uuid != protocol::kZeroUuid && !sst_in_progress;
-  }
+  bool has_state() const { return data.kind == datadir::Kind::Member && data.has_uuid(); }
 };
 
 std::vector<Effect> probes(const protocol::NodeSpec& spec);

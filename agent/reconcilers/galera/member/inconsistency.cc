@@ -1,6 +1,5 @@
 #include "agent/reconcilers/galera/member/inconsistency.h"
 
-#include <cstdint>
 #include <optional>
 #include <string>
 #include <utility>
@@ -11,36 +10,32 @@
 namespace skep::agent::galera {
 namespace {
 
-/// The share of the volume that must remain free after the SST. Below it, health checks warn.
-constexpr std::uint64_t kReservePercent = 15;
 /// Each check runs du on the data directory.
 constexpr Duration kInconsistentRecheck{5'000};
 
-std::optional<Wait> await_space(const Space& space, const protocol::NodeSpec& spec) {
-  const Bytes needed{space.data.count + space.volume.count / 100 * kReservePercent};
-  if (space.available >= needed) return std::nullopt;
+}  // namespace
+
+std::optional<Wait> await_space(const datadir::Space& space, const protocol::NodeSpec& spec) {
+  if (space.fits_second_copy()) return std::nullopt;
   const std::string data = database::data_directory(spec);
   return Wait{
       .reason = Reason::NoSpaceToSetAside,
       .message =
-          "MariaDB stays stopped: its data is inconsistent, and there is no space to set it "
-          "aside",
+          "MariaDB stays stopped: its data differs from the cluster's, and there is no space to "
+          "set it aside",
       .explanation = {.cause = "Rejoining would overwrite " + data +
                                ", which may hold rows that no other member has.",
-                      .evidence = {std::to_string(space.available.count >> 20U) + " MiB free, " +
-                                   std::to_string(needed.count >> 20U) + " MiB needed"},
+                      .evidence = {describe_space(space)},
                       .fix = {"Free or add space on " + spec.disk.mysql_path +
                                   ". The member then rejoins automatically.",
                               "Or move " + data + " to another disk and run `skep up`."}},
       .recheck_after = kInconsistentRecheck};
 }
 
-}  // namespace
-
 std::optional<Change> mark_inconsistent(const Facts& facts, const Desired& desired) {
-  if (!facts.status || facts.status->state != "Inconsistent" || facts.marked_inconsistent) {
-    return std::nullopt;
-  }
+  const bool voted_out = (facts.status && facts.status->state == "Inconsistent") ||
+                         (facts.lost_vote && facts.data.has_zeroed_uuid());
+  if (!voted_out || facts.data.marked_inconsistent) return std::nullopt;
   // Empty, so that it can be created on a full volume.
   return Change{.description = "mark the data directory as inconsistent",
                 .effect = ReplaceFile{.path = database::data_directory(desired.spec) + "/" +
@@ -55,7 +50,7 @@ std::optional<Decision> set_aside_inconsistent(const Facts& facts, const Desired
     return Change{.description = "create an empty data directory",
                   .effect = MakeDirectory{.path = database::data_directory(spec), .mode = 0750}};
   }
-  if (!facts.inconsistent) return std::nullopt;
+  if (!facts.data.is_inconsistent()) return std::nullopt;
   if (facts.recovery && facts.recovery->running()) {
     return Wait{.reason = Reason::PositionRecoveryRunning,
                 .message = "position recovery is using the data directory"};

@@ -10,8 +10,12 @@
 
 namespace skep::agent::galera {
 
-/// For a running member that reports "Inconsistent": marks its data directory, in case wsrep-notify
-/// failed to. This must come before anything that stops the member.
+/// Waits with Reason::NoSpaceToSetAside unless the volume can hold a second copy of the data.
+/// Returns nullopt if `space` was not measured.
+std::optional<Wait> await_space(const datadir::Space& space, const protocol::NodeSpec& spec);
+
+/// Marks the data directory of a member that lost a consistency vote, in case wsrep-notify failed
+/// to. This must come before anything that stops or starts the member.
 std::optional<Change> mark_inconsistent(const Facts& facts, const Desired& desired);
 
 /// For a stopped member that is about to join: returns the next step in setting its data aside, or

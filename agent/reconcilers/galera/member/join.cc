@@ -136,7 +136,8 @@ Wait supervise_joiner(const Facts& facts, const Desired& desired) {
 
 /// The member has left the cluster for good, or stays in it without applying (galera.md 2.8).
 Decision stop_defunct_member(const Facts& facts, const Desired& desired) {
-  if (facts.inconsistent) return stop(facts, desired, "stop MariaDB: its data is inconsistent");
+  if (facts.data.is_inconsistent())
+    return stop(facts, desired, "stop MariaDB: its data is inconsistent");
   Change change = stop(facts, desired, "stop MariaDB: it no longer replicates");
   // A member that leaves the cluster and still reports Joining got the damage from its donor.
   if (!facts.ist_without_quorum) return change;
@@ -156,8 +157,9 @@ Result<Decision> supervise_serving(const Facts& facts, const Desired& desired) {
     return change;
   }
   if (facts.bootstrapping && galera.state_uuid == status.state_uuid) {
-    return Change{.description = "confirm the first bootstrap",
-                  .effect = RemoveFile{database::control_directory(desired.spec) + "/seeding"}};
+    return Change{
+        .description = "confirm the first bootstrap",
+        .effect = RemoveFile{database::control_file(desired.spec, database::kBootstrappingName)}};
   }
   if (!status.transfer_method.empty() && status.transfer_method != "mariabackup") {
     return Change{.description = "switch the SST method to mariabackup",
@@ -166,7 +168,7 @@ Result<Decision> supervise_serving(const Facts& facts, const Desired& desired) {
   }
   // The member stays ready while Consul is unavailable.
   const bool unregistered = facts.registered && !*facts.registered;
-  if (unregistered && status.state == "Synced") return register_service(desired);
+  if (unregistered && status.state == "Synced" && !galera.drained) return register_service(desired);
   return Satisfied{};
 }
 
@@ -234,12 +236,14 @@ std::optional<Change> publish_view(const Facts& facts) {
   const LastView& last = facts.view;
   std::optional<View> view = last.pending;
   if (last.saved && facts.status && facts.status->is_serving()) {
+    const garbd::ViewMembers& members = facts.status->members;
     const View served{.epoch = last.epoch,
                       .number = last.saved->number,
                       .uuid = last.saved->uuid,
-                      .addresses = facts.status->addresses};
+                      .addresses = members.addresses};
     // During a view change, the file and the SQL status can describe different views.
-    const bool complete = served.has(last.self) && served.addresses.size() == last.saved->members;
+    const bool complete = served.has(last.self) &&
+                          members.addresses.size() + members.arbitrators == last.saved->members;
     if (complete && (!view || served.is_after(*view))) view = served;
   }
   if (!view) return std::nullopt;

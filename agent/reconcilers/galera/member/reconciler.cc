@@ -89,11 +89,13 @@ protocol::GaleraFindings GaleraReconciler::make_findings(const Facts& facts) con
   }
   found.bootstrap_refused = bootstrap_was_refused(facts, desired_);
   found.stopped = !should_run();
-  found.stateless = !facts.has_state() && !facts.ahead && !facts.reversal;
-  if (facts.has_state() && facts.saved->position.usable()) {
-    found.position = facts.saved->position;
+  found.stateless = !facts.has_state() && !facts.data.marked_ahead && !facts.reversal;
+  if (facts.has_state() && facts.data.saved->position.usable()) {
+    found.position = facts.data.saved->position;
   }
-  found.safe_to_bootstrap = facts.saved && facts.saved->safe_to_bootstrap;
+  found.clean_shutdown = found.position && !facts.data.open;
+  found.no_database = !facts.data.has_database;
+  found.safe_to_bootstrap = facts.data.saved && facts.data.saved->safe_to_bootstrap;
   return found;
 }
 

@@ -4,6 +4,8 @@
 #include <iterator>
 #include <string_view>
 
+#include "agent/datadir/start_exit.h"
+#include "agent/datadir/token.h"
 #include "agent/reconcilers/galera/member/decide.h"
 #include "agent/reconcilers/galera/member/inconsistency.h"
 
@@ -12,10 +14,6 @@ namespace {
 
 using protocol::BootstrapMode;
 
-// The exit codes with which the start program refuses (packaging/database/README.md). Code 64, a
-// rejected token, is excluded because that token is gone at the next start.
-constexpr int kFirstRefusal = 65;
-constexpr int kLastRefusal = 69;
 // A crash after this much uptime is not part of a crash loop.
 constexpr std::int64_t kStableUptimeSeconds = 600;
 constexpr std::int64_t kMaxBackoffSeconds = 30;
@@ -40,7 +38,7 @@ bool must_force_sst(const Facts& facts, const Desired& desired) {
 
 bool start_was_refused(const Facts& facts) {
   if (!facts.member || facts.member->status != "exited") return false;
-  return facts.member->exit_code >= kFirstRefusal && facts.member->exit_code <= kLastRefusal;
+  return datadir::is_refusal(facts.member->exit_code);
 }
 
 /// Returns the log line that best explains an exit. mariadbd's last error is always "Aborting", so
@@ -50,7 +48,7 @@ std::string last_error(const Facts& facts) {
   const auto mentions = [](std::string_view text) {
     return [text](const std::string& line) { return line.find(text) != std::string::npos; };
   };
-  if (mentions("skep-db-start: refused: ")(facts.log.back())) return facts.log.back();
+  if (start_was_refused(facts)) return facts.log.back();
   const auto end = std::find_if(facts.log.rbegin(), facts.log.rend(), mentions("[ERROR] Aborting"));
   if (end == facts.log.rend()) return facts.log.back();
   const auto cause = std::find_if(std::next(end), facts.log.rend(), mentions("[ERROR] "));
@@ -73,17 +71,19 @@ std::string describe_exit(const docker::Container& member) {
 
 std::string token(const Facts& facts, const Desired& desired) {
   const auto& galera = desired.spec.galera;
-  const std::string epoch = std::to_string(galera.epoch);
+  using datadir::Order;
+  using datadir::Token;
   if (is_bootstrap_due(facts, desired)) {
-    if (galera.bootstrap_mode == BootstrapMode::Empty) return "seed-empty " + epoch + "\n";
-    // Without a position the start program refuses the bootstrap.
-    const std::string from = galera.bootstrap_position ? to_string(*galera.bootstrap_position) : "";
-    return "seed-from " + epoch + " " + from + "\n";
+    // Without a position the start program rejects the second kind of token.
+    return serialize(galera.bootstrap_mode == BootstrapMode::Empty
+                         ? Token{Order::BootstrapEmpty, galera.epoch}
+                         : Token{Order::BootstrapFrom, galera.epoch, galera.bootstrap_position});
   }
-  if (must_force_sst(facts, desired)) return "join-sst " + epoch + "\n";
-  const bool may_use_rsync = galera.fresh && facts.data_empty && galera.epoch > 0 &&
-                             facts.started_epoch <= galera.epoch && !is_bootstrap_node(desired);
-  return may_use_rsync ? "join-rsync " + epoch + "\n" : "";
+  if (must_force_sst(facts, desired)) return serialize(Token{Order::JoinSst, galera.epoch});
+  const bool may_use_rsync = galera.fresh && facts.data.kind == datadir::Kind::Empty &&
+                             galera.epoch > 0 && facts.started_epoch <= galera.epoch &&
+                             !is_bootstrap_node(desired);
+  return may_use_rsync ? serialize(Token{Order::JoinRsync, galera.epoch}) : "";
 }
 
 /// Returns the restart delay after this many consecutive crashes.
@@ -93,11 +93,14 @@ std::int64_t backoff_seconds(std::uint32_t consecutive) {
                   std::int64_t{1} << std::min(consecutive - 2, kMaxBackoffDoublings));
 }
 
-/// Counts the last crash, then waits out the backoff. A bootstrap is never delayed, because the
-/// entire cluster is waiting for it.
+/// Counts the last crash, then waits out the backoff. A bootstrap is not delayed, because the
+/// entire cluster is waiting for it, unless the image is wrong and a retry cannot help.
 std::optional<Decision> back_off_after_crash(const Facts& facts, const Desired& desired) {
   const docker::Container& member = *facts.member;
   if (!member.failed()) return std::nullopt;
+  // A new configuration may be the fix, so it is tried at once.
+  if (member.config() != database::config_fingerprint(desired.spec, desired.host))
+    return std::nullopt;
   const Crashes before = facts.crashes.value_or(Crashes{});
   if (before.finished_at != member.finished_at) {
     const auto uptime = docker::seconds_between(member.started_at, member.finished_at);
@@ -107,8 +110,9 @@ std::optional<Decision> back_off_after_crash(const Facts& facts, const Desired& 
     return Change{.description = "record that " + describe_exit(member),
                   .effect = ReplaceFile{.path = std::string(kCrashesPath), .text = serialize(now)}};
   }
-  const std::int64_t backoff =
-      is_bootstrap_due(facts, desired) ? 0 : backoff_seconds(before.consecutive);
+  const bool urgent = is_bootstrap_due(facts, desired) &&
+                      member.exit_code != exit_code(datadir::StartExit::WrongSeries);
+  const std::int64_t backoff = urgent ? 0 : backoff_seconds(before.consecutive);
   const auto elapsed = docker::seconds_between(member.finished_at, facts.info.system_time);
   if (!elapsed || *elapsed < 0 || *elapsed >= backoff) return std::nullopt;
   return Wait{.reason = Reason::MemberCrashLoop,
@@ -125,8 +129,8 @@ Result<void> check_data_allows_start(const Facts& facts, const Desired& desired)
   const bool plain_join = !is_bootstrap_due(facts, desired) && !must_force_sst(facts, desired);
   // If the database was left open, the start program first checks whether the member had applied
   // the surplus write sets, which closes it (galera.md 2.9).
-  const bool unverified = facts.database_open && !start_was_refused(facts);
-  if (facts.ahead && !unverified && plain_join) {
+  const bool unverified = facts.data.ahead_unverified && !start_was_refused(facts);
+  if (facts.data.marked_ahead && !unverified && plain_join) {
     return refusal(
         Reason::DataAheadOfCluster,
         "MariaDB stays stopped: it has transactions that the cluster does not have",
@@ -145,7 +149,7 @@ Result<void> check_data_allows_start(const Facts& facts, const Desired& desired)
   // With a forced SST, the start program sets such data aside, or refuses if it cannot.
   const bool data_stays =
       plain_join || (must_force_sst(facts, desired) && start_was_refused(facts));
-  if (facts.non_galera_data && data_stays) {
+  if (facts.data.kind == datadir::Kind::Standalone && data_stays) {
     return refusal(Reason::DataWithoutGaleraState,
                    "MariaDB stays stopped: its data directory has a database but no grastate.dat",
                    {.cause = "The data may be a restored backup, which joining the cluster would "
@@ -176,7 +180,7 @@ std::optional<Wait> await_bootstrap_order(const Facts& facts, const Desired& des
 }
 
 std::optional<Decision> ensure_token(const Facts& facts, const Desired& desired) {
-  const std::string path = database::control_directory(desired.spec) + "/token";
+  const std::string path = database::control_file(desired.spec, database::kTokenName);
   const std::string due = token(facts, desired);
   if (facts.token && *facts.token != due) {
     return Change{.description = "remove a stale start token", .effect = RemoveFile{.path = path}};
@@ -194,9 +198,10 @@ std::optional<Change> record_epoch(const Facts& facts, const Desired& desired) {
       view.published && view.published->epoch == view.epoch && facts.started_epoch < view.epoch;
   // With a token, the start program records the epoch itself.
   if (!joins || !token(facts, desired).empty()) return std::nullopt;
-  return Change{.description = "record the epoch that this member is joining",
-                .effect = ReplaceFile{.path = database::control_directory(desired.spec) + "/epoch",
-                                      .text = std::to_string(view.epoch) + "\n"}};
+  return Change{
+      .description = "record the epoch that this member is joining",
+      .effect = ReplaceFile{.path = database::control_file(desired.spec, database::kEpochName),
+                            .text = std::to_string(view.epoch) + "\n"}};
 }
 
 /// Removes the recovery container and the cached position, which a start would make stale.
@@ -257,11 +262,6 @@ std::optional<Decision> remove_unusable_container(const Facts& facts, const Desi
   if (member.config() != database::config_fingerprint(desired.spec, desired.host)) {
     return remove_member(desired, "remove the MariaDB container to apply its new configuration");
   }
-  // A container from an older agent lacks the mount that is needed to set data aside.
-  const bool has_volume = member.labels.contains(std::string(database::kVolumeLabel));
-  if (!has_volume && must_force_sst(facts, desired)) {
-    return remove_member(desired, "remove the MariaDB container: it lacks the volume mount");
-  }
   return std::nullopt;
 }
 
@@ -269,6 +269,16 @@ std::optional<Decision> remove_unusable_container(const Facts& facts, const Desi
 bool has_partial_view(const Facts& facts, const Desired& desired) {
   return facts.view.saved->members < desired.spec.peers.size() ||
          has_unlisted_member(desired.spec, facts.view);
+}
+
+/// With an arbitrator, no view is ever restored (../arbitrator/README.md).
+bool has_arbitrator(const Desired& desired) {
+  return std::ranges::any_of(desired.spec.peers, &protocol::Peer::arbitrator);
+}
+
+/// Returns whether members of the saved view still serve, and will soon drop this one.
+bool awaits_eviction(const Facts& facts) {
+  return facts.others_serve && !facts.view_peers.open.empty();
 }
 
 /// Any member with a saved view may have been evicted since, so Consul must be checked first. A
@@ -288,7 +298,7 @@ std::optional<Wait> await_restorable_view(const Facts& facts, const Desired& des
   const std::string fix =
       "If no member is serving, bring all nodes online and run `skep up` to bootstrap from the "
       "highest seqno.";
-  if (facts.interrupted_ddl) {
+  if (facts.data.kind == datadir::Kind::InterruptedDdl) {
     return Wait{
         .reason = Reason::SchemaChangeInterrupted,
         .message = "MariaDB stopped during a schema change; waiting to join a Primary Component",
@@ -296,6 +306,14 @@ std::optional<Wait> await_restorable_view(const Facts& facts, const Desired& des
                                  "restore the cluster by itself.",
                         .fix = {fix}},
         .recheck_after = kPeerRecheckInterval};
+  }
+  if (has_arbitrator(desired)) {
+    if (awaits_eviction(facts)) return std::nullopt;  // await_view_peers() holds the start.
+    return Wait{.reason = Reason::AwaitingPrimary,
+                .message = "MariaDB is waiting to join a Primary Component",
+                .explanation = {.cause = "A cluster with an arbitrator cannot restart by itself.",
+                                .fix = {fix}},
+                .recheck_after = kPeerRecheckInterval};
   }
   return Wait{
       .reason = Reason::SavedViewNotServed,
@@ -309,9 +327,9 @@ std::optional<Wait> await_restorable_view(const Facts& facts, const Desired& des
 
 /// Without its saved view, the member can only join an existing Primary Component.
 Change discard_saved_view(const Desired& desired) {
-  return {
-      .description = "discard the outdated saved view (gvwstate.dat)",
-      .effect = RemoveFile{database::data_directory(desired.spec) + "/" + std::string(kSavedView)}};
+  return {.description = "discard the outdated saved view (gvwstate.dat)",
+          .effect = RemoveFile{database::data_directory(desired.spec) + "/" +
+                               std::string(database::kSavedViewName)}};
 }
 
 /// A member starts with its saved view only after the other members of that view have stopped
@@ -322,7 +340,7 @@ std::optional<Wait> await_view_peers(const Facts& facts, const Desired& desired)
   const Ports& ports = facts.view_peers;
   if (is_bootstrap_due(facts, desired)) return std::nullopt;
   // This needs a timeout: no new view is published if no agent can query its member.
-  if (facts.others_serve && !ports.open.empty()) {
+  if (awaits_eviction(facts)) {
     return Wait{.reason = Reason::AwaitingEviction,
                 .message = describe_exit(*facts.member) +
                            ". It will restart once the other members have dropped it",
@@ -414,7 +432,8 @@ Change create_member(const Facts& facts, const Desired& desired) {
 }  // namespace
 
 bool may_restore_view(const Facts& facts, const Desired& desired) {
-  if (facts.interrupted_ddl && !facts.running()) return false;
+  if (has_arbitrator(desired)) return false;
+  if (facts.data.kind == datadir::Kind::InterruptedDdl && !facts.running()) return false;
   return facts.view.saved && (!has_partial_view(facts, desired) || facts.view.was_served());
 }
 
@@ -439,14 +458,16 @@ Result<Decision> start(const Facts& facts, const Desired& desired) {
   if (auto wait = await_bootstrap_order(facts, desired)) {
     // A manual start during the wait must not find a token.
     if (facts.token) {
-      return Change{.description = "remove a stale start token",
-                    .effect = RemoveFile{database::control_directory(desired.spec) + "/token"}};
+      return Change{
+          .description = "remove a stale start token",
+          .effect = RemoveFile{database::control_file(desired.spec, database::kTokenName)}};
     }
     return *wait;
   }
   // Another member serves, so it was a manual start that was refused. Its exit code would still
   // look like a refused bootstrap after the data is set aside.
-  if (facts.inconsistent && facts.donor_available && bootstrap_was_refused(facts, desired)) {
+  if (facts.data.is_inconsistent() && facts.donor_available &&
+      bootstrap_was_refused(facts, desired)) {
     return remove_member(desired, "remove the MariaDB container: it refused inconsistent data");
   }
   if (auto allowed = check_data_allows_start(facts, desired); !allowed)
@@ -459,7 +480,10 @@ Result<Decision> start(const Facts& facts, const Desired& desired) {
   if (!is_bootstrap_due(facts, desired)) {
     if (auto step = set_aside_inconsistent(facts, desired)) return *std::move(step);
   }
-  if (facts.sst_abandoned()) {
+  if (must_force_sst(facts, desired)) {
+    if (auto wait = await_space(facts.space, desired.spec)) return *std::move(wait);
+  }
+  if (facts.data.kind == datadir::Kind::SstAbandoned) {
     return Change{.description = "restore the marker of an SST that never began",
                   .effect = database::restore_sst_marker(desired.spec)};
   }

@@ -57,14 +57,14 @@ RunTool tool(std::vector<std::string> argv) {
 }
 
 std::string bootstrap_marker_path(const protocol::NodeSpec& spec) {
-  return database::control_directory(spec) + "/seeding";
+  return database::control_file(spec, database::kBootstrappingName);
 }
 
 Decision next_wipe_step(const WipeFacts& facts, const protocol::NodeSpec& spec) {
   if (!facts.volume_claimed) return Satisfied{};
   const std::string& volume = spec.disk.mysql_path;
   const auto leftover = std::ranges::find_if(facts.volume, [](const std::string& name) {
-    return name == kWiped || name.starts_with("aside.");
+    return name == kWiped || name.starts_with(database::kReplacedPrefix);
   });
   if (leftover != facts.volume.end()) {
     const std::string path = volume + "/" + *leftover;

@@ -1,11 +1,10 @@
 #include "agent/reconcilers/galera/position/decide.h"
 
+#include "agent/datadir/start_exit.h"
+
 namespace skep::agent::position {
 namespace {
 
-// The exit codes with which the start program refuses (packaging/database/README.md).
-constexpr int kFirstRefusal = 64;
-constexpr int kLastRefusal = 69;
 // A failure older than this is retried. After a refusal, the next pass runs only when the operator
 // asks, presumably after a fix. It exceeds the time between passes, so that a failure is reported.
 constexpr std::int64_t kStaleSeconds = 60;
@@ -29,12 +28,6 @@ Explanation recovery_advice(const protocol::NodeSpec& spec) {
                   "If the data is damaged and the other members have every row, move " +
                       database::data_directory(spec) +
                       " to a safe place. The member will rejoin by SST."}};
-}
-
-/// Matches InnoDB's and libc's texts for ENOSPC. A full disk can be temporary, so it is retried.
-bool ran_out_of_space(const Facts& facts) {
-  const std::string line = last_log_line(facts);
-  return line.ends_with("error 28") || line.find("No space left") != std::string::npos;
 }
 
 /// Returns the position that a successful recovery logged. Falls back to MariaDB's line on stderr,
@@ -62,7 +55,7 @@ Result<Decision> handle_exit(const Facts& facts, const protocol::NodeSpec& spec)
     if (facts.recovery_log.empty()) {
       return remove_recovery("remove the recovery container: it exited without output");
     }
-  } else if (exit < kFirstRefusal || exit > kLastRefusal) {
+  } else if (!datadir::is_refusal(exit)) {
     return remove_recovery("remove the recovery container: it was interrupted (exit code " +
                            std::to_string(exit) + ")");
   }
@@ -71,7 +64,7 @@ Result<Decision> handle_exit(const Facts& facts, const protocol::NodeSpec& spec)
   if (ago >= kStaleSeconds || ago < 0) {
     return remove_recovery("remove the failed recovery container to retry");
   }
-  if (ran_out_of_space(facts)) {
+  if (exit == exit_code(datadir::StartExit::DiskFull)) {
     return Error{Code::Unavailable,
                  "position recovery failed because the disk is full: " + last_log_line(facts),
                  Reason::PositionRecoveryNoSpace,
@@ -89,6 +82,8 @@ Result<Decision> recover(const Facts& facts, const Desired& desired) {
   const std::uint64_t generation = desired.spec.galera.recovery_generation;
   if (const std::string text = database::config_text(desired.spec, desired.host);
       facts.config != text) {
+    if (facts.recovery && !facts.recovery->running())
+      return remove_recovery("remove the recovery container: its configuration has changed");
     return Change{.description = "write MariaDB's configuration",
                   .effect = ReplaceFile{.path = std::string(database::kConfigPath), .text = text}};
   }
@@ -131,7 +126,7 @@ bool needs_position(const Facts& facts, const Desired& desired) {
 std::optional<database::Position> known_position(const Facts& facts, const Desired& desired) {
   if (facts.running()) return std::nullopt;
   if (!facts.has_state()) return database::Position{.uuid = std::string(protocol::kZeroUuid)};
-  if (facts.saved->position.usable()) return facts.saved->position;
+  if (facts.data.saved && facts.data.saved->position.usable()) return facts.data.saved->position;
   if (is_cache_current(facts, desired)) return facts.cached->position;
   return std::nullopt;
 }
@@ -141,14 +136,15 @@ Result<Decision> decide(const Facts& facts, const Desired& desired) {
   // cluster. The member's reconciler removes it too, but may not run for a long time.
   if (facts.token_epoch && *facts.token_epoch < desired.spec.galera.epoch) {
     return Change{.description = "remove the start token of an earlier epoch",
-                  .effect = RemoveFile{database::control_directory(desired.spec) + "/token"}};
+                  .effect = RemoveFile{database::control_file(desired.spec, database::kTokenName)}};
   }
   if (facts.reversal) {
     return Change{
         .description = "record that this member was ahead of the cluster",
         .effect = datadir::record_reversal(desired.spec, *facts.reversal, facts.ahead.has_value())};
   }
-  if (facts.sst_abandoned) {
+  // The files only suggest an abandoned SST. The start program verifies that the data is intact.
+  if (facts.data.kind == datadir::Kind::SstAbandoned && !facts.running()) {
     return Change{.description = "restore the marker of an SST that never began",
                   .effect = database::restore_sst_marker(desired.spec)};
   }
@@ -163,14 +159,15 @@ Result<Decision> decide(const Facts& facts, const Desired& desired) {
 
 protocol::DataState classify_data(const Facts& facts, const Desired& desired) {
   using protocol::DataState;
-  if (facts.empty) return DataState::Empty;
-  if (facts.sst_interrupted) return DataState::InterruptedSst;
+  if (facts.data.kind == datadir::Kind::Empty) return DataState::Empty;
+  if (facts.data.kind == datadir::Kind::InterruptedSst) return DataState::InterruptedSst;
   // An unconfirmed bootstrap may still have succeeded and accepted writes, so check the position.
   const auto at = known_position(facts, desired);
   const bool nothing_committed = facts.bootstrap_unconfirmed && at && !at->usable();
   if (nothing_committed && desired.spec.galera.state_uuid.empty()) return DataState::Partial;
   // The member ran in a cluster that formed without state (galera.md 2.4).
-  if (facts.interrupted_ddl && at && !at->usable()) return DataState::Partial;
+  if (facts.data.kind == datadir::Kind::InterruptedDdl && at && !at->usable())
+    return DataState::Partial;
   return facts.has_state() ? DataState::HasState : DataState::Partial;
 }
 

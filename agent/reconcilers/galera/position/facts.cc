@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <charconv>
 
-#include "agent/datadir/set_aside.h"
+#include "agent/datadir/token.h"
 #include "agent/effects/results.h"
 #include "common/strings.h"
 
@@ -26,36 +26,17 @@ std::optional<CachedPosition> parse_cached_position(std::string_view text) {
   return cached;
 }
 
-/// A token has the form "ACTION EPOCH ...\n" (packaging/database/README.md).
-std::optional<std::uint64_t> parse_token_epoch(std::string_view token) {
-  token.remove_prefix(token.find(' ') + 1);  // Removes nothing if there is no space.
-  return parse_leading_integer<std::uint64_t>(token);
-}
-
 Result<void> read_files(std::span<const EffectResult> results, Facts& facts) {
   auto names = as<DirectoryListing>(results[0]);
   if (!names) return std::move(names).error().within("data");
-  for (const std::string& name : names->names.value_or(std::vector<std::string>{})) {
-    if (name != "lost+found") facts.empty = false;
-  }
-  facts.was_intact = names->names && contains(*names->names, database::kIntactName);
-  if (names->names && contains(*names->names, "sst_in_progress")) {
-    facts.sst_requested = facts.was_intact;
-    facts.sst_interrupted = !facts.sst_requested;
-  }
   auto control = as<DirectoryListing>(results[1]);
   if (!control) return std::move(control).error().within("control");
-  facts.bootstrap_unconfirmed = control->names && contains(*control->names, "seeding");
-  facts.non_galera_data = names->names && database::is_non_galera_database(*names->names);
+  facts.bootstrap_unconfirmed =
+      control->names && contains(*control->names, database::kBootstrappingName);
   auto saved = file_text(results[2]);
   if (!saved) return std::move(saved).error();
-  if (*saved) facts.saved = database::parse_grastate(**saved);
-  // Recovery can find a database's position even if grastate.dat is corrupt.
-  if (*saved && !facts.saved && names->names && contains(*names->names, "ibdata1")) {
-    facts.saved.emplace();
-  }
-  facts.interrupted_ddl = names->names && database::has_interrupted_ddl(*names->names, facts.saved);
-  facts.inconsistent = names->names && datadir::is_inconsistent(*names->names, facts.saved);
+  facts.data = datadir::classify(names->names.value_or(std::vector<std::string>{}), *saved,
+                                 facts.bootstrap_unconfirmed);
   auto cached = file_text(results[3]);
   if (!cached) return std::move(cached).error();
   if (*cached) facts.cached = parse_cached_position(**cached);
@@ -67,15 +48,17 @@ Result<void> read_files(std::span<const EffectResult> results, Facts& facts) {
   if (*ahead) facts.ahead = database::parse_ahead(**ahead);
   auto token = file_text(results[10]);
   if (!token) return std::move(token).error();
-  if (*token) facts.token_epoch = parse_token_epoch(**token);
+  if (const auto parsed = datadir::parse_token(token->value_or(""))) {
+    facts.token_epoch = parsed->epoch;
+  }
   return {};
 }
 
 }  // namespace
 
 bool Facts::has_state() const {
-  const bool has_uuid = saved && saved->position.uuid != protocol::kZeroUuid;
-  return saved && (has_uuid || ahead || interrupted_ddl || sst_requested) && !sst_interrupted;
+  // The recovery finds out whether a requested SST has begun.
+  return data.has_position() || (data.kind == datadir::Kind::SstRequested && data.saved);
 }
 
 std::vector<Effect> probes(const protocol::NodeSpec& spec) {
@@ -92,7 +75,7 @@ std::vector<Effect> probes(const protocol::NodeSpec& spec) {
       docker::inspect_container(recovery),
       docker::get_logs(recovery, kLogLines),
       docker::get_info(),
-      ReadFile{.path = database::control_directory(spec) + "/token"},
+      ReadFile{.path = database::control_file(spec, database::kTokenName)},
       reversal[0],
       reversal[1]};
 }
@@ -115,13 +98,9 @@ Result<Facts> read(const protocol::NodeSpec& spec, std::span<const EffectResult>
     facts.seconds_since_recovery =
         docker::seconds_between(facts.recovery->finished_at, info->system_time);
   }
-  if (!facts.running() && facts.saved) {
+  if (!facts.running() && (facts.data.saved || facts.data.has_position())) {
     facts.reversal = datadir::read_reversal(spec, results[11], results[12]);
   }
-  // The files only suggest an abandoned SST. The start program verifies that the data is intact.
-  const bool zeroed = facts.saved && facts.saved->position.uuid == protocol::kZeroUuid;
-  const bool requested = zeroed && facts.was_intact && !facts.sst_requested && !facts.ahead;
-  facts.sst_abandoned = requested && !facts.interrupted_ddl && !facts.reversal && !facts.running();
   return facts;
 }
 

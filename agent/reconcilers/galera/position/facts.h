@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "agent/clients/database.h"
+#include "agent/datadir/contents.h"
 #include "agent/datadir/reversal.h"
 #include "agent/effects/effect.h"
 #include "common/result.h"
@@ -25,20 +26,8 @@ struct CachedPosition {
 };
 
 struct Facts {
-  bool empty = true;             // The directory has nothing but lost+found.
-  bool sst_interrupted = false;  // An SST has begun to overwrite the data.
-  bool sst_requested = false;    // An SST may not have begun yet. Recovery finds out.
-  /// The data was intact at the last start, and no SST has begun to overwrite it since.
-  bool was_intact = false;
-  bool sst_abandoned = false;          // The member requested an SST that never began.
+  datadir::Contents data;
   bool bootstrap_unconfirmed = false;  // The cluster's first bootstrap began here.
-  /// The directory holds a database without Galera state, such as a restored backup.
-  bool non_galera_data = false;
-  /// The member died during a schema change, so it can join only by SST.
-  bool interrupted_ddl = false;
-  bool inconsistent = false;  // Galera declared the data inconsistent.
-  /// The contents of grastate.dat.
-  std::optional<database::SavedState> saved;
   /// Set if the file skep-ahead records that the member had a higher seqno than the cluster.
   std::optional<database::Ahead> ahead;
   /// Galera's own report that the member was ahead, until it is moved to skep-ahead.

@@ -25,13 +25,15 @@ Findings PositionReconciler::findings(std::span<const EffectResult> results) con
                                    .epoch = desired_.promised_epoch,
                                    .position = known_position(*facts, desired_)};
   if (facts->ahead) found.ahead_of = facts->ahead->cluster;
-  found.interrupted_ddl = facts->interrupted_ddl && !facts->running();
+  found.interrupted_ddl = facts->data.kind == datadir::Kind::InterruptedDdl && !facts->running();
   // A member that was only ahead of the cluster has the same marker file.
-  found.inconsistent = facts->inconsistent && !facts->ahead && !facts->reversal;
+  found.inconsistent = facts->data.is_inconsistent() && !facts->ahead && !facts->reversal;
   // Data is foreign if the cluster has no UUID yet and Skep did not bootstrap here.
   const bool ours = facts->bootstrap_unconfirmed || !desired_.spec.galera.state_uuid.empty();
-  found.foreign = (found.data == protocol::DataState::HasState || facts->non_galera_data) && !ours;
-  found.safe_to_bootstrap = facts->saved && facts->saved->safe_to_bootstrap;
+  found.foreign = (found.data == protocol::DataState::HasState ||
+                   facts->data.kind == datadir::Kind::Standalone) &&
+                  !ours;
+  found.safe_to_bootstrap = facts->data.saved && facts->data.saved->safe_to_bootstrap;
   return {.position = std::move(found)};
 }
 

@@ -3,14 +3,12 @@
 #include <algorithm>
 #include <array>
 
+#include "agent/reconcilers/host/packages/commands.h"
 #include "agent/reconcilers/host/packages/facts.h"
 #include "common/strings.h"
 
 namespace skep::agent::packages {
 namespace {
-
-/// How long apt waits for the dpkg lock.
-constexpr int kPackageLockSeconds = 240;
 
 using Names = std::vector<std::string>;
 
@@ -44,31 +42,11 @@ Names unheld(const Facts& facts, const Names& desired) {
 }
 
 Change run(std::string description, Names argv) {
-  return {.description = std::move(description),
-          .effect = RunTool{.argv = std::move(argv),
-                            .environment = {{"DEBIAN_FRONTEND", "noninteractive"},
-                                            {"APT_LISTCHANGES_FRONTEND", "none"},
-                                            {"NEEDRESTART_SUSPEND", "1"}},
-                            .timeout = kInstallTimeout,
-                            .idle_timeout = kInstallIdleTimeout}};
+  return {.description = std::move(description), .effect = package_tool(std::move(argv))};
 }
 
-Change apt(std::string description, Names arguments) {
-  Names argv{"apt-get",
-             "--quiet",
-             "--assume-yes",
-             "-o",
-             "DPkg::Lock::Timeout=" + std::to_string(kPackageLockSeconds),
-             "-o",
-             "Acquire::Retries=3",
-             "-o",
-             "Dpkg::Use-Pty=0",
-             "-o",
-             "Dpkg::Options::=--force-confdef",
-             "-o",
-             "Dpkg::Options::=--force-confold"};
-  std::move(arguments.begin(), arguments.end(), std::back_inserter(argv));
-  return run(std::move(description), std::move(argv));
+Change apt(std::string description, const Names& arguments) {
+  return {.description = std::move(description), .effect = apt_get(arguments)};
 }
 
 std::string replaced(std::string text, std::string_view from, std::string_view to) {
@@ -149,18 +127,12 @@ Result<Decision> decide_apt(const Facts& facts, const Desired& desired) {
                               .text = replaced(*facts.initramfs, kInitramfsOn, kInitramfsOff)}};
   }
   if (facts.interrupted) {
-    Change configure = run("finish the interrupted dpkg run",
-                           {"dpkg", "--force-confdef", "--force-confold", "--configure", "-a"});
-    // dpkg replays its journal and may then fail on a missing dependency, which apt repairs below.
-    configure.reprobe_on_failure = true;
-    return configure;
+    return Change{.description = "finish the interrupted dpkg run",
+                  .effect = configure_unpacked(),
+                  .reprobe_on_failure = true};
   }
-  if (!facts.list_is_fresh) {
-    return apt(
-        "update the package lists",
-        {"-o", "APT::Update::Error-Mode=any", "-o",
-         "APT::Update::Post-Invoke-Success::=touch " + std::string(kListStampPath), "update"});
-  }
+  if (!facts.list_is_fresh)
+    return Change{.description = "update the package lists", .effect = update_apt_lists()};
   const bool broken = std::any_of(facts.packages.begin(), facts.packages.end(),
                                   [](const auto& entry) { return entry.second.broken; });
   if (broken) {
@@ -169,7 +141,7 @@ Result<Decision> decide_apt(const Facts& facts, const Desired& desired) {
   }
   Names arguments{"--no-install-recommends", "install"};
   arguments.insert(arguments.end(), names.begin(), names.end());
-  return apt("install " + join(names, " "), std::move(arguments));
+  return apt("install " + join(names, " "), arguments);
 }
 
 Result<Decision> decide_rpm(const Facts& facts, const Desired& desired) {

@@ -102,12 +102,16 @@ TEST(DatabaseTest, ContainerLimitsTcpRetries) {
               HasSubstr(R"("Sysctls":{"net.ipv4.tcp_retries2":"7"})"));
 }
 
-TEST(DatabaseTest, AddingPeerKeepsFingerprint) {
+TEST(DatabaseTest, PeersAndDynamicVariablesKeepFingerprint) {
   auto context = support::context_of(0);
   const std::string before = config_fingerprint(context.spec, context.host);
   context.spec.peers.push_back(context.spec.peers[1]);
   EXPECT_EQ(config_fingerprint(context.spec, context.host), before);
   context.spec.galera.settings = {"max_connections=900"};
+  context.spec.galera.donors = {NodeId("sw2")};
+  EXPECT_THAT(config_text(context.spec, context.host), HasSubstr("wsrep_sst_donor=sw2,\n"));
+  EXPECT_EQ(config_fingerprint(context.spec, context.host), before);
+  context.spec.galera.settings = {"back_log=900"};
   EXPECT_NE(config_fingerprint(context.spec, context.host), before);
 }
 

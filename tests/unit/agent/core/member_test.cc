@@ -240,7 +240,7 @@ TEST_F(MemberTest, ForgedLogLinesDoNotChangeTheSample) {
 TEST_F(MemberTest, ReportsSetAsideDataAcrossRestartsUntilItIsRemoved) {
   serve();
   const protocol::SetAsideData expected{.path = "/opt/mysql/inconsistent.1-r.m", .table = "r.m"};
-  node.volume = {"aside.3", "control", "data", "inconsistent.1-r.m"};
+  node.volume = {"replaced.3", "control", "data", "inconsistent.1-r.m"};
   node.on(ContainerEvent{"db-sw1", "start"});
   node.advance(2s);
   EXPECT_THAT(last().set_aside, ElementsAre(expected));
@@ -293,6 +293,7 @@ TEST_F(MemberTest, DetectsAStateTransferFromFilesAndProcesses) {
   node.advance(10s);
   EXPECT_TRUE(last().galera.transfer.in_progress);
   EXPECT_EQ(last().galera.transfer.bytes, Bytes{5'000});
+  EXPECT_EQ(last().galera.transfer.payload, Bytes{0}) << "no files have arrived";
   EXPECT_GE(last().galera.transfer.stalled, 8s);
   node.du_output = "6000\t/d\n";
   node.processes = R"({"Processes":[["1","sh /usr/bin/wsrep_sst_mariabackup --role joiner"]]})";
@@ -302,6 +303,36 @@ TEST_F(MemberTest, DetectsAStateTransferFromFilesAndProcesses) {
   node.processes.clear();
   node.advance(3s);
   EXPECT_FALSE(last().galera.transfer.in_progress);
+}
+
+TEST_F(MemberTest, AShutdownAfterATransferIsNoTransfer) {
+  serve();
+  const auto synced = std::exchange(node.member, {});
+  node.runs_without_sql = true;
+  node.processes = R"({"Processes":[["1","sh /usr/bin/wsrep_sst_mariabackup --role joiner"]]})";
+  node.on(ContainerEvent{"db-sw1", "start"});
+  node.advance(5s);
+  node.member = synced;
+  node.advance(5s);
+  node.processes.clear();
+  node.member.clear();
+  node.sent.clear();
+  node.advance(5s);
+  for (const Health& health : node.all<Health>()) EXPECT_FALSE(health.galera.transfer.in_progress);
+}
+
+TEST_F(MemberTest, MeasuresATransferWithoutTheWriteSetCache) {
+  serve();
+  node.member.clear();
+  node.runs_without_sql = true;
+  node.on(ContainerEvent{"db-sw1", "start"});
+  for (int total = 10'000; total <= 40'000; total += 2'000) {
+    node.du_output = "1000\t/d/.sst\n9000\t/d/galera.cache\n" + std::to_string(total) + "\t/d\n";
+    node.advance(2s);
+  }
+  const auto transfer = last().galera.transfer;
+  EXPECT_EQ(transfer.bytes.count - transfer.payload.count, 9'000U);
+  EXPECT_NEAR(static_cast<double>(transfer.rate.count), 1'000, 100);
 }
 
 TEST_F(MemberTest, ReportsDataSizeWhileServing) {
@@ -743,46 +774,46 @@ class AppliedSpecTest : public MemberTest {
     MemberTest::SetUp();
     node.member = synced_member(kUuid, 100);
     assignment = serving(1);
-    assignment.spec.galera.image = "mariadb:1";
+    assignment.spec.consul.image = "consul:1";
     node.assign(assignment);
     node.advance(1s);
   }
   void request_image(const std::string& image) {
     ++assignment.generation;
-    assignment.spec.galera.image = image;
+    assignment.spec.consul.image = image;
     node.states["settings"] = "missing";
     node.assign(assignment);
     node.advance(1s);
   }
-  std::string image() const { return node.contexts.back().effective_spec().galera.image; }
+  std::string image() const { return node.contexts.back().effective_spec().consul.image; }
   std::string image_on_disk() {
-    return protocol::decode_node_spec(node.files[kAppliedPath])->galera.image;
+    return protocol::decode_node_spec(node.files[kAppliedPath])->consul.image;
   }
 };
 
 TEST_F(AppliedSpecTest, IsKeptAcrossRestartsUntilAPermitArrives) {
   ASSERT_TRUE(node.files.contains(kAppliedPath));
-  request_image("mariadb:2");
+  request_image("consul:2");
   EXPECT_EQ(node.last("settings").message, "waiting for a permit to make settings");
-  EXPECT_EQ(image(), "mariadb:1");
+  EXPECT_EQ(image(), "consul:1");
   node.restart();
   node.advance(10s);
-  EXPECT_EQ(image(), "mariadb:1");
+  EXPECT_EQ(image(), "consul:1");
 
   node.connect();
   assignment.permit = Permit{.number = 1, .lifetime = 10min};
   node.executed.clear();
   node.assign(assignment);
-  EXPECT_EQ(image(), "mariadb:2");
+  EXPECT_EQ(image(), "consul:2");
   const auto removal = std::ranges::find(node.executed, "remove " + kAppliedPath);
-  EXPECT_NE(std::find(removal, node.executed.end(), "probe galera"), node.executed.end())
-      << "the Galera reconciler runs with the new image";
+  EXPECT_NE(std::find(removal, node.executed.end(), "probe consul"), node.executed.end())
+      << "the Consul reconciler runs with the new image";
   node.advance(1s);
-  EXPECT_EQ(image_on_disk(), "mariadb:2");
+  EXPECT_EQ(image_on_disk(), "consul:2");
 }
 
 TEST_F(AppliedSpecTest, RefusedSettingsDoNotBlockMemberRepair) {
-  request_image("mariadb:2");
+  request_image("consul:2");
   node.states["settings"] = "refused";
   node.advance(10s);
   ASSERT_EQ(node.last("settings").state, ReconcilerState::Refused);
@@ -790,14 +821,14 @@ TEST_F(AppliedSpecTest, RefusedSettingsDoNotBlockMemberRepair) {
   node.member.clear();
   node.on(ContainerEvent{"db-sw1", "die"});
   EXPECT_EQ(node.count("make galera"), 1U);
-  EXPECT_EQ(image(), "mariadb:1");
+  EXPECT_EQ(image(), "consul:1");
 }
 
 TEST_F(AppliedSpecTest, MemberExitCancelsThePullOfANewImage) {
   node.reconcilers.back() = {
       .name = "settings", .stage = Stage::Serving, .unit = "", .file = "", .pulls = true};
   node.held = "/pull";
-  request_image("mariadb:2");
+  request_image("consul:2");
   node.advance(10min);
   ASSERT_EQ(node.last("settings").state, ReconcilerState::Working);
   EXPECT_EQ(node.held, "/pull") << "while the member serves";
@@ -807,7 +838,7 @@ TEST_F(AppliedSpecTest, MemberExitCancelsThePullOfANewImage) {
   node.member.clear();
   node.on(ContainerEvent{"db-sw1", "die"});
   EXPECT_EQ(node.count("make galera"), 1U);
-  EXPECT_EQ(image(), "mariadb:1");
+  EXPECT_EQ(image(), "consul:1");
 }
 
 // The other nodes rely on an isolated member stopping within 30 s.
@@ -815,7 +846,7 @@ TEST_F(AppliedSpecTest, IsolationCancelsThePullOfANewImage) {
   node.reconcilers.back() = {
       .name = "settings", .stage = Stage::Serving, .unit = "", .file = "", .pulls = true};
   node.held = "/pull";
-  request_image("mariadb:2");
+  request_image("consul:2");
   ASSERT_EQ(node.last("settings").state, ReconcilerState::Working);
 
   node.states["galera"] = "timing out";
@@ -831,7 +862,7 @@ TEST_F(AppliedSpecTest, ViewChangeCancelsThePullOfANewImage) {
   node.reconcilers.back() = {
       .name = "settings", .stage = Stage::Serving, .unit = "", .file = "", .pulls = true};
   node.held = "/pull";
-  request_image("mariadb:2");
+  request_image("consul:2");
   node.advance(10min);
   ASSERT_EQ(node.held, "/pull");
 
@@ -840,16 +871,15 @@ TEST_F(AppliedSpecTest, ViewChangeCancelsThePullOfANewImage) {
   EXPECT_GT(node.count("probe galera"), probes);
 }
 
-TEST_F(AppliedSpecTest, IsDiscardedOnReconcileNowIfTheMemberIsStuck) {
-  node.states["galera"] = "refused";
-  node.member.clear();
-  node.on(ContainerEvent{"db-sw1", "die"});
-  ASSERT_EQ(node.last("galera").state, ReconcilerState::Refused);
-  request_image("mariadb:2");
-  EXPECT_EQ(image(), "mariadb:1") << "reconcile_now is not set";
+TEST_F(AppliedSpecTest, IsDiscardedOnReconcileNowIfConsulIsStuck) {
+  node.states["consul"] = "refused";
+  node.advance(10min);
+  ASSERT_EQ(node.last("consul").state, ReconcilerState::Refused);
+  request_image("consul:2");
+  EXPECT_EQ(image(), "consul:1") << "reconcile_now is not set";
   assignment.reconcile_now = true;
-  request_image("mariadb:3");
-  EXPECT_EQ(image(), "mariadb:3");
+  request_image("consul:3");
+  EXPECT_EQ(image(), "consul:3");
   EXPECT_FALSE(node.files.contains(kAppliedPath));
 }
 

@@ -22,20 +22,20 @@ TEST(RegistryTest, OnlyTheSettingsReconcilerSeesAPendingImage) {
   context.spec.node = NodeId("sw1");
   context.spec.peers = {{.node = NodeId("sw1"), .private_address = "10.77.0.11"}};
   context.spec.galera.run = true;
-  context.spec.galera.image = "mariadb:1";
-  context.spec.engine.images = {"mariadb:1"};
+  context.spec.consul.image = "consul:1";
+  context.spec.engine.images = {"consul:1"};
   context.applied_spec = context.spec;
-  context.spec.galera.image = "mariadb:2";
-  context.spec.engine.images = {"mariadb:2"};
+  context.spec.consul.image = "consul:2";
+  context.spec.engine.images = {"consul:2"};
 
   const Reconcilers pending = default_registry(context);
-  EXPECT_THAT(first_docker_request(pending, "images"), HasSubstr("mariadb:1"));
+  EXPECT_THAT(first_docker_request(pending, "images"), HasSubstr("consul:1"));
   EXPECT_EQ(pending.back()->name(), "settings");
-  EXPECT_THAT(first_docker_request(pending, "settings"), HasSubstr("mariadb:2"));
+  EXPECT_THAT(first_docker_request(pending, "settings"), HasSubstr("consul:2"));
 
   context.applied_spec.reset();
   const Reconcilers applying = default_registry(context);
-  EXPECT_THAT(first_docker_request(applying, "images"), HasSubstr("mariadb:2"));
+  EXPECT_THAT(first_docker_request(applying, "images"), HasSubstr("consul:2"));
   EXPECT_TRUE(applying.back()->probes().empty());
 }
 

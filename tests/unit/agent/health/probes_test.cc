@@ -24,6 +24,14 @@ EffectResult http(int status, std::string body) {
   return EffectResult(HttpResult{status, std::move(body)});
 }
 
+TEST(Probes, FirstDataMemberWritesTheSentinelBehindAnArbitrator) {
+  HealthState state;
+  const Rows rows{{{"wsrep_incoming_addresses", ",a:3306,b:3306,"}, {"wsrep_local_index", "1"}}};
+  MemberProbe().on_result(rows, state, Tick{});
+  EXPECT_TRUE(state.first_in_view);
+  EXPECT_EQ(state.member.arbitrators, 2U);
+}
+
 TEST(Probes, IgnoreMalformedResults) {
   for (const EffectResult& result :
        {http(200, "not json"), http(200, "[]"), http(200, "{}"), http(500, "{}"), http(200, "null"),

@@ -103,6 +103,58 @@ TEST_F(ConsulTest, ServerLeavesRaftBeforeBecomingClient) {
   EXPECT_THAT(cluster.quorum.voters, ElementsAre("10.77.0.11", "10.77.0.12"));
 }
 
+TEST_F(ConsulTest, VoterStaysServerWhileThereIsNoLeader) {
+  bring_up();
+  cluster.quorum.polls_until_leader = 100;
+  host.docker.changes.clear();
+  Context context = support::context_of(0);
+  context.spec.peers[0].consul_server = false;
+  EXPECT_THAT(run(0, context), WaitsWith(Reason::AwaitingConsulLeader, "vote"));
+  host.consul.unresponsive = true;
+  EXPECT_THAT(run(0, context), WaitsWith(Reason::AwaitingConsul));
+  EXPECT_THAT(host.docker.changes, testing::IsEmpty());
+}
+
+TEST_F(ConsulTest, NewServerOnlyChangesTheFile) {
+  bring_up();
+  host.docker.changes.clear();
+  Context context = support::context_of(0);
+  context.spec.galera.state_uuid = "6f1d2c3a-7b1e-11f0-9d55-02420a4e000b";
+  context.spec.peers.push_back({.node = NodeId("sw4"), .private_address = "10.77.0.14"});
+  context.spec.consul.bootstrap_expect = 4;
+  EXPECT_EQ(run(0, context), "");
+  EXPECT_THAT(host.files["/etc/skep/consul/consul.json"], HasSubstr("10.77.0.14"));
+  EXPECT_THAT(host.docker.changes, testing::IsEmpty());
+}
+
+TEST_F(ConsulTest, RestartsForFewerServersBeforeFirstElection) {
+  run(0);
+  Context context = support::context_of(0);
+  context.spec.peers.resize(1);
+  context.spec.consul.bootstrap_expect = 1;
+  run(0, context);
+  EXPECT_THAT(host.docker.changes, testing::Contains(HasSubstr("DELETE /containers/consul")));
+}
+
+TEST_F(ConsulTest, LeavingLeaderGivesUpItsVoteAndLeavesGracefully) {
+  bring_up();
+  Context context = support::context_of(0);
+  context.spec.down = context.spec.leave = true;
+  EXPECT_EQ(run(0, context), "");
+  EXPECT_THAT(cluster.quorum.voters, ElementsAre("10.77.0.12", "10.77.0.13"));
+  EXPECT_THAT(cluster.quorum.left, ElementsAre("10.77.0.11"));
+  EXPECT_TRUE(host.docker.containers.empty());
+}
+
+TEST_F(ConsulTest, PrunesOnlyRemovedNodes) {
+  bring_up();
+  cluster.quorum.failed_clients = {"app1", "sw3", "sw9"};
+  Context context = support::context_of(0);
+  context.spec.removed_peers = {{.node = NodeId("sw3")}, {.node = NodeId("sw9")}};
+  EXPECT_EQ(run(0, context), "");
+  EXPECT_THAT(cluster.quorum.failed_clients, ElementsAre("app1", "sw3")) << "sw3 was added again";
+}
+
 TEST_F(ConsulTest, RetryJoinExcludesOwnAddress) {
   run(0);
   const std::string config = host.files["/etc/skep/consul/consul.json"];
@@ -307,6 +359,7 @@ TEST(ConsulFactsTest, ToleratesMalformedResponses) {
                                           FileContents{"many forced"},
                                           HttpResult{.status = 404, .body = ""},
                                           HttpResult{.status = 404, .body = ""},
+                                          garbage,
                                           garbage,
                                           garbage,
                                           garbage};

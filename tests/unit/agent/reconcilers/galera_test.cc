@@ -144,7 +144,7 @@ class GaleraTest : public testing::Test {
 
 TEST_F(GaleraTest, OneNodeBootstrapsAndOthersJoin) {
   bring_up();
-  EXPECT_THAT(world.host(0).database.tokens, ElementsAre("seed-empty 1"));
+  EXPECT_THAT(world.host(0).database.tokens, ElementsAre("bootstrap-empty 1"));
   EXPECT_THAT(world.host(1).database.tokens, ElementsAre("join-rsync 1"));
   EXPECT_EQ(cluster.galera.bootstraps, 1);
   EXPECT_EQ(cluster.galera.primary().size(), 3U);
@@ -178,10 +178,10 @@ TEST_F(GaleraTest, ServingMemberRegistersAndSwitchesToMariabackup) {
 
 TEST_F(GaleraTest, ConfirmsFirstBootstrapOnceUuidIsPinned) {
   ASSERT_EQ(run(0), "");
-  EXPECT_TRUE(world.host(0).has("/opt/mysql/control/seeding"));
+  EXPECT_TRUE(world.host(0).has("/opt/mysql/control/bootstrapping"));
   world.pin();
   ASSERT_EQ(run(0), "");
-  EXPECT_FALSE(world.host(0).has("/opt/mysql/control/seeding"));
+  EXPECT_FALSE(world.host(0).has("/opt/mysql/control/bootstrapping"));
 }
 
 TEST_F(GaleraTest, WritesNoTokenUntilCoordinatorResendsSpec) {
@@ -200,7 +200,7 @@ TEST_F(GaleraTest, WritesNoTokenUntilEpochIsPromised) {
 TEST_F(GaleraTest, RemovesStaleTokenBeforeStart) {
   bring_up();
   world.host(1).docker.crash("db-sw2", 137);
-  world.host(1).files[kToken] = "seed-empty 9\n";
+  world.host(1).files[kToken] = "bootstrap-empty 9\n";
   ASSERT_EQ(run(1), "");
   EXPECT_FALSE(world.host(1).has(kToken));
   EXPECT_EQ(cluster.galera.bootstraps, 1);
@@ -209,7 +209,7 @@ TEST_F(GaleraTest, RemovesStaleTokenBeforeStart) {
 
 TEST_F(GaleraTest, RemovesStaleTokenWhileBootstrapWaits) {
   contexts[0].assigned = false;
-  world.host(0).files[kToken] = "seed-empty 1\n";
+  world.host(0).files[kToken] = "bootstrap-empty 1\n";
   pass(0);
   EXPECT_FALSE(world.host(0).has(kToken));
 }
@@ -237,7 +237,7 @@ TEST_F(GaleraTest, WritesPinnedUuidForStartProgram) {
   for (std::size_t i = 0; i < contexts.size(); ++i) {
     const auto& spec = contexts[i].spec;
     ASSERT_NE(spec.galera.state_uuid, "");
-    EXPECT_EQ(world.host(i).files.at(database::control_directory(spec) + "/history"),
+    EXPECT_EQ(world.host(i).files.at(database::control_file(spec, database::kClusterUuidName)),
               spec.galera.state_uuid + "\n");
   }
 }
@@ -451,6 +451,15 @@ TEST_F(InconsistencyTest, MarksTheDataIfWsrepNotifyDidNot) {
   EXPECT_TRUE(host.has(set_aside));
 }
 
+TEST_F(InconsistencyTest, MarksTheDataIfTheServerDiedBeforeItsNotification) {
+  host.database.vote_out(/*marks=*/false);
+  host.files[std::string(database::kStatusFilePath)] =
+      fakes::wsrep_status_file(fakes::kLostVoteMessage);
+  host.docker.crash("db-sw2", 137);
+  EXPECT_EQ(run(1), "");
+  EXPECT_TRUE(host.has(set_aside));
+}
+
 TEST_F(InconsistencyTest, DeregistersAndThenMarksBeforeAnyOtherChange) {
   host.database.vote_out(/*marks=*/false);
   (void)pass(1);
@@ -526,7 +535,7 @@ TEST_F(GaleraTest, RestartsCrashedMemberWithoutBootstrap) {
   bring_up();
   world.host(0).docker.crash("db-sw1", 139);
   ASSERT_EQ(run(0), "");
-  EXPECT_THAT(world.host(0).database.tokens, ElementsAre("seed-empty 1"));
+  EXPECT_THAT(world.host(0).database.tokens, ElementsAre("bootstrap-empty 1"));
   EXPECT_EQ(cluster.galera.bootstraps, 1);
 }
 
@@ -613,18 +622,19 @@ TEST_F(GaleraTest, RefusesBackupThatCannotBeSetAsideUntilItIsMoved) {
   EXPECT_THAT(world.host(1).database.tokens, Contains("join-sst 2"));
 }
 
-TEST_F(GaleraTest, RecreatesContainerWithoutVolumeMountBeforeForcedSst) {
-  bring_up();
-  auto& containers = world.host(1).docker.containers;
-  const std::string label(database::kVolumeLabel);
-  containers.at("db-sw2").labels.erase(label);
-  world.host(1).docker.crash("db-sw2", 134);
+TEST_F(InconsistencyTest, ForcedSstWaitsUntilTheOldDataCanBeKept) {
+  host.docker.crash("db-sw2", 134);
   world.promise(1, 2);
   contexts[1].spec.galera.bootstrap_mode = BootstrapMode::None;
   contexts[1].spec.galera.force_sst = true;
-  (void)pass(1);
-  EXPECT_TRUE(containers.at("db-sw2").labels.contains(label));
-  EXPECT_THAT(world.host(1).database.tokens, Contains("join-sst 2"));
+  host.free_bytes = 4499;
+  host.database.space.data = Bytes{1};
+  EXPECT_THAT(run(1), WaitsWith(Reason::NoSpaceToSetAside));
+  EXPECT_TRUE(host.has(in_place));
+  host.free_bytes = 4500;
+  host.database.space = {};
+  EXPECT_EQ(run(1), "");
+  EXPECT_TRUE(host.has("/opt/mysql/replaced.2/r/m.ibd"));
 }
 
 /// Returns a gvwstate.dat with two members.
@@ -889,7 +899,7 @@ class PublishViewTest : public testing::Test {
  protected:
   PublishViewTest() {
     facts.status = Status{.state = "Synced", .cluster_status = "Primary", .ready = true};
-    facts.status->addresses = {"10.77.0.11:3306", "10.77.0.12:3306"};
+    facts.status->members.addresses = {"10.77.0.11:3306", "10.77.0.12:3306"};
     facts.view = {.self = "10.77.0.11:3306", .epoch = 1, .saved = SavedView{7, "5e11", 2}};
     facts.view.consul_available = true;
   }
@@ -914,7 +924,7 @@ TEST_F(PublishViewTest, ListsEvictedMembersUntilTheyRejoin) {
   facts.view.published = parse_view("1 6 5e11 10.77.0.11:3306 10.77.0.13:3306 -10.77.0.14:3306");
   EXPECT_EQ(std::get<CallConsul>(publish_view(facts)->effect).body,
             "1 7 5e11 10.77.0.11:3306 10.77.0.12:3306 -10.77.0.13:3306 -10.77.0.14:3306");
-  facts.status->addresses.emplace_back("10.77.0.13:3306");
+  facts.status->members.addresses.emplace_back("10.77.0.13:3306");
   facts.view.saved->members = 3;
   EXPECT_EQ(std::get<CallConsul>(publish_view(facts)->effect).body,
             "1 7 5e11 10.77.0.11:3306 10.77.0.12:3306 10.77.0.13:3306 -10.77.0.14:3306");
@@ -1163,14 +1173,11 @@ TEST_F(GaleraTest, RecreatesContainerAfterNetworkError) {
   EXPECT_THAT(world.host(1).database.tokens, ElementsAre("join-rsync 1"));
 }
 
-TEST_F(GaleraTest, RepairsFromAppliedSpecWhileUpdateIsPending) {
+TEST_F(GaleraTest, RecreatesTheSameContainerAfterAnOnlineChange) {
   bring_up();
   const std::string before = world.host(1).docker.containers.at("db-sw2").body;
   Context& context = contexts[1];
-  context.applied_spec = context.spec;
-  context.spec.galera.image = "skep/mariadb:2";
   context.spec.galera.settings = {"max_connections=900"};
-  context.spec = context.effective_spec();
   world.host(1).docker.crash("db-sw2", 137);
   // Force the container to be recreated.
   world.host(1).docker.fail_start("db-sw2", "network mariadb not found", 1);
@@ -1313,7 +1320,7 @@ TEST_F(GaleraTest, RetriesInterruptedFirstBootstrapInNextEpoch) {
   EXPECT_TRUE(found.stateless);
   for (std::size_t i = 0; i < 3; ++i) world.promise(i, 2);
   ASSERT_EQ(run(0), "");
-  EXPECT_THAT(world.host(0).database.tokens, ElementsAre("seed-empty 1", "seed-empty 2"));
+  EXPECT_THAT(world.host(0).database.tokens, ElementsAre("bootstrap-empty 1", "bootstrap-empty 2"));
   EXPECT_EQ(cluster.galera.bootstraps, 1);
 }
 
@@ -1357,7 +1364,7 @@ TEST_F(GaleraTest, DoesNotRetryRefusedBootstrap) {
   const std::string message = run(0);
   EXPECT_THAT(message, RefusesWith(Reason::BootstrapRefused, "65"));
   EXPECT_THAT(message, RefusesWith(Reason::BootstrapRefused, "`skep up`"));
-  EXPECT_THAT(world.host(0).database.tokens, ElementsAre("seed-empty 1"));
+  EXPECT_THAT(world.host(0).database.tokens, ElementsAre("bootstrap-empty 1"));
 }
 
 TEST_F(GaleraTest, BootstrapsFromPositionAfterCleanShutdown) {
@@ -1380,7 +1387,7 @@ TEST_F(GaleraTest, BootstrapsFromPositionAfterCleanShutdown) {
   ASSERT_EQ(run(0), "");
   ASSERT_EQ(run(1), "");
   ASSERT_EQ(run(2), "");
-  EXPECT_EQ(world.host(0).database.tokens.back(), "seed-from 2 " + to_string(position));
+  EXPECT_EQ(world.host(0).database.tokens.back(), "bootstrap-from 2 " + to_string(position));
   EXPECT_EQ(cluster.galera.bootstraps, 1);
   EXPECT_FALSE(cluster.galera.two_primaries);
 }
@@ -1394,7 +1401,7 @@ TEST_F(GaleraTest, ReportsCoordinatorsReasonWhileGated) {
 
 TEST_F(GaleraTest, SettingChangeIsDisruptive) {
   bring_up();
-  contexts[1].spec.galera.settings = {"max_connections=900"};
+  contexts[1].spec.galera.settings = {"back_log=900"};
   const GaleraReconciler reconciler(contexts[1]);
   Runner runner(reconciler);
   bool disrupted = false;
@@ -1458,7 +1465,8 @@ TEST(GaleraFactsTest, DerivesPhaseAndTransferFromLog) {
   EXPECT_EQ(transfer_kind({"Running: 'wsrep_sst_mariabackup --role 'joiner'", "IST received: x"}),
             protocol::TransferKind::Sst);
   EXPECT_EQ(transfer_kind({"Receiving IST: 3 writesets"}), protocol::TransferKind::Ist);
-  EXPECT_EQ(transfer_kind({"an unrelated line"}), std::nullopt);
+  EXPECT_EQ(transfer_kind({"an unrelated line"}), protocol::TransferKind::None);
+  EXPECT_EQ(transfer_kind(std::vector<std::string>(400, "a truncated log")), std::nullopt);
 }
 
 Facts running_member() {
@@ -1494,7 +1502,7 @@ TEST(GaleraFactsTest, MemberIsConnectingUntilItOpensOrReceivesDatabase) {
   EXPECT_FALSE(is_connecting(facts)) << "the start program is still running";
   facts.server_state = ServerState::Connecting;
   EXPECT_TRUE(is_connecting(facts));
-  for (bool* progress : {&facts.listens, &facts.sst_in_progress, &facts.database_open}) {
+  for (bool* progress : {&facts.listens, &facts.data.sst_in_progress, &facts.data.open}) {
     *progress = true;
     EXPECT_FALSE(is_connecting(facts));
     *progress = false;
@@ -1515,6 +1523,34 @@ TEST(GaleraFactsTest, RejectsMalformedStatus) {
   EXPECT_FALSE(read_status(Rows{{{"one"}}}));
   EXPECT_FALSE(read_status(Rows{}));
   EXPECT_FALSE(read_status(Done{}));
+}
+
+TEST_F(GaleraTest, DrainedMemberLeavesConsulAndKeepsRunning) {
+  bring_up();
+  posted.clear();
+  contexts[1].spec.galera.drained = true;
+  EXPECT_EQ(pass(1), "");
+  EXPECT_THAT(world.host(1).consul.services, IsEmpty());
+  contexts[1].spec.galera.drained = false;
+  EXPECT_EQ(pass(1), "");
+  EXPECT_TRUE(world.host(1).consul.services.contains("mariadb"));
+  EXPECT_THAT(posted, IsEmpty());
+}
+
+TEST_F(GaleraTest, DoesNotWaitForEvictedMachineThatWasRemoved) {
+  bring_up();
+  cluster.quorum.kv[std::string(kViewKey)] = "1 6 5e11 10.77.0.11:3306 -10.77.0.19:3306";
+  protocol::NodeSpec& spec = contexts[0].spec;
+  const auto awaited_peers = [&] {
+    std::vector<EffectResult> results;
+    for (const Effect& probe : probes(spec)) results.push_back(world.execute(probe));
+    for (const Effect& probe : follow_up_probes(spec, results))
+      results.push_back(world.execute(probe));
+    return read(spec, results).value().view.published.value().evicted;
+  };
+  EXPECT_THAT(awaited_peers(), ElementsAre("10.77.0.19:3306"));
+  spec.removed_peers = {{.node = NodeId("sw9"), .private_address = "10.77.0.19"}};
+  EXPECT_THAT(awaited_peers(), IsEmpty());
 }
 
 }  // namespace galera_test

@@ -100,7 +100,7 @@ class SettingsTest : public ImagesTest {
     context = support::context_of(0);
     host.docker.images = {"skep/consul:1", "skep/mariadb:1", "skep/probe:1"};
     context.applied_spec = context.spec;
-    context.spec.galera.image = context.spec.engine.images[1] = "skep/mariadb:2";
+    context.spec.consul.image = context.spec.engine.images[0] = "skep/consul:2";
     context.spec.consul.recursors = {"10.77.0.2"};
   }
 };
@@ -113,16 +113,16 @@ TEST_F(SettingsTest, PullsImagesBeforeRequestingPermit) {
     runner.on_result(host.execute(*effect));
   }
   ASSERT_TRUE(runner.is_disruptive());
-  EXPECT_EQ(runner.describe(), "restart Consul, MariaDB with new settings");
+  EXPECT_EQ(runner.describe(), "restart Consul with new settings");
   EXPECT_EQ(std::get<RemoveFile>(*runner.next()).path, kAppliedSpecPath);
-  EXPECT_THAT(host.docker.images, Contains("skep/mariadb:2"));
+  EXPECT_THAT(host.docker.images, Contains("skep/consul:2"));
 }
 
 TEST_F(SettingsTest, FailedPullLeavesAppliedSpecWorking) {
-  host.docker.unpullable = {"skep/mariadb:2"};
+  host.docker.unpullable = {"skep/consul:2"};
   const auto done = support::run_pass(SettingsReconciler(context), host);
   ASSERT_FALSE(done);
-  EXPECT_THAT(full_text(done.error()), HasSubstr("pull skep/mariadb:2: "));
+  EXPECT_THAT(full_text(done.error()), HasSubstr("pull skep/consul:2: "));
   EXPECT_THAT(done.error().explanation.cause, HasSubstr("running containers are unchanged"));
   EXPECT_FALSE(done.error().explanation.fix.empty());
   context.spec = context.effective_spec();
@@ -143,12 +143,12 @@ TEST_F(SettingsTest, KeepsPullMarkerWhileUpdateIsPending) {
 }
 
 TEST_F(SettingsTest, DiscardsAppliedSpecIfItsImageIsMissing) {
-  host.docker.images.erase("skep/mariadb:1");
+  host.docker.images.erase("skep/consul:1");
   context.spec = context.effective_spec();
   const ImagesReconciler reconciler(context);
   Runner runner(reconciler);
   while (!runner.is_changing()) runner.on_result(host.execute(*runner.next()));
-  EXPECT_EQ(runner.describe(), "discard the applied spec: image skep/mariadb:1 is missing");
+  EXPECT_EQ(runner.describe(), "discard the applied spec: image skep/consul:1 is missing");
   EXPECT_EQ(std::get<RemoveFile>(*runner.next()).path, kAppliedSpecPath);
 }
 
@@ -158,7 +158,7 @@ TEST_F(SettingsTest, IgnoresAppliedSpecOfEarlierIncarnation) {
   const ImagesReconciler reconciler(context);
   Runner runner(reconciler);
   while (auto effect = runner.next()) runner.on_result(host.execute(*effect));
-  EXPECT_THAT(runner.changes(), Contains("pull skep/mariadb:2"));
+  EXPECT_THAT(runner.changes(), Contains("pull skep/consul:2"));
   EXPECT_THAT(runner.changes(), testing::Not(Contains(HasSubstr("discard the applied spec"))));
 }
 

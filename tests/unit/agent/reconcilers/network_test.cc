@@ -47,6 +47,14 @@ class NetworkTest : public testing::Test {
   std::string run(std::size_t index) { return run(index, support::context_of(index)); }
 };
 
+TEST_F(NetworkTest, SingleNodeClusterDoesNotWaitForJoiningMachines) {
+  Context context = support::context_of(0);
+  context.spec.galera.state_uuid = "6f1d2c3a-7b1e-11f0-9d55-02420a4e000b";
+  EXPECT_THAT(run(0, context), WaitsWith(Reason::OverlayPeersUnreachable));
+  context.spec.peers[1].swarm_manager = context.spec.peers[2].swarm_manager = false;
+  EXPECT_EQ(run(0, context), "");
+}
+
 TEST_F(NetworkTest, CreatesNetworkOnceAndWaitsForPeer) {
   EXPECT_THAT(run(1), WaitsWith(Reason::AwaitingOverlayNetwork));
   EXPECT_THAT(run(0),

@@ -1,6 +1,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "agent/datadir/start_exit.h"
 #include "agent/reconcilers/galera/position/reconciler.h"
 #include "tests/fakes/cluster_host.h"
 #include "tests/support/pass_outcome.h"
@@ -74,7 +75,7 @@ TEST_F(PositionTest, LeavesEmptyDirectoryUntouched) {
 TEST_F(PositionTest, RemovesTokenOfEarlierEpoch) {
   const std::string token = "/opt/mysql/control/token";
   context.spec.galera.epoch = 4;
-  host.files[token] = "seed-empty 4\n";
+  host.files[token] = "bootstrap-empty 4\n";
   observe();
   EXPECT_TRUE(host.files.contains(token));
   context.spec.galera.epoch = 5;
@@ -174,7 +175,7 @@ TEST_F(PositionTest, KeepsPositionIfRequestedSstNeverBegan) {
   host.files["/opt/mysql/data/grastate.dat"] =
       "uuid:    " + std::string(protocol::kZeroUuid) + "\nseqno:   -1\n";
   host.files["/opt/mysql/data/sst_in_progress"] = "";
-  host.files["/opt/mysql/data/skep-whole"] = kUuid + ":10482";
+  host.files["/opt/mysql/data/skep-intact"] = kUuid + ":10482 " + kUuid + ":10482";
   const protocol::PositionFindings found = observe();
   EXPECT_EQ(found.data, protocol::DataState::HasState) << error;
   EXPECT_EQ(found.position, (protocol::Position{kUuid, 10482}));
@@ -185,7 +186,7 @@ TEST_F(PositionTest, KeepsPositionIfSstWasAbandoned) {
   crashed_at(host, "10482");
   host.files["/opt/mysql/data/grastate.dat"] =
       "uuid:    " + std::string(protocol::kZeroUuid) + "\nseqno:   -1\n";
-  host.files["/opt/mysql/data/skep-whole"] = kUuid + ":10482";
+  host.files["/opt/mysql/data/skep-intact"] = kUuid + ":10482 " + kUuid + ":10482";
   host.docker.containers["db-sw1"] = {.id = "d", .status = "exited"};
   const protocol::PositionFindings found = observe();
   EXPECT_EQ(found.data, protocol::DataState::HasState) << error;
@@ -197,7 +198,7 @@ TEST_F(PositionTest, RecoversPositionAfterInterruptedDdl) {
   host.files["/opt/mysql/data/grastate.dat"] =
       "uuid:    " + std::string(protocol::kZeroUuid) + "\nseqno:   -1\n";
   host.files["/opt/mysql/data/ibtmp1"] = "";
-  host.files["/opt/mysql/data/skep-whole"] = kUuid + ":17";
+  host.files["/opt/mysql/data/skep-intact"] = kUuid + ":17 " + kUuid + ":17";
   const protocol::PositionFindings found = observe();
   EXPECT_EQ(found.data, protocol::DataState::HasState) << error;
   EXPECT_EQ(found.position, (protocol::Position{kUuid, 10482}));
@@ -207,7 +208,7 @@ TEST_F(PositionTest, RecoversPositionAfterInterruptedDdl) {
 TEST_F(PositionTest, RecoveryDetectsThatSstHadBegun) {
   crashed_at(host, "half");
   host.files["/opt/mysql/data/sst_in_progress"] = "";
-  host.files["/opt/mysql/data/skep-whole"] = kUuid + ":10482";
+  host.files["/opt/mysql/data/skep-intact"] = kUuid + ":10482 " + kUuid + ":10482";
   const protocol::PositionFindings found = observe();
   EXPECT_EQ(found.data, protocol::DataState::InterruptedSst) << error;
   EXPECT_EQ(found.position, (protocol::Position{std::string(protocol::kZeroUuid), -1}));
@@ -215,7 +216,7 @@ TEST_F(PositionTest, RecoveryDetectsThatSstHadBegun) {
 
 TEST_F(PositionTest, ReportsInterruptedFirstBootstrapAsPartial) {
   host.files["/opt/mysql/data/ibtmp1"] = "half";
-  host.files["/opt/mysql/control/seeding"] = "epoch 4";
+  host.files["/opt/mysql/control/bootstrapping"] = "epoch 4";
   EXPECT_EQ(observe().data, protocol::DataState::Partial);
   // The cluster formed, but nothing was written.
   crashed_at(host, "-1");
@@ -226,7 +227,7 @@ TEST_F(PositionTest, ReportsInterruptedFirstBootstrapAsPartial) {
 // writes until `skep down`.
 TEST_F(PositionTest, KeepsWritesOfUnconfirmedBootstrap) {
   crashed_at(host, "44");
-  host.files["/opt/mysql/control/seeding"] = "epoch 4";
+  host.files["/opt/mysql/control/bootstrapping"] = "epoch 4";
   const protocol::PositionFindings found = observe();
   EXPECT_EQ(found.data, protocol::DataState::HasState) << error;
   EXPECT_EQ(found.position, (protocol::Position{kUuid, 44}));
@@ -246,18 +247,21 @@ TEST_F(PositionTest, DatabaseWithoutGrastateIsForeign) {
   host.files["/opt/mysql/data/ibdata1"] = "a restored backup";
   context.spec.galera.state_uuid = "";
   EXPECT_TRUE(observe().foreign);
-  host.files["/opt/mysql/control/seeding"] = "epoch 4";
+  host.files["/opt/mysql/control/bootstrapping"] = "epoch 4";
   EXPECT_FALSE(observe().foreign);
 }
 
 TEST_F(PositionTest, ReportsRecoveryWithoutPosition) {
-  crashed_at(host, "nonsense");
+  crashed_at(host, "10482");
+  host.database.loses_result = true;
   observe();
   EXPECT_THAT(error, HasSubstr("position recovery reported no position"));
 }
 
 // The operator may have fixed the cause since.
 TEST_F(PositionTest, RetriesRefusedRecoveryLater) {
+  host.files[std::string(database::kConfigPath)] =
+      database::config_text(context.spec, context.host);
   crashed_at(host, "10482");
   const std::string ended = docker::read_info(host.docker.handle(docker::get_info()))->system_time;
   host.docker.containers["skep-recover"] = {.id = "c",
@@ -275,27 +279,26 @@ TEST_F(PositionTest, RetriesRefusedRecoveryLater) {
 // Regression: a disk that was full for 4 s kept a cluster down until the next `skep up`.
 TEST_F(PositionTest, FullDiskIsRetryable) {
   Facts facts{};
-  facts.empty = false;
-  facts.saved = database::SavedState{.position = {.uuid = kUuid}};
+  facts.data.kind = datadir::Kind::Member;
   facts.config = database::config_text(context.spec, context.host);
   facts.recovery = docker::Container{};
   facts.recovery->status = "exited";
-  facts.recovery->exit_code = 67;
   facts.recovery->labels["skep.recovery-generation"] = "0";
-  const auto code_after = [&](const char* message) {
-    facts.recovery_log = {message};
+  const auto code_after = [&](datadir::StartExit exit) {
+    facts.recovery->exit_code = exit_code(exit);
     return decide(facts, {.spec = context.spec, .host = context.host}).error().code;
   };
-  EXPECT_EQ(code_after("InnoDB: preallocating ./ibtmp1 failed with error 28"), Code::Unavailable);
-  EXPECT_EQ(code_after("InnoDB: Missing FILE_CHECKPOINT"), Code::Refused);
+  EXPECT_EQ(code_after(datadir::StartExit::DiskFull), Code::Unavailable);
+  EXPECT_EQ(code_after(datadir::StartExit::RecoveryFailed), Code::Refused);
 }
 
 // Docker had no space to store the last log line.
 TEST_F(PositionTest, RetriesRecoveryThatLoggedNoPosition) {
-  crashed_at(host, "nonsense");
+  crashed_at(host, "10482");
+  host.database.loses_result = true;
   observe();
   ASSERT_THAT(error, HasSubstr("position recovery reported no position"));
-  crashed_at(host, "10482");
+  host.database.loses_result = false;
   host.wait(Duration(90'000));
   EXPECT_EQ(observe().position, (protocol::Position{kUuid, 10482})) << error;
 }
@@ -336,7 +339,7 @@ TEST(PositionLogTest, FallsBackToMariaDbLogLine) {
   desired.spec.galera.run = false;
   desired.spec.galera.recovery_generation = 1;
   Facts facts;
-  facts.saved = database::parse_grastate("uuid: " + at.substr(0, 36) + "\nseqno: -1\n");
+  facts.data.kind = datadir::Kind::Member;
   facts.config = database::config_text(desired.spec, desired.host);
   facts.recovery = {.status = "exited", .labels = {{std::string(database::kGenerationLabel), "1"}}};
   facts.recovery_log = {"4:44:24 0 [Note] WSREP: Recovered position: " + at};

@@ -253,6 +253,42 @@ TEST_F(SwarmTest, DemotesDepartedManagerBeforePromoting) {
                                                      "make 10.77.0.13 a manager of the swarm"));
 }
 
+TEST_F(SwarmTest, ManagerLeavesAfterDemotionAndIsThenForgotten) {
+  ASSERT_EQ(run(0, support::context_of(0)), "");
+  ASSERT_EQ(run(2, joiner(cluster, 2)), "");
+  Context leaving = with_two_managers(joiner(cluster, 2));
+  leaving.spec.down = leaving.spec.leave = true;
+  EXPECT_THAT(run(2, leaving), WaitsWith(Reason::AwaitingSwarmDemotion));
+  Context staying = with_two_managers(support::context_of(0));
+  EXPECT_EQ(run(0, staying), "");
+  EXPECT_EQ(run(2, leaving), "");
+
+  staying.spec.peers.pop_back();
+  EXPECT_EQ(run(0, staying), "");
+  EXPECT_TRUE(cluster.swarm.members.contains("node-sw3")) << "this spec could be outdated";
+  staying.spec.removed_peers = {leaving.spec.self()};
+  EXPECT_EQ(run(0, staying), "");
+  EXPECT_FALSE(cluster.swarm.members.contains("node-sw3"));
+}
+
+TEST_F(SwarmTest, RemovesDeadManagerWhoseAddressIsReused) {
+  Context context = support::context_of(0);
+  ASSERT_EQ(run(0, context), "");
+  ASSERT_EQ(run(1, joiner(cluster, 1)), "");
+  cluster.swarm.members["node-sw9"] = {.name = "sw9", .address = "10.77.0.13", .up = false};
+  context.spec.removed_peers = {{.node = NodeId("sw9"), .private_address = "10.77.0.13"}};
+  EXPECT_EQ(run(0, context), "");
+  EXPECT_FALSE(cluster.swarm.members.contains("node-sw9"));
+}
+
+TEST_F(SwarmTest, IdentifiesLeaderByAdvertisedAddress) {
+  std::vector<EffectResult> results;
+  for (const Effect& probe : probes()) results.push_back(host.execute(probe));
+  results[3] = HttpResult{200, R"([{"ID": "n2", "Status": {"State": "ready", "Addr": "0.0.0.0"},
+                                    "ManagerStatus": {"Addr": "10.77.0.12:2377"}}])"};
+  EXPECT_EQ(read(results, {}).value().others.at(0).address, "10.77.0.12");
+}
+
 TEST_F(SwarmTest, RefusesWorkerOfForeignSwarm) {
   ASSERT_EQ(run(0, support::context_of(0)), "");
   Context third = with_two_managers(joiner(cluster, 2));

@@ -8,6 +8,7 @@
 
 #include "agent/clients/server_state.h"
 #include "common/processes.h"
+#include "tests/fakes/wsrep_status.h"
 #include "tests/support/temp_directory.h"
 
 namespace skep::agent::database {
@@ -52,6 +53,13 @@ TEST_F(WsrepNotifyTest, DoesNotMarkAfterAShutdownDuringDdl) {
   notify("disconnecting", "no");
   EXPECT_EQ(notify("disconnected", "no"), ServerState::Stopping);
   EXPECT_FALSE(marked());
+}
+
+TEST_F(WsrepNotifyTest, MarksAMemberThatLosesAVoteDuringItsShutdown) {
+  notify("disconnecting", "no");
+  put(std::string(kStatusFileName), fakes::wsrep_status_file(fakes::kLostVoteMessage));
+  EXPECT_EQ(notify("disconnected", "no"), ServerState::Stopping);
+  EXPECT_TRUE(marked());
 }
 
 TEST_F(WsrepNotifyTest, DoesNotMarkAfterLosingQuorumDuringDdl) {

@@ -36,9 +36,8 @@ namespace skep::agent::galera {
 
 /// The Consul key under which serving members publish their view.
 constexpr std::string_view kViewKey = "/v1/kv/skep/galera/view";
-/// The file in which Galera saves its view. It exists in the data directory from a member's first
-/// Primary view until its clean shutdown.
-constexpr std::string_view kSavedView = "gvwstate.dat";
+/// Asks Consul for the serving members.
+constexpr std::string_view kServingPath = "/v1/health/service/mariadb?passing=true";
 /// Holds a served view that could not be published because Consul had no leader.
 constexpr std::string_view kPendingViewPath = "/var/lib/skep/view";
 
@@ -62,7 +61,7 @@ struct View {
   Epoch epoch = 0;
   std::uint64_t number = 0;
   std::string uuid;
-  std::vector<std::string> addresses;  // The members' client addresses: "10.77.0.11:3306".
+  std::vector<std::string> addresses;  // The data members' client addresses: "10.77.0.11:3306".
   /// The addresses of former members that have not rejoined, most recent first. They may have been
   /// removed from skep.yaml since.
   std::vector<std::string> evicted;

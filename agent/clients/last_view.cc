@@ -1,4 +1,4 @@
-#include "agent/reconcilers/galera/member/last_view.h"
+#include "agent/clients/last_view.h"
 
 #include <algorithm>
 #include <iterator>

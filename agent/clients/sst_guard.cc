@@ -1,0 +1,33 @@
+#include "agent/clients/sst_guard.h"
+
+#include <algorithm>
+
+#include "common/strings.h"
+
+namespace skep::agent::database {
+
+Result<std::vector<std::string>> guard_sst(std::vector<std::string> arguments,
+                                           std::string_view series) {
+  const auto value_of = [&](std::string_view option) {
+    const auto found = std::ranges::find(arguments, option);
+    return found == arguments.end() ? found : found + 1;
+  };
+  const auto role = value_of("--role");
+  const auto address = value_of("--address");
+  if (role == arguments.end() || address == arguments.end())
+    return Error{Code::Invalid, "the SST script needs --role and --address"};
+
+  // An address is HOST[:PORT][/MODULE/...]. The script passes the module on without using it.
+  const std::string prefix = "/mariadb-";
+  if (*role == "joiner") {
+    if (!contains(*address, ":")) address->append(":4444");
+    address->append(prefix).append(series);
+    return arguments;
+  }
+  const std::string joiner = text_between(*address, prefix, "/");
+  if (joiner == series || contains(arguments, "--bypass")) return arguments;
+  return Error{Code::Refused, "refusing an SST from MariaDB " + std::string(series) + " to " +
+                                  (joiner.empty() ? "an unknown release series" : joiner)};
+}
+
+}  // namespace skep::agent::database

@@ -1,0 +1,19 @@
+#include "agent/reconcilers/galera/arbitrator/reconciler.h"
+
+#include "agent/reconcilers/galera/arbitrator/decide.h"
+
+namespace skep::agent::arbitrator {
+
+Result<Decision> ArbitratorReconciler::decide(std::span<const EffectResult> results) const {
+  const auto facts = read(spec_, results);
+  if (!facts) return facts.error();
+  return arbitrator::decide(*facts, spec_);
+}
+
+Findings ArbitratorReconciler::findings(std::span<const EffectResult> results) const {
+  const auto facts = read(spec_, results);
+  return {
+      .galera = {.stopped = facts && !facts->running() && (spec_.down || spec_.galera.stopped)}};
+}
+
+}  // namespace skep::agent::arbitrator

@@ -1,0 +1,30 @@
+// The reconciler that runs garbd. On an arbitrator node, it takes the place and the name of the
+// member's reconciler.
+
+#pragma once
+
+#include "agent/reconcile/context.h"
+#include "agent/reconcile/reconciler.h"
+#include "agent/reconcilers/galera/arbitrator/facts.h"
+
+namespace skep::agent::arbitrator {
+
+class ArbitratorReconciler : public Reconciler {
+ public:
+  explicit ArbitratorReconciler(const Context& context) : spec_(context.spec) {}
+
+  std::string_view name() const override { return protocol::reconciler::kGalera; }
+  protocol::Stage stage() const override { return protocol::Stage::Serving; }
+  std::vector<Effect> probes() const override { return arbitrator::probes(spec_); }
+  Result<Decision> decide(std::span<const EffectResult> results) const override;
+  Findings findings(std::span<const EffectResult> results) const override;
+
+  /// Nothing is left to verify: decide() reads the view that garbd itself has saved.
+  std::vector<Effect> verification_probes() const override { return {}; }
+  Result<void> verify(std::span<const EffectResult> /*results*/) const override { return {}; }
+
+ private:
+  protocol::NodeSpec spec_;
+};
+
+}  // namespace skep::agent::arbitrator

@@ -1,0 +1,34 @@
+#include "agent/tasks/task.h"
+
+#include "agent/tasks/apply_settings.h"
+#include "agent/tasks/check_upgrade.h"
+#include "agent/tasks/drain.h"
+#include "agent/tasks/reboot.h"
+#include "agent/tasks/update_packages.h"
+#include "agent/tasks/upgrade_tables.h"
+#include "agent/tasks/validate_settings.h"
+
+namespace skep::agent::tasks {
+
+std::unique_ptr<Task> make_task(const Context& context) {
+  using protocol::TaskKind;
+  switch (context.spec.task->kind) {
+    case TaskKind::UpdatePackages:
+      return std::make_unique<UpdatePackagesTask>();
+    case TaskKind::Reboot:
+      return std::make_unique<RebootTask>();
+    case TaskKind::ValidateSettings:
+      return std::make_unique<ValidateSettingsTask>();
+    case TaskKind::ApplySettings:
+      return std::make_unique<ApplySettingsTask>();
+    case TaskKind::CheckUpgrade:
+      return std::make_unique<CheckUpgradeTask>();
+    case TaskKind::UpgradeTables:
+      return std::make_unique<UpgradeTablesTask>();
+    case TaskKind::Drain:
+      break;
+  }
+  return std::make_unique<DrainTask>();
+}
+
+}  // namespace skep::agent::tasks

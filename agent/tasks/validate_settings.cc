@@ -1,0 +1,111 @@
+#include "agent/tasks/validate_settings.h"
+
+#include <fmt/format.h>
+
+#include "agent/clients/database.h"
+#include "agent/effects/results.h"
+#include "common/explanation.h"
+#include "common/strings.h"
+#include "protocol/server_settings.h"
+
+namespace skep::agent::tasks {
+namespace {
+
+constexpr const char* kValidationContainer = "skep-validate";
+constexpr const char* kCandidateConfigPath = "/run/skep/candidate.cnf";
+
+ReplaceFile write_candidate_config(const Context& context) {
+  protocol::NodeSpec spec = context.spec;
+  protocol::set_server_settings(spec.galera, spec.task->server);
+  return {.path = kCandidateConfigPath,
+          .text = database::config_text(spec, context.host),
+          .mode = 0600};
+}
+
+/// With these options the server reads its configuration and loads its plugins (galera.md 11.3).
+RunTool parse_candidate_config(const std::string& image) {
+  return {.argv = {"docker", "run", "--rm", "--name", kValidationContainer, "--network=none",
+                   "--log-driver=none", "--volume",
+                   std::string(kCandidateConfigPath) + ":/etc/mysql/conf.d/skep.cnf:ro",
+                   "--entrypoint=mariadbd", image, "--help", "--verbose"}};
+}
+
+Error settings_rejected(const std::string& error) {
+  return refusal(Reason::SettingsRejected, "MariaDB rejects the new settings: " + error,
+                 {.cause = "The settings were only tested. No member was changed.",
+                  .fix = {"Correct or remove the change in skep.yaml, then run `skep up`."}});
+}
+
+Error time_zone_rejected(const Error& cause) {
+  Error error = settings_rejected(cause.message);
+  error.explanation.fix.emplace_back(
+      "A named zone needs MariaDB's time zone tables: load the output of mariadb-tzinfo-to-sql "
+      "into the mysql database first. An offset such as \"+01:00\" needs none.");
+  return error;
+}
+
+Result<void> check_server_output(const EffectResult& result,
+                                 const protocol::ServerSettings& server) {
+  // A bad value for a plugin's option is logged, but does not change the exit status.
+  if (const auto tool = as<ToolResult>(result); tool && contains(tool->err, "[ERROR] "))
+    return settings_rejected(text_between(tool->err, "[ERROR] ", "\n"));
+  const auto output = tool_output(result);
+  if (!output) return Error(output.error()).within("run mariadbd from " + server.image);
+  const std::string series = protocol::series_of_binary(*output);
+  if (series == server.series) return {};
+  return refusal(Reason::WrongImageSeries,
+                 fmt::format("{} has MariaDB {}, not {}", server.image, series, server.series),
+                 {.fix = {"Make galera.image and galera.version agree, then run `skep up`."}});
+}
+
+/// Named time zones are stored in the database, so only the running member can check one.
+std::optional<RunSql> try_time_zone(const protocol::ServerSettings& server) {
+  for (const std::string& option : server.settings) {
+    const auto assignment = protocol::online_assignment(option);
+    if (!assignment || assignment->variable != "time_zone") continue;
+    return RunSql{.socket = std::string(database::kSocket),
+                  .statements = {"SET SESSION time_zone=" + assignment->value}};
+  }
+  return std::nullopt;
+}
+
+}  // namespace
+
+Step ValidateSettingsTask::enter(Phase phase, Effect effect) {
+  phase_ = phase;
+  return Execute{"testing the settings", std::move(effect)};
+}
+
+Result<Step> ValidateSettingsTask::next(const TaskInput& input) {
+  const protocol::ServerSettings& server = input.context.spec.task->server;
+  switch (phase_) {
+    case Phase::Pull: {
+      auto step = pull_.next(input, server.image);
+      const bool pulled = step && std::holds_alternative<Succeeded>(*step);
+      if (!pulled || input.context.spec.self().arbitrator) return step;
+      return enter(Phase::RemoveContainer, docker::remove_container(kValidationContainer));
+    }
+    case Phase::RemoveContainer:
+      return enter(Phase::WriteConfig, write_candidate_config(input.context));
+    case Phase::WriteConfig:
+      if (!input.result) return input.result.error();
+      return enter(Phase::RunServer, parse_candidate_config(server.image));
+    case Phase::RunServer:
+      if (auto checked = check_server_output(input.result, server); !checked)
+        return std::move(checked).error();
+      if (auto query = try_time_zone(server)) return enter(Phase::SetTimeZone, *std::move(query));
+      break;
+    case Phase::SetTimeZone:
+      // A member that is not running cannot be asked.
+      if (!input.result && input.result.error().code != Code::NotFound)
+        return time_zone_rejected(input.result.error());
+  }
+  return Step{Succeeded{"MariaDB accepts the settings"}};
+}
+
+std::vector<Effect> ValidateSettingsTask::cleanup() const {
+  // The pull marker must stay: after a power cut, it identifies the layers to discard.
+  return {docker::remove_container(kValidationContainer), RemoveFile{.path = kCandidateConfigPath}};
+}
+
+}  // namespace skep::agent::tasks

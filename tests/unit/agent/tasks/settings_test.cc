@@ -1,0 +1,111 @@
+// Tests the tasks that roll out settings and upgrades.
+
+#include <gmock/gmock.h>
+
+#include <deque>
+
+#include "agent/clients/database.h"
+#include "agent/effects/results.h"
+#include "agent/tasks/task.h"
+#include "tests/fakes/cluster_host.h"
+#include "tests/fakes/fake_server_tools.h"
+
+namespace skep::agent::tasks {
+namespace settings_test {
+
+using protocol::TaskKind;
+using testing::ElementsAre;
+using testing::HasSubstr;
+
+class SettingsTaskTest : public testing::Test {
+ protected:
+  SettingsTaskTest() { host.power_on(); }
+
+  /// Returns the task's error, which has Reason::None if it has succeeded.
+  Error run(TaskKind kind) {
+    Context context = support::context_of(0);
+    context.spec.task = {.id = 1, .kind = kind, .server = server, .previous = previous};
+    const auto task = make_task(context);
+    EffectResult result = Done{};
+    auto step = task->next({context, result});
+    for (; step && !std::holds_alternative<Succeeded>(*step);
+         step = task->next({context, result})) {
+      const auto* action = std::get_if<Execute>(&*step);
+      result = action == nullptr ? Done{} : execute(action->effect);
+    }
+    for (const Effect& effect : task->cleanup()) (void)execute(effect);
+    EXPECT_TRUE(step || step.error().reason != Reason::None);
+    return step ? Error{} : step.error();
+  }
+
+  EffectResult execute(const Effect& effect) {
+    const auto* sql = std::get_if<RunSql>(&effect);
+    if (sql == nullptr) return host.execute(effect);
+    statements.push_back(sql->statements.back());
+    if (answers.empty()) return fakes::answer_preflight(statements.back()).value_or(Rows{});
+    EffectResult answer = answers.front();
+    answers.pop_front();
+    return answer;
+  }
+
+  static Rows row(std::vector<std::string> cells) { return {.rows = {std::move(cells)}}; }
+
+  support::FakeCluster cluster;
+  support::ClusterHost& host = *cluster.hosts[0];
+  protocol::ServerSettings server{.image = "skep/mariadb:11.8", .series = "11.8"};
+  protocol::ServerSettings previous = server;
+  std::deque<EffectResult> answers;
+  std::vector<std::string> statements;
+};
+
+TEST_F(SettingsTaskTest, ValidationPullsTheImageAndLeavesTheMemberAlone) {
+  EXPECT_EQ(run(TaskKind::ValidateSettings).reason, Reason::None);
+  EXPECT_TRUE(host.docker.images.contains(server.image));
+  EXPECT_FALSE(host.has(std::string(docker::kPullMarkerPath)));
+  EXPECT_FALSE(host.has(std::string(database::kConfigPath)));
+}
+
+TEST_F(SettingsTaskTest, ValidationShowsTheServersError) {
+  server.settings = {fakes::kInvalidOption};
+  EXPECT_THAT(run(TaskKind::ValidateSettings).message, HasSubstr("unknown variable"));
+  server.settings = {"default_time_zone=Mars/Olympus"};
+  answers = {sql_error(1298, "Unknown or incorrect time zone")};
+  EXPECT_THAT(run(TaskKind::ValidateSettings).message, HasSubstr("incorrect time zone"));
+}
+
+TEST_F(SettingsTaskTest, ValidationChecksTheImage) {
+  host.docker.broken_halfway = {server.image};
+  EXPECT_EQ(run(TaskKind::ValidateSettings).reason, Reason::ImagePullFailed);
+  EXPECT_TRUE(host.has(std::string(docker::kPullMarkerPath)));
+  server.image = "skep/mariadb:10.11";
+  EXPECT_EQ(run(TaskKind::ValidateSettings).reason, Reason::WrongImageSeries);
+}
+
+TEST_F(SettingsTaskTest, RemovedOptionReturnsToTheValueThatARestartWouldGive) {
+  previous.settings = {"max_connections=9", "wait_timeout=9", "log_warnings=3"};
+  server.settings = {"log_warnings=3", "tmp-table-size=1M"};
+  EXPECT_EQ(run(TaskKind::ApplySettings).reason, Reason::None);
+  EXPECT_THAT(statements, ElementsAre("SET GLOBAL max_connections=500, GLOBAL "
+                                      "tmp_table_size=1048576, GLOBAL wait_timeout=DEFAULT"));
+  answers = {sql_error(1231, "wrong value")};
+  EXPECT_EQ(run(TaskKind::ApplySettings).reason, Reason::SettingsRejected);
+}
+
+TEST_F(SettingsTaskTest, PreflightRefusesAnUnsafeMember) {
+  EXPECT_EQ(run(TaskKind::CheckUpgrade).reason, Reason::None);
+  answers = {row({"xid"})};
+  EXPECT_THAT(run(TaskKind::CheckUpgrade).message, HasSubstr("XA"));
+  answers = {Rows{}, row({"1", "0"})};
+  EXPECT_THAT(run(TaskKind::CheckUpgrade).message, HasSubstr("shut down"));
+  answers = {Rows{}, row({"0", "0"}), row({"0", "9000000"})};
+  EXPECT_THAT(run(TaskKind::CheckUpgrade).message, HasSubstr("gcache"));
+}
+
+TEST_F(SettingsTaskTest, TableUpgradeNeedsARunningMember) {
+  EXPECT_EQ(run(TaskKind::UpgradeTables).reason, Reason::TableUpgradeFailed);
+  host.docker.containers["db-sw1"].status = "running";
+  EXPECT_EQ(run(TaskKind::UpgradeTables).reason, Reason::None);
+}
+
+}  // namespace settings_test
+}  // namespace skep::agent::tasks
